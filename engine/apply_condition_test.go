@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
@@ -14,6 +13,7 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/enginetest"
 	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -101,7 +101,7 @@ func TestSweepErasesPostings(t *testing.T) {
 	s := claims(t, 4)
 	s.Apply(&command.Change{ID: firn.NewID(), Stream: []byte("user-1"), Life: firn.Tombstone{}})
 	s.Apply(&command.Scavenge{ID: firn.NewID()})
-	for _, want := range []error{nil, pebble.ErrNotFound} {
+	for _, want := range []error{nil, pebbledb.ErrNotFound} {
 		_, closer, err := s.Engine().DB().Get(postingsKey("name:1", 1))
 		if err == nil {
 			closer.Close()
@@ -116,10 +116,10 @@ func TestSweepErasesPostings(t *testing.T) {
 func TestVerifyComparesPostings(t *testing.T) {
 	t.Parallel()
 	e, key := claims(t, 4).Engine(), postingsKey("invented", 1)
-	if err := e.DB().Set(key, keys.AppendPostings(nil, keys.Term{Hash: 1}, []keys.Posting{{Position: 1}}), pebble.NoSync); err != nil {
+	if err := e.DB().Set(key, keys.AppendPostings(nil, keys.Term{Hash: 1}, []keys.Posting{{Position: 1}})); err != nil {
 		t.Fatal(err)
 	}
-	defer e.DB().Delete(key, pebble.NoSync)
+	defer e.DB().Delete(key)
 	if report, err := e.Verify(t.Context(), nil); err != nil || len(report.Faults) != 1 || report.Faults[0].Invariant != 18 {
 		t.Errorf("faults %v, error %v", report.Faults, err)
 	}

@@ -11,13 +11,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/enginetest"
 	"github.com/firndb/firn/engine/enginetest/vector"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
 // scheduling is an engine with a clock that is moved by hand. The test is its leader.
@@ -60,7 +59,7 @@ func (s *scheduling) show(key string) firn.ScheduleInfo {
 
 // keys returns the keys of schedules with their values.
 func (s *scheduling) keys() map[string]string {
-	it, err := s.Engine().DB().NewIter(&pebble.IterOptions{LowerBound: []byte("w"), UpperBound: []byte("x")})
+	it, err := s.Engine().DB().NewIter(&pebbledb.IterOptions{LowerBound: []byte("w"), UpperBound: []byte("x")})
 	s.must(err)
 	all := map[string]string{}
 	for it.First(); it.Valid(); it.Next() {
@@ -231,14 +230,14 @@ func TestScheduleKeys(t *testing.T) {
 	for i, key := range slices.Sorted(maps.Keys(all)) {
 		made = append(made, vector.Vector{Name: names[i], Fields: []vector.Field{vector.Expect("ok"), vector.F("key", fmt.Sprintf("%x", key))}, Bytes: []byte(all[key])})
 		if strings.Contains(names[i], "-of-") || names[i] == "reason" {
-			s.must(db.Set([]byte(key), []byte(all[key]+"x"), pebble.NoSync))
+			s.must(db.Set([]byte(key), []byte(all[key]+"x")))
 		} else {
-			s.must(db.Delete([]byte(key), pebble.NoSync))
+			s.must(db.Delete([]byte(key)))
 		}
 		if report, err := s.Engine().Verify(t.Context(), nil); err != nil || len(report.Faults) == 0 {
 			t.Errorf("verify does not notice the damage to %s (%v)", names[i], err)
 		}
-		s.must(db.Set([]byte(key), []byte(all[key]), pebble.NoSync))
+		s.must(db.Set([]byte(key), []byte(all[key])))
 	}
 	vector.Check(t, "internal/schedules/testdata", append(made, version4ScheduleVectors(t)...))
 }

@@ -17,7 +17,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
@@ -269,7 +268,7 @@ func TestVerifyArchiveChecksPostings(t *testing.T) {
 		s.must(err)
 		postings, err := keys.ParsePostings(nil, key, value)
 		s.must(err)
-		s.must(s.Engine().DB().Set(key, keys.AppendPostings(nil, term, spoil(postings)), pebble.NoSync))
+		s.must(s.Engine().DB().Set(key, keys.AppendPostings(nil, term, spoil(postings))))
 
 		report, err := s.Engine().VerifyArchive(t.Context(), nil)
 		found := len(report.Faults) == 1 && report.Faults[0].Position == events[4].Position

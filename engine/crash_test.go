@@ -11,7 +11,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
@@ -20,6 +19,7 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/enginetest"
 	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/engine/storetest"
 	"github.com/firndb/firn/internal/testing/testenv"
@@ -149,9 +149,12 @@ func TestSealedLayerReplacesItsParts(t *testing.T) {
 		applyAndVerify(t, e, []engine.Entry{entry}) // which saves the open layer
 	}
 	stats, _ := e.Stats()
-	levels, err := e.DB().SSTables(pebble.WithKeyRangeFilter([]byte{keys.PrefixEvent}, keys.AppendLayerKey(nil, keys.PrefixEvent, uint32(stats.Layers))))
-	if all := len(slices.Concat(levels...)); err != nil || all != int(stats.Layers) || all != len(levels[len(levels)-1]) {
-		t.Errorf("%d layers are in these tables, want one each in the lowest level: %v, %v", stats.Layers, levels, err)
+	sealed := pebbledb.KeyRange{Start: []byte{keys.PrefixEvent}, End: keys.AppendLayerKey(nil, keys.PrefixEvent, uint32(stats.Layers))}
+	tables, err := e.DB().Tables(pebbledb.TableQuery{Overlapping: sealed})
+	const lowestLevel = 6
+	isHigher := func(table pebbledb.Table) bool { return table.Level != lowestLevel }
+	if err != nil || len(tables) != int(stats.Layers) || slices.ContainsFunc(tables, isHigher) {
+		t.Errorf("%d layers are in these tables, want one each in the lowest level: %v, %v", stats.Layers, tables, err)
 	}
 }
 

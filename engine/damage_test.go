@@ -15,6 +15,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -63,7 +64,7 @@ func TestScrub(t *testing.T) {
 		t.Errorf("%d bytes were read of a store of %d (%v)", paced, stats.DiskBytes, err)
 	}
 	// Else a compaction may remove the table meanwhile, and the damage with it.
-	if err := e.DB().Compact(t.Context(), []byte("a"), []byte("z"), false); err != nil {
+	if err := e.DB().Compact(t.Context(), []byte("a"), []byte("z")); err != nil {
 		t.Fatal(err)
 	}
 	table := flipInTable(t, e, fs, "engine/data", 20)
@@ -98,7 +99,7 @@ func TestVerifyReadsFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer e.Close()
-	if err := e.DB().Compact(t.Context(), []byte("a"), []byte("z"), false); err != nil {
+	if err := e.DB().Compact(t.Context(), []byte("a"), []byte("z")); err != nil {
 		t.Fatal(err)
 	}
 	if report, err := e.Verify(t.Context(), nil); err != nil || len(report.Faults) > 0 {
@@ -174,13 +175,13 @@ func flipInTable(t *testing.T, e *engine.Engine, fs vfs.FS, dir string, at int) 
 // flipInTableOf is flipInTable for a table that begins with a prefix.
 func flipInTableOf(t *testing.T, e *engine.Engine, prefix byte, fs vfs.FS, dir string, at int) (name string) {
 	t.Helper()
-	levels, err := e.DB().SSTables()
+	tables, err := e.DB().Tables(pebbledb.TableQuery{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, table := range slices.Concat(levels...) {
-		if table.Smallest.UserKey[0] == prefix {
-			name = table.BackingSSTNum.String() + ".sst"
+	for _, table := range tables {
+		if table.Smallest[0] == prefix {
+			name = table.File
 		}
 	}
 	if name == "" {

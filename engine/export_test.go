@@ -5,15 +5,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn/engine/internal/image"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
 // DB lets tests plant damage. It has all events, and those that are sealed are read through it
 // from now on.
-func (e *Engine) DB() *pebble.DB {
+func (e *Engine) DB() pebbledb.DB {
 	if err := e.store.Writer.SaveAll(); err != nil {
 		panic(err)
 	}
@@ -70,7 +70,7 @@ var ImageWaiting = image.Waiting
 // CommitBeside commits a key as a background task does.
 func (e *Engine) CommitBeside(key []byte) error {
 	b := e.store.DB.NewBatch()
-	if err := b.Set(key, nil, nil); err != nil {
+	if err := b.Set(key, nil); err != nil {
 		return err
 	}
 	return e.store.Commit(b)
@@ -81,7 +81,7 @@ func (e *Engine) UnpackedStates() int { return e.applier.UnpackedStates() }
 
 // AwaitTableStats waits until Pebble has read what it wants to know of new tables.
 func (e *Engine) AwaitTableStats() {
-	for m := e.store.DB.Metrics(); !m.Table.InitialStatsCollectionComplete || m.Table.PendingStatsCollectionCount > 0; m = e.store.DB.Metrics() {
+	for e.store.DB.Metrics().ReadsTableStats {
 		time.Sleep(time.Millisecond)
 	}
 }

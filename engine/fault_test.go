@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
@@ -114,7 +113,7 @@ func TestOpenSaysWhatIsWrong(t *testing.T) {
 	if _, err := engine.Open("e", engine.Options{FS: fs}); !errors.Is(err, firn.ErrUnavailable) || !strings.Contains(err.Error(), "in use") {
 		t.Errorf("a directory in use: %v", err)
 	}
-	if err := e.DB().Set([]byte("mformat"), []byte{1, 9}, pebble.NoSync); err != nil {
+	if err := e.DB().Set([]byte("mformat"), []byte{1, 9}); err != nil {
 		t.Fatal(err)
 	}
 	if err := e.Close(); err != nil {

@@ -117,7 +117,7 @@ func TestOpenFlushesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	e = openOn(t, disk, engine.Settings{LayerEvents: 20})
-	if n := e.DB().Metrics().Flush.Count; n > 0 {
+	if n := e.DB().Metrics().Flushes; n > 0 {
 		t.Errorf("the store was flushed %d times while it was opened", n)
 	}
 	if err := e.Close(); err != nil {

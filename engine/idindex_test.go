@@ -50,10 +50,10 @@ func TestSearchDoesNotGrowWithTheStore(t *testing.T) {
 		updateIndexes(t, s.Engine())
 		s.Restart()
 		db := s.Engine().DB()
-		if err := db.Compact(t.Context(), []byte{0}, []byte{0xff}, false); err != nil { // each level costs reads
+		if err := db.Compact(t.Context(), []byte{0}, []byte{0xff}); err != nil { // each level costs reads
 			t.Fatal(err)
 		}
-		for m := db.Metrics(); !m.Table.InitialStatsCollectionComplete || m.Table.PendingStatsCollectionCount > 0; m = db.Metrics() {
+		for db.Metrics().ReadsTableStats {
 			time.Sleep(time.Millisecond)
 		}
 		least := int64(1 << 62) // of some searches, because Pebble also reads in the background

@@ -47,7 +47,7 @@ func (e *Engine) ShortenTags(ctx context.Context, pause func() error) error {
 		return nil
 	}
 	c := tagindex.Conversion{Index: e.store.TagIndex, Compact: func(lower, upper []byte) error {
-		return e.store.Failure.Guard(func() error { return e.store.DB.Compact(ctx, lower, upper, false) })
+		return e.store.Failure.Guard(func() error { return e.store.DB.Compact(ctx, lower, upper) })
 	}}
 	for ctx.Err() == nil {
 		worked := false

@@ -7,8 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/enginetest"
@@ -105,10 +103,10 @@ func TestOnlyALargeCategoryReadsWholeLayers(t *testing.T) {
 func TestLargeCategoryIsReadDespiteDamageInAnother(t *testing.T) {
 	e, count := twoCategories(t)
 	key := keys.AppendEventKey(nil, 2, "rare-2", 0)
-	if err := e.DB().Set(key, []byte("no record"), pebble.NoSync); err != nil {
+	if err := e.DB().Set(key, []byte("no record")); err != nil {
 		t.Fatal(err)
 	}
-	defer e.DB().Delete(key, pebble.NoSync) // the store is verified at the end
+	defer e.DB().Delete(key) // the store is verified at the end
 	if n := count("most"); n != 1536 || e.Cached(2) {
 		t.Errorf("read %d of 1536 events; the damaged layer is in the cache: %t", n, e.Cached(2))
 	}

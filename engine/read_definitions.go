@@ -3,8 +3,6 @@ package engine
 import (
 	"context"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -53,7 +51,7 @@ func (e *Engine) Definitions(class command.Class) ([]Definition, firn.Position) 
 // DefinitionsAt returns the definitions of a class as of a position, sorted by
 // name.
 func (e *Engine) DefinitionsAt(class command.Class, p firn.Position) (found []Definition, err error) {
-	err = e.withIterator(keys.PrefixDefined, func(it *pebble.Iterator) error {
+	err = e.withIterator(keys.PrefixDefined, func(it pebbledb.Iterator) error {
 		return lookup.EachDefinition(it, class, p, func(v Definition) {
 			if len(v.Body) > 0 {
 				found = append(found, v)
@@ -69,7 +67,7 @@ func (e *Engine) DefinitionVersions(class command.Class, name string) (found []D
 	if err := keys.CheckDefinition(class, name, nil); err != nil {
 		return nil, err
 	}
-	err = e.withIterator(keys.PrefixDefined, func(it *pebble.Iterator) error {
+	err = e.withIterator(keys.PrefixDefined, func(it pebbledb.Iterator) error {
 		prefix := keys.AppendDefinedPrefix(nil, class, name)
 		for ok := it.SeekGE(prefix); ok && len(it.Key()) == len(prefix)+8 && string(it.Key()[:len(prefix)]) == string(prefix); ok = it.Next() {
 			value, err := it.ValueAndErr()
@@ -96,7 +94,7 @@ func (e *Engine) WaitDefined(ctx context.Context, after firn.Position) error {
 }
 
 // withIterator calls use with an iterator over the keys of a prefix.
-func (e *Engine) withIterator(prefix byte, use func(*pebble.Iterator) error) error {
+func (e *Engine) withIterator(prefix byte, use func(pebbledb.Iterator) error) error {
 	if err := e.store.Enter(); err != nil {
 		return err
 	}

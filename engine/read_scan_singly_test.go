@@ -8,8 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
@@ -96,11 +94,11 @@ func TestScansOfUncachedLayers(t *testing.T) {
 		e := s.Engine()
 		for _, stream := range []string{"most-x", "clump-x"} {
 			key := keys.AppendEventKey(nil, 0, stream, 0)
-			if err := e.DB().Set(key, []byte("no record"), pebble.NoSync); err != nil {
+			if err := e.DB().Set(key, []byte("no record")); err != nil {
 				t.Fatal(err)
 			}
 			t.Cleanup(func() {
-				if err := e.DB().Delete(key, pebble.NoSync); err != nil {
+				if err := e.DB().Delete(key); err != nil {
 					t.Error(err)
 				}
 			})

@@ -129,7 +129,7 @@ func fillTagged(b *testing.B, tagsOf func(*rand.Rand, string, int) []string) (s 
 // indexBytes compacts the index, and returns its size on disk.
 func (s tagStore) indexBytes() float64 {
 	db, lower, upper := s.Engine().DB(), []byte{keys.PrefixTerm}, []byte{keys.PrefixTerm + 1}
-	s.ok(nil, db.Compact(s.t.Context(), lower, upper, false))
+	s.ok(nil, db.Compact(s.t.Context(), lower, upper))
 	size, err := db.EstimateDiskUsage(lower, upper)
 	s.ok(nil, err)
 	return float64(size)

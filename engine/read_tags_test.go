@@ -8,7 +8,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
@@ -248,7 +247,7 @@ func (s tagStore) rewrite(change func(*keys.Posting)) {
 		for i := range block {
 			change(&block[i])
 		}
-		s.ok(nil, errors.Join(err, s.Engine().DB().Set(key, keys.AppendPostings(nil, term, block), pebble.NoSync)))
+		s.ok(nil, errors.Join(err, s.Engine().DB().Set(key, keys.AppendPostings(nil, term, block))))
 	})
 }
 
@@ -266,13 +265,14 @@ func TestPostingsSpareTheListsOfEvents(t *testing.T) {
 	s.Restart()
 	db, from, to := s.Engine().DB(), []byte{keys.PrefixChunk}, []byte{keys.PrefixChunk + 1}
 	lists := db.NewBatch()
-	it, err := db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: to})
+	it, err := db.NewIter(&pebbledb.IterOptions{LowerBound: from, UpperBound: to})
 	s.ok(nil, err)
 	for ok := it.First(); ok; ok = it.Next() {
-		s.ok(nil, lists.Set(it.Key(), it.Value(), nil))
+		s.ok(nil, lists.Set(it.Key(), it.Value()))
 	}
-	s.ok(nil, errors.Join(it.Close(), db.DeleteRange(from, to, pebble.NoSync)))
-	defer func() { s.ok(nil, lists.Commit(pebble.NoSync)) }()
+	removal := db.NewBatch()
+	s.ok(nil, errors.Join(it.Close(), removal.DeleteRange(from, to), removal.Commit()))
+	defer func() { s.ok(nil, lists.Commit()) }()
 	found := 0
 	for n := range 41 {
 		found += len(s.positions(firn.Query{Match: firn.Match{{Tags: []string{fmt.Sprint("t:", n)}}}, Backwards: n%2 == 0}))

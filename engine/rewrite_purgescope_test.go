@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -26,9 +25,9 @@ import (
 // tablesWith returns the files that may have keys with one of some prefixes.
 func (s *scheduling) tablesWith(prefixes ...byte) (names []string) {
 	for _, p := range prefixes {
-		levels, err := s.Engine().DB().SSTables(pebble.WithKeyRangeFilter([]byte{p}, []byte{p + 1}))
+		tables, err := s.Engine().DB().Tables(pebbledb.TableQuery{Overlapping: pebbledb.KeyRange{Start: []byte{p}, End: []byte{p + 1}}})
 		s.must(err)
-		names = append(names, pebbledb.FileNames(slices.Concat(levels...))...)
+		names = append(names, pebbledb.FileNames(tables)...)
 	}
 	return names
 }

@@ -5,8 +5,6 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/pebbledb"
@@ -26,7 +24,7 @@ func (e *Engine) DamagedLayers(ctx context.Context) (layers []uint32, err error)
 		return nil, err
 	}
 	err = e.eachDamaged(ctx, e.store.DataDir, pebbledb.FileNames(tables), nil, func(i int, damage error) error {
-		from, to := layerOfEvents(tables[i].Smallest.UserKey), layerOfEvents(tables[i].Largest.UserKey)
+		from, to := layerOfEvents(tables[i].Smallest), layerOfEvents(tables[i].Largest)
 		if from != to || from >= open || from < uint64(e.store.State().Archive.Boundary) {
 			return damage
 		}
@@ -42,12 +40,12 @@ func (e *Engine) DamagedLayers(ctx context.Context) (layers []uint32, err error)
 }
 
 // tables returns the tables in use, and the number of the open layer.
-func (e *Engine) tables() (all []pebble.SSTableInfo, open uint64, err error) {
+func (e *Engine) tables() (all []pebbledb.Table, open uint64, err error) {
 	if err := e.store.Enter(); err != nil {
 		return nil, 0, err
 	}
 	defer e.store.Leave()
-	all, err = pebbledb.Tables(e.store.DB)
+	all, err = e.store.DB.Tables(pebbledb.TableQuery{})
 	return all, uint64(e.store.State().Progress.Layer), err
 }
 

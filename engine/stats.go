@@ -49,13 +49,10 @@ func (e *Engine) Stats() (Stats, error) {
 		Bytes:  s.Progress.Totals.Bytes,
 		Layers: uint64(len(s.Sealed)), UnindexedLayers: e.UnindexedLayers(), OpenEvents: uint64(len(s.Tail.Records)),
 		Head: s.Progress.Head, HeadTime: s.TimeOfHead(), Scavenged: s.ScavengedAt(), LayersToSweep: e.rewriter.LayersToSweep(),
-		DiskBytes:      m.DiskSpaceUsage() + e.store.IDIndex.Bytes(),
+		DiskBytes:    m.DiskBytes + e.store.IDIndex.Bytes(),
+		FlushedBytes: m.FlushedBytes, CompactedBytes: m.CompactedBytes,
 		BlockCacheHits: m.BlockCache.Hits, BlockCacheMisses: m.BlockCache.Misses,
 		StateCacheHits: s.StateHits, StateCacheMisses: s.StateMisses,
-	}
-	for i := range m.Levels {
-		stats.FlushedBytes += m.Levels[i].TableBytesFlushed + m.Levels[i].TableBytesIngested
-		stats.CompactedBytes += m.Levels[i].TableBytesCompacted
 	}
 	stats.LayerCacheHits, stats.LayerCacheMisses, stats.LayerCacheBytes = e.store.Cache.Stats()
 	return stats, nil

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/internal/verify"
 )
@@ -61,7 +59,7 @@ func (e *Engine) verifyStore(ctx context.Context, progress func(done, total uint
 }
 
 // pin returns a reader of the store at one moment, with exactly the events up to its head.
-func (e *Engine) pin() (pebble.Reader, error) {
+func (e *Engine) pin() (pebbledb.Reader, error) {
 	resume, err := e.store.Writer.Pause(e.store.Writer.SaveAll)
 	if err != nil {
 		return nil, err

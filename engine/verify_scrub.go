@@ -6,8 +6,6 @@ import (
 	"os"
 	"strings"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/internal/verify"
@@ -53,7 +51,7 @@ func (e *Engine) scrubCopy(ctx context.Context, dir string, pace scrub.Pace) (fa
 
 // scrubOwn checks every block of the tables in use.
 func (e *Engine) scrubOwn(ctx context.Context, pace scrub.Pace) (faults []Fault, err error) {
-	tables, err := pebbledb.Tables(e.store.DB)
+	tables, err := e.store.DB.Tables(pebbledb.TableQuery{})
 	if err != nil {
 		return nil, err
 	}
@@ -83,7 +81,7 @@ func (e *Engine) eachDamaged(ctx context.Context, dir string, names []string, pa
 		if err == nil || errors.Is(err, os.ErrNotExist) { // a compaction has replaced it, and has read all of it for that
 			continue
 		}
-		if pebble.IsCorruptionError(err) {
+		if pebbledb.IsCorruption(err) {
 			err = visit(i, pebbledb.DamagedTable(e.store.FS.PathJoin(dir, name), err))
 		}
 		if err != nil {

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
@@ -164,7 +163,7 @@ func (p *planter) find(skip int) {
 }
 
 func (p *planter) put(key, value []byte) {
-	if err := p.e.DB().Set(key, value, pebble.NoSync); err != nil {
+	if err := p.e.DB().Set(key, value); err != nil {
 		p.t.Fatal(err)
 	}
 }
@@ -173,7 +172,7 @@ func (p *planter) put(key, value []byte) {
 func (p *planter) set() { p.put(p.key, p.value) }
 
 func (p *planter) removeKey() {
-	if err := p.e.DB().Delete(p.key, pebble.NoSync); err != nil {
+	if err := p.e.DB().Delete(p.key); err != nil {
 		p.t.Fatal(err)
 	}
 }

@@ -7,8 +7,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-
-	"github.com/cockroachdb/pebble/v2"
 )
 
 // Map is a sorted map. It moves from memory to a temporary directory when it grows. The zero Map
@@ -18,7 +16,7 @@ type Map struct {
 	written int               // bytes, to small
 
 	dir string
-	db  *pebble.DB
+	db  diskMap
 }
 
 // The limits of a map in memory. Each sorts its keys, so they must be few.
@@ -27,19 +25,15 @@ const (
 	smallBytesMax = 1 << 20
 )
 
-type silentLogger struct{ pebble.Logger }
-
-func (silentLogger) Infof(string, ...any) {}
-
 func (s *Map) moveToDisk() (err error) {
 	if s.dir, err = os.MkdirTemp("", "firn-scratch-"); err != nil {
 		return err
 	}
-	if s.db, err = pebble.Open(s.dir, &pebble.Options{DisableWAL: true, Logger: silentLogger{pebble.DefaultLogger}}); err != nil {
+	if s.db, err = openDiskMap(s.dir); err != nil {
 		return err
 	}
 	for key, value := range s.small {
-		if err := s.db.Set([]byte(key), value, pebble.NoSync); err != nil {
+		if err := s.db.Set([]byte(key), value); err != nil {
 			return err
 		}
 	}
@@ -59,7 +53,7 @@ func (s *Map) Set(key, value []byte) (err error) {
 		err = s.moveToDisk()
 	}
 	if err == nil {
-		err = s.db.Set(key, value, pebble.NoSync)
+		err = s.db.Set(key, value)
 	}
 	if err != nil {
 		return fmt.Errorf("the command needs temporary files (TMPDIR says where): %w", err)
@@ -72,14 +66,7 @@ func (s *Map) Get(key []byte) ([]byte, error) {
 	if s.db == nil {
 		return slices.Clone(s.small[string(key)]), nil
 	}
-	value, closer, err := s.db.Get(key)
-	if err == pebble.ErrNotFound {
-		return nil, nil
-	} else if err != nil {
-		return nil, err
-	}
-	defer closer.Close()
-	return append([]byte{}, value...), nil
+	return s.db.Get(key)
 }
 
 func (s *Map) Delete(key []byte) error {
@@ -87,7 +74,7 @@ func (s *Map) Delete(key []byte) error {
 		delete(s.small, string(key))
 		return nil
 	}
-	return s.db.Delete(key, pebble.NoSync)
+	return s.db.Delete(key)
 }
 
 // Each calls do for the keys with a prefix, from a key on, as long as it returns true. do may change
@@ -96,27 +83,7 @@ func (s *Map) Each(prefix, from []byte, do func(key, value []byte) (bool, error)
 	if s.db == nil {
 		return s.eachSmall(string(prefix), string(from), do)
 	}
-	keys, err := s.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: successor(prefix)})
-	if err != nil {
-		return err
-	}
-	defer keys.Close()
-	for keys.First(); keys.Valid(); keys.Next() {
-		if more, err := do(keys.Key(), keys.Value()); !more || err != nil {
-			return err
-		}
-	}
-	return keys.Error()
-}
-
-// successor returns the first key after all with a prefix, or nil if there is none.
-func successor(prefix []byte) []byte {
-	for i := len(prefix) - 1; i >= 0; i-- {
-		if prefix[i] < 0xff {
-			return append(prefix[:i:i], prefix[i]+1)
-		}
-	}
-	return nil
+	return s.db.Each(prefix, from, do)
 }
 
 func (s *Map) eachSmall(prefix, from string, do func(key, value []byte) (bool, error)) error {

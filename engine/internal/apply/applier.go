@@ -2,7 +2,6 @@ package apply
 
 import (
 	"github.com/cespare/xxhash/v2"
-	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
@@ -11,6 +10,7 @@ import (
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/internal/prepare"
 	"github.com/firndb/firn/engine/internal/schedules"
 	"github.com/firndb/firn/engine/internal/snapshots"
@@ -56,8 +56,8 @@ type Applier struct {
 	erasedAt    firn.Position // see [lookup.State]
 
 	// State of the current Apply call.
-	batch          *pebble.Batch
-	it             *pebble.Iterator         // over what was committed before; created when first needed
+	batch          pebbledb.Batch
+	it             pebbledb.Iterator        // over what was committed before; created when first needed
 	pending        []*layers.Tail           // layers that this batch has sealed, and whose keys are not readable yet; publish empties it
 	unsaved        []*layers.View           // sealed layers that Pebble lacked when the batch began
 	salted         bool                     // the current entry has a scavenge with a salt
@@ -92,7 +92,7 @@ type Applier struct {
 }
 
 // iterator returns the iterator of this Apply call.
-func (a *Applier) iterator() (*pebble.Iterator, error) {
+func (a *Applier) iterator() (pebbledb.Iterator, error) {
 	if a.it == nil {
 		it, err := a.store.ApplyDB().NewIter(nil)
 		if err != nil {
@@ -131,7 +131,7 @@ func (a *Applier) release() {
 // set writes a small key. The batch copies both.
 func (a *Applier) set(key, value []byte) error {
 	a.step()
-	return a.batch.Set(key, value, nil)
+	return a.batch.Set(key, value)
 }
 
 // step shows the watchdog that Apply works. Reads count by themselves; see [store.Local.ApplyDB].

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -123,7 +121,7 @@ func (a *Applier) applyBatch(entries []Entry, parsed []command.Entry, results []
 		return err
 	}
 	return a.store.Writer.Commit(a.pending[sealed:], a.tail.Snapshot(), func() error {
-		return a.batch.Commit(pebble.NoSync)
+		return a.batch.Commit()
 	})
 }
 

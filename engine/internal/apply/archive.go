@@ -30,7 +30,7 @@ func (a *Applier) applyArchive(item command.Item) error {
 		return a.saveArchive()
 	case *command.ForgetObjects:
 		for _, name := range item.Names {
-			if err := a.batch.Delete((&keys.Retired{Name: name}).Key(), nil); err != nil {
+			if err := a.batch.Delete((&keys.Retired{Name: name}).Key()); err != nil {
 				return err
 			}
 		}

@@ -64,7 +64,7 @@ func (a *Applier) extendChain(x *Entry) error {
 	}
 	if a.salted {
 		a.salted = false
-		if err := a.batch.DeleteRange(keys.Chain(0), keys.Chain(x.Index), nil); err != nil {
+		if err := a.batch.DeleteRange(keys.Chain(0), keys.Chain(x.Index)); err != nil {
 			return err
 		}
 	}
@@ -87,7 +87,7 @@ func (a *Applier) keepChain(from, to uint64) error {
 			return err
 		}
 		if index > chainEvery*chainKept {
-			if err := a.batch.Delete(keys.Chain(index-chainEvery*chainKept), nil); err != nil {
+			if err := a.batch.Delete(keys.Chain(index - chainEvery*chainKept)); err != nil {
 				return err
 			}
 		}

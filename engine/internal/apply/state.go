@@ -1,12 +1,11 @@
 package apply
 
 import (
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -71,7 +70,7 @@ func (a *Applier) loadState(name string) (*streamState, error) {
 
 // loadLast finds the stream's last event, if there is one, in the newest layer
 // that holds the stream.
-func (a *Applier) loadLast(s *streamState, it *pebble.Iterator) error {
+func (a *Applier) loadLast(s *streamState, it pebbledb.Iterator) error {
 	newest, err := lookup.FindRun(it, a.key, s.name, keys.MaxRevision)
 	if err != nil || newest == lookup.NoRun {
 		return err

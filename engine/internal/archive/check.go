@@ -4,18 +4,17 @@ import (
 	"bytes"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 )
 
 // Check reads all of an object from the bucket. It checks each event against its digest, and
 // against the node's outline if there is one. The result reads the object from memory.
-func (s *Store) Check(o command.Object, layer *keys.Layer) (pebble.Reader, error) {
+func (s *Store) Check(o command.Object, layer *keys.Layer) (pebbledb.Reader, error) {
 	object := &table{object: o, remote: s.remote, caller: s.caller, whole: true}
 	found, err := OutlineOf(object, layer, func(key, stored []byte, _ string, n *record.Node, client []byte) error {
 		if record.DigestOf(client) != n.Digest {
@@ -39,7 +38,7 @@ func (s *Store) Check(o command.Object, layer *keys.Layer) (pebble.Reader, error
 }
 
 // checkChunks checks that a layer's o keys name each event.
-func (o *Outline) checkChunks(db pebble.Reader) error {
+func (o *Outline) checkChunks(db pebbledb.Reader) error {
 	for p := o.Layer.First; p <= o.Layer.Last; p += keys.ChunkEvents {
 		chunk, err := layers.ReadChunk(db, o.Layer, p)
 		if err != nil {
@@ -61,7 +60,7 @@ func (o *Outline) has(chunk *keys.Chunk, p firn.Position) bool {
 }
 
 // compare compares positions and times with a node's outline, if it has one.
-func (o *Outline) compare(db pebble.Reader) error {
+func (o *Outline) compare(db pebbledb.Reader) error {
 	return eachOfLayer(db, keys.PrefixOutline, o.Layer.Number, func(key, value []byte) error {
 		same := true
 		switch _, of, rest, _ := keys.ParseOutlineKey(key); of {

@@ -1,8 +1,6 @@
 package archive
 
 import (
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -16,7 +14,7 @@ type State struct {
 }
 
 // Load reads the state.
-func Load(db pebble.Reader) (s State, err error) {
+func Load(db pebbledb.Reader) (s State, err error) {
 	key := keys.Meta(keys.MetaArchive)
 	value, err := pebbledb.Get(db, key)
 	if err == nil && value != nil {
@@ -40,7 +38,7 @@ func Load(db pebble.Reader) (s State, err error) {
 }
 
 // Retired lists the retired objects, by name.
-func Retired(db pebble.Reader) (all []keys.Retired, err error) {
+func Retired(db pebbledb.Reader) (all []keys.Retired, err error) {
 	err = pebbledb.Each(db, []byte{keys.PrefixObject, keys.ObjectRetired}, []byte{keys.PrefixObject + 1}, func(key, value []byte) error {
 		r, err := keys.ParseRetired(key, value)
 		all = append(all, r)

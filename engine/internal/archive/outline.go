@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
@@ -13,12 +11,12 @@ import (
 	"github.com/firndb/firn/engine/record"
 )
 
-func eachOfLayer(db pebble.Reader, prefix byte, layer uint32, visit func(key, value []byte) error) error {
+func eachOfLayer(db pebbledb.Reader, prefix byte, layer uint32, visit func(key, value []byte) error) error {
 	return pebbledb.Each(db, keys.AppendLayerKey(nil, prefix, layer), keys.AppendLayerKey(nil, prefix, layer+1), visit)
 }
 
 // EachOutline visits the layers that a node has dropped, in order.
-func EachOutline(db pebble.Reader, visit func(layer uint32, o keys.Outline) error) error {
+func EachOutline(db pebbledb.Reader, visit func(layer uint32, o keys.Outline) error) error {
 	for layer := uint32(0); ; layer++ {
 		o, found, err := ReadOutline(db, layer)
 		if !found || err != nil {
@@ -31,7 +29,7 @@ func EachOutline(db pebble.Reader, visit func(layer uint32, o keys.Outline) erro
 }
 
 // ReadOutline returns the first value of a layer's outline.
-func ReadOutline(db pebble.Reader, layer uint32) (o keys.Outline, found bool, err error) {
+func ReadOutline(db pebbledb.Reader, layer uint32) (o keys.Outline, found bool, err error) {
 	key := keys.OutlineKey(layer, keys.OutlineOfLayer)
 	value, err := pebbledb.Get(db, key)
 	if value == nil || err != nil {
@@ -42,7 +40,7 @@ func ReadOutline(db pebble.Reader, layer uint32) (o keys.Outline, found bool, er
 }
 
 // EachRun visits the streams of a dropped layer, in order.
-func EachRun(db pebble.Reader, layer uint32, visit func(stream string, run *keys.OutlinedRun) error) error {
+func EachRun(db pebbledb.Reader, layer uint32, visit func(stream string, run *keys.OutlinedRun) error) error {
 	lower := keys.OutlineKey(layer, keys.OutlineOfStream)
 	return pebbledb.Each(db, lower, keys.PrefixEnd(lower), func(key, value []byte) error {
 		run, err := keys.ParseOutlinedRun(key, value)
@@ -54,7 +52,7 @@ func EachRun(db pebble.Reader, layer uint32, visit func(stream string, run *keys
 }
 
 // ReadRun returns a stream's events in a dropped layer. It moves the iterator.
-func ReadRun(it *pebble.Iterator, layer uint32, stream string) (*keys.OutlinedRun, error) {
+func ReadRun(it pebbledb.Iterator, layer uint32, stream string) (*keys.OutlinedRun, error) {
 	key := keys.RunKey(layer, stream)
 	value, err := seek(it, key)
 	if err != nil {
@@ -64,7 +62,7 @@ func ReadRun(it *pebble.Iterator, layer uint32, stream string) (*keys.OutlinedRu
 }
 
 // ReadTime returns the time of an event in a dropped layer. It moves the iterator.
-func ReadTime(it *pebble.Iterator, layer *keys.Layer, p firn.Position) (int64, error) {
+func ReadTime(it pebbledb.Iterator, layer *keys.Layer, p firn.Position) (int64, error) {
 	first := keys.ChunkStart(layer.First, p)
 	key := keys.TimesKey(layer.Number, first)
 	value, err := seek(it, key)
@@ -79,7 +77,7 @@ func ReadTime(it *pebble.Iterator, layer *keys.Layer, p firn.Position) (int64, e
 }
 
 // seek returns the value of a key that must exist.
-func seek(it *pebble.Iterator, key []byte) ([]byte, error) {
+func seek(it pebbledb.Iterator, key []byte) ([]byte, error) {
 	if it.SeekPrefixGE(key) && bytes.Equal(it.Key(), key) {
 		return it.ValueAndErr()
 	}
@@ -98,7 +96,7 @@ type Outline struct {
 }
 
 // OutlineOf reads a layer, and checks that it has each position once. visit gets each stored event.
-func OutlineOf(db pebble.Reader, layer *keys.Layer, visit func(key, stored []byte, stream string, n *record.Node, client []byte) error) (*Outline, error) {
+func OutlineOf(db pebbledb.Reader, layer *keys.Layer, visit func(key, stored []byte, stream string, n *record.Node, client []byte) error) (*Outline, error) {
 	o := &Outline{Layer: layer, Times: make([]int64, layer.Count()), Runs: map[string]*keys.OutlinedRun{}}
 	seen := make([]bool, layer.Count())
 	add := func(stream string, revision uint64, p firn.Position, micros int64) error {

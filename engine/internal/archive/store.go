@@ -8,13 +8,13 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"golang.org/x/sync/semaphore"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
 // Store reads a node's keys, and from their objects the e, o and r keys of the layers that the
@@ -23,11 +23,11 @@ import (
 // Layers move while they are read. A node has both forms of a layer at the moment when it calls
 // [Store.SetDropped], so whatever was read without such a call in between is complete.
 type Store struct {
-	local  pebble.Reader
+	local  pebbledb.Reader
 	places *places
 	remote *remote // nil: reading an object is an error
 	cache  *cache
-	caller context.Context // see [Store.For]; a pebble.Reader has no other way to get it
+	caller context.Context // see [Store.For]; a pebbledb.Reader has no other way to get it
 }
 
 type places struct {
@@ -50,7 +50,7 @@ type Options struct {
 }
 
 // Open returns the store of a node. Its requests end with ctx.
-func Open(ctx context.Context, db pebble.Reader, o Options) (*Store, error) {
+func Open(ctx context.Context, db pebbledb.Reader, o Options) (*Store, error) {
 	s, err := Local(db)
 	if err != nil {
 		return nil, err
@@ -64,7 +64,7 @@ func Open(ctx context.Context, db pebble.Reader, o Options) (*Store, error) {
 }
 
 // Local returns a store that never reads an object.
-func Local(db pebble.Reader) (*Store, error) {
+func Local(db pebbledb.Reader) (*Store, error) {
 	s := &Store{local: db, places: new(places), caller: context.Background()}
 	s.SetObjects(nil)
 	return s, EachOutline(db, func(layer uint32, _ keys.Outline) error {
@@ -77,7 +77,7 @@ func Local(db pebble.Reader) (*Store, error) {
 func (s *Store) Offline() *Store { return s.OfflineThrough(s.local) }
 
 // OfflineThrough is Offline with another reader of the node's keys.
-func (s *Store) OfflineThrough(local pebble.Reader) *Store {
+func (s *Store) OfflineThrough(local pebbledb.Reader) *Store {
 	return &Store{local: local, places: s.places, caller: s.caller}
 }
 
@@ -101,7 +101,7 @@ func (s *Store) SetDropped(layers uint32) {
 }
 
 // Dropped returns how many of the oldest layers a reader takes from their objects.
-func Dropped(db pebble.Reader) uint32 {
+func Dropped(db pebbledb.Reader) uint32 {
 	if s, ok := db.(*Store); ok {
 		return uint32(s.places.dropped.Load())
 	}
@@ -110,7 +110,7 @@ func Dropped(db pebble.Reader) uint32 {
 
 // NewLocalIter returns an iterator over all local keys. It has the outlines of the first layers,
 // as many as dropped, and the events of all others.
-func NewLocalIter(db pebble.Reader) (it *pebble.Iterator, dropped uint32, err error) {
+func NewLocalIter(db pebbledb.Reader) (it pebbledb.Iterator, dropped uint32, err error) {
 	s, ok := db.(*Store)
 	if !ok {
 		it, err = db.NewIter(nil)
@@ -143,7 +143,7 @@ func (s *Store) table(layer uint32) (*table, error) {
 }
 
 // WholeLayer returns the reader with which to read all of a layer. It gets an object in one request.
-func (s *Store) WholeLayer(layer uint32) pebble.Reader {
+func (s *Store) WholeLayer(layer uint32) pebbledb.Reader {
 	if layer < Dropped(s) {
 		if t, err := s.table(layer); err == nil {
 			t.whole = true
@@ -153,7 +153,7 @@ func (s *Store) WholeLayer(layer uint32) pebble.Reader {
 	return s
 }
 
-// Get implements pebble.Reader.
+// Get implements pebbledb.Reader.
 func (s *Store) Get(key []byte) ([]byte, io.Closer, error) {
 	layer, byLayer := layerOf(key)
 	for {
@@ -176,9 +176,12 @@ func staysLocal(key []byte) bool {
 	return ok && keys.StaysLocal(string(stream))
 }
 
-// NewIter implements pebble.Reader.
-func (s *Store) NewIter(o *pebble.IterOptions) (*pebble.Iterator, error) {
-	layer, byLayer := layerOf(o.GetLowerBound())
+// NewIter implements pebbledb.Reader.
+func (s *Store) NewIter(o *pebbledb.IterOptions) (pebbledb.Iterator, error) {
+	if o == nil {
+		return s.local.NewIter(nil)
+	}
+	layer, byLayer := layerOf(o.LowerBound)
 	if !byLayer || o.UpperBound == nil || bytes.Compare(o.UpperBound, keys.AppendLayerKey(nil, o.LowerBound[0], layer+1)) > 0 {
 		return s.local.NewIter(o)
 	}
@@ -199,12 +202,7 @@ func (s *Store) NewIter(o *pebble.IterOptions) (*pebble.Iterator, error) {
 	}
 }
 
-// NewIterWithContext implements pebble.Reader.
-func (s *Store) NewIterWithContext(_ context.Context, o *pebble.IterOptions) (*pebble.Iterator, error) {
-	return s.NewIter(o)
-}
-
-// Close implements pebble.Reader. It leaves the local reader open.
+// Close implements pebbledb.Reader. It leaves the local reader open.
 func (*Store) Close() error { return nil }
 
 // CleanCache removes the pages of objects that this node no longer reads.

@@ -6,14 +6,13 @@ import (
 	"context"
 	"io"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
-// table is the content of an object, as a pebble.Reader for one goroutine. It holds the pages of
+// table is the content of an object, as a pebbledb.Reader for one goroutine. It holds the pages of
 // its last request, so it does not depend on the cache.
 type table struct {
 	object command.Object
@@ -98,17 +97,13 @@ func (t *table) Stat() (vfs.FileInfo, error) { return tableInfo{bytes: tableByte
 
 func (*table) Close() error { return nil }
 
-func (t *table) NewIter(o *pebble.IterOptions) (*pebble.Iterator, error) {
+func (t *table) NewIter(o *pebbledb.IterOptions) (pebbledb.Iterator, error) {
 	t.err = nil
 	it, err := pebbledb.NewExternalIter(t, o)
 	if err != nil {
 		return nil, cmp.Or(t.err, err)
 	}
 	return it, nil
-}
-
-func (t *table) NewIterWithContext(_ context.Context, o *pebble.IterOptions) (*pebble.Iterator, error) {
-	return t.NewIter(o)
 }
 
 func (t *table) Get(key []byte) ([]byte, io.Closer, error) {
@@ -122,5 +117,5 @@ func (t *table) Get(key []byte) ([]byte, io.Closer, error) {
 			return value, it, nil
 		}
 	}
-	return nil, nil, cmp.Or(err, it.Close(), pebble.ErrNotFound)
+	return nil, nil, cmp.Or(err, it.Close(), pebbledb.ErrNotFound)
 }

@@ -3,8 +3,7 @@ package archive
 import (
 	"context"
 
-	"github.com/cockroachdb/pebble/v2"
-
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/internal/archivewait"
 )
 
@@ -20,7 +19,7 @@ func (s *Store) For(ctx context.Context) *Store {
 
 // BeginWait is for a reader of db that may wait while another one reads a layer. It announces the
 // wait if the layer is in the bucket, and returns the context that cancels it.
-func BeginWait(db pebble.Reader, layer uint32) (_ context.Context, end func(), err error) {
+func BeginWait(db pebbledb.Reader, layer uint32) (_ context.Context, end func(), err error) {
 	ctx := context.Background()
 	if s, ok := db.(*Store); ok && layer < Dropped(s) {
 		ctx = s.caller

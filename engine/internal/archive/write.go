@@ -7,8 +7,6 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -24,7 +22,7 @@ type Edits struct {
 }
 
 // SweptIn returns [Edits.Kept] for a dropped layer, as far as the node has swept it.
-func SweptIn(db pebble.Reader, layer uint32) (map[string]uint64, error) {
+func SweptIn(db pebbledb.Reader, layer uint32) (map[string]uint64, error) {
 	kept := map[string]uint64{}
 	return kept, EachRun(db, layer, func(stream string, run *keys.OutlinedRun) error {
 		if run.Removed > 0 {
@@ -36,7 +34,7 @@ func SweptIn(db pebble.Reader, layer uint32) (map[string]uint64, error) {
 
 // Copy calls set with a layer's e, o and r keys after some edits, in order. It checks the layer on
 // the way, and returns the number of removed events. Their digests and ids are not kept.
-func Copy(from pebble.Reader, layer *keys.Layer, edits Edits, set func(key, value []byte) error) (removed uint32, err error) {
+func Copy(from pebbledb.Reader, layer *keys.Layer, edits Edits, set func(key, value []byte) error) (removed uint32, err error) {
 	remnants := map[string]*keys.Removed{}
 	err = layers.EachRemoved(from, layer.Number, func(stream string, r *keys.Removed) error {
 		r.ForgetDigests()
@@ -75,7 +73,7 @@ func Copy(from pebble.Reader, layer *keys.Layer, edits Edits, set func(key, valu
 }
 
 // Write writes the object of a layer. The result has no Name and no Through.
-func Write(to io.Writer, from pebble.Reader, layer *keys.Layer, edits Edits) (command.Object, error) {
+func Write(to io.Writer, from pebbledb.Reader, layer *keys.Layer, edits Edits) (command.Object, error) {
 	pages := &pageWriter{to: to, id: rand.Uint64()}
 	table := pebbledb.NewExternalWriter(pages)
 	removed, err := Copy(from, layer, edits, table.Set)
@@ -85,10 +83,10 @@ func Write(to io.Writer, from pebble.Reader, layer *keys.Layer, edits Edits) (co
 	if err := pages.endPage(); err != nil {
 		return command.Object{}, err
 	}
-	written, err := table.Metadata()
+	written, err := table.Written()
 	if err != nil {
 		return command.Object{}, err
 	}
-	data := int64(written.Properties.DataSize)
+	data := written.DataBytes
 	return command.Object{ID: pages.id, Bytes: pages.bytes, IndexAt: data + data/contentBytes*sumBytes, Removed: removed}, nil
 }

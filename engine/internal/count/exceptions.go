@@ -6,8 +6,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
@@ -37,12 +35,12 @@ type exceptionSearch struct {
 	layer  *keys.Layer
 	budget int
 
-	events *pebble.Iterator
+	events pebbledb.Iterator
 	found  []exception
 }
 
 // find returns the exceptions by position. db must show the store at one moment.
-func (s *exceptionSearch) find(db pebble.Reader, m *majority) (_ []exception, err error) {
+func (s *exceptionSearch) find(db pebbledb.Reader, m *majority) (_ []exception, err error) {
 	if s.events, err = pebbledb.LayerIter(db, keys.PrefixEvent, s.layer.Number); err != nil {
 		return nil, err
 	}
@@ -113,7 +111,7 @@ func (s *exceptionSearch) addRange(lower, upper []byte) error {
 
 // addChanged adds the streams with a prefix that have a life. Lives and events each skip to the
 // other's next stream.
-func (s *exceptionSearch) addChanged(db pebble.Reader, prefix string) error {
+func (s *exceptionSearch) addChanged(db pebbledb.Reader, prefix string) error {
 	lives, err := pebbledb.PrefixIter(db, keys.PrefixLife)
 	if err != nil {
 		return err

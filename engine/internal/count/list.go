@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"sort"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/archive"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -53,7 +51,7 @@ func listView(v *layers.View, within lookup.Positions, visit visitor) error {
 	return nil
 }
 
-func listChunks(db pebble.Reader, layer *keys.Layer, within lookup.Positions, visit visitor) error {
+func listChunks(db pebbledb.Reader, layer *keys.Layer, within lookup.Positions, visit visitor) error {
 	for p := within.From; p <= within.To; {
 		chunk, err := layers.ReadChunk(db, layer, p)
 		if err != nil {
@@ -70,7 +68,7 @@ func listChunks(db pebble.Reader, layer *keys.Layer, within lookup.Positions, vi
 	return nil
 }
 
-func listOutline(it *pebble.Iterator, layer *keys.Layer, within lookup.Positions, visit visitor) error {
+func listOutline(it pebbledb.Iterator, layer *keys.Layer, within lookup.Positions, visit visitor) error {
 	prefix, listed := keys.OutlineKey(layer.Number, keys.OutlineOfStream), 0
 	for ok := it.SeekGE(prefix); ok && bytes.HasPrefix(it.Key(), prefix); ok = it.Next() {
 		value, err := it.ValueAndErr()

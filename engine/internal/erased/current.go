@@ -3,16 +3,15 @@ package erased
 import (
 	"bytes"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 )
 
 // Load returns the positions up to head that have an x key.
-func Load(db pebble.Reader, head firn.Position) (lookup.PositionSet, error) {
+func Load(db pebbledb.Reader, head firn.Position) (lookup.PositionSet, error) {
 	var all []firn.Position
 	err := Each(db, 1, head, func(r Replacement) error {
 		all = append(all, r.Node.Position)
@@ -23,7 +22,7 @@ func Load(db pebble.Reader, head firn.Position) (lookup.PositionSet, error) {
 
 // Pending returns the newest replacement of an event, or nil if it has no x key. The iterator
 // must have no bounds.
-func Pending(it *pebble.Iterator, p firn.Position) ([]byte, error) {
+func Pending(it pebbledb.Iterator, p firn.Position) ([]byte, error) {
 	if !it.SeekLT(appendPrefix(nil, p+1)) || !bytes.HasPrefix(it.Key(), appendPrefix(nil, p)) {
 		return nil, it.Error()
 	}

@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"encoding/binary"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/pebbledb"
@@ -74,7 +72,7 @@ func Parse(key, value []byte) (Replacement, error) {
 	return r, nil
 }
 
-func parseAt(it *pebble.Iterator) (Replacement, error) {
+func parseAt(it pebbledb.Iterator) (Replacement, error) {
 	value, err := it.ValueAndErr()
 	if err != nil {
 		return Replacement{}, err
@@ -84,8 +82,8 @@ func parseAt(it *pebble.Iterator) (Replacement, error) {
 
 // Each visits the replacements of the events from first to last, in order of position. Of
 // one event the oldest comes first.
-func Each(db pebble.Reader, first, last firn.Position, visit func(Replacement) error) error {
-	it, err := db.NewIter(&pebble.IterOptions{LowerBound: appendPrefix(nil, first), UpperBound: appendPrefix(nil, last+1)})
+func Each(db pebbledb.Reader, first, last firn.Position, visit func(Replacement) error) error {
+	it, err := db.NewIter(&pebbledb.IterOptions{LowerBound: appendPrefix(nil, first), UpperBound: appendPrefix(nil, last+1)})
 	if err != nil {
 		return err
 	}
@@ -105,18 +103,18 @@ func Each(db pebble.Reader, first, last firn.Position, visit func(Replacement) e
 // Cut removes the replacements of the events after a position. Earlier events stay erased. The
 // positions after the cut are used again, so their replacements get steps up to it, in the
 // same order. Otherwise they would win over those of a later erasure.
-func Cut(db pebble.Reader, b *pebble.Batch, to firn.Position) error {
+func Cut(db pebbledb.Reader, b pebbledb.Batch, to firn.Position) error {
 	var versions []Replacement // of one event
 	renumber := func() (err error) {
 		for i := 0; i < len(versions) && err == nil; i++ {
 			r, newer := &versions[i], firn.Position(len(versions)-1-i)
 			r.Step = min(r.Step, to-min(to, newer))
-			err = b.Set(r.Key(), r.Value(), nil)
+			err = b.Set(r.Key(), r.Value())
 		}
 		versions = versions[:0]
 		return err
 	}
-	if err := b.DeleteRange([]byte{keys.PrefixErased}, []byte{keys.PrefixErased + 1}, nil); err != nil {
+	if err := b.DeleteRange([]byte{keys.PrefixErased}, []byte{keys.PrefixErased + 1}); err != nil {
 		return err
 	}
 	err := Each(db, 1, to, func(r Replacement) (err error) {
@@ -134,7 +132,7 @@ func Cut(db pebble.Reader, b *pebble.Batch, to firn.Position) error {
 
 // Growth returns how many bytes the records have gained by this node's rewrites, modulo 2⁶⁴.
 // The store's total is replicated, and so does not know of them.
-func Growth(db pebble.Reader) (uint64, error) {
+func Growth(db pebbledb.Reader) (uint64, error) {
 	key := keys.Meta(keys.MetaResized)
 	value, err := pebbledb.Get(db, key)
 	if err != nil || value == nil {

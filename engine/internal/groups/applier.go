@@ -4,11 +4,10 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
 // Limits for a Settle command.
@@ -42,11 +41,11 @@ func (a *Applier) CheckDefinition(body []byte, exists bool) error {
 
 // Define creates the progress of a new group, and removes everything of a
 // deleted one.
-func (a *Applier) Define(b *pebble.Batch, v *keys.Definition) error {
+func (a *Applier) Define(b pebbledb.Batch, v *keys.Definition) error {
 	if len(v.Body) == 0 {
 		a.All = a.All.Without(v.Name)
 		from := appendPrefix(nil, v.Name)
-		return b.DeleteRange(from, keys.PrefixEnd(from), nil)
+		return b.DeleteRange(from, keys.PrefixEnd(from))
 	}
 	if _, found := a.All.Find(v.Name); found {
 		return nil
@@ -79,15 +78,15 @@ func beginning(body []byte) (firn.Position, error) {
 	return fields.After, nil
 }
 
-func (a *Applier) putProgress(b *pebble.Batch, g *Progress) error {
+func (a *Applier) putProgress(b pebbledb.Batch, g *Progress) error {
 	a.All = a.All.With(g)
 	a.value = g.Append(a.value[:0])
-	return b.Set(ProgressKey(g.Name), a.value, nil)
+	return b.Set(ProgressKey(g.Name), a.value)
 }
 
 // Settle judges a step of a group and writes it. It reads no keys, because the
 // step contains everything that it removes.
-func (a *Applier) Settle(b *pebble.Batch, item *command.Settle, head firn.Position, version uint64) error {
+func (a *Applier) Settle(b pebbledb.Batch, item *command.Settle, head firn.Position, version uint64) error {
 	i, found := a.All.Find(string(item.Group))
 	if !found {
 		return firn.Errorf(firn.ErrNotFound, "there is no group %.128q", item.Group)
@@ -183,41 +182,41 @@ func checkSettle(before *Progress, item *command.Settle, head firn.Position, ver
 
 // rewind removes all asides except those parked at or below a position. Their h
 // and t keys remain, see keys.go.
-func rewind(b *pebble.Batch, group string, to firn.Position) error {
+func rewind(b pebbledb.Batch, group string, to firn.Position) error {
 	due := appendAsidePrefix(nil, group, command.AsideDue)
-	if err := b.DeleteRange(due, keys.PrefixEnd(due), nil); err != nil {
+	if err := b.DeleteRange(due, keys.PrefixEnd(due)); err != nil {
 		return err
 	}
 	after := AppendAsideKey(nil, group, command.AsideParked, to+1, "")
-	return b.DeleteRange(after, keys.PrefixEnd(appendAsidePrefix(nil, group, command.AsideParked)), nil)
+	return b.DeleteRange(after, keys.PrefixEnd(appendAsidePrefix(nil, group, command.AsideParked)))
 }
 
-func (a *Applier) removeAside(b *pebble.Batch, group string, s *command.Aside) error {
+func (a *Applier) removeAside(b pebbledb.Batch, group string, s *command.Aside) error {
 	a.key = AppendAsideKey(a.key[:0], group, s.State, s.Position, s.Stream)
-	err := b.Delete(a.key, nil)
+	err := b.Delete(a.key)
 	if err == nil && s.State == command.AsideDue {
 		a.key = AppendDueKey(a.key[:0], group, s.Due, s.Position, s.Stream)
-		err = b.Delete(a.key, nil)
+		err = b.Delete(a.key)
 	}
 	if err == nil && s.Holds {
 		a.key = AppendHolderKey(a.key[:0], group, s.Stream)
-		err = b.Delete(a.key, nil)
+		err = b.Delete(a.key)
 	}
 	return err
 }
 
-func (a *Applier) addAside(b *pebble.Batch, group string, s *command.Aside) error {
+func (a *Applier) addAside(b pebbledb.Batch, group string, s *command.Aside) error {
 	a.key = AppendAsideKey(a.key[:0], group, s.State, s.Position, s.Stream)
 	a.value = AppendAside(a.value[:0], s)
-	err := b.Set(a.key, a.value, nil)
+	err := b.Set(a.key, a.value)
 	if err == nil && s.State == command.AsideDue {
 		a.key = AppendDueKey(a.key[:0], group, s.Due, s.Position, s.Stream)
-		err = b.Set(a.key, []byte{keys.ValueVersion}, nil)
+		err = b.Set(a.key, []byte{keys.ValueVersion})
 	}
 	if err == nil && s.Holds {
 		a.key = AppendHolderKey(a.key[:0], group, s.Stream)
 		a.value = AppendHolder(a.value[:0], s)
-		err = b.Set(a.key, a.value, nil)
+		err = b.Set(a.key, a.value)
 	}
 	return err
 }

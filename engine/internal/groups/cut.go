@@ -3,8 +3,6 @@ package groups
 import (
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -23,7 +21,7 @@ type savedGroup struct {
 }
 
 // Save reads the groups of a store.
-func Save(db pebble.Reader) (*Saved, error) {
+func Save(db pebbledb.Reader) (*Saved, error) {
 	found := &Saved{groups: map[string]savedGroup{}}
 	value, err := pebbledb.Get(db, keys.Meta(keys.MetaApplied))
 	if err != nil || value == nil {
@@ -82,7 +80,7 @@ func (s *Saved) ForgetReasons(lost func(firn.Position) (bool, error)) error {
 // Cut replaces the keys of all groups by those of the groups that exist at a position.
 // created has the definition that created each of them. A group gets its progress in
 // saved, or without saved its progress in db, limited to the position.
-func Cut(db pebble.Reader, b *pebble.Batch, to firn.Position, created []keys.Definition, saved *Saved) error {
+func Cut(db pebbledb.Reader, b pebbledb.Batch, to firn.Position, created []keys.Definition, saved *Saved) error {
 	bounded := saved == nil
 	if bounded {
 		var err error
@@ -92,7 +90,7 @@ func Cut(db pebble.Reader, b *pebble.Batch, to firn.Position, created []keys.Def
 	} else if saved.at > to {
 		return firn.Errorf(firn.ErrInvalid, "the groups are those of position %d, which is behind %d", saved.at, to)
 	}
-	if err := b.DeleteRange([]byte{keys.PrefixGroup}, []byte{keys.PrefixGroup + 1}, nil); err != nil {
+	if err := b.DeleteRange([]byte{keys.PrefixGroup}, []byte{keys.PrefixGroup + 1}); err != nil {
 		return err
 	}
 	var a Applier
@@ -125,7 +123,7 @@ func (g *savedGroup) bound(to firn.Position) {
 }
 
 // restore writes a group, and counts its asides again.
-func (a *Applier) restore(b *pebble.Batch, g *savedGroup) error {
+func (a *Applier) restore(b pebbledb.Batch, g *savedGroup) error {
 	p := *g.progress
 	p.Counts = command.Counts{}
 	for i := range g.asides {

@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"errors"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/pebbledb"
@@ -15,7 +13,7 @@ import (
 // because a reason often quotes the event. Each node does so by itself: Applier never
 // reads a reason.
 type Eraser struct {
-	DB          *pebble.DB
+	DB          pebbledb.DB
 	Lost        func(*command.Aside) (bool, error) // whether its event is gone or erased
 	Exclusively func(func() error) error           // runs a function while no batch is committed
 }
@@ -31,7 +29,7 @@ func (e *Eraser) Step(group string, from []byte) (next []byte, err error) {
 	if from == nil {
 		from = prefix
 	}
-	it, err := e.DB.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: keys.PrefixEnd(prefix)})
+	it, err := e.DB.NewIter(&pebbledb.IterOptions{LowerBound: from, UpperBound: keys.PrefixEnd(prefix)})
 	if err != nil {
 		return nil, err
 	}
@@ -80,6 +78,6 @@ func (e *Eraser) forgetReason(key []byte) error {
 			return err
 		}
 		a.Reason = nil
-		return e.DB.Set(key, AppendAside(nil, &a), pebble.NoSync)
+		return e.DB.Set(key, AppendAside(nil, &a))
 	})
 }

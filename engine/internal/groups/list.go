@@ -4,8 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/pebbledb"
@@ -39,7 +37,7 @@ func (g List) Without(name string) List {
 }
 
 // Load reads the progress of the defined groups, which must be sorted by name.
-func Load(db pebble.Reader, defined []keys.Definition) (all List, err error) {
+func Load(db pebbledb.Reader, defined []keys.Definition) (all List, err error) {
 	for _, d := range defined {
 		key := ProgressKey(d.Name)
 		value, err := pebbledb.Get(db, key)

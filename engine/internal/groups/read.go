@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -14,7 +12,7 @@ import (
 )
 
 // HeldBy returns the aside that holds a stream, if there is one.
-func HeldBy(db pebble.Reader, group, stream string) (holder command.Aside, found bool, err error) {
+func HeldBy(db pebbledb.Reader, group, stream string) (holder command.Aside, found bool, err error) {
 	key := AppendHolderKey(nil, group, stream)
 	value, err := pebbledb.Get(db, key)
 	if value == nil || err != nil {
@@ -28,7 +26,7 @@ func HeldBy(db pebble.Reader, group, stream string) (holder command.Aside, found
 	return holder, found && holder.Holds, err
 }
 
-func aside(db pebble.Reader, key []byte) (a command.Aside, found bool, err error) {
+func aside(db pebbledb.Reader, key []byte) (a command.Aside, found bool, err error) {
 	value, err := pebbledb.Get(db, key)
 	if value == nil || err != nil {
 		return a, false, pebbledb.WrapDamage(err)
@@ -46,7 +44,7 @@ type Page struct {
 
 // Asides returns at most limit of a group's asides in a state, in order of
 // position. from is nil, or the Next of an earlier page.
-func Asides(db pebble.Reader, group string, state command.AsideState, from []byte, limit int) (page Page, err error) {
+func Asides(db pebbledb.Reader, group string, state command.AsideState, from []byte, limit int) (page Page, err error) {
 	lower := appendAsidePrefix(nil, group, state)
 	err = fill(db, &page, lower, keys.PrefixEnd(lower), from, limit, func(key, value []byte) error {
 		a, err := ParseAside(key, value)
@@ -63,7 +61,7 @@ func AsidesFrom(group string, state command.AsideState, p firn.Position) []byte 
 
 // AsidesDue returns at most limit of a group's asides that are due at a moment,
 // in order of their time.
-func AsidesDue(db pebble.Reader, group string, at time.Time, from []byte, limit int) (page Page, err error) {
+func AsidesDue(db pebbledb.Reader, group string, at time.Time, from []byte, limit int) (page Page, err error) {
 	lower := append(appendPrefix(nil, group), kindDue)
 	upper := AppendDueKey(nil, group, uint64(record.Micros(at))+1, 0, "")
 	err = fill(db, &page, lower, upper, from, limit, func(key, _ []byte) error {
@@ -84,7 +82,7 @@ func AsidesDue(db pebble.Reader, group string, at time.Time, from []byte, limit 
 
 // NextDue returns when the next aside after a moment is due. ok is false if
 // there is none.
-func NextDue(db pebble.Reader, group string, after time.Time) (due time.Time, ok bool, err error) {
+func NextDue(db pebbledb.Reader, group string, after time.Time) (due time.Time, ok bool, err error) {
 	prefix := append(appendPrefix(nil, group), kindDue)
 	it, err := pebbledb.PrefixIter(db, keys.PrefixGroup)
 	if err != nil {
@@ -102,11 +100,11 @@ func NextDue(db pebble.Reader, group string, after time.Time) (due time.Time, ok
 }
 
 // fill visits at most limit keys of a range.
-func fill(db pebble.Reader, page *Page, lower, upper, from []byte, limit int, visit func(key, value []byte) error) error {
+func fill(db pebbledb.Reader, page *Page, lower, upper, from []byte, limit int, visit func(key, value []byte) error) error {
 	if from != nil {
 		lower = from
 	}
-	it, err := db.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
+	it, err := db.NewIter(&pebbledb.IterOptions{LowerBound: lower, UpperBound: upper})
 	if err != nil {
 		return err
 	}

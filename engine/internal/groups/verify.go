@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -27,13 +25,13 @@ type Verifier interface {
 
 type checker struct {
 	Verifier
-	db   pebble.Reader
+	db   pebbledb.Reader
 	head firn.Position
 }
 
 // Verify checks the keys of the defined groups, which must be sorted by name, and that no
 // other group has keys.
-func Verify(report Verifier, db pebble.Reader, head firn.Position, defined []keys.Definition) error {
+func Verify(report Verifier, db pebbledb.Reader, head firn.Position, defined []keys.Definition) error {
 	v := &checker{report, db, head}
 	lower := []byte{keys.PrefixGroup}
 	for i := range defined {

@@ -1,10 +1,6 @@
 package ingest
 
 import (
-	"errors"
-
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 )
@@ -22,13 +18,13 @@ func (w *Writer) Hooks() pebbledb.Hooks {
 	return pebbledb.Hooks{Begin: w.flushBegins, BeforeWrite: w.beforeFlushWrites, End: w.flushEnds, Checkpoint: w.checkpointBegins}
 }
 
-func (w *Writer) flushBegins(info pebble.FlushInfo) {
+func (w *Writer) flushBegins(memTables int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	// Replacing tables cancels a flush, and Pebble starts it again. With the same memtables
 	// it needs no further events. Saving those could cancel it again and again.
-	if !w.flush.running || w.flush.memTables != info.Input {
-		w.flush.running, w.flush.memTables, w.flush.needs = true, info.Input, w.open
+	if !w.flush.running || w.flush.memTables != memTables {
+		w.flush.running, w.flush.memTables, w.flush.needs = true, memTables, w.open
 	}
 }
 
@@ -46,8 +42,8 @@ func (w *Writer) beforeFlushWrites() error {
 	return nil
 }
 
-func (w *Writer) flushEnds(info pebble.FlushInfo) {
-	if errors.Is(info.Err, pebble.ErrCancelledCompaction) {
+func (w *Writer) flushEnds(cancelled bool) {
+	if cancelled {
 		return
 	}
 	w.mu.Lock()
@@ -64,7 +60,7 @@ const (
 
 // WaitForRoom is called before a batch is committed. It waits while too much is in memory
 // because the disk does not keep up.
-func (w *Writer) WaitForRoom(b *pebble.Batch) error {
+func (w *Writer) WaitForRoom(b pebbledb.Batch) error {
 	for {
 		room := w.reserve(b.Len() + int(b.Count())*keyOverhead)
 		if room == nil {

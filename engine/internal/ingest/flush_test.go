@@ -3,8 +3,6 @@ package ingest
 import (
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn/engine/internal/layers"
 )
 
@@ -12,7 +10,7 @@ func TestBatchesWaitForTheDisk(t *testing.T) {
 	w := New(nil, "", nil)
 	large := &layers.View{Bytes: layerBytesMax + 1}
 	w.open = large
-	w.flushBegins(pebble.FlushInfo{Input: 1})
+	w.flushBegins(1)
 	if w.reserve(backlogBytesMax+1) != nil {
 		t.Fatal("a single layer or batch waits")
 	}
@@ -20,7 +18,7 @@ func TestBatchesWaitForTheDisk(t *testing.T) {
 	if room == nil {
 		t.Fatal("memtables grow without a limit during a flush")
 	}
-	w.flushEnds(pebble.FlushInfo{})
+	w.flushEnds(false)
 	<-room
 	if w.reserve(1) != nil {
 		t.Fatal("a batch waits after the flush")
@@ -35,10 +33,10 @@ func TestRestartedFlushNeedsTheEventsOfItsMemTables(t *testing.T) {
 	for memTables, want := range map[int]uint32{1: 1, 2: 2} {
 		w := New(nil, "", nil)
 		w.open = &layers.View{Layer: 1}
-		w.flushBegins(pebble.FlushInfo{Input: 1})
+		w.flushBegins(1)
 		w.open = &layers.View{Layer: 2}
-		w.flushEnds(pebble.FlushInfo{Err: pebble.ErrCancelledCompaction})
-		w.flushBegins(pebble.FlushInfo{Input: memTables})
+		w.flushEnds(true)
+		w.flushBegins(memTables)
 		if got := w.flush.needs.Layer; got != want {
 			t.Errorf("with %d memtables the flush needs layer %d, want %d", memTables, got, want)
 		}

@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
@@ -74,7 +72,7 @@ func (w *Writer) saveSealed(last uint32) error {
 // saveOpen saves the new events of the open layer.
 func (w *Writer) saveOpen(open *layers.View) error {
 	err := w.save([]*layers.View{open}, w.saved, false)
-	if pebble.IsCorruptionError(err) { // in an earlier table of this layer, whose events are all in memory
+	if pebbledb.IsCorruption(err) { // in an earlier table of this layer, whose events are all in memory
 		err = w.save([]*layers.View{open}, open.First, true)
 	}
 	return err
@@ -98,18 +96,18 @@ func (w *Writer) save(views []*layers.View, from firn.Position, replace bool) er
 		return err
 	}
 	defer w.ingesting.release()
-	var stats pebble.IngestOperationStats
+	var overlappedMemTable bool
 	var err error
 	if replace {
-		span := pebble.KeyRange{Start: keys.AppendLayerKey(nil, keys.PrefixEvent, views[0].Layer), End: []byte{keys.PrefixEvent + 1}}
-		stats, err = w.db.IngestAndExcise(context.Background(), paths, nil, nil, span)
+		span := pebbledb.KeyRange{Start: keys.AppendLayerKey(nil, keys.PrefixEvent, views[0].Layer), End: []byte{keys.PrefixEvent + 1}}
+		overlappedMemTable, err = w.db.IngestAndExcise(context.Background(), paths, span)
 	} else {
-		stats, err = w.db.IngestWithStats(context.Background(), paths)
+		overlappedMemTable, err = w.db.Ingest(context.Background(), paths)
 	}
 	if err != nil {
 		return err
 	}
-	if stats.MemtableOverlappingFiles > 0 { // rule 4
+	if overlappedMemTable { // rule 4
 		return errors.New("a batch has changed events of a layer that was not saved yet")
 	}
 	w.saved = views[len(views)-1].End()

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
@@ -22,7 +21,7 @@ func (w *Writer) writeTable(v *layers.View, from firn.Position) (path string, er
 	if err != nil {
 		return "", err
 	}
-	table := pebbledb.NewTableWriter(w.db, diskfs.SyncGradually(file), blockSizes(v))
+	table := w.db.NewTableWriter(diskfs.SyncGradually(file), blockSizes(v))
 	return path, cmp.Or(writeEvents(table, v, from), table.Close())
 }
 
@@ -43,7 +42,7 @@ func blockSizes(v *layers.View) pebbledb.BlockSizes {
 	return pebbledb.LargeBlocks
 }
 
-func writeEvents(table *sstable.Writer, v *layers.View, from firn.Position) error {
+func writeEvents(table pebbledb.TableWriter, v *layers.View, from firn.Position) error {
 	var key []byte
 	var records []layers.Record
 	for places := range slices.Chunk(v.KeyOrder(int(from-v.First)), layers.PrefetchRecords) {

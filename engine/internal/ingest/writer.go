@@ -5,7 +5,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
@@ -19,7 +18,7 @@ type Writer struct {
 	fs      vfs.FS
 	dir     string // for tables that are being written
 	failure *pebbledb.Failure
-	db      *pebble.DB
+	db      pebbledb.DB
 	wake    chan struct{} // a layer was sealed
 	closed  chan struct{}
 
@@ -52,7 +51,7 @@ func New(fs vfs.FS, dir string, failure *pebbledb.Failure) *Writer {
 // Start begins the work on a store whose open layer was just read. ahead says that the
 // store has events after those of open. They are removed, because after a recovery other
 // events may get their positions.
-func (w *Writer) Start(db *pebble.DB, open *layers.View, ahead bool) error {
+func (w *Writer) Start(db pebbledb.DB, open *layers.View, ahead bool) error {
 	w.db, w.saved = db, open.End()
 	if err := w.fs.RemoveAll(w.dir); err != nil {
 		return err

@@ -5,8 +5,6 @@ import (
 	"context"
 	"encoding/binary"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/pebbledb"
@@ -22,7 +20,7 @@ import (
 // Integers of fixed size are big-endian. Only the last record may be cut off.
 
 // Page answers a question with about most bytes. db has the layers before open.
-func Page(db pebble.Reader, open uint32, question []byte, most int) (answer []byte, err error) {
+func Page(db pebbledb.Reader, open uint32, question []byte, most int) (answer []byte, err error) {
 	if len(question) < 8 {
 		return nil, firn.Errorf(firn.ErrInvalid, "a question of %d bytes for a layer", len(question))
 	}

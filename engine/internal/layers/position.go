@@ -3,8 +3,6 @@ package layers
 import (
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/pebbledb"
@@ -25,7 +23,7 @@ func Find(sealed []keys.Layer, p firn.Position) (*keys.Layer, bool) {
 }
 
 // ReadChunk reads the chunk of a sealed layer that covers a position.
-func ReadChunk(db pebble.Reader, s *keys.Layer, p firn.Position) (*keys.Chunk, error) {
+func ReadChunk(db pebbledb.Reader, s *keys.Layer, p firn.Position) (*keys.Chunk, error) {
 	key := keys.AppendChunkKey(nil, s.Number, keys.ChunkStart(s.First, p))
 	value, err := pebbledb.Get(db, key)
 	if err != nil {
@@ -46,7 +44,7 @@ func ReadChunk(db pebble.Reader, s *keys.Layer, p firn.Position) (*keys.Chunk, e
 const IDsPartRoom = 1200
 
 // ReadIDs appends the entries of one part of a sealed layer's table of ids.
-func ReadIDs(dst []keys.IDEntry, db pebble.Reader, layer uint32, part uint16) ([]keys.IDEntry, error) {
+func ReadIDs(dst []keys.IDEntry, db pebbledb.Reader, layer uint32, part uint16) ([]keys.IDEntry, error) {
 	key := keys.AppendIDsKey(nil, layer, part)
 	value, err := pebbledb.Get(db, key)
 	if err != nil {

@@ -5,8 +5,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/pebbledb"
@@ -16,8 +14,8 @@ import (
 // ReadSealed reads a sealed layer in one scan. It verifies every record's node
 // part against its key, and that no position is missing, except those of
 // removed events.
-func ReadSealed(db pebble.Reader, s *keys.Layer) (*View, error) {
-	if store, ok := db.(interface{ WholeLayer(uint32) pebble.Reader }); ok { // see package archive
+func ReadSealed(db pebbledb.Reader, s *keys.Layer) (*View, error) {
+	if store, ok := db.(interface{ WholeLayer(uint32) pebbledb.Reader }); ok { // see package archive
 		db = store.WholeLayer(s.Number)
 	}
 	return readSealed(scanOf(db), db, s)
@@ -25,7 +23,7 @@ func ReadSealed(db pebble.Reader, s *keys.Layer) (*View, error) {
 
 // ReadDirect is ReadSealed from the layer that table uses. If the table ends early, positions are
 // missing. So only ReadSealed can say what an error means.
-func ReadDirect(table *pebbledb.DirectReader, db pebble.Reader, s *keys.Layer) (*View, error) {
+func ReadDirect(table pebbledb.DirectReader, db pebbledb.Reader, s *keys.Layer) (*View, error) {
 	each := func(lower, upper []byte, visit func(key, stored []byte) error) (err error) {
 		read := 0
 		table.Each(lower, upper, func(key, stored []byte) bool {
@@ -43,13 +41,13 @@ func ReadDirect(table *pebbledb.DirectReader, db pebble.Reader, s *keys.Layer) (
 // scan visits the events between two keys.
 type scan func(lower, upper []byte, visit func(key, stored []byte) error) error
 
-func scanOf(db pebble.Reader) scan {
+func scanOf(db pebbledb.Reader) scan {
 	return func(lower, upper []byte, visit func(key, stored []byte) error) error {
 		return pebbledb.Each(db, lower, upper, visit)
 	}
 }
 
-func readSealed(each scan, db pebble.Reader, s *keys.Layer) (*View, error) {
+func readSealed(each scan, db pebbledb.Reader, s *keys.Layer) (*View, error) {
 	v, err := readRecords(each, s.Number, s.First, s.Count(), nil)
 	if err != nil || v.firstMissing() < 0 {
 		return v, err
@@ -88,11 +86,11 @@ func (v *View) complete() error {
 
 // ReadOpen reads the open layer, which has count events. Events are never
 // removed from it. ahead reports that there are later events, which a crash has left.
-func ReadOpen(db pebble.Reader, layer uint32, first firn.Position, count int) (v *View, ahead bool, err error) {
+func ReadOpen(db pebbledb.Reader, layer uint32, first firn.Position, count int) (v *View, ahead bool, err error) {
 	if v, err = readRecords(scanOf(db), layer, first, count, &ahead); err != nil {
 		return nil, false, err
 	}
-	later, err := db.NewIter(&pebble.IterOptions{LowerBound: keys.AppendLayerKey(nil, keys.PrefixEvent, layer+1), UpperBound: []byte{keys.PrefixEvent + 1}})
+	later, err := db.NewIter(&pebbledb.IterOptions{LowerBound: keys.AppendLayerKey(nil, keys.PrefixEvent, layer+1), UpperBound: []byte{keys.PrefixEvent + 1}})
 	if err != nil {
 		return nil, false, err
 	}
@@ -140,7 +138,7 @@ func (v *View) moveRecords(placed []Record) error {
 // ReadPart reads only the streams of a layer whose names begin with one of
 // heads. Each head is one range of keys, so heads must be sorted, and none may
 // begin with another. It returns nil as soon as their records exceed bytesMax.
-func ReadPart(db pebble.Reader, s *keys.Layer, heads []string, bytesMax uint64) (*View, error) {
+func ReadPart(db pebbledb.Reader, s *keys.Layer, heads []string, bytesMax uint64) (*View, error) {
 	v := &View{Layer: s.Number, First: s.First, Sorted: true}
 	it, err := pebbledb.LayerIter(db, keys.PrefixEvent, s.Number)
 	if err != nil {

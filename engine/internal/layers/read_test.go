@@ -3,22 +3,25 @@ package layers
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"math/rand/v2"
 	"strings"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 )
 
 // storedLayer stores one event for each position, in streams of 26 events. The order of
 // the keys is that of the list.
-func storedLayer(t testing.TB, positions []firn.Position) *pebble.DB {
-	db, err := pebble.Open("db", &pebble.Options{FS: vfs.NewMem()})
+func storedLayer(t testing.TB, positions []firn.Position) pebbledb.DB {
+	report := func(err error) { t.Error(err) }
+	failure := pebbledb.NewFailure(slog.New(slog.DiscardHandler), report, report, t.Context().Done())
+	db, err := pebbledb.Open(vfs.NewMem(), "db", 8<<20, false, failure, pebbledb.Hooks{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -26,7 +29,7 @@ func storedLayer(t testing.TB, positions []firn.Position) *pebble.DB {
 	for i, p := range positions {
 		stream, n := fmt.Sprintf("order-%06d", i/26), record.Node{Position: p, Revision: firn.Revision(i % 26)}
 		stored := append(record.AppendNode(nil, stream, &n), make([]byte, 300)...)
-		if err := db.Set(keys.AppendEventKey(nil, 0, stream, uint64(n.Revision)), stored, pebble.NoSync); err != nil {
+		if err := db.Set(keys.AppendEventKey(nil, 0, stream, uint64(n.Revision)), stored); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -72,7 +75,7 @@ func TestPositionThatIsStoredTwiceIsDamage(t *testing.T) {
 func BenchmarkReadSealed(b *testing.B) {
 	const count = 1 << 18
 	db := storedLayer(b, shuffled(count))
-	if err := db.Compact(b.Context(), []byte{0}, []byte{0xff}, false); err != nil {
+	if err := db.Compact(b.Context(), []byte{0}, []byte{0xff}); err != nil {
 		b.Fatal(err)
 	}
 	for b.Loop() {

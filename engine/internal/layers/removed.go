@@ -1,15 +1,13 @@
 package layers
 
 import (
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
 // ReadRemoved returns what is still known of a stream's events that were
 // removed from a layer, or nil if none were removed.
-func ReadRemoved(db pebble.Reader, layer uint32, stream string) (*keys.Removed, error) {
+func ReadRemoved(db pebbledb.Reader, layer uint32, stream string) (*keys.Removed, error) {
 	key := keys.AppendRemovedKey(nil, layer, stream)
 	value, err := pebbledb.Get(db, key)
 	if err != nil || value == nil {
@@ -20,7 +18,7 @@ func ReadRemoved(db pebble.Reader, layer uint32, stream string) (*keys.Removed, 
 
 // EachRemoved visits what is still known of all events that were removed from a
 // layer.
-func EachRemoved(db pebble.Reader, layer uint32, visit func(stream string, r *keys.Removed) error) error {
+func EachRemoved(db pebbledb.Reader, layer uint32, visit func(stream string, r *keys.Removed) error) error {
 	it, err := pebbledb.LayerIter(db, keys.PrefixRemoved, layer)
 	if err != nil {
 		return err

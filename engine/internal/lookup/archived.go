@@ -5,8 +5,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/archive"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -33,7 +31,7 @@ func (l *Reader) Cached(cache *layers.Cache, s *keys.Layer) (*layers.View, error
 
 // localForm says what the node has of a layer: its events in db, or its outline in the reader's
 // iterator if db is nil. Neither is lost if the layer moves meanwhile.
-func (l *Reader) localForm(layer uint32) (db pebble.Reader, err error) {
+func (l *Reader) localForm(layer uint32) (db pebbledb.Reader, err error) {
 	if layer >= l.State.Archive.Boundary && layer >= l.dropped {
 		return l.DB, nil
 	}
@@ -123,7 +121,7 @@ func (l *Reader) StreamEventAt(stream string, p firn.Position) (Event, error) {
 }
 
 // EventsOf returns an iterator that has a stream's events in a layer. Any other call may move it.
-func (l *Reader) EventsOf(layer uint32, stream string) (*pebble.Iterator, error) {
+func (l *Reader) EventsOf(layer uint32, stream string) (pebbledb.Iterator, error) {
 	it, err := l.Iterator()
 	if err != nil || layer >= l.dropped || keys.StaysLocal(stream) {
 		return it, err

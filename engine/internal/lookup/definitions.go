@@ -5,8 +5,6 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -30,7 +28,7 @@ func makesRules(class command.Class) bool {
 }
 
 // ReadDefinitions reads the definitions that are in force.
-func ReadDefinitions(db pebble.Reader) (*Definitions, error) {
+func ReadDefinitions(db pebbledb.Reader) (*Definitions, error) {
 	it, err := pebbledb.PrefixIter(db, keys.PrefixDefined)
 	if err != nil {
 		return nil, err
@@ -87,7 +85,7 @@ func (d *Definitions) With(v keys.Definition) *Definitions {
 
 // DefinitionAt returns a definition as of a position. Its version is 0 if there
 // was none. The iterator must have no bounds.
-func DefinitionAt(it *pebble.Iterator, class command.Class, name string, p firn.Position) (keys.Definition, error) {
+func DefinitionAt(it pebbledb.Iterator, class command.Class, name string, p firn.Position) (keys.Definition, error) {
 	key := keys.AppendDefinedKey(nil, class, name, p)
 	prefix := len(key) - 8
 	if !it.SeekLT(append(key, 0)) || len(it.Key()) != len(key) || string(it.Key()[:prefix]) != string(key[:prefix]) {
@@ -104,7 +102,7 @@ func DefinitionAt(it *pebble.Iterator, class command.Class, name string, p firn.
 // is 0, sorted by name. For each it visits the version in force at a position,
 // even if this version deleted the definition. It reads only one version of
 // each.
-func EachDefinition(it *pebble.Iterator, class command.Class, p firn.Position, visit func(keys.Definition)) error {
+func EachDefinition(it pebbledb.Iterator, class command.Class, p firn.Position, visit func(keys.Definition)) error {
 	for ok := it.SeekGE([]byte{keys.PrefixDefined, byte(class)}); ok && it.Key()[0] == keys.PrefixDefined; {
 		of, name, first, isKey := keys.ParseDefinedKey(it.Key())
 		if class > 0 && of != class {

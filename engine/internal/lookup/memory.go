@@ -1,8 +1,6 @@
 package lookup
 
 import (
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/pebbledb"
@@ -27,7 +25,7 @@ func (l *Reader) noteUnsaved() {
 }
 
 // record returns the record of an event, or nil if the layer does not have it.
-func (l *Reader) record(db pebble.Reader, layer uint32, stream string, revision uint64) ([]byte, error) {
+func (l *Reader) record(db pebbledb.Reader, layer uint32, stream string, revision uint64) ([]byte, error) {
 	if v := l.InMemory(layer); v != nil {
 		return v.Find(stream, revision), nil
 	}

@@ -4,8 +4,6 @@ import (
 	"sort"
 	"sync/atomic"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/archive"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -17,17 +15,17 @@ import (
 // Reader answers single questions about the store as one State describes it. It
 // is used by one goroutine while the store is open, and must then be closed.
 type Reader struct {
-	DB    pebble.Reader
+	DB    pebbledb.Reader
 	State *State
-	it    *pebble.Iterator // over all keys; created when first needed, so never older than State
-	Buf   []byte           // for building keys; any call may overwrite it
+	it    pebbledb.Iterator // over all keys; created when first needed, so never older than State
+	Buf   []byte            // for building keys; any call may overwrite it
 
-	dropped   uint32           // the number of oldest layers of which it has only the outline
-	cold      *pebble.Iterator // over the events in the object of coldLayer
+	dropped   uint32            // the number of oldest layers of which it has only the outline
+	cold      pebbledb.Iterator // over the events in the object of coldLayer
 	coldLayer uint32
 
-	Direct *pebbledb.Direct       // of DB; nil: all events are read through Pebble
-	direct *pebbledb.DirectReader // created when first needed
+	Direct pebbledb.Direct       // of DB; nil: all events are read through Pebble
+	direct pebbledb.DirectReader // created when first needed
 
 	stream string // the stream of the last RunOf
 	runs   []Run  // the first runs of that stream
@@ -51,7 +49,7 @@ func (l *Reader) Step() {
 }
 
 // Iterator returns the reader's iterator over all keys. Any other call may move it.
-func (l *Reader) Iterator() (*pebble.Iterator, error) {
+func (l *Reader) Iterator() (pebbledb.Iterator, error) {
 	if l.it == nil {
 		l.noteUnsaved()
 		it, dropped, err := archive.NewLocalIter(l.DB)

@@ -3,9 +3,8 @@ package lookup
 import (
 	"sort"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
 // Run is the part of a stream that is in one layer. It begins with the revision
@@ -24,7 +23,7 @@ const RunsMax = 32
 // RunsFrom returns the runs of a stream that begin at or above a revision, at
 // most the first RunsMax. Their keys are adjacent, so one seek finds all of
 // them.
-func RunsFrom(it *pebble.Iterator, buf []byte, stream string, revision uint64) ([]Run, error) {
+func RunsFrom(it pebbledb.Iterator, buf []byte, stream string, revision uint64) ([]Run, error) {
 	runs := make([]Run, 0, 16)
 	buf = keys.AppendIndexKey(buf[:0], stream, revision)
 	for ok := it.SeekPrefixGE(buf); ok && len(runs) < RunsMax; ok = it.Next() {
@@ -39,7 +38,7 @@ func RunsFrom(it *pebble.Iterator, buf []byte, stream string, revision uint64) (
 
 // parseRun reads the i key at the iterator's position. It returns NoRun if the
 // key does not begin with the prefix, which is that of the stream.
-func parseRun(it *pebble.Iterator, prefix []byte) (Run, error) {
+func parseRun(it pebbledb.Iterator, prefix []byte) (Run, error) {
 	key := it.Key()
 	if len(key) != len(prefix)+8 || string(key[:len(prefix)]) != string(prefix) {
 		return NoRun, nil
@@ -68,7 +67,7 @@ func RunAt(runs []Run, revision uint64) int {
 // Most streams are in few layers, so runs has all of them. A search backwards
 // from the end would have to read a block of each table before it, because
 // bloom filters do not help in this direction.
-func newestRun(it *pebble.Iterator, buf []byte, stream string, runs []Run, revision uint64) (Run, error) {
+func newestRun(it pebbledb.Iterator, buf []byte, stream string, runs []Run, revision uint64) (Run, error) {
 	i := RunAt(runs, revision)
 	if i < 0 {
 		return NoRun, nil
@@ -84,7 +83,7 @@ func newestRun(it *pebble.Iterator, buf []byte, stream string, runs []Run, revis
 }
 
 // FindRun is newestRun without known runs.
-func FindRun(it *pebble.Iterator, buf []byte, stream string, revision uint64) (Run, error) {
+func FindRun(it pebbledb.Iterator, buf []byte, stream string, revision uint64) (Run, error) {
 	runs, err := RunsFrom(it, buf, stream, 0)
 	if err != nil {
 		return NoRun, err
@@ -119,7 +118,7 @@ const (
 //
 // There are mostly few events, so it steps forwards from the first one, for the
 // same reason as newestRun. The caller usually reads these events next.
-func LastFrom(it *pebble.Iterator, buf []byte, layer uint32, stream string, first, last uint64) (revision uint64, stored []byte, err error) {
+func LastFrom(it pebbledb.Iterator, buf []byte, layer uint32, stream string, first, last uint64) (revision uint64, stored []byte, err error) {
 	buf = keys.AppendEventKey(buf[:0], layer, stream, first)
 	ok := it.SeekPrefixGE(buf)
 	for step := 0; ok && step < lastSteps; step++ {
@@ -146,7 +145,7 @@ func LastFrom(it *pebble.Iterator, buf []byte, layer uint32, stream string, firs
 // LastIn returns the stream's last event in a layer with a revision at or below
 // the given one. stored is nil if there is none. It is valid until the iterator
 // moves.
-func LastIn(it *pebble.Iterator, buf []byte, layer uint32, stream string, revision uint64) (last uint64, stored []byte, err error) {
+func LastIn(it pebbledb.Iterator, buf []byte, layer uint32, stream string, revision uint64) (last uint64, stored []byte, err error) {
 	buf = keys.AppendEventKey(buf[:0], layer, stream, revision)
 	if !it.SeekLT(append(buf, 0)) {
 		return 0, nil, it.Error()

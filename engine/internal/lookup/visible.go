@@ -1,10 +1,9 @@
 package lookup
 
 import (
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
 // Status is the state of one stream as of a bound.
@@ -205,7 +204,7 @@ func (st *Status) Begun() uint64 {
 
 // LifeAt returns the stream's state of life as of position p, or nil if it has
 // none. The iterator must have no bounds.
-func LifeAt(it *pebble.Iterator, buf []byte, stream string, p firn.Position) (*keys.Life, error) {
+func LifeAt(it pebbledb.Iterator, buf []byte, stream string, p firn.Position) (*keys.Life, error) {
 	buf = keys.AppendLifeKey(buf[:0], stream, p+1)
 	if p == keys.MaxPosition {
 		buf = append(keys.AppendLifePrefix(buf[:0], stream), 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff)
@@ -226,7 +225,7 @@ func LifeAt(it *pebble.Iterator, buf []byte, stream string, p firn.Position) (*k
 }
 
 // LifeUnder returns the state of life at which an iterator stands, and the name in its key.
-func LifeUnder(it *pebble.Iterator) (name string, life *keys.Life, err error) {
+func LifeUnder(it pebbledb.Iterator) (name string, life *keys.Life, err error) {
 	raw, _, ok := keys.ParseNamed(it.Key()[1:])
 	if !ok {
 		return "", nil, keys.DamagedKey(it.Key())

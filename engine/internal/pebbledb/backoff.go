@@ -34,11 +34,15 @@ type backoff struct {
 
 func (b *backoff) listener(hooks Hooks) *pebble.EventListener {
 	return &pebble.EventListener{
-		FlushBegin: hooks.Begin,
+		FlushBegin: func(info pebble.FlushInfo) {
+			if hooks.Begin != nil {
+				hooks.Begin(info.Input)
+			}
+		},
 		FlushEnd: func(info pebble.FlushInfo) {
 			b.onJobEnd(info.Err)
 			if hooks.End != nil {
-				hooks.End(info)
+				hooks.End(errors.Is(info.Err, pebble.ErrCancelledCompaction))
 			}
 		},
 		CompactionEnd:   func(info pebble.CompactionInfo) { b.onJobEnd(info.Err) },

@@ -7,7 +7,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
@@ -27,12 +26,12 @@ func TestCompactionsPauseAndResume(t *testing.T) {
 		defer db.Close()
 		defer close(closing)
 		addTable := func() {
-			must(db.Set([]byte("a"), []byte("value"), pebble.NoSync))
+			must(db.Set([]byte("a"), []byte("value")))
 			must(db.Flush())
 			synctest.Wait()
 		}
 		addTable()
-		tables, err := Tables(db)
+		tables, err := db.Tables(TableQuery{})
 		must(err)
 		flipBit := func() {
 			f, err := fs.OpenReadWrite("d/"+FileNames(tables)[0], vfs.WriteCategoryUnspecified)
@@ -52,12 +51,12 @@ func TestCompactionsPauseAndResume(t *testing.T) {
 			t.Errorf("writing waited for %s", waited)
 		}
 		time.Sleep(2*damagePause + time.Second)
-		if n := db.Metrics().Compact.FailedCount; n != 3 {
+		if n := db.(*database).DB.Metrics().Compact.FailedCount; n != 3 {
 			t.Errorf("%d attempts around two pauses, want 3", n)
 		}
 		flipBit()
 		time.Sleep(damagePause)
-		if n := db.Metrics().Levels[0].TablesCount; n != 0 {
+		if n := db.(*database).DB.Metrics().Levels[0].TablesCount; n != 0 {
 			t.Errorf("%d tables are still in level 0", n)
 		}
 	})

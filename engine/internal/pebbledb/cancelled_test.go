@@ -5,7 +5,6 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
@@ -34,12 +33,12 @@ func TestFlushCancelledByExcise(t *testing.T) {
 		layer := func(n uint32) []byte { return keys.AppendLayerKey(nil, keys.PrefixEvent, n) }
 		written := [][]byte{keys.AppendEventKey(nil, 0, "s", 0), keys.Meta(keys.MetaApplied)}
 		for _, key := range written {
-			must(db.Set(key, []byte("value"), pebble.NoSync))
+			must(db.Set(key, []byte("value")))
 		}
 		flushed, err := db.AsyncFlush()
 		must(err)
 		synctest.Wait()
-		must(db.Excise(t.Context(), pebble.KeyRange{Start: layer(1), End: layer(2)}))
+		must(db.Excise(t.Context(), KeyRange{Start: layer(1), End: layer(2)}))
 		close(excised)
 		<-flushed
 		must(errors.Join(db.Close(), failure.Err()))

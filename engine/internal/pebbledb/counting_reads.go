@@ -1,16 +1,13 @@
 package pebbledb
 
 import (
-	"context"
 	"io"
 	"sync/atomic"
-
-	"github.com/cockroachdb/pebble/v2"
 )
 
 // CountReads returns a reader that counts each look-up, each new iterator, and each key that one of
 // its iterators meets, deleted ones included. With a nil count it returns db.
-func CountReads(db pebble.Reader, count *atomic.Uint64) pebble.Reader {
+func CountReads(db Reader, count *atomic.Uint64) Reader {
 	if count == nil {
 		return db
 	}
@@ -21,10 +18,10 @@ func CountReads(db pebble.Reader, count *atomic.Uint64) pebble.Reader {
 }
 
 type countingReader struct {
-	pebble.Reader
+	Reader
 	count *atomic.Uint64
 
-	// An iterator cannot be wrapped, but calls its SkipPoint for every key. This one skips none.
+	// Pebble calls an iterator's SkipPoint for every key, even a deleted one. This one skips none.
 	countKey func(key []byte) (skip bool)
 }
 
@@ -33,25 +30,21 @@ func (r *countingReader) Get(key []byte) ([]byte, io.Closer, error) {
 	return r.Reader.Get(key)
 }
 
-func (r *countingReader) NewIter(o *pebble.IterOptions) (*pebble.Iterator, error) {
-	return r.NewIterWithContext(context.Background(), o)
-}
-
-func (r *countingReader) NewIterWithContext(ctx context.Context, o *pebble.IterOptions) (*pebble.Iterator, error) {
+func (r *countingReader) NewIter(o *IterOptions) (Iterator, error) {
 	r.count.Add(1)
-	var own pebble.IterOptions
+	var own IterOptions
 	if o != nil {
 		own = *o
 	}
-	own.SkipPoint = r.countKey
-	return r.Reader.NewIterWithContext(ctx, &own)
+	own.skipPoint = r.countKey
+	return r.Reader.NewIter(&own)
 }
 
 // CloneRange clones an iterator of db, with other bounds. If db counts its reads, so does the clone.
-func CloneRange(db pebble.Reader, it *pebble.Iterator, lower, upper []byte) (*pebble.Iterator, error) {
-	o := &pebble.IterOptions{LowerBound: lower, UpperBound: upper}
+func CloneRange(db Reader, it Iterator, lower, upper []byte) (Iterator, error) {
+	o := &IterOptions{LowerBound: lower, UpperBound: upper}
 	if r, ok := db.(*countingReader); ok {
-		o.SkipPoint = r.countKey
+		o.skipPoint = r.countKey
 	}
-	return it.Clone(pebble.CloneOptions{IterOptions: o})
+	return it.clone(o)
 }

@@ -10,6 +10,9 @@ import (
 	"github.com/firndb/firn/internal/diskfs"
 )
 
+// IsCorruption reports whether an error of Pebble is about a corrupt file.
+func IsCorruption(err error) bool { return pebble.IsCorruptionError(err) }
+
 // WrapDamage converts an error of Pebble about damaged files into ErrDamaged.
 func WrapDamage(err error) error {
 	if err == nil || !pebble.IsCorruptionError(err) {

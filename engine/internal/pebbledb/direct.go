@@ -27,8 +27,31 @@ const DirectLayers = 512
 //  2. No memtable has a key of its events; see [Direct.Suspend].
 //  3. No other table overlaps them, and this one has only plain values, one for each key.
 //
-// The zero value is ready for [Hooks]. It is safe for concurrent use.
-type Direct struct {
+// It is safe for concurrent use.
+type Direct interface {
+	// NewReader returns a reader that has no layer yet.
+	NewReader() DirectReader
+
+	// Layers returns how many of the newest layers can be read directly.
+	Layers() int
+
+	// CacheBytes returns the size of Pebble's block cache.
+	CacheBytes() int64
+
+	// Repeats notes a read that begins at a key, and reports whether the same one was made lately.
+	// Such a read is faster through the cache. About as many are remembered as fit into it.
+	Repeats(key []byte) bool
+
+	// Suspend must be called before a layer's events change. It leaves the layer to Pebble until the
+	// end of a [Direct.Flush] that began after committed was called. Changes must not overlap.
+	Suspend(layer uint32) (committed func())
+
+	// Flush calls flush, which must write all that was committed to tables, and ends the suspensions
+	// that were waiting for it.
+	Flush(flush func() error) error
+}
+
+type directTables struct {
 	// Set by Open, then only read.
 	db         *pebble.DB
 	fs         vfs.FS
@@ -48,7 +71,7 @@ type Direct struct {
 // suspension is the newest change of a layer.
 type suspension struct{ committed bool }
 
-func (d *Direct) attach(db *pebble.DB, dir string, o *pebble.Options, f *Failure, layers int) {
+func (d *directTables) attach(db *pebble.DB, dir string, o *pebble.Options, f *Failure, layers int) {
 	d.layers = layers
 	d.db, d.fs, d.dir, d.damaged = db, o.FS.Unwrap(), dir, &f.damaged
 	d.cacheBytes = o.CacheSize - UnflushedBytesMax
@@ -61,21 +84,17 @@ func (d *Direct) attach(db *pebble.DB, dir string, o *pebble.Options, f *Failure
 	d.tables, d.suspended = map[uint32]*directTable{}, map[uint32]*suspension{}
 }
 
-// Layers returns how many of the newest layers can be read directly.
-func (d *Direct) Layers() int { return d.layers }
+func (d *directTables) Layers() int { return d.layers }
 
-// CacheBytes returns the size of Pebble's block cache.
-func (d *Direct) CacheBytes() int64 { return d.cacheBytes }
+func (d *directTables) CacheBytes() int64 { return d.cacheBytes }
 
-// Repeats notes a read that begins at a key, and reports whether the same one was made lately.
-// Such a read is faster through the cache. About as many are remembered as fit into it.
-func (d *Direct) Repeats(key []byte) bool {
+func (d *directTables) Repeats(key []byte) bool {
 	hash := xxhash.Sum64(key)
 	return d.recent[hash%uint64(len(d.recent))].Swap(uint32(hash>>32)) == uint32(hash>>32)
 }
 
 // acquire returns the table of a layer, which the caller must release, or nil.
-func (d *Direct) acquire(layer uint32) *directTable {
+func (d *directTables) acquire(layer uint32) *directTable {
 	if d.damaged.Load() {
 		return nil
 	}
@@ -91,7 +110,7 @@ func (d *Direct) acquire(layer uint32) *directTable {
 	return t
 }
 
-func (d *Direct) entry(layer uint32) *directTable {
+func (d *directTables) entry(layer uint32) *directTable {
 	var evicted *directTable
 	defer func() { evicted.release() }()
 	d.mu.Lock()
@@ -116,14 +135,17 @@ func (d *Direct) entry(layer uint32) *directTable {
 
 // open leaves t without a reader if the layer has no suitable table. It drops errors, because
 // Pebble then reads the same file and reports them.
-func (d *Direct) open(layer uint32, t *directTable) {
+func (d *directTables) open(layer uint32, t *directTable) {
 	lower, upper := keys.AppendLayerKey(nil, keys.PrefixEvent, layer), keys.AppendLayerKey(nil, keys.PrefixEvent, layer+1)
 	levels, err := d.db.SSTables(pebble.WithKeyRangeFilter(lower, upper))
 	if err != nil {
 		return
 	}
 	found := slices.Concat(levels...)
-	files := FileNames(found)
+	files := make([]string, len(found))
+	for i := range found {
+		files[i] = fileName(&found[i])
+	}
 	d.mu.Lock()
 	t.files = files
 	d.mu.Unlock()
@@ -137,7 +159,7 @@ func (d *Direct) open(layer uint32, t *directTable) {
 }
 
 // forget closes tables, as soon as their readers have finished.
-func (d *Direct) forget(unwanted func(layer uint32, t *directTable) bool) {
+func (d *directTables) forget(unwanted func(layer uint32, t *directTable) bool) {
 	var forgotten []*directTable
 	d.mu.Lock()
 	for layer, t := range d.tables {
@@ -153,13 +175,11 @@ func (d *Direct) forget(unwanted func(layer uint32, t *directTable) bool) {
 }
 
 // forgetFile is called before Pebble removes a table. An open file would keep its bytes on the disk.
-func (d *Direct) forgetFile(name string) {
+func (d *directTables) forgetFile(name string) {
 	d.forget(func(_ uint32, t *directTable) bool { return t.files == nil || slices.Contains(t.files, name) })
 }
 
-// Suspend must be called before a layer's events change. It leaves the layer to Pebble until the
-// end of a [Direct.Flush] that began after committed was called. Changes must not overlap.
-func (d *Direct) Suspend(layer uint32) (committed func()) {
+func (d *directTables) Suspend(layer uint32) (committed func()) {
 	s := new(suspension)
 	d.mu.Lock()
 	d.suspended[layer] = s
@@ -172,9 +192,7 @@ func (d *Direct) Suspend(layer uint32) (committed func()) {
 	}
 }
 
-// Flush calls flush, which must write all that was committed to tables, and ends the suspensions
-// that were waiting for it.
-func (d *Direct) Flush(flush func() error) error {
+func (d *directTables) Flush(flush func() error) error {
 	d.mu.Lock()
 	covered := maps.Clone(d.suspended)
 	maps.DeleteFunc(covered, func(_ uint32, s *suspension) bool { return !s.committed })
@@ -188,8 +206,8 @@ func (d *Direct) Flush(flush func() error) error {
 	return nil
 }
 
-// Close is called after Pebble and all readers are closed.
-func (d *Direct) Close() {
+// close is called after Pebble and all readers are closed.
+func (d *directTables) close() {
 	d.forget(func(uint32, *directTable) bool { return true })
 	d.options.CacheOpts.CacheHandle.Close()
 }

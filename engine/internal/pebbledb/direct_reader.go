@@ -16,8 +16,24 @@ const spanBytes = 64 << 10
 // DirectReader reads events from the tables of a [Direct] into buffers that it reuses. It verifies
 // the checksum of each block. It has no errors: it finds less, and the caller asks Pebble, which
 // tells removal from corruption and reports that. It is used by one goroutine, and must be closed.
-type DirectReader struct {
-	direct *Direct
+type DirectReader interface {
+	// Use chooses a layer, which must be sealed and saved, and reports whether it can be read.
+	Use(layer uint32) bool
+
+	// Each visits the keys from first to last, both included, until visit returns false. It may end
+	// early, but skips nothing. The arguments of visit are valid until it returns.
+	Each(first, last []byte, visit func(key, value []byte) bool)
+
+	// Before returns the last key before a limit, with its value, or nil. Both are valid until the
+	// next call.
+	Before(limit []byte) (key, value []byte)
+
+	// Close releases the reader's table and its buffers.
+	Close()
+}
+
+type directReader struct {
+	direct *directTables
 	table  *directTable // of layer; nil: there is none
 	layer  uint32
 
@@ -30,17 +46,15 @@ type DirectReader struct {
 	rows    colblk.DataBlockIter
 }
 
-var directReaders = sync.Pool{New: func() any { return new(DirectReader) }}
+var directReaders = sync.Pool{New: func() any { return new(directReader) }}
 
-// NewReader returns a reader that has no layer yet.
-func (d *Direct) NewReader() *DirectReader {
-	r := directReaders.Get().(*DirectReader)
+func (d *directTables) NewReader() DirectReader {
+	r := directReaders.Get().(*directReader)
 	r.direct = d
 	return r
 }
 
-// Use chooses a layer, which must be sealed and saved, and reports whether it can be read.
-func (r *DirectReader) Use(layer uint32) bool {
+func (r *directReader) Use(layer uint32) bool {
 	if r.table == nil || r.layer != layer {
 		r.table.release()
 		r.table, r.layer, r.decoded = r.direct.acquire(layer), layer, block.Handle{}
@@ -48,8 +62,7 @@ func (r *DirectReader) Use(layer uint32) bool {
 	return r.table != nil
 }
 
-// Close releases the reader's table and its buffers.
-func (r *DirectReader) Close() {
+func (r *directReader) Close() {
 	_ = r.index.Close() // cannot fail
 	r.table.release()
 	r.direct, r.table = nil, nil
@@ -58,9 +71,7 @@ func (r *DirectReader) Close() {
 	}
 }
 
-// Each visits the keys from first to last, both included, until visit returns false. It may end
-// early, but skips nothing. The arguments of visit are valid until it returns.
-func (r *DirectReader) Each(first, last []byte, visit func(key, value []byte) bool) {
+func (r *directReader) Each(first, last []byte, visit func(key, value []byte) bool) {
 	for i := r.indexOf(first); i < len(r.table.indexes); i++ {
 		if r.table.loadIndex(&r.index, r.table.indexes[i]) != nil {
 			return
@@ -74,9 +85,7 @@ func (r *DirectReader) Each(first, last []byte, visit func(key, value []byte) bo
 	}
 }
 
-// Before returns the last key before a limit, with its value, or nil. Both are valid until the
-// next call.
-func (r *DirectReader) Before(limit []byte) (key, value []byte) {
+func (r *directReader) Before(limit []byte) (key, value []byte) {
 	if r.table.loadIndex(&r.index, r.table.indexes[r.indexOf(limit)]) != nil {
 		return nil, nil
 	}
@@ -93,12 +102,12 @@ func (r *DirectReader) Before(limit []byte) (key, value []byte) {
 }
 
 // indexOf returns the number of the index block that covers a key.
-func (r *DirectReader) indexOf(key []byte) int {
+func (r *directReader) indexOf(key []byte) int {
 	bounds := r.table.bounds
 	return sort.Search(len(bounds), func(i int) bool { return bounds[i] >= string(key) })
 }
 
-func (r *DirectReader) handle() block.Handle {
+func (r *directReader) handle() block.Handle {
 	h, _ := r.index.BlockHandleWithProperties() // cannot fail in a columnar index
 	return h.Handle
 }
@@ -106,7 +115,7 @@ func (r *DirectReader) handle() block.Handle {
 func blockEnd(h block.Handle) uint64 { return h.Offset + h.Length + block.TrailerLen }
 
 // nextSpan takes at least one block from the index, and reports whether they reach a key.
-func (r *DirectReader) nextSpan(last []byte) (reached bool) {
+func (r *directReader) nextSpan(last []byte) (reached bool) {
 	r.span = r.span[:0]
 	for {
 		h := r.handle()
@@ -119,7 +128,7 @@ func (r *DirectReader) nextSpan(last []byte) (reached bool) {
 }
 
 // eachInSpan is Each for the blocks of the span. It reports whether more is wanted.
-func (r *DirectReader) eachInSpan(first, last []byte, visit func(key, value []byte) bool) bool {
+func (r *directReader) eachInSpan(first, last []byte, visit func(key, value []byte) bool) bool {
 	if !r.readSpan() {
 		return false
 	}
@@ -136,7 +145,7 @@ func (r *DirectReader) eachInSpan(first, last []byte, visit func(key, value []by
 	return true
 }
 
-func (r *DirectReader) readSpan() bool {
+func (r *directReader) readSpan() bool {
 	if len(r.span) == 1 && r.span[0] == r.decoded {
 		return true
 	}
@@ -148,7 +157,7 @@ func (r *DirectReader) readSpan() bool {
 }
 
 // decode points rows to a block of the span.
-func (r *DirectReader) decode(h block.Handle) (ok bool) {
+func (r *directReader) decode(h block.Handle) (ok bool) {
 	if h == r.decoded {
 		return true
 	}

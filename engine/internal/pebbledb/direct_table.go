@@ -16,7 +16,7 @@ import (
 // directTable is the open table of a layer, or the note that it has no suitable one.
 type directTable struct {
 	users   atomic.Int32 // readers, and Direct while it lists the table
-	files   []string     // that overlap the layer; nil: not known yet. Guarded by Direct.mu
+	files   []string     // that overlap the layer; nil: not known yet. Guarded by directTables.mu
 	opening sync.Once
 
 	// Set while opening, then only read.

@@ -8,26 +8,24 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn/engine/internal/keys"
 )
 
 type directStore struct {
-	Direct
+	*directTables
+	db     DB
 	t      *testing.T
 	random *rand.Rand
 }
 
 func openDirect(t *testing.T) *directStore {
 	s := &directStore{t: t, random: rand.New(rand.NewPCG(1, 2))}
-	_, err := Open(vfs.NewMem(), "d", 1<<20, false, silentFailure(), Hooks{Direct: &s.Direct})
+	db, err := Open(vfs.NewMem(), "d", 1<<20, false, silentFailure(), Hooks{})
 	s.must(err)
-	t.Cleanup(func() {
-		s.must(s.db.Close())
-		s.Close()
-	})
+	s.db, s.directTables = db, db.Direct().(*directTables)
+	t.Cleanup(func() { s.must(s.db.Close()) })
 	return s
 }
 
@@ -50,7 +48,7 @@ func layerBounds(layer uint32) (lower, upper []byte) {
 func (s *directStore) ingest(layer uint32, streams int, sizes BlockSizes) {
 	file, err := s.fs.Create("new.sst", vfs.WriteCategoryUnspecified)
 	s.must(err)
-	w := NewTableWriter(s.db, file, sizes)
+	w := s.db.NewTableWriter(file, sizes)
 	for stream := 1; stream <= streams; stream++ {
 		for revision := range 2 + s.random.IntN(20) {
 			value := make([]byte, 1+s.random.IntN(400))
@@ -64,11 +62,12 @@ func (s *directStore) ingest(layer uint32, streams int, sizes BlockSizes) {
 		}
 	}
 	s.must(w.Close())
-	s.must(s.db.Ingest(s.t.Context(), []string{"new.sst"}))
+	_, err = s.db.Ingest(s.t.Context(), []string{"new.sst"})
+	s.must(err)
 }
 
 // both returns the keys and values of a range, as r and as Pebble read them.
-func (s *directStore) both(r *DirectReader, first, last []byte) (got, want []string) {
+func (s *directStore) both(r DirectReader, first, last []byte) (got, want []string) {
 	r.Each(first, last, func(key, value []byte) bool {
 		got = append(got, string(key), string(value))
 		return true
@@ -83,7 +82,7 @@ func (s *directStore) both(r *DirectReader, first, last []byte) (got, want []str
 // expect checks whether a layer is read directly, and that it then has what Pebble has.
 func (s *directStore) expect(when string, layer uint32, direct bool) {
 	s.t.Helper()
-	r := s.NewReader()
+	r := s.NewReader().(*directReader)
 	defer r.Close()
 	if r.Use(layer) != direct {
 		s.t.Fatalf("%s: layer %d is read directly: %v", when, layer, !direct)
@@ -105,7 +104,7 @@ func TestDirectReadsWhatPebbleReads(t *testing.T) {
 		s.ingest(uint32(layer), streams, sizes)
 		s.expect("ingested", uint32(layer), true)
 	}
-	r := s.NewReader()
+	r := s.NewReader().(*directReader)
 	defer r.Close()
 	for range 3000 {
 		layer, stream, revision := s.random.Uint32N(3), s.random.IntN(streams+2), s.random.IntN(24)
@@ -142,19 +141,19 @@ func TestDirectLeavesChangedLayersToPebble(t *testing.T) {
 	s.must(s.Flush(func() error {
 		s.must(s.db.Flush())
 		defer committed()
-		return s.db.Set(directKey(0, 1, 0), []byte("erased"), pebble.NoSync)
+		return s.db.Set(directKey(0, 1, 0), []byte("erased"))
 	}))
 	s.expect("changed during a flush", 0, false)
 	s.must(s.Flush(func() error {
 		defer s.Suspend(0)()
-		return s.db.Delete(directKey(0, 2, 0), pebble.NoSync)
+		return s.db.Delete(directKey(0, 2, 0))
 	}))
 	s.expect("changed again", 0, false)
 	s.expect("unchanged", 1, true)
 	s.must(s.Flush(s.db.Flush))
 
 	lower, upper := layerBounds(0)
-	s.must(s.db.Compact(t.Context(), lower, upper, false))
+	s.must(s.db.Compact(t.Context(), lower, upper))
 	s.expect("compacted", 0, true)
 
 	s.ingest(3, 10, SmallBlocks)
@@ -170,7 +169,7 @@ func directClosesTables(t *testing.T) {
 	s.ingest(1, 10, SmallBlocks)
 	oldest, removed := s.acquire(0), s.acquire(1)
 	lower, upper := layerBounds(1)
-	s.must(s.db.Excise(t.Context(), pebble.KeyRange{Start: lower, End: upper}))
+	s.must(s.db.Excise(t.Context(), KeyRange{Start: lower, End: upper}))
 	synctest.Wait() // until Pebble has removed the file
 	if removed.users.Load() != 1 {
 		t.Error("the removed table is still listed")
@@ -193,7 +192,7 @@ func TestDirectStopsAtCorruption(t *testing.T) {
 	t.Parallel()
 	s := openDirect(t)
 	s.ingest(0, 50, SmallBlocks)
-	r := s.NewReader()
+	r := s.NewReader().(*directReader)
 	defer r.Close()
 	r.Use(0)
 	lower, upper := layerBounds(0)

@@ -18,13 +18,13 @@ var externalOptions = sync.OnceValue(func() *pebble.Options {
 // NewExternalWriter returns a writer of a table that [NewExternalIter] reads. Such tables are kept
 // for decades, so their format is fixed. They have no filter, which that iterator does not use, and
 // small index blocks, since it has no cache.
-func NewExternalWriter(to io.Writer) *sstable.Writer {
+func NewExternalWriter(to io.Writer) TableWriter {
 	snappy := *sstable.SnappyCompression
 	snappy.MinReductionPercent = 5 // Pebble's 12 would leave events with mostly random data uncompressed
-	return sstable.NewWriter(plainTable{to}, sstable.WriterOptions{
+	return tableWriter{sstable.NewWriter(plainTable{to}, sstable.WriterOptions{
 		Comparer: comparer, TableFormat: sstable.TableFormatPebblev7, Compression: &snappy,
 		BlockSize: 16 << 10, IndexBlockSize: 16 << 10, DisableValueBlocks: true,
-	})
+	})}
 }
 
 type plainTable struct{ to io.Writer }
@@ -38,6 +38,6 @@ func (plainTable) Finish() error { return nil }
 func (plainTable) Abort()        {}
 
 // NewExternalIter returns an iterator over one table. o may be nil.
-func NewExternalIter(table sstable.ReadableFile, o *pebble.IterOptions) (*pebble.Iterator, error) {
-	return pebble.NewExternalIter(externalOptions(), o, [][]sstable.ReadableFile{{table}})
+func NewExternalIter(table sstable.ReadableFile, o *IterOptions) (Iterator, error) {
+	return wrapIterator(pebble.NewExternalIter(externalOptions(), o.forPebble(), [][]sstable.ReadableFile{{table}}))
 }

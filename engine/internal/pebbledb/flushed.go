@@ -8,7 +8,6 @@ import (
 	"os"
 
 	"github.com/cespare/xxhash/v2"
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
@@ -32,7 +31,7 @@ const flushedFile = "flushed"
 
 // Flush flushes the store in dir, and records that it has the entries up to applied.
 // Pebble retries forever, so Flush stops waiting when the store has failed.
-func Flush(db *pebble.DB, fs vfs.FS, dir string, applied uint64, f *Failure) error {
+func Flush(db DB, fs vfs.FS, dir string, applied uint64, f *Failure) error {
 	flushed, err := db.AsyncFlush()
 	if err != nil {
 		return err

@@ -113,8 +113,8 @@ func (d safeFS) Remove(name string) error {
 	if err := d.beforeMarker(name); err != nil {
 		return err
 	}
-	if d.hooks.Direct != nil && IsTable(name) {
-		d.hooks.Direct.forgetFile(d.PathBase(name))
+	if d.hooks.beforeRemove != nil && IsTable(name) {
+		d.hooks.beforeRemove(d.PathBase(name))
 	}
 	return d.FS.Remove(name)
 }

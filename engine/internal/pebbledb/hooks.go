@@ -3,7 +3,6 @@ package pebbledb
 import (
 	"os"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
@@ -12,7 +11,8 @@ import (
 type Hooks struct {
 	// Begin is called when the memtables of the flush are chosen and complete. Begin and
 	// End run under Pebble's lock, and must not wait.
-	Begin, End func(pebble.FlushInfo)
+	Begin func(memTables int)
+	End   func(cancelled bool) // Pebble starts a cancelled flush again
 
 	// BeforeWrite is called before the flush creates a file. It may wait, and ingest
 	// tables. An error fails the flush.
@@ -26,10 +26,9 @@ type Hooks struct {
 	// only one prefix.
 	ByPrefix func() bool
 
-	// Direct learns of the open store, and of each table that is removed.
-	Direct *Direct
-
 	OpenFiles int // tables that are kept open; 0: the default
+
+	beforeRemove func(table string) // set by Open
 }
 
 // flushCategory marks the files of a flush. Pebble has no callback that may delay a flush,

@@ -35,7 +35,7 @@ func checkManifest(dir string, o *pebble.Options) error {
 	if err != nil {
 		return err
 	}
-	tables, err := Tables(db)
+	tables, err := (&database{DB: db}).Tables(TableQuery{})
 	if len(tables) > 0 {
 		err = errors.New("its manifest does not say how much was written to the tables that it names")
 	}

@@ -12,14 +12,16 @@ import (
 
 // Open opens the store in dir, with cacheBytes for blocks. The caller runs it in
 // [Failure.Guard].
-func Open(fs vfs.FS, dir string, cacheBytes int64, readOnly bool, f *Failure, hooks Hooks) (*pebble.DB, error) {
+func Open(fs vfs.FS, dir string, cacheBytes int64, readOnly bool, f *Failure, hooks Hooks) (DB, error) {
 	o := options(fs, dir, cacheBytes, f)
 	o.ReadOnly = readOnly
-	direct := DirectLayers
+	layers := DirectLayers
 	if hooks.OpenFiles > 0 {
-		direct = min(direct, max(hooks.OpenFiles-openFilesMin, 0)/2)
-		o.MaxOpenFiles = min(o.MaxOpenFiles, hooks.OpenFiles-direct-1)
+		layers = min(layers, max(hooks.OpenFiles-openFilesMin, 0)/2)
+		o.MaxOpenFiles = min(o.MaxOpenFiles, hooks.OpenFiles-layers-1)
 	}
+	direct := new(directTables)
+	hooks.beforeRemove = direct.forgetFile
 	o.FS.(*safeFS).hooks = hooks
 	if hooks.ByPrefix != nil {
 		o.Experimental.SpanPolicyFunc = splitByPrefix(o.Experimental.SpanPolicyFunc, hooks.ByPrefix)
@@ -27,15 +29,16 @@ func Open(fs vfs.FS, dir string, cacheBytes int64, readOnly bool, f *Failure, ho
 	o.Cache = pebble.NewCache(o.CacheSize)
 	defer o.Cache.Unref()
 	db, err := open(dir, o, f, hooks)
-	if err == nil && hooks.Direct != nil {
-		hooks.Direct.attach(db, dir, o, f, direct)
+	if err != nil {
+		return nil, err
 	}
-	return db, err
+	direct.attach(db, dir, o, f, layers)
+	return &database{DB: db, direct: direct}, nil
 }
 
 // OpenCopy opens a checkpoint that nobody else uses. It needs little memory and
 // does not change the files.
-func OpenCopy(fs vfs.FS, dir string) (*pebble.DB, error) {
+func OpenCopy(fs vfs.FS, dir string) (DB, error) {
 	f := silentFailure()
 	o := options(fs, dir, 0, f)
 	o.ReadOnly = true
@@ -49,7 +52,7 @@ func OpenCopy(fs vfs.FS, dir string) (*pebble.DB, error) {
 		return nil, err
 	}
 	f.opened.Store(true)
-	return db, nil
+	return &database{DB: db}, nil
 }
 
 // copyCacheBytes is a small cache. A checkpoint is read once from beginning to

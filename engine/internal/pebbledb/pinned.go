@@ -3,16 +3,13 @@ package pebbledb
 import (
 	"bytes"
 	"cmp"
-	"context"
 	"io"
-
-	"github.com/cockroachdb/pebble/v2"
 )
 
 // Pin returns a reader of the store as it is now, for one goroutine. A snapshot of Pebble
 // loses the keys of tables that an ingestion replaces. This reader keeps its tables and
 // memtables until it is closed.
-func Pin(db *pebble.DB) (pebble.Reader, error) {
+func Pin(db DB) (Reader, error) {
 	it, err := db.NewIter(nil)
 	if err != nil {
 		return nil, err
@@ -22,10 +19,10 @@ func Pin(db *pebble.DB) (pebble.Reader, error) {
 
 // Through returns a reader of what an iterator without bounds sees. It is valid until that is
 // closed, and must not be closed itself.
-func Through(it *pebble.Iterator) pebble.Reader { return pinned{it} }
+func Through(it Iterator) Reader { return pinned{it} }
 
 // pinned reads through clones of one iterator.
-type pinned struct{ root *pebble.Iterator }
+type pinned struct{ root Iterator }
 
 func (p pinned) Get(key []byte) ([]byte, io.Closer, error) {
 	it, err := p.NewIter(nil)
@@ -38,15 +35,9 @@ func (p pinned) Get(key []byte) ([]byte, io.Closer, error) {
 			return value, it, nil
 		}
 	}
-	return nil, nil, cmp.Or(err, it.Close(), pebble.ErrNotFound)
+	return nil, nil, cmp.Or(err, it.Close(), ErrNotFound)
 }
 
-func (p pinned) NewIter(o *pebble.IterOptions) (*pebble.Iterator, error) {
-	return p.NewIterWithContext(context.Background(), o)
-}
-
-func (p pinned) NewIterWithContext(ctx context.Context, o *pebble.IterOptions) (*pebble.Iterator, error) {
-	return p.root.CloneWithContext(ctx, pebble.CloneOptions{IterOptions: o})
-}
+func (p pinned) NewIter(o *IterOptions) (Iterator, error) { return p.root.clone(o) }
 
 func (p pinned) Close() error { return p.root.Close() }

@@ -7,7 +7,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn/engine/internal/keys"
@@ -28,7 +27,7 @@ func TestFailedFlushDoesNotSpin(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer db.Close()
-		if err := db.Set(keys.Meta(keys.MetaApplied), nil, pebble.NoSync); err != nil {
+		if err := db.Set(keys.Meta(keys.MetaApplied), nil); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := db.AsyncFlush(); err != nil {

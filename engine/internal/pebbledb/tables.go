@@ -1,8 +1,6 @@
 package pebbledb
 
 import (
-	"bufio"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,63 +14,56 @@ import (
 	"github.com/firndb/firn/internal/scrub"
 )
 
-// Tables returns the tables in use, of all levels.
-func Tables(db *pebble.DB) ([]pebble.SSTableInfo, error) {
-	levels, err := db.SSTables()
-	return slices.Concat(levels...), err
+// Table describes a table that a store uses.
+type Table struct {
+	File              string // its name in the store's directory
+	Level             int
+	Smallest, Largest []byte // keys
+	Virtual           bool   // the table is only a part of its file
+
+	// Only with [TableQuery.CountDeletions]. Deletions includes RangeDeletions.
+	Deletions, RangeDeletions uint64
 }
 
+// TableQuery is the argument of [DB.Tables]. Its zero value lists all tables, and reads no file.
+type TableQuery struct {
+	Overlapping    KeyRange
+	CountDeletions bool
+}
+
+func (db *database) Tables(q TableQuery) ([]Table, error) {
+	options := []pebble.SSTablesOption{pebble.WithKeyRangeFilter(q.Overlapping.Start, q.Overlapping.End)}
+	if q.CountDeletions {
+		options = append(options, pebble.WithProperties())
+	}
+	levels, err := db.SSTables(options...)
+	if err != nil {
+		return nil, err
+	}
+	var tables []Table
+	for level, infos := range levels {
+		for i := range infos {
+			info := &infos[i]
+			t := Table{File: fileName(info), Level: level, Smallest: info.Smallest.UserKey, Largest: info.Largest.UserKey, Virtual: info.Virtual}
+			if q.CountDeletions {
+				t.Deletions, t.RangeDeletions = info.Properties.NumDeletions, info.Properties.NumRangeDeletions
+			}
+			tables = append(tables, t)
+		}
+	}
+	return tables, nil
+}
+
+func fileName(t *pebble.SSTableInfo) string { return t.BackingSSTNum.String() + ".sst" }
+
 // FileNames returns the names of tables' files, in the same order.
-func FileNames(tables []pebble.SSTableInfo) []string {
+func FileNames(tables []Table) []string {
 	names := make([]string, len(tables))
 	for i := range tables {
-		names[i] = fmt.Sprintf("%s.sst", tables[i].BackingSSTNum)
+		names[i] = tables[i].File
 	}
 	return names
 }
-
-// BlockSizes are the sizes at which a table's blocks end, in bytes. Readers need not know them.
-type BlockSizes struct{ Data, Index int }
-
-var (
-	// LargeBlocks compress best. Pebble's flushes and compactions write them.
-	LargeBlocks = BlockSizes{Data: largeBlock, Index: 256 << 10}
-
-	// SmallBlocks are for tables whose readers need only a few events of each block.
-	SmallBlocks = BlockSizes{Data: 4 << 10, Index: 32 << 10}
-)
-
-// NewTableWriter returns a writer of a table of events that db can ingest.
-func NewTableWriter(db *pebble.DB, file vfs.File, sizes BlockSizes) *sstable.Writer {
-	o := tableOptions()
-	o.EnsureDefaults()
-	settings := o.MakeWriterOptions(len(o.Levels)-1, db.TableFormat())
-	settings.DisableValueBlocks = true // for events, see options
-	settings.BlockSize, settings.IndexBlockSize = sizes.Data, sizes.Index
-	return sstable.NewWriter(bufferedTable{file, bufio.NewWriterSize(file, 256<<10)}, settings)
-}
-
-// bufferedTable writes a table in large pieces. Pebble's own buffer is smaller than a
-// block, which costs a system call for each.
-type bufferedTable struct {
-	file   vfs.File
-	buffer *bufio.Writer
-}
-
-func (t bufferedTable) Write(p []byte) error {
-	_, err := t.buffer.Write(p)
-	return err
-}
-
-func (t bufferedTable) Finish() error {
-	err := t.buffer.Flush()
-	if err == nil {
-		err = t.file.Sync()
-	}
-	return cmp.Or(err, t.file.Close())
-}
-
-func (t bufferedTable) Abort() { t.file.Close() }
 
 // IsTable reports whether a file is one of a store's tables, by its name.
 func IsTable(name string) bool { return strings.HasSuffix(name, ".sst") }
@@ -85,8 +76,8 @@ func ReaderOptions() sstable.ReaderOptions {
 }
 
 // DeletedRanges returns the ranges that a table deletes as a whole.
-func DeletedRanges(fs vfs.FS, dir string, t pebble.SSTableInfo) (ranges []pebble.KeyRange, err error) {
-	file, err := fs.Open(fs.PathJoin(dir, FileNames([]pebble.SSTableInfo{t})[0]))
+func DeletedRanges(fs vfs.FS, dir string, t Table) (ranges []KeyRange, err error) {
+	file, err := fs.Open(fs.PathJoin(dir, t.File))
 	if err != nil {
 		return nil, err
 	}
@@ -106,14 +97,14 @@ func DeletedRanges(fs vfs.FS, dir string, t pebble.SSTableInfo) (ranges []pebble
 	defer it.Close()
 	span, err := it.First()
 	for ; span != nil && err == nil; span, err = it.Next() {
-		ranges = append(ranges, pebble.KeyRange{Start: slices.Clone(span.Start), End: slices.Clone(span.End)})
+		ranges = append(ranges, KeyRange{Start: slices.Clone(span.Start), End: slices.Clone(span.End)})
 	}
 	return ranges, err
 }
 
 // CheckTable reads every block of a table, those of indexes, filters and properties
 // too, and checks their checksums. It ignores other files. Damage is an
-// error for which [pebble.IsCorruptionError] holds.
+// error for which [IsCorruption] holds.
 func CheckTable(fs vfs.FS, dir, name string, pace scrub.Pace) (err error) {
 	if !IsTable(name) {
 		return nil

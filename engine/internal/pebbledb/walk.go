@@ -3,15 +3,13 @@ package pebbledb
 import (
 	"bytes"
 	"slices"
-
-	"github.com/cockroachdb/pebble/v2"
 )
 
 // Walk calls visit with every key and value from lower on, in order, as far as
 // they can be read. Where some cannot, it calls damaged with the last key before
 // them (nil: none) and the reason, and continues after them. An error that either
 // returns ends the walk.
-func Walk(db *pebble.DB, lower []byte, visit func(key, value []byte) error, damaged func(after []byte, reason error) error) error {
+func Walk(db DB, lower []byte, visit func(key, value []byte) error, damaged func(after []byte, reason error) error) error {
 	w := &walk{db: db, visit: visit, at: lower}
 	for {
 		reason, err := w.forward()
@@ -32,7 +30,7 @@ func Walk(db *pebble.DB, lower []byte, visit func(key, value []byte) error, dama
 }
 
 type walk struct {
-	db    *pebble.DB
+	db    DB
 	visit func(key, value []byte) error
 	at    []byte // from where on keys are to be read
 	last  []byte // the last key that was read
@@ -107,15 +105,13 @@ func (w *walk) pass() (ok bool, err error) {
 }
 
 func (w *walk) findBounds() error {
-	levels, err := w.db.SSTables()
+	tables, err := w.db.Tables(TableQuery{})
 	if err != nil {
 		return err
 	}
 	w.bounds = [][]byte{}
-	for _, tables := range levels {
-		for _, t := range tables {
-			w.bounds = append(w.bounds, t.Smallest.UserKey, t.Largest.UserKey)
-		}
+	for _, t := range tables {
+		w.bounds = append(w.bounds, t.Smallest, t.Largest)
 	}
 	slices.SortFunc(w.bounds, bytes.Compare)
 	w.bounds = slices.CompactFunc(w.bounds, bytes.Equal)

@@ -111,7 +111,7 @@ func TestWalk(t *testing.T) {
 			defer db.Close()
 			seen := map[int]bool{}
 			last, damaged := -1, 0
-			err = pebbledb.Walk(db, nil, func(key, value []byte) error {
+			err = pebbledb.Walk(pebbledb.Wrap(db), nil, func(key, value []byte) error {
 				n := int(binary.BigEndian.Uint32(key[1:]))
 				if n <= last || string(value) != fmt.Sprintf("value %0100d", n) {
 					t.Errorf("after key %d comes %d with %q", last, n, value)
@@ -152,7 +152,7 @@ func TestWalkFromAndStop(t *testing.T) {
 	}
 	defer db.Close()
 	stop, n := errors.New("stop"), 0
-	err = pebbledb.Walk(db, number(2990), func(key, _ []byte) error {
+	err = pebbledb.Walk(pebbledb.Wrap(db), number(2990), func(key, _ []byte) error {
 		if n++; n == 5 {
 			return stop
 		}
@@ -162,7 +162,7 @@ func TestWalkFromAndStop(t *testing.T) {
 		t.Errorf("%d keys, %v", n, err)
 	}
 	n = 0
-	if err := pebbledb.Walk(db, number(2990), func([]byte, []byte) error { n++; return nil }, nil); err != nil || n != 10 {
+	if err := pebbledb.Walk(pebbledb.Wrap(db), number(2990), func([]byte, []byte) error { n++; return nil }, nil); err != nil || n != 10 {
 		t.Errorf("from key 2990 on there are %d: %v", n, err)
 	}
 }

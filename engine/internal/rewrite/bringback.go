@@ -4,14 +4,13 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2/sstable"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/archive"
 	"github.com/firndb/firn/engine/internal/erased"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
 // bringBack makes the newest dropped layer local again. The layers from first on will follow.
@@ -26,7 +25,7 @@ func (rw *Rewriter) bringBack(ctx context.Context, first uint32, layer *keys.Lay
 		return err
 	}
 	fetched := newFetchedLayer(layer)
-	fill := func(table *sstable.Writer) error {
+	fill := func(table pebbledb.TableWriter) error {
 		return rw.WhileOpen(func() error { return rw.fetch(fetched, table) })
 	}
 	if err := rw.replaceEvents(ctx, layer, rw.FS.PathJoin(rw.Dir, movedFile), fill, fetched.restoreKeys); err != nil {
@@ -118,11 +117,11 @@ func (rw *Rewriter) BringBack(ctx context.Context, from firn.Position) error {
 	state.Layers, state.Epoch = min(state.Layers, state.Boundary), state.Epoch+1
 	b := rw.DB.NewBatch()
 	defer b.Close()
-	err := b.DeleteRange(keys.ObjectKey(state.Boundary), keys.ObjectKey(s.Archive.Boundary), nil)
+	err := b.DeleteRange(keys.ObjectKey(state.Boundary), keys.ObjectKey(s.Archive.Boundary))
 	if err != nil {
 		return err
 	}
-	if err := b.Set(keys.Meta(keys.MetaArchive), state.Append(nil), nil); err != nil {
+	if err := b.Set(keys.Meta(keys.MetaArchive), state.Append(nil)); err != nil {
 		return err
 	}
 	if err := rw.Commit(b); err != nil {

@@ -4,8 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
@@ -17,9 +15,9 @@ import (
 type change struct {
 	// Set by changeLayer.
 	layer  *keys.Layer
-	db     pebble.Reader
+	db     pebbledb.Reader
 	reader *lookup.Reader // of the newest state; it cannot reach the bucket
-	batch  *pebble.Batch
+	batch  pebbledb.Batch
 
 	// Set by the edit.
 	table         *eventTable              // replaces all of the layer's events, before the batch is committed
@@ -96,13 +94,13 @@ func (rw *Rewriter) ingest(ctx context.Context, c *change) error {
 	if c.table == nil {
 		return nil
 	}
-	var span pebble.KeyRange
+	var span pebbledb.KeyRange
 	span.Start, span.End = layerRange(keys.PrefixEvent, c.layer.Number, c.layer.Number)
 	return rw.Failure.Guard(func() error {
 		if c.table.empty {
 			return rw.DB.Excise(ctx, span)
 		}
-		_, err := rw.DB.IngestAndExcise(ctx, []string{c.table.path}, nil, nil, span)
+		_, err := rw.DB.IngestAndExcise(ctx, []string{c.table.path}, span)
 		return err
 	})
 }
@@ -144,13 +142,13 @@ func (rw *Rewriter) commitBatch(c *change) error {
 // place returns the place of a position in the layer.
 func (c *change) place(p firn.Position) uint32 { return uint32(p - c.layer.First) }
 
-func (c *change) set(key, value []byte) error { return c.batch.Set(key, value, nil) }
+func (c *change) set(key, value []byte) error { return c.batch.Set(key, value) }
 
 // deleteAll deletes the layer's keys with some prefixes.
 func (c *change) deleteAll(prefixes ...byte) error {
 	for _, prefix := range prefixes {
 		lower, upper := layerRange(prefix, c.layer.Number, c.layer.Number)
-		if err := c.batch.DeleteRange(lower, upper, nil); err != nil {
+		if err := c.batch.DeleteRange(lower, upper); err != nil {
 			return err
 		}
 	}

@@ -79,5 +79,5 @@ func (rw *Rewriter) compact(ctx context.Context, lower, upper []byte) error {
 		return err
 	}
 	defer rw.Leave()
-	return rw.Failure.Guard(func() error { return rw.DB.Compact(ctx, lower, upper, false) })
+	return rw.Failure.Guard(func() error { return rw.DB.Compact(ctx, lower, upper) })
 }

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/cespare/xxhash/v2"
-	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
@@ -16,6 +15,7 @@ import (
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/internal/schedules"
 	"github.com/firndb/firn/engine/internal/snapshots"
 	"github.com/firndb/firn/engine/record"
@@ -44,15 +44,15 @@ func (rw *Rewriter) Cut(to firn.Position, saved *groups.Saved) error {
 // cutter takes a store back to a position.
 type cutter struct {
 	rw       *Rewriter
-	db       *pebble.DB
+	db       pebbledb.DB
 	before   *lookup.State  // the store before the cut
 	runs     *lookup.Reader // still sees the runs that the cut has removed
-	batch    *pebble.Batch  // is committed last
+	batch    pebbledb.Batch // is committed last
 	to       firn.Position
 	progress keys.Progress // after the cut
 }
 
-func (c *cutter) set(key, value []byte) error { return c.batch.Set(key, value, nil) }
+func (c *cutter) set(key, value []byte) error { return c.batch.Set(key, value) }
 
 func (c *cutter) cut(saved *groups.Saved) error {
 	if c.to < c.progress.Head {
@@ -70,13 +70,13 @@ func (c *cutter) cut(saved *groups.Saved) error {
 	binary.BigEndian.PutUint64(mark[8:], uint64(c.to))
 	c.progress.Chain = xxhash.Sum64(mark[:])
 	chains := append(keys.Meta(keys.MetaChain), keys.NameEnd)
-	if err := c.batch.DeleteRange(chains, keys.PrefixEnd(chains), nil); err != nil {
+	if err := c.batch.DeleteRange(chains, keys.PrefixEnd(chains)); err != nil {
 		return err
 	}
 	if err := c.set(keys.Meta(keys.MetaApplied), c.progress.Append(nil)); err != nil {
 		return err
 	}
-	return c.batch.Commit(pebble.NoSync)
+	return c.batch.Commit()
 }
 
 // log removes the later events and everything that follows from them.
@@ -180,7 +180,7 @@ func (c *cutter) layer(s *keys.Layer) error {
 		}
 		if s.First <= c.to {
 			key = keys.AppendEventKey(key[:0], s.Number, name, r.Revision)
-			if err := b.Delete(key, nil); err != nil {
+			if err := b.Delete(key); err != nil {
 				return err
 			}
 		}
@@ -193,7 +193,7 @@ func (c *cutter) layer(s *keys.Layer) error {
 
 // run removes a run from the index, and with a stream's first run the stream from the
 // totals.
-func (c *cutter) run(b *pebble.Batch, stream string, first uint64) error {
+func (c *cutter) run(b pebbledb.Batch, stream string, first uint64) error {
 	it, err := c.runs.Iterator()
 	if err != nil {
 		return err
@@ -206,11 +206,11 @@ func (c *cutter) run(b *pebble.Batch, stream string, first uint64) error {
 			c.progress.Totals.Streams--
 		}
 	}
-	return errors.Join(it.Error(), b.Delete(key, nil))
+	return errors.Join(it.Error(), b.Delete(key))
 }
 
 // event removes the keys that one event has written outside its layer.
-func (c *cutter) event(b *pebble.Batch, stream string, r *layers.Record, stored []byte, p firn.Position) error {
+func (c *cutter) event(b pebbledb.Batch, stream string, r *layers.Record, stored []byte, p firn.Position) error {
 	t := &c.progress.Totals
 	t.Bytes -= uint64(r.Size)
 	if !firn.IsSystem(stream) {
@@ -225,7 +225,7 @@ func (c *cutter) event(b *pebble.Batch, stream string, r *layers.Record, stored 
 		}
 		for _, class := range command.Classes() {
 			if class.String() == of.Class {
-				return b.Delete(keys.AppendDefinedKey(nil, class, of.Name, p), nil)
+				return b.Delete(keys.AppendDefinedKey(nil, class, of.Name, p))
 			}
 		}
 		return firn.Errorf(firn.ErrUnsupported, "the event at position %d records a definition of class %.40q, which this release does not know; use a later one", p, of.Class)
@@ -235,10 +235,10 @@ func (c *cutter) event(b *pebble.Batch, stream string, r *layers.Record, stored 
 			return err
 		}
 		t.Shared--
-		return b.Delete(keys.AppendLifeKey(nil, keys.CategoryLimit+of.Category, p), nil)
+		return b.Delete(keys.AppendLifeKey(nil, keys.CategoryLimit+of.Category, p))
 	case strings.HasPrefix(stream, keys.LifeStream("")):
 		t.Changes--
-		return b.Delete(keys.AppendLifeKey(nil, strings.TrimPrefix(stream, keys.LifeStream("")), p), nil)
+		return b.Delete(keys.AppendLifeKey(nil, strings.TrimPrefix(stream, keys.LifeStream("")), p))
 	}
 	return nil
 }
@@ -269,7 +269,7 @@ func recorded(stream string, stored []byte) (of recordedChange, err error) {
 // again, it removes the keys that only a sealed layer has.
 func (c *cutter) layers() error {
 	var errs []error
-	remove := func(from, to []byte) { errs = append(errs, c.batch.DeleteRange(from, to, nil)) }
+	remove := func(from, to []byte) { errs = append(errs, c.batch.DeleteRange(from, to)) }
 	after := c.progress.Layer + 1
 	if c.progress.First > c.to {
 		after-- // the open layer has no events

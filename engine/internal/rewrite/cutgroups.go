@@ -1,12 +1,11 @@
 package rewrite
 
 import (
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/groups"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
 // groups writes the progress of the groups that are defined at the position,
@@ -36,7 +35,7 @@ func (c *cutter) groups(saved *groups.Saved) error {
 }
 
 // creation returns the definition that last created a group up to the position.
-func (c *cutter) creation(it *pebble.Iterator, name string) (created keys.Definition, err error) {
+func (c *cutter) creation(it pebbledb.Iterator, name string) (created keys.Definition, err error) {
 	prefix := keys.AppendDefinedPrefix(nil, command.ClassGroup, name)
 	ended := true
 	for ok := it.SeekGE(prefix); ok && len(it.Key()) == len(prefix)+8 && string(it.Key()[:len(prefix)]) == string(prefix); ok = it.Next() {

@@ -1,8 +1,6 @@
 package rewrite
 
 import (
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
@@ -52,10 +50,10 @@ func (c *cutter) scavenges(l *lookup.Reader) error {
 		}
 	}
 	if len(all) == 0 {
-		if err := c.batch.Delete(keys.Meta(keys.MetaSwept), nil); err != nil {
+		if err := c.batch.Delete(keys.Meta(keys.MetaSwept)); err != nil {
 			return err
 		}
-		return c.batch.Delete(keys.Meta(keys.MetaScavenged), nil)
+		return c.batch.Delete(keys.Meta(keys.MetaScavenged))
 	}
 	if err := c.set(keys.Meta(keys.MetaScavenged), keys.AppendScavenges(nil, all)); err != nil {
 		return err
@@ -105,7 +103,7 @@ func (c *cutter) swept(newest firn.Position) error {
 	if err != nil || firn.Position(p) <= newest {
 		return err
 	}
-	return c.batch.Set(key, keys.AppendNumber(nil, uint64(newest)), pebble.NoSync)
+	return c.batch.Set(key, keys.AppendNumber(nil, uint64(newest)))
 }
 
 func (c *cutter) removedSince(stream string, r *keys.Removed) error {

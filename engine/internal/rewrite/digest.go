@@ -3,8 +3,6 @@ package rewrite
 import (
 	"crypto/sha256"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/erased"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -27,7 +25,7 @@ func digestOf(digests []record.Digest) layerDigest {
 
 // readDigest returns what the store says about a sealed layer. Unlike the published state, it
 // reflects this node's changes.
-func readDigest(db pebble.Reader, number uint32) (keys.Layer, layerDigest, keys.Summary, error) {
+func readDigest(db pebbledb.Reader, number uint32) (keys.Layer, layerDigest, keys.Summary, error) {
 	key := keys.AppendLayerKey(nil, keys.PrefixLayer, number)
 	value, err := pebbledb.Get(db, key)
 	if err != nil {
@@ -81,7 +79,7 @@ func (c *change) setDigest(digest layerDigest, growth int64) error {
 }
 
 // storedDigests returns the digests of a layer's records and remnants, by place.
-func storedDigests(db pebble.Reader, layer *keys.Layer) ([]record.Digest, error) {
+func storedDigests(db pebbledb.Reader, layer *keys.Layer) ([]record.Digest, error) {
 	digests, events := make([]record.Digest, layer.Count()), 0
 	positions := lookup.Positions{From: layer.First, To: layer.Last}
 	lower, upper := layerRange(keys.PrefixEvent, layer.Number, layer.Number)

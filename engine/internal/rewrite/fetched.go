@@ -3,11 +3,10 @@ package rewrite
 import (
 	"bytes"
 
-	"github.com/cockroachdb/pebble/v2/sstable"
-
 	"github.com/firndb/firn/engine/internal/archive"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -25,7 +24,7 @@ func newFetchedLayer(layer *keys.Layer) *fetchedLayer {
 }
 
 // fetch reads a layer's object. It writes the events to a table, except those that this node has swept.
-func (rw *Rewriter) fetch(f *fetchedLayer, table *sstable.Writer) error {
+func (rw *Rewriter) fetch(f *fetchedLayer, table pebbledb.TableWriter) error {
 	kept, err := archive.SweptIn(rw.DB, f.layer.Number)
 	if err != nil {
 		return err

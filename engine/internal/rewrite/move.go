@@ -3,9 +3,6 @@ package rewrite
 import (
 	"context"
 
-	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/sstable"
-
 	"github.com/firndb/firn/engine/internal/archive"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/pebbledb"
@@ -87,7 +84,7 @@ func (rw *Rewriter) completeDrop(ctx context.Context) error {
 		}
 	}
 	layer := &rw.State().Sealed[dropped-1]
-	fill := func(table *sstable.Writer) error {
+	fill := func(table pebbledb.TableWriter) error {
 		return rw.WhileOpen(func() error { return copyLocalEvents(rw.DB, layer, table) })
 	}
 	err := rw.replaceEvents(ctx, layer, rw.FS.PathJoin(rw.Dir, movedFile), fill, func(c *change) error {
@@ -99,7 +96,7 @@ func (rw *Rewriter) completeDrop(ctx context.Context) error {
 }
 
 // copyLocalEvents copies the events that a node keeps of a dropped layer.
-func copyLocalEvents(db pebble.Reader, layer *keys.Layer, table *sstable.Writer) error {
+func copyLocalEvents(db pebbledb.Reader, layer *keys.Layer, table pebbledb.TableWriter) error {
 	system := append(keys.AppendLayerKey(nil, keys.PrefixEvent, layer.Number), '$')
 	return pebbledb.Each(db, system, keys.PrefixEnd(system), func(key, stored []byte) error {
 		if _, stream, _, _ := keys.ParseEventKey(key); !keys.StaysLocal(string(stream)) {

@@ -4,8 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn/engine/internal/image"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/pebbledb"
@@ -61,13 +59,13 @@ func (rw *Rewriter) Purge(ctx context.Context) error {
 // compactCutLayers removes the tables of the layers that a cut has deleted.
 func (rw *Rewriter) compactCutLayers(ctx context.Context) error {
 	lower, upper := keys.AppendLayerKey(nil, keys.PrefixEvent, rw.State().Progress.Layer), []byte{keys.PrefixEvent + 1}
-	var levels [][]pebble.SSTableInfo
+	var tables []pebbledb.Table
 	err := rw.WhileOpen(func() (err error) {
-		levels, err = rw.DB.SSTables(pebble.WithProperties(), pebble.WithKeyRangeFilter(lower, upper))
+		tables, err = rw.DB.Tables(pebbledb.TableQuery{Overlapping: pebbledb.KeyRange{Start: lower, End: upper}, CountDeletions: true})
 		return err
 	})
-	hasDeletions := func(t pebble.SSTableInfo) bool { return t.Properties.NumDeletions > 0 }
-	if err != nil || !slices.ContainsFunc(slices.Concat(levels...), hasDeletions) {
+	hasDeletions := func(t pebbledb.Table) bool { return t.Deletions > 0 }
+	if err != nil || !slices.ContainsFunc(tables, hasDeletions) {
 		return err
 	}
 	return rw.compact(ctx, lower, upper)
@@ -104,9 +102,9 @@ func (rw *Rewriter) touch(key []byte) error {
 			return err
 		}
 		if value == nil {
-			return rw.DB.Delete(key, pebble.NoSync)
+			return rw.DB.Delete(key)
 		}
-		return rw.DB.Set(key, value, pebble.NoSync)
+		return rw.DB.Set(key, value)
 	}
 	return rw.withChangeLock(func() error { return rw.Writer.Exclusively(write) })
 }
@@ -134,7 +132,7 @@ func (rw *Rewriter) oldTables() ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	tables, err := pebbledb.Tables(rw.DB)
+	tables, err := rw.DB.Tables(pebbledb.TableQuery{})
 	used := pebbledb.FileNames(tables)
 	return slices.DeleteFunc(names, func(name string) bool {
 		return !pebbledb.IsTable(name) || slices.Contains(used, name)

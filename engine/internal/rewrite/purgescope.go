@@ -9,11 +9,11 @@ import (
 	"sync"
 
 	"github.com/cespare/xxhash/v2"
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/internal/schedules"
 	"github.com/firndb/firn/internal/diskfs"
 )
@@ -53,12 +53,12 @@ func (rw *Rewriter) NoteErasedSchedule(set, step firn.Position) {
 
 // take returns the keys of the schedules that were replaced up to the head. Later steps
 // may not be committed yet.
-func (p *erasedSchedules) take(head firn.Position) (changed []pebble.KeyRange) {
+func (p *erasedSchedules) take(head firn.Position) (changed []pebbledb.KeyRange) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	add := func(first, last firn.Position) {
 		lower, upper := schedules.PayloadRange(first, last)
-		changed = append(changed, pebble.KeyRange{Start: lower, End: upper})
+		changed = append(changed, pebbledb.KeyRange{Start: lower, End: upper})
 	}
 	if !p.complete {
 		add(0, math.MaxUint64)
@@ -75,24 +75,22 @@ func (p *erasedSchedules) take(head firn.Position) (changed []pebble.KeyRange) {
 
 // purgeScope is what one purge must rewrite of the tracked prefixes.
 type purgeScope struct {
-	swept   uint64            // when the purge began
-	whole   bool              // any of their keys may have lost content
-	changed []pebble.KeyRange // or else these, each within one prefix
+	swept   uint64              // when the purge began
+	whole   bool                // any of their keys may have lost content
+	changed []pebbledb.KeyRange // or else these, each within one prefix
 }
 
 // addKeysOf adds the tracked keys that a batch sets or deletes. s may be nil.
-func (s *purgeScope) addKeysOf(b *pebble.Batch) error {
-	for r := b.Reader(); s != nil && !s.whole; {
-		_, key, _, ok, err := r.Next()
-		if !ok {
-			return err
-		}
+func (s *purgeScope) addKeysOf(b pebbledb.Batch) error {
+	if s == nil || s.whole {
+		return nil
+	}
+	return b.Each(func(_ pebbledb.Op, key []byte) {
 		if slices.Contains(tracked, key[0]) {
 			end := append(slices.Clone(key), 0)
-			s.changed = append(s.changed, pebble.KeyRange{Start: end[:len(key)], End: end})
+			s.changed = append(s.changed, pebbledb.KeyRange{Start: end[:len(key)], End: end})
 		}
-	}
-	return nil
+	})
 }
 
 // beginPurge removes purgedFile, because the scope is lost if the purge is interrupted.

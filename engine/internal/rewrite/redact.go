@@ -78,7 +78,7 @@ func (rw *Rewriter) forgetReplacements(ctx context.Context, moved [][]byte) erro
 		b := rw.DB.NewBatch()
 		defer b.Close()
 		for _, key := range slices.DeleteFunc(moved, rw.objectLacks) {
-			if err := b.Delete(key, nil); err != nil {
+			if err := b.Delete(key); err != nil {
 				return err
 			}
 		}

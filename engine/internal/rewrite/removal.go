@@ -131,10 +131,10 @@ func (m *removal) forgetDigests() error {
 func (m *removal) deleteEvents(stream string, from, end uint64) error {
 	key := func(revision uint64) []byte { return keys.AppendEventKey(nil, m.layer.Number, stream, revision) }
 	if end-from >= rangeMin {
-		return m.batch.DeleteRange(key(from), key(end), nil)
+		return m.batch.DeleteRange(key(from), key(end))
 	}
 	for revision := from; revision < end; revision++ {
-		if err := m.batch.Delete(key(revision), nil); err != nil {
+		if err := m.batch.Delete(key(revision)); err != nil {
 			return err
 		}
 	}

@@ -4,12 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/sstable"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -20,7 +18,7 @@ func (rw *Rewriter) Repair(ctx context.Context, layer uint32, path string, ask f
 	if err := rw.withChangeLock(func() error { return m.begin(rw.DB, layer) }); err != nil {
 		return err
 	}
-	fill := func(table *sstable.Writer) error { return m.fetch(ctx, table, ask) }
+	fill := func(table pebbledb.TableWriter) error { return m.fetch(ctx, table, ask) }
 	return rw.replaceEvents(ctx, &m.layer, path, fill, m.checkUnchanged)
 }
 
@@ -34,7 +32,7 @@ type repair struct {
 }
 
 // begin notes the layer's digest and remnants. A sweep changes these together.
-func (m *repair) begin(db pebble.Reader, layer uint32) (err error) {
+func (m *repair) begin(db pebbledb.Reader, layer uint32) (err error) {
 	if m.layer, m.digest, _, err = readDigest(db, layer); err != nil {
 		return err
 	}
@@ -54,7 +52,7 @@ func (m *repair) begin(db pebble.Reader, layer uint32) (err error) {
 
 // removed returns, by stream, what is still known of the layer's events that
 // were removed here.
-func (m *repair) removed(db pebble.Reader) (map[string]*keys.Removed, error) {
+func (m *repair) removed(db pebbledb.Reader) (map[string]*keys.Removed, error) {
 	left := make(map[string]*keys.Removed)
 	return left, layers.EachRemoved(db, m.layer.Number, func(stream string, r *keys.Removed) error {
 		left[stream] = r
@@ -80,7 +78,7 @@ func (m *repair) place(p firn.Position, digest record.Digest) error {
 }
 
 // fetch writes the other replica's events to a table, and checks that they are the layer's.
-func (m *repair) fetch(ctx context.Context, table *sstable.Writer, ask func(question []byte) ([]byte, error)) error {
+func (m *repair) fetch(ctx context.Context, table pebbledb.TableWriter, ask func(question []byte) ([]byte, error)) error {
 	err := layers.Fetch(ctx, m.layer.Number, ask, func(key, stored []byte) error {
 		if wanted, err := m.accept(key, stored); err != nil || !wanted {
 			return err

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
@@ -78,7 +76,7 @@ func (rw *Rewriter) noteSwept(p firn.Position) error {
 	}
 	defer rw.Leave()
 	if err := rw.Writer.Exclusively(func() error {
-		return rw.DB.Set(keys.Meta(keys.MetaSwept), keys.AppendNumber(nil, uint64(p)), pebble.NoSync)
+		return rw.DB.Set(keys.Meta(keys.MetaSwept), keys.AppendNumber(nil, uint64(p)))
 	}); err != nil {
 		return err
 	}
@@ -155,7 +153,7 @@ func (w *sweep) removeFrom(ctx context.Context, layer *keys.Layer) error {
 
 func (w *sweep) removeEvents(ctx context.Context, c *change) error {
 	m := &removal{change: c, keepsID: map[uint32]bool{}}
-	err := w.eachGone(ctx, c.reader, c.layer, func(stream string, revision uint64, it *pebble.Iterator) error {
+	err := w.eachGone(ctx, c.reader, c.layer, func(stream string, revision uint64, it pebbledb.Iterator) error {
 		stored, err := it.ValueAndErr()
 		if err != nil {
 			return err
@@ -169,7 +167,7 @@ func (w *sweep) removeEvents(ctx context.Context, c *change) error {
 }
 
 // eachGone counts the events of a local layer that are gone, and calls visit with an iterator at each.
-func (w *sweep) eachGone(ctx context.Context, l *lookup.Reader, layer *keys.Layer, visit func(stream string, revision uint64, it *pebble.Iterator) error) error {
+func (w *sweep) eachGone(ctx context.Context, l *lookup.Reader, layer *keys.Layer, visit func(stream string, revision uint64, it pebbledb.Iterator) error) error {
 	it, err := pebbledb.LayerIter(w.rw.DB, keys.PrefixEvent, layer.Number)
 	if err != nil {
 		return err
@@ -194,9 +192,8 @@ func (w *sweep) eachGone(ctx context.Context, l *lookup.Reader, layer *keys.Laye
 		if err := visit(stream, revision, it); err != nil {
 			return err
 		}
-		value := it.LazyValue()
 		w.done.Events++
-		w.done.Bytes += uint64(value.Len())
+		w.done.Bytes += uint64(it.ValueLen())
 		it.Next()
 	}
 	return it.Error()

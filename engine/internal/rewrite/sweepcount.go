@@ -3,8 +3,6 @@ package rewrite
 import (
 	"context"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
@@ -70,7 +68,7 @@ func (w *sweep) count(ctx context.Context, l *lookup.Reader, layer *keys.Layer) 
 	if v := l.InMemory(layer.Number); v != nil {
 		return w.countInMemory(ctx, l, v)
 	}
-	return w.eachGone(ctx, l, layer, func(string, uint64, *pebble.Iterator) error { return nil })
+	return w.eachGone(ctx, l, layer, func(string, uint64, pebbledb.Iterator) error { return nil })
 }
 
 // countInMemory is count for a layer that Pebble does not have yet.

@@ -3,11 +3,10 @@ package rewrite
 import (
 	"context"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn/engine/internal/archive"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
 // markGone counts the events of a dropped layer that are gone, and notes them in its outline.
@@ -20,7 +19,7 @@ func (w *sweep) markGone(ctx context.Context, l *lookup.Reader, layer *keys.Laye
 
 // markRemoved notes in an outline that each stream's events below a revision are removed, and
 // returns how many were not before. The layer must then be pruned.
-func markRemoved(db pebble.Reader, layer *keys.Layer, set func(key, value []byte) error, firstKept func(stream string) (uint64, error)) (events uint64, err error) {
+func markRemoved(db pebbledb.Reader, layer *keys.Layer, set func(key, value []byte) error, firstKept func(stream string) (uint64, error)) (events uint64, err error) {
 	outline := keys.Outline{Unpruned: true}
 	err = archive.EachRun(db, layer.Number, func(stream string, run *keys.OutlinedRun) error {
 		before := run.Removed

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"os"
 
-	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn/engine/internal/keys"
@@ -21,7 +20,7 @@ type eventTable struct {
 // replaceEvents is changeLayer for a change that replaces all of a layer's events by those that fill
 // writes, in the order of their keys. fill runs without the change lock, so it may use the network.
 // The file at path, which must be on the store's disk, is removed afterwards.
-func (rw *Rewriter) replaceEvents(ctx context.Context, layer *keys.Layer, path string, fill func(*sstable.Writer) error, edit func(*change) error) (err error) {
+func (rw *Rewriter) replaceEvents(ctx context.Context, layer *keys.Layer, path string, fill func(pebbledb.TableWriter) error, edit func(*change) error) (err error) {
 	w, err := rw.createTable(path)
 	if err != nil {
 		return err
@@ -42,7 +41,7 @@ func (rw *Rewriter) replaceEvents(ctx context.Context, layer *keys.Layer, path s
 	})
 }
 
-func (rw *Rewriter) createTable(path string) (w *sstable.Writer, err error) {
+func (rw *Rewriter) createTable(path string) (w pebbledb.TableWriter, err error) {
 	err = rw.WhileOpen(func() error {
 		if err := rw.removeFile(path); err != nil { // a crash may have left it as a link to a table in use
 			return err
@@ -51,13 +50,13 @@ func (rw *Rewriter) createTable(path string) (w *sstable.Writer, err error) {
 		if err != nil {
 			return err
 		}
-		w = pebbledb.NewTableWriter(rw.DB, file, pebbledb.LargeBlocks)
+		w = rw.DB.NewTableWriter(file, pebbledb.LargeBlocks)
 		return nil
 	})
 	return w, err
 }
 
-func fillTable(w *sstable.Writer, fill func(*sstable.Writer) error) (empty bool, err error) {
+func fillTable(w pebbledb.TableWriter, fill func(pebbledb.TableWriter) error) (empty bool, err error) {
 	if err := fill(w); err != nil {
 		_ = w.Close() // the file is removed
 		return false, err
@@ -65,11 +64,8 @@ func fillTable(w *sstable.Writer, fill func(*sstable.Writer) error) (empty bool,
 	if err := w.Close(); err != nil {
 		return false, err
 	}
-	written, err := w.Metadata()
-	if err != nil {
-		return false, err
-	}
-	return !written.HasPointKeys, nil
+	written, err := w.Written()
+	return written.Empty, err
 }
 
 // removeFile removes a file if it exists.

@@ -3,10 +3,9 @@ package schedules
 import (
 	"encoding/json"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -69,7 +68,7 @@ type Log interface {
 type Applier struct {
 	Queue *Queue
 
-	db      pebble.Reader
+	db      pebbledb.Reader
 	w       writer // has a Reader from the first use in a batch until Release
 	log     Log
 	review  *Review // nil: none is under way
@@ -77,7 +76,7 @@ type Applier struct {
 }
 
 // Load returns the applier of a store. It reads through applyDB, and its Queue through db.
-func Load(db *pebble.DB, applyDB pebble.Reader) (*Applier, error) {
+func Load(db pebbledb.DB, applyDB pebbledb.Reader) (*Applier, error) {
 	a := &Applier{db: applyDB}
 	err := Read(db, func(r *Reader) (err error) {
 		if a.w.totals, err = r.Totals(); err == nil {
@@ -90,7 +89,7 @@ func Load(db *pebble.DB, applyDB pebble.Reader) (*Applier, error) {
 }
 
 // use prepares the applier for an item.
-func (a *Applier) use(log Log, batch *pebble.Batch) error {
+func (a *Applier) use(log Log, batch pebbledb.Batch) error {
 	if a.w.Reader == nil {
 		r, err := open(a.db)
 		if err != nil {
@@ -105,7 +104,7 @@ func (a *Applier) use(log Log, batch *pebble.Batch) error {
 
 // Apply applies a Fire, a PauseSchedules, a ReviewSchedules, or an Append with operations
 // on schedules.
-func (a *Applier) Apply(log Log, batch *pebble.Batch, item command.Item) (done firn.Appended, err error) {
+func (a *Applier) Apply(log Log, batch pebbledb.Batch, item command.Item) (done firn.Appended, err error) {
 	if err := a.use(log, batch); err != nil {
 		return done, err
 	}

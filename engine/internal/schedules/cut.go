@@ -1,14 +1,13 @@
 package schedules
 
 import (
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
 // Cut takes the schedules back to when a position was the head. Whether they are paused
 // stays as it is. The error is ErrInvalid if the position is inside of an append.
-func Cut(db *pebble.DB, to firn.Position, commit func(*pebble.Batch) error) error {
+func Cut(db pebbledb.DB, to firn.Position, commit func(pebbledb.Batch) error) error {
 	return Read(db, func(r *Reader) (err error) {
 		c := cutter{writer: writer{Reader: r, batch: db.NewBatch()}, to: to, commit: commit, moves: map[firn.Position]*receipt{}}
 		defer c.batch.Close()
@@ -35,7 +34,7 @@ func Cut(db *pebble.DB, to firn.Position, commit func(*pebble.Batch) error) erro
 type cutter struct {
 	writer
 	to     firn.Position
-	commit func(*pebble.Batch) error
+	commit func(pebbledb.Batch) error
 	moves  map[firn.Position]*receipt // by Set: the first move after the position
 }
 

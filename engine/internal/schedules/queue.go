@@ -6,10 +6,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -17,7 +16,7 @@ import (
 // by one, and every schedule that has fired leaves one before them, so Queue remembers
 // where to begin. It is safe for concurrent use.
 type Queue struct {
-	db      *pebble.DB
+	db      pebbledb.DB
 	earlier chan struct{}
 
 	seeking sync.Mutex // held while floor is raised
@@ -29,7 +28,7 @@ type Queue struct {
 	added  []byte // the lowest one that was published since the last seek began
 }
 
-func newQueue(db *pebble.DB, totals Totals, review bool) *Queue {
+func newQueue(db pebbledb.DB, totals Totals, review bool) *Queue {
 	return &Queue{db: db, earlier: make(chan struct{}, 1), totals: totals, review: review, floor: orderPrefix(firn.SchedulePending)}
 }
 

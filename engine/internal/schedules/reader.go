@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"errors"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -16,13 +14,13 @@ import (
 
 // Reader reads the schedules as they were when it was opened.
 type Reader struct {
-	db      pebble.Reader
-	it      *pebble.Iterator
+	db      pebbledb.Reader
+	it      pebbledb.Iterator
 	written map[string][]byte // by a writer since then; nil: removed
 }
 
 // Read calls use with a reader.
-func Read(db pebble.Reader, use func(*Reader) error) error {
+func Read(db pebbledb.Reader, use func(*Reader) error) error {
 	r, err := open(db)
 	if err != nil {
 		return err
@@ -31,8 +29,8 @@ func Read(db pebble.Reader, use func(*Reader) error) error {
 	return pebbledb.WrapDamage(use(r))
 }
 
-func open(db pebble.Reader) (*Reader, error) {
-	it, err := db.NewIter(&pebble.IterOptions{
+func open(db pebbledb.Reader) (*Reader, error) {
+	it, err := db.NewIter(&pebbledb.IterOptions{
 		LowerBound: []byte{keys.PrefixSchedule}, UpperBound: []byte{keys.PrefixSchedule + 1},
 		UseL6Filters: true, // most ids and keys that are looked up are new
 	})

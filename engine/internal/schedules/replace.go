@@ -1,10 +1,9 @@
 package schedules
 
 import (
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
 // Kept is a schedule whose writes are stored.
@@ -58,7 +57,7 @@ func (w *Walk) Next(r *Reader) (kept []Kept, err error) {
 
 // Replace applies the part of an erasure that concerns schedules. It refuses it before it
 // changes anything.
-func (a *Applier) Replace(log Log, batch *pebble.Batch, item *command.Erase, nextID func() firn.ID) error {
+func (a *Applier) Replace(log Log, batch pebbledb.Batch, item *command.Erase, nextID func() firn.ID) error {
 	if err := a.use(log, batch); err != nil {
 		return err
 	}

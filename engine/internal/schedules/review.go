@@ -3,10 +3,9 @@ package schedules
 import (
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
 // A review judges the conditions of all open schedules and notes each match as a [Stop],
@@ -39,7 +38,7 @@ func (a *Applier) sweepable() firn.Position {
 
 // BeginReview begins a review, and takes its first step. scavenge is the position of the
 // newest scavenge, or of the one that the current item is about to write.
-func (a *Applier) BeginReview(log Log, batch *pebble.Batch, scavenge firn.Position) error {
+func (a *Applier) BeginReview(log Log, batch pebbledb.Batch, scavenge firn.Position) error {
 	if a.review == nil && a.w.totals.open() == 0 {
 		return nil
 	}
@@ -56,7 +55,7 @@ func (a *Applier) BeginReview(log Log, batch *pebble.Batch, scavenge firn.Positi
 
 // ReviewAtOnce judges all open schedules with a condition that a change of the rules for
 // types and tags concerns. Afterwards a match could no longer be found.
-func (a *Applier) ReviewAtOnce(log Log, batch *pebble.Batch, concerned func(*firn.Condition) bool) error {
+func (a *Applier) ReviewAtOnce(log Log, batch pebbledb.Batch, concerned func(*firn.Condition) bool) error {
 	if a.w.totals.open() == 0 {
 		return nil
 	}

@@ -1,15 +1,14 @@
 package schedules
 
 import (
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
 // writer changes schedules in a batch, and reads what it has written.
 type writer struct {
 	*Reader
-	batch  *pebble.Batch
+	batch  pebbledb.Batch
 	totals Totals
 	lowest []byte   // of the o keys of pending schedules that it has written
 	added  []string // the stored keys that it has used for the first time
@@ -25,9 +24,9 @@ func (w *writer) put(key, value []byte) {
 		return
 	}
 	if value == nil {
-		w.err = w.batch.Delete(key, nil)
+		w.err = w.batch.Delete(key)
 	} else {
-		w.err = w.batch.Set(key, value, nil)
+		w.err = w.batch.Set(key, value)
 	}
 }
 

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
@@ -25,7 +23,7 @@ type Info struct {
 
 // Next returns the snapshots of the first stream whose list is at or after a key.
 // published returns the state that readers see; it is called after the list is read.
-func Next(db pebble.Reader, published func() *lookup.State, from []byte, now time.Time) (found []Info, err error) {
+func Next(db pebbledb.Reader, published func() *lookup.State, from []byte, now time.Time) (found []Info, err error) {
 	it, err := pebbledb.PrefixIter(db, keys.PrefixSnapshots)
 	if err != nil {
 		return nil, err
@@ -68,7 +66,7 @@ func Next(db pebble.Reader, published func() *lookup.State, from []byte, now tim
 
 // countNeeded returns how many of a fold's oldest snapshots stand for hidden events:
 // those up to the first one that covers all of them, and was not made without some.
-func countNeeded(db pebble.Reader, stream string, f *Fold, st *lookup.Status) (int, error) {
+func countNeeded(db pebbledb.Reader, stream string, f *Fold, st *lookup.Status) (int, error) {
 	if st.First <= st.Begun() {
 		return 0, nil
 	}

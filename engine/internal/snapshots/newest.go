@@ -3,8 +3,6 @@ package snapshots
 import (
 	"sort"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
@@ -40,7 +38,7 @@ func Newest(l *lookup.Reader, q *firn.LoadQuery, st *lookup.Status, aliases []fi
 	return newest, err
 }
 
-func newestIn(db pebble.Reader, list *List, q firn.LoadQuery, st *lookup.Status) (*firn.Snapshot, error) {
+func newestIn(db pebbledb.Reader, list *List, q firn.LoadQuery, st *lookup.Status) (*firn.Snapshot, error) {
 	fold := list.Find(q.Version)
 	if planted.Is(planted.FoldHashForgotten) && len(list.Folds) > 0 { // the version that made a snapshot is not checked
 		fold, q.Version = &list.Folds[0], list.Folds[0].Version

@@ -1,8 +1,6 @@
 package snapshots
 
 import (
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
@@ -44,7 +42,7 @@ func NextOutliving(l *lookup.Reader, from []byte, wanted func(stream string) boo
 }
 
 // outliving returns nil unless the list at the iterator is of such snapshots.
-func outliving(l *lookup.Reader, it *pebble.Iterator, stream string) (*Outliving, error) {
+func outliving(l *lookup.Reader, it pebbledb.Iterator, stream string) (*Outliving, error) {
 	_, life, err := l.Life(stream, l.State.Progress.Head)
 	if err != nil {
 		return nil, err

@@ -1,8 +1,6 @@
 package snapshots
 
 import (
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
@@ -26,7 +24,7 @@ type Verifier interface {
 
 type checker struct {
 	Verifier
-	db     pebble.Reader
+	db     pebbledb.Reader
 	listed uint64
 }
 

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -14,8 +12,8 @@ import (
 
 // Writer changes snapshots in one batch, and sees its own changes.
 type Writer struct {
-	DB       pebble.Reader // the store before the batch
-	Batch    *pebble.Batch
+	DB       pebbledb.Reader // the store before the batch
+	Batch    pebbledb.Batch
 	Progress *keys.Progress // Writer reads the head, and keeps the total of snapshots
 
 	lists      map[string]*List // by stream
@@ -46,7 +44,7 @@ func (w *Writer) Save(stream string, item *command.Snapshot) error {
 	fold.Kept, gone = thin(fold.Kept, keptMax, keptBytesMax)
 	if !slices.Contains(gone, kept) {
 		key := AppendKey(nil, stream, item.Version, kept.Revision)
-		if err := w.Batch.Set(key, AppendValue(nil, key, item.State, item.Partial), nil); err != nil {
+		if err := w.Batch.Set(key, AppendValue(nil, key, item.State, item.Partial)); err != nil {
 			return err
 		}
 	}
@@ -109,17 +107,17 @@ func (w *Writer) listOf(stream string) (*List, error) {
 func (w *Writer) putList(stream string, list *List) error {
 	w.key = AppendListKey(w.key[:0], stream)
 	if len(list.Folds) == 0 {
-		return w.Batch.Delete(w.key, nil)
+		return w.Batch.Delete(w.key)
 	}
 	w.value = list.Append(w.value[:0])
-	return w.Batch.Set(w.key, w.value, nil)
+	return w.Batch.Set(w.key, w.value)
 }
 
 // drop removes snapshots.
 func (w *Writer) drop(stream string, version firn.FoldVersion, gone []Kept) error {
 	for _, k := range gone {
 		w.key = AppendKey(w.key[:0], stream, version, k.Revision)
-		if err := w.Batch.Delete(w.key, nil); err != nil {
+		if err := w.Batch.Delete(w.key); err != nil {
 			return err
 		}
 	}

@@ -3,8 +3,6 @@ package store
 import (
 	"errors"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/pebbledb"
@@ -36,8 +34,8 @@ func (s *Local) checkFormat() error {
 	if !empty {
 		return firn.Errorf(firn.ErrDamaged, "the store does not say which format it has; restore this node from another replica or a backup")
 	}
-	err = s.DB.Set(key, keys.AppendNumber(nil, keys.FormatVersion), pebble.NoSync)
-	if errors.Is(err, pebble.ErrReadOnly) { // a store that is opened for verification must already exist
+	err = s.DB.Set(key, keys.AppendNumber(nil, keys.FormatVersion))
+	if errors.Is(err, pebbledb.ErrReadOnly) { // a store that is opened for verification must already exist
 		return firn.Errorf(firn.ErrDamaged, "the store holds nothing, not even its format; restore this node from another replica or a backup")
 	}
 	if err != nil {

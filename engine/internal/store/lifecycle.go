@@ -97,7 +97,6 @@ func (s *Local) close(dirLock io.Closer) error {
 	err := s.Flush()
 	s.Writer.Close()
 	err = errors.Join(err, s.DB.Close(), dirLock.Close())
-	s.Direct.Close()
 	if failure := s.Failure.Err(); failure != nil {
 		return failure
 	}

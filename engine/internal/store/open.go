@@ -43,7 +43,6 @@ func Open(o Options, start func(*Store) error) (*Store, error) {
 	s := &Store{Local: &Local{
 		FS: o.FS, Dir: o.Dir, DataDir: o.DataDir, ReadOnly: o.ReadOnly, Knows: o.Knows,
 		Failure:      pebbledb.NewFailure(o.Logger, o.OnFatal, o.OnDamage, closed),
-		Direct:       new(pebbledb.Direct),
 		Disk:         pebbledb.Watch(o.FS),
 		Cache:        layers.NewCache(o.LayerCacheBytes),
 		tagsDue:      make(chan struct{}, 1),
@@ -53,15 +52,15 @@ func Open(o Options, start func(*Store) error) (*Store, error) {
 	counting := pebbledb.CountWrites(s.Disk, &s.Steps)
 	s.Writer = ingest.New(counting, o.FS.PathJoin(o.Dir, ingestDir), s.Failure)
 	hooks := s.Writer.Hooks()
-	hooks.ByPrefix, hooks.Direct, hooks.OpenFiles = s.Purging.Load, s.Direct, o.OpenFiles
+	hooks.ByPrefix, hooks.OpenFiles = s.Purging.Load, o.OpenFiles
 	err := s.Failure.Guard(func() (err error) {
 		if s.DB, err = pebbledb.Open(counting, o.DataDir, o.BlockCacheBytes, o.ReadOnly, s.Failure, hooks); err != nil {
 			return err
 		}
+		s.Direct = s.DB.Direct()
 		if err = s.load(requests, o, start); err != nil {
 			s.closing.Do(s.announceClosing) // like Close, so that tasks in the background stop waiting
 			s.DB.Close()
-			s.Direct.Close()
 		}
 		return err
 	})

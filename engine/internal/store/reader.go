@@ -3,11 +3,10 @@ package store
 import (
 	"context"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/erased"
 	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/internal/schedules"
 )
 
@@ -41,7 +40,7 @@ func (s *Local) LocalReader(state *lookup.State) *lookup.Reader {
 
 // ApplyDB returns DB for Apply, whose reads count in Steps, so that the watchdog can tell work from a
 // hang. Nobody else may use it: others can go on reading from the caches while Apply hangs.
-func (s *Local) ApplyDB() pebble.Reader { return s.applyDB }
+func (s *Local) ApplyDB() pebbledb.Reader { return s.applyDB }
 
 // ApplyReader is [Local.LocalReader] for Apply. It counts like [Local.ApplyDB].
 func (s *Local) ApplyReader(state *lookup.State) *lookup.Reader {
@@ -54,7 +53,7 @@ func (s *Store) CurrentRecord(ctx context.Context, stream string, p firn.Positio
 	return s.currentRecord(s.Archive.For(ctx), stream, p, stored)
 }
 
-func (s *Local) currentRecord(db pebble.Reader, stream string, p firn.Position, stored []byte) ([]byte, error) {
+func (s *Local) currentRecord(db pebbledb.Reader, stream string, p firn.Position, stored []byte) ([]byte, error) {
 	state := s.State()
 	if stored == nil || !state.Erased.Has(p) {
 		return stored, nil

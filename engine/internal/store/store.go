@@ -9,7 +9,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn/engine/internal/archive"
@@ -30,8 +29,8 @@ type Local struct {
 	DataDir      string // Pebble's directory
 	ReadOnly     bool
 	Knows        uint64 // the highest cluster version that this node supports
-	DB           *pebble.DB
-	Direct       *pebbledb.Direct
+	DB           pebbledb.DB
+	Direct       pebbledb.Direct
 	Disk         *pebbledb.WatchedFS // FS, for the files that Apply may have to wait for
 	Failure      *pebbledb.Failure
 	Writer       *ingest.Writer
@@ -39,7 +38,7 @@ type Local struct {
 	IDIndex      *hashindex.Index
 	TagIndex     *tagindex.Index
 	offline      *archive.Store     // DB, with the outlines of dropped layers
-	applyDB      pebble.Reader      // see ApplyDB
+	applyDB      pebbledb.Reader    // see ApplyDB
 	applyOffline *archive.Store     // likewise
 	stopRequests context.CancelFunc // to the bucket
 	tagsDue      chan struct{}

@@ -1,26 +1,22 @@
 package store
 
-import (
-	"github.com/cockroachdb/pebble/v2"
-
-	"github.com/firndb/firn/engine/internal/pebbledb"
-)
+import "github.com/firndb/firn/engine/internal/pebbledb"
 
 // These are for all writers but Apply, and are called between Enter and Leave.
 
 // Commit commits a batch of a background task.
-func (s *Local) Commit(b *pebble.Batch) error {
+func (s *Local) Commit(b pebbledb.Batch) error {
 	if err := s.Writer.WaitForRoom(b); err != nil {
 		return err
 	}
 	return s.Writer.Exclusively(func() error {
-		return b.Commit(pebble.NoSync)
+		return b.Commit()
 	})
 }
 
 // Delete deletes a key for a background task.
 func (s *Local) Delete(key []byte) error {
-	return s.Writer.Exclusively(func() error { return s.DB.Delete(key, pebble.NoSync) })
+	return s.Writer.Exclusively(func() error { return s.DB.Delete(key) })
 }
 
 // Flush writes Pebble's memory to disk, and before it the events; see package ingest.

@@ -1,12 +1,11 @@
 package streamread
 
 import (
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -119,7 +118,7 @@ func (src *Source) fillFromTable(l *lookup.Reader, b *batch, at lookup.Run) erro
 }
 
 // run returns the run that contains the next revision.
-func (src *Source) run(l *lookup.Reader, it *pebble.Iterator) (lookup.Run, error) {
+func (src *Source) run(l *lookup.Reader, it pebbledb.Iterator) (lookup.Run, error) {
 	for len(src.runs) > 1 && src.runs[1].First <= src.next {
 		src.runs = src.runs[1:]
 	}
@@ -137,7 +136,7 @@ func (src *Source) run(l *lookup.Reader, it *pebble.Iterator) (lookup.Run, error
 }
 
 // lookAhead looks up the runs that follow one.
-func (src *Source) lookAhead(l *lookup.Reader, it *pebble.Iterator, at lookup.Run) error {
+func (src *Source) lookAhead(l *lookup.Reader, it pebbledb.Iterator, at lookup.Run) error {
 	runs, err := lookup.RunsFrom(it, l.Buf, src.stream, src.next+1)
 	if err != nil {
 		return err
@@ -181,7 +180,7 @@ func (src *Source) fillDirectly(l *lookup.Reader, b *batch, layer uint32) (added
 }
 
 // fillForwards adds a layer's events from the next revision on.
-func (src *Source) fillForwards(l *lookup.Reader, it *pebble.Iterator, b *batch, layer uint32) error {
+func (src *Source) fillForwards(l *lookup.Reader, it pebbledb.Iterator, b *batch, layer uint32) error {
 	l.Buf = keys.AppendEventKey(l.Buf[:0], layer, src.stream, src.next)
 	start := src.next
 	for ok := it.SeekPrefixGE(l.Buf); ok; ok = it.Next() {
@@ -223,7 +222,7 @@ func (src *Source) skipRemoved(l *lookup.Reader, layer uint32) error {
 
 // fillBackwards adds a layer's events from the next revision down to the first
 // one in the layer.
-func (src *Source) fillBackwards(l *lookup.Reader, it *pebble.Iterator, b *batch, layer uint32, first uint64) error {
+func (src *Source) fillBackwards(l *lookup.Reader, it pebbledb.Iterator, b *batch, layer uint32, first uint64) error {
 	l.Buf = keys.AppendEventKey(l.Buf[:0], layer, src.stream, src.next)
 	for ok := it.SeekLT(append(l.Buf, 0)); ; ok = it.Prev() {
 		if !ok || !src.isNext(it.Key()) {
@@ -250,7 +249,7 @@ func (src *Source) isNext(key []byte) bool {
 
 // addEvent adds the record at the iterator's position, which must be the next
 // event.
-func (src *Source) addEvent(it *pebble.Iterator, b *batch) error {
+func (src *Source) addEvent(it pebbledb.Iterator, b *batch) error {
 	layer, name, revision, ok := keys.ParseEventKey(it.Key())
 	if !ok || string(name) != src.stream || revision != src.next {
 		return keys.MissingEvent(src.stream, src.next, "after its neighbour comes the key %q", it.Key())

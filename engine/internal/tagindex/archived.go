@@ -3,13 +3,12 @@ package tagindex
 import (
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/match"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
 // Apply may wait for the index's lock, so nothing here reads an object.
@@ -54,7 +53,7 @@ func (x *Index) AddArchived(s *lookup.State, layer *keys.Layer, v *layers.View) 
 // tableOf returns the table of a view that has the current records.
 func tableOf(set *match.Derivation, layer *keys.Layer, v *layers.View) (*table, error) {
 	t := newTable(set, layer.First)
-	asIs := func(_ pebble.Reader, _ string, _ firn.Position, held []byte) ([]byte, error) { return held, nil }
+	asIs := func(_ pebbledb.Reader, _ string, _ firn.Position, held []byte) ([]byte, error) { return held, nil }
 	return t, t.extend(nil, layer.Last, func() (*layers.View, error) { return v, nil }, asIs)
 }
 

@@ -7,12 +7,12 @@ import (
 	"strings"
 
 	"github.com/cespare/xxhash/v2"
-	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/match"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
 // Checker compares the index with the events. The two are in different orders, so it
@@ -41,7 +41,7 @@ type checkedSet struct {
 }
 
 // NewChecker returns a checker for the sets that the rules need.
-func NewChecker(db pebble.Reader, rules *match.Rules) (*Checker, error) {
+func NewChecker(db pebbledb.Reader, rules *match.Rules) (*Checker, error) {
 	indexed, err := readIndexed(db)
 	c, through := new(Checker), firn.Position(0)
 	for _, set := range setsOf(rules) {

@@ -4,11 +4,10 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
 const (
@@ -75,7 +74,7 @@ func (c *Conversion) convert(l *lookup.Reader, end []byte) error {
 	x.writing.Lock()
 	defer x.writing.Unlock()
 	x.short = true
-	it, err := x.db.NewIter(&pebble.IterOptions{LowerBound: c.next, UpperBound: end})
+	it, err := x.db.NewIter(&pebbledb.IterOptions{LowerBound: c.next, UpperBound: end})
 	if err != nil {
 		return err
 	}
@@ -106,7 +105,7 @@ func (c *Conversion) convert(l *lookup.Reader, end []byte) error {
 			block = names.shorten(block)
 		}
 		short = keys.AppendPostings(short[:0], term, block)
-		if err := b.Set(it.Key(), short, nil); err != nil {
+		if err := b.Set(it.Key(), short); err != nil {
 			return err
 		}
 		c.replaced += len(value)

@@ -4,13 +4,11 @@ import (
 	"bytes"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
-func (x *Index) commit(b *pebble.Batch) error {
+func (x *Index) commit(b pebbledb.Batch) error {
 	if err := x.addFences(b); err != nil {
 		return err
 	}
@@ -23,19 +21,19 @@ func (x *Index) commit(b *pebble.Batch) error {
 // that are long gone. So the batch gets fences: deletions of keys that never exist, around its
 // keys and around each key that it deletes. They are at the bounds of present tables, so they
 // tell nothing new, and make no compaction larger.
-func (x *Index) addFences(b *pebble.Batch) error {
+func (x *Index) addFences(b pebbledb.Batch) error {
 	exposed, err := exposedKeys(b)
 	if err != nil {
 		return err
 	}
-	tables, err := pebbledb.Tables(x.db)
+	tables, err := x.db.Tables(pebbledb.TableQuery{})
 	if err != nil {
 		return err
 	}
 	fences := [][]byte{{keys.PrefixTerm}, append([]byte{keys.PrefixTerm}, bytes.Repeat([]byte{0xff}, 32)...)}
 	keyBytes := len(keys.AppendTermKey(nil, keys.Term{}, 0)) // a fence has another length
 	for _, t := range tables {
-		for _, bound := range [][]byte{t.Smallest.UserKey, t.Largest.UserKey} {
+		for _, bound := range [][]byte{t.Smallest, t.Largest} {
 			if len(bound) == keyBytes && bound[0] == keys.PrefixTerm {
 				fences = append(fences, append(bytes.Clone(bound), 0))
 			}
@@ -51,7 +49,7 @@ func (x *Index) addFences(b *pebble.Batch) error {
 		if !needed[i] {
 			continue
 		}
-		if err := b.Delete(fence, nil); err != nil {
+		if err := b.Delete(fence); err != nil {
 			return err
 		}
 	}
@@ -59,19 +57,13 @@ func (x *Index) addFences(b *pebble.Batch) error {
 }
 
 // exposedKeys returns the first and the last t key of a batch, and those that it deletes.
-func exposedKeys(b *pebble.Batch) (exposed [][]byte, err error) {
+func exposedKeys(b pebbledb.Batch) (exposed [][]byte, err error) {
 	var first, last []byte
-	for r := b.Reader(); ; {
-		kind, key, _, ok, err := r.Next()
-		if !ok && first == nil {
-			return nil, err
-		} else if !ok {
-			return append(exposed, first, last), err
+	err = b.Each(func(op pebbledb.Op, key []byte) {
+		if key[0] != keys.PrefixTerm || op == pebbledb.OpDeleteRange {
+			return
 		}
-		if key[0] != keys.PrefixTerm || kind == pebble.InternalKeyKindRangeDelete {
-			continue
-		}
-		if kind == pebble.InternalKeyKindDelete {
+		if op == pebbledb.OpDelete {
 			exposed = append(exposed, key)
 		}
 		if first == nil || bytes.Compare(key, first) < 0 {
@@ -80,5 +72,9 @@ func exposedKeys(b *pebble.Batch) (exposed [][]byte, err error) {
 		if bytes.Compare(key, last) > 0 {
 			last = key
 		}
+	})
+	if first == nil {
+		return nil, err
 	}
+	return append(exposed, first, last), err
 }

@@ -5,8 +5,6 @@ import (
 	"sort"
 	"sync"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
@@ -20,9 +18,9 @@ const recentLayers = 4
 
 // Index is the index of one store. It is safe for concurrent use while the store is open.
 type Index struct {
-	db      *pebble.DB
+	db      pebbledb.DB
 	cache   *layers.Cache
-	submit  func(*pebble.Batch) error
+	submit  func(pebbledb.Batch) error
 	current Current
 
 	writing sync.Mutex // held while t and u keys change
@@ -40,15 +38,15 @@ type tableKey struct {
 
 // Current returns the record of an event as it is after all erasures. held is any version of it.
 // It reads through db, so it reaches the bucket only if the caller of the index may.
-type Current func(db pebble.Reader, stream string, p firn.Position, held []byte) ([]byte, error)
+type Current func(db pebbledb.Reader, stream string, p firn.Position, held []byte) ([]byte, error)
 
 // Open reads how far the store is indexed.
-func Open(db *pebble.DB, cache *layers.Cache, commit func(*pebble.Batch) error, current Current) (*Index, error) {
+func Open(db pebbledb.DB, cache *layers.Cache, commit func(pebbledb.Batch) error, current Current) (*Index, error) {
 	indexed, err := readIndexed(db)
 	return &Index{db: db, cache: cache, submit: commit, current: current, indexed: indexed, tables: map[tableKey]*table{}}, err
 }
 
-func readIndexed(db pebble.Reader) (map[uint64]keys.Indexed, error) {
+func readIndexed(db pebbledb.Reader) (map[uint64]keys.Indexed, error) {
 	all := map[uint64]keys.Indexed{}
 	return all, pebbledb.Each(db, []byte{keys.PrefixIndexed}, []byte{keys.PrefixIndexed + 1}, func(key, value []byte) error {
 		set, indexed, err := keys.ParseIndexed(key, value)

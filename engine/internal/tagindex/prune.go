@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
@@ -57,7 +55,7 @@ func (p *Pruning) More() bool { return p.next != nil }
 const pruneBlocks = 4096
 
 // Step prunes the next blocks. It shows its batch to committing.
-func (p *Pruning) Step(committing func(*pebble.Batch) error) error {
+func (p *Pruning) Step(committing func(pebbledb.Batch) error) error {
 	x := p.index
 	x.writing.Lock()
 	defer x.writing.Unlock()
@@ -81,9 +79,9 @@ func (p *Pruning) Step(committing func(*pebble.Batch) error) error {
 		term, _, _ := keys.ParseTermKey(it.Key())
 		kept := slices.DeleteFunc(block, func(e keys.Posting) bool { return p.isLost(term, e.Position) })
 		if len(kept) == 0 {
-			err = b.Delete(it.Key(), nil)
+			err = b.Delete(it.Key())
 		} else if len(kept) < len(block) {
-			err = b.Set(it.Key(), keys.AppendPostings(nil, term, kept), nil)
+			err = b.Set(it.Key(), keys.AppendPostings(nil, term, kept))
 		}
 		if err != nil {
 			return err

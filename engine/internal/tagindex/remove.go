@@ -5,8 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
@@ -17,7 +15,7 @@ import (
 // CommitReplacement commits a batch that changes events of a layer. The same batch removes the
 // postings of all versions in before, except those that the event's version in after has.
 // No event may gain a posting. It calls commit once the batch is complete.
-func (x *Index) CommitReplacement(l *lookup.Reader, b *pebble.Batch, layer *keys.Layer, before, after []lookup.Event, commit func() error) error {
+func (x *Index) CommitReplacement(l *lookup.Reader, b pebbledb.Batch, layer *keys.Layer, before, after []lookup.Event, commit func() error) error {
 	x.writing.Lock()
 	defer x.writing.Unlock()
 	sets := setsOf(l.State.Definitions.Rules())
@@ -66,7 +64,7 @@ func termsOf(set *match.Derivation, layer *keys.Layer, events []lookup.Event) (*
 }
 
 // removePostings rewrites the blocks that have postings of one table which the other lacks.
-func (x *Index) removePostings(b *pebble.Batch, lost, kept *table) error {
+func (x *Index) removePostings(b pebbledb.Batch, lost, kept *table) error {
 	it, err := pebbledb.PrefixIter(x.db, keys.PrefixTerm)
 	if err != nil {
 		return err
@@ -95,11 +93,11 @@ func (x *Index) removePostings(b *pebble.Batch, lost, kept *table) error {
 			}
 			_, done, _ = keys.ParseTermKey(it.Key())
 			if block = slices.DeleteFunc(block, removed); len(block) == 0 {
-				err = b.Delete(it.Key(), nil)
+				err = b.Delete(it.Key())
 			} else if keys.IsLongBlock(term, value) { // only a Conversion makes it short
-				err = b.Set(it.Key(), keys.AppendLongPostings(nil, term, block), nil)
+				err = b.Set(it.Key(), keys.AppendLongPostings(nil, term, block))
 			} else {
-				err = b.Set(it.Key(), keys.AppendPostings(nil, term, block), nil)
+				err = b.Set(it.Key(), keys.AppendPostings(nil, term, block))
 			}
 			if err != nil {
 				return err
@@ -118,7 +116,7 @@ func (x *Index) Cut(to firn.Position) error {
 		if _, last, _ := keys.ParseTermKey(key); last <= to {
 			return nil
 		}
-		if err := b.Delete(key, nil); err != nil {
+		if err := b.Delete(key); err != nil {
 			return err
 		}
 		return x.commitIfFull(b)

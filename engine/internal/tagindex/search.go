@@ -4,8 +4,6 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
@@ -33,7 +31,7 @@ type Search struct {
 	segment lookup.Positions
 	sets    []*match.Derivation
 	tables  []*table // for each set; nil: its postings are in Pebble
-	it      *pebble.Iterator
+	it      pebbledb.Iterator
 	key     []byte
 	err     error
 }

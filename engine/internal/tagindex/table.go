@@ -6,12 +6,11 @@ import (
 	"sort"
 	"sync"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/match"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -36,7 +35,7 @@ func newTable(set *match.Derivation, first firn.Position) *table {
 }
 
 // extend adds the events up to a position. It calls load only if some are missing.
-func (t *table) extend(db pebble.Reader, to firn.Position, load func() (*layers.View, error), current Current) error {
+func (t *table) extend(db pebbledb.Reader, to firn.Position, load func() (*layers.View, error), current Current) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.through >= to {

@@ -4,11 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/match"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
 // termCursor has the postings of one term.
@@ -96,7 +95,7 @@ func (c *termCursor) readUpTo(p firn.Position) (err error) {
 }
 
 // appendBlock appends the postings at the iterator's position.
-func appendBlock(dst []keys.Posting, it *pebble.Iterator) ([]keys.Posting, error) {
+func appendBlock(dst []keys.Posting, it pebbledb.Iterator) ([]keys.Posting, error) {
 	value, err := it.ValueAndErr()
 	if err != nil {
 		return nil, err

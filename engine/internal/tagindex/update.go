@@ -5,8 +5,6 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -131,7 +129,7 @@ func (x *Index) write(t *table, layer *keys.Layer, before keys.Indexed, names *s
 		} else {
 			value = keys.AppendLongPostings(value[:0], term, block)
 		}
-		if err := b.Set(key, value, nil); err != nil {
+		if err := b.Set(key, value); err != nil {
 			return err
 		}
 		if err := x.commitIfFull(b); err != nil {
@@ -152,11 +150,11 @@ func (x *Index) write(t *table, layer *keys.Layer, before keys.Indexed, names *s
 	return nil
 }
 
-func setIndexed(b *pebble.Batch, set uint64, indexed keys.Indexed) error {
-	return b.Set(keys.AppendSetKey(nil, keys.PrefixIndexed, set), indexed.Append(nil), nil)
+func setIndexed(b pebbledb.Batch, set uint64, indexed keys.Indexed) error {
+	return b.Set(keys.AppendSetKey(nil, keys.PrefixIndexed, set), indexed.Append(nil))
 }
 
-func (x *Index) commitIfFull(b *pebble.Batch) error {
+func (x *Index) commitIfFull(b pebbledb.Batch) error {
 	if b.Len() < batchBytes {
 		return nil
 	}
@@ -204,7 +202,7 @@ func (x *Index) drop(set uint64) error {
 	b := x.db.NewBatch()
 	defer b.Close()
 	for _, prefix := range []byte{keys.PrefixIndexed, keys.PrefixTerm} {
-		if err := b.DeleteRange(keys.AppendSetKey(nil, prefix, set), keys.AppendSetKey(nil, prefix, set+1), nil); err != nil {
+		if err := b.DeleteRange(keys.AppendSetKey(nil, prefix, set), keys.AppendSetKey(nil, prefix, set+1)); err != nil {
 			return err
 		}
 	}

@@ -5,13 +5,12 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/archive"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -79,7 +78,7 @@ func (v *verifier) streams(ctx context.Context) error {
 }
 
 // isTruncated reports whether a truncation hides a revision.
-func isTruncated(it *pebble.Iterator, stream string, revision uint64) bool {
+func isTruncated(it pebbledb.Iterator, stream string, revision uint64) bool {
 	life, err := lookup.LifeAt(it, nil, stream, keys.MaxPosition)
 	return err == nil && life != nil && revision < life.Truncated
 }
@@ -180,7 +179,7 @@ func (v *verifier) life(l *lookup.Reader, key []byte, stream string, before, sta
 // lifeEvents counts the events that record changes of life: all events of the
 // system streams for them.
 func (v *verifier) lifeEvents(l *lookup.Reader) (uint64, error) {
-	it, err := v.db.NewIter(&pebble.IterOptions{LowerBound: []byte{keys.PrefixIndex, '$'}, UpperBound: []byte{keys.PrefixIndex, '$' + 1}})
+	it, err := v.db.NewIter(&pebbledb.IterOptions{LowerBound: []byte{keys.PrefixIndex, '$'}, UpperBound: []byte{keys.PrefixIndex, '$' + 1}})
 	if err != nil {
 		return 0, err
 	}

@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/archive"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -56,7 +54,7 @@ func (r *Report) Add(f Fault) {
 // verifier checks the invariants of one state of the store.
 type verifier struct {
 	interrupted func(context.Context) error
-	db          pebble.Reader
+	db          pebbledb.Reader
 	store       *archive.Store // db, for the readers of outlines
 	dropped     uint32         // the number of oldest layers that have only an outline
 	crashed     bool           // events after the head are not a fault
@@ -75,7 +73,7 @@ var errEnoughFaults = errors.New("enough faults")
 // Store checks the invariants of a snapshot of a store. It stops when interrupted
 // returns an error. progress may be nil. crashed says that the store may be as a crash has
 // left it, with events after the head.
-func Store(ctx context.Context, db pebble.Reader, crashed bool, interrupted func(context.Context) error, progress func(done, total uint64)) (Report, error) {
+func Store(ctx context.Context, db pebbledb.Reader, crashed bool, interrupted func(context.Context) error, progress func(done, total uint64)) (Report, error) {
 	v := &verifier{interrupted: interrupted, db: db, crashed: crashed, progress: progress}
 	err := v.meta()
 	if err == nil {
@@ -112,7 +110,7 @@ func (v *verifier) reportProgress() {
 
 // each calls visit with every key and value of a range.
 func (v *verifier) each(ctx context.Context, lower, upper []byte, visit func(key, value []byte) error) error {
-	it, err := v.db.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
+	it, err := v.db.NewIter(&pebbledb.IterOptions{LowerBound: lower, UpperBound: upper})
 	if err != nil {
 		return v.unreadable(lower, err)
 	}
@@ -143,7 +141,7 @@ func (v *verifier) each(ctx context.Context, lower, upper []byte, visit func(key
 // unreadable reports blocks that Pebble itself finds damaged, and returns other
 // errors. last is the last key that could be read.
 func (v *verifier) unreadable(last []byte, err error) error {
-	if !pebble.IsCorruptionError(err) {
+	if !pebbledb.IsCorruption(err) {
 		return err
 	}
 	text, stream, first := "Pebble cannot read its files: "+pebbledb.DamageDetails(err), "", firn.Position(0)

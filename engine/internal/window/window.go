@@ -6,8 +6,6 @@ import (
 	"runtime"
 	"sync"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/pebbledb"
@@ -144,7 +142,7 @@ func (g *generation) put(slot uint64) {
 // Fill adds the events of sealed layers that the window covers. A start
 // spends most of its time here, with random access to tables of megabytes. So
 // each generation is filled by its own goroutine. There are at most five.
-func (w *Window) Fill(db pebble.Reader, failure *pebbledb.Failure, sealed []keys.Layer, head firn.Position) error {
+func (w *Window) Fill(db pebbledb.Reader, failure *pebbledb.Failure, sealed []keys.Layer, head firn.Position) error {
 	reached := sealed
 	for len(reached) > 0 && uint64(reached[0].Last)+w.positions <= uint64(head) {
 		reached = reached[1:]
@@ -177,7 +175,7 @@ func (w *Window) Fill(db pebble.Reader, failure *pebbledb.Failure, sealed []keys
 
 // load adds a sealed layer's events between two positions, both included,
 // to the window.
-func (w *Window) load(db pebble.Reader, s *keys.Layer, from, to firn.Position) error {
+func (w *Window) load(db pebbledb.Reader, s *keys.Layer, from, to firn.Position) error {
 	it, err := pebbledb.LayerIter(db, keys.PrefixIDs, s.Number)
 	if err != nil {
 		return err
