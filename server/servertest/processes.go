@@ -3,14 +3,11 @@ package servertest
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"sync"
-	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -20,41 +17,6 @@ import (
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 )
-
-// binary builds the command once, for all tests of a package's run.
-var binary = sync.OnceValues(func() (string, error) {
-	dir, err := os.MkdirTemp("", "firn-servertest-*")
-	if err != nil {
-		return "", err
-	}
-	built.Store(&dir)
-	path := filepath.Join(dir, "firn")
-	// Unlike go build, go run keeps what it has linked for the next time.
-	out, err := exec.Command("go", "run", "-exec", "cp", "github.com/firndb/firn/cmd/firn", path).CombinedOutput()
-	if err != nil {
-		return "", fmt.Errorf("go run: %w\n%s", err, out)
-	}
-	return path, nil
-})
-
-// built is the directory that binary has made.
-var built atomic.Pointer[string]
-
-func removeBinary() {
-	if dir := built.Load(); dir != nil {
-		os.RemoveAll(*dir)
-	}
-}
-
-// Binary returns the path of the firn command, built from these sources.
-func Binary(t testing.TB) string {
-	t.Helper()
-	path, err := binary()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return path
-}
 
 // Processes is a cluster of real processes. One goroutine uses it.
 type Processes struct {
