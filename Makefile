@@ -1,13 +1,16 @@
 # Short names for what CONTRIBUTING.md and docs/internals/testing.md describe.
-.PHONY: build test demo lint gate long release
+.PHONY: build test test-all demo lint gate long release
 
-build test demo: export CGO_ENABLED ?= 0
+build test test-all demo: export CGO_ENABLED ?= 0
 
 build:
 	go build ./cmd/firn
 
 test:
 	go test ./...
+
+test-all:
+	go test -tags integration -timeout 30m ./...
 
 demo:
 	go run ./cmd/firn demo

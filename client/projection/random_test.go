@@ -22,7 +22,7 @@ func draw(t *testing.T) uint64 {
 	if drawn == 0 {
 		drawn = uint64(time.Now().UnixNano())
 	}
-	t.Logf("to repeat: go test ./client/projection -run %s -seed %d", t.Name(), drawn)
+	t.Logf("to repeat: go test -tags integration ./client/projection -run %s -seed %d", t.Name(), drawn)
 	return drawn
 }
 

@@ -18,7 +18,7 @@ var update = flag.Bool("update", false, "write docs/reference/cli.md again")
 
 const (
 	cliPage   = "../../docs/reference/cli.md"
-	cliMarker = "<!-- Below: go test ./cmd/firn -run TestCLIPage -update -->\n"
+	cliMarker = "<!-- Below: go test -tags integration ./cmd/firn -run TestCLIPage -update -->\n"
 )
 
 // TestCLIPage holds docs/reference/cli.md against the commands. The text above the
@@ -41,7 +41,7 @@ func TestCLIPage(t *testing.T) {
 		return
 	}
 	if want != string(page) {
-		t.Error("docs/reference/cli.md is not what the commands say; run: go test ./cmd/firn -run TestCLIPage -update")
+		t.Error("docs/reference/cli.md is not what the commands say; run: go test -tags integration ./cmd/firn -run TestCLIPage -update")
 	}
 }
 

@@ -26,7 +26,7 @@ import (
 // is not 0. The clock stands still but for steps of `clock 1h`. What follows
 // `nodes` is asked of a node that runs; it knows the time. `file DIR/NAME` writes the text below it,
 // or removes the file, in a directory that the story calls DIR. After a change that is
-// meant, `go test ./cmd/firn -run TestStories -rewrite` writes the
+// meant, `go test -tags integration ./cmd/firn -run TestStories -rewrite` writes the
 // outcomes anew.
 func TestStories(t *testing.T) {
 	t.Parallel()

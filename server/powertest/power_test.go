@@ -15,7 +15,7 @@ func TestPowerLoss(t *testing.T) {
 	report, broken := powertest.Run(t.Context(), seed, n)
 	t.Logf("seed %d: %v", seed, report)
 	for _, v := range broken {
-		t.Errorf("%v\nto repeat: FIRN_SEED=%d FIRN_POWER=%d go test -count=1 -run '^TestPowerLoss$' ./server/powertest", v, v.Seed, max(n, 250))
+		t.Errorf("%v\nto repeat: FIRN_SEED=%d FIRN_POWER=%d go test -tags integration -count=1 -run '^TestPowerLoss$' ./server/powertest", v, v.Seed, max(n, 250))
 	}
 	if report.Losing == 0 && len(broken) == 0 {
 		t.Error("no power was lost with unsynced bytes outstanding")
@@ -32,7 +32,7 @@ func TestEveryOperation(t *testing.T) {
 	points, broken := powertest.Every(t.Context(), seed, steps, stride)
 	t.Logf("seed %d: %v", seed, points)
 	for _, v := range broken {
-		t.Errorf("%v\nto repeat: FIRN_SEED=%d FIRN_POWER_STEPS=%d go test -count=1 -run '^TestEveryOperation$' ./server/powertest", v, v.Seed, steps)
+		t.Errorf("%v\nto repeat: FIRN_SEED=%d FIRN_POWER_STEPS=%d go test -tags integration -count=1 -run '^TestEveryOperation$' ./server/powertest", v, v.Seed, steps)
 	}
 }
 
@@ -46,6 +46,6 @@ func TestFaults(t *testing.T) {
 	report, broken := powertest.Faults(t.Context(), seed, parts, stride)
 	t.Logf("seed %d: %v", seed, report)
 	for _, v := range broken {
-		t.Errorf("%v\nto repeat: FIRN_SEED=%d FIRN_PARTS=1 go test -count=1 -run '^TestFaults$' ./server/powertest", v, v.Seed)
+		t.Errorf("%v\nto repeat: FIRN_SEED=%d FIRN_PARTS=1 go test -tags integration -count=1 -run '^TestFaults$' ./server/powertest", v, v.Seed)
 	}
 }

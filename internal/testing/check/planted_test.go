@@ -122,7 +122,7 @@ func (tier *tier) command(seed uint64) string {
 		name, value, _ := strings.Cut(v, "=")
 		line = append(line, fmt.Sprintf("%s='%s'", name, value))
 	}
-	line = append(line, fmt.Sprintf("FIRN_SEED=%d", seed), "go test -count=1 -tags planted -run", "'^"+tier.test+"$'", "./"+tier.dir)
+	line = append(line, fmt.Sprintf("FIRN_SEED=%d", seed), "go test -count=1 -tags integration,planted -run", "'^"+tier.test+"$'", "./"+tier.dir)
 	return strings.Join(append(line, tier.flags(seed)...), " ")
 }
 
@@ -163,7 +163,7 @@ func buildTests(t *testing.T, first, stride int) (binaries string) {
 		if _, err := os.Stat(binary); err == nil {
 			continue
 		}
-		goCommand(t, "test", "-c", "-tags", "planted", "-o", binary, "./"+b.by.dir)
+		goCommand(t, "test", "-c", "-tags", "integration,planted", "-o", binary, "./"+b.by.dir)
 	}
 	return binaries
 }

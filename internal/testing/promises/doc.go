@@ -10,7 +10,7 @@
 //	stopped.txt      what the node said that it held at the clean stop
 //	killed.txt       what it said before it was killed
 //
-// TestReleased opens them all with every "go test". These files never change. A
+// TestReleased opens them all in the integration tier. These files never change. A
 // release adds its own, by
 //
 //	.ci/promises keep v1.2.0

@@ -93,7 +93,7 @@ func seeded(t *testing.T) *rand.Rand {
 	}
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Logf("repeat with: FIRN_CUT_SEED=%d go test ./server/internal/tcp -run '^%s$'", seed, t.Name())
+			t.Logf("repeat with: FIRN_CUT_SEED=%d go test -tags integration ./server/internal/tcp -run '^%s$'", seed, t.Name())
 		}
 	})
 	return rand.New(rand.NewPCG(seed, seed))

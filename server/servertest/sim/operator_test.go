@@ -66,7 +66,7 @@ func TestOperator(t *testing.T) {
 			made[name]++
 		}
 		if err := errors.Join(s.faults...); err != nil {
-			t.Errorf("seed %d, after %q:\n%v\nrun it again: FIRN_SEED=%d FIRN_OPERATOR=1 FIRN_OPERATOR_MISTAKES='%s' go test -count=1 -run '^TestOperator$' ./server/servertest/sim",
+			t.Errorf("seed %d, after %q:\n%v\nrun it again: FIRN_SEED=%d FIRN_OPERATOR=1 FIRN_OPERATOR_MISTAKES='%s' go test -tags integration -count=1 -run '^TestOperator$' ./server/servertest/sim",
 				seed, s.made, err, seed, os.Getenv("FIRN_OPERATOR_MISTAKES"))
 			t.Log(s.trace.keep(seed, err))
 		}

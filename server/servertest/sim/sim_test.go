@@ -138,7 +138,7 @@ func (c *campaign) work(t *testing.T) {
 			if o.Archive {
 				how += " FIRN_SIM_ARCHIVE=1"
 			}
-			t.Errorf("seed %d: %v\n%v\nrun it again: FIRN_SEED=%d %s go test -count=1 -run '^TestSim$' ./server/servertest/sim", seed, err, &r, seed, how)
+			t.Errorf("seed %d: %v\n%v\nrun it again: FIRN_SEED=%d %s go test -tags integration -count=1 -run '^TestSim$' ./server/servertest/sim", seed, err, &r, seed, how)
 		}
 	}
 }
