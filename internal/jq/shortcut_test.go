@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // generator makes random expressions and values that often fit each other.
@@ -99,7 +100,7 @@ func (n *tally) compareWith(t *testing.T, numbers firn.Numbers, expression, inpu
 }
 
 func TestShortcutsAndReachChangeNothing(t *testing.T) {
-	const runs = 4000
+	runs := testenv.Scale(4000)
 	g := generator{rand.New(rand.NewPCG(1, 2))}
 	var n tally
 	for i := range runs {

@@ -45,14 +45,3 @@ func TestGroupSeparations(t *testing.T) {
 		}
 	}
 }
-
-// Planted bugs are the exception: they are in the shipped code, and the compiler removes them.
-func TestTestSupportIsNotShipped(t *testing.T) {
-	for _, importPath := range goList(t, "-deps", "./cmd/firn") {
-		name, ours := short(importPath)
-		isForTests := within(name, "internal/testing") || isTestSupport(name)
-		if ours && isForTests && name != "internal/testing/planted" {
-			t.Errorf("the command links %s, which is for tests", name)
-		}
-	}
-}

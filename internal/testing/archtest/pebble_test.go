@@ -1,10 +1,8 @@
 package archtest
 
 import (
-	"bytes"
 	"os"
 	"slices"
-	"strings"
 	"testing"
 )
 
@@ -27,27 +25,5 @@ func TestOnlyOwnersImportPebble(t *testing.T) {
 				t.Errorf("%s imports %s; use engine/internal/pebbledb", name, imported)
 			}
 		}
-	}
-}
-
-// A field or an inlined function can leak Pebble's types without an import, so this test reads what
-// the compiler has written.
-func TestOnlyOwnersCompilePebblesGenerics(t *testing.T) {
-	const format = "{{if and .Module .Module.Main}}{{.ImportPath}} {{.Export}}{{end}}"
-	var found []string
-	for _, line := range goList(t, "-deps", "-export", "-f", format, "./server", "./internal/proof", "./internal/connect/...") {
-		importPath, file, _ := strings.Cut(line, " ")
-		compiled, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if bytes.Contains(compiled, []byte("github.com/cockroachdb/swiss.")) { // the maps of Pebble's caches
-			name, _ := short(importPath)
-			found = append(found, name)
-		}
-	}
-	slices.Sort(found)
-	if !slices.Equal(found, pebbleOwners) {
-		t.Errorf("Pebble's generic types are compiled in %v, want only %v; see docs/internals/pebble.md", found, pebbleOwners)
 	}
 }

@@ -6,12 +6,10 @@ import (
 	"go/parser"
 	"go/token"
 	"io/fs"
-	"os/exec"
 	"path"
 	"slices"
 	"strconv"
 	"strings"
-	"testing"
 )
 
 const module = "github.com/firndb/firn"
@@ -121,16 +119,4 @@ func (s sources) reach(name string) map[string]string {
 		}
 	}
 	return ways
-}
-
-// goList returns the lines that go list prints.
-func goList(t *testing.T, args ...string) []string {
-	t.Helper()
-	list := exec.CommandContext(t.Context(), "go", append([]string{"list"}, args...)...)
-	list.Dir, list.Stderr = root, t.Output()
-	output, err := list.Output()
-	if err != nil {
-		t.Fatalf("go list %q: %v", args, err)
-	}
-	return strings.Split(strings.TrimSpace(string(output)), "\n")
 }

@@ -23,7 +23,11 @@ func Seed(t testing.TB) uint64 {
 			t.Fatalf("FIRN_SEED=%s: %v", text, err)
 		}
 	}
-	t.Logf("seed %d; to repeat, in this package's directory: FIRN_SEED=%d go test -count=1 -run '^%s$' .", seed, seed, t.Name())
+	command := "go test"
+	if integration {
+		command += " -tags integration"
+	}
+	t.Logf("seed %d; to repeat, in this package's directory: FIRN_SEED=%d %s -count=1 -run '^%s$' .", seed, seed, command, t.Name())
 	return seed
 }
 
