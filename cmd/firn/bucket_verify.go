@@ -13,7 +13,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/server"
 )
 
@@ -84,7 +84,7 @@ func (o *bucketVerifyOptions) run(s *session) (err error) {
 		return usage("cannot create a temporary directory (%v); name another place with --temp-dir", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	at, err := moment.ParsePoint("--at", o.at, false, s.now())
+	at, err := times.ParsePoint("--at", o.at, false, s.now())
 	if err != nil {
 		return err
 	}

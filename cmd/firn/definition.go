@@ -15,7 +15,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/internal/encoding/textfile"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
@@ -57,7 +57,7 @@ func newListCommand(c *console, short string, classes ...firn.DefinitionClass) *
 	cmd := &cobra.Command{
 		Use: "list", Short: short, Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			bound, err := moment.ParsePoint("--at", at, false, c.now())
+			bound, err := times.ParsePoint("--at", at, false, c.now())
 			if err != nil {
 				return err
 			}

@@ -11,7 +11,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/encoding/jsonline"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 type metadataOptions struct {
@@ -115,7 +115,7 @@ func runMetadata(s *session, o metadataOptions) error {
 func (o *metadataOptions) apply(l *firn.Limits) error {
 	if o.maxAge != nil {
 		if l.MaxAge = 0; *o.maxAge != "none" {
-			d, err := moment.ParseSpan(*o.maxAge)
+			d, err := times.ParseSpan(*o.maxAge)
 			if err != nil || d == 0 {
 				return usage("--max-age %q; want a length of time like 36h or 30d, or none", *o.maxAge)
 			}

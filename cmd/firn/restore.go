@@ -10,7 +10,7 @@ import (
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/internal/shell"
 	"github.com/firndb/firn/server"
 )
@@ -152,7 +152,7 @@ func (o *restoreOptions) plan(s *session, name string) (*restorePlan, error) {
 	if err := server.CheckRestore(o.to); err != nil {
 		return nil, err
 	}
-	at, err := moment.ParsePoint("--at", o.at, false, s.now())
+	at, err := times.ParsePoint("--at", o.at, false, s.now())
 	if err != nil {
 		return nil, err
 	}

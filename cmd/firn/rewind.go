@@ -6,7 +6,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 func newRewindCommand(c *console) *cobra.Command {
@@ -28,7 +28,7 @@ Use --to end to skip all existing events.`,
 			if to == "" {
 				return usage("--to is missing: a position, a timestamp, start or end")
 			}
-			p, err := moment.ParsePoint("--to", to, false, c.now())
+			p, err := times.ParsePoint("--to", to, false, c.now())
 			if err != nil {
 				return err
 			}

@@ -12,7 +12,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/encoding/appendline"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 func newScheduleCommand(c *console) *cobra.Command {
@@ -69,7 +69,7 @@ func runScheduleList(s *session, q firn.ScheduleQuery, dueBy string) error {
 	if err != nil {
 		return err
 	}
-	if q.DueBy, err = moment.ParseDueBy("--due-by", dueBy, status.Now); err != nil {
+	if q.DueBy, err = times.ParseDueBy("--due-by", dueBy, status.Now); err != nil {
 		return err
 	}
 	if status.Paused {

@@ -7,7 +7,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 const dueHelp = `the due time as a duration from now (90s, 14d, 2w), a timestamp (2027-03-01T09:00:00Z, "2027-03-01 09:00 Europe/Zurich"), or now`
@@ -30,7 +30,7 @@ func (o *scheduleFlags) operation(action firn.ScheduleAction, key string) (op *f
 			return nil, usage("--id %v", err)
 		}
 	}
-	if err := moment.ParseDue("--due", o.due, op); err != nil {
+	if err := times.ParseDue("--due", o.due, op); err != nil {
 		return nil, err
 	}
 	return op, op.Check()

@@ -14,7 +14,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/jsonline"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 type subscribeOptions struct {
@@ -84,7 +84,7 @@ func (o *subscribeOptions) query(c *console) (firn.Query, error) {
 			return q, usage("--history %v", err)
 		}
 	}
-	if q.From, err = moment.ParsePoint("--from", o.from, q.Stream != "", c.now()); err != nil {
+	if q.From, err = times.ParsePoint("--from", o.from, q.Stream != "", c.now()); err != nil {
 		return q, err
 	}
 	return q, q.CheckSubscribe()

@@ -11,7 +11,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 func newWaitCommand(c *console) *cobra.Command {
@@ -28,7 +28,7 @@ given.`,
 		Args:              cmdline.Args("NAME", "P"),
 		ValidArgsFunction: c.completeGroups,
 		RunE: func(cmd *cobra.Command, words []string) error {
-			p, err := moment.ParsePoint("P", words[1], false, c.now())
+			p, err := times.ParsePoint("P", words[1], false, c.now())
 			if err != nil {
 				return err
 			}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 // File is a file with one or more documents in YAML or JSON.
@@ -173,7 +173,7 @@ func (d *Document) spanOf(key string) time.Duration {
 	if n == nil {
 		return 0
 	}
-	span, err := moment.ParseSpan(n.Value)
+	span, err := times.ParseSpan(n.Value)
 	if err != nil || span < time.Microsecond {
 		d.Fault(n, "%s is a length of time like 90s, 2h30m or 30d, not %s", key, strictyaml.Words(n))
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/internal/encoding/tagjson"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 var onPark = []string{firn.ParkStops: "stop", firn.ParkContinues: "continue"}
@@ -41,7 +41,7 @@ func (i *Item) parseGroup(d *Document, complete func(firn.Group) (firn.Group, er
 	} else if n != nil {
 		g.OnPark = firn.OnPark(slices.Index(onPark, n.Value))
 	}
-	if g.From, err = moment.ParsePoint("from", d.textOf("from"), g.Stream != "", time.Now()); err != nil {
+	if g.From, err = times.ParsePoint("from", d.textOf("from"), g.Stream != "", time.Now()); err != nil {
 		d.Fault(d.Get("from"), "%v", err)
 	}
 	if g.Stream == "" && g.Category == "" && !g.All && d.Get("query") == nil {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 // scenarioStep has the fields of all steps; see client/scenarios/README.md.
@@ -78,7 +78,7 @@ type scenarioEvent struct {
 type scenarioPoint struct{ firn.Point }
 
 func (p *scenarioPoint) UnmarshalJSON(text []byte) (err error) {
-	p.Point, err = moment.ParsePoint("at", strings.Trim(string(text), `"`), false, time.Now())
+	p.Point, err = times.ParsePoint("at", strings.Trim(string(text), `"`), false, time.Now())
 	return err
 }
 

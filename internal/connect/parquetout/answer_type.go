@@ -11,7 +11,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
-	"github.com/firndb/firn/internal/timetext"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 // answerType is a type of Parquet. convert reports whether the type holds a value.
@@ -95,8 +95,8 @@ func asStatic(static firn.ColumnType, value any) any {
 		if static == firn.JSONColumn && json.Valid([]byte(v)) {
 			return json.RawMessage(v)
 		}
-		if static == firn.TimeColumn {
-			if t, _, ok := timetext.ParseISO(v); ok {
+		if static == firn.TimeColumn && times.LooksISO(v) {
+			if t, _, ok := times.ParseData(v, nil); ok {
 				return t
 			}
 		}

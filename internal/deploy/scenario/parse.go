@@ -15,7 +15,7 @@ import (
 	"github.com/firndb/firn/internal/encoding/appendline"
 	"github.com/firndb/firn/internal/encoding/rawjson"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 // Test is one test, with the definitions that it is about.
@@ -96,7 +96,7 @@ func (t *Test) parseEvent(d *deploy.Document, n *strictyaml.Node) {
 			continue
 		}
 		var err error
-		if g.time, err = moment.Parse("time", e.Value.Value); err != nil {
+		if g.time, err = times.Parse("time", e.Value.Value); err != nil {
 			d.Fault(e.Value, "%v", err)
 		} else if g.time.Before(before) {
 			d.Fault(e.Value, "the time is before that of the event above, %s; list events in the order in which they are stored", before.Format(time.RFC3339))

@@ -7,7 +7,7 @@ import (
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/jsonline"
 	"github.com/firndb/firn/internal/encoding/tagjson"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 // Format is the inverse of [Parse].
@@ -66,7 +66,7 @@ func formatSchedule(op *firn.ScheduleOp) []byte {
 	var o jsonline.Object
 	o.String(keyMembers[op.Action], op.Key)
 	if op.Action != firn.ScheduleCancel {
-		o.String("due", moment.FormatDue(op))
+		o.String("due", times.FormatDue(op))
 	}
 	if op.Action == firn.ScheduleSet {
 		events, conditions := formatScheduled(op.Writes, nil)

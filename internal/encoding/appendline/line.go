@@ -14,7 +14,7 @@ import (
 	"github.com/firndb/firn/internal/connect/cloudevents"
 	"github.com/firndb/firn/internal/encoding/jsonline"
 	"github.com/firndb/firn/internal/encoding/tagjson"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 // Line is a new event, a condition on a stream, a [firn.Condition] or a [firn.ScheduleOp].
@@ -167,7 +167,7 @@ func parseOccurred(m *jsonline.Member) (time.Time, error) {
 	if err != nil {
 		return time.Time{}, err
 	}
-	t, err := moment.Parse(m.Name, text)
+	t, err := times.Parse(m.Name, text)
 	return t.Truncate(time.Microsecond), err
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonline"
 	"github.com/firndb/firn/internal/encoding/tagjson"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 // keyMembers names the member of a line that has the schedule's key, for each action.
@@ -75,7 +75,7 @@ func parseScheduleMember(m *jsonline.Member, op *firn.ScheduleOp) error {
 	}
 	switch m.Name {
 	case "due":
-		err = moment.ParseDue("due", text, op)
+		err = times.ParseDue("due", text, op)
 	case "id":
 		op.ID, err = ParseID(text)
 	case "correlation_id":

@@ -7,7 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/tagjson"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 // Expectation is a revision as a number, or "any", "none" or "exists".
@@ -28,7 +28,7 @@ func (d Duration) String() string { return time.Duration(d).String() }
 func (d Duration) MarshalText() ([]byte, error) { return []byte(d.String()), nil }
 
 func (d *Duration) UnmarshalText(text []byte) error {
-	span, err := moment.ParseSpan(string(text))
+	span, err := times.ParseSpan(string(text))
 	if err != nil {
 		return fmt.Errorf("%.40q is not a length of time; write it like 500ms, 30s or 7d", text)
 	}

@@ -16,8 +16,8 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
+	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/internal/jq"
-	"github.com/firndb/firn/internal/moment"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -286,7 +286,7 @@ func (d *Definition) parseHistory(r *strictyaml.Reader, n *strictyaml.Node) {
 	if d.history = string(value) != "false"; !d.history || string(value) == "true" {
 		return
 	}
-	retention, err := moment.ParseSpan(n.Value)
+	retention, err := times.ParseSpan(n.Value)
 	if err != nil || retention < time.Second {
 		r.Fault(n, "history is %s; give true, false, or how long to keep it: at least 1s, like 90d or 12h", strictyaml.Words(n))
 	}
@@ -321,6 +321,7 @@ func (d *Definition) forColumns(fold *snapshot.Declared) *snapshot.Declared {
 type plan struct {
 	*Definition
 	id        string // a hash of all that
+	formerID  string // its id before timesVersion, which only a time column changes
 	fold      *snapshot.Declared
 	members   []snapshot.MemberName // of the columns
 	shapes    Shapes
@@ -378,6 +379,10 @@ func newPlan(d *Definition, shapes Shapes, rebuild string) (p *plan, err error) 
 	}
 	if p.usesTags = wholeEvent.MatchString(key) || wholeEvent.Match(p.fold.JSON()); p.usesTags {
 		fmt.Fprintf(h, " %q", shapes.Tags())
+	}
+	p.formerID = hex.EncodeToString(h.Sum(nil)[:12])
+	if slices.ContainsFunc(d.columns, func(c column) bool { return c.typ == firn.TimeColumn }) {
+		fmt.Fprintf(h, " times %d", timesVersion)
 	}
 	p.setID(hex.EncodeToString(h.Sum(nil)[:12]))
 	return p, nil

@@ -178,7 +178,11 @@ func (w *writer) loadBuilds() error {
 		}
 		p := l.wanted
 		if p.id != s.id {
-			p, s.outdated = p.onTablesOf(s.id), true
+			same, err := w.hasSameRows(s.id, p)
+			if err != nil {
+				return err
+			}
+			p, s.outdated = p.onTablesOf(s.id), s.outdated || !same
 		}
 		if s.outdated {
 			if p, err = p.withoutSearch(w.db); err != nil {

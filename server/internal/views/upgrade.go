@@ -73,7 +73,7 @@ func (w *writer) mayBeOfLaterVersion(ctx context.Context) bool {
 	return !w.catchUpBriefly(ctx) || DefaultNumbers(w.Engine) != w.numbers
 }
 
-// onTablesOf returns a plan that continues the outdated build with an id.
+// onTablesOf returns a plan that continues the build with an id.
 func (p *plan) onTablesOf(id string) *plan {
 	continued := *p
 	continued.setID(id)

@@ -229,6 +229,7 @@ func (w *writer) readDefinitions(at firn.Position, numbers firn.Numbers) (all []
 func (w *writer) reconcile(s engine.Sight) error {
 	for _, b := range slices.Clone(w.builds) {
 		l := (&catalog{views: w.wanted}).find(b.Name)
+		keepFormerID(l, b)
 		wanted := l != nil && l.wanted != nil && l.wanted.id == b.id
 		switch {
 		case wanted && !b.outdated:

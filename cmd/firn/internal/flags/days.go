@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 // AcceptDays lets every duration flag of a command take days: 7d, 1d12h.
@@ -25,7 +25,7 @@ func AcceptDays(cmd *cobra.Command) {
 type withDays struct{ pflag.Value }
 
 func (v withDays) Set(text string) error {
-	if d, err := moment.ParseSpan(text); err == nil {
+	if d, err := times.ParseSpan(text); err == nil {
 		text = d.String()
 	}
 	return v.Value.Set(text)

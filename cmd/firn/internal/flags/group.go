@@ -9,7 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/group"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 // Group has the settings of a consumer group.
@@ -52,7 +52,7 @@ func (o *Group) Group(now time.Time, name string) (g firn.Group, err error) {
 		return g, firn.Errorf(firn.ErrInvalid, "%s", strings.Replace(err.Error(), "STREAM,", "--stream S,", 1))
 	}
 	g = firn.Group{Name: name, Stream: q.Stream, Category: q.Category, All: q.All}
-	if g.From, err = moment.ParsePoint("--from", o.from, g.Stream != "", now); err != nil {
+	if g.From, err = times.ParsePoint("--from", o.from, g.Stream != "", now); err != nil {
 		return g, err
 	}
 	err = o.Settings(&g)
@@ -101,7 +101,7 @@ func (o *Group) Settings(g *firn.Group) (err error) {
 }
 
 func parseSpan(flag, text string) (time.Duration, error) {
-	d, err := moment.ParseSpan(text)
+	d, err := times.ParseSpan(text)
 	if err != nil {
 		return 0, firn.Errorf(firn.ErrInvalid, "%s: %v", flag, err)
 	}

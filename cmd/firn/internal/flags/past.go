@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 // Past says which state of a stream is meant.
@@ -31,7 +31,7 @@ func (o *Past) AddFold(f *pflag.FlagSet) {
 func (o *Past) Query(now time.Time, stream string) (firn.StateQuery, error) {
 	q := firn.StateQuery{Stream: stream, Fold: o.Fold, Consistency: o.Consistency()}
 	var err error
-	if q.At, err = moment.ParsePoint("--at", o.At, true, now); err != nil {
+	if q.At, err = times.ParsePoint("--at", o.At, true, now); err != nil {
 		return q, err
 	}
 	return q, q.Check()

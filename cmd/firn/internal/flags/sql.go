@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 // SQL says how a statement is to be answered.
@@ -34,7 +34,7 @@ func (o *SQL) Add(f *pflag.FlagSet) {
 // Query turns the flags, a statement and its arguments into a query.
 func (o *SQL) Query(now time.Time, statement string, args []string) (q firn.SQLQuery, err error) {
 	q = firn.SQLQuery{SQL: statement, Strict: o.strict, FailOnWarning: o.failOnWarning, Consistency: o.Consistency(), Named: map[string]any{}}
-	if q.At, err = moment.ParsePoint("--at", o.at, false, now); err != nil {
+	if q.At, err = times.ParsePoint("--at", o.at, false, now); err != nil {
 		return q, err
 	}
 	for _, word := range args {

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 // User has the flags of the commands that change a user.
@@ -100,12 +100,12 @@ func parseEnd(flag, text string, now time.Time) (time.Time, error) {
 	if text == "never" {
 		return time.Time{}, nil
 	}
-	if moment.HasDate(text) {
-		if t, err := moment.Parse(flag, text); err != nil || !t.IsZero() {
+	if times.HasDate(text) {
+		if t, err := times.Parse(flag, text); err != nil || !t.IsZero() {
 			return t, err
 		}
 	}
-	if d, err := moment.ParseSpan(text); err == nil {
+	if d, err := times.ParseSpan(text); err == nil {
 		return now.Add(d), nil
 	}
 	return time.Time{}, firn.Errorf(firn.ErrInvalid, "%s %.80q; want a date (2030-03-01), a timestamp (2030-03-01T14:00:00Z), a time from now (90d), or never", flag, text)

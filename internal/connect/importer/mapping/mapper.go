@@ -9,7 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/connect/importer"
-	"github.com/firndb/firn/internal/timetext"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 const (
@@ -44,12 +44,12 @@ func New(o Options) (*Mapper, error) {
 	}
 	var err error
 	if o.TimeZone != "" {
-		if m.reader.zone, err = timetext.LoadZone(o.TimeZone); err != nil {
+		if m.reader.zone, err = times.LoadZone(o.TimeZone); err != nil {
 			return nil, firn.Errorf(firn.ErrInvalid, "--time-zone %.64q is not known; give one like UTC, Europe/Berlin or +01:00", o.TimeZone)
 		}
 	}
 	if o.TimeFormat != "" {
-		if m.reader.format, err = timetext.NewFormat(o.TimeFormat); err != nil {
+		if m.reader.format, err = times.NewFormat(o.TimeFormat); err != nil {
 			return nil, firn.Errorf(firn.ErrInvalid, "--time-format %v", err)
 		}
 	}

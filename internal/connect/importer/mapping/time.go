@@ -3,13 +3,13 @@ package mapping
 import (
 	"time"
 
-	"github.com/firndb/firn/internal/timetext"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 // timeReader reads the times of an input.
 type timeReader struct {
-	zone   *time.Location   // of times that name none; nil: they are refused
-	format *timetext.Format // nil: not given
+	zone   *time.Location // of times that name none; nil: they are refused
+	format *times.Format  // nil: not given
 	legacy bool
 }
 
@@ -21,7 +21,7 @@ func (r timeReader) read(text string) (t time.Time, warning string, err error) {
 		return time.Time{}, "", err
 	case !isLocal:
 	case r.zone != nil:
-		t, warning = timetext.InZone(t, r.zone)
+		t, warning = times.InZone(t, r.zone)
 	case !t.IsZero():
 		return time.Time{}, "", needs("--time-zone UTC", "the time %q does not say its zone (such as UTC or Europe/Berlin)", text)
 	}
@@ -30,12 +30,12 @@ func (r timeReader) read(text string) (t time.Time, warning string, err error) {
 
 // parse returns a time that names no zone as if it were in UTC.
 func (r timeReader) parse(text string) (t time.Time, isLocal bool, err error) {
-	if t, ok := timetext.ParseEpoch(text); ok && r.format == nil {
+	if t, ok := times.ParseEpoch(text); ok && r.format == nil {
 		if !r.legacy && beginsLikeDate(text) && t.After(time.Now()) {
 			return t, false, needs(formatFlag(text), "%s can be a date, or a count since 1970 that means %s", text, t.Format(time.DateOnly))
 		}
 	}
-	if t, isLocal, ok := timetext.Parse(text, r.format); ok {
+	if t, isLocal, ok := times.ParseData(text, r.format); ok {
 		return t, isLocal, nil
 	}
 	if r.format != nil {

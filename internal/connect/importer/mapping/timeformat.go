@@ -6,8 +6,8 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/internal/shell"
-	"github.com/firndb/firn/internal/timetext"
 )
 
 // ErrDayAndMonth says that a time fits --time-format only with day and month exchanged. Other
@@ -17,8 +17,8 @@ var ErrDayAndMonth = errors.New("day and month are the other way round")
 var swapDayAndMonth = strings.NewReplacer("%d", "%m", "%m", "%d", "%-d", "%-m", "%-m", "%-d")
 
 // formatMismatch returns the error for a text that does not fit the format.
-func formatMismatch(f *timetext.Format, text string) error {
-	if swapped, err := timetext.NewFormat(swapDayAndMonth.Replace(f.String())); err == nil {
+func formatMismatch(f *times.Format, text string) error {
+	if swapped, err := times.NewFormat(swapDayAndMonth.Replace(f.String())); err == nil {
 		if _, ok := swapped.Parse(text); ok {
 			return fmt.Errorf("%w in %.40q: it fits --time-format %s, and not %s", ErrDayAndMonth, text, shell.Quote(swapped.String()), shell.Quote(f.String()))
 		}
@@ -48,7 +48,7 @@ func unreadableTime(text string) error {
 	}
 	var fitting []string
 	for _, candidate := range []string{format, swapDayAndMonth.Replace(format)} {
-		if f, err := timetext.NewFormat(candidate); err == nil {
+		if f, err := times.NewFormat(candidate); err == nil {
 			if _, ok := f.Parse(text); ok {
 				fitting = append(fitting, "--time-format "+shell.Quote(candidate))
 			}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/firndb/firn/internal/timetext"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 // warnOfColumns says what becomes of the row's columns, where the user would expect otherwise.
@@ -41,5 +41,5 @@ func looksLikeTime(text string) bool {
 	if len(text) > 64 || separators < 2 { // spares most cells the patterns
 		return false
 	}
-	return timetext.HasSpelling(text) || yearLast.MatchString(text)
+	return times.HasSpelling(text) || yearLast.MatchString(text)
 }

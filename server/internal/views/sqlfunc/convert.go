@@ -9,6 +9,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 // The functions that convert text by its value. What they cannot convert stays as it is: with a
@@ -21,6 +22,10 @@ const (
 	ToTime     = "_firn_time" // to the stored form
 	TryTime    = "_firn_try_time"
 )
+
+// CastTime is [ToTime] for timestamps of every form. A comparison reads only those that begin like
+// 2026-03-01, because [TextBefore] and [TextAfter] must bound them.
+const CastTime = "_firn_cast_time"
 
 // The functions that write a time so that it compares rightly, as text, with the results of datetime
 // or date. They keep the digits that these lack, unless all are zero.
@@ -135,7 +140,7 @@ func convertToBoolean(otherwise *cause) scalar {
 	}
 }
 
-func convertToTime(otherwise *cause) scalar {
+func convertToTime(stored func(string) (string, bool), otherwise *cause) scalar {
 	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 		switch v := args[0]; v.Type() {
 		case sqlite3.NULL:
@@ -144,7 +149,7 @@ func convertToTime(otherwise *cause) scalar {
 				s.resultText(ctx, r.appendStored(s.buffer[:0]))
 				return
 			}
-			switch text, isTime := StoredTime(v.Text()); {
+			switch text, isTime := stored(v.Text()); {
 			case isTime:
 				ctx.ResultText(text)
 			case len(text) >= len("2006") && IsTimePrefix(text):
@@ -158,10 +163,17 @@ func convertToTime(otherwise *cause) scalar {
 	}
 }
 
+func storedIfISO(text string) (string, bool) {
+	if len(text) > timeBytesMax || !times.LooksISO(text) {
+		return text, false
+	}
+	return StoredTime(text)
+}
+
 // shortenTime leaves out the end of a stored time if it is zeros.
 func shortenTime(zeros string) scalar {
 	return func(_ *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-		text, isTime := StoredTime(args[0].Text())
+		text, isTime := storedIfISO(args[0].Text())
 		if isTime {
 			text = strings.TrimSuffix(strings.TrimSuffix(text, "Z"), zeros)
 		}

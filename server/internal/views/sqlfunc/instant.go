@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 // Instant is the collation of times. They are stored as text in firn.SQLTimeLayout, which sorts by
@@ -14,8 +15,8 @@ const Instant = "instant"
 
 const timeBytesMax = 64 // longer text is no time
 
-// ParseTime reads RFC 3339, and the shorter forms of SQLite. Without a zone a time is in UTC.
-// Digits after the microseconds may be dropped.
+// ParseTime reads a text that may or may not be meant as a time, so it must look like ISO 8601.
+// Without a zone a time is in UTC. Digits after the microseconds may be dropped.
 func ParseTime(text string) (time.Time, bool) {
 	if len(text) < len(time.DateOnly) || len(text) > timeBytesMax || text[4] != '-' {
 		return time.Time{}, false
@@ -23,7 +24,11 @@ func ParseTime(text string) (time.Time, bool) {
 	if r, ok := parseDateAndClock([]byte(text)); ok && r.excessDays == 0 && isStrict(text) {
 		return r.fields(), year0 <= r.micros && r.micros < year10000
 	}
-	return parseLayouts(text)
+	if !times.LooksISO(text) {
+		return time.Time{}, false
+	}
+	ts, ok := scanTime(text)
+	return ts.Time, ok
 }
 
 // isStrict reports whether a text that parseDateAndClock has read takes none of SQLite's liberties:
@@ -37,22 +42,17 @@ func isStrict(text string) bool {
 	return hasSeparator && clock[1:3] != "24" && !strings.ContainsAny(clock[1:], spaces+"Tz")
 }
 
-// parseLayouts defines what a column of times takes. It is slow.
-func parseLayouts(text string) (time.Time, bool) {
-	const date = len(time.DateOnly)
-	if len(text) > date && text[date] == ' ' {
-		text = text[:date] + "T" + text[date+1:]
+// scanTime defines what a column of times takes.
+func scanTime(text string) (times.Timestamp, bool) {
+	if len(text) > times.FieldBytesMax {
+		return times.Timestamp{}, false
 	}
-	for _, layout := range []string{time.RFC3339, time.DateOnly, "2006-01-02T15:04:05", "2006-01-02T15:04:05Z0700", "2006-01-02T15:04:05Z07", "2006-01-02T15:04Z07:00", "2006-01-02T15:04"} {
-		if t, err := time.Parse(layout, text); err == nil {
-			t = t.UTC()
-			return t, t.Year() >= 0 && t.Year() <= 9999
-		}
-	}
-	return time.Time{}, false
+	ts, err := times.Scan(text)
+	micros := ts.Time.UnixMicro()
+	return ts, err == nil && year0 <= micros && micros < year10000
 }
 
-// StoredTime returns a time as it is stored.
+// StoredTime returns a timestamp of any form as it is stored. It returns other text unchanged.
 func StoredTime(text string) (string, bool) {
 	stored := text
 	if len(text) == len(time.DateOnly) {
@@ -62,8 +62,12 @@ func StoredTime(text string) (string, bool) {
 		return stored, true
 	}
 	t, ok := ParseTime(text)
-	if !ok || LooksStored(text) {
-		return text, ok
+	if !ok {
+		ts, ok := scanTime(text)
+		if !ok {
+			return text, false
+		}
+		t = ts.Time
 	}
 	return string(reading{micros: t.UnixMicro()}.appendStored(make([]byte, 0, len(firn.SQLTimeLayout)))), true
 }

@@ -16,8 +16,8 @@ func TestShortcutTakesTheSameTimes(t *testing.T) {
 			pick(random, "T", "T", " ", "", "t", "\t", " T") +
 			pick(random, "", "10", "9:00", "00:00", "24:00", "23:59:59", "23:59:60", "10:00:00.", "10:00:00,5", "23:59:59.123456", "24:00:00.000000", "23:59:59.9999999999") +
 			pick(random, "", "Z", "z", " ", " Z", "+01:00", "-14:59", "+15:00", "+0100", "-01")
-		want, isTime := parseLayouts(text)
-		if got, ok := StoredTime(text); ok != isTime || ok && got != want.Format(firn.SQLTimeLayout) {
+		want, isTime := scanTime(text)
+		if got, ok := StoredTime(text); ok != isTime || ok && got != want.Time.Format(firn.SQLTimeLayout) {
 			t.Fatalf("%q is stored as %q (%v), want %v (%v)", text, got, ok, want, isTime)
 		}
 	}

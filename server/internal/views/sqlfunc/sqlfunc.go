@@ -50,7 +50,7 @@ var (
 	internalFunctions = []string{
 		Add, Sub, Mul, Div, Mod, Avg, Like, LikeCall, DivUntyped, Printed, DecimalText, ExactDatetime,
 		ToNumber, TryNumber, ToBoolean, TryBoolean, ToTime, TryTime, LikeDatetime, LikeDate, CheckSeries,
-		LikeTime, SubDays, TextBefore, TextAfter,
+		CastTime, LikeTime, SubDays, TextBefore, TextAfter,
 		Compare, Differ, Between, BooleanText, CheckOrder, CheckAmounts, CheckMatch,
 	}
 
@@ -106,8 +106,9 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(TryNumber, 1, convertToNumber(nil)),
 		create(ToBoolean, 1, convertToBoolean(usedAsBoolean)),
 		create(TryBoolean, 1, convertToBoolean(nil)),
-		create(ToTime, 1, convertToTime(usedAsTime)),
-		create(TryTime, 1, convertToTime(nil)),
+		create(CastTime, 1, convertToTime(StoredTime, usedAsTime)),
+		create(ToTime, 1, convertToTime(storedIfISO, usedAsTime)),
+		create(TryTime, 1, convertToTime(storedIfISO, nil)),
 		create(LikeDatetime, 1, shortenTime(".000000")),
 		create(LikeDate, 1, shortenTime("T00:00:00.000000")),
 		create(Compare, 2, compareUntyped(true)),

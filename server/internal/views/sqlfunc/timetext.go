@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
-// parseReading reads every form that SQLite or a time column takes. It runs for each row, and is
-// several times faster than time.Parse with a list of layouts.
+// parseReading reads every form that SQLite or [ParseTime] takes. It runs for each row.
 func parseReading(text []byte) (reading, bool) {
 	if r, ok := parseDateAndClock(text); ok {
 		return r, true
@@ -16,9 +16,13 @@ func parseReading(text []byte) (reading, bool) {
 	if len(text) <= len("2006-01-02T15") || len(text) > timeBytesMax || text[4] != '-' {
 		return reading{}, false
 	}
-	t, ok := parseLayouts(string(text))
-	r := reading{micros: t.UnixMicro()}
-	if bytes.ContainsAny(text[len(time.DateOnly):], "Z+-") {
+	s := string(text)
+	if !times.LooksISO(s) {
+		return reading{}, false
+	}
+	ts, ok := scanTime(s)
+	r := reading{micros: ts.Time.UnixMicro()}
+	if ts.HasZone {
 		r.zone = time.UTC
 	}
 	return r, ok

@@ -25,10 +25,10 @@ func (r *rewriter) cast(e *ast.CastExpr, s *scope) value {
 	name := fold(strings.Trim(e.Type.Name, "\"'`[]"))
 	switch first, _, _ := strings.Cut(name, " "); first {
 	case "date":
-		r.castToCall(e, wrapper{"date(" + sqlfunc.ToTime + "(", "))"})
+		r.castToCall(e, wrapper{"date(" + sqlfunc.CastTime + "(", "))"})
 		return value{kind: timeKind, layout: dateLayout, clock: x.clock}
 	case "time", "timestamp", "timestamptz", "datetime":
-		r.castToCall(e, call(sqlfunc.ToTime))
+		r.castToCall(e, call(sqlfunc.CastTime))
 		return value{kind: timeKind, layout: storedLayout, clock: x.clock}
 	case "json", "jsonb":
 		r.castToCall(e, call("json"))

@@ -84,16 +84,16 @@ func textConstant(text string) value {
 
 func layoutOf(text string) (layout, clock) {
 	const date = len(time.DateOnly)
-	switch _, isTime := sqlfunc.ParseTime(text); {
+	switch t, isTime := sqlfunc.ParseTime(text); {
 	case !isTime:
 		return noLayout, anyClock
 	case len(text) == date:
 		return dateLayout, anyClock
-	case sqlfunc.LooksStored(text):
+	case text == t.Format(firn.SQLTimeLayout):
 		return storedLayout, utcClock
 	case strings.ContainsAny(text[date:], "Zz+-"):
 		return anyLayout, utcClock
-	case len(text) == len(time.DateTime) && text[date] == ' ':
+	case text == t.Format(time.DateTime):
 		return datetimeLayout, anyClock
 	}
 	return anyLayout, anyClock

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/firndb/firn/internal/timetext"
+	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/server/internal/views"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
@@ -25,9 +25,9 @@ type importClock struct {
 // timeReading is one way to read all values of a field as times.
 type timeReading struct {
 	field    *sampledField
-	format   *timetext.Format // nil: they need none
-	hasLocal bool             // one names no zone
-	hasClock bool             // one is not at midnight
+	format   *times.Format // nil: they need none
+	hasLocal bool          // one names no zone
+	hasClock bool          // one is not at midnight
 }
 
 // timeReadings returns the ways to read a field, with the one that needs no format first.
@@ -41,10 +41,10 @@ func (f *sampledField) timeReadings() (all []timeReading) {
 	} else {
 		all = append(all, r)
 	}
-	if len(example) > timetext.FieldBytesMax {
+	if len(example) > times.FieldBytesMax {
 		return all
 	}
-	for _, format := range timetext.GuessFormats(example) {
+	for _, format := range times.GuessFormats(example) {
 		if r, misfit := f.readTimes(format); misfit == nil {
 			all = append(all, r)
 		}
@@ -52,10 +52,10 @@ func (f *sampledField) timeReadings() (all []timeReading) {
 	return all
 }
 
-func (f *sampledField) readTimes(format *timetext.Format) (_ timeReading, misfit *sampledValue) {
+func (f *sampledField) readTimes(format *times.Format) (_ timeReading, misfit *sampledValue) {
 	r := timeReading{field: f, format: format}
 	for i, v := range f.values {
-		t, isLocal, ok := timetext.ParseField(v.text, format)
+		t, isLocal, ok := times.ParseField(v.text, format)
 		if !ok {
 			return r, &f.values[i]
 		}
@@ -103,7 +103,7 @@ func (r timeReading) asClock() *importClock {
 		if v.event.occurred.IsZero() {
 			continue
 		}
-		t, isLocal, _ := timetext.ParseField(v.text, r.format)
+		t, isLocal, _ := times.ParseField(v.text, r.format)
 		offset := t.Sub(v.event.occurred)
 		isZone := isLocal && offset.Abs() <= 14*time.Hour && offset%(15*time.Minute) == 0
 		if offsets[offset] = true; offset != 0 && !isZone {
@@ -119,7 +119,7 @@ func (r timeReading) asClock() *importClock {
 	case len(local) == 0:
 		return &importClock{timeReading: r, zone: time.UTC}
 	}
-	return &importClock{timeReading: r, zone: timetext.GuessZone(local, instants), offset: local[0].Sub(instants[0])}
+	return &importClock{timeReading: r, zone: times.GuessZone(local, instants), offset: local[0].Sub(instants[0])}
 }
 
 var (
@@ -145,8 +145,8 @@ func (f *sampledField) timeColumn(clock *importClock) (column, bool) {
 		}
 	case len(readings) == 0:
 		isTime := func(text string) bool {
-			_, _, ok := timetext.ParseField(text, nil)
-			return ok || len(text) <= timetext.FieldBytesMax && timetext.GuessFormats(text) != nil
+			_, _, ok := times.ParseField(text, nil)
+			return ok || len(text) <= times.FieldBytesMax && times.GuessFormats(text) != nil
 		}
 		return f.textColumn("has times, but no one format fits all its values" + f.exception(isTime) + ". It is text, and compares as text."), true
 	case len(readings) > 1, clock.format == nil && f.every(shortDate.MatchString):
@@ -225,9 +225,9 @@ func (r timeReading) column(clock *importClock) column {
 
 // hasSummerTime reports whether a time tells London or Lisbon from UTC, which they equal in winter.
 func (r timeReading) hasSummerTime() bool {
-	london, err := timetext.LoadZone("Europe/London")
+	london, err := times.LoadZone("Europe/London")
 	return err == nil && r.hasLocal && r.field.some(func(text string) bool {
-		t, isLocal, _ := timetext.ParseField(text, r.format)
+		t, isLocal, _ := times.ParseField(text, r.format)
 		return isLocal && t.In(london).IsDST()
 	})
 }

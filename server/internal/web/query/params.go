@@ -12,7 +12,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/lists"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 // Params parses a request's query. It keeps the first error, so it is enough to
@@ -112,7 +112,7 @@ func (p *Params) Flag(name string) bool {
 }
 
 func (p *Params) Point(name string, oneStream bool) firn.Point {
-	at, err := moment.ParsePoint(name, p.Text(name), oneStream, time.Now())
+	at, err := times.ParsePoint(name, p.Text(name), oneStream, time.Now())
 	if err != nil {
 		p.Fail("%v", err)
 	}
@@ -130,7 +130,7 @@ func (p *Params) Timeout() time.Duration {
 	if text == "" {
 		return timeoutDefault
 	}
-	d, err := moment.ParseSpan(text)
+	d, err := times.ParseSpan(text)
 	if err != nil || d <= 0 || d > TimeoutMax {
 		p.Fail("timeout=%.40s; give a time like 30s, at most %v", text, TimeoutMax)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/appendline"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/internal/web/query"
 )
@@ -52,7 +52,7 @@ func (c *Call) Wait() time.Duration {
 	if text == "" {
 		return waitDefault
 	}
-	wait, err := moment.ParseSpan(text)
+	wait, err := times.ParseSpan(text)
 	if err != nil || wait > query.TimeoutMax {
 		c.Fail("wait=%.40s; give a time like 20s, at most %v", text, query.TimeoutMax)
 	}

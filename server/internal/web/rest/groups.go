@@ -9,7 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 var onPark = []string{firn.ParkStops: "stop", firn.ParkContinues: "continue"}
@@ -79,7 +79,7 @@ func getGroup(ctx context.Context, c *Call) (any, error) {
 }
 
 func createGroup(ctx context.Context, c *Call, r *jsonapi.Group) (any, error) {
-	from, err := moment.ParsePoint("from", r.From, r.Stream != "", time.Now())
+	from, err := times.ParsePoint("from", r.From, r.Stream != "", time.Now())
 	g := firn.Group{
 		Name: r.Name, Stream: r.Stream, Category: r.Category, All: r.All,
 		Types: r.Types, TypePrefixes: r.TypePrefixes, StreamPrefixes: r.StreamPrefixes, From: from, Match: firn.Match(r.Query),
@@ -124,7 +124,7 @@ func resumeGroup(ctx context.Context, c *Call) (any, error) {
 }
 
 func rewindGroup(ctx context.Context, c *Call, r *jsonapi.RewindRequest) (any, error) {
-	to, err := moment.ParsePoint("to", r.To, false, time.Now())
+	to, err := times.ParsePoint("to", r.To, false, time.Now())
 	if err != nil {
 		return nil, err
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/firndb/firn/internal/encoding/appendline"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/tagjson"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/internal/setagain"
 )
 
@@ -58,7 +58,7 @@ func firstScheduleResult(done firn.Appended, err error) (any, error) {
 
 func retrySchedule(ctx context.Context, c *Call, r *jsonapi.RetryScheduleRequest) (any, error) {
 	op := &firn.ScheduleOp{Key: r.Key}
-	if err := moment.ParseDue("due", cmp.Or(r.Due, "now"), op); err != nil {
+	if err := times.ParseDue("due", cmp.Or(r.Due, "now"), op); err != nil {
 		return nil, err
 	}
 	if err := setagain.Retry(ctx, c.Guard, op); err != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/appendline"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 func listSchedules(ctx context.Context, c *Call) (any, error) {
@@ -51,7 +51,7 @@ func (c *Call) scheduleQuery() (q firn.ScheduleQuery, err error) {
 			c.Fail("after=%.40s; send the next of the previous page unchanged", after)
 		}
 	}
-	q.DueBy, err = moment.ParseDueBy("due-by", c.Text("due-by"), time.Now())
+	q.DueBy, err = times.ParseDueBy("due-by", c.Text("due-by"), time.Now())
 	return q, cmp.Or(c.Err, err)
 }
 

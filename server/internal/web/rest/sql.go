@@ -11,7 +11,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/jsonline"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 func querySQL(ctx context.Context, c *Call) (any, error) {
@@ -68,7 +68,7 @@ func sqlPoint(value json.RawMessage) (firn.Point, error) {
 	if json.Unmarshal(value, &text) != nil || text == "" {
 		text = string(value)
 	}
-	return moment.ParsePoint("at", fmt.Sprintf("%.100s", text), false, time.Now())
+	return times.ParsePoint("at", fmt.Sprintf("%.100s", text), false, time.Now())
 }
 
 // setArgs takes a list as arguments by place, and an object as arguments by name.

@@ -1,4 +1,4 @@
-package timetext
+package times
 
 import "time"
 

@@ -1,4 +1,4 @@
-package moment_test
+package times_test
 
 import (
 	"errors"
@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 func TestParseDue(t *testing.T) {
@@ -26,8 +26,8 @@ func TestParseDue(t *testing.T) {
 	} {
 		for _, text := range append(texts, want) {
 			var op firn.ScheduleOp
-			if err := moment.ParseDue("due", text, &op); err != nil || moment.FormatDue(&op) != want {
-				t.Errorf("%q is %s (%v), want %s", text, moment.FormatDue(&op), err, want)
+			if err := times.ParseDue("due", text, &op); err != nil || times.FormatDue(&op) != want {
+				t.Errorf("%q is %s (%v), want %s", text, times.FormatDue(&op), err, want)
 			}
 		}
 	}
@@ -44,7 +44,7 @@ func TestBadDue(t *testing.T) {
 		"comes twice":       {"2027-10-31 02:30 Europe/Zurich"},
 	} {
 		for _, text := range texts {
-			if err := moment.ParseDue("due", text, new(firn.ScheduleOp)); !errors.Is(err, firn.ErrInvalid) || !strings.Contains(err.Error(), want) {
+			if err := times.ParseDue("due", text, new(firn.ScheduleOp)); !errors.Is(err, firn.ErrInvalid) || !strings.Contains(err.Error(), want) {
 				t.Errorf("%q: %v, want %q", text, err, want)
 			}
 		}

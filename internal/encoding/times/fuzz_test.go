@@ -1,11 +1,11 @@
-package moment_test
+package times_test
 
 import (
 	"testing"
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/moment"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 // FuzzParse: a point is one of those that there are, and no moment is yet to
@@ -17,7 +17,7 @@ func FuzzParse(f *testing.F) {
 	now := time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
 	f.Fuzz(func(t *testing.T, text string) {
 		for _, oneStream := range []bool{true, false} {
-			p, err := moment.ParsePoint("--at", text, oneStream, now)
+			p, err := times.ParsePoint("--at", text, oneStream, now)
 			if err == nil && p.Kind() == firn.PointMoment && p.Moment().After(now) {
 				t.Errorf("%q is the moment %v, and it is %v now", text, p.Moment(), now)
 			}
@@ -25,7 +25,7 @@ func FuzzParse(f *testing.F) {
 				t.Errorf("%q is a revision of nothing", text)
 			}
 		}
-		if d, err := moment.ParseSpan(text); err == nil && d < 0 {
+		if d, err := times.ParseSpan(text); err == nil && d < 0 {
 			t.Errorf("%q is a span of %v", text, d)
 		}
 	})
