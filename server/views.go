@@ -7,7 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/service"
-	"github.com/firndb/firn/server/internal/views"
+	"github.com/firndb/firn/server/internal/views/schema"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -21,7 +21,7 @@ func (n *Node) Views() firn.Views { return n.service.Store("") }
 // so a node on one builds them again at each start.
 func (n *Node) viewOptions() service.ViewOptions {
 	o := service.ViewOptions{MemoryBytes: n.config.MemoryBytes, WatchFiles: n.files.Answers, Off: n.config.NoViews}
-	o.Disk = views.Disk{Free: n.diskFree, Reserve: n.config.DiskReserve, Written: &n.written}
+	o.Disk = schema.Disk{Free: n.diskFree, Reserve: n.config.DiskReserve, Written: &n.written}
 	if n.realDisk {
 		o.Dir = filepath.Join(n.config.Dir, viewsDir)
 	}
@@ -33,7 +33,7 @@ func (n *Node) viewBytes() uint64 {
 	if !n.realDisk {
 		return 0
 	}
-	return views.FileBytes(filepath.Join(n.config.Dir, viewsDir))
+	return schema.FileBytes(filepath.Join(n.config.Dir, viewsDir))
 }
 
 // viewWarnings names no view and counts no rows, because callers without rights see warnings too.

@@ -9,7 +9,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
-	"github.com/firndb/firn/server/internal/views"
+	"github.com/firndb/firn/server/internal/views/definition"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
@@ -174,8 +174,8 @@ func (a *definitionsAfter) checkViews() error {
 			return err
 		}
 	}
-	if before, _ := a.engine.Definitions(command.ClassView); len(a.of(command.ClassView)) > max(len(before), views.ViewsMax) {
-		return firn.Errorf(firn.ErrTooLarge, "there are %d views, and at most %d are allowed; delete one", len(before), views.ViewsMax)
+	if before, _ := a.engine.Definitions(command.ClassView); len(a.of(command.ClassView)) > max(len(before), definition.ViewsMax) {
+		return firn.Errorf(firn.ErrTooLarge, "there are %d views, and at most %d are allowed; delete one", len(before), definition.ViewsMax)
 	}
 	return nil
 }
@@ -186,7 +186,7 @@ func (a *definitionsAfter) checkDeletedFolds() error {
 			continue
 		}
 		for _, view := range a.of(command.ClassView) {
-			if d, err := views.Parse([]byte(bodyOf(&view).Source)); err == nil && d.Fold == fold.Name {
+			if d, err := definition.Parse([]byte(bodyOf(&view).Source)); err == nil && d.Fold == fold.Name {
 				return firn.Errorf(firn.ErrConflict, "the view %s uses the fold %s; change or delete the view first", d.Name, fold.Name)
 			}
 		}

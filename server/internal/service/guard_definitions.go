@@ -7,7 +7,8 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/server/internal/security"
-	"github.com/firndb/firn/server/internal/views"
+	"github.com/firndb/firn/server/internal/views/definition"
+	"github.com/firndb/firn/server/internal/views/query"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
@@ -110,8 +111,8 @@ func seesDefinition(u *security.Account, d *firn.Definition) bool {
 		f, err := snapshot.ParseWith(d.Source, d.Numbers)
 		return err == nil && u.UsesCategory(f.Category())
 	case firn.ViewDefinition:
-		v, err := views.Parse(d.Source)
-		return err == nil && v.MayBeQueriedBy(sqlCaller{who: &principal{Account: u}})
+		v, err := definition.Parse(d.Source)
+		return err == nil && query.MayQuery(v, sqlCaller{who: &principal{Account: u}})
 	case firn.UpcasterDefinition:
 		up, err := upcaster.ParseWith(d.Source, d.Numbers)
 		return err == nil && u.UsesCategory(up.Category)

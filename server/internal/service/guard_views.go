@@ -13,11 +13,12 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/server/internal/views"
+	"github.com/firndb/firn/server/internal/views/query"
 	"github.com/firndb/firn/server/internal/views/suggest"
 	"github.com/firndb/firn/server/wire"
 )
 
-// sqlCaller is [views.Caller]. Without a principal it is a caller in this process.
+// sqlCaller is [query.Caller]. Without a principal it is a caller in this process.
 type sqlCaller struct {
 	s   *Service
 	who *principal
@@ -36,7 +37,7 @@ func (c sqlCaller) ReadRules() (allowed, denied []string) {
 	return c.who.Allowances(firn.RightRead), c.who.Exceptions(firn.RightRead)
 }
 
-func (c sqlCaller) SameRights(other views.Caller) bool {
+func (c sqlCaller) SameRights(other query.Caller) bool {
 	a, b := c.who, other.(sqlCaller).who
 	if a == nil || b == nil {
 		return a == b
@@ -119,7 +120,7 @@ func (c viewCalls) sql(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, er
 	v, who, err := c.beginSQL(ctx, &q)
 	who.waited = time.Since(began)
 	if err != nil {
-		c.s.observeQuery(views.Ended{SQL: q.SQL, Caller: who, Err: cmp.Or(context.Cause(ctx), err)})
+		c.s.observeQuery(query.Ended{SQL: q.SQL, Caller: who, Err: cmp.Or(context.Cause(ctx), err)})
 		return firn.SQLResult{}, err
 	}
 	result, err := v.Query(ctx, q, who)
@@ -148,7 +149,7 @@ func (c viewCalls) watch(ctx context.Context, q firn.SQLQuery, encoding SQLEncod
 			yield(nil, err)
 			return
 		}
-		v.Watch(ctx, q, encoding, func() (views.Caller, error) { return c.readmit(ctx, r, q.Consistency) })(yield)
+		v.Watch(ctx, q, encoding, func() (query.Caller, error) { return c.readmit(ctx, r, q.Consistency) })(yield)
 	}
 }
 
@@ -189,7 +190,7 @@ func (c viewCalls) check(ctx context.Context, text []byte) (none firn.ViewCheck,
 	if err != nil {
 		return none, err
 	}
-	d, err := parseView(v.Engine, text)
+	d, err := parseView(v.Engine(), text)
 	if err != nil {
 		return none, err
 	}
@@ -198,7 +199,7 @@ func (c viewCalls) check(ctx context.Context, text []byte) (none firn.ViewCheck,
 			return none, who.refused(err)
 		}
 	}
-	shapes := viewShapes{c.s.shapes(v.Engine)}
+	shapes := viewShapes{c.s.shapes(v.Engine())}
 	notes, err := d.Notes(shapes)
 	if err != nil {
 		return none, err
@@ -238,9 +239,9 @@ func (g Guard) SQL(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, error)
 }
 
 // SQLEncoding is how a protocol writes the answers of a watch.
-type SQLEncoding = views.Encoding
+type SQLEncoding = query.Encoding
 
-// WatchSQL is [views.Views.Watch]. The caller's rights are checked for each answer.
+// WatchSQL is [query.Executor.Watch]. The caller's rights are checked for each answer.
 func (g Guard) WatchSQL(ctx context.Context, q firn.SQLQuery, encoding SQLEncoding) iter.Seq2[io.Reader, error] {
 	return g.viewCalls().watch(ctx, q, encoding)
 }
@@ -264,7 +265,7 @@ func (g Guard) ViewFeed(ctx context.Context, q wire.ViewFeed) (none wire.FeedPag
 		return none, err
 	}
 	admitted := true
-	page, err := v.Feed(ctx, q, func() (views.Caller, error) {
+	page, err := v.Feed(ctx, q, func() (query.Caller, error) {
 		if admitted {
 			admitted = false
 			return who, nil

@@ -13,7 +13,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
-	"github.com/firndb/firn/server/internal/views"
+	"github.com/firndb/firn/server/internal/views/definition"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
@@ -41,7 +41,7 @@ func shownNumbers(e *engine.Engine, d *engine.Definition) firn.Numbers {
 	case class != firn.ViewDefinition:
 		return ""
 	}
-	view, err := views.ParseWith([]byte(bodyOf(d).Source), views.DefaultNumbers(e), false)
+	view, err := definition.ParseWith([]byte(bodyOf(d).Source), definition.DefaultNumbers(e.ClusterVersion()), false)
 	if err != nil { // the view reports it
 		return ""
 	}
@@ -52,14 +52,14 @@ func shownNumbers(e *engine.Engine, d *engine.Definition) firn.Numbers {
 }
 
 // parseView parses the next version of a view.
-func parseView(e *engine.Engine, text []byte) (*views.Definition, error) {
-	numbers := views.DefaultNumbers(e)
-	d, err := views.ParseWith(text, numbers, numbers == firn.BinaryNumbers)
+func parseView(e *engine.Engine, text []byte) (*definition.Definition, error) {
+	numbers := definition.DefaultNumbers(e.ClusterVersion())
+	d, err := definition.ParseWith(text, numbers, numbers == firn.BinaryNumbers)
 	if err != nil {
 		return nil, err
 	}
 	if current, exists := e.Definition(command.ClassView, d.Name); exists && bodyOf(&current).Numbers == "" {
-		return views.ParseWith(text, numbers, true)
+		return definition.ParseWith(text, numbers, true)
 	}
 	return d, nil
 }

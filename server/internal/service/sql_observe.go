@@ -5,11 +5,11 @@ import (
 	"errors"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/server/internal/views"
+	"github.com/firndb/firn/server/internal/views/query"
 )
 
 // observeQuery counts a query that has ended, and logs it if it was slow.
-func (s *Service) observeQuery(ended views.Ended) {
+func (s *Service) observeQuery(ended query.Ended) {
 	caller, _ := ended.Caller.(sqlCaller)
 	q := firn.SlowQuery{Elapsed: caller.waited + ended.Took, Result: resultName(ended.Err), Rows: uint64(ended.Rows), Watch: ended.Watch}
 	slow := s.slow.IsSlow(q.Elapsed)

@@ -13,6 +13,8 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/server/internal/cores"
 	"github.com/firndb/firn/server/internal/views"
+	"github.com/firndb/firn/server/internal/views/definition"
+	"github.com/firndb/firn/server/internal/views/schema"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -23,7 +25,7 @@ type ViewOptions struct {
 
 	Off  bool   // it keeps none, and answers no SQL
 	Dir  string // "": a temporary directory
-	Disk views.Disk
+	Disk schema.Disk
 }
 
 // newViews returns the views of a replica; nil if they are off.
@@ -37,7 +39,7 @@ func (s *Service) newViews(r *Replica) *views.Views {
 		Engine: r.Engine, Dir: o.Dir, CatchUp: r.Log.ReadIndex, Disk: o.Disk,
 		Cores: cores.Process, Tasks: s.options.Tasks, Now: s.options.Now, Logger: s.options.Logger, Ended: s.observeQuery,
 		WatchesMax: int(memory >> 20), WatchBytes: memory / 32, WatchFiles: o.WatchFiles,
-		Definitions: func(at firn.Position) ([]views.Source, views.Shapes, error) { return s.viewsAt(r.Engine, at) },
+		Definitions: func(at firn.Position) ([]definition.Source, definition.Shapes, error) { return s.viewsAt(r.Engine, at) },
 	})
 }
 
@@ -114,7 +116,7 @@ func (s *Service) VerifyViews(ctx context.Context) (faults []string, err error) 
 }
 
 // viewsAt returns the views that were defined at a position, and what they depend on.
-func (s *Service) viewsAt(e *engine.Engine, at firn.Position) (sources []views.Source, _ views.Shapes, err error) {
+func (s *Service) viewsAt(e *engine.Engine, at firn.Position) (sources []definition.Source, _ definition.Shapes, err error) {
 	defined, newest := e.Definitions(command.ClassView)
 	if newest != at {
 		defined, err = e.DefinitionsAt(command.ClassView, at)
@@ -124,7 +126,7 @@ func (s *Service) viewsAt(e *engine.Engine, at firn.Position) (sources []views.S
 	}
 	for i := range defined {
 		body := bodyOf(&defined[i])
-		sources = append(sources, views.Source{
+		sources = append(sources, definition.Source{
 			Name: defined[i].Name, Version: defined[i].Version, Text: []byte(body.Source), Rebuild: body.Rebuild, Inherited: body.Numbers == "",
 		})
 	}
@@ -149,7 +151,7 @@ func (s *Service) shapesAt(e *engine.Engine, at firn.Position) (*shapes, error) 
 	return sh, err
 }
 
-// viewShapes is [views.Shapes].
+// viewShapes is [definition.Shapes].
 type viewShapes struct{ *shapes }
 
 func (sh viewShapes) Fold(name string) (*snapshot.Declared, error) {

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/server/internal/views"
+	"github.com/firndb/firn/server/internal/views/definition"
 )
 
 func TestFaultyDefinitions(t *testing.T) {
@@ -35,14 +35,14 @@ func TestFaultyDefinitions(t *testing.T) {
 		"view: v\ncategory: []\ncolumns: {a: text}":        "a list of 0",
 		"view: v\ncategory: $audit\ncolumns: {a: text}":    "belongs to the system",
 	} {
-		_, err := views.Parse([]byte(source))
+		_, err := definition.Parse([]byte(source))
 		wantError(t, err, firn.ErrInvalid, want)
 	}
 }
 
 func TestPrefixesNarrowTheirCategories(t *testing.T) {
 	t.Parallel()
-	d := must(views.Parse([]byte("view: v\ncategory: [b, a]\nprefix: [a-x-1, a-x, a-y]\ncolumns: {a: text}")))
+	d := must(definition.Parse([]byte("view: v\ncategory: [b, a]\nprefix: [a-x-1, a-x, a-y]\ncolumns: {a: text}")))
 	if got := strings.Join(d.Follows, " "); got != "a-x a-y b-" {
 		t.Errorf("it follows %s", got)
 	}
@@ -110,7 +110,7 @@ func TestTimesInAZone(t *testing.T) {
 		n.want("SELECT time(due) FROM tasks ORDER BY _key", `[["`+want+`"],["12:00:00"]]`)
 	}
 	for typ, want := range map[string]string{"time(Local)": "not known", "time(Berlin)": "not known", "time(UTC, %d)": "cannot be read"} {
-		_, err := views.Parse([]byte(source(typ)))
+		_, err := definition.Parse([]byte(source(typ)))
 		wantError(t, err, firn.ErrInvalid, want)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/server/internal/views"
+	"github.com/firndb/firn/server/internal/views/definition"
 )
 
 const balancesView = `
@@ -115,7 +115,7 @@ func TestFaultsOfRouting(t *testing.T) {
 		`search: n`:    "only text has words",
 		`search: name`: "none of the columns",
 	} {
-		_, err := views.Parse([]byte("{view: v, category: [a, b], columns: {n: integer}, " + fields + "}"))
+		_, err := definition.Parse([]byte("{view: v, category: [a, b], columns: {n: integer}, " + fields + "}"))
 		wantError(t, err, firn.ErrInvalid, words)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server/internal/cores"
+	"github.com/firndb/firn/server/internal/views/definition"
 )
 
 var nodeCores = cores.Process
@@ -29,8 +30,6 @@ func LowerLimits(t *testing.T, timeMax time.Duration, tempBytes int64) {
 	queryTimeMax, tempBytesMax, cores.Process = timeMax, tempBytes, nodeCores
 }
 
-const QueriesMax = queriesMax
-
 // KeepChanges shortens the log of the feed. The test must not be parallel.
 func KeepChanges(t *testing.T, n int64) {
 	before := changesKept
@@ -40,7 +39,7 @@ func KeepChanges(t *testing.T, n int64) {
 
 // ChangeWords makes nodes act like a release that splits words in another way. The test must not be parallel.
 func ChangeWords(t *testing.T) {
-	before := wordsVersion
-	t.Cleanup(func() { wordsVersion = before })
-	wordsVersion += ", changed"
+	before := definition.WordsVersion
+	t.Cleanup(func() { definition.WordsVersion = before })
+	definition.WordsVersion += ", changed"
 }

@@ -23,7 +23,7 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
-	"github.com/firndb/firn/server/internal/views"
+	"github.com/firndb/firn/server/internal/views/definition"
 	"github.com/firndb/firn/server/servertest"
 )
 
@@ -116,7 +116,7 @@ func (n *node) change(stream string, change firn.Life) firn.Position {
 // define defines a view, and waits until it answers.
 func (n *node) define(source string) {
 	n.t.Helper()
-	must(n.store.Define(n.t.Context(), firn.ViewDefinition, must(views.Parse([]byte(source))).Name, []byte(source), firn.Any))
+	must(n.store.Define(n.t.Context(), firn.ViewDefinition, must(definition.Parse([]byte(source))).Name, []byte(source), firn.Any))
 	n.awaitBuilds()
 }
 

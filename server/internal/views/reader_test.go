@@ -22,6 +22,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server/internal/views"
+	"github.com/firndb/firn/server/internal/views/query"
 )
 
 const (
@@ -92,7 +93,7 @@ func TestSlowQueriesLetOthersRun(t *testing.T) {
 	var slow sync.WaitGroup
 	defer slow.Wait()
 	defer cancel()
-	for i := range min(runtime.GOMAXPROCS(0), views.QueriesMax-1) {
+	for i := range min(runtime.GOMAXPROCS(0), query.RunningMax-1) {
 		sql := endless
 		if i%2 == 0 {
 			sql = large + `SELECT ` + repeated("("+repeated("x", "+", 100)+")", ",", 300) + ` FROM big, sales`

@@ -14,6 +14,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server/internal/views"
+	"github.com/firndb/firn/server/internal/views/query"
 )
 
 // watch returns a function that waits for the next answer.
@@ -213,7 +214,7 @@ func TestWatchesAndQueriesHaveTheirOwnSlots(t *testing.T) {
 		var all sync.WaitGroup
 		defer all.Wait()
 		defer cancel()
-		for i := range 2 * views.QueriesMax {
+		for i := range 2 * query.RunningMax {
 			all.Go(func() { run(ctx, firn.SQLQuery{SQL: fmt.Sprint(endless, " -- ", i)}) })
 		}
 		time.Sleep(50 * time.Millisecond)
@@ -235,7 +236,7 @@ func TestQuickWatchesPassSlowOnes(t *testing.T) {
 	wantNext(t, quick, `[[3]]`)
 	var slow sync.WaitGroup
 	t.Cleanup(slow.Wait)
-	for i := range views.QueriesMax {
+	for i := range query.RunningMax {
 		slow.Go(func() {
 			for range n.views.WatchSQL(t.Context(), firn.SQLQuery{SQL: fmt.Sprint(endless, " -- ", i)}) {
 			}

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/firndb/firn/server/internal/views"
+	"github.com/firndb/firn/server/internal/views/definition"
 )
 
 var (
@@ -52,7 +52,7 @@ func viewName(category string) string {
 	case !strings.HasSuffix(name, "s"):
 		name += "s"
 	}
-	if views.IsReservedName(name) || slices.Contains([]string{"values", "exists", "as", "is"}, name) {
+	if definition.IsReservedName(name) || slices.Contains([]string{"values", "exists", "as", "is"}, name) {
 		return "all_" + name
 	}
 	return name

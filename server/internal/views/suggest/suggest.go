@@ -16,13 +16,13 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jq"
-	"github.com/firndb/firn/server/internal/views"
+	"github.com/firndb/firn/server/internal/views/definition"
 )
 
 // The bounds of a suggestion.
 const (
 	typesMax      = 30
-	fieldsMax     = views.ColumnsMax - typesMax - 1
+	fieldsMax     = definition.ColumnsMax - typesMax - 1
 	frequentShare = 0.02 // of the sampled streams
 	listedNames   = 200  // in one comment
 )
@@ -75,7 +75,7 @@ func newSuggestion(s *sample, columns []column, types []string) *suggestion {
 	for i := range columns {
 		c := &columns[i]
 		c.name = ""
-		if views.IsColumnName(c.field.name) && !g.hasColumn(c.field.name) {
+		if definition.IsColumnName(c.field.name) && !g.hasColumn(c.field.name) {
 			c.name, g.names = c.field.name, append(g.names, c.field.name)
 		}
 	}

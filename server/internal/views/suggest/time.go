@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn/internal/encoding/times"
-	"github.com/firndb/firn/server/internal/views"
+	"github.com/firndb/firn/server/internal/views/definition"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
@@ -202,7 +202,7 @@ func (r timeReading) column(clock *importClock) column {
 	if needsZone {
 		zone = cmp.Or(clock.zone, time.UTC)
 	}
-	c := f.typedColumn(views.TimeType(zone.String(), r.format))
+	c := f.typedColumn(definition.TimeType(zone.String(), r.format))
 	isPlain := func(text string) bool { _, ok := sqlfunc.ParseTime(text); return ok }
 	if zone == time.UTC && r.format == nil && f.every(isPlain) {
 		c.typ = "time"
@@ -213,7 +213,7 @@ func (r timeReading) column(clock *importClock) column {
 		c.isClock = r.hasLocal || r.format != nil
 	case needsZone && (!clock.hasLocal || clock.zone == nil):
 		c.doubt = fmt.Sprintf("has times without a zone, which are taken as UTC. If they are local, name the zone in the type: %s.",
-			views.TimeType("Europe/Berlin", r.format))
+			definition.TimeType("Europe/Berlin", r.format))
 	case zone != time.UTC, r.hasSummerTime() && !clock.hasSummerTime():
 		c.doubt = fmt.Sprintf("has times without a zone, which are taken as %s, since that fits %.64q. If the import had another --time-zone, correct the type.", zone, clock.field.name)
 	}

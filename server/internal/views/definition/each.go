@@ -1,0 +1,93 @@
+package definition
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
+	"github.com/firndb/firn/internal/jq"
+	"github.com/firndb/firn/server/internal/views/past"
+	"github.com/firndb/firn/snapshot"
+)
+
+// ItemsMax limits the items of one event, and so its rows.
+const ItemsMax = 1000
+
+const _ = uint(1<<past.OrdinalBits - ItemsMax) // each row needs an ordinal
+
+func (d *Definition) parseEach(r *strictyaml.Reader, n *strictyaml.Node) {
+	variables := d.variables()
+	d.each, d.hasEach = d.compile(r, n, "each", variables), true
+	if d.each == nil || slices.ContainsFunc(variables, d.each.Uses) {
+		return
+	}
+	// Constant items such as "day", "month" have a use. But .lines[]? would skip every event unnoticed.
+	items, err := d.each.All(context.Background(), ItemsMax, make([]any, len(variables))...)
+	if len(items) == 0 && !errors.Is(err, firn.ErrUnavailable) {
+		r.Fault(n, "each %q does not use the event; write it like $event.data.lines[]", strictyaml.Clip(n.Value))
+	}
+}
+
+// addItems adds a target for each key that the items of an event have. An event without a rule has
+// no items. If one key fails, so does the whole event: a transfer is never half in the view for that.
+func (p *Plan) addItems(ctx context.Context, e *Entry, r *Route) error {
+	if !p.fold.HasRule(&e.Event) {
+		return nil
+	}
+	items, err := p.itemsOf(ctx, e)
+	if err != nil {
+		return fmt.Errorf("each: %w", err)
+	}
+	event, err := snapshot.EventFor(p.key, &e.Event)
+	if err != nil {
+		return fmt.Errorf("the key: %w", err)
+	}
+	ordinals, forRule := make(map[string]int, len(items)), new(ruleEvent)
+	for i, item := range items {
+		key, ok, err := keyText(p.key.Run(ctx, nil, p.values(event, e, item)...))
+		if errors.Is(err, errNullKey) {
+			r.Keyless = true
+		} else if err != nil {
+			return itemError(items, i, err)
+		}
+		if !ok {
+			continue
+		}
+		ordinal, known := ordinals[key]
+		if !known {
+			ordinal, ordinals[key] = len(r.Targets), len(r.Targets)
+			r.Targets = append(r.Targets, Target{Entry: e, Key: key, Ordinal: ordinal, forRule: forRule})
+		}
+		r.Targets[ordinal].Items = appendToArray(r.Targets[ordinal].Items, jq.Encode(item))
+	}
+	return nil
+}
+
+func (p *Plan) itemsOf(ctx context.Context, e *Entry) ([]any, error) {
+	event, err := snapshot.EventFor(p.each, &e.Event)
+	if err != nil {
+		return nil, err
+	}
+	values := p.values(event, e, nil)
+	return p.each.All(e.joined.In(ctx), ItemsMax, values[:len(values)-1]...)
+}
+
+func itemError(items []any, i int, err error) error {
+	if _, isList := items[i].([]any); isList && len(items) == 1 {
+		return fmt.Errorf("%w; each gave one list, so write [] after it to get its items", err)
+	}
+	return fmt.Errorf("item %d of %d: %w", i+1, len(items), err)
+}
+
+// appendToArray adds an element to an array in JSON, which is nil while it is empty.
+func appendToArray(array, element []byte) []byte {
+	if array == nil {
+		array = append(make([]byte, 0, len(element)+len("[]")), '[')
+	} else {
+		array[len(array)-1] = ','
+	}
+	return append(append(array, element...), ']')
+}

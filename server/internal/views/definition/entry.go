@@ -1,0 +1,37 @@
+package definition
+
+import (
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jq"
+)
+
+// Entry is an event on its way into a row, or a change of a stream's life, or an erasure.
+type Entry struct {
+	firn.Event
+	Change  bool // the event records such a change
+	Gone    bool // a scavenge has removed it; only stream, revision and position are known
+	Partial bool // its stream has hidden events
+
+	joined *jq.Joined // by its upcasters; nil: nothing
+	Memory *Memory    // of its stream, after it; nil if the view remembers nothing
+}
+
+// Route says into which rows an event goes.
+type Route struct {
+	Targets []Target // each has another key
+	Keyless bool     // a key is null, although the event has a rule
+	Failure error    // computing the keys has failed, so there are no targets
+}
+
+// Target is an event on its way into one row.
+type Target struct {
+	*Entry
+	Key     string
+	Ordinal int    // among the targets of the event
+	Items   []byte // those of each that have the key, as a JSON array; nil without each
+
+	forRule *ruleEvent // may be nil until a rule needs it
+}
+
+// ShareRuleEvent makes the later copies of a target decode their event only once.
+func (t *Target) ShareRuleEvent() { t.forRule = new(ruleEvent) }

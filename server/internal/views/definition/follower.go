@@ -1,0 +1,113 @@
+package definition
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/snapshot"
+)
+
+// ParseFollower returns a view for a dry run. It computes keys and columns as a build does, but
+// stores no rows.
+func ParseFollower(source []byte, folds map[string]*snapshot.Declared) (*dryrun.Follower, error) {
+	d, err := Parse(source)
+	if err != nil {
+		return nil, err
+	}
+	p, err := NewPlan(d, onlyFolds{folds: folds}, "")
+	if err != nil {
+		return nil, err
+	}
+	f := &dryrun.Follower{
+		Class: firn.ViewDefinition, Name: d.Name, Version: p.ID, UsesTags: p.UsesTags,
+		Prefixes: d.Follows, Types: p.fold.Types(), Start: p.startTrial,
+	}
+	for _, c := range d.Columns {
+		f.Columns = append(f.Columns, c.Name)
+	}
+	if d.History {
+		f.Answers = append(f.Answers, "queries of the past")
+	}
+	if d.RowSecurity {
+		f.Answers = append(f.Answers, "users who may read only some of its streams")
+	}
+	if d.key != nil {
+		f.Route = p.routeInTrial
+	}
+	return f, nil
+}
+
+// onlyFolds has what [NewPlan] asks of [Shapes], for a dry run that upcasts the events itself.
+type onlyFolds struct {
+	Shapes
+	folds map[string]*snapshot.Declared
+}
+
+func (s onlyFolds) Fold(name string) (*snapshot.Declared, error) {
+	if fold := s.folds[name]; fold != nil {
+		return fold, nil
+	}
+	return nil, firn.Errorf(firn.ErrNotFound, "there is no fold %q", name)
+}
+
+func (onlyFolds) Upcasters(string) (string, error) { return "", nil }
+func (onlyFolds) Tags() string                     { return "" }
+
+func (p *Plan) routeInTrial(ctx context.Context, event *dryrun.Event, remembered any) (to dryrun.Route, err error) {
+	e := &Entry{Event: event.Event, joined: event.Joined}
+	if p.memory != nil {
+		before, _ := remembered.(*Memory)
+		if e.Memory, err = p.MemoryAfter(ctx, cmp.Or(before, &Memory{}), e); err != nil {
+			return to, err
+		}
+		to.Remembers = e.Memory
+	}
+	r, err := p.RouteOf(ctx, e, nil)
+	for i, t := range r.Targets {
+		to.Targets = append(to.Targets, dryrun.Target{Key: t.Key, Input: &r.Targets[i]})
+	}
+	to.Keyless = r.Keyless
+	return to, cmp.Or(err, r.Failure)
+}
+
+// trialRow is [dryrun.Row].
+type trialRow struct {
+	*Plan
+	state  snapshot.Row
+	stored []any // the columns; nil: the view has no such row
+}
+
+func (p *Plan) startTrial() (dryrun.Row, error) {
+	state, err := p.fold.StartRow(nil)
+	return &trialRow{Plan: p, state: state}, err
+}
+
+func (r *trialRow) Step(ctx context.Context, e *dryrun.Event, input any) (err error) {
+	t, routed := input.(*Target)
+	if !routed {
+		t = &Target{Entry: &Entry{Event: e.Event, joined: e.Joined}}
+	}
+	r.stored, err = r.ValuesAfter(ctx, r.state, t, r.stored)
+	return err
+}
+
+func (r *trialRow) JSON() ([]byte, error) {
+	if r.stored == nil {
+		return []byte("null"), nil
+	}
+	columns := make(map[string]any, len(r.stored))
+	for i, value := range r.stored {
+		c := &r.Columns[i]
+		switch text, _ := value.(string); {
+		case value != nil && c.Type == firn.JSONColumn:
+			value = json.RawMessage(text)
+		case value != nil && c.Type == firn.BooleanColumn:
+			value = value == int64(1)
+		}
+		columns[c.Name] = value
+	}
+	return json.Marshal(columns)
+}

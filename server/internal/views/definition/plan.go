@@ -1,0 +1,102 @@
+package definition
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"regexp"
+	"slices"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/snapshot"
+)
+
+// FileFormat is the format of the views' file, and a part of every plan's id. Raise it when the tables
+// change, or the rows that events give. All views are then built again; see schema/upgrade.go.
+const FileFormat = 4
+
+// Plan is a definition with everything else that its rows depend on. It is immutable.
+type Plan struct {
+	*Definition
+	ID        string // a hash of all that
+	FormerID  string // its id before timesVersion, which only a time column changes
+	Shapes    Shapes
+	Upcasters string // identifies those of its categories; "": there are none
+	UsesTags  bool
+
+	fold    *snapshot.Declared
+	members []snapshot.MemberName // of the columns
+}
+
+// wholeEvent matches programs that may see an event's tags.
+var wholeEvent = regexp.MustCompile(`tags|\$event($|[^.]|\.[^a-z])`)
+
+// NewPlan joins a definition with the fold and the upcasters that it needs.
+func NewPlan(d *Definition, shapes Shapes, rebuild string) (p *Plan, err error) {
+	p = &Plan{Definition: d, fold: d.rules, Shapes: shapes}
+	if d.Fold != "" {
+		if p.fold, err = shapes.Fold(d.Fold); err != nil {
+			return nil, err
+		}
+	}
+	p.fold = d.forColumns(p.fold)
+	key := d.routing()
+	h := sha256.New()
+	fmt.Fprintf(h, "%d %q %q %x %q %q %t %d %q", FileFormat, d.Name, d.Follows, p.fold.Version(nil), key, d.Indexes, d.History, d.Retention, rebuild)
+	for _, c := range d.Columns {
+		fmt.Fprintf(h, " %q %s", c.Name, c.Declared())
+		if c.times != nil {
+			fmt.Fprintf(h, " %q", c.times)
+		}
+		p.members = append(p.members, snapshot.NewMemberName(c.Name))
+	}
+	if d.Search != nil {
+		fmt.Fprintf(h, " %d %q", d.Search, WordsVersion)
+	}
+	if d.DatesPartials() != d.History {
+		fmt.Fprint(h, " partials")
+	}
+	for _, category := range d.Categories {
+		upcasters, err := shapes.Upcasters(category)
+		if err != nil {
+			return nil, err
+		}
+		fmt.Fprintf(h, " %q", upcasters)
+		p.Upcasters += upcasters
+	}
+	if p.Upcasters != "" {
+		fmt.Fprintf(h, " %t", d.ChecksJoins)
+	}
+	if p.UsesTags = wholeEvent.MatchString(key) || wholeEvent.Match(p.fold.JSON()); p.UsesTags {
+		fmt.Fprintf(h, " %q", shapes.Tags())
+	}
+	p.FormerID = hex.EncodeToString(h.Sum(nil)[:12])
+	if slices.ContainsFunc(d.Columns, func(c Column) bool { return c.Type == firn.TimeColumn }) {
+		fmt.Fprintf(h, " times %d", timesVersion)
+	}
+	p.ID = hex.EncodeToString(h.Sum(nil)[:12])
+	return p, nil
+}
+
+// Notes says what in the view's rules may give wrong results.
+func (d *Definition) Notes(shapes Shapes) (notes []string, _ error) {
+	p, err := NewPlan(d, shapes, "")
+	if err != nil {
+		return nil, err
+	}
+	for _, program := range d.routingPrograms() {
+		notes = append(notes, program.Notes()...)
+	}
+	class := firn.ViewDefinition
+	if d.Fold != "" {
+		class = firn.FoldDefinition
+	}
+	return append(notes, dryrun.ProgramNotes(class, p.fold.Name(), p.fold.Numbers(), p.fold.Programs())...), nil
+}
+
+// CheckBeside returns an error if a definition does not fit the folds and upcasters in force.
+func (d *Definition) CheckBeside(shapes Shapes) error {
+	_, err := NewPlan(d, shapes, "")
+	return err
+}

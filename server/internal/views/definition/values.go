@@ -1,0 +1,70 @@
+package definition
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/snapshot"
+)
+
+const rowBytesMax = 256 << 10 // of the columns of one row
+
+var errNoObject = errors.New("the state is neither an object nor null; a rule gives the whole new state, as .total += 1 does")
+
+// StartRow returns the state of a row from its JSON, or the initial state for nil.
+func (p *Plan) StartRow(state []byte) (snapshot.Row, error) { return p.fold.StartRow(state) }
+
+// ValuesAfter applies an event, and returns the columns; nil if the state is null. previous has the
+// columns of the state before the event, or is nil. It is not changed.
+func (p *Plan) ValuesAfter(ctx context.Context, state snapshot.Row, t *Target, previous []any) (values []any, err error) {
+	if t.Fault != nil {
+		return nil, t.Fault
+	}
+	var before []any // an earlier amount may happen to have the text of a join
+	if t.joined != nil {
+		before = make([]any, len(p.Columns))
+		state.Members(p.members, before)
+	}
+	if err := p.step(t.joined.In(ctx), state, t); err != nil {
+		return nil, err
+	}
+	if object, null := state.Members(nil, nil); null {
+		return nil, nil
+	} else if !object {
+		return nil, errNoObject
+	}
+	values = make([]any, len(p.Columns))
+	if p.each != nil { // the state may have ended and begun again between two items
+		previous = nil
+	}
+	if previous == nil {
+		state.Members(p.members, values)
+	}
+	bytes := 0
+	for i := range values {
+		if p.Columns[i].Name == tenantColumn {
+			values[i], _ = p.Tenants.of(t.Stream)
+			continue
+		}
+		member, changed := values[i], true
+		if previous != nil {
+			member, changed = snapshot.ChangedMember(state, &p.members[i])
+		}
+		if err := t.joined.Check(member); err != nil && p.Columns[i].Type == firn.DecimalColumn && member != before[i] {
+			return nil, err
+		}
+		if !changed {
+			values[i] = previous[i]
+		} else if values[i], err = p.Columns[i].Value(member); err != nil {
+			return nil, err
+		}
+		text, _ := values[i].(string)
+		bytes += len(text)
+	}
+	if bytes > rowBytesMax {
+		return nil, fmt.Errorf("its columns have %d bytes; at most %d are allowed, so keep long lists as rows of a view with a key", bytes, rowBytesMax)
+	}
+	return values, nil
+}

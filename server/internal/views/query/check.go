@@ -1,0 +1,47 @@
+package query
+
+import (
+	"context"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views/schema"
+)
+
+// CheckFile reads the file for as long as a query may take. It returns the corruption that it has found;
+// the views are then built again.
+func (x *Executor) CheckFile(ctx context.Context) (faults []string) {
+	limited, cancel := x.limited(ctx)
+	defer cancel()
+	var damage error
+	_ = x.read(limited, func(_ context.Context, r *reader, _ *schema.Catalog) error { // a busy node is no fault
+		damage = r.Each(schema.Statement{SQL: "PRAGMA quick_check(1)"}, func(stmt *sqlite3.Stmt) {
+			if text := stmt.ColumnText(0); text != "ok" {
+				faults = append(faults, "the file of views is damaged, and is built again: "+text)
+			}
+		})
+		if len(faults) > 0 {
+			return schema.ErrStale
+		}
+		return damage
+	})
+	if len(faults) == 0 && schema.NeedsNewFile(damage) {
+		faults = append(faults, "the file of views is damaged, and is built again: "+damage.Error())
+	}
+	return faults
+}
+
+// RunTrial runs the trial build of a view with the slot, the core and the time limit of a query.
+func (x *Executor) RunTrial(caller context.Context, view string, build func(context.Context) error) error {
+	ctx, cancel := x.limited(caller)
+	defer cancel()
+	err := x.read(ctx, func(ctx context.Context, _ *reader, _ *schema.Catalog) error { return build(ctx) })
+	if schema.IsFull(err) {
+		return firn.Errorf(firn.ErrTooLarge, "trying the view %s takes more than the %d MiB of temporary files, or than this node's disk can spare; make room, or give it smaller rows", view, x.files.TempBytesMax()>>20)
+	}
+	if err != nil {
+		return x.explain(caller, ctx, "", 0, err)
+	}
+	return nil
+}

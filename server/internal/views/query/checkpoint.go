@@ -1,0 +1,46 @@
+package query
+
+import (
+	"encoding/base64"
+	"encoding/json"
+
+	"github.com/firndb/firn"
+)
+
+// checkpoint is how far a reader has come in a feed. Readers get it as JSON in base64.
+type checkpoint struct {
+	History string `json:"h"`
+	Build   string `json:"b"`
+
+	// For a reader that may read only a part: which, and its rows when they were last counted.
+	Part string `json:"p,omitzero"`
+	Rows int64  `json:"n,omitzero"`
+
+	// The last entry of the log when the page was read. The page's rows were that new, so the
+	// checkpoint is void if a crash has undone the entry.
+	Last  int64 `json:"l"`
+	Epoch int64 `json:"e"`
+
+	After int64 `json:"a"` // the reader still needs the changes after this entry
+
+	// Before them, it needs the rows from this key on.
+	Listing bool   `json:"r,omitzero"`
+	From    []byte `json:"k,omitzero"`
+}
+
+func (c *checkpoint) String() string {
+	text, _ := json.Marshal(c) // it has only strings and numbers
+	return base64.RawURLEncoding.EncodeToString(text)
+}
+
+// parseCheckpoint returns the zero checkpoint for "".
+func parseCheckpoint(text string) (c checkpoint, _ error) {
+	if text == "" {
+		return c, nil
+	}
+	raw, err := base64.RawURLEncoding.DecodeString(text)
+	if err != nil || json.Unmarshal(raw, &c) != nil || c.Build == "" || c.After > c.Last {
+		return c, firn.Errorf(firn.ErrInvalid, "%.64q is no checkpoint of a view's feed; give the one that the feed gave last, or none for all rows", text)
+	}
+	return c, nil
+}

@@ -1,0 +1,120 @@
+package query
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"golang.org/x/sync/semaphore"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/archivewait"
+)
+
+// How many queries run at once.
+const (
+	RunningMax     = 8            // run at once on a node; others wait
+	watchRunsMax   = 2 * turnsMax // of watches run beside them; see [Executor.turnsFor]
+	coldQueriesMax = 4            // that read the archive run beside them; others are refused
+
+	coldWatchRunsMax = coldQueriesMax / 2 // of those; watches try again without end, and would take all
+)
+
+// Readers is the pool of connections for queries. Its exported methods are for the writer.
+type Readers struct {
+	slots, watchSlots, coldSlots *semaphore.Weighted // a query has one slot; the writer takes all to replace the file
+	coldWatches                  *semaphore.Weighted // a watch takes one with its cold slot
+
+	mu      sync.Mutex
+	idle    []*reader
+	writing bool   // the writer may be changing the file
+	writes  uint64 // how often that has ended
+}
+
+// NewReaders returns an empty pool.
+func NewReaders() *Readers {
+	return &Readers{
+		slots: semaphore.NewWeighted(RunningMax), watchSlots: semaphore.NewWeighted(watchRunsMax),
+		coldSlots: semaphore.NewWeighted(coldQueriesMax), coldWatches: semaphore.NewWeighted(coldWatchRunsMax),
+	}
+}
+
+// admit waits for a slot. A query that runs with the returned context exchanges it for a cold one
+// when it first needs the bucket, so that it holds up no query of recent events.
+func (p *Readers) admit(ctx context.Context, slots *semaphore.Weighted) (_ context.Context, release func(), _ error) {
+	if slots.Acquire(ctx, 1) != nil {
+		return nil, nil, errBusy
+	}
+	held, isColdWatch := slots, false
+	exchange := sync.OnceValue(func() error {
+		if slots == p.watchSlots {
+			if isColdWatch = p.coldWatches.TryAcquire(1); !isColdWatch {
+				return firn.Errorf(firn.ErrBusy, "this node runs %d watches that read the archive at once", coldWatchRunsMax)
+			}
+		}
+		if !p.coldSlots.TryAcquire(1) {
+			return firn.Errorf(firn.ErrBusy, "this node runs %d queries that read the archive at once; try again, or ask another node", coldQueriesMax)
+		}
+		held.Release(1)
+		held = p.coldSlots
+		return nil
+	})
+	release = func() {
+		held.Release(1)
+		if isColdWatch {
+			p.coldWatches.Release(1)
+		}
+	}
+	return archivewait.Before(ctx, exchange), release, nil
+}
+
+// Exclusively waits for the running queries, closes all connections, and calls use.
+func (p *Readers) Exclusively(use func()) {
+	_ = p.watchSlots.Acquire(context.Background(), watchRunsMax)
+	defer p.watchSlots.Release(watchRunsMax)
+	_ = p.slots.Acquire(context.Background(), RunningMax) // queries have a time limit
+	defer p.slots.Release(RunningMax)
+	_ = p.coldSlots.Acquire(context.Background(), coldQueriesMax)
+	defer p.coldSlots.Release(coldQueriesMax)
+	for r, _ := p.pop(); r != nil; r, _ = p.pop() {
+		r.close()
+	}
+	use()
+}
+
+// BeginWriting ends the snapshots of idle readers. None is kept until EndWriting; see snapshot.go.
+func (p *Readers) BeginWriting() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.writing = true
+	p.idle = slices.DeleteFunc(p.idle, (*reader).endSnapshot)
+}
+
+// EndWriting lets idle readers keep their snapshots again.
+func (p *Readers) EndWriting() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.writing = false
+	p.writes++
+}
+
+// pop returns an idle reader or nil, and the count that push needs.
+func (p *Readers) pop() (r *reader, writes uint64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if last := len(p.idle) - 1; last >= 0 {
+		r, p.idle = p.idle[last], p.idle[:last]
+	}
+	return r, p.writes
+}
+
+func (p *Readers) push(r *reader, writes uint64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.writing || p.writes != writes {
+		if closed := r.endSnapshot(); closed {
+			return
+		}
+	}
+	p.idle = append(p.idle, r)
+}

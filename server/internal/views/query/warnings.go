@@ -1,0 +1,36 @@
+package query
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn"
+)
+
+// warningsOfKindMax keeps an answer short whose every row gives cause for a warning.
+const warningsOfKindMax = 10
+
+// warn adds a warning to the answer, unless it has that one already.
+func (r *run) warn(w firn.SQLWarning) {
+	ofKind := 0
+	for _, known := range r.warnings {
+		if known.Kind == w.Kind {
+			ofKind++
+		}
+	}
+	if ofKind < warningsOfKindMax && !slices.Contains(r.warnings, w) {
+		r.warnings = append(r.warnings, w)
+	}
+}
+
+// finalWarnings returns the warnings of the answer, or the error that the query wants instead.
+func (r *run) finalWarnings() ([]firn.SQLWarning, error) {
+	if !r.FailOnWarning || len(r.warnings) == 0 {
+		return r.warnings, nil
+	}
+	messages := make([]string, len(r.warnings))
+	for i, w := range r.warnings {
+		messages[i] = w.Message
+	}
+	return nil, firn.Errorf(firn.ErrProgram, "the query is set to fail on a warning: %s", strings.Join(messages, ". Also, "))
+}

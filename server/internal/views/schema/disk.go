@@ -1,0 +1,174 @@
+package schema
+
+import (
+	"errors"
+	"io"
+	"math"
+	"sync"
+	"sync/atomic"
+	"syscall"
+
+	"github.com/ncruces/go-sqlite3"
+	"github.com/ncruces/go-sqlite3/vfs"
+)
+
+// Disk is the file system that views share with their node. The zero value has no limit.
+type Disk struct {
+	Free    func() (uint64, error)
+	Reserve uint64         // with fewer free bytes the node refuses appends
+	Written *atomic.Uint64 // counts the bytes that views write; may be nil
+}
+
+// How much room must stay above the reserve. Builds pause at their margin, between two steps; see
+// writer/pause.go. Nobody knows beforehand how much a step writes, so the files enforce the last margin.
+const (
+	BuildMarginBytes = 64 << 20 // for builds that do not serve yet, and for queries
+	ServeMarginBytes = 32 << 20
+	WriteMarginBytes = 16 << 20
+
+	probeEveryBytes = 1 << 20
+)
+
+// DiskGuard admits all writes of SQLite that can take space. A checkpoint needs no admission,
+// because its room is set aside when the WAL is written.
+type DiskGuard struct {
+	Disk
+
+	mu        sync.Mutex
+	walBytes  int64 // in use; a checkpoint grows the file by at most as much
+	unprobed  int64 // bytes admitted since lastRoom was read
+	lastRoom  int64
+	borrowing bool
+}
+
+// Room returns the free bytes above the reserve, after a checkpoint. It can be negative.
+func (g *DiskGuard) Room() int64 {
+	room := int64(math.MaxInt64 / 2)
+	if g.Free != nil {
+		if free, err := g.Free(); err == nil { // replication reports the error
+			room = int64(min(free, uint64(room))) - int64(g.Reserve)
+		}
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.lastRoom, g.unprobed = room-g.walBytes, 0
+	return g.lastRoom
+}
+
+// Admit returns [sqlite3.FULL] unless a margin is left after some more bytes.
+func (g *DiskGuard) Admit(bytes, margin int64) error {
+	g.mu.Lock()
+	g.unprobed += bytes
+	fits := g.unprobed < probeEveryBytes && g.lastRoom-g.unprobed >= margin
+	exempt := g.borrowing && margin == WriteMarginBytes
+	g.mu.Unlock()
+	if fits || exempt || g.Room()-bytes >= margin {
+		return nil
+	}
+	return sqlite3.FULL
+}
+
+// Borrow lets the writer use the reserve, as the commands that delete events do. It is for the small
+// transactions without which no space could be given back.
+func (g *DiskGuard) Borrow(write func() error) error {
+	set := func(borrowing bool) {
+		g.mu.Lock()
+		defer g.mu.Unlock()
+		g.borrowing = borrowing
+	}
+	set(true)
+	defer set(false)
+	return write()
+}
+
+// WALBytes returns how much of the WAL is in use.
+func (g *DiskGuard) WALBytes() int64 {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.walBytes
+}
+
+func (g *DiskGuard) setWAL(bytes int64) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.walBytes = bytes
+}
+
+func (g *DiskGuard) write(f io.WriterAt, p []byte, offset int64) (int, error) {
+	n, err := f.WriteAt(p, offset)
+	if g.Written != nil {
+		g.Written.Add(uint64(n))
+	}
+	return n, err
+}
+
+// IsFull reports whether the guard or the file system has refused a write.
+func IsFull(err error) bool { return errors.Is(err, sqlite3.FULL) || errors.Is(err, syscall.ENOSPC) }
+
+// osFile has the optional methods of the library's files that a database in WAL mode uses.
+type osFile interface {
+	vfs.FileSharedMemory
+	vfs.FileSizeHint
+	vfs.FileHasMoved
+}
+
+// mainFile is the writer's database, which checkpoints write.
+type mainFile struct {
+	osFile
+	disk *DiskGuard
+}
+
+func (f mainFile) WriteAt(p []byte, offset int64) (int, error) {
+	return f.disk.write(f.osFile, p, offset)
+}
+
+// walFile is the writer's WAL.
+type walFile struct {
+	vfs.File
+	disk *DiskGuard
+}
+
+func newWALFile(f vfs.File, disk *DiskGuard) (vfs.File, error) {
+	size, err := f.Size()
+	if err != nil {
+		return nil, errors.Join(err, f.Close())
+	}
+	disk.setWAL(size)
+	return walFile{f, disk}, nil
+}
+
+func (f walFile) WriteAt(p []byte, offset int64) (int, error) {
+	if offset == 0 { // a new header: all earlier frames are in the file
+		f.disk.setWAL(0)
+	}
+	if end, used := offset+int64(len(p)), f.disk.WALBytes(); end > used {
+		if err := f.disk.Admit(2*(end-used), WriteMarginBytes); err != nil {
+			return 0, err
+		}
+		f.disk.setWAL(end)
+	}
+	return f.disk.write(f.File, p, offset)
+}
+
+func (f walFile) Truncate(size int64) error {
+	f.disk.setWAL(min(f.disk.WALBytes(), size))
+	return f.File.Truncate(size)
+}
+
+func (f walFile) Close() error {
+	f.disk.setWAL(0)
+	return f.File.Close()
+}
+
+// draftFile is the copy that a rewrite makes.
+type draftFile struct {
+	vfs.File
+	disk *DiskGuard
+}
+
+func (f draftFile) WriteAt(p []byte, offset int64) (int, error) {
+	if err := f.disk.Admit(int64(len(p)), WriteMarginBytes); err != nil {
+		return 0, err
+	}
+	return f.disk.write(f.File, p, offset)
+}

@@ -1,0 +1,117 @@
+package writer
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/server/internal/views/definition"
+	"github.com/firndb/firn/server/internal/views/schema"
+)
+
+const (
+	checkLasts = 5 * time.Second
+
+	// What a check warns of.
+	largeStateBytes = 64 << 10
+	longRowEvents   = 100_000
+)
+
+// Try builds a view in a temporary file for a few seconds, on the caller's goroutine.
+func (w *Writer) Try(ctx context.Context, p *definition.Plan) (firn.ViewCheck, error) {
+	db, err := w.files.Connect("", sqlite3.OPEN_READWRITE, writerMemoryBytes)
+	if err != nil {
+		return firn.ViewCheck{}, err
+	}
+	defer db.Close()
+	return w.tryBuild(ctx, w.newBuildIn(db, schema.NewLayout(p, 0, 0)))
+}
+
+func (w *Writer) tryBuild(ctx context.Context, b *build) (found firn.ViewCheck, err error) {
+	defer b.close()
+	if err := b.db.Exec("PRAGMA cache_size = -32768; PRAGMA journal_mode = OFF; BEGIN"); err != nil {
+		return found, err
+	}
+	if err := b.CreateTables(b.db); err != nil {
+		return found, err
+	}
+	s, begun := w.engine.Sight(w.now()), time.Now()
+	b.Began = s.Head()
+	var doubts dryrun.Doubts
+	empty, err := usageOf(b.db)
+	if err != nil {
+		return found, err
+	}
+	mayContinue := func() bool {
+		spilled := w.files.WriterTempBytes()
+		hasRoom := spilled == 0 || spilled < w.files.TempBytesMax()/4 && w.disk.Room() > schema.BuildMarginBytes
+		return hasRoom && time.Since(begun) < checkLasts
+	}
+	if err := b.advance(doubts.Watch(ctx), s, mayContinue); err != nil {
+		return found, err
+	}
+	built, err := usageOf(b.db)
+	if err != nil {
+		return found, err
+	}
+	found = firn.ViewCheck{
+		Name: b.Name, Events: b.folded, Complete: !b.hasWork(s), Rows: uint64(b.Rows), Failed: uint64(b.Failed),
+		Partial: b.Gaps(b.Progress).Partial, Keyless: uint64(b.Keyless),
+		EventsPerSecond: uint64(float64(b.folded) / max(time.Since(begun), time.Microsecond).Seconds()),
+	}
+	// The rest of the log is taken to be like the part that was read.
+	found.EstimatedBytes = uint64(empty.used) + uint64(float64(built.used-empty.used)*float64(s.Head())/float64(max(1, b.Position)))
+	err = b.db.Each(b.Statement("SELECT key, max(length(state)) FROM #rows"), func(stmt *sqlite3.Stmt) {
+		found.LargestKey, found.LargestBytes = stmt.ColumnText(0), uint64(stmt.ColumnInt64(1))
+	})
+	if err == nil {
+		const shown = 10
+		err = b.db.Each(b.Statement("SELECT * FROM #failures ORDER BY position, key LIMIT ?"), func(stmt *sqlite3.Stmt) {
+			found.Failures = append(found.Failures, schema.ScanFailure(stmt))
+		}, shown)
+	}
+	if err == nil {
+		found.Warnings, err = b.warnings(&found)
+		found.Warnings = append(found.Warnings, doubts.Notes()...)
+	}
+	if room := w.disk.Room() - schema.BuildMarginBytes - int64(min(found.EstimatedBytes, w.disk.Reserve)); int64(found.EstimatedBytes) > room {
+		found.Warnings = append(found.Warnings, fmt.Sprintf("the view needs about %d MiB, and this node's disk can spare %d MiB, so its build would pause; make room, or keep less history", found.EstimatedBytes>>20+1, max(0, room)>>20))
+	}
+	return found, err
+}
+
+func (b *build) warnings(found *firn.ViewCheck) (all []string, err error) {
+	warn := func(format string, args ...any) { all = append(all, fmt.Sprintf(format, args...)) }
+	for _, w := range b.Gaps(b.Progress).Warnings(b.Name) {
+		if w.Kind != firn.WarnFailedRows { // these are listed
+			all = append(all, w.Message)
+		}
+	}
+	switch {
+	case found.Events == 0 && found.Complete:
+		warn("no stream of %q has events, so the rules were not tried", b.Follows)
+	case found.Rows == 0 && found.Failed == 0 && found.Events > 0:
+		warn("no event has left a row: each key or state is null")
+	case found.LargestBytes > largeStateBytes:
+		warn("the row %.64q has %d bytes, and is written again for each event; keep long lists as rows of a view with a key", found.LargestKey, found.LargestBytes)
+	}
+	err = b.db.Each(b.Statement("SELECT key, count(*) FROM (SELECT key FROM #sources UNION ALL SELECT key FROM #source_log) GROUP BY key HAVING count(*) >= ? ORDER BY 2 DESC LIMIT 1"), func(stmt *sqlite3.Stmt) {
+		warn("the row %.64q folds %d events, and hiding one of them folds all again; compute large totals with GROUP BY", stmt.ColumnText(0), stmt.ColumnInt64(1))
+	}, longRowEvents)
+	if err != nil || found.Rows == 0 {
+		return all, err
+	}
+	counts := b.EachColumn(func(stored string, _ definition.Column) string { return "count(" + stored + ")" })
+	err = b.db.Each(b.Statement("SELECT "+counts+" FROM #rows"), func(stmt *sqlite3.Stmt) {
+		for i, c := range b.Columns {
+			if stmt.ColumnInt64(i) == 0 {
+				warn("the column %s is NULL in every row; no state has a field of exactly that name", c.Name)
+			}
+		}
+	})
+	return all, err
+}

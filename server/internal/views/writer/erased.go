@@ -1,0 +1,72 @@
+package writer
+
+import (
+	"context"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/server/internal/views/definition"
+)
+
+// Until a build reaches the record of an erasure, it may fold either form of the erased events.
+// So it resets their rows after it has folded all that precedes the record.
+
+// resetErased has the rows folded again that erasures among the entries have changed. The build's
+// position must not be before the entries.
+func (b *build) resetErased(ctx context.Context, s engine.Sight, entries []definition.Entry) error {
+	for i := range entries {
+		e := &entries[i]
+		if !e.Change || e.Position <= b.Began { // then the build has read only replacements
+			continue
+		}
+		stream, erased, ok := firn.ErasedOf(&e.Event)
+		if !ok || erased.Subject == "" || !b.FollowsStream(stream) { // a whole stream goes with its tombstone
+			continue
+		}
+		c, err := b.cutOf(stream)
+		switch {
+		case err != nil || erased.Last < c.first:
+		case !b.HasKey():
+			err = b.reset(stream, int64(c.first))
+		case b.Remembers():
+			err = b.rerouteStream(ctx, s, stream, c.first, c.first)
+		default:
+			err = b.rekeyErased(ctx, s, stream, max(erased.First, c.first), erased.Last+1)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// rekeyErased computes the keys of the erased events among some revisions again.
+func (b *build) rekeyErased(ctx context.Context, s engine.Sight, stream string, from, end firn.Revision) error {
+	for stored, err := range b.kept(ctx, s, stream, from, end) {
+		var e definition.Entry
+		if err == nil {
+			e.Event, err = b.decoder.Stored(&stored)
+		}
+		if err == nil && e.Erased {
+			err = b.rekey(ctx, s, &e)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// rekey resets the rows that an event went into, and those that it goes into.
+func (b *build) rekey(ctx context.Context, s engine.Sight, e *definition.Entry) error {
+	if err := b.resetRowsOf(s, e.Stream, e.Revision, e.Revision+1); err != nil {
+		return err
+	}
+	if err := b.dropRoutes(e.Stream, e.Revision, e.Revision+1); err != nil {
+		return err
+	}
+	if err := b.restoreSource(ctx, e); err != nil {
+		return err
+	}
+	return b.resetRowsOf(s, e.Stream, e.Revision, e.Revision+1)
+}

@@ -1,0 +1,162 @@
+package writer
+
+import (
+	"context"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/server/internal/views/definition"
+	"github.com/firndb/firn/server/internal/views/schema"
+)
+
+// reset removes a row with its past, and has it folded again from a revision or source on.
+func (b *build) reset(key string, next int64) error {
+	r, err := b.cachedOrStored(key)
+	if err != nil {
+		return err
+	}
+	delete(b.cache.rows, key)
+	r.dirty, b.Refolds = false, true
+	if err := b.removeVersions(r); err != nil {
+		return err
+	}
+	if err := b.indexSources(r); err != nil {
+		return err
+	}
+	if err := b.removeWords(r); err != nil {
+		return err
+	}
+	if err := b.unstore(key, r.stored); err != nil {
+		return err
+	}
+	if err := b.db.Run(b.Statement("DELETE FROM #partials WHERE key = ?"), key); err != nil {
+		return err
+	}
+	if err := b.dropFailures("DELETE FROM #failures WHERE key = ?", key); err != nil {
+		return err
+	}
+	return b.db.Run(b.Statement("REPLACE INTO #refolds VALUES (?, ?)"), key, next)
+}
+
+func (b *build) cachedOrStored(key string) (*row, error) {
+	if r := b.cache.rows[key]; r != nil {
+		return r, nil
+	}
+	return b.loadRow(key, false)
+}
+
+func (b *build) removeVersions(r *row) error {
+	if b.FlatPast {
+		return b.removeFlatVersions(r.key)
+	}
+	return b.past.Remove(&r.trail, b.Horizon)
+}
+
+// refold folds the next events of the rows that were reset.
+func (b *build) refold(ctx context.Context, s engine.Sight) error {
+	if b.HasEach() {
+		return b.refoldItems(ctx, s)
+	}
+	var work []rowWork
+	var starts []int64
+	err := b.db.Each(b.Statement("SELECT key, next FROM #refolds LIMIT ?"), func(stmt *sqlite3.Stmt) {
+		work, starts = append(work, rowWork{key: stmt.ColumnText(0)}), append(starts, stmt.ColumnInt64(1))
+	}, int64(b.stride/4))
+	left := budget{events: b.stride, bytes: stepBytesMax}
+	begun, cold := time.Now(), b.mayBeCold()
+	for i := 0; i < len(work) && err == nil && !left.spent(); i++ {
+		if cold && i > 0 && time.Since(begun) > stepLasts {
+			break
+		}
+		var next int64
+		if work[i].targets, next, err = b.eventsOf(ctx, s, work[i].key, starts[i], &left); err != nil {
+			break
+		}
+		if left.spent() {
+			err = b.db.Run(b.Statement("UPDATE #refolds SET next = ? WHERE key = ?"), next, work[i].key)
+		} else {
+			err = b.db.Run(b.Statement("DELETE FROM #refolds WHERE key = ?"), work[i].key)
+		}
+	}
+	if b.Refolds = len(work) > 0; err != nil {
+		return err
+	}
+	work = slices.DeleteFunc(work, func(w rowWork) bool { return len(w.targets) == 0 })
+	return b.timed(b.stride-left.events, func() error { return b.foldRows(ctx, work) })
+}
+
+// budget is how much a step may still read.
+type budget struct{ events, bytes int }
+
+func (b *budget) spent() bool { return b.events <= 0 || b.bytes <= 0 }
+
+// eventsOf returns a row's events, upcast, from a revision or source on, and where to continue. They
+// are all that are left unless the budget is spent.
+func (b *build) eventsOf(ctx context.Context, s engine.Sight, key string, start int64, left *budget) (targets []*definition.Target, next int64, err error) {
+	if !b.HasKey() {
+		targets, err = b.appendKept(ctx, s, nil, key, firn.Revision(start), math.MaxInt64, left)
+		if len(targets) > 0 {
+			next = int64(targets[len(targets)-1].Revision) + 1
+		}
+		return targets, next, err
+	}
+	sources, err := b.sourcesOf(key, schema.SourceID(start), left.events)
+	for i := 0; i < len(sources) && err == nil && !left.spent(); i++ {
+		var t *definition.Target
+		if t, err = b.sourceEvent(ctx, s, sources[i], left); t != nil {
+			targets = append(targets, t)
+		}
+		next = int64(sources[i].id) + 1
+	}
+	return targets, next, err
+}
+
+// sourceEvent returns the event of a source, with what its rule needs of the memory; nil if it is gone.
+func (b *build) sourceEvent(ctx context.Context, s engine.Sight, src source, left *budget) (*definition.Target, error) {
+	found, err := b.appendKept(ctx, s, nil, src.stream, src.revision, src.revision+1, left)
+	if err != nil || len(found) == 0 {
+		left.events-- // it counts against the number of sources
+		return nil, err
+	}
+	t := found[0]
+	if !b.Remembers() {
+		return t, nil
+	}
+	if t.Memory = (&definition.Memory{}); b.RuleRemembers(&t.Event) {
+		if t.Memory, err = b.memoryAt(t.Stream, t.Revision); err != nil {
+			return nil, err
+		}
+	}
+	left.bytes -= len(t.Memory.State)
+	return t, nil
+}
+
+// appendKept appends events of a stream until the budget is spent.
+func (b *build) appendKept(ctx context.Context, s engine.Sight, targets []*definition.Target, stream string, from, end firn.Revision, left *budget) ([]*definition.Target, error) {
+	c, err := b.cutOf(stream)
+	if err != nil {
+		return nil, err
+	}
+	for stored, err := range b.kept(ctx, s, stream, from, end) {
+		e := &definition.Entry{Partial: c.first > 0}
+		if err == nil {
+			e.Event, err = b.decoder.Stored(&stored)
+		}
+		if err == nil {
+			err = b.Upcast(ctx, e)
+		}
+		if err != nil {
+			return nil, err
+		}
+		targets = append(targets, &definition.Target{Entry: e})
+		if left.events, left.bytes = left.events-1, left.bytes-len(stored.Bytes); left.spent() {
+			break
+		}
+	}
+	return targets, nil
+}
