@@ -114,3 +114,14 @@ func (n *node) changeViewsFile(format string, args ...any) {
 	check(db.Exec(fmt.Sprintf(format, args...)))
 	check(db.Close())
 }
+
+func TestLocalTimeBesideAnyZoneWarns(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	for zone, warnings := range map[string]int{"": 0, "+01:00": 1, " UTC": 1, " Europe/Berlin": 1} {
+		got := n.ask(firn.SQLQuery{SQL: "SELECT local(now(), 'Asia/Tokyo') > '2026-03-01 14:30" + zone + "'"})
+		if len(got.Warnings) != warnings {
+			t.Errorf("the zone %q gives the warnings %v, want %d", zone, got.Warnings, warnings)
+		}
+	}
+}

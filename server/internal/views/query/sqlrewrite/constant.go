@@ -13,6 +13,7 @@ import (
 	"github.com/sqlc-dev/meyer/ast"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
@@ -82,6 +83,11 @@ func textConstant(text string) value {
 	return v
 }
 
+func hasZone(text string) bool {
+	ts, err := times.Scan(text)
+	return err == nil && ts.HasZone
+}
+
 func layoutOf(text string) (layout, clock) {
 	const date = len(time.DateOnly)
 	switch t, isTime := sqlfunc.ParseTime(text); {
@@ -91,7 +97,7 @@ func layoutOf(text string) (layout, clock) {
 		return dateLayout, anyClock
 	case text == t.Format(firn.SQLTimeLayout):
 		return storedLayout, utcClock
-	case strings.ContainsAny(text[date:], "Zz+-"):
+	case hasZone(text):
 		return anyLayout, utcClock
 	case text == t.Format(time.DateTime):
 		return datetimeLayout, anyClock
