@@ -9,7 +9,8 @@
 //
 // # Where to start reading
 //
-//	definition.go, column.go   what users write, and the plan
+//	definition.go, column.go   what users write
+//	plan.go                    all that the rows depend on, and its hash
 //	key.go, each.go            into which rows an event goes, with remember.go and tenant.go
 //	values.go                  the columns of a row after an event
 //	follower.go                a view in a dry run
