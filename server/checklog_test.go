@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -18,6 +19,10 @@ import (
 // started again, with everything that was acknowledged.
 func TestVerifyOfASingleNodeReadsTheRaftLog(t *testing.T) {
 	t.Parallel()
+	synctest.Test(t, testVerifyOfASingleNodeReadsTheRaftLog)
+}
+
+func testVerifyOfASingleNodeReadsTheRaftLog(t *testing.T) {
 	fs := vfs.NewMem()
 	n := single(t, fs)
 	for i := range 20 {
@@ -53,6 +58,10 @@ func TestVerifyOfASingleNodeReadsTheRaftLog(t *testing.T) {
 // TestVerifyOfAMemberReadsTheRaftLog: damage is reported, and the node gets a new log.
 func TestVerifyOfAMemberReadsTheRaftLog(t *testing.T) {
 	t.Parallel()
+	synctest.Test(t, testVerifyOfAMemberReadsTheRaftLog)
+}
+
+func testVerifyOfAMemberReadsTheRaftLog(t *testing.T) {
 	c := newRotCluster(t, rand.New(rand.NewPCG(testenv.Seed(t), 0)))
 	s := c.seats[1]
 	c.whole(s)

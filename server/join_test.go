@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -18,6 +19,10 @@ import (
 // store has to be told again where to get it.
 func TestStartAfterAnInterruptedJoin(t *testing.T) {
 	t.Parallel()
+	synctest.Test(t, testStartAfterAnInterruptedJoin)
+}
+
+func testStartAfterAnInterruptedJoin(t *testing.T) {
 	host := peertest.NewSim().Host("n4")
 	env := Surroundings{FS: vfs.NewMem(), Peers: host, Clients: host}
 	c := Config{

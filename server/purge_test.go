@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/firndb/firn/internal/testing/testenv"
 )
@@ -14,6 +15,10 @@ import (
 // purged.
 func TestPurgeNamesOlderRelease(t *testing.T) {
 	t.Parallel()
+	synctest.Test(t, testPurgeNamesOlderRelease)
+}
+
+func testPurgeNamesOlderRelease(t *testing.T) {
 	c := newRotCluster(t, rand.New(rand.NewPCG(testenv.Seed(t), 0)))
 	leader := c.leader()
 	var older string
@@ -44,6 +49,10 @@ func TestPurgeNamesOlderRelease(t *testing.T) {
 // not begin again each time that it is asked for the earlier one.
 func TestPurgesDoNotInterruptEachOther(t *testing.T) {
 	t.Parallel()
+	synctest.Test(t, testPurgesDoNotInterruptEachOther)
+}
+
+func testPurgesDoNotInterruptEachOther(t *testing.T) {
 	node := newRotCluster(t, rand.New(rand.NewPCG(testenv.Seed(t), 0))).leader()
 	r, err := node.current()
 	if err != nil {

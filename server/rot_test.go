@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -29,6 +30,10 @@ import (
 // FIRN_ROT is how many bits are flipped.
 func TestRot(t *testing.T) {
 	t.Parallel()
+	synctest.Test(t, testRot)
+}
+
+func testRot(t *testing.T) {
 	seed := testenv.Seed(t)
 	random := rand.New(rand.NewPCG(seed, 0))
 	plain := rotDirectory(t)

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -32,6 +33,10 @@ import (
 // FIRN_ROT_CLUSTER is how often.
 func TestRotCluster(t *testing.T) {
 	t.Parallel()
+	synctest.Test(t, testRotCluster)
+}
+
+func testRotCluster(t *testing.T) {
 	seed := testenv.Seed(t)
 	c := newRotCluster(t, rand.New(rand.NewPCG(seed, 0)))
 	tally := map[string]int{}
@@ -61,6 +66,10 @@ func TestRotCluster(t *testing.T) {
 // store to send, and together they have everything.
 func TestEveryNodeIsDamaged(t *testing.T) {
 	t.Parallel()
+	synctest.Test(t, testEveryNodeIsDamaged)
+}
+
+func testEveryNodeIsDamaged(t *testing.T) {
 	c := newRotCluster(t, rand.New(rand.NewPCG(testenv.Seed(t), 0)))
 	for _, s := range c.seats {
 		shut(t, s.node)

@@ -10,6 +10,7 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -21,8 +22,15 @@ import (
 
 // TestScrub: a node that reads its data in the background finds damage that
 // nobody has read, says in which file and layer, and goes on serving the rest.
+//
+// It runs in virtual time. A file in memory grows byte by byte, so under the race detector
+// filling a file of the Raft log can take longer than a node waits for its disk.
 func TestScrub(t *testing.T) {
 	t.Parallel()
+	synctest.Test(t, testScrub)
+}
+
+func testScrub(t *testing.T) {
 	fs := vfs.NewMem()
 	n, _ := scrubbing(t, fs)
 	for i := range 200 {
@@ -85,8 +93,7 @@ func scrubbing(t testing.TB, fs vfs.FS) (*Node, *lines) {
 	return n, log
 }
 
-// shut stops a node. On a busy machine it may not be told in time that all of it
-// has ended.
+// shut stops a node. One with damaged files may report them.
 func shut(t testing.TB, n *Node) {
 	t.Helper()
 	if err := n.Close(); err != nil {
