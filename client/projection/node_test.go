@@ -28,7 +28,7 @@ func TestCluster(t *testing.T) {
 	r := run(t, runner(t, db, s, counting(q), quick))
 	for i := range 100 {
 		if i == 50 {
-			cluster.Stop(cluster.Leader())
+			cluster.Stop(cluster.AwaitLeader())
 		}
 		at := add(t, s, "Placed", fmt.Sprintf("order-%d", i%10), fmt.Sprintf("other-%d", i%3))
 		if i%25 == 0 {

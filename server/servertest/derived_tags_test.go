@@ -31,18 +31,18 @@ func TestDerivedTags(t *testing.T) {
 	succeeds(eventStreams(db.Read(ctx, firn.Query{Match: room, Mark: &early})))(t)
 
 	// The rule waits for a node that is down. Other tags work meanwhile.
-	away := (c.Leader() + 1) % 3
+	away := (c.AwaitLeader() + 1) % 3
 	c.Stop(away)
 	define(t, db, firn.UpcasterDefinition, "rooms", `{upcaster: rooms, tags: [{type: Bookd, key: room, value: /room}],
   steps: [{type: Bookd, from: 1, to: 1, renameType: Booked}]}`)
 	succeeds(db.CreateGroup(ctx, firn.Group{Name: "room", Match: room}))(t)
 	wantKind(t, "a stored tag", book(db, firn.Match{{Tags: []string{"guest:7"}}}), firn.ErrConflict)
-	leader := c.Node(c.Leader()).Store()
+	leader := c.Node(c.AwaitLeader()).Store()
 	_, err := eventStreams(leader.Read(ctx, firn.Query{Match: room}))
 	wantKind(t, "a read before the rule is in force", err, firn.ErrUnavailable)
 	wantKind(t, "a condition before the rule is in force", book(leader, room), firn.ErrUnavailable)
 	testenv.Await(t, "the status warns", func() bool {
-		return strings.Contains(strings.Join(succeeds(db.Status(ctx, c.Address(c.Leader())))(t).Warnings, "\n"), "rules for tags wait")
+		return strings.Contains(strings.Join(succeeds(db.Status(ctx, c.Address(c.AwaitLeader())))(t).Warnings, "\n"), "rules for tags wait")
 	})
 
 	c.Run(away)

@@ -96,7 +96,7 @@ func TestLiveShop(t *testing.T) {
 	v.awaitNew(meddled, "OrderPlaced", "OrderShipped")
 
 	t.Log("It outlasts its leader.")
-	cluster.Stop(cluster.Leader())
+	cluster.Stop(cluster.AwaitLeader())
 	v.awaitNew(v.head(), "OrderPlaced", "CustomerRegistered")
 	v.must(v.db.ResumeGroup(ctx, group))
 	v.must(v.db.WaitGroup(ctx, group, meddled))
