@@ -91,7 +91,9 @@ func knock(t *testing.T, addresses string, o client.Options) error {
 		if err == nil {
 			db.Close()
 		}
-		if !errors.Is(err, firn.ErrUnavailable) || time.Now().After(end) {
+		// The node has a time limit for the handshake too.
+		unanswered := errors.Is(err, firn.ErrUnavailable) || errors.Is(err, firn.ErrTimeout)
+		if !unanswered || time.Now().After(end) {
 			return err
 		}
 		time.Sleep(20 * time.Millisecond)
