@@ -41,6 +41,10 @@ type Surroundings struct {
 	// not sleep: time stops while others wait for a lock that it holds.)
 	BeforeWrite, BeforeApply func()
 
+	// OwnCores gives the node's states and queries a scheduler of their own. Virtual time stops
+	// while they wait for that of the process.
+	OwnCores bool
+
 	// Stall is how long these may hang before the node stops. Default: that of [replication.Timing].
 	Stall time.Duration
 

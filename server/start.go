@@ -92,7 +92,7 @@ func newNode(c Config, s Surroundings) *Node {
 		Connections: &n.connections, Audit: c.auditRecorder(), GroupWithDeleted: c.groupWithDeleted,
 		Appended: n.metrics.Appended, Refused: n.metrics.Refused, Logger: n.log,
 		SlowQuery: cmp.Or(c.SlowQuery, SlowQueryDefault), Queried: n.metrics.Queried,
-		Views: n.viewOptions(), Tasks: n.tasks,
+		Views: n.viewOptions(), Tasks: n.tasks, OwnCores: n.env.OwnCores,
 	})
 	return n
 }

@@ -47,6 +47,8 @@ type Options struct {
 	Views ViewOptions
 	Tasks *task.Runner // of the node; default: a new one
 
+	OwnCores bool // compute on one core of its own instead of those of [cores.Process]; for tests
+
 	Connections *connections.Registry // of the doors; default: an empty one
 	Audit       *audit.Recorder       // nil: no audit
 }
@@ -73,6 +75,7 @@ type Service struct {
 	refusals      refusals
 	slow          *slowlog.Log
 
+	ownCores   *cores.Scheduler // nil without Options.OwnCores
 	looks      cores.Slots
 	computings computings
 
@@ -108,7 +111,16 @@ func New(o Options) *Service {
 		o.Queried = func(*firn.SlowQuery, bool) {}
 	}
 	slow := slowlog.New(cmp.Or(o.SlowQuery, math.MaxInt64), o.Logger)
-	return &Service{options: o, slow: slow, looks: cores.NewSlots(looksMax), defining: newCallLock(), changingMembers: newCallLock(), keepingViews: newCallLock()}
+	s := &Service{options: o, slow: slow, looks: cores.NewSlots(looksMax), defining: newCallLock(), changingMembers: newCallLock(), keepingViews: newCallLock()}
+	if o.OwnCores {
+		s.ownCores = cores.NewScheduler(1)
+	}
+	return s
+}
+
+// coreScheduler returns the scheduler of this node's computations.
+func (s *Service) coreScheduler() *cores.Scheduler {
+	return cmp.Or(s.ownCores, cores.Process)
 }
 
 func limitOrMax(configured, most int) int {

@@ -11,7 +11,6 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/server/internal/cores"
 	"github.com/firndb/firn/server/internal/views"
 	"github.com/firndb/firn/server/internal/views/definition"
 	"github.com/firndb/firn/server/internal/views/schema"
@@ -37,7 +36,7 @@ func (s *Service) newViews(r *Replica) *views.Views {
 	memory := min(cmp.Or(o.MemoryBytes, 4<<30), 16<<30)
 	return views.New(views.Options{
 		Engine: r.Engine, Dir: o.Dir, CatchUp: r.Log.ReadIndex, Disk: o.Disk,
-		Cores: cores.Process, Tasks: s.options.Tasks, Now: s.options.Now, Logger: s.options.Logger, Ended: s.observeQuery,
+		Cores: s.coreScheduler(), Tasks: s.options.Tasks, Now: s.options.Now, Logger: s.options.Logger, Ended: s.observeQuery,
 		WatchesMax: int(memory >> 20), WatchBytes: memory / 32, WatchFiles: o.WatchFiles,
 		Definitions: func(at firn.Position) ([]definition.Source, definition.Shapes, error) { return s.viewsAt(r.Engine, at) },
 	})
