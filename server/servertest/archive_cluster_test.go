@@ -38,7 +38,6 @@ type archived struct {
 
 // startArchived starts nodes that archive nothing before [archived.archive].
 func startArchived(t *testing.T, nodes int) *archived {
-	t.Parallel()
 	a := &archived{t: t, bucket: buckettest.NewMemory(time.Now), nodes: nodes}
 	a.settings = server.Archive{After: time.Nanosecond, CacheBytes: 1} // one page
 	a.bucket.SetFault(func(_, name string) error { return failIf(isLayer(name)) })

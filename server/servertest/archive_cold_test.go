@@ -17,12 +17,18 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/testing/testenv"
+	"github.com/firndb/firn/server/servertest"
 	"github.com/firndb/firn/server/wire"
 )
 
 // While reads wait for the bucket, their connection's other calls are answered, states of recent
 // events are computed, views that serve stay up to date, groups deliver, and deadlines fire.
 func TestColdReadsHoldUpNoOthers(t *testing.T) {
+	t.Parallel()
+	servertest.Virtual(t, testColdReadsHoldUpNoOthers)
+}
+
+func testColdReadsHoldUpNoOthers(t *testing.T) {
 	a, ctx := startArchived(t, 1), t.Context()
 	a.orders(100)
 	_, err := a.db.Define(ctx, firn.ViewDefinition, "counts", []byte(countsView), firn.None)
@@ -91,6 +97,11 @@ func TestColdReadsHoldUpNoOthers(t *testing.T) {
 
 // While the bucket hangs, queries that need it have a limit of their own, and end with their callers.
 func TestColdQueriesHoldUpNoOthers(t *testing.T) {
+	t.Parallel()
+	servertest.Virtual(t, testColdQueriesHoldUpNoOthers)
+}
+
+func testColdQueriesHoldUpNoOthers(t *testing.T) {
 	a := startArchived(t, 1)
 	a.orders(100)
 	a.archive(a.pushOut())
@@ -135,15 +146,21 @@ func (a *archived) callsRunning() (n int) {
 func TestViewsWaitForTheArchive(t *testing.T) {
 	t.Parallel()
 	t.Run("the bucket fails", func(t *testing.T) {
-		testViewsWaitForTheArchive(t, 2, func(a *archived) (repair func()) {
-			a.away()
-			return func() { a.bucket.SetFault(nil) }
+		t.Parallel()
+		servertest.Virtual(t, func(t *testing.T) {
+			testViewsWaitForTheArchive(t, 2, func(a *archived) (repair func()) {
+				a.away()
+				return func() { a.bucket.SetFault(nil) }
+			})
 		})
 	})
 	t.Run("the bucket hangs", func(t *testing.T) { // the new view's read has not failed yet
-		testViewsWaitForTheArchive(t, 1, func(a *archived) (repair func()) {
-			_, resume := a.hang()
-			return resume
+		t.Parallel()
+		servertest.Virtual(t, func(t *testing.T) {
+			testViewsWaitForTheArchive(t, 1, func(a *archived) (repair func()) {
+				_, resume := a.hang()
+				return resume
+			})
 		})
 	})
 }
@@ -214,6 +231,11 @@ func (a *archived) consumeOrders(group string, events int) (sum int) {
 
 // One attempt would park an event, so each sum shows that waiting has cost none.
 func TestGroupsWaitForTheArchive(t *testing.T) {
+	t.Parallel()
+	servertest.Virtual(t, testGroupsWaitForTheArchive)
+}
+
+func testGroupsWaitForTheArchive(t *testing.T) {
 	a, ctx := startArchived(t, 1), t.Context()
 	a.orders(40)
 	create := func(g firn.Group) {
@@ -254,6 +276,7 @@ func TestGroupsWaitForTheArchive(t *testing.T) {
 
 // A page that a truncation overtakes is read again, since nothing of it has been sent.
 func TestPageIsReadAgainIfOvertaken(t *testing.T) {
+	t.Parallel()
 	a := startArchived(t, 1)
 	tagged := firn.Draft{Type: "Placed", Tags: []string{"room:1"}}
 	a.append(firn.To("old-1", firn.None, tagged, tagged))

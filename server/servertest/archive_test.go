@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -28,12 +27,13 @@ const sumsView = "view: orders\ncategory: order\non: {'*': .sum += $event.data.N
 
 // doors returns the doors of a node.
 func (a *archived) doors(node int) map[doorKind]crossingDoor {
-	conn, err := grpc.NewClient("passthrough:///"+a.kurrent[node], grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithNoProxy())
+	conn, err := grpc.NewClient("passthrough:///"+a.kurrent[node], grpc.WithTransportCredentials(insecure.NewCredentials()),
+		grpc.WithContextDialer(servertest.Network(a.t).Dial))
 	a.check(err)
 	a.t.Cleanup(func() { _ = conn.Close() })
 	return map[doorKind]crossingDoor{
 		byTCP:     tcpDoor{servertest.Dial(a.t, a.Address(node), client.Options{})},
-		byHTTP:    httpDoor{&http.Client{Transport: &http.Transport{DisableKeepAlives: true}}, "http://" + a.HTTP(node), ""},
+		byHTTP:    httpDoor{servertest.HTTPClient(a.t), "http://" + a.HTTP(node), ""},
 		byKurrent: kurrentDoor{conn, ""},
 	}
 }
@@ -117,6 +117,7 @@ func (a *archived) wantAnswers(when string, node int, middle firn.Event, want []
 
 // TestArchiveAnswersTheSame follows events into the archive, to a node that joins, and back.
 func TestArchiveAnswersTheSame(t *testing.T) {
+	t.Parallel()
 	a, ctx := startArchived(t, 2), t.Context()
 	a.orders(120)
 	_, err := a.db.Change(ctx, "order-0", firn.Any, firn.Truncate{Before: 10})
@@ -157,6 +158,11 @@ func TestArchiveAnswersTheSame(t *testing.T) {
 }
 
 func TestArchiveWithoutTheBucket(t *testing.T) {
+	t.Parallel()
+	servertest.Virtual(t, testArchiveWithoutTheBucket)
+}
+
+func testArchiveWithoutTheBucket(t *testing.T) {
 	a, ctx := startArchived(t, 3), t.Context()
 	first := firn.To("first-1", firn.None, firn.Draft{ID: firn.NewID(), Type: "Begun", CorrelationID: "request 7"})
 	stored := a.append(first)
@@ -235,6 +241,7 @@ func TestArchiveAndSchedules(t *testing.T) {
 }
 
 func testArchiveAndSchedules(t *testing.T, fault func(*archived) (awaitCall, mend func())) {
+	t.Parallel()
 	a, ctx := startArchived(t, 1), t.Context()
 	late := firn.Draft{Type: "Late"}
 	a.append(firn.ScheduleIn("paid", time.Hour, firn.To("late-1", firn.Any, late), firn.Unless(firn.Match{{Tags: []string{"n:7"}}})),
@@ -263,6 +270,7 @@ func testArchiveAndSchedules(t *testing.T, fault func(*archived) (awaitCall, men
 }
 
 func TestArchiveLosesAnObject(t *testing.T) {
+	t.Parallel()
 	a, ctx := startArchived(t, 1), t.Context()
 	a.orders(100)
 	a.archive(a.pushOut())
@@ -308,6 +316,11 @@ func (a *archived) inBucket(p *customer) (where []string) {
 }
 
 func TestArchiveIsErased(t *testing.T) {
+	t.Parallel()
+	servertest.Virtual(t, testArchiveIsErased)
+}
+
+func testArchiveIsErased(t *testing.T) {
 	a, ctx := startArchived(t, 2), t.Context()
 	a.settings.CacheBytes = 0
 	p := newCustomer(t, a.db)

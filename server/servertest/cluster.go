@@ -71,6 +71,9 @@ func StartIn(t testing.TB, n int, in server.Surroundings, set func(i int, c *ser
 
 func start(t testing.TB, n int, in server.Surroundings, set func(i int, c *server.Config)) *Cluster {
 	t.Helper()
+	if network, ok := virtualNetworkOf(t); ok {
+		in.Peers, in.Clients, in.OwnCores = network, network, true
+	}
 	c := &Cluster{t: t, places: places(t, n), first: n, dir: t.TempDir(), in: in, set: set, nodes: make([]*server.Node, n)}
 	c.listen = map[int]server.Addresses{}
 	c.Addresses = clientAddresses(c.places)
@@ -222,6 +225,9 @@ func Dial(t testing.TB, addresses string, o client.Options) *client.Client {
 
 func dial(ctx context.Context, t testing.TB, addresses string, o client.Options) *client.Client {
 	t.Helper()
+	if network, ok := virtualNetworkOf(t); ok && o.Dial == nil {
+		o.Dial = network.Dial
+	}
 	for {
 		db, err := client.Dial(ctx, addresses, o)
 		if err == nil {

@@ -7,4 +7,7 @@
 //
 // Both keep their data in the test's temporary directory, and stop everything
 // when the test ends.
+//
+// In real time a busy machine can cause an election at any moment. A test that
+// needs its leader to stay, or a call to end within a time limit, runs in [Virtual].
 package servertest

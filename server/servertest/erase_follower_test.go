@@ -13,6 +13,10 @@ import (
 
 func TestEraseThroughAFollower(t *testing.T) {
 	t.Parallel()
+	servertest.Virtual(t, testEraseThroughAFollower)
+}
+
+func testEraseThroughAFollower(t *testing.T) {
 	c := servertest.Start(t, 3)
 	put(t, c.Dial(), "person-1", "person-2")
 	follower := (c.AwaitLeader() + 1) % 3

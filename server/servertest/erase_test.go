@@ -181,13 +181,17 @@ func (p *customer) awaitPurged() {
 // names that node, which cleans its files by itself when it returns.
 func TestErase(t *testing.T) {
 	t.Parallel()
+	servertest.Virtual(t, testErase)
+}
+
+func testErase(t *testing.T) {
 	c := servertest.Start(t, 3)
 	db := c.Dial()
 	p := newCustomer(t, db)
 	if shown := p.found(p.answers()); len(shown) != len(p.secret) {
 		t.Fatalf("of %d secrets, the answers had only %q", len(p.secret), shown)
 	}
-	down := (c.Leader() + 1) % 3
+	down := (c.AwaitLeader() + 1) % 3
 	awaitApplied(t, db, c.Address(down))
 	c.Stop(down)
 

@@ -15,6 +15,10 @@ import (
 // Each event is appended right after a change, so a coordinator that is late with the new filter would pass it.
 func TestAChangedFilterKeepsTheProgress(t *testing.T) {
 	t.Parallel()
+	servertest.Virtual(t, testAChangedFilterKeepsTheProgress)
+}
+
+func testAChangedFilterKeepsTheProgress(t *testing.T) {
 	ctx, c := t.Context(), servertest.Start(t, 3)
 	db := c.Dial()
 	g := firn.Group{Name: "g", Category: "order", Types: []string{"T0"}}
@@ -75,7 +79,7 @@ func TestTwoPatchesOfAGroupAtOnce(t *testing.T) {
 	c := servertest.Start(t, 1)
 	db := c.Dial()
 	succeeds(db.CreateGroup(t.Context(), firn.Group{Name: "g", All: true}))(t)
-	d := &doing{ctx: t.Context(), http: "http://" + c.HTTP(0)}
+	d := &doing{ctx: t.Context(), http: "http://" + c.HTTP(0), t: t}
 	for round := range 10 {
 		var patches sync.WaitGroup
 		for _, part := range []string{"types", "stream_prefixes"} {

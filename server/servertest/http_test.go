@@ -29,7 +29,7 @@ func ask(t *testing.T, method, url, head, body string) (*http.Response, string) 
 		name, value, _ := strings.Cut(strings.TrimSpace(line), ": ")
 		r.Header.Set(name, value)
 	}
-	answer, err := http.DefaultClient.Do(r)
+	answer, err := servertest.HTTPClient(t).Do(r)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,6 +45,10 @@ func ask(t *testing.T, method, url, head, body string) (*http.Response, string) 
 // appended, and gets the same answers as over TCP.
 func TestHTTP(t *testing.T) {
 	t.Parallel()
+	servertest.Virtual(t, testHTTP)
+}
+
+func testHTTP(t *testing.T) {
 	c := calm(t)
 	const json = "Content-Type: application/json\n"
 	tag := ""
@@ -84,6 +88,10 @@ func TestHTTP(t *testing.T) {
 // TestHTTPWithoutALeader answers that nothing was done, and local reads.
 func TestHTTPWithoutALeader(t *testing.T) {
 	t.Parallel()
+	servertest.Virtual(t, testHTTPWithoutALeader)
+}
+
+func testHTTPWithoutALeader(t *testing.T) {
 	c := calm(t)
 	if done, text := ask(t, "POST", "http://"+c.HTTP(0)+"/streams/a-1?type=T", "Content-Type: application/json", "1"); done.StatusCode != http.StatusCreated {
 		t.Fatalf("%d %s", done.StatusCode, text)

@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
@@ -17,7 +16,6 @@ import (
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
-	"github.com/firndb/firn/server/wire"
 )
 
 // TestPurge has three voters and a read replica forget a person, while one voter is
@@ -26,10 +24,13 @@ import (
 // of them, completes it.
 func TestPurge(t *testing.T) {
 	t.Parallel()
+	servertest.Virtual(t, testPurge)
+}
+
+func testPurge(t *testing.T) {
 	const down, replica = 2, 3
 	var join string
 	c := servertest.StartWith(t, 4, func(i int, config *server.Config) {
-		config.Heartbeat = time.Second // with one voter down, a pause of the other deposes the leader
 		if config.Bootstrap = config.Bootstrap[:replica]; i == 0 {
 			join = config.Listen.Client
 		} else if i == replica {
@@ -52,23 +53,9 @@ func TestPurge(t *testing.T) {
 	if _, err := db.Change(t.Context(), "person-78", firn.Exists, firn.Tombstone{}); err != nil {
 		t.Fatal(err)
 	}
-	term := func() uint64 {
-		status, err := db.Status(t.Context(), c.Address(c.AwaitLeader()))
-		if err != nil {
-			t.Fatal(err)
-		}
-		return status.Term
-	}
 	purge := func(want ...string) {
 		t.Helper()
-		var done wire.Purged
-		var err error
-		for range 5 { // a purge that loses its leader may leave more, and says so
-			before := term()
-			if done, err = db.Purge(t.Context(), firn.NewID(), nil); term() == before {
-				break
-			}
-		}
+		done, err := db.Purge(t.Context(), firn.NewID(), nil)
 		if err != nil {
 			t.Fatal(err)
 		}

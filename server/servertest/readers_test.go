@@ -26,6 +26,10 @@ import (
 // had or what it has then, or are told to come again.
 func TestReadersWhileAnImageIsPutToUse(t *testing.T) {
 	t.Parallel()
+	servertest.Virtual(t, testReadersWhileAnImageIsPutToUse)
+}
+
+func testReadersWhileAnImageIsPutToUse(t *testing.T) {
 	var logs [3]servertest.Log
 	c := servertest.StartWith(t, 3, func(i int, c *server.Config) {
 		shortLog(c)

@@ -23,6 +23,10 @@ import (
 // callers of every sort, and holds what comes of it against the rules.
 func TestOperationsByRoleAndRule(t *testing.T) {
 	t.Parallel()
+	servertest.Virtual(t, testOperationsByRoleAndRule)
+}
+
+func testOperationsByRoleAndRule(t *testing.T) {
 	c := servertest.Start(t, 1)
 	all := callers()
 	open := c.Dial()
@@ -84,7 +88,7 @@ func (o *operation) try(t *testing.T, d *doing, addresses string) (seen []string
 	defer cancel()
 	d.ctx = ctx
 	if o.http == "" {
-		if d.db, err = client.Dial(ctx, addresses, client.Options{Token: d.token}); err != nil {
+		if d.db, err = client.Dial(ctx, addresses, client.Options{Token: d.token, Dial: servertest.Network(t).Dial}); err != nil {
 			return nil, err
 		}
 		defer d.db.Close()
@@ -140,7 +144,7 @@ func (d *doing) get(method, path, accept, body string) ([]string, error) {
 	if d.token != "" {
 		r.Header.Set("Authorization", "Bearer "+d.token)
 	}
-	answer, err := http.DefaultClient.Do(r)
+	answer, err := servertest.HTTPClient(d.t).Do(r)
 	if err != nil {
 		return nil, err
 	}

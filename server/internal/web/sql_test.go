@@ -86,10 +86,17 @@ func TestLargeSQLAnswersShareTheBudget(t *testing.T) {
 
 func TestSQLOnFollowers(t *testing.T) {
 	t.Parallel()
+	servertest.Virtual(t, testSQLOnFollowers)
+}
+
+func testSQLOnFollowers(t *testing.T) {
 	cluster := servertest.Start(t, 3)
 	to := func(i int) *door {
 		node := &url.URL{Scheme: "http", Host: cluster.HTTP(i)}
-		return &door{t: t, handler: &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) { r.SetURL(node) }}}
+		return &door{t: t, handler: &httputil.ReverseProxy{
+			Rewrite:   func(r *httputil.ProxyRequest) { r.SetURL(node) },
+			Transport: servertest.HTTPClient(t).Transport,
+		}}
 	}
 	for i := range 3 {
 		d := to(i)
