@@ -15,6 +15,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/testing/check"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -32,6 +33,10 @@ func (c *imageCounter) Write(line []byte) (int, error) {
 // A node that has confirmed its purge gets the files of a leader that could not clean them.
 func TestImageOfUnpurgedLeader(t *testing.T) {
 	t.Parallel()
+	servertest.Virtual(t, testImageOfUnpurgedLeader)
+}
+
+func testImageOfUnpurgedLeader(t *testing.T) {
 	for !tryImageOfUnpurgedLeader(t) {
 		t.Log("the node that was not to purge fell behind, and got clean files; trying again")
 	}
@@ -39,9 +44,11 @@ func TestImageOfUnpurgedLeader(t *testing.T) {
 
 func tryImageOfUnpurgedLeader(t *testing.T) bool {
 	var images [3]imageCounter
+	var logs [3]servertest.Log
 	c := servertest.StartWith(t, 3, func(i int, config *server.Config) {
 		shortLog(config)
-		config.Logger = slog.New(slog.NewTextHandler(io.MultiWriter(&images[i], t.Output()), nil)).With("of", config.ID)
+		out := io.MultiWriter(&images[i], &logs[i], t.Output())
+		config.Logger = slog.New(slog.NewTextHandler(out, &slog.HandlerOptions{Level: slog.LevelDebug})).With("of", config.ID)
 	})
 	stopAll := func() {
 		for i := range 3 {
@@ -78,8 +85,10 @@ func tryImageOfUnpurgedLeader(t *testing.T) bool {
 			continue
 		}
 		lead(dirty)
+		applied := appliedOf(succeeds(p.db.Status(t.Context(), c.Address(receiver)))(t), receiver)
 		c.Stop(receiver)
 		fill(t, p.db, new(check.Ledger))
+		testenv.Await(t, "the others to shorten their logs", func() bool { return allBeginBehind(&logs, receiver, applied) })
 		before, had := term(t, c, dirty), images[receiver].Load()
 		led := c.AwaitLeader() == dirty
 		c.Run(receiver)
