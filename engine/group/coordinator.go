@@ -84,6 +84,8 @@ type Coordinator struct {
 	loadRetry, flowRetry, asidesRetry, reasonRetry archivewait.Retry
 	archiveErr                                     error // the last one, while a read is to be repeated
 
+	stepFailed bool // the previous step has failed
+
 	urgentStored int // of the urgent answers, those whose step is applied
 
 	mu        sync.Mutex

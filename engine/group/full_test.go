@@ -49,3 +49,23 @@ func TestFullDisk(t *testing.T) {
 		}
 	})
 }
+
+// A checkpoint stays due while its step fails, so nothing but a pause slows the attempts down.
+func TestFailedStepsAreRetriedAfterAPause(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, firn.Group{Name: "g", Stream: "rare"})
+		var steps atomic.Int32
+		w.fault = func(*command.Settle) stepFault {
+			fails := steps.Add(1) < 100 // so that a busy loop ends
+			return stepFault{lost: fails, unknown: fails}
+		}
+		for range 17 {
+			w.append("other", 1000)
+		}
+		time.Sleep(time.Second)
+		if n := steps.Load(); n < 2 || n > 20 {
+			t.Errorf("%d steps were proposed in a second, want about 10", n)
+		}
+	})
+}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/internal/testing/planted"
 )
 
@@ -208,6 +209,10 @@ func (c *Coordinator) land(err error) {
 	if f.op != nil {
 		f.op.done <- err
 	}
+	if err != nil && c.stepFailed { // a leader that hands on its leadership refuses each step at once
+		_ = sleep.For(c.ctx, troublePause)
+	}
+	c.stepFailed = err != nil
 }
 
 // settle updates the state in memory after a step.

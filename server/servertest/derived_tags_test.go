@@ -15,6 +15,10 @@ import (
 
 func TestDerivedTags(t *testing.T) {
 	t.Parallel()
+	servertest.Virtual(t, testDerivedTags)
+}
+
+func testDerivedTags(t *testing.T) {
 	c, ctx := servertest.Start(t, 3), t.Context()
 	db := c.Dial()
 	succeeds(db.Append(ctx,
