@@ -178,6 +178,7 @@ func planted() fs.FS {
 		"engine/testdata/x.go":       file(`"github.com/firndb/firn/client"`),
 		"_old/x.go":                  file(`"github.com/firndb/firn/client"`),
 		"engine/engine_test.go":      {Data: []byte("package p\nfunc TestThere(t *testing.T) {}\nfunc TestThereToo(t *testing.T) {}\n")},
+		".ci/steps":                  {Data: []byte("go test -run '^(TestThere|TestRenamed)$' ./engine\n")},
 		"docs/page.md":               {Data: []byte("`TestThere` and `TestGone` show it.\n")},
 	}
 }
@@ -215,7 +216,7 @@ func TestPlantedFaultsAreFound(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	expect(t, "lostTests", lost, []string{"docs/page.md names TestGone"})
+	expect(t, "lostTests", lost, []string{"docs/page.md names TestGone", ".ci/steps names TestRenamed"})
 
 	found, err := chance(planted(), "engine")
 	if err != nil {

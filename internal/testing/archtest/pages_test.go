@@ -3,6 +3,7 @@ package archtest
 import (
 	"io/fs"
 	"maps"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -10,24 +11,32 @@ import (
 
 var (
 	testNamed    = regexp.MustCompile("`(Test[A-Z][A-Za-z0-9]*)`")
+	testsChosen  = regexp.MustCompile(`run '\^?\(?(Test[\w|]+)\)?\$'`) // in a script: -run '^(TestA|TestB)$'
 	testDeclared = regexp.MustCompile(`(?m)^func (Test[A-Z][A-Za-z0-9]*)\(`)
 )
 
-// lostTests returns the tests that pages name and nobody has: what such a page says can
-// be repeated, cannot.
+// lostTests returns the tests that a page or a script of .ci names, and that do not exist.
 func lostTests(root fs.FS) (lost []string, err error) {
 	named, declared := map[string]string{}, map[string]bool{} // named: by which page
-	err = fs.WalkDir(root, ".", func(name string, _ fs.DirEntry, err error) error {
-		isPage := strings.HasSuffix(name, ".md")
-		if err != nil || !isPage && !strings.HasSuffix(name, "_test.go") {
+	err = fs.WalkDir(root, ".", func(name string, entry fs.DirEntry, err error) error {
+		isPage, isScript := strings.HasSuffix(name, ".md"), path.Dir(name) == ".ci"
+		isRead := isPage || isScript || strings.HasSuffix(name, "_test.go")
+		if err != nil || !isRead || entry.IsDir() {
 			return err
 		}
 		text, err := fs.ReadFile(root, name)
-		if isPage {
+		switch {
+		case isPage:
 			for _, m := range testNamed.FindAllSubmatch(text, -1) {
 				named[string(m[1])] = name
 			}
-		} else {
+		case isScript:
+			for _, m := range testsChosen.FindAllSubmatch(text, -1) {
+				for test := range strings.SplitSeq(string(m[1]), "|") {
+					named[test] = name
+				}
+			}
+		default:
 			for _, m := range testDeclared.FindAllSubmatch(text, -1) {
 				declared[string(m[1])] = true
 			}
