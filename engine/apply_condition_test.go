@@ -119,7 +119,7 @@ func TestVerifyComparesPostings(t *testing.T) {
 	if err := e.DB().Set(key, keys.AppendPostings(nil, keys.Term{Hash: 1}, []keys.Posting{{Position: 1}})); err != nil {
 		t.Fatal(err)
 	}
-	defer e.DB().Delete(key)
+	defer func() { _ = e.DB().Delete(key) }() // the store is verified at the end
 	if report, err := e.Verify(t.Context(), nil); err != nil || len(report.Faults) != 1 || report.Faults[0].Invariant != 18 {
 		t.Errorf("faults %v, error %v", report.Faults, err)
 	}

@@ -106,7 +106,7 @@ func TestLargeCategoryIsReadDespiteDamageInAnother(t *testing.T) {
 	if err := e.DB().Set(key, []byte("no record")); err != nil {
 		t.Fatal(err)
 	}
-	defer e.DB().Delete(key) // the store is verified at the end
+	defer func() { _ = e.DB().Delete(key) }() // the store is verified at the end
 	if n := count("most"); n != 1536 || e.Cached(2) {
 		t.Errorf("read %d of 1536 events; the damaged layer is in the cache: %t", n, e.Cached(2))
 	}
