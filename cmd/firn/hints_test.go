@@ -85,7 +85,7 @@ func TestLinesThatAreNotClear(t *testing.T) {
 		`{"type":"T","data":1,"metadata":{},"metadata_base64":"AP8="}`: "both metadata and metadata_base64",
 		`{"type":"T","data_base64":"AP8"}`:                             "data_base64 is not base64",
 		`{"type":"T","data":1,"occurred":"2026-03-01 09:00:00"}`:       `occurred "2026-03-01 09:00:00" has no time zone`,
-		`{"type":"T","data":1,"position":7,"time":"yesterday"}`:        `occurred "yesterday" is no moment`,
+		`{"type":"T","data":1,"position":7,"time":"yesterday"}`:        `occurred "yesterday" is not a valid time`,
 	} {
 		if r := c.run(line, "append", "a-1", "--stdin"); r.status != exitUsage || !strings.Contains(r.err, words) {
 			t.Errorf("%s: exit %d: %s", line, r.status, r.err)

@@ -110,7 +110,7 @@ func TestRefusedLines(t *testing.T) {
 		change(`"permit-891"`, `"$permit"`):           `the subject "$permit" begins with '$'; such streams are the system's`,
 		change(`"permit-891"`, `"a\u0000b"`):          `the stream's name "a\x00b" has a control character at byte 1`,
 		change(`"permit-891"`, `7`):                   "subject is 7; it must be a string",
-		change(`2010-10-02T07:20:39.266Z`, `noon`):    `time is "noon"; it must be a moment like 2026-03-01T14:32:07Z`,
+		change(`2010-10-02T07:20:39.266Z`, `noon`):    `time is "noon"; it must be a timestamp like 2026-03-01T14:32:07Z`,
 		change(`"data":`, `"data_base64":"!","x":`):   "data_base64 is not base64: illegal base64 data at input byte 0",
 		change(`"data":`, `"data_base64":"","data":`): "both data and data_base64 are given; only one can be the data",
 		change(`"data":`, `"firnschema":-1,"data":`):  "firnschema is -1; it must be a number from 0 to 4294967295",

@@ -16,7 +16,7 @@ func parseTime(m *jsonline.Member) (time.Time, error) {
 	}
 	ts, err := times.Scan(text)
 	if err != nil || !ts.HasClock || !ts.HasZone {
-		return time.Time{}, fmt.Errorf("%s is %.40q; it must be a moment like 2026-03-01T14:32:07Z", m.Name, text)
+		return time.Time{}, fmt.Errorf("%s is %.40q; it must be a timestamp like 2026-03-01T14:32:07Z", m.Name, text)
 	}
 	return ts.Time.Truncate(time.Microsecond), nil
 }

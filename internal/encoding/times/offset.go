@@ -6,6 +6,12 @@ import (
 	"time"
 )
 
+// winterNames are the IANA zones that are also the abbreviation of a winter time, each with a zone that
+// knows when it is summer.
+var winterNames = map[string]string{
+	"CET": "CET", "EET": "EET", "MET": "MET", "WET": "WET", "EST": "America/New_York", "MST": "America/Denver",
+}
+
 // resolve returns the instant of a wall time, given the text that follows it.
 func (p policy) resolve(wall time.Time, text string) (time.Time, error) {
 	if offset, ok := parseOffset(text); ok {
@@ -17,8 +23,7 @@ func (p policy) resolve(wall time.Time, text string) (time.Time, error) {
 		return time.Time{}, errUnknownZone
 	}
 	t, err := onlyInstant(wall, zone)
-	namesWinterTime := len(name) == len("CET") && strings.HasSuffix(name, "ET")
-	if namesWinterTime && t.In(zone).IsDST() && !p.cetInSummer {
+	if region := p.location(winterNames[name]); region != nil && t.In(region).IsDST() && !p.winterNameInSummer {
 		return time.Time{}, errWinterTime
 	}
 	if err != nil || secondName == "" || p.ignoreSecondZone {
@@ -44,7 +49,7 @@ var (
 //
 //	Europe/Zurich
 //	[Europe/Zurich], +01:00[Europe/Zurich]  RFC 9557
-//	GMT+0100 (Central European Time)        JavaScript and e-mail; the comment is ignored
+//	GMT+0100 (Central European Time)        JavaScript and e-mail; a comment that is no offset is ignored
 //	+0100 CET                               Go; the abbreviation is ignored
 func splitZone(text string) (zone, second string) {
 	end := strings.IndexAny(text, " [")
@@ -53,6 +58,10 @@ func splitZone(text string) (zone, second string) {
 	}
 	zone, suffix := text[:end], text[end:]
 	if strings.HasPrefix(suffix, " (") && strings.HasSuffix(suffix, ")") {
+		comment := strings.Trim(suffix, " ()")
+		if _, isOffset := parseOffset(comment); isOffset {
+			return zone, comment
+		}
 		return zone, ""
 	}
 	if strings.HasPrefix(suffix, "[") && strings.HasSuffix(suffix, "]") {

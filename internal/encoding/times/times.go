@@ -15,6 +15,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/firndb/firn"
 )
@@ -30,7 +31,7 @@ const zoneAdvice = "Z for UTC, an offset like +01:00, or a name like Europe/Zuri
 
 // Each error continues a sentence that begins with the value.
 var (
-	errSyntax        = errors.New("is no moment; write it like 2026-03-01T14:32:07Z, 2026-03-01 14:32 Europe/Zurich or 2026-03-01")
+	errSyntax        = errors.New("is not a valid time; write it like 2026-03-01T14:32:07Z, 2026-03-01 14:32 Europe/Zurich or 2026-03-01")
 	errCalendar      = errors.New("is not in the calendar; check the month, the day and the time")
 	errNoZone        = errors.New("has no time zone; add " + zoneAdvice)
 	errUnknownZone   = errors.New("has an unknown time zone; give " + zoneAdvice)
@@ -71,9 +72,21 @@ func HasDate(text string) bool {
 	return !errors.Is(err, errSyntax)
 }
 
+// IsPlainISO reports whether a text has nothing but a date like 2026-03-01, a 24-hour time of day, and an
+// offset or a zone like Europe/Zurich. It need not be in the calendar. Callers that do not know whether
+// a text is meant as a time ask this first: 2026.3.1 may be a version, 20260301 an order number, and
+// "2026-03-01T10:00:00Z ERR" a line of a log.
+func IsPlainISO(text string) bool {
+	if !LooksISO(text) {
+		return false
+	}
+	zone := strings.TrimLeft(text[len(time.DateOnly):], "Tt 0123456789:.,")
+	_, isOffset := parseOffset(zone)
+	isName := strings.Contains(zone, "/") && !strings.ContainsFunc(zone, unicode.IsSpace)
+	return zone == "" || isOffset || isName
+}
+
 // LooksISO reports whether a text is a date like 2026-03-01, or begins with one and a time of day.
-// Callers that do not know whether a text is meant as a time ask this first: 2026.3.1 may be a
-// version, and 20260301 an order number.
 func LooksISO(text string) bool {
 	if !hasISODate(text) {
 		return false
@@ -88,9 +101,9 @@ type policy struct {
 	// or a serial number.
 	minusAfterDate bool
 
-	// cetInSummer reads CET, EET, MET and WET as the zones of these names, which have summer time.
-	// Other systems mean a fixed offset.
-	cetInSummer bool
+	// winterNameInSummer reads names such as CET and EST in summer too, as the IANA zones of these names.
+	// In data they may mean either a fixed offset or the local time.
+	winterNameInSummer bool
 
 	// ignoreSecondZone does not check the name in +01:00[Europe/Zurich]. The zone may have had other
 	// rules when the data was written.
@@ -101,7 +114,7 @@ type policy struct {
 }
 
 var (
-	argumentPolicy = policy{minusAfterDate: true, cetInSummer: true, reloadZones: true}
+	argumentPolicy = policy{minusAfterDate: true, winterNameInSummer: true, reloadZones: true}
 	dataPolicy     = policy{ignoreSecondZone: true}
 )
 

@@ -68,6 +68,10 @@ func TestPolicies(t *testing.T) {
 		"2026-07-01T06:00+01:00[Europe/Zurich]": "ParseField,",
 		"2026-07-01 05:00:00 +0100 UTC":         "ParseField,",
 		"2026-07-01 07:00 CET":                  "Parse,",
+		"2026-07-01 00:00 EST":                  "Parse,",
+		"2026-06-30 22:00 MST":                  "Parse,",
+		"2026-07-01 05:00 GMT (+01:00)":         "ParseField,",
+		"2026-07-01 06:00 GMT+0100 (GMT+01:00)": "Parse, Scan, ParseField,",
 		"2026-07-01-05":                         "Parse,",
 	} {
 		for name, read := range readers {

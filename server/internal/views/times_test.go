@@ -43,12 +43,16 @@ func TestFlagsColumnsAndCastReadTheSameTimes(t *testing.T) {
 func TestOnlyISOTextsCompareAsTimes(t *testing.T) {
 	t.Parallel()
 	n := start(t)
-	for _, text := range []string{"2026-03-01 01:00+0100", "2026.3.1", "20260301", "2026-03-01-0000", "2026-03-01 GB"} {
+	for _, text := range []string{
+		"2026-03-01 01:00+0100", "2026.3.1", "20260301", "2026-03-01-0000", "2026-03-01 GB",
+		"2026-03-01T00:00:00Z ERR", "2026-03-01 00:00 UTC (alice)", "2026-03-01 00:00 Portugal", "2026-03-01 12:00 AM",
+	} {
 		n.append("note-1", fmt.Sprintf(`Set {"a": %q, "b": "2026-03-01"}`, text))
 	}
 	n.want("SELECT revision FROM events WHERE data->>'a' = data->>'b'", "[[0]]")
 	n.want("SELECT revision FROM events WHERE data->>'a' = '2026-03-01'", "[[0]]")
-	n.want("SELECT count(*) FROM events WHERE datetime(data->>'b') = '2026-03-01 12:00 AM'", "[[5]]")
+	n.want("SELECT count(*) FROM events WHERE datetime(data->>'b') = '2026-03-01 00:00 UTC'", "[[9]]")
+	n.want("SELECT revision FROM events WHERE data->>'a' = '2026-03-01T00:00:00Z ERR'", "[[5]]")
 }
 
 // The ids and the reasons are those that release 30f3e266 stores.

@@ -164,7 +164,7 @@ func convertToTime(stored func(string) (string, bool), otherwise *cause) scalar 
 }
 
 func storedIfISO(text string) (string, bool) {
-	if len(text) > timeBytesMax || !times.LooksISO(text) {
+	if len(text) > timeBytesMax || !times.IsPlainISO(text) {
 		return text, false
 	}
 	return StoredTime(text)

@@ -24,7 +24,7 @@ func ParseTime(text string) (time.Time, bool) {
 	if r, ok := parseDateAndClock([]byte(text)); ok && r.excessDays == 0 && isStrict(text) {
 		return r.fields(), year0 <= r.micros && r.micros < year10000
 	}
-	if !times.LooksISO(text) {
+	if !times.IsPlainISO(text) {
 		return time.Time{}, false
 	}
 	ts, ok := scanTime(text)

@@ -17,7 +17,7 @@ func parseReading(text []byte) (reading, bool) {
 		return reading{}, false
 	}
 	s := string(text)
-	if !times.LooksISO(s) {
+	if !times.IsPlainISO(s) {
 		return reading{}, false
 	}
 	ts, ok := scanTime(s)
