@@ -210,6 +210,7 @@ func (c *Coordinator) land(err error) {
 		f.op.done <- err
 	}
 	if err != nil && c.stepFailed { // a leader that hands on its leadership refuses each step at once
+		c.void() // load would void what is delivered during the pause
 		_ = sleep.For(c.ctx, troublePause)
 	}
 	c.stepFailed = err != nil
