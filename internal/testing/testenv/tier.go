@@ -1,11 +1,23 @@
 package testenv
 
-import "testing"
+import (
+	"runtime/debug"
+	"testing"
+)
 
 // quickShare says how much of a costly test the quick tier runs: one part in so many.
 const quickShare = 4
 
 func isQuick() bool { return !integration && !Long() }
+
+// RelaxGC trades memory for time in the quick tier. It is for the TestMain of a package whose tests
+// open and drop many stores.
+func RelaxGC() {
+	if isQuick() {
+		debug.SetGCPercent(400)
+		debug.SetMemoryLimit(1 << 30)
+	}
+}
 
 // Scale returns a number of rounds: all in the integration tier, and a share in the quick tier.
 func Scale(rounds int) int {
