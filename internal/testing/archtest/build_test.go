@@ -16,6 +16,9 @@ import (
 // goList returns the lines that go list prints.
 func goList(t *testing.T, args ...string) []string {
 	t.Helper()
+	if _, err := readSources(os.DirFS(root)); err != nil { // so that a change ends a cached result
+		t.Fatal(err)
+	}
 	list := exec.CommandContext(t.Context(), "go", append([]string{"list"}, args...)...)
 	list.Dir, list.Stderr = root, t.Output()
 	output, err := list.Output()

@@ -3,8 +3,8 @@
 // code that must not use clocks or random numbers, the tests that pages
 // name, the links to pages and their headings, and the terms that the manual uses.
 //
-// It reads the sources itself instead of asking `go list`, because the test
-// cache would keep an old answer when the sources change. After an intended
+// It reads the sources itself, even where it also asks `go list`, because the test
+// cache would otherwise keep an old answer when they change. After an intended
 // change of imports, this command updates the list, for the reviewer to judge:
 //
 //	go test ./internal/testing/archtest -update
