@@ -167,6 +167,7 @@ func (c *cache) forget(element *list.Element) *cachedPage {
 func (c *cache) removeUnwanted() error {
 	c.writing.Lock()
 	defer c.writing.Unlock()
+	c.forgetUnwanted()
 	names, err := c.fs.List(c.dir)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil
@@ -176,11 +177,6 @@ func (c *cache) removeUnwanted() error {
 		if _, other := fmt.Sscanf(names[i], pageName, &id.object, &id.number); other == nil && c.wanted(id.object) {
 			continue
 		}
-		c.mu.Lock()
-		if element := c.pages[id]; element != nil {
-			c.forget(element)
-		}
-		c.mu.Unlock()
 		if err = c.fs.Remove(c.fs.PathJoin(c.dir, names[i])); errors.Is(err, os.ErrNotExist) {
 			err = nil
 		}
@@ -189,6 +185,17 @@ func (c *cache) removeUnwanted() error {
 		return err
 	}
 	return diskfs.SyncDir(c.fs, c.dir)
+}
+
+// forgetUnwanted goes by the list and not by the directory, because a listed page may have lost its file.
+func (c *cache) forgetUnwanted() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for id, element := range c.pages {
+		if !c.wanted(id.object) {
+			c.forget(element)
+		}
+	}
 }
 
 func (c *cache) size() int64 {
