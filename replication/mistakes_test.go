@@ -156,6 +156,24 @@ func TestWipedMajorityLeavesTheSurvivorAlone(t *testing.T) {
 	})
 }
 
+// A node records a commit a little later, and may be killed in between.
+func TestSurvivorWarnsOfEntriesWithoutARecordedCommit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := crashable(t, "n1", "n2", "n3").start()
+		survivor := c.write("last copy")
+		time.Sleep(3 * time.Second)
+		if err := survivor.log.SetUint64([]byte("FirnCommitted"), 0); err != nil {
+			t.Fatal(err)
+		}
+		c.killAll()
+		survivor.start(c.first())
+		c.wantNoLeader(survivor.id)
+		if !survivor.says("they are on its disk") {
+			t.Errorf("the survivor looks empty, and says %+v", survivor.status())
+		}
+	})
+}
+
 // loseOnOlderDisk acknowledges "paid" on n1 and n3, stops all nodes, and puts n3's older directory back.
 func loseOnOlderDisk(c *cluster, older directory, stop func(*seat)) {
 	stop(c.seats["n2"])

@@ -117,13 +117,14 @@ func (n *Node) Status() Status {
 }
 
 // unappliedWarning is for a node that has crashed and finds no leader. Its store may look empty,
-// although its log has the last copy of the events.
+// although its log has the last copy of the events. The whole log counts, because the node may have
+// crashed before it recorded a commit.
 func (n *Node) unappliedWarning() string {
 	if n.raft.CommitIndex() > 0 || n.unreached() == "" { // Raft has had a leader since the start, or may soon
 		return ""
 	}
 	applied, _ := n.o.Machine.Applied()
-	if last, err := n.lastCommand(n.committed.index.Load()); err != nil || last <= applied {
+	if last, err := n.lastCommand(n.raft.LastIndex()); err != nil || last <= applied {
 		return ""
 	}
 	return fmt.Sprintf("node %s has applied its Raft log only up to index %d of %d, and needs a leader for the rest. Local reads lack those events, but they are on its disk: keep its directory",
