@@ -34,6 +34,7 @@ type machine struct {
 	inShortcut bool
 	journal    journal
 	joins      map[stringID]join
+	rounded    bool // see WithRounding
 	steps      int
 	unpaid     int   // steps that searches may still take for nothing; see findNext
 	stopped    error // why the run must end; nothing in the program can catch it
@@ -90,6 +91,7 @@ func (m *machine) run(ctx context.Context, input any, values []any, finish finis
 // start begins an attempt at a run.
 func (m *machine) start(inShortcut bool) {
 	m.inShortcut, m.steps, m.unpaid, m.stopped, m.joins = inShortcut, StepsMax, unpaidMax, nil, nil
+	m.rounded = false
 }
 
 // tryShortcut returns what the shortcut does, with the result finished. If it reports false, the

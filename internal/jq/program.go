@@ -37,19 +37,44 @@ type compiled struct {
 	shortcut  shortcut          // nil if it has none
 	fragments []fragment        // of the shortcut
 	decimal   bool
+	exact     bool // see Program.Exact
+	computes  bool // its results may depend on exact
 	splits    bool // it divides by what may be a string
 	notes     []string
 }
 
-// Compile compiles an expression with decimal numbers. The variables' names are given with their $,
-// in the order in which Run takes their values. The error is an ErrInvalid that names the expression.
+// Compile compiles an expression with decimal numbers, as [Program.Exact] returns it. The variables'
+// names are given with their $, in the order in which Run takes their values. The error is an
+// ErrInvalid that names the expression.
 func Compile(text string, variables ...string) (*Program, error) {
-	return CompileWith(firn.DecimalNumbers, text, variables...)
+	p, err := CompileWith(firn.DecimalNumbers, text, variables...)
+	if err != nil {
+		return nil, err
+	}
+	return p.Exact(), nil
 }
 
-// CompileWith is like Compile. Unless the numbers are decimal, the program computes as gojq does.
+// CompileWith is like Compile, but the program computes as in cluster version 5: with 15 digits if
+// the numbers are decimal, and otherwise as gojq does. Snapshots depend on these results.
 func CompileWith(numbers firn.Numbers, text string, variables ...string) (*Program, error) {
-	p := &Program{compiled: compiled{text: text, variables: variables, decimal: numbers == firn.DecimalNumbers}}
+	return compile(compiled{text: text, variables: variables, decimal: numbers == firn.DecimalNumbers})
+}
+
+// Exact returns the program as it computes from cluster version 6 on: it keeps all digits, and compares
+// timestamps as instants. It returns p itself if the numbers are binary, or if no result can differ.
+func (p *Program) Exact() *Program {
+	if !p.decimal || !p.computes || p.exact {
+		return p
+	}
+	exact, err := compile(compiled{text: p.text, variables: p.variables, decimal: true, exact: true})
+	if err != nil {
+		panic("jq: an expression compiles only with 15 digits: " + err.Error()) // both have the same functions
+	}
+	return exact.ForColumns(p.columns, p.lenient)
+}
+
+func compile(c compiled) (*Program, error) {
+	p, text, variables := &Program{compiled: c}, c.text, c.variables
 	if len(text) > ExpressionBytes {
 		return nil, p.invalid(fmt.Errorf("it has %d bytes; at most %d are allowed", len(text), ExpressionBytes))
 	}
@@ -71,6 +96,7 @@ func CompileWith(numbers firn.Numbers, text string, variables ...string) (*Progr
 		return nil, p.invalid(err)
 	}
 	p.query, p.uses, p.notes, p.splits = query, r.uses, r.notes, r.splits
+	p.computes = r.computes
 	m, err := newMachine(p)
 	if err != nil {
 		return nil, p.invalid(err)
@@ -87,6 +113,9 @@ func (p *Program) String() string { return p.text }
 func (p *Program) Variant() (variant string) {
 	if p.decimal {
 		variant += ", decimal"
+	}
+	if p.exact {
+		variant += ", exact"
 	}
 	if p.columns != nil {
 		variant += ", columns"
@@ -129,13 +158,14 @@ func (p *Program) Reach(variable string) *Reach { return p.reach[variable] }
 // names the expression, an ErrUnavailable where the machine was too slow, or the
 // context's own. The value of a variable may be a [Record].
 func (p *Program) Run(ctx context.Context, input any, values ...any) (any, error) {
-	return p.run(ctx, input, values, (*machine).settled)
+	result, _, err := p.run(ctx, input, values, (*machine).settled)
+	return result, err
 }
 
 // Holds is like Run, and reports whether the result is neither false nor null. It does not
 // look into the result, so a large one costs no more than a small one.
 func (p *Program) Holds(ctx context.Context, input any, values ...any) (bool, error) {
-	holds, err := p.run(ctx, input, values, func(_ *machine, result any) (any, error) {
+	holds, _, err := p.run(ctx, input, values, func(_ *machine, result any) (any, error) {
 		number, isNumber := result.(float64)
 		isNull := result == nil || isNumber && math.IsNaN(number) // as Run returns it
 		return !isNull && result != false, nil
@@ -143,16 +173,16 @@ func (p *Program) Holds(ctx context.Context, input any, values ...any) (bool, er
 	return holds == true, err
 }
 
-func (p *Program) run(ctx context.Context, input any, values []any, finish finisher) (any, error) {
+func (p *Program) run(ctx context.Context, input any, values []any, finish finisher) (_ any, rounded bool, _ error) {
 	return p.onMachine(ctx, func(m *machine) (any, error) { return m.run(ctx, input, values, finish) })
 }
 
 // onMachine does one run, and words its error.
-func (p *Program) onMachine(ctx context.Context, run func(*machine) (any, error)) (result any, err error) {
+func (p *Program) onMachine(ctx context.Context, run func(*machine) (any, error)) (result any, rounded bool, err error) {
 	m, _ := p.machines.Get().(*machine)
 	if m == nil {
 		if m, err = newMachine(p); err != nil {
-			return nil, p.invalid(err)
+			return nil, false, p.invalid(err)
 		}
 	}
 	defer func() {
@@ -165,19 +195,27 @@ func (p *Program) onMachine(ctx context.Context, run func(*machine) (any, error)
 		}
 	}()
 	result, fault := run(m)
-	switch {
-	case fault == nil:
-		return result, nil
-	case ctx.Err() != nil && errors.Is(fault, ctx.Err()):
-		return nil, ctx.Err()
-	case errors.Is(fault, errNoOutput):
-		return nil, noValueError{p.failed(describe(fault))}
-	case errors.Is(fault, errSeveralOutputs):
-		return nil, severalValuesError{p.failed(describe(fault))}
-	case errors.Is(fault, errTooSlow):
-		return nil, firn.Errorf(firn.ErrUnavailable, "the jq expression %s was not done after %v, which is no fault of its: the machine is too slow or too busy; try again", p.quoted(), TimeMax)
+	if fault != nil {
+		return nil, false, p.runError(ctx, fault)
 	}
-	return nil, p.failed(describe(fault))
+	if m.rounded {
+		noteRounding(ctx)
+	}
+	return result, m.rounded, nil
+}
+
+func (p *Program) runError(ctx context.Context, fault error) error {
+	switch {
+	case ctx.Err() != nil && errors.Is(fault, ctx.Err()):
+		return ctx.Err()
+	case errors.Is(fault, errNoOutput):
+		return noValueError{p.failed(describe(fault))}
+	case errors.Is(fault, errSeveralOutputs):
+		return severalValuesError{p.failed(describe(fault))}
+	case errors.Is(fault, errTooSlow):
+		return firn.Errorf(firn.ErrUnavailable, "the jq expression %s was not done after %v, which is no fault of its: the machine is too slow or too busy; try again", p.quoted(), TimeMax)
+	}
+	return p.failed(describe(fault))
 }
 
 type noValueError struct{ error }

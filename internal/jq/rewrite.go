@@ -23,16 +23,17 @@ import (
 // What pays returns its input itself, which gojq's paths let pass: path(.[]),
 // .[] |= f and del(.[]) still work.
 type rewriter struct {
-	prelude bool     // rewriting the prelude, which may call anything
-	decimal bool     // the program has decimal numbers
-	notes   []string // see Program.Notes
-	splits  bool     // see compiled
-	scope   []string
-	uses    map[string]bool // names of variables, and of functions with __, by name/arity
-	parts   int             // of the function being rewritten, without those within it
-	depth   int
-	reach   map[string]*Reach // of the program's variables
-	inPath  bool              // the part being rewritten may be evaluated as a path
+	prelude  bool     // rewriting the prelude, which may call anything
+	decimal  bool     // the program has decimal numbers
+	notes    []string // see Program.Notes
+	splits   bool     // see compiled
+	computes bool     // see compiled
+	scope    []string
+	uses     map[string]bool // names of variables, and of functions with __, by name/arity
+	parts    int             // of the function being rewritten, without those within it
+	depth    int
+	reach    map[string]*Reach // of the program's variables
+	inPath   bool              // the part being rewritten may be evaluated as a path
 }
 
 //go:embed prelude.jq
@@ -142,6 +143,7 @@ var operators = map[gojq.Operator]string{
 }
 
 func (r *rewriter) operator(q *gojq.Query, name string) error {
+	r.computes = r.computes || operatorComputes(q)
 	if q.Op == gojq.OpDiv || q.Op == gojq.OpUpdateDiv {
 		r.splits = r.splits || !isBare(q.Right, gojq.TermTypeNumber)
 	}

@@ -56,10 +56,12 @@ func (r *rewriter) bare(t **gojq.Term) error {
 	case gojq.TermTypeArray:
 		return r.queryIn(e.Array.Query)
 	case gojq.TermTypeNumber:
+		r.computes = r.computes || isLongLiteral(e.Number)
 		if len(e.Number) > NumberBytes {
 			return fmt.Errorf("a number of %d bytes; at most %d are allowed", len(e.Number), NumberBytes)
 		}
 	case gojq.TermTypeUnary:
+		r.computes = r.computes || e.Unary.Term.Type != gojq.TermTypeNumber
 		return r.term(&e.Unary.Term)
 	case gojq.TermTypeFormat, gojq.TermTypeString:
 		return r.text(t)
@@ -236,6 +238,7 @@ func (r *rewriter) function(t **gojq.Term) (err error) {
 	if slices.Contains(r.scope, called) {
 		return nil
 	}
+	r.computes = r.computes || !slices.Contains(copying, f.Name)
 	how, known := functions[called]
 	if r.decimal && withDecimals[called] != "" {
 		how, known = withDecimals[called], true

@@ -7,6 +7,20 @@ import (
 	"strings"
 )
 
+type roundingKey struct{}
+
+// WithRounding returns a context under which a run that succeeds sets *rounded if it has lost digits
+// that the expression did not ask to lose. Only programs from [Program.Exact] do. All nodes agree on it.
+func WithRounding(ctx context.Context, rounded *bool) context.Context {
+	return context.WithValue(ctx, roundingKey{}, rounded)
+}
+
+func noteRounding(ctx context.Context) {
+	if rounded, ok := ctx.Value(roundingKey{}).(*bool); ok {
+		*rounded = true
+	}
+}
+
 type roundedKey struct{}
 
 // WithRounded returns a context under which [Program.Run] calls report with each number

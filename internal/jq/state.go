@@ -13,6 +13,7 @@ import (
 type State struct {
 	// An object that is within the limits, and has at most fieldsMax fields, is split into them.
 	isSplit bool
+	rounded bool         // see Rounded
 	fields  []stateField // sorted by name
 	size    extent       // of the fields, with their names
 
@@ -68,7 +69,8 @@ func (s *State) Run(ctx context.Context, p *Program, values ...any) error {
 	if s.isSplit {
 		input = s
 	}
-	result, err := p.Run(ctx, input, values...)
+	result, rounded, err := p.run(ctx, input, values, (*machine).settled)
+	s.rounded = s.rounded || rounded
 	if _, edited := result.(*State); err == nil && !edited {
 		s.Set(result)
 	}
@@ -78,11 +80,18 @@ func (s *State) Run(ctx context.Context, p *Program, values ...any) error {
 	return err
 }
 
+// Rounded reports whether a run on this state has rounded, as [WithRounding] describes. Only
+// SetRounded clears the mark, and Encode does not write it.
+func (s *State) Rounded() bool { return s.rounded }
+
+// SetRounded sets or clears the mark that Rounded reports.
+func (s *State) SetRounded(rounded bool) { s.rounded = rounded }
+
 // Set replaces the state with a value that Decode or Run has returned.
 func (s *State) Set(v any) {
 	object, ok := v.(map[string]any)
 	if !ok || len(object) > fieldsMax {
-		*s = State{value: v}
+		*s = State{value: v, rounded: s.rounded}
 		return
 	}
 	s.isSplit, s.value = true, nil
@@ -100,7 +109,7 @@ func (s *State) Set(v any) {
 		}
 		var e extent
 		if e.measure(value, 1) != nil { // settle can make a value too large for the next run
-			*s = State{value: v}
+			*s = State{value: v, rounded: s.rounded}
 			return
 		}
 		s.put(f, value, e)
