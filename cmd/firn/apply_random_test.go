@@ -30,7 +30,10 @@ func randomDeployment(r *rand.Rand, routing string) []string {
 // TestRandomPlans compares what plans predict with the rows that a node has after its build.
 func TestRandomPlans(t *testing.T) {
 	t.Parallel()
-	for seed, routing := range []string{"", "key: $event.data.who,", "each: '$event.data.parts[]?', key: $item,"} {
+	for seed, routing := range []string{
+		"", "key: $event.data.who,", "each: '$event.data.parts[]?', key: $item,",
+		`each: '$event.data.parts[]', key: '"\($event.stream)/\($item)/\($index)"', replace: $event.data.who < "c5",`,
+	} {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			o, r := startNodes(t, 1), rand.New(rand.NewPCG(61, uint64(seed)))

@@ -119,6 +119,8 @@ const (
 	// general one, and not the error's message.
 	VersionFixedReasons = Version6
 
+	VersionLists = Version6 // a view may have replace, and use $index
+
 	VersionNow = Version6 // the highest that this release supports
 )
 

@@ -3,8 +3,8 @@ view: lines
 category: invoice
 row_security: true
 tenant: invoice-{tenant}-
-each: $event.data.order.lines | to_entries[]
-key: '"\($event.data.number)/\($item.key + 1)"'
+each: $event.data.order.lines[]
+key: '"\($event.data.number)/\($index + 1)"'
 on:
-  InvoiceIssued: '$item.value | {article, quantity, amount: (.quantity * .price)}'
+  InvoiceIssued: '$item | {article, quantity, amount: (.quantity * .price)}'
 columns: {article: text, quantity: integer, amount: decimal}

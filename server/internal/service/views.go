@@ -217,6 +217,11 @@ func (s *Service) changeView(ctx context.Context, e *engine.Engine, id firn.ID, 
 			return nil, err
 		}
 	}
+	if d.Version6Field != "" {
+		if err := s.requireVersion(ctx, command.VersionLists, "a view with "+d.Version6Field); err != nil {
+			return nil, err
+		}
+	}
 	if d.Name != name {
 		return nil, firn.Errorf(firn.ErrInvalid, "the definition is of the view %q, and is to be named %q; names must agree", d.Name, name)
 	}

@@ -39,6 +39,7 @@ type randomView struct {
 
 	remembers, hasEach bool
 	items              func(e plainEvent) []plainItem
+	replaces           func(e plainEvent) bool // nil: never
 }
 
 // plainEvent has what the last event with an owner has said, among the stream's Added.
@@ -88,6 +89,37 @@ var randomViews = map[string]randomView{
 			return items
 		},
 	},
+	"by_line": {
+		amount:  "$item + $index",
+		routing: "each: range($event.data.n) + 3\nreplace: $event.data.owner != \"cy\"\nkey: '$event.data | " + ownerOrError + ` | if . then "\($event.stream)/\($index + 1)" end'`,
+		hasEach: true, replaces: func(e plainEvent) bool { return e.data.Owner != "cy" },
+		items: func(e plainEvent) (items []plainItem) {
+			for i := range e.data.N {
+				items = append(items, e.line(e.data.Owner, fmt.Sprint(i+1), 2*i+3))
+			}
+			return items
+		},
+	},
+	"by_line_id": {
+		amount:    "$item.n",
+		routing:   rememberOwner + "each: '$remembered // empty, $event.data'\nreplace: $event.data.n > 0\nkey: '$item | " + ownerOrError + ` | if . then "\($event.stream)/\(.)" end'`,
+		remembers: true, hasEach: true, replaces: func(e plainEvent) bool { return e.data.N > 0 },
+		items: func(e plainEvent) []plainItem {
+			items := []plainItem{e.line(e.remembered.Owner, e.remembered.Owner, e.remembered.N), e.line(e.data.Owner, e.data.Owner, e.data.N)}
+			if e.remembered.Owner == "" {
+				return items[1:]
+			}
+			return items
+		},
+	},
+}
+
+// line returns an item whose key begins with the stream, unless the owner gives it none.
+func (e plainEvent) line(owner, id string, n int) plainItem {
+	if owner == "" || owner == "nobody" {
+		return plainItem{owner, n}
+	}
+	return plainItem{e.stream + "/" + id, n}
 }
 
 func (v randomView) source(name string) string {
@@ -150,6 +182,13 @@ func plainFold(events []firn.Event, v randomView, at firn.Position) (all [][]any
 		if hasOwner("") && hasRule {
 			gaps.Keyless++
 			gaps.FirstKeyless = cmp.Or(gaps.FirstKeyless, fmt.Sprintf("%s/%d @%d %s", e.Stream, e.Revision, e.Position, e.Type))
+		}
+		if v.replaces != nil && v.replaces(plainEvent{e.Stream, data, remembered[e.Stream]}) {
+			for key, r := range rows {
+				if strings.HasPrefix(key, e.Stream+"/") && !r.failed {
+					r.total, r.last, r.absent = 100, nil, !hasOwner(key)
+				}
+			}
 		}
 		for _, item := range items {
 			if item.Owner != "" && rows[item.Owner] == nil {

@@ -41,6 +41,7 @@ type Definition struct {
 	AcceptsPartial bool // its rules need no removed events, so partial rows are not counted
 
 	Version5Field string // one of its fields that nodes before cluster version 5 do not know; "": none
+	Version6Field string // the same for version 6; it may be a variable
 
 	Categories  []string
 	Tenants     *TenantPattern // nil: it has no column _tenant, which else is the last
@@ -54,8 +55,11 @@ type Definition struct {
 	rules   *snapshot.Declared // nil if it names a fold
 	key     *jq.Program        // nil: the stream is the key
 	each    *jq.Program        // nil: an event goes into at most one row
+	replace *jq.Program        // nil: no event replaces the items of earlier ones
 	memory  *snapshot.Declared // the rules under remember; nil: there are none
-	hasEach bool               // also if it has a fault
+
+	hasEach  bool // also if it has a fault
+	hasIndex bool // its key and rules see $index
 }
 
 var version5Fields = []string{"each", "remember", "search", "row_security", "tenant"}
@@ -77,6 +81,15 @@ func DefaultNumbers(clusterVersion uint64) firn.Numbers {
 
 // ParseWith is like Parse, with the cluster's [DefaultNumbers]. See [Definition.Inherited].
 func ParseWith(text []byte, numbers firn.Numbers, inherited bool) (*Definition, error) {
+	// A definition that binds $index itself needs no cluster version 6, and stores no indexes of items.
+	d, err := parse(text, numbers, inherited, false)
+	if err != nil && d != nil && d.hasEach && bytes.Contains(text, []byte("$index")) {
+		return parse(text, numbers, inherited, true)
+	}
+	return d, err
+}
+
+func parse(text []byte, numbers firn.Numbers, inherited, hasIndex bool) (*Definition, error) {
 	root, err := strictyaml.Document(text, "view")
 	if err != nil {
 		return nil, err
@@ -85,6 +98,7 @@ func ParseWith(text []byte, numbers firn.Numbers, inherited bool) (*Definition, 
 	given := map[string]*strictyaml.Node{}
 	known := []string{"view", "category", "prefix", "key", "fold", "initial", "on", "columns", "indexes", "history", "numbers", "partial"}
 	known = append(known, version5Fields...)
+	known = append(known, "replace")
 	entries := r.Entries(root, "the definition")
 	for _, e := range entries {
 		if given[e.Key] = e.Value; !slices.Contains(known, e.Key) {
@@ -99,7 +113,12 @@ func ParseWith(text []byte, numbers firn.Numbers, inherited bool) (*Definition, 
 	stated := r.Numbers(entries)
 	d := &Definition{
 		Numbers: cmp.Or(stated, numbers), Inherited: inherited && stated != firn.DecimalNumbers,
-		History: true, ChecksJoins: numbers == firn.DecimalNumbers,
+		History: true, ChecksJoins: numbers == firn.DecimalNumbers, hasIndex: hasIndex,
+	}
+	if given["replace"] != nil {
+		d.Version6Field = "replace"
+	} else if hasIndex {
+		d.Version6Field = "$index"
 	}
 	if i := slices.IndexFunc(version5Fields, func(field string) bool { return given[field] != nil }); i >= 0 {
 		d.Version5Field = version5Fields[i]
@@ -110,7 +129,7 @@ func ParseWith(text []byte, numbers firn.Numbers, inherited bool) (*Definition, 
 	}{
 		{"view", d.parseName}, {"category", d.parseCategories}, {"prefix", d.parsePrefixes},
 		{"fold", d.parseFold}, {"columns", d.parseColumns}, {"tenant", d.parseTenant}, {"row_security", d.parseRowSecurity},
-		{"remember", d.parseRemember}, {"each", d.parseEach}, {"key", d.parseKey},
+		{"remember", d.parseRemember}, {"each", d.parseEach}, {"replace", d.parseReplace}, {"key", d.parseKey},
 		{"indexes", d.parseIndexes}, {"search", d.parseSearch}, {"history", d.parseHistory}, {"partial", d.parsePartial},
 	} {
 		if n := given[part.key]; n != nil {
@@ -128,7 +147,7 @@ func ParseWith(text []byte, numbers firn.Numbers, inherited bool) (*Definition, 
 	case given["numbers"] != nil:
 		r.Fault(given["numbers"], "the view names a fold, and computes as that does; state the numbers in the fold")
 	}
-	for _, v := range [][2]string{{"$item", "each"}, {"$remembered", "remember"}} {
+	for _, v := range [][2]string{{"$item", "each"}, {"$index", "each"}, {"$remembered", "remember"}} {
 		if r.Count() > 0 && given[v[1]] == nil && bytes.Contains(text, []byte(v[0])) {
 			r.Fault(root, "%s exists only in a view with %s", v[0], v[1])
 		}
@@ -139,6 +158,7 @@ func ParseWith(text []byte, numbers firn.Numbers, inherited bool) (*Definition, 
 // checkKeyed checks the fields that depend on whether the view has a key.
 func (d *Definition) checkKeyed(r *strictyaml.Reader, given map[string]*strictyaml.Node) {
 	if given["key"] != nil {
+		d.checkListKey(r, given["key"])
 		if d.RowSecurity && given["tenant"] == nil {
 			r.Fault(given["row_security"], "a row of a view with a key can mix the streams of several tenants; say which part of a stream's name keeps them apart, as in tenant: %s", d.tenantExample())
 		}

@@ -5,13 +5,14 @@
 // plan's ID is a hash of all that the rows depend on: if it changes, every node builds the view again.
 //
 // An event passes through [Plan.Upcast], [Plan.MemoryAfter] if the view remembers, [Plan.RouteOf] for
-// the keys of its rows, and [Plan.ValuesAfter] for the columns of each.
+// the keys of its rows, and [ListAfter] if the view replaces lists. [Plan.StateBefore] and
+// [Plan.ValuesAfter] then give the columns of each row.
 //
 // # Where to start reading
 //
 //	definition.go, column.go   what users write
 //	plan.go                    all that the rows depend on, and its hash
-//	key.go, each.go            into which rows an event goes, with remember.go and tenant.go
+//	key.go, each.go            into which rows an event goes, with remember.go, replace.go and tenant.go
 //	values.go                  the columns of a row after an event
 //	follower.go                a view in a dry run
 package definition

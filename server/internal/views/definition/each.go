@@ -1,10 +1,14 @@
 package definition
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
@@ -19,7 +23,7 @@ const ItemsMax = 1000
 const _ = uint(1<<past.OrdinalBits - ItemsMax) // each row needs an ordinal
 
 func (d *Definition) parseEach(r *strictyaml.Reader, n *strictyaml.Node) {
-	variables := d.variables()
+	variables := d.eventVariables()
 	d.each, d.hasEach = d.compile(r, n, "each", variables), true
 	if d.each == nil || slices.ContainsFunc(variables, d.each.Uses) {
 		return
@@ -41,13 +45,20 @@ func (p *Plan) addItems(ctx context.Context, e *Entry, r *Route) error {
 	if err != nil {
 		return fmt.Errorf("each: %w", err)
 	}
+	if r.replaces, err = p.isWholeList(ctx, e); err != nil {
+		return fmt.Errorf("replace: %w", err)
+	}
 	event, err := snapshot.EventFor(p.key, &e.Event)
 	if err != nil {
 		return fmt.Errorf("the key: %w", err)
 	}
 	ordinals, forRule := make(map[string]int, len(items)), new(ruleEvent)
 	for i, item := range items {
-		key, ok, err := keyText(p.key.Run(ctx, nil, p.values(event, e, item)...))
+		var index any
+		if p.hasIndex {
+			index = json.Number(strconv.Itoa(i))
+		}
+		key, ok, err := keyText(p.key.Run(ctx, nil, p.values(event, e, item, index)...))
 		if errors.Is(err, errNullKey) {
 			r.Keyless = true
 		} else if err != nil {
@@ -56,12 +67,22 @@ func (p *Plan) addItems(ctx context.Context, e *Entry, r *Route) error {
 		if !ok {
 			continue
 		}
+		if p.replace != nil && !strings.Contains(key, e.Stream) {
+			return itemError(items, i, fmt.Errorf("the key %.64q lacks the name of the stream, which replace needs; put the whole of $event.stream into it", key))
+		}
 		ordinal, known := ordinals[key]
 		if !known {
 			ordinal, ordinals[key] = len(r.Targets), len(r.Targets)
 			r.Targets = append(r.Targets, Target{Entry: e, Key: key, Ordinal: ordinal, forRule: forRule})
 		}
-		r.Targets[ordinal].Items = appendToArray(r.Targets[ordinal].Items, jq.Encode(item))
+		t := &r.Targets[ordinal]
+		if p.hasIndex {
+			t.Items = appendToArray(t.Items, jq.Encode(index))
+		}
+		t.Items = appendToArray(t.Items, jq.Encode(item))
+	}
+	for i := 0; i < len(r.Targets) && r.replaces; i++ {
+		r.Targets[i].Items = slices.Insert(r.Targets[i].Items, 0, replacesMark)
 	}
 	return nil
 }
@@ -71,8 +92,7 @@ func (p *Plan) itemsOf(ctx context.Context, e *Entry) ([]any, error) {
 	if err != nil {
 		return nil, err
 	}
-	values := p.values(event, e, nil)
-	return p.each.All(e.joined.In(ctx), ItemsMax, values[:len(values)-1]...)
+	return p.each.All(e.joined.In(ctx), ItemsMax, p.eventValues(event, e)...)
 }
 
 func itemError(items []any, i int, err error) error {
@@ -80,6 +100,24 @@ func itemError(items []any, i int, err error) error {
 		return fmt.Errorf("%w; each gave one list, so write [] after it to get its items", err)
 	}
 	return fmt.Errorf("item %d of %d: %w", i+1, len(items), err)
+}
+
+// The Items of a [Target] are stored, and have one of these forms:
+//
+//	[item, …]          in JSON
+//	[index, item, …]   in a view that uses $index
+//	=[…]               the event replaces its stream's list
+//	=                  it does, and the new list lacks the row
+const replacesMark = '='
+
+// decodeItems returns the elements of the array.
+func decodeItems(items []byte) ([]any, error) {
+	if items = bytes.TrimPrefix(items, []byte{replacesMark}); len(items) == 0 {
+		return nil, nil
+	}
+	decoded, err := jq.Decode(items)
+	elements, _ := decoded.([]any)
+	return elements, err
 }
 
 // appendToArray adds an element to an array in JSON, which is nil while it is empty.

@@ -21,6 +21,8 @@ type Route struct {
 	Targets []Target // each has another key
 	Keyless bool     // a key is null, although the event has a rule
 	Failure error    // computing the keys has failed, so there are no targets
+
+	replaces bool // the event's items are the whole list of its stream; see [ListAfter]
 }
 
 // Target is an event on its way into one row.
@@ -28,7 +30,7 @@ type Target struct {
 	*Entry
 	Key     string
 	Ordinal int    // among the targets of the event
-	Items   []byte // those of each that have the key, as a JSON array; nil without each
+	Items   []byte // those of each that have the key, in a form that each.go describes; nil without each
 
 	forRule *ruleEvent // may be nil until a rule needs it
 }

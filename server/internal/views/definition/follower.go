@@ -56,16 +56,27 @@ func (s onlyFolds) Fold(name string) (*snapshot.Declared, error) {
 func (onlyFolds) Upcasters(string) (string, error) { return "", nil }
 func (onlyFolds) Tags() string                     { return "" }
 
+// trialStream is what a dry run keeps of a stream's earlier events.
+type trialStream struct {
+	memory *Memory
+	list   []string
+}
+
 func (p *Plan) routeInTrial(ctx context.Context, event *dryrun.Event, remembered any) (to dryrun.Route, err error) {
 	e := &Entry{Event: event.Event, joined: event.Joined}
+	stream, _ := remembered.(trialStream)
 	if p.memory != nil {
-		before, _ := remembered.(*Memory)
-		if e.Memory, err = p.MemoryAfter(ctx, cmp.Or(before, &Memory{}), e); err != nil {
+		if e.Memory, err = p.MemoryAfter(ctx, cmp.Or(stream.memory, &Memory{}), e); err != nil {
 			return to, err
 		}
-		to.Remembers = e.Memory
 	}
 	r, err := p.RouteOf(ctx, e, nil)
+	if p.Replaces() {
+		stream.list = ListAfter(stream.list, e, &r)
+	}
+	if p.DependsOnEarlier() {
+		to.Remembers = trialStream{e.Memory, stream.list}
+	}
 	for i, t := range r.Targets {
 		to.Targets = append(to.Targets, dryrun.Target{Key: t.Key, Input: &r.Targets[i]})
 	}
@@ -89,6 +100,9 @@ func (r *trialRow) Step(ctx context.Context, e *dryrun.Event, input any) (err er
 	t, routed := input.(*Target)
 	if !routed {
 		t = &Target{Entry: &Entry{Event: e.Event, joined: e.Joined}}
+	}
+	if r.state, err = r.StateBefore(r.state, t); err != nil {
+		return err
 	}
 	r.stored, err = r.ValuesAfter(ctx, r.state, t, r.stored)
 	return err

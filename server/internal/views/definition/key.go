@@ -54,6 +54,9 @@ func (d *Definition) routingPrograms() (all []*jq.Program) {
 	if d.each != nil {
 		all = append(all, d.each)
 	}
+	if d.replace != nil {
+		all = append(all, d.replace)
+	}
 	if d.memory != nil {
 		all = append(all, d.memory.Programs()...)
 	}
@@ -68,6 +71,9 @@ func (d *Definition) routing() string {
 	text := jq.Version + d.key.Variant() + " " + d.key.String()
 	if d.each != nil {
 		text += "\x00each " + d.each.String()
+	}
+	if d.replace != nil {
+		text += "\x00replace " + d.replace.String()
 	}
 	if d.memory != nil {
 		text += "\x00remember " + string(d.memory.JSON())
@@ -126,7 +132,7 @@ func (p *Plan) addEvent(ctx context.Context, e *Entry, r *Route) error {
 	if p.memory == nil {
 		value, err = snapshot.RunWithEvent(ctx, p.key, &e.Event)
 	} else if value, err = snapshot.EventFor(p.key, &e.Event); err == nil {
-		value, err = p.key.Run(ctx, nil, p.values(value, e, nil)...)
+		value, err = p.key.Run(ctx, nil, p.eventValues(value, e)...)
 	}
 	key, ok, err := keyText(value, err)
 	if ok {

@@ -9,26 +9,43 @@ import (
 	"github.com/firndb/firn/snapshot"
 )
 
-// variables returns those that the key and the rules see. each sees all but $item.
-func (d *Definition) variables() []string {
-	names := []string{"$event"}
+// eventVariables returns those that each and replace see.
+func (d *Definition) eventVariables() []string {
 	if d.memory != nil {
-		names = append(names, "$remembered")
+		return []string{"$event", "$remembered"}
 	}
+	return []string{"$event"}
+}
+
+// variables returns those that the key and the rules see.
+func (d *Definition) variables() []string {
+	names := d.eventVariables()
 	if d.hasEach {
 		names = append(names, "$item")
+	}
+	if d.hasIndex {
+		names = append(names, "$index")
 	}
 	return names
 }
 
-// values returns the values of the variables.
-func (d *Definition) values(event any, e *Entry, item any) []any {
-	values := append(make([]any, 0, 3), event)
+// eventValues returns the values of the eventVariables.
+func (d *Definition) eventValues(event any, e *Entry) []any {
+	values := append(make([]any, 0, 4), event)
 	if d.memory != nil {
 		values = append(values, e.Memory.Value)
 	}
+	return values
+}
+
+// values returns the values of the variables.
+func (d *Definition) values(event any, e *Entry, item, index any) []any {
+	values := d.eventValues(event, e)
 	if d.hasEach {
 		values = append(values, item)
+	}
+	if d.hasIndex {
+		values = append(values, index)
 	}
 	return values
 }
@@ -53,31 +70,34 @@ func (p *Plan) step(ctx context.Context, state snapshot.Row, t *Target) error {
 	}
 	items := []any{nil}
 	if p.each != nil {
-		decoded, err := jq.Decode(t.Items)
-		if err != nil {
+		var err error
+		if items, err = decodeItems(t.Items); err != nil {
 			return err
 		}
-		items = decoded.([]any)
 	}
 	if t.forRule == nil {
 		t.forRule = new(ruleEvent)
 	}
-	for _, item := range items {
-		if err := p.stepItem(ctx, state, t, item); err != nil {
+	for ; len(items) > 0; items = items[1:] {
+		var index any
+		if p.hasIndex {
+			index, items = items[0], items[1:]
+		}
+		if err := p.stepItem(ctx, state, t, items[0], index); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (p *Plan) stepItem(ctx context.Context, state snapshot.Row, t *Target, item any) error {
+func (p *Plan) stepItem(ctx context.Context, state snapshot.Row, t *Target, item, index any) error {
 	e := t.Entry
 	if rule := p.fold.Program(&e.Event); rule != nil {
 		event, err := t.forRule.get(rule, &e.Event)
 		if err != nil {
 			return err
 		}
-		return snapshot.StepWith(ctx, state, &e.Event, p.values(event, e, item))
+		return snapshot.StepWith(ctx, state, &e.Event, p.values(event, e, item, index))
 	}
 	merged := e.Event
 	if p.each != nil {

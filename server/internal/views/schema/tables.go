@@ -32,7 +32,7 @@ func (c *DB) InitFile() error {
 //	sources   which events went into which row; see writer/sources.go
 //	changes   the keys of the rows that were last written or removed, for the feed
 //
-// Some builds also have items, pending (writer/refolditems.go), remembered and words.
+// Some builds also have items, pending (writer/refolditems.go), remembered, lists and words.
 const createTables = `
 CREATE TABLE #rows (key TEXT PRIMARY KEY, since INTEGER, partial BOOLEAN, %[1]s, state BLOB, trail BLOB, last_source INTEGER) WITHOUT ROWID;
 CREATE TABLE #absent (key TEXT PRIMARY KEY, failed BOOLEAN, partial BOOLEAN, trail BLOB, last_source INTEGER) WITHOUT ROWID;
@@ -65,6 +65,10 @@ CREATE TABLE #pending (source INTEGER PRIMARY KEY, key TEXT, stream TEXT, revisi
 const createRemembered = `
 CREATE TABLE #remembered (stream TEXT, key INTEGER, revision INTEGER, state BLOB, failure TEXT, PRIMARY KEY (stream, key)) WITHOUT ROWID;`
 
+// #lists has the keys of the rows that a stream's next list replaces; see writer/lists.go.
+const createLists = `
+CREATE TABLE #lists (stream TEXT PRIMARY KEY, keys BLOB) WITHOUT ROWID;`
+
 // #words has the words of the searched columns of the current rows. It is a plain table, so a purge
 // removes erased words as it removes rows. query/searchtable.go reads it.
 const createWords = `
@@ -96,6 +100,9 @@ func (l *Layout) CreateTables(db *DB) error {
 	}
 	if l.Remembers() {
 		sql += createRemembered
+	}
+	if l.Replaces() {
+		sql += createLists
 	}
 	if l.Search != nil {
 		sql += createWords

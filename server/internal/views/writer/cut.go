@@ -123,7 +123,7 @@ func (b *build) moveCut(ctx context.Context, s engine.Sight, stream string, from
 	if !b.HasKey() {
 		return b.reset(stream, int64(to))
 	}
-	if b.Remembers() {
+	if b.DependsOnEarlier() {
 		return b.rerouteStream(ctx, s, stream, from, to)
 	}
 	if to < from {

@@ -28,7 +28,7 @@ func (b *build) resetErased(ctx context.Context, s engine.Sight, entries []defin
 		case err != nil || erased.Last < c.first:
 		case !b.HasKey():
 			err = b.reset(stream, int64(c.first))
-		case b.Remembers():
+		case b.DependsOnEarlier():
 			err = b.rerouteStream(ctx, s, stream, c.first, c.first)
 		default:
 			err = b.rekeyErased(ctx, s, stream, max(erased.First, c.first), erased.Last+1)

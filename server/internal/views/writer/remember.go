@@ -90,12 +90,21 @@ func (b *build) storeMemories(before *definition.Memory, entries []*definition.E
 	return nil
 }
 
+// forget removes what the routes of a stream's next events depend on.
 func (b *build) forget(stream string) error {
+	if b.Replaces() {
+		if err := b.storeList(stream, nil); err != nil {
+			return err
+		}
+	}
+	if !b.Remembers() {
+		return nil
+	}
 	return b.db.Run(b.Statement("DELETE FROM #remembered WHERE stream = ?"), stream)
 }
 
-// rerouteStream computes the memories and routes of a stream again, and resets its old and its new
-// rows. The build had folded the stream from one revision on, and is to fold it from another.
+// rerouteStream computes the memories, list and routes of a stream again, and resets its old and its
+// new rows. The build had folded the stream from one revision on, and is to fold it from another.
 func (b *build) rerouteStream(ctx context.Context, s engine.Sight, stream string, from, to firn.Revision) error {
 	if err := b.resetRowsOf(s, stream, from, math.MaxInt64); err != nil {
 		return err

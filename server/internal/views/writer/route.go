@@ -23,6 +23,9 @@ func (b *build) routesOf(ctx context.Context, entries []*definition.Entry) ([]de
 		}
 		return err
 	})
+	if err == nil && b.Replaces() {
+		err = b.advanceLists(entries, routes)
+	}
 	for i := 0; i < len(entries) && err == nil && b.HasKey(); i++ {
 		if e := &entries[i].Event; routes[i].Failure != nil {
 			err = b.recordFailure(nil, e, routes[i].Failure)

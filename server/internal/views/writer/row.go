@@ -174,7 +174,10 @@ func (b *build) loadRow(key string, isNew bool) (r *row, err error) {
 }
 
 // foldEvent applies one event to a row. If the event is at fault, the row fails, not the call.
-func (b *build) foldEvent(ctx context.Context, r *row, t *definition.Target) error {
+func (b *build) foldEvent(ctx context.Context, r *row, t *definition.Target) (err error) {
+	if r.state, err = b.StateBefore(r.state, t); err != nil {
+		return err
+	}
 	values, failure := b.ValuesAfter(ctx, r.state, t, r.version.values)
 	if failure != nil && definition.IsTransient(ctx, failure) {
 		return failure

@@ -3,7 +3,7 @@ view: order_lines
 category: order
 remember: {OrderPlaced: $event.data.items}
 each: $remembered[]
-key: '"\($event.stream)/\($item.sku)"'
+key: '"\($event.stream)/\($index)"'
 on:
   OrderPlaced: $item | .order_key = $event.stream | .amount = .quantity * .price | .refunded = false
   OrderPaid: .paid = $event.time

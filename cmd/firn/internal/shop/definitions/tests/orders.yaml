@@ -24,8 +24,8 @@ given:
 expect:
   - rows: order_lines
     equals:
-      - {_key: order-1/mug, amount: 25.00, refunded: false}
-      - {_key: order-2/tray, amount: 24.00, refunded: true}
+      - {_key: order-1/0, sku: mug, amount: 25.00, refunded: false}
+      - {_key: order-2/0, sku: tray, amount: 24.00, refunded: true}
   - sql: SELECT sum(amount) AS revenue FROM order_lines WHERE paid NOT NULL AND NOT refunded
     equals: [{revenue: 25.00}]
   - sql: SELECT sum(revenue) AS revenue, sum(payments) AS payments FROM daily_revenue

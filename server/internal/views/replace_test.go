@@ -1,0 +1,116 @@
+//go:build integration
+
+package views_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+)
+
+const linesView = `
+view: lines
+category: order
+each: ($event.data.lines // [])[]
+key: '"\($event.stream)/\($index)"'
+replace: $event.data.lines != null
+columns: {article: text, qty: integer}`
+
+func TestAListReplacesTheOneBefore(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.define(linesView)
+	feed := &mirror{node: n, name: "lines"}
+	const all = "SELECT _key, article, qty FROM lines ORDER BY 1"
+	const first = `[["order-1/0","A",1],["order-1/1","A",4],["order-1/2",null,2],["order-1/3",null,3]]`
+	placed := n.append("order-1", `Placed {"lines": [{"article": "A", "qty": 1}, {"article": "A", "qty": 4}, {"qty": 2}, {"qty": 3}]}`)
+	n.append("order-1", `Paid {}`, `Amended {"lines": null}`)
+	n.want(all, first)
+	feed.catchUp()
+
+	n.close()
+	n.open()
+	n.append("order-11", `Placed {"lines": [{"article": "C", "qty": 5}]}`)
+	n.append("order-1", `Amended {"lines": [{"qty": 2}, {"article": "A", "qty": 4}]}`)
+	n.want(all, `[["order-1/0",null,2],["order-1/1","A",4],["order-11/0","C",5]]`)
+	n.want("SELECT count(*) FROM lines_history WHERE _key = 'order-1/1'", `[[1]]`) // the line has not changed
+	feed.wantStarts("after a shorter list", "[]")
+
+	n.append("order-1", `Amended {"lines": []}`)
+	n.want(all, `[["order-11/0","C",5]]`)
+	n.wantAt(placed, all, first)
+	feed.wantStarts("after an empty list", "[]")
+}
+
+func TestLaterEventsUpdateTheLatestList(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.define(`
+view: lines
+category: order
+row_security: true
+tenant: order-{tenant}-
+remember: {Listed: $event.data.lines}
+each: $remembered[]
+key: '"\($event.stream)/\($item.id)"'
+replace: $event.type == "Listed"
+on: {Listed: .qty += $item.qty | .place = $index + 1, Paid: .paid = true}
+columns: {qty: integer, place: integer, paid: boolean}`)
+	n.append("order-acme-1", `Listed {"lines": [{"id": "x", "qty": 1}, {"id": "y", "qty": 2}]}`)
+	n.append("order-bolt-1", `Listed {"lines": [{"id": "x", "qty": 9}]}`)
+	n.append("order-acme-1", `Listed {"lines": [{"id": "y", "qty": 2}, {"id": "z", "qty": 3}, {"id": "z", "qty": 4}]}`, `Paid {}`)
+	n.dialWith("boss")
+	got := must(n.dialWith("acme", "read:order-acme-").SQL(t.Context(), firn.SQLQuery{SQL: "SELECT _key, qty, place, paid FROM lines ORDER BY 1", FailOnWarning: true}))
+	if rows := rowsText(got.Rows); rows != `[["acme-order-acme-1/y",2,1,true],["acme-order-acme-1/z",7,3,true]]` {
+		t.Errorf("the tenant has the rows %s", rows)
+	}
+}
+
+func TestListsThatFail(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.define(`{view: v, category: a, each: 'range($event.data.from; $event.data.to) | {n: .}', replace: $event.data.whole,
+		key: '"\($event.stream[:4])/\($item.n)"', columns: {n: integer}}`)
+	n.append("a-1", `Set {"from": 0, "to": 1000, "whole": true}`, `Set {"from": 1, "to": 1001, "whole": true}`, `Set {"from": 1000, "to": 1001}`)
+	n.append("a-100", `Set {"from": 0, "to": 1, "whole": true}`)
+	n.want("SELECT count(*), max(n) FROM v", `[[1000,999]]`)
+	n.append("a-1", `Set {"from": 0, "to": 0, "whole": true}`)
+	n.want("SELECT (SELECT count(*) FROM v), count(*) FROM v_history", `[[0,1000]]`)
+	failures := must(n.views.ViewFailures(t.Context(), firn.ViewFailureQuery{View: "v"}))
+	for i, reason := range []string{"have 1001 different keys", "have 1001 different keys", "lacks the name of the stream"} {
+		if len(failures) != 3 || !strings.Contains(failures[i].Reason, reason) {
+			t.Fatalf("the failures are %+v", failures)
+		}
+	}
+}
+
+func TestPurgeLeavesNoKeyOfAList(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.define(strings.Replace(linesView, "$index", "$item.article", 1))
+	n.append("order-1", `Placed {"lines": [{"article": "zebulon"}]}`, `Placed {"lines": [{"article": "quuxley"}]}`)
+	n.want("SELECT _key FROM lines", `[["order-1/quuxley"]]`)
+	check(n.erase(firn.EraseRequest{Stream: "order-1", Purge: true}))
+	for name, content := range n.viewFiles() {
+		if text := string(content); strings.Contains(text, "zebulon") || strings.Contains(text, "quuxley") {
+			t.Errorf("%s has an erased key", name)
+		}
+	}
+}
+
+func TestListsNeedVersion6(t *testing.T) {
+	t.Parallel()
+	n := startAt(t, command.Version5)
+	for source, words := range map[string]string{
+		linesView: "a view with replace",
+		"{view: lines, category: a, each: '$event.data[]', key: $item, on: {A: .n = $index}, columns: {n: integer}}": "a view with $index",
+	} {
+		_, err := n.store.Define(t.Context(), firn.ViewDefinition, "lines", []byte(source), firn.Any)
+		wantError(t, err, firn.ErrUnsupported, words)
+	}
+	n.define("{view: own, category: a, each: '$event.data | to_entries[]', key: '$item.key as $index | $index', columns: {value: text}}")
+	n.append("a-1", `Set ["x", "y"]`)
+	n.want("SELECT _key, value FROM own ORDER BY 1", `[["0","x"],["1","y"]]`)
+}
