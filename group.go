@@ -113,6 +113,7 @@ type Settlement struct {
 	Outcome Outcome
 	Delay   time.Duration // RetryLater: the pause; zero: the group's backoff
 	Reason  string        // RetryLater, Park: kept with the event, and shown when parked events are listed
+	Stay    bool          // GiveBack: the consumer does not close, and may get the same event again
 }
 
 // Consumer is one consumer of a group. Only one goroutine may use Deliveries;
@@ -156,6 +157,10 @@ type GroupInfo struct {
 	Delivered float64 // events per second over the last minute
 	Settled   float64 // likewise, for answers
 	Hidden    uint64  // events that were deleted, truncated or expired before the group handled them
+
+	// Checkpoint is the position after which a new filter applies, if that is not Passed; otherwise
+	// it is 0. The group is further than Passed while an earlier event is in flight or being retried.
+	Checkpoint Position
 }
 
 // ParkedEvent is an event that a group has set aside.

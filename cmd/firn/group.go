@@ -70,9 +70,9 @@ func newGroupUpdateCommand(c *console) *cobra.Command {
 		Long: `Change a consumer group's settings or filter. Anything that you do not specify stays the
 same.
 
-The group keeps its progress. A new filter applies only after the last event that the
-group has handled. To deliver earlier events of a newly added type, use firn group
-rewind.
+The group keeps its progress. A new filter applies after the position that firn group
+show gives as checkpoint, or else as passed. To deliver earlier events of a newly added
+type, use firn group rewind afterwards.
 
 To change the group's stream or category, use firn apply.`,
 		Example: `  firn group update billing --lease 2m --max-attempts 20
@@ -94,10 +94,15 @@ To change the group's stream or category, use firn apply.`,
 					update = s.db.UpdateGroupFilter
 				}
 				at, err := update(s.ctx, next)
-				if effect := deploy.FilterEffect(&info, &next); effect.Harmful && err == nil {
-					fmt.Fprint(s.err, findingText("firn: warning: ", &effect))
+				if err != nil {
+					return err
 				}
-				return s.groupChanged(words[0], at, err)
+				if effect := deploy.FilterEffect(&info, &next); effect.Harmful {
+					fmt.Fprint(s.err, findingText("firn: warning: ", &effect))
+				} else if start := deploy.FilterStart(&info, &next); start != "" {
+					_, _ = fmt.Fprintf(s.err, "firn: group %s: %s\n", next.Name, start)
+				}
+				return s.groupChanged(words[0], at, nil)
 			})
 		},
 	}
@@ -224,11 +229,15 @@ func list(name string, all []string) output.Field {
 
 // groupInfoFields are a group's settings and where it stands.
 func groupInfoFields(i *firn.GroupInfo) []output.Field {
-	return append(groupFields(&i.Group),
+	fields := append(groupFields(&i.Group),
 		output.Number("passed", i.Passed), output.Number("head", i.Head), output.Number("lag", i.Lag), output.Bool("lag_exact", i.LagExact), decimal("lag_seconds", i.LagTime.Seconds()),
 		output.Number("in_flight", i.InFlight), output.Number("retrying", i.Retrying), output.Number("parked", i.Parked), output.Number("waiting_streams", i.Waiting), output.Number("consumers", i.Consumers),
 		decimal("delivered_per_s", i.Delivered), decimal("settled_per_s", i.Settled), output.Number("hidden", i.Hidden), output.Bool("paused", i.Group.Paused),
 	)
+	if i.Checkpoint > 0 {
+		fields = append(fields, output.Number("checkpoint", i.Checkpoint))
+	}
+	return fields
 }
 
 // decimal prints a number to the third digit behind the point.

@@ -78,7 +78,7 @@ func (c *Coordinator) publishStored() {
 	if c.findFirstDue() != nil {
 		return // load meets this error again
 	}
-	v := view{passed: slices.Min(g.Open) - 1, through: g.Through, open: len(g.Open), counts: g.Counts, hidden: g.Hidden, due: c.firstDue, known: true}
+	v := view{passed: slices.Min(g.Open) - 1, through: g.Through, stored: g.Through, open: len(g.Open), counts: g.Counts, hidden: g.Hidden, due: c.firstDue, known: true}
 	if at, err := c.o.Engine.TimeAt(v.passed + 1); err == nil {
 		v.oldest = record.Micros(at)
 	}

@@ -34,7 +34,7 @@ type Options struct {
 
 	WithDeleted bool // soft-deleted and expired events are delivered until a scavenge
 
-	// IsCurrent reports whether a group still selects what its definition does. The coordinator passes no
+	// IsCurrent reports whether a group still selects what its definition does, see [SameSelection]. The coordinator passes no
 	// events while it does not, and waits for [Coordinator.Update]. It may be nil.
 	IsCurrent func(*firn.Group) bool
 }
@@ -90,7 +90,7 @@ type Coordinator struct {
 
 	mu        sync.Mutex
 	group     firn.Group
-	anew      bool  // the state in memory must be loaded again, because its order is wrong
+	anew      bool  // the state in memory must be loaded again, because its order or its filter is wrong
 	over      error // set when the coordinator has ended
 	failure   error // of the loop's last round
 	fetchErr  error // of the last fetch for a consumer
@@ -112,6 +112,8 @@ type Coordinator struct {
 	view      view
 	changed   chan struct{} // closed when view.passed changes; nil if nobody waits
 	rates     rates
+
+	checkpoint *call // requested, and not yet part of a step
 }
 
 // Start starts to coordinate a group, based on what the engine has applied. The
@@ -156,11 +158,11 @@ func (c *Coordinator) Stop(err error) {
 }
 
 // Update changes the group's settings. If it selects other events, all deliveries become void, and the
-// group reads again what follows its stored progress.
+// group reads again what follows its checkpoint.
 func (c *Coordinator) Update(g firn.Group) {
 	c.mu.Lock()
 	reordered := c.group.Unordered != g.Unordered || c.group.Strategy != g.Strategy
-	c.anew = c.anew || reordered || c.group.Erasures != g.Erasures || !SameTarget(&c.group, &g)
+	c.anew = c.anew || reordered || !SameSelection(&c.group, &g)
 	c.group = g
 	c.dispatch()
 	c.mu.Unlock()
@@ -204,6 +206,7 @@ func (c *Coordinator) run() {
 		busy := false
 		if err == nil {
 			c.expire()
+			c.takeCheckpoint()
 			err = c.withArchive(&c.flowRetry, func(ctx context.Context) (err error) {
 				busy, err = c.readFlow(ctx)
 				return err

@@ -77,6 +77,9 @@ func SameTarget(a, b *firn.Group) bool {
 		slices.Equal(a.TypePrefixes, b.TypePrefixes) && slices.Equal(a.StreamPrefixes, b.StreamPrefixes) && a.Match.Equal(b.Match)
 }
 
+// SameSelection is like [SameTarget], and also compares whether the groups deliver erasures.
+func SameSelection(a, b *firn.Group) bool { return SameTarget(a, b) && a.Erasures == b.Erasures }
+
 // FollowsStream reports whether a group may get events of a stream, or the records of its erasures.
 func FollowsStream(g *firn.Group, stream string) bool {
 	if erased, ok := erasedStream(g, stream); ok {

@@ -20,6 +20,8 @@
 // previous one. If another coordinator has made a step in between, this one's
 // step is refused, and it loads the progress again.
 //
+// How far the group has read is stored lazily; see checkpoint.go.
+//
 // Deliveries and their leases are only in memory. So a new leader delivers
 // everything again that was not settled.
 //

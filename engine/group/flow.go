@@ -23,12 +23,12 @@ const (
 // load reads the group's progress if the coordinator does not know it. All
 // previous deliveries become void, and their events are delivered again.
 func (c *Coordinator) load(ctx context.Context) error {
-	c.mu.Lock()
-	if c.anew && c.flight == nil {
-		c.anew, c.loaded = false, false
+	if c.flight == nil && c.takeAnew() && c.loaded {
+		c.next.checkpoint = true // a new filter must not get the events that the old one has passed
+		c.begin()
+		c.loaded = false
 	}
-	c.mu.Unlock()
-	if c.loaded {
+	if c.loaded || c.flight != nil {
 		return nil
 	}
 	g, found := c.o.Engine.GroupProgress(c.name)
@@ -75,6 +75,25 @@ func (c *Coordinator) load(ctx context.Context) error {
 	return nil
 }
 
+// takeAnew returns and clears anew.
+func (c *Coordinator) takeAnew() (anew bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	anew, c.anew = c.anew, false
+	return anew
+}
+
+// filterChanged reports whether the flow was opened with a filter that is outdated. It is then
+// loaded again.
+func (c *Coordinator) filterChanged() bool {
+	redefined := c.o.IsCurrent != nil && !c.o.IsCurrent(&c.followed)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	changed := redefined || !SameSelection(&c.group, &c.followed)
+	c.anew = c.anew || changed
+	return changed
+}
+
 // void makes all deliveries void.
 func (c *Coordinator) void() {
 	c.mu.Lock()
@@ -106,6 +125,9 @@ var errFilterChanged = firn.Errorf(firn.ErrUnavailable, "the filter of the group
 // readFlow reads ahead as long as there is space. busy reports that there is
 // more to read.
 func (c *Coordinator) readFlow(ctx context.Context) (busy bool, err error) {
+	if c.follower == nil {
+		return false, errFilterChanged
+	}
 	settings := c.settings()
 	for range passesMax {
 		if !c.hasRoom(&settings) {
@@ -117,8 +139,9 @@ func (c *Coordinator) readFlow(ctx context.Context) (busy bool, err error) {
 			return false, err
 		}
 		// The batch may have passed events that were appended after a change of the filter.
-		if c.o.IsCurrent != nil && !c.o.IsCurrent(&c.followed) {
-			c.loaded = false
+		if c.filterChanged() {
+			c.rest()
+			c.follower = nil // it has passed the batch, even if the filter is changed back
 			return false, errFilterChanged
 		}
 		if err := c.takeBatch(b.Events, &settings); err != nil {
@@ -136,7 +159,7 @@ func (c *Coordinator) readFlow(ctx context.Context) (busy bool, err error) {
 func (c *Coordinator) takeBatch(events []engine.Followed, settings *firn.Group) error {
 	hidden, err := c.hiddenFollowed(events)
 	for i := 0; i < len(events) && err == nil; i++ {
-		if delivers(settings, &events[i]) {
+		if delivers(&c.followed, &events[i]) {
 			err = c.takeFollowed(&events[i], hidden[i], settings)
 		}
 	}

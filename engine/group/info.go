@@ -14,6 +14,7 @@ import (
 type view struct {
 	passed  firn.Position
 	through firn.Position
+	stored  firn.Position // the checkpoint
 	open    int
 	counts  command.Counts
 	hidden  uint64
@@ -27,7 +28,7 @@ func (c *Coordinator) publish() {
 	if !c.loaded {
 		return
 	}
-	v := view{passed: c.through, through: c.through, open: len(c.flow), counts: c.progress.Counts, hidden: c.missed, due: c.firstDue, known: true}
+	v := view{passed: c.through, through: c.through, stored: c.progress.Through, open: len(c.flow), counts: c.progress.Counts, hidden: c.missed, due: c.firstDue, known: true}
 	if len(c.flow) > 0 {
 		v.passed, v.oldest = c.flow[0].position-1, c.flow[0].time
 	}
@@ -101,17 +102,24 @@ func (c *Coordinator) Info(ctx context.Context) (firn.GroupInfo, error) {
 	if err != nil {
 		return firn.GroupInfo{}, err
 	}
+	return c.info(&v)
+}
+
+func (c *Coordinator) info(v *view) (firn.GroupInfo, error) {
 	head, _ := c.o.Engine.Head()
 	now := c.o.Now()
 	c.mu.Lock()
 	info := firn.GroupInfo{
 		Group: c.group, Passed: v.passed, Head: head,
-		Lag: c.lag(&v, head), LagExact: v.through >= head && v.counts.Due == 0,
+		Lag: c.lag(v, head), LagExact: v.through >= head && v.counts.Due == 0,
 		InFlight: uint64(len(c.delivered)), Retrying: v.counts.Retrying, Parked: v.counts.Parked, Waiting: v.counts.Waiting, Hidden: v.hidden,
 		Consumers: uint32(len(c.consumers)), Delivered: c.rates.of(&c.rates.delivered, now), Settled: c.rates.of(&c.rates.settled, now),
 	}
 	c.mu.Unlock()
-	oldest, err := c.oldest(&v, head)
+	if v.stored > v.passed {
+		info.Checkpoint = v.stored
+	}
+	oldest, err := c.oldest(v, head)
 	if oldest > 0 {
 		info.LagTime = max(0, now.Sub(record.Time(oldest)))
 	}

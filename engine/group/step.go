@@ -9,12 +9,10 @@ import (
 	"github.com/firndb/firn/internal/testing/planted"
 )
 
-// Limits of a step, and the number of positions after which a step without
-// answers records how far the group has read.
+// Limits of a step.
 const (
-	stepAnswersMax      = 8192
-	stepAsidesMax       = 512
-	checkpointPositions = 16 << 10
+	stepAnswersMax = 8192
+	stepAsidesMax  = 512
 )
 
 // flight is a step in flight, with what must be done after it is applied.
@@ -28,6 +26,8 @@ type flight struct {
 	calls   []*call
 	counts  uint64 // number of answers that settle an event
 	op      *operation
+
+	checkpoint bool // it is proposed even if it only records how far the group has read
 }
 
 // gather handles acknowledged events of the flow while a step is in flight, so
@@ -83,7 +83,7 @@ func (c *Coordinator) begin() {
 		c.stale = nil
 	}
 	changes := len(f.settled)+len(f.step.Removed)+len(f.step.Added) > 0 || c.countToStore() > c.progress.Hidden
-	if changes || c.checkpointDue() || !c.probeAt.IsZero() {
+	if changes || c.checkpointDue(f) || !c.probeAt.IsZero() {
 		c.next = c.newFlight()
 		if planted.Is(planted.SettledBeforeKept) { // callers are told that their answers are stored before that is true
 			for _, call := range f.calls {
@@ -92,6 +92,8 @@ func (c *Coordinator) begin() {
 			f.calls = nil
 		}
 		c.propose(f)
+	} else {
+		c.skipCheckpoint(f)
 	}
 }
 
@@ -122,18 +124,6 @@ func (c *Coordinator) taken() {
 
 func (c *Coordinator) newFlight() *flight {
 	return &flight{step: &command.Settle{Group: []byte(c.name)}}
-}
-
-// checkpointDue reports whether a step must record how far the group has read,
-// although nothing was answered. A new leader reads everything after the last
-// record again. A step that would record nothing new is never due: while an event
-// waits for a consumer, the record stays before it.
-func (c *Coordinator) checkpointDue() bool {
-	if c.through-c.progress.Through < checkpointPositions {
-		return false
-	}
-	through, _ := c.extent()
-	return through-c.progress.Through >= checkpointPositions
 }
 
 // propose proposes a step.

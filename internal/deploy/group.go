@@ -152,7 +152,27 @@ func FilterEffect(info *firn.GroupInfo, next *firn.Group) dryrun.Finding {
 	if f.Harmful = f.Total > 0 && !includes(next, &info.Group); f.Harmful {
 		f.Text = "it has " + backlog(info) + "; those that the new filter does not select are never delivered"
 	}
+	if start := FilterStart(info, next); start != "" {
+		f.Text += "; " + start
+	}
 	return f
+}
+
+// FilterStart says which stored events a wider filter adds to a group's work. It returns "" if the
+// group has caught up, or if the filter selects nothing new.
+func FilterStart(info *firn.GroupInfo, next *firn.Group) string {
+	if includes(&info.Group, next) || info.Lag+info.Waiting == 0 {
+		return ""
+	}
+	start := max(info.Passed, info.Checkpoint)
+	text := fmt.Sprintf("the new filter starts after position %d", start)
+	if start < info.Head {
+		text += fmt.Sprintf(", so it also selects among the stored events up to position %d", info.Head)
+	}
+	if !info.Group.Unordered && info.Waiting+info.Retrying > 0 {
+		text += "; in a stream that waits for a parked or retried event, it starts after that event"
+	}
+	return text
 }
 
 func backlog(info *firn.GroupInfo) string {

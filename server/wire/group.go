@@ -26,7 +26,9 @@ func (m *Group) fields(c *codec) {
 //
 //	[group, passed uint, head uint, lag uint, lag exact bool, lag time duration, in flight uint,
 //	 retrying uint, parked uint, waiting uint, consumers uint, delivered uint, settled uint,
-//	 hidden uint if above 0]
+//	 hidden uint, checkpoint uint]
+//
+// The last two are left out from the end while they are 0.
 type GroupInfo struct{ Info firn.GroupInfo }
 
 func (*GroupInfo) Kind() Kind { return KindGroupInfo }
@@ -35,7 +37,7 @@ func (m *GroupInfo) AppendBody(dst []byte) []byte { return appendFields(dst, m) 
 
 func (m *GroupInfo) fields(c *codec) {
 	i := &m.Info
-	later := c.beginWith(13, oneIf(i.Hidden > 0))
+	later := c.beginWith(13, oneIf(i.Hidden > 0 || i.Checkpoint > 0)+oneIf(i.Checkpoint > 0))
 	c.group(&i.Group)
 	c.position(&i.Passed)
 	c.position(&i.Head)
@@ -51,6 +53,10 @@ func (m *GroupInfo) fields(c *codec) {
 	c.rate(&i.Settled)
 	if later > 0 {
 		c.uint(&i.Hidden)
+		later--
+	}
+	if later > 0 {
+		c.position(&i.Checkpoint)
 		later--
 	}
 	c.end(later)

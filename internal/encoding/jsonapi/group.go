@@ -65,6 +65,7 @@ type GroupInfo struct {
 	MayConsume         bool          `json:"may_consume"`
 	Hidden             uint64        `json:"hidden"`
 	Paused             bool          `json:"paused,omitempty"`
+	Checkpoint         firn.Position `json:"checkpoint,omitempty"`
 }
 
 // ParkedPage answers GET /v1/groups/{name}/parked.

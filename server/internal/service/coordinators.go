@@ -166,7 +166,7 @@ func (c *coordinators) watchSelection() func(*firn.Group) bool {
 			}
 			current, readAt = selection, sh.at
 		}
-		return group.SameTarget(&current, followed)
+		return group.SameSelection(&current, followed)
 	}
 }
 
@@ -203,6 +203,18 @@ func (c *coordinators) coordinator(ctx context.Context, name string, stopped <-c
 
 func noGroup(name string) error {
 	return firn.Errorf(firn.ErrNotFound, "there is no group %.128q; create it, or check its name and your permissions on its streams", name)
+}
+
+// named returns the coordinators of those groups that have one.
+func (c *coordinators) named(names []string) (found []*group.Coordinator) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, name := range names {
+		if g := c.groups[name]; g != nil {
+			found = append(found, g.Coordinator)
+		}
+	}
+	return found
 }
 
 // all returns the coordinators of all groups, while this node leads.

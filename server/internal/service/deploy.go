@@ -71,6 +71,11 @@ func (s *Service) deploy(ctx context.Context, id firn.ID, d *firn.Deployment, au
 	if d.DryRun {
 		return 0, nil
 	}
+	names := make([]string, len(d.Groups))
+	for i := range d.Groups {
+		names[i] = d.Groups[i].Name
+	}
+	s.checkpointGroups(ctx, names...)
 	result, err := s.proposeSearched(ctx, item)
 	return result.Appended.Position, withID(err, id)
 }

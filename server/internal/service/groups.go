@@ -7,6 +7,7 @@ import (
 	"errors"
 	"iter"
 	"slices"
+	"sync"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -137,11 +138,26 @@ func (s *Service) changeGroup(ctx context.Context, actor string, id firn.ID, nam
 		if err != nil {
 			return 0, err
 		}
+		s.checkpointGroups(ctx, name)
 		p, err := s.define(ctx, actor, id, &command.Define{Name: []byte(name), Expect: firn.At(firn.Revision(d.Version)), Body: body})
 		if !errors.Is(err, firn.ErrConflict) {
 			return p, err
 		}
 	}
+}
+
+// checkpointGroups stores the progress of groups that are about to change. Their coordinators do that
+// too when they hear of a new filter, but the leader may fail before.
+func (s *Service) checkpointGroups(ctx context.Context, names ...string) {
+	b := s.background.Load()
+	if b == nil {
+		return
+	}
+	var all sync.WaitGroup // so that the steps share log entries
+	for _, c := range b.groups.named(names) {
+		all.Go(func() { c.Checkpoint(ctx) })
+	}
+	all.Wait()
 }
 
 // groupAfter checks a change of a group, and returns the body of its next version.
@@ -214,7 +230,7 @@ func (s *Service) GroupInfo(ctx context.Context, name string) (firn.GroupInfo, e
 	if _, err := s.consistent(ctx, firn.Consistency{}); err != nil {
 		return firn.GroupInfo{}, err
 	}
-	info, err := c.Info(ctx)
+	info, err := c.StoredInfo(ctx)
 	if defined, _ := s.definedGroup(ctx, name); defined != nil { // not the types under which the events are stored
 		info.Group.Types, info.Group.TypePrefixes = defined.Types, defined.TypePrefixes
 	}

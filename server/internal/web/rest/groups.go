@@ -31,7 +31,7 @@ func (c *Call) groupInfoOf(ctx context.Context, i *firn.GroupInfo) jsonapi.Group
 			},
 		},
 		Passed: i.Passed, Head: i.Head, Lag: i.Lag, LagExact: i.LagExact, LagSeconds: i.LagTime.Seconds(),
-		InFlight: i.InFlight, Retrying: i.Retrying, Parked: i.Parked, WaitingStreams: i.Waiting, Consumers: i.Consumers, Hidden: i.Hidden,
+		InFlight: i.InFlight, Retrying: i.Retrying, Parked: i.Parked, WaitingStreams: i.Waiting, Consumers: i.Consumers, Hidden: i.Hidden, Checkpoint: i.Checkpoint,
 		DeliveredPerSecond: i.Delivered, SettledPerSecond: i.Settled, MayConsume: c.Guard.MayConsume(ctx, g), Paused: g.Paused,
 	}
 }

@@ -1,0 +1,107 @@
+package group_test
+
+import (
+	"testing"
+	"testing/synctest"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+)
+
+// The world's events have the type T, which these groups select only after widen.
+var mailGroup = firn.Group{Name: "g", All: true, Types: []string{"Disputed"}}
+
+func (w *world) widen() { w.group.Types = []string{"Disputed", "T"} }
+
+func (w *world) appendDisputed(stream string) {
+	w.t.Helper()
+	if _, err := w.s.Append(w.t.Context(), firn.To(stream, firn.Any, firn.Draft{Type: "Disputed"})); err != nil {
+		w.t.Fatal(err)
+	}
+}
+
+func (w *world) wantShown(passed, checkpoint firn.Position) {
+	w.t.Helper()
+	info, err := w.c.StoredInfo(w.t.Context())
+	stored, _ := w.s.Engine().GroupProgress("g")
+	if err != nil || info.Passed != passed || info.Checkpoint != checkpoint || stored.Through != max(passed, checkpoint) {
+		w.t.Fatalf("shown %d and %d, stored %d, %v; want %d and %d", info.Passed, info.Checkpoint, stored.Through, err, passed, checkpoint)
+	}
+}
+
+func TestNewFilterStartsAfterPassedEvents(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, mailGroup)
+		w.append("old", 500)
+		synctest.Wait()
+		w.widen()
+		w.c.Update(w.group)
+		w.append("new", 1)
+		synctest.Wait()
+		w.wantPositions(w.join(9), "[502]")
+	})
+}
+
+func TestShownProgressOutlivesTheLeader(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, mailGroup)
+		w.append("old", 3)
+		w.appendDisputed("a")
+		w.append("b", 1)
+		w.wantShown(4, 0)
+		w.depose()
+		w.widen()
+		w.lead()
+		w.wantPositions(w.join(9), "[5 6]")
+	})
+}
+
+func TestCheckpointAfterAnOpenEvent(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, mailGroup)
+		w.appendDisputed("a")
+		w.append("old", 1)
+		w.appendDisputed("b")
+		u := w.join(9)
+		w.settle(u, firn.Ack, w.wantPositions(u, "[2 4]")[1])
+		w.append("old", 1)
+		w.wantShown(1, 5)
+		w.widen()
+		w.c.Update(w.group)
+		w.append("new", 1)
+		synctest.Wait()
+		w.wantPositions(u, "[2 6]")
+	})
+}
+
+func TestUnstoredProgressIsNotShown(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, mailGroup)
+		synctest.Wait()
+		w.fault = func(*command.Settle) stepFault { return stepFault{full: true} }
+		w.append("old", 3)
+		for range 2 {
+			w.wantShown(0, 0)
+			synctest.Wait()
+		}
+	})
+}
+
+func TestShowingAnIdleGroupStoresNothing(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, mailGroup)
+		w.appendDisputed("a")
+		for range 3 {
+			w.wantShown(1, 0)
+			w.append("b", 1)
+		}
+		if stored, _ := w.s.Engine().GroupProgress("g"); stored.Step != 1 {
+			t.Errorf("%d steps, want 1", stored.Step)
+		}
+	})
+}
