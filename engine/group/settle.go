@@ -96,7 +96,9 @@ func (u *Consumer) answer(answers []firn.Settlement, w *call) (void int, waits b
 		}
 		return 0, false, err
 	}
-	u.heard()
+	if !slices.ContainsFunc(answers, isRequeue) { // a consumer that cannot start an event yields to others
+		u.heard()
+	}
 	var taken, back []*item
 	for i := range answers {
 		a := &answers[i]
@@ -106,7 +108,8 @@ func (u *Consumer) answer(answers []firn.Settlement, w *call) (void int, waits b
 			continue
 		}
 		c.undo(it)
-		if notStarted := a.Outcome == firn.Skip && it.outdated; notStarted || a.Outcome == firn.GiveBack {
+		notStarted := isRequeue(*a) || a.Outcome == firn.Skip && it.outdated
+		if notStarted || a.Outcome == firn.GiveBack {
 			u.leaving = u.leaving || !notStarted
 			back = append(back, it)
 			continue
@@ -125,6 +128,8 @@ func (u *Consumer) answer(answers []firn.Settlement, w *call) (void int, waits b
 	c.poke()
 	return void, len(taken) > 0, nil
 }
+
+func isRequeue(a firn.Settlement) bool { return a.Outcome == firn.GiveBack && a.Stay }
 
 // reason shortens a reason to the stored length.
 func reason(s string) string {

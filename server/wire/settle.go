@@ -6,8 +6,8 @@ import "github.com/firndb/firn"
 // answer is Counted, once a majority has synced the outcomes, with the number
 // of void tokens. Outcomes for void tokens change nothing.
 //
-//	[consume call uint, answers: array of [epoch uint, number uint, outcome uint, delay duration, reason str],
-//	 asks due bool if true]
+//	[consume call uint, answers: array of [epoch uint, number uint, outcome uint, delay duration, reason str,
+//	 stay bool if true], asks due bool if true]
 type Settle struct {
 	Consume uint64 // id of the Consume call
 	Answers []firn.Settlement
@@ -16,6 +16,9 @@ type Settle struct {
 	// answer with Counted.
 	AsksDue bool
 }
+
+// FeatureRequeue says that a node understands [firn.Settlement].Stay.
+const FeatureRequeue = "requeue"
 
 // SettlementsMax is the most answers in one Settle.
 const SettlementsMax = 1 << 14
@@ -28,11 +31,15 @@ func (m *Settle) fields(c *codec) {
 	later := c.beginWith(2, oneIf(m.AsksDue))
 	c.uint(&m.Consume)
 	list(c, &m.Answers, SettlementsMax, func(a *firn.Settlement) {
-		later := c.begin(5)
+		later := c.beginWith(5, oneIf(a.Stay))
 		c.token(&a.Token)
 		oneOf(c, &a.Outcome, firn.Ack, firn.GiveBack, "outcomes")
 		c.duration(&a.Delay)
 		c.string(&a.Reason)
+		if later > 0 {
+			c.bool(&a.Stay)
+			later--
+		}
 		c.end(later)
 	})
 	if later > 0 {
