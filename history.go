@@ -21,6 +21,11 @@ type StateQuery struct {
 	Fold   string // "": see above
 	At     Point  // zero: now; start: before the first event
 
+	// Occurred compares At, which must be a moment, with when events occurred instead of when they were
+	// recorded. The events that had occurred are folded in the order of the stream. Only
+	// [History.State] supports it.
+	Occurred bool
+
 	Consistency Consistency
 }
 
@@ -41,6 +46,9 @@ type StreamState struct {
 	Past    Position // the position that the query meant; no later event is in the state
 	Open    bool     // the query named a moment, and events with a time up to it may still be appended
 	Partial bool     // the stream's first events are hidden, and the state was computed without them
+
+	// Warnings say why the state of a query with Occurred may differ from what was true then.
+	Warnings []string
 }
 
 // DiffQuery asks what changed between two points in a stream's past. Either
@@ -159,6 +167,9 @@ type History interface {
 func (q *StateQuery) Check() error {
 	if err := CheckStreamName(q.Stream); err != nil {
 		return err
+	}
+	if q.Occurred && q.At.Kind() != PointMoment {
+		return Errorf(ErrInvalid, "at is %q; with occurred, give a moment like 2026-03-01", q.At)
 	}
 	if q.Fold != "" {
 		return CheckFoldName(q.Fold)

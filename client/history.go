@@ -41,5 +41,9 @@ func look[A any, P pointerTo[A]](ctx context.Context, c *Client, q *firn.StateQu
 	if err := q.Check(); err != nil {
 		return a, err
 	}
-	return ask[A, P](ctx, c, &request{local: local(q.Consistency)}, m)
+	r := &request{local: local(q.Consistency)}
+	if q.Occurred {
+		r.needs = []string{wire.FeatureOccurred}
+	}
+	return ask[A, P](ctx, c, r, m)
 }

@@ -40,6 +40,30 @@ func Initial(ctx context.Context, f Fold) (Computed, error) {
 	return Compute(ctx, f, nil, func(func(firn.Event, error) bool) {})
 }
 
+// Continue returns the state after further events. Unlike for [Compute], revisions may be missing or
+// out of order.
+func (c Computed) Continue(ctx context.Context, f Fold, events iter.Seq2[firn.Event, error]) (Computed, error) {
+	s, err := f.Start(c.State)
+	if err != nil {
+		return c, err
+	}
+	for e, err := range events {
+		if err != nil {
+			return c, err
+		}
+		if e.Fault != nil {
+			return c, e.Fault
+		}
+		if err := s.Apply(ctx, &e); err != nil {
+			return c, err
+		}
+		c.Empty, c.Revision, c.Position, c.Time = false, e.Revision, e.Position, e.Time
+		c.Events++
+	}
+	c.State, err = s.JSON()
+	return c, err
+}
+
 // compute is like Compute, but calls after, unless it is nil, with the state
 // after each event.
 func compute(ctx context.Context, f Fold, from *firn.Snapshot, events iter.Seq2[firn.Event, error], after func(*firn.Event, State) error) (Computed, error) {

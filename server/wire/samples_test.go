@@ -321,6 +321,10 @@ func samples() []sample {
 		{"group-list", 33, &wire.GroupList{Groups: []firn.Group{{Name: "audit", All: true}, group}}},
 		{"group", 34, &wire.Group{Name: "billing"}},
 		{"group-info-hidden", 34, &wire.GroupInfo{Info: firn.GroupInfo{Group: group, Passed: 5, Head: 5, LagExact: true, Hidden: 3}}},
+		{"group-info-checkpoint", 34, &wire.GroupInfo{Info: firn.GroupInfo{Group: group, Passed: 5, Head: 9, Lag: 1, Checkpoint: 8}}},
+		{"settle-requeue", 36, &wire.Settle{Consume: 35, Answers: []firn.Settlement{{Token: firn.Token{Epoch: 7, Number: 1}, Outcome: firn.GiveBack, Stay: true}}}},
+		{"state-occurred", 37, &wire.State{Query: firn.StateQuery{Stream: "order-42", At: firn.MomentPoint(someTime), Occurred: true}}},
+		{"state-is-warnings", 37, &wire.StateIs{State: firn.StreamState{Stream: "order-42", Fold: "merge", State: []byte("{}"), Time: someTime, Warnings: []string{"the state differs"}}}},
 		{"group-info", 34, &wire.GroupInfo{Info: firn.GroupInfo{
 			Group: group, Passed: 100, Head: 8577, Lag: 70000, LagExact: true, LagTime: 90 * time.Second,
 			InFlight: 12, Retrying: 3, Parked: 2, Waiting: 1, Consumers: 4, Delivered: 1234.5, Settled: 0.125,

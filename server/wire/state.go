@@ -6,8 +6,11 @@ import "github.com/firndb/firn"
 //
 //	[asked]
 //
-//	asked = [stream str, fold str, at point, consistency]
+//	asked = [stream str, fold str, at point, consistency, occurred bool if true]
 type State struct{ Query firn.StateQuery }
+
+// FeatureOccurred says that a node computes a state by the time at which events occurred.
+const FeatureOccurred = "occurred"
 
 func (*State) Kind() Kind { return KindState }
 
@@ -20,29 +23,39 @@ func (m *State) fields(c *codec) {
 }
 
 func (c *codec) stateQuery(q *firn.StateQuery) {
-	later := c.begin(4)
+	later := c.beginWith(4, oneIf(q.Occurred))
 	c.string(&q.Stream)
 	c.string(&q.Fold)
 	c.point(&q.At)
 	c.consistency(&q.Consistency)
+	if later > 0 {
+		c.bool(&q.Occurred)
+		later--
+	}
 	c.end(later)
 }
 
 // StateIs answers State.
 //
-//	[state]
+//	[state, warnings: array of str if there are any]
 //
 //	state = [stream str, fold str, revision uint, position uint, time, begun uint,
 //	         past uint, open bool, partial bool, empty bool, state bin]
 type StateIs struct{ State firn.StreamState }
+
+const stateWarningsMax = 16
 
 func (*StateIs) Kind() Kind { return KindStateIs }
 
 func (m *StateIs) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *StateIs) fields(c *codec) {
-	later := c.begin(1)
+	later := c.beginWith(1, oneIf(len(m.State.Warnings) > 0))
 	c.state(&m.State)
+	if later > 0 {
+		list(c, &m.State.Warnings, stateWarningsMax, c.string)
+		later--
+	}
 	c.end(later)
 }
 

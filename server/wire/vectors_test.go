@@ -217,13 +217,16 @@ func TestShorterAndLonger(t *testing.T) {
 				t.Errorf("%s cut to %d bytes of %d: got %v, want %v", s.name, n, len(body), err, firn.ErrInvalid)
 			}
 		}
-		if body[0]&0xf0 != 0x90 || body[0] == 0x9f {
+		if body[0]&0xf0 != 0x90 {
 			t.Fatalf("%s begins with %02x, not with a short array", s.name, body[0])
 		}
 		if int(body[0]&0x0f) < fields[s.message.Kind()] {
 			continue // the next field is one that was left out
 		}
 		longer := append([]byte{body[0] + 1}, body[1:]...)
+		if body[0] == 0x9f { // 16 fields need an array with a 16-bit length
+			longer = append([]byte{0xdc, 0, 16}, body[1:]...)
+		}
 		longer = append(longer, 0x92, 0xa1, 'x', 0x91, 0xc4, 0x02, 1, 2) // ["x", [h'0102']]
 		m, err := wire.Parse(s.message.Kind(), longer)
 		if err != nil || !reflect.DeepEqual(m, s.message) {

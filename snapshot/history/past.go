@@ -114,13 +114,23 @@ func (p *Past) apply(ctx context.Context, from, end uint64, visit func(*step) er
 // foldable yields the events of a range, and ends with an error at a gap or a failed upcast.
 func (p *Past) foldable(ctx context.Context, from, end uint64) iter.Seq2[firn.Event, error] {
 	return func(yield func(firn.Event, error) bool) {
+		for e, err := range p.gapless(ctx, from, end) {
+			if err == nil && e.Fault != nil {
+				err = e.Fault
+			}
+			if !yield(e, err) || err != nil {
+				return
+			}
+		}
+	}
+}
+
+// gapless yields the events of a range, and ends with an error at a gap.
+func (p *Past) gapless(ctx context.Context, from, end uint64) iter.Seq2[firn.Event, error] {
+	return func(yield func(firn.Event, error) bool) {
 		next := firn.Revision(from)
 		for e, err := range p.Source.Events(ctx, from, end) {
-			switch {
-			case err != nil:
-			case e.Fault != nil:
-				err = e.Fault
-			case e.Revision > next:
+			if err == nil && e.Revision > next {
 				err = snapshot.GapError(e.Stream, next, e.Revision-1)
 			}
 			if !yield(e, err) || err != nil {

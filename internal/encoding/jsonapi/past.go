@@ -18,6 +18,7 @@ type State struct {
 	AsOf     firn.Position   `json:"as_of"`
 	Open     bool            `json:"open"`
 	Partial  bool            `json:"partial"`
+	Warnings []string        `json:"warnings,omitempty"`
 }
 
 // PatchOperation is an operation of a JSON Patch (RFC 6902), with the value before it.

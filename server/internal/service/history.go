@@ -18,7 +18,11 @@ func (g Guard) State(ctx context.Context, q firn.StateQuery) (firn.StreamState, 
 // State is [firn.History.State].
 func (s *Service) State(ctx context.Context, q firn.StateQuery) (state firn.StreamState, err error) {
 	err = s.lookAgain(ctx, &q, func(ctx context.Context, l *look) error {
-		state, err = l.state(ctx, q.At)
+		if q.Occurred {
+			state, err = l.occurred(ctx, q.At)
+		} else {
+			state, err = l.state(ctx, q.At)
+		}
 		return err
 	})
 	return state, err

@@ -33,7 +33,8 @@ type look struct {
 	job     *cores.Job
 	first   *engine.Loading // its first load, with which the others must agree
 
-	hasArchive bool // a layer had been archived when it got its slot
+	byOccurrence bool
+	hasArchive   bool // a layer had been archived when it got its slot
 }
 
 // look waits for a free slot, then calls see. The context of see ends with ctx,
@@ -42,7 +43,7 @@ func (s *Service) look(ctx context.Context, q *firn.StateQuery, see func(ctx con
 	if err := q.Check(); err != nil {
 		return err
 	}
-	if err := s.checkPast(q.At); err != nil {
+	if err := s.checkPast(q.At); err != nil && !q.Occurred { // events can be dated ahead
 		return err
 	}
 	r, err := s.consistent(ctx, q.Consistency)
@@ -50,7 +51,7 @@ func (s *Service) look(ctx context.Context, q *firn.StateQuery, see func(ctx con
 		return err
 	}
 	s.reads.Add(1)
-	l := &look{service: s, engine: r.Engine, shapes: s.shapes(r.Engine), stream: q.Stream}
+	l := &look{service: s, engine: r.Engine, shapes: s.shapes(r.Engine), stream: q.Stream, byOccurrence: q.Occurred}
 	if l.fold, err = l.shapes.fold(q.Stream, q.Fold); err != nil {
 		return err
 	}
@@ -171,6 +172,9 @@ func (l *look) describe(ctx context.Context, found *engine.Loading, c *snapshot.
 // past returns the past as of a point, resolved to a fixed position, and the
 // state at its end.
 func (l *look) past(ctx context.Context, at firn.Point) (*history.Past, firn.StreamState, error) {
+	if l.byOccurrence {
+		return nil, firn.StreamState{}, firn.Errorf(firn.ErrInvalid, "only a state can be asked for by the time at which events occurred; leave occurred out")
+	}
 	if at.Kind() == firn.PointStart {
 		s, err := l.initial(ctx)
 		return &history.Past{Fold: l.fold, Source: &past{look: l, sight: l.engine.Sight(l.service.options.Now())}}, s, err

@@ -472,7 +472,7 @@ paths:
       tags: [states]
       summary: Get a stream's state, now or at a point in time
       parameters:
-        - {name: occurred, in: query, schema: {type: boolean}, description: "Compare `at` with the time when events occurred, instead of when they were recorded"}
+        - {name: occurred, in: query, schema: {type: boolean}, description: "Fold the events that had occurred by `at`, whenever they were recorded"}
         - $ref: "#/components/parameters/stream"
         - $ref: "#/components/parameters/fold"
         - $ref: "#/components/parameters/at"
@@ -2059,6 +2059,7 @@ components:
         as_of: {type: integer, description: The position that `at` resolved to}
         open: {type: boolean, description: Events with a timestamp up to the requested time could still be appended}
         partial: {type: boolean, description: "The stream's first events are hidden, and are not in the state"}
+        warnings: {type: array, items: {type: string}, description: "With `occurred`: why the state may differ from what was true at that time"}
     PatchOperation:
       type: object
       required: [op, path]
@@ -2188,6 +2189,7 @@ components:
         may_consume: {type: boolean, description: "The caller may take deliveries, replay, drop and rewind"}
         hidden: {type: integer, description: "Events that were deleted, truncated or expired before the group handled them"}
         paused: {type: boolean, description: The group delivers nothing until it is resumed}
+        checkpoint: {type: integer, description: "The position after which a new filter applies. It is left out if it equals `passed`"}
     ParkedPage:
       type: object
       required: [parked, next, more]

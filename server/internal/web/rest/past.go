@@ -16,7 +16,7 @@ func (c *Call) stateQuery() firn.StateQuery {
 func stateOf(s *firn.StreamState) jsonapi.State {
 	state := jsonapi.State{
 		Stream: s.Stream, Fold: s.Fold, State: s.State, Position: s.Position, Time: s.Time,
-		AsOf: s.Past, Open: s.Open, Partial: s.Partial,
+		AsOf: s.Past, Open: s.Open, Partial: s.Partial, Warnings: s.Warnings,
 	}
 	if !s.Empty {
 		state.Revision = &s.Revision
@@ -41,28 +41,12 @@ func eventInfoOf(e *firn.EventInfo) *jsonapi.EventInfo {
 
 func getState(ctx context.Context, c *Call) (any, error) {
 	q := c.stateQuery()
-	if c.Flag("occurred") && c.Err == nil {
-		q.At, c.Err = c.lastOccurred(ctx, &q)
-	}
+	q.Occurred = c.Flag("occurred")
 	if c.Err != nil {
 		return nil, c.Err
 	}
 	state, err := c.Guard.State(ctx, q)
 	return stateOf(&state), err
-}
-
-// lastOccurred returns the last event that had occurred by the query's moment. It reads the
-// stream, because the store finds events only by the time at which they were recorded.
-func (c *Call) lastOccurred(ctx context.Context, q *firn.StateQuery) (firn.Point, error) {
-	if q.At.Kind() != firn.PointMoment {
-		return q.At, invalid("at is %q; with occurred, give a moment like 2026-03-01", q.At)
-	}
-	for e, err := range c.Guard.Read(ctx, firn.Query{Stream: q.Stream, Backwards: true, Raw: true, Consistency: q.Consistency}) {
-		if err != nil || !cmp.Or(e.Occurred, e.Time).After(q.At.Moment()) {
-			return firn.RevisionPoint(e.Revision), err
-		}
-	}
-	return q.At, firn.Errorf(firn.ErrBeforeStore, "no event of stream %q had occurred by %s; give a later moment", q.Stream, q.At)
 }
 
 func getLog(ctx context.Context, c *Call) (any, error) {

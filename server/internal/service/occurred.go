@@ -1,0 +1,35 @@
+package service
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/snapshot/history"
+)
+
+// occurred returns the state of the events that had occurred by a moment.
+func (l *look) occurred(ctx context.Context, by firn.Point) (firn.StreamState, error) {
+	// The present state is not computed, because the fold may fail at an event that is left out.
+	found, err := l.service.load(ctx, l.engine, l.shapes, firn.LoadQuery{Stream: l.stream, Fold: l.fold.Name(), Version: l.fold.Version(nil)})
+	if err != nil {
+		return firn.StreamState{}, err
+	}
+	l.first = &found
+	source := l.pastOf(&found)
+	p := history.Past{Fold: l.fold, Begin: uint64(found.First), End: source.end, Source: source}
+	c, warnings, err := p.Occurred(ctx, by.Moment())
+	if err != nil {
+		return firn.StreamState{}, err
+	}
+	if c.Empty {
+		return firn.StreamState{}, firn.Errorf(firn.ErrBeforeStore, "no event of stream %q had occurred by %s; give a later moment", l.stream, by)
+	}
+	if found.First > found.Begun && !c.Partial {
+		warnings = append(warnings, fmt.Sprintf("the events before revision %d were removed; a snapshot of them is in the state, whenever they occurred", found.First))
+	}
+	s, err := l.describe(ctx, &found, &c)
+	s.Past, s.Partial, s.Warnings = cmp.Or(s.Position, s.Past), c.Partial, warnings
+	return s, err
+}
