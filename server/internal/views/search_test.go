@@ -37,7 +37,8 @@ func TestSearchIndexChangesNoAnswer(t *testing.T) {
 	n.define(strings.NewReplacer("people", "plain", ", search: [name, city]", "").Replace(peopleView))
 	random := rand.New(rand.NewPCG(testenv.Seed(t), 0))
 	word := func() string {
-		common := []string{"Ann", "Änne", "Öl", "oslo", "O'Neil", "東京", strings.Repeat("é", 40) + "a", strings.Repeat("e", 40) + "b", "*", "", "w", "w1"}
+		common := []string{"Ann", "Änne", "Öl", "oslo", "O'Neil", "東京", strings.Repeat("é", 40) + "a", strings.Repeat("e", 40) + "b", "*", "", "w", "w1",
+			"oneil", "neil", "東京都庁舎", "京都の東", "京", "w1東京", "w-1", "C++", "c", "€", "5€", "กรุงเทพ", "เทพ"}
 		if random.IntN(2) == 0 {
 			return common[random.IntN(len(common))]
 		}

@@ -8,7 +8,6 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn/server/internal/views/definition"
-	"github.com/firndb/firn/server/internal/views/schema"
 	"github.com/firndb/firn/server/internal/views/words"
 )
 
@@ -69,10 +68,10 @@ func (c *searchCursor) Filter(_ int, _ string, args ...sqlite3.Value) error {
 	case args[0].Type() == sqlite3.NULL:
 		return nil
 	case found:
-		err = c.start("SELECT "+columns+" FROM #words CROSS JOIN #rows USING (key) WHERE word >= ?1 AND word < ?2", keyRanges{rare}, false)
-	case c.table.permitted != nil && len(c.query.Prefixes) > 0:
+		err = c.start("SELECT "+columns+" FROM #words CROSS JOIN #rows USING (key) WHERE word >= ?1 AND word < ?2", rare, false)
+	case c.table.permitted != nil && !c.query.IsEmpty():
 		err = c.start("SELECT "+columns+" FROM #rows WHERE key >= ?1 AND key < ?2", c.table.permitted.keys, false)
-	case c.run.words == indexIfRare && len(c.query.Prefixes) > 0:
+	case c.run.words == indexIfRare && !c.query.IsEmpty():
 		return c.run.needWordsPlan(shortScan)
 	default:
 		return c.run.needWordsPlan(fullScan)
@@ -85,14 +84,14 @@ func (c *searchCursor) Filter(_ int, _ string, args ...sqlite3.Value) error {
 
 // rareWord returns the entries for one word of the query, if reading them is cheaper than scanning
 // the caller's rows. Finding that out costs no more than the cheaper way.
-func (c *searchCursor) rareWord() (_ keyRange, found bool, _ error) {
-	prefixes := slices.Clone(c.query.Prefixes)
-	slices.SortStableFunc(prefixes, func(a, b string) int { return cmp.Compare(len(b), len(a)) })
-	prefixes = prefixes[:min(len(prefixes), probedWordMax)]
-	for most := int64(probedFirst); len(prefixes) > 0; most *= 4 {
-		for _, prefix := range prefixes {
-			entries := rangeOfWords(prefix)
-			n, err := c.table.count(c.reader.DB, "#words WHERE word >= ?1 AND word < ?2", keyRanges{entries}, most)
+func (c *searchCursor) rareWord() (_ keyRanges, found bool, _ error) {
+	lookups := c.query.Lookups()
+	slices.SortStableFunc(lookups, func(a, b []string) int { return cmp.Compare(len(b[0]), len(a[0])) })
+	lookups = lookups[:min(len(lookups), probedWordMax)]
+	for most := int64(probedFirst); len(lookups) > 0; most *= 4 {
+		for _, prefixes := range lookups {
+			entries := rangesOf(prefixes)
+			n, err := c.table.count(c.reader.DB, "#words WHERE word >= ?1 AND word < ?2", entries, most)
 			if err != nil || n < most {
 				return entries, true, err
 			}
@@ -101,10 +100,10 @@ func (c *searchCursor) rareWord() (_ keyRange, found bool, _ error) {
 			break
 		}
 		if rows, err := c.table.countRows(c.reader.DB, 4*most*entryCost); err != nil || rows < 4*most*entryCost {
-			return keyRange{}, false, err
+			return nil, false, err
 		}
 	}
-	return keyRange{}, false, nil
+	return nil, false, nil
 }
 
 func (c *searchCursor) Next() error {
@@ -147,8 +146,3 @@ func (c *searchCursor) Column(ctx sqlite3.Context, n int) error {
 }
 
 func (c *searchCursor) RowID() (int64, error) { return c.rowID, nil }
-
-// rangeOfWords returns the entries of #words that a prefix may match.
-func rangeOfWords(prefix string) keyRange {
-	return prefixRange(prefix[:min(len(prefix), schema.WordBytesMax)])
-}

@@ -74,9 +74,6 @@ CREATE TABLE #lists (stream TEXT PRIMARY KEY, keys BLOB) WITHOUT ROWID;`
 const createWords = `
 CREATE TABLE #words (word TEXT, key TEXT, PRIMARY KEY (word, key)) WITHOUT ROWID;`
 
-// WordBytesMax is how much of a word #words has. The function matches checks the rest.
-const WordBytesMax = 32
-
 // SourceID is what the column position of #sources and #source_log has: the position of an event,
 // and in a view with each, the ordinal of its target in the lowest bits.
 type SourceID int64

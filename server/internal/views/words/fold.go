@@ -1,8 +1,10 @@
 package words
 
 import (
+	"bytes"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"golang.org/x/text/cases"
 	"golang.org/x/text/unicode/norm"
@@ -46,8 +48,8 @@ func (s *Splitter) fold(r rune) string {
 }
 
 func foldRune(r rune) string {
-	if unicode.IsSymbol(r) { // ™ would become a part of the word before it
-		return " "
+	if unicode.IsSymbol(r) {
+		return foldSymbol(r)
 	}
 	var folded strings.Builder
 	// Both steps can make work for the other, as with ᾼ and ℌ.
@@ -60,5 +62,25 @@ func foldRune(r rune) string {
 			folded.WriteRune(unicode.ToLower(part)) // the library swaps the cases of Cherokee
 		}
 	}
-	return folded.String()
+	return string(composeKana([]byte(folded.String()))) // which is then remembered
+}
+
+// foldSymbol turns ＄ into $, but not ™ into letters, which would become a part of the word before it.
+func foldSymbol(r rune) string {
+	plain := []rune(norm.NFKC.String(string(r)))
+	if len(plain) == 1 && (unicode.IsSymbol(plain[0]) || unicode.Is(unicode.Han, plain[0])) {
+		return string(plain)
+	}
+	return string(r)
+}
+
+// composeKana joins a voicing mark at the end of a text with its kana, so that ス does not begin ズ.
+func composeKana(text []byte) []byte {
+	if !bytes.HasSuffix(text, []byte("\u3099")) && !bytes.HasSuffix(text, []byte("\u309a")) {
+		return text
+	}
+	start := len(text) - len("\u3099")
+	_, size := utf8.DecodeLastRune(text[:start])
+	start -= size
+	return append(text[:start], norm.NFC.String(string(text[start:]))...)
 }

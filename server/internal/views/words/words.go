@@ -1,7 +1,12 @@
-// Package words splits text into words for search, without case and accents.
+// Package words splits text into terms for search, without case and accents.
 //
-// A word is a run of letters and digits. Chinese and Japanese have no spaces, so each of their
-// characters is a word.
+// A word is a run of letters and digits. In scripts without spaces, such as Chinese, each character
+// is a word. Words that touch, or have only a joiner between them, form a run. A text has a term
+// from the start of each word to the end of its run, and a search looks for prefixes of terms:
+//
+//	node.js    nodejs js
+//	東京都     東京都 京都 都
+//	C++ 5 €    c++ 5 €
 package words
 
 import (
@@ -13,22 +18,78 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Version names all that decides the words of a text. An index of another version is useless.
-const Version = "1, " + unicode.Version + ", " + norm.Version + ", " + cases.UnicodeVersion
+// Version names all that decides the entries of a text. An index of another version is useless.
+const Version = "2, " + unicode.Version + ", " + norm.Version + ", " + cases.UnicodeVersion
+
+const (
+	// termBytesMax ends a term, unless its first word is longer. Terms overlap, so comparing them
+	// whole could take quadratic time.
+	termBytesMax = 512
+
+	entryBytesMax         = 32
+	entryUnspacedBytesMax = 9 // three characters, since each of them begins an entry
+)
 
 // Splitter has memory that each text uses again. The zero value is ready.
 type Splitter struct {
-	word, decomposed []byte
-	folded           map[rune]string
+	run        []byte // without its joiners
+	starts     []wordStart
+	decomposed []byte
+	folded     map[rune]string
 }
 
-// Words yields the words of a text. Each is valid until the next.
-func (s *Splitter) Words(text []byte) iter.Seq[[]byte] {
+// wordStart is where a word begins in its run.
+type wordStart struct {
+	offset      int
+	afterJoiner bool
+}
+
+// Entries yields what an index must have for a text: the beginning of each term. Each is valid until
+// the next.
+func (s *Splitter) Entries(text []byte) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
-		for word, rest := s.next(s.simplified(text)); len(word) > 0 && yield(word); {
-			word, rest = s.next(rest)
+		for term := range s.terms(s.simplified(text)) {
+			if !yield(entryOf(term)) {
+				return
+			}
 		}
 	}
+}
+
+// entryOf shortens a term. The entry of a term begins with that of each of its prefixes.
+func entryOf(term []byte) []byte {
+	term = term[:min(len(term), entryBytesMax)]
+	for i := range len(term) - entryUnspacedBytesMax {
+		if term[i] < utf8.RuneSelf || !utf8.RuneStart(term[i]) {
+			continue
+		}
+		if r, _ := utf8.DecodeRune(term[i:]); isUnspaced(r) {
+			return term[:i+entryUnspacedBytesMax]
+		}
+	}
+	return term
+}
+
+// terms yields the terms of a simplified text. Each is valid until the next.
+func (s *Splitter) terms(text []byte) iter.Seq[[]byte] {
+	return func(yield func([]byte) bool) {
+		for len(text) > 0 {
+			text = s.nextRun(text, false)
+			for i, start := range s.starts {
+				end := min(len(s.run), max(s.wordEnd(i), start.offset+termBytesMax))
+				if !yield(s.run[start.offset:end]) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func (s *Splitter) wordEnd(i int) int {
+	if i+1 < len(s.starts) {
+		return s.starts[i+1].offset
+	}
+	return len(s.run)
 }
 
 // simplified returns a text in which only ASCII letters have case, and no letter has an accent.
@@ -46,63 +107,61 @@ func (s *Splitter) simplified(text []byte) []byte {
 		if r < utf8.RuneSelf {
 			s.decomposed = append(s.decomposed, byte(r))
 		} else {
-			s.decomposed = append(s.decomposed, s.fold(r)...)
+			s.decomposed = composeKana(append(s.decomposed, s.fold(r)...))
 		}
 		i += size
 	}
 	return s.decomposed
 }
 
-// next returns the first word of a simplified text, and what follows it.
-func (s *Splitter) next(text []byte) (word, rest []byte) {
-	s.word = s.word[:0]
-	for alone := false; len(text) > 0; {
-		r, size := rune(text[0]), 1
-		if r >= utf8.RuneSelf {
-			r, size = utf8.DecodeRune(text)
-		}
-		switch class := classOf(r); {
-		case class == separator && len(s.word) == 0:
-		case class == mark:
-			if len(s.word) > 0 {
-				s.word = utf8.AppendRune(s.word, r)
+// noGap is the gap between characters that touch.
+const noGap rune = -1
+
+// nextRun reads the first run of a simplified text, and returns what follows it. There is none if
+// the text has no word. isSearch says that somebody has typed the text to find others.
+func (s *Splitter) nextRun(text []byte, isSearch bool) (rest []byte) {
+	s.run, s.starts = s.run[:0], s.starts[:0]
+	last, gap := character{class: separator}, noGap
+	for len(text) > 0 {
+		c, size := firstCharacter(text)
+		touches := gap == noGap && last.class != separator
+		if touches && c.isSignAfter(last) {
+			c.class = sign
+			// The + in ann+bob only separates, unlike those in C++ and C++17.
+			if next, _ := firstCharacter(text[size:]); isSearch && last.class == letter && next.class == letter {
+				return text
 			}
-		case class == separator, alone, class == ideograph && len(s.word) > 0:
-			return s.word, text
-		case 'A' <= r && r <= 'Z':
-			s.word = append(s.word, byte(r)+'a'-'A')
-		default:
-			s.word, alone = utf8.AppendRune(s.word, r), class == ideograph
 		}
-		text = text[size:]
+		switch {
+		case c.class == mark:
+			if touches && last.class != symbol {
+				s.run = utf8.AppendRune(s.run, c.r)
+			}
+		case c.class == separator && last.class == separator:
+		case c.class == separator && gap == noGap:
+			gap = c.r
+		case c.class == sign, touches && c.class == letter && last.class == letter:
+			s.run, last = utf8.AppendRune(s.run, c.r), c
+		case last.class == separator, continuesRun(last, gap, c, isSearch):
+			s.starts = append(s.starts, wordStart{len(s.run), gap != noGap})
+			s.run, last, gap = utf8.AppendRune(s.run, c.r), c, noGap
+		default:
+			return text
+		}
+		if text = text[size:]; last.class == letter && gap == noGap {
+			text, last = s.addPlainLetters(text, last)
+		}
 	}
-	return s.word, nil
+	return nil
 }
 
-type class uint8
-
-const (
-	separator class = iota
-	letter          // or digit
-	ideograph       // or kana
-	mark            // that belongs to the letter before it, such as a vowel sign of Hindi
-)
-
-// longVowelMark ends many words in kana, but Unicode gives it no script.
-const longVowelMark = 'ー'
-
-func classOf(r rune) class {
-	switch {
-	case 'a' <= r && r <= 'z', 'A' <= r && r <= 'Z', '0' <= r && r <= '9':
-		return letter
-	case r < utf8.RuneSelf:
-		return separator
-	case unicode.IsMark(r):
-		return mark
-	case r == longVowelMark, unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana):
-		return ideograph
-	case unicode.IsLetter(r), unicode.IsNumber(r):
-		return letter
+// addPlainLetters continues a word with the small ASCII letters that begin a text. It only saves time.
+func (s *Splitter) addPlainLetters(text []byte, last character) (rest []byte, _ character) {
+	n := 0
+	for n < len(text) && 'a' <= text[n] && text[n] <= 'z' {
+		last.r = rune(text[n])
+		n++
 	}
-	return separator
+	s.run = append(s.run, text[:n]...)
+	return text[n:], last
 }

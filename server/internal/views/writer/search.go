@@ -43,8 +43,8 @@ func (b *build) wordsOf(key string, values []any) (all []string) {
 		if i != definition.SearchedKey {
 			text, _ = values[i].(string)
 		}
-		for word := range b.splitter.Words([]byte(text)) {
-			all = append(all, string(word[:min(len(word), schema.WordBytesMax)]))
+		for word := range b.splitter.Entries([]byte(text)) {
+			all = append(all, string(word))
 		}
 	}
 	slices.Sort(all)
