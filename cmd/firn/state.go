@@ -19,7 +19,7 @@ func newStateCommand(c *console) *cobra.Command {
 applying a fold to the stream's events. The current folds and upcasters are always used,
 even for a past state.
 
-A fold's arithmetic is exact for decimals of up to 15 digits, unless firn fold list
+A fold's arithmetic is exact for decimals of up to 100 digits, unless firn fold list
 shows that the fold uses binary numbers.
 
 With --occurred, a timestamp in --at refers to when events occurred instead of when they

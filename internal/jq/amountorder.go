@@ -11,23 +11,23 @@ import (
 
 // misordered reports whether a comparison of two amounts is wrong, because jq puts all strings after
 // all numbers, and "9.50" after "100.00". Two strings of digits alone may be codes.
-func misordered(l, r any, holds func(int) bool) bool {
+func (m *machine) misordered(l, r any, holds func(int) bool) bool {
 	left, leftIsText := l.(string)
 	right, rightIsText := r.(string)
 	if !leftIsText && !rightIsText {
 		return false
 	}
-	a, ok := amountValue(l)
-	b, also := amountValue(r)
+	a, ok := m.amountValue(l)
+	b, also := m.amountValue(r)
 	if !ok || !also {
 		return false
 	}
 	mayBeCodes := leftIsText && rightIsText && !strings.ContainsAny(left+right, ".-")
-	return !mayBeCodes && holds(gojq.Compare(a, b)) != holds(gojq.Compare(l, r))
+	return !mayBeCodes && holds(m.compare(a, b, forOrder)) != holds(gojq.Compare(l, r))
 }
 
-func amountValue(v any) (any, bool) {
-	if text, ok := v.(string); ok && isAmount(text) {
+func (m *machine) amountValue(v any) (any, bool) {
+	if text, ok := v.(string); ok && m.isAmount(v) && !isGrouped(text) {
 		return json.Number(text), true
 	}
 	return v, isNumber(v)
@@ -41,7 +41,8 @@ func (o misorder) String() string {
 }
 
 func (m *machine) checkOrder(l, r any, holds func(int) bool) error {
-	if !misordered(l, r, holds) {
+	m.reportTimes(l, r, holds)
+	if !m.misordered(l, r, holds) {
 		return nil
 	}
 	return m.doubt(m.strict, misorder{l, r})

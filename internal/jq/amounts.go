@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"unsafe"
@@ -64,7 +65,33 @@ const amountBytesMax = 64
 // isAmount reports whether a value is a string such as "10", "-5", "9.50", ".50" or "1E+2".
 func isAmount(v any) bool {
 	text, _ := v.(string)
-	if text == "" || len(text) > amountBytesMax {
+	return len(text) <= amountBytesMax && isNumeral(text)
+}
+
+// isAmount also takes "10.", "1,000.50" and longer amounts in an exact program.
+func (m *machine) isAmount(v any) bool {
+	if !m.exact {
+		return isAmount(v)
+	}
+	text, _ := v.(string)
+	if text == "" || text[0] > '9' || len(text) > 2*amountBytesMax {
+		return false
+	}
+	if isDate := len(text) > 4 && text[4] == '-' && text[3] <= '9'; isDate { // the most common other text that begins with a digit
+		return false
+	}
+	whole, fraction, _ := strings.Cut(unsigned(text), ".")
+	endsAtPoint := isDigits(whole) && (fraction == "" || fraction[0]|' ' == 'e' && isNumeral("0"+fraction))
+	return isNumeral(text) || endsAtPoint || isGrouped(text)
+}
+
+var grouped = regexp.MustCompile(`^[+-]?\d{1,3}(([,']\d{2,3})+(\.\d+)?|(\.\d{3}|\d)*,\d{2})$`)
+
+// isGrouped reports whether a text is an amount for people, such as "1,000.50" or "1.000,50".
+func isGrouped(text string) bool { return strings.ContainsAny(text, ",'") && grouped.MatchString(text) }
+
+func isNumeral(text string) bool {
+	if text == "" || text[0] > '9' {
 		return false
 	}
 	if e := strings.IndexAny(text, "eE"); e >= 0 && isDigits(unsigned(text[e+1:])) {
@@ -112,7 +139,7 @@ func (m *machine) noteJoin(result string, j join) {
 }
 
 func (m *machine) joinsAmounts(l, r string) bool {
-	ofAmounts := func(s string) bool { return isAmount(s) || m.joins[idOf(s)].operator != "" }
+	ofAmounts := func(s string) bool { return m.isAmount(s) || m.joins[idOf(s)].operator != "" }
 	return ofAmounts(l) && ofAmounts(r) && r[0] != '.' // "10" + ".00" is right as text
 }
 
@@ -130,10 +157,32 @@ func (m *machine) concatenate(l, r string, accumulates bool) string {
 	return both
 }
 
+// spellsOut reports whether left + right continues a text that the expression has begun, as in
+// .euros + "." + .cents. The "10." in it is no amount.
+func spellsOut(left, right *gojq.Query) bool {
+	for left.Op == gojq.OpAdd || isBare(left, gojq.TermTypeQuery) {
+		if left.Op == gojq.OpAdd {
+			return isBare(left.Right, gojq.TermTypeString)
+		}
+		left = left.Term.Query
+	}
+	areLiterals := constant(left) && constant(right)
+	return isBare(left, gojq.TermTypeString) && !areLiterals
+}
+
+// spell is l + r where spellsOut holds.
+func (m *machine) spell(l, r any) any {
+	left, _ := l.(string)
+	if right, ok := r.(string); ok && strings.HasSuffix(left, ".") {
+		return left + right
+	}
+	return m.add(l, r, false)
+}
+
 // noteTotal looks at the strings that add has joined. It may change items.
 func (m *machine) noteTotal(items []any, result string) {
 	items = slices.DeleteFunc(items, func(item any) bool { return item == "" })
-	if len(items) > 1 && !slices.ContainsFunc(items, func(item any) bool { return !isAmount(item) }) {
+	if len(items) > 1 && !slices.ContainsFunc(items, func(item any) bool { return !m.isAmount(item) }) {
 		m.noteJoin(result, join{items[0], items[1], "+", true})
 	}
 }
@@ -170,12 +219,12 @@ func (m *machine) checkJoins(result any) error {
 		return nil
 	}
 	if m.columns == nil {
-		return m.findJoins(m.input, result, "")
+		return m.findJoins(m.input, result, "", false)
 	}
 	before, _ := m.input.(map[string]any)
 	fields, _ := result.(map[string]any) // otherwise it is a key, which is text
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
-		if err := m.findJoins(before[name], fields[name], m.columns[name]); err != nil {
+		if err := m.findJoins(before[name], fields[name], m.columns[name], m.isConverted(name)); err != nil {
 			return err
 		}
 	}
@@ -183,11 +232,14 @@ func (m *machine) checkJoins(result any) error {
 }
 
 // findJoins gets a part of the result, and what the input had in its place. It goes through fields
-// in order, so that all nodes name the same join.
-func (m *machine) findJoins(before, after any, column firn.ColumnType) error {
+// in order, so that all nodes name the same join. converted says that a rule converts the part.
+func (m *machine) findJoins(before, after any, column firn.ColumnType, converted bool) error {
 	switch after := after.(type) {
 	case string:
 		j, joined := m.joins[idOf(after)]
+		if joined && converted {
+			return m.stop("a rule converts this field to a number, but %s", j)
+		}
 		if !joined || column == firn.TextColumn {
 			return nil
 		}
@@ -207,20 +259,22 @@ func (m *machine) findJoins(before, after any, column firn.ColumnType) error {
 			if i < len(items) {
 				old = items[i]
 			}
-			if err := m.findJoins(old, item, ""); err != nil {
+			if err := m.findJoins(old, item, "", converted); err != nil {
 				return err
 			}
 		}
 	case map[string]any:
 		fields, _ := before.(map[string]any)
 		for _, name := range slices.Sorted(maps.Keys(after)) {
-			if err := m.findJoins(fields[name], after[name], ""); err != nil {
+			if err := m.findJoins(fields[name], after[name], "", converted || m.isConverted(name)); err != nil {
 				return err
 			}
 		}
 	}
 	return nil
 }
+
+func (m *machine) isConverted(field string) bool { return m.exact && m.program.converted[field] }
 
 // isPrefix reports whether digits begin as padding or a dialling code does.
 func isPrefix(v any) bool {

@@ -58,3 +58,30 @@ func TestAmountsInStrings(t *testing.T) {
 		}
 	}
 }
+
+func TestAmountsInOtherForms(t *testing.T) {
+	const input = `{"a":"10","b":"25","point":"10.","grouped":"1,000.50","comma":"10,50","list":"1,2"}`
+	for expression, fails := range map[string]bool{
+		`.sum = .point + .b`: true, `"10." + "25" | tonumber`: true, `.b += .point`: true, `[.point, .b] | add`: true, `.point * 2`: true,
+		`.point > "9.5"`: true, `.grouped += .b`: true, `.comma += .comma`: true, `.b += "1" * 78`: true, `.b += ("1" + "0" * 77)`: true,
+		`.a + "." + .b | tonumber`: false, `"0." + .b | tonumber`: false, `"\(.a)." + .b | tonumber`: false, `.list += .b`: false,
+	} {
+		if got := compileBothWays(t, expression).outcome(t, input); strings.Contains(got, convertAdvice) != fails {
+			t.Errorf("%s gives %s; want a failure: %t", expression, got, fails)
+		}
+	}
+}
+
+func TestAJoinFailsIfAnotherRuleConvertsIt(t *testing.T) {
+	joins := compileRule(t, ".total = .a + .b | .by.eur = .a + .b")
+	for later, fails := range map[string]bool{
+		".due = (.total | tonumber)": true, ".total |= tonumber + 1": true, `(.total // "0") | tonumber? // 0`: true, "[.by[] | tonumber] | add": true,
+		"def n: tonumber; .total | n": true, ".total as $t | $t | tonumber": true, ".by | map_values(tonumber)": true, ".by.eur | fromjson": true,
+		".n = ($v.total | tonumber)": false, ".n = (.a | tonumber) | .copy = .total": false, ".by | .n | tonumber": false,
+	} {
+		got := outcome(t, joins.Among([]*Program{joins, compileRule(t, later)}), `{"a":"10","b":"25"}`)
+		if strings.Contains(got, convertAdvice) != fails {
+			t.Errorf("with %s it gives %s; want a failure: %t", later, got, fails)
+		}
+	}
+}

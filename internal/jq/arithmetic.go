@@ -36,7 +36,9 @@ func newBuiltin(expression string) builtin {
 type operator struct {
 	integers func(a, b int64) (any, bool) // false: left to other
 	decimal  func(a, b float64) float64
-	binary   func(a, b float64) float64 // nil for modulo; see remainder
+	binary   func(a, b float64) float64                      // nil for modulo; see remainder
+	short    func(a, b float64) (float64, decimal.Precision) // for exact programs
+	long     func(x, y decimal.Long) (decimal.Long, bool)    // likewise; nil for division
 	divides  bool
 	other    builtin
 }
@@ -45,18 +47,24 @@ var (
 	addition = &operator{
 		integers: func(a, b int64) (any, bool) { return asInt(a + b) },
 		decimal:  withoutPrecision(decimal.Add),
+		short:    decimal.Add,
+		long:     decimal.Long.Add,
 		binary:   func(a, b float64) float64 { return a + b },
 		other:    newBuiltin(". + $r"),
 	}
 	subtraction = &operator{
 		integers: func(a, b int64) (any, bool) { return asInt(a - b) },
 		decimal:  withoutPrecision(decimal.Sub),
+		short:    decimal.Sub,
+		long:     decimal.Long.Sub,
 		binary:   func(a, b float64) float64 { return a - b },
 		other:    newBuiltin(". - $r"),
 	}
 	multiplication = &operator{
 		integers: func(a, b int64) (any, bool) { return int(a * b), math.Abs(float64(a)*float64(b)) < math.MaxInt/2 },
 		decimal:  withoutPrecision(decimal.Mul),
+		short:    decimal.Mul,
+		long:     decimal.Long.Mul,
 		binary:   func(a, b float64) float64 { return a * b },
 		other:    newBuiltin(". * $r"),
 	}
@@ -68,6 +76,7 @@ var (
 			return float64(a) / float64(b), true
 		},
 		decimal: decimal.Div,
+		short:   decimal.Quo,
 		binary:  func(a, b float64) float64 { return a / b },
 		divides: true,
 		other:   newBuiltin(". / $r"),
@@ -75,6 +84,8 @@ var (
 	modulo = &operator{
 		integers: func(a, b int64) (any, bool) { return asInt(a % b) },
 		decimal:  decimal.Mod,
+		short:    decimal.Rem,
+		long:     decimal.Long.Mod,
 		divides:  true,
 		other:    newBuiltin(". % $r"),
 	}
@@ -99,6 +110,7 @@ func (m *machine) arithmetic() []gojq.CompilerOption {
 	return []gojq.CompilerOption{
 		of("__plus", func(l, r any) any { return m.add(l, r, false) }),
 		of("__accumulate", func(l, r any) any { return m.add(l, r, true) }),
+		of("__spell", m.spell),
 		of("__subtract", func(l, r any) any { return m.compute(subtraction, l, r) }),
 		of("__multiply", m.multiply),
 		of("__divide", func(l, r any) any { return m.compute(division, l, r) }),
@@ -117,6 +129,9 @@ func (m *machine) fractions(op *operator) func(a, b float64) float64 {
 
 // compute applies an operator. The result may be an error.
 func (m *machine) compute(op *operator, l, r any) any {
+	if m.exact {
+		return m.computeExactly(op, l, r)
+	}
 	a, ok := numberOf(l)
 	b, also := numberOf(r)
 	switch {
@@ -128,6 +143,10 @@ func (m *machine) compute(op *operator, l, r any) any {
 			return result
 		}
 	}
+	return m.leaveToLibrary(op, l, r)
+}
+
+func (m *machine) leaveToLibrary(op *operator, l, r any) any {
 	result := op.other(l, r)
 	if err, failed := result.(error); failed && m.decimal && slices.ContainsFunc([]any{l, r}, isAmount) {
 		return fmt.Errorf("%w; %s", err, convertAdvice)
@@ -162,10 +181,10 @@ func (m *machine) add(l, r any, accumulates bool) any {
 
 func (m *machine) multiply(l, r any) any {
 	product := m.compute(multiplication, l, r)
-	if isAmount(r) {
+	if m.isAmount(r) {
 		l, r = r, l
 	}
-	if isAmount(l) && isNumber(r) && l != "0" { // zeros are for padding
+	if m.isAmount(l) && isNumber(r) && l != "0" { // zeros are for padding
 		return m.noteRepetition(l, r, product)
 	}
 	return product
@@ -173,6 +192,13 @@ func (m *machine) multiply(l, r any) any {
 
 // remainder is l % r, for which jq drops the fractions first. Rules rely on that, as in . / 60 % 60.
 func (m *machine) remainder(l, r any) any {
+	if m.exact && !m.strict && isNumber(l) && isNumber(r) {
+		a, b := m.toWhole("%", l, decimal.Truncate), m.toWhole("%", r, decimal.Truncate)
+		if !m.equals(a, l) || !m.equals(b, r) {
+			m.report(droppedFractions{l, r})
+		}
+		return m.compute(modulo, a, b)
+	}
 	a, _ := numberOf(l)
 	b, _ := numberOf(r)
 	if fractions := a.isFloat || b.isFloat; m.strict || !fractions {
@@ -199,6 +225,9 @@ func (m *machine) total(v any) any {
 		}
 	}
 	items = slices.DeleteFunc(slices.Clone(items), func(item any) bool { return item == nil })
+	if m.exact && len(items) == 1 && isNumber(items[0]) {
+		return m.add(nil, items[0], false)
+	}
 	if !m.decimal || len(items) < 2 || !isNumber(items[0]) {
 		result := builtinAdd(v, nil)
 		if text, ok := result.(string); ok {
@@ -212,7 +241,7 @@ func (m *machine) total(v any) any {
 	sum := items[0]
 	for _, item := range items[1:] {
 		sum = m.compute(addition, sum, item)
-		if _, failed := sum.(error); failed {
+		if _, failed := sum.(error); failed || m.stopped != nil {
 			break
 		}
 	}

@@ -14,8 +14,8 @@ import (
 
 // decimalFunctions returns those of withDecimals.
 func (m *machine) decimalFunctions() []gojq.CompilerOption {
-	whole := func(name string, f func(float64) float64) gojq.CompilerOption {
-		return gojq.WithFunction("__"+name, 0, 0, func(v any, _ []any) any { return toWhole(name, v, f) })
+	whole := func(name string, how decimal.Rounding) gojq.CompilerOption {
+		return gojq.WithFunction("__"+name, 0, 0, func(v any, _ []any) any { return m.toWhole(name, v, how) })
 	}
 	unary := func(name string, f func(float64) float64) gojq.CompilerOption {
 		return gojq.WithFunction("__"+name, 0, 0, func(v any, _ []any) any {
@@ -23,27 +23,44 @@ func (m *machine) decimalFunctions() []gojq.CompilerOption {
 			if err != nil {
 				return err
 			}
-			return f(x[0])
+			return m.estimated(f(x[0]), v)
 		})
 	}
-	binary := func(name string, f func(a, b float64) float64) gojq.CompilerOption {
-		return gojq.WithFunction("__"+name, 2, 2, func(_ any, args []any) any {
-			x, err := floats(name, args...)
-			if err != nil {
-				return err
-			}
-			return f(x[0], x[1])
-		})
+	powerOf := func(name string, base int) gojq.CompilerOption {
+		return gojq.WithFunction("__"+name, 0, 0, func(v any, _ []any) any { return m.power(name, base, v) })
 	}
 	return []gojq.CompilerOption{
-		gojq.WithFunction("__round", 0, 1, round), whole("floor", math.Floor), whole("ceil", math.Ceil), whole("trunc", math.Trunc),
-		gojq.WithIterFunction("__steps", 3, 3, m.newRange), binary("fmod", decimal.Mod),
-		binary("pow", m.pow), unary("exp", m.exp),
-		unary("exp2", func(x float64) float64 { return m.pow(2, x) }),
-		unary("exp10", func(x float64) float64 { return m.pow(10, x) }),
+		gojq.WithFunction("__round", 0, 1, m.round), whole("floor", decimal.Floor), whole("ceil", decimal.Ceiling), whole("trunc", decimal.Truncate),
+		gojq.WithIterFunction("__steps", 3, 3, m.newRange), gojq.WithFunction("__fmod", 2, 2, m.fmod),
+		gojq.WithFunction("__pow", 2, 2, func(_ any, args []any) any { return m.power("pow", args[0], args[1]) }),
+		powerOf("exp2", 2), powerOf("exp10", 10), unary("exp", m.exp),
 		unary("log", func(x float64) float64 { return m.log(x, one) }),
 		unary("log2", func(x float64) float64 { return m.log(x, ln2) }),
 		unary("log10", func(x float64) float64 { return m.log(x, ln10) }),
+	}
+}
+
+func (m *machine) power(function string, base, exponent any) any {
+	x, err := floats(function, base, exponent)
+	if err != nil {
+		return err
+	}
+	if m.exact {
+		if result, ok := m.exactPower(base, exponent); ok {
+			return result
+		}
+	}
+	return m.estimated(m.pow(x[0], x[1]), base, exponent)
+}
+
+func (m *machine) fmod(_ any, args []any) any {
+	switch x, err := floats("fmod", args...); {
+	case err != nil:
+		return err
+	case m.exact && m.sign(args[1]) != 0:
+		return m.compute(modulo, args[0], args[1])
+	default:
+		return decimal.Mod(x[0], x[1])
 	}
 }
 
@@ -73,11 +90,14 @@ func isInteger(v any) bool {
 	return false
 }
 
-func toWhole(function string, v any, f func(float64) float64) any {
+func (m *machine) toWhole(function string, v any, how decimal.Rounding) any {
+	f := roundings[how]
 	x, err := floats(function, v)
 	switch {
 	case err != nil:
 		return err
+	case m.isLong(v, x[0]):
+		return m.roundExactly(v, 0, how)
 	case isInteger(v):
 		return v
 	case f(x[0]) == 0:
@@ -89,13 +109,15 @@ func toWhole(function string, v any, f func(float64) float64) any {
 const placesMax = 100
 
 // round is round and round(places).
-func round(v any, args []any) any {
+func (m *machine) round(v any, args []any) any {
 	x, err := floats("round", append([]any{v}, args...)...)
 	switch places := x[1]; {
 	case err != nil:
 		return err
 	case places != math.Trunc(places) || math.Abs(places) > placesMax:
 		return fmt.Errorf("round(%v) needs a whole number of places from -%d to %[2]d, as in (.total | round(2))", places, placesMax)
+	case m.isLong(v, x[0]):
+		return m.roundExactly(v, int(places), decimal.HalfAway)
 	case places >= 0 && isInteger(v):
 		return v
 	default:
@@ -118,7 +140,7 @@ func (m *machine) newRange(_ any, args []any) gojq.Iter {
 
 func (r *rangeIter) Next() (any, bool) {
 	v := r.next
-	if direction := gojq.Compare(r.step, 0); direction == 0 || gojq.Compare(r.end, v) != direction {
+	if direction := r.m.compare(r.step, 0, forOrder); direction == 0 || r.m.compare(r.end, v, forOrder) != direction {
 		return nil, false
 	}
 	r.next = r.m.compute(addition, v, r.step)

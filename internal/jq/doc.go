@@ -28,6 +28,9 @@
 // nothing is computed with them. Computed numbers are integers of up to 4,096 bits, else float64.
 // With decimal numbers, package decimal computes the latter (arithmetic.go), and amounts in strings
 // are checked (amounts.go). Binary numbers are gojq's. Snapshots depend on the results of both.
+// From cluster version 6 on, decimal programs are exact ([Program.Exact]): they keep all digits
+// (exact.go), know which numbers are not exact (inexact.go), and compare timestamps as instants
+// (timeorder.go).
 //
 // A Program is safe for concurrent use. It never changes a value that it was
 // given, so inputs can be shared. Values have the types that [Decode] returns:

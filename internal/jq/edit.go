@@ -44,7 +44,7 @@ func (j *journal) rollBack(input any) {
 				delete(r.object, r.name)
 			}
 		}
-		*s = State{}
+		*s = State{rounded: s.rounded}
 		s.Set(before)
 	}
 	j.reset()
@@ -63,6 +63,7 @@ func (m *machine) commit(s *State) bool {
 	if !m.journal.unsettled {
 		return true
 	}
+	m.rounded = m.rounded || len(m.inexact) > 0 && m.editsAreInexact(s)
 	// settle cannot fail, because admit has checked the depth.
 	for _, r := range m.journal.replaced {
 		if v, exists := r.object[r.name]; exists {
@@ -94,7 +95,9 @@ func (m *machine) admit(s *State, v any, depth int) (size extent, ok bool) {
 // extent of v.
 func (m *machine) share(s *State, v any) bool {
 	switch value := v.(type) {
-	case nil, bool, json.Number:
+	case nil, bool:
+	case json.Number:
+		m.journal.unsettled = m.journal.unsettled || m.isInexact(v)
 	case int, float64:
 		m.journal.unsettled = true
 	case string:

@@ -23,6 +23,7 @@ type machine struct {
 	fragments []*gojq.Code // those of the program; nil until one is run
 	patterns  map[patternKey]*pattern
 	decimal   bool
+	exact     bool
 	strict    bool // decimal, and not lenient; see Program.ForColumns
 	columns   Columns
 
@@ -34,6 +35,7 @@ type machine struct {
 	inShortcut bool
 	journal    journal
 	joins      map[stringID]join
+	inexact    map[stringID]operand
 	rounded    bool // see WithRounding
 	steps      int
 	unpaid     int   // steps that searches may still take for nothing; see findNext
@@ -45,7 +47,7 @@ var closed = make(chan struct{})
 func init() { close(closed) }
 
 func newMachine(p *Program) (*machine, error) {
-	m := &machine{shortcut: p.shortcut, decimal: p.decimal, strict: p.decimal && !p.lenient, columns: p.columns, patterns: map[patternKey]*pattern{}}
+	m := &machine{shortcut: p.shortcut, decimal: p.decimal, exact: p.exact, strict: p.decimal && !p.lenient, columns: p.columns, patterns: map[patternKey]*pattern{}}
 	m.program, m.fragments = &p.compiled, make([]*gojq.Code, len(p.fragments))
 	code, err := gojq.Compile(p.query, append(m.functions(), gojq.WithVariables(p.variables))...)
 	m.code = code
@@ -92,6 +94,7 @@ func (m *machine) run(ctx context.Context, input any, values []any, finish finis
 func (m *machine) start(inShortcut bool) {
 	m.inShortcut, m.steps, m.unpaid, m.stopped, m.joins = inShortcut, StepsMax, unpaidMax, nil, nil
 	m.rounded = false
+	m.forgetInexact()
 }
 
 // tryShortcut returns what the shortcut does, with the result finished. If it reports false, the
@@ -161,9 +164,12 @@ func (m *machine) settled(result any) (any, error) {
 	if err := m.checkJoins(result); err != nil {
 		return nil, err
 	}
-	if report, ok := m.ctx.Value(roundedKey{}).(func(string)); ok {
+	if report, ok := m.ctx.Value(roundedKey{}).(func(string)); ok && m.exact {
+		m.findInexact(result, report)
+	} else if ok {
 		reportRounded(result, report)
 	}
+	m.rounded = m.rounded || m.hasInexact(result)
 	return settle(result, 0)
 }
 

@@ -17,7 +17,7 @@ func (m *machine) comparisons() []gojq.CompilerOption {
 			if err := m.checkOrder(args[0], args[1], holds); err != nil {
 				return err
 			}
-			return holds(gojq.Compare(args[0], args[1]))
+			return m.unlessStopped(holds(m.compare(args[0], args[1], forOrder)))
 		})
 	}
 	equal := func(name string, want bool) gojq.CompilerOption {
@@ -38,7 +38,7 @@ func (m *machine) equal(l, r any, want bool) any {
 	if err := m.compared(l, r); err != nil {
 		return err
 	}
-	return (gojq.Compare(l, r) == 0) == want
+	return m.unlessStopped(m.equals(l, r) == want)
 }
 
 // compared pays for the comparison of two values.

@@ -67,6 +67,9 @@ func (m *machine) functions() []gojq.CompilerOption {
 	all = append(all, m.comparisons()...)
 	all = append(all, m.arithmetic()...)
 	all = append(all, m.decimalFunctions()...)
+	if m.exact {
+		all = append(all, m.exactOptions()...)
+	}
 	all = append(all, m.updates()...)
 	all = append(all, m.matches()...)
 	add("__plain", 2, 2, func(_ any, args []any) any { return m.plain(args[0], args[1]) })

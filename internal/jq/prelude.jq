@@ -98,3 +98,29 @@ def __sub($re; str; $flags):
 def __sub($re; str): __sub($re; str; null);
 def __gsub($re; str; $flags): __sub($re; str; $flags + "g");
 def __gsub($re; str): __sub($re; str; "g");
+
+# These replace functions in exact programs (exactfuncs.go). Where the input has the wrong type,
+# gojq's own function words the error.
+def __exact_tonumber: __numeral | . as $text | tonumber | __reread($text);
+def __exact_abs: __unsigned | abs;
+def __exact_length: __unsigned | length;
+def __exact_range($to): __steps(0; $to; 1);
+def __exact_join(s): __written | __join(s);
+def __exact_sort: __ordered | if type == "array" then __sorted("sort"; .) else sort end;
+def __exact_unique: __ordered | if type == "array" then __sorted("unique"; .) else unique end;
+def __exact_min: __ordered | if type == "array" then __sorted("min"; .) else min end;
+def __exact_max: __ordered | if type == "array" then __sorted("max"; .) else max end;
+def __by($name; f): __map([f]) as $k | __ordered($k) | __sorted($name; $k);
+def __exact_sort_by(f): if type == "array" then __by("sort_by"; f) else __sort_by(f) end;
+def __exact_group_by(f): if type == "array" then __by("group_by"; f) else __group_by(f) end;
+def __exact_unique_by(f): if type == "array" then __by("unique_by"; f) else __unique_by(f) end;
+def __exact_min_by(f): if type == "array" then __by("min_by"; f) else __min_by(f) end;
+def __exact_max_by(f): if type == "array" then __by("max_by"; f) else __max_by(f) end;
+def __exact_bsearch(x): x as $x | __product($x) | if type == "array" then __bisect($x) else bsearch($x) end;
+def __exact_contains(x): x as $x | __product($x) | if type == ($x | type) then __holds($x) else contains($x) end;
+def __exact_inside(x): . as $v | x | __exact_contains($v);
+def __exact_indices(x): x as $x | __product($x) | if type == "array" then __positions($x) else indices($x) end;
+def __exact_index(x): if type == "array" then __exact_indices(x)[0] else __index(x) end;
+def __exact_rindex(x): if type == "array" then __exact_indices(x)[-1] else __rindex(x) end;
+def __exact_strftime(f): f as $f | ($f | __format) as $f | __format_time($f);
+def __exact_strptime(f): __strptime(f) | __decimal_seconds;

@@ -37,9 +37,10 @@ type compiled struct {
 	shortcut  shortcut          // nil if it has none
 	fragments []fragment        // of the shortcut
 	decimal   bool
-	exact     bool // see Program.Exact
-	computes  bool // its results may depend on exact
-	splits    bool // it divides by what may be a string
+	exact     bool            // see Program.Exact
+	computes  bool            // its results may depend on exact
+	converted map[string]bool // the fields that it, or another rule, converts; see Among
+	splits    bool            // it divides by what may be a string
 	notes     []string
 }
 
@@ -86,17 +87,17 @@ func compile(c compiled) (*Program, error) {
 		}
 		return nil, p.invalid(err)
 	}
-	p.shortcut, p.fragments = shorten(query, variables, p.decimal)
+	p.shortcut, p.fragments = shorten(query, variables, p.decimal, p.exact)
 	p.reach = map[string]*Reach{}
 	for _, name := range variables {
 		p.reach[name] = &Reach{}
 	}
-	r := rewriter{decimal: p.decimal, uses: map[string]bool{}, reach: p.reach}
+	r := rewriter{decimal: p.decimal, exact: p.exact, conversions: newConversions(), uses: map[string]bool{}, reach: p.reach}
 	if err := r.program(query); err != nil {
 		return nil, p.invalid(err)
 	}
 	p.query, p.uses, p.notes, p.splits = query, r.uses, r.notes, r.splits
-	p.computes = r.computes
+	p.computes, p.converted = r.computes, r.conversions.fields
 	m, err := newMachine(p)
 	if err != nil {
 		return nil, p.invalid(err)

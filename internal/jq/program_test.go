@@ -49,7 +49,7 @@ func TestRun(t *testing.T) {
 		{`.total = ($event.data.item.price | tonumber)`, `{}`, `{"total":100.10}`},
 		{`del(.a, .b[0], .b[0:2])`, `{"a":1,"b":[1,2,3]}`, `{"b":[3]}`},
 		{`nan`, `1`, `null`},
-		{`$event.time[:19] + "Z" | fromdate`, `1`, `1772375527`}, // as docs/reference/folds.md has it
+		{`$event.time | fromdate`, `1`, `1772375527.652115`},
 	} {
 		got, err := run(t, c.expression, c.input, `{"time":"2026-03-01T14:32:07.652115Z","data":{"item":{"price":100.10}}}`)
 		if err != nil || got != c.want {
@@ -160,11 +160,12 @@ func TestFails(t *testing.T) {
 // TestLikeLibrary compares what rewritten expressions compute with what gojq
 // computes from them as they stand.
 func TestLikeLibrary(t *testing.T) {
-	likeLibrary(t, firn.BinaryNumbers)
-	likeLibrary(t, firn.DecimalNumbers, "0.1 + 0.2", "range(0; 1; 0.3)")
+	likeLibrary(t, firn.BinaryNumbers, false)
+	likeLibrary(t, firn.DecimalNumbers, false, "0.1 + 0.2", "range(0; 1; 0.3)")
+	likeLibrary(t, firn.DecimalNumbers, true, "0.1 + 0.2", "range(0; 1; 0.3)", "1e1000")
 }
 
-func likeLibrary(t *testing.T, numbers firn.Numbers, except ...string) {
+func likeLibrary(t *testing.T, numbers firn.Numbers, exact bool, except ...string) {
 	text, err := os.ReadFile("testdata/like-library.txt")
 	if err != nil {
 		t.Fatal(err)
@@ -182,6 +183,9 @@ func likeLibrary(t *testing.T, numbers firn.Numbers, except ...string) {
 			p, err := jq.CompileWith(numbers, "["+expression+"]", "$event")
 			if err != nil {
 				return nil, err
+			}
+			if exact {
+				p = p.Exact()
 			}
 			v, err := p.Run(context.Background(), decode(t, input), decode(t, `{"data":{"n":1.50}}`))
 			if err == nil && !reflect.DeepEqual(v, decode(t, string(jq.Encode(v)))) {

@@ -23,17 +23,19 @@ import (
 // What pays returns its input itself, which gojq's paths let pass: path(.[]),
 // .[] |= f and del(.[]) still work.
 type rewriter struct {
-	prelude  bool     // rewriting the prelude, which may call anything
-	decimal  bool     // the program has decimal numbers
-	notes    []string // see Program.Notes
-	splits   bool     // see compiled
-	computes bool     // see compiled
-	scope    []string
-	uses     map[string]bool // names of variables, and of functions with __, by name/arity
-	parts    int             // of the function being rewritten, without those within it
-	depth    int
-	reach    map[string]*Reach // of the program's variables
-	inPath   bool              // the part being rewritten may be evaluated as a path
+	prelude     bool // rewriting the prelude, which may call anything
+	decimal     bool // the program has decimal numbers
+	exact       bool // see Program.Exact
+	conversions conversions
+	notes       []string // see Program.Notes
+	splits      bool     // see compiled
+	computes    bool     // see compiled
+	scope       []string
+	uses        map[string]bool // names of variables, and of functions with __, by name/arity
+	parts       int             // of the function being rewritten, without those within it
+	depth       int
+	reach       map[string]*Reach // of the program's variables
+	inPath      bool              // the part being rewritten may be evaluated as a path
 }
 
 //go:embed prelude.jq
@@ -112,6 +114,9 @@ func (r *rewriter) query(q *gojq.Query) error {
 	if q.Term != nil {
 		return r.term(&q.Term)
 	}
+	if r.exact {
+		r.conversions.look(q, r.reach)
+	}
 	if name, ok := operators[q.Op]; ok {
 		return r.operator(q, name)
 	}
@@ -147,6 +152,10 @@ func (r *rewriter) operator(q *gojq.Query, name string) error {
 	if q.Op == gojq.OpDiv || q.Op == gojq.OpUpdateDiv {
 		r.splits = r.splits || !isBare(q.Right, gojq.TermTypeNumber)
 	}
+	if q.Op == gojq.OpAdd && cutsOffset(q.Left, q.Right) {
+		r.note("`[:19] + \"Z\"` drops the offset of a time such as 2026-03-01T14:32:07+01:00; with decimal numbers, from cluster version 6 on, fromdate and comparisons take the whole time")
+	}
+	spells := r.exact && q.Op == gojq.OpAdd && spellsOut(q.Left, q.Right)
 	restore := r.path(r.inPath || takesPath[name])
 	left, err := r.closure(q.Left)
 	restore()
@@ -158,7 +167,7 @@ func (r *rewriter) operator(q *gojq.Query, name string) error {
 		return err
 	}
 	if name == "" {
-		q.Op, q.Left, q.Right = gojq.OpPipe, r.arithmetic(q.Op, left, right), r.call(shallow)
+		q.Op, q.Left, q.Right = gojq.OpPipe, r.arithmetic(q.Op, left, right, spells), r.call(shallow)
 		return nil
 	}
 	q.Term, q.Left, q.Right, q.Op = r.call(name, left, right).Term, nil, nil, 0
@@ -166,8 +175,10 @@ func (r *rewriter) operator(q *gojq.Query, name string) error {
 }
 
 // arithmetic returns left + right, or left % right.
-func (r *rewriter) arithmetic(op gojq.Operator, left, right *gojq.Query) *gojq.Query {
+func (r *rewriter) arithmetic(op gojq.Operator, left, right *gojq.Query, spells bool) *gojq.Query {
 	switch {
+	case spells:
+		return r.call("__spell", left, right)
 	case op == gojq.OpMod:
 		return r.call("__modulo", left, right)
 	case r.prelude: // it adds only integers, and text that is meant as text
@@ -192,6 +203,10 @@ func (r *rewriter) call(name string, args ...*gojq.Query) *gojq.Query {
 
 func pipe(left, right *gojq.Query) *gojq.Query {
 	return &gojq.Query{Op: gojq.OpPipe, Left: left, Right: right}
+}
+
+func literal(text string) *gojq.Query {
+	return &gojq.Query{Term: &gojq.Term{Type: gojq.TermTypeString, Str: &gojq.String{Str: text}}}
 }
 
 func term(q *gojq.Query) *gojq.Term { return &gojq.Term{Type: gojq.TermTypeQuery, Query: q} }
@@ -219,6 +234,9 @@ func (r *rewriter) entered(body *gojq.Query, parts int) *gojq.Query {
 func (r *rewriter) def(def *gojq.FuncDef) error {
 	if !r.prelude && strings.HasPrefix(def.Name, "_") {
 		return fmt.Errorf("the function %s: names that begin with _ are the library's", def.Name)
+	}
+	if r.exact {
+		r.conversions.define(def)
 	}
 	defer r.path(true)()                                          // it may be called in one
 	r.scope = append(r.scope, signature(def.Name, len(def.Args))) // it may call itself

@@ -60,9 +60,17 @@ func (r *rewriter) bare(t **gojq.Term) error {
 		if len(e.Number) > NumberBytes {
 			return fmt.Errorf("a number of %d bytes; at most %d are allowed", len(e.Number), NumberBytes)
 		}
+		if r.exact && isLongLiteral(e.Number) {
+			*t = r.call("__reread", literal(e.Number)).Term
+		}
 	case gojq.TermTypeUnary:
 		r.computes = r.computes || e.Unary.Term.Type != gojq.TermTypeNumber
-		return r.term(&e.Unary.Term)
+		if err := r.term(&e.Unary.Term); err != nil {
+			return err
+		}
+		if r.exact && e.Unary.Op == gojq.OpSub && e.Unary.Term.Type != gojq.TermTypeNumber {
+			*t = term(pipe(&gojq.Query{Term: e.Unary.Term}, r.call("__negate")))
+		}
 	case gojq.TermTypeFormat, gojq.TermTypeString:
 		return r.text(t)
 	case gojq.TermTypeIf:
@@ -202,6 +210,9 @@ func (r *rewriter) text(t **gojq.Term) error {
 
 // paid is a function that is called on its input once that is paid for.
 func (r *rewriter) paid(how string, f *gojq.Func) *gojq.Term {
+	if r.exact && how == deep && f.Name != "flatten" { // the others make text
+		how = "__written"
+	}
 	return term(pipe(r.call(how), &gojq.Query{Term: &gojq.Term{Type: gojq.TermTypeFunc, Func: f}}))
 }
 
@@ -252,6 +263,10 @@ func (r *rewriter) function(t **gojq.Term) (err error) {
 		return fmt.Errorf("%s is off: %s", f.Name, off[f.Name])
 	case !known:
 		return fmt.Errorf("there is no function %s with %d arguments", f.Name, len(f.Args))
+	case r.exact && slices.Contains(exactFunctions, called):
+		*t = r.call(exactPrefix+f.Name, f.Args...).Term
+	case r.exact && slices.Contains(mathFunctions, f.Name):
+		*t = r.call("__math", append([]*gojq.Query{literal(f.Name)}, f.Args...)...).Term
 	case how == elsewhere:
 		name := "__" + strings.ToLower(f.Name)
 		r.uses[signature(name, len(f.Args))] = true

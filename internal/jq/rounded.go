@@ -25,7 +25,7 @@ type roundedKey struct{}
 
 // WithRounded returns a context under which [Program.Run] calls report with each number
 // in its result that was computed and, as a float64, is most likely not what the digits
-// say: 0.1 + 0.2 is 0.30000000000000004.
+// say: 0.1 + 0.2 is 0.30000000000000004. For an exact program these are the inexact numbers, such as 10 / 3.
 func WithRounded(ctx context.Context, report func(number string)) context.Context {
 	return context.WithValue(ctx, roundedKey{}, report)
 }

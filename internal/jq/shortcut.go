@@ -27,6 +27,7 @@ const partSteps = 200
 // shortener makes the shortcut for an expression that has not been rewritten yet.
 type shortener struct {
 	decimal   bool
+	exact     bool
 	variables []string        // the program's, and then those that "as" has bound
 	defs      []*gojq.FuncDef // those at the program's start that are in scope
 	defsText  string          // of all those
@@ -48,11 +49,11 @@ const (
 )
 
 // shorten returns the shortcut for an expression, or nil if it has none.
-func shorten(q *gojq.Query, variables []string, decimal bool) (shortcut, []fragment) {
+func shorten(q *gojq.Query, variables []string, decimal, exact bool) (shortcut, []fragment) {
 	if len(q.FuncDefs) > 0 && !decimal { // see pipe
 		return nil, nil
 	}
-	s := shortener{decimal: decimal, variables: variables, defs: q.FuncDefs, parts: 1 + len(q.FuncDefs)}
+	s := shortener{decimal: decimal, exact: exact, variables: variables, defs: q.FuncDefs, parts: 1 + len(q.FuncDefs)}
 	s.defsText = fmt.Sprint(q.FuncDefs)
 	run := s.operator(q, mayEdit)
 	if s.failed {
@@ -121,6 +122,9 @@ func (s *shortener) operator(q *gojq.Query, a access) shortcut {
 	case gojq.OpAdd, gojq.OpMul:
 		if a == mayEdit && isBare(q.Left, gojq.TermTypeIdentity) {
 			return s.extension(q)
+		}
+		if s.exact && q.Op == gojq.OpAdd && spellsOut(q.Left, q.Right) {
+			return combined(s.value(q.Left), s.value(q.Right), func(m *machine, l, r any) (any, bool) { return m.paidFor(m.spell(l, r)) })
 		}
 	}
 	if op := operations[q.Op]; op != nil {
@@ -191,6 +195,9 @@ func (s *shortener) term(t *gojq.Term, a access) shortcut {
 	case gojq.TermTypeTrue, gojq.TermTypeFalse:
 		return fixed(t.Type == gojq.TermTypeTrue)
 	case gojq.TermTypeNumber:
+		if text := t.Number; s.exact && isLongLiteral(text) {
+			return func(m *machine, _ any, _ []any) (any, bool) { return m.parse(text), true }
+		}
 		if n, ok := computedNumber(t.Number); ok {
 			return fixed(n)
 		}

@@ -64,15 +64,20 @@ type tally struct{ shortcuts, parts int }
 // compareWithLibrary holds that a program gives the same result or error with its shortcut and
 // with only its reach of $v, as gojq does with all of $v, and that the shortcut pays no less.
 func (n *tally) compareWithLibrary(t *testing.T, expression, input, variable string) {
-	n.compareWith(t, firn.DecimalNumbers, expression, input, variable)
-	new(tally).compareWith(t, firn.BinaryNumbers, expression, input, variable)
+	if p, err := CompileWith(firn.DecimalNumbers, expression, "$v"); err == nil {
+		n.compareWith(t, p, input, variable)
+		new(tally).compareWith(t, p.Exact(), input, variable)
+	}
+	if p, err := CompileWith(firn.BinaryNumbers, expression, "$v"); err == nil {
+		new(tally).compareWith(t, p, input, variable)
+	}
 }
 
-func (n *tally) compareWith(t *testing.T, numbers firn.Numbers, expression, input, variable string) {
-	p, err := CompileWith(numbers, expression, "$v")
+func (n *tally) compareWith(t *testing.T, p *Program, input, variable string) {
+	expression := p.String()
 	in, inErr := decodeSlowly([]byte(input))
 	all, allErr := decodeSlowly([]byte(variable))
-	if err != nil || inErr != nil || allErr != nil {
+	if inErr != nil || allErr != nil {
 		return
 	}
 	if !reflect.DeepEqual(forced(lazily(variable, p.Reach("$v"), all)), all) {
@@ -84,7 +89,7 @@ func (n *tally) compareWith(t *testing.T, numbers firn.Numbers, expression, inpu
 		clear(m.patterns) // so that each run pays for compiling them
 		var rounded int
 		result, err := m.run(WithRounded(t.Context(), func(string) { rounded++ }), in, []any{v}, (*machine).settled)
-		return fmt.Sprintf("%#v, %v, %d rounded", result, err, rounded), StepsMax - m.steps
+		return fmt.Sprintf("%#v, %v, %d rounded, %t", result, err, rounded, err == nil && m.rounded), StepsMax - m.steps
 	}
 	want, wantSteps := run(nil, all)
 	got, steps := run(p.shortcut, lazily(variable, p.Reach("$v"), all))

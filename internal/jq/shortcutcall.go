@@ -42,10 +42,10 @@ func (s *shortener) call(f *gojq.Func, a access) shortcut {
 		return toNumber
 	case "round/0":
 		if s.decimal {
-			return func(_ *machine, v any, _ []any) (any, bool) { return succeeded(round(forced(v), nil)) }
+			return func(m *machine, v any, _ []any) (any, bool) { return succeeded(m.round(forced(v), nil)) }
 		}
 	case "round/1":
-		return combined(force, s.value(f.Args[0]), func(_ *machine, v, places any) (any, bool) { return succeeded(round(v, []any{places})) })
+		return combined(force, s.value(f.Args[0]), func(m *machine, v, places any) (any, bool) { return succeeded(m.round(v, []any{places})) })
 	case "del/1":
 		return s.deletion(commaList(f.Args[0]), a)
 	}
@@ -122,10 +122,19 @@ func toNumber(m *machine, v any, _ []any) (any, bool) {
 		return v, true
 	case string:
 		if isAmount(v) && m.checkConverted(v) == nil {
-			return computedNumber(text)
+			return m.computedNumber(text)
 		}
 	}
 	return nil, false
+}
+
+// computedNumber leaves a number to gojq that is not valid, or too large for a float64.
+func (m *machine) computedNumber(text string) (any, bool) {
+	n, ok := computedNumber(text)
+	if f, isFloat := n.(float64); ok && isFloat && m.exact && !textFitsFloat(text, f) {
+		return m.parse(text), true
+	}
+	return n, ok
 }
 
 // isOptionalNumber reports whether a term is "tonumber?".

@@ -27,10 +27,11 @@ func truthy(v any) bool { return v != nil && v != false }
 
 func comparison(holds func(int) bool) operation {
 	return func(m *machine, l, r any) (any, bool) {
-		if m.compared(l, r) != nil || misordered(l, r, holds) {
+		if m.compared(l, r) != nil || m.misordered(l, r, holds) {
 			return nil, false
 		}
-		return holds(gojq.Compare(l, r)), true
+		m.reportTimes(l, r, holds)
+		return holds(m.compare(l, r, forOrder)), m.stopped == nil
 	}
 }
 
@@ -167,7 +168,7 @@ func interpolated(parts []shortcut) shortcut {
 		text := make([]byte, 0, 64)
 		for _, part := range parts {
 			v, ok := part(m, input, values)
-			if !ok || m.deep(v) != nil {
+			if !ok || m.written(v) != nil {
 				return nil, false
 			}
 			if text = append(text, AsText(v)...); m.text(len(text)) != nil {
@@ -236,7 +237,9 @@ func (m *machine) plus(l, r any) (any, bool) {
 	if r != nil {
 		return m.paidFor(m.add(l, r, false))
 	}
-	if text, ok := l.(json.Number); ok { // gojq computes with it all the same, so 1.50 becomes 1.5
+	if text, ok := l.(json.Number); ok && m.exact {
+		return m.paidFor(m.normalized(text))
+	} else if ok { // gojq computes with it all the same, so 1.50 becomes 1.5
 		return computedNumber(string(text))
 	}
 	return m.paidFor(l)

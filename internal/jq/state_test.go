@@ -34,9 +34,9 @@ var ruleGrammar = map[rune][]string{
 		"(X | tonumber?)", "(K | tonumber)", "(K + K)", "(K < K)", "((K + K) | tonumber)", "(X).a", "(X)?", "(try X catch .)", "first(X, X)", ".l[]", "[.l[]?]",
 		"keys", "reduce (1, 2) as $i (X; X)", `(K | test("a"))`, "(def g: X; g)",
 	},
-	'N': {"1", "0", "0.1", "1.50", "1e18", "$v.n", ".n", "(N + N)", "(N * N)", "(N / 3)", "(-N)", "(N | round(1))", "(N | round)", "(N | floor)", "(0.0 * -1)", "1e-7", "nan", "4611686018427387904"},
+	'N': {"1", "0", "0.1", "1.50", "1e18", "$v.n", ".n", "(N + N)", "(N * N)", "(N / 3)", "(-N)", "(N | round(1))", "(N | round)", "(N | floor)", "(0.0 * -1)", "1e-7", "nan", "4611686018427387904", "(1 / 7)", "1.000000000000000001", "(N | sqrt)", "(N - N)"},
 	'P': {".a", ".a", ".b", ".n", ".m.a", ".m[K]", ".[K]", ".m.m.a", ".m", ".l", ".a.b", ".long_name_1", ".long_name_2", ".long_nam"},
-	'K': {`"a"`, `"b"`, `"m"`, `""`, `"a\u0000"`, `"10"`, `"9.50"`, `"+07"`, `".5e1"`, `"-0"`, `"ü\n"`, "\"\x7f\"", `("/w==" | @base64d)`},
+	'K': {`"a"`, `"b"`, `"m"`, `""`, `"a\u0000"`, `"10"`, `"9.50"`, `"+07"`, `".5e1"`, `"-0"`, `"10."`, `"2026-03-01"`, `"2026-03-01T00:30:00+01:00"`, `"ü\n"`, "\"\x7f\"", `("/w==" | @base64d)`},
 	'D': {`{"a":V,"n":2.50}`, `{"m":{"a":V,"c":null},"n":3}`, `{"m":1,"\u006d":{"b":V}}`, ` { "b" : V , "long_name_2":V}`, `{"l":[V],"m":{},"n":-0}`, "V"},
 }
 
@@ -92,19 +92,20 @@ func (w *twinStates) run(p *Program, event string, withReports bool) {
 		return
 	}
 	w.history += fmt.Sprintf("\n%.500s  with %.200s%s", p, event, p.Variant())
-	ctx, reports := w.Context(), []string{}
+	var rounded bool
+	ctx, reports := WithRounding(w.Context(), &rounded), []string{}
 	if withReports {
 		report := func(text string) { reports = append(reports, text) }
 		ctx = WithDoubts(WithRounded(ctx, report), report)
 	}
 	m, _ := newMachine(p) // Compile has made one before
 	outcome := func(s shortcut, run func(*Program) error) (string, int) {
-		m.shortcut, reports = s, nil
+		m.shortcut, reports, rounded = s, nil, false
 		single := &Program{compiled: p.compiled}
 		single.machines.New = func() any { return m }
 		err := run(single)
 		slices.Sort(reports)
-		return fmt.Sprint(err, reports), StepsMax - m.steps
+		return fmt.Sprint(err, reports, rounded), StepsMax - m.steps
 	}
 	want, wantSteps := outcome(nil, func(p *Program) error {
 		result, err := p.Run(ctx, w.want, all)
@@ -174,6 +175,9 @@ func TestStateIsLikeTheInterpreter(t *testing.T) {
 			p, err := CompileWith([]firn.Numbers{firn.DecimalNumbers, firn.BinaryNumbers}[seed%2], g.rule(), "$v")
 			if err != nil || w.state.Size() > 5000 {
 				continue
+			}
+			if seed%8 > 0 {
+				p = p.Exact()
 			}
 			if seed%3 > 0 {
 				p = p.ForColumns(Columns{"a": firn.TextColumn, "n": firn.DecimalColumn}, seed%3 == 1)

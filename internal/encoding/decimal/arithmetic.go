@@ -3,6 +3,7 @@ package decimal
 import (
 	"math"
 	"math/big"
+	"math/bits"
 	"strconv"
 	"strings"
 )
@@ -63,6 +64,34 @@ func Div(a, b float64) float64 {
 	exponent := min(x.Exponent, y.Exponent)
 	quotient, _ := new(big.Rat).SetFrac(x.bigUnits(exponent), y.bigUnits(exponent)).Float64()
 	return quotient
+}
+
+// Quo is like Div for a b that is not zero. The quotient is Rounded only if it never ends, and Binary
+// if it ends after more than Digits digits.
+func Quo(a, b float64) (float64, Precision) {
+	x, y, ok := operands(a, b)
+	if !ok {
+		return a / b, Binary
+	}
+	quotient, divisor := Div(a, b), y.Units>>bits.TrailingZeros64(uint64(y.Units))
+	for divisor%5 == 0 {
+		divisor /= 5
+	}
+	if x.Units%divisor != 0 {
+		return quotient, Rounded
+	}
+	if product, precision := Mul(quotient, b); precision != Exact || product != a {
+		return quotient, Binary
+	}
+	return quotient, Exact
+}
+
+// Rem is like Mod for a b that is not zero.
+func Rem(a, b float64) (float64, Precision) {
+	if _, _, ok := operands(a, b); !ok {
+		return math.Mod(a, b), Binary
+	}
+	return Mod(a, b), Exact
 }
 
 // Mod returns the remainder of a ÷ b, with the sign of a. That of decimals is always exact.

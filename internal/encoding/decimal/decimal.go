@@ -7,7 +7,7 @@
 //
 // If only the result is longer, it is the nearest float64. If an operand is, arithmetic is binary.
 //
-// Text would keep any digit, but SQLite and jq would then compare it with numbers, wrongly.
+// A [Long] keeps any digit, but SQLite and gojq cannot compare it. Rules use it for what is longer.
 //
 // Snapshots of folds depend on these results. They are the same on every processor, and must
 // never change.

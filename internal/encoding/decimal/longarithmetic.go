@@ -1,0 +1,105 @@
+package decimal
+
+import "math/big"
+
+// The cost of each operation depends on the digits of its operands, and not on their exponents.
+
+// Add returns x + y, rounded to LongDigits.
+func (x Long) Add(y Long) (_ Long, exact bool) {
+	if x.digits == "" || y.digits != "" && x.cmpSize(y) < 0 {
+		x, y = y, x
+	}
+	// Of a number that is far below all digits of the sum, only the sign can matter.
+	if lowest := min(x.exponent, x.Magnitude()-LongDigits) - 3; y.digits != "" && y.Magnitude() < lowest {
+		y = Long{y.negative, "1", lowest}
+	}
+	return x.plus(y).limited()
+}
+
+// Sub returns x - y, rounded to LongDigits.
+func (x Long) Sub(y Long) (_ Long, exact bool) {
+	y.negative = y.Sign() > 0
+	return x.Add(y)
+}
+
+// plus adds digit by digit, which takes less time than math/big needs to read the operands.
+func (x Long) plus(y Long) Long {
+	switch {
+	case x.digits == "":
+		return y
+	case y.digits == "":
+		return x
+	case x.cmpSize(y) < 0:
+		x, y = y, x
+	}
+	sign := x.Sign() * y.Sign()
+	exponent := min(x.exponent, y.exponent)
+	sum, carry := make([]byte, x.Magnitude()+1-exponent), 0
+	for i := range sum {
+		power := exponent + int64(i)
+		digit := x.digit(power) + sign*y.digit(power) + carry + 10
+		sum[len(sum)-1-i], carry = '0'+byte(digit%10), digit/10-1
+	}
+	return newLong(x.negative, string(sum), exponent)
+}
+
+// digit returns the digit that counts 10^power.
+func (x Long) digit(power int64) int {
+	if i := x.Magnitude() - 1 - power; 0 <= i && i < int64(len(x.digits)) {
+		return int(x.digits[i] - '0')
+	}
+	return 0
+}
+
+// Mul returns x × y, rounded to LongDigits.
+func (x Long) Mul(y Long) (_ Long, exact bool) { return x.times(y).limited() }
+
+func (x Long) times(y Long) Long {
+	product := x.units()
+	return newLong(x.negative != y.negative, product.Mul(product, y.units()).String(), x.exponent+y.exponent)
+}
+
+// CmpQuotients returns the sign of a÷b - c÷d. Neither b nor d is zero.
+func CmpQuotients(a, b, c, d Long) int { return a.times(d).Cmp(c.times(b)) * b.Sign() * d.Sign() }
+
+// Quo returns x ÷ y for a y that is not zero. A quotient that is not exact within LongDigits has more
+// than the given number of digits, and rounds to that many as the true one does.
+func (x Long) Quo(y Long, digits int) (_ Long, exact bool) {
+	dividend, divisor := x.units(), y.units()
+	// A quotient that ends has no more places than the divisor has factors 2 or 5.
+	places := int64(max(divisor.BitLen(), digits+1+len(y.digits)-len(x.digits)))
+	quotient, rest := dividend.QuoRem(dividend.Mul(dividend, powerOfTen(places, nil)), divisor, new(big.Int))
+	last := "0"
+	if rest.Sign() != 0 {
+		last = "1"
+	}
+	q := newLong(x.negative != y.negative, quotient.String()+last, x.exponent-y.exponent-places-1)
+	if rest.Sign() != 0 || len(q.digits) > LongDigits {
+		return q, false
+	}
+	return q.limited()
+}
+
+// Mod returns the remainder of x ÷ y for a y that is not zero. It has the sign of x.
+func (x Long) Mod(y Long) (_ Long, exact bool) {
+	if x.digits == "" || x.cmpSize(y) < 0 {
+		return x.limited()
+	}
+	rest, divisor := x.units(), y.units()
+	if x.exponent < y.exponent {
+		divisor.Mul(divisor, powerOfTen(y.exponent-x.exponent, nil))
+	} else {
+		rest.Mul(rest, powerOfTen(x.exponent-y.exponent, divisor))
+	}
+	return newLong(x.negative, rest.Rem(rest, divisor).String(), min(x.exponent, y.exponent)).limited()
+}
+
+func (x Long) units() *big.Int {
+	units, _ := new(big.Int).SetString("0"+x.digits, 10) // they are digits
+	return units
+}
+
+// powerOfTen returns 10^n, modulo m unless that is nil.
+func powerOfTen(n int64, m *big.Int) *big.Int {
+	return new(big.Int).Exp(big.NewInt(10), big.NewInt(n), m)
+}

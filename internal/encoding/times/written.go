@@ -1,0 +1,58 @@
+package times
+
+import (
+	"strings"
+	"time"
+)
+
+// Written is what a timestamp says without a time zone database, so it is the same on every host.
+// The results of rules depend on which texts are one.
+type Written struct {
+	Wall      time.Time // the date and the time of day, as if in UTC
+	Offset    time.Duration
+	HasClock  bool
+	HasOffset bool
+	ZoneName  string // of a timestamp that has a name instead of an offset
+}
+
+// Instant takes a timestamp without an offset to be in UTC.
+func (w Written) Instant() time.Time { return w.Wall.Add(-w.Offset) }
+
+// MayBeWritten is false for most texts that [ScanWritten] refuses, and is much faster.
+func MayBeWritten(text string) bool {
+	const bytesMax = 100
+	if len(text) < len(time.DateOnly) || len(text) > bytesMax {
+		return false
+	}
+	if text[4] == '-' && text[7] == '-' || text[8] == 'T' && isDigit(text[7]) {
+		return true
+	}
+	colon := strings.LastIndexByte(text, ':')
+	return colon > len("2006/1/2") && isDigit(text[colon-1])
+}
+
+// ScanWritten reads a text that may be anything. It accepts a date like 2026-03-01, and the
+// timestamps that have a time of day. So the version 2026.3.1 is not one.
+func ScanWritten(text string) (Written, bool) {
+	if !MayBeWritten(text) {
+		return Written{}, false
+	}
+	f, ok := scanFields(text)
+	isDate := len(text) == len(time.DateOnly) && hasISODate(text)
+	if !ok || !f.hasClock && !isDate {
+		return Written{}, false
+	}
+	wall, err := f.wallTime()
+	w := Written{Wall: wall, HasClock: f.hasClock}
+	if err != nil || f.zone == "" {
+		return w, err == nil
+	}
+	zone, _ := splitZone(f.zone)
+	if w.Offset, w.HasOffset = parseOffset(zone); w.HasOffset {
+		isLogLine := len(zone) == len("Z") && strings.HasPrefix(f.zone[1:], " ") // 2026-03-01T10:00:00Z ERR
+		return w, !isLogLine
+	}
+	w.Offset, w.ZoneName = 0, zone
+	isRegion := mayNameZone(zone) && 'A' <= zone[0] && zone[0] <= 'Z' && strings.Contains(zone, "/")
+	return w, isRegion || winterNames[zone] != ""
+}
