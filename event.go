@@ -76,6 +76,10 @@ type Event struct {
 	// today.
 	TypesBetween []string
 
+	// Rounded says that an upcaster has lost digits while it computed Data. The deliveries of a
+	// consumer group do not have this mark.
+	Rounded bool
+
 	// Fault says why upcasting failed; Type, Schema and Data are then as stored.
 	// It is nil if upcasting succeeded or was not needed.
 	Fault *Error

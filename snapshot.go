@@ -29,6 +29,7 @@ type Snapshot struct {
 	Revision Revision // of the last event that is in the state
 	State    []byte   // the store does not interpret it
 	Partial  bool     // the stream's first events were hidden when the state was made
+	Rounded  bool     // as in [StreamState]
 
 	// ReadAt is [Loaded.Position] of the load with which the state began. If events of the stream
 	// were erased after it, the state may hold their values, and the snapshot is not kept. Only

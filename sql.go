@@ -66,6 +66,7 @@ const (
 	WarnFailedRows    SQLWarningKind = "failed_rows"    // a view lacks rows, because their rules have failed
 	WarnPartialRows   SQLWarningKind = "partial_rows"   // rows of a view lack the beginning of a stream
 	WarnKeylessEvents SQLWarningKind = "keyless_events" // events had a rule, but no key
+	WarnRoundedRows   SQLWarningKind = "rounded_rows"   // rows of a view have lost digits, in a rule or in a column
 	WarnOutdatedView  SQLWarningKind = "outdated_view"  // an earlier release has folded a view's rows, and it is not yet built again
 	WarnFailedUpcast  SQLWarningKind = "failed_upcast"  // events were read as stored, because an upcaster has failed
 	WarnType          SQLWarningKind = "type"           // a value is used as one of another type

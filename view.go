@@ -65,6 +65,7 @@ type View struct {
 	Partial, Keyless uint64 // see [ViewGaps]
 	FirstKeyless     string
 	Outdated         bool
+	Rounded          bool
 
 	// Bytes is what the view takes on this node's disk, with its past, its indexes and a version that
 	// is being built. It is 0 if that is not known: the node or the rows are of an earlier release.
@@ -75,7 +76,7 @@ type View struct {
 
 // Gaps returns what the view lacks.
 func (v *View) Gaps() ViewGaps {
-	return ViewGaps{Failed: v.Failed, Partial: v.Partial, Keyless: v.Keyless, FirstKeyless: v.FirstKeyless, Outdated: v.Outdated}
+	return ViewGaps{Failed: v.Failed, Partial: v.Partial, Keyless: v.Keyless, FirstKeyless: v.FirstKeyless, Outdated: v.Outdated, Rounded: v.Rounded}
 }
 
 // ViewBuild is the progress of a version that is being built.

@@ -11,6 +11,7 @@ type ViewGaps struct {
 	FirstKeyless string // names the first of these for people, as in "loan-1/1 @2 Returned"
 
 	Outdated bool // see [WarnOutdatedView]
+	Rounded  bool // see [WarnRoundedRows]
 }
 
 // Warnings returns a warning for each kind of gap.
@@ -29,6 +30,10 @@ func (g ViewGaps) Warnings(view string) (all []SQLWarning) {
 	if g.Keyless > 0 {
 		warn(WarnKeylessEvents, `the view %s leaves out %s with a rule but no key, first %s; give such events a key, or end the key with "// empty" to skip them`,
 			view, counted(g.Keyless, "event"), g.FirstKeyless)
+	}
+	if g.Rounded {
+		warn(WarnRoundedRows, "the view %s has rounded rows: a rule or an upcaster has lost digits, or a number is too long for its column; the column _rounded says which. "+
+			"If that is meant, round in the rule, as in (.total / 3 | round(2))", view)
 	}
 	if g.Outdated {
 		warn(WarnOutdatedView, "the view %s has the rows and counts of the previous release until this node has built it again; firn view list shows the progress", view)

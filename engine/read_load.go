@@ -25,6 +25,7 @@ type Loading struct {
 	Erased   firn.Position // [Engine.ErasedAt] then
 	Open     bool
 	Partial  bool
+	Outdated bool  // Snapshot is from before command.VersionExactRules, and is used because it stands for hidden events
 	Sight    Sight // of the store when it was read
 }
 
@@ -36,10 +37,20 @@ type Loading struct {
 // Records has every event up to Revision, also those that are truncated meanwhile, or else ends
 // with an error: ErrConflict if one is scavenged or erased before its turn, or ErrTombstoned.
 func (e *Engine) Load(ctx context.Context, q firn.LoadQuery, now time.Time, aliases ...firn.FoldVersion) (Loading, error) {
+	return e.load(ctx, q, now, snapshots.Wanted{Aliases: aliases})
+}
+
+// LoadExact is like Load, for a fold whose states may have changed with command.VersionExactRules. It
+// uses a snapshot from before only if that stands for hidden events.
+func (e *Engine) LoadExact(ctx context.Context, q firn.LoadQuery, now time.Time, aliases ...firn.FoldVersion) (Loading, error) {
+	return e.load(ctx, q, now, snapshots.Wanted{Aliases: aliases, Exact: true})
+}
+
+func (e *Engine) load(ctx context.Context, q firn.LoadQuery, now time.Time, wanted snapshots.Wanted) (Loading, error) {
 	var found Loading
 	tail := &firn.Query{Stream: q.Stream}
 	c, err := e.openCursor(ctx, e.store.State(), tail, failOnChange, func(l *lookup.Reader) (src source, b lookup.Bound, err error) {
-		if found, err = findSnapshot(l, &q, now, aliases); err != nil {
+		if found, err = findSnapshot(l, &q, now, wanted); err != nil {
 			return nil, b, err
 		}
 		found.Sight = Sight{e, l.State, now}
@@ -104,7 +115,7 @@ func (s Sight) removalsOf(stream string) (r removals, err error) {
 }
 
 // findSnapshot returns the result of a load, without its Records.
-func findSnapshot(l *lookup.Reader, q *firn.LoadQuery, now time.Time, aliases []firn.FoldVersion) (found Loading, err error) {
+func findSnapshot(l *lookup.Reader, q *firn.LoadQuery, now time.Time, wanted snapshots.Wanted) (found Loading, err error) {
 	b, err := l.Bound(q.Bound, q.Stream, now)
 	if err != nil {
 		return found, err
@@ -119,9 +130,11 @@ func findSnapshot(l *lookup.Reader, q *firn.LoadQuery, now time.Time, aliases []
 	}
 	found.Begun, found.First, found.Revision = firn.Revision(st.Begun()), firn.Revision(st.First), firn.Revision(st.Next-1)
 	found.Version = q.Version
-	if found.Snapshot, err = snapshots.Newest(l, q, &st, aliases); err != nil {
+	newest, err := snapshots.Newest(l, q, &st, wanted)
+	if err != nil {
 		return found, err
 	}
+	found.Snapshot, found.Outdated = newest.Snapshot, newest.Outdated
 	found.Partial = st.First > st.Begun()
 	if found.Snapshot != nil {
 		found.Partial = found.Snapshot.Partial

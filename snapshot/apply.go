@@ -39,6 +39,7 @@ var errRuleFails = errors.New("its rule is fail")
 // so the cost of an event depends on what it changes, not on the size of the
 // state.
 type treeState struct {
+	roundingMark
 	fold *Declared
 	tree rawjson.Value
 	most int // upper bound for the size of the state, in bytes
@@ -77,6 +78,7 @@ func (s *treeState) apply(e *firn.Event) error {
 		return err
 	}
 	s.tree.Merge(&patch)
+	s.rounded = s.rounded || e.Rounded
 	// Merging adds at most the size of the data and a comma. The state is only
 	// measured if that bound exceeds the limit.
 	if s.most += len(e.Data) + 1; s.most > firn.SnapshotBytesMax {
@@ -96,6 +98,7 @@ func (s *treeState) JSON() ([]byte, error) {
 // valueState is the state of a fold with jq expressions: the value that they
 // compute with.
 type valueState struct {
+	roundingMark
 	fold   *Declared
 	value  jq.State
 	pinned int // bytes of events that value may keep alive; only Step counts them
@@ -116,11 +119,16 @@ func (s *valueState) Apply(ctx context.Context, e *firn.Event) error {
 	return nil
 }
 
-func (s *valueState) apply(ctx context.Context, e *firn.Event, values []any) error {
+func (s *valueState) apply(ctx context.Context, e *firn.Event, values []any) (err error) {
 	if s.value.IsNull() && s.fold.restarts() {
-		return s.applyAfterEnd(ctx, e, values)
+		err = s.applyAfterEnd(ctx, e, values)
+	} else {
+		err = s.fold.applyRule(ctx, &s.value, e, values)
 	}
-	return s.fold.applyRule(ctx, &s.value, e, values)
+	if s.value.Rounded() || e.Rounded && s.fold.HasRule(e) {
+		s.rounded = true
+	}
+	return err
 }
 
 // applyRule leaves the state unchanged if it fails. values is nil, or as for [StepWith].

@@ -17,6 +17,7 @@ type Computed struct {
 	Revision firn.Revision // of the last event that is in the state
 	Events   int           // number of events that were applied after the snapshot
 	Partial  bool          // as in [firn.Loaded]; Compute cannot know it, and leaves it to its caller
+	Rounded  bool          // as in [firn.StreamState]
 
 	// Of the last event; zero if no event was applied, because a snapshot does not
 	// have them.
@@ -60,6 +61,7 @@ func (c Computed) Continue(ctx context.Context, f Fold, events iter.Seq2[firn.Ev
 		c.Empty, c.Revision, c.Position, c.Time = false, e.Revision, e.Position, e.Time
 		c.Events++
 	}
+	c.Rounded = c.Rounded || Rounded(s)
 	c.State, err = s.JSON()
 	return c, err
 }
@@ -70,7 +72,7 @@ func compute(ctx context.Context, f Fold, from *firn.Snapshot, events iter.Seq2[
 	c := Computed{Empty: from == nil}
 	var start []byte
 	if from != nil {
-		c.Revision = from.Revision
+		c.Revision, c.Rounded = from.Revision, from.Rounded
 		if start = from.State; start == nil {
 			start = []byte{} // an empty state in a snapshot is damage; nil would mean the initial state
 		}
@@ -102,6 +104,7 @@ func compute(ctx context.Context, f Fold, from *firn.Snapshot, events iter.Seq2[
 			}
 		}
 	}
+	c.Rounded = c.Rounded || Rounded(s)
 	c.State, err = s.JSON()
 	return c, err
 }

@@ -20,6 +20,7 @@ type Declared struct {
 	rules    map[string]rule
 	rest     rule // the rule for all other types
 	jq       bool // at least one rule is a jq expression
+	exact    bool // see [Declared.Exact]
 	numbers  firn.Numbers
 	embedded bool // in a view, so it has no snapshots
 }
@@ -28,6 +29,8 @@ type Declared struct {
 type rule struct {
 	text    string      // "merge", "ignore", "fail", or a jq expression
 	program *jq.Program // nil if text is "merge", "ignore" or "fail"
+
+	version5 *jq.Program // program as cluster version 5 runs it
 }
 
 // The rules that are not jq expressions.
@@ -95,13 +98,14 @@ func (d *Declared) program(o *jsonline.Object) {
 }
 
 // Version returns a hash of what the fold does. It does not depend on the
-// fold's name.
+// fold's name, and is the same for [Declared.Version5]: a node marks each snapshot
+// with which of the two has computed it.
 func (d *Declared) Version(upcasters []byte) firn.FoldVersion {
 	var o jsonline.Object
 	d.program(&o)
 	runs := ""
 	if d.jq {
-		runs = jq.Version + d.Programs()[0].Variant()
+		runs = jq.Version + d.Version5().Programs()[0].Variant()
 	}
 	return versionOf(fmt.Append(nil, "declared ", rulesVersion), o.Bytes(), []byte(runs), upcasters)
 }

@@ -109,6 +109,7 @@ func (f *goFold[S]) Start(state []byte) (State, error) {
 }
 
 type goState[S any] struct {
+	roundingMark
 	fold  *goFold[S]
 	value S
 }
@@ -122,6 +123,7 @@ func (s *goState[S]) Apply(ctx context.Context, e *firn.Event) (err error) {
 	if err := s.fold.apply(&s.value, e); err != nil {
 		return failed(ctx, s.fold.name, e, err)
 	}
+	s.rounded = s.rounded || e.Rounded
 	return nil
 }
 

@@ -101,10 +101,12 @@ func (d *Declared) parseRules(r *strictyaml.Reader, n *strictyaml.Node, variable
 		case merge, ignore, fail:
 		default:
 			var err error
-			if rule.program, err = jq.CompileWith(d.numbers, rule.text, variables...); err != nil {
+			if rule.version5, err = jq.CompileWith(d.numbers, rule.text, variables...); err != nil {
 				r.Fault(e.Value, "the rule for %s: %v", strictyaml.Clip(e.Key), err)
+			} else {
+				rule.program = rule.version5.Exact()
 			}
-			d.jq = true
+			d.jq, d.exact = true, d.exact || rule.program != rule.version5
 		}
 		switch {
 		case e.Key == otherTypes:
@@ -115,4 +117,9 @@ func (d *Declared) parseRules(r *strictyaml.Reader, n *strictyaml.Node, variable
 			d.rules[e.Key] = rule
 		}
 	}
+	all := d.Programs()
+	*d = *d.withRules(func(r rule) rule {
+		r.program = r.program.Among(all)
+		return r
+	})
 }

@@ -49,9 +49,9 @@ func (p Policy) Due(events, eventBytes, stateBytes int) bool {
 // snapshot that becomes due on the way. So the past also gets snapshots if many
 // events arrive at once. An error of save ends it.
 func (p Policy) Keep(ctx context.Context, f Fold, version firn.FoldVersion, loaded firn.Loaded, save func(firn.Snapshot) error) (Computed, error) {
-	since, bytes, size := 0, 0, 0
+	since, bytes, size, rounded := 0, 0, 0, false
 	if loaded.Snapshot != nil {
-		size = len(loaded.Snapshot.State)
+		size, rounded = len(loaded.Snapshot.State), loaded.Snapshot.Rounded
 	}
 	return compute(ctx, f, loaded.Snapshot, loaded.Events, func(e *firn.Event, s State) error {
 		since, bytes = since+1, bytes+len(e.Data)
@@ -66,6 +66,9 @@ func (p Policy) Keep(ctx context.Context, f Fold, version firn.FoldVersion, load
 			return nil // the state has grown since it was last measured
 		}
 		since, bytes = 0, 0
-		return save(firn.Snapshot{Stream: e.Stream, Fold: f.Name(), Version: version, Revision: e.Revision, State: state, Partial: loaded.Partial, ReadAt: loaded.Position})
+		return save(firn.Snapshot{
+			Stream: e.Stream, Fold: f.Name(), Version: version, Revision: e.Revision, State: state,
+			Partial: loaded.Partial, Rounded: rounded || Rounded(s), ReadAt: loaded.Position,
+		})
 	})
 }

@@ -23,6 +23,7 @@ func (s *valueState) applyAfterEnd(ctx context.Context, e *firn.Event, values []
 	var ended jq.State
 	switch err := s.fold.applyRule(ctx, &ended, e, values); {
 	case err == nil && ended.IsNull():
+		s.value = ended // with its mark
 		return nil
 	case err != nil && !errors.Is(err, firn.ErrProgram): // the state is not the cause
 		return err

@@ -34,18 +34,10 @@ func ParseRulesWith(r *strictyaml.Reader, name string, initial, on *strictyaml.N
 // ForColumns returns the same fold for a view. The types of the columns tell it whether strings of
 // digits are joined on purpose. lenient is for rules that were written for binary numbers.
 func (d *Declared) ForColumns(columns map[string]firn.ColumnType, lenient bool) *Declared {
-	adapted := func(r rule) rule {
-		if r.program != nil {
-			r.program = r.program.ForColumns(columns, lenient)
-		}
+	return d.withRules(func(r rule) rule {
+		r.program, r.version5 = r.program.ForColumns(columns, lenient), r.version5.ForColumns(columns, lenient)
 		return r
-	}
-	view := *d
-	view.rules, view.rest = map[string]rule{}, adapted(d.rest)
-	for typ, r := range d.rules {
-		view.rules[typ] = adapted(r)
-	}
-	return &view
+	})
 }
 
 // Row is the state of a declared fold, for a caller that looks at some of its members after

@@ -15,28 +15,39 @@ import (
 const rulesVersion = 1
 
 // FoldVersion returns the version under which a fold's snapshots of the category's streams are stored.
-// It includes the rules, because other ones lead to other states.
+// It includes the rules, because other ones lead to other states. It is the same for [Registry.Version5],
+// as a fold's own version is.
 func (r *Rules) FoldVersion(own firn.FoldVersion) (v firn.FoldVersion) {
 	if r.Empty() {
 		return own
 	}
-	sum := sha256.Sum256(append(own[:], r.hash[:]...))
+	sum := sha256.Sum256(append(own[:], r.hash5[:]...))
 	copy(v[:], sum[:])
 	return v
 }
 
 func newRules(chains map[string]*chain) *Rules {
 	r := &Rules{chains: chains, before: renamed(chains), taken: taken(chains), leadTo: map[typeVersion]bool{}}
+	for _, c := range chains {
+		for _, l := range c.steps {
+			r.leadTo[l.result()] = true
+		}
+	}
+	r.hash, r.hash5 = r.hashWith(func(o operation) operation { return o }), r.hashWith(operation.inVersion5)
+	return r
+}
+
+func (r *Rules) hashWith(form func(operation) operation) (sum [32]byte) {
 	h := sha256.New()
 	fmt.Fprintf(h, "firn upcasters %d\n", rulesVersion)
 	computes := false
-	for _, typ := range slices.Sorted(maps.Keys(chains)) {
-		for _, l := range chains[typ].steps {
-			r.leadTo[l.result()] = true
+	for _, typ := range slices.Sorted(maps.Keys(r.chains)) {
+		for _, l := range r.chains[typ].steps {
 			fmt.Fprintf(h, "step %q %d %q %d\n", typ, l.from, l.becomes(), l.to)
-			for i := range l.operations {
-				fmt.Fprintf(h, "%s\n", &l.operations[i])
-				computes = computes || l.operations[i].kind == jqOp
+			for _, o := range l.operations {
+				o = form(o)
+				fmt.Fprintf(h, "%s\n", &o)
+				computes = computes || o.kind == jqOp
 			}
 		}
 	}
@@ -46,6 +57,6 @@ func newRules(chains map[string]*chain) *Rules {
 	if computes {
 		fmt.Fprintf(h, "jq %s\n", jq.Version)
 	}
-	h.Sum(r.hash[:0])
-	return r
+	h.Sum(sum[:0])
+	return sum
 }

@@ -36,6 +36,7 @@ type operation struct {
 	conversions []conversion    // convert
 	value       rawjson.Value   // default; must not be changed
 	program     *jq.Program     // jq
+	version5    *jq.Program     // jq: program as cluster version 5 runs it
 	usesEvent   bool            // jq
 }
 

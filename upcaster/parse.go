@@ -201,6 +201,8 @@ func (r *reader) operations(s *step, values map[string]*yaml.Node) {
 			o, err := compileStep(r.numbers, text)
 			if err != nil {
 				r.Fault(n, "%v", err)
+			} else {
+				o.program, o.version5 = o.program.Exact(), o.program
 			}
 			s.operations = append(s.operations, o)
 		}

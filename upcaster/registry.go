@@ -15,6 +15,8 @@ type Registry struct {
 	categories map[string]*Rules // categories that a definition names
 	others     *Rules            // for every other category, and for streams without one
 	tags       []TagRule         // only for Check: a store adds tags once their rules are in force
+
+	definitions []*Definition
 }
 
 // noRules are the rules for system streams.
@@ -52,7 +54,7 @@ func Misfits(definitions ...*Definition) []Misfit {
 }
 
 func combine(definitions []*Definition) (r *Registry, misfits []Misfit) {
-	r = &Registry{categories: map[string]*Rules{"": nil}}
+	r = &Registry{categories: map[string]*Rules{"": nil}, definitions: slices.Clone(definitions)}
 	for _, d := range definitions {
 		r.categories[d.Category] = nil
 		r.tags = append(r.tags, d.Tags...)
@@ -107,7 +109,7 @@ func (r *Registry) Upcast(ctx context.Context, e *firn.Event) (bool, error) {
 		return false, err
 	}
 	e.StoredType, e.TypesBetween = rules.storedName(e.Type, out.Type), rules.namesBetween(e.Type, e.Schema)
-	e.Type, e.Schema, e.Data = out.Type, out.Schema, out.Data
+	e.Type, e.Schema, e.Data, e.Rounded = out.Type, out.Schema, out.Data, e.Rounded || out.Rounded
 	return true, nil
 }
 

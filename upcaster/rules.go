@@ -8,6 +8,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/connect/cloudevents"
 	"github.com/firndb/firn/internal/encoding/rawjson"
+	"github.com/firndb/firn/internal/jq"
 )
 
 // dataBytesMax is the largest size of an event's data after upcasting.
@@ -19,6 +20,7 @@ type Shape struct {
 	Schema      uint32
 	ContentType string // never changes
 	Data        []byte
+	Rounded     bool // see [firn.Event]
 }
 
 // Rules are the steps for one category. They are immutable and safe for
@@ -29,6 +31,8 @@ type Rules struct {
 	before map[string][]string  // by type: the types that a step renames to it
 	leadTo map[typeVersion]bool // the results of the steps
 	taken  map[string]bool      // see storedName
+
+	hash5 [32]byte // of the same steps as cluster version 5 runs them
 }
 
 // Empty reports whether there are no steps.
@@ -67,6 +71,11 @@ func (r *Rules) apply(ctx context.Context, in Shape, stored *firn.Event) (Shape,
 			Reason: fmt.Sprintf("no step begins at this version; the first one begins at version %d", c.first)}
 	}
 	var doc rawjson.Value
+	var rounded *bool
+	if r.Exact() {
+		rounded = new(bool)
+		ctx = jq.WithRounding(ctx, rounded)
+	}
 	for l := c.at(out.Schema); l != nil; l = l.target.at(l.to) {
 		if len(l.operations) > 0 && doc.Kind() == rawjson.None {
 			var err error
@@ -87,6 +96,7 @@ func (r *Rules) apply(ctx context.Context, in Shape, stored *firn.Event) (Shape,
 		}
 		out.Type, out.Schema = l.becomes(), l.to
 	}
+	out.Rounded = in.Rounded || rounded != nil && *rounded
 	if doc.Kind() != rawjson.None {
 		out.Data = doc.Append(make([]byte, 0, len(in.Data)+len(in.Data)/4+32))
 		if len(out.Data) > dataBytesMax {

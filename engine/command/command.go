@@ -121,6 +121,10 @@ const (
 
 	VersionLists = Version6 // a view may have replace, and use $index
 
+	// VersionExactRules: decimal rules keep all digits and compare timestamps as instants, and a
+	// snapshot has the marks Exact and Rounded.
+	VersionExactRules = Version6
+
 	VersionNow = Version6 // the highest that this release supports
 )
 

@@ -14,7 +14,7 @@ import (
 //	fold      uvarint length, bytes
 //	version   16 bytes
 //	revision  uvarint
-//	partial   1 byte: 1 where the stream's beginning was hidden, else 0
+//	marks     1 byte, see [SnapshotMarks]
 //	state     uvarint length, bytes
 //	read at   uvarint, only if above 0; since VersionErasure
 type Snapshot struct {
@@ -26,6 +26,40 @@ type Snapshot struct {
 	Partial  bool
 	State    []byte
 	ReadAt   firn.Position // see [firn.Snapshot]
+
+	Exact, Rounded bool // see [SnapshotMarks]
+}
+
+// SnapshotMarks say how a state was computed. Before VersionExactRules there is only MarkPartial.
+type SnapshotMarks byte
+
+// The marks.
+const (
+	MarkPartial SnapshotMarks = 1 // the stream's beginning was hidden
+	MarkExact   SnapshotMarks = 2 // by rules or upcasters whose results have changed with VersionExactRules
+	MarkRounded SnapshotMarks = 4 // they have lost digits
+
+	allMarks = MarkPartial | MarkExact | MarkRounded
+)
+
+// Has reports whether a mark is set.
+func (m SnapshotMarks) Has(mark SnapshotMarks) bool { return m&mark != 0 }
+
+// Known reports whether this release knows all the marks.
+func (m SnapshotMarks) Known() bool { return m&^allMarks == 0 }
+
+// Marks returns the snapshot's marks.
+func (s *Snapshot) Marks() (marks SnapshotMarks) {
+	if s.Partial {
+		marks |= MarkPartial
+	}
+	if s.Exact {
+		marks |= MarkExact
+	}
+	if s.Rounded {
+		marks |= MarkRounded
+	}
+	return marks
 }
 
 func (*Snapshot) kind() Kind { return KindSnapshot }
@@ -36,11 +70,7 @@ func (s *Snapshot) appendBody(dst []byte) []byte {
 	dst = codec.AppendBytes(dst, s.Fold)
 	dst = append(dst, s.Version[:]...)
 	dst = binary.AppendUvarint(dst, uint64(s.Revision))
-	partial := byte(0)
-	if s.Partial {
-		partial = 1
-	}
-	dst = codec.AppendBytes(append(dst, partial), s.State)
+	dst = codec.AppendBytes(append(dst, byte(s.Marks())), s.State)
 	if s.ReadAt == 0 {
 		return dst
 	}
@@ -53,11 +83,11 @@ func (s *Snapshot) parseBody(r *codec.Reader) {
 	s.Fold = r.Bytes()
 	copy(s.Version[:], r.Take(len(s.Version)))
 	s.Revision = firn.Revision(r.Uvarint())
-	partial := r.Byte()
-	if partial > 1 {
-		r.Fail("partial")
+	marks := SnapshotMarks(r.Byte())
+	if !marks.Known() {
+		r.Fail("marks")
 	}
-	s.Partial = partial == 1
+	s.Partial, s.Exact, s.Rounded = marks.Has(MarkPartial), marks.Has(MarkExact), marks.Has(MarkRounded)
 	if s.State = r.Bytes(); len(r.Rest) > 0 {
 		if s.ReadAt = firn.Position(r.Uvarint()); s.ReadAt == 0 {
 			r.Fail("read at")

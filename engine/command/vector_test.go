@@ -82,6 +82,7 @@ func items() map[string][]command.Item {
 		"scavenge-salted":  {&command.ScavengeAt{Micros: 981_166_245_000_006, Scavenge: command.Scavenge{Actor: []byte("ann"), ID: id}, Salt: firn.ID{1, 15: 2}}},
 		"settle-hidden":    {&command.Settle{Group: []byte("mail"), Created: 7, Step: 301, Through: 1000, Open: []firn.Position{}, Removed: []command.Aside{}, Added: []command.Aside{}, Hidden: 300}},
 		"scavenge-at":      {&command.ScavengeAt{Micros: 981_166_245_000_006, Scavenge: command.Scavenge{Actor: []byte("ann"), ID: id}}},
+		"snapshot-marks":   {&command.Snapshot{Stream: []byte("order-42"), Fold: []byte("cart"), Revision: 7, State: []byte(`{}`), Exact: true, Rounded: true}},
 		"snapshot-read-at": {&command.Snapshot{Stream: []byte("order-42"), Fold: []byte("cart"), Revision: 7, State: []byte(`{}`), ReadAt: 300}},
 		"archive": {
 			&command.Archive{Layer: 300, Term: 7, Replaces: "h/layers/old", Erasures: firn.At(2), Object: command.Object{
@@ -264,6 +265,9 @@ func meaning(item command.Item) []vector.Field {
 			vector.F("version", item.Version), vector.F("revision", item.Revision), vector.F("partial", item.Partial), vector.F("state", item.State)}
 		if item.ReadAt > 0 {
 			fields = append(fields, vector.F("read at", item.ReadAt))
+		}
+		if item.Exact || item.Rounded {
+			fields = append(fields, vector.F("exact", item.Exact), vector.F("rounded", item.Rounded))
 		}
 		return fields
 	case *command.Erase:

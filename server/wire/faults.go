@@ -3,15 +3,17 @@ package wire
 import "github.com/firndb/firn"
 
 // Faults precedes an Events frame if upcasting failed for some of its events, or
-// has renamed some. Those for which it failed come in their stored shape.
+// has renamed or rounded some. Those for which it failed come in their stored shape.
 //
 //	[faults: array of [position uint, kind uint, message str],
-//	 renamed: array of [position uint, stored type str, types between array of str]]
+//	 renamed: array of [position uint, stored type str, types between array of str],
+//	 rounded: array of position uint]
 //
 // An empty last array is left out.
 type Faults struct {
 	Faults  []ShownFault
 	Renamed []Renamed
+	Rounded []firn.Position // see [firn.Event]
 }
 
 // ShownFault says why upcasting failed for one event.
@@ -36,7 +38,7 @@ func (*Faults) Kind() Kind { return KindFaults }
 func (m *Faults) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *Faults) fields(c *codec) {
-	later := c.beginWith(1, oneIf(len(m.Renamed) > 0))
+	later := c.beginWith(1, max(oneIf(len(m.Renamed) > 0), 2*oneIf(len(m.Rounded) > 0)))
 	list(c, &m.Faults, anyNumber, func(f *ShownFault) {
 		later := c.begin(3)
 		c.position(&f.Position)
@@ -46,6 +48,10 @@ func (m *Faults) fields(c *codec) {
 	})
 	if later > 0 {
 		list(c, &m.Renamed, anyNumber, c.renamed)
+		later--
+	}
+	if later > 0 {
+		list(c, &m.Rounded, anyNumber, c.position)
 		later--
 	}
 	c.end(later)

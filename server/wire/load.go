@@ -38,7 +38,7 @@ func (c *codec) foldVersion(v *firn.FoldVersion) {
 //
 //	[version bin of 16 bytes, revision uint, position uint, open bool, partial bool, snapshot or nil]
 //
-//	snapshot = [fold str, revision uint, partial bool, state bin]
+//	snapshot = [fold str, revision uint, partial bool, state bin, rounded bool if it is true]
 type Loaded struct {
 	Version  firn.FoldVersion // the version to save a snapshot of this state with
 	Revision firn.Revision    // the stream's last one, whether visible or not
@@ -60,11 +60,15 @@ func (m *Loaded) fields(c *codec) {
 	c.bool(&m.Open)
 	c.bool(&m.Partial)
 	orNil(c, &m.Snapshot, func(s *firn.Snapshot) {
-		later := c.begin(4)
+		later := c.beginWith(4, oneIf(s.Rounded))
 		c.string(&s.Fold)
 		c.revision(&s.Revision)
 		c.bool(&s.Partial)
 		c.bin(&s.State)
+		if later > 0 {
+			c.bool(&s.Rounded)
+			later--
+		}
 		c.end(later)
 	})
 	c.end(later)

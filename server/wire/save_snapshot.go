@@ -5,7 +5,7 @@ import "github.com/firndb/firn"
 // SaveSnapshot saves a snapshot. The answer is Done.
 //
 //	[stream str, fold str, version bin of 16 bytes, revision uint, partial bool, state bin,
-//	 read at uint, only if not 0]
+//	 read at uint, rounded bool; each only if it or a later one is not zero]
 type SaveSnapshot struct{ Snapshot firn.Snapshot }
 
 func (*SaveSnapshot) Kind() Kind { return KindSaveSnapshot }
@@ -14,7 +14,7 @@ func (m *SaveSnapshot) AppendBody(dst []byte) []byte { return appendFields(dst, 
 
 func (m *SaveSnapshot) fields(c *codec) {
 	s := &m.Snapshot
-	later := c.beginWith(6, oneIf(s.ReadAt != 0))
+	later := c.beginWith(6, max(oneIf(s.ReadAt != 0), 2*oneIf(s.Rounded)))
 	c.string(&s.Stream)
 	c.string(&s.Fold)
 	c.foldVersion(&s.Version)
@@ -23,6 +23,10 @@ func (m *SaveSnapshot) fields(c *codec) {
 	c.bin(&s.State)
 	if later > 0 {
 		c.position(&s.ReadAt)
+		later--
+	}
+	if later > 0 {
+		c.bool(&s.Rounded)
 		later--
 	}
 	c.end(later)

@@ -132,7 +132,7 @@ func (m *SQLAnswer) fields(c *codec) {
 		c.uint(&v.Version)
 		c.uint(&v.Failed)
 		if later > 0 {
-			c.viewGaps(&v.Partial, &v.Keyless, new(string), new(bool))
+			c.viewGaps(&v.Partial, &v.Keyless, new(string), new(bool), new(bool))
 			later--
 		}
 		c.end(later)

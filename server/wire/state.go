@@ -40,7 +40,7 @@ func (c *codec) stateQuery(q *firn.StateQuery) {
 //	[state, warnings: array of str if there are any]
 //
 //	state = [stream str, fold str, revision uint, position uint, time, begun uint,
-//	         past uint, open bool, partial bool, empty bool, state bin]
+//	         past uint, open bool, partial bool, empty bool, state bin, rounded bool if it is true]
 type StateIs struct{ State firn.StreamState }
 
 const stateWarningsMax = 16
@@ -61,7 +61,7 @@ func (m *StateIs) fields(c *codec) {
 
 // state is a state. Messages that only describe one leave State empty.
 func (c *codec) state(s *firn.StreamState) {
-	later := c.begin(11)
+	later := c.beginWith(11, oneIf(s.Rounded))
 	c.string(&s.Stream)
 	c.string(&s.Fold)
 	c.revision(&s.Revision)
@@ -73,5 +73,9 @@ func (c *codec) state(s *firn.StreamState) {
 	c.bool(&s.Partial)
 	c.bool(&s.Empty)
 	c.bin(&s.State)
+	if later > 0 {
+		c.bool(&s.Rounded)
+		later--
+	}
 	c.end(later)
 }

@@ -41,7 +41,7 @@ func (m *ViewChecked) fields(c *codec) {
 	c.uint(&m.Check.EventsPerSecond)
 	c.strings(&m.Check.Warnings, anyNumber)
 	if later > 0 {
-		c.viewGaps(&m.Check.Partial, &m.Check.Keyless, new(string), new(bool))
+		c.viewGaps(&m.Check.Partial, &m.Check.Keyless, new(string), new(bool), new(bool))
 		later--
 	}
 	if later > 0 {

@@ -67,6 +67,7 @@ type FeedPage struct {
 	Partial, Keyless uint64 // see [firn.ViewGaps]
 	FirstKeyless     string
 	Outdated         bool
+	Rounded          bool
 }
 
 func (*FeedPage) Kind() Kind { return KindFeedPage }
@@ -74,7 +75,7 @@ func (*FeedPage) Kind() Kind { return KindFeedPage }
 func (m *FeedPage) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *FeedPage) fields(c *codec) {
-	later := c.beginWith(11, oneIf(m.Partial > 0 || m.Keyless > 0 || m.Outdated))
+	later := c.beginWith(11, oneIf(m.Partial > 0 || m.Keyless > 0 || m.Outdated || m.Rounded))
 	c.string((*string)(&m.Start))
 	list(c, &m.Columns, anyNumber, c.column)
 	c.sqlRows(&m.Rows)
@@ -87,7 +88,7 @@ func (m *FeedPage) fields(c *codec) {
 	c.uint(&m.Total)
 	c.uint(&m.Failed)
 	if later > 0 {
-		c.viewGaps(&m.Partial, &m.Keyless, &m.FirstKeyless, &m.Outdated)
+		c.viewGaps(&m.Partial, &m.Keyless, &m.FirstKeyless, &m.Outdated, &m.Rounded)
 		later--
 	}
 	c.end(later)
@@ -95,7 +96,7 @@ func (m *FeedPage) fields(c *codec) {
 
 // Gaps returns what the view lacks at Position. They can change with an empty page.
 func (m *FeedPage) Gaps() firn.ViewGaps {
-	return firn.ViewGaps{Failed: m.Failed, Partial: m.Partial, Keyless: m.Keyless, FirstKeyless: m.FirstKeyless, Outdated: m.Outdated}
+	return firn.ViewGaps{Failed: m.Failed, Partial: m.Partial, Keyless: m.Keyless, FirstKeyless: m.FirstKeyless, Outdated: m.Outdated, Rounded: m.Rounded}
 }
 
 // IsEmpty reports whether the page leaves the reader's rows as they are.

@@ -43,7 +43,7 @@ func (m *ViewList) fields(c *codec) {
 }
 
 func (c *codec) view(v *firn.View) {
-	later := c.beginWith(11, max(oneIf(v.Partial > 0 || v.Keyless > 0 || v.Outdated), 2*oneIf(v.Bytes > 0), 3*oneIf(v.Retention > 0)))
+	later := c.beginWith(11, max(oneIf(v.Partial > 0 || v.Keyless > 0 || v.Outdated || v.Rounded), 2*oneIf(v.Bytes > 0), 3*oneIf(v.Retention > 0)))
 	c.string(&v.Name)
 	c.strings(&v.Follows, anyNumber)
 	list(c, &v.Columns, anyNumber, c.column)
@@ -62,7 +62,7 @@ func (c *codec) view(v *firn.View) {
 	})
 	c.string(&v.Trouble)
 	if later > 0 {
-		c.viewGaps(&v.Partial, &v.Keyless, &v.FirstKeyless, &v.Outdated)
+		c.viewGaps(&v.Partial, &v.Keyless, &v.FirstKeyless, &v.Outdated, &v.Rounded)
 		later--
 	}
 	if later > 0 {
@@ -78,13 +78,17 @@ func (c *codec) view(v *firn.View) {
 
 // viewGaps is what a view lacks beside failed rows. Messages with warnings have only the counts.
 //
-//	gaps = [partial uint, keyless uint, first keyless str, outdated bool]
-func (c *codec) viewGaps(partial, keyless *uint64, firstKeyless *string, outdated *bool) {
-	later := c.begin(4)
+//	gaps = [partial uint, keyless uint, first keyless str, outdated bool, rounded bool if it is true]
+func (c *codec) viewGaps(partial, keyless *uint64, firstKeyless *string, outdated, rounded *bool) {
+	later := c.beginWith(4, oneIf(*rounded))
 	c.uint(partial)
 	c.uint(keyless)
 	c.string(firstKeyless)
 	c.bool(outdated)
+	if later > 0 {
+		c.bool(rounded)
+		later--
+	}
 	c.end(later)
 }
 

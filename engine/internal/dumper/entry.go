@@ -157,7 +157,7 @@ func (d *printer) item(l *dump.Line, item command.Item) {
 		l.Text("command", "snapshot")
 		l.Text("actor", string(item.Actor))
 		l.Text("fold", string(item.Fold))
-		snapshots.DumpState(l, string(item.Stream), item.Version, uint64(item.Revision), item.Partial, item.State, d.max)
+		snapshots.DumpState(l, string(item.Stream), item.Version, uint64(item.Revision), item.Marks(), item.State, d.max)
 	case *command.RemoveSnapshots:
 		l.Text("command", "remove-snapshots")
 		l.Text("actor", string(item.Actor))

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
@@ -51,8 +52,8 @@ func (w *Writer) cutStream(l *lookup.Reader, to firn.Position, stream string, li
 				if err != nil {
 					return err
 				}
-				_, partial, err := ParseValue(key, value)
-				stays = err == nil && !partial
+				_, marks, err := ParseValue(key, value)
+				stays = err == nil && !marks.Has(command.MarkPartial)
 			}
 			if !stays {
 				gone = append(gone, k)

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/internal/dump"
 )
@@ -39,21 +40,27 @@ func Dump(l *dump.Line, key, value []byte, payloadMax int) error {
 	if !ok || len(rest) != len(version)+8 {
 		return keys.DamagedKey(key)
 	}
-	state, partial, err := ParseValue(key, value)
+	state, marks, err := ParseValue(key, value)
 	if err != nil {
 		return err
 	}
 	copy(version[:], rest)
-	DumpState(l, string(stream), version, binary.BigEndian.Uint64(rest[len(version):]), partial, state, payloadMax)
+	DumpState(l, string(stream), version, binary.BigEndian.Uint64(rest[len(version):]), marks, state, payloadMax)
 	return nil
 }
 
 // DumpState shows a snapshot.
-func DumpState(l *dump.Line, stream string, version firn.FoldVersion, revision uint64, partial bool, state []byte, payloadMax int) {
+func DumpState(l *dump.Line, stream string, version firn.FoldVersion, revision uint64, marks command.SnapshotMarks, state []byte, payloadMax int) {
 	l.Text("stream", stream)
 	l.Text("version", version.String())
 	l.Uint("revision", revision)
-	l.Flag("partial", partial)
+	l.Flag("partial", marks.Has(command.MarkPartial))
+	if marks.Has(command.MarkExact) {
+		l.Flag("exact", true)
+	}
+	if marks.Has(command.MarkRounded) {
+		l.Flag("rounded", true)
+	}
 	if stream == firn.DefinitionsStream {
 		state = dump.HideHashes(state)
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
@@ -81,7 +82,7 @@ func countNeeded(db pebbledb.Reader, stream string, f *Fold, st *lookup.Status) 
 		if err != nil {
 			return 0, err
 		}
-		if _, partial, err := ParseValue(key, value); err == nil && !partial {
+		if _, marks, err := ParseValue(key, value); err == nil && !marks.Has(command.MarkPartial) {
 			return i + 1, nil
 		}
 	}

@@ -1,69 +1,118 @@
 package snapshots
 
 import (
+	"slices"
 	"sort"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/internal/testing/planted"
 )
 
-// Newest returns the newest usable snapshot, or nil. A usable one is not after
+// Wanted says which snapshots a load accepts, beside those of its query's version.
+type Wanted struct {
+	Aliases []firn.FoldVersion // their snapshots count as well
+
+	// Exact says that the results of the fold or its upcasters have changed with
+	// command.VersionExactRules. A snapshot from before is then used only if it stands for hidden events.
+	//
+	// Both kinds have one version. A second version would push the snapshots of an earlier definition
+	// out of the list, and a rollback may need those.
+	Exact bool
+}
+
+// Found is a snapshot that a load can start from.
+type Found struct {
+	*firn.Snapshot      // nil: there is none
+	Outdated       bool // see [Wanted.Exact]
+}
+
+// Newest returns the newest usable snapshot. A usable one is not after
 // the read's bound, covers all hidden events, and was made of the stream as it
 // began again after the last delete.
-func Newest(l *lookup.Reader, q *firn.LoadQuery, st *lookup.Status, aliases []firn.FoldVersion) (*firn.Snapshot, error) {
+func Newest(l *lookup.Reader, q *firn.LoadQuery, st *lookup.Status, wanted Wanted) (newest Found, _ error) {
 	if l.State.Progress.Totals.Snapshots == 0 {
-		return nil, nil
+		return newest, nil
 	}
 	key := AppendListKey(nil, q.Stream)
 	value, err := pebbledb.Get(l.DB, key)
 	if err != nil || value == nil {
-		return nil, err
+		return newest, err
 	}
 	list, err := ParseList(key, value)
 	if err != nil {
-		return nil, err
+		return newest, err
 	}
-	newest, err := newestIn(l.DB, list, *q, st)
-	for _, alias := range aliases {
-		other, err := newestIn(l.DB, list, firn.LoadQuery{Stream: q.Stream, Version: alias}, st)
+	s := search{db: l.DB, stream: q.Stream, status: st, exact: wanted.Exact}
+	newest, err = s.newestIn(list, q.Version)
+	for _, alias := range wanted.Aliases {
+		other, err := s.newestIn(list, alias)
 		if err != nil {
-			return nil, err
+			return Found{}, err
 		}
-		if other != nil && (newest == nil || other.Revision >= newest.Revision) {
+		if other.Snapshot != nil && (newest.Snapshot == nil || other.Revision >= newest.Revision) {
 			newest, other.Version = other, q.Version
 		}
 	}
 	return newest, err
 }
 
-func newestIn(db pebbledb.Reader, list *List, q firn.LoadQuery, st *lookup.Status) (*firn.Snapshot, error) {
-	fold := list.Find(q.Version)
+// search looks at the snapshots of one stream.
+type search struct {
+	db     pebbledb.Reader
+	stream string
+	status *lookup.Status
+	exact  bool
+}
+
+func (s *search) newestIn(list *List, version firn.FoldVersion) (needed Found, _ error) {
+	fold := list.Find(version)
 	if planted.Is(planted.FoldHashForgotten) && len(list.Folds) > 0 { // the version that made a snapshot is not checked
-		fold, q.Version = &list.Folds[0], list.Folds[0].Version
+		fold = &list.Folds[0]
 	}
 	if fold == nil {
-		return nil, nil
+		return needed, nil
 	}
+	st := s.status
 	kept := fold.Kept[:sort.Search(len(fold.Kept), func(i int) bool { return fold.Kept[i].Revision >= st.Next })]
-	for i := len(kept) - 1; i >= 0 && kept[i].Revision+1 >= max(st.First, 1) && kept[i].Revision >= st.Begun(); i-- {
-		key := AppendKey(nil, q.Stream, q.Version, kept[i].Revision)
-		value, err := pebbledb.Get(db, key)
-		if err != nil {
-			return nil, err
+	for _, k := range slices.Backward(kept) {
+		if k.Revision+1 < st.First || k.Revision < st.Begun() {
+			break
 		}
-		state, partial, err := ParseValue(key, value)
-		if err != nil {
-			continue // damaged, or removed just now
+		found, err := s.read(fold, k.Revision)
+		switch {
+		case err != nil:
+			return Found{}, err
+		case found.Snapshot == nil:
+		case found.Partial && needed.Snapshot != nil && !needed.Partial: // it lacks what a later one has
+		case !found.Outdated:
+			return found, nil
+		case st.First > st.Begun(): // the earliest leaves the most to be computed again
+			needed = found
 		}
-		if partial && st.First == st.Begun() {
-			continue // the limit that hid the first events was lifted
-		}
-		return &firn.Snapshot{
-			Stream: q.Stream, Fold: fold.Name, Version: q.Version,
-			Revision: firn.Revision(kept[i].Revision), State: state, Partial: partial,
-		}, nil
 	}
-	return nil, nil
+	return needed, nil
+}
+
+// read returns no snapshot if the one at a revision cannot be used.
+func (s *search) read(fold *Fold, revision uint64) (Found, error) {
+	key := AppendKey(nil, s.stream, fold.Version, revision)
+	value, err := pebbledb.Get(s.db, key)
+	if err != nil {
+		return Found{}, err
+	}
+	state, marks, damage := ParseValue(key, value) // also if it was removed just now
+	limitLifted := marks.Has(command.MarkPartial) && s.status.First == s.status.Begun()
+	if damage != nil || limitLifted {
+		return Found{}, nil
+	}
+	return Found{
+		Snapshot: &firn.Snapshot{
+			Stream: s.stream, Fold: fold.Name, Version: fold.Version, Revision: firn.Revision(revision), State: state,
+			Partial: marks.Has(command.MarkPartial), Rounded: marks.Has(command.MarkRounded),
+		},
+		Outdated: s.exact && !marks.Has(command.MarkExact),
+	}, nil
 }

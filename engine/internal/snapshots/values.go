@@ -5,6 +5,7 @@ import (
 	"hash/crc32"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/internal/encoding/codec"
 )
@@ -93,29 +94,25 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 // state instead of using it.
 //
 //	version  1
-//	partial  1 byte
+//	marks    1 byte, see [command.SnapshotMarks]
 //	state    uvarint length, bytes
 //	crc      4 bytes, CRC-32C of the key and of everything before it
-func AppendValue(dst, key, state []byte, partial bool) []byte {
+func AppendValue(dst, key, state []byte, marks command.SnapshotMarks) []byte {
 	start := len(dst)
-	flag := byte(0)
-	if partial {
-		flag = 1
-	}
-	dst = codec.AppendBytes(append(dst, keys.ValueVersion, flag), state)
+	dst = codec.AppendBytes(append(dst, keys.ValueVersion, byte(marks)), state)
 	return binary.BigEndian.AppendUint32(dst, crc32.Update(crc32.Checksum(key, castagnoli), castagnoli, dst[start:]))
 }
 
-func ParseValue(key, value []byte) (state []byte, partial bool, err error) {
+func ParseValue(key, value []byte) (state []byte, marks command.SnapshotMarks, err error) {
 	end := len(value) - 4
 	if end < 0 || crc32.Update(crc32.Checksum(key, castagnoli), castagnoli, value[:end]) != binary.BigEndian.Uint32(value[end:]) {
-		return nil, false, keys.DamagedValue(key, value)
+		return nil, 0, keys.DamagedValue(key, value)
 	}
 	r := keys.ReadValue(value[:end])
-	flag := r.Take(1)
+	marks = command.SnapshotMarks(r.Byte())
 	state = r.Bytes()
-	if !r.Done() || flag[0] > 1 {
-		return nil, false, keys.DamagedValue(key, value)
+	if !r.Done() || !marks.Known() {
+		return nil, 0, keys.DamagedValue(key, value)
 	}
-	return state, flag[0] == 1, nil
+	return state, marks, nil
 }

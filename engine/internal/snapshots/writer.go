@@ -44,7 +44,7 @@ func (w *Writer) Save(stream string, item *command.Snapshot) error {
 	fold.Kept, gone = thin(fold.Kept, keptMax, keptBytesMax)
 	if !slices.Contains(gone, kept) {
 		key := AppendKey(nil, stream, item.Version, kept.Revision)
-		if err := w.Batch.Set(key, AppendValue(nil, key, item.State, item.Partial)); err != nil {
+		if err := w.Batch.Set(key, AppendValue(nil, key, item.State, item.Marks())); err != nil {
 			return err
 		}
 	}

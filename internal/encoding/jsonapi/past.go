@@ -18,6 +18,7 @@ type State struct {
 	AsOf     firn.Position   `json:"as_of"`
 	Open     bool            `json:"open"`
 	Partial  bool            `json:"partial"`
+	Rounded  bool            `json:"rounded,omitzero"`
 	Warnings []string        `json:"warnings,omitempty"`
 }
 

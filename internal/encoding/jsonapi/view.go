@@ -20,6 +20,7 @@ type View struct {
 	Keyless      uint64 `json:"keyless"`
 	FirstKeyless string `json:"first_keyless,omitzero"`
 	Outdated     bool   `json:"outdated,omitzero"`
+	Rounded      bool   `json:"rounded,omitzero"`
 	Bytes        uint64 `json:"bytes,omitzero"`
 
 	Retention Duration `json:"retention,omitzero"`
@@ -51,7 +52,7 @@ func ViewOf(v *firn.View) View {
 		Name: v.Name, Follows: append([]string{}, v.Follows...), Columns: columns, History: v.History,
 		Version: v.Version, Position: v.Position, Lag: v.Lag, Rows: v.Rows, Failed: v.Failed,
 		Building: (*ViewBuild)(v.Building), Trouble: v.Trouble,
-		Partial: v.Partial, Keyless: v.Keyless, FirstKeyless: v.FirstKeyless, Outdated: v.Outdated, Bytes: v.Bytes,
+		Partial: v.Partial, Keyless: v.Keyless, FirstKeyless: v.FirstKeyless, Outdated: v.Outdated, Rounded: v.Rounded, Bytes: v.Bytes,
 		Retention: Duration(v.Retention),
 	}
 }

@@ -24,6 +24,7 @@ type FeedPage struct {
 	Keyless      uint64 `json:"keyless"`
 	FirstKeyless string `json:"first_keyless,omitzero"`
 	Outdated     bool   `json:"outdated,omitzero"`
+	Rounded      bool   `json:"rounded,omitzero"`
 }
 
 // SQLRow returns a row of an answer or of a feed as a list.

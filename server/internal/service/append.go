@@ -330,6 +330,9 @@ func (s *Service) Change(ctx context.Context, actor string, id firn.ID, stream s
 	if id.IsZero() {
 		return 0, firn.Errorf(firn.ErrInvalid, "a change to stream %.64q has no id", stream)
 	}
+	if err := s.renewSnapshots(ctx, actor, stream, life); err != nil {
+		return 0, err
+	}
 	item := command.AppendItem(nil, &command.Change{Actor: []byte(actor), ID: id, Stream: []byte(stream), Expect: expect, Life: life})
 	result, err := s.propose(ctx, item)
 	if e := asError(err); e != nil && e.Kind == firn.ErrUnknown {

@@ -20,6 +20,9 @@ func (g Guard) ChangeAll(ctx context.Context, stream string, unchanged firn.Expe
 	if err == nil {
 		err = g.s.requireUpgraded(ctx, "a change in several steps")
 	}
+	for i := 0; i < len(steps) && err == nil; i++ {
+		err = g.s.renewSnapshots(ctx, who.Name, stream, steps[i].Life)
+	}
 	if err != nil {
 		return 0, err
 	}

@@ -31,13 +31,13 @@ type keeper struct {
 	signal  chan struct{} // a snapshot was offered
 
 	mu      sync.Mutex
-	offered []firn.Snapshot
+	offered []madeSnapshot
 	known   map[snapshotKey]struct{} // snapshots that were offered
 	bytes   int                      // size of their states
 
 	// Only used by the task.
 	due        counts
-	batch      []firn.Snapshot // to be saved together
+	batch      []madeSnapshot // to be saved together
 	batchBytes int
 	failed     error // the error of saving, while a stream was computed
 }
@@ -67,7 +67,7 @@ func newKeeper(s *Service, r *Replica) *keeper {
 
 // offer passes a due snapshot to the keeper. It does not wait, and may drop the
 // snapshot.
-func (k *keeper) offer(s firn.Snapshot) {
+func (k *keeper) offer(s madeSnapshot) {
 	key := snapshotKey{s.Stream, s.Version, s.Revision}
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -84,7 +84,7 @@ func (k *keeper) offer(s firn.Snapshot) {
 }
 
 // take returns the next snapshot that was offered.
-func (k *keeper) take() (s firn.Snapshot, ok bool) {
+func (k *keeper) take() (s madeSnapshot, ok bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if len(k.offered) == 0 {
@@ -92,7 +92,7 @@ func (k *keeper) take() (s firn.Snapshot, ok bool) {
 		return s, false
 	}
 	s = k.offered[0]
-	k.offered[0] = firn.Snapshot{}
+	k.offered[0] = madeSnapshot{}
 	k.offered = k.offered[1:]
 	k.bytes -= len(s.State)
 	delete(k.known, snapshotKey{s.Stream, s.Version, s.Revision})
@@ -188,7 +188,7 @@ func (k *keeper) make(ctx context.Context, sh *shapes, stream string, f *snapsho
 	loaded := firn.Loaded{Snapshot: found.Snapshot, Events: events(found.Records), Partial: found.Partial}
 	c, err := snapshot.Policy{}.Keep(limited, f, found.Version, loaded, func(s firn.Snapshot) error {
 		saved, last, s.ReadAt = saved+1, s.Revision, found.Head
-		return k.collect(ctx, s)
+		return k.collect(ctx, madeSnapshot{s, sh.foldsExactly(q.Version, stream)})
 	})
 	if err := errors.Join(k.failed, k.save(ctx)); err != nil {
 		return err
@@ -228,7 +228,7 @@ func (k *keeper) passOver(ctx context.Context, stream string, err error) error {
 }
 
 // collect saves a snapshot together with others.
-func (k *keeper) collect(ctx context.Context, s firn.Snapshot) error {
+func (k *keeper) collect(ctx context.Context, s madeSnapshot) error {
 	k.batch = append(k.batch, s)
 	if k.batchBytes += len(s.State); len(k.batch) < batchMax && k.batchBytes < batchBytesMax {
 		return nil

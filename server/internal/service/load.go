@@ -35,10 +35,14 @@ func (s *Service) Load(ctx context.Context, q firn.LoadQuery) (engine.Loading, e
 
 // load loads from an engine, with the given definitions.
 func (s *Service) load(ctx context.Context, e *engine.Engine, sh *shapes, q firn.LoadQuery, aliases ...firn.FoldVersion) (engine.Loading, error) {
+	load := e.Load
+	if sh.exactFolds[q.Version] || !q.Raw && sh.upcastsExactly(q.Stream) {
+		load = e.LoadExact
+	}
 	if !q.Raw {
 		q.Version = sh.version(q.Version, q.Stream)
 	}
-	found, err := e.Load(ctx, q, s.options.Now(), aliases...)
+	found, err := load(ctx, q, s.options.Now(), aliases...)
 	if err != nil || q.Raw || !sh.any {
 		return found, err
 	}

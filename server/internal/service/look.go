@@ -114,15 +114,16 @@ func (l *look) loadAs(ctx context.Context, q firn.LoadQuery) (engine.Loading, sn
 		c, err := snapshot.Compute(ctx, l.fold, found.Snapshot, records)
 		return found, c, err
 	}
-	key := computation{l.engine, l.stream, l.fold.Name(), found.Version, found.First, found.Revision, found.Partial, found.Erased}
+	key := computation{l.engine, l.stream, l.fold.Name(), found.Version, found.First, found.Revision, found.Partial, l.shapes.exact, found.Erased}
 	c, err := l.once(ctx, key, func() (snapshot.Computed, error) {
 		if l.keeper == nil {
 			return snapshot.Compute(ctx, l.fold, found.Snapshot, records)
 		}
 		loaded := firn.Loaded{Snapshot: found.Snapshot, Events: records, Partial: found.Partial}
+		exact := l.shapes.foldsExactly(q.Version, l.stream)
 		return snapshot.Policy{}.Keep(ctx, l.fold, found.Version, loaded, func(made firn.Snapshot) error {
 			made.ReadAt = found.Head
-			l.keeper.offer(made)
+			l.keeper.offer(madeSnapshot{made, exact})
 			return nil
 		})
 	})
@@ -152,7 +153,7 @@ func (l *look) describe(ctx context.Context, found *engine.Loading, c *snapshot.
 	s := firn.StreamState{
 		Stream: l.stream, Fold: l.fold.Name(), State: c.State,
 		Revision: c.Revision, Position: c.Position, Time: c.Time, Empty: c.Empty,
-		Begun: found.Begun, Past: found.Position, Open: found.Open, Partial: found.Partial,
+		Begun: found.Begun, Past: found.Position, Open: found.Open, Partial: found.Partial, Rounded: c.Rounded,
 	}
 	if c.Empty || c.Events > 0 {
 		return s, nil

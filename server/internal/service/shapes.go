@@ -18,7 +18,7 @@ import (
 )
 
 // shapes has the definitions in force in usable form: upcasters, schemas and
-// folds. It does not change; when a definition changes, a new one is made.
+// folds. It does not change; when a definition or the cluster version changes, a new one is made.
 type shapes struct {
 	at        firn.Position // of the latest change of a definition
 	upcasters *upcaster.Registry
@@ -28,6 +28,10 @@ type shapes struct {
 	folds     map[string]*snapshot.Declared
 	unread    []*unread // upcasters that cannot be read
 	unmade    []*unread // folds that cannot be read
+
+	exact      bool                      // the cluster has command.VersionExactRules
+	exactAfter firn.Position             // the head when this node saw that happen; 0: it had it at the start
+	exactFolds map[firn.FoldVersion]bool // the folds whose results have changed with it
 }
 
 // schemaFor says which events a schema applies to.
@@ -40,7 +44,8 @@ type schemaFor struct {
 // shapes returns the shapes for the engine's definitions.
 func (s *Service) shapes(e *engine.Engine) *shapes {
 	_, at := e.Definitions(command.ClassUpcaster)
-	if held := s.shaped.Load(); held != nil && held.at == at {
+	held, exact := s.shaped.Load(), hasExactRules(e)
+	if held != nil && held.at == at && held.exact == exact {
 		return held
 	}
 	upcasters, at := e.Definitions(command.ClassUpcaster)
@@ -52,12 +57,21 @@ func (s *Service) shapes(e *engine.Engine) *shapes {
 	}
 	made := newShapes(at, upcasters, schemas, folds)
 	made.tags = tags
+	switch {
+	case !exact:
+		made.useVersion5()
+	case held != nil && held.exact:
+		made.exactAfter = held.exactAfter
+	case held != nil && held.any:
+		made.exactAfter, _ = e.Head()
+	}
 	s.shaped.Store(made)
 	return made
 }
 
 func newShapes(at firn.Position, upcasters, schemas, folds []engine.Definition) *shapes {
 	made := &shapes{at: at, tags: new(engine.TagRules), schemas: map[schemaFor]*upcaster.Schema{}, folds: map[string]*snapshot.Declared{}}
+	made.exact, made.exactFolds = true, map[firn.FoldVersion]bool{}
 	var err error
 	if made.upcasters, made.unread, err = readUpcasters(upcasters); err != nil { // each upcaster was checked together with the others
 		made.upcasters, _ = upcaster.NewRegistry()
@@ -86,6 +100,8 @@ func newShapes(at firn.Position, upcasters, schemas, folds []engine.Definition) 
 		}
 		if err != nil {
 			made.unmade = append(made.unmade, newUnread(&folds[i], text, err))
+		} else if f.Exact() {
+			made.exactFolds[f.Version(nil)] = true
 		}
 		made.folds[folds[i].Name] = f
 	}
@@ -273,7 +289,7 @@ func (p *shaper) record(ctx context.Context, stored record.Stored) (_ record.Sto
 	if err := p.sh.event(ctx, &e); err != nil {
 		return stored, "", err
 	}
-	stored.StoredType, stored.TypesBetween, stored.Fault = e.StoredType, e.TypesBetween, e.Fault
+	stored.StoredType, stored.TypesBetween, stored.Rounded, stored.Fault = e.StoredType, e.TypesBetween, e.Rounded, e.Fault
 	if e.Fault == nil || len(e.Tags) > 0 {
 		stored.Bytes = record.Encode(&e)
 	}

@@ -52,7 +52,7 @@ func (s *Service) SaveSnapshot(ctx context.Context, actor string, given firn.Sna
 	}
 	sh := s.shapes(r.Engine)
 	if planted.Is(planted.SnapshotBelieved) {
-		return s.storeSnapshot(ctx, actor, given)
+		return s.storeSnapshot(ctx, actor, madeSnapshot{given, sh.exact})
 	}
 	if f := sh.foldWithVersion(given.Stream, given.Version); f != nil {
 		if _, _, err := r.Log.Leadership(); err != nil {
@@ -70,11 +70,11 @@ func (s *Service) SaveSnapshot(ctx context.Context, actor string, given firn.Sna
 	if sh.hasFold(given.Fold) {
 		given.Fold = fmt.Sprintf("%.*s", firn.FoldNameBytesMax, clientFoldPrefix+given.Fold)
 	}
-	return s.storeSnapshot(ctx, actor, given)
+	return s.storeSnapshot(ctx, actor, madeSnapshot{given, sh.isExactForClient(&given)})
 }
 
 // computeSnapshot returns a fold's state at a revision; nil if that event is hidden.
-func (s *Service) computeSnapshot(ctx context.Context, stream, fold string, at firn.Revision) (made *firn.Snapshot, err error) {
+func (s *Service) computeSnapshot(ctx context.Context, stream, fold string, at firn.Revision) (made *madeSnapshot, err error) {
 	err = s.look(ctx, &firn.StateQuery{Stream: stream, Fold: fold}, func(ctx context.Context, l *look) error {
 		now, err := l.engine.Load(ctx, firn.LoadQuery{Stream: stream}, s.options.Now())
 		if err != nil {
@@ -88,15 +88,18 @@ func (s *Service) computeSnapshot(ctx context.Context, stream, fold string, at f
 			return err
 		}
 		// Not found.Version, which is another one if a damaged snapshot was skipped.
-		version := l.shapes.version(l.fold.Version(nil), stream)
-		made = &firn.Snapshot{Stream: stream, Fold: fold, Version: version, Revision: c.Revision, State: c.State, Partial: found.Partial, ReadAt: found.Head}
+		own := l.fold.Version(nil)
+		made = &madeSnapshot{exact: l.shapes.foldsExactly(own, stream), Snapshot: firn.Snapshot{
+			Stream: stream, Fold: fold, Version: l.shapes.version(own, stream), Revision: c.Revision, State: c.State,
+			Partial: found.Partial, Rounded: c.Rounded, ReadAt: found.Head,
+		}}
 		return nil
 	})
 	return made, err
 }
 
 // storeSnapshot replicates a snapshot as it is.
-func (s *Service) storeSnapshot(ctx context.Context, actor string, kept firn.Snapshot) error {
+func (s *Service) storeSnapshot(ctx context.Context, actor string, kept madeSnapshot) error {
 	if err := kept.Check(); err != nil {
 		return err
 	}
@@ -115,9 +118,13 @@ func (s *Service) storeSnapshot(ctx context.Context, actor string, kept firn.Sna
 	if r.Engine.ClusterVersion() < command.VersionErasure {
 		kept.ReadAt = 0 // earlier releases cannot read it
 	}
+	if kept.Rounded && !hasExactRules(r.Engine) {
+		return nil // nor that mark, which a client's state must not lose
+	}
 	_, err = s.propose(ctx, command.AppendItem(nil, &command.Snapshot{
 		Actor: []byte(actor), Stream: []byte(kept.Stream), Fold: []byte(kept.Fold), Version: kept.Version,
 		Revision: kept.Revision, Partial: kept.Partial, State: kept.State, ReadAt: kept.ReadAt,
+		Exact: kept.exact, Rounded: kept.Rounded,
 	}))
 	return err
 }

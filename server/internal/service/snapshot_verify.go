@@ -68,7 +68,7 @@ func (l *look) disagrees(ctx context.Context, at firn.Revision) bool {
 	q := firn.LoadQuery{Stream: l.stream, Version: l.fold.Version(nil), Bound: firn.RevisionPoint(at)}
 	found, err := l.service.load(ctx, l.engine, l.shapes, q)
 	stored := found.Snapshot
-	if err != nil || stored == nil || stored.Revision != at {
+	if err != nil || stored == nil || stored.Revision != at || found.Outdated {
 		return false
 	}
 	var base *firn.Snapshot
@@ -76,6 +76,9 @@ func (l *look) disagrees(ctx context.Context, at firn.Revision) bool {
 	if at > from {
 		q.Bound = firn.RevisionPoint(at - 1)
 		if before, err := l.service.load(ctx, l.engine, l.shapes, q); err == nil && before.Snapshot != nil {
+			if before.Outdated {
+				return false // the later one may have been computed from the events, before they were hidden
+			}
 			base, from = before.Snapshot, before.Snapshot.Revision+1
 		}
 	}
@@ -88,5 +91,5 @@ func (l *look) disagrees(ctx context.Context, at firn.Revision) bool {
 		return false
 	}
 	patch, err := history.Diff(stored.State, c.State)
-	return err != nil || len(patch) > 0
+	return err != nil || len(patch) > 0 || stored.Rounded != c.Rounded
 }

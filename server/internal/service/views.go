@@ -146,6 +146,9 @@ func (s *Service) shapesAt(e *engine.Engine, at firn.Position) (*shapes, error) 
 		return nil, err
 	}
 	sh := newShapes(at, upcasters, nil, folds)
+	if !hasExactRules(e) {
+		sh.useVersion5()
+	}
 	sh.tags, err = e.TagRulesAt(at)
 	return sh, err
 }
@@ -171,6 +174,10 @@ func (sh viewShapes) Upcasters(category string) (string, error) {
 	hash := rules.Hash()
 	return hex.EncodeToString(hash[:]), nil
 }
+
+func (sh viewShapes) Exact() bool { return sh.exact }
+
+func (sh viewShapes) UpcastsExactly(category string) bool { return sh.upcasters.For(category).Exact() }
 
 func (sh viewShapes) LeadsTo(e *firn.Event) bool { return sh.upcasters.LeadsTo(e) }
 

@@ -2059,6 +2059,7 @@ components:
         as_of: {type: integer, description: The position that `at` resolved to}
         open: {type: boolean, description: Events with a timestamp up to the requested time could still be appended}
         partial: {type: boolean, description: "The stream's first events are hidden, and are not in the state"}
+        rounded: {type: boolean, description: "A rule or an upcaster has lost digits on the way to this state. Omitted if false"}
         warnings: {type: array, items: {type: string}, description: "With `occurred`: why the state may differ from what was true at that time"}
     PatchOperation:
       type: object
@@ -2501,7 +2502,7 @@ components:
       type: object
       required: [kind, message]
       properties:
-        kind: {type: string, description: "`failed_rows`, `partial_rows`, `keyless_events`, `outdated_view`, `failed_upcast`, `type`, `precision` or `statement`. Later releases may add kinds"}
+        kind: {type: string, description: "`failed_rows`, `partial_rows`, `keyless_events`, `rounded_rows`, `outdated_view`, `failed_upcast`, `type`, `precision` or `statement`. Later releases may add kinds"}
         message: {type: string}
     ViewUsed:
       description: "`partial` and `keyless` are omitted if they are 0."
@@ -2536,6 +2537,7 @@ components:
         keyless: {type: integer, description: "Events that have a rule but no key, and so are in no row"}
         first_keyless: {type: string, description: A readable description of the first keyless event}
         outdated: {type: boolean, description: "The rows were built by an earlier release, and the node is rebuilding them"}
+        rounded: {type: boolean, description: Some rows have lost digits. Omitted if false}
         bytes: {type: integer, description: "The size on this node's disk, including earlier row versions, indexes and any version that is being built. Omitted if unknown"}
         retention: {type: string, description: "How long the view keeps earlier row versions, such as `12h0m0s`. Omitted if there is no limit"}
     Column:
@@ -2571,6 +2573,7 @@ components:
         keyless: {type: integer, description: "Events that have a rule but no key, and so are in no row"}
         first_keyless: {type: string, description: A readable description of the first keyless event}
         outdated: {type: boolean, description: "The rows were built by an earlier release, and the node is rebuilding them"}
+        rounded: {type: boolean, description: Some rows have lost digits. Omitted if false}
     ViewFailurePage:
       type: object
       required: [failures]

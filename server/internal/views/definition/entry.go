@@ -12,6 +12,8 @@ type Entry struct {
 	Gone    bool // a scavenge has removed it; only stream, revision and position are known
 	Partial bool // its stream has hidden events
 
+	RouteRounded bool // its key, its items or its memory have lost digits
+
 	joined *jq.Joined // by its upcasters; nil: nothing
 	Memory *Memory    // of its stream, after it; nil if the view remembers nothing
 }
@@ -31,6 +33,9 @@ type Target struct {
 	Key     string
 	Ordinal int    // among the targets of the event
 	Items   []byte // those of each that have the key, in a form that each.go describes; nil without each
+
+	RowRounded  bool // set by [Plan.ValuesAfter] if the row has lost digits
+	ruleRounded bool // by this event's rule or upcasters
 
 	forRule *ruleEvent // may be nil until a rule needs it
 }

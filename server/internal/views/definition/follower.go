@@ -55,6 +55,8 @@ func (s onlyFolds) Fold(name string) (*snapshot.Declared, error) {
 
 func (onlyFolds) Upcasters(string) (string, error) { return "", nil }
 func (onlyFolds) Tags() string                     { return "" }
+func (onlyFolds) Exact() bool                      { return true }
+func (onlyFolds) UpcastsExactly(string) bool       { return false }
 
 // trialStream is what a dry run keeps of a stream's earlier events.
 type trialStream struct {

@@ -100,6 +100,9 @@ func (p *Plan) Upcast(ctx context.Context, e *Entry) error {
 // RouteOf appends the targets of an event to an empty slice. An error is not the event's fault.
 func (p *Plan) RouteOf(ctx context.Context, e *Entry, targets []Target) (Route, error) {
 	r := Route{Targets: targets}
+	if p.RoutesMayRound {
+		ctx = jq.WithRounding(ctx, &e.RouteRounded)
+	}
 	switch {
 	case p.key == nil:
 		r.Targets = append(r.Targets, Target{Entry: e, Key: e.Stream})

@@ -25,8 +25,14 @@ type Plan struct {
 	Upcasters string // identifies those of its categories; "": there are none
 	UsesTags  bool
 
+	Exact          bool // the cluster has command.VersionExactRules
+	MayRound       bool // its rows may differ from those before that version, and can be marked as rounded
+	RoutesMayRound bool // the same for its key, each and remember
+
 	fold    *snapshot.Declared
 	members []snapshot.MemberName // of the columns
+
+	upcastsExactly bool
 }
 
 // wholeEvent matches programs that may see an event's tags.
@@ -42,6 +48,7 @@ func NewPlan(d *Definition, shapes Shapes, rebuild string) (p *Plan, err error) 
 	}
 	p.fold = d.forColumns(p.fold)
 	key := d.routing()
+	p.chooseSemantics()
 	h := sha256.New()
 	fmt.Fprintf(h, "%d %q %q %x %q %q %t %d %q", FileFormat, d.Name, d.Follows, p.fold.Version(nil), key, d.Indexes, d.History, d.Retention, rebuild)
 	for _, c := range d.Columns {
@@ -71,6 +78,9 @@ func NewPlan(d *Definition, shapes Shapes, rebuild string) (p *Plan, err error) 
 	if p.UsesTags = wholeEvent.MatchString(key) || wholeEvent.Match(p.fold.JSON()); p.UsesTags {
 		fmt.Fprintf(h, " %q", shapes.Tags())
 	}
+	if p.MayRound {
+		fmt.Fprint(h, " exact")
+	}
 	p.FormerID = hex.EncodeToString(h.Sum(nil)[:12])
 	if slices.ContainsFunc(d.Columns, func(c Column) bool { return c.Type == firn.TimeColumn }) {
 		fmt.Fprintf(h, " times %d", timesVersion)
@@ -85,7 +95,7 @@ func (d *Definition) Notes(shapes Shapes) (notes []string, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, program := range d.routingPrograms() {
+	for _, program := range p.routingPrograms() {
 		notes = append(notes, program.Notes()...)
 	}
 	class := firn.ViewDefinition

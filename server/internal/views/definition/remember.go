@@ -78,6 +78,7 @@ func (p *Plan) stateAfter(ctx context.Context, before []byte, e *Entry) ([]byte,
 	if err := state.Step(e.joined.In(ctx), &e.Event); err != nil {
 		return nil, err
 	}
+	e.RouteRounded = snapshot.Rounded(state)
 	after := state.Text()
 	if len(after) > rememberedBytesMax {
 		return nil, fmt.Errorf("it has %d bytes; at most %d are allowed, so keep only what later events need", len(after), rememberedBytesMax)

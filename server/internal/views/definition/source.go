@@ -25,6 +25,11 @@ type Shapes interface {
 	Upcasters(category string) (string, error)
 	Tags() string
 
+	// Exact reports whether the cluster has command.VersionExactRules, and UpcastsExactly whether
+	// that may have changed the events of a category.
+	Exact() bool
+	UpcastsExactly(category string) bool
+
 	// TagsPending reports whether rules for tags wait to come into force.
 	TagsPending() bool
 

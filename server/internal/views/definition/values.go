@@ -30,12 +30,15 @@ func (p *Plan) ValuesAfter(ctx context.Context, state snapshot.Row, t *Target, p
 	if err := p.step(t.joined.In(ctx), state, t); err != nil {
 		return nil, err
 	}
+	t.ruleRounded = snapshot.TakeRounded(state)
+	t.RowRounded = t.RouteRounded || t.ruleRounded
 	if object, null := state.Members(nil, nil); null {
 		return nil, nil
 	} else if !object {
 		return nil, errNoObject
 	}
 	values = make([]any, len(p.Columns))
+	stored := previous
 	if p.each != nil { // the state may have ended and begun again between two items
 		previous = nil
 	}
@@ -57,7 +60,7 @@ func (p *Plan) ValuesAfter(ctx context.Context, state snapshot.Row, t *Target, p
 		}
 		if !changed {
 			values[i] = previous[i]
-		} else if values[i], err = p.Columns[i].Value(member); err != nil {
+		} else if values[i], err = p.columnValue(&p.Columns[i], member, columnOf(stored, i), t); err != nil {
 			return nil, err
 		}
 		text, _ := values[i].(string)
@@ -67,4 +70,12 @@ func (p *Plan) ValuesAfter(ctx context.Context, state snapshot.Row, t *Target, p
 		return nil, fmt.Errorf("its columns have %d bytes; at most %d are allowed, so keep long lists as rows of a view with a key", bytes, rowBytesMax)
 	}
 	return values, nil
+}
+
+// columnOf returns nil for a row that has no columns.
+func columnOf(values []any, i int) any {
+	if values == nil {
+		return nil
+	}
+	return values[i]
 }

@@ -10,10 +10,13 @@ import (
 // gapsAt returns what the caller's part of a view lacks at a position.
 func (t *table) gapsAt(db *schema.DB, at firn.Position) (firn.ViewGaps, error) {
 	all, err := t.allGapsAt(db, at)
-	if err != nil || t.permitted == nil {
-		return all, err
+	if err == nil && t.permitted != nil {
+		all, err = t.permittedGaps(db, at, all)
 	}
-	return t.permittedGaps(db, at, all)
+	if err == nil {
+		all.Rounded, err = t.hasRoundedRows(db, at)
+	}
+	return all, err
 }
 
 func (t *table) allGapsAt(db *schema.DB, at firn.Position) (firn.ViewGaps, error) {

@@ -13,7 +13,10 @@ func (l *Layout) Gaps(p Progress) firn.ViewGaps {
 	if l.AcceptsPartial {
 		p.Partial = 0
 	}
-	return firn.ViewGaps{Failed: uint64(p.Failed), Partial: uint64(p.Partial), Keyless: uint64(p.Keyless), FirstKeyless: p.FirstKeyless, Outdated: p.Outdated}
+	return firn.ViewGaps{
+		Failed: uint64(p.Failed), Partial: uint64(p.Partial), Keyless: uint64(p.Keyless), FirstKeyless: p.FirstKeyless,
+		Outdated: p.Outdated, Rounded: p.Rounded,
+	}
 }
 
 // The tables from which the gaps of the past are counted.

@@ -22,6 +22,7 @@ type Progress struct {
 
 	Failed, Partial, Keyless int64 // see [firn.ViewGaps]
 	FirstKeyless             string
+	Rounded                  bool // not stored; see [Layout.HasRoundedRows]
 
 	Began  firn.Position // the head when it was made; it has judged no stream before that
 	Review Review

@@ -104,6 +104,9 @@ func (l *Layout) CreateTables(db *DB) error {
 	if l.Search != nil {
 		sql += createWords
 	}
+	if l.MarksRounded {
+		sql += createRoundedTables
+	}
 	for i, index := range l.Indexes {
 		sql += fmt.Sprintf("CREATE INDEX #index%d ON #rows (%s);", i, strings.Join(index, ", "))
 	}
@@ -136,8 +139,8 @@ const (
 )
 
 // Selects returns the SELECT for each table under which users see the build, as of a position.
-// With inPart it has only the rows that the caller may read.
-func (l *Layout) Selects(at firn.Position, access TableAccess, inPart bool) map[string]string {
+// With inPart it has only the rows that the caller may read. withRounded adds [RoundedColumn].
+func (l *Layout) Selects(at firn.Position, access TableAccess, inPart, withRounded bool) map[string]string {
 	columns := "SELECT key AS _key, " + l.EachColumn(func(stored string, c definition.Column) string { return stored + " AS " + Quoted(c.Name) })
 	rows, past := "main."+l.RowsTable, "main."+l.PastTable
 	virtual := func(table string) string {
@@ -157,17 +160,21 @@ func (l *Layout) Selects(at firn.Position, access TableAccess, inPart bool) map[
 	if at != Present {
 		begun, until = fmt.Sprintf(" WHERE since <= %d", at), fmt.Sprintf("iif(until <= %d, until, NULL)", at)
 	}
-	view := columns + ", since AS _position, partial AS _partial FROM "
-	all := map[string]string{l.Name: view + rows}
+	fromRows, fromPast := " FROM ", " FROM "
+	if withRounded {
+		fromRows, fromPast = l.roundedColumn(at, access, false)+fromRows, l.roundedColumn(at, access, true)+fromPast
+	}
+	view := columns + ", since AS _position, partial AS _partial"
+	all := map[string]string{l.Name: view + fromRows + rows}
 	if !l.History {
 		return all
 	}
 	if at != Present {
-		all[l.Name] += begun + " UNION ALL " + view + virtual(fmt.Sprintf("%s%s AND until > %d", past, begun, at))
+		all[l.Name] += begun + " UNION ALL " + view + fromPast + virtual(fmt.Sprintf("%s%s AND until > %d", past, begun, at))
 	}
 	versions := columns + ", partial AS _partial, since AS _from, "
-	all[l.Name+definition.HistorySuffix] = versions + "CAST(" + until + " AS INTEGER) AS _until FROM " + virtual(past+begun) +
-		" UNION ALL " + versions + "CAST(NULL AS INTEGER) FROM " + rows + begun
+	all[l.Name+definition.HistorySuffix] = versions + "CAST(" + until + " AS INTEGER) AS _until" + fromPast + virtual(past+begun) +
+		" UNION ALL " + versions + "CAST(NULL AS INTEGER)" + fromRows + rows + begun
 	return all
 }
 

@@ -70,5 +70,7 @@ func (c *DB) UpgradeFile(format int64) error {
 func (l *Layout) OnTablesOf(id string) *Layout {
 	continued := *l.Plan
 	continued.ID = id
-	return NewLayout(&continued, l.Version, l.DefinedAt)
+	layout := NewLayout(&continued, l.Version, l.DefinedAt)
+	layout.MarksRounded = false // it may be from before they existed
+	return layout
 }

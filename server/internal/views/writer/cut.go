@@ -146,6 +146,9 @@ func (b *build) dropRoutes(stream string, from, end firn.Revision) error {
 	if err := b.db.Run(b.Statement("DELETE FROM #sources WHERE stream = ? AND revision >= ? AND revision < ?"), stream, from, end); err != nil {
 		return err
 	}
+	if err := b.dropRouteMarks(stream, from, end); err != nil {
+		return err
+	}
 	if err := b.dropKeyless(stream, from, end); err != nil {
 		return err
 	}

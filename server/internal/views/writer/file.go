@@ -61,8 +61,8 @@ func (w *Writer) openFile(ctx context.Context, s engine.Sight) (err error) {
 			err = w.loadBuilds()
 		}
 	}
-	if err == nil && w.mayBeOfLaterVersion(ctx) {
-		err = errAhead
+	if err == nil {
+		err = w.checkVersion(ctx)
 	}
 	if err == nil {
 		err = w.loadSizes()
@@ -150,7 +150,7 @@ func (w *Writer) loadBuilds() error {
 	for i := 0; i < len(all) && err == nil; i++ {
 		s := &all[i]
 		if _, done := read[s.DefinedAt]; !done {
-			if read[s.DefinedAt], err = w.readDefinitions(s.DefinedAt, w.numbers); err != nil {
+			if read[s.DefinedAt], err = w.readDefinitions(s.DefinedAt, w.version); err != nil {
 				break
 			}
 		}
@@ -179,6 +179,9 @@ func (w *Writer) loadBuilds() error {
 
 func (w *Writer) saveProgress(s engine.Sight) error {
 	for _, b := range w.builds {
+		if err := b.noteRoundedRows(); err != nil {
+			return err
+		}
 		if err := w.db.SaveProgress(b.Layout, &b.Progress); err != nil {
 			return err
 		}

@@ -37,6 +37,9 @@ func (b *build) reset(key string, next int64) error {
 	if err := b.db.Run(b.Statement("DELETE FROM #partials WHERE key = ?"), key); err != nil {
 		return err
 	}
+	if err := b.removeMark(key); err != nil {
+		return err
+	}
 	if err := b.dropFailures("DELETE FROM #failures WHERE key = ?", key); err != nil {
 		return err
 	}
@@ -149,6 +152,9 @@ func (b *build) appendKept(ctx context.Context, s engine.Sight, targets []*defin
 		}
 		if err == nil {
 			err = b.Upcast(ctx, e)
+		}
+		if err == nil {
+			err = b.loadRouteMark(e)
 		}
 		if err != nil {
 			return nil, err

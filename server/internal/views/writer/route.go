@@ -26,6 +26,9 @@ func (b *build) routesOf(ctx context.Context, entries []*definition.Entry) ([]de
 	if err == nil && b.Replaces() {
 		err = b.advanceLists(entries, routes)
 	}
+	if err == nil {
+		err = b.storeRouteMarks(entries)
+	}
 	for i := 0; i < len(entries) && err == nil && b.HasKey(); i++ {
 		if e := &entries[i].Event; routes[i].Failure != nil {
 			err = b.recordFailure(nil, e, routes[i].Failure)

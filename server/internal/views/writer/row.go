@@ -33,6 +33,7 @@ type row struct {
 	partial bool         // one of its streams has hidden events
 	version version
 	trail   past.Trail
+	roundingMark
 
 	lastSource schema.SourceID
 
@@ -183,6 +184,9 @@ func (b *build) foldEvent(ctx context.Context, r *row, t *definition.Target) (er
 		return failure
 	}
 	r.partial = r.partial || t.Partial
+	if t.RowRounded && r.roundedAt == 0 {
+		r.roundedAt = t.Position
+	}
 	before := r.version
 	same := slices.Equal(values, before.values) && (values == nil || r.partial == before.partial)
 	if !same {
@@ -261,6 +265,9 @@ func (b *build) storeRow(r *row) error {
 	to := inRows
 	if r.version.values == nil {
 		to = inAbsent
+	}
+	if err := b.storeMark(r, to); err != nil {
+		return err
 	}
 	if err := b.changeWords(r, r.version.values); err != nil {
 		return err

@@ -81,7 +81,7 @@ type Writer struct {
 
 	known      bool
 	definedAt  firn.Position
-	numbers    firn.Numbers  // see DefaultNumbers
+	version    uint64        // of the cluster, on which rows depend
 	wanted     []schema.View // what the definitions ask for, without builds
 	reconciled bool          // the builds are those
 
@@ -215,11 +215,11 @@ func (w *Writer) doJob() {
 
 // round does some work, and returns how long there is no more.
 func (w *Writer) round(ctx context.Context, s engine.Sight) (pause time.Duration, err error) {
-	if numbers := definition.DefaultNumbers(w.engine.ClusterVersion()); numbers != w.numbers || !w.known || w.definedAt != s.DefinedAt() {
-		if w.wanted, err = w.readDefinitions(s.DefinedAt(), numbers); err != nil {
+	if version := w.engine.ClusterVersion(); version != w.version || !w.known || w.definedAt != s.DefinedAt() {
+		if w.wanted, err = w.readDefinitions(s.DefinedAt(), version); err != nil {
 			return 0, err
 		}
-		w.known, w.definedAt, w.numbers, w.reconciled = true, s.DefinedAt(), numbers, false
+		w.known, w.definedAt, w.version, w.reconciled = true, s.DefinedAt(), version, false
 	}
 	if w.db == nil {
 		switch err := w.disk.Borrow(func() error { return w.openFile(ctx, s) }); {
@@ -289,11 +289,11 @@ func (w *Writer) pause(s engine.Sight) time.Duration {
 }
 
 // readDefinitions returns the views as they are defined at a position.
-func (w *Writer) readDefinitions(at firn.Position, numbers firn.Numbers) (all []schema.View, err error) {
+func (w *Writer) readDefinitions(at firn.Position, clusterVersion uint64) (all []schema.View, err error) {
 	sources, shapes, err := w.definitions(at)
 	for _, source := range sources {
 		l := schema.View{Name: source.Name}
-		d, err := definition.ParseWith(source.Text, numbers, source.Inherited)
+		d, err := definition.ParseWith(source.Text, definition.DefaultNumbers(clusterVersion), source.Inherited)
 		var p *definition.Plan
 		if err == nil {
 			p, err = definition.NewPlan(d, shapes, source.Rebuild)
@@ -324,7 +324,7 @@ func (w *Writer) reconcile(s engine.Sight) error {
 			if err := w.drop(b); err != nil {
 				return err
 			}
-		case !b.ChecksJoins && w.numbers == firn.DecimalNumbers: // the cluster version has changed
+		case w.hasOutdated(b, l.Wanted):
 			b.Outdated = true
 		}
 	}

@@ -1,0 +1,95 @@
+package service
+
+import (
+	"context"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/snapshot"
+)
+
+// Decimal rules change their results with the cluster version, not with the release, so that all
+// nodes give the same answers during an upgrade. See docs/internals/decisions/jq.md.
+
+func hasExactRules(e *engine.Engine) bool { return e.ClusterVersion() >= command.VersionExactRules }
+
+// useVersion5 makes new shapes compute as they do below command.VersionExactRules.
+func (sh *shapes) useVersion5() {
+	sh.exact, sh.exactFolds, sh.upcasters = false, nil, sh.upcasters.Version5()
+	for name, f := range sh.folds {
+		if f != nil {
+			sh.folds[name] = f.Version5()
+		}
+	}
+}
+
+// upcastsExactly reports whether the events of a stream may differ from those in cluster version 5.
+func (sh *shapes) upcastsExactly(stream string) bool {
+	return sh.upcasters.For(firn.Category(stream)).Exact()
+}
+
+// foldsExactly is the same for the states of a fold, given its own version.
+func (sh *shapes) foldsExactly(own firn.FoldVersion, stream string) bool {
+	return sh.exactFolds[own] || sh.upcastsExactly(stream)
+}
+
+// isExactForClient reports whether a client has computed a snapshot from events that were upcast exactly.
+// It may have held the state since before the cluster version was raised.
+func (sh *shapes) isExactForClient(s *firn.Snapshot) bool {
+	return sh.upcastsExactly(s.Stream) && (s.ReadAt == 0 || s.ReadAt > sh.exactAfter)
+}
+
+// madeSnapshot is a snapshot on its way into the log.
+type madeSnapshot struct {
+	firn.Snapshot
+	exact bool // see command.MarkExact
+}
+
+// renewSnapshots precedes a change of a stream. The snapshots that a truncation makes needed are kept as
+// they are. So those from before command.VersionExactRules are computed again, while that is possible.
+func (s *Service) renewSnapshots(ctx context.Context, actor, stream string, change firn.Life) error {
+	cut, truncates := change.(firn.Truncate)
+	r, err := s.current()
+	if !truncates || err != nil {
+		return err
+	}
+	if _, _, err := r.Log.Leadership(); err != nil {
+		return nil // the change is refused, with the leader's address
+	}
+	sh, seen := s.shapes(r.Engine), map[firn.FoldVersion]bool{}
+	if len(sh.exactFolds) == 0 && !sh.upcastsExactly(stream) {
+		return nil
+	}
+	for info, err := range r.Engine.Snapshots(ctx, stream, s.options.Now()) {
+		if err != nil {
+			return err
+		}
+		if seen[info.Version] || info.Revision+1 < cut.Before {
+			continue
+		}
+		seen[info.Version] = true
+		f := sh.foldWithVersion(stream, info.Version)
+		if f == nil || info.Needed || !sh.foldsExactly(f.Version(nil), stream) {
+			continue
+		}
+		// If the fold fails, or takes too long, the old snapshot is all that will be left of the events.
+		if err := s.renewSnapshot(ctx, r.Engine, sh, f, actor, &info); err != nil {
+			s.options.Logger.Warn("a snapshot of an earlier release could not be computed again before a truncation, and is kept",
+				"stream", stream, "fold", f.Name(), "revision", info.Revision, "error", err)
+		}
+	}
+	return ctx.Err()
+}
+
+func (s *Service) renewSnapshot(ctx context.Context, e *engine.Engine, sh *shapes, f *snapshot.Declared, actor string, old *engine.SnapshotInfo) error {
+	found, err := s.load(ctx, e, sh, firn.LoadQuery{Stream: old.Stream, Version: f.Version(nil), Bound: firn.RevisionPoint(old.Revision)})
+	if err != nil || found.Snapshot != nil && found.Snapshot.Revision == old.Revision {
+		return err
+	}
+	made, err := s.computeSnapshot(ctx, old.Stream, f.Name(), old.Revision)
+	if err != nil || made == nil {
+		return err
+	}
+	return s.storeSnapshot(ctx, actor, *made)
+}

@@ -1,0 +1,302 @@
+//go:build integration
+
+package views_test
+
+import (
+	"fmt"
+	"math/big"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/testing/testenv"
+	"github.com/firndb/firn/snapshot"
+)
+
+// With 15 digits these two events give 0.
+var overdraft = []string{"Paid 5", "Paid -5.000000000000000001"}
+
+func (n *node) defineRules(class firn.DefinitionClass, name, source string) {
+	must(n.store.Define(n.t.Context(), class, name, []byte(source), firn.Any))
+}
+
+// saveSnapshot has the node save the state of the fold balance.
+func (n *node) saveSnapshot(source, stream string, at firn.Revision) {
+	version := must(snapshot.ParseWith([]byte(source), firn.DecimalNumbers)).Version(nil)
+	version = must(n.store.Load(n.t.Context(), firn.LoadQuery{Stream: stream, Fold: "balance", Version: version})).Version
+	check(n.store.SaveSnapshot(n.t.Context(), firn.Snapshot{Stream: stream, Fold: "balance", Version: version, Revision: at, State: []byte("{}")}))
+}
+
+func (n *node) upgrade() {
+	n.close()
+	n.knows = 0
+	n.open()
+	db := n.dial()
+	defer db.Close()
+	testenv.Await(n.t, "the cluster version", func() bool { return must(db.Status(n.t.Context(), "")).Version == command.VersionNow })
+}
+
+// wantAmount compares a balance with a number that is written without an exponent.
+func (n *node) wantAmount(stream, want string) {
+	n.t.Helper()
+	got := must(n.store.State(n.t.Context(), firn.StateQuery{Stream: stream}))
+	amount, _ := new(big.Rat).SetString(strings.Trim(string(got.State), `{"balance:}`))
+	if wanted, _ := new(big.Rat).SetString(want); amount == nil || amount.Cmp(wanted) != 0 || got.Partial || got.Rounded {
+		n.t.Errorf("the state of %s is %s, partial: %t, rounded: %t; want the balance %s", stream, got.State, got.Partial, got.Rounded, want)
+	}
+}
+
+func (n *node) wantNoFaults() {
+	n.t.Helper()
+	if faults := must(n.Verify(n.t.Context())).Faults; len(faults) > 0 {
+		n.t.Errorf("verify finds %v", faults)
+	}
+}
+
+func TestSnapshotsAfterTheUpgradeToExactRules(t *testing.T) {
+	t.Parallel()
+	const otherFold, lost = balanceFold + "initial: {balance: 100}", "-0.000000000000000001"
+	n := startAt(t, command.Version5)
+	n.defineRules(firn.FoldDefinition, "balance", otherFold)
+	n.append("acct-cut", overdraft...)
+	n.saveSnapshot(otherFold, "acct-cut", 1)
+	n.defineRules(firn.FoldDefinition, "balance", balanceFold)
+	n.append("acct-whole", overdraft...)
+	n.append("acct-later", overdraft...)
+	for _, stream := range []string{"acct-cut", "acct-whole", "acct-later"} {
+		n.append(stream, overdraft...)
+		n.saveSnapshot(balanceFold, stream, 1)
+		n.saveSnapshot(balanceFold, stream, 3)
+		n.wantAmount(stream, "0") // as on the nodes that are not upgraded
+	}
+	n.change("acct-cut", firn.Truncate{Before: 2})
+
+	n.upgrade()
+	n.wantNoFaults()
+	n.wantAmount("acct-whole", "-0.000000000000000002")
+	n.change("acct-later", firn.Truncate{Before: 4})
+	n.wantAmount("acct-later", "-0.000000000000000002")
+	n.wantAmount("acct-cut", lost) // the snapshot at revision 1 is needed, that at 3 is not
+
+	n.append("acct-cut", "Paid 1")
+	n.saveSnapshot(balanceFold, "acct-cut", 4)
+	n.wantAmount("acct-cut", "0.999999999999999999")
+	n.wantNoFaults()
+	n.defineRules(firn.FoldDefinition, "balance", otherFold) // its snapshot was not pushed out
+	n.wantAmount("acct-cut", "100.999999999999999999")
+	n.defineRules(firn.FoldDefinition, "balance", balanceFold)
+	n.change("acct-cut", firn.Truncate{Before: 5})
+	n.wantAmount("acct-cut", "0.999999999999999999")
+	n.wantNoFaults()
+}
+
+func TestAClientsSnapshotsDependOnExactUpcasters(t *testing.T) {
+	t.Parallel()
+	n, ctx := startAt(t, command.Version5), t.Context()
+	n.defineRules(firn.UpcasterDefinition, "triple", tripling)
+	load := func(stream string) firn.Loaded {
+		return must(n.store.Load(ctx, firn.LoadQuery{Stream: stream, Fold: "own", Version: firn.FoldVersion{1}}))
+	}
+	save := func(stream string, from firn.Loaded) {
+		check(n.store.SaveSnapshot(ctx, firn.Snapshot{Stream: stream, Fold: "own", Version: from.Version, State: []byte("1"), ReadAt: from.Position}))
+	}
+	for _, stream := range []string{"acct-whole", "acct-cut", "other-1"} {
+		n.append(stream, "Third 1", "Third 1")
+		save(stream, load(stream))
+	}
+	n.change("acct-cut", firn.Truncate{Before: 1})
+
+	n.upgrade()
+	for stream, want := range map[string]bool{"acct-whole": false, "acct-cut": true, "other-1": true} {
+		if got := load(stream); (got.Snapshot != nil) != want || got.Partial {
+			t.Errorf("the load of %s has the snapshot %v, partial: %t; want one: %t", stream, got.Snapshot, got.Partial, want)
+		}
+	}
+	n.append("acct-whole", "Third 1")
+	if save("acct-whole", load("acct-whole")); load("acct-whole").Snapshot == nil {
+		t.Error("a snapshot from after the upgrade is not used")
+	}
+}
+
+func TestViewsAfterTheUpgradeToExactRules(t *testing.T) {
+	t.Parallel()
+	const sum = "category: acct\non: {Paid: .balance += $event.data | .short = .balance < 0}\ncolumns: {short: boolean}\n"
+	n := startAt(t, command.Version5)
+	n.append("acct-1", overdraft...)
+	n.define("view: own\n" + sum)
+	n.define("view: floats\nnumbers: binary\n" + sum)
+	n.define("{view: copies, category: acct, on: {Paid: .last = $event.data}, columns: {last: real}}")
+	n.want("SELECT short FROM own", "[[false]]")
+	n.close()
+	engine, flushed := filepath.Join(n.config.Dir, "engine"), t.TempDir()
+	check(os.CopyFS(flushed, os.DirFS(engine)))
+
+	n.free.Store(roomToServe)
+	n.open()
+	n.upgrade()
+	testenv.Await(t, "the next build", func() bool { return n.view("own").Building != nil })
+	n.wantWarnings("SELECT * FROM own", firn.WarnOutdatedView)
+	n.want("SELECT short, _rounded FROM own", "[[false,false]]")
+	for _, kept := range []string{"floats", "copies"} {
+		if v := n.view(kept); v.Building != nil || v.Outdated {
+			t.Errorf("the view %s is built again", kept)
+		}
+	}
+	n.free.Store(1 << 40)
+	n.awaitBuilds()
+	n.want("SELECT own.short, floats.short FROM own, floats", "[[true,false]]")
+	n.wantNoFaults()
+	n.close()
+
+	// After a crash the engine has the old cluster version, until it has applied the log again.
+	check(os.RemoveAll(engine))
+	check(os.CopyFS(engine, os.DirFS(flushed)))
+	n.free.Store(roomToServe)
+	n.config.Heartbeat *= 10
+	n.open()
+	n.want("SELECT short FROM own", "[[true]]")
+	n.wantWarnings("SELECT * FROM own")
+}
+
+func (n *node) wantWarnings(sql string, want ...firn.SQLWarningKind) {
+	n.t.Helper()
+	if got := n.ask(firn.SQLQuery{SQL: sql}).Warnings; !slices.Equal(kindsOf(got), want) {
+		n.t.Errorf("%s warns of %v, want %v", sql, got, want)
+	}
+}
+
+func kindsOf(warnings []firn.SQLWarning) (kinds []firn.SQLWarningKind) {
+	for _, w := range warnings {
+		kinds = append(kinds, w.Kind)
+	}
+	return kinds
+}
+
+func TestAStateSaysThatItIsRounded(t *testing.T) {
+	t.Parallel()
+	const source = "{fold: balance, category: acct, on: {Paid: .balance = $event.data, Split: .balance /= 3}}"
+	n, ctx := start(t), t.Context()
+	n.defineRules(firn.FoldDefinition, "balance", source)
+	n.defineRules(firn.UpcasterDefinition, "third", `{upcaster: third, category: acct, steps: [
+  {type: Third, from: 1, to: 1, renameType: Paid, jq: . / 3}, {type: Noted, from: 1, to: 2, jq: . / 3}]}`)
+	db := n.dial()
+	fold := must(snapshot.ParseWith([]byte(source), firn.DecimalNumbers))
+	for i, c := range []struct {
+		event   string
+		rounded bool
+	}{{"Split {}", true}, {"Third 10", true}, {"Third 9", false}, {"Noted 10", false}} {
+		stream := fmt.Sprint("acct-", i)
+		n.append(stream, "Paid 10", c.event, "Paid 1")
+		for _, how := range []string{"its events", "a snapshot"} {
+			loaded := must(db.Load(ctx, firn.LoadQuery{Stream: stream, Fold: "balance", Version: fold.Version(nil)}))
+			byClient := must(snapshot.Compute(ctx, fold, loaded.Snapshot, loaded.Events))
+			if byNode := must(db.State(ctx, firn.StateQuery{Stream: stream})); byNode.Rounded != c.rounded || byClient.Rounded != c.rounded {
+				t.Errorf("after %s, from %s: rounded is %t on the node and %t in a client", c.event, how, byNode.Rounded, byClient.Rounded)
+			}
+			n.saveSnapshot(source, stream, 2)
+		}
+		if must(db.State(ctx, firn.StateQuery{Stream: stream, At: firn.RevisionPoint(0)})).Rounded {
+			t.Errorf("the state before %s is rounded", c.event)
+		}
+	}
+	n.wantNoFaults()
+}
+
+func TestARowSaysThatItIsRounded(t *testing.T) {
+	t.Parallel()
+	const marks = "SELECT _key, _rounded FROM shares ORDER BY 1"
+	n := start(t)
+	n.define("{view: shares, category: acct, row_security: true, on: {Paid: .n = $event.data, Split: .n /= 3, Closed: 'null'}, columns: {n: real}}")
+	n.append("acct-1", "Paid 9", "Split {}")
+	before := n.append("acct-2", "Paid 10")
+	n.wantWarnings("SELECT * FROM shares")
+	n.append("acct-2", "Split {}", "Paid 1")
+
+	n.want(marks, `[["acct-1",false],["acct-2",true]]`)
+	n.wantAt(before, marks, `[["acct-1",false],["acct-2",false]]`)
+	n.want("SELECT _rounded FROM shares_history WHERE _key = 'acct-2' ORDER BY _from", "[[false],[true],[true]]")
+	n.want("SELECT * FROM shares WHERE _key = 'acct-1'", fmt.Sprintf(`[["acct-1",3,%d,false]]`, before-1))
+	n.wantWarnings("SELECT sum(n) FROM shares", firn.WarnRoundedRows)
+	if got := n.ask(firn.SQLQuery{SQL: marks, At: firn.PositionPoint(before)}).Warnings; len(got) > 0 {
+		t.Errorf("a query of the past warns of %v", got)
+	}
+	for key, want := range map[string]bool{"acct-1": false, "acct-2": true} {
+		got := must(n.dialAs("reader-of-"+key, key).SQL(t.Context(), firn.SQLQuery{SQL: marks}))
+		if rowsText(got.Rows) != fmt.Sprintf("[[%q,%t]]", key, want) || (len(got.Warnings) > 0) != want {
+			t.Errorf("the reader of %s gets %v and %v", key, got.Rows, got.Warnings)
+		}
+	}
+	if !n.view("shares").Rounded {
+		t.Error("the list does not say that the view has rounded rows")
+	}
+
+	n.append("acct-2", "Closed {}")
+	n.wantWarnings("SELECT * FROM shares")
+	n.append("acct-2", "Paid 2")
+	n.wantWarnings("SELECT * FROM shares", firn.WarnRoundedRows)
+	n.change("acct-2", firn.Truncate{Before: 2})
+	n.want(marks, `[["acct-1",false],["acct-2",false]]`)
+}
+
+func TestRoundedItemsAndMemoriesMarkTheirRows(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.define(`{view: items, category: acct, each: "$event.data / 3", key: $event.stream, on: {Paid: .n = $item}, columns: {n: real}}`)
+	n.define(`{view: memory, category: acct, remember: {Paid: $event.data / 3}, key: $event.stream, on: {Noted: .n = $remembered}, columns: {n: real}}`)
+	n.append("acct-1", "Opened 0", "Paid 9")
+	n.append("acct-2", "Opened 0", "Paid 10")
+	n.want("SELECT count(*) FROM memory", "[[2]]")
+	for _, stream := range []string{"acct-1", "acct-2"} {
+		n.append(stream, "Noted 0", "Paid 3")
+	}
+	for _, c := range []struct {
+		before firn.Revision
+		want   string
+	}{{0, `[["acct-2"]]`}, {1, `[["acct-2"]]`}, {2, "[]"}} {
+		if c.before > 0 { // the rows are folded again
+			n.change("acct-2", firn.Truncate{Before: c.before})
+		}
+		n.want("SELECT _key FROM items WHERE _rounded", c.want)
+		n.want("SELECT _key FROM memory WHERE _rounded", c.want)
+	}
+	n.wantNoFaults()
+}
+
+func TestNumbersThatAreTooLongForTheirColumns(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	for i, c := range []struct{ column, rule, want string }{
+		{"decimal", "$event.data + 0.2", `[[1.20,false]]`},
+		{"decimal", "$event.data * 1000000 - 3 * 0.0000000375", `[[999999.999999888,true]]`},
+		{"decimal", "$event.data + 1e-18", `[[1.00,true]]`},
+		{"decimal", "$event.data * 0.3333333333333333 * 3", `[[1.00,true]]`},
+		{"decimal", "$event.data / 3", `[]`},
+		{"decimal", "$event.data + 12345678901234.56", `[]`},
+		{"integer", "$event.data + 1e-18", `[[1,true]]`},
+		{"integer", "$event.data + 0.5", `[]`},
+		{"real", "$event.data * 0.30000000000000004", `[[0.30000000000000004,false]]`},
+		{"real", "$event.data + 1e-18", `[[1,true]]`},
+		{"json", "$event.data + 1e-18", `[[1.000000000000000001,false]]`},
+	} {
+		n.append(fmt.Sprintf("c%d-1", i), "Paid 1")
+		n.define(fmt.Sprintf("{view: v%d, category: c%[1]d, on: {Paid: '.n = %s'}, columns: {n: %s}}", i, c.rule, c.column))
+		n.want(fmt.Sprintf("SELECT n, _rounded FROM v%d -- %s in %s", i, c.rule, c.column), c.want)
+	}
+}
+
+// After a restart a row is not in memory, and all its columns are computed again at its next event.
+func TestAShortenedColumnDoesNotFailLater(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.define("{view: v, category: acct, on: {Paid: .n += $event.data, Split: .third = $event.data / 3}, columns: {n: decimal}}")
+	n.append("acct-1", "Paid 1000000", "Paid -0.0000001125")
+	n.want("SELECT count(*) FROM v", "[[1]]")
+	n.close()
+	n.open()
+	n.append("acct-1", "Split 10")
+	n.want("SELECT n, _rounded FROM v", "[[999999.999999888,true]]")
+}
