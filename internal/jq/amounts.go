@@ -246,7 +246,7 @@ func (m *machine) findJoins(before, after any, column firn.ColumnType, converted
 		if m.columns == nil {
 			m.joinedBefore().add(after, j)
 		}
-		numeric := column == firn.DecimalColumn || column == firn.IntegerColumn || column == firn.RealColumn
+		numeric := isNumeric(column)
 		replacesOperand := before == j.left || before == j.right && !isPrefix(j.left)
 		wrong := numeric || j.isSum || replacesOperand
 		if wrong || !isPrefix(j.left) {
@@ -274,7 +274,9 @@ func (m *machine) findJoins(before, after any, column firn.ColumnType, converted
 	return nil
 }
 
-func (m *machine) isConverted(field string) bool { return m.exact && m.program.converted[field] }
+func isNumeric(column firn.ColumnType) bool {
+	return column == firn.DecimalColumn || column == firn.IntegerColumn || column == firn.RealColumn
+}
 
 // isPrefix reports whether digits begin as padding or a dialling code does.
 func isPrefix(v any) bool {

@@ -77,9 +77,10 @@ func TestAJoinFailsIfAnotherRuleConvertsIt(t *testing.T) {
 	for later, fails := range map[string]bool{
 		".due = (.total | tonumber)": true, ".total |= tonumber + 1": true, `(.total // "0") | tonumber? // 0`: true, "[.by[] | tonumber] | add": true,
 		"def n: tonumber; .total | n": true, ".total as $t | $t | tonumber": true, ".by | map_values(tonumber)": true, ".by.eur | fromjson": true,
+		".c = .total | .c |= tonumber": true, ".sum = .total": true, ".sum = (.total | length)": false,
 		".n = ($v.total | tonumber)": false, ".n = (.a | tonumber) | .copy = .total": false, ".by | .n | tonumber": false,
 	} {
-		got := outcome(t, joins.Among([]*Program{joins, compileRule(t, later)}), `{"a":"10","b":"25"}`)
+		got := outcome(t, joins.Among([]*Program{joins, compileRule(t, later)}).ForColumns(Columns{"sum": firn.DecimalColumn}, false), `{"a":"10","b":"25"}`)
 		if strings.Contains(got, convertAdvice) != fails {
 			t.Errorf("with %s it gives %s; want a failure: %t", later, got, fails)
 		}

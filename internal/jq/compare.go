@@ -58,8 +58,15 @@ func (m *machine) compareObjects(l, r map[string]any, p purpose) int {
 	return order
 }
 
+// freeBytes is how long two numbers may be together before their comparison costs steps. Results are shorter.
+const freeBytes = 256
+
 func (m *machine) compareNumbers(l, r any) int {
-	switch {
+	left, _ := l.(json.Number)
+	right, _ := r.(json.Number)
+	switch bytes := len(left) + len(right); {
+	case m.stopped != nil, bytes > freeBytes && m.pay(bytes/16) != nil:
+		return 0
 	case isFinite(l) && isFinite(r):
 	case isFinite(l): // gojq takes 1e999 for infinite
 		return gojq.Compare(0, r)

@@ -1,7 +1,6 @@
 package jq
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
@@ -19,23 +18,61 @@ func (p *Program) Among(programs []*Program) *Program {
 		return p
 	}
 	among := p.ForColumns(p.columns, p.lenient)
-	among.converted = map[string]bool{}
-	for _, other := range programs {
-		maps.Copy(among.converted, other.converted)
-	}
+	among.others = programs
 	return among
+}
+
+// convertedFields returns the fields whose strings become numbers: by a conversion, or because they
+// are copied to such a field or to a numeric column.
+func (m *machine) convertedFields() map[string]bool {
+	var pending []string
+	sources := map[string][]string{}
+	add := func(c *conversions) {
+		pending = append(pending, c.fields...)
+		for _, copied := range c.copies {
+			if isNumeric(m.columns[copied.to]) {
+				pending = append(pending, copied.from...)
+			}
+			sources[copied.to] = append(sources[copied.to], copied.from...)
+		}
+	}
+	add(&m.program.conversions)
+	for _, other := range m.program.others {
+		add(&other.conversions)
+	}
+	converted := map[string]bool{}
+	for i := 0; i < len(pending); i++ {
+		if name := pending[i]; !converted[name] {
+			converted[name], pending = true, append(pending, sources[name]...)
+		}
+	}
+	return converted
+}
+
+func (m *machine) isConverted(field string) bool {
+	if m.exact && m.converted == nil {
+		m.converted = m.convertedFields()
+	}
+	return m.converted[field]
 }
 
 // conversions finds the fields that an expression, which has not been rewritten yet, converts to
 // numbers: total in (.total | tonumber), and prices in .prices |= map(tonumber).
 type conversions struct {
-	fields    map[string]bool
+	fields    []string
+	copies    []fieldCopy
 	variables map[string][]string // the fields that each was bound to
 	functions []string            // that convert their input, or its items
 }
 
+// fieldCopy is .to = .from.
+type fieldCopy struct {
+	to   string
+	from []string
+}
+
 func newConversions() conversions {
-	return conversions{map[string]bool{}, map[string][]string{}, []string{"tonumber", "fromjson"}}
+	return conversions{variables: map[string][]string{}, functions: []string{"tonumber", "fromjson"}}
 }
 
 func (c *conversions) define(def *gojq.FuncDef) {
@@ -50,9 +87,9 @@ func (c *conversions) look(q *gojq.Query, given map[string]*Reach) {
 	case len(q.Patterns) > 0:
 		c.variables[q.Patterns[0].Name] = c.fieldsOf(q.Left, given)
 	case (q.Op == gojq.OpPipe || q.Op == gojq.OpModify) && c.convertsInput(q.Right):
-		for _, name := range c.fieldsOf(q.Left, given) {
-			c.fields[name] = true
-		}
+		c.fields = append(c.fields, c.fieldsOf(q.Left, given)...)
+	case (q.Op == gojq.OpAssign || q.Op == gojq.OpUpdateAlt) && q.Left.Term != nil:
+		c.copies = append(c.copies, fieldCopy{lastName(q.Left.Term), c.fieldsOf(q.Right, given)})
 	}
 }
 
@@ -97,6 +134,7 @@ func (c *conversions) fieldsOf(q *gojq.Query, given map[string]*Reach) []string 
 	switch t := q.Term; {
 	case t == nil && q.Op == gojq.OpPipe && !keepsValues(q.Right):
 		return c.fieldsOf(q.Right, given)
+	case t == nil && q.Op != gojq.OpPipe && q.Op != gojq.OpAlt && q.Op != gojq.OpComma:
 	case t == nil:
 		both := slices.Concat(c.fieldsOf(q.Left, given), c.fieldsOf(q.Right, given))
 		slices.Sort(both)

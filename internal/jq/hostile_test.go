@@ -24,6 +24,12 @@ var limits = regexp.MustCompile(`it was ended after|at most \d+ are allowed|with
 // hostile are programs that would take a node's time or memory, with what each
 // of them must be ended by.
 var hostile = map[string]string{
+	// long numbers
+	`("0." + "7" * 990 | tonumber) as $x | last(repeat($x * $x, 1.1 / $x, 1e999999999999 % $x))`:                       bounded,
+	`("0." + "7" * 990 | tonumber) as $x | [range(600) | $x] as $l | ($l[1:] | map(-.)) as $k | last(repeat($l - $k))`: bounded,
+	`("0." + "7" * 990 | tonumber) as $x | [range(30) | 1 / $x] as $l | last(repeat($l | sort))`:                       bounded,
+	`1 / 3 | last(recurse(. * . + 1 / 7))`: bounded,
+
 	// without an end
 	`def f: f; f`:                                       bounded,
 	`def f: 1 + f; f`:                                   bounded,

@@ -165,7 +165,7 @@ func (m *machine) compareInexact(l, r any) int {
 	case x.num == nil, y.num == nil, isStored:
 		m.rounded = true
 	default:
-		return decimal.CmpQuotients(m.long(x.num), m.long(x.den), m.long(y.num), m.long(y.den))
+		return decimal.CmpQuotients(m.paidLong(x.num), m.paidLong(x.den), m.paidLong(y.num), m.paidLong(y.den))
 	}
 	return cmp.Compare(x.near, y.near)
 }

@@ -26,6 +26,7 @@ type machine struct {
 	exact     bool
 	strict    bool // decimal, and not lenient; see Program.ForColumns
 	columns   Columns
+	converted map[string]bool // nil until isConverted needs it
 
 	// of one run
 	ctx        context.Context

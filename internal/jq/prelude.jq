@@ -117,7 +117,7 @@ def __exact_unique_by(f): if type == "array" then __by("unique_by"; f) else __un
 def __exact_min_by(f): if type == "array" then __by("min_by"; f) else __min_by(f) end;
 def __exact_max_by(f): if type == "array" then __by("max_by"; f) else __max_by(f) end;
 def __exact_bsearch(x): x as $x | __product($x) | if type == "array" then __bisect($x) else bsearch($x) end;
-def __exact_contains(x): x as $x | __product($x) | if type == ($x | type) then __holds($x) else contains($x) end;
+def __exact_contains(x): x as $x | __product($x) | if type == ($x | type) and type != "boolean" then __holds($x) else contains($x) end;
 def __exact_inside(x): . as $v | x | __exact_contains($v);
 def __exact_indices(x): x as $x | __product($x) | if type == "array" then __positions($x) else indices($x) end;
 def __exact_index(x): if type == "array" then __exact_indices(x)[0] else __index(x) end;

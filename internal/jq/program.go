@@ -37,11 +37,13 @@ type compiled struct {
 	shortcut  shortcut          // nil if it has none
 	fragments []fragment        // of the shortcut
 	decimal   bool
-	exact     bool            // see Program.Exact
-	computes  bool            // its results may depend on exact
-	converted map[string]bool // the fields that it, or another rule, converts; see Among
-	splits    bool            // it divides by what may be a string
+	exact     bool // see Program.Exact
+	computes  bool // its results may depend on exact
+	splits    bool // it divides by what may be a string
 	notes     []string
+
+	conversions conversions
+	others      []*Program // see Among
 }
 
 // Compile compiles an expression with decimal numbers, as [Program.Exact] returns it. The variables'
@@ -97,7 +99,7 @@ func compile(c compiled) (*Program, error) {
 		return nil, p.invalid(err)
 	}
 	p.query, p.uses, p.notes, p.splits = query, r.uses, r.notes, r.splits
-	p.computes, p.converted = r.computes, r.conversions.fields
+	p.computes, p.conversions = r.computes, r.conversions
 	m, err := newMachine(p)
 	if err != nil {
 		return nil, p.invalid(err)

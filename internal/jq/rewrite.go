@@ -114,7 +114,7 @@ func (r *rewriter) query(q *gojq.Query) error {
 	if q.Term != nil {
 		return r.term(&q.Term)
 	}
-	if r.exact {
+	if r.decimal {
 		r.conversions.look(q, r.reach)
 	}
 	if name, ok := operators[q.Op]; ok {
@@ -235,7 +235,7 @@ func (r *rewriter) def(def *gojq.FuncDef) error {
 	if !r.prelude && strings.HasPrefix(def.Name, "_") {
 		return fmt.Errorf("the function %s: names that begin with _ are the library's", def.Name)
 	}
-	if r.exact {
+	if r.decimal {
 		r.conversions.define(def)
 	}
 	defer r.path(true)()                                          // it may be called in one
