@@ -23,7 +23,8 @@ type SQLQuery struct {
 
 	// Args are the values of the parameters ? and ?1, in order. Named are those of :name,
 	// @name and $name, by the name without its first character. A statement uses one or the
-	// other. See [SQLValue] for their types.
+	// other. See [SQLValue] for their types. A json.Number is a decimal even if it is whole, so
+	// a division by it keeps the remainder.
 	Args  []any
 	Named map[string]any
 

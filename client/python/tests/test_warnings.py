@@ -2,6 +2,7 @@
 
 import asyncio
 import warnings
+from decimal import Decimal
 
 import httpx
 import pytest
@@ -35,6 +36,18 @@ def test_an_incomplete_answer_warns(db: Firn, url: str) -> None:
         db.sql(statement, fail_on_warning=True)
     with pytest.raises(firn.ProgramError, match="no key"):
         next(db.watch(statement, fail_on_warning=True))
+
+
+def test_a_decimal_argument_is_one_whatever_its_digits(db: Firn) -> None:
+    for digits, want in {"2": 3.5, "2.0": 3.5, "-2": -3.5, "1E+2": 0.07, "1" + "0" * 20: 7e-20}.items():
+        assert db.sql("SELECT 7 / ? AS q", [Decimal(digits)], fail_on_warning=True) == [{"q": want}]
+    assert db.sql("SELECT 7 / ? AS q", [2]) == [{"q": 3}]
+    answers = db.watch("SELECT 7 / :n AS q, 'no. ' || :n AS text LIMIT :n", {"n": Decimal("2")})
+    assert next(answers) == [{"q": 3.5, "text": "no. 2"}]
+    answers.close()
+    assert db.sql("SELECT ? + 1 AS n", [Decimal(2**53)]) == [{"n": 2**53 + 1}]
+    with pytest.raises(firn.ProgramError, match="89014103211118510720 has more digits"):
+        db.sql("SELECT ? + 1", [Decimal("89014103211118510720")], fail_on_warning=True)
 
 
 def test_failed_rows_of_an_older_node_warn() -> None:

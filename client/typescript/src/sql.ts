@@ -1,6 +1,6 @@
 import { clusterHeader } from "./cluster.js";
 import { DecodeError, errorOf, InvalidError } from "./errors.js";
-import { comparable, Decimal, parseJson } from "./json.js";
+import { comparable, Decimal, isObject, parseJson } from "./json.js";
 import { refuseRevision } from "./read.js";
 import { decodeAs, Field, pointer, type Shape } from "./shape.js";
 import { backOff, exactDate, formatPoint } from "./time.js";
@@ -48,13 +48,24 @@ const queryPatienceMs = 11_000; // a query may run for 10 s
 const silenceMaxMs = 10_000; // a node sends a comment every 3 s
 const olderSilenceMaxMs = 35_000; // one that does not check cluster ids, every 15 s
 
+/** Writes a whole Decimal as `100e0`, because the node takes `100` for an integer. */
+function encodeArg(arg: unknown): unknown {
+  const isWhole = arg instanceof Decimal && /^-?\d+$/.test(arg.digits);
+  return isWhole ? new Decimal(`${arg.digits}e0`) : arg;
+}
+
+function encodeArgs(args: SqlArgs): SqlArgs {
+  if (!isObject(args)) return Array.isArray(args) ? args.map(encodeArg) : args;
+  return Object.fromEntries(Object.entries(args).map(([name, arg]) => [name, encodeArg(arg)]));
+}
+
 function request(path: string, sql: string, args: SqlArgs, options: SqlOptions<unknown>): Call {
   const { at, local, strict, waitFor } = options;
   refuseRevision(at, undefined);
   const wait_for = positionOf(waitFor);
   const fail_on_warning = options.failOnWarning || undefined; // an older node refuses the field
   const point = formatPoint(at, "upper");
-  const body = { sql, args, local, strict, at: point, wait_for, fail_on_warning };
+  const body = { sql, args: encodeArgs(args), local, strict, at: point, wait_for, fail_on_warning };
   return { method: "POST", path, body, patienceMs: queryPatienceMs };
 }
 

@@ -157,6 +157,26 @@ test("SQL values have the types of their columns", async () => {
   await assert.rejects(firn.sql("SELECT 1 AS a, 2 AS a"), InvalidError);
 });
 
+test("a Decimal argument is a decimal whatever its digits", async () => {
+  const strict = { failOnWarning: true };
+  for (const [digits, q] of [
+    ["2", 3.5],
+    ["2.0", 3.5],
+    ["-2", -3.5],
+    ["1E+2", 0.07],
+    ["100000000000000000000", 7e-20],
+  ] as const) {
+    assert.deepEqual(await firn.sql("SELECT 7 / ? AS q", [new Decimal(digits)], strict), [{ q }]);
+  }
+  assert.deepEqual(await firn.sql("SELECT 7 / ? AS q", [2]), [{ q: 3 }]);
+  const args = { n: new Decimal("2") };
+  const answers = firn.watch("SELECT 7 / :n AS q, 'no. ' || :n AS text LIMIT :n", args);
+  assert.deepEqual((await answers.next()).value, [{ q: 3.5, text: "no. 2" }]);
+  await answers.return();
+  const long = [new Decimal("89014103211118510720")];
+  await assert.rejects(firn.sql("SELECT ? + 1", long, strict), /has more digits/);
+});
+
 test("an incomplete answer warns", async () => {
   const kinds: string[] = [];
   const client = new Firn(addresses, { onWarning: ({ kind }) => kinds.push(kind) });

@@ -3,6 +3,7 @@
 package views_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"regexp"
@@ -46,6 +47,7 @@ var grammar = map[string][]string{
 	"joinOnT":     {"ON a.t <compare> b.t", "USING (t)"},
 	"setOperator": {"UNION", "INTERSECT", "EXCEPT"},
 	"compare":     {"=", "<>", "<", "<=", ">", ">=", "IS NOT DISTINCT FROM"},
+	"order":       {"<", "<=", ">", ">="},
 	"not":         {"", "NOT"},
 	"extreme":     {"min", "max"},
 
@@ -53,6 +55,7 @@ var grammar = map[string][]string{
 		"sum(<number>)", "sum(DISTINCT <number>)", "sum(<number>) FILTER (WHERE <condition>)", "round(avg(<number>), <places>)",
 		"«total(<number>)¦coalesce(sum(<number>), 0)»", "sum(net) + sum(tax) - sum(paid)", "<extreme>(<number>)", "<extreme>(<time>)",
 		"count(DISTINCT <key>)", "round(sum(<number>) / nullif(count(*), 0), 2)",
+		"round(sum(items) / <wholeDecimal>, 2)", "round(CAST(sum(items) AS decimal) / nullif(count(*), 0), 2)",
 	},
 	"groupCondition": {
 		"sum(<number>) / 10 <compare> <numberValue>", "<extreme>(<time>) <compare> <timeValue>", "<extreme>(<time>) <compare> <extreme2>(<time2>)",
@@ -73,6 +76,7 @@ var grammar = map[string][]string{
 	"number": {
 		"<money>", "<number> + <number2>", "<number> - <number2>", "(<number> - <amount>)", "-(<number>)", "<money> * rate", "<money> * items",
 		"<money> * 1.19", "<money> / 8", "<money> % 0.25", "mod(<money>, 3)", "(<money> + items / 2)", "(<tip> + <money>)",
+		"(<money> + round(items * <wholeDecimal> / 8, 2))",
 		"round(<number>, <places>)", "round(<number>)", "round((<number>) / items, 2)",
 		"round(<money> «/ 12 * 3¦* 3 / 12», 2)", // PostgreSQL would cut the quotient, and miss exact halves
 		"abs(<number>)", "floor(<money> * 100) / 100", "ceil(<number>)", "trunc(<number>)", "coalesce(fee, 1) / 2",
@@ -91,10 +95,12 @@ var grammar = map[string][]string{
 		"CASE <time> WHEN <time2> THEN 1 ELSE 0 END = 1", "<localDay> <compare> <day>",
 		"<deadline> <compare> <timeColumn>", "<timeInText> <compare> <deadline>", "<timeColumn> <not> BETWEEN <deadline> AND <deadline2>",
 		"coalesce(moved, due) IN (SELECT <deadline> FROM invoices)", "nullif(<timeColumn>, <deadline>) IS NULL",
+		"«datetime(<timeColumn>)¦<timeColumn>» <order> «datetime(<timeColumn2>)¦<timeColumn2>»", "<deadline> <order> <deadline2>",
+		"«datetime(<timeColumn>)¦date_trunc('second', <timeColumn>)» <compare> <timeValue>",
 	},
 	"time": {
 		"<timeColumn>", "coalesce(<time>, <time2>)", "coalesce(<time>, <now>)", "nullif(<time>, <time2>)",
-		"«datetime(<time>)¦date_trunc('second', <time>)»", "«datetime(datetime(<time>), <shift>)¦(date_trunc('second', <time>) + interval <shift>)»",
+		"«strftime('%F %T', <time>)¦date_trunc('second', <time>)»", "«datetime(datetime(<time>), <shift>)¦(date_trunc('second', <time>) + interval <shift>)»",
 		"«datetime(<time>, 'start of day')¦date_trunc('day', <time>)»", "CASE WHEN <condition> THEN <time> ELSE <time2> END",
 		"«max¦greatest»(coalesce(<time>, <now>), coalesce(<time2>, <now2>))", "coalesce(due, (SELECT <extreme>(<time>) FROM invoices))",
 		"«utc(day || <clock>, <zone>)¦((day || <clock>)::timestamp AT TIME ZONE <zone>)»",
@@ -171,6 +177,9 @@ func (g *queryMaker) value(name string) dialects {
 	case "amount":
 		number := amount(g.cents())
 		return g.literalOrArgument(string(number), number)
+	case "wholeDecimal":
+		number := json.Number(fmt.Sprint(1 + g.IntN(20)))
+		return dialects{g.argument(number), string(number) + "::numeric"}
 	case "numberValue":
 		number := amount(g.cents())
 		return g.literalOrArgument(string(number), oneOf[any](g, number, string(number), must(number.Float64())))
@@ -199,9 +208,13 @@ func (g *queryMaker) literalOrArgument(literal string, arg any) dialects {
 	if g.IntN(2) == 0 {
 		return dialects{literal, literal}
 	}
+	return dialects{g.argument(arg), literal}
+}
+
+func (g *queryMaker) argument(arg any) (parameter string) {
 	name := fmt.Sprint("a", len(g.args))
 	g.args[name] = arg
-	return dialects{":" + name, literal}
+	return ":" + name
 }
 
 // cents are often small and round, so that sums meet.

@@ -56,7 +56,7 @@ func TestTypes(t *testing.T) {
 	}
 }
 
-// argsIn reads arguments as the shell passes them, and @TIME as a time.
+// argsIn reads arguments as the shell passes them, @TIME as a time, and #2 as a whole decimal.
 func argsIn(words string) (args []any) {
 	for word := range strings.FieldsSeq(words) {
 		var arg any
@@ -68,7 +68,10 @@ func argsIn(words string) (args []any) {
 		case '"', 't', 'f', 'n':
 			check(json.Unmarshal([]byte(word), &arg))
 		default:
-			arg = json.Number(word)
+			arg = json.Number(strings.TrimPrefix(word, "#"))
+			if n, err := json.Number(word).Int64(); err == nil {
+				arg = n
+			}
 		}
 		args = append(args, arg)
 	}

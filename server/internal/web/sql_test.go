@@ -30,6 +30,13 @@ func (d *door) defineView(name, body string) {
 	})
 }
 
+func TestWholeDecimalArguments(t *testing.T) {
+	t.Parallel()
+	d := newDoor(t, web.Options{})
+	d.send("POST /v1/sql", `{"sql":"SELECT 7 / ?1, 7 / ?2, 7 / ?3, ?2 || '', ?4 + 1 LIMIT ?2","args":[2, 2e0, 2.0, 9007199254740993e0]}`).
+		wants(t, 200, `"rows":[[3,3.5,3.5,"2",9007199254740994]]`)
+}
+
 func TestWatchSQL(t *testing.T) {
 	t.Parallel()
 	d := newDoor(t, web.Options{Heartbeat: 20 * time.Millisecond})

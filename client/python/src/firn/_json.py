@@ -11,6 +11,10 @@ from uuid import UUID
 Json = dict[str, Any]
 
 
+class Encoded(str):
+    """JSON that `dumps` writes as it is."""
+
+
 def loads(text: str | bytes) -> Any:
     """Parses JSON. Numbers with a fraction or an exponent become Decimal."""
     return json.loads(text, parse_float=Decimal)
@@ -18,6 +22,8 @@ def loads(text: str | bytes) -> Any:
 
 def dumps(value: object) -> str:
     """Encodes JSON, with Decimal as a number, and datetime, date and UUID as strings."""
+    if isinstance(value, Encoded):
+        return str(value)
     if isinstance(value, Decimal):
         exponent = value.as_tuple().exponent
         if not isinstance(exponent, int):

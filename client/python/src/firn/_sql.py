@@ -8,7 +8,7 @@ from typing import Any
 
 from ._answers import parse_answer, readable
 from ._effects import Emit, Iteration, Operation, Receive, Sleep
-from ._json import Json, parse_time, present
+from ._json import Encoded, Json, dumps, parse_time, present
 from ._points import HasPosition, Point, Position, format_point, position_of
 from ._session import Call, Session
 from ._warnings import FirnWarning, warn
@@ -63,6 +63,19 @@ def _failed_rows(view: str, count: int) -> FirnWarning:
     return FirnWarning(message, "failed_rows")
 
 
+def _encode_args(args: Args) -> Args:
+    if isinstance(args, Mapping):
+        return {name: _encode_arg(arg) for name, arg in args.items()}
+    return [_encode_arg(arg) for arg in args] if isinstance(args, list | tuple) else args
+
+
+def _encode_arg(arg: object) -> object:
+    """Writes a whole Decimal as 100e0, because the node takes 100 for an integer."""
+    if isinstance(arg, Decimal) and arg.as_tuple().exponent == 0:
+        return Encoded(dumps(arg) + "e0")
+    return arg
+
+
 def sql(
     session: Session,
     statement: str,
@@ -78,7 +91,7 @@ def sql(
 
     A doubtful answer issues a FirnWarning, or with `fail_on_warning` raises ProgramError.
     """
-    body = present(sql=statement, args=args, at=format_point(at), wait_for=position_of(wait_for))
+    body = present(sql=statement, args=_encode_args(args), at=format_point(at), wait_for=position_of(wait_for))
     body |= present(local=local or None, strict=strict or None, fail_on_warning=fail_on_warning or None)
     rows = Rows((yield from session.call(Call("POST", "sql", body=body, patience=_QUERY_SECONDS))))
     for warning in rows.warnings:
@@ -90,7 +103,8 @@ def watch(
     session: Session, statement: str, args: Args = (), *, strict: bool = False, fail_on_warning: bool = False
 ) -> Iteration[Rows]:
     """Yields the answer to a query, and again whenever it has changed, through any outage."""
-    body = present(sql=statement, args=args, strict=strict, fail_on_warning=fail_on_warning or None)
+    body = present(sql=statement, args=_encode_args(args), strict=strict)
+    body |= present(fail_on_warning=fail_on_warning or None)
     call = Call("POST", "sql/watch", body=body, wait=_SILENCE_SECONDS, patience=_QUERY_SECONDS, stream=True)
     last = None
     warned: list[str] = []

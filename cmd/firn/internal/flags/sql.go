@@ -2,6 +2,9 @@ package flags
 
 import (
 	"encoding/json"
+	"maps"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -57,6 +60,22 @@ func (o *SQL) Query(now time.Time, statement string, args []string) (q firn.SQLQ
 		}
 	}
 	return q, q.Check()
+}
+
+var (
+	mentionsNull = regexp.MustCompile(`(?i)null|\b(is|coalesce)\b`)
+	hasCondition = regexp.MustCompile(`(?i)\b(where|on|having|matches)\b`)
+)
+
+// NullWarning returns a warning if the word null, which a script may have been given as a name or a
+// search, has become NULL in a statement that compares it and does not provide for that. Else it
+// returns "".
+func NullWarning(q *firn.SQLQuery) string {
+	hasNull := slices.Contains(q.Args, nil) || slices.Contains(slices.Collect(maps.Values(q.Named)), nil)
+	if !hasNull || mentionsNull.MatchString(q.SQL) || !hasCondition.MatchString(q.SQL) {
+		return ""
+	}
+	return `the argument null is passed as NULL, which matches nothing; for the text write '"null"', or test it with IS NULL`
 }
 
 // parseArg returns the value of a word that is JSON. Any other word is text. A number keeps its

@@ -18,9 +18,6 @@ import (
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
-// jsonSubtype marks the results of SQLite's JSON functions.
-const jsonSubtype = 'J'
-
 // collect runs a statement to its end. A slow client then holds no snapshot.
 func (r *run) collect(stmt *sqlite3.Stmt) (result firn.SQLResult, err error) {
 	columns := make([]definition.Column, stmt.ColumnCount())
@@ -42,7 +39,7 @@ func (r *run) collect(stmt *sqlite3.Stmt) (result firn.SQLResult, err error) {
 				if !utf8.ValidString(text) {
 					row[i] = strings.ToValidUTF8(text, "\uFFFD")
 				}
-				isJSON[i] = isJSON[i] || stmt.ColumnValue(i).Subtype() == jsonSubtype
+				isJSON[i] = isJSON[i] || stmt.ColumnValue(i).Subtype() == sqlfunc.JSONSubtype
 			}
 			bytes += jsonBytes(row[i]) + len(",")
 		}
@@ -54,6 +51,7 @@ func (r *run) collect(stmt *sqlite3.Stmt) (result firn.SQLResult, err error) {
 	if err := stmt.Err(); err != nil {
 		return result, err
 	}
+	r.functions.End()
 	result.Columns = make([]firn.Column, 0, len(columns))
 	scratch := make([]any, len(result.Rows))
 	for i, c := range columns {

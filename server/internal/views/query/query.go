@@ -256,6 +256,9 @@ func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result fi
 		for _, w := range r.rewritten.Warnings {
 			r.warn(w)
 		}
+		for _, typ := range r.rewritten.Casts {
+			r.functions.NoteCast(typ)
+		}
 		r.store = e.Sight(now)
 		result, err = r.collect(stmt)
 	}

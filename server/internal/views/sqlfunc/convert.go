@@ -2,6 +2,7 @@ package sqlfunc
 
 import (
 	"math"
+	"math/big"
 	"strconv"
 	"strings"
 	"time"
@@ -46,14 +47,17 @@ const LikeTime = "_firn_like_time"
 // SubDays subtracts Julian days. Each is a whole millisecond, which a real misses by microseconds.
 const SubDays = "_firn_sub_days"
 
-// DivUntyped is [Div] for operands that may be amounts, although they are whole in this row.
-const DivUntyped = "_firn_div_untyped"
+// The functions that are [ToNumber] inside a CAST.
+const (
+	ToReal    = "_firn_real"    // rounds without a warning
+	ToInteger = "_firn_integer" // warns of a number that is too large
+)
 
 var (
 	usedAsNumber  = &cause{firn.WarnType, "the text %s is used as a number, and is none; write numbers like 1234.50, or leave such rows out"}
 	usedAsBoolean = &cause{firn.WarnType, "the text %s is used as a boolean, and is neither true nor false; compare it with a value, or leave such rows out"}
 	usedAsTime    = &cause{firn.WarnType, "the value %s is used as a time, and is none; write times like 2026-03-01T14:30:00Z, read seconds with datetime(x, 'unixepoch'), or leave such rows out"}
-	lostRemainder = &cause{firn.WarnType, "%v / %v drops the remainder, because these values from JSON or text are whole; write CAST(x AS decimal) to keep it, or CAST(x AS integer)"}
+	noInteger     = &cause{firn.WarnPrecision, "%v is too large for an integer, so CAST gives the nearest one; cast it to decimal, or to text"}
 )
 
 // IsNumber reports whether SQLite reads a whole text as a number.
@@ -115,16 +119,52 @@ func (s *Statement) keep(ctx sqlite3.Context, v sqlite3.Value, c *cause) {
 
 func convertToNumber(otherwise *cause) scalar {
 	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-		switch v := args[0]; v.NumericType() {
-		case sqlite3.NULL:
-		case sqlite3.INTEGER:
-			ctx.ResultInt64(v.Int64())
-		case sqlite3.FLOAT:
-			ctx.ResultFloat(v.Float())
-		default:
-			s.keep(ctx, v, otherwise)
+		v := args[0]
+		typ := v.Type()
+		switch {
+		case typ != sqlite3.TEXT:
+		case otherwise != nil:
+			typ = s.numericType(v)
+		case !LosesDigits(v.RawText()): // else it equals no number, and so stays text
+			typ = v.NumericType()
 		}
+		s.resultNumber(ctx, v, typ, otherwise)
 	}
+}
+
+func (s *Statement) resultNumber(ctx sqlite3.Context, v sqlite3.Value, typ sqlite3.Datatype, otherwise *cause) {
+	switch typ {
+	case sqlite3.NULL:
+	case sqlite3.INTEGER:
+		ctx.ResultInt64(v.Int64())
+	case sqlite3.FLOAT:
+		ctx.ResultFloat(v.Float())
+	default:
+		s.keep(ctx, v, otherwise)
+	}
+}
+
+func convertToReal(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	s.resultNumber(ctx, args[0], args[0].NumericType(), usedAsNumber)
+}
+
+func convertToInteger(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	v := args[0]
+	typ := s.numericType(v)
+	if typ != sqlite3.FLOAT {
+		s.resultNumber(ctx, v, typ, usedAsNumber)
+		return
+	}
+	n := numberAs(typ, v)
+	switch size := math.Abs(n.float); {
+	case size >= 1<<63:
+		s.warn(noInteger, n)
+	case size >= 1<<53 || s.isLongSum(n.float): // SQLite would take the digits of the binary number
+		exact := s.fraction(n)
+		ctx.ResultInt64(new(big.Int).Quo(exact.Num(), exact.Denom()).Int64())
+		return
+	}
+	ctx.ResultFloat(n.float)
 }
 
 func convertToBoolean(otherwise *cause) scalar {
@@ -179,13 +219,6 @@ func shortenTime(zeros string) scalar {
 		}
 		ctx.ResultText(strings.Replace(text, "T", " ", 1))
 	}
-}
-
-func divideUntyped(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	if a, b, _ := s.operands(args); bothIntegers(a, b) && b.integer != 0 && a.integer%b.integer != 0 {
-		s.warn(lostRemainder, a, b)
-	}
-	divide(s, ctx, args)
 }
 
 func likeTime(_ *Statement, ctx sqlite3.Context, args []sqlite3.Value) {

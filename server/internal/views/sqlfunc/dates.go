@@ -18,7 +18,15 @@ import (
 // ExactDatetime is like datetime, but keeps the microseconds and gives the stored form.
 const ExactDatetime = "_firn_datetime"
 
+// FractionDatetime keeps them in the form of datetime.
+const FractionDatetime = "_firn_fraction_datetime"
+
+// SameSecond(a, b) reports whether two results of [ExactDatetime] are equal as datetime shows them.
+// It warns if they are so only because their fractions are cut off.
+const SameSecond = "_firn_same_second"
+
 var (
+	cutFraction  = &cause{firn.WarnPrecision, "%s and %s count as equal, because datetime gives whole seconds; add the modifier 'subsec' or use CAST(x AS timestamp), or compare unixepoch(x) if seconds are meant"}
 	noTime       = &cause{firn.WarnType, "%s is not a time, so a date function gives NULL; write times like 2026-03-01T14:30:00Z, or leave such rows out"}
 	numberAsTime = &cause{firn.WarnType, "a date function takes the number %s as days since 4714 BC; for seconds since 1970 write datetime(n, 'unixepoch'), and write a date like '2026-03-01'"}
 	needlessUnit = &cause{firn.WarnType, "%s is not a number, so 'unixepoch' and 'julianday' give NULL; leave the modifier out, or write 'auto'"}
@@ -28,6 +36,20 @@ var (
 
 func now(s *Statement, ctx sqlite3.Context, _ []sqlite3.Value) {
 	ctx.ResultText(s.Now.UTC().Format(firn.SQLTimeLayout))
+}
+
+func sameSecond(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	a, b := args[0].RawText(), args[1].RawText()
+	if a == nil || b == nil {
+		return
+	}
+	secondA, _, _ := bytes.Cut(a, []byte("."))
+	secondB, _, _ := bytes.Cut(b, []byte("."))
+	same := bytes.Equal(secondA, secondB)
+	if same && !bytes.Equal(a, b) && s.isNew(cutFraction) {
+		s.warn(cutFraction, string(a), string(b))
+	}
+	ctx.ResultBool(same)
 }
 
 // date has a shortcut for stored times, since reports call it for every row.

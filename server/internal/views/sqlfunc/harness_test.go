@@ -82,6 +82,7 @@ func (db *database) eval(sql string) string {
 	if err := stmt.Err(); err != nil {
 		return err.Error()
 	}
+	db.statement.End()
 	return strings.Join(values, " ")
 }
 

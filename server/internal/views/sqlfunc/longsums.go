@@ -2,11 +2,14 @@ package sqlfunc
 
 import (
 	"errors"
+	"math"
 	"math/big"
+	"strconv"
 	"strings"
 
 	"github.com/ncruces/go-sqlite3"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/decimal"
 )
 
@@ -34,6 +37,20 @@ func (s *Statement) resultLong(ctx sqlite3.Context, sum *big.Rat) {
 	ctx.ResultFloat(f)
 }
 
+// CheckSum(x) is x. It warns of a sum that is compared without its last digits.
+const CheckSum = "_firn_check_sum"
+
+var comparedSum = &cause{firn.WarnPrecision, "the sum %s has more than 15 digits, so it is compared as %v; round it first"}
+
+func checkSum(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	ctx.ResultValue(args[0])
+	if n := numberAs(args[0].Type(), args[0]); s.isLongSum(n.float) || s.isLongSum(-n.float) {
+		if exact := s.Decimal(n.float); LosesDigits([]byte(exact)) {
+			s.warn(comparedSum, exact, n)
+		}
+	}
+}
+
 func (s *Statement) isLongSum(f float64) bool { return len(s.longSums) > 0 && s.longSums[f] != "" }
 
 // longSum returns the long sum that a value represents, or nil.
@@ -56,6 +73,8 @@ func (s *Statement) Decimal(f float64) string {
 		return "-" + s.longSums[-f]
 	case s.isLongSum(-f): // after a minus sign, or abs
 		return s.longSums[-f][1:]
+	case !s.approximate, math.Abs(f) >= centsLimit && !s.measures: // its last digits are no noise
+		return strconv.FormatFloat(f, 'f', -1, 64)
 	}
 	return decimal.Text(f)
 }

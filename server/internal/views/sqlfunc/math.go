@@ -18,7 +18,7 @@ const placesMax = 400
 // argument converts a value as SQLite's mathematical functions do. Text that is no number counts
 // as NULL, with a warning.
 func (s *Statement) argument(v sqlite3.Value) number {
-	typ := v.NumericType()
+	typ := s.numericType(v)
 	if typ == sqlite3.TEXT || typ == sqlite3.BLOB {
 		s.warnNoNumber(v, "NULL")
 	}
@@ -44,6 +44,7 @@ func round(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 		rounded, _ := new(big.Rat).SetString(s.longSum(n.float).FloatString(places)) // FloatString wrote it
 		s.resultLong(ctx, rounded)
 	default:
+		s.checkAsReal(n)
 		ctx.ResultFloat(decimal.Round(n.float, places))
 	}
 }
@@ -55,6 +56,7 @@ func truncToPlaces(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	if !ok || n.typ == sqlite3.NULL {
 		return
 	}
+	s.checkAsReal(n)
 	result := decimal.Round(n.float, places)
 	if math.Abs(result) > math.Abs(n.float) {
 		result, _ = decimal.Sub(result, math.Copysign(math.Pow10(-places), result))
@@ -68,7 +70,7 @@ func mod(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	case b.float == 0:
 		s.warn(divisionByZero, a)
 	default:
-		ctx.ResultFloat(realRemainder(a, b))
+		ctx.ResultFloat(s.realRemainder(a, b))
 	}
 }
 

@@ -47,7 +47,7 @@ func numberAs(typ sqlite3.Datatype, v sqlite3.Value) number {
 // operand converts a value as SQLite's operators do. Text that is no number counts as the number
 // with which it begins, or as 0, with a warning.
 func (s *Statement) operand(v sqlite3.Value) number {
-	typ := v.NumericType()
+	typ := s.numericType(v)
 	if typ != sqlite3.TEXT && typ != sqlite3.BLOB {
 		return numberAs(typ, v)
 	}

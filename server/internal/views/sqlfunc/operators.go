@@ -2,6 +2,7 @@ package sqlfunc
 
 import (
 	"math"
+	"math/big"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -19,23 +20,33 @@ const (
 	Mod = "_firn_mod"
 )
 
+// The functions that replace / where both operands may be integers in a row, and yet be amounts.
+const (
+	DivDecimal = "_firn_div_decimal" // keeps the remainder
+	DivUntyped = "_firn_div_untyped" // warns if values from JSON or text lose one
+	DivSum     = "_firn_div_sum"     // warns if a sum of integers loses one
+)
+
 var (
-	lostDigits     = &cause{firn.WarnPrecision, "%v %s %v needs more than 15 digits, so the result is not exact; round the operands first"}
+	lostDigits     = &cause{firn.WarnPrecision, "%v %s %v needs more than 15 digits, so the result is not exact; round the operands first, or CAST measurements to real"}
 	overflow       = &cause{firn.WarnPrecision, "%v %s %v is too large for an integer, so the result is a real of about 15 digits; use a larger unit"}
 	divisionByZero = &cause{firn.WarnStatement, "%v is divided by zero, which gives NULL; if that is meant, write nullif(divisor, 0)"}
+	lostRemainder  = &cause{firn.WarnType, "%v / %v drops the remainder, because these values from JSON or text are whole; write CAST(x AS decimal) to keep it, or CAST(x AS integer)"}
+	sumRemainder   = &cause{firn.WarnPrecision, "%v / %v drops the remainder, because a sum of integers is an integer; write CAST(sum(x) AS decimal) to keep it, or CAST(a / b AS integer) if that is meant"}
 )
 
 // operator is one whose result always ends.
 type operator struct {
-	symbol   string
-	integers func(a, b int64) (result int64, fits bool)
-	decimals func(a, b float64) (float64, decimal.Precision)
+	symbol    string
+	integers  func(a, b int64) (result int64, fits bool)
+	decimals  func(a, b float64) (float64, decimal.Precision)
+	fractions func(result, a, b *big.Rat) *big.Rat
 }
 
 var (
-	addition       = &operator{"+", addIntegers, decimal.Add}
-	subtraction    = &operator{"-", subtractIntegers, decimal.Sub}
-	multiplication = &operator{"*", multiplyIntegers, decimal.Mul}
+	addition       = &operator{"+", addIntegers, decimal.Add, (*big.Rat).Add}
+	subtraction    = &operator{"-", subtractIntegers, decimal.Sub, (*big.Rat).Sub}
+	multiplication = &operator{"*", multiplyIntegers, decimal.Mul, (*big.Rat).Mul}
 )
 
 func addIntegers(a, b int64) (int64, bool)      { return a + b, (a+b > a) == (b > 0) }
@@ -73,12 +84,42 @@ func (o *operator) call(s *Statement, ctx sqlite3.Context, args []sqlite3.Value)
 		s.warn(overflow, a, o.symbol, b)
 	case s.isLong(a) || s.isLong(b):
 		s.warn(lostDigits, a, o.symbol, b)
-	case precision == decimal.Rounded && s.isNew(lostDigits) && s.expectsExact(a.float, b.float, result):
-		s.warn(lostDigits, a, o.symbol, b)
-	case o == multiplication && s.divides && precision != decimal.Exact:
-		result = withoutNoise(result)
+	case precision != decimal.Exact || a.isLongInteger() || b.isLongInteger():
+		result = o.longResult(s, a, b, result, precision)
 	}
 	ctx.ResultFloat(result)
+}
+
+// longResult handles an operation in which an operand or the result has more than 15 digits.
+func (o *operator) longResult(s *Statement, a, b number, result float64, precision decimal.Precision) float64 {
+	onlyMeasures := s.measures && !s.amounts && !s.divides
+	if onlyMeasures || !inDecimalRange(a.float) || !inDecimalRange(b.float) {
+		return result
+	}
+	exact := func() (float64, bool) { return nearest(o.fractions(new(big.Rat), s.fraction(a), s.fraction(b))) }
+	byChance := s.looksApproximate(a.float) || s.looksApproximate(b.float)
+	hasMeasurement := precision == decimal.Binary && (isMeasurement(a.float) || isMeasurement(b.float))
+	s.metMeasurement = s.metMeasurement || hasMeasurement
+	areAmounts := !s.approximate || !byChance
+	if !s.amounts {
+		areAmounts = areAmounts && !s.measures && !hasMeasurement
+	}
+	switch cancels := o != multiplication && math.Abs(result) < math.Abs(a.float)/1000; {
+	case areAmounts && precision == decimal.Rounded && s.decimals:
+		s.warn(lostDigits, a, o.symbol, b)
+	case areAmounts && precision == decimal.Rounded && !s.wouldWarn(byChance, lostDigits): // it is the nearest already
+	case areAmounts:
+		f, isExact := exact()
+		if !isExact {
+			s.warnOfAmounts(byChance, lostDigits, a, o.symbol, b)
+		}
+		return f
+	case cancels && !s.approximate: // the noise of the operands would be among the first digits
+		result, _ = exact()
+	case o == multiplication && s.divides:
+		return withoutNoise(result)
+	}
+	return result
 }
 
 // withoutNoise returns the short decimal that a product misses only by the rounding of an endless
@@ -99,47 +140,75 @@ func withoutNoise(f float64) float64 {
 // isLong reports whether an operand of decimal arithmetic is exact, but has too many digits for it.
 func (s *Statement) isLong(n number) bool {
 	if n.typ == sqlite3.INTEGER {
-		return s.decimals && !decimal.Number{Units: n.integer}.Fits()
+		return s.decimals && n.isLongInteger()
 	}
 	return s.isLongSum(n.float)
 }
 
-// expectsExact reports whether the rounding of a result deserves a warning.
-func (s *Statement) expectsExact(a, b, result float64) bool {
-	byChance := looksApproximate(a) || looksApproximate(b)
-	if s.decimals {
-		return !s.approximate || !byChance
+// hasLongAmount reports whether an operand of / or % is an amount with more than 15 digits.
+func (s *Statement) hasLongAmount(a, b number) bool {
+	isLong := func(n number) bool {
+		if n.typ == sqlite3.INTEGER || math.Abs(n.float) < 1e11 {
+			return n.isLongInteger() || s.isLongSum(n.float)
+		}
+		_, isDecimal := decimal.Of(n.float)
+		return s.isLongSum(n.float) || !isDecimal && isLongAmount(n.float)
 	}
-	// Numbers from JSON may be measurements as well.
-	return isLargeAmount(result) && !s.approximate && !byChance
+	return (isLong(a) || isLong(b)) && s.mayBeAmounts(a, b)
 }
 
-// amountPlaces is how many places most amounts have at most.
-const amountPlaces = 4
-
-// isLargeAmount reports whether 15 digits end before the last of amountPlaces.
-func isLargeAmount(f float64) bool { return math.Abs(f) >= 1e11 && math.Abs(f) < 1e20 }
-
-// looksApproximate reports whether a number may be a decimal only by chance, as about one in ten
-// endless quotients is.
-func looksApproximate(f float64) bool {
-	n, ok := decimal.Of(f)
-	return !ok || n.Exponent < -amountPlaces && max(n.Units, -n.Units) >= 1e9
+func (s *Statement) mayBeAmounts(a, b number) bool {
+	return !s.measures && inDecimalRange(a.float) && inDecimalRange(b.float)
 }
 
-func divide(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+// divide makes / as SQLite has it. lost is the warning for a dropped remainder; nil: there is none.
+func divide(lost *cause) scalar {
+	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+		switch a, b, ok := s.operands(args); {
+		case !ok:
+		case b.float == 0:
+			s.warn(divisionByZero, a)
+		case !bothIntegers(a, b):
+			ctx.ResultFloat(s.quotient(a, b))
+		case a.integer == math.MinInt64 && b.integer == -1:
+			s.warn(overflow, a, "/", b)
+			ctx.ResultFloat(-a.float)
+		default:
+			if lost != nil && a.integer%b.integer != 0 && s.isNew(lost) {
+				s.warn(lost, a, b)
+			}
+			ctx.ResultInt64(a.integer / b.integer)
+		}
+	}
+}
+
+func divideDecimals(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	switch a, b, ok := s.operands(args); {
 	case !ok:
 	case b.float == 0:
 		s.warn(divisionByZero, a)
-	case !bothIntegers(a, b):
-		ctx.ResultFloat(decimal.Div(a.float, b.float))
-	case a.integer == math.MinInt64 && b.integer == -1:
-		s.warn(overflow, a, "/", b)
-		ctx.ResultFloat(-a.float)
 	default:
-		ctx.ResultInt64(a.integer / b.integer)
+		ctx.ResultFloat(s.quotient(a, b))
 	}
+}
+
+// centsLimit is the size from which 15 digits end before the cents.
+const centsLimit = 1e13
+
+// quotient returns a / b for a divisor that is not zero. Most quotients never end, so it warns only
+// if the cents are lost, or digits that a long operand had.
+func (s *Statement) quotient(a, b number) float64 {
+	f := decimal.Div(a.float, b.float)
+	isLarge := math.Abs(f) >= centsLimit && s.mayBeAmounts(a, b)
+	if !isLarge && !s.hasLongAmount(a, b) {
+		return f
+	}
+	exact := new(big.Rat).Quo(s.fraction(a), s.fraction(b))
+	f, isExact := nearest(exact)
+	if _, ends := exact.FloatPrec(); !isExact && (isLarge || ends) {
+		s.warn(lostDigits, a, "/", b)
+	}
+	return f
 }
 
 // remainder keeps the fractions of its operands, which SQLite's % drops.
@@ -151,15 +220,25 @@ func remainder(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	case bothIntegers(a, b):
 		ctx.ResultInt64(a.integer % b.integer)
 	default:
-		ctx.ResultFloat(realRemainder(a, b))
+		ctx.ResultFloat(s.realRemainder(a, b))
 	}
 }
 
 // realRemainder returns a % b for a divisor that is not zero.
-func realRemainder(a, b number) float64 {
+func (s *Statement) realRemainder(a, b number) float64 {
 	wholeDivisor := b.float == math.Trunc(b.float) && math.Abs(b.float) < 1<<53
 	if a.typ == sqlite3.INTEGER && wholeDivisor { // a may have more digits than a.float
 		return float64(a.integer % int64(b.float))
+	}
+	if s.hasLongAmount(a, b) {
+		x, y := s.fraction(a), s.fraction(b)
+		quotient := new(big.Rat).Quo(x, y)
+		quotient.SetInt(new(big.Int).Quo(quotient.Num(), quotient.Denom()))
+		f, isExact := nearest(x.Sub(x, y.Mul(y, quotient)))
+		if !isExact {
+			s.warn(lostDigits, a, "%", b)
+		}
+		return f
 	}
 	return decimal.Mod(a.float, b.float)
 }

@@ -43,7 +43,8 @@ func TestWarningsOfOperators(t *testing.T) {
 	db.want(`_firn_div(NULL, 0), _firn_div(1, nullif(0, 0))`, `NULL NULL`)
 	db.warns(`_firn_add(9223372036854775807, 1) > 0`, `1`, `too large for an integer`)
 	db.warns(`_firn_add(9999999999999.99, 0.0001)`, `9999999999999.99`, `9999999999999.99 + 0.0001 needs more than 15 digits`)
-	db.want(`_firn_mul(52.5200066, 13.4049541) > 0`, `1`)
+	db.warns(`_firn_mul(52.5200066, 13.4049541) > 0`, `1`, `15 digits`)
+	replaced(t, firn.RealColumn).want(`_firn_mul(52.5200066, 13.4049541) > 0`, `1`)
 
 	db = replaced(t, firn.DecimalColumn)
 	db.warns(`_firn_mul(1234567.12345678, 1.19) > 0`, `1`, `15 digits`)

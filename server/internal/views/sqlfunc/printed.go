@@ -83,8 +83,26 @@ func printed(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	if !c.isNumeric() {
 		return
 	}
-	if f := s.operand(args[2]).float; c.isReal() && f != 0 && !math.IsInf(f, 0) {
-		ctx.ResultFloat(c.round(f))
+	if n := s.operand(args[2]); c.isReal() && n.float != 0 && !math.IsInf(n.float, 0) {
+		if c.verb == 'f' {
+			s.checkPrinted(n)
+		}
+		ctx.ResultFloat(c.round(n.float))
+	}
+}
+
+// checkPrinted warns of an amount with more digits than printf writes.
+func (s *Statement) checkPrinted(n number) {
+	const printedDigits = 16
+	if math.Abs(n.float) < centsLimit || s.measures || !s.isNew(roundedNumber) {
+		return
+	}
+	text := n.String()
+	if n.typ == sqlite3.FLOAT {
+		text = s.Decimal(n.float)
+	}
+	if len(readNumeral(nil, []byte(text)).digits) > printedDigits || !identifies(n.float, []byte(text)) {
+		s.warn(roundedNumber, text)
 	}
 }
 

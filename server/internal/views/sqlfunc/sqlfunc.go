@@ -52,6 +52,8 @@ var (
 		ToNumber, TryNumber, ToBoolean, TryBoolean, ToTime, TryTime, LikeDatetime, LikeDate, CheckSeries,
 		CastTime, LikeTime, SubDays, TextBefore, TextAfter,
 		Compare, Differ, Between, BooleanText, CheckOrder, CheckAmounts, CheckMatch,
+		DivDecimal, DivSum, ToReal, ToInteger, CheckSum, SameSecond, FractionDatetime,
+		JSONValue, JSONDigits, JSONText, JSONExtract, CheckItems,
 	}
 
 	allowedFunctions = slices.Concat(Names(), internalFunctions)
@@ -81,7 +83,10 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(Add, 2, addition.call),
 		create(Sub, 2, subtraction.call),
 		create(Mul, 2, multiplication.call),
-		create(Div, 2, divide),
+		create(Div, 2, divide(nil)),
+		create(DivUntyped, 2, divide(lostRemainder)),
+		create(DivSum, 2, divide(sumRemainder)),
+		create(DivDecimal, 2, divideDecimals),
 		create(Mod, 2, remainder),
 
 		c.CreateWindowFunction("sum", 1, flags, func() sqlite3.AggregateFunction { return &sum{statement: current()} }),
@@ -101,7 +106,15 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(Printed, 3, printed),
 		create(DecimalText, 2, decimalText),
 
-		create(DivUntyped, 2, divideUntyped),
+		create(JSONValue, 1, jsonValue),
+		create(JSONDigits, 1, jsonDigits),
+		create(JSONText, 1, jsonText),
+		c.CreateFunction(JSONExtract, 1, flags|sqlite3.RESULT_SUBTYPE, func(ctx sqlite3.Context, args ...sqlite3.Value) { jsonExtract(current(), ctx, args) }),
+		create(CheckItems, 3, checkItems),
+		c.CreateCollation(JSONOrder, compareJSON),
+
+		create(ToReal, 1, convertToReal),
+		create(ToInteger, 1, convertToInteger),
 		create(ToNumber, 1, convertToNumber(usedAsNumber)),
 		create(TryNumber, 1, convertToNumber(nil)),
 		create(ToBoolean, 1, convertToBoolean(usedAsBoolean)),
@@ -122,6 +135,7 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(CheckAmounts, 2, checkValues(orderedByType, IsNumber)),
 		create(CheckMatch, 2, checkValues(matchedByType, IsNumber)),
 		create(CheckSeries, 1, checkSeries),
+		create(CheckSum, 1, checkSum),
 		create(CheckOrder, 2, checkValues(orderedByType, func(string) bool { return true })),
 
 		create("now", 0, now),
@@ -129,6 +143,8 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create("time", anyNumber, timeAsText(reading.appendTime)),
 		create("datetime", anyNumber, timeAsText(reading.appendDatetime)),
 		create(ExactDatetime, anyNumber, timeAsText(reading.appendStored)),
+		create(FractionDatetime, anyNumber, timeAsText(reading.appendWithFraction)),
+		create(SameSecond, 2, sameSecond),
 		create("julianday", anyNumber, julianday),
 		create("unixepoch", anyNumber, unixepoch),
 		create("strftime", anyNumber, strftime),

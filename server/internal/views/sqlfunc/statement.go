@@ -19,8 +19,14 @@ type Statement struct {
 	BeforeMatch func() error // is called by matches, unless it is nil; an error ends the statement
 
 	decimals    bool // it reads a decimal column
-	divides     bool // it computes quotients
-	approximate bool // it reads a real column, or computes numbers whose digits seldom end
+	amounts     bool // it does that, or casts to decimal
+	measures    bool // it reads a real column, casts to real, or calls a function such as sqrt
+	hasDivision bool // it has the operator /
+	divides     bool // it has that, or computes other quotients
+	approximate bool // it measures, divides or averages
+
+	metMeasurement bool   // among the operands so far
+	doubt          func() // warns at the end, unless it has met one
 
 	warned    []*cause
 	longSums  map[float64]string
@@ -37,7 +43,14 @@ type Statement struct {
 // NoteColumn records that the statement reads a column of a type.
 func (s *Statement) NoteColumn(typ firn.ColumnType) {
 	s.decimals = s.decimals || typ == firn.DecimalColumn
-	s.approximate = s.approximate || typ == firn.RealColumn
+	s.NoteCast(typ)
+}
+
+// NoteCast records that the statement casts a value to a type.
+func (s *Statement) NoteCast(typ firn.ColumnType) {
+	s.amounts = s.amounts || typ == firn.DecimalColumn
+	s.measures = s.measures || typ == firn.RealColumn
+	s.approximate = s.approximate || s.measures
 }
 
 // ReadsDecimals reports whether the statement reads a decimal column.
@@ -45,8 +58,11 @@ func (s *Statement) ReadsDecimals() bool { return s.decimals }
 
 // NoteFunction records that the statement calls a function, whose name is in lower case.
 func (s *Statement) NoteFunction(name string) {
-	s.divides = s.divides || slices.Contains([]string{Div, DivUntyped, Avg, SubDays}, name)
-	s.approximate = s.approximate || s.divides || name == "julianday" || slices.Contains(approximateFunctions, name)
+	s.hasDivision = s.hasDivision || slices.Contains([]string{Div, DivDecimal, DivUntyped, DivSum}, name)
+	s.divides = s.divides || s.hasDivision || name == Avg || name == SubDays
+	measures := name == "julianday" || name == "random" || slices.Contains(approximateFunctions, name)
+	s.measures = s.measures || measures && name != "avg"
+	s.approximate = s.approximate || s.divides || measures
 }
 
 // cause is a reason for a warning. Every row may have it, so only the first is reported.

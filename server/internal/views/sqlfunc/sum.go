@@ -11,7 +11,7 @@ import (
 	"github.com/firndb/firn/internal/encoding/decimal"
 )
 
-var roundedSum = &cause{firn.WarnPrecision, "a sum of about %.0f needs more than 15 digits, so it is not exact; add up a decimal column of a view, or fewer rows"}
+var roundedSum = &cause{firn.WarnPrecision, "a sum of about %v needs more than 15 digits, so it is not exact; add up a decimal column of a view, or CAST measurements to real"}
 
 // sum replaces SQLite's aggregate. It is exact as long as each value is an integer or a decimal.
 // Where a value is counted depends on that value alone, so a window can take it out again.
@@ -22,6 +22,7 @@ type sum struct {
 	reals    int // how many of the values are not integers
 	binaries int // how many of the reals are in binary
 	doubtful int // how many of the reals in exact may be decimals only by chance
+	measured int // how many of the reals have a fraction that fills a float64
 
 	exact  exactSum
 	binary floatSum
@@ -31,7 +32,7 @@ func (s *sum) Step(_ sqlite3.Context, arg ...sqlite3.Value)    { s.add(arg[0], 1
 func (s *sum) Inverse(_ sqlite3.Context, arg ...sqlite3.Value) { s.add(arg[0], -1) }
 
 func (s *sum) add(v sqlite3.Value, sign int) {
-	switch v.NumericType() {
+	switch s.statement.numericType(v) {
 	case sqlite3.NULL:
 		return
 	case sqlite3.INTEGER:
@@ -54,12 +55,21 @@ func (s *sum) addReal(f float64, sign int) {
 	if isDecimal && n.Exponent < -amountPlaces && max(n.Units, -n.Units) >= 1e13 {
 		s.doubtful += sign
 	}
+	// Unless it may be a quotient or a measurement, a number has the digits with which it was written.
+	isWritten := !s.statement.measures && inDecimalRange(f) && (!s.statement.hasDivision || isLongAmount(f))
+	if !isDecimal && isWritten {
+		n = shortest(f)
+		if n.Exponent < -amountPlaces {
+			s.measured += sign
+			s.statement.metMeasurement = true
+		}
+	}
+	isMeasured := !isDecimal && n.Exponent < -amountPlaces && !s.statement.amounts
 	switch {
-	case isDecimal && n.Exponent >= -fractionPlaces && math.Abs(f) < 1e18:
+	case (isDecimal || isWritten) && n.Exponent >= -fractionPlaces && math.Abs(f) < 1e18:
 		s.exact.addDecimal(n.Units*int64(sign), n.Exponent)
-	case isDecimal && s.statement.decimals: // too slow for measurements, which are often this small
-		part, _ := new(big.Rat).SetString(decimal.Text(f)) // f is finite
-		s.exact.addRest(part, sign)
+	case isDecimal && s.statement.decimals, isWritten && !isMeasured: // too slow for measurements, which are often this small
+		s.exact.addRest(shownFraction(f), sign)
 	default:
 		s.binary.add(f * float64(sign))
 		s.binaries += sign
@@ -92,12 +102,22 @@ func (s *sum) realValue(ctx sqlite3.Context) {
 		s.statement.resultLong(ctx, s.exact.rat())
 		return
 	}
-	f := s.exact.plus(s.binary)
-	areAmounts := s.exact.fraction != 0 && s.binaries == 0 && s.doubtful == 0 && !s.statement.approximate
-	if areAmounts && isLargeAmount(f) {
-		s.statement.warn(roundedSum, f)
+	if !s.hasAmounts() {
+		ctx.ResultFloat(s.exact.plus(s.binary))
+		return
+	}
+	f, isExact := nearest(s.exact.rat())
+	if !isExact {
+		s.statement.warnOfAmounts(s.doubtful > 0, roundedSum, number{float: f})
 	}
 	ctx.ResultFloat(f)
+}
+
+// hasAmounts reports whether the rounding of the sum deserves a warning.
+func (s *sum) hasAmounts() bool {
+	byChance := s.doubtful+s.measured > 0 && s.statement.approximate
+	areMeasurements := !s.statement.amounts && (s.statement.measures || s.measured > 0)
+	return s.binaries == 0 && !byChance && !areMeasurements
 }
 
 // short returns the sum, if it is a decimal of ordinary size.
@@ -111,7 +131,7 @@ func (s *sum) short() (float64, bool) {
 // keepsAllDigits reports whether the digits after the 15th mean something.
 func (s *sum) keepsAllDigits() bool {
 	byChance := s.doubtful > 0 && s.statement.approximate
-	return s.statement.decimals && s.binaries == 0 && !byChance
+	return s.statement.decimals && s.binaries == 0 && s.measured == 0 && !byChance
 }
 
 // total is a sum that is always a real, also of no values.
@@ -129,7 +149,7 @@ func (a *average) Value(ctx sqlite3.Context) {
 	case a.values == 0:
 	case isShort:
 		ctx.ResultFloat(decimal.Div(f, float64(a.values)))
-	case a.binaries == 0: // the average can be short although the sum is not
+	case a.binaries == 0 && a.measured == 0: // the average can be short although the sum is not
 		all := a.exact.rat()
 		f, _ = all.Quo(all, big.NewRat(int64(a.values), 1)).Float64()
 		ctx.ResultFloat(f)

@@ -174,6 +174,15 @@ func (r reading) appendDatetime(text []byte) []byte {
 	return r.appendTime(append(r.appendDate(text), ' '))
 }
 
+// appendWithFraction appends the form of datetime(), and the microseconds unless they are zero.
+func (r reading) appendWithFraction(text []byte) []byte {
+	text = r.appendClock(append(r.appendDate(text), ' '))
+	if r.since(second) == 0 {
+		return text
+	}
+	return r.appendMicros(text)
+}
+
 // appendStored appends the form of firn.SQLTimeLayout.
 func (r reading) appendStored(text []byte) []byte {
 	text = r.appendClock(append(r.appendDate(text), 'T'))

@@ -1,7 +1,9 @@
 package sqlfunc
 
 import (
+	"bytes"
 	"cmp"
+	"math"
 	"strconv"
 	"strings"
 	"time"
@@ -109,9 +111,20 @@ func (s *Statement) compareAsNumbers(a, b sqlite3.Value, warns bool) int {
 		return -1
 	case bothIntegers(x, y):
 		return cmp.Compare(x.integer, y.integer)
-	default:
+	case x.float != y.float || math.IsInf(x.float, 0):
 		return cmp.Compare(x.float, y.float)
+	case x.typ == y.typ && a.Type() == b.Type():
+		return 0
+	default: // the digits that a real lacks decide
+		return compareNumerals(numeralOf(a, x), numeralOf(b, y))
 	}
+}
+
+func numeralOf(v sqlite3.Value, n number) []byte {
+	if v.Type() == sqlite3.TEXT && n.typ == sqlite3.FLOAT {
+		return bytes.Trim(v.Blob(nil), spaces)
+	}
+	return []byte(n.String())
 }
 
 // comparand is NULL for text that is neither a number nor a boolean. It does not ask SQLite for
@@ -142,7 +155,9 @@ func Misordered(a, b string) bool {
 	if !ok {
 		x, isAmount := parseAmount(a)
 		y, isAlso := parseAmount(b)
-		byValue, ok = cmp.Compare(x, y), isAmount && isAlso
+		if byValue, ok = cmp.Compare(x, y), isAmount && isAlso; ok && byValue == 0 {
+			byValue = compareNumerals([]byte(a), []byte(b))
+		}
 	}
 	return ok && byValue*strings.Compare(a, b) < 0
 }

@@ -109,11 +109,7 @@ func local(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	if !s.checkRange(r, args[0]) {
 		return
 	}
-	text := r.appendClock(append(r.appendDate(s.buffer[:0]), ' '))
-	if r.since(second) != 0 {
-		text = r.appendMicros(text)
-	}
-	s.resultText(ctx, text)
+	s.resultText(ctx, r.appendWithFraction(s.buffer[:0]))
 }
 
 // utc(text, zone) is the time at which the zone's clocks show the text.

@@ -113,9 +113,16 @@ func sqlArg(value []byte) (arg any, err error) {
 		err = json.Unmarshal(value, &arg)
 		return arg, err
 	}
-	number := json.Number(value)
-	if _, err := number.Int64(); err != nil && !bytes.ContainsAny(value, ".eE") {
-		return nil, invalid("the argument %.40s has more than 64 bits, and would be rounded; pass it as a string", value)
+	if !bytes.ContainsAny(value, ".eE") {
+		n, err := json.Number(value).Int64()
+		if err != nil {
+			return nil, invalid("the argument %.40s has more than 64 bits, and would be rounded; pass it as a string", value)
+		}
+		return n, nil
 	}
-	return number, nil
+	// JSON has no type for a whole decimal. Clients write 100e0, whose text is 100.
+	if whole, marked := bytes.CutSuffix(value, []byte("e0")); marked {
+		value = whole
+	}
+	return json.Number(value), nil
 }

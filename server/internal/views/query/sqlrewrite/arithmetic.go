@@ -11,8 +11,6 @@ var exactOperators = map[ast.Operator]string{
 	ast.OpAdd: sqlfunc.Add, ast.OpSub: sqlfunc.Sub, ast.OpMul: sqlfunc.Mul, ast.OpDiv: sqlfunc.Div, ast.OpMod: sqlfunc.Mod,
 }
 
-var toReal = wrapper{"CAST(", " AS REAL)"}
-
 const timeArithmeticAdvice = "write datetime(t, '+1 hour') to move a time, or unixepoch(a) - unixepoch(b) for the seconds between two"
 
 // arithmetic makes an operation exact.
@@ -28,6 +26,8 @@ func (r *rewriter) arithmetic(e *ast.BinaryExpr, x, y value) value {
 	}
 	function := exactOperators[e.Op]
 	switch {
+	case e.Op == ast.OpDiv && result.isInteger() && result.summed && !r.truncated[e]:
+		function = sqlfunc.DivSum // PostgreSQL keeps the remainder of a sum, and of no other integer
 	case x.isInteger() && y.isInteger() && needsNoWarning(e.Op, y):
 		return result
 	case e.Op == ast.OpSub && x.is(isJulianDay) && y.is(isJulianDay):
@@ -36,12 +36,7 @@ func (r *rewriter) arithmetic(e *ast.BinaryExpr, x, y value) value {
 	case result.kind == numberKind && !r.truncated[e]:
 		function = sqlfunc.DivUntyped
 	case result.kind > numberKind: // coalesce(total, 1) is a decimal, also where it is 1
-		if x.kind > numberKind {
-			r.wrap(e.X, toReal)
-		} else {
-			r.wrap(e.Y, toReal)
-		}
-		result.float = true
+		function, result.float = sqlfunc.DivDecimal, true
 	}
 	r.operatorToCall(e, call(function))
 	return result
@@ -74,7 +69,7 @@ func (r *rewriter) warnYear(time ast.Node) {
 
 // asNumber returns the value as arithmetic sees it.
 func (v value) asNumber() value {
-	n := value{kind: numberKind, places: v.places, float: v.float, short: v.isShort(), fromArgument: v.fromArgument || v.parameter != nil}
+	n := value{kind: numberKind, places: v.places, float: v.float, short: v.isShort(), summed: v.summed, fromArgument: v.fromArgument || v.parameter != nil}
 	switch {
 	case v.isInteger() || v.kind == nullKind || v.is(isDigits):
 		n.kind = integerKind
@@ -97,13 +92,15 @@ func (r *rewriter) checkSeries(args []operand) {
 }
 
 // wantNumber converts the operand of something that would silently read '12,50' as 12.
-func (r *rewriter) wantNumber(o operand) value {
+func (r *rewriter) wantNumber(o operand) value { return r.wantNumberBy(sqlfunc.ToNumber, o) }
+
+func (r *rewriter) wantNumberBy(function string, o operand) value {
 	switch {
 	case o.kind == timeKind:
 		r.warnYear(o.node)
-	case o.is(isDigits):
+	case o.is(isDigits) && !o.is(isRounded):
 	case o.kind == textKind || o.kind == dynamicKind || o.kind == jsonKind:
-		r.wrap(o.node, call(sqlfunc.ToNumber))
+		r.wrap(o.node, call(function))
 	}
 	return o.asNumber()
 }

@@ -42,15 +42,20 @@ func (r *rewriter) cast(e *ast.CastExpr, s *scope) value {
 		if places, given := placesOf(first, e.Type.Args); given {
 			r.wrap(e.X, wrapper{"round(", ", " + places + ")"})
 			x.places, short = shownPlaces(places), roundsShort(places)
+		} else if x.kind != realKind {
+			r.casts = append(r.casts, firn.DecimalColumn)
 		}
-		return value{kind: decimalKind, places: x.places, short: short, affinity: true}
+		return value{kind: decimalKind, places: x.places, short: short, summed: x.summed, affinity: true}
 	}
 	has := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(name, word) })
 	}
 	switch { // SQLite's rules, in its order
 	case has("int"):
-		r.wantNumber(x)
+		if x.isNumber() && !x.isInteger() && x.kind != realKind {
+			r.wrap(e.X, call(sqlfunc.ToInteger))
+		}
+		r.wantNumberBy(sqlfunc.ToInteger, x)
 		return value{kind: integerKind, affinity: true}
 	case has("char", "clob", "text"):
 		r.asText(e.X, x.value)
@@ -58,7 +63,8 @@ func (r *rewriter) cast(e *ast.CastExpr, s *scope) value {
 	case has("blob"):
 		return value{kind: blobKind}
 	case has("real", "floa", "doub"): //nolint:misspell // as SQLite abbreviates it
-		r.wantNumber(x)
+		r.allowRounding(e.X)
+		r.wantNumberBy(sqlfunc.ToReal, x)
 		return value{kind: realKind, affinity: true, float: true}
 	}
 	r.warn(firn.WarnType, "%s gives a number, because the type %.40s is not known; cast to text, integer, real, decimal, boolean, date, timestamp or json", r.show(e), e.Type.Name)

@@ -20,7 +20,7 @@ const (
 
 var (
 	toText   = wrapper{"CAST(", " AS TEXT)"}
-	fromJSON = wrapper{"((", ") ->> '$')"}
+	fromJSON = wrapper{sqlfunc.JSONValue + "((", ") -> '$')"}
 )
 
 // comparison rewrites one of the six operators.
@@ -34,7 +34,15 @@ func (r *rewriter) comparison(e *ast.BinaryExpr, p purpose, s *scope) {
 	if a, b := r.resolved[x.node], r.resolved[y.node]; a != nil && b != nil && a.source == b.source && x.kind == y.kind {
 		x.column, y.column = false, false // no join, so no index is at stake
 	}
+	r.wantDigitsFor(p, x, y)
+	r.wantDigitsFor(p, y, x)
+	if p == forEquality && r.moves.isCall(x) && r.moves.isCall(y) {
+		r.sameSecond(e, x, y)
+		return
+	}
 	if needValues(p, x, y) {
+		r.checkDifference(p, x.node, x.value, y.value)
+		r.checkDifference(p, y.node, y.value, x.value)
 		function := sqlfunc.Compare
 		if p == forEquality {
 			function = sqlfunc.Differ
@@ -102,9 +110,10 @@ func (r *rewriter) compare(p purpose, operands []*operand) {
 		r.checkTime(p, first, o)
 		r.checkTime(p, o, first)
 	}
-	keepsFractions := r.moves.compare(p, operands)
+	r.checkSums(p, operands)
+	withFraction := r.moves.compare(p, operands)
 	if anyDiffersInLayout(operands) {
-		r.compareTimes(operands, keepsFractions)
+		r.compareTimes(operands, withFraction)
 		return
 	}
 	convertTimeParts(p, operands)
@@ -157,6 +166,9 @@ func (r *rewriter) withNumber(p purpose, o, number *operand) {
 	case o.constant:
 		r.constantWithNumber(o, number)
 	case number.affinity && p == forEquality && !isBoolean: // SQLite converts it
+		if number.kind == decimalKind && !o.column {
+			o.convert(checkItems(0, rootPath), o.kind)
+		}
 	case isText && number.parameter != nil && p == forEquality && !o.is(isDigits):
 		r.wantText(number.value)
 	case isText && o.affinity && !number.affinity:
@@ -173,7 +185,9 @@ func (r *rewriter) withNumber(p purpose, o, number *operand) {
 func (r *rewriter) constantWithNumber(text, number *operand) {
 	switch {
 	case number.parameter != nil: // as in :n = 'all'
-		if text.is(isNumeral | isTruth) {
+		if text.is(isRounded) {
+			text.convert(call(sqlfunc.ToNumber), numberKind)
+		} else if text.is(isNumeral | isTruth) {
 			text.convert(call(sqlfunc.TryBoolean), numberKind)
 		}
 	case text.is(isNumeral):
@@ -192,7 +206,7 @@ func (r *rewriter) constantWithNumber(text, number *operand) {
 // it needs its index and the order of ORDER BY.
 func (r *rewriter) columnWithNumber(p purpose, column, number *operand) {
 	r.wantText(number.value)
-	findsKey := column.isKey() && p == forEquality && number.kind == integerKind
+	findsKey := column.isKey() && p == forEquality && (number.kind == integerKind || number.is(isWhole))
 	pagesByKey := column.isKey() && number.parameter != nil
 	if findsKey || pagesByKey || column.loose {
 		return
@@ -211,6 +225,8 @@ func (r *rewriter) withText(p purpose, o, text *operand) {
 		}
 	case o.kind == jsonKind && text.constant && !text.is(isJSON|isNumeral|isTruth|isEmpty):
 		r.warn(firn.WarnType, "%s is JSON, whose strings have quotes, and is compared with the text %s; use ->> to get text, as in x ->> '$'", r.show(o.node), r.show(text.node))
+	case p == forOrder && o.kind == jsonKind && text.constant && text.is(isNumeral):
+		text.convert(byJSON, textKind)
 	case p == forOrder && o.kind == dynamicKind && text.spellsScalar(): // in a row value, which may page by codes
 		check := r.watch(sqlfunc.CheckOrder, o.node)
 		o.convert(check, dynamicKind)
@@ -263,6 +279,9 @@ func (r *rewriter) compareArguments(p purpose, args []operand) {
 		for _, o := range args {
 			if o.kind == dynamicKind {
 				r.wrap(o.node, r.watch(sqlfunc.CheckOrder, args[0].node))
+			}
+			if o.needsJSONOrder() {
+				r.wrap(o.node, byJSON)
 			}
 			r.noteOrder(o.value, timeText{})
 		}

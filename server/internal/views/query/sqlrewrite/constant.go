@@ -35,6 +35,9 @@ const (
 	isSubsec                           // the modifier that adds a fraction to seconds
 	hasSpace                           // a time with a space for its T
 	hasOffset                          // a time that is not in UTC
+	isWhole                            // a decimal that is bound as an integer
+	isRounded                          // as a number, it loses digits
+	isDifference                       // '+0000-00-02 00:00:00.000', as timediff writes it
 
 	// Results of date functions.
 	isJulianDay
@@ -65,6 +68,8 @@ func textConstant(text string) value {
 	}
 	_, truth := sqlfunc.ParseTruth(text)
 	v.content = isNumeral.when(sqlfunc.IsNumber(text)) |
+		isRounded.when(sqlfunc.LosesDigits([]byte(text))) |
+		isDifference.when(len(text) == len("+0000-00-02 00:00:00.000") && (text[0] == '+' || text[0] == '-')) |
 		isDigits.when(strings.Trim(text, digits) == "") |
 		isTruth.when(truth) |
 		isJSONBoolean.when(text == "true" || text == "false") |
@@ -152,6 +157,9 @@ func (r *rewriter) parameter(p *ast.BindParam) value {
 		r.arguments[p.Number] = v
 	}
 	r.parameters = append(r.parameters, p)
+	if v.isNumber() && v.is(isRounded) {
+		r.numberReads = append(r.numberReads, p)
+	}
 	v.parameter, v.fromArgument = p, v.isNumber() || v.kind == nullKind
 	return v
 }
@@ -162,6 +170,13 @@ func argumentValue(arg any) value {
 		return value{kind: booleanKind, constant: true}
 	case time.Time:
 		return value{kind: timeKind, layout: storedLayout, clock: utcClock, constant: true}
+	case json.Number: // a decimal, also if it is whole and so is bound as an integer
+		v := fractionConstant
+		if n, err := arg.Int64(); err == nil {
+			v.float, v.content = false, integerConstant(n).content|isWhole
+		}
+		v.content |= isRounded.when(sqlfunc.LosesDigits([]byte(arg)))
+		return v
 	case json.RawMessage:
 		if v := textConstant(string(arg)); v.is(isList) {
 			v.kind = jsonKind
@@ -217,6 +232,7 @@ func ArgumentText(arg any) string {
 // wantText has a parameter bound as text. At the shell, a version 1.10 looks like a number.
 func (r *rewriter) wantText(v value) {
 	if v.parameter != nil && v.isNumber() {
+		r.wanted[v.parameter] = allDigits
 		r.textParameters = append(r.textParameters, v.parameter)
 	}
 }

@@ -17,6 +17,7 @@ func (r *rewriter) expr(e ast.Expr, s *scope) value {
 		return value{kind: nullKind}
 	case *ast.Literal:
 		r.spend(len(e.Value))
+		r.noteLiteral(e)
 		return literal(e)
 	case *ast.BindParam:
 		return r.parameter(e)
@@ -50,9 +51,13 @@ func (r *rewriter) expr(e ast.Expr, s *scope) value {
 		r.selectStmt(e.Select, s, asExistence, nil)
 	case *ast.NullCheckExpr:
 		r.expr(e.X, s)
+		r.wantDigits(e.X, someDigits)
 	case *ast.LikeExpr:
 		r.like(e, s)
 	case *ast.IsExpr:
+		if l, ok := unparenthesized(e.Y).(*ast.Literal); ok && l.Kind == ast.LitNull {
+			r.wantDigits(e.X, someDigits)
+		}
 		r.compareRows(forEquality, r.row(e.X, s), r.row(e.Y, s))
 	case *ast.BetweenExpr:
 		r.between(e, s)
@@ -95,6 +100,9 @@ func (r *rewriter) unary(e *ast.UnaryExpr, s *scope) value {
 		v.affinity, v.column = false, false
 		return v
 	case ast.OpMinus:
+		if l, ok := unparenthesized(e.X).(*ast.Literal); ok && l.Value == "9223372036854775808" { // the least integer
+			r.wantDigits(l, someDigits)
+		}
 		return r.wantNumber(operand{value: v, node: e.X})
 	}
 	return value{kind: integerKind}
@@ -128,6 +136,7 @@ func (r *rewriter) binary(e *ast.BinaryExpr, s *scope) value {
 	case ast.OpPtr:
 		return value{kind: jsonKind, collated: collated}
 	case ast.OpPtr2:
+		r.numberReads = append(r.numberReads, e)
 		return value{kind: dynamicKind, collated: collated, extracted: e}
 	}
 	return value{kind: integerKind}

@@ -26,6 +26,7 @@ func (r *rewriter) from(refs []*ast.TableRef, s *scope) {
 			if fold(ref.Name.Name.Name) == "generate_series" {
 				r.checkSeries(args)
 			}
+			r.noteItems(ref)
 			rows := r.table(ref.Name, s)
 			if rows.counting != nil && len(args) > 0 {
 				r.refuse(ref.Name, "select its rows with WHERE", "the table %s takes no arguments", r.show(ref.Name))

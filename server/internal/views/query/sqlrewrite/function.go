@@ -43,7 +43,11 @@ func (r *rewriter) function(f *ast.FuncCall, s *scope) value {
 			r.truncated[unparenthesized(f.Args[i-1])] = true
 		}
 	}
+	if fold(f.Name.Name) == "trunc" && len(f.Args) == 1 {
+		r.truncated[unparenthesized(f.Args[0])] = true
+	}
 	args := r.exprs(f.Args, s)
+	r.noteExtraction(f)
 	r.replaceBuiltin(f, args)
 	r.condition(f.Filter, s)
 	for _, term := range f.OrderBy {
@@ -74,7 +78,7 @@ func (r *rewriter) result(name string, args []operand) value {
 		return v
 	}
 	k := resultKinds[name]
-	fixed := value{kind: k, float: k == fractionKind}
+	fixed := value{kind: k, float: k == fractionKind, content: isDifference.when(name == "timediff")}
 	if len(args) == 0 {
 		return fixed
 	}
@@ -125,9 +129,11 @@ func (r *rewriter) result(name string, args []operand) value {
 	case "abs":
 		return r.wantNumber(first)
 	case "sum":
-		return first.asNumber()
+		v := first.asNumber()
+		v.summed = true
+		return v
 	case "avg", "total", "mod":
-		return value{kind: max(fractionKind, first.asNumber().kind), places: first.places, float: true, short: name == "total" && first.isShort()}
+		return value{kind: max(fractionKind, first.asNumber().kind), places: first.places, float: true, short: name == "total" && first.isShort(), summed: name == "total"}
 	case "concat", "concat_ws", "glob", "group_concat", "instr", "length", "like", "lower", "ltrim", "matches", "replace", "rtrim", "string_agg", "trim", "upper":
 		for _, arg := range args {
 			r.asText(arg.node, arg.value)

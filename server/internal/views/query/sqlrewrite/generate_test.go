@@ -16,8 +16,9 @@ var grammar = map[string][]string{
 		"{e} NOT NULL", "{e} ISNULL", "{e} COLLATE nocase", "{e} BETWEEN {e} AND {e}", "{e} NOT BETWEEN {v} AND {e}", "{e} LIKE {e} ESCAPE {e}",
 		"{e} IN({e},{e})", "{e} NOT IN({s})", "{v} IN one", "({s})", "EXISTS({s})", "({e},{v})<({v},{e})", "({v},{v})=(SELECT {e},u FROM b)",
 		"CASE {e} WHEN({e})THEN {e} END", "CASE WHEN {e} THEN {v} ELSE {e} END", "CAST({e} AS {c})", "{f}({e},{e})", "datetime({e})", "printf('%f',{e})",
+		"json_extract({e},'$.a')", "(SELECT sum(value)/2 FROM json_each({v},'$.a'))", "datetime({v}){o}datetime({v})",
 	},
-	"{c}": {"text", "integer", "numeric(9,2)", "date", "timestamp", "boolean", "json"},
+	"{c}": {"text", "integer", "real", "decimal", "numeric(9,2)", "date", "timestamp", "boolean", "json"},
 	"{f}": {"coalesce", "max", "nullif", "iif", "round", "datetime", "json_array"},
 	"{s}": {"SELECT u FROM b", "SELECT {e}", "SELECT {e} FROM b WHERE {e}", "VALUES({e}),({e})", "SELECT * FROM one UNION SELECT {e}"},
 	"{t}": {

@@ -8,19 +8,22 @@ import (
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
-// datetime cuts to seconds. That may be meant in datetime(sent), but not in a deadline such as
-// datetime(sent, '+1 hour'), which a reply after exactly one hour would miss. So a call with
-// modifiers keeps the fraction if its result is compared with a time that has one, unless the
-// result also becomes text or a group.
+// datetime cuts to seconds. That may be meant in datetime(sent) = '2026-03-01 10:00', but not in a
+// deadline such as datetime(sent, '+1 hour'), which a reply after exactly one hour would miss, nor in
+// datetime(sent) < datetime(replied). So a call keeps the fraction if its result is compared with a
+// time that has one, unless the result also becomes text or a group. A call without modifiers does
+// so only in an order, and not against a constant.
 
-// moveSet has a bit for each of a statement's first such calls.
+// moveSet has a bit for each of a statement's first calls of datetime.
 type moveSet uint64
 
 const movesMax = 64
 
-// moves is what a statement does with the results of such calls.
+// moves is what a statement does with the results of those calls.
 type moves struct {
 	calls     []*ast.FuncCall // by their bit
+	plain     moveSet         // without modifiers
+	ordered   []moveSet       // each is compared with the others, so all keep their fractions or none
 	compared  moveSet         // with a time that may have a fraction
 	inSeconds moveSet         // used in a way that a fraction would change
 	stored    moveSet         // compared directly, so they give the stored layout
@@ -33,13 +36,17 @@ func (m *moves) of(f *ast.FuncCall, args []operand, result value) moveSet {
 			m.inSeconds |= arg.moved
 		}
 	}
-	if fold(f.Name.Name) != "datetime" || len(args) < 2 || mayShowFraction(args) {
+	if fold(f.Name.Name) != "datetime" || len(args) == 0 || mayShowFraction(args) {
 		return result.moved
 	}
 	if m.bit(f) == 0 && len(m.calls) < movesMax {
 		m.calls = append(m.calls, f)
 	}
-	return m.bit(f) | args[0].moved
+	if len(args) == 1 {
+		m.plain |= m.bit(f)
+		return m.bit(f)
+	}
+	return m.bit(f) | args[0].moved&^m.plain
 }
 
 // bit returns the empty set for any other node.
@@ -51,20 +58,45 @@ func (m *moves) bit(n ast.Node) moveSet {
 	return 0
 }
 
-// compare notes a comparison, and reports whether a call keeps its fraction for it.
-func (m *moves) compare(p purpose, operands []*operand) bool {
-	var moved moveSet
-	hasFractions := false
-	for _, o := range operands {
-		moved |= o.moved
+func (m *moves) isCall(o operand) bool { return m.bit(o.node) != 0 && !o.collated }
+
+// compare notes a comparison, and returns the calls that keep their fraction for it.
+func (m *moves) compare(p purpose, operands []*operand) moveSet {
+	var moved, others moveSet
+	hasFractions, hasConstant := false, false
+	for i, o := range operands {
+		if moved |= o.moved; i > 0 {
+			others |= o.moved
+		}
 		hasFractions = hasFractions || o.mayHaveFraction()
+		hasConstant = hasConstant || o.constant
 	}
-	if hasFractions {
+	ordersCalls := p == forOrder && operands[0].moved != 0 && others != 0
+	if ordersCalls {
+		m.ordered = append(m.ordered, moved)
+	}
+	if p == forEquality || hasConstant {
+		m.inSeconds |= moved & m.plain
+		moved &^= m.plain
+	}
+	if hasFractions || ordersCalls {
 		m.compared |= moved
-	} else if p == forEquality {
+		return moved
+	}
+	if p == forEquality {
 		m.inSeconds |= moved
 	}
-	return hasFractions && moved != 0
+	return 0
+}
+
+// sameSecond rewrites = or <> of two calls. Whole seconds may be meant there, as in a join.
+func (r *rewriter) sameSecond(e *ast.BinaryExpr, x, y operand) {
+	for _, o := range []operand{x, y} {
+		r.moves.stored |= r.moves.bit(o.node)
+		r.moves.inSeconds |= o.moved
+		r.replace(spanOf(o.node.(*ast.FuncCall).Name), sqlfunc.ExactDatetime)
+	}
+	r.operatorToCall(e, wrapper{"(" + sqlfunc.SameSecond + "(", ") " + e.Op.String() + " 1)"})
 }
 
 func (v value) mayHaveFraction() bool {
@@ -76,12 +108,20 @@ func (v value) mayHaveFraction() bool {
 
 // keepFractions edits the calls once all their uses are known, and returns those that it has edited.
 func (r *rewriter) keepFractions() moveSet {
+	for changed := true; changed; {
+		changed = false
+		r.spend(len(r.moves.ordered))
+		for _, calls := range r.moves.ordered {
+			if cut := calls & r.moves.inSeconds; cut != 0 && cut != calls {
+				r.moves.inSeconds, changed = r.moves.inSeconds|calls, true
+			}
+		}
+	}
 	exact := r.moves.compared &^ r.moves.inSeconds
 	var innermost findings
 	for _, f := range r.moves.calls {
 		if r.moves.bit(f)&exact&^r.moves.stored != 0 {
-			innermost.replace(spanOf(f.Name), sqlfunc.ExactDatetime)
-			innermost.wrap(f, wrapper{"local(", ", 'UTC')"}) // back to the layout of datetime
+			innermost.replace(spanOf(f.Name), sqlfunc.FractionDatetime)
 		}
 	}
 	r.edits = append(innermost.edits, r.edits...)

@@ -14,6 +14,11 @@ import (
 // byInstant compares times without changing how they are shown.
 var byInstant = wrapper{"(", ") COLLATE " + sqlfunc.Instant}
 
+var byJSON = wrapper{"(", ") COLLATE " + sqlfunc.JSONOrder}
+
+// needsJSONOrder leaves out the columns of views, which keep their index. See [TextOrder].
+func (v value) needsJSONOrder() bool { return v.kind == jsonKind && !v.collated && v.origin == nil }
+
 func (v value) needsInstant() bool { return v.layout == anyLayout && !v.collated && !v.constant }
 
 // grouped prepares an expression whose values are told apart.
@@ -27,8 +32,11 @@ func (r *rewriter) grouped(e ast.Expr, v value) {
 // ordered prepares a term by which rows are sorted. computes is the expression that the term
 // refers to, if there is one.
 func (r *rewriter) ordered(term, computes ast.Expr, v value) {
+	r.checkDifference(forOrder, term, v, value{})
 	switch {
 	case v.collated || hasCollation(term):
+	case v.needsJSONOrder():
+		r.wrap(term, byJSON)
 	case v.needsInstant():
 		r.wrap(term, byInstant)
 	case v.kind == dynamicKind && computes != nil:
@@ -87,7 +95,7 @@ func (r *rewriter) groupTerm(term ast.Expr, p *part) field {
 }
 
 // orderTerm walks a term of ORDER BY, where an alias comes before a column of the same name.
-func (r *rewriter) orderTerm(term ast.Expr, p *part) {
+func (r *rewriter) orderTerm(term ast.Expr, p *part, isLast bool) {
 	var f *field
 	if name, ok := bare(term).(*ast.Ident); ok {
 		f = r.findAlias(p.scope, fold(name.Name))
@@ -96,6 +104,9 @@ func (r *rewriter) orderTerm(term ast.Expr, p *part) {
 	}
 	if f == nil {
 		f = &field{value: r.expr(term, p.scope), expr: term}
+	}
+	if isLast { // before another term, a fraction would break pages that continue after a shown time
+		r.moves.compared |= f.moved & r.moves.plain
 	}
 	r.sorted(term, f.expr, f.value)
 }
@@ -114,6 +125,10 @@ func (r *rewriter) compoundOrderTerm(term ast.Expr, parts []part, columns []fiel
 	r.replace(spanOf(bare(term)), strconv.Itoa(i+1))
 	if columns[i].needsInstant() { // with COLLATE in the term, SQLite would rename repeated columns
 		r.distinctColumn(&parts[0].columns[i], columns[i].value)
+		return
+	}
+	if first := parts[0].columns[i].expr; columns[i].needsJSONOrder() && first != nil {
+		r.wrap(first, byJSON)
 		return
 	}
 	if columns[i].kind != dynamicKind {

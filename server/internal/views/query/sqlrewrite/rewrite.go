@@ -52,6 +52,7 @@ type Result struct {
 	Scales        []int             // of the same columns; see [firn.Column]
 	InSeconds     []int             // the answer's columns in which results of datetime must be cut to seconds
 	TextArgs      map[int]bool      // by number, the parameters whose argument must be bound as its text
+	Casts         []firn.ColumnType // decimal or real, which tell amounts from measurements
 	Warnings      []firn.SQLWarning
 	OrderedAsText []TextOrder
 	Reusable      bool // for all arguments of the same [Shape]. Warnings depend on their values
@@ -82,12 +83,14 @@ func Rewrite(q *firn.SQLQuery, tables func(name string) *Table) (result *Result,
 	r := &rewriter{
 		query: q, tables: tables, steps: stepsBase + stepsPerByte*len(q.SQL),
 		resolved: map[ast.Node]*field{}, arguments: map[int]value{}, sortPlaces: map[ast.Node]int{}, truncated: map[ast.Expr]bool{},
+		wanted: map[ast.Node]digitsWanted{},
 	}
 	answer := r.selectStmt(stmt, &scope{}, asTable, nil)
 	if r.refusal != nil {
 		return nil, r.refusal
 	}
-	result = &Result{TextArgs: r.textArguments(), Warnings: r.warnings, Reusable: len(r.warnings) == 0 && !r.droppedWarnings}
+	r.checkDigits()
+	result = &Result{TextArgs: r.textArguments(), Casts: r.casts, Warnings: r.warnings, Reusable: len(r.warnings) == 0 && !r.droppedWarnings}
 	seen := map[TextOrder]bool{}
 	for _, c := range r.orderedAsText {
 		if !seen[c] {
@@ -126,6 +129,8 @@ type rewriter struct {
 	alternatives    int // how many ORs are around the expression that is walked
 	droppedWarnings bool
 	truncated       map[ast.Expr]bool // the expressions whose fraction is not wanted
+	casts           []firn.ColumnType
+	wanted          map[ast.Node]digitsWanted
 }
 
 // A query cannot be halted while it is rewritten, so the work is bounded by the statement's length.

@@ -146,6 +146,7 @@ func (r *rewriter) inList(left row, list []ast.Expr, s *scope) {
 		switch x, only := left.operands[0], rows[1].operands[0]; {
 		case only.parameter == nil || !only.is(isList) || x.kind == jsonKind:
 		case only.kind == jsonKind:
+			r.wrap(list[0], checkItems(1, rootPath))
 			r.wrap(list[0], wrapper{"SELECT value FROM json_each(", ")"})
 			rows[1] = subqueryRow(list[0], []field{{value: jsonItem}})
 		default:

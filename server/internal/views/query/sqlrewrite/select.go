@@ -92,8 +92,8 @@ func (r *rewriter) selectCore(q *ast.SelectQuery, outer *scope, u use, alone boo
 	}
 	perGroup := []ast.Expr{q.Having}
 	if alone {
-		for _, term := range q.OrderBy {
-			r.orderTerm(term.Expr, &p)
+		for i, term := range q.OrderBy {
+			r.orderTerm(term.Expr, &p, i == len(q.OrderBy)-1)
 			perGroup = append(perGroup, term.Expr)
 		}
 	}

@@ -3,6 +3,7 @@ package sqlrewrite
 import (
 	"fmt"
 	"regexp"
+	"strings"
 
 	"github.com/sqlc-dev/meyer/ast"
 
@@ -12,6 +13,9 @@ import (
 // asText prepares an expression that becomes text. A decimal keeps its places.
 func (r *rewriter) asText(e ast.Node, v value) {
 	r.wantText(v)
+	if v.kind == dynamicKind {
+		r.wantDigits(e, allDigits)
+	}
 	r.moves.inSeconds |= v.moved
 	if v.kind == decimalKind {
 		r.wrap(e, decimalText(v.places))
@@ -49,7 +53,7 @@ func (r *rewriter) printf(format operand, values []operand) {
 			if v.kind == decimalKind {
 				r.asText(v.node, v.value)
 			}
-		} else if !v.isInteger() {
+		} else if !v.isInteger() || isLiteral && strings.Contains(l.Value, "f") {
 			r.spend(stepsPerValue * len(text))
 			r.wrap(v.node, wrapper{fmt.Sprintf("%s(%s, %d, ", sqlfunc.Printed, text, i+1), ")"})
 		}

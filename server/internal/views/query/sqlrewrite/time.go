@@ -134,8 +134,8 @@ func anyDiffersInLayout(operands []*operand) bool {
 
 // compareTimes brings operands into the stored layout. A column of times has that, so it keeps its
 // index. COLLATE would parse a constant again for each row, and spread to the expression around.
-func (r *rewriter) compareTimes(operands []*operand, keepsFractions bool) {
-	if !keepsFractions && convertConstants(operands) {
+func (r *rewriter) compareTimes(operands []*operand, withFraction moveSet) {
+	if withFraction == 0 && convertConstants(operands) {
 		return
 	}
 	surelyTimes := slices.ContainsFunc(operands, func(o *operand) bool { return o.kind == timeKind && !o.loose })
@@ -145,7 +145,7 @@ func (r *rewriter) compareTimes(operands []*operand, keepsFractions bool) {
 		}
 		switch moved := r.moves.bit(o.node); {
 		case o.layout == storedLayout || o.kind == nullKind || o.isNumber():
-		case moved != 0 && keepsFractions:
+		case moved&withFraction != 0:
 			r.moves.stored |= moved
 			r.replace(spanOf(o.node.(*ast.FuncCall).Name), sqlfunc.ExactDatetime)
 		case surelyTimes && !o.constant && !o.loose:
@@ -200,10 +200,19 @@ func convertTimeParts(p purpose, operands []*operand) {
 	}
 }
 
+// checkDifference warns of a result of timediff whose text does not tell what is asked.
+func (r *rewriter) checkDifference(p purpose, difference ast.Node, v, other value) {
+	isMisspelled := other.constant && other.kind != nullKind && !other.is(isDifference)
+	if v.is(isDifference) && !v.constant && (p == forOrder || isMisspelled) {
+		r.warn(firn.WarnType, "%s is text such as '+0000-00-02 12:00:00.000', and is not compared as a length of time; use unixepoch(a) - unixepoch(b), which is in seconds, or a > datetime(b, '+2 days')", r.show(difference))
+	}
+}
+
 const timeAdvice = "write a time like '2026-03-01' or '2026-03-01T14:30:00Z', or now()"
 
 // checkTime reports what a time cannot be compared with.
 func (r *rewriter) checkTime(p purpose, time, other *operand) {
+	r.checkDifference(p, time.node, time.value, other.value)
 	mayBeDefault := p == forEquality || other.constant && !other.is(isOtherDate) // as in coalesce(due, 0) > 0
 	if time.kind != timeKind || time.loose && mayBeDefault {
 		return

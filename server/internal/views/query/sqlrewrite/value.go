@@ -63,6 +63,7 @@ type value struct {
 	loose        bool // some rows may have another kind, as in coalesce(due, 'never')
 	float        bool // SQLite never holds it as an integer
 	short        bool // it has few places; see scale.go
+	summed       bool // it is computed from a sum
 	fromArgument bool // with other arguments, it may have another kind
 
 	// How SQLite compares it.
@@ -104,6 +105,9 @@ func either(a, b value) value {
 	if a.kind > b.kind {
 		a, b = b, a
 	}
+	if a.kind == nullKind && b.kind == nullKind { // all else about a NULL must be forgotten, or it would not settle in a recursion
+		return value{kind: nullKind, collated: a.collated || b.collated, fromArgument: dependsOnArgument(a, b)}
+	}
 	isNumber := b.isNumber() && (a.isNumber() || a.kind == nullKind)
 	short := isNumber && a.isShort() && b.isShort() // of other kinds it would not settle in a recursion
 	if a.kind == nullKind {
@@ -113,7 +117,7 @@ func either(a, b value) value {
 	}
 	v := value{
 		kind: b.kind, clock: max(a.clock, b.clock), places: max(a.places, b.places), content: a.content & b.content, moved: a.moved | b.moved,
-		loose: a.loose || b.loose, float: a.float && b.float, short: short, fromArgument: dependsOnArgument(a, b),
+		loose: a.loose || b.loose, float: a.float && b.float, short: short, summed: a.summed || b.summed, fromArgument: dependsOnArgument(a, b),
 		affinity: a.affinity && b.affinity, collated: a.collated || b.collated, instant: a.instant && b.instant,
 	}
 	bothTimes := a.layout != noLayout && b.layout != noLayout

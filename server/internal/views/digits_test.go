@@ -1,0 +1,35 @@
+//go:build integration
+
+package views_test
+
+import (
+	"testing"
+
+	"github.com/firndb/firn"
+)
+
+func TestLongNumbersInEventsAndViews(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.append("w-1", `D {"a":5,"id":89014103211118510720,"n":3}`)
+	n.append("w-2", `D {"a":-5.000000000000000001,"id":89014103211118510722,"n":4}`)
+	n.append("w-3", `D {"id":"89014103211118510720","n":7}`)
+	n.define(`{view: kept, category: w, on: {D: '{data: $event.data}'}, columns: {data: json}}`)
+	rounded := map[string]string{"warning": "has more digits than SQL can hold"}
+	for _, table := range []string{"events", "kept"} {
+		for sql, want := range map[string]map[string]string{
+			"SELECT sum(data->>'a') FROM ":                                      rounded,
+			"SELECT data->>'id' FROM ":                                          rounded,
+			"SELECT count(DISTINCT data->>'id') FROM ":                          rounded,
+			"SELECT count(DISTINCT CAST(data->>'id' AS text)) FROM ":            {"rows": "[[2]]"},
+			"SELECT sum(data->>'id' = '89014103211118510720') FROM ":            {"rows": "[[2]]"},
+			"SELECT sum(CAST(data->>'a' AS real)) FROM ":                        {"rows": "[[0]]"},
+			"SELECT sum(data->>'n'), sum(data->>'a' IS NULL) FROM ":             {"rows": "[[14,1]]"},
+			"SELECT min(json_extract(data, '$.a') || ''), min(data->'a') FROM ": {"rows": `[["-5.000000000000000001",-5.000000000000000001]]`},
+		} {
+			n.wantAnswer(firn.SQLQuery{SQL: sql + table}, want)
+		}
+	}
+	_, err := n.views.SQL(t.Context(), firn.SQLQuery{SQL: "SELECT sum(data->>'a') FROM events", FailOnWarning: true})
+	wantError(t, err, firn.ErrProgram, "-5.000000000000000001")
+}

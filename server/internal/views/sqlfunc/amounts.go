@@ -1,0 +1,101 @@
+package sqlfunc
+
+import (
+	"math"
+	"math/big"
+	"strconv"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn/internal/encoding/decimal"
+)
+
+// A lost digit of an amount deserves a warning, and one of a measurement does not. Decimal and real
+// columns, and casts, say which of them a statement computes with. Other numbers, such as those of
+// JSON, are amounts unless their digits show that a float64 has made them.
+
+// amountPlaces is how many places most amounts have at most.
+const amountPlaces = 4
+
+// inDecimalRange reports whether a number has a size that an amount can have.
+func inDecimalRange(f float64) bool { return f == 0 || math.Abs(f) >= 1e-60 && math.Abs(f) <= 1e60 }
+
+// isLongAmount reports whether a number has many digits because it is large.
+func isLongAmount(f float64) bool {
+	return math.Abs(f) >= 1e11 && inDecimalRange(f) && shortest(f).Exponent >= -amountPlaces
+}
+
+// isMeasurement reports whether a number has a fraction that fills a float64.
+func isMeasurement(f float64) bool {
+	_, isDecimal := decimal.Of(f)
+	return !isDecimal && !isLongAmount(f)
+}
+
+// looksApproximate reports whether a number may be a decimal only by chance, as about one in ten
+// endless quotients is.
+func (s *Statement) looksApproximate(f float64) bool {
+	n, ok := decimal.Of(f)
+	if !ok {
+		return s.measures || !isLongAmount(f)
+	}
+	return n.Exponent < -amountPlaces && max(n.Units, -n.Units) >= 1e9
+}
+
+func (n number) isLongInteger() bool {
+	return n.typ == sqlite3.INTEGER && !decimal.Number{Units: n.integer}.Fits()
+}
+
+// fraction returns the value of a finite number, by the digits that an answer would show.
+func (s *Statement) fraction(n number) *big.Rat {
+	if n.typ == sqlite3.INTEGER {
+		return big.NewRat(n.integer, 1)
+	}
+	if long := s.longSum(n.float); long != nil {
+		return long
+	}
+	return shownFraction(n.float)
+}
+
+func shownFraction(f float64) *big.Rat {
+	shown, _ := new(big.Rat).SetString(strconv.FormatFloat(f, 'e', -1, 64)) // f is finite
+	return shown
+}
+
+// nearest returns the float64 for a result, and whether that shows all of its digits.
+func nearest(result *big.Rat) (f float64, isExact bool) {
+	f, _ = result.Float64()
+	return f, !math.IsInf(f, 0) && shownFraction(f).Cmp(result) == 0
+}
+
+// warnOfAmounts warns of a lost digit. If the operands may be decimals only by chance, that waits for
+// the end of the statement, since other rows then show that they are measurements.
+func (s *Statement) warnOfAmounts(byChance bool, c *cause, args ...any) {
+	switch {
+	case !byChance || s.amounts:
+		s.warn(c, args...)
+	case s.doubt == nil:
+		s.doubt = func() { s.warn(c, args...) }
+	}
+}
+
+// wouldWarn reports whether warnOfAmounts would change anything. Asking saves an exact computation.
+func (s *Statement) wouldWarn(byChance bool, c *cause) bool {
+	if byChance && !s.amounts {
+		return s.doubt == nil && !s.metMeasurement
+	}
+	return s.isNew(c)
+}
+
+// End gives the warnings that depend on all rows.
+func (s *Statement) End() {
+	if s.doubt != nil && !s.metMeasurement {
+		s.doubt()
+	}
+}
+
+// checkAsReal warns if an integer loses digits in a function that computes with reals.
+func (s *Statement) checkAsReal(n number) {
+	if n.isLongInteger() && !s.measures && s.isNew(roundedNumber) && !identifies(n.float, []byte(n.String())) {
+		s.warn(roundedNumber, n.String())
+	}
+}
