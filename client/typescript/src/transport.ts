@@ -71,6 +71,9 @@ const patienceMaxMs = 60_000;
 const longWorkMs = 30_000; // a node that has held a long call for this time was working on it
 const timeoutMaxMs = 300_000; // of the API
 const graceMs = 500; // for the node's own answer that its time is over
+const queryRoutes = new Set(["events", "follow", "streams"]); // they take parameters in a body too
+const urlLong = 4000; // proxies often refuse 8 KiB, with the headers
+const urlMax = 64_000; // of a node
 const neverSent = new Set(["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "UND_ERR_CONNECT_TIMEOUT"]);
 const accepting = new Set([200, 201, 409]); // a node has looked at the token before it gives these
 // A node gives these only after it has looked for an earlier attempt. Others say nothing about one.
@@ -309,7 +312,7 @@ export class Transport {
     const named = await this.#clusterToName(address);
     // Below, only an abort that comes while the request runs is noticed.
     if (signal?.aborted) throw new UnavailableError("the call was aborted");
-    const query = queryString({ ...call.params, wait, timeout, [clusterParam]: named });
+    const general = { wait, timeout, [clusterParam]: named };
     const headers = this.#headers(token?.text ?? this.#fixedToken);
     if (body !== undefined) headers["Content-Type"] = "application/json";
     if (call.idempotencyKey) headers["Idempotency-Key"] = call.idempotencyKey;
@@ -323,7 +326,7 @@ export class Transport {
     let text: string;
     try {
       const init = { method: call.method, headers, body, signal: attempt.signal };
-      response = await this.#fetch(`${address}/v1/${call.path}?${query}`, init);
+      response = await this.#request(address, call, general, init);
       if (token && accepting.has(response.status)) token.accepted = true;
       if (token && call.streaming) this.#streamTokens.set(response, token);
       if (call.streaming) this.#streamAddresses.set(response, address);
@@ -342,6 +345,29 @@ export class Transport {
     } catch {
       throw errorOf(text, response.status);
     }
+  }
+
+  /** Sends a long query in the body, unless the node is of a release that takes it only in the URL. */
+  async #request(
+    address: string,
+    { path, params }: Call,
+    general: Wire,
+    init: RequestInit & { headers: Record<string, string> },
+  ): Promise<Response> {
+    const url = `${address}/v1/${path}`;
+    const query = queryString({ ...params, ...general });
+    if (queryRoutes.has(path) && query.length > urlLong) {
+      const lists = paramLists(params ?? {});
+      const response = await this.#fetch(`${url}?${queryString(general)}`, {
+        ...init,
+        method: "POST",
+        headers: { ...init.headers, "Content-Type": "application/json" },
+        body: JSON.stringify({ ...lists, types: lists.types?.join() }), // they are quoted for a URL
+      });
+      if (response.status !== 405 || query.length > urlMax) return response;
+      await response.body?.cancel();
+    }
+    return this.#fetch(`${url}?${query}`, init);
   }
 
   /** Returns the id for a request's parameter, or throws if the request must not be sent. */
@@ -410,12 +436,20 @@ export class Transport {
   }
 }
 
+/** Returns the values of each parameter that has any. */
+function paramLists(params: Wire): Record<string, string[]> {
+  const lists: Record<string, string[]> = {};
+  for (const [name, values] of Object.entries(params)) {
+    const given = [values].flat().filter((value) => value !== undefined && value !== false);
+    if (given.length > 0) lists[name] = given.map(String);
+  }
+  return lists;
+}
+
 function queryString(params: Wire): string {
   const query = new URLSearchParams();
-  for (const [name, values] of Object.entries(params)) {
-    for (const value of [values].flat()) {
-      if (value !== undefined && value !== false) query.append(name, String(value));
-    }
+  for (const [name, values] of Object.entries(paramLists(params))) {
+    for (const value of values) query.append(name, value);
   }
   return query.toString();
 }

@@ -10,9 +10,20 @@ import (
 	"github.com/firndb/firn/internal/encoding/jsonline"
 )
 
+// Payloads says how the data and the metadata of events are written.
+type Payloads bool
+
+const (
+	Inline Payloads = false // JSON without its white space, and anything else as base64
+	Base64 Payloads = true  // everything as base64, byte for byte
+)
+
+// AddEvent is [Payloads.AddEvent] with inline payloads.
+func AddEvent(o *jsonline.Object, e *firn.Event) { Inline.AddEvent(o, e) }
+
 // AddEvent adds an event's members to an object, in the order that scripts
 // rely on.
-func AddEvent(o *jsonline.Object, e *firn.Event) {
+func (p Payloads) AddEvent(o *jsonline.Object, e *firn.Event) {
 	o.String("stream", e.Stream)
 	o.Uint("revision", uint64(e.Revision))
 	o.Uint("position", uint64(e.Position))
@@ -20,21 +31,11 @@ func AddEvent(o *jsonline.Object, e *firn.Event) {
 	o.String("type", e.Type)
 	o.Uint("schema", uint64(e.Schema))
 	o.Time("time", e.Time)
-	isJSON := e.ContentType == firn.JSON || cloudevents.IsJSON(e.ContentType)
-	switch {
-	case !isJSON:
+	if p == Base64 {
 		o.Base64("data_base64", e.Data)
-	case len(e.Data) == 0:
-		o.Null("data")
-	case !o.TryJSON("data", e.Data):
-		o.Base64("data_base64", e.Data)
-		o.Bool("invalid", true)
-	}
-	switch {
-	case len(e.Metadata) == 0:
-		o.Null("metadata")
-	case !o.TryJSON("metadata", e.Metadata):
 		o.Base64("metadata_base64", e.Metadata)
+	} else {
+		addPayloads(o, e)
 	}
 	if len(e.Tags) > 0 {
 		o.Strings("tags", e.Tags)
@@ -68,10 +69,32 @@ func AddEvent(o *jsonline.Object, e *firn.Event) {
 	}
 }
 
+func addPayloads(o *jsonline.Object, e *firn.Event) {
+	isJSON := e.ContentType == firn.JSON || cloudevents.IsJSON(e.ContentType)
+	switch {
+	case !isJSON:
+		o.Base64("data_base64", e.Data)
+	case len(e.Data) == 0:
+		o.Null("data")
+	case !o.TryJSON("data", e.Data):
+		o.Base64("data_base64", e.Data)
+		o.Bool("invalid", true)
+	}
+	switch {
+	case len(e.Metadata) == 0:
+		o.Null("metadata")
+	case !o.TryJSON("metadata", e.Metadata):
+		o.Base64("metadata_base64", e.Metadata)
+	}
+}
+
+// EventIn is [Payloads.EventIn] with inline payloads.
+func EventIn(empty []byte, e *firn.Event) []byte { return Inline.EventIn(empty, e) }
+
 // EventIn writes an event as an object into an empty buffer, and returns it.
-func EventIn(empty []byte, e *firn.Event) []byte {
+func (p Payloads) EventIn(empty []byte, e *firn.Event) []byte {
 	o := jsonline.In(empty)
-	AddEvent(&o, e)
+	p.AddEvent(&o, e)
 	return o.Bytes()
 }
 

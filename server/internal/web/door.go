@@ -53,7 +53,7 @@ func New(g service.Guard, m *metrics.Metrics, o Options) *Door {
 		ReadTimeout:       10 * time.Second, // a body gets more time, see body.go
 		WriteTimeout:      d.o.StallTimeout, // a longer answer extends it, see lines.go
 		IdleTimeout:       2 * time.Minute,
-		MaxHeaderBytes:    64 << 10,
+		MaxHeaderBytes:    headBytesRead,
 		ErrorLog:          slog.NewLogLogger(d.o.Logger.Handler(), slog.LevelWarn),
 	}
 	d.fromNodes, d.toNodes = d.nodeServer(), d.nodeTransport()

@@ -4,14 +4,13 @@ package web
 
 import (
 	"net/http"
-	"slices"
 
 	"github.com/firndb/firn"
 )
 
 // Routes are the methods and paths that the door answers.
 func Routes() (all []string) {
-	for _, r := range slices.Concat(routes, restRoutes()) {
+	for _, r := range allRoutes() {
 		all = append(all, r.method+" "+r.path)
 	}
 	return all

@@ -18,7 +18,7 @@ const slow = 100 * time.Millisecond
 
 // follow answers a GET with the existing events and then new ones, until the
 // client disconnects or the node stops.
-func (d *Door) follow(a *answer, r *http.Request, q firn.Query, erasures bool, timeout time.Duration) error {
+func (d *Door) follow(a *answer, r *http.Request, q firn.Query, erasures bool, payloads jsonapi.Payloads, timeout time.Duration) error {
 	id := r.Header.Get("Last-Event-ID")
 	if id != "" {
 		seen, history, err := parseMessageID(id)
@@ -42,7 +42,7 @@ func (d *Door) follow(a *answer, r *http.Request, q firn.Query, erasures bool, t
 	}
 	out := newMessages(a, d.o.StallTimeout, d.o.Heartbeat)
 	defer out.stop()
-	out.resumed, out.bare = id != "", !d.guard.Upgraded()
+	out.resumed, out.bare, out.payloads = id != "", !d.guard.Upgraded(), payloads
 	s, err := d.guard.Follow(ctx, q)
 	if err != nil {
 		return out.failed(inTime(cause(ctx, err), timeout))
@@ -83,7 +83,7 @@ func (m *messages) step(s *service.Step, history firn.ID) error {
 			return err
 		}
 		var o jsonline.Object
-		jsonapi.AddEvent(&o, &e)
+		m.payloads.AddEvent(&o, &e)
 		if err := m.message("", s.Events[i].Position, o.Bytes()); err != nil {
 			return err
 		}

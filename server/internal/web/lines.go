@@ -16,11 +16,12 @@ const (
 // lines writes events. Nothing is sent before the first buffer is full, so most
 // errors can still have their own status.
 type lines struct {
-	a     *answer
-	form  form
-	stall time.Duration
-	head  bool       // only headers are requested
-	mark  *firn.Mark // for the headers; nil: none
+	a        *answer
+	form     form
+	payloads jsonapi.Payloads
+	stall    time.Duration
+	head     bool       // only headers are requested
+	mark     *firn.Mark // for the headers; nil: none
 
 	buf   []byte
 	count int
@@ -36,7 +37,7 @@ func (l *lines) event(e *firn.Event) error {
 	case l.form == array:
 		l.buf = append(l.buf, ',', '\n')
 	}
-	l.buf = append(l.buf, jsonapi.EventIn(l.buf[len(l.buf):], e)...)
+	l.buf = append(l.buf, l.payloads.EventIn(l.buf[len(l.buf):], e)...)
 	if l.form == ndjson {
 		l.buf = append(l.buf, '\n')
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 // messages writes server-sent events (HTML, section 9.2):
@@ -20,11 +21,12 @@ import (
 // there.
 type messages struct {
 	// Set before the first message, then only read.
-	a       *answer
-	stall   time.Duration
-	beat    time.Duration
-	resumed bool // the client has reconnected
-	bare    bool // ids are positions alone, as every node takes them
+	a        *answer
+	stall    time.Duration
+	beat     time.Duration
+	resumed  bool // the client has reconnected
+	bare     bool // ids are positions alone, as every node takes them
+	payloads jsonapi.Payloads
 
 	// Guarded by mu, which is also held while a message is written to the client.
 	// Only the heartbeat's timer competes for it.

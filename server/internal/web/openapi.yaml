@@ -42,6 +42,8 @@ paths:
       tags: [events]
       summary: Append events atomically to one or more streams
       description: |
+        The events are stored in the order given, also across streams.
+
         An event's `expect` is the expected revision of its stream before the append (optimistic concurrency). If it does not match,
         the response is a `conflict` problem with `stream`, `expected` and `actual`. If an append condition fails, the problem has `condition`.
 
@@ -78,10 +80,24 @@ paths:
         - $ref: "#/components/parameters/type-prefix"
         - $ref: "#/components/parameters/stream-prefix"
         - $ref: "#/components/parameters/raw"
+        - $ref: "#/components/parameters/base64"
         - $ref: "#/components/parameters/system"
         - $ref: "#/components/parameters/local"
         - $ref: "#/components/parameters/wait-for"
         - $ref: "#/components/parameters/timeout"
+      responses:
+        "200":
+          description: OK
+          headers:
+            Firn-After: {$ref: "#/components/headers/Firn-After"}
+            Firn-History: {$ref: "#/components/headers/Firn-History"}
+          content: {application/json: {schema: {$ref: "#/components/schemas/EventPage"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: readEventsByBody
+      tags: [events]
+      summary: Read a page of events, with the parameters in the body
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ReadParameters"}}}}
       responses:
         "200":
           description: OK
@@ -111,11 +127,25 @@ paths:
         - $ref: "#/components/parameters/type-prefix"
         - $ref: "#/components/parameters/stream-prefix"
         - $ref: "#/components/parameters/raw"
+        - $ref: "#/components/parameters/base64"
         - $ref: "#/components/parameters/system"
         - $ref: "#/components/parameters/erasures"
         - $ref: "#/components/parameters/local"
         - $ref: "#/components/parameters/wait-for"
         - $ref: "#/components/parameters/timeout"
+      responses:
+        "200":
+          description: OK
+          headers:
+            Firn-After: {$ref: "#/components/headers/Firn-After"}
+            Firn-History: {$ref: "#/components/headers/Firn-History"}
+          content: {application/json: {schema: {$ref: "#/components/schemas/FollowPage"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: followEventsByBody
+      tags: [events]
+      summary: Wait for events, with the parameters in the body
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ReadParameters"}}}}
       responses:
         "200":
           description: OK
@@ -155,6 +185,14 @@ paths:
         - $ref: "#/components/parameters/local"
         - $ref: "#/components/parameters/wait-for"
         - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/StreamPage"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: listStreamsByBody
+      tags: [streams]
+      summary: List streams, with the parameters in the body
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ReadParameters"}}}}
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/StreamPage"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -495,6 +533,7 @@ paths:
         - $ref: "#/components/parameters/page-limit"
         - $ref: "#/components/parameters/local"
         - $ref: "#/components/parameters/wait-for"
+        - $ref: "#/components/parameters/base64"
         - $ref: "#/components/parameters/timeout"
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/LogPage"}}}}
@@ -625,6 +664,7 @@ paths:
         - {name: limit, in: query, schema: {type: integer}, description: "The maximum number of deliveries, up to 4096. The default is 1"}
         - $ref: "#/components/parameters/group"
         - $ref: "#/components/parameters/wait"
+        - $ref: "#/components/parameters/base64"
         - $ref: "#/components/parameters/timeout"
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Deliveries"}}}}
@@ -1175,6 +1215,7 @@ paths:
         - $ref: "#/components/parameters/query"
         - $ref: "#/components/parameters/type-prefix"
         - $ref: "#/components/parameters/raw"
+        - $ref: "#/components/parameters/base64"
         - $ref: "#/components/parameters/system"
         - $ref: "#/components/parameters/erasures"
         - $ref: "#/components/parameters/local"
@@ -1226,6 +1267,7 @@ paths:
         - $ref: "#/components/parameters/query"
         - $ref: "#/components/parameters/type-prefix"
         - $ref: "#/components/parameters/raw"
+        - $ref: "#/components/parameters/base64"
         - $ref: "#/components/parameters/system"
         - $ref: "#/components/parameters/erasures"
         - $ref: "#/components/parameters/local"
@@ -1242,6 +1284,12 @@ paths:
             Firn-History: {$ref: "#/components/headers/Firn-History"}
           content: *events
         default: {$ref: "#/components/responses/Error"}
+    post:
+      operationId: readAllByBody
+      tags: [events]
+      summary: Read or follow all streams, with the parameters in the body
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ReadParameters"}}}}
+      responses: *read
   /categories/{category}:
     parameters:
       - name: category
@@ -1255,6 +1303,12 @@ paths:
       tags: [events]
       summary: Read or follow a category's streams, in position order
       parameters: *several
+      responses: *read
+    post:
+      operationId: readCategoryByBody
+      tags: [events]
+      summary: Read or follow a category's streams, with the parameters in the body
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ReadParameters"}}}}
       responses: *read
   /openapi.json:
     get:
@@ -1416,6 +1470,12 @@ components:
       allowEmptyValue: true
       description: Return events as stored, without upcasting.
       schema: {type: boolean, default: false}
+    base64:
+      name: base64
+      in: query
+      allowEmptyValue: true
+      description: Return all data and metadata byte for byte, as `data_base64` and `metadata_base64`. Add `raw` to get the bytes before upcasting.
+      schema: {type: boolean, default: false}
     erasures:
       name: erasures
       in: query
@@ -1517,10 +1577,10 @@ components:
         schema: {type: integer, minimum: 0, description: "The schema version. 0 means that the event was appended without a version, and counts as 1"}
         time: {type: string, format: date-time, description: When it was recorded}
         data: {description: "The data, if the content type is JSON"}
-        data_base64: {type: string, contentEncoding: base64, description: "The data, if it has any other content type or is JSON that does not parse"}
+        data_base64: {type: string, contentEncoding: base64, description: "The data, if it has any other content type or is JSON that does not parse, or the request has `base64`"}
         invalid: {type: boolean, description: "The content type is JSON, but the data does not parse"}
         metadata: {description: "The metadata, or null"}
-        metadata_base64: {type: string, contentEncoding: base64, description: Metadata that is not JSON}
+        metadata_base64: {type: string, contentEncoding: base64, description: "The metadata, if it is not JSON or the request has `base64`"}
         tags: {type: array, items: {type: string}, description: Omitted if there are none}
         content_type: {type: string, description: Omitted if it is application/json}
         correlation_id: {type: string}
@@ -1695,6 +1755,14 @@ components:
         failIfEventsMatch: {$ref: "#/components/schemas/Query"}
         after: {type: integer, description: "Events up to this position are ignored. A read by `tag`, `query` or `types` returns it"}
         history: {type: string, format: uuid, description: The history id from the same read}
+    ReadParameters:
+      type: object
+      description: |
+        The query parameters of the GET with the same path, for a query that is too long for a URL. Each field has the name of its
+        parameter, and an array stands for a repeated one. Parameters in the URL count too. `cluster-id` must be in the URL.
+      properties:
+        query: {$ref: "#/components/schemas/Query"}
+      additionalProperties: true
     Query:
       type: object
       description: Selects the events that match at least one item.
@@ -1731,6 +1799,7 @@ components:
         schedules: {type: array, items: {$ref: "#/components/schemas/ScheduleResult"}, description: One result for each schedule change in the request}
     Written:
       type: object
+      description: The events of one stream. Events of the append's other streams can be between its first and its last position.
       required: [stream, first_revision, last_revision, first_position, last_position, ids]
       properties:
         stream: {type: string}

@@ -31,10 +31,10 @@ func (d *Door) read(a *answer, r *http.Request, q firn.Query) error {
 	if err != nil {
 		return err
 	}
-	p := query.Of(r, "from", "history", "limit", "backwards", "at", "types", "tag", "query", "type-prefix", "stream-prefix", "raw", "system", "erasures", "local", "wait-for", "timeout")
+	p := query.Of(r, "from", "history", "limit", "backwards", "at", "types", "tag", "query", "type-prefix", "stream-prefix", "raw", "base64", "system", "erasures", "local", "wait-for", "timeout")
 	p.Selection(&q)
 	q.Limit = p.Number("limit")
-	timeout, erasures := p.Timeout(), p.Flag("erasures")
+	timeout, erasures, payloads := p.Timeout(), p.Flag("erasures"), p.Payloads()
 	if erasures && form != sse {
 		p.Fail("erasures is for following; send Accept: text/event-stream, or leave it out")
 	}
@@ -42,7 +42,7 @@ func (d *Door) read(a *answer, r *http.Request, q firn.Query) error {
 		return p.Err
 	}
 	if form == sse {
-		return d.follow(a, r, q, erasures, timeout)
+		return d.follow(a, r, q, erasures, payloads, timeout)
 	}
 	if err := q.Check(); err != nil {
 		return err
@@ -55,7 +55,7 @@ func (d *Door) read(a *answer, r *http.Request, q firn.Query) error {
 	if done || err != nil {
 		return inTime(cause(ctx, err), timeout)
 	}
-	l := &lines{a: a, form: form, stall: d.o.StallTimeout, head: r.Method == http.MethodHead}
+	l := &lines{a: a, form: form, payloads: payloads, stall: d.o.StallTimeout, head: r.Method == http.MethodHead}
 	if l.mark, err = d.markOf(ctx, &q); err != nil {
 		return inTime(cause(ctx, err), timeout)
 	}

@@ -190,7 +190,7 @@ func TestOtherPathsAndMethods(t *testing.T) {
 	d := newDoor(t, web.Options{})
 	d.get("/").wants(t, 404, "there is nothing at /", "/openapi.json")
 	d.get("/streams/").wants(t, 404)
-	for path, allowed := range map[string]string{"/streams/a": "GET, HEAD, POST", "/all": "GET, HEAD", "/metrics": "GET, HEAD"} {
+	for path, allowed := range map[string]string{"/streams/a": "GET, HEAD, POST", "/all": "GET, HEAD, POST", "/metrics": "GET, HEAD"} {
 		for _, method := range []string{"PUT", "DELETE", "OPTIONS", "PATCH"} {
 			a := d.do(method, path, "Origin: http://elsewhere", "").wants(t, 405, method+" is not answered on "+path, allowed)
 			if a.header.Get("Allow") != allowed || a.header.Get("Access-Control-Allow-Origin") != "" {

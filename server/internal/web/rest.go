@@ -39,6 +39,7 @@ func (d *Door) call(a *answer, c *rest.Call) (err error) {
 	if c.Route.Is(rest.Query) {
 		timeout = c.QueryTimeout()
 	}
+	c.Payloads() // a wrong value is refused before anything is done
 	if c.Err != nil {
 		return c.Err
 	}

@@ -37,6 +37,8 @@ var routes = []route{
 	{"GET", "/metrics", true, false, (*Door).scrape},
 }
 
+func allRoutes() []route { return withPosts(slices.Concat(routes, restRoutes())) }
+
 // Handler answers the requests of clients.
 func (d *Door) Handler() http.Handler {
 	mux := d.mux(d.admit)
@@ -74,7 +76,7 @@ type admission func(*answer, *http.Request, *route) error
 func (d *Door) mux(admit admission) *http.ServeMux {
 	mux := http.NewServeMux()
 	methods := map[string][]string{}
-	for _, r := range slices.Concat(routes, restRoutes()) {
+	for _, r := range allRoutes() {
 		mux.Handle(r.method+" "+r.path, d.answering(r, admit))
 		methods[r.path] = append(methods[r.path], r.method)
 		if r.method == http.MethodGet {
@@ -107,6 +109,9 @@ func (d *Door) answering(to route, admit admission) http.Handler {
 		err := error(nil)
 		if admit != nil {
 			err = admit(a, r, &to)
+		}
+		if err == nil {
+			err = checkHead(r)
 		}
 		if err == nil {
 			r, err = d.identified(a, r, &to)

@@ -7,7 +7,7 @@ import ssl
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from copy import copy
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from time import monotonic
 from typing import Any
@@ -29,6 +29,9 @@ _MEMBERS_AGE_MAX = 5.0
 _LONG_WORK = 30.0  # a node that has held a long call for so many seconds was working on it
 _CHOICE_SECONDS = 0.5  # for each address, when a new client asks them for their cluster
 _SILENCE_SECONDS = 10  # a node that checks cluster ids also sends a comment in a watch every 3
+_QUERY_ROUTES = ("events", "follow", "streams")  # they take their parameters in a body too
+_URL_LONG = 4000  # proxies often refuse 8 KiB, with the headers
+_URL_MAX = 64000  # of a node, and of httpx
 _NOT_SENT = (httpx.ConnectError, httpx.ConnectTimeout, httpx.PoolTimeout, httpx.ProxyError)
 _ACCEPTED = (200, 201, 409)  # a node has looked at the token before it gives these
 
@@ -303,6 +306,19 @@ class Session:
             request.extensions["timeout"]["read"] = _SILENCE_SECONDS
         return response
 
+    def _exchange_long(
+        self, url: str, call: Call, token: Token | None, body: bytes | None, limit: float, cluster: str | None
+    ) -> Operation[httpx.Response]:
+        """Sends a long query in the body, unless the node is of a release that takes it only in the URL."""
+        params = present(**call.params or {}) if call.path in _QUERY_ROUTES else {}
+        length = len(str(httpx.QueryParams(params)))
+        if length > _URL_LONG:
+            post = replace(call, method="POST", params=None)
+            response = yield from self._exchange(url, post, token, dumps(params).encode(), limit, cluster)
+            if response.status_code != 405 or length > _URL_MAX:
+                return response
+        return (yield from self._exchange(url, call, token, body, limit, cluster))
+
     def _send(
         self,
         url: str,
@@ -312,7 +328,7 @@ class Session:
         limit: float,
         cluster: str | None = None,
     ) -> Operation[Any]:
-        response = yield from self._exchange(url, call, token, body, limit, cluster)
+        response = yield from self._exchange_long(url, call, token, body, limit, cluster)
         if shown := response.headers.get(HEADER):
             self._cluster.admit(url, shown)
             self._cluster.checking.add(url)

@@ -11,6 +11,7 @@ import (
 	_ "time/tzdata" // names of zones in moments also work in an image without zone files
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/lists"
 	"github.com/firndb/firn/internal/encoding/times"
 )
@@ -142,6 +143,9 @@ func (p *Params) Consistency() firn.Consistency {
 	atLeast := firn.Position(p.Number("wait-for"))
 	return firn.Consistency{Local: p.Flag("local") || atLeast > 0, AtLeast: atLeast}
 }
+
+// Payloads returns what the parameter base64 asks for.
+func (p *Params) Payloads() jsonapi.Payloads { return jsonapi.Payloads(p.Flag("base64")) }
 
 // Selection completes a query whose target is set, except for its limit.
 func (p *Params) Selection(q *firn.Query) {

@@ -21,14 +21,15 @@ func mapped[From, To any](all []From, convert func(*From) To) []To {
 // list writes an answer whose first member is a list with events in it. encoding/json
 // would scan each event again, and refuse the most deeply nested ones that Firn stores.
 type list struct {
-	out     *bytes.Buffer
-	items   int
-	decoder record.Decoder
+	out      *bytes.Buffer
+	items    int
+	decoder  record.Decoder
+	payloads jsonapi.Payloads
 }
 
 func (c *Call) beginList(name string) *list {
 	c.Out.WriteString(`{"` + name + `":[`)
-	return &list{out: c.Out}
+	return &list{out: c.Out, payloads: c.Payloads()}
 }
 
 func (l *list) full(limit int) bool { return l.items >= limit || l.out.Len() >= pageBytes }
@@ -44,7 +45,7 @@ func (l *list) record(r *record.Stored) (appendEnd firn.Position, err error) {
 	e, err := l.decoder.Event(r.Stream, r.Bytes)
 	e.StoredType, e.Fault = r.StoredType, r.Fault
 	l.nextItem()
-	l.out.Write(jsonapi.EventIn(l.out.AvailableBuffer(), &e))
+	l.out.Write(l.payloads.EventIn(l.out.AvailableBuffer(), &e))
 	return e.Position + firn.Position(e.Count-1-e.Index), err
 }
 
@@ -52,7 +53,7 @@ func (l *list) record(r *record.Stored) (appendEnd firn.Position, err error) {
 func (l *list) eventIn(e *firn.Event, members map[string]any) error {
 	l.nextItem()
 	l.out.WriteString(`{"event":`)
-	l.out.Write(jsonapi.EventIn(l.out.AvailableBuffer(), e))
+	l.out.Write(l.payloads.EventIn(l.out.AvailableBuffer(), e))
 	err := l.closeObject(members)
 	l.out.Truncate(l.out.Len() - 1) // the end of the line
 	return err

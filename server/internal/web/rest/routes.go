@@ -51,7 +51,7 @@ func (r *Route) BodyBytes(most int) int {
 
 const (
 	fresh     = " local wait-for"
-	selection = "stream category from history limit types tag query type-prefix stream-prefix raw system" + fresh
+	selection = "stream category from history limit types tag query type-prefix stream-prefix raw base64 system" + fresh
 	past      = "stream fold at" + fresh
 )
 
@@ -91,7 +91,7 @@ var Routes = []Route{
 	{"POST /v1/schedules/resume", "", Leader, resumeSchedules},
 
 	{"GET /v1/state", past + " occurred", 0, getState},
-	{"GET /v1/log", past + " from limit", 0, getLog},
+	{"GET /v1/log", past + " from limit base64", 0, getLog},
 	{"GET /v1/diff", "stream fold from to" + fresh, 0, getDiff},
 	{"GET /v1/blame", past + " path", 0, getBlame},
 	{"GET /v1/bisect", past + " where scan", 0, bisect},
@@ -102,7 +102,7 @@ var Routes = []Route{
 	{"PATCH /v1/groups/{name}", "", Leader, withBody(updateGroup)},
 	{"DELETE /v1/groups/{name}", "", Leader, deleteGroup},
 	{"GET /v1/groups/{name}/versions", "", 0, listGroupVersions},
-	{"POST /v1/groups/{name}/take", "limit wait", Leader | Waits, takeDeliveries},
+	{"POST /v1/groups/{name}/take", "limit wait base64", Leader | Waits, takeDeliveries},
 	{"POST /v1/groups/{name}/answer", "", Leader, withBody(answerDeliveries)},
 	{"POST /v1/groups/{name}/extend", "", Leader, withBody(extendLeases)},
 	{"GET /v1/groups/{name}/parked", "stream after limit", 0, listParked},
