@@ -1,6 +1,7 @@
 package firn
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 )
@@ -31,6 +32,15 @@ var (
 
 // At expects the stream's last revision to be r.
 func At(r Revision) Expectation { return Expectation{kind: expectRevision, revision: r} }
+
+// JoinExpectations returns what two writes of one append expect of a stream together. Both refer
+// to the stream before the append, so it is an ErrInvalid if they differ and neither is [Any].
+func JoinExpectations(stream string, a, b Expectation) (Expectation, error) {
+	if a != b && a != Any && b != Any {
+		return Any, Errorf(ErrInvalid, "the append expects both %s and %s of the stream %.64q; an expectation refers to the stream before the append, so give it once", a.words(), b.words(), stream)
+	}
+	return cmp.Or(a, b), nil
+}
 
 // Exact returns the revision that [At] was given; ok is false for other
 // expectations.

@@ -175,12 +175,14 @@ func checkWrites(writes []Write) error {
 		if err := check(w.Stream); err != nil {
 			return err
 		}
-		if before, again := expects[w.Stream]; !again {
-			idsOf[w.Stream] = map[ID]bool{}
-		} else if before != Any || w.Expect != Any {
-			return Errorf(ErrInvalid, "the stream %.64q stands in several writes of one append, and one of them expects something of it; put its drafts into one", w.Stream)
+		expect, err := JoinExpectations(w.Stream, expects[w.Stream], w.Expect)
+		if err != nil {
+			return err
 		}
-		expects[w.Stream] = w.Expect
+		expects[w.Stream] = expect
+		if idsOf[w.Stream] == nil {
+			idsOf[w.Stream] = map[ID]bool{}
+		}
 		ids := idsOf[w.Stream]
 		for _, d := range w.Drafts {
 			if ids[d.ID] {

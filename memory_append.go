@@ -214,11 +214,20 @@ func (m *memory) repetition(writes []Write) (done Appended, repeated bool, err e
 	next := map[string]Revision{}             // the revision after a stream's earlier writes
 	var deletedSince *Error
 	partial, reused := &Error{Kind: ErrPartialRepeat}, &Error{Kind: ErrIDReused}
+	streams, seen := map[string]Write{}, map[string]int{} // all drafts of a stream, and how many have come
+	for _, w := range byStream(writes) {
+		streams[w.Stream] = w
+	}
 	for _, w := range writes {
 		var events []Event
+		whole := streams[w.Stream]
 		for i := range w.Drafts {
 			drafts++
-			e, ok := m.earlier(w, i, wholeLog)
+			e, ok := m.earlier(whole, seen[w.Stream], wholeLog)
+			seen[w.Stream]++
+			if !ok && (len(w.Drafts) < len(whole.Drafts) || w.Expect != whole.Expect) {
+				e, ok = m.earlier(w, i, wholeLog)
+			}
 			if !ok {
 				wholeLog = wholeLog && found > 0
 				continue
@@ -232,7 +241,7 @@ func (m *memory) repetition(writes []Write) (done Appended, repeated bool, err e
 			}
 			s := m.status(w.Stream, bound{position: m.head(), time: m.nextTime()})
 			done.Hidden = done.Hidden || e.Revision < s.first
-			if since := m.deletedSince(&e); since > 0 && w.Expect == None && deletedSince == nil {
+			if since := m.deletedSince(&e); since > 0 && whole.Expect == None && deletedSince == nil {
 				deletedSince = DeletedSince(w.Stream, e.ID, e.Position, since)
 			}
 			events = append(events, e)
@@ -270,6 +279,21 @@ func (m *memory) repetition(writes []Write) (done Appended, repeated bool, err e
 	}
 	done.Repeated = true
 	return done, true, nil
+}
+
+// byStream returns the writes that concern no stream in their order, and then one write for each
+// stream, by name.
+func byStream(writes []Write) (joined []Write) {
+	writes = slices.Clone(writes)
+	slices.SortStableFunc(writes, func(a, b Write) int { return cmp.Compare(a.Stream, b.Stream) })
+	for i, w := range writes {
+		if i == 0 || w.Stream == "" || w.Stream != writes[i-1].Stream {
+			joined = append(joined, Write{Stream: w.Stream, Condition: w.Condition, Schedule: w.Schedule})
+		}
+		whole := &joined[len(joined)-1]
+		whole.Expect, whole.Drafts = cmp.Or(whole.Expect, w.Expect), append(whole.Drafts, w.Drafts...)
+	}
+	return joined
 }
 
 // deletedSince returns the position at which the event's stream was tombstoned,

@@ -163,7 +163,7 @@ func (m *memory) repeatsOp(op *ScheduleOp, r receipt) bool {
 	sameKey := op.Key == first.Key || r.schedule != nil && (op.Key == r.schedule.Key || op.Key == r.schedule.ID.String())
 	sameDue := (op.In == nil) == (first.In == nil) && op.DueFrom(epoch).Equal(first.DueFrom(epoch))
 	erasable := slices.ContainsFunc(first.Writes, func(w Write) bool { return hasDrafts(w) && m.judge(Check(w.Stream, Any)) != nil })
-	return op.Action == first.Action && sameKey && sameDue && (erasable || slices.EqualFunc(op.Writes, first.Writes, m.sameWrite))
+	return op.Action == first.Action && sameKey && sameDue && (erasable || slices.EqualFunc(byStream(op.Writes), byStream(first.Writes), m.sameWrite))
 }
 
 func (m *memory) sameWrite(a, b Write) bool {
@@ -171,6 +171,7 @@ func (m *memory) sameWrite(a, b Write) bool {
 		return (hasErasedTag(y) || x.FailIfEventsMatch.Equal(y.FailIfEventsMatch)) && x.Stream == y.Stream && x.Category == y.Category && x.Prefix == y.Prefix
 	}
 	return a.Stream == b.Stream && a.Expect == b.Expect && slices.EqualFunc(a.Drafts, b.Drafts, func(x, y Draft) bool {
+		x.ID = y.ID                                                                        // it only numbers the drafts
 		sameCauses := x.CorrelationID == y.CorrelationID && x.CausationID == y.CausationID // a schedule compares them strictly
 		return m.erasedDrafts[draftName{b.Stream, y.ID}] || sameCauses && sameContent(eventOf(x), y)
 	})

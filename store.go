@@ -24,8 +24,9 @@ type Store interface {
 	// append with a [Condition] is recognised until its events are scavenged.
 	//
 	// A write without drafts is only a condition. A stream may be in several
-	// writes if all of them expect [Any]; this is ErrInvalid while a cluster is
-	// being upgraded from a release that did not support it.
+	// writes. Every expectation refers to the stream before the append, so those
+	// other than [Any] must be equal. While a cluster is being upgraded, it may
+	// refuse such an append with ErrInvalid. It never reorders one.
 	//
 	// Errors: ErrConflict, ErrTombstoned, ErrIDReused, ErrPartialRepeat,
 	// ErrDeletedSince, ErrOtherHistory, ErrInvalid, ErrTooLarge;

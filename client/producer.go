@@ -19,9 +19,8 @@ type ProducerOptions struct {
 // Everything that is passed to it during one append goes into the next one. So
 // it sends at once when it is idle, and in batches when it is busy.
 //
-// Events of one stream are appended in the order in which they were passed,
-// with the expectation firn.Any. Events of different streams may change places
-// within a batch. A batch is one append. If it is refused, each part is
+// Events are appended in the order in which they were passed, with the
+// expectation firn.Any. A batch is one append. If it is refused, each part is
 // appended separately, so that a faulty event does not affect the others.
 type Producer struct {
 	store firn.Store      // read-only

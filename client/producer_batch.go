@@ -13,18 +13,15 @@ type place struct {
 	first int // number of events before them in that write
 }
 
-// join makes one append of a batch, with one write for each stream.
+// join makes one append of a batch, with one write for each run of items of a stream.
 func join(batch []*Pending) ([]firn.Write, []place) {
 	var writes []firn.Write
 	places := make([]place, len(batch))
-	index := make(map[string]int)
 	for i, item := range batch {
-		at, known := index[item.write.Stream]
-		if !known {
-			at = len(writes)
-			index[item.write.Stream] = at
+		if i == 0 || item.write.Stream != batch[i-1].write.Stream {
 			writes = append(writes, firn.Write{Stream: item.write.Stream})
 		}
+		at := len(writes) - 1
 		places[i] = place{at, len(writes[at].Drafts)}
 		writes[at].Drafts = append(writes[at].Drafts, item.write.Drafts...)
 	}

@@ -48,7 +48,7 @@ func (e *Engine) CheckScheduleID(c ScheduleCaller, id firn.ID) error {
 // result of one that was never made is zero.
 func (e *Engine) RepeatedScheduleOps(ops []*command.ScheduleOp, now time.Time) (results []firn.ScheduleResult, err error) {
 	err = e.store.ReadSchedules(func(r *schedules.Reader) (err error) {
-		results, _, err = r.Repetitions(ops, record.Micros(now), func(*schedules.Schedule) (bool, error) { return true, nil })
+		results, _, err = r.Repetitions(ops, record.Micros(now), e.ClusterVersion(), func(*schedules.Schedule) (bool, error) { return true, nil })
 		return err
 	})
 	return results, err

@@ -121,14 +121,14 @@ func withUnless(lines []appendLine) ([]appendLine, error) {
 	return lines, nil
 }
 
-func writesOf(lines []appendLine) ([]firn.Write, error) {
+func appendOf(lines []appendLine) (*appendline.Append, error) {
 	var all appendline.Append
 	for i := range lines {
 		if err := all.Add(&lines[i].Line); err != nil {
 			return nil, usage("%v", err)
 		}
 	}
-	return all.Writes, nil
+	return &all, nil
 }
 
 // sendLines makes one append. It gives everything its id, so that an unknown outcome can be repeated.
@@ -136,22 +136,41 @@ func (s *session) sendLines(lines []appendLine) (firn.Appended, error) {
 	for i := range lines {
 		lines[i].Draft.Complete(s.ctx)
 	}
-	writes, err := writesOf(lines)
+	all, err := appendOf(lines)
 	if err != nil {
 		return firn.Appended{}, err
 	}
-	appendline.DeriveScheduleIDs(writes)
-	for _, w := range writes {
+	appendline.DeriveScheduleIDs(all.Writes)
+	for _, w := range all.Writes {
 		if w.Schedule != nil && w.Schedule.ID.IsZero() {
 			w.Schedule.ID = firn.NewID()
 		}
 	}
-	done, err := s.db.Append(s.ctx, writes...)
+	done, err := s.sendInOrder(all)
 	if err != nil {
-		return done, unknownOutcome(err, appendline.IDs(writes), func() string { return keepLines(lines) })
+		return done, unknownOutcome(err, appendline.IDs(all.Writes), func() string { return keepLines(lines) })
 	}
 	s.noteSchedules(done.Schedules)
-	return done, nil
+	return all.Result(done), nil
+}
+
+// sendInOrder gives up the order only where a cluster that is being upgraded refuses it. What is
+// wrong with the lines themselves is refused in every order.
+func (s *session) sendInOrder(all *appendline.Append) (firn.Appended, error) {
+	done, err := s.db.Append(s.ctx, all.InOrder()...)
+	inOrder := true
+	if all.SchedulesInterleaved() && appendline.MayRefuseOrder(err) {
+		done, err = s.db.Append(s.ctx, all.WithSchedulesByStream(all.InOrder())...)
+		inOrder = false
+	}
+	if all.Interleaved() && appendline.MayRefuseOrder(err) {
+		done, err = s.db.Append(s.ctx, all.WithSchedulesByStream(all.Writes)...)
+		inOrder = false
+	}
+	if err == nil && !inOrder && !done.Repeated {
+		fmt.Fprintln(s.err, "firn: the events are stored or scheduled stream by stream; to keep the order of these lines, upgrade and start every node")
+	}
+	return done, err
 }
 
 func parseAppendLine(text []byte, l appendLine) (_ appendLine, err error) {

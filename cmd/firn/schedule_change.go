@@ -94,12 +94,16 @@ func (s *session) changeSchedules(ops ...*firn.ScheduleOp) error {
 	for i, op := range ops {
 		lines[i].Write.Schedule, lines[i].Check = op, true
 	}
+	return s.sendScheduleLines(lines...)
+}
+
+func (s *session) sendScheduleLines(lines ...appendLine) error {
 	done, err := s.sendLines(lines)
 	if err != nil {
 		return err
 	}
 	show := s.print.Row
-	if len(ops) == 1 {
+	if len(lines) == 1 {
 		show = s.print.Object
 	}
 	for i := range done.Schedules {

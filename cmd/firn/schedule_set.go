@@ -95,8 +95,9 @@ func runScheduleSet(s *session, op *firn.ScheduleOp, defaults appendLine, stdin 
 	if lines, err = withUnless(lines); err != nil {
 		return err
 	}
-	if op.Writes, err = writesOf(lines); err != nil {
+	scheduled, err := appendOf(lines)
+	if err != nil {
 		return err
 	}
-	return s.changeSchedules(op)
+	return s.sendScheduleLines(appendLine{Line: scheduled.ScheduledBy(op)})
 }

@@ -125,6 +125,10 @@ const (
 	// snapshot has the marks Exact and Rounded.
 	VersionExactRules = Version6
 
+	// VersionOrderedAppends: any write of a stream that is in several may expect something of it. A
+	// repetition is looked for, and a schedule's is compared, stream by stream.
+	VersionOrderedAppends = Version6
+
 	VersionNow = Version6 // the highest that this release supports
 )
 

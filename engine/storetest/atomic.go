@@ -2,6 +2,7 @@ package storetest
 
 import (
 	"reflect"
+	"slices"
 
 	"github.com/firndb/firn"
 )
@@ -83,10 +84,42 @@ func testAtomic(s *tester) {
 			s.t.Errorf("repeated it is answered with %+v", again)
 		}
 		s.fails(firn.ErrPartialRepeat, writes[2], writes[0])
-		s.fails(firn.ErrInvalid, firn.To("atomic-8", firn.Any, draft("T")), firn.To("atomic-8", firn.At(2), draft("T")))
-		s.fails(firn.ErrInvalid, firn.To("atomic-8", firn.At(2), draft("T")), firn.To("atomic-8", firn.Any, draft("T")))
-		s.fails(firn.ErrInvalid, firn.To("atomic-8", firn.Any, draft("T")), firn.Check("atomic-8", firn.Exists))
 		twice := draft("T")
 		s.fails(firn.ErrInvalid, firn.To("atomic-8", firn.Any, twice), firn.To("atomic-8", firn.Any, twice))
+	})
+
+	s.sub("every expectation refers to the stream before the append", func(s *tester) {
+		ds := drafts(3)
+		with := func(first, last firn.Expectation) []firn.Write {
+			return []firn.Write{firn.To("atomic-11", first, ds[0]), firn.To("atomic-12", firn.Any, ds[1]), firn.To("atomic-11", last, ds[2])}
+		}
+		s.append(firn.To("atomic-11", firn.None, draft("T")))
+		s.fails(firn.ErrConflict, with(firn.None, firn.Any)...)
+		s.fails(firn.ErrConflict, with(firn.Any, firn.At(1))...)
+		s.fails(firn.ErrConflict, append(with(firn.Any, firn.Any), firn.Check("atomic-11", firn.At(2)))...)
+		s.fails(firn.ErrInvalid, with(firn.At(0), firn.At(1))...)
+		done := s.append(with(firn.At(0), firn.At(0))...)
+		events := s.read(firn.Query{All: true, From: position(done.Position - 2)})
+		if !slices.EqualFunc(events, ds, func(e firn.Event, d firn.Draft) bool { return e.ID == d.ID }) {
+			s.t.Errorf("it is stored as%s", lines(events))
+		}
+		if again := s.append(with(firn.At(0), firn.Any)...); !again.Repeated || !reflect.DeepEqual(again.Writes, done.Writes) {
+			s.t.Errorf("repeated it is answered with %+v, want %+v", again, done)
+		}
+		ds[2].Type = "Other"
+		s.fails(firn.ErrIDReused, with(firn.At(0), firn.Any)...)
+	})
+
+	s.sub("an append that was stored stream by stream is repeated in its own order", func(s *tester) {
+		ds := drafts(3)
+		done := s.append(firn.To("atomic-13", firn.None, ds[0], ds[2]), firn.To("atomic-14", firn.None, ds[1]))
+		again := s.append(firn.To("atomic-13", firn.None, ds[0]), firn.To("atomic-14", firn.None, ds[1]), firn.To("atomic-13", firn.Any, ds[2]))
+		var got []firn.Position
+		for _, w := range again.Writes {
+			got = append(got, w.FirstPosition)
+		}
+		if last := done.Position; !again.Repeated || again.Position != last || !slices.Equal(got, []firn.Position{last - 2, last, last - 1}) {
+			s.t.Errorf("it is answered with %+v after %+v", again, done)
+		}
 	})
 }

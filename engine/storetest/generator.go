@@ -140,11 +140,15 @@ func (g *generator) append(ctx context.Context) operation {
 		}
 		all = append(all, w)
 	}
-	if g.chance(10) { // a stream again, which may have nothing expected of it
-		if !g.chance(4) {
-			all[0].Expect = firn.Any
+	if g.chance(6) { // a stream again, with its expectation in either write or in both
+		again := firn.To(all[0].Stream, firn.Any, g.draft())
+		switch g.IntN(4) {
+		case 0:
+			again.Expect = g.expectation(ctx, again.Stream)
+		case 1:
+			again.Expect, all[0].Expect = all[0].Expect, firn.Any
 		}
-		all = append(all, firn.To(all[0].Stream, firn.Any, g.draft()))
+		all = append(all, again)
 	}
 	g.past = append(g.past, all)
 	return appendOf(g.withConditions(ctx, all)...)

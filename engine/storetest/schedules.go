@@ -232,7 +232,7 @@ func (s scheduleTester) testRefused() {
 		firn.ScheduleIn("e", day, firn.Check("e-1", firn.None)),
 		firn.ScheduleIn("e", day, remind("$e")),
 		firn.ScheduleIn("e", day, firn.To("e-1", firn.Any, draft(""))),
-		firn.ScheduleIn("e", day, ok, firn.Check("e-1", firn.None)),
+		firn.ScheduleIn("e", day, ok, firn.Check("e-1", firn.None), firn.Check("e-1", firn.Exists)),
 		firn.ScheduleIn("e", day, ok, firn.Unless(nil)),
 		firn.ScheduleIn("e", day, ok, firn.UnlessSince(firn.Match{{All: true}}, firn.Mark{At: 1 << 40})),
 		firn.ScheduleIn("e", day, ok, firn.CancelSchedule("f")),

@@ -2,7 +2,7 @@ import { type Cause, causeIds } from "./cause.js";
 import { InvalidError } from "./errors.js";
 import type { Events } from "./events.js";
 import { commandUuid, deriveId, nameId, newId } from "./ids.js";
-import { type Body, sendWithCause } from "./repeat.js";
+import { type Body, sendWithCause, streamByStream } from "./repeat.js";
 import type { Session } from "./session.js";
 import { formatDue } from "./time.js";
 import { type TraceContext, withTrace } from "./tracing.js";
@@ -61,15 +61,12 @@ async function encode(
 ): Promise<Body> {
   const { stream } = defaults;
   const command = commandId === undefined ? undefined : await commandUuid(commandId);
-  const byStream = new Map<unknown, Wire[]>();
+  const events: Wire[] = [];
   const schedules: Wire[] = [];
   const conditions: Wire[] = [];
   for (const write of writes) {
     if (isEvent(write)) {
-      const event = encodeEvent(write, defaults);
-      const others = byStream.get(event.stream);
-      if (others) others.push(event);
-      else byStream.set(event.stream, [event]);
+      events.push(encodeEvent(write, defaults));
     } else if (isScheduleChange(write)) {
       const id = write.id ?? (command ? await nameId(command, actionAndKey(write)) : newId());
       schedules.push({ ...encodeScheduleChange(write, defaults), id });
@@ -78,14 +75,12 @@ async function encode(
     }
   }
   if (expect !== undefined) {
-    const first = byStream.get(stream)?.[0];
+    const first = events.find((event) => event.stream === stream);
     if (first && first.expect === undefined) first.expect = expect;
     else if (first?.expect !== expect) conditions.push({ stream, expect });
   }
 
-  // Events are numbered in the order in which they are stored: stream by stream.
-  const events = [...byStream.values()].flat();
-  for (const [n, event] of events.entries()) {
+  for (const [n, event] of streamByStream(events).entries()) {
     if (command && event.id !== undefined) {
       throw new InvalidError(
         `the event ${event.id} has an id beside the command id; leave one out`,

@@ -146,13 +146,13 @@ async function firstResult(
       last = event;
       nextId = await deriveId(commandId, ++count);
     }
-    position = last.position;
+    position = Math.max(position, last.position);
     writes.push({
       stream,
       firstRevision: revision,
       lastRevision: last.revision,
       firstPosition: start.position,
-      lastPosition: position,
+      lastPosition: last.position,
       ids,
     });
     start = await findById(transport, nextId, call);

@@ -22,6 +22,17 @@ export interface Body {
   schedules: Wire[];
 }
 
+/** The order in which the ids of events are derived and listed. Stored commands depend on it. */
+export function streamByStream(events: readonly Wire[]): Wire[] {
+  const byStream = new Map<unknown, Wire[]>();
+  for (const event of events) {
+    const others = byStream.get(event.stream);
+    if (others) others.push(event);
+    else byStream.set(event.stream, [event]);
+  }
+  return [...byStream.values()].flat();
+}
+
 /** Sends an append with the ids of its cause, and after id-reused in each of its earlier forms. */
 export async function sendWithCause(
   { transport, events: declared }: Session,
@@ -29,7 +40,7 @@ export async function sendWithCause(
   cause: CauseIds,
   call: CallOptions,
 ): Promise<Wire> {
-  const ids = [...given.events, ...given.schedules].map((part) => String(part.id));
+  const ids = [...streamByStream(given.events), ...given.schedules].map((part) => String(part.id));
   const send = (body: Body) =>
     transport.send<Wire>({ method: "POST", path: "append", body, ids }, call);
 

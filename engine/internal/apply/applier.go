@@ -73,6 +73,7 @@ type Applier struct {
 	drafts []*prepare.Draft
 	hashes []uint64
 	writes []*streamState
+	runs   []run // of each write, if a stream is in several; nil before command.VersionOrderedAppends
 
 	conditions  []*firn.Condition // of the current append
 	searchesAll bool              // for its first attempt; see repetition

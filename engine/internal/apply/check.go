@@ -12,7 +12,7 @@ import (
 // check leaves the parsed drafts in a.drafts and the hashes of their ids in
 // a.hashes.
 func (a *Applier) check(item *command.Append) error {
-	a.drafts, a.hashes = a.drafts[:0], a.hashes[:0]
+	a.drafts, a.hashes, a.runs = a.drafts[:0], a.hashes[:0], nil
 	if len(item.Writes) == 0 && a.conditions == nil {
 		return firn.Errorf(firn.ErrInvalid, "an append without writes; give it at least one draft or condition")
 	}
@@ -151,33 +151,4 @@ func (a *Applier) namedTwice(writes []command.Write) bool {
 		}
 	}
 	return false
-}
-
-// checkInterleaved checks the writes of an append in which a stream occurs more
-// than once.
-func (a *Applier) checkInterleaved(writes []command.Write) error {
-	if a.version < command.VersionInterleaved {
-		return firn.Errorf(firn.ErrInvalid, "a stream stands in two of the append's %d writes, which the cluster takes once all its nodes run this release; put its drafts into one", len(writes))
-	}
-	type event struct {
-		stream string
-		id     firn.ID
-	}
-	expects, events, n := map[string]firn.Expectation{}, map[event]bool{}, 0
-	for i := range writes {
-		w, stream := &writes[i], string(writes[i].Stream)
-		if before, again := expects[stream]; again && (before != firn.Any && !w.Lenient || w.Expect != firn.Any) {
-			return firn.Errorf(firn.ErrInvalid, "the stream %.64q stands in several writes of one append, and one of them expects something of it; put its drafts into one", stream)
-		}
-		expects[stream] = w.Expect
-		for range w.Records {
-			e := event{stream, a.drafts[n].ID}
-			if events[e] {
-				return firn.Errorf(firn.ErrInvalid, "two drafts for stream %.64q have the id %s; an id names one event", stream, e.id)
-			}
-			events[e] = true
-			n++
-		}
-	}
-	return nil
 }

@@ -25,7 +25,7 @@ func (a *Applier) repetition(micros int64, item *command.Append) (firn.Appended,
 	a.searchesAll = a.conditions != nil
 	for i := range item.Writes {
 		for j := range item.Writes[i].Records {
-			h, err := a.findOriginal(&item.Writes[i], a.writes[i], n, j)
+			h, err := a.findOriginal(item, i, n, j)
 			if err != nil {
 				return firn.Appended{}, false, err
 			}
@@ -56,7 +56,7 @@ func (a *Applier) repeated(micros int64, item *command.Append) (done firn.Append
 		stream := a.writes[i].name
 		var w firn.Written
 		for j := range item.Writes[i].Records {
-			h, err := a.findOriginal(&item.Writes[i], a.writes[i], n, j)
+			h, err := a.findOriginal(item, i, n, j)
 			id := a.drafts[n].ID
 			n++
 			if err != nil {
@@ -84,7 +84,7 @@ func (a *Applier) repeated(micros int64, item *command.Append) (done firn.Append
 			if len(w.IDs) == 0 {
 				w = firn.Written{Stream: stream, FirstRevision: h.node.Revision, FirstPosition: h.node.Position}
 				// If a later event of the write is hidden, so is the first one.
-				hidden, err := a.hidden(a.writes[i], item.Writes[i].Expect, h, id, micros)
+				hidden, err := a.hidden(a.writes[i], a.expectation(item, i), h, id, micros)
 				if err != nil && !errors.Is(err, firn.ErrDeletedSince) {
 					return firn.Appended{}, false, err
 				}
@@ -130,17 +130,10 @@ func (a *Applier) repeated(micros int64, item *command.Append) (done firn.Append
 }
 
 // findOriginal finds the stored event that a draft repeats. The draft has number n
-// in the append and number j in its write. It looks for its id within the
-// window, and then in the places where the first attempt can be however old it
-// is:
-//
-//   - right after the revision that the write expects;
-//   - at the end of the stream, unless the write expects an earlier revision. A
-//     caller who lost the answer may have read the current revision and sent
-//     the append again with it;
-//   - where the stream begins, if the write expects a new one.
-func (a *Applier) findOriginal(w *command.Write, s *streamState, n, j int) (*storedEvent, error) {
-	id := a.drafts[n].ID
+// in the append and number j in write i. It looks for its id within the window, and
+// then where the first attempt can be however old it is.
+func (a *Applier) findOriginal(item *command.Append, i, n, j int) (*storedEvent, error) {
+	w, s, id := &item.Writes[i], a.writes[i], a.drafts[n].ID
 	if planted.Is(planted.DedupOnlyOnConflict) && s.meets(w.Expect) == nil && w.Expect != firn.Any { // what is expected holds, so it is taken for new
 		return nil, nil
 	}
@@ -151,29 +144,45 @@ func (a *Applier) findOriginal(w *command.Write, s *streamState, n, j int) (*sto
 	if h != nil || err != nil {
 		return h, err
 	}
-	expected, exact := w.Expect.Exact()
-	revision := uint64(expected)
+	own := writeRun(w, n-j)
+	if a.runs != nil && a.runs[i] != own {
+		if h, err := a.findInRun(s, a.runs[i], j, id); h != nil || err != nil {
+			return h, err
+		}
+	}
+	return a.findInRun(s, own, j, id)
+}
+
+// findInRun looks for draft j of a write in the places where the first attempt of its run can be:
+//
+//   - right after the revision that it expects;
+//   - at the end of the stream, unless it expects an earlier revision. A
+//     caller who lost the answer may have read the current revision and sent
+//     the append again with it;
+//   - where the stream begins, if it expects a new one.
+func (a *Applier) findInRun(s *streamState, r run, j int, id firn.ID) (*storedEvent, error) {
+	expected, exact := r.expect.Exact()
+	revision, place := uint64(expected), uint64(r.before+j)
 	if s.next == 0 || exact && revision >= s.next || !exact && a.version < command.Version3 {
 		return nil, nil
 	}
 	if exact && revision < s.next-1 {
-		return a.storedWithID(s, revision+1+uint64(j), id)
+		return a.storedWithID(s, revision+1+place, id)
 	}
-	last := n + len(w.Records) - 1 - j
-	if (s.lastID == a.hashes[last] || s.lastID == unknownID) && uint64(len(w.Records)) <= s.next+uint64(j) {
-		if h, err := a.storedWithID(s, s.next-1, a.drafts[last].ID); err != nil {
+	if (s.lastID == a.hashes[r.last] || s.lastID == unknownID) && uint64(r.count) <= s.next+place {
+		if h, err := a.storedWithID(s, s.next-1, a.drafts[r.last].ID); err != nil {
 			return nil, err
 		} else if h != nil {
-			return a.storedWithID(s, s.next+uint64(j)-uint64(len(w.Records)), id)
+			return a.storedWithID(s, s.next+place-uint64(r.count), id)
 		}
 	}
-	if w.Expect != firn.None {
+	if r.expect != firn.None {
 		return nil, nil
 	}
-	if h, err = a.storedWithID(s, uint64(j), id); h != nil || err != nil || s.life == nil {
+	if h, err := a.storedWithID(s, place, id); h != nil || err != nil || s.life == nil {
 		return h, err
 	}
-	return a.storedWithID(s, s.life.Deleted+uint64(j), id)
+	return a.storedWithID(s, s.life.Deleted+place, id)
 }
 
 // storedWithID returns a stream's event at a revision if it has an id, else nil.

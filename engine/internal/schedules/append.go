@@ -20,7 +20,7 @@ func (a *Applier) append(item *command.Append) (done firn.Appended, err error) {
 	if a.log.Version() < command.VersionDeadlines {
 		intact = nil
 	}
-	results, end, err := a.w.Repetitions(ops, a.log.Clock(), intact)
+	results, end, err := a.w.Repetitions(ops, a.log.Clock(), a.log.Version(), intact)
 	if err != nil {
 		return done, err
 	}

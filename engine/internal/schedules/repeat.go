@@ -2,6 +2,7 @@ package schedules
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 
 	"github.com/firndb/firn"
@@ -13,7 +14,8 @@ import (
 // values for the others, and the position at which the last of their appends has ended.
 // An id that was used with another due time or other writes is an ErrIDReused. intact
 // reports whether the writes of a schedule are to be compared; nil: neither they nor the time.
-func (r *Reader) Repetitions(ops []*command.ScheduleOp, now int64, intact func(*Schedule) (bool, error)) (results []firn.ScheduleResult, end firn.Position, err error) {
+// version is the cluster's.
+func (r *Reader) Repetitions(ops []*command.ScheduleOp, now int64, version uint64, intact func(*Schedule) (bool, error)) (results []firn.ScheduleResult, end firn.Position, err error) {
 	results = make([]firn.ScheduleResult, len(ops))
 	for i, op := range ops {
 		made, err := load(r, receiptKey(op.ID), readReceipt)
@@ -29,7 +31,7 @@ func (r *Reader) Repetitions(ops []*command.ScheduleOp, now int64, intact func(*
 		}
 		same := made.Action == op.Action && (givenKey(made.Key) == op.Key || s.hasID(op.Key))
 		if same && intact != nil {
-			same, err = r.sameContent(op, made, s, intact)
+			same, err = r.sameContent(op, made, s, version, intact)
 		}
 		if err != nil {
 			return nil, 0, err
@@ -51,7 +53,7 @@ func (s *Schedule) hasID(text string) bool {
 
 // sameContent compares an operation with the one that has left a receipt. A receipt is kept
 // for good, so it has no hash of the writes, by which erased content could be guessed.
-func (r *Reader) sameContent(op *command.ScheduleOp, made *receipt, s *Schedule, intact func(*Schedule) (bool, error)) (bool, error) {
+func (r *Reader) sameContent(op *command.ScheduleOp, made *receipt, s *Schedule, version uint64, intact func(*Schedule) (bool, error)) (bool, error) {
 	if made.Given.Kind != givenNothing && made.Given != dueGiven(op) {
 		return false, nil
 	}
@@ -62,7 +64,27 @@ func (r *Reader) sameContent(op *command.ScheduleOp, made *receipt, s *Schedule,
 		return true, err
 	}
 	stored, err := r.writes(s)
-	return stored == nil || slices.EqualFunc(stored, op.Writes, sameWrite), err
+	if stored == nil || err != nil {
+		return true, err
+	}
+	if version >= command.VersionOrderedAppends { // an earlier release may have grouped one of the two
+		return slices.EqualFunc(byStream(stored), byStream(op.Writes), sameWrite), nil
+	}
+	return slices.EqualFunc(stored, op.Writes, sameWrite), nil
+}
+
+// byStream returns the conditions in their order, and then one write for each stream, by name.
+func byStream(writes []command.Write) (joined []command.Write) {
+	writes = slices.Clone(writes)
+	slices.SortStableFunc(writes, func(a, b command.Write) int { return bytes.Compare(a.Stream, b.Stream) })
+	for i, w := range writes {
+		if i == 0 || w.Condition != nil || !bytes.Equal(w.Stream, writes[i-1].Stream) {
+			joined = append(joined, command.Write{Stream: w.Stream, Condition: w.Condition})
+		}
+		whole := &joined[len(joined)-1]
+		whole.Expect, whole.Records = cmp.Or(whole.Expect, w.Expect), append(whole.Records, w.Records...)
+	}
+	return joined
 }
 
 // sameWrite ignores what a condition has from a read, because a retry may have read again.

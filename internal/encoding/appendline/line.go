@@ -25,6 +25,8 @@ type Line struct {
 	Draft       firn.Draft // its id is zero unless the line has one
 	UnlessHas   []string   // types that the event's stream must not have
 	Scheduled   bool       // it is a part of a schedule
+
+	byStream []firn.Write // Append.Writes of Write.Schedule, if its events are interleaved
 }
 
 // Errors of a line that lacks what the defaults do not have either.
@@ -52,8 +54,7 @@ func Parse(text []byte, l Line) (Line, error) {
 		if l.Scheduled {
 			return l, errors.New("a schedule cannot change another one; let the handler of its events do that")
 		}
-		op, err := ParseSchedule(members, action, keyMembers[action], l)
-		return Line{Write: firn.Write{Schedule: op}, Check: true}, err
+		return ParseSchedule(members, action, keyMembers[action], l)
 	}
 	if isStored(members) {
 		return copyStored(members, l)

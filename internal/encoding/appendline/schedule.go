@@ -27,7 +27,7 @@ func actionOf(members []jsonline.Member) firn.ScheduleAction {
 
 // ParseSchedule reads an operation on a schedule, whose key is in the member named key. Of
 // defaults it takes the stream, the correlation and the causation.
-func ParseSchedule(members []jsonline.Member, action firn.ScheduleAction, key string, defaults Line) (*firn.ScheduleOp, error) {
+func ParseSchedule(members []jsonline.Member, action firn.ScheduleAction, key string, defaults Line) (Line, error) {
 	op := &firn.ScheduleOp{Action: action, CorrelationID: defaults.Draft.CorrelationID, CausationID: defaults.Draft.CausationID}
 	required, optional := []string{key}, []string{"id", "require_pending", "correlation_id", "causation_id"}
 	switch action {
@@ -50,16 +50,25 @@ func ParseSchedule(members []jsonline.Member, action firn.ScheduleAction, key st
 			err = parseScheduleMember(m, op)
 		}
 		if err != nil {
-			return nil, err
+			return Line{Check: true}, err
 		}
 	}
 	for _, name := range required {
 		if !has(members, name) {
-			return nil, fmt.Errorf("no %q; add it", name)
+			return Line{Check: true}, fmt.Errorf("no %q; add it", name)
 		}
 	}
-	op.Writes = scheduled.Writes
-	return op, op.Check()
+	return scheduled.ScheduledBy(op), op.Check()
+}
+
+// ScheduledBy makes the append the writes of op, and returns op as a line.
+func (a *Append) ScheduledBy(op *firn.ScheduleOp) Line {
+	op.Writes = a.InOrder()
+	l := Line{Write: firn.Write{Schedule: op}, Check: true}
+	if a.Interleaved() {
+		l.byStream = a.Writes
+	}
+	return l
 }
 
 func parseScheduleMember(m *jsonline.Member, op *firn.ScheduleOp) error {

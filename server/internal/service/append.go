@@ -99,6 +99,9 @@ func (s *Service) appendItem(ctx context.Context, actor string, at time.Time, wr
 		return nil, 0, err
 	}
 	events, err = s.checkAppend(ctx, writes)
+	if err == nil {
+		writes, err = s.forClusterVersion(ctx, writes)
+	}
 	if err != nil {
 		return nil, events, err
 	}

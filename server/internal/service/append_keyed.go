@@ -76,10 +76,10 @@ func withIDsOfUser(writes []firn.Write, user string) []firn.Write {
 	return writes
 }
 
-// isStored reports whether the first event of one of the writes is in its stream.
+// isStored reports whether the first event for one of the streams is in it.
 func (k *keyed) isStored(ctx context.Context, who principal) (bool, error) {
-	for _, w := range k.writes {
-		if len(w.Drafts) == 0 || firn.CheckWritable(w.Stream) != nil || !who.Covers(firn.RightAppend, w.Stream) {
+	for _, w := range k.firstWrites() {
+		if firn.CheckWritable(w.Stream) != nil || !who.Covers(firn.RightAppend, w.Stream) {
 			continue // the append says what is wrong
 		}
 		if e, err := k.findFirst(ctx, w, firn.Point{}); e != nil || err != nil {
@@ -92,10 +92,7 @@ func (k *keyed) isStored(ctx context.Context, who principal) (bool, error) {
 // belongsToOthers reports whether events with these ids are stored, all by other users. An
 // event from before the cluster had users may be anybody's.
 func (k *keyed) belongsToOthers(ctx context.Context, user string) (found bool, _ error) {
-	for _, w := range k.writes {
-		if len(w.Drafts) == 0 {
-			continue
-		}
+	for _, w := range k.firstWrites() {
 		for e, err := range k.engine.Read(ctx, firn.Query{ID: w.Drafts[0].ID, System: true}, k.now) {
 			if err != nil || e.Actor == user || e.Actor == "" {
 				return false, err

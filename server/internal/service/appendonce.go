@@ -71,6 +71,17 @@ type keyed struct {
 	events int
 }
 
+// firstWrites returns the first write with drafts of each stream.
+func (k *keyed) firstWrites() (first []firn.Write) {
+	seen := map[string]bool{}
+	for _, w := range k.writes {
+		if len(w.Drafts) > 0 && !seen[w.Stream] {
+			first, seen[w.Stream] = append(first, w), true
+		}
+	}
+	return first
+}
+
 // scanEventsMax is the length up to which a stream is searched for an id by reading
 // it. The alternative costs a look-up in every layer.
 const scanEventsMax = 256
@@ -84,10 +95,7 @@ func (k *keyed) findOld(ctx context.Context) (*firn.Event, error) {
 		return nil, nil
 	}
 	old := firn.PositionPoint(head - recent)
-	for _, w := range k.writes {
-		if len(w.Drafts) == 0 {
-			continue
-		}
+	for _, w := range k.firstWrites() {
 		if e, err := k.findFirst(ctx, w, old); e != nil || err != nil {
 			return e, err
 		}

@@ -11,21 +11,17 @@ import (
 	"github.com/firndb/firn/internal/encoding/appendline"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/tagjson"
+	"github.com/firndb/firn/server/internal/service"
 )
 
 const appendPattern = "POST /v1/append"
 
 func appendEvents(ctx context.Context, c *Call) (any, error) {
-	writes, err := c.writes()
+	all, err := c.parseAppend()
 	if err != nil {
 		return nil, err
 	}
-	var done firn.Appended
-	if c.Key.IsZero() {
-		done, err = c.Guard.AppendDrafts(ctx, writes...)
-	} else {
-		done, err = c.Guard.AppendWithKey(ctx, c.Guard.AppendOnce, writes...)
-	}
+	done, err := c.store(ctx, all, c.Guard.AppendOnce)
 	if e, ok := errors.AsType[*firn.Error](err); ok && e.Kind == firn.ErrIDReused && !c.Key.IsZero() {
 		reused := *e
 		reused.Message = fmt.Sprintf("the Idempotency-Key %.80q was used for another append to stream %q; repeat that one unchanged, or use a new key",
@@ -35,8 +31,34 @@ func appendEvents(ctx context.Context, c *Call) (any, error) {
 	return jsonapi.AppendResultOf(&done), err
 }
 
-// writes returns what the body asks to append. Every draft and operation on a schedule has an id.
-func (c *Call) writes() ([]firn.Write, error) {
+// store makes an append, with keyed if the request has an Idempotency-Key.
+func (c *Call) store(ctx context.Context, all *appendline.Append, keyed service.AppendFunc) (firn.Appended, error) {
+	send := func(writes []firn.Write) (firn.Appended, error) {
+		if c.Key.IsZero() {
+			return c.Guard.AppendDrafts(ctx, writes...)
+		}
+		return c.Guard.AppendWithKey(ctx, keyed, writes...)
+	}
+	if !all.Interleaved() && !all.SchedulesInterleaved() {
+		return send(all.Writes)
+	}
+	ordered, err := c.Guard.OrdersAllAppends(ctx)
+	if err != nil {
+		return firn.Appended{}, err
+	}
+	writes := all.InOrder()
+	if !ordered { // a retry may reach a leader of the previous release, which would see another schedule
+		writes = all.WithSchedulesByStream(writes)
+	}
+	done, err := send(writes)
+	if !ordered && all.Interleaved() && appendline.MayRefuseOrder(err) {
+		done, err = send(all.WithSchedulesByStream(all.Writes))
+	}
+	return all.Result(done), err
+}
+
+// parseAppend returns what the body asks to append. Every draft and operation on a schedule has an id.
+func (c *Call) parseAppend() (*appendline.Append, error) {
 	var all appendline.Append
 	read := c.readObject
 	if c.hasType("application/x-ndjson") {
@@ -70,7 +92,7 @@ func (c *Call) writes() ([]firn.Write, error) {
 			return nil, err
 		}
 	}
-	return all.Writes, nil
+	return &all, nil
 }
 
 func (c *Call) readObject(all *appendline.Append) error {

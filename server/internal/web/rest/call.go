@@ -99,11 +99,11 @@ func (c *Call) Unknown() error {
 	advice := "look whether it was before you send it again"
 	var ids []firn.ID
 	if c.Route.Pattern == appendPattern {
-		writes, err := c.writes()
+		all, err := c.parseAppend()
 		if err != nil {
 			return err
 		}
-		ids = appendline.IDs(writes)
+		ids = appendline.IDs(all.Writes)
 		advice = "send it again with the ids in this answer, which are listed stream by stream, and then for schedules"
 	}
 	if !c.Key.IsZero() && !c.Route.Is(Once) {

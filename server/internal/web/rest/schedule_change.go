@@ -20,17 +20,18 @@ func changeSchedule(action firn.ScheduleAction) func(context.Context, *Call) (an
 		if err != nil {
 			return nil, err
 		}
-		op, err := appendline.ParseSchedule(members, action, "key", appendline.Line{})
+		l, err := appendline.ParseSchedule(members, action, "key", appendline.Line{})
 		if err != nil {
 			return nil, tagjson.Refusal("the body", err)
 		}
-		if err := c.identify(op); err != nil {
+		if err := c.identify(l.Write.Schedule); err != nil {
 			return nil, err
 		}
-		if c.Key.IsZero() {
-			return c.appendScheduleOp(ctx, op)
+		var all appendline.Append
+		if err := all.Add(&l); err != nil {
+			return nil, err
 		}
-		return firstScheduleResult(c.Guard.AppendWithKey(ctx, c.Guard.AppendDrafts, firn.Write{Schedule: op}))
+		return firstScheduleResult(c.store(ctx, &all, c.Guard.AppendDrafts))
 	}
 }
 
