@@ -64,6 +64,7 @@ type View struct {
 
 	Partial, Keyless uint64 // see [ViewGaps]
 	FirstKeyless     string
+	FirstTruncated   string
 	Outdated         bool
 	Rounded          bool
 
@@ -76,7 +77,10 @@ type View struct {
 
 // Gaps returns what the view lacks.
 func (v *View) Gaps() ViewGaps {
-	return ViewGaps{Failed: v.Failed, Partial: v.Partial, Keyless: v.Keyless, FirstKeyless: v.FirstKeyless, Outdated: v.Outdated, Rounded: v.Rounded}
+	return ViewGaps{
+		Failed: v.Failed, Partial: v.Partial, Keyless: v.Keyless, FirstKeyless: v.FirstKeyless,
+		FirstTruncated: v.FirstTruncated, Outdated: v.Outdated, Rounded: v.Rounded,
+	}
 }
 
 // ViewBuild is the progress of a version that is being built.

@@ -10,6 +10,10 @@ type ViewGaps struct {
 
 	FirstKeyless string // names the first of these for people, as in "loan-1/1 @2 Returned"
 
+	// FirstTruncated is set for a view with a key if events were truncated or have expired. It is the
+	// stream of the earliest one. The rows that lack them are not known, so Partial may not count them.
+	FirstTruncated string
+
 	Outdated bool // see [WarnOutdatedView]
 	Rounded  bool // see [WarnRoundedRows]
 }
@@ -22,10 +26,8 @@ func (g ViewGaps) Warnings(view string) (all []SQLWarning) {
 	if g.Failed > 0 {
 		warn(WarnFailedRows, "the view %s leaves out %s; firn view failures %s says why", view, counted(g.Failed, "failed row"), view)
 	}
-	if g.Partial > 0 {
-		warn(WarnPartialRows, "the view %s has %s, folded without a stream's truncated, deleted or expired events; the column _partial says which. "+
-			"If its rules do not need those events, define it with partial: accept",
-			view, counted(g.Partial, "partial row"))
+	if g.Partial > 0 || g.FirstTruncated != "" {
+		warn(WarnPartialRows, "the view %s %s. If its rules do not need those events, define it with partial: accept", view, g.removedEvents())
 	}
 	if g.Keyless > 0 {
 		warn(WarnKeylessEvents, `the view %s leaves out %s with a rule but no key, first %s; give such events a key, or end the key with "// empty" to skip them`,
@@ -39,6 +41,18 @@ func (g ViewGaps) Warnings(view string) (all []SQLWarning) {
 		warn(WarnOutdatedView, "the view %s has the rows and counts of the previous release until this node has built it again; firn view list shows the progress", view)
 	}
 	return all
+}
+
+// removedEvents says which rows lack events that were removed.
+func (g ViewGaps) removedEvents() string {
+	marked := "has " + counted(g.Partial, "partial row") + ", folded without a stream's truncated, deleted or expired events; the column _partial says which"
+	switch {
+	case g.FirstTruncated == "":
+		return marked
+	case g.Partial == 0:
+		return "lacks the truncated or expired events of some streams, first " + g.FirstTruncated + ", and the column _partial cannot say in which rows"
+	}
+	return marked + ". Other rows may lack the events of such streams too, first " + g.FirstTruncated
 }
 
 func counted(n uint64, noun string) string {

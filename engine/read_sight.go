@@ -50,6 +50,7 @@ func (s Sight) TimeAt(p firn.Position) (at time.Time, err error) {
 // Visible says where the visible part of a stream begins, and for how long.
 type Visible struct {
 	First   firn.Revision // the first visible revision; the next one if none is visible
+	Deleted firn.Revision // the revisions before it were deleted or tombstoned; those from it to First were truncated or have expired
 	Expires time.Time     // when the first visible event gets too old; zero: never
 }
 
@@ -73,7 +74,10 @@ func (s Sight) visible(l *lookup.Reader, stream string) (v Visible, err error) {
 		return v, err
 	}
 	st, err := l.Status(stream, b)
-	v.First = firn.Revision(st.First)
+	v.First, v.Deleted = firn.Revision(st.First), firn.Revision(st.Begun())
+	if st.State == firn.Tombstoned {
+		v.Deleted = v.First
+	}
 	if err != nil || st.MaxAge == 0 || st.First >= st.Next {
 		return v, err
 	}

@@ -395,6 +395,8 @@ func samples() []sample {
 		{"view-list-retention", 42, &wire.ViewList{Views: []firn.View{{Name: "permits", History: true, Retention: time.Hour}}}},
 		{"view-checked-bytes", 45, &wire.ViewChecked{Check: firn.ViewCheck{Name: "permits", EstimatedBytes: 1 << 20}}},
 		{"feed-page-gaps", 47, &wire.FeedPage{Checkpoint: "abc", Outdated: true, Keyless: 4, FirstKeyless: "permit-7/3 @17 Sent"}},
+		{"view-list-truncated", 42, &wire.ViewList{Views: []firn.View{{Name: "permits", FirstTruncated: "permit-7"}}}},
+		{"feed-page-truncated", 47, &wire.FeedPage{Checkpoint: "abc", FirstTruncated: "permit-7"}},
 		{"views", 42, &wire.Views{Consistency: firn.Consistency{Local: true}, Credit: 4096}},
 		{"view-list", 42, &wire.ViewList{Views: []firn.View{
 			{Name: "permits", Follows: []string{"permit-"}, Columns: someColumns, History: true, Version: 2, Position: 8570, Lag: 7, Rows: 1434, Failed: 1},

@@ -45,7 +45,7 @@ func (m *ViewFeed) fields(c *codec) {
 //
 //	[start str, columns array of column, rows array of array of value, removed array of str,
 //	 checkpoint str, caught up bool, pending uint, position uint, version uint, total uint, failed uint,
-//	 gaps, only if there are any]
+//	 gaps, first truncated str; each only if it or a later one is not zero]
 type FeedPage struct {
 	// Start says why the feed starts with this page. The reader must then forget the rows that it
 	// has. "": the page continues from the checkpoint.
@@ -66,6 +66,7 @@ type FeedPage struct {
 
 	Partial, Keyless uint64 // see [firn.ViewGaps]
 	FirstKeyless     string
+	FirstTruncated   string
 	Outdated         bool
 	Rounded          bool
 }
@@ -75,7 +76,7 @@ func (*FeedPage) Kind() Kind { return KindFeedPage }
 func (m *FeedPage) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *FeedPage) fields(c *codec) {
-	later := c.beginWith(11, oneIf(m.Partial > 0 || m.Keyless > 0 || m.Outdated || m.Rounded))
+	later := c.beginWith(11, max(oneIf(m.Partial > 0 || m.Keyless > 0 || m.Outdated || m.Rounded), 2*oneIf(m.FirstTruncated != "")))
 	c.string((*string)(&m.Start))
 	list(c, &m.Columns, anyNumber, c.column)
 	c.sqlRows(&m.Rows)
@@ -91,12 +92,19 @@ func (m *FeedPage) fields(c *codec) {
 		c.viewGaps(&m.Partial, &m.Keyless, &m.FirstKeyless, &m.Outdated, &m.Rounded)
 		later--
 	}
+	if later > 0 {
+		c.string(&m.FirstTruncated)
+		later--
+	}
 	c.end(later)
 }
 
 // Gaps returns what the view lacks at Position. They can change with an empty page.
 func (m *FeedPage) Gaps() firn.ViewGaps {
-	return firn.ViewGaps{Failed: m.Failed, Partial: m.Partial, Keyless: m.Keyless, FirstKeyless: m.FirstKeyless, Outdated: m.Outdated, Rounded: m.Rounded}
+	return firn.ViewGaps{
+		Failed: m.Failed, Partial: m.Partial, Keyless: m.Keyless, FirstKeyless: m.FirstKeyless,
+		FirstTruncated: m.FirstTruncated, Outdated: m.Outdated, Rounded: m.Rounded,
+	}
 }
 
 // IsEmpty reports whether the page leaves the reader's rows as they are.

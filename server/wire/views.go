@@ -28,7 +28,8 @@ func (m *Views) fields(c *codec) {
 //
 //	view = [name str, follows array of str, columns array of column, history bool, version uint,
 //	        position uint, lag uint, rows uint, failed uint, build or nil, trouble str,
-//	        gaps, bytes uint, retention uint in µs; each only if it or a later one is not zero]
+//	        gaps, bytes uint, retention uint in µs, first truncated str;
+//	        each only if it or a later one is not zero]
 //	build = [version uint, position uint, head uint]
 type ViewList struct{ Views []firn.View }
 
@@ -43,7 +44,7 @@ func (m *ViewList) fields(c *codec) {
 }
 
 func (c *codec) view(v *firn.View) {
-	later := c.beginWith(11, max(oneIf(v.Partial > 0 || v.Keyless > 0 || v.Outdated || v.Rounded), 2*oneIf(v.Bytes > 0), 3*oneIf(v.Retention > 0)))
+	later := c.beginWith(11, max(oneIf(v.Partial > 0 || v.Keyless > 0 || v.Outdated || v.Rounded), 2*oneIf(v.Bytes > 0), 3*oneIf(v.Retention > 0), 4*oneIf(v.FirstTruncated != "")))
 	c.string(&v.Name)
 	c.strings(&v.Follows, anyNumber)
 	list(c, &v.Columns, anyNumber, c.column)
@@ -71,6 +72,10 @@ func (c *codec) view(v *firn.View) {
 	}
 	if later > 0 {
 		c.duration(&v.Retention)
+		later--
+	}
+	if later > 0 {
+		c.string(&v.FirstTruncated)
 		later--
 	}
 	c.end(later)

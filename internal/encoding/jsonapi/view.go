@@ -21,7 +21,9 @@ type View struct {
 	FirstKeyless string `json:"first_keyless,omitzero"`
 	Outdated     bool   `json:"outdated,omitzero"`
 	Rounded      bool   `json:"rounded,omitzero"`
-	Bytes        uint64 `json:"bytes,omitzero"`
+
+	FirstTruncated string `json:"first_truncated,omitzero"`
+	Bytes          uint64 `json:"bytes,omitzero"`
 
 	Retention Duration `json:"retention,omitzero"`
 }
@@ -53,7 +55,8 @@ func ViewOf(v *firn.View) View {
 		Version: v.Version, Position: v.Position, Lag: v.Lag, Rows: v.Rows, Failed: v.Failed,
 		Building: (*ViewBuild)(v.Building), Trouble: v.Trouble,
 		Partial: v.Partial, Keyless: v.Keyless, FirstKeyless: v.FirstKeyless, Outdated: v.Outdated, Rounded: v.Rounded, Bytes: v.Bytes,
-		Retention: Duration(v.Retention),
+		FirstTruncated: v.FirstTruncated,
+		Retention:      Duration(v.Retention),
 	}
 }
 

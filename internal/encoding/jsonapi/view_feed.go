@@ -25,6 +25,8 @@ type FeedPage struct {
 	FirstKeyless string `json:"first_keyless,omitzero"`
 	Outdated     bool   `json:"outdated,omitzero"`
 	Rounded      bool   `json:"rounded,omitzero"`
+
+	FirstTruncated string `json:"first_truncated,omitzero"`
 }
 
 // SQLRow returns a row of an answer or of a feed as a list.

@@ -241,6 +241,8 @@ type randomLife struct {
 	renamed bool
 	mirrors []*mirror
 	saved   map[string][]byte // an earlier state of the files of views
+
+	undeleted map[string][]firn.Position // of each stream's events since its last delete
 }
 
 // TestRandomLife checks the one rule: the view that has followed all along, one that is built
@@ -253,6 +255,7 @@ func TestRandomLife(t *testing.T) {
 		t.Run(fmt.Sprint(round), func(t *testing.T) {
 			t.Parallel()
 			x := &randomLife{node: start(t), random: rand.New(rand.NewPCG(seed, uint64(round))), streams: []string{"a-1", "a-2", "a-3", "b-1", "b-2", "c-1"}}
+			x.undeleted = map[string][]firn.Position{}
 			for name, v := range randomViews {
 				x.define(v.source(name))
 				x.mirrors = append(x.mirrors, &mirror{node: x.node, name: name})
@@ -285,8 +288,10 @@ func (x *randomLife) step() {
 	switch dice := x.random.IntN(100); {
 	case dice < 3 && live:
 		x.change(stream, firn.Delete{})
+		delete(x.undeleted, stream)
 	case dice < 5 && live:
 		x.change(stream, firn.Tombstone{})
+		delete(x.undeleted, stream)
 		x.streams[i] += "x"
 	case dice < 10 && live:
 		x.change(stream, firn.Truncate{Before: info.FirstRevision + 1 + firn.Revision(x.random.Uint64N(info.Events))})
@@ -307,6 +312,7 @@ func (x *randomLife) step() {
 		x.pass(time.Duration(x.random.IntN(3)) * tick)
 	case dice < 38 && live:
 		check(x.erase(firn.EraseRequest{Stream: stream, Force: true}))
+		delete(x.undeleted, stream)
 		x.streams[i] += "x"
 	case dice < 46:
 		if err := x.erase(firn.EraseRequest{Subject: fmt.Sprint("person:", x.random.IntN(3)), Force: true}); !errors.Is(err, firn.ErrNotFound) {
@@ -332,7 +338,21 @@ func (x *randomLife) appendSome(stream string) {
 			events[i] = typ + ` {"n": 1}`
 		}
 	}
-	x.append(stream, events...)
+	last := x.append(stream, events...)
+	for i := range events {
+		x.undeleted[stream] = append(x.undeleted[stream], last-firn.Position(len(events)-1-i))
+	}
+}
+
+// firstTruncated returns the stream of the first event up to a position that is neither deleted nor visible.
+func (x *randomLife) firstTruncated(visible []firn.Event, at firn.Position) (first string) {
+	for stream, positions := range x.undeleted {
+		isVisible := slices.ContainsFunc(visible, func(e firn.Event) bool { return e.Position == positions[0] })
+		if !isVisible && positions[0] <= at && !strings.HasPrefix(stream, "c-") {
+			first, at = stream, positions[0]
+		}
+	}
+	return first
 }
 
 // rename gives events of the type Plus a rule, or takes it from them.
@@ -361,6 +381,9 @@ func (x *randomLife) compare(everyPosition bool) {
 		for name, v := range randomViews {
 			got := x.ask(firn.SQLQuery{SQL: "SELECT * FROM " + name + " ORDER BY _key", At: firn.PositionPoint(at)})
 			rows, gaps := plainFold(events, v, at)
+			if v.routing != "" {
+				gaps.FirstTruncated = x.firstTruncated(events, at)
+			}
 			want := rowsText(rows)
 			used := firn.ViewUsed{Name: name, Version: got.Views[0].Version, Failed: gaps.Failed, Partial: gaps.Partial, Keyless: gaps.Keyless}
 			if rowsText(got.Rows) != want || got.Views[0] != used || !slices.Equal(got.Warnings, gaps.Warnings(name)) {

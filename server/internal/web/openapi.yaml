@@ -2605,6 +2605,7 @@ components:
         partial: {type: integer, description: Rows that lack the beginning of a stream}
         keyless: {type: integer, description: "Events that have a rule but no key, and so are in no row"}
         first_keyless: {type: string, description: A readable description of the first keyless event}
+        first_truncated: {type: string, description: "In a view with a key, the first stream whose events were truncated or have expired. Any row may lack such events"}
         outdated: {type: boolean, description: "The rows were built by an earlier release, and the node is rebuilding them"}
         rounded: {type: boolean, description: Some rows have lost digits. Omitted if false}
         bytes: {type: integer, description: "The size on this node's disk, including earlier row versions, indexes and any version that is being built. Omitted if unknown"}
@@ -2641,6 +2642,7 @@ components:
         partial: {type: integer, description: Rows that lack the beginning of a stream}
         keyless: {type: integer, description: "Events that have a rule but no key, and so are in no row"}
         first_keyless: {type: string, description: A readable description of the first keyless event}
+        first_truncated: {type: string, description: "In a view with a key, the first stream whose events were truncated or have expired. Any row may lack such events"}
         outdated: {type: boolean, description: "The rows were built by an earlier release, and the node is rebuilding them"}
         rounded: {type: boolean, description: Some rows have lost digits. Omitted if false}
     ViewFailurePage:

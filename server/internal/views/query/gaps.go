@@ -16,6 +16,9 @@ func (t *table) gapsAt(db *schema.DB, at firn.Position) (firn.ViewGaps, error) {
 	if err == nil {
 		all.Rounded, err = t.hasRoundedRows(db, at)
 	}
+	if err == nil {
+		all.FirstTruncated, err = t.firstTruncated(db, at)
+	}
 	return all, err
 }
 

@@ -11,11 +11,11 @@ import (
 // Gaps returns what a build lacks at its position.
 func (l *Layout) Gaps(p Progress) firn.ViewGaps {
 	if l.AcceptsPartial {
-		p.Partial = 0
+		p.Partial, p.FirstTruncated = 0, ""
 	}
 	return firn.ViewGaps{
 		Failed: uint64(p.Failed), Partial: uint64(p.Partial), Keyless: uint64(p.Keyless), FirstKeyless: p.FirstKeyless,
-		Outdated: p.Outdated, Rounded: p.Rounded,
+		Outdated: p.Outdated, Rounded: p.Rounded, FirstTruncated: p.FirstTruncated,
 	}
 }
 

@@ -92,12 +92,16 @@ func (b *build) examine(ctx context.Context, s engine.Sight, streams []string, s
 			return nil, err
 		}
 		next := held
-		if urgent(stream, held, visible[i]) {
+		isUrgent := urgent(stream, held, visible[i])
+		if isUrgent {
 			next = cut{first: visible[i].First}
 		}
 		next.due = earlier(next.due, nextLook(s, next, visible[i], since))
 		if next.first != held.first {
 			err = b.moveCut(ctx, s, stream, held.first, next.first)
+		}
+		if err == nil && isUrgent && b.HasKey() && max(held.first, next.first) > 0 {
+			err = b.noteTruncated(s, stream, next.first, visible[i])
 		}
 		if err == nil && next != held {
 			b.Due = earlier(b.Due, next.due)

@@ -67,6 +67,9 @@ func (w *Writer) openFile(ctx context.Context, s engine.Sight) (err error) {
 	if err == nil {
 		err = w.loadSizes()
 	}
+	for i := 0; i < len(w.builds) && err == nil; i++ {
+		err = w.builds[i].loadTruncated(s)
+	}
 	if errors.Is(err, errAhead) {
 		w.closeFile()
 	} else if err == nil {

@@ -45,6 +45,7 @@ func readViewFeed(ctx context.Context, c *Call) (any, error) {
 		Start: string(p.Start), Columns: make([]jsonapi.Column, len(p.Columns)), Rows: make([]json.RawMessage, len(p.Rows)), Removed: append([]string{}, p.Removed...),
 		Checkpoint: p.Checkpoint, CaughtUp: p.CaughtUp, Pending: p.Pending, Position: p.Position, Version: p.Version, Total: p.Total, Failed: p.Failed,
 		Partial: p.Partial, Keyless: p.Keyless, FirstKeyless: p.FirstKeyless, Outdated: p.Outdated, Rounded: p.Rounded,
+		FirstTruncated: p.FirstTruncated,
 	}
 	for i, column := range p.Columns {
 		page.Columns[i] = jsonapi.ColumnOf(column)

@@ -1,0 +1,32 @@
+package schema
+
+import (
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+)
+
+// The key of a removed event cannot be computed, so a build with a key does not know which rows lack
+// it. It knows only which streams have lost events, and warns of those.
+//
+// #truncated has each stream whose cut is after revision 0. position is that of the first event that
+// was truncated or has expired. It is NULL if a delete explains the cut, because a deleted stream is
+// meant to leave every row.
+//
+// Earlier releases have the same file format without this table; see writer/truncated.go.
+const createTruncated = `
+CREATE TABLE IF NOT EXISTS #truncated (stream TEXT PRIMARY KEY, first INTEGER, position INTEGER) WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS #truncated_position ON #truncated (position) WHERE position NOT NULL;`
+
+// AddTruncatedTable creates #truncated, unless the build has it.
+func (l *Layout) AddTruncatedTable(db *DB) error {
+	return db.Exec(l.Statement(createTruncated).String())
+}
+
+// FirstTruncatedAt returns the stream with the earliest event up to a position that was truncated or has
+// expired; "" if there is none. The view must have a key.
+func (l *Layout) FirstTruncatedAt(db *DB, at firn.Position) (stream string, err error) {
+	sql := l.Statement("SELECT stream FROM #truncated WHERE position <= ? ORDER BY position LIMIT 1")
+	err = db.Each(sql, func(stmt *sqlite3.Stmt) { stream = stmt.ColumnText(0) }, at)
+	return stream, err
+}
