@@ -26,6 +26,7 @@ func (m *machine) functions() []gojq.CompilerOption {
 			return v
 		})
 	}
+	add("__operand", 1, 1, m.visitSite)
 	pays("__shallow", 0, func(v any, _ []any) error { return m.shallow(v) })
 	pays("__deep", 0, func(v any, _ []any) error { return m.deep(v) })
 	pays("__each", 0, func(v any, _ []any) error { return m.each(v) })

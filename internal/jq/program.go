@@ -24,6 +24,7 @@ type Program struct {
 	compiled
 	columns Columns
 	lenient bool
+	tracer  *tracer // nil unless it is traced
 
 	machines sync.Pool // of *machine: a gojq.Code is run by one goroutine at a time, see machine
 }
@@ -177,6 +178,9 @@ func (p *Program) Holds(ctx context.Context, input any, values ...any) (bool, er
 }
 
 func (p *Program) run(ctx context.Context, input any, values []any, finish finisher) (_ any, rounded bool, _ error) {
+	if p.tracer != nil {
+		p.trace(ctx, input, values)
+	}
 	return p.onMachine(ctx, func(m *machine) (any, error) { return m.run(ctx, input, values, finish) })
 }
 
