@@ -79,7 +79,7 @@ func (d *definitionDir) add(path string, info os.FileInfo) error {
 	if info.Size() > fileBytesMax {
 		return usage("%s has %d bytes, and a file of definitions at most %d; keep other files outside the directory", path, info.Size(), fileBytesMax)
 	}
-	text, err := textfile.Read(path)
+	text, err := textfile.ReadAtMost(path, 2*fileBytesMax) // a pipe has no size, and UTF-16 may grow
 	if err != nil {
 		return usage("%v", err)
 	}

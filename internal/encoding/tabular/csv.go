@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/firndb/firn"
 )
@@ -42,7 +43,7 @@ func writeCSV(w io.Writer, r *firn.SQLResult, text func(any) string) error {
 
 func spreadsheetText(value any) string {
 	text := Text(value)
-	if IsFormula(strings.TrimLeftFunc(text, unicode.IsSpace)) {
+	if IsFormula(strings.TrimLeftFunc(text, func(r rune) bool { return isSkipped(r) || unicode.IsSpace(r) })) {
 		return "'" + text
 	}
 	return text
@@ -59,8 +60,15 @@ func csvField(text string) string {
 // harmless matches what begins like a formula, but is a number, a position or a dash.
 var harmless = regexp.MustCompile(`^[-+@]([0-9.]+([eE][-+]?[0-9]+)?)?$`)
 
-// IsFormula reports whether a spreadsheet would evaluate a text. Spreadsheets take quotes off first.
+// IsFormula reports whether a spreadsheet may evaluate a text. Those for Chinese and Japanese also take
+// full-width signs.
 func IsFormula(s string) bool {
-	bare := strings.Trim(s, `" `)
-	return bare != "" && strings.Contains("=+-@", bare[:1]) && !harmless.MatchString(bare)
+	bare := strings.TrimFunc(s, isSkipped)
+	first, _ := utf8.DecodeRuneInString(bare)
+	return strings.ContainsRune("=+-@＝＋－＠", first) && !harmless.MatchString(bare)
+}
+
+// isSkipped reports whether a spreadsheet may take a character off first: quotes, and what cannot be seen.
+func isSkipped(r rune) bool {
+	return r == '"' || r == ' ' || r >= utf8.RuneSelf && unicode.In(r, unicode.Cf, unicode.Z, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point)
 }

@@ -4,7 +4,9 @@ package textfile
 import (
 	"bufio"
 	"bytes"
+	"fmt"
 	"io"
+	"io/fs"
 	"os"
 
 	"golang.org/x/text/encoding/unicode"
@@ -34,6 +36,20 @@ func Read(path string) ([]byte, error) {
 	}
 	defer f.Close()
 	return io.ReadAll(NewReader(f))
+}
+
+// ReadAtMost is like [Read], but refuses a longer text before it has read all of it.
+func ReadAtMost(path string, bytesMax int) ([]byte, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	text, err := io.ReadAll(io.LimitReader(NewReader(f), int64(bytesMax)+1))
+	if len(text) > bytesMax {
+		return nil, &fs.PathError{Op: "read", Path: path, Err: fmt.Errorf("the file has more than %d bytes, which is the most that is allowed", bytesMax)}
+	}
+	return text, err
 }
 
 // Lines calls do for every line that is not blank. A line over bytesMax is

@@ -45,7 +45,7 @@ func (f *file) find(name string) *issuer {
 
 // readFile also reads the files that the file names.
 func readFile(path string) (*file, error) {
-	text, err := textfile.Read(path)
+	text, err := textfile.ReadAtMost(path, strictyaml.DocumentBytesMax)
 	if err != nil {
 		return nil, firn.Errorf(firn.ErrInvalid, "the issuers file cannot be read: %v", err)
 	}

@@ -64,7 +64,7 @@ func Value(path, key string) (string, error) {
 }
 
 func readEntries(path string) ([]strictyaml.Entry, *strictyaml.Reader, error) {
-	text, err := textfile.Read(path)
+	text, err := textfile.ReadAtMost(path, strictyaml.DocumentBytesMax)
 	if failed, ok := errors.AsType[*fs.PathError](err); ok {
 		err = failed.Err
 	}
