@@ -48,6 +48,26 @@ func (e *Engine) Definitions(class command.Class) ([]Definition, firn.Position) 
 	return d.Of(class), d.At
 }
 
+// CheckDefinedBytes returns the error with which apply would refuse some changes, because all
+// definitions together would be too large.
+func (e *Engine) CheckDefinedBytes(changes []Definition) error {
+	defined := e.store.State().Definitions
+	bytes := defined.Bytes
+	for i := range changes {
+		v := &changes[i]
+		if at, found := defined.Find(v.Class, v.Name); found {
+			bytes -= defined.List[at].Size()
+		}
+		if len(v.Body) == 0 {
+			continue
+		}
+		if bytes += v.Size(); bytes > keys.DefinedBytesMax {
+			return firn.Errorf(firn.ErrTooLarge, "with the %s %s all definitions would have %d bytes; at most %d are allowed, delete what is not needed", v.Class, v.Name, bytes, keys.DefinedBytesMax)
+		}
+	}
+	return nil
+}
+
 // DefinitionsAt returns the definitions of a class as of a position, sorted by
 // name.
 func (e *Engine) DefinitionsAt(class command.Class, p firn.Position) (found []Definition, err error) {

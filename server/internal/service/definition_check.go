@@ -175,7 +175,7 @@ func (a *definitionsAfter) checkViews() error {
 		}
 	}
 	if before, _ := a.engine.Definitions(command.ClassView); len(a.of(command.ClassView)) > max(len(before), definition.ViewsMax) {
-		return firn.Errorf(firn.ErrTooLarge, "there are %d views, and at most %d are allowed; delete one", len(before), definition.ViewsMax)
+		return firn.Errorf(firn.ErrTooLarge, "there would be %d views, and at most %d are allowed; define fewer, or delete those that are not needed", len(a.of(command.ClassView)), definition.ViewsMax)
 	}
 	return nil
 }

@@ -69,7 +69,7 @@ func (s *Service) deploy(ctx context.Context, id firn.ID, d *firn.Deployment, au
 		return 0, firn.Errorf(firn.ErrTooLarge, "a deployment of %d bytes; at most %d are allowed, so split it", bytes, firn.AppendBytesMax)
 	}
 	if d.DryRun {
-		return 0, nil
+		return 0, checkCounts(r.Engine, item.Changes)
 	}
 	names := make([]string, len(d.Groups))
 	for i := range d.Groups {
@@ -78,6 +78,18 @@ func (s *Service) deploy(ctx context.Context, id firn.ID, d *firn.Deployment, au
 	s.checkpointGroups(ctx, names...)
 	result, err := s.proposeSearched(ctx, item)
 	return result.Appended.Position, withID(err, id)
+}
+
+// checkCounts refuses in a dry run what apply would refuse: too many groups, or too many bytes of definitions.
+func checkCounts(e *engine.Engine, changes []command.Define) error {
+	after := &definitionsAfter{engine: e}
+	for _, c := range changes {
+		after.changes = append(after.changes, engine.Definition{Class: c.Class, Name: string(c.Name), Body: c.Body})
+	}
+	if n := len(after.of(command.ClassGroup)); n > engine.GroupsMax {
+		return firn.Errorf(firn.ErrTooLarge, "there would be %d groups; at most %d are allowed, delete those that are not needed", n, engine.GroupsMax)
+	}
+	return e.CheckDefinedBytes(after.changes)
 }
 
 // changeID returns the id of the event that records one change of a deployment.
