@@ -16,6 +16,10 @@ type CheckOptions struct {
 	Samples  int                 // samples to keep for each type and version, those with the lowest positions; default 1
 	Workers  int                 // goroutines that upcast; default: one per processor
 	Progress func(events uint64) // called from time to time, by one goroutine, with the number of events so far
+
+	// ContextFor returns the context under which the steps of a stored event run. It is called
+	// concurrently. Default: that of the check.
+	ContextFor func(ctx context.Context, stored *firn.Event) context.Context
 }
 
 func (o CheckOptions) withDefaults() CheckOptions {
@@ -30,6 +34,9 @@ func (o CheckOptions) withDefaults() CheckOptions {
 	}
 	if o.Progress == nil {
 		o.Progress = func(uint64) {}
+	}
+	if o.ContextFor == nil {
+		o.ContextFor = func(ctx context.Context, _ *firn.Event) context.Context { return ctx }
 	}
 	return o
 }
@@ -150,7 +157,7 @@ func examine(ctx context.Context, r *Registry, o CheckOptions, batch []firn.Even
 		}
 		c.Events++
 		today := *stored
-		changed, err := r.Upcast(ctx, &today)
+		changed, err := r.Upcast(o.ContextFor(ctx, stored), &today)
 		if err != nil && !errors.Is(err, firn.ErrProgram) {
 			f.err = err
 			return f

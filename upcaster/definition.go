@@ -59,6 +59,30 @@ func (d *Definition) Programs() (all []*jq.Program) {
 	return all
 }
 
+// StepPath is a path at which a step reads the data that it is given.
+type StepPath struct {
+	Type      string
+	From      uint32
+	Operation string // rename, move, drop or convert
+	Path, To  string // To is "" unless the value gets another path
+}
+
+// StepPaths returns the paths of all steps, except those that an earlier operation of the step fills.
+func (d *Definition) StepPaths() (all []StepPath) {
+	for _, s := range d.steps {
+		for i := range s.operations {
+			o := &s.operations[i]
+			isFilled := slices.ContainsFunc(s.operations[:i], func(earlier operation) bool {
+				return earlier.kind <= moveOp && (earlier.to.Contains(o.path) || o.path.Contains(earlier.to))
+			})
+			if o.kind <= convertOp && !isFilled {
+				all = append(all, StepPath{s.typ, s.from, o.kind.String(), o.path.String(), o.to.String()})
+			}
+		}
+	}
+	return all
+}
+
 // step converts events of one type and version to the next version, or to
 // another type.
 type step struct {

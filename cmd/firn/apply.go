@@ -19,6 +19,7 @@ type applyOptions struct {
 	dryRun, all, yes, export, exitCode, wait bool
 	examples                                 int
 	timed                                    bool // --timeout is given
+	strict                                   failOnWarning
 }
 
 func newApplyCommand(c *console) *cobra.Command {
@@ -39,7 +40,8 @@ command waits until the nodes have built the changed views.
 
 Exit status:
   0  the files were applied, or a dry run found no harmful change
-  1  the plan has a harmful change; nothing was changed
+  1  the plan has a harmful change, or --fail-on-warning found a likely mistake;
+     nothing was changed
   2  a file has an error
   3  the definitions were changed concurrently, or --exit-code found a difference
 
@@ -74,14 +76,15 @@ See docs/guides/deploying.md, and docs/reference/apply.md for the file format.`,
 	f.BoolVar(&o.exitCode, "exit-code", false, "with --dry-run: exit with status 3 if anything would change")
 	f.BoolVar(&o.wait, "wait", true, "wait until the nodes have built the views; use --wait=false to skip the wait")
 	f.IntVar(&o.examples, "examples", examplesDefault, "number of example rows or events to show per effect; 0 shows no stored values")
+	o.strict.addFlag(cmd)
 	return cmd
 }
 
 func (o *applyOptions) check() error {
 	const examplesMax = 1000
 	switch {
-	case o.export && (o.dryRun || o.all || o.yes || o.exitCode):
-		return usage("--export only writes files; give it without --dry-run, --all, --yes and --exit-code")
+	case o.export && (o.dryRun || o.all || o.yes || o.exitCode || bool(o.strict)):
+		return usage("--export only writes files; give it without --dry-run, --all, --yes, --exit-code and --fail-on-warning")
 	case o.exitCode && !o.dryRun:
 		return usage("--exit-code is for --dry-run")
 	case o.examples < 0 || o.examples > examplesMax:
@@ -130,6 +133,9 @@ func (o *applyOptions) approve(s *session, plan *deploy.Plan) error {
 		if err := plan.CheckRights(); err != nil {
 			return err
 		}
+	}
+	if err := o.strict.check(plan.Warnings); err != nil {
+		return fmt.Errorf("%w; nothing was changed", err)
 	}
 	harms := plural(plan.Harms(), "harmful effect")
 	switch {

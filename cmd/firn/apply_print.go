@@ -45,10 +45,11 @@ func (p planPrinter) begin() error {
 	if p.plan.Sampled {
 		p.line("note: a sample can miss a change; --all reads every event")
 	}
-	for _, note := range p.plan.Notes {
+	report := p.plan.Report()
+	for _, note := range report.Notes {
 		p.line("note: %s", note)
 	}
-	p.printNames("in no file, and left alone", p.plan.Report().Unlisted)
+	p.printNames("in no file, and left alone", report.Unlisted)
 	return p.print.W.Flush()
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/internal/deploy/dependents"
 )
 
@@ -52,7 +53,7 @@ func (s *session) noteDependents(find func() ([]string, error)) {
 
 func (s *session) printNotes(notes []string) {
 	for _, note := range notes {
-		fmt.Fprintln(s.err, "firn:", note)
+		fmt.Fprintln(s.err, "firn:", escape.Line(note))
 	}
 }
 

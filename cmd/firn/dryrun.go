@@ -14,6 +14,21 @@ import (
 // dryRun calls run with what the checks of definitions have in common: all processors,
 // a bar on a terminal, and --timeout for each read.
 func (s *session) dryRun(run func(dryrun.Store, dryrun.Options) error) error {
+	return s.quietDryRun(func(db dryrun.Store, o dryrun.Options) error {
+		if s.terminalErr {
+			bar := output.NewBar(s.err, "check", 1)
+			defer bar.Finish()
+			o.Progress = func(done, total uint64) {
+				bar.ChangeMax64(int64(total))
+				bar.Set64(int64(done))
+			}
+		}
+		return run(db, o)
+	})
+}
+
+// quietDryRun is like dryRun, without a bar.
+func (s *session) quietDryRun(run func(dryrun.Store, dryrun.Options) error) error {
 	head, _, err := s.db.Head(s.ctx, firn.Consistency{})
 	if err != nil {
 		return err
@@ -25,13 +40,5 @@ func (s *session) dryRun(run func(dryrun.Store, dryrun.Options) error) error {
 		return s.db.Definitions(ctx, class, firn.Point{})
 	}
 	server.AddViews(&o)
-	if s.terminalErr {
-		bar := output.NewBar(s.err, "check", 1)
-		defer bar.Finish()
-		o.Progress = func(done, total uint64) {
-			bar.ChangeMax64(int64(total))
-			bar.Set64(int64(done))
-		}
-	}
 	return s.planning(func(db deploy.Target) error { return run(db, o) })
 }

@@ -16,6 +16,7 @@ import (
 
 func newFoldCheckCommand(c *console) *cobra.Command {
 	var failures int
+	var strict failOnWarning
 	cmd := &cobra.Command{
 		Use:   "check FILE|-",
 		Short: "Test a fold against stored events before you create it",
@@ -23,8 +24,8 @@ func newFoldCheckCommand(c *console) *cobra.Command {
 Each stream is tested up to its first failure. If there are no failures, the fold is
 also tested on the events as they would be after an erasure. Nothing is changed.
 
-Notes on standard error point out the use of binary numbers, inexact results, and rules
-for event types that never occur.
+Notes on standard error point out likely mistakes, such as a field that a rule computes
+with and events lack, a misspelt type, or an inexact result.
 
 The exit status is 0 if nothing fails, and 1 otherwise. See docs/guides/folds.md.`,
 		Example: `  firn fold check cart.yaml`,
@@ -37,14 +38,15 @@ The exit status is 0 if nothing fails, and 1 otherwise. See docs/guides/folds.md
 			if err != nil {
 				return err
 			}
-			return c.connected(cmd, func(s *session) error { return runFoldCheck(s, fold, source, failures) })
+			return c.connected(cmd, func(s *session) error { return runFoldCheck(s, fold, source, failures, strict) })
 		},
 	}
 	cmd.Flags().IntVar(&failures, "failures", 100, "maximum number of failures to list; all failures are counted")
+	strict.addFlag(cmd)
 	return cmd
 }
 
-func runFoldCheck(s *session, fold *snapshot.Declared, source []byte, failures int) error {
+func runFoldCheck(s *session, fold *snapshot.Declared, source []byte, failures int, strict failOnWarning) error {
 	var r *dryrun.FoldReport
 	err := s.dryRun(func(db dryrun.Store, o dryrun.Options) (err error) {
 		o.Failures = failures
@@ -72,5 +74,5 @@ func runFoldCheck(s *session, fold *snapshot.Declared, source []byte, failures i
 	if r.Failed > 0 {
 		return fmt.Errorf("the fold %s fails in %d of %s", fold.Name(), r.Failed, plural(r.Streams, "stream"))
 	}
-	return nil
+	return strict.check(r.Notes)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/jsonline"
 	"github.com/firndb/firn/internal/encoding/tagjson"
 )
@@ -53,6 +54,9 @@ func newGroupCreateCommand(c *console) *cobra.Command {
 			}
 			return c.connected(cmd, func(s *session) error {
 				at, err := s.db.CreateGroup(s.ctx, g)
+				if err == nil {
+					defer s.noteUnmatched(dryrun.GroupFilter(&g))
+				}
 				return s.groupChanged(g.Name, at, err)
 			})
 		},

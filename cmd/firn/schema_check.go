@@ -110,6 +110,7 @@ func runSchemaCheck(s *session, o schemaCheckOptions, compiled *upcaster.Schema,
 	defer s.watchEffects(next)()
 	if events == 0 {
 		fmt.Fprintf(s.err, "firn: the schema was tried on no event: none of type %q with schema version %d was found; check --type, --version and --category\n", o.typ, o.version)
+		s.noteUnmatched(schema.Filter())
 	}
 	err = s.print.Object(
 		output.Bool("ok", failed == 0), output.Text("schema", next.Name), output.Number("events", events), output.Number("failed", failed),

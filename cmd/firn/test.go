@@ -9,11 +9,13 @@ import (
 
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/deploy/scenario"
 )
 
 func newTestCommand(c *console) *cobra.Command {
 	var only string
+	var strict failOnWarning
 	cmd := &cobra.Command{
 		Use:   "test DIR",
 		Short: "Test the definitions in a directory, without a server",
@@ -24,6 +26,9 @@ A test supplies events, and asserts the resulting states, view rows or upcast ev
 optionally after an erasure. Each test runs against its own in-process store, which has
 all of the folds, views, upcasters and schemas in DIR. See docs/guides/testing.md for an
 example.
+
+Notes on standard error point out likely mistakes that the tests' events reveal, such as
+a misspelt field or type.
 
 The exit status is 0 if all tests pass, 1 if a test fails, and 2 if a file is invalid or
 there are no tests.`,
@@ -46,31 +51,37 @@ there are no tests.`,
 			if len(tests) == 0 {
 				return usage("--run %q; no test has that in its name", only)
 			}
-			return c.local(cmd, func(s *session) error { return runTests(s, tests) })
+			return c.local(cmd, func(s *session) error { return runTests(s, set, tests, strict) })
 		},
 	}
 	cmd.Flags().StringVar(&only, "run", "", "run only the tests whose name contains this text")
+	strict.addFlag(cmd)
 	return cmd
 }
 
-func runTests(s *session, tests []*scenario.Test) error {
+func runTests(s *session, set *deploy.Set, tests []*scenario.Test, strict failOnWarning) error {
 	const parallel = 12 // a test spends most of its time waiting for its node's election
 	var failed uint64
+	var results []scenario.Result
 	for result, err := range scenario.Run(s.ctx, tests, parallel) {
 		if err != nil {
 			return err
 		}
-		if !result.OK {
+		if results = append(results, result); !result.OK {
 			failed++
 		}
 		if err := s.printTest(&result); err != nil {
 			return err
 		}
 	}
-	if failed > 0 {
+	notes, err := scenario.Notes(s.ctx, set, results)
+	if err != nil {
+		return err
+	}
+	if s.printNotes(notes); failed > 0 {
 		return fmt.Errorf("%d of %s failed", failed, plural(uint64(len(tests)), "test"))
 	}
-	return nil
+	return strict.check(notes)
 }
 
 func (s *session) printTest(r *scenario.Result) error {

@@ -19,6 +19,7 @@ type upcasterCheckOptions struct {
 	path     string
 	failures int
 	samples  int
+	strict   failOnWarning
 }
 
 func newUpcasterCheckCommand(c *console) *cobra.Command {
@@ -63,6 +64,7 @@ The exit status is 0 if nothing fails, and 1 otherwise.`,
 	}
 	cmd.Flags().IntVar(&o.failures, "failures", 100, "maximum number of failures to list, earliest first; all failures are counted")
 	cmd.Flags().IntVar(&o.samples, "sample", 0, "number of events to show before and after upcasting, for each type and version that changes")
+	o.strict.addFlag(cmd)
 	return cmd
 }
 
@@ -85,7 +87,10 @@ func runUpcasterCheck(s *session, o upcasterCheckOptions, u *upcaster.Definition
 	}
 	defer s.watchEffects(&firn.Definition{Class: firn.UpcasterDefinition, Name: u.Name, Source: source})()
 	defer s.watchDependents(&definitionChange{class: firn.UpcasterDefinition, name: u.Name, source: source})()
-	return s.upcasterReport(u, report)
+	if err := s.upcasterReport(u, report); err != nil {
+		return err
+	}
+	return o.strict.check(report.Notes)
 }
 
 func (s *session) upcasterReport(u *upcaster.Definition, r *dryrun.UpcasterReport) error {

@@ -14,7 +14,8 @@ import (
 )
 
 func newViewCheckCommand(c *console) *cobra.Command {
-	return &cobra.Command{
+	var strict failOnWarning
+	cmd := &cobra.Command{
 		Use:   "check FILE|-",
 		Short: "Test a view against the stored events before you create it",
 		Long: `Test a view against the stored events for a few seconds. The report shows the first
@@ -22,7 +23,8 @@ failures, the largest row, the throughput and the estimated size on disk. The ev
 also tested as they would be after an erasure. Nothing is changed.
 
 The exit status is 1 if a row fails. Partial rows (rows computed without a stream's
-earlier, removed events) and events that have a rule but no key produce only warnings.`,
+earlier, removed events) and events that have a rule but no key produce only warnings.
+So do likely mistakes, such as a misspelt field or items that overwrite each other.`,
 		Example: `  firn view check permits.yaml`,
 		Args:    cmdline.Args("FILE"),
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -30,12 +32,14 @@ earlier, removed events) and events that have a rule but no key produce only war
 			if err != nil {
 				return err
 			}
-			return c.connected(cmd, func(s *session) error { return runViewCheck(s, source) })
+			return c.connected(cmd, func(s *session) error { return runViewCheck(s, source, strict) })
 		},
 	}
+	strict.addFlag(cmd)
+	return cmd
 }
 
-func runViewCheck(s *session, source []byte) error {
+func runViewCheck(s *session, source []byte, strict failOnWarning) error {
 	check, err := s.db.CheckView(s.ctx, source)
 	if err != nil {
 		return err
@@ -67,5 +71,5 @@ func runViewCheck(s *session, source []byte) error {
 	if check.Failed > 0 {
 		return firn.Errorf(firn.ErrProgram, "the view %s has %s", check.Name, plural(check.Failed, "failed row"))
 	}
-	return nil
+	return strict.check(check.Warnings)
 }

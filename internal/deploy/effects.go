@@ -47,16 +47,20 @@ func NewTrial(ctx context.Context, store Store, parsers Parsers) (Trial, error) 
 func (t Trial) Effects(ctx context.Context, store Store, next []firn.Definition, o Options) (*dryrun.Effects, error) {
 	change := &dryrun.Change{
 		InForce: t.state.definitions(Kind.isDefinition), Next: next,
-		All: o.All, MayRead: t.state.mayRead, Needed: neededSnapshots(store), Working: o.Working,
+		All: o.All, Needed: neededSnapshots(store), Working: o.Working,
 	}
-	effects, err := dryrun.Compare(ctx, store, change, dryrun.Options{
-		Head: t.state.head, OneNode: o.OneNode, Workers: cmp.Or(o.Workers, readersPerCore*runtime.GOMAXPROCS(0)),
-		Failures: failuresCompared, Samples: o.Examples, ParseView: t.parsers.View,
-	})
+	effects, err := dryrun.Compare(ctx, store, change, t.options(&o))
 	for i := 0; err == nil && i < len(effects.Schemas); i++ {
 		err = addRefusedSchedules(ctx, store, effects, &effects.Schemas[i], &o)
 	}
 	return effects, err
+}
+
+func (t Trial) options(o *Options) dryrun.Options {
+	return dryrun.Options{
+		Head: t.state.head, OneNode: o.OneNode, Workers: cmp.Or(o.Workers, readersPerCore*runtime.GOMAXPROCS(0)),
+		Failures: failuresCompared, Samples: o.Examples, NoValues: o.Examples == 0, MayRead: t.state.mayRead, ParseView: t.parsers.View,
+	}
 }
 
 func neededSnapshots(store Store) func(context.Context) iter.Seq2[firn.Snapshot, error] {

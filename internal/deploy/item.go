@@ -49,6 +49,7 @@ type Item struct {
 	source []byte // of a definition or a role, as the store takes it
 	group  firn.Group
 	limits firn.Limits
+	rules  firn.Rules // of a file's role
 	target schemaTarget
 
 	document *Document        // nil: it is a store's

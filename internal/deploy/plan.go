@@ -34,8 +34,11 @@ func NewPlan(ctx context.Context, store Store, set *Set, o Options) (*Plan, erro
 	}
 	items := withStoredNames(set.Items, s.items)
 	p := &Plan{options: o, parsers: set.parsers, state: s, after: itemsAfter(items, s.items)}
-	if err := p.findChanges(ctx, store, items); err != nil || len(p.Changes) == 0 {
+	if err := p.findChanges(ctx, store, items); err != nil {
 		return p, err
+	}
+	if len(p.Changes) == 0 {
+		return p, p.findWarnings(ctx, store)
 	}
 	if d := p.deployment(); d != nil && s.may(firn.RightDefine, "") {
 		d.DryRun = true
@@ -43,7 +46,10 @@ func NewPlan(ctx context.Context, store Store, set *Set, o Options) (*Plan, erro
 			return nil, err
 		}
 	}
-	return p, p.findEffects(ctx, store)
+	if err := p.findEffects(ctx, store); err != nil {
+		return p, err
+	}
+	return p, p.findWarnings(ctx, store)
 }
 
 func (p *Plan) findChanges(ctx context.Context, store Store, items []*Item) error {

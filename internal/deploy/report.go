@@ -29,7 +29,7 @@ type ReportedChange struct {
 func (p *Plan) Report() Report {
 	r := Report{
 		Harmful: p.Harms() > 0, Sampled: p.Sampled, Changes: []ReportedChange{}, Unchanged: p.Unchanged,
-		Rebuilt: notNil(p.Rebuilt), Refolded: notNil(p.Refolded), Findings: notNil(p.Findings), Notes: notNil(p.Notes), Unlisted: []string{},
+		Rebuilt: notNil(p.Rebuilt), Refolded: notNil(p.Refolded), Findings: notNil(p.Findings), Notes: append(notNil(p.Warnings), p.Notes...), Unlisted: []string{},
 	}
 	for _, c := range p.Changes {
 		r.Changes = append(r.Changes, ReportedChange{c.Action, c.Kind, c.Name, c.Place(), c.Drift, c.Diff()})

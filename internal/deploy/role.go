@@ -29,6 +29,7 @@ func (i *Item) parseRole(d *Document) {
 		return all
 	}
 	rules := firn.Rules{Allow: rulesOf("allow"), Deny: rulesOf("deny")}
+	i.rules = rules
 	i.source, i.Text = rules.Source(), roleText(i.Name, rules)
 	if _, err := firn.ParseRules(i.source); err != nil && d.Count() == 0 {
 		d.Fault(d.Root, "%v", err)

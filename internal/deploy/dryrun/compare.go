@@ -18,8 +18,7 @@ type Change struct {
 	InForce []firn.Definition
 	Next    []firn.Definition // an empty source deletes
 
-	All     bool                     // read every event, not a sample
-	MayRead func(prefix string) bool // whether the caller may read every stream with a prefix
+	All bool // read every event, not a sample
 
 	// Needed yields the snapshots that cover hidden events. Their State is not used.
 	Needed func(context.Context) iter.Seq2[firn.Snapshot, error]
@@ -34,7 +33,8 @@ type Effects struct {
 	Refolded []string // the folds whose states are computed again
 	Schemas  []Schema // that are new or changed
 	Findings []Finding
-	Notes    []string // what looks like a mistake, and changes no answer
+	Notes    []string // what else a reader of the plan should know
+	Warnings []string // the notes that a check of each definition has: what looks like a mistake
 	Sampled  bool     // some findings are about a sample
 }
 
@@ -54,20 +54,17 @@ type comparison struct {
 	categories []string // whose upcasters change; only "" if those of all do
 	events     Events
 	sample     *sample // nil: events is the store
+	observed   []*observed
 }
 
 // Compare computes what the definitions answer before and after a change. Options.Samples is the most
 // examples of a finding; with none, no finding has a value of an event.
-func Compare(ctx context.Context, store Events, change *Change, o Options) (_ *Effects, err error) {
-	c := &comparison{Options: o, Change: change, events: store}
-	if c.before, err = newSide(change.InForce, o); err != nil {
+func Compare(ctx context.Context, store Events, change *Change, o Options) (*Effects, error) {
+	c, err := newComparison(change, o)
+	if err != nil {
 		return nil, err
 	}
-	if c.after, err = newSide(change.After(), o); err != nil {
-		return nil, err
-	}
-	c.Notes = c.after.notes
-	c.findChanged()
+	c.events = store
 	c.compareDefaultFolds()
 	followers := c.checkable(c.affected())
 	if !change.All {
@@ -76,8 +73,11 @@ func Compare(ctx context.Context, store Events, change *Change, o Options) (_ *E
 		}
 		c.events, c.Sampled = c.sample, len(c.sample.partial) > 0
 	}
+	if err := c.observeUpcasters(ctx); err != nil {
+		return nil, err
+	}
 	for _, f := range followers {
-		if c.recomputes(f) {
+		if c.recomputes(f) || c.changes(f.Class, f.Name) {
 			if err := c.compareRows(ctx, c.before.follower(f), f); err != nil {
 				return nil, err
 			}
@@ -88,7 +88,23 @@ func Compare(ctx context.Context, store Events, change *Change, o Options) (_ *E
 			return nil, err
 		}
 	}
+	if err := c.gatherWarnings(ctx, store); err != nil {
+		return nil, err
+	}
 	return &c.Effects, c.compareErasures(ctx, followers)
+}
+
+func newComparison(change *Change, o Options) (c *comparison, err error) {
+	c = &comparison{Options: o, Change: change}
+	if c.before, err = newSide(change.InForce, o); err != nil {
+		return nil, err
+	}
+	if c.after, err = newSide(change.After(), o); err != nil {
+		return nil, err
+	}
+	c.Warnings = c.after.notes
+	c.findChanged()
+	return c, nil
 }
 
 // After returns the definitions that are in force after the change.
@@ -110,12 +126,17 @@ func (c *Change) After() []firn.Definition {
 	return all
 }
 
-func newSide(all []firn.Definition, o Options) (s side, err error) {
-	o.Definitions = func(class firn.DefinitionClass) ([]firn.Definition, error) {
+// ByClass returns [Options.Definitions] for a list.
+func ByClass(all []firn.Definition) func(firn.DefinitionClass) ([]firn.Definition, error) {
+	return func(class firn.DefinitionClass) ([]firn.Definition, error) {
 		of := slices.DeleteFunc(slices.Clone(all), func(d firn.Definition) bool { return d.Class != class })
 		slices.SortFunc(of, func(a, b firn.Definition) int { return strings.Compare(a.Name, b.Name) })
 		return of, nil
 	}
+}
+
+func newSide(all []firn.Definition, o Options) (s side, err error) {
+	o.Definitions = ByClass(all)
 	upcasters, err := o.readUpcasters()
 	if err != nil {
 		return s, err
@@ -222,10 +243,10 @@ func (c *comparison) tagsChange() bool {
 	return !maps.Equal(texts(c.before.tags), texts(c.after.tags))
 }
 
-// affected returns the followers that are computed again, or whose events may be erased in another way.
+// affected returns the followers that change or are computed again, or whose events may be erased in another way.
 func (c *comparison) affected() []*Follower {
 	return slices.DeleteFunc(slices.Clone(c.after.followers), func(f *Follower) bool {
-		return !c.recomputes(f) && !slices.ContainsFunc(c.categories, func(category string) bool { return overlaps(f.Prefixes, prefixOf(category)) })
+		return !c.recomputes(f) && !c.changes(f.Class, f.Name) && !slices.ContainsFunc(c.categories, func(category string) bool { return overlaps(f.Prefixes, prefixOf(category)) })
 	})
 }
 
@@ -240,7 +261,7 @@ func (c *comparison) followed(f *Follower) []string {
 // checkable drops what the caller may not read, and reports it as unchecked.
 func (c *comparison) checkable(followers []*Follower) []*Follower {
 	unreadable := func(subject string, prefixes ...string) bool {
-		i := slices.IndexFunc(prefixes, func(prefix string) bool { return !c.MayRead(prefix) })
+		i := slices.IndexFunc(prefixes, func(prefix string) bool { return !c.mayRead(prefix) })
 		if i >= 0 {
 			text := "the effect is unknown, because this user may not read " + streamsWith(prefixes[i])
 			c.Findings = append(c.Findings, Finding{Kind: Unchecked, Subject: subject, Harmful: true, Text: text})

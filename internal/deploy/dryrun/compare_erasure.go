@@ -94,13 +94,13 @@ func (c *comparison) compareErasures(ctx context.Context, followers []*Follower)
 		return err
 	}
 	sampled := c.sample.lacks(c.prefixes(followers))
-	c.Notes = append(c.Notes, after.report.Notes...)
+	c.Warnings = append(c.Warnings, after.report.Notes...)
 	for _, u := range c.after.upcasters {
 		if c.changes(firn.UpcasterDefinition, u.Name) && after.report.Erasable > 0 && !sampled { // else a path may match elsewhere
-			c.Notes = append(c.Notes, after.notes(u)...)
+			c.Warnings = append(c.Warnings, after.notes(u)...)
 		}
 	}
-	c.Notes = slices.DeleteFunc(c.Notes, func(note string) bool {
+	c.Warnings = slices.DeleteFunc(c.Warnings, func(note string) bool {
 		return slices.ContainsFunc(c.Findings, func(f Finding) bool { return f.Text == note })
 	})
 	if after.report.Failed == 0 {

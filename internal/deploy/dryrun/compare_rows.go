@@ -11,26 +11,29 @@ import (
 
 // compareRows computes a follower's rows before and after the change. before is nil for a new one.
 func (c *comparison) compareRows(ctx context.Context, before, after *Follower) error {
-	t := &tally{before: before, after: after, examplesMax: c.Samples, filled: map[string]bool{}, fields: map[changeKind]map[string]bool{}}
 	prefixes := c.followed(after)
-	var err error
-	if after.Route != nil || before != nil && before.Route != nil {
-		err = c.replayTogether(ctx, t, prefixes)
-	} else {
-		err = c.replayByStream(ctx, t, prefixes)
-	}
+	t, err := c.replayRows(ctx, before, after, prefixes)
 	if err != nil {
 		return err
 	}
-	f := t.finding()
-	f.Sampled = c.sample.lacks(prefixes)
-	c.Findings = append(c.Findings, f)
-	for _, column := range after.Columns {
-		if isNew := before == nil || !slices.Contains(before.Columns, column); isNew && t.live > 0 && !t.filled[column] {
-			c.Notes = append(c.Notes, fmt.Sprintf("the new column %s of the %s is NULL in every row that was computed; no state has a field of exactly that name", column, after))
-		}
+	if f := t.finding(); c.recomputes(after) { // else only its text changes
+		f.Sampled = c.sample.lacks(prefixes)
+		c.Findings = append(c.Findings, f)
+	}
+	if w := c.observeFollower(after); after.Class == firn.ViewDefinition {
+		w.more = t.viewNotes(w.events, c.NoValues)
 	}
 	return nil
+}
+
+// replayRows computes the rows of the streams with some prefixes, and shows after's observer their events.
+func (c *comparison) replayRows(ctx context.Context, before, after *Follower, prefixes []string) (*tally, error) {
+	t := &tally{before: before, after: after, examplesMax: c.Samples, filled: map[string]bool{}, fields: map[changeKind]map[string]bool{}}
+	t.observer = c.observeFollower(after).observer
+	if after.Route != nil || before != nil && before.Route != nil {
+		return t, c.replayTogether(ctx, t, prefixes)
+	}
+	return t, c.replayByStream(ctx, t, prefixes)
 }
 
 // noteLostAnswers notes the kinds of queries that a view refuses only after the change. before may be nil.
@@ -50,7 +53,9 @@ type replay struct {
 }
 
 func (c *comparison) newReplay(t *tally) *replay {
-	return &replay{c, [2]rows{newRows(t.before), newRows(t.after)}, [2]map[firn.Position]*row{{}, {}}}
+	r := &replay{c, [2]rows{newRows(t.before), newRows(t.after)}, [2]map[firn.Position]*row{{}, {}}}
+	r.rows[1].observer, r.rows[1].isPartial = t.observer, map[string]bool{}
+	return r
 }
 
 func (r *replay) apply(ctx context.Context, stored *firn.Event) error {

@@ -6,7 +6,6 @@ package dryrun
 
 import (
 	"context"
-	"fmt"
 	"iter"
 
 	"github.com/firndb/firn"
@@ -32,6 +31,10 @@ type Options struct {
 	Workers  int           // at least 1
 	Failures int           // how many are listed, at least 1; all are counted
 	Samples  int           // of each type and version that an upcaster changes; 0: one
+	NoValues bool          // notes must not show what is stored
+
+	// MayRead reports whether the caller may read every stream with a prefix; nil: it may.
+	MayRead func(prefix string) bool
 
 	// Progress is called by one goroutine at a time, if it is not nil.
 	Progress func(done, total uint64)
@@ -40,7 +43,13 @@ type Options struct {
 	// against them. ParseView reads the views among them, which only the server's code can do.
 	Definitions func(firn.DefinitionClass) ([]firn.Definition, error)
 	ParseView   ViewParser
+
+	// Both are for the events of tests; see [ExampleNotes].
+	examplesOnly bool
+	place        func(firn.Position) string
 }
+
+func (o *Options) mayRead(prefix string) bool { return o.MayRead == nil || o.MayRead(prefix) }
 
 // ViewParser reads the definition of a view, which may name one of the folds.
 type ViewParser func(source []byte, folds map[string]*snapshot.Declared) (*Follower, error)
@@ -56,13 +65,4 @@ func (o *Options) definitions(class firn.DefinitionClass) ([]firn.Definition, er
 func (o *Options) query(q firn.Query) firn.Query {
 	q.Bound, q.Consistency = firn.PositionPoint(o.Head), firn.Consistency{Local: o.OneNode}
 	return q
-}
-
-// noEventsNote is the note for a fold or an upcaster that met no event.
-func noEventsNote(noun, category string) string {
-	where := "the store has none"
-	if category != "" {
-		where = fmt.Sprintf("the category %s has none; is it spelt like the streams' names?", category)
-	}
-	return fmt.Sprintf("the %s was tried on no event: %s", noun, where)
 }

@@ -4,14 +4,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"maps"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -36,16 +32,13 @@ type Failure struct {
 // foldRun is one call of [Fold].
 type foldRun struct {
 	Options
-	store  Store
-	fold   *snapshot.Declared
-	total  uint64 // streams; only counted for Progress
-	doubts Doubts
+	store    Store
+	fold     *snapshot.Declared
+	total    uint64 // streams; only counted for Progress
+	observer *observer
 
-	mu        sync.Mutex
-	report    FoldReport
-	unmet     map[string]bool // types of rules that no event has had
-	rounded   string          // a computed number that is not exact
-	roundedIn string          // the first stream by name that has one
+	mu     sync.Mutex
+	report FoldReport
 }
 
 // Fold tries a fold on every stream of its category, each up to its first failure. If there is
@@ -55,10 +48,7 @@ func Fold(ctx context.Context, store Store, source []byte, o Options) (*FoldRepo
 	if err != nil {
 		return nil, err
 	}
-	r := &foldRun{Options: o, store: store, fold: fold, unmet: map[string]bool{}}
-	for _, typ := range fold.Types() {
-		r.unmet[typ] = true
-	}
+	r := &foldRun{Options: o, store: store, fold: fold, observer: foldFollower(fold).observer(&o)}
 	prefix := fold.Category() + "-"
 	if o.Progress != nil {
 		if err := r.eachStream(ctx, store, prefix, func(string) error { r.total++; return nil }); err != nil {
@@ -69,14 +59,21 @@ func Fold(ctx context.Context, store Store, source []byte, o Options) (*FoldRepo
 		return nil, err
 	}
 	r.trimFailures()
-	if r.report.Notes = r.notes(); r.report.Failed > 0 {
+	names, err := NewNames(store, o)
+	if err != nil {
+		return nil, err
+	}
+	if r.report.Notes, err = r.observer.notes(ctx, names); err != nil {
+		return nil, err
+	}
+	if r.report.Failed > 0 {
 		return &r.report, nil
 	}
 	erasure, err := tryFold(ctx, store, fold, o)
 	if err != nil {
 		return nil, err
 	}
-	r.report.Failed = erasure.Failed
+	r.report.Failed, r.report.Notes = erasure.Failed, append(r.report.Notes, erasure.Notes...)
 	for _, f := range erasure.Failures {
 		r.report.Failures = append(r.report.Failures, Failure{f.Event.Stream, f.Event.Revision, f.Event.Position, f.Event.Type, f.Reason()})
 	}
@@ -101,18 +98,15 @@ func (r *foldRun) try(ctx context.Context, stream string) error {
 	var last firn.Event
 	var readErr error
 	var events uint64
-	met := map[string]bool{}
-	watched := jq.WithRounded(r.doubts.Watch(ctx), func(number string) { r.addRounded(stream, number) })
-	_, foldErr := snapshot.Compute(watched, r.fold, nil, func(yield func(firn.Event, error) bool) {
+	watched, probe := r.observer.watch(ctx)
+	state, foldErr := snapshot.Compute(watched, r.fold, nil, func(yield func(firn.Event, error) bool) {
 		for e, err := range r.store.Read(ctx, r.query(firn.Query{Stream: stream})) {
 			if readErr = err; err != nil {
 				return
 			}
 			events++
 			last = e
-			for typ := range e.Types() {
-				met[typ] = true
-			}
+			probe.begin(&last)
 			if e.Fault != nil {
 				err = e.Fault
 			}
@@ -129,16 +123,18 @@ func (r *foldRun) try(ctx context.Context, stream string) error {
 	case errors.Is(foldErr, firn.ErrUnavailable):
 		return foldErr
 	}
-	r.add(&last, events, met, foldErr)
+	if state.Rounded {
+		r.observer.markRounded(stream)
+	}
+	r.add(&last, events, foldErr)
 	return nil
 }
 
-func (r *foldRun) add(last *firn.Event, events uint64, met map[string]bool, foldErr error) {
+func (r *foldRun) add(last *firn.Event, events uint64, foldErr error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.report.Streams++
 	r.report.Events += events
-	maps.DeleteFunc(r.unmet, func(typ string, _ bool) bool { return met[typ] })
 	if r.Progress != nil {
 		r.Progress(r.report.Streams, max(r.total, r.report.Streams))
 	}
@@ -152,44 +148,9 @@ func (r *foldRun) add(last *firn.Event, events uint64, met map[string]bool, fold
 	}
 }
 
-func (r *foldRun) addRounded(stream, number string) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.roundedIn == "" || stream < r.roundedIn {
-		r.rounded, r.roundedIn = number, stream
-	}
-}
-
 // trimFailures keeps the failures that will be listed.
 func (r *foldRun) trimFailures() {
 	all := r.report.Failures
 	slices.SortFunc(all, func(a, b Failure) int { return cmp.Compare(a.Stream, b.Stream) })
 	r.report.Failures = all[:min(len(all), r.Failures)]
-}
-
-func (r *foldRun) notes() (notes []string) {
-	switch {
-	case r.report.Events == 0:
-		notes = append(notes, noEventsNote("fold", r.fold.Category()))
-	case r.report.Failed == 0 && len(r.unmet) > 0: // after a failure there may be events of any type
-		notes = append(notes, unmetNote(slices.Sorted(maps.Keys(r.unmet))))
-	}
-	if r.rounded != "" {
-		note := fmt.Sprintf("the fold computes a number that is not exact: %s has %s", r.roundedIn, r.rounded)
-		if r.fold.Numbers() == firn.DecimalNumbers {
-			note += ". If it is an amount, round it in the rule, as in (.total / 3 | round(2))"
-		}
-		notes = append(notes, note)
-	}
-	return slices.Concat(notes, r.doubts.Notes(), ProgramNotes(firn.FoldDefinition, r.fold.Name(), r.fold.Numbers(), r.fold.Programs()))
-}
-
-// unmetNote names the types that have a rule and no events: they may be misspelt.
-func unmetNote(types []string) string {
-	const most = 5
-	more := ""
-	if len(types) > most {
-		types, more = types[:most], fmt.Sprintf(" and %d more", len(types)-most)
-	}
-	return fmt.Sprintf("the fold has rules for types that no event has: %s%s; are they spelt like those of the events?", strings.Trim(fmt.Sprintf("%q", types), "[]"), more)
 }

@@ -22,6 +22,14 @@ type Follower struct {
 	Columns  []string // of a view
 	Answers  []string // the kinds of queries that not every view answers
 
+	// For its notes.
+	Numbers         firn.Numbers
+	Rules           []Rule   // the very programs that Route and its rows run
+	Notes           []string // that need no events
+	RememberedTypes []string // that have a rule under remember
+	HasRule         func(*firn.Event) bool
+	AcceptsPartial  bool
+
 	// Route finds the rows of an event. It returns what the stream remembers also with an error. nil: each
 	// stream is a row.
 	Route func(ctx context.Context, e *Event, remembered any) (Route, error)
@@ -44,8 +52,9 @@ type Route struct {
 
 // Target is a row of an event.
 type Target struct {
-	Key   string
-	Input any // for its Step
+	Key    string
+	Input  any        // for its Step
+	Shared *SharedKey // nil unless several items have the key
 }
 
 // Row is one state of a follower.
@@ -55,17 +64,27 @@ type Row interface {
 
 	// JSON returns the state of a fold, or the columns of a view; null if the view has no such row.
 	JSON() ([]byte, error)
+
+	// Bytes returns the size of a view's state; 0 for a fold.
+	Bytes() int
+
+	// Rounded reports whether the row has lost digits.
+	Rounded() bool
 }
 
 type foldRow struct{ state snapshot.Row }
 
 func (r foldRow) Step(ctx context.Context, e *Event, _ any) error { return r.state.Step(ctx, &e.Event) }
 func (r foldRow) JSON() ([]byte, error)                           { return r.state.Text(), nil }
+func (foldRow) Bytes() int                                        { return 0 }
+func (r foldRow) Rounded() bool                                   { return snapshot.Rounded(r.state) }
 
 func foldFollower(fold *snapshot.Declared) *Follower {
 	return &Follower{
 		Class: firn.FoldDefinition, Name: fold.Name(), Version: fmt.Sprintf("%s %x", fold.Category(), fold.Version(nil)),
 		Prefixes: []string{fold.Category() + "-"}, Types: fold.Types(),
+		Numbers: fold.Numbers(), Rules: RulesOf(OnRule, fold.Programs()...), HasRule: fold.HasRule,
+		Notes: ProgramNotes(firn.FoldDefinition, fold.Name(), fold.Numbers(), fold.Programs()),
 		Start: func() (Row, error) {
 			state, err := fold.StartRow(nil)
 			return foldRow{state}, err
@@ -79,6 +98,9 @@ type rows struct {
 	byKey      map[string]*row
 	remembered map[string]any // by stream
 	keyless    uint64         // events
+
+	observer  *observer       // may be nil
+	isPartial map[string]bool // by stream: its first events are hidden; nil without an observer
 }
 
 func newRows(f *Follower) rows {
@@ -86,12 +108,14 @@ func newRows(f *Follower) rows {
 }
 
 type row struct {
-	key      string
-	ofKeys   bool // it is the failure of an event's keys
-	state    Row
-	failure  error
-	failedAt firn.Position
-	place    int // among the rows of its last event
+	key       string
+	ofKeys    bool // it is the failure of an event's keys
+	state     Row
+	failure   error
+	failedAt  firn.Position
+	place     int // among the rows of its last event
+	events    uint64
+	isPartial bool
 
 	// Of its last event that an erasure would change.
 	rules    string
@@ -100,7 +124,11 @@ type row struct {
 
 // apply gives an event to its rows. It returns those that are broken afterwards, and those that fail
 // at this event. A failure of the keys counts as a row without one. An error is not the event's fault.
-func (s *rows) apply(ctx context.Context, e *Event, rules string) (broken, failed []*row, _ error) {
+func (s *rows) apply(unwatched context.Context, e *Event, rules string) (broken, failed []*row, _ error) {
+	ctx := s.observer.watchEvent(unwatched, &e.Event)
+	if _, known := s.isPartial[e.Stream]; !known && s.observer != nil {
+		s.isPartial[e.Stream] = e.Revision > 0
+	}
 	targets := []Target{{Key: e.Stream}}
 	if s.Route != nil {
 		route, failure := s.Route(ctx, e, s.remembered[e.Stream])
@@ -114,6 +142,9 @@ func (s *rows) apply(ctx context.Context, e *Event, rules string) (broken, faile
 			w := &row{ofKeys: true, failure: failure, failedAt: e.Position, rules: rules, position: e.Position}
 			broken, failed = []*row{w}, []*row{w}
 		}
+	}
+	if s.observer != nil {
+		s.observer.addSharedKeys(unwatched, s.Follower, e, targets)
 	}
 	for i, t := range targets {
 		w, failsNow := s.applyToRow(ctx, e, t, rules)
@@ -140,6 +171,7 @@ func (s *rows) applyToRow(ctx context.Context, e *Event, t Target, rules string)
 		s.byKey[t.Key] = w
 		w.state, w.failure = s.Start()
 	}
+	w.events, w.isPartial = w.events+1, w.isPartial || s.isPartial[e.Stream]
 	if rules != "" {
 		w.rules, w.position = rules, e.Position
 	}

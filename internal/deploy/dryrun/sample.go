@@ -48,26 +48,34 @@ type sampler struct {
 
 // takeSample samples the streams with each of some prefixes, so that a narrow one is not missed in a wide one.
 func takeSample(ctx context.Context, store Events, prefixes, types []string, o *Options) (*sample, error) {
-	s := &sample{streams: map[string][]firn.Event{}}
+	var all []firn.Event
+	var partial []string
 	for _, prefix := range prefixes {
 		most := min(max(sampleEvents/len(prefixes), prefixEventsMin), prefixEventsMax)
 		p := sampler{Options: o, store: store, prefix: prefix, types: types, most: most, bytes: sampleBytes / len(prefixes)}
 		events, more, err := p.read(ctx, prefixQuery(prefix), p.most, p.bytes)
 		if more && err == nil {
-			s.partial = append(s.partial, prefix)
+			partial = append(partial, prefix)
 			events, err = p.spread(ctx, events, max(sampleLasts/time.Duration(len(prefixes)), time.Second))
 		}
 		if err != nil {
 			return nil, err
 		}
-		s.events = append(s.events, events...)
+		all = append(all, events...)
 	}
+	s := sampleOf(all)
+	s.partial = partial
+	return s, nil
+}
+
+func sampleOf(events []firn.Event) *sample {
+	s := &sample{events: events, streams: map[string][]firn.Event{}}
 	slices.SortFunc(s.events, func(a, b firn.Event) int { return cmp.Compare(a.Position, b.Position) })
 	s.events = slices.CompactFunc(s.events, func(a, b firn.Event) bool { return a.Position == b.Position })
 	for _, e := range s.events {
 		s.streams[e.Stream] = append(s.streams[e.Stream], e)
 	}
-	return s, nil
+	return s
 }
 
 // prefixQuery selects the streams with a prefix, which is "" or has a whole category.

@@ -13,11 +13,14 @@ import (
 // tally counts how the rows of one follower differ.
 type tally struct {
 	before, after *Follower
+	observer      *observer // of after
 	examplesMax   int
 
 	total, changed, added, removed, failed, repaired uint64
-	live                                             uint64 // rows that exist afterwards
-	keyless                                          uint64 // how many more events go into no row
+	partial                                          uint64   // rows afterwards
+	keyless                                          uint64   // how many more events go into no row
+	stats                                            RowStats // afterwards
+	hasRounded                                       bool
 
 	fields   map[changeKind]map[string]bool // the columns or fields that differ in some row
 	filled   map[string]bool                // the columns that have a value in some row
@@ -68,7 +71,10 @@ func (t *tally) add(key string, before, after *row) error {
 		t.total++
 	}
 	if is.exists {
-		t.noteFilled(is.value)
+		t.addLive(after, is.value)
+	}
+	if is.failed {
+		t.stats.Failed++
 	}
 	switch {
 	case is.failed && !was.failed:
@@ -106,8 +112,14 @@ func (t *tally) valueOf(w *row) (outcome, error) {
 	return outcome{exists: value != nil || t.after.Class == firn.FoldDefinition, value: value}, err
 }
 
-func (t *tally) noteFilled(value any) {
-	t.live++
+func (t *tally) addLive(w *row, value any) {
+	if w.state.Rounded() {
+		t.hasRounded = true
+		t.observer.markRounded(w.key)
+	}
+	if t.stats.add(w); w.isPartial && !t.after.AcceptsPartial {
+		t.partial++
+	}
 	columns, _ := value.(map[string]any)
 	for _, name := range t.after.Columns {
 		t.filled[name] = t.filled[name] || columns[name] != nil
@@ -151,7 +163,7 @@ func (t *tally) finding() Finding {
 			f.Examples = append(f.Examples, e.key+": "+e.text)
 		}
 	}
-	parts := []string{"new, with " + Count(t.live, noun), doing(t.failed, "fail")}
+	parts := []string{"new, with " + Count(t.stats.Rows, noun), doing(t.failed, "fail")}
 	if t.before != nil {
 		parts[0] = changing(t.changed, t.total, noun) + t.firstChange()
 		parts = append(parts, t.otherChanges(field)...)
@@ -161,6 +173,20 @@ func (t *tally) finding() Finding {
 	}
 	f.Text = strings.Join(parts, "; ")
 	return f
+}
+
+// viewNotes returns those that a check has from its trial build.
+func (t *tally) viewNotes(events uint64, noValues bool) (notes []string) {
+	for _, w := range (firn.ViewGaps{Partial: t.partial, Rounded: t.hasRounded}).Warnings(t.after.Name) {
+		notes = append(notes, w.Message)
+	}
+	s := t.stats
+	s.Events, s.Failed = events, s.Failed+t.failed
+	s.EmptyColumns = slices.DeleteFunc(slices.Clone(t.after.Columns), func(column string) bool { return t.filled[column] })
+	if noValues {
+		s.LargestKey, s.LongestKey = "", ""
+	}
+	return append(notes, s.Notes()...)
 }
 
 // firstChange continues the number of changed rows with an example, or with where they differ.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"iter"
-	"slices"
 	"sync/atomic"
 
 	"github.com/firndb/firn"
@@ -39,8 +38,9 @@ func Upcaster(ctx context.Context, store Store, source []byte, inForce []firn.De
 	if o.Progress != nil {
 		options.Progress = func(uint64) { o.Progress(reader.done.Load(), uint64(o.Head)) }
 	}
-	var doubts Doubts
-	report, err := upcaster.Check(doubts.Watch(ctx), registry, options, reader.ranges(ctx, rangeMin, o.Workers)...)
+	observer := upcasterObserver(u, &o)
+	options.ContextFor = observer.watchEvent
+	report, err := upcaster.Check(ctx, registry, options, reader.ranges(ctx, rangeMin, o.Workers)...)
 	if err != nil {
 		return nil, err
 	}
@@ -52,13 +52,14 @@ func Upcaster(ctx context.Context, store Store, source []byte, inForce []firn.De
 	if err != nil {
 		return nil, err
 	}
-	switch {
-	case report.Events == 0:
-		notes = append(notes, noEventsNote("upcaster", u.Category))
-	case report.Changed == 0 && report.Failed == 0 && len(u.Types()) > 0:
-		notes = append(notes, unchangedNote(report.Events))
+	observed, err := observer.notes(ctx, o.namesWith(store, registry))
+	if err != nil {
+		return nil, err
 	}
-	notes = slices.Concat(notes, doubts.Notes(), ProgramNotes(firn.UpcasterDefinition, u.Name, u.Numbers, u.Programs()))
+	if report.Changed+report.Failed == 0 {
+		notes = append(notes, unchangedNotes(u, report.Events)...)
+	}
+	notes = append(notes, observed...)
 	return &UpcasterReport{Report: report, Erasure: erasure, Groups: affectedGroups(groups, u), Notes: append(notes, erasure.Notes...)}, nil
 }
 
@@ -81,12 +82,12 @@ func withUpcaster(inForce []firn.Definition, u *upcaster.Definition) (all []*upc
 	return all, category, notes
 }
 
-func unchangedNote(events uint64) string {
-	noun := "events"
-	if events == 1 {
-		noun = "event"
+// unchangedNotes is for an upcaster that has changed no event.
+func unchangedNotes(u *upcaster.Definition, events uint64) []string {
+	if events == 0 || len(u.Types()) == 0 {
+		return nil
 	}
-	return fmt.Sprintf("the upcaster changes none of %d %s; are its types and versions those of the events?", events, noun)
+	return []string{fmt.Sprintf("the upcaster changes none of %s; are its types and versions those of the events?", Count(events, "event"))}
 }
 
 // rangeReader reads the history in ranges of positions, so that several can be read at once.

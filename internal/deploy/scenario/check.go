@@ -32,7 +32,27 @@ func (s *step) check(ctx context.Context, db *server.Embedded) *Failure {
 	if got = spelledLike(got, s.want); dryrun.Equal(got, s.want) {
 		return nil
 	}
-	return &Failure{File: s.place, Message: what + ": - is expected, + is what came", Diff: deploy.Diff(indented(s.want), indented(got))}
+	return &Failure{File: s.place, Message: what + ": - is expected, + is what came", Diff: shortened(deploy.Diff(indented(s.want), indented(got)))}
+}
+
+// shortened returns the beginning of a long difference.
+func shortened(diff string) string {
+	const linesMax, lineBytesMax = 200, 1000
+	var short strings.Builder
+	lines := 0
+	for line := range strings.Lines(diff) {
+		if lines++; lines > linesMax {
+			continue
+		}
+		if len(line) > lineBytesMax {
+			line = strings.ToValidUTF8(line[:lineBytesMax], "") + "…\n"
+		}
+		short.WriteString(line)
+	}
+	if lines > linesMax {
+		fmt.Fprintf(&short, "… and %s\n", dryrun.Count(uint64(lines-linesMax), "more line"))
+	}
+	return short.String()
 }
 
 // ask returns the store's answer as decoded JSON, and what it is.

@@ -11,6 +11,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/upcaster"
@@ -22,6 +24,8 @@ type Result struct {
 	File     string    `json:"file"`
 	OK       bool      `json:"ok"`
 	Failures []Failure `json:"failures"`
+
+	events []dryrun.Example // as they were stored
 }
 
 // Failure is an expectation that does not hold, or an event that cannot be stored.
@@ -29,6 +33,15 @@ type Failure struct {
 	File    string `json:"file"`
 	Message string `json:"message"`
 	Diff    string `json:"diff,omitzero"` // - is expected, + is what came
+}
+
+// Notes returns what looks like a mistake in the files, given the events of the tests that were run.
+func Notes(ctx context.Context, set *deploy.Set, results []Result) ([]string, error) {
+	histories := make([][]dryrun.Example, len(results))
+	for i := range results {
+		histories[i] = results[i].events
+	}
+	return set.ExampleNotes(ctx, histories)
 }
 
 // Run runs some tests at once, and yields their results in order. An error is no test's fault.
@@ -80,16 +93,25 @@ func (t *Test) run(ctx context.Context) (r Result, err error) {
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
 	r = Result{Test: t.Name, File: t.place}
-	r.Failures, err = t.runOn(ctx, db)
+	r.Failures, err = t.runOn(ctx, db, &r.events)
 	r.OK = len(r.Failures) == 0
 	return r, errors.Join(err, ctx.Err())
 }
 
-func (t *Test) runOn(ctx context.Context, db *server.Embedded) ([]Failure, error) {
+func (t *Test) runOn(ctx context.Context, db *server.Embedded, stored *[]dryrun.Example) ([]Failure, error) {
+	places := map[firn.Position]string{}
 	for _, g := range t.given {
-		if _, err := db.AppendAt(ctx, g.time, g.write); err != nil {
+		appended, err := db.AppendAt(ctx, g.time, g.write)
+		if err != nil {
 			return []Failure{{File: g.place, Message: "the event cannot be stored: " + err.Error()}}, nil
 		}
+		places[appended.Position] = g.place
+	}
+	for e, err := range db.Read(ctx, firn.Query{All: true, Raw: true}) {
+		if err != nil {
+			return nil, err
+		}
+		*stored = append(*stored, dryrun.Example{Event: e, Place: places[e.Position]})
 	}
 	if err := t.define(ctx, db); err != nil {
 		return nil, fmt.Errorf("the definitions cannot be made: %w", err)

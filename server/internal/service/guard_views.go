@@ -208,6 +208,12 @@ func (c viewCalls) check(ctx context.Context, text []byte) (none firn.ViewCheck,
 	found, err := v.Check(ctx, d, shapes)
 	if err == nil {
 		found.Warnings = append(found.Warnings, notes...)
+		mayRead := func(prefix string) bool {
+			return who.who == nil || who.who.RequireAll(firn.RightRead, "", prefix) == nil
+		}
+		err = c.s.addViewNotes(ctx, text, mayRead, &found)
+	}
+	if err == nil {
 		err = c.s.checkErased(ctx, text, &found)
 	}
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/firndb/firn"
@@ -15,19 +16,42 @@ const (
 	checkFailuresMax = 10
 )
 
+// checkOptions returns those of a dry run on this node.
+func (s *Service) checkOptions(ctx context.Context) (dryrun.Options, error) {
+	local := firn.Consistency{Local: true}
+	head, _, err := s.Head(ctx, local)
+	o := dryrun.Options{Head: head, OneNode: true, Workers: 1, Failures: checkFailuresMax, ParseView: ParseView}
+	o.Definitions = func(class firn.DefinitionClass) ([]firn.Definition, error) {
+		return s.Definitions(ctx, class, firn.Point{}, local)
+	}
+	return o, err
+}
+
+// addViewNotes adds to the check of a view the notes that a plan has too. It reads all events if the
+// trial build could, and otherwise a sample.
+func (s *Service) addViewNotes(ctx context.Context, source []byte, mayRead func(prefix string) bool, found *firn.ViewCheck) error {
+	o, err := s.checkOptions(ctx)
+	if err != nil {
+		return err
+	}
+	o.MayRead = mayRead
+	notes, err := dryrun.ViewNotes(ctx, s, source, found.Complete, o)
+	for _, note := range notes {
+		if !slices.Contains(found.Warnings, note) {
+			found.Warnings = append(found.Warnings, note)
+		}
+	}
+	return err
+}
+
 // checkErased adds to the check of a view what would fail only after an erasure.
 func (s *Service) checkErased(caller context.Context, source []byte, found *firn.ViewCheck) error {
-	local := firn.Consistency{Local: true}
-	head, _, err := s.Head(caller, local)
-	if err != nil || head == 0 {
+	o, err := s.checkOptions(caller)
+	if err != nil || o.Head == 0 {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(caller, erasedCheckLasts)
 	defer cancel()
-	o := dryrun.Options{Head: head, OneNode: true, Workers: 1, Failures: checkFailuresMax, ParseView: ParseView}
-	o.Definitions = func(class firn.DefinitionClass) ([]firn.Definition, error) {
-		return s.Definitions(caller, class, firn.Point{}, local)
-	}
 	report, err := dryrun.ErasedView(ctx, s, source, o)
 	if err != nil && caller.Err() == nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		report.Notes, err = append(report.Notes, fmt.Sprintf("the view was tried on erased events for %s only; firn upcaster check tries all of them, once the view is created", erasedCheckLasts)), nil

@@ -2420,7 +2420,7 @@ components:
         events: {type: integer}
         failed: {type: integer, description: The number of streams on which the fold fails}
         failures: {type: array, items: {$ref: "#/components/schemas/CheckFailure"}, description: The first 100}
-        notes: {type: array, items: {type: string}, description: "Likely mistakes: rounded decimals, rules for types that no event has, or no events at all"}
+        notes: {type: array, items: {type: string}, description: "Likely mistakes, such as missing fields, misspelt types, inexact results, or no events at all"}
     UpcasterCheck:
       type: object
       required: [events, changed, failed, types, failures, samples]
@@ -2433,7 +2433,7 @@ components:
         failures: {type: array, items: {$ref: "#/components/schemas/CheckFailure"}, description: The first 100}
         samples: {type: array, items: {$ref: "#/components/schemas/Sample"}, description: "One event for each type and version that changes, up to 1 MiB in total"}
         groups: {type: array, items: {type: string}, description: The consumer groups that receive events that the upcaster applies to}
-        notes: {type: array, items: {type: string}, description: "Likely mistakes: no event changes, or an active upcaster could not be read and was skipped"}
+        notes: {type: array, items: {type: string}, description: "Likely mistakes, such as missing fields, misspelt types, no changed event, or an active upcaster that could not be read"}
         affected: {$ref: "#/components/schemas/Affected"}
     TypeCount:
       type: object

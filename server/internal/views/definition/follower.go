@@ -24,6 +24,10 @@ func ParseFollower(source []byte, folds map[string]*snapshot.Declared) (*dryrun.
 	f := &dryrun.Follower{
 		Class: firn.ViewDefinition, Name: d.Name, Version: p.ID, UsesTags: p.UsesTags,
 		Prefixes: d.Follows, Types: p.fold.Types(), Start: p.startTrial,
+		Numbers: p.fold.Numbers(), Rules: p.observedRules(), Notes: p.notes(), HasRule: p.fold.HasRule, AcceptsPartial: d.AcceptsPartial,
+	}
+	if d.memory != nil {
+		f.RememberedTypes = d.memory.Types()
 	}
 	for _, c := range d.Columns {
 		f.Columns = append(f.Columns, c.Name)
@@ -80,7 +84,7 @@ func (p *Plan) routeInTrial(ctx context.Context, event *dryrun.Event, remembered
 		to.Remembers = trialStream{e.Memory, stream.list}
 	}
 	for i, t := range r.Targets {
-		to.Targets = append(to.Targets, dryrun.Target{Key: t.Key, Input: &r.Targets[i]})
+		to.Targets = append(to.Targets, dryrun.Target{Key: t.Key, Input: &r.Targets[i], Shared: p.sharedKey(&r.Targets[i])})
 	}
 	to.Keyless = r.Keyless
 	return to, cmp.Or(err, r.Failure)
@@ -89,8 +93,9 @@ func (p *Plan) routeInTrial(ctx context.Context, event *dryrun.Event, remembered
 // trialRow is [dryrun.Row].
 type trialRow struct {
 	*Plan
-	state  snapshot.Row
-	stored []any // the columns; nil: the view has no such row
+	state   snapshot.Row
+	stored  []any // the columns; nil: the view has no such row
+	rounded bool
 }
 
 func (p *Plan) startTrial() (dryrun.Row, error) {
@@ -107,8 +112,13 @@ func (r *trialRow) Step(ctx context.Context, e *dryrun.Event, input any) (err er
 		return err
 	}
 	r.stored, err = r.ValuesAfter(ctx, r.state, t, r.stored)
+	r.rounded = r.rounded || t.RowRounded
 	return err
 }
+
+func (r *trialRow) Rounded() bool { return r.rounded }
+
+func (r *trialRow) Bytes() int { return len(r.state.Text()) }
 
 func (r *trialRow) JSON() ([]byte, error) {
 	if r.stored == nil {

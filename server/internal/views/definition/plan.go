@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -87,22 +86,6 @@ func NewPlan(d *Definition, shapes Shapes, rebuild string) (p *Plan, err error) 
 	}
 	p.ID = hex.EncodeToString(h.Sum(nil)[:12])
 	return p, nil
-}
-
-// Notes says what in the view's rules may give wrong results.
-func (d *Definition) Notes(shapes Shapes) (notes []string, _ error) {
-	p, err := NewPlan(d, shapes, "")
-	if err != nil {
-		return nil, err
-	}
-	for _, program := range p.routingPrograms() {
-		notes = append(notes, program.Notes()...)
-	}
-	class := firn.ViewDefinition
-	if d.Fold != "" {
-		class = firn.FoldDefinition
-	}
-	return append(notes, dryrun.ProgramNotes(class, p.fold.Name(), p.fold.Numbers(), p.fold.Programs())...), nil
 }
 
 // CheckBeside returns an error if a definition does not fit the folds and upcasters in force.

@@ -13,13 +13,7 @@ import (
 	"github.com/firndb/firn/server/internal/views/schema"
 )
 
-const (
-	checkLasts = 5 * time.Second
-
-	// What a check warns of.
-	largeStateBytes = 64 << 10
-	longRowEvents   = 100_000
-)
+const checkLasts = 5 * time.Second
 
 // Try builds a view in a temporary file for a few seconds, on the caller's goroutine.
 func (w *Writer) Try(ctx context.Context, p *definition.Plan) (firn.ViewCheck, error) {
@@ -88,33 +82,25 @@ func (w *Writer) tryBuild(ctx context.Context, b *build) (found firn.ViewCheck, 
 }
 
 func (b *build) warnings(found *firn.ViewCheck) (all []string, err error) {
-	warn := func(format string, args ...any) { all = append(all, fmt.Sprintf(format, args...)) }
 	for _, w := range b.Gaps(b.Progress).Warnings(b.Name) {
 		if w.Kind != firn.WarnFailedRows { // these are listed
 			all = append(all, w.Message)
 		}
 	}
-	switch {
-	case found.Events == 0 && found.Complete:
-		warn("no stream of %q has events, so the rules were not tried", b.Follows)
-	case found.Rows == 0 && found.Failed == 0 && found.Events > 0:
-		warn("no event has left a row: each key or state is null")
-	case found.LargestBytes > largeStateBytes:
-		warn("the row %.64q has %d bytes, and is written again for each event; keep long lists as rows of a view with a key", found.LargestKey, found.LargestBytes)
-	}
+	stats := dryrun.RowStats{Events: found.Events, Rows: found.Rows, Failed: found.Failed, LargestKey: found.LargestKey, LargestBytes: found.LargestBytes}
 	err = b.db.Each(b.Statement("SELECT key, count(*) FROM (SELECT key FROM #sources UNION ALL SELECT key FROM #source_log) GROUP BY key HAVING count(*) >= ? ORDER BY 2 DESC LIMIT 1"), func(stmt *sqlite3.Stmt) {
-		warn("the row %.64q folds %d events, and hiding one of them folds all again; compute large totals with GROUP BY", stmt.ColumnText(0), stmt.ColumnInt64(1))
-	}, longRowEvents)
-	if err != nil || found.Rows == 0 {
-		return all, err
+		stats.LongestKey, stats.LongestEvents = stmt.ColumnText(0), uint64(stmt.ColumnInt64(1))
+	}, dryrun.LongRowEvents)
+	if err != nil {
+		return nil, err
 	}
 	counts := b.EachColumn(func(stored string, _ definition.Column) string { return "count(" + stored + ")" })
 	err = b.db.Each(b.Statement("SELECT "+counts+" FROM #rows"), func(stmt *sqlite3.Stmt) {
 		for i, c := range b.Columns {
 			if stmt.ColumnInt64(i) == 0 {
-				warn("the column %s is NULL in every row; no state has a field of exactly that name", c.Name)
+				stats.EmptyColumns = append(stats.EmptyColumns, c.Name)
 			}
 		}
 	})
-	return all, err
+	return append(all, stats.Notes()...), err
 }

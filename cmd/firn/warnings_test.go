@@ -1,0 +1,194 @@
+//go:build integration
+
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/firndb/firn/internal/deploy"
+)
+
+var shopEvents = []string{
+	`{"stream":"order-1","type":"Placed","data":{"amount":5,"note":"x","lines":[{"article":"A","qty":1},{"article":"A","qty":4},{"qty":2}]}}`,
+	`{"stream":"order-1","type":"Paid","data":{"amount":5,"text":"10"}}`,
+	`{"stream":"order-2","type":"Placed","data":{"amount":7,"lines":[{"article":"B","qty":1},{"article":"B","qty":1}]}}`,
+	`{"stream":"order-2","type":"Paid","data":{"cents":700,"text":"25"}}`,
+	`{"stream":"invoice-1","type":"Refunded","data":{}}`,
+}
+
+func startShop(t *testing.T) *overTCP {
+	o := startNodes(t, 1)
+	if r := o.run(strings.Join(shopEvents, "\n"), "append", "--stdin"); r.status != exitDone {
+		t.Fatal(r.err)
+	}
+	return o
+}
+
+func plannedNotes(t *testing.T, o *overTCP, args ...string) []string {
+	t.Helper()
+	var plan deploy.Report
+	r := o.run("", append([]string{"apply", "--dry-run", "--yes"}, args...)...)
+	if err := json.Unmarshal([]byte(r.out), &plan); err != nil || r.status != exitDone {
+		t.Fatalf("exit %d: %s%s", r.status, r.out, r.err)
+	}
+	return plan.Notes
+}
+
+// TestMistakesAreNamedAlike gives each definition to its check, to the plan and to firn test.
+func TestMistakesAreNamedAlike(t *testing.T) {
+	t.Parallel()
+	o := startShop(t)
+	example := regexp.MustCompile(`first in [^;, ]*[^;,. ]( @\d+)?`)
+	fold := func(rule string) string { return "{fold: f, category: order, on: {" + rule + "}}" }
+	lines := func(key, rest string) string {
+		return `{view: v, category: order, each: "$event.data.lines[]?", key: '` + key + `', columns: {qty: integer}, ` + rest + `}`
+	}
+	const byArticle, byIndex = `"\($event.stream)/\($item.article // "")"`, `"\($event.stream)/\($index)"`
+	for _, test := range []struct{ text, want string }{
+		{fold(`Placed: .n += $event.data.amout`), "the rule for Placed computes with $event.data.amout, which is missing or null in 2 of 2 events, first in …; did you mean $event.data.amount? "},
+		{fold(`Placed: .n = ($event.amount < 50)`), "did you mean $event.data.amount?"},
+		{fold(`Paid: .n += $event.data.amount`), "in 1 of 2 events, first in …, which has cents, text. "},
+		{fold(`Placed: '.n = ($event.data.lines | map(.qyt) | add)'`), "did you mean $event.data.lines[].qty?"},
+		{fold(`Placed: '.n = ($event.data.stat == "x")'`), "$event.data.stat, which is missing or null in 2 of 2"},
+		{fold(`Placed: '.n = ($event.data.note == "x") | .note = $event.data.note'`), ""},
+		{fold(`Paid: .n += ($event.data.amount // 0)`), ""},
+		{fold(`Paid: 'if $event.data | has("amount") then .n += $event.data.amount end'`), ""},
+		{fold(`Payed: merge`), `no event has the type "Payed"; did you mean "Paid"?`},
+		{fold(`"Paid, Placed": merge`), `not as the list ["Paid" "Placed"]`},
+		{fold(`Paid: .s = "10" + $event.data.text`), `"10" + "10" joins text`},
+		{fold(`Placed: .n = $event.data.amount / 3`), "not exact"},
+		{"{view: v, category: order, on: {Placed: .n = $event.data.amount / 3}, columns: {n: real}}", "not exact"},
+		{fold(`Placed: .n = ($event.data.amount | sin | round)`), "the last digit of sin"},
+		{"{fold: f, category: Order, on: {Paid: merge}}", `no stream has the category "Order"; did you mean "order"?`},
+		{"view: v\ncategory: order, invoice\ncolumns: {amount: integer}", `not as the list ["order" "invoice"]`},
+		{"{view: v, category: order, prefix: order-*, columns: {amount: integer}}", "* is no wildcard"},
+		{"{view: v, category: order, on: {Paid: .n += $event.data.amout}, columns: {n: integer}}", "did you mean $event.data.amount?"},
+		{lines(byArticle, "on: {Placed: merge}"), "in 2 events of the type Placed, items have the same key and overwrite each other (qty), first in … with the key \"order-1/A\"; for a row for each item, put $index"},
+		{lines(byArticle, "on: {Placed: .qty = $item.qty}"), "in 2 events of the type Placed, items have the same key"},
+		{lines(byArticle, "on: {Placed: .qty += $item.qty}"), ""},
+		{lines(byArticle, "on: {Placed: '.qty = ([.qty, $item.qty] | max)'}"), ""},
+		{lines(byIndex, "on: {Placed: merge}"), ""},
+		{lines(byIndex, "on: {Placed: .qty += $item.qyt + 0}"), "did you mean $item.qty?"},
+		{lines(`"\($index)/\($item.article)"`, "on: {Placed: merge}"), "the key uses $item.article, which is missing or null in 1 of 2 events"},
+		{"{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, jq: .gross = .amout + 1}]}", "the step for Placed computes with .amout, which is missing or null in 2 of 2 events, first in …; did you mean .amount?"},
+		{"{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, rename: {/amout: /net}}]}", "rename in the step for Placed names /amout, which is missing in 2 of 2 events, first in …; did you mean /amount?"},
+		{"{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, rename: {/amout: /amount}, drop: [/note]}, {type: Payed, from: 1, to: 1, renameType: Paid}]}", ""},
+		{"{upcaster: u, category: order, steps: [{type: placed, from: 1, to: 2, drop: [/note]}]}", `did you mean "Placed"?`},
+		{"{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, rename: {/amount: /net}, jq: .gross = .net + 1}]}", ""},
+	} {
+		kind, _, _ := strings.Cut(strings.TrimPrefix(test.text, "{"), ":")
+		subject, path := kind+" "+kind[:1]+": ", file(t, test.text)
+		dir := definitions(t, test.text, "{test: t, given: ["+strings.Join(shopEvents, ",")+"], expect: [{sql: SELECT 1 AS n, equals: [{n: 1}]}]}")
+		planned := plannedNotes(t, o, dir)
+		for _, args := range [][]string{{kind, "check", path}, {"apply", dir, "--dry-run", "-o", "text"}, {"test", dir}} {
+			r := o.run("", append(args, "--fail-on-warning")...)
+			if got := example.ReplaceAllString(r.out+r.err, "first in …"); !strings.Contains(got, test.want) || (r.status == exitDone) != (test.want == "") {
+				t.Errorf("%s\nfirn %s: exit %d: %s\nwant %q", test.text, args[0], r.status, got, test.want)
+			}
+		}
+		checked := o.run("", kind, "check", path)
+		if checked.status != exitDone {
+			t.Errorf("%s\nexit %d without the flag: %s", test.text, checked.status, checked.err)
+		}
+		for line := range strings.Lines(checked.err) {
+			if note := strings.TrimPrefix(strings.TrimPrefix(strings.TrimSpace(line), "firn: "), "warning: "); !slices.Contains(planned, subject+note) && !slices.Contains(planned, note) {
+				t.Errorf("%s\nthe plan lacks %q, and has %q", test.text, note, planned)
+			}
+		}
+	}
+}
+
+func TestFiltersThatMatchNothingAreNamed(t *testing.T) {
+	t.Parallel()
+	o := startShop(t)
+	for text, want := range map[string]string{
+		"{group: g, from: end, all: true, types: [Paid Refunded]}":          `not as the list ["Paid" "Refunded"]`,
+		`{group: g, from: end, category: order, types: ["Pla*"]}`:           `* is no wildcard here, so it does not match "Placed"`,
+		"{group: g, from: end, category: order, type_prefixes: [pla]}":      `did you mean "Pla"?`,
+		"{group: g, from: end, stream: order-*}":                            "write category: order",
+		"{group: g, from: end, stream: order}":                              "write category: order",
+		"{group: g, from: end, stream: Order-1}":                            `did you mean "order-1"?`,
+		"{group: g, from: end, all: true, stream_prefixes: [orders-]}":      `did you mean "order-"?`,
+		"{group: g, from: end, query: {items: [{types: [Refundd]}]}}":       `did you mean "Refunded"?`,
+		"{group: g, from: end, stream: order-3}":                            "",
+		"{group: g, from: end, category: order, types: [Paid, Unpaid, Go]}": "",
+		"{group: g, from: end, category: parcel, types: [Sent]}":            "",
+		"{limit: invoices, max_count: 5}":                                   `did you mean "invoice"?`,
+		"{limit: session, max_age: 6m}":                                     "max_age: 6m is 6 minutes",
+		"{limit: session, max_age: 360s}":                                   "",
+		`{role: r, allow: [read], deny: ["read:Invoice-"]}`:                 `did you mean "invoice-"?`,
+		"{type: Payd, category: order, schema: {type: object}}":             `did you mean "Paid"?`,
+	} {
+		dir := definitions(t, text, "{test: t, given: ["+strings.Join(shopEvents, ",")+"], expect: [{sql: SELECT 1 AS n, equals: [{n: 1}]}]}")
+		for _, got := range []string{strings.Join(plannedNotes(t, o, dir), "\n"), o.run("", "test", dir).err} {
+			if !strings.Contains(got, want) || want == "" && got != "" {
+				t.Errorf("%s\nhas the notes %s\nwant %q", text, got, want)
+			}
+		}
+	}
+	o.want(exitDone, `did you mean "Paid"?`, "group", "create", "g", "--category", "order", "--types", "Payed")
+}
+
+func TestNotesFollowUpcasters(t *testing.T) {
+	t.Parallel()
+	o := startShop(t)
+	const fold = "{fold: f, category: order, on: {Placed: .n += $event.data.amount}}"
+	const upcaster = "{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, renameType: Ordered, rename: {/amount: /amounts}}]}"
+	o.want(exitDone, "", "apply", definitions(t, fold), "--fail-on-warning")
+
+	dir := definitions(t, fold, upcaster, "{group: g, from: end, category: order, types: [Ordered]}")
+	notes := plannedNotes(t, o, dir)
+	if len(notes) != 2 || !strings.Contains(notes[0], "first in order-1/0 @1; did you mean $event.data.amounts?") {
+		t.Errorf("after a rename: %q", notes)
+	}
+	if notes := plannedNotes(t, o, dir, "--examples", "0"); len(notes) != 2 || strings.Contains(notes[0], "order-1") {
+		t.Errorf("without examples: %q", notes)
+	}
+	o.want(exitOther, "nothing was changed", "apply", dir, "--yes", "--fail-on-warning")
+	o.want(exitDone, `"applied":true`, "apply", dir, "--yes")
+
+	reverted := definitions(t, fold)
+	o.want(exitDone, "apply {upcaster: u, absent: true}", "apply", reverted, "--dry-run", "--exit-code", "-o", "text")
+	o.want(exitOther, "1 likely mistake", "apply", reverted, "--dry-run", "--exit-code", "--fail-on-warning")
+}
+
+func TestADryRunRefusesTooManyDefinitions(t *testing.T) {
+	t.Parallel()
+	o := startNodes(t, 1)
+	many := func(n int, format string) string {
+		documents := make([]string, n)
+		for i := range documents {
+			documents[i] = fmt.Sprintf(format, i)
+		}
+		return definitions(t, documents...)
+	}
+	o.want(exitUsage, "there would be 1100 groups; at most 1024", "apply", many(1100, "{group: g%d, all: true}"), "--dry-run")
+	o.want(exitUsage, "there would be 101 views, and at most 100", "apply", many(101, "{view: v%d, category: a, columns: {n: integer}}"), "--dry-run")
+}
+
+func TestAFailedTestPrintsLittle(t *testing.T) {
+	t.Parallel()
+	dir := definitions(t, `{fold: f, category: a, on: {T: '{list: [range(5000)], a: ("x" * 50000)}'}}`,
+		"{test: t, given: [{stream: a-1, type: T}], expect: [{state: a-1, equals: {}}]}")
+	r := newCLI(t).run("", "test", dir, "-o", "text")
+	if r.status != exitOther || len(r.out) > 10_000 || !strings.Contains(r.out, "more lines") {
+		t.Errorf("exit %d, %d bytes: %.300s%s", r.status, len(r.out), r.out, r.err)
+	}
+}
+
+func TestAHugeFileOfSettingsIsNotRead(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "firn.yaml")
+	putFile(t, path, "cache: 1GiB\n")
+	if err := os.Truncate(path, 200<<20); err != nil {
+		t.Fatal(err)
+	}
+	newCLI(t).fails(exitUsage, "has more than 262144 bytes", "serve", "--config", path, "--check")
+}

@@ -1,0 +1,119 @@
+package dryrun
+
+import (
+	"bytes"
+	"context"
+	"slices"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/upcaster"
+)
+
+// observed is a definition on which a comparison has notes.
+type observed struct {
+	*observer
+	subject string
+	more    []string // notes that the observer cannot have
+}
+
+// observe returns the observer of a subject, and makes it at the first call.
+func (c *comparison) observe(subject string, create func() *observer) *observed {
+	if i := slices.IndexFunc(c.observed, func(w *observed) bool { return w.subject == subject }); i >= 0 {
+		return c.observed[i]
+	}
+	w := &observed{observer: create(), subject: subject}
+	c.observed = append(c.observed, w)
+	return w
+}
+
+func (c *comparison) observeFollower(f *Follower) *observed {
+	return c.observe(f.String(), func() *observer { return f.observer(&c.Options) })
+}
+
+// observeUpcasters shows each new or changed upcaster the events of its category.
+func (c *comparison) observeUpcasters(ctx context.Context) error {
+	for _, u := range c.after.upcasters {
+		prefix := prefixOf(u.Category)
+		if !c.changes(firn.UpcasterDefinition, u.Name) || !c.mayRead(prefix) {
+			continue
+		}
+		w := c.observe("upcaster "+u.Name, func() *observer { return upcasterObserver(u, &c.Options) })
+		affected := false
+		err := c.eachEvent(ctx, w.subject, prefixQuery(prefix), func(stored *firn.Event) error {
+			e, err := c.after.shown(w.watchEvent(ctx, stored), *stored)
+			isSame := e.Type == stored.Type && e.Schema == stored.Schema && len(e.Tags) == len(stored.Tags) && bytes.Equal(e.Data, stored.Data)
+			affected = affected || !isSame || e.Fault != nil
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		if !affected && !c.examplesOnly && !c.sample.lacks([]string{prefix}) {
+			w.more = unchangedNotes(u, w.events)
+		}
+	}
+	return nil
+}
+
+func upcasterObserver(u *upcaster.Definition, o *Options) *observer {
+	filter := Filter{Categories: []string{u.Category}, Types: u.Types()}
+	for i := range u.Personal {
+		filter.Types = append(filter.Types, u.Personal[i].Type)
+	}
+	fixed := ProgramNotes(firn.UpcasterDefinition, u.Name, u.Numbers, u.Programs())
+	w := newObserver(o, firn.UpcasterDefinition, u.Numbers, RulesOf(StepRule, u.Programs()...), fixed, filter)
+	for _, typ := range u.RenamesTo() {
+		w.filter.met[typ] = true
+	}
+	w.watchPaths(u.StepPaths())
+	return w
+}
+
+// gatherWarnings collects the notes on all that was observed, and on the schemas. store has all events.
+func (c *comparison) gatherWarnings(ctx context.Context, store Events) error {
+	names := c.namesWith(store, c.after.registry)
+	for _, w := range c.observed {
+		notes, err := w.notes(ctx, names)
+		if err != nil {
+			return err
+		}
+		c.Warnings = append(c.Warnings, About(w.subject, slices.Concat(w.more, notes))...)
+	}
+	for _, s := range c.Schemas {
+		notes, err := names.Unmatched(ctx, s.Filter())
+		if err != nil {
+			return err
+		}
+		c.Warnings = append(c.Warnings, About("schema "+s.Name, notes)...)
+	}
+	return nil
+}
+
+// ViewNotes returns the notes on a view, except those of its [RowStats]. It reads a sample unless all is true.
+func ViewNotes(ctx context.Context, store Events, source []byte, all bool, o Options) ([]string, error) {
+	upcasters, err := o.readUpcasters()
+	if err != nil {
+		return nil, err
+	}
+	c := &comparison{Options: o, Change: &Change{All: all}, events: store}
+	if c.after.shapes, err = newShapes(upcasters); err != nil {
+		return nil, err
+	}
+	if c.after.readers, err = o.readReaders(firn.FoldDefinition); err != nil {
+		return nil, err
+	}
+	view, err := o.ParseView(source, c.after.folds)
+	if err != nil {
+		return nil, err
+	}
+	if !all {
+		if c.sample, err = takeSample(ctx, store, view.Prefixes, view.Types, &c.Options); err != nil {
+			return nil, err
+		}
+		c.events = c.sample
+	}
+	if _, err := c.replayRows(ctx, nil, view, view.Prefixes); err != nil {
+		return nil, err
+	}
+	return c.observeFollower(view).notes(ctx, c.namesWith(store, c.after.registry))
+}

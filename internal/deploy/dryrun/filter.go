@@ -1,0 +1,243 @@
+package dryrun
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn"
+)
+
+// Filter is the names by which a definition selects events. Each of them should match something.
+type Filter struct {
+	Stream       string
+	Categories   []string
+	Prefixes     []string // of streams
+	Types        []string
+	TypePrefixes []string
+
+	met map[string]bool // types that need no search
+}
+
+// GroupFilter returns that of a consumer group.
+func GroupFilter(g *firn.Group) Filter {
+	f := Filter{Stream: g.Stream, Categories: []string{g.Category}, Prefixes: g.StreamPrefixes, Types: slices.Clone(g.Types), TypePrefixes: g.TypePrefixes}
+	for _, item := range g.Match {
+		f.Types = append(f.Types, item.Types...)
+	}
+	return f
+}
+
+// categories returns those in which the filter's types are; only "" for all.
+func (f *Filter) categories() []string {
+	all := slices.DeleteFunc(append(slices.Clone(f.Categories), firn.Category(f.Stream)), func(category string) bool { return category == "" })
+	if len(all) == 0 {
+		return []string{""}
+	}
+	return all
+}
+
+// unmatched is what a filter names in vain.
+type unmatched struct {
+	notes []string // on the names that look like mistakes
+	types []string // that no event has
+}
+
+// Unmatched returns a note for each name of a filter that matches nothing, while a similar one does, or
+// that looks like a list or a pattern. Any other may be that of events which are yet to come.
+func (n *Names) Unmatched(ctx context.Context, f Filter) ([]string, error) {
+	u, err := n.unmatched(ctx, &f)
+	return u.notes, err
+}
+
+func (n *Names) unmatched(ctx context.Context, f *Filter) (u unmatched, _ error) {
+	err := n.limited(ctx, func(ctx context.Context) error {
+		if err := n.checkStreams(ctx, f, &u); err != nil {
+			return err
+		}
+		return n.checkTypes(ctx, f, &u)
+	})
+	if errors.Is(err, firn.ErrForbidden) { // nothing can be said of what the caller may not read
+		return u, nil
+	}
+	if errors.Is(err, errNamesLate) {
+		u.notes, err = append(u.notes, fmt.Sprintf("its streams and types were not all looked up, because the %s for that are used up", namesLast)), nil
+	}
+	return u, err
+}
+
+func (u *unmatched) note(nothing, name, hint string) {
+	if hint != "" {
+		u.notes = append(u.notes, fmt.Sprintf("%s %q; %s", nothing, name, hint))
+	}
+}
+
+// lacksStreams reports false if the caller cannot know.
+func (n *Names) lacksStreams(ctx context.Context, prefix string) (bool, error) {
+	if prefix == "" || firn.IsSystem(prefix) || !n.mayRead(prefix) {
+		return false, nil
+	}
+	exists, err := n.hasStreams(ctx, prefix)
+	return !exists && err == nil, err
+}
+
+func (n *Names) checkStreams(ctx context.Context, f *Filter, u *unmatched) error {
+	for _, category := range f.Categories {
+		lacks, err := n.lacksStreams(ctx, prefixOf(category))
+		if lacks {
+			var categories []string
+			categories, err = n.categoriesLike(ctx, category)
+			u.note("no stream has the category", category, hintAt(category, categories))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	for _, prefix := range f.Prefixes {
+		lacks, err := n.lacksStreams(ctx, prefix)
+		if lacks {
+			var hint string
+			hint, err = n.hintAtStreams(ctx, prefix)
+			u.note("no stream begins with", prefix, hint)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return n.checkStream(ctx, f.Stream, u)
+}
+
+func (n *Names) checkStream(ctx context.Context, stream string, u *unmatched) error {
+	const nothing = "there is no stream"
+	if stream == "" || firn.IsSystem(stream) || !n.mayRead(stream) {
+		return nil
+	}
+	if first, err := n.list(ctx, firn.StreamQuery{Prefix: stream, Limit: 1}); err != nil || slices.Contains(first, stream) {
+		return err
+	}
+	category := strings.TrimRight(stream, "-"+wildcards)
+	if isCategory, err := n.hasStreams(ctx, category+"-"); isCategory && firn.CheckCategory(category) == nil {
+		u.note(nothing, stream, "stream takes one whole name, so for all such streams write category: "+category)
+		return nil
+	} else if err != nil && !errors.Is(err, firn.ErrForbidden) {
+		return err
+	}
+	hint, err := n.hintAtStreams(ctx, stream)
+	u.note(nothing, stream, hint)
+	return err
+}
+
+// hintAtStreams is like hintAt, for how the names of streams begin. Ids are all near each other, so
+// after the category only case counts.
+func (n *Names) hintAtStreams(ctx context.Context, prefix string) (string, error) {
+	if strings.ContainsAny(prefix, wildcards+",") {
+		return hintAt(prefix, nil), nil
+	}
+	category, rest, hasDash := strings.Cut(prefix, "-")
+	categories, err := n.categoriesLike(ctx, category)
+	if err != nil {
+		return "", err
+	}
+	if lacks, err := n.lacksStreams(ctx, category+"-"); err != nil || !lacks {
+		if err != nil || !n.mayRead(category+"-") {
+			return "", err
+		}
+		return n.hintAtCase(ctx, category, prefix)
+	}
+	near := nearest(category, categories)
+	if near == "" {
+		return "", nil
+	}
+	if hasDash {
+		near += "-" + rest
+	}
+	return fmt.Sprintf("did you mean %q?", near), nil
+}
+
+func (n *Names) hintAtCase(ctx context.Context, category, prefix string) (string, error) {
+	names, err := n.sampled(ctx, category+"-")
+	if err != nil {
+		return "", err
+	}
+	for _, stream := range names.streams {
+		if start := stream[:min(len(stream), len(prefix))]; start != prefix && strings.EqualFold(start, prefix) {
+			return fmt.Sprintf("did you mean %q?", start), nil
+		}
+	}
+	return "", nil
+}
+
+func (n *Names) checkTypes(ctx context.Context, f *Filter, u *unmatched) error {
+	categories := f.categories()
+	if slices.ContainsFunc(categories, func(category string) bool { return firn.IsSystem(category) || !n.mayRead(prefixOf(category)) }) {
+		return nil
+	}
+	for _, typ := range slices.Compact(slices.Sorted(slices.Values(f.Types))) {
+		if f.met[typ] {
+			continue
+		}
+		if exists, err := n.hasTypeIn(ctx, categories, typ); err != nil {
+			return err
+		} else if exists {
+			continue
+		}
+		u.types = append(u.types, typ)
+		types, err := n.typesLike(ctx, categories, typ)
+		if err != nil {
+			return err
+		}
+		u.note("no event has the type", typ, hintAt(typ, slices.DeleteFunc(types, func(other string) bool { return slices.Contains(f.Types, other) })))
+	}
+	for _, prefix := range f.TypePrefixes {
+		types, err := n.typesLike(ctx, categories, "")
+		if err != nil {
+			return err
+		}
+		u.note("no type that was found begins with", prefix, hintAtTypePrefix(prefix, types))
+	}
+	return nil
+}
+
+func hintAtTypePrefix(prefix string, types []string) string {
+	starts := make([]string, len(types))
+	for i, typ := range types {
+		if strings.HasPrefix(typ, prefix) {
+			return ""
+		}
+		starts[i] = strings.ToValidUTF8(typ[:min(len(typ), len(prefix))], "")
+	}
+	return hintAt(prefix, starts)
+}
+
+func (n *Names) hasTypeIn(ctx context.Context, categories []string, typ string) (bool, error) {
+	for _, category := range categories {
+		if exists, err := n.hasType(ctx, prefixOf(category), typ); exists || err != nil {
+			return exists, err
+		}
+	}
+	return false, nil
+}
+
+// typesLike returns the types of a sample, and those guesses at a type that exist. typ may be "".
+func (n *Names) typesLike(ctx context.Context, categories []string, typ string) (all []string, _ error) {
+	for _, category := range categories {
+		names, err := n.sampled(ctx, prefixOf(category))
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, names.types...)
+	}
+	if typ == "" {
+		return all, nil
+	}
+	for _, guess := range guessesAt(typ) {
+		if exists, err := n.hasTypeIn(ctx, categories, guess); err != nil {
+			return nil, err
+		} else if exists {
+			all = append(all, guess)
+		}
+	}
+	return all, nil
+}

@@ -1,0 +1,57 @@
+package dryrun
+
+import "fmt"
+
+// What a row should not exceed.
+const (
+	largeStateBytes = 64 << 10
+	LongRowEvents   = 100_000
+)
+
+// RowStats describes the rows of a view. A check takes it from a trial build, and a plan from its own rows.
+type RowStats struct {
+	Events, Rows, Failed uint64
+
+	LargestKey    string // "": it must not be shown
+	LargestBytes  uint64
+	LongestKey    string
+	LongestEvents uint64
+
+	EmptyColumns []string // NULL in every row
+}
+
+// Notes returns what looks like a mistake.
+func (s *RowStats) Notes() (notes []string) {
+	note := func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
+	if s.Rows == 0 && s.Failed == 0 && s.Events > 0 {
+		note("no event has left a row: each key or state is null")
+	}
+	if s.LargestBytes > largeStateBytes {
+		note("%s has %d bytes, and is written again for each event; keep long lists as rows of a view with a key", rowNamed(s.LargestKey), s.LargestBytes)
+	}
+	if s.LongestEvents >= LongRowEvents {
+		note("%s folds %d events, and hiding one of them folds all again; compute large totals with GROUP BY", rowNamed(s.LongestKey), s.LongestEvents)
+	}
+	for i := 0; s.Rows > 0 && i < len(s.EmptyColumns); i++ {
+		note("the column %s is NULL in every row; no state has a field of exactly that name", s.EmptyColumns[i])
+	}
+	return notes
+}
+
+func rowNamed(key string) string {
+	if key == "" {
+		return "a row"
+	}
+	return fmt.Sprintf("the row %.64q", key)
+}
+
+// add counts a row that exists.
+func (s *RowStats) add(w *row) {
+	s.Rows++
+	if bytes := uint64(w.state.Bytes()); bytes > s.LargestBytes || bytes == s.LargestBytes && w.key < s.LargestKey {
+		s.LargestKey, s.LargestBytes = w.key, bytes
+	}
+	if w.events > s.LongestEvents || w.events == s.LongestEvents && w.key < s.LongestKey {
+		s.LongestKey, s.LongestEvents = w.key, w.events
+	}
+}

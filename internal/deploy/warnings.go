@@ -1,0 +1,106 @@
+package deploy
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/upcaster"
+)
+
+// Package dryrun has the notes on folds, views, upcasters and schemas. These are the notes on the other items.
+
+// findWarnings notes likely mistakes in the groups, roles and limits that change, and forgotten upcasters.
+func (p *Plan) findWarnings(ctx context.Context, store Store) error {
+	var upcasters []firn.Definition
+	for _, item := range p.after {
+		if item.Kind == Upcaster {
+			d := item.definition()
+			d.Numbers = firn.DecimalNumbers // any text can be read with them, and no step is run
+			upcasters = append(upcasters, d)
+		}
+	}
+	o := Trial{p.state, p.parsers}.options(&p.options)
+	o.Definitions = dryrun.ByClass(upcasters)
+	names, err := dryrun.NewNames(store, o)
+	if err != nil {
+		return err
+	}
+	for _, c := range p.Changes {
+		if c.Action != Create && c.Action != Update {
+			continue
+		}
+		notes, err := c.notes(ctx, names)
+		if err != nil {
+			return err
+		}
+		p.Warnings = append(p.Warnings, notes...)
+	}
+	for _, item := range p.Unlisted {
+		p.Warnings = append(p.Warnings, item.forgottenNotes()...)
+	}
+	return nil
+}
+
+// ExampleNotes returns the notes that a plan would have, from the events of tests.
+func (s *Set) ExampleNotes(ctx context.Context, histories [][]dryrun.Example) ([]string, error) {
+	all, names, err := dryrun.ExampleNotes(ctx, s.Definitions(), histories, s.parsers.View)
+	for i := 0; i < len(s.Items) && err == nil; i++ {
+		var notes []string
+		notes, err = s.Items[i].notes(ctx, names)
+		all = append(all, notes...)
+	}
+	return all, err
+}
+
+// notes returns those on a file's group, role or limit.
+func (i *Item) notes(ctx context.Context, names *dryrun.Names) ([]string, error) {
+	var filter dryrun.Filter
+	switch {
+	case i.absent() || i.Kind.isDefinition():
+		return nil, nil
+	case i.Kind == Group:
+		filter = dryrun.GroupFilter(&i.group)
+	case i.Kind == Limit:
+		filter.Categories = []string{i.Name}
+	case i.Kind == Role:
+		for _, rule := range slices.Concat(i.rules.Allow, i.rules.Deny) {
+			filter.Prefixes = append(filter.Prefixes, rule.Prefix)
+		}
+		filter.Prefixes = slices.Compact(slices.Sorted(slices.Values(filter.Prefixes)))
+	}
+	notes, err := names.Unmatched(ctx, filter)
+	if age := i.document.Get("max_age"); age != nil {
+		notes = append(notes, minutesNotes(age.Value)...)
+	}
+	return dryrun.About(i.String(), notes), err
+}
+
+// minutesNotes is for a max_age that may be meant as months.
+func minutesNotes(age string) []string {
+	const monthsMax, monthDays = 120, 30
+	digits, isMinutes := strings.CutSuffix(age, "m")
+	n, err := strconv.ParseUint(digits, 10, 64)
+	if !isMinutes || err != nil || n > monthsMax {
+		return nil
+	}
+	return []string{fmt.Sprintf("max_age: %s is %s, after which events expire; for %s write %dd, and if minutes are meant, %ds",
+		age, dryrun.Count(n, "minute"), dryrun.Count(n, "month"), n*monthDays, n*60)}
+}
+
+// forgottenNotes is for an item that no file names. Unlike the others, an upcaster that stays after its
+// commit is reverted changes what everything else reads.
+func (i *Item) forgottenNotes() []string {
+	if i.Kind != Upcaster || !i.stored.Applied {
+		return nil
+	}
+	if u, err := upcaster.ParseOutline(i.source); err == nil && u.Steps() == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("%s: firn apply has set it, and it is in no file, but its steps still change the events that all readers get; "+
+		"to remove it, apply {upcaster: %s, absent: true}", i, i.Name)}
+}
