@@ -91,7 +91,8 @@ def sql(
 
     A doubtful answer issues a FirnWarning, or with `fail_on_warning` raises ProgramError.
     """
-    body = present(sql=statement, args=_encode_args(args), at=format_point(at), wait_for=position_of(wait_for))
+    body = present(sql=statement, args=_encode_args(args), at=format_point(at))
+    body |= present(wait_for=position_of(wait_for))
     body |= present(local=local or None, strict=strict or None, fail_on_warning=fail_on_warning or None)
     rows = Rows((yield from session.call(Call("POST", "sql", body=body, patience=_QUERY_SECONDS))))
     for warning in rows.warnings:

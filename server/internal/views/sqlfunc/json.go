@@ -6,6 +6,7 @@ import (
 	"math"
 	"regexp"
 	"strconv"
+	"strings"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -121,16 +122,26 @@ func (s *Statement) resultJSONNumber(ctx sqlite3.Context, text []byte) {
 
 func checkItems(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	ctx.ResultValue(args[0])
-	if args[0].Type() != sqlite3.TEXT || !s.isNew(roundedNumber) || !mayLoseDigits(args[0].RawText()) {
+	if args[0].Type() != sqlite3.TEXT || !s.isNew(roundedNumber) {
+		return
+	}
+	rounded := firstRounded(args[0].RawText(), math.MaxInt)
+	if rounded == "" { // which saves following the path
 		return
 	}
 	levels, path := args[1].Int(), args[2].Text()
-	text := args[0].RawText()
-	if part, ok := partAt(text, path); ok {
-		text = part
-	} else {
-		levels = math.MaxInt
+	if part, ok := partAt(args[0].RawText(), path); ok {
+		rounded = firstRounded(part, levels)
 	}
+	if rounded != "" {
+		s.warn(roundedNumber, rounded)
+	}
+}
+
+// firstRounded returns a number in the first levels of JSON that loses digits, or "".
+func firstRounded(text []byte, levels int) string {
+	isDigit := func(c byte) bool { return '0' <= c && c <= '9' }
+	continuesNumber := func(c byte) bool { return isDigit(c) || strings.IndexByte("+-.eE", c) >= 0 }
 	for i, depth := 0, 0; i < len(text); i++ {
 		switch c := text[i]; {
 		case c == '"':
@@ -143,31 +154,17 @@ func checkItems(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 			depth++
 		case c == ']' || c == '}':
 			depth--
-		case depth <= levels && (c == '-' || beginsWithDigit(text[i:])):
-			length := len(text) - i - len(bytes.TrimLeft(text[i:], digits+"+-.eE"))
-			s.checkNumeral(text[i : i+length])
-			i += length - 1
+		case depth <= levels && (c == '-' || isDigit(c)):
+			start := i
+			for i+1 < len(text) && continuesNumber(text[i+1]) {
+				i++
+			}
+			if LosesDigits(text[start : i+1]) {
+				return string(text[start : i+1])
+			}
 		}
 	}
-}
-
-// mayLoseDigits reports whether JSON has a long run of digits, or an exponent.
-func mayLoseDigits(text []byte) bool {
-	run := 0
-	for _, c := range text {
-		switch {
-		case '0' <= c && c <= '9', c == '.':
-			run++
-		case run > 0 && (c == 'e' || c == 'E'):
-			return true
-		default:
-			run = 0
-		}
-		if run > decimal.Digits {
-			return true
-		}
-	}
-	return false
+	return ""
 }
 
 var pathStep = regexp.MustCompile(`^(?:\."([^"\\]*)"|\.([^."\[]+)|\[(\d{1,9})\])`)

@@ -108,12 +108,8 @@ func (s *Statement) numericType(v sqlite3.Value) sqlite3.Datatype {
 	if typ != sqlite3.TEXT {
 		return typ
 	}
-	s.checkNumeral(v.RawText())
-	return v.NumericType()
-}
-
-func (s *Statement) checkNumeral(text []byte) {
-	if s.isNew(roundedNumber) && LosesDigits(text) {
+	if text := v.RawText(); s.isNew(roundedNumber) && LosesDigits(text) {
 		s.warn(roundedNumber, strings.Trim(string(text), spaces))
 	}
+	return v.NumericType()
 }
