@@ -52,6 +52,7 @@ type comparison struct {
 	before, after side
 
 	categories []string // whose upcasters change; only "" if those of all do
+	store      Events
 	events     Events
 	sample     *sample // nil: events is the store
 	observed   []*observed
@@ -64,7 +65,7 @@ func Compare(ctx context.Context, store Events, change *Change, o Options) (*Eff
 	if err != nil {
 		return nil, err
 	}
-	c.events = store
+	c.store, c.events = store, store
 	c.compareDefaultFolds()
 	followers := c.checkable(c.affected())
 	if !change.All {

@@ -21,6 +21,9 @@ func (c *comparison) compareRows(ctx context.Context, before, after *Follower) e
 		c.Findings = append(c.Findings, f)
 	}
 	if w := c.observeFollower(after); after.Class == firn.ViewDefinition {
+		if t.firstTruncated, err = c.firstTruncated(ctx, after); err != nil {
+			return err
+		}
 		w.more = t.viewNotes(w.events, c.NoValues)
 	}
 	return nil

@@ -18,6 +18,7 @@ type tally struct {
 
 	total, changed, added, removed, failed, repaired uint64
 	partial                                          uint64   // rows afterwards
+	firstTruncated                                   string   // see [firn.ViewGaps]
 	keyless                                          uint64   // how many more events go into no row
 	stats                                            RowStats // afterwards
 	hasRounded                                       bool
@@ -177,7 +178,7 @@ func (t *tally) finding() Finding {
 
 // viewNotes returns those that a check has from its trial build.
 func (t *tally) viewNotes(events uint64, noValues bool) (notes []string) {
-	for _, w := range (firn.ViewGaps{Partial: t.partial, Rounded: t.hasRounded}).Warnings(t.after.Name) {
+	for _, w := range (firn.ViewGaps{Partial: t.partial, FirstTruncated: t.firstTruncated, Rounded: t.hasRounded}).Warnings(t.after.Name) {
 		notes = append(notes, w.Message)
 	}
 	s := t.stats
