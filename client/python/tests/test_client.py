@@ -6,6 +6,7 @@ from decimal import Decimal
 from typing import Any
 from uuid import uuid4
 
+import anyio
 import pytest
 
 import firn
@@ -163,6 +164,25 @@ def test_a_cancelled_worker_finishes_and_keeps_its_lease(db: Firn, url: str) -> 
     assert db.wait_for_group("slow", done) == 0  # an expired lease would have parked it
     with pytest.raises(firn.NotFoundError):
         db.work("absent", print, concurrency=2)
+
+
+def test_a_worker_in_a_cancelled_anyio_task_group_finishes_first(db: Firn, url: str, name: str) -> None:
+    db.declare_group(name, category=name, max_attempts=1)
+    done = db.append(NewEvent(f"{name}-1", "A"))
+    finished: list[bool] = []
+
+    async def main() -> None:
+        async def handler(_: firn.Delivery) -> None:
+            tasks.cancel_scope.cancel()
+            await anyio.sleep(0.3)
+            finished.append(True)
+
+        async with firn.AsyncFirn(url) as client, anyio.create_task_group() as tasks:
+            tasks.start_soon(client.work, name, handler)
+
+    anyio.run(main)
+    assert finished
+    assert db.wait_for_group(name, done) == 0
 
 
 def test_given_when_then_can_fail() -> None:

@@ -7,6 +7,7 @@ from functools import wraps
 from typing import Any, Concatenate, ParamSpec
 from uuid import UUID
 
+import anyio
 import httpx
 from typing_extensions import TypeForm, TypeVar
 
@@ -228,7 +229,9 @@ class AsyncFirn:
             await asyncio.wait(slots, return_when=asyncio.FIRST_EXCEPTION)
         finally:
             ended.set()
-            await asyncio.gather(*slots, return_exceptions=True)
+            # AnyIO cancels every await in a cancelled scope, and not only the first.
+            with anyio.CancelScope(shield=True):
+                await asyncio.gather(*slots, return_exceptions=True)
         for slot in slots:
             slot.result()
 
