@@ -28,11 +28,23 @@ def encode_instance(instance: object) -> Any:
     return data
 
 
+def encode_input(value: object) -> Any:
+    """Returns a command's input as data."""
+    try:
+        data = _plain(value, "", in_model=False)
+        for item, shown, path in _pydantic.sources(value, data, ""):
+            if hasattr(item, "get_secret_value") and shown == "*" * 10:
+                raise Misfit(path, "every secret looks the same; give its value, or leave it out")
+    except Misfit as misfit:
+        raise ValueError(f"the command's input cannot be compared: {misfit}") from None
+    return data
+
+
 def _plain(value: Any, path: str, in_model: bool) -> Any:
     if isinstance(value, Enum):
         return _plain(value.value, path, in_model)
     if _pydantic.is_pydantic(type(value)):
-        return _plain(_pydantic.dump(value), path, in_model=True)
+        return _plain(_pydantic.dump(value, path), path, in_model=True)
     if is_record(type(value)):
         return _plain({f.name: getattr(value, f.name) for f in fields(value) if f.init}, path, in_model)
     if isinstance(value, Mapping):

@@ -3,11 +3,16 @@
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import MISSING, fields, is_dataclass
+from datetime import date
+from decimal import Decimal
+from enum import Enum
 from functools import lru_cache, reduce
+from math import isfinite
 from typing import TYPE_CHECKING, Any
 
 from ._json import dumps
 from ._misfit import Misfit, child
+from ._pydantic_schema import extra_settings, for_reading, for_writing
 
 if TYPE_CHECKING:
     from pydantic import TypeAdapter
@@ -22,10 +27,54 @@ def is_root(cls: type) -> bool:
     return getattr(cls, "__pydantic_root_model__", False)
 
 
-def dump(instance: object) -> Any:
-    """Keeps Decimal and datetime as they are, so that they are stored as in an untyped event."""
+def dump(instance: object, path: str) -> Any:
+    """Returns the model's JSON, with Decimal and datetime stored as in an untyped event."""
     cls: type = type(instance)
-    return _adapter(cls).dump_python(instance, by_alias=True, round_trip=True, warnings=False)
+    options: dict[str, Any] = {"by_alias": True, "round_trip": True, "warnings": False}
+    try:
+        as_json = _adapter(cls).dump_python(instance, mode="json", **options)
+        return _with_own_forms(as_json, _serializer(cls).to_python(instance, **options))
+    except ValueError as error:  # of a serializer, or a value that JSON cannot hold
+        raise Misfit(path, str(error)) from None
+
+
+def _with_own_forms(as_json: Any, as_python: Any) -> Any:
+    """Takes each value from Python mode, unless a serializer or a setting has changed its JSON."""
+    if isinstance(as_python, Enum):
+        return _with_own_forms(as_json, as_python.value)
+    if isinstance(as_json, dict) and isinstance(as_python, dict):
+        keys = {_default_key(key): key for key in as_python}
+        return {
+            keys.get(name, name): _with_own_forms(item, as_python[keys[name]]) if name in keys else item
+            for name, item in as_json.items()
+        }
+    if isinstance(as_json, list) and isinstance(as_python, set | frozenset):
+        items = {dumps(_default_json(item)): item for item in as_python}
+        return sorted((items.get(dumps(item), item) for item in as_json), key=_sort_key)
+    if isinstance(as_json, list) and isinstance(as_python, list | tuple) and len(as_json) == len(as_python):
+        return list(map(_with_own_forms, as_json, as_python))
+    is_lost = as_json is None and isinstance(as_python, float) and not isfinite(as_python)
+    has_own_form = isinstance(as_python, Decimal | date) and _default_json(as_python) == as_json
+    return as_python if is_lost or has_own_form else as_json
+
+
+def _default_json(value: object) -> Any:
+    try:
+        return dump_scalar(value)
+    except ValueError:
+        return None
+
+
+def _default_key(key: object) -> object:
+    return key if isinstance(key, str) else next(iter(_default_json({key: 0}) or [None]))
+
+
+def _sort_key(item: object) -> str:
+    """Another process must send the same bytes for a set."""
+    try:
+        return dumps(item)
+    except (TypeError, ValueError):
+        return dumps(_default_json(item))
 
 
 def dump_scalar(value: object) -> Any:
@@ -79,18 +128,45 @@ def validate(cls: type, data: object, path: str, ignores_extra: bool) -> Any:
     from pydantic import ValidationError
 
     config = getattr(cls, "model_config", None) or getattr(cls, "__pydantic_config__", {})
-    extra: Any = None if config.get("extra") == "allow" else "ignore" if ignores_extra else "forbid"
     if isinstance(data, bytes):
         raise Misfit(path, "expected JSON, found bytes")
+    validator, extra = _validator(cls, "ignore" if ignores_extra else "forbid")
     if not config.get("strict"):
         with suppress(ValidationError):
-            return _adapter(cls).validate_python(data, extra=extra)
+            return validator.validate_python(data, extra=extra)
     try:  # a strict model or field takes a time as a string only from JSON
-        _adapter(cls).validate_json(dumps(data), extra=extra)
-        return _adapter(cls).validate_python(data, extra=extra, strict=False)
+        validator.validate_json(dumps(data), extra=extra)
+        return validator.validate_python(data, extra=extra, strict=False)
     except ValidationError as error:
         first = error.errors()[0]
         raise Misfit(reduce(child, first["loc"], path), first["msg"]) from None
+
+
+@lru_cache(maxsize=1024)
+def _validator(cls: type, extra: str) -> tuple[Any, str | None]:
+    """Returns a validator, and its argument `extra`, which overrides the setting of every class."""
+    from pydantic_core import SchemaValidator
+
+    schema = _core_schema(cls)
+    with suppress(TypeError):  # before 2.13, nested classes always keep their own validators
+        return SchemaValidator(for_reading(schema, extra), _use_prebuilt=False), None
+    allows = extra_settings(schema)
+    if len(allows) > 1:
+        raise ImportError(f'only some classes in {cls.__name__} have extra="allow"; install pydantic 2.13')
+    return _adapter(cls), None if True in allows else extra
+
+
+@lru_cache(maxsize=1024)
+def _serializer(cls: type) -> Any:
+    from pydantic_core import SchemaSerializer
+
+    with suppress(TypeError):  # as for validators
+        return SchemaSerializer(for_writing(_core_schema(cls)), _use_prebuilt=False)
+    return _adapter(cls).serializer
+
+
+def _core_schema(cls: type) -> Any:
+    return dict(_adapter(cls).core_schema)  # this also completes a class with forward references
 
 
 @lru_cache(maxsize=1024)

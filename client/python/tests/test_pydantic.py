@@ -1,0 +1,155 @@
+"""A model's own settings, serializers and validators hold. Pydantic's JSON is the reference."""
+
+from dataclasses import dataclass
+from datetime import datetime, timedelta, timezone
+from decimal import Decimal
+from enum import Enum
+from typing import Annotated, Any, Literal
+
+import pydantic
+import pytest
+from pydantic import BaseModel, BeforeValidator, PlainSerializer, SecretStr
+from test_codec import LONG, holder, read, stored
+from typing_extensions import TypedDict
+
+import firn
+
+NOON = datetime(2026, 3, 1, 12, tzinfo=timezone.utc)
+
+
+class Open(BaseModel, extra="allow"):
+    city: str = ""
+
+
+class Plain(BaseModel):
+    city: str = ""
+
+
+class Closed(BaseModel, extra="forbid"):
+    city: str = ""
+
+
+@dataclass
+class Record:
+    city: str = ""
+
+
+class Keys(TypedDict, total=False):
+    city: str
+
+
+def open_holder(annotation: Any, **options: Any) -> Any:
+    config = pydantic.ConfigDict(extra="allow")
+    model = pydantic.create_model("Held", __config__=config, v=(annotation, ...))
+    return firn.event("Held", **options)(model)
+
+
+def test_a_nested_model_may_allow_extra_fields() -> None:
+    cls, text = holder("pydantic", list[Open]), '{"v":[{"city":"Bern","rate":0.10}]}'
+    assert stored(read(cls, text)) == text
+    with pytest.raises(firn.DecodeError, match="/other: Extra inputs"):
+        read(cls, '{"v":[],"other":1}')
+
+
+@pytest.mark.parametrize("nested", [Plain, Closed, Record, Keys])
+def test_a_model_that_allows_extra_fields_hides_no_renamed_one_inside(nested: type) -> None:
+    renamed = '{"v":{"town":"Bern"},"other":1}'
+    with pytest.raises(firn.DecodeError, match="/v/town"):
+        read(open_holder(nested), renamed)
+    assert read(open_holder(nested, extra="ignore"), renamed).other == 1
+    assert read(open_holder(nested), '{"v":{"city":"Bern"},"other":1}').other == 1
+
+
+def for_json(function: Any) -> Any:
+    return PlainSerializer(function, when_used="json")
+
+
+class Coded(BaseModel, ser_json_bytes="base64", val_json_bytes="base64", ser_json_timedelta="float"):
+    blob: bytes
+    wait: timedelta
+
+
+class ByMode(BaseModel):
+    at: datetime
+
+    @pydantic.field_serializer("at")
+    def _seconds(self, at: datetime, info: pydantic.SerializationInfo) -> Any:
+        return int(at.timestamp()) if info.mode == "json" else at
+
+
+@pytest.mark.parametrize(
+    ("annotation", "value"),
+    [
+        (Annotated[datetime, for_json(lambda at: int(at.timestamp()))], NOON),
+        (list[Annotated[datetime, for_json(datetime.timestamp)]], [NOON + timedelta(seconds=0.5)]),
+        (Annotated[Decimal, for_json(str)], LONG),
+        (Annotated[SecretStr, for_json(SecretStr.get_secret_value)], SecretStr("s")),
+        (Coded, Coded(blob=b"\xff\x00", wait=timedelta(seconds=1.5))),
+        (ByMode, ByMode(at=NOON)),
+    ],
+)
+def test_serializers_for_json_are_used(annotation: Any, value: Any) -> None:
+    cls = holder("pydantic", annotation)
+    instance = cls(v=value)
+    assert stored(instance) == instance.model_dump_json()
+    assert read(cls, stored(instance)) == instance
+
+
+def test_a_serializer_that_loses_something_is_refused() -> None:
+    cls = holder("pydantic", Annotated[datetime, for_json(lambda at: int(at.timestamp()))])
+    with pytest.raises(ValueError, match="/v: the datetime would be read back as another value"):
+        stored(cls(v=NOON + timedelta(microseconds=1)))
+
+
+class Measured(BaseModel):
+    metres: float
+    price: Decimal
+
+    @pydantic.model_validator(mode="before")
+    @classmethod
+    def _clamp(cls, data: Any) -> Any:
+        return data | {"metres": min(data["metres"], 0.5)} if isinstance(data["metres"], float) else data
+
+
+@pytest.mark.parametrize(
+    "annotation",
+    [
+        Annotated[float, BeforeValidator(lambda v: v * 1.5)],
+        Annotated[float | None, BeforeValidator(lambda v: -v if isinstance(v, float) else v)],
+        Annotated[int, BeforeValidator(lambda v: round(v * 100.0))],
+    ],
+)
+def test_a_validator_gets_the_floats_that_pydantic_would_give_it(annotation: Any) -> None:
+    cls, text = holder("pydantic", annotation), '{"v":0.7}'
+    assert read(cls, text) == cls.model_validate_json(text)
+
+
+def test_a_validator_of_floats_leaves_a_decimal_its_digits() -> None:
+    value = read(holder("pydantic", Measured), f'{{"v":{{"metres":0.7,"price":{LONG}}}}}').v
+    assert (value.metres, str(value.price)) == (0.5, str(LONG))
+
+
+class Rate(Enum):
+    LOW = Decimal("0.070")
+
+
+class Tree(BaseModel):
+    type: Literal["tree"] = "tree"
+    default: "list[Annotated[Tree | Leaf, pydantic.Field(discriminator='type')]]"
+
+
+class Leaf(BaseModel):
+    type: Literal["leaf"] = "leaf"
+    metadata: dict[Decimal, frozenset[Decimal]]
+    rate: Rate
+
+
+def test_numbers_stay_numbers_in_a_recursive_model() -> None:
+    cls = holder("pydantic", Tree)
+    leaf = '{"type":"leaf","metadata":{"1.50":[1.0,2.10]},"rate":0.070}'
+    text = '{"v":{"type":"tree","default":[{"type":"tree","default":[' + leaf + "]}]}}"
+    assert stored(read(cls, text)) == text
+    more = text.replace('"rate"', '"other":1,"rate"')
+    assert stored(read(holder("pydantic", Tree, extra="ignore"), more)) == text
+    with pytest.raises(firn.DecodeError):
+        read(cls, more)
