@@ -52,6 +52,7 @@ func NewMemory(o MemoryOptions) Store {
 		personal: o.Personal, erasedAt: map[string]Position{}, erasedDrafts: map[draftName]bool{},
 
 		schedules: schedules{latest: map[string]*ScheduleInfo{}, receipts: map[ID]receipt{}, watches: map[ID]*watch{}, byHand: byHand},
+		commands:  map[Position]CommandUse{}, eventless: map[ID][]CommandUse{},
 	}
 }
 
@@ -73,6 +74,8 @@ type memory struct {
 
 	snapshots []Snapshot // in the order in which they were saved
 	schedules schedules
+	commands  map[Position]CommandUse // by the position of their first event
+	eventless map[ID][]CommandUse     // commands that only changed schedules
 
 	erasures     []Erasure
 	erasedAt     map[string]Position // where events of each stream were last erased

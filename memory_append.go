@@ -26,8 +26,10 @@ func (m *memory) AppendAt(ctx context.Context, at time.Time, writes ...Write) (A
 
 // append appends with the time at; zero: the clock's time.
 func (m *memory) append(ctx context.Context, at time.Time, writes []Write) (Appended, error) {
+	command, writes := SplitCommand(writes)
 	writes = complete(ctx, writes)
-	if err := checkWrites(writes); err != nil {
+	isLookup := command != nil && len(writes) == 0
+	if err := checkWrites(writes); err != nil && !isLookup {
 		return Appended{}, err
 	}
 	if err := m.lock(ctx, Consistency{}); err != nil {
@@ -35,6 +37,13 @@ func (m *memory) append(ctx context.Context, at time.Time, writes []Write) (Appe
 	}
 	defer m.mu.Unlock()
 
+	if command != nil {
+		return m.appendCommand(command, writes, func() (Appended, error) { return m.appendParts(at, writes) })
+	}
+	return m.appendParts(at, writes)
+}
+
+func (m *memory) appendParts(at time.Time, writes []Write) (Appended, error) {
 	ops := scheduleOps(writes)
 	if len(ops) == 0 {
 		return m.appendLocked(at, writes)

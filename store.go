@@ -104,11 +104,16 @@ type Write struct {
 
 	Condition *Condition  // if set, all other fields are zero; see [Unless]
 	Schedule  *ScheduleOp // likewise; see [ScheduleIn]
+
+	Command *Command // of the whole append, for [Store].Append; at most one of its writes has it
 }
 
 // Check returns an error if the write mixes fields that exclude each other, or is an
 // invalid operation on a schedule.
 func (w *Write) Check() error {
+	if w.Command.Required() {
+		return Errorf(ErrUnsupported, "the command of this write cannot be checked here; give it to one write of a plain Append")
+	}
 	if w.Condition != nil && (w.Stream != "" || w.Expect != Any || len(w.Drafts) > 0) {
 		return Errorf(ErrInvalid, "the write to stream %.64q also has a condition; pass the condition as a write of its own, made by Unless or UnlessSince", w.Stream)
 	}

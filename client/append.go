@@ -13,8 +13,8 @@ import (
 // get one. The result, or an ErrUnknown, has the ids. In the error, those of the
 // operations on schedules follow those of the drafts.
 func (c *Client) Append(ctx context.Context, writes ...firn.Write) (firn.Appended, error) {
-	if hasSchedules(writes) {
-		return c.appendWithSchedules(ctx, writes)
+	if cmd, rest := firn.SplitCommand(writes); cmd != nil || hasSchedules(writes) {
+		return c.appendEncoded(ctx, cmd, rest)
 	}
 	body := wire.NewBuffer(estimate(writes))
 	defer body.Free()

@@ -15,18 +15,24 @@ func hasSchedules(writes []firn.Write) bool {
 	return slices.ContainsFunc(writes, func(w firn.Write) bool { return w.Schedule != nil })
 }
 
-// appendWithSchedules is Append for writes among which are operations on schedules.
-func (c *Client) appendWithSchedules(ctx context.Context, writes []firn.Write) (firn.Appended, error) {
+// appendEncoded is Append for writes with a command or with operations on schedules. cmd may be nil.
+func (c *Client) appendEncoded(ctx context.Context, cmd *firn.Command, writes []firn.Write) (firn.Appended, error) {
 	encoded, err := command.EncodeWrites(ctx, withActor(writes, c.o.Actor))
 	if err != nil {
 		return firn.Appended{}, err
 	}
 	others, ops := command.SplitSchedules(encoded)
-	message := &wire.Append{Writes: wire.WritesOf(encoded)}
+	message := &wire.Append{Writes: wire.WritesOf(encoded), Command: cmd}
 	if err := cmp.Or(command.CheckScheduleOps(ops), wire.CheckWrites(message.Writes)); err != nil {
 		return firn.Appended{}, err
 	}
-	r := &request{needs: withNarrowed([]string{wire.FeatureSchedules}, writes), stream: firn.SchedulesStream}
+	r := &request{needs: withNarrowed(needsTags(usesTags(writes)), writes), stream: firn.SchedulesStream, dryRun: len(writes) == 0}
+	if len(ops) > 0 {
+		r.needs = append(r.needs, wire.FeatureSchedules)
+	}
+	if cmd.Required() || len(writes) == 0 {
+		r.needs = append(r.needs, wire.FeatureCommands)
+	}
 	for _, w := range others {
 		for _, b := range w.Records {
 			d, err := record.ParseDraft(b)

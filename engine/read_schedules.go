@@ -44,6 +44,18 @@ func (e *Engine) CheckScheduleID(c ScheduleCaller, id firn.ID) error {
 	return e.store.ReadSchedules(func(r *schedules.Reader) error { return r.CheckOwnID(c, id) })
 }
 
+// ScheduleReceipt is what is kept of an operation on a schedule for good.
+type ScheduleReceipt = schedules.Receipt
+
+// ScheduleReceipt returns that of the operation with an id, if it was made.
+func (e *Engine) ScheduleReceipt(id firn.ID) (made ScheduleReceipt, known bool, err error) {
+	err = e.store.ReadSchedules(func(r *schedules.Reader) (err error) {
+		made, known, err = r.Receipt(id)
+		return err
+	})
+	return made, known, err
+}
+
 // RepeatedScheduleOps returns what a repetition of the operations answers at a time. The
 // result of one that was never made is zero.
 func (e *Engine) RepeatedScheduleOps(ops []*command.ScheduleOp, now time.Time) (results []firn.ScheduleResult, err error) {

@@ -35,6 +35,9 @@ type Decision[S any] func(a Aggregate[S]) ([]firn.Draft, error)
 //     the decision can look for the effects of its own command, and return no
 //     drafts; or set Options.Idempotent.
 //
+// The id stands for the command in this aggregate's stream only. [Repository.WithInput] binds it to
+// the command's content.
+//
 // Errors: those of decide, unchanged; those of Load and [firn.Store].Append;
 // ErrConflict after the last try; [ErrAfterAppend].
 func (r *Repository[S]) Decide(ctx context.Context, id string, command firn.ID, decide Decision[S]) (Aggregate[S], firn.Appended, error) {
@@ -67,6 +70,10 @@ func (r *Repository[S]) Save(ctx context.Context, a Aggregate[S], drafts ...firn
 
 // SavePlan is like [Repository.Save], and changes schedules in the same append.
 func (r *Repository[S]) SavePlan(ctx context.Context, a Aggregate[S], plan Plan) (Aggregate[S], firn.Appended, error) {
+	return r.savePlan(ctx, a, plan, command{})
+}
+
+func (r *Repository[S]) savePlan(ctx context.Context, a Aggregate[S], plan Plan, c command) (Aggregate[S], firn.Appended, error) {
 	if i := slices.IndexFunc(plan.Schedules, func(w firn.Write) bool { return w.Schedule == nil }); i >= 0 {
 		return a, firn.Appended{}, firn.Errorf(firn.ErrInvalid, "Schedules[%d] of the plan for %s changes no schedule; pass what is to be appended later to firn.ScheduleIn", i, a.Stream)
 	}
@@ -75,7 +82,9 @@ func (r *Repository[S]) SavePlan(ctx context.Context, a Aggregate[S], plan Plan)
 	}
 	drafts := plan.Drafts
 	derive(drafts, firn.ID{})
-	done, err := r.store.Append(ctx, append([]firn.Write{firn.To(a.Stream, a.expect, drafts...)}, plan.Schedules...)...)
+	writes := append([]firn.Write{firn.To(a.Stream, a.expect, drafts...)}, plan.Schedules...)
+	writes[0].Command = c.markFor(writes, nil)
+	done, err := r.store.Append(ctx, writes...)
 	if err != nil {
 		return a, firn.Appended{}, err
 	}

@@ -24,12 +24,18 @@ type Planner[S any] func(a Aggregate[S]) (Plan, error)
 // operations on schedules derive from command too, so a command that comes again does not
 // bring back a schedule that has fired or was cancelled.
 func (r *Repository[S]) DecidePlan(ctx context.Context, id string, command firn.ID, decide Planner[S]) (Aggregate[S], firn.Appended, error) {
-	if !r.options.Idempotent {
-		return r.decide(ctx, id, command, decide)
+	if !r.options.Idempotent && r.input == nil {
+		return r.decide(ctx, id, unmarked(command), decide)
 	}
 	var a Aggregate[S]
-	done, err := storedCommand{r.store, command, r.kind.Stream(id)}.orElse(ctx, func() (done firn.Appended, err error) {
-		a, done, err = r.decide(ctx, id, command, decide)
+	stream := r.kind.Stream(id)
+	c, err := newCommand(command, targetFingerprint(command, nil, stream, "", ""), r.input)
+	if err != nil {
+		return a, firn.Appended{}, err
+	}
+	c.mark.Stream = stream
+	done, err := storedCommand{command: c, store: r.store}.orElse(ctx, func() (done firn.Appended, err error) {
+		a, done, err = r.decide(ctx, id, c, decide)
 		return done, err
 	})
 	if err == nil && done.Repeated {
@@ -38,17 +44,17 @@ func (r *Repository[S]) DecidePlan(ctx context.Context, id string, command firn.
 	return a, done, err
 }
 
-func (r *Repository[S]) decide(ctx context.Context, id string, command firn.ID, decide Planner[S]) (Aggregate[S], firn.Appended, error) {
+func (r *Repository[S]) decide(ctx context.Context, id string, c command, decide Planner[S]) (Aggregate[S], firn.Appended, error) {
 	a, err := r.Load(ctx, id)
 	for try := 1; err == nil; try++ {
 		var plan Plan
 		if plan, err = decide(a); err != nil || plan.empty() {
 			return a, firn.Appended{}, err
 		}
-		derive(plan.Drafts, command)
-		plan.Schedules = withScheduleIDs(plan.Schedules, command)
+		derive(plan.Drafts, c.id)
+		plan.Schedules = withScheduleIDs(plan.Schedules, c.id)
 		var done firn.Appended
-		a, done, err = r.SavePlan(ctx, a, plan)
+		a, done, err = r.savePlan(ctx, a, plan, c)
 		if err == nil || errors.Is(err, ErrAfterAppend) {
 			return a, done, err
 		}

@@ -28,10 +28,14 @@ type Query[S any] struct {
 	// who may not read all streams needs one.
 	Stream, Category, Prefix string
 
-	Last  bool // the state depends only on the last event that matches: read no others
-	Tries int  // how often to decide if others append in between; default 8
+	// Last says that the state depends only on the last event that matches, so that no others are
+	// read. If that event is hidden, or may have been removed, Decide fails with ErrProgram.
+	Last bool
+
+	Tries int // how often to decide if others append in between; default 8
 
 	Idempotent bool // as in [Options]; the command's events may be in any stream
+	Input      any  // as in [Repository.WithInput]; nil: none
 }
 
 // Load returns the present state, and the mark for [firn.UnlessSince].
@@ -39,7 +43,7 @@ type Query[S any] struct {
 // Errors: those of [firn.Store].Read; errors of Apply, and ErrProgram if an event could not be
 // upcast, which name the event.
 func (q Query[S]) Load(ctx context.Context, store firn.Store) (S, firn.Mark, error) {
-	f, err := q.fold(ctx, store, firn.ID{}, firn.Point{})
+	f, err := q.fold(ctx, store, firn.ID{}, span{})
 	return f.state, f.mark, err
 }
 
@@ -49,6 +53,17 @@ func (q Query[S]) unchangedSince(read firn.Mark) firn.Write {
 	w.Condition.Stream, w.Condition.Category, w.Condition.Prefix = q.Stream, q.Category, q.Prefix
 	return w
 }
+
+func (q Query[S]) selection() firn.Query {
+	read := firn.Query{Stream: q.Stream, Category: q.Category, Match: q.Match}
+	if q.Prefix != "" {
+		read.StreamPrefixes = []string{q.Prefix}
+	}
+	return read
+}
+
+// span is where a load begins, and as of which point it reads. The zero value is all of the present.
+type span struct{ from, bound firn.Point }
 
 // folded is the state of a [Query] at one position.
 type folded[S any] struct {
@@ -64,7 +79,7 @@ type folded[S any] struct {
 // loadFor returns the state on which a command is decided: the present one, or, if the
 // command was carried out earlier, the one that it saw then.
 func (q Query[S]) loadFor(ctx context.Context, store firn.Store, command firn.ID) (folded[S], error) {
-	f, err := q.fold(ctx, store, command, firn.Point{})
+	f, err := q.fold(ctx, store, command, span{})
 	if err != nil || !q.Last || command.IsZero() || f.last == 0 {
 		return f, err
 	}
@@ -78,16 +93,16 @@ func (q Query[S]) loadFor(ctx context.Context, store firn.Store, command firn.ID
 	if f.own == 0 {
 		return f, nil
 	}
-	before, err := q.fold(ctx, store, command, firn.PositionPoint(max(1, f.own-1)))
+	before, err := q.fold(ctx, store, command, span{from: firn.PositionPoint(max(1, f.own-1))})
 	before.own, before.ownStream, before.last = f.own, f.ownStream, f.last
 	return before, err
 }
 
 // fold applies the events that match, up to the first one that the command has appended. It
 // starts again if events that it has yet to read are truncated meanwhile.
-func (q Query[S]) fold(ctx context.Context, store firn.Store, command firn.ID, from firn.Point) (folded[S], error) {
+func (q Query[S]) fold(ctx context.Context, store firn.Store, command firn.ID, within span) (folded[S], error) {
 	for try := 1; ; try++ {
-		f, err := q.foldOnce(ctx, store, command, from)
+		f, err := q.foldOnce(ctx, store, command, within)
 		if !f.overtaken || try >= q.tries() {
 			return f, err
 		}
@@ -96,7 +111,7 @@ func (q Query[S]) fold(ctx context.Context, store firn.Store, command firn.ID, f
 
 func (q Query[S]) tries() int { return cmp.Or(max(q.Tries, 0), triesDefault) }
 
-func (q Query[S]) foldOnce(ctx context.Context, store firn.Store, command firn.ID, from firn.Point) (f folded[S], err error) {
+func (q Query[S]) foldOnce(ctx context.Context, store firn.Store, command firn.ID, within span) (f folded[S], err error) {
 	if err := firn.CheckConditions(q.unchangedSince(firn.Mark{}).Condition); err != nil {
 		return f, err
 	}
@@ -106,10 +121,8 @@ func (q Query[S]) foldOnce(ctx context.Context, store firn.Store, command firn.I
 	if q.Initial != nil {
 		f.state = q.Initial()
 	}
-	read := firn.Query{Stream: q.Stream, Category: q.Category, Match: q.Match, From: from, Mark: &f.mark}
-	if q.Prefix != "" {
-		read.StreamPrefixes = []string{q.Prefix}
-	}
+	read := q.selection()
+	read.From, read.Bound, read.Mark = within.from, within.bound, &f.mark
 	if q.Last {
 		read.Backwards, read.Limit = true, 1
 	}

@@ -1,6 +1,7 @@
 package aggregate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math/rand/v2"
@@ -21,47 +22,82 @@ const racePauseMax = time.Second
 // condition that no event that matches has come in between. If one has, and only then, it
 // loads and decides again, up to Tries times.
 //
-// command is the id of the command. If it is not zero, drafts without an id get one that
-// [firn.DeriveID] makes from it. If the command comes again and the query finds one of these
-// events, decide gets the state before them, so that a booking is not refused because of
-// itself. Decide then returns the first result, with Repeated set, or ErrIDReused if the
-// decision is another one. Events that the query does not find are recognised by the store,
-// if they go to the same streams again.
+// id is the id of the command. If it is not zero, drafts without an id get one that
+// [firn.DeriveID] makes from it. If the command comes again, decide gets the state before its
+// events, so that a booking is not refused because of itself. Decide then returns the first
+// result, with Repeated set, or ErrIDReused if the decision is another one. An id that was used
+// for another query or stream, or with another Input, is an ErrIDReused too.
 //
 // Errors: those of decide, unchanged; those of Load and [firn.Store].Append; ErrConflict after
 // the last try, or if an expectation or a condition among the writes fails.
-func (q Query[S]) Decide(ctx context.Context, store firn.Store, command firn.ID, decide QueryDecision[S]) (firn.Appended, error) {
-	if !q.Idempotent {
-		return q.decide(ctx, store, command, decide)
+func (q Query[S]) Decide(ctx context.Context, store firn.Store, id firn.ID, decide QueryDecision[S]) (firn.Appended, error) {
+	c, err := newCommand(id, targetFingerprint(id, q.Match, q.Stream, q.Category, q.Prefix), q.Input)
+	if err != nil {
+		return firn.Appended{}, err
 	}
-	return storedCommand{store, command, ""}.orElse(ctx, func() (firn.Appended, error) { return q.decide(ctx, store, command, decide) })
+	if !q.Idempotent && q.Input == nil {
+		return q.decideOrRepeat(ctx, store, c, decide)
+	}
+	isRetry := func(ctx context.Context, events []firn.Event) (bool, error) {
+		return q.couldHaveWritten(ctx, store, events, decide)
+	}
+	return storedCommand{c, store, isRetry}.orElse(ctx, func() (firn.Appended, error) {
+		done, _, err := q.decide(ctx, store, c, decide)
+		return done, err
+	})
 }
 
-func (q Query[S]) decide(ctx context.Context, store firn.Store, command firn.ID, decide QueryDecision[S]) (firn.Appended, error) {
-	f, err := q.loadFor(ctx, store, command)
+// decideOrRepeat looks for events of the command that the query does not find, if it has appended nothing.
+func (q Query[S]) decideOrRepeat(ctx context.Context, store firn.Store, c command, decide QueryDecision[S]) (firn.Appended, error) {
+	done, foundOwn, refusal := q.decide(ctx, store, c, decide)
+	if done.Position > 0 || foundOwn || c.id.IsZero() {
+		return done, refusal
+	}
+	firsts, err := storedCommand{command: c, store: store}.firstEvents(ctx)
+	if len(firsts) == 0 {
+		return done, cmp.Or(refusal, err)
+	}
+	f, err := q.fold(ctx, store, c.id, span{bound: pointBefore(firsts[0].Position)})
+	if err != nil {
+		return done, cmp.Or(refusal, err)
+	}
+	f.own, f.ownStream = firsts[0].Position, firsts[0].Stream
+	return q.repeat(ctx, store, &f, c, decide)
+}
+
+// decide also reports whether the load has found an event of the command.
+func (q Query[S]) decide(ctx context.Context, store firn.Store, c command, decide QueryDecision[S]) (_ firn.Appended, foundOwn bool, _ error) {
+	f, err := q.loadFor(ctx, store, c.id)
 	for try := 1; err == nil; try++ {
 		if f.own > 0 {
-			return q.repeat(ctx, store, &f, command, decide)
+			done, err := q.repeat(ctx, store, &f, c, decide)
+			return done, true, err
 		}
 		var writes []firn.Write
 		if writes, err = decide(f.state); err != nil || len(writes) == 0 {
 			break
 		}
 		began, read := time.Now(), f.mark
-		done, refusal := store.Append(ctx, append(withIDs(writes, command), q.unchangedSince(read))...)
+		identified, unchanged := withIDs(writes, c.id), q.unchangedSince(read)
+		var last *firn.Condition
+		if q.Last {
+			last = unchanged.Condition
+		}
+		unchanged.Command = c.markFor(identified, last)
+		done, refusal := store.Append(ctx, append(identified, unchanged)...)
 		if !errors.Is(refusal, firn.ErrConflict) || try >= q.tries() {
-			return done, refusal
+			return done, false, refusal
 		}
 		// Without a random pause, all who have lost would meet again, and only one would win.
 		longest := sleep.Backoff{Min: time.Since(began), Max: racePauseMax}.Pause(min(try, 11)) // at most 1,024 times the append
 		if err = sleep.For(ctx, rand.N(longest+1)); err != nil {
 			break
 		}
-		if f, err = q.loadFor(ctx, store, command); err == nil && f.last <= read.At && !failedLast(refusal, writes) {
+		if f, err = q.loadFor(ctx, store, c.id); err == nil && f.last <= read.At && !failedLast(refusal, writes) {
 			err = refusal // the state is the same, so the decision would be too
 		}
 	}
-	return firn.Appended{}, err
+	return firn.Appended{}, false, err
 }
 
 // failedLast reports whether the condition failed that Decide has added after the writes.
@@ -77,21 +113,21 @@ func failedLast(refusal error, writes []firn.Write) bool {
 }
 
 // repeat returns the result of a command that was carried out earlier. It appends nothing.
-func (q Query[S]) repeat(ctx context.Context, store firn.Store, f *folded[S], command firn.ID, decide QueryDecision[S]) (firn.Appended, error) {
+func (q Query[S]) repeat(ctx context.Context, store firn.Store, f *folded[S], c command, decide QueryDecision[S]) (firn.Appended, error) {
 	if writes, err := decide(f.state); err == nil && len(writes) > 0 {
 		// The command's own event fails this condition, so the append succeeds only as a retry.
 		onlyRetry := firn.UnlessSince(firn.Match{{All: true}}, firn.Mark{At: f.own - 1})
 		if q.unchangedSince(firn.Mark{}).Condition.Narrowed() { // the caller may be unable to read other streams
 			onlyRetry = onlyRetry.InStream(f.ownStream)
 		}
-		done, err := store.Append(ctx, append(withIDs(writes, command), onlyRetry)...)
+		writes = withIDs(writes, c.id)
+		onlyRetry.Command = c.markFor(writes, nil)
+		done, err := store.Append(ctx, append(writes, onlyRetry)...)
 		if !errors.Is(err, firn.ErrConflict) {
 			return done, err
 		}
 	}
-	reused := firn.Errorf(firn.ErrIDReused, "command %s was carried out at position %d, with another decision; give a new command a new id", command, f.own)
-	reused.Positions = []firn.Position{f.own}
-	return firn.Appended{}, reused
+	return firn.Appended{}, c.reusedAt(f.own)
 }
 
 // withIDs returns a copy of the writes in which all drafts have ids. Drafts are numbered over

@@ -29,6 +29,7 @@ type Repository[S any] struct {
 	snapshots firn.Snapshots // nil: do not use snapshots
 	kind      Type[S]
 	options   Options
+	input     any // nil: none
 }
 
 // New returns a repository for a type. It panics if the type is invalid,
@@ -48,4 +49,13 @@ func New[S any](store firn.Store, kind Type[S], o Options) *Repository[S] {
 		r.snapshots = snapshots
 	}
 	return r
+}
+
+// WithInput returns the repository for deciding one command with this input, such as the body of a
+// request. Its Decide works as with Options.Idempotent, and fails with ErrIDReused if the command's
+// id was used with other input. Inputs are compared as JSON values, so only exported fields count.
+func (r *Repository[S]) WithInput(input any) *Repository[S] {
+	with := *r
+	with.input = input
+	return &with
 }

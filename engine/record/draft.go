@@ -28,6 +28,7 @@ import (
 //	               uvarint number, uvarint length, bytes; numbers grow
 //	               1: the tags, see Tags
 //	               2: one byte, 1: the event was erased
+//	               3: the command that it begins, see CommandMark
 //	checksum       4 bytes, little endian, CRC32C of all of the above
 //
 // A present field is never empty, and occurred is never the zero time (the
@@ -281,8 +282,9 @@ func parseDraft(b []byte, verify bool) (d Draft, _ error) {
 
 // The numbers of the fields.
 const (
-	fieldTags   = 1
-	fieldErased = 2
+	fieldTags    = 1
+	fieldErased  = 2
+	fieldCommand = 3
 )
 
 const erasedField = "\x01"

@@ -10,7 +10,7 @@ from typing import Annotated
 from uuid import UUID
 
 import rules
-from events import InvoiceIssued, Money, Order, PaymentReceived, Text
+from events import Money, Order, PaymentReceived, Text
 from fastapi import Depends, FastAPI, HTTPException, Query, Request, Response
 from fastapi.exceptions import RequestValidationError
 from fastapi.responses import JSONResponse
@@ -73,17 +73,14 @@ class Sales(BaseModel):
 async def issue_invoice(caller: Caller, id: UUID, order: Order) -> Invoice:
     """The caller chooses the id, so that it can repeat the request."""
     stream = rules.invoice_stream(caller.name, id)
-    done = await caller.db.decide(
+    await caller.db.decide(
         rules.numbers_stream(caller.name),
         rules.LAST_NUMBER,
         lambda last_number: rules.issue(last_number, caller.name, id, order),
         last=True,
         command_id=stream,
+        command_input=order,
     )
-    if done.repeated:
-        async for first in caller.db.read(stream, events=InvoiceIssued, limit=1):
-            if first.data.order != order:
-                raise rules.Refused(f"the invoice {id} was issued for another order")
     return await get_invoice(caller, id)
 
 
@@ -133,7 +130,7 @@ STATUS = {
     firn.ForbiddenError: 403,
     rules.NoSuchInvoice: 404,
     rules.Refused: 409,
-    firn.IdReusedError: 409,  # the id is that of a deleted or erased invoice
+    firn.IdReusedError: 409,  # the id is that of another order, or of a deleted or erased invoice
     firn.DeletedError: 410,
     firn.DeletedSinceError: 410,
     firn.TombstonedError: 410,

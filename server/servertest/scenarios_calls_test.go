@@ -26,7 +26,12 @@ func (p *scenarioPlayer) do(s *scenarioStep) (any, error) {
 	case "ids":
 		return p.ids(s)
 	case "append":
-		done, err := p.db.Append(p.ctx, s.writes()...)
+		writes := s.writes()
+		if s.CommandID != "" { // such a step has one event
+			id := firn.DeriveID(scenarioCommand(s.CommandID), 0)
+			writes[0].Drafts[0].ID, writes[0].Command = id, &firn.Command{ID: id}
+		}
+		done, err := p.db.Append(p.ctx, writes...)
 		return scenarioAppended(&done), err
 	case "read":
 		return p.read(s)
@@ -231,8 +236,15 @@ func (p *scenarioPlayer) decide(s *scenarioStep) (any, error) {
 	}
 	var done firn.Appended
 	var err error
-	if s.Stream == "" {
-		query := aggregate.Query[int]{Match: firn.Match(s.Query), Apply: count, Last: s.Last, Idempotent: true}
+	var input any
+	if s.Input != "" {
+		input = json.RawMessage(s.Input)
+	}
+	if s.Stream == "" || s.Across {
+		query := aggregate.Query[int]{Match: firn.Match(s.Query), Apply: count, Last: s.Last, Idempotent: true, Input: input}
+		if s.Across {
+			query.Stream, query.Match = s.Stream, firn.Match{{All: true}}
+		}
 		done, err = query.Decide(p.ctx, p.db, scenarioCommand(s.CommandID), decision)
 	} else {
 		category, id, _ := strings.Cut(s.Stream, "-")
@@ -240,7 +252,7 @@ func (p *scenarioPlayer) decide(s *scenarioStep) (any, error) {
 		if s.Fold != "" {
 			kind = aggregate.Type[int]{Category: category, Fold: s.Fold, Decode: readN}
 		}
-		repo := aggregate.New(p.db, kind, aggregate.Options{Idempotent: true})
+		repo := aggregate.New(p.db, kind, aggregate.Options{Idempotent: true}).WithInput(input)
 		_, done, err = repo.Decide(p.ctx, id, scenarioCommand(s.CommandID), func(a aggregate.Aggregate[int]) (drafts []firn.Draft, _ error) {
 			partial = a.Partial
 			writes, err := decision(a.State)

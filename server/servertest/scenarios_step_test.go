@@ -39,6 +39,8 @@ type scenarioStep struct {
 
 	Command, Key  string
 	CommandID     string `json:"command_id"`
+	Input         string
+	Across        bool
 	Most          *int
 	RefusePartial bool `json:"refuse_partial"`
 	Fold          string

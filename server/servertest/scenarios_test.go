@@ -165,7 +165,9 @@ func (p *scenarioPlayer) together(s *scenarioStep) (any, error) {
 		}
 	}
 	others := slices.DeleteFunc(outcomes, func(err error) bool { return errors.Is(err, errScenarioRefused) })
-	return jsonObject{"ok": len(others), "refused": len(players) - len(others)}, errors.Join(others...)
+	unrefused := len(others)
+	others = slices.DeleteFunc(others, func(err error) bool { return errors.Is(err, firn.ErrIDReused) })
+	return jsonObject{"ok": len(others), "refused": len(players) - unrefused, "reused": unrefused - len(others)}, errors.Join(others...)
 }
 
 func (p *scenarioPlayer) killLeader(s *scenarioStep) error {

@@ -14,8 +14,11 @@ import (
 // Append appends events atomically; the answer is Appended. Each record is the
 // client part of a record, as package record encodes it.
 //
-//	[writes: array of [stream str, expectation, records: array of bin (, condition or nil (, schedule op or nil))]]
-type Append struct{ Writes []Write }
+//	[writes: array of [stream str, expectation, records: array of bin (, condition or nil (, schedule op or nil))] (, command or nil)]
+type Append struct {
+	Writes  []Write
+	Command *firn.Command // needs FeatureCommands if it is required, or there are no writes
+}
 
 // Write is the part of an append for one stream. Without records it is only a
 // condition.
@@ -47,8 +50,12 @@ func (*Append) Kind() Kind { return KindAppend }
 func (m *Append) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *Append) fields(c *codec) {
-	later := c.begin(1)
+	later := c.beginWith(1, oneIf(m.Command != nil))
 	c.writes(&m.Writes)
+	if later > 0 {
+		orNil(c, &m.Command, c.command)
+		later--
+	}
 	c.end(later)
 }
 

@@ -102,6 +102,10 @@ func samples() []sample {
 			{Stream: "booking-7", Records: [][]byte{record.AppendDraft(nil, &firn.Draft{ID: someID, Type: "Booked", Tags: []string{"room:1", "day:3"}})}},
 			{Condition: &firn.Condition{FailIfEventsMatch: someMatch, After: 41, History: otherID}},
 		}}},
+		{"append-command", 1, &wire.Append{
+			Writes:  []wire.Write{{Stream: "order-42", Records: [][]byte{someDraft()}}},
+			Command: &firn.Command{ID: otherID, Target: firn.ID{1}, Input: firn.ID{2}, Stream: "order-42", Last: &firn.Condition{FailIfEventsMatch: someMatch}},
+		}},
 		{"append-narrowed", 1, &wire.Append{Writes: []wire.Write{
 			{Condition: &firn.Condition{FailIfEventsMatch: someMatch, Stream: "order-42"}},
 			{Condition: &firn.Condition{FailIfEventsMatch: someMatch, After: 41, Category: "order"}},

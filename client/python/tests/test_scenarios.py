@@ -114,8 +114,8 @@ class Player:
         ids = {name: str(schedule_id(uuid, n, key)) for n, name in enumerate(("set", "move", "cancel"), 1)}
         return {"command": str(uuid), "events": [str(firn.derive_id(command, n)) for n in (0, 1)], **ids}
 
-    def do_append(self, **source: Any) -> Any:
-        return appended(self.db.append(*parts(source)))
+    def do_append(self, command_id: str | None = None, **source: Any) -> Any:
+        return appended(self.db.append(*parts(source), command_id=command_id))
 
     def do_read(self, **options: Any) -> Any:
         events = list(self.db.read(**options))
@@ -198,7 +198,10 @@ class Player:
         on_partial = refuse if source.get("refuse_partial") else None
         counter = firn.Fold(fold, on_partial=on_partial) if fold else firn.Decider(0, evolve, on_partial)
         target = source.get("stream") or source["query"]
-        done = self.db.decide(target, counter, decision, command_id=command_id, last=last)
+        given = firn.loads(source.get("input", "null"))
+        done = self.db.decide(
+            target, counter, decision, command_id=command_id, command_input=given, last=last
+        )
         assert not meanwhile
         return appended(done) | {"state": state}
 
@@ -254,8 +257,10 @@ class Player:
         for player in players:
             player.close()
         self.cluster.start()
-        ok = [run.result() for run in runs if not isinstance(run.exception(), Refused)]
-        return {"ok": len(ok), "refused": len(runs) - len(ok)}
+        refused = [run for run in runs if isinstance(run.exception(), Refused)]
+        reused = [run for run in runs if isinstance(run.exception(), firn.IdReusedError)]
+        ok = [run.result() for run in runs if run not in refused + reused]
+        return {"ok": len(ok), "refused": len(refused), "reused": len(reused)}
 
     def do_kill_leader(self, category: str, count: int) -> None:
         leader = self.cluster.leader()

@@ -2,6 +2,7 @@ import { type Cause, causeIds } from "./cause.js";
 import { InvalidError } from "./errors.js";
 import type { Events } from "./events.js";
 import { commandUuid, deriveId, nameId, newId } from "./ids.js";
+import type { CommandMark } from "./mark.js";
 import { type Body, sendWithCause, streamByStream } from "./repeat.js";
 import type { Session } from "./session.js";
 import { formatDue } from "./time.js";
@@ -42,13 +43,17 @@ export async function append(
   session: Session,
   writes: readonly Write[],
   { stream, expect, commandId, causedBy, ...call }: AppendOptions & Target,
+  decided?: CommandMark,
 ): Promise<Appended> {
   const { events: declared, tracing } = session;
   const events = writes.filter(isEvent);
   const about = { stream: events[0]?.stream ?? stream, events: events.length };
   return tracing.append(about, async (trace) => {
     const body = await encode(writes, { stream, declared, trace }, expect, commandId);
-    const answer = await sendWithCause(session, body, causeIds(causedBy), call);
+    // The mark keeps decide from taking a plain append for its own.
+    const plain =
+      commandId !== undefined && body.events[0] ? { id: String(body.events[0].id) } : undefined;
+    const answer = await sendWithCause(session, body, causeIds(causedBy), call, decided ?? plain);
     return decode({ schedules: [], ...answer });
   });
 }
@@ -124,7 +129,7 @@ function encodeEvent(given: NewEvent, { stream, declared, trace }: Defaults): Wi
   return wire;
 }
 
-function encodeCondition(condition: Condition): Wire {
+export function encodeCondition(condition: Condition): Wire {
   if ("failIfEventsMatch" in condition) {
     return { ...condition, failIfEventsMatch: { items: condition.failIfEventsMatch } };
   }

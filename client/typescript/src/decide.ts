@@ -1,24 +1,12 @@
-import { type AppendOptions, append } from "./append.js";
+import { type AppendOptions, append, encodeCondition } from "./append.js";
+import { commandOf, firstResult } from "./command.js";
 import { InvalidError, isKind, ProgramError } from "./errors.js";
-import { deriveId } from "./ids.js";
 import { checkDecider, type Decider, type Loaded, load } from "./load.js";
 import type { DeclaredFold } from "./load-fold.js";
 import { Overtaken } from "./pages.js";
-import { type ReadOptions, read } from "./read.js";
 import type { Session } from "./session.js";
 import { backOff } from "./time.js";
-import type { Transport } from "./transport.js";
-import type {
-  Appended,
-  CallOptions,
-  EventShape,
-  Position,
-  Query,
-  Recorded,
-  Scope,
-  Write,
-  Written,
-} from "./types.js";
+import type { Appended, EventShape, Position, Query, Scope, Write } from "./types.js";
 import type { FirnWarning } from "./warnings.js";
 
 /** Returns what to append, or throws to refuse. It may run several times for one command. */
@@ -28,6 +16,8 @@ export type Decision<S, E extends EventShape = EventShape> = (
 
 /** Give a `stream`, or a `query` and optionally its scope. */
 export type DecideOptions<N extends string = string> = AppendOptions & {
+  /** What the command was given, as JSON. Its id is then refused with other input. */
+  commandInput?: unknown;
   /** Loads and decisions before a conflict is thrown. The default is 20. */
   tries?: number;
 } & ({ stream: string; query?: undefined } | (Scope & { query: Query<N> }));
@@ -48,10 +38,29 @@ export async function decide<S, E extends EventShape>(
   checkDecider(decider);
   checkOptions(options);
   const call = { signal, timeout };
-  const ownId = commandId === undefined ? undefined : await deriveId(commandId, 0);
-  const earlier = async (own?: Recorded) =>
-    commandId === undefined ? undefined : firstResult(transport, commandId, call, own);
+  const onlyLast = "last" in decider && decider.last === true;
+  const command = await commandOf(options);
+  const ownId = command?.mark.id;
+  const decideOn = ({ state, partial }: Loaded<S>) =>
+    decision(partial && decider.onPartial ? decider.onPartial(state) : state);
+  const decideBefore = async (position: Position) => {
+    let loaded: Loaded<S>;
+    try {
+      loaded = await load(session, decider, options, undefined, position - 1);
+    } catch (error) {
+      if (isKind(error, "program", "conflict", "tombstoned")) return [];
+      throw error;
+    }
+    try {
+      return await decideOn(loaded);
+    } catch {
+      return []; // a refusal has written nothing
+    }
+  };
+  const earlier = async (hasState = true) =>
+    command && firstResult(transport, command, call, { decideBefore, hasState });
 
+  let lastUnknown = false;
   let refusal: unknown;
   let refusedAt: Position | undefined;
   let unchanged = 0;
@@ -62,32 +71,49 @@ export async function decide<S, E extends EventShape>(
     } catch (error) {
       const overtaken = error instanceof Overtaken;
       if (!overtaken && !isKind(error, "program")) throw error;
-      const stored = await earlier(); // a stored command needs no state
+      const stored = await earlier(overtaken); // a stored command needs no state
       if (stored) return { ...stored, partial: false };
       if (!overtaken || tried >= tries) throw error;
       await backOff(tried, signal);
       continue;
     }
-    const { state, position, partial, expect, condition, own } = loaded;
+    loaded.partial ||= lastUnknown;
+    const { position, partial, expect, condition, own } = loaded;
     // Asking after the load means that a decision never sees the command's own events.
-    const repeated = await earlier(own);
+    const repeated = await earlier();
     if (repeated) return { ...repeated, partial };
+    if (own) {
+      // The load has stopped at an event that is hidden by now.
+      if (tried >= tries) throw new Overtaken(`the event at position ${own.position} was removed`);
+      continue;
+    }
     // A conflict that recurs on the same state comes from the decision's own conditions.
     unchanged = position === refusedAt ? unchanged + 1 : 0;
     if (unchanged === 2) throw refusal;
 
     if (partial && !decider.onPartial) {
-      if ("last" in decider && decider.last === true) throw lastIsHidden(String(stream));
+      if (onlyLast) throw lastIsHidden(String(stream));
       transport.warn(partialState(String(stream)));
     }
-    const writes = await decision(partial && decider.onPartial ? decider.onPartial(state) : state);
+    const writes = await decideOn(loaded);
     if (writes.length === 0)
       return { writes: [], schedules: [], position, repeated: false, partial };
+    const last = onlyLast && condition && !partial ? encodeCondition(condition) : undefined;
     try {
       const guarded = condition ? [...writes, condition] : writes;
-      const done = await append(session, guarded, { ...call, stream, expect, commandId, causedBy });
+      const target = { ...call, stream, expect, commandId, causedBy };
+      const done = await append(
+        session,
+        guarded,
+        target,
+        last ? { ...command?.mark, last } : command?.mark,
+      );
       return { ...done, partial };
     } catch (error) {
+      if (last && decider.onPartial && isKind(error, "program")) {
+        lastUnknown = true;
+        continue;
+      }
       if (!isKind(error, "conflict", "other-history", "id-reused", "partial-repeat")) throw error;
       if (tried >= tries || isKind(error, "id-reused", "partial-repeat")) {
         // Another copy of the command may have won, with other data such as the time of day.
@@ -120,61 +146,4 @@ function partialState(stream: string): FirnWarning {
 function lastIsHidden(stream: string): ProgramError {
   const message = `the last event of ${JSON.stringify(stream)} may be among its truncated or expired ones; append one to continue from, or give the decider onPartial`;
   return new ProgramError(message, { stream });
-}
-
-/** Rebuilds the result of a command from its stored events, if it has any. */
-async function firstResult(
-  transport: Transport,
-  commandId: string,
-  call: CallOptions,
-  own: Recorded | undefined,
-): Promise<Appended | undefined> {
-  const first = own ?? (await findById(transport, await deriveId(commandId, 0), call));
-  if (!first) return undefined;
-  const writes: Written[] = [];
-  let position = first.position;
-  let count = 0;
-  for (let start: Recorded | undefined = first; start; ) {
-    const { stream, revision } = start;
-    const ids = [start.id];
-    let last = start;
-    let nextId = await deriveId(commandId, ++count);
-    const rest = { ...call, stream, from: { revision: revision + 1 }, pageSize: 100 };
-    for await (const event of remaining(transport, rest)) {
-      if (event.id !== nextId) break;
-      ids.push(event.id);
-      last = event;
-      nextId = await deriveId(commandId, ++count);
-    }
-    position = Math.max(position, last.position);
-    writes.push({
-      stream,
-      firstRevision: revision,
-      lastRevision: last.revision,
-      firstPosition: start.position,
-      lastPosition: last.position,
-      ids,
-    });
-    start = await findById(transport, nextId, call);
-  }
-  return { writes, position, time: first.time, repeated: true, schedules: [] };
-}
-
-/** Ends where events were removed meanwhile, which must not make a stored command look refused. */
-async function* remaining(transport: Transport, options: ReadOptions): AsyncGenerator<Recorded> {
-  try {
-    yield* read(transport, options);
-  } catch (error) {
-    if (!isKind(error, "conflict", "deleted", "tombstoned")) throw error;
-  }
-}
-
-async function findById(transport: Transport, id: string, call: CallOptions) {
-  try {
-    for await (const event of read(transport, { ...call, id, limit: 1 })) return event;
-  } catch (error) {
-    // For a user who may not search, the load and the append still recognise the ids.
-    if (!isKind(error, "forbidden", "not-found")) throw error;
-  }
-  return undefined;
 }

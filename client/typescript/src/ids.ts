@@ -42,7 +42,10 @@ async function digest(algorithm: string, id: string, rest: Uint8Array): Promise<
     throw new UnsupportedError("command ids need crypto.subtle; serve this page over https");
   }
   const prefix = (id.match(/[0-9a-f]{2}/gi) ?? []).map((pair) => Number.parseInt(pair, 16));
-  return new Uint8Array(await crypto.subtle.digest(algorithm, Uint8Array.of(...prefix, ...rest)));
+  const bytes = new Uint8Array(prefix.length + rest.length);
+  bytes.set(prefix);
+  bytes.set(rest, prefix.length);
+  return new Uint8Array(await crypto.subtle.digest(algorithm, bytes));
 }
 
 function format(bytes: Uint8Array, version: number): string {

@@ -3,7 +3,7 @@ import type { Loaded } from "./load.js";
 import { type State, state, streamInfo } from "./read.js";
 import type { Extra, Shape } from "./shape.js";
 import type { Transport } from "./transport.js";
-import type { CallOptions } from "./types.js";
+import type { AsOf } from "./types.js";
 
 /** Takes the place of a decider: the node computes the state, from its latest snapshot. */
 export interface DeclaredFold<S> {
@@ -21,7 +21,7 @@ export async function loadFold<S>(
   transport: Transport,
   { fold, shape, extra }: DeclaredFold<S>,
   stream: string,
-  call: CallOptions,
+  call: AsOf,
 ): Promise<Loaded<S>> {
   const options = { ...call, fold, shape, extra };
   let current: State<S>;

@@ -15,7 +15,7 @@ import type {
   Recorded,
   Scope,
 } from "./types.js";
-import { decodeEvent, selectionParams } from "./wire.js";
+import { asOfParams, decodeEvent, selectionParams } from "./wire.js";
 
 /** Folds events into the state that a decision needs. */
 export interface Decider<S, E extends EventShape = EventShape> {
@@ -53,15 +53,18 @@ export async function load<S, E extends EventShape>(
   decider: Decider<S, E> | DeclaredFold<S>,
   options: Scope & CallOptions & { query?: Query },
   ownId: string | undefined,
+  asOf?: Position,
 ): Promise<Loaded<S>> {
   const { stream, category, prefix, query, signal, timeout } = options;
   const scope = { stream, category, prefix };
   const call = { signal, timeout };
+  const at = asOf === undefined ? undefined : asOf === 0 ? "start" : { position: asOf };
   if (isDeclaredFold(decider)) {
-    if (stream !== undefined && !query) return loadFold(transport, decider, stream, call);
+    if (stream !== undefined && !query)
+      return loadFold(transport, decider, stream, { ...call, at });
     throw new InvalidError(`the fold ${decider.fold} is of one stream; give a stream and no query`);
   }
-  const selected = selectionParams({ ...scope, query });
+  const selected = { ...selectionParams({ ...scope, query }), ...asOfParams({ at }) };
   const get: GetPage = (more) =>
     transport.send({ path: "events", params: { ...selected, ...more } }, call);
   const condition = { failIfEventsMatch: query ?? [], ...scope };

@@ -8,6 +8,7 @@
 import type { CauseIds } from "./cause.js";
 import { type FirnError, IdReusedError, isKind } from "./errors.js";
 import { stringifyJson } from "./json.js";
+import { type CommandMark, sendMarked } from "./mark.js";
 import { type ReadOptions, read } from "./read.js";
 import type { Schedule } from "./schedules.js";
 import type { Session } from "./session.js";
@@ -39,10 +40,16 @@ export async function sendWithCause(
   given: Body,
   cause: CauseIds,
   call: CallOptions,
+  mark: CommandMark | undefined,
 ): Promise<Wire> {
   const ids = [...streamByStream(given.events), ...given.schedules].map((part) => String(part.id));
   const send = (body: Body) =>
-    transport.send<Wire>({ method: "POST", path: "append", body, ids }, call);
+    sendMarked(transport, mark, call, (fields) =>
+      transport.send<Wire>(
+        { method: "POST", path: "append", body: { ...body, ...fields }, ids },
+        call,
+      ),
+    );
 
   const sent = withCause(given, cause);
   let refusal: FirnError;

@@ -47,7 +47,8 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
     for (const change of changes) await firn.append([change], { commandId: given });
     return { command, events, set: sent[0], move: sent[1], cancel: sent[2] };
   },
-  append: async (firn, step) => summary(await firn.append(writes(step))),
+  append: async (firn, step) =>
+    summary(await firn.append(writes(step), { commandId: step.command_id })),
   async read(firn, step) {
     const events = await all(firn.read(options(step)));
     return {
@@ -109,7 +110,8 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
     const decider = { ...(step.fold ? { fold: step.fold } : counter), onPartial };
     let state: number | undefined;
     const client = step.meanwhile ? new Firn(cluster.addresses, { fetch: held }) : firn;
-    const done = await client.decide<Data>(decider, options(step), (loaded) => {
+    const command = { ...options(step), commandInput: step.input && parseJson(step.input) };
+    const done = await client.decide<Data>(decider, command, (loaded) => {
       const count = step.fold ? (loaded.n ?? 0) : loaded;
       meanwhile ??= playAll(firn, step.meanwhile ?? []); // if no event was folded here
       state = count;
@@ -171,8 +173,11 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
     );
     await cluster.revive();
     const errors = outcomes.flatMap((o) => (o.status === "rejected" ? [o.reason] : []));
-    for (const error of errors) if (!(error instanceof Refused)) throw error;
-    return { ok: outcomes.length - errors.length, refused: errors.length };
+    const reused = errors.filter((error) => error.kind === "id-reused");
+    for (const error of errors)
+      if (!(error instanceof Refused || reused.includes(error))) throw error;
+    const refused = errors.length - reused.length;
+    return { ok: outcomes.length - errors.length, refused, reused: reused.length };
   },
   async kill_leader(firn, { category, count }) {
     while ((await all(firn.read({ category }))).length < count) await sleep(5);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { Firn, ForbiddenError, UnauthenticatedError } from "@firndb/client";
+import { Firn, ForbiddenError, UnauthenticatedError, type Write } from "@firndb/client";
 import { startFirn } from "@firndb/client/testing";
 import { addUser } from "./helpers.js";
 
@@ -32,6 +32,21 @@ test("a tenant decides within its prefix, and its repeated command is recognised
   assert.deepEqual(await decide("second", ["room:1"]), { ...matched, repeated: true });
   await assert.rejects(tenant.append("other-1", [{ type: "A" }]), ForbiddenError);
   await assert.rejects(stranger.head(), UnauthenticatedError);
+});
+
+test("tenants who cannot read each other's streams may choose the same command id", async () => {
+  const counter = { initial: () => 0, evolve: (count: number) => count + 1 };
+  for (const name of ["north", "south"]) {
+    const tenant = user(name, `read,append:${name}-`);
+    const decide = (commandId: string, stream: string, write: Write) =>
+      tenant.decide(counter, { stream, commandId, commandInput: name }, () => [write]);
+    const timer = { schedule: `${name}/timer`, due: "1h", events: [{ type: "Rang" }] };
+    for (const [id, write] of Object.entries({ event: { type: "A" }, timer })) {
+      assert.equal((await decide(id, `${name}-1`, write)).repeated, false);
+      assert.equal((await decide(id, `${name}-1`, write)).repeated, true);
+      await assert.rejects(decide(id, `${name}-2`, write), { kind: "id-reused" });
+    }
+  }
 });
 
 test("a worker needs only the right to consume", async () => {

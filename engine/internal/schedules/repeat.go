@@ -134,3 +134,18 @@ func dueGiven(op *command.ScheduleOp) given {
 	}
 	return given{}
 }
+
+// Receipt is what is kept of an operation for good.
+type Receipt struct {
+	Key string
+	End firn.Position // of its append
+}
+
+// Receipt returns that of the operation with an id, if it was made.
+func (r *Reader) Receipt(id firn.ID) (_ Receipt, known bool, err error) {
+	made, err := load(r, receiptKey(id), readReceipt)
+	if made == nil {
+		return Receipt{}, false, err
+	}
+	return Receipt{givenKey(made.Key), made.End}, true, nil
+}

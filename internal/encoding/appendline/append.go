@@ -11,6 +11,8 @@ import (
 
 // Append gathers lines into an append. [Append.InOrder] returns what is to be stored.
 type Append struct {
+	Command *firn.Command // that the body of a request names; nil: none
+
 	// Writes has one write for each stream, [firn.Condition] and [firn.ScheduleOp], in the order
 	// in which the lines first name them. Ids are derived and reported in this order, so that they
 	// are the same in every release.

@@ -97,9 +97,13 @@ func requireCondition(who *security.Account, c *firn.Condition) error {
 
 // AppendDrafts is like Append, for drafts that are not encoded yet.
 func (g Guard) AppendDrafts(ctx context.Context, writes ...firn.Write) (firn.Appended, error) {
+	c, writes := firn.SplitCommand(writes)
 	encoded, err := command.EncodeWrites(ctx, writes)
 	if err != nil {
 		return firn.Appended{}, err
+	}
+	if c != nil {
+		return g.AppendCommand(ctx, c, encoded)
 	}
 	return g.Append(ctx, encoded)
 }

@@ -79,9 +79,10 @@ type Service struct {
 	looks      cores.Slots
 	computings computings
 
-	defining        callLock // held while a definition is checked and proposed
-	keepingViews    callLock // held while the files of views are open
-	changingMembers callLock // held while a node is added or removed
+	defining        callLock   // held while a definition is checked and proposed
+	keepingViews    callLock   // held while the files of views are open
+	changingMembers callLock   // held while a node is added or removed
+	commands        namedLocks // held while a command is checked and appended
 }
 
 // New returns a service without a replica; see [Service.Use].

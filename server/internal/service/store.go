@@ -21,9 +21,13 @@ type Store struct {
 func (s *Service) Store(actor string) Store { return Store{s, actor} }
 
 func (s Store) Append(ctx context.Context, writes ...firn.Write) (firn.Appended, error) {
+	c, writes := firn.SplitCommand(writes)
 	encoded, err := command.EncodeWrites(ctx, writes)
 	if err != nil {
 		return firn.Appended{}, err
+	}
+	if c != nil {
+		return s.appendCommand(ctx, c, encoded)
 	}
 	return s.Service.Append(ctx, s.actor, encoded)
 }

@@ -35,6 +35,7 @@ func (j job) append() {
 		a.done = a.end
 	}
 	a.job, a.began = j, j.conn.server.observed()
+	a.request.Command = nil
 	err := wire.ParseInto(&a.request, j.body.B)
 	if err == nil {
 		err = checkAppend(a.request.Writes, &j.conn.limits)
@@ -44,6 +45,10 @@ func (j job) append() {
 		return
 	}
 	a.writes = wire.AppendCommandWrites(a.writes, a.request.Writes)
+	if c := a.request.Command; c != nil { // its checks wait
+		go func() { a.end(j.conn.server.backend.AppendCommand(j.ctx(), c, a.writes)) }()
+		return
+	}
 	j.conn.server.backend.AppendThen(j.ctx(), a.writes, a.done)
 }
 

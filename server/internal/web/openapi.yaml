@@ -66,6 +66,8 @@ paths:
         - {name: stream, in: query, schema: {type: string}, description: Only this stream}
         - {name: category, in: query, schema: {type: string}, description: Only the streams of this category}
         - {name: id, in: query, schema: {type: string, format: uuid}, description: The events with this id}
+        - {name: target, in: query, schema: {type: string, format: uuid}, description: "With `id`: the fingerprint of a command's stream or query. The request fails with `id-reused` if another command has the id"}
+        - {name: input, in: query, schema: {type: string, format: uuid}, description: "With `target`: the fingerprint of the command's input"}
         - {name: correlation, in: query, schema: {type: string}, description: The events with this correlation id}
         - {name: causation, in: query, schema: {type: string}, description: The events with this causation id}
         - {name: pin, in: query, schema: {type: string}, description: "The `pin` of the previous page. This page then shows the store in the same state, or the request fails with `conflict`"}
@@ -1683,6 +1685,14 @@ components:
         more: {type: boolean, description: More events are available}
         pin: {type: string, description: Present with `more`. Send it with `next` if all pages must show the store in the same state}
         partial: {type: boolean, description: "With `stream`: the stream's first events are truncated or have expired"}
+        command:
+          type: object
+          description: "With `target`: present if that command is stored and visible"
+          required: [position, has_input, plain]
+          properties:
+            position: {type: integer, description: "Of its first event, or of its append if it only changed schedules"}
+            has_input: {type: boolean, description: It was stored with an input}
+            plain: {type: boolean, description: "A plain append has the id. It is this command only if it has the same events"}
         history: {type: string, format: uuid, description: "The history id. Store it with a checkpoint, and send it with `from`"}
         after: {type: integer, description: "With `tag`, `query` or `types`: the position for an append condition. Use the last page's value, or the first page's when reading backwards"}
     FollowPage:
@@ -1721,6 +1731,14 @@ components:
         events: {type: array, items: {$ref: "#/components/schemas/NewEvent"}}
         conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: "Conditions on types and tags, or on streams that the append does not have to write"}
         schedules: {type: array, items: {$ref: "#/components/schemas/ScheduleChange"}}
+        command:
+          type: object
+          description: The command that the append carries out. The append fails with `id-reused` if another command has its id
+          properties:
+            id: {type: string, format: uuid, description: The id of its first event}
+            target: {type: string, format: uuid, description: The fingerprint of the stream or query that was decided on}
+            input: {type: string, format: uuid, description: The fingerprint of its input}
+            last: {$ref: "#/components/schemas/Condition"}
     NewEvent:
       type: object
       required: [stream, type]

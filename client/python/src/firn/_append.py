@@ -1,19 +1,20 @@
 """Appending, and its result."""
 
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import datetime
-from uuid import UUID
+from uuid import UUID, uuid4
 
 from ._effects import Operation
-from ._ids import command_uuid
+from ._ids import command_uuid, derive_id
 from ._json import Json, parse_time
 from ._origin import current_origin
-from ._parts import Part, encode
+from ._parts import NewEvent, Part, encode
 from ._points import Position, Revision
 from ._repeat import earlier_forms
 from ._session import Call, Session
-from .errors import IdReusedError, InvalidError, UnknownError
+from .errors import IdReusedError, InvalidError, UnknownError, UnsupportedError
 
 
 @dataclass(frozen=True)
@@ -39,14 +40,51 @@ class Appended:
 def append(session: Session, *parts: Part, command_id: str | UUID | None = None) -> Operation[Appended]:
     """Stores all parts or none. With the same command id and parts, a second call stores nothing."""
     command = command_uuid(command_id)
+    first = next((part for part in parts if isinstance(part, NewEvent)), None)
+    is_derived = command_id is not None and first is not None and first.id is None
+    # The mark keeps decide from taking this append for its own.
+    mark = {"id": derive_id(command, 0)} if is_derived else {}
+    return (yield from append_marked(session, parts, command, mark))
+
+
+def append_marked(session: Session, parts: Sequence[Part], command: UUID, mark: Json) -> Operation[Appended]:
+    """`mark` is what a node compares to tell a retry from another command. It may be empty."""
     body = encode(parts, command, current_origin())
     try:
-        return (yield from _send(session, body, command))
+        return (yield from _send_marked(session, body, command, mark))
     except IdReusedError:
         for earlier in (yield from earlier_forms(session, parts, command, body)):
             with suppress(IdReusedError, InvalidError):  # a schema may refuse a form that was not stored
-                return (yield from _send(session, earlier, command))
+                return (yield from _send_marked(session, earlier, command, mark))
         raise
+
+
+def old_node_error() -> UnsupportedError:
+    return UnsupportedError(
+        "the node's release cannot check a command's input, or the last event of a query;"
+        " nothing was done. Upgrade all nodes first"
+    )
+
+
+def _send_marked(session: Session, body: Json, command: UUID, mark: Json) -> Operation[Appended]:
+    """A node of an earlier release refuses the mark. It gets the append without, unless it is needed."""
+    if mark:
+        try:
+            return (yield from _send(session, body | {"command": mark}, command))
+        except InvalidError as error:
+            if "input" in mark or "last" in mark:
+                if (yield from _knows_commands(session)):
+                    raise
+                raise old_node_error() from error
+    return (yield from _send(session, body, command))
+
+
+def _knows_commands(session: Session) -> Operation[bool]:
+    try:
+        yield from session.get("events", id=str(uuid4()), target=str(uuid4()))
+    except InvalidError:
+        return False
+    return True
 
 
 def _send(session: Session, body: Json, command: UUID) -> Operation[Appended]:

@@ -8,12 +8,15 @@ from typing import TypeVar
 from uuid import UUID
 
 from . import errors
-from ._append import Appended, Written, append
+from ._append import Appended, append_marked
+from ._command import Command, Replay, first_result
 from ._effects import Operation, Sleep
-from ._events import Event, Query, head, parse_event
-from ._ids import command_uuid, derive_id
+from ._events import Query, head, selection
+from ._fingerprint import input_fingerprint, target_fingerprint
+from ._ids import command_uuid
 from ._load import Decider, Fold, Loaded, Overtaken, load_query, load_state, load_stream
-from ._parts import Check, NewEvent, Part, Unless, decided
+from ._parts import Check, NewEvent, Part, Unless, decided, encode
+from ._points import Position, format_point
 from ._session import Session
 from ._warnings import FirnWarning, warn
 
@@ -27,6 +30,7 @@ def decide(
     decision: Callable[[S], Iterable[Part]],
     *,
     command_id: str | UUID | None = None,
+    command_input: object = None,
     category: str | None = None,
     prefix: str | None = None,
     last: bool = False,
@@ -35,35 +39,57 @@ def decide(
     """Folds a stream or a query, and appends what `decision` returns unless the state has changed.
 
     After a conflict it starts again, so `decision` must have no side effects. Its exceptions pass
-    through. If the command has stored events before, their result is returned without deciding.
+    through. If the command was carried out before, its result is returned without deciding. If its id
+    was used for another target, or with another `command_input`, that is an IdReusedError.
     `category` or `prefix` narrows a query to some streams.
 
     With `last`, only the last event is folded. With a `Fold`, the node computes the state of a stream.
     """
     if isinstance(target, str) and (category or prefix):
         raise ValueError(f"category and prefix narrow a query, but {target!r} is a stream")
-    command = command_uuid(command_id)
+    if command_id is None and command_input is not None:
+        raise ValueError("there is a command_input but no command_id; give one")
+    uuid = command_uuid(command_id)
+    command = None
+    if command_id is not None:
+        fingerprint = None if command_input is None else input_fingerprint(uuid, command_input)
+        command = Command(uuid, target_fingerprint(uuid, target, category, prefix), fingerprint)
 
-    def load() -> Operation[Loaded[S]]:
+    def load(at: str | None = None) -> Operation[Loaded[S]]:
         if isinstance(decider, Fold):
             if last or isinstance(target, Query):
                 raise ValueError("a Fold is of a whole stream; it goes with neither a query nor last")
-            return load_state(session, target, decider)
+            return load_state(session, target, decider, at)
         if isinstance(target, Query):
-            return load_query(session, target, decider, category, prefix, last)
-        return load_stream(session, target, decider, last)
+            return load_query(session, target, decider, category, prefix, last, at)
+        return load_stream(session, target, decider, last, at)
 
-    def earlier() -> Operation[Appended | None]:
-        return None if command_id is None else (yield from _first_result(session, command))
+    def decide_before(position: Position) -> Operation[list[Part]]:
+        try:
+            loaded = yield from load(format_point(Position(position - 1)))
+        except (Overtaken, errors.ProgramError, errors.TombstonedError):
+            return []
+        try:
+            on_partial = decider.on_partial if loaded.partial else None
+            return decided(decision(on_partial(loaded.state) if on_partial else loaded.state))
+        except Exception:  # a refusal has written nothing
+            return []
+
+    def earlier(has_state: bool = True) -> Operation[Appended | None]:
+        if command is None:
+            return None
+        stream, query = (target, None) if isinstance(target, str) else (None, target)
+        replay = Replay(selection(stream, category, prefix, query), decide_before, has_state)
+        return (yield from first_result(session, command, replay))
 
     conflict: errors.FirnError | None = None
-    previous, attempt = None, 0
+    previous, attempt, last_unknown = None, 0, False
     while True:
         attempt, began = attempt + 1, monotonic()
         try:
             loaded = yield from load()
         except (Overtaken, errors.ProgramError) as error:
-            if first := (yield from earlier()):  # a stored command needs no state
+            if first := (yield from earlier(isinstance(error, Overtaken))):  # a stored command needs no state
                 return first
             if not isinstance(error, Overtaken):
                 raise
@@ -72,6 +98,7 @@ def decide(
                 raise errors.ConflictError(message) from error
             yield _pause(attempt, began)
             continue
+        loaded.partial = loaded.partial or last_unknown
         # After the load: if the command is not found now, the state cannot contain its events.
         if first := (yield from earlier()):
             return replace(first, partial=loaded.partial)
@@ -89,13 +116,20 @@ def decide(
             return Appended((yield from head(session)), partial=loaded.partial)
         if command_id is not None and any(isinstance(part, NewEvent) and part.id for part in parts):
             raise ValueError("ids derive from command_id; leave out the id of the decision's events")
+        mark = command.mark() if command else {}
+        if last and isinstance(loaded.guard, Unless) and not loaded.partial:
+            mark["last"] = encode([loaded.guard], None)["conditions"][0]
         try:
-            done = yield from append(session, *_guarded(parts, loaded.guard), command_id=command)
+            done = yield from append_marked(session, _guarded(parts, loaded.guard), uuid, mark)
             return replace(done, partial=loaded.partial)
+        except errors.ProgramError:
+            if "last" not in mark or not decider.on_partial:
+                raise
+            last_unknown = True
         except (errors.ConflictError, errors.OtherHistoryError) as error:
             conflict, previous = error, loaded.position
         except (errors.IdReusedError, errors.PartialRepeatError):
-            if first := (yield from _first_result(session, command)):  # a copy was faster
+            if first := (yield from earlier()):  # a copy was faster
                 return replace(first, partial=loaded.partial)
             raise
         yield _pause(attempt, began)
@@ -140,20 +174,3 @@ def _guarded(parts: list[Part], guard: Check | Unless) -> list[Part]:
                     raise ValueError(f"decide sets the expectation of {part.stream!r}; leave out expect")
                 return [*parts[:i], replace(part, expect=guard.expect), *parts[i + 1 :]]
     return [guard, *parts]
-
-
-def _first_result(session: Session, command: UUID) -> Operation[Appended | None]:
-    """Finds a command's events by their ids, in whichever streams they are."""
-    events: list[Event] = []
-    while True:
-        page = yield from session.get("events", id=str(derive_id(command, len(events))), limit=1)
-        if not page["events"]:
-            break
-        events.append(parse_event(page["events"][0]))
-    if not events:
-        return None
-    streams: dict[str, Written] = {}
-    for event in events:
-        earlier = streams[event.stream].ids if event.stream in streams else ()
-        streams[event.stream] = Written(event.revision, (*earlier, event.id))
-    return Appended(max(event.position for event in events), events[0].time, True, streams)

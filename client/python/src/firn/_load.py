@@ -11,7 +11,7 @@ from typing_extensions import TypeForm, TypeVar
 from . import errors
 from ._effects import Operation
 from ._events import Event, Query, fault_of, parse_event, selection
-from ._json import Json
+from ._json import Json, present
 from ._parts import Check, Unless
 from ._points import Position, Revision, format_point
 from ._session import Session
@@ -97,8 +97,10 @@ class _Replay(Generic[S]):
             self.state, self.last = self._evolve(self.state, self._classes.decode(event)), event
 
 
-def load_stream(session: Session, stream: str, decider: Decider[S], last: bool) -> Operation[Loaded[S]]:
-    params = selection(stream, None, None, None)
+def load_stream(
+    session: Session, stream: str, decider: Decider[S], last: bool, at: str | None
+) -> Operation[Loaded[S]]:
+    params = selection(stream, None, None, None) | present(at=at)
     try:
         first = yield from session.get("events", **params | (_ONLY_LAST if last else {}))
     except (errors.NotFoundError, errors.DeletedError):
@@ -111,16 +113,22 @@ def load_stream(session: Session, stream: str, decider: Decider[S], last: bool) 
     if fold.last:
         return Loaded(fold.state, Check(stream, fold.last.revision), fold.last.position, partial)
     # All events are truncated or expired, so only the stream knows its revision.
-    info = yield from session.get("stream", stream=stream)
+    info = yield from session.get("stream", stream=stream, at=at)
     if info["events"] > 0:
         raise Overtaken("the stream has got new events")
     return Loaded(fold.state, Check(stream, Revision(info["revision"])), None, partial)
 
 
 def load_query(
-    session: Session, query: Query, decider: Decider[S], category: str | None, prefix: str | None, last: bool
+    session: Session,
+    query: Query,
+    decider: Decider[S],
+    category: str | None,
+    prefix: str | None,
+    last: bool,
+    at: str | None,
 ) -> Operation[Loaded[S]]:
-    params = selection(None, category, prefix, query)
+    params = selection(None, category, prefix, query) | present(at=at)
     first = yield from session.get("events", **params | (_ONLY_LAST if last else {}))
     fold = _fold_page(first, decider) if last else (yield from _fold(session, params, first, decider))
     after = Position(fold.page["after"])
@@ -128,11 +136,11 @@ def load_query(
     return Loaded(fold.state, guard, fold.last.position if fold.last else None)
 
 
-def load_state(session: Session, stream: str, fold: Fold[S]) -> Operation[Loaded[S]]:
+def load_state(session: Session, stream: str, fold: Fold[S], at: str | None) -> Operation[Loaded[S]]:
     """The node computes the state, from its latest snapshot."""
     params = selection(stream, None, None, None) | {"fold": fold.name}
     try:
-        answer = yield from session.get("state", **params)
+        answer = yield from session.get("state", **params, at=at)
     except (errors.NotFoundError, errors.DeletedError):
         # If it is the fold that does not exist, this fails too.
         initial = yield from session.get("state", **params, at="start")

@@ -117,6 +117,14 @@ func (b *Backend) AppendAt(ctx context.Context, at time.Time, writes []command.W
 	return b.Store.(firn.Dated).AppendAt(ctx, at, parsed...)
 }
 
+func (b *Backend) AppendCommand(ctx context.Context, c *firn.Command, writes []command.Write) (firn.Appended, error) {
+	parsed, err := drafts(writes)
+	if err != nil {
+		return firn.Appended{}, err
+	}
+	return b.Store.Append(ctx, append(parsed, firn.Write{Command: c})...)
+}
+
 // AppendRecords is Append without OnAppend.
 func (b *Backend) AppendRecords(ctx context.Context, writes []command.Write) (firn.Appended, error) {
 	parsed, err := drafts(writes)

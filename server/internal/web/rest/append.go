@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/appendline"
@@ -34,6 +35,9 @@ func appendEvents(ctx context.Context, c *Call) (any, error) {
 // store makes an append, with keyed if the request has an Idempotency-Key.
 func (c *Call) store(ctx context.Context, all *appendline.Append, keyed service.AppendFunc) (firn.Appended, error) {
 	send := func(writes []firn.Write) (firn.Appended, error) {
+		if all.Command != nil && len(writes) > 0 {
+			writes = append(slices.Clip(writes), firn.Write{Command: all.Command})
+		}
 		if c.Key.IsZero() {
 			return c.Guard.AppendDrafts(ctx, writes...)
 		}
@@ -66,6 +70,9 @@ func (c *Call) parseAppend() (*appendline.Append, error) {
 	}
 	if err := read(&all); err != nil {
 		return nil, err
+	}
+	if all.Command != nil && !c.Key.IsZero() {
+		return nil, invalid(`the request has an Idempotency-Key and a "command"; leave out one or the other`)
 	}
 	next := c.Seed
 	for _, w := range all.Writes {
@@ -101,6 +108,12 @@ func (c *Call) readObject(all *appendline.Append) error {
 		return err
 	}
 	for _, m := range members {
+		if m.Name == "command" {
+			if all.Command, err = parseCommand(m.Value); err != nil {
+				return err
+			}
+			continue
+		}
 		if m.Name != "events" && m.Name != "conditions" && m.Name != "schedules" {
 			return invalid(`%.80q is not known here; send {"events":[…]}, and optionally "conditions" and "schedules"`, m.Name)
 		}

@@ -99,6 +99,12 @@ func (c *Call) writeEvents(ctx context.Context, q firn.Query, limit int, pinned 
 		q.Mark.At = next.Position() - 1
 	}
 	fields := map[string]any{"next": next.String(), "more": more, "history": c.Guard.History()}
+	// After the read, so that none of its events can belong to a command that was not compared.
+	if command, err := c.findCommand(ctx, q.ID); err != nil {
+		return err
+	} else if command != nil {
+		fields["command"] = command
+	}
 	if pinned != nil && more {
 		fields["pin"] = formatPin(pinned.Pin)
 	}

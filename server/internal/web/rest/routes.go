@@ -58,7 +58,7 @@ const (
 // Routes are all routes under /v1.
 var Routes = []Route{
 	{appendPattern, "", Leader | Large, appendEvents},
-	{"GET /v1/events", selection + " id correlation causation at backwards pin", 0, readEvents},
+	{"GET /v1/events", selection + " id target input correlation causation at backwards pin", 0, readEvents},
 	{"GET /v1/follow", selection + " wait erasures", Waits, followEvents},
 	{"GET /v1/head", "at" + fresh, 0, getHead},
 

@@ -1,0 +1,123 @@
+package aggregate
+
+import (
+	"bytes"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"math/big"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn"
+)
+
+// Fingerprints are the same in every client; docs/reference/commands.md defines them. They are keyed
+// by the command id, which the store never sees.
+
+// targetFingerprint identifies what a decision loads. A stream has no match.
+func targetFingerprint(command firn.ID, match firn.Match, stream, category, prefix string) firn.ID {
+	var items []string
+	for _, item := range match {
+		if item.All {
+			items = nil
+			break
+		}
+		items = append(items, "["+nameSet(item.Types)+","+nameSet(item.Tags)+"]")
+	}
+	parts := []string{quoted(stream), quoted(category), quoted(prefix), set(items)}
+	return firn.NameID(command, "target["+strings.Join(parts, ",")+"]")
+}
+
+func nameSet(names []string) string {
+	texts := make([]string, len(names))
+	for i, name := range names {
+		texts[i] = quoted(name)
+	}
+	return set(texts)
+}
+
+func set(texts []string) string {
+	slices.Sort(texts)
+	return "[" + strings.Join(slices.Compact(texts), ",") + "]"
+}
+
+// inputFingerprint identifies a command's input by its JSON value. That of nil is zero.
+func inputFingerprint(command firn.ID, input any) (firn.ID, error) {
+	if input == nil {
+		return firn.ID{}, nil
+	}
+	if command.IsZero() {
+		return firn.ID{}, firn.Errorf(firn.ErrInvalid, "the decision has an input but no command id; give it one")
+	}
+	text, err := json.Marshal(input)
+	if err != nil {
+		return firn.ID{}, firn.Errorf(firn.ErrInvalid, "the command's input cannot be written as JSON: %v", err)
+	}
+	if t := reflect.Indirect(reflect.ValueOf(input)); string(text) == "{}" && hidesAllFields(t) {
+		return firn.ID{}, firn.Errorf(firn.ErrInvalid, "the command's input, a %T, has no exported field, so all of its values look the same; export the fields", input)
+	}
+	d := json.NewDecoder(bytes.NewReader(text))
+	d.UseNumber()
+	var value any
+	if err := d.Decode(&value); err != nil {
+		return firn.ID{}, firn.Errorf(firn.ErrInvalid, "the command's input cannot be read as JSON: %v", err)
+	}
+	return firn.NameID(command, "input"+canonical(value)), nil
+}
+
+func hidesAllFields(v reflect.Value) bool {
+	return v.Kind() == reflect.Struct && v.NumField() > 0 && !slices.ContainsFunc(reflect.VisibleFields(v.Type()), reflect.StructField.IsExported)
+}
+
+var utcTime = regexp.MustCompile(`^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)\.(\d*?)0*Z$`)
+
+func canonical(value any) string {
+	var parts []string
+	switch v := value.(type) {
+	case nil:
+		return "null"
+	case string:
+		if m := utcTime.FindStringSubmatch(v); m != nil {
+			v = strings.TrimSuffix(m[1]+"."+m[2], ".") + "Z"
+		}
+		return quoted(v)
+	case json.Number:
+		return canonicalNumber(string(v))
+	case []any:
+		for _, item := range v {
+			parts = append(parts, canonical(item))
+		}
+		return "[" + strings.Join(parts, ",") + "]"
+	case map[string]any:
+		for key, item := range v {
+			parts = append(parts, quoted(key)+":"+canonical(item))
+		}
+		slices.Sort(parts)
+		return "{" + strings.Join(parts, ",") + "}"
+	}
+	return fmt.Sprint(value)
+}
+
+// quoted uses hexadecimal, because languages escape and sort other characters differently.
+func quoted(text string) string { return `"` + hex.EncodeToString([]byte(text)) + `"` }
+
+func canonicalNumber(text string) string {
+	mantissa, power, _ := strings.Cut(strings.ToLower(text), "e")
+	whole, fraction, _ := strings.Cut(strings.TrimPrefix(mantissa, "-"), ".")
+	digits := strings.TrimLeft(whole+fraction, "0")
+	significant := strings.TrimRight(digits, "0")
+	if significant == "" {
+		return "0"
+	}
+	exponent := big.NewInt(int64(len(digits) - len(significant) - len(fraction)))
+	if given, ok := new(big.Int).SetString(power, 10); ok {
+		exponent.Add(exponent, given)
+	}
+	if mantissa[0] == '-' {
+		significant = "-" + significant
+	}
+	return significant + "e" + exponent.String()
+}

@@ -1,0 +1,143 @@
+"""Finds the result of a command that was carried out before. docs/reference/commands.md has the rules."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from uuid import UUID
+
+from . import errors
+from ._append import Appended, Written, old_node_error
+from ._effects import Operation
+from ._events import Event, names, parse_event
+from ._ids import derive_id
+from ._json import Json, dumps, loads, present
+from ._parts import NewEvent, Part, encode
+from ._points import Position, format_point
+from ._session import Session
+from ._warnings import FirnWarning, warn
+
+_INPUT_UNCHECKED = (
+    "decide has taken a command for a retry without comparing its input, because the first attempt"
+    " had none, was stored by an earlier release, or was erased"
+)
+
+
+@dataclass(frozen=True)
+class Command:
+    id: UUID
+    target: UUID
+    input: UUID | None
+
+    def mark(self) -> Json:
+        """Returns what a node compares with earlier commands."""
+        return present(
+            id=str(derive_id(self.id, 0)), target=str(self.target), input=self.input and str(self.input)
+        )
+
+
+@dataclass(frozen=True)
+class Replay:
+    """What it takes to judge events that do not say which command they are of."""
+
+    selection: Json  # of the events that the command loads
+    decide_before: Callable[[Position], Operation[list[Part]]]  # gives nothing if it is refused
+    has_state: bool  # the present state can be loaded
+
+
+def first_result(session: Session, command: Command, replay: Replay) -> Operation[Appended | None]:
+    """Returns None unless the command is stored and visible. Raises IdReusedError for another one's id."""
+    mark = command.mark()
+    try:
+        page = yield from session.get("events", **mark, raw=True)
+    except errors.InvalidError as error:  # nodes refuse parameters that they do not know
+        if command.input:
+            raise old_node_error() from error
+        page = yield from session.get("events", id=mark["id"], raw=True)
+    if stored := page.get("command"):
+        position = Position(stored["position"])
+        events = yield from _events_from(session, command.id, position)
+        if stored["plain"] and not (events and (yield from _returns_exactly(replay, events))):
+            raise _reused(position, page, "by a plain append")
+        if command.input and not stored["has_input"]:
+            warn(FirnWarning(_INPUT_UNCHECKED, "input_unchecked"))
+        return _result(events) if events else Appended(position, repeated=True)
+    firsts = [parse_event(event) for event in page["events"]]
+    for first in firsts:
+        events = yield from _events_from(session, command.id, first.position)
+        if not events:  # they were removed meanwhile
+            return None
+        if (yield from _could_have_written(session, replay, events)):
+            if command.input:
+                warn(FirnWarning(_INPUT_UNCHECKED, "input_unchecked"))
+            return _result(events)
+    if not firsts:
+        return None
+    raise _reused(firsts[0].position, page, "for events that this decision does not return")
+
+
+def _reused(position: Position, page: Json, how: str) -> errors.IdReusedError:
+    first: Json = next((event for event in page["events"] if event["position"] == position), {})
+    message = f"the command's id was already used {how}, at position {position}; give a new command a new id"
+    return errors.IdReusedError(message, {"stream": first.get("stream"), "positions": [position]})
+
+
+def _events_from(session: Session, command: UUID, first: Position) -> Operation[list[Event]]:
+    """Returns a command's events as far as they are visible. Other appends may have their ids too."""
+    events: list[Event] = []
+    while True:
+        params = {"id": str(derive_id(command, len(events))), "from": format_point(first)}
+        page = yield from session.get("events", **params, limit=1, raw=True)
+        event = parse_event(page["events"][0]) if page["events"] else None
+        if event is None or not (event.time == events[0].time if events else event.position == first):
+            # The TypeScript client derives ids stream by stream, and not in order of position.
+            return sorted(events, key=lambda event: event.position)
+        events.append(event)
+
+
+def _result(events: list[Event]) -> Appended:
+    streams: dict[str, Written] = {}
+    for event in events:
+        earlier = streams[event.stream].ids if event.stream in streams else ()
+        streams[event.stream] = Written(event.revision, (*earlier, event.id))
+    return Appended(events[-1].position, events[0].time, True, streams)
+
+
+def _returns_exactly(replay: Replay, events: list[Event]) -> Operation[bool]:
+    """Judges the events of a plain append. Without a state, it is enough that they are in the stream."""
+    if not replay.has_state and all(event.stream == replay.selection.get("stream") for event in events):
+        return True
+    parts = yield from replay.decide_before(events[0].position)
+    decided = loads(dumps(encode((part for part in parts if isinstance(part, NewEvent)), None)["events"]))
+    return [(e["stream"], e["type"], e.get("data"), e.get("tags", [])) for e in decided] == [
+        (event.stream, event.type, event.data, list(event.tags)) for event in events
+    ]
+
+
+def _could_have_written(session: Session, replay: Replay, events: list[Event]) -> Operation[bool]:
+    """Calls the decision with the state before the events. Data may depend on the time, so it is ignored."""
+    if all(event.stream == replay.selection.get("stream") for event in events):
+        return True
+    first = events[0].position
+    decided = _outlines((yield from replay.decide_before(first)))
+    if all(_is_among(event, decided) for event in events):
+        return True
+    try:
+        page = yield from session.get("events", **replay.selection | {"from": format_point(first)}, limit=1)
+    except (errors.NotFoundError, errors.DeletedError, errors.TombstonedError):
+        return False
+    if not page["events"] or page["events"][0]["position"] > events[-1].position:
+        return False
+    # The events belong to the target. Only a decision that always returns others speaks against them.
+    return not decided or decided != _outlines((yield from replay.decide_before(first)))
+
+
+_Outline = tuple[str, str, set[str]]
+
+
+def _outlines(parts: list[Part]) -> list[_Outline]:
+    return [(part.stream, part.type, set(names(part.tags))) for part in parts if isinstance(part, NewEvent)]
+
+
+def _is_among(event: Event, decided: list[_Outline]) -> bool:
+    """Allows fewer tags, because an erasure drops some."""
+    place = event.stream, event.type
+    return any((stream, type) == place and tags.issuperset(event.tags) for stream, type, tags in decided)

@@ -1,0 +1,67 @@
+// Fingerprints of what a command loads and was given. docs/reference/commands.md defines them.
+// They are keyed by the command id, which no node sees.
+
+import { InvalidError } from "./errors.js";
+import { nameId } from "./ids.js";
+import { isObject, type Json, parseJson, stringifyJson } from "./json.js";
+import type { Query, Scope } from "./types.js";
+
+export function targetFingerprint(
+  command: string,
+  { stream = "", category = "", prefix = "", query = [] }: Scope & { query?: Query },
+): Promise<string> {
+  const names = (all: readonly string[] = []) => set(all.map(quoted));
+  const items = query.some((item) => item.all) ? [] : query;
+  const match = set(items.map(({ types, tags }) => `[${names(types)},${names(tags)}]`));
+  return nameId(command, `target[${[stream, category, prefix].map(quoted)},${match}]`);
+}
+
+export function inputFingerprint(command: string, input: unknown): Promise<string> {
+  const value = (parseJson(stringifyJson([input])) as Json[])[0] ?? null;
+  if (value === null || hidesAllFields(input, value)) {
+    throw new InvalidError(
+      "commandInput shows nothing as JSON, so all of its values look the same; give a plain object",
+    );
+  }
+  return nameId(command, `input${canonical(value)}`);
+}
+
+/** An instance of a class may have only private fields. */
+function hidesAllFields(input: unknown, value: Json): boolean {
+  const isEmpty = isObject(value) && Object.keys(value).length === 0;
+  return isEmpty && ![Object.prototype, null].includes(Object.getPrototypeOf(input));
+}
+
+function set(texts: string[]): string {
+  return `[${[...new Set(texts)].sort()}]`;
+}
+
+/** Uses hexadecimal, because languages escape and sort other characters differently. */
+function quoted(text: string): string {
+  const bytes = new TextEncoder().encode(text);
+  return `"${Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("")}"`;
+}
+
+const utcTime = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)\.(\d*?)0*Z$/;
+
+function canonical(value: Json): string {
+  if (value === null || typeof value === "boolean") return String(value);
+  if (typeof value === "string") {
+    return quoted(value.replace(utcTime, (_, time, part) => `${time}${part && "."}${part}Z`));
+  }
+  if (Array.isArray(value)) return `[${value.map(canonical)}]`;
+  if (!isObject(value)) return canonicalNumber(String(value));
+  const fields = Object.entries(value).map(([key, item]) => `${quoted(key)}:${canonical(item)}`);
+  return `{${fields.sort()}}`;
+}
+
+function canonicalNumber(text: string): string {
+  const [mantissa = "", power = "0"] = text.toLowerCase().split("e");
+  const [whole = "", fraction = ""] = mantissa.replace("-", "").split(".");
+  const digits = (whole + fraction).replace(/^0+/, "");
+  let length = digits.length;
+  while (digits[length - 1] === "0") length--;
+  if (length === 0) return "0";
+  const exponent = BigInt(power) + BigInt(digits.length - length - fraction.length);
+  return `${mantissa.startsWith("-") ? "-" : ""}${digits.slice(0, length)}e${exponent}`;
+}

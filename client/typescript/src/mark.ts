@@ -1,0 +1,48 @@
+import { isKind, UnsupportedError } from "./errors.js";
+import { newId } from "./ids.js";
+import type { Transport } from "./transport.js";
+import type { CallOptions } from "./types.js";
+import type { Wire } from "./wire.js";
+
+/** What a node compares to tell a retry from another command: the field `command` of an append. */
+export interface CommandMark {
+  id?: string;
+  target?: string;
+  input?: string;
+  last?: Wire;
+}
+
+export function oldNodeError(): UnsupportedError {
+  return new UnsupportedError(
+    "the node's release cannot check a command's input, or the last event of a query; nothing was done. Upgrade all nodes first",
+  );
+}
+
+/** Sends an append with a mark. A node of an earlier release gets it without, unless it is needed. */
+export async function sendMarked(
+  transport: Transport,
+  mark: CommandMark | undefined,
+  call: CallOptions,
+  send: (fields: Wire) => Promise<Wire>,
+): Promise<Wire> {
+  if (!mark) return send({});
+  try {
+    return await send({ command: mark });
+  } catch (error) {
+    if (!isKind(error, "invalid") || (await knowsCommands(transport, mark, call))) throw error;
+  }
+  if (mark.input || mark.last) throw oldNodeError();
+  return send({});
+}
+
+/** Without a need for the mark it does not ask, because the leader may be older than who answers. */
+async function knowsCommands(transport: Transport, mark: CommandMark, call: CallOptions) {
+  if (!mark.input && !mark.last) return false;
+  try {
+    await transport.send({ path: "events", params: { id: newId(), target: newId() } }, call);
+    return true;
+  } catch (error) {
+    if (!isKind(error, "invalid")) throw error;
+    return false;
+  }
+}

@@ -1,0 +1,98 @@
+// What client/scenarios/commands.json cannot say: fingerprints, and nodes of earlier releases.
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { after, test } from "node:test";
+import {
+  type DecideOptions,
+  Decimal,
+  Firn,
+  IdReusedError,
+  InvalidError,
+  parseJson,
+  UnsupportedError,
+} from "@firndb/client";
+import { startFirn } from "@firndb/client/testing";
+import { inCheckout } from "./helpers.js";
+
+const { firn, addresses, stop } = await startFirn();
+after(stop);
+
+const counter = { initial: () => 0, evolve: (count: number) => count + 1 };
+const vectors = JSON.parse(
+  readFileSync(inCheckout("client/scenarios/vectors/fingerprints.json"), "utf8"),
+);
+
+/** Returns the parameters with which decide looks for the command. */
+async function lookedUp(options: DecideOptions): Promise<URLSearchParams> {
+  let params = new URLSearchParams();
+  const spy = (url: string, init: RequestInit) => {
+    if (url.includes("target=")) params = new URL(url).searchParams;
+    return fetch(url, init);
+  };
+  const command = { ...options, commandId: vectors.command };
+  await new Firn(addresses, { fetch: spy }).decide(counter, command, () => []);
+  return params;
+}
+
+const fingerprint = async (commandInput: unknown) =>
+  (await lookedUp({ stream: "order-1", commandInput })).get("input");
+
+test("fingerprints are those of the other clients", async () => {
+  for (const vector of vectors.targets) {
+    assert.equal((await lookedUp(vector)).get("target"), vector.fingerprint, vector.text);
+  }
+  for (const vector of vectors.inputs) {
+    for (const text of vector.json) {
+      assert.equal(await fingerprint(parseJson(text)), vector.fingerprint, text);
+    }
+  }
+});
+
+test("an input is its JSON value, of any size", async () => {
+  const note = "x".repeat(300_000);
+  const typed = { at: new Date(0), amount: new Decimal("10.0"), note, absent: undefined };
+  const plain = { note, amount: 10n, at: "1970-01-01T00:00:00Z" };
+  assert.equal(await fingerprint(typed), await fingerprint(plain));
+  for (const opaque of [() => 1, Promise.resolve(1), new Map()]) {
+    await assert.rejects(fingerprint(opaque), InvalidError);
+  }
+});
+
+test("last with a query in a deleted stream is refused, unless the decider chooses", async () => {
+  const options = { stream: "numbers-1", query: [{ types: ["Drawn"] }] };
+  const draw = (onPartial?: () => number) =>
+    firn.decide({ ...counter, last: true, onPartial }, options, () => [{ type: "Drawn" }]);
+  await draw();
+  await firn.delete("numbers-1");
+  await assert.rejects(draw(), { kind: "program", stream: "numbers-1" });
+  assert.equal((await draw(() => 7)).partial, true);
+});
+
+test("a command may move from append to decide", async () => {
+  const events = [{ type: "Withdrawn", data: { amount: 10 } }];
+  await firn.append("moved-1", events, { commandId: "moved" });
+  const decide = (stream: string) =>
+    firn.decide(counter, { stream, commandId: "moved" }, () => events);
+  assert.equal((await decide("moved-1")).repeated, true);
+  await assert.rejects(decide("moved-2"), IdReusedError);
+});
+
+test("a node of an earlier release decides, and refuses what it cannot check", async () => {
+  const asEarlier = async (url: string, init: RequestInit) =>
+    url.includes("target=") || String(init.body).includes('"command"')
+      ? Response.json({ kind: "invalid", detail: "not known here" }, { status: 400 })
+      : fetch(url, init);
+  const earlier = new Firn(addresses, { fetch: asEarlier });
+  const withdraw = (stream: string, commandInput?: number) =>
+    earlier.decide(counter, { stream, commandId: "old", commandInput }, () => [{ type: "A" }]);
+  assert.equal((await withdraw("old-1")).repeated, false);
+  assert.equal((await withdraw("old-1")).repeated, true);
+  await assert.rejects(withdraw("old-2"), IdReusedError);
+  await assert.rejects(withdraw("old-1", 1), UnsupportedError);
+  const query = [{ tags: ["old"] }];
+  await assert.rejects(
+    earlier.decide({ ...counter, last: true }, { query }, () => [{ stream: "old-3", type: "A" }]),
+    UnsupportedError,
+  );
+});

@@ -1,0 +1,107 @@
+package firn
+
+import "slices"
+
+// appendCommand is appendParts for an append with a [Command].
+func (m *memory) appendCommand(c *Command, writes []Write, appendParts func() (Appended, error)) (Appended, error) {
+	var first Write
+	var firstID ID
+	if i := slices.IndexFunc(writes, hasDrafts); i >= 0 {
+		first, firstID = writes[i], writes[i].Drafts[0].ID
+	}
+	if err := c.Check(firstID); err != nil {
+		return Appended{}, err
+	}
+	uses := m.commandUses(c)
+	if len(writes) == 0 {
+		found, err := c.Find(uses)
+		if found == nil || err != nil {
+			return Appended{}, err
+		}
+		return Appended{Position: found.Position, Repeated: true}, nil
+	}
+	ops := scheduleOps(writes)
+	isNew := func(op *ScheduleOp) bool { return m.schedules.receipts[op.ID].op == nil }
+	if err := c.Admit(uses, first.Stream, !slices.ContainsFunc(ops, isNew)); err != nil {
+		return Appended{}, err
+	}
+	if c.Last != nil && len(uses) == 0 {
+		if err := m.checkLast(c.Last, writes); err != nil {
+			return Appended{}, err
+		}
+	}
+	done, err := appendParts()
+	if err != nil || done.Repeated || c.ID.IsZero() {
+		return done, err
+	}
+	use := CommandUse{Stream: first.Stream, Position: done.Position, Marked: true, Target: c.Target, Input: c.Input}
+	if first.Stream != "" {
+		m.commands[done.Writes[0].FirstPosition] = use
+	} else if len(ops) > 0 && !c.Target.IsZero() {
+		m.eventless[c.ID] = append(m.eventless[c.ID], use)
+	}
+	return done, nil
+}
+
+// commandUses returns the appends that a command is compared with.
+func (m *memory) commandUses(c *Command) (uses []CommandUse) {
+	if c.Target.IsZero() {
+		return nil
+	}
+	events := m.log
+	if c.Stream != "" {
+		events = m.streams[c.Stream]
+	}
+	for i := range events {
+		if e := &events[i]; e.ID == c.ID {
+			var use CommandUse
+			if !e.Erased {
+				use = m.commands[e.Position]
+			}
+			use.Stream, use.Position, use.Hidden = e.Stream, e.Position, m.isHidden(e)
+			uses = append(uses, use)
+		}
+	}
+	for _, use := range m.eventless[c.ID] {
+		if c.Stream == "" || use.Target == c.Target {
+			uses = append(uses, use)
+		}
+	}
+	return uses
+}
+
+func (m *memory) isHidden(e *Event) bool { return e.Revision < m.status(e.Stream, m.present()).first }
+
+// checkLast returns an error if the last match of a condition is hidden, or may have lost its tags
+// to the erasure of a stream in a category where events match.
+func (m *memory) checkLast(c *Condition, writes []Write) error {
+	matchesIn := map[string]bool{}
+	var last *Event
+	for i := range m.log {
+		if e := &m.log[i]; c.Covers(e.Stream) && c.FailIfEventsMatch.Matches(e) {
+			last, matchesIn[Category(e.Stream)] = e, true
+		}
+	}
+	later := m.log
+	if last != nil {
+		if m.isHidden(last) {
+			return LastHidden(last.Stream, last.Position)
+		}
+		later = m.log[last.Position:]
+	}
+	for _, w := range writes {
+		if slices.ContainsFunc(w.Drafts, func(d Draft) bool { return c.FailIfEventsMatch.Matches(new(eventOf(d))) }) {
+			matchesIn[Category(w.Stream)] = true
+		}
+	}
+	for i := range later {
+		e := &later[i]
+		if !e.Erased || !c.Covers(e.Stream) || !matchesIn[Category(e.Stream)] {
+			continue
+		}
+		if m.status(e.Stream, m.present()).state == Tombstoned {
+			return LastMayBeRemoved(e.Stream)
+		}
+	}
+	return nil
+}

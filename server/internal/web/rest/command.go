@@ -1,0 +1,63 @@
+package rest
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/appendline"
+	"github.com/firndb/firn/internal/encoding/tagjson"
+)
+
+// parseCommand parses the field "command" of an append.
+func parseCommand(text []byte) (*firn.Command, error) {
+	if string(text) == "null" {
+		return nil, nil
+	}
+	var fields struct {
+		ID, Target, Input firn.ID
+		Last              json.RawMessage
+	}
+	d := json.NewDecoder(bytes.NewReader(text))
+	d.DisallowUnknownFields()
+	if err := d.Decode(&fields); err != nil {
+		return nil, invalid(`"command": %v; send an object with "id", "target", "input" and "last"`, err)
+	}
+	c := &firn.Command{ID: fields.ID, Target: fields.Target, Input: fields.Input}
+	if fields.Last == nil || string(fields.Last) == "null" {
+		return c, nil
+	}
+	l, err := appendline.Parse(fields.Last, appendline.Line{Check: true})
+	if err != nil {
+		return nil, tagjson.Refusal("command.last", err)
+	}
+	if c.Last = l.Write.Condition; c.Last == nil {
+		return nil, invalid(`command.last has no query; give it a "failIfEventsMatch"`)
+	}
+	return c, nil
+}
+
+// storedCommand is the field "command" of a page of events.
+type storedCommand struct {
+	Position firn.Position `json:"position"`
+	HasInput bool          `json:"has_input"`
+	Plain    bool          `json:"plain"`
+}
+
+// findCommand looks up the command that a read by id names. It returns nil if the read names none,
+// or the command is not known to be stored.
+func (c *Call) findCommand(ctx context.Context, id firn.ID) (*storedCommand, error) {
+	command := firn.Command{ID: id, Target: c.ID("target"), Input: c.ID("input")}
+	if c.Err != nil || command.Target.IsZero() && command.Input.IsZero() {
+		return nil, c.Err
+	}
+	found, err := c.Guard.FindCommand(ctx, &command)
+	if found != nil && found.Target.IsZero() && !found.Hidden { // only the client can compare its events
+		return &storedCommand{Position: found.Position, Plain: true}, nil
+	}
+	if found == nil || err != nil {
+		return nil, err
+	}
+	return &storedCommand{Position: found.Position, HasInput: !found.Input.IsZero()}, nil
+}
