@@ -3,7 +3,9 @@ package dryrun
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"slices"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/upcaster"
@@ -89,12 +91,20 @@ func (c *comparison) gatherWarnings(ctx context.Context, store Events) error {
 	return nil
 }
 
+// The check of a view is one request, and its trial build takes half of the usual timeout.
+const (
+	viewReplayLasts = 2500 * time.Millisecond
+	viewSampleLasts = time.Second
+	viewNamesLast   = 2 * time.Second
+)
+
 // ViewNotes returns the notes on a view, except those of its [RowStats]. It reads a sample unless all is true.
 func ViewNotes(ctx context.Context, store Events, source []byte, all bool, o Options) ([]string, error) {
 	upcasters, err := o.readUpcasters()
 	if err != nil {
 		return nil, err
 	}
+	o.sampleLasts = viewSampleLasts
 	c := &comparison{Options: o, Change: &Change{All: all}, events: store}
 	if c.after.shapes, err = newShapes(upcasters); err != nil {
 		return nil, err
@@ -112,8 +122,19 @@ func ViewNotes(ctx context.Context, store Events, source []byte, all bool, o Opt
 		}
 		c.events = c.sample
 	}
-	if _, err := c.replayRows(ctx, nil, view, view.Prefixes); err != nil {
+	limited, cancel := context.WithTimeout(ctx, viewReplayLasts)
+	defer cancel()
+	t := c.newTally(nil, view)
+	err = c.replayTogether(limited, t, view.Prefixes) // it is faster than by streams
+	isLate := err != nil && limited.Err() != nil && ctx.Err() == nil
+	if err != nil && !isLate {
 		return nil, err
 	}
-	return c.observeFollower(view).notes(ctx, c.namesWith(store, c.after.registry))
+	names := c.namesWith(store, c.after.registry)
+	names.left = viewNamesLast
+	notes, err := t.observer.notes(ctx, names)
+	if isLate {
+		notes = append(notes, fmt.Sprintf("there was time to look for missing fields in only %s; firn apply --dry-run --all reads all of them", Count(t.observer.events, "event")))
+	}
+	return notes, err
 }

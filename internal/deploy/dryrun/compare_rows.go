@@ -31,12 +31,18 @@ func (c *comparison) compareRows(ctx context.Context, before, after *Follower) e
 
 // replayRows computes the rows of the streams with some prefixes, and shows after's observer their events.
 func (c *comparison) replayRows(ctx context.Context, before, after *Follower, prefixes []string) (*tally, error) {
-	t := &tally{before: before, after: after, examplesMax: c.Samples, filled: map[string]bool{}, fields: map[changeKind]map[string]bool{}}
-	t.observer = c.observeFollower(after).observer
+	t := c.newTally(before, after)
 	if after.Route != nil || before != nil && before.Route != nil {
 		return t, c.replayTogether(ctx, t, prefixes)
 	}
 	return t, c.replayByStream(ctx, t, prefixes)
+}
+
+func (c *comparison) newTally(before, after *Follower) *tally {
+	return &tally{
+		before: before, after: after, observer: c.observeFollower(after).observer, examplesMax: c.Samples,
+		filled: map[string]bool{}, fields: map[changeKind]map[string]bool{},
+	}
 }
 
 // noteLostAnswers notes the kinds of queries that a view refuses only after the change. before may be nil.

@@ -7,6 +7,7 @@ package dryrun
 import (
 	"context"
 	"iter"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/snapshot"
@@ -43,6 +44,8 @@ type Options struct {
 	// against them. ParseView reads the views among them, which only the server's code can do.
 	Definitions func(firn.DefinitionClass) ([]firn.Definition, error)
 	ParseView   ViewParser
+
+	sampleLasts time.Duration // 0: the constant of that name
 
 	// Both are for the events of tests; see [ExampleNotes].
 	examplesOnly bool

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -18,7 +19,7 @@ type Filter struct {
 	Types        []string
 	TypePrefixes []string
 
-	met map[string]bool // types that need no search
+	met map[string]bool // types that are known to exist
 }
 
 // GroupFilter returns that of a consumer group.
@@ -63,7 +64,7 @@ func (n *Names) unmatched(ctx context.Context, f *Filter) (u unmatched, _ error)
 		return u, nil
 	}
 	if errors.Is(err, errNamesLate) {
-		u.notes, err = append(u.notes, fmt.Sprintf("its streams and types were not all looked up, because the %s for that are used up", namesLast)), nil
+		u.notes, err = append(u.notes, "there was no time to look up whether all its categories, streams and types exist"), nil
 	}
 	return u, err
 }
@@ -188,6 +189,7 @@ func (n *Names) checkTypes(ctx context.Context, f *Filter, u *unmatched) error {
 		if err != nil {
 			return err
 		}
+		types = slices.AppendSeq(types, maps.Keys(f.met))
 		u.note("no event has the type", typ, hintAt(typ, slices.DeleteFunc(types, func(other string) bool { return slices.Contains(f.Types, other) })))
 	}
 	for _, prefix := range f.TypePrefixes {

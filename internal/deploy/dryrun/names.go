@@ -27,7 +27,7 @@ type Names struct {
 	store    Events
 	mayRead  func(prefix string) bool
 	registry *upcaster.Registry
-	spent    time.Duration
+	left     time.Duration // of the time for searches
 
 	exist      map[nameQuery]bool
 	categories map[string][]string // by how they begin
@@ -52,7 +52,7 @@ func NewNames(store Events, o Options) (*Names, error) {
 
 func (o *Options) namesWith(store Events, registry *upcaster.Registry) *Names {
 	return &Names{
-		options: *o, store: store, mayRead: o.mayRead, registry: registry,
+		options: *o, store: store, mayRead: o.mayRead, registry: registry, left: namesLast,
 		exist: map[nameQuery]bool{}, categories: map[string][]string{}, samples: map[string]*sampledNames{},
 	}
 }
@@ -62,10 +62,10 @@ var errNamesLate = errors.New("the time for names is used up")
 // limited runs a search in what is left of the time.
 func (n *Names) limited(caller context.Context, search func(context.Context) error) error {
 	begun := time.Now()
-	ctx, cancel := context.WithTimeout(caller, namesLast-n.spent)
+	ctx, cancel := context.WithTimeout(caller, n.left)
 	defer cancel()
 	err := search(ctx)
-	if n.spent += time.Since(begun); err != nil && n.spent >= namesLast && caller.Err() == nil {
+	if n.left -= time.Since(begun); err != nil && n.left <= 0 && caller.Err() == nil {
 		return errNamesLate
 	}
 	return err

@@ -116,6 +116,9 @@ func (w *observer) watchEvent(ctx context.Context, e *firn.Event) context.Contex
 	return ctx
 }
 
+// metTypesMax limits the types that are kept only as near names.
+const metTypesMax = 1000
+
 func (p *probe) begin(e *firn.Event) {
 	p.event, p.counted, p.lacked = e, p.counted[:0], p.lacked[:0]
 	p.mu.Lock()
@@ -123,7 +126,7 @@ func (p *probe) begin(e *firn.Event) {
 	p.events++
 	p.addPaths(e)
 	for typ := range e.Types() {
-		if slices.Contains(p.filter.Types, typ) {
+		if !p.filter.met[typ] && (len(p.filter.met) < metTypesMax || slices.Contains(p.filter.Types, typ)) {
 			p.filter.met[typ] = true
 		}
 	}

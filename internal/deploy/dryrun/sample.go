@@ -56,7 +56,7 @@ func takeSample(ctx context.Context, store Events, prefixes, types []string, o *
 		events, more, err := p.read(ctx, prefixQuery(prefix), p.most, p.bytes)
 		if more && err == nil {
 			partial = append(partial, prefix)
-			events, err = p.spread(ctx, events, max(sampleLasts/time.Duration(len(prefixes)), time.Second))
+			events, err = p.spread(ctx, events, max(cmp.Or(o.sampleLasts, sampleLasts)/time.Duration(len(prefixes)), time.Second))
 		}
 		if err != nil {
 			return nil, err

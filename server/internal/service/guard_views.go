@@ -211,10 +211,7 @@ func (c viewCalls) check(ctx context.Context, text []byte) (none firn.ViewCheck,
 		mayRead := func(prefix string) bool {
 			return who.who == nil || who.who.RequireAll(firn.RightRead, "", prefix) == nil
 		}
-		err = c.s.addViewNotes(ctx, text, mayRead, &found)
-	}
-	if err == nil {
-		err = c.s.checkErased(ctx, text, &found)
+		err = c.s.finishCheck(ctx, text, mayRead, &found)
 	}
 	if err != nil {
 		return none, err

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 )
@@ -27,15 +29,24 @@ func (s *Service) checkOptions(ctx context.Context) (dryrun.Options, error) {
 	return o, err
 }
 
-// addViewNotes adds to the check of a view the notes that a plan has too. It reads all events if the
-// trial build could, and otherwise a sample.
-func (s *Service) addViewNotes(ctx context.Context, source []byte, mayRead func(prefix string) bool, found *firn.ViewCheck) error {
+// finishCheck adds to a view's trial build what an erasure would break, and the notes that a plan has too.
+// These are about all events if the build was, and otherwise about a sample. Both run at once, because
+// the request has little time left.
+func (s *Service) finishCheck(ctx context.Context, source []byte, mayRead func(prefix string) bool, found *firn.ViewCheck) error {
 	o, err := s.checkOptions(ctx)
 	if err != nil {
 		return err
 	}
 	o.MayRead = mayRead
-	notes, err := dryrun.ViewNotes(ctx, s, source, found.Complete, o)
+	var notes []string
+	var both errgroup.Group
+	all := found.Complete
+	both.Go(func() (err error) {
+		notes, err = dryrun.ViewNotes(ctx, s, source, all, o)
+		return err
+	})
+	both.Go(func() error { return s.checkErased(ctx, source, found) })
+	err = both.Wait()
 	for _, note := range notes {
 		if !slices.Contains(found.Warnings, note) {
 			found.Warnings = append(found.Warnings, note)
