@@ -165,7 +165,7 @@ func (w *observer) untriedNotes(unmet []string) []string {
 	case w.options.examplesOnly:
 	case w.events == 0:
 		return []string{noEventsNote(w.class, w.filter.Categories)}
-	case len(unmet) > 0 && w.class != firn.UpcasterDefinition:
+	case len(unmet) > 0 && w.class == firn.FoldDefinition:
 		const most = 5
 		more := ""
 		if len(unmet) > most {
