@@ -75,7 +75,7 @@ func (p *probe) hintAtField(o *jq.Operand) string {
 	if near := nearest(name, siblings); near != "" {
 		return fmt.Sprintf("; did you mean %s.%s?", parent, near)
 	}
-	if i := slices.Index(names, name); i >= 0 {
+	if i := slices.Index(names, name); i >= 0 && !p.options.NoValues { // names on its way may be data
 		return fmt.Sprintf("; did you mean %s?", fields[i])
 	}
 	const most = 8
