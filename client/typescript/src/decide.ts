@@ -41,8 +41,11 @@ export async function decide<S, E extends EventShape>(
   const onlyLast = "last" in decider && decider.last === true;
   const command = await commandOf(options);
   const ownId = command?.mark.id;
-  const decideOn = ({ state, partial }: Loaded<S>) =>
-    decision(partial && decider.onPartial ? decider.onPartial(state) : state);
+  const fold = "fold" in decider ? (decider as DeclaredFold<S>) : undefined;
+  const decideOn = ({ state, partial, rounded }: Loaded<S>) => {
+    const whole = partial && decider.onPartial ? decider.onPartial(state) : state;
+    return decision(rounded && fold?.onRounded ? fold.onRounded(whole) : whole);
+  };
   const decideBefore = async (position: Position) => {
     let loaded: Loaded<S>;
     try {
@@ -95,6 +98,7 @@ export async function decide<S, E extends EventShape>(
       if (onlyLast) throw lastIsHidden(String(stream));
       transport.warn(partialState(String(stream)));
     }
+    if (loaded.rounded && !fold?.onRounded) transport.warn(roundedState(String(stream)));
     const writes = await decideOn(loaded);
     if (writes.length === 0)
       return { writes: [], schedules: [], position, repeated: false, partial };
@@ -140,6 +144,12 @@ function partialState(stream: string): FirnWarning {
   const category = JSON.stringify(stream.split("-")[0]);
   const message = `decide has folded a stream of ${category} without its truncated or expired events; give the decider onPartial, to accept or refuse such a state`;
   return { kind: "partial_state", message };
+}
+
+function roundedState(stream: string): FirnWarning {
+  const category = JSON.stringify(stream.split("-")[0]);
+  const message = `decide has loaded a rounded state of a stream of ${category}; round in the fold's rule, or give the fold onRounded, to accept or refuse such a state`;
+  return { kind: "rounded_state", message };
 }
 
 /** To start again from the initial state would give out the numbers of a sequence twice. */

@@ -15,6 +15,8 @@ export interface DeclaredFold<S> {
   extra?: Extra;
   /** As for a decider. */
   onPartial?(state: S): S;
+  /** Likewise gets a state for which a rule or an upcaster has lost digits. */
+  onRounded?(state: S): S;
 }
 
 export async function loadFold<S>(
@@ -33,8 +35,8 @@ export async function loadFold<S>(
     const initial = await state(transport, stream, { ...options, at: "start" });
     return { state: initial.state, position: 0, partial: false, expect: "none" };
   }
-  const { position, revision, partial, asOf } = current;
-  const loaded = { state: current.state, position: position ?? 0, partial };
+  const { position, revision, partial, rounded = false, asOf } = current;
+  const loaded = { state: current.state, position: position ?? 0, partial, rounded };
   // Only a stream's first events can be hidden, so a visible event that ends the state is the last.
   if (position !== undefined && revision !== undefined) return { ...loaded, expect: revision };
 

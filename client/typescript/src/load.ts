@@ -33,6 +33,7 @@ export interface Loaded<S> {
   /** Of the last event in the state, or 0. */
   position: Position;
   partial: boolean;
+  rounded?: boolean;
   /** One of these two makes an append fail if events were added since. */
   expect?: Expectation;
   condition?: Condition;
@@ -128,7 +129,7 @@ function isDeclaredFold<S, E extends EventShape>(
   return typeof fold === "string" && fold !== "";
 }
 
-const foldFields = ["fold", "shape", "extra", "onPartial"];
+const foldFields = ["fold", "shape", "extra", "onPartial", "onRounded"];
 
 /** Refuses what is neither a decider nor a declared fold, or is a mixture of both. */
 export function checkDecider<S, E extends EventShape>(
@@ -138,7 +139,7 @@ export function checkDecider<S, E extends EventShape>(
     for (const [name, value] of Object.entries(decider)) {
       if (value === undefined || foldFields.includes(name)) continue;
       throw new InvalidError(
-        `the fold ${JSON.stringify(decider.fold)} is given with ${name}; leave one out, since a fold takes only shape, extra and onPartial`,
+        `the fold ${JSON.stringify(decider.fold)} is given with ${name}; leave one out, since a fold takes only shape, extra, onPartial and onRounded`,
       );
     }
   } else if (typeof decider?.initial !== "function" || typeof decider.evolve !== "function") {

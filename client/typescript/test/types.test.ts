@@ -150,7 +150,9 @@ test("streams, their changes and states, and the head", async () => {
     "maxCount?": "number",
     "metadata?": "any",
   });
-  assertShape([await firn.state("s-1"), await firn.state("s-2")], {
+  await firn.declareFold("third", { fold: "third", category: "third", on: { A: ".n = 1 / 3" } });
+  await firn.append("third-1", [{ type: "A" }]);
+  assertShape([await firn.state("s-1"), await firn.state("s-2"), await firn.state("third-1")], {
     stream: "string",
     fold: "string",
     "state?": "any",
@@ -160,6 +162,7 @@ test("streams, their changes and states, and the head", async () => {
     asOf: "number",
     open: "boolean",
     partial: "boolean",
+    "rounded?": "boolean",
   });
   assertShape([await firn.head()], { position: "number", open: "boolean", history: "string" });
 });

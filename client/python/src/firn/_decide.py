@@ -64,6 +64,8 @@ def decide(
             return load_query(session, target, decider, category, prefix, last, at)
         return load_stream(session, target, decider, last, at)
 
+    on_rounded = decider.on_rounded if isinstance(decider, Fold) else None
+
     def decide_before(position: Position) -> Operation[list[Part]]:
         try:
             loaded = yield from load(format_point(Position(position - 1)))
@@ -71,7 +73,8 @@ def decide(
             return []
         try:
             on_partial = decider.on_partial if loaded.partial else None
-            return decided(decision(on_partial(loaded.state) if on_partial else loaded.state))
+            state = on_partial(loaded.state) if on_partial else loaded.state
+            return decided(decision(on_rounded(state) if loaded.rounded and on_rounded else state))
         except Exception:  # a refusal has written nothing
             return []
 
@@ -111,6 +114,10 @@ def decide(
             raise _last_event_hidden(str(target))
         elif loaded.partial:
             warn(_partial_state(str(target)))
+        if loaded.rounded and on_rounded:
+            loaded.state = on_rounded(loaded.state)
+        elif loaded.rounded:
+            warn(_rounded_state(str(target)))
         parts = decided(decision(loaded.state))
         if not parts:
             return Appended((yield from head(session)), partial=loaded.partial)
@@ -142,6 +149,14 @@ def _partial_state(stream: str) -> FirnWarning:
         " give the decider or the Fold on_partial, to accept or refuse such a state"
     )
     return FirnWarning(message, "partial_state")
+
+
+def _rounded_state(stream: str) -> FirnWarning:
+    message = (
+        f"decide has loaded a rounded state of a stream of {stream.partition('-')[0]!r}; round in the fold's"
+        " rule, or give the Fold on_rounded, to accept or refuse such a state"
+    )
+    return FirnWarning(message, "rounded_state")
 
 
 def _last_event_hidden(stream: str) -> errors.ProgramError:

@@ -51,12 +51,14 @@ class Fold(Generic[F]):
     """Takes the place of a decider: the node computes the state, by the fold declared under `name`.
 
     The state is read into the class `into`, or else is parsed JSON. `on_partial` is as for a decider.
+    `on_rounded` likewise gets a state for which a rule or an upcaster has lost digits.
     """
 
     name: str
     _: KW_ONLY
     into: TypeForm[F] = UNTYPED
     on_partial: Callable[[F], F] | None = None
+    on_rounded: Callable[[F], F] | None = None
 
     def __post_init__(self) -> None:
         if not self.name:  # the node would choose a fold
@@ -69,6 +71,7 @@ class Loaded(Generic[S]):
     guard: Check | Unless  # fails if events were added since
     position: Position | None = None  # of the last event
     partial: bool = False
+    rounded: bool = False
 
 
 class Overtaken(Exception):
@@ -151,7 +154,7 @@ def load_state(session: Session, stream: str, fold: Fold[S], at: str | None) -> 
         info = yield from session.get("stream", stream=stream, at=format_point(state.position))
         revision = Revision(info["revision"])
     last = Position(answer["position"]) if "position" in answer else None
-    return Loaded(state.state, Check(stream, revision), last, state.partial)
+    return Loaded(state.state, Check(stream, revision), last, state.partial, state.rounded)
 
 
 def _fold_page(page: Json, decider: Decider[S]) -> _Replay[S]:

@@ -23,12 +23,16 @@ S = TypeVar("S", default=Any, covariant=True)
 
 @dataclass(frozen=True)
 class State(Generic[S]):
-    """What a fold on the server makes of a stream. With `partial`, its first events are hidden."""
+    """What a fold on the server makes of a stream.
+
+    With `partial`, its first events are hidden. With `rounded`, a rule or an upcaster has lost digits.
+    """
 
     state: S
     revision: Revision | None
     position: Position
     partial: bool
+    rounded: bool = False
 
 
 @dataclass(frozen=True)
@@ -72,7 +76,7 @@ def parse_state(answer: Json, into: Any) -> State:
         error = DecodeError(f"{which} does not fit its class: {misfit}", {"stream": stream})
         error.revision, error.field = revision, misfit.path
         raise error from misfit.__cause__
-    return State(folded, revision, Position(answer["as_of"]), answer["partial"])
+    return State(folded, revision, Position(answer["as_of"]), answer["partial"], answer.get("rounded", False))
 
 
 def streams(
