@@ -74,12 +74,12 @@ func TestStateOfOccurredEventsAfterRemovals(t *testing.T) {
 	db := withSumFold(t)
 	ctx := t.Context()
 	for _, c := range []struct {
-		stream   string
-		removed  int // 100 get a snapshot
-		change   firn.Life
-		state    string
-		partial  bool
-		warning  string
+		stream  string
+		removed int // 100 get a snapshot
+		change  firn.Life
+		state   string
+		partial bool
+		warning string
 	}{
 		{"a-1", 100, firn.Truncate{Before: 100}, `{"n":1100}`, false, "before revision 100 were removed"},
 		{"a-2", 2, firn.Truncate{Before: 2}, `{"n":1000}`, true, ""},
