@@ -64,10 +64,12 @@ func (r *run) collect(stmt *sqlite3.Stmt) (result firn.SQLResult, err error) {
 		if c.Type == "" && isJSON[i] {
 			c.Type = firn.JSONColumn
 		}
-		result.Columns = append(result.Columns, firn.Column{Name: c.Name, Type: r.convert(result.Rows, i, c, scratch)})
+		column, from := firn.Column{Name: c.Name}, sqlfunc.Measured
 		if types := r.rewritten.Types; len(types) == len(columns) {
-			result.Columns[i].StaticType, result.Columns[i].Scale = types[i], r.rewritten.Scales[i]
+			column.StaticType, column.Scale, from = types[i], r.rewritten.Scales[i], r.rewritten.Sources[i]
 		}
+		r.functions.Within(from, func() { column.Type = r.convert(result.Rows, i, c, scratch) })
+		result.Columns = append(result.Columns, column)
 	}
 	return result, nil
 }

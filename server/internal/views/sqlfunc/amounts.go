@@ -11,8 +11,8 @@ import (
 )
 
 // A lost digit of an amount deserves a warning, and one of a measurement does not. Decimal and real
-// columns, and casts, say which of them a statement computes with. Other numbers, such as those of
-// JSON, are amounts unless their digits show that a float64 has made them.
+// columns, and casts, say which of them an expression computes with; see [Source]. Other numbers, such
+// as those of JSON, are amounts unless their digits show that a float64 has made them.
 
 // amountPlaces is how many places most amounts have at most.
 const amountPlaces = 4

@@ -21,6 +21,10 @@ const ExactDatetime = "_firn_datetime"
 // FractionDatetime keeps them in the form of datetime.
 const FractionDatetime = "_firn_fraction_datetime"
 
+// EquatedDatetime is datetime for results that are matched with each other. It warns if two times
+// differ only within a second.
+const EquatedDatetime = "_firn_equated_datetime"
+
 // SameSecond(a, b) reports whether two results of [ExactDatetime] are equal as datetime shows them.
 // It warns if they are so only because their fractions are cut off.
 const SameSecond = "_firn_same_second"
@@ -50,6 +54,34 @@ func sameSecond(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 		s.warn(cutFraction, string(a), string(b))
 	}
 	ctx.ResultBool(same)
+}
+
+func equatedDatetime(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	const secondsMax = 50_000
+	r, ok := s.evaluate(ctx, args)
+	if !ok {
+		return
+	}
+	s.resultText(ctx, r.appendDatetime(s.buffer[:0]))
+	if !s.isNew(cutFraction) {
+		return
+	}
+	whole := r.micros - r.since(second)
+	earlier, seen := s.seconds[whole]
+	switch {
+	case seen:
+	case len(s.seconds) < secondsMax:
+		if s.seconds == nil {
+			s.seconds = map[int64]int64{}
+		}
+		s.seconds[whole] = r.micros
+		return
+	default: // it cannot be remembered, so any fraction may matter
+		earlier = whole
+	}
+	if earlier != r.micros {
+		s.warn(cutFraction, string(reading{micros: earlier}.appendStored(nil)), string(reading{micros: r.micros}.appendStored(nil)))
+	}
 }
 
 // date has a shortcut for stored times, since reports call it for every row.

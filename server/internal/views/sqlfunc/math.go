@@ -86,12 +86,33 @@ func pow(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	if math.IsNaN(result) {
 		s.warn(undefined, "a fractional power", base)
 	}
+	if math.Abs(result) >= centsLimit && inDecimalRange(result) && s.mayBeAmounts(base, exponent) {
+		result = s.largePower(base, exponent, result)
+	}
 	ctx.ResultFloat(result)
+}
+
+// exponentMax is the last whole exponent with which a number other than 0 and 1 gives a decimal.
+const exponentMax = 60
+
+// largePower warns, as a quotient does, unless a power that has no room for cents is exact.
+func (s *Statement) largePower(base, exponent number, result float64) float64 {
+	isExact := false
+	if exponent.float == math.Trunc(exponent.float) && math.Abs(exponent.float) <= exponentMax {
+		b, e := s.fraction(base), big.NewInt(int64(math.Abs(exponent.float)))
+		if exponent.float < 0 {
+			b.Inv(b) // not 0, since the result is finite
+		}
+		result, isExact = nearest(new(big.Rat).SetFrac(new(big.Int).Exp(b.Num(), e, nil), new(big.Int).Exp(b.Denom(), e, nil)))
+	}
+	if !isExact {
+		s.warn(lostDigits, base, "to the power of", exponent)
+	}
+	return result
 }
 
 // exactPower returns a whole power of a decimal, if no product on the way loses digits.
 func exactPower(base, exponent float64) (float64, bool) {
-	const exponentMax = 60 // only the powers of 0 and 1 are decimals beyond it
 	if exponent != math.Trunc(exponent) || math.Abs(exponent) > exponentMax {
 		return 0, false
 	}

@@ -108,8 +108,26 @@ func (s *Statement) numericType(v sqlite3.Value) sqlite3.Datatype {
 	if typ != sqlite3.TEXT {
 		return typ
 	}
-	if text := v.RawText(); s.isNew(roundedNumber) && LosesDigits(text) {
-		s.warn(roundedNumber, strings.Trim(string(text), spaces))
+	text := v.RawText()
+	s.checkText(text)
+	if len(text) > decimal.Digits && !s.metLongText && isLongFraction(string(text)) {
+		s.metLongText, s.amounts = true, true
 	}
 	return v.NumericType()
+}
+
+func (s *Statement) checkText(text []byte) {
+	if s.isNew(roundedNumber) && LosesDigits(text) {
+		s.warn(roundedNumber, strings.Trim(string(text), spaces))
+	}
+}
+
+// CheckNumeral(x) is x. It warns of text that loses digits when SQLite converts it for a comparison.
+const CheckNumeral = "_firn_check_numeral"
+
+func checkNumeral(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	ctx.ResultValue(args[0])
+	if args[0].Type() == sqlite3.TEXT {
+		s.checkText(args[0].RawText())
+	}
 }

@@ -59,6 +59,16 @@ func multiplyIntegers(a, b int64) (int64, bool) {
 	return a * b, a == 0 || a*b/a == b
 }
 
+// CheckNegated(x) is x. It warns of the one integer that a minus sign turns into a real.
+const CheckNegated = "_firn_check_negated"
+
+func checkNegated(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	ctx.ResultValue(args[0])
+	if args[0].Type() == sqlite3.INTEGER && args[0].Int64() == math.MinInt64 {
+		s.warn(overflow, 0, "-", args[0].Int64())
+	}
+}
+
 // operands returns the two arguments, unless one is NULL.
 func (s *Statement) operands(args []sqlite3.Value) (a, b number, ok bool) {
 	a, b = s.operand(args[0]), s.operand(args[1])
@@ -105,7 +115,7 @@ func (o *operator) longResult(s *Statement, a, b number, result float64, precisi
 		areAmounts = areAmounts && !s.measures && !hasMeasurement
 	}
 	switch cancels := o != multiplication && math.Abs(result) < math.Abs(a.float)/1000; {
-	case areAmounts && precision == decimal.Rounded && s.decimals:
+	case areAmounts && precision == decimal.Rounded && s.decimals && s.amounts:
 		s.warn(lostDigits, a, o.symbol, b)
 	case areAmounts && precision == decimal.Rounded && !s.wouldWarn(byChance, lostDigits): // it is the nearest already
 	case areAmounts:

@@ -53,7 +53,7 @@ var (
 		CastTime, LikeTime, SubDays, TextBefore, TextAfter,
 		Compare, Differ, Between, BooleanText, CheckOrder, CheckAmounts, CheckMatch,
 		DivDecimal, DivSum, ToReal, ToInteger, CheckSum, SameSecond, FractionDatetime,
-		JSONValue, JSONDigits, JSONText, JSONExtract, CheckItems,
+		JSONValue, JSONDigits, JSONText, JSONExtract, CheckItems, CheckNumeral, CheckNegated, CheckAverage, EquatedDatetime,
 	}
 
 	allowedFunctions = slices.Concat(Names(), internalFunctions)
@@ -63,7 +63,9 @@ var (
 func Names() []string { return slices.Concat(plainFunctions, approximateFunctions, clockFunctions) }
 
 // Allowed reports whether a statement may call a function, whose name is in lower case.
-func Allowed(name string) bool { return slices.Contains(allowedFunctions, name) }
+func Allowed(name string) bool {
+	return slices.Contains(allowedFunctions, name) || originals[name] != ""
+}
 
 // ReadsClock reports whether a function's result may change without an event.
 func ReadsClock(name string) bool { return slices.Contains(clockFunctions, name) }
@@ -77,7 +79,25 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 	const flags = sqlite3.DETERMINISTIC | sqlite3.INNOCUOUS
 	const anyNumber = -1
 	create := func(name string, args int, f scalar) error {
-		return c.CreateFunction(name, args, flags, func(ctx sqlite3.Context, args ...sqlite3.Value) { f(current(), ctx, args) })
+		err := c.CreateFunction(name, args, flags, func(ctx sqlite3.Context, args ...sqlite3.Value) { f(current(), ctx, args) })
+		if !slices.Contains(sourcedFunctions, name) {
+			return err
+		}
+		for from := range Measured {
+			err = errors.Join(err, c.CreateFunction(from.Variant(name), args, flags, func(ctx sqlite3.Context, args ...sqlite3.Value) {
+				s := current()
+				s.Within(from, func() { f(s, ctx, args) })
+			}))
+		}
+		return err
+	}
+	createAggregate := func(name string, start func(*Statement) sqlite3.WindowFunction) (err error) {
+		for from := range Measured + 1 {
+			err = errors.Join(err, c.CreateWindowFunction(from.Variant(name), 1, flags, func() sqlite3.AggregateFunction {
+				return sourcedAggregate{start(current()), current(), from}
+			}))
+		}
+		return err
 	}
 	return errors.Join(
 		create(Add, 2, addition.call),
@@ -89,9 +109,12 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(DivDecimal, 2, divideDecimals),
 		create(Mod, 2, remainder),
 
-		c.CreateWindowFunction("sum", 1, flags, func() sqlite3.AggregateFunction { return &sum{statement: current()} }),
-		c.CreateWindowFunction("total", 1, flags, func() sqlite3.AggregateFunction { return &total{sum{statement: current()}} }),
-		c.CreateWindowFunction(Avg, 1, flags, func() sqlite3.AggregateFunction { return &average{sum{statement: current()}} }),
+		createAggregate("sum", func(s *Statement) sqlite3.WindowFunction { return &sum{statement: s} }),
+		createAggregate("total", func(s *Statement) sqlite3.WindowFunction { return &total{sum{statement: s}} }),
+		createAggregate(Avg, func(s *Statement) sqlite3.WindowFunction { return &average{sum{statement: s}} }),
+		create(CheckAverage, 1, checkAverage),
+		create(CheckNegated, 1, checkNegated),
+		create(CheckNumeral, 1, checkNumeral),
 
 		create("round", 1, round),
 		create("round", 2, round),
@@ -144,6 +167,7 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create("datetime", anyNumber, timeAsText(reading.appendDatetime)),
 		create(ExactDatetime, anyNumber, timeAsText(reading.appendStored)),
 		create(FractionDatetime, anyNumber, timeAsText(reading.appendWithFraction)),
+		create(EquatedDatetime, anyNumber, equatedDatetime),
 		create(SameSecond, 2, sameSecond),
 		create("julianday", anyNumber, julianday),
 		create("unixepoch", anyNumber, unixepoch),

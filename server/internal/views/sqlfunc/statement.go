@@ -1,6 +1,7 @@
 package sqlfunc
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -18,19 +19,17 @@ type Statement struct {
 
 	BeforeMatch func() error // is called by matches, unless it is nil; an error ends the statement
 
-	decimals    bool // it reads a decimal column
-	amounts     bool // it does that, or casts to decimal
-	measures    bool // it reads a real column, casts to real, or calls a function such as sqrt
-	hasDivision bool // it has the operator /
-	divides     bool // it has that, or computes other quotients
-	approximate bool // it measures, divides or averages
+	decimals bool // it reads a decimal column
+	numbers       // of the whole statement, except during [Statement.Within]
 
+	metLongText    bool   // a long fraction in quotes, which keep an amount's digits, was used as a number
 	metMeasurement bool   // among the operands so far
 	doubt          func() // warns at the end, unless it has met one
 
 	warned    []*cause
 	longSums  map[float64]string
 	sorted    map[int64]*sortedValues // by their place in the statement
+	seconds   map[int64]int64         // the times that [EquatedDatetime] has seen, by their second
 	clock     time.Time               // 'now'; zero until it is used
 	modifiers memo[modifier]
 	zones     memo[*time.Location]
@@ -58,6 +57,7 @@ func (s *Statement) ReadsDecimals() bool { return s.decimals }
 
 // NoteFunction records that the statement calls a function, whose name is in lower case.
 func (s *Statement) NoteFunction(name string) {
+	name = cmp.Or(originals[name], name)
 	s.hasDivision = s.hasDivision || slices.Contains([]string{Div, DivDecimal, DivUntyped, DivSum}, name)
 	s.divides = s.divides || s.hasDivision || name == Avg || name == SubDays
 	measures := name == "julianday" || name == "random" || slices.Contains(approximateFunctions, name)

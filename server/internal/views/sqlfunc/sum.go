@@ -13,6 +13,8 @@ import (
 
 var roundedSum = &cause{firn.WarnPrecision, "a sum of about %v needs more than 15 digits, so it is not exact; add up a decimal column of a view, or CAST measurements to real"}
 
+var roundedAverage = &cause{firn.WarnPrecision, "an average of about %v keeps only 15 digits, so it may be rounded; use a larger unit, or CAST measurements to real"}
+
 // sum replaces SQLite's aggregate. It is exact as long as each value is an integer or a decimal.
 // Where a value is counted depends on that value alone, so a window can take it out again.
 type sum struct {
@@ -147,13 +149,36 @@ type average struct{ sum }
 func (a *average) Value(ctx sqlite3.Context) {
 	switch f, isShort := a.short(); {
 	case a.values == 0:
-	case isShort:
+	case isShort && math.Abs(f) < centsLimit:
 		ctx.ResultFloat(decimal.Div(f, float64(a.values)))
-	case a.binaries == 0 && a.measured == 0: // the average can be short although the sum is not
-		all := a.exact.rat()
-		f, _ = all.Quo(all, big.NewRat(int64(a.values), 1)).Float64()
-		ctx.ResultFloat(f)
+	case a.binaries == 0 && a.measured == 0, a.hasAmounts(): // the average can be short although the sum is not
+		ctx.ResultFloat(a.ofExactSum())
 	default:
 		ctx.ResultFloat(a.exact.plus(a.binary) / float64(a.values))
+	}
+}
+
+// ofExactSum warns as a quotient does: if the cents are lost, or digits that the sum had.
+func (a *average) ofExactSum() float64 {
+	exact := a.exact.rat()
+	_, holdsSum := nearest(exact)
+	f, isExact := nearest(exact.Quo(exact, big.NewRat(int64(a.values), 1)))
+	if isExact || !a.hasAmounts() {
+		return f
+	}
+	if _, ends := exact.FloatPrec(); math.Abs(f) >= centsLimit || ends && !holdsSum {
+		a.statement.warnOfAmounts(a.doubtful > 0, roundedAverage, number{float: f})
+	}
+	return f
+}
+
+// CheckAverage(x) is x, a result of SQLite's avg of integers. That is faster than [Avg], but does
+// not tell whether it is exact, so this warns of each that has no room for cents.
+const CheckAverage = "_firn_check_average"
+
+func checkAverage(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	ctx.ResultValue(args[0])
+	if f := args[0].Float(); math.Abs(f) >= centsLimit && !s.measures {
+		s.warn(roundedAverage, number{float: f})
 	}
 }

@@ -38,7 +38,10 @@ func (r *rewriter) arithmetic(e *ast.BinaryExpr, x, y value) value {
 	case result.kind > numberKind: // coalesce(total, 1) is a decimal, also where it is 1
 		function, result.float = sqlfunc.DivDecimal, true
 	}
-	r.operatorToCall(e, call(function))
+	r.operatorToCall(e, call(result.from.Variant(function)))
+	if e.Op == ast.OpDiv && !result.isInteger() {
+		result.from = max(result.from, sqlfunc.Quotient)
+	}
 	return result
 }
 
@@ -69,7 +72,7 @@ func (r *rewriter) warnYear(time ast.Node) {
 
 // asNumber returns the value as arithmetic sees it.
 func (v value) asNumber() value {
-	n := value{kind: numberKind, places: v.places, float: v.float, short: v.isShort(), summed: v.summed, fromArgument: v.fromArgument || v.parameter != nil}
+	n := value{kind: numberKind, from: v.numberSource(), places: v.places, float: v.float, short: v.isShort(), summed: v.summed, fromArgument: v.fromArgument || v.parameter != nil}
 	switch {
 	case v.isInteger() || v.kind == nullKind || v.is(isDigits):
 		n.kind = integerKind

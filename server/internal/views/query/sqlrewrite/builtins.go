@@ -32,12 +32,16 @@ func (r *rewriter) like(e *ast.LikeExpr, s *scope) {
 }
 
 func (r *rewriter) replaceBuiltin(f *ast.FuncCall, args []operand) {
-	switch fold(f.Name.Name) {
-	case "like":
+	name, from := fold(f.Name.Name), anyOf(args).numberSource()
+	switch isAverage := name == "avg" && len(args) == 1; {
+	case name == "like":
 		r.replace(spanOf(f.Name), sqlfunc.LikeCall)
-	case "avg":
-		if len(args) == 1 && !args[0].isInteger() && args[0].kind != realKind {
-			r.replace(spanOf(f.Name), sqlfunc.Avg)
-		}
+	case isAverage && args[0].isInteger():
+		r.wrap(f, call(from.Variant(sqlfunc.CheckAverage)))
+	case isAverage && args[0].kind != realKind:
+		r.replace(spanOf(f.Name), from.Variant(sqlfunc.Avg))
+	case name == "trunc" && len(args) == 1: // SQLite's own
+	case from.Variant(name) != name:
+		r.replace(spanOf(f.Name), from.Variant(name))
 	}
 }

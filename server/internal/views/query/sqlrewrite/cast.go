@@ -40,12 +40,12 @@ func (r *rewriter) cast(e *ast.CastExpr, s *scope) value {
 		r.wantNumber(x)
 		short := x.isShort()
 		if places, given := placesOf(first, e.Type.Args); given {
-			r.wrap(e.X, wrapper{"round(", ", " + places + ")"})
+			r.wrap(e.X, wrapper{x.numberSource().Variant("round") + "(", ", " + places + ")"})
 			x.places, short = shownPlaces(places), roundsShort(places)
 		} else if x.kind != realKind {
 			r.casts = append(r.casts, firn.DecimalColumn)
 		}
-		return value{kind: decimalKind, places: x.places, short: short, summed: x.summed, affinity: true}
+		return value{kind: decimalKind, from: x.numberSource(), places: x.places, short: short, summed: x.summed, affinity: true}
 	}
 	has := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(name, word) })

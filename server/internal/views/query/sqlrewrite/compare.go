@@ -166,8 +166,8 @@ func (r *rewriter) withNumber(p purpose, o, number *operand) {
 	case o.constant:
 		r.constantWithNumber(o, number)
 	case number.affinity && p == forEquality && !isBoolean: // SQLite converts it
-		if number.kind == decimalKind && !o.column {
-			o.convert(checkItems(0, rootPath), o.kind)
+		if number.kind != realKind { // no index of o could serve a comparison of numbers
+			o.convert(call(sqlfunc.CheckNumeral), o.kind)
 		}
 	case isText && number.parameter != nil && p == forEquality && !o.is(isDigits):
 		r.wantText(number.value)

@@ -127,7 +127,9 @@ func literal(e *ast.Literal) value {
 		}
 		return fractionConstant
 	case ast.LitFloat:
-		return fractionLiteral(e.Value)
+		v := fractionLiteral(e.Value)
+		v.from = sqlfunc.SourceOfNumeral(strings.ReplaceAll(e.Value, "_", ""))
+		return v
 	case ast.LitString:
 		return textConstant(e.Value)
 	case ast.LitBlob:
@@ -172,6 +174,7 @@ func argumentValue(arg any) value {
 		return value{kind: timeKind, layout: storedLayout, clock: utcClock, constant: true}
 	case json.Number: // a decimal, also if it is whole and so is bound as an integer
 		v := fractionConstant
+		v.from = sqlfunc.SourceOfNumeral(string(arg))
 		if n, err := arg.Int64(); err == nil {
 			v.float, v.content = false, integerConstant(n).content|isWhole
 		}
@@ -188,7 +191,9 @@ func argumentValue(arg any) value {
 	case int64:
 		return integerConstant(plain)
 	case float64:
-		return fractionConstant
+		v := fractionConstant
+		v.from = sqlfunc.Untyped
+		return v
 	case string:
 		return textConstant(plain)
 	case []byte:
@@ -202,7 +207,7 @@ func Shape(q *firn.SQLQuery) string {
 	shape := make([]byte, 0, 64)
 	add := func(arg any) {
 		v := argumentValue(arg)
-		shape = append(shape, byte(v.kind), byte(v.layout), byte(v.clock))
+		shape = append(shape, byte(v.kind), byte(v.layout), byte(v.clock), byte(v.from))
 		shape = binary.LittleEndian.AppendUint32(shape, uint32(v.content))
 	}
 	for _, arg := range q.Args {

@@ -63,6 +63,19 @@ func (r *rewriter) noteLiteral(l *ast.Literal) {
 	}
 }
 
+// leastIntegerDigits are an integer only after a minus sign.
+const leastIntegerDigits = "9223372036854775808"
+
+// checkNegated watches the operand of a minus sign, unless that cannot be the least integer.
+func (r *rewriter) checkNegated(e ast.Expr, v value) {
+	if v.float || v.kind > numberKind {
+		return
+	}
+	if !isValueLiteral(e) || strings.Contains(r.query.SQL[e.Pos():e.End()], leastIntegerDigits) {
+		r.wrap(e, call(sqlfunc.CheckNegated))
+	}
+}
+
 // noteExtraction leaves out several paths, which give JSON, and one that only -> would accept.
 func (r *rewriter) noteExtraction(f *ast.FuncCall) {
 	if name := fold(f.Name.Name); len(f.Args) != 2 || name != "json_extract" && name != "->>" {

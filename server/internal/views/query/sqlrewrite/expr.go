@@ -100,10 +100,13 @@ func (r *rewriter) unary(e *ast.UnaryExpr, s *scope) value {
 		v.affinity, v.column = false, false
 		return v
 	case ast.OpMinus:
-		if l, ok := unparenthesized(e.X).(*ast.Literal); ok && l.Value == "9223372036854775808" { // the least integer
+		if l, ok := unparenthesized(e.X).(*ast.Literal); ok && l.Kind == ast.LitInteger && l.Value == leastIntegerDigits {
 			r.wantDigits(l, someDigits)
+			return value{kind: integerKind}
 		}
-		return r.wantNumber(operand{value: v, node: e.X})
+		n := r.wantNumber(operand{value: v, node: e.X})
+		r.checkNegated(e.X, n)
+		return n
 	}
 	return value{kind: integerKind}
 }

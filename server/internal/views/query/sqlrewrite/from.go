@@ -148,6 +148,8 @@ func (r *rewriter) joinUsing(left, right *field, join ast.JoinType) {
 		r.collateColumn(left)
 	case needsInstant || neverEqual(left.value, right.value) || neverEqual(right.value, left.value):
 		r.warn(firn.WarnType, "the column %.64s has another type on each side of the join, so equal values may not match; join with ON", left.name)
+	case mayRound(left.value, right.value) || mayRound(right.value, left.value):
+		r.warn(firn.WarnType, "the column %.64s is text on one side of the join, so its long numbers may be rounded; join with ON", left.name)
 	}
 	if join&ast.JoinRight != 0 {
 		left.value = either(left.value, right.value)
@@ -157,6 +159,9 @@ func (r *rewriter) joinUsing(left, right *field, join ast.JoinType) {
 func neverEqual(number, text value) bool {
 	return number.isNumber() && text.kind == textKind && !number.affinity && !text.affinity
 }
+
+// mayRound reports whether SQLite would convert text for a comparison with an amount, unchecked.
+func mayRound(number, text value) bool { return number.kind == decimalKind && text.kind == textKind }
 
 // collateColumn puts a table into a subquery in which one column has the collation of times.
 func (r *rewriter) collateColumn(column *field) {

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/sqlc-dev/meyer/ast"
+
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
 // resultKinds has the functions whose type does not depend on their arguments.
@@ -66,9 +68,24 @@ func (r *rewriter) function(f *ast.FuncCall, s *scope) value {
 	if fold(f.Name.Name) == "json_extract" {
 		v.extracted = f
 	}
+	v.from = max(v.from, resultSource(fold(f.Name.Name), args))
 	v.moved = r.moves.of(f, args, v)
 	v.collated = slices.ContainsFunc(args, func(o operand) bool { return o.collated })
 	return v
+}
+
+// resultSource returns the source of a function's result, unless that is one of its arguments.
+func resultSource(name string, args []operand) sqlfunc.Source {
+	switch name {
+	case "avg", "pow", "power":
+		return max(anyOf(args).numberSource(), sqlfunc.Quotient)
+	case "ceil", "ceiling", "floor", "mod", "round", "total", "trunc":
+		return anyOf(args).numberSource()
+	}
+	if resultKinds[name] == fractionKind || name == "random" {
+		return sqlfunc.Measured
+	}
+	return sqlfunc.Written
 }
 
 // result prepares the arguments of a function, and returns its value.

@@ -26,6 +26,7 @@ type moves struct {
 	ordered   []moveSet       // each is compared with the others, so all keep their fractions or none
 	compared  moveSet         // with a time that may have a fraction
 	inSeconds moveSet         // used in a way that a fraction would change
+	equated   moveSet         // matched with each other in whole seconds
 	stored    moveSet         // compared directly, so they give the stored layout
 }
 
@@ -75,6 +76,9 @@ func (m *moves) compare(p purpose, operands []*operand) moveSet {
 	if ordersCalls {
 		m.ordered = append(m.ordered, moved)
 	}
+	if p == forEquality && operands[0].moved != 0 && others != 0 {
+		m.equated |= moved
+	}
 	if p == forEquality || hasConstant {
 		m.inSeconds |= moved & m.plain
 		moved &^= m.plain
@@ -120,8 +124,11 @@ func (r *rewriter) keepFractions() moveSet {
 	exact := r.moves.compared &^ r.moves.inSeconds
 	var innermost findings
 	for _, f := range r.moves.calls {
-		if r.moves.bit(f)&exact&^r.moves.stored != 0 {
+		switch bit := r.moves.bit(f) &^ r.moves.stored; {
+		case bit&exact != 0:
 			innermost.replace(spanOf(f.Name), sqlfunc.FractionDatetime)
+		case bit&r.moves.equated != 0:
+			innermost.replace(spanOf(f.Name), sqlfunc.EquatedDatetime)
 		}
 	}
 	r.edits = append(innermost.edits, r.edits...)

@@ -23,6 +23,7 @@ import (
 	"github.com/sqlc-dev/meyer/token"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
 // Table is a table that a statement may name.
@@ -50,6 +51,7 @@ type Result struct {
 	SQL           string
 	Types         []firn.ColumnType // of the answer's columns; "": not evident. nil for EXPLAIN
 	Scales        []int             // of the same columns; see [firn.Column]
+	Sources       []sqlfunc.Source  // of the same columns
 	InSeconds     []int             // the answer's columns in which results of datetime must be cut to seconds
 	TextArgs      map[int]bool      // by number, the parameters whose argument must be bound as its text
 	Casts         []firn.ColumnType // decimal or real, which tell amounts from measurements
@@ -107,6 +109,7 @@ func Rewrite(q *firn.SQLQuery, tables func(name string) *Table) (result *Result,
 			}
 			result.Types = append(result.Types, c.staticType())
 			result.Scales = append(result.Scales, c.scale())
+			result.Sources = append(result.Sources, c.numberSource())
 		}
 	}
 	return result, nil

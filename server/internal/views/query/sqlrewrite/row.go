@@ -20,7 +20,7 @@ type operand struct {
 // convert adds a conversion. It is loose, since a value that cannot be converted stays as it is.
 func (o *operand) convert(w wrapper, to kind) {
 	o.conversion = wrapper{w.before + o.conversion.before, o.conversion.after + w.after}
-	o.value = value{kind: to, loose: true, fromArgument: o.parameter != nil}
+	o.value = value{kind: to, from: o.numberSource(), loose: true, fromArgument: o.parameter != nil}
 }
 
 // row is one side of a comparison: an expression, a row value, or the columns of a subquery.

@@ -18,12 +18,12 @@ func (r *rewriter) asText(e ast.Node, v value) {
 	}
 	r.moves.inSeconds |= v.moved
 	if v.kind == decimalKind {
-		r.wrap(e, decimalText(v.places))
+		r.wrap(e, decimalText(v, v.places))
 	}
 }
 
-func decimalText(places int) wrapper {
-	return wrapper{sqlfunc.DecimalText + "(", fmt.Sprintf(", %d)", places)}
+func decimalText(v value, places int) wrapper {
+	return wrapper{v.numberSource().Variant(sqlfunc.DecimalText) + "(", fmt.Sprintf(", %d)", places)}
 }
 
 // asJSON keeps a long decimal from getting binary noise in JSON.
@@ -35,7 +35,7 @@ func (r *rewriter) asJSON(o operand) {
 	if o.float { // SQLite writes 20.0
 		places = 1
 	}
-	r.wrap(o.node, decimalText(places))
+	r.wrap(o.node, decimalText(o.value, places))
 	r.wrap(o.node, call("json"))
 }
 
@@ -55,7 +55,7 @@ func (r *rewriter) printf(format operand, values []operand) {
 			}
 		} else if !v.isInteger() || isLiteral && strings.Contains(l.Value, "f") {
 			r.spend(stepsPerValue * len(text))
-			r.wrap(v.node, wrapper{fmt.Sprintf("%s(%s, %d, ", sqlfunc.Printed, text, i+1), ")"})
+			r.wrap(v.node, wrapper{fmt.Sprintf("%s(%s, %d, ", v.numberSource().Variant(sqlfunc.Printed), text, i+1), ")"})
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"github.com/sqlc-dev/meyer/ast"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
 // kind is the type of an expression. Each kind includes NULL.
@@ -60,6 +61,8 @@ type value struct {
 	moved  moveSet // the calls of datetime that it may come from
 	places int     // that a decimal shows at least
 
+	from sqlfunc.Source // of its numbers, beyond what its kind implies; see numberSource
+
 	loose        bool // some rows may have another kind, as in coalesce(due, 'never')
 	float        bool // SQLite never holds it as an integer
 	short        bool // it has few places; see scale.go
@@ -83,6 +86,19 @@ type value struct {
 
 func (v value) isNumber() bool  { return v.kind >= booleanKind }
 func (v value) isInteger() bool { return v.kind == booleanKind || v.kind == integerKind }
+
+// numberSource returns where the value's numbers come from.
+func (v value) numberSource() sqlfunc.Source {
+	switch {
+	case v.kind == realKind || v.kind == unknownKind:
+		return sqlfunc.Measured
+	case v.kind == decimalKind:
+		return max(v.from, sqlfunc.Amount)
+	case v.isNumber() || v.kind == nullKind || v.constant:
+		return v.from
+	}
+	return max(v.from, sqlfunc.Untyped)
+}
 
 // isKey reports whether it is the key of a view, which is text even if it was made from a number.
 func (v value) isKey() bool { return v.origin != nil && v.origin.Column == "_key" }
@@ -112,11 +128,12 @@ func either(a, b value) value {
 	short := isNumber && a.isShort() && b.isShort() // of other kinds it would not settle in a recursion
 	if a.kind == nullKind {
 		b.fromArgument = dependsOnArgument(a, b)
-		b.instant, b.short = false, short
+		b.instant, b.short, b.from = false, short, b.numberSource()
 		return b.selected()
 	}
 	v := value{
 		kind: b.kind, clock: max(a.clock, b.clock), places: max(a.places, b.places), content: a.content & b.content, moved: a.moved | b.moved,
+		from:  max(a.numberSource(), b.numberSource()),
 		loose: a.loose || b.loose, float: a.float && b.float, short: short, summed: a.summed || b.summed, fromArgument: dependsOnArgument(a, b),
 		affinity: a.affinity && b.affinity, collated: a.collated || b.collated, instant: a.instant && b.instant,
 	}
