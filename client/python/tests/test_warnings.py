@@ -50,6 +50,20 @@ def test_a_decimal_argument_is_one_whatever_its_digits(db: Firn) -> None:
         db.sql("SELECT ? + 1", [Decimal("89014103211118510720")], fail_on_warning=True)
 
 
+def test_an_older_node_refuses_a_decimal_that_it_would_round() -> None:
+    def older_node(request: httpx.Request) -> httpx.Response:
+        if b"long_decimals" in request.content:
+            return httpx.Response(400, json={"kind": "invalid", "detail": "not known here", "retry": "no"})
+        return httpx.Response(200, json={"columns": [], "types": [], "rows": [], "position": 1, "views": {}})
+
+    db = mocked(older_node, timeout=30)
+    assert db.sql("SELECT ?, ?, ?", [Decimal("9" * 15), 2**53 + 1, "9" * 20]) == []
+    with pytest.raises(firn.InvalidError):
+        db.sql("SELECT ?", [Decimal(2**53 + 1)])
+    with pytest.raises(firn.InvalidError):
+        next(db.watch("SELECT :n", {"n": Decimal(-(2**53) - 1)}))
+
+
 def test_failed_rows_of_an_older_node_warn() -> None:
     views = {"v": {"version": 1, "failed": 2}}
     answer = {"columns": [], "types": [], "rows": [], "position": 1, "views": views}

@@ -59,13 +59,20 @@ function encodeArgs(args: SqlArgs): SqlArgs {
   return Object.fromEntries(Object.entries(args).map(([name, arg]) => [name, encodeArg(arg)]));
 }
 
+/** An older node would round a whole Decimal of more than 15 digits. It refuses `long_decimals`. */
+function hasLongDecimal(args: SqlArgs): boolean {
+  const isLong = (arg: unknown) => arg instanceof Decimal && /^-?\d{16,}$/.test(arg.digits);
+  return (isObject(args) || Array.isArray(args)) && Object.values(args).some(isLong);
+}
+
 function request(path: string, sql: string, args: SqlArgs, options: SqlOptions<unknown>): Call {
   const { at, local, strict, waitFor } = options;
   refuseRevision(at, undefined);
   const wait_for = positionOf(waitFor);
   const fail_on_warning = options.failOnWarning || undefined; // an older node refuses the field
   const point = formatPoint(at, "upper");
-  const body = { sql, args: encodeArgs(args), local, strict, at: point, wait_for, fail_on_warning };
+  const query = { sql, args: encodeArgs(args), long_decimals: hasLongDecimal(args) || undefined };
+  const body = { ...query, local, strict, at: point, wait_for, fail_on_warning };
   return { method: "POST", path, body, patienceMs: queryPatienceMs };
 }
 

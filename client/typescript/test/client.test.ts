@@ -177,6 +177,20 @@ test("a Decimal argument is a decimal whatever its digits", async () => {
   await assert.rejects(firn.sql("SELECT ? + 1", long, strict), /has more digits/);
 });
 
+test("only a Decimal that an older node would round makes it refuse", async () => {
+  const marked: boolean[] = [];
+  const client = new Firn(addresses, {
+    fetch(url, init) {
+      if (String(url).includes("/sql")) marked.push(String(init?.body).includes("long_decimals"));
+      return fetch(url, init);
+    },
+  });
+  await client.sql("SELECT ? AS a, ? AS b", [new Decimal("999999999999999"), 2n ** 60n]);
+  const rows = await client.sql("SELECT :n % 10 AS n", { n: new Decimal("-9007199254740993") });
+  assert.deepEqual(rows, [{ n: -3 }]);
+  assert.deepEqual(marked, [false, true]);
+});
+
 test("an incomplete answer warns", async () => {
   const kinds: string[] = [];
   const client = new Firn(addresses, { onWarning: ({ kind }) => kinds.push(kind) });

@@ -24,6 +24,10 @@ type SQLRequest struct {
 	Strict  bool            `json:"strict,omitzero"`
 
 	FailOnWarning bool `json:"fail_on_warning,omitzero"`
+
+	// LongDecimals changes nothing. It makes an older node refuse a query whose arguments, such as
+	// 9007199254740993e0, it would round without a warning.
+	LongDecimals bool `json:"long_decimals,omitzero"`
 }
 
 // SQLResult is for reading what [AppendSQLResult] has written.

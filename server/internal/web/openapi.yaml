@@ -2479,6 +2479,7 @@ components:
         local: {type: boolean, description: Run the query on this node without contacting the leader. The result may be stale}
         strict: {type: boolean, description: Fail the query if a view has failed rows}
         fail_on_warning: {type: boolean, description: Fail the query if the result would have a warning}
+        long_decimals: {type: boolean, description: "Has no effect. A node that would round an argument such as `9007199254740993e0` refuses the field"}
     SQLResult:
       type: object
       required: [columns, types, rows, position, views]

@@ -63,10 +63,17 @@ def _failed_rows(view: str, count: int) -> FirnWarning:
     return FirnWarning(message, "failed_rows")
 
 
-def _encode_args(args: Args) -> Args:
+def _query(statement: str, args: Args) -> Json:
+    """Returns the fields for a statement and its arguments."""
+    values = []
     if isinstance(args, Mapping):
-        return {name: _encode_arg(arg) for name, arg in args.items()}
-    return [_encode_arg(arg) for arg in args] if isinstance(args, list | tuple) else args
+        args = {name: _encode_arg(arg) for name, arg in args.items()}
+        values = list(args.values())
+    elif isinstance(args, list | tuple):
+        args = values = [_encode_arg(arg) for arg in args]
+    # An older node would round a whole Decimal of more than 15 digits. It refuses the field instead.
+    long = any(isinstance(value, Encoded) and abs(float(value)) >= 1e15 for value in values)
+    return present(sql=statement, args=args, long_decimals=long or None)
 
 
 def _encode_arg(arg: object) -> object:
@@ -91,8 +98,7 @@ def sql(
 
     A doubtful answer issues a FirnWarning, or with `fail_on_warning` raises ProgramError.
     """
-    body = present(sql=statement, args=_encode_args(args), at=format_point(at))
-    body |= present(wait_for=position_of(wait_for))
+    body = _query(statement, args) | present(at=format_point(at), wait_for=position_of(wait_for))
     body |= present(local=local or None, strict=strict or None, fail_on_warning=fail_on_warning or None)
     rows = Rows((yield from session.call(Call("POST", "sql", body=body, patience=_QUERY_SECONDS))))
     for warning in rows.warnings:
@@ -104,8 +110,7 @@ def watch(
     session: Session, statement: str, args: Args = (), *, strict: bool = False, fail_on_warning: bool = False
 ) -> Iteration[Rows]:
     """Yields the answer to a query, and again whenever it has changed, through any outage."""
-    body = present(sql=statement, args=_encode_args(args), strict=strict)
-    body |= present(fail_on_warning=fail_on_warning or None)
+    body = _query(statement, args) | present(strict=strict, fail_on_warning=fail_on_warning or None)
     call = Call("POST", "sql/watch", body=body, wait=_SILENCE_SECONDS, patience=_QUERY_SECONDS, stream=True)
     last = None
     warned: list[str] = []
