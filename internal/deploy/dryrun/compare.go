@@ -115,7 +115,8 @@ func (c *Change) After() []firn.Definition {
 		i := slices.IndexFunc(all, func(d firn.Definition) bool { return d.Class == next.Class && d.Name == next.Name })
 		numbers := firn.DecimalNumbers
 		if i >= 0 {
-			numbers, all = all[i].Numbers, slices.Delete(all, i, i+1)
+			numbers = all[i].Numbers
+			all = slices.Delete(all, i, i+1)
 		}
 		if next.Numbers == "" {
 			next.Numbers = numbers
