@@ -28,6 +28,10 @@ import (
 // with columns checks joined amounts even if its numbers are binary.
 type Columns map[string]firn.ColumnType
 
+func (c Columns) has(typ firn.ColumnType) bool {
+	return slices.Contains(slices.Collect(maps.Values(c)), typ)
+}
+
 const (
 	convertAdvice = "convert each amount first, as in (.amount | tonumber)"
 	joinAdvice    = convertAdvice + `, or join text on purpose with "\(.a)\(.b)"`

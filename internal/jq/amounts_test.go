@@ -65,6 +65,8 @@ func TestAmountsInOtherForms(t *testing.T) {
 		`.sum = .point + .b`: true, `"10." + "25" | tonumber`: true, `.b += .point`: true, `[.point, .b] | add`: true, `.point * 2`: true,
 		`.point > "9.5"`: true, `.grouped += .b`: true, `.comma += .comma`: true, `.b += "1" * 78`: true, `.b += ("1" + "0" * 77)`: true,
 		`.a + "." + .b | tonumber`: false, `"0." + .b | tonumber`: false, `"\(.a)." + .b | tonumber`: false, `.list += .b`: false,
+		`["9.50", "100.00"] | sort`: true, `[{a: "9.50"}, {a: "100.00"}] | max_by(.a)`: true, `["9.50", "100.00"] | sort_by(tonumber)`: false,
+		`["9.50", "100.00"] | sort_by([.])`: false, `["9.50", "100.00"] | unique`: false, `["1.9", "10.1", "2.1"] | sort`: false,
 	} {
 		if got := compileBothWays(t, expression).outcome(t, input); strings.Contains(got, convertAdvice) != fails {
 			t.Errorf("%s gives %s; want a failure: %t", expression, got, fails)

@@ -88,7 +88,7 @@ func (m *machine) computeExactly(op *operator, l, r any) any {
 		return m.divideLong(l, r)
 	}
 	result, exact := m.computeLong(op, l, r)
-	m.rounded = m.rounded || !exact
+	m.rounded = m.rounded || !exact && !m.shortensMeasurement(l, r, result)
 	return result
 }
 

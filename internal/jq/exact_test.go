@@ -317,3 +317,22 @@ func BenchmarkRules(b *testing.B) {
 		}
 	}
 }
+
+func TestRealColumnsAreApproximateWithoutAMark(t *testing.T) {
+	measured := Columns{"r": firn.RealColumn, "b": firn.BooleanColumn}
+	mixed := Columns{"r": firn.RealColumn, "d": firn.DecimalColumn, "j": firn.JSONColumn}
+	const movingAverage = ".r = reduce range(200) as $x (0; . * 0.9 + $x * 0.1)"
+	for rule, want := range map[string][2]bool{ // with measured and with mixed
+		".r = .n / 3": {false, false}, ".r = (2 | sqrt)": {false, false},
+		".m.a = .n / 3": {false, true}, ".l += [.n / 3]": {false, true}, ".d = .n / 3": {false, true}, ".j = [.n / 3]": {false, true},
+		movingAverage: {false, true}, ".b = 1e300 + 1e-300 > 1e300": {true, true}, ".b = (2 | sqrt | . * . > 2)": {true, true},
+	} {
+		for i, columns := range []Columns{measured, mixed} {
+			ways := compileBothWays(t, rule)
+			ways = bothWays{ways[0].ForColumns(columns, false), ways[1].ForColumns(columns, false)}
+			if got := ways.outcome(t, `{"n":10,"m":{},"l":[]}`); strings.HasSuffix(got, " rounded") != want[i] {
+				t.Errorf("%s with %v gives %s", rule, columns, got)
+			}
+		}
+	}
+}

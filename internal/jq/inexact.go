@@ -196,7 +196,7 @@ func (m *machine) written(v any) error {
 	return nil
 }
 
-// editsAreInexact is hasInexact for a state that a shortcut has edited, before it is settled. It looks
+// editsAreInexact is storesInexact for a state that a shortcut has edited, before it is settled. It looks
 // at the whole state only if an edit may have been undone by a later one.
 func (m *machine) editsAreInexact(s *State) bool {
 	var edited []any // the objects and the ends of arrays that got an inexact number
@@ -212,11 +212,12 @@ func (m *machine) editsAreInexact(s *State) bool {
 	}
 	for i := range s.fields {
 		f := &s.fields[i]
-		if f.unsettled && m.hasInexact(f.value) || len(edited) > 0 && endsWith(f.value, edited[len(edited)-1]) {
+		isInexact := f.unsettled && m.hasInexact(f.value) || len(edited) > 0 && endsWith(f.value, edited[len(edited)-1])
+		if isInexact && !m.isMeasurement(f.name) {
 			return true
 		}
 	}
-	return len(edited) > 0 && m.hasInexact(s.newMap())
+	return len(edited) > 0 && m.storesInexact(s.newMap())
 }
 
 // endsWith reports whether part is the object v itself, or the end of the array v itself.

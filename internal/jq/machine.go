@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/itchyny/gojq"
+
+	"github.com/firndb/firn"
 )
 
 // machine is a compiled program with what one run counts. gojq compiles
@@ -27,6 +29,9 @@ type machine struct {
 	strict    bool // decimal, and not lenient; see Program.ForColumns
 	columns   Columns
 	converted map[string]bool // nil until isConverted needs it
+
+	hasTimeColumn bool
+	measurements  measurements
 
 	// of one run
 	ctx        context.Context
@@ -49,6 +54,7 @@ func init() { close(closed) }
 
 func newMachine(p *Program) (*machine, error) {
 	m := &machine{shortcut: p.shortcut, decimal: p.decimal, exact: p.exact, strict: p.decimal && !p.lenient, columns: p.columns, patterns: map[patternKey]*pattern{}}
+	m.hasTimeColumn, m.measurements = p.columns.has(firn.TimeColumn), measurementsOf(p.columns)
 	m.program, m.fragments = &p.compiled, make([]*gojq.Code, len(p.fragments))
 	code, err := gojq.Compile(p.query, append(m.functions(), gojq.WithVariables(p.variables))...)
 	m.code = code
@@ -166,11 +172,11 @@ func (m *machine) settled(result any) (any, error) {
 		return nil, err
 	}
 	if report, ok := m.ctx.Value(roundedKey{}).(func(string)); ok && m.exact {
-		m.findInexact(result, report)
+		m.findStoredInexact(result, report)
 	} else if ok {
 		reportRounded(result, report)
 	}
-	m.rounded = m.rounded || m.hasInexact(result)
+	m.rounded = m.rounded || m.storesInexact(result)
 	return settle(result, 0)
 }
 

@@ -3,6 +3,7 @@ package jq
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/itchyny/gojq"
 )
@@ -24,7 +25,46 @@ func sortItems(values, by []any) (items []sortItem, hasTimes bool) {
 		}
 		items[i], hasTimes = sortItem{values[i], by[i], key}, hasTimes || changed
 	}
+	if hasTimes && timesSortAsText(items) { // the keys would only move them among the other strings
+		for i := range items {
+			items[i].key = by[i]
+		}
+	}
 	return items, hasTimes
+}
+
+// timesSortAsText reports whether the items have timestamps and other strings, and the text of the
+// timestamps is in the order of their instants.
+func timesSortAsText(items []sortItem) bool {
+	type keyed struct{ text, key string }
+	var all []keyed
+	hasOthers := false
+	var collect func(v any)
+	collect = func(v any) {
+		if text, ok := v.(string); ok {
+			if key, isTime := timeKey(text); isTime {
+				all = append(all, keyed{text, key})
+			} else {
+				hasOthers = true
+			}
+		}
+		for child := range children(v) {
+			collect(child)
+		}
+	}
+	for _, item := range items {
+		collect(item.by)
+	}
+	if !hasOthers {
+		return false
+	}
+	slices.SortFunc(all, func(a, b keyed) int { return strings.Compare(a.text, b.text) })
+	for i := 1; i < len(all); i++ {
+		if all[i-1].text != all[i].text && all[i-1].key >= all[i].key {
+			return false
+		}
+	}
+	return true
 }
 
 // arePlainTimes reports whether all values are timestamps that sort as text, as those of events do.
@@ -73,13 +113,20 @@ func (m *machine) compareItems(a, b sortItem) int { return m.compare(a.key, b.ke
 
 // checkItems looks at two items of which the first was not sorted after the second.
 func (m *machine) checkItems(first, second sortItem, hasTimes bool) {
-	if hasTimes && m.compare(first.by, second.by, forOrder) > 0 {
+	if (hasTimes || m.comparisonReporter() != nil) && m.compare(first.by, second.by, forOrder) > 0 {
 		_ = m.stop("%s and %s have no order among timestamps, because only one of them is a timestamp; leave out the other, or %s",
 			gojq.Preview(first.by), gojq.Preview(second.by), timeAdvice)
 	}
 	if l, r := onlyItem(first.by), onlyItem(second.by); m.misordered(l, r, func(c int) bool { return c <= 0 }) {
-		m.report(misorder{l, r}) // only that, because they may be versions
+		_ = m.doubt(m.strict && hasCents(l) && hasCents(r), misorder{l, r}) // others may be versions
 	}
+}
+
+// hasCents reports whether an amount is a string with two or more places.
+func hasCents(amount any) bool {
+	text, _ := amount.(string)
+	_, places, _ := strings.Cut(text, ".")
+	return len(places) >= len("00")
 }
 
 // onlyItem returns x for the [x] that sort_by(f) makes of a single key.

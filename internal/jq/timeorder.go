@@ -1,6 +1,7 @@
 package jq
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"time"
@@ -13,9 +14,42 @@ const timeAdvice = `give each time an offset and convert it, as in (.at + "+01:0
 // zonesApart is the most by which the clocks of two zones differ.
 const zonesApart = 26 * time.Hour
 
-// compareStrings compares two timestamps as instants, and other strings as text. A timestamp without
-// a zone is in UTC, as it is in SQL. It ends the run where that guess, or a zone's name, decides.
+// Comparison is the result that a run has found for two strings.
+type Comparison struct {
+	Left, Right  string
+	Order        int
+	OnlyEquality bool // the run has asked only whether Order is 0
+}
+
+type comparedKey struct{}
+
+// WithCompared returns a context under which an exact program with [Columns] reports the strings that
+// it orders, and the timestamps that it tests for equality.
+func WithCompared(ctx context.Context, report func(Comparison)) context.Context {
+	return context.WithValue(ctx, comparedKey{}, report)
+}
+
+// comparisonReporter returns nil if nobody has asked.
+func (m *machine) comparisonReporter() (report func(Comparison)) {
+	if m.hasTimeColumn {
+		report, _ = m.ctx.Value(comparedKey{}).(func(Comparison))
+	}
+	return report
+}
+
 func (m *machine) compareStrings(l, r string, p purpose) int {
+	order := m.orderOfStrings(l, r, p)
+	if m.hasTimeColumn && l != r && (p == forOrder || mayDifferFromText(l, r)) {
+		if report := m.comparisonReporter(); report != nil {
+			report(Comparison{l, r, order, p == forEquality})
+		}
+	}
+	return order
+}
+
+// orderOfStrings compares two timestamps as instants, and other strings as text. A timestamp without
+// a zone is in UTC, as it is in SQL. It ends the run where that guess, or a zone's name, decides.
+func (m *machine) orderOfStrings(l, r string, p purpose) int {
 	asText := strings.Compare(l, r)
 	if asText == 0 || !mayDifferFromText(l, r) {
 		return asText
@@ -27,8 +61,11 @@ func (m *machine) compareStrings(l, r string, p purpose) int {
 	}
 	order := a.Instant().Compare(b.Instant())
 	lacksZone := a.HasOffset != b.HasOffset && a.ZoneName == b.ZoneName
-	guessDecides := order != asText && order != a.Wall.Compare(b.Wall) && (p == forOrder || order == 0)
+	differsFromText := order != asText && (p == forOrder || order == 0)
+	guessDecides := differsFromText && order != a.Wall.Compare(b.Wall)
 	switch {
+	case a.MayBeSlot && b.MayBeSlot && differsFromText:
+		_ = m.stop("%q and %q can be time slots or times with an offset; apply explode to both to compare them as text, or fromdate to compare instants", l, r)
 	case a.ZoneName != b.ZoneName && a.Instant().Sub(b.Instant()).Abs() <= zonesApart:
 		_ = m.stop("%q and %q cannot be compared, because rules do not know time zones by name; store times with an offset, or %s", l, r, timeAdvice)
 	case lacksZone && guessDecides:

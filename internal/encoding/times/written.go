@@ -1,6 +1,7 @@
 package times
 
 import (
+	"slices"
 	"strings"
 	"time"
 )
@@ -13,6 +14,9 @@ type Written struct {
 	HasClock  bool
 	HasOffset bool
 	ZoneName  string // of a timestamp that has a name instead of an offset
+
+	// MayBeSlot says that the offset can also be the end of a period, as in 2026-03-01 08:00-09:00.
+	MayBeSlot bool
 }
 
 // Instant takes a timestamp without an offset to be in UTC.
@@ -50,9 +54,30 @@ func ScanWritten(text string) (Written, bool) {
 	zone, _ := splitZone(f.zone)
 	if w.Offset, w.HasOffset = parseOffset(zone); w.HasOffset {
 		isLogLine := len(zone) == len("Z") && strings.HasPrefix(f.zone[1:], " ") // 2026-03-01T10:00:00Z ERR
-		return w, !isLogLine
+		isSlot := w.checkSlot(text)
+		return w, !isLogLine && !isSlot
 	}
 	w.Offset, w.ZoneName = 0, zone
-	isRegion := mayNameZone(zone) && 'A' <= zone[0] && zone[0] <= 'Z' && strings.Contains(zone, "/")
+	area, _, hasCity := strings.Cut(zone, "/")
+	isRegion := hasCity && mayNameZone(zone) && slices.Contains(zoneAreas, area)
 	return w, isRegion || winterNames[zone] != ""
+}
+
+// zoneAreas begin the names in the IANA database, so Room/A is no zone.
+var zoneAreas = strings.Fields("Africa America Antarctica Arctic Asia Atlantic Australia Brazil Canada Chile Etc Europe Indian Mexico Pacific US")
+
+// checkSlot sets MayBeSlot, and reports whether the text is clearly a period: hardly anybody
+// lives more than 10 hours west of UTC, and no zone is more than 12.
+func (w *Written) checkSlot(text string) (isSlot bool) {
+	const period = len("10:00-11:00")
+	if len(text) <= period {
+		return false
+	}
+	separator, rest := text[len(text)-period-1], text[len(text)-period:]
+	if separator == ':' || rest[2] != ':' || rest[5] != '-' || rest[8] != ':' {
+		return false
+	}
+	w.MayBeSlot = separator == ' '
+	endsLate := w.MayBeSlot && rest[6:] > max(rest[:5], "10:00")
+	return endsLate || rest[6:] > "12:00"
 }

@@ -210,7 +210,7 @@ func TestARowSaysThatItIsRounded(t *testing.T) {
 	t.Parallel()
 	const marks = "SELECT _key, _rounded FROM shares ORDER BY 1"
 	n := start(t)
-	n.define("{view: shares, category: acct, row_security: true, on: {Paid: .n = $event.data, Split: .n /= 3, Closed: 'null'}, columns: {n: real}}")
+	n.define("{view: shares, category: acct, row_security: true, on: {Paid: .n = $event.data, Split: .n /= 3, Closed: 'null'}, columns: {n: json}}")
 	n.append("acct-1", "Paid 9", "Split {}")
 	before := n.append("acct-2", "Paid 10")
 	n.wantWarnings("SELECT * FROM shares")
@@ -220,7 +220,7 @@ func TestARowSaysThatItIsRounded(t *testing.T) {
 	n.wantAt(before, marks, `[["acct-1",false],["acct-2",false]]`)
 	n.want("SELECT _rounded FROM shares_history WHERE _key = 'acct-2' ORDER BY _from", "[[false],[true],[true]]")
 	n.want("SELECT * FROM shares WHERE _key = 'acct-1'", fmt.Sprintf(`[["acct-1",3,%d,false]]`, before-1))
-	n.wantWarnings("SELECT sum(n) FROM shares", firn.WarnRoundedRows)
+	n.wantWarnings("SELECT count(*) FROM shares", firn.WarnRoundedRows)
 	if got := n.ask(firn.SQLQuery{SQL: marks, At: firn.PositionPoint(before)}).Warnings; len(got) > 0 {
 		t.Errorf("a query of the past warns of %v", got)
 	}
@@ -279,7 +279,8 @@ func TestNumbersThatAreTooLongForTheirColumns(t *testing.T) {
 		{"integer", "$event.data + 1e-18", `[[1,true]]`},
 		{"integer", "$event.data + 0.5", `[]`},
 		{"real", "$event.data * 0.30000000000000004", `[[0.30000000000000004,false]]`},
-		{"real", "$event.data + 1e-18", `[[1,true]]`},
+		{"real", "$event.data + 1e-18", `[[1,false]]`},
+		{"real", "$event.data / 3", `[[0.3333333333333333,false]]`},
 		{"json", "$event.data + 1e-18", `[[1.000000000000000001,false]]`},
 	} {
 		n.append(fmt.Sprintf("c%d-1", i), "Paid 1")
@@ -299,4 +300,34 @@ func TestAShortenedColumnDoesNotFailLater(t *testing.T) {
 	n.open()
 	n.append("acct-1", "Split 10")
 	n.want("SELECT n, _rounded FROM v", "[[999999.999999888,true]]")
+}
+
+func TestMeasurementsGiveNoWarning(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.define(`{view: v, category: acct, columns: {n: integer, sum: real, mean: real, moving: real},
+  on: {Read: '.n += 1 | .sum += $event.data | .mean = .sum / .n | .moving = (.moving // 0) * 0.9 + $event.data * 0.1'}}`)
+	n.append("acct-1", slices.Repeat([]string{"Read 21.100000000000001", "Read 0.30000000000000004"}, 100)...)
+	n.want("SELECT n, round(mean, 2) FROM v", "[[200,10.7]]")
+	n.wantWarnings("SELECT sum(sum), avg(mean), max(moving) FROM v")
+}
+
+func TestARuleDoesNotContradictAColumnsZone(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	for i, c := range []struct{ column, due, at, want string }{
+		{"time(Europe/Berlin)", "2026-03-02 17:00", "2026-03-02T16:30:00Z", "[]"},
+		{"time(Europe/Berlin)", "2026-03-02 17:00", "2026-03-02T15:30:00Z", "[[false]]"},
+		{"time(Europe/Berlin)", "2026-03-02 17:00", "2026-03-02 17:30", "[[true]]"},
+		{"time(Europe/Berlin)", "2026-03-02T17:00:00Z", "2026-03-02 17:30", "[[true]]"}, // at is not in the column
+		{"time", "2026-03-02 17:00", "2026-03-02T16:30:00Z", "[[false]]"},
+		{"time(UTC, %d.%m.%Y)", "28.02.2026", "01.03.2026", "[]"},
+		{"time(UTC, %d.%m.%Y)", "01.03.2026", "02.03.2026", "[[true]]"},
+	} {
+		n.append(fmt.Sprintf("c%d-1", i), fmt.Sprintf("Sent %q", c.due), fmt.Sprintf("Delivered %q", c.at))
+		for j, late := range []string{"$event.data > .due", "([$event.data, .due] | max) != .due"} {
+			n.define(fmt.Sprintf("{view: v%d%d, category: c%[1]d, on: {Sent: .due = $event.data, Delivered: '.late = (%[3]s)'}, columns: {due: '%s', late: boolean}}", i, j, late, c.column))
+			n.want(fmt.Sprintf("SELECT late FROM v%d%d -- %v", i, j, c), c.want)
+		}
+	}
 }

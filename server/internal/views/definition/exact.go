@@ -34,6 +34,7 @@ func (p *Plan) chooseSemantics() {
 		p.RoutesMayRound = true
 	}
 	p.MayRound = p.fold.Exact() || p.RoutesMayRound || p.upcastsExactly
+	p.comparesZoned = p.fold.Exact() && d.NamesZones()
 }
 
 // columnValue is [Column.Value] for a target. Exact rules give numbers that are longer than a
@@ -44,14 +45,8 @@ func (p *Plan) chooseSemantics() {
 // for a member that the event has left as it was.
 func (p *Plan) columnValue(c *Column, member, previous any, t *Target) (any, error) {
 	value, err := c.Value(member)
-	if !p.MayRound {
+	if !p.MayRound || err == nil {
 		return value, err
-	}
-	if err == nil {
-		if number, isNumber := member.(json.Number); isNumber && c.Type == firn.RealColumn {
-			t.RowRounded = t.RowRounded || !isHeldBy(value.(float64), string(number))
-		}
-		return value, nil
 	}
 	number, _ := member.(json.Number)
 	if text, isText := member.(string); isText && c.Type == firn.DecimalColumn && json.Valid([]byte(text)) {

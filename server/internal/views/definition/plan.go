@@ -32,6 +32,7 @@ type Plan struct {
 	members []snapshot.MemberName // of the columns
 
 	upcastsExactly bool
+	comparesZoned  bool // its rules are exact, and it has a time(ZONE) column
 }
 
 // wholeEvent matches programs that may see an event's tags.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -27,13 +28,18 @@ func (p *Plan) ValuesAfter(ctx context.Context, state snapshot.Row, t *Target, p
 		before = make([]any, len(p.Columns))
 		state.Members(p.members, before)
 	}
+	var misread *misreadTimes
+	if p.comparesZoned {
+		misread = &misreadTimes{columns: p.Columns}
+		ctx = jq.WithCompared(ctx, misread.note)
+	}
 	if err := p.step(t.joined.In(ctx), state, t); err != nil {
 		return nil, err
 	}
 	t.ruleRounded = snapshot.TakeRounded(state)
 	t.RowRounded = t.RouteRounded || t.ruleRounded
 	if object, null := state.Members(nil, nil); null {
-		return nil, nil
+		return nil, misread.check(previous, nil)
 	} else if !object {
 		return nil, errNoObject
 	}
@@ -68,6 +74,9 @@ func (p *Plan) ValuesAfter(ctx context.Context, state snapshot.Row, t *Target, p
 	}
 	if bytes > rowBytesMax {
 		return nil, fmt.Errorf("its columns have %d bytes; at most %d are allowed, so keep long lists as rows of a view with a key", bytes, rowBytesMax)
+	}
+	if err := misread.check(stored, values); err != nil {
+		return nil, err
 	}
 	return values, nil
 }
