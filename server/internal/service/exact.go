@@ -46,36 +46,40 @@ type madeSnapshot struct {
 	exact bool // see command.MarkExact
 }
 
-// renewSnapshots precedes a change of a stream. The snapshots that a truncation makes needed are kept as
-// they are. So those from before command.VersionExactRules are computed again, while that is possible.
+// renewSnapshots precedes a change of a stream. The snapshots that a truncation or a limit makes needed are
+// kept as they are. So those from before command.VersionExactRules are computed again, while that is possible.
 func (s *Service) renewSnapshots(ctx context.Context, actor, stream string, change firn.Life) error {
 	cut, truncates := change.(firn.Truncate)
+	_, limits := change.(firn.Limits)
 	r, err := s.current()
-	if !truncates || err != nil {
+	if !truncates && !limits || err != nil {
 		return err
 	}
 	if _, _, err := r.Log.Leadership(); err != nil {
 		return nil // the change is refused, with the leader's address
 	}
-	sh, seen := s.shapes(r.Engine), map[firn.FoldVersion]bool{}
+	sh := s.shapes(r.Engine)
 	if len(sh.exactFolds) == 0 && !sh.upcastsExactly(stream) {
 		return nil
 	}
+	// Of each fold, the first one that the truncation leaves. A limit moves on, so it takes the newest.
+	chosen := map[firn.FoldVersion]engine.SnapshotInfo{}
 	for info, err := range r.Engine.Snapshots(ctx, stream, s.options.Now()) {
 		if err != nil {
 			return err
 		}
-		if seen[info.Version] || info.Revision+1 < cut.Before {
-			continue
+		if _, seen := chosen[info.Version]; limits || !seen && info.Revision+1 >= cut.Before {
+			chosen[info.Version] = info
 		}
-		seen[info.Version] = true
+	}
+	for _, info := range chosen {
 		f := sh.foldWithVersion(stream, info.Version)
 		if f == nil || info.Needed || !sh.foldsExactly(f.Version(nil), stream) {
 			continue
 		}
 		// If the fold fails, or takes too long, the old snapshot is all that will be left of the events.
 		if err := s.renewSnapshot(ctx, r.Engine, sh, f, actor, &info); err != nil {
-			s.options.Logger.Warn("a snapshot of an earlier release could not be computed again before a truncation, and is kept",
+			s.options.Logger.Warn("a snapshot of an earlier release could not be computed again before its events are hidden, and is kept",
 				"stream", stream, "fold", f.Name(), "revision", info.Revision, "error", err)
 		}
 	}

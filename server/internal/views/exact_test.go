@@ -67,7 +67,8 @@ func TestSnapshotsAfterTheUpgradeToExactRules(t *testing.T) {
 	n.defineRules(firn.FoldDefinition, "balance", balanceFold)
 	n.append("acct-whole", overdraft...)
 	n.append("acct-later", overdraft...)
-	for _, stream := range []string{"acct-cut", "acct-whole", "acct-later"} {
+	n.append("acct-limit", overdraft...)
+	for _, stream := range []string{"acct-cut", "acct-whole", "acct-later", "acct-limit"} {
 		n.append(stream, overdraft...)
 		n.saveSnapshot(balanceFold, stream, 1)
 		n.saveSnapshot(balanceFold, stream, 3)
@@ -80,6 +81,8 @@ func TestSnapshotsAfterTheUpgradeToExactRules(t *testing.T) {
 	n.wantAmount("acct-whole", "-0.000000000000000002")
 	n.change("acct-later", firn.Truncate{Before: 4})
 	n.wantAmount("acct-later", "-0.000000000000000002")
+	n.change("acct-limit", firn.Limits{MaxCount: 1})
+	n.wantAmount("acct-limit", "-0.000000000000000002")
 	n.wantAmount("acct-cut", lost) // the snapshot at revision 1 is needed, that at 3 is not
 
 	n.append("acct-cut", "Paid 1")
