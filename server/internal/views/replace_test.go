@@ -86,6 +86,22 @@ func TestListsThatFail(t *testing.T) {
 	}
 }
 
+func TestAListNeedsASeparatorAfterTheStream(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	_, err := n.store.Define(t.Context(), firn.ViewDefinition, "lines", []byte(strings.Replace(linesView, ")/", ")", 1)), firn.Any)
+	wantError(t, err, firn.ErrInvalid, "nothing between the stream and $index")
+
+	n.define(strings.Replace(linesView, `/\($index)`, `\($item.id)`, 1))
+	n.append("order-1", `Placed {"lines": [{"id": 10, "qty": 1}]}`)
+	n.append("order-11", `Placed {"lines": [{"id": 0, "qty": 1}]}`)
+	n.want("SELECT count(*) FROM lines", `[[0]]`)
+	failures := must(n.views.ViewFailures(t.Context(), firn.ViewFailureQuery{View: "lines"}))
+	if len(failures) != 2 || !strings.Contains(failures[0].Reason, "followed by a separator") {
+		t.Errorf("the failures are %+v", failures)
+	}
+}
+
 func TestPurgeLeavesNoKeyOfAList(t *testing.T) {
 	t.Parallel()
 	n := start(t)

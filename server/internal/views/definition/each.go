@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
@@ -67,8 +66,8 @@ func (p *Plan) addItems(ctx context.Context, e *Entry, r *Route) error {
 		if !ok {
 			continue
 		}
-		if p.replace != nil && !strings.Contains(key, e.Stream) {
-			return itemError(items, i, fmt.Errorf("the key %.64q lacks the name of the stream, which replace needs; put the whole of $event.stream into it", key))
+		if p.replace != nil && !hasWholeName(key, e.Stream) {
+			return itemError(items, i, fmt.Errorf("the key %.64q lacks the name of the stream, which replace needs; put the whole of $event.stream into it, followed by a separator such as /", key))
 		}
 		ordinal, known := ordinals[key]
 		if !known {

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/snapshot"
@@ -36,8 +38,25 @@ func (d *Definition) parseReplace(r *strictyaml.Reader, n *strictyaml.Node) {
 
 // checkListKey refuses a key that would let streams share rows.
 func (d *Definition) checkListKey(r *strictyaml.Reader, key *strictyaml.Node) {
-	if d.replace != nil && d.key != nil && !strings.Contains(d.key.String(), "$event.stream") {
+	switch {
+	case d.key == nil:
+	case d.hasIndex && strings.Contains(d.key.String(), `\($event.stream)\($index`):
+		r.Fault(key, `the key has nothing between the stream and $index, so item 10 of order-1 and item 0 of order-11 would share a row; write it like '"\($event.stream)/\($index)"'`)
+	case d.replace != nil && !strings.Contains(d.key.String(), "$event.stream"):
 		r.Fault(key, `with replace, each row belongs to one stream, so the key needs $event.stream; write it like '"\($event.stream)/\($index)"', and add up across streams with GROUP BY`)
+	}
+}
+
+// hasWholeName reports whether a key has a stream's name, and no letter or digit after it. Otherwise
+// order-1 with 10 and order-11 with 0 would give the same key.
+func hasWholeName(key, stream string) bool {
+	for {
+		_, rest, found := strings.Cut(key, stream)
+		next, _ := utf8.DecodeRuneInString(rest)
+		if !found || !unicode.IsLetter(next) && !unicode.IsDigit(next) {
+			return found
+		}
+		key = rest
 	}
 }
 
