@@ -286,6 +286,8 @@ func (h *handling) work(t taken) {
 		h.faultLog.Warn("a handler succeeded after its time was up, so the group may retry or park its event; make it faster, or raise the lease",
 			"stream", t.Event.Stream, "position", t.Event.Position, "lease", h.group.Lease)
 		h.succeeded.add(&t.Delivery)
+	} else if err != nil {
+		h.succeeded.forget(&t.Delivery)
 	}
 	h.answers <- answerTo(t.Token, err)
 }

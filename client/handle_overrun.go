@@ -77,6 +77,13 @@ func (l *lateSuccesses) add(d *firn.Delivery) {
 	l.events[d.Event.Position] = lateSuccess{d.Attempt, d.Replay, time.Now()}
 }
 
+// forget is for a handler that has failed. After a rewind, an earlier success must not stand for its retry.
+func (l *lateSuccesses) forget(d *firn.Delivery) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	delete(l.events, d.Event.Position)
+}
+
 // covers reports whether a delivery is the retry of an attempt that succeeded.
 func (l *lateSuccesses) covers(d *firn.Delivery) bool {
 	l.mu.Lock()

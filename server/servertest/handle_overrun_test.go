@@ -4,6 +4,7 @@ package servertest_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"strings"
@@ -56,4 +57,42 @@ func TestSlowHandlerThatSucceedsIsNotParked(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestLateSuccessDoesNotCoverAFailureAfterARewind(t *testing.T) {
+	servertest.Virtual(t, func(t *testing.T) {
+		db := newest(t, servertest.StartInMemory(t, 1, func(int, *server.Config) {}).Dial())
+		ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+		defer stop()
+		if _, err := db.CreateGroup(ctx, firn.Group{Name: "g", All: true, Lease: time.Second}); err != nil {
+			t.Fatal(err)
+		}
+		done, err := db.Append(ctx, firn.To("a", firn.None, firn.Draft{Type: "Slow"}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var runs atomic.Int32
+		ended := make(chan error)
+		go func() {
+			ended <- client.Handle(ctx, db, "g", client.HandleOptions{Logger: slog.New(slog.DiscardHandler)}, func(context.Context, firn.Delivery) error {
+				switch runs.Add(1) {
+				case 1:
+					time.Sleep(1500 * time.Millisecond)
+				case 2:
+					return errors.New("the table is locked")
+				}
+				return nil
+			})
+		}()
+		if _, err = db.WaitGroup(ctx, "g", done.Position); err == nil {
+			_, err = db.Rewind(ctx, "g", firn.StartPoint(), false)
+		}
+		if err == nil {
+			_, err = db.WaitGroup(ctx, "g", done.Position)
+		}
+		stop()
+		if err := errors.Join(err, <-ended); err != nil || runs.Load() != 3 {
+			t.Errorf("%d runs, want 3: %v", runs.Load(), err)
+		}
+	})
 }
