@@ -28,8 +28,11 @@ type occurrence struct {
 // the result is Empty.
 func (p *Past) Occurred(ctx context.Context, by time.Time) (c snapshot.Computed, warnings []string, err error) {
 	o, err := p.findOccurred(ctx, by)
+	if o.erased > 0 {
+		warnings = append(warnings, fmt.Sprintf("erased events no longer say when they occurred, and %d of them were left out because they were recorded later", o.erased))
+	}
 	if err != nil || o.end == 0 {
-		return snapshot.Computed{Empty: true}, nil, err
+		return snapshot.Computed{Empty: true}, warnings, err
 	}
 	if o.end <= o.prefixEnd {
 		c, err = p.Source.State(ctx, o.end)
@@ -38,9 +41,6 @@ func (p *Past) Occurred(ctx context.Context, by time.Time) (c snapshot.Computed,
 	}
 	if err != nil {
 		return c, nil, err
-	}
-	if o.erased > 0 {
-		warnings = append(warnings, fmt.Sprintf("erased events no longer say when they occurred, and %d of them were left out because they were recorded later", o.erased))
 	}
 	if o.unordered {
 		warning, err := p.orderWarning(ctx, &o, by, &c)

@@ -23,6 +23,9 @@ func (l *look) occurred(ctx context.Context, by firn.Point) (firn.StreamState, e
 	if err != nil {
 		return firn.StreamState{}, err
 	}
+	if c.Empty && (found.First > found.Begun || warnings != nil) {
+		return firn.StreamState{}, firn.Errorf(firn.ErrBeforeStore, "the state of stream %q as it was true at %s is not known, because events that may have occurred by then were removed or erased; give a later moment", l.stream, by)
+	}
 	if c.Empty {
 		return firn.StreamState{}, firn.Errorf(firn.ErrBeforeStore, "no event of stream %q had occurred by %s; give a later moment", l.stream, by)
 	}
