@@ -38,6 +38,10 @@ func (s *sink) gapsDiffer(gaps firn.ViewGaps) bool {
 }
 
 func (s *sink) saveGaps(ctx context.Context, gaps firn.ViewGaps) error {
-	return s.db.exec(ctx, "UPDATE "+s.table.claims()+" SET failed_rows = $2, partial_rows = $3, keyless_events = $4 WHERE table_name = $1",
-		s.table.name, fmt.Sprint(gaps.Failed), fmt.Sprint(gaps.Partial), fmt.Sprint(gaps.Keyless))
+	partial := fmt.Sprint(gaps.Partial)
+	if gaps.Partial == 0 && gaps.FirstTruncated != "" {
+		partial = "" // the rows that lack events cannot be counted
+	}
+	return s.db.exec(ctx, "UPDATE "+s.table.claims()+" SET failed_rows = $2, partial_rows = NULLIF($3, '')::bigint, keyless_events = $4 WHERE table_name = $1",
+		s.table.name, fmt.Sprint(gaps.Failed), partial, fmt.Sprint(gaps.Keyless))
 }

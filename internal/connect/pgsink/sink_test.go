@@ -201,6 +201,11 @@ func TestGapsAreCounted(t *testing.T) {
 	w.catchUp().Want(t, 0, `"keyless":1`, "warning")
 	w.want(counts, "0|0|1")
 
+	w.set("note-4", `{"text": "a"}`)
+	w.firn("truncate", "note-4", "--before", "1", "--yes").Want(t, 0)
+	w.catchUp().Want(t, 0, "first note-4")
+	w.want("SELECT count(*) FROM firn_sinks WHERE partial_rows IS NULL", "1")
+
 	w.sql("ALTER TABLE firn_sinks DROP failed_rows, DROP partial_rows, DROP keyless_events") // as an earlier release made it
 	w.set("note-3", `{"text": "b", "n": "x"}`)
 	w.set("note-1", `{"text": "a"}`)

@@ -113,6 +113,7 @@ var (
 	viewBytesDesc   = describe("firn_view_bytes", "Bytes that a view takes on this node's disk; 0 if not known.", "view")
 	viewFailedDesc  = describe("firn_view_failed_rows", "Rows that are missing from a view, because an event has failed.", "view")
 	viewPartialDesc = describe("firn_view_partial_rows", "Rows of a view that lack the beginning of a stream.", "view")
+	viewRemovedDesc = describe("firn_view_lacks_events", "1 if any row of a view with a key may lack truncated or expired events, else 0.", "view")
 	viewKeylessDesc = describe("firn_view_keyless_events", "Events that have a rule in a view, but no key.", "view")
 	viewBuildDesc   = describe("firn_view_build_positions_left", "Positions that the next version of a view has yet to fold; 0 if none is being built.", "view")
 	viewStuckDesc   = describe("firn_view_stuck", "1 while a view makes no progress on this node because of an error, else 0.", "view")
@@ -184,7 +185,7 @@ func (g gauges) Collect(out chan<- prometheus.Metric) {
 		}
 		for desc, value := range map[*prometheus.Desc]float64{
 			viewLagDesc: float64(v.Lag), viewRowsDesc: float64(v.Rows), viewFailedDesc: float64(v.Failed),
-			viewPartialDesc: float64(v.Partial), viewKeylessDesc: float64(v.Keyless),
+			viewPartialDesc: float64(v.Partial), viewKeylessDesc: float64(v.Keyless), viewRemovedDesc: oneIf(v.FirstTruncated != ""),
 			viewBuildDesc: float64(left), viewStuckDesc: oneIf(v.Trouble != ""), viewBytesDesc: float64(v.Bytes),
 		} {
 			out <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, v.Name)
