@@ -26,8 +26,8 @@ func (c *Client) UpdateGroup(ctx context.Context, g firn.Group) (firn.Position, 
 }
 
 // UpdateGroupFilter is like UpdateGroup, and also changes which events the group selects. The group
-// keeps its progress: the new filter applies after the last event that it has handled. It needs
-// cluster version 5.
+// keeps its progress: the new filter applies after the Checkpoint of its [firn.GroupInfo], or else
+// after Passed. It needs cluster version 5.
 func (c *Client) UpdateGroupFilter(ctx context.Context, g firn.Group) (firn.Position, error) {
 	return c.defineGroup(ctx, wire.KindUpdateGroupFilter, g)
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -136,6 +137,9 @@ func (o *applyOptions) approve(s *session, plan *deploy.Plan) error {
 	}
 	if err := o.strict.check(plan.Warnings); err != nil {
 		return fmt.Errorf("%w; nothing was changed", err)
+	}
+	if bool(o.strict) && plan.Sampled && !o.all {
+		return errors.New("--fail-on-warning needs every event, but the plan has read only a sample; nothing was changed, so add --all")
 	}
 	harms := plural(plan.Harms(), "harmful effect")
 	switch {

@@ -89,17 +89,26 @@ To change the group's stream or category, use firn apply.`,
 				return err
 			}
 			return c.connected(cmd, func(s *session) error {
+				readAt, _, err := s.db.Head(s.ctx, firn.Consistency{})
+				if err != nil {
+					return err
+				}
 				info, err := s.db.GroupInfo(s.ctx, words[0])
 				if err != nil {
 					return err
 				}
 				update, next := s.db.UpdateGroup, info.Group
-				if newFilter := o.Change(cmd.Flags(), &next, &given); newFilter {
+				newFilter := o.Change(cmd.Flags(), &next, &given)
+				if newFilter {
 					update = s.db.UpdateGroupFilter
 				}
 				at, err := update(s.ctx, next)
 				if err != nil {
 					return err
+				}
+				s.warnOfOverwrittenGroup(next.Name, readAt, at)
+				if newFilter {
+					defer s.noteUnmatched(dryrun.GroupFilter(&next))
 				}
 				if effect := deploy.FilterEffect(&info, &next); effect.Harmful {
 					fmt.Fprint(s.err, findingText("firn: warning: ", &effect))
@@ -112,6 +121,23 @@ To change the group's stream or category, use firn apply.`,
 	}
 	o.AddSettings(cmd.Flags())
 	return cmd
+}
+
+// warnOfOverwrittenGroup looks for a change between reading a group and updating it, because an update
+// stores all settings. A failure does not fail the command, whose change is made.
+func (s *session) warnOfOverwrittenGroup(name string, readAt, updatedAt firn.Position) {
+	if updatedAt <= readAt+1 {
+		return
+	}
+	versions, err := s.db.DefinitionVersions(s.ctx, firn.GroupDefinition, name)
+	if err != nil {
+		_, _ = fmt.Fprintf(s.err, "firn: could not find out whether the group %s was changed at the same time: %v\n", name, err)
+	}
+	for i := range versions {
+		if at := versions[i].Position; readAt < at && at < updatedAt {
+			_, _ = fmt.Fprintf(s.err, "firn: warning: the group %s was also changed at position %d, and this update may have undone that; check it with firn group show\n", name, at)
+		}
+	}
 }
 
 func newGroupDeleteCommand(c *console) *cobra.Command {

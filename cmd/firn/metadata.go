@@ -10,6 +10,8 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/jsonline"
 	"github.com/firndb/firn/internal/encoding/times"
 )
@@ -100,6 +102,12 @@ func runMetadata(s *session, o metadataOptions) error {
 		}
 		if _, err := s.db.Change(s.ctx, on, firn.Any, limits); err != nil {
 			return err
+		}
+		if o.maxAge != nil {
+			s.printNotes(deploy.MinutesNotes(*o.maxAge))
+		}
+		if o.category != "" && (limits.MaxAge > 0 || limits.MaxCount > 0) {
+			defer s.noteUnmatched(dryrun.Filter{Categories: []string{o.category}})
 		}
 	}
 	if o.set != nil {

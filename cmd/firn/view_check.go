@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -70,6 +71,9 @@ func runViewCheck(s *session, source []byte, strict failOnWarning) error {
 	s.watchEffects(&firn.Definition{Class: firn.ViewDefinition, Name: check.Name, Source: source})()
 	if check.Failed > 0 {
 		return firn.Errorf(firn.ErrProgram, "the view %s has %s", check.Name, plural(check.Failed, "failed row"))
+	}
+	if bool(strict) && !check.Complete {
+		return errors.New("--fail-on-warning needs every event, but the check has tried only some; use firn apply --dry-run --all --fail-on-warning")
 	}
 	return strict.check(check.Warnings)
 }

@@ -60,6 +60,10 @@ func TestMistakesAreNamedAlike(t *testing.T) {
 		{fold(`Placed: '.n = ($event.data.note == "x") | .note = $event.data.note'`), ""},
 		{fold(`Paid: .n += ($event.data.amount // 0)`), ""},
 		{fold(`Paid: 'if $event.data | has("amount") then .n += $event.data.amount end'`), ""},
+		{fold(`Placed: .due = $event.data.amout, Paid: .open = (.due > 0)`), "the rule for Paid computes with the state's .due, which is missing or null in 2 of 2 events"},
+		{fold(`Placed: merge, Paid: .open = (.amout > 0)`), "did you mean .amount?"},
+		{fold(`Placed: .due = $event.data.amount, Paid: .open = (.due > 0) | .n += 1`), ""},
+		{"{view: v, category: order, key: $event.stream, remember: {Placed: merge}, on: {Paid: .n += $remembered.amout + 0}, columns: {n: integer}}", "did you mean $remembered.amount?"},
 		{fold(`Payed: merge`), `no event has the type "Payed"; did you mean "Paid"?`},
 		{fold(`"Paid, Placed": merge`), `not as the list ["Paid" "Placed"]`},
 		{fold(`Paid: .s = "10" + $event.data.text`), `"10" + "10" joins text`},
@@ -135,6 +139,39 @@ func TestFiltersThatMatchNothingAreNamed(t *testing.T) {
 		}
 	}
 	o.want(exitDone, `did you mean "Paid"?`, "group", "create", "g", "--category", "order", "--types", "Payed")
+	o.want(exitDone, `did you mean "Placed"?`, "group", "update", "g", "--types", "Paid,placed")
+	o.want(exitDone, `did you mean "invoice"?`, "limit", "--category", "invoices", "--max-count", "5")
+	o.want(exitDone, "6m is 6 minutes", "limit", "order-1", "--max-age", "6m")
+}
+
+func TestASampleDoesNotPassForNoMistakes(t *testing.T) {
+	t.Parallel()
+	o := startNodes(t, 1)
+	for range 6 {
+		if r := o.run(strings.Repeat(`{"stream":"order-1","type":"Paid","data":{"amount":5}}`+"\n", 4000), "append", "--stdin"); r.status != exitDone {
+			t.Fatal(r.err)
+		}
+	}
+	dir := definitions(t, "{fold: f, category: order, on: {Paid: .n += $event.data.amount}}")
+	o.want(exitDone, `"sampled":true`, "apply", dir, "--dry-run")
+	o.want(exitOther, "add --all", "apply", dir, "--fail-on-warning")
+	o.want(exitDone, `"applied":true`, "apply", dir, "--fail-on-warning", "--all")
+}
+
+func TestAnOverwrittenGroupUpdateIsNamed(t *testing.T) {
+	t.Parallel()
+	o := startNodes(t, 1)
+	o.want(exitDone, "", "group", "create", "g", "--all")
+	for i := 20; i < 50; i++ {
+		other := make(chan string)
+		go func() { other <- o.run("", "group", "update", "g", "--lease", fmt.Sprint(i, "s")).err }()
+		notes := o.run("", "group", "update", "g", "--max-attempts", fmt.Sprint(i)).err + <-other
+		shown := o.run("", "group", "list").out
+		hasBoth := strings.Contains(shown, fmt.Sprintf(`"max_attempts":%d,"lease":"%ds"`, i, i))
+		if !hasBoth && !strings.Contains(notes, "may have undone") {
+			t.Fatalf("round %d left %s with the notes %q", i, shown, notes)
+		}
+	}
 }
 
 func TestNotesFollowUpcasters(t *testing.T) {

@@ -75,13 +75,13 @@ func (i *Item) notes(ctx context.Context, names *dryrun.Names) ([]string, error)
 	}
 	notes, err := names.Unmatched(ctx, filter)
 	if age := i.document.Get("max_age"); age != nil {
-		notes = append(notes, minutesNotes(age.Value)...)
+		notes = append(notes, MinutesNotes(age.Value)...)
 	}
 	return dryrun.About(i.String(), notes), err
 }
 
-// minutesNotes is for a max_age that may be meant as months.
-func minutesNotes(age string) []string {
+// MinutesNotes is for a max_age that may be meant as months.
+func MinutesNotes(age string) []string {
 	const monthsMax, monthDays = 120, 30
 	digits, isMinutes := strings.CutSuffix(age, "m")
 	n, err := strconv.ParseUint(digits, 10, 64)

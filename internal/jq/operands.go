@@ -17,6 +17,9 @@ type operandSearch struct {
 	sites []*site
 	found map[place]*site
 
+	written   map[string]bool // the names of the fields that the expression sets, in any object
+	writesAny bool            // it also sets fields whose names are not known
+
 	inTry       bool // a failure is caught, and so meant
 	inDefaulted bool // // follows, as in add // 0
 }
@@ -108,6 +111,18 @@ func (s *operandSearch) mark(at place, o *origin) {
 	}
 }
 
+// dropOwnFields forgets the fields of the input that the expression may set. A counter or a maximum is
+// meant to begin as null, as in .n += 1.
+func (s *operandSearch) dropOwnFields() {
+	isOwn := func(p fieldPath) bool {
+		return p.variable == "" && (s.writesAny || p.steps[0].kind != fieldStep || s.written[p.steps[0].name])
+	}
+	for _, at := range s.sites {
+		at.paths = slices.DeleteFunc(at.paths, isOwn)
+	}
+	s.sites = slices.DeleteFunc(s.sites, func(at *site) bool { return len(at.paths) == 0 })
+}
+
 // operand is like query, for one whose result is computed with.
 func (s *operandSearch) operand(q *gojq.Query, u use, in *origin, b *binding) *origin {
 	o := s.query(q, in, b)
@@ -186,6 +201,7 @@ func isNullOrBoolean(q *gojq.Query) bool {
 func (s *operandSearch) assigned(in *origin, target *gojq.Query, value *origin) *origin {
 	t := target.Term
 	if t == nil || t.Type != gojq.TermTypeIndex && t.Type != gojq.TermTypeIdentity {
+		s.writesAny = true
 		return in
 	}
 	var steps []pathStep
@@ -198,6 +214,11 @@ func (s *operandSearch) assigned(in *origin, target *gojq.Query, value *origin) 
 		} else if suffix.Index != nil {
 			steps = append(steps, stepOf(suffix.Index))
 		}
+	}
+	if len(steps) > 0 && steps[0].kind == fieldStep {
+		s.written[steps[0].name] = true
+	} else if len(steps) > 0 {
+		s.writesAny = true
 	}
 	return s.with(in, steps, value)
 }
@@ -343,8 +364,10 @@ func (s *operandSearch) object(e *gojq.Object, in *origin, b *binding) *origin {
 		s.operand(kv.KeyQuery, asNonNull, in, b)
 		value := s.query(kv.Val, in, b)
 		name, isNamed := keyName(strings.TrimPrefix(kv.Key, "$"), kv.KeyString)
+		s.written[name] = true
 		switch {
 		case !isNamed:
+			s.writesAny = true
 		case kv.Val != nil:
 			o.fields[name] = value
 		case strings.HasPrefix(kv.Key, "$"):
@@ -420,6 +443,8 @@ func (s *operandSearch) builtIn(t *gojq.Term, in *origin, b *binding) *origin {
 		s.mark(place{input: t, use: u}, in)
 	}
 	switch t.Func.Name {
+	case "setpath":
+		s.writesAny = true
 	case "values", "numbers", "strings", "arrays", "objects":
 		return withDefault(in)
 	case "select", "del", "sort", "unique", "reverse", "ltrimstr", "rtrimstr":

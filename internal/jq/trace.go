@@ -30,6 +30,7 @@ type Operand struct {
 type Tracing struct {
 	Variables []string
 	Input     bool
+	State     bool // its input is a state, into which earlier runs may have copied them
 	IsKey     bool // its result is used as text
 }
 
@@ -63,10 +64,10 @@ func (p *Program) Trace(how Tracing) bool {
 	if err != nil {
 		return false
 	}
-	s := operandSearch{found: map[place]*site{}}
+	s := operandSearch{found: map[place]*site{}, written: map[string]bool{}}
 	var input *origin
 	var bound *binding
-	if how.Input {
+	if how.Input || how.State {
 		input = &origin{paths: []fieldPath{{}}}
 	}
 	for _, name := range p.variables {
@@ -79,6 +80,9 @@ func (p *Program) Trace(how Tracing) bool {
 	}
 	if s.exhausted() {
 		return false
+	}
+	if how.State {
+		s.dropOwnFields()
 	}
 	if len(s.sites) == 0 {
 		return true

@@ -71,7 +71,11 @@ func newObserver(o *Options, class firn.DefinitionClass, numbers firn.Numbers, r
 	}
 	for _, r := range rules {
 		w.roles[r.Program] = r.Role
-		if !r.Trace(jq.Tracing{Variables: []string{"$event", "$item"}, Input: r.Role == StepRule, IsKey: r.Role == KeyRule}) {
+		how := jq.Tracing{
+			Variables: []string{"$event", "$item", "$remembered"},
+			Input:     r.Role == StepRule, State: r.Role == OnRule || r.Role == RememberRule, IsKey: r.Role == KeyRule,
+		}
+		if !r.Trace(how) {
 			w.fixed = append(w.fixed, fmt.Sprintf("%s `%.40s…` is too large to be checked for missing fields", r.Role, r.Program))
 		}
 	}

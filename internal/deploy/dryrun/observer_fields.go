@@ -25,6 +25,8 @@ type operandCount struct {
 	first instance
 	typ   string // of the first event
 	hint  string // at the fields that it has
+
+	ofState bool
 }
 
 func (p *probe) addOperands(program *jq.Program, operands []jq.Operand) {
@@ -39,7 +41,7 @@ func (p *probe) addOperands(program *jq.Program, operands []jq.Operand) {
 		key := operandKey{program, o.Path, o.Tested}
 		c := p.operands[key]
 		if c == nil {
-			c = &operandCount{}
+			c = &operandCount{ofState: o.Variable == "" && role != StepRule}
 			p.operands[key] = c
 		}
 		if c.present = c.present || o.Present; !slices.Contains(p.counted, c) {
@@ -49,12 +51,12 @@ func (p *probe) addOperands(program *jq.Program, operands []jq.Operand) {
 			continue
 		}
 		if c.lacking, p.lacked = c.lacking+1, append(p.lacked, c); c.first.take(p.event, p.options) {
-			c.typ, c.hint = p.event.Type, p.hintAtField(o)
+			c.typ, c.hint = p.event.Type, p.hintAtField(o, c.ofState)
 		}
 	}
 }
 
-func (p *probe) hintAtField(o *jq.Operand) string {
+func (p *probe) hintAtField(o *jq.Operand, ofState bool) string {
 	root := o.Root
 	if o.Variable == "$event" {
 		root, _ = snapshot.EventValue(p.event) // the rule has read it
@@ -81,6 +83,9 @@ func (p *probe) hintAtField(o *jq.Operand) string {
 	const most = 8
 	if len(siblings) == 0 || len(siblings) > most || p.options.NoValues { // names may be data
 		return ""
+	}
+	if o.Variable == "$remembered" || ofState {
+		return ", where there is only " + clip(strings.Join(siblings, ", "))
 	}
 	return ", which has " + clip(strings.Join(siblings, ", "))
 }
@@ -132,6 +137,9 @@ func (w *observer) operandNotes() (notes []string) {
 			rule, advice = "the key uses", "Such events share a key with null in it, or have none. If it may be missing, give it a default, as in ("+written+` // "none"), or skip them with // empty`
 		case ListRule:
 			rule = "each or replace computes with"
+		}
+		if c.ofState {
+			rule += " the state's"
 		}
 		text := fmt.Sprintf("%s %s, which is missing or null in %d of %s%s%s", rule, clip(key.path), c.lacking, Count(c.events, "event"), &c.first, c.hint)
 		if !strings.HasSuffix(text, "?") {
