@@ -133,6 +133,18 @@ func (c *Command) reused(u CommandUse) *Error {
 	return e
 }
 
+// LastCategory returns the category in which a [Command]'s Last event counts. It is "" for all streams
+// without a category, and for those that begin with a UUID, each of which would have its own.
+func LastCategory(stream string) string {
+	const uuidLength = 36
+	if len(stream) >= uuidLength {
+		if _, err := ParseID(stream[:uuidLength]); err == nil {
+			return ""
+		}
+	}
+	return Category(stream)
+}
+
 // LastHidden returns the error for a [Command] whose Last event is hidden.
 func LastHidden(stream string, at Position) *Error {
 	e := Errorf(ErrProgram, "the last event that matches the query, at position %d in stream %q, is deleted, truncated or has expired, so the state is unknown; append a matching event to continue from", at, stream)

@@ -79,7 +79,7 @@ func (m *memory) checkLast(c *Condition, writes []Write) error {
 	var last *Event
 	for i := range m.log {
 		if e := &m.log[i]; c.Covers(e.Stream) && c.FailIfEventsMatch.Matches(e) {
-			last, matchesIn[Category(e.Stream)] = e, true
+			last, matchesIn[LastCategory(e.Stream)] = e, true
 		}
 	}
 	later := m.log
@@ -91,12 +91,12 @@ func (m *memory) checkLast(c *Condition, writes []Write) error {
 	}
 	for _, w := range writes {
 		if slices.ContainsFunc(w.Drafts, func(d Draft) bool { return c.FailIfEventsMatch.Matches(new(eventOf(d))) }) {
-			matchesIn[Category(w.Stream)] = true
+			matchesIn[LastCategory(w.Stream)] = true
 		}
 	}
 	for i := range later {
 		e := &later[i]
-		if !e.Erased || !c.Covers(e.Stream) || !matchesIn[Category(e.Stream)] {
+		if !e.Erased || !c.Covers(e.Stream) || !matchesIn[LastCategory(e.Stream)] {
 			continue
 		}
 		if m.status(e.Stream, m.present()).state == Tombstoned {

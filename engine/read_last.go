@@ -48,12 +48,12 @@ func (e *Engine) CheckLast(ctx context.Context, c *firn.Condition, writes []comm
 	if removed, err := e.removedSince(after); !removed || err != nil {
 		return err
 	}
-	prefixes, err := e.matchPrefixes(ctx, c, writes)
+	categories, err := e.matchCategories(ctx, c, writes)
 	if err != nil {
 		return err
 	}
-	for prefix := range prefixes {
-		if err := e.checkNoneRemoved(ctx, c, prefix, after); err != nil {
+	for category := range categories {
+		if err := e.checkNoneRemoved(ctx, c, category, after); err != nil {
 			return err
 		}
 	}
@@ -126,27 +126,18 @@ func hasEventsAfter(l *lookup.Reader, stream string, p firn.Position, below uint
 	return first < below, err
 }
 
-// matchPrefixes returns how the names of the streams begin in which a condition's matches are expected.
-func (e *Engine) matchPrefixes(ctx context.Context, c *firn.Condition, writes []command.Write) (map[string]bool, error) {
+// matchCategories returns each [firn.LastCategory] in which a condition's matches are expected.
+func (e *Engine) matchCategories(ctx context.Context, c *firn.Condition, writes []command.Write) (map[string]bool, error) {
 	if c.Stream != "" {
-		return map[string]bool{c.Stream: true}, nil
+		return map[string]bool{firn.LastCategory(c.Stream): true}, nil
 	}
-	prefixes := map[string]bool{}
-	add := func(stream string) {
-		if category := firn.Category(stream); category != "" {
-			stream = category + "-"
-		}
-		if strings.HasPrefix(c.Prefix, stream) {
-			stream = c.Prefix
-		}
-		prefixes[stream] = true
-	}
+	categories := map[string]bool{}
 	matches, err := e.keptMatches(ctx, c, latestMatches)
 	if err != nil {
 		return nil, err
 	}
 	for _, m := range matches {
-		add(m.Stream)
+		categories[firn.LastCategory(m.Stream)] = true
 	}
 	q, err := compile(e.store.State(), c.FailIfEventsMatch, false)
 	if err != nil {
@@ -156,19 +147,23 @@ func (e *Engine) matchPrefixes(ctx context.Context, c *firn.Condition, writes []
 		for _, b := range w.Records {
 			d, err := record.ParseDraft(b)
 			if stream := string(w.Stream); err == nil && c.Covers(stream) && q.Matches(stream, &d) {
-				add(stream)
+				categories[firn.LastCategory(stream)] = true
 			}
 		}
 	}
-	return prefixes, nil
+	return categories, nil
 }
 
-// checkNoneRemoved returns an error if one of a condition's streams with a prefix had an event after a
+// checkNoneRemoved returns an error if one of a condition's streams in a category had an event after a
 // position that was scavenged, or erased with its stream.
-func (e *Engine) checkNoneRemoved(ctx context.Context, c *firn.Condition, prefix string, after firn.Position) error {
+func (e *Engine) checkNoneRemoved(ctx context.Context, c *firn.Condition, category string, after firn.Position) error {
+	prefix := c.Stream + c.Prefix
+	if category != "" && len(prefix) <= len(category) {
+		prefix = category + "-"
+	}
 	return e.store.WithReader(ctx, e.store.State(), func(l *lookup.Reader) error {
 		check := func(stream string) error {
-			if !c.Covers(stream) {
+			if !c.Covers(stream) || firn.LastCategory(stream) != category {
 				return nil
 			}
 			removed, err := removedAfter(l, stream, after)
