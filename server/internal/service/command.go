@@ -116,9 +116,18 @@ func (s *Service) appendCommand(ctx context.Context, who commandCaller, c *firn.
 			unlock()
 		}
 	}()
+	term, err := s.leaderTerm()
+	if err != nil {
+		return done, err
+	}
 	receipt, err := s.admitCommand(ctx, who, c, writes, first)
 	if err != nil {
 		return done, err
+	}
+	if now, err := s.leaderTerm(); err != nil {
+		return done, err
+	} else if now != term { // the locks do not hold on other leaders
+		return done, firn.Errorf(firn.ErrUnavailable, "the leader changed while the command was checked; nothing was done, try again")
 	}
 	if receipt == nil {
 		return s.Append(ctx, who.name, writes)
@@ -127,6 +136,16 @@ func (s *Service) appendCommand(ctx context.Context, who commandCaller, c *firn.
 		done.Schedules = done.Schedules[:len(done.Schedules)-1]
 	}
 	return done, err
+}
+
+// leaderTerm returns an error if this node does not lead.
+func (s *Service) leaderTerm() (uint64, error) {
+	r, err := s.current()
+	if err != nil {
+		return 0, err
+	}
+	term, _, err := r.Log.Leadership()
+	return term, err
 }
 
 // markFirstEvent returns a copy of the writes with the command's mark, and the stream that has it.
