@@ -147,6 +147,10 @@ type Appended struct {
 	Repeated bool      // an earlier append had stored the events; this is its result
 	Hidden   bool      // Repeated, and some of the events can no longer be read: some were truncated, have expired, or were deleted
 
+	// InputUnchecked says that package client/aggregate has taken a command for a retry without comparing
+	// its input, because the first attempt had none, was stored by an earlier release, or was erased.
+	InputUnchecked bool
+
 	Schedules []ScheduleResult // one for each operation on a schedule, in the order given
 }
 

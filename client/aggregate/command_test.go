@@ -4,8 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"math/big"
 	"os"
 	"testing"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client/aggregate"
@@ -124,11 +126,15 @@ func TestRepositoryWithInput(t *testing.T) {
 		{"1", withdrawal{99}, false, firn.ErrIDReused},
 		{"2", withdrawal{5}, false, nil},
 		{"3", struct{ amount int }{5}, false, firn.ErrInvalid},
+		{"3", struct{ Amount big.Int }{*big.NewInt(5)}, false, firn.ErrInvalid},
+		{"3", map[string]any{"lines": []any{struct{ cents int }{5}}}, false, firn.ErrInvalid},
+		{"3", &struct{ Amount big.Int }{*big.NewInt(5)}, false, nil},
+		{"4", []any{time.Unix(0, 0), big.NewInt(5), struct{}{}, nil}, false, nil},
 	} {
 		_, done, err := repo.WithInput(step.input).Decide(t.Context(), step.account, command, func(aggregate.Aggregate[int]) ([]firn.Draft, error) {
 			return []firn.Draft{{Type: "Withdrawn"}}, nil
 		})
-		if !errors.Is(err, step.want) || done.Repeated != step.repeated {
+		if !errors.Is(err, step.want) || done.Repeated != step.repeated || done.InputUnchecked {
 			t.Errorf("%+v: got %+v, %v", step, done, err)
 		}
 	}
@@ -144,5 +150,24 @@ func TestLastOfQueryRefusesAfterDelete(t *testing.T) {
 	}
 	if _, err := q.Decide(t.Context(), db, firn.ID{}, onceTo("invoice-2", "series:a")); !errors.Is(err, firn.ErrProgram) {
 		t.Errorf("got %v, want ErrProgram", err)
+	}
+}
+
+func TestRetrySaysThatItsInputWasNotCompared(t *testing.T) {
+	for _, marked := range []bool{false, true} {
+		db, id, q := firn.Memory(), firn.NewID(), countOf("a-1")
+		var err error
+		if marked {
+			_, err = q.Decide(t.Context(), db, id, onceTo("a-1"))
+		} else {
+			_, err = db.Append(t.Context(), firn.To("a-1", firn.Any, firn.Draft{ID: firn.DeriveID(id, 0), Type: "T"}))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		q.Input = 10
+		if done, err := q.Decide(t.Context(), db, id, onceTo("a-1")); err != nil || !done.Repeated || !done.InputUnchecked {
+			t.Errorf("marked %t: got %+v, %v", marked, done, err)
+		}
 	}
 }

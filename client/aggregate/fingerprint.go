@@ -2,6 +2,7 @@ package aggregate
 
 import (
 	"bytes"
+	"encoding"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
@@ -56,8 +57,8 @@ func inputFingerprint(command firn.ID, input any) (firn.ID, error) {
 	if err != nil {
 		return firn.ID{}, firn.Errorf(firn.ErrInvalid, "the command's input cannot be written as JSON: %v", err)
 	}
-	if t := reflect.Indirect(reflect.ValueOf(input)); string(text) == "{}" && hidesAllFields(t) {
-		return firn.ID{}, firn.Errorf(firn.ErrInvalid, "the command's input, a %T, has no exported field, so all of its values look the same; export the fields", input)
+	if t := opaqueType(reflect.ValueOf(input)); t != nil {
+		return firn.ID{}, firn.Errorf(firn.ErrInvalid, "the command's input has a %s, which has no exported field, so all of its values look the same; export the fields, or give it a MarshalJSON method with a value receiver", t)
 	}
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.UseNumber()
@@ -68,8 +69,44 @@ func inputFingerprint(command firn.ID, input any) (firn.ID, error) {
 	return firn.NameID(command, "input"+canonical(value)), nil
 }
 
-func hidesAllFields(v reflect.Value) bool {
-	return v.Kind() == reflect.Struct && v.NumField() > 0 && !slices.ContainsFunc(reflect.VisibleFields(v.Type()), reflect.StructField.IsExported)
+// opaqueType returns the type of a struct in v of which JSON shows nothing, or nil. json.Marshal must
+// have accepted v, so that it has no cycle.
+func opaqueType(v reflect.Value) reflect.Type {
+	if !v.IsValid() || marshalsItself(v) {
+		return nil
+	}
+	var parts []reflect.Value
+	switch v.Kind() {
+	case reflect.Pointer, reflect.Interface:
+		return opaqueType(v.Elem())
+	case reflect.Slice, reflect.Array, reflect.Map:
+		for _, item := range v.Seq2() {
+			parts = append(parts, item)
+		}
+	case reflect.Struct:
+		if v.NumField() > 0 && !slices.ContainsFunc(reflect.VisibleFields(v.Type()), reflect.StructField.IsExported) {
+			return v.Type()
+		}
+		for field, value := range v.Fields() {
+			if field.IsExported() && field.Tag.Get("json") != "-" {
+				parts = append(parts, value)
+			}
+		}
+	default:
+	}
+	for _, part := range parts {
+		if t := opaqueType(part); t != nil {
+			return t
+		}
+	}
+	return nil
+}
+
+func marshalsItself(v reflect.Value) bool {
+	if v.CanAddr() && v.Kind() != reflect.Pointer {
+		v = v.Addr()
+	}
+	return v.Type().Implements(reflect.TypeFor[json.Marshaler]()) || v.Type().Implements(reflect.TypeFor[encoding.TextMarshaler]())
 }
 
 var utcTime = regexp.MustCompile(`^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)\.(\d*?)0*Z$`)

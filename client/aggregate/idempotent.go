@@ -56,6 +56,19 @@ type storedCommand struct {
 
 // orElse returns the command's first result. If there is none, it calls decide.
 func (c storedCommand) orElse(ctx context.Context, decide func() (firn.Appended, error)) (firn.Appended, error) {
+	done, err := c.findOrDecide(ctx, decide)
+	if err != nil || !done.Repeated || c.mark.Input.IsZero() {
+		return done, err
+	}
+	// The store refuses a made-up input only if it knows the first attempt's.
+	other := c.mark
+	other.Input = firn.NewID()
+	_, refusal := c.store.Append(ctx, firn.Write{Command: &other})
+	done.InputUnchecked = !errors.Is(refusal, firn.ErrIDReused)
+	return done, nil
+}
+
+func (c storedCommand) findOrDecide(ctx context.Context, decide func() (firn.Appended, error)) (firn.Appended, error) {
 	if c.id.IsZero() {
 		return decide()
 	}

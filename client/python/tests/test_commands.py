@@ -65,7 +65,17 @@ def test_an_input_that_cannot_be_compared_is_refused(db: Firn, name: str) -> Non
     class Login(pydantic.BaseModel):
         password: pydantic.SecretStr
 
-    for value in (Login(password=pydantic.SecretStr("s")), object(), float("nan")):
+    class Payment(pydantic.BaseModel):
+        amount: int
+
+    class Transfer(Payment):
+        iban: str
+
+    class Order(pydantic.BaseModel):
+        payment: Payment
+
+    without_iban = Order(payment=Transfer(amount=1, iban="DE1"))
+    for value in (Login(password=pydantic.SecretStr("s")), without_iban, object(), float("nan")):
         with pytest.raises(ValueError, match="input cannot be compared"):
             withdraw(db, f"{name}-1", name, command_input=value)
     with pytest.raises(ValueError, match="no command_id"):
@@ -144,3 +154,10 @@ def test_last_refuses_after_the_scavenge_of_expired_events(db: Firn, url: str, n
     subprocess.run([binary(), "scavenge", f"--addr=127.0.0.1:{port}"], check=True)
     with pytest.raises(firn.ProgramError, match="scavenged or erased from stream"):
         db.decide(Query(tags=name), COUNT, lambda _: [NewEvent(f"{name}-2", "N", 1, tags=[name])], last=True)
+
+
+def test_the_input_of_a_schedule_change_without_a_mark_is_unchecked(db: Firn, name: str) -> None:
+    change = firn.CancelSchedule(name)
+    db.append(change, command_id=name)
+    with pytest.warns(firn.FirnWarning, match="without comparing its input"):
+        assert db.decide(f"{name}-1", COUNT, lambda _: [change], command_id=name, command_input=1).repeated

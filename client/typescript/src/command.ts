@@ -3,7 +3,7 @@
 import { isEvent } from "./append.js";
 import { IdReusedError, InvalidError, isKind } from "./errors.js";
 import { inputFingerprint, targetFingerprint } from "./fingerprint.js";
-import { commandUuid, deriveId } from "./ids.js";
+import { commandUuid, deriveId, newId } from "./ids.js";
 import { stringifyJson } from "./json.js";
 import { type CommandMark, oldNodeError } from "./mark.js";
 import type { EventPage } from "./read.js";
@@ -105,6 +105,22 @@ export async function firstResult(
   }
   if (firsts[0]) throw reused(firsts[0].position, "for events that this decision does not return");
   return undefined;
+}
+
+/** For an append that was repeated. A node refuses a made-up input only if it knows the first one. */
+export async function warnIfInputUnchecked(
+  transport: Transport,
+  { mark }: Command,
+  call: CallOptions,
+): Promise<void> {
+  if (!mark.input) return;
+  try {
+    const read: Read = (params) => transport.send({ path: "events", params }, call);
+    await lookUp(read, { ...mark, input: newId() });
+    transport.warn(inputUnchecked);
+  } catch (error) {
+    if (!isKind(error, "id-reused")) throw error;
+  }
 }
 
 /** Judges the events of a plain append. Without a state, it is enough that they are in the stream. */

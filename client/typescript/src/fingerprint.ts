@@ -20,7 +20,7 @@ export function inputFingerprint(command: string, input: unknown): Promise<strin
   const value = (parseJson(stringifyJson([input])) as Json[])[0] ?? null;
   if (value === null || hidesAllFields(input, value)) {
     throw new InvalidError(
-      "commandInput shows nothing as JSON, so all of its values look the same; give a plain object",
+      "commandInput or an object in it shows nothing as JSON, so all of its values look the same; give a plain object",
     );
   }
   return nameId(command, `input${canonical(value)}`);
@@ -28,8 +28,13 @@ export function inputFingerprint(command: string, input: unknown): Promise<strin
 
 /** An instance of a class may have only private fields. */
 function hidesAllFields(input: unknown, value: Json): boolean {
-  const isEmpty = isObject(value) && Object.keys(value).length === 0;
-  return isEmpty && ![Object.prototype, null].includes(Object.getPrototypeOf(input));
+  if (typeof input !== "object" || input === null || "toJSON" in input) return false;
+  if (!isObject(value) && !Array.isArray(value)) return false;
+  const fields = Object.entries(value);
+  if (fields.length > 0) {
+    return fields.some(([key, item]) => hidesAllFields(Reflect.get(input, key), item));
+  }
+  return ![Object.prototype, Array.prototype, null].includes(Object.getPrototypeOf(input));
 }
 
 function set(texts: string[]): string {

@@ -51,10 +51,16 @@ test("fingerprints are those of the other clients", async () => {
 
 test("an input is its JSON value, of any size", async () => {
   const note = "x".repeat(300_000);
-  const typed = { at: new Date(0), amount: new Decimal("10.0"), note, absent: undefined };
-  const plain = { note, amount: 10n, at: "1970-01-01T00:00:00Z" };
+  const typed = {
+    at: new Date(0),
+    amount: new Decimal("10.0"),
+    note,
+    absent: undefined,
+    none: [{}, []],
+  };
+  const plain = { note, amount: 10n, at: "1970-01-01T00:00:00Z", none: [{}, []] };
   assert.equal(await fingerprint(typed), await fingerprint(plain));
-  for (const opaque of [() => 1, Promise.resolve(1), new Map()]) {
+  for (const opaque of [() => 1, Promise.resolve(1), new Map(), { lines: [Promise.resolve(1)] }]) {
     await assert.rejects(fingerprint(opaque), InvalidError);
   }
 });
@@ -95,4 +101,15 @@ test("a node of an earlier release decides, and refuses what it cannot check", a
     earlier.decide({ ...counter, last: true }, { query }, () => [{ stream: "old-3", type: "A" }]),
     UnsupportedError,
   );
+});
+
+test("the input of a schedule change without a mark is unchecked", async () => {
+  const kinds: string[] = [];
+  const warned = new Firn(addresses, { onWarning: ({ kind }) => kinds.push(kind) });
+  const options = { stream: "timer-1", commandId: "cancel" };
+  await warned.append("timer-1", [{ cancel: "timer" }], { commandId: "cancel" });
+  const again = await warned.decide(counter, { ...options, commandInput: 1 }, () => [
+    { cancel: "timer" },
+  ]);
+  assert.deepEqual([again.repeated, kinds], [true, ["input_unchecked"]]);
 });

@@ -1,8 +1,9 @@
 """Finds the result of a command that was carried out before. docs/reference/commands.md has the rules."""
 
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass
-from uuid import UUID
+from uuid import UUID, uuid4
 
 from . import errors
 from ._append import Appended, Written, old_node_error
@@ -72,6 +73,14 @@ def first_result(session: Session, command: Command, replay: Replay) -> Operatio
     if not firsts:
         return None
     raise _reused(firsts[0].position, page, "for events that this decision does not return")
+
+
+def warn_if_input_unchecked(session: Session, command: Command) -> Operation[None]:
+    """For an append that was repeated. A node refuses a made-up input only if it knows the first one."""
+    if command.input:
+        with suppress(errors.IdReusedError):
+            yield from session.get("events", **command.mark() | {"input": str(uuid4())}, raw=True)
+            warn(FirnWarning(_INPUT_UNCHECKED, "input_unchecked"))
 
 
 def _reused(position: Position, page: Json, how: str) -> errors.IdReusedError:

@@ -9,7 +9,7 @@ from uuid import UUID
 
 from . import errors
 from ._append import Appended, append_marked
-from ._command import Command, Replay, first_result
+from ._command import Command, Replay, first_result, warn_if_input_unchecked
 from ._effects import Operation, Sleep
 from ._events import Query, head, selection
 from ._fingerprint import input_fingerprint, target_fingerprint
@@ -128,6 +128,8 @@ def decide(
             mark["last"] = encode([loaded.guard], None)["conditions"][0]
         try:
             done = yield from append_marked(session, _guarded(parts, loaded.guard), uuid, mark)
+            if command and done.repeated:
+                yield from warn_if_input_unchecked(session, command)
             return replace(done, partial=loaded.partial)
         except errors.ProgramError:
             if "last" not in mark or not decider.on_partial:

@@ -1,7 +1,7 @@
 """Turns the instance of an event into data, as an untyped append would have it."""
 
 from collections.abc import Mapping
-from dataclasses import fields
+from dataclasses import MISSING, fields
 from datetime import date, datetime, timezone
 from decimal import Decimal
 from enum import Enum
@@ -35,6 +35,8 @@ def encode_input(value: object) -> Any:
         for item, shown, path in _pydantic.sources(value, data, ""):
             if hasattr(item, "get_secret_value") and shown == "*" * 10:
                 raise Misfit(path, "every secret looks the same; give its value, or leave it out")
+            if shown is MISSING and item is not None:
+                raise Misfit(path, "the model's JSON lacks this field; give a dict of what is to be compared")
     except Misfit as misfit:
         raise ValueError(f"the command's input cannot be compared: {misfit}") from None
     return data
