@@ -41,7 +41,8 @@ func TestTenantsUseNarrowedConditions(t *testing.T) {
 		}
 		return []firn.Write{book("acme-1")}, nil
 	}
-	for _, isTaken := range []aggregate.Query[bool]{{Stream: "acme-1"}, {Stream: "acme-1", Last: true}, {Category: "acme"}, {Prefix: "acme-"}} {
+	// Last comes first, because it refuses to decide after a delete.
+	for _, isTaken := range []aggregate.Query[bool]{{Stream: "acme-1", Last: true}, {Stream: "acme-1"}, {Category: "acme"}, {Prefix: "acme-"}} {
 		isTaken.Match, isTaken.Apply = room, func(bool, firn.Event) (bool, error) { return true, nil }
 		command := firn.NewID()
 		first := succeeds(isTaken.Decide(ctx, tenant, command, decide))(t)
