@@ -139,7 +139,7 @@ func TestACopyDoesNotTakeItsParentsDamagedPrefix(t *testing.T) {
 		t.Fatal(err)
 	}
 	staging := startWithBucket(t, copied, server.Bucket{URL: url}, slog.DiscardHandler)
+	staging.await("of which this one is a copy", "bucket", "status") // only then it surely knows its cluster
 	staging.want(exitUsage, "holds the backups of cluster", "backup", "create", url)
-	staging.await("of which this one is a copy", "bucket", "status")
 	o.want(0, "", "backup", "create", url)
 }
