@@ -205,9 +205,9 @@ func values() []struct {
 			}
 			return *l, nil
 		}},
-		{"snapshot", snapshots.AppendValue(nil, snapshotKey, []byte(`{"items":[]}`), true), func(b []byte) (any, error) {
-			state, partial, err := snapshots.ParseValue(snapshotKey, b)
-			return fmt.Sprintf("state %s, partial %t", state, partial), err
+		{"snapshot", snapshots.AppendValue(nil, snapshotKey, []byte(`{"items":[]}`), command.MarkPartial), func(b []byte) (any, error) {
+			state, marks, err := snapshots.ParseValue(snapshotKey, b)
+			return fmt.Sprintf("state %s, partial %t", state, marks == command.MarkPartial), err
 		}},
 		{"postings", keys.AppendLongPostings(nil, keys.Term{Hash: 1}, []keys.Posting{{7, 258, 0, "order-1", ""}, {300, 258, 9, "order-2", ""}}), func(b []byte) (any, error) {
 			return keys.ParsePostings(nil, keys.AppendTermKey(nil, keys.Term{Hash: 1}, 300), b)

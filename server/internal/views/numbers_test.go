@@ -146,7 +146,11 @@ func TestCheckNotesAmountsThatARuleKeepsJoined(t *testing.T) {
 	n := start(t)
 	n.append("inv-1", `Sent {"net": "10", "tax": "25"}`, "Paid {}")
 	const view = "{view: v, category: inv, on: {Sent: .due = $event.data.net + $event.data.tax, Paid: .paid = .due}, columns: {paid: decimal}}"
-	if found := must(n.views.CheckView(t.Context(), []byte(view))); !strings.Contains(fmt.Sprint(found.Warnings), `"10" + "25"`) {
+	if found := must(n.views.CheckView(t.Context(), []byte(view))); !strings.Contains(fmt.Sprint(found.Failures), `"10" + "25"`) {
+		t.Errorf("the check finds the failures %v", found.Failures)
+	}
+	const unused = "{view: v, category: inv, on: {Sent: .due = $event.data.net + $event.data.tax | .n = 1, Paid: .n = 2}, columns: {n: integer}}"
+	if found := must(n.views.CheckView(t.Context(), []byte(unused))); !strings.Contains(fmt.Sprint(found.Warnings), `"10" + "25"`) {
 		t.Errorf("the check warns of %q", found.Warnings)
 	}
 }
