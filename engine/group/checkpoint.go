@@ -96,3 +96,11 @@ func (c *Coordinator) skipCheckpoint(f *flight) {
 	f.calls, f.checkpoint = nil, false
 	c.poke() // another may have been requested meanwhile
 }
+
+// hasBegun reports whether the group has had a consumer, or has stored any progress. Until then it does
+// not matter whether the group or an upcaster that renames its types was defined first.
+func (c *Coordinator) hasBegun() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.progress.Step > 0 || c.joined > 0
+}

@@ -33,13 +33,14 @@ func TestNewFilterStartsAfterPassedEvents(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, mailGroup)
+		u := w.join(9)
 		w.append("old", 500)
 		synctest.Wait()
 		w.widen()
 		w.c.Update(w.group)
 		w.append("new", 1)
 		synctest.Wait()
-		w.wantPositions(w.join(9), "[502]")
+		w.wantPositions(u, "[502]")
 	})
 }
 

@@ -24,8 +24,10 @@ const (
 // previous deliveries become void, and their events are delivered again.
 func (c *Coordinator) load(ctx context.Context) error {
 	if c.flight == nil && c.takeAnew() && c.loaded {
-		c.next.checkpoint = true // a new filter must not get the events that the old one has passed
-		c.begin()
+		if c.hasBegun() { // a new filter must not get the events that the old one has passed
+			c.next.checkpoint = true
+			c.begin()
+		}
 		c.loaded = false
 	}
 	if c.loaded || c.flight != nil {

@@ -206,6 +206,9 @@ func httpOperations() []operation {
 	get := func(path, accept string) func(*doing) ([]string, error) {
 		return func(d *doing) ([]string, error) { return streamsIn(d.get("GET", path, accept, "")) }
 	}
+	post := func(path, body string) func(*doing) ([]string, error) {
+		return func(d *doing) ([]string, error) { return streamsIn(d.get("POST", path, "", body)) }
+	}
 	quiet := func(path string) func(*doing) ([]string, error) {
 		return func(d *doing) ([]string, error) { _, err := d.get("GET", path, "", ""); return nil, err }
 	}
@@ -224,6 +227,9 @@ func httpOperations() []operation {
 		{name: "follow all", http: "GET /all", role: firn.RoleRead, of: onVisible, do: get("/all", sse)},
 		{name: "GET a category", http: "GET /categories/{category}", role: firn.RoleRead, of: onCategory, do: get("/categories/order", "")},
 		{name: "follow a category", http: "GET /categories/{category}", role: firn.RoleRead, of: onCategory, do: get("/categories/order", sse)},
+		{name: "read all by POST", http: "POST /all", role: firn.RoleRead, of: onVisible, do: post("/all", "{}")},
+		{name: "read the system by POST", http: "POST /all", role: firn.RoleRead, of: onSystem, do: post("/all", `{"system":true}`)},
+		{name: "read a category by POST", http: "POST /categories/{category}", role: firn.RoleRead, of: onCategory, do: post("/categories/order", "{}")},
 		{name: "GET metrics", http: "GET /metrics", role: firn.RoleRead, right: firn.RightMetrics, do: quiet("/metrics")},
 		{name: "GET profiles", http: "GET /debug/pprof/", role: firn.RoleAdmin, do: quiet("/debug/pprof/")},
 		{name: "GET live", http: "GET /health/live", do: quiet("/health/live")},
