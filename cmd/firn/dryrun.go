@@ -17,10 +17,10 @@ func (s *session) dryRun(run func(dryrun.Store, dryrun.Options) error) error {
 	return s.quietDryRun(func(db dryrun.Store, o dryrun.Options) error {
 		if s.terminalErr {
 			bar := output.NewBar(s.err, "check", 1)
-			defer bar.Finish()
+			defer func() { _ = bar.Finish() }() // the bar is only decoration
 			o.Progress = func(done, total uint64) {
 				bar.ChangeMax64(int64(total))
-				bar.Set64(int64(done))
+				_ = bar.Set64(int64(done))
 			}
 		}
 		return run(db, o)

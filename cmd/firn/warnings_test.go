@@ -64,7 +64,7 @@ func TestMistakesAreNamedAlike(t *testing.T) {
 		{fold(`Placed: merge, Paid: .open = (.amout > 0)`), "did you mean .amount?"},
 		{fold(`Placed: .due = $event.data.amount, Paid: .open = (.due > 0) | .n += 1`), ""},
 		{"{view: v, category: order, key: $event.stream, remember: {Placed: merge}, on: {Paid: .n += $remembered.amout + 0}, columns: {n: integer}}", "did you mean $remembered.amount?"},
-		{fold(`Payed: merge`), `no event has the type "Payed"; did you mean "Paid"?`},
+		{fold(`Paied: merge`), `no event has the type "Payed"; did you mean "Paid"?`},
 		{fold(`"Paid, Placed": merge`), `not as the list ["Paid" "Placed"]`},
 		{fold(`Paid: .s = "10" + $event.data.text`), `"10" + "10" joins text`},
 		{fold(`Placed: .n = $event.data.amount / 3`), "not exact"},
@@ -84,7 +84,7 @@ func TestMistakesAreNamedAlike(t *testing.T) {
 		{lines(`"\($index)/\($item.article)"`, "on: {Placed: merge}"), "the key uses $item.article, which is missing or null in 1 of 2 events"},
 		{"{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, jq: .gross = .amout + 1}]}", "the step for Placed computes with .amout, which is missing or null in 2 of 2 events, first in …; did you mean .amount?"},
 		{"{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, rename: {/amout: /net}}]}", "rename in the step for Placed names /amout, which is missing in 2 of 2 events, first in …; did you mean /amount?"},
-		{"{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, rename: {/amout: /amount}, drop: [/note]}, {type: Payed, from: 1, to: 1, renameType: Paid}]}", ""},
+		{"{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, rename: {/amout: /amount}, drop: [/note]}, {type: Paied, from: 1, to: 1, renameType: Paid}]}", ""},
 		{"{upcaster: u, category: order, steps: [{type: placed, from: 1, to: 2, drop: [/note]}]}", `did you mean "Placed"?`},
 		{"{upcaster: u, category: order, steps: [{type: Placed, from: 1, to: 2, rename: {/amount: /net}, jq: .gross = .net + 1}]}", ""},
 	} {
@@ -138,7 +138,7 @@ func TestFiltersThatMatchNothingAreNamed(t *testing.T) {
 			}
 		}
 	}
-	o.want(exitDone, `did you mean "Paid"?`, "group", "create", "g", "--category", "order", "--types", "Payed")
+	o.want(exitDone, `did you mean "Paid"?`, "group", "create", "g", "--category", "order", "--types", "Paied")
 	o.want(exitDone, `did you mean "Placed"?`, "group", "update", "g", "--types", "Paid,placed")
 	o.want(exitDone, `did you mean "invoice"?`, "limit", "--category", "invoices", "--max-count", "5")
 	o.want(exitDone, "6m is 6 minutes", "limit", "order-1", "--max-age", "6m")

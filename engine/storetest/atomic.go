@@ -94,10 +94,10 @@ func testAtomic(s *tester) {
 			return []firn.Write{firn.To("atomic-11", first, ds[0]), firn.To("atomic-12", firn.Any, ds[1]), firn.To("atomic-11", last, ds[2])}
 		}
 		s.append(firn.To("atomic-11", firn.None, draft("T")))
-		s.fails(firn.ErrConflict, with(firn.None, firn.Any)...)
-		s.fails(firn.ErrConflict, with(firn.Any, firn.At(1))...)
-		s.fails(firn.ErrConflict, append(with(firn.Any, firn.Any), firn.Check("atomic-11", firn.At(2)))...)
-		s.fails(firn.ErrInvalid, with(firn.At(0), firn.At(1))...)
+		_ = s.fails(firn.ErrConflict, with(firn.None, firn.Any)...)
+		_ = s.fails(firn.ErrConflict, with(firn.Any, firn.At(1))...)
+		_ = s.fails(firn.ErrConflict, append(with(firn.Any, firn.Any), firn.Check("atomic-11", firn.At(2)))...)
+		_ = s.fails(firn.ErrInvalid, with(firn.At(0), firn.At(1))...)
 		done := s.append(with(firn.At(0), firn.At(0))...)
 		events := s.read(firn.Query{All: true, From: position(done.Position - 2)})
 		if !slices.EqualFunc(events, ds, func(e firn.Event, d firn.Draft) bool { return e.ID == d.ID }) {
@@ -107,7 +107,7 @@ func testAtomic(s *tester) {
 			s.t.Errorf("repeated it is answered with %+v, want %+v", again, done)
 		}
 		ds[2].Type = "Other"
-		s.fails(firn.ErrIDReused, with(firn.At(0), firn.Any)...)
+		_ = s.fails(firn.ErrIDReused, with(firn.At(0), firn.Any)...)
 	})
 
 	s.sub("an append that was stored stream by stream is repeated in its own order", func(s *tester) {

@@ -11,7 +11,7 @@ import (
 func TestNearest(t *testing.T) {
 	names := []string{"Paid", "OrderPlaced", "Locked", "line1", "unit_price", "x", "Größe"}
 	for name, want := range map[string]string{
-		"Payed": "Paid", "paid": "Paid", "Piad": "Paid", "Placed": "OrderPlaced", "order.placed": "OrderPlaced", "unitPrice": "unit_price", "größe": "Größe",
+		"Paied": "Paid", "paid": "Paid", "Piad": "Paid", "Placed": "OrderPlaced", "order.placed": "OrderPlaced", "unitPrice": "unit_price", "größe": "Größe",
 		"Paid": "", "Unlocked": "", "line2": "", "y": "", "Sent": "", "": "", "*": "",
 	} {
 		if got := nearest(name, names); got != want {

@@ -67,7 +67,9 @@ func TestAKeyedRowThatLosesAWholeStream(t *testing.T) {
 	// A delete changes no row here, so only the warning can wake a watch.
 	next, stop := iter.Pull2(n.dial().WatchSQL(t.Context(), firn.SQLQuery{SQL: "SELECT out FROM members"}))
 	defer stop()
-	next()
+	if _, err, _ := next(); err != nil {
+		t.Fatal(err)
+	}
 	n.change("loan-2", firn.Delete{})
 	if got, err, _ := next(); err != nil || len(got.Warnings) > 0 {
 		t.Errorf("the watch has %+v, %v", got, err)
