@@ -6,7 +6,7 @@ type Numbers string
 
 // The ways to compute.
 const (
-	DecimalNumbers Numbers = "decimal" // exact within 15 digits: 0.1 + 0.2 is 0.3
+	DecimalNumbers Numbers = "decimal" // exact within 100 digits, or 15 below cluster version 6: 0.1 + 0.2 is 0.3
 	BinaryNumbers  Numbers = "binary"  // float64: 0.1 + 0.2 is 0.30000000000000004
 )
 
