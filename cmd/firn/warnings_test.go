@@ -64,7 +64,7 @@ func TestMistakesAreNamedAlike(t *testing.T) {
 		{fold(`Placed: merge, Paid: .open = (.amout > 0)`), "did you mean .amount?"},
 		{fold(`Placed: .due = $event.data.amount, Paid: .open = (.due > 0) | .n += 1`), ""},
 		{"{view: v, category: order, key: $event.stream, remember: {Placed: merge}, on: {Paid: .n += $remembered.amout + 0}, columns: {n: integer}}", "did you mean $remembered.amount?"},
-		{fold(`Paied: merge`), `no event has the type "Payed"; did you mean "Paid"?`},
+		{fold(`Paied: merge`), `no event has the type "Paied"; did you mean "Paid"?`},
 		{fold(`"Paid, Placed": merge`), `not as the list ["Paid" "Placed"]`},
 		{fold(`Paid: .s = "10" + $event.data.text`), `"10" + "10" joins text`},
 		{fold(`Placed: .n = $event.data.amount / 3`), "not exact"},
