@@ -44,7 +44,7 @@ func (n *node) upgrade() {
 func (n *node) wantAmount(stream, want string) {
 	n.t.Helper()
 	got := must(n.store.State(n.t.Context(), firn.StateQuery{Stream: stream}))
-	amount, _ := new(big.Rat).SetString(strings.Trim(string(got.State), `{"balance:}`))
+	amount, _ := new(big.Rat).SetString(strings.TrimSuffix(strings.TrimPrefix(string(got.State), `{"balance":`), "}"))
 	if wanted, _ := new(big.Rat).SetString(want); amount == nil || amount.Cmp(wanted) != 0 || got.Partial || got.Rounded {
 		n.t.Errorf("the state of %s is %s, partial: %t, rounded: %t; want the balance %s", stream, got.State, got.Partial, got.Rounded, want)
 	}
