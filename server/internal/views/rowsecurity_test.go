@@ -324,6 +324,7 @@ func TestStatusCountsNoFailures(t *testing.T) {
 	for i := range warnings {
 		s.append(fmt.Sprint("a-bolt-", i), `Broken {"name": "x"}`)
 		s.awaitBuilds()
+		s.want("SELECT count(*) FROM streams", `[[0]]`) // a query waits for the event
 		warnings[i] = must(s.tenant.Status(t.Context(), s.config.Listen.Client)).Warnings
 	}
 	if !slices.Equal(warnings[0], warnings[1]) {
