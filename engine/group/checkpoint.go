@@ -73,6 +73,9 @@ func (c *Coordinator) takeCheckpoint() {
 // answered. A step that would record nothing new is never due: while an event waits for a consumer,
 // the record stays before it.
 func (c *Coordinator) checkpointDue(f *flight) bool {
+	if c.staysRewound() {
+		return false
+	}
 	least := firn.Position(checkpointPositions)
 	if f.checkpoint {
 		least = 1
@@ -82,6 +85,16 @@ func (c *Coordinator) checkpointDue(f *flight) bool {
 	}
 	through, _ := c.extent()
 	return through-c.progress.Through >= least
+}
+
+// staysRewound reports whether the group has been paused since it was rewound. It then stays at that
+// position, so that the rewind also holds for a filter that is changed before it resumes.
+func (c *Coordinator) staysRewound() bool {
+	if c.rewound {
+		now := c.settings()
+		c.rewound = now.Paused || !SameSelection(&now, &c.followed)
+	}
+	return c.rewound
 }
 
 // skipCheckpoint ends a requested checkpoint that has nothing to store.

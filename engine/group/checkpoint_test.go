@@ -106,3 +106,23 @@ func TestShowingAnIdleGroupStoresNothing(t *testing.T) {
 		}
 	})
 }
+
+func TestPausedGroupStaysWhereItWasRewound(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, mailGroup)
+		w.append("old", 3)
+		w.group.Paused = true
+		w.c.Update(w.group)
+		w.wantShown(4, 0)
+		if _, err := w.c.Rewind(t.Context(), 2, false); err != nil {
+			t.Fatal(err)
+		}
+		w.wantShown(2, 0)
+		w.widen()
+		w.group.Paused, w.group.Unordered = false, true
+		w.c.Update(w.group)
+		synctest.Wait()
+		w.wantPositions(w.join(9), "[3 4]")
+	})
+}

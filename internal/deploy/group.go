@@ -148,24 +148,37 @@ func (p *Plan) checkGroup(ctx context.Context, store Store, c *Change) error {
 // FilterEffect says what another filter means for a group's events.
 func FilterEffect(info *firn.GroupInfo, next *firn.Group) dryrun.Finding {
 	f := dryrun.Finding{Kind: dryrun.Progress, Subject: "group " + next.Name, Total: info.Lag + info.Parked}
-	f.Text = "it keeps its progress, and does not go back for events that only the new filter selects"
-	if f.Harmful = f.Total > 0 && !includes(next, &info.Group); f.Harmful {
+	start := FilterStart(info, next)
+	switch f.Harmful = f.Total > 0 && !includes(next, &info.Group); {
+	case f.Harmful:
 		f.Text = "it has " + backlog(info) + "; those that the new filter does not select are never delivered"
+	case start != "" && isBehind(info):
+		f.Text = "it keeps its progress, but has not caught up"
+	default:
+		f.Text = "it keeps its progress, and does not go back for events that only the new filter selects"
 	}
-	if start := FilterStart(info, next); start != "" {
+	if start != "" && isBehind(info) {
 		f.Text += "; " + start
 	}
 	return f
 }
 
+// isBehind reports whether a wider filter may select stored events.
+func isBehind(info *firn.GroupInfo) bool {
+	return info.Lag+info.Waiting > 0 || info.Group.Paused && info.Passed < info.Head
+}
+
 // FilterStart says which stored events a wider filter adds to a group's work. It returns "" if the
-// group has caught up, or if the filter selects nothing new.
+// filter selects nothing new.
 func FilterStart(info *firn.GroupInfo, next *firn.Group) string {
-	if includes(&info.Group, next) || info.Lag+info.Waiting == 0 {
+	if includes(&info.Group, next) {
 		return ""
 	}
 	start := max(info.Passed, info.Checkpoint)
 	text := fmt.Sprintf("the new filter starts after position %d", start)
+	if !isBehind(info) {
+		return text + "; to deliver earlier events, use firn group rewind"
+	}
 	if start < info.Head {
 		text += fmt.Sprintf(", so it also selects among the stored events up to position %d", info.Head)
 	}
