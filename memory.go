@@ -52,7 +52,7 @@ func NewMemory(o MemoryOptions) Store {
 		personal: o.Personal, erasedAt: map[string]Position{}, erasedDrafts: map[draftName]bool{},
 
 		schedules: schedules{latest: map[string]*ScheduleInfo{}, receipts: map[ID]receipt{}, watches: map[ID]*watch{}, byHand: byHand},
-		commands:  map[Position]CommandUse{}, eventless: map[ID][]CommandUse{},
+		commands:  map[Position]CommandUse{}, eventless: map[ID][]CommandUse{}, sequences: map[string]Position{},
 	}
 }
 
@@ -76,6 +76,7 @@ type memory struct {
 	schedules schedules
 	commands  map[Position]CommandUse // by the position of their first event
 	eventless map[ID][]CommandUse     // commands that only changed schedules
+	sequences map[string]Position     // by sequenceKey: the last match that a decision on it has written
 
 	erasures     []Erasure
 	erasedAt     map[string]Position // where events of each stream were last erased

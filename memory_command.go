@@ -1,6 +1,9 @@
 package firn
 
-import "slices"
+import (
+	"fmt"
+	"slices"
+)
 
 // appendCommand is appendParts for an append with a [Command].
 func (m *memory) appendCommand(c *Command, writes []Write, appendParts func() (Appended, error)) (Appended, error) {
@@ -30,7 +33,11 @@ func (m *memory) appendCommand(c *Command, writes []Write, appendParts func() (A
 			return Appended{}, err
 		}
 	}
+	head := len(m.log)
 	done, err := appendParts()
+	if c.Last != nil {
+		m.noteSequence(c.Last, m.log[head:])
+	}
 	if err != nil || done.Repeated || c.ID.IsZero() {
 		return done, err
 	}
@@ -72,8 +79,24 @@ func (m *memory) commandUses(c *Command) (uses []CommandUse) {
 
 func (m *memory) isHidden(e *Event) bool { return e.Revision < m.status(e.Stream, m.present()).first }
 
+func sequenceKey(c *Condition) string {
+	return fmt.Sprintf("%q %q %q %#v", c.Stream, c.Category, c.Prefix, c.FailIfEventsMatch)
+}
+
+func (m *memory) noteSequence(c *Condition, written []Event) {
+	for i := range written {
+		if e := &written[i]; c.Covers(e.Stream) && c.FailIfEventsMatch.Matches(e) {
+			m.sequences[sequenceKey(c)] = e.Position
+		}
+	}
+}
+
+func (m *memory) isErasedWithStream(e *Event) bool {
+	return e.Erased && m.status(e.Stream, m.present()).state == Tombstoned
+}
+
 // checkLast returns an error if the last match of a condition is hidden, or may have lost its tags
-// to the erasure of a stream in a category where events match.
+// to the erasure of a stream.
 func (m *memory) checkLast(c *Condition, writes []Write) error {
 	matchesIn := map[string]bool{}
 	var last *Event
@@ -82,13 +105,20 @@ func (m *memory) checkLast(c *Condition, writes []Write) error {
 			last, matchesIn[LastCategory(e.Stream)] = e, true
 		}
 	}
-	later := m.log
+	var after Position
 	if last != nil {
 		if m.isHidden(last) {
 			return LastHidden(last.Stream, last.Position)
 		}
-		later = m.log[last.Position:]
+		after = last.Position
 	}
+	switch decided := m.sequences[sequenceKey(c)]; {
+	case decided > after && m.isErasedWithStream(&m.log[decided-1]):
+		return LastMayBeRemoved(m.log[decided-1].Stream)
+	case decided == after && len(m.sequences) > 0:
+		return nil
+	}
+	later := m.log[after:]
 	for _, w := range writes {
 		if slices.ContainsFunc(w.Drafts, func(d Draft) bool { return c.FailIfEventsMatch.Matches(new(eventOf(d))) }) {
 			matchesIn[LastCategory(w.Stream)] = true
@@ -96,10 +126,7 @@ func (m *memory) checkLast(c *Condition, writes []Write) error {
 	}
 	for i := range later {
 		e := &later[i]
-		if !e.Erased || !c.Covers(e.Stream) || !matchesIn[LastCategory(e.Stream)] {
-			continue
-		}
-		if m.status(e.Stream, m.present()).state == Tombstoned {
+		if c.Covers(e.Stream) && matchesIn[LastCategory(e.Stream)] && m.isErasedWithStream(e) {
 			return LastMayBeRemoved(e.Stream)
 		}
 	}

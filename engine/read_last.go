@@ -16,48 +16,67 @@ import (
 // latestMatches is how many matches show in which categories a query's events are.
 const latestMatches = 1000
 
-// CheckLast returns an ErrProgram unless the last event that ever matched a condition is visible, or
-// there was none; see [firn.Command].Last. writes are those of the append.
-//
-// Nothing says whether a scavenged or erased event matched. One that came after the last match is
-// taken to, if it is of a category in which the latest matches are, or in which the writes add one.
-func (e *Engine) CheckLast(ctx context.Context, c *firn.Condition, writes []command.Write, now time.Time) error {
-	s := e.store.State()
-	if !s.MayHide() {
-		return nil
-	}
+// CheckLast returns an ErrProgram if the last event that ever matched a condition is hidden, or may
+// have been removed; see [firn.Command].Last. Otherwise it returns the ids of the receipts that the
+// append of these writes must leave for later checks.
+func (e *Engine) CheckLast(ctx context.Context, c *firn.Condition, writes []command.Write, now time.Time) (receipts []firn.ID, _ error) {
 	if c.Stream != "" {
-		if sure, err := e.showsLastMatch(ctx, c, now); sure || err != nil {
-			return err
-		}
+		return nil, e.checkLastInStream(ctx, c, now)
 	}
-	last, err := e.keptMatches(ctx, c, 1)
+	last, err := e.lastMatch(ctx, c, now)
+	if err != nil {
+		return nil, err
+	}
+	streams, err := e.matchingStreams(c, writes)
+	if err != nil {
+		return nil, err
+	}
+	kind := sequenceKindOf(c.FailIfEventsMatch)
+	if receipts, err = e.missingReceipts(kind.receipts(last.position, streams)); err != nil {
+		return nil, err
+	}
+	if removed, err := e.removedSince(last.position); !removed || err != nil {
+		return receipts, err
+	}
+	if err := e.checkSuccessors(ctx, c, kind, last); err != nil {
+		return nil, err
+	}
+	if decided, err := e.isDecided(kind, last, streams); decided || err != nil {
+		return receipts, err
+	}
+	matches, err := e.keptMatches(ctx, c, latestMatches)
+	if err != nil {
+		return nil, err
+	}
+	for _, m := range matches {
+		streams = append(streams, m.Stream)
+	}
+	return receipts, e.checkCategories(ctx, c, streams, last.position)
+}
+
+func (e *Engine) checkLastInStream(ctx context.Context, c *firn.Condition, now time.Time) error {
+	if sure, err := e.showsLastMatch(ctx, c, now); sure || err != nil {
+		return err
+	}
+	last, err := e.lastMatch(ctx, c, now)
 	if err != nil {
 		return err
 	}
-	var after firn.Position
-	if len(last) > 0 {
-		hidden, err := e.Hidden([]Place{last[0].Place}, now)
-		if err != nil {
-			return err
-		}
-		if after = last[0].position; hidden[0] {
-			return firn.LastHidden(last[0].Stream, after)
-		}
+	return e.checkCategories(ctx, c, []string{c.Stream}, last.position)
+}
+
+// lastMatch returns the last match that is not scavenged, or the zero value. It fails if that is hidden.
+func (e *Engine) lastMatch(ctx context.Context, c *firn.Condition, now time.Time) (keptMatch, error) {
+	found, err := e.keptMatches(ctx, c, 1)
+	if len(found) == 0 || err != nil {
+		return keptMatch{}, err
 	}
-	if removed, err := e.removedSince(after); !removed || err != nil {
-		return err
+	last := found[0]
+	hidden, err := e.Hidden([]Place{last.Place}, now)
+	if err == nil && hidden[0] {
+		err = firn.LastHidden(last.Stream, last.position)
 	}
-	categories, err := e.matchCategories(ctx, c, writes)
-	if err != nil {
-		return err
-	}
-	for category := range categories {
-		if err := e.checkNoneRemoved(ctx, c, category, after); err != nil {
-			return err
-		}
-	}
-	return nil
+	return last, err
 }
 
 // showsLastMatch reports whether a condition's stream has a visible match, or hides nothing. What a
@@ -75,7 +94,8 @@ func (e *Engine) showsLastMatch(ctx context.Context, c *firn.Condition, now time
 
 type keptMatch struct {
 	Place
-	position firn.Position
+	position  firn.Position
+	appendEnd firn.Position // of the last event of its append
 }
 
 // keptMatches returns the latest events that match and are not scavenged, newest first.
@@ -99,7 +119,8 @@ func (e *Engine) keptMatches(ctx context.Context, c *firn.Condition, most int) (
 		if err != nil {
 			return nil, err
 		}
-		if found = append(found, keptMatch{Place{stored.Stream, uint64(n.Revision)}, n.Position}); len(found) == most {
+		appendEnd := n.Position + firn.Position(n.Count-1-n.Index)
+		if found = append(found, keptMatch{Place{stored.Stream, uint64(n.Revision)}, n.Position, appendEnd}); len(found) == most {
 			break
 		}
 	}
@@ -126,19 +147,8 @@ func hasEventsAfter(l *lookup.Reader, stream string, p firn.Position, below uint
 	return first < below, err
 }
 
-// matchCategories returns each [firn.LastCategory] in which a condition's matches are expected.
-func (e *Engine) matchCategories(ctx context.Context, c *firn.Condition, writes []command.Write) (map[string]bool, error) {
-	if c.Stream != "" {
-		return map[string]bool{firn.LastCategory(c.Stream): true}, nil
-	}
-	categories := map[string]bool{}
-	matches, err := e.keptMatches(ctx, c, latestMatches)
-	if err != nil {
-		return nil, err
-	}
-	for _, m := range matches {
-		categories[firn.LastCategory(m.Stream)] = true
-	}
+// matchingStreams returns the stream of each event in writes that matches a condition.
+func (e *Engine) matchingStreams(c *firn.Condition, writes []command.Write) (streams []string, _ error) {
 	q, err := compile(e.store.State(), c.FailIfEventsMatch, false)
 	if err != nil {
 		return nil, err
@@ -147,50 +157,73 @@ func (e *Engine) matchCategories(ctx context.Context, c *firn.Condition, writes 
 		for _, b := range w.Records {
 			d, err := record.ParseDraft(b)
 			if stream := string(w.Stream); err == nil && c.Covers(stream) && q.Matches(stream, &d) {
-				categories[firn.LastCategory(stream)] = true
+				streams = append(streams, stream)
 			}
 		}
 	}
-	return categories, nil
+	return streams, nil
 }
 
-// checkNoneRemoved returns an error if one of a condition's streams in a category had an event after a
-// position that was scavenged, or erased with its stream.
-func (e *Engine) checkNoneRemoved(ctx context.Context, c *firn.Condition, category string, after firn.Position) error {
+// checkCategories is for a sequence without receipts. It takes each removed event after a position for
+// a match, if it is in the category of one of the streams.
+func (e *Engine) checkCategories(ctx context.Context, c *firn.Condition, streams []string, after firn.Position) error {
+	lostAny := func(l *lookup.Reader, stream string) (bool, error) { return removedAfter(l, stream, after) }
+	checked := map[string]bool{}
+	for _, stream := range streams {
+		category := firn.LastCategory(stream)
+		if checked[category] {
+			continue
+		}
+		checked[category] = true
+		if err := e.checkNoneRemoved(ctx, c, category, after, lostAny); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkNoneRemoved returns an error if one of a condition's streams in a category has lost a match. It asks
+// lostMatch about each stream that may have lost an event after a position.
+func (e *Engine) checkNoneRemoved(ctx context.Context, c *firn.Condition, category string, after firn.Position, lostMatch func(*lookup.Reader, string) (bool, error)) error {
 	prefix := c.Stream + c.Prefix
 	if category != "" && len(prefix) <= len(category) {
 		prefix = category + "-"
 	}
-	return e.store.WithReader(ctx, e.store.State(), func(l *lookup.Reader) error {
-		check := func(stream string) error {
-			if !c.Covers(stream) || firn.LastCategory(stream) != category {
-				return nil
-			}
-			removed, err := removedAfter(l, stream, after)
-			if removed && err == nil {
-				return firn.LastMayBeRemoved(stream)
-			}
+	check := func(l *lookup.Reader, stream string) error {
+		if !c.Covers(stream) || firn.LastCategory(stream) != category {
+			return nil
+		}
+		removed, err := lostMatch(l, stream)
+		if removed && err == nil {
+			return firn.LastMayBeRemoved(stream)
+		}
+		return err
+	}
+	state, anyMayExpire := e.store.State(), false
+	err := e.store.WithReader(ctx, state, func(l *lookup.Reader) error {
+		scavenged, err := l.Retention(firn.Category(prefix), lookup.Bound{})
+		anyMayExpire = scavenged.ByCount || scavenged.Expired > after
+		if anyMayExpire || err != nil {
 			return err
 		}
-		scavenged, err := l.Retention(firn.Category(prefix), lookup.Bound{})
+		return e.eachChanged(ctx, l, prefix, func(stream string) error { return check(l, stream) })
+	})
+	if !anyMayExpire || err != nil {
+		return err
+	}
+	// StreamNames enters the store itself. Entering it twice would deadlock with Close.
+	for stream, err := range e.StreamNames(ctx, firn.StreamQuery{Prefix: prefix}) {
+		if err == nil {
+			err = e.store.WithReader(ctx, state, func(l *lookup.Reader) error { return check(l, stream) })
+		}
 		if err != nil {
 			return err
 		}
-		if !scavenged.ByCount && scavenged.Expired <= after {
-			return e.eachChanged(ctx, l, prefix, check)
-		}
-		for stream, err := range e.StreamNames(ctx, firn.StreamQuery{Prefix: prefix}) {
-			if err == nil {
-				err = check(stream)
-			}
-			if err != nil {
-				return err
-			}
-		}
-		return nil
-	})
+	}
+	return nil
 }
 
+// removedAfter reports whether a stream had an event after a position that was scavenged, or erased with it.
 func removedAfter(l *lookup.Reader, stream string, p firn.Position) (bool, error) {
 	_, life, err := l.Life(stream, l.State.Progress.Head)
 	if err != nil {

@@ -137,8 +137,8 @@ func dueGiven(op *command.ScheduleOp) given {
 
 // Receipt is what is kept of an operation for good.
 type Receipt struct {
-	Key string
-	End firn.Position // of its append
+	Key        string
+	Begin, End firn.Position // the head before and after its append
 }
 
 // Receipt returns that of the operation with an id, if it was made.
@@ -147,5 +147,5 @@ func (r *Reader) Receipt(id firn.ID) (_ Receipt, known bool, err error) {
 	if made == nil {
 		return Receipt{}, false, err
 	}
-	return Receipt{givenKey(made.Key), made.End}, true, nil
+	return Receipt{givenKey(made.Key), made.Begin, made.End}, true, nil
 }

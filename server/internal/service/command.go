@@ -18,9 +18,10 @@ import (
 // lock on the id until the append is applied. Apply could not do it: the answer depends on what the
 // caller may read, so that tenants who choose the same id do not block each other.
 
-// receiptKeyPrefix begins the key of a schedule that never exists. A command without events cancels it,
-// which leaves only a receipt. The rest of the key is the command's mark.
-const receiptKeyPrefix = "$command:"
+const (
+	receiptKeyPrefix = "$command:" // and the mark of a command without events
+	lastKeyPrefix    = "$last:"    // and an id from [engine.Engine.CheckLast]
+)
 
 // barrierWait is how long a command's locks wait for an append whose outcome is unknown.
 const barrierWait = 30 * time.Second
@@ -120,7 +121,7 @@ func (s *Service) appendCommand(ctx context.Context, who commandCaller, c *firn.
 	if err != nil {
 		return done, err
 	}
-	receipt, err := s.admitCommand(ctx, who, c, writes, first)
+	receipts, err := s.admitCommand(ctx, who, c, writes, first)
 	if err != nil {
 		return done, err
 	}
@@ -129,13 +130,28 @@ func (s *Service) appendCommand(ctx context.Context, who commandCaller, c *firn.
 	} else if now != term { // the locks do not hold on other leaders
 		return done, firn.Errorf(firn.ErrUnavailable, "the leader changed while the command was checked; nothing was done, try again")
 	}
-	if receipt == nil {
-		return s.Append(ctx, who.name, writes)
+	return s.appendWithReceipts(ctx, who.name, writes, receipts)
+}
+
+func (s *Service) appendWithReceipts(ctx context.Context, actor string, writes, receipts []command.Write) (firn.Appended, error) {
+	if len(receipts) == 0 {
+		return s.Append(ctx, actor, writes)
 	}
-	if done, err = s.Append(ctx, who.name, append(writes, command.Write{Schedule: receipt})); err == nil {
-		done.Schedules = done.Schedules[:len(done.Schedules)-1]
+	done, err := s.Append(ctx, actor, slices.Concat(writes, receipts))
+	if errors.Is(err, firn.ErrPartialRepeat) { // a retry without a command id follows its own first attempt
+		return s.Append(ctx, actor, writes)
+	} else if err != nil {
+		return done, err
 	}
-	return done, err
+	if done.Schedules = done.Schedules[:len(done.Schedules)-len(receipts)]; len(done.Schedules) == 0 {
+		done.Schedules = nil
+	}
+	return done, nil
+}
+
+// receiptWrite cancels a schedule that never exists, which leaves only a receipt.
+func receiptWrite(id firn.ID, key string) command.Write {
+	return command.Write{Schedule: &command.ScheduleOp{ScheduleOp: firn.ScheduleOp{Action: firn.ScheduleCancel, Key: key, ID: id}}}
 }
 
 // leaderTerm returns an error if this node does not lead.
@@ -189,9 +205,8 @@ func (s *Service) afterPendingAppends(ctx context.Context, then func()) {
 	_, _ = s.propose(ctx, command.AppendItem(nil, nothing)) // any result means that the log has moved on
 }
 
-// admitCommand returns why an append must not be made. For a new command that only changes
-// schedules, it returns the operation that records it.
-func (s *Service) admitCommand(ctx context.Context, who commandCaller, c *firn.Command, writes []command.Write, first string) (receipt *command.ScheduleOp, err error) {
+// admitCommand returns why an append must not be made, or else the receipts that it must leave.
+func (s *Service) admitCommand(ctx context.Context, who commandCaller, c *firn.Command, writes []command.Write, first string) (receipts []command.Write, err error) {
 	r, err := s.consistent(ctx, firn.Consistency{})
 	if err != nil {
 		return nil, err
@@ -213,15 +228,19 @@ func (s *Service) admitCommand(ctx context.Context, who commandCaller, c *firn.C
 		return nil, err
 	}
 	if c.Last != nil {
-		if err := r.Engine.CheckLast(ctx, c.Last, writes, s.options.Now()); err != nil {
+		ids, err := r.Engine.CheckLast(ctx, c.Last, writes, s.options.Now())
+		if err != nil {
 			return nil, err
+		}
+		for _, id := range ids {
+			receipts = append(receipts, receiptWrite(id, lastKeyPrefix+id.String()))
 		}
 	}
 	if first != "" || knownOps || c.Target.IsZero() {
-		return nil, nil
+		return receipts, nil
 	}
 	key := receiptKeyPrefix + hex.EncodeToString(record.CommandMark{Target: c.Target, Input: c.Input}.Append(nil))
-	return &command.ScheduleOp{ScheduleOp: firn.ScheduleOp{Action: firn.ScheduleCancel, Key: key, ID: receiptID(c, who, c.Stream != "")}}, nil
+	return append(receipts, receiptWrite(receiptID(c, who, c.Stream != ""), key)), nil
 }
 
 // receiptID depends on the user, because a receipt has no stream that says who may know of it.

@@ -1,0 +1,88 @@
+//go:build integration
+
+package servertest_test
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"strconv"
+	"testing"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/client/aggregate"
+	"github.com/firndb/firn/server/servertest"
+)
+
+// A sequence gives its next number, or is refused exactly if its newest number was removed.
+func TestSequencesUnderRemovals(t *testing.T) {
+	t.Parallel()
+	t.Run("memory", func(t *testing.T) { playSequences(t, firn.Memory()) })
+	t.Run("node", func(t *testing.T) { playSequences(t, servertest.Start(t, 1).Dial()) })
+}
+
+func playSequences(t *testing.T, db firn.Store) {
+	const sequences = 8
+	ctx, rng := t.Context(), rand.New(rand.NewPCG(1, 2))
+	var issued [sequences][]string // the stream of each number
+	removed, refusals := map[string]bool{}, 0
+	issue := func(s int) {
+		tags, streams := []string{fmt.Sprint("series:", s)}, issued[s]
+		q := aggregate.Query[int]{Match: firn.Match{{Tags: tags}}, Last: true}
+		q.Apply = func(_ int, e firn.Event) (int, error) { return strconv.Atoi(string(e.Data)) }
+		var writes []firn.Write
+		for range 1 + rng.IntN(2) {
+			stream := fmt.Sprintf("kind%d-%d.%d", rng.IntN(3), s, len(streams))
+			streams = append(streams, stream)
+			writes = append(writes, firn.To(stream, firn.Any, firn.Draft{Type: "Issued", Data: fmt.Append(nil, len(streams)), Tags: tags}))
+		}
+		got, want := 0, len(issued[s])
+		_, err := q.Decide(ctx, db, firn.NewID(), func(last int) ([]firn.Write, error) { got = last; return writes, nil })
+		switch isLost := want > 0 && removed[streams[want-1]]; {
+		case isLost && errors.Is(err, firn.ErrProgram):
+			refusals++
+		case !isLost && err == nil && got == want:
+			issued[s] = streams
+		default:
+			t.Fatalf("sequence %d has issued %d (removed: %t), and continues from %d: %v", s, want, isLost, got, err)
+		}
+	}
+	for i := range 2 * sequences {
+		issue(i % sequences)
+	}
+	for round := range 12 {
+		streams := issued[rng.IntN(sequences)]
+		stream := streams[len(streams)-1-rng.IntN(2)]
+		switch {
+		case removed[stream]:
+		case round%3 == 0:
+			succeeds(db.(firn.Eraser).Erase(ctx, firn.EraseRequest{Stream: stream}))(t)
+		default:
+			succeeds(db.Change(ctx, stream, firn.Any, firn.Delete{}))(t)
+			if node, ok := db.(*client.Client); ok {
+				succeeds(node.Scavenge(ctx, firn.NewID(), nil))(t)
+			}
+		}
+		removed[stream] = true
+		for s := range sequences {
+			issue(s)
+		}
+	}
+	if refusals == 0 {
+		t.Error("no sequence has lost its newest number")
+	}
+}
+
+func TestRetryOfLastWithoutACommandID(t *testing.T) {
+	t.Parallel()
+	db := servertest.Start(t, 1).Dial()
+	w := firn.To("invoice-1", firn.Any, firn.Draft{ID: firn.NewID(), Type: "Issued"})
+	w.Command = &firn.Command{Last: &firn.Condition{FailIfEventsMatch: firn.Match{{Types: []string{"Issued"}}}}}
+	for _, repeated := range []bool{false, true} {
+		done := succeeds(db.Append(t.Context(), w))(t)
+		if done.Repeated != repeated || done.Position != 1 || len(done.Schedules) > 0 {
+			t.Errorf("got %+v, want position 1 and repeated %t", done, repeated)
+		}
+	}
+}
