@@ -102,7 +102,7 @@ func (m *machine) toDate(v any) any {
 	if !ok {
 		return library("todate")(v, nil)
 	}
-	return timefmt.Format(t, "%Y-%m-%dT%H:%M:%S") + t.Format(".999999999Z07")
+	return timefmt.Format(t, "%Y-%m-%dT%H:%M:%SZ")
 }
 
 func (m *machine) strftime(v, format any) any {

@@ -30,7 +30,7 @@ func randomTime(random *rand.Rand, base time.Time) (time.Time, string) {
 func TestTimestampsAgreeWithPackageTime(t *testing.T) {
 	random, ways := rand.New(rand.NewPCG(19, 20)), compileOrderings(t)
 	sorts, seconds := compileBothWays(t, "sort"), compileBothWays(t, "fromdate")
-	roundTrip := compileBothWays(t, `fromdate | [todate, (gmtime | mktime | todate), strftime("%s %f")]`)
+	roundTrip := compileBothWays(t, `fromdate | [todate, (gmtime | mktime) == ., strftime("%s %f")]`)
 	for range testenv.Scale(300) {
 		base := time.Unix(random.Int64N(4e9)-1e9, 0).Truncate([]time.Duration{time.Second, 24 * time.Hour}[random.IntN(2)])
 		a, aText := randomTime(random, base)
@@ -41,7 +41,7 @@ func TestTimestampsAgreeWithPackageTime(t *testing.T) {
 		if n, ok := new(big.Rat).SetString(got); !ok || n.Cmp(want) != 0 {
 			t.Fatalf("fromdate of %s is %s, want %s", aText, got, want.FloatString(9))
 		}
-		written := fmt.Sprintf(`[%q,%[1]q,"%d %06d"]`, a.UTC().Format(time.RFC3339Nano), a.Unix(), a.Nanosecond()/1000)
+		written := fmt.Sprintf(`[%q,true,"%d %06d"]`, a.UTC().Format(time.RFC3339), a.Unix(), a.Nanosecond()/1000)
 		if got := roundTrip.outcome(t, aText); got != written {
 			t.Fatalf("%s is written as %s, want %s", aText, got, written)
 		}
@@ -90,7 +90,11 @@ func TestTimeEdges(t *testing.T) {
 		`["9999-12-31T23:59:59-05:00", "2026-03-02T20:00:00Z"] | min`:                                                  `"2026-03-02T20:00:00Z"`,
 		`("2026-03-02T20:00:00.000000001Z" | fromdate) - ("2026-03-02" | fromdate)`:                                    "72000.000000001",
 		`"2026-03-02T20:00:07.652115Z" | strptime("%Y-%m-%dT%H:%M:%S.%f%z") | mktime`:                                  "1772481607.652115",
-		`[1772481607, 1772481607.5, -0.25 | todate]`:                                                                   `["2026-03-02T20:00:07Z","2026-03-02T20:00:07.5Z","1969-12-31T23:59:59.75Z"]`,
+		`[1772481607, 1772481607.5, -0.25 | todate]`:                                                                   `["2026-03-02T20:00:07Z","2026-03-02T20:00:07Z","1969-12-31T23:59:59Z"]`,
+		`1772481607500 / 1000 | todate | strptime("%Y-%m-%dT%H:%M:%SZ") | mktime`:                                      "1772481607",
+		`"2026-07-02 10:00:00 CEST" > "2026-07-02 09:00:00 UTC"`:                                                       "do not know time zones by name",
+		`"2026-01-02 10:00:00 PST" > "2026-01-02 11:00:00 EST"`:                                                        "do not know time zones by name",
+		`"2026-07-02 10:00:00 CEST" > "2026-07-02 09:00:00 CEST"`:                                                      "true",
 		`"2026-03-02T20:00:00" | fromdate`:                                                                             "has no time zone",
 		`"2026-03-02 20:00 Europe/Zurich" | fromdate`:                                                                  "do not know time zones by name",
 		`"2026-02-30T20:00:00.5Z" | fromdate`:                                                                          "it takes a time like",

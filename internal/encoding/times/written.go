@@ -60,8 +60,13 @@ func ScanWritten(text string) (Written, bool) {
 	w.Offset, w.ZoneName = 0, zone
 	area, _, hasCity := strings.Cut(zone, "/")
 	isRegion := hasCity && mayNameZone(zone) && slices.Contains(zoneAreas, area)
-	return w, isRegion || winterNames[zone] != ""
+	return w, isRegion || slices.Contains(zoneAbbreviations, zone)
 }
+
+// zoneAbbreviations leaves out those that are more often words, such as CAT and EAT.
+var zoneAbbreviations = strings.Fields(`WET WEST BST CET CEST MET MEST MEZ MESZ EET EEST MSK
+	NST NDT AST ADT EST EDT CST CDT MST MDT PST PDT AKST AKDT HST BRT WAT SAST
+	IST IDT PKT WIB SGT HKT JST KST AWST ACST ACDT AEST AEDT NZST NZDT`)
 
 // zoneAreas begin the names in the IANA database, so Room/A is no zone.
 var zoneAreas = strings.Fields("Africa America Antarctica Arctic Asia Atlantic Australia Brazil Canada Chile Etc Europe Indian Mexico Pacific US")
