@@ -52,7 +52,8 @@ type Row interface {
 	// object, and whether it is null.
 	Members(names []MemberName, values []any) (object, null bool)
 
-	// Text returns the state as JSON for [Declared.StartRow]. Step has checked its size.
+	// Text returns the state as JSON for [Declared.StartRow]. Step has checked its size. In a view
+	// with a real column, notes on inexact numbers may follow the JSON.
 	Text() []byte
 }
 

@@ -44,7 +44,7 @@ func (j *journal) rollBack(input any) {
 				delete(r.object, r.name)
 			}
 		}
-		*s = State{rounded: s.rounded}
+		*s = State{rounded: s.rounded, approximations: s.approximations}
 		s.Set(before)
 	}
 	j.reset()
@@ -63,7 +63,7 @@ func (m *machine) commit(s *State) bool {
 	if !m.journal.unsettled {
 		return true
 	}
-	m.rounded = m.rounded || len(m.inexact) > 0 && m.editsAreInexact(s)
+	m.rounded = m.rounded || m.anyInexact() && m.editsAreInexact(s)
 	// settle cannot fail, because admit has checked the depth.
 	for _, r := range m.journal.replaced {
 		if v, exists := r.object[r.name]; exists {

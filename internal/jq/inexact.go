@@ -29,13 +29,15 @@ type operand struct {
 // slackOf returns the error of a float64 that is nearest to the true value.
 func slackOf(near float64) float64 { return float64(math.Abs(near)*0x1p-52) + 1e-300 }
 
+func (m *machine) anyInexact() bool { return len(m.inexact) > 0 || len(m.stored) > 0 }
+
 func (m *machine) isInexact(v any) bool {
-	if len(m.inexact) == 0 {
+	if !m.anyInexact() {
 		return false
 	}
 	text, _ := v.(json.Number)
 	_, is := m.inexact[idOf(string(text))]
-	return is
+	return is || m.stored.find(text) != nil
 }
 
 func (m *machine) operand(v any) operand {
@@ -44,6 +46,9 @@ func (m *machine) operand(v any) operand {
 		return x
 	}
 	near, _ := gojq.ToFloat64(v)
+	if record := m.stored.find(text); len(record) > 0 {
+		return recordedOperand(near, record)
+	}
 	return operand{near, slackOf(near), v, 1}
 }
 
@@ -105,7 +110,10 @@ func (m *machine) divideLong(l, r any) any {
 func (m *machine) computeInexact(op *operator, x, y operand) any {
 	if x.num != nil && y.num != nil {
 		if num, den, exact := m.computeFractions(op, x, y); exact {
-			return m.compute(division, num, den)
+			if quotient, ok := m.computeShort(division, num, den); ok {
+				return quotient
+			}
+			return m.divideLong(num, den)
 		}
 	}
 	a, b := math.Abs(x.near), math.Abs(y.near)
@@ -160,9 +168,11 @@ func (m *machine) compareInexact(l, r any) int {
 	x, y := m.operand(l), m.operand(r)
 	// A quotient that an earlier run has stored still ties with the same quotient.
 	isStored := l == r && m.isInexact(l) != m.isInexact(r) && len(AsText(l)) > decimal.Digits
-	switch {
+	isEstimate := x.num == nil || y.num == nil
+	switch text, _ := l.(json.Number); {
 	case math.Abs(x.near-y.near) > x.slack+y.slack:
-	case x.num == nil, y.num == nil, isStored:
+	case isEstimate && l == r && m.stored.find(text) != nil: // a measurement has repeated
+	case isEstimate, isStored:
 		m.rounded = true
 	default:
 		return decimal.CmpQuotients(m.paidLong(x.num), m.paidLong(x.den), m.paidLong(y.num), m.paidLong(y.den))
@@ -181,7 +191,7 @@ func (m *machine) findInexact(v any, found func(number string)) {
 }
 
 func (m *machine) hasInexact(v any) (has bool) {
-	if len(m.inexact) > 0 {
+	if m.anyInexact() {
 		m.findInexact(v, func(string) { has = true })
 	}
 	return has
@@ -213,7 +223,7 @@ func (m *machine) editsAreInexact(s *State) bool {
 	for i := range s.fields {
 		f := &s.fields[i]
 		isInexact := f.unsettled && m.hasInexact(f.value) || len(edited) > 0 && endsWith(f.value, edited[len(edited)-1])
-		if isInexact && !m.isMeasurement(f.name) {
+		if isInexact && !m.isMeasurement(f.name, f.extent()) {
 			return true
 		}
 	}

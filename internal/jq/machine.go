@@ -32,6 +32,7 @@ type machine struct {
 
 	hasTimeColumn bool
 	measurements  measurements
+	recording     approximations // the buffer of recordApproximations
 
 	// of one run
 	ctx        context.Context
@@ -42,7 +43,8 @@ type machine struct {
 	journal    journal
 	joins      map[stringID]join
 	inexact    map[stringID]operand
-	rounded    bool // see WithRounding
+	stored     approximations // of the state
+	rounded    bool           // see WithRounding
 	steps      int
 	unpaid     int   // steps that searches may still take for nothing; see findNext
 	stopped    error // why the run must end; nothing in the program can catch it

@@ -9,7 +9,8 @@ import (
 )
 
 // A real column declares that its number is approximate. So a view's rule is not rounded by
-// storing an average there. It is still rounded if an approximation decides a comparison.
+// storing an average there. It is still rounded if an approximation decides a comparison, also at
+// a later event (approximations.go).
 
 // measurements says which of a view's numbers are approximate by declaration.
 type measurements struct {
@@ -25,7 +26,13 @@ func measurementsOf(c Columns) measurements {
 	return measurements{some: true, unlisted: !c.has(firn.DecimalColumn), long: !c.has(firn.JSONColumn)}
 }
 
-func (m *machine) isMeasurement(field string) bool {
+// measurementPartsMax bounds an array or object of measurements, since each run looks at all of it.
+const measurementPartsMax = 65
+
+func (m *machine) isMeasurement(field string, size extent) bool {
+	if size.parts > measurementPartsMax {
+		return false
+	}
 	typ, listed := m.columns[field]
 	return typ == firn.RealColumn || !listed && m.measurements.unlisted
 }
@@ -33,19 +40,19 @@ func (m *machine) isMeasurement(field string) bool {
 // findStoredInexact is findInexact for a run's result, without its measurements.
 func (m *machine) findStoredInexact(result any, found func(number string)) {
 	fields, isObject := result.(map[string]any)
-	if !isObject || !m.measurements.some {
+	if !isObject || !m.measurements.some || len(fields) > fieldsMax {
 		m.findInexact(result, found)
 		return
 	}
 	for name, v := range fields {
-		if !m.isMeasurement(name) {
+		if !m.isMeasurement(name, extentOf(v)) {
 			m.findInexact(v, found)
 		}
 	}
 }
 
 func (m *machine) storesInexact(result any) (stores bool) {
-	if len(m.inexact) > 0 {
+	if m.anyInexact() {
 		m.findStoredInexact(result, func(string) { stores = true })
 	}
 	return stores

@@ -162,14 +162,13 @@ func (p *Program) Reach(variable string) *Reach { return p.reach[variable] }
 // names the expression, an ErrUnavailable where the machine was too slow, or the
 // context's own. The value of a variable may be a [Record].
 func (p *Program) Run(ctx context.Context, input any, values ...any) (any, error) {
-	result, _, err := p.run(ctx, input, values, (*machine).settled)
-	return result, err
+	return p.run(ctx, input, values, (*machine).settled)
 }
 
 // Holds is like Run, and reports whether the result is neither false nor null. It does not
 // look into the result, so a large one costs no more than a small one.
 func (p *Program) Holds(ctx context.Context, input any, values ...any) (bool, error) {
-	holds, _, err := p.run(ctx, input, values, func(_ *machine, result any) (any, error) {
+	holds, err := p.run(ctx, input, values, func(_ *machine, result any) (any, error) {
 		number, isNumber := result.(float64)
 		isNull := result == nil || isNumber && math.IsNaN(number) // as Run returns it
 		return !isNull && result != false, nil
@@ -177,11 +176,12 @@ func (p *Program) Holds(ctx context.Context, input any, values ...any) (bool, er
 	return holds == true, err
 }
 
-func (p *Program) run(ctx context.Context, input any, values []any, finish finisher) (_ any, rounded bool, _ error) {
+func (p *Program) run(ctx context.Context, input any, values []any, finish finisher) (any, error) {
 	if p.tracer != nil {
 		p.trace(ctx, input, values)
 	}
-	return p.onMachine(ctx, func(m *machine) (any, error) { return m.run(ctx, input, values, finish) })
+	result, _, err := p.onMachine(ctx, func(m *machine) (any, error) { return m.run(ctx, input, values, finish) })
+	return result, err
 }
 
 // onMachine does one run, and words its error.

@@ -1,6 +1,7 @@
 package jq
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"maps"
@@ -20,6 +21,8 @@ type State struct {
 	// value is the state unless it is split. Otherwise it is nil, or what asMap has returned in
 	// this run since the last edit.
 	value any
+
+	approximations approximations // only in a view with a real column
 }
 
 // fieldsMax bounds the cost of inserting a field.
@@ -45,10 +48,13 @@ type listText struct {
 	items int
 }
 
-// DecodeState is like [Decode].
+// DecodeState is like [Decode], for JSON or what [State.Encode] has returned.
 func DecodeState(text []byte) (State, error) {
 	s, r := State{}, NewRecord()
 	defer r.Release()
+	if i := bytes.Index(text, []byte(recordStart)); i >= 0 {
+		text, s.approximations = text[:i], bytes.Clone(text[i:])
+	}
 	t, ok := r.parse(text, whole)
 	if !ok || !t.isObject() || len(t.spans) > fieldsMax {
 		v, err := Decode(text)
@@ -69,15 +75,31 @@ func (s *State) Run(ctx context.Context, p *Program, values ...any) error {
 	if s.isSplit {
 		input = s
 	}
-	result, rounded, err := p.run(ctx, input, values, (*machine).settled)
-	s.rounded = s.rounded || rounded
-	if _, edited := result.(*State); err == nil && !edited {
-		s.Set(result)
+	if p.tracer != nil {
+		p.trace(ctx, input, values)
 	}
+	_, rounded, err := p.onMachine(ctx, func(m *machine) (any, error) { return nil, s.runOn(ctx, m, input, values) })
+	s.rounded = s.rounded || rounded
 	if s.isSplit {
 		s.value = nil
 	}
 	return err
+}
+
+func (s *State) runOn(ctx context.Context, m *machine, input any, values []any) error {
+	m.stored = s.approximations
+	defer func() { m.stored = nil }()
+	result, err := m.run(ctx, input, values, (*machine).settled)
+	if err != nil {
+		return err
+	}
+	if _, edited := result.(*State); !edited {
+		s.Set(result)
+	}
+	if m.measurements.some && m.anyInexact() {
+		m.recordApproximations(s)
+	}
+	return nil
 }
 
 // Rounded reports whether a run on this state has rounded, as [WithRounding] describes. Only
@@ -142,10 +164,11 @@ func (s *State) Size() int {
 		_ = e.measure(s.value, 0) // what exceeds a limit is counted up to it
 	}
 	const partBytes = 8 // punctuation, or digits
-	return e.bytes + e.digits + partBytes*e.parts
+	return e.bytes + e.digits + partBytes*e.parts + len(s.approximations)
 }
 
-// Encode is like the function [Encode].
+// Encode is like the function [Encode]. If a view with a real column has computed the state, only
+// [DecodeState] can read the result.
 func (s *State) Encode() []byte {
 	if !s.isSplit {
 		return Encode(s.value)
@@ -163,7 +186,7 @@ func (s *State) Encode() []byte {
 			text = appendValue(text, f.value)
 		}
 	}
-	return append(text, '}')
+	return append(append(text, '}'), s.approximations...)
 }
 
 // Field returns a field of the state; an array or an object as json.RawMessage.

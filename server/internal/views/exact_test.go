@@ -280,7 +280,11 @@ func TestNumbersThatAreTooLongForTheirColumns(t *testing.T) {
 		{"decimal", "$event.data / 3", `[]`},
 		{"decimal", "$event.data + 12345678901234.56", `[]`},
 		{"integer", "$event.data + 1e-18", `[[1,true]]`},
+		{"integer", "$event.data * 0.3333333333333333 * 60", `[[20,true]]`},
+		{"integer", "$event.data * 0.10000000000000001 * 100", `[[10,true]]`},
+		{"integer", "$event.data * 33.333333333333336 * 3", `[[100,true]]`},
 		{"integer", "$event.data + 0.5", `[]`},
+		{"integer", "$event.data + 123456789012345.5", `[]`},
 		{"real", "$event.data * 0.30000000000000004", `[[0.30000000000000004,false]]`},
 		{"real", "$event.data + 1e-18", `[[1,false]]`},
 		{"real", "$event.data / 3", `[[0.3333333333333333,false]]`},
@@ -303,6 +307,21 @@ func TestAShortenedColumnDoesNotFailLater(t *testing.T) {
 	n.open()
 	n.append("acct-1", "Split 10")
 	n.want("SELECT n, _rounded FROM v", "[[999999.999999888,true]]")
+}
+
+func TestAQuotientKeepsItsValueInARealColumn(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.define(`{view: v, category: acct, columns: {hours: real, done: boolean, billed: integer},
+  on: {Worked: '.hours += $event.data / 60 | .done = (.hours >= 1) | .billed = (.hours | floor)', Noted: merge}}`)
+	n.append("acct-1", "Worked 20", "Worked 20", `Noted {"a":1}`)
+	n.append("acct-2", "Worked 20", "Worked 20", "Worked 20")
+	n.want("SELECT count(*) FROM v", "[[2]]")
+	n.close()
+	n.open()
+	n.append("acct-1", "Worked 20")
+	n.want("SELECT hours, done, billed, _rounded FROM v", "[[1,true,1,false],[1,true,1,false]]")
+	n.wantNoFaults()
 }
 
 func TestMeasurementsGiveNoWarning(t *testing.T) {

@@ -56,8 +56,8 @@ func (p *Plan) columnValue(c *Column, member, previous any, t *Target) (any, err
 	switch {
 	case notANumber != nil || math.Abs(f) >= 1e30:
 		return nil, err
-	case c.Type == firn.IntegerColumn && f == math.Trunc(f) && math.Abs(f) < 1<<53:
-		value = int64(f)
+	case c.Type == firn.IntegerColumn && isNearlyWhole(f):
+		value = int64(math.Round(f))
 	case c.Type == firn.DecimalColumn:
 		value, _ = strconv.ParseFloat(decimal.Text(f), 64) // Text wrote it
 		if value != f && value != previous && !p.mayShorten(c, f, string(number), t) {
@@ -68,6 +68,14 @@ func (p *Plan) columnValue(c *Column, member, previous any, t *Target) (any, err
 	}
 	t.RowRounded = true
 	return value, nil
+}
+
+// isNearlyWhole reports whether a number is whole to 15 digits, of which at least two are places.
+func isNearlyWhole(f float64) bool {
+	if math.Abs(f) < math.Pow10(decimal.Digits-2) {
+		f, _ = strconv.ParseFloat(decimal.Text(f), 64) // Text wrote it
+	}
+	return f == math.Trunc(f) && math.Abs(f) < 1<<53
 }
 
 // mayShorten reports whether a decimal column takes the first digits of a number. That is for sums and
