@@ -91,6 +91,8 @@ func continuesRun(last character, gap rune, next character, isSearch bool) bool 
 		return true
 	case last.class != next.class: // 3月 is also written 3 月
 		return gap == ' ' && !isSearch
+	case last.class == unspaced && gap == ' ': // 山田太郎 is also written 山田 太郎
+		return !isSearch && !unicode.Is(unicode.Regional_Indicator, last.r)
 	case last.class == unspaced: // a dot divides a foreign name, but after a kanji it separates the items of a list
 		return gap == '·' || gap == '・' && !unicode.Is(unicode.Han, last.r)
 	case unicode.IsDigit(last.r) && unicode.IsDigit(next.r): // 1.5 is not 15

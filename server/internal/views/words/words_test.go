@@ -68,7 +68,8 @@ func matches(text, typed string) bool {
 func TestSearches(t *testing.T) {
 	long := strings.Repeat("東京大阪", 100)
 	for _, c := range []struct{ typed, finds, misses string }{
-		{"東京", "東京|東京都|私は東京に|東京tower|(東京)", "京都の東|京東|関東 京都|関東・京都|東、京"},
+		{"東京", "東京|東京都|私は東京に|東京tower|(東京)", "京都の東|京東|関東・京都|東、京"},
+		{"山田太郎", "山田 太郎|山田\u3000太郎", "太郎 山田|山田、太郎|山田\n太郎"},
 		{"東", "東|京都の東|関東地方", "京都"},
 		{"大阪 東京", "東京から大阪へ", "東大 京阪"},
 		{"タワー", "東京タワー|ﾀﾜｰ", "ワーター"},
@@ -98,7 +99,7 @@ func TestSearches(t *testing.T) {
 		{"$5", "$5|5 ＄", "€5"},
 		{"Firn™", "Firn|Firn®", "Fern™"},
 		{"❤", "I ❤\ufe0f it", "I 👍 it"},
-		{"🇪🇸", "Madrid 🇪🇸", "🇸🇪"},
+		{"🇪🇸", "Madrid 🇪🇸", "🇸🇪|🇩🇪 🇸🇪"},
 		{" % ", "5%", "5"},
 		{"™", "Firn™", "Firn"},
 		{"++", "C++", "a+b"},
@@ -153,7 +154,7 @@ func TestAgainstRegexp(t *testing.T) {
 				switch isLatin := r < 'z'; {
 				case last == 0 && isLatin:
 					pattern.WriteString(`\b`)
-				case last != 0 && isLatin != (last < 'z'):
+				case last != 0 && (!isLatin || last > 'z'):
 					pattern.WriteString(" ?")
 				case isLatin:
 					pattern.WriteString("[.']?")
