@@ -33,3 +33,25 @@ func TestLongNumbersInEventsAndViews(t *testing.T) {
 	_, err := n.views.SQL(t.Context(), firn.SQLQuery{SQL: "SELECT sum(data->>'a') FROM events", FailOnWarning: true})
 	wantError(t, err, firn.ErrProgram, "-5.000000000000000001")
 }
+
+func TestLongNumbersAreComparedWithTextByAllDigits(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.append("w-1", `D {"id":89014103211118510720}`, `D {"id":89014103211118510722}`, `D {"id":189014103211118510722}`, `D {"id":7}`)
+	for condition, want := range map[string]string{
+		"data->>'id' IN (?1)":                                    "[[1]]",
+		"data->>'id' IN (?1, '7', 'none')":                       "[[1],[3]]",
+		"data->>'id' IN (7, ?1)":                                 "[[1],[3]]",
+		"data->>'id' NOT IN (?1, '89014103211118510720')":        "[[2],[3]]",
+		"data->>'id' IS ?1":                                      "[[1]]",
+		"?1 IS NOT json_extract(data, '$.id')":                   "[[0],[2],[3]]",
+		"CASE data->>'id' WHEN 'none' THEN 0 WHEN ?1 THEN 1 END": "[[1]]",
+		"(data->>'id', type) = (?1, 'D')":                        "[[1]]",
+		"data->>'id' BETWEEN ?1 AND ?1":                          "[[1]]",
+		"data->>'id' NOT BETWEEN '9' AND ?1":                     "[[2],[3]]",
+		"data->>'id' >= ?1":                                      "[[1],[2]]",
+	} {
+		sql := "SELECT revision FROM events WHERE " + condition
+		n.wantAnswer(firn.SQLQuery{SQL: sql, Args: []any{"89014103211118510722"}}, map[string]string{"rows": want})
+	}
+}

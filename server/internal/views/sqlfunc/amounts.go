@@ -31,6 +31,19 @@ func isMeasurement(f float64) bool {
 	return !isDecimal && !isLongAmount(f)
 }
 
+// finePlaces is how many places an amount such as one of bitcoin has. It needs more than 15 digits
+// from fineLimit on.
+const (
+	finePlaces = 8
+	fineLimit  = 1e7
+)
+
+// isFineAmount is isLongAmount with more places. A large quotient would pass for one, so it holds only
+// for numbers as they were written.
+func (s *Statement) isFineAmount(f float64) bool {
+	return !s.approximate && math.Abs(f) >= fineLimit && inDecimalRange(f) && shortest(f).Exponent >= -finePlaces
+}
+
 // looksApproximate reports whether a number may be a decimal only by chance, as about one in ten
 // endless quotients is.
 func (s *Statement) looksApproximate(f float64) bool {

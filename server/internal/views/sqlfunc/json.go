@@ -40,24 +40,34 @@ const JSONOrder = "_firn_json"
 // JSONSubtype marks the results of SQLite's JSON functions.
 const JSONSubtype = 'J'
 
+// digitsSubtype tells [Compare] that a text from [JSONDigits] was a number.
+const digitsSubtype = 'D'
+
 func jsonValue(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	s.resultJSON(ctx, args[0].RawText())
 }
 
 func jsonDigits(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	text := args[0].RawText()
+	if s.resultDigits(ctx, args[0].RawText()) {
+		ctx.ResultSubtype(digitsSubtype)
+	}
+}
+
+// resultDigits is resultJSON, but gives a long number as text.
+func (s *Statement) resultDigits(ctx sqlite3.Context, text []byte) (isLong bool) {
 	if beginsWithDigit(withoutSign(text)) && LosesDigits(text) {
 		s.resultText(ctx, append(s.buffer[:0], text...))
-		return
+		return true
 	}
 	s.resultJSON(ctx, text)
+	return false
 }
 
 func jsonText(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	text := args[0].RawText()
 	isPlainFraction := beginsWithReal(text) && !bytes.ContainsAny(text, "eE")
 	if !isPlainFraction {
-		jsonDigits(s, ctx, args)
+		s.resultDigits(ctx, text)
 		return
 	}
 	whole, fraction, _ := bytes.Cut(text, []byte("."))

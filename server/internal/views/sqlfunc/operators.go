@@ -25,6 +25,7 @@ const (
 	DivDecimal = "_firn_div_decimal" // keeps the remainder
 	DivUntyped = "_firn_div_untyped" // warns if values from JSON or text lose one
 	DivSum     = "_firn_div_sum"     // warns if a sum of integers loses one
+	DivFloored = "_firn_div_floored" // likewise, but only if floor would round it the other way
 )
 
 var (
@@ -108,7 +109,8 @@ func (o *operator) longResult(s *Statement, a, b number, result float64, precisi
 	}
 	exact := func() (float64, bool) { return nearest(o.fractions(new(big.Rat), s.fraction(a), s.fraction(b))) }
 	byChance := s.looksApproximate(a.float) || s.looksApproximate(b.float)
-	hasMeasurement := precision == decimal.Binary && (isMeasurement(a.float) || isMeasurement(b.float))
+	isMeasured := func(n number) bool { return isMeasurement(n.float) && !s.isFineAmount(n.float) }
+	hasMeasurement := precision == decimal.Binary && (isMeasured(a) || isMeasured(b))
 	s.metMeasurement = s.metMeasurement || hasMeasurement
 	areAmounts := !s.approximate || !byChance
 	if !s.amounts {
@@ -158,11 +160,12 @@ func (s *Statement) isLong(n number) bool {
 // hasLongAmount reports whether an operand of / or % is an amount with more than 15 digits.
 func (s *Statement) hasLongAmount(a, b number) bool {
 	isLong := func(n number) bool {
-		if n.typ == sqlite3.INTEGER || math.Abs(n.float) < 1e11 {
+		if n.typ == sqlite3.INTEGER || math.Abs(n.float) < fineLimit {
 			return n.isLongInteger() || s.isLongSum(n.float)
 		}
 		_, isDecimal := decimal.Of(n.float)
-		return s.isLongSum(n.float) || !isDecimal && isLongAmount(n.float)
+		isAmount := !isDecimal && (isLongAmount(n.float) || s.isFineAmount(n.float))
+		return isAmount || s.isLongSum(n.float)
 	}
 	return (isLong(a) || isLong(b)) && s.mayBeAmounts(a, b)
 }
@@ -190,6 +193,14 @@ func divide(lost *cause) scalar {
 			ctx.ResultInt64(a.integer / b.integer)
 		}
 	}
+}
+
+func divideFloored(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	var lost *cause
+	if isNegative := args[0].Float()*args[1].Float() < 0; isNegative {
+		lost = sumRemainder
+	}
+	divide(lost)(s, ctx, args)
 }
 
 func divideDecimals(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {

@@ -42,7 +42,7 @@ func isLongFraction(text string) bool {
 
 // sourcedFunctions have a variant for each source before [Measured].
 var sourcedFunctions = []string{
-	Add, Sub, Mul, Div, DivDecimal, DivUntyped, DivSum, Mod, Avg, CheckAverage, Printed, DecimalText,
+	Add, Sub, Mul, Div, DivDecimal, DivUntyped, DivSum, DivFloored, Mod, Avg, CheckAverage, Printed, DecimalText,
 	"sum", "total", "mod", "pow", "power", "round", "trunc",
 }
 

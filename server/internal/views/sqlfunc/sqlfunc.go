@@ -52,7 +52,7 @@ var (
 		ToNumber, TryNumber, ToBoolean, TryBoolean, ToTime, TryTime, LikeDatetime, LikeDate, CheckSeries,
 		CastTime, LikeTime, SubDays, TextBefore, TextAfter,
 		Compare, Differ, Between, BooleanText, CheckOrder, CheckAmounts, CheckMatch,
-		DivDecimal, DivSum, ToReal, ToInteger, CheckSum, SameSecond, FractionDatetime,
+		DivDecimal, DivSum, DivFloored, ToReal, ToInteger, CheckSum, SameSecond, FractionDatetime,
 		JSONValue, JSONDigits, JSONText, JSONExtract, CheckItems, CheckNumeral, CheckNegated, CheckAverage, EquatedDatetime,
 	}
 
@@ -106,6 +106,7 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(Div, 2, divide(nil)),
 		create(DivUntyped, 2, divide(lostRemainder)),
 		create(DivSum, 2, divide(sumRemainder)),
+		create(DivFloored, 2, divideFloored),
 		create(DivDecimal, 2, divideDecimals),
 		create(Mod, 2, remainder),
 
@@ -130,7 +131,7 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(DecimalText, 2, decimalText),
 
 		create(JSONValue, 1, jsonValue),
-		create(JSONDigits, 1, jsonDigits),
+		c.CreateFunction(JSONDigits, 1, flags|sqlite3.RESULT_SUBTYPE, func(ctx sqlite3.Context, args ...sqlite3.Value) { jsonDigits(current(), ctx, args) }),
 		create(JSONText, 1, jsonText),
 		c.CreateFunction(JSONExtract, 1, flags|sqlite3.RESULT_SUBTYPE, func(ctx sqlite3.Context, args ...sqlite3.Value) { jsonExtract(current(), ctx, args) }),
 		create(CheckItems, 3, checkItems),

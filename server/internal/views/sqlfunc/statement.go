@@ -58,7 +58,7 @@ func (s *Statement) ReadsDecimals() bool { return s.decimals }
 // NoteFunction records that the statement calls a function, whose name is in lower case.
 func (s *Statement) NoteFunction(name string) {
 	name = cmp.Or(originals[name], name)
-	s.hasDivision = s.hasDivision || slices.Contains([]string{Div, DivDecimal, DivUntyped, DivSum}, name)
+	s.hasDivision = s.hasDivision || slices.Contains([]string{Div, DivDecimal, DivUntyped, DivSum, DivFloored}, name)
 	s.divides = s.divides || s.hasDivision || name == Avg || name == SubDays
 	measures := name == "julianday" || name == "random" || slices.Contains(approximateFunctions, name)
 	s.measures = s.measures || measures && name != "avg"

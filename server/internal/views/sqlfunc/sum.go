@@ -61,7 +61,11 @@ func (s *sum) addReal(f float64, sign int) {
 	isWritten := !s.statement.measures && inDecimalRange(f) && (!s.statement.hasDivision || isLongAmount(f))
 	if !isDecimal && isWritten {
 		n = shortest(f)
-		if n.Exponent < -amountPlaces {
+		switch {
+		case n.Exponent >= -amountPlaces:
+		case s.statement.isFineAmount(f):
+			s.doubtful += sign
+		default:
 			s.measured += sign
 			s.statement.metMeasurement = true
 		}

@@ -78,7 +78,12 @@ func (s *Statement) compareValues(x, y sqlite3.Value, warns bool) (order int, kn
 	case a == sqlite3.NULL || b == sqlite3.NULL:
 		return 0, false
 	case a == b && (a == sqlite3.TEXT || a == sqlite3.BLOB):
-		return s.compareTexts(x.Text(), y.Text(), warns), true
+		left, right := x.Text(), y.Text()
+		wasNumber := x.Subtype() == digitsSubtype || y.Subtype() == digitsSubtype
+		if wasNumber && IsNumber(left) && IsNumber(right) {
+			return compareNumerals([]byte(strings.Trim(left, spaces)), []byte(strings.Trim(right, spaces))), true
+		}
+		return s.compareTexts(left, right, warns), true
 	}
 	return s.compareAsNumbers(x, y, warns), true
 }

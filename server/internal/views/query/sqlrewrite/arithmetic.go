@@ -28,6 +28,9 @@ func (r *rewriter) arithmetic(e *ast.BinaryExpr, x, y value) value {
 	switch {
 	case e.Op == ast.OpDiv && result.isInteger() && result.summed && !r.truncated[e]:
 		function = sqlfunc.DivSum // PostgreSQL keeps the remainder of a sum, and of no other integer
+		if r.floored[e] {
+			function = sqlfunc.DivFloored
+		}
 	case x.isInteger() && y.isInteger() && needsNoWarning(e.Op, y):
 		return result
 	case e.Op == ast.OpSub && x.is(isJulianDay) && y.is(isJulianDay):

@@ -65,6 +65,9 @@ func (r *rewriter) between(e *ast.BetweenExpr, s *scope) {
 	x, low, high := rows[0].operands[0], rows[1].operands[0], rows[2].operands[0]
 	hasNumber := low.isNumber() || high.isNumber()
 	if !hasNumber && (needValues(forOrder, x, low) || needValues(forOrder, x, high)) {
+		if low.is(isNumeral) && high.is(isNumeral) {
+			r.wantDigitsFor(forOrder, x, low)
+		}
 		r.betweenToCall(e)
 		return
 	}
@@ -239,6 +242,7 @@ func (r *rewriter) withText(p purpose, o, text *operand) {
 	case o.kind != dynamicKind:
 	case text.constant:
 		if text.is(isNumeral) {
+			r.wantDigitsFor(p, *o, *text)
 			o.convert(toText, textKind)
 		} else if text.spellsScalar() {
 			o.convert(call(sqlfunc.BooleanText), textKind)

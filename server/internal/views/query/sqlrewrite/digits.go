@@ -45,13 +45,14 @@ func (r *rewriter) allowRounding(e ast.Expr) {
 	r.wantDigits(e, someDigits)
 }
 
-// wantDigitsFor prepares a value of JSON for its comparison with a constant text.
+// wantDigitsFor prepares a value of JSON for its comparison with a constant text. A long number then
+// becomes text, which only [sqlfunc.Compare] orders by its value.
 func (r *rewriter) wantDigitsFor(p purpose, o, text operand) {
 	switch {
 	case o.kind != dynamicKind || o.item || text.kind != textKind || !text.constant:
 	case !text.is(isNumeral):
 		r.wantDigits(o.node, someDigits)
-	case p == forEquality:
+	case p == forEquality || needValues(p, o, text):
 		r.wantDigits(o.node, longDigits)
 	}
 }

@@ -48,6 +48,9 @@ func (r *rewriter) function(f *ast.FuncCall, s *scope) value {
 	if fold(f.Name.Name) == "trunc" && len(f.Args) == 1 {
 		r.truncated[unparenthesized(f.Args[0])] = true
 	}
+	if fold(f.Name.Name) == "floor" && len(f.Args) == 1 {
+		r.floored[unparenthesized(f.Args[0])] = true
+	}
 	args := r.exprs(f.Args, s)
 	r.noteExtraction(f)
 	r.replaceBuiltin(f, args)

@@ -84,7 +84,8 @@ func Rewrite(q *firn.SQLQuery, tables func(name string) *Table) (result *Result,
 	}
 	r := &rewriter{
 		query: q, tables: tables, steps: stepsBase + stepsPerByte*len(q.SQL),
-		resolved: map[ast.Node]*field{}, arguments: map[int]value{}, sortPlaces: map[ast.Node]int{}, truncated: map[ast.Expr]bool{},
+		resolved: map[ast.Node]*field{}, arguments: map[int]value{}, sortPlaces: map[ast.Node]int{},
+		truncated: map[ast.Expr]bool{}, floored: map[ast.Expr]bool{},
 		wanted: map[ast.Node]digitsWanted{},
 	}
 	answer := r.selectStmt(stmt, &scope{}, asTable, nil)
@@ -132,6 +133,7 @@ type rewriter struct {
 	alternatives    int // how many ORs are around the expression that is walked
 	droppedWarnings bool
 	truncated       map[ast.Expr]bool // the expressions whose fraction is not wanted
+	floored         map[ast.Expr]bool // the arguments of floor
 	casts           []firn.ColumnType
 	wanted          map[ast.Node]digitsWanted
 }

@@ -156,7 +156,7 @@ func (r *rewriter) inList(left row, list []ast.Expr, s *scope) {
 	if len(left.operands) == 1 && left.operands[0].kind == dynamicKind {
 		for i, side := range rows[1:] {
 			if len(side.operands) == 1 {
-				r.addScalar(list[i], &side.operands[0])
+				r.addScalar(left.operands[0], list[i], &side.operands[0])
 			}
 		}
 	}
@@ -165,9 +165,12 @@ func (r *rewriter) inList(left row, list []ast.Expr, s *scope) {
 
 // addScalar turns the item '1.10' of a list into '1.10', 1.10. Converting the value of JSON instead
 // would make the versions "1.10" and "1.1" equal.
-func (r *rewriter) addScalar(item ast.Expr, o *operand) {
+func (r *rewriter) addScalar(left operand, item ast.Expr, o *operand) {
 	if !o.spellsScalar() {
 		return
+	}
+	if o.is(isNumeral) {
+		r.wantDigitsFor(forEquality, left, *o)
 	}
 	if text, ok := r.repeated(item); ok {
 		r.wrap(item, wrapper{after: ", " + sqlfunc.TryBoolean + "(" + text + ")"})
