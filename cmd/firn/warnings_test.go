@@ -64,6 +64,16 @@ func TestMistakesAreNamedAlike(t *testing.T) {
 		{fold(`Placed: merge, Paid: .open = (.amout > 0)`), "did you mean .amount?"},
 		{fold(`Placed: .due = $event.data.amount, Paid: .open = (.due > 0) | .n += 1`), ""},
 		{"{view: v, category: order, key: $event.stream, remember: {Placed: merge}, on: {Paid: .n += $remembered.amout + 0}, columns: {n: integer}}", "did you mean $remembered.amount?"},
+		{fold(`Placed: '.n = ([$event.data.lins[]?.qty] | add)'`), "$event.data.lins, which is missing or null in 2 of 2 events, first in …; did you mean $event.data.lines?"},
+		{fold(`Placed: '.n = ([$event.data.coupons[]?.qty, ($event.data.lins // [])[]?] | add)'`), ""},
+		{fold(`Placed: '.lo = ([.lo, $event.data.amount] | min)'`), "compares the state's .lo, which stays null"},
+		{fold(`Placed: 'if $event.data.amount < .lo then .lo = $event.data.amount end'`), "compares the state's .lo, which stays null"},
+		{fold(`Placed: 'if $event.data.amount > .hi then .hi = $event.data.amount end'`), ""},
+		{fold(`Placed: 'if .lo == null or $event.data.amount < .lo then .lo = $event.data.amount end'`), ""},
+		{fold(`Placed: '.lo = ([.lo // infinite, $event.data.amount] | min)'`), ""},
+		{lines(byIndex, "replace: $event.data.lnes != null"), "replace holds for none of 2 events with items"},
+		{lines(byIndex, `replace: '$event.type == "Plcaed"'`), "replace holds for none of 2 events with items"},
+		{lines(byIndex, "replace: $event.data.lines != null"), ""},
 		{fold(`Paied: merge`), `no event has the type "Paied"; did you mean "Paid"?`},
 		{fold(`"Paid, Placed": merge`), `not as the list ["Paid" "Placed"]`},
 		{fold(`Paid: .s = "10" + $event.data.text`), `"10" + "10" joins text`},
@@ -195,6 +205,10 @@ func TestNotesFollowUpcasters(t *testing.T) {
 	reverted := definitions(t, fold)
 	o.want(exitDone, "apply {upcaster: u, absent: true}", "apply", reverted, "--dry-run", "--exit-code", "-o", "text")
 	o.want(exitOther, "1 likely mistake", "apply", reverted, "--dry-run", "--exit-code", "--fail-on-warning")
+	for source, status := range map[string]int{"category: invoice": exitDone, "category: [invoice, order]": exitOther} {
+		view := "{view: v, " + source + ", initial: {n: 0}, columns: {n: integer}}"
+		o.want(status, "apply {upcaster: u, absent: true}", "apply", definitions(t, view), "--dry-run", "--fail-on-warning", "-o", "text")
+	}
 }
 
 func TestADryRunRefusesTooManyDefinitions(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/upcaster"
 )
 
@@ -41,7 +42,7 @@ func (p *Plan) findWarnings(ctx context.Context, store Store) error {
 		p.Warnings = append(p.Warnings, notes...)
 	}
 	for _, item := range p.Unlisted {
-		p.Warnings = append(p.Warnings, item.forgottenNotes()...)
+		p.noteForgotten(item)
 	}
 	return nil
 }
@@ -92,15 +93,38 @@ func MinutesNotes(age string) []string {
 		age, dryrun.Count(n, "minute"), dryrun.Count(n, "month"), n*monthDays, n*60)}
 }
 
-// forgottenNotes is for an item that no file names. Unlike the others, an upcaster that stays after its
-// commit is reverted changes what everything else reads.
-func (i *Item) forgottenNotes() []string {
+// noteForgotten is for an item that no file names. Unlike the others, an upcaster that stays after its
+// commit is reverted changes what everything else reads. That is a likely mistake unless the files are
+// all about other categories.
+func (p *Plan) noteForgotten(i *Item) {
 	if i.Kind != Upcaster || !i.stored.Applied {
-		return nil
+		return
 	}
-	if u, err := upcaster.ParseOutline(i.source); err == nil && u.Steps() == 0 {
-		return nil
+	u, err := upcaster.ParseOutline(i.source)
+	if err == nil && u.Steps() == 0 {
+		return
 	}
-	return []string{fmt.Sprintf("%s: firn apply has set it, and it is in no file, but its steps still change the events that all readers get; "+
-		"to remove it, apply {upcaster: %s, absent: true}", i, i.Name)}
+	note := fmt.Sprintf("%s: firn apply has set it, and it is in no file, but its steps still change the events that all readers get; "+
+		"to remove it, apply {upcaster: %s, absent: true}", i, i.Name)
+	if err != nil || slices.ContainsFunc(p.after, func(other *Item) bool { return other.document != nil && p.mayRead(other, u.Category) }) {
+		p.Warnings = append(p.Warnings, note)
+	} else {
+		p.Notes = append(p.Notes, note)
+	}
+}
+
+// mayRead reports whether an item may depend on the events of a category; "" is any.
+func (p *Plan) mayRead(i *Item, category string) bool {
+	if !i.Kind.isDeployed() {
+		return false
+	}
+	d := &Document{text: i.Text}
+	if category == "" || d.parse() != nil {
+		return true
+	}
+	if own := d.Get("category"); own != nil {
+		return own.Value == category || slices.ContainsFunc(own.Content, func(n *strictyaml.Node) bool { return n.Value == category })
+	}
+	fold := find(p.after, &Item{Kind: Fold, Name: d.textOf(string(Fold))})
+	return i.Kind != View || fold == nil || p.mayRead(fold, category)
 }

@@ -16,6 +16,7 @@ type operandSearch struct {
 	originWork
 	sites []*site
 	found map[place]*site
+	lists []fieldPath // whose items are optional, as in .lines[]?
 
 	written   map[string]bool // the names of the fields that the expression sets, in any object
 	writesAny bool            // it also sets fields whose names are not known
@@ -42,6 +43,7 @@ type use struct {
 	depth  int  // to which it looks into arrays and objects
 	fails  bool // for null
 	tested bool // see Operand.Tested
+	orders bool // null is less than any number
 }
 
 var (
@@ -49,6 +51,8 @@ var (
 	asNonNull = use{fails: true}
 	asTested  = use{tested: true}
 	asItems   = use{depth: 1}
+	asOrdered = use{orders: true}
+	asLeast   = use{depth: 1, orders: true}
 	asText    = use{depth: 4}
 )
 
@@ -59,7 +63,8 @@ var inputUses = func() map[string]use {
 		asNonNull: `tonumber abs fabs floor ceil round trunc sqrt exp exp2 exp10 log log2 log10 fromdate fromdateiso8601 todate todateiso8601
 			strptime strftime gmtime ascii_downcase ascii_upcase split trim ltrim rtrim startswith endswith test sub gsub capture contains`,
 		asTested: `length utf8bytelength`,
-		asItems:  `add min max sort join`,
+		asItems:  `add max sort join`,
+		asLeast:  `min`,
 		asText:   `tostring tojson`,
 	} {
 		for name := range strings.FieldsSeq(names) {
@@ -112,14 +117,20 @@ func (s *operandSearch) mark(at place, o *origin) {
 }
 
 // dropOwnFields forgets the fields of the input that the expression may set. A counter or a maximum is
-// meant to begin as null, as in .n += 1.
+// meant to begin as null, as in .n += 1. A minimum would stay null, so fields that are ordered are kept.
 func (s *operandSearch) dropOwnFields() {
 	isOwn := func(p fieldPath) bool {
 		return p.variable == "" && (s.writesAny || p.steps[0].kind != fieldStep || s.written[p.steps[0].name])
 	}
 	for _, at := range s.sites {
-		at.paths = slices.DeleteFunc(at.paths, isOwn)
+		for i, p := range at.paths {
+			at.paths[i].isOwn = isOwn(p)
+		}
+		if !at.use.orders {
+			at.paths = slices.DeleteFunc(at.paths, isOwn)
+		}
 	}
+	s.lists = slices.DeleteFunc(s.lists, func(p fieldPath) bool { return p.variable == "" })
 	s.sites = slices.DeleteFunc(s.sites, func(at *site) bool { return len(at.paths) == 0 })
 }
 
@@ -174,6 +185,8 @@ func (s *operandSearch) operator(q *gojq.Query, in *origin, b *binding) *origin 
 		u = asNonNull
 	case gojq.OpEq, gojq.OpNe:
 		u = asTested
+	case gojq.OpLt, gojq.OpLe, gojq.OpGt, gojq.OpGe:
+		u = asOrdered
 	}
 	isGuard := u == asTested && (isNullOrBoolean(q.Left) || isNullOrBoolean(q.Right))
 	if isGuard || q.Op == gojq.OpAnd || q.Op == gojq.OpOr {
@@ -273,9 +286,13 @@ func (s *operandSearch) term(t *gojq.Term, in *origin, b *binding) *origin {
 	before := s.inTry
 	s.inTry = before || slices.ContainsFunc(t.SuffixList, func(suffix *gojq.Suffix) bool { return suffix.Optional })
 	o := s.bare(t, in, b)
+	isOptional := s.inTry
 	s.inTry = before
 	for _, suffix := range t.SuffixList {
 		if suffix.Iter {
+			if isOptional && o != nil {
+				s.lists, s.spent = append(s.lists, o.paths...), s.spent+len(o.paths)
+			}
 			o = s.itemsOf(o)
 		} else if suffix.Index != nil {
 			o = s.indexed(o, suffix.Index, in, b)

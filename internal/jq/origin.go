@@ -20,6 +20,7 @@ type fieldPath struct {
 	steps      []pathStep
 	text       string // as in $event.data.lines[].price
 	hasDefault bool   // // replaces it if it is null
+	isOwn      bool   // see Operand.IsOwn
 }
 
 type pathStep struct {

@@ -22,6 +22,13 @@ type Operand struct {
 	// That is right for an optional field.
 	Tested bool
 
+	// IsList says that the program takes its items if it has any, as in .lines[]?.
+	IsList bool
+
+	// IsOwn says that the program both orders and sets this field of the state. It lacks only if it
+	// stays null, and is also present if the run gives it a value.
+	IsOwn bool
+
 	Variable string // at which Path begins; "": the input
 	Root     any    // that variable's value, without what is beyond the program's [Reach]; only if Lacks
 }
@@ -51,7 +58,7 @@ type tracer struct {
 type tracedField struct {
 	fieldPath
 	tested bool
-	sites  []int
+	sites  []int // none for a list
 }
 
 // traceFunction is called at each site of the copy, with the site's number.
@@ -84,7 +91,7 @@ func (p *Program) Trace(how Tracing) bool {
 	if how.State {
 		s.dropOwnFields()
 	}
-	if len(s.sites) == 0 {
+	if len(s.sites)+len(s.lists) == 0 {
 		return true
 	}
 	t := &tracer{sites: s.sites}
@@ -94,19 +101,31 @@ func (p *Program) Trace(how Tracing) bool {
 		}
 		at.insertCall(i)
 	}
+	t.addLists(s.lists)
 	if t.copy, err = p.tracingCopy(query); err == nil {
 		p.tracer = t
 	}
 	return err == nil
 }
 
+const tracedFieldsMax = 1000
+
+func (t *tracer) addLists(lists []fieldPath) {
+	for _, path := range lists {
+		isKnown := slices.ContainsFunc(t.fields, func(f tracedField) bool { return f.text == path.text })
+		isField := len(path.steps) > 0 && !path.hasDefault
+		if isField && !isKnown && len(t.fields) < tracedFieldsMax {
+			t.fields = append(t.fields, tracedField{fieldPath: path, tested: true})
+		}
+	}
+}
+
 // addFields reports false if there are too many to look at in each run.
 func (t *tracer) addFields(site int) bool {
-	const fieldsMax = 1000
 	tested := t.sites[site].use.tested
 	for _, path := range t.sites[site].paths {
 		i := slices.IndexFunc(t.fields, func(f tracedField) bool { return f.text == path.text && f.tested == tested })
-		if i < 0 && len(t.fields) == fieldsMax {
+		if i < 0 && len(t.fields) == tracedFieldsMax {
 			return false
 		}
 		if i < 0 {
@@ -164,6 +183,7 @@ func (p *Program) trace(ctx context.Context, input any, values []any) {
 		return
 	}
 	var hasNull []bool
+	var result any
 	operands := make([]Operand, len(p.tracer.fields))
 	for i := range operands {
 		f, root := &p.tracer.fields[i], input
@@ -171,20 +191,25 @@ func (p *Program) trace(ctx context.Context, input any, values []any) {
 			root = values[slices.Index(p.variables, f.variable)]
 		}
 		null, present := find(root, f.steps)
-		if null && hasNull == nil {
-			hasNull = p.tracer.run(ctx, input, values)
+		isList := f.sites == nil
+		if null && !isList && hasNull == nil {
+			hasNull, result = p.tracer.run(ctx, input, values)
 		}
-		operands[i] = Operand{Path: f.text, Present: present, Tested: f.tested, Variable: f.variable}
-		if null && slices.ContainsFunc(f.sites, func(site int) bool { return hasNull[site] }) {
+		if null && f.isOwn {
+			stays, isSet := find(result, f.steps)
+			null, present = stays && result != nil, present || isSet
+		}
+		operands[i] = Operand{Path: f.text, Present: present, Tested: f.tested || f.isOwn, IsList: isList, IsOwn: f.isOwn, Variable: f.variable}
+		if null && (isList || slices.ContainsFunc(f.sites, func(site int) bool { return hasNull[site] })) {
 			operands[i].Lacks, operands[i].Root = true, forced(root)
 		}
 	}
 	report(p, operands)
 }
 
-// run returns for each site whether an operand was null there.
-func (t *tracer) run(ctx context.Context, input any, values []any) []bool {
-	hasNull := make([]bool, len(t.sites))
+// run returns for each site whether an operand was null there, and the last result.
+func (t *tracer) run(ctx context.Context, input any, values []any) (hasNull []bool, result any) {
+	hasNull = make([]bool, len(t.sites))
 	_, _, _ = t.copy.onMachine(ctx, func(m *machine) (any, error) { // the program's own run has the same error
 		m.enter(context.WithValue(ctx, siteKey{}, func(site int, v any) {
 			hasNull[site] = hasNull[site] || m.hasNull(v, t.sites[site].use.depth)
@@ -195,9 +220,10 @@ func (t *tracer) run(ctx context.Context, input any, values []any) []bool {
 			if err, failed := output.(error); failed || !ok {
 				return nil, err
 			}
+			result = output
 		}
 	})
-	return hasNull
+	return hasNull, result
 }
 
 // hasNull reports whether a value is null, or has null within some depth.

@@ -29,6 +29,7 @@ type Follower struct {
 	RememberedTypes []string // that have a rule under remember
 	HasRule         func(*firn.Event) bool
 	AcceptsPartial  bool
+	HasReplace      bool
 
 	// Route finds the rows of an event. It returns what the stream remembers also with an error. nil: each
 	// stream is a row.
@@ -47,6 +48,7 @@ func (f *Follower) follows(stream string) bool {
 type Route struct {
 	Targets   []Target
 	Keyless   bool // a key is null, although the event has a rule
+	Replaces  bool // its items replace the earlier ones
 	Remembers any  // for the stream's next event
 }
 
@@ -134,6 +136,9 @@ func (s *rows) apply(unwatched context.Context, e *Event, rules string) (broken,
 		route, failure := s.Route(ctx, e, s.remembered[e.Stream])
 		if targets = route.Targets; route.Remembers != nil {
 			s.remembered[e.Stream] = route.Remembers
+		}
+		if s.HasReplace && s.observer != nil {
+			s.observer.addList(route)
 		}
 		if route.Keyless && failure == nil {
 			s.keyless++

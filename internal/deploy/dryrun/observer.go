@@ -56,6 +56,8 @@ type observer struct {
 	operands    map[operandKey]*operandCount
 	paths       map[string][]*pathCount // by type
 	overwritten map[string]*overwrites  // by type
+	addedLists  uint64                  // events with items for which replace does not hold
+	replaced    bool                    // it holds for some event
 	rounded     string                  // a computed number that is not exact
 	roundedIn   string                  // the first stream by name that has one
 	marked      string                  // the first state or row by name that is marked as rounded
@@ -160,7 +162,7 @@ func (w *observer) notes(ctx context.Context, names *Names) ([]string, error) {
 	if w.options.NoValues && doubts != nil {
 		doubts = []string{"a rule treats amounts or times as text, or drops a fraction"}
 	}
-	return slices.Concat(w.untriedNotes(u.types), u.notes, w.operandNotes(), w.pathNotes(), w.overwriteNotes(), w.roundedNotes(), doubts, w.fixed), err
+	return slices.Concat(w.untriedNotes(u.types), u.notes, w.operandNotes(), w.pathNotes(), w.overwriteNotes(), w.replaceNotes(), w.roundedNotes(), doubts, w.fixed), err
 }
 
 // untriedNotes names the rules that have met no event.
@@ -212,9 +214,11 @@ type instance struct {
 	name     string        // "": it must not be shown
 }
 
+func (i *instance) precedes(e *firn.Event) bool { return i.position != 0 && i.position <= e.Position }
+
 // take reports whether an event has become the example.
 func (i *instance) take(e *firn.Event, o *Options) bool {
-	if i.position != 0 && i.position <= e.Position {
+	if i.precedes(e) {
 		return false
 	}
 	switch i.position = e.Position; {

@@ -26,7 +26,8 @@ type operandCount struct {
 	typ   string // of the first event
 	hint  string // at the fields that it has
 
-	ofState bool
+	ofState       bool
+	isList, isOwn bool // see [jq.Operand]
 }
 
 func (p *probe) addOperands(program *jq.Program, operands []jq.Operand) {
@@ -41,7 +42,7 @@ func (p *probe) addOperands(program *jq.Program, operands []jq.Operand) {
 		key := operandKey{program, o.Path, o.Tested}
 		c := p.operands[key]
 		if c == nil {
-			c = &operandCount{ofState: o.Variable == "" && role != StepRule}
+			c = &operandCount{ofState: o.Variable == "" && role != StepRule, isList: o.IsList, isOwn: o.IsOwn}
 			p.operands[key] = c
 		}
 		if c.present = c.present || o.Present; !slices.Contains(p.counted, c) {
@@ -50,8 +51,14 @@ func (p *probe) addOperands(program *jq.Program, operands []jq.Operand) {
 		if !o.Lacks || slices.Contains(p.lacked, c) {
 			continue
 		}
-		if c.lacking, p.lacked = c.lacking+1, append(p.lacked, c); c.first.take(p.event, p.options) {
-			c.typ, c.hint = p.event.Type, p.hintAtField(o, c.ofState)
+		c.lacking, p.lacked = c.lacking+1, append(p.lacked, c)
+		if isOptional := o.Tested && c.present; isOptional || c.first.precedes(p.event) {
+			continue
+		}
+		// A list is optional by its ?, so only an event with a similar field shows a mistake.
+		if hint := p.hintAtField(o, c.ofState); hint != "" || !c.isList {
+			c.first.take(p.event, p.options)
+			c.typ, c.hint = p.event.Type, hint
 		}
 	}
 }
@@ -76,6 +83,9 @@ func (p *probe) hintAtField(o *jq.Operand, ofState bool) string {
 	}
 	if near := nearest(name, siblings); near != "" {
 		return fmt.Sprintf("; did you mean %s.%s?", parent, near)
+	}
+	if o.IsList {
+		return ""
 	}
 	if i := slices.Index(names, name); i >= 0 && !p.options.NoValues { // names on its way may be data
 		return fmt.Sprintf("; did you mean %s?", fields[i])
@@ -122,8 +132,14 @@ func (w *observer) operandNotes() (notes []string) {
 	for key, c := range w.operands {
 		computed := w.operands[operandKey{key.program, key.path, false}]
 		isOptional := key.tested && c.present
+		isUnsuspected := c.isList && c.hint == ""
 		isNoted := key.tested && computed != nil && computed.lacking > 0
-		if c.lacking == 0 || isOptional || isNoted {
+		switch {
+		case c.lacking == 0, isOptional, isUnsuspected, isNoted:
+			continue
+		case c.isOwn:
+			notes = append(notes, fmt.Sprintf("%s for %s compares the state's %s, which stays null in %s%s. In jq, null is less than any value, so give the field a default, as in (%[3]s // infinite)",
+				w.roles[key.program], c.typ, clip(key.path), Count(c.lacking, "event"), &c.first))
 			continue
 		}
 		parent, name := splitPath(key.path)
@@ -137,6 +153,9 @@ func (w *observer) operandNotes() (notes []string) {
 			rule, advice = "the key uses", "Such events share a key with null in it, or have none. If it may be missing, give it a default, as in ("+written+` // "none"), or skip them with // empty`
 		case ListRule:
 			rule = "each or replace computes with"
+		}
+		if c.isList {
+			advice = "If it may be missing, give it a default, as in (" + written + " // [])"
 		}
 		if c.ofState {
 			rule += " the state's"

@@ -134,3 +134,21 @@ func (w *observer) overwriteNotes() (notes []string) {
 	}
 	return capped(notes)
 }
+
+// addList takes the route of an event in a view with replace.
+func (w *observer) addList(route Route) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if route.Replaces {
+		w.replaced = true
+	} else if len(route.Targets) > 0 {
+		w.addedLists++
+	}
+}
+
+func (w *observer) replaceNotes() []string {
+	if w.replaced || w.addedLists == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("replace holds for none of %s with items, so no list is replaced; check its fields and types, and let it hold for a stream's first list too", Count(w.addedLists, "event"))}
+}

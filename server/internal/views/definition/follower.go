@@ -25,6 +25,7 @@ func ParseFollower(source []byte, folds map[string]*snapshot.Declared) (*dryrun.
 		Class: firn.ViewDefinition, Name: d.Name, Version: p.ID, UsesTags: p.UsesTags,
 		Prefixes: d.Follows, Types: p.fold.Types(), Start: p.startTrial,
 		Numbers: p.fold.Numbers(), Rules: p.observedRules(), Notes: p.notes(), HasRule: p.fold.HasRule, AcceptsPartial: d.AcceptsPartial,
+		HasReplace: d.Replaces(),
 	}
 	if d.memory != nil {
 		f.RememberedTypes = d.memory.Types()
@@ -86,7 +87,7 @@ func (p *Plan) routeInTrial(ctx context.Context, event *dryrun.Event, remembered
 	for i, t := range r.Targets {
 		to.Targets = append(to.Targets, dryrun.Target{Key: t.Key, Input: &r.Targets[i], Shared: p.sharedKey(&r.Targets[i])})
 	}
-	to.Keyless = r.Keyless
+	to.Keyless, to.Replaces = r.Keyless, r.replaces
 	return to, cmp.Or(err, r.Failure)
 }
 
