@@ -32,10 +32,10 @@ func slackOf(near float64) float64 { return float64(math.Abs(near)*0x1p-52) + 1e
 func (m *machine) anyInexact() bool { return len(m.inexact) > 0 || len(m.stored) > 0 }
 
 func (m *machine) isInexact(v any) bool {
-	if !m.anyInexact() {
+	text, isText := v.(json.Number)
+	if !isText || !m.anyInexact() {
 		return false
 	}
-	text, _ := v.(json.Number)
 	_, is := m.inexact[idOf(string(text))]
 	return is || m.stored.find(text) != nil
 }
@@ -191,10 +191,14 @@ func (m *machine) findInexact(v any, found func(number string)) {
 }
 
 func (m *machine) hasInexact(v any) (has bool) {
-	if m.anyInexact() {
-		m.findInexact(v, func(string) { has = true })
+	switch v.(type) {
+	case []any, map[string]any:
+		if m.anyInexact() {
+			m.findInexact(v, func(string) { has = true })
+		}
+		return has
 	}
-	return has
+	return m.isInexact(v)
 }
 
 // written pays for a value that becomes text.
@@ -211,7 +215,7 @@ func (m *machine) written(v any) error {
 func (m *machine) editsAreInexact(s *State) bool {
 	var edited []any // the objects and the ends of arrays that got an inexact number
 	for _, r := range m.journal.replaced {
-		if m.hasInexact(r.object[r.name]) {
+		if r.object != nil && m.hasInexact(r.object[r.name]) {
 			edited = append(edited, r.object)
 		}
 	}
