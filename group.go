@@ -113,7 +113,6 @@ type Settlement struct {
 	Outcome Outcome
 	Delay   time.Duration // RetryLater: the pause; zero: the group's backoff
 	Reason  string        // RetryLater, Park: kept with the event, and shown when parked events are listed
-	Stay    bool          // GiveBack: the consumer does not close, and may get the same event again
 }
 
 // Consumer is one consumer of a group. Only one goroutine may use Deliveries;

@@ -3,7 +3,6 @@ package client
 import (
 	"context"
 	"iter"
-	"slices"
 	"sync"
 	"time"
 
@@ -231,11 +230,6 @@ func (c *consumer) settle(ctx context.Context, f *flow, answers []firn.Settlemen
 	}
 	if f == nil || f.in.isOver() {
 		return len(answers), nil // the deliveries ended with their connection
-	}
-	if slices.ContainsFunc(answers, func(a firn.Settlement) bool { return a.Stay }) {
-		if err := f.conn.supports(wire.KindSettle, []string{wire.FeatureRequeue}); err != nil {
-			return 0, err
-		}
 	}
 	answer, err := c.exchange(ctx, f, &wire.Settle{Consume: f.id, Answers: answers})
 	if err != nil {

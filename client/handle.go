@@ -27,7 +27,7 @@ type HandleOptions struct {
 	// event as it is stored, and must look at its Fault.
 	Strict bool
 
-	// Logger gets failed upcasts, handlers that overrun their lease, and answers that did
+	// Logger gets failed upcasts, handlers that lose their lease, and answers that did
 	// not count. With nil, only the first two are logged, to [slog.Default].
 	Logger *slog.Logger
 }
@@ -56,9 +56,9 @@ func (o HandleOptions) withDefaults() (HandleOptions, error) {
 // sends their answers, returns the other deliveries to the group, and returns
 // nil.
 //
-// A handler that ignores its context and overruns the lease costs one attempt.
-// If it then succeeds and the next attempt comes here, that attempt is
-// acknowledged without calling handle.
+// If a handler runs on after its context has ended, Handle extends the lease, so
+// that its result still counts. It does so for ten leases or one minute, whichever
+// is longer.
 //
 // An event may be delivered again, here or elsewhere, if the answer did not
 // arrive in time or the program crashed. So handle must tolerate being called
@@ -72,9 +72,8 @@ func Handle(ctx context.Context, db firn.Groups, group string, o HandleOptions, 
 	if err != nil {
 		return unlessOver(ctx, err)
 	}
-	var succeeded lateSuccesses
 	for {
-		if err := consume(ctx, db, info.Group, o, &succeeded, handle); !errors.Is(err, errLate) {
+		if err := consume(ctx, db, info.Group, o, handle); !errors.Is(err, errLate) {
 			return err
 		}
 	}
@@ -87,16 +86,16 @@ func Handle(ctx context.Context, db firn.Groups, group string, o HandleOptions, 
 var errLate = errors.New("deliveries waited for their turn longer than their lease")
 
 // consume is Handle with one consumer.
-func consume(ctx context.Context, db firn.Groups, group firn.Group, o HandleOptions, succeeded *lateSuccesses, handle func(context.Context, firn.Delivery) error) (err error) {
+func consume(ctx context.Context, db firn.Groups, group firn.Group, o HandleOptions, handle func(context.Context, firn.Delivery) error) (err error) {
 	stopping, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	h := &handling{
-		group: group, handle: handle, strict: o.Strict, succeeded: succeeded,
+		group: group, handle: handle, strict: o.Strict,
 		log:      cmp.Or(o.Logger, slog.New(slog.DiscardHandler)).With("group", group.Name),
 		faultLog: cmp.Or(o.Logger, slog.Default()).With("group", group.Name),
 		// The running handlers finish even if ctx has ended.
 		ctx: context.WithoutCancel(ctx), stopping: stopping, stop: stop,
-		turns: turns{free: o.Parallel}, lanes: make(map[string][]queued),
+		turns: turns{free: o.Parallel}, lanes: make(map[string][]taken),
 		idle: make(chan taken), answers: make(chan firn.Settlement, o.Parallel+o.Batch),
 	}
 	if h.consumer, err = db.Consume(ctx, group.Name, uint32(o.Parallel+o.Batch-1)); err != nil {
@@ -154,15 +153,13 @@ type handling struct {
 	stop     context.CancelCauseFunc
 	consumer firn.Consumer
 
-	succeeded *lateSuccesses // shared by the consumers of one Handle
-
 	turns   turns      // of the deliveries, in the order in which they arrived
 	idle    chan taken // workers without a delivery receive from it
 	answers chan firn.Settlement
 	working sync.WaitGroup // counts the workers
 
 	mu    sync.Mutex
-	lanes map[string][]queued // by stream: the deliveries that wait until an earlier one of their stream is handled
+	lanes map[string][]taken // by stream: the deliveries that wait until an earlier one of their stream is handled
 }
 
 // taken is a delivery and the time by which its handler must finish. That is a
@@ -190,8 +187,8 @@ func (h *handling) start(d firn.Delivery) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if !h.group.Unordered {
-		if _, busy := h.lanes[d.Event.Stream]; busy {
-			h.enqueue(t)
+		if waiting, busy := h.lanes[d.Event.Stream]; busy {
+			h.lanes[d.Event.Stream] = append(waiting, t)
 			return
 		}
 		h.lanes[d.Event.Stream] = nil
@@ -228,8 +225,7 @@ func (h *handling) lane(t taken) {
 			h.mu.Unlock()
 			return
 		}
-		behind[0].expiry.Stop()
-		t, h.lanes[stream] = behind[0].taken, behind[1:]
+		t, h.lanes[stream] = behind[0], behind[1:]
 		t.turn = h.turns.next()
 		h.mu.Unlock()
 	}
@@ -251,10 +247,6 @@ func (h *handling) work(t taken) {
 		return
 	}
 	defer h.turns.pass()
-	if t.Attempt > 1 && h.succeeded.covers(&t.Delivery) {
-		h.answers <- answerTo(t.Token, nil)
-		return
-	}
 	if h.stopping.Err() != nil {
 		h.giveBack(t)
 		return
@@ -275,19 +267,12 @@ func (h *handling) work(t taken) {
 			return
 		}
 	}
-	err := h.handle(ctx, t.Delivery)
+	err := h.handleWithLease(ctx, t)
 	var stopped *stopError
 	if errors.As(err, &stopped) {
 		h.stop(stopped)
 		h.giveBack(t)
 		return
-	}
-	if err == nil && ctx.Err() != nil {
-		h.faultLog.Warn("a handler succeeded after its time was up, so the group may retry or park its event; make it faster, or raise the lease",
-			"stream", t.Event.Stream, "position", t.Event.Position, "lease", h.group.Lease)
-		h.succeeded.add(&t.Delivery)
-	} else if err != nil {
-		h.succeeded.forget(&t.Delivery)
 	}
 	h.answers <- answerTo(t.Token, err)
 }

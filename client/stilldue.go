@@ -49,6 +49,7 @@ func (c *consumer) stillDue(ctx context.Context, token firn.Token, since time.Ti
 type embeddedConsumer interface {
 	firn.Consumer
 	StillDue() ([]firn.Token, error)
+	Extend([]firn.Token) (void int, err error)
 }
 
 // stillDueEmbedded is like [consumer.stillDue].

@@ -61,10 +61,15 @@ func (c *Coordinator) Settle(ctx context.Context, answers []firn.Settlement) (vo
 	return (&Consumer{c: c, detached: true}).Settle(ctx, answers)
 }
 
-// Extend starts the leases of detached consumers' deliveries again. void is the
-// number of tokens that were no longer valid.
+// Extend is [Consumer.Extend] for the deliveries of detached consumers.
 func (c *Coordinator) Extend(tokens []firn.Token) (void int, err error) {
-	u, now := &Consumer{c: c, detached: true}, c.o.Now()
+	return (&Consumer{c: c, detached: true}).Extend(tokens)
+}
+
+// Extend starts the leases of deliveries again. void is the number of tokens that
+// were no longer valid.
+func (u *Consumer) Extend(tokens []firn.Token) (void int, err error) {
+	c, now := u.c, u.c.o.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, t := range tokens {

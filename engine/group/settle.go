@@ -96,9 +96,7 @@ func (u *Consumer) answer(answers []firn.Settlement, w *call) (void int, waits b
 		}
 		return 0, false, err
 	}
-	if !slices.ContainsFunc(answers, isRequeue) { // a consumer that cannot start an event yields to others
-		u.heard()
-	}
+	u.heard()
 	var taken, back []*item
 	for i := range answers {
 		a := &answers[i]
@@ -108,8 +106,7 @@ func (u *Consumer) answer(answers []firn.Settlement, w *call) (void int, waits b
 			continue
 		}
 		c.undo(it)
-		notStarted := isRequeue(*a) || a.Outcome == firn.Skip && it.outdated
-		if notStarted || a.Outcome == firn.GiveBack {
+		if notStarted := a.Outcome == firn.Skip && it.outdated; notStarted || a.Outcome == firn.GiveBack {
 			u.leaving = u.leaving || !notStarted
 			back = append(back, it)
 			continue
@@ -128,8 +125,6 @@ func (u *Consumer) answer(answers []firn.Settlement, w *call) (void int, waits b
 	c.poke()
 	return void, len(taken) > 0, nil
 }
-
-func isRequeue(a firn.Settlement) bool { return a.Outcome == firn.GiveBack && a.Stay }
 
 // reason shortens a reason to the stored length.
 func reason(s string) string {

@@ -326,7 +326,7 @@ func samples() []sample {
 		{"group", 34, &wire.Group{Name: "billing"}},
 		{"group-info-hidden", 34, &wire.GroupInfo{Info: firn.GroupInfo{Group: group, Passed: 5, Head: 5, LagExact: true, Hidden: 3}}},
 		{"group-info-checkpoint", 34, &wire.GroupInfo{Info: firn.GroupInfo{Group: group, Passed: 5, Head: 9, Lag: 1, Checkpoint: 8}}},
-		{"settle-requeue", 36, &wire.Settle{Consume: 35, Answers: []firn.Settlement{{Token: firn.Token{Epoch: 7, Number: 1}, Outcome: firn.GiveBack, Stay: true}}}},
+		{"settle-extend", 36, &wire.Settle{Consume: 35, Extend: []firn.Token{{Epoch: 7, Number: 1}}}},
 		{"state-occurred", 37, &wire.State{Query: firn.StateQuery{Stream: "order-42", At: firn.MomentPoint(someTime), Occurred: true}}},
 		{"state-is-warnings", 37, &wire.StateIs{State: firn.StreamState{Stream: "order-42", Fold: "merge", State: []byte("{}"), Time: someTime, Warnings: []string{"the state differs"}}}},
 		{"group-info", 34, &wire.GroupInfo{Info: firn.GroupInfo{

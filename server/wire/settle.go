@@ -6,8 +6,8 @@ import "github.com/firndb/firn"
 // answer is Counted, once a majority has synced the outcomes, with the number
 // of void tokens. Outcomes for void tokens change nothing.
 //
-//	[consume call uint, answers: array of [epoch uint, number uint, outcome uint, delay duration, reason str,
-//	 stay bool if true], asks due bool if true]
+//	[consume call uint, answers: array of [epoch uint, number uint, outcome uint, delay duration, reason str],
+//	 asks due bool if true or followed, extend: array of [epoch uint, number uint] if not empty]
 type Settle struct {
 	Consume uint64 // id of the Consume call
 	Answers []firn.Settlement
@@ -15,10 +15,13 @@ type Settle struct {
 	// AsksDue, in a Settle without answers, asks for StillDue. Earlier releases
 	// answer with Counted.
 	AsksDue bool
+
+	// Extend, in a Settle with nothing else, starts the leases of these deliveries again.
+	Extend []firn.Token
 }
 
-// FeatureRequeue says that a node understands [firn.Settlement].Stay.
-const FeatureRequeue = "requeue"
+// FeatureExtend says that a node understands [Settle].Extend.
+const FeatureExtend = "extend"
 
 // SettlementsMax is the most answers in one Settle.
 const SettlementsMax = 1 << 14
@@ -28,22 +31,22 @@ func (*Settle) Kind() Kind { return KindSettle }
 func (m *Settle) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *Settle) fields(c *codec) {
-	later := c.beginWith(2, oneIf(m.AsksDue))
+	later := c.beginWith(2, max(oneIf(m.AsksDue), 2*oneIf(len(m.Extend) > 0)))
 	c.uint(&m.Consume)
 	list(c, &m.Answers, SettlementsMax, func(a *firn.Settlement) {
-		later := c.beginWith(5, oneIf(a.Stay))
+		later := c.begin(5)
 		c.token(&a.Token)
 		oneOf(c, &a.Outcome, firn.Ack, firn.GiveBack, "outcomes")
 		c.duration(&a.Delay)
 		c.string(&a.Reason)
-		if later > 0 {
-			c.bool(&a.Stay)
-			later--
-		}
 		c.end(later)
 	})
 	if later > 0 {
 		c.bool(&m.AsksDue)
+		later--
+	}
+	if later > 0 {
+		c.deliveryTokens(&m.Extend)
 		later--
 	}
 	c.end(later)
@@ -64,12 +67,16 @@ func (m *StillDue) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *StillDue) fields(c *codec) {
 	later := c.begin(1)
-	list(c, &m.Tokens, dueMax, func(t *firn.Token) {
+	c.deliveryTokens(&m.Tokens)
+	c.end(later)
+}
+
+func (c *codec) deliveryTokens(tokens *[]firn.Token) {
+	list(c, tokens, dueMax, func(t *firn.Token) {
 		later := c.begin(2)
 		c.token(t)
 		c.end(later)
 	})
-	c.end(later)
 }
 
 // Counted answers Settle, Unpark and WaitGroup.

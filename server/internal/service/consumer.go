@@ -32,6 +32,9 @@ type GroupConsumer interface {
 	// StillDue returns the unanswered deliveries that may still be started.
 	StillDue() ([]firn.Token, error)
 
+	// Extend starts the leases of deliveries again. It returns the number of void tokens.
+	Extend(tokens []firn.Token) (void int, err error)
+
 	Close() error
 }
 

@@ -113,10 +113,21 @@ func (j job) settle(m *wire.Settle) (wire.Message, error) {
 	if m.AsksDue && len(m.Answers) == 0 {
 		return stillDue(consumer)
 	}
+	if len(m.Extend) > 0 && len(m.Answers) == 0 {
+		return extendLeases(consumer, m.Extend)
+	}
 	if consumer == nil {
 		return &wire.Counted{Count: uint64(len(m.Answers))}, nil
 	}
 	void, err := consumer.Settle(j.ctx(), m.Answers)
+	return &wire.Counted{Count: uint64(void)}, err
+}
+
+func extendLeases(consumer service.GroupConsumer, tokens []firn.Token) (wire.Message, error) {
+	if consumer == nil {
+		return &wire.Counted{Count: uint64(len(tokens))}, nil
+	}
+	void, err := consumer.Extend(tokens)
 	return &wire.Counted{Count: uint64(void)}, err
 }
 
