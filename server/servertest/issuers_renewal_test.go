@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"slices"
 	"strings"
@@ -257,4 +258,25 @@ func TestTokenSource(t *testing.T) {
 
 	changeUser(t, s.admin, "worker", firn.UserChange{Suspended: new(true)})
 	wantRefusal(t, <-following.ended, firn.ErrUnauthenticated, "suspended") // although each token is new
+}
+
+func TestExpiredTokenExtendsNoLease(t *testing.T) {
+	t.Parallel()
+	s := startSignOn(t, 1, func(*server.Config) {})
+	succeeds(s.admin.CreateGroup(t.Context(), firn.Group{Name: "g", Category: "job", Lease: 3 * time.Second}))(t)
+	put(t, s.admin, "job-1")
+	db := servertest.Dial(t, s.Addresses, client.Options{TokenSource: func(context.Context) (string, error) {
+		return s.provider.Token(3*time.Second, nil), nil
+	}})
+	log := new(servertest.Log)
+	receive(t, func(ctx context.Context, _ func(firn.Event)) error {
+		return client.Handle(ctx, db, "g", client.HandleOptions{Logger: slog.New(slog.NewTextHandler(log, nil))}, func(context.Context, firn.Delivery) error {
+			<-ctx.Done()
+			return nil
+		})
+	})
+	testenv.Await(t, "the lease is not extended", func() bool { return strings.Contains(log.String(), "not extended") })
+	if strings.Contains(log.String(), "seems to hang") {
+		t.Errorf("the lease outlived the token: %s", log)
+	}
 }

@@ -82,6 +82,16 @@ func (u *guardedConsumer) Answer(answers []firn.Settlement) func(context.Context
 	return u.Consumer.Answer(answers)
 }
 
+// Extend is refused once the caller's token has ended, or it could hold its deliveries for good.
+func (u *guardedConsumer) Extend(tokens []firn.Token) (void int, err error) {
+	for _, w := range []*watch{u.watch, u.token} {
+		if w != nil && w.ended() != nil {
+			return 0, u.guard.refused(w.who, w.ended())
+		}
+	}
+	return u.Consumer.Extend(tokens)
+}
+
 // Close leaves the group.
 func (u *guardedConsumer) Close() error {
 	u.guard.s.unwatch(u.watch)
