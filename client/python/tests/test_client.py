@@ -206,3 +206,9 @@ def test_rows_have_the_elapsed_time(db: Firn) -> None:
     assert next(db.watch("SELECT 1 AS n")).elapsed is None
     answer = '{"columns": [], "types": [], "rows": [], "views": {}, "position": 1, "elapsed_ms": 1.234}'
     assert firn.Rows(firn.loads(answer)).elapsed == timedelta(microseconds=1234)
+
+
+def test_a_state_of_the_events_that_had_occurred(db: Firn, name: str) -> None:
+    march = datetime(2020, 3, 1, tzinfo=timezone.utc)
+    db.append(NewEvent(name, "Set", {"a": 1}), NewEvent(name, "Set", {"b": 2}, occurred=march))
+    assert db.state(name, at=march, occurred=True).state == {"b": 2}

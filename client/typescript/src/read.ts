@@ -46,6 +46,8 @@ export interface StreamInfo {
 
 export interface StateOptions<S> extends AsOf {
   fold?: string;
+  /** Folds the events that had occurred by the time `at`, whenever they were recorded. */
+  occurred?: boolean;
   /** Checks and converts the state. */
   shape?: Shape<S>;
   /** With "ignore", fields that the shape does not declare are left out instead of refused. */
@@ -185,9 +187,9 @@ export async function* streams(transport: Transport, options: StreamsOptions) {
 }
 
 export async function state<S>(transport: Transport, stream: string, options: StateOptions<S>) {
-  const { fold, shape, extra } = options;
+  const { fold, occurred, shape, extra } = options;
   checkExtra(extra, `the state of ${JSON.stringify(stream)}`);
-  const params = { stream, fold, ...asOfParams(options) };
+  const params = { stream, fold, occurred, ...asOfParams(options) };
   const answer = decode<State<S>>(await transport.send({ path: "state", params }, options));
   if (!shape) return answer;
   const { revision } = answer;

@@ -307,3 +307,12 @@ test("the test helpers fail when they should", async () => {
   await assert.rejects(step.throws(Error), assert.AssertionError);
   await assert.rejects(startFirn({ binary: "./absent" }), /set FIRN_BIN/);
 });
+
+test("a state of the events that had occurred", async () => {
+  const at = new Date("2020-03-01T00:00:00Z");
+  await firn.append("backdated-1", [
+    { type: "Set", data: { a: 1 } },
+    { type: "Set", data: { b: 2 }, occurred: at },
+  ]);
+  assert.deepEqual((await firn.state("backdated-1", { at, occurred: true })).state, { b: 2 });
+});

@@ -52,14 +52,16 @@ def state(
     fold: str | None = None,
     into: TypeForm[S] = UNTYPED,
     at: Point | Revision | None = None,
+    occurred: bool = False,
     local: bool = False,
     wait_for: Position | HasPosition | None = None,
 ) -> Operation[State[S]]:
     """Returns the state of a stream by its declared fold, or else its merged data.
 
     With `into`, such as a dataclass, the state is an instance of it. Its defaults do not apply.
+    With `occurred`, the events count that had occurred by the time `at`, whenever they were recorded.
     """
-    params = freshness(local, wait_for)
+    params = freshness(local, wait_for) | {"occurred": occurred or None}
     answer = yield from session.get("state", stream=stream, fold=fold, at=format_point(at, stream), **params)
     return parse_state(answer, into)
 
