@@ -52,10 +52,15 @@ def test_an_input_is_its_json_value() -> None:
         at: datetime
         amount: float
 
+    class Aliased(pydantic.BaseModel):
+        at: datetime
+        total: float = pydantic.Field(serialization_alias="amount")
+
     at = datetime(2026, 3, 1, 14, tzinfo=timezone(timedelta(hours=2)))
     inputs = [
         Record(Decimal("0.10"), at),
         Model(at=at, amount=0.1),
+        Aliased(at=at, total=0.1),
         {"at": "2026-03-01T12:00:00Z", "amount": 0.1},
     ]
     assert len({input_fingerprint(COMMAND, value) for value in inputs}) == 1
@@ -74,8 +79,12 @@ def test_an_input_that_cannot_be_compared_is_refused(db: Firn, name: str) -> Non
     class Order(pydantic.BaseModel):
         payment: Payment
 
+    class Money(pydantic.BaseModel):
+        currency: str = "EUR"
+        _cents: int = 10
+
     without_iban = Order(payment=Transfer(amount=1, iban="DE1"))
-    for value in (Login(password=pydantic.SecretStr("s")), without_iban, object(), float("nan")):
+    for value in (Login(password=pydantic.SecretStr("s")), without_iban, Money(), object(), float("nan")):
         with pytest.raises(ValueError, match="input cannot be compared"):
             withdraw(db, f"{name}-1", name, command_input=value)
     with pytest.raises(ValueError, match="no command_id"):

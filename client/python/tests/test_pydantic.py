@@ -95,10 +95,65 @@ def test_serializers_for_json_are_used(annotation: Any, value: Any) -> None:
     assert read(cls, stored(instance)) == instance
 
 
-def test_a_serializer_that_loses_something_is_refused() -> None:
-    cls = holder("pydantic", Annotated[datetime, for_json(lambda at: int(at.timestamp()))])
-    with pytest.raises(ValueError, match="/v: the datetime would be read back as another value"):
-        stored(cls(v=NOON + timedelta(microseconds=1)))
+@pytest.mark.parametrize(
+    ("annotation", "value"),
+    [
+        (Annotated[datetime, for_json(lambda at: int(at.timestamp()))], NOON + timedelta(microseconds=1)),
+        (Annotated[Decimal, for_json(lambda amount: f"{amount:.2f}")], Decimal("1.105")),
+    ],
+)
+def test_a_serializer_may_lose_something(annotation: Any, value: Any) -> None:
+    instance = holder("pydantic", annotation)(v=value)
+    with pytest.warns(firn.FirnWarning, match="serializer.*/v"):
+        assert stored(instance) == instance.model_dump_json()
+
+
+def test_a_serializer_that_cannot_be_read_back_is_left_out() -> None:
+    class Blob(BaseModel, ser_json_bytes="base64"):
+        blob: bytes
+
+    by_name = holder("pydantic", Annotated[Rate, for_json(lambda rate: rate.name)])
+    assert stored(by_name(v=Rate.LOW)) == '{"v":0.070}'
+    in_cents = holder("pydantic", Annotated[Decimal, for_json(lambda amount: int(amount * 100))])
+    assert stored(in_cents(v=Decimal("1.50"))) == '{"v":1.50}'
+    assert stored(holder("pydantic", Blob)(v=Blob(blob=b"ab"))) == '{"v":{"blob":"ab"}}'
+    with pytest.raises(ValueError, match=r"/v/blob.*val_json_bytes"):
+        stored(holder("pydantic", Blob)(v=Blob(blob=b"\xff")))
+
+
+def test_an_append_that_was_stored_without_serializers_is_repeated(db: firn.Firn, name: str) -> None:
+    def append(*event: Any) -> firn.Appended:
+        parts = [firn.NewEvent(name, *event)]
+        return db.append(*parts, firn.SetSchedule(name, "1d", parts), command_id=name)
+
+    class Fee(BaseModel, ser_json_timedelta="float"):
+        amount: Annotated[Decimal, for_json(str)]
+        wait: timedelta = timedelta(seconds=1)
+
+    cls = holder("pydantic", Fee)
+    append("Held", {"v": {"amount": LONG, "wait": "PT1S"}})
+    assert append(cls(v=Fee(amount=LONG))).repeated
+    with pytest.raises(firn.IdReusedError):
+        append(cls(v=Fee(amount=LONG + 1)))
+
+
+class Initialised(BaseModel):
+    city: str = ""
+    inner: Plain | None = None
+
+    def __init__(self, **data: Any) -> None:
+        if "town" in data:
+            data["city"] = data.pop("town")
+        super().__init__(**data)
+
+
+def test_a_model_with_its_own_init_hides_no_unknown_field() -> None:
+    cls = holder("pydantic", list[Initialised])
+    assert read(cls, '{"v":[{"town":"Bern"}]}').v[0].city == "Bern"
+    for text, path in (('{"v":[{"x":1}]}', "/v/0/x"), ('{"v":[{"inner":{"x":1}}]}', "/v/0/inner/x")):
+        with pytest.raises(firn.DecodeError, match=path):
+            read(cls, text)
+        assert read(holder("pydantic", list[Initialised], extra="ignore"), text)
 
 
 class Measured(BaseModel):

@@ -186,6 +186,8 @@ class _Decoder:
             if source is MISSING and value is not None and not self._has_defaults:
                 raise Misfit(place, _ABSENT_FROM_STATE)
             _refuse_rounding(value, source, place)
+            if isinstance(source, dict) and not self._ignores_extra:
+                _pydantic.refuse_dropped_fields(value, source, place)
         return instance
 
     def _dataclass(self, cls: type, data: Any, path: str) -> Any:

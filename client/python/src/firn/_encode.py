@@ -1,6 +1,7 @@
 """Turns the instance of an event into data, as an untyped append would have it."""
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
+from contextlib import suppress
 from dataclasses import MISSING, fields
 from datetime import date, datetime, timezone
 from decimal import Decimal
@@ -13,26 +14,60 @@ from ._classes import declaration_of, is_record
 from ._decode import decode
 from ._json import dumps, loads
 from ._misfit import Misfit, child
+from ._warnings import FirnWarning, warn
 
 _Scalar = str | int | float | Decimal | date | UUID | None
+_Dump = Callable[[object, str], Any]
+_CHECK_SERIALIZER = "; check the field's serializer for JSON, and with ser_json_bytes also set val_json_bytes"
 
 
 def encode_instance(instance: object) -> Any:
     """Reads the data back, so that nothing is stored which its own class would refuse or misread."""
-    cls = type(instance)
+    name = type(instance).__name__
     try:
-        data = _plain(instance, "", in_model=False)
-        _compare(instance, decode(cls, loads(dumps(data)), declaration_of(cls).ignores_extra), "")
-    except Misfit as misfit:
-        raise ValueError(f"this {cls.__name__} cannot be stored: {misfit}") from None
+        return _checked(instance, _pydantic.dump)
+    except Misfit as error:
+        misfit = error
+    try:
+        unserialized = _checked(instance, _pydantic.dump_without_serializers)
+    except Misfit as other:
+        advice = _CHECK_SERIALIZER if str(other) != str(misfit) else ""
+        raise ValueError(f"this {name} cannot be stored: {misfit}{advice}") from None
+    # A serializer for JSON is the cause. One that rounds gives the same data again; others are misread.
+    with suppress(Misfit):
+        data = _plain(instance, "")
+        if dumps(_plain(_read_back(instance, data), "")) == dumps(data):
+            warn(FirnWarning(f"a serializer of {name} loses something: {misfit}", "lossy_serializer"))
+            return data
+    return unserialized
+
+
+def encode_without_serializers(instance: object) -> Any:
+    """Returns the data that earlier releases stored, if they could. They ignored serializers for JSON."""
+    try:
+        return _checked(instance, _pydantic.dump_without_serializers)
+    except Misfit:
+        return encode_instance(instance)
+
+
+def _checked(instance: object, dump: _Dump) -> Any:
+    data = _plain(instance, "", dump)
+    _compare(instance, _read_back(instance, data), "")
     return data
+
+
+def _read_back(instance: object, data: Any) -> Any:
+    cls = type(instance)
+    return decode(cls, loads(dumps(data)), declaration_of(cls).ignores_extra)
 
 
 def encode_input(value: object) -> Any:
     """Returns a command's input as data."""
     try:
-        data = _plain(value, "", in_model=False)
-        for item, shown, path in _pydantic.sources(value, data, ""):
+        data = _plain(value, "")
+        for item, shown, path in _pydantic.sources(value, data, "", written=True):
+            if getattr(item, "__pydantic_private__", None):
+                raise Misfit(path, "the model has private attributes; give a dict of what is to be compared")
             if hasattr(item, "get_secret_value") and shown == "*" * 10:
                 raise Misfit(path, "every secret looks the same; give its value, or leave it out")
             if shown is MISSING and item is not None:
@@ -42,19 +77,19 @@ def encode_input(value: object) -> Any:
     return data
 
 
-def _plain(value: Any, path: str, in_model: bool) -> Any:
+def _plain(value: Any, path: str, dump: _Dump = _pydantic.dump, in_model: bool = False) -> Any:
     if isinstance(value, Enum):
-        return _plain(value.value, path, in_model)
+        return _plain(value.value, path, dump, in_model)
     if _pydantic.is_pydantic(type(value)):
-        return _plain(_pydantic.dump(value, path), path, in_model=True)
+        return _plain(dump(value, path), path, dump, in_model=True)
     if is_record(type(value)):
-        return _plain({f.name: getattr(value, f.name) for f in fields(value) if f.init}, path, in_model)
+        return _plain({f.name: getattr(value, f.name) for f in fields(value) if f.init}, path, dump, in_model)
     if isinstance(value, Mapping):
-        return {_key(k, path): _plain(item, child(path, k), in_model) for k, item in value.items()}
+        return {_key(k, path): _plain(item, child(path, k), dump, in_model) for k, item in value.items()}
     if isinstance(value, list | tuple):
-        return [_plain(item, child(path, i), in_model) for i, item in enumerate(value)]
+        return [_plain(item, child(path, i), dump, in_model) for i, item in enumerate(value)]
     if isinstance(value, set | frozenset):  # sorted, so that another process sends the same bytes
-        return sorted(_plain(list(value), path, in_model), key=dumps)
+        return sorted(_plain(list(value), path, dump, in_model), key=dumps)
     try:
         if in_model and not isinstance(value, _Scalar):
             return _pydantic.dump_scalar(value)
@@ -65,7 +100,7 @@ def _plain(value: Any, path: str, in_model: bool) -> Any:
 
 
 def _key(key: object, path: str) -> str:
-    name = loads(dumps(_plain(key, path, in_model=False)))
+    name = loads(dumps(_plain(key, path)))
     return name if isinstance(name, str) else dumps(name)
 
 

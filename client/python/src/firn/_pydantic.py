@@ -6,8 +6,9 @@ from dataclasses import MISSING, fields, is_dataclass
 from datetime import date
 from decimal import Decimal
 from enum import Enum
-from functools import lru_cache, reduce
+from functools import lru_cache, partial, reduce
 from math import isfinite
+from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
 from ._json import dumps
@@ -35,6 +36,15 @@ def dump(instance: object, path: str) -> Any:
         as_json = _adapter(cls).dump_python(instance, mode="json", **options)
         return _with_own_forms(as_json, _serializer(cls).to_python(instance, **options))
     except ValueError as error:  # of a serializer, or a value that JSON cannot hold
+        raise Misfit(path, str(error)) from None
+
+
+def dump_without_serializers(instance: object, path: str) -> Any:
+    """Leaves out the serializers and settings that are only for JSON."""
+    cls: type = type(instance)
+    try:
+        return _adapter(cls).dump_python(instance, by_alias=True, round_trip=True, warnings=False)
+    except ValueError as error:
         raise Misfit(path, str(error)) from None
 
 
@@ -95,30 +105,34 @@ def annotations(cls: Any, data: dict[str, Any]) -> dict[str, Any]:
     return {_key(cls, name, data): field.annotation for name, field in known if field.init is not False}
 
 
-def _key(cls: type, name: str, data: dict[str, Any]) -> str:
+def _key(cls: type, name: str, data: dict[str, Any], written: bool = False) -> str:
     field = getattr(cls, "__pydantic_fields__", {}).get(name)
-    alias = field and field.validation_alias
+    alias = field and (field.serialization_alias if written else field.validation_alias)
     keys = [key for key in (*getattr(alias, "choices", [alias]), name) if isinstance(key, str)]
     return next((key for key in keys if key in data), keys[0])
 
 
-def sources(value: Any, data: Any, path: str) -> Iterator[tuple[Any, Any, str]]:
-    """Yields each value in an instance with the data that it was read from, or MISSING, and its path."""
+def sources(value: Any, data: Any, path: str, written: bool = False) -> Iterator[tuple[Any, Any, str]]:
+    """Yields each value in an instance with the data that it was read from, or MISSING, and its path.
+
+    With `written`, the data was made from the instance.
+    """
     cls = type(value)
     if is_root(cls):
-        yield from sources(value.root, data, path)
+        yield from sources(value.root, data, path, written)
     elif (is_pydantic(cls) or is_dataclass(cls)) and isinstance(data, dict):
+        yield value, data, path
         names = [f.name for f in fields(value) if f.init] if is_dataclass(cls) else cls.model_fields
         for name in names:
-            key = _key(cls, name, data)
-            yield from sources(getattr(value, name), data.get(key, MISSING), child(path, key))
+            key = _key(cls, name, data, written)
+            yield from sources(getattr(value, name), data.get(key, MISSING), child(path, key), written)
     elif isinstance(value, dict) and isinstance(data, dict):
         by_name = value.keys() == data.keys()  # else the keys were converted, in their order
         for key, item in value.items() if by_name else zip(data, value.values(), strict=False):
-            yield from sources(item, data[key], child(path, key))
+            yield from sources(item, data[key], child(path, key), written)
     elif isinstance(value, list | tuple) and isinstance(data, list):
         for i, (item, source) in enumerate(zip(value, data, strict=False)):
-            yield from sources(item, source, child(path, i))
+            yield from sources(item, source, child(path, i), written)
     else:
         yield value, data, path
 
@@ -140,6 +154,30 @@ def validate(cls: type, data: object, path: str, ignores_extra: bool) -> Any:
     except ValidationError as error:
         first = error.errors()[0]
         raise Misfit(reduce(child, first["loc"], path), first["msg"]) from None
+
+
+def refuse_dropped_fields(value: Any, data: dict[str, Any], path: str) -> None:
+    """A model's own __init__ validates with the settings of its class, which drop unknown fields.
+
+    It may also rename fields. So it is called again, for an instance whose validator refuses them.
+    """
+    from pydantic import ValidationError
+
+    cls: Any = type(value)
+    if not getattr(cls, "__pydantic_custom_init__", False):
+        return
+    validator, extra = _validator(cls, "forbid")
+    strict = partial(getattr(validator, "validator", validator).validate_python, extra=extra)
+    probe = object.__new__(cls)
+    vars(probe)["__pydantic_validator__"] = SimpleNamespace(validate_python=strict)
+    try:
+        cls.__init__(probe, **data)
+    except ValidationError as error:
+        for each in error.errors():
+            if each["type"] in ("extra_forbidden", "unexpected_keyword_argument"):
+                raise Misfit(reduce(child, each["loc"], path), each["msg"]) from None
+    except Exception:  # a validator around the model has given it other data
+        return
 
 
 @lru_cache(maxsize=1024)
