@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client/aggregate"
 )
@@ -111,8 +113,27 @@ func TestCommandIDStandsForOneQuery(t *testing.T) {
 	}
 }
 
+type ownJSON struct {
+	time.Time
+	cents int
+}
+
+func (o ownJSON) MarshalJSON() ([]byte, error) { return json.Marshal([]any{o.Time, o.cents}) }
+
 func TestRepositoryWithInput(t *testing.T) {
 	type withdrawal struct{ Amount int }
+	type money struct {
+		Currency string
+		cents    int
+	}
+	type Dated struct {
+		time.Time
+		Amount int
+	}
+	type cached struct {
+		Amount int
+		text   string `json:"-"`
+	}
 	repo := aggregate.New(firn.Memory(), aggregate.Type[int]{Category: "a", Apply: countOf("").Apply}, aggregate.Options{})
 	command := firn.NewID()
 	for _, step := range []struct {
@@ -128,6 +149,11 @@ func TestRepositoryWithInput(t *testing.T) {
 		{"3", struct{ amount int }{5}, false, firn.ErrInvalid},
 		{"3", struct{ Amount big.Int }{*big.NewInt(5)}, false, firn.ErrInvalid},
 		{"3", map[string]any{"lines": []any{struct{ cents int }{5}}}, false, firn.ErrInvalid},
+		{"3", money{"EUR", 5}, false, firn.ErrInvalid},
+		{"3", struct{ money }{}, false, firn.ErrInvalid},
+		{"3", Dated{Amount: 5}, false, firn.ErrInvalid},
+		{"3", &struct{ *Dated }{&Dated{Amount: 5}}, false, firn.ErrInvalid},
+		{"5", []any{struct{ time.Time }{}, struct{ withdrawal }{}, cached{text: "5"}, ownJSON{}, wrapperspb.Int64(5)}, false, nil},
 		{"3", &struct{ Amount big.Int }{*big.NewInt(5)}, false, nil},
 		{"4", []any{time.Unix(0, 0), big.NewInt(5), struct{}{}, nil}, false, nil},
 	} {

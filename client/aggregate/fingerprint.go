@@ -2,7 +2,6 @@ package aggregate
 
 import (
 	"bytes"
-	"encoding"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
@@ -57,8 +56,8 @@ func inputFingerprint(command firn.ID, input any) (firn.ID, error) {
 	if err != nil {
 		return firn.ID{}, firn.Errorf(firn.ErrInvalid, "the command's input cannot be written as JSON: %v", err)
 	}
-	if t := opaqueType(reflect.ValueOf(input)); t != nil {
-		return firn.ID{}, firn.Errorf(firn.ErrInvalid, "the command's input has a %s, which has no exported field, so all of its values look the same; export the fields, or give it a MarshalJSON method with a value receiver", t)
+	if field := hiddenField(reflect.ValueOf(input)); field != "" {
+		return firn.ID{}, firn.Errorf(firn.ErrInvalid, "the JSON of the command's input lacks %s, so it cannot be compared; export the field, tag it `json:\"-\"`, or give its struct a MarshalJSON method with a value receiver", field)
 	}
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.UseNumber()
@@ -67,46 +66,6 @@ func inputFingerprint(command firn.ID, input any) (firn.ID, error) {
 		return firn.ID{}, firn.Errorf(firn.ErrInvalid, "the command's input cannot be read as JSON: %v", err)
 	}
 	return firn.NameID(command, "input"+canonical(value)), nil
-}
-
-// opaqueType returns the type of a struct in v of which JSON shows nothing, or nil. json.Marshal must
-// have accepted v, so that it has no cycle.
-func opaqueType(v reflect.Value) reflect.Type {
-	if !v.IsValid() || marshalsItself(v) {
-		return nil
-	}
-	var parts []reflect.Value
-	switch v.Kind() {
-	case reflect.Pointer, reflect.Interface:
-		return opaqueType(v.Elem())
-	case reflect.Slice, reflect.Array, reflect.Map:
-		for _, item := range v.Seq2() {
-			parts = append(parts, item)
-		}
-	case reflect.Struct:
-		if v.NumField() > 0 && !slices.ContainsFunc(reflect.VisibleFields(v.Type()), reflect.StructField.IsExported) {
-			return v.Type()
-		}
-		for field, value := range v.Fields() {
-			if field.IsExported() && field.Tag.Get("json") != "-" {
-				parts = append(parts, value)
-			}
-		}
-	default:
-	}
-	for _, part := range parts {
-		if t := opaqueType(part); t != nil {
-			return t
-		}
-	}
-	return nil
-}
-
-func marshalsItself(v reflect.Value) bool {
-	if v.CanAddr() && v.Kind() != reflect.Pointer {
-		v = v.Addr()
-	}
-	return v.Type().Implements(reflect.TypeFor[json.Marshaler]()) || v.Type().Implements(reflect.TypeFor[encoding.TextMarshaler]())
 }
 
 var utcTime = regexp.MustCompile(`^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)\.(\d*?)0*Z$`)

@@ -18,23 +18,32 @@ export function targetFingerprint(
 
 export function inputFingerprint(command: string, input: unknown): Promise<string> {
   const value = (parseJson(stringifyJson([input])) as Json[])[0] ?? null;
-  if (value === null || hidesAllFields(input, value)) {
+  if (value === null || hidesFields(input, value)) {
     throw new InvalidError(
-      "commandInput or an object in it shows nothing as JSON, so all of its values look the same; give a plain object",
+      "commandInput or an object in it has getters, private fields or other content that its JSON lacks, so it cannot be compared; give a plain object, or add toJSON",
     );
   }
   return nameId(command, `input${canonical(value)}`);
 }
 
-/** An instance of a class may have only private fields. */
-function hidesAllFields(input: unknown, value: Json): boolean {
+function hidesFields(input: unknown, value: Json): boolean {
   if (typeof input !== "object" || input === null || "toJSON" in input) return false;
   if (!isObject(value) && !Array.isArray(value)) return false;
+  if (!ArrayBuffer.isView(input) && hasPrivateState(Object.getPrototypeOf(input))) return true;
   const fields = Object.entries(value);
   if (fields.length > 0) {
-    return fields.some(([key, item]) => hidesAllFields(Reflect.get(input, key), item));
+    return fields.some(([key, item]) => hidesFields(Reflect.get(input, key), item));
   }
   return ![Object.prototype, Array.prototype, null].includes(Object.getPrototypeOf(input));
+}
+
+/** Only the source of a class shows its private fields. Once compiled away, only their getters do. */
+function hasPrivateState(prototype: object | null): boolean {
+  const parent = prototype && Object.getPrototypeOf(prototype);
+  if (!prototype || !parent) return false;
+  const hasGetter = Object.values(Object.getOwnPropertyDescriptors(prototype)).some((p) => p.get);
+  const usesField = /this\.#[\w$]+(?![\w$(])/.test(String(prototype.constructor));
+  return hasGetter || usesField || hasPrivateState(parent);
 }
 
 function set(texts: string[]): string {
@@ -49,7 +58,7 @@ function quoted(text: string): string {
 
 const utcTime = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)\.(\d*?)0*Z$/;
 
-function canonical(value: Json): string {
+export function canonical(value: Json): string {
   if (value === null || typeof value === "boolean") return String(value);
   if (typeof value === "string") {
     return quoted(value.replace(utcTime, (_, time, part) => `${time}${part && "."}${part}Z`));
