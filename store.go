@@ -151,6 +151,10 @@ type Appended struct {
 	// its input, because the first attempt had none, was stored by an earlier release, or was erased.
 	InputUnchecked bool
 
+	// RetryAssumed says that package client/aggregate has taken a command for a retry, although the
+	// events with its id may be another command's: they have no mark, or were scavenged.
+	RetryAssumed bool
+
 	Schedules []ScheduleResult // one for each operation on a schedule, in the order given
 }
 

@@ -49,9 +49,9 @@ type storedCommand struct {
 	command
 	store firn.Store
 
-	// isRetry judges events that have the command's ids, but do not say which command they are of.
+	// evaluate is for events that have the command's ids, but do not say which command they are of.
 	// nil: they are of this one.
-	isRetry func(ctx context.Context, events []firn.Event) (bool, error)
+	evaluate func(ctx context.Context, events []firn.Event) (verdict, error)
 }
 
 // orElse returns the command's first result. If there is none, it calls decide.
@@ -60,12 +60,16 @@ func (c storedCommand) orElse(ctx context.Context, decide func() (firn.Appended,
 	if err != nil || !done.Repeated || c.mark.Input.IsZero() {
 		return done, err
 	}
-	// The store refuses a made-up input only if it knows the first attempt's.
 	other := c.mark
 	other.Input = firn.NewID()
-	_, refusal := c.store.Append(ctx, firn.Write{Command: &other})
-	done.InputUnchecked = !errors.Is(refusal, firn.ErrIDReused)
+	done.InputUnchecked = !refuses(ctx, c.store, other)
 	return done, nil
+}
+
+// refuses looks a command up. A store refuses a made-up target or input only if it knows the first attempt's.
+func refuses(ctx context.Context, store firn.Store, madeUp firn.Command) bool {
+	_, err := store.Append(ctx, firn.Write{Command: &madeUp})
+	return errors.Is(err, firn.ErrIDReused)
 }
 
 func (c storedCommand) findOrDecide(ctx context.Context, decide func() (firn.Appended, error)) (firn.Appended, error) {
@@ -125,19 +129,21 @@ func (c storedCommand) result(ctx context.Context, firsts []firn.Event) (firn.Ap
 	}
 	for _, first := range firsts {
 		events, err := c.events(ctx, first.Position)
-		if err != nil || len(events) == 0 || c.isRetry == nil {
+		if err != nil || len(events) == 0 || c.evaluate == nil {
 			return resultOf(events), err
 		}
-		if same, err := c.isRetry(ctx, events); err != nil {
+		if v, err := c.evaluate(ctx, events); err != nil {
 			return firn.Appended{}, err
-		} else if same {
-			return resultOf(events), nil
+		} else if v != otherCommand {
+			done := resultOf(events)
+			done.RetryAssumed = v == assumedRetry
+			return done, nil
 		}
 	}
 	if len(firsts) == 0 {
 		return firn.Appended{}, nil
 	}
-	return firn.Appended{}, c.reusedAt(firsts[0].Position)
+	return firn.Appended{}, probablyReused(&firsts[0])
 }
 
 func (c command) reusedAt(p firn.Position) error {

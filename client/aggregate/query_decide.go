@@ -35,13 +35,21 @@ func (q Query[S]) Decide(ctx context.Context, store firn.Store, id firn.ID, deci
 	if err != nil {
 		return firn.Appended{}, err
 	}
+	done, err := q.carryOut(ctx, store, c, decide)
+	if done.Hidden && !id.IsZero() {
+		done.RetryAssumed = !refuses(ctx, store, firn.Command{ID: c.mark.ID, Target: firn.NewID()})
+	}
+	return done, err
+}
+
+func (q Query[S]) carryOut(ctx context.Context, store firn.Store, c command, decide QueryDecision[S]) (firn.Appended, error) {
 	if !q.Idempotent && q.Input == nil {
 		return q.decideOrRepeat(ctx, store, c, decide)
 	}
-	isRetry := func(ctx context.Context, events []firn.Event) (bool, error) {
-		return q.couldHaveWritten(ctx, store, events, decide)
+	evaluate := func(ctx context.Context, events []firn.Event) (verdict, error) {
+		return q.evaluateUnmarked(ctx, store, events, decide)
 	}
-	return storedCommand{c, store, isRetry}.orElse(ctx, func() (firn.Appended, error) {
+	return storedCommand{c, store, evaluate}.orElse(ctx, func() (firn.Appended, error) {
 		done, _, err := q.decide(ctx, store, c, decide)
 		return done, err
 	})

@@ -8,42 +8,57 @@ import (
 	"github.com/firndb/firn"
 )
 
-// couldHaveWritten judges events that do not say which command they are of; see
-// docs/reference/commands.md. It calls the decision with the state before them. Data is not compared,
-// because it may depend on the time.
-func (q Query[S]) couldHaveWritten(ctx context.Context, store firn.Store, events []firn.Event, decide QueryDecision[S]) (bool, error) {
+// verdict says whose events those with a command's ids are.
+type verdict int
+
+const (
+	otherCommand verdict = iota
+	assumedRetry
+	retry
+)
+
+// evaluateUnmarked compares events that do not say which command they are of with what the decision
+// returns for the state before them; see docs/reference/commands.md.
+func (q Query[S]) evaluateUnmarked(ctx context.Context, store firn.Store, events []firn.Event, decide QueryDecision[S]) (verdict, error) {
 	isWholeStream := q.Stream != "" && slices.ContainsFunc(q.Match, func(item firn.MatchItem) bool { return item.All })
 	if isWholeStream && !slices.ContainsFunc(events, func(e firn.Event) bool { return e.Stream != q.Stream }) {
-		return true, nil
+		return retry, nil
 	}
 	first, last := events[0].Position, events[len(events)-1].Position
-	outlines := func() ([]outline, error) {
-		f, err := q.fold(ctx, store, firn.ID{}, span{bound: pointBefore(first)})
-		if err != nil && !errors.Is(err, firn.ErrProgram) {
-			return nil, err
+	var calls [2][]firn.Write
+	for i := range calls {
+		f, err := q.fold(ctx, store, firn.ID{}, span{bound: pointBefore(first)}) // a decision may change its state
+		if errors.Is(err, firn.ErrProgram) {
+			break
+		} else if err != nil {
+			return otherCommand, err
 		}
-		var writes []firn.Write
-		if err == nil {
-			writes, _ = decide(f.state) // a refusal has written nothing
+		if writes, err := decide(f.state); err == nil { // a refusal has written nothing
+			calls[i] = writes
 		}
-		return outlinesOf(writes), nil
 	}
-	decided, err := outlines()
+	selected, err := q.selectsOneOf(ctx, store, first, last)
 	if err != nil {
-		return false, err
+		return otherCommand, err
 	}
-	isDecided := func(e firn.Event) bool {
-		return slices.ContainsFunc(decided, func(o outline) bool { return o.fits(&e) })
+	decided := pairUp(calls[0], calls[1])
+	same := allAmong(events, decided, decidedTwice.fits)
+	mayBeSame := len(decided) == 0 || allAmong(events, decided, decidedTwice.fitsOutline)
+	isComplete := len(decided) == len(events) && !slices.ContainsFunc(events, func(e firn.Event) bool { return e.Erased })
+	switch {
+	case same && selected && isComplete:
+		return retry, nil
+	case same, selected && mayBeSame:
+		return assumedRetry, nil
 	}
-	if !slices.ContainsFunc(events, func(e firn.Event) bool { return !isDecided(e) }) {
-		return true, nil
-	}
-	if selected, err := q.selectsOneOf(ctx, store, first, last); err != nil || !selected {
-		return false, err
-	}
-	// The events belong to the query. Only a decision that always returns others speaks against them.
-	again, err := outlines()
-	return len(decided) == 0 || !slices.EqualFunc(decided, again, outline.equal), err
+	return otherCommand, nil
+}
+
+// probablyReused is the error for events without a mark. A new id could carry out a command twice.
+func probablyReused(first *firn.Event) error {
+	reused := firn.Errorf(firn.ErrIDReused, "the command's id was already used for events that this decision does not return, beginning with %s in stream %q at position %d; they do not say which command stored them, so read them, and use a new id only if they are another command's", first.Type, first.Stream, first.Position)
+	reused.Stream, reused.Positions = first.Stream, []firn.Position{first.Position}
+	return reused
 }
 
 func pointBefore(p firn.Position) firn.Point {
@@ -64,29 +79,4 @@ func (q Query[S]) selectsOneOf(ctx context.Context, store firn.Store, first, las
 		return err == nil && e.Position <= last, err
 	}
 	return false, nil
-}
-
-// outline is a decided event without its content.
-type outline struct {
-	stream, typ string
-	tags        []string
-}
-
-func outlinesOf(writes []firn.Write) (all []outline) {
-	for _, w := range writes {
-		for _, d := range w.Drafts {
-			all = append(all, outline{w.Stream, d.Type, d.Tags})
-		}
-	}
-	return all
-}
-
-func (o outline) equal(other outline) bool {
-	return o.stream == other.stream && o.typ == other.typ && slices.Equal(o.tags, other.tags)
-}
-
-// fits allows fewer tags, because an erasure drops some.
-func (o outline) fits(e *firn.Event) bool {
-	isOther := func(tag string) bool { return !slices.Contains(o.tags, tag) }
-	return o.stream == e.Stream && o.typ == e.Type && !slices.ContainsFunc(e.Tags, isOther)
 }

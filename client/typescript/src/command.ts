@@ -1,6 +1,7 @@
 // Finds the result of a command that was carried out before. docs/reference/commands.md has the rules.
 
 import { isEvent } from "./append.js";
+import { fits, fitsOutline, pairUp } from "./decided-twice.js";
 import { IdReusedError, InvalidError, isKind } from "./errors.js";
 import { inputFingerprint, targetFingerprint } from "./fingerprint.js";
 import { commandUuid, deriveId, newId } from "./ids.js";
@@ -81,16 +82,13 @@ export async function firstResult(
   const read: Read = (params) => transport.send({ path: "events", params }, call);
   const page = await lookUp(read, mark);
   const firsts = page?.events.map(decodeEvent) ?? [];
-  const reused = (position: Position, how: string) => {
-    const stream = firsts.find((event) => event.position === position)?.stream;
-    const message = `the command's id was already used ${how}, at position ${position}; give a new command a new id`;
-    return new IdReusedError(message, { stream, positions: [position] });
-  };
   if (page?.command) {
     const { position, has_input, plain } = page.command;
     const events = await eventsFrom(read, command.id, position);
     if (plain && !(await returnsExactly(replay, command.target, events))) {
-      throw reused(position, "by a plain append");
+      const stream = firsts.find((event) => event.position === position)?.stream;
+      const message = `the command's id was already used by a plain append, at position ${position}; give a new command a new id`;
+      throw new IdReusedError(message, { stream, positions: [position] });
     }
     if (mark.input && !has_input) transport.warn(inputUnchecked);
     return resultOf(events, position);
@@ -98,29 +96,58 @@ export async function firstResult(
   for (const { position } of firsts) {
     const events = await eventsFrom(read, command.id, position);
     if (events.length === 0) return undefined; // they were removed meanwhile
-    if (await couldHaveWritten(read, command.target, events, () => replay.decideBefore(position))) {
-      if (mark.input) transport.warn(inputUnchecked);
-      return resultOf(events, position);
+    const decide = () => replay.decideBefore(position);
+    const verdict = await evaluateUnmarked(read, command.target, events, decide);
+    if (verdict === "other") continue;
+    const result = resultOf(events, position);
+    if (verdict === "assumed") {
+      transport.warn(retryAssumed(result.position, "were stored without a mark, or erased"));
     }
+    if (mark.input) transport.warn(inputUnchecked);
+    return result;
   }
-  if (firsts[0]) throw reused(firsts[0].position, "for events that this decision does not return");
+  if (firsts[0]) throw probablyReused(firsts[0]);
   return undefined;
 }
 
-/** For an append that was repeated. A node refuses a made-up input only if it knows the first one. */
-export async function warnIfInputUnchecked(
+/** For an append that the node has taken for a retry. */
+export async function warnIfUnchecked(
   transport: Transport,
   { mark }: Command,
+  repeated: Appended,
   call: CallOptions,
 ): Promise<void> {
-  if (!mark.input) return;
-  try {
-    const read: Read = (params) => transport.send({ path: "events", params }, call);
-    await lookUp(read, { ...mark, input: newId() });
+  const read: Read = (params) => transport.send({ path: "events", params }, call);
+  if (repeated.hidden && !(await refuses(read, { ...mark, target: newId() }))) {
+    const why =
+      "are scavenged, or hidden and without a mark, so the commands could not be compared";
+    transport.warn(retryAssumed(repeated.position, why));
+  }
+  if (mark.input && !(await refuses(read, { ...mark, input: newId() }))) {
     transport.warn(inputUnchecked);
+  }
+}
+
+/** A node refuses a made-up target or input only if it knows the first attempt's. */
+async function refuses(read: Read, madeUp: CommandMark): Promise<boolean> {
+  try {
+    await lookUp(read, madeUp);
+    return false;
   } catch (error) {
     if (!isKind(error, "id-reused")) throw error;
+    return true;
   }
+}
+
+function retryAssumed(position: Position, why: string) {
+  const message = `decide has taken a command for a retry, but the events with its id, up to position ${position}, may be another command's: they ${why}`;
+  return { kind: "retry_assumed", message };
+}
+
+/** A new id could carry out the command twice. */
+function probablyReused({ type, stream, position }: Recorded): IdReusedError {
+  const message = `the command's id was already used for events that this decision does not return, beginning with ${type} in stream ${JSON.stringify(stream)} at position ${position}; they do not say which command stored them, so read them, and use a new id only if they are another command's`;
+  return new IdReusedError(message, { stream, positions: [position] });
 }
 
 /** Judges the events of a plain append. Without a state, it is enough that they are in the stream. */
@@ -180,31 +207,21 @@ function resultOf(events: Recorded[], position: Position): Appended {
   return { writes, ...end, repeated: true, schedules: [] };
 }
 
-/** Judges events that do not say which command they are of. Data may depend on the time, so it is ignored. */
-async function couldHaveWritten(
+/** Compares events that do not say which command they are of with what the decision returns. */
+async function evaluateUnmarked(
   read: Read,
   target: Target,
   events: Recorded[],
   decide: () => Promise<readonly Write[]>,
-): Promise<boolean> {
-  if (!target.query && events.every((event) => event.stream === target.stream)) return true;
-  const outlines = async () =>
-    (await decide())
-      .filter(isEvent)
-      .map(({ stream = target.stream, type, tags = [] }) => ({ stream, type, tags }));
-  const decided = await outlines();
-  // An event may have fewer tags, because an erasure drops some.
-  const isDecided = (event: Recorded) =>
-    decided.some(
-      ({ stream, type, tags }) =>
-        stream === event.stream &&
-        type === event.type &&
-        event.tags.every((tag) => tags.includes(tag)),
-    );
-  if (events.every(isDecided)) return true;
-  if (!(await selectsOneOf(read, target, events))) return false;
-  // The events belong to the target. Only a decision that always returns others speaks against them.
-  return decided.length === 0 || JSON.stringify(decided) !== JSON.stringify(await outlines());
+): Promise<"retry" | "assumed" | "other"> {
+  if (!target.query && events.every((event) => event.stream === target.stream)) return "retry";
+  const decided = pairUp(await decide(), await decide(), target.stream);
+  const all = (test: typeof fits) =>
+    events.every((event) => decided.some((pair) => test(event, pair)));
+  if (!(await selectsOneOf(read, target, events))) return all(fits) ? "assumed" : "other";
+  const isComplete = decided.length === events.length && !events.some((event) => event.erased);
+  if (isComplete && all(fits)) return "retry";
+  return decided.length === 0 || all(fitsOutline) ? "assumed" : "other";
 }
 
 async function selectsOneOf(read: Read, target: Target, events: Recorded[]): Promise<boolean> {

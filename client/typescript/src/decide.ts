@@ -1,5 +1,5 @@
 import { type AppendOptions, append, encodeCondition } from "./append.js";
-import { commandOf, firstResult, warnIfInputUnchecked } from "./command.js";
+import { commandOf, firstResult, warnIfUnchecked } from "./command.js";
 import { InvalidError, isKind, ProgramError } from "./errors.js";
 import { checkDecider, type Decider, type Loaded, load } from "./load.js";
 import type { DeclaredFold } from "./load-fold.js";
@@ -112,7 +112,7 @@ export async function decide<S, E extends EventShape>(
         target,
         last ? { ...command?.mark, last } : command?.mark,
       );
-      if (command && done.repeated) await warnIfInputUnchecked(transport, command, call);
+      if (command && done.repeated) await warnIfUnchecked(transport, command, done, call);
       return { ...done, partial };
     } catch (error) {
       if (last && decider.onPartial && isKind(error, "program")) {

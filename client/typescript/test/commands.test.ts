@@ -6,9 +6,12 @@ import { after, test } from "node:test";
 import {
   type DecideOptions,
   Decimal,
+  deriveId,
   Firn,
   IdReusedError,
   InvalidError,
+  type NewEvent,
+  newId,
   parseJson,
   UnsupportedError,
 } from "@firndb/client";
@@ -65,6 +68,27 @@ test("an input is its JSON value, of any size", async () => {
   }
 });
 
+test("an input with a private field is refused", async () => {
+  class Open {
+    currency = "EUR";
+  }
+  class WithGetter extends Open {
+    get cents() {
+      return 10;
+    }
+  }
+  class WithMethod extends Open {
+    #cents = 10;
+    cents() {
+      return this.#cents;
+    }
+  }
+  for (const opaque of [new WithGetter(), [new (class extends WithMethod {})()]]) {
+    await assert.rejects(fingerprint(opaque), InvalidError);
+  }
+  assert.ok(await fingerprint([new Open(), new Uint8Array([1])]));
+});
+
 test("last with a query in a deleted stream is refused, unless the decider chooses", async () => {
   const options = { stream: "numbers-1", query: [{ types: ["Drawn"] }] };
   const draw = (onPartial?: () => number) =>
@@ -112,4 +136,46 @@ test("the input of a schedule change without a mark is unchecked", async () => {
     { cancel: "timer" },
   ]);
   assert.deepEqual([again.repeated, kinds], [true, ["input_unchecked"]]);
+});
+
+test("commands without a mark", async () => {
+  const now = Date.now();
+  const filled = (events: unknown): NewEvent[] =>
+    JSON.parse(
+      JSON.stringify(events)
+        .replaceAll("{random}", newId())
+        .replace('"{now}"', `${now}`)
+        .replace('"{earlier}"', `${now - 60_000}`),
+    );
+  const text = readFileSync(inCheckout("client/scenarios/vectors/unmarked.json"), "utf8");
+  for (const { about, stream, tags, stored, decided, want } of JSON.parse(text)) {
+    const kinds: string[] = [];
+    const warned = new Firn(addresses, { onWarning: ({ kind }) => kinds.push(kind) });
+    const commandId = newId();
+    const events = filled(stored);
+    for (const [i, event] of events.entries()) event.id = await deriveId(commandId, i);
+    await warned.append(events);
+    const query = tags?.map((tag: string) => ({ tags: [tag] }));
+    const done = warned.decide(counter, { stream, query, commandId }, () => {
+      if (!decided) throw new Error("refused");
+      return filled(decided);
+    });
+    const reused = { kind: "id-reused", message: new RegExp(`${events[0]?.stream}`) };
+    if (want === "id-reused") await assert.rejects(done, reused, about);
+    else assert.equal((await done).repeated, true, about);
+    assert.deepEqual(kinds, want === "assumed" ? ["retry_assumed"] : [], about);
+  }
+});
+
+test("the retry of hidden events without a mark is assumed", async () => {
+  for (const marked of [false, true]) {
+    const kinds: string[] = [];
+    const warned = new Firn(addresses, { onWarning: ({ kind }) => kinds.push(kind) });
+    const commandId = newId();
+    const event = { stream: `gone-${marked}`, type: "Posted" };
+    const post = () => warned.decide(counter, { stream: "u-1", commandId }, () => [event]);
+    await (marked ? post() : warned.append([{ ...event, id: await deriveId(commandId, 0) }]));
+    await warned.delete(event.stream);
+    assert.deepEqual([(await post()).repeated, kinds], [true, marked ? [] : ["retry_assumed"]]);
+  }
 });

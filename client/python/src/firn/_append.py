@@ -35,6 +35,7 @@ class Appended:
     streams: dict[str, Written] = field(default_factory=dict)
     schedules: dict[str, str] = field(default_factory=dict)  # the state of each, by key
     partial: bool = False  # only from decide: the stream that it loaded lacks its beginning
+    hidden: bool = field(default=False, compare=False)  # repeated, and some events can no longer be read
 
 
 def append(session: Session, *parts: Part, command_id: str | UUID | None = None) -> Operation[Appended]:
@@ -102,4 +103,5 @@ def _send(session: Session, body: Json, command: UUID) -> Operation[Appended]:
             for write in answer["writes"]
         },
         {schedule["key"]: schedule["state"] for schedule in answer.get("schedules", ())},
+        hidden=answer.get("hidden", False),
     )

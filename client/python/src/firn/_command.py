@@ -7,8 +7,9 @@ from uuid import UUID, uuid4
 
 from . import errors
 from ._append import Appended, Written, old_node_error
+from ._decided_twice import pair_up
 from ._effects import Operation
-from ._events import Event, names, parse_event
+from ._events import Event, parse_event
 from ._ids import derive_id
 from ._json import Json, dumps, loads, present
 from ._parts import NewEvent, Part, encode
@@ -57,7 +58,7 @@ def first_result(session: Session, command: Command, replay: Replay) -> Operatio
         position = Position(stored["position"])
         events = yield from _events_from(session, command.id, position)
         if stored["plain"] and not (events and (yield from _returns_exactly(replay, events))):
-            raise _reused(position, page, "by a plain append")
+            raise _reused_by_append(position, page)
         if command.input and not stored["has_input"]:
             warn(FirnWarning(_INPUT_UNCHECKED, "input_unchecked"))
         return _result(events) if events else Appended(position, repeated=True)
@@ -72,20 +73,52 @@ def first_result(session: Session, command: Command, replay: Replay) -> Operatio
             return _result(events)
     if not firsts:
         return None
-    raise _reused(firsts[0].position, page, "for events that this decision does not return")
+    raise _probably_reused(firsts[0])
 
 
-def warn_if_input_unchecked(session: Session, command: Command) -> Operation[None]:
-    """For an append that was repeated. A node refuses a made-up input only if it knows the first one."""
-    if command.input:
-        with suppress(errors.IdReusedError):
-            yield from session.get("events", **command.mark() | {"input": str(uuid4())}, raw=True)
-            warn(FirnWarning(_INPUT_UNCHECKED, "input_unchecked"))
+def warn_if_unchecked(session: Session, command: Command, repeated: Appended) -> Operation[None]:
+    """For an append that the node has taken for a retry."""
+    if repeated.hidden and not (yield from _is_stored(session, command, "target")):
+        why = "are scavenged, or hidden and without a mark, so the commands could not be compared"
+        warn(_retry_assumed(repeated.position, why))
+    if command.input and not (yield from _is_stored(session, command, "input")):
+        warn(FirnWarning(_INPUT_UNCHECKED, "input_unchecked"))
 
 
-def _reused(position: Position, page: Json, how: str) -> errors.IdReusedError:
+def _is_stored(session: Session, command: Command, field: str) -> Operation[bool]:
+    """A node refuses a made-up target or input only if it knows the first attempt's."""
+    try:
+        with suppress(errors.InvalidError):  # of an earlier release
+            yield from session.get("events", **command.mark() | {field: str(uuid4())}, raw=True)
+    except errors.IdReusedError:
+        return True
+    return False
+
+
+def _retry_assumed(position: Position, why: str) -> FirnWarning:
+    message = (
+        f"decide has taken a command for a retry, but the events with its id, up to position {position},"
+        f" may be another command's: they {why}"
+    )
+    return FirnWarning(message, "retry_assumed")
+
+
+def _probably_reused(first: Event) -> errors.IdReusedError:
+    """A new id could carry out the command twice."""
+    message = (
+        "the command's id was already used for events that this decision does not return, beginning with"
+        f" {first.type} in stream {first.stream!r} at position {first.position}; they do not say which"
+        " command stored them, so read them, and use a new id only if they are another command's"
+    )
+    return errors.IdReusedError(message, {"stream": first.stream, "positions": [first.position]})
+
+
+def _reused_by_append(position: Position, page: Json) -> errors.IdReusedError:
     first: Json = next((event for event in page["events"] if event["position"] == position), {})
-    message = f"the command's id was already used {how}, at position {position}; give a new command a new id"
+    message = (
+        f"the command's id was already used by a plain append, at position {position};"
+        " give a new command a new id"
+    )
     return errors.IdReusedError(message, {"stream": first.get("stream"), "positions": [position]})
 
 
@@ -122,31 +155,27 @@ def _returns_exactly(replay: Replay, events: list[Event]) -> Operation[bool]:
 
 
 def _could_have_written(session: Session, replay: Replay, events: list[Event]) -> Operation[bool]:
-    """Calls the decision with the state before the events. Data may depend on the time, so it is ignored."""
+    """Calls the decision with the state before the events. It warns if the answer "yes" is a guess."""
     if all(event.stream == replay.selection.get("stream") for event in events):
         return True
     first = events[0].position
-    decided = _outlines((yield from replay.decide_before(first)))
-    if all(_is_among(event, decided) for event in events):
+    decided = pair_up((yield from replay.decide_before(first)), (yield from replay.decide_before(first)))
+    selected = yield from _selects_one_of(session, replay.selection, events)
+    same = all(any(pair.fits(event) for pair in decided) for event in events)
+    is_complete = len(decided) == len(events) and not any(event.erased for event in events)
+    if same and selected and is_complete:
         return True
+    may_be_same = not decided or all(any(pair.fits_outline(event) for pair in decided) for event in events)
+    is_assumed = may_be_same if selected else same
+    if is_assumed:
+        warn(_retry_assumed(events[-1].position, "were stored without a mark, or erased"))
+    return is_assumed
+
+
+def _selects_one_of(session: Session, selection: Json, events: list[Event]) -> Operation[bool]:
+    params = selection | {"from": format_point(events[0].position)}
     try:
-        page = yield from session.get("events", **replay.selection | {"from": format_point(first)}, limit=1)
+        page = yield from session.get("events", **params, limit=1)
     except (errors.NotFoundError, errors.DeletedError, errors.TombstonedError):
         return False
-    if not page["events"] or page["events"][0]["position"] > events[-1].position:
-        return False
-    # The events belong to the target. Only a decision that always returns others speaks against them.
-    return not decided or decided != _outlines((yield from replay.decide_before(first)))
-
-
-_Outline = tuple[str, str, set[str]]
-
-
-def _outlines(parts: list[Part]) -> list[_Outline]:
-    return [(part.stream, part.type, set(names(part.tags))) for part in parts if isinstance(part, NewEvent)]
-
-
-def _is_among(event: Event, decided: list[_Outline]) -> bool:
-    """Allows fewer tags, because an erasure drops some."""
-    place = event.stream, event.type
-    return any((stream, type) == place and tags.issuperset(event.tags) for stream, type, tags in decided)
+    return any(event["position"] <= events[-1].position for event in page["events"])

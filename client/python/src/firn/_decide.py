@@ -9,7 +9,7 @@ from uuid import UUID
 
 from . import errors
 from ._append import Appended, append_marked
-from ._command import Command, Replay, first_result, warn_if_input_unchecked
+from ._command import Command, Replay, first_result, warn_if_unchecked
 from ._effects import Operation, Sleep
 from ._events import Query, head, selection
 from ._fingerprint import input_fingerprint, target_fingerprint
@@ -129,7 +129,7 @@ def decide(
         try:
             done = yield from append_marked(session, _guarded(parts, loaded.guard), uuid, mark)
             if command and done.repeated:
-                yield from warn_if_input_unchecked(session, command)
+                yield from warn_if_unchecked(session, command, done)
             return replace(done, partial=loaded.partial)
         except errors.ProgramError:
             if "last" not in mark or not decider.on_partial:
