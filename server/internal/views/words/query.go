@@ -137,7 +137,7 @@ func (q *Query) Add(text []byte) {
 		q.matched = bytes.Contains(text, q.literal)
 		return
 	}
-	for term := range q.splitter.terms(text) {
+	for _, term := range q.splitter.terms(text) {
 		// The last prefix that is not after the term begins with all that begin the term.
 		i := sort.Search(len(q.prefixes), func(i int) bool { return q.prefixes[i].text > string(term) }) - 1
 		if i < 0 {

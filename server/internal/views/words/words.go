@@ -42,6 +42,7 @@ type Splitter struct {
 type wordStart struct {
 	offset      int
 	afterJoiner bool
+	endsPhrase  bool // it is the last of several characters before a space, as 東 is in 関東 京都
 }
 
 // Entries yields what an index must have for a text: the beginning of each term. Each is valid until
@@ -70,14 +71,20 @@ func entryOf(term []byte) []byte {
 	return term
 }
 
-// terms yields the terms of a simplified text. Each is valid until the next.
-func (s *Splitter) terms(text []byte) iter.Seq[[]byte] {
-	return func(yield func([]byte) bool) {
+// terms yields the terms of a simplified text, each with the part of it that a search may match. The
+// index needs the whole term, because a search looks up its inner characters too. Each is valid until
+// the next.
+func (s *Splitter) terms(text []byte) iter.Seq2[[]byte, []byte] {
+	return func(yield func(term, matchable []byte) bool) {
 		for len(text) > 0 {
 			text = s.nextRun(text, false)
 			for i, start := range s.starts {
 				end := min(len(s.run), max(s.wordEnd(i), start.offset+termBytesMax))
-				if !yield(s.run[start.offset:end]) {
+				matchEnd := end
+				if start.endsPhrase {
+					matchEnd = s.wordEnd(i)
+				}
+				if !yield(s.run[start.offset:end], s.run[start.offset:matchEnd]) {
 					return
 				}
 			}
@@ -143,7 +150,11 @@ func (s *Splitter) nextRun(text []byte, isSearch bool) (rest []byte) {
 		case c.class == sign, touches && c.class == letter && last.class == letter:
 			s.run, last = utf8.AppendRune(s.run, c.r), c
 		case last.class == separator, continuesRun(last, gap, c, isSearch):
-			s.starts = append(s.starts, wordStart{len(s.run), gap != noGap})
+			skipsSpace := gap == ' ' && last.class == unspaced && c.class == unspaced
+			if n := len(s.starts); skipsSpace && n > 1 {
+				s.starts[n-1].endsPhrase = !s.starts[n-1].afterJoiner
+			}
+			s.starts = append(s.starts, wordStart{offset: len(s.run), afterJoiner: gap != noGap})
 			s.run, last, gap = utf8.AppendRune(s.run, c.r), c, noGap
 		default:
 			return text
