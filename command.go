@@ -128,7 +128,11 @@ func (c *Command) reused(u CommandUse) *Error {
 	if u.Stream != "" {
 		where += fmt.Sprintf(" in stream %q", u.Stream)
 	}
-	e := Errorf(ErrIDReused, "the command's id was already used %s, %s; give a new command a new id", how, where)
+	advice := "give a new command a new id"
+	if !u.Marked { // it may be a retry
+		advice = "if that was another command, give this one a new id"
+	}
+	e := Errorf(ErrIDReused, "the command's id was already used %s, %s; %s", how, where, advice)
 	e.Stream, e.IDs, e.Positions = u.Stream, []ID{c.ID}, []Position{u.Position}
 	return e
 }
