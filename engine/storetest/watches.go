@@ -115,23 +115,30 @@ func (c *comparison) judge(ctx context.Context) error {
 		return err
 	}
 	for _, w := range c.running {
-		for w.lost() {
-			w.leave()
-			if err := w.connect(ctx, c.store, head); err != nil {
-				return err
-			}
+		if err := c.judgeWatch(ctx, w, head); err != nil {
+			return err
 		}
+	}
+	return nil
+}
+
+// judgeWatch asks last whether the connection was lost, because a watch may hear of a restart late.
+func (c *comparison) judgeWatch(ctx context.Context, w *watch, head firn.Position) error {
+	for {
 		if err := w.catchUp(head); err != nil {
 			return err
 		}
 		if err := c.guarantees(w); err != nil {
 			return err
 		}
-		if err := c.ending(w); err != nil {
+		if err := c.ending(w); !w.lost() {
+			return err
+		}
+		w.leave()
+		if err := w.connect(ctx, c.store, head); err != nil {
 			return err
 		}
 	}
-	return nil
 }
 
 // dismiss ends all watches.
