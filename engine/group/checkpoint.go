@@ -87,14 +87,15 @@ func (c *Coordinator) checkpointDue(f *flight) bool {
 	return through-c.progress.Through >= least
 }
 
-// staysRewound reports whether the group has been paused since it was rewound. It then stays at that
-// position, so that the rewind also holds for a filter that is changed before it resumes.
+// staysRewound reports whether the group is paused, and not back where it was before a rewind. It then
+// stays at its position, so that the rewind also holds for a filter that is changed before it resumes.
 func (c *Coordinator) staysRewound() bool {
-	if c.rewound {
-		now := c.settings()
-		c.rewound = now.Paused || !SameSelection(&now, &c.followed)
+	if c.progress.Through >= c.progress.Reached {
+		return false
 	}
-	return c.rewound
+	now := c.settings()
+	resumesWithNewFilter := c.followed.Paused && !SameSelection(&now, &c.followed)
+	return now.Paused || resumesWithNewFilter
 }
 
 // skipCheckpoint ends a requested checkpoint that has nothing to store.

@@ -119,6 +119,9 @@ func TestPausedGroupStaysWhereItWasRewound(t *testing.T) {
 			t.Fatal(err)
 		}
 		w.wantShown(2, 0)
+		w.depose()
+		w.lead()
+		w.wantShown(2, 0)
 		w.widen()
 		w.group.Paused, w.group.Unordered = false, true
 		w.c.Update(w.group)
