@@ -28,14 +28,17 @@ func (m *memory) appendCommand(c *Command, writes []Write, appendParts func() (A
 	if err := c.Admit(uses, first.Stream, !slices.ContainsFunc(ops, isNew)); err != nil {
 		return Appended{}, err
 	}
+	var unchecked string
 	if c.Last != nil && len(uses) == 0 {
-		if err := m.checkLast(c.Last, writes); err != nil {
+		var err error
+		if unchecked, err = m.checkLast(c.Last, writes); err != nil {
 			return Appended{}, err
 		}
 	}
 	head := len(m.log)
 	done, err := appendParts()
-	if c.Last != nil {
+	if c.Last != nil && err == nil {
+		done.LastUnchecked = unchecked
 		m.noteSequence(c.Last, m.log[head:])
 	}
 	if err != nil || done.Repeated || c.ID.IsZero() {
@@ -96,8 +99,8 @@ func (m *memory) isErasedWithStream(e *Event) bool {
 }
 
 // checkLast returns an error if the last match of a condition is hidden, or may have lost its tags
-// to the erasure of a stream.
-func (m *memory) checkLast(c *Condition, writes []Write) error {
+// to the erasure of a stream. For unchecked, see [Appended].LastUnchecked.
+func (m *memory) checkLast(c *Condition, writes []Write) (unchecked string, _ error) {
 	matchesIn := map[string]bool{}
 	var last *Event
 	for i := range m.log {
@@ -108,15 +111,13 @@ func (m *memory) checkLast(c *Condition, writes []Write) error {
 	var after Position
 	if last != nil {
 		if m.isHidden(last) {
-			return LastHidden(last.Stream, last.Position)
+			return "", LastHidden(last.Stream, last.Position)
 		}
 		after = last.Position
 	}
-	switch decided := m.sequences[sequenceKey(c)]; {
-	case decided > after && m.isErasedWithStream(&m.log[decided-1]):
-		return LastMayBeRemoved(m.log[decided-1].Stream)
-	case decided == after && len(m.sequences) > 0:
-		return nil
+	decided := m.sequences[sequenceKey(c)]
+	if decided > after && m.isErasedWithStream(&m.log[decided-1]) {
+		return "", LastMayBeRemoved(m.log[decided-1].Stream)
 	}
 	later := m.log[after:]
 	for _, w := range writes {
@@ -127,8 +128,11 @@ func (m *memory) checkLast(c *Condition, writes []Write) error {
 	for i := range later {
 		e := &later[i]
 		if c.Covers(e.Stream) && matchesIn[LastCategory(e.Stream)] && m.isErasedWithStream(e) {
-			return LastMayBeRemoved(e.Stream)
+			if decided == after && len(m.sequences) > 0 {
+				return e.Stream, nil
+			}
+			return "", LastMayBeRemoved(e.Stream)
 		}
 	}
-	return nil
+	return "", nil
 }

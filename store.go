@@ -155,6 +155,10 @@ type Appended struct {
 	// events with its id may be another command's: they have no mark, or were scavenged.
 	RetryAssumed bool
 
+	// LastUnchecked names a stream whose removed events could not be compared with a [Command]'s Last.
+	// If one of them matched, the decision has not seen the last match.
+	LastUnchecked string
+
 	Schedules []ScheduleResult // one for each operation on a schedule, in the order given
 }
 

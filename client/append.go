@@ -122,7 +122,7 @@ func (c *Client) encodeAppend(ctx context.Context, w wire.AppendWriter, body *wi
 
 // appended combines the answer of the node with what is known from the request.
 func appended(m *wire.Appended, writes []firn.Write, ids []firn.ID) (firn.Appended, error) {
-	done := firn.Appended{Position: m.Position, Time: m.Time, Repeated: m.Repeated, Hidden: m.Hidden}
+	done := firn.Appended{Position: m.Position, Time: m.Time, Repeated: m.Repeated, Hidden: m.Hidden, LastUnchecked: m.LastUnchecked}
 	at := 0
 	for i := range writes {
 		n := len(writes[i].Drafts)

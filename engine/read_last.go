@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"time"
 
@@ -16,42 +17,63 @@ import (
 // latestMatches is how many matches show in which categories a query's events are.
 const latestMatches = 1000
 
+// LastCheck is the result of [Engine.CheckLast].
+type LastCheck struct {
+	Receipts  []firn.ID // which the append must leave for later checks
+	Unchecked string    // see [firn.Appended].LastUnchecked
+}
+
 // CheckLast returns an ErrProgram if the last event that ever matched a condition is hidden, or may
-// have been removed; see [firn.Command].Last. Otherwise it returns the ids of the receipts that the
-// append of these writes must leave for later checks.
-func (e *Engine) CheckLast(ctx context.Context, c *firn.Condition, writes []command.Write, now time.Time) (receipts []firn.ID, _ error) {
+// have been removed; see [firn.Command].Last. writes are those of the append.
+func (e *Engine) CheckLast(ctx context.Context, c *firn.Condition, writes []command.Write, now time.Time) (check LastCheck, _ error) {
 	if c.Stream != "" {
-		return nil, e.checkLastInStream(ctx, c, now)
+		return check, e.checkLastInStream(ctx, c, now)
 	}
 	last, err := e.lastMatch(ctx, c, now)
 	if err != nil {
-		return nil, err
+		return check, err
 	}
 	streams, err := e.matchingStreams(c, writes)
 	if err != nil {
-		return nil, err
+		return check, err
 	}
 	kind := sequenceKindOf(c.FailIfEventsMatch)
-	if receipts, err = e.missingReceipts(kind.receipts(last.position, streams)); err != nil {
-		return nil, err
+	if check.Receipts, err = e.missingReceipts(kind.receipts(last.position, streams)); err != nil {
+		return check, err
 	}
 	if removed, err := e.removedSince(last.position); !removed || err != nil {
-		return receipts, err
+		return check, err
 	}
-	if err := e.checkSuccessors(ctx, c, kind, last); err != nil {
-		return nil, err
+	check.Unchecked, err = e.checkRemovals(ctx, c, kind, last, streams)
+	return check, err
+}
+
+// checkRemovals fails if a removed event was probably the last match. Otherwise it returns a stream in
+// which that is unlikely but possible, or "". streams are those of the new matching events.
+func (e *Engine) checkRemovals(ctx context.Context, c *firn.Condition, kind sequenceKind, last keptMatch, streams []string) (unchecked string, _ error) {
+	categories, err := e.matchCategories(ctx, c, streams)
+	if err != nil {
+		return "", err
+	}
+	successors, err := e.lostSuccessors(ctx, c, kind, last)
+	if err != nil {
+		return "", err
+	}
+	for _, stream := range successors {
+		// All sequences of a kind follow position 0. One in another category is probably another one.
+		if last.position > 0 || slices.Contains(categories, firn.LastCategory(stream)) {
+			return "", firn.LastMayBeRemoved(stream)
+		}
+		unchecked = stream
+	}
+	stream, err := e.findRemoval(ctx, c, categories, last.position)
+	if stream == "" || err != nil {
+		return unchecked, err
 	}
 	if decided, err := e.isDecided(kind, last, streams); decided || err != nil {
-		return receipts, err
+		return stream, err
 	}
-	matches, err := e.keptMatches(ctx, c, latestMatches)
-	if err != nil {
-		return nil, err
-	}
-	for _, m := range matches {
-		streams = append(streams, m.Stream)
-	}
-	return receipts, e.checkCategories(ctx, c, streams, last.position)
+	return "", firn.LastMayBeRemoved(stream)
 }
 
 func (e *Engine) checkLastInStream(ctx context.Context, c *firn.Condition, now time.Time) error {
@@ -62,7 +84,11 @@ func (e *Engine) checkLastInStream(ctx context.Context, c *firn.Condition, now t
 	if err != nil {
 		return err
 	}
-	return e.checkCategories(ctx, c, []string{c.Stream}, last.position)
+	stream, err := e.findRemoval(ctx, c, []string{firn.LastCategory(c.Stream)}, last.position)
+	if stream == "" || err != nil {
+		return err
+	}
+	return firn.LastMayBeRemoved(stream)
 }
 
 // lastMatch returns the last match that is not scavenged, or the zero value. It fails if that is hidden.
@@ -164,38 +190,48 @@ func (e *Engine) matchingStreams(c *firn.Condition, writes []command.Write) (str
 	return streams, nil
 }
 
-// checkCategories is for a sequence without receipts. It takes each removed event after a position for
-// a match, if it is in the category of one of the streams.
-func (e *Engine) checkCategories(ctx context.Context, c *firn.Condition, streams []string, after firn.Position) error {
-	lostAny := func(l *lookup.Reader, stream string) (bool, error) { return removedAfter(l, stream, after) }
-	checked := map[string]bool{}
-	for _, stream := range streams {
-		category := firn.LastCategory(stream)
-		if checked[category] {
-			continue
-		}
-		checked[category] = true
-		if err := e.checkNoneRemoved(ctx, c, category, after, lostAny); err != nil {
-			return err
-		}
+// matchCategories returns each [firn.LastCategory] of the latest matches, and of further streams.
+func (e *Engine) matchCategories(ctx context.Context, c *firn.Condition, streams []string) (categories []string, _ error) {
+	matches, err := e.keptMatches(ctx, c, latestMatches)
+	if err != nil {
+		return nil, err
 	}
-	return nil
+	for _, m := range matches {
+		categories = append(categories, firn.LastCategory(m.Stream))
+	}
+	for _, stream := range streams {
+		categories = append(categories, firn.LastCategory(stream))
+	}
+	slices.Sort(categories)
+	return slices.Compact(categories), nil
 }
 
-// checkNoneRemoved returns an error if one of a condition's streams in a category has lost a match. It asks
-// lostMatch about each stream that may have lost an event after a position.
-func (e *Engine) checkNoneRemoved(ctx context.Context, c *firn.Condition, category string, after firn.Position, lostMatch func(*lookup.Reader, string) (bool, error)) error {
+// findRemoval returns one of a condition's streams in the categories that has lost an event after a
+// position, or "".
+func (e *Engine) findRemoval(ctx context.Context, c *firn.Condition, categories []string, after firn.Position) (string, error) {
+	lostAny := func(l *lookup.Reader, stream string) (bool, error) { return removedAfter(l, stream, after) }
+	for _, category := range categories {
+		if stream, err := e.findLoss(ctx, c, category, after, lostAny); stream != "" || err != nil {
+			return stream, err
+		}
+	}
+	return "", nil
+}
+
+// findLoss returns the first of a condition's streams in a category for which hasLost holds, or "". It asks
+// only about streams that may have lost an event after a position.
+func (e *Engine) findLoss(ctx context.Context, c *firn.Condition, category string, after firn.Position, hasLost func(*lookup.Reader, string) (bool, error)) (found string, _ error) {
 	prefix := c.Stream + c.Prefix
 	if category != "" && len(prefix) <= len(category) {
 		prefix = category + "-"
 	}
 	check := func(l *lookup.Reader, stream string) error {
-		if !c.Covers(stream) || firn.LastCategory(stream) != category {
+		if found != "" || !c.Covers(stream) || firn.LastCategory(stream) != category {
 			return nil
 		}
-		removed, err := lostMatch(l, stream)
-		if removed && err == nil {
-			return firn.LastMayBeRemoved(stream)
+		lost, err := hasLost(l, stream)
+		if lost {
+			found = stream
 		}
 		return err
 	}
@@ -209,18 +245,18 @@ func (e *Engine) checkNoneRemoved(ctx context.Context, c *firn.Condition, catego
 		return e.eachChanged(ctx, l, prefix, func(stream string) error { return check(l, stream) })
 	})
 	if !anyMayExpire || err != nil {
-		return err
+		return found, err
 	}
 	// StreamNames enters the store itself. Entering it twice would deadlock with Close.
 	for stream, err := range e.StreamNames(ctx, firn.StreamQuery{Prefix: prefix}) {
 		if err == nil {
 			err = e.store.WithReader(ctx, state, func(l *lookup.Reader) error { return check(l, stream) })
 		}
-		if err != nil {
-			return err
+		if found != "" || err != nil {
+			return found, err
 		}
 	}
-	return nil
+	return "", nil
 }
 
 // removedAfter reports whether a stream had an event after a position that was scavenged, or erased with it.

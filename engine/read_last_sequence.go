@@ -92,20 +92,20 @@ func (e *Engine) isDecided(kind sequenceKind, last keptMatch, streams []string) 
 	return known, err
 }
 
-// checkSuccessors returns an error if a decision has written a match after the last one that is
-// kept, and that event was scavenged or erased with its stream.
-func (e *Engine) checkSuccessors(ctx context.Context, c *firn.Condition, kind sequenceKind, last keptMatch) error {
+// lostSuccessors returns streams that have lost the match which a decision wrote after the last one that
+// is kept. It returns at most one for each category.
+func (e *Engine) lostSuccessors(ctx context.Context, c *firn.Condition, kind sequenceKind, last keptMatch) (streams []string, _ error) {
 	_, isFollowed, err := e.ScheduleReceipt(kind.followed(last.position))
 	if err != nil {
-		return err
+		return nil, err
 	}
 	_, wroteSeveral, err := e.ScheduleReceipt(kind.wroteSeveralStreams())
 	if err != nil {
-		return err
+		return nil, err
 	}
 	mayContinueInAppend := wroteSeveral && last.appendEnd > last.position
 	if !isFollowed && !mayContinueInAppend {
-		return nil
+		return nil, nil
 	}
 	lostSuccessor := func(l *lookup.Reader, stream string) (bool, error) {
 		if removed, err := removedAfter(l, stream, last.position); !removed || err != nil {
@@ -124,18 +124,23 @@ func (e *Engine) checkSuccessors(ctx context.Context, c *firn.Condition, kind se
 	}
 	categories, err := e.changedCategories(ctx, c)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	for _, category := range categories {
 		_, isWritten, err := e.ScheduleReceipt(kind.wroteCategory(category))
-		if isWritten && err == nil {
-			err = e.checkNoneRemoved(ctx, c, category, last.position, lostSuccessor)
-		}
 		if err != nil {
-			return err
+			return nil, err
+		} else if !isWritten {
+			continue
+		}
+		stream, err := e.findLoss(ctx, c, category, last.position, lostSuccessor)
+		if err != nil {
+			return nil, err
+		} else if stream != "" {
+			streams = append(streams, stream)
 		}
 	}
-	return nil
+	return streams, nil
 }
 
 func hasEventsBetween(l *lookup.Reader, stream string, after, through firn.Position) (bool, error) {

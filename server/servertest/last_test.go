@@ -86,3 +86,27 @@ func TestRetryOfLastWithoutACommandID(t *testing.T) {
 		}
 	}
 }
+
+func TestLastNamesAStreamThatItCouldNotCheck(t *testing.T) {
+	t.Parallel()
+	ctx, db := t.Context(), servertest.Start(t, 1).Dial()
+	numbered := func(stream, tag string) firn.Write {
+		return firn.To(stream, firn.Any, firn.Draft{Type: "Issued", Tags: []string{tag}})
+	}
+	issue := func(stream, tag, wantUnchecked string) {
+		t.Helper()
+		q := aggregate.Query[int]{Match: firn.Match{{Tags: []string{tag}}}, Last: true}
+		q.Apply = func(int, firn.Event) (int, error) { return 0, nil }
+		done, err := q.Decide(ctx, db, firn.NewID(), func(int) ([]firn.Write, error) { return []firn.Write{numbered(stream, tag)}, nil })
+		if err != nil || done.LastUnchecked != wantUnchecked {
+			t.Fatalf("%s: unchecked is %q, %v; want %q", stream, done.LastUnchecked, err, wantUnchecked)
+		}
+	}
+	issue("ticket-1", "tickets", "")
+	succeeds(db.Append(ctx, numbered("ticket-2", "tickets")))(t)
+	succeeds(db.Erase(ctx, firn.EraseRequest{Stream: "ticket-2"}))(t)
+	issue("ticket-3", "tickets", "ticket-2")
+	succeeds(db.Erase(ctx, firn.EraseRequest{Stream: "ticket-1"}))(t)
+	issue("ticket-4", "tickets", "")
+	issue("voucher-1", "vouchers", "ticket-1")
+}

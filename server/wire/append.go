@@ -132,9 +132,9 @@ func CheckWrites(writes []Write) error {
 // in order.
 //
 //	[writes: array of [first revision uint, last revision uint, first position uint, last position uint],
-//	 position uint, time, repeated bool, hidden bool, schedules: array of result]
+//	 position uint, time, repeated bool, hidden bool, schedules: array of result, last unchecked str]
 //
-// The last two fields are left out if they are zero.
+// The last three fields are left out from the end while they are zero.
 type Appended struct {
 	Writes   []WrittenAt
 	Position firn.Position
@@ -143,6 +143,8 @@ type Appended struct {
 	Hidden   bool
 
 	Schedules []firn.ScheduleResult // their keys are not sent
+
+	LastUnchecked string
 }
 
 // WrittenAt says where the events of one write are.
@@ -156,7 +158,7 @@ func (*Appended) Kind() Kind { return KindAppended }
 func (m *Appended) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *Appended) fields(c *codec) {
-	later := c.beginWith(4, max(oneIf(m.Hidden), 2*oneIf(len(m.Schedules) > 0)))
+	later := c.beginWith(4, max(oneIf(m.Hidden), 2*oneIf(len(m.Schedules) > 0), 3*oneIf(m.LastUnchecked != "")))
 	list(c, &m.Writes, writesMax, func(w *WrittenAt) {
 		later := c.begin(4)
 		c.revision(&w.FirstRevision)
@@ -174,6 +176,10 @@ func (m *Appended) fields(c *codec) {
 	}
 	if later > 0 {
 		list(c, &m.Schedules, firn.ScheduleOpsMax, c.scheduleResult)
+		later--
+	}
+	if later > 0 {
+		c.string(&m.LastUnchecked)
 		later--
 	}
 	c.end(later)

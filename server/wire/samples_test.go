@@ -345,6 +345,7 @@ func samples() []sample {
 			{Stream: "order-42", Token: firn.Token{Epoch: 7, Number: 1}, Attempt: 1, Record: someRecord("order-42", 17, 3), TypesBetween: []string{"OrderPayed"}},
 		}}},
 		{"appended-hidden", 35, &wire.Appended{Writes: []wire.WrittenAt{{0, 1, 17, 18}}, Position: 18, Time: someTime, Repeated: true, Hidden: true}},
+		{"appended-last-unchecked", 35, &wire.Appended{Writes: []wire.WrittenAt{{0, 0, 18, 18}}, Position: 18, Time: someTime, LastUnchecked: "order-42"}},
 		{"deliveries-none", 35, &wire.Deliveries{}},
 		{"settle", 36, &wire.Settle{Consume: 35, Answers: []firn.Settlement{
 			{Token: firn.Token{Epoch: 7, Number: 1}, Outcome: firn.Ack},

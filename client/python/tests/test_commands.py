@@ -165,6 +165,19 @@ def test_last_refuses_after_the_scavenge_of_expired_events(db: Firn, url: str, n
         db.decide(Query(tags=name), COUNT, lambda _: [NewEvent(f"{name}-2", "N", 1, tags=[name])], last=True)
 
 
+def test_last_warns_of_events_that_it_could_not_check(db: Firn, url: str, name: str) -> None:
+    def issue(stream: str) -> None:
+        db.decide(Query(tags=name), COUNT, lambda _: [NewEvent(stream, "N", tags=[name])], last=True)
+
+    issue(f"{name}-1")
+    db.append(NewEvent(f"{name}-2", "N", tags=[name]))
+    db.delete(f"{name}-2")
+    port = int(url.rpartition(":")[2]) - 20
+    subprocess.run([binary(), "scavenge", f"--addr=127.0.0.1:{port}"], check=True)
+    with pytest.warns(firn.FirnWarning, match=f'removed from "{name}-2"'):
+        issue(f"{name}-3")
+
+
 def test_the_input_of_a_schedule_change_without_a_mark_is_unchecked(db: Firn, name: str) -> None:
     change = firn.CancelSchedule(name)
     db.append(change, command_id=name)

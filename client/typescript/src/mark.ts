@@ -2,6 +2,7 @@ import { isKind, UnsupportedError } from "./errors.js";
 import { newId } from "./ids.js";
 import type { Transport } from "./transport.js";
 import type { CallOptions } from "./types.js";
+import type { FirnWarning } from "./warnings.js";
 import type { Wire } from "./wire.js";
 
 /** What a node compares to tell a retry from another command: the field `command` of an append. */
@@ -18,6 +19,11 @@ export function oldNodeError(): UnsupportedError {
   );
 }
 
+function lastUnchecked(stream: string): FirnWarning {
+  const message = `decide has stored its events, but could not check those that were removed from "${stream}"; if one of them matched the query, look for a number that was issued twice`;
+  return { kind: "last_unchecked", message };
+}
+
 /** Sends an append with a mark. A node of an earlier release gets it without, unless it is needed. */
 export async function sendMarked(
   transport: Transport,
@@ -27,7 +33,9 @@ export async function sendMarked(
 ): Promise<Wire> {
   if (!mark) return send({});
   try {
-    return await send({ command: mark });
+    const answer = await send({ command: mark });
+    if (answer.last_unchecked) transport.warn(lastUnchecked(answer.last_unchecked));
+    return answer;
   } catch (error) {
     if (!isKind(error, "invalid") || (await knowsCommands(transport, mark, call))) throw error;
   }

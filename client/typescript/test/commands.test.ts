@@ -179,3 +179,15 @@ test("the retry of hidden events without a mark is assumed", async () => {
     assert.deepEqual([(await post()).repeated, kinds], [true, marked ? [] : ["retry_assumed"]]);
   }
 });
+
+test("last warns of removed events that it could not check", async () => {
+  const kinds: string[] = [];
+  const warned = new Firn(addresses, { onWarning: ({ kind }) => kinds.push(kind) });
+  const query = [{ tags: ["tickets"] }];
+  const ticket = (stream: string) => [{ stream, type: "Drawn", tags: ["tickets"] }];
+  await warned.decide({ ...counter, last: true }, { query }, () => ticket("ticket-1"));
+  await warned.append(ticket("ticket-2"));
+  await warned.erase({ stream: "ticket-2" });
+  await warned.decide({ ...counter, last: true }, { query }, () => ticket("ticket-3"));
+  assert.deepEqual(kinds, ["last_unchecked"]);
+});

@@ -16,6 +16,8 @@ type AppendResult struct {
 	Hidden   bool          `json:"hidden,omitempty"`
 
 	Schedules []ScheduleResult `json:"schedules,omitempty"`
+
+	LastUnchecked string `json:"last_unchecked,omitempty"`
 }
 
 // Written is [firn.Written].
@@ -30,7 +32,7 @@ type Written struct {
 
 // AppendResultOf describes the result of an append.
 func AppendResultOf(done *firn.Appended) AppendResult {
-	result := AppendResult{Writes: []Written{}, Position: done.Position, Time: done.Time, Repeated: done.Repeated, Hidden: done.Hidden}
+	result := AppendResult{Writes: []Written{}, Position: done.Position, Time: done.Time, Repeated: done.Repeated, Hidden: done.Hidden, LastUnchecked: done.LastUnchecked}
 	for _, w := range done.Writes {
 		result.Writes = append(result.Writes, Written(w))
 	}

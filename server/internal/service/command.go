@@ -121,7 +121,7 @@ func (s *Service) appendCommand(ctx context.Context, who commandCaller, c *firn.
 	if err != nil {
 		return done, err
 	}
-	receipts, err := s.admitCommand(ctx, who, c, writes, first)
+	admitted, err := s.admitCommand(ctx, who, c, writes, first)
 	if err != nil {
 		return done, err
 	}
@@ -130,7 +130,10 @@ func (s *Service) appendCommand(ctx context.Context, who commandCaller, c *firn.
 	} else if now != term { // the locks do not hold on other leaders
 		return done, firn.Errorf(firn.ErrUnavailable, "the leader changed while the command was checked; nothing was done, try again")
 	}
-	return s.appendWithReceipts(ctx, who.name, writes, receipts)
+	if done, err = s.appendWithReceipts(ctx, who.name, writes, admitted.receipts); err == nil {
+		done.LastUnchecked = admitted.lastUnchecked
+	}
+	return done, err
 }
 
 func (s *Service) appendWithReceipts(ctx context.Context, actor string, writes, receipts []command.Write) (firn.Appended, error) {
@@ -205,42 +208,50 @@ func (s *Service) afterPendingAppends(ctx context.Context, then func()) {
 	_, _ = s.propose(ctx, command.AppendItem(nil, nothing)) // any result means that the log has moved on
 }
 
-// admitCommand returns why an append must not be made, or else the receipts that it must leave.
-func (s *Service) admitCommand(ctx context.Context, who commandCaller, c *firn.Command, writes []command.Write, first string) (receipts []command.Write, err error) {
+// admission is what the check of a command adds to its append and to the result.
+type admission struct {
+	receipts      []command.Write
+	lastUnchecked string
+}
+
+// admitCommand returns why an append must not be made.
+func (s *Service) admitCommand(ctx context.Context, who commandCaller, c *firn.Command, writes []command.Write, first string) (a admission, err error) {
 	r, err := s.consistent(ctx, firn.Consistency{})
 	if err != nil {
-		return nil, err
+		return a, err
 	}
 	uses, err := s.commandUses(ctx, r.Engine, who, c, first)
 	if err != nil {
-		return nil, err
+		return a, err
 	}
 	_, ops := command.SplitSchedules(writes)
 	knownOps := true
 	for _, op := range ops {
 		_, known, err := r.Engine.ScheduleReceipt(op.ID)
 		if err != nil {
-			return nil, err
+			return a, err
 		}
 		knownOps = knownOps && known
 	}
 	if err := c.Admit(uses, first, knownOps); err != nil || len(uses) > 0 {
-		return nil, err
+		return a, err
 	}
 	if c.Last != nil {
-		ids, err := r.Engine.CheckLast(ctx, c.Last, writes, s.options.Now())
+		check, err := r.Engine.CheckLast(ctx, c.Last, writes, s.options.Now())
 		if err != nil {
-			return nil, err
+			return a, err
 		}
-		for _, id := range ids {
-			receipts = append(receipts, receiptWrite(id, lastKeyPrefix+id.String()))
+		a.lastUnchecked = check.Unchecked
+		for _, id := range check.Receipts {
+			a.receipts = append(a.receipts, receiptWrite(id, lastKeyPrefix+id.String()))
 		}
 	}
 	if first != "" || knownOps || c.Target.IsZero() {
-		return receipts, nil
+		return a, nil
 	}
 	key := receiptKeyPrefix + hex.EncodeToString(record.CommandMark{Target: c.Target, Input: c.Input}.Append(nil))
-	return append(receipts, receiptWrite(receiptID(c, who, c.Stream != ""), key)), nil
+	a.receipts = append(a.receipts, receiptWrite(receiptID(c, who, c.Stream != ""), key))
+	return a, nil
 }
 
 // receiptID depends on the user, because a receipt has no stream that says who may know of it.

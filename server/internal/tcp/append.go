@@ -97,7 +97,7 @@ func appended(done *firn.Appended, writes []wire.WrittenAt) wire.Appended {
 			FirstPosition: w.FirstPosition, LastPosition: w.LastPosition,
 		})
 	}
-	return wire.Appended{Writes: writes, Position: done.Position, Time: done.Time, Repeated: done.Repeated, Hidden: done.Hidden, Schedules: done.Schedules}
+	return wire.Appended{Writes: writes, Position: done.Position, Time: done.Time, Repeated: done.Repeated, Hidden: done.Hidden, Schedules: done.Schedules, LastUnchecked: done.LastUnchecked}
 }
 
 // checkAppend checks an append against the connection's limits. The backend

@@ -14,6 +14,7 @@ from ._parts import NewEvent, Part, encode
 from ._points import Position, Revision
 from ._repeat import earlier_forms
 from ._session import Call, Session
+from ._warnings import FirnWarning, warn
 from .errors import IdReusedError, InvalidError, UnknownError, UnsupportedError
 
 
@@ -94,6 +95,12 @@ def _send(session: Session, body: Json, command: UUID) -> Operation[Appended]:
     except UnknownError as error:
         error.command_id, error.ids = command, [event["id"] for event in body["events"]]
         raise
+    if stream := answer.get("last_unchecked"):
+        message = (
+            f'decide has stored its events, but could not check those that were removed from "{stream}";'
+            " if one of them matched the query, look for a number that was issued twice"
+        )
+        warn(FirnWarning(message, "last_unchecked"))
     return Appended(
         Position(answer["position"]),
         parse_time(answer["time"]) if "time" in answer else None,
