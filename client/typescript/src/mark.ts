@@ -34,7 +34,7 @@ export async function sendMarked(
   if (!mark) return send({});
   try {
     const answer = await send({ command: mark });
-    if (answer.last_unchecked) transport.warn(lastUnchecked(answer.last_unchecked));
+    if (answer.last_unchecked) transport.warn(lastUnchecked(String(answer.last_unchecked)));
     return answer;
   } catch (error) {
     if (!isKind(error, "invalid") || (await knowsCommands(transport, mark, call))) throw error;
