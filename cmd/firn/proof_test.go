@@ -105,7 +105,7 @@ func TestProofsWithoutTheArchive(t *testing.T) {
 		o.want(0, "", "append", "order-1", "--type", "Placed")
 		o.want(0, "", "proof", "seal", dir)
 	}
-	o.await(`"archived_position":4,`, "stats")
+	o.await(`"local_layers":1,"archived_layers":1,"archived_position":4,`, "stats")
 	bucket.SetFault(func(op, key string) error { return firn.Errorf(firn.ErrUnavailable, "the bucket does not answer") })
 	if r := o.run("", "proof", "check", dir, "--timeout", "1s"); r.status != exitUnavailable || r.out != "" {
 		t.Errorf("without the archive: %+v", r)
