@@ -106,12 +106,12 @@ func (d backupDirectory) verify(s *session, progress func(done, total int64)) ([
 func (b *backupBucket) String() string { return b.url }
 
 func (b *backupBucket) take(s *session, erasures []firn.Erasure) (*backup.Taking, error) {
-	status, err := s.db.Status(s.ctx, s.address())
+	cluster, history, err := s.awaitIdentity()
 	if err != nil {
 		return nil, err
 	}
 	s.patience.Rest() // the bucket has its own limits
-	store, err := continuous.Create(s.ctx, b.bucket, status.Cluster, status.History)
+	store, err := continuous.Create(s.ctx, b.bucket, cluster, history)
 	if err != nil {
 		return nil, err
 	}
@@ -123,6 +123,25 @@ func (b *backupBucket) take(s *session, erasures []firn.Erasure) (*backup.Taking
 		return nil, err
 	}
 	return store.Take(s.ctx)
+}
+
+// awaitIdentity asks a few times, because a new cluster answers reads a little before it has its ids.
+// They are zero if it still has none.
+func (s *session) awaitIdentity() (cluster, history firn.ID, _ error) {
+	const attempts, pause = 100, 50 * time.Millisecond
+	for range attempts {
+		status, err := s.db.Status(s.ctx, s.address())
+		if err != nil {
+			return cluster, history, err
+		}
+		if cluster, history = status.Cluster, status.History; !cluster.IsZero() && !history.IsZero() {
+			break
+		}
+		if err := sleep.For(s.ctx, pause); err != nil {
+			return cluster, history, err
+		}
+	}
+	return cluster, history, nil
 }
 
 // checkOwns keeps a copied disk's backup out of production's continuous one. It asks a few times,
