@@ -51,6 +51,10 @@ func testACommandIsCheckedAgainAfterAnotherLeader(t *testing.T) {
 		t.Fatal(err)
 	}
 	first, slow := c.AwaitLeader(), make(chan error, 1)
+	stale := c.Dial()
+	if err := decide(stale, "account-3", firn.NewID()); err != nil {
+		t.Fatal(err)
+	}
 	pauses.Store(true)
 	go func() { slow <- decide(db, "account-1", id) }()
 	select {
@@ -59,7 +63,7 @@ func testACommandIsCheckedAgainAfterAnotherLeader(t *testing.T) {
 		t.Fatalf("the check did not pause: %v", err)
 	}
 	lead((first + 1) % 3)
-	fast := decide(c.Dial(), "account-2", id)
+	fast := decide(stale, "account-2", id) // it asks the former leader first
 	lead(first)
 	close(resume)
 	if err := <-slow; fast != nil || !errors.Is(err, firn.ErrIDReused) {

@@ -106,6 +106,10 @@ func (s *Service) appendCommand(ctx context.Context, who commandCaller, c *firn.
 	if c.Target.IsZero() && c.Last == nil {
 		return s.Append(ctx, who.name, writes)
 	}
+	term, err := s.leaderTerm() // first, so that nobody waits for a former leader's locks
+	if err != nil {
+		return done, err
+	}
 	unlock, err := s.commands.lock(ctx, lockNames(c)...)
 	if err != nil {
 		return done, err
@@ -117,10 +121,6 @@ func (s *Service) appendCommand(ctx context.Context, who commandCaller, c *firn.
 			unlock()
 		}
 	}()
-	term, err := s.leaderTerm()
-	if err != nil {
-		return done, err
-	}
 	admitted, err := s.admitCommand(ctx, who, c, writes, first)
 	if err != nil {
 		return done, err
