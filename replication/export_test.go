@@ -99,3 +99,15 @@ func (n *Node) Promote(ctx context.Context, id string) error {
 func (n *Node) Remove(ctx context.Context, id string) error {
 	return n.RemoveWith(ctx, id, VoterChange{})
 }
+
+// Question returns what the node would ask another one now.
+func (n *Node) Question() []byte { return encode(question{Report: n.exchangeReport()}) }
+
+// Answer handles a question as if it had just arrived.
+func (n *Node) Answer(from string, question []byte) error {
+	_, err := n.answerStatus(n.ctx, from, question)
+	return err
+}
+
+// MetAt returns the address at which the node has last met another one.
+func (n *Node) MetAt(id string) string { return n.trust.get(id).address }

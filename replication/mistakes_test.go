@@ -393,6 +393,32 @@ func TestMoveIsShownAndTheOldAddressWarns(t *testing.T) {
 	}
 }
 
+func TestLateReportOfAMovedNodeIsNoTwin(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := crashable(t, "n1", "n2", "n3").start()
+		n1, n3 := c.seats["n1"], c.seats["n3"]
+		c.lead("n1")
+		leader, _ := n1.now()
+		moving, _ := n3.now()
+		late := moving.Question()
+		n3.stop(false)
+		n3.peer = "moved:7410"
+		n3.start(nil)
+		for i := 0; i < 10_000 && leader.MetAt("n3") != n3.peer; i++ {
+			time.Sleep(time.Millisecond)
+		}
+		for _, isTooLate := range []bool{false, true} {
+			if err := leader.Answer("n3", late); !errors.Is(err, firn.ErrConflict) {
+				t.Errorf("a report from the old address: %v", err)
+			}
+			time.Sleep(10 * time.Second)
+			if n1.says("heard both") != isTooLate {
+				t.Fatalf("too late: %t, but the warnings are %q", isTooLate, n1.status().Warnings)
+			}
+		}
+	})
+}
+
 // Production's n3 follows two copies before the originals start.
 func TestNodeThatFollowedCopiesStops(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -33,6 +33,7 @@ type standing struct {
 	start   start
 	term    termStart
 	heard   time.Time
+	arrived time.Time // when it was first heard at address, after another one
 
 	conflicts bool // see conflict.go
 	leads     bool
@@ -55,6 +56,11 @@ func (t *trust) get(id string) standing {
 func (t *trust) set(id string, s standing) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	if before := t.byID[id]; before.address == s.address {
+		s.arrived = before.arrived
+	} else if before.address != "" {
+		s.arrived = s.heard
+	}
 	t.byID[id] = s
 }
 

@@ -81,7 +81,9 @@ func (n *Node) checkNoTwin(other *report) error {
 	}
 	err := firn.Errorf(firn.ErrConflict, "node %s runs twice, at %s and at %s, on copies of one disk. Stop the one that is not production's, and keep its directory",
 		other.ID, known.address, other.Peer)
-	if isLasting := n.noteTwin(err); isLasting || isNoMove {
+	// The last report from before a move can arrive after the first one from the new address.
+	mayBeLate := other.Start.Number < known.start.Number && time.Since(known.arrived) < n.exchangeTimeout()
+	if isLasting := n.noteTwin(err); isLasting || isNoMove && !mayBeLate {
 		n.raiseTwin(other.ID, known.address, other.Peer)
 	}
 	return err
