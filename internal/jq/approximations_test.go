@@ -69,6 +69,25 @@ func TestStoredApproximationsAreRightOrMarked(t *testing.T) {
 	}
 }
 
+func TestRuleThatOnlyCopiesAnApproximation(t *testing.T) {
+	columns := Columns{"r": firn.RealColumn, "out": firn.JSONColumn}
+	for rule, want := range map[string]bool{
+		`.out = "\(.r)"`: true, ".out = (.r | tostring)": true, ".out = tojson": true, `.out = ([.r] | join(""))`: true,
+		".out = ([.r] | @csv)": true, ".out = (.r | length)": true, ".out = .r": true,
+		`.out = "\($v)"`: false, ".r |= length": false,
+	} {
+		state, _ := DecodeState([]byte("{}")) // it is JSON
+		for _, text := range []string{".r = $v / 3", rule} {
+			if err := state.Run(t.Context(), compileRule(t, text).ForColumns(columns, false), json.Number("-1")); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if state.Rounded() != want || len(state.approximations) == 0 {
+			t.Errorf("%s gives %q, rounded: %t", rule, state.Encode(), state.Rounded())
+		}
+	}
+}
+
 func TestSumsOfQuotientsAgreeWithIntegers(t *testing.T) {
 	random := rand.New(rand.NewPCG(21, 22))
 	for range 50 {

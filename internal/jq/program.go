@@ -27,6 +27,9 @@ type Program struct {
 	tracer  *tracer // nil unless it is traced
 
 	machines sync.Pool // of *machine: a gojq.Code is run by one goroutine at a time, see machine
+
+	exactOnce sync.Once
+	exactForm *Program // see forApproximations
 }
 
 type compiled struct {
@@ -70,6 +73,20 @@ func (p *Program) Exact() *Program {
 	if !p.decimal || !p.computes || p.exact {
 		return p
 	}
+	return p.compileExact()
+}
+
+// forApproximations returns the program for a state that has some. Even one that only copies must then
+// be exact, to notice that they become text.
+func (p *Program) forApproximations() *Program {
+	if !p.decimal || p.exact {
+		return p
+	}
+	p.exactOnce.Do(func() { p.exactForm = p.compileExact() })
+	return p.exactForm
+}
+
+func (p *Program) compileExact() *Program {
 	exact, err := compile(compiled{text: p.text, variables: p.variables, decimal: true, exact: true})
 	if err != nil {
 		panic("jq: an expression compiles only with 15 digits: " + err.Error()) // both have the same functions

@@ -78,6 +78,9 @@ func (s *State) Run(ctx context.Context, p *Program, values ...any) error {
 	if p.tracer != nil {
 		p.trace(ctx, input, values)
 	}
+	if len(s.approximations) > 0 {
+		p = p.forApproximations()
+	}
 	_, rounded, err := p.onMachine(ctx, func(m *machine) (any, error) { return nil, s.runOn(ctx, m, input, values) })
 	s.rounded = s.rounded || rounded
 	if s.isSplit {
