@@ -21,9 +21,7 @@ const (
 // returns for the state before them; see docs/reference/commands.md.
 func (q Query[S]) evaluateUnmarked(ctx context.Context, store firn.Store, events []firn.Event, decide QueryDecision[S]) (verdict, error) {
 	isWholeStream := q.Stream != "" && slices.ContainsFunc(q.Match, func(item firn.MatchItem) bool { return item.All })
-	if isWholeStream && !slices.ContainsFunc(events, func(e firn.Event) bool { return e.Stream != q.Stream }) {
-		return retry, nil
-	}
+	areInTarget := isWholeStream && !slices.ContainsFunc(events, func(e firn.Event) bool { return e.Stream != q.Stream })
 	first, last := events[0].Position, events[len(events)-1].Position
 	var calls [2][]firn.Write
 	for i := range calls {
@@ -48,7 +46,7 @@ func (q Query[S]) evaluateUnmarked(ctx context.Context, store firn.Store, events
 	switch {
 	case same && selected && isComplete:
 		return retry, nil
-	case same, selected && mayBeSame:
+	case same, areInTarget, selected && mayBeSame:
 		return assumedRetry, nil
 	}
 	return otherCommand, nil

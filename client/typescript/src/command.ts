@@ -214,14 +214,15 @@ async function evaluateUnmarked(
   events: Recorded[],
   decide: () => Promise<readonly Write[]>,
 ): Promise<"retry" | "assumed" | "other"> {
-  if (!target.query && events.every((event) => event.stream === target.stream)) return "retry";
+  const areInTarget = !target.query && events.every((event) => event.stream === target.stream);
   const decided = pairUp(await decide(), await decide(), target.stream);
   const all = (test: typeof fits) =>
     events.every((event) => decided.some((pair) => test(event, pair)));
-  if (!(await selectsOneOf(read, target, events))) return all(fits) ? "assumed" : "other";
+  const selected = areInTarget || (await selectsOneOf(read, target, events));
+  if (!selected) return all(fits) ? "assumed" : "other";
   const isComplete = decided.length === events.length && !events.some((event) => event.erased);
   if (isComplete && all(fits)) return "retry";
-  return decided.length === 0 || all(fitsOutline) ? "assumed" : "other";
+  return areInTarget || decided.length === 0 || all(fitsOutline) ? "assumed" : "other";
 }
 
 async function selectsOneOf(read: Read, target: Target, events: Recorded[]): Promise<boolean> {

@@ -156,8 +156,7 @@ def _returns_exactly(replay: Replay, events: list[Event]) -> Operation[bool]:
 
 def _could_have_written(session: Session, replay: Replay, events: list[Event]) -> Operation[bool]:
     """Calls the decision with the state before the events. It warns if the answer "yes" is a guess."""
-    if all(event.stream == replay.selection.get("stream") for event in events):
-        return True
+    are_in_target = all(event.stream == replay.selection.get("stream") for event in events)
     first = events[0].position
     decided = pair_up((yield from replay.decide_before(first)), (yield from replay.decide_before(first)))
     selected = yield from _selects_one_of(session, replay.selection, events)
@@ -166,7 +165,7 @@ def _could_have_written(session: Session, replay: Replay, events: list[Event]) -
     if same and selected and is_complete:
         return True
     may_be_same = not decided or all(any(pair.fits_outline(event) for pair in decided) for event in events)
-    is_assumed = may_be_same if selected else same
+    is_assumed = are_in_target or (may_be_same if selected else same)
     if is_assumed:
         warn(_retry_assumed(events[-1].position, "were stored without a mark, or erased"))
     return is_assumed
