@@ -33,7 +33,7 @@ type SQLQuery struct {
 
 	Consistency Consistency
 
-	FailOnWarning bool // refuse an answer that would have a warning, with ErrProgram
+	FailOnWarning bool // refuse an answer that would have a warning, with ErrProgram; see [SQLWarning.Fails]
 }
 
 // SQLResult is the answer to a query.
@@ -72,8 +72,12 @@ const (
 	WarnFailedUpcast  SQLWarningKind = "failed_upcast"  // events were read as stored, because an upcaster has failed
 	WarnType          SQLWarningKind = "type"           // a value is used as one of another type
 	WarnPrecision     SQLWarningKind = "precision"      // a result has lost digits
+	WarnMeasurement   SQLWarningKind = "measurement"    // the same, but its operands look like measurements
 	WarnStatement     SQLWarningKind = "statement"      // the statement is ambiguous, or could not be checked
 )
+
+// Fails reports whether a warning makes a query with FailOnWarning fail. All do except [WarnMeasurement].
+func (w SQLWarning) Fails() bool { return w.Kind != WarnMeasurement }
 
 // ViewUsed names a view from which a query was answered.
 type ViewUsed struct {

@@ -204,8 +204,8 @@ func runSQL(s *session, q firn.SQLQuery, format string, raw bool) error {
 func (s *session) writeParquet(result *firn.SQLResult, failOnWarning bool) error {
 	names := tabular.DistinctNames(result.Columns)
 	result.Warnings = append(result.Warnings, parquetout.Warnings(names, result)...)
-	if failOnWarning && len(result.Warnings) > 0 {
-		return firn.Errorf(firn.ErrProgram, "the query is set to fail on a warning: %s", result.Warnings[0].Message)
+	if i := slices.IndexFunc(result.Warnings, firn.SQLWarning.Fails); failOnWarning && i >= 0 {
+		return firn.Errorf(firn.ErrProgram, "the query is set to fail on a warning: %s", result.Warnings[i].Message)
 	}
 	return parquetout.WriteAnswer(s.out, names, result)
 }

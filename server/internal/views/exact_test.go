@@ -4,7 +4,9 @@ package views_test
 
 import (
 	"fmt"
+	"math"
 	"math/big"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
@@ -332,6 +334,51 @@ func TestMeasurementsGiveNoWarning(t *testing.T) {
 	n.append("acct-1", slices.Repeat([]string{"Read 21.100000000000001", "Read 0.30000000000000004"}, 100)...)
 	n.want("SELECT n, round(mean, 2) FROM v", "[[200,10.7]]")
 	n.wantWarnings("SELECT sum(sum), avg(mean), max(moving) FROM v")
+}
+
+func TestLongFractionsInJSONAreExactOrWarn(t *testing.T) {
+	t.Parallel()
+	n, random := start(t), rand.New(rand.NewPCG(3, 4))
+	remainder := func(z, x, y *big.Rat) *big.Rat {
+		z.Quo(x, y)
+		return z.Sub(x, z.Mul(y, z.SetInt(new(big.Int).Quo(z.Num(), z.Denom()))))
+	}
+	half := func(z, x, _ *big.Rat) *big.Rat { return z.Quo(x, big.NewRat(2, 1)) }
+	mean := func(z, x, y *big.Rat) *big.Rat { return half(z, z.Add(x, y), nil) }
+	for range 40 {
+		var texts [2]string
+		var operands [2]big.Rat
+		for i := range texts {
+			texts[i] = fmt.Sprint(random.NormFloat64() * math.Pow10(random.IntN(16)-10))
+			operands[i].SetString(texts[i])
+		}
+		for expression, exact := range map[string]func(z, x, y *big.Rat) *big.Rat{
+			"x + y": (*big.Rat).Add, "x - y": (*big.Rat).Sub, "x * y": (*big.Rat).Mul, "x % y": remainder, "x / 2": half,
+			"sum(v)": (*big.Rat).Add, "avg(v)": mean,
+		} {
+			for _, operand := range []string{"%s", "CAST(%s AS decimal)"} {
+				columns := fmt.Sprintf(operand+" AS x, "+operand+" AS y, "+operand+" AS v", "json->>0", "json->>1", "value")
+				statement := fmt.Sprintf("SELECT %s FROM (SELECT %s FROM json_each('[%s,%s]'))", expression, columns, texts[0], texts[1])
+				result := n.ask(firn.SQLQuery{SQL: statement})
+				got, _ := new(big.Rat).SetString(fmt.Sprint(result.Rows[0][0]))
+				if want := exact(new(big.Rat), &operands[0], &operands[1]); got.Cmp(want) != 0 && len(result.Warnings) == 0 {
+					t.Errorf("%s gives %v without a warning, want %s", statement, result.Rows[0], want.FloatString(30))
+				}
+			}
+		}
+	}
+}
+
+func TestGuessedMeasurementsFailNoQuery(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	const from = " FROM json_each('[1.1234567890123457, 1000]')"
+	n.wantWarnings("SELECT sum(CAST(value AS real))" + from)
+	n.wantWarnings("SELECT sum(CAST(value AS decimal))"+from, firn.WarnPrecision)
+	result := n.ask(firn.SQLQuery{SQL: "SELECT sum(value)" + from, FailOnWarning: true})
+	if len(result.Warnings) != 1 || result.Warnings[0].Kind != firn.WarnMeasurement {
+		t.Errorf("got %+v", result)
+	}
 }
 
 func TestARuleDoesNotContradictAColumnsZone(t *testing.T) {

@@ -2591,7 +2591,7 @@ components:
       type: object
       required: [kind, message]
       properties:
-        kind: {type: string, description: "`failed_rows`, `partial_rows`, `keyless_events`, `rounded_rows`, `outdated_view`, `failed_upcast`, `type`, `precision` or `statement`. Later releases may add kinds"}
+        kind: {type: string, description: "`failed_rows`, `partial_rows`, `keyless_events`, `rounded_rows`, `outdated_view`, `failed_upcast`, `type`, `precision`, `statement` or `measurement`. The last never fails a query. Later releases may add kinds"}
         message: {type: string}
     ViewUsed:
       description: "`partial` and `keyless` are omitted if they are 0."

@@ -25,7 +25,7 @@ func (r *run) warn(w firn.SQLWarning) {
 
 // finalWarnings returns the warnings of the answer, or the error that the query wants instead.
 func (r *run) finalWarnings() ([]firn.SQLWarning, error) {
-	if !r.FailOnWarning || len(r.warnings) == 0 {
+	if !r.FailOnWarning || !slices.ContainsFunc(r.warnings, firn.SQLWarning.Fails) {
 		return r.warnings, nil
 	}
 	messages := make([]string, len(r.warnings))

@@ -7,12 +7,17 @@ import (
 
 	"github.com/ncruces/go-sqlite3"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/decimal"
 )
 
 // A lost digit of an amount deserves a warning, and one of a measurement does not. Decimal and real
 // columns, and casts, say which of them an expression computes with; see [Source]. Other numbers, such
-// as those of JSON, are amounts unless their digits show that a float64 has made them.
+// as those of JSON, are amounts unless their digits show that a float64 has made them. That is a guess,
+// so it has a warning of its own, which fails no query.
+
+var roundedMeasurement = &cause{firn.WarnMeasurement, "%v looks like a measurement, so results are rounded to about 15 digits; " +
+	"write CAST(x AS real) if it is one, or CAST(x AS decimal) if it is an amount"}
 
 // amountPlaces is how many places most amounts have at most.
 const amountPlaces = 4
@@ -77,7 +82,11 @@ func shownFraction(f float64) *big.Rat {
 // nearest returns the float64 for a result, and whether that shows all of its digits.
 func nearest(result *big.Rat) (f float64, isExact bool) {
 	f, _ = result.Float64()
-	return f, !math.IsInf(f, 0) && shownFraction(f).Cmp(result) == 0
+	return f, shows(f, result)
+}
+
+func shows(f float64, result *big.Rat) bool {
+	return !math.IsInf(f, 0) && shownFraction(f).Cmp(result) == 0
 }
 
 // warnOfAmounts warns of a lost digit. If the operands may be decimals only by chance, that waits for
@@ -94,16 +103,39 @@ func (s *Statement) warnOfAmounts(byChance bool, c *cause, args ...any) {
 // wouldWarn reports whether warnOfAmounts would change anything. Asking saves an exact computation.
 func (s *Statement) wouldWarn(byChance bool, c *cause) bool {
 	if byChance && !s.amounts {
-		return s.doubt == nil && !s.metMeasurement
+		return s.doubt == nil
 	}
 	return s.isNew(c)
 }
 
 // End gives the warnings that depend on all rows.
 func (s *Statement) End() {
-	if s.doubt != nil && !s.metMeasurement {
+	switch {
+	case s.doubt == nil:
+	case s.measurement == 0:
 		s.doubt()
+	default:
+		s.warnOfMeasurement()
 	}
+}
+
+// wouldWarnOfMeasurement reports whether only the digits of an operand excuse a rounded result, and
+// the answer does not say so yet.
+func (s *Statement) wouldWarnOfMeasurement() bool {
+	return !s.approximate && s.measurement != 0 && s.isNew(roundedMeasurement)
+}
+
+func (s *Statement) warnOfMeasurement() { s.warn(roundedMeasurement, number{float: s.measurement}) }
+
+// noteMeasurement reports whether the digits of an operand are those of a measurement.
+func (s *Statement) noteMeasurement(operands ...number) bool {
+	for _, n := range operands {
+		if n.typ != sqlite3.INTEGER && isMeasurement(n.float) && !s.isFineAmount(n.float) {
+			s.measurement = n.float
+			return true
+		}
+	}
+	return false
 }
 
 // checkAsReal warns if an integer loses digits in a function that computes with reals.

@@ -77,16 +77,21 @@ func TestAmountsAreExactOrWarn(t *testing.T) {
 	}
 }
 
-func TestMeasurementsDoNotWarn(t *testing.T) {
+func TestMeasurementsAreNoAmounts(t *testing.T) {
 	random := rand.New(rand.NewPCG(seed, 0))
 	values := make([]string, 2000)
 	for i := range values {
 		values[i] = fmt.Sprint(random.NormFloat64() * 20)
 	}
 	from := " FROM (SELECT key, " + JSONValue + "(json -> fullkey) AS x FROM json_each('[" + strings.Join(values, ",") + "]'))"
-	for _, db := range []*database{replaced(t), replaced(t, firn.RealColumn)} {
-		for _, call := range []string{"sum(x)", "avg(x)", "sum(_firn_add(_firn_mul(x, 1.60934), 1000))", "sum(_firn_div(x, 7))"} {
-			db.want("DISTINCT "+call+" NOTNULL"+from+" GROUP BY key / 2", "1")
+	guessed, declared := replaced(t), replaced(t, firn.RealColumn)
+	for call, warns := range map[string]bool{"sum(x)": true, "avg(x)": false, "sum(_firn_add(_firn_mul(x, 1.60934), 1000))": true, "sum(_firn_div(x, 7))": false} {
+		statement := "DISTINCT " + call + " NOTNULL" + from + " GROUP BY key / 2"
+		declared.want(statement, "1")
+		if warns {
+			guessed.warns(statement, "1", "looks like a measurement")
+		} else {
+			guessed.want(statement, "1")
 		}
 	}
 }

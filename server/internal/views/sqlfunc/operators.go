@@ -107,11 +107,9 @@ func (o *operator) longResult(s *Statement, a, b number, result float64, precisi
 	if onlyMeasures || !inDecimalRange(a.float) || !inDecimalRange(b.float) {
 		return result
 	}
-	exact := func() (float64, bool) { return nearest(o.fractions(new(big.Rat), s.fraction(a), s.fraction(b))) }
+	exact := func() *big.Rat { return o.fractions(new(big.Rat), s.fraction(a), s.fraction(b)) }
 	byChance := s.looksApproximate(a.float) || s.looksApproximate(b.float)
-	isMeasured := func(n number) bool { return isMeasurement(n.float) && !s.isFineAmount(n.float) }
-	hasMeasurement := precision == decimal.Binary && (isMeasured(a) || isMeasured(b))
-	s.metMeasurement = s.metMeasurement || hasMeasurement
+	hasMeasurement := precision == decimal.Binary && s.noteMeasurement(a, b)
 	areAmounts := !s.approximate || !byChance
 	if !s.amounts {
 		areAmounts = areAmounts && !s.measures && !hasMeasurement
@@ -121,15 +119,18 @@ func (o *operator) longResult(s *Statement, a, b number, result float64, precisi
 		s.warn(lostDigits, a, o.symbol, b)
 	case areAmounts && precision == decimal.Rounded && !s.wouldWarn(byChance, lostDigits): // it is the nearest already
 	case areAmounts:
-		f, isExact := exact()
+		f, isExact := nearest(exact())
 		if !isExact {
 			s.warnOfAmounts(byChance, lostDigits, a, o.symbol, b)
 		}
 		return f
 	case cancels && !s.approximate: // the noise of the operands would be among the first digits
-		result, _ = exact()
+		result, _ = nearest(exact())
 	case o == multiplication && s.divides:
 		return withoutNoise(result)
+	}
+	if !areAmounts && s.wouldWarnOfMeasurement() && !shows(result, exact()) {
+		s.warnOfMeasurement()
 	}
 	return result
 }
@@ -168,6 +169,11 @@ func (s *Statement) hasLongAmount(a, b number) bool {
 		return isAmount || s.isLongSum(n.float)
 	}
 	return (isLong(a) || isLong(b)) && s.mayBeAmounts(a, b)
+}
+
+// hasLongFraction reports whether an operand of / or % was written with a fraction that fills a float64.
+func (s *Statement) hasLongFraction(a, b number) bool {
+	return !s.approximate && s.mayBeAmounts(a, b) && s.noteMeasurement(a, b)
 }
 
 func (s *Statement) mayBeAmounts(a, b number) bool {
@@ -221,12 +227,20 @@ const centsLimit = 1e13
 func (s *Statement) quotient(a, b number) float64 {
 	f := decimal.Div(a.float, b.float)
 	isLarge := math.Abs(f) >= centsLimit && s.mayBeAmounts(a, b)
-	if !isLarge && !s.hasLongAmount(a, b) {
+	exact := func() *big.Rat { return new(big.Rat).Quo(s.fraction(a), s.fraction(b)) }
+	switch {
+	case isLarge, s.hasLongAmount(a, b):
+	case !s.hasLongFraction(a, b):
+		return f
+	case !s.amounts:
+		if s.wouldWarnOfMeasurement() && !shows(f, exact()) {
+			s.warnOfMeasurement()
+		}
 		return f
 	}
-	exact := new(big.Rat).Quo(s.fraction(a), s.fraction(b))
-	f, isExact := nearest(exact)
-	if _, ends := exact.FloatPrec(); !isExact && (isLarge || ends) {
+	result := exact()
+	f, isExact := nearest(result)
+	if _, ends := result.FloatPrec(); !isExact && (isLarge || ends) {
 		s.warn(lostDigits, a, "/", b)
 	}
 	return f
@@ -251,13 +265,13 @@ func (s *Statement) realRemainder(a, b number) float64 {
 	if a.typ == sqlite3.INTEGER && wholeDivisor { // a may have more digits than a.float
 		return float64(a.integer % int64(b.float))
 	}
-	if s.hasLongAmount(a, b) {
+	if isAmount := s.hasLongAmount(a, b); isAmount || s.hasLongFraction(a, b) {
 		x, y := s.fraction(a), s.fraction(b)
 		quotient := new(big.Rat).Quo(x, y)
 		quotient.SetInt(new(big.Int).Quo(quotient.Num(), quotient.Denom()))
 		f, isExact := nearest(x.Sub(x, y.Mul(y, quotient)))
 		if !isExact {
-			s.warn(lostDigits, a, "%", b)
+			s.warnOfAmounts(!isAmount, lostDigits, a, "%", b)
 		}
 		return f
 	}

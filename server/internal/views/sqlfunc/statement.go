@@ -22,9 +22,9 @@ type Statement struct {
 	decimals bool // it reads a decimal column
 	numbers       // of the whole statement, except during [Statement.Within]
 
-	metLongText    bool   // a long fraction in quotes, which keep an amount's digits, was used as a number
-	metMeasurement bool   // among the operands so far
-	doubt          func() // warns at the end, unless it has met one
+	metLongText bool    // a long fraction in quotes, which keep an amount's digits, was used as a number
+	measurement float64 // an operand that looks like one; 0: none so far
+	doubt       func()  // warns at the end, unless it has met one
 
 	warned    []*cause
 	longSums  map[float64]string

@@ -67,7 +67,7 @@ func (s *sum) addReal(f float64, sign int) {
 			s.doubtful += sign
 		default:
 			s.measured += sign
-			s.statement.metMeasurement = true
+			s.statement.measurement = f
 		}
 	}
 	isMeasured := !isDecimal && n.Exponent < -amountPlaces && !s.statement.amounts
@@ -109,7 +109,7 @@ func (s *sum) realValue(ctx sqlite3.Context) {
 		return
 	}
 	if !s.hasAmounts() {
-		ctx.ResultFloat(s.exact.plus(s.binary))
+		ctx.ResultFloat(s.ofMeasurements(1))
 		return
 	}
 	f, isExact := nearest(s.exact.rat())
@@ -117,6 +117,18 @@ func (s *sum) realValue(ctx sqlite3.Context) {
 		s.statement.warnOfAmounts(s.doubtful > 0, roundedSum, number{float: f})
 	}
 	ctx.ResultFloat(f)
+}
+
+// ofMeasurements returns the sum divided by a count, in binary arithmetic.
+func (s *sum) ofMeasurements(count int) float64 {
+	f := s.exact.plus(s.binary) / float64(count)
+	if s.measured > 0 && s.statement.wouldWarnOfMeasurement() {
+		exact := s.exact.rat()
+		if s.binaries > 0 || !shows(f, exact.Quo(exact, big.NewRat(int64(count), 1))) {
+			s.statement.warnOfMeasurement()
+		}
+	}
+	return f
 }
 
 // hasAmounts reports whether the rounding of the sum deserves a warning.
@@ -158,7 +170,7 @@ func (a *average) Value(ctx sqlite3.Context) {
 	case a.binaries == 0 && a.measured == 0, a.hasAmounts(): // the average can be short although the sum is not
 		ctx.ResultFloat(a.ofExactSum())
 	default:
-		ctx.ResultFloat(a.exact.plus(a.binary) / float64(a.values))
+		ctx.ResultFloat(a.ofMeasurements(a.values))
 	}
 }
 
