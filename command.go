@@ -71,6 +71,8 @@ type CommandUse struct {
 
 	Marked        bool // it was made with a Command, and not erased since
 	Target, Input ID
+
+	LastUnchecked string // as in its result
 }
 
 // is reports whether a use is known to be this command.

@@ -53,6 +53,7 @@ func NewMemory(o MemoryOptions) Store {
 
 		schedules: schedules{latest: map[string]*ScheduleInfo{}, receipts: map[ID]receipt{}, watches: map[ID]*watch{}, byHand: byHand},
 		commands:  map[Position]CommandUse{}, eventless: map[ID][]CommandUse{}, sequences: map[string]Position{},
+		unchecked: map[draftName]string{},
 	}
 }
 
@@ -77,6 +78,7 @@ type memory struct {
 	commands  map[Position]CommandUse // by the position of their first event
 	eventless map[ID][]CommandUse     // commands that only changed schedules
 	sequences map[string]Position     // by sequenceKey: the last match that a decision on it has written
+	unchecked map[draftName]string    // the LastUnchecked of appends, by their first event
 
 	erasures     []Erasure
 	erasedAt     map[string]Position // where events of each stream were last erased

@@ -1,6 +1,7 @@
 package firn
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 )
@@ -21,7 +22,7 @@ func (m *memory) appendCommand(c *Command, writes []Write, appendParts func() (A
 		if found == nil || err != nil {
 			return Appended{}, err
 		}
-		return Appended{Position: found.Position, Repeated: true}, nil
+		return Appended{Position: found.Position, Repeated: true, LastUnchecked: m.unchecked[draftName{found.Stream, c.ID}]}, nil
 	}
 	ops := scheduleOps(writes)
 	isNew := func(op *ScheduleOp) bool { return m.schedules.receipts[op.ID].op == nil }
@@ -37,12 +38,18 @@ func (m *memory) appendCommand(c *Command, writes []Write, appendParts func() (A
 	}
 	head := len(m.log)
 	done, err := appendParts()
-	if c.Last != nil && err == nil {
-		done.LastUnchecked = unchecked
+	if err != nil {
+		return done, err
+	}
+	name := draftName{first.Stream, cmp.Or(firstID, c.ID)}
+	if done.Repeated {
+		done.LastUnchecked = m.unchecked[name]
+	} else if c.Last != nil {
+		done.LastUnchecked, m.unchecked[name] = unchecked, unchecked
 		m.noteSequence(c.Last, m.log[head:])
 	}
-	if err != nil || done.Repeated || c.ID.IsZero() {
-		return done, err
+	if done.Repeated || c.ID.IsZero() {
+		return done, nil
 	}
 	use := CommandUse{Stream: first.Stream, Position: done.Position, Marked: true, Target: c.Target, Input: c.Input}
 	if first.Stream != "" {
@@ -99,7 +106,7 @@ func (m *memory) isErasedWithStream(e *Event) bool {
 }
 
 // checkLast returns an error if the last match of a condition is hidden, or may have lost its tags
-// to the erasure of a stream. For unchecked, see [Appended].LastUnchecked.
+// to an erasure. For unchecked, see [Appended].LastUnchecked.
 func (m *memory) checkLast(c *Condition, writes []Write) (unchecked string, _ error) {
 	matchesIn := map[string]bool{}
 	var last *Event
@@ -116,7 +123,7 @@ func (m *memory) checkLast(c *Condition, writes []Write) (unchecked string, _ er
 		after = last.Position
 	}
 	decided := m.sequences[sequenceKey(c)]
-	if decided > after && m.isErasedWithStream(&m.log[decided-1]) {
+	if decided > after && m.log[decided-1].Erased {
 		return "", LastMayBeRemoved(m.log[decided-1].Stream)
 	}
 	later := m.log[after:]
@@ -125,14 +132,16 @@ func (m *memory) checkLast(c *Condition, writes []Write) (unchecked string, _ er
 			matchesIn[LastCategory(w.Stream)] = true
 		}
 	}
+	isDecided := decided == after && len(m.sequences) > 0
+	byTags := slices.ContainsFunc(c.FailIfEventsMatch, func(item MatchItem) bool { return len(item.Tags) > 0 })
 	for i := range later {
-		e := &later[i]
-		if c.Covers(e.Stream) && matchesIn[LastCategory(e.Stream)] && m.isErasedWithStream(e) {
-			if decided == after && len(m.sequences) > 0 {
-				return e.Stream, nil
-			}
+		switch e := &later[i]; {
+		case !e.Erased || !c.Covers(e.Stream):
+		case !isDecided && matchesIn[LastCategory(e.Stream)] && m.isErasedWithStream(e):
 			return "", LastMayBeRemoved(e.Stream)
+		case byTags || m.isErasedWithStream(e):
+			unchecked = cmp.Or(unchecked, e.Stream)
 		}
 	}
-	return "", nil
+	return unchecked, nil
 }

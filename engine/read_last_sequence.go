@@ -3,12 +3,10 @@ package engine
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
 )
 
@@ -92,80 +90,43 @@ func (e *Engine) isDecided(kind sequenceKind, last keptMatch, streams []string) 
 	return known, err
 }
 
-// lostSuccessors returns streams that have lost the match which a decision wrote after the last one that
-// is kept. It returns at most one for each category.
-func (e *Engine) lostSuccessors(ctx context.Context, c *firn.Condition, kind sequenceKind, last keptMatch) (streams []string, _ error) {
+// lostSuccessor returns a stream in the categories that has lost the match which a decision wrote after
+// the last one that is kept, or "".
+func (e *Engine) lostSuccessor(ctx context.Context, c *firn.Condition, kind sequenceKind, last keptMatch, categories []string) (string, error) {
 	_, isFollowed, err := e.ScheduleReceipt(kind.followed(last.position))
 	if err != nil {
-		return nil, err
+		return "", err
 	}
 	_, wroteSeveral, err := e.ScheduleReceipt(kind.wroteSeveralStreams())
 	if err != nil {
-		return nil, err
+		return "", err
 	}
 	mayContinueInAppend := wroteSeveral && last.appendEnd > last.position
 	if !isFollowed && !mayContinueInAppend {
-		return nil, nil
+		return "", nil
 	}
-	lostSuccessor := func(l *lookup.Reader, stream string) (bool, error) {
-		if removed, err := removedAfter(l, stream, last.position); !removed || err != nil {
-			return false, err
-		}
-		if mayContinueInAppend {
-			if shares, err := hasEventsBetween(l, stream, last.position, last.appendEnd); shares || err != nil {
-				return shares, err
-			}
-		}
-		decision, known, err := e.receiptWhileOpen(kind.followedIn(last.position, stream))
-		if !known || err != nil {
-			return false, err
-		}
-		return removedAfter(l, stream, decision.Begin)
-	}
-	categories, err := e.changedCategories(ctx, c)
-	if err != nil {
-		return nil, err
-	}
+	var written []string
 	for _, category := range categories {
-		_, isWritten, err := e.ScheduleReceipt(kind.wroteCategory(category))
-		if err != nil {
-			return nil, err
-		} else if !isWritten {
-			continue
-		}
-		stream, err := e.findLoss(ctx, c, category, last.position, lostSuccessor)
-		if err != nil {
-			return nil, err
-		} else if stream != "" {
-			streams = append(streams, stream)
+		if _, isWritten, err := e.ScheduleReceipt(kind.wroteCategory(category)); err != nil {
+			return "", err
+		} else if isWritten {
+			written = append(written, category)
 		}
 	}
-	return streams, nil
-}
-
-func hasEventsBetween(l *lookup.Reader, stream string, after, through firn.Position) (bool, error) {
-	below, err := l.NextAt(stream, through)
-	if below == 0 || err != nil {
-		return false, err
-	}
-	return hasEventsAfter(l, stream, after, below)
-}
-
-// changedCategories returns each [firn.LastCategory] in which a condition's streams may have lost events.
-func (e *Engine) changedCategories(ctx context.Context, c *firn.Condition) ([]string, error) {
-	found := map[string]bool{}
-	err := e.store.WithReader(ctx, e.store.State(), func(l *lookup.Reader) error {
-		err := e.eachChanged(ctx, l, keys.CategoryLimit, func(name string) error {
-			found[strings.TrimPrefix(name, keys.CategoryLimit)] = true
-			return nil
-		})
-		if err != nil {
-			return err
+	byTags := hasTags(c) && last.position > 0 // the first event of another sequence may well have kept its tags
+	return e.findLossAmong(ctx, c, written, last.position, func(l *lookup.Reader, stream string) (bool, error) {
+		decision, known, err := e.receiptWhileOpen(kind.followedIn(last.position, stream))
+		switch {
+		case err != nil:
+			return false, err
+		case known:
+			return lostAfter(l, stream, decision.Begin, byTags)
+		case !mayContinueInAppend:
+			return false, nil
 		}
-		return e.eachChanged(ctx, l, c.Category+c.Prefix, func(stream string) error {
-			found[firn.LastCategory(stream)] = true
-			return nil
-		})
+		if shares, err := hasEventsBetween(l, stream, last.position, last.appendEnd); !shares || err != nil {
+			return false, err
+		}
+		return removedAfter(l, stream, last.position)
 	})
-	return slices.Sorted(maps.Keys(found)), err
 }

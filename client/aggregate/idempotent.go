@@ -125,7 +125,9 @@ func (c storedCommand) result(ctx context.Context, firsts []firn.Event) (firn.Ap
 		if len(events) == 0 && err == nil {
 			return found, nil
 		}
-		return resultOf(events), err
+		done := resultOf(events)
+		done.LastUnchecked = found.LastUnchecked
+		return done, err
 	}
 	for _, first := range firsts {
 		events, err := c.events(ctx, first.Position)

@@ -110,3 +110,119 @@ func TestLastNamesAStreamThatItCouldNotCheck(t *testing.T) {
 	issue("ticket-4", "tickets", "")
 	issue("voucher-1", "vouchers", "ticket-1")
 }
+
+// tickets is a sequence whose events have their number as data.
+var tickets = aggregate.Query[int]{
+	Match: firn.Match{{Tags: []string{"desk:1"}}}, Last: true,
+	Apply: func(_ int, e firn.Event) (int, error) { return strconv.Atoi(string(e.Data)) },
+}
+
+func ticket(stream string, number int) firn.Write {
+	return firn.To(stream, firn.Any, firn.Draft{Type: "Drawn", Data: fmt.Append(nil, number), Tags: []string{"desk:1", fmt.Sprint("guest:", number)}})
+}
+
+func drawInto(stream string) aggregate.QueryDecision[int] {
+	return func(last int) ([]firn.Write, error) { return []firn.Write{ticket(stream, last+1)}, nil }
+}
+
+// removals are the ways in which ticket 2 can leave its sequence.
+var removals = map[string]func(t *testing.T, db *client.Client, stream string){
+	"erased stream": func(t *testing.T, db *client.Client, stream string) {
+		succeeds(db.Erase(t.Context(), firn.EraseRequest{Stream: stream}))(t)
+	},
+	"erased subject": eraseGuest,
+	"erased subject after a tombstone": func(t *testing.T, db *client.Client, stream string) {
+		succeeds(db.Change(t.Context(), stream, firn.Any, firn.Tombstone{}))(t)
+		eraseGuest(t, db, stream)
+	},
+	"delete": func(t *testing.T, db *client.Client, stream string) {
+		succeeds(db.Change(t.Context(), stream, firn.Any, firn.Delete{}))(t)
+		succeeds(db.Scavenge(t.Context(), firn.NewID(), nil))(t)
+	},
+	"limit": func(t *testing.T, db *client.Client, stream string) {
+		succeeds(db.Append(t.Context(), firn.To(stream, firn.Any, firn.Draft{Type: "Called"})))(t)
+		succeeds(db.Scavenge(t.Context(), firn.NewID(), nil))(t)
+	},
+}
+
+func eraseGuest(t *testing.T, db *client.Client, stream string) {
+	rule := "{upcaster: guests, category: " + firn.Category(stream) + ", personal: [{type: Drawn, subject: guest, tags: [desk]}]}"
+	succeeds(db.Define(t.Context(), firn.UpcasterDefinition, "guests", []byte(rule), firn.None))(t)
+	succeeds(db.Erase(t.Context(), firn.EraseRequest{Subject: "guest:2"}))(t)
+}
+
+// The next decision is refused if a decision wrote the lost number, and otherwise warns.
+func TestLastNoticesEachKindOfRemoval(t *testing.T) {
+	t.Parallel()
+	for name, remove := range removals {
+		for _, isDecided := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, ", decided=", isDecided), func(t *testing.T) {
+				ctx, db := t.Context(), servertest.Start(t, 1).Dial()
+				succeeds(db.Append(ctx, firn.To("other-1", firn.Any, firn.Draft{Type: "Opened"})))(t)
+				if name == "limit" { // before the last match that stays
+					succeeds(db.Change(ctx, "other-1", firn.Any, firn.Limits{MaxCount: 1}))(t)
+				}
+				succeeds(tickets.Decide(ctx, db, firn.NewID(), drawInto("ticket-1")))(t)
+				if isDecided {
+					succeeds(tickets.Decide(ctx, db, firn.NewID(), drawInto("other-1")))(t)
+				} else {
+					succeeds(db.Append(ctx, ticket("other-1", 2)))(t)
+				}
+				remove(t, db, "other-1")
+				done, err := tickets.Decide(ctx, db, firn.NewID(), drawInto("ticket-2"))
+				if isDecided != errors.Is(err, firn.ErrProgram) || isDecided == (done.LastUnchecked == "other-1") {
+					t.Errorf("got %+v, %v", done, err)
+				}
+			})
+		}
+	}
+}
+
+func TestLastInOneStreamNoticesAnErasedSubject(t *testing.T) {
+	t.Parallel()
+	ctx, db, q := t.Context(), servertest.Start(t, 1).Dial(), tickets
+	q.Stream = "ticket-1"
+	for i, want := range []string{"", "", q.Stream, ""} {
+		if i == 2 {
+			eraseGuest(t, db, q.Stream)
+		}
+		if done := succeeds(q.Decide(ctx, db, firn.NewID(), drawInto(q.Stream)))(t); done.LastUnchecked != want {
+			t.Errorf("decision %d: unchecked is %q, want %q", i, done.LastUnchecked, want)
+		}
+	}
+}
+
+func TestRetryIsWarnedAgain(t *testing.T) {
+	t.Parallel()
+	play := func(t *testing.T, db firn.Store, between func()) {
+		ctx, id, q := t.Context(), firn.NewID(), tickets
+		succeeds(q.Decide(ctx, db, firn.NewID(), drawInto("ticket-1")))(t)
+		succeeds(db.Append(ctx, ticket("other-1", 2)))(t)
+		succeeds(db.(firn.Eraser).Erase(ctx, firn.EraseRequest{Stream: "other-1"}))(t)
+		withoutID := firn.To("voucher-1", firn.Any, firn.Draft{ID: firn.NewID(), Type: "Issued"})
+		withoutID.Command = &firn.Command{Last: &firn.Condition{FailIfEventsMatch: firn.Match{{Tags: []string{"vouchers"}}}}}
+		withoutID.Drafts[0].Tags = []string{"vouchers"}
+		for try := range 3 {
+			q.Idempotent = try == 2
+			for _, done := range []firn.Appended{succeeds(q.Decide(ctx, db, id, drawInto("ticket-2")))(t), succeeds(db.Append(ctx, withoutID))(t)} {
+				if done.LastUnchecked != "other-1" || done.Repeated != (try > 0) || len(done.Schedules) > 0 {
+					t.Errorf("try %d: %+v", try, done)
+				}
+			}
+			if try == 0 {
+				between()
+			}
+		}
+		if done := succeeds(q.Decide(ctx, db, firn.NewID(), drawInto("ticket-3")))(t); done.LastUnchecked != "" {
+			t.Errorf("the next command: %+v", done)
+		}
+	}
+	t.Run("memory", func(t *testing.T) { play(t, firn.Memory(), func() {}) })
+	t.Run("another leader", func(t *testing.T) {
+		c := servertest.Start(t, 3)
+		play(t, c.Dial(), func() {
+			c.Stop(c.AwaitLeader())
+			c.AwaitLeader()
+		})
+	})
+}

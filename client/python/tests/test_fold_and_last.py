@@ -206,3 +206,15 @@ def test_options_that_do_not_go_together(db: Firn) -> None:
         db.decide("a-1", Fold("f"), lambda _: [], last=True)
     with pytest.raises(ValueError, match="name of a declared fold"):
         Fold("")
+
+
+def test_a_retry_is_warned_of_unchecked_events_again(db: Firn, name: str) -> None:
+    def draw(_: int) -> list[NewEvent]:
+        return [NewEvent(f"ticket-{name}", "Drawn", tags=[f"{name}:1"])]
+
+    db.append(NewEvent(f"{name}-1", "Drawn", tags=[f"{name}:1"]))
+    db.erase(stream=f"{name}-1")
+    decider, query = Decider(0, lambda n, _: n + 1), Query(tags=f"{name}:1")
+    for repeated in (False, True):
+        with pytest.warns(firn.FirnWarning, match="could not check"):
+            assert db.decide(query, decider, draw, command_id=name, last=True).repeated == repeated

@@ -6,7 +6,7 @@ import { IdReusedError, InvalidError, isKind } from "./errors.js";
 import { inputFingerprint, targetFingerprint } from "./fingerprint.js";
 import { commandUuid, deriveId, newId } from "./ids.js";
 import { stringifyJson } from "./json.js";
-import { type CommandMark, oldNodeError } from "./mark.js";
+import { type CommandMark, lastUnchecked, oldNodeError } from "./mark.js";
 import type { EventPage } from "./read.js";
 import type { Transport } from "./transport.js";
 import type {
@@ -44,6 +44,7 @@ interface StoredCommand {
   position: Position;
   has_input: boolean;
   plain: boolean;
+  last_unchecked?: string;
 }
 
 export async function commandOf(
@@ -83,7 +84,7 @@ export async function firstResult(
   const page = await lookUp(read, mark);
   const firsts = page?.events.map(decodeEvent) ?? [];
   if (page?.command) {
-    const { position, has_input, plain } = page.command;
+    const { position, has_input, plain, last_unchecked } = page.command;
     const events = await eventsFrom(read, command.id, position);
     if (plain && !(await returnsExactly(replay, command.target, events))) {
       const stream = firsts.find((event) => event.position === position)?.stream;
@@ -91,6 +92,7 @@ export async function firstResult(
       throw new IdReusedError(message, { stream, positions: [position] });
     }
     if (mark.input && !has_input) transport.warn(inputUnchecked);
+    if (last_unchecked) transport.warn(lastUnchecked(last_unchecked));
     return resultOf(events, position);
   }
   for (const { position } of firsts) {

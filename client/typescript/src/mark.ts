@@ -19,8 +19,8 @@ export function oldNodeError(): UnsupportedError {
   );
 }
 
-function lastUnchecked(stream: string): FirnWarning {
-  const message = `decide has stored its events, but could not check those that were removed from "${stream}"; if one of them matched the query, look for a number that was issued twice`;
+export function lastUnchecked(stream: string): FirnWarning {
+  const message = `decide has stored its events, but could not check those that were removed or erased from streams such as "${stream}"; if one of them matched the query, look for a number that was issued twice. If none can match, give the query a category or prefix`;
   return { kind: "last_unchecked", message };
 }
 

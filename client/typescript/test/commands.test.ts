@@ -188,6 +188,9 @@ test("last warns of removed events that it could not check", async () => {
   await warned.decide({ ...counter, last: true }, { query }, () => ticket("ticket-1"));
   await warned.append(ticket("ticket-2"));
   await warned.erase({ stream: "ticket-2" });
-  await warned.decide({ ...counter, last: true }, { query }, () => ticket("ticket-3"));
-  assert.deepEqual(kinds, ["last_unchecked"]);
+  const options = { query, commandId: "third ticket" };
+  for (const _ of ["first attempt", "retry"]) {
+    await warned.decide({ ...counter, last: true }, options, () => ticket("ticket-3"));
+    assert.deepEqual(kinds.splice(0), ["last_unchecked"]);
+  }
 });

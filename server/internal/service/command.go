@@ -18,10 +18,7 @@ import (
 // lock on the id until the append is applied. Apply could not do it: the answer depends on what the
 // caller may read, so that tenants who choose the same id do not block each other.
 
-const (
-	receiptKeyPrefix = "$command:" // and the mark of a command without events
-	lastKeyPrefix    = "$last:"    // and an id from [engine.Engine.CheckLast]
-)
+const receiptKeyPrefix = "$command:" // and the mark of a command without events
 
 // barrierWait is how long a command's locks wait for an append whose outcome is unknown.
 const barrierWait = 30 * time.Second
@@ -73,7 +70,7 @@ func resultOfLookup(found *firn.CommandUse, err error) (firn.Appended, error) {
 	if found == nil || err != nil {
 		return firn.Appended{}, err
 	}
-	return firn.Appended{Position: found.Position, Repeated: true}, nil
+	return firn.Appended{Position: found.Position, Repeated: true, LastUnchecked: found.LastUnchecked}, nil
 }
 
 func (s *Service) findCommand(ctx context.Context, who commandCaller, c *firn.Command) (*firn.CommandUse, error) {
@@ -88,7 +85,11 @@ func (s *Service) findCommand(ctx context.Context, who commandCaller, c *firn.Co
 	if err != nil {
 		return nil, err
 	}
-	return c.Find(uses)
+	found, err := c.Find(uses)
+	if found != nil && err == nil {
+		found.LastUnchecked, _, err = uncheckedBefore(r.Engine, who, firstEvent{found.Stream, c.ID})
+	}
+	return found, err
 }
 
 func (s *Service) appendCommand(ctx context.Context, who commandCaller, c *firn.Command, writes []command.Write) (done firn.Appended, err error) {
@@ -167,12 +168,18 @@ func (s *Service) leaderTerm() (uint64, error) {
 	return term, err
 }
 
-// markFirstEvent returns a copy of the writes with the command's mark, and the stream that has it.
-func markFirstEvent(c *firn.Command, writes []command.Write) (marked []command.Write, stream string, err error) {
+// firstEvent identifies an append. One without events has no stream, and the id of its command.
+type firstEvent struct {
+	stream string
+	id     firn.ID
+}
+
+// markFirstEvent returns a copy of the writes with the command's mark.
+func markFirstEvent(c *firn.Command, writes []command.Write) (marked []command.Write, first firstEvent, err error) {
 	marked = slices.Clone(writes)
 	i := slices.IndexFunc(writes, func(w command.Write) bool { return len(w.Records) > 0 })
 	if i < 0 {
-		return marked, "", c.Check(firn.ID{})
+		return marked, firstEvent{id: c.ID}, c.Check(firn.ID{})
 	}
 	w := &marked[i]
 	d, err := record.ParseDraft(w.Records[0])
@@ -183,7 +190,7 @@ func markFirstEvent(c *firn.Command, writes []command.Write) (marked []command.W
 		w.Records = slices.Clone(w.Records)
 		w.Records[0] = record.WithCommandMark(w.Records[0], record.CommandMark{Target: c.Target, Input: c.Input})
 	}
-	return marked, string(w.Stream), err
+	return marked, firstEvent{string(w.Stream), d.ID}, err
 }
 
 // lockNames also names the query of Last. Otherwise an event that is hidden at once could come between
@@ -215,12 +222,12 @@ type admission struct {
 }
 
 // admitCommand returns why an append must not be made.
-func (s *Service) admitCommand(ctx context.Context, who commandCaller, c *firn.Command, writes []command.Write, first string) (a admission, err error) {
+func (s *Service) admitCommand(ctx context.Context, who commandCaller, c *firn.Command, writes []command.Write, first firstEvent) (a admission, err error) {
 	r, err := s.consistent(ctx, firn.Consistency{})
 	if err != nil {
 		return a, err
 	}
-	uses, err := s.commandUses(ctx, r.Engine, who, c, first)
+	uses, err := s.commandUses(ctx, r.Engine, who, c, first.stream)
 	if err != nil {
 		return a, err
 	}
@@ -233,20 +240,19 @@ func (s *Service) admitCommand(ctx context.Context, who commandCaller, c *firn.C
 		}
 		knownOps = knownOps && known
 	}
-	if err := c.Admit(uses, first, knownOps); err != nil || len(uses) > 0 {
+	if err := c.Admit(uses, first.stream, knownOps); err != nil {
+		return a, err
+	}
+	if len(uses) > 0 {
+		a.lastUnchecked, _, err = uncheckedBefore(r.Engine, who, first)
 		return a, err
 	}
 	if c.Last != nil {
-		check, err := r.Engine.CheckLast(ctx, c.Last, writes, s.options.Now())
-		if err != nil {
+		if a, err = s.admitLast(ctx, r.Engine, who, c.Last, writes, first); err != nil {
 			return a, err
 		}
-		a.lastUnchecked = check.Unchecked
-		for _, id := range check.Receipts {
-			a.receipts = append(a.receipts, receiptWrite(id, lastKeyPrefix+id.String()))
-		}
 	}
-	if first != "" || knownOps || c.Target.IsZero() {
+	if first.stream != "" || knownOps || c.Target.IsZero() {
 		return a, nil
 	}
 	key := receiptKeyPrefix + hex.EncodeToString(record.CommandMark{Target: c.Target, Input: c.Input}.Append(nil))

@@ -1693,6 +1693,7 @@ components:
             position: {type: integer, description: "Of its first event, or of its append if it only changed schedules"}
             has_input: {type: boolean, description: It was stored with an input}
             plain: {type: boolean, description: "A plain append has the id. It is this command only if it has the same events"}
+            last_unchecked: {type: string, description: As in the result of its append}
         history: {type: string, format: uuid, description: "The history id. Store it with a checkpoint, and send it with `from`"}
         after: {type: integer, description: "With `tag`, `query` or `types`: the position for an append condition. Use the last page's value, or the first page's when reading backwards"}
     FollowPage:

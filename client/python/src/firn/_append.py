@@ -89,18 +89,23 @@ def _knows_commands(session: Session) -> Operation[bool]:
     return True
 
 
+def warn_if_last_unchecked(answer: Json) -> None:
+    if stream := answer.get("last_unchecked"):
+        message = (
+            "decide has stored its events, but could not check those that were removed or erased from streams"
+            f' such as "{stream}"; if one of them matched the query, look for a number that was issued twice.'
+            " If none can match, give the query a category or prefix"
+        )
+        warn(FirnWarning(message, "last_unchecked"))
+
+
 def _send(session: Session, body: Json, command: UUID) -> Operation[Appended]:
     try:
         answer = yield from session.call(Call("POST", "append", body=body, changes=True))
     except UnknownError as error:
         error.command_id, error.ids = command, [event["id"] for event in body["events"]]
         raise
-    if stream := answer.get("last_unchecked"):
-        message = (
-            f'decide has stored its events, but could not check those that were removed from "{stream}";'
-            " if one of them matched the query, look for a number that was issued twice"
-        )
-        warn(FirnWarning(message, "last_unchecked"))
+    warn_if_last_unchecked(answer)
     return Appended(
         Position(answer["position"]),
         parse_time(answer["time"]) if "time" in answer else None,

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from uuid import UUID, uuid4
 
 from . import errors
-from ._append import Appended, Written, old_node_error
+from ._append import Appended, Written, old_node_error, warn_if_last_unchecked
 from ._decided_twice import pair_up
 from ._effects import Operation
 from ._events import Event, parse_event
@@ -61,6 +61,7 @@ def first_result(session: Session, command: Command, replay: Replay) -> Operatio
             raise _reused_by_append(position, page)
         if command.input and not stored["has_input"]:
             warn(FirnWarning(_INPUT_UNCHECKED, "input_unchecked"))
+        warn_if_last_unchecked(stored)
         return _result(events) if events else Appended(position, repeated=True)
     firsts = [parse_event(event) for event in page["events"]]
     for first in firsts:

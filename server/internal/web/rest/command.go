@@ -43,6 +43,8 @@ type storedCommand struct {
 	Position firn.Position `json:"position"`
 	HasInput bool          `json:"has_input"`
 	Plain    bool          `json:"plain"`
+
+	LastUnchecked string `json:"last_unchecked,omitempty"`
 }
 
 // findCommand looks up the command that a read by id names. It returns nil if the read names none,
@@ -59,5 +61,5 @@ func (c *Call) findCommand(ctx context.Context, id firn.ID) (*storedCommand, err
 	if found == nil || err != nil {
 		return nil, err
 	}
-	return &storedCommand{Position: found.Position, HasInput: !found.Input.IsZero()}, nil
+	return &storedCommand{Position: found.Position, HasInput: !found.Input.IsZero(), LastUnchecked: found.LastUnchecked}, nil
 }
