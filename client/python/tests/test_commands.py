@@ -174,7 +174,7 @@ def test_last_warns_of_events_that_it_could_not_check(db: Firn, url: str, name: 
     db.delete(f"{name}-2")
     port = int(url.rpartition(":")[2]) - 20
     subprocess.run([binary(), "scavenge", f"--addr=127.0.0.1:{port}"], check=True)
-    with pytest.warns(firn.FirnWarning, match=f'removed from "{name}-2"'):
+    with pytest.warns(firn.FirnWarning, match=f'streams such as "{name}-2"'):
         issue(f"{name}-3")
 
 
