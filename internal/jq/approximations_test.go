@@ -106,7 +106,10 @@ func TestSumsOfQuotientsAgreeWithIntegers(t *testing.T) {
 }
 
 func BenchmarkMeasurements(b *testing.B) {
-	for _, rule := range []string{".r += $v", ".r = $v / 3", ".r += $v / 60", ".n += 1 | .sum += $v + .n % 7 | .r = .sum / .n"} {
+	for _, rule := range []string{
+		".r += $v", ".r = $v / 3", ".r += $v / 60", ".n += 1 | .sum += $v + .n % 7 | .r = .sum / .n",
+		".sum = (.sum // 0.30000000000000004) + $v | .n += 1 | .r = .sum / .n",
+	} {
 		b.Run(rule, func(b *testing.B) {
 			p, _ := Compile(rule, "$v") // Run fails without it
 			p = p.ForColumns(Columns{"r": firn.RealColumn}, false)

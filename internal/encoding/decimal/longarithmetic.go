@@ -1,6 +1,10 @@
 package decimal
 
-import "math/big"
+import (
+	"math/big"
+	"math/bits"
+	"strconv"
+)
 
 // The cost of each operation depends on the digits of its operands, and not on their exponents.
 
@@ -65,19 +69,49 @@ func CmpQuotients(a, b, c, d Long) int { return a.times(d).Cmp(c.times(b)) * b.S
 // Quo returns x ÷ y for a y that is not zero. A quotient that is not exact within LongDigits has more
 // than the given number of digits, and rounds to that many as the true one does.
 func (x Long) Quo(y Long, digits int) (_ Long, exact bool) {
-	dividend, divisor := x.units(), y.units()
-	// A quotient that ends has no more places than the divisor has factors 2 or 5.
-	places := int64(max(divisor.BitLen(), digits+1+len(y.digits)-len(x.digits)))
-	quotient, rest := dividend.QuoRem(dividend.Mul(dividend, powerOfTen(places, nil)), divisor, new(big.Int))
-	last := "0"
-	if rest.Sign() != 0 {
-		last = "1"
+	divide := divideByBig
+	if len(y.digits) <= wordDigits {
+		divide = divideByWord
 	}
-	q := newLong(x.negative != y.negative, quotient.String()+last, x.exponent-y.exponent-places-1)
-	if rest.Sign() != 0 || len(q.digits) > LongDigits {
+	quotient, places, hasRest := divide(x, y, digits+1+len(y.digits)-len(x.digits))
+	last := byte('0')
+	if hasRest {
+		last = '1'
+	}
+	q := newLong(x.negative != y.negative, string(append(quotient, last)), x.exponent-y.exponent-int64(places)-1)
+	if hasRest || len(q.digits) > LongDigits {
 		return q, false
 	}
 	return q.limited()
+}
+
+// divideByBig divides the digits of x by those of y, to at least placesMin places.
+func divideByBig(x, y Long, placesMin int) (quotient []byte, places int, hasRest bool) {
+	dividend, divisor := x.units(), y.units()
+	// A quotient that ends has no more places than the divisor has factors 2 or 5.
+	places = max(divisor.BitLen(), placesMin)
+	q, rest := dividend.QuoRem(dividend.Mul(dividend, powerOfTen(int64(places), nil)), divisor, new(big.Int))
+	return q.Append(nil, 10), places, rest.Sign() != 0
+}
+
+// wordDigits is how many digits leave room for one more in a uint64.
+const wordDigits = 18
+
+// divideByWord is divideByBig for a divisor of up to wordDigits, such as the count of an average. Like
+// plus, it saves the conversions of math/big.
+func divideByWord(x, y Long, placesMin int) (quotient []byte, places int, hasRest bool) {
+	divisor, _ := strconv.ParseUint(y.digits, 10, 64) // they are digits
+	places = max(bits.Len64(divisor), placesMin)
+	quotient = make([]byte, len(x.digits)+places, len(x.digits)+places+1)
+	var rest uint64
+	for i := range quotient {
+		rest *= 10
+		if i < len(x.digits) {
+			rest += uint64(x.digits[i] - '0')
+		}
+		quotient[i], rest = '0'+byte(rest/divisor), rest%divisor
+	}
+	return quotient, places, rest != 0
 }
 
 // Mod returns the remainder of x ÷ y for a y that is not zero. It has the sign of x.
