@@ -114,7 +114,7 @@ func TestPausedGroupStaysWhereItWasRewound(t *testing.T) {
 		w.append("old", 3)
 		w.group.Paused = true
 		w.c.Update(w.group)
-		w.wantShown(4, 0)
+		synctest.Wait() // nobody looks, so its position is not stored
 		if _, err := w.c.Rewind(t.Context(), 2, false); err != nil {
 			t.Fatal(err)
 		}

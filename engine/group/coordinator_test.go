@@ -255,6 +255,9 @@ func TestNoOldDeliveryAfterARewind(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true})
 		w.fault = func(rewind *command.Settle) stepFault {
+			if !rewind.Rewind { // the checkpoint before it
+				return stepFault{}
+			}
 			w.s.Apply(rewind)
 			// Without the group, the progress cannot be loaded, however long the test takes.
 			deletion := &command.Define{ID: firn.NewID(), Class: command.ClassGroup, Name: []byte("g"), Expect: firn.Any}

@@ -157,6 +157,9 @@ func (c *Coordinator) parkedFilter(ctx context.Context, which firn.ParkedSelecti
 // later events are delivered again. A dry run only returns how many that would
 // be.
 func (c *Coordinator) Rewind(ctx context.Context, to firn.Position, dryRun bool) (firn.Rewound, error) {
+	if !dryRun {
+		c.Checkpoint(ctx) // staysRewound needs the position that the group has reached
+	}
 	v, err := c.standing(ctx, func(*view) bool { return true })
 	if err != nil {
 		return firn.Rewound{}, err
