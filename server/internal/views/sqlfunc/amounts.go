@@ -127,7 +127,8 @@ func (s *Statement) wouldWarnOfMeasurement() bool {
 
 func (s *Statement) warnOfMeasurement() { s.warn(roundedMeasurement, number{float: s.measurement}) }
 
-// noteMeasurement reports whether the digits of an operand are those of a measurement.
+// noteMeasurement reports whether the digits of an operand are those of a measurement, and keeps it
+// for the warning.
 func (s *Statement) noteMeasurement(operands ...number) bool {
 	for _, n := range operands {
 		if n.typ != sqlite3.INTEGER && isMeasurement(n.float) && !s.isFineAmount(n.float) {

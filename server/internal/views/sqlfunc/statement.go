@@ -24,7 +24,7 @@ type Statement struct {
 
 	metLongText bool    // a long fraction in quotes, which keep an amount's digits, was used as a number
 	measurement float64 // an operand that looks like one; 0: none so far
-	doubt       func()  // warns at the end, unless it has met one
+	doubt       func()  // warns at the end of amounts, if there was no measurement
 
 	warned    []*cause
 	longSums  map[float64]string

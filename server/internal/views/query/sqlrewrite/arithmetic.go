@@ -42,7 +42,7 @@ func (r *rewriter) arithmetic(e *ast.BinaryExpr, x, y value) value {
 		function, result.float = sqlfunc.DivDecimal, true
 	}
 	r.operatorToCall(e, call(result.from.Variant(function)))
-	if e.Op == ast.OpDiv && !result.isInteger() {
+	if e.Op == ast.OpDiv && !result.isInteger() && !y.is(isPowerOfTen) {
 		result.from = max(result.from, sqlfunc.Quotient)
 	}
 	return result

@@ -38,6 +38,7 @@ const (
 	isWhole                            // a decimal that is bound as an integer
 	isRounded                          // as a number, it loses digits
 	isDifference                       // '+0000-00-02 00:00:00.000', as timediff writes it
+	isPowerOfTen                       // 100, by which a division is exact
 
 	// Results of date functions.
 	isJulianDay
@@ -111,7 +112,12 @@ func layoutOf(text string) (layout, clock) {
 }
 
 func integerConstant(n int64) value {
-	return value{kind: integerKind, constant: true, content: isEmpty.when(n == 0) | isTimePrefix.when(1000 <= n && n <= 9999)}
+	return value{kind: integerKind, constant: true, content: isEmpty.when(n == 0) | isTimePrefix.when(1000 <= n && n <= 9999) | powerOfTen(strconv.FormatInt(n, 10))}
+}
+
+func powerOfTen(numeral string) content {
+	digits, _, _ := strings.Cut(strings.ToLower(numeral), "e")
+	return isPowerOfTen.when(numeral != "1" && strings.Trim(digits, "0._") == "1")
 }
 
 var fractionConstant = value{kind: fractionKind, constant: true, float: true}
@@ -129,6 +135,7 @@ func literal(e *ast.Literal) value {
 	case ast.LitFloat:
 		v := fractionLiteral(e.Value)
 		v.from = sqlfunc.SourceOfNumeral(strings.ReplaceAll(e.Value, "_", ""))
+		v.content |= powerOfTen(e.Value)
 		return v
 	case ast.LitString:
 		return textConstant(e.Value)
@@ -178,7 +185,7 @@ func argumentValue(arg any) value {
 		if n, err := arg.Int64(); err == nil {
 			v.float, v.content = false, integerConstant(n).content|isWhole
 		}
-		v.content |= isRounded.when(sqlfunc.LosesDigits([]byte(arg)))
+		v.content |= isRounded.when(sqlfunc.LosesDigits([]byte(arg))) | powerOfTen(string(arg))
 		return v
 	case json.RawMessage:
 		if v := textConstant(string(arg)); v.is(isList) {
