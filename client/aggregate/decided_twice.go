@@ -66,11 +66,17 @@ func (d decidedTwice) fitsOutline(e *firn.Event) bool {
 	return sameStream && agrees(e.Type, d.a.Type, d.b.Type) && unsteady(e.Tags) <= unsteady(d.a.Tags)
 }
 
+// fits ignores times, since two calls in quick succession may read the same one from the clock.
 func (d decidedTwice) fits(e *firn.Event) bool {
-	if !d.fitsOutline(e) {
-		return false
-	}
-	return e.Erased || fitsValue(dataValue(e.Data), dataValue(d.a.Data), dataValue(d.b.Data), e.Time)
+	return d.fitsOutline(e) && (e.Erased || d.fitsData(e, func(v any) bool { return isTime(v, e.Time) }))
+}
+
+func (d decidedTwice) fitsExactly(e *firn.Event) bool {
+	return d.fitsOutline(e) && !e.Erased && d.fitsData(e, func(any) bool { return false })
+}
+
+func (d decidedTwice) fitsData(e *firn.Event, ignores func(any) bool) bool {
+	return fitsValue(dataValue(e.Data), dataValue(d.a.Data), dataValue(d.b.Data), ignores)
 }
 
 var (
@@ -99,15 +105,15 @@ func dataValue(data []byte) (value any) {
 	return value
 }
 
-func fitsValue(stored, a, b any, recorded time.Time) bool {
+func fitsValue(stored, a, b any, ignores func(any) bool) bool {
 	partsS, partsA, partsB := partsOf(stored), partsOf(a), partsOf(b)
 	anyValue := func(any, any) bool { return true }
 	if len(partsA) == 0 || !maps.EqualFunc(partsA, partsB, anyValue) {
-		areTimes := isTime(stored, recorded) && isTime(a, recorded)
-		return areTimes || canonical(a) != canonical(b) || canonical(a) == canonical(stored)
+		areIgnored := ignores(stored) && ignores(a)
+		return areIgnored || canonical(a) != canonical(b) || canonical(a) == canonical(stored)
 	}
 	for key := range partsA {
-		if !fitsValue(partsS[key], partsA[key], partsB[key], recorded) {
+		if !fitsValue(partsS[key], partsA[key], partsB[key], ignores) {
 			return false
 		}
 	}

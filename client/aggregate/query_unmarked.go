@@ -42,9 +42,8 @@ func (q Query[S]) evaluateUnmarked(ctx context.Context, store firn.Store, events
 	decided := pairUp(calls[0], calls[1])
 	same := allAmong(events, decided, decidedTwice.fits)
 	mayBeSame := len(decided) == 0 || allAmong(events, decided, decidedTwice.fitsOutline)
-	isComplete := len(decided) == len(events) && !slices.ContainsFunc(events, func(e firn.Event) bool { return e.Erased })
 	switch {
-	case same && selected && isComplete:
+	case selected && len(decided) == len(events) && allAmong(events, decided, decidedTwice.fitsExactly):
 		return retry, nil
 	case same, areInTarget, selected && mayBeSame:
 		return assumedRetry, nil

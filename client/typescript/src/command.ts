@@ -1,7 +1,7 @@
 // Finds the result of a command that was carried out before. docs/reference/commands.md has the rules.
 
 import { isEvent } from "./append.js";
-import { fits, fitsOutline, pairUp } from "./decided-twice.js";
+import { fits, fitsExactly, fitsOutline, pairUp } from "./decided-twice.js";
 import { IdReusedError, InvalidError, isKind } from "./errors.js";
 import { inputFingerprint, targetFingerprint } from "./fingerprint.js";
 import { commandUuid, deriveId, newId } from "./ids.js";
@@ -222,8 +222,7 @@ async function evaluateUnmarked(
     events.every((event) => decided.some((pair) => test(event, pair)));
   const selected = areInTarget || (await selectsOneOf(read, target, events));
   if (!selected) return all(fits) ? "assumed" : "other";
-  const isComplete = decided.length === events.length && !events.some((event) => event.erased);
-  if (isComplete && all(fits)) return "retry";
+  if (decided.length === events.length && all(fitsExactly)) return "retry";
   return areInTarget || decided.length === 0 || all(fitsOutline) ? "assumed" : "other";
 }
 

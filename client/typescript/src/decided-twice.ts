@@ -34,9 +34,16 @@ export function fitsOutline(event: Recorded, [a, b]: DecidedTwice): boolean {
   return samePlace && unsteady(event.tags) <= unsteady(a.tags);
 }
 
+/** Ignores times, since two calls in quick succession may read the same one from the clock. */
 export function fits(event: Recorded, [a, b]: DecidedTwice): boolean {
   if (!fitsOutline(event, [a, b])) return false;
-  return event.erased || fitsValue(dataOf(event), dataOf(a), dataOf(b), event.time);
+  const ignores = (value: Json) => isTime(value, event.time);
+  return event.erased || fitsValue(dataOf(event), dataOf(a), dataOf(b), ignores);
+}
+
+export function fitsExactly(event: Recorded, [a, b]: DecidedTwice): boolean {
+  if (!fitsOutline(event, [a, b]) || event.erased) return false;
+  return fitsValue(dataOf(event), dataOf(a), dataOf(b), () => false);
 }
 
 /** The beginning of a UUID is no category, and may be a time. */
@@ -49,18 +56,18 @@ function dataOf({ data }: NewEvent | Recorded): Json {
   return data instanceof Uint8Array ? toBase64(data) : parseJson(stringifyJson(data ?? {}));
 }
 
-function fitsValue(stored: Json, a: Json, b: Json, recorded: Date): boolean {
+function fitsValue(stored: Json, a: Json, b: Json, ignores: (value: Json) => boolean): boolean {
   const [ofStored, ofA, ofB] = [partsOf(stored), partsOf(a), partsOf(b)];
   const hasKeysOfA = (parts: Map<unknown, Json>) =>
     parts.size === ofA.size && [...parts.keys()].every((key) => ofA.has(key));
   if (ofA.size === 0 || !hasKeysOfA(ofB)) {
-    const areTimes = isTime(stored, recorded) && isTime(a, recorded);
-    return areTimes || canonical(a) !== canonical(b) || canonical(a) === canonical(stored);
+    const areIgnored = ignores(stored) && ignores(a);
+    return areIgnored || canonical(a) !== canonical(b) || canonical(a) === canonical(stored);
   }
   return (
     hasKeysOfA(ofStored) &&
     [...ofA].every(([key, part]) =>
-      fitsValue(ofStored.get(key) ?? null, part, ofB.get(key) ?? null, recorded),
+      fitsValue(ofStored.get(key) ?? null, part, ofB.get(key) ?? null, ignores),
     )
   );
 }

@@ -162,8 +162,8 @@ def _could_have_written(session: Session, replay: Replay, events: list[Event]) -
     decided = pair_up((yield from replay.decide_before(first)), (yield from replay.decide_before(first)))
     selected = yield from _selects_one_of(session, replay.selection, events)
     same = all(any(pair.fits(event) for pair in decided) for event in events)
-    is_complete = len(decided) == len(events) and not any(event.erased for event in events)
-    if same and selected and is_complete:
+    is_exact = all(any(pair.fits_exactly(event) for pair in decided) for event in events)
+    if selected and is_exact and len(decided) == len(events):
         return True
     may_be_same = not decided or all(any(pair.fits_outline(event) for pair in decided) for event in events)
     is_assumed = are_in_target or (may_be_same if selected else same)

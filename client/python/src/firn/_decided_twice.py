@@ -1,6 +1,7 @@
 """Compares a stored event with what two calls of a decision have returned."""
 
 import re
+from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import datetime
 from decimal import Decimal
@@ -33,11 +34,18 @@ class DecidedTwice:
         return has_tags and all(a != b or stored == a for stored, a, b in places)
 
     def fits(self, event: Event) -> bool:
-        if not self.fits_outline(event):
-            return False
+        """Ignores times, since two calls in quick succession may read the same one from the clock."""
+        return self.fits_outline(event) and (
+            event.erased or self._fits_data(event, lambda value: _is_time(value, event.time))
+        )
+
+    def fits_exactly(self, event: Event) -> bool:
+        return self.fits_outline(event) and not event.erased and self._fits_data(event, lambda _: False)
+
+    def _fits_data(self, event: Event, ignores: Callable[[Any], bool]) -> bool:
         stored = {} if event.data is None else event.data
         forms = zip(_forms(self.a.data), _forms(self.b.data), strict=False)
-        return event.erased or any(_fits_value(stored, a, b, event.time) for a, b in forms)
+        return any(_fits_value(stored, a, b, ignores) for a, b in forms)
 
 
 def pair_up(first: list[Part], second: list[Part]) -> list[DecidedTwice]:
@@ -63,13 +71,13 @@ def _forms(data: Any) -> list[Any]:
     return [{} if form is None else loads(dumps(form)) for form in forms]
 
 
-def _fits_value(stored: Any, a: Any, b: Any, recorded: datetime) -> bool:
+def _fits_value(stored: Any, a: Any, b: Any, ignores: Callable[[Any], bool]) -> bool:
     of_stored, of_a, of_b = _parts(stored), _parts(a), _parts(b)
     if not of_a or of_a.keys() != of_b.keys():
-        are_times = _is_time(stored, recorded) and _is_time(a, recorded)
-        return bool(are_times or a != b or a == stored)
+        are_ignored = ignores(stored) and ignores(a)
+        return bool(are_ignored or a != b or a == stored)
     return of_stored.keys() == of_a.keys() and all(
-        _fits_value(of_stored[key], of_a[key], of_b[key], recorded) for key in of_a
+        _fits_value(of_stored[key], of_a[key], of_b[key], ignores) for key in of_a
     )
 
 
