@@ -24,7 +24,9 @@ type Command struct {
 	Stream string
 
 	// Last selects events of which the decision has used only the last visible one. The append
-	// fails with ErrProgram if a later one is hidden, or may have been removed.
+	// fails with ErrProgram if a later one is hidden, or may have been removed. Its After is the position
+	// of that event, or 0. If the append has a condition on the same events, a match between the two
+	// positions is an ErrConflict.
 	Last *Condition
 }
 
@@ -149,6 +151,18 @@ func LastCategory(stream string) string {
 		}
 	}
 	return Category(stream)
+}
+
+// CheckLastSeen returns an ErrConflict if the newest match of a [Command]'s Last was hidden when the
+// decision read, and is visible again. The append's own condition sees only matches after that read.
+func CheckLastSeen(last *Condition, newest Position, conditions []*Condition) error {
+	ignoresNewest := func(c *Condition) bool {
+		return c != nil && c.After >= newest && c.FailIfEventsMatch.Equal(last.FailIfEventsMatch)
+	}
+	if newest <= last.After || !slices.ContainsFunc(conditions, ignoresNewest) {
+		return nil
+	}
+	return Errorf(ErrConflict, "the last event that matches the query is at position %d, but the decision has seen none after position %d; read again and decide again", newest, last.After)
 }
 
 // LastHidden returns the error for a [Command] whose Last event is hidden.

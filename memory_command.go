@@ -122,6 +122,13 @@ func (m *memory) checkLast(c *Condition, writes []Write) (unchecked string, _ er
 		}
 		after = last.Position
 	}
+	conditions := make([]*Condition, len(writes))
+	for i := range writes {
+		conditions[i] = writes[i].Condition
+	}
+	if err := CheckLastSeen(c, after, conditions); err != nil {
+		return "", err
+	}
 	decided := m.sequences[sequenceKey(c)]
 	if decided > after && m.log[decided-1].Erased {
 		return "", LastMayBeRemoved(m.log[decided-1].Stream)

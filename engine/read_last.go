@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -18,16 +19,21 @@ const latestMatches = 1000
 type LastCheck struct {
 	Receipts  []firn.ID // which the append must leave for later checks
 	Unchecked string    // see [firn.Appended].LastUnchecked
+
+	Condition *firn.Condition // which the append must also meet, or nil
 }
 
 // CheckLast returns an ErrProgram if the last event that ever matched a condition is hidden, or may
 // have been removed; see [firn.Command].Last. writes are those of the append.
-func (e *Engine) CheckLast(ctx context.Context, c *firn.Condition, writes []command.Write, now time.Time) (check LastCheck, _ error) {
-	if c.Stream != "" {
-		unchecked, err := e.checkLastInStream(ctx, c, now)
-		return LastCheck{Unchecked: unchecked}, err
+func (e *Engine) CheckLast(ctx context.Context, c *firn.Condition, writes []command.Write, now time.Time) (check LastCheck, err error) {
+	if check.Condition, err = e.checkNewNames(ctx, c, writes); err != nil {
+		return check, err
 	}
-	last, err := e.lastMatch(ctx, c, now)
+	if c.Stream != "" {
+		check.Unchecked, err = e.checkLastInStream(ctx, c, writes, now)
+		return check, err
+	}
+	last, err := e.lastMatch(ctx, c, writes, now)
 	if err != nil {
 		return check, err
 	}
@@ -79,7 +85,7 @@ func (e *Engine) checkRemovals(ctx context.Context, c *firn.Condition, kind sequ
 	return e.findUnchecked(ctx, c, slices.Concat(near, far), last.position)
 }
 
-func (e *Engine) checkLastInStream(ctx context.Context, c *firn.Condition, now time.Time) (unchecked string, _ error) {
+func (e *Engine) checkLastInStream(ctx context.Context, c *firn.Condition, writes []command.Write, now time.Time) (unchecked string, _ error) {
 	erasedAt, err := e.ErasedIn(c.Stream)
 	if err != nil {
 		return "", err
@@ -89,7 +95,7 @@ func (e *Engine) checkLastInStream(ctx context.Context, c *firn.Condition, now t
 			return "", err
 		}
 	}
-	last, err := e.lastMatch(ctx, c, now)
+	last, err := e.lastMatch(ctx, c, writes, now)
 	if err != nil {
 		return "", err
 	}
@@ -108,31 +114,34 @@ func (e *Engine) checkLastInStream(ctx context.Context, c *firn.Condition, now t
 	return unchecked, err
 }
 
-// lastMatch returns the last match that is not scavenged, or the zero value. It fails if that is hidden.
-func (e *Engine) lastMatch(ctx context.Context, c *firn.Condition, now time.Time) (keptMatch, error) {
+// lastMatch returns the last match that is not scavenged, or the zero value. It fails if that is hidden,
+// or was when the decision read.
+func (e *Engine) lastMatch(ctx context.Context, c *firn.Condition, writes []command.Write, now time.Time) (keptMatch, error) {
 	found, err := e.keptMatches(ctx, c, 1)
 	if len(found) == 0 || err != nil {
 		return keptMatch{}, err
 	}
 	last := found[0]
 	hidden, err := e.Hidden([]Place{last.Place}, now)
-	if err == nil && hidden[0] {
-		err = firn.LastHidden(last.Stream, last.position)
+	if err != nil {
+		return last, err
+	} else if hidden[0] {
+		return last, firn.LastHidden(last.Stream, last.position)
 	}
-	return last, err
+	return last, firn.CheckLastSeen(c, last.position, command.Conditions(writes))
 }
 
-// showsLastMatch reports whether a condition's stream has a visible match, or hides nothing. What a
-// stream hides is always older than what it shows.
+// showsLastMatch reports whether the decision has seen the last visible match of a condition's stream, or
+// there is none and the stream hides nothing. What a stream hides is always older than what it shows.
 func (e *Engine) showsLastMatch(ctx context.Context, c *firn.Condition, now time.Time) (bool, error) {
+	for stored, err := range e.Records(ctx, firn.Query{Stream: c.Stream, Match: c.FailIfEventsMatch, Backwards: true, Limit: 1}, now) {
+		if errors.Is(err, firn.ErrNotFound) {
+			break
+		}
+		return err == nil && stored.Position <= c.After, nil // a stream that cannot be read is searched with its hidden events
+	}
 	hidden, err := e.Hidden([]Place{{Stream: c.Stream}}, now)
-	if err != nil || !hidden[0] {
-		return true, err
-	}
-	for _, err := range e.Records(ctx, firn.Query{Stream: c.Stream, Match: c.FailIfEventsMatch, Backwards: true, Limit: 1}, now) {
-		return err == nil, nil // a stream that cannot be read is searched with its hidden events
-	}
-	return false, nil
+	return err == nil && !hidden[0], err
 }
 
 type keptMatch struct {

@@ -98,7 +98,8 @@ func (e *Engine) findLoss(ctx context.Context, c *firn.Condition, category strin
 		prefix = category + "-"
 	}
 	check := func(l *lookup.Reader, stream string) (bool, error) {
-		if !c.Covers(stream) || firn.LastCategory(stream) != category {
+		isInCategory := firn.LastCategory(stream) == category || firn.Category(stream) == category // limits go by the latter
+		if !c.Covers(stream) || !isInCategory {
 			return false, nil
 		}
 		return hasLost(l, stream)

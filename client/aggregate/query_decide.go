@@ -85,11 +85,12 @@ func (q Query[S]) decide(ctx context.Context, store firn.Store, c command, decid
 		if writes, err = decide(f.state); err != nil || len(writes) == 0 {
 			break
 		}
-		began, read := time.Now(), f.mark
+		began, read, seen := time.Now(), f.mark, f.last
 		identified, unchanged := withIDs(writes, c.id), q.unchangedSince(read)
 		var last *firn.Condition
 		if q.Last {
-			last = unchanged.Condition
+			last = new(*unchanged.Condition)
+			last.After = seen
 		}
 		unchanged.Command = c.markFor(identified, last)
 		done, refusal := store.Append(ctx, append(identified, unchanged)...)
@@ -101,7 +102,8 @@ func (q Query[S]) decide(ctx context.Context, store firn.Store, c command, decid
 		if err = sleep.For(ctx, rand.N(longest+1)); err != nil {
 			break
 		}
-		if f, err = q.loadFor(ctx, store, c.id); err == nil && f.last <= read.At && !failedLast(refusal, writes) {
+		f, err = q.loadFor(ctx, store, c.id)
+		if err == nil && f.last <= seen && !failedLast(refusal, writes) {
 			err = refusal // the state is the same, so the decision would be too
 		}
 	}

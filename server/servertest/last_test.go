@@ -226,3 +226,58 @@ func TestRetryIsWarnedAgain(t *testing.T) {
 		})
 	})
 }
+
+func TestLastSeesAMatchThatReappearsDuringTheDecision(t *testing.T) {
+	t.Parallel()
+	for _, scope := range []string{"", "ticket-1"} {
+		for _, db := range []firn.Store{firn.Memory(), servertest.Start(t, 1).Dial()} {
+			ctx, q := t.Context(), tickets
+			q.Stream = scope
+			succeeds(db.Append(ctx, ticket("ticket-1", 7)))(t)
+			succeeds(db.Append(ctx, firn.To("ticket-1", firn.Any, firn.Draft{Type: "Called"})))(t)
+			succeeds(db.Change(ctx, "ticket-1", firn.Any, firn.Limits{MaxCount: 1}))(t)
+			var seen []int
+			_, err := q.Decide(ctx, db, firn.NewID(), func(last int) ([]firn.Write, error) {
+				seen = append(seen, last)
+				succeeds(db.Change(ctx, "ticket-1", firn.Any, firn.Limits{}))(t)
+				return drawInto("ticket-1")(last)
+			})
+			if err != nil || fmt.Sprint(seen) != "[0 7]" {
+				t.Errorf("%T, stream %q: decided on %v: %v", db, scope, seen, err)
+			}
+		}
+	}
+}
+
+func TestLastByTheOldNameOfAType(t *testing.T) {
+	t.Parallel()
+	ctx, db, q := t.Context(), servertest.Start(t, 1).Dial(), tickets
+	q.Match = firn.Match{{Types: []string{"Drawn"}}}
+	rename := "{upcaster: tickets, category: ticket, steps: [{type: Drawn, from: 1, to: 1, renameType: Taken}]}"
+	succeeds(db.Define(ctx, firn.UpcasterDefinition, "tickets", []byte(rename), firn.None))(t)
+	for range 2 {
+		succeeds(q.Decide(ctx, db, firn.NewID(), drawInto("ticket-1")))(t)
+	}
+	renamed := ticket("ticket-1", 3)
+	renamed.Drafts[0].Type = "Taken"
+	succeeds(db.Append(ctx, renamed))(t)
+	if _, err := q.Decide(ctx, db, firn.NewID(), drawInto("ticket-1")); !errors.Is(err, firn.ErrProgram) {
+		t.Errorf("after an event with the new name: %v", err)
+	}
+	q.Match = firn.Match{{Types: []string{"Drawn", "Taken"}}}
+	succeeds(q.Decide(ctx, db, firn.NewID(), drawInto("ticket-1")))(t)
+}
+
+func TestLastNoticesTheLimitOfACategory(t *testing.T) {
+	t.Parallel()
+	for _, stream := range []string{"other-1", "650e8400-e29b-41d4-a716-446655440000"} {
+		ctx, db := t.Context(), servertest.Start(t, 1).Dial()
+		succeeds(db.Change(ctx, firn.CategoriesStream, firn.Any, firn.Limits{Category: firn.Category(stream), MaxCount: 1}))(t)
+		succeeds(tickets.Decide(ctx, db, firn.NewID(), drawInto("ticket-1")))(t)
+		succeeds(db.Append(ctx, ticket(stream, 2)))(t)
+		removals["limit"](t, db, stream)
+		if done := succeeds(tickets.Decide(ctx, db, firn.NewID(), drawInto("ticket-1")))(t); done.LastUnchecked != stream {
+			t.Errorf("unchecked is %q, want %q", done.LastUnchecked, stream)
+		}
+	}
+}

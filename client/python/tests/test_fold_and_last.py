@@ -218,3 +218,17 @@ def test_a_retry_is_warned_of_unchecked_events_again(db: Firn, name: str) -> Non
     for repeated in (False, True):
         with pytest.warns(firn.FirnWarning, match="could not check"):
             assert db.decide(query, decider, draw, command_id=name, last=True).repeated == repeated
+
+
+def test_a_match_that_reappears_during_the_decision(db: Firn, name: str) -> None:
+    seen: list[int] = []
+
+    def draw(last: int) -> list[NewEvent]:
+        seen.append(last)
+        db.set_limits(name)
+        return [NewEvent(name, "Drawn", last + 1, tags=[name])]
+
+    db.append(NewEvent(name, "Drawn", 7, tags=[name]), NewEvent(name, "Called"))
+    db.set_limits(name, max_count=1)
+    db.decide(Query(tags=name), Decider(0, lambda _, event: event.data), draw, last=True)
+    assert seen == [0, 7]

@@ -102,7 +102,8 @@ export async function decide<S, E extends EventShape>(
     const writes = await decideOn(loaded);
     if (writes.length === 0)
       return { writes: [], schedules: [], position, repeated: false, partial };
-    const last = onlyLast && condition && !partial ? encodeCondition(condition) : undefined;
+    const checksLast = onlyLast && condition && !partial;
+    const last = checksLast ? { ...encodeCondition(condition), after: position } : undefined;
     try {
       const guarded = condition ? [...writes, condition] : writes;
       const target = { ...call, stream, expect, commandId, causedBy };

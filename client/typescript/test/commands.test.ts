@@ -194,3 +194,18 @@ test("last warns of removed events that it could not check", async () => {
     assert.deepEqual(kinds.splice(0), ["last_unchecked"]);
   }
 });
+
+test("last decides again if a match reappears meanwhile", async () => {
+  const db = new Firn(addresses);
+  const stream = "raffle-1";
+  const drawn = { stream, type: "Drawn", tags: ["raffle:1"] };
+  await db.append([drawn, { stream, type: "Called" }]);
+  await db.setLimits({ stream, maxCount: 1 });
+  const seen: number[] = [];
+  await db.decide({ ...counter, last: true }, { query: [{ tags: drawn.tags }] }, async (state) => {
+    seen.push(state);
+    await db.setLimits({ stream });
+    return [drawn];
+  });
+  assert.deepEqual(seen, [0, 1]);
+});

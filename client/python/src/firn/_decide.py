@@ -125,7 +125,7 @@ def decide(
             raise ValueError("ids derive from command_id; leave out the id of the decision's events")
         mark = command.mark() if command else {}
         if last and isinstance(loaded.guard, Unless) and not loaded.partial:
-            mark["last"] = encode([loaded.guard], None)["conditions"][0]
+            mark["last"] = encode([loaded.guard], None)["conditions"][0] | {"after": loaded.position or 0}
         try:
             done = yield from append_marked(session, _guarded(parts, loaded.guard), uuid, mark)
             if command and done.repeated:
