@@ -27,7 +27,7 @@ func TestQueryInTheBody(t *testing.T) {
 	d.send("POST /v1/append", `{"events":[{"stream":"a-1","type":"T","tags":["k:7"]},{"stream":"a-2","type":"x,\"y","tags":["k:7"]}]}`).wants(t, 200)
 	for _, path := range []string{"/v1/events", "/v1/follow", "/v1/streams", "/all", "/categories/a"} {
 		a := d.send("POST "+path+"?limit=5", `{"query":`+longQuery()+`,"local":true,"tag":null}`).wants(t, 200, `"a-1"`)
-		if strings.Contains(a.body, "a-2") {
+		if strings.Contains(a.body, `"a-2"`) {
 			t.Errorf("%s ignores the query: %s", path, a.body)
 		}
 		d.get(path+"?query="+url.QueryEscape(longQuery())).wants(t, 414, "too-large", "POST /v1/events")
