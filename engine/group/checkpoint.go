@@ -87,15 +87,17 @@ func (c *Coordinator) checkpointDue(f *flight) bool {
 	return through-c.progress.Through >= least
 }
 
-// staysRewound reports whether the group is paused, and not back where it was before a rewind. It then
-// stays at its position, so that the rewind also holds for a filter that is changed before it resumes.
+// staysRewound reports whether the group is paused after a rewind. It then stays at its position, so that
+// the rewind also holds for a filter that is changed before it resumes. A new leader can tell only a rewind
+// that went back.
 func (c *Coordinator) staysRewound() bool {
-	if c.progress.Through >= c.progress.Reached {
+	if !c.rewound && c.progress.Through >= c.progress.Reached {
 		return false
 	}
 	now := c.settings()
 	resumesWithNewFilter := c.followed.Paused && !SameSelection(&now, &c.followed)
-	return now.Paused || resumesWithNewFilter
+	c.rewound = now.Paused || resumesWithNewFilter
+	return c.rewound
 }
 
 // skipCheckpoint ends a requested checkpoint that has nothing to store.

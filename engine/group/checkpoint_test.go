@@ -129,3 +129,19 @@ func TestPausedGroupStaysWhereItWasRewound(t *testing.T) {
 		w.wantPositions(w.join(9), "[3 4]")
 	})
 }
+
+func TestPausedGroupStaysWhereItWasMovedForward(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, mailGroup)
+		w.group.Paused = true
+		w.c.Update(w.group)
+		for _, to := range []firn.Position{2, 5} {
+			w.append("old", 3)
+			if _, err := w.c.Rewind(t.Context(), to, false); err != nil {
+				t.Fatal(err)
+			}
+			w.wantShown(to, 0)
+		}
+	})
+}

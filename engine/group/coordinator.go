@@ -56,6 +56,7 @@ type Coordinator struct {
 
 	// Used only by the loop.
 	loaded    bool
+	rewound   bool                 // see staysRewound
 	progress  engine.GroupProgress // after the last step that is known to be applied
 	counts    command.Counts       // after the newest step
 	missed    uint64               // hidden events that were passed, including those of the next step
