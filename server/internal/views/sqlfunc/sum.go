@@ -177,11 +177,12 @@ func (a *average) Value(ctx sqlite3.Context) {
 // ofExactSum warns as a quotient does: if the cents are lost, or digits that the sum had.
 func (a *average) ofExactSum() float64 {
 	exact := a.exact.rat()
+	_, holdsSum := nearest(exact)
 	f, isExact := nearest(exact.Quo(exact, big.NewRat(int64(a.values), 1)))
 	if isExact || !a.hasAmounts() {
 		return f
 	}
-	if _, ends := exact.FloatPrec(); math.Abs(f) >= centsLimit || ends {
+	if _, ends := exact.FloatPrec(); math.Abs(f) >= centsLimit || ends && !holdsSum {
 		a.statement.warnOfAmounts(a.doubtful > 0, roundedAverage, number{float: f})
 	}
 	return f

@@ -117,7 +117,7 @@ func integerConstant(n int64) value {
 
 func powerOfTen(numeral string) content {
 	digits, _, _ := strings.Cut(strings.ToLower(numeral), "e")
-	return isPowerOfTen.when(numeral != "1" && strings.Trim(digits, "0._") == "1")
+	return isPowerOfTen.when(strings.Trim(digits, "0._") == "1")
 }
 
 var fractionConstant = value{kind: fractionKind, constant: true, float: true}
