@@ -157,6 +157,7 @@ type Appended struct {
 
 	// LastUnchecked names a stream whose removed events could not be compared with a [Command]'s Last.
 	// If one of them matched, the decision has not seen the last match.
+	// It is also set, to a pattern such as "order-*", if the query lacks the new name of a renamed type.
 	LastUnchecked string
 
 	Schedules []ScheduleResult // one for each operation on a schedule, in the order given

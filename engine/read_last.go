@@ -19,16 +19,19 @@ const latestMatches = 1000
 type LastCheck struct {
 	Receipts  []firn.ID // which the append must leave for later checks
 	Unchecked string    // see [firn.Appended].LastUnchecked
-
-	Condition *firn.Condition // which the append must also meet, or nil
 }
 
 // CheckLast returns an ErrProgram if the last event that ever matched a condition is hidden, or may
 // have been removed; see [firn.Command].Last. writes are those of the append.
 func (e *Engine) CheckLast(ctx context.Context, c *firn.Condition, writes []command.Write, now time.Time) (check LastCheck, err error) {
-	if check.Condition, err = e.checkNewNames(ctx, c, writes); err != nil {
-		return check, err
+	check, err = e.checkLosses(ctx, c, writes, now)
+	if check.Unchecked == "" {
+		check.Unchecked = e.store.State().Definitions.Rules().MissedByOldName(c)
 	}
+	return check, err
+}
+
+func (e *Engine) checkLosses(ctx context.Context, c *firn.Condition, writes []command.Write, now time.Time) (check LastCheck, err error) {
 	if c.Stream != "" {
 		check.Unchecked, err = e.checkLastInStream(ctx, c, writes, now)
 		return check, err

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/firndb/firn"
@@ -251,21 +252,23 @@ func TestLastSeesAMatchThatReappearsDuringTheDecision(t *testing.T) {
 
 func TestLastByTheOldNameOfAType(t *testing.T) {
 	t.Parallel()
-	ctx, db, q := t.Context(), servertest.Start(t, 1).Dial(), tickets
-	q.Match = firn.Match{{Types: []string{"Drawn"}}}
-	rename := "{upcaster: tickets, category: ticket, steps: [{type: Drawn, from: 1, to: 1, renameType: Taken}]}"
-	succeeds(db.Define(ctx, firn.UpcasterDefinition, "tickets", []byte(rename), firn.None))(t)
-	for range 2 {
-		succeeds(q.Decide(ctx, db, firn.NewID(), drawInto("ticket-1")))(t)
+	ctx, db := t.Context(), servertest.Start(t, 1).Dial()
+	for name, steps := range map[string]string{
+		"tickets": "category: ticket, steps: [{type: A, from: 1, to: 1, renameType: B}, {type: B, from: 1, to: 1, renameType: C}]",
+		"all":     "steps: [{type: X, from: 1, to: 1, renameType: Y}]",
+	} {
+		succeeds(db.Define(ctx, firn.UpcasterDefinition, name, []byte("{upcaster: "+name+", "+steps+"}"), firn.None))(t)
 	}
-	renamed := ticket("ticket-1", 3)
-	renamed.Drafts[0].Type = "Taken"
-	succeeds(db.Append(ctx, renamed))(t)
-	if _, err := q.Decide(ctx, db, firn.NewID(), drawInto("ticket-1")); !errors.Is(err, firn.ErrProgram) {
-		t.Errorf("after an event with the new name: %v", err)
+	for _, c := range []struct{ types, prefix, want string }{
+		{"A", "", "ticket-*"}, {"A Drawn", "t", "ticket-*"}, {"A B", "ticket-eu", "ticket-eu*"}, {"X", "", "*"}, {"X", "other-", "other-*"},
+		{"A C", "", ""}, {"C", "", ""}, {"A", "other-", ""}, {"Drawn", "", ""}, {"X Y", "", ""},
+	} {
+		q := tickets
+		q.Match, q.Prefix = firn.Match{{Types: strings.Fields(c.types)}}, c.prefix
+		if done := succeeds(q.Decide(ctx, db, firn.NewID(), drawInto("other-1")))(t); done.LastUnchecked != c.want {
+			t.Errorf("%+v: unchecked is %q", c, done.LastUnchecked)
+		}
 	}
-	q.Match = firn.Match{{Types: []string{"Drawn", "Taken"}}}
-	succeeds(q.Decide(ctx, db, firn.NewID(), drawInto("ticket-1")))(t)
 }
 
 func TestLastNoticesTheLimitOfACategory(t *testing.T) {

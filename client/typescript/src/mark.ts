@@ -20,7 +20,7 @@ export function oldNodeError(): UnsupportedError {
 }
 
 export function lastUnchecked(stream: string): FirnWarning {
-  const message = `decide has stored its events, but could not check those that were removed or erased from streams such as "${stream}"; if one of them matched the query, look for a number that was issued twice. If none can match, give the query a category or prefix`;
+  const message = `decide has stored its events, but could not check for a later match in streams such as "${stream}". Events were removed or erased there, or the query lacks the new name of a renamed type. Look for a number that was issued twice; then add that name, or narrow the query`;
   return { kind: "last_unchecked", message };
 }
 

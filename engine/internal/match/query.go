@@ -141,11 +141,3 @@ func (q *Query) hasType(item *Item, stream string, e *record.Draft) bool {
 	names := q.renames.Names(stream, item.StoredTypes[i], e.Schema)
 	return slices.ContainsFunc(names, func(name string) bool { return slices.Contains(item.types, name) })
 }
-
-// Names returns the types by which an event matches, or nil if no upcaster renames any.
-func (r *Rules) Names(stream string, e *record.Draft) []string {
-	if r.renames == nil {
-		return nil
-	}
-	return r.renames.Names(stream, string(e.Type), e.Schema)
-}

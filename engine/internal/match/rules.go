@@ -24,6 +24,7 @@ type Rules struct {
 
 	renames   *upcaster.Registry       // nil: none
 	renamedAt map[string]firn.Position // by type: of the newest upcaster that renames events to it
+	newNames  []newName
 }
 
 // NewRules reads the definitions of upcasters and of tags. It leaves out upcasters that
@@ -41,6 +42,7 @@ func NewRules(at firn.Position, upcasters, inForce []keys.Definition) *Rules {
 			outlines = append(outlines, d)
 			for _, typ := range d.RenamesTo() {
 				r.renamedAt[typ] = max(r.renamedAt[typ], upcasters[i].Position)
+				r.newNames = append(r.newNames, newName{d.Category, typ})
 			}
 			for _, rule := range d.Tags {
 				byKey[rule.Key] = append(byKey[rule.Key], rule)

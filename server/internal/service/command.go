@@ -131,7 +131,7 @@ func (s *Service) appendCommand(ctx context.Context, who commandCaller, c *firn.
 	} else if now != term { // the locks do not hold on other leaders
 		return done, firn.Errorf(firn.ErrUnavailable, "the leader changed while the command was checked; nothing was done, try again")
 	}
-	if done, err = s.appendWithReceipts(ctx, who.name, append(writes, admitted.conditions...), admitted.receipts); err == nil {
+	if done, err = s.appendWithReceipts(ctx, who.name, writes, admitted.receipts); err == nil {
 		done.LastUnchecked = admitted.lastUnchecked
 	}
 	return done, err
@@ -218,7 +218,6 @@ func (s *Service) afterPendingAppends(ctx context.Context, then func()) {
 // admission is what the check of a command adds to its append and to the result.
 type admission struct {
 	receipts      []command.Write
-	conditions    []command.Write
 	lastUnchecked string
 }
 

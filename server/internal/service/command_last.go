@@ -22,9 +22,6 @@ func (s *Service) admitLast(ctx context.Context, e *engine.Engine, who commandCa
 	if err != nil {
 		return a, err
 	}
-	if check.Condition != nil {
-		a.conditions = []command.Write{{Condition: check.Condition}}
-	}
 	for _, id := range check.Receipts {
 		a.receipts = append(a.receipts, receiptWrite(id, lastKeyPrefix+id.String()))
 	}

@@ -1815,7 +1815,7 @@ components:
         time: {type: string, format: date-time}
         repeated: {type: boolean, description: "An earlier attempt stored the events, and this is its result"}
         hidden: {type: boolean, description: Some events of that attempt can no longer be read}
-        last_unchecked: {type: string, description: A stream whose removed events could not be compared with the command's `last`}
+        last_unchecked: {type: string, description: A stream or a pattern of streams whose removed or renamed events could not be compared with the command's `last`}
         schedules: {type: array, items: {$ref: "#/components/schemas/ScheduleResult"}, description: One result for each schedule change in the request}
     Written:
       type: object

@@ -92,9 +92,9 @@ def _knows_commands(session: Session) -> Operation[bool]:
 def warn_if_last_unchecked(answer: Json) -> None:
     if stream := answer.get("last_unchecked"):
         message = (
-            "decide has stored its events, but could not check those that were removed or erased from streams"
-            f' such as "{stream}"; if one of them matched the query, look for a number that was issued twice.'
-            " If none can match, give the query a category or prefix"
+            "decide has stored its events, but could not check for a later match in streams such as"
+            f' "{stream}". Events were removed or erased there, or the query lacks the new name of a renamed'
+            " type. Look for a number that was issued twice; then add that name, or narrow the query"
         )
         warn(FirnWarning(message, "last_unchecked"))
 
