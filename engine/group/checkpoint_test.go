@@ -109,12 +109,21 @@ func TestShowingAnIdleGroupStoresNothing(t *testing.T) {
 
 func TestPausedGroupStaysWhereItWasRewound(t *testing.T) {
 	t.Parallel()
+	rewindWhilePaused(t, true)
+	rewindWhilePaused(t, false)
+}
+
+// Unless the group was shown, its position is not stored before the rewind.
+func rewindWhilePaused(t *testing.T, wasShown bool) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, mailGroup)
 		w.append("old", 3)
 		w.group.Paused = true
 		w.c.Update(w.group)
-		synctest.Wait() // nobody looks, so its position is not stored
+		synctest.Wait()
+		if wasShown {
+			w.wantShown(4, 0)
+		}
 		if _, err := w.c.Rewind(t.Context(), 2, false); err != nil {
 			t.Fatal(err)
 		}
