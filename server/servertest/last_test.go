@@ -269,6 +269,13 @@ func TestLastByTheOldNameOfAType(t *testing.T) {
 			t.Errorf("%+v: unchecked is %q", c, done.LastUnchecked)
 		}
 	}
+	for tag, want := range map[string]string{"desk:1": "", "desk:2": "ticket-*"} {
+		q := tickets
+		q.Match = firn.Match{{Types: []string{"A"}, Tags: []string{"desk:1"}}, {Types: []string{"C"}, Tags: []string{tag}}}
+		if done := succeeds(q.Decide(ctx, db, firn.NewID(), drawInto("other-1")))(t); done.LastUnchecked != want {
+			t.Errorf("the new name with %s: unchecked is %q", tag, done.LastUnchecked)
+		}
+	}
 }
 
 func TestLastNoticesTheLimitOfACategory(t *testing.T) {

@@ -16,13 +16,28 @@ type newName struct {
 // MissedByOldName returns streams, such as "order-*", in which a condition selects a renamed type only
 // by its old name, or "". It then misses the events that are stored with the new one.
 func (r *Rules) MissedByOldName(c *firn.Condition) string {
-	if r.renames == nil {
+	if r.renames == nil || len(r.newNames) == 0 {
 		return ""
 	}
-	var types []string
 	for _, item := range c.FailIfEventsMatch {
-		types = append(types, item.Types...)
+		if streams := r.missedByTypes(c, typesWithTags(c.FailIfEventsMatch, item.Tags)); streams != "" {
+			return streams
+		}
 	}
+	return ""
+}
+
+// typesWithTags returns the types that a match names for events with these tags.
+func typesWithTags(m firn.Match, tags []string) (types []string) {
+	for _, item := range m {
+		if !slices.ContainsFunc(item.Tags, func(tag string) bool { return !slices.Contains(tags, tag) }) {
+			types = append(types, item.Types...)
+		}
+	}
+	return types
+}
+
+func (r *Rules) missedByTypes(c *firn.Condition, types []string) string {
 	for _, name := range r.newNames {
 		streams := streamsIn(c, name.category)
 		if streams == "" || slices.Contains(types, name.typ) {
