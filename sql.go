@@ -72,7 +72,7 @@ const (
 	WarnFailedUpcast  SQLWarningKind = "failed_upcast"  // events were read as stored, because an upcaster has failed
 	WarnType          SQLWarningKind = "type"           // a value is used as one of another type
 	WarnPrecision     SQLWarningKind = "precision"      // a result has lost digits
-	WarnMeasurement   SQLWarningKind = "measurement"    // the same, but its operands look like measurements
+	WarnMeasurement   SQLWarningKind = "measurement"    // the same, but its operands look like measurements, or are quotients
 	WarnStatement     SQLWarningKind = "statement"      // the statement is ambiguous, or could not be checked
 )
 

@@ -110,6 +110,7 @@ func (s *Statement) wouldWarn(byChance bool, c *cause) bool {
 
 // End gives the warnings that depend on all rows.
 func (s *Statement) End() {
+	s.warnOfQuotients()
 	switch {
 	case s.doubt == nil:
 	case s.measurement == 0:

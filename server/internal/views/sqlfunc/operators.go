@@ -127,7 +127,10 @@ func (o *operator) longResult(s *Statement, a, b number, result float64, precisi
 	case cancels && !s.approximate: // the noise of the operands would be among the first digits
 		result, _ = nearest(exact())
 	case o == multiplication && s.divides:
-		return withoutNoise(result)
+		result = withoutNoise(result)
+	}
+	if !areAmounts && s.approximate {
+		s.noteResultOfQuotient(result, func() bool { return shows(result, exact()) })
 	}
 	if !areAmounts && s.wouldWarnOfMeasurement() && !shows(result, exact()) {
 		s.warnOfMeasurement()
@@ -231,6 +234,7 @@ func (s *Statement) quotient(a, b number) float64 {
 	switch {
 	case isLarge, s.hasLongAmount(a, b):
 	case !s.hasLongFraction(a, b):
+		s.noteDivision(a, b)
 		return f
 	case !s.amounts:
 		if s.wouldWarnOfMeasurement() && !shows(f, exact()) {
@@ -242,6 +246,8 @@ func (s *Statement) quotient(a, b number) float64 {
 	f, isExact := nearest(result)
 	if _, ends := result.FloatPrec(); !isExact && (isLarge || ends) {
 		s.warn(lostDigits, a, "/", b)
+	} else {
+		s.noteQuotient(f, result)
 	}
 	return f
 }

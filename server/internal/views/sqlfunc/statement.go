@@ -25,6 +25,7 @@ type Statement struct {
 	metLongText bool    // a long fraction in quotes, which keep an amount's digits, was used as a number
 	measurement float64 // an operand that looks like one; 0: none so far
 	doubt       func()  // warns at the end of amounts, if there was no measurement
+	quotients   quotients
 
 	warned    []*cause
 	longSums  map[float64]string

@@ -122,11 +122,14 @@ func (s *sum) realValue(ctx sqlite3.Context) {
 // ofMeasurements returns the sum divided by a count, in binary arithmetic.
 func (s *sum) ofMeasurements(count int) float64 {
 	f := s.exact.plus(s.binary) / float64(count)
-	if s.measured > 0 && s.statement.wouldWarnOfMeasurement() {
+	isExact := func() bool {
 		exact := s.exact.rat()
-		if s.binaries > 0 || !shows(f, exact.Quo(exact, big.NewRat(int64(count), 1))) {
-			s.statement.warnOfMeasurement()
-		}
+		return s.binaries == 0 && shows(f, exact.Quo(exact, big.NewRat(int64(count), 1)))
+	}
+	if s.statement.hasDivision {
+		s.statement.noteResultOfQuotient(f, isExact)
+	} else if s.measured > 0 && s.statement.wouldWarnOfMeasurement() && !isExact() {
+		s.statement.warnOfMeasurement()
 	}
 	return f
 }
@@ -166,6 +169,7 @@ func (a *average) Value(ctx sqlite3.Context) {
 	switch f, isShort := a.short(); {
 	case a.values == 0:
 	case isShort && math.Abs(f) < centsLimit:
+		a.statement.noteDivision(number{float: f}, number{float: float64(a.values)})
 		ctx.ResultFloat(decimal.Div(f, float64(a.values)))
 	case a.binaries == 0 && a.measured == 0, a.hasAmounts(): // the average can be short although the sum is not
 		ctx.ResultFloat(a.ofExactSum())
@@ -184,6 +188,8 @@ func (a *average) ofExactSum() float64 {
 	}
 	if _, ends := exact.FloatPrec(); math.Abs(f) >= centsLimit || ends && !holdsSum {
 		a.statement.warnOfAmounts(a.doubtful > 0, roundedAverage, number{float: f})
+	} else {
+		a.statement.noteQuotient(f, exact)
 	}
 	return f
 }

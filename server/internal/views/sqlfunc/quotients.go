@@ -1,0 +1,59 @@
+package sqlfunc
+
+import (
+	"math/big"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/decimal"
+)
+
+// Most quotients never end, so nobody expects all digits of them, or of what is computed from them. If all
+// of a statement's quotients end, an exact answer exists, and a lost digit warns. That depends on the rows,
+// such as their count in an average, so this warning fails no query.
+
+var roundedQuotient = &cause{firn.WarnMeasurement, "%v comes from a quotient or an average, and is rounded to about 15 digits; " +
+	"multiply before you divide, or write CAST(x AS real) if rounding does no harm"}
+
+// quotients is what a statement has seen of them so far.
+type quotients struct {
+	someEnd, someAreEndless bool
+	rounded                 *number // a result that has lost digits
+}
+
+// watchesQuotients reports whether the warning is still possible. Asking saves an exact computation.
+func (s *Statement) watchesQuotients() bool { return !s.measures && !s.quotients.someAreEndless }
+
+// noteQuotient takes a result and its true value.
+func (s *Statement) noteQuotient(f float64, exact *big.Rat) {
+	if _, ends := exact.FloatPrec(); !ends {
+		s.quotients.someAreEndless = true
+		return
+	}
+	s.quotients.someEnd = true
+	s.noteResultOfQuotient(f, func() bool { return shows(f, exact) })
+}
+
+func (s *Statement) noteResultOfQuotient(f float64, isExact func() bool) {
+	if s.quotients.rounded == nil && s.watchesQuotients() && !isExact() {
+		s.quotients.rounded = &number{float: f}
+	}
+}
+
+func (s *Statement) warnOfQuotients() {
+	if q := s.quotients; q.rounded != nil && q.someEnd && !q.someAreEndless {
+		s.warn(roundedQuotient, *q.rounded)
+	}
+}
+
+// noteDivision is noteQuotient for operands that are seldom long.
+func (s *Statement) noteDivision(a, b number) {
+	if !s.watchesQuotients() || !s.mayBeAmounts(a, b) {
+		return
+	}
+	f, precision := decimal.Quo(a.float, b.float)
+	if precision == decimal.Exact {
+		s.quotients.someEnd = true
+	} else {
+		s.noteQuotient(f, new(big.Rat).Quo(s.fraction(a), s.fraction(b)))
+	}
+}
