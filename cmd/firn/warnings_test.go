@@ -244,3 +244,21 @@ func TestAHugeFileOfSettingsIsNotRead(t *testing.T) {
 	}
 	newCLI(t).fails(exitUsage, "has more than 262144 bytes", "serve", "--config", path, "--check")
 }
+
+func TestErasureThatWouldBringBackAListIsNamed(t *testing.T) {
+	t.Parallel()
+	o := startShop(t)
+	view := `{view: v, category: order, each: "$event.data.lines[]?", key: '"\($event.stream)/\($index)"', replace: $event.data.lines != null, columns: {qty: integer}}`
+	if r := o.run(view, "view", "create", "-", "--wait"); r.status != exitDone {
+		t.Fatal(r.err)
+	}
+	for rule, isHarmful := range map[string]bool{"replace: {/lines: null}": true, "data: all": true, "replace: {/lines: []}": false} {
+		text := "{upcaster: u, category: order, tags: [{type: Placed, key: order, value: stream}], personal: [{type: Placed, subject: order, " + rule + "}]}"
+		for _, args := range [][]string{{"upcaster", "check", file(t, text)}, {"apply", definitions(t, text, view), "--dry-run"}} {
+			r := o.run("", args...)
+			if strings.Contains(r.out+r.err, "earlier list would count again") != isHarmful || (r.status != exitDone) != isHarmful {
+				t.Errorf("%s, firn %s: exit %d: %s%s", rule, args[0], r.status, r.out, r.err)
+			}
+		}
+	}
+}

@@ -78,6 +78,10 @@ func (r *erasureRun) replay(ctx context.Context, f *Follower, subject string, q 
 		if err != nil {
 			return err
 		}
+		if losesList := stored.replacedAt == e.Position && erased.replacedAt != e.Position; losesList && len(failures) == 0 {
+			r.fail(&e, cmp.Or(c.rules, "the rules for "+subject), f.String()+
+				": replace does not hold for the erased event, so an earlier list would count again; erase the list to [], or let replace test $event.type")
+		}
 		// A failed step of an upcaster is reported once, by tryEvent.
 		for _, w := range failures {
 			// The erasure may have changed the key, so the row in the same place counts too.

@@ -100,6 +100,7 @@ type rows struct {
 	byKey      map[string]*row
 	remembered map[string]any // by stream
 	keyless    uint64         // events
+	replacedAt firn.Position  // of the last event that has replaced a list
 
 	observer  *observer       // may be nil
 	isPartial map[string]bool // by stream: its first events are hidden; nil without an observer
@@ -139,6 +140,9 @@ func (s *rows) apply(unwatched context.Context, e *Event, rules string) (broken,
 		}
 		if s.HasReplace && s.observer != nil {
 			s.observer.addList(route)
+		}
+		if route.Replaces {
+			s.replacedAt = e.Position
 		}
 		if route.Keyless && failure == nil {
 			s.keyless++
