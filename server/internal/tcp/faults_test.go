@@ -46,6 +46,24 @@ func (c *cutter) dial(ctx context.Context, address string) (net.Conn, error) {
 	return &cutConn{Conn: nc, in: c.budget(), out: c.budget()}, nil
 }
 
+// connect returns a client whose connections break. A budget can be smaller than the
+// handshake, and Dial does not retry.
+func (c *cutter) connect(t *testing.T, address string) *client.Client {
+	t.Helper()
+	o := clientOptions()
+	o.Dial = c.dial
+	for attempt := 1; ; attempt++ {
+		db, err := client.Dial(t.Context(), address, o)
+		if err == nil {
+			t.Cleanup(func() { db.Close() })
+			return db
+		}
+		if !errors.Is(err, firn.ErrUnavailable) || attempt == 10 {
+			t.Fatal(err)
+		}
+	}
+}
+
 type cutConn struct {
 	net.Conn
 	mu      sync.Mutex
@@ -115,6 +133,13 @@ func TestCutAppends(t *testing.T) {
 	t.Error("so it was twenty times")
 }
 
+// With this seed, the first connection breaks in the handshake.
+func TestCutAppendsAfterACutHandshake(t *testing.T) {
+	t.Parallel()
+	const seed = 3841715869911944332
+	cutAppends(t, rand.New(rand.NewPCG(seed, seed)))
+}
+
 // cutAppends returns how many connections it took, and how many appends had been
 // done when they were repeated.
 func cutAppends(t *testing.T, random *rand.Rand) (dials, repeats int32) {
@@ -126,9 +151,7 @@ func cutAppends(t *testing.T, random *rand.Rand) (dials, repeats int32) {
 	}}
 	store := firn.Memory()
 	door := tcptest.Serve(t, tcptest.New(store), tcp.Options{})
-	o := clientOptions()
-	o.Dial = cut.dial
-	c := dial(t, door.Addr().String(), o)
+	c := cut.connect(t, door.Addr().String())
 	const writers, each = 8, 40
 	var group sync.WaitGroup
 	repeated := atomic.Int32{}
@@ -214,9 +237,7 @@ func TestStoreOverCutConnections(t *testing.T) {
 		return 5_000 + random.IntN(50_000)
 	}}
 	storetest.Random(t, func(t *testing.T) firn.Store {
-		o := clientOptions()
-		o.Dial = cut.dial
-		return &calm{dial(t, memoryDoor(t, tcp.Options{}).Addr().String(), o), map[string]bool{}}
+		return &calm{cut.connect(t, memoryDoor(t, tcp.Options{}).Addr().String()), map[string]bool{}}
 	}, 500)
 	if cut.dials.Load() < 3 {
 		t.Errorf("%d connections: too few were cut to show anything", cut.dials.Load())
