@@ -3,7 +3,6 @@ package replication_test
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -19,27 +18,20 @@ import (
 	"github.com/firndb/firn/internal/testing/testenv"
 )
 
-var seedFlag = flag.Uint64("seed", 0, "run TestChaos with this seed only")
-
 // Writers and readers go on while nodes are cut off, stopped, restarted, and
 // leadership is moved about. In the end all replicas hold the same; what was
 // acknowledged is there once, what was refused is not, and a linearizable read
 // has shown everything that had been acknowledged before it began.
 func TestChaos(t *testing.T) {
 	t.Parallel()
-	seeds := []uint64{*seedFlag}
-	if *seedFlag == 0 {
-		seeds = nil
-		for range testenv.Rounds(1, 4) {
-			seeds = append(seeds, rand.Uint64())
-		}
-	}
-	for _, seed := range seeds {
+	first := testenv.Seed(t)
+	for round := range uint64(testenv.Rounds(1, 4)) {
+		seed := first + round
 		ok := t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { chaos(t, seed) })
 		})
 		if !ok {
-			t.Fatalf("again with: go test ./replication -run 'TestChaos$' -seed %d", seed)
+			t.Fatalf("again with: FIRN_SEED=%d go test ./replication -run 'TestChaos$'", seed)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/upcaster"
 )
 
@@ -36,7 +37,7 @@ func history(from, n int) iter.Seq2[firn.Event, error] {
 func TestCheck(t *testing.T) {
 	r := registry(t, steps(t, "{type: T, from: 1, to: 2, convert: {/n: number}}"))
 	const n = 30_000
-	cut := 1 + rand.IntN(n-1)
+	cut := 1 + rand.New(rand.NewPCG(testenv.Seed(t), 0)).IntN(n-1)
 	for name, sources := range map[string][]iter.Seq2[firn.Event, error]{
 		"one source":               {history(0, n)},
 		fmt.Sprint("cut at ", cut): {history(cut, n-cut), history(0, cut)},

@@ -70,7 +70,7 @@ func project(dsn string) error {
 func TestCrashKilled(t *testing.T) {
 	t.Parallel()
 	dsn := database(t)
-	dice := rand.New(rand.NewPCG(draw(t), 2))
+	dice := rand.New(rand.NewPCG(testenv.Seed(t), 2))
 	deaths := 0
 	for last := false; ; {
 		command := exec.Command(os.Args[0])

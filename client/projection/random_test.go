@@ -5,7 +5,6 @@ package projection_test
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"math/rand/v2"
 	"testing"
@@ -13,23 +12,13 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client/projection"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
-
-var seed = flag.Uint64("seed", 0, "of the random tests; 0: drawn")
-
-func draw(t *testing.T) uint64 {
-	drawn := *seed
-	if drawn == 0 {
-		drawn = uint64(time.Now().UnixNano())
-	}
-	t.Logf("to repeat: go test -tags integration ./client/projection -run %s -seed %d", t.Name(), drawn)
-	return drawn
-}
 
 // Random appends, among runs that are stopped at any time, handlers that fail
 // and subscriptions that break off, end in what a fold of the store gives.
 func TestRandom(t *testing.T) {
-	drawn := draw(t)
+	drawn := testenv.Seed(t)
 	dice := rand.New(rand.NewPCG(drawn, 1))
 	queries := []firn.Query{
 		{All: true}, {Category: "order"}, {All: true, Types: []string{"A", "C"}}, {All: true, StreamPrefixes: []string{"order-1", "cart-"}},

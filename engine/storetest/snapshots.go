@@ -6,9 +6,9 @@ import (
 	"iter"
 	"math/rand/v2"
 	"strings"
-	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // The fold of these tests: a state is the numbers of the events in it, so that
@@ -135,13 +135,7 @@ func testSnapshotLife(s *tester) {
 // testSnapshotsRandom: whatever snapshots there are, and whatever the bound, a
 // load comes to the state that reading all events comes to.
 func testSnapshotsRandom(s *tester) {
-	seed := uint64(time.Now().UnixNano())
-	rng := rand.New(rand.NewPCG(seed, 0))
-	s.t.Cleanup(func() {
-		if s.t.Failed() {
-			s.t.Logf("the seed is %d", seed)
-		}
-	})
+	rng := rand.New(rand.NewPCG(testenv.Seed(s.t), 0))
 	n := 0
 	for range 60 {
 		stream := fmt.Sprint("snap-r", rng.IntN(2))

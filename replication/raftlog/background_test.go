@@ -27,7 +27,7 @@ func TestPendingEntriesCanBeRead(t *testing.T) {
 // frame must not survive an earlier one, and a term not the entries before it.
 func TestCrashDuringBackgroundWrites(t *testing.T) {
 	const last = 4
-	disk, rng := vfs.NewCrashableMem(), rand.New(rand.NewPCG(seeds()[0], 5))
+	disk, rng := vfs.NewCrashableMem(), rand.New(rand.NewPCG(seeds(t)[0], 5))
 	var crashes []*vfs.MemFS
 	l := open(t, errorfs.Wrap(disk, onSync{func(string) {
 		for range 16 {

@@ -12,6 +12,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 	"github.com/hashicorp/raft"
+
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 var (
@@ -20,12 +22,12 @@ var (
 )
 
 // seeds are those of a random test: the one asked for, or two that never
-// change and one that always does.
-func seeds() []uint64 {
+// change and one that follows FIRN_SEED.
+func seeds(t *testing.T) []uint64 {
 	if *seedFlag != 0 {
 		return []uint64{*seedFlag}
 	}
-	return []uint64{1, 2, uint64(time.Now().UnixNano())}
+	return []uint64{1, 2, 3 + testenv.Seed(t)}
 }
 
 // onSync calls f before every sync of a file or directory.
@@ -52,7 +54,7 @@ type crash struct {
 // is what was acknowledged, with the step that was under way wholly there or
 // wholly not, whether none, half or all of the unsynced bytes reached the disk.
 func TestCrashAtEverySync(t *testing.T) {
-	for _, seed := range seeds() {
+	for _, seed := range seeds(t) {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
 			defer func() {
 				if t.Failed() {

@@ -66,7 +66,7 @@ func TestFlippedBits(t *testing.T) {
 					t.Errorf("%s: byte %d of %d of %s: the log opens, and is wrong: %d bytes of %d", kind, at, len(bytes), name, len(got), len(want))
 				}
 			}
-			for _, seed := range seeds() {
+			for _, seed := range seeds(t) {
 				rng := rand.New(rand.NewPCG(seed, 3))
 				for range min(10, len(bytes)) {
 					flip(rng.IntN(len(bytes)), 1<<rng.IntN(8))

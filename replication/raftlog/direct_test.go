@@ -25,8 +25,8 @@ type sectorFile struct {
 	fs *sectorFS
 }
 
-func newSectorFS(between func() error) *sectorFS {
-	return &sectorFS{vfs.NewCrashableMem(), rand.New(rand.NewPCG(seeds()[0], 6)), between}
+func newSectorFS(t *testing.T, between func() error) *sectorFS {
+	return &sectorFS{vfs.NewCrashableMem(), rand.New(rand.NewPCG(seeds(t)[0], 6)), between}
 }
 
 func (fs *sectorFS) OpenDirect(name string) (diskfs.DirectFile, error) {
@@ -52,7 +52,7 @@ func (f sectorFile) WriteAt(b []byte, at int64) (int, error) {
 // A torn write does not harm the acknowledged entries that share its first block.
 func TestTornDirectWrite(t *testing.T) {
 	var crashes []*vfs.MemFS
-	fs := newSectorFS(nil)
+	fs := newSectorFS(t, nil)
 	fs.between = func() error {
 		crashes = append(crashes, fs.CrashClone(vfs.CrashCloneCfg{}))
 		return nil
@@ -75,7 +75,7 @@ func TestTornDirectWrite(t *testing.T) {
 
 func TestDirectWriteIsRefused(t *testing.T) {
 	tries := 0
-	fs := newSectorFS(func() error { tries++; return syscall.EINVAL })
+	fs := newSectorFS(t, func() error { tries++; return syscall.EINVAL })
 	l := open(t, fs)
 	must(t, l.StoreLogs(entries(1, 2, 1)))
 	must(t, l.StoreLogs(entries(3, 4, 1)))

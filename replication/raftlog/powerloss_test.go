@@ -21,7 +21,7 @@ import (
 // What the first crash has torn must not become valid after the second one: a log
 // that cut such an end off and wrote over it once lost what it had acknowledged.
 func TestPowerLossesInARow(t *testing.T) {
-	for _, seed := range seeds() {
+	for _, seed := range seeds(t) {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
 			defer func() {
 				if t.Failed() {

@@ -9,12 +9,12 @@ import (
 	"reflect"
 	"strings"
 	"testing"
-	"time"
 
 	"pgregory.net/rapid"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/rawjson"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -146,9 +146,7 @@ func TestBlameOfAnItemAndAMember(t *testing.T) {
 // TestBlameAcrossPieces: in a stream of many pieces, with fields that change often
 // and others that change once in a long while.
 func TestBlameAcrossPieces(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
-	random := rand.New(rand.NewPCG(seed, 0))
+	random := rand.New(rand.NewPCG(testenv.Seed(t), 0))
 	var events []firn.Event
 	value, last := map[string]int{}, map[string]int{}
 	for i := range 3000 {

@@ -1,8 +1,11 @@
 package snapshots
 
 import (
+	"math/rand"
 	"testing"
 	"testing/quick"
+
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // However many snapshots come, what is kept is bounded, the newest is among
@@ -54,7 +57,8 @@ func TestThinningAnything(t *testing.T) {
 		}
 		return true
 	}
-	if err := quick.Check(check, nil); err != nil {
+	random := rand.New(rand.NewSource(int64(testenv.Seed(t))))
+	if err := quick.Check(check, &quick.Config{Rand: random}); err != nil {
 		t.Error(err)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/firndb/firn/internal/encoding/rawjson"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 const bytesMax = 1 << 20
@@ -207,7 +208,7 @@ func TestClosed(t *testing.T) {
 // Members are set, removed and renamed at random, beside a map and a list that
 // do the same, so often that objects pass over into having an index and back.
 func TestObjectAgainstMap(t *testing.T) {
-	seed := rand.Uint64()
+	seed := testenv.Seed(t)
 	rng := rand.New(rand.NewPCG(seed, 0))
 	v := rawjson.EmptyObject()
 	want := map[string]string{}

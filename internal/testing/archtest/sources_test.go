@@ -74,6 +74,15 @@ func readSources(root fs.FS) (sources, error) {
 }
 
 func eachSource(root fs.FS, visit func(dir, file string) error) error {
+	return eachGoFile(root, func(dir, file string) error {
+		if strings.HasSuffix(file, "_test.go") {
+			return nil
+		}
+		return visit(dir, file)
+	})
+}
+
+func eachGoFile(root fs.FS, visit func(dir, file string) error) error {
 	return fs.WalkDir(root, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return err
@@ -87,7 +96,7 @@ func eachSource(root fs.FS, visit func(dir, file string) error) error {
 			}
 			return nil
 		}
-		if hidden || !strings.HasSuffix(base, ".go") || strings.HasSuffix(base, "_test.go") {
+		if hidden || !strings.HasSuffix(base, ".go") {
 			return nil
 		}
 		return visit(path.Dir(name), name)

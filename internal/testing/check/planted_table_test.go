@@ -43,7 +43,7 @@ var (
 	erasedTier        = &tier{name: "conditions around an erasure", dir: "engine", test: "TestConditionSeesReplacement"}
 	staleTier         = &tier{name: "snapshots around an erasure", dir: "engine", test: "TestStaleSnapshotIsRefused"}
 	stalledTier       = &tier{name: "links that lose large packets", dir: "replication", test: "TestStalledLeaderStepsDown"}
-	chaosTier         = &tier{name: "chaos", dir: "replication", test: "TestChaos", args: []string{"-seed", "SEED"}}
+	chaosTier         = &tier{name: "chaos", dir: "replication", test: "TestChaos"}
 )
 
 var conditionsTier = simTier("crash,slow apply")

@@ -9,8 +9,6 @@ import (
 	"iter"
 	"math/rand/v2"
 	"net"
-	"os"
-	"strconv"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -21,6 +19,7 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/engine/storetest"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server/internal/tcp"
 	"github.com/firndb/firn/server/internal/tcp/tcptest"
 )
@@ -102,18 +101,7 @@ func (c *cutConn) Write(b []byte) (int, error) {
 
 // seeded returns random numbers whose seed is printed when the test fails.
 func seeded(t *testing.T) *rand.Rand {
-	seed := rand.Uint64()
-	if text := os.Getenv("FIRN_CUT_SEED"); text != "" {
-		var err error
-		if seed, err = strconv.ParseUint(text, 10, 64); err != nil {
-			t.Fatal(err)
-		}
-	}
-	t.Cleanup(func() {
-		if t.Failed() {
-			t.Logf("repeat with: FIRN_CUT_SEED=%d go test -tags integration ./server/internal/tcp -run '^%s$'", seed, t.Name())
-		}
-	})
+	seed := testenv.Seed(t)
 	return rand.New(rand.NewPCG(seed, seed))
 }
 
