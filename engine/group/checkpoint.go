@@ -88,8 +88,8 @@ func (c *Coordinator) checkpointDue(f *flight) bool {
 }
 
 // staysRewound reports whether the group is paused after a rewind. It then stays at its position, so that
-// the rewind also holds for a filter that is changed before it resumes. A new leader can tell only a rewind
-// that went back.
+// the rewind also holds for a filter that is changed before it resumes. A new leader cannot tell a rewind
+// that went forward, so it assumes one for each paused group.
 func (c *Coordinator) staysRewound() bool {
 	if !c.rewound && c.progress.Through >= c.progress.Reached {
 		return false

@@ -152,5 +152,13 @@ func TestPausedGroupStaysWhereItWasMovedForward(t *testing.T) {
 			}
 			w.wantShown(to, 0)
 		}
+		w.depose()
+		w.lead()
+		w.wantShown(5, 0)
+		w.widen()
+		w.group.Paused, w.group.Unordered = false, true
+		w.c.Update(w.group)
+		synctest.Wait()
+		w.wantPositions(w.join(9), "[6 7]")
 	})
 }

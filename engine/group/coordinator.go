@@ -122,7 +122,7 @@ type Coordinator struct {
 // acknowledged.
 func Start(o Options) *Coordinator {
 	c := &Coordinator{
-		o: o, name: o.Group.Name, group: o.Group,
+		o: o, name: o.Group.Name, group: o.Group, rewound: o.Group.Paused,
 		wake: make(chan struct{}, 1), ops: make(chan *operation), landed: make(chan error, 1),
 		moved: make(chan struct{}, 1), ended: make(chan struct{}),
 		consumers: make(map[*Consumer]struct{}),
