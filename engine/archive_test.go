@@ -11,6 +11,7 @@ import (
 	"os"
 	"reflect"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -119,6 +120,34 @@ func TestWithoutTheBucket(t *testing.T) {
 	retry.Drafts[0].Data = []byte("{}")
 	if _, err := s.propose(retry); !errors.Is(err, firn.ErrIDReused) {
 		t.Errorf("other content gets %v", err)
+	}
+}
+
+// The older matches of a sequence only show in which categories it is.
+func TestLastMatchIsCheckedWithoutTheBucket(t *testing.T) {
+	t.Parallel()
+	for _, draft := range []string{"invoice-draft", "other-draft"} {
+		s := openArchiving(t)
+		issued := firn.To("invoice-1", firn.Any, firn.Draft{Type: "Issued", Tags: []string{"year:1"}})
+		s.do(s.item(issued))
+		s.pad()
+		s.Archive()
+		last := s.do(s.item(issued))
+		s.do(s.item(firn.To(draft, firn.Any, firn.Draft{Type: "T"})))
+		s.life(draft, firn.Delete{})
+		s.accept(&command.Scavenge{ID: firn.NewID()})
+		s.must(s.sweep(t.Context()))
+		check := func() string {
+			c := &firn.Condition{FailIfEventsMatch: tagged("year:1"), After: last}
+			found, err := s.Engine().CheckLast(t.Context(), c, s.item(issued).Writes, s.now)
+			return fmt.Sprint(found.Unchecked, err)
+		}
+		want := check()
+		s.bucket.SetAway(true)
+		s.emptyCache()
+		if got := check(); got != want || !strings.Contains(got, draft) {
+			t.Errorf("after the removal of %s: %q, and with the bucket %q", draft, got, want)
+		}
 	}
 }
 

@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -62,7 +63,7 @@ func (e *Engine) checkRemovals(ctx context.Context, c *firn.Condition, kind sequ
 	if len(changed) == 0 || err != nil {
 		return "", err
 	}
-	near, err := e.matchCategories(ctx, c, streams)
+	near, err := e.matchCategories(ctx, c, streams, changed)
 	if err != nil {
 		return "", err
 	}
@@ -153,7 +154,8 @@ type keptMatch struct {
 	appendEnd firn.Position // of the last event of its append
 }
 
-// keptMatches returns the latest events that match and are not scavenged, newest first.
+// keptMatches returns the latest events that match and are not scavenged, newest first. If the read
+// fails, it returns those found so far.
 func (e *Engine) keptMatches(ctx context.Context, c *firn.Condition, most int) (found []keptMatch, _ error) {
 	q := firn.Query{Category: c.Category, Match: c.FailIfEventsMatch, Backwards: true}
 	q.All = c.Category == ""
@@ -165,7 +167,7 @@ func (e *Engine) keptMatches(ctx context.Context, c *firn.Condition, most int) (
 	}
 	for stored, err := range e.RecordsWithHidden(ctx, q) {
 		if err != nil {
-			return nil, err
+			return found, err
 		}
 		if !c.Covers(stored.Stream) {
 			continue
@@ -199,18 +201,22 @@ func (e *Engine) matchingStreams(c *firn.Condition, writes []command.Write) (str
 	return streams, nil
 }
 
-// matchCategories returns each [firn.LastCategory] of the latest matches, and of further streams.
-func (e *Engine) matchCategories(ctx context.Context, c *firn.Condition, streams []string) (categories []string, _ error) {
-	matches, err := e.keptMatches(ctx, c, latestMatches)
-	if err != nil {
-		return nil, err
-	}
-	for _, m := range matches {
-		categories = append(categories, firn.LastCategory(m.Stream))
-	}
+// matchCategories returns each [firn.LastCategory] of some streams and, unless those are all the changed ones,
+// of the latest matches. It does without the matches in an unreachable archive: a loss in a category that only
+// they show still gives a warning.
+func (e *Engine) matchCategories(ctx context.Context, c *firn.Condition, streams, changed []string) ([]string, error) {
+	found := map[string]bool{}
 	for _, stream := range streams {
-		categories = append(categories, firn.LastCategory(stream))
+		found[firn.LastCategory(stream)] = true
 	}
-	slices.Sort(categories)
-	return slices.Compact(categories), nil
+	if slices.ContainsFunc(changed, func(category string) bool { return !found[category] }) {
+		matches, err := e.keptMatches(ctx, c, latestMatches)
+		if isUnreachable := FromArchive(err) && errors.Is(err, firn.ErrUnavailable); err != nil && !isUnreachable {
+			return nil, err
+		}
+		for _, m := range matches {
+			found[firn.LastCategory(m.Stream)] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(found)), nil
 }
