@@ -275,6 +275,10 @@ func TestLastByTheOldNameOfAType(t *testing.T) {
 		if done := succeeds(q.Decide(ctx, db, firn.NewID(), drawInto("other-1")))(t); done.LastUnchecked != want {
 			t.Errorf("the new name with %s: unchecked is %q", tag, done.LastUnchecked)
 		}
+		q.Match[1].Types = nil
+		if done := succeeds(q.Decide(ctx, db, firn.NewID(), drawInto("other-1")))(t); done.LastUnchecked != want {
+			t.Errorf("any type with %s: unchecked is %q", tag, done.LastUnchecked)
+		}
 	}
 }
 

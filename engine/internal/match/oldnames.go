@@ -27,12 +27,16 @@ func (r *Rules) MissedByOldName(c *firn.Condition) string {
 	return ""
 }
 
-// typesWithTags returns the types that a match names for events with these tags.
+// typesWithTags returns the types that a match names for events with these tags; nil: it takes all.
 func typesWithTags(m firn.Match, tags []string) (types []string) {
 	for _, item := range m {
-		if !slices.ContainsFunc(item.Tags, func(tag string) bool { return !slices.Contains(tags, tag) }) {
-			types = append(types, item.Types...)
+		if slices.ContainsFunc(item.Tags, func(tag string) bool { return !slices.Contains(tags, tag) }) {
+			continue
 		}
+		if len(item.Types) == 0 {
+			return nil
+		}
+		types = append(types, item.Types...)
 	}
 	return types
 }
