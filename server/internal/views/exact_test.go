@@ -379,6 +379,10 @@ func TestGuessedMeasurementsFailNoQuery(t *testing.T) {
 	if len(result.Warnings) != 1 || result.Warnings[0].Kind != firn.WarnMeasurement {
 		t.Errorf("got %+v", result)
 	}
+	_, err := n.dialWith("boss").SQL(t.Context(), firn.SQLQuery{SQL: "SELECT sum(value), 1 / 0" + from, FailOnWarning: true})
+	if err == nil || !strings.Contains(err.Error(), "zero") || strings.Contains(err.Error(), "measurement") {
+		t.Errorf("the error must name only the warning that fails: %v", err)
+	}
 }
 
 func TestARuleDoesNotContradictAColumnsZone(t *testing.T) {

@@ -28,9 +28,11 @@ func (r *run) finalWarnings() ([]firn.SQLWarning, error) {
 	if !r.FailOnWarning || !slices.ContainsFunc(r.warnings, firn.SQLWarning.Fails) {
 		return r.warnings, nil
 	}
-	messages := make([]string, len(r.warnings))
-	for i, w := range r.warnings {
-		messages[i] = w.Message
+	var messages []string
+	for _, w := range r.warnings {
+		if w.Fails() {
+			messages = append(messages, w.Message)
+		}
 	}
 	return nil, firn.Errorf(firn.ErrProgram, "the query is set to fail on a warning: %s", strings.Join(messages, ". Also, "))
 }
