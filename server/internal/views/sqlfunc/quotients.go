@@ -8,11 +8,12 @@ import (
 )
 
 // Most quotients never end, so nobody expects all digits of them, or of what is computed from them. If all
-// of a statement's quotients end, an exact answer exists, and a lost digit warns. That depends on the rows,
-// such as their count in an average, so this warning fails no query.
+// of a statement's quotients end, an exact answer exists, and a lost digit warns. So does one of a quotient
+// of exact operands that ends, whatever the others do. That depends on the rows, such as their count in an
+// average, so this warning fails no query.
 
-var roundedQuotient = &cause{firn.WarnMeasurement, "%v comes from a quotient or an average, and is rounded to about 15 digits; " +
-	"multiply before you divide, or write CAST(x AS real) if rounding does no harm"}
+var roundedQuotient = &cause{firn.WarnMeasurement, "%v comes from a power, a quotient or an average, and is rounded to about 15 digits; " +
+	"write CAST(x AS real) if that does no harm, or else select the operands and compute in your program"}
 
 // quotients is what a statement has seen of them so far.
 type quotients struct {
@@ -30,11 +31,18 @@ func (s *Statement) noteQuotient(f float64, exact *big.Rat) {
 		return
 	}
 	s.quotients.someEnd = true
-	s.noteResultOfQuotient(f, func() bool { return shows(f, exact) })
+	if s.approximate {
+		s.noteResultOfQuotient(f, func() bool { return shows(f, exact) })
+	} else if !shows(f, exact) {
+		s.warn(roundedQuotient, number{float: f})
+	}
 }
 
 func (s *Statement) noteResultOfQuotient(f float64, isExact func() bool) {
-	if s.quotients.rounded == nil && s.watchesQuotients() && !isExact() {
+	if s.quotients.rounded != nil || !s.watchesQuotients() {
+		return
+	}
+	if inDecimalRange(f) && !isExact() {
 		s.quotients.rounded = &number{float: f}
 	}
 }
@@ -47,13 +55,25 @@ func (s *Statement) warnOfQuotients() {
 
 // noteDivision is noteQuotient for operands that are seldom long.
 func (s *Statement) noteDivision(a, b number) {
-	if !s.watchesQuotients() || !s.mayBeAmounts(a, b) {
+	mayWarn := s.watchesQuotients() || !s.approximate
+	if !mayWarn || !s.isNew(roundedQuotient) || !s.mayBeAmounts(a, b) {
 		return
 	}
-	f, precision := decimal.Quo(a.float, b.float)
-	if precision == decimal.Exact {
+	switch f, precision := decimal.Quo(a.float, b.float); precision {
+	case decimal.Exact:
 		s.quotients.someEnd = true
-	} else {
+	case decimal.Rounded:
+		s.quotients.someAreEndless = true
+	default:
 		s.noteQuotient(f, new(big.Rat).Quo(s.fraction(a), s.fraction(b)))
+	}
+}
+
+// noteAverage is noteQuotient without the true value, so the digits must tell.
+func (s *Statement) noteAverage(f float64) {
+	if s.looksApproximate(f) {
+		s.quotients.someAreEndless = true
+	} else {
+		s.quotients.someEnd = true
 	}
 }
