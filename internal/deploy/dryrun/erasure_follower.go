@@ -80,7 +80,7 @@ func (r *erasureRun) replay(ctx context.Context, f *Follower, subject string, q 
 		}
 		if losesList := stored.replacedAt == e.Position && erased.replacedAt != e.Position; losesList && len(failures) == 0 {
 			r.fail(&e, cmp.Or(c.rules, "the rules for "+subject), f.String()+
-				": replace does not hold for the erased event, so an earlier list would count again; erase the list to [], or let replace test $event.type")
+				": replace does not hold for the erased event, so any earlier list would count again; erase the list to [], or let replace test $event.type")
 		}
 		// A failed step of an upcaster is reported once, by tryEvent.
 		for _, w := range failures {

@@ -130,3 +130,66 @@ func TestListsNeedVersion6(t *testing.T) {
 	n.append("a-1", `Set ["x", "y"]`)
 	n.want("SELECT _key, value FROM own ORDER BY 1", `[["0","x"],["1","y"]]`)
 }
+
+func TestErasureBringsBackNoListInSilence(t *testing.T) {
+	t.Parallel()
+	const earlier, latest = `[["A"]]`, `[["B"]]`
+	for _, c := range []struct {
+		rule, rows, rowsByType string
+		warns                  bool
+	}{
+		{"Amended, replace: {/lines: null}", earlier, `[]`, true},
+		{"Amended, data: all", earlier, `[]`, true},
+		{"Amended, replace: {/lines: []}", `[]`, `[]`, false},
+		{"Placed, data: all", latest, latest, false}, // there is no earlier list
+		{"Paid, replace: {/card: null}", latest, latest, false},
+		{"Paid, data: all", latest, latest, true}, // it may have had one
+	} {
+		t.Run(c.rule, func(t *testing.T) {
+			n := start(t)
+			typ, _, _ := strings.Cut(c.rule, ",")
+			rules := "{upcaster: u, category: order, tags: [{type: " + typ + ", key: customer, value: /customer}], personal: [{subject: customer, type: " + c.rule + "}]}"
+			must(n.store.Define(t.Context(), firn.UpcasterDefinition, "u", []byte(rules), firn.Any))
+			n.define(linesView)
+			byType := map[string]string{
+				"typed": `$event.type != "Paid"`,
+				"aware": `$event.data.lines != null or ($event.erased and $event.type == "Amended")`,
+			}
+			for name, replace := range byType {
+				n.define(strings.NewReplacer("view: lines", "view: "+name, "$event.data.lines != null", replace).Replace(linesView))
+			}
+			n.append("order-1", `Placed {"customer": 7, "lines": [{"article": "A"}]}`,
+				`Amended {"customer": 7, "lines": [{"article": "B"}]}`, `Paid {"customer": 7, "card": "1"}`)
+			n.want("SELECT article FROM lines", latest)
+			check(n.erase(firn.EraseRequest{Subject: "customer:7"}))
+
+			n.define(strings.Replace(linesView, "view: lines", "view: rebuilt", 1))
+			for _, name := range []string{"lines", "rebuilt"} {
+				got := n.ask(firn.SQLQuery{SQL: "SELECT article FROM " + name})
+				if rowsText(got.Rows) != c.rows || (len(got.Warnings) > 0) != c.warns {
+					t.Errorf("%s has %s, with the warnings %v", name, rowsText(got.Rows), got.Warnings)
+				}
+			}
+			for name := range byType {
+				n.want("SELECT article FROM "+name, c.rowsByType)
+				n.wantWarnings("SELECT article FROM " + name)
+			}
+		})
+	}
+}
+
+func TestAnUpcasterHidesNoErasedList(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	must(n.store.Define(t.Context(), firn.UpcasterDefinition, "u", []byte(`
+upcaster: u
+category: order
+steps: [{type: Amended, from: 1, to: 2, jq: '.currency = "EUR"'}]
+tags: [{type: Amended, version: 1, key: customer, value: /customer}]
+personal: [{type: Amended, subject: customer, data: all}]`), firn.Any))
+	n.define(linesView)
+	n.append("order-1", `Placed {"lines": [{"article": "A"}]}`, `Amended {"customer": 7, "lines": [{"article": "B"}]}`)
+	n.want("SELECT article FROM lines", `[["B"]]`)
+	check(n.erase(firn.EraseRequest{Subject: "customer:7"}))
+	n.wantWarnings("SELECT article FROM lines", firn.WarnFailedRows)
+}

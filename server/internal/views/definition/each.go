@@ -47,6 +47,7 @@ func (p *Plan) addItems(ctx context.Context, e *Entry, r *Route) error {
 	if r.replaces, err = p.isWholeList(ctx, e); err != nil {
 		return fmt.Errorf("replace: %w", err)
 	}
+	r.mayHaveLostList = len(items) == 0 && !r.replaces && p.replaceReadsErased(e)
 	event, err := snapshot.EventFor(p.key, &e.Event)
 	if err != nil {
 		return fmt.Errorf("the key: %w", err)

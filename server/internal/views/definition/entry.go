@@ -13,6 +13,7 @@ type Entry struct {
 	Partial bool // its stream has hidden events
 
 	RouteRounded bool // its key, its items or its memory have lost digits
+	reshaped     bool // it is erased, and upcasters have changed its data since
 
 	joined *jq.Joined // by its upcasters; nil: nothing
 	Memory *Memory    // of its stream, after it; nil if the view remembers nothing
@@ -24,7 +25,8 @@ type Route struct {
 	Keyless bool     // a key is null, although the event has a rule
 	Failure error    // computing the keys has failed, so there are no targets
 
-	replaces bool // the event's items are the whole list of its stream; see [ListAfter]
+	replaces        bool // the event's items are the whole list of its stream; see [ListAfter]
+	mayHaveLostList bool // it has no items, but an erasure may have taken them
 }
 
 // Target is an event on its way into one row.

@@ -1,6 +1,7 @@
 package definition
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -86,6 +87,15 @@ func (d *Definition) routing() string {
 
 // Upcast applies the upcasters to an event, or sets its Fault. An error is not the event's fault.
 func (p *Plan) Upcast(ctx context.Context, e *Entry) error {
+	stored := e.Data
+	err := p.runUpcasters(ctx, e)
+	if e.Erased && !bytes.Equal(stored, e.Data) {
+		e.reshaped = true
+	}
+	return err
+}
+
+func (p *Plan) runUpcasters(ctx context.Context, e *Entry) error {
 	if p.Upcasters == "" || !p.ChecksJoins {
 		return p.Shapes.Upcast(ctx, &e.Event)
 	}

@@ -2,6 +2,8 @@ package definition
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/firndb/firn/internal/encoding/strictyaml"
+	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -78,10 +81,50 @@ func (p *Plan) isWholeList(ctx context.Context, e *Entry) (bool, error) {
 	return p.replace.Holds(ctx, nil, p.eventValues(event, e)...)
 }
 
+var errListErased = errors.New("replace: does not hold for this erased event, so if it had a list, an earlier list would count again; " +
+	`say which erased events had one, as in replace: ` + replaceExample + ` or ($event.erased and $event.type == "Amended")`)
+
+// keptByErasure are the fields of $event that no erasure of a subject changes.
+var keptByErasure = []string{"stream", "type", "stored_type", "schema", "id", "revision", "position", "time"}
+
+// replaceReadsErased reports whether an erasure may have changed what replace gives for an event. A
+// replace that asks for $event.erased expects that.
+func (p *Plan) replaceReadsErased(e *Entry) bool {
+	if p.replace == nil || !e.Erased {
+		return false
+	}
+	reach := p.replace.Reach("$event")
+	switch {
+	case reach.Whole:
+		return true
+	case reach.Member("erased") != nil:
+		return false
+	}
+	return p.replace.Uses("$remembered") || slices.ContainsFunc(reach.Members, func(field jq.Member) bool {
+		if field.Name == "data" {
+			return e.reshaped || mayBeReplaced(e.Data, &field.Reach)
+		}
+		return !slices.Contains(keptByErasure, field.Name)
+	})
+}
+
+// mayBeReplaced reports whether a part of an erased event's data may have had another value. An erasure
+// removes all fields of the outermost object or none, so one that is missing beside others never was there.
+func mayBeReplaced(data []byte, part *jq.Reach) bool {
+	var fields map[string]json.RawMessage
+	if part.Whole || json.Unmarshal(data, &fields) != nil || len(fields) == 0 {
+		return true
+	}
+	return slices.ContainsFunc(part.Members, func(field jq.Member) bool { return fields[field.Name] != nil })
+}
+
 // ListAfter takes the sorted keys of a stream's list, which it does not change, and returns those after
 // the stream's next event. It adds a target to the event's route for each row that the event removes.
 func ListAfter(before []string, e *Entry, r *Route) []string {
 	if len(r.Targets) == 0 && !r.replaces {
+		if r.mayHaveLostList && len(before) > 0 {
+			r.Failure = errListErased
+		}
 		return before
 	}
 	keys := make([]string, len(r.Targets))
