@@ -87,17 +87,15 @@ func (c *Coordinator) checkpointDue(f *flight) bool {
 	return through-c.progress.Through >= least
 }
 
-// staysRewound reports whether the group is paused after a rewind. It then stays at its position, so that
-// the rewind also holds for a filter that is changed before it resumes. A new leader cannot tell a rewind
-// that went forward, so it assumes one for each paused group.
+// staysRewound reports whether the group is paused, and not past what it had reached at a rewind. It then
+// stays at its position, so that the rewind also holds for a filter that is changed before it resumes.
 func (c *Coordinator) staysRewound() bool {
-	if !c.rewound && c.progress.Through >= c.progress.Reached {
+	if c.progress.Reached == 0 || c.progress.Through > c.progress.Reached {
 		return false
 	}
 	now := c.settings()
 	resumesWithNewFilter := c.followed.Paused && !SameSelection(&now, &c.followed)
-	c.rewound = now.Paused || resumesWithNewFilter
-	return c.rewound
+	return now.Paused || resumesWithNewFilter
 }
 
 // skipCheckpoint ends a requested checkpoint that has nothing to store.

@@ -162,3 +162,15 @@ func TestPausedGroupStaysWhereItWasMovedForward(t *testing.T) {
 		w.wantPositions(w.join(9), "[6 7]")
 	})
 }
+
+func TestPausedGroupThatWasNotRewoundIsNotHeld(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, mailGroup)
+		w.append("old", 500)
+		w.depose()
+		w.group.Paused = true
+		w.lead()
+		w.wantShown(501, 0)
+	})
+}

@@ -56,7 +56,6 @@ type Coordinator struct {
 
 	// Used only by the loop.
 	loaded    bool
-	rewound   bool                 // see staysRewound
 	progress  engine.GroupProgress // after the last step that is known to be applied
 	counts    command.Counts       // after the newest step
 	missed    uint64               // hidden events that were passed, including those of the next step
@@ -122,7 +121,7 @@ type Coordinator struct {
 // acknowledged.
 func Start(o Options) *Coordinator {
 	c := &Coordinator{
-		o: o, name: o.Group.Name, group: o.Group, rewound: o.Group.Paused,
+		o: o, name: o.Group.Name, group: o.Group,
 		wake: make(chan struct{}, 1), ops: make(chan *operation), landed: make(chan error, 1),
 		moved: make(chan struct{}, 1), ended: make(chan struct{}),
 		consumers: make(map[*Consumer]struct{}),

@@ -168,7 +168,18 @@ func (c *Coordinator) Rewind(ctx context.Context, to firn.Position, dryRun bool)
 	if done.Redelivered, err = c.between(ctx, to, v.passed); err != nil || dryRun {
 		return done, err
 	}
-	return done, c.do(ctx, func(f *flight) error {
+	if to > v.stored && c.settings().Paused {
+		// A rewind stores where it came from as Reached. So only a second one shows staysRewound, also on
+		// a new leader, that the group was moved forward.
+		if err := c.rewindTo(ctx, to); err != nil {
+			return done, err
+		}
+	}
+	return done, c.rewindTo(ctx, to)
+}
+
+func (c *Coordinator) rewindTo(ctx context.Context, to firn.Position) error {
+	return c.do(ctx, func(f *flight) error {
 		f.step.Rewind, f.step.Through = true, to
 		kept := command.Counts{}
 		err := EachParked(c.o.Engine, c.name, func(a *command.Aside) bool {

@@ -216,7 +216,7 @@ func (c *Coordinator) settle(f *flight, err error) {
 		return
 	}
 	if f.step.Rewind {
-		c.loaded, c.rewound = false, true
+		c.loaded = false
 		c.void() // before the rewind is answered, which is before load runs
 		c.mu.Lock()
 		c.view.known = false // until the events after the new position were read

@@ -96,3 +96,19 @@ func TestTwoPatchesOfAGroupAtOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestPausingKeepsWhatAGroupHasPassedSinceARewind(t *testing.T) {
+	t.Parallel()
+	servertest.Virtual(t, func(t *testing.T) {
+		ctx, db := t.Context(), servertest.Start(t, 1).Dial()
+		succeeds(db.CreateGroup(ctx, firn.Group{Name: "g", Category: "order", Types: []string{"A"}}))(t)
+		unselected := firn.To("order-1", firn.Any, firn.Draft{Type: "B"})
+		first := succeeds(db.Append(ctx, unselected))(t)
+		succeeds(db.Rewind(ctx, "g", firn.PositionPoint(first.Position), false))(t)
+		last := succeeds(db.Append(ctx, firn.To("order-2", firn.Any, firn.Draft{Type: "B"})))(t)
+		succeeds(db.PauseGroup(ctx, "g"))(t)
+		if passed := succeeds(db.GroupInfo(ctx, "g"))(t).Passed; passed < last.Position {
+			t.Errorf("the group is back at %d; it had passed %d", passed, last.Position)
+		}
+	})
+}
