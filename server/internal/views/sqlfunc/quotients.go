@@ -69,9 +69,11 @@ func (s *Statement) noteDivision(a, b number) {
 	}
 }
 
-// noteAverage is noteQuotient without the true value, so the digits must tell.
+// noteAverage is noteQuotient without the true value, so the digits must tell. The denominator of an
+// average that ends divides its count of rows.
 func (s *Statement) noteAverage(f float64) {
-	if s.looksApproximate(f) {
+	const rowBits = 24
+	if s.looksApproximate(f) && shownFraction(f).Denom().BitLen() > rowBits {
 		s.quotients.someAreEndless = true
 	} else {
 		s.quotients.someEnd = true
