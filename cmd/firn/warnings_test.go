@@ -262,3 +262,24 @@ func TestErasureThatWouldBringBackAListIsNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckForeseesAViewsDoubtAboutAnErasedEvent(t *testing.T) {
+	t.Parallel()
+	o := startShop(t)
+	view := `{view: v, category: cart, each: "$event.data.lines[]?", key: '"\($event.stream)/\($index)"', replace: $event.data.lines != null, columns: {qty: integer}}`
+	for _, args := range [][]string{
+		{"view", "create", file(t, view), "--wait"},
+		{"append", "cart-1", "--type", "Placed", "--data", `{"lines": [{"qty": 1}]}`},
+		{"append", "cart-1", "--type", "Paid", "--tag", "customer:7", "--data", `{"card": "1"}`},
+	} {
+		if r := o.run("", args...); r.status != exitDone {
+			t.Fatal(r.err)
+		}
+	}
+	for steps, fails := range map[string]bool{"": false, "steps: [{type: Paid, from: 1, to: 2, default: {/currency: EUR}}], ": true} {
+		r := o.run("", "upcaster", "check", file(t, "{upcaster: u, category: cart, "+steps+"personal: [{type: Paid, subject: customer, replace: {/card: x}}]}"))
+		if strings.Contains(r.out+r.err, "if it had a list") != fails || (r.status != exitDone) != fails {
+			t.Errorf("%q: exit %d: %s%s", steps, r.status, r.out, r.err)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package dryrun
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -15,7 +16,8 @@ import (
 // Event is an event as readers get it. If a step has failed, it has a Fault.
 type Event struct {
 	firn.Event
-	Joined *jq.Joined // nil: its upcasters have joined no amounts
+	Joined   *jq.Joined // nil: its upcasters have joined no amounts
+	Reshaped bool       // it is erased, and upcasters have changed its data since
 }
 
 // shapes is a set of upcasters.
@@ -50,6 +52,7 @@ func (s *shapes) shown(ctx context.Context, stored firn.Event) (Event, error) {
 	}
 	joined := jq.NewJoined(e.Data)
 	_, err := s.registry.Upcast(joined.In(ctx), &e.Event)
+	e.Reshaped = e.Erased && !bytes.Equal(stored.Data, e.Data)
 	if !joined.Empty() {
 		e.Joined = joined
 	}

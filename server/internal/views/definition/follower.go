@@ -70,7 +70,7 @@ type trialStream struct {
 }
 
 func (p *Plan) routeInTrial(ctx context.Context, event *dryrun.Event, remembered any) (to dryrun.Route, err error) {
-	e := &Entry{Event: event.Event, joined: event.Joined}
+	e := &Entry{Event: event.Event, joined: event.Joined, reshaped: event.Reshaped}
 	stream, _ := remembered.(trialStream)
 	if p.memory != nil {
 		if e.Memory, err = p.MemoryAfter(ctx, cmp.Or(stream.memory, &Memory{}), e); err != nil {

@@ -82,7 +82,7 @@ func (p *Plan) isWholeList(ctx context.Context, e *Entry) (bool, error) {
 }
 
 var errListErased = errors.New("replace: does not hold for this erased event, so if it had a list, an earlier list would count again; " +
-	`say which erased events had one, as in replace: ` + replaceExample + ` or ($event.erased and $event.type == "Amended")`)
+	`let replace name the types that have a whole list, as in replace: $event.type == "Placed" or $event.type == "Amended"`)
 
 // keptByErasure are the fields of $event that no erasure of a subject changes.
 var keptByErasure = []string{"stream", "type", "stored_type", "schema", "id", "revision", "position", "time"}
