@@ -52,10 +52,14 @@ func Mul(a, b float64) (float64, Precision) {
 // Div returns a ÷ b. Most quotients never end, so it reports no precision.
 func Div(a, b float64) float64 {
 	x, y, ok := operands(a, b)
-	switch {
-	case !ok || b == 0:
+	if !ok || b == 0 {
 		return a / b
-	case a == 0:
+	}
+	return divide(x, y)
+}
+
+func divide(x, y Number) float64 {
+	if x.Units == 0 {
 		return 0 // a decimal zero has no sign
 	}
 	if u, v, ok := aligned(x, y); ok {
@@ -73,7 +77,7 @@ func Quo(a, b float64) (float64, Precision) {
 	if !ok {
 		return a / b, Binary
 	}
-	quotient, divisor := Div(a, b), y.Units>>bits.TrailingZeros64(uint64(y.Units))
+	quotient, divisor := divide(x, y), y.Units>>bits.TrailingZeros64(uint64(y.Units))
 	for divisor%5 == 0 {
 		divisor /= 5
 	}

@@ -228,13 +228,13 @@ const centsLimit = 1e13
 // quotient returns a / b for a divisor that is not zero. Most quotients never end, so it warns only
 // if the cents are lost, or digits that a long operand had.
 func (s *Statement) quotient(a, b number) float64 {
-	f := decimal.Div(a.float, b.float)
+	f, precision := decimal.Quo(a.float, b.float)
 	isLarge := math.Abs(f) >= centsLimit && s.mayBeAmounts(a, b)
 	exact := func() *big.Rat { return new(big.Rat).Quo(s.fraction(a), s.fraction(b)) }
 	switch {
 	case isLarge, s.hasLongAmount(a, b):
 	case !s.hasLongFraction(a, b):
-		s.noteDivision(a, b)
+		s.noteDivision(a, b, f, precision)
 		return f
 	case !s.amounts:
 		if s.wouldWarnOfMeasurement() && !shows(f, exact()) {

@@ -53,13 +53,13 @@ func (s *Statement) warnOfQuotients() {
 	}
 }
 
-// noteDivision is noteQuotient for operands that are seldom long.
-func (s *Statement) noteDivision(a, b number) {
+// noteDivision is noteQuotient for a result of [decimal.Quo], which seldom needs the true value.
+func (s *Statement) noteDivision(a, b number, f float64, precision decimal.Precision) {
 	mayWarn := s.watchesQuotients() || !s.approximate
 	if !mayWarn || !s.isNew(roundedQuotient) || !s.mayBeAmounts(a, b) {
 		return
 	}
-	switch f, precision := decimal.Quo(a.float, b.float); precision {
+	switch precision {
 	case decimal.Exact:
 		s.quotients.someEnd = true
 	case decimal.Rounded:

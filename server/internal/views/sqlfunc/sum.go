@@ -169,8 +169,9 @@ func (a *average) Value(ctx sqlite3.Context) {
 	switch f, isShort := a.short(); {
 	case a.values == 0:
 	case isShort && math.Abs(f) < centsLimit:
-		a.statement.noteDivision(number{float: f}, number{float: float64(a.values)})
-		ctx.ResultFloat(decimal.Div(f, float64(a.values)))
+		mean, precision := decimal.Quo(f, float64(a.values))
+		a.statement.noteDivision(number{float: f}, number{float: float64(a.values)}, mean, precision)
+		ctx.ResultFloat(mean)
 	case a.binaries == 0 && a.measured == 0, a.hasAmounts(): // the average can be short although the sum is not
 		ctx.ResultFloat(a.ofExactSum())
 	default:
