@@ -1,6 +1,7 @@
 package sqlfunc
 
 import (
+	"math"
 	"math/big"
 
 	"github.com/firndb/firn"
@@ -17,8 +18,9 @@ var roundedQuotient = &cause{firn.WarnMeasurement, "%v comes from a power, a quo
 
 // quotients is what a statement has seen of them so far.
 type quotients struct {
-	someEnd, someAreEndless bool
-	rounded                 *number // a result that has lost digits
+	someEnd, someAreEndless       bool
+	averageEnds, averageIsEndless bool    // of integers; a guess, so it silences no other quotient
+	rounded                       *number // a result that has lost digits
 }
 
 // watchesQuotients reports whether the warning is still possible. Asking saves an exact computation.
@@ -39,16 +41,20 @@ func (s *Statement) noteQuotient(f float64, exact *big.Rat) {
 }
 
 func (s *Statement) noteResultOfQuotient(f float64, isExact func() bool) {
-	if s.quotients.rounded != nil || !s.watchesQuotients() {
-		return
-	}
-	if inDecimalRange(f) && !isExact() {
+	switch {
+	case s.measures || !inDecimalRange(f) || !s.isNew(roundedQuotient):
+	case math.Abs(f) >= centsLimit && !isExact():
+		s.warn(roundedQuotient, number{float: f})
+	case s.quotients.rounded == nil && s.watchesQuotients() && !isExact():
 		s.quotients.rounded = &number{float: f}
 	}
 }
 
 func (s *Statement) warnOfQuotients() {
-	if q := s.quotients; q.rounded != nil && q.someEnd && !q.someAreEndless {
+	q := s.quotients
+	averagesEnd := q.averageEnds && !q.averageIsEndless
+	hasExactQuotient := q.someEnd || averagesEnd
+	if q.rounded != nil && hasExactQuotient && !q.someAreEndless {
 		s.warn(roundedQuotient, *q.rounded)
 	}
 }
@@ -73,9 +79,12 @@ func (s *Statement) noteDivision(a, b number, f float64, precision decimal.Preci
 // average that ends divides its count of rows.
 func (s *Statement) noteAverage(f float64) {
 	const rowBits = 24
+	if s.quotients.averageIsEndless || !s.watchesQuotients() {
+		return
+	}
 	if s.looksApproximate(f) && shownFraction(f).Denom().BitLen() > rowBits {
-		s.quotients.someAreEndless = true
+		s.quotients.averageIsEndless = true
 	} else {
-		s.quotients.someEnd = true
+		s.quotients.averageEnds = true
 	}
 }

@@ -203,7 +203,7 @@ func checkAverage(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	ctx.ResultValue(args[0])
 	if f := args[0].Float(); math.Abs(f) >= centsLimit && !s.measures {
 		s.warn(roundedAverage, number{float: f})
-	} else if args[0].Type() != sqlite3.NULL && inDecimalRange(f) && s.watchesQuotients() {
+	} else if args[0].Type() != sqlite3.NULL && inDecimalRange(f) {
 		s.noteAverage(f)
 	}
 }
