@@ -193,3 +193,41 @@ personal: [{type: Amended, subject: customer, data: all}]`), firn.Any))
 	check(n.erase(firn.EraseRequest{Subject: "customer:7"}))
 	n.wantWarnings("SELECT article FROM lines", firn.WarnFailedRows)
 }
+
+func TestErasureBringsBackNoRememberedListInSilence(t *testing.T) {
+	t.Parallel()
+	const byData, byType = "$event.data.lines != null", `$event.type != "Paid"`
+	for _, c := range []struct {
+		remember, replace, erase, article, rows string
+		warns                                   bool
+	}{
+		{"merge", byData, "data: all", "B", `[["A"]]`, true},
+		{"merge", byType, "data: all", "B", `[["A"]]`, true},
+		{".lines = ($event.data.lines // .lines)", byType, "replace: {/lines: null}", "B", `[["A"]]`, true},
+		{".lines = ($event.data.lines // [])", byType, "data: all", "B", `[]`, false},
+		{"merge", byData, "replace: {/name: x}", "B", `[["B"]]`, false},
+		{"merge", byType, "replace: {/name: x}", "A", `[["A"]]`, false}, // its own list is the same
+		{`.lines[].article = "C"`, byType, "data: all", "B", `[["C"]]`, false},
+	} {
+		t.Run(c.remember+" "+c.replace+" "+c.erase, func(t *testing.T) {
+			n := start(t)
+			rules := "{upcaster: u, category: order, tags: [{type: Amended, key: customer, value: /customer}], personal: [{subject: customer, type: Amended, " + c.erase + "}]}"
+			must(n.store.Define(t.Context(), firn.UpcasterDefinition, "u", []byte(rules), firn.Any))
+			view := strings.NewReplacer("($event.data.lines // [])[]", "$remembered.lines[]", byData, c.replace).Replace(linesView) +
+				"\nremember: {Placed: merge, Amended: '" + c.remember + "'}"
+			n.define(view)
+			n.append("order-1", `Placed {"lines": [{"article": "A"}]}`,
+				`Amended {"customer": 7, "name": "Ann", "lines": [{"article": "`+c.article+`"}]}`, `Paid {}`)
+			n.wantWarnings("SELECT article FROM lines")
+			check(n.erase(firn.EraseRequest{Subject: "customer:7"}))
+
+			n.define(strings.Replace(view, "view: lines", "view: rebuilt", 1))
+			for _, name := range []string{"lines", "rebuilt"} {
+				got := n.ask(firn.SQLQuery{SQL: "SELECT article FROM " + name})
+				if rowsText(got.Rows) != c.rows || (len(got.Warnings) > 0) != c.warns {
+					t.Errorf("%s has %s, with the warnings %v", name, rowsText(got.Rows), got.Warnings)
+				}
+			}
+		})
+	}
+}

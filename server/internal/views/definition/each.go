@@ -47,6 +47,9 @@ func (p *Plan) addItems(ctx context.Context, e *Entry, r *Route) error {
 	if r.replaces, err = p.isWholeList(ctx, e); err != nil {
 		return fmt.Errorf("replace: %w", err)
 	}
+	if err := p.checkRememberedList(ctx, e, items, r.replaces); err != nil {
+		return err
+	}
 	r.mayHaveLostList = len(items) == 0 && !r.replaces && p.replaceReadsErased(e)
 	event, err := snapshot.EventFor(p.key, &e.Event)
 	if err != nil {

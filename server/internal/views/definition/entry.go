@@ -17,6 +17,8 @@ type Entry struct {
 
 	joined *jq.Joined // by its upcasters; nil: nothing
 	Memory *Memory    // of its stream, after it; nil if the view remembers nothing
+
+	memoryBefore *Memory // nil unless remember has a rule for it
 }
 
 // Route says into which rows an event goes.

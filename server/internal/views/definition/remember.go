@@ -50,6 +50,7 @@ func (p *Plan) MemoryAfter(ctx context.Context, before *Memory, e *Entry) (*Memo
 	if before.Failure != "" || e.Fault == nil && !p.memory.HasRule(&e.Event) {
 		return before, nil
 	}
+	e.memoryBefore = before
 	after := &Memory{Revision: e.Revision}
 	var err error
 	if after.State, err = p.stateAfter(ctx, before.State, e); err == nil {

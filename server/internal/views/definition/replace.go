@@ -2,8 +2,6 @@ package definition
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,7 +9,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/firndb/firn/internal/encoding/strictyaml"
-	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -79,43 +76,6 @@ func (p *Plan) isWholeList(ctx context.Context, e *Entry) (bool, error) {
 		return false, err
 	}
 	return p.replace.Holds(ctx, nil, p.eventValues(event, e)...)
-}
-
-var errListErased = errors.New("replace: does not hold for this erased event, so if it had a list, an earlier list would count again; " +
-	`let replace name the types that have a whole list, as in replace: $event.type == "Placed" or $event.type == "Amended"`)
-
-// keptByErasure are the fields of $event that no erasure of a subject changes.
-var keptByErasure = []string{"stream", "type", "stored_type", "schema", "id", "revision", "position", "time"}
-
-// replaceReadsErased reports whether an erasure may have changed what replace gives for an event. A
-// replace that asks for $event.erased expects that.
-func (p *Plan) replaceReadsErased(e *Entry) bool {
-	if p.replace == nil || !e.Erased {
-		return false
-	}
-	reach := p.replace.Reach("$event")
-	switch {
-	case reach.Whole:
-		return true
-	case reach.Member("erased") != nil:
-		return false
-	}
-	return p.replace.Uses("$remembered") || slices.ContainsFunc(reach.Members, func(field jq.Member) bool {
-		if field.Name == "data" {
-			return e.reshaped || mayBeReplaced(e.Data, &field.Reach)
-		}
-		return !slices.Contains(keptByErasure, field.Name)
-	})
-}
-
-// mayBeReplaced reports whether a part of an erased event's data may have had another value. An erasure
-// removes all fields of the outermost object or none, so one that is missing beside others never was there.
-func mayBeReplaced(data []byte, part *jq.Reach) bool {
-	var fields map[string]json.RawMessage
-	if part.Whole || json.Unmarshal(data, &fields) != nil || len(fields) == 0 {
-		return true
-	}
-	return slices.ContainsFunc(part.Members, func(field jq.Member) bool { return fields[field.Name] != nil })
 }
 
 // ListAfter takes the sorted keys of a stream's list, which it does not change, and returns those after
