@@ -112,3 +112,17 @@ func TestPausingKeepsWhatAGroupHasPassedSinceARewind(t *testing.T) {
 		}
 	})
 }
+
+func TestPausingKeepsTheRewindBeforeIt(t *testing.T) {
+	t.Parallel()
+	servertest.Virtual(t, func(t *testing.T) {
+		ctx, db := t.Context(), servertest.Start(t, 1).Dial()
+		succeeds(db.CreateGroup(ctx, firn.Group{Name: "g", Category: "order", Types: []string{"A"}}))(t)
+		succeeds(db.Append(ctx, firn.To("order-1", firn.Any, firn.Draft{Type: "B"}, firn.Draft{Type: "B"})))(t)
+		rewound := succeeds(db.Rewind(ctx, "g", firn.PositionPoint(1), false))(t)
+		succeeds(db.PauseGroup(ctx, "g"))(t)
+		if passed := succeeds(db.GroupInfo(ctx, "g"))(t).Passed; passed != rewound.To {
+			t.Errorf("the group is at %d; it was rewound to %d", passed, rewound.To)
+		}
+	})
+}

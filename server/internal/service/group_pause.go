@@ -47,7 +47,8 @@ func (s *Service) definePaused(ctx context.Context, actor, name string, paused b
 	if err != nil || bytes.Equal(body, d.Body) {
 		return d.Position, err
 	}
-	if paused { // or a group that was once rewound would stay before the events that it has passed since
+	// A paused group stays at a rewind. One that has caught up since must not lose what it has passed.
+	if progress, _ := r.Engine.GroupProgress(name); paused && progress.Through >= progress.Reached {
 		s.checkpointGroups(ctx, name)
 	}
 	return s.define(ctx, actor, firn.NewID(), &command.Define{Name: []byte(name), Expect: firn.At(firn.Revision(d.Version)), Body: body})
