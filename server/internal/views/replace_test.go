@@ -208,6 +208,8 @@ func TestErasureBringsBackNoRememberedListInSilence(t *testing.T) {
 		{"merge", byData, "replace: {/name: x}", "B", `[["B"]]`, false},
 		{"merge", byType, "replace: {/name: x}", "A", `[["A"]]`, false}, // its own list is the same
 		{`.lines[].article = "C"`, byType, "data: all", "B", `[["C"]]`, false},
+		{".paid = 1", byData, "data: all", "B", `[["A"]]`, false},
+		{".note = $event.data.note", byType, "replace: {/name: x}", "B", `[["A"]]`, false},
 	} {
 		t.Run(c.remember+" "+c.replace+" "+c.erase, func(t *testing.T) {
 			n := start(t)

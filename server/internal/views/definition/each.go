@@ -50,7 +50,7 @@ func (p *Plan) addItems(ctx context.Context, e *Entry, r *Route) error {
 	if err := p.checkRememberedList(ctx, e, items, r.replaces); err != nil {
 		return err
 	}
-	r.mayHaveLostList = len(items) == 0 && !r.replaces && p.replaceReadsErased(e)
+	r.mayHaveLostList = len(items) == 0 && !r.replaces && readsErased(p.replace, e)
 	event, err := snapshot.EventFor(p.key, &e.Event)
 	if err != nil {
 		return fmt.Errorf("the key: %w", err)

@@ -19,20 +19,20 @@ var errListErased = errors.New("replace: does not hold for this erased event, so
 // keptByErasure are the fields of $event that no erasure of a subject changes.
 var keptByErasure = []string{"stream", "type", "stored_type", "schema", "id", "revision", "position", "time"}
 
-// replaceReadsErased reports whether an erasure may have changed what replace gives for an event. A
-// replace that asks for $event.erased expects that.
-func (p *Plan) replaceReadsErased(e *Entry) bool {
-	if p.replace == nil || !e.Erased {
+// readsErased reports whether an erasure may have changed what a program gives for an event. One that
+// asks for $event.erased expects that.
+func readsErased(program *jq.Program, e *Entry) bool {
+	if program == nil || !e.Erased {
 		return false
 	}
-	reach := p.replace.Reach("$event")
+	reach := program.Reach("$event")
 	switch {
 	case reach.Whole:
 		return true
 	case reach.Member("erased") != nil:
 		return false
 	}
-	return p.replace.Uses("$remembered") || slices.ContainsFunc(reach.Members, func(field jq.Member) bool {
+	return program.Uses("$remembered") || slices.ContainsFunc(reach.Members, func(field jq.Member) bool {
 		if field.Name == "data" {
 			return e.reshaped || mayBeReplaced(e.Data, &field.Reach)
 		}
@@ -59,7 +59,7 @@ func (p *Plan) checkRememberedList(ctx context.Context, e *Entry, items []any, r
 	if !e.Erased || e.memoryBefore == nil || len(items) == 0 {
 		return nil
 	}
-	if !replaces && !p.replaceReadsErased(e) {
+	if mayReplace := replaces || readsErased(p.replace, e); !mayReplace || !p.remembersErased(e) {
 		return nil
 	}
 	trial := *e
@@ -83,4 +83,13 @@ func (p *Plan) checkRememberedList(ctx context.Context, e *Entry, items []any, r
 		return err
 	}
 	return errRememberedListErased
+}
+
+// remembersErased reports whether an erasure may have taken something from an event's remember rule.
+func (p *Plan) remembersErased(e *Entry) bool {
+	if rule := p.memory.Program(&e.Event); rule != nil {
+		return readsErased(rule, e)
+	}
+	// merge takes a replacement like any other value, unless that is an object without fields.
+	return e.reshaped || len(e.Data) == 0 || bytes.Contains(e.Data, []byte("{}"))
 }
