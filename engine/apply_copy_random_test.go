@@ -81,7 +81,7 @@ func randomCopies(t *testing.T, m copyMaker) {
 	}
 	check(errors.Join(single.Close(), batched.Close()))
 	for _, dir := range []string{"single", "batched"} {
-		if err := engine.Cut(dir, o, 1+firn.Position(m.Uint64N(uint64(stats.Head))), nil); !errors.Is(err, firn.ErrInvalid) {
+		if err := checkedCut(t, dir, o, 1+firn.Position(m.Uint64N(uint64(stats.Head))), nil); !errors.Is(err, firn.ErrInvalid) {
 			check(err)
 			open(dir)
 		}

@@ -43,12 +43,12 @@ func TestCutGaps(t *testing.T) {
 		}
 	})
 	for _, to := range []firn.Position{18, 17, 13, 6} {
-		if err := engine.Cut("e", o, to, nil); err != nil {
+		if err := checkedCut(t, "e", o, to, nil); err != nil {
 			t.Fatalf("cut at %d: %v", to, err)
 		}
 		with(func(*stepper) {})
 	}
-	if err := engine.Cut("e", o, 1, nil); !errors.Is(err, firn.ErrInvalid) {
+	if err := checkedCut(t, "e", o, 1, nil); !errors.Is(err, firn.ErrInvalid) {
 		t.Fatalf("a cut between two steps: %v", err)
 	}
 }

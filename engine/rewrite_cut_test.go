@@ -165,7 +165,7 @@ func TestRandomCuts(t *testing.T) {
 		}
 
 		disk := disk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rng})
-		if err := engine.Cut("e", engine.Options{FS: disk, CacheBytes: 1 << 20}, to, then); err != nil {
+		if err := checkedCut(t, "e", engine.Options{FS: disk, CacheBytes: 1 << 20}, to, then); err != nil {
 			t.Fatalf("cut at %d of %d: %v", to, head, err)
 		}
 		cut := &stepper{t: t, e: openOn(t, disk, engine.Settings{}), index: uint64(len(log))}
@@ -280,7 +280,7 @@ func TestCutGroups(t *testing.T) {
 		{25, then, "new 11 5 [] {0 0 0 0}, old 22 2 [] {0 0 0 0}"},
 	} {
 		disk := disk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(rand.NewPCG(1, 1))})
-		if err := engine.Cut("e", engine.Options{FS: disk, CacheBytes: 1 << 20}, c.to, c.then); err != nil {
+		if err := checkedCut(t, "e", engine.Options{FS: disk, CacheBytes: 1 << 20}, c.to, c.then); err != nil {
 			t.Fatal(err)
 		}
 		e := openOn(t, disk, engine.Settings{})
@@ -349,7 +349,7 @@ func TestCutScavenged(t *testing.T) {
 	}
 	for to, ok := range map[firn.Position]bool{10: false, 40: false, first: false, then: false, second: true, second + 7: true} {
 		disk := disk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(rand.NewPCG(1, 1))})
-		err := engine.Cut("e", engine.Options{FS: disk, CacheBytes: 1 << 20}, to, nil)
+		err := checkedCut(t, "e", engine.Options{FS: disk, CacheBytes: 1 << 20}, to, nil)
 		if ok != (err == nil) || !ok && !errors.Is(err, firn.ErrInvalid) {
 			t.Errorf("cut at %d, of scavenges at %d and %d: %v", to, first, second, err)
 		}
@@ -380,4 +380,24 @@ func groupsOf(e *engine.Engine) (all []engine.GroupProgress) {
 		all = append(all, g)
 	}
 	return all
+}
+
+// checkedCut is engine.Cut, whose answer CheckCut must predict.
+func checkedCut(t *testing.T, dir string, o engine.Options, to firn.Position, saved *engine.Groups) error {
+	t.Helper()
+	readOnly := o
+	readOnly.ReadOnly = true
+	e, err := engine.Open(dir, readOnly)
+	if err != nil {
+		return err
+	}
+	_, predicted := e.CheckCut(to)
+	if err := e.Close(); err != nil {
+		return err
+	}
+	err = engine.Cut(dir, o, to, saved)
+	if (predicted == nil) != (err == nil) {
+		t.Errorf("at position %d, CheckCut says %v, and Cut %v", to, predicted, err)
+	}
+	return err
 }

@@ -3,11 +3,13 @@ package engine
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/groups"
+	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/internal/rewrite"
 	"github.com/firndb/firn/engine/record"
@@ -34,6 +36,17 @@ import (
 // the head, needs [BringBack] first, or would need events that were scavenged and removed.
 func Cut(dir string, o Options, to firn.Position, saved *Groups) error {
 	return rewriteCopy(dir, o, func(rw *rewrite.Rewriter) error { return rw.Cut(to, saved) })
+}
+
+// CheckCut returns the time of the event at a position, or the reason why [Cut] would refuse that
+// position. It changes nothing. Only Cut finds the scavenged events of archived layers.
+func (e *Engine) CheckCut(to firn.Position) (last time.Time, err error) {
+	err = e.store.WithNewest(func(l *lookup.Reader) error {
+		micros, err := e.rewriter.CheckCut(l, to)
+		last = record.Time(micros)
+		return err
+	})
+	return last, err
 }
 
 // BringBack makes the archived layers of the store in a directory local again, as far as a [Cut]

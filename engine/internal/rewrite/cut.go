@@ -26,8 +26,8 @@ import (
 func (rw *Rewriter) Cut(to firn.Position, saved *groups.Saved) error {
 	before := rw.State()
 	head := before.Progress.Head
-	if to == 0 || to > head {
-		return firn.Errorf(firn.ErrInvalid, "a store of positions 1 to %d cannot be cut at position %d", head, to)
+	if err := checkInStore(to, head); err != nil {
+		return err
 	}
 	if to == head && saved == nil {
 		return nil
@@ -86,14 +86,9 @@ func (c *cutter) log() error {
 	}
 	l := c.rw.LocalReader(c.before)
 	defer l.Close()
-	last, err := l.At(c.to)
+	last, err := endOfAppend(l, c.to)
 	if err != nil {
 		return err
-	}
-	if last.Node.Index+1 < last.Node.Count {
-		first := c.to - firn.Position(last.Node.Index)
-		return firn.Errorf(firn.ErrInvalid, "position %d is inside of the append of positions %d to %d, which is there whole or not at all; give %d or %d",
-			c.to, first, first+firn.Position(last.Node.Count)-1, first-1, first+firn.Position(last.Node.Count)-1)
 	}
 	if err := schedules.Cut(c.db, c.to, c.rw.Commit); err != nil {
 		return err

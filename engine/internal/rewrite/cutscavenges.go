@@ -3,7 +3,6 @@ package rewrite
 import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
-	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
@@ -19,35 +18,13 @@ func (c *cutter) scavenges(l *lookup.Reader) error {
 	if err != nil {
 		return err
 	}
-	state := *c.before
-	state.Scavenges, state.Progress = all, c.progress
-	atCut := c.rw.LocalReader(&state) // the store as of the position
+	atCut := c.readerAtCut(all)
 	defer atCut.Close()
 	if err := c.checkArchivedGone(l, atCut); err != nil {
 		return err
 	}
-	remaining := c.progress.Layer
-	if c.progress.First <= c.to { // otherwise the open layer is empty, and the batch removes its r keys
-		remaining++
-	}
-	for layer := range remaining {
-		err := layers.EachRemoved(c.db, layer, func(stream string, r *keys.Removed) error {
-			_, newest, err := atCut.Life(stream, c.to)
-			if err != nil {
-				return err
-			}
-			gone, err := atCut.Gone(stream, newest)
-			// The window now reaches back to these events again, but without their
-			// hashes a repeated append could not be recognised.
-			forgotten := r.Hashes == nil && uint64(c.before.Sealed[layer].Last)+c.before.Settings.Window > uint64(c.to)
-			if err == nil && (r.End() > gone || forgotten) {
-				err = c.removedSince(stream, r)
-			}
-			return err
-		})
-		if err != nil {
-			return err
-		}
+	if err := c.checkRemoved(atCut, 0); err != nil {
+		return err
 	}
 	if len(all) == 0 {
 		if err := c.batch.Delete(keys.Meta(keys.MetaSwept)); err != nil {
