@@ -7,6 +7,8 @@ import (
 	"io"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 )
@@ -53,7 +55,7 @@ func checkFile(ctx context.Context, s Storage, f File, w io.Writer, progress fun
 // checkStore opens a backup's files as a store, where they are, and compares the store with the
 // manifest. That reads only a few blocks. It returns the time of the last event.
 func checkStore(ctx context.Context, s Storage, m *Manifest) (last time.Time, _ error) {
-	fs, err := newStoreFS(ctx, s, m)
+	fs, err := newStoreFS(ctx, s, m, vfs.NewMem(), storeDir)
 	if err != nil {
 		return last, err
 	}

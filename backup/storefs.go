@@ -3,6 +3,7 @@ package backup
 import (
 	"cmp"
 	"context"
+	"errors"
 	"io"
 	"slices"
 	"sync"
@@ -17,13 +18,33 @@ const (
 
 	// Pebble makes many small reads, and in a bucket each would be a request.
 	blockBytes = 256 << 10
-	blocksMax  = 32
+	blocksMax  = 512
 )
 
-// storeFS shows a backup as the directory [storeDir], and fetches only what is read. So a backup of
+// Mount shows the files of a backup in a new directory while use runs. Only what is read is fetched,
+// and only what is written takes space. The backup does not change.
+func Mount(ctx context.Context, s Storage, m *Manifest, on vfs.FS, dir string, use func(vfs.FS) error) error {
+	fs, err := newStoreFS(ctx, s, m, on, dir)
+	if err != nil {
+		return err
+	}
+	err = use(fs)
+	read, readErr := fs.result()
+	if readErr != nil { // Pebble would take an unreachable bucket for corruption
+		return readErr
+	}
+	for i := 0; errors.Is(err, firn.ErrDamaged) && i < len(read); i++ {
+		if cause := CheckFile(ctx, s, read[i]); cause != nil {
+			return cause
+		}
+	}
+	return err
+}
+
+// storeFS shows a backup as a directory, and fetches only what is read. So a backup of
 // any size can be opened without disk space.
 type storeFS struct {
-	vfs.FS // in memory, with an empty placeholder for each file
+	vfs.FS // with an empty placeholder for each file
 
 	ctx     context.Context
 	storage Storage
@@ -40,13 +61,13 @@ type blockKey struct {
 	offset int64
 }
 
-func newStoreFS(ctx context.Context, s Storage, m *Manifest) (*storeFS, error) {
-	fs := &storeFS{FS: vfs.NewMem(), ctx: ctx, storage: s, files: map[string]File{}, blocks: map[blockKey][]byte{}}
-	if err := fs.MkdirAll(storeDir, 0o700); err != nil {
+func newStoreFS(ctx context.Context, s Storage, m *Manifest, on vfs.FS, dir string) (*storeFS, error) {
+	fs := &storeFS{FS: on, ctx: ctx, storage: s, files: map[string]File{}, blocks: map[blockKey][]byte{}}
+	if err := fs.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
 	for _, f := range m.StoreFiles() {
-		path := fs.PathJoin(storeDir, f.Name)
+		path := fs.PathJoin(dir, f.Name)
 		placeholder, err := fs.Create(path, vfs.WriteCategoryUnspecified)
 		if err != nil {
 			return nil, err
@@ -54,7 +75,9 @@ func newStoreFS(ctx context.Context, s Storage, m *Manifest) (*storeFS, error) {
 		if err := placeholder.Close(); err != nil {
 			return nil, err
 		}
-		fs.files[path] = f
+		if f.Bytes > 0 { // Pebble writes only empty files again
+			fs.files[path] = f
+		}
 	}
 	return fs, nil
 }
@@ -68,16 +91,16 @@ func (fs *storeFS) result() (read []File, _ error) {
 
 func (fs *storeFS) Stat(path string) (vfs.FileInfo, error) {
 	info, err := fs.FS.Stat(path)
-	if err != nil {
-		return nil, err
+	if _, isRemote := fs.files[path]; err != nil || !isRemote {
+		return info, err
 	}
 	return sizedInfo{info, fs.files[path].Bytes}, nil
 }
 
 func (fs *storeFS) Open(path string, _ ...vfs.OpenOption) (vfs.File, error) {
 	placeholder, err := fs.FS.Open(path)
-	if err != nil {
-		return nil, err
+	if _, isRemote := fs.files[path]; err != nil || !isRemote {
+		return placeholder, err
 	}
 	return &storeFile{File: placeholder, fs: fs, path: path}, nil
 }
@@ -131,6 +154,8 @@ type storeFile struct {
 }
 
 func (f *storeFile) Stat() (vfs.FileInfo, error) { return f.fs.Stat(f.path) }
+
+func (f *storeFile) Fd() uintptr { return vfs.InvalidFd }
 
 func (f *storeFile) Read(p []byte) (int, error) {
 	n, err := f.ReadAt(p, f.offset)

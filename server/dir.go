@@ -13,6 +13,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/dirkind"
 	"github.com/firndb/firn/internal/diskfs"
+	"github.com/firndb/firn/internal/restore/target"
 )
 
 // A node's data directory:
@@ -30,13 +31,13 @@ import (
 //	outbox/     images that are being sent to other nodes, and data that is being checked for damage
 const (
 	identityFile = "firn.json"
-	restoredFile = "restored"
+	restoredFile = target.Marker
 	identityCopy = "firn.json.copy"
 	lockFile     = "LOCK"
 	ballastFile  = "ballast"
 	damageFile   = "damage"
 	joiningFile  = "joining"
-	engineDir    = "engine"
+	engineDir    = target.Engine
 	raftDir      = "raft"
 	outboxDir    = "outbox"
 	viewsDir     = "views"
@@ -110,7 +111,7 @@ func (d *dataDir) refuseForeign() error {
 		return firn.Errorf(firn.ErrInvalid, "%s", kind.Advice(d.path))
 	}
 	for _, name := range names {
-		if !slices.Contains([]string{lockFile, ballastFile, identityFile + draftSuffix, identityCopy + draftSuffix}, name) {
+		if !slices.Contains([]string{dirkind.LostAndFound, lockFile, ballastFile, identityFile + draftSuffix, identityCopy + draftSuffix}, name) {
 			return firn.Errorf(firn.ErrInvalid, "the directory %s holds %q but no data of Firn; give the node an empty directory", d.path, name)
 		}
 	}

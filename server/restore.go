@@ -6,7 +6,6 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"errors"
-	"os"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -16,6 +15,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/diskfs"
+	"github.com/firndb/firn/internal/restore/target"
 	"github.com/firndb/firn/server/internal/erasure"
 )
 
@@ -96,45 +96,28 @@ type Restored struct {
 	ArchivedLayers int // that the store reads from the bucket
 
 	BucketKeep time.Duration // the retention that the store remembers; 0: none
-}
 
-// errTaken is the error for a directory that is not empty.
-func errTaken(dir, what string) error {
-	return firn.Errorf(firn.ErrInvalid, "%s holds %q already, and a restore overwrites nothing; name a directory that is empty or does not exist", dir, what)
+	Time time.Time // of the event at Position
 }
 
 // CheckRestore returns an error if [Restore] cannot use the directory.
 func CheckRestore(dir string) error {
-	fs := diskfs.Private
-	stat, err := fs.Stat(dir)
-	if errors.Is(err, os.ErrNotExist) {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	if !stat.IsDir() {
-		return firn.Errorf(firn.ErrInvalid, "%s is a file; name a directory that is empty or does not exist", dir)
-	}
-	names, err := fs.List(dir)
-	if err == nil && len(names) > 0 {
-		err = errTaken(dir, names[0])
-	}
+	_, err := target.Resolve(dir)
 	return err
 }
 
 // Restore creates the data directory of a node from the files of a store. It
 // begins a new history, erases again, verifies every invariant and makes the
-// result durable. Only then does it give the directory its name. So a restore
-// that was interrupted leaves only a directory beside it, which the next restore
+// result durable. Only then does it move the store into place. So a restore
+// that was interrupted leaves only a work directory, which the next restore
 // removes. Then start the node as the only member of its cluster.
 //
 // Errors: ErrInvalid if the directory is not empty, or [CheckErasure] refuses an
 // erasure; ErrDamaged if the files are not those of a store, or an invariant is
 // violated.
 func Restore(ctx context.Context, o RestoreOptions) (Restored, error) {
-	fs := diskfs.Private
-	if err := CheckRestore(o.Dir); err != nil {
+	to, err := target.Resolve(o.Dir)
+	if err != nil {
 		return Restored{}, err
 	}
 	for i := range o.Erasures {
@@ -150,35 +133,19 @@ func Restore(ctx context.Context, o RestoreOptions) (Restored, error) {
 	if o.Archive != nil {
 		o.Archive = interruptibleArchive{o.Archive, ctx}
 	}
-	work := o.Dir + ".restoring"
-	if err := diskfs.MakeDir(fs, work); err != nil {
+	var done Restored
+	err = to.Fill(func(work string) (err error) {
+		done, err = restore(ctx, diskfs.Private, work, &o)
+		return err
+	})
+	if err != nil {
 		return Restored{}, err
 	}
-	lock, err := fs.Lock(fs.PathJoin(work, lockFile))
-	if err != nil {
-		return Restored{}, firn.Errorf(firn.ErrUnavailable, "another process is restoring to %s (%v); let it finish first", o.Dir, err)
-	}
-	defer lock.Close()
-	done, err := restore(ctx, fs, work, &o)
-	if err != nil {
-		return Restored{}, errors.Join(err, fs.RemoveAll(work))
-	}
-	if err := fs.Remove(o.Dir); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return Restored{}, err // it is no longer empty
-	}
-	if err := fs.Rename(work, o.Dir); err != nil {
-		return Restored{}, err
-	}
-	return done, diskfs.SyncDir(fs, fs.PathDir(o.Dir))
+	return done, nil
 }
 
 func restore(ctx context.Context, fs vfs.FS, work string, o *RestoreOptions) (done Restored, err error) {
 	d := &dataDir{fs: fs, path: work}
-	for _, name := range []string{engineDir, restoredFile, beforeDir} {
-		if err := fs.RemoveAll(d.sub(name)); err != nil {
-			return done, err
-		}
-	}
 	data := engine.DataDir(fs, d.sub(engineDir))
 	if err := fs.MkdirAll(data, 0o755); err != nil {
 		return done, err
@@ -269,16 +236,13 @@ func cutBack(ctx context.Context, fs vfs.FS, d *dataDir, o *RestoreOptions) (rec
 	if err != nil {
 		return recorded, err
 	}
-	to, _, err := e.Resolve(o.At, time.Now())
-	if head, _ := e.Head(); err == nil && o.At.Kind() == firn.PointPosition && o.At.Position() > head {
-		err = firn.Errorf(firn.ErrInvalid, "the store ends at position %d; it cannot be restored as of %d", head, o.At.Position())
-	}
+	to, _, err := resolveCut(e, o.At)
 	if err == nil {
 		recorded, err = readErasures(ctx, &erasure.Ledger{Engine: e})
 	}
 	var then *engine.Groups
 	if err == nil && o.Before != nil {
-		then, err = groupsBefore(fs, d.sub(beforeDir), o.Before)
+		then, err = groupsBefore(fs, d.sub(target.Before), o.Before)
 	}
 	if err == nil && then != nil && len(recorded.made) > 0 {
 		err = e.ForgetErasedReasons(then)
@@ -305,9 +269,6 @@ func groupsBefore(fs vfs.FS, dir string, fill func(dir string) error) (*engine.G
 	return then, fs.RemoveAll(dir)
 }
 
-// beforeDir is the subdirectory for the older copy, while it is read.
-const beforeDir = "before"
-
 // beginHistory gives the store a new history, with an entry as in its log.
 func beginHistory(e *engine.Engine, done *Restored) (at restoredStore, err error) {
 	return beginHistoryBehind(e, 0, 0, done)
@@ -331,7 +292,7 @@ func beginHistoryBehind(e *engine.Engine, index, term uint64, done *Restored) (a
 		return at, err
 	}
 	done.Cluster, done.History, done.Before = found.Cluster, found.History, history
-	done.Position, _ = e.Head()
+	done.Position, done.Time = e.Head()
 	_, _, err = e.Flush()
 	return at, err
 }

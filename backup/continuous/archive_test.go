@@ -103,7 +103,7 @@ func (c *cluster) backedUp() state {
 // wantState restores a state with all of its layers.
 func (c *cluster) wantState(want state, base string) {
 	c.t.Helper()
-	dir, _, err := restore(c.t, c.bucket, c.history().String(), firn.PositionPoint(want.position), base)
+	dir, _, err := restoreAt(c.t, c.bucket, c.history().String(), firn.PositionPoint(want.position), base)
 	if err != nil {
 		c.endanger("position %d cannot be restored: %v", want.position, err)
 	}

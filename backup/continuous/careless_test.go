@@ -20,8 +20,7 @@ import (
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/backup/bucket/buckettest"
 	"github.com/firndb/firn/backup/continuous"
-	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/restore"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/replication/peer/peertest"
 	"github.com/firndb/firn/server"
@@ -219,45 +218,26 @@ func (o *operator) wantAllEncrypted() {
 	}
 }
 
-// restore restores production's history with its key, and skips the erasures of other histories.
-func (o *operator) restore(adjust func(*server.RestoreOptions, *continuous.Plan)) (dir string, _ error) {
-	ctx, quiet := o.t.Context(), func(uint64, uint64) {}
-	s, err := continuous.Open(ctx, o.bucketOf(o.flags), o.history.String())
-	if err != nil {
-		return "", err
-	}
-	plan, err := s.Plan(ctx, end, "")
-	if err != nil {
-		return "", err
-	}
-	erasures, _, err := s.KeptErasures(ctx, nil)
-	if err != nil {
-		return "", err
-	}
-	options := server.RestoreOptions{
-		Dir: filepath.Join(o.t.TempDir(), "restored"), At: plan.At, Progress: quiet, Archive: plan.Archive(),
-		Fill:   func(dir string) error { return plan.Fill(ctx, dir, quiet) },
-		Replay: func(e *engine.Engine) error { return plan.Replay(ctx, e, quiet) },
-	}
-	for _, k := range erasures {
-		switch {
-		case k.Lost && k.Origin == o.history:
-			options.LostErasures = append(options.LostErasures, k.Erasure.ID)
-		case k.Lost: // a warning
-		case k.Err != nil:
-			return "", k.Err
-		case k.Origin == o.history:
-			options.Erasures = append(options.Erasures, k.Erasure)
-		default:
-			options.SkipErasures = append(options.SkipErasures, k.Erasure)
-		}
-	}
-	adjust(&options, plan)
-	_, err = server.Restore(ctx, options)
-	return options.Dir, err
+// restore restores production's history from its bucket.
+func (o *operator) restore(options restore.Options) (dir string, _ error) {
+	return o.restoreFrom(restore.Source{Bucket: o.bucketOf(o.flags)}, options)
 }
 
-func unarchived(*server.RestoreOptions, *continuous.Plan) {}
+// restoreFrom reads the plan first, and skips the erasures that it lists as those of other histories.
+func (o *operator) restoreFrom(from restore.Source, options restore.Options) (dir string, _ error) {
+	from.History, options.To = o.history.String(), o.t.TempDir()+[]string{"", "/", "/new", "/new/"}[o.random.IntN(4)]
+	plan, err := restore.NewPlan(o.t.Context(), from, options)
+	if err != nil {
+		return "", err
+	}
+	for _, other := range plan.Erasures.Others {
+		options.SkipErasures = append(options.SkipErasures, other.Erasure.ID.String())
+	}
+	done, err := restore.Run(o.t.Context(), from, options)
+	return options.To, errors.Join(err, done.LostLayers)
+}
+
+var unarchived = restore.Options{Layers: restore.CopyLayers}
 
 func (o *operator) toss() bool { return o.random.IntN(2) == 0 }
 
@@ -395,24 +375,21 @@ func (o *operator) startCopyFirst() {
 }
 
 func (o *operator) restoreTwice() {
-	keepArchived := func(r *server.RestoreOptions, plan *continuous.Plan) {
-		r.KeepArchived = func(child firn.ID, objects []command.Object) error { return plan.Hold(o.t.Context(), child, objects) }
-	}
 	flags := o.flags
-	flags.Dir = must(o.restore(keepArchived))
+	flags.Dir = must(o.restore(restore.Options{Layers: restore.HoldLayers}))
 	o.useForStaging(o.serve(nil, flags), o.toss())
 	o.serveRestored(unarchived)
 }
 
 func (o *operator) restoreCopy() {
-	o.serveRestored(func(r *server.RestoreOptions, _ *continuous.Plan) { r.Copy = true })
+	o.serveRestored(restore.Options{Copy: true})
 	o.emptyBucket() // which the copy must not take for a free prefix
 }
 
 // serveRestored gives a restored store production's flags, and may forget the key.
-func (o *operator) serveRestored(adjust func(*server.RestoreOptions, *continuous.Plan)) {
+func (o *operator) serveRestored(options restore.Options) {
 	flags := o.flags
-	flags.Dir = must(o.restore(adjust))
+	flags.Dir = must(o.restore(options))
 	if o.toss() {
 		flags.Bucket.KeyFile = ""
 	}

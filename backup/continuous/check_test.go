@@ -63,7 +63,7 @@ func TestAnIdleStoreNoticesAndRepairsLosses(t *testing.T) {
 					if !s.LossFound.After(before.Checked) || !strings.Contains(s.Loss, folder) || s.Trouble != "" || s.Stranded {
 						t.Fatalf("after the loss of %s the status is %+v", victim, s)
 					}
-					if _, done, err := restore(t, c.bucket, "", end, ""); err != nil || done.Position < last || len(c.names("/erasures/")) != 1 {
+					if _, done, err := restoreAt(t, c.bucket, "", end, ""); err != nil || done.Position < last || len(c.names("/erasures/")) != 1 {
 						t.Fatalf("after the loss of %s, restored to %d of %d: %v", victim, done.Position, last, err)
 					}
 				}

@@ -6,11 +6,7 @@
 //
 // A restore takes a base, applies the entries after it, and compares the hash chain after each
 // object of the log. So it ends with the bytes that the cluster had.
-//
-//	store, err := continuous.Open(ctx, b, "")
-//	plan, err := store.Plan(ctx, at, "")
-//	erasures, until, err := store.KeptErasures(ctx, nil)
-//	server.Restore(ctx, server.RestoreOptions{Fill: …plan.Fill…, Replay: …plan.Replay…, At: plan.At, Erasures: …, LostErasures: …})
+// Package internal/restore runs it from a [Plan].
 //
 // # Why it needs no lock
 //

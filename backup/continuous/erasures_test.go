@@ -71,7 +71,7 @@ func TestRestoreErasesAgain(t *testing.T) {
 		later := firn.ScheduleIn("order-3/later", 1000*time.Hour, firn.To("order-3", firn.Any, placed(78, erased)))
 		points = append(points, must(c.db.Append(ctx, firn.To("order-3", firn.Any, placed(78, erased)), later)).Position)
 		c.awaitBackup()
-		if dir, done, err := restore(t, c.bucket, "", end, ""); err != nil || done.ErasedAgain > 0 || !holds(t, dir, erased) {
+		if dir, done, err := restoreAt(t, c.bucket, "", end, ""); err != nil || done.ErasedAgain > 0 || !holds(t, dir, erased) {
 			t.Fatalf("a restore before any erasure lacks the values: %+v, %v", done, err)
 		}
 
@@ -84,7 +84,7 @@ func TestRestoreErasesAgain(t *testing.T) {
 		before := c.awaitBackup().Bases
 		wantNobody := func(at firn.Position, base string, again uint64) {
 			t.Helper()
-			dir, done, err := restore(t, c.bucket, "", firn.PositionPoint(at), base)
+			dir, done, err := restoreAt(t, c.bucket, "", firn.PositionPoint(at), base)
 			if err != nil || done.ErasedAgain != again || done.Position < at || done.Position > at+1 {
 				t.Fatalf("as of %d from %q: %+v, %v; want %d erasures again", at, base, done, err, again)
 			}
@@ -127,7 +127,7 @@ func TestRestoreLeavesNothingOfWhatItCutsOff(t *testing.T) {
 		c.nextBase()
 		c.erase(firn.EraseRequest{Stream: "person-7"})
 		base := slices.MaxFunc(must(c.store().Bases(t.Context())), byIndex)
-		dir, done, err := restore(t, c.bucket, "", firn.PositionPoint(point), base.Name)
+		dir, done, err := restoreAt(t, c.bucket, "", firn.PositionPoint(point), base.Name)
 		if err != nil || done.ErasedAgain != 1 || holds(t, dir, secret) {
 			t.Errorf("the restore has not erased everything: %+v, %v", done, err)
 		}
@@ -143,7 +143,7 @@ func TestRestoreCountsNoScheduleThatItCancels(t *testing.T) {
 		point := c.append(1, "").Position
 		c.erase(firn.EraseRequest{Stream: "person-7"})
 		c.awaitBackup()
-		_, done, err := restore(t, c.bucket, "", firn.PositionPoint(point), "")
+		_, done, err := restoreAt(t, c.bucket, "", firn.PositionPoint(point), "")
 		if err != nil || done.Paused == nil || done.Paused.Pending != 1 {
 			t.Errorf("paused are %+v, want 1: %v", done.Paused, err)
 		}
@@ -194,7 +194,7 @@ func TestErasuresOutliveTheirHistory(t *testing.T) {
 		old := first.history().String()
 		first.stopAll()
 
-		dir, _, err := restore(t, w.bucket, old, firn.PositionPoint(5), "")
+		dir, _, err := restoreAt(t, w.bucket, old, firn.PositionPoint(5), "")
 		check(err)
 		second := w.start(1, dir)
 		testenv.Await(t, "the restored cluster's list", func() bool { return len(w.names("/erasures/")) == 2 })
@@ -215,7 +215,7 @@ func TestErasuresOutliveTheirHistory(t *testing.T) {
 		}
 		second.stopAll()
 		for range 2 {
-			if dir, done, err := restore(t, w.bucket, old, end, ""); err != nil || done.ErasedAgain != 4 || holds(t, dir, secret) {
+			if dir, done, err := restoreAt(t, w.bucket, old, end, ""); err != nil || done.ErasedAgain != 4 || holds(t, dir, secret) {
 				t.Fatalf("the old history is restored without the new one's erasures: %+v, %v", done, err)
 			}
 			check(store.Remove(ctx))
@@ -223,7 +223,7 @@ func TestErasuresOutliveTheirHistory(t *testing.T) {
 
 		name := old + "/erasures/" + last.ID.String()
 		check(w.bucket.Put(ctx, name, strings.NewReader("{"), 1))
-		_, _, err = restore(t, w.bucket, old, end, "")
+		_, _, err = restoreAt(t, w.bucket, old, end, "")
 		w.wantError(err, firn.ErrDamaged, name, "--erasures")
 		if all, _, err := must(continuous.Open(ctx, w.bucket, old)).Erasures(ctx, []firn.Erasure{last}); err != nil || len(all) != 5 {
 			t.Errorf("with the damaged one given: %d erasures, %v", len(all), err)

@@ -26,6 +26,7 @@ import (
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/restore"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/replication/peer/peertest"
 	"github.com/firndb/firn/server"
@@ -224,40 +225,16 @@ func (c *cluster) awaitBackup() (found continuous.Survey) {
 	return found
 }
 
-// restore returns the data directory, which has all layers.
-func restore(t *testing.T, b bucket.Bucket, history string, at firn.Point, base string) (dir string, done server.Restored, err error) {
-	return restoreWith(t, b, history, at, base, nil)
+// restoreAt returns the data directory, which has all layers.
+func restoreAt(t *testing.T, b bucket.Bucket, history string, at firn.Point, base string) (dir string, done server.Restored, err error) {
+	return restoreWith(t, restore.Source{Bucket: b, History: history}, restore.Options{At: at, Backup: base, Layers: restore.CopyLayers})
 }
 
-// keeper is like [continuous.Plan.Hold].
-type keeper func(*continuous.Plan, context.Context, firn.ID, []command.Object) error
-
-// restoreWith leaves layers archived, unless keep is nil.
-func restoreWith(t *testing.T, b bucket.Bucket, history string, at firn.Point, base string, keep keeper) (dir string, done server.Restored, err error) {
-	ctx, quiet := t.Context(), func(uint64, uint64) {}
-	s, err := continuous.Open(ctx, b, history)
-	if err != nil {
-		return "", done, err
-	}
-	plan, err := s.Plan(ctx, at, base)
-	if err != nil {
-		return "", done, err
-	}
-	erasures, _, err := s.Erasures(ctx, nil)
-	if err != nil {
-		return "", done, err
-	}
-	dir = filepath.Join(t.TempDir(), "restored")
-	o := server.RestoreOptions{
-		Dir: dir, At: plan.At, Erasures: erasures, Progress: quiet, Archive: plan.Archive(),
-		Fill:   func(dir string) error { return plan.Fill(ctx, dir, quiet) },
-		Replay: func(e *engine.Engine) error { return plan.Replay(ctx, e, quiet) },
-	}
-	if keep != nil {
-		o.KeepArchived = func(child firn.ID, objects []command.Object) error { return keep(plan, ctx, child, objects) }
-	}
-	done, err = server.Restore(ctx, o)
-	return dir, done, err
+// restoreWith restores to a new directory.
+func restoreWith(t *testing.T, from restore.Source, o restore.Options) (dir string, _ server.Restored, _ error) {
+	o.To = filepath.Join(t.TempDir(), "restored")
+	done, err := restore.Run(t.Context(), from, o)
+	return o.To, done.Store, err
 }
 
 // eventsHash describes the events of a store up to a position.
@@ -287,9 +264,14 @@ func restoredHash(t *testing.T, dir string, to firn.Position) string {
 // wantRestored restores a point, and compares the result with the cluster up to a position.
 func (c *cluster) wantRestored(at firn.Point, base string, position firn.Position) {
 	c.t.Helper()
-	dir, done, err := restore(c.t, c.bucket, c.history().String(), at, base)
+	dir, done, err := restoreAt(c.t, c.bucket, c.history().String(), at, base)
 	if err != nil || done.Position != position {
 		c.t.Fatalf("as of %v: restored to position %d, want %d: %v", at, done.Position, position, err)
+	}
+	dryRun := restore.Options{To: c.t.TempDir(), At: at, Backup: base, DryRun: true}
+	planned := must(restore.NewPlan(c.t.Context(), restore.Source{Bucket: c.bucket, History: c.history().String()}, dryRun)).End
+	if planned == nil || planned.Position != position || !planned.Time.Equal(done.Time) {
+		c.t.Errorf("as of %v the dry run says %v, and the restore has reached %d at %v", at, planned, position, done.Time)
 	}
 	if got, want := restoredHash(c.t, dir, position), eventsHash(c.t.Context(), c.db, position); got != want {
 		c.t.Errorf("as of %v the restored store has %s, and the cluster %s", at, got, want)

@@ -3,19 +3,19 @@
 package continuous_test
 
 import (
-	"context"
 	"crypto/rand"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup/continuous"
-	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/restore"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 )
@@ -23,7 +23,7 @@ import (
 // restoreHeld restores a point of a cluster, and leaves its layers archived.
 func (c *cluster) restoreHeld(at firn.Point, base string) (dir string, done server.Restored) {
 	c.t.Helper()
-	dir, done, err := restoreWith(c.t, c.bucket, c.history().String(), at, base, (*continuous.Plan).Hold)
+	dir, done, err := restoreWith(c.t, restore.Source{Bucket: c.bucket, History: c.history().String()}, restore.Options{At: at, Backup: base})
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -91,12 +91,20 @@ func TestARestoredClusterBesideItsParent(t *testing.T) {
 func TestAHoldThatComesTooLateFails(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T) {
 		c, _ := newArchivingWorld(t).withArchive(1)
-		_, _, err := restoreWith(t, c.bucket, "", end, "", func(p *continuous.Plan, ctx context.Context, child firn.ID, objects []command.Object) error {
+		drop := sync.OnceFunc(func() {
 			c.retire("s-0")
-			must(c.db.PurgeAndDropBackups(ctx, firn.ID{}, nil))
-			c.wantError(p.CheckArchive(ctx, objects), firn.ErrDamaged, objects[0].Name)
-			return p.Hold(ctx, child, objects)
+			must(c.db.PurgeAndDropBackups(t.Context(), firn.ID{}, nil))
 		})
+		dropInLastStage := func(stage string) func(_, _ uint64) {
+			return func(_, _ uint64) {
+				if stage == "verify" {
+					drop()
+				}
+			}
+		}
+		first := c.names("/layers/")[0]
+		done, err := restore.Run(t.Context(), restore.Source{Bucket: c.bucket}, restore.Options{To: t.TempDir(), Progress: dropInLastStage})
+		c.wantError(done.LostLayers, firn.ErrDamaged, first)
 		if err == nil {
 			c.endanger("a store is restored whose objects were deleted before its hold")
 		}
@@ -169,7 +177,7 @@ func TestRestoreErasesAgainInTheArchive(t *testing.T) {
 		c.erase(firn.EraseRequest{Stream: "person-7"})
 		c.backedUp()
 
-		local, _, err := restore(t, c.bucket, "", end, base)
+		local, _, err := restoreAt(t, c.bucket, "", end, base)
 		if check(err); holds(t, local, secret) {
 			t.Error("the store with all layers holds the text")
 		}

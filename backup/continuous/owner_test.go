@@ -196,7 +196,7 @@ func TestTwoWritersStopUntilOneIsClaimed(t *testing.T) {
 		production.append(3, "of production")
 		production.awaitBucketTrouble("two clusters")
 		copied.awaitBucketTrouble("two clusters")
-		_, _, err := restore(t, production.bucket, "", end, "")
+		_, _, err := restoreAt(t, production.bucket, "", end, "")
 		production.wantError(err, firn.ErrDamaged, "firn bucket claim")
 
 		objects := production.names("")

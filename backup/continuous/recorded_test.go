@@ -30,7 +30,7 @@ func TestRecordedBuckets(t *testing.T) {
 		t.Fatal("no bucket is recorded")
 	}
 	for _, file := range wanted {
-		dir, done, err := restore(t, recordedBucket(file[:len(file)-len(".txt")]), "", end, "")
+		dir, done, err := restoreAt(t, recordedBucket(file[:len(file)-len(".txt")]), "", end, "")
 		if err != nil {
 			t.Fatalf("%s: %v", file, err)
 		}

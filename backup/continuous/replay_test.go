@@ -5,13 +5,13 @@ package continuous_test
 import (
 	"context"
 	"io"
-	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/firndb/firn/backup/bucket"
+	"github.com/firndb/firn/internal/restore"
 	"github.com/firndb/firn/internal/sleep"
-	"github.com/firndb/firn/server"
 )
 
 // slowRanges takes as long as a bucket that retries.
@@ -29,19 +29,23 @@ func TestRestoreWaitsForTheArchive(t *testing.T) {
 		c, _ := newArchivingWorld(t).withArchive(1)
 		c.nextDay() // a base without the archived layers
 		c.stopAll()
-		if _, _, err := restore(t, slowRanges{c.bucket}, "", end, ""); err != nil {
+		if _, _, err := restoreAt(t, slowRanges{c.bucket}, "", end, ""); err != nil {
 			t.Error(err)
 		}
 	})
 }
 
-// interruptedRanges interrupts a restore at its first request, and does not answer.
+// interruptedRanges interrupts a restore at its first request for a layer, and does not answer.
 type interruptedRanges struct {
+	bucket.Bucket
 	t         *testing.T
 	interrupt context.CancelFunc
 }
 
-func (r interruptedRanges) GetRange(ctx context.Context, _ string, _, _ int64) (io.ReadCloser, error) {
+func (r interruptedRanges) GetRange(ctx context.Context, name string, offset, length int64) (io.ReadCloser, error) {
+	if !strings.Contains(name, "/layers/") {
+		return r.Bucket.GetRange(ctx, name, offset, length)
+	}
 	r.interrupt()
 	if sleep.For(ctx, time.Minute) == nil {
 		r.t.Error("the request continues after the interrupt")
@@ -53,15 +57,10 @@ func TestInterruptEndsTheWaitForTheArchive(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T) {
 		c, _ := newArchivingWorld(t).withArchive(1)
 		c.nextDay()
-		plan := must(c.store().Plan(t.Context(), end, ""))
 		c.stopAll()
 		ctx, interrupt := context.WithCancel(t.Context())
 		defer interrupt()
-		quiet := func(uint64, uint64) {}
-		_, err := server.Restore(ctx, server.RestoreOptions{
-			Dir: filepath.Join(t.TempDir(), "restored"), Progress: quiet, Archive: interruptedRanges{t, interrupt},
-			Fill: func(dir string) error { return plan.Fill(ctx, dir, quiet) },
-		})
+		_, err := restore.Run(ctx, restore.Source{Bucket: interruptedRanges{c.bucket, t, interrupt}}, restore.Options{To: t.TempDir(), Layers: restore.CopyLayers})
 		if err == nil || ctx.Err() == nil {
 			t.Errorf("the restore has not read the archive: %v", err)
 		}

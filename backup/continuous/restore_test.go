@@ -66,9 +66,9 @@ func TestRestoreToAnyPoint(t *testing.T) {
 		}
 		c.wantRestored(firn.MomentPoint(inside.Time), "", inside.Position)
 
-		_, _, err := restore(t, c.bucket, "", firn.PositionPoint(late[1].Position+1), "")
+		_, _, err := restoreAt(t, c.bucket, "", firn.PositionPoint(late[1].Position+1), "")
 		c.wantError(err, firn.ErrNotFound, fmt.Sprint("ends at position ", late[1].Position))
-		_, _, err = restore(t, c.bucket, "", firn.MomentPoint(c.now()), "")
+		_, _, err = restoreAt(t, c.bucket, "", firn.MomentPoint(c.now()), "")
 		c.wantError(err, firn.ErrNotFound, "without --at")
 	})
 }
@@ -78,7 +78,7 @@ var advisedPoint = regexp.MustCompile(`with --at (\d+)`)
 // wantDamage restores the end, which must fail, and then the point that the error names.
 func (c *cluster) wantDamage(atLeast firn.Position, words ...string) {
 	c.t.Helper()
-	_, _, err := restore(c.t, c.bucket, "", end, "")
+	_, _, err := restoreAt(c.t, c.bucket, "", end, "")
 	c.wantError(err, firn.ErrDamaged, words...)
 	advice := advisedPoint.FindStringSubmatch(fmt.Sprint(err))
 	if advice == nil {
@@ -132,7 +132,7 @@ func TestDamagedBaseIsPassedOver(t *testing.T) {
 		victim := slices.MaxFunc(files, func(a, b string) int { return len(c.content(a)) - len(c.content(b)) })
 
 		c.bucket.Damage(victim)
-		_, _, err := restore(t, c.bucket, "", end, "")
+		_, _, err := restoreAt(t, c.bucket, "", end, "")
 		c.wantError(err, firn.ErrDamaged, victim, "--backup "+first+" --at end")
 		c.wantRestored(firn.EndPoint(), first, last)
 
@@ -149,7 +149,7 @@ func TestRestoredClusterHasItsOwnHistory(t *testing.T) {
 		w := newWorld(t)
 		parent := w.start(1)
 		last := parent.rounds(1)[0].Position
-		dir, _, err := restore(t, w.bucket, "", end, "")
+		dir, _, err := restoreAt(t, w.bucket, "", end, "")
 		check(err)
 		objects := w.names(parent.history().String() + "/")
 
@@ -158,7 +158,7 @@ func TestRestoredClusterHasItsOwnHistory(t *testing.T) {
 		if now := w.names(parent.history().String() + "/"); !slices.Equal(now, objects) {
 			t.Errorf("the parent had the objects %v, and has %v", objects, now)
 		}
-		_, _, err = restore(t, w.bucket, "", end, "")
+		_, _, err = restoreAt(t, w.bucket, "", end, "")
 		w.wantError(err, firn.ErrInvalid, "--history", parent.history().String(), child.history().String())
 		parent.wantRestored(end, "", last)
 		child.wantRestored(end, "", own)
@@ -199,8 +199,27 @@ func TestSingleBackupsShareFiles(t *testing.T) {
 		if gone := must(taking.Keep(1)); len(gone) != 2 {
 			t.Errorf("removed %v", gone)
 		}
-		if _, done, err := restore(t, other, "", end, ""); err != nil || done.Position != last {
+		if _, done, err := restoreAt(t, other, "", end, ""); err != nil || done.Position != last {
 			t.Errorf("restored to %d of %d: %v", done.Position, last, err)
 		}
+	})
+}
+
+// One object of the log has appends that were stored, and others that were refused.
+func TestDryRunInsideAnUpload(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		c := newWorld(t).start(1)
+		c.rounds(1)
+		c.setAway(true)
+		var stored []firn.Appended
+		for range 60 {
+			stored = append(stored, c.append(1, "x"))
+			_, err := c.db.Append(t.Context(), firn.To("s-0", firn.At(9999), firn.Draft{Type: "T"}))
+			c.wantError(err, firn.ErrConflict)
+		}
+		c.setAway(false)
+		c.awaitBackup()
+		c.wantRestored(firn.MomentPoint(stored[50].Time), "", stored[50].Position)
+		c.wantRestored(firn.PositionPoint(stored[7].Position), "", stored[7].Position)
 	})
 }

@@ -265,8 +265,12 @@ func (m lively) Read(p []byte) (int, error) {
 }
 
 func manifestFields(m *backup.Manifest) []output.Field {
+	return manifestFieldsAt(m, output.Number("position", m.Position), m.Time)
+}
+
+func manifestFieldsAt(m *backup.Manifest, position output.Field, last time.Time) []output.Field {
 	return []output.Field{
-		output.Text("backup", m.Name), output.Time("taken", m.Taken.Truncate(time.Microsecond)), output.Number("position", m.Position), output.Time("time", m.Time),
+		output.Text("backup", m.Name), output.Time("taken", m.Taken.Truncate(time.Microsecond)), position, output.Time("time", last),
 		output.Text("node", m.Node), output.Text("cluster", m.Cluster.String()), output.Text("history", m.History.String()),
 		output.Number("index", m.Index), output.Text("chain_hash", fmt.Sprintf("%016x", m.Chain)), output.Text("release", m.Release),
 		output.Number("files", len(m.Files)), output.Number("bytes", uint64(m.Bytes())),

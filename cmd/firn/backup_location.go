@@ -11,10 +11,11 @@ import (
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/internal/diskfs"
+	"github.com/firndb/firn/internal/restore"
 	"github.com/firndb/firn/internal/sleep"
 )
 
-// backupLocation is the DIR or URL of firn backup and firn restore.
+// backupLocation is the DIR or URL of firn backup.
 type backupLocation interface {
 	fmt.Stringer
 
@@ -26,7 +27,6 @@ type backupLocation interface {
 
 	storages(s *session) ([]backup.Storage, error)
 	verify(s *session, progress func(done, total int64)) (list []backup.Listed, faults []string, err error)
-	planRestore(s *session, o *restoreOptions, at firn.Point, given knownErasures) (*restorePlan, error)
 }
 
 // newBackupLocation returns a directory, or a bucket that is reached with some flags. It checks
@@ -66,7 +66,11 @@ func (d backupDirectory) complete(s *session, taking *backup.Taking, m *backup.M
 		return err
 	}
 	heading := fmt.Sprintf("--keep never removes the backups of other histories; to remove one, delete %s:", filepath.Join(string(d), "backups", "NAME"))
-	return s.nameOtherHistories(heading, place, m.History)
+	list, err := place.List()
+	if others := restore.OtherHistories(list, m.History); others != "" {
+		fmt.Fprintln(s.err, heading+others)
+	}
+	return err
 }
 
 func (d backupDirectory) storages(*session) ([]backup.Storage, error) {
@@ -96,8 +100,8 @@ func (d backupDirectory) verify(s *session, progress func(done, total int64)) ([
 		if err != nil {
 			return nil, nil, err
 		}
-		if err := s.warnOfOldList(place, oldest.History, until); err != nil {
-			return nil, nil, err
+		if warning := restore.StaleListWarning(list, oldest.History, until); warning != "" {
+			fmt.Fprintln(s.err, warning)
 		}
 	}
 	return list, faults, nil

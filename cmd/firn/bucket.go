@@ -1,15 +1,12 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
@@ -62,36 +59,6 @@ func (h *bucketHistory) openBucket(c *console) (*backupBucket, error) {
 		return nil, err
 	}
 	return &backupBucket{b, h.URL, h.id}, nil
-}
-
-// openHistory opens the history. If there is a choice, the error lists what each can restore.
-func (b *backupBucket) openHistory(s *session) (*continuous.Store, error) {
-	if b.history != "" {
-		return continuous.Open(s.ctx, b.bucket, b.history)
-	}
-	all, err := continuous.Histories(s.ctx, b.bucket)
-	if err != nil {
-		return nil, err
-	}
-	if len(all) <= 1 {
-		return continuous.Open(s.ctx, b.bucket, "")
-	}
-	var list strings.Builder
-	for _, h := range all {
-		store, err := continuous.Open(s.ctx, b.bucket, h.ID.String())
-		if errors.Is(err, firn.ErrInvalid) { // it needs another key, or none
-			fmt.Fprintf(&list, "\n  %v  %v", h.ID, err)
-			continue
-		} else if err != nil {
-			return nil, err
-		}
-		survey, err := store.Survey(s.ctx)
-		if err != nil {
-			return nil, err
-		}
-		fmt.Fprintf(&list, "\n  %v  %s", store.ID, strings.Join(spanTexts(surveySpans(&survey)), "; "))
-	}
-	return nil, usage("%s holds several histories, because each restore begins a new one; choose one with --history (the newest is last):%s", b.bucket, &list)
 }
 
 // openHistories opens all histories of a bucket, the oldest first. refusals has the reason for each

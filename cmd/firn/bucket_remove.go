@@ -12,6 +12,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/restore"
 )
 
 // historyInUse is for how long after its last upload a history counts as that of a running cluster.
@@ -75,7 +76,7 @@ func (o *bucketRemoveOptions) run(s *session) error {
 	if err != nil {
 		return err
 	}
-	store, err := from.openHistory(s)
+	store, err := continuous.Open(s.ctx, from.bucket, from.history)
 	if errors.Is(err, firn.ErrInvalid) {
 		store, err = o.openWithOtherKey(s, from, err)
 	}
@@ -135,13 +136,13 @@ func (o *bucketRemoveOptions) planHandover(s *session, store *continuous.Store) 
 	if err != nil {
 		return nil, nil, err
 	}
-	kept, skipped, err := skipErasures(handover.Erasures, o.skipErasures, firn.ID{})
+	kept, skipped, err := restore.SkipErasures(handover.Erasures, o.skipErasures, firn.ID{})
 	if err != nil {
 		return nil, nil, err
 	}
 	handover.Erasures = kept
 	if err := handover.Check(); err != nil {
-		return nil, nil, fmt.Errorf("%w. To delete an erasure instead, add --skip-erasure ID:%s", err, erasureLines(kept))
+		return nil, nil, fmt.Errorf("%w. To delete an erasure instead, add --skip-erasure ID:%s", err, restore.ErasureLines(kept))
 	}
 	s.nameErasures("handing %s on to the history "+handover.Heir.String()+"; a restore repeats each, unless it is given --skip-erasure ID:", kept)
 	s.nameErasures("deleting %s with the history:", skipped)

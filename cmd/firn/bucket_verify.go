@@ -14,7 +14,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/encoding/times"
-	"github.com/firndb/firn/server"
+	"github.com/firndb/firn/internal/restore"
 )
 
 type bucketVerifyOptions struct {
@@ -88,41 +88,33 @@ func (o *bucketVerifyOptions) run(s *session) (err error) {
 	if err != nil {
 		return err
 	}
-	from, err := o.from.openBucket(s.console)
+	options := restore.Options{To: filepath.Join(dir, "store"), At: at, Layers: restore.OpenLayers, SkipErasures: o.skipErasures}
+	if o.archive {
+		options.Layers = restore.ReadLayers
+	}
+	b, err := s.openBucket(o.from.Options)
 	if err != nil {
 		return err
 	}
-	restore, plan, err := from.plan(s, at, "", knownErasures{skipNames: o.skipErasures})
+	plan, err := s.planRestore(restore.Source{Bucket: b, History: o.from.id}, options)
 	if err != nil {
 		return err
 	}
-	restore.source.VerifyArchived = o.archive
-	if !plan.MustUnarchive() {
-		restore.source.KeepArchived = func(_ firn.ID, objects []server.ArchivedObject) error {
-			return plan.CheckArchive(s.ctx, objects)
-		}
-	}
-	done, err := restore.run(s, filepath.Join(dir, "store"))
+	result, err := plan.Run(s.ctx)
 	if err != nil {
 		return err
 	}
-	faults, isLost := slices.Clone(plan.Faults), map[firn.ID]bool{}
-	for _, e := range restore.erasures.ownLost() {
-		faults, isLost[e.Erasure.ID] = append(faults, e.Err.Error()), true
-	}
+	done, faults := &result.Store, plan.Faults
 	fields := []output.Field{
-		output.Bool("ok", len(faults) == 0), output.Text("history", done.Before.String()), output.Text("backup", plan.Base.Name), output.Number("log_objects", plan.LogObjects),
+		output.Bool("ok", len(faults) == 0), output.Text("history", done.Before.String()), output.Text("backup", plan.Base.Name), output.Number("log_objects", plan.LogObjects()),
 		output.Number("position", done.Position), output.Number("events", done.Events), output.Number("streams", done.Streams), faultsField(faults),
-		restore.depths(&done).field(),
+		restoredDepths(plan, done).field(),
 	}
-	if done.Erasures != nil { // no fault, because a base may arrive before the list does
-		unlisted := restore.erasures.withOrigins(slices.DeleteFunc(done.Erasures.Unlisted, func(e firn.Erasure) bool { return isLost[e.ID] }))
-		s.nameErasures("warning: the bucket's list lacks %s of this store; until the cluster or firn backup create uploads the list again, a restore to an earlier point needs --erasures:", unlisted)
-		fields = append(fields, erasuresField("unlisted_erasures", unlisted)...)
-	}
-	err = s.print.Object(append(fields, restore.erasures.noteOutcome(s, &done)...)...)
-	if err == nil && len(plan.Faults) > 0 {
-		err = firn.Errorf(firn.ErrDamaged, "%s; the restore succeeded from an older base backup", plan.Faults[0])
+	unlisted := result.Erasures.Unlisted // no fault, because a base may arrive before the list does
+	s.nameErasures("warning: the bucket's list lacks %s of this store; until the cluster or firn backup create uploads the list again, a restore to an earlier point needs --erasures:", unlisted)
+	err = s.print.Object(slices.Concat(fields, erasuresField("unlisted_erasures", unlisted), erasureFields(&result.Erasures))...)
+	if err == nil && len(plan.Log.Faults) > 0 {
+		err = firn.Errorf(firn.ErrDamaged, "%s; the restore succeeded from an older base backup", plan.Log.Faults[0])
 	}
 	if err == nil && len(faults) > 0 {
 		err = firn.Errorf(firn.ErrDamaged, "%s", faults[0])

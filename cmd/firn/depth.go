@@ -5,6 +5,7 @@ import (
 
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/restore"
 	"github.com/firndb/firn/server"
 )
 
@@ -44,14 +45,14 @@ func (d depths) field() output.Field {
 }
 
 // plannedDepths returns how deeply a dry run has checked the backup.
-func (p *restorePlan) plannedDepths() depths {
-	return depths{depthListed, depthListed.ifAny(p.logObjects), depthUnchecked.ifAny(len(p.base.Archived) + p.logObjects)} // the log may archive layers
+func plannedDepths(p *restore.Plan) depths {
+	return depths{depthListed, depthListed.ifAny(p.LogObjects()), depthUnchecked.ifAny(len(p.Base.Archived) + p.LogObjects())} // the log may archive layers
 }
 
-// depths returns how deeply a restore has checked it.
-func (p *restorePlan) depths(done *server.Restored) depths {
-	d := depths{depthRead, depthRead.ifAny(p.logObjects), depthRead.ifAny(len(p.base.Archived) + done.ArchivedLayers)}
-	if done.ArchivedLayers > 0 && !p.source.VerifyArchived {
+// restoredDepths returns how deeply a restore has checked it.
+func restoredDepths(p *restore.Plan, done *server.Restored) depths {
+	d := depths{depthRead, depthRead.ifAny(p.LogObjects()), depthRead.ifAny(len(p.Base.Archived) + done.ArchivedLayers)}
+	if done.ArchivedLayers > 0 && p.Layers != restore.ReadLayers {
 		d.archive = depthOpened
 	}
 	return d

@@ -2,17 +2,14 @@ package main
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/firndb/firn/backup"
+	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
-	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/encoding/times"
-	"github.com/firndb/firn/internal/shell"
-	"github.com/firndb/firn/server"
+	"github.com/firndb/firn/internal/restore"
 )
 
 type restoreOptions struct {
@@ -23,6 +20,8 @@ type restoreOptions struct {
 	from         bucketHistory
 	erasureFiles []string
 	skipErasures []string
+
+	erasureCounts string // says how many came from each file
 }
 
 func newRestoreCommand(c *console) *cobra.Command {
@@ -32,7 +31,8 @@ func newRestoreCommand(c *console) *cobra.Command {
 		Short: "Restore a backup into a new data directory",
 		Long: `Restore a backup into a new data directory for a node. The restore verifies every file
 and every invariant of the store. It never overwrites data: NEWDIR must be empty or not
-exist, and it appears only once all of its contents are durable.
+exist. It can be a link or a mount point. The store appears there only once it is
+complete and durable. --dry-run prints the position and time that will be reached.
 
 The restored store is meant to replace the cluster that was backed up. For staging or
 testing, add --copy. A copy is an independent cluster that cannot write to these
@@ -126,49 +126,44 @@ func (o *restoreOptions) choiceFlags() *pflag.FlagSet {
 	return f
 }
 
-// restorePlan is how a store is restored from a directory or a bucket.
-type restorePlan struct {
-	base       *backup.Manifest
-	logObjects int
-	erasures   knownErasures
-	source     server.RestoreOptions // without Dir, Erasures and Progress
-
-	fields     []output.Field // that a dry run prints after those of the base
-	serveFlags string         // that give the restored nodes the bucket of the old ones
-
-	// lostLayers is set during the restore. A lost object is no reason to withhold all other events.
-	lostLayers error
+// plan prepares the restore from a directory or a URL, and announces it.
+func (o *restoreOptions) plan(s *session, name string) (_ *restore.Plan, err error) {
+	options := restore.Options{To: o.to, Backup: o.name, Copy: o.copy, SkipErasures: o.skipErasures, DryRun: o.dryRun}
+	if o.unarchive {
+		options.Layers = restore.CopyLayers
+	}
+	if options.At, err = times.ParsePoint("--at", o.at, false, s.now()); err != nil {
+		return nil, err
+	}
+	if options.Erasures, err = o.givenErasures(s); err != nil {
+		return nil, err
+	}
+	source := restore.Source{Dir: name, History: o.from.id}
+	if bucket.IsURL(name) {
+		o.from.URL = name
+		if source.Bucket, err = s.openBucket(o.from.Options); err != nil {
+			return nil, err
+		}
+	}
+	plan, err := s.planRestore(source, options)
+	if err != nil {
+		return nil, err
+	}
+	o.announce(s, plan)
+	return plan, nil
 }
 
-func (p *restorePlan) run(s *session, dir string) (server.Restored, error) {
-	o := p.source
-	p.erasures.configure(s, &o)
-	o.Dir, o.Progress = dir, s.progress("verify", func() {})
-	return server.Restore(s.ctx, o)
-}
-
-// plan prepares the restore from a directory or a URL.
-func (o *restoreOptions) plan(s *session, name string) (*restorePlan, error) {
-	if err := server.CheckRestore(o.to); err != nil {
-		return nil, err
-	}
-	at, err := times.ParsePoint("--at", o.at, false, s.now())
+// planRestore plans a restore whose notes and progress go to standard error.
+func (s *session) planRestore(from restore.Source, o restore.Options) (*restore.Plan, error) {
+	o.Progress = func(stage string) func(done, total uint64) { return s.progress(stage, func() {}) }
+	o.Notify = func(note string) { fmt.Fprintln(s.err, note) }
+	plan, err := restore.NewPlan(s.ctx, from, o)
 	if err != nil {
 		return nil, err
 	}
-	given, err := o.givenErasures(s)
-	if err != nil {
-		return nil, err
+	for _, note := range plan.Notes {
+		o.Notify(note)
 	}
-	from, err := newBackupLocation(s.console, name, o.from)
-	if err != nil {
-		return nil, err
-	}
-	plan, err := from.planRestore(s, o, at, given)
-	if err != nil {
-		return nil, err
-	}
-	plan.source.Copy = o.copy
 	return plan, nil
 }
 
@@ -178,77 +173,17 @@ func runRestore(s *session, name string, o *restoreOptions) error {
 		return err
 	}
 	if o.dryRun {
-		fields := slices.Concat([]output.Field{output.Bool("dry_run", true)}, manifestFields(plan.base), plan.fields)
-		fields = append(fields, s.noteErasures(&plan.erasures))
-		fields = append(fields, plan.erasures.plannedFields()...)
-		return s.print.Object(append(fields, plan.plannedDepths().field())...)
+		return o.printPlan(s, plan)
 	}
-	done, err := plan.run(s, o.to)
+	result, err := plan.Run(s.ctx)
 	if err != nil {
 		return err
 	}
-	if done.ArchivedLayers > 0 {
-		fmt.Fprintf(s.err, "the bucket keeps %s for it: start its nodes with --bucket %s. If you give it up, run: firn bucket delete %[2]s %v --force\n",
-			plural(uint64(done.ArchivedLayers), "archived layer"), o.from.arguments(name), done.History)
-		plan.serveFlags = " --bucket " + o.from.arguments(name)
-	}
-	if plan.serveFlags != "" && done.BucketKeep > 0 {
-		plan.serveFlags += " --bucket-keep " + done.BucketKeep.String()
-	}
-	if err := s.printRestored(o.to, plan, &done); err != nil {
+	if err := o.printResult(s, plan, &result); err != nil {
 		return err
 	}
-	if plan.lostLayers != nil {
-		return fmt.Errorf("the store is restored, but %w", plan.lostLayers)
+	if result.LostLayers != nil {
+		return fmt.Errorf("the store is restored, but %w", result.LostLayers)
 	}
 	return nil
-}
-
-func (s *session) printRestored(dir string, plan *restorePlan, done *server.Restored) error {
-	erasures := plan.erasures.noteOutcome(s, done)
-	knownUntil := s.noteErasures(&plan.erasures)
-	fmt.Fprintf(s.err, "it begins a new history; start it with: firn serve --id n1 --dir %s%s --listen H:P --peer H:P --bootstrap n1=H:P (n1's peer address)\n", shell.Quote(dir), plan.serveFlags)
-	if plan.source.Copy {
-		s.noteCopy(done)
-	} else {
-		fmt.Fprintln(s.err, "it replaces the old cluster; for staging or a test beside that cluster, restore with --copy instead")
-		if done.Paused != nil {
-			s.notePausedSchedules(done.Paused)
-		}
-	}
-	fields := []output.Field{
-		output.Text("dir", dir), output.Text("backup", plan.base.Name), output.Number("position", done.Position), output.Number("events", done.Events), output.Number("streams", done.Streams),
-		output.Text("cluster", done.Cluster.String()), output.Text("history", done.History.String()), output.Text("history_before", done.Before.String()),
-	}
-	if done.ArchivedLayers > 0 {
-		fields = append(fields, output.Number("archived_layers", done.ArchivedLayers))
-	}
-	if paused := done.Paused; paused != nil {
-		fields = append(fields, output.Number("schedules_paused", paused.Pending), output.Number("schedules_due", paused.Due))
-	}
-	fields = append(fields, output.Number("erased_again", done.ErasedAgain), knownUntil)
-	if plan.source.Copy {
-		fields = append(fields, output.Bool("copy", true), output.Number("groups_paused", done.PausedGroups))
-	}
-	fields = append(fields, erasures...)
-	return s.print.Object(append(fields, plan.depths(done).field())...)
-}
-
-func (s *session) noteCopy(done *server.Restored) {
-	fmt.Fprintln(s.err, "it is a copy, and a cluster of its own: to back it up, give it another directory or prefix. It does not learn of its parent's later erasures")
-	if done.PausedGroups > 0 {
-		fmt.Fprintf(s.err, "consumer groups are paused (%d) until firn group resume NAME, or --all\n", done.PausedGroups)
-	}
-	fmt.Fprintf(s.err, "schedules are paused (%d pending, %d of them due) until firn schedule resume\n", done.Paused.Pending, done.Paused.Due)
-}
-
-func (s *session) notePausedSchedules(paused *server.PausedSchedules) {
-	fmt.Fprintf(s.err, "schedules are paused, because they may have fired or been cancelled since: %d pending, %d of them due\n", paused.Pending, paused.Due)
-	for _, due := range paused.FirstDue {
-		fmt.Fprintf(s.err, "  %s  %q\n", output.Time("", due.Due).Text, due.Key)
-	}
-	if more := paused.Due - uint64(len(paused.FirstDue)); more > 0 {
-		fmt.Fprintf(s.err, "  and %d more\n", more)
-	}
-	fmt.Fprintln(s.err, "once the node runs, check firn schedule list --due-by now, cancel what must not fire, and run firn schedule resume")
 }

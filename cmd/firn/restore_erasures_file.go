@@ -37,9 +37,8 @@ func printErasureRecord(p *output.Printer, e *firn.Erasure) error {
 	return p.Line(line)
 }
 
-// givenErasures reads the files of --erasures.
-func (o *restoreOptions) givenErasures(s *session) (known knownErasures, err error) {
-	known.skipNames = o.skipErasures
+// givenErasures reads the files of --erasures, and sets o.erasureCounts.
+func (o *restoreOptions) givenErasures(s *session) (all []firn.Erasure, err error) {
 	for _, path := range o.erasureFiles {
 		var text []byte
 		if path == "-" {
@@ -48,16 +47,16 @@ func (o *restoreOptions) givenErasures(s *session) (known knownErasures, err err
 			text, err = textfile.Read(path)
 		}
 		if err != nil {
-			return known, usage("--erasures: %v", err)
+			return nil, usage("--erasures: %v", err)
 		}
 		more, err := parseErasures(text)
 		if err != nil {
-			return known, usage("--erasures: %s: %v; give what firn erase list -o json writes", textfile.ShownPath(path), err)
+			return nil, usage("--erasures: %s: %v; give what firn erase list -o json writes", textfile.ShownPath(path), err)
 		}
-		known.given = append(known.given, more...)
-		known.files += fmt.Sprintf(", and %d from %s", len(more), textfile.ShownPath(path))
+		all = append(all, more...)
+		o.erasureCounts += fmt.Sprintf(", and %d from %s", len(more), textfile.ShownPath(path))
 	}
-	return known, nil
+	return all, nil
 }
 
 // parseErasures parses a series of JSON values. Each is an erasure, an array of them, or an answer

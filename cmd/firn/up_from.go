@@ -13,7 +13,9 @@ import (
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/local"
+	"github.com/firndb/firn/internal/dirkind"
 	"github.com/firndb/firn/internal/shell"
+	"github.com/firndb/firn/server"
 )
 
 const (
@@ -123,7 +125,8 @@ func (u *upFrom) copyOnce(s *session, dir string) error {
 		return err
 	}
 	for _, e := range entries {
-		if e.Name() != "lost+found" && e.Name() != local.NodeID(0)+".restoring" {
+		isEmptyNode := e.Name() == local.NodeID(0) && server.CheckRestore(node) == nil
+		if !isEmptyNode && e.Name() != dirkind.LostAndFound && e.Name() != local.NodeID(0)+dirkind.Restoring {
 			return usage("%s holds other data (%s), and a copy needs a directory of its own; choose another --dir, or --temp", dir, e.Name())
 		}
 	}
@@ -132,13 +135,13 @@ func (u *upFrom) copyOnce(s *session, dir string) error {
 	if err != nil {
 		return err
 	}
-	done, err := plan.run(s, node)
+	done, err := plan.Run(s.ctx)
 	if err != nil {
 		return err
 	}
-	plan.erasures.noteOutcome(s, &done)
-	s.noteErasures(&plan.erasures)
-	s.noteCopy(&done)
+	s.noteReached(plan, &done.Store)
+	u.restore.noteErasures(s, plan)
+	s.noteCopy(&done.Store)
 	return os.WriteFile(marker, []byte(source), 0o600)
 }
 

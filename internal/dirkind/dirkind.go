@@ -7,17 +7,26 @@ import (
 	"slices"
 )
 
+const (
+	// LostAndFound is in the root of an empty file system.
+	LostAndFound = "lost+found"
+
+	// Restoring is the work directory of a restore, or the suffix of its name.
+	Restoring = ".restoring"
+)
+
 // Kind is what a directory holds.
 type Kind uint8
 
 // The kinds of directories.
 const (
-	Other    Kind = iota // nothing of Firn
-	Node                 // of firn serve
-	Restored             // of firn restore, before its first start
-	Cluster              // of firn up
-	Backups              // of firn backup create
-	Bucket               // a file:// bucket
+	Other      Kind = iota // nothing of Firn
+	Node                   // of firn serve
+	Restored               // of firn restore, before its first start
+	Cluster                // of firn up
+	Backups                // of firn backup create
+	Bucket                 // a file:// bucket
+	Unfinished             // a restore runs there, or was interrupted
 )
 
 // Of returns the kind of a directory with these entries.
@@ -34,6 +43,8 @@ func Of(names []string) Kind {
 		return Backups
 	case has("histories"):
 		return Bucket
+	case has(Restoring):
+		return Unfinished
 	}
 	return Other
 }
@@ -51,6 +62,8 @@ func (k Kind) Advice(dir string) string {
 		return fmt.Sprintf("%s holds backups; make a store of one with firn restore %[1]s --to DIR", dir)
 	case Bucket:
 		return fmt.Sprintf("%s is a bucket of backups; make a store of it with firn restore file://PATH --to DIR", dir)
+	case Unfinished:
+		return fmt.Sprintf("%s holds an unfinished restore; run firn restore again", dir)
 	}
 	return ""
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/restore"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
@@ -64,23 +65,12 @@ func restoreBackup(t *testing.T, dir string, m *backup.Manifest) (to string, don
 // restoreAt restores a store as of a point in time.
 func restoreAt(t *testing.T, dir string, of backup.Chosen, at firn.Point) (to string, done server.Restored) {
 	t.Helper()
-	place, err := backup.Open(vfs.Default, dir)
+	to = filepath.Join(t.TempDir(), "restored")
+	result, err := restore.Run(t.Context(), restore.Source{Dir: dir}, restore.Options{To: to, Backup: of.Cut.Name, At: at})
 	if err != nil {
 		t.Fatal(err)
 	}
-	to = filepath.Join(t.TempDir(), "restored")
-	o := server.RestoreOptions{
-		Dir: to, At: at,
-		Fill:     func(data string) error { return place.Copy(t.Context(), of.Cut, vfs.Default, data, func(int64) {}) },
-		Progress: func(uint64, uint64) {},
-	}
-	if of.Before != nil {
-		o.Before = func(dir string) error { return place.Link(t.Context(), of.Before, vfs.Default, dir) }
-	}
-	if done, err = server.Restore(t.Context(), o); err != nil {
-		t.Fatal(err)
-	}
-	return to, done
+	return to, result.Store
 }
 
 // logHash returns a hash of all events of a store up to a position, of every

@@ -17,9 +17,8 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/backup/bucket"
-	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/client"
-	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/restore"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -53,7 +52,7 @@ func TestReleased(t *testing.T) {
 		}
 		t.Run(release.Name()+"/backup", func(t *testing.T) {
 			t.Parallel()
-			dir := restore(t, filepath.Join(kept, "backup.tar.gz"))
+			dir := restoreBackup(t, filepath.Join(kept, "backup.tar.gz"))
 			opens(t, keptStore{dir: dir, listed: filepath.Join(kept, "stopped.txt"), version4: version4})
 		})
 		if version4 {
@@ -65,7 +64,7 @@ func TestReleased(t *testing.T) {
 		}
 		t.Run(release.Name()+"/backup with a later erasure", func(t *testing.T) {
 			t.Parallel()
-			restore(t, filepath.Join(kept, "backup.tar.gz"), firn.Erasure{ID: firn.ID{1}, Stream: "order-1"})
+			restoreBackup(t, filepath.Join(kept, "backup.tar.gz"), firn.Erasure{ID: firn.ID{1}, Stream: "order-1"})
 		})
 	}
 }
@@ -84,8 +83,8 @@ func verify(t *testing.T, dir string) {
 	}
 }
 
-// restore verifies the one backup of an archive, and makes a data directory of it.
-func restore(t *testing.T, archive string, erasures ...firn.Erasure) (dir string) {
+// restoreBackup verifies the one backup of an archive, and makes a data directory of it.
+func restoreBackup(t *testing.T, archive string, erasures ...firn.Erasure) (dir string) {
 	t.Helper()
 	in, dir := t.TempDir(), filepath.Join(t.TempDir(), "restored")
 	unpack(t, archive, in)
@@ -97,18 +96,8 @@ func restore(t *testing.T, archive string, erasures ...firn.Erasure) (dir string
 	if err != nil || len(list) != 1 || len(faults) > 0 {
 		t.Fatalf("%d backups, %q, %v", len(list), faults, err)
 	}
-	m, err := place.Find("")
-	if err != nil {
-		t.Fatal(err)
-	}
-	done, err := server.Restore(t.Context(), server.RestoreOptions{
-		Dir:      dir,
-		Fill:     func(data string) error { return place.Copy(t.Context(), m, vfs.Default, data, func(int64) {}) },
-		Erasures: erasures,
-		Archive:  place.Archive(m),
-		Progress: func(done, total uint64) {},
-	})
-	if err != nil || done.ErasedAgain != uint64(len(erasures)) {
+	done, err := restore.Run(t.Context(), restore.Source{Dir: in}, restore.Options{To: dir, Erasures: erasures})
+	if err != nil || done.Store.ErasedAgain != uint64(len(erasures)) {
 		t.Fatalf("%+v, %v", done, err)
 	}
 	return dir
@@ -130,29 +119,9 @@ func restoreBucket(t *testing.T, url string) (dir string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	history, err := continuous.Open(ctx, b, "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	plan, err := history.Plan(ctx, firn.Point{}, "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	erasures, _, err := history.Erasures(ctx, nil)
-	if err != nil || len(erasures) == 0 {
-		t.Fatalf("the bucket lists %d erasures: %v", len(erasures), err)
-	}
-	quiet := func(done, total uint64) {}
-	_, err = server.Restore(ctx, server.RestoreOptions{
-		Dir:      dir,
-		Fill:     func(data string) error { return plan.Fill(ctx, data, quiet) },
-		Replay:   func(e *engine.Engine) error { return plan.Replay(ctx, e, quiet) },
-		Erasures: erasures,
-		Archive:  plan.Archive(),
-		Progress: quiet,
-	})
-	if err != nil {
-		t.Fatal(err)
+	done, err := restore.Run(ctx, restore.Source{Bucket: b}, restore.Options{To: dir, Layers: restore.CopyLayers})
+	if err != nil || len(done.Erasures.Repeated) == 0 {
+		t.Fatalf("the bucket lists %d erasures: %v", len(done.Erasures.Repeated), err)
 	}
 	return dir
 }

@@ -16,26 +16,24 @@ import (
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
+	"github.com/firndb/firn/internal/restore"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
 
 // restored starts a node from a backup of the shared one. lose runs after the backup.
 func (s *session) restored(lose func()) *session {
-	place := must(backup.Create(vfs.Default, s.TempDir()))
+	backups := s.TempDir()
+	place := must(backup.Create(vfs.Default, backups))
 	taking := must(place.Take())
 	defer taking.Close()
-	var m *backup.Manifest
 	must(0, s.native().Backup(s.ctx, shared.Client, client.BackupOptions{}, func(_ client.Node, _ uint64, image io.Reader) (err error) {
-		m, err = taking.Receive(s.ctx, image, backup.Source{Node: "n1", Taken: time.Now()}, func(int64) {})
+		_, err = taking.Receive(s.ctx, image, backup.Source{Node: "n1", Taken: time.Now()}, func(int64) {})
 		return err
 	}))
 	lose()
 	dir := filepath.Join(s.TempDir(), "restored")
-	must(server.Restore(s.ctx, server.RestoreOptions{
-		Dir: dir, Progress: func(uint64, uint64) {},
-		Fill: func(data string) error { return place.Copy(s.ctx, m, vfs.Default, data, func(int64) {}) },
-	}))
+	must(restore.Run(s.ctx, restore.Source{Dir: backups}, restore.Options{To: dir}))
 	restored, _ := startNode(s.T, server.Config{Dir: dir})
 	return restored
 }

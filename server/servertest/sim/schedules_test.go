@@ -20,6 +20,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/restore"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 )
@@ -173,14 +174,14 @@ func TestSchedulesAndOutages(t *testing.T) {
 
 		d.send(setting("not due", 24*time.Hour))
 		s = d.send(setting("due after the backup", time.Minute))
-		fill := d.backUp(backups)
+		d.backUp(backups)
 		for _, seat := range d.nodes() {
 			d.drop(seat)
 		}
 		time.Sleep(time.Hour)
-		done, err := server.Restore(d.over, server.RestoreOptions{Dir: restored, Fill: fill, Progress: func(uint64, uint64) {}})
+		done, err := restore.Run(d.over, restore.Source{Dir: backups}, restore.Options{To: restored})
 		d.must(err)
-		if p := done.Paused; p == nil || p.Pending != 2 || p.Due != 1 || p.FirstDue[0].Key != s.Key {
+		if p := done.Store.Paused; p == nil || p.Pending != 2 || p.Due != 1 || p.FirstDue[0].Key != s.Key {
 			d.t.Errorf("the restore reports %+v", done)
 		}
 		seat := d.add("restored")
@@ -203,18 +204,16 @@ func TestSchedulesAndOutages(t *testing.T) {
 }
 
 // backUp takes a backup, and returns the function that copies it to a directory.
-func (d deadlines) backUp(dir string) (fill func(string) error) {
+func (d deadlines) backUp(dir string) {
 	place, err := backup.Create(vfs.Default, dir)
 	d.must(err)
 	taking, err := place.Take()
 	d.must(err)
 	defer taking.Close()
-	var m *backup.Manifest
 	d.must(d.operator.Backup(d.over, "", client.BackupOptions{}, func(from client.Node, _ uint64, image io.Reader) (err error) {
-		m, err = taking.Receive(d.over, image, backup.Source{Node: from.ID, Release: from.Release, Taken: time.Now()}, func(int64) {})
+		_, err = taking.Receive(d.over, image, backup.Source{Node: from.ID, Release: from.Release, Taken: time.Now()}, func(int64) {})
 		return err
 	}))
-	return func(to string) error { return place.Copy(d.over, m, vfs.Default, to, func(int64) {}) }
 }
 
 // TestSchedulesUnderFaults lets cancellations race with firing under every kind of fault,

@@ -1,0 +1,47 @@
+//go:build integration
+
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+)
+
+func TestRestoreKeepsItsTarget(t *testing.T) {
+	t.Parallel()
+	o, backups, volume := startNodes(t, 1), t.TempDir(), t.TempDir()
+	o.want(0, "", "append", "order-1", "--type", "T")
+	o.want(0, "", "backup", "create", backups)
+	o.want(0, `"position":1,`, "restore", backups, "--to", t.TempDir()+"/new/")
+
+	link := filepath.Join(t.TempDir(), "data")
+	if err := os.Symlink(filepath.Join(volume, "mount"), link); err != nil {
+		t.Fatal(err)
+	}
+	o.want(exitUsage, "which does not exist", "restore", backups, "--to", link, "--dry-run")
+	if err := os.MkdirAll(filepath.Join(volume, "mount", "lost+found"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	o.want(0, `"position":1,`, "restore", backups, "--to", link)
+	if _, err := os.Stat(filepath.Join(volume, "mount", "restored")); err != nil {
+		t.Errorf("the store is not where the link leads: %v", err)
+	}
+}
+
+func TestDryRunRefusesWhatTheRestoreWould(t *testing.T) {
+	t.Parallel()
+	o := startNodes(t, 1)
+	o.want(0, "", "append", "order-1", "--type", "T")
+	if r := o.run(`{"type":"T"}`+"\n"+`{"type":"T"}`+"\n", "append", "order-1", "--stdin"); r.status != 0 {
+		t.Fatal(r.err)
+	}
+	for _, place := range []string{t.TempDir(), "file://" + t.TempDir()} {
+		o.want(0, "", "backup", "create", place)
+		dryRun := []string{"restore", place, "--to", t.TempDir(), "--dry-run", "--at"}
+		o.want(0, `"position":1,"time":"`, append(dryRun, "1")...)
+		o.want(0, "up to position 1 (", append(dryRun, "1")...)
+		o.want(exitUsage, "give 1 or 3", append(dryRun, "2")...)
+		o.want(exitNotFound, "before", append(dryRun, "2020-01-01")...)
+	}
+}

@@ -1,0 +1,88 @@
+package restore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup/bucket"
+	"github.com/firndb/firn/backup/continuous"
+)
+
+// chooseInBucket finds the base and the log that lead to the point.
+func (p *Plan) chooseInBucket(ctx context.Context, from Source) error {
+	o := &p.options
+	store, err := openHistory(ctx, from.Bucket, from.History)
+	if err != nil {
+		return err
+	}
+	if p.Log, err = store.Plan(ctx, o.At, o.Backup); err != nil {
+		return err
+	}
+	p.storage, p.Base, p.At, p.Layers = store, p.Log.Base, p.Log.At, o.Layers
+	if o.Copy || p.Log.MustUnarchive() {
+		p.Layers = CopyLayers
+	}
+	for _, fault := range p.Log.Faults {
+		p.Faults = append(p.Faults, fault)
+		p.notef("warning: %s; an older base is used", fault)
+	}
+	dispute, err := store.Dispute(ctx)
+	if err != nil {
+		return err
+	}
+	if dispute != "" {
+		p.note("warning: " + dispute)
+	}
+	kept, until, err := store.KeptErasures(ctx, o.Erasures)
+	if err != nil {
+		return err
+	}
+	return p.chooseErasures(kept, until)
+}
+
+// openHistory opens a history. If there is a choice, the error lists what each can restore.
+func openHistory(ctx context.Context, b bucket.Bucket, id string) (*continuous.Store, error) {
+	if id != "" {
+		return continuous.Open(ctx, b, id)
+	}
+	all, err := continuous.Histories(ctx, b)
+	if err != nil {
+		return nil, err
+	}
+	if len(all) <= 1 {
+		return continuous.Open(ctx, b, "")
+	}
+	var list strings.Builder
+	for _, h := range all {
+		text, err := describeHistory(ctx, b, h.ID)
+		if err != nil {
+			return nil, err
+		}
+		fmt.Fprintf(&list, "\n  %v  %s", h.ID, text)
+	}
+	return nil, firn.Errorf(firn.ErrInvalid, "%s holds several histories, because each restore begins a new one; choose one with --history (the newest is last):%s", b, &list)
+}
+
+func describeHistory(ctx context.Context, b bucket.Bucket, id firn.ID) (string, error) {
+	store, err := continuous.Open(ctx, b, id.String())
+	if errors.Is(err, firn.ErrInvalid) { // it needs another key, or none
+		return err.Error(), nil
+	} else if err != nil {
+		return "", err
+	}
+	survey, err := store.Survey(ctx)
+	if err != nil {
+		return "", err
+	}
+	if len(survey.Spans) == 0 {
+		return "nothing can be restored", nil
+	}
+	var spans []string
+	for _, s := range survey.Spans {
+		spans = append(spans, fmt.Sprintf("%v to %v", s.From, s.To))
+	}
+	return strings.Join(spans, "; "), nil
+}

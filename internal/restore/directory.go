@@ -1,0 +1,79 @@
+package restore
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup"
+	"github.com/firndb/firn/internal/diskfs"
+)
+
+// chooseInDirectory finds the backup that is cut back to the point.
+func (p *Plan) chooseInDirectory(ctx context.Context, from Source) (err error) {
+	o := &p.options
+	if p.place, err = backup.Open(diskfs.Private, from.Dir); err != nil {
+		return err
+	}
+	var chosen backup.Chosen
+	if o.At.IsZero() {
+		chosen.Cut, err = p.place.FindIn(from.History, o.Backup)
+	} else {
+		chosen, err = p.place.ChooseIn(from.History, o.At, o.Backup)
+	}
+	if err != nil {
+		return err
+	}
+	p.storage, p.Base, p.Groups, p.At, p.Layers = p.place.Storage(), chosen.Cut, chosen.Before, o.At, CopyLayers
+	if err := backup.CheckComplete(ctx, p.storage, p.Base); err != nil {
+		return err
+	}
+	if p.Groups != nil {
+		if err := backup.CheckComplete(ctx, p.storage, &backup.Manifest{Name: p.Groups.Name, Files: p.Groups.StoreFiles()}); err != nil {
+			return err
+		}
+	}
+	list, err := p.place.List()
+	if err != nil {
+		return err
+	}
+	if others := OtherHistories(list, p.Base.History); others != "" && o.Backup == "" && from.History == "" {
+		p.notef("warning: the newest backup is of the history %v; --history ID restores one of the others:%s", p.Base.History, others)
+	}
+	kept, until, err := p.place.KeptErasures(p.Base)
+	if err != nil {
+		return err
+	}
+	if len(o.Erasures) == 0 {
+		p.note(StaleListWarning(list, p.Base.History, until))
+	}
+	return p.chooseErasures(kept, until)
+}
+
+// StaleListWarning warns if a later backup may have erasures that a directory's list lacks. The list
+// is complete until some time. The result is "" if it is recent enough.
+func StaleListWarning(list []backup.Listed, history firn.ID, until time.Time) string {
+	for _, b := range slices.Backward(list) {
+		if b.Err == nil && b.History == history && !b.Local && b.Taken.After(until) {
+			return fmt.Sprintf("warning: the list of erasures is missing or older than the backup %s, so a restore of an earlier one may serve erased values; "+
+				"save firn erase list -o json from the cluster or a restore of that backup, and give it to firn restore with --erasures", b.Name)
+		}
+	}
+	return ""
+}
+
+// OtherHistories describes each history but one on an indented line of its own.
+func OtherHistories(list []backup.Listed, own firn.ID) string {
+	var lines strings.Builder
+	named := map[firn.ID]bool{own: true}
+	for _, b := range slices.Backward(list) {
+		if b.Err == nil && !named[b.History] {
+			named[b.History] = true
+			fmt.Fprintf(&lines, "\n  %v  newest backup %s, up to position %d", b.History, b.Name, b.Position)
+		}
+	}
+	return lines.String()
+}

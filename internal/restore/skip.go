@@ -1,0 +1,67 @@
+package restore
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup"
+)
+
+// SkipErasures splits erasures by the values of --skip-erasure, and sorts them by age. It is an error
+// if one that is kept has an object that cannot be read. restored may be zero.
+func SkipErasures(all []backup.KeptErasure, names []string, restored firn.ID) (kept, skipped []backup.KeptErasure, _ error) {
+	slices.SortStableFunc(all, func(a, b backup.KeptErasure) int { return a.Erasure.Requested.Compare(b.Erasure.Requested) })
+	isSkipped := map[backup.ErasureKey]bool{}
+	for _, name := range names {
+		e, err := findErasure(all, name, restored)
+		if err != nil {
+			return nil, nil, err
+		}
+		isSkipped[backup.KeyOf(e)] = true
+	}
+	var unreadable []backup.KeptErasure
+	for _, e := range all {
+		switch {
+		case isSkipped[backup.KeyOf(&e.Erasure)]:
+			skipped = append(skipped, e)
+		case e.Err != nil && !e.Lost:
+			unreadable = append(unreadable, e)
+		default:
+			kept = append(kept, e)
+		}
+	}
+	if len(unreadable) > 0 {
+		return nil, nil, fmt.Errorf("%w. To continue without an erasure, add --skip-erasure ID:%s", unreadable[0].Err, ErasureLines(unreadable))
+	}
+	return kept, skipped, nil
+}
+
+// findErasure returns the one erasure that a value of --skip-erasure means. The restored history's
+// own erasures need their id, so that a name does not bring back a person whom both have erased.
+func findErasure(all []backup.KeptErasure, name string, restored firn.ID) (*firn.Erasure, error) {
+	hasID := func(e *firn.Erasure) bool { return strings.EqualFold(name, e.ID.String()) }
+	var own, others []backup.KeptErasure
+	for _, k := range all {
+		hasTarget := name != "" && name == k.Erasure.Stream+k.Erasure.Subject
+		switch {
+		case !hasTarget && !hasID(&k.Erasure):
+		case k.Origin == restored:
+			own = append(own, k)
+		default:
+			others = append(others, k)
+		}
+	}
+	switch {
+	case len(others) == 1:
+		return &others[0].Erasure, nil
+	case len(others) > 1:
+		return nil, firn.Errorf(firn.ErrInvalid, "--skip-erasure %.100q fits several erasures; name each by what tells it apart:%s", name, ErasureLines(others))
+	case len(own) == 0:
+		return nil, firn.Errorf(firn.ErrInvalid, "--skip-erasure %.100q: there is no such erasure to leave out; give a whole id, stream or subject, as firn restore --dry-run lists them", name)
+	case !hasID(&own[0].Erasure):
+		return nil, firn.Errorf(firn.ErrInvalid, "--skip-erasure %.100q fits only the restored history's own erasures; if you mean to bring that data back, give the id:%s", name, ErasureLines(own))
+	}
+	return &own[0].Erasure, nil
+}

@@ -1,0 +1,127 @@
+//go:build unix
+
+package target_test
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/restore/target"
+)
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// create makes directories ("a/"), links ("a>b") and files.
+func create(t *testing.T, entries ...string) {
+	t.Helper()
+	for _, entry := range entries {
+		name, to, isLink := strings.Cut(entry, ">")
+		check(t, os.MkdirAll(filepath.Dir(name), 0o700))
+		if isLink {
+			check(t, os.Symlink(to, name))
+		} else if !strings.HasSuffix(name, "/") {
+			check(t, os.WriteFile(name, nil, 0o600))
+		}
+	}
+}
+
+func tree(t *testing.T) (paths []string) {
+	t.Helper()
+	check(t, filepath.WalkDir(".", func(path string, _ os.DirEntry, err error) error {
+		paths = append(paths, path)
+		return err
+	}))
+	return paths
+}
+
+func fill(t *testing.T, name string, meanwhile func() error) error {
+	t.Helper()
+	to, err := target.Resolve(name)
+	if err != nil {
+		return err
+	}
+	return to.Fill(func(work string) error {
+		create(t, work+"/engine/table", work+"/restored")
+		return meanwhile()
+	})
+}
+
+func succeed() error { return nil }
+
+func TestUsableTargets(t *testing.T) {
+	for _, c := range []struct{ before, name, want string }{
+		{"", "new", "new"},
+		{"", "new//", "new"},
+		{"", "a/b/new/.", "a/b/new"},
+		{"", ".", "."},
+		{"vol/", "vol/", "vol"},
+		{"vol/ data>vol", "data", "vol"},
+		{"vol/ data>vol", "data/n1", "vol/n1"},
+		{"mnt/vol/ data>mnt/vol", "data/../n1", "mnt/n1"},
+		{"vol/lost+found/", "vol", "vol"},
+		{"new.restoring/engine/stale", "new", "new"},
+		{"vol/LOCK vol.restoring/engine/stale", "vol", "vol"},
+		{"vol/.restoring/engine/stale vol/.restoring/restored", "vol", "vol"},
+		{"vol/engine/stale vol/.restoring/restored", "vol", "vol"},
+	} {
+		t.Chdir(t.TempDir())
+		create(t, strings.Fields(c.before)...)
+		was, missing := os.Stat(c.want)
+		check(t, fill(t, c.name, succeed))
+		paths := tree(t)
+		isComplete := slices.Contains(paths, filepath.Join(c.want, "restored")) && slices.Contains(paths, filepath.Join(c.want, "engine/table"))
+		if all := strings.Join(paths, " "); !isComplete || strings.Contains(all, "stale") || strings.Contains(all, "restoring") {
+			t.Errorf("%+v: %s", c, all)
+		}
+		if is, _ := os.Stat(c.want); missing == nil && !os.SameFile(was, is) {
+			t.Errorf("%+v: the directory was replaced", c)
+		}
+	}
+}
+
+func TestUnusableTargets(t *testing.T) {
+	for _, c := range []struct{ before, name, want string }{
+		{"", "", "no name"},
+		{"file", "file", "is a file"},
+		{"file", "file/n1", "not a directory"},
+		{"data>vol", "data/", "a link to vol"},
+		{"data>vol", "data/n1", "a link to vol"},
+		{"loop>loop", "loop", "cannot restore"},
+		{"vol/notes", "missing/../vol", "cannot restore"},
+		{"vol/.hidden", "vol", "overwrites nothing"},
+		{"vol/engine/table vol/.restoring/", "vol", "overwrites nothing"},
+		{"new.restoring/notes", "new", "holds something else"},
+		{"vol/engine/table new.restoring>vol", "new", "holds something else"},
+		{"", strings.Repeat("n", 250), "too long"},
+	} {
+		t.Chdir(t.TempDir())
+		create(t, strings.Fields(c.before)...)
+		before := tree(t)
+		_, err := target.Resolve(c.name)
+		if !errors.Is(err, firn.ErrInvalid) || !strings.Contains(err.Error(), c.want) || !slices.Equal(tree(t), before) {
+			t.Errorf("%+v: %v, and there is %q", c, err, tree(t))
+		}
+	}
+}
+
+func TestASecondRestoreIsRefusedAndAFailureLeavesNothing(t *testing.T) {
+	t.Chdir(t.TempDir())
+	create(t, "vol/")
+	before := tree(t)
+	for _, name := range []string{"new", "vol"} {
+		err := fill(t, name, func() error { return fill(t, name+"/", succeed) })
+		if !errors.Is(err, firn.ErrUnavailable) || !slices.Equal(tree(t), before) {
+			t.Errorf("%s: %v, and there is %q", name, err, tree(t))
+		}
+	}
+}
