@@ -32,6 +32,14 @@ type Bucket struct {
 
 	Every time.Duration // between two uploads of the log; default 1 s
 	Keep  time.Duration // how far back a restore can reach; default 30 days
+
+	// ProviderKeeps is how long the provider keeps an object that Firn deletes, by soft delete or a lock
+	// that Firn cannot read. Negative: not at all; 0: not stated.
+	ProviderKeeps time.Duration
+}
+
+func (b *Bucket) provider() continuous.Provider {
+	return continuous.Provider{Stated: b.ProviderKeeps != 0, Keeps: max(b.ProviderKeeps, 0)}
 }
 
 const (
@@ -72,7 +80,7 @@ func (n *Node) newBacker(r *replica) *continuous.Backer {
 	}
 	c := &n.config
 	o := continuous.Options{
-		Bucket: n.env.Bucket, Endpoint: c.Bucket.Endpoint, Encrypted: c.Bucket.KeyFile != "", Every: c.Bucket.Every, Keep: c.Bucket.Keep,
+		Bucket: n.env.Bucket, Endpoint: c.Bucket.Endpoint, Encrypted: c.Bucket.KeyFile != "", Every: c.Bucket.Every, Keep: c.Bucket.Keep, Provider: c.Bucket.provider(),
 		Node: c.ID, Release: Version(), Engine: r.engine, Now: n.env.Now, Logger: n.log, Tasks: n.tasks,
 		ArchiveAfter: c.Archive.After, ArchiveAbove: c.Archive.AboveBytes, ArchiveOff: c.Archive.Off,
 		Erasures: (&erasure.Ledger{Engine: r.engine}).After,

@@ -15,7 +15,7 @@ func (n *Node) bucketFlags() continuous.Settings {
 	if n.env.Bucket == nil {
 		return continuous.Settings{}
 	}
-	return continuous.Settings{URL: n.env.Bucket.String(), Encrypted: n.config.Bucket.KeyFile != "", Keep: n.config.Bucket.Keep}
+	return continuous.Settings{URL: n.env.Bucket.String(), Encrypted: n.config.Bucket.KeyFile != "", Keep: n.config.Bucket.Keep, Provider: n.config.Bucket.provider()}
 }
 
 func (n *Node) bucketSettingsWarnings(r *replica) []string {

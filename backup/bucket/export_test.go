@@ -9,4 +9,6 @@ import (
 // OpenS3 lets tests choose the time after which a server counts as stalled.
 var OpenS3 = openS3
 
+var IsGoogle = isGoogle
+
 func init() { minio.DefaultRetryUnit = time.Millisecond } //nolint:reassign // the library has no option for it

@@ -38,12 +38,23 @@ type rulesReader struct {
 
 func (b *s3) Rules(ctx context.Context) (Rules, error) {
 	r := &rulesReader{from: b, hasTiers: b.sawTiering.Load()}
+	if isGoogle(b.client.EndpointURL()) {
+		r.SoftDeleteDays = googleSoftDeleteDays
+	}
 	for _, read := range []func(context.Context) error{r.readVersioning, r.readLifecycle, r.readLock, r.readTiering} {
 		if err := read(ctx); err != nil {
 			return Rules{}, err
 		}
 	}
 	return r.Rules, nil
+}
+
+// https://cloud.google.com/storage/docs/soft-delete
+const googleSoftDeleteDays = 7
+
+// isGoogle also knows the regional and private endpoints, unlike the library.
+func isGoogle(endpoint *url.URL) bool {
+	return strings.HasSuffix(strings.TrimSuffix(strings.ToLower(endpoint.Hostname()), "."), ".googleapis.com")
 }
 
 // get returns a setting, which is empty if it is not set or the server has no such feature. If it

@@ -3,6 +3,7 @@ package bucket_test
 import (
 	"fmt"
 	"net/http"
+	"net/url"
 	"strconv"
 	"strings"
 	"testing"
@@ -150,4 +151,14 @@ func TestRulesThatAreNotShown(t *testing.T) {
 	settings{"lifecycle": "400"}.wantRules(t, bucket.Rules{Unknown: true, Refused: "400"})
 	settings{"lifecycle": "403", "versioning": versioned}.wantRules(t, bucket.Rules{Unknown: true, KeepsUnknown: true, Refused: "allow s3:GetLifecycleConfiguration"})
 	settings{"versioning": "403"}.wantRules(t, bucket.Rules{Unknown: true, KeepsUnknown: true, Refused: "allow s3:GetBucketVersioning"})
+}
+
+func TestEndpointsWithSoftDelete(t *testing.T) {
+	for host, want := range map[string]bool{
+		"storage.googleapis.com": true, "Storage.GoogleAPIs.com.:443": true, "storage.europe-west3.rep.googleapis.com": true, "s3.amazonaws.com": false,
+	} {
+		if got := bucket.IsGoogle(&url.URL{Host: host}); got != want {
+			t.Errorf("%s: %v", host, got)
+		}
+	}
 }

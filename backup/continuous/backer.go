@@ -19,7 +19,7 @@ import (
 	"github.com/firndb/firn/internal/task"
 )
 
-// Options configure the continuous backup of one replica. All but Endpoint, TempDir and those of
+// Options configure the continuous backup of one replica. All but Endpoint, Provider, TempDir and those of
 // the archive are required.
 type Options struct {
 	Bucket    bucket.Bucket
@@ -27,6 +27,7 @@ type Options struct {
 	Encrypted bool
 	Every     time.Duration // between two uploads of the log
 	Keep      time.Duration // how far back a restore must reach
+	Provider  Provider
 
 	// The leader archives a layer whose last event is older than ArchiveAfter, or while the local
 	// layers have more than ArchiveAbove bytes. With neither, the archive stays as large as it is.

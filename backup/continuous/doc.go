@@ -29,6 +29,7 @@
 //	record.go, settings.go      what the cluster remembers about its bucket
 //	ship.go                     how the leader uploads the log
 //	maintain.go, expire.go      when it takes bases, and what it removes
+//	rules.go, deletions.go      what the provider deletes and keeps by itself
 //	check.go                    how it learns what the bucket really has
 //	prefix_key.go, rekey.go     which keys may write under a prefix, and how they change
 //	erasures.go                 what a restore must erase again; ship_erasures.go uploads it

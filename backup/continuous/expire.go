@@ -93,7 +93,9 @@ func (m *maintainer) removeBefore(ctx context.Context, oldest Base, written time
 		return err
 	}
 	m.lead.change(func() { m.lead.expiredBefore = oldest })
-	if err := m.lead.store.removeBefore(ctx, oldest, written); err != nil {
+	err := m.lead.store.removeBefore(ctx, oldest, written)
+	m.lead.noteRemoval(ctx, err)
+	if err != nil {
 		return fmt.Errorf("removing old backups: %w", err)
 	}
 	m.Logger.Info("the backups before a base are removed from the bucket", "base", oldest.Name, "keep", durationText(m.keep()))

@@ -21,7 +21,7 @@ type History struct {
 
 func (h History) marker() string { return historiesDir + h.Cluster.String() + "." + h.ID.String() }
 
-// begunName is the name of the object that keeps Begun once the marker is written again.
+// begunName is the name of the object that keeps Begun if the marker is written again or copied.
 func (h History) begunName() string { return fmt.Sprintf("%s.%d", h.marker(), h.Begun.UnixNano()) }
 
 // parseHistory parses a marker's name, for which Begun is zero, or a begunName.
@@ -41,6 +41,7 @@ func parseHistory(name string) (h History, ok bool) {
 
 // Histories lists the histories in a bucket, the oldest first.
 func Histories(ctx context.Context, b bucket.Bucket) (all []History, _ error) {
+	isRecorded := map[firn.ID]bool{}
 	for o, err := range b.List(ctx, historiesDir, "") {
 		if err != nil {
 			return nil, err
@@ -51,11 +52,52 @@ func Histories(ctx context.Context, b bucket.Bucket) (all []History, _ error) {
 			h.Begun = o.Modified
 			all = append(all, h)
 		case len(all) > 0 && all[len(all)-1].ID == h.ID: // it sorts right after its marker
-			all[len(all)-1].Begun = h.Begun
+			all[len(all)-1].Begun, isRecorded[h.ID] = h.Begun, true
+		}
+	}
+	for i := range all {
+		if len(all) > 1 && !isRecorded[all[i].ID] {
+			if err := all[i].dateByBases(ctx, b); err != nil {
+				return nil, err
+			}
 		}
 	}
 	slices.SortStableFunc(all, func(a, b History) int { return a.Begun.Compare(b.Begun) })
 	return all, nil
+}
+
+// dateByBases corrects Begun in a copied bucket, whose markers have the time of the copy.
+func (h *History) dateByBases(ctx context.Context, b bucket.Bucket) error {
+	bases, err := (&Store{History: *h, bucket: b}).Bases(ctx)
+	for _, base := range bases {
+		if latest := base.Taken.Add(time.Second); latest.Before(h.Begun) { // its name has whole seconds
+			h.Begun = latest
+		}
+	}
+	return err
+}
+
+// recordOrder makes the order of the histories independent of modification times.
+func (s *Store) recordOrder(ctx context.Context) error {
+	if len(s.Others) == 0 {
+		return nil
+	}
+	exists := map[string]bool{} // a locked bucket refuses to overwrite
+	for o, err := range s.bucket.List(ctx, historiesDir, "") {
+		if err != nil {
+			return err
+		}
+		exists[o.Name] = true
+	}
+	for _, h := range append([]History{s.History}, s.Others...) {
+		if exists[h.begunName()] {
+			continue
+		}
+		if err := put(ctx, s.bucket, h.begunName(), []byte("{}\n")); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // clusterOf returns the cluster that was first in a bucket with some histories; zero if none is known.

@@ -33,7 +33,9 @@ type lead struct {
 
 	basesSerial atomic.Uint64 // grows, under mu, when the leader adds or removes a base
 
-	rules atomic.Pointer[bucket.Rules] // as last read; nil: not in this term
+	rules         atomic.Pointer[bucket.Rules] // as last read; nil: not in this term
+	refusedProbe  atomic.Pointer[refusedProbe]
+	failedRemoval atomic.Pointer[error]
 
 	mu         sync.Mutex
 	begun      bool

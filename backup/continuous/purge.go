@@ -45,7 +45,7 @@ func (b *Backer) Purged(ctx context.Context, drop bool, alive func()) Purged {
 		done.NotDropped = err.Error()
 	}
 	done.Until = b.keptUntil(ctx, done.Until)
-	if l != nil && !l.controlsExpiry() {
+	if l != nil && (!l.controlsExpiry() || l.refusesDeletions(ctx)) {
 		done.Until = bucket.NoKnownEnd()
 	}
 	return done
@@ -70,6 +70,19 @@ func (l *lead) controlsExpiry() bool {
 	isElsewhere := s.URL != "" && s.URL != l.Bucket.String()
 	isContested := l.owner.refused() != nil || l.owner.objection() != nil
 	return err == nil && !isElsewhere && !isContested && l.checkFlags() == nil
+}
+
+// refusesDeletions asks the bucket briefly. If that fails, it goes by what the leader has seen.
+func (l *lead) refusesDeletions(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, rulesWait)
+	defer cancel()
+	l.mu.Lock()
+	hasBegun := l.begun
+	l.mu.Unlock()
+	if hasBegun && l.failure(shipping) == nil {
+		_ = l.probeDeletion(ctx)
+	}
+	return l.deletionAdvice() != ""
 }
 
 // expiresWithin returns how long the bucket keeps what is purged at this moment.
@@ -152,5 +165,9 @@ func (m *maintainer) drop(ctx context.Context) error {
 	if err := m.removeBefore(ctx, b, m.Now().Add(unfinishedLasts)); err != nil { // also the files of unfinished bases, by any clock
 		return err
 	}
-	return m.objects.drop(ctx, b)
+	err = m.objects.drop(ctx, b)
+	if errors.Is(err, firn.ErrForbidden) {
+		m.lead.noteRemoval(ctx, err)
+	}
+	return err
 }

@@ -26,13 +26,19 @@ type rulesWatcher struct {
 	due        time.Time
 	answeredAt time.Time
 	logged     string
+	hasProbed  bool
+	deletions  string // the advice on them that was last reported
 }
 
 func (w *rulesWatcher) step(ctx context.Context) (task.Next, error) {
 	l := w.lead
-	if l.Now().Before(w.due) {
+	if l.Now().Before(w.due) && l.deletionAdvice() == w.deletions {
 		return task.After(l.tick()), nil
 	}
+	if !w.hasProbed || l.refusedProbe.Load() != nil {
+		w.hasProbed = l.probeDeletion(ctx) == nil
+	}
+	w.deletions = l.deletionAdvice()
 	rules, err := l.Bucket.Rules(ctx)
 	if ctx.Err() != nil {
 		return task.Next{}, ctx.Err()
@@ -59,8 +65,14 @@ func (w *rulesWatcher) reportFailure(err error) {
 }
 
 func (w *rulesWatcher) report(rules bucket.Rules) {
-	advice, notice := adviceOn(rules), ""
-	if rules.Unknown {
+	keeps, isStated := w.lead.providerKeeps()
+	if isStated {
+		rules.Unknown, rules.Refused = false, ""
+	}
+	advice, notice := adviceOn(rules, w.deletions), ""
+	if w.lead.refusedProbe.Load() != nil {
+		notice = "the bucket refuses to delete new objects; the dates of erasures assume that this ends after " + durationText(keeps) + ", as --bucket-provider-keeps states"
+	} else if rules.Unknown {
 		notice = "the server has no lifecycle rules that Firn can read; make sure that nothing else deletes or freezes objects under this prefix"
 	}
 	w.lead.publish(func(r *report) { r.Advice, r.Notice = advice, notice })
@@ -71,8 +83,11 @@ func (w *rulesWatcher) report(rules bucket.Rules) {
 	w.logged = text
 }
 
-func adviceOn(rules bucket.Rules) string {
+func adviceOn(rules bucket.Rules, deletions string) string {
 	var all []string
+	if deletions != "" {
+		all = append(all, deletions)
+	}
 	if rules.Expiry != "" {
 		all = append(all, fmt.Sprintf("a lifecycle rule of the bucket removes or freezes objects (%s). New backups need old objects, so they may become impossible to restore: "+
 			"take the rule off this prefix. Firn itself removes what is older than --bucket-keep", rules.Expiry))
@@ -81,10 +96,11 @@ func adviceOn(rules bucket.Rules) string {
 		all = append(all, rules.Unclear+". It may delete or freeze objects that backups need: take the rule off this prefix")
 	}
 	if rules.Refused != "" {
-		all = append(all, "settings of the bucket cannot be read: "+rules.Refused+". So Firn cannot tell whether the provider deletes, freezes or keeps objects")
+		all = append(all, "settings of the bucket cannot be read: "+rules.Refused+". So Firn cannot tell whether the provider deletes, freezes or keeps objects. "+
+			"If the credentials cannot get that access, check the settings yourself, and state them with --bucket-provider-keeps")
 	}
 	if rules.Versioned {
-		all = append(all, "the bucket keeps the versions of removed objects, so expired and purged data stays in it: add a lifecycle rule that expires noncurrent versions")
+		all = append(all, "the bucket keeps the versions of removed objects, so expired and purged data stays in it: add a lifecycle rule that expires noncurrent versions, and delete markers (ExpiredObjectDeleteMarker)")
 	}
 	return strings.Join(all, "; also, ")
 }
@@ -112,7 +128,11 @@ func (a *archiver) checkExpiry(ctx context.Context) error {
 // some time. For both times, zero means that it has happened.
 func (b *Backer) keptUntil(ctx context.Context, deleted time.Time) time.Time {
 	rules, now := b.newestRules(ctx), b.Now()
-	if rules == nil || rules.Versioned || rules.KeepsUnknown {
+	stated, isStated := b.providerKeeps()
+	if rules == nil || rules.Versioned {
+		return bucket.NoKnownEnd()
+	}
+	if rules.KeepsUnknown && !isStated {
 		return bucket.NoKnownEnd()
 	}
 	// Providers round each period up to the next midnight.
@@ -122,6 +142,11 @@ func (b *Backer) keptUntil(ctx context.Context, deleted time.Time) time.Time {
 	}
 	if rules.LockDays > 0 {
 		until = later(until, now.AddDate(0, 0, rules.LockDays+1))
+	}
+	if stated > 0 {
+		until = later(until, now).Add(stated).AddDate(0, 0, 1)
+	} else if rules.SoftDeleteDays > 0 && !isStated {
+		until = later(until, now).AddDate(0, 0, rules.SoftDeleteDays+1)
 	}
 	if until.After(bucket.NoKnownEnd()) {
 		return bucket.NoKnownEnd()

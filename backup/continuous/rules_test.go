@@ -85,3 +85,80 @@ func TestPurgeCountsOldVersions(t *testing.T) {
 		}
 	})
 }
+
+// stateProvider restarts the node with another --bucket-provider-keeps.
+func (c *cluster) stateProvider(keeps time.Duration) {
+	c.stop(0)
+	c.configs[0].Bucket.ProviderKeeps = keeps
+	c.run(0)
+	time.Sleep(5 * time.Second)
+}
+
+func (c *cluster) wantDroppedUntil(want time.Time) {
+	c.t.Helper()
+	if got := must(c.db.PurgeAndDropBackups(c.t.Context(), firn.ID{}, nil)).Bucket; got.Until.Sub(want).Abs() > time.Hour {
+		c.t.Errorf("the purge says %+v, want %v", got, want)
+	}
+}
+
+func TestPurgeCountsWhatIsStated(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		c := newWorld(t).start(1)
+		c.rounds(1)
+		c.bucket.SetRules(bucket.Rules{SoftDeleteDays: 7})
+		c.wantDroppedUntil(c.now().Add(8 * day))
+
+		c.bucket.SetRules(bucket.Rules{Unknown: true, Refused: "access was denied", KeepsUnknown: true, SoftDeleteDays: 7})
+		c.stateProvider(-1)
+		c.wantDroppedUntil(time.Time{})
+		if advice := c.observed().Advice + c.warnings(); advice != "" {
+			t.Errorf("after the statement: %s", advice)
+		}
+		c.stateProvider(90 * day)
+		c.stateProvider(0)
+		c.awaitAdvice("has no --bucket-provider-keeps")
+		c.wantDroppedUntil(c.now().Add(91 * day))
+
+		c.bucket.SetRules(bucket.Rules{Versioned: true})
+		c.wantDroppedUntil(bucket.NoKnownEnd())
+	})
+}
+
+func (w *world) refuseDeletions(under string) {
+	w.bucket.SetFault(func(call, name string) error {
+		if call == "delete" && strings.Contains(name, under) {
+			return firn.Errorf(firn.ErrUnavailable, "the object is locked")
+		}
+		return nil
+	})
+}
+
+func TestRefusedDeletionsHaveNoKnownEnd(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		c := newWorld(t).start(1)
+		c.rounds(1)
+		until := func() time.Time { return must(c.db.Purge(t.Context(), firn.ID{}, nil)).Bucket.Until }
+		expires := until()
+		c.refuseDeletions("")
+		if got := until(); !got.Equal(bucket.NoKnownEnd()) {
+			t.Errorf("under a lock: %v", got)
+		}
+		c.awaitAdvice("the object is locked")
+
+		c.stateProvider(day)
+		c.wantDroppedUntil(expires.Add(2 * day))
+		c.pass(2*day + time.Hour) // which disproves the statement
+		c.awaitAdvice("no known end")
+		c.wantDroppedUntil(bucket.NoKnownEnd())
+		if probes := c.names("/probes/"); len(probes) != 1 {
+			t.Errorf("the probes are %q", probes)
+		}
+
+		c.refuseDeletions("/bases/")
+		c.wantDroppedUntil(bucket.NoKnownEnd())
+		c.awaitAdvice("has not deleted old backups")
+		c.bucket.SetFault(nil)
+		c.wantDroppedUntil(c.now().Add(2 * day))
+		testenv.Await(t, "the end of the advice", func() bool { return c.observed().Advice == "" })
+	})
+}

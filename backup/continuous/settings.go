@@ -16,6 +16,7 @@ type Settings struct {
 	URL       string        `json:"url"`
 	Encrypted bool          `json:"encrypted,omitempty"`
 	Keep      time.Duration `json:"keep_ns"`
+	Provider  Provider      `json:"provider,omitzero"`
 }
 
 // pendingSettings are a leader's flags that differ from the cluster's settings.
@@ -55,6 +56,9 @@ func (s Settings) Differences(flags Settings) string {
 	if flags.Keep != s.Keep {
 		all = append(all, fmt.Sprintf("a --bucket-keep of %s, although the cluster keeps backups for %s", durationText(flags.Keep), durationText(s.Keep)))
 	}
+	if flags.Provider != s.Provider {
+		all = append(all, fmt.Sprintf("%v, although the cluster has %v", flags.Provider, s.Provider))
+	}
 	return strings.Join(all, ", and ")
 }
 
@@ -75,7 +79,7 @@ func durationText(d time.Duration) string {
 }
 
 func (e *env) flags() Settings {
-	return Settings{URL: e.Bucket.String(), Encrypted: e.Encrypted, Keep: e.Keep}
+	return Settings{URL: e.Bucket.String(), Encrypted: e.Encrypted, Keep: e.Keep, Provider: e.Provider}
 }
 
 // keep returns how far back a restore must reach. A shorter flag counts only once the cluster has it.
@@ -104,6 +108,9 @@ func (r *bucketRecord) follow(flags Settings, now time.Time) bool {
 	r.Settings.Keep = max(r.Settings.Keep, flags.Keep)
 	if r.Settings.URL == flags.URL && flags.Encrypted {
 		r.Settings.Encrypted = true
+	}
+	if r.Settings.URL == flags.URL {
+		r.Settings.Provider = r.Settings.Provider.longer(flags.Provider)
 	}
 	isPending := r.Pending != nil && r.Pending.Settings == flags
 	switch {
@@ -146,6 +153,9 @@ func (s Settings) effectsOf(next Settings, at time.Time) (all []string) {
 	}
 	if s.Encrypted && !next.Encrypted {
 		all = append(all, "new backups are not encrypted")
+	}
+	if next.Provider != s.Provider {
+		all = append(all, fmt.Sprintf("the dates of new erasures assume %v", next.Provider))
 	}
 	if next.Keep < s.Keep {
 		all = append(all, fmt.Sprintf("the backups for restores to before %s are deleted", timeText(at.Add(-next.Keep))))

@@ -94,7 +94,10 @@ func Create(ctx context.Context, b bucket.Bucket, cluster, history firn.ID) (*St
 	if errors.Is(err, firn.ErrDamaged) {
 		return nil, firn.Errorf(firn.ErrUnavailable, "%s does not list the object %s that was just written; backups need a bucket whose listings are consistent", b, own.marker())
 	}
-	return s, err
+	if err != nil {
+		return nil, err
+	}
+	return s, s.recordOrder(ctx)
 }
 
 // openToWrite is the part of Create that only reads. An ErrDamaged says that the marker is missing or

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -31,6 +32,8 @@ type Survey struct {
 
 	// Stranded says that the newest part of the log has no base yet, and so cannot be restored.
 	Stranded bool
+
+	last logObject // the newest marked one
 }
 
 // run is objects of the log that follow each other without a gap.
@@ -118,6 +121,30 @@ func (s *Store) Survey(ctx context.Context) (Survey, error) {
 	})
 }
 
+// LastWrite returns when the cluster wrote the newest entry or base of a survey. In a copied bucket
+// that can be long before Upload, which is the time of the copy.
+func (s *Store) LastWrite(ctx context.Context, found *Survey) (last time.Time, _ error) {
+	for _, b := range found.Bases {
+		last = later(last, b.Taken)
+	}
+	if !found.last.marked {
+		return last, nil
+	}
+	if found.last.position > 0 {
+		last = later(last, record.Time(found.last.micros))
+	}
+	entries, _, err := s.getLog(ctx, &found.last)
+	if err != nil && !isFault(err) && !found.last.frozen {
+		return last, err
+	}
+	if len(entries) > 0 {
+		if entry, err := command.ParseEntry(entries[len(entries)-1].Data); err == nil {
+			last = later(last, record.Time(entry.Micros))
+		}
+	}
+	return last, nil
+}
+
 func (s *Store) pointOf(ctx context.Context, b Base) (Point, error) {
 	m, err := s.head(ctx, b)
 	if err != nil {
@@ -129,6 +156,9 @@ func (s *Store) pointOf(ctx context.Context, b Base) (Point, error) {
 // survey leaves out the bases for which pointOf returns an ErrDamaged.
 func (in *inventory) survey(pointOf func(Base) (Point, error)) (Survey, error) {
 	found := Survey{Bases: in.bases, Upload: in.upload, Stranded: in.stranded()}
+	if len(in.log) > 0 {
+		found.last = in.log[len(in.log)-1].end
+	}
 	covered := uint64(0) // the last index of the spans so far
 	for _, b := range in.bases {
 		if b.Taken.After(found.Upload) {

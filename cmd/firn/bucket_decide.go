@@ -43,8 +43,8 @@ func newBucketConfirmCommand(c *console) *cobra.Command {
 	return o.complete(c, &cobra.Command{
 		Use:   "confirm --yes",
 		Short: "Confirm a change to the cluster's bucket settings",
-		Long: `Adopt the leader's --bucket, --bucket-key and --bucket-keep flags as the cluster's
-settings. Restart all nodes with the new flags first.
+		Long: `Adopt the leader's --bucket, --bucket-key, --bucket-keep and --bucket-provider-keeps flags
+as the cluster's settings. Restart all nodes with the new flags first.
 
 A cluster remembers these settings, and warns if a node starts with different flags. A
 shorter --bucket-keep deletes nothing for a day unless you confirm it. If you remove

@@ -198,6 +198,11 @@ func surveyFields(s *session, store *continuous.Store, refusal error) (_ []outpu
 	if err := s.warnOfDispute(store); err != nil {
 		return nil, err
 	}
+	if refusal == nil {
+		if survey.Upload, err = store.LastWrite(s.ctx, &survey); err != nil {
+			return nil, err
+		}
+	}
 	content := wire.BucketStatus{Upload: survey.Upload, Spans: surveySpans(&survey), Stranded: survey.Stranded}
 	if n := len(survey.Bases); n > 0 {
 		content.Base = survey.Bases[n-1].Taken

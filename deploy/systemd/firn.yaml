@@ -36,6 +36,7 @@ bootstrap:
 #bucket-endpoint: https://s3.example.com
 #bucket-every: 1s
 #bucket-keep: 30d
+#bucket-provider-keeps: 7d
 #bucket-key: /etc/firn/bucket.key
 
 # Further names under which the HTTP API and the web console are reached, as through a proxy.

@@ -64,6 +64,8 @@ type Rules struct {
 	VersionDays  int  // a rule removes an old version so many days after the deletion
 	LockDays     int  // Object Lock keeps a version for so many days after it was written
 	KeepsUnknown bool // a setting that decides this is refused or not understood
+
+	SoftDeleteDays int // the provider's default, after all of the above; its API does not show the setting
 }
 
 // NoKnownEnd is the time until which a bucket holds data that it keeps for ever, or for an unknown

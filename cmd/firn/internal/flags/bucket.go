@@ -23,7 +23,7 @@ func AddBucketAccess(f *pflag.FlagSet, endpoint, keyFile *string) {
 // RefuseBucketFlags returns an error if a flag is given that means nothing without a bucket.
 // Ignoring --bucket-key, for example, would let a user believe in an encrypted backup.
 func RefuseBucketFlags(f *pflag.FlagSet, missing string) error {
-	for _, name := range []string{"bucket-endpoint", "bucket-key", "bucket-every", "bucket-keep"} {
+	for _, name := range []string{"bucket-endpoint", "bucket-key", "bucket-every", "bucket-keep", "bucket-provider-keeps"} {
 		if f.Changed(name) && f.Lookup(name).Value.String() != "" {
 			return firn.Errorf(firn.ErrInvalid, "--%s is given without %s, such as s3://BUCKET/PREFIX or file:///DIRECTORY", name, missing)
 		}

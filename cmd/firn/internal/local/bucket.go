@@ -17,6 +17,7 @@ func AddBucketFlags(f *pflag.FlagSet, c *server.Bucket) {
 	f.DurationVar(&c.Every, "bucket-every", time.Second, "interval between uploads of new appends to the bucket")
 	f.DurationVar(&c.Keep, "bucket-keep", 30*24*time.Hour, "backup retention: how far back a restore from the bucket can go")
 	f.Lookup("bucket-keep").DefValue = "30d"
+	f.DurationVar(&c.ProviderKeeps, "bucket-provider-keeps", 0, "how long the provider keeps deleted objects, by settings that Firn cannot read, such as 7d or 0 (default: not stated)")
 }
 
 // CheckBucketFlags checks what the flags have set. Without --bucket it clears their defaults.
@@ -32,6 +33,10 @@ func CheckBucketFlags(f *pflag.FlagSet, c *server.Bucket) error {
 		return firn.Errorf(firn.ErrInvalid, "--bucket-keep %v; give a time above 0, like 30d", c.Keep)
 	case f.Changed("bucket-key") && c.KeyFile == "":
 		return firn.Errorf(firn.ErrInvalid, "--bucket-key is empty; name a file, or leave the flag out to back up without encryption")
+	case c.ProviderKeeps != 0 && c.ProviderKeeps < time.Hour: // 6m is easily meant as months
+		return firn.Errorf(firn.ErrInvalid, "--bucket-provider-keeps %v; give 0, or at least an hour, like 7d", c.ProviderKeeps)
+	case f.Changed("bucket-provider-keeps") && c.ProviderKeeps == 0:
+		c.ProviderKeeps = -1
 	}
 	return nil
 }
