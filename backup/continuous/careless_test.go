@@ -69,6 +69,7 @@ var carelessSteps = []carelessStep{
 	{name: "empties the bucket", do: (*operator).emptyBucket, overlaps: true},
 	{name: "deletes an object", do: (*operator).deleteObject, overlaps: true},
 	{name: "deletes another object", do: (*operator).deleteObject, overlaps: true},
+	{name: "flips a byte in an object", do: (*operator).flipInObject},
 	{name: "lets days pass", do: func(o *operator) { o.wait(2 * day) }, overlaps: true},
 	{name: "lets the backups expire", do: func(o *operator) { o.wait(carelessKeep + day) }, overlaps: true},
 }
@@ -457,29 +458,50 @@ func (o *operator) retireKey() {
 
 func (o *operator) emptyBucket() { o.delete(o.names("")...) }
 
-// deleteObject chooses the folder first, because most objects are files of bases.
-func (o *operator) deleteObject() {
+func (o *operator) deleteObject() { o.delete(o.someObject()...) }
+
+func (o *operator) flipInObject() {
+	for _, name := range o.someObject() {
+		const header = 200 // a change there looks like another key
+		content := o.content(name)
+		o.noteLoss(name)
+		o.causes = append(o.causes, cause{"another history's erasure", func() { o.delete(name) }})
+		o.flip(content[min(header, len(content)-1):])
+		o.overwrite(name, content)
+	}
+}
+
+func (o *operator) flip(content []byte) {
+	content[o.random.IntN(len(content))] ^= 1 << o.random.IntN(8)
+}
+
+// someObject returns at most one. It chooses the folder first, because most objects are files of bases.
+func (o *operator) someObject() []string {
 	folders := []string{"histories/", "writers/", "/bases/", "/files/", "/log/", "/erasures/", "/layers/"}
 	for _, i := range o.random.Perm(len(folders)) {
 		if names := o.names(folders[i]); names != nil {
 			name := names[len(names)-1-o.random.IntN(min(3, len(names)))] // the newest matter most
 			o.t.Log("  which is", name)
-			o.delete(name)
-			return
+			return []string{name}
 		}
 	}
+	return nil
 }
 
-// delete keeps the archived layers in a replica of the bucket. Firn must replace all else by itself.
 func (o *operator) delete(names ...string) {
+	o.noteLoss(names...)
+	check(o.bucket.Delete(o.t.Context(), names...))
+}
+
+// noteLoss keeps the archived layers in a replica of the bucket. Firn must replace all else by itself.
+func (o *operator) noteLoss(names ...string) {
 	o.hasDeleted = true
 	hadLayers := len(o.deletedLayers) > 0
 	for _, name := range names {
-		if strings.HasPrefix(name, o.history.String()+"/layers/") {
+		if strings.HasPrefix(name, o.history.String()+"/layers/") && o.deletedLayers[name] == nil {
 			o.deletedLayers[name] = o.content(name)
 		}
 	}
-	check(o.bucket.Delete(o.t.Context(), names...))
 	if !hadLayers && len(o.deletedLayers) > 0 {
 		o.causes = append(o.causes, cause{"/layers/", o.putLayersBack})
 	}
