@@ -34,7 +34,11 @@ func PreviewRestore(ctx context.Context, fs vfs.FS, dir string, o RestoreOptions
 	if err != nil {
 		return found, err
 	}
-	defer func() { err = errors.Join(err, e.Close()) }()
+	defer func() {
+		if closing := e.Close(); err == nil {
+			err = closing
+		}
+	}()
 	if o.Replay != nil {
 		if err := o.Replay(e); err != nil {
 			return found, err
