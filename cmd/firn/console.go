@@ -49,6 +49,8 @@ type console struct {
 
 	errQueue *logqueue.Queue // of err while nodes run in this process; else nil
 
+	repeated []string // the warnings about repeated flags that are still to be printed
+
 	clientName string // for the nodes; "": firn
 
 	outage func(error) bool // of the client's options; nil: commands give up after --timeout

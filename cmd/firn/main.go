@@ -37,11 +37,31 @@ func main() {
 // run executes one command line and returns the exit status.
 func run(ctx context.Context, args []string, c *console) int {
 	c.err = escape.Controls(c.err)
-	root := newRootCommand(c)
-	root.SetArgs(cmdline.Separate(root, args))
+	return c.execute(ctx, newRootCommand(c), args)
+}
+
+func (c *console) execute(ctx context.Context, root *cobra.Command, args []string) int {
+	line := cmdline.Separate(root, args)
+	root.SetArgs(line)
+	root.PersistentPreRunE = func(cmd *cobra.Command, words []string) (err error) {
+		if c.repeated, err = flags.CheckRepeated(cmd, line); err != nil {
+			return err
+		}
+		if cmd.Name() != "serve" { // which first chooses the format of its log
+			c.warnOfRepeatedFlags()
+		}
+		return flags.RefuseEmpty(cmd, words)
+	}
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return cmdline.FlagError(cmd, err, args) })
 	defer c.flushLog()
 	return c.finish(root.ExecuteContext(ctx), args)
+}
+
+func (c *console) warnOfRepeatedFlags() {
+	for _, warning := range c.repeated {
+		c.warn(warning)
+	}
+	c.repeated = nil
 }
 
 const otherCommands = "Other commands:"
@@ -50,7 +70,6 @@ func newRootCommand(c *console) *cobra.Command {
 	root := cmdline.Parent("firn", "An event-sourcing database")
 	root.Long = rootHelp
 	root.SilenceErrors, root.SilenceUsage = true, true
-	root.PersistentPreRunE = flags.RefuseEmpty
 	root.SetIn(c.in)
 	root.SetOut(c.out)
 	root.SetErr(c.err)
