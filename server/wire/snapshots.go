@@ -25,7 +25,9 @@ func (m *Snapshots) fields(c *codec) {
 // SnapshotList is a part of the answer to Snapshots, which is sorted by stream, version
 // and revision.
 //
-//	[snapshots: array of [stream str, fold str, version bin, revision uint, bytes uint, needed bool]]
+//	[snapshots: array of [stream str, fold str, version bin, revision uint, bytes uint, needed bool, partial bool]]
+//
+// partial is left out if it is unknown.
 type SnapshotList struct{ Snapshots []SnapshotInfo }
 
 // SnapshotInfo describes a stored snapshot.
@@ -36,6 +38,10 @@ type SnapshotInfo struct {
 	Revision firn.Revision
 	Bytes    uint64
 	Needed   bool // it stands for truncated or expired events, so it cannot be computed again
+
+	// Partial says that the state lacks events which were hidden when it was computed, and Whole that
+	// it lacks none. Neither is set if the snapshot is corrupt, or the node is of a release that does not say.
+	Partial, Whole bool
 }
 
 func (*SnapshotList) Kind() Kind { return KindSnapshotList }
@@ -45,13 +51,20 @@ func (m *SnapshotList) AppendBody(dst []byte) []byte { return appendFields(dst, 
 func (m *SnapshotList) fields(c *codec) {
 	later := c.begin(1)
 	list(c, &m.Snapshots, anyNumber, func(s *SnapshotInfo) {
-		later := c.begin(6)
+		later := c.beginWith(6, oneIf(s.Partial || s.Whole))
 		c.string(&s.Stream)
 		c.string(&s.Fold)
 		c.foldVersion(&s.Version)
 		c.revision(&s.Revision)
 		c.uint(&s.Bytes)
 		c.bool(&s.Needed)
+		if later > 0 {
+			c.bool(&s.Partial)
+			if c.reading {
+				s.Whole = !s.Partial
+			}
+			later--
+		}
 		c.end(later)
 	})
 	c.end(later)

@@ -20,6 +20,8 @@ type Info struct {
 	Revision firn.Revision
 	Bytes    uint64
 	Needed   bool // it stands for hidden events, so it cannot be computed again
+
+	Partial, Whole bool // see [firn.Snapshot]; neither if it is corrupt
 }
 
 // Next returns the snapshots of the first stream whose list is at or after a key.
@@ -54,37 +56,50 @@ func Next(db pebbledb.Reader, published func() *lookup.State, from []byte, now t
 	}
 	slices.SortFunc(list.Folds, func(a, b Fold) int { return bytes.Compare(a.Version[:], b.Version[:]) })
 	for _, f := range list.Folds {
-		needed, err := countNeeded(db, stream, &f, &st)
+		infos, err := describe(db, stream, &f)
 		if err != nil {
 			return nil, err
 		}
-		for i, k := range f.Kept {
-			found = append(found, Info{stream, f.Name, f.Version, firn.Revision(k.Revision), k.Bytes, i < needed})
+		for i := range countNeeded(infos, &st) {
+			infos[i].Needed = true
 		}
+		found = append(found, infos...)
 	}
 	return found, nil
 }
 
-// countNeeded returns how many of a fold's oldest snapshots stand for hidden events:
-// those up to the first one that covers all of them, and was not made without some.
-func countNeeded(db pebbledb.Reader, stream string, f *Fold, st *lookup.Status) (int, error) {
-	if st.First <= st.Begun() {
-		return 0, nil
-	}
-	needed := len(f.Kept)
+// describe returns the snapshots of one version of a fold, without Needed.
+func describe(db pebbledb.Reader, stream string, f *Fold) ([]Info, error) {
+	infos := make([]Info, len(f.Kept))
 	for i, k := range f.Kept {
-		if k.Revision+1 < st.First {
-			continue
-		}
-		needed = min(needed, i+1) // in case all are partial
 		key := AppendKey(nil, stream, f.Version, k.Revision)
 		value, err := pebbledb.Get(db, key)
 		if err != nil {
-			return 0, err
+			return nil, err
 		}
-		if _, marks, err := ParseValue(key, value); err == nil && !marks.Has(command.MarkPartial) {
-			return i + 1, nil
+		infos[i] = Info{Stream: stream, Fold: f.Name, Version: f.Version, Revision: firn.Revision(k.Revision), Bytes: k.Bytes}
+		if _, marks, err := ParseValue(key, value); err == nil {
+			infos[i].Partial, infos[i].Whole = marks.Has(command.MarkPartial), !marks.Has(command.MarkPartial)
 		}
 	}
-	return needed, nil
+	return infos, nil
+}
+
+// countNeeded returns how many of a fold's oldest snapshots stand for hidden events:
+// those up to the first whole one that covers all of them.
+func countNeeded(infos []Info, st *lookup.Status) int {
+	if st.First <= st.Begun() {
+		return 0
+	}
+	needed := len(infos)
+	for i, info := range infos {
+		if uint64(info.Revision)+1 < st.First {
+			continue
+		}
+		if info.Whole {
+			return i + 1
+		}
+		needed = min(needed, i+1) // in case all are partial
+	}
+	return needed
 }
