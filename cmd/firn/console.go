@@ -186,6 +186,11 @@ func (s *session) confirm(yes bool, question string) error {
 	if yes || !s.terminalIn {
 		return nil
 	}
+	return s.ask(question)
+}
+
+// ask reads the answer from standard input. No answer is a no.
+func (s *session) ask(question string) error {
 	if s.patience != nil { // a command without a cluster has none
 		s.patience.Rest()
 		defer s.patience.Moved()
@@ -195,6 +200,9 @@ func (s *session) confirm(yes bool, question string) error {
 	switch strings.ToLower(strings.TrimSpace(line)) {
 	case "y", "yes":
 		return nil
+	}
+	if line == "" && !s.terminalIn {
+		return fmt.Errorf("%w, because standard input has no answer; add --yes to go ahead without the question", errDeclined)
 	}
 	return errDeclined
 }

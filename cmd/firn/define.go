@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/shell"
 )
 
@@ -18,11 +19,13 @@ import (
 type changeFlags struct {
 	expect, id string
 	force      bool
+	preview    previewFlags
 }
 
 func (o *changeFlags) add(f *pflag.FlagSet, expect string) {
 	f.StringVar(&o.expect, "expect", "", "expected version of the definition: any, none, exists or a version number (default: "+expect+")")
 	o.addID(f)
+	o.preview.add(f)
 }
 
 func (o *changeFlags) addID(f *pflag.FlagSet) {
@@ -41,13 +44,14 @@ type definitionChange struct {
 	expect  firn.Expectation
 	id      firn.ID
 	options firn.DefineOptions
+	preview *previewFlags
 	words   []string
 	stdin   []byte // what stood for the first "-" of the words
 }
 
 // change checks the flags.
 func (o *changeFlags) change(class firn.DefinitionClass, words ...string) (d definitionChange, err error) {
-	d = definitionChange{class: class, words: words}
+	d = definitionChange{class: class, words: words, preview: &o.preview}
 	if o.force {
 		d.options.Force, d.words = true, append(d.words, "--force")
 	}
@@ -67,7 +71,7 @@ func (o *changeFlags) change(class firn.DefinitionClass, words ...string) (d def
 // create defines a text, unless it is the one in force: a new version would make all
 // snapshots worthless. With --expect or --id the store decides.
 func (s *session) create(d *definitionChange, o *changeFlags) error {
-	if o.expect == "" && o.id == "" {
+	if o.expect == "" && o.id == "" && !o.preview.dryRun {
 		all, err := s.db.DefinitionVersions(s.ctx, d.class, d.name)
 		if err != nil && !errors.Is(err, firn.ErrNotFound) {
 			return err
@@ -79,10 +83,27 @@ func (s *session) create(d *definitionChange, o *changeFlags) error {
 	return s.define(d)
 }
 
-// define makes the change and prints what is defined then.
+// define shows the effect of the change, and makes it.
 func (s *session) define(d *definitionChange) error {
-	tellDependents := s.watchDependents(d)
-	tellEffects := s.watchEffects(&firn.Definition{Class: d.class, Name: d.name, Source: d.source, Numbers: d.options.Numbers})
+	next := firn.Definition{Class: d.class, Name: d.name, Source: d.source, Numbers: d.options.Numbers}
+	return s.change(d.preview, previewedChange{
+		fields: []output.Field{output.Text("class", d.class.String()), output.Text("name", d.name), output.Bool("ended", len(d.source) == 0)},
+		preview: func(v *deploy.Previewer) *deploy.Preview {
+			if d.class == firn.UpcasterDefinition {
+				v.Options.NodesDown = s.nodesDown()
+			}
+			p := v.Define(s.ctx, next, d.expect)
+			if d.preview.dryRun {
+				v.Validate(s.ctx, p, next, d.options)
+			}
+			return p
+		},
+		commit: func(p *deploy.Preview) error { return s.storeDefinition(d, p) },
+	})
+}
+
+// storeDefinition makes the change and prints what is defined then.
+func (s *session) storeDefinition(d *definitionChange, p *deploy.Preview) error {
 	done, err := s.db.DefineWithOptions(s.ctx, d.id, d.class, d.name, d.source, d.expect, d.options)
 	if err != nil {
 		return unknownOutcome(err, []firn.ID{d.id}, func() string {
@@ -92,8 +113,9 @@ func (s *session) define(d *definitionChange) error {
 			return shell.Command(append(d.words, "--expect", d.expect.String(), "--id", d.id.String()))
 		})
 	}
-	defer tellEffects()
-	defer tellDependents()
+	if done.Version <= p.Version { // a retry with the same id, which changes nothing
+		*p = deploy.Preview{}
+	}
 	return s.defined(&done)
 }
 

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/firndb/firn"
 )
@@ -28,7 +29,7 @@ func (l losing) DefineWithOptions(ctx context.Context, id firn.ID, class firn.De
 func (o *overTCP) lose(stdin string, args ...string) []string {
 	o.t.Helper()
 	var out, errs bytes.Buffer
-	c := &console{in: strings.NewReader(stdin), out: &out, err: &errs, env: func(string) string { return "" }}
+	c := &console{in: strings.NewReader(stdin), out: &out, err: &errs, now: time.Now, env: func(string) string { return "" }}
 	c.dial = func(ctx context.Context, _ string) (store, error) {
 		db, err := c.dialCluster(ctx, o.addr)
 		return losing{db}, err

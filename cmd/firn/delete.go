@@ -8,13 +8,14 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/deploy"
 )
 
 type deleteOptions struct {
 	stream    string
 	expect    string
 	tombstone bool
-	yes       bool
+	preview   previewFlags
 }
 
 func newDeleteCommand(c *console) *cobra.Command {
@@ -40,7 +41,7 @@ See docs/guides/retention.md.`,
 	f := cmd.Flags()
 	f.BoolVar(&o.tombstone, "tombstone", false, "delete the stream permanently, so that its name can never be used again")
 	f.StringVar(&o.expect, "expect", "any", "expected revision: any, exists or the stream's last revision")
-	f.BoolVar(&o.yes, "yes", false, "skip the confirmation prompt for --tombstone")
+	o.preview.add(f)
 	return cmd
 }
 
@@ -53,17 +54,24 @@ func runDelete(s *session, o deleteOptions) error {
 	if err != nil {
 		return err
 	}
-	life, name := firn.Life(firn.Delete{}), "deleted"
+	life, name, question := firn.Life(firn.Delete{}), "deleted", ""
 	if o.tombstone {
 		life, name = firn.Tombstone{}, "tombstoned"
-		question := fmt.Sprintf("%s of %q go for good, and so does the name. Continue?", plural(info.Events, "event"), o.stream)
-		if err := s.confirm(o.yes, question); err != nil {
-			return err
-		}
+		question = fmt.Sprintf("%s of %q go for good, and so does the name. Continue?", plural(info.Events, "event"), o.stream)
 	}
-	at, err := s.db.Change(s.ctx, o.stream, expect, life)
-	if err != nil {
-		return err
-	}
-	return s.print.Object(output.Text("stream", o.stream), output.Text("life", name), output.Number("events", info.Events), output.Number("position", at))
+	fields := []output.Field{output.Text("stream", o.stream), output.Text("life", name), output.Number("events", info.Events)}
+	return s.change(&o.preview, previewedChange{
+		question: question, fields: fields,
+		preview: func(v *deploy.Previewer) *deploy.Preview { return v.Delete(s.ctx, &info, life, expect) },
+		commit: func(p *deploy.Preview) error {
+			at, err := s.db.Change(s.ctx, o.stream, expect, life)
+			if err != nil {
+				return err
+			}
+			if !o.tombstone {
+				p.Undo = deploy.UndoDelete(o.stream, at-1) // with what was appended since the preview
+			}
+			return s.print.Object(append(fields, output.Number("position", at))...)
+		},
+	})
 }

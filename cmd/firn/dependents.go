@@ -5,38 +5,27 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/deploy/dependents"
 )
 
-// watchDependents notes what is defined before a change. Call the function that it returns once
-// the change is made: it says on standard error what depends on the change.
-func (s *session) watchDependents(d *definitionChange) (tell func()) {
-	find := func() ([]string, error) { return nil, nil }
-	var err error
-	switch d.class {
-	case firn.UpcasterDefinition:
-		var change *dependents.UpcasterChange
-		change, err = s.upcasterChange(d.name, d.source)
-		find = func() ([]string, error) {
-			found, err := change.Dependents(s.ctx, s.db)
-			return found.Notes(), err
-		}
-	case firn.UserDefinition, firn.RoleDefinition:
-		var before dependents.Users
-		before, err = s.users()
-		find = func() ([]string, error) {
+// watchUsers notes the users before a change. Call the function that it returns once the change is
+// made: it says on standard error what depends on the change.
+func (s *session) watchUsers() (tell func()) {
+	before, err := s.users()
+	return func() {
+		s.noteDependents(func() ([]string, error) {
+			if err != nil {
+				return nil, err
+			}
 			after, err := s.users()
 			if err != nil {
 				return nil, err
 			}
 			notes, _, err := dependents.UserNotes(s.ctx, s.db, before, after)
 			return notes, err
-		}
+		})
 	}
-	if err != nil {
-		find = func() ([]string, error) { return nil, err }
-	}
-	return func() { s.noteDependents(find) }
 }
 
 // noteDependents prints what find says. Its error does not fail the command, whose change is made.
@@ -69,12 +58,11 @@ func (s *session) users() (dependents.Users, error) {
 	return dependents.UsersOf(users, roles)
 }
 
-func (s *session) upcasterChange(name string, source []byte) (*dependents.UpcasterChange, error) {
-	inForce, err := s.db.Definitions(s.ctx, firn.UpcasterDefinition, firn.Point{})
-	if err != nil {
-		return nil, err
-	}
-	return &dependents.UpcasterChange{InForce: inForce, Next: []firn.Definition{{Name: name, Source: source}}, NodesDown: s.nodesDown()}, nil
+func (s *session) noteUpcasterDependents(name string, source []byte) {
+	v := deploy.Previewer{Store: s.db, Options: deploy.Options{NodesDown: s.nodesDown()}}
+	s.noteDependents(func() ([]string, error) {
+		return v.UpcasterDependents(s.ctx, firn.Definition{Name: name, Source: source})
+	})
 }
 
 func (s *session) nodesDown() (ids []string) {

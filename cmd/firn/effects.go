@@ -39,11 +39,8 @@ func (t timedStore) Streams(ctx context.Context, q firn.StreamQuery) iter.Seq2[f
 }
 
 // watchEffects notes the definitions in force. Call the function that it returns once one of them is
-// checked or changed: it prints the harmful findings of firn apply's plan on standard error.
+// checked: it prints the harmful findings of firn apply's plan on standard error.
 func (s *session) watchEffects(next *firn.Definition) (tell func()) {
-	if next.Class == firn.UserDefinition || next.Class == firn.RoleDefinition {
-		return func() {}
-	}
 	trial, err := deploy.NewTrial(s.ctx, s.db, server.Parsers())
 	return func() {
 		_ = s.print.W.Flush() // the command's last flush reports the error

@@ -41,6 +41,7 @@ See docs/guides/groups.md.`
 
 func newGroupCreateCommand(c *console) *cobra.Command {
 	var o flags.Group
+	var preview previewFlags
 	cmd := &cobra.Command{
 		Use:   "create NAME [--all | --category C | --stream S | --tag T]",
 		Short: "Create a consumer group",
@@ -52,22 +53,33 @@ func newGroupCreateCommand(c *console) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return c.connected(cmd, func(s *session) error {
-				at, err := s.db.CreateGroup(s.ctx, g)
-				if err == nil {
-					defer s.noteUnmatched(dryrun.GroupFilter(&g))
-				}
-				return s.groupChanged(g.Name, at, err)
-			})
+			return c.connected(cmd, func(s *session) error { return createGroup(s, g, &preview) })
 		},
 	}
 	o.AddTarget(cmd.Flags())
 	o.AddSettings(cmd.Flags())
+	preview.add(cmd.Flags())
 	return cmd
+}
+
+func createGroup(s *session, g firn.Group, preview *previewFlags) error {
+	err := s.change(preview, previewedChange{
+		fields:  []output.Field{output.Text("group", g.Name)},
+		preview: func(v *deploy.Previewer) *deploy.Preview { return v.CreateGroup(s.ctx, g) },
+		commit: func(*deploy.Preview) error {
+			at, err := s.db.CreateGroup(s.ctx, g)
+			return s.groupChanged(g.Name, at, err)
+		},
+	})
+	if err == nil {
+		s.noteUnmatched(dryrun.GroupFilter(&g))
+	}
+	return err
 }
 
 func newGroupUpdateCommand(c *console) *cobra.Command {
 	var o flags.Group
+	var preview previewFlags
 	cmd := &cobra.Command{
 		Use:   "update NAME",
 		Short: "Change a consumer group's settings or filter",
@@ -88,39 +100,44 @@ To change the group's stream or category, use firn apply.`,
 			if err := o.Settings(&given); err != nil {
 				return err
 			}
-			return c.connected(cmd, func(s *session) error {
-				readAt, _, err := s.db.Head(s.ctx, firn.Consistency{})
-				if err != nil {
-					return err
-				}
-				info, err := s.db.GroupInfo(s.ctx, words[0])
-				if err != nil {
-					return err
-				}
-				update, next := s.db.UpdateGroup, info.Group
-				newFilter := o.Change(cmd.Flags(), &next, &given)
-				if newFilter {
-					update = s.db.UpdateGroupFilter
-				}
-				at, err := update(s.ctx, next)
-				if err != nil {
-					return err
-				}
-				s.warnOfOverwrittenGroup(next.Name, readAt, at)
-				if newFilter {
-					defer s.noteUnmatched(dryrun.GroupFilter(&next))
-				}
-				if effect := deploy.FilterEffect(&info, &next); effect.Harmful {
-					fmt.Fprint(s.err, findingText("firn: warning: ", &effect))
-				} else if start := deploy.FilterStart(&info, &next); start != "" {
-					_, _ = fmt.Fprintf(s.err, "firn: group %s: %s\n", next.Name, start)
-				}
-				return s.groupChanged(words[0], at, nil)
-			})
+			edit := func(g *firn.Group) bool { return o.Change(cmd.Flags(), g, &given) }
+			return c.connected(cmd, func(s *session) error { return updateGroup(s, words[0], edit, &preview) })
 		},
 	}
 	o.AddSettings(cmd.Flags())
+	preview.add(cmd.Flags())
 	return cmd
+}
+
+func updateGroup(s *session, name string, edit func(*firn.Group) (newFilter bool), preview *previewFlags) error {
+	readAt, _, err := s.db.Head(s.ctx, firn.Consistency{})
+	if err != nil {
+		return err
+	}
+	info, err := s.db.GroupInfo(s.ctx, name)
+	if err != nil {
+		return err
+	}
+	update, next := s.db.UpdateGroup, info.Group
+	newFilter := edit(&next)
+	if newFilter {
+		update = s.db.UpdateGroupFilter
+	}
+	err = s.change(preview, previewedChange{
+		fields:  []output.Field{output.Text("group", name)},
+		preview: func(v *deploy.Previewer) *deploy.Preview { return v.UpdateGroup(s.ctx, &info, next) },
+		commit: func(*deploy.Preview) error {
+			at, err := update(s.ctx, next)
+			if err == nil {
+				s.warnOfOverwrittenGroup(name, readAt, at)
+			}
+			return s.groupChanged(name, at, err)
+		},
+	})
+	if err == nil && newFilter {
+		s.noteUnmatched(dryrun.GroupFilter(&next))
+	}
+	return err
 }
 
 // warnOfOverwrittenGroup looks for a change between reading a group and updating it, because an update
@@ -141,7 +158,7 @@ func (s *session) warnOfOverwrittenGroup(name string, readAt, updatedAt firn.Pos
 }
 
 func newGroupDeleteCommand(c *console) *cobra.Command {
-	var yes bool
+	var preview previewFlags
 	cmd := &cobra.Command{
 		Use:               "delete NAME",
 		Aliases:           []string{"remove"},
@@ -149,21 +166,27 @@ func newGroupDeleteCommand(c *console) *cobra.Command {
 		Args:              cmdline.Args("NAME"),
 		ValidArgsFunction: c.completeGroups,
 		RunE: func(cmd *cobra.Command, words []string) error {
-			return c.connected(cmd, func(s *session) error {
-				info, err := s.db.GroupInfo(s.ctx, words[0])
-				if err != nil {
-					return err
-				}
-				if err := s.confirm(yes, "The group "+words[0]+" goes, with "+plural(info.Parked, "parked event")+". Continue?"); err != nil {
-					return err
-				}
-				at, err := s.db.DeleteGroup(s.ctx, words[0])
-				return s.groupChanged(words[0], at, err)
-			})
+			return c.connected(cmd, func(s *session) error { return deleteGroup(s, words[0], &preview) })
 		},
 	}
-	cmd.Flags().BoolVar(&yes, "yes", false, "skip the confirmation prompt")
+	preview.add(cmd.Flags())
 	return cmd
+}
+
+func deleteGroup(s *session, name string, preview *previewFlags) error {
+	info, err := s.db.GroupInfo(s.ctx, name)
+	if err != nil {
+		return err
+	}
+	return s.change(preview, previewedChange{
+		question: "The group " + name + " goes, with " + plural(info.Parked, "parked event") + ". Continue?",
+		fields:   []output.Field{output.Text("group", name)},
+		preview:  func(v *deploy.Previewer) *deploy.Preview { return v.DeleteGroup(s.ctx, &info) },
+		commit: func(*deploy.Preview) error {
+			at, err := s.db.DeleteGroup(s.ctx, name)
+			return s.groupChanged(name, at, err)
+		},
+	})
 }
 
 func (s *session) groupChanged(name string, at firn.Position, err error) error {

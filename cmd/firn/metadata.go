@@ -21,6 +21,7 @@ type metadataOptions struct {
 	maxAge, maxCount *string // nil: not given
 	set              *string
 	limitsOnly       bool // the free metadata is not printed
+	preview          previewFlags
 }
 
 func newMetadataCommand(c *console) *cobra.Command {
@@ -34,7 +35,7 @@ policy, which you set with firn limit.`,
 	}
 	o.complete(c, cmd)
 	cmd.Flags().String("set", "", "replace the custom metadata with this JSON; an empty string removes it")
-	cmdline.UnlistFlags(cmd, "category", "max-age", "max-count")
+	cmdline.UnlistFlags(cmd, "category", "max-age", "max-count", "dry-run", "confirm", "yes")
 	return cmd
 }
 
@@ -51,7 +52,7 @@ and a later scavenge removes them.
 A stream inherits each limit from its category, unless it sets that limit itself. A
 limit that you do not specify is left unchanged. To remove a limit, set it to none.`,
 		Example: `  firn limit order-42 --max-count 100
-  firn limit --category session --max-age 30d
+  firn limit --category session --max-age 30d --dry-run
   firn limit order-42 --max-count none`,
 	}
 	o.complete(c, cmd)
@@ -76,6 +77,7 @@ func (o *metadataOptions) complete(c *console, cmd *cobra.Command) {
 	f.StringVar(&o.category, "category", "", "show or set the retention policy of this category instead of a stream")
 	f.String("max-age", "", "maximum age of events, such as 36h or 30d, or none")
 	f.String("max-count", "", "maximum number of events per stream, or none; the oldest events expire first")
+	o.preview.add(f)
 }
 
 func runMetadata(s *session, o metadataOptions) error {
@@ -88,11 +90,59 @@ func runMetadata(s *session, o metadataOptions) error {
 	if o.set != nil && *o.set != "" && !jsonline.Valid([]byte(*o.set)) {
 		return usage("--set %.64q is not JSON", *o.set)
 	}
-	limits, metadata, err := s.currentLimits(o)
+	if o.setsLimits() {
+		return changeLimits(s, o)
+	}
+	if o.set != nil && (o.preview.dryRun || o.preview.confirm) {
+		return usage("--dry-run and --confirm are for --max-age and --max-count; --set hides no events")
+	}
+	return storeMetadata(s, o)
+}
+
+func (o *metadataOptions) setsLimits() bool { return o.maxAge != nil || o.maxCount != nil }
+
+func changeLimits(s *session, o metadataOptions) error {
+	before, info, err := s.currentLimits(o)
 	if err != nil {
 		return err
 	}
-	if o.maxAge != nil || o.maxCount != nil {
+	next := before
+	if err := o.apply(&next); err != nil {
+		return err
+	}
+	if o.set != nil {
+		info.Metadata = []byte(*o.set)
+	}
+	err = s.change(&o.preview, previewedChange{
+		fields: o.fields(next, info.Metadata),
+		preview: func(v *deploy.Previewer) (p *deploy.Preview) {
+			if o.category != "" {
+				p = v.CategoryLimits(s.ctx, before, next)
+			} else {
+				p = v.StreamLimits(s.ctx, info, next)
+			}
+			if o.maxAge != nil {
+				p.Notes = append(p.Notes, deploy.MinutesNotes(*o.maxAge)...)
+			}
+			return p
+		},
+		commit: func(*deploy.Preview) error { return storeMetadata(s, o) },
+	})
+	if isLimited := next.MaxAge > 0 || next.MaxCount > 0; err == nil && o.category != "" && isLimited {
+		s.noteUnmatched(dryrun.Filter{Categories: []string{o.category}})
+	}
+	return err
+}
+
+// storeMetadata stores what was given, and prints all. It reads the limits itself, because the other
+// one may have changed during a preview.
+func storeMetadata(s *session, o metadataOptions) error {
+	limits, info, err := s.currentLimits(o)
+	if err != nil {
+		return err
+	}
+	metadata := info.Metadata
+	if o.setsLimits() {
 		if err := o.apply(&limits); err != nil {
 			return err
 		}
@@ -102,12 +152,6 @@ func runMetadata(s *session, o metadataOptions) error {
 		}
 		if _, err := s.db.Change(s.ctx, on, firn.Any, limits); err != nil {
 			return err
-		}
-		if o.maxAge != nil {
-			s.printNotes(deploy.MinutesNotes(*o.maxAge))
-		}
-		if o.category != "" && (limits.MaxAge > 0 || limits.MaxCount > 0) {
-			defer s.noteUnmatched(dryrun.Filter{Categories: []string{o.category}})
 		}
 	}
 	if o.set != nil {
@@ -141,13 +185,13 @@ func (o *metadataOptions) apply(l *firn.Limits) error {
 }
 
 // currentLimits returns what holds now, so that what is not given stays.
-func (s *session) currentLimits(o metadataOptions) (firn.Limits, []byte, error) {
+func (s *session) currentLimits(o metadataOptions) (firn.Limits, *firn.StreamInfo, error) {
 	if o.stream != "" {
 		info, err := s.db.Stream(s.ctx, o.stream, firn.Point{})
-		if errors.Is(err, firn.ErrNotFound) && (o.maxAge != nil || o.maxCount != nil || o.set != nil) {
-			err = nil // limits may be set before the first event
+		if errors.Is(err, firn.ErrNotFound) && (o.setsLimits() || o.set != nil) {
+			info.Name, err = o.stream, nil // limits may be set before the first event
 		}
-		return firn.Limits{MaxAge: info.MaxAge, MaxCount: info.MaxCount}, info.Metadata, err
+		return firn.Limits{MaxAge: info.MaxAge, MaxCount: info.MaxCount}, &info, err
 	}
 	limits := firn.Limits{Category: o.category}
 	if err := firn.CheckCategory(o.category); err != nil {
@@ -171,7 +215,7 @@ func (s *session) currentLimits(o metadataOptions) (firn.Limits, []byte, error) 
 			break
 		}
 	}
-	return limits, nil, nil
+	return limits, &firn.StreamInfo{}, nil
 }
 
 func (o *metadataOptions) fields(l firn.Limits, metadata []byte) []output.Field {

@@ -6,13 +6,16 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/server/wire"
 )
 
 // snapshotCalls are the calls about the snapshots that nodes store.
 type snapshotCalls interface {
+	Load(ctx context.Context, q firn.LoadQuery) (firn.Loaded, error)
 	Snapshots(ctx context.Context, stream string) iter.Seq2[wire.SnapshotInfo, error]
 	RemoveSnapshots(ctx context.Context, which wire.RemoveSnapshots) (uint64, error)
 }
@@ -54,19 +57,30 @@ func listSnapshots(s *session, stream string) error {
 
 func newSnapshotRemoveCommand(c *console) *cobra.Command {
 	var which wire.RemoveSnapshots
+	var preview previewFlags
 	cmd := newPastCommand(c, "delete STREAM [--fold F] [--force]", "Delete a stream's snapshots, except those that cannot be recomputed", "STREAM")
 	cmd.Aliases = []string{"remove"}
 	cmd.RunE = func(cmd *cobra.Command, words []string) error {
 		which.Stream = words[0]
-		return c.connected(cmd, func(s *session) error {
+		return c.connected(cmd, func(s *session) error { return removeSnapshots(s, which, &preview) })
+	}
+	preview.add(cmd.Flags())
+	cmd.Flags().StringVar(&which.Fold, "fold", "", "delete only the snapshots of this fold (default: all folds)")
+	cmd.Flags().BoolVar(&which.Force, "force", false, "also delete snapshots that cover truncated or expired events; the state then permanently loses the effect of those events")
+	return cmd
+}
+
+func removeSnapshots(s *session, which wire.RemoveSnapshots, preview *previewFlags) error {
+	stream := output.Text("stream", which.Stream)
+	return s.change(preview, previewedChange{
+		fields:  []output.Field{stream},
+		preview: func(v *deploy.Previewer) *deploy.Preview { return v.RemoveSnapshots(s.ctx, which) },
+		commit: func(*deploy.Preview) error {
 			n, err := s.db.RemoveSnapshots(s.ctx, which)
 			if err != nil {
 				return err
 			}
-			return s.print.Object(output.Text("stream", which.Stream), output.Number("removed", n))
-		})
-	}
-	cmd.Flags().StringVar(&which.Fold, "fold", "", "delete only the snapshots of this fold (default: all folds)")
-	cmd.Flags().BoolVar(&which.Force, "force", false, "also delete snapshots that cover truncated or expired events; the state then permanently loses the effect of those events")
-	return cmd
+			return s.print.Object(stream, output.Number("removed", n))
+		},
+	})
 }

@@ -53,6 +53,7 @@ func TestStories(t *testing.T) {
 					told := over.run(stdin, words(strings.ReplaceAll(line, "DIR", dir))...).story()
 					told = moving.ReplaceAllString(strings.ReplaceAll(told, dir, "DIR"), "$1<$2>")
 					told = viewSize.ReplaceAllString(told, "$1<size>")
+					told = groupPosition.ReplaceAllString(told, "$1<position>")
 					return anyTime.ReplaceAllString(told, "<time>")
 				}
 				return c.run(stdin, words(line)...).story()
@@ -90,6 +91,9 @@ var moving = regexp.MustCompile(`("(time|lag_seconds|delivered_per_s|settled_per
 
 // viewSize ends a line, and depends on the layout of the tables.
 var viewSize = regexp.MustCompile(`(?m)(  |\t)\d+ KiB$`)
+
+// groupPosition is in a printed command, and depends on how far an idle group has read.
+var groupPosition = regexp.MustCompile(`(: firn group (?:create|rewind) .* @)\d+`)
 
 // anyTime is a time beside those that moving knows by name.
 var anyTime = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+Z`)

@@ -8,12 +8,13 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/deploy"
 )
 
 type truncateOptions struct {
-	stream string
-	before uint64
-	yes    bool
+	stream  string
+	before  uint64
+	preview previewFlags
 }
 
 func newTruncateCommand(c *console) *cobra.Command {
@@ -33,7 +34,7 @@ func newTruncateCommand(c *console) *cobra.Command {
 	}
 	f := cmd.Flags()
 	f.Uint64Var(&o.before, "before", 0, "first revision to keep")
-	f.BoolVar(&o.yes, "yes", false, "skip the confirmation prompt")
+	o.preview.add(f)
 	return cmd
 }
 
@@ -42,23 +43,19 @@ func runTruncate(s *session, o truncateOptions) error {
 	if err != nil {
 		return err
 	}
-	gone := eventsBelow(&info, firn.Revision(o.before))
-	question := fmt.Sprintf("%s of %q below revision %d go, from every point in time. Continue?", plural(gone, "event"), o.stream, o.before)
-	if err := s.confirm(o.yes, question); err != nil {
-		return err
-	}
-	at, err := s.db.Change(s.ctx, o.stream, firn.Any, firn.Truncate{Before: firn.Revision(o.before)})
-	if err != nil {
-		return err
-	}
-	return s.print.Object(output.Text("stream", o.stream), output.Number("before", o.before), output.Number("events", gone), output.Number("position", at))
-}
-
-// eventsBelow counts the visible events below a revision. What is visible of a
-// stream is always its end, without holes.
-func eventsBelow(i *firn.StreamInfo, before firn.Revision) uint64 {
-	if i.Events == 0 || before <= i.FirstRevision {
-		return 0
-	}
-	return min(i.Events, uint64(before-i.FirstRevision))
+	before := firn.Revision(o.before)
+	gone := deploy.EventsBefore(&info, before)
+	fields := []output.Field{output.Text("stream", o.stream), output.Number("before", before), output.Number("events", gone)}
+	return s.change(&o.preview, previewedChange{
+		question: fmt.Sprintf("%s of %q below revision %d go, from every point in time. Continue?", plural(gone, "event"), o.stream, before),
+		fields:   fields,
+		preview:  func(v *deploy.Previewer) *deploy.Preview { return v.Truncate(s.ctx, &info, before) },
+		commit: func(*deploy.Preview) error {
+			at, err := s.db.Change(s.ctx, o.stream, firn.Any, firn.Truncate{Before: before})
+			if err != nil {
+				return err
+			}
+			return s.print.Object(append(fields, output.Number("position", at))...)
+		},
+	})
 }

@@ -86,7 +86,7 @@ func runUpcasterCheck(s *session, o upcasterCheckOptions, u *upcaster.Definition
 		report.Samples = nil
 	}
 	defer s.watchEffects(&firn.Definition{Class: firn.UpcasterDefinition, Name: u.Name, Source: source})()
-	defer s.watchDependents(&definitionChange{class: firn.UpcasterDefinition, name: u.Name, source: source})()
+	defer s.noteUpcasterDependents(u.Name, source)
 	if err := s.upcasterReport(u, report); err != nil {
 		return err
 	}

@@ -169,7 +169,7 @@ func (s *session) changeUser(d *definitionChange, token string, changesRights bo
 	}
 	tellDependents := func() {}
 	if changesRights {
-		tellDependents = s.watchDependents(d)
+		tellDependents = s.watchUsers()
 	}
 	done, err := s.db.DefineWithOptions(s.ctx, d.id, d.class, d.name, d.source, d.expect, d.options)
 	if err != nil {

@@ -31,7 +31,8 @@ func (o *viewWait) add(f *pflag.FlagSet) {
 // after runs a command that changes a view, and then waits if that is wanted.
 func (o *viewWait) after(c *console, cmd *cobra.Command, view string, change func(*session) error) error {
 	return c.connected(cmd, func(s *session) error {
-		if err := change(s); err != nil || !o.wanted {
+		dryRun, _ := cmd.Flags().GetBool("dry-run") // a rebuild has none
+		if err := change(s); err != nil || !o.wanted || dryRun {
 			return err
 		}
 		if err := s.print.Flush(); err != nil {

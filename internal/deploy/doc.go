@@ -8,6 +8,8 @@
 // Files and the store's contents are both read into an [Item]. Two items are equal if their texts are,
 // so one comparison serves the plan, its diff and [Export].
 //
+// A [Previewer] makes the same findings for a single change, also for one that hides events.
+//
 // Like packages dryrun and dependents, which compute the effects, it works through the caller's own
 // store, and so shows only what the caller may read.
 package deploy

@@ -131,7 +131,7 @@ func (p *Plan) checkGroup(ctx context.Context, store Store, c *Change) error {
 	case c.Action == Delete && isHidden:
 		f.Text = "its progress is deleted for good"
 	case c.Action == Delete:
-		f.Total, f.Text = info.Lag+info.Parked, "its progress is deleted for good, with "+backlog(&info)
+		f = deletedGroup(&info)
 	case isHidden && !includes(next, &c.before.group):
 		f.Kind, f.Text = dryrun.Unchecked, "the new filter may drop unhandled events, and this user may not see whether there are any"
 	default:
@@ -143,6 +143,13 @@ func (p *Plan) checkGroup(ctx context.Context, store Store, c *Change) error {
 		p.note("the %s follows further streams; a consumer without the consume permission on all of them is refused", c.Item)
 	}
 	return nil
+}
+
+func deletedGroup(info *firn.GroupInfo) dryrun.Finding {
+	return dryrun.Finding{
+		Kind: dryrun.Progress, Subject: "group " + info.Group.Name, Harmful: true,
+		Total: info.Lag + info.Parked, Text: "its progress is deleted for good, with " + backlog(info),
+	}
 }
 
 // FilterEffect says what another filter means for a group's events.

@@ -74,13 +74,32 @@ func isTighter[T time.Duration | uint64](next, before T) bool {
 	return next > 0 && (before == 0 || next < before)
 }
 
+// tightens reports whether next may hide events that before keeps.
+func tightens(next, before firn.Limits) bool {
+	return isTighter(next.MaxAge, before.MaxAge) || isTighter(next.MaxCount, before.MaxCount)
+}
+
+func limitsOf(s *firn.StreamInfo) firn.Limits {
+	return firn.Limits{MaxAge: s.MaxAge, MaxCount: s.MaxCount}
+}
+
+// inherit completes a stream's limits with those of its category.
+func inherit(own, category firn.Limits) firn.Limits {
+	return firn.Limits{MaxAge: cmp.Or(own.MaxAge, category.MaxAge), MaxCount: cmp.Or(own.MaxCount, category.MaxCount)}
+}
+
+// exceeds reports which limits would hide visible events of a stream.
+func exceeds(s *firn.StreamInfo, l firn.Limits, now time.Time) (tooMany, tooOld bool) {
+	return l.MaxCount > 0 && s.Events > l.MaxCount, l.MaxAge > 0 && s.Events > 0 && now.Sub(s.FirstTime) > l.MaxAge
+}
+
 // checkLimit finds the streams that lose events. A scavenge removes these for good, so it takes no sample.
 func (p *Plan) checkLimit(ctx context.Context, store Store, c *Change) error {
 	next, before := c.limits, firn.Limits{}
 	if c.before != nil {
 		before = c.before.limits
 	}
-	if !isTighter(next.MaxAge, before.MaxAge) && !isTighter(next.MaxCount, before.MaxCount) {
+	if !tightens(next, before) {
 		return nil
 	}
 	f := dryrun.Finding{Kind: dryrun.Hidden, Subject: c.String()}
@@ -97,8 +116,8 @@ func (p *Plan) checkLimit(ctx context.Context, store Store, c *Change) error {
 			continue
 		}
 		f.Total++
-		count, age := cmp.Or(s.MaxCount, next.MaxCount), cmp.Or(s.MaxAge, next.MaxAge)
-		tooMany, tooOld := count > 0 && s.Events > count, s.MaxAge == 0 && age > 0 && time.Since(s.FirstTime) > age
+		tooMany, tooOld := exceeds(&s, inherit(limitsOf(&s), next), time.Now())
+		tooOld = tooOld && s.MaxAge == 0 // its own limit is not this change's doing
 		if !tooMany && !tooOld {
 			continue
 		}

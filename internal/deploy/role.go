@@ -75,20 +75,33 @@ func (p *Plan) checkRoles(ctx context.Context, store Store) error {
 	if err := p.checkRolesUnused(users); err != nil {
 		return err
 	}
-	roles := dryrun.Change{InForce: p.state.definitions(func(k Kind) bool { return k == Role }), Next: next}
-	before, err := dependents.UsersOf(users, roles.InForce)
-	if err != nil {
-		return err
-	}
-	after, err := dependents.UsersOf(users, roles.After())
-	if err != nil {
-		return err
-	}
-	notes, breaks, err := dependents.UserNotes(ctx, store, before, after)
+	roles := p.state.definitions(func(k Kind) bool { return k == Role })
+	notes, breaks, err := accessNotes(ctx, store, &dryrun.Change{InForce: slices.Concat(users, roles), Next: next})
 	for _, note := range notes {
 		p.Findings = append(p.Findings, dryrun.Finding{Kind: dryrun.Access, Subject: "roles", Harmful: breaks, Text: note})
 	}
 	return err
+}
+
+// accessNotes is [dependents.UserNotes] for a change of users and roles.
+func accessNotes(ctx context.Context, store Store, change *dryrun.Change) (notes []string, breaks bool, _ error) {
+	before, err := usersAmong(change.InForce)
+	if err != nil {
+		return nil, false, err
+	}
+	after, err := usersAmong(change.After())
+	if err != nil {
+		return nil, false, err
+	}
+	return dependents.UserNotes(ctx, store, before, after)
+}
+
+func usersAmong(all []firn.Definition) (dependents.Users, error) {
+	byClass := map[firn.DefinitionClass][]firn.Definition{}
+	for _, d := range all {
+		byClass[d.Class] = append(byClass[d.Class], d)
+	}
+	return dependents.UsersOf(byClass[firn.UserDefinition], byClass[firn.RoleDefinition])
 }
 
 func (p *Plan) checkRolesUnused(users []firn.Definition) error {

@@ -56,6 +56,8 @@ type comparison struct {
 	events     Events
 	sample     *sample // nil: events is the store
 	observed   []*observed
+
+	hiddenBefore map[string]firn.Revision // by stream: the events that only the side before has
 }
 
 // Compare computes what the definitions answer before and after a change. Options.Samples is the most

@@ -72,6 +72,9 @@ func (r *replay) apply(ctx context.Context, stored *firn.Event) error {
 		if f := r.rows[i].Follower; f == nil || !f.follows(stored.Stream) {
 			continue
 		}
+		if i == 1 && stored.Revision < r.hiddenBefore[stored.Stream] {
+			continue
+		}
 		e, err := s.shown(ctx, *stored)
 		if err != nil {
 			return err

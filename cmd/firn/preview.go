@@ -1,0 +1,107 @@
+package main
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/server"
+)
+
+// previewFlags are those of every command that hides events or changes answers.
+type previewFlags struct {
+	dryRun, confirm, yes bool
+	set                  *pflag.FlagSet
+}
+
+func (o *previewFlags) add(f *pflag.FlagSet) {
+	o.set = f
+	f.BoolVar(&o.dryRun, "dry-run", false, "show the effect and how to undo it, without changing anything")
+	f.BoolVar(&o.confirm, "confirm", false, "show the effect, and ask before making the change (environment: FIRN_CONFIRM=1)")
+	f.BoolVar(&o.yes, "yes", false, "skip the confirmation prompt")
+}
+
+// wantsQuestion takes any value of the variable that is not a clear no for a yes.
+func (o *previewFlags) wantsQuestion(env func(string) string) bool {
+	if o.set.Changed("confirm") {
+		return o.confirm
+	}
+	return !slices.Contains([]string{"", "0", "false", "no", "off"}, strings.ToLower(env("FIRN_CONFIRM")))
+}
+
+// previewedChange is a change that shows its effect.
+type previewedChange struct {
+	preview  func(*deploy.Previewer) *deploy.Preview
+	question string         // asked on a terminal even without --confirm; "": none
+	fields   []output.Field // what a dry run prints of the result
+
+	// commit makes the change, and prints the result. It may correct the preview by what it learns.
+	commit func(*deploy.Preview) error
+}
+
+// change is the one rule for these commands. Unless it asks, it prints the effect only once the change
+// is made, so that a refused change leaves nothing but its error on standard error.
+func (s *session) change(o *previewFlags, c previewedChange) error {
+	s.patience.Rest()
+	p := c.preview(&deploy.Previewer{
+		Store: s.db, Parsers: server.Parsers(), Options: deploy.Options{Examples: examplesDefault}, Now: s.now(), Timeout: s.timeout,
+	})
+	s.patience.Moved()
+	if err := s.ctx.Err(); err != nil {
+		return err
+	}
+	if o.dryRun {
+		return s.printDryRun(p, c.fields)
+	}
+	asksAnyway := c.question != "" && s.terminalIn
+	if asks := asksAnyway || o.wantsQuestion(s.env); asks && !o.yes {
+		s.printPreview(p)
+		if err := s.ask(cmp.Or(c.question, "Continue?")); err != nil {
+			return err
+		}
+		return c.commit(p)
+	}
+	if err := c.commit(p); err != nil {
+		return err
+	}
+	s.printPreview(p)
+	return nil
+}
+
+func (s *session) printPreview(p *deploy.Preview) {
+	_ = s.print.W.Flush() // the command's last flush reports the error
+	for _, f := range p.Findings {
+		prefix := "firn: warning: "
+		if !f.Harmful {
+			prefix, f.Examples = "firn: ", nil
+		}
+		_, _ = fmt.Fprint(s.err, findingText(prefix, &f))
+	}
+	s.printNotes(p.Notes)
+	if p.Undo != "" {
+		s.printNotes([]string{p.Undo})
+	}
+}
+
+func (s *session) printDryRun(p *deploy.Preview, fields []output.Field) error {
+	if p.Refusal != nil {
+		return p.Refusal
+	}
+	s.printPreview(p)
+	fields = append(fields, output.Bool("dry_run", true), output.Bool("harmful", p.Harmful()))
+	if s.print.Format == "json" {
+		findings, err := json.Marshal(append([]dryrun.Finding{}, p.Findings...))
+		if err != nil {
+			return err
+		}
+		fields = append(fields, output.JSON("findings", findings))
+	}
+	return s.print.Object(fields...)
+}

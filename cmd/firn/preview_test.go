@@ -1,0 +1,174 @@
+//go:build integration
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"iter"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/snapshot"
+)
+
+const countingFold = "{fold: a, category: a, initial: {n: 0}, on: {C: .n += 1}}"
+
+// startCounting returns a node on which a-1 has ten events, and a fold that counts them.
+func startCounting(t *testing.T) (*overTCP, *client.Client) {
+	t.Helper()
+	o := startNodes(t, 1)
+	o.want(exitDone, "", "fold", "create", file(t, countingFold))
+	o.run(strings.Repeat(`{"type":"C","data":{}}`+"\n", 10), "append", "a-1", "--stdin")
+	db, err := client.Dial(t.Context(), o.addr, client.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { db.Close() })
+	return o, db
+}
+
+func TestPreviewKnowsSnapshots(t *testing.T) {
+	t.Parallel()
+	o, db := startCounting(t)
+	fold, err := snapshot.ParseWith([]byte(countingFold), firn.DecimalNumbers)
+	if err != nil {
+		t.Fatal(err)
+	}
+	save := func(name string, version firn.FoldVersion, revision firn.Revision) {
+		t.Helper()
+		if err := db.SaveSnapshot(t.Context(), firn.Snapshot{Stream: "a-1", Fold: name, Version: version, Revision: revision, State: []byte("{}")}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	says := func(line, part string) { t.Helper(); o.want(exitDone, part, words(line)...) }
+	save("a", fold.Version(nil), 3)
+	save("own", firn.FoldVersion{1}, 2)
+	says("truncate a-1 --before 3 --dry-run", "fold own: whole snapshots preserve 1 state")
+	says("truncate a-1 --before 4 --dry-run", "fold own: the state of a-1 is lost for good")
+	says("truncate a-1 --before 4 --dry-run", "fold a: whole snapshots preserve 1 state")
+	says("truncate a-1 --before 5 --dry-run", "n 10 → 5")
+
+	says("limit a-1 --max-count 4", "n 10 → 4")
+	says("append a-1 --type C", "")
+	save("a", fold.Version(nil), 10) // partial
+	says("truncate a-1 --before 4 --dry-run", "fold a: whole snapshots preserve 1 state")
+	says("truncate a-1 --before 9 --dry-run", "fold a: the state of a-1 is lost for good, because no whole snapshot")
+	says("limit a-1 --max-count none", "up to 7 expired events")
+	says("truncate a-1 --before 9 --dry-run", "fold a: the state of a-1 is lost for good, because no whole snapshot")
+
+	says("snapshot delete a-1 --fold a", "it deletes")
+	save("a", fold.Version(nil), 3)
+	says("truncate a-1 --before 4", "fold a: 0 of 1 state changes")
+	says("state a-1", `{"n":11}`)
+	says("delete a-1 --dry-run", "which is deleted too")
+	says("snapshot delete a-1 --force --dry-run", "loses the truncated or expired events for good")
+}
+
+func TestPreviewCountsParkedEvents(t *testing.T) {
+	t.Parallel()
+	o, db := startCounting(t)
+	o.want(exitDone, "starts with 10 stored events", "group", "create", "g", "--category", "a")
+	consumer, err := db.Consume(t.Context(), "g", 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer consumer.Close()
+	for d, err := range consumer.Deliveries(t.Context()) {
+		answer := firn.Settlement{Token: d.Token, Outcome: firn.Ack}
+		if d.Event.Revision == 2 {
+			answer.Outcome = firn.Park
+		}
+		if err == nil {
+			err = consumer.Settle(t.Context(), answer)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		if answer.Outcome == firn.Park {
+			break
+		}
+	}
+	if _, err := db.WaitGroup(t.Context(), "g", 11); err != nil {
+		t.Fatal(err)
+	}
+	o.want(exitDone, " 3 events that it has yet to handle", "truncate", "a-1", "--before", "5", "--dry-run")
+}
+
+// TestUndo runs the command that each change prints. A dry run before it must change nothing.
+func TestUndo(t *testing.T) {
+	t.Parallel()
+	o, _ := startCounting(t)
+	o.want(exitDone, "", words(`group create g --category a --types 'C,"x, y"' --lease 90s`)...)
+	o.want(exitDone, "", words("role create r --allow read,append:a- --deny read:a-2")...)
+	for _, test := range []struct{ change, look string }{
+		{"limit a-1 --max-count 2 --max-age 3d", "state a-1 -o text"},
+		{"limit --category a --max-count 1", "state a-1 -o text"},
+		{"fold delete a", "state a-1 -o text"},
+		{"upcaster create " + file(t, "{upcaster: u, category: a, tags: [{type: C, key: k, value: /k}]}"), "upcaster list"},
+		{"schema create --type C " + file(t, "false"), "schema list"},
+		{"group update g --types D --unordered --lease 1m --retry 2s..1h", "group list"},
+		{"group create h --all", "group list"},
+	} {
+		look := func() string { return o.run("", words(test.look)...).out }
+		before := look()
+		o.want(exitDone, `"dry_run":true`, words(test.change+" --dry-run")...)
+		if got := look(); got != before {
+			t.Errorf("%s: a dry run has changed %s to %s", test.change, before, got)
+		}
+		said := o.run("", words(test.change)...).err
+		_, undo, _ := strings.Cut(said, "to undo it")
+		_, undo, found := strings.Cut(undo, ": firn ")
+		if !found {
+			t.Fatalf("%s names no undo: %s", test.change, said)
+		}
+		undo, _, _ = strings.Cut(undo, "\n")
+		changed := look()
+		o.want(exitDone, "", words(undo)...)
+		if got := look(); got != before || changed == before {
+			t.Errorf("%s\n%sbefore: %schanged: %sundone: %s", test.change, said, before, changed, got)
+		}
+	}
+	o.want(exitDone, "firn role create r --allow read,append:a- --deny read:a-2", "role", "delete", "r")
+}
+
+func TestConfirmByEnvironment(t *testing.T) {
+	t.Parallel()
+	c := newCLI(t)
+	for range 3 {
+		c.ok("append", "a-1", "--type", "T")
+		c.now = c.now.Add(time.Hour)
+	}
+	c.env["FIRN_CONFIRM"] = "1"
+	c.fails(exitOther, "add --yes", "delete", "a-1")
+	c.fails(exitOther, "it hides 1 of 3 events", "limit", "a-1", "--max-age", "150m")
+	c.ok("limit", "a-1")
+	c.ok("truncate", "a-1", "--before", "1", "--confirm=false")
+	c.ok("delete", "a-1", "--yes")
+}
+
+// endlessStreams lists one stream, and then never answers.
+type endlessStreams struct{ *memory }
+
+func (endlessStreams) Streams(ctx context.Context, _ firn.StreamQuery) iter.Seq2[firn.StreamInfo, error] {
+	return func(yield func(firn.StreamInfo, error) bool) {
+		if yield(firn.StreamInfo{Name: "a-1", State: firn.Live, Revision: 2, Events: 3}, nil) {
+			<-ctx.Done()
+			yield(firn.StreamInfo{}, ctx.Err())
+		}
+	}
+}
+
+func TestPreviewEndsInTime(t *testing.T) {
+	t.Parallel()
+	v := deploy.Previewer{Store: endlessStreams{newCLI(t).db}, Timeout: time.Millisecond}
+	p := v.CategoryLimits(t.Context(), firn.Limits{Category: "a"}, firn.Limits{Category: "a", MaxCount: 1})
+	got := fmt.Sprint(&p.Findings[0], &p.Findings[1])
+	if !strings.Contains(got, "in a sample: it hides 2 events") || !strings.Contains(got, "it takes too long") || p.Refusal != nil {
+		t.Errorf("%s; refusal: %v", got, p.Refusal)
+	}
+}

@@ -1,0 +1,79 @@
+package dryrun
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn"
+)
+
+// findUnhandled counts the hidden events that each group has yet to handle.
+func (c *hidingComparison) findUnhandled(ctx context.Context) error {
+	groups, err := c.db.Groups(ctx)
+	for _, g := range groups {
+		if follows := func(stream string) bool { return followsStream(&g, stream) }; c.touches(follows) {
+			c.try("group "+g.Name, c.countUnhandled(ctx, g.Name, follows))
+		}
+	}
+	return err
+}
+
+func followsStream(g *firn.Group, stream string) bool {
+	switch {
+	case g.Stream != "" && g.Stream != stream, g.Category != "" && g.Category != firn.Category(stream):
+		return false
+	}
+	return len(g.StreamPrefixes) == 0 || slices.ContainsFunc(g.StreamPrefixes, func(p string) bool { return strings.HasPrefix(stream, p) })
+}
+
+func (c *hidingComparison) countUnhandled(ctx context.Context, group string, follows func(string) bool) error {
+	info, err := c.db.GroupInfo(ctx, group)
+	if err != nil || info.LagExact && info.Lag+info.Parked+info.InFlight+info.Retrying == 0 {
+		return err
+	}
+	parked := map[string][]firn.Position{}
+	for p, err := range c.db.Parked(ctx, group) {
+		if err != nil {
+			return err
+		}
+		parked[p.Stream] = append(parked[p.Stream], p.Position)
+	}
+	f := Finding{Kind: Progress, Subject: "group " + group}
+	f.Sampled, err = c.eachHidden(follows, func(h HiddenEvents) error {
+		n, err := c.unhandledIn(ctx, h, &info, parked[h.Stream])
+		f.Changed += n
+		return err
+	})
+	if err != nil || f.Changed == 0 && !f.Sampled {
+		return err
+	}
+	f.Harmful, f.Text = f.Changed > 0, "it loses "
+	if info.InFlight+info.Retrying > 0 || info.Checkpoint > 0 { // events after these may be settled
+		f.Text += "up to "
+	}
+	f.Text += Count(f.Changed, "event") + " that it has yet to handle"
+	c.Findings = append(c.Findings, f)
+	return nil
+}
+
+// unhandledIn counts those of one stream. parked is sorted.
+func (c *hidingComparison) unhandledIn(ctx context.Context, h HiddenEvents, info *firn.GroupInfo, parked []firn.Position) (n uint64, _ error) {
+	g, from := &info.Group, info.Passed+1
+	if len(parked) > 0 {
+		from = min(from, parked[0])
+	}
+	waitsForParked := !g.Unordered && g.OnPark == firn.ParkStops
+	filter := firn.Query{Types: g.Types, TypePrefixes: g.TypePrefixes, Match: g.Match}
+	for e, err := range c.db.Read(ctx, firn.Query{Stream: h.Stream, From: firn.PositionPoint(from)}) {
+		if err != nil || e.Revision >= h.Before {
+			return n, err
+		}
+		_, isParked := slices.BinarySearch(parked, e.Position)
+		isPending := e.Position > info.Passed || isParked || waitsForParked
+		if isPending && filter.WantsEvent(&e) {
+			n++
+		}
+	}
+	return n, nil
+}

@@ -1,0 +1,97 @@
+package deploy
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/internal/shell"
+)
+
+// Preview is the plan of a single change: its effects, and how to undo it.
+type Preview struct {
+	Findings []dryrun.Finding
+	Notes    []string
+	Undo     string // a sentence; "": nothing changes, or it is not known
+	Version  uint64 // of the definition that is changed
+
+	// Refusal is why the store would refuse the change, as far as that is known. It is for a dry run.
+	// A real change leaves the decision to the store.
+	Refusal error
+}
+
+// PreviewStore is what a [Previewer] reads.
+type PreviewStore interface {
+	Store
+	dryrun.HidingStore
+}
+
+// Previewer plans single changes. It changes nothing, and never fails: an effect that it cannot
+// compute becomes a finding that says so.
+type Previewer struct {
+	Store   PreviewStore
+	Parsers Parsers
+	Options Options
+	Now     time.Time
+	Timeout time.Duration // for each of the few steps of a preview
+}
+
+// step runs a part of a preview in limited time.
+func (v *Previewer) step(ctx context.Context, p *Preview, subject string, do func(context.Context) error) {
+	ctx, cancel := context.WithTimeout(ctx, v.Timeout)
+	defer cancel()
+	if err := do(ctx); err != nil {
+		p.add(dryrun.Unknown(subject, err))
+	}
+}
+
+func (p *Preview) add(findings ...dryrun.Finding) { p.Findings = append(p.Findings, findings...) }
+
+func (p *Preview) note(format string, args ...any) {
+	p.Notes = append(p.Notes, fmt.Sprintf(format, args...))
+}
+
+func (p *Preview) addEffects(e *dryrun.Effects) {
+	p.add(e.Findings...)
+	p.Notes = append(p.Notes, e.Notes...)
+}
+
+// refuse keeps the first reason.
+func (p *Preview) refuse(kind firn.Kind, format string, args ...any) {
+	if p.Refusal == nil {
+		p.Refusal = firn.Errorf(kind, format, args...)
+	}
+}
+
+// expect checks an expectation. number is the revision or version that the subject has, if it exists.
+func (p *Preview) expect(e firn.Expectation, subject string, exists bool, number uint64) {
+	switch {
+	case e == firn.Any:
+	case !exists && e != firn.None:
+		p.refuse(firn.ErrConflict, "%s: expected %s, but it does not exist", subject, e)
+	case exists && e != firn.Exists && e != firn.At(firn.Revision(number)):
+		p.refuse(firn.ErrConflict, "%s: expected %s, but it is at %d", subject, e, number)
+	}
+}
+
+// Harmful reports whether any finding is.
+func (p *Preview) Harmful() bool {
+	return slices.ContainsFunc(p.Findings, func(f dryrun.Finding) bool { return f.Harmful })
+}
+
+const (
+	toUndo     = "to undo it: "
+	cannotUndo = "it cannot be undone"
+)
+
+// commandLine writes a command for a shell. The first argument may begin with a dash.
+func commandLine(command string, args []string, flags ...string) string {
+	if len(args) > 0 && strings.HasPrefix(args[0], "-") {
+		return shell.Command(slices.Concat(strings.Fields(command), flags, []string{"--"}, args))
+	}
+	return shell.Command(slices.Concat(strings.Fields(command), args, flags))
+}

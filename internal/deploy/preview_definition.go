@@ -1,0 +1,185 @@
+package deploy
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/deploy/dependents"
+	"github.com/firndb/firn/internal/deploy/dryrun"
+)
+
+// Define previews a new text of a fold, view, upcaster, schema or role. An empty one deletes the
+// definition, which may also be a user.
+func (v *Previewer) Define(ctx context.Context, next firn.Definition, expect firn.Expectation) *Preview {
+	p, subject := &Preview{}, subjectOf(&next)
+	var before firn.Definition
+	v.step(ctx, p, subject, func(ctx context.Context) error {
+		versions, err := v.Store.DefinitionVersions(ctx, next.Class, next.Name)
+		if err != nil && !errors.Is(err, firn.ErrNotFound) {
+			return err
+		}
+		if len(versions) > 0 {
+			before = versions[len(versions)-1]
+		}
+		p.Version = before.Version
+		p.expect(expect, subject, len(before.Source) > 0, before.Version)
+		if len(before.Source)+len(next.Source) == 0 {
+			p.refuse(firn.ErrNotFound, "there is no %s", subject)
+		}
+		if switchesNumbers := next.Numbers != "" && next.Numbers != before.Numbers; switchesNumbers || !bytes.Equal(before.Source, next.Source) {
+			p.noteManaged(versions)
+			p.Undo = undoDefinition(&before, &next)
+		}
+		return nil
+	})
+	if isAccess(next.Class) {
+		v.step(ctx, p, "schedules and groups", func(ctx context.Context) error { return v.compareAccess(ctx, p, next) })
+		return p
+	}
+	sampling := *v
+	sampling.Timeout += dryrun.SamplingLasts
+	sampling.step(ctx, p, subject, func(ctx context.Context) error { return v.compareDefinition(ctx, p, &before, &next) })
+	if next.Class == firn.UpcasterDefinition {
+		v.step(ctx, p, "schedules and groups", func(ctx context.Context) error {
+			notes, err := v.UpcasterDependents(ctx, next)
+			p.Notes = append(p.Notes, notes...)
+			return err
+		})
+	}
+	return p
+}
+
+func subjectOf(d *firn.Definition) string { return fmt.Sprintf("%s %s", d.Class, d.Name) }
+
+func isAccess(class firn.DefinitionClass) bool {
+	return class == firn.UserDefinition || class == firn.RoleDefinition
+}
+
+// Validate asks the store whether it would accept a definition, and adds the answer to its preview.
+func (v *Previewer) Validate(ctx context.Context, p *Preview, next firn.Definition, o firn.DefineOptions) {
+	if p.Refusal != nil {
+		return
+	}
+	if isAccess(next.Class) || o.Force { // a deployment has neither
+		p.note("the store checks this change only when it is made, and may refuse it")
+		return
+	}
+	head, _, err := v.Store.Head(ctx, firn.Consistency{})
+	if err == nil {
+		_, err = v.Store.Deploy(ctx, firn.Deployment{Planned: head, Definitions: []firn.Definition{next}, DryRun: true})
+	}
+	if errors.Is(err, firn.ErrUnsupported) {
+		p.note("could not check whether the store accepts this change: %v", err)
+		return
+	}
+	p.Refusal = err
+}
+
+func (p *Preview) noteManaged(versions []firn.Definition) {
+	if applied, managed := firn.LastApplied(versions); managed {
+		p.note("firn apply manages the %s, and its next run reverts this change; change the file too", subjectOf(&applied))
+	}
+}
+
+func undoDefinition(before, next *firn.Definition) string {
+	noun, name := next.Class.String(), []string{next.Name}
+	switch {
+	case len(before.Source) == 0:
+		return toUndo + commandLine(noun+" delete", name)
+	case next.Class == firn.UserDefinition:
+		return cannotUndo + "; firn user create makes the user again, with a new token"
+	case next.Class == firn.RoleDefinition:
+		rules, err := firn.ParseRules(before.Source)
+		if err != nil {
+			return toUndo + "create the role again with its rules from " + commandLine("role show", name, "--versions")
+		}
+		return toUndo + commandLine("role create", name, slices.Concat(flagForEach("--allow", rules.Allow), flagForEach("--deny", rules.Deny))...)
+	}
+	return toUndo + commandLine(noun+" rollback", append(name, strconv.FormatUint(before.Version, 10)))
+}
+
+func flagForEach[T any](flag string, values []T) (words []string) {
+	for _, value := range values {
+		words = append(words, flag, fmt.Sprint(value))
+	}
+	return words
+}
+
+func (v *Previewer) compareDefinition(ctx context.Context, p *Preview, before, next *firn.Definition) error {
+	t, err := NewTrial(ctx, v.Store, v.Parsers)
+	if err != nil {
+		return err
+	}
+	effects, err := t.Effects(ctx, v.Store, []firn.Definition{*next}, v.Options)
+	if err != nil {
+		return err
+	}
+	p.addEffects(effects)
+	if isDelete := len(next.Source) == 0 && len(before.Source) > 0; isDelete && next.Class != firn.UpcasterDefinition {
+		return v.countDeleted(ctx, p, t, before)
+	}
+	if len(effects.Findings) == 0 {
+		p.add(dryrun.Finding{Kind: dryrun.Upcast, Subject: subjectOf(next), Sampled: effects.Sampled, Text: "no event, state or row changes"})
+	}
+	return nil
+}
+
+// countDeleted counts what a fold, view or schema has, by planning to create it.
+func (v *Previewer) countDeleted(ctx context.Context, p *Preview, t Trial, d *firn.Definition) error {
+	subject := subjectOf(d)
+	t.state.items = slices.DeleteFunc(t.state.items, func(i *Item) bool { return i.String() == subject })
+	created, err := t.Effects(ctx, v.Store, []firn.Definition{*d}, Options{})
+	if err != nil {
+		return err
+	}
+	for _, f := range created.Findings {
+		counted := dryrun.Finding{Kind: f.Kind, Subject: subject, Harmful: f.Total > 0, Total: f.Total, Changed: f.Total, Sampled: f.Sampled}
+		switch {
+		case f.Subject != subject:
+			continue
+		case f.Kind == dryrun.States:
+			counted.Text = dryrun.Count(f.Total, "state") + " can no longer be read"
+		case f.Kind == dryrun.Rows:
+			counted.Text = dryrun.Count(f.Total, "row") + " can no longer be queried"
+		case f.Kind == dryrun.Misfits:
+			counted.Harmful, counted.Changed = false, 0
+			counted.Text = "it no longer validates new events; it changes 0 of " + dryrun.Count(f.Total, "stored event")
+		case f.Kind == dryrun.Unchecked:
+			counted = f
+		default:
+			continue
+		}
+		p.add(counted)
+	}
+	return nil
+}
+
+// UpcasterDependents says which conditions, schedules and groups depend on a change of an upcaster.
+func (v *Previewer) UpcasterDependents(ctx context.Context, next firn.Definition) ([]string, error) {
+	inForce, err := v.Store.Definitions(ctx, firn.UpcasterDefinition, firn.Point{})
+	if err != nil {
+		return nil, err
+	}
+	change := dependents.UpcasterChange{InForce: inForce, Next: []firn.Definition{next}, NodesDown: v.Options.NodesDown}
+	found, err := change.Dependents(ctx, v.Store)
+	return found.Notes(), err
+}
+
+func (v *Previewer) compareAccess(ctx context.Context, p *Preview, next firn.Definition) error {
+	change := dryrun.Change{Next: []firn.Definition{next}}
+	for _, class := range []firn.DefinitionClass{firn.UserDefinition, firn.RoleDefinition} {
+		defined, err := v.Store.Definitions(ctx, class, firn.Point{})
+		if err != nil {
+			return err
+		}
+		change.InForce = append(change.InForce, defined...)
+	}
+	notes, _, err := accessNotes(ctx, v.Store, &change)
+	p.Notes = append(p.Notes, notes...)
+	return err
+}

@@ -1,0 +1,143 @@
+package deploy
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/access"
+	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/server/wire"
+)
+
+const (
+	onlyFromBackup = cannotUndo + ", except from a backup"
+	untilScavenge  = "to undo it before the next scavenge, which by default can run at any time: "
+)
+
+// Delete previews a [firn.Delete] or a [firn.Tombstone].
+func (v *Previewer) Delete(ctx context.Context, s *firn.StreamInfo, life firn.Life, expect firn.Expectation) *Preview {
+	p := &Preview{Undo: onlyFromBackup}
+	p.expect(expect, "stream "+s.Name, s.State == firn.Live, uint64(s.Revision))
+	if life == (firn.Delete{}) {
+		p.requireLive(s)
+		p.Undo = UndoDelete(s.Name, s.Position)
+		p.note("an undo appends the events again, so consumers get them again")
+	}
+	v.hideBefore(ctx, p, s, life, s.Revision+1)
+	return p
+}
+
+// UndoDelete says how to get back the events that a stream had at a position.
+func UndoDelete(stream string, at firn.Position) string {
+	export := commandLine("export", []string{stream}, "--at", fmt.Sprintf("@%d", at))
+	return untilScavenge + export + ` | jq -c '.id += " again"' | firn import -`
+}
+
+// Truncate previews a [firn.Truncate].
+func (v *Previewer) Truncate(ctx context.Context, s *firn.StreamInfo, before firn.Revision) *Preview {
+	p := &Preview{}
+	p.requireLive(s)
+	if before > s.Revision+1 {
+		p.refuse(firn.ErrInvalid, "cannot truncate the stream %q before revision %d; give at most %d, the revision of its next event", s.Name, before, s.Revision+1)
+	}
+	if before > 0 {
+		p.Undo = onlyFromBackup
+	}
+	v.hideBefore(ctx, p, s, firn.Truncate{Before: before}, before)
+	return p
+}
+
+func (p *Preview) requireLive(s *firn.StreamInfo) {
+	switch s.State {
+	case firn.Deleted:
+		p.refuse(firn.ErrDeleted, "the stream %q is already deleted", s.Name)
+	case firn.Tombstoned:
+		p.refuse(firn.ErrTombstoned, "the stream %q is already tombstoned", s.Name)
+	}
+}
+
+// EventsBefore counts the visible events before a revision. What is visible of a stream is always its
+// end, without holes.
+func EventsBefore(s *firn.StreamInfo, before firn.Revision) uint64 {
+	if s.Events == 0 || before <= s.FirstRevision {
+		return 0
+	}
+	return min(s.Events, uint64(before-s.FirstRevision))
+}
+
+func (v *Previewer) hideBefore(ctx context.Context, p *Preview, s *firn.StreamInfo, life firn.Life, before firn.Revision) {
+	f := dryrun.Finding{Kind: dryrun.Hidden, Subject: "stream " + s.Name, Total: s.Events, Changed: EventsBefore(s, before)}
+	f.Harmful, f.Text = f.Changed > 0, fmt.Sprintf("it hides %d of %s", f.Changed, dryrun.Count(f.Total, "event"))
+	p.add(f)
+	h := &dryrun.Hiding{Life: life}
+	if s.State == firn.Live && before > 0 { // also if the events have expired: until now, they could come back
+		h.Streams = []dryrun.HiddenEvents{{Stream: s.Name, Before: before}}
+	}
+	v.checkChangeable(ctx, p, s)
+	v.compareHiding(ctx, p, h)
+}
+
+// checkChangeable finds what keeps the caller from hiding any of a stream's events.
+func (v *Previewer) checkChangeable(ctx context.Context, p *Preview, s *firn.StreamInfo) {
+	if s.State == firn.Tombstoned {
+		p.requireLive(s)
+	}
+	if err := firn.CheckWritable(s.Name); err != nil {
+		p.refuse(firn.ErrInvalid, "the stream %.64q cannot be changed; give the name of a stream that you append to", s.Name)
+	}
+	caller, err := v.Store.WhoAmI(ctx)
+	if rules := access.Rules(caller.Rules); err == nil && !caller.Admin && !rules.Covers(firn.RightDelete, s.Name) {
+		p.refuse(firn.ErrForbidden, "the user %s may not change the stream %q: that needs the delete permission", caller.Name, s.Name)
+	}
+}
+
+func (v *Previewer) compareHiding(ctx context.Context, p *Preview, h *dryrun.Hiding) {
+	if len(h.Streams) == 0 {
+		return
+	}
+	v.step(ctx, p, "states, views and groups", func(ctx context.Context) error {
+		t, err := NewTrial(ctx, v.Store, v.Parsers)
+		if err != nil {
+			return err
+		}
+		if t.state.requireWhole() != nil {
+			p.note("the folds, views and groups that the user %s may not see are not counted", t.state.caller.Name)
+		}
+		effects, err := dryrun.CompareHiding(ctx, v.Store, h, t.state.definitions(Kind.isDefinition), t.options(&v.Options))
+		if err == nil {
+			p.addEffects(effects)
+		}
+		return err
+	})
+}
+
+// RemoveSnapshots previews the removal of a stream's snapshots.
+func (v *Previewer) RemoveSnapshots(ctx context.Context, which wire.RemoveSnapshots) *Preview {
+	p := &Preview{}
+	v.checkChangeable(ctx, p, &firn.StreamInfo{Name: which.Stream})
+	f := dryrun.Finding{Kind: dryrun.Snapshots, Subject: "stream " + which.Stream}
+	v.step(ctx, p, f.Subject, func(ctx context.Context) error {
+		lost := map[string]bool{}
+		for s, err := range v.Store.Snapshots(ctx, which.Stream) {
+			if err != nil {
+				return err
+			}
+			f.Total++
+			if selected := which.Fold == "" || which.Fold == s.Fold; !selected || s.Needed && !which.Force {
+				continue
+			}
+			if f.Changed++; s.Needed {
+				lost[s.Fold] = true
+			}
+		}
+		f.Text = fmt.Sprintf("it deletes %d of %s", f.Changed, dryrun.Count(f.Total, "snapshot"))
+		if f.Harmful = len(lost) > 0; f.Harmful {
+			f.Text += "; the state of " + dryrun.Count(uint64(len(lost)), "fold") + " loses the truncated or expired events for good"
+			p.Undo = onlyFromBackup
+		}
+		p.add(f)
+		return nil
+	})
+	return p
+}
