@@ -52,6 +52,13 @@ func (e *Engine) ErasedIn(stream string) (firn.Position, error) {
 	return life.Erased, err
 }
 
+// ErasedWhole reports whether a stream has been erased as a whole. Its events may not be replaced yet.
+func (e *Engine) ErasedWhole(stream string) (bool, error) {
+	life, err := e.newestLife(stream)
+	// Only such an erasure is recorded directly before a tombstone, or after it.
+	return life.Tombstoned > 0 && life.Erased > 0 && life.Erased+1 >= life.Tombstoned, err
+}
+
 // RecordsWithHidden is like Records, for a query of all streams. It leaves out only what a
 // scavenge has made gone.
 func (e *Engine) RecordsWithHidden(ctx context.Context, q firn.Query) iter.Seq2[record.Stored, error] {

@@ -109,6 +109,9 @@ func readMetadata(l *lookup.Reader, stream string, life *keys.Life) ([]byte, err
 	if err != nil {
 		return nil, keys.DamagedRecord(&events[0].Node, system, err)
 	}
+	if d.Erased || l.State.Erased.Has(events[0].Node.Position) {
+		return nil, nil
+	}
 	return bytes.Clone(d.Data), nil
 }
 

@@ -129,6 +129,9 @@ const (
 	// repetition is looked for, and a schedule's is compared, stream by stream.
 	VersionOrderedAppends = Version6
 
+	// VersionTenantErasure: an Erase may tombstone several streams, and replace their metadata.
+	VersionTenantErasure = Version6
+
 	VersionNow = Version6 // the highest that this release supports
 )
 

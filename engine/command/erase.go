@@ -24,8 +24,9 @@ import (
 //	           cancel, 1 byte · writes, as in Append
 //	review     1 byte, 0 or 1
 //	salt       16 bytes
-//	snapshots  only if there are any: uvarint count, then each: stream, uvarint length, bytes ·
-//	           last, uvarint
+//	snapshots  only if there are any, or tombstones: uvarint count, then each: stream, uvarint
+//	           length, bytes · last, uvarint
+//	tombstones only if there are any: uvarint count, then each: uvarint length, bytes
 type Erase struct {
 	Actor []byte
 	ID    firn.ID // of the event; those of further events derive from it
@@ -51,6 +52,8 @@ type Erase struct {
 	// Salt begins a purge, unless it is zero. It seals the open layer, and does to the hash
 	// chain what [ScavengeAt.Salt] does.
 	Salt firn.ID
+
+	Tombstones [][]byte // further streams like Tombstone; since VersionTenantErasure
 }
 
 // Replacement is the whole record that an event has from now on.
@@ -88,11 +91,17 @@ func (e *Erase) appendBody(dst []byte) []byte {
 		dst = AppendWrites(appendYes(dst, s.Cancel), s.Writes)
 	}
 	dst = append(appendYes(dst, e.Review), e.Salt[:]...)
-	if len(e.Snapshots) > 0 {
+	if len(e.Snapshots)+len(e.Tombstones) > 0 {
 		dst = binary.AppendUvarint(dst, uint64(len(e.Snapshots)))
 	}
 	for _, s := range e.Snapshots {
 		dst = binary.AppendUvarint(codec.AppendBytes(dst, s.Stream), uint64(s.Last))
+	}
+	if len(e.Tombstones) > 0 {
+		dst = binary.AppendUvarint(dst, uint64(len(e.Tombstones)))
+	}
+	for _, stream := range e.Tombstones {
+		dst = codec.AppendBytes(dst, stream)
 	}
 	return dst
 }
@@ -118,8 +127,17 @@ func (e *Erase) parseBody(r *codec.Reader) {
 	for n := r.Count(); n > 0 && r.Failed == ""; n-- {
 		e.Snapshots = append(e.Snapshots, SnapshotRemoval{r.Bytes(), firn.Revision(r.Uvarint())})
 	}
-	if len(e.Snapshots) == 0 {
-		r.Fail("snapshots")
+	if len(r.Rest) == 0 {
+		if len(e.Snapshots) == 0 {
+			r.Fail("snapshots")
+		}
+		return
+	}
+	for n := r.Count(); n > 0 && r.Failed == ""; n-- {
+		e.Tombstones = append(e.Tombstones, r.Bytes())
+	}
+	if len(e.Tombstones) == 0 {
+		r.Fail("tombstones")
 	}
 }
 

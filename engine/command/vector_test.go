@@ -102,6 +102,9 @@ func items() map[string][]command.Item {
 		"erase-snapshots": {&command.Erase{
 			ID: id, Unchanged: firn.None, Type: []byte("$erasure-applied"), Snapshots: []command.SnapshotRemoval{{Stream: []byte("order-42"), Last: 300}},
 		}},
+		"erase-tombstones": {&command.Erase{
+			ID: id, Unchanged: firn.None, Type: []byte("$erasure-applied"), Tombstones: [][]byte{[]byte("order-acme-1"), []byte("order-acme-2")},
+		}},
 		"erase": {&command.Erase{
 			Actor: []byte("ann"), ID: id, Unchanged: firn.At(300), Defined: 129, Type: []byte("$erasure-applied"), Data: []byte(`{}`),
 			Erasure: firn.ID{1, 15: 2}, Subject: []byte("customer:78"), Tombstone: []byte("order-43"), Review: true, Salt: firn.ID{3, 15: 4},

@@ -66,6 +66,9 @@ func (e *erasure) add(o *observation) bool {
 		if o.place().stream == firn.SchedulesStream {
 			e.changed.Fields = append(e.changed.Fields, Field{Type: o.stored.typ, Name: "correlation id"}, Field{Type: o.stored.typ, Name: "causation id"})
 		}
+		if e.Type == firn.TypeMetadata && o.stored.typ == firn.TypeMetadata {
+			e.changed.Fields = append(e.changed.Fields, Field{Type: o.stored.typ, Name: "data"})
+		}
 		if len(e.changed.Fields) == known {
 			return false
 		}
@@ -90,6 +93,8 @@ func (e *erasure) result() *Finding {
 	switch e.Type {
 	case typeSchedulesErased:
 		what = "the ids of erased or purged schedules"
+	case firn.TypeMetadata:
+		what = "the metadata of an erased stream"
 	case typeFinished:
 		what = "one of the erasures that a restore has repeated or resumed"
 	}

@@ -34,7 +34,13 @@ func (b *recordBook) add(e *firn.Event, t trust) error {
 		return b.addErasureStep(e, &step, t)
 	}
 	stream, r, ok := recordOf(e)
-	if r.Trust = t; !ok || t == disputedRecord && !r.replacesEvents() {
+	r.Trust = t
+	if metadata, isWhole := r.ofMetadata(); isWhole {
+		if err := setJSON(b.scratch, streamKey(recordsTable, e.Stream, uint64(r.Position)), metadata); err != nil {
+			return err
+		}
+	}
+	if !ok || t == disputedRecord && !r.replacesEvents() {
 		return nil
 	}
 	if r.removesForGood() {

@@ -79,9 +79,16 @@ func recordOf(e *firn.Event) (stream string, r record, ok bool) {
 	return stream, r, true
 }
 
+// ofMetadata returns what the erasure of a whole stream means for the system stream with its metadata.
+func (r *record) ofMetadata() (metadata record, ok bool) {
+	metadata = *r
+	metadata.Type, metadata.Erased.Last = firn.TypeMetadata, allRevisions-1
+	return metadata, r.Type == firn.TypeErased && r.Erased.Subject == ""
+}
+
 // replacesEvents reports whether the record says that the revisions in Erased have other content.
 func (r *record) replacesEvents() bool {
-	return r.Erased.Subject != "" || r.Type == typeSchedulesErased
+	return r.Erased.Subject != "" || r.Type == typeSchedulesErased || r.Type == firn.TypeMetadata
 }
 
 func (r *record) setsLimits() bool { return r.Limits.MaxAge > 0 || r.Limits.MaxCount > 0 }

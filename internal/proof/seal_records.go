@@ -27,7 +27,11 @@ func (s *sealing) applyRecords(ctx context.Context, last scavenge) error {
 	defer gone.clear()
 
 	take := func(e *firn.Event) error {
-		switch stream, r, ok := recordOf(e); {
+		stream, r, ok := recordOf(e)
+		if metadata, isWhole := r.ofMetadata(); isWhole {
+			stream, r = e.Stream, metadata
+		}
+		switch {
 		case !ok || stream == "":
 		case r.removesForGood():
 			return s.addRemoved(ctx, stream, r.Before, &gone)

@@ -28,8 +28,10 @@ func (a *Applier) erase(micros int64, item *command.Erase) (command.Result, erro
 			return command.Result{}, err
 		}
 	}
-	if err := w.tombstone(); err != nil {
-		return command.Result{}, err
+	for _, stream := range tombstonesOf(item) {
+		if err := w.tombstone(stream); err != nil {
+			return command.Result{}, err
+		}
 	}
 	if err := w.notifyStreams(replacements); err != nil {
 		return command.Result{}, err
@@ -52,6 +54,13 @@ func (a *Applier) erase(micros int64, item *command.Erase) (command.Result, erro
 		a.salted, a.sealNow = true, true // only sealed layers are rewritten
 	}
 	return a.headResult(), a.outdateFindings(!item.Salt.IsZero())
+}
+
+func tombstonesOf(item *command.Erase) [][]byte {
+	if len(item.Tombstone) == 0 {
+		return item.Tombstones
+	}
+	return append([][]byte{item.Tombstone}, item.Tombstones...)
 }
 
 func erasesEvents(x *command.Entry) bool {
@@ -82,6 +91,8 @@ func (a *Applier) evaluateErase(item *command.Erase) (all []erased.Replacement, 
 	switch {
 	case a.version < command.VersionErasure:
 		return nil, firn.Errorf(firn.ErrInvalid, "an erasure needs cluster version %d; upgrade and start every node first", command.VersionErasure)
+	case len(item.Tombstones) > 0 && a.version < command.VersionTenantErasure:
+		return nil, firn.Errorf(firn.ErrInvalid, "an erasure of several streams needs cluster version %d; upgrade and start every node first", command.VersionTenantErasure)
 	case item.ID.IsZero() || len(item.Type) == 0:
 		return nil, firn.Errorf(firn.ErrInvalid, "a step of an erasure has no id or no type")
 	case item.Defined != a.definitions.At:
@@ -90,8 +101,8 @@ func (a *Applier) evaluateErase(item *command.Erase) (all []erased.Replacement, 
 	if err := checkActor(item.Actor); err != nil {
 		return nil, err
 	}
-	if len(item.Tombstone) > 0 {
-		if err := a.checkChange(string(item.Tombstone), item.ID, firn.Tombstone{}); err != nil {
+	for _, stream := range tombstonesOf(item) {
+		if err := a.checkChange(string(stream), item.ID, firn.Tombstone{}); err != nil {
 			return nil, err
 		}
 	}
@@ -110,6 +121,9 @@ func (a *Applier) evaluateErase(item *command.Erase) (all []erased.Replacement, 
 	for _, e := range item.Events {
 		r, err := erased.New(string(e.Stream), slices.Clone(e.Record), 0)
 		tooEarly := r.Stream == firn.SchedulesStream && a.version < command.VersionScheduleTraces
+		if _, isMetadata := erased.OwnerOf(r.Stream); isMetadata {
+			tooEarly = a.version < command.VersionTenantErasure
+		}
 		if err != nil || tooEarly || r.Node.Position > a.progress.Head {
 			return nil, firn.Errorf(firn.ErrInvalid, "an erasure has a record for stream %.64q that replaces no event", e.Stream)
 		}
@@ -126,11 +140,8 @@ type erasing struct {
 	nextID func() firn.ID
 }
 
-func (w *erasing) tombstone() error {
-	if len(w.item.Tombstone) == 0 {
-		return nil
-	}
-	s, err := w.state(w.item.Tombstone)
+func (w *erasing) tombstone(stream []byte) error {
+	s, err := w.state(stream)
 	if err != nil {
 		return err
 	}
@@ -158,6 +169,12 @@ func (w *erasing) notifyStreams(replacements []erased.Replacement) error {
 	}
 	delete(changed, firn.SchedulesStream) // a system stream has neither snapshots nor a life
 	for _, name := range slices.Sorted(maps.Keys(changed)) {
+		if owner, isMetadata := erased.OwnerOf(name); isMetadata { // an audit needs a record in the same step
+			if err := w.tombstone([]byte(owner)); err != nil {
+				return err
+			}
+			continue
+		}
 		s, err := w.state([]byte(name))
 		if err != nil {
 			return err

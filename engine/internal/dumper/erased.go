@@ -28,6 +28,9 @@ func (d *printer) erase(l *dump.Line, item *command.Erase) {
 	if len(item.Tombstone) > 0 {
 		l.Text("tombstone", string(item.Tombstone))
 	}
+	if len(item.Tombstones) > 0 {
+		l.Uint("tombstones", uint64(len(item.Tombstones)))
+	}
 }
 
 // replacements prints the events of a step of an erasure, and those of its schedules.

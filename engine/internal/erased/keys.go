@@ -3,6 +3,7 @@ package erased
 import (
 	"bytes"
 	"encoding/binary"
+	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
@@ -52,10 +53,19 @@ func New(stream string, stored []byte, step firn.Position) (Replacement, error) 
 	}
 	d, err := record.ParseDraft(client)
 	protected := firn.IsSystem(stream) && stream != firn.SchedulesStream
+	if _, isLife := OwnerOf(stream); isLife {
+		protected = string(d.Type) != firn.TypeMetadata
+	}
 	if err == nil && (!d.Erased || n.Digest != record.DigestOf(client) || n.Position == 0 || protected) {
 		err = firn.Errorf(firn.ErrInvalid, "the record for position %d of stream %.64q is not that of an erased event", n.Position, stream)
 	}
 	return Replacement{Stream: stream, Node: n, Record: stored, Step: step}, err
+}
+
+// OwnerOf returns the user's stream whose life a system stream records, if it does.
+func OwnerOf(system string) (stream string, ok bool) {
+	stream, ok = strings.CutPrefix(system, firn.LifeStream(""))
+	return stream, ok && stream != "" && !firn.IsSystem(stream)
 }
 
 // Parse parses an x key and its value, and copies what it keeps.
