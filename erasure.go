@@ -34,7 +34,7 @@ type Eraser interface {
 	Erasures(ctx context.Context, c Consistency) iter.Seq2[Erasure, error]
 }
 
-// EraseRequest says what to erase. It has either a Stream or a Subject.
+// EraseRequest says what to erase. It has one of Stream, Subject and StreamPrefixes.
 type EraseRequest struct {
 	ID ID // zero: a new one. A request with a known id returns that erasure
 
@@ -54,17 +54,25 @@ type EraseRequest struct {
 	Purge  bool // clean the nodes' files at once, and wait for that
 
 	// Force also removes snapshots that cover hidden events. They cannot be computed again, so
-	// the stream's state loses those events.
+	// the stream's state loses those events. With StreamPrefixes it accepts a prefix that matches
+	// nothing, or that ends in a letter or digit.
 	Force bool
+
+	// StreamPrefixes removes a tenant: each stream whose name begins with one of them is erased
+	// like Stream, and loses its metadata. It needs cluster version 6, and [Memory] refuses it.
+	// It is a pointer so that requests can be compared.
+	StreamPrefixes *[]string
 }
 
 // Check returns an error if the request itself is invalid.
 func (r *EraseRequest) Check() error {
 	switch key, value, _ := strings.Cut(r.Subject, ":"); {
-	case (r.Stream == "") == (r.Subject == ""):
+	case r.StreamPrefixes == nil && (r.Stream == "") == (r.Subject == ""):
 		return Errorf(ErrInvalid, "an erasure needs a stream or a subject, and not both")
 	case r.DryRun && r.Purge:
 		return Errorf(ErrInvalid, "a dry run changes nothing, so there is nothing to purge; leave one of the two out")
+	case r.StreamPrefixes != nil:
+		return r.checkStreamPrefixes()
 	case IsSystem(r.Stream):
 		return Errorf(ErrInvalid, "the stream %.64q belongs to the system and cannot be erased", r.Stream)
 	case r.Stream != "" && r.Prefix != "":
@@ -126,7 +134,8 @@ type Erasure struct {
 
 	// Only in a dry run: the first 100 streams by name whose stored or scheduled events would
 	// change, the number of all of them, and the number of these events that also have another
-	// subject with the same key, as guest:6 beside guest:5.
+	// subject with the same key, as guest:6 beside guest:5. With StreamPrefixes, SharedEvents counts
+	// the events for other streams in the schedules that would be cancelled.
 	Streams      []string `json:"streams,omitempty"`
 	StreamCount  uint64   `json:"stream_count,omitempty"`
 	SharedEvents uint64   `json:"shared_events,omitempty"`
@@ -149,6 +158,36 @@ type Erasure struct {
 
 	// OtherHistories were in the bucket then. They may hold the values, and never expire.
 	OtherHistories []ID `json:"other_histories,omitempty"`
+
+	// StreamPrefixes are those of the request, sorted. Rules has them too, and StreamCount is the
+	// number of erased streams.
+	StreamPrefixes []string `json:"stream_prefixes,omitempty"`
+
+	// Matches counts the streams of each of StreamPrefixes; only in a dry run. A prefix that ends
+	// within a word, as acme does, is split into up to 100 longer ones, such as acme- and acme2-.
+	Matches []ErasureMatch `json:"matches,omitempty"`
+
+	// NearMisses counts streams that would stay although their names resemble StreamPrefixes, under
+	// up to 100 prefixes; only in a dry run.
+	NearMisses []ErasureMatch `json:"near_misses,omitempty"`
+
+	// Unhandled lists the consumer groups that have yet to handle some of the events; only in a
+	// dry run. GroupsChecked says that the store has looked for them. Earlier releases did not.
+	Unhandled     []ErasureGroup `json:"unhandled,omitempty"`
+	GroupsChecked bool           `json:"groups_checked,omitempty"`
+}
+
+// ErasureMatch counts the streams that begin with a prefix.
+type ErasureMatch struct {
+	Prefix  string `json:"prefix"`
+	Streams uint64 `json:"streams"`
+}
+
+// ErasureGroup counts the events that an erasure would change before a consumer group has handled them.
+type ErasureGroup struct {
+	Group  string `json:"group,omitempty"` // "": the caller may not see the group
+	Events uint64 `json:"events"`
+	Parked uint64 `json:"parked"` // of these
 }
 
 // ErasureType counts the events of one stored type.

@@ -19,9 +19,10 @@ const (
 	FindingNoRule         FindingKind = "no_rule"         // no rule can be applied to events of Type
 	FindingSimilarSubject FindingKind = "similar_subject" // events have the tag in Detail, another spelling of the subject
 	FindingNoEvents       FindingKind = "no_events"       // the store has no event of the subject, but backups may
+	FindingNewStreams     FindingKind = "new_streams"     // streams such as Detail were created under the prefixes meanwhile
 )
 
-// ErasureFinding is a sign that the erasure of a subject has left personal data. It has no values.
+// ErasureFinding is a sign that an erasure has left personal data. It has no values.
 type ErasureFinding struct {
 	Kind FindingKind `json:"kind"`
 	Type string      `json:"type,omitempty"` // as stored
@@ -70,6 +71,8 @@ func (f ErasureFinding) String() string {
 		return fmt.Sprintf("no rule fits %s, so nothing is erased there; declare the type's personal fields, or that it has none, and erase again", events)
 	case FindingSimilarSubject:
 		return fmt.Sprintf("the similar subject %q is not erased in %s; if it is the same person, erase it too", f.Detail, events)
+	case FindingNewStreams:
+		return fmt.Sprintf("streams such as %q were created or scheduled during the erasure, and are not erased; stop the writers, and erase again", f.Detail)
 	case FindingNoEvents:
 		return "the store has no event of the subject, but backups or the log may; is the subject right?"
 	}

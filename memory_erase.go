@@ -63,6 +63,9 @@ func (m *memory) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 	if err := r.Check(); err != nil {
 		return Erasure{}, err
 	}
+	if r.StreamPrefixes != nil {
+		return Erasure{}, Errorf(ErrUnsupported, "a store in memory cannot erase by stream prefixes; erase each stream, or use an embedded store")
+	}
 	if err := m.lock(ctx, Consistency{}); err != nil {
 		return Erasure{}, err
 	}

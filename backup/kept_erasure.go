@@ -1,10 +1,6 @@
 package backup
 
-import (
-	"encoding/json"
-
-	"github.com/firndb/firn"
-)
+import "github.com/firndb/firn"
 
 // KeptErasure is an erasure beside the backups, as the restore of one history sees it.
 type KeptErasure struct {
@@ -19,13 +15,9 @@ type KeptErasure struct {
 // ErasureKey identifies an erasure. The id alone does not: callers choose it, so two histories may
 // have used one id for different people.
 type ErasureKey struct {
-	id                      firn.ID
-	stream, subject, prefix string
+	id     firn.ID
+	target string
 }
 
 // KeyOf returns an erasure's key.
-func KeyOf(e *firn.Erasure) ErasureKey {
-	var rules struct{ Prefix string }   // an older release that copies a record drops the field, but keeps the rules
-	_ = json.Unmarshal(e.Rules, &rules) // rules without a prefix are an array
-	return ErasureKey{e.ID, e.Stream, e.Subject, rules.Prefix}
-}
+func KeyOf(e *firn.Erasure) ErasureKey { return ErasureKey{e.ID, e.Target()} }

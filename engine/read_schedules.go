@@ -177,3 +177,13 @@ func (e *Engine) KeptSchedules(ctx context.Context) iter.Seq2[KeptSchedule, erro
 		}
 	}
 }
+
+// WritesSetBy returns the stored writes of the schedule that the operation with an id has set, if
+// that was made. They are nil if a scavenge has removed them.
+func (e *Engine) WritesSetBy(id firn.ID) (writes []command.Write, known bool, err error) {
+	err = e.store.ReadSchedules(func(r *schedules.Reader) (err error) {
+		writes, known, err = r.WritesSetBy(id)
+		return err
+	})
+	return writes, known, err
+}

@@ -16,23 +16,7 @@ import (
 )
 
 // CheckErasure returns an ErrInvalid if [Restore] cannot make an erasure again.
-func CheckErasure(e *firn.Erasure) error {
-	if err := (&firn.EraseRequest{Stream: e.Stream, Subject: e.Subject, Prefix: e.Prefix}).Check(); err != nil {
-		return err
-	}
-	switch {
-	case e.ID.IsZero():
-		return firn.Errorf(firn.ErrInvalid, "the erasure of %q has no id", e.Stream+e.Subject)
-	case e.Subject == "":
-		return nil
-	case len(e.Rules) == 0:
-		return firn.Errorf(firn.ErrInvalid, "the erasure of %q has no rules, which say what fields to replace", e.Subject)
-	}
-	if _, err := erasure.ParseRules(e); err != nil {
-		return firn.Errorf(firn.ErrInvalid, "the rules of the erasure of %q cannot be used: %v", e.Subject, err)
-	}
-	return nil
-}
+func CheckErasure(e *firn.Erasure) error { return erasure.CheckRecord(e) }
 
 // ErasurePrefix returns the prefix within which [Restore] makes an erasure again. Unlike the field
 // Prefix, it is also right for a record that an earlier release has copied.
@@ -80,7 +64,7 @@ func missingErasures(stored, uncut recordedErasures, o *RestoreOptions) (toMake,
 	inFiles := erasureKeys(stored.made, uncut.made)
 	for _, e := range o.SkipErasures {
 		if inFiles[backup.KeyOf(&e)] {
-			return nil, nil, firn.Errorf(firn.ErrInvalid, "the erasure %v of %q cannot be left out, because the backup was taken after it; choose an earlier one with --backup", e.ID, e.Stream+e.Subject)
+			return nil, nil, firn.Errorf(firn.ErrInvalid, "the erasure %v of the %s cannot be left out, because the backup was taken after it; choose an earlier one with --backup", e.ID, e.Target())
 		}
 	}
 	all := slices.Concat(uncut.made, o.Erasures, o.SkipErasures)
@@ -152,7 +136,7 @@ func eraseAgain(ctx context.Context, e *engine.Engine, uncut recordedErasures, o
 	done.Erasures = &RestoredErasures{Skipped: toSkip, Unlisted: erasuresExcept(stored.made, o.Erasures)}
 	for _, one := range toMake {
 		if err := eraseUnlessRecorded(ctx, x, one); err != nil {
-			return fmt.Errorf("erasing %q again: %w", one.Stream+one.Subject, err)
+			return fmt.Errorf("erasing the %s again: %w", one.Target(), err)
 		}
 	}
 	if done.Erasures.Made, err = x.After(ctx, len(stored.made)); err != nil {
@@ -167,6 +151,9 @@ func eraseAgain(ctx context.Context, e *engine.Engine, uncut recordedErasures, o
 
 // versionFor returns the cluster version that a store needs to make some erasures.
 func versionFor(store *engine.Engine, erasures []firn.Erasure) (uint64, error) {
+	if slices.ContainsFunc(erasures, func(e firn.Erasure) bool { return e.Request().StreamPrefixes != nil }) {
+		return command.VersionTenantErasure, nil
+	}
 	if slices.ContainsFunc(erasures, func(e firn.Erasure) bool { return ErasurePrefix(&e) != "" }) {
 		return command.Version5, nil
 	}

@@ -128,6 +128,9 @@ func (p *Personal) Concerns(e *firn.Event, subject string) bool {
 	return slices.Contains(p.tags(e), subject)
 }
 
+// Subjects returns all tags for which [Personal.Concerns] holds.
+func (p *Personal) Subjects(e *firn.Event) []string { return p.tags(e) }
+
 // OtherSubjects reports whether a stored event has another tag with the subject's key.
 func (p *Personal) OtherSubjects(e *firn.Event, subject string) bool {
 	return len(p.otherSubjects(e, subject)) > 0

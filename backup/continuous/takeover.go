@@ -197,7 +197,7 @@ func (t *takeover) effects() []string {
 		all = append(all, fmt.Sprintf("the base %s is deleted", b.Name))
 	}
 	for _, e := range t.erasures {
-		all = append(all, fmt.Sprintf("the erasure of %q is deleted, because this cluster has not made it; erase again if the request was real", e.Stream+e.Subject))
+		all = append(all, fmt.Sprintf("the erasure of the %s is deleted, because this cluster has not made it; erase again if the request was real", e.Target()))
 	}
 	return all
 }

@@ -205,7 +205,7 @@ func wireOperations() []operation {
 			_, err := d.db.Purge(d.ctx, firn.NewID(), nil)
 			return err
 		})},
-		{name: "erase", right: firn.RightErase, is: kinds(wire.KindErase, wire.KindEraseWithin), role: firn.RoleAdmin, do: only(func(d *doing) error {
+		{name: "erase", right: firn.RightErase, is: kinds(wire.KindErase, wire.KindEraseWithin, wire.KindEraseStreams), role: firn.RoleAdmin, do: only(func(d *doing) error {
 			_, err := d.db.Erase(d.ctx, firn.EraseRequest{Stream: "order-1", DryRun: true})
 			return err
 		})},

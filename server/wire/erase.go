@@ -8,13 +8,19 @@ const FeatureErasure = "erasure"
 // FeatureErasurePrefix says that a node knows EraseWithin.
 const FeatureErasurePrefix = "erasure-prefix"
 
+// FeatureEraseStreams says that a node knows EraseStreams.
+const FeatureEraseStreams = "erase-streams"
+
 // Erase erases a stream or a subject. The node sends Progress until it answers with Erased.
-// A request with a prefix is sent as EraseWithin.
+// A request with a prefix is sent as EraseWithin, and one with stream prefixes as EraseStreams.
 //
 //	[id, stream str, subject str, dry run bool, purge bool, force bool]
 type Erase struct{ Request firn.EraseRequest }
 
 func (m *Erase) Kind() Kind {
+	if m.Request.StreamPrefixes != nil {
+		return KindEraseStreams
+	}
 	if m.Request.Prefix != "" {
 		return KindEraseWithin
 	}
@@ -22,6 +28,9 @@ func (m *Erase) Kind() Kind {
 }
 
 func (m *Erase) AppendBody(dst []byte) []byte {
+	if m.Request.StreamPrefixes != nil {
+		return (*EraseStreams)(m).AppendBody(dst)
+	}
 	if m.Request.Prefix != "" {
 		return (*EraseWithin)(m).AppendBody(dst)
 	}
@@ -48,6 +57,29 @@ func (m *EraseWithin) fields(c *codec) {
 	later := c.begin(7)
 	c.eraseRequest(&m.Request)
 	c.string(&m.Request.Prefix)
+	c.end(later)
+}
+
+// EraseStreams erases all streams that begin with one of some prefixes.
+//
+//	[id, stream prefixes array of str, dry run bool, purge bool, force bool]
+type EraseStreams struct{ Request firn.EraseRequest }
+
+func (*EraseStreams) Kind() Kind { return KindEraseStreams }
+
+func (m *EraseStreams) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
+
+func (m *EraseStreams) fields(c *codec) {
+	r := &m.Request
+	if r.StreamPrefixes == nil {
+		r.StreamPrefixes = new([]string)
+	}
+	later := c.begin(5)
+	c.id(&r.ID)
+	c.strings(r.StreamPrefixes, firn.ErasurePrefixesMax)
+	c.bool(&r.DryRun)
+	c.bool(&r.Purge)
+	c.bool(&r.Force)
 	c.end(later)
 }
 
@@ -115,13 +147,14 @@ func (m *ErasureList) fields(c *codec) {
 //	[id, stream str, subject str, rules bin or nil, actor str, requested time, finished time,
 //	 through uint, events uint, schedules uint, types array of type, unruled array of type,
 //	 needs force array of str, repeated bool, nodes array of [id str, purged time],
-//	 backups until time, other histories array of id, unattributed array of str, details]
+//	 backups until time, other histories array of id, unattributed array of str, details, scope]
 //
 // Empty fields at the end, after other histories, are left out.
 func (c *codec) erasure(e *firn.Erasure) {
 	hasStreams := len(e.Streams) > 0 || e.StreamCount > 0 || e.SharedEvents > 0
-	hasDetails := hasStreams || e.Prefix != "" || e.Checked || len(e.Findings) > 0
-	later := c.beginWith(17, oneIf(hasDetails || len(e.Unattributed) > 0)+oneIf(hasDetails))
+	hasScope := e.GroupsChecked || len(e.StreamPrefixes)+len(e.Matches)+len(e.NearMisses)+len(e.Unhandled) > 0
+	hasDetails := hasScope || hasStreams || e.Prefix != "" || e.Checked || len(e.Findings) > 0
+	later := c.beginWith(17, oneIf(hasDetails || len(e.Unattributed) > 0)+oneIf(hasDetails)+oneIf(hasScope))
 	c.id(&e.ID)
 	c.string(&e.Stream)
 	c.string(&e.Subject)
@@ -152,6 +185,10 @@ func (c *codec) erasure(e *firn.Erasure) {
 		c.erasureDetails(e)
 		later--
 	}
+	if later > 0 {
+		c.erasureScope(e)
+		later--
+	}
 	c.end(later)
 }
 
@@ -167,6 +204,34 @@ func (c *codec) erasureDetails(e *firn.Erasure) {
 	c.strings(&e.Streams, anyNumber)
 	c.uint(&e.StreamCount)
 	c.uint(&e.SharedEvents)
+	c.end(later)
+}
+
+// erasureScope is
+//
+//	[stream prefixes array of str, matches array of match, near misses array of match,
+//	 groups checked bool, unhandled array of [group str, events uint, parked uint]]
+func (c *codec) erasureScope(e *firn.Erasure) {
+	later := c.begin(5)
+	c.strings(&e.StreamPrefixes, anyNumber)
+	list(c, &e.Matches, anyNumber, c.erasureMatch)
+	list(c, &e.NearMisses, anyNumber, c.erasureMatch)
+	c.bool(&e.GroupsChecked)
+	list(c, &e.Unhandled, anyNumber, func(g *firn.ErasureGroup) {
+		later := c.begin(3)
+		c.string(&g.Group)
+		c.uint(&g.Events)
+		c.uint(&g.Parked)
+		c.end(later)
+	})
+	c.end(later)
+}
+
+// erasureMatch is [prefix str, streams uint].
+func (c *codec) erasureMatch(m *firn.ErasureMatch) {
+	later := c.begin(2)
+	c.string(&m.Prefix)
+	c.uint(&m.Streams)
 	c.end(later)
 }
 

@@ -140,11 +140,12 @@ const (
 	KindViewFeed      Kind = 141 // C
 	KindFeedPage      Kind = 142 // N
 
-	KindErase       Kind = 144 // C
-	KindErased      Kind = 145 // N
-	KindErasures    Kind = 146 // C
-	KindErasureList Kind = 147 // N
-	KindEraseWithin Kind = 148 // C
+	KindErase        Kind = 144 // C
+	KindErased       Kind = 145 // N
+	KindErasures     Kind = 146 // C
+	KindErasureList  Kind = 147 // N
+	KindEraseWithin  Kind = 148 // C
+	KindEraseStreams Kind = 149 // C
 
 	KindDeploy            Kind = 152 // C
 	KindUpdateGroupFilter Kind = 153 // C
@@ -247,7 +248,8 @@ var operations = [256]struct {
 	KindErase:    {message{"Erase", empty[Erase]}, Operation{Answer: KindErased, Changes: true, Lasts: true, Feature: FeatureErasure}},
 	KindErasures: {message{"Erasures", empty[Erasures]}, Operation{Answer: KindEnd, List: KindErasureList, Feature: FeatureErasure}},
 
-	KindEraseWithin: {message{"EraseWithin", empty[EraseWithin]}, Operation{Answer: KindErased, Changes: true, Lasts: true, Feature: FeatureErasurePrefix}},
+	KindEraseWithin:  {message{"EraseWithin", empty[EraseWithin]}, Operation{Answer: KindErased, Changes: true, Lasts: true, Feature: FeatureErasurePrefix}},
+	KindEraseStreams: {message{"EraseStreams", empty[EraseStreams]}, Operation{Answer: KindErased, Changes: true, Lasts: true, Feature: FeatureEraseStreams}},
 
 	KindDeploy:            {message{"Deploy", empty[Deploy]}, Operation{Answer: KindChanged, Changes: true, IgnoresCancel: true, Feature: FeatureDeploy}},
 	KindUpdateGroupFilter: {message{"UpdateGroupFilter", defineGroup}, Operation{Answer: KindChanged, Changes: true, IgnoresCancel: true, Feature: FeatureDeploy}},

@@ -431,6 +431,11 @@ func samples() []sample {
 			BackupsUntil: someTime, OtherHistories: []firn.ID{otherID},
 		}}},
 		{"erased-unattributed", 47, &wire.Erased{Erasure: firn.Erasure{ID: someID, Subject: "customer:78", Unattributed: []string{"order-7"}}}},
+		{"erase-streams", 47, &wire.EraseStreams{Request: firn.EraseRequest{ID: someID, StreamPrefixes: &[]string{"invoice-acme-", "order-acme-"}, Purge: true}}},
+		{"erased-scope", 47, &wire.Erased{Erasure: firn.Erasure{
+			StreamPrefixes: []string{"order-acme-"}, Matches: []firn.ErasureMatch{{Prefix: "order-acme-", Streams: 2}}, NearMisses: []firn.ErasureMatch{{Prefix: "order-acme2-", Streams: 1}},
+			GroupsChecked: true, Unhandled: []firn.ErasureGroup{{Group: "mail", Events: 3, Parked: 1}},
+		}}},
 		{"erase-within", 47, &wire.EraseWithin{Request: firn.EraseRequest{ID: someID, Subject: "customer:78", Prefix: "north-"}}},
 		{"erased-details", 47, &wire.Erased{Erasure: firn.Erasure{
 			Subject: "customer:78", Prefix: "north-", Checked: true, Streams: []string{"north-7"}, StreamCount: 1, SharedEvents: 2,

@@ -57,6 +57,11 @@ export interface Erasure {
   stream?: string;
   subject?: string;
   prefix?: string;
+  /** Those of a removed tenant. */
+  streamPrefixes?: string[];
+  /** The groups that have yet to handle some of the events; only in a dry run, if `groupsChecked`. */
+  unhandled?: { group?: string; events: number; parked: number }[];
+  groupsChecked?: boolean;
   actor?: string;
   requested?: Date;
   finished?: Date;

@@ -45,6 +45,21 @@ func (r *Reader) Repetitions(ops []*command.ScheduleOp, now int64, version uint6
 	return results, end, nil
 }
 
+// WritesSetBy returns the stored writes of the schedule that the operation with an id has set. They
+// are nil if a scavenge has removed them.
+func (r *Reader) WritesSetBy(id firn.ID) (writes []command.Write, known bool, err error) {
+	made, err := load(r, receiptKey(id), readReceipt)
+	if made == nil || made.Action != firn.ScheduleSet {
+		return nil, false, err
+	}
+	s, err := r.setAt(made.Key, made.Set)
+	if s == nil || err != nil {
+		return nil, false, err
+	}
+	writes, err = r.writes(s)
+	return writes, err == nil, err
+}
+
 // hasID reports whether a text is the id of s. s may be nil.
 func (s *Schedule) hasID(text string) bool {
 	id, err := firn.ParseID(text)

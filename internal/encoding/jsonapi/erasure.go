@@ -11,6 +11,8 @@ type EraseRequest struct {
 	DryRun  bool    `json:"dry_run,omitzero"`
 	Purge   bool    `json:"purge,omitzero"`
 	Force   bool    `json:"force,omitzero"`
+
+	StreamPrefixes *[]string `json:"stream_prefixes,omitzero"`
 }
 
 // Erasure is an erasure, and whether every node has cleaned its files.

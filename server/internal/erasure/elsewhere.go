@@ -23,7 +23,9 @@ func (t *target) mayBeElsewhere(ctx context.Context, after firn.Position) (bool,
 		return false, nil
 	}
 	// A restore erases an erased stream again, with all its subjects.
-	mayReturn := func(stream string) bool { return t.appliesTo(stream) && !t.erasedStreams[stream] }
+	mayReturn := func(stream string) bool {
+		return t.appliesTo(stream) && len(t.finished.ofStream(t.engine, stream)) == 0
+	}
 	for stream, err := range t.engine.StreamNames(ctx, firn.StreamQuery{Prefix: t.prefix}) {
 		if err != nil {
 			return false, err

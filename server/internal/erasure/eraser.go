@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/firndb/firn"
@@ -18,6 +20,9 @@ type Eraser struct {
 	now     func() time.Time
 	turn    chan struct{} // has an element while steps are computed and proposed
 	purging chan struct{} // likewise, while nodes are asked to purge
+
+	termRead atomic.Pointer[termRead]
+	resent   sync.Map // the ids of the erasures that RecordResent has yet to record
 }
 
 // New returns an eraser. propose returns once the engine has applied an item, or says why not.
@@ -77,17 +82,21 @@ func (s *steps) take(ctx context.Context, typ string, data *step, item *command.
 	return err
 }
 
-// Plan returns what a request would change, or why it would be refused.
-func (x *Eraser) Plan(ctx context.Context, r firn.EraseRequest) (firn.Erasure, error) {
-	e := firn.Erasure{Stream: r.Stream, Subject: r.Subject, Prefix: r.Prefix}
+// Plan returns what a request would change, or why it would be refused. It counts the events
+// that some groups have yet to handle.
+func (x *Eraser) Plan(ctx context.Context, r firn.EraseRequest, groups ...Group) (firn.Erasure, error) {
+	e := firn.Erasure{Stream: r.Stream, Subject: r.Subject, Prefix: r.Prefix, StreamPrefixes: streamPrefixesOf(r)}
 	t, err := x.target(ctx, &e)
+	if err == nil && t.tenant != nil {
+		err = t.tenant.plan(ctx, &e, &r)
+	}
 	if err == nil {
-		err = t.plan(ctx, &e, x.now())
+		err = t.plan(ctx, &e, x.now(), newUnhandled(t, groups, x.now()))
 	}
 	if err != nil {
 		return firn.Erasure{}, err
 	}
-	earlier, err := x.lastOf(ctx, r.Stream, r.Subject, r.Prefix)
+	earlier, err := x.lastOf(ctx, &e)
 	if err != nil {
 		return firn.Erasure{}, err
 	}
@@ -123,7 +132,7 @@ func (x *Eraser) Erase(ctx context.Context, actor string, r firn.EraseRequest) (
 // begin records a request or its repetition.
 func (s *steps) begin(ctx context.Context, actor string, r firn.EraseRequest) (id firn.ID, repeated bool, err error) {
 	known, err := s.Find(ctx, r.ID, nil)
-	same := known.Stream == r.Stream && known.Subject == r.Subject && known.Prefix == r.Prefix
+	same := known.Target() == r.Target()
 	if err == nil && !known.ID.IsZero() && !same {
 		err = firn.Errorf(firn.ErrIDReused, "the erasure %s was of another stream, subject or prefix; a new erasure needs a new id", r.ID)
 	}
@@ -156,12 +165,10 @@ func (s *steps) request(ctx context.Context, e *firn.Erasure) error {
 // there. It reports false if this store has recorded it already. Unlike Erase it also records one
 // that matches nothing, so that the list stays complete.
 func (x *Eraser) Again(ctx context.Context, e firn.Erasure) (made bool, err error) {
-	if err := (&firn.EraseRequest{Stream: e.Stream, Subject: e.Subject, Prefix: e.Prefix}).Check(); err != nil {
+	if err := CheckRecord(&e); err != nil {
 		return false, err
 	}
-	if e.ID.IsZero() || e.Subject != "" && e.Rules == nil {
-		return false, firn.Errorf(firn.ErrInvalid, "the erasure of %q has no id or no rules; give it as firn erase list has written it", e.Stream+e.Subject)
-	}
+	e.StreamPrefixes = streamPrefixesOf(e.Request())
 	e.Findings = nil // their positions are those of the other history
 	if _, err := newTarget(x.Engine, &e); err != nil {
 		return false, err

@@ -26,7 +26,10 @@ func (s *steps) finishAll(ctx context.Context) error {
 	for i := 0; i < len(open) && err == nil; i++ {
 		err = s.finish(ctx, &open[i])
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return s.look(ctx, func() {}) // for Screen
 }
 
 // finish erases what is left. What earlier attempts have replaced does not change again, so it
@@ -37,6 +40,9 @@ func (s *steps) finish(ctx context.Context, e *firn.Erasure) error {
 		return err
 	}
 	b := &batch{steps: s, of: e}
+	if t.tenant != nil {
+		return b.finishTenant(ctx, t)
+	}
 	resumed := changesAnything(e)
 	check := t.newCheck(resumed, s.checks[e.ID])
 	s.checks[e.ID] = check
@@ -56,15 +62,7 @@ func (s *steps) finish(ctx context.Context, e *firn.Erasure) error {
 	if err := check.eachStored(ctx, through, check.before); err != nil {
 		return err
 	}
-	for c, err := range t.changes(ctx, through) {
-		if err == nil {
-			err = b.addEvent(ctx, &c)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	if err := b.flush(ctx); err != nil {
+	if err := b.eraseEvents(ctx, t, through); err != nil {
 		return err
 	}
 	if now, _ := s.Engine.Scavenged(); now != scavenged { // it may have taken events before they were found
@@ -114,6 +112,18 @@ func (b *batch) eraseSchedules(ctx context.Context, t *target) error {
 		}
 	}
 	b.reviewed = false // for the events that were appended meanwhile
+	return b.flush(ctx)
+}
+
+func (b *batch) eraseEvents(ctx context.Context, t *target, through firn.Position) error {
+	for c, err := range t.changes(ctx, through) {
+		if err == nil {
+			err = b.addEvent(ctx, &c)
+		}
+		if err != nil {
+			return err
+		}
+	}
 	return b.flush(ctx)
 }
 
@@ -169,7 +179,7 @@ func (b *batch) review(ctx context.Context) error {
 }
 
 func (b *batch) items() int {
-	return len(b.item.Events) + len(b.item.Schedules) + len(b.item.Snapshots)
+	return len(b.item.Events) + len(b.item.Schedules) + len(b.item.Snapshots) + len(b.item.Tombstones)
 }
 
 func (b *batch) makeRoom(ctx context.Context, bytes int) (err error) {

@@ -37,6 +37,7 @@ type step struct {
 	Requested time.Time       `json:"requested,omitzero"` // if a restore repeats the erasure
 
 	// applied
+	Streams   uint64             `json:"streams,omitempty"` // of a tenant
 	Schedules uint64             `json:"schedules,omitempty"`
 	Types     []firn.ErasureType `json:"types,omitempty"`
 
@@ -57,6 +58,7 @@ type step struct {
 	Nodes          []string      `json:"nodes,omitempty"`
 	BackupsUntil   time.Time     `json:"backups_until,omitzero"`
 	OtherHistories []firn.ID     `json:"other_histories,omitempty"`
+	BackupsDropped bool          `json:"backups_dropped,omitempty"` // BackupsUntil also holds for earlier purges
 }
 
 // entry is one erasure.
@@ -77,6 +79,8 @@ type confirmation struct {
 // Ledger is what a store has recorded about erasures. It is safe for concurrent use.
 type Ledger struct {
 	Engine *engine.Engine
+
+	finished index
 
 	mu        sync.Mutex
 	next      firn.Revision // of the first event that is not read yet
@@ -128,6 +132,7 @@ func (l *Ledger) add(e *firn.Event) error {
 		}
 		n := &entry{Erasure: firn.Erasure{ID: s.Erasure, Stream: s.Stream, Subject: s.Subject, Rules: s.Rules, Actor: e.Actor, Requested: s.Requested}}
 		n.Prefix, n.predicted = PrefixOf(&n.Erasure), s.Findings
+		n.StreamPrefixes = streamPrefixesOf(n.Request())
 		l.entries, l.open, l.byID[n.ID] = append(l.entries, n), append(l.open, n), n
 	case typeApplied:
 		count(&known.Erasure, &s)
@@ -135,6 +140,7 @@ func (l *Ledger) add(e *firn.Event) error {
 		known.Finished, known.Through, known.Unruled, known.finishedAt = e.Time, s.Through, s.Unruled, e.Position
 		known.Unattributed, known.Findings, known.Checked, known.predicted = s.Unattributed, s.Findings, s.Checked, nil
 		l.open = slices.DeleteFunc(l.open, func(n *entry) bool { return n == known })
+		l.finished.add(&known.Erasure)
 		l.needPurge(e.Time)
 	case typeRepeated:
 		known.Findings, known.Checked = s.Findings, s.Checked
@@ -147,8 +153,15 @@ func (l *Ledger) add(e *firn.Event) error {
 	case typePurging:
 		l.purge, l.unpurged = e.Position, time.Time{}
 	case typePurged:
+		for i, c := range l.confirmed[""] {
+			if s.BackupsDropped && c.Purge <= s.Purge && s.BackupsUntil.Before(c.BackupsUntil) {
+				l.confirmed[""][i].BackupsUntil = s.BackupsUntil
+			}
+		}
 		for _, node := range append(s.Nodes, "") {
-			l.confirmed[node] = append(l.confirmed[node], confirmation{s, e.Time})
+			if l.firstConfirmation(node, s.Purge).Purge == 0 { // so that they stay in the order of their purges
+				l.confirmed[node] = append(l.confirmed[node], confirmation{s, e.Time})
+			}
 			delete(l.revoked, node)
 		}
 	case typeUnpurged:
@@ -173,6 +186,7 @@ func errUnreadable(e *firn.Event) error {
 // count adds what a step has changed to an erasure. Earlier copies of the erasure stay as they are.
 func count(e *firn.Erasure, s *step) {
 	e.Schedules += s.Schedules
+	e.StreamCount += s.Streams
 	e.Types = slices.Clone(e.Types)
 	for _, t := range s.Types {
 		e.Events += t.Events
@@ -240,11 +254,12 @@ func (l *Ledger) Find(ctx context.Context, id firn.ID, members []string) (e firn
 	return e, err
 }
 
-// lastOf returns the newest erasure of a stream or a subject. Its ID is zero if there is none.
-func (l *Ledger) lastOf(ctx context.Context, stream, subject, prefix string) (e firn.Erasure, err error) {
+// lastOf returns the newest erasure with the same target. Its ID is zero if there is none.
+func (l *Ledger) lastOf(ctx context.Context, of *firn.Erasure) (e firn.Erasure, err error) {
 	err = l.look(ctx, func() {
 		for _, n := range slices.Backward(l.entries) {
-			if n.Stream == stream && n.Subject == subject && n.Prefix == prefix {
+			sameStreams := n.Stream == of.Stream && slices.Equal(n.StreamPrefixes, of.StreamPrefixes)
+			if sameStreams && n.Subject == of.Subject && n.Prefix == of.Prefix {
 				e = n.Erasure
 				return
 			}

@@ -30,13 +30,16 @@ func (r *reach) add(stream string, shared bool) {
 }
 
 // plan fills in what an erasure would change.
-func (t *target) plan(ctx context.Context, e *firn.Erasure, now time.Time) error {
+func (t *target) plan(ctx context.Context, e *firn.Erasure, now time.Time, groups *unhandled) error {
 	t.reach = &reach{streams: map[string]bool{}}
-	for _, err := range t.schedules(ctx) {
+	for c, err := range t.schedules(ctx) {
 		if err != nil {
 			return err
 		}
 		e.Schedules++
+		if c.Cancel && t.tenant != nil {
+			t.reach.shared += t.tenant.eventsOfOthers(c.Writes)
+		}
 	}
 	e.Through, _ = t.engine.Head()
 	seen := map[string]bool{}
@@ -54,7 +57,10 @@ func (t *target) plan(ctx context.Context, e *firn.Erasure, now time.Time) error
 		}
 		e.Events++
 		e.Types = tally(e.Types, firn.ErasureType{Type: c.Type, Events: 1, Fields: c.fields})
-		if t.stream != "" || seen[c.Stream] || len(e.NeedsForce) == namedStreamsMax {
+		if err := groups.count(ctx, c.original); err != nil {
+			return err
+		}
+		if t.subject == "" || seen[c.Stream] || len(e.NeedsForce) == namedStreamsMax {
 			continue
 		}
 		seen[c.Stream] = true
@@ -65,6 +71,12 @@ func (t *target) plan(ctx context.Context, e *firn.Erasure, now time.Time) error
 		}
 	}
 	e.Unruled, e.Unattributed = t.unruled, t.unattributed
+	e.Unhandled = groups.result()
+	if t.tenant != nil {
+		for _, stream := range t.tenant.unerased {
+			t.reach.add(stream, false)
+		}
+	}
 	streams := slices.Sorted(maps.Keys(t.reach.streams))
 	e.Streams, e.StreamCount, e.SharedEvents = streams[:min(len(streams), namedStreamsMax)], uint64(len(streams)), t.reach.shared
 	findings, err := t.newCheck(false, nil).predict(ctx, e.Through)
@@ -95,13 +107,18 @@ func (t *target) losesNeededSnapshot(ctx context.Context, e *firn.Event, now tim
 	return false, nil
 }
 
-// changesAnything reports whether a plan has events, schedules or snapshots.
-func changesAnything(e *firn.Erasure) bool { return e.Events+e.Schedules > 0 || len(e.NeedsForce) > 0 }
+// changesAnything reports whether a plan has streams, events, schedules or snapshots.
+func changesAnything(e *firn.Erasure) bool {
+	return e.StreamCount+e.Events+e.Schedules > 0 || len(e.NeedsForce) > 0
+}
 
 // hasWork reports whether a planned erasure would change anything, here or in a backup.
 func (t *target) hasWork(ctx context.Context, e *firn.Erasure, now time.Time) (bool, error) {
 	erasedUnderOtherPrefix := t.found && len(t.history) > 0
 	if changesAnything(e) || erasedUnderOtherPrefix {
+		return true, nil
+	}
+	if t.tenant != nil { // its streams were erased one by one, but backups may have others
 		return true, nil
 	}
 	if t.stream == "" {

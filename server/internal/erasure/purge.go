@@ -81,7 +81,34 @@ func (x *Eraser) Confirm(ctx context.Context, members []string, ask Cluster) err
 		return err
 	}
 	data.BackupsUntil, data.OtherHistories = purged.BackupsUntil, purged.OtherHistories
-	return x.inTurn(ctx, func(s *steps) error { return s.take(ctx, typePurged, &data, new(command.Erase)) })
+	return x.inTurn(ctx, func(s *steps) error {
+		// RecordPurged may have come first.
+		err := x.look(ctx, func() { data.Nodes = x.unconfirmed(data.Nodes, data.Purge) })
+		if err != nil || len(data.Nodes) == 0 {
+			return err
+		}
+		return s.take(ctx, typePurged, &data, new(command.Erase))
+	})
+}
+
+// LastPurge returns the position at which the last purge has begun, or 0.
+func (l *Ledger) LastPurge(ctx context.Context) (purge firn.Position, err error) {
+	err = l.look(ctx, func() { purge = l.purge })
+	return purge, err
+}
+
+// RecordPurged records the answers of nodes that the caller has asked to make a purge. It records
+// nothing that is known, and nothing once a later purge has begun.
+func (x *Eraser) RecordPurged(ctx context.Context, purge firn.Position, p Purged, backupsDropped bool) error {
+	return x.inTurn(ctx, func(s *steps) error {
+		data := step{Purge: purge, BackupsUntil: p.BackupsUntil, OtherHistories: p.OtherHistories, BackupsDropped: backupsDropped}
+		var isLast bool
+		err := x.look(ctx, func() { isLast, data.Nodes = purge > 0 && purge == x.purge, x.unconfirmed(p.Nodes, purge) })
+		if hasNews := len(data.Nodes) > 0 || backupsDropped; err != nil || !isLast || !hasNews {
+			return err
+		}
+		return s.take(ctx, typePurged, &data, new(command.Erase))
+	})
 }
 
 // Revoke is called before a node gets a copy of the sender's files. It takes back what the node has

@@ -9,8 +9,8 @@ import (
 )
 
 // repeat records a request that finds nothing left to change, if that tells anything new. It does if
-// the findings differ, or if a purge has begun since the erasure: the retry of an append stores no
-// event, but puts the values into the log again.
+// the findings differ, or if a purge has begun since the erasure: a refused append may have put
+// the values into the log again.
 //
 // The retry of a request waits for the purge that its first attempt has begun. Otherwise it would
 // never succeed if a purge takes longer than an attempt.

@@ -3,6 +3,7 @@ package erasure
 import (
 	"bytes"
 	"encoding/json"
+	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/upcaster"
@@ -47,4 +48,44 @@ func ParseRules(e *firn.Erasure) (*upcaster.Personal, error) {
 		return nil, firn.Errorf(firn.ErrInvalid, "the erasure has the prefix %.64q, but its rules have %.64q", e.Prefix, r.Prefix)
 	}
 	return upcaster.ParsePersonal(r.Upcasters)
+}
+
+// The rules of a tenant's erasure are
+//
+//	{"stream_prefixes": ["invoice-acme-", "order-acme-"]}
+//
+// It has neither a stream nor a subject, so earlier releases refuse to repeat it.
+type tenantRules struct {
+	StreamPrefixes []string `json:"stream_prefixes"`
+}
+
+// streamPrefixesOf returns the prefixes of a tenant's erasure, or nil.
+func streamPrefixesOf(r firn.EraseRequest) []string {
+	if r.StreamPrefixes == nil {
+		return nil
+	}
+	return slices.Compact(slices.Sorted(slices.Values(*r.StreamPrefixes)))
+}
+
+// CheckRecord returns an ErrInvalid if [Eraser.Again] cannot repeat an erasure.
+func CheckRecord(e *firn.Erasure) error {
+	r := e.Request()
+	r.Prefix = e.Prefix // that of the rules is checked with them
+	if err := r.Check(); err != nil {
+		return err
+	}
+	switch {
+	case e.ID.IsZero():
+		return firn.Errorf(firn.ErrInvalid, "the erasure of the %s has no id", e.Target())
+	case len(e.StreamPrefixes) > 0 && !slices.Equal(slices.Sorted(slices.Values(e.StreamPrefixes)), streamPrefixesOf(r)):
+		return firn.Errorf(firn.ErrInvalid, "the erasure has the stream prefixes %.64q, but its rules have %.64q", e.StreamPrefixes, streamPrefixesOf(r))
+	case e.Subject == "":
+		return nil
+	case len(e.Rules) == 0:
+		return firn.Errorf(firn.ErrInvalid, "the erasure of %q has no rules, which say what fields to replace", e.Subject)
+	}
+	if _, err := ParseRules(e); err != nil {
+		return firn.Errorf(firn.ErrInvalid, "the rules of the erasure of %q cannot be used: %v", e.Subject, err)
+	}
+	return nil
 }

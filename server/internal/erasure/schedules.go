@@ -81,7 +81,7 @@ func (t *target) eraseSchedule(ctx context.Context, s *engine.KeptSchedule) (c s
 	// A condition that cannot see its tag would let the schedule fire in spite of a later match.
 	c.losesGuard = s.Open && blind && !s.Stopped
 	c.ScheduleReplacement = command.ScheduleReplacement{Key: s.Key, Set: s.Set, Writes: s.Writes}
-	c.Cancel = c.losesGuard || s.Open && t.stream != "" && tags.own
+	c.Cancel = c.losesGuard || s.Open && t.subject == "" && tags.own
 	return c, changed || blind || c.Cancel, nil
 }
 
@@ -102,7 +102,7 @@ func (t *target) eraseTags(ctx context.Context, item *firn.MatchItem, scheduled 
 	var left []string
 	for _, tag := range item.Tags {
 		key := keyOf(tag)
-		personalKey := t.stream != "" || key != keyOf(t.subject) && (t.lostKeys[key] || scheduled.lost.keys()[key])
+		personalKey := t.subject == "" || key != keyOf(t.subject) && (t.lostKeys[key] || scheduled.lost.keys()[key])
 		erase := t.lostTags[tag] || scheduled.lost[tag] || own && personalKey
 		if erase = erase && tag != t.subject && tag != firn.TagErased && !scheduled.kept[tag]; erase {
 			kept, err := t.isKept(ctx, tag)

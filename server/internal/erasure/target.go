@@ -20,6 +20,7 @@ import (
 type target struct {
 	engine  *engine.Engine
 	stream  string
+	tenant  *tenant // or nil
 	subject string
 	prefix  string
 	rules   *upcaster.Personal // for the subject
@@ -27,8 +28,8 @@ type target struct {
 	tags    *engine.TagRules
 	indexed bool // the index finds the subject's events by the same rules for tags
 
-	earlier       map[firn.ID]firn.Position // the finished erasures of the subject by the same rules, and up to where they hold
-	erasedStreams map[string]bool           // as a whole
+	earlier  map[firn.ID]firn.Position // the finished erasures of the subject by the same rules, and up to where they hold
+	finished *index
 
 	// For the check.
 	upcasters []engine.Definition
@@ -53,6 +54,12 @@ type target struct {
 func newTarget(e *engine.Engine, of *firn.Erasure) (*target, error) {
 	defined, at := e.Definitions(command.ClassUpcaster)
 	t := &target{engine: e, stream: of.Stream, subject: of.Subject, prefix: of.Prefix, defined: at, tags: e.TagRules()}
+	if len(of.StreamPrefixes) > 0 {
+		var err error
+		t.tenant = &tenant{engine: e, prefixes: of.StreamPrefixes}
+		of.Rules, err = json.Marshal(tenantRules{of.StreamPrefixes})
+		return t, err
+	}
 	if t.subject == "" {
 		return t, nil
 	}
@@ -84,12 +91,9 @@ func (l *Ledger) target(ctx context.Context, of *firn.Erasure) (*target, error) 
 	if err != nil || t.subject == "" {
 		return t, err
 	}
-	t.earlier, t.erasedStreams = map[firn.ID]firn.Position{}, map[string]bool{}
+	t.earlier, t.finished = map[firn.ID]firn.Position{}, &l.finished
 	return t, l.look(ctx, func() {
 		for _, n := range l.entries {
-			if n.Stream != "" {
-				t.erasedStreams[n.Stream] = true
-			}
 			if n.Subject != of.Subject || !overlap(n.Prefix, of.Prefix) {
 				continue
 			}
@@ -128,6 +132,9 @@ func (t *target) match() firn.Match { return firn.Match{{Tags: []string{t.subjec
 // candidates yields the stored events up to a position that may belong to the target. Hidden
 // ones are among them: they can be read in the past, or come back.
 func (t *target) candidates(ctx context.Context, through firn.Position) iter.Seq2[record.Stored, error] {
+	if t.tenant != nil {
+		return t.tenant.records(ctx, through)
+	}
 	if t.stream != "" {
 		return t.engine.Sight(time.Time{}).Kept(ctx, t.stream, 0, ^firn.Revision(0), through)
 	}
@@ -145,6 +152,7 @@ type change struct {
 	firn.Event
 	fields   []string
 	lostTags []string
+	original *firn.Event
 }
 
 // changes yields the events up to a position that are not erased yet.
@@ -171,10 +179,18 @@ func (t *target) changes(ctx context.Context, through firn.Position) iter.Seq2[c
 
 // owns reports whether an event belongs to the target.
 func (t *target) owns(e *firn.Event) bool {
-	if t.stream != "" {
-		return e.Stream == t.stream
+	if t.subject == "" {
+		return t.erasesWhole(e.Stream)
 	}
 	return t.covers(e.Stream) && t.rules.Concerns(e, t.subject)
+}
+
+// erasesWhole reports whether a stream loses all its content.
+func (t *target) erasesWhole(stream string) bool {
+	if t.tenant != nil {
+		return t.tenant.has(stream)
+	}
+	return stream == t.stream
 }
 
 // covers reports whether a stream is within the prefix.
@@ -185,12 +201,12 @@ func (t *target) appliesTo(stream string) bool { return t.covers(stream) && t.ru
 
 // erase returns what becomes of an event, and whether that differs from it.
 func (t *target) erase(e *firn.Event) (c change, changed bool) {
-	c.Event = *e
+	c.Event, c.original = *e, e
 	ruled := true
 	switch {
 	case !t.owns(e):
 		return c, false
-	case t.stream != "":
+	case t.subject == "":
 		c.Blank()
 	default:
 		c.fields, ruled = t.rules.EraseSubject(&c.Event, t.subject)
@@ -200,7 +216,7 @@ func (t *target) erase(e *firn.Event) (c change, changed bool) {
 	before, after := t.tagsOf(e), t.tagsOf(&c.Event)
 	// The index of tags is not told of a replacement, so an event must not gain a tag by it.
 	gains := slices.ContainsFunc(after, func(tag string) bool { return !slices.Contains(before, tag) })
-	if !ruled || gains && t.stream == "" {
+	if !ruled || gains && t.subject != "" {
 		t.unruled = tally(t.unruled, firn.ErasureType{Type: e.Type, Events: 1})
 		return c, false
 	}

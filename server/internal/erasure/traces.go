@@ -43,8 +43,12 @@ func (s *steps) eraseTracesOf(ctx context.Context, actor, stream string) error {
 	if stream == "" {
 		return nil
 	}
+	return s.eraseTraces(ctx, actor, func(name string) bool { return name == stream })
+}
+
+func (s *steps) eraseTraces(ctx context.Context, actor string, isErased func(stream string) bool) error {
 	t := traces{steps: s, actor: actor}
-	if err := t.collect(ctx, func(span *engine.ScheduleSpan) bool { return slices.Contains(span.Streams, stream) }); err != nil {
+	if err := t.collect(ctx, func(span *engine.ScheduleSpan) bool { return slices.ContainsFunc(span.Streams, isErased) }); err != nil {
 		return err
 	}
 	return t.flush(ctx)

@@ -50,7 +50,8 @@ func (s *Service) AppendThen(ctx context.Context, actor string, writes []command
 	}
 }
 
-// pendingAppend is a call of AppendThen. Only one that needs the archive gets a goroutine.
+// pendingAppend is a call of AppendThen. Only one that needs the archive, or may have resent erased
+// values, gets a goroutine.
 // It is passed by value, so that an append allocates only the bound method end.
 type pendingAppend struct {
 	service *Service
@@ -72,6 +73,15 @@ func (a pendingAppend) end(result command.Result, err error) {
 		go a.search(stale)
 		return
 	}
+	if a.service.mayHaveResent(&result, err) {
+		go a.endResent(result, err)
+		return
+	}
+	a.done(a.service.appended(a.start, a.events, a.writes, result, err))
+}
+
+func (a pendingAppend) endResent(result command.Result, err error) {
+	a.service.recordResent(a.ctx, a.item)
 	a.done(a.service.appended(a.start, a.events, a.writes, result, err))
 }
 
@@ -101,6 +111,9 @@ func (s *Service) appendItem(ctx context.Context, actor string, at time.Time, wr
 	events, err = s.checkAppend(ctx, writes)
 	if err == nil {
 		writes, err = s.forClusterVersion(ctx, writes)
+	}
+	if err == nil {
+		writes, err = s.withoutErased(ctx, writes)
 	}
 	if err != nil {
 		return nil, events, err
@@ -152,6 +165,11 @@ func (s *Service) propose(ctx context.Context, item []byte) (command.Result, err
 		return command.Result{}, err
 	}
 	result, err := r.Log.Propose(ctx, item)
+	if s.mayHaveResent(&result, err) {
+		if parsed, err := command.ParseItem(item); err == nil {
+			s.recordResent(ctx, parsed)
+		}
+	}
 	if err == nil && result.Err != nil {
 		err = result.Err
 	}
@@ -165,6 +183,9 @@ func (s *Service) proposeSearched(ctx context.Context, item command.Item) (comma
 		return command.Result{}, err
 	}
 	result, err := tasks.Propose(ctx, r.Engine, r.Log, item, nil)
+	if s.mayHaveResent(&result, err) {
+		s.recordResent(ctx, item)
+	}
 	if err == nil && result.Err != nil {
 		err = result.Err
 	}

@@ -46,5 +46,9 @@ func (s *Service) historyItem(ctx context.Context, actor string, times []time.Ti
 	if err := s.checkConditions(ctx, writes); err != nil {
 		return nil, events, err
 	}
-	return &history, events, s.checkSchemas(ctx, writes)
+	if err := s.checkSchemas(ctx, writes); err != nil {
+		return nil, events, err
+	}
+	history.Writes, err = s.withoutErased(ctx, writes)
+	return &history, events, err
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"iter"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/firndb/firn"
@@ -70,12 +69,17 @@ func (s *Service) Erase(ctx context.Context, actor string, r firn.EraseRequest, 
 			return firn.Erasure{}, err
 		}
 	}
+	if r.StreamPrefixes != nil {
+		if err := s.requireVersion(ctx, command.VersionTenantErasure, "an erasure by stream prefixes"); err != nil {
+			return firn.Erasure{}, err
+		}
+	}
 	b, err := s.eraserAt(ctx, firn.Consistency{})
 	if err != nil {
 		return firn.Erasure{}, err
 	}
 	if r.DryRun {
-		return b.eraser.Plan(ctx, r)
+		return b.planErasure(ctx, r)
 	}
 	if _, _, err := b.replica.Log.Leadership(); err != nil {
 		return firn.Erasure{}, err
@@ -101,6 +105,23 @@ func (s *Service) Erase(ctx context.Context, actor string, r firn.EraseRequest, 
 	return e, err
 }
 
+// planErasure makes a dry run.
+func (b *background) planErasure(ctx context.Context, r firn.EraseRequest) (firn.Erasure, error) {
+	store := b.replica.Engine
+	definitions, _ := store.Definitions(command.ClassGroup)
+	groups := make([]erasure.Group, len(definitions))
+	for i := range definitions {
+		g, err := b.service.shapes(store).storedSelection(&definitions[i])
+		if err != nil {
+			return firn.Erasure{}, err
+		}
+		groups[i] = erasure.Group{Group: g, WithDeleted: b.service.groupWithDeleted(&g)}
+	}
+	e, err := b.eraser.Plan(ctx, r, groups...)
+	e.GroupsChecked = err == nil
+	return e, err
+}
+
 // Erasures is [firn.Eraser.Erasures].
 func (s *Service) Erasures(ctx context.Context, c firn.Consistency) iter.Seq2[firn.Erasure, error] {
 	return func(yield func(firn.Erasure, error) bool) {
@@ -120,24 +141,6 @@ func (s *Service) Erasures(ctx context.Context, c firn.Consistency) iter.Seq2[fi
 			}
 		}
 	}
-}
-
-// eraseScavengedTraces is [erasure.Eraser.EraseScavengedTraces]. It calls working meanwhile.
-func (s *Service) eraseScavengedTraces(ctx context.Context, actor string, working func()) (firn.Position, error) {
-	b, err := s.eraserAt(ctx, firn.Consistency{})
-	if err != nil {
-		return 0, err
-	}
-	var reporting sync.WaitGroup
-	defer reporting.Wait()
-	ctx, stop := context.WithCancel(ctx)
-	defer stop()
-	reporting.Go(func() {
-		for sleep.For(ctx, erasurePoll) == nil {
-			working()
-		}
-	})
-	return b.eraser.EraseScavengedTraces(ctx, actor)
 }
 
 // confirmPurge asks the nodes to clean their files, and calls failed for each that has not.
@@ -214,6 +217,9 @@ func (f *erasureFinisher) step(ctx context.Context) (task.Next, error) {
 	}
 	o, next := &f.service.options, task.After(erasurePoll)
 	purgeAfter := cmp.Or(o.PurgeWithin, PurgeWithinDefault) / 2 // the other half is for the work
+	if err := f.eraser.RecordResent(ctx); err != nil {
+		return next, err
+	}
 	_, up := f.members()
 	work, err := f.eraser.Work(ctx, up)
 	switch {

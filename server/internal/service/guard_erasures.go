@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"slices"
 
 	"github.com/firndb/firn"
 )
@@ -11,7 +12,7 @@ import (
 // Erase is [firn.Eraser.Erase], for a caller with the right to erase all streams that the request
 // can reach. During a purge it calls progress with numbers of nodes.
 func (g Guard) Erase(ctx context.Context, r firn.EraseRequest, progress func(done, total uint64)) (firn.Erasure, error) {
-	who, err := g.authorize(ctx, func(who principal) error { return who.requireErase(r.Stream, r.Prefix) })
+	who, err := g.authorize(ctx, func(who principal) error { return who.requireErase(r) })
 	if err != nil {
 		return firn.Erasure{}, err
 	}
@@ -20,27 +21,57 @@ func (g Guard) Erase(ctx context.Context, r firn.EraseRequest, progress func(don
 		e.Rules = nil
 	}
 	if r.DryRun {
+		if err == nil {
+			err = g.hideOthers(ctx, who, &e)
+		}
 		return e, err
 	}
 	action := "erase " + r.Stream + r.Subject
 	if r.Prefix != "" {
 		action += " with the prefix " + r.Prefix
 	}
+	if r.StreamPrefixes != nil {
+		action = "erase the " + r.Target()
+	}
 	return e, g.auditAction(who, action, err)
 }
 
-// requireErase checks the right to erase a stream, or else a subject within a prefix.
-func (who principal) requireErase(stream, prefix string) error {
+// hideOthers takes from a dry run the names of streams and groups that the caller may not know.
+func (g Guard) hideOthers(ctx context.Context, who principal, e *firn.Erasure) error {
+	if !who.CoversAll(firn.RightErase, "") {
+		e.NearMisses = slices.DeleteFunc(e.NearMisses, func(m firn.ErasureMatch) bool { return !who.CoversAll(firn.RightErase, m.Prefix) })
+	}
+	if len(e.Unhandled) == 0 {
+		return nil
+	}
+	seen, err := g.Groups(ctx)
+	for i, u := range e.Unhandled {
+		if !slices.ContainsFunc(seen, func(of firn.Group) bool { return of.Name == u.Group }) {
+			e.Unhandled[i].Group = ""
+		}
+	}
+	return err
+}
+
+// requireErase checks the right to erase in all streams that a request can reach.
+func (who principal) requireErase(r firn.EraseRequest) error {
 	err := who.Require(firn.RightErase, "erase", "")
 	switch {
 	case err != nil || who.CoversAll(firn.RightErase, ""):
 		return err
-	case stream != "":
-		return who.Require(firn.RightErase, "erase the stream", stream)
-	case prefix == "":
+	case r.StreamPrefixes != nil:
+		for _, prefix := range *r.StreamPrefixes {
+			if err := who.RequireAll(firn.RightErase, fmt.Sprintf("erase the streams that begin with %.64q", prefix), prefix); err != nil {
+				return err
+			}
+		}
+		return nil
+	case r.Stream != "":
+		return who.Require(firn.RightErase, "erase the stream", r.Stream)
+	case r.Prefix == "":
 		return who.RequireAll(firn.RightErase, "erase a subject without a prefix", "")
 	}
-	return who.RequireAll(firn.RightErase, fmt.Sprintf("erase a subject with the prefix %.64q", prefix), prefix)
+	return who.RequireAll(firn.RightErase, fmt.Sprintf("erase a subject with the prefix %.64q", r.Prefix), r.Prefix)
 }
 
 // seesAllErasures also holds for those who take backups, which need the list and contain it
@@ -64,7 +95,7 @@ func (g Guard) Erasures(ctx context.Context, c firn.Consistency) iter.Seq2[firn.
 	}
 	return func(yield func(firn.Erasure, error) bool) {
 		for e, err := range whileAllowed(g, who, g.s.Erasures(ctx, c)) {
-			if err == nil && who.requireErase(e.Stream, e.Prefix) != nil {
+			if err == nil && who.requireErase(e.Request()) != nil {
 				continue
 			}
 			e.Rules = nil

@@ -104,18 +104,11 @@ func (g Guard) Purge(ctx context.Context, id firn.ID, dropBackups bool, progress
 	if err != nil {
 		return wire.Purged{}, err
 	}
-	purged, action := wire.Purged{Scavenged: done}, "purge"
+	action := "purge"
 	if dropBackups {
 		action = "purge and drop backups"
 	}
-	erased, err := g.s.eraseScavengedTraces(ctx, who.Name, func() { progress(done.Layers, max(done.Layers, 1)) })
-	if err != nil {
-		return purged, g.auditAction(who, action, err)
-	}
-	if purged.Members, err = g.s.options.Node.Purge(ctx, max(done.Position, erased), progress); err == nil {
-		members := uint64(len(purged.Members))
-		purged.Bucket, err = g.s.options.Node.PurgeBucket(ctx, dropBackups, func() { progress(members, members) })
-	}
+	purged, err := g.s.purge(ctx, who.Name, done, dropBackups, progress)
 	return purged, g.auditAction(who, action, err)
 }
 

@@ -34,6 +34,10 @@ func (j job) erase(m *wire.Erase) (wire.Message, error) {
 
 func (j job) eraseWithin(m *wire.EraseWithin) (wire.Message, error) { return j.erase((*wire.Erase)(m)) }
 
+func (j job) eraseStreams(m *wire.EraseStreams) (wire.Message, error) {
+	return j.erase((*wire.Erase)(m))
+}
+
 func erasures(ctx context.Context, b Backend, m *wire.Erasures) list[firn.Erasure] {
 	return list[firn.Erasure]{
 		items:  b.Erasures(ctx, m.Consistency),

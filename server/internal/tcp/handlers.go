@@ -42,6 +42,7 @@ var handlers = [256]handler{
 	// The node and its cluster.
 	wire.KindVerify:        byHand(job.verify),
 	wire.KindEraseWithin:   byHand(job.eraseWithin),
+	wire.KindEraseStreams:  byHand(job.eraseStreams),
 	wire.KindVerifyArchive: byHand(job.verifyArchive),
 	wire.KindScavenge:      byHand(job.scavenge),
 	wire.KindClaimBucket:   byHand(job.decideBucket),

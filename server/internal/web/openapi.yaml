@@ -341,7 +341,7 @@ paths:
     post:
       operationId: erase
       tags: [erasures]
-      summary: Erase a stream, or the personal fields of a subject
+      summary: Erase a stream, all streams of a tenant, or the personal fields of a subject
       description: |
         After the response, only local reads can still show the values. An interrupted erasure finishes automatically, and repeating one is harmless.
         With `purge`, the request also waits until the nodes have cleaned their files. `purged` is false if any node has not.
@@ -1927,7 +1927,7 @@ components:
         position: {type: integer, description: The position of the event that records the change}
     EraseRequest:
       type: object
-      description: Give either a stream or a subject.
+      description: Give one of `stream`, `subject` and `stream_prefixes`.
       properties:
         stream: {type: string, description: "The stream to erase. It is tombstoned, its events lose their content, and its schedules are cancelled"}
         subject: {type: string, description: "A tag, like `customer:78`. Its events lose the fields that upcasters declare as personal"}
@@ -1935,7 +1935,8 @@ components:
         id: {type: string, format: uuid, description: A request with a known id returns that erasure}
         dry_run: {type: boolean, description: Only report what would change}
         purge: {type: boolean, description: "Remove the data from the nodes' files immediately, and wait until that is done"}
-        force: {type: boolean, description: Also delete snapshots that cannot be recomputed because they cover hidden events}
+        force: {type: boolean, description: "Also delete snapshots that cannot be recomputed because they cover hidden events. With `stream_prefixes`, accept a prefix that matches nothing, or ends in a letter or digit"}
+        stream_prefixes: {type: array, minItems: 1, maxItems: 256, items: {type: string}, description: "Erase every stream that begins with one of these, with its metadata and schedules. Requires cluster version 6"}
     Erasure:
       type: object
       required: [id, events, schedules, purged]
@@ -1956,8 +1957,8 @@ components:
         findings: {type: array, items: {$ref: "#/components/schemas/ErasureFinding"}, description: Up to 100 signs that personal data remains. They do not affect `purged`}
         checked: {type: boolean, description: The store has looked for findings. Earlier releases do not look for them}
         streams: {type: array, items: {type: string}, description: "In a dry run: the first 100 streams whose stored or scheduled events would change"}
-        stream_count: {type: integer, description: "In a dry run: the number of all such streams"}
-        shared_events: {type: integer, description: "In a dry run: how many of these events also have another subject with the same key"}
+        stream_count: {type: integer, description: "In a dry run: the number of all such streams. Otherwise the number of streams that `stream_prefixes` has erased"}
+        shared_events: {type: integer, description: "In a dry run: how many of these events also have another subject with the same key. With `stream_prefixes`, the events for other streams in the schedules that would be cancelled"}
         needs_force: {type: array, items: {type: string}, description: "In a dry run: up to 100 streams that need `force`"}
         unattributed: {type: array, items: {type: string}, description: Up to 100 streams whose snapshots cover scavenged events and cannot be linked to the subject. These snapshots are kept}
         repeated: {type: boolean, description: "The erasure already existed, and this request changed nothing"}
@@ -1965,6 +1966,24 @@ components:
         purged: {type: boolean, description: Every node has confirmed that none of its files holds the values}
         backups_until: {type: string, format: date-time, description: "When the last continuous backup that contains the values expires, or 9999-12-31 if that is unknown"}
         other_histories: {type: array, items: {type: string, format: uuid}, description: "Other histories in the bucket. They may contain the values, and never expire"}
+        stream_prefixes: {type: array, items: {type: string}}
+        matches: {type: array, items: {$ref: "#/components/schemas/ErasureMatch"}, description: "In a dry run: the streams under each of `stream_prefixes`"}
+        near_misses: {type: array, items: {$ref: "#/components/schemas/ErasureMatch"}, description: "In a dry run: streams with similar names that would stay, under up to 100 prefixes"}
+        unhandled: {type: array, items: {$ref: "#/components/schemas/ErasureGroup"}, description: "In a dry run: the consumer groups that have yet to handle some of the events"}
+        groups_checked: {type: boolean, description: The store has looked for such groups. Earlier releases do not look for them}
+    ErasureMatch:
+      type: object
+      required: [prefix, streams]
+      properties:
+        prefix: {type: string}
+        streams: {type: integer}
+    ErasureGroup:
+      type: object
+      required: [events, parked]
+      properties:
+        group: {type: string, description: Omitted if you may not see the group}
+        events: {type: integer}
+        parked: {type: integer, description: How many of these events are parked}
     ErasureType:
       type: object
       required: [type, events]
@@ -1976,7 +1995,7 @@ components:
       type: object
       required: [kind]
       properties:
-        kind: {type: string, description: "`value_remains`, `still_read`, `unfollowed_step`, `unmatched_path`, `unchanged_type`, `no_rule`, `similar_subject`, `no_events` or `unchecked`. Later releases may add kinds"}
+        kind: {type: string, description: "`value_remains`, `still_read`, `unfollowed_step`, `unmatched_path`, `unchanged_type`, `no_rule`, `similar_subject`, `no_events`, `new_streams` or `unchecked`. Later releases may add kinds"}
         type: {type: string, description: As stored}
         path: {type: string, description: "For example `/note`, `metadata /imported/name` or `tag mail`. A `*` stands for an array item, or for a key that may itself be data"}
         detail: {type: string, description: "The step, the version, the similar subject, or why the check is incomplete"}

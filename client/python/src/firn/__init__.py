@@ -4,7 +4,7 @@ from ._append import Appended, Written
 from ._async_client import AsyncFirn
 from ._classes import event
 from ._client import Firn
-from ._erase import Erasure, ErasureFinding, ErasureType
+from ._erase import Erasure, ErasureFinding, ErasureGroup, ErasureType
 from ._events import Event, Query
 from ._follow import CaughtUp, Checkpoint, Erased, StreamChange
 from ._ids import derive_id
@@ -71,6 +71,7 @@ __all__ = [
     "ErasedData",
     "Erasure",
     "ErasureFinding",
+    "ErasureGroup",
     "ErasureType",
     "Event",
     "Expect",

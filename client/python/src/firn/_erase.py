@@ -34,6 +34,15 @@ class ErasureFinding:
 
 
 @dataclass(frozen=True)
+class ErasureGroup:
+    """Counts the events that an erasure would change before a consumer group has handled them."""
+
+    group: str | None  # None if you may not see it
+    events: int
+    parked: int  # of these
+
+
+@dataclass(frozen=True)
 class Erasure:
     """The record of an erasure, or what a dry run would change."""
 
@@ -62,6 +71,10 @@ class Erasure:
     streams: tuple[str, ...] = ()  # the first 100 that would change
     stream_count: int = 0
     shared_events: int = 0  # that would change, and have another subject with the same key
+    unhandled: tuple[ErasureGroup, ...] = ()
+    groups_checked: bool = False  # the node has counted these; earlier releases did not
+    # Only for a removed tenant:
+    stream_prefixes: tuple[str, ...] = ()
 
 
 def erase(
@@ -143,6 +156,11 @@ def _parse(item: Json) -> Erasure:
         streams=tuple(item.get("streams", ())),
         stream_count=item.get("stream_count", 0),
         shared_events=item.get("shared_events", 0),
+        unhandled=tuple(
+            ErasureGroup(g.get("group"), g["events"], g["parked"]) for g in item.get("unhandled", ())
+        ),
+        groups_checked=item.get("groups_checked", False),
+        stream_prefixes=tuple(item.get("stream_prefixes", ())),
     )
 
 

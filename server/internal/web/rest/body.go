@@ -106,6 +106,9 @@ func decodeValue(path string, text []byte, into reflect.Value) error {
 			return invalid("%s is %.40s: %v", path, text, err)
 		}
 		return decodeObject(path+".", members, into)
+	case into.Type() == reflect.TypeFor[*[]string]():
+		into.Set(reflect.ValueOf(new([]string)))
+		return decodeValue(path, text, into.Elem())
 	case into.Kind() == reflect.Slice:
 		all, err := elements(path, text)
 		into.Set(reflect.MakeSlice(into.Type(), len(all), len(all)))

@@ -1,0 +1,59 @@
+//go:build integration
+
+package servertest_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/servertest"
+)
+
+func TestATenantLeavesAllFiles(t *testing.T) {
+	t.Parallel()
+	servertest.Virtual(t, func(t *testing.T) {
+		c, ctx := servertest.Start(t, 3), t.Context()
+		p := newCustomer(t, c.Dial())
+		schedule := func(key string, in time.Duration, stream string) firn.Write {
+			w := firn.ScheduleIn(key, in, firn.To(stream, firn.Any, p.order(stream)))
+			w.Schedule.CorrelationID = p.hide(stream + ", correlation id")
+			return w
+		}
+		for _, w := range []firn.Write{
+			schedule("a", time.Hour, "order-replaced"), firn.ScheduleIn("a", time.Hour, firn.To("other-1", firn.Any, firn.Draft{Type: "T"})),
+			schedule("b", time.Hour, "order-cancelled"), firn.CancelSchedule("b"), schedule("c", time.Millisecond, "order-fired"),
+			firn.To("order-tombstoned", firn.Any, p.order("a tombstoned stream")),
+		} {
+			_, err := p.db.Append(ctx, w)
+			p.check(err)
+		}
+		for fired := false; !fired; time.Sleep(10 * time.Millisecond) {
+			s, err := p.db.Schedule(ctx, "c")
+			p.check(err)
+			fired = s.State == firn.ScheduleFired
+		}
+		for i, stream := range []string{"order-1", "order-1", "order-empty", "order-tombstoned"} {
+			_, err := p.db.Change(ctx, stream, firn.Any, firn.Metadata{Data: fmt.Appendf(nil, "%q", p.hide(fmt.Sprint("metadata ", i)))})
+			p.check(err)
+		}
+		_, err := p.db.Change(ctx, "order-tombstoned", firn.Any, firn.Tombstone{})
+		p.check(err)
+
+		r := firn.EraseRequest{StreamPrefixes: &[]string{"person-", "order-"}}
+		if e := p.erase(r); e.StreamCount != 10 || e.Events != 6 || e.Findings != nil {
+			t.Errorf("%+v", e)
+		}
+		if info, err := p.db.Stream(ctx, "order-1", firn.Point{}); err != nil || info.Metadata != nil {
+			t.Errorf("before the purge: %+v, %v", info, err)
+		}
+		if s, err := p.db.Schedule(ctx, "a"); err != nil || s.State != firn.SchedulePending {
+			t.Errorf("another tenant's schedule: %+v, %v", s, err)
+		}
+		r.Purge = true
+		p.erase(r)
+		p.wantPurged(true)
+		p.wantCleanFiles(c, 3)
+	})
+}
