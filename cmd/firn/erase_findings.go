@@ -58,9 +58,32 @@ func (o *eraseOptions) checkStrict(e *firn.Erasure) error {
 		return errors.New("--strict: the result was not checked, because a node runs an earlier release; upgrade the nodes, and repeat the command")
 	case len(e.Findings) == 0:
 		return nil
-	case o.DryRun:
+	case o.dryRun:
 		return fmt.Errorf("--strict: the erasure would have %s; the warnings say what to do", count)
 	default:
 		return fmt.Errorf("--strict: the erasure is recorded, but has %s, so personal data may be left; the warnings say what to do", count)
 	}
+}
+
+func foundNoEvents(e *firn.Erasure) bool {
+	return slices.ContainsFunc(e.Findings, func(f firn.ErasureFinding) bool { return f.Kind == firn.FindingNoEvents })
+}
+
+// checkFound fails for a subject or prefix that only backups can have, because a typo looks the same.
+func (o *eraseOptions) checkFound(all []firn.Erasure) error {
+	found := slices.DeleteFunc(slices.Clone(all), func(e firn.Erasure) bool { return foundNoEvents(&e) })
+	var missing []string
+	for i := range all {
+		if e := &all[i]; foundNoEvents(e) && !valuesOccurIn(e.Request(), found) {
+			missing = append(missing, e.Target())
+		}
+	}
+	if len(missing) == 0 {
+		return nil
+	}
+	recorded := "is recorded"
+	if o.dryRun {
+		recorded = "would be recorded"
+	}
+	return firn.Errorf(firn.ErrNotFound, "the store has no event of the %s; check the spelling. Backups may have some, so the erasure %s, and a restore repeats it", strings.Join(missing, " or the "), recorded)
 }

@@ -79,6 +79,9 @@ func erasureRow(e *firn.Erasure) []output.Field {
 	if e.Stream != "" {
 		what = "stream " + e.Stream
 	}
+	if len(e.StreamPrefixes) > 0 {
+		what = "stream prefixes " + strings.Join(e.StreamPrefixes, ", ")
+	}
 	if e.Prefix != "" {
 		what += ", prefix " + e.Prefix
 	}

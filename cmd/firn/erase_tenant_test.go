@@ -42,7 +42,7 @@ func TestEraseForOneTenant(t *testing.T) {
 	says("clerk", exitDone, "", "erase --stream south-8 --yes --strict")
 
 	for _, user := range []string{"north", "app", "most", "some"} {
-		for _, what := range []string{"--subject c:7", "--subject c:7 --dry-run", "--subject c:7 --prefix s", "--subject c:7 --prefix south-", "--stream south-7"} {
+		for _, what := range []string{"--subject c:7", "--subject c:7 --dry-run", "--subject c:7 --prefix s", "--subject c:7 --prefix south-", "--stream south-7", "--stream-prefix north- --stream-prefix south-"} {
 			says(user, exitForbidden, "", "erase --yes "+what)
 		}
 	}
@@ -70,6 +70,13 @@ func TestEraseForOneTenant(t *testing.T) {
 	for _, flag := range []string{"--dry-run", "--yes", "--yes"} {
 		says("north", exitOther, "", "erase --subject c:1 --prefix north- --strict "+flag, `"type":"Due","path":"condition of its schedule"`, "!Own")
 	}
+
+	says("boss", exitDone, "", "append south-north-1 --type T")
+	says("boss", exitDone, "", "group create everything --all")
+	says("boss", exitDone, "", "erase --stream-prefix north- --dry-run", "south-north-", `"everything"`, "whole category", "1 event for other streams")
+	says("north", exitDone, "", "erase --stream-prefix north- --yes", "a group that you may not see", "!south", "!everything")
+	says("boss", exitDone, "", "erase --stream-prefix south- --yes")
+	says("north", exitDone, "", "erase list -o table", "stream prefixes north-", "!south")
 }
 
 func TestStrictFailsIfTheNodeDoesNotCheck(t *testing.T) {
