@@ -114,7 +114,7 @@ func updateGroup(s *session, name string, edit func(*firn.Group) (newFilter bool
 	if err != nil {
 		return err
 	}
-	info, err := s.db.GroupInfo(s.ctx, name)
+	info, err := deploy.ExactGroupInfo(s.ctx, s.db, name)
 	if err != nil {
 		return err
 	}
@@ -174,7 +174,7 @@ func newGroupDeleteCommand(c *console) *cobra.Command {
 }
 
 func deleteGroup(s *session, name string, preview *previewFlags) error {
-	info, err := s.db.GroupInfo(s.ctx, name)
+	info, err := deploy.ExactGroupInfo(s.ctx, s.db, name)
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/internal/encoding/tagjson"
 	"github.com/firndb/firn/internal/encoding/times"
+	"github.com/firndb/firn/internal/sleep"
 )
 
 var onPark = []string{firn.ParkStops: "stop", firn.ParkContinues: "continue"}
@@ -122,7 +123,7 @@ func (p *Plan) checkGroup(ctx context.Context, store Store, c *Change) error {
 		return nil
 	}
 	f := dryrun.Finding{Kind: dryrun.Progress, Subject: c.String(), Harmful: true}
-	info, err := store.GroupInfo(ctx, c.Name)
+	info, err := ExactGroupInfo(ctx, store, c.Name)
 	next := withOldTypes(c.group, renames(p.after))
 	isHidden := errors.Is(err, firn.ErrNotFound) // from a user who may only define
 	switch {
@@ -196,7 +197,26 @@ func FilterStart(info *firn.GroupInfo, next *firn.Group) string {
 }
 
 func backlog(info *firn.GroupInfo) string {
-	return fmt.Sprintf("%s and %d parked", dryrun.Count(info.Lag, "unhandled event"), info.Parked)
+	text := fmt.Sprintf("%s and %d parked", dryrun.Count(info.Lag, "unhandled event"), info.Parked)
+	if !info.LagExact {
+		return "about " + text
+	}
+	return text
+}
+
+// ExactGroupInfo gives a group a moment to read up to the head. Until then its lag is an estimate.
+func ExactGroupInfo(ctx context.Context, store Store, name string) (firn.GroupInfo, error) {
+	const attempts, pause, nearHead = 20, 25 * time.Millisecond, 1000
+	for attempt := 1; ; attempt++ {
+		info, err := store.GroupInfo(ctx, name)
+		mayBecomeExact := !info.LagExact && !info.Group.Paused && info.Lag < nearHead
+		if err != nil || !mayBecomeExact || attempt == attempts {
+			return info, err
+		}
+		if err := sleep.For(ctx, pause); err != nil {
+			return info, err
+		}
+	}
 }
 
 // includes reports whether a group surely selects every event that another does.
