@@ -41,9 +41,13 @@ See docs/guides/erasing-data.md.`,
 }
 
 func listErasures(s *session, c firn.Consistency) error {
-	s.patience.Rest() // the client has its own timeout for each part of the list
-	s.print.Width = 0 // a record that is cut off would mislead
+	s.patience.Rest()         // the client has its own timeout for each part of the list
+	s.print.Width = 0         // a record that is cut off would mislead
+	var expired *firn.Erasure // the newest whose backups should be gone
 	for e, err := range s.db.Erasures(s.ctx, c) {
+		if !e.BackupsUntil.IsZero() && e.BackupsUntil.Before(s.now()) {
+			expired = &e
+		}
 		switch {
 		case err != nil:
 		case s.print.Format == "json":
@@ -55,10 +59,25 @@ func listErasures(s *session, c firn.Consistency) error {
 			return err
 		}
 	}
+	if expired != nil {
+		s.warnIfStillBackedUp(expired)
+	}
 	if err := s.checkSeesAllErasures(); err != nil {
 		fmt.Fprintf(s.err, "firn: do not restore with this list, which may be incomplete: %v\n", err)
 	}
 	return nil
+}
+
+// warnIfStillBackedUp compares a date that has passed with the bucket. A longer retention, a lock or an
+// outage may have come since the date was recorded.
+func (s *session) warnIfStillBackedUp(e *firn.Erasure) {
+	status, err := s.db.Status(s.ctx, s.address())
+	switch b := status.Bucket; {
+	case err != nil:
+		fmt.Fprintf(s.err, "firn: warning: the dates are not compared with the bucket: %v\n", err)
+	case b != nil && len(b.Spans) > 0 && b.Spans[0].FromTime.Before(e.Requested):
+		fmt.Fprintf(s.err, "firn: warning: the bucket still has backups from before the erasure %v, although its date has passed; see firn bucket status, or run firn scavenge --purge --drop-backups\n", e.ID)
+	}
 }
 
 // checkSeesAllErasures returns an error if the node may leave erasures out of the user's list.

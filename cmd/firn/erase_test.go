@@ -5,6 +5,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/server"
 )
 
 func TestErase(t *testing.T) {
@@ -122,4 +124,17 @@ func TestUnknownFlagAfterValue(t *testing.T) {
 		cmd.LocalFlags().VisitAll(try)
 		cmd.InheritedFlags().VisitAll(try)
 	})
+}
+
+func TestListWarnsOfBackupsPastTheirDate(t *testing.T) {
+	t.Parallel()
+	o := startWithBucket(t, t.TempDir(), server.Bucket{URL: "file://" + t.TempDir()}, slog.DiscardHandler)
+	o.want(0, "", "append", "person-1", "--type", "T")
+	o.await(`"to":1,`, "bucket", "status")
+	o.want(0, "", "erase", "--stream", "person-1", "--yes", "--purge")
+	if r := o.run("", "erase", "list"); r.err != "" {
+		t.Errorf("before the date: %s", r.err)
+	}
+	o.ahead = 40 * 24 * time.Hour
+	o.want(0, "although its date has passed", "erase", "list")
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 
@@ -42,10 +43,15 @@ func erasuresField(name string, list []backup.KeptErasure) []output.Field {
 			origin = k.Origin.String()
 		}
 		lines = append(lines, restore.ErasureLine(&k))
-		objects = append(objects, output.ObjectLine([]output.Field{
+		fields := []output.Field{
 			output.Text("id", e.ID.String()), output.TextOrNull("stream", e.Stream), output.TextOrNull("subject", e.Subject),
 			output.TextOrNull("prefix", server.ErasurePrefix(e)), output.TextOrNull("history", origin), output.Time("requested", e.Requested), output.TextOrNull("actor", e.Actor),
-		}))
+		}
+		if prefixes := e.Request().StreamPrefixes; prefixes != nil {
+			list, _ := json.Marshal(*prefixes) // strings cannot fail
+			fields = append(fields, output.JSON("stream_prefixes", list))
+		}
+		objects = append(objects, output.ObjectLine(fields))
 	}
 	return []output.Field{output.Lines(name, lines, jsonline.List(objects))}
 }

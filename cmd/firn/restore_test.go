@@ -45,3 +45,14 @@ func TestDryRunRefusesWhatTheRestoreWould(t *testing.T) {
 		o.want(exitNotFound, "before", append(dryRun, "2020-01-01")...)
 	}
 }
+
+func TestRestoreNamesATenant(t *testing.T) {
+	t.Parallel()
+	o, backups := startNodes(t, 1), t.TempDir()
+	o.want(0, "", "append", "order-acme-1", "--type", "T")
+	o.want(0, "", "backup", "create", backups)
+	o.want(0, "", "erase", "--stream-prefix", "order-acme-", "--yes")
+	list := file(t, o.run("", "erase", "list").out)
+	o.want(0, `streams that begin with "order-acme-"`, "restore", backups, "--to", t.TempDir(), "--erasures", list)
+	o.want(0, `"stream_prefixes":["order-acme-"]`, "restore", backups, "--to", t.TempDir(), "--erasures", list, "--skip-erasure", "order-acme-")
+}

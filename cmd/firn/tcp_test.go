@@ -20,7 +20,8 @@ import (
 
 // overTCP is a command line against nodes that run in this process.
 type overTCP struct {
-	t *testing.T
+	ahead time.Duration // of the commands' clock
+	t     *testing.T
 	*local.Cluster
 	addr     string
 	terminal bool      // what stdin, stdout and stderr are
@@ -74,7 +75,7 @@ func (o *overTCP) run(stdin string, args ...string) result {
 	c := &console{
 		in: strings.NewReader(stdin), out: &out, err: said,
 		env: func(name string) string { return map[string]string{"FIRN_ADDR": o.addr}[name] },
-		now: time.Now, launch: relauncher{t: o.t},
+		now: func() time.Time { return time.Now().Add(o.ahead) }, launch: relauncher{t: o.t},
 
 		terminalIn: o.terminal, terminalOut: o.terminal, terminalErr: o.terminal,
 	}

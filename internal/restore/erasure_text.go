@@ -18,6 +18,8 @@ func ErasureLine(k *backup.KeptErasure) string {
 		line += "  lost"
 	case k.Err != nil:
 		line += "  unreadable"
+	case e.Request().StreamPrefixes != nil:
+		line += "  " + e.Target()
 	case e.Stream != "":
 		line += fmt.Sprintf("  stream %q", e.Stream)
 	default:

@@ -103,7 +103,7 @@ func (p *Plan) erasuresAfter(done *server.Restored) Erasures {
 	}
 	earlier := without(x.withOrigins(done.Erasures.Skipped), x.Skipped)
 	x.Others, x.Skipped = without(x.Others, earlier), slices.Concat(x.Skipped, earlier)
-	x.Unmatched = x.withOrigins(slices.DeleteFunc(slices.Clone(done.Erasures.Made), func(e firn.Erasure) bool { return e.Events+e.Schedules > 0 }))
+	x.Unmatched = x.withOrigins(slices.DeleteFunc(slices.Clone(done.Erasures.Made), func(e firn.Erasure) bool { return e.StreamCount+e.Events+e.Schedules > 0 }))
 	isLost := map[firn.ID]bool{}
 	for _, e := range p.ownLostErasures() {
 		isLost[e.Erasure.ID] = true

@@ -45,6 +45,9 @@ func findErasure(all []backup.KeptErasure, name string, restored firn.ID) (*firn
 	var own, others []backup.KeptErasure
 	for _, k := range all {
 		hasTarget := name != "" && name == k.Erasure.Stream+k.Erasure.Subject
+		if prefixes := k.Erasure.Request().StreamPrefixes; prefixes != nil {
+			hasTarget = slices.Contains(*prefixes, name)
+		}
 		switch {
 		case !hasTarget && !hasID(&k.Erasure):
 		case k.Origin == restored:
