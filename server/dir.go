@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -26,6 +27,7 @@ import (
 //	raft/       the Raft log (package raftlog); raft.draft/ and raft.new/ will replace it (renew.go)
 //	views/      the rows of views, which are derived from the events (package views)
 //	last-backup when the node has last sent a whole backup
+//	location    where the directory was at the last start, which shows a copy (dir_copied.go)
 //	damage      a description of known damage to the store, until it is repaired
 //	joining     empty; the node has not caught up yet, so it does not know the users (joining.go)
 //	outbox/     images that are being sent to other nodes, and data that is being checked for damage
@@ -43,6 +45,7 @@ const (
 	viewsDir     = "views"
 
 	lastBackupFile = "last-backup"
+	locationFile   = "location"
 
 	draftSuffix = ".new" // suffix of a file that is being written
 
@@ -62,6 +65,8 @@ type dataDir struct {
 	fresh     bool   // it had no data when it was opened
 	replica   bool   // the node is a read replica
 	rewritten string // the identity file that was restored from the other one; "": none
+
+	copiedAt time.Time // see [location]; zero: it is not known to be a copy
 }
 
 // openDir locks the data directory of the node called id.

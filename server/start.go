@@ -54,6 +54,7 @@ func start(c Config, s Surroundings) (*Node, error) {
 		n.openBucket,
 		n.openIssuers,
 		n.openDir,
+		n.noticeCopy,
 		n.openCertificates,
 		n.openPeerPort,
 		n.openData,

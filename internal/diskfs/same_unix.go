@@ -13,3 +13,12 @@ func sameFile(a, b fs.FileInfo) bool {
 	y, too := b.Sys().(*syscall.Stat_t)
 	return !known || !too || x.Dev == y.Dev && x.Ino == y.Ino
 }
+
+// fileNumbers returns zeros if it cannot tell.
+func fileNumbers(path string) (device, inode uint64) {
+	var s syscall.Stat_t
+	if syscall.Stat(path, &s) != nil {
+		return 0, 0
+	}
+	return uint64(s.Dev), s.Ino //nolint:unconvert // its type differs between systems
+}

@@ -1,0 +1,52 @@
+package server
+
+import (
+	"encoding/json"
+	"errors"
+	"os"
+	"time"
+
+	"github.com/firndb/firn/internal/diskfs"
+)
+
+// location is the content of [locationFile]: where the directory was at the node's last start.
+type location struct {
+	diskfs.Identity
+	CopiedAt time.Time `json:"copied_at,omitzero"` // the first start after it was last copied
+}
+
+// noticeCopy finds out whether the data directory is a copy. A copy has all the ids of its original,
+// and must not delete the backups that the original needs.
+func (n *Node) noticeCopy() error {
+	if !n.realDisk {
+		return nil
+	}
+	id, err := diskfs.Identify(n.dir.path)
+	if err != nil {
+		return err
+	}
+	var was location
+	text, err := os.ReadFile(n.dir.sub(locationFile))
+	if err == nil {
+		err = json.Unmarshal(text, &was)
+	}
+	switch {
+	case errors.Is(err, os.ErrNotExist):
+	case err != nil || id.IsCopyOf(was.Identity): // an unreadable file proves nothing
+		n.dir.copiedAt = n.env.Now().UTC()
+		n.log.Warn("the data directory seems to be a copy, so earlier backups are kept for its original; for staging, use firn restore --copy", "dir", id.Path, "original", was.Path)
+	default:
+		n.dir.copiedAt = was.CopiedAt
+	}
+	now := location{id, n.dir.copiedAt}
+	if now == was {
+		return nil
+	}
+	if text, err = json.Marshal(now); err != nil {
+		return err
+	}
+	if err := n.dir.replace(locationFile, append(text, '\n')); err != nil { // a node must start on a full disk
+		n.log.Warn("the location of the data directory could not be saved", "error", err)
+	}
+	return nil
+}
