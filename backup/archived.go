@@ -11,6 +11,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
 )
 
 // ArchivedList is the file that a node adds to the image for a backup if its store has archived
@@ -29,6 +30,15 @@ type Object struct {
 // NewObject describes an object. Its id identifies its content.
 func NewObject(name string, id uint64, bytes int64) Object {
 	return Object{name, bytes, fmt.Sprintf("%s%016x-%d", copyPrefix, id, bytes)}
+}
+
+// Check reads all of the object from r. The error is an ErrDamaged if a checksum does not match.
+func (o Object) Check(r io.Reader) error {
+	var id uint64
+	if _, err := fmt.Sscanf(o.File, copyPrefix+"%x-", &id); err != nil {
+		return firn.Errorf(firn.ErrDamaged, "the archived object %s has no id in %q", o.Name, o.File)
+	}
+	return engine.CheckObjectPages(&command.Object{Name: o.Name, ID: id, Bytes: o.Bytes}, r)
 }
 
 // ArchivedListText returns the content of the file [ArchivedList].

@@ -111,6 +111,7 @@ type trial struct {
 	table   backup.File // the largest file of first
 	taken   time.Time
 	objects backup.Fetcher
+	then    func(*backup.Taking) // follows each complete backup; may be nil
 }
 
 // TestConformance gives every layout the same corrupt images and files.
@@ -121,16 +122,23 @@ func TestConformance(t *testing.T) {
 		"encrypted": func(t *testing.T) *layout { return bucketLayout(t, buckettest.KeyFile(t)) },
 	}
 	checks := map[string]func(*trial){
-		"round trip":           checkRoundTrip,
-		"bad images":           checkBadImages,
-		"corrupt files":        checkCorruptFiles,
-		"corrupt shared file":  checkCorruptSharedFile,
-		"file of another size": checkResizedFileIsReplaced,
-		"file lost at commit":  checkFileLostAtCommit,
-		"corrupt manifests":    checkCorruptManifests,
-		"corrupt erasures":     checkCorruptErasures,
-		"archived objects":     checkArchivedObjects,
-		"failure of each read": checkReadFailures,
+		"round trip":            checkRoundTrip,
+		"bad images":            checkBadImages,
+		"corrupt files":         checkCorruptFiles,
+		"corrupt shared file":   checkCorruptSharedFile,
+		"file of another size":  checkResizedFileIsReplaced,
+		"file lost at commit":   checkFileLostAtCommit,
+		"corrupt manifests":     checkCorruptManifests,
+		"corrupt erasures":      checkCorruptErasures,
+		"archived objects":      checkArchivedObjects,
+		"repair":                checkRepair,
+		"repair of a copy":      checkRepairOfArchivedCopy,
+		"repair of erasures":    checkRepairOfErasures,
+		"no rotation unchecked": checkNoRotationWithoutCheck,
+		"rotation of forks":     checkForksAreKept,
+		"rotation on a copy":    checkCopyKeepsOriginals,
+		"unreadable manifest":   checkUnreadableManifestIsKept,
+		"failure of each read":  checkReadFailures,
 	}
 	for layoutName, open := range layouts {
 		for name, run := range checks {
@@ -160,7 +168,11 @@ func (tr *trial) take(image imageFunc) (*backup.Manifest, error) {
 	if err != nil {
 		return nil, err
 	}
-	return m, taking.AddErasures(m, []firn.Erasure{someErasure})
+	err = taking.AddErasures(m, []firn.Erasure{someErasure})
+	if err == nil && tr.then != nil {
+		tr.then(taking)
+	}
+	return m, err
 }
 
 // edited returns an image with valid checksums, of a checkpoint that was changed.

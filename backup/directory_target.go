@@ -20,8 +20,8 @@ import (
 type directoryTarget struct {
 	directory
 	lock      io.Closer
-	committed string  // the name of the new backup
-	history   firn.ID // of the new backup
+	committed string // the name of the new backup
+	taking    *Taking
 
 	// The journal lists the archived objects that were copied since the last complete backup, so that
 	// an interrupted attempt does not have to fetch them again.
@@ -50,6 +50,9 @@ func (t *directoryTarget) begin() (*Taking, error) {
 	if err := p.fs.RemoveAll(p.path(unfinishedDir)); err != nil {
 		return nil, err
 	}
+	if err := diskfs.MakeDir(p.fs, p.path(filesDir)); err != nil { // in case all files are lost
+		return nil, err
+	}
 	sizes, err := p.held()
 	if err != nil {
 		return nil, err
@@ -73,7 +76,8 @@ func (t *directoryTarget) begin() (*Taking, error) {
 	for sum, size := range sizes {
 		stored = append(stored, File{Bytes: size, Sum: sum})
 	}
-	return Begin(context.Background(), t, lastNode, stored), nil
+	t.taking = Begin(context.Background(), t, lastNode, stored)
+	return t.taking, nil
 }
 
 func (t *directoryTarget) Close() error {
@@ -175,7 +179,7 @@ func (t *directoryTarget) Commit(_ context.Context, m *Manifest) error {
 	if err := p.writeManifest(m); err != nil {
 		return err
 	}
-	t.committed, t.history = m.Name, m.History
+	t.committed = m.Name
 	return errors.Join(p.fs.RemoveAll(p.path(fetchedFile)), p.removeUnusedFiles())
 }
 
@@ -218,46 +222,20 @@ func (t *directoryTarget) Retract(context.Context) error {
 
 func (t *directoryTarget) Keep(_ context.Context, newest int) (gone []string, err error) {
 	p := t.place
-	list, err := p.List()
-	if err != nil {
+	surplus, err := t.taking.Surplus(newest)
+	if err != nil || len(surplus) == 0 {
 		return nil, err
 	}
-	surplus := t.surplus(list, newest)
-	if len(surplus) == 0 {
-		return nil, nil
-	}
-	for _, b := range surplus {
-		if err := p.fs.Remove(p.path(manifestsDir, b.Name)); err != nil {
+	for _, name := range surplus {
+		if err := p.fs.Remove(p.path(manifestsDir, name)); err != nil {
 			return gone, err
 		}
-		gone = append(gone, b.Name)
+		gone = append(gone, name)
 	}
 	if err := diskfs.SyncDir(p.fs, p.path(manifestsDir)); err != nil {
 		return gone, err
 	}
 	return gone, p.removeUnusedFiles()
-}
-
-// surplus returns the backups before the newest ones of the new backup's history; without a new
-// backup, of the last one's. Corrupt manifests name no history and restore nothing: they go once
-// they are as old.
-func (t *directoryTarget) surplus(list []Listed, newest int) (surplus []Listed) {
-	history, kept := t.history, 0
-	for _, b := range slices.Backward(list) {
-		if t.committed == "" && kept == 0 {
-			history = b.History
-		}
-		isOwn := b.Err == nil && b.History == history
-		switch {
-		case kept < newest && isOwn:
-			kept++
-		case kept < newest:
-		case isOwn || errors.Is(b.Err, firn.ErrDamaged):
-			surplus = append(surplus, b)
-		}
-	}
-	slices.Reverse(surplus)
-	return surplus
 }
 
 // removeUnusedFiles removes files that no manifest names. If a manifest cannot be read, it

@@ -25,9 +25,11 @@
 // that they have the same checks:
 //
 //	take.go      receives a backup
+//	repair.go    reads the files that it shares, and has the corrupt ones sent again
+//	rotate.go    chooses old backups to remove, among those that lineage.go proves its own
 //	verify.go    verifies all of them
 //	extract.go   copies one out for a restore
-//	check.go     the checks that these three share
+//	check.go     the checks that these share
 //
 // # After a crash
 //

@@ -66,7 +66,9 @@ func (l *erasureList) text() ([]byte, error) {
 }
 
 // add adds the erasures of a backup's history. Of one that the list has, it keeps the later record.
-func (l *erasureList) add(m *Manifest, erasures []firn.Erasure) {
+// If the place also has backups of the original, what a copy has erased is recorded for no history.
+// A restore then names it, and can skip it.
+func (l *erasureList) add(m *Manifest, erasures []firn.Erasure, isBesideOriginal bool) {
 	at := slices.IndexFunc(l.histories, func(h historyErasures) bool { return h.History == m.History })
 	if at < 0 {
 		at, l.histories = len(l.histories), append(l.histories, historyErasures{History: m.History})
@@ -86,7 +88,9 @@ func (l *erasureList) add(m *Manifest, erasures []firn.Erasure) {
 		} else {
 			i, l.erasures = len(l.erasures), append(l.erasures, e)
 		}
-		own.Indexes = append(own.Indexes, i)
+		if !isBesideOriginal || e.Requested.Before(m.CopiedAt) {
+			own.Indexes = append(own.Indexes, i)
+		}
 	}
 	slices.Sort(own.Indexes)
 	own.Indexes = slices.Compact(own.Indexes)
@@ -163,7 +167,13 @@ func (t *directoryTarget) AddErasures(_ context.Context, m *Manifest, erasures [
 	if err != nil {
 		return err
 	}
-	list.add(m, erasures)
+	var unproved []Unproved
+	if !m.CopiedAt.IsZero() {
+		if unproved, err = t.taking.Unproved(); err != nil {
+			return err
+		}
+	}
+	list.add(m, erasures, len(unproved) > 0)
 	text, err := list.text()
 	if err != nil {
 		return err

@@ -16,7 +16,7 @@ import (
 // Manifest describes a backup. Its file has one JSON object in each line:
 //
 //	{"format":1,"name":…,"taken":…,"node":…,"release":…,"local":…,"cluster":…,"history":…,
-//	 "index":…,"term":…,"position":…,"time":…,"chain":…,"files":…,"bytes":…,"archived":…}
+//	 "index":…,"term":…,"position":…,"time":…,"chain":…,"files":…,"bytes":…,"archived":…,"copied_at":…}
 //	{"file":…,"bytes":…,"sha256":…}      for each file, sorted by name
 //	{"sha256":…}                         of all bytes before this line
 //
@@ -36,6 +36,9 @@ type Manifest struct {
 	// Archived are the objects of the store's archived layers. Those without a copy among the files
 	// are in the same bucket as the backup.
 	Archived []Object
+
+	// CopiedAt is when the node first started on a copy of a data directory; zero: it knows of no copying.
+	CopiedAt time.Time
 }
 
 // File is one file of a backup.
@@ -102,6 +105,7 @@ type manifestHead struct {
 	Files    int        `json:"files"`
 	Bytes    int64      `json:"bytes"`
 	Archived []Object   `json:"archived,omitempty"`
+	CopiedAt time.Time  `json:"copied_at,omitzero"`
 }
 
 type manifestFile struct {
@@ -122,7 +126,7 @@ func (m *Manifest) append(dst []byte) []byte {
 	start := len(dst)
 	head := manifestHead{
 		manifestFormat, m.Name, m.Taken.UTC(), m.Node, m.Release, m.Local, m.Cluster, m.History,
-		m.Index, m.Term, uint64(m.Position), nil, fmt.Sprintf("%016x", m.Chain), len(m.Files), m.Bytes(), m.Archived,
+		m.Index, m.Term, uint64(m.Position), nil, fmt.Sprintf("%016x", m.Chain), len(m.Files), m.Bytes(), m.Archived, m.CopiedAt.UTC(),
 	}
 	if !m.Time.IsZero() {
 		at := m.Time.UTC()
@@ -174,7 +178,7 @@ func ParseManifest(b []byte) (*Manifest, error) {
 	}
 	m := &Manifest{
 		Name: head.Name, Taken: head.Taken, Node: head.Node, Release: head.Release, Local: head.Local, Cluster: head.Cluster, History: head.History,
-		Index: head.Index, Term: head.Term, Position: firn.Position(head.Position), Chain: chain, Archived: head.Archived,
+		Index: head.Index, Term: head.Term, Position: firn.Position(head.Position), Chain: chain, Archived: head.Archived, CopiedAt: head.CopiedAt,
 	}
 	if head.Time != nil {
 		m.Time = *head.Time

@@ -53,7 +53,7 @@ type Target interface {
 	ReadBack(ctx context.Context) (*Manifest, error)
 	Retract(ctx context.Context) error
 
-	// These implement the methods of [Taking] with the same names.
+	// These implement the methods of [Taking] with the same names. Keep removes [Taking.Surplus].
 	AddErasures(ctx context.Context, m *Manifest, erasures []firn.Erasure) error
 	Keep(ctx context.Context, newest int) (gone []string, err error)
 	Close() error

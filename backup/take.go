@@ -2,6 +2,7 @@ package backup
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"io"
 	"time"
@@ -17,7 +18,13 @@ type Taking struct {
 	held   map[Sum]int64
 	copies map[string]File // of archived objects, by their names as files
 
-	madeNoStore bool // an image was intact, but the stored files were not
+	intact  map[Sum]bool // received, or read in full
+	corrupt map[Sum]bool // when they were read; also intact once they are replaced
+	added   map[Sum]bool // the target had no intact file of that sum before
+	done    int64        // bytes of the current image that are known to be intact
+
+	received *Manifest // nil: no backup is complete yet
+	lineage  *lineage  // nil: not traced yet
 
 	// LastNode is the node of the previous backup; "": not known. Each node has files of its own,
 	// so only this one can leave some out.
@@ -31,6 +38,7 @@ type Taking struct {
 // For a directory, call [Place.Take].
 func Begin(ctx context.Context, to Target, lastNode string, stored []File) *Taking {
 	t := &Taking{ctx: ctx, target: to, held: map[Sum]int64{}, copies: map[string]File{}, LastNode: lastNode}
+	t.intact, t.corrupt, t.added = map[Sum]bool{}, map[Sum]bool{}, map[Sum]bool{}
 	for _, f := range stored {
 		t.remember(f)
 	}
@@ -52,19 +60,6 @@ func (t *Taking) Close() error { return t.target.Close() }
 // must not be changed.
 func (t *Taking) Held() map[Sum]int64 { return t.held }
 
-// WithRepair calls receive, which asks a node for an image without the held files, and passes it to
-// [Taking.Receive]. If the result is corrupt, a held file may be the cause. It then calls receive
-// once more with no file held, so that the target replaces those that are corrupt.
-func (t *Taking) WithRepair(receive func() (*Manifest, error)) (*Manifest, error) {
-	shares := len(t.held) > 0
-	m, err := receive()
-	if !shares || !t.madeNoStore {
-		return m, err
-	}
-	t.held, t.Copied, t.Shared = map[Sum]int64{}, 0, 0
-	return receive()
-}
-
 // Source describes where an image comes from, which the image itself does not
 // say.
 type Source struct {
@@ -76,13 +71,15 @@ type Source struct {
 }
 
 // Receive stores an image as a backup and returns its manifest. On return the
-// backup is durable and was opened as a store. It calls progress with the
-// number of bytes that it has so far.
+// backup is durable, the files that it shares were read in full, and it was opened
+// as a store. It calls progress with the number of bytes that it has so far.
 //
-// Errors: ErrDamaged if the bytes are not those of an image, ErrInvalid if the
-// target has backups of another cluster, and errors of the disk or the bucket.
+// Errors: ErrDamaged if the bytes are not those of an image or a shared file is
+// corrupt (see [Taking.WithRepair]), ErrInvalid if the target has backups of
+// another cluster, and errors of the disk or the bucket.
 // After an error only complete files remain, and the next attempt uses them.
 func (t *Taking) Receive(ctx context.Context, image io.Reader, from Source, progress func(done int64)) (*Manifest, error) {
+	t.done = 0
 	m, err := t.receiveImage(ctx, image, &from, progress)
 	if err != nil {
 		return nil, err
@@ -96,10 +93,12 @@ func (t *Taking) Receive(ctx context.Context, image io.Reader, from Source, prog
 			return nil, err
 		}
 		m.AddCopy(t.copies[o.File])
-		progress(t.Copied + t.Shared)
+		progress(t.done)
+	}
+	if err := t.checkShared(ctx, m, progress); err != nil {
+		return nil, err
 	}
 	if m.Time, err = checkStore(ctx, t.target, m); err != nil {
-		t.madeNoStore = errors.Is(err, firn.ErrDamaged)
 		return nil, err
 	}
 	if err := t.target.Commit(ctx, m); err != nil {
@@ -108,6 +107,7 @@ func (t *Taking) Receive(ctx context.Context, image io.Reader, from Source, prog
 	if err := t.confirm(ctx); err != nil {
 		return nil, err
 	}
+	t.received, t.lineage = m, nil
 	return m, nil
 }
 
@@ -125,7 +125,7 @@ func (t *Taking) receiveImage(ctx context.Context, image io.Reader, from *Source
 		if err := t.receiveFile(ctx, f, progress); err != nil {
 			return err
 		}
-		progress(t.Copied + t.Shared)
+		progress(t.done)
 		m.Files = append(m.Files, File{f.Name, f.Bytes, f.Sum})
 		return nil
 	})
@@ -134,18 +134,29 @@ func (t *Taking) receiveImage(ctx context.Context, image io.Reader, from *Source
 	}
 	m.Index, m.Term, m.Position, m.Chain = info.Index, info.Term, info.Head, info.Chain
 	m.Cluster, m.History = info.Cluster, info.History
+	var extra imageExtra
+	if len(info.Extra) > 0 && json.Unmarshal(info.Extra, &extra) == nil { // other senders have other uses for it
+		m.CopiedAt = extra.CopiedAt
+	}
 	return m, nil
 }
+
+type imageExtra struct {
+	CopiedAt time.Time `json:"copied_at"`
+}
+
+// ExtraOfCopy returns the Extra with which a node's image gives [Manifest].CopiedAt.
+func ExtraOfCopy(copiedAt time.Time) []byte { return appendLine(nil, imageExtra{copiedAt}) }
 
 func (t *Taking) receiveFile(ctx context.Context, f *engine.ImageFile, progress func(done int64)) error {
 	if f.Held {
 		if size, held := t.held[f.Sum]; !held || size != f.Bytes {
 			return firn.Errorf(firn.ErrDamaged, "the image leaves out its file %s of %d bytes, which is not here (SHA-256 %x); take the backup again", f.Name, f.Bytes, f.Sum)
 		}
-		t.Shared += f.Bytes
+		t.countHeld(f.Sum, f.Bytes)
 		return nil
 	}
-	done := t.Copied + t.Shared
+	done := t.done
 	return t.put(ctx, func(w io.Writer) (File, error) {
 		_, err := copyBytes(ctx, w, f.Body, f.Bytes, func(bytes int64) {
 			done += bytes
@@ -158,10 +169,22 @@ func (t *Taking) receiveFile(ctx context.Context, f *engine.ImageFile, progress 
 // copyObject fetches an archived object, unless the target has a copy.
 func (t *Taking) copyObject(ctx context.Context, o Object, from *Source) error {
 	if f, isCopied := t.copies[o.File]; isCopied {
-		t.Shared += f.Bytes
+		t.countHeld(f.Sum, f.Bytes)
 		return nil
 	}
 	return t.put(ctx, func(w io.Writer) (File, error) { return from.Fetch(ctx, o, w) })
+}
+
+// countHeld counts a file that need not be sent. The image before a repair may have brought it.
+func (t *Taking) countHeld(sum Sum, bytes int64) {
+	if t.intact[sum] {
+		t.done += bytes
+	}
+	if t.added[sum] {
+		t.Copied += bytes
+	} else {
+		t.Shared += bytes
+	}
 }
 
 func (t *Taking) put(ctx context.Context, write func(io.Writer) (File, error)) error {
@@ -173,6 +196,12 @@ func (t *Taking) put(ctx context.Context, write func(io.Writer) (File, error)) e
 	if err != nil {
 		return err
 	}
+	size, isHeld := t.held[f.Sum]
+	if wasThere := isHeld && size == f.Bytes; isNew && !wasThere {
+		t.added[f.Sum] = true
+	}
+	t.intact[f.Sum] = true
+	t.done += f.Bytes
 	t.remember(f)
 	if isNew {
 		t.Copied += f.Bytes
@@ -199,13 +228,4 @@ func (t *Taking) confirm(ctx context.Context) error {
 // Receive has returned, and erasures are all that its cluster had when it was taken.
 func (t *Taking) AddErasures(m *Manifest, erasures []firn.Erasure) error {
 	return t.target.AddErasures(t.ctx, m, erasures)
-}
-
-// Keep removes all backups of the new one's history except the newest ones, and the files that only
-// they used. It returns the names of the removed backups. The bases of a continuous backup stay.
-func (t *Taking) Keep(newest int) (gone []string, err error) {
-	if newest < 1 {
-		return nil, nil
-	}
-	return t.target.Keep(t.ctx, newest)
 }

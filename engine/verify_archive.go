@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
@@ -22,6 +23,9 @@ func (e *Engine) CheckObject(ctx context.Context, a *command.Archive) error {
 		return err
 	})
 }
+
+// CheckObjectPages compares the bytes of an object with its checksums. It needs no store.
+func CheckObjectPages(o *command.Object, r io.Reader) error { return archive.CheckPages(o, r) }
 
 // VerifyArchive reads every object that this store needs from the bucket. One that is damaged or
 // missing is a fault, and so is an event that the index of tags would not find. The error only says

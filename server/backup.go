@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/server/wire"
@@ -35,6 +36,12 @@ func (h host) Backup(ctx context.Context, actor string, m *wire.Backup, read fun
 	if out.hasArchive && !m.KnowsArchive {
 		_ = out.Close()
 		return 0, nil, firn.Errorf(firn.ErrUnsupported, "the store has archived layers, which this client would leave out of its backup; use the nodes' release")
+	}
+	if !h.dir.copiedAt.IsZero() {
+		out.info.Extra = backup.ExtraOfCopy(h.dir.copiedAt)
+		if out.size, err = engine.ImageBytes(out.machine.fs, out.dir, out.info); err != nil {
+			return 0, nil, errors.Join(err, out.Close())
+		}
 	}
 	out.sent = func() { h.noteBackup(r, taken) }
 	h.log.Info("a backup is taken", "position", out.info.Head, "index", out.info.Index, "bytes", out.size, "actor", actor)

@@ -162,7 +162,13 @@ func (m *maintainer) uploadBase(ctx context.Context) (_ *backup.Manifest, copied
 	}
 	defer taking.Close()
 	manifest, err := taking.WithRepair(func() (*backup.Manifest, error) { return m.receiveImage(ctx, taking) })
-	return manifest, taking.Copied, err
+	if err != nil {
+		return nil, 0, err
+	}
+	if r, err := taking.Repairs(); err == nil && len(r.Files) > 0 { // the base is complete without this report
+		m.Logger.Warn("corrupt or missing files in the bucket are repaired", "files", r.Files, "bases", r.Healed)
+	}
+	return manifest, taking.Copied, nil
 }
 
 func (m *maintainer) receiveImage(ctx context.Context, taking *backup.Taking) (*backup.Manifest, error) {

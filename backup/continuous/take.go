@@ -2,6 +2,7 @@ package continuous
 
 import (
 	"context"
+	"errors"
 	"io"
 	"slices"
 
@@ -19,6 +20,7 @@ type baseTarget struct {
 	stored    map[backup.Sum]bucket.Object
 	faulty    map[string]bool // the names of objects that a check could not read
 	committed Base
+	taking    *backup.Taking
 }
 
 // Take begins a single backup.
@@ -46,11 +48,34 @@ func (t *baseTarget) begin(ctx context.Context, node string) (_ *backup.Taking, 
 			if err != nil {
 				return nil, err
 			}
-			return backup.Begin(ctx, t, m.Node, shared), nil
+			t.taking = backup.Begin(ctx, t, m.Node, shared)
+			return t.taking, nil
 		}
 	}
-	return backup.Begin(ctx, t, "", nil), nil
+	t.taking = backup.Begin(ctx, t, "", nil)
+	return t.taking, nil
 }
+
+// Backups lists only the bases of the new one's kind. No unreadable manifest stops a new backup.
+func (t *baseTarget) Backups(ctx context.Context) (list []backup.Listed, _ error) {
+	bases, err := t.Bases(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, b := range slices.DeleteFunc(bases, func(b Base) bool { return b.Single != t.single }) {
+		switch m, err := t.Manifest(ctx, b); {
+		case err == nil:
+			list = append(list, backup.Listed{Manifest: *m})
+		case isUnreadable(err):
+			list = append(list, backup.Listed{Manifest: backup.Manifest{Name: b.Name}, Err: err})
+		default:
+			return nil, err
+		}
+	}
+	return list, nil
+}
+
+func isUnreadable(err error) bool { return isFault(err) || errors.Is(err, firn.ErrUnsupported) }
 
 func (t *baseTarget) PutFile(ctx context.Context, write func(io.Writer) (backup.File, error)) (isNew bool, _ error) {
 	spool, err := diskfs.NewScratch(t.tempDir)
@@ -81,7 +106,7 @@ func (t *baseTarget) Admit(ctx context.Context, m *backup.Manifest) (toCopy []ba
 	if !t.single {
 		return nil, nil
 	}
-	faults, err := t.openLayers(ctx, m.Archived)
+	faults, err := t.readLayers(ctx, m.Archived)
 	if err != nil {
 		return nil, err
 	}
@@ -107,16 +132,25 @@ func (t *baseTarget) Retract(ctx context.Context) error {
 	return t.bucket.Delete(ctx, t.baseName(t.committed))
 }
 
-func (t *baseTarget) AddErasures(ctx context.Context, _ *backup.Manifest, erasures []firn.Erasure) error {
-	return t.Store.AddErasures(ctx, erasures)
-}
-
 // Keep counts and removes only single backups.
 func (t *baseTarget) Keep(ctx context.Context, newest int) (gone []string, err error) {
-	return t.removeBases(ctx, t.committed.Taken.Add(-unfinishedLasts), func(all []Base) []Base {
-		singles := slices.DeleteFunc(all, func(b Base) bool { return !b.Single })
-		return singles[:max(0, len(singles)-newest)]
+	surplus, err := t.taking.Surplus(newest)
+	if err != nil {
+		return nil, err
+	}
+	gone, err = t.removeBases(ctx, t.committed.Taken.Add(-unfinishedLasts), func(all []Base) []Base {
+		return slices.DeleteFunc(all, func(b Base) bool { return !slices.Contains(surplus, b.Name) })
 	})
+	if !isUnreadable(err) {
+		return gone, err
+	}
+	for _, name := range surplus { // their files stay, because an unreadable manifest may name any
+		if err := t.bucket.Delete(ctx, t.baseName(Base{Name: name})); err != nil {
+			return gone, err
+		}
+		gone = append(gone, name)
+	}
+	return gone, nil
 }
 
 func (t *baseTarget) Close() error { return nil }

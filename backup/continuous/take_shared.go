@@ -8,22 +8,11 @@ import (
 	"github.com/firndb/firn/backup/bucket"
 )
 
-// sharedReadBytes is how much of its shared files a new base reads in full.
-const sharedReadBytes = 256 << 20
-
-// shareable returns those of some files that a new base need not upload. It opens all of them. Those
-// that were written last are read in full, because they are new or somebody has overwritten them.
+// shareable returns those of some files that have their size, and that the keys open. Package backup
+// reads the ones that the new base does share.
 func (t *baseTarget) shareable(ctx context.Context, files []backup.File) (intact []backup.File, _ error) {
 	files = slices.DeleteFunc(files, func(f backup.File) bool { return t.lacks(f) || t.faulty[t.fileName(f.Sum)] })
-	slices.SortStableFunc(files, func(a, b backup.File) int { return t.stored[b.Sum].Modified.Compare(t.stored[a.Sum].Modified) })
-	inFull := 0
-	for bytes := int64(0); inFull < len(files) && bytes < sharedReadBytes; inFull++ {
-		bytes += files[inFull].Bytes
-	}
 	faults, err := findFaults(ctx, len(files), func(ctx context.Context, i int) error {
-		if i < inFull {
-			return backup.CheckFile(ctx, t, files[i])
-		}
 		return t.checkEnd(ctx, t.fileName(files[i].Sum), files[i].Bytes)
 	})
 	if err != nil {
@@ -53,4 +42,23 @@ func (t *baseTarget) hasIntact(ctx context.Context, f backup.File) (bool, error)
 		return false, nil
 	}
 	return err == nil, err
+}
+
+// readLayers reads some archived objects in full, and returns the fault or nil of each.
+func (t *baseTarget) readLayers(ctx context.Context, objects []backup.Object) ([]error, error) {
+	faults, err := t.openLayers(ctx, objects)
+	if err != nil {
+		return nil, err
+	}
+	return findFaults(ctx, len(objects), func(ctx context.Context, i int) error {
+		if faults[i] != nil {
+			return faults[i]
+		}
+		r, err := t.open(ctx, objects[i].Name)
+		if err != nil {
+			return err
+		}
+		defer r.Close()
+		return objects[i].Check(r)
+	})
 }

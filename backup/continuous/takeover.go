@@ -221,12 +221,15 @@ func (t *takeover) run(ctx context.Context) error {
 			return err
 		}
 	}
+	if err := t.store.removeAll(ctx, t.store.endsPrefix()); err != nil { // they may be the other cluster's
+		return err
+	}
 	markers, r, err := t.read(ctx)
 	if err != nil {
 		return err
 	}
 	applied, _ := t.Engine.Applied()
-	r.Epoch, r.Dir, r.MovedAt = stop.epoch, t.soleDir(), time.Time{}
+	r.Epoch, r.Dir, r.MovedAt, r.ClaimedAt = stop.epoch, t.soleDir(), time.Time{}, t.Now()
 	id := r.addClaim(t.term, markers)
 	if err := r.save(ctx, t.Engine, t.replica, t.term); err != nil {
 		return err

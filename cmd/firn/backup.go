@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -58,7 +57,8 @@ other than the leader.
 
 Backups are incremental. DIR holds any number of backups of one cluster and stores each
 file once, so a new backup copies only the files that are not there yet. Before a backup
-counts as complete, the copied files are verified and the backup is opened as a store.
+counts as complete, all its files are verified and it is opened as a store. A shared file
+that is corrupt is copied again, which also repairs the earlier backups that have it.
 An interrupted backup does no harm: run the command again, and it skips the files that
 were copied in full.
 
@@ -67,7 +67,9 @@ another bucket.
 
 The command also saves the list of erasures, which are reapplied when any backup in that
 location is restored. --keep never deletes this list, the base backups of a continuous
-backup, or the backups of another history, such as those from before a restore.
+backup, or the backups of another history, such as those from before a restore. It
+deletes only backups that this cluster can prove to be its own, and names the others:
+a copy of a node's disk does not delete the backups of the original.
 
 See docs/guides/backups.md.`,
 			Example: `  firn backup create /backups/shop
@@ -174,7 +176,7 @@ func runBackup(s *session, place backupLocation, o *backupOptions) (err error) {
 	if err := place.complete(s, taking, m, erasures); err != nil {
 		return err
 	}
-	return o.finish(s, m, taking)
+	return o.finish(s, place, m, taking)
 }
 
 // checkRight refuses a user without the right, before anything is written.
@@ -209,20 +211,25 @@ func (o *backupOptions) receive(s *session, address string, began time.Time, tak
 }
 
 // finish removes old backups if --keep says so, and prints the new one.
-func (o *backupOptions) finish(s *session, m *backup.Manifest, taking *backup.Taking) error {
+func (o *backupOptions) finish(s *session, place backupLocation, m *backup.Manifest, taking *backup.Taking) error {
 	fields := append(manifestFields(m), output.Number("copied", uint64(taking.Copied)), output.Number("shared", uint64(taking.Shared)))
+	repairs, err := taking.Repairs()
+	if err != nil {
+		return err
+	}
+	unproved, err := taking.Unproved()
+	if err != nil {
+		return err
+	}
+	findings := append(s.reportRepairs(place, repairs), s.reportUnproved(place, m, unproved)...)
 	if o.keep > 0 {
 		gone, err := taking.Keep(o.keep)
 		if err != nil {
 			return err
 		}
-		names := make([][]byte, len(gone))
-		for i, name := range gone {
-			names[i] = jsonline.AppendString(nil, name)
-		}
-		fields = append(fields, output.Value("removed", strings.Join(gone, " "), jsonline.List(names)))
+		fields = append(fields, backupNamesField("removed", gone))
 	}
-	return s.print.Object(fields...)
+	return s.print.Object(append(fields, findings...)...)
 }
 
 // backupProbe is how long the node of the last backup may take to answer.

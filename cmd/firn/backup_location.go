@@ -172,9 +172,9 @@ func (s *session) checkOwns(store *continuous.Store) error {
 	}
 }
 
-// complete has nothing to do, because take has uploaded the erasures.
-func (b *backupBucket) complete(*session, *backup.Taking, *backup.Manifest, []firn.Erasure) error {
-	return nil
+// complete checks the erasures that take has uploaded or found.
+func (b *backupBucket) complete(_ *session, taking *backup.Taking, m *backup.Manifest, erasures []firn.Erasure) error {
+	return taking.AddErasures(m, erasures)
 }
 
 // readableHistories returns the histories that the key opens, and a message for each other one.

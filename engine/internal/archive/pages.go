@@ -1,11 +1,13 @@
 package archive
 
 import (
+	"bytes"
 	"encoding/binary"
 	"io"
 
 	"github.com/cespare/xxhash/v2"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 )
 
@@ -38,6 +40,21 @@ func sizeOf(o *command.Object, page int) int {
 func isIntact(o *command.Object, page int, b []byte) bool {
 	end := len(b) - sumBytes
 	return end > 0 && len(b) == sizeOf(o, page) && binary.BigEndian.Uint64(b[end:]) == pageSum(o.ID, page, b[:end])
+}
+
+// CheckPages reads all of an object. The error is an ErrDamaged if a page is corrupt or missing.
+func CheckPages(o *command.Object, r io.Reader) error {
+	var b bytes.Buffer
+	for page := range pagesOf(o) {
+		b.Reset()
+		if _, err := b.ReadFrom(io.LimitReader(r, PageBytes)); err != nil {
+			return err
+		}
+		if !isIntact(o, page, b.Bytes()) {
+			return firn.Errorf(firn.ErrDamaged, "page %d of the archived object %s is corrupt; see firn verify --archive", page, o.Name)
+		}
+	}
+	return nil
 }
 
 // pageWriter cuts a table into pages.
