@@ -81,7 +81,7 @@ func (n *Node) newBacker(r *replica) *continuous.Backer {
 	c := &n.config
 	o := continuous.Options{
 		Bucket: n.env.Bucket, Endpoint: c.Bucket.Endpoint, Encrypted: c.Bucket.KeyFile != "", Every: c.Bucket.Every, Keep: c.Bucket.Keep, Provider: c.Bucket.provider(),
-		Node: c.ID, Release: Version(), Engine: r.engine, Now: n.env.Now, Logger: n.log, Tasks: n.tasks,
+		Node: c.ID, Release: Version(), Engine: r.engine, Now: n.env.Now, Logger: n.log, Tasks: n.tasks, CopiedAt: n.dir.copiedAt,
 		ArchiveAfter: c.Archive.After, ArchiveAbove: c.Archive.AboveBytes, ArchiveOff: c.Archive.Off,
 		Erasures: (&erasure.Ledger{Engine: r.engine}).After,
 	}
@@ -152,7 +152,7 @@ func (n *Node) backupStatus() (status *continuous.Status, single time.Time) {
 	warnings := n.bucketSettingsWarnings(r)
 	if r.backer != nil {
 		status = new(r.backer.Status())
-		advice := slices.DeleteFunc(append(warnings, status.Objection, status.Advice), func(s string) bool { return s == "" })
+		advice := slices.DeleteFunc(append(warnings, status.Objection, status.Expiry, status.Advice), func(s string) bool { return s == "" })
 		status.Advice = strings.Join(advice, "; ")
 	} else if len(warnings) > 0 {
 		s, _ := continuous.Remembered(r.engine) // its error is among the warnings

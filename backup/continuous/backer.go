@@ -37,7 +37,8 @@ type Options struct {
 
 	Node, Release string
 	Engine        *engine.Engine
-	Dir           string // of the node, absolute
+	Dir           string    // of the node, absolute
+	CopiedAt      time.Time // when the node first started on a copy of a directory; zero: it knows of no copying
 	TempDir       string
 	Now           func() time.Time
 	Logger        *slog.Logger
@@ -70,6 +71,7 @@ type Replica interface {
 type env struct {
 	Options
 	replica Replica
+	started time.Time
 }
 
 // tick is how often a node looks for work.
@@ -88,7 +90,6 @@ type Backer struct {
 	stop      context.CancelFunc
 	running   sync.WaitGroup
 	hurried   chan struct{}
-	started   time.Time
 
 	turn *semaphore.Weighted // is held by a lead, or by a takeover between two
 
@@ -115,7 +116,7 @@ const marksMax = 4096
 // New returns a node's part. It does nothing before Start.
 func New(o Options) *Backer {
 	now := o.Now()
-	b := &Backer{env: &env{Options: o}, hurried: make(chan struct{}, 1), started: now, sampled: now, heard: now, report: report{Status: Status{URL: o.Bucket.String()}}}
+	b := &Backer{env: &env{Options: o, started: now}, hurried: make(chan struct{}, 1), sampled: now, heard: now, report: report{Status: Status{URL: o.Bucket.String()}}}
 	b.turn = semaphore.NewWeighted(1)
 	b.responder = &responder{env: b.env, requests: b.requests}
 	return b

@@ -27,7 +27,7 @@
 //	proof.go, owner.go          why a history is this cluster's, and how the leader keeps checking
 //	writers.go, takeover.go     what clusters with one history tell each other, and how a person decides
 //	record.go, settings.go      what the cluster remembers about its bucket
-//	ship.go                     how the leader uploads the log
+//	ship.go                     how the leader uploads the log; log_end.go shows if its end is lost
 //	maintain.go, expire.go      when it takes bases, and what it removes
 //	rules.go, deletions.go      what the provider deletes and keeps by itself
 //	check.go                    how it learns what the bucket really has

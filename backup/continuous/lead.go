@@ -26,6 +26,9 @@ type lead struct {
 	drops  chan chan error // asks it to drop all backups
 	ended  chan struct{}
 
+	hadBackups bool // the history had some when the term began; set by begin
+	endsMarked int  // only the shipper uses it
+
 	// What the archiver tells the collector.
 	uploads       *uploads
 	collectWanted atomic.Bool // objects were retired
@@ -210,6 +213,7 @@ func (l *lead) begin(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	l.hadBackups = end > 0
 	if err := l.rememberSettings(ctx); err != nil {
 		return err
 	}

@@ -262,7 +262,11 @@ func (o *owner) proveUncontested(ctx context.Context) error {
 // checkNotMoved keeps a copied directory from deleting at once what a stopped original needs.
 func (o *owner) checkNotMoved() error {
 	r, err := readRecord(o.Engine)
-	if until := r.MovedAt.Add(o.deleteDelay()); err == nil && o.Now().Before(until) {
+	moved := r.MovedAt
+	if o.CopiedAt.After(r.ClaimedAt) {
+		moved = later(moved, o.CopiedAt)
+	}
+	if until := moved.Add(o.deleteDelay()); err == nil && o.Now().Before(until) {
 		return firn.Errorf(firn.ErrConflict, "this node's directory was moved or copied, and the original may need the backups; if this one is production, run firn bucket claim, or wait until %s", timeText(until))
 	}
 	return err

@@ -89,6 +89,9 @@ func (l *lead) refusesDeletions(ctx context.Context) bool {
 func (e *env) expiresWithin() time.Duration {
 	keep := e.keep()
 	within := min(baseEvery, keep) + keep + min(checkEvery, keep) // if the leader changes first, the base is the next daily one
+	if from, now := e.expiryFrom(), e.Now(); now.Before(from) {
+		within = max(within, from.Sub(now)+checkEvery)
+	}
 	retired, err := e.Engine.RetiredObjects()
 	if mayArchive := e.ArchiveAfter > 0 || e.ArchiveAbove > 0; mayArchive || err != nil || len(retired) > 0 {
 		within += e.deleteDelay()

@@ -21,6 +21,10 @@ type bucketRecord struct {
 	Settings Settings         `json:"settings,omitzero"`
 	Pending  *pendingSettings `json:"pending,omitempty"`
 
+	// ExpiryFrom is set if the first settings were adopted for backups that existed. Their earlier
+	// retention is not known and may have been longer, so none expires before this time.
+	ExpiryFrom time.Time `json:"expiry_from,omitzero"`
+
 	Epoch  uint64  `json:"epoch,omitempty"`  // grows with each firn bucket claim
 	Claims []claim `json:"claims,omitempty"` // the oldest first
 
@@ -28,6 +32,8 @@ type bucketRecord struct {
 	// that was moved or copied; the same one shows nothing.
 	Dir     string    `json:"dir,omitempty"`
 	MovedAt time.Time `json:"moved_at,omitzero"`
+
+	ClaimedAt time.Time `json:"claimed_at,omitzero"` // by the last firn bucket claim, which covers all directories copied before
 
 	ParentURL string `json:"parent_url,omitempty"` // the bucket of the cluster of which this one is a copy
 

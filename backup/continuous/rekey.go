@@ -60,7 +60,8 @@ type rekeyPass struct {
 }
 
 // run takes the markers last, so that a node with only the new key is refused until the rest is done.
-// It leaves claims, notices and receipts alone: only their names are read, and a deleted one must never come back.
+// It leaves claims, notices, receipts and end markers alone: only their names are read, and a deleted
+// one must never come back.
 func (p *rekeyPass) run(ctx context.Context) (Rekeyed, error) {
 	if err := p.visitAll(ctx, "", func(name string) bool { return isInFolder(name, dataDirs...) || isInFolder(name, holdsDir) }); err != nil {
 		return p.done, err

@@ -88,6 +88,16 @@ func (e *env) keep() time.Duration {
 	return max(e.Keep, s.Keep)
 }
 
+// expiryFrom returns the time before which no backup expires. A cluster that remembers no retention
+// cannot tell whether the flag is shorter than it was, so that waits its day too.
+func (e *env) expiryFrom() time.Time {
+	r, err := readRecord(e.Engine)
+	if err != nil || r.Settings.URL == "" {
+		return e.started.Add(settingsDelay)
+	}
+	return r.ExpiryFrom
+}
+
 // checkFlags refuses flags that would do harm. It does not ask the bucket, which may have been emptied.
 func (e *env) checkFlags() error {
 	r, err := readRecord(e.Engine)
@@ -129,6 +139,9 @@ func (l *lead) rememberSettings(ctx context.Context) error {
 		return err
 	}
 	before := r.Settings
+	if before.URL == "" && l.hadBackups {
+		r.ExpiryFrom = l.Now().Add(settingsDelay)
+	}
 	if !r.follow(l.flags(), l.Now()) {
 		return nil
 	}
@@ -158,9 +171,13 @@ func (s Settings) effectsOf(next Settings, at time.Time) (all []string) {
 		all = append(all, fmt.Sprintf("the dates of new erasures assume %v", next.Provider))
 	}
 	if next.Keep < s.Keep {
-		all = append(all, fmt.Sprintf("the backups for restores to before %s are deleted", timeText(at.Add(-next.Keep))))
+		all = append(all, expiryEffect(next.Keep, at))
 	}
 	return all
+}
+
+func expiryEffect(keep time.Duration, at time.Time) string {
+	return fmt.Sprintf("the backups for restores to before %s are deleted", timeText(at.Add(-keep)))
 }
 
 // SettingsWarnings names the members whose flags are not the cluster's settings, beginning with this
@@ -205,7 +222,8 @@ func Confirm(ctx context.Context, e *engine.Engine, leader Replica, flags Settin
 		return nil, errNeedsRecord("firn bucket confirm")
 	}
 	r, err := readRecord(e)
-	if err != nil || r.Settings == flags {
+	expiryWaits := now.Before(r.ExpiryFrom) && flags.URL != ""
+	if isSettled := r.Settings == flags && !expiryWaits; err != nil || isSettled {
 		return nil, err
 	}
 	for _, m := range leader.Members() {
@@ -217,9 +235,12 @@ func Confirm(ctx context.Context, e *engine.Engine, leader Replica, flags Settin
 		effects = append(effects, fmt.Sprintf("the cluster keeps its backups in %s for %s", flags.URL, durationText(flags.Keep)))
 	}
 	effects = append(effects, r.Settings.effectsOf(flags, now)...)
+	if expiryWaits && flags.Keep >= r.Settings.Keep {
+		effects = append(effects, expiryEffect(flags.Keep, now))
+	}
 	if dry {
 		return effects, nil
 	}
-	r.Settings, r.Pending = flags, nil
+	r.Settings, r.Pending, r.ExpiryFrom = flags, nil, time.Time{}
 	return effects, r.save(ctx, e, leader, term)
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 )
@@ -90,5 +91,32 @@ func TestEmptiedPrefixStaysEncrypted(t *testing.T) {
 		if names := c.names(""); names != nil {
 			t.Errorf("a node without the key has written %v", names)
 		}
+	})
+}
+
+func TestShorterRetentionWaitsAtTheUpgrade(t *testing.T) {
+	inBothVersions(t, func(t *testing.T, w *world) { // the cluster may also stay at the old version
+		upgraded := w.version
+		w.version, w.archives = command.Version4, false
+		c := w.start(1)
+		c.nextBase()
+		bases := c.names("/bases/")
+		w.version = upgraded
+		c.restartWith(0, func(b *server.Bucket) { b.Keep = time.Minute })
+		c.awaitWarning("--bucket-keep of 1 minute applies from")
+		if until := must(c.db.Purge(t.Context(), firn.ID{}, nil)).Bucket.Until; until.Before(c.now().Add(23 * time.Hour)) {
+			t.Errorf("a purge says that the backups expire at %v", until)
+		}
+		c.pass(23 * time.Hour)
+		c.backedUp()
+		time.Sleep(time.Second)
+		c.wantObjects(bases, "the day has not passed")
+		if upgraded == command.Version4 {
+			c.pass(2 * time.Hour)
+		} else {
+			must(c.db.ConfirmBucket(t.Context(), false, nil))
+		}
+		c.awaitDeleted(bases[0])
+		c.wantWhole()
 	})
 }

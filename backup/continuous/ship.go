@@ -73,6 +73,9 @@ func (l *lead) uploadNext(ctx context.Context, body []byte, marks []mark) (_ []b
 	if err := l.store.putLog(ctx, &o, body[:size], chain); err != nil {
 		return body, nil, err
 	}
+	if err := l.markEnd(ctx, &o); err != nil {
+		return body, nil, err
+	}
 	o.modified = l.Now()
 	l.change(func() {
 		l.known.add(o)

@@ -31,6 +31,7 @@ type Status struct {
 	Trouble string `json:"trouble,omitempty"` // why the backup does not advance, and what to do
 	Advice  string `json:"advice,omitempty"`  // about settings of the bucket that harm backups
 	Notice  string `json:"notice,omitempty"`  // shown if there is no advice. Nobody can change it, so it is no warning
+	Expiry  string `json:"expiry,omitempty"`  // what a retention that waits will delete; everybody may see it
 
 	// Claim is that of the leader, while it has proof that the history is its cluster's own.
 	Claim     firn.ID `json:"claim,omitzero"`
@@ -192,6 +193,9 @@ func (b *Backer) Warnings() (all []string) {
 	}
 	if s.Objection != "" {
 		all = append(all, s.Objection)
+	}
+	if s.Expiry != "" {
+		all = append(all, s.Expiry)
 	}
 	if s.Advice != "" {
 		all = append(all, "a setting of the bucket endangers its backups; see firn bucket status")

@@ -161,3 +161,25 @@ func TestBucketFlagsReachNodes(t *testing.T) {
 		}
 	}
 }
+
+func TestVerifyFindsALostEndOfTheLog(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	url := "file://" + dir
+	t.Run("the cluster", func(t *testing.T) {
+		o := startWithBucket(t, t.TempDir(), server.Bucket{URL: url}, slog.DiscardHandler)
+		o.await(`"spans":[{`, "bucket", "status")
+		o.want(0, "", "append", "order-1", "--type", "T")
+		o.await(`"position":1,`, "bucket", "verify")
+	})
+	o := &overTCP{t: t}
+	o.want(0, "can restore up to position 1", "bucket", "verify", url)
+	log, err := filepath.Glob(filepath.Join(dir, "*", "log", "*"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Remove(log[len(log)-1]); err != nil {
+		t.Fatal(err)
+	}
+	o.want(exitDamaged, "the end of the log is missing", "bucket", "verify", url)
+}

@@ -34,7 +34,8 @@ func newBucketVerifyCommand(c *console) *cobra.Command {
 		Long: `Restore the newest state in a bucket to a temporary directory, check it as firn restore
 does, and delete the directory. This needs as much disk space as a node uses. Use --at
 to test a restore to an earlier point in time. The exit status is 7 if an object is
-corrupt or missing.
+corrupt or missing. The command says up to which position the bucket can restore, and
+also exits with 7 if the bucket shows that its log went further.
 
 For archived layers, the command checks only that each object has the right size and
 that the key opens it. With --archive it reads all their events, which needs no extra
@@ -104,7 +105,11 @@ func (o *bucketVerifyOptions) run(s *session) (err error) {
 	if err != nil {
 		return err
 	}
-	done, faults := &result.Store, plan.Faults
+	lostEnd, err := s.verifyEnd(plan.Log)
+	if err != nil {
+		return err
+	}
+	done, faults := &result.Store, slices.Concat(plan.Faults, lostEnd)
 	fields := []output.Field{
 		output.Bool("ok", len(faults) == 0), output.Text("history", done.Before.String()), output.Text("backup", plan.Base.Name), output.Number("log_objects", plan.LogObjects()),
 		output.Number("position", done.Position), output.Number("events", done.Events), output.Number("streams", done.Streams), faultsField(faults),
