@@ -66,6 +66,9 @@ var carelessSteps = []carelessStep{
 	{name: "changes the key", do: (*operator).changeKey},
 	{name: "retires a key that is in use", do: (*operator).retireKey},
 	{name: "erases in production", do: (*operator).eraseInProduction},
+	{name: "flips a byte in a directory of backups", do: (*operator).flipInDirectory},
+	{name: "backs up a copied disk to production's directory", do: (*operator).backUpCopy},
+	{name: "backs up a restored store to production's directory", do: (*operator).backUpRestored},
 	{name: "empties the bucket", do: (*operator).emptyBucket, overlaps: true},
 	{name: "deletes an object", do: (*operator).deleteObject, overlaps: true},
 	{name: "deletes another object", do: (*operator).deleteObject, overlaps: true},
@@ -79,17 +82,19 @@ const (
 	carelessKeep = 40 * day // longer than the default
 )
 
-// operator runs one node in production, with an encrypted bucket.
+// operator runs one node in production, with an encrypted bucket and a directory of single backups.
 type operator struct {
 	*world
 	random     *rand.Rand
 	production *cluster
 	history    firn.ID
 	flags      server.Config // the right ones
+	directory  string        // of single backups
 
 	acknowledged []modelEvent // by production, and not erased there
 	streams      int
-	hasDeleted   bool // an object of a backup that may not have expired
+	hasDeleted   bool   // an object of a backup that may not have expired
+	flipped      string // an object that is corrupt, unless Firn has replaced it
 
 	// Since the last repair.
 	causes        []cause
@@ -109,7 +114,7 @@ type cause struct {
 }
 
 func newOperator(w *world, random *rand.Rand) *operator {
-	o := &operator{world: w, random: random, deletedLayers: map[string][]byte{}}
+	o := &operator{world: w, random: random, directory: w.t.TempDir(), deletedLayers: map[string][]byte{}}
 	template := newWorld(w.t).start(1) // only for its flags, because it has written without a key
 	template.stopAll()
 	o.flags = template.configs[0]
@@ -191,8 +196,10 @@ func (o *operator) outwaitDamage() {
 	o.wait(carelessKeep + day)
 }
 
-func (o *operator) wantWhole() {
-	dir, err := o.restore(unarchived)
+func (o *operator) wantWhole() { o.wantWholeFrom(restore.Source{Bucket: o.bucketOf(o.flags)}, "") }
+
+func (o *operator) wantWholeFrom(from restore.Source, name string) {
+	dir, err := o.restoreFrom(from, restore.Options{Backup: name, Layers: restore.CopyLayers})
 	if err != nil {
 		o.t.Fatalf("production reports no trouble, and cannot be restored: %v", err)
 	}
@@ -437,7 +444,12 @@ func (o *operator) addKey() (finish func()) {
 	o.work()
 	return func() {
 		rekey := continuous.Rekey{From: o.bucketOf(both), To: o.bucketOf(o.flags), TempDir: o.t.TempDir(), Progress: func(int) {}}
-		if done := must(rekey.Rewrite(o.t.Context())); done.Left > 0 {
+		done := must(rekey.Rewrite(o.t.Context()))
+		if o.flipped != "" && strings.Contains(fmt.Sprint(done.Faults), o.flipped+" is damaged") {
+			o.delete(o.flipped)
+			done = must(rekey.Rewrite(o.t.Context()))
+		}
+		if done.Left > 0 {
 			o.t.Fatalf("the old key is still needed: %+v", done)
 		}
 		o.restart(o.flags)
@@ -464,6 +476,7 @@ func (o *operator) flipInObject() {
 	for _, name := range o.someObject() {
 		const header = 200 // a change there looks like another key
 		content := o.content(name)
+		o.flipped = name
 		o.noteLoss(name)
 		o.causes = append(o.causes, cause{"another history's erasure", func() { o.delete(name) }})
 		o.flip(content[min(header, len(content)-1):])
