@@ -74,7 +74,7 @@ func (l *erasureList) add(m *Manifest, erasures []firn.Erasure, isBesideOriginal
 		at, l.histories = len(l.histories), append(l.histories, historyErasures{History: m.History})
 	}
 	own := &l.histories[at]
-	if !m.Local {
+	if !m.Local && !isBesideOriginal { // a copy does not know what its original has erased since
 		l.until, own.Until = later(l.until, m.Taken.UTC()), later(own.Until, m.Taken.UTC())
 	}
 	indexes := make(map[ErasureKey]int, len(l.erasures))

@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/dirkind"
 	"github.com/firndb/firn/internal/diskfs"
 )
 
@@ -71,7 +72,7 @@ func Create(fs vfs.FS, dir string) (*Place, error) {
 		return nil, err
 	}
 	for _, name := range names {
-		if !slices.Contains([]string{placeFile + ".new", manifestsDir, filesDir, unfinishedDir, lockFile}, name) {
+		if !slices.Contains([]string{placeFile + ".new", manifestsDir, filesDir, unfinishedDir, lockFile, dirkind.LostAndFound}, name) {
 			return nil, firn.Errorf(firn.ErrInvalid, "the directory %s holds %q and no backups; give backups a directory of their own", dir, name)
 		}
 	}

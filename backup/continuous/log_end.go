@@ -141,6 +141,3 @@ func (s *Store) CheckEnd(ctx context.Context) (isMarked bool, _ error) {
 	}
 	return isMarked, nil
 }
-
-// CheckEnd is [Store.CheckEnd] for the plan's history.
-func (p *Plan) CheckEnd(ctx context.Context) (isMarked bool, _ error) { return p.store.CheckEnd(ctx) }

@@ -38,6 +38,7 @@ func TestACloneAtTheSamePathDeletesNoBackups(t *testing.T) {
 		o.eraseStream(firn.NewID(), "person-1")
 		for _, place := range places {
 			o.want(0, `"removed":[],"unproved":["`, "backup", "create", place, "--keep", "1")
+			o.want(0, "it came from a copied data directory", "restore", place, "--to", t.TempDir(), "--dry-run")
 		}
 		o.want(0, "history not recorded", "restore", places[0], "--to", t.TempDir(), "--dry-run")
 	})

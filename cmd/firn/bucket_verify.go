@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -105,11 +106,12 @@ func (o *bucketVerifyOptions) run(s *session) (err error) {
 	if err != nil {
 		return err
 	}
-	lostEnd, err := s.verifyEnd(plan.Log)
-	if err != nil {
-		return err
+	if plan.At.IsZero() && plan.EndUnproved {
+		fmt.Fprintf(s.err, "warning: the bucket can restore up to %v, but has no end marker that would show whether it had more; compare that position with the cluster's\n", plan.End)
+	} else if plan.At.IsZero() {
+		fmt.Fprintf(s.err, "the bucket can restore up to %v\n", plan.End)
 	}
-	done, faults := &result.Store, slices.Concat(plan.Faults, lostEnd)
+	done, faults := &result.Store, plan.Faults
 	fields := []output.Field{
 		output.Bool("ok", len(faults) == 0), output.Text("history", done.Before.String()), output.Text("backup", plan.Base.Name), output.Number("log_objects", plan.LogObjects()),
 		output.Number("position", done.Position), output.Number("events", done.Events), output.Number("streams", done.Streams), faultsField(faults),

@@ -55,6 +55,9 @@ func (o *restoreOptions) printPlan(s *session, p *restore.Plan) error {
 	fields = append(fields, o.noteErasures(s, p))
 	fields = append(fields, erasureFields(&p.Erasures)...)
 	fields = append(fields, plannedDepths(p).field(), output.Number("backup_position", p.Base.Position), output.Time("backup_time", p.Base.Time))
+	if len(p.Faults) > 0 {
+		fields = append(fields, faultsField(p.Faults))
+	}
 	if p.Refusal != nil {
 		fmt.Fprintf(s.err, "warning: the restore will be refused: %v\n", p.Refusal)
 		fields = append(fields, output.Text("refusal", p.Refusal.Error()))
@@ -82,7 +85,11 @@ func (o *restoreOptions) printResult(s *session, p *restore.Plan, result *restor
 		fields = append(fields, output.Bool("copy", true), output.Number("groups_paused", done.PausedGroups))
 	}
 	fields = append(fields, erasureFields(&result.Erasures)...)
-	return s.print.Object(append(fields, restoredDepths(p, done).field(), output.Time("time", done.Time))...)
+	fields = append(fields, restoredDepths(p, done).field(), output.Time("time", done.Time))
+	if len(p.Faults) > 0 {
+		fields = append(fields, faultsField(p.Faults))
+	}
+	return s.print.Object(fields...)
 }
 
 // noteReached names the last event, if the plan could not.

@@ -29,6 +29,18 @@ func (p *Plan) chooseInBucket(ctx context.Context, from Source) error {
 		p.Faults = append(p.Faults, fault)
 		p.notef("warning: %s; an older base is used", fault)
 	}
+	if p.Log.IsSingle() {
+		list, err := store.Backups(ctx)
+		if err != nil {
+			return err
+		}
+		p.warnOfCopies(list)
+	}
+	if onlyBase := o.Backup != "" && o.At.IsZero(); !onlyBase {
+		if err := p.checkLogEnd(ctx, store); err != nil {
+			return err
+		}
+	}
 	dispute, err := store.Dispute(ctx)
 	if err != nil {
 		return err
@@ -41,6 +53,20 @@ func (p *Plan) chooseInBucket(ctx context.Context, from Source) error {
 		return err
 	}
 	return p.chooseErasures(kept, until)
+}
+
+// checkLogEnd reports a log that has lost its last objects. What is left can still be restored.
+func (p *Plan) checkLogEnd(ctx context.Context, store *continuous.Store) error {
+	isMarked, err := store.CheckEnd(ctx)
+	if !errors.Is(err, firn.ErrDamaged) {
+		p.EndUnproved = !isMarked && !p.Log.IsSingle()
+		return err
+	}
+	p.notef("warning: %v", err)
+	if p.At.IsZero() {
+		p.Faults = append(p.Faults, err.Error())
+	}
+	return nil
 }
 
 // openHistory opens a history. If there is a choice, the error lists what each can restore.

@@ -43,6 +43,7 @@ func (p *Plan) chooseInDirectory(ctx context.Context, from Source) (err error) {
 	if others := OtherHistories(list, p.Base.History); others != "" && o.Backup == "" && from.History == "" {
 		p.notef("warning: the newest backup is of the history %v; --history ID restores one of the others:%s", p.Base.History, others)
 	}
+	p.warnOfCopies(list)
 	kept, until, err := p.place.KeptErasures(p.Base)
 	if err != nil {
 		return err

@@ -58,6 +58,8 @@ type Plan struct {
 	At  firn.Point        // to which the store is cut back; zero: it is not
 	End *continuous.Point // the last event that is restored; nil: only Run can tell
 
+	EndUnproved bool // the bucket has no marker that would show a lost end of its log
+
 	Erasures Erasures
 
 	Faults  []string // corruption that does not stop this restore

@@ -1,0 +1,37 @@
+package restore
+
+import (
+	"slices"
+
+	"github.com/firndb/firn/backup"
+)
+
+// warnOfCopies warns if the single backups of the history may be those of two clusters. A copied disk has
+// all the ids of its original, so only the operator knows which is wanted.
+func (p *Plan) warnOfCopies(list []backup.Listed) {
+	if p.options.Backup != "" {
+		return
+	}
+	for _, b := range slices.Backward(list) {
+		if b.Err != nil || b.History != p.Base.History {
+			continue
+		}
+		if doubt := divergence(p.Base, &b.Manifest); doubt != "" {
+			p.notef("warning: the backup %s may be another cluster's than %s (up to position %d), because %s; --backup NAME chooses one", p.Base.Name, b.Name, b.Position, doubt)
+			return
+		}
+	}
+}
+
+// divergence returns a sign that a backup and another are not of one cluster; "" if there is none.
+func divergence(chosen, other *backup.Manifest) string {
+	switch {
+	case chosen.CopiedAt.After(other.CopiedAt):
+		return "it came from a copied data directory"
+	case other.CopiedAt.After(chosen.CopiedAt):
+		return "that one came from a copied data directory"
+	case other.Taken.Before(chosen.Taken) && other.Position > chosen.Position:
+		return "it is newer and has fewer events"
+	}
+	return ""
+}
