@@ -372,6 +372,14 @@ func (m *memory) begun(stream string, at Position) (first Revision) {
 	return first
 }
 
+// supersedes reports whether a load prefers a snapshot to one that was saved earlier, or to nil.
+func (s *Snapshot) supersedes(other *Snapshot) bool {
+	if other != nil && s.Partial != other.Partial {
+		return other.Partial
+	}
+	return other == nil || s.Revision >= other.Revision
+}
+
 // Load checks every snapshot. A snapshot fits if it is from before the bound,
 // not from before the stream was last deleted, and all events after it are
 // visible.
@@ -400,7 +408,7 @@ func (m *memory) Load(ctx context.Context, q LoadQuery) (Loaded, error) {
 		if kept.Partial && s.first == begun {
 			continue // the limit that hid the first events was lifted
 		}
-		if fits && (loaded.Snapshot == nil || kept.Revision >= loaded.Snapshot.Revision) {
+		if fits && kept.supersedes(loaded.Snapshot) {
 			loaded.Snapshot, loaded.Partial, first = &kept, kept.Partial, kept.Revision+1
 		}
 	}

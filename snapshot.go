@@ -101,6 +101,7 @@ type Snapshots interface {
 
 	// Load returns, in one round trip, the newest snapshot that fits the fold's
 	// version and the bound, and the events after it. It ignores damaged
-	// snapshots. Errors are those of [Store.Read] for the stream.
+	// snapshots, and prefers a whole one to any partial one. Errors
+	// are those of [Store.Read] for the stream.
 	Load(ctx context.Context, q LoadQuery) (Loaded, error)
 }

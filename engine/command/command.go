@@ -125,6 +125,8 @@ const (
 	// snapshot has the marks Exact and Rounded.
 	VersionExactRules = Version6
 
+	VersionWholeSnapshots = Version6 // a partial snapshot neither replaces nor evicts a whole one
+
 	// VersionOrderedAppends: any write of a stream that is in several may expect something of it. A
 	// repetition is looked for, and a schedule's is compared, stream by stream.
 	VersionOrderedAppends = Version6

@@ -53,6 +53,7 @@ func (s *tester) snapshots() firn.Snapshots {
 func testSnapshots(s *tester) {
 	s.sub("errors", testSnapshotErrors)
 	s.sub("life", testSnapshotLife)
+	s.sub("whole", testWholeSnapshotPreferred)
 	s.sub("random", testSnapshotsRandom)
 }
 
@@ -129,6 +130,25 @@ func testSnapshotLife(s *tester) {
 	s.change("snap-2", firn.Tombstone{})
 	if err := save(4, "4 "); !errors.Is(err, firn.ErrTombstoned) {
 		s.t.Errorf("a snapshot of a tombstoned stream: %v", err)
+	}
+}
+
+func testWholeSnapshotPreferred(s *tester) {
+	s.append(firn.To("snap-3", firn.None, numbered(0), numbered(1), numbered(2), numbered(3)))
+	s.change("snap-3", firn.Limits{MaxCount: 3})
+	for _, kept := range []firn.Snapshot{{Revision: 1, State: []byte("0 1 ")}, {Revision: 2, State: []byte("1 2 "), Partial: true}} {
+		kept.Stream, kept.Fold, kept.Version = "snap-3", "n", numbers
+		if err := s.snapshots().SaveSnapshot(s.t.Context(), kept); err != nil {
+			s.t.Fatal(err)
+		}
+	}
+	q := firn.LoadQuery{Stream: "snap-3", Fold: "n", Version: numbers}
+	if got, _, loaded, err := s.load(q); err != nil || got != "0 1 2 3 " || loaded.Partial {
+		s.t.Errorf("both cover the hidden events: state %q, partial %t (%v)", got, loaded.Partial, err)
+	}
+	s.change("snap-3", firn.Limits{MaxCount: 1})
+	if got, _, loaded, err := s.load(q); err != nil || got != "1 2 3 " || !loaded.Partial {
+		s.t.Errorf("only the partial one covers them: state %q, partial %t (%v)", got, loaded.Partial, err)
 	}
 }
 

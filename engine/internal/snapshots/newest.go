@@ -29,9 +29,19 @@ type Found struct {
 	Outdated       bool // see [Wanted.Exact]
 }
 
+func (f Found) supersedes(other Found) bool {
+	switch {
+	case f.Snapshot == nil || other.Snapshot == nil:
+		return f.Snapshot != nil
+	case f.Partial != other.Partial:
+		return other.Partial
+	}
+	return f.Revision >= other.Revision
+}
+
 // Newest returns the newest usable snapshot. A usable one is not after
 // the read's bound, covers all hidden events, and was made of the stream as it
-// began again after the last delete.
+// began again after the last delete. A whole one is preferred to any partial one.
 func Newest(l *lookup.Reader, q *firn.LoadQuery, st *lookup.Status, wanted Wanted) (newest Found, _ error) {
 	if l.State.Progress.Totals.Snapshots == 0 {
 		return newest, nil
@@ -52,7 +62,7 @@ func Newest(l *lookup.Reader, q *firn.LoadQuery, st *lookup.Status, wanted Wante
 		if err != nil {
 			return Found{}, err
 		}
-		if other.Snapshot != nil && (newest.Snapshot == nil || other.Revision >= newest.Revision) {
+		if other.supersedes(newest) {
 			newest, other.Version = other, q.Version
 		}
 	}
@@ -67,26 +77,45 @@ type search struct {
 	exact  bool
 }
 
-func (s *search) newestIn(list *List, version firn.FoldVersion) (needed Found, _ error) {
+func (s *search) newestIn(list *List, version firn.FoldVersion) (Found, error) {
 	fold := list.Find(version)
 	if planted.Is(planted.FoldHashForgotten) && len(list.Folds) > 0 { // the version that made a snapshot is not checked
 		fold = &list.Folds[0]
 	}
 	if fold == nil {
-		return needed, nil
+		return Found{}, nil
 	}
+	usable := s.usable(fold.Kept)
+	newest, err := s.newestOf(fold, usable)
+	if err != nil || newest.Snapshot == nil || !newest.Partial {
+		return newest, err
+	}
+	partial, err := readPartial(s.db, s.stream, fold.Version, usable)
+	if err != nil {
+		return Found{}, err
+	}
+	whole, err := s.newestOf(fold, slices.DeleteFunc(slices.Clone(usable), func(k Kept) bool { return partial[k.Revision] }))
+	if err != nil || whole.Snapshot != nil {
+		return whole, err
+	}
+	return newest, nil
+}
+
+// usable returns the snapshots whose revisions fit the read.
+func (s *search) usable(kept []Kept) []Kept {
 	st := s.status
-	kept := fold.Kept[:sort.Search(len(fold.Kept), func(i int) bool { return fold.Kept[i].Revision >= st.Next })]
+	kept = kept[:sort.Search(len(kept), func(i int) bool { return kept[i].Revision >= st.Next })]
+	return kept[sort.Search(len(kept), func(i int) bool { return kept[i].Revision+1 >= st.First && kept[i].Revision >= st.Begun() }):]
+}
+
+func (s *search) newestOf(fold *Fold, kept []Kept) (needed Found, _ error) {
+	st := s.status
 	for _, k := range slices.Backward(kept) {
-		if k.Revision+1 < st.First || k.Revision < st.Begun() {
-			break
-		}
 		found, err := s.read(fold, k.Revision)
 		switch {
 		case err != nil:
 			return Found{}, err
 		case found.Snapshot == nil:
-		case found.Partial && needed.Snapshot != nil && !needed.Partial: // it lacks what a later one has
 		case !found.Outdated:
 			return found, nil
 		case st.First > st.Begun(): // the earliest leaves the most to be computed again

@@ -1,6 +1,9 @@
 package snapshots
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // This is the rule for which snapshots of a stream are kept, for each version
 // of a fold. All are kept until there are keptMax of them, or their states
@@ -15,6 +18,9 @@ import "slices"
 //     (TestThinning).
 //   - If a single state takes more than half of the bytes, only the newest
 //     stays.
+//   - Since command.VersionWholeSnapshots, the rule applies to the whole ones
+//     first, and then to the partial ones with the room that is left. So the
+//     newest partial one may be beyond the limits.
 //
 // All replicas must use the same rule, so changing it needs a new cluster
 // version.
@@ -27,10 +33,7 @@ const (
 // thin removes snapshots from kept according to the rule, and returns the
 // remaining and the removed ones. It reuses the slice.
 func thin(kept []Kept, most int, bytesMost uint64) (stay, gone []Kept) {
-	bytes := uint64(0)
-	for _, k := range kept {
-		bytes += k.Bytes
-	}
+	bytes := totalBytes(kept)
 	for len(kept) > 1 && (len(kept) > most || bytes > bytesMost) {
 		out, least := 0, ^uint64(0)
 		for i := range len(kept) - 1 {
@@ -48,3 +51,21 @@ func thin(kept []Kept, most int, bytesMost uint64) (stay, gone []Kept) {
 	}
 	return kept, gone
 }
+
+// thinPartialFirst is like thin, but removes no whole snapshot to make room for a partial one.
+func thinPartialFirst(whole, partial []Kept, most int, bytesMost uint64) (stay, gone []Kept) {
+	whole, wholeGone := thin(whole, most, bytesMost)
+	partial, partialGone := thin(partial, most-len(whole), bytesMost-min(bytesMost, totalBytes(whole)))
+	stay = slices.Concat(whole, partial)
+	slices.SortFunc(stay, byRevision)
+	return stay, slices.Concat(wholeGone, partialGone)
+}
+
+func totalBytes(kept []Kept) (bytes uint64) {
+	for _, k := range kept {
+		bytes += k.Bytes
+	}
+	return bytes
+}
+
+func byRevision(a, b Kept) int { return cmp.Compare(a.Revision, b.Revision) }

@@ -116,3 +116,8 @@ func ParseValue(key, value []byte) (state []byte, marks command.SnapshotMarks, e
 	}
 	return state, marks, nil
 }
+
+// isMarkedPartial reads one mark of a value, without the cost of its checksum.
+func isMarkedPartial(value []byte) bool {
+	return len(value) > 1 && command.SnapshotMarks(value[1]).Has(command.MarkPartial)
+}

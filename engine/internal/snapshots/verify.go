@@ -70,8 +70,9 @@ func (v *checker) all(l *lookup.Reader) error {
 
 // fold checks the snapshots of one version of a fold.
 func (v *checker) fold(key []byte, stream string, f *Fold, next uint64) error {
-	if len(f.Kept) > keptMax {
-		return v.Fault(key, stream, 0, "%d snapshots of the fold %q are kept; at most %d may be", len(f.Kept), f.Name, keptMax)
+	const most = keptMax + 1 // see thinPartialFirst
+	if len(f.Kept) > most {
+		return v.Fault(key, stream, 0, "%d snapshots of the fold %q are kept; at most %d may be", len(f.Kept), f.Name, most)
 	}
 	for _, k := range f.Kept {
 		v.listed++

@@ -1,7 +1,6 @@
 package snapshots
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/firndb/firn"
@@ -16,68 +15,9 @@ type Writer struct {
 	Batch    pebbledb.Batch
 	Progress *keys.Progress // Writer reads the head, and keeps the total of snapshots
 
-	lists      map[string]*List // by stream
-	key, value []byte           // buffers that are reused
-}
-
-// Save stores a snapshot of a revision that its stream has. It replaces one with the same
-// stream, version and revision, which may be damaged.
-func (w *Writer) Save(stream string, item *command.Snapshot) error {
-	list, err := w.listOf(stream)
-	if err != nil {
-		return err
-	}
-	fold, err := w.makeRoom(list, stream, item)
-	if err != nil {
-		return err
-	}
-	fold.Saved = w.Progress.Head
-	kept := Kept{Revision: uint64(item.Revision), Bytes: uint64(len(item.State))}
-	at, found := slices.BinarySearchFunc(fold.Kept, kept, func(a, b Kept) int { return cmp.Compare(a.Revision, b.Revision) })
-	if found {
-		fold.Kept[at] = kept
-	} else {
-		fold.Kept = slices.Insert(fold.Kept, at, kept)
-		w.Progress.Totals.Snapshots++
-	}
-	var gone []Kept
-	fold.Kept, gone = thin(fold.Kept, keptMax, keptBytesMax)
-	if !slices.Contains(gone, kept) {
-		key := AppendKey(nil, stream, item.Version, kept.Revision)
-		if err := w.Batch.Set(key, AppendValue(nil, key, item.State, item.Marks())); err != nil {
-			return err
-		}
-	}
-	if err := w.drop(stream, item.Version, gone); err != nil {
-		return err
-	}
-	return w.putList(stream, list)
-}
-
-// makeRoom returns the list's entry for a version of a fold. It keeps the last
-// saved one of the fold's other versions, for clients that still use it.
-func (w *Writer) makeRoom(list *List, stream string, item *command.Snapshot) (*Fold, error) {
-	if f := list.Find(item.Version); f != nil {
-		return f, nil
-	}
-	var others []int
-	for i := range list.Folds {
-		if list.Folds[i].Name == string(item.Fold) {
-			others = append(others, i)
-		}
-	}
-	if len(others) > oldFoldVersions {
-		out := slices.MinFunc(others, func(i, j int) int { return cmp.Compare(list.Folds[i].Saved, list.Folds[j].Saved) })
-		if err := w.drop(stream, list.Folds[out].Version, list.Folds[out].Kept); err != nil {
-			return nil, err
-		}
-		list.Folds = slices.Delete(list.Folds, out, out+1)
-	}
-	if len(list.Folds) >= firn.StreamFoldsMax {
-		return nil, firn.Errorf(firn.ErrTooLarge, "stream %.64q has snapshots of %d folds, which is the most; delete folds that are no longer used", stream, len(list.Folds))
-	}
-	list.Folds = append(list.Folds, Fold{Name: string(item.Fold), Version: item.Version})
-	return &list.Folds[len(list.Folds)-1], nil
+	lists        map[string]*List    // by stream
+	savedPartial map[snapshotID]bool // for each snapshot that the batch has saved
+	key, value   []byte              // buffers that are reused
 }
 
 // listOf returns the list of a stream's snapshots as the current batch has

@@ -14,7 +14,7 @@ import (
 
 // applyFiles are the files in engine/internal whose code runs for an entry.
 var applyFiles = []string{
-	"apply/*.go", "groups/applier.go", "snapshots/writer.go", "lookup/gone.go",
+	"apply/*.go", "groups/applier.go", "snapshots/partial.go", "snapshots/save.go", "snapshots/writer.go", "lookup/gone.go",
 	"schedules/append.go", "schedules/applier.go", "schedules/fire.go", "schedules/reader.go", "schedules/reason.go", "schedules/repeat.go",
 	"schedules/replace.go", "schedules/review.go", "schedules/verdict.go", "schedules/writer.go",
 	"tagindex/cursor.go", "tagindex/search.go", "tagindex/term.go", "tagindex/update.go",
