@@ -31,7 +31,11 @@ func newSnapshotListCommand(c *console) *cobra.Command {
 	cmd.Long = `List the snapshots of a stream, or of all streams.
 
 A snapshot is marked "needed" if it covers truncated or expired events, and therefore
-cannot be recomputed. All other snapshots only speed up reads.`
+cannot be recomputed. All other snapshots only speed up reads.
+
+A snapshot is marked "partial" if it lacks events that were hidden when it was saved.
+Truncating up to a partial snapshot permanently loses the effect of those events. The
+mark is unknown if the snapshot is corrupt, or the node runs an earlier release.`
 	cmd.RunE = func(cmd *cobra.Command, words []string) error {
 		stream := ""
 		if len(words) > 0 {
@@ -46,13 +50,22 @@ func listSnapshots(s *session, stream string) error {
 	s.patience.Rest() // the client has its own timeout for each part of the list
 	for i, err := range s.db.Snapshots(s.ctx, stream) {
 		if err == nil {
-			err = s.print.Row(output.Text("stream", i.Stream), output.Text("fold", i.Fold), output.Number("revision", i.Revision), output.Number("bytes", i.Bytes), output.Bool("needed", i.Needed), output.Text("version", i.Version.String()))
+			err = s.print.Row(output.Text("stream", i.Stream), output.Text("fold", i.Fold), output.Number("revision", i.Revision), output.Number("bytes", i.Bytes),
+				output.Bool("needed", i.Needed), output.Text("version", i.Version.String()), partialField(&i))
 		}
 		if err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// partialField is null if the snapshot is corrupt, or the node does not say.
+func partialField(i *wire.SnapshotInfo) output.Field {
+	if !i.Partial && !i.Whole {
+		return output.Value("partial", "unknown", []byte("null"))
+	}
+	return output.Bool("partial", i.Partial)
 }
 
 func newSnapshotRemoveCommand(c *console) *cobra.Command {

@@ -246,6 +246,7 @@ func samples() []sample {
 		{"connections", 27, &wire.Connections{Credit: 1 << 20}},
 		{"connection-list", 27, &wire.ConnectionList{Connections: []wire.Connection{{Door: "client", Remote: "10.0.0.7:50312", Since: someTime, User: "ann", Proof: "certificate", Serial: "4f1c"}}}},
 		{"snapshots", 28, &wire.Snapshots{Stream: "order-42", Credit: 1 << 20}},
+		{"snapshot-list-partial", 28, &wire.SnapshotList{Snapshots: []wire.SnapshotInfo{{Stream: "a-1", Fold: "sum", Revision: 99, Whole: true}, {Stream: "a-1", Fold: "sum", Revision: 199, Partial: true}}}},
 		{"snapshot-list", 28, &wire.SnapshotList{Snapshots: []wire.SnapshotInfo{{Stream: "order-42", Fold: "cart", Version: firn.FoldVersion{1}, Revision: 99, Bytes: 300, Needed: true}}}},
 		{"copy", 9, &wire.Copy{Parts: []wire.CopyPart{
 			{Stream: "order-41", Record: []byte{}, Steps: []wire.CopyStep{{ID: firn.ID{1}, Life: firn.Truncate{Before: 7}, Metadata: []byte("{}")}}},

@@ -121,6 +121,7 @@ def test_a_fold_guards_a_truncated_stream(
     fill(db, stream, count)
     if count >= 100:
         until(lambda: command(url, "snapshot", "list", stream).strip())
+        assert [(s.revision, s.whole, s.partial) for s in db.snapshots(stream)] == [(99, True, False)]
     db.truncate(stream, before=Revision(before))
     fold = Fold(name, into=Count, on_partial=lambda state: state)
     assert states(db, stream, fold, url) == ([Count(n), Count(n + 1)], partial)

@@ -27,6 +27,7 @@ import {
   head,
   type ReadOptions,
   read,
+  type SnapshotInfo,
   type State,
   type StateOptions,
   type StreamInfo,
@@ -186,6 +187,12 @@ export class Firn<E extends EventShape = EventShape> {
   /** Retires a stream's name for good. */
   tombstone(stream: string, { expect, ...options }: Expecting = {}): Changed {
     return this.#transport.change({ path: "stream/tombstone", body: { stream, expect } }, options);
+  }
+
+  /** Lists a stream's snapshots. Only a whole one keeps the state through a truncation. */
+  async snapshots(stream: string, options: CallOptions = {}): Promise<SnapshotInfo[]> {
+    const list = await this.#transport.send({ path: "snapshots", params: { stream } }, options);
+    return decode<{ snapshots: SnapshotInfo[] }>(list).snapshots;
   }
 
   /** Hides the events before a revision. */

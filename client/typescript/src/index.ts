@@ -48,7 +48,14 @@ export { deriveId, nameId, newId } from "./ids.js";
 export { Decimal, type Json, parseJson, stringifyJson } from "./json.js";
 export type { Decider } from "./load.js";
 export type { DeclaredFold } from "./load-fold.js";
-export type { ReadOptions, State, StateOptions, StreamInfo, StreamsOptions } from "./read.js";
+export type {
+  ReadOptions,
+  SnapshotInfo,
+  State,
+  StateOptions,
+  StreamInfo,
+  StreamsOptions,
+} from "./read.js";
 export type { Schedule, SchedulesOptions } from "./schedules.js";
 export type { Field, Infer, Shape } from "./shape.js";
 export type { Row, Rows, SqlArgs, SqlOptions } from "./sql.js";

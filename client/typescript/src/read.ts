@@ -27,6 +27,19 @@ export interface StreamsOptions extends AsOf {
   pageSize?: number;
 }
 
+export interface SnapshotInfo {
+  fold: string;
+  version: string;
+  revision: Revision;
+  bytes: number;
+  /** It covers hidden events, so it cannot be recomputed. */
+  needed: boolean;
+  /** It lacks events that were hidden when it was saved. */
+  partial: boolean;
+  /** It lacks no events. A corrupt snapshot is neither whole nor partial. */
+  whole: boolean;
+}
+
 export interface StreamInfo {
   stream: string;
   category: string;

@@ -105,6 +105,8 @@ test("fold: a snapshot stands in for hidden events, and those after it make the 
   ] as const) {
     await fill(stream, 100);
     while (!runFirn(addresses, ["snapshot", "list", stream]).includes("count")) await sleep(50);
+    const [saved] = await firn.snapshots(stream);
+    assert.deepEqual([saved?.revision, saved?.whole, saved?.partial], [99, true, false]);
     if (extra > 0) await fill(stream, extra);
     await firn.truncate(stream, { before: 100 + extra });
     const { seen, partial, revision } = await next(byFold, { stream });

@@ -15,6 +15,7 @@ var routes = map[string]handler{
 	"GET /console/search":       signedIn(showSearch),
 	"GET /console/streams":      signedIn(showStreams),
 	"GET /console/stream":       signedIn(showStream),
+	"GET /console/snapshots":    signedIn(showSnapshots),
 	"GET /console/event":        signedIn(showEvent),
 	"GET /console/payload":      signedIn(sendPayload),
 	"GET /console/related":      signedIn(showRelated),

@@ -36,7 +36,7 @@ func TestConsole(t *testing.T) {
 		"sorting": testSorting, "download": testDownload, "chart": testChart, "functions": testFunctions,
 		"query marks": testQueryMarks, "definition marks": testDefinitionMarks, "bundle": testBundle,
 		"sql": testSQL, "slow blame": testSlowBlame, "sign in": testSignIn, "rights": testRights, "other origins": testOtherOrigins,
-		"other actor": testFormOfOtherActor,
+		"other actor": testFormOfOtherActor, "snapshots": testSnapshots,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

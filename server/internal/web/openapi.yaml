@@ -556,6 +556,17 @@ paths:
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Diff"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/snapshots:
+    get:
+      operationId: listSnapshots
+      tags: [states]
+      summary: List the snapshots of a stream, by fold version and revision
+      parameters:
+        - $ref: "#/components/parameters/stream"
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/SnapshotList"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/blame:
     get:
       operationId: getBlame
@@ -2210,6 +2221,22 @@ components:
         type: {type: string}
         actor: {type: string, description: The authenticated user}
         claimed_actor: {type: string, description: "The name in the event's metadata, which is not verified"}
+    SnapshotList:
+      type: object
+      required: [snapshots]
+      properties:
+        snapshots: {type: array, items: {$ref: "#/components/schemas/Snapshot"}}
+    Snapshot:
+      type: object
+      required: [fold, version, revision, bytes, needed, partial, whole]
+      properties:
+        fold: {type: string}
+        version: {type: string, description: A hash of the fold and its upcasters}
+        revision: {type: integer, description: The revision of the last event in the state}
+        bytes: {type: integer}
+        needed: {type: boolean, description: "It covers truncated or expired events, so it cannot be recomputed"}
+        partial: {type: boolean, description: It lacks events that were hidden when it was saved}
+        whole: {type: boolean, description: It lacks no events. A corrupt snapshot is neither whole nor partial}
     Blame:
       type: object
       required: [at, fields]

@@ -15,7 +15,7 @@ from ._parts import CancelSchedule, Check, MoveSchedule, NewEvent, Part, SetSche
 from ._points import Expect, Point, Position, Revision
 from ._schedules import Schedule
 from ._sql import Rows
-from ._streams import State, Stream
+from ._streams import Snapshot, State, Stream
 from ._typed import ErasedData, UnknownType
 from ._warnings import FirnWarning
 from ._work import Delivery, Park
@@ -101,6 +101,7 @@ __all__ = [
     "Rows",
     "Schedule",
     "SetSchedule",
+    "Snapshot",
     "StaleError",
     "State",
     "Stream",

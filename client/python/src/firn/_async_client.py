@@ -181,6 +181,7 @@ class AsyncFirn:
     streams = _iterator(_streams.streams)
     delete = _method(_streams.delete)
     tombstone = _method(_streams.tombstone)
+    snapshots = _method(_streams.snapshots)
     truncate = _method(_streams.truncate)
     set_limits = _method(_streams.set_limits)
     erase = _method(_erase.erase)

@@ -45,6 +45,22 @@ class Stream:
     events: int
 
 
+@dataclass(frozen=True)
+class Snapshot:
+    """A saved state. With `needed`, it covers hidden events and cannot be recomputed.
+
+    A `partial` one lacks events that were hidden when it was saved. A corrupt one is not `whole` either.
+    """
+
+    fold: str
+    version: str
+    revision: Revision
+    bytes: int
+    needed: bool
+    partial: bool
+    whole: bool
+
+
 def state(
     session: Session,
     stream: str,
@@ -100,6 +116,23 @@ def streams(
         if not page["more"]:
             return
         page = yield from session.get("streams", **params, after=page["next"])
+
+
+def snapshots(session: Session, stream: str) -> Operation[list[Snapshot]]:
+    """Returns a stream's snapshots. Only a whole one keeps the state through a truncation."""
+    answer = yield from session.get("snapshots", stream=stream)
+    return [
+        Snapshot(
+            s["fold"],
+            s["version"],
+            Revision(s["revision"]),
+            s["bytes"],
+            s["needed"],
+            s["partial"],
+            s["whole"],
+        )
+        for s in answer["snapshots"]
+    ]
 
 
 def delete(session: Session, stream: str, *, expect: Expect = "any") -> Operation[Position]:

@@ -95,6 +95,7 @@ var Routes = []Route{
 	{"GET /v1/diff", "stream fold from to" + fresh, 0, getDiff},
 	{"GET /v1/blame", past + " path", 0, getBlame},
 	{"GET /v1/bisect", past + " where scan", 0, bisect},
+	{"GET /v1/snapshots", "stream", 0, listSnapshots},
 
 	{"GET /v1/groups", "", Leader, listGroups},
 	{"POST /v1/groups", "", Leader, withBody(createGroup)},

@@ -1,0 +1,25 @@
+package rest
+
+import (
+	"context"
+
+	"github.com/firndb/firn/internal/encoding/jsonapi"
+)
+
+// listSnapshots needs no pages, because a stream keeps a limited number.
+func listSnapshots(ctx context.Context, c *Call) (any, error) {
+	stream := c.required("stream")
+	if c.Err != nil {
+		return nil, c.Err
+	}
+	list := jsonapi.SnapshotList{Snapshots: []jsonapi.Snapshot{}}
+	for s, err := range c.Guard.Snapshots(ctx, stream) {
+		if err != nil {
+			return nil, err
+		}
+		list.Snapshots = append(list.Snapshots, jsonapi.Snapshot{
+			Fold: s.Fold, Version: s.Version.String(), Revision: s.Revision, Bytes: s.Bytes, Needed: s.Needed, Partial: s.Partial, Whole: s.Whole,
+		})
+	}
+	return list, nil
+}
