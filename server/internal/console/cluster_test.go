@@ -44,7 +44,7 @@ func TestFollower(t *testing.T) {
 	u.post("parked", dropAll("bill", "1")).is(http.StatusSeeOther)
 	u.wantParked("bill", 0)
 	u.get("append?stream=note-1").submit("type", "Typed").has("Appended by ann")
-	u.get("editor?kind=folds").submit("do", "save").has("Version 1", "by ann")
+	u.get("editor?kind=folds").save().has("Version 1", "by ann")
 
 	cluster.Stop((follower + 2) % 3) // the leader
 	u.get("stream?name=bill-0").is(http.StatusOK)

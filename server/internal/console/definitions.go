@@ -80,25 +80,37 @@ type definitionView struct {
 
 func (d definitionView) InForce() bool { return d.Version == d.Versions[0].Version && d.Source != "" }
 
+func (d definitionView) Managed() *managed { return managedOf(d.Versions) }
+
 // Select is the first query of a view.
 func (d definitionView) Select() string { return selectFrom(d.Name) }
 
 // Text is the source, indented if it is JSON.
 func (d definitionView) Text() []token { return textTokens([]byte(d.Source), d.Source) }
 
+func definitionRoute(kind, name string) string {
+	return "/v1/definitions/" + segment(kind) + "/" + segment(name)
+}
+
+// versions returns those of a definition, the newest first.
+func (v *visit) versions(kind, name string) ([]jsonapi.Definition, error) {
+	list, err := get[jsonapi.DefinitionList](v, definitionRoute(kind, name)+"/versions")
+	slices.Reverse(list.Definitions)
+	return list.Definitions, err
+}
+
 func (v *visit) definition(kind string) (d definitionView, err error) {
 	name, version := v.param("name"), v.param("version")
 	if kind == "" || name == "" {
 		return d, firn.Errorf(firn.ErrInvalid, "the address needs a kind and a name; choose from the list of definitions")
 	}
-	list, err := get[jsonapi.DefinitionList](v, "/v1/definitions/"+segment(kind)+"/"+segment(name)+"/versions")
+	versions, err := v.versions(kind, name)
 	if err != nil {
 		return d, err
 	}
-	slices.Reverse(list.Definitions)
-	for _, found := range list.Definitions {
+	for _, found := range versions {
 		if version == "" || version == fmt.Sprint(found.Version) {
-			return definitionView{found, kind, list.Definitions, v.viewer.Admin}, nil
+			return definitionView{found, kind, versions, v.viewer.Admin}, nil
 		}
 	}
 	return d, firn.Errorf(firn.ErrNotFound, "%.128q has no version %.20q", name, version)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 
@@ -22,6 +21,7 @@ type editor struct {
 	Name         string // of a new definition it is "", or what was typed for a schema
 	Expect       string // the version that saving replaces, or "none"
 
+	Managed  *managed
 	Trial    *trial
 	Taken    string // the name of a new definition, if another one has it
 	Upcaster *jsonapi.UpcasterCheck
@@ -69,7 +69,7 @@ func showEditor(v *visit) (answer, error) {
 		if err != nil {
 			return nil, err
 		}
-		e.Source, e.Expect = d.Source, expectationOf(d.Versions[0])
+		e.Source, e.Expect, e.Managed = d.Source, expectationOf(d.Versions[0]), d.Managed()
 	}
 	return e.page(), nil
 }
@@ -87,50 +87,22 @@ func submitEditor(v *visit) (answer, error) {
 		return nil, err
 	}
 	e.Source, e.Expect = strings.ReplaceAll(v.param("source"), "\r\n", "\n"), v.param("expect")
-	if v.param("do") != "save" {
-		e.Problem = e.try(v)
-		return e.page(), nil
-	}
-	saved, err := e.save(v)
-	switch {
-	case err != nil:
+	switch v.param("do") {
+	case "save", "save-all", "confirm":
+		next, err := e.reviewAndSave(v)
+		if err == nil {
+			return next, nil
+		}
 		e.Problem = err
-	case saved.Affected != nil && len(saved.Affected.Notes) > 0:
-		e.Saved, e.Name, e.Expect = &saved, saved.Name, expectationOf(saved)
+	case "edit":
 	default:
-		return redirect(link("definition", params{"kind": e.Kind, "name": saved.Name})), nil
+		e.Problem = e.try(v)
+	}
+	if !e.IsNew() {
+		versions, _ := v.versions(e.Kind, e.Name) // the typed text must not be lost, and the review reads them again
+		e.Managed = managedOf(versions)
 	}
 	return e.page(), nil
-}
-
-func (e *editor) save(v *visit) (saved jsonapi.Definition, err error) {
-	name, err := e.nameToSave()
-	if err != nil {
-		return saved, err
-	}
-	expect := e.Expect
-	if e.creates(name) {
-		expect = "none"
-	}
-	route := "/v1/definitions/" + e.Kind + "/" + segment(name)
-	saved, err = send[jsonapi.Definition](v, http.MethodPut, route, map[string]string{"source": e.Source, "expect": expect})
-	if !isAny(err, firn.ErrConflict, firn.ErrAlreadyExists, firn.ErrNotFound) {
-		return saved, err
-	}
-	versions, readErr := get[jsonapi.DefinitionList](v, route+"/versions")
-	if readErr != nil || len(versions.Definitions) == 0 {
-		return saved, err
-	}
-	latest := versions.Definitions[len(versions.Definitions)-1]
-	switch {
-	case latest.Source == e.Source: // the form was sent twice
-		return latest, nil
-	case expectationOf(latest) == expect: // the conflict is with another definition
-		return saved, err
-	}
-	// The page shows the newer version, so the next save replaces it knowingly.
-	e.Newer, e.Name, e.Expect = &latest, name, expectationOf(latest)
-	return saved, firn.Errorf(firn.ErrConflict, "nothing was saved: the %s %s is at version %d, which you have not seen; compare it with your text, then save again", e.Noun(), name, latest.Version)
 }
 
 // creates reports whether saving under a name makes a new definition.

@@ -15,21 +15,22 @@ func testEditor(u user) {
 	form := u.get("definitions").follow("New fold")
 	tried := form.submit("source", sum, "do", "try").has("Folded 2 events of 1 stream: 0 failed")
 	u.get("definition?kind=folds&name=tally").is(http.StatusNotFound)
+	tried.save()
 	for range 2 {
-		tried.submit("do", "save").has("Version 1", "in force").lacks("Version 2")
+		tried.submit("do", "confirm").has("Version 1", "in force").lacks("Version 2")
 	}
 	u.get("stream?name=tally-1").has("2 → 5")
 
 	mine := u.get("definition?kind=folds&name=tally").follow("Edit")
-	mine.submit("source", sum+"# theirs", "do", "save").has("Version 2")
+	mine.save("source", sum+"# theirs").has("Version 2")
 	form.submit("source", sum+"# new", "do", "save").is(http.StatusConflict).has("# theirs")
 	refused := mine.submit("source", sum+"# mine", "do", "save").is(http.StatusConflict).has("# theirs", "# mine", "by boss", "Replace version 2")
-	refused.submit("do", "save").has("Version 3", "# mine")
+	refused.save().has("Version 3", "# mine")
 
 	mine = u.get("editor?kind=folds&name=tally")
-	mine.submit("source", strings.Replace(sum, "tally", "tally2", 1), "do", "save").has("tally2", "Version 1")
+	mine.save("source", strings.Replace(sum, "tally", "tally2", 1)).has("tally2", "Version 1")
 	u.define(firn.FoldDefinition, "tally", "")
-	mine.submit("do", "save").is(http.StatusConflict).has("deleted the definition").submit("do", "save").has("Version 5")
+	mine.submit("do", "save").is(http.StatusConflict).has("deleted the definition").save().has("Version 5")
 
 	for source, want := range map[string]string{"a: [": "is not YAML", "category: x": "has no name", "fold: x\ntypo: 1": "typo"} {
 		form.submit("source", source, "do", "save").is(http.StatusBadRequest).has(want)
@@ -54,7 +55,7 @@ func testTrials(u user) {
 		example.submit("source", "{", "do", "try").is(http.StatusBadRequest)
 		tried := example.submit("source", c.source, "do", "try").has(c.verdict, "Failures", "trial-1")
 		defer func() { // after all trials, which a saved upcaster would change
-			tried.submit("do", "save").is(http.StatusOK)
+			tried.save().is(http.StatusOK)
 			u.get("definition?kind=" + kind + "&name=" + c.name).has("Version 1")
 		}()
 	}
@@ -64,6 +65,6 @@ func testFoldOffer(u user) {
 	u.append("case-1", firn.Draft{Type: "Opened", Data: []byte(`{"a":1}`)}, firn.Draft{Type: "Closed"})
 	u.get("stream?name=case-1&at=0").lacks("A fold can")
 	u.addUser("case-reader", firn.UserChange{Role: firn.RoleRead}).get("stream?name=case-1").has("A fold can").lacks("Write a fold")
-	u.get("stream?name=case-1").has("Last eventClosed").follow("Write a fold").submit("do", "save").has("in force")
+	u.get("stream?name=case-1").has("Last eventClosed").follow("Write a fold").save().has("in force")
 	u.get("stream?name=case-1").has(`"Opened" → "Closed"`).lacks("A fold can")
 }

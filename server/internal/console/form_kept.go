@@ -35,7 +35,7 @@ func formPurpose(page string, form url.Values) (does, target string) {
 		return "erases the stream", form.Get("name")
 	case page == "erase":
 		return "erases the personal data of", form.Get("name")
-	case page == "editor" && action == "save":
+	case page == "editor" && action == "confirm":
 		return "saves the definition", form.Get("name")
 	case page == "editor":
 		return "tries a definition without saving it", ""

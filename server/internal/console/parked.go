@@ -14,8 +14,9 @@ import (
 type parkedAction struct{ Verb, Done, Effect string }
 
 var parkedActions = map[string]parkedAction{
-	"replay": {"Replay", "Replayed", "Replayed events are delivered to the group's consumers again, followed by the events that wait for them."},
-	"drop":   {"Drop", "Dropped", "The group gives up on dropped events and delivers those that wait for them. They stay in their streams."},
+	"replay": {"Replay", "Replayed", "Replayed events are delivered to the group's consumers again, followed by the events that wait for them. This cannot be undone."},
+	"drop": {"Drop", "Dropped", "The group gives up on dropped events and delivers those that wait for them. They stay in their streams. " +
+		"Only firn group rewind delivers them again, together with all later events."},
 }
 
 // parkedChange is a replay or a drop, which the viewer confirms after seeing Count.

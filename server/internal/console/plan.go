@@ -9,11 +9,14 @@ import (
 )
 
 // plan is what firn apply would do with the editor's text.
-type plan struct{ deploy.Report }
+type plan struct {
+	deploy.Report
+	CheckAll string // the form's action for "Check every event"
+}
 
 // plan asks for a sample, or after "Check every event" for all of them.
-func (e *editor) plan(v *visit) (*plan, error) {
-	request := jsonapi.PlanRequest{Source: e.Source, All: v.param("do") == "try-all"}
+func (e *editor) plan(v *visit, checkAll string) (*plan, error) {
+	request := jsonapi.PlanRequest{Source: e.Source, All: v.param("do") == checkAll}
 	if fields, isObject := strings.CutPrefix(strings.TrimSpace(e.Source), "{"); e.Kind == "schemas" && e.Name != "" && isObject {
 		name, _ := json.Marshal(e.Name) // a string always can be
 		request.Source = `{"name":` + string(name) + "," + fields
@@ -22,7 +25,7 @@ func (e *editor) plan(v *visit) (*plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &plan{report}, nil
+	return &plan{report, checkAll}, nil
 }
 
 // Harms counts the harmful findings.

@@ -32,5 +32,5 @@ func testPlan(u user) {
 
 	const closing = `{"type": "*", "version": 1, "category": "plan", "schema": false}`
 	u.get("editor?kind=schemas").submit("source", closing, "do", "try").has("plan.undeclared", "it would refuse 2 of 2 stored events").
-		submit("do", "save").has("plan.undeclared", "Version 1")
+		save().has("plan.undeclared", "Version 1")
 }

@@ -33,7 +33,7 @@ func (e *editor) try(v *visit) (err error) {
 	if e.Taken, err = e.takenName(v); err != nil {
 		return err
 	}
-	e.Trial.Plan, err = e.plan(v)
+	e.Trial.Plan, err = e.plan(v, "try-all")
 	return err
 }
 

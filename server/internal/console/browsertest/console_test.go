@@ -57,6 +57,8 @@ func TestConsole(t *testing.T) {
 	step("recent queries", testRecentQueries)
 	step("definition editor", testDefinitionEditor)
 	step("edited definition", testEditedDefinition)
+	step("review", testReview)
+	step("snapshots", testSnapshots)
 	step("without scripts", testWithoutScripts)
 	step("erase", testErase)
 	step("charts", testCharts)

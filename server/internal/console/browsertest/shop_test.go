@@ -28,6 +28,7 @@ func testShop(t *testing.T) {
 		b.sees("#plan .badge", "create")
 		b.until(`document.querySelector("#verdict.good") && !document.querySelector("#taken, #harm")`)
 		b.activate("#save")
+		b.activate("#confirm")
 		b.until(`location.pathname.endsWith("/definition") || document.body.innerText.includes("Saved as version 1")`)
 	}
 	for command, want := range map[string]string{

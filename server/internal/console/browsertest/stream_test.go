@@ -54,6 +54,7 @@ func testAppend(b tab) {
 	b.sees("#verdict", "31 events of 1 stream: 0 failed")
 	b.audit("editor")
 	b.activate("#save")
+	b.activate("#confirm")
 	b.activate("#edit")
 	b.write("# mine\n")
 	shell(b.T, `echo '{fold: ticket-state, category: ticket, on: {"*": merge}}' | firn fold create -`)
@@ -99,4 +100,14 @@ func testSlider(b tab) {
 	slide("3, 2")
 	want(b.cancelled, "4")
 	b.sees("#state h2", "AddressCorrected")
+}
+
+func testSnapshots(b tab) {
+	shell(b.T, `for n in $(seq 370); do echo '{"type":"Read","data":{"n":1}}'; done | firn append meter-1 --stdin
+		firn limit --category meter --max-count 120
+		for at in end 299; do firn state meter-1 --at $at; done
+		for try in $(seq 300); do firn snapshot list meter-1 | grep '"revision":299' && break; sleep 0.2; done`)
+	b.open("snapshots?stream=meter-1")
+	b.sees("#snapshots .good", "whole")
+	b.audit("snapshots")
 }

@@ -1,0 +1,74 @@
+//go:build integration
+
+package console_test
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/console"
+	"github.com/firndb/firn/server/servertest"
+)
+
+const stalePlan = "has changed since you saw the plan"
+
+// save goes through the review of a definition, and again if a parallel test has changed another one.
+func (r reply) save(changes ...string) reply {
+	r.user.Helper()
+	r = r.submit(append(changes, "do", "save")...).has("until you confirm").submit("do", "confirm")
+	for strings.Contains(r.text, stalePlan) {
+		r = r.submit("do", "confirm")
+	}
+	return r
+}
+
+func TestReview(t *testing.T) {
+	t.Parallel()
+	cluster := servertest.Start(t, 1)
+	u := user{T: t, transport: http.DefaultTransport, db: cluster.Dial(), base: "http://" + cluster.HTTP(0) + "/console/"}
+	const (
+		right      = "fold: wallet\ncategory: wallet\ninitial: {balance: 100027}\non: {Noted: .balance -= $event.data.n}\n"
+		definition = "definition?kind=folds&name=wallet"
+		managed    = "Managed by firn apply, which made version 1"
+	)
+	wrong := strings.Replace(right, "-=", "+=", 1)
+	u.must(u.db.Deploy(u.Context(), firn.Deployment{
+		Planned:     u.write("wallet-1", `{"n":13687}`),
+		Definitions: []firn.Definition{{Class: firn.FoldDefinition, Name: "wallet", Source: []byte(right)}},
+	}))
+
+	form := u.get(definition).has(managed).lacks("changed since").follow("Edit").has(managed)
+	asked := form.submit("source", wrong, "do", "save").has(managed, "1 harmful effect", "86340", "113714", "firn fold rollback wallet 1")
+	asked.submit("do", "edit").has(managed, "+=", "Try it")
+	asked.submit("do", "save-all").has("113714", "Save anyway")
+	asked.submit("source", wrong+"# unseen", "do", "confirm").is(http.StatusConflict).has(stalePlan)
+	form.submit("source", "{fold: wallet, absent: true}", "do", "save").is(http.StatusBadRequest)
+	u.define(firn.ViewDefinition, "balances", "{view: balances, category: wallet, fold: wallet, columns: {balance: integer}}")
+	asked = asked.submit("do", "confirm").is(http.StatusConflict).has(stalePlan, "view balances")
+	u.get(definition).lacks("Version 2")
+	for range 2 {
+		asked.submit("do", "confirm").has("Version 2", managed, "changed since").lacks("Version 3")
+	}
+
+	rollback := u.get(definition+"&version=1").follow("Edit from this version").submit("do", "save").has("86340", "rollback wallet 2")
+	u.define(firn.FoldDefinition, "wallet", wrong+"# theirs")
+	rollback.submit("do", "confirm").is(http.StatusConflict).has("# theirs", "Replace version 3")
+	u.get(definition).lacks("Version 4")
+
+	api := http.NewServeMux()
+	api.Handle("/", httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: cluster.HTTP(0)}))
+	api.HandleFunc("/v1/checks/plan", func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, `{"kind":"timeout","detail":"time ran out"}`, http.StatusGatewayTimeout)
+	})
+	slow := httptest.NewServer(console.New(api, nil))
+	defer slow.Close()
+	u.base = slow.URL + "/console/"
+	asked = u.get("editor?kind=folds").submit("do", "save").has("could not be computed", "time ran out", "firn fold delete product")
+	u.get("definition?kind=folds&name=product").is(http.StatusNotFound)
+	asked.submit("do", "confirm").has("Version 1").lacks("Managed by")
+}
