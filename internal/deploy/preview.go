@@ -28,6 +28,8 @@ type Preview struct {
 type PreviewStore interface {
 	Store
 	dryrun.HidingStore
+
+	Stream(ctx context.Context, name string, at firn.Point) (firn.StreamInfo, error)
 }
 
 // Previewer plans single changes. It changes nothing, and never fails: an effect that it cannot

@@ -7,7 +7,6 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/access"
 	"github.com/firndb/firn/internal/deploy/dryrun"
-	"github.com/firndb/firn/server/wire"
 )
 
 const (
@@ -110,34 +109,4 @@ func (v *Previewer) compareHiding(ctx context.Context, p *Preview, h *dryrun.Hid
 		}
 		return err
 	})
-}
-
-// RemoveSnapshots previews the removal of a stream's snapshots.
-func (v *Previewer) RemoveSnapshots(ctx context.Context, which wire.RemoveSnapshots) *Preview {
-	p := &Preview{}
-	v.checkChangeable(ctx, p, &firn.StreamInfo{Name: which.Stream})
-	f := dryrun.Finding{Kind: dryrun.Snapshots, Subject: "stream " + which.Stream}
-	v.step(ctx, p, f.Subject, func(ctx context.Context) error {
-		lost := map[string]bool{}
-		for s, err := range v.Store.Snapshots(ctx, which.Stream) {
-			if err != nil {
-				return err
-			}
-			f.Total++
-			if selected := which.Fold == "" || which.Fold == s.Fold; !selected || s.Needed && !which.Force {
-				continue
-			}
-			if f.Changed++; s.Needed {
-				lost[s.Fold] = true
-			}
-		}
-		f.Text = fmt.Sprintf("it deletes %d of %s", f.Changed, dryrun.Count(f.Total, "snapshot"))
-		if f.Harmful = len(lost) > 0; f.Harmful {
-			f.Text += "; the state of " + dryrun.Count(uint64(len(lost)), "fold") + " loses the truncated or expired events for good"
-			p.Undo = onlyFromBackup
-		}
-		p.add(f)
-		return nil
-	})
-	return p
 }
