@@ -486,6 +486,30 @@ func TestCutWithAnArchive(t *testing.T) {
 	}
 }
 
+func TestCheckCutFindsScavengedEventsInTheArchive(t *testing.T) {
+	t.Parallel()
+	s := openArchiving(t)
+	s.accept(s.item(firn.To("gone-1", firn.Any, firn.Draft{Type: "T"})))
+	s.people(100)
+	s.Archive()
+	s.accept(&command.Change{ID: firn.NewID(), Stream: []byte("gone-1"), Life: firn.Delete{}})
+	s.accept(&command.Scavenge{ID: firn.NewID()})
+	s.must(s.sweep(t.Context()))
+	s.people(100)
+	s.Archive()
+	for _, to := range []firn.Position{5, 40, 100, 110, 200} {
+		dir, o := fmt.Sprint("cut-", to), engine.Options{FS: s.FS(), CacheBytes: 1 << 20, Archive: s.bucket}
+		_, err := s.Engine().Checkpoint(engine.DataDir(o.FS, dir))
+		s.must(err)
+		s.must(engine.BringBack(t.Context(), dir, o, to))
+		_, predicted := s.Engine().CheckCut(to)
+		isRefused := to <= 100
+		if err := engine.Cut(dir, o, to, nil); (err != nil) != isRefused || (predicted != nil) != isRefused {
+			t.Errorf("at position %d, CheckCut says %v, and Cut %v", to, predicted, err)
+		}
+	}
+}
+
 // The layers of a stream are fetched side by side: first their indexes, then their events.
 func TestColdLoadTakesTwoRoundTrips(t *testing.T) {
 	t.Parallel()

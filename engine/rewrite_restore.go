@@ -39,7 +39,7 @@ func Cut(dir string, o Options, to firn.Position, saved *Groups) error {
 }
 
 // CheckCut returns the time of the event at a position, or the reason why [Cut] would refuse that
-// position. It changes nothing. Only Cut finds the scavenged events of archived layers.
+// position. It changes nothing. Only Cut notices an archived object that is ahead of this node's sweep.
 func (e *Engine) CheckCut(to firn.Position) (last time.Time, err error) {
 	err = e.store.WithNewest(func(l *lookup.Reader) error {
 		micros, err := e.rewriter.CheckCut(l, to)

@@ -2,24 +2,24 @@ package rewrite
 
 import (
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/archive"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
 )
 
 // CheckCut returns the time of the event at a position, or the reason why Cut would refuse that. It
-// changes nothing, and does not look for scavenged events in archived layers.
+// changes nothing, and assumes that BringBack comes before the cut.
 func (rw *Rewriter) CheckCut(l *lookup.Reader, to firn.Position) (micros int64, _ error) {
 	before := l.State
 	if err := checkInStore(to, before.Progress.Head); err != nil || to == before.Progress.Head {
 		return before.Progress.Time, err
 	}
 	c := &cutter{rw: rw, db: rw.DB, before: before, to: to, progress: before.Progress}
-	firstLocal := before.Archive.Boundary
 	if s, isSealed := layers.Find(before.Sealed, to+1); isSealed {
 		c.progress.Layer, c.progress.First = s.Number, s.First
-		if s.First <= to && s.Number >= firstLocal { // it would be opened again, and an open layer has no gaps
-			if err := layers.EachRemoved(c.db, s.Number, c.removedSince); err != nil {
+		if s.First <= to { // it would be opened again, and an open layer has no gaps
+			if err := c.eachRemoved(s.Number, c.removedSince); err != nil {
 				return 0, err
 			}
 		}
@@ -29,16 +29,13 @@ func (rw *Rewriter) CheckCut(l *lookup.Reader, to firn.Position) (micros int64, 
 		return last.Node.Time, err
 	}
 	c.progress.Head, c.progress.Time = to, last.Node.Time
-	if c.progress.Layer <= firstLocal {
-		return last.Node.Time, nil
-	}
 	all, err := c.scavengesAsOf(l)
 	if err != nil {
 		return 0, err
 	}
 	atCut := c.readerAtCut(all)
 	defer atCut.Close()
-	return last.Node.Time, c.checkRemoved(atCut, firstLocal)
+	return last.Node.Time, c.checkRemoved(atCut)
 }
 
 func checkInStore(to, head firn.Position) error {
@@ -66,14 +63,14 @@ func (c *cutter) readerAtCut(scavenges []keys.Scavenge) *lookup.Reader {
 	return c.rw.LocalReader(&state)
 }
 
-// checkRemoved refuses the cut if it needs events that were removed from a layer, or from a later one.
-func (c *cutter) checkRemoved(atCut *lookup.Reader, layer uint32) error {
+// checkRemoved refuses the cut if it needs events that were removed.
+func (c *cutter) checkRemoved(atCut *lookup.Reader) error {
 	remaining := c.progress.Layer
 	if c.progress.First <= c.to { // otherwise the open layer is empty, and the cut removes its r keys
 		remaining++
 	}
-	for ; layer < remaining; layer++ {
-		err := layers.EachRemoved(c.db, layer, func(stream string, r *keys.Removed) error {
+	for layer := range remaining {
+		err := c.eachRemoved(layer, func(stream string, r *keys.Removed) error {
 			_, newest, err := atCut.Life(stream, c.to)
 			if err != nil {
 				return err
@@ -92,4 +89,29 @@ func (c *cutter) checkRemoved(atCut *lookup.Reader, layer uint32) error {
 		}
 	}
 	return nil
+}
+
+// eachRemoved visits the removed events of a layer. For a dropped layer it gives only their positions,
+// and only if they can stop the cut.
+func (c *cutter) eachRemoved(layer uint32, visit func(stream string, r *keys.Removed) error) error {
+	if layer >= c.rw.Dropped() {
+		return layers.EachRemoved(c.db, layer, visit)
+	}
+	s := &c.before.Sealed[layer]
+	if c.before.ScavengedAt() <= c.to && !c.before.Settings.InWindow(s, c.to) {
+		return nil
+	}
+	if outline, _, err := archive.ReadOutline(c.db, layer); err != nil || outline.Removed == 0 {
+		return err
+	}
+	return archive.EachRun(c.db, layer, func(stream string, run *keys.OutlinedRun) error {
+		if run.Removed == 0 {
+			return nil
+		}
+		r := &keys.Removed{First: run.First}
+		for _, place := range run.Places[:run.Removed] {
+			r.Events = append(r.Events, keys.RemovedEvent{Position: s.First + firn.Position(place)})
+		}
+		return visit(stream, r)
+	})
 }

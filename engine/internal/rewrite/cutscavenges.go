@@ -23,7 +23,7 @@ func (c *cutter) scavenges(l *lookup.Reader) error {
 	if err := c.checkArchivedGone(l, atCut); err != nil {
 		return err
 	}
-	if err := c.checkRemoved(atCut, 0); err != nil {
+	if err := c.checkRemoved(atCut); err != nil {
 		return err
 	}
 	if len(all) == 0 {
