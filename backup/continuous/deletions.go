@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup/bucket"
 )
 
 // No setting in the S3 API shows a lock on a whole bucket, or a missing permission to delete. So the
@@ -62,6 +63,35 @@ func (l *lead) deleteProbes(ctx context.Context, prefix string) (refused *refuse
 		}
 	}
 	return refused, ctx.Err()
+}
+
+// removeAndConfirm is removeWhile with a second listing, because some servers acknowledge deletions
+// that they do not make. What was uploaded meanwhile does not count.
+func (s *Store) removeAndConfirm(ctx context.Context, prefix string, choose func(bucket.Object) (remove, more bool)) error {
+	var lastName string
+	var lastModified time.Time
+	err := s.removeWhile(ctx, prefix, func(o bucket.Object) (remove, more bool) {
+		if remove, more = choose(o); remove && more {
+			lastName, lastModified = o.Name, later(lastModified, o.Modified)
+		}
+		return remove, more
+	})
+	if err != nil || lastName == "" {
+		return err
+	}
+	for o, err := range s.bucket.List(ctx, prefix, "") {
+		if err != nil || o.Name > lastName {
+			return err
+		}
+		if remove, _ := choose(o); remove && !o.Modified.After(lastModified) {
+			return s.errNotDeleted(o.Name)
+		}
+	}
+	return nil
+}
+
+func (s *Store) errNotDeleted(name string) error {
+	return firn.Errorf(firn.ErrUnavailable, "the bucket has acknowledged the deletion of %s, but still lists it; try again, or ask the provider", s.url(name))
 }
 
 // noteRemoval records the result of removing backups. A lock may cover them and not the probe.

@@ -28,7 +28,7 @@ func (s *Store) removeBefore(ctx context.Context, oldest Base, written time.Time
 		return err
 	}
 	prefix := s.ID.String() + logDir
-	return s.removeWhile(ctx, prefix, func(listed bucket.Object) (remove, more bool) {
+	return s.removeAndConfirm(ctx, prefix, func(listed bucket.Object) (remove, more bool) {
 		o, ok := parseLogName(strings.TrimPrefix(listed.Name, prefix))
 		return ok, !ok || o.last <= oldest.Index
 	})
@@ -60,8 +60,14 @@ func (s *Store) removeBases(ctx context.Context, written time.Time, choose func(
 		s.heads.Delete(b.Name)
 		gone = append(gone, b.Name)
 	}
+	if all, err = s.Bases(ctx); err != nil {
+		return gone, err
+	}
+	if i := slices.IndexFunc(all, func(b Base) bool { return slices.Contains(chosen, b) }); i >= 0 {
+		return nil, s.errNotDeleted(s.baseName(all[i]))
+	}
 	prefix := s.ID.String() + filesDir
-	return gone, s.removeWhile(ctx, prefix, func(o bucket.Object) (remove, more bool) {
+	return gone, s.removeAndConfirm(ctx, prefix, func(o bucket.Object) (remove, more bool) {
 		var sum backup.Sum
 		isFile := sum.UnmarshalText([]byte(strings.TrimPrefix(o.Name, prefix))) == nil
 		isNeeded, named := needed[sum]
@@ -81,7 +87,13 @@ func (m *maintainer) expire(ctx context.Context) error {
 	if len(old) == 0 || old[len(old)-1].Name == m.oldest || now.Sub(m.expiredAt) < min(checkEvery, keep) {
 		return nil
 	}
-	err := m.removeBefore(ctx, old[len(old)-1], now.Add(-unfinishedLasts))
+	var err error
+	if len(old) > 1 {
+		err = m.readBase(ctx, old[len(old)-1])
+	}
+	if err == nil {
+		err = m.removeBefore(ctx, old[len(old)-1], now.Add(-unfinishedLasts))
+	}
 	switch {
 	case !errors.Is(err, firn.ErrDamaged):
 		return err
@@ -91,6 +103,39 @@ func (m *maintainer) expire(ctx context.Context) error {
 	}
 	return fmt.Errorf("%w. Earlier backups stay until an intact base is older than --bucket-keep, and may outlast the dates of erasures; "+
 		"wait, put the object back, or give up all old backups with firn scavenge --purge --drop-backups", err)
+}
+
+// baseReading is how far a base has been read. An expiry that fails is repeated every minute, and must
+// not download the base each time.
+type baseReading struct {
+	base       Base
+	began      time.Time
+	intact     int // files, from the first
+	wasCorrupt bool
+}
+
+// readBase reads all files of a base that is about to replace earlier ones. If one is corrupt it asks
+// for a new base, which repairs the files that it shares.
+func (m *maintainer) readBase(ctx context.Context, b Base) error {
+	manifest, err := m.lead.store.wholeManifest(ctx, b)
+	if err != nil {
+		return err
+	}
+	r := &m.reading
+	if r.base != b || m.Now().Sub(r.began) > baseEvery {
+		*r = baseReading{base: b, began: m.Now()}
+	}
+	for ; r.intact < len(manifest.Files); r.intact++ {
+		err := backup.CheckFile(ctx, m.lead.store, manifest.Files[r.intact])
+		if errors.Is(err, firn.ErrDamaged) && !r.wasCorrupt {
+			r.wasCorrupt = true
+			m.lead.change(func() { m.lead.baseWanted = true })
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // announceExpiry warns while a retention waits that looks shorter than the one before: it is below

@@ -31,6 +31,8 @@ type maintainer struct {
 	oldest      string     // the base before which all is removed
 	failedSteps int        // in a row, not counting those of the collector
 	dropResult  chan error // not nil: the next step drops all backups
+
+	reading baseReading
 }
 
 func newMaintainer(l *lead) *maintainer {
