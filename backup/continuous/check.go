@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/internal/task"
 )
@@ -36,12 +37,13 @@ type checker struct {
 	verdicts       verdicts
 	knowsLog       bool // all of it was listed once
 	whole, recent  logCursor
+	erasureKeys    map[firn.ID]backup.ErasureKey
 	erasures       []firn.ID // of the store, the oldest first
 	unrepairedLoss error     // for which the newest state cannot be restored
 }
 
 func (l *lead) checkTask() task.Task {
-	c := &checker{env: l.env, lead: l, verdicts: verdicts{byName: map[string]verdict{}}}
+	c := &checker{env: l.env, lead: l, verdicts: verdicts{byName: map[string]verdict{}}, erasureKeys: map[firn.ID]backup.ErasureKey{}}
 	return task.Task{
 		Name: "backup-check", Step: c.step, Retry: sleep.Backoff{Min: 2 * l.tick(), Max: checkPause / 4}, Warning: "the bucket cannot be checked",
 		Report: func(err error) { l.publish(func(r *report) { r.CheckFailure = firstMessage(err) }) },

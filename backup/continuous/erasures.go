@@ -1,7 +1,9 @@
 package continuous
 
 import (
+	"bytes"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -87,13 +89,26 @@ func (s *Store) putKept(ctx context.Context, history firn.ID, kept []backup.Kept
 			if k.Origin != history {
 				text = fmt.Appendf(text[:len(text)-1], `,"origin":"%v"}`, k.Origin)
 			}
-			if err := put(ctx, s.bucket, erasureName(history, e.ID), append(text, '\n')); err != nil {
+			if err := put(ctx, s.bucket, erasureName(history, e.ID), appendChecksum(text[:len(text)-1])); err != nil {
 				return err
 			}
 			return s.putReceipt(ctx, history, receipt{e.ID, k.Origin})
 		})
 	}
 	return g.Wait()
+}
+
+const checksumField = `,"sha256":"`
+
+// appendChecksum ends a JSON object with the SHA-256 of what comes before. Without it, one flipped bit
+// would have a restore erase somebody else.
+func appendChecksum(fields []byte) []byte {
+	return fmt.Appendf(slices.Clip(fields), "%s%x\"}\n", checksumField, sha256.Sum256(fields))
+}
+
+func checksumFits(text []byte) bool {
+	at := bytes.LastIndex(text, []byte(checksumField))
+	return at >= 0 && bytes.Equal(text, appendChecksum(text[:at]))
 }
 
 // getErasures reads the erasures in a history's folder, and adds those that it has lost.
@@ -146,11 +161,17 @@ func (s *Store) parseErasure(ctx context.Context, history, id firn.ID) (kept bac
 	if err != nil {
 		return kept, err
 	}
-	from := struct{ Origin firn.ID }{history}
-	if json.Unmarshal(text, &kept.Erasure) != nil || json.Unmarshal(text, &from) != nil || kept.Erasure.ID != id {
+	extra := struct {
+		Origin firn.ID
+		SHA256 string // "": an earlier release has written it
+	}{Origin: history}
+	if json.Unmarshal(text, &kept.Erasure) != nil || json.Unmarshal(text, &extra) != nil || kept.Erasure.ID != id {
 		return kept, s.errDamaged(name, "it is not the JSON of that erasure")
 	}
-	kept.Origin = from.Origin
+	if extra.SHA256 != "" && !checksumFits(text) {
+		return kept, s.errDamaged(name, "its checksum does not match")
+	}
+	kept.Origin = extra.Origin
 	return kept, nil
 }
 

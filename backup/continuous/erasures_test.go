@@ -230,3 +230,24 @@ func TestErasuresOutliveTheirHistory(t *testing.T) {
 		}
 	})
 }
+
+func TestACorruptErasureErasesNobodyElse(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		c := newWorld(t).start(1)
+		c.write("person-1", firn.Draft{Type: "T"})
+		c.erase(firn.EraseRequest{Stream: "person-1"})
+		c.awaitBackup()
+		c.stop(0)
+		name := c.names("/erasures/")[0]
+		intact := c.content(name)
+		corrupt := bytes.Replace(intact, []byte("person-1"), []byte("person-3"), 1)
+		c.overwrite(name, corrupt)
+		_, _, err := restoreAt(t, c.bucket, "", end, "")
+		c.wantError(err, firn.ErrDamaged, name)
+
+		withoutSum, _, _ := bytes.Cut(corrupt, []byte(`,"sha256"`)) // as earlier releases wrote it
+		c.overwrite(name, append(withoutSum, "}\n"...))
+		c.run(0)
+		testenv.Await(t, "the repair", func() bool { return bytes.Equal(c.content(name), intact) })
+	})
+}

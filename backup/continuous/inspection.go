@@ -217,6 +217,7 @@ func (in *inspection) addErasures(ctx context.Context) error {
 	}
 	for _, e := range more {
 		c.erasures = append(c.erasures, e.ID)
+		c.erasureKeys[e.ID] = backup.KeyOf(&e)
 	}
 	uploaded := c.erasures[:min(len(c.erasures), in.uploadedErasures)]
 	for _, id := range uploaded {
@@ -250,6 +251,11 @@ func (in *inspection) needErasure(ctx context.Context, history, id firn.ID) erro
 		kept, err := in.store.getErasure(ctx, history, id)
 		if err != nil {
 			return err
+		}
+		key, isRecorded := in.checker.erasureKeys[id]
+		isOwn := isRecorded && history == in.store.ID && kept.Origin == history
+		if isOwn && kept.Err == nil && key != backup.KeyOf(&kept.Erasure) { // earlier releases wrote no checksum
+			return in.store.errDamaged(erasureName(history, id), "it differs from this cluster's erasure with that id")
 		}
 		return kept.Err
 	})
