@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -24,6 +25,15 @@ const (
 // Mount shows the files of a backup in a new directory while use runs. Only what is read is fetched,
 // and only what is written takes space. The backup does not change.
 func Mount(ctx context.Context, s Storage, m *Manifest, on vfs.FS, dir string, use func(vfs.FS) error) error {
+	// Pebble notices a corrupt table. It takes a corrupt MANIFEST for a crash, and opens an earlier state.
+	for _, f := range m.StoreFiles() {
+		if strings.HasSuffix(f.Name, ".sst") {
+			continue
+		}
+		if err := CheckFile(ctx, s, f); err != nil {
+			return err
+		}
+	}
 	fs, err := newStoreFS(ctx, s, m, on, dir)
 	if err != nil {
 		return err

@@ -5,7 +5,12 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
+
+	"github.com/firndb/firn/backup"
+	"github.com/firndb/firn/internal/diskfs"
 )
 
 func TestRestoreKeepsItsTarget(t *testing.T) {
@@ -55,4 +60,44 @@ func TestRestoreNamesATenant(t *testing.T) {
 	list := file(t, o.run("", "erase", "list").out)
 	o.want(0, `streams that begin with "order-acme-"`, "restore", backups, "--to", t.TempDir(), "--erasures", list)
 	o.want(0, `"stream_prefixes":["order-acme-"]`, "restore", backups, "--to", t.TempDir(), "--erasures", list, "--skip-erasure", "order-acme-")
+}
+
+// Pebble takes a corrupt last record of its MANIFEST for a crash, and opens an earlier state.
+func TestRestoreTrustsNoCorruptFileOfEitherBackup(t *testing.T) {
+	t.Parallel()
+	o, dir := startNodes(t, 1), t.TempDir()
+	for _, appends := range []int{1, 2} {
+		for range appends {
+			o.want(0, "", "append", "order-1", "--type", "T")
+		}
+		o.want(0, "", "backup", "create", dir)
+	}
+	flip := func(path string) {
+		content, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		content[len(content)-5] ^= 1
+		if err := os.WriteFile(path, content, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	place, err := backup.Open(diskfs.Private, dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	list, err := place.List()
+	if err != nil {
+		t.Fatal(err)
+	}
+	restore := []string{"restore", dir, "--to", t.TempDir(), "--at", "2"}
+	for _, b := range list {
+		sum := b.Files[slices.IndexFunc(b.Files, func(f backup.File) bool { return strings.HasPrefix(f.Name, "MANIFEST") })].Sum.String()
+		flip(filepath.Join(dir, "files", sum))
+		o.want(exitDamaged, sum, append(restore, "--dry-run")...)
+		o.want(exitDamaged, sum, restore...)
+		flip(filepath.Join(dir, "files", sum))
+	}
+	flip(filepath.Join(dir, "backups", list[0].Name))
+	o.want(0, "is left out", restore...)
 }

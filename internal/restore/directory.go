@@ -2,13 +2,18 @@ package restore
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
+	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/internal/diskfs"
 )
 
@@ -32,7 +37,7 @@ func (p *Plan) chooseInDirectory(ctx context.Context, from Source) (err error) {
 		return err
 	}
 	if p.Groups != nil {
-		if err := backup.CheckComplete(ctx, p.storage, &backup.Manifest{Name: p.Groups.Name, Files: p.Groups.StoreFiles()}); err != nil {
+		if err := p.checkGroups(ctx, from.Dir); err != nil {
 			return err
 		}
 	}
@@ -43,6 +48,11 @@ func (p *Plan) chooseInDirectory(ctx context.Context, from Source) (err error) {
 	if others := OtherHistories(list, p.Base.History); others != "" && o.Backup == "" && from.History == "" {
 		p.notef("warning: the newest backup is of the history %v; --history ID restores one of the others:%s", p.Base.History, others)
 	}
+	for _, b := range list {
+		if b.Err != nil && !o.At.IsZero() {
+			p.notef("warning: the backup %s is left out (%v); if it is the only one before the point, consumer groups may skip events", b.Name, b.Err)
+		}
+	}
 	p.warnOfCopies(list)
 	kept, until, err := p.place.KeptErasures(p.Base)
 	if err != nil {
@@ -52,6 +62,21 @@ func (p *Plan) chooseInDirectory(ctx context.Context, from Source) (err error) {
 		p.note(StaleListWarning(list, p.Base.History, until))
 	}
 	return p.chooseErasures(kept, until)
+}
+
+// checkGroups reads the groups of the older backup, whose files Run does not check.
+func (p *Plan) checkGroups(ctx context.Context, dir string) error {
+	err := backup.CheckComplete(ctx, p.storage, &backup.Manifest{Name: p.Groups.Name, Files: p.Groups.StoreFiles()})
+	if err == nil {
+		err = backup.Mount(ctx, p.storage, p.Groups, vfs.NewMem(), "groups", func(mounted vfs.FS) error {
+			_, err := engine.ReadGroups(mounted, "groups")
+			return err
+		})
+	}
+	if errors.Is(err, firn.ErrDamaged) && p.Groups.Name != p.Base.Name {
+		return fmt.Errorf("%w. Consumer groups would continue from the backup %s; to restore without it, move %s away", err, p.Groups.Name, filepath.Join(dir, "backups", p.Groups.Name))
+	}
+	return err
 }
 
 // StaleListWarning warns if a later backup may have erasures that a directory's list lacks. The list
