@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"runtime"
 	"slices"
 	"sync/atomic"
@@ -94,6 +95,9 @@ func openDir(fs vfs.FS, path, id string) (d *dataDir, err error) {
 // with advice.
 func (d *dataDir) hold(advice string) (io.Closer, error) {
 	lock, err := d.fs.Lock(d.sub(lockFile))
+	if failure, ok := errors.AsType[*os.PathError](err); ok && errors.Is(failure, os.ErrPermission) {
+		return nil, firn.Errorf(firn.ErrUnavailable, "this user may not write to the data directory %s (%v); if another user has restored or created it, change its owner with chown -R", d.path, err)
+	}
 	if err != nil {
 		return nil, firn.Errorf(firn.ErrUnavailable, "the data directory %s is in use by another process (%v); %s", d.path, err, advice)
 	}

@@ -5,7 +5,9 @@ package server
 import (
 	"errors"
 	"io"
+	"os"
 	"runtime"
+	"strings"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -146,3 +148,15 @@ func (f *countingFile) Write(b []byte) (int, error) {
 }
 
 func (f *countingFile) WriteAt(b []byte, _ int64) (int, error) { return f.Write(b) }
+
+type deniesLocks struct{ vfs.FS }
+
+func (deniesLocks) Lock(name string) (io.Closer, error) {
+	return nil, &os.PathError{Op: "open", Path: name, Err: os.ErrPermission}
+}
+
+func TestDirectoryOfAnotherUser(t *testing.T) {
+	if _, err := openDir(deniesLocks{vfs.NewMem()}, "data", "n1"); err == nil || !strings.Contains(err.Error(), "chown") {
+		t.Errorf("got %v", err)
+	}
+}
