@@ -136,6 +136,7 @@ func TestConformance(t *testing.T) {
 		"repair of erasures":    checkRepairOfErasures,
 		"no rotation unchecked": checkNoRotationWithoutCheck,
 		"rotation of forks":     checkForksAreKept,
+		"past of forks":         checkCommonPastIsKept,
 		"rotation on a copy":    checkCopyKeepsOriginals,
 		"unreadable manifest":   checkUnreadableManifestIsKept,
 		"failure of each read":  checkReadFailures,

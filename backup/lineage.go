@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -20,6 +21,7 @@ import (
 //   - The newer one has its last event, to the microsecond. A store keeps the time of every position,
 //     also after a scavenge or an erasure.
 //   - No directory was copied since that event. What is older belongs to the original too.
+//   - It is not also an earlier state of a backup that fails this proof. Either may be the copy.
 //
 // The proof reads only the backups, so it needs no permission and no particular node.
 
@@ -35,6 +37,7 @@ type lineage struct {
 func newLineage(ctx context.Context, s Storage, newest *Manifest, list []Listed) (*lineage, error) {
 	l, p := &lineage{}, &prover{storage: s, newest: newest}
 	defer p.close()
+	var fork *Manifest // the newest backup that fails the proof
 	for _, b := range list {
 		isOfOtherHistory := b.Err == nil && b.History != newest.History
 		if b.Name == newest.Name || isOfOtherHistory {
@@ -42,18 +45,49 @@ func newLineage(ctx context.Context, s Storage, newest *Manifest, list []Listed)
 		}
 		doubt, err := p.doubt(ctx, &b)
 		switch {
-		case errors.Is(err, firn.ErrDamaged), errors.Is(err, firn.ErrUnsupported):
+		case isIncomparable(err):
 			l.unproved = append(l.unproved, Unproved{b.Name, fmt.Sprintf("it cannot be compared: %v", err)})
 		case err != nil:
 			return nil, err
 		case doubt != "":
 			l.unproved = append(l.unproved, Unproved{b.Name, doubt})
+			if b.Err == nil {
+				fork = &b.Manifest
+			}
 		case b.Index == newest.Index && b.Taken.After(newest.Taken): // or two runs at once could remove each other's
 		default:
 			l.ancestors = append(l.ancestors, b.Name)
 		}
 	}
-	return l, nil
+	if fork == nil {
+		return l, nil
+	}
+	return l, l.spareAncestorsOf(ctx, s, fork, list)
+}
+
+// spareAncestorsOf protects the original's backups from a clone that does not know that it is one.
+func (l *lineage) spareAncestorsOf(ctx context.Context, s Storage, fork *Manifest, list []Listed) error {
+	p := &prover{storage: s, newest: fork}
+	defer p.close()
+	for _, b := range list {
+		at := slices.Index(l.ancestors, b.Name)
+		if at < 0 || !b.Taken.Before(fork.Taken) {
+			continue
+		}
+		doubt, err := p.doubt(ctx, &b)
+		if err != nil && !isIncomparable(err) {
+			return err
+		}
+		if doubt == "" {
+			l.ancestors = slices.Delete(l.ancestors, at, at+1)
+			l.unproved = append(l.unproved, Unproved{b.Name, fmt.Sprintf("the cluster of the backup %s may need it too; it is rotated once that one is removed", fork.Name)})
+		}
+	}
+	return nil
+}
+
+func isIncomparable(err error) bool {
+	return errors.Is(err, firn.ErrDamaged) || errors.Is(err, firn.ErrUnsupported)
 }
 
 // prover compares backups with the newest one, whose store it opens when it first needs it.

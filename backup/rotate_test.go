@@ -62,3 +62,11 @@ func checkUnreadableManifestIsKept(tr *trial) {
 	tr.write(path, whole)
 	tr.wantFaults(2)
 }
+
+// Nothing says which side of a fork is production.
+func checkCommonPastIsKept(tr *trial) {
+	behind := fixed(tr.store.image(nil))
+	tr.store.fill(5)
+	ahead := must(tr.take(tr.store.image)).Name
+	tr.rotate(behind, nil, ahead, tr.first.Name)
+}

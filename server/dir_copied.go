@@ -32,11 +32,14 @@ func (n *Node) noticeCopy() error {
 	}
 	switch {
 	case errors.Is(err, os.ErrNotExist):
+		n.dir.copiedAt = n.dir.createdAfterContent(id)
 	case err != nil || id.IsCopyOf(was.Identity): // an unreadable file proves nothing
 		n.dir.copiedAt = n.env.Now().UTC()
-		n.log.Warn("the data directory seems to be a copy, so earlier backups are kept for its original; for staging, use firn restore --copy", "dir", id.Path, "original", was.Path)
 	default:
 		n.dir.copiedAt = was.CopiedAt
+	}
+	if !n.dir.copiedAt.Equal(was.CopiedAt) {
+		n.log.Warn("the data directory seems to be a copy, so earlier backups are kept for its original; for staging, use firn restore --copy", "dir", id.Path, "original", was.Path)
 	}
 	now := location{id, n.dir.copiedAt}
 	if now == was {
@@ -49,4 +52,17 @@ func (n *Node) noticeCopy() error {
 		n.log.Warn("the location of the data directory could not be saved", "error", err)
 	}
 	return nil
+}
+
+// createdAfterContent recognises the copy of a directory whose location no release has recorded. It
+// returns when the directory was created, if the node had run before; otherwise zero.
+func (d *dataDir) createdAfterContent(id diskfs.Identity) time.Time {
+	born := time.Unix(0, id.Born).UTC()
+	if taken := d.lastBackup(); !taken.IsZero() && taken.Before(born) {
+		return born
+	}
+	if info, err := os.Stat(d.sub(identityFile)); err == nil && info.ModTime().Add(time.Second).Before(born) { // some file systems round it
+		return born
+	}
+	return time.Time{}
 }

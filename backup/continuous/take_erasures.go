@@ -5,14 +5,15 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
 )
 
-// AddErasures also reads those that the history has, and replaces the corrupt ones. Their objects have
-// no checksum, so it compares them with the cluster's records.
-func (t *baseTarget) AddErasures(ctx context.Context, _ *backup.Manifest, erasures []firn.Erasure) error {
+// AddErasures also reads those that the history has, and replaces the corrupt ones. Earlier releases
+// wrote no checksum, so it compares them with the cluster's records.
+func (t *baseTarget) AddErasures(ctx context.Context, m *backup.Manifest, erasures []firn.Erasure) error {
 	if err := t.Store.AddErasures(ctx, erasures); err != nil {
 		return err
 	}
@@ -47,7 +48,35 @@ func (t *baseTarget) AddErasures(ctx context.Context, _ *backup.Manifest, erasur
 	if err := t.putErasures(ctx, t.ID, replacements); err != nil {
 		return err
 	}
-	return fault
+	if fault != nil {
+		return fault
+	}
+	stored = slices.DeleteFunc(stored, func(k backup.KeptErasure) bool {
+		e := own[k.Erasure.ID]
+		return e == nil || !erasesSame(e, &k.Erasure)
+	})
+	return t.correctOrigins(ctx, m, stored, len(unproved) > 0)
+}
+
+// correctOrigins records for no history what a copied disk has erased, as long as the bucket has
+// backups of its original. A restore then names such an erasure, and can skip it. In a continuous
+// backup, firn bucket claim decides instead.
+func (t *baseTarget) correctOrigins(ctx context.Context, m *backup.Manifest, own []backup.KeptErasure, hasUnproved bool) error {
+	bases, err := t.Bases(ctx)
+	if err != nil || slices.ContainsFunc(bases, func(b Base) bool { return !b.Single }) {
+		return err
+	}
+	var changed []backup.KeptErasure
+	for _, k := range own {
+		wrong, right := firn.ID{}, t.ID
+		if hasUnproved && !m.CopiedAt.IsZero() && !k.Erasure.Requested.Before(m.CopiedAt) {
+			wrong, right = right, wrong
+		}
+		if k.Origin == wrong {
+			changed = append(changed, backup.KeptErasure{Erasure: k.Erasure, Origin: right})
+		}
+	}
+	return t.putKept(ctx, t.ID, changed)
 }
 
 func erasesSame(a, b *firn.Erasure) bool {

@@ -7,8 +7,10 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/server"
 )
 
@@ -39,8 +41,8 @@ func TestACloneAtTheSamePathDeletesNoBackups(t *testing.T) {
 		for _, place := range places {
 			o.want(0, `"removed":[],"unproved":["`, "backup", "create", place, "--keep", "1")
 			o.want(0, "it came from a copied data directory", "restore", place, "--to", t.TempDir(), "--dry-run")
+			o.want(0, "history not recorded", "restore", place, "--to", t.TempDir(), "--dry-run")
 		}
-		o.want(0, "history not recorded", "restore", places[0], "--to", t.TempDir(), "--dry-run")
 	})
 	t.Run("after its restart", func(t *testing.T) {
 		o := startWithBucket(t, dir, b, slog.DiscardHandler)
@@ -48,5 +50,41 @@ func TestACloneAtTheSamePathDeletesNoBackups(t *testing.T) {
 		o.want(exitUnavailable, "moved or copied", drop...)
 		o.want(0, "", "bucket", "claim", "--yes")
 		o.want(0, `"backups_dropped":true`, drop...)
+	})
+}
+
+// Earlier releases did not record the location of a data directory.
+func TestACopyWithoutARecordedLocation(t *testing.T) {
+	t.Parallel()
+	dir, early, late, place := t.TempDir(), filepath.Join(t.TempDir(), "data"), filepath.Join(t.TempDir(), "data"), t.TempDir()
+	if id, err := diskfs.Identify(dir); err != nil || id.Born == 0 {
+		t.Skip("the file system has no creation times")
+	}
+	run := func(name, dir string, use func(o *overTCP)) {
+		b := server.Bucket{URL: "file://" + t.TempDir()}
+		t.Run(name, func(t *testing.T) { use(startWithBucket(t, dir, b, slog.DiscardHandler)) })
+		if err := os.Remove(filepath.Join(dir, "n1", "location")); err != nil {
+			t.Fatal(err)
+		}
+	}
+	copyTo := func(to string) {
+		time.Sleep(20 * time.Millisecond) // file times are coarse
+		if err := os.CopyFS(to, os.DirFS(dir)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	run("the original", dir, func(o *overTCP) { o.want(0, "", "append", "person-1", "--type", "T") })
+	copyTo(early)
+	run("its backup", dir, func(o *overTCP) { o.want(0, "", "backup", "create", place) })
+	run("its rotation", dir, func(o *overTCP) { o.want(0, `"removed":["`, "backup", "create", place, "--keep", "1") })
+	copyTo(late)
+	run("a copy that can tell", late, func(o *overTCP) { o.want(0, `"removed":[],"unproved":["`, "backup", "create", place, "--keep", "1") })
+	run("a copy that cannot", early, func(o *overTCP) {
+		o.eraseStream(firn.NewID(), "person-1")
+		o.want(0, "", "backup", "create", place)
+	})
+	run("the original's restore", dir, func(o *overTCP) {
+		o.want(0, "", "backup", "create", place)
+		o.want(0, "may be a copied disk's", "restore", place, "--to", t.TempDir())
 	})
 }

@@ -35,3 +35,14 @@ func divergence(chosen, other *backup.Manifest) string {
 	}
 	return ""
 }
+
+// warnOfForeignErasures names the erasures that the base would have, if its own cluster had made them.
+func (p *Plan) warnOfForeignErasures(lacking []backup.KeptErasure) {
+	if !p.At.IsZero() || p.Base.Local {
+		return
+	}
+	foreign := slices.DeleteFunc(slices.Clone(lacking), func(e backup.KeptErasure) bool {
+		return !p.isOwn(e) || !e.Erasure.Requested.Before(p.Base.Taken)
+	})
+	p.notify(ErasureList("warning: the backup lacks %s from before it was taken, which may be a copied disk's, or corrupt; to leave one out, restore again with --skip-erasure ID:", foreign))
+}

@@ -91,7 +91,9 @@ func (p *Plan) addErasures(o *server.RestoreOptions) {
 	}
 	// Older releases handed erasures on without their origin, so those that look like the history's own are named too.
 	o.BeforeErasing = func(erasures []firn.Erasure) {
-		p.notify(ErasureList("repeating %s that the restored store lacks:", without(x.withOrigins(erasures), x.Others)))
+		lacking := without(x.withOrigins(erasures), x.Others)
+		p.notify(ErasureList("repeating %s that the restored store lacks:", lacking))
+		p.warnOfForeignErasures(lacking)
 	}
 }
 
