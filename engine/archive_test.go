@@ -510,6 +510,28 @@ func TestCheckCutFindsScavengedEventsInTheArchive(t *testing.T) {
 	}
 }
 
+// To find what a later scavenge has expired, the cut needs the times of the events that it removes.
+func TestCutBeforeAScavengeOfArchivedAges(t *testing.T) {
+	t.Parallel()
+	s := openArchiving(t)
+	s.accept(s.item(firn.To("old-1", firn.Any, firn.Draft{Type: "T"})))
+	s.accept(&command.Change{ID: firn.NewID(), Stream: []byte("old-1"), Life: firn.Limits{MaxAge: time.Minute}})
+	for round := range 2 {
+		s.people(70)
+		if round == 0 {
+			s.Archive()
+		}
+		s.now = s.now.Add(time.Hour)
+		s.accept(&command.Scavenge{ID: firn.NewID()})
+		s.must(s.sweep(t.Context()))
+	}
+	s.pad()
+	o := engine.Options{FS: s.FS(), CacheBytes: 1 << 20, Archive: s.bucket}
+	_, err := s.Engine().Checkpoint(engine.DataDir(o.FS, "cut"))
+	s.must(err)
+	s.must(engine.Cut("cut", o, 140, nil))
+}
+
 // The layers of a stream are fetched side by side: first their indexes, then their events.
 func TestColdLoadTakesTwoRoundTrips(t *testing.T) {
 	t.Parallel()

@@ -99,6 +99,12 @@ func (c *cutter) log() error {
 		}
 	}
 	c.progress.Head, c.progress.Time = c.to, last.Node.Time
+	if s, isSealed := layers.Find(c.before.Sealed, c.to+1); isSealed { // it becomes the open one
+		c.progress.Layer, c.progress.First = s.Number, s.First
+	}
+	if err := c.scavenges(); err != nil { // first, because the age limits of later scavenges read later events
+		return err
+	}
 	if err := c.events(); err != nil {
 		return err
 	}
@@ -108,25 +114,17 @@ func (c *cutter) log() error {
 	if err := c.rw.TagIndex.Cut(c.progress.First - 1); err != nil {
 		return err
 	}
-	if err := c.scavenges(l); err != nil {
-		return err
-	}
 	w := snapshots.Writer{DB: c.db, Batch: c.batch, Progress: &c.progress}
 	return w.Cut(l, c.to)
 }
 
 // events removes, layer by layer, what follows from each event after the
-// position, and subtracts the events from the totals. The layer of the position
-// becomes the open one, unless the position is its last.
+// position, and subtracts the events from the totals.
 func (c *cutter) events() error {
 	open := keys.Layer{Number: c.before.Progress.Layer, First: c.before.Progress.First, Last: c.before.Progress.Head}
 	for _, s := range append(c.before.Sealed[:len(c.before.Sealed):len(c.before.Sealed)], open) {
 		if s.Last <= c.to {
-			c.progress.Layer, c.progress.First = s.Number+1, s.Last+1
 			continue
-		}
-		if s.First <= c.to {
-			c.progress.Layer, c.progress.First = s.Number, s.First
 		}
 		if err := c.layer(&s); err != nil {
 			return err

@@ -10,10 +10,12 @@ import (
 
 // scavenges takes the list of scavenges back to the position. It also checks
 // that only events were removed that are gone by the remaining scavenges.
-func (c *cutter) scavenges(l *lookup.Reader) error {
+func (c *cutter) scavenges() error {
 	if len(c.before.Scavenges) == 0 {
 		return nil
 	}
+	l := c.rw.LocalReader(c.before) // its own, because its iterator would still show what the cut removes
+	defer l.Close()
 	all, err := c.scavengesAsOf(l)
 	if err != nil {
 		return err
