@@ -23,6 +23,8 @@ func TestPartialSnapshotDisplacesNoWholeOne(t *testing.T) {
 		"later versions":     {1, "a1w b2p c2p d2p", "a1w d2p", "c2p d2p"},
 		"two whole versions": {1, "a1w b1w c2p d2p", "a1w b1w d2p", "c2p d2p"},
 		"back to two":        {1, "a1w b1w c2p d2w", "b1w d2w", "c2p d2w"},
+		"covers less":        {1, "a8w b8w c2w", "a8w b8w c2w", "b8w c2w"},
+		"catches up":         {1, "a8w b8w c2w c8w", "b8w c2w c8w", "b8w c2w c8w"},
 		"no room":            {firn.SnapshotBytesMax, "a0w a1w a2w a3w a6p a9p", "a0w a1w a2w a3w a9p", "a1w a3w a6p a9p"},
 	} {
 		var items []command.Item
@@ -51,6 +53,9 @@ func snapshotsAfter(t *testing.T, version uint64, items []command.Item, batch in
 		if _, err := s.Append(t.Context(), firn.To("s-1", firn.Any, firn.Draft{ID: firn.NewID(), Type: "T", Data: []byte("1")})); err != nil {
 			t.Fatal(err)
 		}
+	}
+	if _, err := s.Change(t.Context(), "s-1", firn.Any, firn.Limits{MaxCount: 3}); err != nil {
+		t.Fatal(err)
 	}
 	for some := range slices.Chunk(items, batch) {
 		s.Apply(some...)

@@ -26,7 +26,13 @@ func (a *Applier) snapshot(item *command.Snapshot) (command.Result, error) {
 	if stream.life != nil && stream.life.Erased > item.ReadAt && !planted.Is(planted.StaleSnapshotKept) {
 		return command.Result{}, firn.Errorf(firn.ErrConflict, "no snapshot is kept: events of stream %.64q were erased at position %d, after the state was computed", stream.name, stream.life.Erased)
 	}
-	return command.Result{Appended: firn.Appended{Position: a.progress.Head}}, a.snapshots.Save(stream.name, item, a.version)
+	age, count, err := a.limits(stream)
+	if err != nil {
+		return command.Result{}, err
+	}
+	isTruncated := stream.life != nil && stream.life.Truncated > stream.life.Deleted
+	hides := isTruncated || age > 0 || count > 0
+	return command.Result{Appended: firn.Appended{Position: a.progress.Head}}, a.snapshots.Save(stream.name, item, a.version, hides)
 }
 
 // evaluateSnapshot returns why a snapshot at a revision is refused, or nil.

@@ -11,13 +11,14 @@ import (
 // Save stores a snapshot of a revision that its stream has. It replaces one with the same
 // stream, version and revision, which may be damaged. Since command.VersionWholeSnapshots, a
 // partial snapshot neither replaces nor evicts a whole one, which may be all that is left of some events.
-func (w *Writer) Save(stream string, item *command.Snapshot, clusterVersion uint64) error {
+// hides says that the stream is truncated or has a retention policy.
+func (w *Writer) Save(stream string, item *command.Snapshot, clusterVersion uint64, hides bool) error {
 	keepWhole := clusterVersion >= command.VersionWholeSnapshots
 	list, err := w.listOf(stream)
 	if err != nil {
 		return err
 	}
-	fold, err := w.makeRoom(list, stream, item, keepWhole)
+	fold, err := w.makeRoom(list, stream, item, keepWhole, hides)
 	if err != nil {
 		return err
 	}
@@ -74,16 +75,17 @@ func (w *Writer) thinOut(stream string, fold *Fold, keepWhole bool) (gone []Kept
 
 // makeRoom returns the list's entry for a version of a fold. It keeps one of the fold's
 // other versions, for a rollback and for clients that still use it.
-func (w *Writer) makeRoom(list *List, stream string, item *command.Snapshot, keepWhole bool) (*Fold, error) {
-	if f := list.Find(item.Version); f != nil {
+func (w *Writer) makeRoom(list *List, stream string, item *command.Snapshot, keepWhole, hides bool) (*Fold, error) {
+	mayEvictLate := keepWhole && !item.Partial // a version that earlier snapshots had to spare
+	if f := list.Find(item.Version); f != nil && !mayEvictLate {
 		return f, nil
 	}
-	others := slices.DeleteFunc(slices.Clone(list.Folds), func(f Fold) bool { return f.Name != string(item.Fold) })
+	others := slices.DeleteFunc(slices.Clone(list.Folds), func(f Fold) bool { return f.Name != string(item.Fold) || f.Version == item.Version })
 	slices.SortStableFunc(others, func(a, b Fold) int { return cmp.Compare(a.Saved, b.Saved) })
 	excess := max(0, len(others)-oldFoldVersions)
 	if excess > 0 && keepWhole {
 		var err error
-		if others, err = w.evictable(stream, others, item); err != nil {
+		if others, err = w.evictable(stream, others, item, hides); err != nil {
 			return nil, err
 		}
 	}
@@ -93,6 +95,9 @@ func (w *Writer) makeRoom(list *List, stream string, item *command.Snapshot, kee
 		}
 		list.Folds = slices.DeleteFunc(list.Folds, func(f Fold) bool { return f.Version == out.Version })
 	}
+	if f := list.Find(item.Version); f != nil {
+		return f, nil
+	}
 	if len(list.Folds) >= firn.StreamFoldsMax {
 		return nil, firn.Errorf(firn.ErrTooLarge, "stream %.64q has snapshots of %d folds, which is the most; delete folds that are no longer used", stream, len(list.Folds))
 	}
@@ -101,8 +106,8 @@ func (w *Writer) makeRoom(list *List, stream string, item *command.Snapshot, kee
 }
 
 // evictable returns the versions that may make room for a snapshot, starting with those that have
-// only partial ones.
-func (w *Writer) evictable(stream string, versions []Fold, item *command.Snapshot) ([]Fold, error) {
+// only partial ones. If events may be hidden, a whole snapshot yields only to one that covers as many.
+func (w *Writer) evictable(stream string, versions []Fold, item *command.Snapshot, hides bool) ([]Fold, error) {
 	var onlyPartial, withWhole []Fold
 	for _, f := range versions {
 		whole, _, err := w.split(stream, f.Version, f.Kept)
@@ -111,6 +116,7 @@ func (w *Writer) evictable(stream string, versions []Fold, item *command.Snapsho
 			return nil, err
 		case whole == nil:
 			onlyPartial = append(onlyPartial, f)
+		case hides && whole[len(whole)-1].Revision > uint64(item.Revision):
 		case !item.Partial:
 			withWhole = append(withWhole, f)
 		}
