@@ -17,10 +17,11 @@ import (
 )
 
 type applyOptions struct {
-	dryRun, all, yes, export, exitCode, wait bool
-	examples                                 int
-	timed                                    bool // --timeout is given
-	strict                                   failOnWarning
+	previewFlags
+	all, export, exitCode, wait bool
+	examples                    int
+	timed                       bool // --timeout is given
+	strict                      failOnWarning
 }
 
 func newApplyCommand(c *console) *cobra.Command {
@@ -70,9 +71,8 @@ See docs/guides/deploying.md, and docs/reference/apply.md for the file format.`,
 		},
 	}
 	f := cmd.Flags()
-	f.BoolVar(&o.dryRun, "dry-run", false, "print the plan without applying it")
+	o.addWithHelp(f, "print the plan without applying it", "accept harmful changes")
 	f.BoolVar(&o.all, "all", false, "compute the effects from all stored events instead of a sample")
-	f.BoolVar(&o.yes, "yes", false, "accept harmful changes")
 	f.BoolVar(&o.export, "export", false, "write the store's current definitions to DIR, which must not contain any yet")
 	f.BoolVar(&o.exitCode, "exit-code", false, "with --dry-run: exit with status 3 if anything would change")
 	f.BoolVar(&o.wait, "wait", true, "wait until the nodes have built the views; use --wait=false to skip the wait")
@@ -143,6 +143,11 @@ func (o *applyOptions) approve(s *session, plan *deploy.Plan) error {
 	}
 	harms := plural(plan.Harms(), "harmful effect")
 	switch {
+	case len(plan.Changes) > 0 && o.wantsQuestion(s.env):
+		if s.print.Format == "json" { // which has the plan only in its result
+			s.printPreview(&deploy.Preview{Findings: plan.Findings, Notes: plan.Notes})
+		}
+		return s.ask("The plan has " + plural(uint64(len(plan.Changes)), "change") + " and " + harms + ". Apply it?")
 	case plan.Harms() == 0 || o.yes:
 	case s.terminalIn && !o.dryRun && s.print.Format != "json":
 		return s.confirm(false, "The plan has "+harms+", marked with !. Apply it?")

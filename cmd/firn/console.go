@@ -1,14 +1,12 @@
 package main
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"log/slog"
 	"os"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -41,6 +39,8 @@ type console struct {
 
 	terminalIn, terminalOut, terminalErr bool
 	width                                int // of the terminal that out is; 0: not known
+
+	openTerminal func() (io.ReadCloser, error) // for answers, if in is no terminal; nil: there is none
 
 	dial   func(ctx context.Context, addrs string) (store, error)
 	launch local.Launcher
@@ -76,6 +76,9 @@ func newConsole() *console {
 		launch:      local.InProcess{},
 	}
 	c.dial = c.dialCluster
+	if c.terminalErr {
+		c.openTerminal = func() (io.ReadCloser, error) { return os.Open("/dev/tty") }
+	}
 	if c.terminalOut {
 		c.width, _, _ = term.GetSize(int(os.Stdout.Fd()))
 	}
@@ -178,33 +181,6 @@ func (c *console) connected(cmd *cobra.Command, run func(*session) error) error 
 		s.db = db
 		return importer.ExplainBeforeStore(explainSpelling(s.ctx, db, s.patience.Explain(run(s))))
 	})
-}
-
-// confirm asks on a terminal whether to continue. Without a terminal, the
-// command line was the answer.
-func (s *session) confirm(yes bool, question string) error {
-	if yes || !s.terminalIn {
-		return nil
-	}
-	return s.ask(question)
-}
-
-// ask reads the answer from standard input. No answer is a no.
-func (s *session) ask(question string) error {
-	if s.patience != nil { // a command without a cluster has none
-		s.patience.Rest()
-		defer s.patience.Moved()
-	}
-	fmt.Fprintf(s.err, "%s [y/N] ", question)
-	line, _ := bufio.NewReader(s.in).ReadString('\n')
-	switch strings.ToLower(strings.TrimSpace(line)) {
-	case "y", "yes":
-		return nil
-	}
-	if line == "" && !s.terminalIn {
-		return fmt.Errorf("%w, because standard input has no answer; add --yes to go ahead without the question", errDeclined)
-	}
-	return errDeclined
 }
 
 // progress returns a function that shows progress on standard error, and calls moved.

@@ -8,6 +8,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
@@ -88,7 +89,7 @@ func newReplayCommand(c *console) *cobra.Command {
 
 func newDropCommand(c *console) *cobra.Command {
 	var o parkedFlags
-	var yes bool
+	var preview previewFlags
 	cmd := &cobra.Command{
 		Use:               "drop NAME [--stream S | --id UUID | --all]",
 		Short:             "Discard parked events, and deliver the events that they were blocking",
@@ -99,31 +100,25 @@ func newDropCommand(c *console) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return c.connected(cmd, func(s *session) error {
-				if s.terminalIn && !yes {
-					n := uint64(0)
-					err := patience.Each(s.patience, s.db.Parked(s.ctx, words[0]), func(e *firn.ParkedEvent) error {
-						if which.All || e.Stream == which.Stream || e.ID == which.ID {
-							n++
-						}
-						return nil
-					})
-					if err == nil {
-						err = s.confirm(yes, plural(n, "parked event")+" of the group "+words[0]+" will not be handled. Continue?")
-					}
-					if err != nil {
-						return err
-					}
-				}
-				n, err := s.db.Drop(s.ctx, words[0], which)
-				if err != nil {
-					return err
-				}
-				return s.print.Object(output.Text("group", words[0]), output.Number("dropped", n))
-			})
+			return c.connected(cmd, func(s *session) error { return runDrop(s, words[0], which, &preview) })
 		},
 	}
 	o.add(cmd.Flags())
-	cmd.Flags().BoolVar(&yes, "yes", false, "skip the confirmation prompt")
+	preview.add(cmd.Flags())
 	return cmd
+}
+
+func runDrop(s *session, group string, which firn.ParkedSelection, preview *previewFlags) error {
+	return s.change(preview, previewedChange{
+		question: "These parked events of the group " + group + " will not be handled. Continue?",
+		fields:   []output.Field{output.Text("group", group)},
+		preview:  func(v *deploy.Previewer) *deploy.Preview { return v.DropParked(s.ctx, group, which) },
+		commit: func(*deploy.Preview) error {
+			n, err := s.db.Drop(s.ctx, group, which)
+			if err != nil {
+				return err
+			}
+			return s.print.Object(output.Text("group", group), output.Number("dropped", n))
+		},
+	})
 }

@@ -22,14 +22,21 @@ type previewFlags struct {
 }
 
 func (o *previewFlags) add(f *pflag.FlagSet) {
+	o.addWithHelp(f, "show the effect and how to undo it, without changing anything", "skip the confirmation prompt")
+}
+
+func (o *previewFlags) addWithHelp(f *pflag.FlagSet, dryRun, yes string) {
 	o.set = f
-	f.BoolVar(&o.dryRun, "dry-run", false, "show the effect and how to undo it, without changing anything")
+	f.BoolVar(&o.dryRun, "dry-run", false, dryRun)
 	f.BoolVar(&o.confirm, "confirm", false, "show the effect, and ask before making the change (environment: FIRN_CONFIRM=1)")
-	f.BoolVar(&o.yes, "yes", false, "skip the confirmation prompt")
+	f.BoolVar(&o.yes, "yes", false, yes)
 }
 
 // wantsQuestion takes any value of the variable that is not a clear no for a yes.
 func (o *previewFlags) wantsQuestion(env func(string) string) bool {
+	if o.yes || o.dryRun {
+		return false
+	}
 	if o.set.Changed("confirm") {
 		return o.confirm
 	}
@@ -38,9 +45,10 @@ func (o *previewFlags) wantsQuestion(env func(string) string) bool {
 
 // previewedChange is a change that shows its effect.
 type previewedChange struct {
-	preview  func(*deploy.Previewer) *deploy.Preview
-	question string         // asked on a terminal even without --confirm; "": none
-	fields   []output.Field // what a dry run prints of the result
+	preview       func(*deploy.Previewer) *deploy.Preview
+	question      string         // asked on a terminal even without --confirm; "": none
+	fields        []output.Field // what a dry run prints of the result
+	commitsDryRun bool           // commit makes the dry run, and prints its result
 
 	// commit makes the change, and prints the result. It may correct the preview by what it learns.
 	commit func(*deploy.Preview) error
@@ -49,19 +57,21 @@ type previewedChange struct {
 // change is the one rule for these commands. Unless it asks, it prints the effect only once the change
 // is made, so that a refused change leaves nothing but its error on standard error.
 func (s *session) change(o *previewFlags, c previewedChange) error {
+	asksAnyway := c.question != "" && s.terminalIn && !o.yes
+	asks := asksAnyway || o.wantsQuestion(s.env)
 	s.patience.Rest()
 	p := c.preview(&deploy.Previewer{
 		Store: s.db, Parsers: server.Parsers(), Options: deploy.Options{Examples: examplesDefault}, Now: s.now(), Timeout: s.timeout,
+		Quick: !asks && !o.dryRun,
 	})
 	s.patience.Moved()
 	if err := s.ctx.Err(); err != nil {
 		return err
 	}
-	if o.dryRun {
+	if o.dryRun && !c.commitsDryRun {
 		return s.printDryRun(p, c.fields)
 	}
-	asksAnyway := c.question != "" && s.terminalIn
-	if asks := asksAnyway || o.wantsQuestion(s.env); asks && !o.yes {
+	if asks {
 		s.printPreview(p)
 		if err := s.ask(cmp.Or(c.question, "Continue?")); err != nil {
 			return err

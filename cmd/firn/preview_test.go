@@ -13,6 +13,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/server/wire"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -60,6 +61,7 @@ func TestPreviewKnowsSnapshots(t *testing.T) {
 	says("truncate a-1 --before 9 --dry-run", "fold a: the state of a-1 is lost for good, because no whole snapshot")
 	says("limit a-1 --max-count none", "up to 7 expired events")
 	says("truncate a-1 --before 9 --dry-run", "fold a: the state of a-1 is lost for good, because no whole snapshot")
+	says("truncate a-1 --before 9 --dry-run", `a-1: {"n":11} → the state from the partial snapshot at revision 10`)
 
 	says("snapshot delete a-1 --fold a", "it deletes")
 	save("a", fold.Version(nil), 3)
@@ -149,6 +151,38 @@ func TestConfirmByEnvironment(t *testing.T) {
 	c.ok("limit", "a-1")
 	c.ok("truncate", "a-1", "--before", "1", "--confirm=false")
 	c.ok("delete", "a-1", "--yes")
+}
+
+func TestOnlyADecisionWaitsForLongReplays(t *testing.T) {
+	t.Parallel()
+	o, _ := startCounting(t)
+	o.want(exitDone, "", "view", "create", file(t, "{view: v, category: a, fold: a, columns: {n: integer}}"))
+	o.run(strings.Repeat(`{"type":"C","data":{}}`+"\n", 2000), "append", "a-1", "--stdin")
+	o.want(exitDone, "view v: 1 of 1 row changes, n 2010 → 2009", words("truncate a-1 --before 1 --dry-run --timeout 1m")...)
+	o.want(exitDone, "view v: could not count the effect: its rows may change", words("truncate a-1 --before 1 --timeout 1m")...)
+}
+
+// deleteOnly is the store of a user that may not read. The audit log would record each attempt.
+type deleteOnly struct {
+	deploy.PreviewStore // nil, so that any other call panics
+}
+
+func (deleteOnly) WhoAmI(context.Context) (firn.Caller, error) {
+	return firn.Caller{Name: "u", Rules: firn.Rules{Allow: []firn.Rule{{Rights: firn.RightDelete}, {Rights: firn.RightRead, Prefix: "b-"}}}}, nil
+}
+
+func TestPreviewTriesNothingForbidden(t *testing.T) {
+	t.Parallel()
+	v := deploy.Previewer{Store: deleteOnly{}, Timeout: time.Minute}
+	for _, p := range []*deploy.Preview{
+		v.Truncate(t.Context(), &firn.StreamInfo{Name: "a-1", State: firn.Live, Events: 1}, 1),
+		v.CategoryLimits(t.Context(), firn.Limits{Category: "a"}, firn.Limits{Category: "a", MaxCount: 1}),
+		v.RemoveSnapshots(t.Context(), wire.RemoveSnapshots{Stream: "a-1"}),
+	} {
+		if got := fmt.Sprint(p.Findings); !strings.Contains(got, "the user u may not read") || p.Refusal != nil {
+			t.Errorf("%s; refusal: %v", got, p.Refusal)
+		}
+	}
 }
 
 // endlessStreams lists one stream, and then never answers.

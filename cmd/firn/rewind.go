@@ -3,15 +3,17 @@ package main
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/times"
 )
 
 func newRewindCommand(c *console) *cobra.Command {
 	var to string
-	var dryRun bool
+	var preview previewFlags
 	cmd := &cobra.Command{
 		Use:   "rewind NAME --to P",
 		Short: "Move a group back or forward to a point in time",
@@ -32,17 +34,26 @@ Use --to end to skip all existing events.`,
 			if err != nil {
 				return err
 			}
-			return c.connected(cmd, func(s *session) error {
-				r, err := s.db.Rewind(s.ctx, words[0], p, dryRun)
-				if err != nil {
-					return err
-				}
-				fields := append([]output.Field{output.Text("group", words[0])}, output.Fields(jsonapi.Rewound(r))...)
-				return s.print.Object(append(fields, output.Bool("dry_run", dryRun))...)
-			})
+			return c.connected(cmd, func(s *session) error { return runRewind(s, words[0], p, &preview) })
 		},
 	}
 	cmd.Flags().StringVar(&to, "to", "", "point in time to continue after: a position, a timestamp, start or end")
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "report how many events would be redelivered, without changing the group")
+	preview.add(cmd.Flags())
 	return cmd
+}
+
+func runRewind(s *session, group string, to firn.Point, preview *previewFlags) error {
+	return s.change(preview, previewedChange{
+		commitsDryRun: true,
+		preview:       func(v *deploy.Previewer) *deploy.Preview { return v.Rewind(s.ctx, group, to) },
+		commit: func(p *deploy.Preview) error {
+			r, err := s.db.Rewind(s.ctx, group, to, preview.dryRun)
+			if err != nil {
+				return err
+			}
+			p.Undo = deploy.UndoRewind(group, r)
+			fields := append([]output.Field{output.Text("group", group)}, output.Fields(jsonapi.Rewound(r))...)
+			return s.print.Object(append(fields, output.Bool("dry_run", preview.dryRun))...)
+		},
+	})
 }

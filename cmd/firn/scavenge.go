@@ -14,7 +14,7 @@ import (
 )
 
 type scavengeOptions struct {
-	dryRun      bool
+	previewFlags
 	purge       bool
 	dropBackups bool
 }
@@ -54,13 +54,18 @@ See docs/guides/retention.md.`,
 		},
 	}
 	f := cmd.Flags()
-	f.BoolVar(&o.dryRun, "dry-run", false, "count what would be removed on the addressed node, without removing it")
+	o.addWithHelp(f, "count what would be removed on the addressed node, without removing it", "skip the confirmation prompt")
 	f.BoolVar(&o.purge, "purge", false, "after the scavenge, rewrite the files that held the removed events, and wait until all nodes have done so")
 	f.BoolVar(&o.dropBackups, "drop-backups", false, "with --purge: take a new backup and permanently delete the cluster's earlier backups from its bucket")
 	return cmd
 }
 
 func (o *scavengeOptions) run(s *session) error {
+	if o.wantsQuestion(s.env) {
+		if err := o.ask(s); err != nil {
+			return err
+		}
+	}
 	if o.purge {
 		return runPurge(s, o.dropBackups)
 	}
@@ -77,6 +82,19 @@ func (o *scavengeOptions) run(s *session) error {
 		return err
 	}
 	return s.print.Object(recorded(&done)...)
+}
+
+func (o *scavengeOptions) ask(s *session) error {
+	could, err := s.db.Scavengeable(s.ctx, s.address(), s.progress("layers", s.patience.Moved))
+	what := plural(could.Events, "hidden event")
+	if err != nil {
+		s.warn("could not count the effect: " + err.Error())
+		what = "all hidden events"
+	}
+	if o.dropBackups {
+		what += " and all earlier backups"
+	}
+	return s.ask("Remove " + what + " for good?")
 }
 
 func removed(s *wire.Scavenged) []output.Field {

@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/deploy"
 )
 
 func newScheduleMoveCommand(c *console) *cobra.Command {
@@ -34,7 +35,8 @@ schedule with this key is pending.`,
 
 func newScheduleCancelCommand(c *console) *cobra.Command {
 	var prefix string
-	var requirePending, yes bool
+	var requirePending bool
+	var preview previewFlags
 	cmd := &cobra.Command{
 		Use:     "delete KEY… | --prefix P",
 		Aliases: []string{"cancel", "remove"},
@@ -57,7 +59,7 @@ as arguments are cancelled atomically. Cancelling by --prefix is not atomic.`,
 			case prefix != "" && (len(keys) > 0 || requirePending):
 				return usage("--prefix takes neither keys nor --require-pending; give one or the other")
 			case prefix != "":
-				return c.connected(cmd, func(s *session) error { return runCancelPrefix(s, prefix, yes) })
+				return c.connected(cmd, func(s *session) error { return runCancelPrefix(s, prefix, &preview) })
 			}
 			var ops []*firn.ScheduleOp
 			seen := map[string]bool{}
@@ -66,26 +68,40 @@ as arguments are cancelled atomically. Cancelling by --prefix is not atomic.`,
 					seen[key], ops = true, append(ops, &firn.ScheduleOp{Action: firn.ScheduleCancel, Key: key, RequirePending: requirePending})
 				}
 			}
-			return c.connected(cmd, func(s *session) error { return s.changeSchedules(ops...) })
+			return c.connected(cmd, func(s *session) error { return runCancelKeys(s, ops, &preview) })
 		},
 	}
 	f := cmd.Flags()
 	f.StringVar(&prefix, "prefix", "", "cancel all pending and failed schedules whose key starts with this prefix")
 	f.BoolVar(&requirePending, "require-pending", false, "fail without cancelling anything unless all of the schedules are pending")
-	f.BoolVar(&yes, "yes", false, "with --prefix: skip the confirmation prompt")
+	preview.add(f)
 	return cmd
 }
 
-func runCancelPrefix(s *session, prefix string, yes bool) error {
-	if err := s.confirm(yes, fmt.Sprintf("Cancel all pending and failed schedules whose keys begin with %q?", prefix)); err != nil {
-		return err
+func runCancelKeys(s *session, ops []*firn.ScheduleOp, preview *previewFlags) error {
+	if !preview.dryRun && !preview.wantsQuestion(s.env) {
+		return s.changeSchedules(ops...) // its result is the effect, key by key
 	}
-	s.patience.Rest() // there may be millions; the client notices if the cluster is lost
-	n, err := s.db.CancelSchedules(s.ctx, prefix)
-	if err != nil {
-		return err
-	}
-	return s.print.Object(output.Text("prefix", prefix), output.Number("cancelled", n))
+	return s.change(preview, previewedChange{
+		preview: func(v *deploy.Previewer) *deploy.Preview { return v.CancelSchedules(s.ctx, ops) },
+		commit:  func(*deploy.Preview) error { return s.changeSchedules(ops...) },
+	})
+}
+
+func runCancelPrefix(s *session, prefix string, preview *previewFlags) error {
+	return s.change(preview, previewedChange{
+		question: fmt.Sprintf("Cancel all pending and failed schedules whose keys begin with %q?", prefix),
+		fields:   []output.Field{output.Text("prefix", prefix)},
+		preview:  func(v *deploy.Previewer) *deploy.Preview { return v.CancelPrefix(s.ctx, prefix) },
+		commit: func(*deploy.Preview) error {
+			s.patience.Rest() // there may be millions; the client notices if the cluster is lost
+			n, err := s.db.CancelSchedules(s.ctx, prefix)
+			if err != nil {
+				return err
+			}
+			return s.print.Object(output.Text("prefix", prefix), output.Number("cancelled", n))
+		},
+	})
 }
 
 // changeSchedules makes the operations in one append, and prints their results.

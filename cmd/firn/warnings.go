@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 )
 
@@ -28,6 +29,9 @@ func (f failOnWarning) check(notes []string) error {
 func (s *session) noteUnmatched(filter dryrun.Filter) {
 	_ = s.print.W.Flush() // the command's last flush reports the error
 	err := s.quietDryRun(func(db dryrun.Store, o dryrun.Options) error {
+		if err := deploy.RequireSomeRead(s.ctx, s.db, ""); err != nil {
+			return err
+		}
 		names, err := dryrun.NewNames(db, o)
 		if err != nil {
 			return err

@@ -66,10 +66,10 @@ func (t Trial) options(o *Options) dryrun.Options {
 func neededSnapshots(store Store) func(context.Context) iter.Seq2[firn.Snapshot, error] {
 	return func(ctx context.Context) iter.Seq2[firn.Snapshot, error] {
 		return func(yield func(firn.Snapshot, error) bool) {
+			if RequireSomeRead(ctx, store, "") != nil {
+				return // the findings say so
+			}
 			for s, err := range store.Snapshots(ctx, "") {
-				if errors.Is(err, firn.ErrForbidden) {
-					return // the caller may read nothing, which the findings say
-				}
 				if (s.Needed || err != nil) && !yield(firn.Snapshot{Stream: s.Stream, Fold: s.Fold, Version: s.Version}, err) {
 					return
 				}

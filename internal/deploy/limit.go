@@ -99,6 +99,9 @@ func (p *Plan) checkLimit(ctx context.Context, store Store, c *Change) error {
 	if c.before != nil {
 		before = c.before.limits
 	}
+	if tightens(before, next) {
+		p.note("%s: expired events that are not yet scavenged may come back, also into states and views", c)
+	}
 	if !tightens(next, before) {
 		return nil
 	}
@@ -108,6 +111,7 @@ func (p *Plan) checkLimit(ctx context.Context, store Store, c *Change) error {
 		p.Findings = append(p.Findings, f)
 		return nil
 	}
+	count := &limitCount{store: store, now: time.Now(), Hiding: dryrun.Hiding{Life: next}}
 	for s, err := range store.Streams(ctx, firn.StreamQuery{Category: c.Name}) {
 		if err != nil {
 			return err
@@ -116,7 +120,7 @@ func (p *Plan) checkLimit(ctx context.Context, store Store, c *Change) error {
 			continue
 		}
 		f.Total++
-		tooMany, tooOld := exceeds(&s, inherit(limitsOf(&s), next), time.Now())
+		tooMany, tooOld := exceeds(&s, inherit(limitsOf(&s), next), count.now)
 		tooOld = tooOld && s.MaxAge == 0 // its own limit is not this change's doing
 		if !tooMany && !tooOld {
 			continue
@@ -124,9 +128,36 @@ func (p *Plan) checkLimit(ctx context.Context, store Store, c *Change) error {
 		if f.Changed++; len(f.Examples) < p.options.Examples {
 			f.Examples = append(f.Examples, fmt.Sprintf("%s has %s, the oldest from %s", s.Name, dryrun.Count(s.Events, "event"), s.FirstTime.UTC().Format(time.RFC3339)))
 		}
+		if count.Sampled = f.Changed > comparedStreamsMax; count.Sampled {
+			continue
+		}
+		if err := count.add(ctx, &s, inherit(limitsOf(&s), before), inherit(limitsOf(&s), next)); err != nil {
+			return err
+		}
 	}
 	f.Harmful, f.Text = f.Changed > 0, fmt.Sprintf("it hides events at once in %d of %s", f.Changed, dryrun.Count(f.Total, "stream"))
 	p.Findings = append(p.Findings, f)
+	if !f.Harmful {
+		return nil
+	}
+	p.note("%s: it hides %s in %s; %s", c, dryrun.Count(count.hidden, "event"), count.describeStreams(), undoCategoryLimits(before, next))
+	return p.compareHiding(ctx, store, &count.Hiding)
+}
+
+func (c *limitCount) describeStreams() string {
+	if c.Sampled {
+		return "the first " + dryrun.Count(c.streams, "stream")
+	}
+	return dryrun.Count(c.streams, "stream")
+}
+
+// compareHiding adds what hiding events does under the definitions that are in force.
+func (p *Plan) compareHiding(ctx context.Context, store Store, h *dryrun.Hiding) error {
+	effects, err := dryrun.CompareHiding(ctx, store, h, p.state.definitions(Kind.isDefinition), Trial{p.state, p.parsers}.options(&p.options))
+	if err != nil {
+		return err
+	}
+	p.Findings, p.Notes = append(p.Findings, effects.Findings...), append(p.Notes, effects.Notes...)
 	return nil
 }
 

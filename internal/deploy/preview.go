@@ -27,9 +27,9 @@ type Preview struct {
 // PreviewStore is what a [Previewer] reads.
 type PreviewStore interface {
 	Store
-	dryrun.HidingStore
 
 	Stream(ctx context.Context, name string, at firn.Point) (firn.StreamInfo, error)
+	Rewind(ctx context.Context, name string, to firn.Point, dryRun bool) (firn.Rewound, error)
 }
 
 // Previewer plans single changes. It changes nothing, and never fails: an effect that it cannot
@@ -40,6 +40,7 @@ type Previewer struct {
 	Options Options
 	Now     time.Time
 	Timeout time.Duration // for each of the few steps of a preview
+	Quick   bool          // nobody decides by the preview, so it must not hold up the change
 }
 
 // step runs a part of a preview in limited time.

@@ -15,7 +15,7 @@ import (
 	"github.com/firndb/firn/internal/shell"
 )
 
-// backlogCounted is where the count of a new group's events stops.
+// backlogCounted is where the count of a group's events stops.
 const backlogCounted = 10_000
 
 // CreateGroup previews a new group.
@@ -34,7 +34,7 @@ func (v *Previewer) CreateGroup(ctx context.Context, g firn.Group) *Preview {
 			p.refuse(firn.ErrAlreadyExists, "the group %s already exists; firn group update changes it", g.Name)
 			return nil
 		}
-		if f.Total, err = v.countBacklog(ctx, &g); err != nil {
+		if f.Total, err = v.countBacklog(ctx, &g, firn.Point{}); err != nil {
 			return err
 		}
 		f.Text = "it starts with " + dryrun.Count(f.Total, "stored event") + " to handle"
@@ -48,9 +48,12 @@ func (v *Previewer) CreateGroup(ctx context.Context, g firn.Group) *Preview {
 	return p
 }
 
-func (v *Previewer) countBacklog(ctx context.Context, g *firn.Group) (n uint64, _ error) {
+func (v *Previewer) countBacklog(ctx context.Context, g *firn.Group, bound firn.Point) (n uint64, _ error) {
+	if err := RequireSomeRead(ctx, v.Store, cmp.Or(g.Stream, g.Category)); err != nil {
+		return 0, err
+	}
 	q := firn.Query{
-		Stream: g.Stream, Category: g.Category, All: g.All, From: g.From, Limit: backlogCounted,
+		Stream: g.Stream, Category: g.Category, All: g.All, From: g.From, Bound: bound, Limit: backlogCounted,
 		Types: g.Types, TypePrefixes: g.TypePrefixes, StreamPrefixes: g.StreamPrefixes, Match: g.Match,
 	}
 	for _, err := range v.Store.Read(ctx, q) {
@@ -79,7 +82,7 @@ func (v *Previewer) UpdateGroup(ctx context.Context, info *firn.GroupInfo, next 
 		p.Undo = undoGroupUpdate(&info.Group, &next)
 	}
 	if !includes(&next, &info.Group) {
-		p.note("the old filter gets the skipped events only after: %s", commandLine("group rewind", []string{next.Name}, "--to", fmt.Sprintf("@%d", info.Passed)))
+		p.note("the old filter gets the skipped events only after: %s", rewindCommand(next.Name, info.Passed))
 	}
 	return p
 }

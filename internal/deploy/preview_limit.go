@@ -16,6 +16,9 @@ const comparedStreamsMax = 1000
 
 // limitCount counts what other limits do to some streams.
 type limitCount struct {
+	store Store
+	now   time.Time
+
 	dryrun.Hiding
 	streams, losing, hidden uint64
 	gaining, returning      uint64 // at most
@@ -24,8 +27,10 @@ type limitCount struct {
 
 // StreamLimits previews a stream's new limits. The stream need not exist.
 func (v *Previewer) StreamLimits(ctx context.Context, s *firn.StreamInfo, next firn.Limits) *Preview {
-	p, c, before := &Preview{}, &limitCount{}, limitsOf(s)
-	v.checkChangeable(ctx, p, s)
+	p, c, before := &Preview{}, &limitCount{store: v.Store, now: v.Now}, limitsOf(s)
+	if s.Name != firn.AuditStream { // the only system stream that takes limits
+		v.checkChangeable(ctx, p, s)
+	}
 	subject := "stream " + s.Name
 	v.step(ctx, p, subject, func(ctx context.Context) error {
 		all, err := readLimits(ctx, v.Store)
@@ -38,7 +43,12 @@ func (v *Previewer) StreamLimits(ctx context.Context, s *firn.StreamInfo, next f
 				shared = item.limits
 			}
 		}
-		if err := v.count(ctx, c, s, inherit(before, shared), inherit(next, shared)); err != nil {
+		if _, tooOld := exceeds(s, inherit(next, shared), v.Now); tooOld {
+			if err := RequireSomeRead(ctx, v.Store, s.Name); err != nil {
+				return err
+			}
+		}
+		if err := c.add(ctx, s, inherit(before, shared), inherit(next, shared)); err != nil {
 			return err
 		}
 		text := fmt.Sprintf("it hides %d of %s at once", c.hidden, dryrun.Count(s.Events, "event"))
@@ -54,7 +64,7 @@ func (v *Previewer) StreamLimits(ctx context.Context, s *firn.StreamInfo, next f
 
 // CategoryLimits previews a category's new limits.
 func (v *Previewer) CategoryLimits(ctx context.Context, before, next firn.Limits) *Preview {
-	p, c, prefix := &Preview{}, &limitCount{}, next.Category+"-"
+	p, c, prefix := &Preview{}, &limitCount{store: v.Store, now: v.Now}, next.Category+"-"
 	subject := "category " + next.Category
 	v.step(ctx, p, subject, func(ctx context.Context) error {
 		err := v.countCategory(ctx, c, before, next)
@@ -74,15 +84,18 @@ func (v *Previewer) CategoryLimits(ctx context.Context, before, next firn.Limits
 	}
 	v.finishLimits(ctx, p, c, subject, before, next)
 	if before != next {
-		p.Undo = untilScavenge + commandLine("limit", nil, append([]string{"--category", next.Category}, limitFlags(before, next)...)...)
+		p.Undo = undoCategoryLimits(before, next)
 	}
 	return p
 }
 
 func (v *Previewer) countCategory(ctx context.Context, c *limitCount, before, next firn.Limits) error {
+	if err := RequireSomeRead(ctx, v.Store, next.Category+"-"); err != nil {
+		return err
+	}
 	for s, err := range v.Store.Streams(ctx, firn.StreamQuery{Category: next.Category}) {
 		if err == nil {
-			err = v.count(ctx, c, &s, inherit(limitsOf(&s), before), inherit(limitsOf(&s), next))
+			err = c.add(ctx, &s, inherit(limitsOf(&s), before), inherit(limitsOf(&s), next))
 		}
 		if err != nil {
 			return err
@@ -98,12 +111,12 @@ func (c *limitCount) categoryFinding(subject string) dryrun.Finding {
 	}
 }
 
-// count adds a stream. The limits include those that it inherits.
-func (v *Previewer) count(ctx context.Context, c *limitCount, s *firn.StreamInfo, before, next firn.Limits) error {
+// add counts a stream. The limits include those that it inherits.
+func (c *limitCount) add(ctx context.Context, s *firn.StreamInfo, before, next firn.Limits) error {
 	if s.State != firn.Live {
 		return nil
 	}
-	first, err := v.firstKept(ctx, s, next)
+	first, err := c.firstKept(ctx, s, next)
 	if err != nil {
 		return err
 	}
@@ -111,7 +124,7 @@ func (v *Previewer) count(ctx context.Context, c *limitCount, s *firn.StreamInfo
 	if hidden := EventsBefore(s, first); hidden > 0 {
 		c.losing, c.hidden = c.losing+1, c.hidden+hidden
 		if len(c.Streams) < comparedStreamsMax {
-			c.Streams = append(c.Streams, dryrun.HiddenEvents{Stream: s.Name, Before: first})
+			c.Streams = append(c.Streams, dryrun.HiddenEvents{Stream: s.Name, Before: first, Visible: s.Events})
 		}
 		return nil
 	}
@@ -125,17 +138,17 @@ func (v *Previewer) count(ctx context.Context, c *limitCount, s *firn.StreamInfo
 }
 
 // firstKept returns the revision of the first visible event that some limits keep.
-func (v *Previewer) firstKept(ctx context.Context, s *firn.StreamInfo, l firn.Limits) (firn.Revision, error) {
+func (c *limitCount) firstKept(ctx context.Context, s *firn.StreamInfo, l firn.Limits) (firn.Revision, error) {
 	first, end := s.FirstRevision, s.Revision+1
-	tooMany, tooOld := exceeds(s, l, v.Now)
+	tooMany, tooOld := exceeds(s, l, c.now)
 	if tooMany {
 		first = end - firn.Revision(l.MaxCount)
 	}
 	if !tooOld {
 		return first, nil
 	}
-	if oldest := v.Now.Add(-l.MaxAge); !s.LastTime.Before(oldest) {
-		for e, err := range v.Store.Read(ctx, firn.Query{Stream: s.Name, From: firn.MomentPoint(oldest.Truncate(time.Microsecond)), Limit: 1, Raw: true}) {
+	if oldest := c.now.Add(-l.MaxAge); !s.LastTime.Before(oldest) {
+		for e, err := range c.store.Read(ctx, firn.Query{Stream: s.Name, From: firn.MomentPoint(oldest.Truncate(time.Microsecond)), Limit: 1, Raw: true}) {
 			return max(first, e.Revision), err
 		}
 	}
@@ -154,6 +167,10 @@ func (v *Previewer) finishLimits(ctx context.Context, p *Preview, c *limitCount,
 	if tightens(next, before) {
 		p.note("events that expire later also leave views, and any state that has no snapshot of them")
 	}
+}
+
+func undoCategoryLimits(before, next firn.Limits) string {
+	return untilScavenge + commandLine("limit", nil, append([]string{"--category", next.Category}, limitFlags(before, next)...)...)
 }
 
 // limitFlags returns the flags that lead back from next.

@@ -17,6 +17,9 @@ func (v *Previewer) RemoveSnapshots(ctx context.Context, which wire.RemoveSnapsh
 	v.checkChangeable(ctx, p, &firn.StreamInfo{Name: which.Stream})
 	f := dryrun.Finding{Kind: dryrun.Snapshots, Subject: "stream " + which.Stream}
 	v.step(ctx, p, f.Subject, func(ctx context.Context) error {
+		if err := RequireSomeRead(ctx, v.Store, which.Stream); err != nil {
+			return err
+		}
 		needed := map[string]uint64{} // by fold
 		for s, err := range v.Store.Snapshots(ctx, which.Stream) {
 			if err != nil {

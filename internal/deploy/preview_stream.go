@@ -27,10 +27,11 @@ func (v *Previewer) Delete(ctx context.Context, s *firn.StreamInfo, life firn.Li
 	return p
 }
 
-// UndoDelete says how to get back the events that a stream had at a position.
+// UndoDelete says how to get back the events that a stream had at a position. They need new ids,
+// and the first "id" of a line is the event's. jq would round long numbers in their data.
 func UndoDelete(stream string, at firn.Position) string {
 	export := commandLine("export", []string{stream}, "--at", fmt.Sprintf("@%d", at))
-	return untilScavenge + export + ` | jq -c '.id += " again"' | firn import -`
+	return untilScavenge + export + ` | sed 's/"id":"/&again-/' | firn import -`
 }
 
 // Truncate previews a [firn.Truncate].
@@ -71,7 +72,7 @@ func (v *Previewer) hideBefore(ctx context.Context, p *Preview, s *firn.StreamIn
 	p.add(f)
 	h := &dryrun.Hiding{Life: life}
 	if s.State == firn.Live && before > 0 { // also if the events have expired: until now, they could come back
-		h.Streams = []dryrun.HiddenEvents{{Stream: s.Name, Before: before}}
+		h.Streams = []dryrun.HiddenEvents{{Stream: s.Name, Before: before, Visible: s.Events}}
 	}
 	v.checkChangeable(ctx, p, s)
 	v.compareHiding(ctx, p, h)
@@ -95,7 +96,11 @@ func (v *Previewer) compareHiding(ctx context.Context, p *Preview, h *dryrun.Hid
 	if len(h.Streams) == 0 {
 		return
 	}
+	h.Quick = v.Quick
 	v.step(ctx, p, "states, views and groups", func(ctx context.Context) error {
+		if err := RequireSomeRead(ctx, v.Store, h.Streams[0].Stream); err != nil {
+			return err
+		}
 		t, err := NewTrial(ctx, v.Store, v.Parsers)
 		if err != nil {
 			return err

@@ -24,6 +24,8 @@ type Store interface {
 	WhoAmI(ctx context.Context) (firn.Caller, error)
 	GroupInfo(ctx context.Context, name string) (firn.GroupInfo, error)
 	Snapshots(ctx context.Context, stream string) iter.Seq2[wire.SnapshotInfo, error]
+	Load(ctx context.Context, q firn.LoadQuery) (firn.Loaded, error)
+	Parked(ctx context.Context, name string) iter.Seq2[firn.ParkedEvent, error]
 	Deploy(ctx context.Context, d firn.Deployment) (firn.Position, error)
 }
 
@@ -99,6 +101,21 @@ func (s *state) may(right firn.Rights, prefix string) bool {
 }
 
 func (s *state) mayRead(prefix string) bool { return s.may(firn.RightRead, prefix) }
+
+// RequireSomeRead fails if the caller may read no stream with a prefix. A read that the user has not
+// asked for checks this first, because the audit log records each refusal.
+func RequireSomeRead(ctx context.Context, store Store, prefix string) error {
+	caller, err := store.WhoAmI(ctx)
+	rules := access.Rules(caller.Rules)
+	grants := func(r firn.Rule) bool {
+		both, ok := access.Intersect(r.Prefix, prefix)
+		return ok && rules.Covers(firn.RightRead, both)
+	}
+	if err == nil && !caller.Admin && !slices.ContainsFunc(rules.Allow, grants) {
+		return firn.Errorf(firn.ErrForbidden, "the user %s may not read these events: that needs the read permission", caller.Name)
+	}
+	return nil // in doubt, the read decides
+}
 
 // requireWhole refuses a caller that sees only some definitions, and would take the others for missing.
 func (s *state) requireWhole() error {

@@ -28,6 +28,7 @@ func (c *comparison) findLostSnapshots(caller context.Context) error {
 	for s, err := range c.Needed(ctx) {
 		if err != nil && !c.All && caller.Err() == nil && !time.Now().Before(deadline) {
 			f.Sampled, c.Sampled = true, true
+			c.Notes = append(c.Notes, "not all snapshots were checked in time, so states of truncated or expired events may be lost; firn apply --all checks all")
 			break
 		}
 		if err != nil {

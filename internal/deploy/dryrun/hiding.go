@@ -25,12 +25,14 @@ type Hiding struct {
 	Life    firn.Life // a delete, a tombstone, a truncation or limits
 	Streams []HiddenEvents
 	Sampled bool // more streams lose events
+	Quick   bool // each view replays only a few events
 }
 
 // HiddenEvents are those of a stream before a revision.
 type HiddenEvents struct {
-	Stream string
-	Before firn.Revision
+	Stream  string
+	Before  firn.Revision
+	Visible uint64 // the stream's events before the change
 }
 
 func (h *Hiding) deletes() bool { return h.Life == firn.Delete{} || h.Life == firn.Tombstone{} }

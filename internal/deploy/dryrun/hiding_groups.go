@@ -2,10 +2,12 @@ package dryrun
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/shell"
 )
 
 // findUnhandled counts the hidden events that each group has yet to handle.
@@ -54,6 +56,10 @@ func (c *hidingComparison) countUnhandled(ctx context.Context, group string, fol
 	}
 	f.Text += Count(f.Changed, "event") + " that it has yet to handle"
 	c.Findings = append(c.Findings, f)
+	if _, isLimit := c.hiding.Life.(firn.Limits); isLimit && f.Harmful {
+		rewind := shell.Command([]string{"group", "rewind", group, "--to", fmt.Sprintf("@%d", info.Passed)})
+		c.Notes = append(c.Notes, "an undo delivers the events that the group has skipped only after: "+rewind)
+	}
 	return nil
 }
 

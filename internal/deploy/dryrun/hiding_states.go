@@ -22,6 +22,7 @@ type foldOutcome struct {
 	onlySnapshot uint64   // deleted states that visible events cannot bring back
 	covered      uint64   // states that a whole snapshot preserves
 	unknown      uint64   // states whose new value cannot be computed here
+	fromPartial  Finding  // states that switch to a partial snapshot
 }
 
 // compareStates compares the category's declared folds, or else merge, and the other folds that have snapshots.
@@ -131,7 +132,12 @@ func (c *hidingComparison) addState(ctx context.Context, o *foldOutcome, h Hidde
 		return o.tally.add(h.Stream, before, before)
 	case keepsSnapshot:
 		after = before
-	case len(covering) > 0: // a partial snapshot, which the node does not use yet
+	case len(covering) > 0 && covering[len(covering)-1].Partial: // the node does not serve it yet
+		was, err := o.tally.valueOf(before)
+		o.lost, o.fromPartial.Changed = append(o.lost, h.Stream), o.fromPartial.Changed+1
+		c.example(&o.fromPartial, "%s: %s → the state from the partial snapshot at revision %d", h.Stream, jsonOf(was.value), covering[len(covering)-1].Revision)
+		return err
+	case len(covering) > 0:
 		o.unknown++
 		o.lost = append(o.lost, h.Stream)
 		return nil
@@ -188,6 +194,11 @@ func (c *hidingComparison) foldFindings(o *foldOutcome) (all []Finding) {
 	if o.covered > 0 {
 		text := "whole snapshots preserve " + Count(o.covered, "state") + ", as long as the fold and its upcasters stay the same"
 		all = append(all, Finding{Kind: Snapshots, Total: o.covered, Text: text})
+	}
+	if f := o.fromPartial; f.Changed > 0 {
+		f.Kind, f.Harmful, f.Total = States, true, f.Changed
+		f.Text = Count(f.Changed, "state") + " would continue from a partial snapshot, which lacks earlier events"
+		all = append(all, f)
 	}
 	if o.unknown > 0 {
 		text := Count(o.unknown, "state") + " would continue from a snapshot that may lack events; see firn snapshot list"

@@ -2,10 +2,16 @@ package dryrun
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/firndb/firn"
 )
+
+// quickEventsMax is how many events a view replays for [Hiding.Quick].
+const quickEventsMax = 2000
+
+var errTooManyEvents = errors.New("its rows may change, but only --dry-run and --confirm replay that many events")
 
 func (c *hidingComparison) compareViews(ctx context.Context) {
 	c.hiddenBefore = map[string]firn.Revision{}
@@ -31,7 +37,7 @@ func (c *hidingComparison) compareView(ctx context.Context, view *Follower) (err
 		}
 	}
 	if !isWhole {
-		if sampled, err = c.eachHidden(view.follows, func(h HiddenEvents) error { return c.replayStream(ctx, r, h.Stream) }); err != nil {
+		if sampled, err = c.replayHidden(ctx, r, view); err != nil {
 			return err
 		}
 	}
@@ -52,10 +58,14 @@ func (c *hidingComparison) replayIfSmall(ctx context.Context, r *replay, view *F
 	if c.hiding.Sampled || slices.ContainsFunc(view.Prefixes, func(prefix string) bool { return !c.mayRead(prefix) }) {
 		return false, nil
 	}
+	most := prefixEventsMax
+	if c.hiding.Quick {
+		most = quickEventsMax
+	}
 	var all []firn.Event
 	reader := sampler{Options: &c.Options, store: c.db}
 	for _, prefix := range view.Prefixes {
-		events, more, err := reader.read(ctx, prefixQuery(prefix), prefixEventsMax-len(all), sampleBytes/len(view.Prefixes))
+		events, more, err := reader.read(ctx, prefixQuery(prefix), most-len(all), sampleBytes/len(view.Prefixes))
 		if more || err != nil {
 			return false, err
 		}
@@ -67,6 +77,24 @@ func (c *hidingComparison) replayIfSmall(ctx context.Context, r *replay, view *F
 		}
 	}
 	return true, nil
+}
+
+// replayHidden replays the streams that lose events, and reports whether they are only a sample.
+func (c *hidingComparison) replayHidden(ctx context.Context, r *replay, view *Follower) (sampled bool, _ error) {
+	var replayed uint64
+	skipped := false
+	sampled, err := c.eachHidden(view.follows, func(h HiddenEvents) error {
+		if c.hiding.Quick && replayed+h.Visible > quickEventsMax {
+			skipped = true
+			return nil
+		}
+		replayed += h.Visible
+		return c.replayStream(ctx, r, h.Stream)
+	})
+	if skipped && replayed == 0 {
+		return false, errTooManyEvents
+	}
+	return sampled || skipped, err
 }
 
 func (c *hidingComparison) replayStream(ctx context.Context, r *replay, stream string) error {

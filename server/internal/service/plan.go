@@ -48,6 +48,10 @@ func (s planStore) DefinitionVersions(ctx context.Context, class firn.Definition
 	return s.Guard.DefinitionVersions(ctx, class, name, firn.Consistency{})
 }
 
+func (s planStore) Load(ctx context.Context, q firn.LoadQuery) (firn.Loaded, error) {
+	return loadedOf(s.Guard.Load(ctx, q))
+}
+
 func (s planStore) Deploy(ctx context.Context, d firn.Deployment) (firn.Position, error) {
 	d.DryRun = true
 	return s.Guard.Deploy(ctx, firn.NewID(), d)

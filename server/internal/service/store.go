@@ -55,7 +55,10 @@ func (s Store) Erase(ctx context.Context, r firn.EraseRequest) (firn.Erasure, er
 
 // Load is [firn.Snapshots.Load].
 func (s Store) Load(ctx context.Context, q firn.LoadQuery) (firn.Loaded, error) {
-	found, err := s.Service.Load(ctx, q)
+	return loadedOf(s.Service.Load(ctx, q))
+}
+
+func loadedOf(found Loading, err error) (firn.Loaded, error) {
 	if err != nil {
 		return firn.Loaded{}, err
 	}
