@@ -189,7 +189,7 @@ const emptyStoreCacheBytes = 1 << 20
 
 // service returns what the service needs of the replica.
 func (r *replica) service() *service.Replica {
-	return &service.Replica{Engine: r.engine, Log: r.raft, Joining: r.joining}
+	return &service.Replica{Engine: r.engine, Log: r.raft, Entries: r.backedUp().Command, Joining: r.joining}
 }
 
 // close closes what is open, beginning with Raft, so that a leader can hand on

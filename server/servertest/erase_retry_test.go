@@ -5,6 +5,7 @@ package servertest_test
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -52,10 +53,12 @@ func TestRetriesAfterAPurgeStayOutOfTheLog(t *testing.T) {
 			w.Schedule.ID = firn.NewID()
 			return w
 		}
+		mixed := later("e", "order-8")
+		mixed.Schedule.Writes = append(mixed.Schedule.Writes, firn.To("stock-2", firn.Any, firn.Draft{Type: "Taken", Data: []byte("1")}))
 		appends := [][]firn.Write{
 			{order("order-5"), unique("order-5"), firn.To("stock-1", firn.Any, firn.Draft{ID: firn.NewID(), Type: "Taken"})},
 			{order("person-78")}, {order("note-acme-1")},
-			{later("a", "order-6")}, {later("b", "person-78")}, {order("order-7"), later("c", "order-7")},
+			{later("a", "order-6")}, {later("b", "person-78")}, {order("order-7"), later("c", "order-7")}, {mixed},
 		}
 		for _, writes := range appends {
 			_, err := p.db.Append(t.Context(), writes...)
@@ -67,6 +70,7 @@ func TestRetriesAfterAPurgeStayOutOfTheLog(t *testing.T) {
 		leader := c.AwaitLeader() // the next one has not read the erasures yet
 		c.Stop(leader)
 		c.Run(leader)
+		slices.Reverse(mixed.Schedule.Writes) // the order of streams is not compared
 		for i, writes := range appends {
 			if done, err := p.db.Append(t.Context(), writes...); err != nil || !done.Repeated {
 				t.Errorf("retry %d: %+v, %v", i, done, err)

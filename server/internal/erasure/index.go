@@ -8,6 +8,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/upcaster"
 )
@@ -126,4 +127,35 @@ func (x *index) ofSubjects(stream, draft []byte) (ids []firn.ID) {
 		}
 	}
 	return ids
+}
+
+// ofTags returns the erasures of the subjects that some tags or drafts name, if a tag has another key.
+func (x *index) ofTags(tags []string, writes []command.Write) (ids []firn.ID) {
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	for _, s := range x.byRules {
+		for _, subject := range append(s.namedIn(writes), tags...) {
+			for _, made := range s.erasures[subject] {
+				hasOtherKey := slices.ContainsFunc(tags, func(tag string) bool { return keyOf(tag) != keyOf(subject) })
+				inPrefix := slices.ContainsFunc(writes, func(w command.Write) bool { return strings.HasPrefix(string(w.Stream), made.prefix) })
+				if hasOtherKey && inPrefix {
+					ids = append(ids, made.id)
+				}
+			}
+		}
+	}
+	return ids
+}
+
+// namedIn returns the stored and derived tags of the drafts.
+func (s *subjects) namedIn(writes []command.Write) (tags []string) {
+	var decoder record.Decoder
+	for _, w := range writes {
+		for _, draft := range w.Records {
+			if e, err := decoder.Join(string(w.Stream), new(record.Node), draft); err == nil {
+				tags = append(tags, s.rules.Subjects(&e)...)
+			}
+		}
+	}
+	return tags
 }

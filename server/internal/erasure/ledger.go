@@ -90,6 +90,7 @@ type Ledger struct {
 	open      []*entry                  // those that are under way
 	unpurged  time.Time                 // when the first was finished or repeated after the last purge began
 	purge     firn.Position             // where that was
+	purgeID   firn.ID                   // of the event there
 	confirmed map[string][]confirmation // by node, the oldest first; "": by any node
 	revoked   map[string]bool           // the nodes that have confirmed nothing since an unpurged event named them
 }
@@ -151,7 +152,7 @@ func (l *Ledger) add(e *firn.Event) error {
 	case typeSkipped:
 		l.skipped = append(l.skipped, firn.Erasure{ID: s.Erasure, Stream: s.Stream, Subject: s.Subject, Rules: s.Rules})
 	case typePurging:
-		l.purge, l.unpurged = e.Position, time.Time{}
+		l.purge, l.purgeID, l.unpurged = e.Position, e.ID, time.Time{}
 	case typePurged:
 		for i, c := range l.confirmed[""] {
 			if s.BackupsDropped && c.Purge <= s.Purge && s.BackupsUntil.Before(c.BackupsUntil) {

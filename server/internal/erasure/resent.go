@@ -12,14 +12,15 @@ import (
 // NoteResent takes an item that is in the log but has stored nothing, and reports whether it has
 // values that an erasure would replace. [Eraser.RecordResent] must follow then.
 func (x *Eraser) NoteResent(item command.Item) bool {
-	var ids []firn.ID
+	ids := x.erasuresOfItem(item)
+	for _, id := range ids {
+		x.resent.Store(id, true)
+	}
+	return len(ids) > 0
+}
+
+func (x *Eraser) erasuresOfItem(item command.Item) (ids []firn.ID) {
 	switch item := item.(type) {
-	case *command.Append:
-		ids = x.erasuresOfWrites(item.Writes, "")
-	case *command.AppendAt:
-		ids = x.erasuresOfWrites(item.Writes, "")
-	case *command.AppendHistory:
-		ids = x.erasuresOfWrites(item.Writes, "")
 	case *command.Change:
 		ids = x.erasuresOfMetadata(item.Stream, command.Step{Life: item.Life})
 	case *command.ChangeAll:
@@ -29,11 +30,59 @@ func (x *Eraser) NoteResent(item command.Item) bool {
 			ids = append(ids, x.erasuresOfDraft(p.Stream, p.Record, "")...)
 			ids = append(ids, x.erasuresOfMetadata(p.Stream, p.Steps...)...)
 		}
+	default:
+		writes := writesOf(item)
+		ids = append(x.erasuresOfWrites(writes, ""), x.erasuresOfConditions(writes)...)
 	}
-	for _, id := range ids {
-		x.resent.Store(id, true)
+	return ids
+}
+
+// writesOf returns the writes of any kind of append.
+func writesOf(item command.Item) []command.Write {
+	switch item := item.(type) {
+	case *command.Append:
+		return item.Writes
+	case *command.AppendAt:
+		return item.Writes
+	case *command.AppendHistory:
+		return item.Writes
 	}
-	return len(ids) > 0
+	return nil
+}
+
+// erasuresOfConditions returns the erasures whose values may be tags in an append's conditions. Nothing is
+// left to compare these with. So if the append names what was erased, any tag counts that is not a subject.
+func (x *Eraser) erasuresOfConditions(writes []command.Write) []firn.ID {
+	tags := conditionTags(writes)
+	if len(tags) == 0 {
+		return nil
+	}
+	named := slices.Clip(writes)
+	for _, w := range writes {
+		if w.Schedule != nil {
+			stored, _, _ := x.Engine.WritesSetBy(w.Schedule.ID) // Screen has blanked a retry's own
+			named = append(append(named, w.Schedule.Writes...), stored...)
+		}
+	}
+	ids := x.finished.ofTags(tags, named)
+	for _, w := range named {
+		ids = append(ids, x.finished.ofStream(x.Engine, string(w.Stream))...)
+	}
+	return ids
+}
+
+func conditionTags(writes []command.Write) (tags []string) {
+	for _, w := range writes {
+		if w.Schedule != nil {
+			tags = append(tags, conditionTags(w.Schedule.Writes)...)
+		}
+		if w.Condition != nil {
+			for _, item := range w.Condition.FailIfEventsMatch {
+				tags = append(tags, item.Tags...)
+			}
+		}
+	}
+	return slices.DeleteFunc(tags, func(tag string) bool { return tag == firn.TagErased })
 }
 
 func (x *Eraser) erasuresOfWrites(writes []command.Write, cause string) (ids []firn.ID) {

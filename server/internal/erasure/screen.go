@@ -52,8 +52,8 @@ type termRead struct {
 	over <-chan struct{}
 }
 
-// readLedgerOnce is enough, because within a term only this eraser adds erasures. The ledger may be in
-// an unreachable archive, which must not stop appends.
+// readLedgerOnce is enough, because within a term only this eraser adds erasures. A long ledger must
+// not stop appends, so [Eraser.CheckLog] finds what they bring meanwhile.
 func (x *Eraser) readLedgerOnce(term uint64) {
 	for {
 		last := x.termRead.Load()
@@ -108,19 +108,24 @@ func (x *Eraser) repeatsErased(ctx context.Context, stream, draft []byte) (bool,
 	if err != nil || d.ID.IsZero() {
 		return false, err
 	}
+	e, err := x.recentEvent(ctx, string(stream), d.ID)
+	return e.Erased, err
+}
+
+// recentEvent returns a stream's event with an id if it is well within the window, or else a zero event.
+func (x *Eraser) recentEvent(ctx context.Context, stream string, id firn.ID) (firn.Event, error) {
 	head, _ := x.Engine.Head()
 	recent := firn.Position(x.Engine.Window() / 2)                    // the other half is for appends that come first
 	from := max(head-min(head, recent), x.Engine.SearchedThrough()+1) // an append must not wait for the archive
-	for stored, err := range x.Engine.RecordsWithHidden(ctx, firn.Query{ID: d.ID, From: firn.PositionPoint(from)}) {
+	for stored, err := range x.Engine.RecordsWithHidden(ctx, firn.Query{ID: id, From: firn.PositionPoint(from), System: true}) {
 		if err != nil {
-			return false, err
+			return firn.Event{}, err
 		}
-		if stored.Stream == string(stream) {
-			e, err := new(record.Decoder).Stored(&stored)
-			return e.Erased, err
+		if stored.Stream == stream {
+			return new(record.Decoder).Stored(&stored)
 		}
 	}
-	return false, nil
+	return firn.Event{}, nil
 }
 
 func (x *Eraser) screenSchedule(op command.ScheduleOp) (*command.ScheduleOp, error) {
@@ -128,20 +133,25 @@ func (x *Eraser) screenSchedule(op command.ScheduleOp) (*command.ScheduleOp, err
 	if err != nil {
 		return nil, err
 	}
-	scavenged, erased := known && stored == nil, map[firn.ID]bool{}
+	// The engine compares stream by stream. The ids do not help, since they follow the order of all writes.
+	scavenged, erased := known && stored == nil, map[string][]bool{}
 	for _, w := range stored {
 		for _, draft := range w.Records {
 			d, err := record.ParseDraft(draft)
 			if err != nil {
 				return nil, err
 			}
-			erased[d.ID] = d.Erased
+			erased[string(w.Stream)] = append(erased[string(w.Stream)], d.Erased)
 		}
 	}
 	var blanked bool
-	op.Writes, blanked, err = x.blankDrafts(op.Writes, op.ID.String(), func(_, draft []byte) (bool, error) {
-		d, err := record.ParseDraft(draft)
-		return scavenged || erased[d.ID], err
+	op.Writes, blanked, err = x.blankDrafts(op.Writes, op.ID.String(), func(stream, _ []byte) (bool, error) {
+		left := erased[string(stream)]
+		if len(left) == 0 {
+			return scavenged, nil
+		}
+		erased[string(stream)] = left[1:]
+		return left[0], nil
 	})
 	refused := blanked && !known // for a tombstone
 	conditions, n := command.Conditions(stored), 0

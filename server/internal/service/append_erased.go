@@ -7,6 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/task"
 )
 
 // withoutErased keeps the erased values of a retry out of the log.
@@ -44,4 +45,12 @@ func (s *Service) recordResent(ctx context.Context, item command.Item) {
 	ctx, cancel := context.WithTimeout(ctx, resentWait)
 	defer cancel()
 	_ = b.eraser.RecordResent(ctx) // the task for erasures tries again, and reports a failure
+}
+
+// resentTask is the new leader's task that does the same for what is already in its log.
+func (b *background) resentTask() task.Task {
+	step := func(ctx context.Context) (task.Next, error) {
+		return task.Done(), b.eraser.CheckLog(ctx, b.replica.Entries)
+	}
+	return task.Task{Name: "erasures-log", Step: step, Warning: "the log cannot be checked for erased values that were sent again"}
 }

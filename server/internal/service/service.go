@@ -17,6 +17,7 @@ import (
 	"github.com/firndb/firn/server/internal/audit"
 	"github.com/firndb/firn/server/internal/connections"
 	"github.com/firndb/firn/server/internal/cores"
+	"github.com/firndb/firn/server/internal/erasure"
 	"github.com/firndb/firn/server/internal/security"
 	"github.com/firndb/firn/server/internal/slowlog"
 )
@@ -56,8 +57,9 @@ type Options struct {
 // Replica has the parts that the service works with: the log, and the engine
 // that applies it.
 type Replica struct {
-	Engine *engine.Engine
-	Log    *replication.Node
+	Engine  *engine.Engine
+	Log     *replication.Node
+	Entries erasure.Log
 
 	Joining *Joining // nil: the engine knows the users
 }

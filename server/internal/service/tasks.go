@@ -54,6 +54,7 @@ func (b *background) lead(ctx context.Context, term uint64) {
 		b.groups.beginTerm(ctx, term),
 		b.groups.readsTask(),
 		b.erasuresTask(),
+		b.resentTask(),
 		b.store.FireSchedules(),
 		b.store.EnforceTagRules(),
 	)
