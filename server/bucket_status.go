@@ -70,12 +70,12 @@ func lastBackup(s *continuous.Status, single, now time.Time) time.Time {
 }
 
 // PurgeBucket says what the bucket still holds after a purge; see [service.Node].
-func (h host) PurgeBucket(ctx context.Context, drop bool, alive func()) (*wire.PurgedBucket, error) {
+func (h host) PurgeBucket(ctx context.Context, drop bool, alive func()) (_ *wire.PurgedBucket, url string, err error) {
 	p, err := h.purgeBucket(ctx, drop, alive)
 	if p == nil {
-		return nil, err
+		return nil, "", err
 	}
-	return &wire.PurgedBucket{Until: p.Until, Others: p.Others, Dropped: drop && p.NotDropped == "", NotDropped: p.NotDropped}, nil
+	return &wire.PurgedBucket{Until: p.Until, Others: p.Others, Dropped: drop && p.NotDropped == "", NotDropped: p.NotDropped}, p.URL, nil
 }
 
 // UploadErasures is [continuous.Backer.AwaitErasures]; see [service.Node].

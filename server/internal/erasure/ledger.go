@@ -58,7 +58,8 @@ type step struct {
 	Nodes          []string      `json:"nodes,omitempty"`
 	BackupsUntil   time.Time     `json:"backups_until,omitzero"`
 	OtherHistories []firn.ID     `json:"other_histories,omitempty"`
-	BackupsDropped bool          `json:"backups_dropped,omitempty"` // BackupsUntil also holds for earlier purges
+	BackupsDropped bool          `json:"backups_dropped,omitempty"` // BackupsUntil also holds for earlier purges with this Bucket
+	Bucket         string        `json:"bucket,omitempty"`          // its URL; earlier releases recorded none
 }
 
 // entry is one erasure.
@@ -155,7 +156,8 @@ func (l *Ledger) add(e *firn.Event) error {
 		l.purge, l.purgeID, l.unpurged = e.Position, e.ID, time.Time{}
 	case typePurged:
 		for i, c := range l.confirmed[""] {
-			if s.BackupsDropped && c.Purge <= s.Purge && s.BackupsUntil.Before(c.BackupsUntil) {
+			dropped := s.BackupsDropped && c.Purge <= s.Purge && c.Bucket == s.Bucket
+			if dropped && s.BackupsUntil.Before(c.BackupsUntil) {
 				l.confirmed[""][i].BackupsUntil = s.BackupsUntil
 			}
 		}

@@ -13,6 +13,7 @@ import (
 // Purged is what a cluster's nodes have answered when they were asked to clean their files.
 type Purged struct {
 	Nodes          []string // that have confirmed
+	Bucket         string   // its URL
 	BackupsUntil   time.Time
 	OtherHistories []firn.ID
 }
@@ -80,7 +81,7 @@ func (x *Eraser) Confirm(ctx context.Context, members []string, ask Cluster) err
 	if err != nil || len(data.Nodes) == 0 {
 		return err
 	}
-	data.BackupsUntil, data.OtherHistories = purged.BackupsUntil, purged.OtherHistories
+	data.Bucket, data.BackupsUntil, data.OtherHistories = purged.Bucket, purged.BackupsUntil, purged.OtherHistories
 	return x.inTurn(ctx, func(s *steps) error {
 		// RecordPurged may have come first.
 		err := x.look(ctx, func() { data.Nodes = x.unconfirmed(data.Nodes, data.Purge) })
@@ -101,7 +102,7 @@ func (l *Ledger) LastPurge(ctx context.Context) (purge firn.Position, err error)
 // nothing that is known, and nothing once a later purge has begun.
 func (x *Eraser) RecordPurged(ctx context.Context, purge firn.Position, p Purged, backupsDropped bool) error {
 	return x.inTurn(ctx, func(s *steps) error {
-		data := step{Purge: purge, BackupsUntil: p.BackupsUntil, OtherHistories: p.OtherHistories, BackupsDropped: backupsDropped}
+		data := step{Purge: purge, Bucket: p.Bucket, BackupsUntil: p.BackupsUntil, OtherHistories: p.OtherHistories, BackupsDropped: backupsDropped}
 		var isLast bool
 		err := x.look(ctx, func() { isLast, data.Nodes = purge > 0 && purge == x.purge, x.unconfirmed(p.Nodes, purge) })
 		if hasNews := len(data.Nodes) > 0 || backupsDropped; err != nil || !isLast || !hasNews {

@@ -163,9 +163,9 @@ func (b *background) confirmPurge(ctx context.Context, progress func(done, total
 		if !first {
 			return purged, nil
 		}
-		bucket, err := node.PurgeBucket(ctx, false, func() {})
+		bucket, url, err := node.PurgeBucket(ctx, false, func() {})
 		if bucket != nil {
-			purged.BackupsUntil, purged.OtherHistories = bucket.Until, bucket.Others
+			purged.Bucket, purged.BackupsUntil, purged.OtherHistories = url, bucket.Until, bucket.Others
 		}
 		return purged, err
 	})

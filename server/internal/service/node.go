@@ -27,7 +27,7 @@ type Node interface {
 
 	// PurgeBucket says what the bucket still holds after a purge, nil if there is no bucket.
 	// While it drops the backups, it calls alive about once a second.
-	PurgeBucket(ctx context.Context, drop bool, alive func()) (*wire.PurgedBucket, error)
+	PurgeBucket(ctx context.Context, drop bool, alive func()) (_ *wire.PurgedBucket, url string, err error)
 
 	// UploadErasures waits a few seconds at most until the bucket, if there is one, has all erasures.
 	UploadErasures(ctx context.Context)

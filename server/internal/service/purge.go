@@ -37,14 +37,15 @@ func (s *Service) purge(ctx context.Context, actor string, done wire.Scavenged, 
 		return purged, err
 	}
 	alive := func() { progress(uint64(len(purged.Members)), uint64(len(purged.Members))) }
-	if purged.Bucket, err = node.PurgeBucket(ctx, dropBackups, alive); err != nil {
+	var url string
+	if purged.Bucket, url, err = node.PurgeBucket(ctx, dropBackups, alive); err != nil {
 		return purged, err
 	}
-	return purged, reportDuring(ctx, alive, func() error { return b.recordPurged(ctx, erasures, &purged) })
+	return purged, reportDuring(ctx, alive, func() error { return b.recordPurged(ctx, erasures, url, &purged) })
 }
 
-func (b *background) recordPurged(ctx context.Context, purge firn.Position, answers *wire.Purged) error {
-	var purged erasure.Purged
+func (b *background) recordPurged(ctx context.Context, purge firn.Position, bucketURL string, answers *wire.Purged) error {
+	purged := erasure.Purged{Bucket: bucketURL}
 	for _, m := range answers.Members {
 		if m.Left == "" {
 			purged.Nodes = append(purged.Nodes, m.ID)
