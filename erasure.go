@@ -55,7 +55,7 @@ type EraseRequest struct {
 
 	// Force also removes snapshots that cover hidden events. They cannot be computed again, so
 	// the stream's state loses those events. With StreamPrefixes it accepts a prefix that matches
-	// nothing, or that ends in a letter or digit.
+	// nothing, is a whole category, or ends in a letter or digit.
 	Force bool
 
 	// StreamPrefixes removes a tenant: each stream whose name begins with one of them is erased

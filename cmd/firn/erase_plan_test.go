@@ -110,6 +110,7 @@ func TestRemoveATenant(t *testing.T) {
 	}
 	const remove = "erase --stream-prefix b-acme- --stream-prefix a-acme-"
 	n.prints(exitUsage, "erase --yes --stream-prefix a-acme", `"a-acme-" (2), "a-acme2-" (1)`)
+	n.prints(exitUsage, "erase --yes --stream-prefix a-", "whole category (streams: 3)")
 	n.prints(exitNotFound, remove+" --yes --stream-prefix c-acne-", "c-acne-")
 	n.prints(exitUsage, remove, "needs --yes")
 	n.prints(exitDone, remove+" --dry-run", `"stream_count":3`, "a-acme2- (1 stream), c-acme- (1 stream)")

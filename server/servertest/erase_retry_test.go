@@ -104,7 +104,7 @@ func TestRefusedValuesNeedAnotherPurge(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		p.erase(firn.EraseRequest{StreamPrefixes: &[]string{"person-"}})
+		p.erase(firn.EraseRequest{StreamPrefixes: &[]string{"person-"}, Force: true})
 		p.erase(firn.EraseRequest{Subject: "customer:78"})
 		purge()
 		refused(firn.Draft{Type: "Placed", Data: []byte(`{"customer":79,"name":"Bo"}`)})

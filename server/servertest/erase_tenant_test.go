@@ -41,7 +41,7 @@ func TestATenantLeavesAllFiles(t *testing.T) {
 		_, err := p.db.Change(ctx, "order-tombstoned", firn.Any, firn.Tombstone{})
 		p.check(err)
 
-		r := firn.EraseRequest{StreamPrefixes: &[]string{"person-", "order-"}}
+		r := firn.EraseRequest{StreamPrefixes: &[]string{"person-", "order-"}, Force: true}
 		if e := p.erase(r); e.StreamCount != 10 || e.Events != 6 || e.Findings != nil {
 			t.Errorf("%+v", e)
 		}

@@ -28,6 +28,8 @@ func (t *tenant) plan(ctx context.Context, e *firn.Erasure, r *firn.EraseRequest
 			return firn.Errorf(firn.ErrNotFound, "no stream begins with %q, so nothing was erased under any prefix; correct it, leave it out, or force the erasure", prefix)
 		case endsInWord(prefix) && !r.Force:
 			return errEndsInWord(prefix, matches)
+		case prefix == firn.Category(prefix)+"-" && !r.Force: // as "order-$tenant" is with an empty variable
+			return firn.Errorf(firn.ErrInvalid, "nothing was erased: the prefix %q is a whole category (streams: %d), which tenants may share; add the tenant's id, or force the erasure", prefix, matches[0].Streams)
 		case len(matches) == 0:
 			matches = []firn.ErasureMatch{{Prefix: prefix}}
 		}

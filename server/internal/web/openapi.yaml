@@ -1946,7 +1946,7 @@ components:
         id: {type: string, format: uuid, description: A request with a known id returns that erasure}
         dry_run: {type: boolean, description: Only report what would change}
         purge: {type: boolean, description: "Remove the data from the nodes' files immediately, and wait until that is done"}
-        force: {type: boolean, description: "Also delete snapshots that cannot be recomputed because they cover hidden events. With `stream_prefixes`, accept a prefix that matches nothing, or ends in a letter or digit"}
+        force: {type: boolean, description: "Also delete snapshots that cannot be recomputed because they cover hidden events. With `stream_prefixes`, accept a prefix that matches nothing, is a whole category, or ends in a letter or digit"}
         stream_prefixes: {type: array, minItems: 1, maxItems: 256, items: {type: string}, description: "Erase every stream that begins with one of these, with its metadata and schedules. Requires cluster version 6"}
     Erasure:
       type: object
