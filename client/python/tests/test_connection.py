@@ -61,6 +61,14 @@ def test_an_empty_prefix_is_not_sent() -> None:
         mocked(lambda _: pytest.fail("it was sent")).erase(subject="a:1", prefix="")
 
 
+def test_a_tenant_is_removed(db: firn.Firn, name: str) -> None:
+    db.append(firn.NewEvent(f"{name}-acme-1", "Placed", {}), firn.NewEvent(f"{name}-bolt-1", "Placed", {}))
+    with pytest.raises(TypeError, match="is a string"):
+        db.erase(stream_prefixes=f"{name}-acme-")
+    done = db.erase(stream_prefixes=[f"{name}-acme-"])
+    assert (done.stream_prefixes, done.events) == ((f"{name}-acme-",), 1)
+
+
 def test_an_erasure_has_no_time_limit_and_one_id() -> None:
     sent = set()
 

@@ -8,10 +8,12 @@ import { asOfParams, decode, type Wire } from "./wire.js";
 /**
  * A whole stream, or the personal fields in all events with a tag such as `customer:78`. A `prefix`
  * limits a subject to the streams whose names begin with it. Older nodes refuse it.
+ * `streamPrefixes` removes a tenant: it erases all streams that begin with one of them.
  */
 export type EraseTarget =
-  | { stream: string; subject?: never; prefix?: never }
-  | { subject: string; prefix?: string; stream?: never };
+  | { stream: string; subject?: never; prefix?: never; streamPrefixes?: never }
+  | { subject: string; prefix?: string; stream?: never; streamPrefixes?: never }
+  | { streamPrefixes: readonly string[]; stream?: never; subject?: never; prefix?: never };
 
 /** Without a `timeout` of its own, the call waits for as long as a node works on it. */
 export interface EraseOptions extends CallOptions {
@@ -108,7 +110,9 @@ export async function erase(transport: Transport, target: EraseTarget, options: 
   // The erasure has no time limit, so a short request first leaves a node that hangs.
   await transport.send({ path: "erasures", params: { limit: 1, local: true } }, options);
   // The node refuses unknown members, so a dryRun that was put into the target erases nothing.
-  const body = { ...target, id: dryRun ? undefined : id, dry_run: dryRun, purge, force };
+  const { streamPrefixes, ...others } = target;
+  const selected = { ...others, stream_prefixes: streamPrefixes };
+  const body = { ...selected, id: dryRun ? undefined : id, dry_run: dryRun, purge, force };
   const call = { method: "POST", path: "erase", body, ids: dryRun ? undefined : [id], long: true };
   return decodeErasure(await transport.send(call, options));
 }

@@ -87,6 +87,13 @@ test("an erasure is not sent if its prefix would get lost", async () => {
   await assert.rejects(firn.erase({ subject: "a:1" }, options), /is no option/);
 });
 
+test("an erasure of a tenant sends its prefixes", async () => {
+  const fetch = async (_: string, { body }: RequestInit) =>
+    Response.json({ stream_prefixes: body && JSON.parse(String(body)).stream_prefixes });
+  const done = await new Firn(first, { fetch }).erase({ streamPrefixes: ["order-acme-"] });
+  assert.deepEqual(done.streamPrefixes, ["order-acme-"]);
+});
+
 test("an erasure outlasts the client's timeout, and is repeated with one id", async () => {
   const ids: string[] = [];
   const fetch = async (url: string, { body, signal }: RequestInit) => {

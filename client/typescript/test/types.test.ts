@@ -207,12 +207,17 @@ test("erasures, and what a follower gets", async () => {
     "guest-1",
     ["Came", "Left"].map((type) => ({ type, data: { name: "x" }, tags: ["guest:1"] })),
   );
-  // A node gives these only with a bucket, or with snapshots of hidden events.
+  // A node gives these only with a bucket, a tenant, a group, or snapshots of hidden events.
   const rare = {
     backups_until: "2030-01-01T00:00:00Z",
     other_histories: [newId()],
     needs_force: ["a-1"],
     unattributed: ["a-1"],
+    stream_prefixes: ["a-acme-"],
+    unhandled: [
+      { group: "a", events: 1, parked: 0 },
+      { events: 1, parked: 1 },
+    ],
     findings: [{ kind: "no_events" }, { kind: "later", path: "/a", detail: "b" }],
     unruled: [{ type: "A", events: 1, fields: ["/a"] }],
   };
@@ -242,6 +247,9 @@ test("erasures, and what a follower gets", async () => {
     types: [{ type: "string", events: "number", "fields?": ["string"] }],
     unruled: [{ type: "string", events: "number", "fields?": ["string"] }],
     "prefix?": "string",
+    "streamPrefixes?": ["string"],
+    "unhandled?": [{ "group?": "string", events: "number", parked: "number" }],
+    "groupsChecked?": "boolean",
     findings: [
       {
         kind: "string",

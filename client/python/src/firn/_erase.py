@@ -1,5 +1,6 @@
 """Erasing personal data, and the record of it."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from uuid import UUID
@@ -83,6 +84,7 @@ def erase(
     stream: str | None = None,
     subject: str | None = None,
     prefix: str | None = None,
+    stream_prefixes: Sequence[str] | None = None,
     dry_run: bool = False,
     purge: bool = False,
     force: bool = False,
@@ -91,15 +93,20 @@ def erase(
     """Erases a stream, or the personal fields in all events with a tag such as "customer:78".
 
     `prefix` limits a subject to the streams whose names begin with it. Older nodes refuse it.
+    `stream_prefixes` removes a tenant: it erases all streams that begin with one of them.
 
     With `purge` it also waits while the nodes clean their files. The client's timeout does not end
     a node's work on it. `force` accepts that states lose hidden events which only a snapshot has.
     """
     if prefix == "":
         raise ValueError("prefix is empty; fill it, or leave it out to erase in all streams")
+    if isinstance(stream_prefixes, str):  # each of its letters would be a prefix
+        raise TypeError(f"stream_prefixes is a string; write [{stream_prefixes!r}]")
     command = command_uuid(command_id)
     body = present(stream=stream, subject=subject, prefix=prefix, id=None if dry_run else str(command))
     body |= {"dry_run": dry_run, "purge": purge, "force": force}
+    if stream_prefixes is not None:
+        body["stream_prefixes"] = list(stream_prefixes)
     try:
         return _parse(
             (yield from session.call(Call("POST", "erase", body=body, changes=not dry_run, long=True)))
