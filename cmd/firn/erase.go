@@ -162,7 +162,7 @@ func (o *eraseOptions) print(s *session, all []firn.Erasure) error {
 			s.noteScope(e)
 		}
 		switch {
-		case e.Repeated && !foundNoEvents(e):
+		case e.Repeated && !foundNoEvents(e) && !hasFinding(e, firn.FindingNewStreams):
 			fmt.Fprintln(s.err, "this was erased before; nothing more has to change")
 		case o.dryRun:
 			fmt.Fprintln(s.err, "a dry run: nothing was changed")

@@ -65,9 +65,11 @@ func (o *eraseOptions) checkStrict(e *firn.Erasure) error {
 	}
 }
 
-func foundNoEvents(e *firn.Erasure) bool {
-	return slices.ContainsFunc(e.Findings, func(f firn.ErasureFinding) bool { return f.Kind == firn.FindingNoEvents })
+func hasFinding(e *firn.Erasure, kind firn.FindingKind) bool {
+	return slices.ContainsFunc(e.Findings, func(f firn.ErasureFinding) bool { return f.Kind == kind })
 }
+
+func foundNoEvents(e *firn.Erasure) bool { return hasFinding(e, firn.FindingNoEvents) }
 
 // checkFound fails for a subject or prefix that only backups can have, because a typo looks the same.
 func (o *eraseOptions) checkFound(all []firn.Erasure) error {
