@@ -57,3 +57,34 @@ func TestATenantLeavesAllFiles(t *testing.T) {
 		p.wantCleanFiles(c, 3)
 	})
 }
+
+func TestAnArchivedTenantIsRemoved(t *testing.T) {
+	t.Parallel()
+	servertest.Virtual(t, func(t *testing.T) {
+		a, ctx := startArchived(t, 1), t.Context()
+		p := newCustomer(t, a.db)
+		order := p.order("a retry")
+		order.ID = firn.NewID()
+		a.append(firn.To("order-9", firn.None, order))
+		_, err := a.db.Change(ctx, "order-9", firn.Any, firn.Metadata{Data: fmt.Appendf(nil, "%q", p.hide("metadata"))})
+		a.check(err)
+		a.archive(a.pushOut())
+		p.erase(firn.EraseRequest{StreamPrefixes: &[]string{"person-", "order-"}, Force: true, Purge: true})
+		a.archive(a.pushOut())
+		a.restart()
+		if done := a.append(firn.To("order-9", firn.Any, order)); !done.Repeated {
+			t.Errorf("the retry: %+v", done)
+		}
+		p.wantPurged(true)
+		_, err = a.db.PurgeAndDropBackups(ctx, firn.ID{}, nil)
+		a.check(err)
+		if stored := a.inBucket(p); stored != nil {
+			t.Errorf("the objects hold the secrets of %q", stored)
+		}
+		if info, err := a.db.Stream(ctx, "order-9", firn.Point{}); err != nil || info.Metadata != nil {
+			t.Errorf("the metadata is %q, %v", info.Metadata, err)
+		}
+		servertest.Agree(t, a.db, a.Address(0))
+		p.wantCleanFiles(a.Cluster, 1)
+	})
+}

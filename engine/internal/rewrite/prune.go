@@ -66,7 +66,40 @@ func (rw *Rewriter) redactDropped(ctx context.Context, dropped []*keys.Layer, sc
 		if err := rw.prune(ctx, some, newest, scope); err != nil {
 			return err
 		}
+		if err := rw.redactLocalEvents(ctx, newest); err != nil {
+			return err
+		}
 		if err := rw.forgetReplacements(ctx, all); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// redactLocalEvents replaces those events of dropped layers that a node keeps, such as stream metadata,
+// and rewrites their files.
+func (rw *Rewriter) redactLocalEvents(ctx context.Context, replaced map[firn.Position]lookup.Event) error {
+	s, byLayer := rw.State(), map[uint32][]lookup.Event{}
+	for p, e := range replaced {
+		if keys.StaysLocal(e.Stream) {
+			byLayer[s.LayerAt(p)] = append(byLayer[s.LayerAt(p)], e)
+		}
+	}
+	for _, layer := range slices.Sorted(maps.Keys(byLayer)) {
+		err := rw.changeLayer(ctx, &s.Sealed[layer], func(c *change) error {
+			c.idIndex = keepIDIndex // prune has changed the ids and the digest
+			for _, e := range byLayer[layer] {
+				if err := c.set(keys.AppendEventKey(nil, layer, e.Stream, uint64(e.Node.Revision)), e.Stored); err != nil {
+					return err
+				}
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		lower, upper := layerRange(keys.PrefixEvent, layer, layer)
+		if err := rw.compact(ctx, lower, upper); err != nil {
 			return err
 		}
 	}
