@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/flags"
 )
 
 // eraseCalls are the calls about erasures.
@@ -74,10 +75,10 @@ See docs/guides/erasing-data.md.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringArrayVar(&o.streams, "stream", nil, "stream to erase entirely; can be repeated")
-	f.StringArrayVar(&o.subjects, "subject", nil, "tag of the events whose personal fields are erased, such as customer:78; can be repeated")
-	f.StringArrayVar(&o.prefixes, "prefix", nil, "erase the subject only in streams whose names begin with this prefix; can be repeated")
-	f.StringArrayVar(&o.streamPrefixes, "stream-prefix", nil, "entirely erase all streams whose names begin with this prefix; can be repeated")
+	flags.AddRepeatable(f, &o.streams, "stream", "stream to erase entirely; can be repeated")
+	flags.AddRepeatable(f, &o.subjects, "subject", "tag of the events whose personal fields are erased, such as customer:78; can be repeated")
+	flags.AddRepeatable(f, &o.prefixes, "prefix", "erase the subject only in streams whose names begin with this prefix; can be repeated")
+	flags.AddRepeatable(f, &o.streamPrefixes, "stream-prefix", "entirely erase all streams whose names begin with this prefix; can be repeated")
 	f.BoolVar(&o.strict, "strict", false, "exit with status 1 if there are findings or the result was not checked")
 	f.BoolVar(&o.yes, "yes", false, "skip the confirmation prompt")
 	f.BoolVar(&o.dryRun, "dry-run", false, "report what would change, the affected streams and the findings, without erasing anything")

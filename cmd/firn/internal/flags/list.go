@@ -31,3 +31,18 @@ func (l list) Set(text string) error {
 func (l list) String() string { return strings.Join(*l.values, ",") }
 
 func (list) Type() string { return "strings" }
+
+// repeatable is a string flag that keeps each value whole, commas included.
+type repeatable struct{ list }
+
+// AddRepeatable adds a string flag that takes all its values.
+func AddRepeatable(f *pflag.FlagSet, to *[]string, name, usage string) {
+	f.Var(repeatable{list{to}}, name, usage)
+}
+
+func (r repeatable) Set(text string) error {
+	*r.values = append(*r.values, text)
+	return nil
+}
+
+func (repeatable) Type() string { return "string" }

@@ -29,7 +29,7 @@ var Selectors = map[string][]string{
 // TakesAll reports whether a flag collects its values.
 func TakesAll(f *pflag.Flag) bool {
 	switch f.Value.(type) {
-	case pflag.SliceValue, list, *roleList:
+	case pflag.SliceValue, list, repeatable, *roleList:
 		return true
 	}
 	return false
