@@ -40,7 +40,7 @@ func Resolve(name string) (*Target, error) {
 		return nil, firn.Errorf(firn.ErrInvalid, "the directory to restore to has no name")
 	}
 	t := &Target{name: name}
-	for _, step := range []func() error{t.locate, t.checkEmpty, t.checkWorkDir, t.checkWritable} {
+	for _, step := range []func() error{t.locate, t.checkOutsideBackups, t.checkEmpty, t.checkWorkDir, t.checkWritable} {
 		if err := step(); err != nil {
 			return nil, err
 		}

@@ -58,6 +58,11 @@ func fill(t *testing.T, name string, meanwhile func() error) error {
 
 func succeed() error { return nil }
 
+const (
+	history      = "b6d295f4-9c62-bd88-cad7-143452b1a69b"
+	bucketMarker = "b/histories/" + history + "." + history
+)
+
 func TestUsableTargets(t *testing.T) {
 	for _, c := range []struct{ before, name, want string }{
 		{"", "new", "new"},
@@ -68,6 +73,9 @@ func TestUsableTargets(t *testing.T) {
 		{"vol/ data>vol", "data", "vol"},
 		{"vol/ data>vol", "data/n1", "vol/n1"},
 		{"mnt/vol/ data>mnt/vol", "data/../n1", "mnt/n1"},
+		{"b/FIRN-BACKUPS", "b/trial/files", "b/trial/files"},
+		{bucketMarker, "b/trial", "b/trial"},
+		{"b/histories/notes.txt", "b/histories/n1", "b/histories/n1"},
 		{"vol/lost+found/", "vol", "vol"},
 		{"new.restoring/engine/stale", "new", "new"},
 		{"vol/LOCK vol.restoring/engine/stale", "vol", "vol"},
@@ -102,6 +110,11 @@ func TestUnusableTargets(t *testing.T) {
 		{"vol/engine/table vol/.restoring/", "vol", "overwrites nothing"},
 		{"new.restoring/notes", "new", "holds something else"},
 		{"vol/engine/table new.restoring>vol", "new", "holds something else"},
+		{"b/FIRN-BACKUPS b/backups/", "b/backups/x", "belongs to the backups"},
+		{"b/FIRN-BACKUPS", "b/unfinished", "belongs to the backups"},
+		{"b/FIRN-BACKUPS b/files/ data>b/files", "data/x/n1", "belongs to the backups"},
+		{bucketMarker, "b/" + history + "/x", "belongs to the backups"},
+		{bucketMarker, "b/.uploads", "belongs to the backups"},
 		{"", strings.Repeat("n", 250), "too long"},
 	} {
 		t.Chdir(t.TempDir())
