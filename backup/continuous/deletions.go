@@ -90,8 +90,29 @@ func (s *Store) removeAndConfirm(ctx context.Context, prefix string, choose func
 	return nil
 }
 
+// removeLayers deletes archived objects of this history, and confirms that with a listing.
+func (s *Store) removeLayers(ctx context.Context, names []string) error {
+	if err := s.bucket.Delete(ctx, names...); err != nil {
+		return err
+	}
+	left, err := s.listLayers().of(ctx, s.ID)
+	if err != nil {
+		return err
+	}
+	for _, name := range names {
+		if _, isListed := left[name]; isListed {
+			return s.errNotDeleted(name)
+		}
+	}
+	return nil
+}
+
+type notDeletedError struct{ error }
+
+func (e notDeletedError) Unwrap() error { return e.error }
+
 func (s *Store) errNotDeleted(name string) error {
-	return firn.Errorf(firn.ErrUnavailable, "the bucket has acknowledged the deletion of %s, but still lists it; try again, or ask the provider", s.url(name))
+	return notDeletedError{firn.Errorf(firn.ErrUnavailable, "the bucket has acknowledged the deletion of %s, but still lists it; try again, or ask the provider", s.url(name))}
 }
 
 // noteRemoval records the result of removing backups. A lock may cover them and not the probe.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/internal/bucket"
 )
 
@@ -51,6 +52,28 @@ func TestIgnoredDeletionsDropNoBackups(t *testing.T) {
 			if !got.Until.Equal(bucket.NoKnownEnd()) || !strings.Contains(got.NotDropped, folder) {
 				t.Errorf("while %s keeps its objects, the purge says %+v", folder, got)
 			}
+		}
+	})
+}
+
+func TestIgnoredDeletionsOfLayersAreReported(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		c, ctx := newArchivingWorld(t).start(1), t.Context()
+		c.stop(0)
+		c.buckets[0] = ignoresDeletes{c.bucket, "/layers/"}
+		c.run(0)
+		c.write("person-1", firn.Draft{Type: "T", Data: []byte(`"Ada"`)})
+		c.appendLayers(2)
+		c.awaitArchived(2)
+		c.erase(firn.EraseRequest{Stream: "person-1"})
+		got := must(c.db.PurgeAndDropBackups(ctx, firn.ID{}, nil)).Bucket
+		if !got.Until.Equal(bucket.NoKnownEnd()) || !strings.Contains(got.NotDropped, "/layers/") {
+			t.Errorf("the purge says %+v", got)
+		}
+		c.stop(0)
+		err := must(continuous.Open(ctx, c.buckets[0], "")).Remove(ctx)
+		if err == nil || !strings.Contains(err.Error(), "/layers/") {
+			t.Errorf("removing the history: %v", err)
 		}
 	})
 }

@@ -95,7 +95,7 @@ func (c *collector) deleteAfterDelay(ctx context.Context, unneeded []string, not
 		}
 	}
 	if len(due) > 0 {
-		if err := c.Bucket.Delete(ctx, due...); err != nil {
+		if err := c.lead.store.removeLayers(ctx, due); err != nil {
 			return err
 		}
 		c.Logger.Info("objects that nothing needs are deleted from the archive", "objects", len(due))

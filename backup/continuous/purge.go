@@ -169,7 +169,7 @@ func (m *maintainer) drop(ctx context.Context) error {
 		return err
 	}
 	err = m.objects.drop(ctx, b)
-	if errors.Is(err, firn.ErrForbidden) {
+	if _, isIgnored := errors.AsType[notDeletedError](err); isIgnored || errors.Is(err, firn.ErrForbidden) {
 		m.lead.noteRemoval(ctx, err)
 	}
 	return err

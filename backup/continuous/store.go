@@ -171,7 +171,7 @@ func (s *Store) RemoveWith(ctx context.Context, h *Handover) error {
 		if err := s.checkNotHeld(ctx); err != nil { // again once the bases are gone; see holds.go
 			return err
 		}
-		if err := s.removeAll(ctx, s.ID.String()+dir); err != nil {
+		if err := s.removeAndConfirm(ctx, s.ID.String()+dir, everyObject); err != nil {
 			return err
 		}
 	}
@@ -189,8 +189,10 @@ func (s *Store) RemoveWith(ctx context.Context, h *Handover) error {
 }
 
 func (s *Store) removeAll(ctx context.Context, prefix string) error {
-	return s.removeWhile(ctx, prefix, func(bucket.Object) (remove, more bool) { return true, true })
+	return s.removeWhile(ctx, prefix, everyObject)
 }
+
+func everyObject(bucket.Object) (remove, more bool) { return true, true }
 
 // removeWhile goes through the objects with a prefix, and removes those that are chosen.
 func (s *Store) removeWhile(ctx context.Context, prefix string, choose func(bucket.Object) (remove, more bool)) error {
