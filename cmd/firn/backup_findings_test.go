@@ -57,8 +57,13 @@ func TestACloneAtTheSamePathDeletesNoBackups(t *testing.T) {
 func TestACopyWithoutARecordedLocation(t *testing.T) {
 	t.Parallel()
 	dir, early, late, place := t.TempDir(), filepath.Join(t.TempDir(), "data"), filepath.Join(t.TempDir(), "data"), t.TempDir()
-	if id, err := diskfs.Identify(dir); err != nil || id.Born == 0 {
-		t.Skip("the file system has no creation times")
+	id, err := diskfs.Identify(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	lateOutcome := `"removed":[],"unproved":["`
+	if id.Born == 0 { // without creation times, the copy looks like an upgrade
+		lateOutcome = `"removed":["`
 	}
 	run := func(name, dir string, use func(o *overTCP)) {
 		b := server.Bucket{URL: "file://" + t.TempDir()}
@@ -78,7 +83,7 @@ func TestACopyWithoutARecordedLocation(t *testing.T) {
 	run("its backup", dir, func(o *overTCP) { o.want(0, "", "backup", "create", place) })
 	run("its rotation", dir, func(o *overTCP) { o.want(0, `"removed":["`, "backup", "create", place, "--keep", "1") })
 	copyTo(late)
-	run("a copy that can tell", late, func(o *overTCP) { o.want(0, `"removed":[],"unproved":["`, "backup", "create", place, "--keep", "1") })
+	run("a copy that can tell", late, func(o *overTCP) { o.want(0, lateOutcome, "backup", "create", place, "--keep", "1") })
 	run("a copy that cannot", early, func(o *overTCP) {
 		o.eraseStream(firn.NewID(), "person-1")
 		o.want(0, "", "backup", "create", place)
