@@ -14,6 +14,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/server"
 )
 
 const (
@@ -40,27 +41,32 @@ func StartProcesses(ctx context.Context, nodes int, dir string) (db *client.Clie
 	var processes sync.WaitGroup
 	for i, place := range places {
 		id := fmt.Sprint("n", i+1)
-		cmd := exec.CommandContext(running, program, "serve", "--id", id, "--dir", filepath.Join(dir, id),
-			"--listen", place.Client, "--peer", place.Peer, "--http", place.HTTP, "--bootstrap", strings.Join(members, ","))
-		// These settings are meant for the machine's real node.
-		cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "FIRN_SERVE_") })
+		cmd := serveCommand(running, program, id, filepath.Join(dir, id), place, strings.Join(members, ","))
 		processes.Go(func() {
 			log, err := cmd.CombinedOutput()
 			kill(errors.Join(fmt.Errorf("node %s has ended: %s", id, log), err))
 		})
 	}
 	stopNodes := func() { kill(nil); processes.Wait() }
-	if db, err = dialLeader(running, strings.Join(addrs, ",")); err != nil {
+	if db, err = dialLeader(running, strings.Join(addrs, ","), client.Options{Name: "firn", Timeout: processStartMax}); err != nil {
 		stopNodes()
 		return nil, nil, err
 	}
 	return db, func() { _ = db.Close(); stopNodes() }, nil
 }
 
+func serveCommand(ctx context.Context, program, id, dir string, place server.Addresses, members string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, program, "serve", "--id", id, "--dir", dir,
+		"--listen", place.Client, "--peer", place.Peer, "--http", place.HTTP, "--bootstrap", members)
+	// These settings are meant for the machine's real node.
+	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "FIRN_SERVE_") })
+	return cmd
+}
+
 // dialLeader connects to nodes that are starting.
-func dialLeader(ctx context.Context, addrs string) (*client.Client, error) {
+func dialLeader(ctx context.Context, addrs string, o client.Options) (*client.Client, error) {
 	for began := time.Now(); ctx.Err() == nil; time.Sleep(processStartPause) {
-		db, err := client.Dial(ctx, addrs, client.Options{Name: "firn", Timeout: processStartMax})
+		db, err := client.Dial(ctx, addrs, o)
 		if err == nil {
 			if _, _, err = db.Head(ctx, firn.Consistency{}); err == nil {
 				return db, nil
