@@ -27,6 +27,8 @@ type Progress struct {
 
 	Began  firn.Position // the head when it was made; it has judged no stream before that
 	Review Review
+
+	GathersUntil int64 // the streams that are due by then are examined before rows are folded again; not stored
 }
 
 // Review is a pass over all streams of a build, after a category's limits have changed.

@@ -105,6 +105,8 @@ func (b *build) advance(ctx context.Context, s engine.Sight, hasTime func() bool
 		err := ctx.Err()
 		switch {
 		case err != nil:
+		case b.gathersRefolds():
+			err = b.applyLimits(ctx, s)
 		case b.Refolds:
 			err = b.refold(ctx, s)
 		case b.isDue(s) && (!lookedAtLimits || b.Position >= s.Head()):

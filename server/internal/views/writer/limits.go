@@ -48,8 +48,17 @@ func (b *build) beginReview(s engine.Sight, changed time.Time) {
 	b.Due = earlier(b.Due, b.Review.Due)
 }
 
+// gathersRefolds reports whether the rows that were reset should wait for more streams. With a key, those
+// may reset the same rows. Streams that fall due meanwhile are left for later, so that this ends.
+func (b *build) gathersRefolds() bool {
+	return b.Refolds && b.HasKey() && b.Due != 0 && b.Due <= b.GathersUntil
+}
+
 // applyLimits examines some of the streams that are due.
 func (b *build) applyLimits(ctx context.Context, s engine.Sight) (err error) {
+	if !b.Refolds {
+		b.GathersUntil = s.Now().UnixMicro()
+	}
 	var streams []string
 	if b.Review.Due != 0 {
 		streams, err = b.nextInReview(ctx, s)

@@ -62,6 +62,7 @@ func (b *build) removeVersions(r *row) error {
 
 // refold folds the next events of the rows that were reset.
 func (b *build) refold(ctx context.Context, s engine.Sight) error {
+	b.GathersUntil = 0 // no cut may move while a row is half folded
 	if b.HasEach() {
 		return b.refoldItems(ctx, s)
 	}
@@ -109,34 +110,69 @@ func (b *build) eventsOf(ctx context.Context, s engine.Sight, key string, start 
 		return targets, next, err
 	}
 	sources, err := b.sourcesOf(key, schema.SourceID(start), left.events)
-	for i := 0; i < len(sources) && err == nil && !left.spent(); i++ {
-		var t *definition.Target
-		if t, err = b.sourceEvent(ctx, s, sources[i], left); t != nil {
-			targets = append(targets, t)
-		}
-		next = int64(sources[i].id) + 1
+	if err != nil {
+		return nil, 0, err
 	}
-	return targets, next, err
+	return b.sourceEvents(ctx, s, sources, left)
 }
 
-// sourceEvent returns the event of a source, with what its rule needs of the memory; nil if it is gone.
-func (b *build) sourceEvent(ctx context.Context, s engine.Sight, src source, left *budget) (*definition.Target, error) {
-	found, err := b.appendKept(ctx, s, nil, src.stream, src.revision, src.revision+1, left)
-	if err != nil || len(found) == 0 {
+// sourceEvents is eventsOf for some sources. It reads consecutive revisions of a stream together.
+func (b *build) sourceEvents(ctx context.Context, s engine.Sight, sources []source, left *budget) (targets []*definition.Target, next int64, _ error) {
+	const runMax = 32 // what is read ahead is lost if the budget ends first
+	type event struct {
+		stream   string
+		revision firn.Revision
+	}
+	wanted, read := make(map[event]bool, len(sources)), make(map[event]*definition.Target, len(sources))
+	for _, src := range sources {
+		wanted[event{src.stream, src.revision}] = true
+	}
+	for _, src := range sources {
+		first := event{src.stream, src.revision}
+		if read[first] == nil {
+			if left.spent() {
+				break
+			}
+			end := first
+			for wanted[end] && end.revision < first.revision+runMax {
+				end.revision++
+			}
+			run, err := b.sourceRun(ctx, s, src, end.revision, left)
+			if err != nil {
+				return nil, 0, err
+			}
+			for _, t := range run {
+				read[event{t.Stream, t.Revision}] = t
+			}
+		}
+		if t := read[first]; t != nil {
+			targets = append(targets, t)
+		}
+		next = int64(src.id) + 1
+	}
+	return targets, next, nil
+}
+
+// sourceRun returns a stream's events from a source to before a revision, with what their rules need of
+// the memory. It returns none if the source is gone, and fewer if the budget is spent.
+func (b *build) sourceRun(ctx context.Context, s engine.Sight, src source, end firn.Revision, left *budget) ([]*definition.Target, error) {
+	run, err := b.appendKept(ctx, s, nil, src.stream, src.revision, end, left)
+	if len(run) == 0 || run[0].Revision != src.revision {
 		left.events-- // it counts against the number of sources
 		return nil, err
 	}
-	t := found[0]
 	if !b.Remembers() {
-		return t, nil
+		return run, nil
 	}
-	if t.Memory = (&definition.Memory{}); b.RuleRemembers(&t.Event) {
-		if t.Memory, err = b.memoryAt(t.Stream, t.Revision); err != nil {
-			return nil, err
+	for _, t := range run {
+		if t.Memory = (&definition.Memory{}); b.RuleRemembers(&t.Event) {
+			if t.Memory, err = b.memoryAt(t.Stream, t.Revision); err != nil {
+				return nil, err
+			}
 		}
+		left.bytes -= len(t.Memory.State)
 	}
-	left.bytes -= len(t.Memory.State)
-	return t, nil
+	return run, nil
 }
 
 // appendKept appends events of a stream until the budget is spent.

@@ -74,10 +74,11 @@ func (b *build) storedRoute(ctx context.Context, s engine.Sight, sources []sourc
 	for n < len(sources) && sources[n].sameEvent(first) {
 		n++
 	}
-	t, err := b.sourceEvent(ctx, s, first, left)
-	if t == nil || err != nil {
+	run, err := b.sourceRun(ctx, s, first, first.revision+1, left)
+	if len(run) == 0 {
 		return r, n, err
 	}
+	t := run[0]
 	t.ShareRuleEvent()
 	for i, src := range sources[:n] {
 		t.Key, t.Ordinal = keys[i], int(src.id-b.SourceAt(t.Position))
