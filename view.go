@@ -73,6 +73,10 @@ type View struct {
 	Bytes uint64
 
 	Retention time.Duration // how long it keeps earlier versions; 0: for ever, if it has a History
+
+	// Refolding says that it is folding rows again whose events were deleted or erased, or have expired.
+	// Its queries wait meanwhile.
+	Refolding bool
 }
 
 // Gaps returns what the view lacks.

@@ -39,18 +39,22 @@ func (n *Node) viewBytes() uint64 {
 // viewWarnings names no view and counts no rows, because callers without rights see warnings too.
 func (n *Node) viewWarnings() (all []string) {
 	var stuck, lagging uint64
-	var failed bool
+	var failed, refolding bool
 	for _, v := range n.service.ViewStatus() {
 		if v.Trouble != "" {
 			stuck++
 		}
 		lagging, failed = max(lagging, v.Lag), failed || v.Failed > 0
+		refolding = refolding || v.Refolding
 	}
 	if stuck > 0 {
 		all = append(all, fmt.Sprintf("views make no progress on this node (%d); firn view list says why", stuck))
 	}
 	if lagging > viewLagMax {
 		all = append(all, fmt.Sprintf("a view lags by %d positions, and its queries wait for it; see firn view list", lagging))
+	}
+	if refolding {
+		all = append(all, "a view is folding rows again, and its queries wait for it; see firn view list")
 	}
 	if failed {
 		all = append(all, "views have failed rows; see firn view list, and firn view failures")

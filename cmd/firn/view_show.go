@@ -65,6 +65,9 @@ func viewFields(v *firn.View, names ...string) []output.Field {
 	if b := v.Building; b != nil {
 		building = fmt.Sprintf("version %d: %d of %d", b.Version, b.Position, b.Head)
 	}
+	if v.Refolding {
+		building = strings.TrimPrefix(building+"; folding rows again", "; ")
+	}
 	return append(output.Fields(jsonapi.ViewOf(v), names...), output.TextOrNull("building", building), output.TextOrNull("trouble", v.Trouble))
 }
 

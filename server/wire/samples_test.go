@@ -402,6 +402,7 @@ func samples() []sample {
 		{"view-checked-bytes", 45, &wire.ViewChecked{Check: firn.ViewCheck{Name: "permits", EstimatedBytes: 1 << 20}}},
 		{"feed-page-gaps", 47, &wire.FeedPage{Checkpoint: "abc", Outdated: true, Keyless: 4, FirstKeyless: "permit-7/3 @17 Sent"}},
 		{"view-list-truncated", 42, &wire.ViewList{Views: []firn.View{{Name: "permits", FirstTruncated: "permit-7"}}}},
+		{"view-list-refolding", 42, &wire.ViewList{Views: []firn.View{{Name: "permits", Refolding: true}}}},
 		{"feed-page-truncated", 47, &wire.FeedPage{Checkpoint: "abc", FirstTruncated: "permit-7"}},
 		{"views", 42, &wire.Views{Consistency: firn.Consistency{Local: true}, Credit: 4096}},
 		{"view-list", 42, &wire.ViewList{Views: []firn.View{

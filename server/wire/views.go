@@ -28,7 +28,7 @@ func (m *Views) fields(c *codec) {
 //
 //	view = [name str, follows array of str, columns array of column, history bool, version uint,
 //	        position uint, lag uint, rows uint, failed uint, build or nil, trouble str,
-//	        gaps, bytes uint, retention uint in µs, first truncated str;
+//	        gaps, bytes uint, retention uint in µs, first truncated str, refolding bool;
 //	        each only if it or a later one is not zero]
 //	build = [version uint, position uint, head uint]
 type ViewList struct{ Views []firn.View }
@@ -44,7 +44,7 @@ func (m *ViewList) fields(c *codec) {
 }
 
 func (c *codec) view(v *firn.View) {
-	later := c.beginWith(11, max(oneIf(v.Partial > 0 || v.Keyless > 0 || v.Outdated || v.Rounded), 2*oneIf(v.Bytes > 0), 3*oneIf(v.Retention > 0), 4*oneIf(v.FirstTruncated != "")))
+	later := c.beginWith(11, max(oneIf(v.Partial > 0 || v.Keyless > 0 || v.Outdated || v.Rounded), 2*oneIf(v.Bytes > 0), 3*oneIf(v.Retention > 0), 4*oneIf(v.FirstTruncated != ""), 5*oneIf(v.Refolding)))
 	c.string(&v.Name)
 	c.strings(&v.Follows, anyNumber)
 	list(c, &v.Columns, anyNumber, c.column)
@@ -76,6 +76,10 @@ func (c *codec) view(v *firn.View) {
 	}
 	if later > 0 {
 		c.string(&v.FirstTruncated)
+		later--
+	}
+	if later > 0 {
+		c.bool(&v.Refolding)
 		later--
 	}
 	c.end(later)

@@ -26,6 +26,7 @@ type View struct {
 	Bytes          uint64 `json:"bytes,omitzero"`
 
 	Retention Duration `json:"retention,omitzero"`
+	Refolding bool     `json:"refolding,omitzero"`
 }
 
 // Column is a column of a view.
@@ -57,6 +58,7 @@ func ViewOf(v *firn.View) View {
 		Partial: v.Partial, Keyless: v.Keyless, FirstKeyless: v.FirstKeyless, Outdated: v.Outdated, Rounded: v.Rounded, Bytes: v.Bytes,
 		FirstTruncated: v.FirstTruncated,
 		Retention:      Duration(v.Retention),
+		Refolding:      v.Refolding,
 	}
 }
 

@@ -108,6 +108,8 @@ func viewConcerns(views []jsonapi.View) (all []concern) {
 		switch {
 		case v.Trouble != "":
 			add(true, "makes no progress on this node: "+v.Trouble+".")
+		case v.Refolding:
+			add(false, "is folding rows again on this node, so its queries wait.")
 		case v.Version > 0 && v.Lag > viewLagMax:
 			add(false, "lags by "+count(v.Lag, "event")+" on this node, so its queries wait.")
 		}

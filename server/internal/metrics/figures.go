@@ -116,6 +116,7 @@ var (
 	viewRemovedDesc = describe("firn_view_lacks_events", "1 if any row of a view with a key may lack truncated or expired events, else 0.", "view")
 	viewKeylessDesc = describe("firn_view_keyless_events", "Events that have a rule in a view, but no key.", "view")
 	viewBuildDesc   = describe("firn_view_build_positions_left", "Positions that the next version of a view has yet to fold; 0 if none is being built.", "view")
+	viewRefoldDesc  = describe("firn_view_refolding", "1 while a view folds rows again on this node and its queries wait, else 0.", "view")
 	viewStuckDesc   = describe("firn_view_stuck", "1 while a view makes no progress on this node because of an error, else 0.", "view")
 	pendingDesc     = describe("firn_schedules_pending", "Schedules that wait for their time.")
 	failedDesc      = describe("firn_schedules_failed", "Schedules that could not be appended, and were not set again or cancelled.")
@@ -187,6 +188,7 @@ func (g gauges) Collect(out chan<- prometheus.Metric) {
 			viewLagDesc: float64(v.Lag), viewRowsDesc: float64(v.Rows), viewFailedDesc: float64(v.Failed),
 			viewPartialDesc: float64(v.Partial), viewKeylessDesc: float64(v.Keyless), viewRemovedDesc: oneIf(v.FirstTruncated != ""),
 			viewBuildDesc: float64(left), viewStuckDesc: oneIf(v.Trouble != ""), viewBytesDesc: float64(v.Bytes),
+			viewRefoldDesc: oneIf(v.Refolding),
 		} {
 			out <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, v.Name)
 		}

@@ -2677,6 +2677,7 @@ components:
         rounded: {type: boolean, description: Some rows have lost digits. Omitted if false}
         bytes: {type: integer, description: "The size on this node's disk, including earlier row versions, indexes and any version that is being built. Omitted if unknown"}
         retention: {type: string, description: "How long the view keeps earlier row versions, such as `12h0m0s`. Omitted if there is no limit"}
+        refolding: {type: boolean, description: "The view is folding rows again after a deletion, erasure or expiry, and its queries wait. Omitted if false"}
     Column:
       type: object
       required: [name, type]
