@@ -30,6 +30,8 @@ type Follower struct {
 	HasRule         func(*firn.Event) bool
 	AcceptsPartial  bool
 	HasReplace      bool
+	Subtracts       bool   // an event can leave a row without a fold of the others
+	NotAdditive     string // see [RowStats]
 
 	// Route finds the rows of an event. It returns what the stream remembers also with an error. nil: each
 	// stream is a row.

@@ -5,7 +5,8 @@ import "fmt"
 // What a row should not exceed.
 const (
 	largeStateBytes = 64 << 10
-	LongRowEvents   = 100_000
+	longRowEvents   = 100_000 // of one stream
+	WideRowEvents   = 1000    // under a key, where many streams can have the row folded again
 )
 
 // RowStats describes the rows of a view. A check takes it from a trial build, and a plan from its own rows.
@@ -16,6 +17,7 @@ type RowStats struct {
 	LargestBytes  uint64
 	LongestKey    string
 	LongestEvents uint64
+	NotAdditive   string // why events cannot be subtracted from that row, if it has a key
 
 	EmptyColumns []string // NULL in every row
 }
@@ -29,7 +31,10 @@ func (s *RowStats) Notes() (notes []string) {
 	if s.LargestBytes > largeStateBytes {
 		note("%s has %d bytes, and is written again for each event; keep long lists as rows of a view with a key", rowNamed(s.LargestKey), s.LargestBytes)
 	}
-	if s.LongestEvents >= LongRowEvents {
+	if s.NotAdditive != "" && s.LongestEvents >= WideRowEvents {
+		note("%s folds %d events, and queries wait while all are folded again whenever one is deleted, erased or expires, because %s; use only exact counts and sums, or a finer key and GROUP BY",
+			rowNamed(s.LongestKey), s.LongestEvents, s.NotAdditive)
+	} else if s.LongestEvents >= longRowEvents {
 		note("%s folds %d events, and hiding one of them folds all again; compute large totals with GROUP BY", rowNamed(s.LongestKey), s.LongestEvents)
 	}
 	for i := 0; s.Rows > 0 && i < len(s.EmptyColumns); i++ {

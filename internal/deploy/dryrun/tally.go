@@ -182,6 +182,10 @@ func (t *tally) viewNotes(events uint64, noValues bool) (notes []string) {
 		notes = append(notes, w.Message)
 	}
 	s := t.stats
+	s.NotAdditive = t.after.NotAdditive
+	if t.after.Subtracts {
+		s.LongestEvents = 0
+	}
 	s.Events, s.Failed = events, s.Failed+t.failed
 	s.EmptyColumns = slices.DeleteFunc(slices.Clone(t.after.Columns), func(column string) bool { return t.filled[column] })
 	if noValues {

@@ -28,6 +28,9 @@ type Plan struct {
 	MayRound       bool // its rows may differ from those before that version, and can be marked as rounded
 	RoutesMayRound bool // the same for its key, each and remember
 
+	Additive    *Additive // nil: its rows have no ledgers
+	NotAdditive string    // why a view with a key has none, for users
+
 	fold    *snapshot.Declared
 	members []snapshot.MemberName // of the columns
 
@@ -80,6 +83,13 @@ func NewPlan(d *Definition, shapes Shapes, rebuild string) (p *Plan, err error) 
 	}
 	if p.MayRound {
 		fmt.Fprint(h, " exact")
+	}
+	if d.HasKey() {
+		if p.Additive, err = newAdditive(p); err != nil {
+			p.NotAdditive = err.Error()
+		} else {
+			fmt.Fprint(h, " ledgers")
+		}
 	}
 	p.FormerID = hex.EncodeToString(h.Sum(nil)[:12])
 	if slices.ContainsFunc(d.Columns, func(c Column) bool { return c.Type == firn.TimeColumn }) {

@@ -27,6 +27,11 @@
 //
 // So a version has one pointer on average, and never changes. A [Walk] finds any of n versions
 // in at most log2(n) + 1 reads.
+//
+// # Counts and sums
+//
+// Removing one event from a sum changes all later versions of its row. So a row with additive rules also
+// has a [Ledger]. Once it has many events, its versions are not stored, and a [RowWalk] derives them.
 package past
 
 import "errors"
@@ -45,6 +50,10 @@ type Table interface {
 type Tables struct {
 	Blocks Table // of versions; see block.go
 	Texts  Table // that several versions share; see share.go
+
+	// Only with ledgers.
+	Nodes   Table
+	Columns func(key string, t *Total) []any // of a row whose events have a total; nil: there is no row
 }
 
 // ErrCorrupt says that the tables do not have what was written to them.

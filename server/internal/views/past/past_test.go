@@ -71,7 +71,7 @@ type model struct {
 
 func newModel() *model {
 	m := &model{rows: map[string]modelRow{}}
-	m.Writer = NewWriter(Tables{&m.blocks, &m.shared})
+	m.Writer = NewWriter(Tables{Blocks: &m.blocks, Texts: &m.shared})
 	return m
 }
 

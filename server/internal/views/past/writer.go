@@ -14,6 +14,7 @@ import (
 // Its caller keeps the horizon: no stored version ends at or before it.
 type Writer struct {
 	tables Tables
+	nodes  nodes
 
 	levels    [untilBits + 1][]entry
 	changes   int    // in all levels
@@ -28,7 +29,7 @@ type textChange struct {
 }
 
 // NewWriter returns a writer without changes.
-func NewWriter(t Tables) *Writer { return &Writer{tables: t} }
+func NewWriter(t Tables) *Writer { return &Writer{tables: t, nodes: nodes{table: t.Nodes}} }
 
 // Buffered returns about how many bytes wait for [Writer.Flush].
 func (w *Writer) Buffered() int { return len(w.bodies) + w.textBytes + 32*w.changes }
@@ -64,7 +65,7 @@ func (w *Writer) clear(t *Trail) {
 	for _, s := range t.shares {
 		w.texts = append(w.texts, textChange{key: s.text})
 	}
-	*t = Trail{}
+	*t = Trail{Ledger: t.Ledger}
 }
 
 // remove removes a version of which no column was read, with the texts that belong to it.
@@ -78,7 +79,7 @@ func (w *Writer) remove(v *Version) error {
 	return v.unread.err()
 }
 
-// Remove removes all versions of a row.
+// Remove removes all stored versions of a row.
 func (w *Writer) Remove(t *Trail, horizon firn.Position) error {
 	const changesMax = 1 << 16
 	if t.count > 0 && len(w.bodies) > 0 {
@@ -130,6 +131,9 @@ func (w *Writer) Truncate(after firn.Position) error {
 	if err := w.Flush(); err != nil {
 		return err
 	}
+	if err := w.nodes.truncate(after); err != nil {
+		return err
+	}
 	if err := w.tables.Texts.Delete(textKey(after+1, 0, 0), math.MaxInt64); err != nil {
 		return err
 	}
@@ -146,6 +150,9 @@ func (w *Writer) Truncate(after firn.Position) error {
 
 // Flush writes the changes. After an error the caller must undo its transaction.
 func (w *Writer) Flush() (err error) {
+	if err := w.nodes.flush(); err != nil {
+		return err
+	}
 	m := merger{table: w.tables.Blocks}
 	for level, changes := range &w.levels {
 		// A version is never removed while it is buffered, so its removal is the earlier change.

@@ -34,7 +34,7 @@ type pastCursor struct {
 	keyed   keyRange // that the statement asks for
 	wanted  past.Range
 	scan    *past.Scan
-	walk    *past.Walk
+	walk    *past.RowWalk
 	trails  trailReader
 	version *past.Version // nil: there is no further one
 	result  sqlite3.Context
@@ -138,13 +138,16 @@ func (c *pastCursor) start() error {
 			c.scan = past.NewScan(c.tables)
 		}
 		c.scan.Start(c.wanted)
-		return nil
+		if c.table.Additive == nil {
+			return nil
+		}
+		c.trails.onlyWide = true
 	}
 	if c.walk == nil {
-		c.walk = past.NewWalk(c.tables)
+		c.walk = past.NewRowWalk(c.tables)
 	}
 	c.keys, c.steps, c.checkedAtStep = 0, 0, 0
-	c.walk.Start(&past.Trail{}, c.wanted, false)
+	c.walk.Start("", &past.Trail{}, c.wanted, false)
 	c.trails.ranges = c.table.permitted.ranges().within(c.keyed)
 	if err := c.trails.fill(); err != nil {
 		return err
@@ -158,11 +161,28 @@ func (c *pastCursor) start() error {
 func (c *pastCursor) Next() (err error) {
 	before := c.run.pastBlobs.Allocated
 	if c.flags&byKey == 0 {
-		c.version, err = c.scan.Next()
+		c.version, err = c.nextInScan()
 	} else {
 		c.version, err = c.nextByKey()
 	}
 	return c.afterRead(before, err)
+}
+
+// nextInScan returns the stored versions, and then those that follow from the ledgers of wide rows.
+func (c *pastCursor) nextInScan() (*past.Version, error) {
+	if v, err := c.scan.Next(); v != nil || err != nil || !c.trails.onlyWide {
+		return v, err
+	}
+	for {
+		if v, err := c.walk.Next(); v != nil || err != nil {
+			return v, err
+		}
+		key, trail, ok, err := c.trails.next()
+		if !ok || err != nil {
+			return nil, err
+		}
+		c.walk.StartUnstored(key, &trail, c.wanted)
+	}
 }
 
 func (c *pastCursor) nextByKey() (*past.Version, error) {
@@ -171,7 +191,7 @@ func (c *pastCursor) nextByKey() (*past.Version, error) {
 		if v, err := c.walk.Next(); v != nil || err != nil {
 			return v, err
 		}
-		trail, ok, err := c.trails.next()
+		key, trail, ok, err := c.trails.next()
 		if !ok || err != nil {
 			return nil, err
 		}
@@ -179,7 +199,7 @@ func (c *pastCursor) nextByKey() (*past.Version, error) {
 			return nil, c.fail(err)
 		}
 		c.keys++
-		c.walk.Start(&trail, c.wanted, c.flags&versionsBackwards != 0)
+		c.walk.Start(key, &trail, c.wanted, c.flags&versionsBackwards != 0)
 	}
 }
 

@@ -16,7 +16,14 @@ type trailReader struct {
 	ranges keyRanges // that are left to read; the reader changes them
 	number any       // nil, or a float64 that the keys must be close to
 
-	unread [][]byte
+	onlyWide bool
+
+	unread []storedTrail
+}
+
+type storedTrail struct {
+	key   string
+	trail []byte
 }
 
 const (
@@ -24,20 +31,21 @@ const (
 
 	// A real that becomes text may lose digits, hence the tolerance.
 	trailsWhere = ` WHERE key >= ?1 AND key < ?2
-		AND (?3 IS NULL OR key = ?3 OR key + 0.0 = ?3 OR (key - ?3) / ?3 BETWEEN -1e-14 AND 1e-14) AND trail NOT NULL`
+		AND (?3 IS NULL OR key = ?3 OR key + 0.0 = ?3 OR (key - ?3) / ?3 BETWEEN -1e-14 AND 1e-14) AND trail NOT NULL
+		AND (NOT ?4 OR ` + past.IsWideSQL + ")"
 	selectTrails = "SELECT key, trail FROM #rows" + trailsWhere + " UNION ALL SELECT key, trail FROM #absent" + trailsWhere + " ORDER BY key"
 )
 
-func (t *trailReader) next() (_ past.Trail, ok bool, err error) {
+func (t *trailReader) next() (key string, _ past.Trail, ok bool, err error) {
 	if len(t.unread) == 0 {
 		err = t.fill()
 	}
 	if len(t.unread) == 0 || err != nil {
-		return past.Trail{}, false, err
+		return "", past.Trail{}, false, err
 	}
-	trail, err := past.ParseTrail(t.unread[0])
-	t.unread = t.unread[1:]
-	return trail, true, err
+	trail, err := past.ParseTrail(t.unread[0].trail)
+	key, t.unread = t.unread[0].key, t.unread[1:]
+	return key, trail, true, err
 }
 
 func (t *trailReader) fill() error {
@@ -49,9 +57,10 @@ func (t *trailReader) fill() error {
 		next, rest := t.ranges.pop(t.backwards)
 		var last string
 		err := t.db.EachWhile(t.layout.Statement(sql), func(stmt *sqlite3.Stmt) bool {
-			last, t.unread = stmt.ColumnText(0), append(t.unread, stmt.ColumnBlob(1, nil))
+			last = stmt.ColumnText(0)
+			t.unread = append(t.unread, storedTrail{last, stmt.ColumnBlob(1, nil)})
 			return len(t.unread) < trailsAtOnce
-		}, next.from, next.to, t.number)
+		}, next.from, next.to, t.number, t.onlyWide)
 		switch {
 		case err != nil:
 			return err

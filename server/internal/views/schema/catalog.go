@@ -23,6 +23,7 @@ type View struct {
 	Serving, Next *Build  // nil: there is none
 	Trouble       string  // why it makes no progress, for users
 	Paused        bool    // serving has work, but no room on the disk
+	Refolding     bool    // see [firn.View]
 	Bytes         int64
 }
 
@@ -64,6 +65,7 @@ func (v *View) Describe(head firn.Position) firn.View {
 		gaps := s.Gaps(s.Progress)
 		view.Partial, view.Keyless, view.FirstKeyless, view.Outdated = gaps.Partial, gaps.Keyless, gaps.FirstKeyless, gaps.Outdated
 		view.Rounded, view.FirstTruncated = gaps.Rounded, gaps.FirstTruncated
+		view.Refolding = v.Refolding
 		view.Lag = uint64(max(head, s.Position) - s.Position)
 	}
 	if v.Next != nil {

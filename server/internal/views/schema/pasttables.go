@@ -27,7 +27,11 @@ func (a *BlobAccess) Tables(l *Layout) past.Tables {
 			remove:     l.Statement("DELETE FROM " + name + " WHERE key BETWEEN ? AND ?"),
 		}
 	}
-	return past.Tables{Blocks: table("#versions"), Texts: table("#texts")}
+	tables := past.Tables{Blocks: table("#versions"), Texts: table("#texts")}
+	if l.Additive != nil {
+		tables.Nodes, tables.Columns = table("#ledgers"), l.Additive.Columns
+	}
+	return tables
 }
 
 // blobTable is a [past.Table] in SQLite.

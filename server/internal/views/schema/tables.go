@@ -32,7 +32,7 @@ func (c *DB) InitFile() error {
 //	sources   which events went into which row; see writer/sources.go
 //	changes   the keys of the rows that were last written or removed, for the feed
 //
-// Some builds also have items, pending (writer/refolditems.go), remembered, lists, truncated and words.
+// Some builds also have items, pending (writer/refolditems.go), remembered, lists, ledgers, truncated and words.
 const createTables = `
 CREATE TABLE #rows (key TEXT PRIMARY KEY, since INTEGER, partial BOOLEAN, %[1]s, state BLOB, trail BLOB, last_source INTEGER) WITHOUT ROWID;
 CREATE TABLE #absent (key TEXT PRIMARY KEY, failed BOOLEAN, partial BOOLEAN, trail BLOB, last_source INTEGER) WITHOUT ROWID;
@@ -97,6 +97,9 @@ func (l *Layout) CreateTables(db *DB) error {
 	}
 	if l.HasEach() {
 		sql += createItems + createPending
+	}
+	if l.Additive != nil {
+		sql += createLedgers
 	}
 	if l.Remembers() {
 		sql += createRemembered

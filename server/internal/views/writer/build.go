@@ -25,6 +25,7 @@ type build struct {
 	epoch   int64  // of its entries in the log of changes
 
 	engine   *engine.Engine
+	catalogs *schema.Publisher
 	cores    *cores.Scheduler
 	follower *engine.Follower
 	decoder  record.Decoder
@@ -66,7 +67,7 @@ const (
 // newBuildIn returns a build that writes to db. Any goroutine may call it.
 func (w *Writer) newBuildIn(db *schema.DB, p *schema.Layout) *build {
 	b := &build{Layout: p, db: db, sql: p.RowStatements(), engine: w.engine, cores: w.cores, changesKept: w.changesKept, stride: strideMin, cacheBytesMax: cacheBytes, epoch: rand.Int64()}
-	b.blobs.DB = &b.db
+	b.blobs.DB, b.catalogs = &b.db, w.catalogs
 	b.forgetDeferred()
 	return b
 }

@@ -1,6 +1,7 @@
 package writer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -88,10 +89,7 @@ func (b *build) warnings(found *firn.ViewCheck) (all []string, err error) {
 		}
 	}
 	stats := dryrun.RowStats{Events: found.Events, Rows: found.Rows, Failed: found.Failed, LargestKey: found.LargestKey, LargestBytes: found.LargestBytes}
-	err = b.db.Each(b.Statement("SELECT key, count(*) FROM (SELECT key FROM #sources UNION ALL SELECT key FROM #source_log) GROUP BY key HAVING count(*) >= ? ORDER BY 2 DESC LIMIT 1"), func(stmt *sqlite3.Stmt) {
-		stats.LongestKey, stats.LongestEvents = stmt.ColumnText(0), uint64(stmt.ColumnInt64(1))
-	}, dryrun.LongRowEvents)
-	if err != nil {
+	if err := b.findLongestRow(&stats); err != nil {
 		return nil, err
 	}
 	counts := b.EachColumn(func(stored string, _ definition.Column) string { return "count(" + stored + ")" })
@@ -103,4 +101,19 @@ func (b *build) warnings(found *firn.ViewCheck) (all []string, err error) {
 		}
 	})
 	return append(all, stats.Notes()...), err
+}
+
+// findLongestRow finds the row with the most events among the wide ones that would be folded again.
+func (b *build) findLongestRow(stats *dryrun.RowStats) error {
+	stats.NotAdditive = cmp.Or(b.NotAdditive, "one of its events fails, or has a value that cannot be added exactly")
+	var loadErr error
+	sql := b.Statement("SELECT key, count(*) FROM (SELECT key FROM #sources UNION ALL SELECT key FROM #source_log) GROUP BY key HAVING count(*) >= ? ORDER BY 2 DESC, 1")
+	err := b.db.EachWhile(sql, func(stmt *sqlite3.Stmt) bool {
+		var r *row
+		if r, loadErr = b.cachedOrStored(stmt.ColumnText(0)); loadErr == nil && !b.hasOpenLedger(r) {
+			stats.LongestKey, stats.LongestEvents = r.key, uint64(stmt.ColumnInt64(1))
+		}
+		return loadErr == nil && stats.LongestEvents == 0
+	}, dryrun.WideRowEvents)
+	return cmp.Or(loadErr, err)
 }

@@ -122,7 +122,7 @@ func (b *build) cutOf(stream string) (c cut, err error) {
 	return c, err
 }
 
-// moveCut removes the rows that a stream's new beginning changes, and has them folded again.
+// moveCut edits the rows that a stream's new beginning changes, or has them folded again.
 func (b *build) moveCut(ctx context.Context, s engine.Sight, stream string, from, to firn.Revision) error {
 	if !b.HasKey() {
 		return b.reset(stream, int64(to))
@@ -139,13 +139,13 @@ func (b *build) moveCut(ctx context.Context, s engine.Sight, stream string, from
 	if from == 0 || to == 0 { // _partial changes for all of them
 		end = math.MaxInt64
 	}
-	if err := b.resetRowsOf(s, stream, min(from, to), end); err != nil {
+	if err := b.reviseRowsOf(s, stream, min(from, to), end, to); err != nil {
 		return err
 	}
 	return b.dropRoutes(stream, 0, to)
 }
 
-// dropRoutes forgets where some revisions of a stream went. Their rows must have been reset.
+// dropRoutes forgets where some revisions of a stream went. Their rows must have been revised.
 func (b *build) dropRoutes(stream string, from, end firn.Revision) error {
 	if err := b.db.Run(b.Statement("DELETE FROM #sources WHERE stream = ? AND revision >= ? AND revision < ?"), stream, from, end); err != nil {
 		return err

@@ -9,7 +9,7 @@
 // it last looked, the stream's cut, and has folded exactly the events from the cut up to its
 // position. When a cut moves, the rows that the stream has touched are removed with their
 // past, and folded again in steps. Meanwhile the build answers no query. The same happens to the
-// rows of erased events (erased.go).
+// rows of erased events (erased.go). A wide row of counts and sums is edited instead (ledger.go).
 //
 // # Where to start reading
 //

@@ -64,6 +64,9 @@ func (w *Writer) openFile(ctx context.Context, s engine.Sight) (err error) {
 	if err == nil {
 		err = w.checkVersion(ctx)
 	}
+	for i := 0; i < len(w.builds) && err == nil; i++ {
+		err = w.builds[i].checkLedgers()
+	}
 	if err == nil {
 		err = w.loadSizes()
 	}
@@ -176,6 +179,7 @@ func (w *Writer) loadBuilds() error {
 		}
 		b := w.newBuild(p)
 		b.Progress, w.builds = s.Progress, append(w.builds, b)
+		err = b.keepWithoutLedgers()
 	}
 	return err
 }

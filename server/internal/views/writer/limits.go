@@ -66,6 +66,9 @@ func (b *build) applyLimits(ctx context.Context, s engine.Sight) (err error) {
 		err = b.db.Each(b.Statement("SELECT stream FROM #cuts WHERE due > 0 AND due <= ? ORDER BY due LIMIT ?"),
 			func(stmt *sqlite3.Stmt) { streams = append(streams, stmt.ColumnText(0)) }, s.Now().UnixMicro(), streamsAtOnce)
 	}
+	if err == nil && b.Review.Due != 0 && b.Additive != nil {
+		streams, err = b.queueByPosition(s, streams)
+	}
 	if err == nil {
 		_, err = b.examine(ctx, s, streams, s.Now(), func(string, cut, engine.Visible) bool { return true })
 	}
@@ -73,6 +76,37 @@ func (b *build) applyLimits(ctx context.Context, s engine.Sight) (err error) {
 		return err
 	}
 	return b.db.Each(b.Statement("SELECT min(due) FROM #cuts WHERE due > 0"), func(stmt *sqlite3.Stmt) { b.Due = earlier(b.Review.Due, stmt.ColumnInt64(0)) })
+}
+
+// queueByPosition makes the streams whose cuts must move due just before the review, in the order of
+// the log, and returns the others. In the order of their names, each event would edit another page.
+func (b *build) queueByPosition(s engine.Sight, streams []string) (others []string, _ error) {
+	const spreadMicros = 100_000
+	visible, err := s.Visible(streams)
+	if err != nil {
+		return nil, err
+	}
+	for i, stream := range streams {
+		held, err := b.cutOf(stream)
+		if err != nil {
+			return nil, err
+		}
+		if held.first == visible[i].First {
+			others = append(others, stream)
+			continue
+		}
+		first, due := min(held.first, visible[i].First), b.Review.Due
+		for position, err := range s.Positions(stream, first, first+1, s.Head()) {
+			if err != nil {
+				return nil, err
+			}
+			due -= int64((s.Head() - position) * spreadMicros / s.Head())
+		}
+		if err := b.db.Run(b.Statement("REPLACE INTO #cuts VALUES (?, ?, ?)"), stream, held.first, earlier(held.due, due)); err != nil {
+			return nil, err
+		}
+	}
+	return others, nil
 }
 
 func (b *build) nextInReview(ctx context.Context, s engine.Sight) (streams []string, _ error) {

@@ -20,6 +20,11 @@ func (b *build) reset(key string, next int64) error {
 	if err != nil {
 		return err
 	}
+	return b.resetRow(r, next)
+}
+
+func (b *build) resetRow(r *row, next int64) error {
+	key := r.key
 	delete(b.cache.rows, key)
 	r.dirty, b.Refolds = false, true
 	if err := b.removeVersions(r); err != nil {

@@ -103,10 +103,10 @@ func (b *build) forget(stream string) error {
 	return b.db.Run(b.Statement("DELETE FROM #remembered WHERE stream = ?"), stream)
 }
 
-// rerouteStream computes the memories, list and routes of a stream again, and resets its old and its
+// rerouteStream computes the memories, list and routes of a stream again, and revises its old and its
 // new rows. The build had folded the stream from one revision on, and is to fold it from another.
 func (b *build) rerouteStream(ctx context.Context, s engine.Sight, stream string, from, to firn.Revision) error {
-	if err := b.resetRowsOf(s, stream, from, math.MaxInt64); err != nil {
+	if err := b.reviseRowsOf(s, stream, from, math.MaxInt64, math.MaxInt64); err != nil {
 		return err
 	}
 	if err := b.dropRoutes(stream, 0, math.MaxInt64); err != nil {
@@ -118,5 +118,5 @@ func (b *build) rerouteStream(ctx context.Context, s engine.Sight, stream string
 	if err := b.addSources(ctx, s, stream, to, math.MaxInt64); err != nil {
 		return err
 	}
-	return b.resetRowsOf(s, stream, to, math.MaxInt64)
+	return b.reviseRowsOf(s, stream, to, math.MaxInt64, to)
 }

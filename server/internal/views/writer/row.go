@@ -115,7 +115,7 @@ func (b *build) changeRow(w *rowWork) (r *row, err error) {
 
 // measure brings the size of the cache up to date after a row has changed.
 func (b *build) measure(r *row) {
-	bytes := snapshot.RowBytes(r.state)
+	bytes := snapshot.RowBytes(r.state) + r.trail.Ledger.Bytes()
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.cache.bytes, r.bytes = b.cache.bytes+bytes-r.bytes, bytes
@@ -176,12 +176,9 @@ func (b *build) loadRow(key string, isNew bool) (r *row, err error) {
 
 // foldEvent applies one event to a row. If the event is at fault, the row fails, not the call.
 func (b *build) foldEvent(ctx context.Context, r *row, t *definition.Target) (err error) {
-	if r.state, err = b.StateBefore(r.state, t); err != nil {
+	values, failure, err := b.valuesAfter(ctx, r, t)
+	if err != nil {
 		return err
-	}
-	values, failure := b.ValuesAfter(ctx, r.state, t, r.version.values)
-	if failure != nil && definition.IsTransient(ctx, failure) {
-		return failure
 	}
 	r.partial = r.partial || t.Partial
 	if t.RowRounded && r.roundedAt == 0 {
@@ -192,7 +189,7 @@ func (b *build) foldEvent(ctx context.Context, r *row, t *definition.Target) (er
 	if !same {
 		r.version = version{values, r.partial, t.Position}
 	}
-	endsVersion := !same && before.values != nil && b.History
+	endsVersion := !same && before.values != nil && b.History && !b.isEditable(r)
 	morePartial := r.version.partialRows() - before.partialRows()
 	if !endsVersion && morePartial == 0 && failure == nil {
 		return nil
@@ -282,9 +279,9 @@ func (b *build) storeRow(r *row) error {
 		b.changes++ // its past may have grown
 		return b.db.Run(b.Statement("REPLACE INTO #absent VALUES (?, ?, ?, ?, ?)"), r.key, r.state == nil, r.partial, r.trail.Bytes(), r.lastSource)
 	}
-	state := r.state.Text()
+	state := b.stateText(r)
 	if from == inRows && r.storedSince == r.version.since { // the indexes stay as they are
-		return b.db.Run(b.Statement("UPDATE #rows SET state = ?, last_source = ? WHERE key = ?"), state, r.lastSource, r.key)
+		return b.db.Run(b.Statement("UPDATE #rows SET state = ?, trail = ?, last_source = ? WHERE key = ?"), state, r.trail.Bytes(), r.lastSource, r.key)
 	}
 	if from != inRows {
 		b.Rows++

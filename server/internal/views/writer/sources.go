@@ -21,7 +21,8 @@ import (
 //   - A row has the position of its last entry, and each entry that of the row's previous one.
 //   - The entries of a stream are found by their positions, which the engine never forgets.
 //
-// When a row is reset, its entries move to #sources, which has the indexes.
+// When a row is reset, its entries move to #sources, which has the indexes. Edits of a ledger break the
+// chain of entries, so those of its events are found through the ledger.
 
 // source is an event that went into a row.
 type source struct {
@@ -76,7 +77,7 @@ func (b *build) logSources(routes []definition.Route) error {
 	return nil
 }
 
-// restoreSource records the keys of an old event. The caller must reset their rows.
+// restoreSource records the keys of an old event. The caller must revise their rows.
 func (b *build) restoreSource(ctx context.Context, e *definition.Entry) error {
 	routes, err := b.routesOf(ctx, []*definition.Entry{e})
 	if err != nil {
@@ -86,6 +87,9 @@ func (b *build) restoreSource(ctx context.Context, e *definition.Entry) error {
 		src, err := b.storeItems(&t)
 		if err == nil {
 			err = b.addSource(t.Key, src)
+		}
+		if err == nil {
+			err = b.insertContribution(ctx, &t)
 		}
 		if err != nil {
 			return err
@@ -109,48 +113,81 @@ func (b *build) sourcesOf(key string, from schema.SourceID, limit int) (all []so
 
 // indexSources moves the entries of a row from the log to #sources.
 func (b *build) indexSources(r *row) error {
-	for r.lastSource != 0 {
-		src := source{id: r.lastSource}
-		err := b.db.Each(b.Statement("SELECT previous, stream, revision FROM #source_log WHERE position = ?"), func(stmt *sqlite3.Stmt) {
-			r.lastSource, src.stream, src.revision = schema.SourceID(stmt.ColumnInt64(0)), stmt.ColumnText(1), firn.Revision(stmt.ColumnInt64(2))
-		}, src.id)
+	for r.lastSource != 0 && !b.isInLedger(r, r.lastSource) {
+		previous, err := b.indexSource(r.key, r.lastSource)
 		if err != nil {
 			return err
 		}
-		if r.lastSource >= src.id {
-			return b.errLostSource(src.id)
+		if previous >= r.lastSource {
+			return b.errLostSource(r.lastSource)
 		}
-		if err := b.db.Run(b.Statement("DELETE FROM #source_log WHERE position = ?"), src.id); err != nil {
+		r.lastSource = previous
+	}
+	return b.removeLedger(r)
+}
+
+// indexSource moves one entry. It returns the row's previous one, or id if the log has no such entry.
+func (b *build) indexSource(key string, id schema.SourceID) (previous schema.SourceID, _ error) {
+	src, previous := source{id: id}, id
+	err := b.db.Each(b.Statement("SELECT previous, stream, revision FROM #source_log WHERE position = ?"), func(stmt *sqlite3.Stmt) {
+		previous, src.stream, src.revision = schema.SourceID(stmt.ColumnInt64(0)), stmt.ColumnText(1), firn.Revision(stmt.ColumnInt64(2))
+	}, id)
+	if err != nil || previous == id {
+		return id, err
+	}
+	if err := b.db.Run(b.Statement("DELETE FROM #source_log WHERE position = ?"), id); err != nil {
+		return id, err
+	}
+	return previous, b.addSource(key, src)
+}
+
+// dropLogged removes a source from the log, if it is there.
+func (b *build) dropLogged(id schema.SourceID) error {
+	if err := b.db.Run(b.Statement("DELETE FROM #source_log WHERE position = ?"), id); err != nil || !b.HasEach() {
+		return err
+	}
+	return b.db.Run(b.Statement("DELETE FROM #items WHERE source = ?"), id)
+}
+
+// reviseRowsOf edits or resets the rows into which some revisions of a stream went. Those before first
+// leave their rows and the log, and the caller must drop their routes.
+func (b *build) reviseRowsOf(s engine.Sight, stream string, from, end, first firn.Revision) error {
+	const revisionsAtOnce = 4096
+	for more := true; more && from < end; from += revisionsAtOnce {
+		byKey, revisions, err := b.sourcesIn(s, stream, from, min(end, from+revisionsAtOnce))
+		if err != nil {
 			return err
 		}
-		if err := b.addSource(r.key, src); err != nil {
-			return err
+		for _, key := range slices.Sorted(maps.Keys(byKey)) {
+			if err := b.reviseRow(key, byKey[key], first); err != nil {
+				return err
+			}
 		}
+		more = revisions == revisionsAtOnce
 	}
 	return nil
 }
 
-// resetRowsOf resets the rows into which some revisions of a stream went. After that, all their
-// entries are in #sources.
-func (b *build) resetRowsOf(s engine.Sight, stream string, from, end firn.Revision) error {
-	keys := map[string]bool{}
-	add := func(stmt *sqlite3.Stmt) { keys[stmt.ColumnText(0)] = true }
-	err := b.db.Each(b.Statement("SELECT key FROM #sources WHERE stream = ? AND revision >= ? AND revision < ?"), add, stream, int64(from), int64(end))
-	if err != nil {
-		return err
+// sourcesIn returns the sources among some revisions of a stream, and how many of these the build has passed.
+func (b *build) sourcesIn(s engine.Sight, stream string, from, end firn.Revision) (byKey map[string][]source, revisions int, _ error) {
+	byKey = map[string][]source{}
+	add := func(stmt *sqlite3.Stmt) {
+		key := stmt.ColumnText(0)
+		byKey[key] = append(byKey[key], source{schema.SourceID(stmt.ColumnInt64(1)), stream, firn.Revision(stmt.ColumnInt64(2))})
 	}
+	err := b.db.Each(b.Statement("SELECT key, position, revision FROM #sources WHERE stream = ? AND revision >= ? AND revision < ?"), add, stream, int64(from), int64(end))
+	if err != nil {
+		return nil, 0, err
+	}
+	logged := b.Statement("SELECT key, position, revision FROM #source_log WHERE position >= ? AND position < ?")
 	for position, err := range s.Positions(stream, from, end, b.Position) {
 		if err == nil {
-			err = b.db.Each(b.Statement("SELECT key FROM #source_log WHERE position >= ? AND position < ?"), add, b.SourceAt(position), b.SourceAt(position+1))
+			err = b.db.Each(logged, add, b.SourceAt(position), b.SourceAt(position+1))
 		}
 		if err != nil {
-			return err
+			return nil, 0, err
 		}
+		revisions++
 	}
-	for _, key := range slices.Sorted(maps.Keys(keys)) {
-		if err := b.reset(key, 0); err != nil {
-			return err
-		}
-	}
-	return nil
+	return byKey, revisions, nil
 }

@@ -131,9 +131,9 @@ func (b *build) digestRow(key string) (uint64, error) {
 	if err := b.verifyWords(r); err != nil {
 		return 0, err
 	}
-	walk := past.NewWalk(b.blobs.Tables(b.Layout))
-	walk.Start(&r.trail, past.After(b.Horizon), true)
-	for n := 0; err == nil; n++ {
+	walk := past.NewRowWalk(b.blobs.Tables(b.Layout))
+	walk.Start(key, &r.trail, past.After(b.Horizon), true)
+	for n := 0; err == nil && b.History; n++ {
 		var v *past.Version
 		if v, err = walk.Next(); v == nil {
 			break

@@ -471,7 +471,7 @@ func (w *Writer) publish() {
 			l.Trouble = cmp.Or(l.Trouble, w.paused[b.ID], b.cold.status())
 		}
 		if l != nil && b.Serving {
-			l.Serving, l.Paused = now, w.isPaused(b)
+			l.Serving, l.Paused, l.Refolding = now, w.isPaused(b), w.isRefolding(b)
 			if l.Paused {
 				l.Trouble = w.paused[b.ID]
 			}

@@ -1,0 +1,27 @@
+package writer
+
+import (
+	"slices"
+
+	"github.com/firndb/firn/internal/deploy/dryrun"
+)
+
+// isRefolding reports whether queries wait while a build applies deletions, erasures or limits.
+func (w *Writer) isRefolding(b *build) bool {
+	return !w.isPaused(b) && (b.Refolds || b.Overdue(w.now()))
+}
+
+// announceAndReset tells users before it resets a wide row. Removing its versions can take seconds,
+// and the next catalog comes only with the commit.
+func (b *build) announceAndReset(r *row) error {
+	isWide := r.trail.Versions() >= dryrun.WideRowEvents || r.trail.Ledger.IsWide()
+	if isWide && b.Serving {
+		c := *b.catalogs.Latest()
+		c.Views = slices.Clone(c.Views)
+		if l := c.Find(b.Name); l != nil && !l.Refolding {
+			l.Refolding = true
+			b.catalogs.Publish(&c)
+		}
+	}
+	return b.resetRow(r, 0)
+}
