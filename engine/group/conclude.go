@@ -137,6 +137,22 @@ func (c *Coordinator) leave(f *flight, l *lane) {
 	f.leaving = append(f.leaving, l)
 }
 
+// setAsideOverflows runs after every append, so it visits the lanes only if one needs it.
+func (c *Coordinator) setAsideOverflows(f *flight) {
+	if !c.overflows {
+		return
+	}
+	for _, l := range c.lanes {
+		if len(f.step.Added) >= stepAsidesMax {
+			return
+		}
+		if l.overflow {
+			c.setAside(f, l)
+		}
+	}
+	c.overflows = false
+}
+
 // setAside handles a stream of which too much is in memory, by letting it catch
 // up separately. Its first event stays as it is, delivered or not. The others
 // will be read again.

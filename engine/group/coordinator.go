@@ -70,6 +70,7 @@ type Coordinator struct {
 	flow      []*item   // in order of position, neither set aside nor done
 	lanes     map[string]*lane
 	active    map[*lane]struct{}  // lanes that catch up
+	overflows bool                // some lane may have overflow set
 	alone     map[asideKey]*item  // asides in memory that hold no stream
 	held      map[string]struct{} // streams that the step in flight sets aside
 	erasures  []*item             // first in their lanes, and waiting for the erased stream

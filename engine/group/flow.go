@@ -314,7 +314,7 @@ func (c *Coordinator) relieve(settings *firn.Group) {
 	}
 	for _, l := range c.lanes {
 		if l.aside == nil && !l.leaving && len(l.items) > c.window(settings)/4 {
-			l.overflow = true
+			l.overflow, c.overflows = true, true
 		}
 	}
 }

@@ -73,11 +73,7 @@ func (c *Coordinator) begin() {
 			break
 		}
 	}
-	for _, l := range c.lanes {
-		if l.overflow && len(f.step.Added) < stepAsidesMax {
-			c.setAside(f, l)
-		}
-	}
+	c.setAsideOverflows(f)
 	if len(f.step.Removed) < stepAsidesMax {
 		f.step.Removed = append(f.step.Removed, c.stale...)
 		c.stale = nil
