@@ -8,6 +8,7 @@ import (
 	"github.com/firndb/firn/engine/internal/count"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/rewrite"
+	"github.com/firndb/firn/engine/internal/schedules"
 	"github.com/firndb/firn/engine/internal/store"
 )
 
@@ -28,6 +29,7 @@ type Engine struct {
 	origin       atomic.Pointer[knownOrigin]
 	unsearched   unsearched
 	counts       *count.Cache
+	scheduled    *schedules.Index
 
 	applying     atomic.Bool   // Apply is running
 	diskProgress atomic.Uint64 // the last result of DiskProgress

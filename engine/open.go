@@ -15,6 +15,7 @@ import (
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/internal/rewrite"
+	"github.com/firndb/firn/engine/internal/schedules"
 	"github.com/firndb/firn/engine/internal/store"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/testing/planted"
@@ -69,6 +70,7 @@ func open(dir string, o Options) (*Engine, error) {
 		return nil, fmt.Errorf("engine: putting the image that was received in place: %w", err)
 	}
 	e := &Engine{layerPermits: make(chan struct{}, cmp.Or(o.FollowerLayers, layerPermitsMax)), counts: count.NewCache(o.CacheBytes / countsShare)}
+	e.scheduled = schedules.NewIndex(o.CacheBytes / schedulesShare)
 	s, err := store.Open(store.Options{
 		FS: o.FS, Dir: dir, DataDir: data, ReadOnly: o.ReadOnly, Knows: o.Knows,
 		Logger: o.Logger, OnFatal: o.OnFatal, OnDamage: o.OnDamage, Objects: o.Archive, ArchivePatient: o.ArchivePatient, OpenFiles: o.OpenFiles,

@@ -41,7 +41,7 @@ func (e *Engine) SearchArchive(ctx context.Context, item command.Item, now time.
 	case *command.Fire:
 		err = s.fire(item)
 	case *command.ReviewSchedules:
-		err = s.review()
+		err = s.review(item)
 	case *command.Define:
 		err = s.define(*item)
 	case *command.DefineAll:

@@ -53,9 +53,14 @@ func (s *archiveSearch) fire(item *command.Fire) error {
 	return failed
 }
 
-func (s *archiveSearch) review() error {
+func (s *archiveSearch) review(item *command.ReviewSchedules) error {
 	var watches []schedules.Watch
 	err := s.engine.store.ReadSchedules(func(r *schedules.Reader) error {
+		if item.Key != "" {
+			w, err := r.Watch(item.Key, s.state.ScavengedAt())
+			watches = append(watches, w)
+			return err
+		}
 		review, err := r.Review()
 		if review != nil {
 			watches, _, err = r.Watches(review.Next, s.state.ScavengedAt())

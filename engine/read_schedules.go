@@ -155,25 +155,58 @@ type KeptSchedule = schedules.Kept
 
 // KeptSchedules yields all of them. One may come twice.
 func (e *Engine) KeptSchedules(ctx context.Context) iter.Seq2[KeptSchedule, error] {
+	return e.keptSchedules(ctx, func() (schedules.Pages, error) { return schedules.NewWalk(), nil })
+}
+
+// schedulesShare is the fraction of Options.CacheBytes that the index of schedules may take in addition.
+const schedulesShare = 8
+
+// ScheduleSearch selects schedules by their streams and tags.
+type ScheduleSearch = schedules.Search
+
+// SearchSchedules is like KeptSchedules, but leaves out nearly all that are not selected.
+func (e *Engine) SearchSchedules(ctx context.Context, s ScheduleSearch) iter.Seq2[KeptSchedule, error] {
+	return e.keptSchedules(ctx, func() (schedules.Pages, error) {
+		if _, err := e.IndexSchedules(ctx); err != nil {
+			return nil, err
+		}
+		return e.scheduled.Search(e.scheduleReading(ctx), &s)
+	})
+}
+
+// IndexSchedules does in advance what SearchSchedules needs. It reports whether the condition of any
+// schedule may name a tag.
+func (e *Engine) IndexSchedules(ctx context.Context) (namesTag bool, _ error) {
+	return e.scheduled.Update(e.scheduleReading(ctx), e.TagRules)
+}
+
+func (e *Engine) scheduleReading(ctx context.Context) schedules.Reading {
+	return func(use func(*schedules.Reader) error) error {
+		if err := e.store.Interrupted(ctx); err != nil {
+			return err
+		}
+		return e.store.ReadSchedules(use)
+	}
+}
+
+func (e *Engine) keptSchedules(ctx context.Context, open func() (schedules.Pages, error)) iter.Seq2[KeptSchedule, error] {
 	return func(yield func(KeptSchedule, error) bool) {
-		for walk := schedules.NewWalk(); walk.More(); {
+		read := e.scheduleReading(ctx)
+		pages, err := open()
+		for err == nil && pages.More() {
 			var page []KeptSchedule
-			err := e.store.Interrupted(ctx)
-			if err == nil {
-				err = e.store.ReadSchedules(func(r *schedules.Reader) (err error) {
-					page, err = walk.Next(r)
-					return err
-				})
-			}
-			if err != nil {
-				yield(KeptSchedule{}, err)
-				return
-			}
-			for _, s := range page {
-				if !yield(s, nil) {
+			err = read(func(r *schedules.Reader) (err error) {
+				page, err = pages.Next(r)
+				return err
+			})
+			for i := 0; i < len(page) && err == nil; i++ {
+				if !yield(page[i], nil) {
 					return
 				}
 			}
+		}
+		if err != nil {
+			yield(KeptSchedule{}, err)
 		}
 	}
 }

@@ -119,6 +119,8 @@ const (
 	// general one, and not the error's message.
 	VersionFixedReasons = Version6
 
+	VersionSingleReviews = Version6 // a ReviewSchedules may name one schedule
+
 	VersionLists = Version6 // a view may have replace, and use $index
 
 	// VersionExactRules: decimal rules keep all digits and compare timestamps as instants, and a

@@ -79,9 +79,27 @@ func (p *PauseSchedules) parseBody(r *codec.Reader) {
 }
 
 // ReviewSchedules takes the next step of the review of schedules that is under way, if
-// there is one. It has no body.
-type ReviewSchedules struct{}
+// there is one. It then has no body.
+//
+//	key  only if there is one: uvarint length, bytes
+type ReviewSchedules struct {
+	Key string // the stored key of one schedule to review instead; since VersionSingleReviews
+}
 
-func (*ReviewSchedules) kind() Kind                   { return KindReviewSchedules }
-func (*ReviewSchedules) appendBody(dst []byte) []byte { return dst }
-func (*ReviewSchedules) parseBody(*codec.Reader)      {}
+func (*ReviewSchedules) kind() Kind { return KindReviewSchedules }
+
+func (v *ReviewSchedules) appendBody(dst []byte) []byte {
+	if v.Key == "" {
+		return dst
+	}
+	return codec.AppendBytes(dst, v.Key)
+}
+
+func (v *ReviewSchedules) parseBody(r *codec.Reader) {
+	if len(r.Rest) == 0 {
+		return
+	}
+	if v.Key = string(r.Bytes()); v.Key == "" {
+		r.Fail("key")
+	}
+}

@@ -30,6 +30,7 @@ func TestScheduleVectors(t *testing.T) {
 		"cancel-pending": appending(firn.CancelSchedule("k").RequirePending(), "order-42"),
 		"cancel-target":  shared,
 		"review":         &command.ReviewSchedules{},
+		"review-key":     &command.ReviewSchedules{Key: "k"},
 		"pause":          &command.PauseSchedules{Paused: true},
 		"fire": &command.Fire{Defined: 3, Firings: []command.Firing{
 			{Key: "k", Position: 300}, {Key: "l", Position: 7, Refusal: firn.Errorf(firn.ErrForbidden, "no")},

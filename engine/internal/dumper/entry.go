@@ -134,6 +134,9 @@ func (d *printer) item(l *dump.Line, item command.Item) {
 		l.Flag("paused", item.Paused)
 	case *command.ReviewSchedules:
 		l.Text("command", "review-schedules")
+		if item.Key != "" {
+			l.Text("key", item.Key)
+		}
 	case *command.Archive:
 		l.Text("command", "archive")
 		object(l, item.Layer, &item.Object)

@@ -116,7 +116,11 @@ func (a *Applier) Apply(log Log, batch pebbledb.Batch, item command.Item) (done 
 	case *command.PauseSchedules:
 		a.w.totals.Paused = item.Paused
 	case *command.ReviewSchedules:
-		err = a.stepReview()
+		if item.Key == "" {
+			err = a.stepReview()
+		} else {
+			err = a.reviewKey(item.Key)
+		}
 	}
 	if err != nil || done.Repeated {
 		return done, err

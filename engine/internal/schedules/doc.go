@@ -2,8 +2,9 @@
 // when the log says so.
 //
 // All of it is in Pebble, under one prefix (keys.go), so images and backups contain it,
-// and a schedule that waits costs no memory and no work. [Applier] applies the commands.
+// and a schedule that waits costs no work. [Applier] applies the commands.
 // [Reader] answers questions, and [Queue] remembers where the next due schedule is.
+// [Index] finds the schedules that an erasure concerns.
 //
 // verdict.go says when a schedule is skipped, and shared_key.go which one a key means.
 //

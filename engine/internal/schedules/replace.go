@@ -45,13 +45,18 @@ func (w *Walk) page(r *Reader, visit func(*Schedule) error) error {
 
 // Next returns those of the next schedules whose writes are stored.
 func (w *Walk) Next(r *Reader) (kept []Kept, err error) {
-	err = w.page(r, func(s *Schedule) error {
-		writes, err := r.writes(s)
-		if writes != nil {
-			kept = append(kept, Kept{Key: s.Key, Set: s.Set, Open: s.open(), Writes: writes, Stopped: s.Stop.Since > 0})
-		}
+	err = w.page(r, func(s *Schedule) (err error) {
+		kept, err = r.appendKept(kept, s)
 		return err
 	})
+	return kept, err
+}
+
+func (r *Reader) appendKept(kept []Kept, s *Schedule) ([]Kept, error) {
+	writes, err := r.writes(s)
+	if writes != nil {
+		kept = append(kept, Kept{Key: s.Key, Set: s.Set, Open: s.open(), Writes: writes, Stopped: s.Stop.Since > 0})
+	}
 	return kept, err
 }
 

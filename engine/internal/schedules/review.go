@@ -82,6 +82,18 @@ func (a *Applier) stepReview() (err error) {
 	return a.saveReview()
 }
 
+// reviewKey judges one schedule, apart from any review that is under way.
+func (a *Applier) reviewKey(key string) error {
+	if a.log.Version() < command.VersionSingleReviews {
+		return firn.Errorf(firn.ErrInvalid, "the review of one schedule needs cluster version %d; upgrade and start every node first", command.VersionSingleReviews)
+	}
+	s, err := a.w.Latest(key)
+	if err != nil || !s.open() || s.Stop.Since > 0 {
+		return err
+	}
+	return a.reviewOne(s, func(*firn.Condition) bool { return true })
+}
+
 func (a *Applier) saveReview() error {
 	a.w.put(prefix(kindReview), a.review.encode())
 	return a.w.err

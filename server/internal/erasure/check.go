@@ -3,10 +3,12 @@ package erasure
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/upcaster"
@@ -16,7 +18,8 @@ import (
 // nothing: its events lose all their content.
 type check struct {
 	*upcaster.ErasureCheck
-	target *target
+	target    *target
+	scheduled map[firn.Position]bool // where the subject's schedules were set; their events may lose its tag
 }
 
 // newCheck returns the check of an erasure. attempt is the check of this leader's last attempt, or nil.
@@ -28,10 +31,11 @@ func (t *target) newCheck(resumed bool, attempt *check) *check {
 	if resumed {
 		o.Earlier = append(slices.Clone(o.Earlier), t.planned)
 	}
+	scheduled := map[firn.Position]bool{}
 	if attempt != nil {
-		o.Attempt = attempt.ErasureCheck
+		o.Attempt, scheduled = attempt.ErasureCheck, attempt.scheduled
 	}
-	return &check{upcaster.NewErasureCheck(o), t.uncounted()}
+	return &check{upcaster.NewErasureCheck(o), t.uncounted(), scheduled}
 }
 
 // registry returns nil if the upcasters cannot be run. That is a finding, and no reason to keep values.
@@ -96,7 +100,7 @@ func (c *check) searchKeptConditions(ctx context.Context) error {
 	if t.prefix == "" {
 		return nil
 	}
-	for s, err := range t.engine.KeptSchedules(ctx) {
+	for s, err := range t.searchSchedules(ctx, engine.ScheduleSearch{Straddles: t.prefix}) {
 		if err != nil {
 			return err
 		}
@@ -123,7 +127,8 @@ func (c *check) eachScheduled(ctx context.Context, visit func(*firn.Event) error
 	if c == nil {
 		return nil
 	}
-	for s, err := range c.target.engine.KeptSchedules(ctx) {
+	search := engine.ScheduleSearch{EventTags: c.Tags(), Set: slices.Collect(maps.Keys(c.scheduled))}
+	for s, err := range c.target.searchSchedules(ctx, search) {
 		if err != nil {
 			return err
 		}
@@ -135,6 +140,9 @@ func (c *check) eachScheduled(ctx context.Context, visit func(*firn.Event) error
 				e, err := c.target.decoder.Join(string(w.Stream), new(record.Node), draft)
 				if err != nil {
 					return err
+				}
+				if c.target.owns(&e) {
+					c.scheduled[s.Set] = true
 				}
 				if err := visit(&e); err != nil {
 					return err

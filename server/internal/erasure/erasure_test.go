@@ -29,8 +29,11 @@ type shop struct {
 	before func(command.Item) error
 }
 
-func newShop(t *testing.T) *shop {
-	s := &shop{Store: enginetest.Open(t, enginetest.Options{Settings: engine.Settings{LayerEvents: 100}}), t: t}
+func newShop(t *testing.T) *shop { return newShopWith(t, enginetest.Options{}) }
+
+func newShopWith(t *testing.T, o enginetest.Options) *shop {
+	o.Settings = engine.Settings{LayerEvents: 100}
+	s := &shop{Store: enginetest.Open(t, o), t: t}
 	s.Apply(&command.Version{To: command.VersionNow})
 	s.lead()
 	return s

@@ -39,7 +39,7 @@ func (s *steps) finish(ctx context.Context, e *firn.Erasure) error {
 	if err != nil {
 		return err
 	}
-	b := &batch{steps: s, of: e}
+	b := &batch{steps: s, of: e, lost: tagSet{}}
 	if t.tenant != nil {
 		return b.finishTenant(ctx, t)
 	}
@@ -86,19 +86,20 @@ func (s *steps) finish(ctx context.Context, e *firn.Erasure) error {
 type batch struct {
 	*steps
 	of       *firn.Erasure
-	reviewed bool // the schedules have noted their matches
+	reviewed reviews
 
 	item  command.Erase
 	data  step
 	bytes int
+	lost  tagSet // by the events of item
 }
 
 func (b *batch) eraseSchedules(ctx context.Context, t *target) error {
 	unruled := slices.Clone(t.unruled)
 	for c, err := range t.schedules(ctx) {
-		if err == nil && c.losesGuard && !b.reviewed { // it may have had a match, and then needs no cancelling
+		if err == nil && c.losesGuard && !b.reviewed.guards { // it may have had a match, and then needs no cancelling
 			if err = b.flush(ctx); err == nil {
-				err = b.review(ctx)
+				err = b.reviewGuards(ctx, t)
 			}
 			if t.unruled = unruled; err == nil {
 				return b.eraseSchedules(ctx, t)
@@ -111,7 +112,7 @@ func (b *batch) eraseSchedules(ctx context.Context, t *target) error {
 			return err
 		}
 	}
-	b.reviewed = false // for the events that were appended meanwhile
+	b.reviewed = reviews{} // for the events that were appended meanwhile
 	return b.flush(ctx)
 }
 
@@ -150,32 +151,14 @@ func (b *batch) addSchedule(ctx context.Context, r command.ScheduleReplacement) 
 }
 
 func (b *batch) addEvent(ctx context.Context, c *change) error {
-	if len(c.lostTags) > 0 && !b.reviewed {
-		if err := b.review(ctx); err != nil {
-			return err
-		}
-	}
 	stored := record.Encode(&c.Event)
 	if err := b.makeRoom(ctx, len(stored)); err != nil {
 		return err
 	}
 	b.item.Events = append(b.item.Events, command.Replacement{Stream: []byte(c.Stream), Record: stored})
+	b.lost.add(c.lostTags)
 	b.data.Types = tally(b.data.Types, firn.ErasureType{Type: c.Type, Events: 1, Fields: c.fields})
 	return nil
-}
-
-// review has all schedules note the events that stop them. Once an event has lost a tag, a
-// deadline "unless this tag occurs" could not find it, and would fire.
-func (b *batch) review(ctx context.Context) error {
-	status, err := b.Engine.ScheduleStatus()
-	if b.reviewed = true; err != nil || status.Pending+status.Failed == 0 {
-		return err
-	}
-	err = b.take(ctx, typeApplied, &step{Erasure: b.of.ID}, &command.Erase{Actor: []byte(b.of.Actor), Review: true})
-	for err == nil && b.Engine.ReviewingSchedules() {
-		err = b.propose(ctx, &command.ReviewSchedules{})
-	}
-	return err
 }
 
 func (b *batch) items() int {
@@ -195,6 +178,10 @@ func (b *batch) flush(ctx context.Context) error {
 	if b.items() == 0 {
 		return nil
 	}
+	if err := b.reviewNaming(ctx, b.lost); err != nil {
+		return err
+	}
+	clear(b.lost)
 	b.item, b.data, b.bytes = command.Erase{}, step{}, 0
 	item.Actor, item.Subject, data.Erasure = []byte(b.of.Actor), []byte(b.of.Subject), b.of.ID
 	return b.take(ctx, typeApplied, &data, &item)

@@ -81,6 +81,8 @@ type confirmation struct {
 type Ledger struct {
 	Engine *engine.Engine
 
+	allSchedules bool // erasures read and review all schedules; tests compare the index with that
+
 	finished index
 
 	mu        sync.Mutex

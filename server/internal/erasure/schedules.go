@@ -3,6 +3,7 @@ package erasure
 import (
 	"context"
 	"iter"
+	"maps"
 	"slices"
 	"strings"
 
@@ -21,7 +22,12 @@ type scheduleChange struct {
 // schedules yields the schedules that have events or tags of the target, with these erased.
 func (t *target) schedules(ctx context.Context) iter.Seq2[scheduleChange, error] {
 	return func(yield func(scheduleChange, error) bool) {
-		for s, err := range t.engine.KeptSchedules(ctx) {
+		search, err := t.scheduleSearch(ctx)
+		if err != nil {
+			yield(scheduleChange{}, err)
+			return
+		}
+		for s, err := range t.searchSchedules(ctx, search) {
 			var c scheduleChange
 			changed := false
 			if err == nil {
@@ -36,6 +42,31 @@ func (t *target) schedules(ctx context.Context) iter.Seq2[scheduleChange, error]
 			}
 		}
 	}
+}
+
+// scheduleSearch selects the schedules that eraseSchedule may change.
+func (t *target) scheduleSearch(ctx context.Context) (engine.ScheduleSearch, error) {
+	search := engine.ScheduleSearch{Stream: t.stream}
+	if t.subject != "" {
+		search.EventTags, search.ConditionTags = []string{t.subject}, []string{t.subject}
+	}
+	if namesTag, err := t.engine.IndexSchedules(ctx); err != nil || !namesTag {
+		return search, err
+	}
+	err := t.findLostTags(ctx)
+	search.ConditionTags = slices.AppendSeq(search.ConditionTags, maps.Keys(t.lostTags))
+	return search, err
+}
+
+// searchSchedules yields at least the selected schedules. The index knows neither tenants nor the tags
+// of earlier rules.
+func (t *target) searchSchedules(ctx context.Context, search engine.ScheduleSearch) iter.Seq2[engine.KeptSchedule, error] {
+	isIndexed := t.indexed || t.stream != ""
+	if !isIndexed || t.allSchedules {
+		return t.engine.KeptSchedules(ctx)
+	}
+	search.Rules = t.tags
+	return t.engine.SearchSchedules(ctx, search)
 }
 
 // scheduledTags is what the events of one schedule say about tags.

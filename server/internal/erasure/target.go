@@ -28,6 +28,8 @@ type target struct {
 	tags    *engine.TagRules
 	indexed bool // the index finds the subject's events by the same rules for tags
 
+	allSchedules bool // see [Ledger]
+
 	earlier  map[firn.ID]firn.Position // the finished erasures of the subject by the same rules, and up to where they hold
 	finished *index
 
@@ -88,8 +90,12 @@ func newTarget(e *engine.Engine, of *firn.Erasure) (*target, error) {
 // target is newTarget with what the ledger knows.
 func (l *Ledger) target(ctx context.Context, of *firn.Erasure) (*target, error) {
 	t, err := newTarget(l.Engine, of)
-	if err != nil || t.subject == "" {
-		return t, err
+	if err != nil {
+		return nil, err
+	}
+	t.allSchedules = l.allSchedules
+	if t.subject == "" {
+		return t, nil
 	}
 	t.earlier, t.finished = map[firn.ID]firn.Position{}, &l.finished
 	return t, l.look(ctx, func() {

@@ -125,7 +125,7 @@ func (b *batch) eraseListed(ctx context.Context, t *target) error {
 	if err := b.flush(ctx); err != nil {
 		return err
 	}
-	t.lostTags, b.reviewed = nil, false // they were for the last pass
+	t.lostTags, b.reviewed = nil, reviews{} // they were for the last pass
 	if err := b.eraseSchedules(ctx, t); err != nil {
 		return err
 	}

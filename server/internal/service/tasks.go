@@ -56,6 +56,7 @@ func (b *background) lead(ctx context.Context, term uint64) {
 		b.erasuresTask(),
 		b.resentTask(),
 		b.store.FireSchedules(),
+		b.store.IndexSchedules(),
 		b.store.EnforceTagRules(),
 	)
 }

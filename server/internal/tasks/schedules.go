@@ -108,3 +108,15 @@ func (r *Replica) logFailedSchedules(ended []firn.ScheduleResult) {
 		r.Logger.Warn("schedules have failed; firn schedule list --state failed says why", "count", len(failed), "first", failed[0])
 	}
 }
+
+// IndexSchedules keeps the index of schedules up to date, so that an erasure need not do that first.
+func (r *Replica) IndexSchedules() task.Task {
+	step := task.Every(time.Second, func(ctx context.Context) error {
+		_, err := r.Engine.IndexSchedules(ctx)
+		return err
+	})
+	return task.Task{
+		Name: "index-schedules", Step: step, Retry: sleep.Constant(indexRetry),
+		Warning: "the index of schedules was not updated; the next erasure has to do that",
+	}
+}
