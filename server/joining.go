@@ -7,6 +7,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/server/internal/service"
 )
@@ -28,7 +29,7 @@ func (n *Node) joiningOf(r *replica) (*service.Joining, error) {
 	}
 	applied, _ := r.engine.Applied()
 	isEmpty := applied == 0 && last == 0
-	if !isEmpty && !r.mayLackFirstUser(applied, last) {
+	if !isEmpty && !r.mayLackRevocation(applied, last) {
 		return nil, nil
 	}
 	if err := n.dir.write(joiningFile, nil); err != nil {
@@ -37,12 +38,11 @@ func (n *Node) joiningOf(r *replica) (*service.Joining, error) {
 	return joining, n.dir.sync()
 }
 
-// mayLackFirstUser reports whether the store has no users, but the entries that it has yet to apply
-// define one, or cannot be read.
-func (r *replica) mayLackFirstUser(applied, last uint64) bool {
-	if users, _ := r.engine.Definitions(command.ClassUser); len(users) > 0 {
-		return false
-	}
+// mayLackRevocation reports whether the entries that the store has yet to apply may take permissions
+// away, or cannot be read. The log is synced before an entry is applied, so this holds after any crash.
+func (r *replica) mayLackRevocation(applied, last uint64) bool {
+	users, _ := r.engine.Definitions(command.ClassUser)
+	revokes := func(item command.Item) bool { return mayRevoke(item, len(users) > 0) }
 	for i := applied + 1; i <= last; i++ {
 		logged, err := r.log.Entry(i)
 		if err != nil {
@@ -52,16 +52,24 @@ func (r *replica) mayLackFirstUser(applied, last uint64) bool {
 			continue
 		}
 		entry, err := command.ParseEntry(logged.Data)
-		if err != nil || slices.ContainsFunc(entry.Items, definesUser) {
+		if err != nil || slices.ContainsFunc(entry.Items, revokes) {
 			return true
 		}
 	}
 	return false
 }
 
-func definesUser(item command.Item) bool {
+func mayRevoke(item command.Item, hasUsers bool) bool {
 	d, ok := item.(*command.Define)
-	return ok && d.Class == command.ClassUser
+	switch {
+	case !ok:
+		return false
+	case !hasUsers: // the first one ends everybody else's access
+		return d.Class == command.ClassUser
+	case d.Class == command.ClassUser:
+		return d.Expect != firn.None // a new user only gains
+	}
+	return d.Class == command.ClassRole
 }
 
 func (d *dataDir) forgetJoining() error {

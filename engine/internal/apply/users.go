@@ -34,6 +34,9 @@ func (a *Applier) evaluateUser(v *keys.Definition) error {
 		}
 	}
 	users := a.definitions.Of(command.ClassUser)
+	if len(users) > 0 && !a.isAdmin(v.Name) { // so another user is
+		return nil
+	}
 	for i := range users {
 		if users[i].Name == v.Name {
 			continue
@@ -46,4 +49,13 @@ func (a *Applier) evaluateUser(v *keys.Definition) error {
 		return firn.Errorf(firn.ErrInvalid, "the first user must be an admin: from then on nobody is let in who is not a user, and somebody has to add the others")
 	}
 	return firn.Errorf(firn.ErrInvalid, "the user %s is the only admin, and without one nobody could change users any more; make another user an admin first", v.Name)
+}
+
+func (a *Applier) isAdmin(name string) bool {
+	i, found := a.definitions.Find(command.ClassUser, name)
+	if !found {
+		return false
+	}
+	role, err := userRole(a.definitions.List[i].Body)
+	return err == nil && role == adminRole
 }

@@ -67,7 +67,8 @@ func (d *Definitions) Of(class command.Class) []keys.Definition {
 
 // With returns the definitions after a change.
 func (d *Definitions) With(v keys.Definition) *Definitions {
-	next := &Definitions{At: v.Position, Bytes: d.Bytes, List: slices.Clone(d.List), Rules: d.Rules, RulesAt: d.RulesAt}
+	list := append(make([]keys.Definition, 0, len(d.List)+1), d.List...)
+	next := &Definitions{At: v.Position, Bytes: d.Bytes, List: list, Rules: d.Rules, RulesAt: d.RulesAt}
 	if makesRules(v.Class) {
 		next.Rules, next.RulesAt = sync.OnceValue(next.newRules), v.Position
 	}

@@ -18,6 +18,7 @@ type Table struct {
 	accounts map[string]*Account // nil: its definition cannot be read
 	roles    map[string]firn.Rules
 	byToken  map[uint64][]holder
+	expiring map[string]*Account // with an end date, or a token that has one
 	actors   actorAccounts
 }
 
@@ -74,27 +75,11 @@ const OperatorName = "$operator"
 // NewTable returns a table of all users. A user whose definition cannot be read
 // is nil and may do nothing.
 func NewTable(at firn.Position, users map[string]*User, roles map[string]firn.Rules, r Rules) *Table {
-	t := &Table{At: at, Access: Users, rules: r, accounts: make(map[string]*Account, len(users)), roles: roles, byToken: make(map[uint64][]holder, len(users))}
-	switch {
-	case len(users) > 0 || r.Require:
-	case r.Certificates:
-		t.Access = Certificates
-	default:
-		t.Access = Open
+	empty := &Table{
+		rules: r, accounts: map[string]*Account{}, roles: map[string]firn.Rules{},
+		byToken: map[uint64][]holder{}, expiring: map[string]*Account{},
 	}
-	for name, u := range users {
-		if u == nil {
-			t.accounts[name] = nil
-			continue
-		}
-		a := NewAccount(u, roles)
-		t.accounts[name] = a
-		for i := range u.Tokens {
-			k := key(&u.Tokens[i].Hash)
-			t.byToken[k] = append(t.byToken[k], holder{a, &u.Tokens[i]})
-		}
-	}
-	return t
+	return empty.With(at, Changes{Users: users, Roles: roles})
 }
 
 func key(h *Hash) uint64 { return binary.BigEndian.Uint64(h[:]) }
@@ -106,10 +91,7 @@ func (t *Table) holds(token Hash) bool {
 
 // NextEnd returns when the next user or token expires after now; zero: never.
 func (t *Table) NextEnd(now time.Time) (next time.Time) {
-	for _, a := range t.accounts {
-		if a == nil {
-			continue
-		}
+	for _, a := range t.expiring {
 		if a.Until.After(now) {
 			next = earlier(next, a.Until)
 		}

@@ -1,9 +1,11 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -20,43 +22,10 @@ type access struct {
 	joining  atomic.Pointer[Joining]        // of the latest replica
 	rechecks atomic.Uint64                  // grows when definitions change, and when a user or token expires
 
-	users parseCache[*security.User]
-	roles parseCache[firn.Rules]
+	source tableSource
 
 	mu      sync.Mutex
 	watches map[*watch]struct{}
-}
-
-// table returns the users that the engine's definitions define.
-func (s *Service) table(e *engine.Engine) *security.Table {
-	cached := s.access.table.Load()
-	found, at := e.Definitions(command.ClassUser)
-	if cached != nil && cached.At == at {
-		return cached
-	}
-	defined, rolesAt := e.Definitions(command.ClassRole)
-	if rolesAt != at { // users and roles must be of the same position
-		return s.table(e)
-	}
-	roles := s.access.roles.parse(defined, func(d *engine.Definition) (firn.Rules, bool) {
-		rules, err := firn.ParseRules(d.Body)
-		if err != nil {
-			s.options.Logger.Error("the users of a role may do nothing on this node", "role", d.Name, "error", err)
-		}
-		return rules, err == nil
-	})
-	users := s.access.users.parse(found, func(d *engine.Definition) (*security.User, bool) {
-		u, err := security.ParseUser(d.Name, d.Body)
-		if err != nil {
-			s.options.Logger.Error("a user may do nothing on this node", "user", d.Name, "error", err)
-		}
-		return u, true
-	})
-	made := security.NewTable(at, users, roles, s.options.Access)
-	if !s.access.table.CompareAndSwap(cached, made) { // by a table that may be newer
-		return s.table(e)
-	}
-	return made
 }
 
 // Asked returns how callers are authenticated, as far as this node knows.
@@ -82,9 +51,9 @@ func (s *Service) currentTable() (*security.Table, error) {
 }
 
 // usersTask ends long-running calls when a change of definitions or an
-// end date takes away their callers' rights. It also makes the engine
-// flush changed users, so that a restarted node does not use older ones until
-// it has caught up with the log.
+// end date takes away their callers' rights. It also makes the engine flush changed
+// users: a node that starts with a revocation only in its log refuses callers until it has
+// caught up; see [Joining].
 func (b *background) usersTask() task.Task {
 	f := &usersFollower{service: b.service, engine: b.replica.Engine, flushed: newestUser(b.replica.Engine)}
 	return task.Task{Name: "users", Step: f.step, Warning: "changed users were not flushed"}
@@ -95,33 +64,44 @@ type usersFollower struct {
 	engine   *engine.Engine
 	previous *security.Table
 	flushed  usersAt
+	flushAt  time.Time // not before
 }
+
+// usersFlushPause lets a series of changes share a flush, which writes megabytes while appends arrive.
+const usersFlushPause = time.Second
 
 func (f *usersFollower) step(context.Context) (task.Next, error) {
 	t, now := f.service.table(f.engine), f.service.options.Now()
 	f.service.recheck(t, now)
-	err := f.flush()
+	wait, err := f.flush()
 	if f.previous != nil && f.previous.Access != t.Access {
 		f.service.options.Logger.Info("access: "+t.Access.Words(), "position", t.At)
 	}
 	f.previous = t
-	next := tasks.OnDefinition(f.engine, t.At)
 	if end := t.NextEnd(now); !end.IsZero() {
-		next = next.OrAfter(end.Sub(now))
+		wait = min(cmp.Or(wait, end.Sub(now)), end.Sub(now))
+	}
+	next := tasks.OnDefinition(f.engine, t.At)
+	if wait > 0 {
+		next = next.OrAfter(wait)
 	}
 	return next, err
 }
 
-func (f *usersFollower) flush() error {
+// flush returns how long changed users have to wait for their flush, or 0.
+func (f *usersFollower) flush() (wait time.Duration, _ error) {
+	if wait := time.Until(f.flushAt); wait > 0 {
+		return wait, nil
+	}
 	newest := newestUser(f.engine)
 	if newest == f.flushed {
-		return nil
+		return 0, nil
 	}
 	if _, _, err := f.engine.Flush(); err != nil {
-		return err
+		return 0, err
 	}
-	f.flushed = newest
-	return nil
+	f.flushed, f.flushAt = newest, time.Now().Add(usersFlushPause)
+	return 0, nil
 }
 
 // usersAt identifies a state of the users and roles: their number, and the latest change
