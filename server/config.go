@@ -62,7 +62,7 @@ type Config struct {
 	// docs/guides/single-sign-on.md. It implies RequireUsers. "": none.
 	Issuers string
 
-	// NoViews keeps no rows of views on this node, which then answers no SQL.
+	// NoViews stops updating views on this node, which then answers no SQL. Their rows stay until a purge.
 	NoViews bool
 
 	// Audit records sign-ins, refusals and reads by admins in [firn.AuditStream].

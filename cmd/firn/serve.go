@@ -138,7 +138,7 @@ See docs/guides/operations.md and docs/guides/configuration.md.`,
 	f.StringVar(&o.scavenge, "scavenge", "auto", "when to reclaim the space of hidden events: auto (whenever it is worthwhile), off, or a daily window in UTC such as 03:00-05:00")
 	f.DurationVar(&o.PurgeWithin, "purge-within", 24*time.Hour, "time within which the nodes purge erased data from their files; use the same value on all nodes")
 	f.StringVar(&o.scrub, "scrub", "8MiB/s", "maximum read rate of the weekly scan of the node's data for corruption, or off")
-	f.BoolVar(&o.views, "views", true, "maintain views and serve SQL queries; set --views=false to turn both off on this node")
+	f.BoolVar(&o.views, "views", true, "maintain views and serve SQL queries; --views=false turns both off on this node, and keeps the existing rows until a purge")
 	f.BoolVar(&o.Audit, "audit", false, "record sign-ins, denied requests and reads by admins in the $audit stream")
 	f.BoolVar(&o.RequireUsers, "require-users", false, "deny access until the first user has been created (see --admin-token-file)")
 	f.StringVar(&o.Issuers, "issuers", "", "YAML file that lists OpenID Connect providers and maps their tokens to users; implies --require-users")

@@ -7,10 +7,12 @@ import (
 	"encoding/json"
 	"errors"
 	"os"
+	"path/filepath"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/server/internal/views"
 	"github.com/firndb/firn/server/internal/views/definition"
 	"github.com/firndb/firn/server/internal/views/schema"
@@ -22,7 +24,7 @@ type ViewOptions struct {
 	MemoryBytes int64 // of the node, from which the limits of watches follow; default: 4 GiB
 	WatchFiles  int   // see views.Options
 
-	Off  bool   // it keeps none, and answers no SQL
+	Off  bool   // it does not update them, and answers no SQL
 	Dir  string // "": a temporary directory
 	Disk schema.Disk
 }
@@ -46,8 +48,9 @@ func (s *Service) newViews(r *Replica) *views.Views {
 func (b *background) keepViews(ctx context.Context) {
 	s := b.service
 	if b.views == nil {
-		if err := s.PurgeViews(ctx, 0); err != nil {
-			s.options.Logger.Warn("the rows of views could not be removed", "error", err)
+		if s.hasViewFiles() {
+			s.options.Logger.Info("views are off; their rows are kept for a start with views, until a purge removes them; delete the directory to free its space",
+				"directory", s.options.Views.Dir, "bytes", schema.FileBytes(s.options.Views.Dir))
 		}
 		return
 	}
@@ -78,13 +81,32 @@ func (s *Service) ViewStatus() []firn.View {
 // PurgeViews is [views.Views.Purge]. A node without views removes those that it once had.
 func (s *Service) PurgeViews(ctx context.Context, through firn.Position) error {
 	if s.options.Views.Off {
-		return os.RemoveAll(s.options.Views.Dir)
+		return s.removeViewFiles()
 	}
 	v, err := s.currentViews()
 	if err != nil {
 		return err
 	}
 	return v.Purge(ctx, through)
+}
+
+func (s *Service) hasViewFiles() bool {
+	_, err := os.Lstat(s.options.Views.Dir)
+	return !errors.Is(err, os.ErrNotExist)
+}
+
+func (s *Service) removeViewFiles() error {
+	dir := s.options.Views.Dir
+	if dir == "" {
+		return nil
+	}
+	if s.hasViewFiles() {
+		s.options.Logger.Warn("a purge removes the rows of views, because views are off; a start with views builds them again", "directory", dir)
+	}
+	if err := os.RemoveAll(dir); err != nil {
+		return err
+	}
+	return diskfs.SyncDir(diskfs.Private, filepath.Dir(dir)) // or a power cut could bring purged content back
 }
 
 // discardedViewsFor removes this node's rows of all views if the disk had no room even for the

@@ -239,7 +239,42 @@ func TestANodeWithoutViews(t *testing.T) {
 	n.config.NoViews = true
 	n.restartWith(n.viewFiles())
 	n.refuses("SELECT 1", firn.ErrUnavailable, "--views=false")
+	must(n.dial().Purge(t.Context(), firn.ID{}, nil))
 	testenv.Await(n.t, "the files to go", func() bool { return len(n.viewFiles()) == 0 })
+}
+
+func TestViewsContinueAfterTheyWereOff(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	restart := func(off bool) {
+		n.close()
+		n.config.NoViews = off
+		n.open()
+	}
+	n.define(loans)
+	n.define("view: members\ncategory: loan\nkey: $event.data.member\ncolumns: {due: time}")
+	secret := rand.Text()
+	n.append("loan-1", lent("ann"))
+	n.append("loan-2", lent(secret))
+	n.append("loan-3", lent("cy"))
+	n.want("SELECT count(*) FROM loans, members", "[[9]]")
+	marker := filepath.Join(n.viewsDir(), "marker") // starting over removes the directory
+	check(os.WriteFile(marker, nil, 0o600))
+
+	restart(true)
+	n.append("loan-4", lent("di"))
+	n.change("loan-3", firn.Delete{})
+	check(n.erase(firn.EraseRequest{Stream: "loan-2"}))
+	must(n.dial().Scavenge(t.Context(), firn.ID{}, nil))
+
+	restart(false)
+	n.want("SELECT member FROM loans ORDER BY 1", `[["ann"],["di"]]`)
+	n.want("SELECT _key FROM members ORDER BY 1", `[["ann"],["di"]]`)
+	must(os.Stat(marker))
+	must(n.dial().Purge(t.Context(), firn.ID{}, nil))
+	if names := n.filesWith(secret); names != nil {
+		t.Errorf("the erased value is still in %v", names)
+	}
 }
 
 // Rows of more events than one step folds are folded again in several, also across a restart.
