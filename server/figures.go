@@ -56,7 +56,7 @@ func (n *Node) figures() (metrics.Figures, bool) {
 }
 
 // groupsWait limits how long reading the metrics waits for groups that are
-// still being loaded.
+// still being loaded, or whose lag is being counted.
 const groupsWait = 100 * time.Millisecond
 
 // groups returns the metrics of the consumer groups.
@@ -64,7 +64,7 @@ func (n *Node) groups() (groups []metrics.Group) {
 	ctx, cancel := context.WithTimeout(n.ctx, groupsWait)
 	defer cancel()
 	for _, i := range n.service.GroupInfos(ctx) {
-		groups = append(groups, metrics.Group{Name: i.Group.Name, Lag: i.Lag, LagTime: i.LagTime, Parked: i.Parked, InFlight: i.InFlight, Hidden: i.Hidden})
+		groups = append(groups, metrics.Group{Name: i.Group.Name, Lag: i.Lag, LagExact: i.LagExact, LagTime: i.LagTime, Parked: i.Parked, InFlight: i.InFlight, Hidden: i.Hidden})
 	}
 	return groups
 }

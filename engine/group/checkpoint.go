@@ -23,12 +23,9 @@ const checkpointPatience = time.Second
 // if that is possible.
 func (c *Coordinator) StoredInfo(ctx context.Context) (firn.GroupInfo, error) {
 	c.Checkpoint(ctx)
-	v, err := c.standing(ctx, func(*view) bool { return true })
-	if err != nil {
-		return firn.GroupInfo{}, err
-	}
-	v.passed = min(v.passed, v.stored)
-	return c.info(&v)
+	info, stored, err := c.info(ctx, pauseAsked)
+	info.Passed = min(info.Passed, stored)
+	return info, err
 }
 
 // Checkpoint stores how far the group has read. It gives up after a short time, because a group must

@@ -37,6 +37,10 @@ type Options struct {
 	// IsCurrent reports whether a group still selects what its definition does, see [SameSelection]. The coordinator passes no
 	// events while it does not, and waits for [Coordinator.Update]. It may be nil.
 	IsCurrent func(*firn.Group) bool
+
+	// Counting has an element for each coordinator that counts its lag in the background, so its
+	// capacity limits their number. It may be nil.
+	Counting chan struct{}
 }
 
 // Coordinator delivers a group's events to its consumers while this node is the
@@ -85,6 +89,9 @@ type Coordinator struct {
 	loadRetry, flowRetry, asidesRetry, reasonRetry archivewait.Retry
 	archiveErr                                     error // the last one, while a read is to be repeated
 
+	selection   *firn.Group // the settings at the last load; they do not change
+	visibleRead uint64      // selected events that were visible when the flow read them
+
 	stepFailed bool // the previous step has failed
 
 	urgentStored int // of the urgent answers, those whose step is applied
@@ -113,6 +120,7 @@ type Coordinator struct {
 	view      view
 	changed   chan struct{} // closed when view.passed changes; nil if nobody waits
 	rates     rates
+	lag       lagMeter
 
 	checkpoint *call // requested, and not yet part of a step
 }

@@ -1,6 +1,7 @@
 package group_test
 
 import (
+	"context"
 	"fmt"
 	"testing"
 	"testing/synctest"
@@ -58,7 +59,7 @@ func TestPoisonHoldsUpItsStreamOnly(t *testing.T) {
 		time.Sleep(time.Second)
 		got = w.next(u, 10)
 		expect(t, got, "a@2#2 ")
-		if got := info(t, w); got != "passed 1 of 6, lag 1 false, in flight 1, retrying 1, parked 0, waiting 0" {
+		if got := info(t, w); got != "passed 1 of 6, lag 3 false, in flight 1, retrying 1, parked 0, waiting 0" {
 			t.Error(got)
 		}
 		w.settle(u, firn.RetryLater, got...)
@@ -382,7 +383,9 @@ func TestLagIsAtMostTheNumberOfEvents(t *testing.T) {
 		}
 		w.change("a", firn.Metadata{Data: []byte("{}")})
 		synctest.Wait()
-		if i, err := w.c.Info(t.Context()); err != nil || i.Lag != events || i.LagExact {
+		impatient, cancel := context.WithCancel(t.Context())
+		cancel()
+		if i, err := w.c.Info(impatient); err != nil || i.Lag != events || i.LagExact {
 			t.Errorf("lag %d, exact %t, %v; want an estimate of %d", i.Lag, i.LagExact, err, events)
 		}
 	})

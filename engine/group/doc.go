@@ -41,12 +41,13 @@
 //
 // Hidden events are passed and counted; see hidden.go. Erased events are in erased.go, and
 // the setting Erasures is in erasures.go. Waiting for archived events is in archive.go.
+// The lag is in lag.go.
 //
 // # Goroutines
 //
 // The loop (coordinator.go) reads, decides and proposes. Fields that only it
 // uses need no lock. It shares three things with the consumers, under mu: what
-// can be delivered, what is delivered, and the answers. There are two more
-// goroutines: one during each step, and one that waits for the head to move.
-// All of them end with Stop.
+// can be delivered, what is delivered, and the answers. There are three more
+// goroutines: one during each step, one that waits for the head to move, and one
+// during a slow count of the lag. All of them end with Stop.
 package group

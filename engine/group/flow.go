@@ -45,6 +45,7 @@ func (c *Coordinator) load(ctx context.Context) error {
 	c.alone, c.held = make(map[asideKey]*item), make(map[string]struct{})
 	c.dueAt = c.o.Now()
 	settings := c.settings()
+	c.selection = &settings
 	c.publishStored()
 	for _, p := range g.Open {
 		r, err := c.o.Engine.RecordAtContext(ctx, p)
@@ -169,6 +170,9 @@ func (c *Coordinator) takeBatch(events []engine.Followed, settings *firn.Group) 
 }
 
 func (c *Coordinator) takeFollowed(e *engine.Followed, hidden bool, settings *firn.Group) error {
+	if !hidden {
+		c.visibleRead++
+	}
 	if l := c.lanes[e.Stream]; l != nil && l.aside != nil {
 		l.more = true
 		return nil

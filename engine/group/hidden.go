@@ -28,12 +28,14 @@ func (c *Coordinator) hidden(events []engine.Place) ([]bool, error) {
 // WithDeleted returns [Options.WithDeleted].
 func (c *Coordinator) WithDeleted() bool { return c.o.WithDeleted }
 
-func (c *Coordinator) hiddenItems(items []*item) ([]bool, error) {
+func (c *Coordinator) hiddenItems(items []*item) ([]bool, error) { return c.hidden(placesOf(items)) }
+
+func placesOf(items []*item) []engine.Place {
 	places := make([]engine.Place, len(items))
 	for i, it := range items {
 		places[i] = engine.Place{Stream: it.stream, Revision: it.revision}
 	}
-	return c.hidden(places)
+	return places
 }
 
 func (c *Coordinator) hiddenFollowed(events []engine.Followed) ([]bool, error) {

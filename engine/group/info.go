@@ -21,6 +21,12 @@ type view struct {
 	oldest  int64 // µs; time of the oldest unsettled event in the flow; 0: there is none
 	due     firn.Position
 	known   bool
+
+	// For the lag.
+	selection *firn.Group
+	step      uint64
+	taken     uint64  // see Coordinator.visibleRead
+	flow      []*item // shares the loop's array, so it is valid only under mu
 }
 
 // publish publishes the group's progress.
@@ -36,6 +42,7 @@ func (c *Coordinator) publish() {
 }
 
 func (c *Coordinator) publishView(v view) {
+	v.selection, v.step, v.taken, v.flow = c.selection, c.progress.Step, c.visibleRead, c.flow
 	if c.firstDue > 0 && !planted.Is(planted.WaitOverlooksRetries) { // events that wait for a retry count as passed
 		v.passed = min(v.passed, c.firstDue-1)
 	}
@@ -98,53 +105,34 @@ func (c *Coordinator) Wait(ctx context.Context, p firn.Position) (parked uint64,
 
 // Info returns the group's settings and progress.
 func (c *Coordinator) Info(ctx context.Context) (firn.GroupInfo, error) {
-	v, err := c.standing(ctx, func(*view) bool { return true })
-	if err != nil {
-		return firn.GroupInfo{}, err
-	}
-	return c.info(&v)
+	info, _, err := c.info(ctx, pauseMonitored)
+	return info, err
 }
 
-func (c *Coordinator) info(v *view) (firn.GroupInfo, error) {
-	head, _ := c.o.Engine.Head()
+// info also returns the checkpoint. pause is that between two slow counts of the lag.
+func (c *Coordinator) info(ctx context.Context, pause time.Duration) (_ firn.GroupInfo, stored firn.Position, _ error) {
+	if _, err := c.standing(ctx, func(*view) bool { return true }); err != nil {
+		return firn.GroupInfo{}, 0, err
+	}
 	now := c.o.Now()
 	c.mu.Lock()
+	v := c.view
+	head, _ := c.o.Engine.Head()
 	info := firn.GroupInfo{
 		Group: c.group, Passed: v.passed, Head: head,
-		Lag: c.lag(v, head), LagExact: v.through >= head && v.counts.Due == 0,
 		InFlight: uint64(len(c.delivered)), Retrying: v.counts.Retrying, Parked: v.counts.Parked, Waiting: v.counts.Waiting, Hidden: v.hidden,
 		Consumers: uint32(len(c.consumers)), Delivered: c.rates.of(&c.rates.delivered, now), Settled: c.rates.of(&c.rates.settled, now),
 	}
+	info.Lag, info.LagExact = c.currentLag(ctx, head, now, pause)
 	c.mu.Unlock()
 	if v.stored > v.passed {
 		info.Checkpoint = v.stored
 	}
-	oldest, err := c.oldest(v, head)
-	if oldest > 0 {
+	oldest, err := c.oldest(&v, head)
+	if oldest > 0 && info.Lag > 0 {
 		info.LagTime = max(0, now.Sub(record.Time(oldest)))
 	}
-	return info, err
-}
-
-// Lag returns the group's name and the Lag of Info, without waiting or reading. The lag is not
-// known while the group is being loaded.
-func (c *Coordinator) Lag() (name string, lag uint64, known bool) {
-	head, _ := c.o.Engine.Head()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.name, c.lag(&c.view, head), c.view.known && c.over == nil
-}
-
-// lag needs c.mu.
-func (c *Coordinator) lag(v *view, head firn.Position) uint64 {
-	lag := uint64(v.open) + v.counts.Due
-	if head > v.through {
-		lag += uint64(head - v.through) // an upper limit: as if all of these events matched
-	}
-	if !firn.IsSystem(c.group.Stream) && !firn.IsSystem(c.group.Category) {
-		lag = min(lag, c.o.Engine.Events()) // records of the system have positions too
-	}
-	return lag
+	return info, v.stored, err
 }
 
 // oldest returns the time in µs of the oldest event that may be unsettled, or 0

@@ -240,6 +240,7 @@ func (c *Coordinator) settle(f *flight, err error) {
 	for _, it := range f.caught {
 		c.goOn(it)
 	}
+	c.mu.Lock()
 	rest := c.flow[:0]
 	for _, it := range c.flow {
 		if !it.done {
@@ -247,8 +248,7 @@ func (c *Coordinator) settle(f *flight, err error) {
 		}
 	}
 	clear(c.flow[len(rest):])
-	c.flow = rest
-	c.mu.Lock()
+	c.flow, c.view.flow = rest, rest
 	c.rates.settled.add(c.o.Now(), f.counts)
 	c.mu.Unlock()
 	if len(f.step.Removed)+len(f.step.Added) > 0 {

@@ -71,7 +71,8 @@ type Certificate struct {
 // Group has the metrics of a consumer group.
 type Group struct {
 	Name     string
-	Lag      uint64        // events
+	Lag      uint64 // events
+	LagExact bool
 	LagTime  time.Duration // age of the oldest unsettled event
 	Parked   uint64
 	InFlight uint64
@@ -103,7 +104,8 @@ var (
 	diskUsedDesc    = describe("firn_disk_used_bytes", "Bytes that the engine's files take.")
 	cacheHitsDesc   = describe("firn_cache_hits_total", "Look-ups that a cache answered.", "cache")
 	cacheMissDesc   = describe("firn_cache_misses_total", "Look-ups that a cache could not answer.", "cache")
-	groupLagDesc    = describe("firn_group_lag_events", "Events that a consumer group has yet to settle; an estimate while it is far behind. On the leader.", "group")
+	groupLagDesc    = describe("firn_group_lag_events", "Events that a consumer group has yet to settle. On the leader.", "group")
+	groupExactDesc  = describe("firn_group_lag_exact", "1 if firn_group_lag_events is a count, 0 if it is an estimate. On the leader.", "group")
 	groupTimeDesc   = describe("firn_group_lag_seconds", "Age of the oldest event that a consumer group has yet to settle. On the leader.", "group")
 	groupParkedDesc = describe("firn_group_parked_events", "Events that a consumer group has set aside for somebody to look at. On the leader.", "group")
 	groupHiddenDesc = describe("firn_group_hidden_events_total", "Events that were deleted, truncated or expired before a consumer group handled them. On the leader.", "group")
@@ -218,6 +220,7 @@ func (g gauges) Collect(out chan<- prometheus.Metric) {
 			out <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, group.Name)
 		}
 		of(groupLagDesc, float64(group.Lag))
+		of(groupExactDesc, oneIf(group.LagExact))
 		of(groupTimeDesc, group.LagTime.Seconds())
 		of(groupParkedDesc, float64(group.Parked))
 		of(groupFlightDesc, float64(group.InFlight))

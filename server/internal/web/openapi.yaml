@@ -2876,7 +2876,7 @@ components:
         events_per_second: {type: number, description: "Events appended to the cluster, excluding system events. Omitted unless the node was up to date"}
         reads_per_second: {type: number, description: "Reads of events and states, and SQL queries, on this node"}
         appends: {$ref: "#/components/schemas/Latency"}
-        group_lag: {type: object, additionalProperties: {type: integer}, description: "Each group's lag in events, as in its `lag` field. Only the leader reports this"}
+        group_lag: {type: object, additionalProperties: {type: integer}, description: "An estimate of each group's lag in events, from its last count. Only the leader reports this"}
         view_lag: {type: object, additionalProperties: {type: integer}, description: "Each view's lag in positions, on this node"}
         node_lag: {type: object, additionalProperties: {type: integer}, description: "The lag in log entries of each node that was up, as in `/v1/cluster`"}
     Latency:

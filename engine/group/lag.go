@@ -1,0 +1,179 @@
+package group
+
+import (
+	"context"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+)
+
+// Counting the lag (lag_count.go) takes from microseconds to minutes. So a caller waits only for a
+// quick count, a slow one runs in the background, and the pause after a count grows with what it has
+// cost. In between, the lag is estimated from the last count, as if all later events matched.
+
+const (
+	lagPatience = 200 * time.Millisecond // how long a caller waits for a count
+	lagCheap    = 20 * time.Millisecond  // such a count needs no pause
+	lagLasts    = time.Second            // at least, before a count is repeated only because events may have expired
+
+	// Pauses, as multiples of the last count's cost.
+	pauseAsked     = 20  // somebody has asked for this group
+	pauseMonitored = 500 // for metrics and trends, which ask for all groups all the time
+
+	costPerPosition = 200 * time.Nanosecond // assumed before the first count
+)
+
+// lagState is all that a lag depends on, except for the time.
+type lagState struct {
+	selection     *firn.Group // another one after each load
+	through, head firn.Position
+	step          uint64
+	taken         uint64
+	open          int
+	counts        command.Counts
+}
+
+func (v *view) lagState(head firn.Position) lagState {
+	return lagState{v.selection, v.through, max(head, v.through), v.step, v.taken, v.open, v.counts}
+}
+
+// isNearHead reports whether a count is quick whatever the group selects.
+func (s *lagState) isNearHead() bool {
+	return s.head-s.through <= readPositionsMax && s.counts.Due == 0
+}
+
+// lagMeter is what a coordinator remembers of its counts.
+type lagMeter struct {
+	last    lagCount
+	lastAt  time.Time
+	cost    time.Duration // of the last attempt
+	triedAt time.Time     // when that ended
+	running bool          // in the background
+}
+
+func (m *lagMeter) hasPaused(now time.Time, times time.Duration) bool {
+	return !isWithin(now, m.triedAt, times*m.cost)
+}
+
+// isWithin is false if the clock was set back.
+func isWithin(now, since time.Time, d time.Duration) bool {
+	return !now.Before(since) && now.Sub(since) < d
+}
+
+// Lag returns the group's name and an estimate of its lag, without waiting or reading. The lag is not
+// known while the group is being loaded.
+func (c *Coordinator) Lag() (name string, lag uint64, known bool) {
+	head, _ := c.o.Engine.Head()
+	now := c.o.Now()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.view.known || c.over != nil {
+		return c.name, 0, false
+	}
+	s := c.view.lagState(head)
+	firstPause := time.Duration(s.head-s.through) * costPerPosition * pauseMonitored
+	tooEarly := c.lag.triedAt.IsZero() && isWithin(now, c.rates.began, firstPause)
+	if !tooEarly && !s.isNearHead() && !c.isCounted(s, now) && c.lag.hasPaused(now, pauseMonitored) {
+		c.countInBackground()
+	}
+	return c.name, c.estimateLag(s), true
+}
+
+// currentLag returns the lag of the published view. The caller holds mu, which is released meanwhile.
+func (c *Coordinator) currentLag(ctx context.Context, head firn.Position, now time.Time, pause time.Duration) (lag uint64, exact bool) {
+	s, m := c.view.lagState(head), &c.lag
+	if c.isCounted(s, now) {
+		return m.last.total(), m.last.exact
+	}
+	isQuick := m.cost < lagCheap || m.cost < lagPatience && m.hasPaused(now, pauseAsked)
+	mayCount := m.hasPaused(now, pause)
+	if s.isNearHead() || isQuick && !m.running && ctx.Err() == nil {
+		ctx, cancel := context.WithTimeout(ctx, lagPatience)
+		defer cancel()
+		if count, ok := c.measureLag(ctx, s); ok {
+			return count.total(), count.exact
+		}
+		mayCount = ctx.Err() != nil
+	}
+	if mayCount {
+		c.countInBackground()
+	}
+	return c.estimateLag(s), false
+}
+
+// isCounted reports whether the last count still holds. The caller holds mu.
+func (c *Coordinator) isCounted(s lagState, now time.Time) bool {
+	m := &c.lag
+	isFinal := m.last.exact && !c.o.Engine.MayHide()
+	return m.last.lagState == s && (isFinal || isWithin(now, m.lastAt, max(lagLasts, pauseAsked*m.cost)))
+}
+
+// measureLag counts the lag of the published view, and notes the result and its cost. The caller holds
+// mu, which is released meanwhile. A failure leaves the estimate: the loop reports what it cannot read.
+func (c *Coordinator) measureLag(ctx context.Context, s lagState) (_ lagCount, ok bool) {
+	var open []engine.Place
+	if c.o.Engine.MayHide() {
+		open = placesOf(c.view.flow)
+	}
+	c.mu.Unlock()
+	began := c.o.Now()
+	count, err := c.countLag(ctx, s, open)
+	now := c.o.Now()
+	c.mu.Lock()
+	m := &c.lag
+	m.cost, m.triedAt = now.Sub(began), now
+	if err != nil {
+		return count, false
+	}
+	if m.last.selection != s.selection { // the first count has filled the engine's cache
+		m.cost = 0
+	}
+	m.last, m.lastAt = count, now
+	return count, true
+}
+
+// countInBackground needs mu.
+func (c *Coordinator) countInBackground() {
+	if c.lag.running || c.over != nil {
+		return
+	}
+	c.lag.running = true
+	c.running.Go(func() {
+		if c.o.Counting != nil {
+			select {
+			case c.o.Counting <- struct{}{}:
+				defer func() { <-c.o.Counting }()
+			case <-c.ctx.Done():
+				return
+			}
+		}
+		head, _ := c.o.Engine.Head()
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.measureLag(c.ctx, c.view.lagState(head))
+		c.lag.running = false
+	})
+}
+
+// estimateLag needs mu.
+func (c *Coordinator) estimateLag(s lagState) uint64 {
+	last := &c.lag.last
+	if last.lagState == s {
+		return last.total()
+	}
+	lag, unread := uint64(s.open)+s.counts.Due, uint64(s.head-s.through)
+	if last.selection == s.selection && last.head <= s.head && last.taken <= s.taken {
+		most := last.unread + uint64(s.head-last.head)
+		unread = min(unread, most-min(most, s.taken-last.taken))
+		if s.counts.Due > 0 {
+			lag += last.held
+		}
+	}
+	lag += unread
+	if !firn.IsSystem(c.group.Stream) && !firn.IsSystem(c.group.Category) {
+		lag = min(lag, c.o.Engine.Events()) // records of the system have positions too
+	}
+	return lag
+}

@@ -1,0 +1,167 @@
+package group
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/archivewait"
+)
+
+// lagCount is the events that wait for a group.
+type lagCount struct {
+	lagState
+	hidden uint64 // of the open events
+	held   uint64 // up to through, and after a due aside of their stream
+	unread uint64 // after through
+	exact  bool
+}
+
+func (n *lagCount) total() uint64 {
+	return uint64(n.open) - n.hidden + n.counts.Due + n.held + n.unread
+}
+
+// readPositionsMax is up to how many positions reading is cheaper than the engine's count.
+const readPositionsMax = 256
+
+var errNeedsArchive = errors.New("a lag is counted without the archive")
+
+// countLag never waits for the archive. open has the events of the flow, if any may be hidden.
+func (c *Coordinator) countLag(ctx context.Context, s lagState, open []engine.Place) (n lagCount, err error) {
+	var refused atomic.Bool
+	ctx = archivewait.Before(ctx, func() error {
+		refused.Store(true)
+		return errNeedsArchive
+	})
+	n = lagCount{lagState: s, exact: s.counts.Due == 0} // asides change while they are read
+	if len(open) != s.open {
+		n.exact = n.exact && open == nil
+	} else if n.hidden, err = c.countHidden(open); err != nil {
+		return n, err
+	}
+	if n.held, err = c.countHeld(ctx, &s); err != nil && !refused.Swap(false) {
+		return n, err
+	}
+	n.unread, err = c.countSelected(ctx, s.selection, s.through, s.head)
+	if err != nil && refused.Load() {
+		local := min(max(s.through, c.o.Engine.DroppedThrough()), s.head)
+		n.unread, err = c.countSelected(ctx, s.selection, local, s.head)
+		n.unread, n.exact = n.unread+uint64(local-s.through), false
+	}
+	return n, err
+}
+
+func (c *Coordinator) countHidden(events []engine.Place) (n uint64, err error) {
+	hidden, err := c.hidden(events)
+	for _, is := range hidden {
+		if is {
+			n++
+		}
+	}
+	return n, err
+}
+
+// countHeld counts the events that the flow has skipped because their stream has yet to catch up.
+func (c *Coordinator) countHeld(ctx context.Context, s *lagState) (n uint64, err error) {
+	if s.counts.Due == 0 {
+		return 0, nil
+	}
+	for from := engine.AsidesFrom(c.name, command.AsideDue, 0); from != nil; {
+		page, err := c.o.Engine.Asides(c.name, command.AsideDue, from, asidePage)
+		if err != nil {
+			return n, err
+		}
+		for _, a := range page.Asides {
+			if err := ctx.Err(); err != nil {
+				return n, err
+			}
+			if !a.Holds {
+				continue
+			}
+			q := streamQuery(s.selection, string(a.Stream), 0)
+			held, err := c.countSelected(ctx, &firn.Group{Stream: q.Stream, Types: q.Types, TypePrefixes: q.TypePrefixes, Match: q.Match}, a.Position-1, s.through)
+			if err != nil {
+				return n, err
+			}
+			n += max(held, 1) - 1 // the aside counts for the first
+		}
+		from = page.Next
+	}
+	return n, nil
+}
+
+// countSelected counts what a group would deliver of the events after one position, up to another.
+func (c *Coordinator) countSelected(ctx context.Context, g *firn.Group, after, through firn.Position) (n uint64, err error) {
+	sight := c.o.Engine.Sight(c.o.Now())
+	seesHidden := c.o.WithDeleted && sight.MayHide()
+	streamByType := g.Stream != "" && len(g.Types)+len(g.TypePrefixes) > 0
+	switch {
+	case after >= through:
+		return 0, nil
+	case through-after <= readPositionsMax, len(g.Match) > 0, seesHidden, streamByType:
+		return c.countByReading(ctx, g, after, through)
+	case g.Stream != "":
+		n, err = sight.CountStream(g.Stream, after, through)
+	default:
+		n, err = countStreams(ctx, sight, g, after, through)
+	}
+	if err != nil || !g.Erasures {
+		return n, err
+	}
+	q := firn.Query{All: true, System: true, Types: []string{firn.TypeErased}, From: firn.PositionPoint(after + 1), Bound: firn.PositionPoint(through)}
+	for r, err := range c.o.Engine.RecordsWithHidden(ctx, q) {
+		if err != nil {
+			return 0, err
+		}
+		if _, ok := erasedStream(g, r.Stream); ok && FollowsStream(g, r.Stream) {
+			n++
+		}
+	}
+	return n, nil
+}
+
+func countStreams(ctx context.Context, sight engine.Sight, g *firn.Group, after, through firn.Position) (n uint64, _ error) {
+	// The types are chosen here, so that groups of the same streams share the cached counts.
+	q := engine.CountQuery{From: after + 1, To: through, Category: g.Category, StreamPrefixes: g.StreamPrefixes, ByType: len(g.Types)+len(g.TypePrefixes) > 0}
+	for count, err := range sight.Count(ctx, q) {
+		if err != nil {
+			return 0, err
+		}
+		isPrefix := func(prefix string) bool { return strings.HasPrefix(count.Type, prefix) }
+		if !q.ByType || slices.Contains(g.Types, count.Type) || slices.ContainsFunc(g.TypePrefixes, isPrefix) {
+			n += uint64(count.Events)
+		}
+	}
+	return n, nil
+}
+
+func (c *Coordinator) countByReading(ctx context.Context, g *firn.Group, after, through firn.Position) (n uint64, _ error) {
+	q := query(g)
+	q.From = firn.PositionPoint(after + 1)
+	follower, err := c.o.Engine.FollowWithHidden(q, through)
+	if err != nil {
+		return 0, err
+	}
+	defer follower.Rest()
+	for follower.At() < through {
+		b, err := follower.Next(ctx, c.o.Now())
+		if err != nil {
+			return 0, err
+		}
+		hidden, err := c.hiddenFollowed(b.Events)
+		if err != nil {
+			return 0, err
+		}
+		for i := range b.Events {
+			if !hidden[i] && delivers(g, &b.Events[i]) {
+				n++
+			}
+		}
+	}
+	return n, nil
+}
