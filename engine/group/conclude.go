@@ -159,7 +159,7 @@ func (c *Coordinator) setAsideOverflows(f *flight) {
 func (c *Coordinator) setAside(f *flight, l *lane) {
 	first := l.items[0]
 	l.overflow = false
-	if l.aside != nil || first.out || c.isMarked(first) {
+	if l.aside != nil || first.out {
 		return
 	}
 	set := command.Aside{

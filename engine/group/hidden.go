@@ -55,16 +55,23 @@ func (c *Coordinator) weight(p firn.Position) uint64 {
 	return 1
 }
 
-// passUnread passes a hidden event of the flow without making an item of it.
+// passUnread passes a hidden event of the flow without keeping its record.
 func (c *Coordinator) passUnread(e *engine.Followed) {
-	c.missed += c.weight(e.Position)
-	c.reach = max(c.reach, e.Position)
 	l := c.lanes[e.Stream]
-	if l == nil {
+	if l == nil || len(l.items) == 0 {
+		c.missed += c.weight(e.Position)
+		c.reach = max(c.reach, e.Position)
 		return
 	}
-	// The earlier events are hidden too. They must not set the stream aside, or this
-	// event would be counted again when the stream catches up.
+	// It is counted only after the earlier events. A looser limit may reveal one of these to the
+	// next leader, and if that sets the stream aside, this event is read again.
+	c.markLaneHidden(l)
+	it := &item{stream: e.Stream, revision: e.Revision, position: e.Position, time: l.items[0].time, weight: c.weight(e.Position), hidden: true}
+	c.flow = append(c.flow, it)
+	c.line(it, l)
+}
+
+func (c *Coordinator) markLaneHidden(l *lane) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, it := range slices.Backward(l.items) {

@@ -189,3 +189,24 @@ func TestReasonOfHiddenEvent(t *testing.T) {
 		}
 	})
 }
+
+// A limit hides events while an earlier one is delivered, and is lifted before the next leader retries that.
+func TestRevealedEventsAreCountedOnce(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, firn.Group{Name: "g", All: true})
+		w.append("a", 1)
+		w.next(w.join(1), 1)
+		w.change("a", firn.Limits{MaxCount: 1})
+		w.append("a", 3)
+		synctest.Wait()
+		w.depose()
+		w.change("a", firn.Limits{})
+		w.lead()
+		u := w.join(1)
+		w.settle(u, firn.RetryLater, w.next(u, 1)...)
+		w.change("a", firn.Delete{})
+		time.Sleep(time.Minute)
+		w.wantHidden("after the delete", 4)
+	})
+}
