@@ -23,6 +23,7 @@
 // The other packages are helpers:
 //
 //	past      how earlier versions of rows are stored
+//	extsort   sorting in temporary files, for large builds
 //	words     how a text is split for the search index
 //	sqlfunc   exact decimals, times and Unicode in SQL; stored times and their indexes depend on it too
 //	suggest   a definition from a sample of events

@@ -1,0 +1,111 @@
+package extsort
+
+import (
+	"encoding/binary"
+	"errors"
+	"hash/crc32"
+	"slices"
+
+	"github.com/klauspost/compress/s2"
+)
+
+// A run is a sequence of blocks:
+//
+//	length    4 bytes, of the records as they are stored
+//	checksum  4 bytes, CRC-32 of the same
+//	records   compressed with S2; each is a key and a value, both after their length as a uvarint
+const (
+	headerBytes = 8
+	blockBytes  = 16 << 10 // before compression; the last record may exceed it
+)
+
+// ErrCorrupt says that the file does not have what was written to it.
+var ErrCorrupt = errors.New("a temporary file for sorting is corrupt")
+
+type runWriter struct {
+	file          File
+	offset        int64
+	block, stored []byte
+	largestBlock  int
+}
+
+func (w *runWriter) add(key, value []byte) error {
+	w.block = append(binary.AppendUvarint(w.block, uint64(len(key))), key...)
+	w.block = append(binary.AppendUvarint(w.block, uint64(len(value))), value...)
+	if len(w.block) < blockBytes {
+		return nil
+	}
+	return w.endBlock()
+}
+
+func (w *runWriter) endBlock() error {
+	if len(w.block) == 0 {
+		return nil
+	}
+	w.stored = resized(w.stored, headerBytes+s2.MaxEncodedLen(len(w.block)))
+	records := s2.Encode(w.stored[headerBytes:], w.block)
+	binary.LittleEndian.PutUint32(w.stored, uint32(len(records)))
+	binary.LittleEndian.PutUint32(w.stored[4:], crc32.ChecksumIEEE(records))
+	n, err := w.file.WriteAt(w.stored[:headerBytes+len(records)], w.offset)
+	w.offset += int64(n)
+	w.largestBlock, w.block = max(w.largestBlock, len(w.block)), w.block[:0]
+	return err
+}
+
+// run is a cursor in a run.
+type run struct {
+	offset, end   int64 // of the blocks that were not read yet
+	block, unread []byte
+	key, value    []byte // key is nil at the end
+}
+
+// runReader moves cursors. They share its buffer.
+type runReader struct {
+	file   File
+	stored []byte
+}
+
+func (rr *runReader) advance(r *run) error {
+	if len(r.unread) == 0 && r.offset == r.end {
+		r.key = nil
+		return nil
+	}
+	if len(r.unread) == 0 {
+		if err := rr.readBlock(r); err != nil {
+			return err
+		}
+	}
+	r.key, r.unread = cutField(r.unread)
+	r.value, r.unread = cutField(r.unread)
+	return nil
+}
+
+func (rr *runReader) readBlock(r *run) (err error) {
+	var header [headerBytes]byte
+	if _, err := rr.file.ReadAt(header[:], r.offset); err != nil {
+		return err
+	}
+	start, length := r.offset+headerBytes, int64(binary.LittleEndian.Uint32(header[:]))
+	if length > r.end-start {
+		return ErrCorrupt
+	}
+	rr.stored = resized(rr.stored, int(length))
+	if _, err := rr.file.ReadAt(rr.stored, start); err != nil {
+		return err
+	}
+	if crc32.ChecksumIEEE(rr.stored) != binary.LittleEndian.Uint32(header[4:]) {
+		return ErrCorrupt
+	}
+	if r.block, err = s2.Decode(r.block, rr.stored); err != nil {
+		return ErrCorrupt
+	}
+	r.offset, r.unread = start+length, r.block
+	return nil
+}
+
+func cutField(b []byte) (field, rest []byte) {
+	length, n := binary.Uvarint(b)
+	return b[n:][:length], b[n:][length:]
+}
+
+func resized(b []byte, length int) []byte { return slices.Grow(b[:0], length)[:length] }
