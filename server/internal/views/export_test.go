@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server/internal/cores"
 	"github.com/firndb/firn/server/internal/views/definition"
+	"github.com/firndb/firn/server/internal/views/writer"
 )
 
 var nodeCores = cores.Process
@@ -42,4 +43,11 @@ func ChangeWords(t *testing.T) {
 	before := definition.WordsVersion
 	t.Cleanup(func() { definition.WordsVersion = before })
 	definition.WordsVersion += ", changed"
+}
+
+// SetSorting changes when builds sort their events. The test must not be parallel.
+func SetSorting(t *testing.T, s writer.Sorting) {
+	before := sorting
+	t.Cleanup(func() { sorting = before })
+	sorting = s
 }

@@ -19,7 +19,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
-	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
@@ -31,9 +30,10 @@ import (
 type node struct {
 	t      *testing.T
 	config server.Config
-	passed atomic.Int64  // ns
-	free   atomic.Uint64 // bytes on its disk
-	knows  uint64        // the cluster version of its release; 0: the newest
+	in     server.Surroundings // open adds the rest
+	passed atomic.Int64        // ns
+	free   atomic.Uint64       // bytes on its disk
+	knows  uint64              // the cluster version of its release; 0: the newest
 
 	*server.Node
 	store server.Store
@@ -72,7 +72,8 @@ func (n *node) pass(d time.Duration) { n.passed.Add(int64(d)) }
 func (n *node) open() {
 	n.t.Helper()
 	elapsed := func() time.Duration { return time.Duration(n.passed.Load()) }
-	n.Node = must(server.StartIn(n.config, server.Surroundings{Now: n.now, Elapsed: elapsed, Store: engine.Settings{LayerEvents: 50}, LogFile: 256 << 10, Knows: n.knows}))
+	n.in.Now, n.in.Elapsed, n.in.Store.LayerEvents, n.in.LogFile, n.in.Knows = n.now, elapsed, 50, 256<<10, n.knows
+	n.Node = must(server.StartIn(n.config, n.in))
 	n.store, n.views = n.Store(), n.Views()
 	testenv.Await(n.t, "a leader", func() bool {
 		_, _, err := n.store.Head(n.t.Context(), firn.Consistency{})

@@ -242,6 +242,7 @@ type randomLife struct {
 	mirrors []*mirror
 	saved   map[string][]byte // an earlier state of the files of views
 
+	compared  map[string]randomView
 	undeleted map[string][]firn.Position // of each stream's events since its last delete
 }
 
@@ -255,7 +256,7 @@ func TestRandomLife(t *testing.T) {
 		t.Run(fmt.Sprint(round), func(t *testing.T) {
 			t.Parallel()
 			x := &randomLife{node: start(t), random: rand.New(rand.NewPCG(seed, uint64(round))), streams: []string{"a-1", "a-2", "a-3", "b-1", "b-2", "c-1"}}
-			x.undeleted = map[string][]firn.Position{}
+			x.compared, x.undeleted = randomViews, map[string][]firn.Position{}
 			for name, v := range randomViews {
 				x.define(v.source(name))
 				x.mirrors = append(x.mirrors, &mirror{node: x.node, name: name})
@@ -378,7 +379,7 @@ func (x *randomLife) compare(everyPosition bool) {
 	head, _, err := x.store.Head(x.t.Context(), firn.Consistency{})
 	check(err)
 	for at := head; at > 0 && (everyPosition || at == head) && !x.t.Failed(); at-- {
-		for name, v := range randomViews {
+		for name, v := range x.compared {
 			got := x.ask(firn.SQLQuery{SQL: "SELECT * FROM " + name + " ORDER BY _key", At: firn.PositionPoint(at)})
 			rows, gaps := plainFold(events, v, at)
 			if v.routing != "" {

@@ -20,6 +20,7 @@ var (
 	queryTimeMax       = firn.SQLTimeMax
 	tempBytesMax int64 = 1 << 30 // see [schema.Files.TempBytesMax]
 	changesKept  int64 = 100_000 // see [writer.Options]
+	sorting            = writer.DefaultSorting
 )
 
 // Options connect the views with their node. All are required.
@@ -68,7 +69,7 @@ func New(o Options) *Views {
 	readers := query.NewReaders()
 	w := writer.New(running, writer.Options{
 		Engine: o.Engine, Files: files, Catalogs: catalogs, Readers: readers,
-		Definitions: o.Definitions, CatchUp: o.CatchUp, ChangesKept: changesKept,
+		Definitions: o.Definitions, CatchUp: o.CatchUp, ChangesKept: changesKept, Sorting: sorting,
 		Cores: o.Cores, Now: o.Now, Logger: o.Logger,
 	})
 	executor := query.NewExecutor(running, query.Options{

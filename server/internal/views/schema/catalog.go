@@ -69,7 +69,8 @@ func (v *View) Describe(head firn.Position) firn.View {
 		view.Lag = uint64(max(head, s.Position) - s.Position)
 	}
 	if v.Next != nil {
-		view.Building = &firn.ViewBuild{Version: v.Next.Version, Position: v.Next.Position, Head: max(head, v.Next.Position)}
+		done := v.Next.Position + v.Next.Ahead
+		view.Building = &firn.ViewBuild{Version: v.Next.Version, Position: done, Head: max(head, done)}
 	} else if v.Serving == nil && v.Wanted != nil {
 		view.Building = &firn.ViewBuild{Version: v.Wanted.Version, Head: head}
 	}

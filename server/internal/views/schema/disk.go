@@ -10,6 +10,8 @@ import (
 
 	"github.com/ncruces/go-sqlite3"
 	"github.com/ncruces/go-sqlite3/vfs"
+
+	"github.com/firndb/firn/internal/diskfs"
 )
 
 // Disk is the file system that views share with their node. The zero value has no limit.
@@ -102,6 +104,14 @@ func (g *DiskGuard) write(f io.WriterAt, p []byte, offset int64) (int, error) {
 	return n, err
 }
 
+// extend is write for a file of the writer that only grows.
+func (g *DiskGuard) extend(f io.WriterAt, p []byte, offset int64) (int, error) {
+	if err := g.Admit(int64(len(p)), WriteMarginBytes); err != nil {
+		return 0, err
+	}
+	return g.write(f, p, offset)
+}
+
 // IsFull reports whether the guard or the file system has refused a write.
 func IsFull(err error) bool { return errors.Is(err, sqlite3.FULL) || errors.Is(err, syscall.ENOSPC) }
 
@@ -167,8 +177,15 @@ type draftFile struct {
 }
 
 func (f draftFile) WriteAt(p []byte, offset int64) (int, error) {
-	if err := f.disk.Admit(int64(len(p)), WriteMarginBytes); err != nil {
-		return 0, err
-	}
-	return f.disk.write(f.File, p, offset)
+	return f.disk.extend(f.File, p, offset)
+}
+
+// scratchFile is a file in which a build sorts.
+type scratchFile struct {
+	*diskfs.Scratch
+	disk *DiskGuard
+}
+
+func (f scratchFile) WriteAt(p []byte, offset int64) (int, error) {
+	return f.disk.extend(f.File, p, offset)
 }

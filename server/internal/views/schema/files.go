@@ -4,6 +4,9 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+
+	"github.com/firndb/firn/internal/diskfs"
+	"github.com/firndb/firn/server/internal/views/extsort"
 )
 
 // The names of the files in the directory.
@@ -69,6 +72,15 @@ func (f *Files) MakeDir() (_ string, err error) {
 		f.tempDir, err = os.MkdirTemp("", "firn-views-")
 	}
 	return f.tempDir, err
+}
+
+// NewScratch creates a temporary file for the writer. Only the disk's guard limits its size.
+func (f *Files) NewScratch() (extsort.File, error) {
+	scratch, err := diskfs.NewScratch(f.Dir())
+	if err != nil {
+		return nil, err
+	}
+	return scratchFile{scratch, f.Disk()}, nil
 }
 
 // FileBytes returns the size of the files of views in a directory.

@@ -20,6 +20,10 @@ type Progress struct {
 	Deferred firn.Position // how far its rows in the file are before position; see writer/deferred.go
 	Rows     int64
 
+	// During a sorted pass; see writer/sorted.go.
+	Ahead      firn.Position // the work that it has done, as a distance from position; not stored
+	Incomplete bool          // its tables need temporary files. It is stored as outdated, so every release begins it again
+
 	Failed, Partial, Keyless int64 // see [firn.ViewGaps]
 	FirstKeyless             string
 	FirstTruncated           string // not stored; see [Layout.FirstTruncatedAt]
@@ -71,7 +75,7 @@ func (c *DB) LoadProgress(id string) (p Progress, err error) {
 func (c *DB) SaveProgress(l *Layout, p *Progress) error {
 	return c.Run(Statement{SQL: "REPLACE INTO _firn_builds VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)"},
 		l.ID, l.Name, l.DefinedAt, p.Serving, p.Position-p.Deferred, p.Refolds, p.Due, p.Rows, p.Failed, p.Began, p.Review.Due, p.Review.After,
-		p.Partial, p.Keyless, p.FirstKeyless, p.Outdated, p.FlatPast, p.Horizon)
+		p.Partial, p.Keyless, p.FirstKeyless, p.Outdated || p.Incomplete, p.FlatPast, p.Horizon)
 }
 
 // StoredBuild is a row of _firn_builds.

@@ -35,10 +35,13 @@ type build struct {
 	cold     coldReads
 
 	switching
+	passPolicy
+	pass *sortedPass // nil: it folds in the order of the log
 
 	changesKept   int64 // see [Options]
 	cacheBytesMax int
 	sourcesLogged int64
+	cutsStored    int64
 	sliceHead     firn.Position // the head when its slice began
 	flushedAt     time.Time
 	expiredAt     time.Time // when it had no expired versions
@@ -72,8 +75,17 @@ func (w *Writer) newBuildIn(db *schema.DB, p *schema.Layout) *build {
 	return b
 }
 
-// close releases what the build holds of the engine.
+// close releases all that the build holds.
 func (b *build) close() {
+	b.rest()
+	b.closePass()
+}
+
+// isLost reports whether the build can only be dropped and begun again.
+func (b *build) isLost() bool { return b.Outdated && !b.Serving }
+
+// rest releases what the build holds of the engine.
+func (b *build) rest() {
 	if b.cold.fetch != nil {
 		b.dropFollower()
 	} else if b.follower != nil {
@@ -94,6 +106,9 @@ func (b *build) advance(ctx context.Context, s engine.Sight, hasTime func() bool
 		return err
 	}
 	b.sliceHead = s.Head()
+	if b.pass != nil {
+		return b.advancePass(ctx, s, hasTime)
+	}
 	var over time.Time
 	changesBefore, expired := b.otherChanges(), false
 	for first, lookedAtLimits := true, false; b.hasWork(s) && !b.waitsForArchive() && !b.overtaken; first = false {
@@ -177,14 +192,20 @@ func (b *build) timed(n int, step func() error) error {
 	return err
 }
 
+// followAfter opens the follower, unless there is one.
+func (b *build) followAfter(position firn.Position) (err error) {
+	if b.follower != nil {
+		return nil
+	}
+	b.through = position
+	b.follower, err = b.engine.FollowWithHidden(firn.Query{All: true, StreamPrefixes: b.Follows, From: firn.PositionPoint(position + 1)}, 0)
+	return err
+}
+
 // read fills unread. It includes hidden events: which of them count is decided by the cuts.
-func (b *build) read(ctx context.Context, s engine.Sight) (err error) {
-	if b.follower == nil {
-		q := firn.Query{All: true, StreamPrefixes: b.Follows, From: firn.PositionPoint(b.Position + 1)}
-		if b.follower, err = b.engine.FollowWithHidden(q, 0); err != nil {
-			return err
-		}
-		b.through = b.Position
+func (b *build) read(ctx context.Context, s engine.Sight) error {
+	if err := b.followAfter(b.Position); err != nil {
+		return err
 	}
 	if len(b.unread) > 0 {
 		return nil
@@ -203,6 +224,7 @@ func (b *build) read(ctx context.Context, s engine.Sight) (err error) {
 				return err
 			}
 			b.unread, bytes = append(b.unread, e), bytes+len(f.Bytes)
+			b.excessBytes -= int64(len(f.Bytes))
 		}
 		if b.through = batch.Through; time.Since(begun) > stepLasts {
 			break
@@ -217,7 +239,9 @@ func (b *build) foldNew(ctx context.Context, entries []*definition.Entry) error 
 	if err != nil {
 		return err
 	}
-	if err := b.foldRows(ctx, workOf(b.Plan, routes)); err != nil || !b.HasKey() {
+	work := workOf(b.Plan, routes)
+	b.chargeReturns(work)
+	if err := b.foldRows(ctx, work); err != nil || !b.HasKey() {
 		return err
 	}
 	return b.logSources(routes)

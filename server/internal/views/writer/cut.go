@@ -28,7 +28,12 @@ func (b *build) visible(ctx context.Context, s engine.Sight, entries []definitio
 			return nil, err
 		}
 	}
-	events = make([]*definition.Entry, 0, len(entries))
+	return afterCuts(entries, cuts), nil
+}
+
+// afterCuts returns the events that the cuts of their streams leave.
+func afterCuts(entries []definition.Entry, cuts map[string]cut) []*definition.Entry {
+	events := make([]*definition.Entry, 0, len(entries))
 	for i := range entries {
 		// An event after the cut is gone only if it was hidden and scavenged after this sight
 		// was taken. Its row is folded again when the build learns of that.
@@ -37,7 +42,7 @@ func (b *build) visible(ctx context.Context, s engine.Sight, entries []definitio
 			events = append(events, e)
 		}
 	}
-	return events, nil
+	return events
 }
 
 // judge returns the cuts of the entries' streams.
@@ -105,6 +110,7 @@ func (b *build) examine(ctx context.Context, s engine.Sight, streams []string, s
 		}
 		if err == nil && next != held {
 			b.Due = earlier(b.Due, next.due)
+			b.cutsStored++
 			err = b.db.Run(b.Statement("REPLACE INTO #cuts VALUES (?, ?, ?)"), stream, next.first, next.due)
 		}
 		if err != nil {
@@ -125,6 +131,9 @@ func (b *build) cutOf(stream string) (c cut, err error) {
 // moveCut edits the rows that a stream's new beginning changes, or has them folded again.
 func (b *build) moveCut(ctx context.Context, s engine.Sight, stream string, from, to firn.Revision) error {
 	if !b.HasKey() {
+		if free, err := b.hidesNothingFolded(stream, from, to); free || err != nil {
+			return err
+		}
 		return b.reset(stream, int64(to))
 	}
 	if b.DependsOnEarlier() {

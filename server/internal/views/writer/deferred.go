@@ -3,6 +3,7 @@ package writer
 import (
 	"time"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/server/internal/views/past"
 )
@@ -11,12 +12,25 @@ import (
 // event has another row. So a build that answers no query yet keeps its changed rows in memory over
 // several transactions. These commit only its versions and sources, with the position of the rows in
 // the file. A build that loses its memory removes all that is later, and continues from there.
+// Cuts are committed too: one that changes no row is as right for the earlier position.
 
 // deferMax is how much work can be lost in this way.
 const deferMax = 3 * time.Second
 
-// otherChanges counts the writes to all tables but those that truncatePast cuts.
-func (b *build) otherChanges() int64 { return b.db.TotalChanges() - b.blobs.Changes - b.sourcesLogged }
+// otherChanges counts the writes to all tables but the cuts and those that truncatePast shortens.
+func (b *build) otherChanges() int64 {
+	return b.db.TotalChanges() - b.blobs.Changes - b.sourcesLogged - b.cutsStored
+}
+
+// hidesNothingFolded reports whether a cut moves forwards in a stream that has no row yet, in a view
+// without a key.
+func (b *build) hidesNothingFolded(stream string, from, to firn.Revision) (bool, error) {
+	if to <= from || b.Refolds || b.cache.rows[stream] != nil {
+		return false, nil
+	}
+	r, err := b.loadRow(stream, false)
+	return err == nil && r.stored == nowhere, err
+}
 
 // mayDefer reports whether a slice may end without writing the rows, given otherChanges at its start.
 func (b *build) mayDefer(s engine.Sight, changesBefore int64) bool {
@@ -26,6 +40,10 @@ func (b *build) mayDefer(s engine.Sight, changesBefore int64) bool {
 
 // forgetDeferred returns to what the file has.
 func (b *build) forgetDeferred() {
+	if b.pass == nil || b.pass.folding != nil { // collecting changes no table, so it can continue
+		b.closePass()
+		b.Ahead, b.Outdated = 0, b.Outdated || b.Incomplete
+	}
 	b.Position, b.Deferred, b.words = b.Position-b.Deferred, 0, nil
 	b.cache, b.past, b.truncated = newRowCache(), past.NewWriter(b.blobs.Tables(b.Layout)), false
 }

@@ -15,6 +15,7 @@
 //
 //	writer.go, file.go         rounds, and opening the file
 //	build.go, row.go           how events become rows
+//	sorted.go, sortpolicy.go   building a large view in the order of its streams
 //	cut.go, refold.go          folding rows again, with sources.go
 //	switch.go                  how a new version replaces the old one
 //	search.go, changes.go      the index of words, and the log for feeds

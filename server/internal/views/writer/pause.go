@@ -33,11 +33,7 @@ func (w *Writer) margin(b *build) int64 {
 	if b.Serving {
 		margin = schema.ServeMarginBytes
 	}
-	size, known := w.sizes.bytes[b.ID]
-	if !known {
-		size = w.sizes.unknownBytes
-	}
-	return margin + min(size, int64(w.disk.Reserve))
+	return margin + min(w.sizeOf(b)+b.sortedBytes(), int64(w.disk.Reserve))
 }
 
 // roomNeeded returns the room that a build needs for its next slice.
@@ -70,7 +66,7 @@ func (w *Writer) pauseBuilds(s engine.Sight) error {
 	paused := map[string]string{}
 	for _, b := range w.builds {
 		if lacksRoom(b) {
-			b.close()
+			b.rest()
 			paused[b.ID] = w.pauseReason(b)
 		}
 	}
@@ -84,7 +80,8 @@ func (w *Writer) pauseBuilds(s engine.Sight) error {
 // mayExpire reports whether a paused build should remove expired versions, which may end its pause.
 func (w *Writer) mayExpire(b *build, s engine.Sight) bool {
 	hasRoom := w.room > schema.WriteMarginBytes+resumeBytes && time.Since(w.expiryRefused) > overflowRetry
-	return hasRoom && w.isPaused(b) && b.expiryIsDue(s)
+	hasAllVersions := b.pass == nil && !b.isLost()
+	return hasRoom && hasAllVersions && w.isPaused(b) && b.expiryIsDue(s)
 }
 
 // expirePaused does a step of that for each such build.

@@ -197,7 +197,7 @@ func (b *build) foldEvent(ctx context.Context, r *row, t *definition.Target) (er
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if morePartial != 0 && b.DatesPartials() {
-		if err := b.db.Run(b.Statement("INSERT INTO #partials VALUES (?, ?, ?)"), t.Position, r.key, morePartial); err != nil {
+		if err := b.addPartial(t.Position, r.key, morePartial); err != nil {
 			return err
 		}
 	}
@@ -222,7 +222,7 @@ func (b *build) addVersion(r *row, ended *past.Ended) error {
 	if b.past.Buffered() < versionsBytesMax {
 		return nil
 	}
-	return b.past.Flush()
+	return b.flushPast()
 }
 
 // recordFailure stores why an event has failed. key is nil if computing it has failed.
@@ -234,7 +234,7 @@ func (b *build) recordFailure(key any, e *firn.Event, why error) error {
 
 // flush writes the rows that have changed, in the order of the table.
 func (b *build) flush() error {
-	if err := b.past.Flush(); err != nil {
+	if err := b.flushPast(); err != nil {
 		return err
 	}
 	b.Deferred, b.flushedAt = 0, time.Now()

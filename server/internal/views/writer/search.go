@@ -93,15 +93,19 @@ func (b *build) flushWords() error {
 		return cmp.Or(strings.Compare(x.word, y.word), strings.Compare(x.key, y.key))
 	})
 	for _, c := range changes {
-		sql := "DELETE FROM #words WHERE word = ? AND key = ?"
-		if c.adds {
-			sql = "INSERT INTO #words VALUES (?, ?)"
-		}
-		if err := b.db.Run(b.Statement(sql), c.word, c.key); err != nil {
+		if err := b.writeWord(c); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (b *build) storeWord(c wordChange) error {
+	sql := "DELETE FROM #words WHERE word = ? AND key = ?"
+	if c.adds {
+		sql = "INSERT INTO #words VALUES (?, ?)"
+	}
+	return b.db.Run(b.Statement(sql), c.word, c.key)
 }
 
 // verifyWords checks that a search finds a stored row by each of its words.

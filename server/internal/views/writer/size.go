@@ -95,6 +95,14 @@ func (w *Writer) charge(id string, work func() error) (grown int64, _ error) {
 	return grown, err
 }
 
+// sizeOf returns the size of a build's tables, or an upper bound.
+func (w *Writer) sizeOf(b *build) int64 {
+	if size, known := w.sizes.bytes[b.ID]; known {
+		return size
+	}
+	return w.sizes.unknownBytes
+}
+
 func (w *Writer) setSize(id string, bytes int64) error {
 	w.sizes.bytes[id] = bytes
 	return w.db.Run(schema.Statement{SQL: "REPLACE INTO _firn_sizes VALUES (?, ?, false)"}, id, bytes)

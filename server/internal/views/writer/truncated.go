@@ -36,6 +36,7 @@ func (b *build) noteTruncated(s engine.Sight, stream string, first firn.Revision
 		return err
 	}
 	b.changes++
+	b.cutsStored += b.db.Changes()
 	return b.findFirstTruncated()
 }
 

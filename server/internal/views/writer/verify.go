@@ -42,7 +42,7 @@ func (w *Writer) verifyRows(ctx context.Context) error {
 	scavenged, _ := w.engine.Scavenged()
 	hasTime := func() bool { return time.Since(begun) < verifyLasts && ctx.Err() == nil }
 	for _, b := range w.builds {
-		if b.Outdated || w.isPaused(b) {
+		if b.Outdated || b.pass != nil || w.isPaused(b) {
 			continue
 		}
 		err := w.transact(s, func() error {

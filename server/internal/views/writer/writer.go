@@ -40,6 +40,7 @@ type Options struct {
 	// ChangesKept is how many entries the log of a feed keeps, beside two for each row. A reader that is
 	// further back gets all rows sooner than the changes.
 	ChangesKept int64
+	Sorting     Sorting
 
 	Cores  *cores.Scheduler
 	Now    func() time.Time
@@ -67,6 +68,7 @@ type Writer struct {
 	definitions func(at firn.Position) ([]definition.Source, definition.Shapes, error)
 	catchUp     func(context.Context) error
 	changesKept int64
+	sorting     Sorting
 	cores       *cores.Scheduler
 	now         func() time.Time
 	logger      *slog.Logger
@@ -105,7 +107,7 @@ type Writer struct {
 func New(running context.Context, o Options) *Writer {
 	return &Writer{
 		engine: o.Engine, files: o.Files, disk: o.Files.Disk(), catalogs: o.Catalogs, readers: o.Readers,
-		definitions: o.Definitions, catchUp: o.CatchUp, changesKept: o.ChangesKept,
+		definitions: o.Definitions, catchUp: o.CatchUp, changesKept: o.ChangesKept, sorting: o.Sorting,
 		cores: o.Cores, now: o.Now, logger: o.Logger,
 		stopped: running.Done(), jobs: make(chan func()),
 	}
@@ -240,7 +242,7 @@ func (w *Writer) round(ctx context.Context, s engine.Sight) (pause time.Duration
 		w.publish()
 		return idlePause, err
 	}
-	if !w.reconciled {
+	if !w.reconciled || slices.ContainsFunc(w.builds, (*build).isLost) {
 		deletes := slices.ContainsFunc(w.builds, func(b *build) bool { return (&schema.Catalog{Views: w.wanted}).Find(b.Name) == nil })
 		err := w.disk.Borrow(func() error { return w.transact(s, func() error { return w.reconcile(s) }) })
 		if deletes && schema.IsFull(err) {
@@ -276,7 +278,7 @@ func (w *Writer) pause(s engine.Sight) time.Duration {
 		if w.mayExpire(b, s) {
 			return 0
 		}
-		if b.waitsForArchive() || w.isPaused(b) {
+		if w.waits(b) {
 			continue
 		}
 		if b.Serving && b.hasWork(s) {
@@ -286,6 +288,11 @@ func (w *Writer) pause(s engine.Sight) time.Duration {
 		}
 	}
 	return pause
+}
+
+// waits reports whether a build can do nothing for now.
+func (w *Writer) waits(b *build) bool {
+	return b.waitsForArchive() || w.isPaused(b) || w.waitsForPass(b)
 }
 
 // readDefinitions returns the views as they are defined at a position.
@@ -376,8 +383,7 @@ func (w *Writer) drop(b *build) error {
 func (w *Writer) advance(ctx context.Context, s engine.Sight, serving bool) error {
 	var busy []*build
 	for _, b := range w.builds {
-		waits := b.waitsForArchive() || w.isPaused(b)
-		if b.Serving == serving && (b.hasWork(s) || !serving) && !waits {
+		if b.Serving == serving && (b.hasWork(s) || !serving) && !w.waits(b) && !b.isLost() {
 			busy = append(busy, b)
 		}
 	}
@@ -391,7 +397,7 @@ func (w *Writer) advance(ctx context.Context, s engine.Sight, serving bool) erro
 		return err
 	}
 	largest, most := busy[0], int64(0)
-	err := w.transact(s, func() error {
+	work := func() error {
 		for _, b := range busy {
 			b.cacheBytesMax, b.successor = cacheBytes/len(w.builds), (&schema.Catalog{Views: w.wanted}).Find(b.Name).Successor(b.Layout)
 			begun := time.Now()
@@ -402,7 +408,12 @@ func (w *Writer) advance(ctx context.Context, s engine.Sight, serving bool) erro
 				}
 				return took < sliceMax/time.Duration(len(busy)) && len(w.catalogs.Nudged()) == 0 && w.disk.Room() > w.margin(b)+nearMarginBytes
 			}
-			grown, err := w.charge(b.ID, func() error { return b.advanceOrWait(job.YieldingContext(), s, hasTime) })
+			grown, err := w.charge(b.ID, func() error {
+				if err := w.preparePass(b); err != nil {
+					return err
+				}
+				return b.advanceOrWait(job.YieldingContext(), s, hasTime)
+			})
 			if grown > most || err != nil {
 				largest, most = b, grown
 			}
@@ -414,7 +425,8 @@ func (w *Writer) advance(ctx context.Context, s engine.Sight, serving bool) erro
 			return w.dropOvertaken(busy)
 		}
 		return w.promote(busy, s)
-	})
+	}
+	err := w.chargeRewrites(busy, func() error { return w.transact(s, work) })
 	if schema.IsFull(err) {
 		return w.undoSlice(s, largest)
 	}
@@ -435,7 +447,7 @@ func (w *Writer) advanceUnfinished(ctx context.Context, s engine.Sight) error {
 	w.distance = 0
 	for _, b := range w.builds {
 		if unfinished(b) {
-			w.distance += head - min(head, b.Position)
+			w.distance += head - min(head, b.Position+b.Ahead)
 		}
 	}
 	if head > s.Head() && w.distance < before {
