@@ -87,7 +87,8 @@ func open(dir string, o Options) (*Engine, error) {
 func (e *Engine) start(s *store.Store, o Options) error {
 	rewriter := rewrite.New(s)
 	applier, ahead, err := apply.Open(s.Local, apply.Options{
-		Settings: keys.Settings(o.Settings), CacheBytes: o.CacheBytes / statesShare, OnScheduleErased: rewriter.NoteErasedSchedule,
+		Settings: keys.Settings(o.Settings), CacheBytes: o.CacheBytes / statesShare, FactsBytes: o.CacheBytes / factsShare,
+		OnScheduleErased: rewriter.NoteErasedSchedule,
 	})
 	if err != nil {
 		return err

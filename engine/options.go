@@ -106,12 +106,14 @@ func (s Settings) withDefaults() (Settings, error) {
 }
 
 // How Options.CacheBytes is divided: half for Pebble's blocks, a quarter each
-// for decoded layers and for the states of streams. Counts take a sixteenth in addition, if used.
+// for decoded layers and for the states of streams. Counts, and the facts that limits need, each
+// take a sixteenth in addition, if used.
 const (
 	blocksShare = 2
 	layersShare = 4
 	statesShare = 4
 	countsShare = 16
+	factsShare  = 16
 )
 
 // PebbleBytes returns the memory that Pebble takes for blocks and unflushed data, with

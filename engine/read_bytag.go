@@ -99,11 +99,11 @@ func (src *tagSource) visible(l *lookup.Reader, events []lookup.Event) ([]lookup
 		if found.Stored == nil || !src.scope.wants(found.Stream) {
 			continue
 		}
-		first, err := ranks.OfName(l, found.Stream)
+		hidden, err := ranks.Hides(l, &found)
 		if err != nil {
 			return nil, err
 		}
-		if uint64(found.Node.Revision) >= first || src.scope.isChange(found.Stream) {
+		if !hidden || src.scope.isChange(found.Stream) {
 			kept = append(kept, found)
 		}
 	}

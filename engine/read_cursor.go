@@ -211,7 +211,7 @@ func (c *cursor) applyLosses(ctx context.Context, rest []lookup.Event) ([]lookup
 func (c *cursor) withoutHidden(s *lookup.State, events []lookup.Event) ([]lookup.Event, error) {
 	places := make([]Place, len(events))
 	for i := range events {
-		places[i] = Place{events[i].Stream, uint64(events[i].Node.Revision)}
+		places[i] = Place{events[i].Stream, uint64(events[i].Node.Revision), events[i].Node.Position}
 	}
 	hidden, err := c.engine.hiddenAsOf(s, c.bound, places)
 	if err != nil || !slices.Contains(hidden, true) {

@@ -256,7 +256,7 @@ func (c *cursor) endAtLoss() error {
 		return err
 	}
 	if c.policy == failOnGap && q.Backwards && c.returned > 0 {
-		hidden, err := c.engine.hiddenAsOf(c.checked, c.bound, []Place{{q.Stream, uint64(c.last)}})
+		hidden, err := c.engine.hiddenAsOf(c.checked, c.bound, []Place{{Stream: q.Stream, Revision: uint64(c.last)}})
 		if err != nil || !hidden[0] { // it has returned what a new read would
 			return err
 		}

@@ -157,12 +157,12 @@ func (s *archiveSearch) step(l *lookup.Reader, cond *lookup.Condition, search *t
 		l.DB = s.engine.store.Archive.Offline()
 	}
 	ranks := lookup.Ranks{Bound: lookup.Bound{Position: s.state.Progress.Head, Time: s.Micros}}
-	counts := func(stream string, revision uint64) (bool, error) {
+	counts := func(stream string, revision uint64, at firn.Position) (bool, error) {
 		if covered := cond.Streams.Covers(stream); !covered || cond.HiddenToo {
 			return covered, nil
 		}
-		first, err := ranks.OfName(l, stream)
-		return revision >= first, err
+		hidden, err := ranks.HidesAt(l, stream, revision, at)
+		return !hidden, err
 	}
 	fetcher, left := tagindex.Fetcher{Index: s.engine.store.TagIndex}, batchEvents
 	return search.Next(l, func(p keys.Posting) (more bool, err error) {
@@ -182,7 +182,7 @@ func (s *archiveSearch) step(l *lookup.Reader, cond *lookup.Condition, search *t
 			return left > 0, nil
 		}
 		if p.Stream != "" { // so a hidden candidate costs no request
-			if ok, err := counts(p.Stream, p.Revision); !ok || err != nil {
+			if ok, err := counts(p.Stream, p.Revision, p.Position); !ok || err != nil {
 				return left > 0, err
 			}
 		}
@@ -196,7 +196,7 @@ func (s *archiveSearch) step(l *lookup.Reader, cond *lookup.Condition, search *t
 		}
 		d, conflicts, err := cond.Conflicts(found)
 		if conflicts && err == nil {
-			conflicts, err = counts(found.Stream, uint64(found.Node.Revision))
+			conflicts, err = counts(found.Stream, uint64(found.Node.Revision), p.Position)
 		}
 		if conflicts {
 			f.Position, f.Revision, f.Micros = found.Node.Position, found.Node.Revision, found.Node.Time

@@ -46,7 +46,7 @@ func (src *scanSource) account(l *lookup.Reader) {
 	}
 	if src.engine.store.Cache.Peek(v.Layer) != v && !src.permit.acquire(src.engine) {
 		src.left = lookup.Positions{From: src.reached() + 1, To: src.until.To}
-		src.view, src.ranks = nil, nil
+		src.view, src.ranks = nil, lookup.Ranks{}
 	}
 }
 
@@ -58,7 +58,7 @@ func (src *scanSource) restart(left lookup.Positions) {
 
 // rest releases the layer that is being read.
 func (src *scanSource) rest() {
-	src.view, src.ranks, src.singles = nil, nil, nil
+	src.view, src.ranks, src.singles = nil, lookup.Ranks{}, nil
 	src.permit.release(src.engine)
 }
 

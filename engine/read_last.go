@@ -177,7 +177,7 @@ func (e *Engine) keptMatches(ctx context.Context, c *firn.Condition, most int) (
 			return nil, err
 		}
 		appendEnd := n.Position + firn.Position(n.Count-1-n.Index)
-		if found = append(found, keptMatch{Place{stored.Stream, uint64(n.Revision)}, n.Position, appendEnd}); len(found) == most {
+		if found = append(found, keptMatch{Place{Stream: stored.Stream, Revision: uint64(n.Revision)}, n.Position, appendEnd}); len(found) == most {
 			break
 		}
 	}

@@ -26,13 +26,12 @@ type scanSource struct {
 	backwards bool
 	bound     lookup.Bound
 
-	left   lookup.Positions // positions that were not started yet
-	view   *layers.View     // the layer that is being read; nil before the first and between two
-	ranks  *lookup.Ranks    // of view
-	byName bool             // ranks are looked up by name although there is a view
-	next   int              // index in view.Records
-	until  lookup.Positions // positions of the current layer that remain
-	begun  bool             // a whole layer was read before
+	left  lookup.Positions // positions that were not started yet
+	view  *layers.View     // the layer that is being read; nil before the first and between two
+	ranks lookup.Ranks     // of view
+	next  int              // index in view.Records
+	until lookup.Positions // positions of the current layer that remain
+	begun bool             // a whole layer was read before
 
 	inScope int  // events of the current layer that were in scope so far
 	dense   bool // most events are in scope, as far as the previous layer tells
@@ -94,7 +93,8 @@ func (src *scanSource) enterLayer(l *lookup.Reader, want int) error {
 	tail := l.State.Tail
 	if p >= tail.First {
 		src.claim(src.left.Within(tail.First, l.State.Progress.Head))
-		return src.open(l, tail)
+		src.open(tail)
+		return nil
 	}
 	s, ok := layers.Find(l.State.Sealed, p)
 	if !ok {
@@ -117,7 +117,8 @@ func (src *scanSource) enterLayer(l *lookup.Reader, want int) error {
 	}
 	src.claim(left)
 	src.readAhead(l, s)
-	return src.open(l, v)
+	src.open(v)
+	return nil
 }
 
 // claim moves the next positions from left to until.
@@ -165,8 +166,8 @@ func (src *scanSource) load(l *lookup.Reader, s *keys.Layer) (*layers.View, erro
 }
 
 // open starts to read a layer that is in memory.
-func (src *scanSource) open(l *lookup.Reader, v *layers.View) error {
-	src.view, src.singles = v, nil
+func (src *scanSource) open(v *layers.View) {
+	src.view, src.singles, src.ranks = v, nil, lookup.Ranks{Bound: src.bound}
 	at := src.until.From - v.First
 	if src.backwards {
 		at = src.until.To - v.First + 1
@@ -175,15 +176,6 @@ func (src *scanSource) open(l *lookup.Reader, v *layers.View) error {
 	if src.backwards {
 		src.next--
 	}
-	if src.follows && v.Layer == l.State.Tail.Layer {
-		// A follower mostly needs only the last few events of the open layer.
-		src.ranks, src.byName = &lookup.Ranks{Bound: src.bound}, true
-		return nil
-	}
-	src.byName = false
-	var err error
-	src.ranks, err = lookup.NewRanks(l, v, src.bound)
-	return err
 }
 
 func (src *scanSource) fromView(l *lookup.Reader, want int) error {
@@ -216,11 +208,11 @@ func (src *scanSource) fromView(l *lookup.Reader, want int) error {
 		}
 		src.inScope++
 		if !src.scope.isChange(name) {
-			first, err := src.first(l, v, r.Stream)
+			hidden, err := src.ranks.HidesRecord(l, v, r)
 			if err != nil {
 				return err
 			}
-			if r.Revision < first {
+			if hidden {
 				continue
 			}
 		}
@@ -233,12 +225,4 @@ func (src *scanSource) fromView(l *lookup.Reader, want int) error {
 		src.bytes += len(stored)
 	}
 	return nil
-}
-
-// first returns the first visible revision of a stream of the view.
-func (src *scanSource) first(l *lookup.Reader, v *layers.View, stream uint32) (uint64, error) {
-	if src.byName {
-		return src.ranks.OfName(l, v.Streams[stream])
-	}
-	return src.ranks.OfPlace(l, v, stream)
 }

@@ -160,7 +160,7 @@ func (src *scanSource) list(l *lookup.Reader, s *keys.Layer, p firn.Position) er
 		return nil
 	}
 	if !src.scope.isChange(name) {
-		if first, err := one.ranks.OfName(l, name); err != nil || revision < first {
+		if hidden, err := one.ranks.HidesAt(l, name, revision, p); err != nil || hidden {
 			return err
 		}
 	}
@@ -180,7 +180,8 @@ func (src *scanSource) openSmallPart(l *lookup.Reader, s *keys.Layer, left looku
 		return err
 	}
 	src.claim(left)
-	return src.open(l, v)
+	src.open(v)
+	return nil
 }
 
 // fetch reads the listed events, or as many as fit into a batch.

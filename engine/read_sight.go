@@ -70,23 +70,17 @@ func (s Sight) Visible(streams []string) ([]Visible, error) {
 
 func (s Sight) visible(l *lookup.Reader, stream string) (v Visible, err error) {
 	b := lookup.Bound{Position: s.Head(), Time: record.Micros(s.now)}
-	if whole, err := l.NeverHidden(stream); whole || err != nil {
+	at, err := l.Beginning(stream, b)
+	v.First, v.Deleted = firn.Revision(at.First), firn.Revision(at.Deleted)
+	if err != nil || at.MaxAge == 0 {
 		return v, err
 	}
-	st, err := l.Status(stream, b)
-	v.First, v.Deleted = firn.Revision(st.First), firn.Revision(st.Begun())
-	if st.State == firn.Tombstoned {
-		v.Deleted = v.First
-	}
-	if err != nil || st.MaxAge == 0 || st.First >= st.Next {
-		return v, err
-	}
-	first, err := l.Node(stream, st.First)
+	micros, err := l.TimeOfRevision(stream, at.First)
 	if err != nil { // a scavenge after this sight may have removed it; the caller asks again
 		v.Expires = s.now
 		return v, nil
 	}
-	v.Expires = record.Time(first.Time).Add(duration(st.MaxAge))
+	v.Expires = record.Time(micros).Add(duration(at.MaxAge))
 	return v, nil
 }
 

@@ -16,6 +16,7 @@ import (
 type Place struct {
 	Stream   string
 	Revision uint64
+	Position firn.Position // 0: not known, which costs a look-up
 }
 
 // Hidden reports for each event whether it is hidden now. now is the caller's clock,
@@ -33,15 +34,22 @@ func (e *Engine) hiddenAsOf(s *lookup.State, b lookup.Bound, events []Place) ([]
 	err := e.store.WithReader(context.Background(), s, func(l *lookup.Reader) error {
 		ranks := lookup.Ranks{Bound: b}
 		for i, event := range events {
-			first, err := ranks.OfName(l, event.Stream)
-			if err != nil {
+			var err error
+			if hidden[i], err = event.isHidden(l, &ranks); err != nil {
 				return err
 			}
-			hidden[i] = event.Revision < first
 		}
 		return nil
 	})
 	return hidden, err
+}
+
+func (p Place) isHidden(l *lookup.Reader, ranks *lookup.Ranks) (bool, error) {
+	if p.Position != 0 {
+		return ranks.HidesAt(l, p.Stream, p.Revision, p.Position)
+	}
+	first, err := l.FirstVisible(p.Stream, ranks.Bound)
+	return p.Revision < first, err
 }
 
 // hiding changes when a stream is changed, a category limited, the store scavenged, or an event
@@ -70,7 +78,7 @@ func (f *Follower) StillVisible(events []Followed, now time.Time) ([]Followed, e
 	}
 	places := make([]Place, len(events))
 	for i := range events {
-		places[i] = Place{events[i].Stream, events[i].Revision}
+		places[i] = Place{events[i].Stream, events[i].Revision, events[i].Position}
 	}
 	hidden, err := f.engine.hiddenAsOf(s, lookup.Bound{Position: s.Progress.Head, Time: record.Micros(now), WithDeleted: f.withDeleted}, places)
 	if err != nil {

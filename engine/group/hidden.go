@@ -33,7 +33,7 @@ func (c *Coordinator) hiddenItems(items []*item) ([]bool, error) { return c.hidd
 func placesOf(items []*item) []engine.Place {
 	places := make([]engine.Place, len(items))
 	for i, it := range items {
-		places[i] = engine.Place{Stream: it.stream, Revision: it.revision}
+		places[i] = engine.Place{Stream: it.stream, Revision: it.revision, Position: it.position}
 	}
 	return places
 }
@@ -41,7 +41,7 @@ func placesOf(items []*item) []engine.Place {
 func (c *Coordinator) hiddenFollowed(events []engine.Followed) ([]bool, error) {
 	places := make([]engine.Place, len(events))
 	for i := range events {
-		places[i] = engine.Place{Stream: events[i].Stream, Revision: events[i].Revision}
+		places[i] = engine.Place{Stream: events[i].Stream, Revision: events[i].Revision, Position: events[i].Position}
 	}
 	return c.hidden(places)
 }

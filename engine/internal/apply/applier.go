@@ -54,6 +54,9 @@ type Applier struct {
 	bucket      keys.BucketRecord
 	erased      lookup.PositionSet
 	erasedAt    firn.Position // see [lookup.State]
+	loosenedAt  firn.Position // likewise
+	lives       *lookup.Lives
+	facts       *lookup.Facts
 
 	// State of the current Apply call.
 	batch          pebbledb.Batch
@@ -144,7 +147,7 @@ func (a *Applier) readerState() *lookup.State {
 		Progress: a.progress, Identity: a.identity, Version: a.version, Settings: a.settings,
 		Sealed: a.sealed[:len(a.sealed):len(a.sealed)], Tail: a.tail.Snapshot(), Unsaved: a.store.Writer.Unsaved,
 		Definitions: a.definitions, Groups: a.groups.All, Scavenges: a.scavenges, Archive: a.archive, Bucket: a.bucket,
-		Erased: a.erased, ErasedAt: a.erasedAt,
+		Erased: a.erased, ErasedAt: a.erasedAt, Lives: a.lives, Facts: a.facts, LoosenedAt: a.loosenedAt,
 		StateHits: a.states.hits, StateMisses: a.states.miss,
 	}
 }

@@ -86,6 +86,7 @@ func (a *Applier) writeLife(s *streamState, life firn.Life, next, revision, gone
 		}
 		a.revealed = a.revealed || looser
 		if looser {
+			a.loosenedAt = a.progress.Head
 			if err := a.outdateFindings(false); err != nil {
 				return err
 			}
@@ -100,14 +101,19 @@ func (a *Applier) writeLife(s *streamState, life firn.Life, next, revision, gone
 			a.categoryLimits = map[string]*keys.Life{}
 		}
 		a.categoryLimits[category] = state
-		a.key = keys.AppendLifeKey(a.key[:0], keys.CategoryLimit+category, a.progress.Head)
-		return a.set(a.key, state.Append(nil))
+		return a.setLife(keys.CategoryLimit+category, state)
 	}
 	a.progress.Totals.Changes++
 	s.life = s.life.Change(a.progress.Head, next, life, revision, gone)
-	a.key = keys.AppendLifeKey(a.key[:0], s.name, a.progress.Head)
-	if err := a.set(a.key, s.life.Append(nil)); err != nil {
+	if err := a.setLife(s.name, s.life); err != nil {
 		return err
 	}
 	return a.snapshots.DropStale(s.name, life)
+}
+
+// setLife writes an s key. Readers would overlook one that was written in another way.
+func (a *Applier) setLife(name string, life *keys.Life) error {
+	a.lives.Add(name, life)
+	a.key = keys.AppendLifeKey(a.key[:0], name, life.Position)
+	return a.set(a.key, life.Append(nil))
 }

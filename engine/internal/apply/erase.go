@@ -207,7 +207,7 @@ func (w *erasing) notify(s *streamState, what firn.Erased) error {
 	}
 	w.progress.Totals.Changes++
 	s.life = s.life.Erase(w.progress.Head, s.next)
-	return w.set(keys.AppendLifeKey(nil, s.name, w.progress.Head), s.life.Append(nil))
+	return w.setLife(s.name, s.life)
 }
 
 // replace stores replacements as those of the step at the head.

@@ -1,6 +1,8 @@
 package apply
 
 import (
+	"errors"
+
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/firndb/firn"
@@ -22,6 +24,7 @@ import (
 type Options struct {
 	Settings   keys.Settings // for a new store
 	CacheBytes int64         // for the states of streams
+	FactsBytes int64         // for [lookup.Facts]
 
 	// OnScheduleErased is called when the step of an erasure replaces the writes of a schedule, before
 	// that is committed. It gets the positions of the schedule and of the step.
@@ -49,8 +52,27 @@ func Open(s *store.Local, o Options) (a *Applier, ahead bool, err error) {
 	if err := pebbledb.CheckFlushed(s.FS, s.DataDir, a.progress.Index); err != nil {
 		return nil, false, err
 	}
+	a.facts = lookup.NewFacts(o.FactsBytes)
+	if err := a.loadLives(); err != nil {
+		return nil, false, err
+	}
 	a.publish()
 	return a, ahead, nil
+}
+
+// loadLives summarises the s keys. A store with a corrupt one opens without the summary, so that only
+// the reads fail that need the key. One that is only inspected does not pay for it.
+func (a *Applier) loadLives() error {
+	if a.store.ReadOnly {
+		return nil
+	}
+	lives, err := lookup.LoadLives(a.store.DB, a.progress.Totals.Changes)
+	if err == nil {
+		a.lives = lives
+	} else if !errors.Is(pebbledb.WrapDamage(err), firn.ErrDamaged) {
+		return err
+	}
+	return nil
 }
 
 // load sets the applier to the state that the store's keys describe.

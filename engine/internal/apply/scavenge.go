@@ -83,5 +83,8 @@ func (a *Applier) gone(stream string) (uint64, error) {
 	}
 	l := a.reader()
 	defer l.Close()
+	if l.State.ScavengedAt() != a.store.State().ScavengedAt() {
+		l.State.Lives = nil // it may have limits from the scavenge's own entry, and only committed ones count
+	}
 	return l.Gone(stream, s.life)
 }

@@ -38,7 +38,7 @@ func (c *counter) findChanges(ctx context.Context, l *lookup.Reader, layer *keys
 		if seen[stream] || firn.IsSystem(stream) {
 			return nil
 		}
-		if _, plain, err := c.visibility.isPlain(l, stream); plain || err != nil {
+		if plain, err := c.ranks.IsPlain(l, stream); plain || err != nil {
 			return err
 		}
 		seen[stream] = true
@@ -56,6 +56,6 @@ func (c *counter) findChanges(ctx context.Context, l *lookup.Reader, layer *keys
 			}
 			changed[run.Layer], end = true, run.First
 		}
-		return c.visibility.noteLookup(l)
+		return nil
 	})
 }

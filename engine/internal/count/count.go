@@ -47,11 +47,11 @@ type Upcaster interface {
 // counter is a query in progress.
 type counter struct {
 	*Query
-	id         [sha256.Size]byte
-	visibility visibility
-	decoder    record.Decoder
-	batch      []firn.Event
-	types      []uint16 // of the current part, by position: 1 + the place in the summary; 0: unknown
+	id      [sha256.Size]byte
+	ranks   lookup.Ranks
+	decoder record.Decoder
+	batch   []firn.Event
+	types   []uint16 // of the current part, by position: 1 + the place in the summary; 0: unknown
 }
 
 // Each visits the groups of each part of some positions, in the order of their first events, until
@@ -98,10 +98,7 @@ func newCounter(q *Query) *counter {
 	if q.Upcaster != nil {
 		id = fmt.Append(id, q.State.Definitions.RulesAt)
 	}
-	return &counter{Query: q, id: sha256.Sum256(id), visibility: visibility{
-		bound:   lookup.Bound{Position: q.State.Progress.Head, Time: q.Now},
-		streams: map[string]start{}, categories: map[string]lookup.Retention{},
-	}}
+	return &counter{Query: q, id: sha256.Sum256(id), ranks: lookup.Ranks{Bound: lookup.Bound{Position: q.State.Progress.Head, Time: q.Now}}}
 }
 
 const (

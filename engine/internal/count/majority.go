@@ -78,7 +78,7 @@ func (c *counter) chooseMajority(l *lookup.Reader, sum *keys.Summary, main strin
 	isOrdinary := func(category string, r lookup.Retention) bool {
 		return r == lookup.Retention{} && slices.Equal(c.upcastTypes(sum, category), common)
 	}
-	retention, err := c.visibility.retention(l, main+"-")
+	retention, err := l.Retention(main, c.ranks.Bound)
 	if err != nil || retention.ByCount {
 		return nil, err
 	}
@@ -96,7 +96,7 @@ func (c *counter) chooseMajority(l *lookup.Reader, sum *keys.Summary, main strin
 		if firn.IsSystem(category) {
 			continue
 		}
-		if retention, err = c.visibility.retention(l, category+"-"); err != nil {
+		if retention, err = l.Retention(category, c.ranks.Bound); err != nil {
 			return nil, err
 		}
 		if !isOrdinary(category, retention) {

@@ -63,11 +63,14 @@ func (c *counter) countListed(ctx context.Context, l *lookup.Reader, layer *laye
 			return nil
 		}
 		if c.State.MayHide() {
-			start, err := c.visibility.startOf(l, stream)
-			if start.maxAge > 0 {
-				t.ages.add(int64(start.maxAge), first, last, c.Now)
+			horizon, err := c.ranks.Horizon(l, stream)
+			if err != nil {
+				return err
 			}
-			if err != nil || revision < start.revision || p <= start.after {
+			if horizon.MaxAge > 0 {
+				t.ages.add(int64(horizon.MaxAge), first, last, c.Now)
+			}
+			if hidden, err := horizon.HidesAt(l, revision, p); hidden || err != nil {
 				return err
 			}
 		}

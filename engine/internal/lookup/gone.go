@@ -1,41 +1,65 @@
 package lookup
 
 import (
+	"slices"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 )
 
 // Gone returns the revision below which all events of a stream are gone. newest
 // is the newest state of the stream's life.
-func (l *Reader) Gone(stream string, newest *keys.Life) (gone uint64, err error) {
-	all := l.State.Scavenges
-	if len(all) == 0 || !keys.Removable(stream) {
-		return 0, nil
-	}
-	limited, err := l.limitedByCategory(stream)
-	if err != nil || newest == nil && !limited {
+func (l *Reader) Gone(stream string, newest *keys.Life) (uint64, error) {
+	s := l.searchHorizon(stream)
+	s.newest = newest
+	if err := s.addGone(); err != nil {
 		return 0, err
 	}
-	if newest != nil {
-		gone = newest.Gone
+	return s.firstRevision(l.State.ScavengedAt())
+}
+
+// addGone adds what was hidden at a scavenge.
+func (s *horizonSearch) addGone() error {
+	all := s.l.State.Scavenges
+	if len(all) == 0 || !keys.Removable(s.stream) {
+		return nil
+	}
+	limited, err := s.l.wasLimited(firn.Category(s.stream))
+	if err != nil || s.newest == nil && !limited {
+		return err
+	}
+	if s.newest != nil {
+		s.Revision = max(s.Revision, s.newest.Gone)
 	}
 	if !limited {
 		all = all[len(all)-1:]
 	}
-	for _, s := range all {
-		st, err := l.statusAsOf(stream, Bound{Position: s.Position, Time: s.Time})
-		if err != nil {
-			return 0, err
+	for _, scavenge := range slices.Backward(all) {
+		if err := s.addScavenge(scavenge); err != nil {
+			return err
 		}
-		if st.Life != nil {
-			st.First = max(st.First, st.Life.Truncated)
-			if st.Life.Tombstoned > 0 {
-				st.First = st.Next
-			}
-		}
-		gone = max(gone, min(st.First, st.Next))
 	}
-	return gone, nil
+	return nil
+}
+
+func (s *horizonSearch) addScavenge(at keys.Scavenge) (err error) {
+	s.l.Step()
+	life := s.life
+	holds := life != nil && life == s.newest && life.Position <= at.Position
+	if !holds && s.newest != nil {
+		if life, _, err = s.l.Life(s.stream, at.Position); err != nil {
+			return err
+		}
+	}
+	if life != nil {
+		removed, err := s.atMostNext(removedBelow(life), life, at.Position)
+		if err != nil {
+			return err
+		}
+		s.Revision = max(s.Revision, removed)
+	}
+	_, err = s.addAsOf(life, at.Position, at.Time)
+	return err
 }
 
 // FirstKept is Gone for a caller that has not looked up the stream's life.
@@ -43,18 +67,16 @@ func (l *Reader) FirstKept(stream string) (uint64, error) {
 	if len(l.State.Scavenges) == 0 {
 		return 0, nil
 	}
-	_, newest, err := l.Life(stream, l.State.Progress.Head)
-	if err != nil {
-		return 0, err
-	}
-	return l.Gone(stream, newest)
+	return l.FirstVisible(stream, Bound{Position: l.State.Progress.Head, WithHidden: true})
 }
 
-// limitedByCategory reports whether the stream's category has or had limits.
-func (l *Reader) limitedByCategory(stream string) (bool, error) {
-	category := firn.Category(stream)
+// wasLimited reports whether a category has or had limits.
+func (l *Reader) wasLimited(category string) (bool, error) {
 	if l.State.Progress.Totals.Shared == 0 || category == "" {
 		return false, nil
+	}
+	if limits, known := l.State.Lives.newestLimits(category); known {
+		return limits != nil, nil
 	}
 	it, err := l.Iterator()
 	if err != nil {

@@ -14,35 +14,49 @@ type Retention struct {
 
 // Retention returns the effect of a category's limits as of a bound.
 func (l *Reader) Retention(category string, b Bound) (Retention, error) {
-	r, err := l.retentionAsOf(category, b)
+	h, byCount, err := l.categoryHorizon(category, b)
 	if err != nil {
-		return r, err
+		return Retention{}, err
+	}
+	expired, err := l.PositionAt(h.Time)
+	return Retention{Expired: min(expired, max(b.Position, l.State.ScavengedAt())), MaxAge: h.MaxAge, ByCount: byCount}, err
+}
+
+// categoryHorizon returns the horizon of a category's streams that were never changed. byCount
+// reports that a max count hides more.
+func (l *Reader) categoryHorizon(category string, b Bound) (h Horizon, byCount bool, err error) {
+	h = nothingHidden
+	if !b.WithHidden && !b.WithDeleted {
+		limits, err := l.categoryLimits(category, b.Position)
+		if err != nil {
+			return h, false, err
+		}
+		h.MaxAge, h.Time, byCount = limits.MaxAge, expiredAt(b.Time, limits.MaxAge), limits.MaxCount > 0
+	}
+	if !keys.Removable(category + "-") {
+		return h, byCount, nil
 	}
 	for _, s := range l.State.Scavenges {
-		gone, err := l.retentionAsOf(category, Bound{Position: s.Position, Time: s.Time})
+		limits, err := l.categoryLimits(category, s.Position)
 		if err != nil {
-			return r, err
+			return h, false, err
 		}
-		r.Expired, r.ByCount = max(r.Expired, gone.Expired), r.ByCount || gone.ByCount
+		h.Time, byCount = max(h.Time, expiredAt(s.Time, limits.MaxAge)), byCount || limits.MaxCount > 0
 	}
-	return r, nil
+	return h, byCount, nil
 }
 
-func (l *Reader) retentionAsOf(category string, b Bound) (Retention, error) {
-	limits, err := l.categoryLimits(category, b.Position)
-	r := Retention{MaxAge: limits.MaxAge, ByCount: limits.MaxCount > 0}
-	moment := b.Time - int64(r.MaxAge)
-	if err != nil || moment >= b.Time {
-		return r, err
-	}
-	expired, err := l.PositionAt(moment)
-	r.Expired = min(expired, b.Position)
-	return r, err
-}
-
+// categoryLimits returns the limits of a category as of a position.
 func (l *Reader) categoryLimits(category string, p firn.Position) (keys.Life, error) {
 	if l.State.Progress.Totals.Shared == 0 || category == "" {
 		return keys.Life{}, nil
+	}
+	newest, known := l.State.Lives.newestLimits(category)
+	if known && newest == nil {
+		return keys.Life{}, nil
+	}
+	if known && newest.Position <= min(p, l.State.Progress.Head) {
+		return *newest, nil
 	}
 	return l.lifeOrZero(keys.CategoryLimit+category, p)
 }

@@ -1,95 +1,171 @@
 package lookup
 
 import (
-	"sort"
+	"cmp"
+	"strings"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
-	"github.com/firndb/firn/engine/internal/pebbledb"
 )
 
-// Ranks holds the first visible revision of each stream in a layer, as of a
-// bound. If no stream was ever changed and no category has limits, it costs
-// nothing. Otherwise it looks up a stream when it is first needed.
+// Ranks says for many events whether they are hidden as of a bound. It looks up a stream only if that
+// has a life or a max count, and remembers the answer. All its readers must have the same State.
 type Ranks struct {
-	Bound  Bound
-	first  []uint64          // by place in View.Streams; unranked: not known yet. nil: everything is visible
-	byName map[string]uint64 // used instead of first if there is no view
+	Bound Bound
+
+	categories map[string]*categoryRank
+	streams    map[string]Horizon
+
+	view     *layers.View
+	asked    int       // about view
+	places   []uint32  // by place in view.Streams: 1 + the index in horizons; 0: not known yet
+	horizons []Horizon // begins with nothingHidden
 }
 
-const unranked = keys.MaxRevision
-
-// NewRanks returns the ranks of a layer.
-func NewRanks(l *Reader, v *layers.View, b Bound) (*Ranks, error) {
-	r := &Ranks{Bound: b}
-	if !l.State.MayHide() {
-		return r, nil
-	}
-	r.first = make([]uint64, len(v.Streams))
-	for i := range r.first {
-		r.first[i] = unranked
-	}
-	if l.State.Progress.Totals.Shared > 0 || !v.Sorted {
-		return r, nil
-	}
-	for i := range r.first {
-		r.first[i] = 0
-	}
-	return r, r.mark(l, v)
+type categoryRank struct {
+	unchanged Horizon // of the streams without a life, unless byCount
+	byCount   bool
+	expiry    *Expiry // nil: not known yet
 }
 
-// mark marks the streams of a sealed layer that have a state of life. It goes
-// through the layer's names and the s keys side by side: one seek for each name
-// in both, and at most two for each name that is only in one of them.
-func (r *Ranks) mark(l *Reader, v *layers.View) error {
-	it, err := pebbledb.PrefixIter(l.DB, keys.PrefixLife)
+const (
+	ranksMax = 1 << 16 // streams, and categories, that are remembered
+
+	// Setting up so many places of a view takes as long as one question by name.
+	placesPerQuestion = 64
+)
+
+// Horizon is [Reader.Horizon].
+func (r *Ranks) Horizon(l *Reader, stream string) (Horizon, error) {
+	h, known, err := r.ofUnchanged(l, stream)
+	if known || err != nil {
+		return h, err
+	}
+	if h, known = r.streams[stream]; known {
+		return h, nil
+	}
+	if h, err = l.Horizon(stream, r.Bound); err == nil {
+		remember(&r.streams, stream, h)
+	}
+	return h, err
+}
+
+// IsPlain reports whether it is known without a look-up that only its category's max age can hide a
+// stream's events.
+func (r *Ranks) IsPlain(l *Reader, stream string) (bool, error) {
+	_, known, err := r.ofUnchanged(l, stream)
+	return known, err
+}
+
+// ofUnchanged returns a stream's horizon if it follows from the category.
+func (r *Ranks) ofUnchanged(l *Reader, stream string) (h Horizon, known bool, err error) {
+	totals := &l.State.Progress.Totals
+	if totals.Changes > 0 && l.State.Lives.MayHave(stream) {
+		return h, false, nil
+	}
+	if totals.Shared == 0 {
+		return nothingHidden, true, nil
+	}
+	c, err := r.category(l, firn.Category(stream))
 	if err != nil {
-		return err
+		return h, false, err
 	}
-	defer it.Close()
-	for i := 0; i < len(v.Streams); {
-		l.Buf = keys.AppendLifePrefix(l.Buf[:0], v.Streams[i])
-		if !it.SeekGE(l.Buf) {
-			break
-		}
-		name, _, ok := keys.ParseNamed(it.Key()[1:])
-		if !ok {
-			return keys.DamagedKey(it.Key())
-		}
-		i += sort.Search(len(v.Streams)-i, func(j int) bool { return v.Streams[i+j] >= string(name) })
-		if i < len(v.Streams) && v.Streams[i] == string(name) {
-			r.first[i] = unranked
-			i++
-		}
-	}
-	return it.Error()
+	return c.unchanged, !c.byCount, nil
 }
 
-// OfPlace returns the first visible revision of a stream of the view.
-func (r *Ranks) OfPlace(l *Reader, v *layers.View, stream uint32) (uint64, error) {
-	if r.first == nil {
-		return 0, nil
+func (r *Ranks) category(l *Reader, name string) (*categoryRank, error) {
+	if c := r.categories[name]; c != nil {
+		return c, nil
 	}
-	if r.first[stream] != unranked {
-		return r.first[stream], nil
+	h, byCount, err := l.categoryHorizon(name, r.Bound)
+	if err != nil {
+		return nil, err
 	}
-	first, err := l.FirstVisible(v.Streams[stream], r.Bound)
-	r.first[stream] = first
-	return first, err
+	c := &categoryRank{unchanged: h, byCount: byCount}
+	remember(&r.categories, name, c)
+	return c, nil
 }
 
-// OfName is OfPlace for use without a view.
-func (r *Ranks) OfName(l *Reader, stream string) (uint64, error) {
+func remember[T any](known *map[string]T, name string, value T) {
+	if *known == nil || len(*known) == ranksMax {
+		*known = map[string]T{}
+	}
+	(*known)[strings.Clone(name)] = value
+}
+
+// Hides reports whether an event is hidden.
+func (r *Ranks) Hides(l *Reader, e *Event) (bool, error) {
+	h, err := r.Horizon(l, e.Stream)
+	return h.Hides(uint64(e.Node.Revision), e.Node.Time), err
+}
+
+// HidesAt is Hides for an event that was not read.
+func (r *Ranks) HidesAt(l *Reader, stream string, revision uint64, p firn.Position) (bool, error) {
+	h, err := r.Horizon(l, stream)
+	if err != nil {
+		return false, err
+	}
+	return h.HidesAt(l, revision, p)
+}
+
+// SurelyHides reports whether a posting alone shows that its event is hidden.
+func (r *Ranks) SurelyHides(l *Reader, p keys.Posting) (bool, error) {
+	if start := cmp.Or(p.Stream, p.StreamStart); l.State.Progress.Totals.Shared > 0 {
+		expiry, err := r.Expiry(l, firn.Category(start))
+		if err != nil || expiry.Covers(start, p.Position) {
+			return err == nil, err
+		}
+	}
+	if p.Stream == "" {
+		return false, nil
+	}
+	return r.HidesAt(l, p.Stream, p.Revision, p.Position)
+}
+
+// Expiry is [Reader.Expiry].
+func (r *Ranks) Expiry(l *Reader, category string) (Expiry, error) {
+	c, err := r.category(l, category)
+	if err != nil {
+		return Expiry{}, err
+	}
+	if c.expiry == nil {
+		expiry, err := l.Expiry(category, r.Bound)
+		if err != nil {
+			return Expiry{}, err
+		}
+		c.expiry = &expiry
+	}
+	return *c.expiry, nil
+}
+
+// HidesRecord is Hides for a record of a view.
+func (r *Ranks) HidesRecord(l *Reader, v *layers.View, record *layers.Record) (bool, error) {
 	if !l.State.MayHide() {
-		return 0, nil
+		return false, nil
 	}
-	if first, ok := r.byName[stream]; ok {
-		return first, nil
+	if r.view != v {
+		r.view, r.asked, r.places = v, 0, nil
 	}
-	if r.byName == nil {
-		r.byName = make(map[string]uint64)
+	if r.places == nil {
+		r.asked++
+		if r.asked*placesPerQuestion < len(v.Streams) {
+			h, err := r.Horizon(l, v.Streams[record.Stream])
+			return h.Hides(record.Revision, record.Time), err
+		}
+		r.places, r.horizons = make([]uint32, len(v.Streams)), []Horizon{nothingHidden}
 	}
-	first, err := l.FirstVisible(stream, r.Bound)
-	r.byName[stream] = first
-	return first, err
+	place := &r.places[record.Stream]
+	if *place == 0 {
+		h, err := r.Horizon(l, v.Streams[record.Stream])
+		if err != nil {
+			return false, err
+		}
+		*place = 1
+		if h != nothingHidden {
+			r.horizons = append(r.horizons, h)
+			*place = uint32(len(r.horizons))
+		}
+	}
+	return r.horizons[*place-1].Hides(record.Revision, record.Time), nil
 }

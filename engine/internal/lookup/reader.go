@@ -249,13 +249,16 @@ func (l *Reader) PositionAt(moment int64) (firn.Position, error) {
 	if p, known := l.moments[moment]; known {
 		return p, nil
 	}
+	if l.LastChunk == nil { // the last ten steps are within one chunk
+		l.LastChunk = new(atomic.Pointer[keys.Chunk])
+	}
 	var err error
 	n := sort.Search(layer.Count(), func(i int) bool {
 		if err != nil {
 			return true
 		}
 		var at int64
-		at, err = l.timeOf(layer.First + firn.Position(i))
+		at, err = l.cachedTimeOf(layer.First + firn.Position(i))
 		return err != nil || at > moment
 	})
 	if err != nil {

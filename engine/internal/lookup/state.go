@@ -36,6 +36,14 @@ type State struct {
 	Erased   PositionSet
 	ErasedAt firn.Position // of the last step that has added to it since the store was opened
 
+	// All states of an open store share these. Each may be nil.
+	Lives *Lives
+	Facts *Facts
+
+	// LoosenedAt is the position of the last change of limits that may have brought events back, since
+	// the store was opened. From there on, a hidden event is also hidden as of every later bound.
+	LoosenedAt firn.Position
+
 	StateHits, StateMisses uint64 // of the applier's cache of stream states
 }
 

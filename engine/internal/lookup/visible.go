@@ -20,109 +20,116 @@ type Status struct {
 	Life  *keys.Life    // the state of life as of the bound; nil: none was recorded yet
 
 	MaxAge uint64 // the stream's own, or else its category's, in µs; 0: none
-
-	newest *keys.Life // the newest state of life, even if it is later than the bound
 }
 
-// Status returns the state of a stream as of a bound. Three things count for
-// every bound, even an earlier one: a tombstone, a truncation, and a scavenge.
+// Status returns the state of a stream as of a bound, for a read that shows only visible events.
 func (l *Reader) Status(stream string, b Bound) (Status, error) {
-	st, err := l.statusAsOf(stream, b)
+	next, err := l.NextAt(stream, b.Position)
 	if err != nil {
-		return st, err
+		return Status{}, err
 	}
-	newest := st.newest
-	if newest != nil {
-		st.First = max(st.First, newest.Truncated)
+	s := l.searchHorizon(stream)
+	s.next, s.nextAt = next, b.Position
+	if err := s.find(Bound{Position: b.Position, Time: b.Time}); err != nil {
+		return Status{}, err
 	}
-	if newest != nil && newest.Tombstoned > 0 {
-		st.State, st.since = firn.Tombstoned, newest.Tombstoned
+	first, err := s.firstRevision(b.Position)
+	st := Status{State: firn.Live, Next: next, First: min(first, next), Life: s.life, MaxAge: s.MaxAge}
+	if s.newest != nil && s.newest.Tombstoned > 0 {
+		st.State, st.since = firn.Tombstoned, s.newest.Tombstoned
+	} else if s.life.IsDeleted(next) {
+		st.State, st.since = firn.Deleted, s.life.DeletedAt
 	}
-	gone, err := l.Gone(stream, newest)
-	if err != nil {
-		return st, err
-	}
-	if st.First = max(st.First, gone); st.State != firn.Live || st.First > st.Next {
-		st.First = st.Next
-	}
-	return st, nil
+	return st, err
 }
 
-// FirstVisible returns the first visible revision of a stream. Most streams
-// have no state of life. Bloom filters answer that without reading anything of
-// the stream.
+// FirstVisible returns the first visible revision of a stream. It does not depend on whether this
+// node has swept.
 func (l *Reader) FirstVisible(stream string, b Bound) (uint64, error) {
-	if b.WithHidden {
-		return l.FirstKept(stream)
-	}
-	if b.WithDeleted {
-		return l.firstRecoverable(stream)
-	}
-	if whole, err := l.NeverHidden(stream); whole || err != nil {
+	s := l.searchHorizon(stream)
+	if err := s.find(b); err != nil {
 		return 0, err
 	}
-	st, err := l.Status(stream, b)
-	return st.First, err
+	if b.WithHidden || b.WithDeleted {
+		return s.firstRevision(l.State.ScavengedAt())
+	}
+	first, err := s.firstRevision(b.Position)
+	if err != nil {
+		return 0, err
+	}
+	return s.atMostNext(first, s.life, b.Position)
 }
 
 // NeverHidden reports whether a stream was never changed, and its category never limited.
 func (l *Reader) NeverHidden(stream string) (bool, error) {
-	if limited, err := l.limitedByCategory(stream); limited || err != nil {
+	if limited, err := l.wasLimited(firn.Category(stream)); limited || err != nil {
 		return false, err
 	}
 	_, newest, err := l.Life(stream, l.State.Progress.Head)
 	return newest == nil, err
 }
 
-// firstRecoverable returns the first revision that no tombstone, truncation or
-// scavenge hides. It does not depend on whether this node has swept.
-func (l *Reader) firstRecoverable(stream string) (uint64, error) {
-	head := l.State.Progress.Head
-	_, newest, err := l.Life(stream, head)
-	if err != nil {
-		return 0, err
-	}
-	if newest != nil && newest.Tombstoned > 0 {
-		return l.NextAt(stream, head)
-	}
-	first, err := l.Gone(stream, newest)
-	if newest != nil {
-		first = max(first, newest.Truncated)
-	}
-	return first, err
+// Beginning says where the visible part of a stream begins.
+type Beginning struct {
+	First   uint64 // as in Status
+	Deleted uint64 // the revisions below it were deleted or tombstoned
+	MaxAge  uint64 // with which the event at First will expire; 0: it will not, or there is none
 }
 
-// statusAsOf returns the state of a stream as it was at the bound, without later
-// changes.
-func (l *Reader) statusAsOf(stream string, b Bound) (Status, error) {
-	st := Status{State: firn.Live}
-	var err error
-	if st.Next, err = l.NextAt(stream, b.Position); err != nil {
-		return st, err
+// Beginning is cheaper than Status: it reads a stream only if that has limits, and through the cache.
+func (l *Reader) Beginning(stream string, b Bound) (at Beginning, err error) {
+	s := l.searchHorizon(stream)
+	if err := s.find(b); err != nil {
+		return at, err
 	}
-	if l.State.Progress.Totals.Changes > 0 {
-		if st.Life, st.newest, err = l.Life(stream, b.Position); err != nil {
-			return st, err
-		}
+	if at.First, err = s.firstRevision(b.Position); err != nil {
+		return at, err
 	}
-	if st.Life != nil {
-		st.First = st.Life.Deleted
-		if st.Life.IsDeleted(st.Next) {
-			st.State, st.since = firn.Deleted, st.Life.DeletedAt
-		}
+	if at.First, err = s.atMostNext(at.First, s.life, b.Position); err != nil {
+		return at, err
 	}
-	return st, l.limit(&st, stream, b)
+	if s.newest != nil && s.newest.Tombstoned > 0 {
+		at.Deleted = at.First
+	} else if s.life != nil {
+		at.Deleted = s.life.Deleted
+	}
+	if s.MaxAge == 0 {
+		return at, nil
+	}
+	next, err := s.nextRevision(b.Position)
+	if at.First < next {
+		at.MaxAge = s.MaxAge
+	}
+	return at, err
 }
+
+// livesSteps is how many states of a life are read forwards. Most lives have one or two, and a
+// search backwards cannot use Pebble's Bloom filters.
+const livesSteps = 4
 
 // Life returns a stream's state of life as of a position, and the newest one.
 func (l *Reader) Life(stream string, p firn.Position) (asOf, newest *keys.Life, err error) {
+	if !l.State.Lives.MayHave(stream) {
+		return nil, nil, nil
+	}
 	it, err := l.Iterator()
 	if err != nil {
 		return nil, nil, err
 	}
 	l.Buf = keys.AppendLifePrefix(l.Buf[:0], stream)
-	if !it.SeekPrefixGE(l.Buf) {
-		return nil, nil, it.Error()
+	more := it.SeekPrefixGE(l.Buf)
+	for step := 0; more && step < livesSteps; step++ {
+		_, life, err := LifeUnder(it)
+		if err != nil || life.Position > l.State.Progress.Head {
+			return asOf, newest, err
+		}
+		if life.Position <= p {
+			asOf = life
+		}
+		newest, more = life, it.Next()
+	}
+	if !more {
+		return asOf, newest, it.Error()
 	}
 	if newest, err = LifeAt(it, l.Buf, stream, l.State.Progress.Head); err != nil || newest == nil {
 		return nil, nil, err
@@ -132,51 +139,6 @@ func (l *Reader) Life(stream string, p firn.Position) (asOf, newest *keys.Life, 
 	}
 	asOf, err = LifeAt(it, l.Buf, stream, p)
 	return asOf, newest, err
-}
-
-// limit applies the stream's limits. For a limit that the stream does not have,
-// the one of its category applies.
-func (l *Reader) limit(st *Status, stream string, b Bound) error {
-	var age, count uint64
-	if st.Life != nil {
-		age, count = st.Life.MaxAge, st.Life.MaxCount
-	}
-	if category := firn.Category(stream); l.State.Progress.Totals.Shared > 0 && category != "" && (age == 0 || count == 0) {
-		it, err := l.Iterator()
-		if err != nil {
-			return err
-		}
-		shared, err := LifeAt(it, l.Buf, keys.CategoryLimit+category, b.Position)
-		if err != nil {
-			return err
-		}
-		if shared != nil && age == 0 {
-			age = shared.MaxAge
-		}
-		if shared != nil && count == 0 {
-			count = shared.MaxCount
-		}
-	}
-	st.MaxAge = age
-	if count > 0 && count < st.Next {
-		st.First = max(st.First, st.Next-count)
-	}
-	if age == 0 || st.First >= st.Next {
-		return nil
-	}
-	// Events that are at least as old as the limit are hidden: all up to one
-	// position. Times are far from the ends of int64, but ages may not be.
-	moment := b.Time - int64(age)
-	if moment > b.Time {
-		return nil
-	}
-	p, err := l.PositionAt(moment)
-	if err != nil {
-		return err
-	}
-	expired, err := l.NextAt(stream, min(p, b.Position))
-	st.First = max(st.First, expired)
-	return err
 }
 
 // Refusal returns why the stream cannot be read, or nil. A stream without

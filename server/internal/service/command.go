@@ -289,7 +289,7 @@ func (s *Service) commandUses(ctx context.Context, e *engine.Engine, who command
 		}
 		mark, marked := record.CommandMarkOf(draft)
 		uses = append(uses, firn.CommandUse{Stream: stored.Stream, Position: n.Position, Marked: marked, Target: mark.Target, Input: mark.Input})
-		places = append(places, engine.Place{Stream: stored.Stream, Revision: uint64(n.Revision)})
+		places = append(places, engine.Place{Stream: stored.Stream, Revision: uint64(n.Revision), Position: n.Position})
 	}
 	hidden, err := e.Hidden(places, s.options.Now())
 	if err != nil {
