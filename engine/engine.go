@@ -28,6 +28,8 @@ type Engine struct {
 	lastChunk    atomic.Pointer[keys.Chunk] // of the last RecordAt, because the next call is mostly for the next position
 	origin       atomic.Pointer[knownOrigin]
 	unsearched   unsearched
+	emptySpans   emptySpans
+	wastedSteps  atomic.Uint64 // see skipper.waste
 	counts       *count.Cache
 	scheduled    *schedules.Index
 

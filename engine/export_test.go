@@ -85,3 +85,6 @@ func (e *Engine) AwaitTableStats() {
 		time.Sleep(time.Millisecond)
 	}
 }
+
+// WastedSteps returns the number of steps in which reads of many streams have found nothing.
+func (e *Engine) WastedSteps() uint64 { return e.wastedSteps.Load() }

@@ -135,7 +135,7 @@ func (e *Engine) sourceAsOf(l *lookup.Reader, q *firn.Query, b lookup.Bound) (so
 	}
 	matching, err := compile(s, q.Match, q.Raw)
 	if matching != nil {
-		return newTagSource(e, matching, scopeOf(q), b, left, q.Backwards), nil
+		return newTagSource(e, matching, selection{scope: scopeOf(q), match: q.Match, raw: q.Raw}, b, left, q.Backwards), nil
 	}
 	return newScanSource(e, q, b, left), err
 }

@@ -53,7 +53,8 @@ func (src *scanSource) account(l *lookup.Reader) {
 // restart sets other positions to read, forwards.
 func (src *scanSource) restart(left lookup.Positions) {
 	src.rest()
-	src.left = left
+	src.left, src.manyChanges = left, false
+	src.skipper = newSkipper(src.engine, selection{scope: src.scope, types: src.types}, false)
 }
 
 // rest releases the layer that is being read.

@@ -21,7 +21,7 @@ type pastSource struct {
 // the sealed layers.
 func (f *Follower) past(ctx context.Context, b lookup.Bound) (source, error) {
 	if f.stream == "" {
-		return newTagSource(f.engine, f.matching, f.scan.scope, b, lookup.Positions{From: f.at + 1, To: f.end}, false), nil
+		return newTagSource(f.engine, f.matching, selection{scope: f.scan.scope, match: f.match, raw: f.raw}, b, lookup.Positions{From: f.at + 1, To: f.end}, false), nil
 	}
 	var src source
 	err := f.engine.store.WithReader(ctx, f.state, func(l *lookup.Reader) (err error) {

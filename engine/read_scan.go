@@ -39,6 +39,9 @@ type scanSource struct {
 	singles *singles // of the layer that was read singly last
 	spent   int64    // on single reads; see read_scan_singly.go
 
+	skipper     skipper
+	manyChanges bool // openChanges has given up in this layer
+
 	// The current batch.
 	out     []lookup.Event
 	bytes   int // size of out
@@ -54,6 +57,7 @@ func newScanSource(e *Engine, q *firn.Query, b lookup.Bound, left lookup.Positio
 		bound: b, left: left, out: make([]lookup.Event, 0, batchEvents),
 	}
 	src.heads = src.scope.heads()
+	src.skipper = newSkipper(e, selection{scope: src.scope, types: src.types}, q.Backwards)
 	return src
 }
 
@@ -62,21 +66,42 @@ func (src *scanSource) Fill(ctx context.Context, l *lookup.Reader, want int) ([]
 	if src.follows {
 		src.account(l)
 	}
-	for !src.full(want) && (src.view != nil || src.left.From <= src.left.To) {
-		if err := src.engine.store.Interrupted(ctx); err != nil {
-			return nil, err
+	before := src.unread()
+	var interrupted error
+	for !src.full(want) && (src.view != nil || !src.left.IsEmpty()) {
+		if interrupted = src.engine.store.Interrupted(ctx); interrupted != nil {
+			break // what it has passed is noted, so the next attempt gets further
 		}
-		var err error
-		if src.view != nil {
-			err = src.fromView(l, want)
-		} else {
-			err = src.enterLayer(l, want)
-		}
-		if err != nil {
+		if err := src.step(l, want); err != nil {
 			return nil, err
 		}
 	}
+	if src.skips(l.State) {
+		src.skipper.note(l.State, src.bound, before.Before(src.unread().Start(src.backwards), src.backwards), src.out)
+	}
+	if interrupted != nil {
+		return nil, interrupted
+	}
 	return src.out, nil
+}
+
+// step passes some positions, or prepares to.
+func (src *scanSource) step(l *lookup.Reader, want int) (err error) {
+	had, hadView := len(src.out), src.view != nil
+	if hadView {
+		err = src.fromView(l, want)
+	} else {
+		src.dense = src.heads == nil || 2*src.inScope > int(src.until.To+1-src.until.From)
+		src.inScope = 0
+		if skipped, err := src.skipHidden(l); skipped || err != nil {
+			return err
+		}
+		err = src.enterLayer(l, want)
+	}
+	if opened := !hadView && src.view != nil; !opened && len(src.out) == had {
+		src.skipper.waste()
+	}
+	return err
 }
 
 // full reports whether the batch is complete.
@@ -87,8 +112,6 @@ func (src *scanSource) full(want int) bool {
 
 // enterLayer finds the layer with the next position and decides how to read it.
 func (src *scanSource) enterLayer(l *lookup.Reader, want int) error {
-	src.dense = src.heads == nil || 2*src.inScope > int(src.until.To+1-src.until.From)
-	src.inScope = 0
 	p := src.left.Start(src.backwards)
 	tail := l.State.Tail
 	if p >= tail.First {
@@ -138,16 +161,21 @@ func (src *scanSource) canSkip(l *lookup.Reader, s *keys.Layer) (bool, error) {
 	if entered || src.heads == nil && src.types.all() {
 		return false, nil
 	}
-	key := keys.AppendLayerKey(nil, keys.PrefixLayer, s.Number)
-	value, err := pebbledb.Get(l.DB, key)
-	if err != nil {
-		return false, err
-	}
-	_, _, sum, err := keys.ParseLayer(key, value)
+	sum, err := readSummary(l, s)
 	if err != nil {
 		return false, err
 	}
 	return !mayHold(&sum, &src.scope, &src.types), nil
+}
+
+func readSummary(l *lookup.Reader, s *keys.Layer) (keys.Summary, error) {
+	key := keys.AppendLayerKey(nil, keys.PrefixLayer, s.Number)
+	value, err := pebbledb.Get(l.DB, key)
+	if err != nil {
+		return keys.Summary{}, err
+	}
+	_, _, sum, err := keys.ParseLayer(key, value)
+	return sum, err
 }
 
 // load reads a sealed layer, or only the part that is in scope. A whole layer is cached

@@ -111,10 +111,8 @@ var lifeTypes = []string{firn.TypeDeleted, firn.TypeTombstoned, firn.TypeTruncat
 // mayHold reports whether a layer with this summary may contain events that
 // match the scope and the types.
 func mayHold(sum *keys.Summary, s *scope, f *typeFilter) bool {
-	if s.changes && sum.Types.HasAny(lifeTypes...) {
-		if s.category == "" || sum.Types.Has(firn.TypeLimits) || sum.Categories.Has(firn.LifeStream(s.category)) {
-			return true
-		}
+	if mayHoldChanges(sum, s) {
+		return true
 	}
 	if !f.all() && !sum.Types.HasAny(f.names...) && !slices.ContainsFunc(f.prefixes, sum.Types.HasPrefix) {
 		return false
@@ -127,6 +125,14 @@ func mayHold(sum *keys.Summary, s *scope, f *typeFilter) bool {
 		category := firn.Category(p)
 		return category == "" || sum.Categories.Has(category)
 	})
+}
+
+// mayHoldChanges is mayHold for the scope's changes of life.
+func mayHoldChanges(sum *keys.Summary, s *scope) bool {
+	if !s.changes || !sum.Types.HasAny(lifeTypes...) {
+		return false
+	}
+	return s.category == "" || sum.Types.Has(firn.TypeLimits) || sum.Categories.Has(firn.LifeStream(s.category))
 }
 
 func typesOf(q *firn.Query) typeFilter { return typeFilter{q.Types, q.TypePrefixes} }

@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"context"
 	"iter"
-	"maps"
-	"slices"
 	"strings"
 	"time"
 
@@ -213,19 +211,15 @@ func (s *streamList) findMatching(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	names := map[string]bool{}
+	page := namePage{after: s.after, limit: s.query.Limit, names: map[string]bool{}}
+	if src, ok := c.src.(*tagSource); ok {
+		src.needs = page.mayAdd
+	}
 	err = c.each(ctx, func(found *lookup.Event) bool {
-		if found.Stream > s.after {
-			names[found.Stream] = true
-		}
-		if limit := s.query.Limit; limit > 0 && uint64(len(names))/2 > limit {
-			for _, name := range slices.Sorted(maps.Keys(names))[limit:] {
-				delete(names, name)
-			}
-		}
+		page.add(found.Stream)
 		return true
 	})
-	s.state, s.matching = c.state, slices.Sorted(maps.Keys(names))
+	s.state, s.matching = c.state, page.sorted()
 	return err
 }
 

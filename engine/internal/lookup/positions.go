@@ -8,6 +8,8 @@ type Positions struct{ From, To firn.Position }
 // Count returns the length of a range that is not empty.
 func (r Positions) Count() int { return int(r.To-r.From) + 1 }
 
+func (r Positions) IsEmpty() bool { return r.From > r.To }
+
 func (r Positions) Has(p firn.Position) bool { return r.From <= p && p <= r.To }
 
 // Within returns the part of the range from first to last.
@@ -29,6 +31,19 @@ func (r Positions) Through(p firn.Position, backwards bool) Positions {
 		return Positions{p, r.To}
 	}
 	return Positions{r.From, p}
+}
+
+// After returns the part that remains once a reader has read p.
+func (r Positions) After(p firn.Position, backwards bool) Positions {
+	if backwards {
+		return Positions{r.From, p - 1}
+	}
+	return Positions{p + 1, r.To}
+}
+
+// Before returns the part that a reader passes before it comes to p.
+func (r Positions) Before(p firn.Position, backwards bool) Positions {
+	return r.Through(Step(p, !backwards), backwards)
 }
 
 // Step returns the position that a reader comes to after p.

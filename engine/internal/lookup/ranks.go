@@ -30,7 +30,7 @@ type categoryRank struct {
 }
 
 const (
-	ranksMax = 1 << 16 // streams, and categories, that are remembered
+	ranksMax = 1 << 14 // streams, and categories, that are remembered
 
 	// Setting up so many places of a view takes as long as one question by name.
 	placesPerQuestion = 64
@@ -157,7 +157,10 @@ func (r *Ranks) HidesRecord(l *Reader, v *layers.View, record *layers.Record) (b
 	}
 	place := &r.places[record.Stream]
 	if *place == 0 {
-		h, err := r.Horizon(l, v.Streams[record.Stream])
+		h, known, err := r.ofUnchanged(l, v.Streams[record.Stream])
+		if err == nil && !known {
+			h, err = l.Horizon(v.Streams[record.Stream], r.Bound)
+		}
 		if err != nil {
 			return false, err
 		}

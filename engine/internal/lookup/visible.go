@@ -60,6 +60,28 @@ func (l *Reader) FirstVisible(stream string, b Bound) (uint64, error) {
 	return s.atMostNext(first, s.life, b.Position)
 }
 
+// VisibleWithin returns the position of a stream's first or last visible event in a range, or 0.
+func (l *Reader) VisibleWithin(stream string, b Bound, within Positions, last bool) (firn.Position, error) {
+	first, err := l.FirstVisible(stream, b)
+	if err != nil {
+		return 0, err
+	}
+	from, err := l.cachedNextAt(stream, within.From-1)
+	if err != nil {
+		return 0, err
+	}
+	revision := max(first, from)
+	end, err := l.cachedNextAt(stream, within.To)
+	if err != nil || revision >= end {
+		return 0, err
+	}
+	if last {
+		revision = end - 1
+	}
+	n, err := l.Node(stream, revision)
+	return n.Position, err
+}
+
 // NeverHidden reports whether a stream was never changed, and its category never limited.
 func (l *Reader) NeverHidden(stream string) (bool, error) {
 	if limited, err := l.wasLimited(firn.Category(stream)); limited || err != nil {
