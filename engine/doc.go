@@ -75,7 +75,7 @@
 //
 // # Where to start reading
 //
-// internal/keys/keys.go; the comments of apply and rewrite; internal/lookup/visible.go, which decides
+// internal/keys/keys.go; the comments of apply and rewrite; internal/lookup/horizon.go, which decides
 // what a reader may see; archive.go, about layers in a bucket.
 //
 // # Invariants
