@@ -35,15 +35,19 @@ func NewCache(bytesMax int64) *Cache {
 }
 
 // get returns a tally if it holds for a state and a time, or nil. The state may be older than the
-// tally. Changes must have been followed up to its head.
-func (c *Cache) get(k key, layer uint32, s *lookup.State, now int64) *tally {
+// tally. Changes must have been followed up to its head. expiring reports that only time has outdated
+// the tally, and will outdate a new one too.
+func (c *Cache) get(k key, layer uint32, s *lookup.State, now int64) (_ *tally, expiring bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	t := c.tallies[k]
-	if t == nil || max(c.since, c.changedAt[layer]) > min(t.head, s.Progress.Head) || !t.ages.holdAt(s, now) {
-		return nil
+	if t == nil || max(c.since, c.changedAt[layer]) > min(t.head, s.Progress.Head) {
+		return nil, false
 	}
-	return t
+	if !t.ages.holdAt(s, now) {
+		return nil, now < t.ages.expiringUntil
+	}
+	return t, false
 }
 
 // put keeps a tally. It evicts at random: counts pass over the layers in order, so evicting the

@@ -72,16 +72,9 @@ func (q *Query) Each(ctx context.Context, left lookup.Positions, visit func(Grou
 			layer.asked = left.Within(layer.First, layer.Last)
 		}
 		part, recurs := c.nextPart(layer, left.From)
-		k := key{c.id, part}
-		t := q.Cache.get(k, layer.Number, q.State, q.Now)
-		if t == nil {
-			var err error
-			if t, err = c.countPart(ctx, layer, part); err != nil {
-				return err
-			}
-			if recurs {
-				q.Cache.put(k, t)
-			}
+		t, err := c.tallyOf(ctx, layer, part, recurs)
+		if err != nil {
+			return err
 		}
 		for _, g := range t.groups {
 			if !visit(g) {
@@ -91,6 +84,41 @@ func (q *Query) Each(ctx context.Context, left lookup.Positions, visit func(Grou
 		left.From = part.To + 1
 	}
 	return nil
+}
+
+// tallyOf counts a part, unless the cache has its tally.
+func (c *counter) tallyOf(ctx context.Context, layer *layerReader, part lookup.Positions, recurs bool) (*tally, error) {
+	k := key{c.id, part}
+	t, expiring := c.Cache.get(k, layer.Number, c.State, c.Now)
+	if t != nil {
+		return t, nil
+	}
+	hasBlocks := part.Count() > int(c.blockEvents()) && layer.Number >= c.State.Archive.Boundary
+	if expiring && hasBlocks {
+		return c.sumOfBlocks(ctx, layer)
+	}
+	t, err := c.countPart(ctx, layer, part)
+	if err == nil && recurs {
+		c.Cache.put(k, t)
+	}
+	return t, err
+}
+
+// sumOfBlocks returns the groups of a sealed layer whose events are expiring. Its own tally would be
+// outdated at once, but that is so for only one of its blocks.
+func (c *counter) sumOfBlocks(ctx context.Context, layer *layerReader) (*tally, error) {
+	layer.expiring = true
+	sum := tallier{index: map[groupKey]int{}}
+	for from := layer.First; from <= layer.Last; from += c.blockEvents() {
+		t, err := c.tallyOf(ctx, layer, layer.asked.Within(from, from+c.blockEvents()-1), true)
+		if err != nil {
+			return nil, err
+		}
+		for _, g := range t.groups {
+			sum.add(g)
+		}
+	}
+	return sum.finish(), nil
 }
 
 func newCounter(q *Query) *counter {
@@ -106,6 +134,10 @@ const (
 	blockEventsMin = 8
 )
 
+func (c *counter) blockEvents() firn.Position {
+	return firn.Position(max(c.State.Settings.LayerEvents/blocksPerLayer, blockEventsMin))
+}
+
 // nextPart returns the part that begins at a position, and whether other counts may have the same.
 // It depends only on the positions that are asked for.
 func (c *counter) nextPart(layer *layerReader, from firn.Position) (part lookup.Positions, recurs bool) {
@@ -114,7 +146,7 @@ func (c *counter) nextPart(layer *layerReader, from firn.Position) (part lookup.
 	if isWhole || layer.Number < c.State.Archive.Boundary { // an outline cannot be read by position
 		return layer.asked, true
 	}
-	size := firn.Position(max(c.State.Settings.LayerEvents/blocksPerLayer, blockEventsMin))
+	size := c.blockEvents()
 	block := from - (from-layer.First)%size
 	part = layer.asked.Within(block, block+size-1)
 	return part, isSealed || part.Count() == int(size)

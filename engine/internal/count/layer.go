@@ -14,7 +14,8 @@ import (
 // layerReader has what the parts of one layer share.
 type layerReader struct {
 	keys.Layer
-	asked lookup.Positions
+	asked    lookup.Positions
+	expiring bool // it is counted in blocks, most of which are cached
 
 	opened   bool
 	unwanted bool          // it has no selected event
@@ -50,7 +51,7 @@ func (r *layerReader) open(l *lookup.Reader, c *counter) error {
 	}
 	r.summary, r.unwanted = &summary, !c.MayHold(&summary)
 	onDisk := r.view == nil && !l.IsCold(r.Number)
-	if r.unwanted || !onDisk {
+	if r.unwanted || r.expiring || !onDisk {
 		return nil
 	}
 	if r.majority, err = c.findMajority(l, r); err != nil || r.majority != nil || c.Heads == nil {
@@ -79,11 +80,15 @@ func (r *layerReader) list(l *lookup.Reader, part lookup.Positions, visit visito
 }
 
 // times returns bounds for the times of a part's events.
-func (r *layerReader) times(part lookup.Positions) (first, last int64) {
-	if r.summary != nil {
-		return r.FirstTime, r.LastTime
+func (r *layerReader) times(l *lookup.Reader, part lookup.Positions) (first, last int64, err error) {
+	if r.summary != nil && !r.expiring {
+		return r.FirstTime, r.LastTime, nil
 	}
-	return r.view.Records[part.From-r.First].Time, r.view.Records[part.To-r.First].Time
+	if first, err = l.TimeAt(part.From); err != nil {
+		return 0, 0, err
+	}
+	last, err = l.TimeAt(part.To)
+	return first, last, err
 }
 
 // expect reads a view if that is cheaper than so many single reads for each part like this one.

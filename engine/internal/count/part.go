@@ -45,7 +45,10 @@ func (c *counter) countListed(ctx context.Context, l *lookup.Reader, layer *laye
 	if layer.majority != nil {
 		unread = c.countMajority(layer, part, t)
 	}
-	first, last := layer.times(part)
+	first, last, err := layer.times(l, part)
+	if err != nil {
+		return nil, err
+	}
 	err = layer.list(l, part, func(p firn.Position, stream string, revision uint64) error {
 		if p%checkEvents == 0 {
 			if err := c.Store.Interrupted(ctx); err != nil {

@@ -39,6 +39,8 @@ type ages struct {
 	limited     bool          // some stream has a max age
 	from, until int64         // µs, both included
 	scavengedAt firn.Position // a scavenge applies the ages too, by the leader's clock
+
+	expiringUntil int64 // µs; when the max ages that hide some of the part will hide all of it; 0: none does
 }
 
 func agesIn(s *lookup.State) ages {
@@ -55,6 +57,7 @@ func (a *ages) add(maxAge, first, last, now int64) {
 		a.from = max(a.from, last+maxAge)
 	default:
 		a.from, a.until = now, now
+		a.expiringUntil = max(a.expiringUntil, last+maxAge)
 	}
 }
 
