@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/erased"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
@@ -33,13 +34,19 @@ func (e *Engine) UpdateErased(r *record.Stored) error {
 
 // updateErased is UpdateErased for a batch, between Enter and Leave.
 func (e *Engine) updateErased(ctx context.Context, events []lookup.Event) (err error) {
-	all := e.store.State().Erased
+	s := e.store.State()
+	all := s.Erased
+	var l *lookup.Reader // made after s, so it sees all these erasures
 	for i := 0; len(all) > 0 && i < len(events) && err == nil; i++ {
 		found := &events[i]
 		if found.Stored == nil || !all.Has(found.Node.Position) {
 			continue
 		}
-		if found.Stored, err = e.store.CurrentRecord(ctx, found.Stream, found.Node.Position, found.Stored); err == nil {
+		if l == nil {
+			l = e.store.NewReader(ctx, s)
+			defer l.Close()
+		}
+		if found.Stored, err = erased.Current(l, s.LayerAt(found.Node.Position), found.Stream, found.Stored); err == nil {
 			found.Node, found.Client, err = record.ParseNode(found.Stream, found.Stored)
 		}
 	}
