@@ -40,6 +40,7 @@ type scanSource struct {
 	spent   int64    // on single reads; see read_scan_singly.go
 
 	skipper     skipper
+	survived    int  // events that readSurvivor has read
 	manyChanges bool // openChanges has given up in this layer
 
 	// The current batch.

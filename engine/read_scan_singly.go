@@ -200,11 +200,16 @@ func (src *scanSource) fetch(l *lookup.Reader, passed lookup.Positions) error {
 	src.claim(passed)
 	src.inScope = int(math.Ceil(src.singles.share * float64(passed.Count())))
 	for _, found := range events {
-		if found.Stored != nil { // else it was removed since this read began
-			src.out = append(src.out, found)
-			src.bytes += len(found.Stored)
-			src.fetched++
-		}
+		src.addFetched(found)
 	}
 	return nil
+}
+
+// addFetched adds an event that was read singly, unless it was removed since this read began.
+func (src *scanSource) addFetched(found lookup.Event) {
+	if found.Stored != nil {
+		src.out = append(src.out, found)
+		src.bytes += len(found.Stored)
+		src.fetched++
+	}
 }

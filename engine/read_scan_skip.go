@@ -20,13 +20,34 @@ func (src *scanSource) skipHidden(l *lookup.Reader) (bool, error) {
 		return true, nil
 	}
 	hidden, err := src.skipper.knownExpired(l, src.bound, src.left)
-	if err != nil || hidden.IsEmpty() {
+	if err != nil {
 		return false, err
+	}
+	if hidden.IsEmpty() {
+		return src.readSurvivor(l)
 	}
 	if src.scope.changes {
 		return src.openChanges(l, hidden)
 	}
 	src.claim(hidden)
+	return true, nil
+}
+
+// readSurvivor reads the next event if the skipper knows its stream, which saves listing its expired
+// neighbours. Beyond a page, such events may be close together, and listing is cheaper.
+func (src *scanSource) readSurvivor(l *lookup.Reader) (bool, error) {
+	p := src.left.Start(src.backwards)
+	stream := src.skipper.survivorAt(p)
+	if stream == "" || src.survived == pageEvents || l.IsCold(l.State.LayerAt(p)) {
+		return false, nil
+	}
+	found, err := l.StreamEventAt(stream, p)
+	if err != nil {
+		return false, err
+	}
+	src.survived++
+	src.claim(lookup.Positions{From: p, To: p})
+	src.addFetched(found)
 	return true, nil
 }
 

@@ -66,6 +66,16 @@ func (k *skipper) knownExpired(l *lookup.Reader, b lookup.Bound, left lookup.Pos
 	return expired, nil
 }
 
+// survivorAt returns the stream of the visible event at a position, if knownExpired has found it, or "".
+func (k *skipper) survivorAt(p firn.Position) string {
+	for _, s := range k.expired.survivors {
+		if s.next == p && p <= k.expired.through {
+			return s.stream
+		}
+	}
+	return ""
+}
+
 // find sets the range, unless it would have to search for the scope's categories and may not.
 func (x *expiredRange) find(l *lookup.Reader, b lookup.Bound, s scope, maySearch bool) error {
 	s.changes = false
@@ -141,7 +151,7 @@ func (x *expirySearch) addStream(name string) (covered string, err error) {
 	if expired, err := x.addCategory(firn.Category(name)); expired || err != nil {
 		return firn.Category(name) + "-", err
 	}
-	x.survivors = append(x.survivors, survivor{stream: name})
+	x.addSurvivor(name)
 	return name + string(rune(keys.NameEnd)), nil
 }
 
@@ -153,9 +163,13 @@ func (x *expirySearch) addCategory(category string) (expired bool, err error) {
 	}
 	x.anyExpired, x.through = true, min(x.through, expiry.Through)
 	for _, stream := range expiry.Except {
-		if x.scope.wants(stream) {
-			x.survivors = append(x.survivors, survivor{stream: stream})
-		}
+		x.addSurvivor(stream)
 	}
 	return true, nil
+}
+
+func (x *expirySearch) addSurvivor(stream string) {
+	if x.scope.wants(stream) {
+		x.survivors = append(x.survivors, survivor{stream: stream})
+	}
 }

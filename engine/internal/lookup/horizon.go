@@ -156,7 +156,7 @@ func (s *horizonSearch) firstRevision(through firn.Position) (uint64, error) {
 	if p == through {
 		expired, err = s.nextRevision(p)
 	} else {
-		expired, err = s.l.NextAt(s.stream, p)
+		expired, err = s.l.cachedNextAt(s.stream, p)
 	}
 	return max(s.Revision, expired), err
 }
