@@ -10,6 +10,8 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 	"golang.org/x/sync/errgroup"
+
+	"github.com/firndb/firn"
 )
 
 // manyClients share a sync, and keep the cost of waking an idle node out of short calls.
@@ -64,7 +66,11 @@ func (r *runner) measure(ctx context.Context, w workload, nodes []*node) (result
 		}
 	}
 	for _, n := range nodes {
-		results = append(results, n.summarize(w.name, w.unit, samples[n][warmUps:]))
+		result := n.summarize(w.name, w.unit, samples[n][warmUps:])
+		for _, s := range samples[n] { // with the warm-up, because the first search can be the longest
+			result.LongestWaitMicros = max(result.LongestWaitMicros, s.longestWait.Microseconds())
+		}
+		results = append(results, result)
 	}
 	return results, nil
 }
@@ -79,8 +85,13 @@ func (r *runner) runOnce(ctx context.Context, w workload, n *node, run int) (s s
 	var done atomic.Bool
 	var beside errgroup.Group
 	if w.beside {
+		db, err := n.process.Dial(ctx)
+		if err != nil {
+			return s, err
+		}
+		defer db.Close()
 		beside.Go(func() (err error) {
-			s.longestWait, err = n.appendUntil(ctx, &done)
+			s.longestWait, err = n.appendUntil(ctx, db, &done)
 			return err
 		})
 	}
@@ -123,13 +134,8 @@ func (r *runner) makeCalls(ctx context.Context, w workload, n *node, run int) (i
 	return units.Load(), err
 }
 
-// appendUntil appends on a connection of its own, and returns the longest wait for an answer.
-func (n *node) appendUntil(ctx context.Context, done *atomic.Bool) (longest time.Duration, _ error) {
-	db, err := n.process.Dial(ctx)
-	if err != nil {
-		return 0, err
-	}
-	defer db.Close()
+// appendUntil returns the longest wait for an answer.
+func (n *node) appendUntil(ctx context.Context, db firn.Store, done *atomic.Bool) (longest time.Duration, _ error) {
 	for longest == 0 || !done.Load() {
 		began := time.Now()
 		if _, err := db.Append(ctx, n.newStream()); err != nil {

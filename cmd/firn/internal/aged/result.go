@@ -43,7 +43,6 @@ func (n *node) summarize(workload, unit string, samples []sample) Result {
 	var cpu, elapsed []float64
 	for _, s := range samples {
 		r.Units += s.units
-		r.LongestWaitMicros = max(r.LongestWaitMicros, s.longestWait.Microseconds())
 		cpu = append(cpu, float64((s.after.cpu-s.before.cpu).Microseconds())/float64(s.units))
 		elapsed = append(elapsed, float64(s.elapsed.Microseconds())/float64(s.units))
 	}
