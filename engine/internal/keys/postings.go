@@ -2,6 +2,7 @@ package keys
 
 import (
 	"encoding/binary"
+	"math"
 	"slices"
 	"strings"
 
@@ -165,16 +166,23 @@ func SharedBytes(a, b string) (n int) {
 
 // ParsePostings appends the postings of a block of either version.
 func ParsePostings(dst []Posting, key, value []byte) ([]Posting, error) {
+	return ParsePostingsFrom(dst, key, value, 0, math.MaxInt)
+}
+
+// ParsePostingsFrom is ParsePostings for the first postings at or after a position. It reads no
+// further once dst has most.
+func ParsePostingsFrom(dst []Posting, key, value []byte, from firn.Position, most int) ([]Posting, error) {
 	t, last, ok := ParseTermKey(key)
 	r, short := readEitherVersion(value)
 	if short && t.IsTag() {
-		dst = parseShort(dst, &r, last)
+		dst = parseShort(dst, &r, from, last, most)
 	} else if !short {
-		dst = parseLong(dst, &r, t, last)
+		dst = parseLong(dst, &r, t, from, last, most)
 	} else {
 		r.Fail("version")
 	}
-	if !ok || !r.Done() {
+	hasEnough := len(dst) >= most && r.Failed == ""
+	if !ok || !hasEnough && !r.Done() {
 		return nil, DamagedValue(key, value)
 	}
 	return dst, nil
@@ -188,28 +196,30 @@ func nextPosition(r *codec.Reader, before, last firn.Position) firn.Position {
 	return before + step
 }
 
-func parseLong(dst []Posting, r *codec.Reader, t Term, last firn.Position) []Posting {
+func parseLong(dst []Posting, r *codec.Reader, t Term, from, last firn.Position, most int) []Posting {
 	var p Posting
 	n := r.Count()
-	for dst = slices.Grow(dst, n); n > 0 && r.Failed == ""; n-- {
+	for dst = slices.Grow(dst, min(n, most)); n > 0 && len(dst) < most && r.Failed == ""; n-- {
 		p.Position = nextPosition(r, p.Position, last)
 		if t.IsTag() {
 			p.Type, p.Revision = uint32(r.Uint16())<<16|uint32(r.Uint16()), r.Uvarint()
-			if stream := r.Bytes(); string(stream) != p.Stream {
+			if stream := r.Bytes(); p.Position >= from && string(stream) != p.Stream {
 				p.Stream = string(stream)
 			}
 		}
-		dst = append(dst, p)
+		if p.Position >= from {
+			dst = append(dst, p)
+		}
 	}
 	return dst
 }
 
-func parseShort(dst []Posting, r *codec.Reader, last firn.Position) []Posting {
+func parseShort(dst []Posting, r *codec.Reader, from, last firn.Position, most int) []Posting {
 	var p Posting
 	types, name := make([]uint16, 0, 64), make([]byte, 0, firn.StreamNameBytesMax)
-	tail, whole := 0, false
+	tail, whole, renamed := 0, false, false
 	n := r.Count()
-	for dst = slices.Grow(dst, n); n > 0 && r.Failed == ""; n-- {
+	for dst = slices.Grow(dst, min(n, most)); n > 0 && len(dst) < most && r.Failed == ""; n-- {
 		p.Position = nextPosition(r, p.Position, last)
 		form := r.Uvarint()
 		place, kind := form>>typeShift, form&nameBits
@@ -231,15 +241,19 @@ func parseShort(dst []Posting, r *codec.Reader, last firn.Position) []Posting {
 			}
 			name, tail, whole = append(name[:kept], rest...), len(rest), kind == nameWhole
 		}
-		if kind != nameSame && whole {
-			p.Stream, p.StreamStart = string(name), ""
-		} else if kind != nameSame {
-			p.Stream, p.StreamStart = "", string(name)
-		}
 		if p.Revision++; form&nextRevision == 0 {
 			p.Revision = r.Uvarint()
 		}
-		dst = append(dst, p)
+		renamed = renamed || kind != nameSame
+		if p.Position < from {
+			continue
+		}
+		if renamed && whole {
+			p.Stream, p.StreamStart = string(name), ""
+		} else if renamed {
+			p.Stream, p.StreamStart = "", string(name)
+		}
+		dst, renamed = append(dst, p), false
 	}
 	return dst
 }

@@ -1,6 +1,7 @@
 package tagindex
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/firndb/firn"
@@ -31,7 +32,7 @@ func (s *Search) cursor() cursor {
 			if tag.Derived != nil {
 				c = s.anyOf([]cursor{c, s.term(tag.Derived, hash)})
 			}
-			all.tags = append(all.tags, c)
+			all.tags = append(all.tags, rankedTag{cursor: c})
 		}
 		for _, typ := range item.StoredTypes {
 			all.typeHashes = append(all.typeHashes, keys.ShortType(uint32(keys.HashType([]byte(typ)))))
@@ -84,45 +85,89 @@ func (c *anyOf) seek(p firn.Position) (first keys.Posting) {
 	return first
 }
 
-// allOf has the events with all tags of an item and one of its types. Each tag skips to
-// where the others are, so the rarest one decides the cost.
+// allOf has the events with all tags of an item and one of its types. The rarest tag leads. Its
+// postings have the type, so the other tags are asked only about events of the right type.
 type allOf struct {
 	search     *Search
 	item       *match.Item
-	tags       []cursor
+	tags       []rankedTag // the rarest first
 	typeHashes []uint16
 	types      cursor // made when first needed
+	turns      int
 	found      keys.Posting
+}
+
+// rankedTag is the cursor of a tag, with a measure of how rare the tag is.
+type rankedTag struct {
+	cursor
+	skipped uint64 // positions, since the tags were last ranked
+}
+
+func (t *rankedTag) seek(p firn.Position) keys.Posting {
+	found := t.cursor.seek(p)
+	t.skipped += distance(p, found.Position)
+	return found
 }
 
 func (c *allOf) seek(p firn.Position) keys.Posting {
 	if c.found.Position != 0 && !c.search.before(c.found.Position, p) {
 		return c.found
 	}
-	for misses := 1; ; misses++ {
-		c.found = c.seekTags(p)
-		if c.found.Position == 0 || len(c.typeHashes) == 0 || slices.Contains(c.typeHashes, keys.ShortType(c.found.Type)) {
-			return c.found
+	for otherTypes := 0; p != 0; {
+		if c.turns++; c.turns%tagBlock == 1 && len(c.tags) > 1 {
+			p = c.rankTags(p)
+			continue
 		}
-		if p = c.search.after(c.found.Position); misses%tagBlock == 0 { // the types may be rarer than the tags
-			if c.types == nil {
-				c.types = c.search.types(c.item)
-			}
-			if p = c.types.seek(p).Position; p == 0 {
-				return keys.Posting{}
-			}
-		}
-	}
-}
-
-func (c *allOf) seekTags(p firn.Position) (found keys.Posting) {
-	for i, agreed := 0, 0; agreed < len(c.tags); i = (i + 1) % len(c.tags) {
-		if found = c.tags[i].seek(p); found.Position == 0 {
+		found := c.tags[0].seek(p)
+		if found.Position == 0 {
 			break
 		}
-		if agreed++; found.Position != p {
-			p, agreed = found.Position, 1
+		if len(c.typeHashes) > 0 && !slices.Contains(c.typeHashes, keys.ShortType(found.Type)) {
+			p = c.search.after(found.Position)
+			if otherTypes++; otherTypes%tagBlock == 0 { // the types may be rarer than the tags
+				p = c.seekTypes(p)
+			}
+		} else if p = c.seekTags(found.Position); p == found.Position {
+			c.found = found
+			return found
 		}
 	}
-	return found
+	return keys.Posting{}
+}
+
+// rankTags puts first the tags that have skipped most. It returns the first position from p on that
+// may have all tags, or 0.
+func (c *allOf) rankTags(p firn.Position) firn.Position {
+	furthest := p
+	for i := range c.tags {
+		next := c.tags[i].seek(p).Position
+		if next == 0 {
+			return 0
+		}
+		if c.search.before(furthest, next) {
+			furthest = next
+		}
+	}
+	slices.SortStableFunc(c.tags, func(a, b rankedTag) int { return cmp.Compare(b.skipped, a.skipped) })
+	for i := range c.tags {
+		c.tags[i].skipped = 0
+	}
+	return furthest
+}
+
+// seekTags returns p if the tags after the first have it. Otherwise it returns where to continue, or 0.
+func (c *allOf) seekTags(p firn.Position) firn.Position {
+	for i := 1; i < len(c.tags); i++ {
+		if next := c.tags[i].seek(p).Position; next != p {
+			return next
+		}
+	}
+	return p
+}
+
+func (c *allOf) seekTypes(p firn.Position) firn.Position {
+	if c.types == nil {
+		c.types = c.search.types(c.item)
+	}
+	return c.types.seek(p).Position
 }

@@ -17,6 +17,7 @@ type termCursor struct {
 	table  *table         // nil: the postings are in Pebble
 	loaded []keys.Posting // in the direction of the search
 	next   int
+	ended  bool // no posting follows the loaded ones
 }
 
 func (s *Search) term(set *match.Derivation, hash uint64) cursor {
@@ -29,7 +30,7 @@ func (c *termCursor) seek(p firn.Position) keys.Posting {
 		return keys.Posting{}
 	}
 	s.step()
-	if !c.skipTo(p) {
+	if !c.skipTo(p) && !c.ended && s.err == nil {
 		s.err = c.load(p)
 	}
 	if !c.skipTo(p) || !s.inSegment(c.loaded[c.next].Position) {
@@ -46,11 +47,10 @@ func (c *termCursor) skipTo(p firn.Position) bool {
 	return c.next < len(c.loaded)
 }
 
-// load loads consecutive postings, among them the first at or after p if there is one. It
-// begins with few, since a condition needs only one.
+// load loads consecutive postings, among them the first at or after p if there is one.
 func (c *termCursor) load(p firn.Position) (err error) {
 	s := c.search
-	want := min(max(8*len(c.loaded), 2), 2*tagBlock)
+	want := c.loadSize(p)
 	c.loaded, c.next = c.loaded[:0], 0
 	switch {
 	case c.table != nil:
@@ -66,16 +66,40 @@ func (c *termCursor) load(p firn.Position) (err error) {
 	return err
 }
 
-func (c *termCursor) readFrom(p firn.Position, want int) (err error) {
+// loadSize returns how many postings to load. It begins with few, since a condition needs only one,
+// and returns to few when a rarer term makes the cursor jump over whole blocks.
+func (c *termCursor) loadSize(p firn.Position) int {
+	const few = 4
+	n := len(c.loaded)
+	if n < few {
+		return few
+	}
+	first, last := c.loaded[0].Position, c.loaded[n-1].Position
+	if distance(last, p)/tagBlock > distance(first, last)/uint64(n) {
+		return few
+	}
+	if c.term.IsTag() {
+		return min(16*n, 4*tagBlock)
+	}
+	return min(16*n, typeBlock)
+}
+
+func distance(a, b firn.Position) uint64 { return uint64(max(a, b) - min(a, b)) }
+
+func (c *termCursor) readFrom(p firn.Position, want int) error {
 	s := c.search
 	s.key = keys.AppendTermKey(s.key[:0], c.term, p)
 	for ok := s.it.SeekPrefixGE(s.key); ok; ok = s.it.Next() {
-		// After a sweep, a block may end before the position in its key.
-		if c.loaded, err = appendBlock(c.loaded, s.it); err != nil || len(c.loaded) >= want && c.skipTo(p) {
-			break
+		value, err := s.it.ValueAndErr()
+		if err != nil {
+			return err
+		}
+		if c.loaded, err = keys.ParsePostingsFrom(c.loaded, s.it.Key(), value, p, want); err != nil || len(c.loaded) == want {
+			return err
 		}
 	}
-	return cmp.Or(err, s.it.Error())
+	c.ended = true
+	return s.it.Error()
 }
 
 func (c *termCursor) readUpTo(p firn.Position) (err error) {
