@@ -34,6 +34,11 @@ func setLimits(s *enginetest.Store, stream string, limits firn.Limits) {
 	s.Apply(&command.Change{ID: firn.NewID(), Stream: []byte(stream), Life: limits})
 }
 
+// applyCondition leaves the whole search to Apply.
+func applyCondition(s *enginetest.Store, unless firn.Write) *firn.Error {
+	return s.Apply(&command.Append{Writes: []command.Write{{Condition: unless.Condition}}})[0].Err
+}
+
 // The test counts allocations, so it must not run in parallel.
 func TestConditionDoesNotRepeatLongSearch(t *testing.T) {
 	const events = 2000
@@ -42,7 +47,7 @@ func TestConditionDoesNotRepeatLongSearch(t *testing.T) {
 		least := float64(1 << 30) // of some, because Pebble also works in the background
 		for range 5 {
 			least = min(least, testing.AllocsPerRun(1, func() {
-				if _, err := s.Append(t.Context(), firn.Unless(firn.Match{{Tags: []string{firn.NewID().String()}}, item})); err != nil {
+				if err := applyCondition(s, firn.Unless(firn.Match{{Tags: []string{firn.NewID().String()}}, item})); err != nil {
 					t.Fatal(err)
 				}
 			}))

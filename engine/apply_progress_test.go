@@ -136,7 +136,7 @@ func TestConditionDoesNotKeepEveryStream(t *testing.T) {
 	s, _ := expiredEvents(t, streams)
 	s.Engine().ForgetStates()
 	unless := firn.Unless(firn.Match{{Types: []string{"Old"}}})
-	if _, err := s.Append(t.Context(), unless); err != nil {
+	if err := applyCondition(s, unless); err != nil {
 		t.Fatal(err)
 	}
 	if kept := s.Engine().UnpackedStates(); kept > 2*cached {

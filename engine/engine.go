@@ -7,6 +7,7 @@ import (
 	"github.com/firndb/firn/engine/internal/apply"
 	"github.com/firndb/firn/engine/internal/count"
 	"github.com/firndb/firn/engine/internal/keys"
+	"github.com/firndb/firn/engine/internal/presearch"
 	"github.com/firndb/firn/engine/internal/rewrite"
 	"github.com/firndb/firn/engine/internal/schedules"
 	"github.com/firndb/firn/engine/internal/store"
@@ -19,6 +20,7 @@ type Engine struct {
 	store    *store.Store
 	dirLock  io.Closer
 	applier  *apply.Applier
+	clearer  *presearch.Clearer
 	rewriter *rewrite.Rewriter
 
 	// Shared by all reads.

@@ -41,6 +41,9 @@ func (e *Engine) ForgetStates() {
 	e.applier.ResetCaches(0)
 }
 
+// SearchSteps returns the work of all searches for conditions outside Apply.
+func (e *Engine) SearchSteps() uint64 { return e.clearer.Steps() }
+
 // LayerPermits returns how many layers followers hold beside the cache.
 func (e *Engine) LayerPermits() int { return len(e.layerPermits) }
 

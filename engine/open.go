@@ -14,6 +14,7 @@ import (
 	"github.com/firndb/firn/engine/internal/image"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/engine/internal/presearch"
 	"github.com/firndb/firn/engine/internal/rewrite"
 	"github.com/firndb/firn/engine/internal/schedules"
 	"github.com/firndb/firn/engine/internal/store"
@@ -79,7 +80,7 @@ func open(dir string, o Options) (*Engine, error) {
 	if err != nil {
 		return nil, err
 	}
-	e.store = s
+	e.store, e.clearer = s, presearch.NewClearer(s)
 	return e, nil
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/lookup"
-	"github.com/firndb/firn/engine/internal/tagindex"
+	"github.com/firndb/firn/engine/internal/presearch"
 	"github.com/firndb/firn/engine/record"
 )
 
@@ -63,23 +63,7 @@ type archiveSearch struct {
 }
 
 func (s *archiveSearch) append(item *command.Append, refusal error) error {
-	rules := s.state.Definitions.Rules()
-	var conditions []lookup.Condition
-	for _, w := range item.Writes {
-		if w.Condition != nil {
-			if cond, err := lookup.AppendCondition(rules, w.Condition); err == nil { // else Apply refuses it
-				conditions = append(conditions, cond)
-			}
-		} else if w.Schedule != nil {
-			for _, c := range command.Conditions(w.Schedule.Writes) {
-				conditions = append(conditions, lookup.ScheduleCondition(rules, c))
-			}
-		}
-	}
-	if len(conditions) > firn.AppendEventsMax { // Apply refuses that too
-		return nil
-	}
-	if err := s.find(conditions...); err != nil || !command.IsStale(refusal) {
+	if err := s.find(appendConditions(s.state, item.Writes)...); err != nil || !command.IsStale(refusal) {
 		return err
 	}
 	refused, _ := errors.AsType[*firn.Error](refusal)
@@ -133,93 +117,17 @@ func (s *archiveSearch) compare(item *command.Append, positions []firn.Position)
 func (s *archiveSearch) find(conditions ...lookup.Condition) error {
 	for i := range conditions {
 		cond := &conditions[i]
-		search := tagindex.Search{Index: s.engine.store.TagIndex, Left: lookup.Positions{From: cond.From(), To: s.state.ArchivedThrough()}}
-		if search.Done() {
+		within := lookup.Positions{From: cond.From(), To: s.state.ArchivedThrough()}
+		if within.From > within.To {
 			continue
 		}
-		if cond.Query != nil {
-			search.Items = cond.Query.Items
+		f := presearch.NewFinder(s.ctx, s.engine.store, cond, within, s.Micros)
+		f.Offline = s.offline
+		if err := f.Run(s.state); err != nil {
+			return err
 		}
-		f := command.Finding{Question: cond.Question()}
-		for f.Position == 0 && !search.Done() {
-			if err := s.engine.store.WithReader(s.ctx, s.state, func(l *lookup.Reader) error { return s.step(l, cond, &search, &f) }); err != nil {
-				return err
-			}
-		}
-		s.Findings = append(s.Findings, f)
+		f.First.Question = cond.Question()
+		s.Findings = append(s.Findings, f.First)
 	}
 	return nil
-}
-
-// step evaluates the next candidates, as Apply evaluates those that are not archived.
-func (s *archiveSearch) step(l *lookup.Reader, cond *lookup.Condition, search *tagindex.Search, f *command.Finding) error {
-	if s.offline {
-		l.DB = s.engine.store.Archive.Offline()
-	}
-	ranks := lookup.Ranks{Bound: lookup.Bound{Position: s.state.Progress.Head, Time: s.Micros}}
-	counts := func(stream string, revision uint64, at firn.Position) (bool, error) {
-		if covered := cond.Streams.Covers(stream); !covered || cond.HiddenToo {
-			return covered, nil
-		}
-		hidden, err := ranks.HidesAt(l, stream, revision, at)
-		return !hidden, err
-	}
-	fetcher, left := tagindex.Fetcher{Index: s.engine.store.TagIndex}, batchEvents
-	return search.Next(l, func(p keys.Posting) (more bool, err error) {
-		left--
-		if err := s.engine.store.Interrupted(s.ctx); err != nil {
-			return false, err
-		}
-		if stream := cond.Streams.Stream; stream != "" { // the stream and the index skip to each other
-			var next firn.Position
-			if p.Revision, next, err = nextOf(l, stream, p.Position); err != nil || next != p.Position {
-				search.SkipTo(next)
-				return left > 0 && !search.Done(), err
-			}
-			p.Stream, p.StreamStart = stream, ""
-		}
-		if !lookup.MayCover(cond.Streams, p) {
-			return left > 0, nil
-		}
-		if p.Stream != "" { // so a hidden candidate costs no request
-			if ok, err := counts(p.Stream, p.Revision, p.Position); !ok || err != nil {
-				return left > 0, err
-			}
-		}
-		events := make([]lookup.Event, 1)
-		if events[0], err = fetcher.Event(l, p); err == nil {
-			err = s.engine.updateErased(s.ctx, events)
-		}
-		found := &events[0]
-		if err != nil || found.Stored == nil {
-			return left > 0, err
-		}
-		d, conflicts, err := cond.Conflicts(found)
-		if conflicts && err == nil {
-			conflicts, err = counts(found.Stream, uint64(found.Node.Revision), p.Position)
-		}
-		if conflicts {
-			f.Position, f.Revision, f.Micros = found.Node.Position, found.Node.Revision, found.Node.Time
-			f.Stream, f.Type, f.ID = found.Stream, string(d.Type), d.ID
-		}
-		return left > 0 && !conflicts, err
-	})
-}
-
-// nextOf returns a stream's first event at or after a position. If there is none, the position
-// is after the head.
-func nextOf(l *lookup.Reader, stream string, from firn.Position) (revision uint64, p firn.Position, err error) {
-	head := l.State.Progress.Head
-	end, err := l.NextAt(stream, head)
-	if err == nil {
-		revision, err = l.NextAt(stream, from-1)
-	}
-	if err != nil || revision >= end {
-		return 0, head + 1, err
-	}
-	if revision, err = l.SkipGap(stream, revision); err != nil {
-		return 0, 0, err
-	}
-	n, err := l.Node(stream, revision)
-	return revision, n.Position, err
 }

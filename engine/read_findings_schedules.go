@@ -14,25 +14,13 @@ import (
 
 // watch searches for what the firing or the review of a schedule needs.
 func (s *archiveSearch) watch(w schedules.Watch) error {
-	rules := s.state.Definitions.Rules()
-	for _, c := range w.Conditions {
-		if err := s.find(lookup.ScheduleCondition(rules, c), lookup.ScheduleConditionAfter(rules, c, w.After)); err != nil {
-			return err
-		}
-	}
-	return nil
+	return s.find(watchConditions(s.state, w)...)
 }
 
 // fire searches for the schedules in their order. Once the bucket has failed, it leaves out all that
 // need it, so that the others wait for it only once.
 func (s *archiveSearch) fire(item *command.Fire) error {
-	watches := make([]schedules.Watch, len(item.Firings))
-	err := s.engine.store.ReadSchedules(func(r *schedules.Reader) (err error) {
-		for i := 0; i < len(watches) && err == nil; i++ {
-			watches[i], err = r.Watch(item.Firings[i].Key, s.state.ScavengedAt())
-		}
-		return err
-	})
+	watches, err := s.engine.firingWatches(s.state, item)
 	if err != nil {
 		return err
 	}
@@ -54,19 +42,7 @@ func (s *archiveSearch) fire(item *command.Fire) error {
 }
 
 func (s *archiveSearch) review(item *command.ReviewSchedules) error {
-	var watches []schedules.Watch
-	err := s.engine.store.ReadSchedules(func(r *schedules.Reader) error {
-		if item.Key != "" {
-			w, err := r.Watch(item.Key, s.state.ScavengedAt())
-			watches = append(watches, w)
-			return err
-		}
-		review, err := r.Review()
-		if review != nil {
-			watches, _, err = r.Watches(review.Next, s.state.ScavengedAt())
-		}
-		return err
-	})
+	watches, err := s.engine.reviewWatches(s.state, item)
 	for i := 0; i < len(watches) && err == nil; i++ {
 		err = s.watch(watches[i])
 	}

@@ -168,3 +168,18 @@ func readNarrowed(r *codec.Reader) *firn.Condition {
 	}
 	return c
 }
+
+// WritesOf returns the writes of an append of any kind, and nil for other items.
+func WritesOf(item Item) []Write {
+	switch item := item.(type) {
+	case *Append:
+		return item.Writes
+	case *AppendAt:
+		return item.Writes
+	case *AppendHistory:
+		return item.Writes
+	case *Searched:
+		return WritesOf(item.Item)
+	}
+	return nil
+}

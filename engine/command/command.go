@@ -39,7 +39,7 @@ const (
 	KindArchive        Kind = 22 // Archive: the object of a layer; since VersionArchive, like the next three
 	KindReleaseArchive Kind = 23 // ReleaseArchive: all layers come back to the nodes
 	KindForgetObjects  Kind = 24 // ForgetObjects: retired objects that are deleted
-	KindSearched       Kind = 25 // Searched: another item, with what the archive has for it
+	KindSearched       Kind = 25 // Searched: another item, with what its proposer has found
 
 	KindSetBucketRecord Kind = 26 // SetBucketRecord: what the cluster remembers about its bucket; since VersionBucketRecord
 
@@ -135,6 +135,10 @@ const (
 
 	// VersionTenantErasure: an Erase may tombstone several streams, and replace their metadata.
 	VersionTenantErasure = Version6
+
+	// VersionCleared: a Searched may have Cleared, the store counts the loosenings of retention
+	// policies, and a scavenge leaves long searches for schedules to a ReviewSchedules.
+	VersionCleared = Version6
 
 	VersionNow = Version6 // the highest that this release supports
 )

@@ -11,18 +11,20 @@ import (
 )
 
 // Searched is an item together with what its proposer has found in the archive, which Apply
-// does not read.
+// does not read, and among the other events.
 //
 //	item      an Append of any kind, a Fire, a ReviewSchedules or a Define of any kind, with its kind and length
 //	epoch     uvarint
 //	time      uvarint, µs
 //	findings  uvarint count, then each: question, 16 bytes · position, uvarint. Unless that is 0:
 //	          revision and time, uvarint each · stream and type, each uvarint length, bytes · id, 16 bytes
+//	cleared   nothing, or a [Cleared]
 type Searched struct {
 	Item     Item
 	Epoch    uint64 // of the archive when it was searched. It grows with whatever could change a finding
 	Micros   int64  // the time by which ages were judged
 	Findings []Finding
+	Cleared  Cleared
 }
 
 // Question is a digest of what was searched for.
@@ -43,7 +45,7 @@ var searchedKinds = []Kind{KindAppend, KindAppendAt, KindAppendHistory, KindFire
 func (*Searched) kind() Kind { return KindSearched }
 
 func (s *Searched) appendBody(dst []byte) []byte {
-	dst = binary.AppendUvarint(append(dst, AppendItem(nil, s.Item)...), s.Epoch)
+	dst = binary.AppendUvarint(AppendItem(dst, s.Item), s.Epoch)
 	dst = binary.AppendUvarint(binary.AppendUvarint(dst, uint64(s.Micros)), uint64(len(s.Findings)))
 	for i := range s.Findings {
 		f := &s.Findings[i]
@@ -53,7 +55,7 @@ func (s *Searched) appendBody(dst []byte) []byte {
 		dst = binary.AppendUvarint(binary.AppendUvarint(dst, uint64(f.Revision)), uint64(f.Micros))
 		dst = append(codec.AppendBytes(codec.AppendBytes(dst, f.Stream), f.Type), f.ID[:]...)
 	}
-	return dst
+	return s.Cleared.append(dst)
 }
 
 func (s *Searched) parseBody(r *codec.Reader) {
@@ -76,6 +78,7 @@ func (s *Searched) parseBody(r *codec.Reader) {
 		}
 		s.Findings = append(s.Findings, f)
 	}
+	s.Cleared.parse(r)
 }
 
 // Stale returns the refusal of an item that lacks a finding, or has an outdated one.

@@ -98,6 +98,10 @@ func items() map[string][]command.Item {
 		"searched": {&command.Searched{Item: &command.ReviewSchedules{}, Epoch: 300, Micros: micros, Findings: []command.Finding{
 			{Question: command.Question{1}}, {Question: command.Question{2}, Position: 9, Revision: 3, Micros: micros, Stream: "order-42", Type: "A", ID: id},
 		}}},
+		"searched-cleared": {command.WithCleared(&command.ReviewSchedules{}, command.Cleared{
+			Epoch: command.MatchEpoch{Loosenings: 2, RulesAt: 300}, Micros: micros, Costly: true,
+			Ranges: []command.ClearedRange{{Question: command.Question{1}, Through: 9000}},
+		})},
 		"erase-least": {&command.Erase{ID: id, Unchanged: firn.None, Type: []byte("$erasure-finished")}},
 		"erase-snapshots": {&command.Erase{
 			ID: id, Unchanged: firn.None, Type: []byte("$erasure-applied"), Snapshots: []command.SnapshotRemoval{{Stream: []byte("order-42"), Last: 300}},
@@ -302,7 +306,11 @@ func meaning(item command.Item) []vector.Field {
 	case *command.ForgetObjects:
 		return []vector.Field{vector.F("item", "forget-objects"), vector.F("names", item.Names)}
 	case *command.Searched:
-		return []vector.Field{vector.F("item", fmt.Sprintf("searched %T", item.Item)), vector.F("epoch", item.Epoch), vector.F("time", item.Micros), {Key: "findings", Value: fmt.Sprintf("%+v", item.Findings)}}
+		fields := []vector.Field{vector.F("item", fmt.Sprintf("searched %T", item.Item)), vector.F("epoch", item.Epoch), vector.F("time", item.Micros), {Key: "findings", Value: fmt.Sprintf("%+v", item.Findings)}}
+		if len(item.Cleared.Ranges) > 0 {
+			fields = append(fields, vector.Field{Key: "cleared", Value: fmt.Sprintf("%+v", item.Cleared)})
+		}
+		return fields
 	case *command.Version:
 		return []vector.Field{vector.F("item", "version"), vector.F("to", item.To)}
 	}

@@ -79,7 +79,7 @@ func (b *Bucket) Upload(ctx context.Context, e *engine.Engine, layer uint32) (*c
 	return item, e.CheckObject(ctx, item)
 }
 
-// Propose applies an item as a leader proposes it: with what the archive has for it.
+// Propose applies an item as a leader proposes it: with the results of its searches.
 func (s *Store) Propose(ctx context.Context, item command.Item) (firn.Appended, error) {
 	var refusal error
 	for range 100 {
@@ -87,7 +87,11 @@ func (s *Store) Propose(ctx context.Context, item command.Item) (firn.Appended, 
 		if err != nil {
 			return firn.Appended{}, err
 		}
-		result := s.Apply(searched)[0]
+		cleared, err := s.Engine().SearchConditions(ctx, item, s.o.Now)
+		if err != nil {
+			return firn.Appended{}, err
+		}
+		result := s.Apply(command.WithCleared(searched, cleared))[0]
 		if result.Err == nil {
 			return result.Appended, nil
 		}

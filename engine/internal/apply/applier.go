@@ -52,6 +52,7 @@ type Applier struct {
 	scavenges   []keys.Scavenge // replaced, never changed
 	archive     archive.State
 	bucket      keys.BucketRecord
+	loosenings  uint64 // see [command.MatchEpoch]
 	erased      lookup.PositionSet
 	erasedAt    firn.Position // see [lookup.State]
 	loosenedAt  firn.Position // likewise
@@ -86,6 +87,10 @@ type Applier struct {
 	onlyMatchesFound bool            // a question without a finding has no match
 	firing           bool            // the item is a Fire
 	uncompared       []firn.Position // of the first attempt of the current append
+
+	// What the current item need not search, or must not; see cleared.go.
+	cleared    map[command.Question]firn.Position
+	scavenging bool
 
 	// Buffers that are reused.
 	key, node, value, hashBuf []byte
@@ -148,7 +153,7 @@ func (a *Applier) readerState() *lookup.State {
 		Sealed: a.sealed[:len(a.sealed):len(a.sealed)], Tail: a.tail.Snapshot(), Unsaved: a.store.Writer.Unsaved,
 		Definitions: a.definitions, Groups: a.groups.All, Scavenges: a.scavenges, Archive: a.archive, Bucket: a.bucket,
 		Erased: a.erased, ErasedAt: a.erasedAt, Lives: a.lives, Facts: a.facts, LoosenedAt: a.loosenedAt,
-		StateHits: a.states.hits, StateMisses: a.states.miss,
+		StateHits: a.states.hits, StateMisses: a.states.miss, Loosenings: a.loosenings,
 	}
 }
 

@@ -81,9 +81,12 @@ func (a *Applier) firstMatch(cond lookup.Condition, micros int64) (first *firn.C
 	if first, err = a.archivedMatch(&cond, micros); first != nil || err != nil {
 		return first, err
 	}
-	q, after := cond.Query, max(cond.From()-1, a.archivedThrough())
+	q, after := cond.Query, max(cond.From()-1, a.archivedThrough(), a.clearedThrough(&cond))
 	if after == a.progress.Head {
 		return nil, nil
+	}
+	if a.scavenging && a.progress.Head > after+scavengeSearchMax {
+		return nil, command.Stale()
 	}
 	var only *streamCursor
 	if stream := cond.Streams.Stream; stream != "" {

@@ -17,6 +17,13 @@ import (
 
 // searched applies an item with its findings.
 func (a *Applier) searched(micros int64, item *command.Searched) (command.Result, error) {
+	if err := a.useCleared(&item.Cleared, micros); err != nil {
+		return command.Result{}, err
+	}
+	defer clear(a.cleared)
+	if len(item.Findings) == 0 && len(item.Cleared.Ranges) > 0 {
+		return a.item(micros, item.Item)
+	}
 	if a.version < command.VersionArchive || item.Epoch != a.archive.Epoch || item.Micros > micros {
 		return command.Result{}, command.Stale()
 	}

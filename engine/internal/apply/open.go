@@ -40,6 +40,7 @@ func Open(s *store.Local, o Options) (a *Applier, ahead bool, err error) {
 		sum:      xxhash.New(),
 		ids:      make(map[firn.ID]struct{}),
 		names:    make(map[string]struct{}),
+		cleared:  make(map[command.Question]firn.Position),
 		ended:    make(map[string]uint64),
 	}
 	a.ResetCaches(o.CacheBytes)
@@ -90,6 +91,7 @@ func (a *Applier) load() error {
 		{keys.MetaIdentity, func(_, value []byte) (err error) { a.identity, err = keys.ParseIdentity(value); return err }},
 		{keys.MetaScavenged, func(key, value []byte) (err error) { a.scavenges, err = keys.ParseScavenges(key, value); return err }},
 		{keys.MetaBucket, func(key, value []byte) (err error) { a.bucket, err = keys.ParseBucketRecord(key, value); return err }},
+		{keys.MetaLoosenings, func(key, value []byte) (err error) { a.loosenings, err = keys.ParseNumber(key, value); return err }},
 		{keys.MetaVersion, func(key, value []byte) (err error) { a.version, err = keys.ParseNumber(key, value); return err }},
 	} {
 		value, err := pebbledb.Get(a.store.DB, keys.Meta(key.name))

@@ -47,6 +47,8 @@ func (a *Applier) scavenge(micros, own int64, item *command.Scavenge) (command.R
 	if last := len(a.scavenges) - 1; last >= 0 {
 		ages = max(ages, a.scavenges[last].Time) // what is gone stays gone
 	}
+	a.scavenging = a.version >= command.VersionCleared
+	defer func() { a.scavenging = false }()
 	if err := a.beginReview(micros, a.progress.Head+1); err != nil {
 		return command.Result{}, err
 	}

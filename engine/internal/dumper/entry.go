@@ -36,6 +36,9 @@ func Entry(data []byte, max int, head func(kind string) *dump.Line, print func(*
 			item = searched.Item
 			l.Uint("archive_epoch", searched.Epoch)
 			l.Uint("findings", uint64(len(searched.Findings)))
+			if n := len(searched.Cleared.Ranges); n > 0 {
+				l.Uint("cleared", uint64(n))
+			}
 		}
 		d.item(l, item)
 		err := print(l)

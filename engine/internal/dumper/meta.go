@@ -65,7 +65,7 @@ func (d *printer) meta(l *dump.Line, key, value []byte) error {
 		return err
 	case name == keys.MetaArchive:
 		return archiveState(l, key, value)
-	case name == keys.MetaVersion, name == keys.MetaFormat, name == keys.MetaSwept, name == keys.MetaResized:
+	case name == keys.MetaVersion, name == keys.MetaFormat, name == keys.MetaSwept, name == keys.MetaResized, name == keys.MetaLoosenings:
 		n, err := keys.ParseNumber(key, value)
 		if err != nil {
 			return err

@@ -76,6 +76,8 @@ const (
 	MetaArchive   = "archive"   // which layers are archived
 	MetaBucket    = "bucket"    // what the cluster remembers about its bucket
 	MetaChain     = "chain"     // + 0x00 + index u64: the hash chain after the last entry at or below the index
+
+	MetaLoosenings = "loosenings" // how often a retention policy was loosened; see command.MatchEpoch
 )
 
 // FormatVersion is the version of the key space. Open refuses a store of

@@ -70,7 +70,7 @@ func (cond *Condition) Conflicts(found *Event) (d record.Draft, conflicts bool, 
 func (cond *Condition) Question() command.Question {
 	c := *cond.Streams
 	c.After, c.History = cond.After, firn.ID{}
-	b := record.AppendCondition(nil, &c)
+	b := record.AppendCondition(make([]byte, 0, 256), &c)
 	for _, name := range []string{c.Stream, c.Category, c.Prefix} {
 		b = codec.AppendBytes(b, name)
 	}
@@ -94,4 +94,9 @@ func MayCover(c *firn.Condition, p keys.Posting) bool {
 		return c.Covers(p.Stream)
 	}
 	return p.MayBeginWith(cmp.Or(c.Stream, c.Category, c.Prefix))
+}
+
+// MatchEpoch returns the epoch in which a search of this state stays valid.
+func (s *State) MatchEpoch() command.MatchEpoch {
+	return command.MatchEpoch{Loosenings: s.Loosenings, RulesAt: s.Definitions.RulesAt}
 }

@@ -29,6 +29,7 @@ type State struct {
 	Scavenges   []keys.Scavenge
 	Archive     archive.State
 	Bucket      keys.BucketRecord
+	Loosenings  uint64 // see [command.MatchEpoch]
 
 	// Erased has the events whose records may be outdated somewhere in this process: all that had
 	// an x key since the store was opened. None is taken out, because a slow reader may hold a

@@ -46,7 +46,7 @@ type chunk struct {
 // Begin starts to prepare the appends among the items of an entry.
 func (p *Preparer) Begin(items []command.Item) {
 	for _, item := range items {
-		writes := writesOf(item)
+		writes := command.WritesOf(item)
 		for i := range writes {
 			if w := &writes[i]; len(p.sources)+len(w.Records) <= aheadMax {
 				for j := range w.Records {
@@ -70,20 +70,6 @@ func (p *Preparer) Begin(items []command.Item) {
 			}
 		}()
 	}
-}
-
-func writesOf(item command.Item) []command.Write {
-	switch item := item.(type) {
-	case *command.Append:
-		return item.Writes
-	case *command.AppendAt:
-		return item.Writes
-	case *command.AppendHistory:
-		return item.Writes
-	case *command.Searched:
-		return writesOf(item.Item)
-	}
-	return nil
 }
 
 // Drafts returns the drafts of any write. They are valid until End.

@@ -23,7 +23,7 @@ func TestDraftsDoNotDependOnWhoPreparesThem(t *testing.T) {
 		}
 		p.Begin(items)
 		for i, item := range items {
-			for _, w := range writesOf(item) {
+			for _, w := range command.WritesOf(item) {
 				for range (i + 1) % 3 { // Apply skips the writes of a refused append, and may check one twice
 					if !reflect.DeepEqual(p.Drafts(&w), new(Preparer).Drafts(&w)) {
 						t.Fatalf("the drafts of item %d of %d differ", i, len(items))

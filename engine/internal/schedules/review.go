@@ -118,7 +118,7 @@ func (a *Applier) reviewFrom(from string, concerned func(*firn.Condition) bool) 
 		if s.open() && s.Stop.Since == 0 {
 			judged++
 			if err := a.reviewOne(s, concerned); command.IsStale(err) {
-				return key, a.w.err // the leader searches the archive for the next step
+				return key, a.w.err // the leader searches for the next step
 			} else if err != nil {
 				return "", err
 			}

@@ -38,14 +38,15 @@ type miss struct {
 // Forget must be called when a change of limits may make hidden events visible.
 func (m *Misses) Forget() { m.byItem = nil }
 
-// Skip makes a new search leave out the positions that have no match at a time.
-func (m *Misses) Skip(s *Search, rules *match.Rules, micros int64) {
+// Skip makes a new search leave out the positions that have no match at a time. It reports
+// whether it knows any.
+func (m *Misses) Skip(s *Search, rules *match.Rules, micros int64) (skips bool) {
 	if m.rules != rules {
 		*m = Misses{rules: rules}
 	}
 	from := s.Left.From
 	if from+longSteps > s.Left.To {
-		return
+		return false
 	}
 	s.skips = make([]skipping, max(1, len(s.Items)))
 	for i := range s.skips {
@@ -54,9 +55,10 @@ func (m *Misses) Skip(s *Search, rules *match.Rules, micros int64) {
 			continue
 		}
 		if known, ok := m.byItem[s.missKey(i)]; ok && known.micros <= micros && known.From <= from && from <= known.To {
-			s.skips[i].empty = known.Positions
+			s.skips[i].empty, skips = known.Positions, true
 		}
 	}
+	return skips
 }
 
 // Add notes that a search that was given to Skip has found no visible match up to a position.

@@ -23,6 +23,10 @@ type Search struct {
 	// it, but [Misses] keeps the searches of different scopes apart.
 	Scope [3]string
 
+	// Spend is told of work before it is done, unless it is nil. A seek is one step. An error ends
+	// the search.
+	Spend func(steps int) error
+
 	skips    []skipping     // for each item, if [Misses] has prepared the search
 	steps    int            // seeks so far
 	progress *atomic.Uint64 // [lookup.Reader.Steps] of the caller
@@ -35,6 +39,9 @@ type Search struct {
 	key     []byte
 	err     error
 }
+
+// eventsPerStep is how many events can be added to a table for one step.
+const eventsPerStep = 8
 
 // Done reports whether all positions were searched.
 func (s *Search) Done() bool { return s.Left.From > s.Left.To }
@@ -84,6 +91,9 @@ func (s *Search) openSegment(l *lookup.Reader) error {
 	err := s.chooseSources(l.State, &layer)
 	load := s.Index.loader(l, &layer)
 	for _, t := range s.tables {
+		if t != nil && err == nil && s.Spend != nil {
+			err = s.Spend(t.lacks(layer.Last) / eventsPerStep)
+		}
 		if t != nil && err == nil {
 			err = t.extend(l.DB, layer.Last, load, s.Index.current)
 		}
@@ -116,6 +126,9 @@ func (s *Search) chooseSources(state *lookup.State, layer *keys.Layer) (err erro
 // step counts a seek.
 func (s *Search) step() {
 	s.steps++
+	if s.Spend != nil && s.err == nil {
+		s.err = s.Spend(1)
+	}
 	if s.progress != nil {
 		s.progress.Add(1)
 	}

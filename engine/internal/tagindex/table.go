@@ -34,6 +34,13 @@ func newTable(set *match.Derivation, first firn.Position) *table {
 	return &table{set: set, first: first, through: first - 1, terms: map[uint64]uint32{}}
 }
 
+// lacks returns the number of events up to a position that are not added yet.
+func (t *table) lacks(to firn.Position) int {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return int(to - min(to, t.through))
+}
+
 // extend adds the events up to a position. It calls load only if some are missing.
 func (t *table) extend(db pebbledb.Reader, to firn.Position, load func() (*layers.View, error), current Current) error {
 	t.mu.Lock()

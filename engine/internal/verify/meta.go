@@ -31,7 +31,7 @@ func (v *verifier) meta() error {
 			_, err = keys.ParseArchive(key, value)
 		case name == keys.MetaBucket:
 			_, err = keys.ParseBucketRecord(key, value)
-		case name == keys.MetaSwept:
+		case name == keys.MetaSwept, name == keys.MetaLoosenings:
 			_, err = keys.ParseNumber(key, value)
 		case name == keys.MetaResized:
 			v.resized, err = keys.ParseNumber(key, value)

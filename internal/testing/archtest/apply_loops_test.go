@@ -25,10 +25,10 @@ var applyFiles = []string{
 var loopsOverEntry = map[string]string{
 	"apply": `appendEvents apply applyBatch check checkDefineAll checkDrafts checkInterleaved checkSteps copyParts defineAll
 		entry erase evaluateConditions evaluateErase evaluateParts find hasScavenge idTwice namedTwice notifyStreams parseEntries
-		repeated repetition replace searched skipTo streamRuns takeConditions write writeSteps writeVersions`,
+		repeated repetition replace searched skipTo streamRuns takeConditions useCleared write writeSteps writeVersions`,
 	"groups":    `Settle`,
 	"schedules": `Repetitions Replace append appendScheduled applyOps byStream check findStop fireAll judge keepWrites keptEverywhere repetitionText reviewOne whyStopped`,
-	"tagindex":  `Step chooseSources cursor dropExcept drop openSegment setsIn types`,
+	"tagindex":  `Step chooseSources cursor dropExcept drop openSegment rankTags seekTags setsIn types`,
 }
 
 const applyLoopsPage = "../../../docs/internals/apply-loops.md"

@@ -30,7 +30,8 @@ func (s *Service) AppendAt(ctx context.Context, actor string, at time.Time, writ
 
 // AppendThen is like Append for a caller that does not wait. It calls done
 // once, on any goroutine, maybe before it returns. done must not block. The
-// caller may change the writes after that.
+// caller may change the writes after that. Calls with the same ctx for the same stream
+// are proposed in order.
 func (s *Service) AppendThen(ctx context.Context, actor string, writes []command.Write, done func(firn.Appended, error)) {
 	start := s.options.Now()
 	item, events, err := s.appendItem(ctx, actor, time.Time{}, writes)
@@ -43,14 +44,18 @@ func (s *Service) AppendThen(ctx context.Context, actor string, writes []command
 		return
 	}
 	a := pendingAppend{s, ctx, r, item, start, events, writes, done}
-	if reachesArchive(r.Engine, writes) {
+	switch {
+	case s.turns.mustWait(ctx, writes):
+		s.turns.inTurn(ctx, writes, a.propose)
+	case a.proposeCheaply():
+	case tasks.ReachesArchive(r.Engine, writes): // no other append is to wait for the bucket
 		go a.search(nil)
-	} else {
-		r.Log.ProposeThen(ctx, command.AppendItem(nil, item), a.end)
+	default:
+		s.turns.inTurn(ctx, writes, a.propose)
 	}
 }
 
-// pendingAppend is a call of AppendThen. Only one that needs the archive, or may have resent erased
+// pendingAppend is a call of AppendThen. Only one that waits for a search, or may have resent erased
 // values, gets a goroutine.
 // It is passed by value, so that an append allocates only the bound method end.
 type pendingAppend struct {
@@ -62,6 +67,22 @@ type pendingAppend struct {
 	events  int
 	writes  []command.Write
 	done    func(firn.Appended, error)
+}
+
+// proposeCheaply proposes the append, unless it would have to wait for a search.
+func (a pendingAppend) proposeCheaply() bool {
+	item, ok := tasks.SearchCheaply(a.ctx, a.replica.Engine, a.replica.Log, a.item)
+	if ok {
+		a.replica.Log.ProposeThen(a.ctx, command.AppendItem(nil, item), a.end)
+	}
+	return ok
+}
+
+// propose returns once no later append can overtake this one.
+func (a pendingAppend) propose() {
+	if !a.proposeCheaply() {
+		a.search(nil)
+	}
 }
 
 func (a pendingAppend) search(stale error) {
@@ -83,14 +104,6 @@ func (a pendingAppend) end(result command.Result, err error) {
 func (a pendingAppend) endResent(result command.Result, err error) {
 	a.service.recordResent(a.ctx, a.item)
 	a.done(a.service.appended(a.start, a.events, a.writes, result, err))
-}
-
-// reachesArchive reports whether an append would probably be refused without a search of the archive.
-func reachesArchive(e *engine.Engine, writes []command.Write) bool {
-	through := e.SearchedThrough()
-	return through > 0 && slices.ContainsFunc(writes, func(w command.Write) bool {
-		return w.Schedule != nil || w.Condition != nil && w.Condition.After < through
-	})
 }
 
 func (s *Service) appendAt(ctx context.Context, actor string, at time.Time, writes []command.Write) (firn.Appended, error) {
@@ -176,7 +189,7 @@ func (s *Service) propose(ctx context.Context, item []byte) (command.Result, err
 	return result, err
 }
 
-// proposeSearched is propose for an item about which an archived event may decide.
+// proposeSearched is propose for an item that may need a search; see [tasks.Propose].
 func (s *Service) proposeSearched(ctx context.Context, item command.Item) (command.Result, error) {
 	r, err := s.current()
 	if err != nil {

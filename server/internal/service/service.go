@@ -75,6 +75,7 @@ type Service struct {
 	shaped        atomic.Pointer[shapes]     // for the latest definitions
 	access        access
 	refusals      refusals
+	turns         appendTurns
 	slow          *slowlog.Log
 
 	ownCores   *cores.Scheduler // nil without Options.OwnCores

@@ -2,6 +2,9 @@ package tasks
 
 import (
 	"context"
+	"errors"
+	"slices"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -13,12 +16,16 @@ import (
 // moved or an archived event was hidden in between, which seldom happens many times in a row.
 const searchesMax = 8
 
-// Propose replicates an item together with what it needs to know of the archive, which Apply does
-// not read. It waits for the bucket only if an archived event may decide about the item. stale is
-// the result of [Stale] for an attempt that the caller has made, or nil.
+// clearingsMax is how many of these attempts search the events that are not archived. If retention
+// policies are loosened faster than that search ends, Apply has to make it.
+const clearingsMax = searchesMax - 2
+
+// Propose replicates an item together with the results of a search for its conditions, so that other
+// items do not wait for that. It waits for the bucket only if an archived event may decide about the
+// item. stale is the result of [Stale] for an attempt that the caller has made, or nil.
 func Propose(ctx context.Context, e *engine.Engine, log *replication.Node, item command.Item, stale error) (command.Result, error) {
-	for range searchesMax {
-		searched, err := search(ctx, e, log, item, stale)
+	for attempt := range searchesMax {
+		searched, err := search(ctx, e, log, item, stale, attempt < clearingsMax)
 		if err != nil {
 			return command.Result{}, err
 		}
@@ -30,7 +37,7 @@ func Propose(ctx context.Context, e *engine.Engine, log *replication.Node, item 
 	return command.Result{}, firn.Errorf(firn.ErrBusy, "the archive keeps changing while it is searched; nothing was done, try again")
 }
 
-// Stale returns the refusal of an item for which the archive must be searched again, or else nil.
+// Stale returns the refusal of an item whose search must be repeated, or else nil.
 func Stale(result *command.Result) error {
 	if result.Err != nil && engine.IsStale(result.Err) {
 		return result.Err
@@ -38,13 +45,59 @@ func Stale(result *command.Result) error {
 	return nil
 }
 
-func search(ctx context.Context, e *engine.Engine, log *replication.Node, item command.Item, stale error) (command.Item, error) {
-	if e.SearchedThrough() == 0 {
+// SearchCheaply returns an append as [Propose] would propose it, for a caller that cannot wait. ok is
+// false if that needs the archive or a long search.
+func SearchCheaply(ctx context.Context, e *engine.Engine, log *replication.Node, item command.Item) (_ command.Item, ok bool) {
+	if !mayHaveConditions(item) {
+		return item, true
+	}
+	if ReachesArchive(e, command.WritesOf(item)) {
+		return nil, false
+	}
+	cleared, ok := e.SearchCheapConditions(ctx, item, clockOf(log))
+	return command.WithCleared(item, cleared), ok
+}
+
+func search(ctx context.Context, e *engine.Engine, log *replication.Node, item command.Item, stale error, clears bool) (command.Item, error) {
+	clears = clears && mayHaveConditions(item)
+	if e.SearchedThrough() == 0 && !clears {
 		return item, nil
 	}
 	if _, _, err := log.Leadership(); err != nil {
 		return nil, err
 	}
-	now, _ := log.AgreedTime() // it is never after the entry's time
-	return e.SearchArchive(ctx, item, now, stale)
+	now := clockOf(log)
+	searched, err := e.SearchArchive(ctx, item, now(), stale)
+	if err != nil || !clears {
+		return searched, err
+	}
+	cleared, err := e.SearchConditions(ctx, item, now)
+	if errors.Is(err, context.DeadlineExceeded) {
+		err = firn.Errorf(firn.ErrTimeout, "the search for the matches of a condition has not ended in time; nothing was done, try again")
+	}
+	return command.WithCleared(searched, cleared), err
+}
+
+// clockOf returns a clock that is never after the time of the next entry.
+func clockOf(log *replication.Node) func() time.Time {
+	return func() time.Time {
+		now, _ := log.AgreedTime()
+		return now
+	}
+}
+
+func mayHaveConditions(item command.Item) bool {
+	switch item.(type) {
+	case *command.Fire, *command.ReviewSchedules:
+		return true
+	}
+	return slices.ContainsFunc(command.WritesOf(item), func(w command.Write) bool { return w.Condition != nil || w.Schedule != nil })
+}
+
+// ReachesArchive reports whether an append would probably be refused without a search of the archive.
+func ReachesArchive(e *engine.Engine, writes []command.Write) bool {
+	through := e.SearchedThrough()
+	return through > 0 && slices.ContainsFunc(writes, func(w command.Write) bool {
+		return w.Schedule != nil || w.Condition != nil && w.Condition.After < through
+	})
 }

@@ -85,11 +85,20 @@ func (r *Replica) fireDue(ctx context.Context) (wait time.Duration, err error) {
 	}
 	began := time.Now()
 	_, defined := r.Engine.Definitions(command.ClassUser)
-	fire, err := r.Engine.Due(now, func(s *engine.DueSchedule) *firn.Error { return r.Refuse(s, now) })
+	hasConditions := false
+	fire, err := r.Engine.Due(now, func(s *engine.DueSchedule) *firn.Error {
+		hasConditions = hasConditions || command.Conditions(s.Writes) != nil
+		return r.Refuse(s, now)
+	})
 	if fire == nil { // all that are due have to wait, and they may be many
 		return max(retryPause, 4*time.Since(began)), err
 	}
-	result, err := Propose(ctx, r.Engine, r.Log, fire, nil)
+	var result command.Result
+	if hasConditions {
+		result, err = Propose(ctx, r.Engine, r.Log, fire, nil)
+	} else { // a search would only read the schedules again
+		result, err = r.Log.Propose(ctx, command.AppendItem(nil, fire))
+	}
 	if _, since := r.Engine.Definitions(command.ClassUser); err != nil || len(result.Appended.Schedules) == 0 && since == defined {
 		return retryPause, err
 	}

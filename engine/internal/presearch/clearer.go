@@ -1,0 +1,224 @@
+package presearch
+
+import (
+	"context"
+	"errors"
+	"math"
+	"runtime"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/engine/internal/store"
+	"github.com/firndb/firn/engine/internal/tagindex"
+	"github.com/firndb/firn/engine/record"
+)
+
+// Budgets, in the steps of [tagindex.Search.Spend].
+const (
+	quickSteps = 256     // about a millisecond at worst
+	longSteps  = 1 << 15 // a longer search needs a permit
+)
+
+const (
+	restMax        = 1024    // so many positions are left to Apply
+	shortStream    = 32      // so many events of one stream are left to Apply
+	roundsMax      = 3       // of searching what was appended during the round before
+	slicePositions = 1 << 18 // after so many, a long search notes its progress for the next attempt
+)
+
+var errBudget = errors.New("presearch: the budget is spent")
+
+// Conditions compiles the conditions of an item for a state.
+type Conditions func(*lookup.State) ([]lookup.Condition, error)
+
+// Clearer finds out how far conditions have no match. It is safe for concurrent use.
+type Clearer struct {
+	store   *store.Store
+	permits chan struct{} // one element for each long search that runs
+	misses  atomic.Pointer[sharedMisses]
+	steps   atomic.Uint64
+}
+
+// sharedMisses has the results of long searches in one epoch.
+type sharedMisses struct {
+	epoch command.MatchEpoch
+
+	mu                 sync.Mutex
+	visible, hiddenToo tagindex.Misses
+}
+
+func (m *sharedMisses) use(cond *lookup.Condition, use func(*tagindex.Misses)) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if cond.HiddenToo {
+		use(&m.hiddenToo)
+	} else {
+		use(&m.visible)
+	}
+}
+
+// NewClearer returns the Clearer of a store. Its long searches use at most half of the cores.
+func NewClearer(s *store.Store) *Clearer {
+	return &Clearer{store: s, permits: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2))}
+}
+
+// Steps returns the work of all searches that have ended.
+func (c *Clearer) Steps() uint64 { return c.steps.Load() }
+
+// Quickly is Clear for a caller that cannot wait. ok is false if the conditions are costly.
+func (c *Clearer) Quickly(ctx context.Context, conditions Conditions, now func() time.Time) (_ command.Cleared, ok bool) {
+	cleared, err := c.try(ctx, conditions, now, quickSteps)
+	return cleared, err == nil && !cleared.Costly
+}
+
+// Clear searches for the conditions, however long that takes. now must not be after the time that
+// an entry would get. It fails only if ctx ends or the store closes. If the store cannot be read,
+// nothing is cleared: Apply then meets that error, and has the node repaired.
+func (c *Clearer) Clear(ctx context.Context, conditions Conditions, now func() time.Time) (command.Cleared, error) {
+	cleared, err := c.try(ctx, conditions, now, longSteps)
+	if errors.Is(err, errBudget) {
+		select {
+		case c.permits <- struct{}{}: // it starts again, because the search before it may have been the same
+			cleared, err = c.try(ctx, conditions, now, math.MaxInt)
+			<-c.permits
+		case <-ctx.Done():
+		}
+	}
+	if err != nil {
+		return command.Cleared{}, c.store.Interrupted(ctx)
+	}
+	return cleared, nil
+}
+
+// attempt is a search for the conditions of one item, within a budget.
+type attempt struct {
+	command.Cleared
+	store         *store.Store
+	ctx           context.Context
+	state         *lookup.State // always of Epoch
+	misses        *sharedMisses
+	spent, budget int
+}
+
+func (c *Clearer) try(ctx context.Context, conditions Conditions, now func() time.Time, budget int) (command.Cleared, error) {
+	state := c.store.State()
+	if state.Version < command.VersionCleared || state.Progress.Head <= restMax {
+		return command.Cleared{}, nil
+	}
+	all, err := conditions(state)
+	all = slices.DeleteFunc(all, func(cond lookup.Condition) bool { return cond.From()-1 >= state.Progress.Head-restMax })
+	if err != nil || len(all) == 0 {
+		return command.Cleared{}, err
+	}
+	a := &attempt{store: c.store, ctx: ctx, state: state, misses: c.misses.Load(), budget: budget}
+	a.Epoch, a.Micros = state.MatchEpoch(), max(record.Micros(now()), state.Progress.Time)
+	if a.misses == nil || a.misses.epoch != a.Epoch {
+		a.misses = &sharedMisses{epoch: a.Epoch}
+		c.misses.Store(a.misses)
+	}
+	err = a.clearAll(all)
+	c.steps.Add(uint64(a.spent))
+	a.Costly = a.Costly || a.spent > quickSteps
+	return a.Cleared, err
+}
+
+func (a *attempt) clearAll(all []lookup.Condition) (err error) {
+	a.Ranges = make([]command.ClearedRange, len(all))
+	for i := range all {
+		a.Ranges[i] = command.ClearedRange{Question: all[i].Question(), Through: max(all[i].From()-1, a.state.ArchivedThrough())}
+		all[i].After = 0 // a match that the caller knows ends the range too, since an erasure can make it conflict
+	}
+	for range roundsMax {
+		for i := range all {
+			if a.Ranges[i].Through, err = a.clear(&all[i], a.Ranges[i].Through); err != nil {
+				return err
+			}
+		}
+		newest := a.store.State()
+		if newest.Progress.Head <= a.state.Progress.Head+restMax || newest.MatchEpoch() != a.Epoch {
+			break
+		}
+		a.state = newest
+	}
+	return nil
+}
+
+// clear returns how far a condition has no match after a position.
+func (a *attempt) clear(cond *lookup.Condition, after firn.Position) (through firn.Position, err error) {
+	if short, err := a.isShortStream(cond); short || err != nil {
+		return after, err
+	}
+	head := a.state.Progress.Head
+	slice := head
+	if a.budget > longSteps {
+		if err := a.catchUp(cond, after+1); err != nil {
+			return 0, err
+		}
+		slice = slicePositions
+	}
+	f := NewFinder(a.ctx, a.store, cond, lookup.Positions{From: after + 1, To: head}, a.Micros)
+	f.search.Spend = a.spend
+	a.misses.use(cond, func(m *tagindex.Misses) {
+		if m.Skip(&f.search, a.state.Definitions.Rules(), a.Micros) {
+			a.Costly = true
+		}
+	})
+	for through = after; through < head && f.First.Position == 0; {
+		through = min(max(through, f.search.Left.From-1)+slice, head)
+		f.search.Left.To = through
+		if err := f.Run(a.state); err != nil {
+			return 0, err
+		}
+		if f.First.Position > 0 {
+			through = f.First.Position - 1
+		}
+		a.misses.use(cond, func(m *tagindex.Misses) { m.Add(&f.search, through, a.Micros) })
+	}
+	return through, nil
+}
+
+// isShortStream reports whether Apply needs only a few look-ups for a condition on one stream.
+// With tags, it may pass many postings before it compares one with the stream.
+func (a *attempt) isShortStream(cond *lookup.Condition) (short bool, err error) {
+	hasTags := slices.ContainsFunc(cond.Streams.FailIfEventsMatch, func(item firn.MatchItem) bool { return len(item.Tags) > 0 })
+	if cond.Streams.Stream == "" || hasTags {
+		return false, nil
+	}
+	err = a.store.WithReader(a.ctx, a.state, func(l *lookup.Reader) error {
+		events, err := l.NextAt(cond.Streams.Stream, a.state.Progress.Head)
+		short = events <= shortStream
+		return err
+	})
+	if err != nil {
+		return false, err
+	}
+	return short, a.spend(eventSteps)
+}
+
+// catchUp indexes the layers that each search would otherwise read again.
+func (a *attempt) catchUp(cond *lookup.Condition, from firn.Position) error {
+	return a.store.WithNewest(func(l *lookup.Reader) error {
+		if l.State.Definitions.RulesAt != a.Epoch.RulesAt {
+			return nil
+		}
+		return a.store.TagIndex.CatchUp(l, cond.Query, from)
+	})
+}
+
+func (a *attempt) spend(steps int) error {
+	if steps > a.budget-a.spent {
+		return errBudget
+	}
+	a.spent += steps
+	if a.spent%quickSteps >= steps {
+		return nil
+	}
+	pebbledb.Yield()
+	return a.store.Interrupted(a.ctx)
+}
