@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -142,6 +143,34 @@ func TestSearchEndsWithItsBudgetOrContext(t *testing.T) {
 	}
 }
 
+func TestSearchSkipsExpiredEvents(t *testing.T) {
+	t.Parallel()
+	const events, visible = 9000, 4501
+	// The streams that have the one visible event.
+	for _, stream := range []string{"old-kept", "old", "older-1", "-1"} {
+		s := wornStore(t, 0)
+		old := slices.Repeat([]firn.Write{orderEvent("old-1", "A", "a")}, 900)
+		for n := 0; n < events; n += len(old) {
+			if n+1 == visible {
+				s.do(s.item(orderEvent(stream, "A", "a")))
+			}
+			s.do(s.item(old...))
+		}
+		s.life("old-kept", firn.Limits{MaxAge: 2 * time.Hour})
+		s.Restart()
+		s.grow(0)
+		s.now = s.now.Add(time.Hour)
+		all := firn.Unless(tagged("a"))
+		for _, unless := range []firn.Write{all, all.InCategory("old"), all.InPrefix("ol"), all.InPrefix("old-")} {
+			item, steps := s.cleared(s.item(unless))
+			err := s.Apply(item)[0].Err
+			if found := err != nil && err.Stream == stream; found != unless.Condition.Covers(stream) || steps > 300 {
+				t.Errorf("with %s, %+v gets %v after %d steps", stream, unless.Condition, err, steps)
+			}
+		}
+	}
+}
+
 func TestRarestTagLeads(t *testing.T) {
 	t.Parallel()
 	s := wornStore(t, 0)
@@ -153,7 +182,11 @@ func TestRarestTagLeads(t *testing.T) {
 	s.cleared(s.item(firn.Unless(tagged("warm-up"))))
 	for _, tags := range [][]string{{"rare", "live"}, {"live", "rare"}, {"side:0", "side:1", "rare"}} {
 		_, steps := s.cleared(s.item(firn.Unless(firn.Match{{Tags: tags, Types: []string{"live"}}})))
-		if steps == 0 || steps >= 2*rare {
+		most := uint64(2*rare - 1) // the other tags are not asked about each event
+		if len(tags) > 2 {
+			most = 10 * rare // the two that never meet may lead until the next ranking
+		}
+		if steps == 0 || steps > most {
 			t.Errorf("%v take %d steps for %d events of the rare tag", tags, steps, rare)
 		}
 	}

@@ -54,7 +54,7 @@ func (a *Applier) loadState(name string) (*streamState, error) {
 	if err := a.loadLast(s, it); err != nil {
 		return nil, err
 	}
-	if a.progress.Totals.Changes > 0 {
+	if a.progress.Totals.Changes > 0 && a.lives.MayHave(name) {
 		a.key = keys.AppendLifePrefix(a.key[:0], name)
 		if it.SeekPrefixGE(a.key) {
 			if s.life, err = lookup.LifeAt(it, a.key, name, keys.MaxPosition); err != nil {

@@ -1,6 +1,7 @@
 package presearch
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/firndb/firn"
@@ -29,6 +30,7 @@ type Finder struct {
 	search  tagindex.Search
 	fetcher tagindex.Fetcher
 	ranks   lookup.Ranks // of the current batch
+	skipper
 }
 
 // NewFinder prepares a search among some positions. Ages are evaluated at the time micros.
@@ -60,7 +62,7 @@ func (f *Finder) batch(l *lookup.Reader) (err error) {
 	}
 	f.ranks = lookup.Ranks{Bound: lookup.Bound{Position: l.State.Progress.Head, Time: f.micros}}
 	if f.cond.Streams.Stream != "" {
-		_, next, err := f.nextInStream(l, f.search.Left.From)
+		_, next, err := f.nextInStream(l, f.cond.Streams.Stream, f.search.Left.From)
 		if err != nil {
 			return err
 		}
@@ -69,7 +71,10 @@ func (f *Finder) batch(l *lookup.Reader) (err error) {
 	for left := batchCandidates; left > 0 && !f.done() && err == nil; {
 		err = f.search.Next(l, func(p keys.Posting) (bool, error) {
 			left--
-			err := f.evaluate(l, p)
+			if err := f.evaluate(l, p); err != nil {
+				return false, err
+			}
+			err := f.skipExpired(l)
 			return left > 0 && !f.done(), err
 		})
 	}
@@ -79,15 +84,17 @@ func (f *Finder) batch(l *lookup.Reader) (err error) {
 // evaluate sets First if a candidate fails the condition.
 func (f *Finder) evaluate(l *lookup.Reader, p keys.Posting) (err error) {
 	only := f.cond.Streams.Stream
-	if only == "" && !lookup.MayCover(f.cond.Streams, p) {
-		return nil
+	if only == "" {
+		if out, err := f.rulesOut(l, p); out || err != nil {
+			return err
+		}
 	}
 	if err := f.search.Spend(eventSteps); err != nil {
 		return err
 	}
 	if only != "" { // the stream and the index skip to each other
 		var next firn.Position
-		if p.Revision, next, err = f.nextInStream(l, p.Position); err != nil || next != p.Position {
+		if p.Revision, next, err = f.nextInStream(l, only, p.Position); err != nil || next != p.Position {
 			f.search.SkipTo(next)
 			return err
 		}
@@ -114,6 +121,19 @@ func (f *Finder) evaluate(l *lookup.Reader, p keys.Posting) (err error) {
 	return nil
 }
 
+// rulesOut reports whether a posting shows without a look-up that the condition does not see its event.
+func (f *Finder) rulesOut(l *lookup.Reader, p keys.Posting) (bool, error) {
+	if !lookup.MayCover(f.cond.Streams, p) {
+		return true, nil
+	}
+	if f.cond.HiddenToo || l.State.Progress.Totals.Shared == 0 {
+		return false, nil
+	}
+	start := cmp.Or(p.Stream, p.StreamStart)
+	expiry, err := f.ranks.Expiry(l, firn.Category(start))
+	return expiry.Covers(start, p.Position), err
+}
+
 // counts reports whether the condition sees an event.
 func (f *Finder) counts(l *lookup.Reader, stream string, revision uint64, p firn.Position) (bool, error) {
 	if covered := f.cond.Streams.Covers(stream); !covered || f.cond.HiddenToo {
@@ -136,10 +156,10 @@ func (f *Finder) currentEvent(l *lookup.Reader, p keys.Posting) (lookup.Event, e
 	return e, err
 }
 
-// nextInStream returns the first event at or after a position that a condition on one stream sees. If
+// nextInStream returns a stream's first event at or after a position that the condition sees. If
 // there is none, the position is after the head.
-func (f *Finder) nextInStream(l *lookup.Reader, from firn.Position) (revision uint64, p firn.Position, err error) {
-	stream, head := f.cond.Streams.Stream, l.State.Progress.Head
+func (f *Finder) nextInStream(l *lookup.Reader, stream string, from firn.Position) (revision uint64, p firn.Position, err error) {
+	head := l.State.Progress.Head
 	end, err := l.NextAt(stream, head)
 	if err == nil {
 		revision, err = l.NextAt(stream, from-1)
