@@ -49,9 +49,9 @@ func (s *Service) AppendThen(ctx context.Context, actor string, writes []command
 		s.turns.inTurn(ctx, writes, a.propose)
 	case a.proposeCheaply():
 	case tasks.ReachesArchive(r.Engine, writes): // no other append is to wait for the bucket
-		go a.search(nil)
+		go a.searchFirst()
 	default:
-		s.turns.inTurn(ctx, writes, a.propose)
+		s.turns.inTurn(ctx, writes, a.searchFirst)
 	}
 }
 
@@ -81,9 +81,11 @@ func (a pendingAppend) proposeCheaply() bool {
 // propose returns once no later append can overtake this one.
 func (a pendingAppend) propose() {
 	if !a.proposeCheaply() {
-		a.search(nil)
+		a.searchFirst()
 	}
 }
+
+func (a pendingAppend) searchFirst() { a.search(nil) }
 
 func (a pendingAppend) search(stale error) {
 	a.end(tasks.Propose(a.ctx, a.replica.Engine, a.replica.Log, a.item, stale))
