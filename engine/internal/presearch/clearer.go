@@ -164,6 +164,7 @@ func (a *attempt) clear(cond *lookup.Condition, after firn.Position) (through fi
 	}
 	f := NewFinder(a.ctx, a.store, cond, lookup.Positions{From: after + 1, To: head}, a.Micros)
 	f.search.Spend = a.spend
+	f.fetcher.Singly = true // decoding whole layers would make appends wait for the garbage collector
 	a.misses.use(cond, func(m *tagindex.Misses) {
 		if m.Skip(&f.search, a.state.Definitions.Rules(), a.Micros) {
 			a.Costly = true
