@@ -16,9 +16,9 @@ import (
 	"github.com/firndb/firn/internal/testing/testenv"
 )
 
-// wornStore returns an indexed store whose streams are expired (old), deleted (gone) and visible (live),
+// hiddenMatches returns an indexed store whose streams are expired (old), deleted (gone) and visible (live),
 // in turns. Events have the tag of their category, and side:0 or side:1.
-func wornStore(t *testing.T, events int) *scheduling {
+func hiddenMatches(t *testing.T, events int) *scheduling {
 	s := &scheduling{t: t, now: time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)}
 	s.Store = newest(enginetest.Open(t, enginetest.Options{Settings: engine.Settings{LayerEvents: 900}, Now: func() time.Time { return s.now }}))
 	s.grow(events)
@@ -63,7 +63,7 @@ func (s *scheduling) appliesQuickly(item command.Item) {
 
 func TestCostlyConditionsAreSearchedBeforeApply(t *testing.T) {
 	t.Parallel()
-	s := wornStore(t, 6000)
+	s := hiddenMatches(t, 6000)
 	for name, unless := range map[string]firn.Write{
 		"expired":      firn.Unless(tagged("old")),
 		"deleted":      firn.Unless(tagged("gone")),
@@ -85,7 +85,7 @@ func TestCostlyConditionsAreSearchedBeforeApply(t *testing.T) {
 
 func TestScavengeLeavesLongSearchToReview(t *testing.T) {
 	t.Parallel()
-	s := wornStore(t, 0)
+	s := hiddenMatches(t, 0)
 	s.do(s.item(firn.ScheduleIn("a", 0, firn.Unless(firn.Match{{Tags: []string{"side:0", "side:1"}}}), dueEvent("due-1", ""))))
 	s.do(s.item(firn.ScheduleIn("b", 0, firn.Unless(tagged("gone")), dueEvent("due-1", ""))))
 	s.grow(18000)
@@ -108,7 +108,7 @@ func TestOutdatedSearchIsNotUsed(t *testing.T) {
 		"upcaster":  func(s *scheduling) { renameType(s.Store, "live", "old") },
 		"clock":     func(s *scheduling) { s.now = s.now.Add(-time.Hour) },
 	} {
-		s := wornStore(t, 1200)
+		s := hiddenMatches(t, 1200)
 		plain := s.item(firn.Unless(firn.Match{{Types: []string{"old", "gone"}}}))
 		item, _ := s.cleared(plain)
 		reveal(s)
@@ -128,7 +128,7 @@ func TestOutdatedSearchIsNotUsed(t *testing.T) {
 
 func TestSearchEndsWithItsBudgetOrContext(t *testing.T) {
 	t.Parallel()
-	s := wornStore(t, 1800)
+	s := hiddenMatches(t, 1800)
 	item, now := s.item(firn.Unless(tagged("gone"))), func() time.Time { return s.now }
 	if _, ok := s.Engine().SearchCheapConditions(t.Context(), s.item(firn.Unless(tagged("new"))), now); !ok {
 		t.Error("a new tag is costly")
@@ -148,7 +148,7 @@ func TestSearchSkipsExpiredEvents(t *testing.T) {
 	const events, visible = 9000, 4501
 	// The streams that have the one visible event.
 	for _, stream := range []string{"old-kept", "old", "older-1", "-1"} {
-		s := wornStore(t, 0)
+		s := hiddenMatches(t, 0)
 		old := slices.Repeat([]firn.Write{orderEvent("old-1", "A", "a")}, 900)
 		for n := 0; n < events; n += len(old) {
 			if n+1 == visible {
@@ -173,7 +173,7 @@ func TestSearchSkipsExpiredEvents(t *testing.T) {
 
 func TestRarestTagLeads(t *testing.T) {
 	t.Parallel()
-	s := wornStore(t, 0)
+	s := hiddenMatches(t, 0)
 	const rare = 20
 	for range rare {
 		s.grow(300)
