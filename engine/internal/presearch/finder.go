@@ -100,7 +100,10 @@ func (f *Finder) evaluate(l *lookup.Reader, p keys.Posting) (err error) {
 		}
 		p.Stream, p.StreamStart = only, ""
 	}
-	if p.Stream != "" { // so a hidden candidate costs no request to the bucket
+	if p, err = f.fetcher.WithStream(l, p); err != nil {
+		return err
+	}
+	if p.Stream != "" { // so a hidden candidate is not read
 		if counts, err := f.counts(l, p.Stream, p.Revision, p.Position); !counts || err != nil {
 			return err
 		}

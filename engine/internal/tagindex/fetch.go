@@ -19,6 +19,12 @@ const (
 	denseGap = 16
 )
 
+// A chunk is worth reading after nearRunMin postings that were each at most nearGap positions apart.
+const (
+	nearRunMin = 4
+	nearGap    = keys.ChunkEvents / 8
+)
+
 // Fetcher reads the events of a search's candidates. It holds no layer of its own.
 type Fetcher struct {
 	Index *Index
@@ -34,6 +40,9 @@ type Fetcher struct {
 	layer   uint32
 	began   firn.Position // the first candidate in the layer
 	count   int           // of the candidates in the layer
+
+	previous firn.Position // of WithStream
+	nearRun  int
 }
 
 // splitMin is the number of scattered events for which another goroutine is worthwhile.
@@ -101,17 +110,46 @@ func (f *Fetcher) Event(l *lookup.Reader, p keys.Posting) (e lookup.Event, err e
 		}
 	}
 	if p.Stream == "" {
-		if f.chunk == nil || !f.chunk.Covers(p.Position) {
-			if f.chunk, err = layers.ReadChunk(l.DB, &layer, p.Position); err != nil {
-				return e, err
-			}
+		if p, err = f.named(l, &layer, p); err != nil {
+			return e, err
 		}
-		p.Stream, p.Revision = f.chunk.At(p.Position)
 	}
 	if f.Scattered {
 		return l.ScatteredEvent(layer.Number, p.Stream, p.Revision, p.Position)
 	}
 	return l.SeekEvent(layer.Number, p.Stream, p.Revision, p.Position)
+}
+
+// WithStream adds the whole name of its stream to a posting, if that is cheaper than reading the event.
+// That is so where many postings are in one chunk of the layer's list of events.
+func (f *Fetcher) WithStream(l *lookup.Reader, p keys.Posting) (keys.Posting, error) {
+	if p.Stream != "" {
+		return p, nil
+	}
+	if f.nearRun++; distance(f.previous, p.Position) > nearGap {
+		f.nearRun = 0
+	}
+	f.previous = p.Position
+	hasChunk := f.chunk != nil && f.chunk.Covers(p.Position)
+	if p.StreamStart != "" && !hasChunk && f.nearRun < nearRunMin {
+		return p, nil
+	}
+	layer := layerAt(l.State, p.Position)
+	if layer.Number < l.State.Archive.Boundary || f.Index.inMemory(l, layer.Number) != nil {
+		return p, nil
+	}
+	return f.named(l, &layer, p)
+}
+
+func (f *Fetcher) named(l *lookup.Reader, layer *keys.Layer, p keys.Posting) (_ keys.Posting, err error) {
+	if f.chunk == nil || !f.chunk.Covers(p.Position) {
+		if f.chunk, err = layers.ReadChunk(l.DB, layer, p.Position); err != nil {
+			return p, err
+		}
+	}
+	p.Stream, p.Revision = f.chunk.At(p.Position)
+	p.StreamStart = ""
+	return p, nil
 }
 
 func (f *Fetcher) becomesDense(layer uint32, p firn.Position) bool {
