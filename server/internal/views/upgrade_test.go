@@ -37,7 +37,7 @@ func (n *node) closeInPreviousFormat(view string) {
 		INSERT INTO _firn_old_past SELECT value->>0, value->>1, value->>2, value->>3` + values + ` FROM json_each('` + rowsText(versions.Rows) + `');
 		INSERT INTO _firn_old_sources SELECT key, position, stream, revision FROM _firn_old_source_log;
 		ALTER TABLE _firn_old_rows DROP last_source; ALTER TABLE _firn_old_absent DROP last_source;
-		DROP TABLE _firn_old_source_log; DROP TABLE _firn_old_versions; DROP TABLE _firn_old_texts; DROP TABLE _firn_old_ledgers;
+		DROP TABLE _firn_old_source_log; DROP TABLE _firn_old_versions; DROP TABLE _firn_old_texts; DROP TABLE IF EXISTS _firn_old_ledgers;
 		ALTER TABLE _firn_old_rows DROP trail; ALTER TABLE _firn_old_absent DROP trail;
 		ALTER TABLE _firn_builds DROP flat_past; ALTER TABLE _firn_builds DROP horizon;
 		DROP TABLE _firn_old_keyless; DROP TABLE _firn_old_partials; DROP TABLE _firn_old_gap_blocks;

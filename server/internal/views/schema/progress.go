@@ -41,12 +41,12 @@ type Review struct {
 	After string // the last stream that was examined
 }
 
-// limitsGrace is how late a build may be with the limits of streams; see writer/limits.go.
-const limitsGrace = 5 * time.Second
+// LimitsGrace is how late a build may be with the limits of streams; see writer/limits.go.
+const LimitsGrace = 5 * time.Second
 
 // Overdue reports whether limits may have hidden events for longer than a query may see them.
 func (p *Progress) Overdue(now time.Time) bool {
-	return p.Due != 0 && p.Due < now.Add(-limitsGrace).UnixMicro()
+	return p.Due != 0 && p.Due < now.Add(-LimitsGrace).UnixMicro()
 }
 
 // Answers reports whether a build can answer a query that must see a position.

@@ -43,8 +43,11 @@ func nextLook(s engine.Sight, c cut, v engine.Visible, since time.Time) int64 {
 
 func (b *build) isDue(s engine.Sight) bool { return b.Due != 0 && b.Due <= s.Now().UnixMicro() }
 
+// beginReview makes the build overdue at once. Until the review ends, only some streams have the new
+// limits, and a query would get totals that were never true.
 func (b *build) beginReview(s engine.Sight, changed time.Time) {
-	b.Review = schema.Review{Due: earlier(b.Review.Due, min(changed.UnixMicro(), s.Now().UnixMicro()))}
+	overdue := s.Now().Add(-2 * schema.LimitsGrace)
+	b.Review = schema.Review{Due: earlier(b.Review.Due, min(changed.UnixMicro(), overdue.UnixMicro()))}
 	b.Due = earlier(b.Due, b.Review.Due)
 }
 
