@@ -83,12 +83,11 @@ func (s *session) clusterTable(status *wire.ClusterStatus) error {
 		leader = "none"
 	}
 	fmt.Fprintf(s.print.W, "leader %s, term %d, access %s, cluster version %d\n", leader, status.Term, status.Access, status.Version)
+	rows := make([][]output.Field, len(status.Nodes))
 	for i := range status.Nodes {
-		if err := s.print.Row(nodeFields(&status.Nodes[i])...); err != nil {
-			return err
-		}
+		rows[i] = nodeFields(&status.Nodes[i])
 	}
-	if err := s.print.Settle(); err != nil {
+	if err := s.print.Rows(rows); err != nil {
 		return err
 	}
 	if id := firn.ID(status.Cluster); !id.IsZero() {

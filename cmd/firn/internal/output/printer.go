@@ -89,6 +89,31 @@ func (p *Printer) Row(fields ...Field) error {
 	return p.Cells(names, cells)
 }
 
+// Rows prints a whole list. Unlike with Row, some rows may have fields that others lack.
+func (p *Printer) Rows(rows [][]Field) error {
+	var blank []Field
+	columnOf := map[string]int{}
+	for _, f := range slices.Concat(rows...) {
+		if _, known := columnOf[f.name]; !known {
+			columnOf[f.name] = len(blank)
+			blank = append(blank, Field{name: f.name})
+		}
+	}
+	for _, fields := range rows {
+		row := fields
+		if p.Format == "table" {
+			row = slices.Clone(blank)
+			for _, f := range fields {
+				row[columnOf[f.name]] = f
+			}
+		}
+		if err := p.Row(row...); err != nil {
+			return err
+		}
+	}
+	return p.Settle()
+}
+
 // Line prints a line of JSON.
 func (p *Printer) Line(json []byte) error {
 	p.W.Write(json)
