@@ -3,7 +3,6 @@ package main
 import (
 	"encoding/json"
 	"fmt"
-	"os"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -64,14 +63,9 @@ runs only on Linux. See docs/reference/benchmarks.md for published results.`,
 	return cmd
 }
 
-func benchAged(s *session, o aged.Options) (err error) {
+func benchAged(s *session, o aged.Options) error {
 	s.plain()
-	if o.Program == "" {
-		if o.Program, err = os.Executable(); err != nil {
-			return err
-		}
-	}
-	err = aged.Run(s.ctx, o, func(results []aged.Result) error {
+	err := aged.Run(s.ctx, o, func(results []aged.Result) error {
 		if s.print.Format != "json" {
 			aged.WriteRows(s.print.W, results)
 			return s.print.W.Flush()

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -36,6 +37,7 @@ func once(*node) int { return 1 }
 type sample struct {
 	units         int64
 	elapsed       time.Duration
+	firstCall     time.Duration
 	longestWait   time.Duration // of the appends beside it
 	before, after usage
 }
@@ -67,6 +69,9 @@ func (r *runner) measure(ctx context.Context, w workload, nodes []*node) (result
 	}
 	for _, n := range nodes {
 		result := n.summarize(w.name, w.unit, samples[n][warmUps:])
+		if w.unit == "call" {
+			result.FirstCallMicros = samples[n][0].firstCall.Microseconds()
+		}
 		for _, s := range samples[n] { // with the warm-up, because the first search can be the longest
 			result.LongestWaitMicros = max(result.LongestWaitMicros, s.longestWait.Microseconds())
 		}
@@ -96,7 +101,7 @@ func (r *runner) runOnce(ctx context.Context, w workload, n *node, run int) (s s
 		})
 	}
 	began := time.Now()
-	s.units, err = r.makeCalls(ctx, w, n, run)
+	s.units, s.firstCall, err = r.makeCalls(ctx, w, n, run)
 	s.elapsed = time.Since(began)
 	done.Store(true)
 	if err := errors.Join(err, beside.Wait()); err != nil {
@@ -107,14 +112,15 @@ func (r *runner) runOnce(ctx context.Context, w workload, n *node, run int) (s s
 }
 
 // makeCalls gives every node the same random numbers in the same run.
-func (r *runner) makeCalls(ctx context.Context, w workload, n *node, run int) (int64, error) {
+func (r *runner) makeCalls(ctx context.Context, w workload, n *node, run int) (_ int64, firstCall time.Duration, _ error) {
 	var calls, units atomic.Int64
-	end := time.Now().Add(r.Duration)
+	began := time.Now()
+	noteFirstCall := sync.OnceFunc(func() { firstCall = time.Since(began) })
 	another := func() bool {
 		if w.calls != nil {
 			return calls.Add(1) <= int64(w.calls(n))
 		}
-		return units.Load() == 0 || time.Now().Before(end)
+		return units.Load() == 0 || time.Since(began) < r.Duration
 	}
 	clients, ctx := errgroup.WithContext(ctx)
 	for client := range max(w.clients, 1) {
@@ -125,13 +131,14 @@ func (r *runner) makeCalls(ctx context.Context, w workload, n *node, run int) (i
 				if err != nil {
 					return err
 				}
+				noteFirstCall()
 				units.Add(int64(count))
 			}
 			return nil
 		})
 	}
 	err := clients.Wait()
-	return units.Load(), err
+	return units.Load(), firstCall, err
 }
 
 // appendUntil returns the longest wait for an answer.

@@ -1,8 +1,10 @@
 package aged
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"os"
 	"sync/atomic"
 	"time"
 
@@ -25,6 +27,8 @@ type node struct {
 	db      *client.Client
 	process *local.Process
 
+	mayEstimateLag bool // it is another program, and earlier releases do not count a long backlog
+
 	// Each of these belongs to a few workloads.
 	backlog    int            // events that wait for backlogGroup
 	orders     []listedStream // sorted by name
@@ -34,13 +38,17 @@ type node struct {
 }
 
 func (o *Options) startNode(ctx context.Context, dir, token string, m model) (*node, error) {
+	self, err := os.Executable()
+	if err != nil {
+		return nil, err
+	}
 	// A scavenge or a purge would undo the wear.
-	process, err := local.StartProcess(ctx, o.Program, dir, client.Options{Name: "firn bench", Token: token, Timeout: callTimeout},
+	process, err := local.StartProcess(ctx, cmp.Or(o.Program, self), dir, client.Options{Name: "firn bench", Token: token, Timeout: callTimeout},
 		"--scavenge", "off", "--scrub", "off", "--purge-within", stableFor.String())
 	if err != nil {
 		return nil, err
 	}
-	return &node{model: m, dir: dir, db: process.Client, process: process}, nil
+	return &node{model: m, dir: dir, db: process.Client, process: process, mayEstimateLag: o.Program != ""}, nil
 }
 
 // usage is what a node has used since its start.

@@ -17,7 +17,6 @@ const (
 	filterEvents = 20_000
 	pageSize     = 50
 	settleBatch  = 128
-	lagWaitMax   = 30 * time.Second
 )
 
 var readWorkloads = []workload{
@@ -144,10 +143,10 @@ func consume(ctx context.Context, n *node, random *rand.Rand) (count int, err er
 	return count, err
 }
 
-// waitForExactLag gives the node time to count the backlog. Some releases only ever estimate it.
+// waitForExactLag gives the node time to count the backlog.
 func waitForExactLag(ctx context.Context, n *node) error {
 	n.backlog = len(n.ofCategory("cart"))
-	for began := time.Now(); time.Since(began) < lagWaitMax; time.Sleep(idlePoll) {
+	for began := time.Now(); !n.mayEstimateLag && time.Since(began) < idleWaitMax; time.Sleep(idlePoll) {
 		if info, err := n.db.GroupInfo(ctx, backlogGroup); err != nil || info.LagExact {
 			return err
 		}
@@ -157,7 +156,8 @@ func waitForExactLag(ctx context.Context, n *node) error {
 
 func groupLag(ctx context.Context, n *node, _ *rand.Rand) (int, error) {
 	info, err := n.db.GroupInfo(ctx, backlogGroup)
-	if err == nil && info.LagExact && info.Lag != uint64(n.backlog) {
+	isComparable := info.LagExact || !n.mayEstimateLag
+	if err == nil && isComparable && info.Lag != uint64(n.backlog) {
 		return 0, wrongAnswer("a lag of %d; want %d", info.Lag, n.backlog)
 	}
 	return 1, err

@@ -26,6 +26,7 @@ type Result struct {
 	ElapsedMicros float64 `json:"elapsed_us"`
 	WrittenBytes  float64 `json:"written_bytes"`
 
+	FirstCallMicros   int64 `json:"first_call_us,omitempty"`   // elapsed, before any warm-up
 	LongestWaitMicros int64 `json:"longest_wait_us,omitempty"` // of another client's appends, in all runs
 
 	// After the last run.
@@ -74,6 +75,7 @@ var measures = []struct {
 }{
 	{"CPU µs", false, func(r Result) float64 { return r.CPUMicros }},
 	{"elapsed µs", false, func(r Result) float64 { return r.ElapsedMicros }},
+	{"first call µs", false, func(r Result) float64 { return float64(r.FirstCallMicros) }},
 	{"bytes written", false, func(r Result) float64 { return r.WrittenBytes }},
 	{"longest wait µs", false, func(r Result) float64 { return float64(r.LongestWaitMicros) }},
 	{"memory MB", true, func(r Result) float64 { return float64(r.MemoryBytes) / 1e6 }},

@@ -44,7 +44,7 @@ func Parts() (names []string) {
 	return names
 }
 
-// Options say what [Run] measures. None has a default.
+// Options say what [Run] measures.
 type Options struct {
 	Events   int // of the large stores; the small ones have a tenth
 	Stores   []string
@@ -53,7 +53,7 @@ type Options struct {
 	Runs     int
 	Cold     bool // evict a store's files from the page cache before each run
 
-	Program  string // that runs the nodes
+	Program  string // that runs the nodes; "": this one
 	Dir      string
 	Keep     bool // leave the prepared stores in Dir, and use those that are there
 	Progress func(string)

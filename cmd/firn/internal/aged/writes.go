@@ -25,7 +25,6 @@ var appendWorkloads = []workload{
 	}},
 }
 
-// A young store refuses the conditions on hidden events at their first match.
 var conditionWorkloads = []workload{
 	{name: "expired-few", unit: "call", call: unlessHidden(tagFewExpired)},
 	{name: "expired-many", unit: "call", call: unlessHidden(tagExpired)},
@@ -44,7 +43,7 @@ var adminWorkloads = []workload{
 		call: func(ctx context.Context, n *node, _ *rand.Rand) (int, error) { return 1, n.eraseNext(ctx) },
 	},
 	{
-		name: "create-user", unit: "call", clients: manyClients / 2, beside: true, calls: func(n *node) int { return n.wear().users },
+		name: "create-user", unit: "call", clients: manyClients / 2, beside: true, calls: func(n *node) int { return n.wear().users }, after: checkUsers,
 		call: func(ctx context.Context, n *node, random *rand.Rand) (int, error) {
 			return 1, n.createUser(ctx, "u"+uuid(saltRef, random.Int()), firn.RoleRead, firn.NewToken())
 		},
@@ -118,9 +117,14 @@ func neverRepeated(random *rand.Rand, tags ...string) firn.Match {
 	return firn.Match{{Tags: tags, Types: append([]string{uuid(saltType, random.Int()), rareType}, eventTypes...)}}
 }
 
+// unlessHidden searches for a tag of hidden events. A young store has none, and gets an unused tag.
 func unlessHidden(tag string) call {
 	return func(ctx context.Context, n *node, random *rand.Rand) (int, error) {
-		return 1, n.appendUnless(ctx, n.newStream(), neverRepeated(random, tag), !n.worn)
+		searched := "plan:unused"
+		if n.worn {
+			searched = tag
+		}
+		return 1, n.appendUnless(ctx, n.newStream(), neverRepeated(random, searched), false)
 	}
 }
 
@@ -131,4 +135,16 @@ func checkErased(ctx context.Context, n *node) error {
 		}
 	}
 	return nil
+}
+
+func checkUsers(ctx context.Context, n *node) error {
+	want := 1 + n.wear().users // with the administrator
+	if n.worn {
+		want += n.wear().users
+	}
+	users, err := n.db.Definitions(ctx, firn.UserDefinition, firn.Point{})
+	if err == nil && len(users) != want {
+		return wrongAnswer("%d users; want %d", len(users), want)
+	}
+	return err
 }
