@@ -47,6 +47,12 @@ func Rounded(state any) bool {
 	return ok && marked.hasRounded()
 }
 
+// Approximated reports whether a step of a row has stored an approximation, as a real column allows.
+func Approximated(r Row) bool {
+	s, ok := r.(*valueState)
+	return ok && s.value.Inexact()
+}
+
 // TakeRounded is like [Rounded], and clears the mark.
 func TakeRounded(r Row) (rounded bool) {
 	switch r := r.(type) {

@@ -92,6 +92,7 @@ func (m *machine) recordApproximations(s *State) {
 			if a = m.appendApproximations(a, f.value); !isScalar && len(a) > before {
 				a = a.withField(f.name)
 			}
+			s.inexact = s.inexact || isScalar || len(a) > before // a short number gets no record
 		case bytes.Contains(m.stored, a[before:].withField(f.name)): // it has grown too large
 			m.rounded = true
 		}

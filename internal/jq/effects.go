@@ -14,12 +14,22 @@ type Effects struct {
 	Subtracted []string // those of Sums at which the rule may fail while they are null
 	Assigned   []string
 	Objects    [][]string // the fields of each object that replaces the input
+
+	// MayDiscard says that the rule may drop what it has added. Anything can be added to null, so its
+	// result for a null field does not show whether it succeeds for a number.
+	MayDiscard bool
+
+	defaulted []string // the sums in which 0 replaces null, and false too
+	plain     []string // the sums that are read without such a default
 }
 
 // Effects reports false unless the program is written in a form that is known to be additive.
 func (p *Program) Effects() (e Effects, additive bool) {
 	q, err := gojq.Parse(p.text) // p.query is rewritten
 	additive = err == nil && e.step(q)
+	for _, name := range e.defaulted {
+		e.MayDiscard = e.MayDiscard || slices.Contains(e.plain, name)
+	}
 	return e, additive
 }
 
@@ -28,11 +38,15 @@ func (e *Effects) step(q *gojq.Query) bool {
 	case len(q.FuncDefs) > 0:
 		return false
 	case len(q.Patterns) > 0:
-		return bindsWithoutInput(q) && e.step(q.Right)
+		return bindsWithoutInput(q.Left, q.Patterns) && e.step(q.Right)
 	case q.Op == gojq.OpPipe:
 		return e.step(q.Left) && e.step(q.Right)
 	case isBare(q, gojq.TermTypeIf):
 		return everyPart(q.Term.If, ignoresInput, e.step)
+	case isBare(q, gojq.TermTypeReduce):
+		r := q.Term.Reduce
+		e.MayDiscard = true // if the update gives no result, or several
+		return bindsWithoutInput(r.Query, r.Patterns) && e.step(r.Start) && e.step(r.Update)
 	case isBare(q, gojq.TermTypeObject):
 		names, ok := e.object(q)
 		e.Objects = append(e.Objects, names)
@@ -56,16 +70,23 @@ func (e *Effects) update(name string, op gojq.Operator, right *gojq.Query) bool 
 	e.Sums = append(e.Sums, name)
 	switch op {
 	case gojq.OpUpdateAdd:
+		e.plain = append(e.plain, name)
 		return ignoresInput(right)
 	case gojq.OpUpdateSub:
 		e.Subtracted = append(e.Subtracted, name)
 		return ignoresInput(right)
 	case gojq.OpUpdateAlt:
-		return right.String() == "0"
+		return e.defaults(name, right)
 	case gojq.OpModify: // which deletes the field if it gets no value
 		return e.sum(name, right, isInput, func(q *gojq.Query) bool { return ignoresInput(q) && givesValue(q) })
 	}
 	return false
+}
+
+// defaults reports whether the value after a sum's // is zero.
+func (e *Effects) defaults(name string, value *gojq.Query) bool {
+	e.defaulted = append(e.defaulted, name)
+	return isBare(value, gojq.TermTypeNumber) && strings.Trim(value.Term.Number, "0.") == ""
 }
 
 func (e *Effects) assign(name string, value *gojq.Query) bool {
@@ -88,7 +109,7 @@ func (e *Effects) sum(name string, q *gojq.Query, isField, isAmount func(*gojq.Q
 	case len(q.FuncDefs) > 0:
 		return false
 	case q.Op == gojq.OpAlt:
-		return isField(q.Left) && q.Right.String() == "0"
+		return isField(q.Left) && e.defaults(name, q.Right)
 	case q.Op == gojq.OpAdd && isAmount(q.Left):
 		return isSum(q.Right)
 	case q.Op == gojq.OpAdd:
@@ -99,13 +120,17 @@ func (e *Effects) sum(name string, q *gojq.Query, isField, isAmount func(*gojq.Q
 	case isBare(q, gojq.TermTypeIf):
 		return q.Term.If.Else != nil && everyPart(q.Term.If, isAmount, isSum)
 	}
+	e.plain = append(e.plain, name)
 	return isField(q)
 }
 
 func (e *Effects) object(q *gojq.Query) (names []string, ok bool) {
 	for _, pair := range q.Term.Object.KeyVals {
 		name := constantName(pair.Key, pair.KeyString)
-		if name == "" || name[0] == '$' {
+		if variable, isVariable := strings.CutPrefix(pair.Key, "$"); isVariable && pair.Val == nil {
+			name, e.Assigned = variable, append(e.Assigned, variable)
+		}
+		if name == "" || name[0] == '$' || slices.Contains(names, name) {
 			return nil, false
 		}
 		if pair.Val != nil && !e.assign(name, pair.Val) {
@@ -161,7 +186,7 @@ func ignoresInput(q *gojq.Query) bool {
 	case len(q.FuncDefs) > 0:
 		return false
 	case len(q.Patterns) > 0:
-		return bindsWithoutInput(q) && ignoresInput(q.Right)
+		return bindsWithoutInput(q.Left, q.Patterns) && ignoresInput(q.Right)
 	case q.Term != nil:
 		return termIgnoresInput(q.Term)
 	}
@@ -182,8 +207,8 @@ func allIgnoreInput(all ...*gojq.Query) bool {
 func stringIgnoresInput(s *gojq.String) bool { return s == nil || allIgnoreInput(s.Queries...) }
 
 // bindsWithoutInput refuses ?//, which catches errors, and patterns that compute a key.
-func bindsWithoutInput(q *gojq.Query) bool {
-	return len(q.Patterns) == 1 && !strings.Contains(q.Patterns[0].String(), "(") && ignoresInput(q.Left)
+func bindsWithoutInput(value *gojq.Query, patterns []*gojq.Pattern) bool {
+	return len(patterns) == 1 && !strings.Contains(patterns[0].String(), "(") && ignoresInput(value)
 }
 
 func termIgnoresInput(t *gojq.Term) bool {
@@ -198,8 +223,12 @@ func termIgnoresInput(t *gojq.Term) bool {
 	case gojq.TermTypeString:
 		return stringIgnoresInput(t.Str)
 	case gojq.TermTypeFunc:
-		raises := t.Func.Name == "error" && len(t.Func.Args) == 1 && ignoresInput(t.Func.Args[0])
-		return raises || t.Func.Name[0] == '$'
+		if len(t.Func.Args) == 1 && slices.Contains([]string{"error", "add", "first", "last"}, t.Func.Name) {
+			return ignoresInput(t.Func.Args[0])
+		}
+		return t.Func.Name[0] == '$'
+	case gojq.TermTypeReduce:
+		return bindsWithoutInput(t.Reduce.Query, t.Reduce.Patterns) && ignoresInput(t.Reduce.Start)
 	case gojq.TermTypeUnary:
 		return termIgnoresInput(t.Unary.Term)
 	case gojq.TermTypeArray:
@@ -232,7 +261,11 @@ func givesValue(q *gojq.Query) bool {
 	case slices.ContainsFunc(t.SuffixList, func(s *gojq.Suffix) bool { return s.Optional || s.Index == nil || s.Index.Name == "" }):
 		return false
 	case t.Type == gojq.TermTypeFunc:
-		return t.Func.Name[0] == '$' || t.Func.Name == "tonumber"
+		return t.Func.Name[0] == '$' || slices.Contains([]string{"tonumber", "length", "add", "map", "abs"}, t.Func.Name)
+	case t.Type == gojq.TermTypeIf:
+		return everyPart(t.If, givesValue, givesValue)
+	case t.Type == gojq.TermTypeString:
+		return t.Str.Queries == nil
 	}
-	return t.Type == gojq.TermTypeNumber
+	return t.Type == gojq.TermTypeNumber || t.Type == gojq.TermTypeArray
 }

@@ -15,6 +15,7 @@ type State struct {
 	// An object that is within the limits, and has at most fieldsMax fields, is split into them.
 	isSplit bool
 	rounded bool         // see Rounded
+	inexact bool         // see Inexact
 	fields  []stateField // sorted by name
 	size    extent       // of the fields, with their names
 
@@ -108,6 +109,9 @@ func (s *State) runOn(ctx context.Context, m *machine, input any, values []any) 
 // Rounded reports whether a run on this state has rounded, as [WithRounding] describes. Only
 // SetRounded clears the mark, and Encode does not write it.
 func (s *State) Rounded() bool { return s.rounded }
+
+// Inexact reports whether a run on this state has put an approximation into a measurement.
+func (s *State) Inexact() bool { return s.inexact }
 
 // SetRounded sets or clears the mark that Rounded reports.
 func (s *State) SetRounded(rounded bool) { s.rounded = rounded }

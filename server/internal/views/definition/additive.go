@@ -29,10 +29,12 @@ type Additive struct {
 
 	initial   map[string]json.RawMessage // nil: it is null
 	constants []any                      // the columns of the initial state
-	hasReal   bool
 
 	blank    []byte // the state on which a rule shows its contribution
 	minuends map[*jq.Program]minuends
+
+	discarding map[*jq.Program]bool // the rules that must succeed on zeros too; see [jq.Effects]
+	zeros      []byte               // blank, with 0 for every sum
 }
 
 type additiveField struct {
@@ -69,14 +71,20 @@ func newAdditive(p *Plan) (*Additive, error) {
 	case p.fold.Numbers() != firn.DecimalNumbers:
 		return nil, errors.New("its numbers are binary")
 	}
-	a := &Additive{plan: p, initial: declared.Initial, minuends: map[*jq.Program]minuends{}}
+	a := &Additive{plan: p, initial: declared.Initial, minuends: map[*jq.Program]minuends{}, discarding: map[*jq.Program]bool{}}
 	if err := a.findFields(); err != nil {
 		return nil, err
 	}
 	if err := a.readInitial(); err != nil {
 		return nil, err
 	}
-	a.blank = a.blankState(nil)
+	var all []string
+	for _, f := range a.fields {
+		all = append(all, f.name)
+	}
+	if a.blank, a.zeros = a.blankState(nil), a.blankState(all); slices.Equal(a.blank, a.zeros) {
+		a.discarding = nil
+	}
 	for rule, m := range a.minuends {
 		a.minuends[rule] = minuends{m.names, a.blankState(m.names)}
 	}
@@ -92,6 +100,9 @@ func (a *Additive) findFields() error {
 			return fmt.Errorf("the rule %.80q does more than add or assign values of the event", rule)
 		}
 		sums, assigned, objects = append(sums, e.Sums...), append(assigned, e.Assigned...), append(objects, e.Objects...)
+		if e.MayDiscard {
+			a.discarding[rule] = true
+		}
 		if e.Subtracted != nil {
 			a.minuends[rule] = minuends{names: e.Subtracted}
 		}
@@ -141,7 +152,6 @@ func (a *Additive) readInitial() error {
 		if a.constants[i], err = p.Columns[i].Value(a.constants[i]); err != nil {
 			return fmt.Errorf("initial does not fit the column %s", p.Columns[i].Name)
 		}
-		a.hasReal = a.hasReal || p.Columns[i].Type == firn.RealColumn
 	}
 	members := make([]any, len(a.fields))
 	state.Members(a.members, members)

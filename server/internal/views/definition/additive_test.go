@@ -21,6 +21,7 @@ func TestWhichRulesAreAdditive(t *testing.T) {
 			`.n = ([.n, $event.data.x] | max)`, `if .n < 5 then .n += 1 end`, `.n += $event.data[.name]`, `.n |= . + $event.data.x?`,
 			`. as $old | .n += $old.n`, `.n += (1 as $x | .n)`, `.n += (if $event.data.x then 1 end)`, `.n += ({n} | .n)`, `.name = "\(.n)"`,
 			`.[$event.type] += 1`, `try (.n += 1)`, `.n += 1 | .name //= "x"`, `. * {n: (.n + 1)}`, `def error: .n *= 2; error`,
+			`reduce .n as $x (.; .n += $x)`, `.n += reduce 1 as $x (.n; .)`, `.n += add(.n)`, `{n: (.n + 1), n}`, `$event.type as $t | {n: (.n + 1), $t: 1}`,
 		},
 		"drops the field":  {`.total += 1 | {n: (.n + 1)}`},
 		"and assign it":    {`if $event.erased then .n = 0 else .n += 1 end`},

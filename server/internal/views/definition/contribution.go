@@ -27,6 +27,11 @@ func (a *Additive) Contribution(ctx context.Context, t *Target) (c past.Total, o
 	if t.Fault != nil || t.RouteRounded || t.joined != nil {
 		return c, false, nil
 	}
+	if len(a.discarding) > 0 && a.discarding[a.plan.fold.Program(&t.Event)] {
+		if state, err := a.stateAfter(ctx, a.zeros, t); state == nil {
+			return c, false, err
+		}
+	}
 	var needed []string
 	state, err := a.stateAfter(ctx, a.blank, t)
 	if state == nil && err == nil {
@@ -68,8 +73,7 @@ func (a *Additive) stateAfter(ctx context.Context, before []byte, t *Target) (sn
 	if failure != nil && IsTransient(ctx, failure) {
 		return nil, failure
 	}
-	hasApproximations := a.hasReal && !json.Valid(state.Text()) // notes on them follow the JSON
-	if failure != nil || hasApproximations || snapshot.TakeRounded(state) {
+	if failure != nil || snapshot.Approximated(state) || snapshot.TakeRounded(state) {
 		return nil, nil
 	}
 	return state, nil
