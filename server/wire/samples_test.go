@@ -400,6 +400,7 @@ func samples() []sample {
 		{"view-list-bytes", 42, &wire.ViewList{Views: []firn.View{{Name: "permits", Bytes: 1 << 20}}}},
 		{"view-list-retention", 42, &wire.ViewList{Views: []firn.View{{Name: "permits", History: true, Retention: time.Hour}}}},
 		{"view-checked-bytes", 45, &wire.ViewChecked{Check: firn.ViewCheck{Name: "permits", EstimatedBytes: 1 << 20}}},
+		{"view-checked-notes", 45, &wire.ViewChecked{Check: firn.ViewCheck{Name: "permits", Notes: []string{"keep the rows small"}}}},
 		{"feed-page-gaps", 47, &wire.FeedPage{Checkpoint: "abc", Outdated: true, Keyless: 4, FirstKeyless: "permit-7/3 @17 Sent"}},
 		{"view-list-truncated", 42, &wire.ViewList{Views: []firn.View{{Name: "permits", FirstTruncated: "permit-7"}}}},
 		{"view-list-refolding", 42, &wire.ViewList{Views: []firn.View{{Name: "permits", Refolding: true}}}},

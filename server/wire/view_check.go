@@ -21,7 +21,8 @@ func (m *CheckView) fields(c *codec) {
 //
 //	[name str, events uint, complete bool, rows uint, failed uint, failures array of failure,
 //	 largest key str, largest bytes uint, events per second uint, warnings array of str,
-//	 gaps, only if there are any or more follows, estimated bytes uint, only if known]
+//	 gaps, only if there are any or more follows, estimated bytes uint, only if known or more follows,
+//	 notes array of str, only if there are any]
 type ViewChecked struct{ Check firn.ViewCheck }
 
 func (*ViewChecked) Kind() Kind { return KindViewChecked }
@@ -29,7 +30,7 @@ func (*ViewChecked) Kind() Kind { return KindViewChecked }
 func (m *ViewChecked) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *ViewChecked) fields(c *codec) {
-	later := c.beginWith(10, max(oneIf(m.Check.Partial > 0 || m.Check.Keyless > 0), 2*oneIf(m.Check.EstimatedBytes > 0)))
+	later := c.beginWith(10, max(oneIf(m.Check.Partial > 0 || m.Check.Keyless > 0), 2*oneIf(m.Check.EstimatedBytes > 0), 3*oneIf(len(m.Check.Notes) > 0)))
 	c.string(&m.Check.Name)
 	c.uint(&m.Check.Events)
 	c.bool(&m.Check.Complete)
@@ -46,6 +47,10 @@ func (m *ViewChecked) fields(c *codec) {
 	}
 	if later > 0 {
 		c.uint(&m.Check.EstimatedBytes)
+		later--
+	}
+	if later > 0 {
+		c.strings(&m.Check.Notes, anyNumber)
 		later--
 	}
 	c.end(later)

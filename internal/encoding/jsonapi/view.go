@@ -109,6 +109,8 @@ type ViewCheck struct {
 	Keyless uint64 `json:"keyless"`
 
 	EstimatedBytes uint64 `json:"estimated_bytes,omitzero"`
+
+	Notes []string `json:"notes,omitzero"`
 }
 
 // ViewCheckOf returns a check's JSON form.
@@ -117,7 +119,7 @@ func ViewCheckOf(c *firn.ViewCheck) ViewCheck {
 		Name: c.Name, Events: c.Events, Complete: c.Complete, Rows: c.Rows, Failed: c.Failed,
 		Failures: ViewFailuresOf(c.Failures), LargestKey: c.LargestKey, LargestBytes: c.LargestBytes,
 		EventsPerSecond: c.EventsPerSecond, Warnings: append([]string{}, c.Warnings...),
-		Partial: c.Partial, Keyless: c.Keyless, EstimatedBytes: c.EstimatedBytes,
+		Partial: c.Partial, Keyless: c.Keyless, EstimatedBytes: c.EstimatedBytes, Notes: c.Notes,
 	}
 }
 

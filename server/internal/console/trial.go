@@ -70,6 +70,7 @@ func viewTrial(c *jsonapi.ViewCheck) *trial {
 	for _, f := range c.Failures {
 		t.Failures = append(t.Failures, jsonapi.CheckFailure{Stream: f.Stream, Revision: f.Revision, Position: f.Position, Type: f.Type, Reason: f.Reason})
 	}
+	t.Notes = append(t.Notes, c.Notes...)
 	if !c.Complete {
 		t.Notes = append(t.Notes, "the trial ended before the last event")
 	}

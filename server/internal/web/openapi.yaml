@@ -2746,6 +2746,7 @@ components:
         partial: {type: integer, description: Rows that lack the beginning of a stream}
         keyless: {type: integer, description: "Events that have a rule but no key, and so are in no row"}
         estimated_bytes: {type: integer, description: The disk space that the view would use on each node. It is extrapolated unless `complete` is true}
+        notes: {type: array, items: {type: string}, description: Advice that does not point to a likely mistake}
     ViewSuggestion:
       type: object
       required: [source]

@@ -82,6 +82,7 @@ func (w *Writer) tryBuild(ctx context.Context, b *build) (found firn.ViewCheck, 
 	return found, err
 }
 
+// warnings also sets the notes of found.
 func (b *build) warnings(found *firn.ViewCheck) (all []string, err error) {
 	for _, w := range b.Gaps(b.Progress).Warnings(b.Name) {
 		if w.Kind != firn.WarnFailedRows { // these are listed
@@ -91,6 +92,9 @@ func (b *build) warnings(found *firn.ViewCheck) (all []string, err error) {
 	stats := dryrun.RowStats{Events: found.Events, Rows: found.Rows, Failed: found.Failed, LargestKey: found.LargestKey, LargestBytes: found.LargestBytes}
 	if err := b.findLongestRow(&stats); err != nil {
 		return nil, err
+	}
+	if stats.LongestEvents == 0 && b.NotAdditive != "" && b.MayMixStreams() {
+		found.Notes = append(found.Notes, fmt.Sprintf("queries will wait while a row is folded again whenever one of its events is deleted, erased or expires, because %s; if a row can have thousands of events, use only counts and sums, or a finer key and GROUP BY", b.NotAdditive))
 	}
 	counts := b.EachColumn(func(stored string, _ definition.Column) string { return "count(" + stored + ")" })
 	err = b.db.Each(b.Statement("SELECT "+counts+" FROM #rows"), func(stmt *sqlite3.Stmt) {
