@@ -95,6 +95,16 @@ func TestWaitForViews(t *testing.T) {
 	}
 }
 
+func TestViewListSaysThatRowsAreFoldedAgain(t *testing.T) {
+	t.Parallel()
+	b := &builders{answers: map[string][]firn.View{"": {{Name: "v", Version: 1, Refolding: true}}}}
+	for terminal, want := range map[bool]string{true: "folding rows again", false: `"refolding":true`} {
+		if r := b.run(t, terminal, "view", "list"); !strings.Contains(r.out, want) {
+			t.Errorf("want %s in %+v", want, r)
+		}
+	}
+}
+
 func TestWatchPrints(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

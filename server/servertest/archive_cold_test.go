@@ -206,6 +206,73 @@ func testViewsWaitForTheArchive(t *testing.T, failing int, fault func(*archived)
 	}
 }
 
+// startWideRow returns a store whose view orders has one row of archived events.
+func startWideRow(t *testing.T, events int, rule string) *archived {
+	a := startArchived(t, 1)
+	a.orders(events)
+	source := fmt.Appendf(nil, `{view: orders, category: order, key: '$event.stream[:5]', on: {'*': '%s'}, columns: {sum: real}}`, rule)
+	_, err := a.db.Define(t.Context(), firn.ViewDefinition, "orders", source, firn.None)
+	a.check(err)
+	head := a.pushOut()
+	askNode(t, a.Address(0), firn.SQLQuery{SQL: "SELECT * FROM orders"})
+	a.archive(head)
+	a.restart()
+	return a
+}
+
+func TestAViewSubtractsWithoutTheArchive(t *testing.T) {
+	t.Parallel()
+	servertest.Virtual(t, func(t *testing.T) {
+		a := startWideRow(t, 200, ".sum += $event.data.Number")
+		change := func(stream string, life firn.Life) {
+			_, err := a.db.Change(t.Context(), stream, firn.Any, life)
+			a.check(err)
+		}
+		want := func(sum, versions int) {
+			rows := askNode(t, a.Address(0), firn.SQLQuery{SQL: "SELECT max(sum), count(*) FROM orders_history"}).Rows
+			if fmt.Sprint(rows[0]...) != fmt.Sprint(sum, versions) {
+				t.Errorf("got %v, want %d in %d versions", rows, sum, versions)
+			}
+		}
+		a.away()
+		change("order-1", firn.Limits{MaxCount: 38}) // hides the numbers 1 and 6
+		want(20100-7, 198)
+
+		change("order-1", firn.Limits{}) // these must be read again
+		change("order-2", firn.Truncate{Before: 1})
+		testenv.Await(t, "the view to say that it waits", func() bool {
+			views, err := a.db.Views(t.Context(), firn.Consistency{})
+			a.check(err)
+			return strings.Contains(views[0].Trouble, "waits for the archive")
+		})
+		a.bucket.SetFault(nil)
+		want(20100-2, 199)
+	})
+}
+
+func TestAViewSaysThatItFoldsAWideRowAgain(t *testing.T) {
+	t.Parallel()
+	servertest.Virtual(t, func(t *testing.T) {
+		a := startWideRow(t, 1000, ".sum = ([.sum, 1] | max)") // it has only one version
+		await := func(refolding bool) {
+			testenv.Await(t, fmt.Sprint("refolding to be ", refolding), func() bool {
+				views, err := a.db.Views(t.Context(), firn.Consistency{})
+				a.check(err)
+				status, err := a.db.Status(t.Context(), a.Address(0))
+				a.check(err)
+				return views[0].Refolding == refolding && strings.Contains(fmt.Sprint(status), "folding rows again") == refolding
+			})
+		}
+		_, resume := a.hang()
+		_, err := a.db.Change(t.Context(), "order-1", firn.Any, firn.Delete{})
+		a.check(err)
+		await(true)
+		resume()
+		askNode(t, a.Address(0), firn.SQLQuery{SQL: "SELECT * FROM orders"})
+		await(false)
+	})
+}
+
 // consumeOrders acknowledges deliveries until it has had so many. Each must be a first attempt.
 func (a *archived) consumeOrders(group string, events int) (sum int) {
 	consumer, err := a.db.Consume(a.t.Context(), group, 0)

@@ -14,14 +14,20 @@ func (w *Writer) isRefolding(b *build) bool {
 // announceAndReset tells users before it resets a wide row. Removing its versions can take seconds,
 // and the next catalog comes only with the commit.
 func (b *build) announceAndReset(r *row) error {
-	isWide := r.trail.Versions() >= dryrun.WideRowEvents || r.trail.Ledger.IsWide()
-	if isWide && b.Serving {
-		c := *b.catalogs.Latest()
-		c.Views = slices.Clone(c.Views)
-		if l := c.Find(b.Name); l != nil && !l.Refolding {
-			l.Refolding = true
-			b.catalogs.Publish(&c)
-		}
+	if r.trail.Versions() >= dryrun.WideRowEvents || r.trail.Ledger.IsWide() {
+		b.announceRefold()
 	}
 	return b.resetRow(r, 0)
+}
+
+func (b *build) announceRefold() {
+	if !b.Serving {
+		return
+	}
+	c := *b.catalogs.Latest()
+	c.Views = slices.Clone(c.Views)
+	if l := c.Find(b.Name); l != nil && !l.Refolding {
+		l.Refolding = true
+		b.catalogs.Publish(&c)
+	}
 }

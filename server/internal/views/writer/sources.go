@@ -10,6 +10,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/server/internal/views/definition"
 	"github.com/firndb/firn/server/internal/views/schema"
 )
@@ -113,7 +114,10 @@ func (b *build) sourcesOf(key string, from schema.SourceID, limit int) (all []so
 
 // indexSources moves the entries of a row from the log to #sources.
 func (b *build) indexSources(r *row) error {
-	for r.lastSource != 0 && !b.isInLedger(r, r.lastSource) {
+	for n := 1; r.lastSource != 0 && !b.isInLedger(r, r.lastSource); n++ {
+		if n == dryrun.WideRowEvents { // a wide row may have few versions, as under a maximum
+			b.announceRefold()
+		}
 		previous, err := b.indexSource(r.key, r.lastSource)
 		if err != nil {
 			return err
