@@ -171,9 +171,14 @@ func FilterEffect(info *firn.GroupInfo, next *firn.Group) dryrun.Finding {
 	return f
 }
 
-// isBehind reports whether a wider filter may select stored events.
+// nearHead is how many positions a group reads in a moment.
+const nearHead = 1000
+
+// isBehind reports whether a wider filter may select stored events. A group without a lag may still be
+// reading through events that its filter does not select.
 func isBehind(info *firn.GroupInfo) bool {
-	return info.Lag+info.Waiting > 0 || info.Group.Paused && info.Passed < info.Head
+	stays := info.Group.Paused && info.Passed < info.Head
+	return info.Lag+info.Waiting > 0 || stays || info.Passed+nearHead <= info.Head
 }
 
 // FilterStart says which stored events a wider filter adds to a group's work. It returns "" if the
@@ -206,7 +211,7 @@ func backlog(info *firn.GroupInfo) string {
 
 // ExactGroupInfo gives a group a moment to read up to the head. Until then its lag is an estimate.
 func ExactGroupInfo(ctx context.Context, store Store, name string) (firn.GroupInfo, error) {
-	const attempts, pause, nearHead = 20, 25 * time.Millisecond, 1000
+	const attempts, pause = 20, 25 * time.Millisecond
 	for attempt := 1; ; attempt++ {
 		info, err := store.GroupInfo(ctx, name)
 		mayBecomeExact := !info.LagExact && !info.Group.Paused && info.Lag < nearHead
