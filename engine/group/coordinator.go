@@ -39,8 +39,8 @@ type Options struct {
 	IsCurrent func(*firn.Group) bool
 
 	// Counting has an element for each coordinator that counts its lag in the background, so its
-	// capacity limits their number. It may be nil.
-	Counting chan struct{}
+	// capacity limits their number. Sampling is the same for samples. Both may be nil.
+	Counting, Sampling chan struct{}
 }
 
 // Coordinator delivers a group's events to its consumers while this node is the

@@ -47,7 +47,7 @@
 //
 // The loop (coordinator.go) reads, decides and proposes. Fields that only it
 // uses need no lock. It shares three things with the consumers, under mu: what
-// can be delivered, what is delivered, and the answers. There are three more
+// can be delivered, what is delivered, and the answers. There are four more
 // goroutines: one during each step, one that waits for the head to move, and one
-// during a slow count of the lag. All of them end with Stop.
+// each for a slow count and a sample of the lag. All of them end with Stop.
 package group

@@ -125,6 +125,7 @@ func (c *Coordinator) info(ctx context.Context, pause time.Duration) (_ firn.Gro
 	}
 	info.Lag, info.LagExact = c.currentLag(ctx, head, now, pause)
 	c.mu.Unlock()
+	info.LagExact = info.LagExact && SameSelection(&info.Group, v.selection) // the loop may not have a new filter yet
 	if v.stored > v.passed {
 		info.Checkpoint = v.stored
 	}

@@ -98,12 +98,10 @@ func (c *Coordinator) countHeld(ctx context.Context, s *lagState) (n uint64, err
 // countSelected counts what a group would deliver of the events after one position, up to another.
 func (c *Coordinator) countSelected(ctx context.Context, g *firn.Group, after, through firn.Position) (n uint64, err error) {
 	sight := c.o.Engine.Sight(c.o.Now())
-	seesHidden := c.o.WithDeleted && sight.MayHide()
-	streamByType := g.Stream != "" && len(g.Types)+len(g.TypePrefixes) > 0
 	switch {
 	case after >= through:
 		return 0, nil
-	case through-after <= readPositionsMax, len(g.Match) > 0, seesHidden, streamByType:
+	case through-after <= readPositionsMax, c.mustRead(g):
 		return c.countByReading(ctx, g, after, through)
 	case g.Stream != "":
 		n, err = sight.CountStream(g.Stream, after, through)
@@ -123,6 +121,13 @@ func (c *Coordinator) countSelected(ctx context.Context, g *firn.Group, after, t
 		}
 	}
 	return n, nil
+}
+
+// mustRead reports whether the engine cannot count what a group selects.
+func (c *Coordinator) mustRead(g *firn.Group) bool {
+	seesHidden := c.o.WithDeleted && c.o.Engine.MayHide()
+	streamByType := g.Stream != "" && len(g.Types)+len(g.TypePrefixes) > 0
+	return len(g.Match) > 0 || seesHidden || streamByType
 }
 
 func countStreams(ctx context.Context, sight engine.Sight, g *firn.Group, after, through firn.Position) (n uint64, _ error) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -96,6 +97,60 @@ func TestLagIsEstimatedUntilItIsCounted(t *testing.T) {
 		w.wantLag(impatient, 6000, true)
 		w.erase("", w.appendSecret("a-3"), w.appendSecret("b-3"))
 		w.wantLag(t.Context(), 6002, true) // the event, and the record of its erasure
+	})
+}
+
+func TestLagIsSampledWhileCountsAreSlow(t *testing.T) {
+	t.Parallel()
+	for _, g := range []firn.Group{
+		{Name: "category", Category: "a"},
+		{Name: "types", All: true, Types: []string{"a"}},
+		{Name: "tag", All: true, Match: firn.Match{{Tags: []string{"of:a"}}}},
+	} {
+		t.Run(g.Name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				g.Unordered = true
+				w := newWorldIn(t, enginetest.Options{Settings: engine.Settings{LayerEvents: 5000}}, g)
+				write := func(stream string, n int) {
+					drafts := slices.Repeat([]firn.Draft{{Type: stream[:1], Tags: []string{"of:" + stream[:1]}}}, n)
+					if _, err := w.s.Append(t.Context(), firn.To(stream, firn.Any, drafts...)); err != nil {
+						t.Fatal(err)
+					}
+				}
+				wantAbout := func(lag uint64) {
+					t.Helper()
+					synctest.Wait()
+					if i, err := w.c.Info(t.Context()); err != nil || i.LagExact || i.Lag < lag-900 || i.Lag > lag+900 {
+						t.Errorf("lag %d, exact %t, %v; want about %d", i.Lag, i.LagExact, err, lag)
+					}
+				}
+				write("a-0", 2500) // more than the group reads ahead
+				write("a-0", 2500)
+				for range 4 {
+					write("a-1", 1000)
+					write("b-1", 2000)
+				}
+				w.c.SetLagCost(time.Minute)
+				wantAbout(9000)
+				w.change("a-1", firn.Limits{MaxCount: 1})
+				wantAbout(5001)
+			})
+		})
+	}
+}
+
+func TestSlowCountIsNotExactOnceEventsMayHaveExpired(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorldIn(t, enginetest.Options{}, firn.Group{Name: "g", All: true, Unordered: true})
+		w.append("a-1", 2500)
+		w.append("a-1", 2500)
+		w.append("a-2", 100)
+		w.change("a-2", firn.Limits{MaxAge: 3 * time.Second})
+		w.wantLag(t.Context(), 5100, true)
+		w.c.SetLagCost(time.Second)
+		time.Sleep(4 * time.Second)
+		w.wantLag(t.Context(), 5100, false)
 	})
 }
 

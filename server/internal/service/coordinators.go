@@ -20,6 +20,7 @@ type coordinators struct {
 	service  *Service
 	replica  *Replica
 	counting chan struct{} // see [group.Options]
+	sampling chan struct{}
 
 	mu      sync.Mutex
 	term    uint64 // 0: this node does not lead, or has not begun to
@@ -37,7 +38,7 @@ type coordinated struct {
 }
 
 func newCoordinators(s *Service, r *Replica) *coordinators {
-	return &coordinators{service: s, replica: r, counting: make(chan struct{}, 1), changed: make(chan struct{})}
+	return &coordinators{service: s, replica: r, counting: make(chan struct{}, 1), sampling: make(chan struct{}, 1), changed: make(chan struct{})}
 }
 
 // beginTerm admits consumers, and returns the task that follows the definitions of groups.
@@ -128,7 +129,7 @@ func (c *coordinators) coordinateAll() (ended []*coordinated) {
 			g = &coordinated{created: progress.Created, Coordinator: group.Start(group.Options{
 				Engine: c.replica.Engine, Log: c.replica.Log, Group: settings, Created: progress.Created, Epoch: c.term,
 				Now: c.service.options.Now, Logger: c.service.options.Logger, WithDeleted: c.service.groupWithDeleted(&settings),
-				IsCurrent: c.watchSelection(), Counting: c.counting,
+				IsCurrent: c.watchSelection(), Counting: c.counting, Sampling: c.sampling,
 			})}
 			c.groups[d.Name] = g
 		} else if g.version != d.Version || !slices.Equal(g.types, settings.Types) || !slices.Equal(g.prefixes, settings.TypePrefixes) {
