@@ -113,6 +113,15 @@ func (e *Engine) WaitDefined(ctx context.Context, after firn.Position) error {
 	return e.store.Wait(ctx, func(s *lookup.State) bool { return s.Definitions.At > after })
 }
 
+// AccessIndex returns the index of the last entry with a change of a user or role, even a refused or
+// repeated one. It is 0 if there was none since Open. The entry may still be being applied.
+func (e *Engine) AccessIndex() uint64 { return e.applier.AccessIndex() }
+
+// WaitAccess is like WaitDefined, but also returns once AccessIndex is above an index.
+func (e *Engine) WaitAccess(ctx context.Context, after firn.Position, index uint64) error {
+	return e.store.Wait(ctx, func(s *lookup.State) bool { return s.Definitions.At > after || e.AccessIndex() > index })
+}
+
 // withIterator calls use with an iterator over the keys of a prefix.
 func (e *Engine) withIterator(prefix byte, use func(pebbledb.Iterator) error) error {
 	if err := e.store.Enter(); err != nil {

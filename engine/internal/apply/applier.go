@@ -2,6 +2,7 @@ package apply
 
 import (
 	"github.com/cespare/xxhash/v2"
+	"sync/atomic"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
@@ -27,6 +28,8 @@ type Applier struct {
 	store            *store.Local
 	settings         keys.Settings
 	onScheduleErased func(set, step firn.Position)
+
+	accessIndex atomic.Uint64 // see AccessIndex
 
 	broken error // why Apply has failed
 

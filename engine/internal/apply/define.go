@@ -12,6 +12,9 @@ import (
 
 // define evaluates a change of a definition and writes it.
 func (a *Applier) define(micros int64, item *command.Define) (command.Result, error) {
+	if lookup.DecidesAccess(item.Class) {
+		a.accessIndex.Store(a.index)
+	}
 	if err := a.checkDefine(item); err != nil {
 		return command.Result{}, err
 	}

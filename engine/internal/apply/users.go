@@ -59,3 +59,7 @@ func (a *Applier) isAdmin(name string) bool {
 	role, err := userRole(a.definitions.List[i].Body)
 	return err == nil && role == adminRole
 }
+
+// AccessIndex returns the last entry since Open with a change of a user or role, even a refused or
+// repeated one. It may be called during Apply.
+func (a *Applier) AccessIndex() uint64 { return a.accessIndex.Load() }

@@ -27,6 +27,11 @@ func makesRules(class command.Class) bool {
 	return class == command.ClassUpcaster || class == command.ClassTags
 }
 
+// DecidesAccess reports whether definitions of a class say who may do what.
+func DecidesAccess(class command.Class) bool {
+	return class == command.ClassUser || class == command.ClassRole
+}
+
 // ReadDefinitions reads the definitions that are in force.
 func ReadDefinitions(db pebbledb.Reader) (*Definitions, error) {
 	it, err := pebbledb.PrefixIter(db, keys.PrefixDefined)

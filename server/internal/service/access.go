@@ -7,12 +7,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/server/internal/security"
-	"github.com/firndb/firn/server/internal/tasks"
 )
 
 // access has the users, and the long-running calls that must end when the
@@ -55,7 +52,7 @@ func (s *Service) currentTable() (*security.Table, error) {
 // users: a node that starts with a revocation only in its log refuses callers until it has
 // caught up; see [Joining].
 func (b *background) usersTask() task.Task {
-	f := &usersFollower{service: b.service, engine: b.replica.Engine, flushed: newestUser(b.replica.Engine)}
+	f := &usersFollower{service: b.service, engine: b.replica.Engine}
 	return task.Task{Name: "users", Step: f.step, Warning: "changed users were not flushed"}
 }
 
@@ -63,7 +60,7 @@ type usersFollower struct {
 	service  *Service
 	engine   *engine.Engine
 	previous *security.Table
-	flushed  usersAt
+	flushed  uint64    // index of an entry
 	flushAt  time.Time // not before
 }
 
@@ -73,7 +70,8 @@ const usersFlushPause = time.Second
 func (f *usersFollower) step(context.Context) (task.Next, error) {
 	t, now := f.service.table(f.engine), f.service.options.Now()
 	f.service.recheck(t, now)
-	wait, err := f.flush()
+	index := f.engine.AccessIndex()
+	wait, err := f.flush(index)
 	if f.previous != nil && f.previous.Access != t.Access {
 		f.service.options.Logger.Info("access: "+t.Access.Words(), "position", t.At)
 	}
@@ -81,43 +79,29 @@ func (f *usersFollower) step(context.Context) (task.Next, error) {
 	if end := t.NextEnd(now); !end.IsZero() {
 		wait = min(cmp.Or(wait, end.Sub(now)), end.Sub(now))
 	}
-	next := tasks.OnDefinition(f.engine, t.At)
+	next := task.When(func(ctx context.Context) error { return f.engine.WaitAccess(ctx, t.At, index) })
 	if wait > 0 {
 		next = next.OrAfter(wait)
 	}
 	return next, err
 }
 
-// flush returns how long changed users have to wait for their flush, or 0.
-func (f *usersFollower) flush() (wait time.Duration, _ error) {
+// flush makes the entries up to an index durable, or returns when to try again. A refused change needs
+// that too: a starting node cannot tell it from a revocation.
+func (f *usersFollower) flush(index uint64) (wait time.Duration, _ error) {
+	if index <= f.flushed {
+		return 0, nil
+	}
 	if wait := time.Until(f.flushAt); wait > 0 {
 		return wait, nil
 	}
-	newest := newestUser(f.engine)
-	if newest == f.flushed {
-		return 0, nil
-	}
-	if _, _, err := f.engine.Flush(); err != nil {
+	flushed, _, err := f.engine.Flush()
+	if err != nil {
 		return 0, err
 	}
-	f.flushed, f.flushAt = newest, time.Now().Add(usersFlushPause)
-	return 0, nil
-}
-
-// usersAt identifies a state of the users and roles: their number, and the latest change
-// in force.
-type usersAt struct {
-	count  int
-	newest firn.Position
-}
-
-func newestUser(e *engine.Engine) (at usersAt) {
-	for _, class := range []command.Class{command.ClassUser, command.ClassRole} {
-		all, _ := e.Definitions(class)
-		at.count += len(all)
-		for i := range all {
-			at.newest = max(at.newest, all[i].Position)
-		}
+	f.flushed, f.flushAt = flushed, time.Now().Add(usersFlushPause)
+	if flushed < index { // it was still being applied
+		return usersFlushPause, nil
 	}
-	return at
+	return 0, nil
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/server/internal/security"
@@ -100,7 +101,7 @@ func (b *background) finishJoining() error {
 		return nil
 	}
 	b.service.options.Logger.Info("access: " + b.service.table(r.Engine).Access.Words())
-	if newestUser(r.Engine).count > 0 {
+	if users, _ := r.Engine.Definitions(command.ClassUser); len(users) > 0 {
 		if _, _, err := r.Engine.Flush(); err != nil {
 			return err
 		}
