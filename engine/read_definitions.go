@@ -113,6 +113,14 @@ func (e *Engine) WaitDefined(ctx context.Context, after firn.Position) error {
 	return e.store.Wait(ctx, func(s *lookup.State) bool { return s.Definitions.At > after })
 }
 
+// ModelAt returns the position of the newest change of a definition that is neither a user nor a role.
+func (e *Engine) ModelAt() firn.Position { return e.store.State().Definitions.ModelAt }
+
+// WaitModel waits until ModelAt is after a position.
+func (e *Engine) WaitModel(ctx context.Context, after firn.Position) error {
+	return e.store.Wait(ctx, func(s *lookup.State) bool { return s.Definitions.ModelAt > after })
+}
+
 // AccessIndex returns the index of the last entry with a change of a user or role, even a refused or
 // repeated one. It is 0 if there was none since Open. The entry may still be being applied.
 func (e *Engine) AccessIndex() uint64 { return e.applier.AccessIndex() }

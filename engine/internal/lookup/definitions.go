@@ -21,6 +21,8 @@ type Definitions struct {
 
 	Rules   func() *match.Rules // made at the first call
 	RulesAt firn.Position       // position of the newest change of what Rules are made of
+
+	ModelAt firn.Position // position of the newest change, except for those of users and roles
 }
 
 func makesRules(class command.Class) bool {
@@ -43,6 +45,9 @@ func ReadDefinitions(db pebbledb.Reader) (*Definitions, error) {
 	d.Rules = sync.OnceValue(d.newRules)
 	return d, EachDefinition(it, 0, keys.MaxPosition, func(v keys.Definition) {
 		d.At = max(d.At, v.Position)
+		if !DecidesAccess(v.Class) {
+			d.ModelAt = max(d.ModelAt, v.Position)
+		}
 		if makesRules(v.Class) {
 			d.RulesAt = max(d.RulesAt, v.Position)
 		}
@@ -73,7 +78,10 @@ func (d *Definitions) Of(class command.Class) []keys.Definition {
 // With returns the definitions after a change.
 func (d *Definitions) With(v keys.Definition) *Definitions {
 	list := append(make([]keys.Definition, 0, len(d.List)+1), d.List...)
-	next := &Definitions{At: v.Position, Bytes: d.Bytes, List: list, Rules: d.Rules, RulesAt: d.RulesAt}
+	next := &Definitions{At: v.Position, Bytes: d.Bytes, List: list, Rules: d.Rules, RulesAt: d.RulesAt, ModelAt: d.ModelAt}
+	if !DecidesAccess(v.Class) {
+		next.ModelAt = v.Position
+	}
 	if makesRules(v.Class) {
 		next.Rules, next.RulesAt = sync.OnceValue(next.newRules), v.Position
 	}

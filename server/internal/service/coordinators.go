@@ -12,7 +12,6 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/internal/task"
-	"github.com/firndb/firn/server/internal/tasks"
 )
 
 // coordinators has a coordinator for each consumer group while this node leads.
@@ -51,7 +50,7 @@ func (c *coordinators) beginTerm(leading context.Context, term uint64) task.Task
 func (c *coordinators) step(context.Context) (task.Next, error) {
 	_, defined := c.replica.Engine.Definitions(command.ClassGroup)
 	c.coordinate()
-	return tasks.OnDefinition(c.replica.Engine, defined), nil
+	return task.When(func(ctx context.Context) error { return c.replica.Engine.WaitModel(ctx, defined) }), nil
 }
 
 // readsTask reports a group that cannot read its events. Coordinators are no tasks themselves:
@@ -160,7 +159,8 @@ func (c *coordinators) watchSelection() func(*firn.Group) bool {
 	var readAt firn.Position
 	return func(followed *firn.Group) bool {
 		e := c.replica.Engine
-		if sh := c.service.shapes(e); sh.at != readAt {
+		if e.ModelAt() > readAt {
+			sh := c.service.shapes(e)
 			d, _ := e.Definition(command.ClassGroup, followed.Name)
 			selection, err := sh.storedSelection(&d)
 			if err != nil {

@@ -48,6 +48,13 @@ func (s *Service) shapes(e *engine.Engine) *shapes {
 	if held != nil && held.at == at && held.exact == exact {
 		return held
 	}
+	isOlder := held != nil && held.at < at && held.exact == exact
+	if isOlder && e.ModelAt() <= held.at { // only users and roles have changed
+		same := *held
+		same.at = at
+		s.shaped.CompareAndSwap(held, &same)
+		return &same
+	}
 	upcasters, at := e.Definitions(command.ClassUpcaster)
 	schemas, _ := e.Definitions(command.ClassSchema)
 	folds, _ := e.Definitions(command.ClassFold)
