@@ -21,6 +21,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup/bucket/buckettest"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/internal/views"
@@ -32,8 +33,9 @@ var passStages = []string{"collect", "fold", "write", "index"}
 // passStopper fills a node's disk when a sorted pass reaches a stage.
 type passStopper struct {
 	*node
-	armed atomic.Pointer[passStop]
-	room  uint64
+	armed  atomic.Pointer[passStop]
+	stages atomic.Int64 // that passes have reached
+	room   uint64
 }
 
 type passStop struct {
@@ -51,6 +53,7 @@ func startSorting(t *testing.T, mergeBytes int) *passStopper {
 }
 
 func (p *passStopper) onStage(stage string) {
+	p.stages.Add(1)
 	if stop := p.armed.Load(); stop != nil && stop.stage == stage {
 		p.armed.Store(nil)
 		p.free.Store(stop.free)
@@ -180,6 +183,57 @@ func TestASortedPassIsInterrupted(t *testing.T) {
 	defer indexes.Close()
 	if !indexes.Step() || indexes.ColumnInt(0) != 4 {
 		t.Errorf("the two views have %d of 4 indexes", indexes.ColumnInt(0))
+	}
+}
+
+// A build neither waits for the room that its own temporary files take, nor repeats a pass that did not fit.
+func TestABuildStopsSortingOnATightDisk(t *testing.T) {
+	p := startSorting(t, 1<<30)
+	p.define("view: live" + sortedRules)
+	p.define("view: sorted" + sortedRules)
+	noise, padding := rand.NewChaCha8([32]byte{}), make([]byte, 50_000)
+	for i := range 40 {
+		must(noise.Read(padding))
+		p.append(fmt.Sprint("thing-", i%7), fmt.Sprintf(`Set {"name": "a", "padding": "%x"}`, padding))
+	}
+	p.awaitBuilds()
+	for _, stop := range []passStop{{"fold", 64 << 20}, {"fold", 8 << 20}} {
+		p.rebuildUntil("sorted", stop)
+		files, stages := p.sortFiles(), p.stages.Load()
+		p.finish()
+		if more := p.stages.Load() - stages; files > 0 || more > 0 {
+			t.Errorf("%+v: it has paused with %d temporary files, and then sorted for %d stages", stop, files, more)
+		}
+	}
+}
+
+// firn view create --wait --timeout fails if the position does not move.
+func TestEachIndexOfASortedPassShowsAsProgress(t *testing.T) {
+	p := startSorting(t, 1<<20)
+	p.define("view: sorted" + sortedRules)
+	p.append("thing-1", slices.Repeat([]string{`Set {"name": "a"}`}, 500)...)
+	p.awaitBuilds()
+	stop := passStop{"index", roomToServe}
+	p.rebuildUntil("sorted", stop)
+	first := p.view("sorted").Building.Position
+	p.armed.Store(&stop)
+	p.resume()
+	testenv.Await(t, "progress with the next index", func() bool { return p.view("sorted").Building.Position > first })
+}
+
+// On Windows, temporary files have names and survive a crash. They hold events, which a purge would miss.
+func TestTemporaryFilesOfACrashAreRemoved(t *testing.T) {
+	n := start(t)
+	n.define("view: live" + sortedRules)
+	n.awaitBuilds()
+	n.close()
+	file := must(diskfs.NewScratch(n.viewsDir()))
+	check(file.Close())
+	check(os.WriteFile(file.Name(), []byte("an event"), 0o600))
+	n.open()
+	n.want("SELECT count(*) FROM live", "[[0]]")
+	if _, err := os.Stat(file.Name()); err == nil {
+		t.Errorf("%s is left", file.Name())
 	}
 }
 

@@ -1,6 +1,7 @@
 package schema
 
 import (
+	"io/fs"
 	"os"
 	"path/filepath"
 	"sync"
@@ -18,18 +19,31 @@ const (
 // Files is the directory of the views, and SQLite's access to it. Every connection comes from here, so
 // none can bypass the limits on disk space. It is safe for concurrent use.
 type Files struct {
-	fixedDir string // "": use a temporary one
-	temp     *tempFiles
+	fixedDir  string // "": use a temporary one
+	temp      *tempFiles
+	leftovers []string // the names of temporary files that an earlier process has left
 
 	mu      sync.Mutex
 	tempDir string // "": none was needed yet
 }
 
-// NewFiles touches no file. If dir is empty, a temporary directory is created on first use.
+// NewFiles changes no file. If dir is empty, a temporary directory is created on first use.
 func NewFiles(dir string, disk Disk, tempBytesMax int64) *Files {
 	f := &Files{fixedDir: dir}
 	f.temp = registerTempFiles(f.MakeDir, disk, tempBytesMax)
+	f.leftovers, _ = fs.Glob(os.DirFS(dir), "firn-scratch-*") // fails only for a bad pattern
 	return f
+}
+
+// RemoveLeftovers removes what a crash has left, and a purge would miss: the copy of a rewrite, and on
+// Windows the temporary files, which have names there. The directory must exist.
+func (f *Files) RemoveLeftovers() error {
+	for _, name := range append([]string{FileName + DraftSuffix}, f.leftovers...) {
+		if err := os.RemoveAll(filepath.Join(f.Dir(), name)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Close removes the directory if it is a temporary one. All connections must be closed.

@@ -49,7 +49,7 @@ func (w *Writer) openFile(ctx context.Context, s engine.Sight) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := os.RemoveAll(filepath.Join(dir, schema.FileName+schema.DraftSuffix)); err != nil { // left by a crash
+	if err := w.files.RemoveLeftovers(); err != nil {
 		return err
 	}
 	w.opened++

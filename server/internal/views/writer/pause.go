@@ -63,6 +63,11 @@ func (w *Writer) pauseBuilds(s engine.Sight) error {
 		}
 		w.room = w.disk.Room()
 	}
+	for _, b := range w.builds {
+		if lacksRoom(b) {
+			w.abandonPassesFor(b)
+		}
+	}
 	paused := map[string]string{}
 	for _, b := range w.builds {
 		if lacksRoom(b) {
@@ -120,6 +125,9 @@ func (w *Writer) undoSlice(s engine.Sight, largest *build) error {
 		if err := w.db.Exec("ROLLBACK"); err != nil {
 			return err
 		}
+	}
+	if largest.pass != nil {
+		w.abandonPass(largest)
 	}
 	for _, b := range w.builds {
 		b.close()

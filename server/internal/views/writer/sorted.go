@@ -57,6 +57,17 @@ func (p *sortedPass) fraction() float64 {
 	return collectShare + foldShare + writeShare*p.writing.Fraction()
 }
 
+// estimateProgress precedes each step. The fraction does not count indexes, nor writes in the middle
+// of a pass. These steps must still show, because a client that waits takes no progress for a stall.
+func (b *build) estimateProgress() {
+	p := b.pass
+	span := p.end - b.Position
+	if p.folding != nil && b.Ahead+1 < span {
+		b.Ahead++
+	}
+	b.Ahead = max(b.Ahead, firn.Position(p.fraction()*float64(span)))
+}
+
 // sortedBytes returns the size of the build's temporary files.
 func (b *build) sortedBytes() int64 {
 	if b.pass == nil {
@@ -92,7 +103,7 @@ func (b *build) advancePass(ctx context.Context, s engine.Sight, hasTime func() 
 
 func (b *build) stepPass(ctx context.Context, s engine.Sight) (err error) {
 	p := b.pass
-	b.Ahead = max(b.Ahead, firn.Position(p.fraction()*float64(p.end-b.Position)))
+	b.estimateProgress()
 	switch {
 	case p.folding == nil && b.mayCollectMore():
 		return b.collect(ctx, s)

@@ -42,7 +42,7 @@ type passPolicy struct {
 
 // wantsPass reports whether a build should begin a pass. Near its end, that is not worth new indexes.
 func (w *Writer) wantsPass(b *build) bool {
-	can := !b.HasKey() && !b.Serving && !b.Refolds && b.pass == nil
+	can := !b.HasKey() && !b.Serving && !b.Refolds && b.pass == nil && !w.unsorted[b.ID]
 	isScattered := max(b.Rows+b.Failed, int64(len(b.cache.rows))) >= w.sorting.RowsMin && b.excessBytes >= w.sorting.ExcessBytesMin
 	isFarFromEnd := b.Position+b.Position/16 < b.Began
 	return can && isScattered && isFarFromEnd && w.room-w.margin(b) >= passSpareBytesMin
@@ -95,6 +95,33 @@ func (w *Writer) preparePass(b *build) error {
 	}
 	b.sorting.OnStage("collect")
 	return nil
+}
+
+// abandonPassesFor makes room for a build, if only temporary files keep it from continuing. A paused pass
+// would keep its files, and so wait for ever on a disk that is large enough for the view.
+func (w *Writer) abandonPassesFor(needy *build) {
+	gain := min(needy.sortedBytes(), int64(w.disk.Reserve)) // by which its margin can shrink
+	for _, b := range w.builds {
+		gain += b.sortedBytes()
+	}
+	if w.room+gain < w.roomNeeded(needy) {
+		return
+	}
+	for _, b := range w.builds {
+		if b.sortedBytes() > 0 && w.room < w.roomNeeded(needy) {
+			w.abandonPass(b)
+			w.room = w.disk.Room()
+		}
+	}
+}
+
+// abandonPass returns a build to the order of the log for good. An incomplete one begins again.
+func (w *Writer) abandonPass(b *build) {
+	w.logger.Warn("the view is built more slowly, because the disk has no room to sort its events", "view", b.Name)
+	w.unsorted[b.ID] = true
+	b.dropFollower()
+	b.closePass()
+	b.forgetDeferred()
 }
 
 // chargeReturns counts the rows that a step does not begin.

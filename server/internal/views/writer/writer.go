@@ -93,6 +93,7 @@ type Writer struct {
 	room      int64               // on the disk, when the round began
 	paused    map[string]string   // the builds that lack room, by id, and what users are told
 	overflows map[string]overflow // by the build's id
+	unsorted  map[string]bool     // the builds whose sorted pass has not fit on the disk, by id
 	shrunk    bool                // the file will get shorter with the next checkpoint
 
 	expiryRefused time.Time // when the disk had no room for expirePaused
@@ -109,7 +110,7 @@ func New(running context.Context, o Options) *Writer {
 		engine: o.Engine, files: o.Files, disk: o.Files.Disk(), catalogs: o.Catalogs, readers: o.Readers,
 		definitions: o.Definitions, catchUp: o.CatchUp, changesKept: o.ChangesKept, sorting: o.Sorting,
 		cores: o.Cores, now: o.Now, logger: o.Logger,
-		stopped: running.Done(), jobs: make(chan func()),
+		stopped: running.Done(), jobs: make(chan func()), unsorted: map[string]bool{},
 	}
 }
 
