@@ -1,6 +1,8 @@
 package writer
 
 import (
+	"time"
+
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn/server/internal/views/extsort"
@@ -27,6 +29,9 @@ const (
 	passesMax         = 4 // at once
 	passSpareBytesMin = 256 << 20
 
+	// A build that waits for its pass gets a slice this often, so that no client takes it for stalled.
+	waitingSliceEvery = time.Second
+
 	returnCostBytes = 1024 // returning to a row takes about as long as sorting so many bytes
 )
 
@@ -36,8 +41,9 @@ type passPolicy struct {
 	tempBytesMax int64
 	excessBytes  int64 // what the order of the log has lately cost, less the bytes of the events
 
-	sizeBytes  int64 // of its tables, when the slice began
-	spareBytes int64 // on the disk until it pauses, likewise
+	slicedAt   time.Time // when its last slice began
+	sizeBytes  int64     // of its tables, at that time
+	spareBytes int64     // on the disk until it pauses, likewise
 }
 
 // wantsPass reports whether a build should begin a pass. Near its end, that is not worth new indexes.
@@ -64,7 +70,7 @@ func (w *Writer) passes() (all, running int) {
 
 // waitsForPass reports whether a build waits for the memory of another one's pass.
 func (w *Writer) waitsForPass(b *build) bool {
-	if !w.wantsPass(b) {
+	if !w.wantsPass(b) || time.Since(b.slicedAt) >= waitingSliceEvery {
 		return false
 	}
 	all, running := w.passes()
@@ -73,7 +79,7 @@ func (w *Writer) waitsForPass(b *build) bool {
 
 // preparePass precedes each slice of a build, and begins a pass if it is time.
 func (w *Writer) preparePass(b *build) error {
-	b.sizeBytes, b.spareBytes = w.sizeOf(b), w.room-w.margin(b)
+	b.slicedAt, b.sizeBytes, b.spareBytes = time.Now(), w.sizeOf(b), w.room-w.margin(b)
 	if !w.wantsPass(b) {
 		return nil
 	}
