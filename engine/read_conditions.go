@@ -19,7 +19,7 @@ func (e *Engine) SearchConditions(ctx context.Context, item command.Item, now fu
 }
 
 // SearchCheapConditions is SearchConditions for a caller that cannot wait. ok is false if the
-// conditions are costly.
+// search is not short.
 func (e *Engine) SearchCheapConditions(ctx context.Context, item command.Item, now func() time.Time) (_ command.Cleared, ok bool) {
 	return e.clearer.Quickly(ctx, e.conditionsOf(item), now)
 }

@@ -141,6 +141,10 @@ func TestSearchEndsWithItsBudgetOrContext(t *testing.T) {
 	if _, err := s.Engine().SearchConditions(ctx, item, now); !errors.Is(err, context.Canceled) {
 		t.Errorf("a cancelled search gets %v", err)
 	}
+	s.cleared(item)
+	if cleared, ok := s.Engine().SearchCheapConditions(t.Context(), item, now); !ok || !cleared.Costly {
+		t.Errorf("a remembered search gets %+v, %t", cleared, ok)
+	}
 }
 
 func TestSearchSkipsExpiredEvents(t *testing.T) {

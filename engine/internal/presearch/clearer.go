@@ -71,10 +71,10 @@ func NewClearer(s *store.Store) *Clearer {
 // Steps returns the work of all searches that have ended.
 func (c *Clearer) Steps() uint64 { return c.steps.Load() }
 
-// Quickly is Clear for a caller that cannot wait. ok is false if the conditions are costly.
+// Quickly is Clear for a caller that cannot wait. ok is false if the search is not short.
 func (c *Clearer) Quickly(ctx context.Context, conditions Conditions, now func() time.Time) (_ command.Cleared, ok bool) {
 	cleared, err := c.try(ctx, conditions, now, quickSteps)
-	return cleared, err == nil && !cleared.Costly
+	return cleared, err == nil
 }
 
 // Clear searches for the conditions, however long that takes. now must not be after the time that

@@ -31,7 +31,7 @@ func (s *Service) AppendAt(ctx context.Context, actor string, at time.Time, writ
 // AppendThen is like Append for a caller that does not wait. It calls done
 // once, on any goroutine, maybe before it returns. done must not block. The
 // caller may change the writes after that. Calls with the same ctx for the same stream
-// are proposed in order.
+// are proposed in order, unless one searches the archive or has to search again.
 func (s *Service) AppendThen(ctx context.Context, actor string, writes []command.Write, done func(firn.Appended, error)) {
 	start := s.options.Now()
 	item, events, err := s.appendItem(ctx, actor, time.Time{}, writes)
@@ -78,22 +78,29 @@ func (a pendingAppend) proposeCheaply() bool {
 	return ok
 }
 
-// propose returns once no later append can overtake this one.
+// propose does not wait for the result, so that appends to one stream share log entries.
 func (a pendingAppend) propose() {
 	if !a.proposeCheaply() {
 		a.searchFirst()
 	}
 }
 
-func (a pendingAppend) searchFirst() { a.search(nil) }
+func (a pendingAppend) searchFirst() {
+	item, err := tasks.Search(a.ctx, a.replica.Engine, a.replica.Log, a.item)
+	if err != nil {
+		a.end(command.Result{}, err)
+		return
+	}
+	a.replica.Log.ProposeThen(a.ctx, command.AppendItem(nil, item), a.end)
+}
 
-func (a pendingAppend) search(stale error) {
+func (a pendingAppend) searchAgain(stale error) {
 	a.end(tasks.Propose(a.ctx, a.replica.Engine, a.replica.Log, a.item, stale))
 }
 
 func (a pendingAppend) end(result command.Result, err error) {
 	if stale := tasks.Stale(&result); stale != nil {
-		go a.search(stale)
+		go a.searchAgain(stale)
 		return
 	}
 	if a.service.mayHaveResent(&result, err) {

@@ -45,8 +45,13 @@ func Stale(result *command.Result) error {
 	return nil
 }
 
-// SearchCheaply returns an append as [Propose] would propose it, for a caller that cannot wait. ok is
-// false if that needs the archive or a long search.
+// Search returns an item as [Propose] would first propose it.
+func Search(ctx context.Context, e *engine.Engine, log *replication.Node, item command.Item) (command.Item, error) {
+	return search(ctx, e, log, item, nil, true)
+}
+
+// SearchCheaply is [Search] for a caller that cannot wait. ok is false if an append needs the archive
+// or a long search.
 func SearchCheaply(ctx context.Context, e *engine.Engine, log *replication.Node, item command.Item) (_ command.Item, ok bool) {
 	if !mayHaveConditions(item) {
 		return item, true
