@@ -16,6 +16,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/internal/issuers/issuerstest"
 	"github.com/firndb/firn/server/servertest"
@@ -54,7 +55,8 @@ func startCrossingNodes(t *testing.T) *crossingNodes {
 	for i := range n.kurrent {
 		n.kurrent[i] = servertest.FreeAddress(t)
 	}
-	n.Cluster = servertest.StartWith(t, crossingNodeCount, n.configure)
+	smallLayers := server.Surroundings{Store: engine.Settings{LayerEvents: 100}} // so that the leader searches for conditions
+	n.Cluster = servertest.StartIn(t, crossingNodeCount, smallLayers, n.configure)
 	first := firn.UserChange{Role: firn.RoleAdmin, Token: new(firn.TokenHash(n.tokens["admin"]))}
 	operator := as(t, n.Addresses, operatorToken)
 	define(t, operator, firn.UserDefinition, "admin", string(first.Source()))

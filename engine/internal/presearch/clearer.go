@@ -26,11 +26,16 @@ const (
 )
 
 const (
-	restMax        = 1024    // so many positions are left to Apply
+	restsPerLayer  = 128     // see restOf
 	shortStream    = 32      // so many events of one stream are left to Apply
 	roundsMax      = 3       // of searching what was appended during the round before
 	slicePositions = 1 << 18 // after so many, a long search notes its progress for the next attempt
 )
+
+// restOf returns how many positions are left to Apply: 1,024, or fewer in a store with small layers.
+func restOf(state *lookup.State) firn.Position {
+	return firn.Position(state.Settings.LayerEvents / restsPerLayer)
+}
 
 var errBudget = errors.New("presearch: the budget is spent")
 
@@ -108,11 +113,11 @@ type attempt struct {
 
 func (c *Clearer) try(ctx context.Context, conditions Conditions, now func() time.Time, budget int) (command.Cleared, error) {
 	state := c.store.State()
-	if state.Version < command.VersionCleared || state.Progress.Head <= restMax {
+	if state.Version < command.VersionCleared || state.Progress.Head <= restOf(state) {
 		return command.Cleared{}, nil
 	}
 	all, err := conditions(state)
-	all = slices.DeleteFunc(all, func(cond lookup.Condition) bool { return cond.From()-1 >= state.Progress.Head-restMax })
+	all = slices.DeleteFunc(all, func(cond lookup.Condition) bool { return cond.From()-1 >= state.Progress.Head-restOf(state) })
 	if err != nil || len(all) == 0 {
 		return command.Cleared{}, err
 	}
@@ -141,7 +146,7 @@ func (a *attempt) clearAll(all []lookup.Condition) (err error) {
 			}
 		}
 		newest := a.store.State()
-		if newest.Progress.Head <= a.state.Progress.Head+restMax || newest.MatchEpoch() != a.Epoch {
+		if newest.Progress.Head <= a.state.Progress.Head+restOf(newest) || newest.MatchEpoch() != a.Epoch {
 			break
 		}
 		a.state = newest
