@@ -147,6 +147,17 @@ func TestSearchEndsWithItsBudgetOrContext(t *testing.T) {
 	}
 }
 
+func TestRecentRareTagIsLeftToApply(t *testing.T) {
+	t.Parallel()
+	s := hiddenMatches(t, 600)
+	s.do(s.item(firn.Unless(tagged("new")), orderEvent("live-1", "A", "new")))
+	for tag, want := range map[string]bool{"new": false, "unused": false, "gone": true} {
+		if _, steps := s.cleared(s.item(firn.Unless(tagged(tag)))); (steps > 0) != want {
+			t.Errorf("the search for %s takes %d steps", tag, steps)
+		}
+	}
+}
+
 func TestSearchSkipsExpiredEvents(t *testing.T) {
 	t.Parallel()
 	const events, visible = 9000, 4501

@@ -117,7 +117,7 @@ func (c *Clearer) try(ctx context.Context, conditions Conditions, now func() tim
 		return command.Cleared{}, nil
 	}
 	all, err := conditions(state)
-	all = slices.DeleteFunc(all, func(cond lookup.Condition) bool { return cond.From()-1 >= state.Progress.Head-restOf(state) })
+	all = slices.DeleteFunc(all, func(cond lookup.Condition) bool { return c.isLeftToApply(state, &cond) })
 	if err != nil || len(all) == 0 {
 		return command.Cleared{}, err
 	}
@@ -131,6 +131,12 @@ func (c *Clearer) try(ctx context.Context, conditions Conditions, now func() tim
 	c.steps.Add(uint64(a.spent))
 	a.Costly = a.Costly || a.spent > quickSteps
 	return a.Cleared, err
+}
+
+// isLeftToApply reports whether a condition is so cheap that a search would only double its cost.
+func (c *Clearer) isLeftToApply(state *lookup.State, cond *lookup.Condition) bool {
+	recent := state.Progress.Head - restOf(state)
+	return cond.From()-1 >= recent || c.store.TagIndex.RareThrough(state, cond.Query, cond.From()) >= recent
 }
 
 func (a *attempt) clearAll(all []lookup.Condition) (err error) {
