@@ -22,7 +22,7 @@ import (
 // Budgets, in the steps of [tagindex.Search.Spend].
 const (
 	quickSteps = 256     // about a millisecond at worst
-	longSteps  = 1 << 15 // a longer search needs a permit
+	longSteps  = 1 << 15 // a longer search waits with the other long ones
 )
 
 const (
@@ -44,10 +44,10 @@ type Conditions func(*lookup.State) ([]lookup.Condition, error)
 
 // Clearer finds out how far conditions have no match. It is safe for concurrent use.
 type Clearer struct {
-	store   *store.Store
-	permits chan struct{} // one element for each long search that runs
-	misses  atomic.Pointer[sharedMisses]
-	steps   atomic.Uint64
+	store        *store.Store
+	medium, long chan struct{} // permits: one element for each such search that runs
+	misses       atomic.Pointer[sharedMisses]
+	steps        atomic.Uint64
 }
 
 // sharedMisses has the results of long searches in one epoch.
@@ -70,7 +70,8 @@ func (m *sharedMisses) use(cond *lookup.Condition, use func(*tagindex.Misses)) {
 
 // NewClearer returns the Clearer of a store. Its long searches use at most half of the cores.
 func NewClearer(s *store.Store) *Clearer {
-	return &Clearer{store: s, permits: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2))}
+	cores := runtime.GOMAXPROCS(0)
+	return &Clearer{store: s, medium: make(chan struct{}, cores), long: make(chan struct{}, max(1, cores/2))}
 }
 
 // Steps returns the work of all searches that have ended.
@@ -86,15 +87,28 @@ func (c *Clearer) Quickly(ctx context.Context, conditions Conditions, now func()
 // an entry would get. It fails only if ctx ends or the store closes. If the store cannot be read,
 // nothing is cleared: Apply then meets that error, and has the node repaired.
 func (c *Clearer) Clear(ctx context.Context, conditions Conditions, now func() time.Time) (command.Cleared, error) {
-	cleared, err := c.try(ctx, conditions, now, longSteps)
-	if errors.Is(err, errBudget) {
+	var cleared command.Cleared
+	var err error
+	tryInTurn := func(permits chan struct{}, budget int) {
+		if !errors.Is(err, errBudget) {
+			return
+		}
 		select {
-		case c.permits <- struct{}{}: // it starts again, because the search before it may have been the same
-			cleared, err = c.try(ctx, conditions, now, math.MaxInt)
-			<-c.permits
+		case permits <- struct{}{}: // it starts again, because the search before it may have been the same
+			cleared, err = c.try(ctx, conditions, now, budget)
+			<-permits
 		case <-ctx.Done():
 		}
 	}
+	select {
+	case c.medium <- struct{}{}:
+		cleared, err = c.try(ctx, conditions, now, longSteps)
+		<-c.medium
+	default: // a quick search waits for no other
+		cleared, err = c.try(ctx, conditions, now, quickSteps)
+		tryInTurn(c.medium, longSteps)
+	}
+	tryInTurn(c.long, math.MaxInt)
 	if err != nil {
 		return command.Cleared{}, c.store.Interrupted(ctx)
 	}
