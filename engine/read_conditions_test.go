@@ -126,6 +126,30 @@ func TestOutdatedSearchIsNotUsed(t *testing.T) {
 	}
 }
 
+func TestLimitsOfStreamOutdateSearch(t *testing.T) {
+	t.Parallel()
+	s := hiddenMatches(t, 1200)
+	s.do(s.item(slices.Repeat([]firn.Write{orderEvent("old-1", "A")}, 3)...))
+	for _, step := range []struct {
+		limits firn.Limits
+		stale  bool
+	}{
+		{firn.Limits{MaxCount: 2}, false}, // the category's max age stays
+		{firn.Limits{MaxCount: 3}, true},
+		{firn.Limits{MaxCount: 4}, false},
+		{firn.Limits{MaxAge: time.Hour}, true},
+		{firn.Limits{}, false},
+		{firn.Limits{MaxAge: time.Second}, false},
+		{firn.Limits{}, true},
+	} {
+		item, _ := s.cleared(s.item(firn.Unless(tagged("gone"))))
+		s.life("old-1", step.limits)
+		if err := s.Apply(item)[0].Err; engine.IsStale(err) != step.stale {
+			t.Errorf("after %+v the append gets %v", step.limits, err)
+		}
+	}
+}
+
 func TestSearchEndsWithItsBudgetOrContext(t *testing.T) {
 	t.Parallel()
 	s := hiddenMatches(t, 1800)

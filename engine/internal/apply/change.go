@@ -87,7 +87,7 @@ func (a *Applier) writeLife(s *streamState, life firn.Life, next, revision, gone
 		a.revealed = a.revealed || looser
 		if looser {
 			a.loosenedAt = a.progress.Head
-			if err := a.countLoosening(); err != nil {
+			if err := a.countLoosening(s, limits); err != nil {
 				return err
 			}
 		}

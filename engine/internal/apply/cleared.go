@@ -35,11 +35,28 @@ func (a *Applier) clearedThrough(cond *lookup.Condition) firn.Position {
 	return a.cleared[cond.Question()]
 }
 
-// countLoosening outdates all searches, because hidden events may be visible again.
-func (a *Applier) countLoosening() error {
+// countLoosening outdates all searches, if looser limits may make hidden events visible again.
+func (a *Applier) countLoosening(s *streamState, next firn.Limits) error {
 	if err := a.outdateFindings(false); err != nil || a.version < command.VersionCleared {
 		return err
 	}
+	if next.Category == "" {
+		if reveals, err := a.mayReveal(s, next); !reveals || err != nil {
+			return err
+		}
+	}
 	a.loosenings++
 	return a.set(keys.Meta(keys.MetaLoosenings), keys.AppendNumber(nil, a.loosenings))
+}
+
+// mayReveal is a closer look than loosens at the new limits of a stream. A longer max age counts even if
+// nothing has expired yet, because a search may have evaluated the old one at a later time than this item's.
+func (a *Applier) mayReveal(s *streamState, next firn.Limits) (bool, error) {
+	age, count, err := a.limits(s)
+	if err != nil {
+		return false, err
+	}
+	nextAge, nextCount, err := a.orCategoryLimits(firn.Category(s.name), uint64(next.MaxAge.Microseconds()), next.MaxCount)
+	byCount := s.next > count && isLooser(count, nextCount)
+	return byCount || isLooser(age, nextAge), err
 }

@@ -79,6 +79,7 @@ func (a *Applier) loosens(s *streamState, next firn.Limits) (bool, error) {
 	if next.Category != "" {
 		age, count, err = a.orCategoryLimits(next.Category, 0, 0)
 	}
-	looser := func(before, after uint64) bool { return before > 0 && (after == 0 || after > before) }
-	return s.next > 0 && (looser(age, uint64(next.MaxAge.Microseconds())) || looser(count, next.MaxCount)), err
+	return s.next > 0 && (isLooser(age, uint64(next.MaxAge.Microseconds())) || isLooser(count, next.MaxCount)), err
 }
+
+func isLooser(before, after uint64) bool { return before > 0 && (after == 0 || after > before) }
