@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn/engine/internal/store"
 	"github.com/firndb/firn/engine/internal/tagindex"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/testing/planted"
 )
 
 const (
@@ -139,7 +140,7 @@ func (f *Finder) rulesOut(l *lookup.Reader, p keys.Posting) (bool, error) {
 
 // counts reports whether the condition sees an event.
 func (f *Finder) counts(l *lookup.Reader, stream string, revision uint64, p firn.Position) (bool, error) {
-	if covered := f.cond.Streams.Covers(stream); !covered || f.cond.HiddenToo {
+	if covered := f.cond.Streams.Covers(stream); !covered || f.cond.HiddenToo || planted.Is(planted.DeletedEventMatches) {
 		return covered, nil
 	}
 	hidden, err := f.ranks.HidesAt(l, stream, revision, p)
