@@ -18,9 +18,12 @@ func (e *Engine) SearchConditions(ctx context.Context, item command.Item, now fu
 	return e.clearer.Clear(ctx, e.conditionsOf(item), now)
 }
 
-// SearchCheapConditions is SearchConditions for a caller that cannot wait. ok is false if the
+// SearchCheapConditions is SearchConditions for an append that cannot wait. ok is false if the
 // search is not short.
 func (e *Engine) SearchCheapConditions(ctx context.Context, item command.Item, now func() time.Time) (_ command.Cleared, ok bool) {
+	if presearch.AllRecent(e.store.State(), command.WritesOf(item)) {
+		return command.Cleared{}, true
+	}
 	return e.clearer.Quickly(ctx, e.conditionsOf(item), now)
 }
 

@@ -37,6 +37,15 @@ func restOf(state *lookup.State) firn.Position {
 	return firn.Position(state.Settings.LayerEvents / restsPerLayer)
 }
 
+// AllRecent reports, without compiling them, that the conditions of an append are all left to Apply.
+func AllRecent(state *lookup.State, writes []command.Write) bool {
+	head := state.Progress.Head
+	recent := max(head-min(head, restOf(state)), state.Definitions.RulesAt)
+	return !slices.ContainsFunc(writes, func(w command.Write) bool {
+		return w.Schedule != nil || w.Condition != nil && w.Condition.After < recent
+	})
+}
+
 var errBudget = errors.New("presearch: the budget is spent")
 
 // Conditions compiles the conditions of an item for a state.
