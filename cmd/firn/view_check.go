@@ -65,9 +65,7 @@ func runViewCheck(s *session, source []byte, strict failOnWarning) error {
 	for _, warning := range check.Warnings {
 		fmt.Fprintln(s.err, "firn: warning:", escape.Line(warning))
 	}
-	for _, note := range check.Notes {
-		fmt.Fprintln(s.err, "firn: note:", escape.Line(note))
-	}
+	s.printNotes(check.Notes)
 	if !check.Complete {
 		fmt.Fprintf(s.err, "firn: the check reached its limit of time or disk space after %s; later ones were not tried\n", plural(check.Events, "event"))
 	}

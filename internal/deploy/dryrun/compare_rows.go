@@ -25,6 +25,9 @@ func (c *comparison) compareRows(ctx context.Context, before, after *Follower) e
 			return err
 		}
 		w.more = t.viewNotes(w.events, c.NoValues)
+		if note := t.after.RefoldNote; note != "" && t.stats.LongestEvents < WideRowEvents {
+			c.Notes = append(c.Notes, t.after.String()+": "+note)
+		}
 	}
 	return nil
 }

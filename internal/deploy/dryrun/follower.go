@@ -32,6 +32,7 @@ type Follower struct {
 	HasReplace      bool
 	Subtracts       bool   // an event can leave a row without a fold of the others
 	NotAdditive     string // see [RowStats]
+	RefoldNote      string // says the same while no row is wide
 
 	// Route finds the rows of an event. It returns what the stream remembers also with an error. nil: each
 	// stream is a row.

@@ -25,7 +25,7 @@ func ParseFollower(source []byte, folds map[string]*snapshot.Declared) (*dryrun.
 		Class: firn.ViewDefinition, Name: d.Name, Version: p.ID, UsesTags: p.UsesTags,
 		Prefixes: d.Follows, Types: p.fold.Types(), Start: p.startTrial,
 		Numbers: p.fold.Numbers(), Rules: p.observedRules(), Notes: p.notes(), HasRule: p.fold.HasRule, AcceptsPartial: d.AcceptsPartial,
-		HasReplace: d.Replaces(), Subtracts: p.Additive != nil, NotAdditive: p.NotAdditive,
+		HasReplace: d.Replaces(), Subtracts: p.Additive != nil, NotAdditive: p.NotAdditive, RefoldNote: p.RefoldNote(),
 	}
 	if d.memory != nil {
 		f.RememberedTypes = d.memory.Types()

@@ -93,8 +93,8 @@ func (b *build) warnings(found *firn.ViewCheck) (all []string, err error) {
 	if err := b.findLongestRow(&stats); err != nil {
 		return nil, err
 	}
-	if stats.LongestEvents == 0 && b.NotAdditive != "" && b.MayMixStreams() {
-		found.Notes = append(found.Notes, fmt.Sprintf("queries will wait while a row is folded again whenever one of its events is deleted, erased or expires, because %s; if a row can have thousands of events, use only counts and sums, or a finer key and GROUP BY", b.NotAdditive))
+	if note := b.RefoldNote(); note != "" && stats.LongestEvents == 0 {
+		found.Notes = append(found.Notes, note)
 	}
 	counts := b.EachColumn(func(stored string, _ definition.Column) string { return "count(" + stored + ")" })
 	err = b.db.Each(b.Statement("SELECT "+counts+" FROM #rows"), func(stmt *sqlite3.Stmt) {
