@@ -110,7 +110,7 @@ func (c *Coordinator) Info(ctx context.Context) (firn.GroupInfo, error) {
 }
 
 // info also returns the checkpoint. pause is that between two slow counts of the lag.
-func (c *Coordinator) info(ctx context.Context, pause time.Duration) (_ firn.GroupInfo, stored firn.Position, _ error) {
+func (c *Coordinator) info(ctx context.Context, pause int) (_ firn.GroupInfo, stored firn.Position, _ error) {
 	if _, err := c.standing(ctx, func(*view) bool { return true }); err != nil {
 		return firn.GroupInfo{}, 0, err
 	}

@@ -66,8 +66,8 @@ type lagPace struct {
 	running bool          // in the background
 }
 
-func (m *lagPace) hasPaused(now time.Time, times time.Duration) bool {
-	return !isWithin(now, m.triedAt, times*m.cost)
+func (m *lagPace) hasPaused(now time.Time, times int) bool {
+	return !isWithin(now, m.triedAt, time.Duration(times)*m.cost)
 }
 
 // isWithin is false if the clock was set back.
@@ -98,7 +98,7 @@ func (c *Coordinator) Lag() (name string, lag uint64, known bool) {
 }
 
 // currentLag returns the lag of the published view. The caller holds mu, which is released meanwhile.
-func (c *Coordinator) currentLag(ctx context.Context, head firn.Position, now time.Time, pause time.Duration) (lag uint64, exact bool) {
+func (c *Coordinator) currentLag(ctx context.Context, head firn.Position, now time.Time, pause int) (lag uint64, exact bool) {
 	s, m := c.view.lagState(head), &c.lag.counting
 	if c.isCounted(s, now) {
 		return c.lag.last.total(), c.lag.last.exact

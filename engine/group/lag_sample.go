@@ -42,7 +42,7 @@ func (m *lagSample) correct(bound uint64, s lagState) uint64 {
 }
 
 // needsSample needs mu.
-func (c *Coordinator) needsSample(s lagState, now time.Time, pause time.Duration) bool {
+func (c *Coordinator) needsSample(s lagState, now time.Time, pause int) bool {
 	m := &c.lag
 	isCheap := m.last.selection == s.selection && m.counting.cost < lagCheap
 	if isCheap || m.last.lagState == s || s.head-s.through < samplePositionsMin {

@@ -1,8 +1,9 @@
 package apply
 
 import (
-	"github.com/cespare/xxhash/v2"
 	"sync/atomic"
+
+	"github.com/cespare/xxhash/v2"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"

@@ -6,14 +6,14 @@ import (
 	"hash/crc32"
 	"slices"
 
-	"github.com/klauspost/compress/s2"
+	"github.com/golang/snappy"
 )
 
 // A run is a sequence of blocks:
 //
 //	length    4 bytes, of the records as they are stored
 //	checksum  4 bytes, CRC-32 of the same
-//	records   compressed with S2; each is a key and a value, both after their length as a uvarint
+//	records   compressed with Snappy; each is a key and a value, both after their length as a uvarint
 const (
 	headerBytes = 8
 	blockBytes  = 16 << 10 // before compression; the last record may exceed it
@@ -42,8 +42,8 @@ func (w *runWriter) endBlock() error {
 	if len(w.block) == 0 {
 		return nil
 	}
-	w.stored = resized(w.stored, headerBytes+s2.MaxEncodedLen(len(w.block)))
-	records := s2.Encode(w.stored[headerBytes:], w.block)
+	w.stored = resized(w.stored, headerBytes+snappy.MaxEncodedLen(len(w.block)))
+	records := snappy.Encode(w.stored[headerBytes:], w.block)
 	binary.LittleEndian.PutUint32(w.stored, uint32(len(records)))
 	binary.LittleEndian.PutUint32(w.stored[4:], crc32.ChecksumIEEE(records))
 	n, err := w.file.WriteAt(w.stored[:headerBytes+len(records)], w.offset)
@@ -96,7 +96,7 @@ func (rr *runReader) readBlock(r *run) (err error) {
 	if crc32.ChecksumIEEE(rr.stored) != binary.LittleEndian.Uint32(header[4:]) {
 		return ErrCorrupt
 	}
-	if r.block, err = s2.Decode(r.block, rr.stored); err != nil {
+	if r.block, err = snappy.Decode(r.block[:cap(r.block)], rr.stored); err != nil {
 		return ErrCorrupt
 	}
 	r.offset, r.unread = start+length, r.block
