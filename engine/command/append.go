@@ -60,10 +60,16 @@ func Conditions(writes []Write) (conditions []*firn.Condition) {
 
 func (*Append) kind() Kind { return KindAppend }
 
+// conditionBytes is room for a usual condition, or for what its search has cleared.
+const conditionBytes = 64
+
 func (a *Append) appendBody(dst []byte) []byte {
 	size := 16 + len(a.Actor)
 	for i := range a.Writes {
 		size += 32 + len(a.Writes[i].Stream)
+		if a.Writes[i].Condition != nil {
+			size += conditionBytes
+		}
 		for _, r := range a.Writes[i].Records {
 			size += 4 + len(r)
 		}

@@ -45,7 +45,9 @@ var searchedKinds = []Kind{KindAppend, KindAppendAt, KindAppendHistory, KindFire
 func (*Searched) kind() Kind { return KindSearched }
 
 func (s *Searched) appendBody(dst []byte) []byte {
-	dst = binary.AppendUvarint(AppendItem(dst, s.Item), s.Epoch)
+	item := AppendItem(nil, s.Item)
+	dst = append(slices.Grow(dst, len(item)+conditionBytes), item...)
+	dst = binary.AppendUvarint(dst, s.Epoch)
 	dst = binary.AppendUvarint(binary.AppendUvarint(dst, uint64(s.Micros)), uint64(len(s.Findings)))
 	for i := range s.Findings {
 		f := &s.Findings[i]
