@@ -182,6 +182,30 @@ func TestRecentRareTagIsLeftToApply(t *testing.T) {
 	}
 }
 
+func TestApplyRulesOutUnusedTag(t *testing.T) {
+	t.Parallel()
+	s := hiddenMatches(t, 300)
+	random, used := rand.New(rand.NewPCG(testenv.Seed(t), 1)), map[string]bool{}
+	for range 150 { // more than one layer
+		var items []command.Item
+		var want []bool
+		for range 10 {
+			tag := fmt.Sprint("mail:", random.IntN(2000))
+			if random.IntN(10) == 0 {
+				tag = fmt.Sprint("batch:", len(used)/10)
+			}
+			item, _ := s.cleared(s.item(firn.Unless(tagged(tag)), orderEvent("live-1", "A", tag)))
+			items, want = append(items, item), append(want, used[tag])
+			used[tag] = true
+		}
+		for i, result := range s.Apply(items...) {
+			if (result.Err != nil) != want[i] {
+				t.Fatalf("item %d gets %v, want a conflict: %t", i, result.Err, want[i])
+			}
+		}
+	}
+}
+
 func TestSearchSkipsExpiredEvents(t *testing.T) {
 	t.Parallel()
 	const events, visible = 9000, 4501

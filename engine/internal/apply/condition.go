@@ -98,6 +98,9 @@ func (a *Applier) firstMatch(cond lookup.Condition, micros int64) (first *firn.C
 	index := a.store.TagIndex
 	committed := a.store.ApplyReader(a.store.State())
 	defer committed.Close()
+	if none, err := index.RulesOut(committed.DB, &a.tail.View, q, after+1, a.progress.Head); none || err != nil {
+		return nil, err
+	}
 	if err := index.CatchUp(committed, q, after+1); err != nil {
 		return nil, err
 	}
