@@ -206,6 +206,56 @@ func TestApplyRulesOutUnusedTag(t *testing.T) {
 	}
 }
 
+// growMixed adds and indexes events with the tag "a" in the category old, between other events.
+func (s *scheduling) growMixed(pairs int) {
+	pair := []firn.Write{orderEvent("old-1", "A", "a"), orderEvent("live-1", "A")}
+	s.do(s.item(slices.Repeat(pair, pairs)...))
+	s.do(s.item(orderEvent("old-2", "A"))) // so the postings keep the category
+	s.grow(0)
+}
+
+func TestSearchSkipsKnownCategoriesOfTag(t *testing.T) {
+	t.Parallel()
+	s := hiddenMatches(t, 0)
+	for range 20 {
+		s.growMixed(300)
+	}
+	s.grow(1800)
+	s.now = s.now.Add(time.Hour)
+	s.cleared(s.item(firn.Unless(tagged("a"))))
+	other := firn.Unless(firn.Match{{Tags: []string{"a"}, Types: []string{"A"}}})
+	for _, unless := range []firn.Write{other, other.InCategory("live")} {
+		item, steps := s.cleared(s.item(unless))
+		if costly := item.(*command.Searched).Cleared.Costly; steps > 50 || !costly {
+			t.Errorf("%+v takes %d steps, and is costly: %t", unless.Condition, steps, costly)
+		}
+	}
+}
+
+func TestRandomKnownCategoriesChangeNoAnswer(t *testing.T) {
+	t.Parallel()
+	s, random := hiddenMatches(t, 0), rand.New(rand.NewPCG(testenv.Seed(t), 1))
+	s.do(s.item(orderEvent("old-kept", "A")))
+	for round := range 40 {
+		s.growMixed(1 + random.IntN(300))
+		stream := []string{"old-kept", "old", "-1", "older-1", fmt.Sprint("c", round, "-1")}[min(4, random.IntN(10))]
+		s.do(s.item(orderEvent(stream, fmt.Sprint("T", round), "a")))
+		s.life("old-kept", firn.Limits{MaxAge: time.Duration(random.IntN(40)) * time.Minute})
+		s.life(firn.CategoriesStream, firn.Limits{Category: "old", MaxAge: time.Duration(random.IntN(10)) * time.Minute})
+		s.now = s.now.Add(time.Minute)
+		head, _ := s.Engine().Head()
+		for range 8 {
+			m := firn.Match{{Tags: []string{"a"}, Types: []string{"A", fmt.Sprint("T", random.IntN(round+1))}}}
+			w := firn.UnlessSince(m, firn.Mark{At: firn.Position(random.IntN(2) * random.IntN(int(head)))})
+			plain := s.item([]firn.Write{w, w, w.InCategory("older"), w.InPrefix("c"), w.InPrefix("old-k")}[random.IntN(5)])
+			item, _ := s.cleared(plain)
+			if want, got := resultLines(s.Apply(plain)), resultLines(s.Apply(item)); got != want {
+				t.Fatalf("round %d: %v is answered with\n%sand without a search with\n%s", round, m, got, want)
+			}
+		}
+	}
+}
+
 func TestSearchSkipsExpiredEvents(t *testing.T) {
 	t.Parallel()
 	const events, visible = 9000, 4501

@@ -215,6 +215,7 @@ func (a *attempt) clear(cond *lookup.Condition, after firn.Position) (through fi
 		}
 		a.misses.use(cond, func(m *tagindex.Misses) { m.Add(&f.search, through, a.Micros) })
 	}
+	a.Costly = a.Costly || f.search.Skipped // Apply would visit each of those events
 	return through, nil
 }
 

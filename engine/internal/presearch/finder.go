@@ -68,6 +68,8 @@ func (f *Finder) batch(l *lookup.Reader) (err error) {
 			return err
 		}
 		f.search.SkipTo(next)
+	} else {
+		f.search.FirstWanted = func(category string) (firn.Position, error) { return f.firstWanted(l, category) }
 	}
 	for left := batchCandidates; left > 0 && !f.done() && err == nil; {
 		err = f.search.Next(l, func(p keys.Posting) (bool, error) {

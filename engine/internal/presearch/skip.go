@@ -37,6 +37,8 @@ func (f *Finder) skipExpired(l *lookup.Reader) error {
 		f.search.SkipTo(next)
 		if next == from {
 			f.notBefore = last
+		} else {
+			f.search.Skipped = true
 		}
 		if next <= last {
 			break
@@ -74,7 +76,19 @@ func (f *Finder) firstUnexpired(l *lookup.Reader, from firn.Position) (next, las
 	return next, last, f.search.Spend(len(categories) * eventSteps)
 }
 
+// firstWanted returns the first position left at which the condition may see an event of a category.
+func (f *Finder) firstWanted(l *lookup.Reader, category string) (firn.Position, error) {
+	if !lookup.MayCover(f.cond.Streams, keys.Posting{StreamStart: category + "-"}) {
+		return l.State.Progress.Head + 1, nil
+	}
+	if f.cond.HiddenToo || l.State.Progress.Totals.Shared == 0 {
+		return f.search.Left.From, nil
+	}
+	return f.nextInCategory(l, category, f.search.Left.From)
+}
+
 // nextInCategory returns the first position from one on where a category may have a visible event.
+// from never goes back from one call to the next.
 func (f *Finder) nextInCategory(l *lookup.Reader, category string, from firn.Position) (firn.Position, error) {
 	expiry, err := f.ranks.Expiry(l, category)
 	if err != nil || expiry.Through < from {

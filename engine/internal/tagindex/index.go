@@ -22,6 +22,7 @@ type Index struct {
 	cache   *layers.Cache
 	submit  func(pebbledb.Batch) error
 	current Current
+	spans   spans
 
 	writing sync.Mutex // held while t and u keys change
 	short   bool       // new blocks are short. It is never cleared, so a slow reader's state brings no long ones back

@@ -110,6 +110,7 @@ func (x *Index) removePostings(b pebbledb.Batch, lost, kept *table) error {
 // Cut removes what is indexed after the end of a layer. Nothing else may use the index
 // meanwhile.
 func (x *Index) Cut(to firn.Position) error {
+	x.spans.byTerm = nil
 	b := x.db.NewBatch()
 	defer b.Close()
 	err := pebbledb.Each(x.db, []byte{keys.PrefixTerm}, []byte{keys.PrefixTerm + 1}, func(key, _ []byte) error {

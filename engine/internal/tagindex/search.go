@@ -27,6 +27,11 @@ type Search struct {
 	// the search.
 	Spend func(steps int) error
 
+	// FirstWanted returns a position before which the caller wants no more events of a category. Unless it
+	// is nil, a forward search may leave those out, and then sets Skipped.
+	FirstWanted func(category string) (firn.Position, error)
+	Skipped     bool
+
 	skips    []skipping     // for each item, if [Misses] has prepared the search
 	steps    int            // seeks so far
 	progress *atomic.Uint64 // [lookup.Reader.Steps] of the caller

@@ -57,6 +57,8 @@ func (c *termCursor) load(p firn.Position) (err error) {
 		c.loaded = c.table.appendPostings(c.loaded, c.term, p, s.Backwards, want)
 	case s.Backwards:
 		err = c.readUpTo(p)
+	case s.FirstWanted != nil && c.term.IsTag():
+		err = c.readWanted(p, want)
 	default:
 		err = c.readFrom(p, want)
 	}
