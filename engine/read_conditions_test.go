@@ -182,19 +182,26 @@ func TestRecentRareTagIsLeftToApply(t *testing.T) {
 	}
 }
 
-func TestApplyRulesOutUnusedTag(t *testing.T) {
+func TestRandomTagsAreClaimedOnce(t *testing.T) {
 	t.Parallel()
 	s := hiddenMatches(t, 300)
 	random, used := rand.New(rand.NewPCG(testenv.Seed(t), 1)), map[string]bool{}
-	for range 150 { // more than one layer
+	shortcuts := 0
+	for round := range 300 { // more than two layers
+		if round%40 == 0 {
+			s.grow(0)
+		}
 		var items []command.Item
 		var want []bool
 		for range 10 {
-			tag := fmt.Sprint("mail:", random.IntN(2000))
+			tag := fmt.Sprint("mail:", random.IntN(4000))
 			if random.IntN(10) == 0 {
 				tag = fmt.Sprint("batch:", len(used)/10)
 			}
-			item, _ := s.cleared(s.item(firn.Unless(tagged(tag)), orderEvent("live-1", "A", tag)))
+			item, steps := s.cleared(s.item(firn.Unless(tagged(tag)), orderEvent("live-1", "A", tag)))
+			if steps == 1 {
+				shortcuts++
+			}
 			items, want = append(items, item), append(want, used[tag])
 			used[tag] = true
 		}
@@ -203,6 +210,9 @@ func TestApplyRulesOutUnusedTag(t *testing.T) {
 				t.Fatalf("item %d gets %v, want a conflict: %t", i, result.Err, want[i])
 			}
 		}
+	}
+	if shortcuts == 0 {
+		t.Error("no unused tag was cleared with one seek")
 	}
 }
 

@@ -189,6 +189,9 @@ func (a *attempt) clear(cond *lookup.Condition, after firn.Position) (through fi
 		return after, err
 	}
 	head := a.state.Progress.Head
+	if through, err = a.unusedThrough(cond, after); through >= head-restOf(a.state) || err != nil {
+		return max(through, after), err
+	}
 	slice := head
 	if a.budget > longSteps {
 		if err := a.catchUp(cond, after+1); err != nil {
@@ -217,6 +220,18 @@ func (a *attempt) clear(cond *lookup.Condition, after firn.Position) (through fi
 	}
 	a.Costly = a.Costly || f.search.Skipped // Apply would visit each of those events
 	return through, nil
+}
+
+// unusedThrough is a shortcut for the commonest condition, which claims a new tag.
+func (a *attempt) unusedThrough(cond *lookup.Condition, after firn.Position) (through firn.Position, err error) {
+	err = a.store.WhileOpen(func() (err error) {
+		through, err = a.store.TagIndex.UnusedThrough(a.state, cond.Query, after+1)
+		return err
+	})
+	if err != nil {
+		return 0, err
+	}
+	return through, a.spend(1)
 }
 
 // isShortStream reports whether Apply needs only a few look-ups for a condition on one stream.

@@ -20,12 +20,16 @@ func (x *Index) RareThrough(s *lookup.State, q *match.Query, from firn.Position)
 	if q == nil || from < s.Progress.First {
 		return 0
 	}
+	return x.rareInOpenLayer(s, q, from, rarePostings)
+}
+
+func (x *Index) rareInOpenLayer(s *lookup.State, q *match.Query, from firn.Position, most int) firn.Position {
 	t := x.existingTable(s.Progress.Layer)
 	if t == nil {
 		return 0
 	}
 	through := s.Progress.Head - firn.Position(t.lacks(s.Progress.Head))
-	if !t.isRare(q, from, rarePostings) {
+	if !t.isRare(q, from, most) {
 		return 0
 	}
 	return through
@@ -45,6 +49,28 @@ func (x *Index) RulesOut(db pebbledb.Reader, open *layers.View, q *match.Query, 
 		return false, err
 	}
 	return t.isRare(q, from, 0), nil
+}
+
+// UnusedThrough returns a position up to which no event from a position on has the only tag of a query,
+// or 0. It costs one seek, and nothing else of a [Search].
+func (x *Index) UnusedThrough(s *lookup.State, q *match.Query, from firn.Position) (firn.Position, error) {
+	hasOneTag := q != nil && len(q.Items) == 1 && len(q.Items[0].Tags) == 1
+	if !hasOneTag || x.Through()+1 < s.Progress.First {
+		return 0, nil
+	}
+	through := x.rareInOpenLayer(s, q, from, 0)
+	if through == 0 {
+		return 0, nil
+	}
+	it, err := pebbledb.PrefixIter(x.db, keys.PrefixTerm)
+	if err != nil {
+		return 0, err
+	}
+	term := keys.Term{Hash: keys.HashTag([]byte(q.Items[0].Tags[0].Text))}
+	if it.SeekPrefixGE(keys.AppendTermKey(make([]byte, 0, 32), term, from)) {
+		through = 0
+	}
+	return through, it.Close()
 }
 
 // existingTable returns a layer's table of types and stored tags, or nil.
