@@ -25,6 +25,7 @@ type coordinators struct {
 	term    uint64 // 0: this node does not lead, or has not begun to
 	groups  map[string]*coordinated
 	changed chan struct{} // closed when term changes
+	modelAt firn.Position // of the definitions that groups follows; 0: none
 }
 
 // coordinated is a group and its coordinator.
@@ -83,6 +84,7 @@ func (c *coordinators) setTerm(term uint64) map[string]*coordinated {
 	defer c.mu.Unlock()
 	previous := c.groups
 	close(c.changed)
+	c.modelAt = 0
 	c.term, c.groups, c.changed = term, make(map[string]*coordinated), make(chan struct{})
 	return previous
 }
@@ -98,8 +100,8 @@ func (c *coordinators) currentTerm() (term uint64, changed <-chan struct{}) {
 func (c *coordinators) coordinate() {
 	var ended []*coordinated
 	c.mu.Lock()
-	if c.term > 0 {
-		ended = c.coordinateAll()
+	if at := c.replica.Engine.ModelAt(); c.term > 0 && at != c.modelAt {
+		ended, c.modelAt = c.coordinateAll(), at
 	}
 	c.mu.Unlock()
 	for _, g := range ended {
