@@ -21,5 +21,5 @@ func (f *Follower) Sample(ctx context.Context, p firn.Position) (_ Place, select
 	if len(wanted) == 0 || wanted[0].Change {
 		return Place{}, false, err
 	}
-	return Place{Stream: wanted[0].Stream, Revision: wanted[0].Revision}, true, err
+	return Place{Stream: wanted[0].Stream, Revision: wanted[0].Revision, Position: p}, true, err
 }
