@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"github.com/golang/snappy"
+
+	"github.com/firndb/firn/internal/encoding/codec"
 )
 
 // A run is a sequence of blocks:
@@ -30,8 +32,7 @@ type runWriter struct {
 }
 
 func (w *runWriter) add(key, value []byte) error {
-	w.block = append(binary.AppendUvarint(w.block, uint64(len(key))), key...)
-	w.block = append(binary.AppendUvarint(w.block, uint64(len(value))), value...)
+	w.block = codec.AppendBytes(codec.AppendBytes(w.block, key), value)
 	if len(w.block) < blockBytes {
 		return nil
 	}

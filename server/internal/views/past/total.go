@@ -75,7 +75,7 @@ func (t Total) Clone() Total {
 	return t
 }
 
-// item is one event of a ledger, or stands for a node.
+// item is one event of a ledger, or the total of a node.
 type item struct {
 	last   Source
 	height int // 0: an event; else its node has items of one less
