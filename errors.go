@@ -103,6 +103,8 @@ type Error struct {
 
 	Condition *ConditionError // set if Kind is ErrConflict and a [Condition] failed
 
+	Constraint *ConstraintError // set if Kind is ErrInvalid and a fold's constraint refused the append
+
 	// Final says that the same call would fail again, although its kind allows a retry. A query
 	// that has met the node's time limit is an ErrTimeout with Final set.
 	Final bool
@@ -136,13 +138,16 @@ func (e *Error) Is(target error) bool {
 	return ok && k == e.Kind
 }
 
-// Unwrap returns the *ConflictError or *ConditionError, if there is one, for errors.As.
+// Unwrap returns the *ConflictError, *ConditionError or *ConstraintError, if there is one, for errors.As.
 func (e *Error) Unwrap() error {
 	if e.Conflict != nil {
 		return e.Conflict
 	}
 	if e.Condition != nil {
 		return e.Condition
+	}
+	if e.Constraint != nil {
+		return e.Constraint
 	}
 	return nil
 }

@@ -23,6 +23,9 @@ type Declared struct {
 	exact    bool // see [Declared.Exact]
 	numbers  firn.Numbers
 	embedded bool // in a view, so it has no snapshots
+
+	permanent   bool
+	constraints []constraint // in the order of the definition
 }
 
 // rule says how events of one type change the state.
@@ -83,6 +86,7 @@ func (d *Declared) JSON() []byte {
 		o.String("numbers", string(d.numbers))
 	}
 	d.program(&o)
+	d.addProtections(&o)
 	return o.Bytes()
 }
 

@@ -55,8 +55,12 @@ func ParseWith(text []byte, numbers firn.Numbers) (*Declared, error) {
 		case "numbers":
 		case "on":
 			d.parseRules(&r, e.Value)
+		case "permanent":
+			d.parsePermanent(&r, e.Value)
+		case "constraints":
+			d.parseConstraints(&r, e.Value)
 		default:
-			r.Fault(e.At, "%q is not known; a fold has fold, category, numbers, initial and on", strictyaml.Clip(e.Key))
+			r.Fault(e.At, "%q is not known; a fold has fold, category, permanent, numbers, initial, on and constraints", strictyaml.Clip(e.Key))
 		}
 	}
 	for _, key := range []string{"fold", "category", "on"} {

@@ -140,6 +140,10 @@ const (
 	// policies, and a scavenge leaves long searches for schedules to a ReviewSchedules.
 	VersionCleared = Version6
 
+	// VersionConstraints: a fold may make its category permanent, and may have constraints. An append
+	// to a category with constraints must come in a Checked.
+	VersionConstraints = Version6
+
 	VersionNow = Version6 // the highest that this release supports
 )
 

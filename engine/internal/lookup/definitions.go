@@ -23,7 +23,12 @@ type Definitions struct {
 	RulesAt firn.Position       // position of the newest change of what Rules are made of
 
 	ModelAt firn.Position // position of the newest change, except for those of users and roles
+
+	Protections func() Protections // made at the first call
+	StatesAt    firn.Position      // position of the newest change of what states are computed with
 }
+
+func makesStates(class command.Class) bool { return class == command.ClassFold || makesRules(class) }
 
 func makesRules(class command.Class) bool {
 	return class == command.ClassUpcaster || class == command.ClassTags
@@ -42,7 +47,7 @@ func ReadDefinitions(db pebbledb.Reader) (*Definitions, error) {
 	}
 	defer it.Close()
 	d := new(Definitions)
-	d.Rules = sync.OnceValue(d.newRules)
+	d.Rules, d.Protections = sync.OnceValue(d.newRules), sync.OnceValue(d.newProtections)
 	return d, EachDefinition(it, 0, keys.MaxPosition, func(v keys.Definition) {
 		d.At = max(d.At, v.Position)
 		if !DecidesAccess(v.Class) {
@@ -50,6 +55,9 @@ func ReadDefinitions(db pebbledb.Reader) (*Definitions, error) {
 		}
 		if makesRules(v.Class) {
 			d.RulesAt = max(d.RulesAt, v.Position)
+		}
+		if makesStates(v.Class) {
+			d.StatesAt = max(d.StatesAt, v.Position)
 		}
 		if len(v.Body) > 0 {
 			d.Bytes += v.Size()
@@ -78,7 +86,11 @@ func (d *Definitions) Of(class command.Class) []keys.Definition {
 // With returns the definitions after a change.
 func (d *Definitions) With(v keys.Definition) *Definitions {
 	list := append(make([]keys.Definition, 0, len(d.List)+1), d.List...)
-	next := &Definitions{At: v.Position, Bytes: d.Bytes, List: list, Rules: d.Rules, RulesAt: d.RulesAt, ModelAt: d.ModelAt}
+	next := new(*d)
+	next.At, next.List = v.Position, list
+	if makesStates(v.Class) {
+		next.Protections, next.StatesAt = sync.OnceValue(next.newProtections), v.Position
+	}
 	if !DecidesAccess(v.Class) {
 		next.ModelAt = v.Position
 	}

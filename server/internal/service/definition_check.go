@@ -45,28 +45,41 @@ func (s *Service) checkSchema(ctx context.Context, text []byte) error {
 }
 
 // checkRules returns an error if the text of a fold or an upcaster is invalid, or has another name.
-func (s *Service) checkRules(ctx context.Context, change *definitionChange, text []byte, numbers firn.Numbers) error {
+// Otherwise it returns what a fold protects.
+func (s *Service) checkRules(ctx context.Context, change *definitionChange, text []byte, numbers firn.Numbers) (p command.Protection, _ error) {
 	var name string
 	if change.class == firn.FoldDefinition {
 		fold, err := snapshot.ParseWith(text, numbers)
 		if err != nil {
-			return err
+			return p, err
+		}
+		if p, err = s.protectionOf(ctx, fold); err != nil {
+			return p, err
 		}
 		name = fold.Name()
 	} else {
 		u, err := upcaster.ParseWith(text, numbers)
 		if err != nil {
-			return err
+			return p, err
 		}
 		if err := s.checkUpcasterVersion(ctx, u); err != nil {
-			return err
+			return p, err
 		}
 		name = u.Name
 	}
 	if name != change.name {
-		return firn.Errorf(firn.ErrInvalid, "the definition is of the %s %q, and is to be named %q; names must agree", change.class, name, change.name)
+		return p, firn.Errorf(firn.ErrInvalid, "the definition is of the %s %q, and is to be named %q; names must agree", change.class, name, change.name)
 	}
-	return nil
+	return p, nil
+}
+
+// protectionOf returns what apply must know of a fold, once every node can enforce it.
+func (s *Service) protectionOf(ctx context.Context, fold *snapshot.Declared) (command.Protection, error) {
+	p := command.Protection{Category: fold.Category(), Permanent: fold.Permanent(), Constrained: fold.Constrained()}
+	if !p.Permanent && !p.Constrained {
+		return command.Protection{}, nil
+	}
+	return p, s.requireVersion(ctx, command.VersionConstraints, "a fold that is permanent or has constraints")
 }
 
 // definitionsAfter is the definitions in force once some changes are made.

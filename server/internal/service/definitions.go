@@ -17,6 +17,8 @@ type source struct {
 	Source  string       `json:"source"`
 	Rebuild string       `json:"rebuild,omitempty"` // of a view: the id of the last request to rebuild it
 	Numbers firn.Numbers `json:"numbers,omitempty"` // "": a binary fold or upcaster, or an inherited view
+
+	command.Protection // of a fold
 }
 
 // bodyOf returns what a definition stores. If that is damaged the source is empty, which its parser

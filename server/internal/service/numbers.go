@@ -84,10 +84,10 @@ func (s *Service) changeRules(ctx context.Context, r *Replica, change *definitio
 	if err != nil {
 		return nil, err
 	}
-	if err := s.checkRules(ctx, change, text, numbers); err != nil {
+	body := source{Source: string(text)}
+	if body.Protection, err = s.checkRules(ctx, change, text, numbers); err != nil {
 		return nil, err
 	}
-	body := source{Source: string(text)}
 	if numbers != firn.BinaryNumbers { // else the body is that of earlier releases, which may get a retry
 		body.Numbers = numbers
 	}

@@ -1,0 +1,42 @@
+package lookup
+
+import (
+	"encoding/json"
+
+	"github.com/firndb/firn/engine/command"
+)
+
+// Protections has the categories that folds protect.
+type Protections map[string]Protection
+
+// Protection names the folds that protect a category, or "" where none does.
+type Protection struct {
+	Permanent   string // the first by name that makes it permanent
+	Constrained string // the one that has constraints
+}
+
+// ProtectionIn returns what the body of a fold protects.
+func ProtectionIn(body []byte) (p command.Protection) {
+	if json.Unmarshal(body, &p) != nil { // before VersionConstraints, a body could be any JSON
+		return command.Protection{}
+	}
+	return p
+}
+
+func (d *Definitions) newProtections() Protections {
+	all := Protections{}
+	for _, fold := range d.Of(command.ClassFold) {
+		own := ProtectionIn(fold.Body)
+		p := all[own.Category]
+		if own.Permanent && p.Permanent == "" {
+			p.Permanent = fold.Name
+		}
+		if own.Constrained && p.Constrained == "" {
+			p.Constrained = fold.Name
+		}
+		if p != (Protection{}) {
+			all[own.Category] = p
+		}
+	}
+	return all
+}
