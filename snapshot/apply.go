@@ -105,11 +105,19 @@ type valueState struct {
 }
 
 func (d *Declared) startValue(state []byte) (State, error) {
-	v, err := jq.DecodeState(state)
+	v, err := d.decodeState(state)
 	if err != nil {
-		return nil, firn.Errorf(firn.ErrDamaged, "a state of the fold %s cannot be read: %v", d.name, err)
+		return nil, err
 	}
 	return &valueState{fold: d, value: v}, nil
+}
+
+func (d *Declared) decodeState(state []byte) (jq.State, error) {
+	v, err := jq.DecodeState(state)
+	if err != nil {
+		return v, firn.Errorf(firn.ErrDamaged, "a state of the fold %s cannot be read: %v", d.name, err)
+	}
+	return v, nil
 }
 
 func (s *valueState) Apply(ctx context.Context, e *firn.Event) error {
@@ -169,10 +177,12 @@ func (d *Declared) applyRule(ctx context.Context, state *jq.State, e *firn.Event
 	return nil
 }
 
-func (s *valueState) JSON() ([]byte, error) {
-	text := s.value.Encode()
+func (s *valueState) JSON() ([]byte, error) { return s.fold.encodeState(&s.value) }
+
+func (d *Declared) encodeState(value *jq.State) ([]byte, error) {
+	text := value.Encode()
 	if len(text) > firn.SnapshotBytesMax {
-		return nil, tooLarge(s.fold.name, len(text))
+		return nil, tooLarge(d.name, len(text))
 	}
 	return text, nil
 }

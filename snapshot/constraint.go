@@ -1,15 +1,27 @@
 package snapshot
 
 import (
-	"context"
+	"errors"
 	"fmt"
+	"regexp"
 	"strings"
+
+	"go.yaml.in/yaml/v3"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonline"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/internal/jq"
 )
+
+// The limits of a fold's constraints.
+const (
+	ConstraintsMax         = 32
+	ConstraintNameBytesMax = 64
+)
+
+// constraintName allows only what can stand unquoted in a message and in the label of a metric.
+var constraintName = regexp.MustCompile(fmt.Sprintf(`^[A-Za-z0-9._-]{1,%d}$`, ConstraintNameBytesMax))
 
 // Constraint is a named jq condition that must hold after each new event of a stream.
 type Constraint struct {
@@ -19,7 +31,7 @@ type Constraint struct {
 
 type constraint struct {
 	Constraint
-	program *jq.Program
+	program *jq.Program // strict
 }
 
 // Permanent reports whether nothing may delete, truncate or expire the events of the fold's category.
@@ -44,18 +56,109 @@ func (d *Declared) parsePermanent(r *strictyaml.Reader, n *strictyaml.Node) {
 }
 
 func (d *Declared) parseConstraints(r *strictyaml.Reader, n *strictyaml.Node) {
-	for _, e := range r.Entries(n, "constraints") {
+	entries := r.Entries(n, "constraints")
+	switch {
+	case len(entries) > ConstraintsMax:
+		r.Fault(n, "there are %d constraints; at most %d are allowed", len(entries), ConstraintsMax)
+		return
+	case len(entries) == 0 && n.Kind == yaml.MappingNode:
+		r.Fault(n, `constraints is empty; add one, as in "no-overdraft: .balance >= 0", or leave the key out`)
+	}
+	for _, e := range entries {
+		if !constraintName.MatchString(e.Key) {
+			r.Fault(e.At, "%q is not a valid name for a constraint; use 1 to %d letters, digits, '.', '_' and '-'", strictyaml.Clip(e.Key), ConstraintNameBytesMax)
+		}
 		text, ok := r.Text(e.Value, "the constraint "+strictyaml.Clip(e.Key))
 		if !ok {
 			continue
 		}
 		c := constraint{Constraint: Constraint{e.Key, strings.TrimSpace(text)}}
-		var err error
-		if c.program, err = jq.Compile(c.Expression, "$event", "$before"); err != nil {
+		program, err := jq.Compile(c.Expression, "$event", "$before")
+		if err == nil {
+			c.program, err = program.Strict()
+		}
+		if err == nil {
+			err = CheckKnownBeforeStoring(program.Reach("$event"))
+		}
+		if err != nil {
 			r.Fault(e.Value, "the constraint %s: %v", strictyaml.Clip(e.Key), err)
+			continue
 		}
 		d.constraints = append(d.constraints, c)
 	}
+}
+
+// CheckKnownBeforeStoring returns an error if a program can see a field of $event that a new event
+// does not have yet when its constraints are checked.
+func CheckKnownBeforeStoring(event *jq.Reach) error {
+	switch {
+	case event.Whole:
+		return errors.New("it uses all of $event, but constraints are checked before an event has its time and position; name the fields, as in $event.data")
+	case event.Member("time") != nil:
+		return errors.New("it reads $event.time, but constraints are checked before an event has its time; use $event.occurred, or keep times in another fold")
+	case event.Member("position") != nil:
+		return errors.New("it reads $event.position, but constraints are checked before an event has its position; use $event.revision or $event.id")
+	}
+	return nil
+}
+
+// prepareCheck gives the rules of a fold with constraints what [Declared.Check] needs. on is the
+// node from which they were parsed.
+func (d *Declared) prepareCheck(r *strictyaml.Reader, on *strictyaml.Node) {
+	d.rest.event = d.reachWith(nil)
+	for _, e := range r.Entries(on, "on") {
+		rule := d.rules[e.Key]
+		if e.Key == otherTypes {
+			rule = d.rest
+		}
+		rule.event = d.reachWith(rule.program)
+		if err := rule.makeStrict(d.numbers); err != nil {
+			r.Fault(e.Value, "the rule for %s: %v", strictyaml.Clip(e.Key), err)
+		}
+		if e.Key == otherTypes {
+			d.rest = rule
+		} else {
+			d.rules[e.Key] = rule
+		}
+	}
+}
+
+// makeStrict accepts binary numbers, because a text that states none gets its numbers only from a
+// store. See [Declared.CheckNumbers].
+func (r *rule) makeStrict(numbers firn.Numbers) (err error) {
+	if r.program == nil {
+		return nil
+	}
+	if err := CheckKnownBeforeStoring(r.program.Reach("$event")); err != nil {
+		return err
+	}
+	if numbers == firn.DecimalNumbers {
+		r.strict, err = r.program.Strict()
+	}
+	return err
+}
+
+// reachWith returns what the constraints and a rule, which may be nil, see of $event; nil if nothing.
+func (d *Declared) reachWith(rule *jq.Program) *jq.Reach {
+	var all jq.Reach
+	if rule != nil {
+		all.Include(rule.Reach("$event"))
+	}
+	for _, c := range d.constraints {
+		all.Include(c.program.Reach("$event"))
+	}
+	if len(all.Members) == 0 && !all.Whole {
+		return nil
+	}
+	return &all
+}
+
+// CheckNumbers returns an ErrInvalid if the fold has constraints, and jq rules with binary numbers.
+func (d *Declared) CheckNumbers() error {
+	if d.Constrained() && d.jq && d.numbers != firn.DecimalNumbers {
+		return firn.Errorf(firn.ErrInvalid, `the fold %s has constraints and binary numbers, with which 0.1 + 0.2 is not 0.3; write "numbers: decimal" in it`, d.name)
+	}
+	return nil
 }
 
 // addProtections adds the parts of a definition on which no state depends.
@@ -70,59 +173,4 @@ func (d *Declared) addProtections(o *jsonline.Object) {
 		}
 		o.JSON("constraints", all.Bytes())
 	}
-}
-
-// Refusal is the error of [Declared.Check] for a new event that must not be stored.
-type Refusal struct {
-	Constraint string // "": the fold's rule has failed on the event
-	Cause      error  // nil if the constraint gave false. Its text may quote values of the state
-}
-
-func (r *Refusal) Error() string {
-	switch {
-	case r.Constraint == "":
-		return r.Cause.Error()
-	case r.Cause == nil:
-		return fmt.Sprintf("the constraint %s does not hold", r.Constraint)
-	}
-	return fmt.Sprintf("the constraint %s cannot be evaluated: %v", r.Constraint, r.Cause)
-}
-
-// Check applies a new event to a state, and returns the next state if all constraints hold for it.
-// A nil state is the initial one. The event must be upcast. The next state has the same bytes as
-// [Compute] gives, and state is not changed.
-//
-// The error is a [*Refusal], unless the event is not at fault: ctx has ended, the machine was too
-// slow (ErrUnavailable), or the state cannot be read (ErrDamaged).
-func (d *Declared) Check(ctx context.Context, state []byte, e *firn.Event) ([]byte, error) {
-	if state == nil {
-		state = d.initial
-	}
-	s, err := d.Start(state)
-	if err != nil {
-		return nil, err
-	}
-	if err := s.Apply(ctx, e); ctx.Err() != nil {
-		return nil, ctx.Err()
-	} else if err != nil {
-		return nil, &Refusal{Cause: err}
-	}
-	next, err := s.JSON()
-	if err != nil {
-		return nil, &Refusal{Cause: err}
-	}
-	before, _ := jq.Decode(state)
-	after, _ := jq.Decode(next)
-	for _, c := range d.constraints {
-		event, err := EventFor(c.program, e)
-		if err != nil {
-			return nil, &Refusal{Constraint: c.Name, Cause: err}
-		}
-		if holds, err := c.program.Run(ctx, after, event, before); ctx.Err() != nil {
-			return nil, ctx.Err()
-		} else if holds != true {
-			return nil, &Refusal{Constraint: c.Name, Cause: err}
-		}
-	}
-	return next, nil
 }

@@ -34,6 +34,10 @@ type rule struct {
 	program *jq.Program // nil if text is "merge", "ignore" or "fail"
 
 	version5 *jq.Program // program as cluster version 5 runs it
+
+	// Only in a fold with constraints.
+	strict *jq.Program // program as it runs for a new event
+	event  *jq.Reach   // what it and the constraints see of $event; nil: nothing
 }
 
 // The rules that are not jq expressions.

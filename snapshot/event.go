@@ -49,7 +49,11 @@ func eventIn(record *jq.Record, p *jq.Program, e *firn.Event) (any, error) {
 	if !p.Uses("$event") {
 		return nil, nil
 	}
-	if eventPart(record, e, p.Reach("$event")) {
+	return eventWithin(record, p.Reach("$event"), e)
+}
+
+func eventWithin(record *jq.Record, reach *jq.Reach, e *firn.Event) (any, error) {
+	if eventPart(record, e, reach) {
 		return record, nil
 	}
 	return EventValue(e)

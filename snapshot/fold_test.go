@@ -129,7 +129,7 @@ line 8: "A" stands twice in on, first in line 5
 line 5: the rule for A: the jq expression ` + "`now`" + `: now is off: the answer would depend on the clock; use the event's time
 line 6: the rule for B: the jq expression ` + "`.a | nosuch`" + `: there is no function nosuch with 0 arguments
 line 7: the rule for C is text, not a list
-line 9: "when" is not known; a fold has fold, category, numbers, initial and on`,
+line 9: "when" is not known; a fold has fold, category, permanent, numbers, initial, on and constraints`,
 		`{}`:                                                        "line 1: fold is missing\nline 1: category is missing\nline 1: on is missing",
 		`{fold: "", category: "", on: {}}`:                          "fold and category must not be empty",
 		`{fold: merge, category: c, on: {}}`:                        "merge is the name of the built-in fold",

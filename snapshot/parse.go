@@ -36,11 +36,11 @@ func ParseWith(text []byte, numbers firn.Numbers) (*Declared, error) {
 	}
 	d := &Declared{initial: []byte("{}"), rules: map[string]rule{}, rest: rule{text: ignore}}
 	var r strictyaml.Reader
-	found := map[string]bool{}
+	found := map[string]*strictyaml.Node{}
 	entries := r.Entries(root, "the definition")
 	d.numbers = cmp.Or(r.Numbers(entries), numbers, firn.BinaryNumbers)
 	for _, e := range entries {
-		found[e.Key] = true
+		found[e.Key] = e.Value
 		switch e.Key {
 		case "fold":
 			if d.name, _ = r.Text(e.Value, "fold"); d.name != "" {
@@ -64,12 +64,18 @@ func ParseWith(text []byte, numbers firn.Numbers) (*Declared, error) {
 		}
 	}
 	for _, key := range []string{"fold", "category", "on"} {
-		if !found[key] {
+		if found[key] == nil {
 			r.Fault(root, "%s is missing", key)
 		}
 	}
-	if found["fold"] && d.name == "" || found["category"] && d.category == "" {
+	if found["fold"] != nil && d.name == "" || found["category"] != nil && d.category == "" {
 		r.Fault(root, "fold and category must not be empty")
+	}
+	if d.Constrained() && r.Err() == nil {
+		d.prepareCheck(&r, found["on"])
+		if r.Numbers(entries) != "" {
+			fault(&r, found["numbers"], d.CheckNumbers())
+		}
 	}
 	return d, r.Err()
 }

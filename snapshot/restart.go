@@ -17,26 +17,31 @@ func (d *Declared) restarts() bool {
 	return (d.embedded || newVersion) && string(d.initial) != "null"
 }
 
-// applyAfterEnd applies an event to a state that has ended. The rule sees null first, so that it can
-// leave the state ended, as "if . then … end" does.
+// applyAfterEnd applies an event to a state that has ended. After an error it is unchanged.
 func (s *valueState) applyAfterEnd(ctx context.Context, e *firn.Event, values []any) error {
-	var ended jq.State
-	switch err := s.fold.applyRule(ctx, &ended, e, values); {
-	case err == nil && ended.IsNull():
-		s.value = ended // with its mark
-		return nil
+	var next jq.State
+	staysEnded, err := s.fold.restartUnlessEnded(ctx, &next, e, values)
+	if err == nil && !staysEnded {
+		err = s.fold.applyRule(ctx, &next, e, values)
+	}
+	if err == nil {
+		s.value = next // with its mark
+	}
+	return err
+}
+
+// restartUnlessEnded replaces a state that is null with the initial one. The rule sees null first, so
+// that it can leave the state ended, as "if . then … end" does. That run is never strict, because its
+// failure restarts the state instead of refusing the event.
+func (d *Declared) restartUnlessEnded(ctx context.Context, state *jq.State, e *firn.Event, values []any) (staysEnded bool, err error) {
+	switch err := d.applyRule(ctx, state, e, values); {
+	case err == nil && state.IsNull():
+		return true, nil
 	case err != nil && !errors.Is(err, firn.ErrProgram): // the state is not the cause
-		return err
+		return false, err
 	}
-	restarted, err := jq.DecodeState(s.fold.initial)
-	if err != nil {
-		return err
-	}
-	if err := s.fold.applyRule(ctx, &restarted, e, values); err != nil {
-		return err
-	}
-	s.value = restarted
-	return nil
+	*state, err = jq.DecodeState(d.initial)
+	return false, err
 }
 
 // restartIfEnded prepares the state for a merge.

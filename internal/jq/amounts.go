@@ -180,7 +180,7 @@ func (m *machine) spell(l, r any) any {
 	if right, ok := r.(string); ok && strings.HasSuffix(left, ".") {
 		return left + right
 	}
-	return m.add(l, r, false)
+	return m.sum(l, r, false)
 }
 
 // noteTotal looks at the strings that add has joined. It may change items.
@@ -254,7 +254,7 @@ func (m *machine) findJoins(before, after any, column firn.ColumnType, converted
 		replacesOperand := before == j.left || before == j.right && !isPrefix(j.left)
 		wrong := numeric || j.isSum || replacesOperand
 		if wrong || !isPrefix(j.left) {
-			return m.doubt(numeric || wrong && m.strict, j)
+			return m.doubt(numeric || wrong && !m.lenient, j)
 		}
 	case []any:
 		items, _ := before.([]any)

@@ -108,8 +108,14 @@ func (m *machine) arithmetic() []gojq.CompilerOption {
 		return gojq.WithFunction(name, 2, 2, func(_ any, args []any) any { return f(args[0], args[1]) })
 	}
 	return []gojq.CompilerOption{
-		of("__plus", func(l, r any) any { return m.add(l, r, false) }),
-		of("__accumulate", func(l, r any) any { return m.add(l, r, true) }),
+		of("__plus", func(l, r any) any { return m.sum(l, r, false) }),
+		of("__accumulate", func(l, r any) any { return m.sum(l, r, true) }),
+		of("__increase", func(l, r any) any {
+			if l == nil && r != nil { // even a strict program may begin a sum with +=
+				return m.add(l, r, true)
+			}
+			return m.sum(l, r, true)
+		}),
 		of("__spell", m.spell),
 		of("__subtract", func(l, r any) any { return m.compute(subtraction, l, r) }),
 		of("__multiply", m.multiply),
@@ -147,11 +153,22 @@ func (m *machine) compute(op *operator, l, r any) any {
 }
 
 func (m *machine) leaveToLibrary(op *operator, l, r any) any {
+	if op != addition && m.refusesNull(l, r) { // see sum
+		return m.stopped
+	}
 	result := op.other(l, r)
 	if err, failed := result.(error); failed && m.decimal && slices.ContainsFunc([]any{l, r}, isAmount) {
 		return fmt.Errorf("%w; %s", err, convertAdvice)
 	}
 	return result
+}
+
+// sum is add where the expression has a +.
+func (m *machine) sum(l, r any, accumulates bool) any {
+	if m.refusesNull(l, r) {
+		return m.stopped
+	}
+	return m.add(l, r, accumulates)
 }
 
 // add is l + r. accumulates says that it was written as += or . + r.
@@ -192,7 +209,7 @@ func (m *machine) multiply(l, r any) any {
 
 // remainder is l % r, for which jq drops the fractions first. Rules rely on that, as in . / 60 % 60.
 func (m *machine) remainder(l, r any) any {
-	if m.exact && !m.strict && isNumber(l) && isNumber(r) {
+	if m.exact && m.lenient && isNumber(l) && isNumber(r) {
 		a, b := m.toWhole("%", l, decimal.Truncate), m.toWhole("%", r, decimal.Truncate)
 		if !m.equals(a, l) || !m.equals(b, r) {
 			m.report(droppedFractions{l, r})
@@ -201,7 +218,7 @@ func (m *machine) remainder(l, r any) any {
 	}
 	a, _ := numberOf(l)
 	b, _ := numberOf(r)
-	if fractions := a.isFloat || b.isFloat; m.strict || !fractions {
+	if fractions := a.isFloat || b.isFloat; !m.lenient || !fractions {
 		return m.compute(modulo, l, r)
 	}
 	if a.float != math.Trunc(a.float) || b.float != math.Trunc(b.float) {
@@ -223,6 +240,9 @@ func (m *machine) total(v any) any {
 		for _, name := range slices.Sorted(maps.Keys(object)) {
 			items = append(items, object[name])
 		}
+	}
+	if m.strict && slices.Contains(items, nil) {
+		return m.stop("add cannot sum up a list that has null; give each item a default, as in map(.amount // 0)")
 	}
 	items = slices.DeleteFunc(slices.Clone(items), func(item any) bool { return item == nil })
 	if m.exact && len(items) == 1 && isNumber(items[0]) {

@@ -46,6 +46,9 @@ func (m *machine) compare(l, r any, p purpose) int {
 			return m.compareObjects(left, right, p)
 		}
 	}
+	if m.strict && p != forEquality {
+		m.requireSameType(l, r)
+	}
 	return gojq.Compare(l, r)
 }
 
@@ -90,7 +93,12 @@ func (m *machine) compareNumbers(l, r any) int {
 	return m.long(l).Cmp(m.long(r))
 }
 
-func (m *machine) equals(l, r any) bool { return m.compare(l, r, forEquality) == 0 }
+func (m *machine) equals(l, r any) bool {
+	if m.strict {
+		m.requireSameType(l, r)
+	}
+	return m.compare(l, r, forEquality) == 0
+}
 
 // unlessStopped returns the result of a function that has compared values, or why the run must end.
 func (m *machine) unlessStopped(result any) any {
@@ -133,6 +141,9 @@ func (m *machine) bisect(list []any, x any) any {
 
 // contains is jq's, but false where that fails for the types of its operands.
 func (m *machine) contains(v, x any) bool {
+	if m.strict {
+		m.requireSameType(v, x)
+	}
 	switch x := x.(type) {
 	case string:
 		text, ok := v.(string)

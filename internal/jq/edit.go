@@ -200,7 +200,7 @@ func (m *machine) addToField(s *State, name string, old, r any) bool {
 			return ok
 		}
 	}
-	sum, ok := m.plus(old, r)
+	sum, ok := m.increase(old, r)
 	return ok && m.setField(s, name, sum)
 }
 
@@ -228,7 +228,7 @@ func (m *machine) addFields(s *State, r any, deep bool) bool {
 	ok := true
 	switch r := r.(type) {
 	case nil:
-		ok = !deep
+		ok = !deep && !m.strict
 	case *textObject:
 		ok = m.addText(s, r, deep)
 	case *Record:

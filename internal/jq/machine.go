@@ -26,7 +26,8 @@ type machine struct {
 	patterns  map[patternKey]*pattern
 	decimal   bool
 	exact     bool
-	strict    bool // decimal, and not lenient; see Program.ForColumns
+	strict    bool // see Program.Strict
+	lenient   bool // binary, or as for Program.ForColumns
 	columns   Columns
 	converted map[string]bool // nil until isConverted needs it
 
@@ -55,7 +56,7 @@ var closed = make(chan struct{})
 func init() { close(closed) }
 
 func newMachine(p *Program) (*machine, error) {
-	m := &machine{shortcut: p.shortcut, decimal: p.decimal, exact: p.exact, strict: p.decimal && !p.lenient, columns: p.columns, patterns: map[patternKey]*pattern{}}
+	m := &machine{shortcut: p.shortcut, decimal: p.decimal, exact: p.exact, strict: p.strict, lenient: p.lenient || !p.decimal, columns: p.columns, patterns: map[patternKey]*pattern{}}
 	m.hasTimeColumn, m.measurements = p.columns.has(firn.TimeColumn), measurementsOf(p.columns)
 	m.program, m.fragments = &p.compiled, make([]*gojq.Code, len(p.fragments))
 	code, err := gojq.Compile(p.query, append(m.functions(), gojq.WithVariables(p.variables))...)

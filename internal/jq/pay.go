@@ -71,6 +71,9 @@ func (m *machine) functions() []gojq.CompilerOption {
 	if m.exact {
 		all = append(all, m.exactOptions()...)
 	}
+	if m.strict {
+		all = append(all, m.guardFunctions()...)
+	}
 	all = append(all, m.updates()...)
 	all = append(all, m.matches()...)
 	add("__plain", 2, 2, func(_ any, args []any) any { return m.plain(args[0], args[1]) })

@@ -16,7 +16,7 @@ def __modify(p; f):
   reduce path(p) as $q (.;
     label $out | ((getpath($q) | __lent($o) | f) as $v | __set($q; $v; $o) | ., break $out), __later($q; $o)) |
   __delete($o);
-def __modify_plus(p; v): v as $v | __modify(p; __accumulate(.; $v) | __shallow);
+def __modify_plus(p; v): v as $v | __modify(p; __increase(.; $v) | __shallow);
 def __modify_minus(p; v): v as $v | __modify(p; __minus(.; $v));
 def __modify_times(p; v): v as $v | __modify(p; __times(.; $v));
 def __modify_over(p; v): v as $v | __modify(p; __over(.; $v));

@@ -42,6 +42,7 @@ type compiled struct {
 	fragments []fragment        // of the shortcut
 	decimal   bool
 	exact     bool // see Program.Exact
+	strict    bool // see Program.Strict
 	computes  bool // its results may depend on exact
 	splits    bool // it divides by what may be a string
 	notes     []string
@@ -107,12 +108,15 @@ func compile(c compiled) (*Program, error) {
 		}
 		return nil, p.invalid(err)
 	}
+	if p.strict {
+		insertGuards(query)
+	}
 	p.shortcut, p.fragments = shorten(query, variables, p.decimal, p.exact)
 	p.reach = map[string]*Reach{}
 	for _, name := range variables {
 		p.reach[name] = &Reach{}
 	}
-	r := rewriter{decimal: p.decimal, exact: p.exact, conversions: newConversions(), uses: map[string]bool{}, reach: p.reach}
+	r := rewriter{decimal: p.decimal, exact: p.exact, strict: p.strict, conversions: newConversions(), uses: map[string]bool{}, reach: p.reach}
 	if err := r.program(query); err != nil {
 		return nil, p.invalid(err)
 	}

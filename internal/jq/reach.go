@@ -31,6 +31,21 @@ func (r *Reach) Member(name string) *Reach {
 	return nil
 }
 
+// Include widens the reach by another one, with which it then shares no memory.
+func (r *Reach) Include(other *Reach) {
+	if r.Whole || other.Whole {
+		*r = Reach{Whole: true}
+		return
+	}
+	for i := range other.Members {
+		m := &other.Members[i]
+		if r.Member(m.Name) == nil {
+			r.Members = append(r.Members, Member{Name: m.Name})
+		}
+		r.Member(m.Name).Include(&m.Reach)
+	}
+}
+
 // reachMembersMax bounds the search in Member. An object with more is taken whole.
 const reachMembersMax = 32
 

@@ -26,6 +26,7 @@ type rewriter struct {
 	prelude     bool // rewriting the prelude, which may call anything
 	decimal     bool // the program has decimal numbers
 	exact       bool // see Program.Exact
+	strict      bool // the expression has guards; see strictguards.go
 	conversions conversions
 	notes       []string // see Program.Notes
 	splits      bool     // see compiled

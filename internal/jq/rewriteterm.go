@@ -10,7 +10,7 @@ import (
 
 // term rewrites a term with its suffixes.
 func (r *rewriter) term(t **gojq.Term) error {
-	if r.depth++; r.depth > expressionDepth {
+	if r.depth++; r.depth > expressionDepth && !r.strict { // it has passed without its guards
 		return fmt.Errorf("it is nested deeper than %d", expressionDepth)
 	}
 	defer func() { r.depth-- }()
@@ -229,6 +229,9 @@ func (r *rewriter) function(t **gojq.Term) (err error) {
 	f := (*t).Func
 	if strings.HasPrefix(f.Name, "$") {
 		return r.variable(f.Name)
+	}
+	if guards[f.Name] != nil {
+		return nil
 	}
 	called := signature(f.Name, len(f.Args))
 	switch {

@@ -17,6 +17,9 @@ func (s *shortener) call(f *gojq.Func, a access) shortcut {
 	if i := s.definition(f); i >= 0 {
 		return s.inline(i)
 	}
+	if g := guards[f.Name]; g != nil {
+		return g.shortcut
+	}
 	switch signature(f.Name, len(f.Args)) {
 	case "empty/0":
 		return nothing

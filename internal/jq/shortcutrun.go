@@ -231,6 +231,17 @@ func (m *machine) paidFor(result any) (any, bool) {
 // The operators do what their definitions in prelude.jq do.
 
 func (m *machine) plus(l, r any) (any, bool) {
+	if l == nil && m.strict {
+		return nil, false
+	}
+	return m.increase(l, r)
+}
+
+// increase is l += r.
+func (m *machine) increase(l, r any) (any, bool) {
+	if r == nil && m.strict {
+		return nil, false
+	}
 	if l == nil {
 		l, r = r, nil
 	}

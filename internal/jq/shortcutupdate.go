@@ -14,7 +14,7 @@ type assignment struct {
 var assignments = map[gojq.Operator]operation{
 	gojq.OpModify:    nil,
 	gojq.OpAssign:    func(_ *machine, _, r any) (any, bool) { return r, true },
-	gojq.OpUpdateAdd: operations[gojq.OpAdd],
+	gojq.OpUpdateAdd: (*machine).increase,
 	gojq.OpUpdateSub: operations[gojq.OpSub],
 	gojq.OpUpdateMul: operations[gojq.OpMul],
 	gojq.OpUpdateDiv: operations[gojq.OpDiv],
@@ -32,7 +32,7 @@ func (s *shortener) assignment(q *gojq.Query, a access) shortcut {
 	if !ok {
 		return s.none()
 	}
-	return (&assignment{s.place(q.Left), q.Op, s.value(q.Right), combine, a}).run
+	return (&assignment{s.place(withoutGuard(q.Left)), q.Op, s.value(q.Right), combine, a}).run
 }
 
 // deletion is del(…). gojq finds all places first, so there may be several only if they are simple.

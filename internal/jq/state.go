@@ -158,6 +158,28 @@ func (s *State) Value() any {
 	return s.newMap()
 }
 
+// ValueIn is like Value, but only for a variable of a program. It may fill an empty record and
+// return that, which is faster.
+func (s *State) ValueIn(r *Record) any {
+	if !s.isSplit {
+		return s.value
+	}
+	for i := range s.fields {
+		f := &s.fields[i]
+		f.owned = f.owned && !isMap(f.value)
+		r.Add(f.name, f.value)
+	}
+	return r
+}
+
+// Check is like the function [Check]. A run can compute a number that is too long for the next one.
+func (s *State) Check() error {
+	if s.isSplit {
+		return nil
+	}
+	return Check(s.value)
+}
+
 // IsNull reports whether the state is null.
 func (s *State) IsNull() bool { return !s.isSplit && s.value == nil }
 

@@ -1,0 +1,80 @@
+package jq
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/itchyny/gojq"
+)
+
+// Strict returns a program that gives the same results as p, but fails where jq would hide a mistake:
+//
+//   - a field that it reads is missing or null, and the expression does not allow for that;
+//   - a condition is neither true nor false;
+//   - an operand of arithmetic is null, except the target of +=;
+//   - it compares null or values of different types, except with the literal null.
+//
+// The expression cannot catch these failures, or it would give another result than p. The first two
+// are found by guards (strictguards.go), and the others by the operators.
+//
+// p must be from [Compile] or [Program.Exact], with decimal numbers. In a binary program a guard
+// could hide the fault in miscompiled.go, and so change a result.
+func (p *Program) Strict() (*Program, error) {
+	if !p.decimal {
+		return nil, p.invalid(errors.New("strict evaluation needs decimal numbers"))
+	}
+	strict, err := compile(compiled{text: p.text, variables: p.variables, decimal: true, exact: p.exact, strict: true})
+	if err != nil {
+		return nil, err
+	}
+	// These are read from the shape of the expression, which the guards have changed.
+	strict.reach, strict.conversions, strict.others = p.reach, p.conversions, p.others
+	return strict.ForColumns(p.columns, p.lenient), nil
+}
+
+// refusesNull ends a strict run if an operand of arithmetic is null.
+func (m *machine) refusesNull(l, r any) bool {
+	if !m.strict || l != nil && r != nil {
+		return false
+	}
+	_ = m.stop("cannot compute with %s and %s; give the null a default, as in (… // 0)", kindOf(l), kindOf(r))
+	return true
+}
+
+// requireSameType ends the run unless two values can be compared strictly.
+func (m *machine) requireSameType(l, r any) {
+	switch {
+	case l == nil || r == nil:
+		_ = m.stop("cannot compare %s with %s; test for null with == null, or give it a default with //", kindOf(l), kindOf(r))
+	case gojq.TypeOf(l) != gojq.TypeOf(r):
+		_ = m.stop("cannot compare %s with %s, because their types differ", kindOf(l), kindOf(r))
+	}
+}
+
+// readOnlyState is a State that no shortcut edits.
+type readOnlyState struct{ *State }
+
+// Satisfies runs a program on the state, which it does not change. It fails as [Program.Run] does,
+// and also if the result is neither true nor false, or if the run has lost digits.
+func (s *State) Satisfies(ctx context.Context, p *Program, values ...any) (bool, error) {
+	input := s.value
+	if s.isSplit {
+		input = readOnlyState{s}
+	}
+	result, _, err := p.onMachine(ctx, func(m *machine) (any, error) { return m.run(ctx, input, values, (*machine).verdict) })
+	if s.isSplit {
+		s.value = nil
+	}
+	return result == true, err
+}
+
+func (m *machine) verdict(result any) (any, error) {
+	if _, isBool := result.(bool); !isBool {
+		return nil, fmt.Errorf("it gives %s instead of true or false", kindOf(result))
+	}
+	if m.rounded {
+		return nil, errors.New("its result depends on digits that were lost; round on purpose, as in (… | round(2))")
+	}
+	return result, nil
+}

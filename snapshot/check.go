@@ -1,0 +1,145 @@
+package snapshot
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jq"
+)
+
+// Refusal is the error of [Declared.Check] for a new event that must not be stored.
+type Refusal struct {
+	Constraint string // "": the fold's rule has failed on the event
+	Cause      error  // nil if the constraint gave false. Its text may quote values of the state
+}
+
+func (r *Refusal) Error() string {
+	switch {
+	case r.Constraint == "":
+		return r.Cause.Error()
+	case r.Cause == nil:
+		return fmt.Sprintf("the constraint %s does not hold", r.Constraint)
+	}
+	return fmt.Sprintf("the constraint %s cannot be evaluated: %v", r.Constraint, r.Cause)
+}
+
+var errUpcasterRounded = errors.New("an upcaster has lost digits of its data; round in the upcaster, as in (… | round(2))")
+
+// Check applies a new event to a state, and returns the next state if all constraints hold for it.
+// A nil state is the initial one. The event must be upcast, and needs no time and no position. The
+// next state has the same bytes as [Compute] gives, and state is not changed.
+//
+// In a fold with constraints, the rule and the constraints are evaluated strictly: a missing field, a
+// comparison of different types or a loss of digits refuses the event. See docs/reference/folds.md.
+//
+// The error is a [*Refusal], unless the event is not at fault: ctx has ended, the machine was too
+// slow (ErrUnavailable), the state cannot be read (ErrDamaged), or [Declared.CheckNumbers] fails.
+func (d *Declared) Check(ctx context.Context, state []byte, e *firn.Event) ([]byte, error) {
+	if err := d.CheckNumbers(); err != nil {
+		return nil, err
+	}
+	switch {
+	case e.Fault != nil:
+		return nil, refusal(ctx, "", errors.New(e.Fault.Message)) // without its position
+	case e.Rounded:
+		return nil, refusal(ctx, "", errUpcasterRounded)
+	case state == nil:
+		state = d.initial
+	}
+	value, err := d.decodeState(state)
+	if err != nil {
+		return nil, err
+	}
+
+	// The rule and all constraints share one decoded event and one decoded state.
+	r, variables := d.rule(e), make([]any, 2) // $event and $before
+	if r.event != nil {
+		record := jq.NewRecord()
+		defer record.Release()
+		if variables[0], err = eventWithin(record, r.event, e); err != nil {
+			return nil, refusal(ctx, "", err)
+		}
+	}
+	if slices.ContainsFunc(d.constraints, func(c constraint) bool { return c.program.Uses("$before") }) {
+		record := jq.NewRecord()
+		defer record.Release()
+		variables[1] = value.ValueIn(record)
+	}
+
+	var next []byte
+	if d.jq {
+		next, err = d.nextValue(ctx, &value, &r, e, variables[:1])
+	} else {
+		next, err = d.nextTree(ctx, &value, state, e)
+	}
+	if errors.Is(err, errRuleFails) {
+		err = fmt.Errorf("the fold does not allow events of type %.64q", e.Type)
+	}
+	if err != nil {
+		return nil, refusal(ctx, "", err)
+	}
+	for _, c := range d.constraints {
+		if holds, err := value.Satisfies(ctx, c.program, variables...); !holds {
+			return nil, refusal(ctx, c.Name, err)
+		}
+	}
+	return next, nil
+}
+
+// refusal returns a *Refusal, unless the cause is not the event's fault.
+func refusal(ctx context.Context, constraint string, cause error) error {
+	switch {
+	case cause == nil:
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case errors.Is(cause, firn.ErrUnavailable), errors.Is(cause, firn.ErrDamaged):
+		return cause
+	}
+	return &Refusal{Constraint: constraint, Cause: cause}
+}
+
+// nextValue applies a new event to the state of a fold with jq rules, and returns its JSON.
+func (d *Declared) nextValue(ctx context.Context, value *jq.State, r *rule, e *firn.Event, event []any) (_ []byte, err error) {
+	staysEnded := false
+	if value.IsNull() && d.restarts() {
+		if staysEnded, err = d.restartUnlessEnded(ctx, value, e, nil); err != nil {
+			return nil, err
+		}
+	}
+	switch {
+	case staysEnded:
+	case r.strict != nil:
+		err = value.Run(ctx, r.strict, event...)
+	default:
+		err = d.applyRule(ctx, value, e, nil)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if value.Rounded() {
+		return nil, fmt.Errorf("the rule for %.64q loses digits, as 10 / 3 does; round its result, as in (… | round(2))", e.Type)
+	}
+	if err := value.Check(); err != nil {
+		return nil, fmt.Errorf("the next state cannot be kept: %w", err)
+	}
+	return d.encodeState(value)
+}
+
+// nextTree is nextValue for a fold without jq rules. It replaces value with the next state.
+func (d *Declared) nextTree(ctx context.Context, value *jq.State, state []byte, e *firn.Event) ([]byte, error) {
+	tree, err := d.StartRow(state)
+	if err != nil {
+		return nil, err
+	}
+	if err := tree.Step(ctx, e); err != nil {
+		return nil, err
+	}
+	next := tree.Text()
+	if *value, err = jq.DecodeState(next); err != nil {
+		return nil, fmt.Errorf("the next state cannot be kept: %w", err)
+	}
+	return next, nil
+}
