@@ -22,7 +22,11 @@ type Decision[S any] func(a Aggregate[S]) ([]firn.Draft, error)
 // returns, on the condition that nothing was appended in between. If something
 // was, it loads the aggregate again and repeats the decision, up to
 // Options.Tries times. It returns the aggregate after the decision, and the
-// result of the append.
+// result of the append. [Repository.ConflictsWith] narrows what counts as a conflict.
+//
+// Decisions for one stream of one store take turns in order of arrival, also across repositories,
+// so they do not conflict with each other. Waiting ends with ctx. A call from inside a decision does
+// not wait, and nor do the others once one try has lasted 5 s, or half of the time that ctx leaves.
 //
 // command is the id of the command. If it is not zero, drafts without an id get
 // one that [firn.DeriveID] makes from the command's id and the index of the
@@ -70,10 +74,11 @@ func (r *Repository[S]) Save(ctx context.Context, a Aggregate[S], drafts ...firn
 
 // SavePlan is like [Repository.Save], and changes schedules in the same append.
 func (r *Repository[S]) SavePlan(ctx context.Context, a Aggregate[S], plan Plan) (Aggregate[S], firn.Appended, error) {
-	return r.savePlan(ctx, a, plan, command{})
+	return r.savePlan(ctx, a, plan, command{}, nil)
 }
 
-func (r *Repository[S]) savePlan(ctx context.Context, a Aggregate[S], plan Plan, c command) (Aggregate[S], firn.Appended, error) {
+// savePlan expects the aggregate's exact revision, unless conditions take its place.
+func (r *Repository[S]) savePlan(ctx context.Context, a Aggregate[S], plan Plan, c command, conditions []firn.Write) (Aggregate[S], firn.Appended, error) {
 	if i := slices.IndexFunc(plan.Schedules, func(w firn.Write) bool { return w.Schedule == nil }); i >= 0 {
 		return a, firn.Appended{}, firn.Errorf(firn.ErrInvalid, "Schedules[%d] of the plan for %s changes no schedule; pass what is to be appended later to firn.ScheduleIn", i, a.Stream)
 	}
@@ -82,7 +87,10 @@ func (r *Repository[S]) savePlan(ctx context.Context, a Aggregate[S], plan Plan,
 	}
 	drafts := plan.Drafts
 	derive(drafts, firn.ID{})
-	writes := append([]firn.Write{firn.To(a.Stream, a.expect, drafts...)}, plan.Schedules...)
+	writes := slices.Concat([]firn.Write{firn.To(a.Stream, a.expect, drafts...)}, plan.Schedules, conditions)
+	if len(conditions) > 0 {
+		writes[0].Expect = firn.Exists
+	}
 	writes[0].Command = c.markFor(writes, nil)
 	done, err := r.store.Append(ctx, writes...)
 	if err != nil {
@@ -97,8 +105,10 @@ func (r *Repository[S]) savePlan(ctx context.Context, a Aggregate[S], plan Plan,
 		a, err = r.loadAfter(ctx, a.ID, firn.Point{}, &done)
 		return a, done, err
 	}
-	if r.kind.Fold != "" {
-		a, err = r.loadAfter(ctx, a.ID, firn.PositionPoint(done.Position), &done)
+	if lacksEvents := len(conditions) > 0 && w.FirstRevision != a.Revision+1; lacksEvents || r.kind.Fold != "" {
+		if a, err = r.loadAfter(ctx, a.ID, firn.PositionPoint(done.Position), &done); err == nil {
+			r.keep(ctx, &a)
+		}
 		return a, done, err
 	}
 	for i := range drafts {

@@ -37,6 +37,9 @@
 // that came before it. It may be called several times, so it must have no side
 // effects.
 //
+// Within a process, the decisions for one stream take turns, so only other writers
+// cause conflicts. [Repository.ConflictsWith] names the types of events that do.
+//
 // A decision never sees a state with a gap, or one made from an event that could not
 // be upcast. If the stream lacks its beginning, [Aggregate].Partial says so.
 //

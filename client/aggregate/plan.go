@@ -44,28 +44,35 @@ func (r *Repository[S]) DecidePlan(ctx context.Context, id string, command firn.
 	return a, done, err
 }
 
-func (r *Repository[S]) decide(ctx context.Context, id string, c command, decide Planner[S]) (Aggregate[S], firn.Appended, error) {
-	a, err := r.Load(ctx, id)
-	for try := 1; err == nil; try++ {
-		var plan Plan
-		if plan, err = decide(a); err != nil || plan.empty() {
-			return a, firn.Appended{}, err
+func (r *Repository[S]) decide(ctx context.Context, id string, c command, decide Planner[S]) (a Aggregate[S], done firn.Appended, err error) {
+	inQueue(r.store, r.kind.Stream(id), func(p *place) {
+		for try, again := 1, true; again && try <= r.options.Tries; try++ {
+			if err = p.waitForTurn(ctx); err != nil {
+				return
+			}
+			a, done, again, err = r.decideOnce(ctx, id, c, decide)
 		}
-		derive(plan.Drafts, c.id)
-		plan.Schedules = withScheduleIDs(plan.Schedules, c.id)
-		var done firn.Appended
-		a, done, err = r.savePlan(ctx, a, plan, c)
-		if err == nil || errors.Is(err, ErrAfterAppend) {
-			return a, done, err
-		}
-		if !errors.Is(err, firn.ErrConflict) || try == r.options.Tries {
-			return a, firn.Appended{}, err
-		}
-		// Many events may have come in between, or the stream may have been deleted
-		// and created again. So the aggregate is loaded from the start.
-		a, err = r.Load(ctx, id)
+	})
+	return a, done, err
+}
+
+// decideOnce also reports whether another try may succeed. Each try loads the aggregate from the
+// start, because many events may have come in between, or the stream may have been created again.
+func (r *Repository[S]) decideOnce(ctx context.Context, id string, c command, decide Planner[S]) (_ Aggregate[S], _ firn.Appended, again bool, _ error) {
+	a, conditions, err := r.loadToDecide(ctx, id)
+	if err != nil {
+		return a, firn.Appended{}, false, err
 	}
-	return a, firn.Appended{}, err
+	plan, err := decide(a)
+	if err != nil || plan.empty() {
+		return a, firn.Appended{}, false, err
+	}
+	derive(plan.Drafts, c.id)
+	plan.Schedules = withScheduleIDs(plan.Schedules, c.id)
+	a, done, err := r.savePlan(ctx, a, plan, c, conditions)
+	isRestored := len(conditions) > 0 && errors.Is(err, firn.ErrOtherHistory)
+	isOutdated := errors.Is(err, firn.ErrConflict) || isRestored
+	return a, done, isOutdated && !errors.Is(err, ErrAfterAppend), err
 }
 
 // withScheduleIDs returns a copy of the writes in which operations on schedules without an id

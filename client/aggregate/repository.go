@@ -29,7 +29,8 @@ type Repository[S any] struct {
 	snapshots firn.Snapshots // nil: do not use snapshots
 	kind      Type[S]
 	options   Options
-	input     any // nil: none
+	input     any        // nil: none
+	conflicts firn.Match // nil: every event conflicts
 }
 
 // New returns a repository for a type. It panics if the type is invalid,

@@ -70,6 +70,8 @@ func (p *scenarioPlayer) do(s *scenarioStep) (any, error) {
 		return p.group(s)
 	case "decide":
 		return p.decide(s)
+	case "burst":
+		return p.burst(s)
 	case "follow":
 		return p.follow(s, s.Checkpoint, []string{})
 	case "work":
@@ -205,7 +207,7 @@ func (p *scenarioPlayer) group(s *scenarioStep) (any, error) {
 
 var errScenarioRefused = errors.New("the decision refuses")
 
-func (p *scenarioPlayer) decide(s *scenarioStep) (any, error) {
+func (p *scenarioPlayer) decide(s *scenarioStep) (jsonObject, error) {
 	count := func(n int, _ firn.Event) (int, error) {
 		steps := s.Meanwhile
 		if steps == nil {
@@ -222,7 +224,7 @@ func (p *scenarioPlayer) decide(s *scenarioStep) (any, error) {
 	if s.Last {
 		count = func(_ int, e firn.Event) (int, error) { return readN(e.Data) }
 	}
-	state, partial := 0, false
+	state, partial, decisions := 0, false, 0
 	decision := func(n int) ([]firn.Write, error) {
 		state = n
 		if s.States != nil && !slices.Contains(s.States, n) {
@@ -231,6 +233,9 @@ func (p *scenarioPlayer) decide(s *scenarioStep) (any, error) {
 		full, doubtful := s.Most != nil && n >= *s.Most, s.RefusePartial && partial
 		if full || doubtful {
 			return nil, errScenarioRefused
+		}
+		if decisions++; decisions == 1 && s.BeforeAppend != nil {
+			return s.writes(), p.another().play(s.BeforeAppend...)
 		}
 		return s.writes(), nil
 	}
@@ -253,6 +258,9 @@ func (p *scenarioPlayer) decide(s *scenarioStep) (any, error) {
 			kind = aggregate.Type[int]{Category: category, Fold: s.Fold, Decode: readN}
 		}
 		repo := aggregate.New(p.db, kind, aggregate.Options{Idempotent: true}).WithInput(input)
+		if s.ConflictsWith != nil {
+			repo = repo.ConflictsWith(s.ConflictsWith...)
+		}
 		_, done, err = repo.Decide(p.ctx, id, scenarioCommand(s.CommandID), func(a aggregate.Aggregate[int]) (drafts []firn.Draft, _ error) {
 			partial = a.Partial
 			writes, err := decision(a.State)
@@ -266,8 +274,31 @@ func (p *scenarioPlayer) decide(s *scenarioStep) (any, error) {
 		p.t.Errorf("%s has folded no event", s.CommandID)
 	}
 	result := scenarioAppended(&done)
-	result["state"], result["partial"] = state, partial
+	result["state"], result["partial"], result["decisions"] = state, partial, decisions
 	return result, err
+}
+
+func (p *scenarioPlayer) burst(s *scenarioStep) (any, error) {
+	results, failures := make([]jsonObject, s.Times), make([]error, s.Times)
+	var all sync.WaitGroup
+	for i := range s.Times {
+		all.Go(func() {
+			var step scenarioStep
+			if failures[i] = json.Unmarshal(bytes.ReplaceAll(s.Step, []byte("{i}"), fmt.Append(nil, i)), &step); failures[i] == nil {
+				results[i], failures[i] = p.decide(&step)
+			}
+		})
+	}
+	all.Wait()
+	ok, decisions := 0, 0
+	for i, err := range failures {
+		if err == nil {
+			ok, decisions = ok+1, decisions+results[i]["decisions"].(int)
+		} else if !errors.Is(err, errScenarioRefused) {
+			return nil, err
+		}
+	}
+	return jsonObject{"ok": ok, "refused": s.Times - ok, "decisions": decisions}, nil
 }
 
 func (p *scenarioPlayer) follow(s *scenarioStep, last firn.Position, seen []string) (any, error) {

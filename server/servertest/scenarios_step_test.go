@@ -47,6 +47,8 @@ type scenarioStep struct {
 	Last          bool
 	States        []int
 	Meanwhile     []json.RawMessage
+	BeforeAppend  []json.RawMessage `json:"before_append"`
+	ConflictsWith []string          `json:"conflicts_with"`
 
 	Subject string
 	DryRun  bool `json:"dry_run"`

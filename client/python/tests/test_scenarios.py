@@ -172,23 +172,26 @@ class Player:
     def do_decide(self, command_id: str, **source: Any) -> Any:
         meanwhile, state = list(source.get("meanwhile", ())), None
 
+        before_append, decisions = list(source.get("before_append", ())), 0
         fold, last = source.get("fold"), source.get("last", False)
 
-        def interfere() -> None:
-            while meanwhile:
+        def interfere(steps: list[Any]) -> None:
+            while steps:
                 with closing(Player(self.cluster, "sync", self.kept)) as other:
-                    other.play(meanwhile.pop(0))
+                    other.play(steps.pop(0))
 
         def evolve(count: int, event: firn.Event) -> Any:
-            interfere()
+            interfere(meanwhile)
             return event.data["n"] if last else count + 1
 
         def refuse(_: int) -> int:
             raise Refused
 
         def decision(loaded: Any) -> Any:
-            nonlocal state
-            interfere()  # if no event was folded here
+            nonlocal state, decisions
+            interfere(meanwhile)  # if no event was folded here
+            interfere(before_append)
+            decisions += 1
             state = count = loaded["n"] if fold else loaded
             assert "states" not in source or count in source["states"]
             if "most" in source and count >= source["most"]:
@@ -199,11 +202,17 @@ class Player:
         counter = firn.Fold(fold, on_partial=on_partial) if fold else firn.Decider(0, evolve, on_partial)
         target = source.get("stream") or source["query"]
         given = firn.loads(source.get("input", "null"))
-        done = self.db.decide(
-            target, counter, decision, command_id=command_id, command_input=given, last=last
-        )
+        options = {"command_input": given, "last": last, "conflicts_with": source.get("conflicts_with")}
+        done = self.db.decide(target, counter, decision, command_id=command_id, **options)
         assert not meanwhile
-        return appended(done) | {"state": state}
+        return appended(done) | {"state": state, "decisions": decisions}
+
+    def do_burst(self, times: int, step: Any) -> Any:
+        steps = [json.loads(json.dumps(step).replace("{i}", str(i))) for i in range(times)]
+        with ThreadPoolExecutor(times) as threads:
+            runs = [threads.submit(self.do_decide, **each) for each in steps]
+        ok = [run.result() for run in runs if not isinstance(run.exception(), Refused)]
+        return {"ok": len(ok), "refused": times - len(ok), "decisions": sum(done["decisions"] for done in ok)}
 
     def do_follow(self, count: int = 0, **options: Any) -> Any:
         seen: list[str] = []

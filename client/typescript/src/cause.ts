@@ -17,7 +17,12 @@ export interface CauseIds {
 // An import would keep the package from loading in browsers, and make bundlers look for the module.
 // Node.js has getBuiltinModule from 20.16 and 22.3.
 const hooks = globalThis.process?.getBuiltinModule?.("node:async_hooks");
-const current: AsyncLocalStorage<CauseIds> | undefined = hooks && new hooks.AsyncLocalStorage();
+const current = newLocalStorage<CauseIds>();
+
+/** Returns nothing where there is no AsyncLocalStorage, as in browsers. */
+export function newLocalStorage<T>(): AsyncLocalStorage<T> | undefined {
+  return hooks && new hooks.AsyncLocalStorage();
+}
 
 /** Runs a function whose appends are effects of an event, like Go's `firn.CausedBy`. */
 export function causedBy<T>(event: Cause, run: () => T): T {

@@ -1,9 +1,11 @@
 import { type AppendOptions, append, encodeCondition } from "./append.js";
 import { commandOf, firstResult, warnIfUnchecked } from "./command.js";
+import { checkConflictTypes, loadNarrowed } from "./conflicts.js";
 import { InvalidError, isKind, ProgramError } from "./errors.js";
 import { checkDecider, type Decider, type Loaded, load } from "./load.js";
 import type { DeclaredFold } from "./load-fold.js";
 import { Overtaken } from "./pages.js";
+import type { WaitForTurn } from "./queues.js";
 import type { Session } from "./session.js";
 import { backOff } from "./time.js";
 import type { Appended, EventShape, Position, Query, Scope, Write } from "./types.js";
@@ -18,6 +20,8 @@ export type Decision<S, E extends EventShape = EventShape> = (
 export type DecideOptions<N extends string = string> = AppendOptions & {
   /** What the command was given, as JSON. Its id is then refused with other input. */
   commandInput?: unknown;
+  /** New events in the stream are a conflict only if they have one of these types. */
+  conflictsWith?: readonly N[];
   /** Loads and decisions before a conflict is thrown. The default is 20. */
   tries?: number;
 } & ({ stream: string; query?: undefined } | (Scope & { query: Query<N> }));
@@ -33,12 +37,26 @@ export async function decide<S, E extends EventShape>(
   options: DecideOptions,
   decision: Decision<S, E>,
 ): Promise<Decided> {
-  const { transport, tracing } = session;
-  const { stream, commandId, causedBy, signal, timeout, tries = 20 } = options;
   checkDecider(decider);
-  checkOptions(options);
+  checkOptions(options, usesOnlyLast(decider));
+  const { stream, query, conflictsWith } = options;
+  if (conflictsWith !== undefined) checkConflictTypes(conflictsWith, session.events);
+  const run = (waitForTurn?: WaitForTurn) =>
+    decideInTurn(session, decider, options, decision, waitForTurn);
+  return stream === undefined || query ? run() : session.decisions.run(stream, run);
+}
+
+async function decideInTurn<S, E extends EventShape>(
+  session: Session<E>,
+  decider: Decider<S, E> | DeclaredFold<S>,
+  options: DecideOptions,
+  decision: Decision<S, E>,
+  waitForTurn: WaitForTurn | undefined,
+): Promise<Decided> {
+  const { transport, tracing } = session;
+  const { stream, commandId, causedBy, conflictsWith, signal, timeout, tries = 20 } = options;
   const call = { signal, timeout };
-  const onlyLast = "last" in decider && decider.last === true;
+  const onlyLast = usesOnlyLast(decider);
   const command = await commandOf(options);
   const ownId = command?.mark.id;
   const fold = "fold" in decider ? (decider as DeclaredFold<S>) : undefined;
@@ -60,6 +78,11 @@ export async function decide<S, E extends EventShape>(
       return []; // a refusal has written nothing
     }
   };
+  const loadState = () => load(session, decider, options, ownId);
+  const loadGuarded = () =>
+    conflictsWith && stream !== undefined
+      ? loadNarrowed(transport, { ...call, stream, types: conflictsWith }, loadState)
+      : loadState();
   const earlier = async (hasState = true) =>
     command && firstResult(transport, command, call, { decideBefore, hasState });
 
@@ -68,9 +91,10 @@ export async function decide<S, E extends EventShape>(
   let refusedAt: Position | undefined;
   let unchanged = 0;
   for (let tried = 1; ; tried++) {
+    await waitForTurn?.(timeout ?? transport.timeout, signal);
     let loaded: Loaded<S>;
     try {
-      loaded = await tracing.load({ stream }, () => load(session, decider, options, ownId));
+      loaded = await tracing.load({ stream }, loadGuarded);
     } catch (error) {
       const overtaken = error instanceof Overtaken;
       if (!overtaken && !isKind(error, "program")) throw error;
@@ -81,7 +105,7 @@ export async function decide<S, E extends EventShape>(
       continue;
     }
     loaded.partial ||= lastUnknown;
-    const { position, partial, expect, condition, own } = loaded;
+    const { position, partial, expect, condition, narrowed = [], own } = loaded;
     // Asking after the load means that a decision never sees the command's own events.
     const repeated = await earlier();
     if (repeated) return { ...repeated, partial };
@@ -105,7 +129,7 @@ export async function decide<S, E extends EventShape>(
     const checksLast = onlyLast && condition && !partial;
     const last = checksLast ? { ...encodeCondition(condition), after: position } : undefined;
     try {
-      const guarded = condition ? [...writes, condition] : writes;
+      const guarded = [...writes, ...(condition ? [condition] : narrowed)];
       const target = { ...call, stream, expect, commandId, causedBy };
       const done = await append(
         session,
@@ -134,10 +158,19 @@ export async function decide<S, E extends EventShape>(
   }
 }
 
+function usesOnlyLast(decider: object): boolean {
+  return "last" in decider && decider.last === true;
+}
+
 /** Other fields are allowed, because programs pass their whole command as the options. */
-function checkOptions(options: DecideOptions): void {
+function checkOptions(options: DecideOptions, onlyLast: boolean): void {
   if (options.stream === undefined && options.query === undefined) {
     throw new InvalidError("decide has nothing to load; give a stream or a query");
+  }
+  if (options.conflictsWith !== undefined && (options.query || onlyLast)) {
+    throw new InvalidError(
+      "conflictsWith is for a whole stream; it goes with neither a query nor last",
+    );
   }
 }
 

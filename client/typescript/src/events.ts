@@ -73,6 +73,10 @@ export class Events<E extends EventShape> {
     }
   }
 
+  has(type: string): boolean {
+    return this.#declared.has(type);
+  }
+
   /** Checks a new event, and gives it its schema version. Its data is sent as it was given. */
   stamp(event: NewEvent): NewEvent {
     const { stream, type } = event;

@@ -22,6 +22,7 @@ import { type Erased, type Followed, type FollowOptions, follow } from "./follow
 import { isObject, stringifyJson } from "./json.js";
 import type { Decider } from "./load.js";
 import type { DeclaredFold } from "./load-fold.js";
+import { Queues } from "./queues.js";
 import {
   type Head,
   head,
@@ -87,7 +88,8 @@ export class Firn<E extends EventShape = EventShape> {
   constructor(first?: Addresses | FirnOptions<E>, second: FirnOptions<E> = {}) {
     const [addresses, options] = isOptions(first) ? [undefined, first] : [first, second];
     const { events, tracing = noTracing } = options;
-    this.#shared = { transport: new Transport(addresses, options), events, tracing };
+    const transport = new Transport(addresses, options);
+    this.#shared = { transport, events, tracing, decisions: new Queues() };
   }
 
   /** Each use begins an operation, which stays in one cluster. */
@@ -119,6 +121,7 @@ export class Firn<E extends EventShape = EventShape> {
   /**
    * Loads a state, calls the decision and appends what it returns, again after a conflict.
    * A command whose events are stored returns its first result without a decision.
+   * This client's decisions for one stream take turns, and each waits for at most the timeout.
    */
   decide<S>(
     decider: Decider<S, E> | DeclaredFold<S>,

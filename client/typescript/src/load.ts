@@ -37,6 +37,8 @@ export interface Loaded<S> {
   /** One of these two makes an append fail if events were added since. */
   expect?: Expectation;
   condition?: Condition;
+  /** With these, `expect` lets events of other types pass. */
+  narrowed?: Condition[];
   /** The command's first event, if it is among those that were read. */
   own?: Recorded;
 }

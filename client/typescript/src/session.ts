@@ -1,4 +1,5 @@
 import type { Events } from "./events.js";
+import type { Queues } from "./queues.js";
 import type { Tracing } from "./tracing.js";
 import type { Transport } from "./transport.js";
 import type { EventShape } from "./types.js";
@@ -8,4 +9,5 @@ export interface Session<E extends EventShape = EventShape> {
   transport: Transport;
   events: Events<E> | undefined;
   tracing: Tracing;
+  decisions: Queues;
 }

@@ -109,18 +109,39 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
     const onPartial = step.refuse_partial ? refuse : undefined;
     const decider = { ...(step.fold ? { fold: step.fold } : counter), onPartial };
     let state: number | undefined;
+    let decisions = 0;
     const client = step.meanwhile ? new Firn(cluster.addresses, { fetch: held }) : firn;
-    const command = { ...options(step), commandInput: step.input && parseJson(step.input) };
-    const done = await client.decide<Data>(decider, command, (loaded) => {
+    const commandInput = step.input && parseJson(step.input);
+    const command = { ...options(step), commandInput, conflictsWith: step.conflicts_with };
+    const done = await client.decide<Data>(decider, command, async (loaded) => {
       const count = step.fold ? (loaded.n ?? 0) : loaded;
       meanwhile ??= playAll(firn, step.meanwhile ?? []); // if no event was folded here
       state = count;
       assert.ok(step.states?.includes(count) ?? true, `${step.command_id} decides on ${count}`);
       if (count >= step.most) throw new Refused();
+      if (++decisions === 1 && step.before_append) {
+        await playAll(new Firn(cluster.addresses), step.before_append);
+      }
       return writes(step);
     });
     await meanwhile;
-    return { ...summary(done), state };
+    return { ...summary(done), state, decisions };
+  },
+  async burst(firn, { times, step }) {
+    const counts = { ok: 0, refused: 0, decisions: 0 };
+    const decide = async (_: unknown, i: number) => {
+      try {
+        const numbered = JSON.parse(JSON.stringify(step).replaceAll("{i}", String(i)));
+        const done: Data = await calls.decide?.(firn, numbered);
+        counts.ok++;
+        counts.decisions += done.decisions;
+      } catch (error) {
+        if (!(error instanceof Refused)) throw error;
+        counts.refused++;
+      }
+    };
+    await Promise.all(Array.from({ length: times }, decide));
+    return counts;
   },
   async follow(firn, step) {
     const seen: string[] = [];

@@ -65,3 +65,18 @@ test("FIRN_TOKEN counts unless the program may name a user itself", async (t) =>
   await assert.rejects(new Firn(addresses, { token: "other" }).head(), UnauthenticatedError);
   await assert.rejects(new Firn(addresses, { fetch }).head(), UnauthenticatedError);
 });
+
+test("a tenant may name the types that conflict, also after a delete", async () => {
+  const tenant = user("east", "read,append,delete:east-");
+  const counter = { initial: () => 0, evolve: (count: number) => count + 1 };
+  const options = { stream: "east-1", conflictsWith: ["Debited"], tries: 1 };
+  for (const revision of [2, 5]) {
+    await tenant.append("east-1", [{ type: "Credited" }]);
+    const { writes } = await tenant.decide(counter, options, async () => {
+      await tenant.append("east-1", [{ type: "Credited" }]);
+      return [{ type: "Debited" }];
+    });
+    assert.equal(writes[0]?.lastRevision, revision);
+    await tenant.delete("east-1");
+  }
+});

@@ -14,7 +14,8 @@ from typing_extensions import TypeForm, TypeVar
 from . import _append, _decide, _declare, _erase, _events, _follow, _read, _schedules, _sql, _streams, _work
 from ._cluster import expected_id
 from ._connections import Connection, Connections
-from ._effects import Effect, Emit, EndTurn, Iteration, Operation, Receive, Send, Sleep, TakeTurn
+from ._effects import Effect, Emit, EndTurn, Iteration, JoinQueue, Operation, Receive, Send, Sleep, TakeTurn
+from ._queues import Place
 from ._session import Session, choose_token, tls_context
 from ._tokens import TokenFunction, in_task
 from ._turns import Ticket
@@ -32,6 +33,7 @@ class _Driver:
         self._connections = connections
         self._connection: Connection[httpx.AsyncClient] | None = None
         self._turn: tuple[str, Ticket] | None = None
+        self._place: Place | None = None
         self._value: Any = None  # an async generator cannot return it
 
     async def drive(self, steps: Generator[Effect | Emit[T], Any, object]) -> AsyncGenerator[T, None]:
@@ -71,6 +73,9 @@ class _Driver:
         if isinstance(effect, EndTurn):
             self._end_turn()
             return None
+        if isinstance(effect, JoinQueue):  # never nested, because a decision cannot await
+            self._place = self._connections.pool().decisions.join(effect.stream, asyncio.Future[None]())
+            return self._place
         if isinstance(effect, Sleep):
             await asyncio.sleep(effect.seconds)
             return None
@@ -114,6 +119,8 @@ class _Driver:
             self._turn = None
 
     async def _close(self) -> None:
+        if self._place is not None:
+            self._place.leave()
         self._end_turn()
         await self._give_back()
 

@@ -18,7 +18,8 @@ from typing_extensions import TypeForm, TypeVar
 from . import _append, _decide, _declare, _erase, _events, _follow, _read, _schedules, _sql, _streams, _work
 from ._cluster import expected_id
 from ._connections import Connection, Connections
-from ._effects import Effect, Emit, EndTurn, Iteration, Operation, Receive, Send, Sleep, TakeTurn
+from ._effects import Effect, Emit, EndTurn, Iteration, JoinQueue, Operation, Receive, Send, Sleep, TakeTurn
+from ._queues import Place
 from ._session import Session, choose_token, tls_context
 from ._tokens import in_thread
 from ._turns import Ticket
@@ -29,6 +30,13 @@ T = TypeVar("T", default=Any)  # without the default, mypy makes Event[Never] of
 E = TypeVar("E", default=Any)
 
 
+class _Thread(threading.local):
+    decides = False  # it has a place in a queue of decisions, of any client
+
+
+_this_thread = _Thread()
+
+
 class _Driver:
     """Carries out the effects of one operation."""
 
@@ -36,6 +44,7 @@ class _Driver:
         self._connections = connections
         self._connection: Connection[httpx.Client] | None = None
         self._turn: tuple[str, Ticket] | None = None
+        self._place: Place | None = None
 
     def drive(self, steps: Generator[Effect | Emit[Any], Any, T]) -> Generator[Any, None, T]:
         with closing(self), closing(steps):
@@ -74,6 +83,8 @@ class _Driver:
         if isinstance(effect, EndTurn):
             self._end_turn()
             return None
+        if isinstance(effect, JoinQueue):
+            return self._join_queue(effect)
         if isinstance(effect, Sleep):
             time.sleep(effect.seconds)
             return None
@@ -115,7 +126,16 @@ class _Driver:
             self._connections.pool().turns.leave(*self._turn)
             self._turn = None
 
+    def _join_queue(self, effect: JoinQueue) -> Place:
+        queues = self._connections.pool().decisions
+        self._place = queues.join(effect.stream, futures.Future[None](), nested=_this_thread.decides)
+        _this_thread.decides = True
+        return self._place
+
     def close(self) -> None:
+        if self._place is not None:
+            _this_thread.decides = self._place.nested
+            self._place.leave()
         self._end_turn()
         self._give_back()
 

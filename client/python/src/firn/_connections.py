@@ -15,6 +15,7 @@ from weakref import WeakSet
 
 import httpx
 
+from ._queues import Queues
 from ._turns import Turns
 
 H = TypeVar("H", httpx.Client, httpx.AsyncClient)
@@ -49,6 +50,7 @@ class Pool(Generic[H]):
 
     def __init__(self, connect: Callable[[bool], H]) -> None:
         self.turns = Turns()
+        self.decisions = Queues()
         self._connect: Callable[[bool], H] = connect
         self._owner = process()
         self._lock = threading.RLock()  # the garbage collector may end an iterator at any point

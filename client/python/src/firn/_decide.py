@@ -9,14 +9,17 @@ from uuid import UUID
 
 from . import errors
 from ._append import Appended, append_marked
+from ._classes import Types
 from ._command import Command, Replay, first_result, warn_if_unchecked
-from ._effects import Operation, Sleep
+from ._conflicts import conflicting_events, load_narrowed
+from ._effects import JoinQueue, Operation, Sleep
 from ._events import Query, head, selection
 from ._fingerprint import input_fingerprint, target_fingerprint
 from ._ids import command_uuid
 from ._load import Decider, Fold, Loaded, Overtaken, load_query, load_state, load_stream
 from ._parts import Check, NewEvent, Part, Unless, decided, encode
 from ._points import Position, format_point
+from ._queues import Place
 from ._session import Session
 from ._warnings import FirnWarning, warn
 
@@ -34,6 +37,7 @@ def decide(
     category: str | None = None,
     prefix: str | None = None,
     last: bool = False,
+    conflicts_with: Types | None = None,
     tries: int = 20,
 ) -> Operation[Appended]:
     """Folds a stream or a query, and appends what `decision` returns unless the state has changed.
@@ -44,11 +48,15 @@ def decide(
     `category` or `prefix` narrows a query to some streams.
 
     With `last`, only the last event is folded. With a `Fold`, the node computes the state of a stream.
+
+    This client's decisions for one stream take turns, and each waits for at most the client's timeout.
+    With `conflicts_with`, new events in the stream are a conflict only if they have one of these types.
     """
     if isinstance(target, str) and (category or prefix):
         raise ValueError(f"category and prefix narrow a query, but {target!r} is a stream")
     if command_id is None and command_input is not None:
         raise ValueError("there is a command_input but no command_id; give one")
+    conflicts = None if conflicts_with is None else conflicting_events(conflicts_with, target, decider, last)
     uuid = command_uuid(command_id)
     command = None
     if command_id is not None:
@@ -87,10 +95,14 @@ def decide(
 
     conflict: errors.FirnError | None = None
     previous, attempt, last_unknown = None, 0, False
+    place: Place | None = (yield JoinQueue(target)) if isinstance(target, str) else None
     while True:
+        if place:
+            yield from place.wait_for_turn(session.timeout)
         attempt, began = attempt + 1, monotonic()
         try:
-            loaded = yield from load()
+            loading = load_narrowed(session, str(target), conflicts, load()) if conflicts else load()
+            loaded = yield from loading
         except (Overtaken, errors.ProgramError) as error:
             if first := (yield from earlier(isinstance(error, Overtaken))):  # a stored command needs no state
                 return first
@@ -106,7 +118,7 @@ def decide(
         if first := (yield from earlier()):
             return replace(first, partial=loaded.partial)
         unchanged = isinstance(conflict, errors.ConflictError) and loaded.position == previous
-        if conflict and (attempt > tries or (unchanged and _is_foreign(conflict, loaded.guard))):
+        if conflict and (attempt > tries or (unchanged and _is_foreign(conflict, loaded))):
             raise conflict
         if loaded.partial and decider.on_partial:
             loaded.state = decider.on_partial(loaded.state)
@@ -127,7 +139,8 @@ def decide(
         if last and isinstance(loaded.guard, Unless) and not loaded.partial:
             mark["last"] = encode([loaded.guard], None)["conditions"][0] | {"after": loaded.position or 0}
         try:
-            done = yield from append_marked(session, _guarded(parts, loaded.guard), uuid, mark)
+            guarded = [*loaded.conditions, *_guarded(parts, loaded.guard)]
+            done = yield from append_marked(session, guarded, uuid, mark)
             if command and done.repeated:
                 yield from warn_if_unchecked(session, command, done)
             return replace(done, partial=loaded.partial)
@@ -175,12 +188,13 @@ def _pause(attempt: int, began: float) -> Sleep:
     return Sleep(random.uniform(0, min((monotonic() - began) * 2 ** min(attempt - 1, 10), 1)))
 
 
-def _is_foreign(conflict: errors.FirnError, guard: Check | Unless) -> bool:
+def _is_foreign(conflict: errors.FirnError, loaded: Loaded[S]) -> bool:
     """Reports whether a condition of the decision's own has failed, which no retry would cure."""
     assert isinstance(conflict, errors.ConflictError)
-    if isinstance(guard, Check):
-        return conflict.condition is not None or conflict.stream != guard.stream
-    return conflict.condition is None or conflict.condition.index != 0
+    guards = (loaded.guard, *loaded.conditions)
+    if conflict.condition is None:
+        return not any(isinstance(guard, Check) and guard.stream == conflict.stream for guard in guards)
+    return conflict.condition.index != 0 or not any(isinstance(guard, Unless) for guard in guards)
 
 
 def _guarded(parts: list[Part], guard: Check | Unless) -> list[Part]:

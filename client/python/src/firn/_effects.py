@@ -37,6 +37,13 @@ class EndTurn:
 
 
 @dataclass
+class JoinQueue:
+    """Gives a place among the decisions for a stream, which the operation keeps until it ends."""
+
+    stream: str
+
+
+@dataclass
 class Sleep:
     seconds: float
 
@@ -56,6 +63,6 @@ class Emit(Generic[T]):
     item: T
 
 
-Effect = Send | Receive | TakeTurn | EndTurn | Sleep | Wait
+Effect = Send | Receive | TakeTurn | EndTurn | JoinQueue | Sleep | Wait
 Operation = Generator[Effect, Any, T]
 Iteration = Generator[Effect | Emit[T], Any, None]

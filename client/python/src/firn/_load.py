@@ -72,6 +72,7 @@ class Loaded(Generic[S]):
     position: Position | None = None  # of the last event
     partial: bool = False
     rounded: bool = False
+    conditions: tuple[Check | Unless, ...] = ()  # with these, the guard lets other types of events pass
 
 
 class Overtaken(Exception):

@@ -52,6 +52,9 @@ class EventClasses:
                 " read with only one of them"
             )
 
+    def accepts(self, type: str) -> bool:
+        return self._untyped or self._takes_unknown or type in self._by_type
+
     def decode(self, event: Event) -> Event:
         if self._untyped:
             return event

@@ -1,0 +1,55 @@
+"""Guards a decision's append against events of some types, instead of against any new event."""
+
+from dataclasses import replace
+from typing import Any, TypeVar
+
+from . import errors
+from ._classes import Types, type_names
+from ._effects import Operation
+from ._events import Query
+from ._load import Decider, Fold, Loaded
+from ._parts import Check, Unless
+from ._points import Position, Revision
+from ._session import Session
+from ._typed import EventClasses
+
+S = TypeVar("S")
+
+
+def conflicting_events(types: Types, target: str | Query, decider: Decider[Any] | Fold, last: bool) -> Query:
+    if last or isinstance(target, Query):
+        raise ValueError("conflicts_with is for a whole stream; it goes with neither a query nor last")
+    names = type_names(types)
+    if not names:
+        raise ValueError("conflicts_with names no type; name at least one, or append without a decision")
+    if isinstance(decider, Decider):
+        classes = EventClasses(decider.events)
+        for name in names:
+            if not classes.accepts(name):
+                raise ValueError(f"conflicts_with names {name!r}, but the decider's events have no such type")
+    return Query(types=names)
+
+
+def load_narrowed(
+    session: Session, stream: str, conflicts: Query, load: Operation[Loaded[S]]
+) -> Operation[Loaded[S]]:
+    """Replaces the exact revision by conditions, unless the state has no event."""
+    # These two come before the load, so that a change during it fails the append too.
+    same_life = yield from _life_unchanged(session, stream)
+    head = yield from session.get("head")
+    loaded = yield from load
+    if loaded.position is None:
+        return loaded
+    after = Position(max(head["position"], loaded.position))
+    unless = Unless(conflicts, after=after, history=head["history"], stream=stream)
+    return replace(loaded, guard=Check(stream, "exists"), conditions=(unless, same_life))
+
+
+def _life_unchanged(session: Session, stream: str) -> Operation[Check]:
+    """A condition on types would miss a delete, a truncation or an erasure, and the events that it hides."""
+    life = f"$${stream}"
+    try:
+        info = yield from session.get("stream", stream=life)
+    except errors.NotFoundError:
+        return Check(life, "none")
+    return Check(life, Revision(info["revision"]))

@@ -1,0 +1,58 @@
+// Guards a decision's append against events of some types, instead of against any new event.
+
+import { InvalidError, isKind } from "./errors.js";
+import type { Events } from "./events.js";
+import type { Loaded } from "./load.js";
+import { head, streamInfo } from "./read.js";
+import type { Transport } from "./transport.js";
+import type { CallOptions, Condition, EventShape } from "./types.js";
+
+export function checkConflictTypes(
+  types: readonly string[],
+  declared: Events<EventShape> | undefined,
+): void {
+  if (!Array.isArray(types) || types.length === 0) {
+    throw new InvalidError(
+      "conflictsWith names no type; give a list of at least one, or append without a decision",
+    );
+  }
+  const unknown = types.find((type) => declared && !declared.has(type));
+  if (unknown !== undefined) {
+    throw new InvalidError(
+      `conflictsWith names ${JSON.stringify(unknown)}, which is not declared; declare it, or correct its name`,
+    );
+  }
+}
+
+/** Replaces the exact revision by conditions, unless the state has no event. */
+export async function loadNarrowed<S>(
+  transport: Transport,
+  { stream, types, ...call }: CallOptions & { stream: string; types: readonly string[] },
+  load: () => Promise<Loaded<S>>,
+): Promise<Loaded<S>> {
+  // These two come before the load, so that a change during it fails the append too.
+  const [sameLife, { position, history }] = await Promise.all([
+    lifeUnchanged(transport, stream, call),
+    head(transport, call),
+  ]);
+  const loaded = await load();
+  if (loaded.position === 0) return loaded;
+  const after = Math.max(position, loaded.position);
+  const condition = { failIfEventsMatch: [{ types }], stream, after, history };
+  return { ...loaded, expect: "exists", narrowed: [condition, sameLife] };
+}
+
+/** A condition on types would miss a delete, a truncation or an erasure, and what that hides. */
+async function lifeUnchanged(
+  transport: Transport,
+  stream: string,
+  call: CallOptions,
+): Promise<Condition> {
+  const life = `$$${stream}`;
+  try {
+    return { stream: life, expect: (await streamInfo(transport, life, call)).revision };
+  } catch (error) {
+    if (!isKind(error, "not-found")) throw error;
+    return { stream: life, expect: "none" };
+  }
+}
