@@ -21,7 +21,8 @@ type ProducerOptions struct {
 //
 // Events are appended in the order in which they were passed, with the
 // expectation firn.Any. A batch is one append. If it is refused, each part is
-// appended separately, so that a faulty event does not affect the others.
+// appended separately, so that a faulty event does not affect the others. After a
+// [firn.ConstraintError] only the refused part is, and its Index counts that part's drafts.
 type Producer struct {
 	store firn.Store      // read-only
 	o     ProducerOptions // read-only

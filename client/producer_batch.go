@@ -30,6 +30,15 @@ func join(batch []*Pending) ([]firn.Write, []place) {
 
 // send appends a batch and answers its items.
 func (p *Producer) send(batch []*Pending) {
+	for rest := batch; len(rest) > 0; {
+		n := p.appendFirst(rest)
+		p.answer(rest[:n])
+		rest = rest[n:]
+	}
+}
+
+// appendFirst tries to append a batch, and returns how many of its first items have a result.
+func (p *Producer) appendFirst(batch []*Pending) int {
 	writes, places := join(batch)
 	done, err := p.store.Append(p.ctx, writes...)
 	var e *firn.Error
@@ -40,6 +49,14 @@ func (p *Producer) send(batch []*Pending) {
 		for i, item := range batch {
 			item.appended = part(&done, places[i], len(item.write.Drafts))
 		}
+	case refused && e.Constraint != nil:
+		// Refusals are routine here, so the other items stay joined. The index is an item's own only
+		// if that item is the first.
+		if before := itemsBefore(batch, e.Constraint.Index); before > 0 {
+			return p.appendFirst(batch[:before])
+		}
+		batch[0].err = err
+		return 1
 	case len(batch) > 1 && refused:
 		for _, item := range batch {
 			if item.appended, item.err = p.store.Append(p.ctx, item.write); item.err != nil {
@@ -51,7 +68,17 @@ func (p *Producer) send(batch []*Pending) {
 			item.err = ownError(err, item)
 		}
 	}
-	p.answer(batch)
+	return len(batch)
+}
+
+// itemsBefore returns how many items come before the one that has the batch's event with this index.
+func itemsBefore(batch []*Pending, index int) int {
+	for i, item := range batch {
+		if index -= len(item.write.Drafts); index < 0 {
+			return i
+		}
+	}
+	return len(batch) - 1
 }
 
 // part returns an item's part of the result of its batch.

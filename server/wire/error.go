@@ -12,10 +12,12 @@ import (
 // *firn.Error are sent, so the other side gets the same value.
 //
 //	[kind uint, message str, stream str, conflict or nil, leader str,
-//	 positions: array of uint, ids: array of id (, failed condition or nil (, final bool (, archive bool)))]
+//	 positions: array of uint, ids: array of id (, failed condition or nil (, final bool (, archive bool
+//	 (, failed constraint or nil))))]
 //
 //	conflict = [stream str, expected expectation, actual expectation, deleted bool]
 //	failed condition = [index uint, head uint, position uint, stream str, revision uint, type str, id]
+//	failed constraint = [name str, fold str, stream str, index uint]
 type Error struct{ Err *firn.Error }
 
 func (*Error) Kind() Kind { return KindError }
@@ -27,7 +29,7 @@ func (m *Error) fields(c *codec) {
 		m.Err = new(firn.Error)
 	}
 	e := m.Err
-	later := c.beginWith(7, max(oneIf(e.Condition != nil), 2*oneIf(e.Final), 3*oneIf(e.Archive)))
+	later := c.beginWith(7, max(oneIf(e.Condition != nil), 2*oneIf(e.Final), 3*oneIf(e.Archive), 4*oneIf(e.Constraint != nil)))
 	oneOf(c, &e.Kind, 1, math.MaxUint8, "error's kind")
 	c.string(&e.Message)
 	c.string(&e.Stream)
@@ -54,6 +56,19 @@ func (m *Error) fields(c *codec) {
 		c.bool(&e.Archive)
 		later--
 	}
+	if later > 0 {
+		orNil(c, &e.Constraint, c.failedConstraint)
+		later--
+	}
+	c.end(later)
+}
+
+func (c *codec) failedConstraint(f *firn.ConstraintError) {
+	later := c.begin(4)
+	c.string(&f.Name)
+	c.string(&f.Fold)
+	c.string(&f.Stream)
+	c.int(&f.Index)
 	c.end(later)
 }
 

@@ -131,6 +131,9 @@ func samples() []sample {
 		{"error-not-leader", 7, &wire.Error{Err: &firn.Error{Kind: firn.ErrNotLeader, Message: "n1 is not the leader; ask 10.0.0.2:7400", Leader: "10.0.0.2:7400"}}},
 		{"error-final", 7, &wire.Error{Err: &firn.Error{Kind: firn.ErrTimeout, Message: "the query has met its time limit", Final: true}}},
 		{"error-archive", 7, &wire.Error{Err: &firn.Error{Kind: firn.ErrUnavailable, Message: "the bucket is unreachable", Archive: true}}},
+		{"error-constraint", 7, &wire.Error{Err: &firn.Error{Kind: firn.ErrInvalid, Message: "a constraint refuses the event", Stream: "account-7", Constraint: &firn.ConstraintError{
+			Name: "no-overdraft", Fold: "account", Stream: "account-7", Index: 1,
+		}}}},
 		{"error-id-reused", 7, &wire.Error{Err: &firn.Error{Kind: firn.ErrIDReused, Message: "the id is in use", Stream: "order-42", Positions: []firn.Position{17, 70000}, IDs: []firn.ID{someID, otherID}}}},
 		{"ping", 0, &wire.Plain{Is: wire.KindPing}},
 		{"pong", 0, &wire.Plain{Is: wire.KindPong}},

@@ -15,6 +15,15 @@ export interface FailedCondition {
   id: string;
 }
 
+/** The constraint of a fold that has refused an append. */
+export interface FailedConstraint {
+  name: string;
+  fold: string;
+  stream: string;
+  /** Of the refused event among all events of the append, from 0. */
+  index: number;
+}
+
 export interface ErrorDetails {
   kind?: string;
   retry?: Retry;
@@ -25,6 +34,7 @@ export interface ErrorDetails {
   actual?: Revision | "none";
   deleted?: boolean;
   condition?: FailedCondition;
+  constraint?: FailedConstraint;
   positions?: Position[];
   ids?: string[];
   cause?: unknown;
@@ -82,6 +92,16 @@ export class InternalError extends FirnError {
 
 export class InvalidError extends FirnError {
   static override readonly kind = "invalid";
+}
+
+/** A constraint of a fold has refused an event. Nothing was stored. */
+export class ConstraintError extends InvalidError {
+  readonly constraint: FailedConstraint;
+
+  constructor(message: string, details: ErrorDetails & { constraint: FailedConstraint }) {
+    super(message, details);
+    this.constraint = details.constraint;
+  }
 }
 
 export class TooLargeError extends FirnError {
@@ -238,9 +258,13 @@ export function errorOf(body: string, status?: number): FirnError {
     // Not JSON, so not from Firn.
   }
   if (typeof problem?.kind === "string") {
-    const { kind } = problem;
+    const { kind, constraint } = problem;
+    const message = problem.detail ?? problem.message ?? kind;
+    if (kind === InvalidError.kind && constraint) {
+      return new ConstraintError(message, { ...problem, constraint, status });
+    }
     const Class = classes.find((c) => c.kind === kind) ?? FirnError;
-    return new Class(problem.detail ?? problem.message ?? kind, { ...problem, status });
+    return new Class(message, { ...problem, status });
   }
   const text = JSON.stringify(body.slice(0, 200));
   const message = `HTTP ${status} is not from Firn's API: ${text}; check the address and any proxy`;

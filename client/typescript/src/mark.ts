@@ -1,4 +1,4 @@
-import { isKind, UnsupportedError } from "./errors.js";
+import { ConstraintError, isKind, UnsupportedError } from "./errors.js";
 import { newId } from "./ids.js";
 import type { Transport } from "./transport.js";
 import type { CallOptions } from "./types.js";
@@ -37,6 +37,7 @@ export async function sendMarked(
     if (answer.last_unchecked) transport.warn(lastUnchecked(String(answer.last_unchecked)));
     return answer;
   } catch (error) {
+    if (error instanceof ConstraintError) throw error; // so the node knows marks
     if (!isKind(error, "invalid") || (await knowsCommands(transport, mark, call))) throw error;
   }
   if (mark.input || mark.last) throw oldNodeError();

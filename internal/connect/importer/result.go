@@ -53,6 +53,9 @@ func (s strictStop) Error() string { return fmt.Sprintf("record %d is wrong", in
 
 // refuse reports a record that cannot be imported.
 func (im *importer) refuse(number int, place string, why error) error {
+	if c, ok := errors.AsType[*firn.ConstraintError](why); ok { // its own text speaks of a whole append
+		why = fmt.Errorf("the constraint %s of the fold %s refuses the event, for stream %q", c.Name, c.Fold, c.Stream)
+	}
 	if im.wrong++; im.wrong <= im.wrongShown() {
 		if im.DryRun {
 			place += ": would refuse"

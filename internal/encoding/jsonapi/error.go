@@ -40,6 +40,10 @@ func Error(err error, more ...jsonline.Member) []byte {
 		text, _ := json.Marshal(FailedCondition(*e.Condition)) // strings and numbers
 		o.JSON("condition", text)
 	}
+	if e.Constraint != nil {
+		text, _ := json.Marshal(FailedConstraint(*e.Constraint)) // strings and numbers
+		o.JSON("constraint", text)
+	}
 	if e.Leader != "" {
 		o.String("leader", e.Leader)
 	}
@@ -68,6 +72,14 @@ type FailedCondition struct {
 	ID       firn.ID       `json:"id"`
 }
 
+// FailedConstraint is [firn.ConstraintError].
+type FailedConstraint struct {
+	Name   string `json:"name"`
+	Fold   string `json:"fold"`
+	Stream string `json:"stream"`
+	Index  int    `json:"index"`
+}
+
 // ExpectationJSON returns a number for an exact revision, else a string.
 func ExpectationJSON(e firn.Expectation) []byte {
 	if _, exact := e.Exact(); exact {
@@ -93,13 +105,14 @@ type Problem struct {
 	Positions []firn.Position `json:"positions,omitempty"`
 	IDs       []firn.ID       `json:"ids,omitempty"`
 
-	Condition *FailedCondition `json:"condition,omitempty"`
+	Condition  *FailedCondition  `json:"condition,omitempty"`
+	Constraint *FailedConstraint `json:"constraint,omitempty"`
 }
 
 // Err returns the error that the document describes.
 func (p *Problem) Err() *firn.Error {
 	e := &firn.Error{Kind: kindNamed(p.Kind), Message: p.Detail, Stream: p.Stream, Positions: p.Positions, IDs: p.IDs, Final: p.Final}
-	e.Condition = (*firn.ConditionError)(p.Condition)
+	e.Condition, e.Constraint = (*firn.ConditionError)(p.Condition), (*firn.ConstraintError)(p.Constraint)
 	if p.Expected != nil && p.Actual != nil {
 		e.Conflict = &firn.ConflictError{Stream: p.Stream, Expected: p.Expected.Expectation, Actual: p.Actual.Expectation, Deleted: p.Deleted}
 	}

@@ -3,6 +3,7 @@
 package tcp_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -127,6 +128,68 @@ func TestProducerNeighbours(t *testing.T) {
 	// One for a, one for the batch, one for each of its four.
 	if n := appends.Load(); n != 6 {
 		t.Errorf("%d appends, want 6", n)
+	}
+}
+
+// A constraint's refusal reaches only its own item, with an index among that item's drafts.
+func TestProducerWithConstraints(t *testing.T) {
+	b := tcptest.New(firn.Memory())
+	first, release := make(chan struct{}), make(chan struct{})
+	var appends atomic.Int32
+	b.OnAppend = func(ctx context.Context, writes []command.Write) (firn.Appended, error) {
+		if appends.Add(1) == 1 {
+			close(first)
+			<-release
+		}
+		index := 0
+		for _, w := range writes {
+			for _, draft := range w.Records {
+				if bytes.Contains(draft, []byte("Overdrawn")) {
+					return firn.Appended{}, (&firn.ConstraintError{Name: "no-overdraft", Fold: "account", Stream: string(w.Stream), Index: index}).Err()
+				}
+				index++
+			}
+		}
+		return b.AppendRecords(ctx, writes)
+	}
+	db := dial(t, tcptest.Serve(t, b, tcp.Options{}).Addr().String(), clientOptions())
+	p := client.NewProducer(db, client.ProducerOptions{})
+	var pending []*client.Pending
+	isRefused := map[int]bool{20: true, 21: true, 49: true}
+	for i := range 50 {
+		drafts := []firn.Draft{{Type: "T"}, {Type: "T"}}
+		if isRefused[i] {
+			drafts[1].Type = "Overdrawn"
+		}
+		item, err := p.Append(t.Context(), "account-1", drafts...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		pending = append(pending, item)
+		<-first // the later ones make one batch
+	}
+	close(release)
+	if err := p.Close(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	var next firn.Revision
+	for i, item := range pending {
+		done, err := item.Wait(t.Context())
+		if isRefused[i] {
+			want := firn.ConstraintError{Name: "no-overdraft", Fold: "account", Stream: "account-1", Index: 1}
+			if got, ok := errors.AsType[*firn.ConstraintError](err); !ok || *got != want || err.Error() != want.Error() {
+				t.Errorf("item %d: %v", i, err)
+			}
+			continue
+		}
+		if err != nil || done.Writes[0].FirstRevision != next {
+			t.Errorf("item %d: %+v, %v", i, done, err)
+		}
+		next += 2
+	}
+	// Item 0; 1 to 49, refused; 1 to 19; from 20 and from 21, refused; from 22, refused; 22 to 48; 49.
+	if n := appends.Load(); n != 8 {
+		t.Errorf("%d appends, want 8", n)
 	}
 }
 

@@ -1661,6 +1661,7 @@ components:
             actual: {type: [string, integer], description: "The stream's last revision, or none"}
             deleted: {type: boolean}
             condition: {$ref: "#/components/schemas/FailedCondition"}
+            constraint: {$ref: "#/components/schemas/FailedConstraint"}
             leader: {type: string, description: The leader's address for clients over TCP}
             positions: {type: array, items: {type: integer}}
             ids: {type: array, items: {type: string, format: uuid}}
@@ -1817,6 +1818,15 @@ components:
         revision: {type: integer}
         type: {type: string, description: As stored}
         id: {type: string, format: uuid}
+    FailedConstraint:
+      type: object
+      description: The constraint of a fold that has refused an append. The error's kind is `invalid`.
+      required: [name, fold, stream, index]
+      properties:
+        name: {type: string}
+        fold: {type: string}
+        stream: {type: string}
+        index: {type: integer, description: "The index of the refused event among all events of the append, from 0"}
     AppendResult:
       type: object
       required: [writes, position, repeated]
@@ -1857,6 +1867,7 @@ components:
         positions: {type: array, items: {type: integer}}
         ids: {type: array, items: {type: string, format: uuid}}
         condition: {$ref: "#/components/schemas/FailedCondition"}
+        constraint: {$ref: "#/components/schemas/FailedConstraint"}
     Stream:
       type: object
       required: [stream, category, life, revision, first_revision, events]

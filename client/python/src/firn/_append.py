@@ -15,7 +15,7 @@ from ._points import Position, Revision
 from ._repeat import earlier_forms
 from ._session import Call, Session
 from ._warnings import FirnWarning, warn
-from .errors import IdReusedError, InvalidError, UnknownError, UnsupportedError
+from .errors import ConstraintError, IdReusedError, InvalidError, UnknownError, UnsupportedError
 
 
 @dataclass(frozen=True)
@@ -73,6 +73,8 @@ def _send_marked(session: Session, body: Json, command: UUID, mark: Json) -> Ope
     if mark:
         try:
             return (yield from _send(session, body | {"command": mark}, command))
+        except ConstraintError:  # so the node knows marks
+            raise
         except InvalidError as error:
             if "input" in mark or "last" in mark:
                 if (yield from _knows_commands(session)):

@@ -20,6 +20,16 @@ class FailedCondition:
     id: UUID
 
 
+@dataclass(frozen=True)
+class FailedConstraint:
+    """A constraint of a fold. `index` is that of the refused event among all events of the append."""
+
+    name: str
+    fold: str
+    stream: str
+    index: int
+
+
 class FirnError(Exception):
     """Any error of Firn. A kind that this package does not know has this type itself."""
 
@@ -78,6 +88,19 @@ class InvalidError(FirnError):
     """The call itself is wrong."""
 
     kind = "invalid"
+
+
+class ConstraintError(InvalidError):
+    """A `constraint` of a fold has refused an event. Nothing was stored."""
+
+    constraint: FailedConstraint
+
+    def __init__(self, message: str, problem: Json | None = None) -> None:
+        super().__init__(message, problem)
+        if failed := (problem or {}).get("constraint"):
+            self.constraint = FailedConstraint(
+                failed["name"], failed["fold"], failed["stream"], failed["index"]
+            )
 
 
 class TooLargeError(FirnError):
@@ -227,4 +250,6 @@ _BY_KIND = {error.kind: error for error in FirnError.__subclasses__()}
 
 def from_problem(problem: Json) -> FirnError:
     message = problem.get("detail") or problem.get("message", "")
+    if problem["kind"] == InvalidError.kind and problem.get("constraint"):
+        return ConstraintError(message, problem)
     return _BY_KIND.get(problem["kind"], FirnError)(message, problem)
