@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"iter"
+	"slices"
 	"time"
 
 	"github.com/firndb/firn"
@@ -126,13 +127,20 @@ type DueSchedule = schedules.Due
 // in force, or nil. One that decides by derived tags waits until their rules are in force,
 // and one that needs the archive until that can be read.
 func (e *Engine) Due(now time.Time, refuse func(*DueSchedule) *firn.Error) (*command.Fire, error) {
+	return e.DueExcept(now, func([]command.Write) bool { return false }, refuse)
+}
+
+// DueExcept is like Due, and also passes over the schedules whose writes have to wait.
+func (e *Engine) DueExcept(now time.Time, waits func([]command.Write) bool, refuse func(*DueSchedule) *firn.Error) (*command.Fire, error) {
 	if err := e.store.Enter(); err != nil {
 		return nil, err
 	}
 	definitions := e.store.State().Definitions
-	due, err := e.applier.Schedules().Due(now, func(c *firn.Condition) bool {
-		_, err := definitions.Rules().Compile(c.FailIfEventsMatch)
-		return err != nil || e.unsearched.has(c, now)
+	due, err := e.applier.Schedules().Due(now, func(writes []command.Write) bool {
+		return waits(writes) || slices.ContainsFunc(command.Conditions(writes), func(c *firn.Condition) bool {
+			_, err := definitions.Rules().Compile(c.FailIfEventsMatch)
+			return err != nil || e.unsearched.has(c, now)
+		})
 	})
 	e.store.Leave()
 	if len(due) == 0 || err != nil {

@@ -101,10 +101,10 @@ func (c *coalescer) proposeThen(ctx context.Context, data []byte, done func(comm
 	}
 }
 
-// submit adds an item to the queue and makes sure that it is sent as soon as
+// submit adds items to the queue, all or none, and makes sure that they are sent as soon as
 // possible.
-func (c *coalescer) submit(it *item) error {
-	room, lone, err := c.enqueue(it)
+func (c *coalescer) submit(items ...*item) error {
+	room, lone, err := c.enqueue(items...)
 	if err != nil {
 		return err
 	}
@@ -126,13 +126,16 @@ func unsent(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// enqueue adds an item to the queue. room reports that an entry may be sent. lone
+// enqueue adds items to the queue. room reports that an entry may be sent. lone
 // reports that no other item is likely to follow: nothing is in flight, and the last
 // entry had only one.
-func (c *coalescer) enqueue(it *item) (room, lone bool, err error) {
-	n := int64(len(it.data))
-	if n == 0 || n > itemBytesMax {
-		return false, false, firn.Errorf(firn.ErrTooLarge, "an item of %d bytes; it must have 1 to %d", n, itemBytesMax)
+func (c *coalescer) enqueue(items ...*item) (room, lone bool, err error) {
+	n := int64(0)
+	for _, it := range items {
+		if len(it.data) == 0 || len(it.data) > itemBytesMax {
+			return false, false, firn.Errorf(firn.ErrTooLarge, "an item of %d bytes; it must have 1 to %d", len(it.data), itemBytesMax)
+		}
+		n += int64(len(it.data))
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -142,7 +145,7 @@ func (c *coalescer) enqueue(it *item) (room, lone bool, err error) {
 	case c.held+n > c.limit:
 		return false, false, firn.Errorf(firn.ErrBusy, "%d bytes of appends are waiting on this node, the limit is %d; try again", c.held, c.limit)
 	}
-	c.queue = append(c.queue, it)
+	c.queue = append(c.queue, items...)
 	c.held += n
 	return c.hasRoom(), len(c.flights) == 0 && !c.crowded, nil
 }

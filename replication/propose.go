@@ -53,6 +53,31 @@ func (n *Node) ProposeThen(ctx context.Context, item []byte, done func(command.R
 	n.queue.proposeThen(ctx, item, done)
 }
 
+// Proposal is one item of [Node.ProposeTogether], with the arguments of [Node.ProposeThen].
+type Proposal struct {
+	Context context.Context
+	Item    []byte
+	Done    func(command.Result, error)
+}
+
+// ProposeTogether is ProposeThen for several items, which share an entry unless it gets too large.
+// If the first is refused before it is queued, all are. The cluster must have its identity.
+func (n *Node) ProposeTogether(all []Proposal) {
+	items := make([]*item, len(all))
+	for i, p := range all {
+		items[i] = &item{data: p.Item, ctx: p.Context, done: p.Done}
+	}
+	err := n.mayPropose(all[0].Item)
+	if err == nil {
+		err = n.queue.submit(items...)
+	}
+	if err != nil {
+		for _, it := range items {
+			it.answer(command.Result{}, err)
+		}
+	}
+}
+
 // mayPropose returns why this node cannot propose an item now, or nil.
 func (n *Node) mayPropose(item []byte) error {
 	if err := n.mustLead(); err != nil && !planted.Is(planted.HeartbeatsPassBy) { // Raft would say so, if it knew

@@ -92,6 +92,7 @@ func newNode(c Config, s Surroundings) *Node {
 		Node: host{n}, Access: c.access(n.issuers), Scavenge: service.Schedule(c.Scavenge), PurgeWithin: c.PurgeWithin, Now: n.env.Now,
 		Connections: &n.connections, Audit: c.auditRecorder(), GroupWithDeleted: c.groupWithDeleted,
 		Appended: n.metrics.Appended, Refused: n.metrics.Refused, Logger: n.log,
+		ConstraintRefused: n.metrics.ConstraintRefused, ConstraintLoaded: n.metrics.ConstraintLoaded,
 		SlowQuery: cmp.Or(c.SlowQuery, SlowQueryDefault), Queried: n.metrics.Queried,
 		Views: n.viewOptions(), Tasks: n.tasks, OwnCores: n.env.OwnCores,
 	})

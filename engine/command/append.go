@@ -175,17 +175,23 @@ func readNarrowed(r *codec.Reader) *firn.Condition {
 	return c
 }
 
+// AppendOf returns the Append in an append of any kind, and nil for other items.
+func AppendOf(item Item) *Append {
+	switch item := Unwrap(item).(type) {
+	case *Append:
+		return item
+	case *AppendAt:
+		return &item.Append
+	case *AppendHistory:
+		return &item.Append
+	}
+	return nil
+}
+
 // WritesOf returns the writes of an append of any kind, and nil for other items.
 func WritesOf(item Item) []Write {
-	switch item := item.(type) {
-	case *Append:
-		return item.Writes
-	case *AppendAt:
-		return item.Writes
-	case *AppendHistory:
-		return item.Writes
-	case *Searched:
-		return WritesOf(item.Item)
+	if a := AppendOf(item); a != nil {
+		return a.Writes
 	}
 	return nil
 }

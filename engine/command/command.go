@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/codec"
@@ -44,6 +45,8 @@ const (
 	KindSetBucketRecord Kind = 26 // SetBucketRecord: what the cluster remembers about its bucket; since VersionBucketRecord
 
 	KindDefineAll Kind = 27 // DefineAll: several definitions at once; since VersionDeployments
+
+	KindChecked Kind = 28 // Checked: another item, with the leader's verdicts on constraints; since VersionConstraints
 )
 
 // The cluster versions. All kinds belong to version 1, where they do not say otherwise.
@@ -155,7 +158,7 @@ var ErrUnknownKind = errors.New("an item of a later release")
 // Item is one change: [*Append], [*Change], [*SetIdentity], [*Version], [*Define],
 // [*Settle], [*Snapshot], [*RemoveSnapshots], [*AppendAt], [*Scavenge], [*ScavengeAt],
 // [*Fire], [*PauseSchedules], [*ReviewSchedules], [*ChangeAll], [*Copy], [*Erase],
-// [*Archive], [*ReleaseArchive], [*ForgetObjects], [*Searched], [*SetBucketRecord] or [*DefineAll].
+// [*Archive], [*ReleaseArchive], [*ForgetObjects], [*Searched], [*SetBucketRecord], [*DefineAll] or [*Checked].
 type Item interface {
 	kind() Kind
 	appendBody(dst []byte) []byte
@@ -168,6 +171,8 @@ type Result struct {
 	Appended firn.Appended // for an Append; for a Change, Define or DefineAll only Position, Time and Repeated; for a Settle nothing
 	Version  uint64        // for a Define: the new version of the definition
 	Err      *firn.Error
+
+	Outcomes []Outcome // for a Checked, also with Err: one for each verdict, or none if all were ignored
 }
 
 // IsFatal reports whether an error of applying an item is the fault of one replica, which
@@ -284,6 +289,17 @@ func ParseItem(b []byte) (Item, error) {
 	return item, nil
 }
 
+// readInner reads an item inside another one. It returns nil unless that is of one of the kinds.
+func readInner(r *codec.Reader, kinds []Kind) Item {
+	if len(r.Rest) > 0 && slices.Contains(kinds, Kind(r.Rest[0])) {
+		if item, err := readItem(r, new(codec.Reader)); err == nil {
+			return item
+		}
+	}
+	r.Fail("item")
+	return nil
+}
+
 // readItem reads the next item of r. It overwrites body, which the items of an entry share.
 func readItem(r, body *codec.Reader) (Item, error) {
 	kind := Kind(r.Byte())
@@ -341,6 +357,8 @@ func readItem(r, body *codec.Reader) (Item, error) {
 		item = new(Searched)
 	case KindSetBucketRecord:
 		item = new(SetBucketRecord)
+	case KindChecked:
+		item = new(Checked)
 	default:
 		return nil, fmt.Errorf("kind %d: %w", kind, ErrUnknownKind)
 	}

@@ -37,23 +37,30 @@ func (f *Fire) appendBody(dst []byte) []byte {
 	dst = binary.AppendUvarint(dst, uint64(len(f.Firings)))
 	for _, x := range f.Firings {
 		dst = binary.AppendUvarint(codec.AppendBytes(dst, x.Key), uint64(x.Position))
-		if x.Refusal == nil {
-			dst = append(dst, 0)
-		} else {
-			dst = codec.AppendBytes(append(dst, byte(x.Refusal.Kind)), x.Refusal.Message)
-		}
+		dst = appendRefusal(dst, x.Refusal)
 	}
 	return dst
+}
+
+func appendRefusal(dst []byte, refusal *firn.Error) []byte {
+	if refusal == nil {
+		return append(dst, 0)
+	}
+	return codec.AppendBytes(append(dst, byte(refusal.Kind)), refusal.Message)
+}
+
+func readRefusal(r *codec.Reader) *firn.Error {
+	kind := firn.Kind(r.Byte())
+	if kind == 0 {
+		return nil
+	}
+	return &firn.Error{Kind: kind, Message: string(r.Bytes())}
 }
 
 func (f *Fire) parseBody(r *codec.Reader) {
 	f.Defined = r.Uvarint()
 	for n := r.Count(); n > 0 && r.Failed == ""; n-- {
-		x := Firing{Key: string(r.Bytes()), Position: firn.Position(r.Uvarint())}
-		if kind := firn.Kind(r.Byte()); kind != 0 {
-			x.Refusal = &firn.Error{Kind: kind, Message: string(r.Bytes())}
-		}
-		f.Firings = append(f.Firings, x)
+		f.Firings = append(f.Firings, Firing{Key: string(r.Bytes()), Position: firn.Position(r.Uvarint()), Refusal: readRefusal(r)})
 	}
 }
 

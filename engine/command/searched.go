@@ -61,13 +61,8 @@ func (s *Searched) appendBody(dst []byte) []byte {
 }
 
 func (s *Searched) parseBody(r *codec.Reader) {
-	if len(r.Rest) == 0 || !slices.Contains(searchedKinds, Kind(r.Rest[0])) {
-		r.Fail("item")
+	if s.Item = readInner(r, searchedKinds); s.Item == nil {
 		return
-	}
-	var err error
-	if s.Item, err = readItem(r, new(codec.Reader)); err != nil {
-		r.Fail("item")
 	}
 	s.Epoch, s.Micros = r.Uvarint(), int64(r.Uvarint())
 	for n := r.Count(); n > 0 && r.Failed == ""; n-- {

@@ -94,6 +94,10 @@ func items() map[string][]command.Item {
 			{Actor: []byte("ann"), ID: id, Class: command.ClassFold, Name: []byte("cart"), Expect: firn.Any, Body: []byte(`{}`)},
 			{Actor: []byte("ann"), ID: firn.ID{1}, Class: command.ClassGroup, Name: []byte("mail"), Expect: firn.At(2)},
 		}}},
+		"checked": {&command.Checked{
+			Item: &command.Append{Writes: []command.Write{{Stream: []byte("account-7"), Records: [][]byte{draft("A")}}}}, Defined: 300,
+			Verdicts: []command.Verdict{{Ticket: 2, Bases: []command.Base{{Next: 11, Life: 129, After: 1}}, Refusal: firn.Errorf(firn.ErrInvalid, "no")}},
+		}},
 		"bucket-record": {&command.SetBucketRecord{Term: 7, Replaces: 300, Data: []byte(`{}`)}},
 		"searched": {&command.Searched{Item: &command.ReviewSchedules{}, Epoch: 300, Micros: micros, Findings: []command.Finding{
 			{Question: command.Question{1}}, {Question: command.Question{2}, Position: 9, Revision: 3, Micros: micros, Stream: "order-42", Type: "A", ID: id},
@@ -146,6 +150,7 @@ func bad() map[string][]byte {
 	snapshot := command.AppendItem(nil, &command.Snapshot{ReadAt: 1})
 	snapshot[len(snapshot)-1] = 0
 	return map[string][]byte{
+		"bad-checked-item":        encode([]command.Item{&command.Checked{Item: &command.Version{To: 4}}}),
 		"bad-searched-item":       encode([]command.Item{&command.Searched{Item: &command.Version{To: 4}}}),
 		"bad-erase-flag":          command.AppendEntry(nil, micros, erase),
 		"bad-snapshot-read-at":    command.AppendEntry(nil, micros, snapshot),
@@ -305,6 +310,12 @@ func meaning(item command.Item) []vector.Field {
 		return []vector.Field{vector.F("item", "release-archive")}
 	case *command.ForgetObjects:
 		return []vector.Field{vector.F("item", "forget-objects"), vector.F("names", item.Names)}
+	case *command.Checked:
+		fields := []vector.Field{vector.F("item", fmt.Sprintf("checked %T", item.Item)), vector.F("defined", item.Defined), vector.F("erasures", item.Erasures)}
+		for _, v := range item.Verdicts {
+			fields = append(fields, vector.Field{Key: "verdict", Value: fmt.Sprintf("%+v", v)})
+		}
+		return fields
 	case *command.Searched:
 		fields := []vector.Field{vector.F("item", fmt.Sprintf("searched %T", item.Item)), vector.F("epoch", item.Epoch), vector.F("time", item.Micros), {Key: "findings", Value: fmt.Sprintf("%+v", item.Findings)}}
 		if len(item.Cleared.Ranges) > 0 {

@@ -11,9 +11,9 @@ import (
 
 // append evaluates an append and writes it. It checks in this order: whether the
 // append is valid; whether it was made before; for each write, whether the
-// stream is tombstoned and whether the expectation holds; the conditions. All is evaluated
-// before anything is written, so an append that fails changes nothing. own is
-// the time that the caller wants each write to have, or nil for the time of the
+// stream is tombstoned and whether the expectation holds; the conditions; the leader's verdict on
+// constraints. All is evaluated before anything is written, so an append that fails changes nothing.
+// own is the time that the caller wants each write to have, or nil for the time of the
 // clock; it is evaluated last.
 func (a *Applier) append(micros int64, own []int64, item *command.Append) (command.Result, error) {
 	if command.HasSchedules(item.Writes) {
@@ -44,21 +44,8 @@ func (a *Applier) appendEvents(micros int64, own []int64, item *command.Append, 
 		}
 		return command.Result{Appended: done}, err
 	}
-	for i := range item.Writes {
-		if planted.Is(planted.OneWriteJudged) && i > 0 { // the others' expectations are not looked at
-			break
-		}
-		if err := a.writes[i].evaluate(&item.Writes[i]); err != nil {
-			return command.Result{}, err
-		}
-	}
-	if err := a.evaluateConditions(micros); err != nil {
+	if err := a.evaluateAppend(micros, item, accepted); err != nil {
 		return command.Result{}, err
-	}
-	if accepted != nil {
-		if err := accepted(); err != nil {
-			return command.Result{}, err
-		}
 	}
 	if len(a.drafts) == 0 {
 		return command.Result{Appended: firn.Appended{Position: a.progress.Head}}, nil
@@ -70,8 +57,45 @@ func (a *Applier) appendEvents(micros int64, own []int64, item *command.Append, 
 		}
 		last = at
 	}
+	a.noteStored(item)
 	done, err := a.write(micros, own, item)
 	return command.Result{Appended: done}, err
+}
+
+// evaluateAppend returns why an append that is no repetition is refused, or nil.
+//
+// A conflict needs no verdict, so it is answered at once, and many of them settle in one entry. Only
+// an expectation of a stream with constraints waits, as it may count on an append that is checked again.
+func (a *Applier) evaluateAppend(micros int64, item *command.Append, accepted func() error) error {
+	unchecked, err := a.lacksVerdict(item)
+	if err != nil {
+		return err
+	}
+	for i, s := range a.writes {
+		if planted.Is(planted.OneWriteJudged) && i > 0 { // the others' expectations are not looked at
+			break
+		}
+		if err := s.evaluate(&item.Writes[i]); err != nil && unchecked && a.isConstrained(s) {
+			return a.askAgain()
+		} else if err != nil {
+			return err
+		}
+	}
+	if err := a.evaluateConditions(micros); err != nil {
+		return err
+	}
+	if a.firing { // a schedule that is stopped is skipped whatever the verdict, and this writes nothing
+		if err := accepted(); err != nil {
+			return err
+		}
+	}
+	if unchecked {
+		return a.askAgain()
+	}
+	if err := a.verdict(); err != nil || accepted == nil || a.firing {
+		return err
+	}
+	return accepted()
 }
 
 // write writes all drafts. All events of one append have the same time, so writes with

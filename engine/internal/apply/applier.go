@@ -96,6 +96,10 @@ type Applier struct {
 	cleared    map[command.Question]firn.Position
 	scavenging bool
 
+	// The leader's verdicts on constraints; see checked.go.
+	checking checking
+	tickets  map[*streamState]uint64 // of the last checked append to each stream in the current entry
+
 	// Buffers that are reused.
 	key, node, value, hashBuf []byte
 	sum                       *xxhash.Digest

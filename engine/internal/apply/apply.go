@@ -130,6 +130,7 @@ func (a *Applier) applyBatch(entries []Entry, parsed []command.Entry, results []
 func (a *Applier) entry(x *Entry, parsed *command.Entry) ([]command.Result, error) {
 	a.preparer.Begin(parsed.Items)
 	defer a.preparer.End()
+	clear(a.tickets)
 	a.beginChain(x)
 	if !a.stored {
 		a.value = a.settings.Append(a.value[:0])
@@ -150,15 +151,10 @@ func (a *Applier) entry(x *Entry, parsed *command.Entry) ([]command.Result, erro
 	}
 	results := make([]command.Result, len(parsed.Items))
 	for i, item := range parsed.Items {
-		result, err := a.item(micros, item)
-		if err != nil {
-			var refused *firn.Error
-			if !errors.As(err, &refused) || command.IsFatal(refused) {
-				return nil, err
-			}
-			result = command.Result{Err: refused}
+		var err error
+		if results[i], err = a.resultOf(micros, item); err != nil {
+			return nil, err
 		}
-		results[i] = result
 		if err := a.reviewRevealed(micros); err != nil {
 			return nil, err
 		}
@@ -168,6 +164,18 @@ func (a *Applier) entry(x *Entry, parsed *command.Entry) ([]command.Result, erro
 		}
 	}
 	return results, a.extendChain(x)
+}
+
+// resultOf is item with the refusal in the result. Its error is fatal.
+func (a *Applier) resultOf(micros int64, item command.Item) (command.Result, error) {
+	result, err := a.item(micros, item)
+	if err == nil {
+		return result, nil
+	}
+	if refused, ok := errors.AsType[*firn.Error](err); ok && !command.IsFatal(refused) {
+		return command.Result{Err: refused}, nil
+	}
+	return command.Result{}, err
 }
 
 // item applies one item. A *firn.Error is the result of this item, which then
@@ -188,6 +196,8 @@ func (a *Applier) item(micros int64, item command.Item) (command.Result, error) 
 		return command.Result{}, a.applyArchive(item)
 	case *command.Searched:
 		return a.searched(micros, item)
+	case *command.Checked:
+		return a.checked(micros, item)
 	case *command.Change:
 		return a.change(micros, item)
 	case *command.ChangeAll:

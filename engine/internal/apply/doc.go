@@ -7,6 +7,6 @@
 // It adds to the open layer and seals it. It never changes a sealed layer. A scavenge or an erasure
 // only records what is to change, and package rewrite does that later, on each node by itself.
 //
-// Start with the switch in apply.go. An append then passes check.go, repeat.go, expectation.go and
-// condition.go, in the order that append.go gives.
+// Start with the switch in apply.go. An append then passes check.go, repeat.go, expectation.go,
+// condition.go and checked.go, in the order that append.go gives.
 package apply

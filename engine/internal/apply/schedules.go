@@ -76,6 +76,8 @@ func (l scheduleLog) Version() uint64          { return l.a.version }
 func (l scheduleLog) Scavenged() firn.Position { return l.a.scavengedAt() }
 func (l scheduleLog) Defined() uint64          { return schedules.Fingerprint(l.a.definitions) }
 
+func (l scheduleLog) BeginFiring(i int) { l.a.checking.current = i }
+
 func (l scheduleLog) Check(item *command.Append) error {
 	_, item = l.a.takeConditions(nil, item)
 	return l.a.check(item)

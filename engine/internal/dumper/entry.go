@@ -32,6 +32,10 @@ func Entry(data []byte, max int, head func(kind string) *dump.Line, print func(*
 		}
 		l := of("item")
 		l.Time("proposed", proposed(entry.Micros))
+		if checked, ok := item.(*command.Checked); ok {
+			item = checked.Item
+			verdicts(l, checked)
+		}
 		if searched, ok := item.(*command.Searched); ok {
 			item = searched.Item
 			l.Uint("archive_epoch", searched.Epoch)
@@ -73,6 +77,19 @@ func Entry(data []byte, max int, head func(kind string) *dump.Line, print func(*
 		}
 	}
 	return nil
+}
+
+func verdicts(l *dump.Line, item *command.Checked) {
+	l.Uint("checked_with", uint64(item.Defined))
+	var refusals []string
+	for _, v := range item.Verdicts {
+		if v.Refusal != nil {
+			refusals = append(refusals, v.Refusal.Message)
+		}
+	}
+	if refusals != nil {
+		l.Texts("refusals", refusals)
+	}
 }
 
 // item adds everything of an item that has no lines of its own.

@@ -3,6 +3,7 @@ package lookup
 import (
 	"encoding/json"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 )
 
@@ -13,6 +14,11 @@ type Protections map[string]Protection
 type Protection struct {
 	Permanent   string // the first by name that makes it permanent
 	Constrained string // the one that has constraints
+}
+
+// Constrains reports whether a stream's category has constraints.
+func (p Protections) Constrains(stream string) bool {
+	return len(p) > 0 && p[firn.Category(stream)].Constrained != ""
 }
 
 // ProtectionIn returns what the body of a fold protects.

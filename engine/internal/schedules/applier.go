@@ -29,6 +29,9 @@ type Log interface {
 	// Defined is the [Fingerprint] of the definitions in force.
 	Defined() uint64
 
+	// BeginFiring says which firing of a Fire the next Append belongs to.
+	BeginFiring(i int)
+
 	// Check returns an error if an append is invalid in itself.
 	Check(*command.Append) error
 

@@ -22,7 +22,7 @@ func (a *Applier) fireAll(item *command.Fire) (ended []firn.ScheduleResult, err 
 	if a.w.totals.Paused || item.Defined != a.log.Defined() {
 		return nil, nil
 	}
-	for _, f := range item.Firings {
+	for i, f := range item.Firings {
 		s, err := a.w.Latest(f.Key)
 		if err != nil {
 			return nil, err
@@ -31,8 +31,11 @@ func (a *Applier) fireAll(item *command.Fire) (ended []firn.ScheduleResult, err 
 		if !pending || s.Moved != f.Position || s.Due > a.log.Clock() {
 			continue
 		}
+		a.log.BeginFiring(i)
 		if s, err = a.fire(s, f.Refusal); command.IsStale(err) {
 			continue // the leader searches the archive again
+		} else if command.IsUnchecked(err) {
+			break // later ones must not overtake it, because their order decides which a constraint refuses
 		} else if err != nil {
 			return nil, err
 		}

@@ -2,7 +2,6 @@ package schedules
 
 import (
 	"bytes"
-	"slices"
 	"sync"
 	"time"
 
@@ -131,8 +130,8 @@ const (
 )
 
 // Due returns the first schedules that are due at a time, as many as one Fire should have.
-// It passes over those with a condition that has to wait.
-func (q *Queue) Due(now time.Time, waits func(*firn.Condition) bool) (due []Due, err error) {
+// It passes over those whose writes have to wait.
+func (q *Queue) Due(now time.Time, waits func([]command.Write) bool) (due []Due, err error) {
 	from, events, size := q.begin(), 0, 0
 	err = Read(q.db, func(r *Reader) error {
 		_, err := r.scan(from, dueEnd(now), func(key, _ []byte) error {
@@ -143,19 +142,35 @@ func (q *Queue) Due(now time.Time, waits func(*firn.Condition) bool) (due []Due,
 			if err != nil {
 				return err
 			}
-			d := Due{Firing: command.Firing{Key: s.Key, Position: s.Moved}, Actor: s.Actor, SetAt: record.Time(s.Time)}
-			value, err := r.get(writesKey(s.Set))
-			if value != nil && err == nil {
-				d.Writes, err = parse(writesKey(s.Set), value, command.ReadScheduled)
-			}
-			if !slices.ContainsFunc(command.Conditions(d.Writes), waits) {
-				due, events, size = append(due, d), events+s.Events, size+len(value)
+			d, bytes, err := r.due(s)
+			if !waits(d.Writes) {
+				due, events, size = append(due, d), events+s.Events, size+bytes
 			}
 			return err
 		})
 		return err
 	})
 	return due, err
+}
+
+// due also returns the size of the schedule's writes.
+func (r *Reader) due(s *Schedule) (d Due, bytes int, _ error) {
+	d = Due{Firing: command.Firing{Key: s.Key, Position: s.Moved}, Actor: s.Actor, SetAt: record.Time(s.Time)}
+	value, err := r.get(writesKey(s.Set))
+	if value != nil && err == nil {
+		d.Writes, err = parse(writesKey(s.Set), value, command.ReadScheduled)
+	}
+	return d, len(value), err
+}
+
+// DueOf returns the schedule that a firing would append. It has no writes if there is none.
+func (r *Reader) DueOf(f command.Firing) (Due, error) {
+	s, err := r.Latest(f.Key)
+	if err != nil || f.Refusal != nil || !s.pending() || s.Moved != f.Position {
+		return Due{}, err
+	}
+	d, _, err := r.due(s)
+	return d, err
 }
 
 // dueEnd returns the o key after those of the schedules that are due at a time.

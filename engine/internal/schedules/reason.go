@@ -23,8 +23,11 @@ func (a *Applier) reasonFor(err error, writes []command.Write) (*reason, error) 
 	if r, ok := errors.AsType[*reason](err); ok {
 		return r, nil
 	}
+	if r, ok := errors.AsType[command.RefusedByLeader](err); ok {
+		return &reason{r.Refusal.Kind, r.Refusal.Message}, nil
+	}
 	refusal, ok := errors.AsType[*firn.Error](err)
-	if !ok || command.IsFatal(refusal) || command.IsStale(refusal) {
+	if !ok || command.IsFatal(refusal) || command.IsStale(refusal) || command.IsUnchecked(refusal) {
 		return nil, err
 	}
 	text := storedText(refusal, writes)

@@ -39,6 +39,7 @@ var (
 	schedulesTier     = &tier{name: "schedules under faults", dir: "server/servertest/sim", test: "TestSchedulesUnderFaults", env: []string{"FIRN_SIM_FOR=1m"}}
 	deposedTier       = &tier{name: "deposed leaders", dir: "replication", test: "TestDeposedByHeartbeat"}
 	entryTier         = &tier{name: "conditions in one entry", dir: "engine", test: "TestConditionSeesEarlierItemsOfItsEntry"}
+	verdictsTier      = &tier{name: "verdicts on constraints", dir: "engine", test: "TestVerdict(NeedsTheAppendItWasMadeAfter|EndsWithItsDefinitionsAndLife)"}
 	crossingsTier     = &tier{name: "crossings", dir: "server/servertest", test: "TestCrossings", env: []string{"FIRN_CROSSINGS=1"}}
 	erasedTier        = &tier{name: "conditions around an erasure", dir: "engine", test: "TestConditionSeesReplacement"}
 	staleTier         = &tier{name: "snapshots around an erasure", dir: "engine", test: "TestStaleSnapshotIsRefused"}
@@ -108,7 +109,7 @@ func init() {
 		check.Order, check.Once, check.Gap, check.Torn, check.CaughtUp, check.Content,
 		check.Condition, check.Culprit, check.Exclusive, check.Repeat, check.Prefix,
 		check.Lost, check.Again, check.Attempts, check.Stale, check.Parked, check.Wait,
-		check.Acknowledged, check.Behind, "node", "deadline", "alive", "kept", "agree", "fenced",
+		check.Acknowledged, check.Behind, "node", "deadline", "alive", "kept", "agree", "fenced", "verdicts",
 	} {
 		says[promise] = promise + ": "
 	}
@@ -158,6 +159,9 @@ var plantedBugs = []plantedBug{
 	{planted.RetryMeetsItself, "a retry fails its condition because of its own first attempt", nil, conditionsTier, []string{check.Repeat}},
 	{planted.DerivedUnguarded, "reads see derived tags, and conditions do not", nil, conditionsTier, []string{check.Exclusive}},
 	{planted.TagIndexedShort, "the index lacks the tags of the last event of a sealed layer", nil, powerTier, []string{"verify", check.Prefix}},
+
+	{planted.RevisionsAloneChecked, "a verdict counts after any append with the expected revision", nil, verdictsTier, []string{"verdicts"}},
+	{planted.VerdictOutlivesFold, "a verdict counts although the constraints have changed", nil, verdictsTier, []string{"verdicts"}},
 
 	{planted.ResumedTooEarly, "after a reconnection the last two events come again", at("eventstore", "YoEight/eventstore", "issues/62"), subscriptionsTier, []string{check.Once, check.Order}},
 	{planted.HandOverLosesOne, "at the hand-over from history to live, one event is lost", at("Occurrent", "johanhaleby/occurrent", "pull/1059"), subscriptionsTier, []string{check.Gap}},

@@ -140,6 +140,12 @@ const (
 	HoldLiftedEarly     Bug = "hold-lifted-early"
 )
 
+// Bugs of the check of constraints.
+const (
+	RevisionsAloneChecked Bug = "revisions-alone-checked"
+	VerdictOutlivesFold   Bug = "verdict-outlives-fold"
+)
+
 // Bugs of the guard.
 const (
 	FirstWriteChecked  Bug = "first-write-checked"

@@ -31,23 +31,10 @@ func (x *Eraser) erasuresOfItem(item command.Item) (ids []firn.ID) {
 			ids = append(ids, x.erasuresOfMetadata(p.Stream, p.Steps...)...)
 		}
 	default:
-		writes := writesOf(item)
+		writes := command.WritesOf(item)
 		ids = append(x.erasuresOfWrites(writes, ""), x.erasuresOfConditions(writes)...)
 	}
 	return ids
-}
-
-// writesOf returns the writes of any kind of append.
-func writesOf(item command.Item) []command.Write {
-	switch item := item.(type) {
-	case *command.Append:
-		return item.Writes
-	case *command.AppendAt:
-		return item.Writes
-	case *command.AppendHistory:
-		return item.Writes
-	}
-	return nil
 }
 
 // erasuresOfConditions returns the erasures whose values may be tags in an append's conditions. Nothing is

@@ -50,13 +50,11 @@ func (x *Eraser) resentSince(ctx context.Context, log Log, purge firn.ID) (map[f
 			return nil, err
 		}
 		for _, item := range slices.Backward(entry.Items) {
-			if searched, ok := item.(*command.Searched); ok {
-				item = searched.Item
-			}
+			item = command.Unwrap(item)
 			if step, ok := item.(*command.Erase); ok && step.ID == purge {
 				return found, nil
 			}
-			if ids := x.erasuresOfItem(item); len(ids) > 0 && !x.wasAccepted(ctx, writesOf(item), entry.Micros) {
+			if ids := x.erasuresOfItem(item); len(ids) > 0 && !x.wasAccepted(ctx, command.WritesOf(item), entry.Micros) {
 				for _, id := range ids {
 					found[id] = true
 				}

@@ -32,6 +32,9 @@ type Metrics struct {
 	followers prometheus.Gauge
 	sql       sqlMetrics
 
+	constraintRefusals *prometheus.CounterVec
+	constraintLoads    prometheus.Counter
+
 	droppedLines atomic.Pointer[func() uint64]
 }
 
@@ -73,7 +76,15 @@ func New(figures func() (Figures, bool)) *Metrics {
 		followers: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "firn_http_subscriptions", Help: "Subscriptions over HTTP that are being followed.",
 		}),
+		constraintRefusals: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "firn_constraint_refusals_total",
+			Help: "Appends and schedules that a fold with constraints has refused, by fold and constraint. The constraint is empty if the fold itself failed.",
+		}, []string{"fold", "constraint"}),
+		constraintLoads: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "firn_constraint_loads_total", Help: "States that were loaded to check constraints, because they were not in memory.",
+		}),
 	}
+	m.registry.MustRegister(m.constraintRefusals, m.constraintLoads)
 	m.sql = newSQLMetrics(m.registry)
 	m.registry.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
 		Name: "firn_log_dropped_lines_total", Help: "Log lines that were dropped, because the log was not read fast enough.",
@@ -109,6 +120,14 @@ func (m *Metrics) Synced(took time.Duration) { m.sync.Observe(took.Seconds()) }
 
 // Refused records a refused call.
 func (m *Metrics) Refused(k firn.Kind) { m.refused.WithLabelValues(k.String()).Inc() }
+
+// ConstraintRefused records an append or a schedule that a fold with constraints has refused.
+func (m *Metrics) ConstraintRefused(fold, constraint string) {
+	m.constraintRefusals.WithLabelValues(fold, constraint).Inc()
+}
+
+// ConstraintLoaded records the load of a state for its constraints.
+func (m *Metrics) ConstraintLoaded() { m.constraintLoads.Inc() }
 
 // Damaged records whether the store has known damage.
 func (m *Metrics) Damaged(is bool) {

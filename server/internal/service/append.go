@@ -31,7 +31,8 @@ func (s *Service) AppendAt(ctx context.Context, actor string, at time.Time, writ
 // AppendThen is like Append for a caller that does not wait. It calls done
 // once, on any goroutine, maybe before it returns. done must not block. The
 // caller may change the writes after that. Calls with the same ctx for the same stream
-// are proposed in order, unless one searches the archive or has to search again.
+// are proposed in order, unless one searches the archive or has to search again. For streams with
+// constraints see [constraints.Checker.ProposeThen].
 func (s *Service) AppendThen(ctx context.Context, actor string, writes []command.Write, done func(firn.Appended, error)) {
 	start := s.options.Now()
 	item, events, err := s.appendItem(ctx, actor, time.Time{}, writes)
@@ -73,7 +74,7 @@ type pendingAppend struct {
 func (a pendingAppend) proposeCheaply() bool {
 	item, ok := tasks.SearchCheaply(a.ctx, a.replica.Engine, a.replica.Log, a.item)
 	if ok {
-		a.replica.Log.ProposeThen(a.ctx, command.AppendItem(nil, item), a.end)
+		a.replica.checker.ProposeThen(a.ctx, item, a.end)
 	}
 	return ok
 }
@@ -91,11 +92,11 @@ func (a pendingAppend) searchFirst() {
 		a.end(command.Result{}, err)
 		return
 	}
-	a.replica.Log.ProposeThen(a.ctx, command.AppendItem(nil, item), a.end)
+	a.replica.checker.ProposeThen(a.ctx, item, a.end)
 }
 
 func (a pendingAppend) searchAgain(stale error) {
-	a.end(tasks.Propose(a.ctx, a.replica.Engine, a.replica.Log, a.item, stale))
+	a.end(a.replica.proposer().Propose(a.ctx, a.item, stale))
 }
 
 func (a pendingAppend) end(result command.Result, err error) {
@@ -198,13 +199,13 @@ func (s *Service) propose(ctx context.Context, item []byte) (command.Result, err
 	return result, err
 }
 
-// proposeSearched is propose for an item that may need a search; see [tasks.Propose].
+// proposeSearched is propose for an item that may need a search or a check; see [tasks.Proposer].
 func (s *Service) proposeSearched(ctx context.Context, item command.Item) (command.Result, error) {
 	r, err := s.current()
 	if err != nil {
 		return command.Result{}, err
 	}
-	result, err := tasks.Propose(ctx, r.Engine, r.Log, item, nil)
+	result, err := r.proposer().Propose(ctx, item, nil)
 	if s.mayHaveResent(&result, err) {
 		s.recordResent(ctx, item)
 	}

@@ -29,6 +29,9 @@ const (
 func (s *Service) newEraser(r *Replica) *erasure.Eraser {
 	return erasure.New(r.Engine, func(ctx context.Context, item command.Item) error {
 		_, err := s.proposeSearched(ctx, item)
+		if step, ok := item.(*command.Erase); ok {
+			r.checker.ForgetErased(step)
+		}
 		return err
 	}, s.options.Now)
 }

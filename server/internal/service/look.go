@@ -55,18 +55,23 @@ func (s *Service) look(ctx context.Context, q *firn.StateQuery, see func(ctx con
 	if l.fold, err = l.shapes.fold(q.Stream, q.Fold); err != nil {
 		return err
 	}
-	if b := s.background.Load(); b != nil && b.leads() {
+	return l.run(ctx, see)
+}
+
+// run is [Service.look] once the fold is known.
+func (l *look) run(ctx context.Context, see func(ctx context.Context, l *look) error) error {
+	if b := l.service.background.Load(); b != nil && b.leads() {
 		l.keeper = b.keeper
 	}
-	limited, end := l.startJob(ctx, s.looks, lookTimeMax)
+	limited, end := l.startJob(ctx, l.service.looks, lookTimeMax)
 	defer end()
 	if err := l.job.Admit(); err != nil {
 		return err
 	}
-	l.hasArchive = r.Engine.SearchedThrough() > 0
-	err = see(limited, l)
+	l.hasArchive = l.engine.SearchedThrough() > 0
+	err := see(limited, l)
 	if err != nil && ctx.Err() == nil && limited.Err() != nil {
-		return firn.Errorf(firn.ErrUnavailable, "looking into the past of %q with the fold %s was ended after %v. Snapshots were made on the way: try again, or ask about an earlier point first", q.Stream, l.fold.Name(), lookTimeMax)
+		return firn.Errorf(firn.ErrUnavailable, "looking into the past of %q with the fold %s was ended after %v. Snapshots were made on the way: try again, or ask about an earlier point first", l.stream, l.fold.Name(), lookTimeMax)
 	}
 	return err
 }

@@ -16,10 +16,12 @@ import (
 	"github.com/firndb/firn/replication"
 	"github.com/firndb/firn/server/internal/audit"
 	"github.com/firndb/firn/server/internal/connections"
+	"github.com/firndb/firn/server/internal/constraints"
 	"github.com/firndb/firn/server/internal/cores"
 	"github.com/firndb/firn/server/internal/erasure"
 	"github.com/firndb/firn/server/internal/security"
 	"github.com/firndb/firn/server/internal/slowlog"
+	"github.com/firndb/firn/server/internal/tasks"
 )
 
 // Options configure a service. Zero means the default.
@@ -45,6 +47,10 @@ type Options struct {
 	SlowQuery time.Duration                      // from which a query is logged and listed; default: none is
 	Queried   func(q *firn.SlowQuery, slow bool) // called after each query, without its statement and caller; default nothing
 
+	ConstraintRefused    func(fold, constraint string) // see [constraints.Options]; default nothing
+	ConstraintLoaded     func()                        // likewise
+	ConstraintStateBytes int
+
 	Views ViewOptions
 	Tasks *task.Runner // of the node; default: a new one
 
@@ -62,6 +68,12 @@ type Replica struct {
 	Entries erasure.Log
 
 	Joining *Joining // nil: the engine knows the users
+
+	checker *constraints.Checker // set by [Service.Use]
+}
+
+func (r *Replica) proposer() tasks.Proposer {
+	return tasks.Proposer{Engine: r.Engine, Log: r.Log, Checker: r.checker}
 }
 
 // Service is one node's service.
@@ -111,6 +123,12 @@ func New(o Options) *Service {
 	if o.Appended == nil {
 		o.Appended = func(int, time.Duration, *firn.Error) {}
 	}
+	if o.ConstraintRefused == nil {
+		o.ConstraintRefused = func(string, string) {}
+	}
+	if o.ConstraintLoaded == nil {
+		o.ConstraintLoaded = func() {}
+	}
 	if o.Queried == nil {
 		o.Queried = func(*firn.SlowQuery, bool) {}
 	}
@@ -136,10 +154,11 @@ func limitOrMax(configured, most int) int {
 
 // Use makes r the replica that answers calls; nil means none. Once it returns,
 // only running calls still use the previous one. It must not be called
-// concurrently.
+// concurrently, or twice with the same replica.
 func (s *Service) Use(r *Replica) {
 	if r != nil {
 		s.access.joining.Store(r.Joining)
+		r.checker = s.newChecker(r)
 	}
 	s.replica.Store(r)
 	var next *background

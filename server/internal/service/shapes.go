@@ -29,6 +29,9 @@ type shapes struct {
 	unread    []*unread // upcasters that cannot be read
 	unmade    []*unread // folds that cannot be read
 
+	protections engine.Protections
+	statesAt    firn.Position // see [engine.Engine.Protections]
+
 	exact      bool                      // the cluster has command.VersionExactRules
 	exactAfter firn.Position             // the head when this node saw that happen; 0: it had it at the start
 	exactFolds map[firn.FoldVersion]bool // the folds whose results have changed with it
@@ -59,11 +62,12 @@ func (s *Service) shapes(e *engine.Engine) *shapes {
 	schemas, _ := e.Definitions(command.ClassSchema)
 	folds, _ := e.Definitions(command.ClassFold)
 	tags := e.TagRules()
+	protections, statesAt := e.Protections()
 	if _, latest := e.Definitions(command.ClassFold); latest != at { // a new fold must not meet an old upcaster
 		return s.shapes(e)
 	}
 	made := newShapes(at, upcasters, schemas, folds)
-	made.tags = tags
+	made.tags, made.protections, made.statesAt = tags, protections, statesAt
 	switch {
 	case !exact:
 		made.useVersion5()

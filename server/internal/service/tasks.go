@@ -49,6 +49,7 @@ func (b *background) replicaTasks() []task.Task {
 
 // lead runs the leader's tasks until ctx ends with the term.
 func (b *background) lead(ctx context.Context, term uint64) {
+	defer b.replica.checker.ForgetAll()
 	b.service.options.Tasks.Run(ctx, task.Term,
 		b.keeper.beginTerm(),
 		b.groups.beginTerm(ctx, term),
@@ -70,7 +71,7 @@ func (b *background) leads() bool {
 // newBackground returns the work on a replica, of which nothing runs yet.
 func (s *Service) newBackground(r *Replica) *background {
 	b := &background{service: s, replica: r, views: s.newViews(r), eraser: s.newEraser(r)}
-	b.store = &tasks.Replica{Engine: r.Engine, Log: r.Log, Logger: s.options.Logger, Refuse: b.refuseSchedule}
+	b.store = &tasks.Replica{Proposer: r.proposer(), Logger: s.options.Logger, Refuse: b.refuseSchedule}
 	b.groups, b.keeper, b.sweeper = newCoordinators(s, r), newKeeper(s, r), newSweeper(s, r, b.leads)
 	return b
 }
@@ -85,5 +86,6 @@ func (b *background) start() {
 // close ends the tasks, and waits for them.
 func (b *background) close() {
 	b.cancel()
+	b.replica.checker.Close()
 	b.running.Wait()
 }

@@ -69,6 +69,7 @@ func newStepped(t *testing.T, o Options) stepped {
 
 	o.Views.Off = true
 	service, r := New(o), &Replica{Engine: e, Log: raft}
+	r.checker = service.newChecker(r)
 	service.replica.Store(r)
 	s.background = service.newBackground(r)
 	return s

@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/replication"
+	"github.com/firndb/firn/server/internal/constraints"
 )
 
 // searchesMax is how often an item is searched for and proposed. A result is stale if a layer has
@@ -20,16 +21,23 @@ const searchesMax = 8
 // policies are loosened faster than that search ends, Apply has to make it.
 const clearingsMax = searchesMax - 2
 
+// Proposer prepares items, so that apply needs neither the bucket nor jq, and replicates them.
+type Proposer struct {
+	Engine  *engine.Engine
+	Log     *replication.Node
+	Checker *constraints.Checker
+}
+
 // Propose replicates an item together with the results of a search for its conditions, so that other
 // items do not wait for that. It waits for the bucket only if an archived event may decide about the
 // item. stale is the result of [Stale] for an attempt that the caller has made, or nil.
-func Propose(ctx context.Context, e *engine.Engine, log *replication.Node, item command.Item, stale error) (command.Result, error) {
+func (p Proposer) Propose(ctx context.Context, item command.Item, stale error) (command.Result, error) {
 	for attempt := range searchesMax {
-		searched, err := search(ctx, e, log, item, stale, attempt < clearingsMax)
+		searched, err := search(ctx, p.Engine, p.Log, item, stale, attempt < clearingsMax)
 		if err != nil {
 			return command.Result{}, err
 		}
-		result, err := log.Propose(ctx, command.AppendItem(nil, searched))
+		result, err := p.Checker.Propose(ctx, searched)
 		if stale = Stale(&result); err != nil || stale == nil {
 			return result, err
 		}
@@ -37,15 +45,15 @@ func Propose(ctx context.Context, e *engine.Engine, log *replication.Node, item 
 	return command.Result{}, firn.Errorf(firn.ErrBusy, "the archive keeps changing while it is searched; nothing was done, try again")
 }
 
-// Stale returns the refusal of an item whose search must be repeated, or else nil.
+// Stale returns the refusal of an item whose search or check must be repeated, or else nil.
 func Stale(result *command.Result) error {
-	if result.Err != nil && engine.IsStale(result.Err) {
+	if result.Err != nil && (engine.IsStale(result.Err) || command.IsUnchecked(result.Err)) {
 		return result.Err
 	}
 	return nil
 }
 
-// Search returns an item as [Propose] would first propose it.
+// Search returns an item as [Proposer.Propose] would first search it.
 func Search(ctx context.Context, e *engine.Engine, log *replication.Node, item command.Item) (command.Item, error) {
 	return search(ctx, e, log, item, nil, true)
 }

@@ -56,7 +56,7 @@ func (r *Replica) fireWithoutArchive(ctx context.Context) {
 // look again.
 func (r *Replica) reviewAndFire(ctx context.Context) (wait time.Duration, err error) {
 	if r.Engine.ReviewingSchedules() { // applying this step signals if another is needed
-		_, err = Propose(ctx, r.Engine, r.Log, &command.ReviewSchedules{}, nil)
+		_, err = r.Propose(ctx, &command.ReviewSchedules{}, nil)
 	}
 	switch {
 	case err == nil:
@@ -86,7 +86,7 @@ func (r *Replica) fireDue(ctx context.Context) (wait time.Duration, err error) {
 	began := time.Now()
 	_, defined := r.Engine.Definitions(command.ClassUser)
 	hasConditions := false
-	fire, err := r.Engine.Due(now, func(s *engine.DueSchedule) *firn.Error {
+	fire, err := r.Engine.DueExcept(now, r.Checker.Stalls, func(s *engine.DueSchedule) *firn.Error {
 		hasConditions = hasConditions || command.Conditions(s.Writes) != nil
 		return r.Refuse(s, now)
 	})
@@ -95,9 +95,9 @@ func (r *Replica) fireDue(ctx context.Context) (wait time.Duration, err error) {
 	}
 	var result command.Result
 	if hasConditions {
-		result, err = Propose(ctx, r.Engine, r.Log, fire, nil)
+		result, err = r.Propose(ctx, fire, nil)
 	} else { // a search would only read the schedules again
-		result, err = r.Log.Propose(ctx, command.AppendItem(nil, fire))
+		result, err = r.Checker.Propose(ctx, fire)
 	}
 	if _, since := r.Engine.Definitions(command.ClassUser); err != nil || len(result.Appended.Schedules) == 0 && since == defined {
 		return retryPause, err

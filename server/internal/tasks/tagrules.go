@@ -44,7 +44,7 @@ func (t *tagRulesEnforcer) step(ctx context.Context) (task.Next, error) {
 		}
 		return task.Skip(tagRulesBackoff.Pause(t.polls)), nil
 	}
-	result, err := Propose(ctx, t.Engine, t.Log, change, nil)
+	result, err := t.Propose(ctx, change, nil)
 	if err != nil {
 		return task.Next{}, err
 	}

@@ -11,13 +11,11 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/internal/task"
-	"github.com/firndb/firn/replication"
 )
 
 // Replica is what the tasks work on.
 type Replica struct {
-	Engine *engine.Engine
-	Log    *replication.Node
+	Proposer
 	Logger *slog.Logger
 
 	// Refuse returns why the events of a schedule must not be appended at a time, or nil.

@@ -1,0 +1,91 @@
+package constraints
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/snapshot"
+)
+
+// tickets is shared by all checkers, because one log may outlive several.
+var tickets atomic.Uint64
+
+// evaluate makes the verdicts for a request, and moves the heads of its streams past the appends that
+// it expects to be stored. A wrong guess costs later requests another round. An error is not the
+// events' fault.
+func evaluate(ctx context.Context, definitions Definitions, appends []candidate, beforeEvent func() error) ([]command.Verdict, error) {
+	verdicts := make([]command.Verdict, len(appends))
+	for i := range appends {
+		a, v := &appends[i], &verdicts[i]
+		v.Ticket, v.Bases = tickets.Add(1), make([]command.Base, len(a.steps))
+		for j := range a.steps {
+			s := &a.steps[j]
+			s.before, v.Bases[j] = s.stream.head, s.stream.head.base
+		}
+		err := a.fold(ctx, definitions, v.Ticket, beforeEvent)
+		for j := range a.steps {
+			a.steps[j].after = a.steps[j].stream.head
+		}
+		if err != nil || a.refusal != nil || a.conflicts() {
+			for _, s := range a.steps {
+				s.stream.head = s.before
+			}
+		}
+		if err != nil {
+			return nil, err
+		}
+		if a.refusal != nil {
+			v.Refusal = &a.refusal.public
+		}
+	}
+	return verdicts, nil
+}
+
+// fold applies the events of an append to the heads of its streams, up to the first that is refused.
+func (a *candidate) fold(ctx context.Context, definitions Definitions, ticket uint64, beforeEvent func() error) error {
+	var decoder record.Decoder
+	a.refusal = nil
+	for i := range a.steps {
+		s := &a.steps[i]
+		head := &s.stream.head
+		if a.refusal = head.closed; a.refusal != nil {
+			return nil
+		}
+		for j, draft := range s.write.Records {
+			if err := beforeEvent(); err != nil {
+				return err
+			}
+			e, err := decoder.Join(s.stream.name, &record.Node{Revision: firn.Revision(head.base.Next), Actor: a.actor}, draft)
+			if err != nil {
+				return err
+			}
+			next, err := definitions.Check(ctx, s.fold, head.json, &e)
+			if refused, ok := errors.AsType[*snapshot.Refusal](err); ok {
+				a.refusal = refusesEvent(s.fold, s.stream.name, s.firstEvent+j, refused)
+				return nil
+			} else if err != nil {
+				return err
+			}
+			head.json, head.base.Next, head.base.After = next, head.base.Next+1, ticket
+		}
+	}
+	return nil
+}
+
+// conflicts guesses whether an expectation of the append fails.
+func (a *candidate) conflicts() bool {
+	for i := range a.steps {
+		before, expect := &a.steps[i].before, a.steps[i].write.Expect
+		if revision, exact := expect.Exact(); exact && uint64(revision)+1 != before.base.Next {
+			return true
+		}
+		if expect == firn.None && before.json != nil {
+			return true
+		}
+	}
+	return false
+}

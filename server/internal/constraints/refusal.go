@@ -1,0 +1,58 @@
+package constraints
+
+import (
+	"fmt"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/snapshot"
+)
+
+// refusal is why an append must not be stored. It is never changed.
+type refusal struct {
+	fold   string
+	public firn.Error // has only names, because the log and schedules keep its message
+	cause  error      // may quote values of the state; nil: public says it all
+}
+
+func refusesEvent(fold, stream string, index int, why *snapshot.Refusal) *refusal {
+	r := &refusal{fold: fold, cause: why.Cause}
+	if why.Constraint != "" {
+		r.public = *(&firn.ConstraintError{Name: why.Constraint, Fold: fold, Stream: stream, Index: index}).Err()
+		return r
+	}
+	r.public = firn.Error{Kind: firn.ErrInvalid, Stream: stream, Message: fmt.Sprintf(
+		"the fold %s has constraints, and fails on event %d of the append, for stream %q; nothing was stored", fold, index+1, stream)}
+	return r
+}
+
+func hasRetention(fold, stream string) *refusal {
+	return &refusal{fold: fold, public: firn.Error{Kind: firn.ErrInvalid, Stream: stream, Message: fmt.Sprintf(
+		"the stream %q has a retention policy, so the constraints of the fold %s cannot be checked; nothing was stored. Lift the policy with firn limit", stream, fold)}}
+}
+
+func hasNoState(fold, stream string, cause error) *refusal {
+	return &refusal{fold: fold, cause: cause, public: firn.Error{Kind: firn.ErrProgram, Stream: stream, Message: fmt.Sprintf(
+		"the fold %s cannot compute the state of stream %q, so its constraints cannot be checked; nothing was stored. firn state shows why", fold, stream)}}
+}
+
+// explain counts the refusals in a request's result, and gives an append the whole error.
+func (c *Checker) explain(r *request) {
+	for i, outcome := range r.result.Outcomes {
+		if !outcome.Refused {
+			continue
+		}
+		a := &r.appends[i]
+		whole, constraint := a.refusal.public, ""
+		if whole.Constraint != nil {
+			constraint = whole.Constraint.Name
+		}
+		c.o.Refused(a.refusal.fold, constraint)
+		if r.isFire {
+			continue
+		}
+		if a.refusal.cause != nil && c.o.MayRead(string(a.actor), whole.Stream) {
+			whole.Message += ". Cause: " + a.refusal.cause.Error()
+		}
+		r.result.Err = &whole
+	}
+}

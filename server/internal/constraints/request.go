@@ -1,0 +1,98 @@
+package constraints
+
+import (
+	"context"
+
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+)
+
+// request is an item that waits for its verdicts, or for its result.
+type request struct {
+	// Set at creation.
+	ctx      context.Context
+	item     command.Item
+	appends  []candidate // one for each verdict
+	isFire   bool
+	erasures uint64 // see [command.Checked]
+	bytes    int
+	done     func(command.Result, error)
+
+	// Guarded by Checker.mu.
+	protections  engine.Protections // by which its streams were chosen
+	places       []place            // one for each of these streams
+	slow         bool               // it is evaluated in a round of its own
+	maybeApplied bool               // it is in a round, or its answer is under way
+	outdated     int                // how often, although it built on no other request
+
+	// Belong to its round, then to whoever answers.
+	settled bool // it needs no further round
+	result  command.Result
+	err     error
+}
+
+// candidate is one append or one firing.
+type candidate struct {
+	actor  []byte
+	writes []command.Write
+
+	steps   []step   // one for each base of the verdict
+	refusal *refusal // of the last evaluation
+}
+
+// step is a write with events for a category with constraints.
+type step struct {
+	write      *command.Write
+	fold       string
+	stream     *stream
+	firstEvent int // its index among all events of the append
+
+	before, after state // of the last evaluation; each write of a stream has those of the whole append
+}
+
+// requestOverhead is about the memory of a request, and of each of its writes, without their records.
+const requestOverhead = 512
+
+func newAppendRequest(ctx context.Context, item command.Item, done func(command.Result, error)) *request {
+	whole := command.AppendOf(item)
+	r := &request{ctx: ctx, item: item, done: done, appends: []candidate{{actor: whole.Actor, writes: whole.Writes}}}
+	r.bytes = requestOverhead + sizeOf(whole.Writes)
+	return r
+}
+
+func newFireRequest(ctx context.Context, item command.Item, due []engine.DueSchedule, erasures uint64) *request {
+	r := &request{ctx: ctx, item: item, isFire: true, erasures: erasures, bytes: requestOverhead}
+	for _, d := range due {
+		r.appends = append(r.appends, candidate{actor: []byte(d.Actor), writes: d.Writes})
+		r.bytes += sizeOf(d.Writes)
+	}
+	return r
+}
+
+func sizeOf(writes []command.Write) (n int) {
+	for i := range writes {
+		n += requestOverhead
+		for _, record := range writes[i].Records {
+			n += len(record)
+		}
+		if op := writes[i].Schedule; op != nil {
+			n += sizeOf(op.Writes)
+		}
+	}
+	return n
+}
+
+// fail keeps the refusal of an earlier round in the result, which shows that the item is in the log.
+func (r *request) fail(err error) { r.settled, r.err = true, err }
+
+// bounce has the caller propose the item again, because none of its categories has constraints by now.
+func (r *request) bounce() { r.settled, r.result = true, command.Result{Err: command.ErrUnchecked} }
+
+// answer must be called without Checker.mu.
+func (r *request) answer() { r.done(r.result, r.err) }
+
+func answerAll(all []*request) {
+	for _, r := range all {
+		r.answer()
+	}
+}

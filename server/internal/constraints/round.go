@@ -1,0 +1,229 @@
+package constraints
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/replication"
+	"github.com/firndb/firn/server/internal/cores"
+)
+
+const (
+	// A round takes no further request after so much time, or so many bytes. It then fits into one entry.
+	roundTime  = 2 * time.Millisecond
+	roundBytes = 256 << 10
+
+	// An evaluation that takes longer starts again as a job, and holds up only its own streams.
+	slowAfter = 10 * time.Millisecond
+
+	outdatedMax = 16
+)
+
+// round is some requests that are proposed together, and may build on each other.
+type round struct {
+	definitions Definitions
+	defined     firn.Position
+	requests    []*request
+	proposals   []replication.Proposal
+	unanswered  atomic.Int32 // of the proposals
+}
+
+// buildRounds runs while requests are ready.
+func (c *Checker) buildRounds() {
+	for more := true; more; {
+		r := &round{definitions: c.o.Definitions()}
+		_, r.defined = r.definitions.Protections()
+		c.fill(r)
+		c.propose(r)
+		c.mu.Lock()
+		c.building = len(c.ready) > 0 && c.ctx.Err() == nil
+		more = c.building
+		c.mu.Unlock()
+	}
+}
+
+// fill takes and evaluates the requests that are ready, until the round is full.
+func (c *Checker) fill(r *round) {
+	ctx, cancel := context.WithTimeout(c.ctx, roundTime+slowAfter)
+	defer cancel()
+	for began, bytes := time.Now(), 0; bytes < roundBytes && time.Since(began) < roundTime; {
+		next, failed := c.take(r)
+		answerAll(failed)
+		if next == nil {
+			return
+		}
+		if !c.addVerdicts(ctx, r, next, ctx.Err) {
+			next.slow = true
+			return // later requests for its streams must not overtake it
+		}
+		bytes += next.bytes
+	}
+}
+
+// take adds the next request that is ready to a round, and returns it or nil. On the way it parks
+// those that lack a state, starts slow ones, and collects those that have failed.
+func (c *Checker) take(r *round) (next *request, failed []*request) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	protections, defined := c.o.Engine.Protections()
+	if defined != r.defined || c.ctx.Err() != nil {
+		return nil, nil
+	}
+	for {
+		if next = c.nextReady(r); next == nil {
+			return nil, failed
+		}
+		c.pop(next)
+		unloaded := slices.IndexFunc(next.places, func(p place) bool { return p.stream.committed.defined != defined })
+		switch {
+		case next.ctx.Err() != nil:
+			next.fail(unsent(next.ctx))
+		case !maps.Equal(next.protections, protections):
+			c.unpinAll(next)
+			c.findStreams(next)
+			c.pushFront([]*request{next})
+		case unloaded >= 0:
+			c.park(next, next.places[unloaded].stream)
+		case next.isSlow():
+			own := &round{definitions: r.definitions, defined: r.defined}
+			own.add(next)
+			c.running.Go(func() { c.runSlow(own) })
+		default:
+			r.add(next)
+			return next, failed
+		}
+		if next.settled {
+			c.release(next)
+			failed = append(failed, next)
+		}
+	}
+}
+
+// add needs Checker.mu.
+func (r *round) add(next *request) {
+	r.requests, next.maybeApplied = append(r.requests, next), true
+	for i := range next.places {
+		p := &next.places[i]
+		if p.forgotten = p.stream.forgotten; p.stream.round == nil {
+			p.stream.round, p.stream.head = r, p.stream.committed
+		}
+	}
+}
+
+// runSlow evaluates and proposes a round of one request, in turns with other computations.
+func (c *Checker) runSlow(r *round) {
+	only := r.requests[0]
+	ctx, cancel := context.WithCancel(only.ctx)
+	defer cancel()
+	defer context.AfterFunc(c.ctx, cancel)()
+	job := c.o.Cores.NewJob(ctx, cores.Options{})
+	_ = job.Yield() // addVerdicts meets the error too
+	began := time.Now()
+	c.addVerdicts(ctx, r, only, job.Yield) // if ctx has ended, the request fails when it is queued again
+	job.End()
+	slow := time.Since(began) > slowAfter*time.Duration(len(only.places)) // not just many fast streams
+	c.mu.Lock()
+	for _, p := range only.places {
+		p.stream.slow = slow
+	}
+	c.mu.Unlock()
+	c.propose(r)
+}
+
+// addVerdicts evaluates a request, and adds its proposal to the round. It returns false if ctx has ended.
+func (c *Checker) addVerdicts(ctx context.Context, r *round, next *request, beforeEvent func() error) bool {
+	verdicts, err := evaluate(ctx, r.definitions, next.appends, beforeEvent)
+	switch {
+	case err != nil && ctx.Err() != nil:
+		return false
+	case err != nil:
+		next.fail(err)
+		return true
+	}
+	item := &command.Checked{Item: next.item, Defined: r.defined, Erasures: next.erasures, Verdicts: verdicts}
+	r.proposals = append(r.proposals, replication.Proposal{
+		Context: next.ctx,
+		Item:    command.AppendItem(nil, item),
+		Done: func(result command.Result, err error) {
+			next.settled, next.result, next.err = true, result, err
+			if r.unanswered.Add(-1) == 0 {
+				c.finish(r)
+			}
+		},
+	})
+	return true
+}
+
+func (c *Checker) propose(r *round) {
+	if len(r.proposals) > 0 {
+		r.unanswered.Store(int32(len(r.proposals)))
+		c.o.Log.ProposeTogether(r.proposals)
+	} else if len(r.requests) > 0 {
+		c.finish(r)
+	}
+}
+
+// finish releases a round's streams, and answers the requests that need no further round.
+func (c *Checker) finish(r *round) {
+	var again []*request
+	settled := r.requests[:0]
+	c.mu.Lock()
+	for _, next := range r.requests {
+		if c.learn(next); !next.settled && c.ctx.Err() != nil {
+			next.fail(errClosed)
+		}
+		for _, p := range next.places {
+			p.stream.round, p.stream.head = nil, state{}
+			c.markReady(p.stream)
+		}
+		if next.settled {
+			c.release(next)
+			settled = append(settled, next)
+		} else {
+			next.maybeApplied, again = false, append(again, next)
+		}
+	}
+	c.pushFront(again)
+	c.mu.Unlock()
+	for _, next := range settled {
+		c.explain(next)
+		next.answer()
+	}
+}
+
+// learn keeps the states that a request's result has committed, and drops those that it has shown to be
+// outdated. If nothing was done for that reason, the request is no longer settled. It needs Checker.mu.
+func (c *Checker) learn(r *request) {
+	if !r.settled {
+		return
+	}
+	isIntact := !slices.ContainsFunc(r.places, func(p place) bool { return p.forgotten != p.stream.forgotten })
+	outdated, builtOnOthers := false, false
+	for i, outcome := range r.result.Outcomes {
+		steps := r.appends[i].steps
+		for j := range steps {
+			if outcome.Stored && isIntact {
+				c.setCommitted(steps[j].stream, steps[j].after)
+			}
+			builtOnOthers = builtOnOthers || steps[j].before.base.After != 0
+		}
+		for _, j := range outcome.Moved {
+			c.forget(steps[j].stream)
+		}
+		outdated = outdated || outcome.Outdated
+	}
+	if !outdated || len(r.result.Appended.Schedules) > 0 { // the task proposes the rest of a Fire
+		return
+	}
+	if !builtOnOthers {
+		r.outdated++
+	}
+	givenUp := new(*command.ErrUnchecked) // a copy, which the caller does not propose again
+	r.result = command.Result{Err: givenUp}
+	r.settled = r.outdated >= outdatedMax
+}

@@ -1,0 +1,67 @@
+package service
+
+import (
+	"context"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/server/internal/constraints"
+	"github.com/firndb/firn/snapshot"
+)
+
+func (s *Service) newChecker(r *Replica) *constraints.Checker {
+	return constraints.New(constraints.Options{
+		Engine: r.Engine, Log: r.Log, Cores: s.coreScheduler(),
+		Definitions: func() constraints.Definitions { return checkedFolds{s, r.Engine, s.shapes(r.Engine)} },
+		MayRead: func(actor, stream string) bool {
+			now := s.options.Now()
+			account, err := s.table(r.Engine).ResolveActor(actor, now, now)
+			return err == nil && account.Covers(firn.RightRead, stream)
+		},
+		Refused: s.options.ConstraintRefused, Loaded: s.options.ConstraintLoaded,
+		StateBytes: s.options.ConstraintStateBytes,
+	})
+}
+
+// checkedFolds is [constraints.Definitions].
+type checkedFolds struct {
+	service *Service
+	engine  *engine.Engine
+	shapes  *shapes
+}
+
+func (f checkedFolds) Protections() (engine.Protections, firn.Position) {
+	return f.shapes.protections, f.shapes.statesAt
+}
+
+func (f checkedFolds) Load(ctx context.Context, fold, stream string) (state []byte, err error) {
+	l := &look{service: f.service, engine: f.engine, shapes: f.shapes, stream: stream}
+	if l.fold, err = f.shapes.fold(stream, fold); err != nil {
+		return nil, err
+	}
+	err = l.run(ctx, func(ctx context.Context, l *look) error {
+		_, computed, err := l.load(ctx, firn.Point{})
+		if computed.Partial {
+			return firn.Errorf(firn.ErrProgram, "its first events were truncated or have expired, and no snapshot of this version of the fold covers them")
+		}
+		state = computed.State
+		return err
+	})
+	return state, err
+}
+
+func (f checkedFolds) Check(ctx context.Context, name string, state []byte, e *firn.Event) ([]byte, error) {
+	fold, err := f.shapes.fold(e.Stream, name)
+	if err != nil {
+		return nil, &snapshot.Refusal{Cause: err}
+	}
+	if f.shapes.any {
+		if err := f.shapes.event(ctx, e); err != nil {
+			return nil, err
+		}
+	}
+	if e.Fault != nil {
+		return nil, &snapshot.Refusal{Cause: e.Fault}
+	}
+	return fold.Check(ctx, state, e)
+}
