@@ -13,9 +13,9 @@ const MergeFold = "merge"
 //
 // The fold is MergeFold or one that is declared in the store. If Fold is empty,
 // it is the one fold that is declared for the stream's category, or MergeFold
-// if there is none; if there are several, the error is an ErrInvalid that names
-// them. The folds and upcasters are always today's, also for a state in the
-// past.
+// if there is none. Of several folds it is the one with constraints; otherwise the
+// error is an ErrInvalid that names them. The folds and upcasters are always
+// today's, also for a state in the past.
 type StateQuery struct {
 	Stream string
 	Fold   string // "": see above

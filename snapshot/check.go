@@ -89,6 +89,39 @@ func (d *Declared) Check(ctx context.Context, state []byte, e *firn.Event) ([]by
 	return next, nil
 }
 
+// Broken returns a refusal for each constraint that does not hold after a stored event, which has
+// led from one state to another. before is nil for the initial state. Errors are as for [Declared.Check].
+func (d *Declared) Broken(ctx context.Context, before, after []byte, e *firn.Event) (broken []*Refusal, _ error) {
+	if before == nil {
+		before = d.initial
+	}
+	previous, err := d.decodeState(before)
+	if err != nil {
+		return nil, err
+	}
+	state, err := d.decodeState(after)
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range d.constraints {
+		holds := false
+		event, err := EventFor(c.program, e)
+		if err == nil {
+			holds, err = state.Satisfies(ctx, c.program, event, previous.Value())
+		}
+		if holds {
+			continue
+		}
+		err = refusal(ctx, c.Name, err)
+		refused, ok := errors.AsType[*Refusal](err)
+		if !ok {
+			return nil, err
+		}
+		broken = append(broken, refused)
+	}
+	return broken, nil
+}
+
 // refusal returns a *Refusal, unless the cause is not the event's fault.
 func refusal(ctx context.Context, constraint string, cause error) error {
 	switch {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -78,7 +79,7 @@ func (d *Declared) parseConstraints(r *strictyaml.Reader, n *strictyaml.Node) {
 			c.program, err = program.Strict()
 		}
 		if err == nil {
-			err = CheckKnownBeforeStoring(program.Reach("$event"))
+			err = CheckKnownBeforeStoring(program)
 		}
 		if err != nil {
 			r.Fault(e.Value, "the constraint %s: %v", strictyaml.Clip(e.Key), err)
@@ -90,8 +91,9 @@ func (d *Declared) parseConstraints(r *strictyaml.Reader, n *strictyaml.Node) {
 
 // CheckKnownBeforeStoring returns an error if a program can see a field of $event that a new event
 // does not have yet when its constraints are checked.
-func CheckKnownBeforeStoring(event *jq.Reach) error {
-	switch {
+func CheckKnownBeforeStoring(p *jq.Program) error {
+	switch event := p.Named("$event"); {
+	case event == nil:
 	case event.Whole:
 		return errors.New("it uses all of $event, but constraints are checked before an event has its time and position; name the fields, as in $event.data")
 	case event.Member("time") != nil:
@@ -129,7 +131,7 @@ func (r *rule) makeStrict(numbers firn.Numbers) (err error) {
 	if r.program == nil {
 		return nil
 	}
-	if err := CheckKnownBeforeStoring(r.program.Reach("$event")); err != nil {
+	if err := CheckKnownBeforeStoring(r.program); err != nil {
 		return err
 	}
 	if numbers == firn.DecimalNumbers {
@@ -157,6 +159,28 @@ func (d *Declared) reachWith(rule *jq.Program) *jq.Reach {
 func (d *Declared) CheckNumbers() error {
 	if d.Constrained() && d.jq && d.numbers != firn.DecimalNumbers {
 		return firn.Errorf(firn.ErrInvalid, `the fold %s has constraints and binary numbers, with which 0.1 + 0.2 is not 0.3; write "numbers: decimal" in it`, d.name)
+	}
+	return nil
+}
+
+// CheckBeside returns an ErrInvalid if another fold has constraints for the same category too.
+func (d *Declared) CheckBeside(other *Declared) error {
+	if d.name != other.name && d.category == other.category && d.Constrained() && other.Constrained() {
+		return firn.Errorf(firn.ErrInvalid, "the folds %s and %s both have constraints for the category %s, and only one may; move all constraints into one of them", d.name, other.name, d.category)
+	}
+	return nil
+}
+
+// Default returns which of a category's folds computes a state if the caller names none: the only
+// one, the one with constraints, or [Merge] if there is none. Otherwise it returns nil.
+func Default(folds []*Declared) *Declared {
+	switch i := slices.IndexFunc(folds, (*Declared).Constrained); {
+	case i >= 0:
+		return folds[i]
+	case len(folds) == 0:
+		return Merge
+	case len(folds) == 1:
+		return folds[0]
 	}
 	return nil
 }

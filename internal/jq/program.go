@@ -38,6 +38,7 @@ type compiled struct {
 	variables []string
 	uses      map[string]bool
 	reach     map[string]*Reach // by variable
+	named     map[string]*Reach // likewise; see Program.Named
 	shortcut  shortcut          // nil if it has none
 	fragments []fragment        // of the shortcut
 	decimal   bool
@@ -112,11 +113,11 @@ func compile(c compiled) (*Program, error) {
 		insertGuards(query)
 	}
 	p.shortcut, p.fragments = shorten(query, variables, p.decimal, p.exact)
-	p.reach = map[string]*Reach{}
+	p.reach, p.named = map[string]*Reach{}, map[string]*Reach{}
 	for _, name := range variables {
-		p.reach[name] = &Reach{}
+		p.reach[name], p.named[name] = &Reach{}, &Reach{}
 	}
-	r := rewriter{decimal: p.decimal, exact: p.exact, strict: p.strict, conversions: newConversions(), uses: map[string]bool{}, reach: p.reach}
+	r := rewriter{decimal: p.decimal, exact: p.exact, strict: p.strict, conversions: newConversions(), uses: map[string]bool{}, reach: p.reach, named: p.named}
 	if err := r.program(query); err != nil {
 		return nil, p.invalid(err)
 	}
@@ -177,6 +178,13 @@ func (p *Program) MaySlice() bool { return p.shortcut == nil || len(p.fragments)
 // Reach returns the part of a variable's value that the expression can see. It must not
 // be changed. It is nil for a name that Compile was not given.
 func (p *Program) Reach(variable string) *Reach { return p.reach[variable] }
+
+// Named is like Reach, but has only what the expression selects. The reach is wider in a path or a
+// function, where the text of an error may quote the first bytes of the variable.
+func (p *Program) Named(variable string) *Reach { return p.named[variable] }
+
+// Computes reports whether a result may depend on the kind of numbers.
+func (p *Program) Computes() bool { return p.computes || len(p.notes) > 0 }
 
 // Run runs the program on an input, with a value for each variable, and returns
 // its one result; none and several are errors. The error is an ErrProgram that

@@ -86,6 +86,7 @@ func (r *rewriter) reached(variable string, suffixes []*gojq.Suffix) {
 	if reach == nil {
 		return
 	}
+	r.named[variable].add(suffixes)
 	if r.inPath { // gojq's error for path($event.a) quotes $event, and try can catch that text
 		suffixes = nil
 	}

@@ -36,6 +36,7 @@ type rewriter struct {
 	parts       int             // of the function being rewritten, without those within it
 	depth       int
 	reach       map[string]*Reach // of the program's variables
+	named       map[string]*Reach // likewise; see Program.Named
 	inPath      bool              // the part being rewritten may be evaluated as a path
 }
 

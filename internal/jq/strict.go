@@ -29,7 +29,7 @@ func (p *Program) Strict() (*Program, error) {
 		return nil, err
 	}
 	// These are read from the shape of the expression, which the guards have changed.
-	strict.reach, strict.conversions, strict.others = p.reach, p.conversions, p.others
+	strict.reach, strict.named, strict.conversions, strict.others = p.reach, p.named, p.conversions, p.others
 	return strict.ForColumns(p.columns, p.lenient), nil
 }
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/firndb/firn"
+	"github.com/firndb/firn/snapshot"
 )
 
 // foldsOf returns the names of a category's declared folds, sorted.
@@ -14,8 +14,16 @@ func (r *readers) foldsOf(category string) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.folds)), func(name string) bool { return r.folds[name].Category() != category })
 }
 
-// compareDefaultFolds says what changes for a read of a state that names no fold. That gets the
-// category's only fold, and is refused if there are several.
+// defaultFold returns nil if a read of a state must name one of the category's folds.
+func (r *readers) defaultFold(category string) *snapshot.Declared {
+	var folds []*snapshot.Declared
+	for _, name := range r.foldsOf(category) {
+		folds = append(folds, r.folds[name])
+	}
+	return snapshot.Default(folds)
+}
+
+// compareDefaultFolds says what changes for a read of a state that names no fold.
 func (c *comparison) compareDefaultFolds() {
 	categories := map[string]bool{}
 	for _, s := range []side{c.before, c.after} {
@@ -24,25 +32,18 @@ func (c *comparison) compareDefaultFolds() {
 		}
 	}
 	for _, category := range slices.Sorted(maps.Keys(categories)) {
-		was, is := c.before.foldsOf(category), c.after.foldsOf(category)
-		if len(was) > 1 || slices.Equal(was, is) {
+		was, is := c.before.defaultFold(category), c.after.defaultFold(category)
+		if was == nil || is != nil && was.Name() == is.Name() {
 			continue
 		}
 		f := Finding{Kind: States, Subject: eventsOf(category), Text: "a read of a state that names no fold "}
-		if len(is) > 1 {
-			f.Harmful = len(was) == 1 // few programs rely on merge
-			f.Text += "would be refused, because there are several: " + strings.Join(is, ", ")
+		f.Harmful = was != snapshot.Merge // few programs rely on merge
+		if is == nil {
+			f.Text += "would be refused, because there are several: " + strings.Join(c.after.foldsOf(category), ", ")
 		} else {
-			f.Harmful = len(was) == 1 && (len(is) == 0 || c.before.folds[was[0]].Version(nil) != c.after.folds[is[0]].Version(nil))
-			f.Text += fmt.Sprintf("gets %s instead of %s", defaultAmong(is), defaultAmong(was))
+			f.Harmful = f.Harmful && (is == snapshot.Merge || was.Version(nil) != is.Version(nil))
+			f.Text += fmt.Sprintf("gets %s instead of %s", is.Name(), was.Name())
 		}
 		c.Findings = append(c.Findings, f)
 	}
-}
-
-func defaultAmong(folds []string) string {
-	if len(folds) == 0 {
-		return firn.MergeFold
-	}
-	return folds[0]
 }

@@ -119,7 +119,7 @@ func (s *Service) checkTogether(ctx context.Context, e *engine.Engine, by author
 	for _, c := range changes {
 		after.changes = append(after.changes, engine.Definition{Class: c.Class, Name: string(c.Name), Body: c.Body})
 	}
-	for _, check := range []func() error{after.checkUpcasters, after.checkSchemas, after.checkViews, after.checkDeletedFolds} {
+	for _, check := range []func() error{after.checkUpcasters, after.checkSchemas, after.checkViews, after.checkDeletedFolds, after.checkConstraints} {
 		if err := check(); err != nil {
 			return err
 		}

@@ -47,18 +47,15 @@ func (sh *shapes) foldOfCategory(stream string) (*snapshot.Declared, error) {
 	if u := touching(sh.unmade, category); u != nil { // another fold must not answer in its place
 		return nil, u.err()
 	}
-	switch found := sh.foldsFor(category); len(found) {
-	case 0:
-		return snapshot.Merge, nil
-	case 1:
-		return found[0], nil
-	default:
-		names := []string{firn.MergeFold}
-		for _, f := range found {
-			names = append(names, f.Name())
-		}
-		return nil, firn.Errorf(firn.ErrInvalid, "there are several folds for the stream %q; name one of %s", stream, strings.Join(names, ", "))
+	found := sh.foldsFor(category)
+	if fold := snapshot.Default(found); fold != nil {
+		return fold, nil
 	}
+	names := []string{firn.MergeFold}
+	for _, f := range found {
+		names = append(names, f.Name())
+	}
+	return nil, firn.Errorf(firn.ErrInvalid, "there are several folds for the stream %q; name one of %s", stream, strings.Join(names, ", "))
 }
 
 // foldsFor returns the folds that are declared for a category, sorted by name.
