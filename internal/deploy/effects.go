@@ -47,7 +47,7 @@ func NewTrial(ctx context.Context, store Store, parsers Parsers) (Trial, error) 
 func (t Trial) Effects(ctx context.Context, store Store, next []firn.Definition, o Options) (*dryrun.Effects, error) {
 	change := &dryrun.Change{
 		InForce: t.state.definitions(Kind.isDefinition), Next: next,
-		All: o.All, Needed: neededSnapshots(store), Working: o.Working,
+		All: o.All, Needed: neededSnapshots(store), Load: store.Load, Working: o.Working,
 	}
 	effects, err := dryrun.Compare(ctx, store, change, t.options(&o))
 	for i := 0; err == nil && i < len(effects.Schemas); i++ {

@@ -23,6 +23,9 @@ type Change struct {
 	// Needed yields the snapshots that cover hidden events. Their State is not used.
 	Needed func(context.Context) iter.Seq2[firn.Snapshot, error]
 
+	// Load is [firn.Snapshots.Load]. Only a fold with constraints needs it.
+	Load func(context.Context, firn.LoadQuery) (firn.Loaded, error)
+
 	// Working is told what is read next, and gets the progress of that. It may be nil.
 	Working func(subject string) (progress func(done, total uint64))
 }
@@ -82,6 +85,9 @@ func Compare(ctx context.Context, store Events, change *Change, o Options) (*Eff
 	for _, f := range followers {
 		if c.recomputes(f) || c.changes(f.Class, f.Name) {
 			if err := c.compareRows(ctx, c.before.follower(f), f); err != nil {
+				return nil, err
+			}
+			if err := c.findBrokenStreams(ctx, f); err != nil {
 				return nil, err
 			}
 		}

@@ -12,6 +12,7 @@ type FindingKind string
 const (
 	Rows      FindingKind = "rows"      // of a view
 	States    FindingKind = "states"    // of a fold
+	Broken    FindingKind = "broken"    // streams that break a constraint, or will take no appends
 	Upcast    FindingKind = "events"    // as readers get them
 	Tags      FindingKind = "tags"      // that are derived
 	Misfits   FindingKind = "schema"    // stored events that a schema would refuse

@@ -9,6 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/snapshot"
+	"github.com/firndb/firn/upcaster"
 )
 
 // FoldReport is the result of [Fold].
@@ -36,6 +37,7 @@ type foldRun struct {
 	fold     *snapshot.Declared
 	total    uint64 // streams; only counted for Progress
 	observer *observer
+	refused  refusedEvents
 
 	mu     sync.Mutex
 	report FoldReport
@@ -66,6 +68,7 @@ func Fold(ctx context.Context, store Store, source []byte, o Options) (*FoldRepo
 	if r.report.Notes, err = r.observer.notes(ctx, names); err != nil {
 		return nil, err
 	}
+	r.report.Notes = append(r.report.Notes, r.refused.notes(o.NoValues)...)
 	if r.report.Failed > 0 {
 		return &r.report, nil
 	}
@@ -90,7 +93,20 @@ func parseFold(source []byte, o *Options) (*snapshot.Declared, error) {
 	if err != nil {
 		return nil, err
 	}
-	return snapshot.ParseWith(source, numbersOf(inForce, fold.Name()))
+	if fold, err = snapshot.ParseWith(source, numbersOf(inForce, fold.Name())); err != nil || !fold.Constrained() {
+		return fold, err
+	}
+	var others []*snapshot.Declared
+	for _, d := range inForce {
+		if other, err := snapshot.ParseWith(d.Source, d.Numbers); err == nil {
+			others = append(others, other)
+		}
+	}
+	upcasters, err := o.readUpcasters()
+	if err != nil {
+		return nil, err
+	}
+	return fold, upcaster.CheckConstrained(fold, others, upcasters)
 }
 
 // try adds one stream to the report.
@@ -98,11 +114,17 @@ func (r *foldRun) try(ctx context.Context, stream string) error {
 	var last firn.Event
 	var readErr error
 	var events uint64
+	replay := checkedReplay{fold: r.fold, refused: &r.refused}
 	watched, probe := r.observer.watch(ctx)
 	state, foldErr := snapshot.Compute(watched, r.fold, nil, func(yield func(firn.Event, error) bool) {
 		for e, err := range r.store.Read(ctx, r.query(firn.Query{Stream: stream})) {
 			if readErr = err; err != nil {
 				return
+			}
+			if hasBeginning := uint64(e.Revision) == events; hasBeginning && r.fold.Constrained() {
+				if readErr = replay.apply(ctx, &e); readErr != nil {
+					return
+				}
 			}
 			events++
 			last = e
