@@ -23,9 +23,9 @@ func newTestCommand(c *console) *cobra.Command {
 that you pass to firn apply.
 
 A test supplies events, and asserts the resulting states, view rows or upcast events,
-optionally after an erasure. Each test runs against its own in-process store, which has
-all of the folds, views, upcasters and schemas in DIR. See docs/guides/testing.md for an
-example.
+optionally after an erasure. It can also assert that an append is accepted or refused.
+Each test runs against its own in-process store, which has all of the folds, views,
+upcasters and schemas in DIR. See docs/guides/testing.md for an example.
 
 Notes on standard error point out likely mistakes that the tests' events reveal, such as
 a misspelt field or type.

@@ -35,7 +35,7 @@ type given struct {
 	write firn.Write
 }
 
-// step is an expectation, or an erasure.
+// step is an expectation, an append or an erasure.
 type step struct {
 	place   string
 	kind    string // one of stepKinds
@@ -43,11 +43,15 @@ type step struct {
 	fold    string
 	want    any
 	failed  uint64 // rows that the view may lack
+
+	writes    []firn.Write // of an append
+	isRefused bool
+	refusedBy string // the constraint; "": anything that makes the append invalid
 }
 
 // stepKinds has the keys of each kind of step, the one that names it first.
 var stepKinds = [][]string{
-	{"state", "fold", "equals"}, {"rows", "failed", "equals"}, {"sql", "equals"}, {"events", "equals"}, {"erase"},
+	{"state", "fold", "equals"}, {"rows", "failed", "equals"}, {"sql", "equals"}, {"events", "equals"}, {"append", "refused"}, {"erase"},
 }
 
 // firstTime is that of a test's first event, unless it has its own. Each other one is a second later
@@ -71,7 +75,7 @@ func Parse(set *deploy.Set) (all []*Test, _ error) {
 			}
 		}
 		if d.Count() == 0 && !slices.ContainsFunc(t.steps, func(s step) bool { return s.kind != "erase" }) {
-			d.Fault(d.Root, "the test expects nothing; under expect, list a state, rows, sql or events")
+			d.Fault(d.Root, "the test expects nothing; under expect, list a state, rows, sql, events or append")
 		}
 		all, faults = append(all, t), append(faults, d.Faults())
 	}
@@ -102,22 +106,29 @@ func (t *Test) parseEvent(d *deploy.Document, n *strictyaml.Node) {
 			d.Fault(e.Value, "the time is before that of the event above, %s; list events in the order in which they are stored", before.Format(time.RFC3339))
 		}
 	}
-	text, ok := d.JSON(&line, rawjson.DepthMax)
+	var ok bool
+	if g.write, ok = parseWrite(d, &line, "a given"); ok {
+		t.given = append(t.given, g)
+	}
+}
+
+// parseWrite takes what a line of firn append --stdin has. It reports false if that is no mapping.
+func parseWrite(d *deploy.Document, n *strictyaml.Node, which string) (firn.Write, bool) {
+	text, ok := d.JSON(n, rawjson.DepthMax)
 	if !ok || n.Tag != "!!map" {
-		return
+		return firn.Write{}, false
 	}
 	parsed, err := appendline.Parse(text, appendline.Line{Write: firn.Write{Expect: firn.Any}})
 	if err == nil && parsed.Check {
 		err = errors.New("this is no event; give it a stream, a type and data")
 	}
 	if err == nil && (parsed.ExpectGiven || parsed.UnlessHas != nil) {
-		err = errors.New("a given event has no expected revision and no condition; remove expect and unless_has")
+		err = fmt.Errorf("%s event has no expected revision and no condition; remove expect and unless_has", which)
 	}
 	if err != nil {
 		d.Fault(n, "%v", err)
 	}
-	g.write = firn.To(parsed.Write.Stream, firn.Any, parsed.Draft)
-	t.given = append(t.given, g)
+	return firn.To(parsed.Write.Stream, firn.Any, parsed.Draft), true
 }
 
 func parseStep(d *deploy.Document, n *strictyaml.Node) (s step) {
@@ -127,7 +138,7 @@ func parseStep(d *deploy.Document, n *strictyaml.Node) (s step) {
 	}
 	i := slices.IndexFunc(stepKinds, func(keys []string) bool { return has(keys[0]) })
 	if i < 0 {
-		d.Fault(n, "an expectation needs one of the keys state, rows, sql, events and erase, as in {state: order-1, equals: {total: 5}}")
+		d.Fault(n, "an expectation needs one of the keys state, rows, sql, events, append and erase, as in {state: order-1, equals: {total: 5}}")
 		return s
 	}
 	keys := stepKinds[i]
@@ -153,6 +164,10 @@ func (s *step) parseKey(d *deploy.Document, e strictyaml.Entry) {
 		if _, err := fmt.Sscanf(e.Value.Value, "%d\n", &s.failed); err != nil {
 			d.Fault(e.Value, "failed is a number of rows, not %s", strictyaml.Words(e.Value))
 		}
+	case "append":
+		s.parseAppend(d, e.Value)
+	case "refused":
+		s.parseRefused(d, e.Value)
 	case "equals":
 		s.parseWant(d, e.Value)
 	default:

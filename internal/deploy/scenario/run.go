@@ -118,7 +118,13 @@ func (t *Test) runOn(ctx context.Context, db *server.Embedded, stored *[]dryrun.
 	}
 	failures := []Failure{}
 	for i := range t.steps {
-		if f := t.steps[i].check(ctx, db); f != nil {
+		var f *Failure
+		if s := &t.steps[i]; s.kind == "append" {
+			f = s.tryAppend(ctx, db, stored)
+		} else {
+			f = s.check(ctx, db)
+		}
+		if f != nil {
 			failures = append(failures, *f)
 		}
 	}
