@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
+	"github.com/firndb/firn/snapshot"
 )
 
 type definitionKind struct {
@@ -34,6 +35,24 @@ var definitionKinds = []definitionKind{
 type definition struct {
 	jsonapi.Definition
 	Categories names // none: all
+	protections
+}
+
+// protections is what a fold enforces for its category. It is zero for other definitions.
+type protections struct {
+	Permanent   bool
+	Constraints []snapshot.Constraint
+}
+
+func protectionsOf(kind string, d *jsonapi.Definition) protections {
+	if kind != "folds" {
+		return protections{}
+	}
+	fold, err := snapshot.ParseWith([]byte(d.Source), firn.DecimalNumbers) // any text can be read with them
+	if err != nil {
+		return protections{}
+	}
+	return protections{fold.Permanent(), fold.Constraints()}
 }
 
 // names is one name in YAML, or a list.
@@ -54,7 +73,7 @@ func (v *visit) definitions(kind string) (all []definition, err error) {
 		if yaml.Unmarshal(strictyaml.Normalize([]byte(d.Source)), &source) != nil {
 			source.Category = names{"unknown"}
 		}
-		all = append(all, definition{d, source.Category})
+		all = append(all, definition{d, source.Category, protectionsOf(kind, &d)})
 	}
 	return all, err
 }
@@ -81,6 +100,8 @@ type definitionView struct {
 func (d definitionView) InForce() bool { return d.Version == d.Versions[0].Version && d.Source != "" }
 
 func (d definitionView) Managed() *managed { return managedOf(d.Versions) }
+
+func (d definitionView) Protections() protections { return protectionsOf(d.Kind, &d.Definition) }
 
 // Select is the first query of a view.
 func (d definitionView) Select() string { return selectFrom(d.Name) }

@@ -90,7 +90,11 @@ func (s *streamView) latestPoint() firn.Point {
 func (s *streamView) findFolds(v *visit) error {
 	folds, err := v.definitions("folds")
 	for _, f := range folds {
-		if slices.Contains(f.Categories, s.Now.Category) {
+		switch {
+		case !slices.Contains(f.Categories, s.Now.Category):
+		case len(f.Constraints) > 0: // it is the category's default
+			s.Folds = slices.Insert(s.Folds, 0, f.Name)
+		default:
 			s.Folds = append(s.Folds, f.Name)
 		}
 	}

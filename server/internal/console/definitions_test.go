@@ -1,0 +1,28 @@
+//go:build integration
+
+package console_test
+
+import (
+	"net/http"
+	"testing"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/servertest"
+)
+
+func TestAFoldShowsItsProtections(t *testing.T) {
+	t.Parallel()
+	cluster := servertest.Start(t, 1)
+	u := user{T: t, transport: http.DefaultTransport, db: cluster.Dial(), base: "http://" + cluster.HTTP(0) + "/console/"}
+	if _, err := u.db.Append(t.Context(), firn.To("wallet-1", firn.Any, firn.Draft{Type: "Noted"})); err != nil {
+		t.Fatal(err)
+	}
+	u.define(firn.FoldDefinition, "notes", `{fold: notes, category: wallet, on: {Noted: .notes += 1}}`)
+	u.define(firn.FoldDefinition, "wallet", `{fold: wallet, category: wallet, permanent: true, on: {Noted: .balance += 1},
+		constraints: {no-markup: '$event.type != "<b>x</b>"', small: .balance < 9}}`)
+
+	u.get("definitions").has("permanent", "2 constraints")
+	u.get("definition?kind=folds&name=notes").lacks("Constraints").lacks("Permanent")
+	u.get("definition?kind=folds&name=wallet").has("Permanent.", "An append is refused", `no-markup $event.type != "<b>x</b>"`)
+	u.get("stream?name=wallet-1").has("Use notes instead")
+}
