@@ -4,6 +4,7 @@
 //	./run                                               install what is needed, and make the table
 //	./run --systems firn,jetstream --rows append-1      some of it
 //	./run --syncs                                       show that answers come after syncs
+//	./run --ledgers                                     constraints beside PostgreSQL's CHECK (ledger.go)
 //
 // Every system is made into a firn.Store as its own documentation advises it to be
 // used for events (system.go; each file names the pages), and package bench

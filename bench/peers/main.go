@@ -26,6 +26,8 @@ type options struct {
 	arrivals  int           // calls a second of decide-rate
 	tagEvents int           // among which tag-load reads
 	firn      string        // the binary that runs Firn's nodes
+	otherFirn string        // a binary that the row ledger-beside compares with it
+	accounts  int           // of the row ledger-many
 	rate      int           // appends a second that deliver delivers
 	dir       string        // where the stores lie
 	messageDB string        // the npm package
@@ -48,7 +50,7 @@ func main() {
 func run(ctx context.Context, args []string) (err error) {
 	var o options
 	var systemNames, rowNames, probe string
-	var syncs, fill bool
+	var syncs, fill, ledgers bool
 	f := flag.NewFlagSet("peers", flag.ContinueOnError)
 	f.StringVar(&systemNames, "systems", "", "which, with commas between them (default: all but firn-kurrentdb, firn-kurrentdb-calls, pebble and raft)")
 	f.StringVar(&rowNames, "rows", "", "which, with commas between them (default: all but tag-load)")
@@ -64,6 +66,9 @@ func run(ctx context.Context, args []string) (err error) {
 	f.StringVar(&o.dir, "dir", ".", "where the stores lie; on a disk, and open to all users if PostgreSQL is to use it")
 	f.StringVar(&o.messageDB, "message-db", "node_modules/@eventide/message-db", "the npm package of Message DB")
 	f.StringVar(&o.format, "o", "table", "table, or json: one line a figure, as soon as it is there")
+	f.BoolVar(&ledgers, "ledgers", false, "measure the rows of ledgers instead, which have their own systems")
+	f.IntVar(&o.accounts, "accounts", 1_000_000, "of the row ledger-many")
+	f.StringVar(&o.otherFirn, "other-firn", "", "a binary that the row ledger-beside compares with --firn; it gets no fold")
 	f.BoolVar(&fill, "fill", false, "measure nothing; fill the large stores")
 	f.BoolVar(&syncs, "syncs", false, "measure nothing; show with strace that each acknowledged append was synced")
 	f.StringVar(&probe, "probe", "", "used by --syncs: append to this system, SYSTEM/NODES, and end")
@@ -80,10 +85,6 @@ func run(ctx context.Context, args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	chosenRows, err := selectedRows(words(rowNames))
-	if err != nil {
-		return err
-	}
 	switch {
 	case f.NArg() > 0:
 		return fmt.Errorf("%q is not a flag", f.Arg(0))
@@ -93,6 +94,12 @@ func run(ctx context.Context, args []string) (err error) {
 		return fmt.Errorf("--events %d, --streams %d, --arrivals %d; give at least %d, 1 and 1", o.events, o.streams, o.arrivals, bench.StreamEvents)
 	case o.size < 1 || o.size > bench.SizeMax:
 		return fmt.Errorf("--size %d; give 1 to %d", o.size, bench.SizeMax)
+	case o.accounts < 2:
+		return fmt.Errorf("--accounts %d; give at least 2", o.accounts)
+	case ledgers && systemNames != "":
+		return errors.New("--ledgers has its own systems; leave out --systems")
+	case o.otherFirn != "" && !ledgers:
+		return errors.New("--other-firn needs --ledgers")
 	case probe != "":
 		return o.probe(ctx, probe)
 	case bench.InMemory(o.dir):
@@ -103,14 +110,21 @@ func run(ctx context.Context, args []string) (err error) {
 		return o.showSyncs(ctx, os.Stdout, chosen)
 	}
 	o.turn = bench.NewTurn()
-	return o.print(ctx, chosen, chosenRows)
+	if ledgers {
+		return o.print(func(emit func(figure) error) error { return o.runLedgers(ctx, words(rowNames), emit) }, printLedgerSummary)
+	}
+	chosenRows, err := selectedRows(words(rowNames))
+	if err != nil {
+		return err
+	}
+	return o.print(func(emit func(figure) error) error { return runAll(ctx, o, chosen, chosenRows, emit) }, printSummary)
 }
 
 // print measures and prints. The figures so far are printed also where the run ends early.
-func (o options) print(ctx context.Context, chosen []*system, chosenRows []row) error {
+func (o options) print(measure func(emit func(figure) error) error, summary summaryPrinter) error {
 	var figures []figure
 	failed := 0
-	err := runAll(ctx, o, chosen, chosenRows, func(f figure) error {
+	err := measure(func(f figure) error {
 		if f.LastError != nil {
 			fmt.Fprintf(os.Stderr, "%s, %s: %d calls failed; the last: %v\n", f.Row, f.System, f.Errors, f.LastError)
 		}
@@ -134,7 +148,7 @@ func (o options) print(ctx context.Context, chosen []*system, chosenRows []row) 
 		return nil
 	})
 	if len(figures) > 0 {
-		err = errors.Join(err, printTables(os.Stdout, o, figures))
+		err = errors.Join(err, printTables(os.Stdout, o, figures, summary))
 	}
 	if err == nil && failed > 0 {
 		err = fmt.Errorf("%s could not be measured, or had failed calls", plural(failed, "figure"))

@@ -9,9 +9,7 @@ import (
 	"iter"
 	"os"
 	"os/exec"
-	"os/user"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"time"
 
@@ -28,21 +26,12 @@ import (
 // synced, so there are two of it: one category, which can be read in order, and many,
 // whose writers share a sync, and which are not read in order. A batch is one
 // transaction of pipelined calls. A consumer polls, here every millisecond.
-//
-// PostgreSQL syncs before it answers by default. What is set beside that is what its
-// manual says of memory and of checkpoints (Server Configuration: a quarter of a small
-// machine's memory; checkpoints further apart).
 const (
-	manyCategories  = 64
-	mdbPage         = 10_000 // messages of one read
-	mdbPoll         = time.Millisecond
-	mdbPool         = 64
-	mdbMaxClients   = 200
-	postgresUser    = "postgres"
-	postgresFolders = "/usr/lib/postgresql/*/bin" // Debian's; a newer one sorts later
+	manyCategories = 64
+	mdbPage        = 10_000 // messages of one read
+	mdbPoll        = time.Millisecond
+	mdbPool        = 64
 )
-
-var postgresSettings = []string{"shared_buffers=2GB", "max_wal_size=8GB", "checkpoint_timeout=30min", "max_connections=" + strconv.Itoa(mdbMaxClients)}
 
 func messageDBSystem(categories int) *system {
 	s := &system{
@@ -55,14 +44,6 @@ func messageDBSystem(categories int) *system {
 	}
 	s.start = func(ctx context.Context, at place) (running, error) { return startMessageDB(ctx, at, categories) }
 	return s
-}
-
-func postgresBin() string {
-	folders, _ := filepath.Glob(postgresFolders)
-	if len(folders) == 0 {
-		return ""
-	}
-	return folders[len(folders)-1]
 }
 
 func messageDBMissing(o options) error {
@@ -80,8 +61,7 @@ func messageDBVersion(o options) string {
 	if b, err := os.ReadFile(filepath.Join(o.messageDB, "package.json")); err == nil {
 		_ = json.Unmarshal(b, &p) // then it is empty, and said so
 	}
-	server := firstLine(filepath.Join(postgresBin(), "postgres"), "--version")
-	return fmt.Sprintf("%s on %s", p.Version, strings.Replace(server, "postgres (PostgreSQL)", "PostgreSQL", 1))
+	return p.Version + " on " + postgresVersion()
 }
 
 type messageDBLog struct {
@@ -89,104 +69,31 @@ type messageDBLog struct {
 	categories int
 }
 
-func startMessageDB(ctx context.Context, at place, categories int) (_ running, err error) {
-	bin, data := postgresBin(), filepath.Join(at.dir, "data")
-	as := func(name string, args ...string) *exec.Cmd {
-		if os.Getuid() == 0 { // as whom PostgreSQL refuses to run
-			args = append([]string{"-u", postgresUser, "--", name}, args...)
-			name = "runuser"
-		}
-		cmd := exec.Command(name, args...)
-		cmd.Dir = at.dir
-		return cmd
-	}
-	if os.Getuid() == 0 {
-		if err := giveTo(postgresUser, at.dir); err != nil {
-			return running{}, err
-		}
-	}
-	_, err = os.Stat(data)
-	fresh := err != nil
-	if fresh {
-		if _, err := output(as(filepath.Join(bin, "initdb"), "-D", data, "-A", "trust", "-U", postgresUser, "-E", "UTF8", "--locale", "C.UTF-8")); err != nil {
-			return running{}, err
-		}
-	}
-	sockets, err := os.MkdirTemp("/tmp", "firn-peers-") // in /tmp, since the path of a socket must be short
+func startMessageDB(ctx context.Context, at place, categories int) (running, error) {
+	server, err := startPostgres(at)
 	if err != nil {
 		return running{}, err
 	}
-	if os.Getuid() == 0 {
-		if err := giveTo(postgresUser, sockets); err != nil {
-			return running{}, err
-		}
-	}
-	l := &messageDBLog{categories: categories}
-	started := false
-	stop := func() error {
-		if l.pool != nil {
-			l.pool.Close()
-		}
-		var err error
-		if started {
-			_, err = output(as(filepath.Join(bin, "pg_ctl"), "-D", data, "-m", "fast", "-w", "-t", "600", "stop"))
-		}
-		return errors.Join(err, os.RemoveAll(sockets))
-	}
-	defer func() {
-		if err != nil {
-			err = errors.Join(err, stop())
-		}
-	}()
-	addresses, err := freeAddresses(1)
-	if err != nil {
-		return running{}, err
-	}
-	settings := []string{"-p " + port(addresses[0]), "-k " + sockets, "-c listen_addresses=127.0.0.1"}
-	for _, s := range postgresSettings {
-		settings = append(settings, "-c "+s)
-	}
-	if at.filling {
-		settings = append(settings, postgresFilling)
-	}
-	if _, err := output(as(filepath.Join(bin, "pg_ctl"), "-D", data, "-l", filepath.Join(at.dir, "log"), "-o", strings.Join(settings, " "), "-w", "start")); err != nil {
-		return running{}, err
-	}
-	started = true
-	if fresh {
+	if server.fresh {
 		install := exec.Command("bash", filepath.Join(at.messageDB, "database", "install.sh"))
-		install.Env = append(os.Environ(), "PGHOST=127.0.0.1", "PGPORT="+port(addresses[0]), "PGUSER="+postgresUser)
+		install.Env = append(os.Environ(), "PGHOST=127.0.0.1", "PGPORT="+port(server.address), "PGUSER="+postgresUser)
 		if _, err := output(install); err != nil {
-			return running{}, err
+			return running{}, errors.Join(err, server.stop())
 		}
 	}
-	config, err := pgxpool.ParseConfig(fmt.Sprintf("postgres://%s@%s/message_store?search_path=message_store&pool_max_conns=%d", postgresUser, addresses[0], min(max(at.clients, 4), mdbPool)))
+	pool, err := server.connect(ctx, "message_store", "message_store", min(max(at.clients, 4), mdbPool))
 	if err != nil {
-		return running{}, err
+		return running{}, errors.Join(err, server.stop())
 	}
-	config.MinConns = config.MaxConns // so that no run pays for starting a connection's process
-	l.pool, err = pgxpool.NewWithConfig(ctx, config)
+	l := &messageDBLog{pool: pool, categories: categories}
+	stop := func() error {
+		pool.Close()
+		return server.stop()
+	}
 	if at.filling {
-		return running{bulk: l.bulk, stop: stop}, err
+		return running{bulk: l.bulk, stop: stop}, nil
 	}
-	return running{store: asStore(l), stop: stop}, err
-}
-
-// giveTo makes a directory another user's.
-func giveTo(name, dir string) error {
-	u, err := user.Lookup(name)
-	if err != nil {
-		return err
-	}
-	uid, err := strconv.Atoi(u.Uid)
-	if err != nil {
-		return err
-	}
-	gid, err := strconv.Atoi(u.Gid)
-	if err != nil {
-		return err
-	}
-	return os.Chown(dir, uid, gid)
+	return running{store: asStore(l), stop: stop}, nil
 }
 
 const (

@@ -14,13 +14,16 @@ import (
 	"github.com/firndb/firn/bench"
 )
 
+// summaryPrinter prints one table of all rows.
+type summaryPrinter func(io.Writer, options, []figure)
+
 // printTables prints all figures as Markdown that is aligned, so that it can be
 // read as it is: what was run where, the summary, and the details of each row.
-func printTables(w io.Writer, o options, figures []figure) error {
+func printTables(w io.Writer, o options, figures []figure, summary summaryPrinter) error {
 	b, m := bufio.NewWriter(w), bench.ThisMachine()
 	fmt.Fprintf(b, "%s, %d CPUs, %s, %s; events of %d bytes; the median of %s of %s\n\n",
 		cmp.Or(m.CPU, runtime.GOARCH), m.Cores, m.OS, m.Go, o.size, plural(o.runs, "run"), o.duration)
-	printSummary(b, o, figures)
+	summary(b, o, figures)
 	printVersions(b, figures)
 	unsteady := false
 	for _, block := range blocks(figures) {
