@@ -3,6 +3,7 @@
 import json
 import subprocess
 from collections.abc import Callable
+from copy import copy
 from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from decimal import Decimal
@@ -15,6 +16,7 @@ from uuid import UUID, uuid4
 import httpx
 import pydantic
 import pytest
+from mocks import mocked
 
 import firn
 from firn import Firn, NewEvent, Query
@@ -183,3 +185,21 @@ def test_the_input_of_a_schedule_change_without_a_mark_is_unchecked(db: Firn, na
     db.append(change, command_id=name)
     with pytest.warns(firn.FirnWarning, match="without comparing its input"):
         assert db.decide(f"{name}-1", COUNT, lambda _: [change], command_id=name, command_input=1).repeated
+
+
+def test_a_constraints_refusal_is_typed_and_sent_once(db: Firn, url: str, name: str) -> None:
+    rules = {"initial": {"n": 0}, "on": {"A": ".n -= 1"}, "constraints": {"positive": ".n >= 0"}}
+    db.declare_fold(name, {"fold": name, "category": name, **rules})
+    stream, paths = f"{name}-1", list[str]()
+
+    def node(request: httpx.Request) -> httpx.Response:
+        paths.append(request.url.path)
+        with httpx.Client(trust_env=False) as http:
+            return http.send(request)
+
+    with pytest.raises(firn.InvalidError) as raised:
+        mocked(node, url, 30).decide(stream, COUNT, lambda _: [NewEvent(stream, "A")], command_id=name)
+    refusal = copy(raised.value)
+    assert isinstance(refusal, firn.ConstraintError)
+    assert refusal.constraint == firn.FailedConstraint("positive", name, stream, 0)
+    assert paths.count("/v1/append") == 1

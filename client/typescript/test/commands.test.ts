@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
 import {
+  ConstraintError,
   type DecideOptions,
   Decimal,
   deriveId,
@@ -208,4 +209,21 @@ test("last decides again if a match reappears meanwhile", async () => {
     return [drawn];
   });
   assert.deepEqual(seen, [0, 1]);
+});
+
+test("a constraint's refusal is typed, and the append is sent once", async () => {
+  const rules = { initial: { n: 0 }, on: { A: ".n -= 1" }, constraints: { positive: ".n >= 0" } };
+  await firn.declareFold("guarded", { category: "guarded", ...rules });
+  let appends = 0;
+  const counting = (url: string, init: RequestInit) => {
+    if (url.includes("/v1/append")) appends++;
+    return fetch(url, init);
+  };
+  const stream = "guarded-1";
+  const refusal = await new Firn(addresses, { fetch: counting })
+    .decide({ fold: "guarded" }, { stream, commandId: "guarded" }, () => [{ type: "A" }])
+    .catch((error: unknown) => error);
+  assert.ok(refusal instanceof ConstraintError && refusal instanceof InvalidError);
+  assert.deepEqual(refusal.constraint, { name: "positive", fold: "guarded", stream, index: 0 });
+  assert.equal(appends, 1);
 });

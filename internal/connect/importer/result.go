@@ -3,6 +3,7 @@ package importer
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonline"
@@ -54,7 +55,8 @@ func (s strictStop) Error() string { return fmt.Sprintf("record %d is wrong", in
 // refuse reports a record that cannot be imported.
 func (im *importer) refuse(number int, place string, why error) error {
 	if c, ok := errors.AsType[*firn.ConstraintError](why); ok { // its own text speaks of a whole append
-		why = fmt.Errorf("the constraint %s of the fold %s refuses the event, for stream %q", c.Name, c.Fold, c.Stream)
+		_, cause, _ := strings.Cut(why.Error(), c.Error())
+		why = fmt.Errorf("the constraint %s of the fold %s refuses the event, for stream %q%s", c.Name, c.Fold, c.Stream, cause)
 	}
 	if im.wrong++; im.wrong <= im.wrongShown() {
 		if im.DryRun {

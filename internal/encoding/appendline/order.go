@@ -81,5 +81,8 @@ func (a *Append) WithSchedulesByStream(writes []firn.Write) []firn.Write {
 // MayRefuseOrder reports whether such a cluster may have refused an append only for its order: it
 // cannot store that order, or does not recognise in it an append that it has stored by stream.
 func MayRefuseOrder(err error) bool {
+	if _, isConstraint := errors.AsType[*firn.ConstraintError](err); isConstraint {
+		return false
+	}
 	return errors.Is(err, firn.ErrInvalid) || errors.Is(err, firn.ErrPartialRepeat) || errors.Is(err, firn.ErrIDReused)
 }

@@ -65,6 +65,34 @@ func TestBadAppendsStoreNothing(t *testing.T) {
 	s.equal(s.read(whole(s.name)), "missing")
 }
 
+func TestAConstraintRefusesEachKindOfAppend(t *testing.T) {
+	s := newSession(t)
+	fold := fmt.Sprintf("{fold: %[1]s, category: %[1]s, initial: {n: 0}, on: {Debited: .n -= 1}, constraints: {no-overdraft: .n >= 0}}", s.name)
+	must(s.native().Define(s.ctx, firn.FoldDefinition, s.name, []byte(fold), firn.None))
+	stream := s.name + "-1"
+	want := (&firn.ConstraintError{Name: "no-overdraft", Fold: s.name, Stream: stream}).Error()
+
+	_, err := s.tryAppend(stream, anyState, event("Debited", "{}"))
+	s.fails(err, codes.InvalidArgument, want)
+
+	batch := must(s.streams.BatchAppend(s.ctx))
+	batch.Send(&pb.BatchAppendReq{CorrelationId: kurrentdb.UUID(firn.NewID()), Options: expecting(stream, anyState), ProposedMessages: []*pb.ProposedMessage{event("Debited", "{}")}, IsFinal: true})
+	var bad pb.BadRequest
+	s.equal(must(batch.Recv()).Error.GetDetails().UnmarshalTo(&bad), nil)
+	s.equal(bad.Message, want)
+
+	record := &pb.AppendRecord{Stream: stream, Data: []byte("{}"), Schema: &pb.SchemaInfo{Name: "Debited", Format: pb.SchemaFormat_SCHEMA_FORMAT_JSON}}
+	v2 := pb.NewStreamsServiceClient(s.conn)
+	_, err = v2.AppendRecords(s.ctx, &pb.AppendRecordsRequest{Records: []*pb.AppendRecord{record}})
+	s.fails(err, codes.InvalidArgument, want)
+
+	session := must(v2.AppendSession(s.ctx))
+	session.Send(&pb.AppendRequest{Stream: stream, Records: []*pb.AppendRecord{record}})
+	_, err = session.CloseAndRecv()
+	s.fails(err, codes.InvalidArgument, want)
+	s.equal(s.read(whole(stream)), "missing")
+}
+
 func TestTrailersCarryAnyName(t *testing.T) {
 	s := newSession(t)
 	var trailer metadata.MD
