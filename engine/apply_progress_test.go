@@ -68,6 +68,12 @@ var longLoops = map[string]func(s *scheduling) command.Item{
 		s.repeat(func(i int) firn.Write { return firn.ScheduleIn(fmt.Sprint(i), time.Hour, dueEvent("order-1", "")) })
 		return &command.Define{ID: firn.NewID(), Class: command.ClassUpcaster, Name: []byte("u")}
 	},
+	"changed streams": func(s *scheduling) command.Item {
+		for i := range loopTurns {
+			s.life(fmt.Sprint("order-", i), firn.Metadata{Data: []byte("{}")})
+		}
+		return &command.Define{ID: firn.NewID(), Class: command.ClassFold, Name: []byte("f"), Body: []byte(`{"category":"order","permanent":true}`)}
+	},
 	"archived layers": func(s *scheduling) command.Item {
 		s.sealLayers()
 		s.Archive()

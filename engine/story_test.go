@@ -25,6 +25,8 @@ import (
 //	open [layer-events=N] [window=N]   an empty store
 //	append [lenient] [type=T]          each line a write: STREAM EXPECTATION [ID | ID=DATA]…
 //	change STREAM CHANGE [ID]          delete, tombstone, truncate-N, max-count-N, max-age-D or metadata-TEXT
+//	limit CATEGORY CHANGE              max-count-N or max-age-D
+//	erase STREAM [accepted]            the first step of its erasure
 //	changes, copy, follow              see story_copy_test.go
 //	define CLASS NAME EXPECTATION [BODY] [id=N]   no body: it ends
 //	define-all planned=P in-force=N [id=N]        each line a change: CLASS NAME EXPECTATION [BODY]
@@ -94,6 +96,14 @@ func (w *teller) run(t *testing.T, d *datadriven.TestData) string {
 		}
 		r := w.s.Apply(&command.Change{ID: id, Stream: []byte(words[0]), Life: storyLife(words[1])})[0]
 		return result(r)
+	case "limit":
+		limits := storyLife(words[1]).(firn.Limits)
+		limits.Category = words[0]
+		return result(w.s.Apply(&command.Change{ID: firn.NewID(), Stream: []byte(firn.CategoriesStream), Life: limits})[0])
+	case "erase":
+		_, defined := w.s.Engine().Definitions(command.ClassFold)
+		step := &command.Erase{ID: firn.NewID(), Type: []byte("$erasure-requested"), Defined: defined, Tombstone: []byte(words[0]), Accepted: args["accepted"] != ""}
+		return result(w.s.Apply(step)[0])
 	case "read":
 		return w.read(args)
 	case "define":

@@ -24,9 +24,10 @@ import (
 //	           cancel, 1 byte · writes, as in Append
 //	review     1 byte, 0 or 1
 //	salt       16 bytes
-//	snapshots  only if there are any, or tombstones: uvarint count, then each: stream, uvarint
+//	snapshots  only if there are any, or a later field: uvarint count, then each: stream, uvarint
 //	           length, bytes · last, uvarint
-//	tombstones only if there are any: uvarint count, then each: uvarint length, bytes
+//	tombstones only if there are any, or accepted: uvarint count, then each: uvarint length, bytes
+//	accepted   only if it is set: 1 byte, 1
 type Erase struct {
 	Actor []byte
 	ID    firn.ID // of the event; those of further events derive from it
@@ -54,6 +55,10 @@ type Erase struct {
 	Salt firn.ID
 
 	Tombstones [][]byte // further streams like Tombstone; since VersionTenantErasure
+
+	// Accepted tombstones streams although their category is permanent. The erasure was accepted while
+	// it was not: earlier, or in the history that a restore has left. Since VersionConstraints.
+	Accepted bool
 }
 
 // Replacement is the whole record that an event has from now on.
@@ -91,17 +96,20 @@ func (e *Erase) appendBody(dst []byte) []byte {
 		dst = AppendWrites(appendYes(dst, s.Cancel), s.Writes)
 	}
 	dst = append(appendYes(dst, e.Review), e.Salt[:]...)
-	if len(e.Snapshots)+len(e.Tombstones) > 0 {
+	if len(e.Snapshots)+len(e.Tombstones) > 0 || e.Accepted {
 		dst = binary.AppendUvarint(dst, uint64(len(e.Snapshots)))
 	}
 	for _, s := range e.Snapshots {
 		dst = binary.AppendUvarint(codec.AppendBytes(dst, s.Stream), uint64(s.Last))
 	}
-	if len(e.Tombstones) > 0 {
+	if len(e.Tombstones) > 0 || e.Accepted {
 		dst = binary.AppendUvarint(dst, uint64(len(e.Tombstones)))
 	}
 	for _, stream := range e.Tombstones {
 		dst = codec.AppendBytes(dst, stream)
+	}
+	if e.Accepted {
+		dst = appendYes(dst, true)
 	}
 	return dst
 }
@@ -136,7 +144,11 @@ func (e *Erase) parseBody(r *codec.Reader) {
 	for n := r.Count(); n > 0 && r.Failed == ""; n-- {
 		e.Tombstones = append(e.Tombstones, r.Bytes())
 	}
-	if len(e.Tombstones) == 0 {
+	if len(r.Rest) > 0 {
+		if e.Accepted = readYes(r); !e.Accepted {
+			r.Fail("accepted")
+		}
+	} else if len(e.Tombstones) == 0 {
 		r.Fail("tombstones")
 	}
 }

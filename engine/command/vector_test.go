@@ -113,6 +113,7 @@ func items() map[string][]command.Item {
 		"erase-tombstones": {&command.Erase{
 			ID: id, Unchanged: firn.None, Type: []byte("$erasure-applied"), Tombstones: [][]byte{[]byte("order-acme-1"), []byte("order-acme-2")},
 		}},
+		"erase-accepted": {&command.Erase{ID: id, Unchanged: firn.None, Type: []byte("$erasure-requested"), Tombstone: []byte("account-7"), Accepted: true}},
 		"erase": {&command.Erase{
 			Actor: []byte("ann"), ID: id, Unchanged: firn.At(300), Defined: 129, Type: []byte("$erasure-applied"), Data: []byte(`{}`),
 			Erasure: firn.ID{1, 15: 2}, Subject: []byte("customer:78"), Tombstone: []byte("order-43"), Review: true, Salt: firn.ID{3, 15: 4},
@@ -296,6 +297,9 @@ func meaning(item command.Item) []vector.Field {
 		fields = append(fields, vector.F("review", item.Review), vector.F("salt", item.Salt))
 		for _, s := range item.Snapshots {
 			fields = append(fields, vector.F("snapshots", s.Stream), vector.F("last", s.Last))
+		}
+		if item.Accepted {
+			fields = append(fields, vector.F("accepted", true))
 		}
 		return fields
 	case *command.RemoveSnapshots:

@@ -31,7 +31,11 @@ func (a *Applier) change(micros int64, item *command.Change) (command.Result, er
 	if err := s.evaluateChange(item.Expect, item.Life); err != nil {
 		return command.Result{}, err
 	}
-	err = a.writeSteps(s, micros, item.Actor, command.Step{ID: item.ID, Life: item.Life})
+	step := command.Step{ID: item.ID, Life: item.Life}
+	if err := a.checkProtected(s, step); err != nil {
+		return command.Result{}, err
+	}
+	err = a.writeSteps(s, micros, item.Actor, step)
 	return a.headResult(), err
 }
 

@@ -40,6 +40,9 @@ func (a *Applier) changeAll(micros int64, item *command.ChangeAll) (command.Resu
 	if err := system.meets(item.Unchanged); err != nil {
 		return command.Result{}, err
 	}
+	if err := a.checkProtected(s, item.Steps...); err != nil {
+		return command.Result{}, err
+	}
 	err = a.writeSteps(s, micros, item.Actor, item.Steps...)
 	return a.headResult(), err
 }

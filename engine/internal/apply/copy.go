@@ -90,6 +90,9 @@ func (a *Applier) evaluateParts(parts []command.Part) error {
 		if !seen {
 			s = *a.writes[i]
 		}
+		if err := a.checkProtectedPart(&s, p); err != nil {
+			return err
+		}
 		switch revision := uint64(p.Revision); {
 		case s.tombstoned():
 			return s.evaluate(&command.Write{})

@@ -129,6 +129,11 @@ func (a *Applier) evaluateDefine(defined *lookup.Definitions, expect firn.Expect
 			return err
 		}
 	}
+	if v.Class == command.ClassFold && !ends {
+		if err := a.checkRetention(v); err != nil {
+			return err
+		}
+	}
 	if v.Class == command.ClassUser {
 		if err := a.evaluateUser(v); err != nil {
 			return err

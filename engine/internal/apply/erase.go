@@ -105,6 +105,12 @@ func (a *Applier) evaluateErase(item *command.Erase) (all []erased.Replacement, 
 		if err := a.checkChange(string(stream), item.ID, firn.Tombstone{}); err != nil {
 			return nil, err
 		}
+		if item.Accepted {
+			continue
+		}
+		if err := a.checkErasable(stream); err != nil {
+			return nil, err
+		}
 	}
 	for _, s := range item.Snapshots {
 		if firn.CheckStreamName(string(s.Stream)) != nil || firn.IsSystem(string(s.Stream)) {

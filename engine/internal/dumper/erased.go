@@ -31,6 +31,9 @@ func (d *printer) erase(l *dump.Line, item *command.Erase) {
 	if len(item.Tombstones) > 0 {
 		l.Uint("tombstones", uint64(len(item.Tombstones)))
 	}
+	if item.Accepted {
+		l.Flag("accepted", true)
+	}
 }
 
 // replacements prints the events of a step of an erasure, and those of its schedules.

@@ -11,10 +11,7 @@ import (
 type Protections map[string]Protection
 
 // Protection names the folds that protect a category, or "" where none does.
-type Protection struct {
-	Permanent   string // the first by name that makes it permanent
-	Constrained string // the one that has constraints
-}
+type Protection = command.Protectors
 
 // Constrains reports whether a stream's category has constraints.
 func (p Protections) Constrains(stream string) bool {

@@ -15,6 +15,7 @@ import (
 // applyFiles are the files in engine/internal whose code runs for an entry.
 var applyFiles = []string{
 	"apply/*.go", "groups/applier.go", "snapshots/partial.go", "snapshots/save.go", "snapshots/writer.go", "lookup/gone.go",
+	"lookup/protections_retention.go",
 	"schedules/append.go", "schedules/applier.go", "schedules/fire.go", "schedules/reader.go", "schedules/reason.go", "schedules/repeat.go",
 	"schedules/replace.go", "schedules/review.go", "schedules/verdict.go", "schedules/writer.go",
 	"tagindex/cursor.go", "tagindex/search.go", "tagindex/term.go", "tagindex/update.go",
@@ -23,7 +24,7 @@ var applyFiles = []string{
 // loopsOverEntry are the functions whose loops run over the parts of the entry, of one schedule, or
 // of the rules for tags.
 var loopsOverEntry = map[string]string{
-	"apply": `appendEvents apply applyBatch check checkDefineAll checkDrafts checkInterleaved checkSteps copyParts defineAll
+	"apply": `appendEvents apply applyBatch check checkDefineAll checkDrafts checkInterleaved checkProtected checkSteps copyParts defineAll
 		entry erase evaluateConditions evaluateErase evaluateParts find hasScavenge idTwice namedTwice notifyStreams parseEntries
 		repeated repetition replace searched skipTo streamRuns takeConditions useCleared write writeSteps writeVersions`,
 	"groups":    `Settle`,

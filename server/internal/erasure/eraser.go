@@ -111,6 +111,9 @@ func (x *Eraser) Plan(ctx context.Context, r firn.EraseRequest, groups ...Group)
 	} else if !work && !(r.DryRun && len(e.Unruled) > 0) {
 		return firn.Erasure{}, errNothingMatches(&e)
 	}
+	if err := t.checkPermanent(ctx, &e, x.now()); err != nil {
+		return firn.Erasure{}, err
+	}
 	return e, nil
 }
 
@@ -150,15 +153,20 @@ func (s *steps) begin(ctx context.Context, actor string, r firn.EraseRequest) (i
 		return e.ID, e.Repeated, err
 	}
 	e.ID, e.Actor = r.ID, actor
-	if err := s.request(ctx, &e); err != nil {
+	if err := s.request(ctx, &e, false); err != nil {
 		return firn.ID{}, false, err
 	}
 	return e.ID, false, nil
 }
 
-func (s *steps) request(ctx context.Context, e *firn.Erasure) error {
+// request records an erasure. again says that another history has accepted it.
+func (s *steps) request(ctx context.Context, e *firn.Erasure, again bool) error {
 	data := step{Erasure: e.ID, Stream: e.Stream, Subject: e.Subject, Rules: e.Rules, Requested: e.Requested, Findings: e.Findings}
-	return s.take(ctx, typeRequested, &data, &command.Erase{Actor: []byte(e.Actor), Tombstone: []byte(e.Stream)})
+	item := &command.Erase{Actor: []byte(e.Actor), Tombstone: []byte(e.Stream)}
+	if again {
+		s.admitPermanent(item)
+	}
+	return s.take(ctx, typeRequested, &data, item)
 }
 
 // Again makes an erasure that another history of the store has made, by the rules that it had
@@ -176,7 +184,7 @@ func (x *Eraser) Again(ctx context.Context, e firn.Erasure) (made bool, err erro
 	err = x.inTurn(ctx, func(s *steps) error {
 		known, err := x.Find(ctx, e.ID, nil)
 		if err == nil && known.ID.IsZero() {
-			made, err = true, s.request(ctx, &e)
+			made, err = true, s.request(ctx, &e, true)
 		}
 		if err != nil {
 			return err

@@ -184,5 +184,6 @@ func (b *batch) flush(ctx context.Context) error {
 	clear(b.lost)
 	b.item, b.data, b.bytes = command.Erase{}, step{}, 0
 	item.Actor, item.Subject, data.Erasure = []byte(b.of.Actor), []byte(b.of.Subject), b.of.ID
+	b.admitPermanent(&item)
 	return b.take(ctx, typeApplied, &data, &item)
 }
