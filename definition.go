@@ -75,6 +75,10 @@ type DefineOptions struct {
 
 	// Force switches the numbers even if snapshots that cannot be computed again depend on them.
 	Force bool
+
+	// Weaken allows a change that deletes a fold which is permanent or has constraints, moves it to
+	// another category, removes permanent, or removes or changes a constraint. Otherwise that is ErrInvalid.
+	Weaken bool
 }
 
 // Definitions is implemented by stores that keep folds, views, upcasters, schemas, users

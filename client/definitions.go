@@ -22,7 +22,8 @@ func (c *Client) DefineWithID(ctx context.Context, id firn.ID, class firn.Defini
 	return c.DefineWithOptions(ctx, id, class, name, source, expect, firn.DefineOptions{})
 }
 
-// DefineWithOptions is like DefineWithID, and can switch the numbers of a fold or an upcaster.
+// DefineWithOptions is like DefineWithID, and can switch the numbers of a fold or an upcaster, or
+// remove a fold's protections.
 func (c *Client) DefineWithOptions(ctx context.Context, id firn.ID, class firn.DefinitionClass, name string, source []byte, expect firn.Expectation, o firn.DefineOptions) (firn.Definition, error) {
 	if id.IsZero() {
 		return firn.Definition{}, firn.Errorf(firn.ErrInvalid, "a definition needs an id; firn.NewID makes one")

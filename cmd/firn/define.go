@@ -104,6 +104,9 @@ func (s *session) define(d *definitionChange) error {
 
 // storeDefinition makes the change and prints what is defined then.
 func (s *session) storeDefinition(d *definitionChange, p *deploy.Preview) error {
+	if deploy.Weakens(p.Findings) { // the user has accepted it
+		d.options.Weaken, d.words = true, append(d.words, "--yes")
+	}
 	done, err := s.db.DefineWithOptions(s.ctx, d.id, d.class, d.name, d.source, d.expect, d.options)
 	if err != nil {
 		return unknownOutcome(err, []firn.ID{d.id}, func() string {

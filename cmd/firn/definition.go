@@ -70,8 +70,10 @@ func newListCommand(c *console, short string, classes ...firn.DefinitionClass) *
 					if s.print.Format != "json" {
 						class = classes[0] // all rows of a table have the same columns
 					}
+					protects := anyProtects(all)
 					for i := range all {
-						if err := s.print.Row(withNumbers(definitionFields(&all[i]), class, &all[i])...); err != nil {
+						fields := withNumbers(definitionFields(&all[i]), class, &all[i])
+						if err := s.print.Row(s.withProtections(fields, &all[i], protects)...); err != nil {
 							return err
 						}
 					}
@@ -151,9 +153,10 @@ func newShowCommand(c *console, class func() firn.DefinitionClass) *cobra.Comman
 }
 
 func (s *session) listVersions(all []firn.Definition) error {
+	protects := anyProtects(all)
 	for i := range all {
 		fields := append(definitionFields(&all[i]), output.Bool("ended", len(all[i].Source) == 0))
-		if err := s.print.Row(withNumbers(fields, all[i].Class, &all[i])...); err != nil {
+		if err := s.print.Row(s.withProtections(withNumbers(fields, all[i].Class, &all[i]), &all[i], protects)...); err != nil {
 			return err
 		}
 	}
@@ -164,7 +167,7 @@ func (s *session) listVersions(all []firn.Definition) error {
 func (s *session) showDefinition(d *firn.Definition) error {
 	if s.print.Format == "json" {
 		fields := append(definitionFields(d), output.Text("source", string(d.Source)))
-		return s.print.Object(withNumbers(fields, d.Class, d)...)
+		return s.print.Object(s.withProtections(withNumbers(fields, d.Class, d), d, false)...)
 	}
 	defer s.noteBinary(d)
 	return s.printSource(d.Source)

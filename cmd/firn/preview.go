@@ -68,8 +68,17 @@ func (s *session) change(o *previewFlags, c previewedChange) error {
 	if err := s.ctx.Err(); err != nil {
 		return err
 	}
+	if p.Protected {
+		return p.Refusal
+	}
 	if o.dryRun && !c.commitsDryRun {
 		return s.printDryRun(p, c.fields)
+	}
+	if deploy.Weakens(p.Findings) && !o.yes {
+		if asks = asks || s.terminalIn; !asks {
+			s.printPreview(&deploy.Preview{Findings: p.Findings})
+			return errWeakens
+		}
 	}
 	if asks {
 		s.printPreview(p)

@@ -171,6 +171,10 @@ func (deleteOnly) WhoAmI(context.Context) (firn.Caller, error) {
 	return firn.Caller{Name: "u", Rules: firn.Rules{Allow: []firn.Rule{{Rights: firn.RightDelete}, {Rights: firn.RightRead, Prefix: "b-"}}}}, nil
 }
 
+func (deleteOnly) Definitions(context.Context, firn.DefinitionClass, firn.Point) ([]firn.Definition, error) {
+	return nil, nil // every user may list them
+}
+
 func TestPreviewTriesNothingForbidden(t *testing.T) {
 	t.Parallel()
 	v := deploy.Previewer{Store: deleteOnly{}, Timeout: time.Minute}

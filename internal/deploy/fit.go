@@ -15,7 +15,7 @@ func (s *Set) CheckAlone() error { return checkFit(s.Items, nil) }
 // The store checks the same, but cannot name files and lines. Both lists are sorted.
 func checkFit(items, stored []*Item) error {
 	after := itemsAfter(items, stored)
-	return refused(slices.Concat(checkViews(items, after), checkSchemas(after), checkUpcasters(items, after)))
+	return refused(slices.Concat(checkViews(items, after), checkSchemas(after), checkUpcasters(items, after), checkProtections(items, stored, after)))
 }
 
 // itemsAfter returns what a store has once the items of some files are applied, sorted.

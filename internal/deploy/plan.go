@@ -102,6 +102,10 @@ func (p *Plan) findEffects(ctx context.Context, store Store) error {
 	for _, c := range p.Changes {
 		var err error
 		switch c.Kind {
+		case Fold:
+			if c.before != nil {
+				p.Findings = append(p.Findings, weakeningFindings(c.Name, c.before.source, c.source)...)
+			}
 		case Group:
 			err = p.checkGroup(ctx, store, c)
 		case Limit:

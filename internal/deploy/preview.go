@@ -22,6 +22,8 @@ type Preview struct {
 	// Refusal is why the store would refuse the change, as far as that is known. It is for a dry run.
 	// A real change leaves the decision to the store.
 	Refusal error
+
+	Protected bool // a fold is the reason for Refusal, so nothing else was computed
 }
 
 // PreviewStore is what a [Previewer] reads.

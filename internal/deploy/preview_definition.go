@@ -31,6 +31,9 @@ func (v *Previewer) Define(ctx context.Context, next firn.Definition, expect fir
 		if len(before.Source)+len(next.Source) == 0 {
 			p.refuse(firn.ErrNotFound, "there is no %s", subject)
 		}
+		if next.Class == firn.FoldDefinition {
+			p.add(weakeningFindings(next.Name, before.Source, next.Source)...)
+		}
 		if switchesNumbers := next.Numbers != "" && next.Numbers != before.Numbers; switchesNumbers || !bytes.Equal(before.Source, next.Source) {
 			p.noteManaged(versions)
 			p.Undo = undoDefinition(&before, &next)

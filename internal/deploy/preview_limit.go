@@ -27,6 +27,9 @@ type limitCount struct {
 
 // StreamLimits previews a stream's new limits. The stream need not exist.
 func (v *Previewer) StreamLimits(ctx context.Context, s *firn.StreamInfo, next firn.Limits) *Preview {
+	if refused := v.refuseProtected(ctx, s.Name, next); refused != nil {
+		return refused
+	}
 	p, c, before := &Preview{}, &limitCount{store: v.Store, now: v.Now}, limitsOf(s)
 	if s.Name != firn.AuditStream { // the only system stream that takes limits
 		v.checkChangeable(ctx, p, s)
@@ -64,6 +67,9 @@ func (v *Previewer) StreamLimits(ctx context.Context, s *firn.StreamInfo, next f
 
 // CategoryLimits previews a category's new limits.
 func (v *Previewer) CategoryLimits(ctx context.Context, before, next firn.Limits) *Preview {
+	if refused := v.refuseProtected(ctx, firn.CategoriesStream, next); refused != nil {
+		return refused
+	}
 	p, c, prefix := &Preview{}, &limitCount{store: v.Store, now: v.Now}, next.Category+"-"
 	subject := "category " + next.Category
 	v.step(ctx, p, subject, func(ctx context.Context) error {

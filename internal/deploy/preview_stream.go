@@ -16,6 +16,9 @@ const (
 
 // Delete previews a [firn.Delete] or a [firn.Tombstone].
 func (v *Previewer) Delete(ctx context.Context, s *firn.StreamInfo, life firn.Life, expect firn.Expectation) *Preview {
+	if refused := v.refuseProtected(ctx, s.Name, life); refused != nil {
+		return refused
+	}
 	p := &Preview{Undo: onlyFromBackup}
 	p.expect(expect, "stream "+s.Name, s.State == firn.Live, uint64(s.Revision))
 	if life == (firn.Delete{}) {
@@ -36,6 +39,9 @@ func UndoDelete(stream string, at firn.Position) string {
 
 // Truncate previews a [firn.Truncate].
 func (v *Previewer) Truncate(ctx context.Context, s *firn.StreamInfo, before firn.Revision) *Preview {
+	if refused := v.refuseProtected(ctx, s.Name, firn.Truncate{Before: before}); refused != nil {
+		return refused
+	}
 	p := &Preview{}
 	p.requireLive(s)
 	if before > s.Revision+1 {

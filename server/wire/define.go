@@ -13,7 +13,7 @@ const FeatureNumbers = "numbers"
 // ends the definition. The id becomes that of the event that records it. A
 // retry with the same id changes nothing more.
 //
-//	[class uint, name str, id, expectation, source bin, numbers str, force bool]
+//	[class uint, name str, id, expectation, source bin, numbers str, force bool, weaken bool]
 type Define struct {
 	Class   firn.DefinitionClass
 	Name    string
@@ -28,7 +28,7 @@ func (*Define) Kind() Kind { return KindDefine }
 func (m *Define) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *Define) fields(c *codec) {
-	later := c.beginWith(5, 2*oneIf(m.Options != firn.DefineOptions{}))
+	later := c.beginWith(5, 2*oneIf(m.Options != firn.DefineOptions{})+oneIf(m.Options.Weaken))
 	c.class(&m.Class)
 	c.string(&m.Name)
 	c.definitionID(&m.ID)
@@ -40,6 +40,10 @@ func (m *Define) fields(c *codec) {
 	}
 	if later > 0 {
 		c.bool(&m.Options.Force)
+		later--
+	}
+	if later > 0 {
+		c.bool(&m.Options.Weaken)
 		later--
 	}
 	c.end(later)

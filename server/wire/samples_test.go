@@ -279,6 +279,7 @@ func samples() []sample {
 		{"loaded-nothing", 96, &wire.Loaded{Position: 70003, Partial: true}},
 		{"define", 98, &wire.Define{Class: firn.FoldDefinition, Name: "cart", ID: someID, Expect: firn.At(2), Source: []byte("fold: cart\n")}},
 		{"define-numbers", 98, &wire.Define{Class: firn.FoldDefinition, Name: "cart", ID: someID, Source: []byte("fold: cart\n"), Options: firn.DefineOptions{Numbers: firn.DecimalNumbers, Force: true}}},
+		{"define-weaken", 98, &wire.Define{Class: firn.FoldDefinition, Name: "cart", ID: someID, Source: []byte("fold: cart\n"), Options: firn.DefineOptions{Weaken: true}}},
 		{"defined-numbers", 98, &wire.Defined{Definition: firn.Definition{Class: firn.FoldDefinition, Name: "cart", Version: 1, Time: someDefinition.Time, Source: []byte("fold: cart\n"), Numbers: firn.DecimalNumbers}}},
 		{"defined-applied", 98, &wire.Defined{Definition: firn.Definition{Class: firn.SchemaDefinition, Name: "Paid.1", Version: 2, Time: someDefinition.Time, Source: []byte("{}"), Applied: true}}},
 		{"deploy", 98, &wire.Deploy{ID: someID, Deployment: firn.Deployment{

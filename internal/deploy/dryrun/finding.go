@@ -24,6 +24,8 @@ const (
 	Progress  FindingKind = "progress"  // of a group
 	Access    FindingKind = "access"    // what users of a role can no longer do
 	Unchecked FindingKind = "unchecked" // the effect is unknown
+
+	Protection FindingKind = "protection" // a fold loses permanent or a constraint
 )
 
 // Finding is one effect of a change.

@@ -53,6 +53,7 @@ type DefineRequest struct {
 	Expect  Expectation  `json:"expect,omitzero"`
 	Numbers firn.Numbers `json:"numbers,omitzero"`
 	Force   bool         `json:"force,omitzero"`
+	Weaken  bool         `json:"weaken,omitzero"`
 }
 
 // CheckRequest asks for the dry run of a fold or an upcaster.

@@ -113,7 +113,10 @@ func (r *review) mayBeInvalid() bool {
 }
 
 func (r *review) save(v *visit) (answer, error) {
-	request := map[string]string{"source": r.Editor.Source, "expect": r.expect}
+	request := map[string]any{"source": r.Editor.Source, "expect": r.expect}
+	if v.param("weaken") != "" {
+		request["weaken"] = true
+	}
 	saved, err := send[jsonapi.Definition](v, http.MethodPut, definitionRoute(r.Editor.Kind, r.Name), request)
 	if err == nil {
 		return r.showSaved(&saved), nil
@@ -156,3 +159,6 @@ func (r *review) Undo() string {
 
 // IsRisky reports whether the change is harmful, or may be.
 func (r *review) IsRisky() bool { return r.Plan == nil || r.Plan.Harmful }
+
+// Weakens reports whether the plan shows that a fold loses protections. Only then may saving remove them.
+func (r *review) Weakens() bool { return r.Plan != nil && deploy.Weakens(r.Plan.Findings) }

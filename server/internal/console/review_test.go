@@ -72,3 +72,18 @@ func TestReview(t *testing.T) {
 	u.get("definition?kind=folds&name=product").is(http.StatusNotFound)
 	asked.submit("do", "confirm").has("Version 1").lacks("Managed by")
 }
+
+func TestWeakeningNeedsItsPlan(t *testing.T) {
+	t.Parallel()
+	cluster := servertest.Start(t, 1)
+	u := user{T: t, transport: http.DefaultTransport, db: cluster.Dial(), base: "http://" + cluster.HTTP(0) + "/console/"}
+	const (
+		plain      = "fold: wallet\ncategory: wallet\non: {Noted: .n += 1}\n"
+		definition = "definition?kind=folds&name=wallet"
+	)
+	u.define(firn.FoldDefinition, "wallet", plain+"permanent: true\n")
+
+	asked := u.get(definition).follow("Edit").submit("source", plain, "do", "save").has("no longer makes the category wallet permanent", "Save anyway")
+	asked.submit("weaken", "", "do", "confirm").is(http.StatusBadRequest).has("would protect less")
+	asked.submit("do", "confirm").has("Version 2")
+}

@@ -136,3 +136,16 @@ func TestAnErasureIsNoMetadata(t *testing.T) {
 	erase() // its append begins the stream again
 	s.equal(s.read(from("$$"+s.name, 2)), `2{"$tb":2}`)
 }
+
+func TestAPermanentCategoryTakesOnlyPlainMetadata(t *testing.T) {
+	s := newSession(t)
+	const fold = "{fold: vault, category: vault, permanent: true, on: {'*': merge}}"
+	must(s.native().Define(s.ctx, firn.FoldDefinition, "vault", []byte(fold), firn.Any))
+	stream := "vault-" + s.name
+	s.write(stream, "A", "B")
+	for _, hiding := range []string{`{"$maxAge":1}`, `{"$maxCount":1,"a":1}`, `{"$tb":1}`, `{"$tb":9223372036854775807}`} {
+		s.equal(s.setMetadata(stream, anyState, hiding), codes.InvalidArgument)
+	}
+	s.equal(s.setMetadata(stream, noStream, `{"a":1}`), "at 0")
+	s.equal(s.read(whole(stream)), "A B")
+}

@@ -111,6 +111,9 @@ func (s *Service) defineAuthorized(ctx context.Context, change definitionChange,
 		if item.Body, err = s.nextBody(ctx, r, &change, text); err == nil {
 			err = s.checkTogether(ctx, r.Engine, author, change.Force, *item)
 		}
+		if err == nil {
+			err = checkWeakening(r.Engine, &change, text)
+		}
 	}
 	if err != nil {
 		return none, err
@@ -120,7 +123,7 @@ func (s *Service) defineAuthorized(ctx context.Context, change definitionChange,
 		result, err = s.proposeSearched(ctx, item)
 	}
 	if err != nil {
-		return none, withID(err, id)
+		return none, withID(author.hideStream(err), id)
 	}
 	return firn.Definition{
 		Class: class, Name: name, Version: result.Version,

@@ -69,6 +69,9 @@ func (s *Service) deploy(ctx context.Context, id firn.ID, d *firn.Deployment, au
 		return 0, firn.Errorf(firn.ErrTooLarge, "a deployment of %d bytes; at most %d are allowed, so split it", bytes, firn.AppendBytesMax)
 	}
 	if d.DryRun {
+		if err := checkRetention(r.Engine, item.Changes); err != nil {
+			return 0, by.hideStream(err)
+		}
 		return 0, checkCounts(r.Engine, item.Changes)
 	}
 	names := make([]string, len(d.Groups))
@@ -77,7 +80,7 @@ func (s *Service) deploy(ctx context.Context, id firn.ID, d *firn.Deployment, au
 	}
 	s.checkpointGroups(ctx, names...)
 	result, err := s.proposeSearched(ctx, item)
-	return result.Appended.Position, withID(err, id)
+	return result.Appended.Position, withID(by.hideStream(err), id)
 }
 
 // checkCounts refuses in a dry run what apply would refuse: too many groups, or too many bytes of definitions.

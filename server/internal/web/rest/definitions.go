@@ -71,14 +71,15 @@ func putDefinition(ctx context.Context, c *Call, r *jsonapi.DefineRequest) (any,
 	if r.Source == "" {
 		return nil, invalid("source is empty; give the definition's text, or use DELETE to end it")
 	}
-	return c.define(ctx, []byte(r.Source), r.Expect.Expectation, firn.DefineOptions{Numbers: r.Numbers, Force: r.Force})
+	return c.define(ctx, []byte(r.Source), r.Expect.Expectation, firn.DefineOptions{Numbers: r.Numbers, Force: r.Force, Weaken: r.Weaken})
 }
 
 func deleteDefinition(ctx context.Context, c *Call) (any, error) {
+	expect := firn.Exists
 	if c.Values.Has("expect") {
-		return c.define(ctx, nil, firn.At(firn.Revision(c.Number("expect"))), firn.DefineOptions{})
+		expect = firn.At(firn.Revision(c.Number("expect")))
 	}
-	return c.define(ctx, nil, firn.Exists, firn.DefineOptions{})
+	return c.define(ctx, nil, expect, firn.DefineOptions{Weaken: c.Flag("weaken")})
 }
 
 func (c *Call) define(ctx context.Context, source []byte, expect firn.Expectation, o firn.DefineOptions) (any, error) {

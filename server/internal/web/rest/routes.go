@@ -118,7 +118,7 @@ var Routes = []Route{
 	{"GET /v1/definitions/{kind}", "at" + fresh, 0, listDefinitions},
 	{"GET /v1/definitions/{kind}/{name}", "version" + fresh, 0, getDefinition},
 	{"PUT /v1/definitions/{kind}/{name}", "", Leader | Large, withBody(putDefinition)},
-	{"DELETE /v1/definitions/{kind}/{name}", "expect", Leader, deleteDefinition},
+	{"DELETE /v1/definitions/{kind}/{name}", "expect weaken", Leader, deleteDefinition},
 	{"GET /v1/definitions/{kind}/{name}/versions", fresh, 0, listVersions},
 	{"POST /v1/checks/fold", "", 0, withBody(checkFold)},
 	{"POST /v1/checks/upcaster", "", 0, withBody(checkUpcaster)},

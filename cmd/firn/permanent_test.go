@@ -1,0 +1,42 @@
+//go:build integration
+
+package main
+
+import (
+	"crypto/rand"
+	"testing"
+)
+
+func TestRestoreErasesAgainInAPermanentCategory(t *testing.T) {
+	t.Parallel()
+	o, dir := startNodes(t, 1), t.TempDir()
+	ofStream, ofTenant, kept := rand.Text(), rand.Text(), rand.Text()
+	o.want(0, "", "fold", "create", file(t, "{fold: account, category: account, permanent: true, on: {'*': merge}}"))
+	for stream, secret := range map[string]string{"account-7": ofStream, "account-acme-1": ofTenant, "account-8": kept} {
+		o.want(0, "", "append", stream, "--type", "T", "--data", `{"s":"`+secret+`"}`)
+	}
+	o.want(0, "", "backup", "create", dir)
+	o.want(exitUsage, "permanent", "erase", "--stream", "account-8", "--yes")
+	o.want(0, "", "fold", "delete", "account", "--yes")
+	o.want(0, "", "erase", "--stream", "account-7", "--yes")
+	o.want(0, "", "erase", "--stream-prefix", "account-acme-", "--yes")
+	o.want(0, "", "backup", "create", dir)
+
+	for secret, stays := range map[string]bool{ofStream: false, ofTenant: false, kept: true} {
+		if found := o.restoresSecret(secret, `"erased_again":2`, dir, "--at", "@4"); found != stays {
+			t.Errorf("a value is found: %t, and should be: %t", found, stays)
+		}
+	}
+}
+
+func TestARefusedFoldNamesOnlyStreamsThatItsAuthorMayRead(t *testing.T) {
+	t.Parallel()
+	o, fold := startNodes(t, 1), file(t, "{fold: account, category: account, permanent: true, on: {'*': merge}}")
+	o.want(0, "", "limit", "account-7", "--max-count", "1")
+	boss := o.addUser("boss", "--role", "admin")
+	deployer := o.addUser("deployer", "--allow", "define", "--token-file", boss)
+	for _, command := range [][]string{{"fold", "create", fold}, {"apply", fold, "--dry-run"}} {
+		o.want(exitUsage, `the stream "account-7" has`, append(command, "--token-file", boss)...)
+		o.want(exitUsage, "one of its streams has", append(command, "--token-file", deployer)...)
+	}
+}
