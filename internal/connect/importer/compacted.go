@@ -46,8 +46,6 @@ func (im *importer) appendAhead(e *entry, times []time.Time, writes []firn.Write
 		return im.append(times, writes)
 	case cannot:
 		return done, fmt.Errorf("%s: the compacted stream %q cannot keep its revisions: %w; with --allow-gaps it begins at revision 0", e.place, e.stream, err)
-	case errors.Is(err, firn.ErrInvalid):
-		return done, fmt.Errorf("%s: %w", e.place, err)
 	}
 	done.Writes = []firn.Written{{Stream: e.stream, FirstPosition: done.Position - 1}, {LastRevision: parts[1].Revision}}
 	return done, err
