@@ -91,12 +91,16 @@ func (p Protectors) CheckPart(part *Part, next firn.Revision) error {
 	return nil
 }
 
+// Describe completes "the fold cannot".
+func (p Protection) Describe() string {
+	if p.Permanent {
+		return fmt.Sprintf("make the category %q permanent", p.Category)
+	}
+	return fmt.Sprintf("have constraints for the category %q", p.Category)
+}
+
 // RetentionError refuses a fold that would protect a category with a retention policy.
 func RetentionError(fold string, p Protection) error {
-	wish := fmt.Sprintf("have constraints for the category %q", p.Category)
-	if p.Permanent {
-		wish = fmt.Sprintf("make the category %q permanent", p.Category)
-	}
 	return firn.Errorf(firn.ErrInvalid, "the fold %s cannot %s while that has a retention policy; remove the policy first: firn limit --category %s --max-age none --max-count none",
-		fold, wish, shell.Quote(p.Category))
+		fold, p.Describe(), shell.Quote(p.Category))
 }

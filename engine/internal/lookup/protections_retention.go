@@ -2,6 +2,7 @@ package lookup
 
 import (
 	"bytes"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -42,18 +43,15 @@ func (r *RetentionSearch) Check(fold string, p command.Protection) (err error) {
 	if shared != nil && hasLimits(shared) {
 		return command.RetentionError(fold, p)
 	}
-	if !p.Permanent {
-		return nil
-	}
-	stream, life, err := r.firstHiding(p.Category)
+	stream, life, err := r.firstHiding(p)
 	if err != nil || life == nil {
 		return err
 	}
-	const refused = "the fold %s cannot make the category %q permanent while the stream %q "
-	refusal := firn.Errorf(firn.ErrInvalid, refused+"has a retention policy; remove the policy first: firn limit %s --max-age none --max-count none", fold, p.Category, stream, shell.Quote(stream))
-	if !hasLimits(life) {
-		refusal = firn.Errorf(firn.ErrInvalid, refused+"is truncated before revision %d, which hides its next events; tombstone the stream first", fold, p.Category, stream, life.Truncated)
+	reason := fmt.Sprintf("is truncated before revision %d, which hides its next events; tombstone the stream first", life.Truncated)
+	if p.Permanent && hasLimits(life) {
+		reason = fmt.Sprintf("has a retention policy; remove the policy first: firn limit %s --max-age none --max-count none", shell.Quote(stream))
 	}
+	refusal := firn.Errorf(firn.ErrInvalid, "the fold %s cannot %s while the stream %q %s", fold, p.Describe(), stream, reason)
 	refusal.Stream = stream
 	return refusal
 }
@@ -62,8 +60,8 @@ func hasLimits(life *keys.Life) bool { return life.MaxAge > 0 || life.MaxCount >
 
 // firstHiding returns the first stream by name that will hide events, however they are divided between
 // Lives and Streams. Its life is nil if there is none.
-func (r *RetentionSearch) firstHiding(category string) (string, *keys.Life, error) {
-	stored, life, err := r.firstStored(category)
+func (r *RetentionSearch) firstHiding(p command.Protection) (string, *keys.Life, error) {
+	stored, life, err := r.firstStored(p)
 	if err != nil {
 		return "", nil, err
 	}
@@ -71,15 +69,15 @@ func (r *RetentionSearch) firstHiding(category string) (string, *keys.Life, erro
 		if life != nil && name > stored {
 			break
 		}
-		if hides, err := r.willHide(name, r.Streams[name]); hides || err != nil {
+		if hides, err := r.willHide(p, name, r.Streams[name]); hides || err != nil {
 			return name, r.Streams[name], err
 		}
 	}
 	return stored, life, nil
 }
 
-func (r *RetentionSearch) firstStored(category string) (string, *keys.Life, error) {
-	it, prefix := r.Lives, append([]byte{keys.PrefixLife}, category+"-"...)
+func (r *RetentionSearch) firstStored(p command.Protection) (string, *keys.Life, error) {
+	it, prefix := r.Lives, append([]byte{keys.PrefixLife}, p.Category+"-"...)
 	for ok := it.SeekGE(prefix); ok && bytes.HasPrefix(it.Key(), prefix); {
 		name, life, err := LifeUnder(it)
 		if err != nil {
@@ -89,7 +87,7 @@ func (r *RetentionSearch) firstStored(category string) (string, *keys.Life, erro
 		if hasLater := ok && bytes.HasPrefix(it.Key(), keys.AppendLifePrefix(nil, name)); hasLater || r.Streams[name] != nil {
 			continue
 		}
-		if hides, err := r.willHide(name, life); hides || err != nil {
+		if hides, err := r.willHide(p, name, life); hides || err != nil {
 			return name, life, err
 		}
 	}
@@ -97,11 +95,11 @@ func (r *RetentionSearch) firstStored(category string) (string, *keys.Life, erro
 }
 
 // willHide is false for a tombstoned stream: it has nothing to lose, and its limits cannot be removed.
-func (r *RetentionSearch) willHide(stream string, life *keys.Life) (bool, error) {
+func (r *RetentionSearch) willHide(p command.Protection, stream string, life *keys.Life) (bool, error) {
 	switch {
 	case life.Tombstoned > 0:
 		return false, nil
-	case hasLimits(life):
+	case hasLimits(life) && p.Permanent: // under constraints alone, the stream takes no appends instead
 		return true, nil
 	case life.Truncated <= life.Next:
 		return false, nil

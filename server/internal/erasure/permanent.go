@@ -19,7 +19,7 @@ import (
 
 // checkPermanent refuses a new erasure that can reach whole streams of a permanent category.
 func (t *target) checkPermanent(ctx context.Context, e *firn.Erasure, now time.Time) error {
-	all := t.engine.Protectors()
+	all, _ := t.engine.Protections()
 	if t.tenant != nil {
 		for _, category := range slices.Sorted(maps.Keys(all)) {
 			if prefix, reaches := t.tenant.prefixIn(category); reaches && all[category].Permanent != "" {
@@ -55,7 +55,7 @@ func (t *tenant) prefixIn(category string) (string, bool) {
 // admitPermanent lets a step of an erasure that was accepted earlier tombstone permanent streams. Other
 // steps keep the bytes that earlier cluster versions read.
 func (s *steps) admitPermanent(item *command.Erase) {
-	all := s.Engine.Protectors()
+	all, _ := s.Engine.Protections()
 	isPermanent := func(stream []byte) bool { return all[firn.Category(string(stream))].Permanent != "" }
 	item.Accepted = isPermanent(item.Tombstone) || slices.ContainsFunc(item.Tombstones, isPermanent)
 }

@@ -44,10 +44,10 @@ func checkRetention(e *engine.Engine, changes []command.Define) error {
 	return nil
 }
 
-// hideStream takes from the refusal of a permanent fold the name of a stream that the author may not read.
+// hideStream takes from the refusal of a protecting fold the name of a stream that the author may not read.
 func (a author) hideStream(err error) error {
 	if e := asError(err); e != nil && e.Kind == firn.ErrInvalid && e.Stream != "" && !a.mayRead(e.Stream) {
-		return firn.Errorf(firn.ErrInvalid, "the category %q cannot become permanent while one of its streams has a retention policy, or is truncated beyond its end; a user who may read the category is told which",
+		return firn.Errorf(firn.ErrInvalid, "the category %q cannot be protected while one of its streams has a retention policy, or is truncated beyond its end; a user who may read the category is told which",
 			firn.Category(e.Stream))
 	}
 	return err
