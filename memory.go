@@ -21,7 +21,8 @@ type MemoryOptions struct {
 
 // Memory returns an empty [Store] in memory, for unit tests. It never scavenges,
 // and an append searches its whole stream, so it suits thousands of
-// events, not millions.
+// events, not millions. It has no folds, so it enforces no constraints, and no
+// category is permanent.
 //
 // It is also the model that every other store is compared with. It consists of
 // slices, maps, one lock and loops over everything, so that it can be checked

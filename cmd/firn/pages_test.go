@@ -38,6 +38,7 @@ var pagesRun = []string{
 	"docs/guides/views.md",
 	"docs/guides/multi-tenancy.md",
 	"docs/guides/folds.md",
+	"docs/guides/ledger.md",
 	"docs/guides/bitemporal.md",
 	"docs/guides/time-travel.md",
 	"docs/guides/upcasters.md",
