@@ -24,8 +24,9 @@ var applyFiles = []string{
 // loopsOverEntry are the functions whose loops run over the parts of the entry, of one schedule, or
 // of the rules for tags.
 var loopsOverEntry = map[string]string{
-	"apply": `appendEvents apply applyBatch check checkDefineAll checkDrafts checkInterleaved checkProtected checkSteps copyParts defineAll
-		entry erase evaluateConditions evaluateErase evaluateParts find hasScavenge idTwice namedTwice notifyStreams parseEntries
+	"apply": `apply applyBatch check checkDefineAll checkDrafts checkInterleaved checkProtected checkSteps copyParts defineAll
+		entry erase evaluateAppend evaluateConditions evaluateErase evaluateParts find hasScavenge idTwice lacksVerdict namedTwice
+		noteStored notifyStreams parseEntries
 		repeated repetition replace searched skipTo streamRuns takeConditions useCleared write writeSteps writeVersions`,
 	"groups":    `Settle`,
 	"schedules": `Repetitions Replace append appendScheduled applyOps byStream check findStop fireAll judge keepWrites keptEverywhere repetitionText reviewOne whyStopped`,

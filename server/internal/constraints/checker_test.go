@@ -1,0 +1,301 @@
+package constraints_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/enginetest"
+	"github.com/firndb/firn/internal/testing/testenv"
+	"github.com/firndb/firn/replication"
+	"github.com/firndb/firn/server/internal/constraints"
+	"github.com/firndb/firn/server/internal/cores"
+	"github.com/firndb/firn/snapshot"
+)
+
+// leader is a checker on an engine. It is also its log, and its definitions: an event's data and a
+// state are numbers, whose sum must not be negative.
+type leader struct {
+	*constraints.Checker
+	t     *testing.T
+	store *enginetest.Store
+
+	beforeLoad func(ctx context.Context, stream string) error
+	loads      atomic.Int64
+	entries    atomic.Int64
+	applying   sync.Mutex
+	running    sync.WaitGroup
+}
+
+func newLeader(t *testing.T, stateBytes int) *leader {
+	t.Parallel()
+	l := &leader{t: t, store: enginetest.Open(t, enginetest.Options{})}
+	l.beforeLoad = func(context.Context, string) error { return nil }
+	l.store.Apply(&command.Version{To: command.VersionNow})
+	l.define(`{"category":"account","constrained":true}`)
+	l.Checker = constraints.New(constraints.Options{
+		Engine: l.store.Engine(), Log: l, Cores: cores.NewScheduler(1), StateBytes: stateBytes,
+		Definitions: func() constraints.Definitions {
+			protections, defined := l.store.Engine().Protections()
+			return sums{l, protections, defined}
+		},
+		MayRead: func(string, string) bool { return true }, Refused: func(string, string) {}, Loaded: func() { l.loads.Add(1) },
+	})
+	t.Cleanup(func() {
+		l.Close()
+		l.running.Wait()
+	})
+	return l
+}
+
+func (l *leader) define(body string) {
+	l.store.Apply(&command.Define{ID: firn.NewID(), Class: command.ClassFold, Name: []byte("account"), Body: []byte(body)})
+}
+
+func (l *leader) Leadership() (uint64, <-chan struct{}, error) { return 1, nil, nil }
+
+func (l *leader) Propose(_ context.Context, item []byte) (command.Result, error) {
+	parsed, err := command.ParseItem(item)
+	if err != nil {
+		return command.Result{}, err
+	}
+	return l.store.Apply(parsed)[0], nil
+}
+
+func (l *leader) ProposeThen(ctx context.Context, item []byte, done func(command.Result, error)) {
+	done(l.Propose(ctx, item))
+}
+
+func (l *leader) ProposeTogether(all []replication.Proposal) {
+	l.entries.Add(1)
+	l.running.Go(func() {
+		items := make([]command.Item, len(all))
+		for i, p := range all {
+			items[i], _ = command.ParseItem(p.Item) // Apply fails on nil
+		}
+		l.applying.Lock()
+		results := l.store.Apply(items...)
+		l.applying.Unlock()
+		for i, p := range all {
+			p.Done(results[i], nil)
+		}
+	})
+}
+
+type sums struct {
+	leader      *leader
+	protections engine.Protections
+	defined     firn.Position
+}
+
+func (s sums) Protections() (engine.Protections, firn.Position) { return s.protections, s.defined }
+
+func (s sums) Load(ctx context.Context, _, stream string) (state []byte, _ error) {
+	if err := s.leader.beforeLoad(ctx, stream); err != nil {
+		return nil, err
+	}
+	for e, err := range s.leader.store.Read(ctx, firn.Query{Stream: stream}) {
+		if err != nil {
+			return nil, err
+		}
+		state = plus(state, e.Data)
+	}
+	return state, nil
+}
+
+func (sums) Check(_ context.Context, _ string, state []byte, e *firn.Event) ([]byte, error) {
+	if state = plus(state, e.Data); state[0] == '-' {
+		return nil, &snapshot.Refusal{Constraint: "no-overdraft"}
+	}
+	return state, nil
+}
+
+func plus(state, amount []byte) []byte {
+	a, _ := strconv.Atoi(string(state)) // nil is 0
+	b, _ := strconv.Atoi(string(amount))
+	return []byte(strconv.Itoa(a + b))
+}
+
+func book(account, amount int) firn.Write {
+	return firn.To(fmt.Sprint("account-", account), firn.Any, firn.Draft{ID: firn.NewID(), Type: "Booked", Data: []byte(strconv.Itoa(amount))})
+}
+
+func (l *leader) item(writes ...firn.Write) *command.Append {
+	encoded, err := command.EncodeWrites(l.t.Context(), writes)
+	if err != nil {
+		l.t.Fatal(err)
+	}
+	return &command.Append{Writes: encoded}
+}
+
+// start returns where the error of an append arrives.
+func (l *leader) start(writes ...firn.Write) <-chan error {
+	answer := make(chan error, 1)
+	l.Checker.ProposeThen(context.Background(), l.item(writes...), func(result command.Result, err error) {
+		if err == nil && result.Err != nil {
+			err = result.Err
+		}
+		answer <- err
+	})
+	return answer
+}
+
+func (l *leader) want(answer <-chan error, want error) {
+	l.t.Helper()
+	if err := <-answer; !errors.Is(err, want) {
+		l.t.Errorf("got %v, want %v", err, want)
+	}
+}
+
+// stallLoads makes the loads of account-1 wait until the returned channel gives their error.
+func (l *leader) stallLoads() chan<- error {
+	l.want(l.start(book(1, 5)), nil)
+	l.ForgetAll()
+	ending := make(chan error)
+	l.beforeLoad = func(ctx context.Context, stream string) error {
+		if stream != "account-1" {
+			return nil
+		}
+		select {
+		case err := <-ending:
+			return err
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	return ending
+}
+
+func TestWaitingAppendsKeepTheirOrderAndShareEntries(t *testing.T) {
+	l := newLeader(t, 0)
+	funding := book(1, 1)
+	l.want(l.start(funding), nil)
+	l.applying.Lock()
+	var answers []<-chan error
+	for i := range 300 { // each debit needs the credit before it, and each retry sends the rest around again
+		if i%100 == 50 {
+			answers = append(answers, l.start(funding))
+		}
+		answers = append(answers, l.start(book(1, -1)), l.start(book(1, 1)))
+	}
+	last := l.start(book(1, -2))
+	l.applying.Unlock()
+	for _, answer := range answers {
+		l.want(answer, nil)
+	}
+	l.want(last, firn.ErrInvalid)
+	if n := l.entries.Load(); n > 300 || l.loads.Load() != 1 {
+		t.Errorf("600 appends took %d entries and %d loads", n, l.loads.Load())
+	}
+}
+
+func TestLoadHoldsUpOnlyItsStream(t *testing.T) {
+	l := newLeader(t, 0)
+	ending := l.stallLoads()
+	transfer, overdraft := l.start(book(1, -5), book(2, 5)), l.start(book(1, -1))
+	l.want(l.start(book(2, 1)), nil)
+	ending <- nil
+	l.want(transfer, nil)
+	l.want(overdraft, firn.ErrInvalid)
+	l.want(l.start(book(2, -6)), nil)
+}
+
+func TestFailedLoadIsNoVerdict(t *testing.T) {
+	l := newLeader(t, 0)
+	ending := l.stallLoads()
+	go func() {
+		for {
+			select {
+			case ending <- firn.Errorf(firn.ErrUnavailable, "the bucket is unreachable"):
+			case <-t.Context().Done():
+				return
+			}
+		}
+	}()
+	l.want(l.start(book(1, -1)), firn.ErrUnavailable)
+	if !l.Stalls(l.item(book(2, 1), book(1, 1)).Writes) || l.Stalls(l.item(book(2, 1)).Writes) {
+		t.Error("exactly the schedules of account-1 must be passed over")
+	}
+}
+
+func TestFiringDoesNotWaitForASlowLoad(t *testing.T) {
+	l := newLeader(t, 0)
+	l.stallLoads()
+	l.want(l.start(firn.ScheduleAt("fee", time.Unix(1, 0), book(1, -1)), firn.ScheduleAt("gift", time.Unix(2, 0), book(2, 1))), nil)
+	fire := func() (command.Result, error) {
+		item, err := l.store.Engine().DueExcept(time.Now(), l.Stalls, func(*engine.DueSchedule) *firn.Error { return nil })
+		if err != nil {
+			t.Fatal(err)
+		}
+		return l.Checker.Propose(t.Context(), item)
+	}
+	if _, err := fire(); !errors.Is(err, firn.ErrBusy) {
+		t.Errorf("the first attempt has ended with %v", err)
+	}
+	if result, err := fire(); err != nil || len(result.Appended.Schedules) != 1 || result.Appended.Schedules[0].Key != "gift" {
+		t.Errorf("the second attempt has the result %+v, %v", result, err)
+	}
+}
+
+func TestCallerWhoGivesUpLeavesNothing(t *testing.T) {
+	l := newLeader(t, 0)
+	ending := l.stallLoads()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
+	defer cancel()
+	if _, err := l.Checker.Propose(ctx, l.item(book(1, -5))); !errors.Is(err, firn.ErrTimeout) {
+		t.Errorf("the caller has got %v", err)
+	}
+	ending <- nil
+	l.want(l.start(book(1, -5)), nil)
+}
+
+func TestCloseAnswersWaitingAppends(t *testing.T) {
+	l := newLeader(t, 0)
+	l.stallLoads()
+	waiting := l.start(book(1, -1))
+	l.Close()
+	l.want(waiting, firn.ErrUnavailable)
+	l.want(l.start(book(2, 1)), firn.ErrUnavailable)
+}
+
+func TestWaitingAppendFollowsTheDefinitions(t *testing.T) {
+	l := newLeader(t, 0)
+	ending := l.stallLoads()
+	loads := l.loads.Load()
+	waiting := l.start(book(1, -99))
+	testenv.Await(t, "the load has begun", func() bool { return l.loads.Load() > loads })
+	l.define(`{}`)
+	close(ending)
+	l.want(waiting, command.ErrUnchecked)
+	l.want(l.start(book(1, -99)), nil)
+}
+
+func TestStatesAreDroppedAndLoadedAgain(t *testing.T) {
+	l := newLeader(t, 4<<10)
+	for account := range 50 {
+		l.want(l.start(book(account, 1)), nil)
+	}
+	l.want(l.start(book(49, -1)), nil)
+	if n := l.loads.Load(); n != 50 {
+		t.Errorf("%d loads, although the last state is in memory", n)
+	}
+	l.want(l.start(book(0, -1)), nil)
+	l.ForgetErased(&command.Erase{Events: []command.Replacement{{Stream: []byte("account-49")}}})
+	l.want(l.start(book(49, -1)), firn.ErrInvalid)
+	if n := l.loads.Load(); n != 52 {
+		t.Errorf("%d loads, want one more for the oldest state, and one for the erased one", n)
+	}
+	var tooMany []firn.Write
+	for account := range 50 {
+		tooMany = append(tooMany, book(account, 1))
+	}
+	l.want(l.start(tooMany...), firn.ErrBusy)
+}
