@@ -31,13 +31,18 @@ type StreamEnd struct {
 func (s Sight) End(stream string) (end StreamEnd, err error) {
 	err = s.withReader(func(l *lookup.Reader) error {
 		st, err := l.Status(stream, lookup.Bound{Position: s.Head(), Time: record.Micros(s.now)})
-		end = StreamEnd{Base: command.Base{Next: st.Next}, Empty: st.Next == 0 || st.State != firn.Live}
-		if st.Life != nil {
-			end.Base.Life, end.Limited = st.Life.Position, st.Life.MaxAge > 0 || st.Life.MaxCount > 0
-		}
+		end = endOf(&st)
 		return err
 	})
 	return end, err
+}
+
+func endOf(st *lookup.Status) StreamEnd {
+	end := StreamEnd{Base: command.Base{Next: st.Next}, Empty: st.Next == 0 || st.State != firn.Live}
+	if st.Life != nil {
+		end.Base.Life, end.Limited = st.Life.Position, st.Life.MaxAge > 0 || st.Life.MaxCount > 0
+	}
+	return end
 }
 
 // Firings returns what each firing of a Fire would append; nothing if it is refused or its schedule has

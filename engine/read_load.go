@@ -27,6 +27,8 @@ type Loading struct {
 	Partial  bool
 	Outdated bool  // Snapshot is from before command.VersionExactRules, and is used because it stands for hidden events
 	Sight    Sight // of the store when it was read
+
+	End StreamEnd // as of Position
 }
 
 // Load finds the newest usable snapshot of a version of a fold, and the
@@ -129,7 +131,7 @@ func findSnapshot(l *lookup.Reader, q *firn.LoadQuery, now time.Time, wanted sna
 		return found, err
 	}
 	found.Begun, found.First, found.Revision = firn.Revision(st.Begun()), firn.Revision(st.First), firn.Revision(st.Next-1)
-	found.Version = q.Version
+	found.Version, found.End = q.Version, endOf(&st)
 	newest, err := snapshots.Newest(l, q, &st, wanted)
 	if err != nil {
 		return found, err

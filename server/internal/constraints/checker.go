@@ -19,8 +19,9 @@ type Definitions interface {
 	// Protections is [engine.Engine.Protections] at that position.
 	Protections() (engine.Protections, firn.Position)
 
-	// Load computes the state of a stream that is not empty. An ErrProgram says that it has none.
-	Load(ctx context.Context, fold, stream string) ([]byte, error)
+	// Load computes the state of a stream, with the errors of [engine.Engine.Load]. An ErrProgram says
+	// that it has none. The end is that of the events that were read, or zero if none were.
+	Load(ctx context.Context, fold, stream string) ([]byte, engine.StreamEnd, error)
 
 	// Check upcasts a new event, and is then [snapshot.Declared.Check].
 	Check(ctx context.Context, fold string, state []byte, e *firn.Event) ([]byte, error)
@@ -59,6 +60,7 @@ type Checker struct {
 	ctx     context.Context // ends with Close
 	cancel  context.CancelFunc
 	running sync.WaitGroup
+	toLoad  chan func() // received by the goroutines that have ended a load
 
 	mu           sync.Mutex
 	streams      map[string]*stream
@@ -75,7 +77,7 @@ func New(o Options) *Checker {
 	if o.StateBytes == 0 {
 		o.StateBytes = stateBytesDefault
 	}
-	c := &Checker{o: o, streams: map[string]*stream{}}
+	c := &Checker{o: o, streams: map[string]*stream{}, toLoad: make(chan func())}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	return c
 }

@@ -98,17 +98,19 @@ type sums struct {
 
 func (s sums) Protections() (engine.Protections, firn.Position) { return s.protections, s.defined }
 
-func (s sums) Load(ctx context.Context, _, stream string) (state []byte, _ error) {
+func (s sums) Load(ctx context.Context, _, stream string) (state []byte, end engine.StreamEnd, _ error) {
 	if err := s.leader.beforeLoad(ctx, stream); err != nil {
-		return nil, err
+		return nil, end, err
 	}
-	for e, err := range s.leader.store.Read(ctx, firn.Query{Stream: stream}) {
+	sight := s.leader.store.Engine().Sight(time.Now())
+	for e, err := range sight.Read(ctx, firn.Query{Stream: stream}) {
 		if err != nil {
-			return nil, err
+			return nil, end, err
 		}
 		state = plus(state, e.Data)
 	}
-	return state, nil
+	end, err := sight.End(stream)
+	return state, end, err
 }
 
 func (sums) Check(_ context.Context, _ string, state []byte, e *firn.Event) ([]byte, error) {

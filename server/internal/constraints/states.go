@@ -1,10 +1,6 @@
 package constraints
 
 import (
-	"errors"
-	"slices"
-	"time"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 )
@@ -17,19 +13,11 @@ type state struct {
 	closed  *refusal // why the stream takes no appends
 }
 
-const (
-	streamOverhead = 320 // about the memory of a stream without its name and state
-	loadsMax       = 8192
-	loadTries      = 4
-
-	// A firing waits so long for a load. Then it is passed over, so that other schedules fire.
-	firingPatience = time.Second
-	failureMemory  = 5 * time.Second // for so long after a load has failed
-)
+const streamOverhead = 320 // about the memory of a stream without its name and state
 
 func (s *stream) size() int { return streamOverhead + len(s.name) + cap(s.committed.json) }
 
-// The following functions need Checker.mu.
+// The unexported functions of this file need Checker.mu.
 
 func (c *Checker) streamNamed(name []byte) *stream {
 	s := c.streams[string(name)]
@@ -80,127 +68,6 @@ func (c *Checker) setCommitted(s *stream, next state) {
 func (c *Checker) forget(s *stream) {
 	c.setCommitted(s, state{})
 	s.forgotten++
-}
-
-// park lets a request wait for a stream's load, without holding up its other streams.
-func (c *Checker) park(r *request, s *stream) {
-	if c.loads >= loadsMax && s.loadBegan.IsZero() {
-		r.fail(firn.Errorf(firn.ErrBusy, "the states of %d streams are being loaded for their constraints, which is the limit; nothing was done, try again", c.loads))
-		return
-	}
-	s.parked = append(s.parked, r)
-	c.startLoad(s)
-	if r.isFire {
-		time.AfterFunc(firingPatience, func() { c.giveUp(r, s) })
-	}
-}
-
-func (c *Checker) startLoad(s *stream) {
-	if !s.loadBegan.IsZero() || c.ctx.Err() != nil {
-		return
-	}
-	c.pin(s)
-	c.loads++
-	s.loadBegan = time.Now()
-	forgotten := s.forgotten
-	c.running.Go(func() {
-		loaded, err := c.load(s.name)
-		answerAll(c.endLoad(s, forgotten, loaded, err))
-	})
-}
-
-// The following functions take Checker.mu, or do not need it.
-
-func (c *Checker) load(name string) (loaded state, err error) {
-	c.o.Loaded()
-	for range loadTries {
-		loaded, err = c.tryLoad(name)
-		if !errors.Is(err, firn.ErrDeleted) && !errors.Is(err, firn.ErrTombstoned) && !errors.Is(err, firn.ErrConflict) {
-			return loaded, err
-		}
-	}
-	return loaded, firn.Errorf(firn.ErrBusy, "events of the stream %q keep being removed while its state is loaded for its constraints; nothing was done, try again", name)
-}
-
-// tryLoad reads a stream's end before its events. If the stream changes in between, the base is
-// outdated for good, and apply ignores the verdicts that are made from the state.
-func (c *Checker) tryLoad(name string) (loaded state, _ error) {
-	definitions := c.o.Definitions()
-	protections, defined := definitions.Protections()
-	fold := protections[firn.Category(name)].Constrained
-	end, err := c.o.Engine.Sight(time.Now()).End(name)
-	loaded = state{defined: defined, base: end.Base}
-	switch {
-	case err != nil || fold == "":
-		return loaded, err
-	case end.Limited:
-		loaded.closed = hasRetention(fold, name)
-	case !end.Empty:
-		loaded.json, err = definitions.Load(c.ctx, fold, name)
-	}
-	if errors.Is(err, firn.ErrProgram) || errors.Is(err, firn.ErrTooLarge) {
-		loaded.closed = hasNoState(fold, name, err)
-		return loaded, nil
-	}
-	return loaded, err
-}
-
-// endLoad returns the requests that fail with the load.
-func (c *Checker) endLoad(s *stream, forgotten int, loaded state, err error) (failed []*request) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	defer c.unpin(s)
-	parked := s.parked
-	s.parked, s.loadBegan, s.failedAt = nil, time.Time{}, time.Time{}
-	c.loads--
-	c.evict(c.o.StateBytes - cap(loaded.json))
-	if c.ctx.Err() != nil {
-		err = errClosed
-	} else if most := 2 * c.o.StateBytes; err == nil && c.stateBytes+cap(loaded.json) > most {
-		err = firn.Errorf(firn.ErrBusy, "the states of the streams that appends are waiting for take more than %d bytes; nothing was done. Try again, or append to fewer such streams at once", most)
-	}
-	if err != nil {
-		s.failedAt = time.Now()
-		for _, r := range parked {
-			r.fail(err)
-			c.release(r)
-		}
-		return parked
-	}
-	if s.forgotten == forgotten {
-		c.setCommitted(s, loaded)
-	}
-	c.pushFront(parked)
-	return nil
-}
-
-// giveUp answers a Fire that still waits for a load.
-func (c *Checker) giveUp(r *request, s *stream) {
-	c.mu.Lock()
-	i := slices.Index(s.parked, r)
-	if i >= 0 {
-		s.parked = slices.Delete(s.parked, i, i+1)
-		r.fail(firn.Errorf(firn.ErrBusy, "the state of the stream %q is still being loaded for its constraints", s.name))
-		c.release(r)
-	}
-	c.mu.Unlock()
-	if i >= 0 {
-		r.answer()
-	}
-}
-
-// Stalls reports whether writes need a state whose load takes long, or has just failed.
-func (c *Checker) Stalls(writes []command.Write) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return slices.ContainsFunc(writes, func(w command.Write) bool {
-		s := c.streams[string(w.Stream)]
-		if s == nil || len(w.Records) == 0 {
-			return false
-		}
-		takesLong := !s.loadBegan.IsZero() && time.Since(s.loadBegan) >= firingPatience
-		return takesLong || time.Since(s.failedAt) < failureMemory
-	})
 }
 
 // ForgetErased drops the states that may have values which a step of an erasure has removed.

@@ -34,20 +34,20 @@ func (f checkedFolds) Protections() (engine.Protections, firn.Position) {
 	return f.shapes.protections, f.shapes.statesAt
 }
 
-func (f checkedFolds) Load(ctx context.Context, fold, stream string) (state []byte, err error) {
+func (f checkedFolds) Load(ctx context.Context, fold, stream string) (state []byte, end engine.StreamEnd, err error) {
 	l := &look{service: f.service, engine: f.engine, shapes: f.shapes, stream: stream}
 	if l.fold, err = f.shapes.fold(stream, fold); err != nil {
-		return nil, err
+		return nil, end, err
 	}
 	err = l.run(ctx, func(ctx context.Context, l *look) error {
-		_, computed, err := l.load(ctx, firn.Point{})
-		if computed.Partial {
+		found, computed, err := l.load(ctx, firn.Point{})
+		if end = found.End; computed.Partial {
 			return firn.Errorf(firn.ErrProgram, "its first events were truncated or have expired, and no snapshot of this version of the fold covers them")
 		}
 		state = computed.State
 		return err
 	})
-	return state, err
+	return state, end, err
 }
 
 func (f checkedFolds) Check(ctx context.Context, name string, state []byte, e *firn.Event) ([]byte, error) {

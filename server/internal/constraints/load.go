@@ -1,0 +1,165 @@
+package constraints
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+)
+
+const (
+	loadsMax     = 8192
+	loadTries    = 4
+	loaderLinger = 20 * time.Millisecond
+
+	// A firing waits so long for a load. Then it is passed over, so that other schedules fire.
+	firingPatience = time.Second
+	failureMemory  = 5 * time.Second // for so long after a load has failed
+)
+
+// park lets a request wait for a stream's load, without holding up its other streams. It needs Checker.mu.
+func (c *Checker) park(r *request, s *stream) {
+	if c.loads >= loadsMax && s.loadBegan.IsZero() {
+		r.fail(firn.Errorf(firn.ErrBusy, "the states of %d streams are being loaded for their constraints, which is the limit; nothing was done, try again", c.loads))
+		return
+	}
+	s.parked = append(s.parked, r)
+	c.startLoad(s)
+	if r.isFire {
+		time.AfterFunc(firingPatience, func() { c.giveUp(r, s) })
+	}
+}
+
+// startLoad needs Checker.mu.
+func (c *Checker) startLoad(s *stream) {
+	if !s.loadBegan.IsZero() || c.ctx.Err() != nil {
+		return
+	}
+	c.pin(s)
+	c.loads++
+	s.loadBegan = time.Now()
+	forgotten := s.forgotten
+	load := func() {
+		loaded, err := c.load(s.name)
+		answerAll(c.endLoad(s, forgotten, loaded, err))
+	}
+	select {
+	case c.toLoad <- load:
+	default:
+		c.running.Go(func() { c.keepLoading(load) })
+	}
+}
+
+// keepLoading waits a little for further loads, because growing a new stack is a tenth of a load's cost.
+func (c *Checker) keepLoading(load func()) {
+	for {
+		load()
+		select {
+		case load = <-c.toLoad:
+		case <-time.After(loaderLinger):
+			return
+		}
+	}
+}
+
+func (c *Checker) load(name string) (loaded state, err error) {
+	c.o.Loaded()
+	for range loadTries {
+		if loaded, err = c.tryLoad(name); !isEmpty(err) && !errors.Is(err, firn.ErrConflict) {
+			return loaded, err
+		}
+	}
+	return loaded, firn.Errorf(firn.ErrBusy, "events of the stream %q keep being removed while its state is loaded for its constraints; nothing was done, try again", name)
+}
+
+func isEmpty(err error) bool {
+	return errors.Is(err, firn.ErrNotFound) || errors.Is(err, firn.ErrDeleted) || errors.Is(err, firn.ErrTombstoned)
+}
+
+func (c *Checker) tryLoad(name string) (state, error) {
+	definitions := c.o.Definitions()
+	protections, defined := definitions.Protections()
+	fold := protections[firn.Category(name)].Constrained
+	if fold == "" { // its requests will not need it
+		return state{}, nil
+	}
+	json, end, err := definitions.Load(c.ctx, fold, name)
+	if end == (engine.StreamEnd{}) {
+		var failed error
+		if end, failed = c.o.Engine.Sight(time.Now()).End(name); failed != nil {
+			return state{}, failed
+		}
+	}
+	loaded := state{defined: defined, base: end.Base, json: json}
+	switch {
+	case end.Limited:
+		loaded.closed = hasRetention(fold, name)
+	case errors.Is(err, firn.ErrProgram), errors.Is(err, firn.ErrTooLarge):
+		loaded.closed = hasNoState(fold, name, err)
+	case isEmpty(err) && end.Empty:
+	case err != nil:
+		return state{}, err
+	}
+	return loaded, nil
+}
+
+// endLoad returns the requests that fail with the load.
+func (c *Checker) endLoad(s *stream, forgotten int, loaded state, err error) (failed []*request) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	defer c.unpin(s)
+	parked := s.parked
+	s.parked, s.loadBegan, s.failedAt = nil, time.Time{}, time.Time{}
+	c.loads--
+	c.evict(c.o.StateBytes - cap(loaded.json))
+	if c.ctx.Err() != nil {
+		err = errClosed
+	} else if most := 2 * c.o.StateBytes; err == nil && c.stateBytes+cap(loaded.json) > most {
+		err = firn.Errorf(firn.ErrBusy, "the states of the streams that appends are waiting for take more than %d bytes; nothing was done. Try again, or append to fewer such streams at once", most)
+	}
+	if err != nil {
+		s.failedAt = time.Now()
+		for _, r := range parked {
+			r.fail(err)
+			c.release(r)
+		}
+		return parked
+	}
+	if s.forgotten == forgotten {
+		c.setCommitted(s, loaded)
+	}
+	c.pushFront(parked)
+	return nil
+}
+
+// giveUp answers a Fire that still waits for a load.
+func (c *Checker) giveUp(r *request, s *stream) {
+	c.mu.Lock()
+	i := slices.Index(s.parked, r)
+	if i >= 0 {
+		s.parked = slices.Delete(s.parked, i, i+1)
+		r.fail(firn.Errorf(firn.ErrBusy, "the state of the stream %q is still being loaded for its constraints", s.name))
+		c.release(r)
+	}
+	c.mu.Unlock()
+	if i >= 0 {
+		r.answer()
+	}
+}
+
+// Stalls reports whether writes need a state whose load takes long, or has just failed.
+func (c *Checker) Stalls(writes []command.Write) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.ContainsFunc(writes, func(w command.Write) bool {
+		s := c.streams[string(w.Stream)]
+		if s == nil || len(w.Records) == 0 {
+			return false
+		}
+		takesLong := !s.loadBegan.IsZero() && time.Since(s.loadBegan) >= firingPatience
+		return takesLong || time.Since(s.failedAt) < failureMemory
+	})
+}
