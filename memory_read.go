@@ -179,6 +179,8 @@ func (m *memory) describe(name string, s status, b bound, bytes bool) StreamInfo
 		MaxAge:   s.limits.MaxAge, MaxCount: s.limits.MaxCount,
 		Metadata: slices.Clone(s.metadata),
 	}
+	limits := m.limits(name, s.limits, b)
+	info.Expires = limits.MaxAge > 0 || limits.MaxCount > 0
 	visible := m.streams[name][s.first:s.next]
 	if len(visible) == 0 {
 		return info

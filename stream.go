@@ -144,6 +144,8 @@ type StreamInfo struct {
 	Metadata []byte // as set last; nil: none
 
 	Open bool // the point was a moment, and events with a time up to it may still be appended
+
+	Expires bool // it has limits: its own, or those of its category. A node of an earlier release leaves it false
 }
 
 // CheckBlanks returns an error if a name begins or ends with a blank, as copies from

@@ -46,7 +46,7 @@ func (e *Engine) Stream(ctx context.Context, name string, at firn.Point, now tim
 func describe(l *lookup.Reader, name string, st *lookup.Status, b lookup.Bound) (firn.StreamInfo, error) {
 	info := firn.StreamInfo{
 		Name: name, State: st.State, Position: b.Position, Open: b.Open,
-		Revision: firn.Revision(st.Next - 1),
+		Revision: firn.Revision(st.Next - 1), Expires: st.Expires,
 	}
 	if st.Life != nil {
 		info.MaxAge, info.MaxCount = duration(st.Life.MaxAge), st.Life.MaxCount

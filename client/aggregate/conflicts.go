@@ -14,7 +14,7 @@ import (
 //	accounts.ConflictsWith("Debited", "Closed").Decide(ctx, id, command, debit)
 //
 // A misspelt type conflicts with nothing. A delete, truncation or erasure of the stream always
-// conflicts, and so does any event if the stream had none. Save still expects the exact revision.
+// conflicts, and so does any event if the stream had none, or has a retention policy. Save still expects the exact revision.
 func (r *Repository[S]) ConflictsWith(types ...string) *Repository[S] {
 	with := *r
 	with.conflicts = firn.Match{{Types: append([]string(nil), types...)}}
@@ -30,10 +30,14 @@ func (r *Repository[S]) loadToDecide(ctx context.Context, id string) (a Aggregat
 	if err := r.checkConflicts(); err != nil {
 		return a, nil, err
 	}
-	// These two come before the load, so that a change during it fails the append too.
+	// These come before the load, so that a change during it fails the append too.
 	stream := r.kind.Stream(id)
 	sameLife, err := r.lifeUnchanged(ctx, stream)
 	if err != nil {
+		return a, nil, err
+	}
+	info, err := r.store.Stream(ctx, stream, firn.Point{})
+	if err != nil && !noStream(err) {
 		return a, nil, err
 	}
 	var read firn.Mark
@@ -42,8 +46,11 @@ func (r *Repository[S]) loadToDecide(ctx context.Context, id string) (a Aggregat
 			return a, nil, err
 		}
 	}
-	if a, err = r.Load(ctx, id); err != nil || !a.Exists || read.At == 0 {
+	if a, err = r.Load(ctx, id); err != nil || !a.Exists {
 		return a, nil, err
+	}
+	if read.At == 0 || info.Events == 0 || info.Expires { // a condition would miss an event that expires at once
+		return a, nil, nil
 	}
 	read.At = a.Position
 	return a, []firn.Write{firn.UnlessSince(r.conflicts, read).InStream(stream), sameLife}, nil

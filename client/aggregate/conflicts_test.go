@@ -39,6 +39,25 @@ func TestConflictsWithReturnsTheWholeState(t *testing.T) {
 	}
 }
 
+func TestConflictsWithNoticesAnEventThatHasExpired(t *testing.T) {
+	store, decisions := firn.Memory(), 0
+	addItems(t, store, "pen")
+	if _, err := store.Change(t.Context(), firn.CategoriesStream, firn.Any, firn.Limits{Category: "cart", MaxCount: 1}); err != nil {
+		t.Fatal(err)
+	}
+	_, _, err := aggregate.New(store, carts, aggregate.Options{}).ConflictsWith("Paid").Decide(t.Context(), "1", firn.NewID(), func(a aggregate.Aggregate[cart]) ([]firn.Draft, error) {
+		if decisions++; decisions == 1 {
+			if _, err := store.Append(t.Context(), firn.To("cart-1", firn.Any, firn.Draft{Type: "Paid"}, added("ink"))); err != nil {
+				t.Fatal(err)
+			}
+		}
+		return add("pad")(a)
+	})
+	if err != nil || decisions != 2 {
+		t.Errorf("%d decisions: %v", decisions, err)
+	}
+}
+
 func TestConflictsWithNoticesARestore(t *testing.T) {
 	store, restored := &struct{ firn.Store }{firn.Memory()}, firn.Memory()
 	addItems(t, store, "pen")

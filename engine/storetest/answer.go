@@ -133,6 +133,9 @@ func (s *side) infos(seq iter.Seq2[firn.StreamInfo, error]) answer {
 func (s *side) info(i firn.StreamInfo) string {
 	line := fmt.Sprintf("%q %s as of %d, open %t, last revision %d, max age %s, max count %d, metadata %q (nil %t), %d events",
 		i.Name, i.State, i.Position, i.Open, i.Revision, i.MaxAge, i.MaxCount, i.Metadata, i.Metadata == nil, i.Events)
+	if i.Expires {
+		line += " that expire"
+	}
 	if i.Events > 0 {
 		line += fmt.Sprintf(" from revision %d", i.FirstRevision)
 	}

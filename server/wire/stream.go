@@ -36,7 +36,7 @@ func (m *StreamInfo) fields(c *codec) {
 }
 
 func (c *codec) streamInfo(i *firn.StreamInfo) {
-	later := c.begin(13)
+	later := c.beginWith(13, oneIf(i.Expires))
 	c.string(&i.Name)
 	oneOf(c, &i.State, firn.Live, firn.Tombstoned, "state")
 	c.position(&i.Position)
@@ -50,5 +50,9 @@ func (c *codec) streamInfo(i *firn.StreamInfo) {
 	c.uint(&i.MaxCount)
 	c.binOrNil(&i.Metadata)
 	c.bool(&i.Open)
+	if later > 0 {
+		c.bool(&i.Expires)
+		later--
+	}
 	c.end(later)
 }

@@ -129,3 +129,17 @@ def test_conflicts_with_notices_a_restore(db: Firn, name: str, monkeypatch: pyte
     monkeypatch.setattr(Session, "get", from_before_the_restore)
     db.decide(name, COUNTER, one_event(name, lambda: tries.append(None)), conflicts_with="Debited")
     assert len(tries) == 2
+
+
+def test_conflicts_with_notices_an_event_that_has_expired(db: Firn, name: str) -> None:
+    db.append(NewEvent(name, "Counted"))
+    db.set_limits(name, max_count=1)
+    tries = list[None]()
+
+    def debit_and_hide() -> None:
+        if not tries:
+            db.append(NewEvent(name, "Debited"), NewEvent(name, "Counted"))
+        tries.append(None)
+
+    db.decide(name, COUNTER, one_event(name, debit_and_hide), conflicts_with="Debited")
+    assert len(tries) == 2

@@ -24,22 +24,37 @@ export function checkConflictTypes(
   }
 }
 
-/** Replaces the exact revision by conditions, unless the state has no event. */
+/** Replaces the exact revision by conditions, unless the state has no event or events expire. */
 export async function loadNarrowed<S>(
   transport: Transport,
   { stream, types, ...call }: CallOptions & { stream: string; types: readonly string[] },
   load: () => Promise<Loaded<S>>,
 ): Promise<Loaded<S>> {
-  // These two come before the load, so that a change during it fails the append too.
-  const [sameLife, { position, history }] = await Promise.all([
+  // These come before the load, so that a change during it fails the append too.
+  const [sameLife, mayMiss, { position, history }] = await Promise.all([
     lifeUnchanged(transport, stream, call),
+    mayMissEvents(transport, stream, call),
     head(transport, call),
   ]);
   const loaded = await load();
-  if (loaded.position === 0) return loaded;
+  if (loaded.position === 0 || mayMiss) return loaded;
   const after = Math.max(position, loaded.position);
   const condition = { failIfEventsMatch: [{ types }], stream, after, history };
   return { ...loaded, expect: "exists", narrowed: [condition, sameLife] };
+}
+
+/** A condition would miss an event that a retention policy hides at once. */
+async function mayMissEvents(
+  transport: Transport,
+  stream: string,
+  call: CallOptions,
+): Promise<boolean> {
+  try {
+    return (await streamInfo(transport, stream, call)).expires === true;
+  } catch (error) {
+    if (!isKind(error, "not-found") && !isKind(error, "deleted")) throw error;
+    return true;
+  }
 }
 
 /** A condition on types would miss a delete, a truncation or an erasure, and what that hides. */

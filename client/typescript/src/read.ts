@@ -55,6 +55,8 @@ export interface StreamInfo {
   maxCount?: number;
   /** Only from `stream`, not in lists. */
   metadata?: unknown;
+  /** The stream or its category has a retention policy. Only from `stream`, not in lists. */
+  expires?: boolean;
 }
 
 export interface StateOptions<S> extends AsOf {

@@ -96,3 +96,17 @@ test("conflictsWith notices a restore", async () => {
   });
   assert.equal(decisions, 2);
 });
+
+test("conflictsWith notices an event that has expired", async () => {
+  const stream = "expiring-1";
+  await firn.append([{ stream, type: "Counted" }]);
+  await firn.setLimits({ category: "expiring", maxCount: 1 });
+  let decisions = 0;
+  await firn.decide(counter, { stream, conflictsWith: ["Debited"] }, async () => {
+    if (++decisions === 1) {
+      await firn.append(["Debited", "Counted"].map((type) => ({ stream, type })));
+    }
+    return counted();
+  });
+  assert.equal(decisions, 2);
+});

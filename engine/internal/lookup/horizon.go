@@ -60,6 +60,8 @@ type horizonSearch struct {
 
 	count   uint64 // the last max count that was applied, as of countAt; 0: none
 	countAt firn.Position
+
+	expires bool // there is a max age or a max count at the bound
 }
 
 func (l *Reader) searchHorizon(stream string) horizonSearch {
@@ -81,6 +83,7 @@ func (s *horizonSearch) find(b Bound) (err error) {
 		if s.MaxAge, err = s.addAsOf(s.life, b.Position, b.Time); err != nil {
 			return err
 		}
+		s.expires = s.MaxAge > 0 || s.count > 0
 	}
 	return s.addGone()
 }

@@ -19,7 +19,8 @@ type Status struct {
 	First uint64        // the first visible revision; equal to next if none is visible
 	Life  *keys.Life    // the state of life as of the bound; nil: none was recorded yet
 
-	MaxAge uint64 // the stream's own, or else its category's, in µs; 0: none
+	MaxAge  uint64 // the stream's own, or else its category's, in µs; 0: none
+	Expires bool   // it has a max age or a max count, likewise
 }
 
 // Status returns the state of a stream as of a bound, for a read that shows only visible events.
@@ -34,7 +35,7 @@ func (l *Reader) Status(stream string, b Bound) (Status, error) {
 		return Status{}, err
 	}
 	first, err := s.firstRevision(b.Position)
-	st := Status{State: firn.Live, Next: next, First: min(first, next), Life: s.life, MaxAge: s.MaxAge}
+	st := Status{State: firn.Live, Next: next, First: min(first, next), Life: s.life, MaxAge: s.MaxAge, Expires: s.expires}
 	if s.newest != nil && s.newest.Tombstoned > 0 {
 		st.State, st.since = firn.Tombstoned, s.newest.Tombstoned
 	} else if s.life.IsDeleted(next) {

@@ -56,7 +56,7 @@ func (s strictStop) Error() string { return fmt.Sprintf("record %d is wrong", in
 func (im *importer) refuse(number int, place string, why error) error {
 	if c, ok := errors.AsType[*firn.ConstraintError](why); ok { // its own text speaks of a whole append
 		_, cause, _ := strings.Cut(why.Error(), c.Error())
-		why = fmt.Errorf("the constraint %s of the fold %s refuses the event, for stream %q%s", c.Name, c.Fold, c.Stream, cause)
+		why = fmt.Errorf("%s refuses the event, for stream %q%s", c.Refuser(), c.Stream, cause)
 	}
 	if im.wrong++; im.wrong <= im.wrongShown() {
 		if im.DryRun {

@@ -21,6 +21,7 @@ type Stream struct {
 	MaxAge        Duration        `json:"max_age,omitzero"`
 	MaxCount      uint64          `json:"max_count,omitzero"`
 	Metadata      json.RawMessage `json:"metadata,omitzero"`
+	Expires       bool            `json:"expires,omitzero"`
 }
 
 // StreamPage answers GET /v1/streams.
@@ -63,7 +64,7 @@ type Changed struct {
 	Position firn.Position `json:"position"`
 }
 
-// StreamOf describes a stream, without its metadata.
+// StreamOf describes a stream, without what lists leave out.
 func StreamOf(i *firn.StreamInfo) Stream {
 	return Stream{
 		Stream: i.Name, Category: firn.Category(i.Name), Life: i.State.String(),

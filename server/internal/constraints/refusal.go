@@ -15,14 +15,8 @@ type refusal struct {
 }
 
 func refusesEvent(fold, stream string, index int, why *snapshot.Refusal) *refusal {
-	r := &refusal{fold: fold, cause: why.Cause}
-	if why.Constraint != "" {
-		r.public = *(&firn.ConstraintError{Name: why.Constraint, Fold: fold, Stream: stream, Index: index}).Err()
-		return r
-	}
-	r.public = firn.Error{Kind: firn.ErrInvalid, Stream: stream, Message: fmt.Sprintf(
-		"the fold %s has constraints, and fails on event %d of the append, for stream %q; nothing was stored", fold, index+1, stream)}
-	return r
+	failed := firn.ConstraintError{Name: why.Constraint, Fold: fold, Stream: stream, Index: index}
+	return &refusal{fold: fold, public: *failed.Err(), cause: why.Cause}
 }
 
 func hasRetention(fold, stream string) *refusal {

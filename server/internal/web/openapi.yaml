@@ -1824,7 +1824,7 @@ components:
       description: The constraint of a fold that has refused an append. The error's kind is `invalid`.
       required: [name, fold, stream, index]
       properties:
-        name: {type: string}
+        name: {type: string, description: "Empty if the fold's rule has failed on the event, as for a missing field"}
         fold: {type: string}
         stream: {type: string}
         index: {type: integer, description: "The index of the refused event among all events of the append, from 0"}
@@ -1885,6 +1885,7 @@ components:
         max_age: {$ref: "#/components/schemas/Duration"}
         max_count: {type: integer}
         metadata: {description: Omitted in lists. Metadata that is not JSON is returned as a string}
+        expires: {type: boolean, description: "Omitted in lists, and if false. The stream or its category has a retention policy"}
     StreamPage:
       type: object
       required: [streams, next, more]

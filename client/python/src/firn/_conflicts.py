@@ -33,16 +33,26 @@ def conflicting_events(types: Types, target: str | Query, decider: Decider[Any] 
 def load_narrowed(
     session: Session, stream: str, conflicts: Query, load: Operation[Loaded[S]]
 ) -> Operation[Loaded[S]]:
-    """Replaces the exact revision by conditions, unless the state has no event."""
-    # These two come before the load, so that a change during it fails the append too.
+    """Replaces the exact revision by conditions, unless the state has no event or events expire."""
+    # These come before the load, so that a change during it fails the append too.
     same_life = yield from _life_unchanged(session, stream)
     head = yield from session.get("head")
+    may_miss = yield from _may_miss_events(session, stream)
     loaded = yield from load
-    if loaded.position is None:
+    if loaded.position is None or may_miss:
         return loaded
     after = Position(max(head["position"], loaded.position))
     unless = Unless(conflicts, after=after, history=head["history"], stream=stream)
     return replace(loaded, guard=Check(stream, "exists"), conditions=(unless, same_life))
+
+
+def _may_miss_events(session: Session, stream: str) -> Operation[bool]:
+    """A condition would miss an event that a retention policy hides at once."""
+    try:
+        info = yield from session.get("stream", stream=stream)
+    except (errors.NotFoundError, errors.DeletedError):
+        return True
+    return bool(info.get("expires"))
 
 
 def _life_unchanged(session: Session, stream: str) -> Operation[Check]:

@@ -40,6 +40,7 @@ func getStream(ctx context.Context, c *Call) (any, error) {
 	}
 	info, err := c.Guard.Stream(ctx, name, at, consistency)
 	stream := jsonapi.StreamOf(&info)
+	stream.Expires = info.Expires
 	if jsonline.Valid(info.Metadata) {
 		stream.Metadata = info.Metadata
 	} else if len(info.Metadata) > 0 {
