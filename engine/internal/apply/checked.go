@@ -63,7 +63,8 @@ func (a *Applier) lacksVerdict(item *command.Append) (bool, error) {
 		if n == len(bases) {
 			return false, errVerdictsMisfit()
 		}
-		if !a.hasBase(s, bases[n]) {
+		refusalCounts := planted.Is(planted.OutdatedRefusalCounts) && !a.firing && c.item.Verdicts[c.current].Refusal != nil
+		if !a.hasBase(s, bases[n]) && !refusalCounts && !planted.Is(planted.BaseIgnored) {
 			if outdated = true; bases[n].After == 0 {
 				c.outcomes[c.current].Moved = append(c.outcomes[c.current].Moved, n)
 			}

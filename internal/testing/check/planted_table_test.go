@@ -40,6 +40,7 @@ var (
 	deposedTier       = &tier{name: "deposed leaders", dir: "replication", test: "TestDeposedByHeartbeat"}
 	entryTier         = &tier{name: "conditions in one entry", dir: "engine", test: "TestConditionSeesEarlierItemsOfItsEntry"}
 	verdictsTier      = &tier{name: "verdicts on constraints", dir: "engine", test: "TestVerdict(NeedsTheAppendItWasMadeAfter|EndsWithItsDefinitionsAndLife)"}
+	ledgerTier        = &tier{name: "ledgers under faults", dir: "server/servertest/sim", test: "TestLedger"}
 	crossingsTier     = &tier{name: "crossings", dir: "server/servertest", test: "TestCrossings", env: []string{"FIRN_CROSSINGS=1"}}
 	erasedTier        = &tier{name: "conditions around an erasure", dir: "engine", test: "TestConditionSeesReplacement"}
 	staleTier         = &tier{name: "snapshots around an erasure", dir: "engine", test: "TestStaleSnapshotIsRefused"}
@@ -110,6 +111,7 @@ func init() {
 		check.Condition, check.Culprit, check.Exclusive, check.Repeat, check.Prefix,
 		check.Lost, check.Again, check.Attempts, check.Stale, check.Parked, check.Wait,
 		check.Acknowledged, check.Behind, "node", "deadline", "alive", "kept", "agree", "fenced", "verdicts",
+		check.Linearizable, "overdrawn",
 	} {
 		says[promise] = promise + ": "
 	}
@@ -162,6 +164,9 @@ var plantedBugs = []plantedBug{
 
 	{planted.RevisionsAloneChecked, "a verdict counts after any append with the expected revision", nil, verdictsTier, []string{"verdicts"}},
 	{planted.VerdictOutlivesFold, "a verdict counts although the constraints have changed", nil, verdictsTier, []string{"verdicts"}},
+	{planted.BaseIgnored, "a verdict counts whatever events its streams have", nil, ledgerTier, []string{"overdrawn"}},
+	{planted.OutdatedRefusalCounts, "an append is refused because of an earlier one that was not stored", nil, ledgerTier, []string{check.Linearizable}},
+	{planted.StateOutlivesFold, "the leader keeps a state that an earlier fold or upcaster has computed", nil, ledgerTier, []string{"overdrawn", check.Linearizable}},
 
 	{planted.ResumedTooEarly, "after a reconnection the last two events come again", at("eventstore", "YoEight/eventstore", "issues/62"), subscriptionsTier, []string{check.Once, check.Order}},
 	{planted.HandOverLosesOne, "at the hand-over from history to live, one event is lost", at("Occurrent", "johanhaleby/occurrent", "pull/1059"), subscriptionsTier, []string{check.Gap}},

@@ -144,6 +144,9 @@ const (
 const (
 	RevisionsAloneChecked Bug = "revisions-alone-checked"
 	VerdictOutlivesFold   Bug = "verdict-outlives-fold"
+	BaseIgnored           Bug = "base-ignored"
+	OutdatedRefusalCounts Bug = "outdated-refusal-counts"
+	StateOutlivesFold     Bug = "state-outlives-fold"
 )
 
 // Bugs of the guard.

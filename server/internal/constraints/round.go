@@ -79,7 +79,7 @@ func (c *Checker) take(r *round) (next *request, failed []*request) {
 			return nil, failed
 		}
 		c.pop(next)
-		unloaded := slices.IndexFunc(next.places, func(p place) bool { return p.stream.committed.defined != defined })
+		unloaded := slices.IndexFunc(next.places, func(p place) bool { return !p.stream.isLoaded(defined) })
 		switch {
 		case next.ctx.Err() != nil:
 			next.fail(unsent(next.ctx))

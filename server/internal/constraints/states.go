@@ -3,6 +3,7 @@ package constraints
 import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/testing/planted"
 )
 
 // state is a stream's state by the fold that has constraints. It is never changed.
@@ -18,6 +19,11 @@ const streamOverhead = 320 // about the memory of a stream without its name and 
 func (s *stream) size() int { return streamOverhead + len(s.name) + cap(s.committed.json) }
 
 // The unexported functions of this file need Checker.mu.
+
+// isLoaded reports whether the stream's state by these definitions is in memory.
+func (s *stream) isLoaded(defined firn.Position) bool {
+	return s.committed.defined == defined || planted.Is(planted.StateOutlivesFold) && s.committed.defined != 0
+}
 
 func (c *Checker) streamNamed(name []byte) *stream {
 	s := c.streams[string(name)]

@@ -12,7 +12,8 @@
 // (fault.go). When nothing else happens, time jumps, so an hour takes seconds.
 //
 // Those faults leave each node its own disk and address. TestOperator has clusters
-// whose operator mixes them up (operator_test.go, and docs/internals/testing.md).
+// whose operator mixes them up (operator_test.go, and docs/internals/testing.md). TestLedger has
+// accounts under a constraint (ledger_test.go).
 //
 // # Differences from a real cluster
 //
