@@ -19,7 +19,6 @@ func (s *Service) newChecker(r *Replica) *constraints.Checker {
 			return err == nil && account.Covers(firn.RightRead, stream)
 		},
 		Refused: s.options.ConstraintRefused, Loaded: s.options.ConstraintLoaded,
-		StateBytes: s.options.ConstraintStateBytes,
 	})
 }
 
@@ -39,7 +38,7 @@ func (f checkedFolds) Load(ctx context.Context, fold, stream string) (state []by
 	if l.fold, err = f.shapes.fold(stream, fold); err != nil {
 		return nil, end, err
 	}
-	err = l.run(ctx, func(ctx context.Context, l *look) error {
+	err = l.run(ctx, f.service.checkLoads, func(ctx context.Context, l *look) error {
 		found, computed, err := l.load(ctx, firn.Point{})
 		if end = found.End; computed.Partial {
 			return firn.Errorf(firn.ErrProgram, "its first events were truncated or have expired, and no snapshot of this version of the fold covers them")

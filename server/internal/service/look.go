@@ -55,15 +55,15 @@ func (s *Service) look(ctx context.Context, q *firn.StateQuery, see func(ctx con
 	if l.fold, err = l.shapes.fold(q.Stream, q.Fold); err != nil {
 		return err
 	}
-	return l.run(ctx, see)
+	return l.run(ctx, s.looks, see)
 }
 
 // run is [Service.look] once the fold is known.
-func (l *look) run(ctx context.Context, see func(ctx context.Context, l *look) error) error {
+func (l *look) run(ctx context.Context, slots cores.Slots, see func(ctx context.Context, l *look) error) error {
 	if b := l.service.background.Load(); b != nil && b.leads() {
 		l.keeper = b.keeper
 	}
-	limited, end := l.startJob(ctx, l.service.looks, lookTimeMax)
+	limited, end := l.startJob(ctx, slots, lookTimeMax)
 	defer end()
 	if err := l.job.Admit(); err != nil {
 		return err

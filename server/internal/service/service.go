@@ -47,9 +47,8 @@ type Options struct {
 	SlowQuery time.Duration                      // from which a query is logged and listed; default: none is
 	Queried   func(q *firn.SlowQuery, slow bool) // called after each query, without its statement and caller; default nothing
 
-	ConstraintRefused    func(fold, constraint string) // see [constraints.Options]; default nothing
-	ConstraintLoaded     func()                        // likewise
-	ConstraintStateBytes int
+	ConstraintRefused func(fold, constraint string) // see [constraints.Options]; default nothing
+	ConstraintLoaded  func()                        // likewise
 
 	Views ViewOptions
 	Tasks *task.Runner // of the node; default: a new one
@@ -92,6 +91,7 @@ type Service struct {
 
 	ownCores   *cores.Scheduler // nil without Options.OwnCores
 	looks      cores.Slots
+	checkLoads cores.Slots // for constraints; apart from looks, so that no append waits for readers
 	computings computings
 
 	defining        callLock   // held while a definition is checked and proposed
@@ -133,7 +133,7 @@ func New(o Options) *Service {
 		o.Queried = func(*firn.SlowQuery, bool) {}
 	}
 	slow := slowlog.New(cmp.Or(o.SlowQuery, math.MaxInt64), o.Logger)
-	s := &Service{options: o, slow: slow, looks: cores.NewSlots(looksMax), defining: newCallLock(), changingMembers: newCallLock(), keepingViews: newCallLock()}
+	s := &Service{options: o, slow: slow, looks: cores.NewSlots(looksMax), checkLoads: cores.NewSlots(looksMax), defining: newCallLock(), changingMembers: newCallLock(), keepingViews: newCallLock()}
 	if o.OwnCores {
 		s.ownCores = cores.NewScheduler(1)
 	}
