@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/jsonline"
 	"github.com/firndb/firn/internal/jq"
 )
 
@@ -49,6 +50,9 @@ func (d *Declared) Check(ctx context.Context, state []byte, e *firn.Event) ([]by
 	case state == nil:
 		state = d.initial
 	}
+	if err := checkUnambiguous(e); err != nil {
+		return nil, refusal(ctx, "", err)
+	}
 	value, err := d.decodeState(state)
 	if err != nil {
 		return nil, err
@@ -87,6 +91,16 @@ func (d *Declared) Check(ctx context.Context, state []byte, e *firn.Event) ([]by
 		}
 	}
 	return next, nil
+}
+
+// checkUnambiguous refuses a field that is given twice. jq takes the last value, and SQL the first.
+func checkUnambiguous(e *firn.Event) error {
+	for _, text := range [][]byte{e.Data, e.Metadata} {
+		if name, found := jsonline.RepeatedName(text); found {
+			return fmt.Errorf("the field %.64q occurs twice in one object, and readers differ in which value they take; give it once", name)
+		}
+	}
+	return nil
 }
 
 // Broken returns a refusal for each constraint that does not hold after a stored event, which has

@@ -111,6 +111,7 @@ func TestConstraintRefusesTheWholeAppend(t *testing.T) {
 		firn.ScheduleIn("later", time.Hour, creditOf("account-2", 1)))
 	b.refusesOverdraft(debitOf("account-1", 11), creditOf("account-1", 5)) // after each event, not at the end
 	b.accepts(creditOf("account-1", 5), creditOf("account-2", 15), debitOf("account-1", 15))
+	b.refuses(firn.ErrInvalid, `"amount" occurs twice`, creditOf("account-1", `500,"amount":1`))
 	b.refuses(firn.ErrInvalid, "does not allow", booking("Stolen", "account-1", 1))
 	b.refuses(firn.ErrInvalid, "the fold account refuses event 1", creditOf("account-1", "null"))
 	b.refuses(firn.ErrConflict, "expected revision 0", firn.To("account-1", firn.At(0), debitOf("", 99).Drafts...))
