@@ -142,11 +142,12 @@ func (o *eraseOptions) ask(s *session, plans []firn.Erasure) error {
 	return s.confirm(false, fmt.Sprintf("Erase %s and %s of %s, for good?", plural(events, "event"), plural(schedules, "schedule"), strings.Join(names, ", ")))
 }
 
-// noteScope warns about the groups and the other tenants that a plan concerns.
+// noteScope warns about the folds, the groups and the other tenants that a plan concerns.
 func (s *session) noteScope(e *firn.Erasure) {
 	if !e.GroupsChecked {
 		fmt.Fprintln(s.err, "warning: the node runs an earlier release, which does not count unhandled events; check the consumer groups with firn group show")
 	}
+	s.noteUncheckedErasure(e)
 	fate := "it gets them without the erased values"
 	if e.Subject == "" {
 		fate = "it never gets them"

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/firndb/firn"
@@ -23,6 +25,42 @@ func protectingFold(d *firn.Definition) *snapshot.Declared {
 
 func anyProtects(all []firn.Definition) bool {
 	return slices.ContainsFunc(all, func(d firn.Definition) bool { return protectingFold(&d) != nil })
+}
+
+// protectingFolds is for warnings, so it returns none if the definitions cannot be read.
+func (s *session) protectingFolds() (folds []*snapshot.Declared) {
+	if s.db == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(s.ctx, s.timeout)
+	defer cancel()
+	all, _ := s.db.Definitions(ctx, firn.FoldDefinition, firn.Point{})
+	for i := range all {
+		if fold := protectingFold(&all[i]); fold != nil {
+			folds = append(folds, fold)
+		}
+	}
+	return folds
+}
+
+// noteUncheckedImport follows a dry run, whose rehearsed appends fail before a fold would see them.
+func (s *session) noteUncheckedImport() {
+	for _, fold := range s.protectingFolds() {
+		fmt.Fprintf(s.err, "firn: the dry run did not check the constraints or permanence of the fold %s, so the import may refuse more events in the category %s\n", fold.Name(), fold.Category())
+	}
+}
+
+// noteUncheckedErasure warns if the plan for a subject reaches streams whose fold has constraints.
+func (s *session) noteUncheckedErasure(e *firn.Erasure) {
+	if e.Subject == "" {
+		return
+	}
+	for _, fold := range s.protectingFolds() {
+		isCovered := func(stream string) bool { return firn.Category(stream) == fold.Category() }
+		if fold.Constrained() && slices.ContainsFunc(e.Streams, isCovered) {
+			fmt.Fprintf(s.err, "warning: an erasure is not checked against the fold %s, which has constraints; if it computes with a replaced field, states change for good, and their streams may refuse appends. firn upcaster check tests that\n", fold.Name())
+		}
+	}
 }
 
 // withProtections adds fields only for a fold that protects its category. But all rows of a table have

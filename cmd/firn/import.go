@@ -216,6 +216,7 @@ func runImport(s *session, db importer.Store, o importOptions) error {
 		fields = append(fields, output.Number("own_time", r.OwnTime))
 	}
 	if o.DryRun {
+		s.noteUncheckedImport()
 		fields = append(fields, output.Bool("dry_run", true))
 	}
 	return cmp.Or(err, s.print.Object(fields...))

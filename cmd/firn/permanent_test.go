@@ -40,3 +40,17 @@ func TestARefusedFoldNamesOnlyStreamsThatItsAuthorMayRead(t *testing.T) {
 		o.want(exitUsage, "one of its streams has", append(command, "--token-file", deployer)...)
 	}
 }
+
+func TestDryRunsSayWhichProtectionsTheyDoNotCheck(t *testing.T) {
+	t.Parallel()
+	o := startNodes(t, 1)
+	o.want(0, "", "fold", "create", file(t, "{fold: account, category: account, on: {T: .n += $event.data.n}, constraints: {covered: .n >= 0}}"))
+	debit := file(t, `{"stream":"account-1","type":"T","data":{"n":-1}}`)
+	o.want(0, "did not check the constraints or permanence of the fold account", "import", debit, "--dry-run")
+
+	o.want(0, "", "append", "account-1", "--type", "T", "--tag", "p:1", "--data", `{"n":1}`)
+	rules := file(t, "{upcaster: u, personal: [{type: T, subject: p, data: all}]}")
+	o.want(0, "changes numbers", "upcaster", "check", rules)
+	o.want(0, "changes numbers", "apply", rules)
+	o.want(0, "an erasure is not checked against the fold account", "erase", "--subject", "p:1", "--dry-run")
+}

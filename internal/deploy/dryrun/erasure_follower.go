@@ -1,8 +1,10 @@
 package dryrun
 
 import (
+	"bytes"
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 
@@ -82,6 +84,9 @@ func (r *erasureRun) replay(ctx context.Context, f *Follower, subject string, q 
 			r.fail(&e, cmp.Or(c.rules, "the rules for "+subject), f.String()+
 				": replace does not hold for the erased event, so any earlier list would count again; erase the list to [], or let replace test $event.type")
 		}
+		if f.Protects && c.rules != "" {
+			r.compareNumbers(f, stored.byKey[e.Stream], erased.byKey[e.Stream])
+		}
 		// A failed step of an upcaster is reported once, by tryEvent.
 		for _, w := range failures {
 			// The erasure may have changed the key, so the row in the same place counts too.
@@ -92,6 +97,31 @@ func (r *erasureRun) replay(ctx context.Context, f *Follower, subject string, q 
 		}
 	}
 	return nil
+}
+
+// compareNumbers notes a rule that would change a balance. Names in a state are meant to change.
+func (r *erasureRun) compareNumbers(f *Follower, stored, erased *row) {
+	note := fmt.Sprintf("erasing by %s changes numbers in the states of the %s, which protects its category; unless those numbers are personal, replace only fields that the fold does not compute with", erased.rules, f)
+	if stored.failure != nil || erased.failure != nil || slices.Contains(r.report.Notes, note) {
+		return
+	}
+	if !slices.Equal(numbersIn(stored.state), numbersIn(erased.state)) {
+		r.report.Notes = append(r.report.Notes, note)
+	}
+}
+
+// numbersIn returns the numbers of a state, sorted, because an erasure may change their keys.
+func numbersIn(state Row) (numbers []json.Number) {
+	text, _ := state.JSON() // a fold's does not fail
+	tokens := json.NewDecoder(bytes.NewReader(text))
+	tokens.UseNumber()
+	for token, err := tokens.Token(); err == nil; token, err = tokens.Token() {
+		if number, ok := token.(json.Number); ok {
+			numbers = append(numbers, number)
+		}
+	}
+	slices.Sort(numbers)
+	return numbers
 }
 
 func (w *row) explain(f *Follower, e *firn.Event, failure error) string {

@@ -102,6 +102,34 @@ func TestNewFoldAndSchemaMeetErasedEvents(t *testing.T) {
 	}
 }
 
+func TestNoteOnAnErasureThatChangesAProtectedNumber(t *testing.T) {
+	db := memory{firn.NewMemory(firn.MemoryOptions{})}
+	credit := firn.Draft{Type: "Credited", Tags: []string{"p:1"}, Data: []byte(`{"name":"Ann","amount":5}`)}
+	if _, err := db.Append(t.Context(), firn.To("a-1", firn.Any, credit, credit), firn.To("a-2", firn.Any, credit)); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		protection, rule string
+		notes            int
+	}{
+		{"permanent: true", "replace: {/amount: 0}", 1},
+		{"constraints: {covered: .n >= 0}", "data: all", 1},
+		{"permanent: true", `replace: {/name: ""}`, 0},
+		{"permanent: false", "replace: {/amount: 0}", 0},
+	} {
+		fold := "{fold: d, category: a, " + c.protection + ", on: {Credited: .n += $event.data.amount | .name = $event.data.name}}"
+		_, o := people(t, firn.FoldDefinition, fold)
+		o.Head = 3
+		r, err := Upcaster(t.Context(), db, []byte("{upcaster: u, personal: [{type: Credited, subject: p, "+c.rule+"}]}"), nil, o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(r.Notes) != c.notes || c.notes > 0 && !strings.Contains(r.Notes[0], "changes numbers in the states of the fold d") {
+			t.Errorf("%s, %s: the notes are %q", c.protection, c.rule, r.Notes)
+		}
+	}
+}
+
 func TestNotesOnWhatPersonalRulesMiss(t *testing.T) {
 	const (
 		name = `personal: [{type: T, subject: p, replace: {/name: ""}}]`

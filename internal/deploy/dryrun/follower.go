@@ -23,6 +23,7 @@ type Follower struct {
 	Answers  []string // the kinds of queries that not every view answers
 
 	// For its notes.
+	Protects        bool // it is a fold that is permanent or has constraints
 	Numbers         firn.Numbers
 	Rules           []Rule   // the very programs that Route and its rows run
 	Notes           []string // that need no events
@@ -87,7 +88,7 @@ func (r foldRow) Rounded() bool                                   { return snaps
 func foldFollower(fold *snapshot.Declared) *Follower {
 	return &Follower{
 		Class: firn.FoldDefinition, Name: fold.Name(), Version: fmt.Sprintf("%s %x", fold.Category(), fold.Version(nil)),
-		Prefixes: []string{fold.Category() + "-"}, Types: fold.Types(),
+		Prefixes: []string{fold.Category() + "-"}, Types: fold.Types(), Protects: fold.Permanent() || fold.Constrained(),
 		Numbers: fold.Numbers(), Rules: RulesOf(OnRule, fold.Programs()...), HasRule: fold.HasRule,
 		Notes: ProgramNotes(firn.FoldDefinition, fold.Name(), fold.Numbers(), fold.Programs()),
 		Start: func() (Row, error) {
