@@ -21,6 +21,7 @@ type Deployment struct {
 	Groups []Group
 
 	DryRun bool // only check the changes
+	Weaken bool // as in [DefineOptions]; a dry run does not need it
 }
 
 // LastApplied returns the newest of a name's versions that a [Deployment] has made. There is none if

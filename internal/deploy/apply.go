@@ -9,7 +9,7 @@ import (
 
 // deployment returns the changes of definitions and groups; nil if there are none.
 func (p *Plan) deployment() *firn.Deployment {
-	d := &firn.Deployment{Planned: p.state.head}
+	d := &firn.Deployment{Planned: p.state.head, Weaken: Weakens(p.Findings)}
 	for _, c := range p.Changes {
 		switch {
 		case c.Kind == Group && c.Action != Delete:

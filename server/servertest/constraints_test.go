@@ -301,3 +301,16 @@ func defineBlindWriter(t *testing.T, db *client.Client) (token string) {
 	define(t, db, firn.UserDefinition, "blind", string(change.Source()))
 	return token
 }
+
+func TestDeploymentWeakensAFoldOnlyIfItSaysSo(t *testing.T) {
+	b := newBank(t, 1, "{fold: account, category: account, permanent: true, on: {'*': merge}}")
+	d := firn.Deployment{
+		Planned:     b.accepts(creditOf("account-1", 1)).Position,
+		Definitions: []firn.Definition{{Class: firn.FoldDefinition, Name: "account"}},
+	}
+	if _, err := b.Deploy(t.Context(), d); !errors.Is(err, firn.ErrInvalid) {
+		t.Fatalf("got %v, want a refusal", err)
+	}
+	d.Weaken = true
+	succeeds(b.Deploy(t.Context(), d))(t)
+}

@@ -8,7 +8,7 @@ const FeatureDeploy = "deploy"
 // Deploy changes several definitions and groups at once; the answer is Changed. A retry with the
 // same id changes nothing more.
 //
-//	[id, planned uint, definitions: array of [class uint, name str, source bin], groups: array of group, dry run bool]
+//	[id, planned uint, definitions: array of [class uint, name str, source bin], groups: array of group, dry run bool, weaken bool]
 type Deploy struct {
 	ID         firn.ID
 	Deployment firn.Deployment
@@ -19,7 +19,7 @@ func (*Deploy) Kind() Kind { return KindDeploy }
 func (m *Deploy) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *Deploy) fields(c *codec) {
-	later := c.begin(5)
+	later := c.beginWith(5, oneIf(m.Deployment.Weaken))
 	c.definitionID(&m.ID)
 	c.position(&m.Deployment.Planned)
 	list(c, &m.Deployment.Definitions, firn.DeploymentChangesMax, func(d *firn.Definition) {
@@ -31,5 +31,9 @@ func (m *Deploy) fields(c *codec) {
 	})
 	list(c, &m.Deployment.Groups, firn.DeploymentChangesMax, c.group)
 	c.bool(&m.Deployment.DryRun)
+	if later > 0 {
+		c.bool(&m.Deployment.Weaken)
+		later--
+	}
 	c.end(later)
 }

@@ -282,6 +282,9 @@ func samples() []sample {
 		{"define-weaken", 98, &wire.Define{Class: firn.FoldDefinition, Name: "cart", ID: someID, Source: []byte("fold: cart\n"), Options: firn.DefineOptions{Weaken: true}}},
 		{"defined-numbers", 98, &wire.Defined{Definition: firn.Definition{Class: firn.FoldDefinition, Name: "cart", Version: 1, Time: someDefinition.Time, Source: []byte("fold: cart\n"), Numbers: firn.DecimalNumbers}}},
 		{"defined-applied", 98, &wire.Defined{Definition: firn.Definition{Class: firn.SchemaDefinition, Name: "Paid.1", Version: 2, Time: someDefinition.Time, Source: []byte("{}"), Applied: true}}},
+		{"deploy-weaken", 98, &wire.Deploy{ID: someID, Deployment: firn.Deployment{
+			Planned: 70003, Definitions: []firn.Definition{{Class: firn.FoldDefinition, Name: "cart", Source: []byte("fold: cart\n")}}, Weaken: true,
+		}}},
 		{"deploy", 98, &wire.Deploy{ID: someID, Deployment: firn.Deployment{
 			Planned: 70003, Groups: []firn.Group{{Name: "audit", All: true}}, DryRun: true,
 			Definitions: []firn.Definition{{Class: firn.FoldDefinition, Name: "cart", Source: []byte("fold: cart\n")}, {Class: firn.GroupDefinition, Name: "mail", Source: []byte{}}},

@@ -74,6 +74,13 @@ func (s *Service) deploy(ctx context.Context, id firn.ID, d *firn.Deployment, au
 		}
 		return 0, checkCounts(r.Engine, item.Changes)
 	}
+	for _, next := range d.Definitions { // the plan of an earlier release cannot see protections
+		change := definitionChange{class: next.Class, name: next.Name}
+		change.Weaken = d.Weaken
+		if err := checkWeakening(r.Engine, &change, next.Source); err != nil {
+			return 0, err
+		}
+	}
 	names := make([]string, len(d.Groups))
 	for i := range d.Groups {
 		names[i] = d.Groups[i].Name

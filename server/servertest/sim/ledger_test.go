@@ -242,7 +242,7 @@ func (b *bank) deploy(next terms, fold, upcaster bool) error {
 	number := len(b.changes)
 	b.changes = append(b.changes, change)
 	b.mu.Unlock()
-	var d firn.Deployment
+	d := firn.Deployment{Weaken: true}
 	if fold {
 		source := fmt.Appendf(nil, ledgerFold, number, next.gift)
 		if next.limited {
