@@ -174,6 +174,7 @@ func samples() []sample {
 		{"events-none", 10, &wire.Events{}},
 		{"stream", 14, &wire.Stream{Name: "order-42", At: firn.PositionPoint(17)}},
 		{"stream-info", 14, &wire.StreamInfo{Info: info}},
+		{"stream-info-expires", 14, &wire.StreamInfo{Info: firn.StreamInfo{Name: "order-42", State: firn.Live, Position: 3, Revision: 1, Expires: true}}},
 		{"stream-info-tombstoned", 14, &wire.StreamInfo{Info: firn.StreamInfo{Name: "order-42", State: firn.Tombstoned, Position: 3, Revision: 1}}},
 		{"streams-bytes", 15, &wire.Streams{Credit: 4096, Query: firn.StreamQuery{Bytes: true}}},
 		{"streams", 15, &wire.Streams{Credit: 4096, Query: firn.StreamQuery{Prefix: "order-", Category: "order", After: "order-41", Limit: 10, Bound: firn.PositionPoint(17), System: true, Consistency: firn.Consistency{Local: true}}}},
