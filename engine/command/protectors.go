@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/shell"
 )
 
 // Protectors names the folds that protect a category, or "" where none does. Its methods return why
@@ -97,10 +96,4 @@ func (p Protection) Describe() string {
 		return fmt.Sprintf("make the category %q permanent", p.Category)
 	}
 	return fmt.Sprintf("have constraints for the category %q", p.Category)
-}
-
-// RetentionError refuses a fold that would protect a category with a retention policy.
-func RetentionError(fold string, p Protection) error {
-	return firn.Errorf(firn.ErrInvalid, "the fold %s cannot %s while that has a retention policy; remove the policy first: firn limit --category %s --max-age none --max-count none",
-		fold, p.Describe(), shell.Quote(p.Category))
 }

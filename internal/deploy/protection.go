@@ -8,6 +8,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/internal/protection"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -79,7 +80,7 @@ func checkProtections(items, stored, after []*Item) (faults []error) {
 			faults = append(faults, limit.fault("the category %s cannot have a limit, because the %s %s; keep only one of the two", like.Name, item, describeProtection(fold)))
 		case item.document != nil && find(stored, like) != nil: // limits change after definitions
 			p := command.Protection{Category: fold.Category(), Permanent: fold.Permanent()}
-			faults = append(faults, item.fault("%v", command.RetentionError(item.Name, p)))
+			faults = append(faults, item.fault("%v", protection.RetentionError(item.Name, p)))
 		}
 	}
 	return faults

@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/internal/protection"
 	"github.com/firndb/firn/internal/shell"
 )
 
@@ -41,7 +42,7 @@ func (r *RetentionSearch) Check(fold string, p command.Protection) (err error) {
 		}
 	}
 	if shared != nil && hasLimits(shared) {
-		return command.RetentionError(fold, p)
+		return protection.RetentionError(fold, p)
 	}
 	stream, life, err := r.firstHiding(p)
 	if err != nil || life == nil {
