@@ -54,7 +54,8 @@ type EraseRequest struct {
 	Purge  bool // clean the nodes' files at once, and wait for that
 
 	// Force also removes snapshots that cover hidden events. They cannot be computed again, so
-	// the stream's state loses those events. With StreamPrefixes it accepts a prefix that matches
+	// the stream's state loses those events. It also replaces numbers that a fold with constraints
+	// reads. With StreamPrefixes it accepts a prefix that matches
 	// nothing, is a whole category, or ends in a letter or digit.
 	Force bool
 

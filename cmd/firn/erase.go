@@ -83,7 +83,7 @@ See docs/guides/erasing-data.md.`,
 	f.BoolVar(&o.yes, "yes", false, "skip the confirmation prompt")
 	f.BoolVar(&o.dryRun, "dry-run", false, "report what would change, the affected streams and the findings, without erasing anything")
 	f.BoolVar(&o.purge, "purge", false, "purge the values from every node's files, and wait until that is done")
-	f.BoolVar(&o.force, "force", false, "also delete snapshots that cover hidden events; the states then permanently lack those events. With --stream-prefix: accept a prefix that matches nothing, lacks a separator or is a whole category")
+	f.BoolVar(&o.force, "force", false, "also delete snapshots that cover hidden events; the states then permanently lack those events. Also replace numbers that a fold with constraints reads. With --stream-prefix: accept a prefix that matches nothing, lacks a separator or is a whole category")
 	cmd.AddCommand(newEraseListCommand(c))
 	return cmd
 }

@@ -52,5 +52,6 @@ func TestDryRunsSayWhichProtectionsTheyDoNotCheck(t *testing.T) {
 	rules := file(t, "{upcaster: u, personal: [{type: T, subject: p, data: all}]}")
 	o.want(0, "changes numbers", "upcaster", "check", rules)
 	o.want(0, "changes numbers", "apply", rules)
-	o.want(0, "an erasure is not checked against the fold account", "erase", "--subject", "p:1", "--dry-run")
+	o.want(exitConflict, "would change a number that the fold account reads", "erase", "--subject", "p:1", "--yes")
+	o.want(0, "an erasure is not checked against the fold account", "erase", "--subject", "p:1", "--dry-run", "--force")
 }

@@ -1,8 +1,11 @@
 package deploy
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/firndb/firn"
@@ -39,7 +42,29 @@ func Weakenings(before, after []byte) (lost []string) {
 			lost = append(lost, fmt.Sprintf("it removes the constraint %s from the category %s", c.Name, old.Category()))
 		}
 	}
+	if old.Constrained() && len(kept) > 0 {
+		lost = append(lost, changedRules(old, next)...)
+	}
 	return lost
+}
+
+// changedRules lists what gives the constraints other states to check: with Debited: ignore, no
+// account is ever overdrawn.
+func changedRules(old, next *snapshot.Declared) (changed []string) {
+	var was, is struct {
+		Initial json.RawMessage
+		On      map[string]string
+	}
+	_, _ = json.Unmarshal(old.JSON(), &was), json.Unmarshal(next.JSON(), &is) // the canonical form is JSON
+	if !bytes.Equal(was.Initial, is.Initial) {
+		changed = append(changed, "it changes the initial state, on which the constraints depend")
+	}
+	for _, typ := range slices.Sorted(maps.Keys(was.On)) {
+		if was.On[typ] != is.On[typ] {
+			changed = append(changed, fmt.Sprintf("it changes the rule for %q, on which the constraints depend", typ))
+		}
+	}
+	return changed
 }
 
 // parseFold returns nil for a text that is empty or faulty.

@@ -266,6 +266,15 @@ func TestFormerLeaderChecksFreshStates(t *testing.T) {
 	b.refusesOverdraft(debitOf("account-1", 1))
 }
 
+func TestChangingARuleUnderConstraintsMustBeAskedFor(t *testing.T) {
+	b := newBank(t, 1, accountFold)
+	for old, next := range map[string]string{"-=": "+=", "balance: 0": "balance: 1000", "  Noted: ignore\n": "", "fail": "ignore"} {
+		_, err := b.Define(t.Context(), firn.FoldDefinition, "account", []byte(strings.Replace(accountFold, old, next, 1)), firn.Any)
+		wantKind(t, "replacing "+old, err, firn.ErrInvalid)
+	}
+	define(t, b.Client, firn.FoldDefinition, "account", strings.Replace(accountFold, "  Noted:", "  Opened: ignore\n  Noted:", 1))
+}
+
 func TestOnlyReadersAreToldValues(t *testing.T) {
 	b := newBank(t, 1, accountRules+`constraints: {small: '.balance < 100 or error("the balance is \(.balance)")'}`)
 	admin := as(t, b.cluster.Addresses, defineUser(t, b.Client, "ann", firn.RoleAdmin))

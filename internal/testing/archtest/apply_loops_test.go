@@ -24,7 +24,7 @@ var applyFiles = []string{
 // loopsOverEntry are the functions whose loops run over the parts of the entry, of one schedule, or
 // of the rules for tags.
 var loopsOverEntry = map[string]string{
-	"apply": `apply applyBatch check checkDefineAll checkDrafts checkInterleaved checkProtected checkSteps copyParts defineAll
+	"apply": `appendEvents apply applyBatch check checkDefineAll checkDrafts checkInterleaved checkProtected checkSteps copyParts defineAll
 		entry erase evaluateAppend evaluateConditions evaluateErase evaluateParts find hasScavenge idTwice lacksVerdict namedTwice
 		noteStored notifyStreams parseEntries
 		repeated repetition replace searched skipTo streamRuns takeConditions useCleared write writeSteps writeVersions`,

@@ -90,8 +90,14 @@ func (x *Eraser) Plan(ctx context.Context, r firn.EraseRequest, groups ...Group)
 	if err == nil && t.tenant != nil {
 		err = t.tenant.plan(ctx, &e, &r)
 	}
+	if err == nil && t.subject != "" && !r.Force {
+		t.amounts = t.newAmounts()
+	}
 	if err == nil {
 		err = t.plan(ctx, &e, x.now(), newUnhandled(t, groups, x.now()))
+	}
+	if err == nil && t.amounts != nil {
+		err = t.amounts.refusal
 	}
 	if err != nil {
 		return firn.Erasure{}, err

@@ -27,7 +27,7 @@ func checkWeakening(e *engine.Engine, change *definitionChange, next []byte) err
 		}
 		lost = []string{"its current text cannot be read, and so not compared"}
 	}
-	return firn.Errorf(firn.ErrInvalid, "the fold %s was not changed, because it would protect less: %s. If that is intended, use firn apply --yes of the nodes' release, or set the option weaken",
+	return firn.Errorf(firn.ErrInvalid, "the fold %s was not changed, because it would protect less: %s. If that is intended, use firn apply --yes of the nodes' release, or set the option weaken in Go or over HTTP",
 		change.name, strings.Join(lost, "; "))
 }
 
