@@ -87,7 +87,7 @@ func TestCheckOfRulesAndConstraints(t *testing.T) {
 		{`{"n":1}`, ".", "null", "it gives null instead of true or false"},
 		{`{"n":1}`, ".", "true, true", "it gives several values"},
 		{`{"n":1}`, ".", "empty", "it gives no value"},
-		{`{"n":1}`, ".", ".balanse <= 100", "the constraint c cannot be evaluated: the jq expression `.balanse <= 100`: .balanse is missing"},
+		{`{"n":1}`, ".", ".funds <= 100", "the constraint c cannot be evaluated: the jq expression `.funds <= 100`: .funds is missing"},
 		{`{"n":1}`, ".n /= 3", "true", `the rule for "T" loses digits`},
 		{`{"n":1}`, ".n = (.n / 3 | round(2))", "1 / 3 > .n", `{"n":0.33}`},
 		{`{"n":1}`, ".", "2 | sqrt | . * . > 2", "depends on digits that were lost"},

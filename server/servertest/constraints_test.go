@@ -124,6 +124,11 @@ func TestConstraintRefusesTheWholeAppend(t *testing.T) {
 	wantKind(t, "an import", err, firn.ErrInvalid)
 	succeeds(b.AppendHistory(t.Context(), []time.Time{time.Now()}, debitOf("account-2", 15)))(t)
 	b.refusesOverdraft(debitOf("account-2", 1))
+
+	const counted = `firn_constraint_refusals_total{constraint="no-overdraft",fold="account"} 6`
+	if _, metrics := answered(t, "http://"+b.cluster.HTTP(0)+"/metrics", ""); !strings.Contains(metrics, counted) {
+		t.Errorf("the metrics lack %s", counted)
+	}
 }
 
 func TestRetryIsNotJudgedAgain(t *testing.T) {

@@ -76,7 +76,7 @@ func TestAConstraintRefusesEachKindOfAppend(t *testing.T) {
 	s.fails(err, codes.InvalidArgument, want)
 
 	batch := must(s.streams.BatchAppend(s.ctx))
-	batch.Send(&pb.BatchAppendReq{CorrelationId: kurrentdb.UUID(firn.NewID()), Options: expecting(stream, anyState), ProposedMessages: []*pb.ProposedMessage{event("Debited", "{}")}, IsFinal: true})
+	_ = batch.Send(&pb.BatchAppendReq{CorrelationId: kurrentdb.UUID(firn.NewID()), Options: expecting(stream, anyState), ProposedMessages: []*pb.ProposedMessage{event("Debited", "{}")}, IsFinal: true}) // the answer has the error
 	var bad pb.BadRequest
 	s.equal(must(batch.Recv()).Error.GetDetails().UnmarshalTo(&bad), nil)
 	s.equal(bad.Message, want)
@@ -87,7 +87,7 @@ func TestAConstraintRefusesEachKindOfAppend(t *testing.T) {
 	s.fails(err, codes.InvalidArgument, want)
 
 	session := must(v2.AppendSession(s.ctx))
-	session.Send(&pb.AppendRequest{Stream: stream, Records: []*pb.AppendRecord{record}})
+	_ = session.Send(&pb.AppendRequest{Stream: stream, Records: []*pb.AppendRecord{record}}) // the answer has the error
 	_, err = session.CloseAndRecv()
 	s.fails(err, codes.InvalidArgument, want)
 	s.equal(s.read(whole(stream)), "missing")

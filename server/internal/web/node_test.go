@@ -58,6 +58,7 @@ func TestMetricNamesAreDocumented(t *testing.T) {
 	d.metrics.Appended(1, time.Millisecond, nil)
 	d.metrics.Appended(1, time.Millisecond, firn.Errorf(firn.ErrConflict, "no"))
 	d.metrics.Refused(firn.ErrForbidden)
+	d.metrics.ConstraintRefused("account", "no-overdraft")
 	d.get("/streams/nothing").wants(t, 404)
 	d.do("BREW", "/pot", "", "").wants(t, 404)
 	body := d.get("/metrics").wants(t, 200, `firn_append_seconds_count{result="conflict"} 1`,
