@@ -84,12 +84,13 @@ def firn_up(directory: Path, port: int) -> Iterator[None]:
 
 def check_claims(block: str, printed: str) -> None:
     claims = re.findall(r"^# → '?(.+?)'?$", block, re.MULTILINE)
+    failures = {"invalid": "exit status 2", "conflict": "exit status 3"}
     rest = printed
     for claim in claims:
-        _, found, rest = rest.partition("exit status 3" if claim == "conflict" else claim)
+        _, found, rest = rest.partition(failures.get(claim, claim))
         if not found:
             sys.exit(f"{block}\ndid not print {claim}:\n{printed}")
-    if "zsh:" in printed or printed.count("exit status ") != claims.count("conflict"):
+    if "zsh:" in printed or printed.count("exit status ") != sum(c in failures for c in claims):
         sys.exit(f"{block}\nfailed:\n{printed}")
 
 
