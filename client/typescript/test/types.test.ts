@@ -149,6 +149,7 @@ test("streams, their changes and states, and the head", async () => {
     "maxAge?": "string",
     "maxCount?": "number",
     "metadata?": "any",
+    "expires?": "boolean",
   });
   await firn.declareFold("third", { fold: "third", category: "third", on: { A: ".n = 1 / 3" } });
   await firn.append("third-1", [{ type: "A" }]);
