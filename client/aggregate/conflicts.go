@@ -14,7 +14,8 @@ import (
 //	accounts.ConflictsWith("Debited", "Closed").Decide(ctx, id, command, debit)
 //
 // A misspelt type conflicts with nothing. A delete, truncation or erasure of the stream always
-// conflicts, and so does any event if the stream had none, or has a retention policy. Save still expects the exact revision.
+// conflicts, and so does any event if the stream had none, or has a retention policy. Save still
+// expects the exact revision.
 func (r *Repository[S]) ConflictsWith(types ...string) *Repository[S] {
 	with := *r
 	with.conflicts = firn.Match{{Types: append([]string(nil), types...)}}
@@ -32,7 +33,11 @@ func (r *Repository[S]) loadToDecide(ctx context.Context, id string) (a Aggregat
 	}
 	// These come before the load, so that a change during it fails the append too.
 	stream := r.kind.Stream(id)
-	sameLife, err := r.lifeUnchanged(ctx, stream)
+	sameLife, err := r.unchanged(ctx, firn.LifeStream(stream))
+	if err != nil {
+		return a, nil, err
+	}
+	samePolicies, err := r.unchanged(ctx, firn.CategoriesStream)
 	if err != nil {
 		return a, nil, err
 	}
@@ -53,7 +58,7 @@ func (r *Repository[S]) loadToDecide(ctx context.Context, id string) (a Aggregat
 		return a, nil, nil
 	}
 	read.At = a.Position
-	return a, []firn.Write{firn.UnlessSince(r.conflicts, read).InStream(stream), sameLife}, nil
+	return a, []firn.Write{firn.UnlessSince(r.conflicts, read).InStream(stream), sameLife, samePolicies}, nil
 }
 
 func (r *Repository[S]) checkConflicts() error {
@@ -66,13 +71,12 @@ func (r *Repository[S]) checkConflicts() error {
 	return r.conflicts.Check()
 }
 
-// lifeUnchanged returns the check that a stream is not deleted, truncated or erased from now on. A
-// condition on types would miss that, and would not see the events that it hides.
-func (r *Repository[S]) lifeUnchanged(ctx context.Context, stream string) (firn.Write, error) {
-	life := firn.LifeStream(stream)
-	info, err := r.store.Stream(ctx, life, firn.Point{})
+// unchanged returns the check that a system stream gets no further event. These streams record deletes,
+// truncations, erasures and retention policies, which hide events from a condition on types.
+func (r *Repository[S]) unchanged(ctx context.Context, system string) (firn.Write, error) {
+	info, err := r.store.Stream(ctx, system, firn.Point{})
 	if errors.Is(err, firn.ErrNotFound) {
-		return firn.Check(life, firn.None), nil
+		return firn.Check(system, firn.None), nil
 	}
-	return firn.Check(life, firn.At(info.Revision)), err
+	return firn.Check(system, firn.At(info.Revision)), err
 }

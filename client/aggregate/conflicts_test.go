@@ -40,21 +40,30 @@ func TestConflictsWithReturnsTheWholeState(t *testing.T) {
 }
 
 func TestConflictsWithNoticesAnEventThatHasExpired(t *testing.T) {
-	store, decisions := firn.Memory(), 0
-	addItems(t, store, "pen")
-	if _, err := store.Change(t.Context(), firn.CategoriesStream, firn.Any, firn.Limits{Category: "cart", MaxCount: 1}); err != nil {
-		t.Fatal(err)
-	}
-	_, _, err := aggregate.New(store, carts, aggregate.Options{}).ConflictsWith("Paid").Decide(t.Context(), "1", firn.NewID(), func(a aggregate.Aggregate[cart]) ([]firn.Draft, error) {
-		if decisions++; decisions == 1 {
-			if _, err := store.Append(t.Context(), firn.To("cart-1", firn.Any, firn.Draft{Type: "Paid"}, added("ink"))); err != nil {
+	for _, policyComes := range []string{"before", "during"} {
+		store, decisions := firn.Memory(), 0
+		limitIf := func(now string) {
+			if now != policyComes {
+				return
+			}
+			if _, err := store.Change(t.Context(), firn.CategoriesStream, firn.Any, firn.Limits{Category: "cart", MaxCount: 1}); err != nil {
 				t.Fatal(err)
 			}
 		}
-		return add("pad")(a)
-	})
-	if err != nil || decisions != 2 {
-		t.Errorf("%d decisions: %v", decisions, err)
+		addItems(t, store, "pen")
+		limitIf("before")
+		_, _, err := aggregate.New(store, carts, aggregate.Options{}).ConflictsWith("Paid").Decide(t.Context(), "1", firn.NewID(), func(a aggregate.Aggregate[cart]) ([]firn.Draft, error) {
+			if decisions++; decisions == 1 {
+				limitIf("during")
+				if _, err := store.Append(t.Context(), firn.To("cart-1", firn.Any, firn.Draft{Type: "Paid"}, added("ink"))); err != nil {
+					t.Fatal(err)
+				}
+			}
+			return add("pad")(a)
+		})
+		if err != nil || decisions != 2 {
+			t.Errorf("with a policy set %s the decision, %d decisions: %v", policyComes, decisions, err)
+		}
 	}
 }
 

@@ -143,3 +143,18 @@ def test_conflicts_with_notices_an_event_that_has_expired(db: Firn, name: str) -
 
     db.decide(name, COUNTER, one_event(name, debit_and_hide), conflicts_with="Debited")
     assert len(tries) == 2
+
+
+def test_conflicts_with_notices_a_new_policy_of_the_category(db: Firn, name: str) -> None:
+    stream = f"{name}-1"
+    db.append(NewEvent(stream, "Counted"))
+    tries = list[None]()
+
+    def debit_and_hide() -> None:
+        if not tries:
+            db.append(NewEvent(stream, "Debited"), NewEvent(stream, "Counted"))
+            db.set_limits(category=name, max_count=1)
+        tries.append(None)
+
+    db.decide(stream, COUNTER, one_event(stream, debit_and_hide), conflicts_with="Debited")
+    assert len(tries) == 2

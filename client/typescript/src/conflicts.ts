@@ -30,17 +30,17 @@ export async function loadNarrowed<S>(
   { stream, types, ...call }: CallOptions & { stream: string; types: readonly string[] },
   load: () => Promise<Loaded<S>>,
 ): Promise<Loaded<S>> {
-  // These come before the load, so that a change during it fails the append too.
-  const [sameLife, mayMiss, { position, history }] = await Promise.all([
-    lifeUnchanged(transport, stream, call),
-    mayMissEvents(transport, stream, call),
+  // These come first, so that a change during the other reads fails the append too.
+  const [sameLife, samePolicies, { position, history }] = await Promise.all([
+    unchanged(transport, `$$${stream}`, call),
+    unchanged(transport, "$categories", call),
     head(transport, call),
   ]);
-  const loaded = await load();
+  const [mayMiss, loaded] = await Promise.all([mayMissEvents(transport, stream, call), load()]);
   if (loaded.position === 0 || mayMiss) return loaded;
   const after = Math.max(position, loaded.position);
   const condition = { failIfEventsMatch: [{ types }], stream, after, history };
-  return { ...loaded, expect: "exists", narrowed: [condition, sameLife] };
+  return { ...loaded, expect: "exists", narrowed: [condition, sameLife, samePolicies] };
 }
 
 /** A condition would miss an event that a retention policy hides at once. */
@@ -57,17 +57,16 @@ async function mayMissEvents(
   }
 }
 
-/** A condition on types would miss a delete, a truncation or an erasure, and what that hides. */
-async function lifeUnchanged(
+/** System streams record deletes, erasures and retention, which hide events from a condition. */
+async function unchanged(
   transport: Transport,
   stream: string,
   call: CallOptions,
 ): Promise<Condition> {
-  const life = `$$${stream}`;
   try {
-    return { stream: life, expect: (await streamInfo(transport, life, call)).revision };
+    return { stream, expect: (await streamInfo(transport, stream, call)).revision };
   } catch (error) {
     if (!isKind(error, "not-found")) throw error;
-    return { stream: life, expect: "none" };
+    return { stream, expect: "none" };
   }
 }

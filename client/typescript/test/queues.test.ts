@@ -110,3 +110,17 @@ test("conflictsWith notices an event that has expired", async () => {
   });
   assert.equal(decisions, 2);
 });
+
+test("conflictsWith notices a new policy of the category", async () => {
+  const stream = "limited-1";
+  await firn.append([{ stream, type: "Counted" }]);
+  let decisions = 0;
+  await firn.decide(counter, { stream, conflictsWith: ["Debited"] }, async () => {
+    if (++decisions === 1) {
+      await firn.append(["Debited", "Counted"].map((type) => ({ stream, type })));
+      await firn.setLimits({ category: "limited", maxCount: 1 });
+    }
+    return counted();
+  });
+  assert.equal(decisions, 2);
+});

@@ -28,7 +28,7 @@ func (g Guard) restrictQuery(ctx context.Context, q *firn.Query) (principal, err
 
 func narrow(a *security.Account, q *firn.Query) (err error) {
 	switch {
-	case q.Stream == firn.CategoriesStream && (a.UsesCategory("") || a.Defines()):
+	case readsPolicies(a, q.Stream):
 		return nil
 	case q.Stream != "":
 		return a.Require(firn.RightRead, "read the stream", q.Stream)
@@ -41,6 +41,12 @@ func narrow(a *security.Account, q *firn.Query) (err error) {
 	}
 	q.StreamPrefixes, err = a.Narrow("read these streams", q.StreamPrefixes)
 	return err
+}
+
+// readsPolicies reports whether a stream is $categories, and a user may know its revision and read
+// some of its events. See seesEvent for which.
+func readsPolicies(a *security.Account, stream string) bool {
+	return stream == firn.CategoriesStream && (a.UsesCategory("") || a.Defines())
 }
 
 // needsFilter reports whether a narrowed query can still select events that the caller

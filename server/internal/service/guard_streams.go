@@ -18,7 +18,8 @@ func (g Guard) Stream(ctx context.Context, name string, at firn.Point, c firn.Co
 		return firn.StreamInfo{}, err
 	}
 	// Whoever changes one limit must know the other, unless an exception hides the stream.
-	if !who.Covers(firn.RightDelete, name) || who.HasExceptions(firn.RightRead, name) {
+	changesLimits := who.Covers(firn.RightDelete, name) && !who.HasExceptions(firn.RightRead, name)
+	if !changesLimits && !readsPolicies(who.Account, name) {
 		if err := g.refused(who, who.Require(firn.RightRead, "read the stream", name)); err != nil {
 			return firn.StreamInfo{}, err
 		}

@@ -70,7 +70,8 @@ func requireWrites(who *security.Account, writes []command.Write) error {
 			continue
 		}
 		stream := string(writes[i].Stream)
-		if len(writes[i].Records) == 0 && who.Covers(firn.RightRead, stream) || i > 0 && planted.Is(planted.FirstWriteChecked) {
+		isAllowedCheck := len(writes[i].Records) == 0 && (who.Covers(firn.RightRead, stream) || readsPolicies(who, stream))
+		if isAllowedCheck || i > 0 && planted.Is(planted.FirstWriteChecked) {
 			continue
 		}
 		if err := who.Require(firn.RightAppend, "append to the stream", stream); err != nil {

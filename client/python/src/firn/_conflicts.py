@@ -35,7 +35,8 @@ def load_narrowed(
 ) -> Operation[Loaded[S]]:
     """Replaces the exact revision by conditions, unless the state has no event or events expire."""
     # These come before the load, so that a change during it fails the append too.
-    same_life = yield from _life_unchanged(session, stream)
+    same_life = yield from _unchanged(session, f"$${stream}")
+    same_policies = yield from _unchanged(session, "$categories")
     head = yield from session.get("head")
     may_miss = yield from _may_miss_events(session, stream)
     loaded = yield from load
@@ -43,7 +44,7 @@ def load_narrowed(
         return loaded
     after = Position(max(head["position"], loaded.position))
     unless = Unless(conflicts, after=after, history=head["history"], stream=stream)
-    return replace(loaded, guard=Check(stream, "exists"), conditions=(unless, same_life))
+    return replace(loaded, guard=Check(stream, "exists"), conditions=(unless, same_life, same_policies))
 
 
 def _may_miss_events(session: Session, stream: str) -> Operation[bool]:
@@ -55,11 +56,10 @@ def _may_miss_events(session: Session, stream: str) -> Operation[bool]:
     return bool(info.get("expires"))
 
 
-def _life_unchanged(session: Session, stream: str) -> Operation[Check]:
-    """A condition on types would miss a delete, a truncation or an erasure, and the events that it hides."""
-    life = f"$${stream}"
+def _unchanged(session: Session, system: str) -> Operation[Check]:
+    """System streams record deletes, erasures and retention, which hide events from a condition on types."""
     try:
-        info = yield from session.get("stream", stream=life)
+        info = yield from session.get("stream", stream=system)
     except errors.NotFoundError:
-        return Check(life, "none")
-    return Check(life, Revision(info["revision"]))
+        return Check(system, "none")
+    return Check(system, Revision(info["revision"]))
