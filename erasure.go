@@ -54,9 +54,9 @@ type EraseRequest struct {
 	Purge  bool // clean the nodes' files at once, and wait for that
 
 	// Force also removes snapshots that cover hidden events. They cannot be computed again, so
-	// the stream's state loses those events. It also replaces numbers that a fold with constraints
-	// reads. With StreamPrefixes it accepts a prefix that matches
-	// nothing, is a whole category, or ends in a letter or digit.
+	// the stream's state loses those events. It also replaces values on which the constraints of a
+	// fold depend. With StreamPrefixes it accepts a prefix that matches nothing, is a whole category,
+	// or ends in a letter or digit.
 	Force bool
 
 	// StreamPrefixes removes a tenant: each stream whose name begins with one of them is erased

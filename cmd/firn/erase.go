@@ -83,7 +83,7 @@ See docs/guides/erasing-data.md.`,
 	f.BoolVar(&o.yes, "yes", false, "skip the confirmation prompt")
 	f.BoolVar(&o.dryRun, "dry-run", false, "report what would change, the affected streams and the findings, without erasing anything")
 	f.BoolVar(&o.purge, "purge", false, "purge the values from every node's files, and wait until that is done")
-	f.BoolVar(&o.force, "force", false, "also delete snapshots that cover hidden events; the states then permanently lack those events. Also replace numbers that a fold with constraints reads. With --stream-prefix: accept a prefix that matches nothing, lacks a separator or is a whole category")
+	f.BoolVar(&o.force, "force", false, "also delete snapshots that cover hidden events; the states then permanently lack those events. Also replace values on which the constraints of a fold depend. With --stream-prefix: accept a prefix that matches nothing, lacks a separator or is a whole category")
 	cmd.AddCommand(newEraseListCommand(c))
 	return cmd
 }
@@ -100,7 +100,7 @@ func (o *eraseOptions) run(s *session, requests []firn.EraseRequest) error {
 		return o.report(s, plans)
 	case o.yes:
 		for i := range plans {
-			s.noteScope(&plans[i])
+			s.noteScope(&plans[i], o.force)
 		}
 	default:
 		if err := o.ask(s, plans); err != nil {
@@ -160,7 +160,7 @@ func (o *eraseOptions) print(s *session, all []firn.Erasure) error {
 		}
 		s.noteUnerasable(e, o.force)
 		if o.dryRun {
-			s.noteScope(e)
+			s.noteScope(e, o.force)
 		}
 		switch {
 		case e.Repeated && !foundNoEvents(e) && !hasFinding(e, firn.FindingNewStreams):

@@ -129,7 +129,7 @@ func (o *eraseOptions) ask(s *session, plans []firn.Erasure) error {
 			fmt.Fprintln(s.err, "in", escape.Line(streams))
 		}
 		s.noteUnerasable(plan, o.force)
-		s.noteScope(plan)
+		s.noteScope(plan, o.force)
 		_, name, _ := strings.Cut(plan.Target(), " ")
 		if len(plan.StreamPrefixes) > 0 {
 			name = "all " + plan.Target()
@@ -143,11 +143,13 @@ func (o *eraseOptions) ask(s *session, plans []firn.Erasure) error {
 }
 
 // noteScope warns about the folds, the groups and the other tenants that a plan concerns.
-func (s *session) noteScope(e *firn.Erasure) {
+func (s *session) noteScope(e *firn.Erasure, forced bool) {
 	if !e.GroupsChecked {
 		fmt.Fprintln(s.err, "warning: the node runs an earlier release, which does not count unhandled events; check the consumer groups with firn group show")
 	}
-	s.noteUncheckedErasure(e)
+	if forced {
+		s.noteUncheckedErasure(e)
+	}
 	fate := "it gets them without the erased values"
 	if e.Subject == "" {
 		fate = "it never gets them"

@@ -91,13 +91,13 @@ func (x *Eraser) Plan(ctx context.Context, r firn.EraseRequest, groups ...Group)
 		err = t.tenant.plan(ctx, &e, &r)
 	}
 	if err == nil && t.subject != "" && !r.Force {
-		t.amounts = t.newAmounts()
+		t.balances = t.newBalances()
 	}
 	if err == nil {
 		err = t.plan(ctx, &e, x.now(), newUnhandled(t, groups, x.now()))
 	}
-	if err == nil && t.amounts != nil {
-		err = t.amounts.refusal
+	if err == nil && t.balances != nil {
+		err = t.checkStates(ctx, x.now())
 	}
 	if err != nil {
 		return firn.Erasure{}, err

@@ -60,8 +60,10 @@ func (t *target) plan(ctx context.Context, e *firn.Erasure, now time.Time, group
 		if err := groups.count(ctx, c.original); err != nil {
 			return err
 		}
-		if t.amounts != nil {
-			t.amounts.compare(ctx, &c)
+		if t.balances != nil {
+			if err := t.balances.compare(ctx, &c, false); err != nil {
+				return err
+			}
 		}
 		if t.subject == "" || seen[c.Stream] || len(e.NeedsForce) == namedStreamsMax {
 			continue

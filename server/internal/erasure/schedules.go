@@ -84,6 +84,11 @@ func (t *target) eraseSchedule(ctx context.Context, s *engine.KeptSchedule) (c s
 				return c, false, err
 			}
 			erased, differs := t.erase(&e)
+			if differs && s.Open && t.balances != nil {
+				if err := t.balances.compare(ctx, &erased, true); err != nil {
+					return c, false, err
+				}
+			}
 			if differs {
 				w.Records[i], changed = record.EncodeDraft(&erased.Event), true
 			} else {

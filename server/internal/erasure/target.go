@@ -39,9 +39,9 @@ type target struct {
 	history   []firn.Erasure     // the finished erasures of the subject in any of the streams
 	planned   firn.Erasure       // this one so far, with the findings that its plan has predicted
 
-	found        bool     // an event belongs to the target
-	reach        *reach   // nil outside a plan
-	amounts      *amounts // nil outside the plan for a subject that is not forced
+	found        bool      // an event belongs to the target
+	reach        *reach    // nil outside a plan
+	balances     *balances // nil outside the plan for a subject that is not forced
 	decoder      record.Decoder
 	unruled      []firn.ErasureType
 	unattributed []string

@@ -1,0 +1,115 @@
+package erasure_test
+
+import (
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+)
+
+func TestErasureKeepsTheAmountsOfALedger(t *testing.T) {
+	const adds = `.balance += $event.data.amount | .name = $event.data.name`
+	for _, c := range []struct {
+		rule, erases string
+		refused      bool
+	}{
+		{adds, `replace: {/name: ""}`, false},
+		{adds, `replace: {/age: 0, /text: ""}`, false},
+		{adds, `replace: {/amount: 0}`, true},
+		{adds, `data: all`, true},
+		{`.balance += ($event.data.text | tonumber)`, `replace: {/text: ""}`, true},
+		{`merge`, `replace: {/age: 0}`, true},
+		{`.n += 1`, `data: all`, false},
+		{`ignore`, `data: all`, false},
+	} {
+		s := newShop(t)
+		s.define(`{upcaster: personal, personal: [{type: Paid, subject: customer, ` + c.erases + `}]}`)
+		paid := firn.Draft{Type: "Paid", Tags: []string{ada.Subject}, Data: []byte(`{"name":"Ada","age":36,"amount":10,"text":"2.50"}`)}
+		if _, err := s.Append(t.Context(), firn.To("account-1", firn.Any, paid)); err != nil {
+			t.Fatal(err)
+		}
+		s.constrain("Paid: "+c.rule, "'true'")
+
+		_, err := s.erase(ada)
+		refused := errors.Is(err, firn.ErrConflict) && strings.Contains(err.Error(), "would change a number")
+		if refused != c.refused || !refused && err != nil {
+			t.Errorf("%s, with %s: %v", c.rule, c.erases, err)
+		}
+		if refused && s.mustErase(firn.EraseRequest{Subject: ada.Subject, Force: true}).Events != 1 {
+			t.Errorf("%s, with %s: the forced erasure has not changed the event", c.rule, c.erases)
+		}
+	}
+}
+
+func (s *shop) constrain(rules, constraint string) {
+	source := "fold: account\ncategory: account\nconstraints:\n  only: " + constraint + "\non:\n  " + rules
+	body, _ := json.Marshal(map[string]any{"source": source, "category": "account", "constrained": true})
+	s.apply(&command.Define{ID: firn.NewID(), Class: command.ClassFold, Name: []byte("account"), Body: body})
+}
+
+func TestErasureKeepsTheStatesOfALedger(t *testing.T) {
+	const (
+		names   = `Paid: .name = $event.data.text | .balance += $event.data.amount`
+		holds   = "Paid: .holds[$event.data.text] = $event.data.amount\n  Other: del(.holds[$event.data.text])"
+		release = "Other: .holds[$event.data.text] = $event.data.amount\n  Paid: del(.holds[$event.data.text])"
+		covered = `.balance >= 0`
+	)
+	paid := firn.Draft{Type: "Paid", Tags: []string{ada.Subject}, Data: []byte(`{"amount":10,"text":"out"}`)}
+	other := firn.Draft{Type: "Other", Data: paid.Data}
+	stored := func(drafts ...firn.Draft) func(*shop) {
+		return func(s *shop) { s.write(firn.To("account-1", firn.Any, slices.Clone(drafts)...)) }
+	}
+	scheduled := func(s *shop) {
+		stored(other)(s)
+		s.write(firn.ScheduleIn("later", time.Hour, firn.To("account-1", firn.Any, paid)))
+	}
+	after := func(life firn.Life) func(*shop) {
+		return func(s *shop) {
+			stored(other, paid)(s)
+			_, err := s.Change(t.Context(), "account-1", firn.Any, life)
+			s.must(err)
+		}
+	}
+	for name, c := range map[string]struct {
+		history                    func(*shop)
+		rules, constraint, refusal string
+	}{
+		"a name":                 {stored(paid), names, covered, ""},
+		"a merged name":          {stored(paid), `Paid: merge`, covered, ""},
+		"a name in a list":       {stored(paid, paid), `Paid: .entries += [$event.data]`, covered, ""},
+		"a scheduled name":       {scheduled, names, covered, ""},
+		"a constrained name":     {stored(paid), names, `.name != ""`, "would change the state"},
+		"a direction":            {stored(paid), `Paid: .n += (if $event.data.text == "out" then -1 else 1 end)`, covered, "would change the state"},
+		"a flag":                 {stored(paid), `Paid: .frozen = ($event.data.text == "out")`, covered, "would change the state"},
+		"the key of a hold":      {stored(paid), holds, covered, "would change the state"},
+		"half of a hold":         {stored(paid, other), holds, covered, "would change the state"},
+		"a scheduled release":    {scheduled, release, covered, "would change the state"},
+		"a rule that would fail": {stored(paid), `Paid: if $event.data.text == "" then error("empty") else . end`, covered, "fail"},
+		"a rule that fails now":  {stored(paid), `Paid: error($event.data.text)`, covered, ""},
+		"a deleted stream":       {after(firn.Delete{}), holds, covered, ""},
+		"a truncated stream":     {after(firn.Truncate{Before: 1}), names, covered, "truncated"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newShop(t)
+			s.define(`{upcaster: personal, personal: [{type: Paid, subject: customer, replace: {/text: ""}}]}`)
+			c.history(s)
+			s.constrain(c.rules, c.constraint)
+			_, err := s.erase(ada)
+			if c.refusal == "" {
+				s.must(err)
+				return
+			}
+			if !errors.Is(err, firn.ErrConflict) || !strings.Contains(err.Error(), c.refusal) {
+				t.Fatalf("got %v, want a conflict with %q", err, c.refusal)
+			}
+			if forced := s.mustErase(firn.EraseRequest{Subject: ada.Subject, Force: true}); forced.Events+forced.Schedules == 0 {
+				t.Error("the forced erasure has changed nothing")
+			}
+		})
+	}
+}
