@@ -76,8 +76,8 @@ type DefineOptions struct {
 	// Force switches the numbers even if snapshots that cannot be computed again depend on them.
 	Force bool
 
-	// Weaken allows a change that deletes a fold which is permanent or has constraints, moves it to
-	// another category, removes permanent, or removes or changes a constraint. Otherwise that is ErrInvalid.
+	// Weaken allows a change after which a category is no longer permanent, or that removes or changes
+	// a constraint, or a rule or an upcaster's step on which one depends. Otherwise that is ErrInvalid.
 	Weaken bool
 }
 

@@ -93,7 +93,7 @@ func (s *session) define(d *definitionChange) error {
 				v.Options.NodesDown = s.nodesDown()
 			}
 			p := v.Define(s.ctx, next, d.expect)
-			if d.preview.dryRun {
+			if needsConsent := deploy.Weakens(p.Findings) && !d.preview.yes; needsConsent || d.preview.dryRun {
 				v.Validate(s.ctx, p, next, d.options)
 			}
 			return p

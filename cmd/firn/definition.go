@@ -13,6 +13,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/internal/encoding/textfile"
 	"github.com/firndb/firn/internal/encoding/times"
@@ -70,7 +71,7 @@ func newListCommand(c *console, short string, classes ...firn.DefinitionClass) *
 					if s.print.Format != "json" {
 						class = classes[0] // all rows of a table have the same columns
 					}
-					protects := anyProtects(all)
+					protects := len(deploy.ProtectingFolds(all)) > 0
 					for i := range all {
 						fields := withNumbers(definitionFields(&all[i]), class, &all[i])
 						if err := s.print.Row(s.withProtections(fields, &all[i], protects)...); err != nil {
@@ -153,7 +154,7 @@ func newShowCommand(c *console, class func() firn.DefinitionClass) *cobra.Comman
 }
 
 func (s *session) listVersions(all []firn.Definition) error {
-	protects := anyProtects(all)
+	protects := len(deploy.ProtectingFolds(all)) > 0
 	for i := range all {
 		fields := append(definitionFields(&all[i]), output.Bool("ended", len(all[i].Source) == 0))
 		if err := s.print.Row(s.withProtections(withNumbers(fields, all[i].Class, &all[i]), &all[i], protects)...); err != nil {

@@ -8,39 +8,19 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/snapshot"
 )
 
-// protectingFold returns nil unless a definition is a fold that is permanent or has constraints.
-func protectingFold(d *firn.Definition) *snapshot.Declared {
-	if d.Class != firn.FoldDefinition {
-		return nil
-	}
-	fold, err := snapshot.ParseWith(d.Source, d.Numbers)
-	if err != nil || !fold.Permanent() && !fold.Constrained() {
-		return nil
-	}
-	return fold
-}
-
-func anyProtects(all []firn.Definition) bool {
-	return slices.ContainsFunc(all, func(d firn.Definition) bool { return protectingFold(&d) != nil })
-}
-
 // protectingFolds is for warnings, so it returns none if the definitions cannot be read.
-func (s *session) protectingFolds() (folds []*snapshot.Declared) {
+func (s *session) protectingFolds() []*snapshot.Declared {
 	if s.db == nil {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(s.ctx, s.timeout)
 	defer cancel()
 	all, _ := s.db.Definitions(ctx, firn.FoldDefinition, firn.Point{})
-	for i := range all {
-		if fold := protectingFold(&all[i]); fold != nil {
-			folds = append(folds, fold)
-		}
-	}
-	return folds
+	return deploy.ProtectingFolds(all)
 }
 
 // noteUncheckedImport follows a dry run, whose rehearsed appends fail before a fold would see them.
@@ -50,7 +30,7 @@ func (s *session) noteUncheckedImport() {
 	}
 }
 
-// noteUncheckedErasure warns if the plan for a subject reaches streams whose fold has constraints.
+// noteUncheckedErasure warns if the forced plan for a subject reaches streams whose fold has constraints.
 func (s *session) noteUncheckedErasure(e *firn.Erasure) {
 	if e.Subject == "" {
 		return
@@ -58,7 +38,7 @@ func (s *session) noteUncheckedErasure(e *firn.Erasure) {
 	for _, fold := range s.protectingFolds() {
 		isCovered := func(stream string) bool { return firn.Category(stream) == fold.Category() }
 		if fold.Constrained() && slices.ContainsFunc(e.Streams, isCovered) {
-			fmt.Fprintf(s.err, "warning: an erasure is not checked against the fold %s, which has constraints; if it computes with a replaced field, states change for good, and their streams may refuse appends. firn upcaster check tests that\n", fold.Name())
+			fmt.Fprintf(s.err, "warning: a forced erasure is not checked against the fold %s, which has constraints; if it computes with a replaced field, states change for good, and their streams may refuse appends. A dry run without --force tests that\n", fold.Name())
 		}
 	}
 }
@@ -66,7 +46,7 @@ func (s *session) noteUncheckedErasure(e *firn.Erasure) {
 // withProtections adds fields only for a fold that protects its category. But all rows of a table have
 // the same columns, so besideProtecting adds them there too.
 func (s *session) withProtections(fields []output.Field, d *firn.Definition, besideProtecting bool) []output.Field {
-	fold, names := protectingFold(d), []string{}
+	fold, names := deploy.ProtectingFold(*d), []string{}
 	if needsColumns := besideProtecting && s.print.Format != "json" && s.print.Format != "text"; fold == nil && !needsColumns {
 		return fields
 	}

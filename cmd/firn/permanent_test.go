@@ -53,5 +53,16 @@ func TestDryRunsSayWhichProtectionsTheyDoNotCheck(t *testing.T) {
 	o.want(0, "changes numbers", "upcaster", "check", rules)
 	o.want(0, "changes numbers", "apply", rules)
 	o.want(exitConflict, "would change a number that the fold account reads", "erase", "--subject", "p:1", "--yes")
-	o.want(0, "an erasure is not checked against the fold account", "erase", "--subject", "p:1", "--dry-run", "--force")
+	o.want(0, "a forced erasure is not checked against the fold account", "erase", "--subject", "p:1", "--dry-run", "--force")
+}
+
+func TestAnUpcasterUnderConstraintsNeedsAConfirmation(t *testing.T) {
+	t.Parallel()
+	o := startNodes(t, 1)
+	o.want(0, "", "fold", "create", file(t, "{fold: account, category: account, on: {T: .n += $event.data.n}, constraints: {covered: .n >= 0}}"))
+	tenfold := file(t, "{upcaster: u, steps: [{type: T, from: 1, to: 2, jq: .n *= 10}]}")
+	for _, command := range [][]string{{"upcaster", "create", tenfold}, {"upcaster", "delete", "u"}, {"apply", tenfold}} {
+		o.want(1, "are upcast differently", command...)
+		o.want(0, "", append(command, "--yes")...)
+	}
 }

@@ -75,6 +75,9 @@ func (s *session) change(o *previewFlags, c previewedChange) error {
 		return s.printDryRun(p, c.fields)
 	}
 	if deploy.Weakens(p.Findings) && !o.yes {
+		if p.Refusal != nil { // accepting it would not help
+			return p.Refusal
+		}
 		if asks = asks || s.terminalIn; !asks {
 			s.printPreview(&deploy.Preview{Findings: p.Findings})
 			return errWeakens

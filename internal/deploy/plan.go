@@ -94,6 +94,7 @@ func (p *Plan) findEffects(ctx context.Context, store Store) error {
 			return err
 		}
 		p.Effects = *effects
+		p.Findings = append(p.Findings, Weakenings(p.state.definitions(Kind.isDefinition), next)...)
 	}
 	if err := p.checkUpcasters(ctx, store); err != nil {
 		return err
@@ -102,10 +103,6 @@ func (p *Plan) findEffects(ctx context.Context, store Store) error {
 	for _, c := range p.Changes {
 		var err error
 		switch c.Kind {
-		case Fold:
-			if c.before != nil {
-				p.Findings = append(p.Findings, weakeningFindings(c.Name, c.before.source, c.source)...)
-			}
 		case Group:
 			err = p.checkGroup(ctx, store, c)
 		case Limit:

@@ -31,9 +31,6 @@ func (v *Previewer) Define(ctx context.Context, next firn.Definition, expect fir
 		if len(before.Source)+len(next.Source) == 0 {
 			p.refuse(firn.ErrNotFound, "there is no %s", subject)
 		}
-		if next.Class == firn.FoldDefinition {
-			p.add(weakeningFindings(next.Name, before.Source, next.Source)...)
-		}
 		if switchesNumbers := next.Numbers != "" && next.Numbers != before.Numbers; switchesNumbers || !bytes.Equal(before.Source, next.Source) {
 			p.noteManaged(versions)
 			p.Undo = undoDefinition(&before, &next)
@@ -118,6 +115,7 @@ func (v *Previewer) compareDefinition(ctx context.Context, p *Preview, before, n
 	if err != nil {
 		return err
 	}
+	p.add(Weakenings(t.state.definitions(Kind.isDefinition), []firn.Definition{*next})...)
 	effects, err := t.Effects(ctx, v.Store, []firn.Definition{*next}, v.Options)
 	if err != nil {
 		return err

@@ -1,91 +1,49 @@
 package deploy
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
-	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/protection"
 	"github.com/firndb/firn/snapshot"
 )
 
-// Weakenings says which protections a fold loses by a new text, as in "it removes the constraint x".
-// An empty text deletes the fold. A text that cannot be read has no protections.
-func Weakenings(before, after []byte) (lost []string) {
-	old, next := parseFold(before), parseFold(after)
-	if old == nil {
+// ProtectingFold returns nil unless a definition is a valid fold that is permanent or has constraints.
+func ProtectingFold(d firn.Definition) *snapshot.Declared {
+	if d.Class != firn.FoldDefinition {
 		return nil
 	}
-	moves := next != nil && next.Category() != old.Category()
-	if moves {
-		next = nil
-	}
-	if old.Permanent() && (next == nil || !next.Permanent()) {
-		lost = append(lost, fmt.Sprintf("it no longer makes the category %s permanent", old.Category()))
-	}
-	var kept []snapshot.Constraint
-	if next != nil {
-		kept = next.Constraints()
-	}
-	for _, c := range old.Constraints() {
-		switch {
-		case slices.Contains(kept, c):
-		case slices.ContainsFunc(kept, func(k snapshot.Constraint) bool { return k.Name == c.Name }):
-			lost = append(lost, "it changes the constraint "+c.Name)
-		default:
-			lost = append(lost, fmt.Sprintf("it removes the constraint %s from the category %s", c.Name, old.Category()))
-		}
-	}
-	if old.Constrained() && len(kept) > 0 {
-		lost = append(lost, changedRules(old, next)...)
-	}
-	return lost
-}
-
-// changedRules lists what gives the constraints other states to check: with Debited: ignore, no
-// account is ever overdrawn.
-func changedRules(old, next *snapshot.Declared) (changed []string) {
-	var was, is struct {
-		Initial json.RawMessage
-		On      map[string]string
-	}
-	_, _ = json.Unmarshal(old.JSON(), &was), json.Unmarshal(next.JSON(), &is) // the canonical form is JSON
-	if !bytes.Equal(was.Initial, is.Initial) {
-		changed = append(changed, "it changes the initial state, on which the constraints depend")
-	}
-	for _, typ := range slices.Sorted(maps.Keys(was.On)) {
-		if was.On[typ] != is.On[typ] {
-			changed = append(changed, fmt.Sprintf("it changes the rule for %q, on which the constraints depend", typ))
-		}
-	}
-	return changed
-}
-
-// parseFold returns nil for a text that is empty or faulty.
-func parseFold(text []byte) *snapshot.Declared {
-	fold, err := snapshot.ParseWith(text, firn.DecimalNumbers)
-	if err != nil {
+	fold, err := snapshot.ParseWith(d.Source, firn.DecimalNumbers)
+	if err != nil || !fold.Permanent() && !fold.Constrained() {
 		return nil
 	}
 	return fold
 }
 
-func weakeningFindings(name string, before, after []byte) (all []dryrun.Finding) {
-	for _, text := range Weakenings(before, after) {
-		all = append(all, dryrun.Finding{Kind: dryrun.Protection, Subject: "fold " + name, Harmful: true, Text: text})
+// ProtectingFolds returns each [ProtectingFold] among some definitions.
+func ProtectingFolds(all []firn.Definition) (folds []*snapshot.Declared) {
+	for _, d := range all {
+		if fold := ProtectingFold(d); fold != nil {
+			folds = append(folds, fold)
+		}
 	}
-	return all
+	return folds
 }
 
-// Weakens reports whether a change with these findings needs [firn.DefineOptions].Weaken.
-func Weakens(findings []dryrun.Finding) bool {
-	return slices.ContainsFunc(findings, func(f dryrun.Finding) bool { return f.Kind == dryrun.Protection })
+// protectorsOf returns the first fold that makes a category permanent, and the one with its constraints.
+// Either may be nil.
+func protectorsOf(category string, folds []*snapshot.Declared) (permanent, constrained *snapshot.Declared) {
+	for _, fold := range slices.Backward(folds) {
+		if fold.Category() == category && fold.Permanent() {
+			permanent = fold
+		}
+		if fold.Category() == category && fold.Constrained() {
+			constrained = fold
+		}
+	}
+	return permanent, constrained
 }
 
 // checkProtections refuses a limit for a category that a fold protects. The store would refuse it too,
@@ -95,8 +53,8 @@ func checkProtections(items, stored, after []*Item) (faults []error) {
 		if item.Kind != Fold {
 			continue
 		}
-		fold := parseFold(item.source)
-		if fold == nil || !fold.Permanent() && !fold.Constrained() {
+		fold := ProtectingFold(firn.Definition{Class: firn.FoldDefinition, Source: item.source})
+		if fold == nil {
 			continue
 		}
 		like := &Item{Kind: Limit, Name: fold.Category()}
@@ -128,17 +86,12 @@ func (v *Previewer) refuseProtected(ctx context.Context, stream string, life fir
 		return nil
 	}
 	var protectors command.Protectors
-	for _, d := range slices.Backward(folds) {
-		fold := parseFold(d.Source)
-		if fold == nil || fold.Category() != command.CategoryChanged(stream, life) {
-			continue
-		}
-		if fold.Permanent() {
-			protectors.Permanent = d.Name
-		}
-		if fold.Constrained() {
-			protectors.Constrained = d.Name
-		}
+	permanent, constrained := protectorsOf(command.CategoryChanged(stream, life), ProtectingFolds(folds))
+	if permanent != nil {
+		protectors.Permanent = permanent.Name()
+	}
+	if constrained != nil {
+		protectors.Constrained = constrained.Name()
 	}
 	if err := protectors.CheckChange(stream, life); err != nil {
 		return &Preview{Refusal: err, Protected: true}

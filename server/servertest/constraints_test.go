@@ -206,8 +206,10 @@ func TestConstraintsFollowDeployments(t *testing.T) {
 	b.accepts(creditOf("account-3", 1))
 	b.refuses(firn.ErrProgram, "truncated", creditOf("account-4", 1))
 
-	define(t, b.Client, firn.UpcasterDefinition, "accounts", `{upcaster: accounts, category: account, steps: [
-		{type: Credited, from: 1, to: 2, jq: ".amount *= 10"}]}`)
+	tenfold := []byte(`{upcaster: accounts, category: account, steps: [{type: Credited, from: 1, to: 2, jq: ".amount *= 10"}]}`)
+	if _, err := b.DefineWithOptions(t.Context(), firn.NewID(), firn.UpcasterDefinition, "accounts", tenfold, firn.Any, firn.DefineOptions{Weaken: true}); err != nil {
+		t.Fatal(err)
+	}
 	b.accepts(debitOf("account-3", 20))
 	b.refusesOverdraft(debitOf("account-3", 1))
 	b.accepts(creditOf("account-3", 1), debitOf("account-3", 10))

@@ -1,6 +1,8 @@
 package service
 
 import (
+	"errors"
+	"slices"
 	"strings"
 
 	"github.com/firndb/firn"
@@ -9,26 +11,53 @@ import (
 	"github.com/firndb/firn/internal/deploy"
 )
 
-// checkWeakening refuses a new version of a fold that protects less. An application that declares an
+// checkWeakening refuses new texts under which a fold protects less. An application that declares an
 // older text at its start must not remove protections unnoticed.
-func checkWeakening(e *engine.Engine, change *definitionChange, next []byte) error {
-	if change.class != firn.FoldDefinition || change.Weaken {
+func checkWeakening(e *engine.Engine, next ...firn.Definition) error {
+	if protections, _ := e.Protections(); len(protections) == 0 {
 		return nil
 	}
-	current, exists := e.Definition(command.ClassFold, change.name)
-	body := bodyOf(&current)
-	if !exists || body.Protection == (command.Protection{}) {
-		return nil
-	}
-	lost := deploy.Weakenings([]byte(body.Source), next)
-	if len(lost) == 0 {
-		if len(deploy.Weakenings([]byte(body.Source), nil)) > 0 {
-			return nil
+	folds, _ := e.Definitions(command.ClassFold)
+	upcasters, _ := e.Definitions(command.ClassUpcaster)
+	var inForce []firn.Definition
+	var lost []string
+	for _, d := range slices.Concat(folds, upcasters) {
+		body := bodyOf(&d)
+		current := firn.Definition{Class: firn.DefinitionClass(d.Class), Name: d.Name, Source: []byte(body.Source)}
+		inForce = append(inForce, current)
+		changes := slices.ContainsFunc(next, func(n firn.Definition) bool { return n.Class == current.Class && n.Name == d.Name })
+		if changes && body.Protection != (command.Protection{}) && deploy.ProtectingFold(current) == nil {
+			lost = append(lost, "fold "+d.Name+": its current text cannot be read, and so not compared")
 		}
-		lost = []string{"its current text cannot be read, and so not compared"}
 	}
-	return firn.Errorf(firn.ErrInvalid, "the fold %s was not changed, because it would protect less: %s. If that is intended, use firn apply --yes of the nodes' release, or set the option weaken in Go or over HTTP",
-		change.name, strings.Join(lost, "; "))
+	for _, f := range deploy.Weakenings(inForce, next) {
+		lost = append(lost, f.Subject+": "+f.Text)
+	}
+	if len(lost) == 0 {
+		return nil
+	}
+	return firn.Errorf(firn.ErrInvalid, "nothing was changed, because a fold would protect less (%.1000s). If that is intended, use firn apply --yes of the nodes' release, or set the option weaken in Go or over HTTP",
+		strings.Join(lost, "; "))
+}
+
+// expectation returns what the log's item expects. A fold replaces only the version that checkWeakening
+// sees: the log may still hold a change whose caller has timed out, or that of another leader.
+func (c *definitionChange) expectation(e *engine.Engine) firn.Expectation {
+	acceptsAnyVersion := c.expect == firn.Any || c.expect == firn.Exists
+	if c.class != firn.FoldDefinition || c.Weaken || !acceptsAnyVersion {
+		return c.expect
+	}
+	current, exists := e.Definition(command.ClassFold, c.name)
+	if !exists && c.expect == firn.Any {
+		return firn.None
+	}
+	return firn.At(firn.Revision(current.Version)) // no definition has version 0
+}
+
+// wasOvertaken reports whether an item has failed only on what expectation has added.
+func (c *definitionChange) wasOvertaken(e *engine.Engine, item *command.Define, err error) bool {
+	isMismatch := errors.Is(err, firn.ErrConflict) || errors.Is(err, firn.ErrAlreadyExists) || errors.Is(err, firn.ErrNotFound)
+	return isMismatch && c.expectation(e) != item.Expect
 }
 
 // checkRetention refuses in a dry run what apply would refuse: protecting a category that has retention.

@@ -101,7 +101,7 @@ func (s *Service) defineAuthorized(ctx context.Context, change definitionChange,
 	if err := change.checkText(text); err != nil {
 		return none, err
 	}
-	item := &command.Define{Actor: []byte(author.name), ID: id, Class: command.Class(class), Name: []byte(name), Expect: change.expect}
+	item := &command.Define{Actor: []byte(author.name), ID: id, Class: command.Class(class), Name: []byte(name), Expect: change.expectation(r.Engine)}
 	switch class {
 	case firn.UserDefinition:
 		text, err = s.changeUser(ctx, r.Engine, item, text)
@@ -111,8 +111,8 @@ func (s *Service) defineAuthorized(ctx context.Context, change definitionChange,
 		if item.Body, err = s.nextBody(ctx, r, &change, text); err == nil {
 			err = s.checkTogether(ctx, r.Engine, author, change.Force, *item)
 		}
-		if err == nil {
-			err = checkWeakening(r.Engine, &change, text)
+		if err == nil && !change.Weaken {
+			err = checkWeakening(r.Engine, firn.Definition{Class: class, Name: name, Source: text})
 		}
 	}
 	if err != nil {
@@ -121,6 +121,9 @@ func (s *Service) defineAuthorized(ctx context.Context, change definitionChange,
 	result, err := s.proposeSearched(ctx, item)
 	if s.discardedViewsFor(ctx, r.Engine, item, err) {
 		result, err = s.proposeSearched(ctx, item)
+	}
+	if change.wasOvertaken(r.Engine, item, err) {
+		return none, firn.Errorf(firn.ErrUnavailable, "the fold %s has changed while its new text was checked; nothing was done, try again", name)
 	}
 	if err != nil {
 		return none, withID(author.hideStream(err), id)

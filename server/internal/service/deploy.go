@@ -74,10 +74,8 @@ func (s *Service) deploy(ctx context.Context, id firn.ID, d *firn.Deployment, au
 		}
 		return 0, checkCounts(r.Engine, item.Changes)
 	}
-	for _, next := range d.Definitions { // the plan of an earlier release cannot see protections
-		change := definitionChange{class: next.Class, name: next.Name}
-		change.Weaken = d.Weaken
-		if err := checkWeakening(r.Engine, &change, next.Source); err != nil {
+	if !d.Weaken { // the plan of an earlier release cannot see protections
+		if err := checkWeakening(r.Engine, d.Definitions...); err != nil {
 			return 0, err
 		}
 	}

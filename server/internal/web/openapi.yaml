@@ -854,7 +854,7 @@ paths:
       summary: Delete a definition. Its version history is kept
       parameters:
         - {name: expect, in: query, schema: {type: integer}, description: Delete it only if this version is active}
-        - {name: weaken, in: query, schema: {type: boolean}, description: Delete a fold even if it is permanent or has constraints}
+        - {name: weaken, in: query, schema: {type: boolean}, description: "Delete a fold even if it is permanent or has constraints, or an upcaster even if constraints depend on it"}
         - $ref: "#/components/parameters/kind"
         - $ref: "#/components/parameters/definition"
         - $ref: "#/components/parameters/Idempotency-Key"
@@ -2477,7 +2477,7 @@ components:
         expect: {$ref: "#/components/schemas/Expectation"}
         numbers: {type: string, enum: [decimal, binary], description: "The arithmetic for a fold or upcaster whose source does not specify it. By default, an existing definition keeps its setting, and a new definition gets `decimal`"}
         force: {type: boolean, description: Change `numbers` even if snapshots that cannot be recomputed depend on it}
-        weaken: {type: boolean, description: "Allow a fold to lose `permanent`, to lose or change a constraint, or to take them to another category"}
+        weaken: {type: boolean, description: "Allow a category to lose `permanent` or a constraint, and allow a change of a constraint, or of a rule or an upcaster on which one depends"}
     CheckRequest:
       type: object
       required: [source]

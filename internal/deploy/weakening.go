@@ -1,0 +1,141 @@
+package deploy
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
+	"github.com/firndb/firn/snapshot"
+	"github.com/firndb/firn/upcaster"
+)
+
+// Weakenings says which protections the folds in force lose by some new texts. An empty text deletes
+// its definition. A fold that cannot be read has no protections.
+func Weakenings(inForce, next []firn.Definition) (all []dryrun.Finding) {
+	after := slices.DeleteFunc(slices.Clone(inForce), func(d firn.Definition) bool {
+		return slices.ContainsFunc(next, func(n firn.Definition) bool { return n.Class == d.Class && n.Name == d.Name })
+	})
+	after = append(after, next...)
+	foldsAfter := ProtectingFolds(after)
+	for _, old := range ProtectingFolds(inForce) {
+		permanent, constrained := protectorsOf(old.Category(), foldsAfter)
+		var lost []string
+		if old.Permanent() && permanent == nil {
+			lost = append(lost, fmt.Sprintf("it no longer makes the category %s permanent", old.Category()))
+		}
+		lost = append(lost, lostConstraints(old, constrained)...)
+		if old.Constrained() && constrained != nil {
+			lost = slices.Concat(lost, changedRules(old, constrained), changedUpcasting(old, inForce, after))
+		}
+		for _, text := range lost {
+			all = append(all, dryrun.Finding{Kind: dryrun.Protection, Subject: "fold " + old.Name(), Harmful: true, Text: text})
+		}
+	}
+	return all
+}
+
+// Weakens reports whether a change with these findings needs [firn.DefineOptions].Weaken.
+func Weakens(findings []dryrun.Finding) bool {
+	return slices.ContainsFunc(findings, func(f dryrun.Finding) bool { return f.Kind == dryrun.Protection })
+}
+
+// lostConstraints accepts nil for next.
+func lostConstraints(old, next *snapshot.Declared) (lost []string) {
+	var kept []snapshot.Constraint
+	if next != nil {
+		kept = next.Constraints()
+	}
+	for _, c := range old.Constraints() {
+		switch {
+		case slices.Contains(kept, c):
+		case slices.ContainsFunc(kept, func(k snapshot.Constraint) bool { return k.Name == c.Name }):
+			lost = append(lost, "it changes the constraint "+c.Name)
+		default:
+			lost = append(lost, fmt.Sprintf("it removes the constraint %s from the category %s", c.Name, old.Category()))
+		}
+	}
+	return lost
+}
+
+// foldRules is the part of a fold that its states depend on.
+type foldRules struct {
+	Initial json.RawMessage
+	On      map[string]string
+}
+
+func rulesOf(fold *snapshot.Declared) (r foldRules) {
+	_ = json.Unmarshal(fold.JSON(), &r) // the canonical form is JSON
+	return r
+}
+
+// covers reports whether a type has its own rule, or gets one for all other types that changes states.
+func (r foldRules) covers(typ string) bool {
+	return r.On[typ] != "" || !slices.Contains([]string{"ignore", "fail"}, r.On["*"])
+}
+
+// changedRules lists what gives the constraints other states to check: with Debited: ignore, no
+// account is ever overdrawn.
+func changedRules(old, next *snapshot.Declared) (changed []string) {
+	was, is := rulesOf(old), rulesOf(next)
+	if !bytes.Equal(was.Initial, is.Initial) {
+		changed = append(changed, "it changes the initial state, on which the constraints depend")
+	}
+	both := maps.Clone(was.On)
+	maps.Copy(both, is.On)
+	for _, typ := range slices.Sorted(maps.Keys(both)) {
+		if was.covers(typ) && was.On[typ] != is.On[typ] {
+			changed = append(changed, fmt.Sprintf("it changes the rule for %q, on which the constraints depend", typ))
+		}
+	}
+	return changed
+}
+
+// changedUpcasting lists what gives a fold's rules other events: a step can multiply every stored amount.
+func changedUpcasting(fold *snapshot.Declared, before, after []firn.Definition) (changed []string) {
+	old, next := upcasterTexts(before, fold.Category()), upcasterTexts(after, fold.Category())
+	if slices.Equal(old, next) {
+		return nil
+	}
+	was, errOld := parseUpcasters(old)
+	is, errNext := parseUpcasters(next)
+	if errOld != nil || errNext != nil {
+		return []string{"the upcasters of its events change, and cannot be compared"}
+	}
+	rules := rulesOf(fold)
+	for _, typ := range was.For(fold.Category()).ChangedTypes(is.For(fold.Category())) {
+		if rules.covers(typ) {
+			changed = append(changed, fmt.Sprintf("events of the type %q are upcast differently, and the constraints depend on them", typ))
+		}
+	}
+	return changed
+}
+
+// upcasterTexts returns those that apply to a category, sorted.
+func upcasterTexts(all []firn.Definition, category string) (texts []string) {
+	for _, d := range all {
+		if d.Class != firn.UpcasterDefinition || len(d.Source) == 0 {
+			continue
+		}
+		if own := strictyaml.Category(d.Source); own == "" || own == category {
+			texts = append(texts, string(d.Source))
+		}
+	}
+	slices.Sort(texts)
+	return texts
+}
+
+// parseUpcasters need not know their numbers: under constraints, no step computes with binary ones.
+func parseUpcasters(texts []string) (_ *upcaster.Registry, err error) {
+	all := make([]*upcaster.Definition, len(texts))
+	for i, text := range texts {
+		if all[i], err = upcaster.ParseWith([]byte(text), firn.DecimalNumbers); err != nil {
+			return nil, err
+		}
+	}
+	return upcaster.NewRegistry(all...)
+}
