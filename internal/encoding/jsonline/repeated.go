@@ -7,7 +7,7 @@ import (
 )
 
 // RepeatedName returns a name that occurs twice in one object of a JSON value, at any depth. It finds
-// none in a text that is not JSON.
+// none in a text that is not JSON. A name ends at a NUL, as it does for SQLite.
 func RepeatedName(b []byte) (name string, found bool) {
 	// names has those of all open objects, and starts where each object's begin.
 	names, starts := make([][]byte, 0, 16), make([]int, 0, 8)
@@ -54,7 +54,8 @@ func unescaped(quoted []byte) []byte {
 	}
 	var text string
 	_ = json.Unmarshal(quoted, &text) // the caller checks the whole text before it reports a name
-	return []byte(text)
+	name, _, _ := bytes.Cut([]byte(text), []byte{0})
+	return name
 }
 
 // firstRepeated sorts the names.
