@@ -226,7 +226,8 @@ func TestFaultsInConstraints(t *testing.T) {
 		`on: {A: "def amount: $event.data.amount; .n += amount"}, constraints: {c: .a}`: "",
 		`on: {A: "def at: $event.time; .at = at"}, constraints: {c: .a}`:                "it reads $event.time",
 		`permanent: true, on: {A: .at = $event.time}`:                                   "",
-		`on: {A: ".a = [$event.revision, $event.actor, $event.id, $event.occurred, $event.tags]"}, constraints: {c: .a}`: "",
+		`on: {A: ".a = [$event.revision, $event.actor, $event.id, $event.occurred]"}, constraints: {c: $event.tags != null}`: "",
+		`on: {A: .a = $event.tags}, constraints: {c: .a}`:                                                                    "the rule for A: it reads $event.tags",
 	} {
 		_, err := snapshot.Parse([]byte("{fold: f, category: a, " + rest + "}"))
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {

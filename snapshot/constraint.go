@@ -49,6 +49,18 @@ func (d *Declared) Constraints() (all []Constraint) {
 	return all
 }
 
+// FieldsRead returns the names of the fields of a state, at any depth, that a rule or a constraint
+// reads by name.
+func (d *Declared) FieldsRead() (names []string) {
+	for _, p := range d.Programs() {
+		names = append(names, p.FieldsRead("$event")...)
+	}
+	for _, c := range d.constraints {
+		names = append(names, c.program.FieldsRead("$event")...)
+	}
+	return names
+}
+
 func (d *Declared) parsePermanent(r *strictyaml.Reader, n *strictyaml.Node) {
 	value, ok := r.JSON(n, 1)
 	if d.permanent = string(value) == "true"; ok && !d.permanent && string(value) != "false" {
@@ -79,7 +91,7 @@ func (d *Declared) parseConstraints(r *strictyaml.Reader, n *strictyaml.Node) {
 			c.program, err = program.Strict()
 		}
 		if err == nil {
-			err = CheckKnownBeforeStoring(program)
+			err = checkKnownBeforeStoring(program)
 		}
 		if err != nil {
 			r.Fault(e.Value, "the constraint %s: %v", strictyaml.Clip(e.Key), err)
@@ -89,9 +101,21 @@ func (d *Declared) parseConstraints(r *strictyaml.Reader, n *strictyaml.Node) {
 	}
 }
 
-// CheckKnownBeforeStoring returns an error if a program can see a field of $event that a new event
+// CheckUnderConstraints returns an error unless a rule or an upcaster's step sees an event the same
+// when its constraints are checked, and ever after.
+func CheckUnderConstraints(p *jq.Program) error {
+	if err := checkKnownBeforeStoring(p); err != nil {
+		return err
+	}
+	if event := p.Named("$event"); event != nil && event.Member("tags") != nil {
+		return errors.New("it reads $event.tags, but a new tag rule changes the tags of stored events, and no constraint would check that; use $event.data")
+	}
+	return nil
+}
+
+// checkKnownBeforeStoring returns an error if a program can see a field of $event that a new event
 // does not have yet when its constraints are checked.
-func CheckKnownBeforeStoring(p *jq.Program) error {
+func checkKnownBeforeStoring(p *jq.Program) error {
 	switch event := p.Named("$event"); {
 	case event == nil:
 	case event.Whole:
@@ -131,7 +155,7 @@ func (r *rule) makeStrict(numbers firn.Numbers) (err error) {
 	if r.program == nil {
 		return nil
 	}
-	if err := CheckKnownBeforeStoring(r.program); err != nil {
+	if err := CheckUnderConstraints(r.program); err != nil {
 		return err
 	}
 	if numbers == firn.DecimalNumbers {

@@ -35,7 +35,7 @@ func (d *Definition) checkBeforeConstraints(fold *snapshot.Declared) error {
 	}
 	const misfit = "the upcaster %s applies to the category %s, whose fold %s has constraints, so "
 	for _, p := range d.Programs() {
-		if err := snapshot.CheckKnownBeforeStoring(p); err != nil {
+		if err := snapshot.CheckUnderConstraints(p); err != nil {
 			return firn.Errorf(firn.ErrInvalid, misfit+"its step `%.80s` is not allowed: %v", d.Name, fold.Category(), fold.Name(), p, err)
 		}
 		if d.Numbers != firn.DecimalNumbers && p.Computes() {

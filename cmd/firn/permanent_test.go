@@ -52,7 +52,7 @@ func TestDryRunsSayWhichProtectionsTheyDoNotCheck(t *testing.T) {
 	rules := file(t, "{upcaster: u, personal: [{type: T, subject: p, data: all}]}")
 	o.want(0, "changes numbers", "upcaster", "check", rules)
 	o.want(0, "changes numbers", "apply", rules)
-	o.want(exitConflict, "would change a number that the fold account reads", "erase", "--subject", "p:1", "--yes")
+	o.want(exitConflict, "would change the state", "erase", "--subject", "p:1", "--yes")
 	o.want(0, "a forced erasure is not checked against the fold account", "erase", "--subject", "p:1", "--dry-run", "--force")
 }
 

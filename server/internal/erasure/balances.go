@@ -5,13 +5,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
@@ -43,40 +44,45 @@ func (t *target) newBalances() *balances {
 	return b
 }
 
-// compare refuses the change of a stored or scheduled event if a rule sees other numbers in it. If the
-// rule sees any other difference, only the stream's state can tell, so that is left to checkStates.
-func (b *balances) compare(ctx context.Context, c *change, scheduled bool) error {
+// note keeps the change of a stored or scheduled event for checkBalances, unless the fold cannot see it.
+func (b *balances) note(ctx context.Context, c *change, scheduled bool) {
 	fold := b.folds[firn.Category(c.Stream)]
 	if fold == nil {
-		return nil
+		return
 	}
-	before, after := b.upcast(ctx, *c.original), b.upcast(ctx, c.Event)
-	was, wasNumbers := readBy(fold, &before)
-	is, isNumbers := readBy(fold, &after)
-	if !slices.Equal(wasNumbers, isNumbers) {
-		return errChangesBalance(c.Stream, "would change a number that the fold %s reads from events of the type %q", fold.Name(), c.Type)
-	}
-	if reflect.DeepEqual(was, is) && after.Fault == nil {
-		return nil
+	pair := b.pairOf(ctx, c)
+	if !scheduled && !seesChange(fold, &pair) {
+		return
 	}
 	r := b.toReplay[c.Stream]
 	if r == nil {
-		r = &replay{stream: c.Stream, fold: fold, changed: map[firn.Revision]bool{}}
+		r = &replay{stream: c.Stream, fold: fold, changed: map[firn.Revision]bool{}, cause: pair.cause}
 		b.toReplay[c.Stream] = r
 	}
 	if scheduled {
-		r.scheduled = append(r.scheduled, eventPair{before, after})
+		r.scheduled = append(r.scheduled, pair)
 	} else {
 		r.changed[c.Revision] = true
+	}
+}
+
+func (t *target) checkBalances(ctx context.Context, now time.Time) error {
+	for _, stream := range slices.Sorted(maps.Keys(t.balances.toReplay)) {
+		r := *t.balances.toReplay[stream] // a copy, so that its states are not kept
+		err := r.run(ctx, t, t.engine.Sight(now))
+		if ctx.Err() != nil { // upcast has taken that for the event's fault
+			return ctx.Err()
+		}
+		if err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
-func errChangesBalance(stream, format string, args ...any) error {
-	err := firn.Errorf(firn.ErrConflict, "nothing was erased: in stream %q, the rules for personal fields %s. No constraint can check an erasure, "+
-		"so let the rules name only fields that no balance depends on, or force the erasure", stream, fmt.Sprintf(format, args...))
-	err.Stream = stream
-	return err
+func (b *balances) pairOf(ctx context.Context, c *change) eventPair {
+	cause := fmt.Sprintf("%.200s of an event of the type %q", strings.Join(c.fields, ", "), c.Type)
+	return eventPair{b.upcast(ctx, *c.original), b.upcast(ctx, c.Event), cause}
 }
 
 // upcast returns the event as it is stored, with a Fault, if a step fails.
@@ -90,48 +96,16 @@ func (b *balances) upcast(ctx context.Context, e firn.Event) firn.Event {
 	return e
 }
 
-// readBy returns what a fold's rule can see of an event, and the numbers in that, sorted.
-func readBy(fold *snapshot.Declared, e *firn.Event) (seen any, numbers []string) {
-	if !fold.HasRule(e) {
-		return nil, nil
+// seesChange reports whether a fold's rule may tell two events apart.
+func seesChange(fold *snapshot.Declared, e *eventPair) bool {
+	if e.stored.Fault != nil || e.erased.Fault != nil {
+		return true
 	}
-	reach, withDigits := &jq.Reach{Members: []jq.Member{{Name: "data", Reach: jq.Reach{Whole: true}}}}, false // of merge
-	if p := fold.Program(e); p != nil {
-		reach, withDigits = p.Named("$event"), strings.Contains(p.String(), "tonumber")
+	rule := fold.Program(&e.stored)
+	if rule == nil {
+		return fold.HasRule(&e.stored)
 	}
-	seen, _ = snapshot.EventValue(e) // nil has no numbers
-	dropUnreached(seen, reach)
-	return seen, slices.Sorted(slices.Values(appendNumbers(nil, seen, withDigits)))
-}
-
-func dropUnreached(value any, reach *jq.Reach) {
-	fields, _ := value.(map[string]any)
-	for name, field := range fields {
-		if within := reach.Member(name); within == nil {
-			delete(fields, name)
-		} else {
-			dropUnreached(field, within)
-		}
-	}
-}
-
-// appendNumbers counts strings that are numbers only if withDigits.
-func appendNumbers(numbers []string, value any, withDigits bool) []string {
-	switch value := value.(type) {
-	case json.Number:
-		return append(numbers, value.String())
-	case string:
-		if _, err := json.Number(value).Float64(); withDigits && err == nil {
-			return append(numbers, value)
-		}
-	case []any:
-		for _, item := range value {
-			numbers = appendNumbers(numbers, item, withDigits)
-		}
-	case map[string]any:
-		for _, field := range value {
-			numbers = appendNumbers(numbers, field, withDigits)
-		}
-	}
-	return numbers
+	was, errStored := snapshot.EventFor(rule, &e.stored)
+	is, errErased := snapshot.EventFor(rule, &e.erased)
+	return errStored != nil || errErased != nil || !reflect.DeepEqual(was, is)
 }

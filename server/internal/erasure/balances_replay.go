@@ -1,14 +1,12 @@
 package erasure
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
-	"reflect"
 	"slices"
-	"strings"
-	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -22,26 +20,17 @@ type replay struct {
 	fold      *snapshot.Declared
 	changed   map[firn.Revision]bool
 	scheduled []eventPair
+	cause     string // the change that a refusal names
 
+	// Set by run.
+	read           []string // see [snapshot.Declared.FieldsRead]
 	stored, erased snapshot.State
 }
 
 // eventPair is an upcast event before and after the erasure.
-type eventPair struct{ stored, erased firn.Event }
-
-// errNoState ends a replay whose fold fails even without the erasure, so there is nothing to protect.
-var errNoState = errors.New("the fold fails on the stream")
-
-// checkStates replays the streams that [balances.compare] could not decide.
-func (t *target) checkStates(ctx context.Context, now time.Time) error {
-	for _, stream := range slices.Sorted(maps.Keys(t.balances.toReplay)) {
-		r := t.balances.toReplay[stream]
-		delete(t.balances.toReplay, stream) // frees its states
-		if err := r.run(ctx, t, t.engine.Sight(now)); err != nil && !errors.Is(err, errNoState) {
-			return err
-		}
-	}
-	return ctx.Err()
+type eventPair struct {
+	stored, erased firn.Event
+	cause          string // "": they are the same
 }
 
 func (r *replay) run(ctx context.Context, t *target, s engine.Sight) error {
@@ -50,7 +39,7 @@ func (r *replay) run(ctx context.Context, t *target, s engine.Sight) error {
 		return err
 	}
 	if visible[0].First > visible[0].Deleted {
-		return errChangesBalance(r.stream, "would change a value that the fold %s reads, and its effect is unknown because the stream is truncated", r.fold.Name())
+		return r.refuse("cannot be checked, because the stream is truncated")
 	}
 	if r.stored, err = r.fold.Start(nil); err != nil {
 		return err
@@ -58,6 +47,7 @@ func (r *replay) run(ctx context.Context, t *target, s engine.Sight) error {
 	if r.erased, err = r.fold.Start(nil); err != nil {
 		return err
 	}
+	r.read = r.fold.FieldsRead()
 	for kept, err := range s.Kept(ctx, r.stream, visible[0].First, ^firn.Revision(0), s.Head()) {
 		if err != nil {
 			return err
@@ -67,37 +57,63 @@ func (r *replay) run(ctx context.Context, t *target, s engine.Sight) error {
 			return err
 		}
 		upcast := t.balances.upcast(ctx, e)
-		pair := eventPair{upcast, upcast}
+		pair := eventPair{stored: upcast, erased: upcast}
 		if r.changed[e.Revision] {
 			c, _ := t.erase(&e)
-			pair.erased = t.balances.upcast(ctx, c.Event)
+			pair = t.balances.pairOf(ctx, &c)
 		}
 		if err := r.apply(ctx, &pair); err != nil {
 			return err
 		}
 	}
 	for i := range r.scheduled {
-		if err := r.compare(); err != nil { // a schedule may never fire
-			return err
-		}
-		if err := r.apply(ctx, &r.scheduled[i]); err != nil {
+		if err := r.applyScheduled(ctx, &r.scheduled[i]); err != nil {
 			return err
 		}
 	}
 	return r.compare()
 }
 
+// apply compares after each changed event, because a restore can return to any earlier state.
 func (r *replay) apply(ctx context.Context, e *eventPair) error {
-	if err := applyUpcast(ctx, r.stored, &e.stored); isFoldFailure(err) {
-		return errNoState
-	} else if err != nil {
+	r.cause = cmp.Or(e.cause, r.cause)
+	if err := applyUpcast(ctx, r.stored, &e.stored); err != nil {
+		return r.refuseFailure(err, "cannot be checked, because the fold fails on a stored or scheduled event")
+	}
+	if err := applyUpcast(ctx, r.erased, &e.erased); err != nil {
+		return r.refuseFailure(err, "would make the fold fail")
+	}
+	if e.cause == "" {
+		return nil
+	}
+	return r.compare()
+}
+
+// applyScheduled also compares the constraints, which have yet to check the event.
+func (r *replay) applyScheduled(ctx context.Context, e *eventPair) error {
+	storedBefore, erasedBefore, err := r.states()
+	if err != nil {
 		return err
 	}
-	err := applyUpcast(ctx, r.erased, &e.erased)
-	if isFoldFailure(err) { // its text may quote personal values
-		return errChangesBalance(r.stream, "would make the fold %s fail on an event of the type %q", r.fold.Name(), e.stored.Type)
+	if err := r.apply(ctx, e); err != nil {
+		return err
 	}
-	return err
+	stored, erased, err := r.states()
+	if err != nil {
+		return err
+	}
+	was, err := r.fold.Broken(ctx, storedBefore, stored, &e.stored)
+	if err != nil {
+		return err
+	}
+	is, err := r.fold.Broken(ctx, erasedBefore, erased, &e.erased)
+	if err != nil {
+		return err
+	}
+	if !slices.EqualFunc(was, is, func(a, b *snapshot.Refusal) bool { return a.Constraint == b.Constraint }) {
+		return r.refuse("would change whether a scheduled event keeps the constraints")
+	}
+	return nil
 }
 
 func applyUpcast(ctx context.Context, state snapshot.State, e *firn.Event) error {
@@ -107,58 +123,69 @@ func applyUpcast(ctx context.Context, state snapshot.State, e *firn.Event) error
 	return state.Apply(ctx, e)
 }
 
-func isFoldFailure(err error) bool {
-	return errors.Is(err, firn.ErrProgram) || errors.Is(err, firn.ErrTooLarge)
+func (r *replay) states() (stored, erased []byte, err error) {
+	if stored, err = r.stored.JSON(); err == nil {
+		erased, err = r.erased.JSON()
+	}
+	return stored, erased, r.refuseFailure(err, "cannot be checked, because the state is too large")
 }
 
 func (r *replay) compare() error {
-	was, err := r.protected(r.stored)
+	stored, erased, err := r.states()
 	if err != nil {
-		return errNoState
+		return err
 	}
-	if is, err := r.protected(r.erased); err != nil || !reflect.DeepEqual(was, is) {
-		return errChangesBalance(r.stream, "would change the state of the fold %s: a number, a boolean, its key, or a field that a constraint names", r.fold.Name())
+	was, err := r.protected(stored)
+	if err != nil {
+		return err
 	}
-	return nil
+	is, err := r.protected(erased)
+	if err == nil && !maps.Equal(was, is) {
+		return r.refuse("would change the state: a number, a boolean, or a field that a rule or constraint reads")
+	}
+	return err
 }
 
-// protected returns the parts of a state that must not change, by their paths.
-func (r *replay) protected(state snapshot.State) (map[string]any, error) {
-	text, err := state.JSON()
-	if err != nil {
-		return nil, err
-	}
-	value, err := jq.Decode(text)
-	fields, isObject := value.(map[string]any)
-	if !isObject {
-		return map[string]any{"": value}, err
-	}
-	parts, constraints := map[string]any{}, r.fold.Constraints()
-	for name, field := range fields {
-		namesField := func(c snapshot.Constraint) bool {
-			return strings.Contains(c.Expression, "."+name) || strings.Contains(c.Expression, `"`+name+`"`)
+// protected returns the values of a state that must not change, by their paths. Only text that nothing
+// reads may.
+func (r *replay) protected(state []byte) (map[string]string, error) {
+	values := map[string]string{}
+	var add func(path string, value any, isRead bool)
+	add = func(path string, value any, isRead bool) {
+		switch value := value.(type) {
+		case []any:
+			for i, item := range value {
+				add(fmt.Sprintf("%s[%d]", path, i), item, isRead)
+			}
+		case map[string]any:
+			for name, field := range value {
+				add(fmt.Sprintf("%s[%q]", path, name), field, isRead || slices.Contains(r.read, name))
+			}
+		case nil, string:
+			if isRead {
+				values[path] = string(jq.Encode(value))
+			}
+		default:
+			values[path] = string(jq.Encode(value))
 		}
-		if slices.ContainsFunc(constraints, namesField) {
-			parts[name] = field
-		} else {
-			addAllButText(parts, name, field)
-		}
 	}
-	return parts, nil
+	root, err := jq.Decode(state)
+	_, hasFields := root.(map[string]any)
+	add("", root, !hasFields)
+	return values, err
 }
 
-func addAllButText(parts map[string]any, path string, value any) {
-	switch value := value.(type) {
-	case nil, string:
-	case []any:
-		for i, item := range value {
-			addAllButText(parts, fmt.Sprintf("%s[%d]", path, i), item)
-		}
-	case map[string]any:
-		for name, field := range value {
-			addAllButText(parts, fmt.Sprintf("%s[%q]", path, name), field)
-		}
-	default:
-		parts[path] = value
+// refuseFailure replaces an error of the fold, whose text may quote personal values. It returns others.
+func (r *replay) refuseFailure(err error, effect string) error {
+	if errors.Is(err, firn.ErrProgram) || errors.Is(err, firn.ErrTooLarge) {
+		return r.refuse(effect)
 	}
+	return err
+}
+
+func (r *replay) refuse(effect string) error {
+	err := firn.Errorf(firn.ErrConflict, "nothing was erased: the fold %s has constraints, and in stream %q, erasing %s %s. "+
+		"Let the personal rules name only fields that no balance depends on, or force the erasure", r.fold.Name(), r.stream, r.cause, effect)
+	err.Stream = r.stream
+	return err
 }

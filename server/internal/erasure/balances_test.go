@@ -36,7 +36,7 @@ func TestErasureKeepsTheAmountsOfALedger(t *testing.T) {
 		s.constrain("Paid: "+c.rule, "'true'")
 
 		_, err := s.erase(ada)
-		refused := errors.Is(err, firn.ErrConflict) && strings.Contains(err.Error(), "would change a number")
+		refused := errors.Is(err, firn.ErrConflict) && strings.Contains(err.Error(), "the fold account has constraints")
 		if refused != c.refused || !refused && err != nil {
 			t.Errorf("%s, with %s: %v", c.rule, c.erases, err)
 		}
@@ -79,20 +79,26 @@ func TestErasureKeepsTheStatesOfALedger(t *testing.T) {
 		history                    func(*shop)
 		rules, constraint, refusal string
 	}{
-		"a name":                 {stored(paid), names, covered, ""},
-		"a merged name":          {stored(paid), `Paid: merge`, covered, ""},
-		"a name in a list":       {stored(paid, paid), `Paid: .entries += [$event.data]`, covered, ""},
-		"a scheduled name":       {scheduled, names, covered, ""},
-		"a constrained name":     {stored(paid), names, `.name != ""`, "would change the state"},
-		"a direction":            {stored(paid), `Paid: .n += (if $event.data.text == "out" then -1 else 1 end)`, covered, "would change the state"},
-		"a flag":                 {stored(paid), `Paid: .frozen = ($event.data.text == "out")`, covered, "would change the state"},
-		"the key of a hold":      {stored(paid), holds, covered, "would change the state"},
-		"half of a hold":         {stored(paid, other), holds, covered, "would change the state"},
-		"a scheduled release":    {scheduled, release, covered, "would change the state"},
-		"a rule that would fail": {stored(paid), `Paid: if $event.data.text == "" then error("empty") else . end`, covered, "fail"},
-		"a rule that fails now":  {stored(paid), `Paid: error($event.data.text)`, covered, ""},
-		"a deleted stream":       {after(firn.Delete{}), holds, covered, ""},
-		"a truncated stream":     {after(firn.Truncate{Before: 1}), names, covered, "truncated"},
+		"a name":                  {stored(paid), names, covered, ""},
+		"a merged name":           {stored(paid), `Paid: merge`, covered, ""},
+		"a name in a list":        {stored(paid, paid), `Paid: .entries += [$event.data]`, covered, ""},
+		"a scheduled name":        {scheduled, names, covered, ""},
+		"a constrained name":      {stored(paid), names, `.name != ""`, "would change the state"},
+		"a direction":             {stored(paid), `Paid: .n += (if $event.data.text == "out" then -1 else 1 end)`, covered, "would change the state"},
+		"a flag":                  {stored(paid), `Paid: .frozen = ($event.data.text == "out")`, covered, "would change the state"},
+		"the key of a hold":       {stored(paid), holds, covered, "would change the state"},
+		"half of a hold":          {stored(paid, other), holds, covered, "would change the state"},
+		"a scheduled release":     {scheduled, release, covered, "would change the state"},
+		"a rule that would fail":  {stored(paid), `Paid: if $event.data.text == "" then error("empty") else . end`, covered, "make the fold fail"},
+		"a rule that fails now":   {stored(paid), `Paid: error($event.data.text)`, covered, "cannot be checked"},
+		"a failing schedule":      {scheduled, `Paid: error($event.data.text)`, covered, "cannot be checked"},
+		"a name that was checked": {stored(paid), `Paid: .text = $event.data.text`, `$event.data.text != ""`, ""},
+		"a name to be checked":    {scheduled, `Paid: .n += 1`, `$event.data.text != ""`, "whether a scheduled event"},
+		"a name beside a limit":   {stored(paid), `Paid: .owner = $event.data`, `.owner.amount > 0`, ""},
+		"text for a later rule":   {stored(paid), names + "\n  Other: .n += (.name | length)", covered, "erasing /text"},
+		"an earlier state":        {stored(paid, other), "Paid: .holds[$event.data.text] = 1\n  Other: del(.holds)", covered, "would change the state"},
+		"a deleted stream":        {after(firn.Delete{}), holds, covered, ""},
+		"a truncated stream":      {after(firn.Truncate{Before: 1}), names, covered, "truncated"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newShop(t)

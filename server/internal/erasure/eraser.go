@@ -97,7 +97,7 @@ func (x *Eraser) Plan(ctx context.Context, r firn.EraseRequest, groups ...Group)
 		err = t.plan(ctx, &e, x.now(), newUnhandled(t, groups, x.now()))
 	}
 	if err == nil && t.balances != nil {
-		err = t.checkStates(ctx, x.now())
+		err = t.checkBalances(ctx, x.now())
 	}
 	if err != nil {
 		return firn.Erasure{}, err

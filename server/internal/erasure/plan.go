@@ -61,9 +61,7 @@ func (t *target) plan(ctx context.Context, e *firn.Erasure, now time.Time, group
 			return err
 		}
 		if t.balances != nil {
-			if err := t.balances.compare(ctx, &c, false); err != nil {
-				return err
-			}
+			t.balances.note(ctx, &c, false)
 		}
 		if t.subject == "" || seen[c.Stream] || len(e.NeedsForce) == namedStreamsMax {
 			continue

@@ -85,9 +85,7 @@ func (t *target) eraseSchedule(ctx context.Context, s *engine.KeptSchedule) (c s
 			}
 			erased, differs := t.erase(&e)
 			if differs && s.Open && t.balances != nil {
-				if err := t.balances.compare(ctx, &erased, true); err != nil {
-					return c, false, err
-				}
+				t.balances.note(ctx, &erased, true)
 			}
 			if differs {
 				w.Records[i], changed = record.EncodeDraft(&erased.Event), true
