@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy/dryrun"
@@ -17,6 +18,11 @@ import (
 // Weakenings says which protections the folds in force lose by some new texts. An empty text deletes
 // its definition. A fold that cannot be read has no protections.
 func Weakenings(inForce, next []firn.Definition) (all []dryrun.Finding) {
+	if !slices.ContainsFunc(next, func(d firn.Definition) bool {
+		return d.Class == firn.FoldDefinition || d.Class == firn.UpcasterDefinition
+	}) {
+		return nil
+	}
 	after := slices.DeleteFunc(slices.Clone(inForce), func(d firn.Definition) bool {
 		return slices.ContainsFunc(next, func(n firn.Definition) bool { return n.Class == d.Class && n.Name == d.Name })
 	})
@@ -30,7 +36,7 @@ func Weakenings(inForce, next []firn.Definition) (all []dryrun.Finding) {
 		}
 		lost = append(lost, lostConstraints(old, constrained)...)
 		if old.Constrained() && constrained != nil {
-			lost = slices.Concat(lost, changedRules(old, constrained), changedUpcasting(old, inForce, after))
+			lost = slices.Concat(lost, changedRules(old, constrained, inForce), changedUpcasting(old, inForce, after))
 		}
 		for _, text := range lost {
 			all = append(all, dryrun.Finding{Kind: dryrun.Protection, Subject: "fold " + old.Name(), Harmful: true, Text: text})
@@ -73,14 +79,9 @@ func rulesOf(fold *snapshot.Declared) (r foldRules) {
 	return r
 }
 
-// covers reports whether a type has its own rule, or gets one for all other types that changes states.
-func (r foldRules) covers(typ string) bool {
-	return r.On[typ] != "" || !slices.Contains([]string{"ignore", "fail"}, r.On["*"])
-}
-
 // changedRules lists what gives the constraints other states to check: with Debited: ignore, no
 // account is ever overdrawn.
-func changedRules(old, next *snapshot.Declared) (changed []string) {
+func changedRules(old, next *snapshot.Declared, inForce []firn.Definition) (changed []string) {
 	was, is := rulesOf(old), rulesOf(next)
 	if !bytes.Equal(was.Initial, is.Initial) {
 		changed = append(changed, "it changes the initial state, on which the constraints depend")
@@ -88,11 +89,23 @@ func changedRules(old, next *snapshot.Declared) (changed []string) {
 	both := maps.Clone(was.On)
 	maps.Copy(both, is.On)
 	for _, typ := range slices.Sorted(maps.Keys(both)) {
-		if was.covers(typ) && was.On[typ] != is.On[typ] {
+		switch {
+		case was.On[typ] == is.On[typ]:
+		case was.On[typ] != "":
 			changed = append(changed, fmt.Sprintf("it changes the rule for %q, on which the constraints depend", typ))
+		case was.On["*"] != "fail" || mayBeRenamed(typ, upcasterTexts(inForce, old.Category())):
+			changed = append(changed, fmt.Sprintf("it adds a rule for %q, which also applies to stored events that the constraints have checked without it", typ))
 		}
 	}
 	return changed
+}
+
+// mayBeRenamed reports whether events of a type may have been stored under the rule for another name.
+func mayBeRenamed(typ string, upcasters []string) bool {
+	return slices.ContainsFunc(upcasters, func(text string) bool {
+		u, err := upcaster.ParseOutline([]byte(text))
+		return err != nil || slices.Contains(u.RenamesTo(), typ)
+	})
 }
 
 // changedUpcasting lists what gives a fold's rules other events: a step can multiply every stored amount.
@@ -107,8 +120,11 @@ func changedUpcasting(fold *snapshot.Declared, before, after []firn.Definition) 
 		return []string{"the upcasters of its events change, and cannot be compared"}
 	}
 	rules := rulesOf(fold)
+	checksEvents := slices.ContainsFunc(fold.Constraints(), func(c snapshot.Constraint) bool { return strings.Contains(c.Expression, "$event") })
+	ignoresOthers := rules.On["*"] == "ignore" && !checksEvents
+	seesOthers := rules.On["*"] != "fail" && !ignoresOthers
 	for _, typ := range was.For(fold.Category()).ChangedTypes(is.For(fold.Category())) {
-		if rules.covers(typ) {
+		if rules.On[typ] != "" || seesOthers {
 			changed = append(changed, fmt.Sprintf("events of the type %q are upcast differently, and the constraints depend on them", typ))
 		}
 	}

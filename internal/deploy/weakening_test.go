@@ -22,10 +22,13 @@ func TestWeakenings(t *testing.T) {
 	}
 	const (
 		paid     = "Paid: .n += $event.data.n"
+		onlyPaid = paid + ", '*': fail"
 		anything = "'*': .n += $event.data.n"
 		upcast   = `"Paid" are upcast differently`
 	)
 	account, tenfold := fold("f", paid), up("u", times("Paid", "10"))
+	checksType := account
+	checksType.Source = []byte(`{fold: f, category: a, on: {Other: merge}, constraints: {never: $event.type != "Paid"}}`)
 	renames := up("r", "steps: [{type: Paid, from: 1, to: 1, renameType: Sent}]")
 	for name, c := range map[string]struct {
 		inForce, next all
@@ -46,8 +49,11 @@ func TestWeakenings(t *testing.T) {
 		"a step with the first fold": {nil, all{account, tenfold}, ""},
 		"a renamed fold":             {all{account}, all{deleted(account), fold("g", paid)}, ""},
 		"a renamed and changed fold": {all{account}, all{deleted(account), fold("g", "Paid: ignore")}, `the rule for "Paid"`},
-		"a rule for a new type":      {all{account}, all{fold("f", paid+", Noted: merge")}, ""},
-		"an exception to the rule *": {all{fold("f", anything)}, all{fold("f", anything+", Paid: ignore")}, `the rule for "Paid"`},
+		"a rule for a refused type":  {all{fold("f", onlyPaid)}, all{fold("f", onlyPaid+", Sent: merge")}, ""},
+		"a rule for a new name":      {all{fold("f", onlyPaid), renames}, all{fold("f", onlyPaid+", Sent: ignore")}, `adds a rule for "Sent"`},
+		"a rule for an ignored type": {all{account}, all{fold("f", paid+", Noted: merge")}, `adds a rule for "Noted"`},
+		"an exception to the rule *": {all{fold("f", anything)}, all{fold("f", anything+", Paid: ignore")}, `adds a rule for "Paid"`},
+		"a type in a constraint":     {all{checksType}, all{renames}, upcast},
 	} {
 		got := ""
 		for _, f := range Weakenings(c.inForce, c.next) {
