@@ -16,10 +16,10 @@ import (
 var nodeCores = cores.Process
 
 // Most tests run at once, because they wait for timers and the disk. So that they do not fail each
-// other, their queries get all cores and more time.
+// other, their queries get all cores, and a time limit that only a hang reaches.
 func TestMain(m *testing.M) {
 	testenv.Parallel(8)
-	cores.Process, queryTimeMax = cores.NewScheduler(runtime.GOMAXPROCS(0)), 2*time.Minute
+	cores.Process, queryTimeMax = cores.NewScheduler(runtime.GOMAXPROCS(0)), 10*time.Minute
 	m.Run()
 }
 
