@@ -15,9 +15,9 @@ type recordBook struct {
 	scratch *scratch.Map // those of streams, and the erasures
 
 	categories  map[string][]record // their limits
-	scavenges   []record
-	lastRemoval firn.Position // of the last record that removes events for good
-	latest      time.Time     // of any event
+	scavenges   []record            // Time is that by which they have evaluated ages
+	lastRemoval firn.Position       // of the last record that removes events for good
+	latest      time.Time           // of any event
 
 	// The erasures that may lack the records that name their events: each, and all as one.
 	resumed    []*Finding
@@ -55,6 +55,9 @@ func (b *recordBook) add(e *firn.Event, t trust) error {
 		}
 		b.categories[category] = append(b.categories[category], r)
 	default:
+		if ages, err := agesAsOf(e); err == nil && ages.Before(r.Time) { // a forged one excuses no more
+			r.Time = ages
+		}
 		b.scavenges = append(b.scavenges, r)
 	}
 	return nil

@@ -143,6 +143,7 @@ func TestEventsThatAScavengeSparesStaySealed(t *testing.T) {
 	if r := a.check(a.db); r.Counts[Same] != uint64(r.Last) {
 		t.Errorf("after the limit was lifted: %v", r.Counts)
 	}
+	a.wantFailures(a.check(dropping(a.db, "order-1", 0), CheckOptions{Now: clock.Now}), "missing order-1 0..0")
 }
 
 func TestErasedSchedulesPass(t *testing.T) {

@@ -93,14 +93,20 @@ type scavenge struct {
 func (s source) lastScavenge(ctx context.Context, bound firn.Position) (last scavenge, err error) {
 	q := firn.Query{Stream: firn.ScavengesStream, Bound: firn.PositionPoint(bound), Backwards: true, Limit: 1}
 	err = s.eachInStream(ctx, q, func(e *firn.Event) error {
-		data := struct {
-			AgesAsOf time.Time `json:"ages_as_of"`
-		}{e.Time}
-		err := json.Unmarshal(e.Data, &data)
-		last = scavenge{position: min(e.Position, bound), agesAsOf: data.AgesAsOf}
+		ages, err := agesAsOf(e)
+		last = scavenge{position: min(e.Position, bound), agesAsOf: ages}
 		return err
 	})
 	return last, err
+}
+
+// agesAsOf returns the moment by which the scavenge that an event records has evaluated ages.
+func agesAsOf(e *firn.Event) (time.Time, error) {
+	data := struct {
+		AgesAsOf time.Time `json:"ages_as_of"`
+	}{e.Time}
+	err := json.Unmarshal(e.Data, &data)
+	return data.AgesAsOf, err
 }
 
 // readsAtOnce is how many reads of single events are in flight.
