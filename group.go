@@ -47,6 +47,10 @@ type Group struct {
 	// Paused says that the group delivers nothing until it is resumed. CreateGroup and
 	// UpdateGroup ignore it.
 	Paused bool
+
+	// BypassTypes are delivered even while their stream waits for a parked event, as a timeout should be.
+	// They are not delivered again when the stream continues.
+	BypassTypes []string
 }
 
 // Strategy says which consumer of an unordered group gets an event.
@@ -80,7 +84,10 @@ type Delivery struct {
 	Event   Event
 	Token   Token
 	Attempt uint32 // from 1
-	Replay  bool   // the event was parked before, or the group was rewound past it
+	Replay  bool   // the event was parked before or is redelivered, or the group was rewound past it
+
+	// LastAttempt says that the event is parked if this attempt fails.
+	LastAttempt bool
 }
 
 // Token identifies one delivery. It is void once the delivery is settled, its
@@ -160,6 +167,10 @@ type GroupInfo struct {
 	// Checkpoint is the position after which a new filter applies, if that is not Passed; otherwise
 	// it is 0. The group is further than Passed while an earlier event is in flight or being retried.
 	Checkpoint Position
+
+	// WaitingEvents are the events that wait for a parked one. Lag does not include them.
+	WaitingEvents    uint64
+	WaitingEstimated bool // WaitingEvents is from an earlier or incomplete count
 }
 
 // ParkedEvent is an event that a group has set aside.

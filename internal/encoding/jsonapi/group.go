@@ -40,6 +40,8 @@ type DeliverySettings struct {
 	RetryMin    Duration `json:"retry_min,omitzero"`
 	RetryMax    Duration `json:"retry_max,omitzero"`
 	Erasures    *bool    `json:"erasures,omitzero"`
+
+	BypassTypes *[]string `json:"bypass_types,omitzero"`
 }
 
 // GroupList answers GET /v1/groups.
@@ -66,6 +68,23 @@ type GroupInfo struct {
 	Hidden             uint64        `json:"hidden"`
 	Paused             bool          `json:"paused,omitempty"`
 	Checkpoint         firn.Position `json:"checkpoint,omitempty"`
+	WaitingEvents      uint64        `json:"waiting_events"`
+	WaitingEstimated   bool          `json:"waiting_estimated,omitempty"`
+}
+
+// ConsumerList answers GET /v1/groups/{name}/consumers.
+type ConsumerList struct {
+	Consumers []Consumer `json:"consumers"`
+}
+
+// Consumer is a consumer of a group. The HTTP requests of one user from one host count as one.
+type Consumer struct {
+	Protocol string    `json:"protocol"`         // tcp, http, kurrentdb or embedded
+	User     string    `json:"user,omitzero"`    // only for operators, and for that user
+	Address  string    `json:"address,omitzero"` // likewise
+	Since    time.Time `json:"since"`
+	InFlight uint64    `json:"in_flight"`
+	Silent   bool      `json:"silent"` // it has let a lease expire, and has not answered since
 }
 
 // ParkedPage answers GET /v1/groups/{name}/parked.
