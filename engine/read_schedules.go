@@ -182,6 +182,28 @@ func (e *Engine) SearchSchedules(ctx context.Context, s ScheduleSearch) iter.Seq
 	})
 }
 
+// OpenSchedules yields the pending and failed schedules that append to a stream, with their writes.
+func (e *Engine) OpenSchedules(ctx context.Context, stream string) iter.Seq2[firn.ScheduleInfo, error] {
+	return func(yield func(firn.ScheduleInfo, error) bool) {
+		for kept, err := range e.SearchSchedules(ctx, ScheduleSearch{Rules: e.TagRules(), Stream: stream}) {
+			var info firn.ScheduleInfo
+			if kept.Open {
+				err = e.store.ReadSchedules(func(r *schedules.Reader) (err error) {
+					info, kept.Open, err = r.ShowKept(&kept)
+					return err
+				})
+			}
+			if err != nil {
+				yield(firn.ScheduleInfo{}, err)
+				return
+			}
+			if kept.Open && slices.Contains(info.Streams, stream) && !yield(info, nil) {
+				return
+			}
+		}
+	}
+}
+
 // IndexSchedules does in advance what SearchSchedules needs. It reports whether the condition of any
 // schedule may name a tag.
 func (e *Engine) IndexSchedules(ctx context.Context) (namesTag bool, _ error) {

@@ -147,6 +147,10 @@ const (
 	// to a category with constraints must come in a Checked.
 	VersionConstraints = Version6
 
+	// VersionRedelivery: a group may have bypass types, the asides after AsideParked, larger steps, and
+	// a position since which it has left out no event.
+	VersionRedelivery = Version6
+
 	VersionNow = Version6 // the highest that this release supports
 )
 

@@ -21,7 +21,8 @@ import (
 //	counts    see Counts, uvarint each
 //	removed   uvarint count, then each: see Aside, only up to the flags
 //	added     uvarint count, then each: see Aside
-//	hidden    uvarint, only if above 0; since VersionHiddenCount
+//	hidden    uvarint, only if it or since is above 0; since VersionHiddenCount
+//	since     uvarint, only if above 0; since VersionRedelivery
 type Settle struct {
 	Group   []byte
 	Created firn.Position
@@ -33,6 +34,8 @@ type Settle struct {
 	Removed []Aside // as they were before
 	Added   []Aside
 	Hidden  uint64 // events so far that were hidden before the group handled them
+
+	Since firn.Position // of a rewind: from here on, the group leaves out no event; 0: unchanged
 }
 
 // Counts are the numbers of a group's asides.
@@ -43,6 +46,31 @@ type Counts struct {
 	Waiting  uint64 // of the parked ones, those that hold their stream
 }
 
+// Add counts an aside.
+func (c *Counts) Add(a *Aside) { c.change(a, 1) }
+
+// Remove is the inverse of Add.
+func (c *Counts) Remove(a *Aside) { c.change(a, ^uint64(0)) }
+
+func (c *Counts) change(a *Aside, by uint64) {
+	switch a.State {
+	case AsideParked:
+		c.Parked += by
+		if a.Holds {
+			c.Waiting += by
+		}
+	case AsideQueued:
+		c.Due += by
+	case AsideDue:
+		if !a.Queued { // else its AsideQueued counts
+			c.Due += by
+		}
+		if a.Attempts > 0 {
+			c.Retrying += by
+		}
+	}
+}
+
 // Aside is an event that a group has set aside, so that it can deliver the
 // events after it. If it holds its stream, all later events of the stream wait
 // for it.
@@ -51,7 +79,7 @@ type Counts struct {
 //	position  uvarint
 //	due       uvarint, µs since 1970
 //	stream    uvarint length, bytes
-//	flags     1 byte: 1 holds · 2 replay
+//	flags     1 byte: 1 holds · 2 replay · 4 queued
 //	revision  uvarint
 //	attempts  uvarint
 //	parked    uvarint, µs since 1970
@@ -63,6 +91,7 @@ type Aside struct {
 	Stream   []byte
 	Holds    bool // the stream's later events wait for this one
 	Replay   bool // it was parked or passed before
+	Queued   bool // it is due or parked, and has come from its stream's queue
 
 	Revision uint64 // of the event; for a stream that catches up, its next event is not before this revision
 	Attempts uint32 // number of failed ones
@@ -77,11 +106,25 @@ type AsideState uint8
 const (
 	AsideDue    AsideState = 1 // waits for the time of its delivery
 	AsideParked AsideState = 2 // waits until somebody replays or drops it
+
+	// Since VersionRedelivery.
+	AsideQueued  AsideState = 3 // is delivered outside its stream's order; the first of a stream also has an AsideDue
+	AsideAhead   AsideState = 4 // was queued while its stream was held, so the stream continues without it
+	AsideDropped AsideState = 5 // was parked and given up
 )
+
+// Known reports whether a cluster version has the state.
+func (s AsideState) Known(version uint64) bool {
+	if version < VersionRedelivery {
+		return s == AsideDue || s == AsideParked
+	}
+	return s >= AsideDue && s <= AsideDropped
+}
 
 const (
 	asideHolds  = 1
 	asideReplay = 2
+	asideQueued = 4
 )
 
 func (*Settle) kind() Kind { return KindSettle }
@@ -111,7 +154,7 @@ func (s *Settle) appendBody(dst []byte) []byte {
 		dst = binary.AppendUvarint(dst, a.Parked)
 		dst = codec.AppendBytes(dst, a.Reason)
 	}
-	return AppendHidden(dst, s.Hidden)
+	return AppendGroupTail(dst, s.Hidden, s.Since)
 }
 
 // AppendHidden appends a group's count of hidden events as the last field. 0 is left
@@ -134,6 +177,26 @@ func ReadHidden(r *codec.Reader) (n uint64) {
 	return n
 }
 
+// AppendGroupTail is like AppendHidden, and also appends [Settle.Since] if that is above 0.
+func AppendGroupTail(dst []byte, hidden uint64, since firn.Position) []byte {
+	if since == 0 {
+		return AppendHidden(dst, hidden)
+	}
+	return binary.AppendUvarint(binary.AppendUvarint(dst, hidden), uint64(since))
+}
+
+// ReadGroupTail is the inverse of AppendGroupTail.
+func ReadGroupTail(r *codec.Reader) (hidden uint64, since firn.Position) {
+	if _, size := binary.Uvarint(r.Rest); size == len(r.Rest) {
+		return ReadHidden(r), 0
+	}
+	hidden, since = r.Uvarint(), firn.Position(r.Uvarint())
+	if since == 0 {
+		r.Fail("since")
+	}
+	return hidden, since
+}
+
 // AppendOpen appends positions in ascending order, in the format described at
 // [Settle].
 func AppendOpen(dst []byte, open []firn.Position) []byte {
@@ -152,7 +215,7 @@ func (a *Aside) appendHead(dst []byte) []byte {
 	return append(dst, a.Flags())
 }
 
-// Flags returns Holds and Replay as one byte.
+// Flags returns Holds, Replay and Queued as one byte.
 func (a *Aside) Flags() (flags byte) {
 	if a.Holds {
 		flags |= asideHolds
@@ -160,13 +223,16 @@ func (a *Aside) Flags() (flags byte) {
 	if a.Replay {
 		flags |= asideReplay
 	}
+	if a.Queued {
+		flags |= asideQueued
+	}
 	return flags
 }
 
 // SetFlags is the inverse of Flags. ok is false for a byte that Flags never
 // returns.
 func (a *Aside) SetFlags(flags byte) (ok bool) {
-	a.Holds, a.Replay = flags&asideHolds > 0, flags&asideReplay > 0
+	a.Holds, a.Replay, a.Queued = flags&asideHolds > 0, flags&asideReplay > 0, flags&asideQueued > 0
 	return flags == a.Flags()
 }
 
@@ -201,7 +267,7 @@ func (s *Settle) parseBody(r *codec.Reader) {
 		}
 		a.Attempts, a.Parked, a.Reason = uint32(attempts), r.Uvarint(), r.Bytes()
 	}
-	s.Hidden = ReadHidden(r)
+	s.Hidden, s.Since = ReadGroupTail(r)
 }
 
 func (a *Aside) parseHead(r *codec.Reader) {

@@ -32,18 +32,7 @@ func (s *Store) AsidesAfter(step *command.Settle) (counts command.Counts) {
 		all[of(&step.Added[i])] = step.Added[i]
 	}
 	for _, a := range all {
-		switch {
-		case a.State == command.AsideParked && a.Holds:
-			counts.Waiting++
-			fallthrough
-		case a.State == command.AsideParked:
-			counts.Parked++
-		case a.Attempts > 0:
-			counts.Retrying++
-			fallthrough
-		default:
-			counts.Due++
-		}
+		counts.Add(&a)
 	}
 	return counts
 }

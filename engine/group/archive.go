@@ -1,6 +1,7 @@
 package group
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -49,7 +50,7 @@ func (c *Coordinator) withArchive(retry *archivewait.Retry, read func(context.Co
 
 // retriesArchive reports whether the loop has a read of the archive to repeat.
 func (c *Coordinator) retriesArchive() bool {
-	return !c.loadRetry.At().IsZero() || !c.flowRetry.At().IsZero() || !c.asidesRetry.At().IsZero()
+	return !cmp.Or(c.loadRetry.At(), c.flowRetry.At(), c.asidesRetry.At(), c.bypassRetry.At()).IsZero()
 }
 
 // interruptForAnswers ends a slow read of the loop as soon as a consumer waits for the loop.

@@ -32,6 +32,9 @@ func (c *Coordinator) readAsides(ctx context.Context) error {
 		}
 	}
 	c.releaseUrgent(now)
+	if err := c.resumePostponed(ctx); err != nil {
+		return err
+	}
 	for l := range c.active {
 		for len(l.items) == 0 && l.more {
 			if err := c.catchUp(ctx, l); err != nil {
@@ -104,24 +107,34 @@ func (c *Coordinator) resume(ctx context.Context, a *command.Aside) error {
 	if c.alone[keyOf(a)] != nil {
 		return nil
 	}
+	if a.Queued {
+		return c.resumeQueued(ctx, a)
+	}
+	it, err := c.loadAlone(ctx, a)
+	if err == nil {
+		c.offer(it)
+	}
+	return err
+}
+
+// loadAlone loads the event of an aside that holds no stream.
+func (c *Coordinator) loadAlone(ctx context.Context, a *command.Aside) (*item, error) {
 	r, err := c.o.Engine.RecordAtContext(ctx, a.Position)
-	if errors.Is(err, firn.ErrNotFound) {
+	if errors.Is(err, firn.ErrNotFound) { // the event was scavenged
 		it := &item{stream: string(a.Stream), position: a.Position, aside: a, hidden: true, weight: c.weight(a.Position)}
 		c.alone[keyOf(a)] = it
-		c.offer(it) // the event was scavenged
-		return nil
+		return it, nil
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
 	it, err := c.newItem(r)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	it.aside, it.attempts, it.replay = a, a.Attempts, it.replay || a.Replay
 	c.alone[keyOf(a)] = it
-	c.offer(it)
-	return nil
+	return it, nil
 }
 
 // catchUp reads the next events of a stream that was set aside, up to the
@@ -137,6 +150,7 @@ func (c *Coordinator) catchUp(ctx context.Context, l *lane) error {
 	// One item stands for all hidden events, because each item takes a step.
 	skipped := &item{stream: l.stream, hidden: true}
 	var visible []engine.Followed
+	ahead := aheadEvents{engine: c.o.Engine, group: c.name, stream: l.stream}
 	for len(visible) == 0 && follower.At() < c.through {
 		b, err := follower.Next(ctx, c.o.Now())
 		if err != nil {
@@ -151,7 +165,11 @@ func (c *Coordinator) catchUp(ctx context.Context, l *lane) error {
 			case e.Change:
 			case hidden[i]:
 				skipped.position, skipped.revision = e.Position, e.Revision
-				skipped.weight += c.weight(e.Position)
+				if is, err := ahead.has(e.Position); err != nil {
+					return err
+				} else if !is {
+					skipped.weight += c.weight(e.Position)
+				}
 			default:
 				visible = append(visible, e)
 			}
@@ -162,7 +180,13 @@ func (c *Coordinator) catchUp(ctx context.Context, l *lane) error {
 		c.line(skipped, l)
 	}
 	for i := range min(len(visible), catchUpRead) {
-		if err := c.takeLate(l, visible[i].Stored); err != nil {
+		e := &visible[i]
+		if is, err := ahead.has(e.Position); err != nil {
+			return err
+		} else if is {
+			l.next = e.Revision + 1
+			c.line(&item{stream: l.stream, revision: e.Revision, position: e.Position, ahead: true, hidden: true}, l)
+		} else if err := c.takeLate(l, e.Stored); err != nil {
 			return err
 		}
 	}
@@ -193,6 +217,9 @@ func gone(err error) bool {
 
 // findFirstDue finds the position of the first aside in state due.
 func (c *Coordinator) findFirstDue() error {
+	if err := c.findQueues(); err != nil {
+		return err
+	}
 	c.firstDue = 0
 	if c.progress.Counts.Due == 0 {
 		return nil

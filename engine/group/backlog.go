@@ -40,8 +40,8 @@ func (b *Backlog) Has(e *firn.Event) (unhandled, parked bool, _ error) {
 	}
 	_, isOpen := slices.BinarySearch(b.progress.Open, e.Position)
 	from, isHeld := b.held[e.Stream]
-	waits := isHeld && e.Position >= from
-	isDue := b.asides[e.Position] == command.AsideDue
+	waits := isHeld && e.Position >= from && b.asides[e.Position] != command.AsideAhead
+	isDue := b.asides[e.Position] == command.AsideDue || b.asides[e.Position] == command.AsideQueued
 	return e.Position > b.progress.Through || isOpen || waits || isDue, false, nil
 }
 
@@ -50,7 +50,7 @@ func (b *Backlog) readAsides() error {
 		return nil
 	}
 	b.asides, b.held = map[firn.Position]command.AsideState{}, map[string]firn.Position{}
-	for _, state := range []command.AsideState{command.AsideDue, command.AsideParked} {
+	for _, state := range []command.AsideState{command.AsideAhead, command.AsideQueued, command.AsideDue, command.AsideParked} {
 		for from := engine.AsidesFrom(b.group.Name, state, 0); from != nil; {
 			page, err := b.engine.Asides(b.group.Name, state, from, asidePage)
 			if err != nil {

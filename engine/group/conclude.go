@@ -1,6 +1,7 @@
 package group
 
 import (
+	"errors"
 	"time"
 
 	"github.com/firndb/firn"
@@ -16,6 +17,14 @@ func (c *Coordinator) conclude(f *flight, it *item, settings *firn.Group) {
 	it.out = true
 	if l != nil && l.aside != nil {
 		c.reach = max(c.reach, it.position)
+	}
+	switch {
+	case answer.postponed:
+		f.err = errors.Join(f.err, c.postpone(f, it))
+		return
+	case it.ahead:
+		f.err = errors.Join(f.err, c.passAhead(f, it, settings))
+		return
 	}
 	if c.isMissed(it) { // no reason is stored, which may quote the event
 		c.missed += it.weight
@@ -34,7 +43,7 @@ func (c *Coordinator) conclude(f *flight, it *item, settings *firn.Group) {
 	}
 	set := command.Aside{
 		State: command.AsideParked, Position: it.position, Stream: []byte(it.stream), Replay: it.replay,
-		Revision: it.revision, Attempts: it.attempts + 1, Reason: []byte(answer.reason),
+		Revision: it.revision, Attempts: it.attempts + 1, Reason: []byte(answer.reason), Queued: it.isQueued(),
 	}
 	if c.mustDropReason(it) {
 		set.Reason = nil
@@ -60,6 +69,9 @@ func (c *Coordinator) conclude(f *flight, it *item, settings *firn.Group) {
 		c.hold(f, it, set)
 		return
 	}
+	if set.Queued && set.State == command.AsideDue {
+		c.removeAlone(f, it) // it stays in its stream's queue
+	}
 	c.pass(f, it) // this removes the old aside before the new one is added
 	c.add(f, set)
 }
@@ -67,10 +79,11 @@ func (c *Coordinator) conclude(f *flight, it *item, settings *firn.Group) {
 // pass continues after an item.
 func (c *Coordinator) pass(f *flight, it *item) {
 	f.settled = append(f.settled, it)
+	if it.isQueued() {
+		f.err = errors.Join(f.err, c.dequeue(f, it))
+	}
 	if it.aside != nil {
-		c.remove(f, it.aside)
-		delete(c.alone, keyOf(it.aside))
-		it.aside = nil
+		c.removeAlone(f, it)
 	}
 	l := it.lane
 	if l == nil || l.aside == nil {
@@ -88,6 +101,16 @@ func (c *Coordinator) pass(f *flight, it *item) {
 	next.Replay = l.aside.Replay
 	l.aside = &next
 	c.add(f, next)
+}
+
+// removeAlone removes the aside of an item that is set aside without its stream.
+func (c *Coordinator) removeAlone(f *flight, it *item) {
+	if it.isQueued() {
+		delete(c.queues.loaded, it.stream)
+	}
+	c.remove(f, it.aside)
+	delete(c.alone, keyOf(it.aside))
+	it.aside = nil
 }
 
 // behind returns the aside with which a stream continues after one of its
@@ -109,6 +132,9 @@ func (c *Coordinator) hold(f *flight, it *item, set command.Aside) {
 	c.forget(l)
 	c.held[l.stream] = struct{}{}
 	f.held = append(f.held, l.stream)
+	if set.State == command.AsideParked {
+		c.bypass.include(l.stream, set.Position+1)
+	}
 	c.add(f, set)
 }
 
@@ -183,28 +209,13 @@ func (c *Coordinator) setAside(f *flight, l *lane) {
 
 func (c *Coordinator) remove(f *flight, a *command.Aside) {
 	f.step.Removed = append(f.step.Removed, *a)
-	c.count(a, ^uint64(0))
+	c.counts.Remove(a)
 }
 
 func (c *Coordinator) add(f *flight, a command.Aside) {
 	f.step.Added = append(f.step.Added, a)
-	c.count(&a, 1)
+	c.counts.Add(&a)
 	if a.State == command.AsideDue {
 		c.dueAt = sooner(c.dueAt, time.UnixMicro(int64(a.Due)))
-	}
-}
-
-// count counts an aside; by is 1 or -1.
-func (c *Coordinator) count(a *command.Aside, by uint64) {
-	if a.State == command.AsideParked {
-		c.counts.Parked += by
-		if a.Holds {
-			c.counts.Waiting += by
-		}
-		return
-	}
-	c.counts.Due += by
-	if a.Attempts > 0 {
-		c.counts.Retrying += by
 	}
 }

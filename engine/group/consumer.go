@@ -29,6 +29,8 @@ type Consumer struct {
 	joined   uint64  // its number in the order of joining
 	slots    int     // that it owns, in a pinned group
 	pinned   queue   // the ready events of these slots
+	caller   Caller
+	since    time.Time
 
 	silentSince time.Time // when it last let a lease expire; zero: it has answered since. See silent.go
 }
@@ -42,6 +44,7 @@ type Delivery struct {
 	Token         firn.Token
 	Attempt       uint32
 	Replay        bool
+	LastAttempt   bool
 }
 
 // Consume adds a consumer to the group. It gets at most inFlight deliveries at
@@ -56,7 +59,7 @@ func (c *Coordinator) Consume(inFlight uint32) (*Consumer, error) {
 	}
 	c.consumers[consumer] = struct{}{}
 	c.joined++
-	consumer.joined = c.joined
+	consumer.joined, consumer.since = c.joined, c.o.Now()
 	c.rebalance()
 	c.dispatch()
 	c.poke()
@@ -115,6 +118,7 @@ func (u *Consumer) nextVisible(ctx context.Context, most int) ([]Delivery, error
 		deliveries = append(deliveries, Delivery{
 			Stored: record.Stored{Stream: it.stream, Position: it.position, Bytes: it.stored},
 			Token:  firn.Token{Epoch: c.o.Epoch, Number: it.number}, Attempt: it.attempts + 1, Replay: it.replay,
+			LastAttempt: it.attempts+1 >= settings.MaxAttempts,
 		})
 		handed = append(handed, it)
 		it.erasedAt, it.outdated = erasedAt, false

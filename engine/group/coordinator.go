@@ -6,12 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/archivewait"
 )
 
@@ -37,6 +39,10 @@ type Options struct {
 	// IsCurrent reports whether a group still selects what its definition does, see [SameSelection]. The coordinator passes no
 	// events while it does not, and waits for [Coordinator.Update]. It may be nil.
 	IsCurrent func(*firn.Group) bool
+
+	// Bypasses has the last word on an event whose stored type is among the group's BypassTypes: an
+	// upcaster may rename only some of a type's events. It may be nil.
+	Bypasses func(context.Context, record.Stored) (bool, error)
 
 	// Counting has an element for each coordinator that counts its lag in the background, so its
 	// capacity limits their number. Sampling is the same for samples. Both may be nil.
@@ -84,13 +90,17 @@ type Coordinator struct {
 	firstDue  firn.Position // position of the first aside in state due; 0: there is none
 	next      *flight       // the step that is being built
 	flight    *flight
+	queues    streamQueues
+	bypass    bypassSearch
+	stepTurn  int // which kind of step is tried first; see proposeNext
 
 	// Of the reads that wait for the archive; see archive.go.
-	loadRetry, flowRetry, asidesRetry, reasonRetry archivewait.Retry
-	archiveErr                                     error // the last one, while a read is to be repeated
+	loadRetry, flowRetry, asidesRetry, bypassRetry, reasonRetry archivewait.Retry
+	archiveErr                                                  error // the last one, while a read is to be repeated
 
-	selection   *firn.Group // the settings at the last load; they do not change
-	visibleRead uint64      // selected events that were visible when the flow read them
+	selection    *firn.Group // the settings at the last load; they do not change
+	visibleRead  uint64      // selected events that were visible when the flow read them
+	waitingEdits uint64      // grows whenever the events that wait for parked ones may have changed
 
 	stepFailed bool // the previous step has failed
 
@@ -122,7 +132,9 @@ type Coordinator struct {
 	rates     rates
 	lag       lagMeter
 
-	checkpoint *call // requested, and not yet part of a step
+	waitingEvents  waitingMeter
+	newBypassTypes bool  // the loop has yet to search for them
+	checkpoint     *call // requested, and not yet part of a step
 }
 
 // Start starts to coordinate a group, based on what the engine has applied. The
@@ -172,6 +184,9 @@ func (c *Coordinator) Update(g firn.Group) {
 	c.mu.Lock()
 	reordered := c.group.Unordered != g.Unordered || c.group.Strategy != g.Strategy
 	c.anew = c.anew || reordered || !SameSelection(&c.group, &g)
+	if !slices.Equal(c.group.BypassTypes, g.BypassTypes) {
+		c.newBypassTypes, c.view.known = true, false
+	}
 	c.group = g
 	c.dispatch()
 	c.mu.Unlock()
@@ -206,6 +221,7 @@ func (c *Coordinator) run() {
 			c.await(true) // so that load reads its effect
 			continue
 		}
+		c.takeBypassTypes()
 		err := c.withArchive(&c.loadRetry, c.load)
 		if err == nil && !c.loaded {
 			c.publishFailure(nil)
@@ -229,10 +245,11 @@ func (c *Coordinator) run() {
 		}
 		if err == nil && c.flight == nil {
 			if err = c.withArchive(&c.asidesRetry, c.readAsides); err == nil {
-				c.begin()
+				err = c.proposeNext()
 			}
 		}
-		if err == nil {
+		if err == nil && c.loaded {
+			c.offerQueued()
 			err = c.offerErasures()
 		}
 		if err != nil {
@@ -314,6 +331,7 @@ func (c *Coordinator) await(trouble bool) {
 	soonest = sooner(soonest, c.flowRetry.At())
 	if c.flight == nil {
 		soonest = sooner(soonest, cmp.Or(c.asidesRetry.At(), c.dueAt))
+		soonest = sooner(soonest, c.bypassRetry.At())
 	}
 	if !soonest.IsZero() && !trouble {
 		pause = min(pause, max(0, soonest.Sub(now)))

@@ -55,8 +55,10 @@ func Check(g *firn.Group) error {
 		return bad("%v", err)
 	}
 	switch {
-	case max(len(g.Types), len(g.TypePrefixes), len(g.StreamPrefixes)) > namesMax:
+	case max(len(g.Types), len(g.TypePrefixes), len(g.StreamPrefixes), len(g.BypassTypes)) > namesMax:
 		return bad("it names more than %d types or prefixes", namesMax)
+	case slices.ContainsFunc(g.BypassTypes, func(typ string) bool { return typ == "" || len(typ) > firn.TypeBytesMax }):
+		return bad("its bypass types are %.64q; each must have 1 to %d bytes", g.BypassTypes, firn.TypeBytesMax)
 	case g.OnPark > firn.ParkContinues:
 		return bad("when an event is parked it does %d; give %d to stop the stream or %d to continue", g.OnPark, firn.ParkStops, firn.ParkContinues)
 	case g.Strategy > firn.InTurn, g.Strategy != firn.Balanced && !g.Unordered:
@@ -123,6 +125,7 @@ type definition struct {
 	Match          firn.Match    `json:"match,omitempty"`
 	Erasures       bool          `json:"erasures,omitempty"`
 	Paused         bool          `json:"paused,omitempty"`
+	BypassTypes    []string      `json:"bypass_types,omitempty"`
 }
 
 var onPark = []string{firn.ParkStops: "stop", firn.ParkContinues: "continue"}
@@ -135,6 +138,7 @@ func Encode(g *firn.Group, after firn.Position) []byte {
 	body, err := json.Marshal(definition{
 		g.Stream, g.Category, g.All, g.Types, g.TypePrefixes, g.StreamPrefixes, after, g.Unordered, onPark[g.OnPark],
 		g.MaxAttempts, g.Lease.Microseconds(), g.InFlight, g.RetryMin.Microseconds(), g.RetryMax.Microseconds(), g.Extra, strategies[g.Strategy], g.Match, g.Erasures, g.Paused,
+		g.BypassTypes,
 	})
 	if err != nil {
 		panic(err) // strings and numbers
@@ -154,7 +158,7 @@ func Decode(name string, body []byte) (g firn.Group, after firn.Position, err er
 		Types: d.Types, TypePrefixes: d.TypePrefixes, StreamPrefixes: d.StreamPrefixes, Match: d.Match, Erasures: d.Erasures, Paused: d.Paused,
 		From: firn.PositionPoint(d.After + 1), Unordered: d.Unordered, OnPark: firn.OnPark(max(0, slices.Index(onPark, d.OnPark))),
 		MaxAttempts: d.MaxAttempts, InFlight: d.InFlight, Extra: d.Extra, Strategy: firn.Strategy(max(0, slices.Index(strategies, d.Strategy))),
-		Lease: micros(d.Lease), RetryMin: micros(d.RetryMin), RetryMax: micros(d.RetryMax),
+		Lease: micros(d.Lease), RetryMin: micros(d.RetryMin), RetryMax: micros(d.RetryMax), BypassTypes: d.BypassTypes,
 	})
 	return g, d.After, nil
 }

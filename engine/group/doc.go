@@ -39,6 +39,10 @@
 // So a failing stream never stops the flow, and memory use is limited by the
 // window.
 //
+// Events that bypass a parked one (bypass.go) or are delivered again (redeliver.go) leave their
+// stream's order, and go through its queue (stream_queue.go). standing.go says what all of this
+// means for one event.
+//
 // Hidden events are passed and counted; see hidden.go. Erased events are in erased.go, and
 // the setting Erasures is in erasures.go. Waiting for archived events is in archive.go.
 // The lag is in lag.go.
@@ -47,7 +51,8 @@
 //
 // The loop (coordinator.go) reads, decides and proposes. Fields that only it
 // uses need no lock. It shares three things with the consumers, under mu: what
-// can be delivered, what is delivered, and the answers. There are four more
+// can be delivered, what is delivered, and the answers. There are five more
 // goroutines: one during each step, one that waits for the head to move, and one
-// each for a slow count and a sample of the lag. All of them end with Stop.
+// each for a slow count of the lag, a sample of it, and a slow count of the waiting
+// events. All of them end with Stop.
 package group

@@ -65,6 +65,9 @@ func (c *Coordinator) offerErasures() (err error) {
 // hasUnsettled reports whether events of a stream before a position may still be delivered without
 // a replay.
 func (c *Coordinator) hasUnsettled(stream string, before firn.Position) (bool, error) {
+	if it := c.queues.loaded[stream]; it != nil && it.position < before {
+		return true, nil
+	}
 	if l := c.lanes[stream]; l != nil && len(l.items) > 0 {
 		return l.items[0].position < before, nil
 	} else if l != nil {

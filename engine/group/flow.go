@@ -46,6 +46,8 @@ func (c *Coordinator) load(ctx context.Context) error {
 	c.dueAt = c.o.Now()
 	settings := c.settings()
 	c.selection = &settings
+	c.queues = newStreamQueues(g.Counts.Due > 0)
+	c.bypass = newBypassSearch(settings.BypassTypes, &g.Counts)
 	c.publishStored()
 	for _, p := range g.Open {
 		r, err := c.o.Engine.RecordAtContext(ctx, p)
@@ -178,6 +180,10 @@ func (c *Coordinator) takeFollowed(e *engine.Followed, hidden bool, settings *fi
 		return nil
 	} else if l == nil {
 		held, err := c.isHeld(e.Stream)
+		if held {
+			c.waitingEdits++
+			c.bypass.include(e.Stream, e.Position)
+		}
 		if held || err != nil {
 			return err
 		}
@@ -253,8 +259,13 @@ func (c *Coordinator) line(it *item, l *lane) {
 
 // offer makes an item ready for delivery.
 func (c *Coordinator) offer(it *item) {
+	yields := it.lane != nil && c.hasQueue(it.stream)
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if yields {
+		c.answerPostponed(it)
+		return
+	}
 	if _, erasure := erasedStream(&c.group, it.stream); erasure && !c.group.Unordered {
 		c.erasures = append(c.erasures, it)
 	} else {

@@ -39,11 +39,15 @@ func placesOf(items []*item) []engine.Place {
 }
 
 func (c *Coordinator) hiddenFollowed(events []engine.Followed) ([]bool, error) {
+	return c.hidden(placesOfFollowed(events))
+}
+
+func placesOfFollowed(events []engine.Followed) []engine.Place {
 	places := make([]engine.Place, len(events))
 	for i := range events {
 		places[i] = engine.Place{Stream: events[i].Stream, Revision: events[i].Revision, Position: events[i].Position}
 	}
-	return c.hidden(places)
+	return places
 }
 
 // weight returns what a hidden event adds to the count: nothing if the group had

@@ -27,6 +27,8 @@ type view struct {
 	step      uint64
 	taken     uint64  // see Coordinator.visibleRead
 	flow      []*item // shares the loop's array, so it is valid only under mu
+
+	waitingEdits uint64
 }
 
 // publish publishes the group's progress.
@@ -46,8 +48,10 @@ func (c *Coordinator) publishView(v view) {
 	if c.firstDue > 0 && !planted.Is(planted.WaitOverlooksRetries) { // events that wait for a retry count as passed
 		v.passed = min(v.passed, c.firstDue-1)
 	}
+	v.passed, v.waitingEdits = c.bypass.searchedThrough(v.passed), c.waitingEdits
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	v.known = !c.newBypassTypes
 	moved := v.passed != c.view.passed || !c.view.known
 	c.view = v
 	if moved && c.changed != nil {
@@ -124,6 +128,7 @@ func (c *Coordinator) info(ctx context.Context, pause int) (_ firn.GroupInfo, st
 		Consumers: uint32(len(c.consumers)), Delivered: c.rates.of(&c.rates.delivered, now), Settled: c.rates.of(&c.rates.settled, now),
 	}
 	info.Lag, info.LagExact = c.currentLag(ctx, head, now, pause)
+	info.WaitingEvents, info.WaitingEstimated = c.currentWaiting(ctx, pause)
 	c.mu.Unlock()
 	info.LagExact = info.LagExact && SameSelection(&info.Group, v.selection) // the loop may not have a new filter yet
 	if v.stored > v.passed {

@@ -16,6 +16,7 @@ type item struct {
 	position firn.Position
 	time     int64 // µs
 	replay   bool
+	ahead    bool   // it has bypassed its stream, so its lane passes it without a delivery
 	weight   uint64 // what it adds to the count if it is hidden; a stream that catches up has one item for many
 	slot     *slot  // in a pinned group; its fields are guarded by mu
 
@@ -43,13 +44,14 @@ type item struct {
 
 // answer is the result of a delivery.
 type answer struct {
-	outcome firn.Outcome
-	at      time.Time     // time of the answer
-	delay   time.Duration // for RetryLater
-	reason  string
-	hidden  bool  // the group itself has answered, because the event is hidden
-	urgent  bool  // see noPause
-	call    *call // the call that waits until the answer is stored; nil: none
+	outcome   firn.Outcome
+	at        time.Time     // time of the answer
+	delay     time.Duration // for RetryLater
+	reason    string
+	hidden    bool  // the group itself has answered, because the event is hidden
+	postponed bool  // the group itself has answered, because the queue of its stream comes first
+	urgent    bool  // see noPause
+	call      *call // the call that waits until the answer is stored; nil: none
 }
 
 // lane is a stream that has events in memory, in order. Only the first of them

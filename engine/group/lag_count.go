@@ -83,8 +83,7 @@ func (c *Coordinator) countHeld(ctx context.Context, s *lagState) (n uint64, err
 			if !a.Holds {
 				continue
 			}
-			q := streamQuery(s.selection, string(a.Stream), 0)
-			held, err := c.countSelected(ctx, &firn.Group{Stream: q.Stream, Types: q.Types, TypePrefixes: q.TypePrefixes, Match: q.Match}, a.Position-1, s.through)
+			held, err := c.countBehind(ctx, s.selection, string(a.Stream), a.Position-1, s.through)
 			if err != nil {
 				return n, err
 			}
@@ -93,6 +92,20 @@ func (c *Coordinator) countHeld(ctx context.Context, s *lagState) (n uint64, err
 		from = page.Next
 	}
 	return n, nil
+}
+
+// countBehind counts what a held stream has yet to deliver of its events after one position, up to another.
+func (c *Coordinator) countBehind(ctx context.Context, g *firn.Group, stream string, after, through firn.Position) (uint64, error) {
+	q := streamQuery(g, stream, 0)
+	one := &firn.Group{Stream: stream, Types: q.Types, TypePrefixes: q.TypePrefixes, Match: q.Match}
+	ahead := aheadEvents{engine: c.o.Engine, group: c.name, stream: stream}
+	if _, err := ahead.has(after + 1); err != nil || after >= through {
+		return 0, err
+	}
+	if ahead.noneBefore > through {
+		return c.countSelected(ctx, one, after, through)
+	}
+	return c.countExcept(ctx, one, after, through, ahead.has)
 }
 
 // countSelected counts what a group would deliver of the events after one position, up to another.
@@ -145,7 +158,11 @@ func countStreams(ctx context.Context, sight engine.Sight, g *firn.Group, after,
 	return n, nil
 }
 
-func (c *Coordinator) countByReading(ctx context.Context, g *firn.Group, after, through firn.Position) (n uint64, _ error) {
+func (c *Coordinator) countByReading(ctx context.Context, g *firn.Group, after, through firn.Position) (uint64, error) {
+	return c.countExcept(ctx, g, after, through, func(firn.Position) (bool, error) { return false, nil })
+}
+
+func (c *Coordinator) countExcept(ctx context.Context, g *firn.Group, after, through firn.Position, except func(firn.Position) (bool, error)) (n uint64, _ error) {
 	q := query(g)
 	q.From = firn.PositionPoint(after + 1)
 	follower, err := c.o.Engine.FollowWithHidden(q, through)
@@ -163,7 +180,9 @@ func (c *Coordinator) countByReading(ctx context.Context, g *firn.Group, after, 
 			return 0, err
 		}
 		for i := range b.Events {
-			if !hidden[i] && delivers(g, &b.Events[i]) {
+			if excepted, err := except(b.Events[i].Position); err != nil {
+				return 0, err
+			} else if !excepted && !hidden[i] && delivers(g, &b.Events[i]) {
 				n++
 			}
 		}

@@ -46,7 +46,8 @@ func (c *Coordinator) ending() error {
 var errNothing = errors.New("nothing to do")
 
 func (c *Coordinator) operate(op *operation) {
-	f := &flight{op: op, step: &command.Settle{Group: []byte(c.name), Created: c.progress.Created, Step: c.progress.Step + 1}}
+	f := c.separateFlight()
+	f.op = op
 	err := error(nil)
 	if !c.loaded {
 		err = firn.Errorf(firn.ErrUnavailable, "the group %s is being taken up; nothing was done, try again", c.name)
@@ -66,29 +67,51 @@ func (c *Coordinator) operate(op *operation) {
 // Replay delivers parked events again, and then the events that wait for them.
 // It returns the number of parked events.
 func (c *Coordinator) Replay(ctx context.Context, which firn.ParkedSelection) (uint64, error) {
-	return c.unpark(ctx, which, func(f *flight, a *command.Aside) {
-		c.remove(f, a)
-		again := *a
-		again.State, again.Due, again.Replay, again.Attempts, again.Parked = command.AsideDue, 0, true, 0, 0
-		c.add(f, again)
+	return c.unpark(ctx, which, func(f *flight, a *command.Aside) error {
+		if !a.Queued {
+			c.replay(f, a)
+			return nil
+		}
+		s, err := c.standingOf(placeOf(a))
+		if err == nil {
+			c.deliverAgain(f, &s)
+		}
+		return err
 	})
+}
+
+// replay makes an aside due at once, from the first attempt.
+func (c *Coordinator) replay(f *flight, a *command.Aside) {
+	c.remove(f, a)
+	again := *a
+	again.State, again.Due, again.Replay, again.Attempts, again.Parked, again.Reason = command.AsideDue, 0, true, 0, 0, nil
+	c.add(f, again)
+	if a.Holds {
+		f.released[string(a.Stream)] = true
+	}
 }
 
 // Drop gives parked events up and continues after them. It returns their
 // number.
 func (c *Coordinator) Drop(ctx context.Context, which firn.ParkedSelection) (uint64, error) {
-	return c.unpark(ctx, which, func(f *flight, a *command.Aside) {
+	return c.unpark(ctx, which, func(f *flight, a *command.Aside) error {
 		c.remove(f, a)
 		if a.Holds {
 			next := behind(a.Position, a.Revision, string(a.Stream))
 			next.Replay = true
 			c.add(f, next)
 		}
+		if c.o.Engine.ClusterVersion() >= command.VersionRedelivery {
+			dropped := asideAt(command.AsideDropped, placeOf(a))
+			dropped.Attempts, dropped.Parked = a.Attempts, uint64(max(0, c.o.Now().UnixMicro()))
+			c.add(f, dropped)
+		}
+		return nil
 	})
 }
 
 // unpark calls each for the selected parked events, in several steps.
-func (c *Coordinator) unpark(ctx context.Context, which firn.ParkedSelection, each func(*flight, *command.Aside)) (n uint64, err error) {
+func (c *Coordinator) unpark(ctx context.Context, which firn.ParkedSelection, each func(*flight, *command.Aside) error) (n uint64, err error) {
 	selects, err := c.parkedFilter(ctx, which)
 	if err != nil {
 		return 0, err
@@ -103,10 +126,13 @@ func (c *Coordinator) unpark(ctx context.Context, which firn.ParkedSelection, ea
 			found := uint64(0)
 			for i := range page.Asides {
 				a := &page.Asides[i]
-				if selects(a) {
-					each(f, a)
-					found++
+				if !selects(a) {
+					continue
 				}
+				if err := each(f, a); err != nil {
+					return err
+				}
+				found++
 			}
 			if n += found; found == 0 {
 				return errNothing
@@ -180,7 +206,7 @@ func (c *Coordinator) Rewind(ctx context.Context, to firn.Position, dryRun bool)
 
 func (c *Coordinator) rewindTo(ctx context.Context, to firn.Position) error {
 	return c.do(ctx, func(f *flight) error {
-		f.step.Rewind, f.step.Through = true, to
+		f.step.Rewind, f.step.Through, f.step.Since = true, to, c.sinceAfterRewind(to)
 		kept := command.Counts{}
 		err := EachParked(c.o.Engine, c.name, func(a *command.Aside) bool {
 			if a.Position > to {
@@ -195,6 +221,19 @@ func (c *Coordinator) rewindTo(ctx context.Context, to firn.Position) error {
 		c.counts = kept
 		return err
 	})
+}
+
+// sinceAfterRewind returns [command.Settle.Since].
+func (c *Coordinator) sinceAfterRewind(to firn.Position) firn.Position {
+	if c.o.Engine.ClusterVersion() < command.VersionRedelivery {
+		return 0
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if to > c.view.passed {
+		return to + 1
+	}
+	return min(deliversSince(&c.group, &c.progress), to+1)
 }
 
 // between counts the events after one position and up to another that the group

@@ -77,10 +77,12 @@ func parkedEvent(ctx context.Context, e *engine.Engine, a *command.Aside) (firn.
 	return decoder.Event(r.Stream, r.Bytes)
 }
 
-// waiting counts the events of a stream after one event that the group selects.
+// waiting counts the events of a stream after one event that the group selects, and that have not
+// bypassed it.
 func waiting(ctx context.Context, e *engine.Engine, g *firn.Group, event *firn.Event, now time.Time) (n uint64, err error) {
 	wanted := streamQuery(g, event.Stream, uint64(event.Revision)+1)
 	q := firn.Query{Stream: wanted.Stream, From: wanted.From, Match: wanted.Match}
+	ahead := aheadEvents{engine: e, group: g.Name, stream: event.Stream}
 	for r, err := range e.Records(ctx, q, now) {
 		if gone(err) {
 			return 0, nil
@@ -92,7 +94,9 @@ func waiting(ctx context.Context, e *engine.Engine, g *firn.Group, event *firn.E
 		if err != nil {
 			return n, err
 		}
-		if wanted.WantsType(string(d.Type)) {
+		if isAhead, err := ahead.has(r.Position); err != nil {
+			return n, err
+		} else if !isAhead && wanted.WantsType(string(d.Type)) {
 			n++
 		}
 	}

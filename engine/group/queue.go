@@ -43,12 +43,15 @@ func (q *queue) giveBack(items []*item) {
 }
 
 // takeHidden removes and returns the items that were found hidden.
-func (q *queue) takeHidden() (taken []*item) {
+func (q *queue) takeHidden() []*item { return q.takeIf(func(it *item) bool { return it.hidden }) }
+
+func (q *queue) takeIf(wanted func(*item) bool) (taken []*item) {
 	take := func(it *item) bool {
-		if it.hidden {
+		is := wanted(it)
+		if is {
 			taken = append(taken, it)
 		}
-		return it.hidden
+		return is
 	}
 	q.flow, q.aside = slices.DeleteFunc(q.flow, take), slices.DeleteFunc(q.aside, take)
 	heap.Init(&q.flow)

@@ -2,6 +2,7 @@ package group
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
@@ -28,6 +29,43 @@ type flight struct {
 	op      *operation
 
 	checkpoint bool // it is proposed even if it only records how far the group has read
+
+	queued   map[string]bool // the streams to whose queues it adds
+	released map[string]bool // the streams whose parked holders it replays
+	err      error           // of a read while it was built; it is then not proposed
+}
+
+// proposeNext proposes a step if there is work. Answers, operations and bypassing events take turns,
+// so that a busy group starves none of them. No step may be in flight.
+func (c *Coordinator) proposeNext() (err error) {
+	const kinds = 3
+	for range kinds {
+		if err != nil || c.flight != nil || !c.loaded {
+			break
+		}
+		c.stepTurn = (c.stepTurn + 1) % kinds
+		switch c.stepTurn {
+		case 0:
+			c.begin()
+		case 1:
+			c.glance()
+		default:
+			err = c.withArchive(&c.bypassRetry, c.proposeBypassing)
+		}
+	}
+	if !c.loaded {
+		c.poke()
+	}
+	return err
+}
+
+// separateFlight returns a step without answers.
+func (c *Coordinator) separateFlight() *flight {
+	f := c.newFlight()
+	f.step.Created, f.step.Step = c.progress.Created, c.progress.Step+1
+	f.queued, f.released = map[string]bool{}, map[string]bool{}
+	c.stale = nil // it may add an aside with one of their keys
+	return f
 }
 
 // gather handles acknowledged events of the flow while a step is in flight, so
@@ -64,6 +102,11 @@ func (c *Coordinator) begin() {
 			break
 		}
 		c.conclude(f, it, &settings)
+	}
+	if f.err != nil {
+		c.trouble(f.err)
+		c.loaded = false
+		return
 	}
 	for l := range c.active {
 		if len(l.items) == 0 && !l.more {
@@ -223,6 +266,10 @@ func (c *Coordinator) settle(f *flight, err error) {
 	c.progress.Hidden = max(c.progress.Hidden, f.step.Hidden)
 	for _, stream := range f.held {
 		delete(c.held, stream)
+	}
+	c.yieldToQueues(f.queued)
+	if slices.ContainsFunc(f.step.Added, affectsWaiting) || slices.ContainsFunc(f.step.Removed, affectsWaiting) {
+		c.waitingEdits++
 	}
 	for _, it := range f.covered {
 		it.done = true

@@ -147,6 +147,9 @@ func (d *printer) item(l *dump.Line, item command.Item) {
 		l.Text("group", string(item.Group))
 		groups.DumpProgress(l, item.Created, item.Step, item.Through, item.Open, &item.Counts, item.Hidden)
 		l.Flag("rewind", item.Rewind)
+		if item.Since > 0 {
+			l.Uint("since", uint64(item.Since))
+		}
 	case *command.Fire:
 		fire(l, item)
 	case *command.PauseSchedules:

@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 
@@ -18,6 +19,10 @@ const (
 	ReasonMax     = 1024      // bytes
 	stepBytesMax  = 512 << 10 // size of the names of streams and the reasons in one step
 	asideOverhead = 64
+
+	// largerSteps multiplies AsidesMax and stepBytesMax from VersionRedelivery on, so that a redelivery
+	// is one step.
+	largerSteps = 12
 )
 
 // Applier applies the commands that concern groups. It belongs to the goroutine that
@@ -100,7 +105,7 @@ func (a *Applier) Settle(b pebbledb.Batch, item *command.Settle, head firn.Posit
 		return err
 	}
 	if item.Rewind {
-		if err := rewind(b, before.Name, item.Through); err != nil {
+		if err := rewind(b, before.Name, item.Through, version); err != nil {
 			return err
 		}
 	}
@@ -121,6 +126,7 @@ func (a *Applier) Settle(b pebbledb.Batch, item *command.Settle, head firn.Posit
 	return a.putProgress(b, &Progress{
 		Name: before.Name, Created: before.Created, Step: item.Step,
 		Through: item.Through, Reached: reached, Open: item.Open, Counts: item.Counts, Hidden: max(before.Hidden, item.Hidden),
+		Since: cmp.Or(item.Since, before.Since),
 	})
 }
 
@@ -130,6 +136,10 @@ func (a *Applier) Settle(b pebbledb.Batch, item *command.Settle, head firn.Posit
 func checkSettle(before *Progress, item *command.Settle, head firn.Position, version uint64) error {
 	bad := func(text string, args ...any) error {
 		return firn.Errorf(firn.ErrInvalid, "step %d of the group %s: %s", item.Step, before.Name, fmt.Sprintf(text, args...))
+	}
+	asidesMax, bytesMax := AsidesMax, 2*stepBytesMax
+	if version >= command.VersionRedelivery {
+		asidesMax, bytesMax = largerSteps*asidesMax, largerSteps*bytesMax
 	}
 	switch {
 	case item.Through > head:
@@ -142,8 +152,8 @@ func checkSettle(before *Progress, item *command.Settle, head firn.Position, ver
 		return bad("it counts hidden events, which needs cluster version %d", command.VersionHiddenCount)
 	case len(item.Open) > OpenMax:
 		return bad("%d events are open; at most %d are allowed", len(item.Open), OpenMax)
-	case len(item.Removed) > AsidesMax || len(item.Added) > AsidesMax:
-		return bad("%d asides removed and %d added; at most %d each are allowed", len(item.Removed), len(item.Added), AsidesMax)
+	case len(item.Removed) > asidesMax || len(item.Added) > asidesMax:
+		return bad("%d asides removed and %d added; at most %d each are allowed", len(item.Removed), len(item.Added), asidesMax)
 	}
 	last, wasOpen := firn.Position(0), before.Open
 	for _, p := range item.Open {
@@ -166,7 +176,7 @@ func checkSettle(before *Progress, item *command.Settle, head firn.Position, ver
 		for i := range asides {
 			s := &asides[i]
 			size += len(s.Stream) + len(s.Reason) + asideOverhead
-			if s.State != command.AsideDue && s.State != command.AsideParked || s.Position == 0 || s.Position > head+1 || len(s.Reason) > ReasonMax {
+			if !s.State.Known(version) || s.Position == 0 || s.Position > head+1 || len(s.Reason) > ReasonMax {
 				return bad("an aside of state %d at position %d with a reason of %d bytes", s.State, s.Position, len(s.Reason))
 			}
 			if err := firn.CheckStreamName(string(s.Stream)); err != nil {
@@ -174,28 +184,33 @@ func checkSettle(before *Progress, item *command.Settle, head firn.Position, ver
 			}
 		}
 	}
-	if size > 2*stepBytesMax {
-		return bad("%d bytes of asides; at most %d are allowed", size, 2*stepBytesMax)
+	if size > bytesMax {
+		return bad("%d bytes of asides; at most %d are allowed", size, bytesMax)
 	}
 	return nil
 }
 
-// rewind removes all asides except those parked at or below a position. Their h
+// rewind removes the asides that are due or queued, and the others after a position. Their h
 // and t keys remain, see keys.go.
-func rewind(b pebbledb.Batch, group string, to firn.Position) error {
-	due := appendAsidePrefix(nil, group, command.AsideDue)
-	if err := b.DeleteRange(due, keys.PrefixEnd(due)); err != nil {
-		return err
+func rewind(b pebbledb.Batch, group string, to firn.Position, version uint64) error {
+	for state := command.AsideDue; state.Known(version); state++ {
+		from := appendAsidePrefix(nil, group, state)
+		end := keys.PrefixEnd(from)
+		if state != command.AsideDue && state != command.AsideQueued {
+			from = AppendAsideKey(nil, group, state, to+1, "")
+		}
+		if err := b.DeleteRange(from, end); err != nil {
+			return err
+		}
 	}
-	after := AppendAsideKey(nil, group, command.AsideParked, to+1, "")
-	return b.DeleteRange(after, keys.PrefixEnd(appendAsidePrefix(nil, group, command.AsideParked)))
+	return nil
 }
 
 func (a *Applier) removeAside(b pebbledb.Batch, group string, s *command.Aside) error {
-	a.key = AppendAsideKey(a.key[:0], group, s.State, s.Position, s.Stream)
+	a.key = AppendKeyOf(a.key[:0], group, s)
 	err := b.Delete(a.key)
 	if err == nil && s.State == command.AsideDue {
-		a.key = AppendDueKey(a.key[:0], group, s.Due, s.Position, s.Stream)
+		a.key = appendDueKeyOf(a.key[:0], group, s)
 		err = b.Delete(a.key)
 	}
 	if err == nil && s.Holds {
@@ -206,11 +221,11 @@ func (a *Applier) removeAside(b pebbledb.Batch, group string, s *command.Aside) 
 }
 
 func (a *Applier) addAside(b pebbledb.Batch, group string, s *command.Aside) error {
-	a.key = AppendAsideKey(a.key[:0], group, s.State, s.Position, s.Stream)
+	a.key = AppendKeyOf(a.key[:0], group, s)
 	a.value = AppendAside(a.value[:0], s)
 	err := b.Set(a.key, a.value)
 	if err == nil && s.State == command.AsideDue {
-		a.key = AppendDueKey(a.key[:0], group, s.Due, s.Position, s.Stream)
+		a.key = appendDueKeyOf(a.key[:0], group, s)
 		err = b.Set(a.key, []byte{keys.ValueVersion})
 	}
 	if err == nil && s.Holds {

@@ -116,7 +116,7 @@ func Cut(db pebbledb.Reader, b pebbledb.Batch, to firn.Position, created []keys.
 // bound limits a group's progress to a position.
 func (g *savedGroup) bound(to firn.Position) {
 	p := *g.progress
-	p.Through, p.Reached = min(p.Through, to), min(p.Reached, to)
+	p.Through, p.Reached, p.Since = min(p.Through, to), min(p.Reached, to), min(p.Since, to+1)
 	p.Open = slices.DeleteFunc(slices.Clone(p.Open), func(open firn.Position) bool { return open > to })
 	g.progress = &p
 	g.asides = slices.DeleteFunc(slices.Clone(g.asides), func(a command.Aside) bool { return a.Position > to })
@@ -127,25 +127,10 @@ func (a *Applier) restore(b pebbledb.Batch, g *savedGroup) error {
 	p := *g.progress
 	p.Counts = command.Counts{}
 	for i := range g.asides {
-		count(&p.Counts, &g.asides[i])
+		p.Counts.Add(&g.asides[i])
 		if err := a.addAside(b, p.Name, &g.asides[i]); err != nil {
 			return err
 		}
 	}
 	return a.putProgress(b, &p)
-}
-
-// count adds an aside to the counts of its group.
-func count(c *command.Counts, a *command.Aside) {
-	if a.State == command.AsideParked {
-		c.Parked++
-		if a.Holds {
-			c.Waiting++
-		}
-		return
-	}
-	c.Due++
-	if a.Attempts > 0 {
-		c.Retrying++
-	}
 }

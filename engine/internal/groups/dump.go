@@ -26,6 +26,9 @@ func Dump(l *dump.Line, key, value []byte) error {
 		}
 		DumpProgress(l, g.Created, g.Step, g.Through, g.Open, &g.Counts, g.Hidden)
 		l.Uint("reached", uint64(g.Reached))
+		if g.Since > 0 {
+			l.Uint("since", uint64(g.Since))
+		}
 	case kindAside:
 		if !parseAsideKey(rest, &a) {
 			return keys.DamagedKey(key)
@@ -77,19 +80,20 @@ func DumpProgress(l *dump.Line, created firn.Position, step uint64, through firn
 	}
 }
 
+var stateNames = map[command.AsideState]string{
+	command.AsideDue: "due", command.AsideParked: "parked", command.AsideQueued: "queued", command.AsideAhead: "ahead", command.AsideDropped: "dropped",
+}
+
 // DumpAside shows an aside.
 func DumpAside(l *dump.Line, a *command.Aside) {
 	l.Kind = "group-aside"
-	state := "due"
-	if a.State == command.AsideParked {
-		state = "parked"
-	}
-	l.Text("state", state)
+	l.Text("state", stateNames[a.State])
 	l.Uint("position", uint64(a.Position))
 	l.Text("stream", string(a.Stream))
 	l.Uint("revision", a.Revision)
 	l.Flag("holds", a.Holds)
 	l.Flag("replay", a.Replay)
+	l.Flag("queued", a.Queued)
 	l.Uint("attempts", uint64(a.Attempts))
 	l.Time("due", moment(a.Due))
 	l.Time("parked", moment(a.Parked))

@@ -14,8 +14,12 @@ import (
 //
 //	p                                        where it stands: see Progress
 //	a | state u8 | position u64 | stream     an aside
+//	a | 3 | stream | 0x00 | position u64     an aside of state queued
 //	h | stream                               which aside holds the stream: its state and position
 //	t | due u64 | position u64 | stream      an aside of state due, by its time
+//
+// In the a and t keys of a due aside from a queue, 0x00 follows the stream. The aside that holds
+// the stream may have the same position.
 //
 // An h or t key counts only if the a key that it refers to exists. Rewinding a
 // group removes many a keys at once but leaves their h and t keys, which then
@@ -41,6 +45,33 @@ func appendAsidePrefix[T codec.Text](dst []byte, group T, state command.AsideSta
 
 func AppendAsideKey[T, U codec.Text](dst []byte, group T, state command.AsideState, p firn.Position, stream U) []byte {
 	return append(binary.BigEndian.AppendUint64(appendAsidePrefix(dst, group, state), uint64(p)), stream...)
+}
+
+func appendQueuePrefix[T codec.Text](dst []byte, group string, stream T) []byte {
+	return append(append(appendAsidePrefix(dst, group, command.AsideQueued), stream...), keys.NameEnd)
+}
+
+// AppendKeyOf appends the a key of an aside in any state.
+func AppendKeyOf(dst []byte, group string, a *command.Aside) []byte {
+	if a.State == command.AsideQueued {
+		return binary.BigEndian.AppendUint64(appendQueuePrefix(dst, group, a.Stream), uint64(a.Position))
+	}
+	return appendQueueMark(AppendAsideKey(dst, group, a.State, a.Position, a.Stream), a)
+}
+
+func appendDueKeyOf(dst []byte, group string, a *command.Aside) []byte {
+	return appendQueueMark(AppendDueKey(dst, group, a.Due, a.Position, a.Stream), a)
+}
+
+func appendQueueMark(key []byte, a *command.Aside) []byte {
+	if a.Queued && a.State == command.AsideDue {
+		return append(key, keys.NameEnd)
+	}
+	return key
+}
+
+func cutNameEnd(name []byte) (_ []byte, found bool) {
+	return bytes.CutSuffix(bytes.Clone(name), []byte{keys.NameEnd})
 }
 
 func AppendHolderKey[T, U codec.Text](dst []byte, group T, stream U) []byte {
@@ -71,9 +102,14 @@ func parseAsideKey(rest []byte, a *command.Aside) bool {
 		return false
 	}
 	a.State = command.AsideState(rest[1])
+	if end := len(rest) - 8; a.State == command.AsideQueued {
+		stream, ok := cutNameEnd(rest[2:end])
+		a.Stream, a.Position = stream, firn.Position(binary.BigEndian.Uint64(rest[end:]))
+		return ok
+	}
 	a.Position = firn.Position(binary.BigEndian.Uint64(rest[2:]))
-	a.Stream = bytes.Clone(rest[10:])
-	return a.State == command.AsideDue || a.State == command.AsideParked
+	a.Stream, a.Queued = cutNameEnd(rest[10:])
+	return a.State.Known(command.VersionNow)
 }
 
 // parseDueKey sets the fields that a t key contains.
@@ -83,6 +119,6 @@ func parseDueKey(rest []byte, a *command.Aside) bool {
 	}
 	a.State, a.Due = command.AsideDue, binary.BigEndian.Uint64(rest[1:])
 	a.Position = firn.Position(binary.BigEndian.Uint64(rest[9:]))
-	a.Stream = bytes.Clone(rest[17:])
+	a.Stream, a.Queued = cutNameEnd(rest[17:])
 	return true
 }

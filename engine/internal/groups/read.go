@@ -45,13 +45,39 @@ type Page struct {
 // Asides returns at most limit of a group's asides in a state, in order of
 // position. from is nil, or the Next of an earlier page.
 func Asides(db pebbledb.Reader, group string, state command.AsideState, from []byte, limit int) (page Page, err error) {
-	lower := appendAsidePrefix(nil, group, state)
+	return asidesUnder(db, appendAsidePrefix(nil, group, state), from, limit)
+}
+
+func asidesUnder(db pebbledb.Reader, lower, from []byte, limit int) (page Page, err error) {
 	err = fill(db, &page, lower, keys.PrefixEnd(lower), from, limit, func(key, value []byte) error {
 		a, err := ParseAside(key, value)
 		page.Asides = append(page.Asides, a)
 		return err
 	})
 	return page, err
+}
+
+// Queue returns the first queued asides of a stream, in order of position.
+func Queue(db pebbledb.Reader, group, stream string, limit int) (Page, error) {
+	return asidesUnder(db, appendQueuePrefix(nil, group, stream), nil, limit)
+}
+
+// Find returns the stored aside with the state, position, stream and Queued of another.
+func Find(db pebbledb.Reader, group string, like *command.Aside) (_ command.Aside, found bool, _ error) {
+	return aside(db, AppendKeyOf(nil, group, like))
+}
+
+// ReadProgress returns the stored progress of a group.
+func ReadProgress(db pebbledb.Reader, group string) (*Progress, error) {
+	key := ProgressKey(group)
+	value, err := pebbledb.Get(db, key)
+	if err != nil {
+		return nil, pebbledb.WrapDamage(err)
+	}
+	if value == nil {
+		return nil, firn.Errorf(firn.ErrNotFound, "there is no group %.128q", group)
+	}
+	return ParseProgress(key, value)
 }
 
 // AsidesFrom returns the start of the page that begins at a position.
@@ -69,7 +95,7 @@ func AsidesDue(db pebbledb.Reader, group string, at time.Time, from []byte, limi
 		if _, rest, ok := parseKey(key); !ok || !parseDueKey(rest, &due) {
 			return keys.DamagedValue(key, nil)
 		}
-		a, found, err := aside(db, AppendAsideKey(nil, group, due.State, due.Position, due.Stream))
+		a, found, err := aside(db, AppendKeyOf(nil, group, &due))
 		if found && a.Due == due.Due {
 			page.Asides = append(page.Asides, a)
 		} else if !found {

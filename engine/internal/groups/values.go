@@ -29,6 +29,9 @@ type Progress struct {
 	Open    []firn.Position // at or below Through, in ascending order
 	Counts  command.Counts
 	Hidden  uint64 // events that were hidden before the group handled them
+
+	// Since is the position from which no rewind has made the group leave out an event; 0: where it began.
+	Since firn.Position
 }
 
 // Floor returns the position up to which no event is open.
@@ -45,13 +48,14 @@ func (g *Progress) Floor() firn.Position {
 //	created, step, through, reached  uvarint each
 //	due, retrying, parked, waiting   uvarint each
 //	open     uvarint count, then each: uvarint, position less the one before
-//	hidden   uvarint, only if above 0
+//	hidden   uvarint, only if it or since is above 0
+//	since    uvarint, only if above 0
 func (g *Progress) Append(dst []byte) []byte {
 	dst = append(dst, keys.ValueVersion)
 	for _, n := range []uint64{uint64(g.Created), g.Step, uint64(g.Through), uint64(g.Reached), g.Counts.Due, g.Counts.Retrying, g.Counts.Parked, g.Counts.Waiting} {
 		dst = binary.AppendUvarint(dst, n)
 	}
-	return command.AppendHidden(command.AppendOpen(dst, g.Open), g.Hidden)
+	return command.AppendGroupTail(command.AppendOpen(dst, g.Open), g.Hidden, g.Since)
 }
 
 func ParseProgress(key, value []byte) (*Progress, error) {
@@ -64,7 +68,7 @@ func ParseProgress(key, value []byte) (*Progress, error) {
 		before += firn.Position(r.Uvarint())
 		g.Open = append(g.Open, before)
 	}
-	g.Hidden = command.ReadHidden(&r)
+	g.Hidden, g.Since = command.ReadGroupTail(&r)
 	if !ok || string(rest) != string(rune(kindProgress)) || !r.Done() {
 		return nil, keys.DamagedValue(key, value)
 	}
@@ -74,7 +78,7 @@ func ParseProgress(key, value []byte) (*Progress, error) {
 // The value of g … a:
 //
 //	version   1
-//	flags     1 byte: 1 holds · 2 replay
+//	flags     1 byte: 1 holds · 2 replay · 4 queued
 //	revision, attempts  uvarint each
 //	due, parked         uvarint each, µs since 1970
 //	reason    uvarint length, bytes

@@ -117,9 +117,12 @@ func (v *checker) aside(group string, key, value []byte, counted *command.Counts
 	if err != nil {
 		return v.Fault(key, "", 0, "%v", err)
 	}
-	count(counted, &a)
+	counted.Add(&a)
+	if a.State == command.AsideQueued {
+		return v.queued(group, key, &a)
+	}
 	if a.State == command.AsideDue {
-		due, err := pebbledb.Get(v.db, AppendDueKey(nil, group, a.Due, a.Position, a.Stream))
+		due, err := pebbledb.Get(v.db, appendDueKeyOf(nil, group, &a))
 		if err != nil {
 			return v.Unreadable(key, err)
 		}
@@ -144,4 +147,23 @@ func (v *checker) aside(group string, key, value []byte, counted *command.Counts
 		text = fmt.Sprintf("an aside of state %d at %d (%v)", state, p, err)
 	}
 	return v.Fault(key, string(a.Stream), a.Position, "the aside holds its stream, but %s is said to hold it", text)
+}
+
+// queued checks that the first aside of a stream's queue is due. Nothing else would deliver it.
+func (v *checker) queued(group string, key []byte, a *command.Aside) error {
+	first, err := Queue(v.db, group, string(a.Stream), 1)
+	if err != nil {
+		return v.Unreadable(key, err)
+	}
+	if len(first.Asides) == 0 || first.Asides[0].Position != a.Position {
+		return nil
+	}
+	_, found, err := Find(v.db, group, &command.Aside{State: command.AsideDue, Position: a.Position, Stream: a.Stream, Queued: true})
+	switch {
+	case err != nil:
+		return v.Unreadable(key, err)
+	case !found:
+		return v.Fault(key, string(a.Stream), a.Position, "the aside is the first of its stream's queue, but it is not due")
+	}
+	return nil
 }

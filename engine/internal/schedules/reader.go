@@ -137,6 +137,20 @@ func (r *Reader) Show(c Caller, key string) (firn.ScheduleInfo, error) {
 	if s == nil {
 		return firn.ScheduleInfo{}, firn.ScheduleNotFound(key)
 	}
+	return r.infoWithWrites(s)
+}
+
+// ShowKept is like Show, for a schedule that a search has found. ok is false if it has ended since.
+func (r *Reader) ShowKept(k *Kept) (info firn.ScheduleInfo, ok bool, err error) {
+	s, err := r.Latest(k.Key)
+	if err != nil || !s.open() {
+		return info, false, err
+	}
+	info, err = r.infoWithWrites(s)
+	return info, true, err
+}
+
+func (r *Reader) infoWithWrites(s *Schedule) (firn.ScheduleInfo, error) {
 	info, err := r.info(s)
 	if err != nil {
 		return info, err

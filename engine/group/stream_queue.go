@@ -1,0 +1,190 @@
+package group
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+)
+
+// A stream's queue has the events that are delivered outside the stream's order: those that bypass a
+// parked event, and those that are delivered again. It is stored as asides of state queued.
+//
+//   - The first event of a queue also has a due aside, its turn, which keeps its attempts.
+//   - A queue is delivered in order of position. An event that is parked leaves it.
+//   - The queue comes first: meanwhile the stream's lane is postponed, as an aside that holds the stream.
+//
+// So an ordered group never has two events of one stream in flight.
+
+// postponeFor is when a postponed lane is looked at again. The end of its queue resumes it earlier,
+// unless the leader has changed just then.
+const postponeFor = 10 * time.Second
+
+// streamQueues is what the loop knows of the queues.
+type streamQueues struct {
+	mayExist  bool                // false spares other groups all reads
+	loaded    map[string]*item    // at most one event of each queue
+	waiting   []*item             // those of loaded that are not offered yet
+	postponed map[string]struct{} // streams that may be able to resume
+}
+
+func newStreamQueues(mayExist bool) streamQueues {
+	return streamQueues{mayExist: mayExist, loaded: map[string]*item{}, postponed: map[string]struct{}{}}
+}
+
+func (it *item) isQueued() bool { return it.aside != nil && it.aside.Queued }
+
+func turnOf(queued command.Aside) command.Aside {
+	queued.State, queued.Queued = command.AsideDue, true
+	return queued
+}
+
+// findQueues notices when the last queue has ended.
+func (c *Coordinator) findQueues() error {
+	if !c.queues.mayExist || len(c.queues.loaded) > 0 {
+		return nil
+	}
+	page, err := c.o.Engine.Asides(c.name, command.AsideQueued, nil, 1)
+	c.queues.mayExist = len(page.Asides) > 0 || err != nil
+	return err
+}
+
+func (c *Coordinator) readQueue(stream string, limit int) (queue []command.Aside, err error) {
+	err = c.o.Engine.ReadGroup(c.name, func(r *engine.GroupReader) (err error) {
+		queue, err = r.Queue(stream, limit)
+		return err
+	})
+	return queue, err
+}
+
+// hasQueue is also true after an error of the engine, which then only delays the stream.
+func (c *Coordinator) hasQueue(stream string) bool {
+	if !c.queues.mayExist {
+		return false
+	}
+	queue, err := c.readQueue(stream, 1)
+	return len(queue) > 0 || err != nil
+}
+
+// enqueue adds an event to its stream's queue. A step must add those of one stream in order.
+func (c *Coordinator) enqueue(f *flight, s *standing, replay bool) {
+	queued := asideAt(command.AsideQueued, s.Place)
+	queued.Replay = replay
+	c.add(f, queued)
+	if isFirst := s.stream.turn == nil || s.Position < s.stream.turn.Position; isFirst && !f.queued[s.Stream] {
+		c.add(f, turnOf(queued))
+	}
+	f.queued[s.Stream], c.queues.mayExist = true, true
+	if c.firstDue == 0 || s.Position < c.firstDue {
+		c.firstDue = s.Position
+	}
+}
+
+// dequeue takes an answered event out of its stream's queue, and gives the next one its turn.
+func (c *Coordinator) dequeue(f *flight, it *item) error {
+	c.remove(f, new(asideAt(command.AsideQueued, placeOf(it.aside))))
+	return c.o.Engine.ReadGroup(c.name, func(r *engine.GroupReader) error {
+		queue, err := r.Queue(it.stream, 2)
+		queue = slices.DeleteFunc(queue, func(a command.Aside) bool { return a.Position == it.position })
+		if len(queue) == 0 || err != nil {
+			c.queues.postponed[it.stream] = struct{}{}
+			return err
+		}
+		turn, err := r.Find(turnOf(queue[0]))
+		if turn == nil {
+			c.add(f, turnOf(queue[0]))
+		} else { // it was first until an earlier event was added
+			c.dueAt = sooner(c.dueAt, c.o.Now())
+		}
+		return err
+	})
+}
+
+// resumeQueued loads a turn that is due, if it is the first of its queue.
+func (c *Coordinator) resumeQueued(ctx context.Context, turn *command.Aside) error {
+	stream := string(turn.Stream)
+	if c.queues.loaded[stream] != nil {
+		return nil
+	}
+	queue, err := c.readQueue(stream, 1)
+	if isLater := len(queue) > 0 && queue[0].Position < turn.Position; isLater || err != nil {
+		return err
+	}
+	it, err := c.loadAlone(ctx, turn)
+	if err == nil {
+		c.queues.loaded[stream], c.queues.waiting = it, append(c.queues.waiting, it)
+	}
+	return err
+}
+
+// offerQueued offers the loaded events of which no other event of the stream can be in flight.
+func (c *Coordinator) offerQueued() {
+	c.queues.waiting = slices.DeleteFunc(c.queues.waiting, func(it *item) bool {
+		if l := c.lanes[it.stream]; l != nil && len(l.items) > 0 {
+			return false
+		}
+		c.offer(it)
+		return true
+	})
+}
+
+// yieldToQueues takes back the events that are ready in streams whose queues have grown.
+func (c *Coordinator) yieldToQueues(streams map[string]bool) {
+	if len(streams) == 0 {
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, it := range c.ready.takeIf(func(it *item) bool { return streams[it.stream] && (it.lane != nil || it.isQueued()) }) {
+		if it.lane != nil {
+			c.answerPostponed(it)
+			continue
+		}
+		c.drop(it) // another may be the first of its queue
+		delete(c.alone, keyOf(it.aside))
+		delete(c.queues.loaded, it.stream)
+		c.dueAt = sooner(c.dueAt, c.o.Now())
+	}
+}
+
+// answerPostponed passes the first item of a lane to postpone. The caller holds mu.
+func (c *Coordinator) answerPostponed(it *item) {
+	it.answer = answer{at: c.o.Now(), postponed: true}
+	c.answered = append(c.answered, it)
+	c.poke()
+}
+
+// postpone sets a stream aside at the first item of its lane. That is no attempt.
+func (c *Coordinator) postpone(f *flight, it *item) error {
+	set := asideAt(command.AsideDue, placesOf([]*item{it})[0])
+	if it.lane.aside != nil {
+		stored, _, err := c.o.Engine.HeldBy(c.name, it.stream)
+		if err != nil {
+			return err
+		}
+		set = *it.lane.aside
+		set.Reason = stored.Reason // it may have been erased since the lane was loaded
+	}
+	set.Holds, set.Due = true, uint64(max(0, c.o.Now().Add(postponeFor).UnixMicro()))
+	c.hold(f, it, set)
+	c.queues.postponed[it.stream] = struct{}{}
+	return nil
+}
+
+// resumePostponed loads the streams whose queues have ended. One that has failed keeps its delay.
+func (c *Coordinator) resumePostponed(ctx context.Context) error {
+	for stream := range c.queues.postponed {
+		holder, held, err := c.o.Engine.HeldBy(c.name, stream)
+		isPostponed := held && holder.State == command.AsideDue && holder.Attempts == 0
+		if isPostponed && !c.hasQueue(stream) {
+			err = c.resume(ctx, &holder)
+		}
+		if err != nil {
+			return err
+		}
+		delete(c.queues.postponed, stream)
+	}
+	return nil
+}
