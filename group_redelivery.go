@@ -1,5 +1,7 @@
 package firn
 
+import "slices"
+
 // RedeliveryMax is the most events that one [Redelivery] may select.
 const RedeliveryMax = 10_000
 
@@ -16,6 +18,46 @@ type Redelivery struct {
 	// was appended since.
 	Through Position
 	DryRun  bool // only count
+}
+
+// Check returns an error if the selection is invalid.
+func (r *Redelivery) Check() error {
+	longest := max(len(r.IDs), len(r.Streams), len(r.Types))
+	hasTime := !r.From.IsZero() || !r.To.IsZero()
+	switch {
+	case isEmptyList(r.IDs), isEmptyList(r.Streams), isEmptyList(r.Types):
+		return Errorf(ErrInvalid, "a list of ids, streams or types is empty; name at least one, or leave the list out")
+	case longest == 0 && !hasTime && r.Where == "":
+		return Errorf(ErrInvalid, "no events are selected; select them by id, stream, type, time or a condition")
+	case longest > RedeliveryMax:
+		return Errorf(ErrTooLarge, "a list has %d ids, streams or types; give at most %d at a time", longest, RedeliveryMax)
+	case slices.Contains(r.IDs, ID{}), slices.Contains(r.Types, ""):
+		return Errorf(ErrInvalid, "an id is zero or a type is empty, which no event has; remove it")
+	case r.From.Kind() == PointRevision, r.To.Kind() == PointRevision:
+		return Errorf(ErrInvalid, "from or to is a revision; give a position, such as @120, or a time")
+	case r.isReversed():
+		return Errorf(ErrInvalid, "from (%v) is after to (%v); swap them", r.From, r.To)
+	}
+	for _, stream := range r.Streams {
+		if err := CheckStreamName(stream); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// isEmptyList is true for a list that a program has filtered down to nothing. That must not select all.
+func isEmptyList[T any](list []T) bool { return list != nil && len(list) == 0 }
+
+func (r *Redelivery) isReversed() bool {
+	switch kind := r.From.Kind(); {
+	case kind != r.To.Kind():
+		return false
+	case kind == PointMoment:
+		return r.From.Moment().After(r.To.Moment())
+	default:
+		return kind == PointPosition && r.From.Position() > r.To.Position()
+	}
 }
 
 // Redelivered counts the events that a [Redelivery] has selected, by the state that they had.

@@ -18,6 +18,17 @@ type OutstandingQuery struct {
 	Count uint64
 }
 
+// Check returns an error if the query is invalid.
+func (q *OutstandingQuery) Check() error {
+	switch {
+	case q.Count > OutstandingEventsMax:
+		return Errorf(ErrTooLarge, "the count is %d; ask for at most %d revisions at a time", q.Count, OutstandingEventsMax)
+	case q.Count == 0 && q.From > 0:
+		return Errorf(ErrInvalid, "from is %d, but there is no count; give both, or neither", q.From)
+	}
+	return CheckStreamName(q.Stream)
+}
+
 // Outstanding says what is yet to happen for a stream. It leaves out the schedules and the groups that
 // the caller may not see.
 type Outstanding struct {

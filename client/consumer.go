@@ -25,7 +25,7 @@ func (c *Client) Consume(ctx context.Context, name string, inFlight uint32) (fir
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	consumer := &consumer{client: c, tries: c.newTries(false, "")}
+	consumer := &consumer{client: c, group: name, tries: c.newTries(false, "")}
 	consumer.tries.follows = true
 	consumer.body = (&wire.Consume{Group: name, InFlight: inFlight, Credit: c.o.credit(wire.KindConsume)}).AppendBody(nil)
 	consumer.ctx, consumer.close = context.WithCancel(c.ctx)
@@ -40,6 +40,7 @@ func (c *Client) Consume(ctx context.Context, name string, inFlight uint32) (fir
 // the other.
 type consumer struct {
 	client *Client // read-only
+	group  string  // read-only
 	body   []byte  // of the Consume message; read-only
 
 	ctx   context.Context // ends when the consumer is closed
@@ -51,6 +52,8 @@ type consumer struct {
 	due     []wire.Delivery // received over flow, not yet yielded
 	arrived time.Time       // when due did
 	events  record.Decoder
+
+	maxAttempts uint32 // of the group, if the leader is too old to mark last attempts; else 0
 
 	confirmed confirmation
 
@@ -80,6 +83,16 @@ func (c *consumer) joinOnce(ctx context.Context) error {
 	if err := c.nextFrame(ctx, f, c.tries.deadline); err != nil {
 		f.end()
 		return err
+	}
+	c.maxAttempts = 0
+	if f.conn.supports(wire.KindConsume, []string{wire.FeatureRedelivery}) != nil {
+		info, err := c.client.GroupInfo(ctx, c.group)
+		if err != nil {
+			c.due = nil
+			f.end()
+			return err
+		}
+		c.maxAttempts = info.Group.MaxAttempts
 	}
 	c.mu.Lock()
 	closed := c.ctx.Err() != nil
@@ -184,7 +197,10 @@ func (c *consumer) next(ctx context.Context) (d firn.Delivery, err error) {
 			if f := next.Fault; f != nil {
 				d.Event.Fault = &firn.Error{Kind: f.Kind, Message: f.Message, Stream: next.Stream}
 			}
-			d.Token, d.Attempt, d.Replay = next.Token, next.Attempt, next.Replay
+			d.Token, d.Attempt, d.Replay, d.LastAttempt = next.Token, next.Attempt, next.Replay, next.LastAttempt
+			if c.maxAttempts > 0 {
+				d.LastAttempt = d.Attempt >= c.maxAttempts
+			}
 			return d, err
 		}
 		err := c.nextFrame(ctx, f, time.Time{})

@@ -37,6 +37,9 @@ func checkGroup(g *firn.Group) error {
 	if err := wire.CheckSelection(g.Types, g.TypePrefixes, g.StreamPrefixes); err != nil {
 		return err
 	}
+	if err := wire.CheckSelection(g.BypassTypes, nil, nil); err != nil {
+		return err
+	}
 	if g.Match != nil {
 		if err := g.Match.Check(); err != nil {
 			return err
@@ -60,6 +63,9 @@ func (c *Client) defineGroup(ctx context.Context, k wire.Kind, g firn.Group) (fi
 	needs := needsTags(g.Match != nil)
 	if g.Erasures {
 		needs = append(needs, wire.FeatureGroupErasures)
+	}
+	if len(g.BypassTypes) > 0 {
+		needs = append(needs, wire.FeatureRedelivery)
 	}
 	m, err := ask[wire.Changed](ctx, c, &request{needs: needs}, &wire.DefineGroup{Is: k, ID: firn.NewID(), Group: g})
 	return m.Position, err
@@ -122,6 +128,23 @@ func (c *Client) Replay(ctx context.Context, name string, which firn.ParkedSelec
 // Drop gives up parked events; see [firn.Groups].
 func (c *Client) Drop(ctx context.Context, name string, which firn.ParkedSelection) (uint64, error) {
 	return c.counted(ctx, &wire.Unpark{Group: name, Drop: true, Which: which})
+}
+
+// Redeliver makes a group deliver the selected events again, handled or not, as replays. It stores all
+// of them or none. After ErrUnknown, a repetition delivers those twice that were handled in between.
+// It needs cluster version 6.
+func (c *Client) Redeliver(ctx context.Context, group string, which firn.Redelivery) (firn.Redelivered, error) {
+	if err := which.Check(); err != nil {
+		return firn.Redelivered{}, err
+	}
+	m, err := ask[wire.Redelivered](ctx, c, &request{dryRun: which.DryRun}, &wire.Redeliver{Group: group, Which: which})
+	return m.Redelivered, err
+}
+
+// Outstanding returns a stream's open schedules, and the state of its events in each consumer group.
+func (c *Client) Outstanding(ctx context.Context, q firn.OutstandingQuery) (firn.Outstanding, error) {
+	m, err := ask[wire.OutstandingIs](ctx, c, &request{}, &wire.Outstanding{Query: q})
+	return m.Outstanding, err
 }
 
 // Rewind makes a group start again after a point; see [firn.Groups].

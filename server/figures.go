@@ -64,7 +64,7 @@ func (n *Node) groups() (groups []metrics.Group) {
 	ctx, cancel := context.WithTimeout(n.ctx, groupsWait)
 	defer cancel()
 	for _, i := range n.service.GroupInfos(ctx) {
-		groups = append(groups, metrics.Group{Name: i.Group.Name, Lag: i.Lag, LagExact: i.LagExact, LagTime: i.LagTime, Parked: i.Parked, InFlight: i.InFlight, Hidden: i.Hidden})
+		groups = append(groups, metrics.Group{Name: i.Group.Name, Lag: i.Lag, LagExact: i.LagExact, LagTime: i.LagTime, Parked: i.Parked, Waiting: i.WaitingEvents, InFlight: i.InFlight, Hidden: i.Hidden})
 	}
 	return groups
 }

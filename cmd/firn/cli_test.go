@@ -106,6 +106,7 @@ type memory struct {
 	eraseCalls
 	pauseCalls
 	unsettledCalls
+	repairCalls
 	snapshotCalls
 	viewCalls
 
@@ -239,6 +240,10 @@ func (noDefinitions) Definitions(context.Context, firn.DefinitionClass, firn.Poi
 
 func (noDefinitions) DefinitionVersions(context.Context, firn.DefinitionClass, string) ([]firn.Definition, error) {
 	return nil, errNoDefinitions
+}
+
+func (*memory) Outstanding(context.Context, firn.OutstandingQuery) (firn.Outstanding, error) {
+	return firn.Outstanding{}, nil
 }
 
 func (m *memory) ask(words ...string) error {

@@ -102,7 +102,7 @@ See docs/reference/groups.md, and docs/guides/integrations.md for Kafka.`,
 	f.BoolVar(&o.binary, "binary", false, "with --post: use CloudEvents binary mode instead of structured mode")
 	f.StringVar(&o.secretFile, "secret-file", "", "with --post: file of secrets to sign requests with, one per line (environment: "+secretVariable+")")
 	f.StringVar(&o.headerFile, "header-file", "", "with --post: file of extra headers to send, one NAME: VALUE per line (environment: "+headersVariable+")")
-	f.BoolVar(&o.untilCaughtUp, "until-caught-up", false, "exit once the group has passed every event that was committed when the command started")
+	f.BoolVar(&o.untilCaughtUp, "until-caught-up", false, "exit once the group has passed every event that was committed when the command started, including redeliveries")
 	o.kafka.add(f)
 	return cmd
 }

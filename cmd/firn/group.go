@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -34,7 +35,7 @@ See docs/guides/groups.md.`
 	cmd.AddCommand(
 		newGroupCreateCommand(c), newGroupUpdateCommand(c), newGroupDeleteCommand(c),
 		newGroupListCommand(c), newGroupShowCommand(c), newGroupPauseCommand(c), newGroupResumeCommand(c),
-		newParkedCommand(c), newReplayCommand(c), newDropCommand(c), newRewindCommand(c), newWaitCommand(c),
+		newParkedCommand(c), newReplayCommand(c), newDropCommand(c), newRedeliverCommand(c), newRewindCommand(c), newWaitCommand(c),
 	)
 	return cmd
 }
@@ -206,7 +207,7 @@ func newGroupListCommand(c *console) *cobra.Command {
 					return err
 				}
 				for i := range all {
-					if err := s.print.Row(append(groupFields(&all[i]), output.Bool("paused", all[i].Paused))...); err != nil {
+					if err := s.print.Row(append(groupFields(&all[i]), output.Bool("paused", all[i].Paused), list("bypass_types", all[i].BypassTypes))...); err != nil {
 						return err
 					}
 				}
@@ -281,16 +282,26 @@ func list(name string, all []string) output.Field {
 }
 
 // groupInfoFields are a group's settings and where it stands.
-func groupInfoFields(i *firn.GroupInfo) []output.Field {
-	fields := append(groupFields(&i.Group),
+func groupInfoFields(i *firn.GroupInfo, forPeople bool) []output.Field {
+	lag := append(groupFields(&i.Group),
 		output.Number("passed", i.Passed), output.Number("head", i.Head), output.Number("lag", i.Lag), output.Bool("lag_exact", i.LagExact), decimal("lag_seconds", i.LagTime.Seconds()),
+	)
+	rest := []output.Field{
 		output.Number("in_flight", i.InFlight), output.Number("retrying", i.Retrying), output.Number("parked", i.Parked), output.Number("waiting_streams", i.Waiting), output.Number("consumers", i.Consumers),
 		decimal("delivered_per_s", i.Delivered), decimal("settled_per_s", i.Settled), output.Number("hidden", i.Hidden), output.Bool("paused", i.Group.Paused),
-	)
-	if i.Checkpoint > 0 {
-		fields = append(fields, output.Number("checkpoint", i.Checkpoint))
 	}
-	return fields
+	if i.Checkpoint > 0 {
+		rest = append(rest, output.Number("checkpoint", i.Checkpoint))
+	}
+	rest = append(rest, list("bypass_types", i.Group.BypassTypes))
+	waiting := []output.Field{output.Number("waiting_events", i.WaitingEvents)}
+	if i.WaitingEstimated {
+		waiting = append(waiting, output.Bool("waiting_estimated", true))
+	}
+	if forPeople {
+		return slices.Concat(lag, waiting, rest)
+	}
+	return slices.Concat(lag, rest, waiting) // programs may rely on the order of the older fields
 }
 
 // decimal prints a number to the third digit behind the point.

@@ -36,7 +36,7 @@ func runGroupShow(s *session, name string) error {
 	if err != nil {
 		return err
 	}
-	fields := groupInfoFields(&info)
+	fields := groupInfoFields(&info, s.print.Format == "table")
 	if info.InFlight == 0 && info.Retrying == 0 {
 		return s.print.Object(fields...)
 	}

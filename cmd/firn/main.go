@@ -79,7 +79,7 @@ func newRootCommand(c *console) *cobra.Command {
 		commands []*cobra.Command
 	}{
 		{"Start a cluster:", []*cobra.Command{newUpCommand(c), newServeCommand(c), newDemoCommand(c)}},
-		{"Write and read events:", []*cobra.Command{newAppendCommand(c), newReadCommand(c), newTraceCommand(c), newSubscribeCommand(c), newScheduleCommand(c), newStreamsCommand(c)}},
+		{"Write and read events:", []*cobra.Command{newAppendCommand(c), newReadCommand(c), newTraceCommand(c), newOutstandingCommand(c), newSubscribeCommand(c), newScheduleCommand(c), newStreamsCommand(c)}},
 		{"Inspect past states (time travel):", []*cobra.Command{newLogCommand(c), newStateCommand(c), newDiffCommand(c), newBlameCommand(c), newBisectCommand(c)}},
 		{"Query with SQL:", []*cobra.Command{newViewCommand(c), newSQLCommand(c)}},
 		{"Process events:", []*cobra.Command{newConsumerGroupCommand(c), newConsumeCommand(c), cmdline.Unlisted(newWaitCommand(c))}},

@@ -45,6 +45,7 @@ type store interface {
 	eraseCalls
 	pauseCalls
 	unsettledCalls
+	repairCalls
 	snapshotCalls
 	viewCalls
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 
@@ -24,7 +25,10 @@ func newTraceCommand(c *console) *cobra.Command {
 event id, or a correlation id to show all events that share it.
 
 An event's cause is the event that its causation id refers to. The cause of a scheduled
-event is the creation of its schedule, which only admins can see.`,
+event is the creation of its schedule, which only admins can see.
+
+Each event comes with its state in the consumer groups that select it, and the first event
+of each stream with that stream's pending schedules.`,
 		Example: `  firn trace 01890a5d-ac96-774b-bcce-b302099a8057
   firn trace "order 42"`,
 		Args: cmdline.Args("ID"),
@@ -46,11 +50,14 @@ type tracer struct {
 	seen map[firn.Position]bool // also against events that cause each other
 
 	schedules bool // also look at the events that record changes of schedules
+
+	streams       map[string]bool // whose pending schedules were shown
+	withoutStates bool
 }
 
 func runTrace(s *session, id string, limit int) error {
 	who, _ := s.db.WhoAmI(s.ctx) // older nodes cannot say; any other error comes again with the read
-	t := &tracer{s, limit, map[firn.Position]bool{}, who.Admin}
+	t := &tracer{session: s, left: limit, seen: map[firn.Position]bool{}, schedules: who.Admin, streams: map[string]bool{}}
 	if eventID, err := firn.ParseID(id); err == nil && !eventID.IsZero() {
 		found, err := t.find(firn.Query{ID: eventID})
 		if err != nil {
@@ -168,11 +175,11 @@ func (t *tracer) tree(e *firn.Event, branch []bool, asked firn.ID, effects func(
 	}
 	t.left--
 	t.seen[e.Position] = true
-	if err := printTraced(t.print, e, branch, e.ID == asked); err != nil {
-		return err
-	}
 	below, err := effects(e)
 	if err != nil {
+		return err
+	}
+	if err := t.printTraced(e, branch, e.ID == asked, len(below) > 0); err != nil {
 		return err
 	}
 	for i := range below {
@@ -184,35 +191,69 @@ func (t *tracer) tree(e *firn.Event, branch []bool, asked firn.ID, effects func(
 }
 
 // printTraced prints one event of a tree.
-func printTraced(p *output.Printer, e *firn.Event, branch []bool, asked bool) error {
+func (t *tracer) printTraced(e *firn.Event, branch []bool, asked, hasEffects bool) error {
+	p, outstanding := t.print, t.outstanding(e)
 	if p.Format == "json" {
-		var event, o jsonline.Object
-		jsonapi.AddEvent(&event, e)
-		o.Uint("depth", uint64(len(branch)))
-		o.Bool("asked", asked)
-		o.JSON("event", event.Bytes())
-		return p.Line(o.Bytes())
+		return printTracedJSON(p, e, len(branch), asked, &outstanding)
 	}
-	var b strings.Builder
-	for i, last := range branch {
-		switch above := i < len(branch)-1; {
-		case above && last:
-			b.WriteString("   ")
-		case above:
-			b.WriteString("│  ")
-		case last:
-			b.WriteString("└─ ")
-		default:
-			b.WriteString("├─ ")
-		}
-	}
-	fmt.Fprintf(&b, "%s  %s/%d  @%d  %s  %v", e.Type, e.Stream, e.Revision, e.Position, jsonline.FormatTime(e.Time), e.ID)
+	line := fmt.Sprintf("%s%s  %s/%d  @%d  %s  %v", treePrefix(branch), e.Type, e.Stream, e.Revision, e.Position, jsonline.FormatTime(e.Time), e.ID)
 	if len(branch) == 0 && e.CausationID != "" {
-		fmt.Fprintf(&b, "  caused by %s", e.CausationID)
+		line += "  caused by " + e.CausationID
 	}
 	if asked {
-		b.WriteString("  ←")
+		line += "  ←"
 	}
-	_, err := fmt.Fprintln(p.W, p.Shown("", escape.Cell(b.String())))
-	return err
+	lines := []string{line}
+	for _, note := range traceNotes(&outstanding, t.now()) {
+		if t.terminalOut {
+			lines = append(lines, treeIndent(branch)+treeIndent([]bool{!hasEffects})+note)
+		} else { // programs read one line for each event
+			lines[0] += "  [" + note + "]"
+		}
+	}
+	for _, line := range lines {
+		if _, err := fmt.Fprintln(p.W, p.Shown("", escape.Cell(line))); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func printTracedJSON(p *output.Printer, e *firn.Event, depth int, asked bool, outstanding *firn.Outstanding) error {
+	var event, o jsonline.Object
+	jsonapi.AddEvent(&event, e)
+	o.Uint("depth", uint64(depth))
+	o.Bool("asked", asked)
+	o.JSON("event", event.Bytes())
+	if len(outstanding.Groups)+len(outstanding.Schedules) > 0 {
+		text, err := json.Marshal(jsonapi.OutstandingOf(outstanding))
+		if err != nil {
+			return err
+		}
+		o.JSON("outstanding", text)
+	}
+	return p.Line(o.Bytes())
+}
+
+func treePrefix(branch []bool) string {
+	switch last := len(branch) - 1; {
+	case last < 0:
+		return ""
+	case branch[last]:
+		return treeIndent(branch[:last]) + "└─ "
+	default:
+		return treeIndent(branch[:last]) + "├─ "
+	}
+}
+
+func treeIndent(branch []bool) string {
+	var b strings.Builder
+	for _, last := range branch {
+		if last {
+			b.WriteString("   ")
+		} else {
+			b.WriteString("│  ")
+		}
+	}
+	return b.String()
 }

@@ -22,14 +22,14 @@ var onPark = []string{firn.ParkStops: "stop", firn.ParkContinues: "continue"}
 // parseGroup reads the keys that a group has over HTTP.
 func (i *Item) parseGroup(d *Document, complete func(firn.Group) (firn.Group, error)) {
 	d.Allow("a group", "group", "stream", "category", "all", "types", "type_prefixes", "stream_prefixes", "query", "from",
-		"ordered", "on_park", "max_attempts", "lease", "in_flight_max", "retry_min", "retry_max", "erasures")
+		"ordered", "on_park", "max_attempts", "lease", "in_flight_max", "retry_min", "retry_max", "erasures", "bypass_types")
 	g := firn.Group{
 		Name: i.Name, Stream: d.textOf("stream"), Category: d.textOf("category"), All: d.isTrue("all"),
 		Types: d.listOf("types"), TypePrefixes: d.listOf("type_prefixes"), StreamPrefixes: d.listOf("stream_prefixes"),
 		Unordered: d.Get("ordered") != nil && !d.isTrue("ordered"), Erasures: d.isTrue("erasures"),
 		MaxAttempts: uint32(d.countOf("max_attempts", 32)), InFlight: uint32(d.countOf("in_flight_max", 32)),
 		Lease: d.spanOf("lease"), RetryMin: d.spanOf("retry_min"), RetryMax: d.spanOf("retry_max"),
-		Match: parseQuery(d),
+		Match: parseQuery(d), BypassTypes: d.listOf("bypass_types"),
 	}
 	for _, key := range []string{"types", "type_prefixes", "stream_prefixes"} {
 		if n := d.Get(key); n != nil && n.Tag == "!!seq" && len(n.Content) == 0 {
@@ -87,6 +87,7 @@ func groupText(g *firn.Group) []byte {
 	w.value("retry_min", formatSpan(g.RetryMin))
 	w.value("retry_max", formatSpan(g.RetryMax))
 	w.value("erasures", g.Erasures)
+	w.list("bypass_types", g.BypassTypes)
 	return w.Bytes()
 }
 
@@ -149,13 +150,13 @@ func (p *Plan) checkGroup(ctx context.Context, store Store, c *Change) error {
 func deletedGroup(info *firn.GroupInfo) dryrun.Finding {
 	return dryrun.Finding{
 		Kind: dryrun.Progress, Subject: "group " + info.Group.Name, Harmful: true,
-		Total: info.Lag + info.Parked, Text: "its progress is deleted for good, with " + backlog(info),
+		Total: info.Lag + info.WaitingEvents + info.Parked, Text: "its progress is deleted for good, with " + backlog(info),
 	}
 }
 
 // FilterEffect says what another filter means for a group's events.
 func FilterEffect(info *firn.GroupInfo, next *firn.Group) dryrun.Finding {
-	f := dryrun.Finding{Kind: dryrun.Progress, Subject: "group " + next.Name, Total: info.Lag + info.Parked}
+	f := dryrun.Finding{Kind: dryrun.Progress, Subject: "group " + next.Name, Total: info.Lag + info.WaitingEvents + info.Parked}
 	start := FilterStart(info, next)
 	switch f.Harmful = f.Total > 0 && !includes(next, &info.Group); {
 	case f.Harmful:
@@ -202,8 +203,8 @@ func FilterStart(info *firn.GroupInfo, next *firn.Group) string {
 }
 
 func backlog(info *firn.GroupInfo) string {
-	text := fmt.Sprintf("%s and %d parked", dryrun.Count(info.Lag, "unhandled event"), info.Parked)
-	if !info.LagExact {
+	text := fmt.Sprintf("%s and %d parked", dryrun.Count(info.Lag+info.WaitingEvents, "unhandled event"), info.Parked)
+	if !info.LagExact || info.WaitingEstimated {
 		return "about " + text
 	}
 	return text

@@ -140,20 +140,28 @@ func flagsBackTo(g, other *firn.Group) (flags []string, ok bool) {
 
 // groupFlags returns the words for each setting of a group.
 func groupFlags(g *firn.Group) [][]string {
-	var types, query []string
-	for _, typ := range g.Types {
-		if strings.ContainsAny(typ, `,"`) {
-			typ = `"` + strings.ReplaceAll(typ, `"`, `""`) + `"`
-		}
-		types = append(types, "--types", typ)
+	var query []string
+	bypass := typeFlags("--bypass-types", g.BypassTypes)
+	if bypass == nil {
+		bypass = []string{"--bypass-types="}
 	}
 	if g.Match != nil {
 		query = []string{"--query", string(tagjson.Query(g.Match))}
 	}
 	return [][]string{
-		types, query, flagForEach("--type-prefix", g.TypePrefixes), flagForEach("--stream-prefix", g.StreamPrefixes),
+		typeFlags("--types", g.Types), query, flagForEach("--type-prefix", g.TypePrefixes), flagForEach("--stream-prefix", g.StreamPrefixes),
 		{fmt.Sprint("--unordered=", g.Unordered)}, {fmt.Sprint("--erasures=", g.Erasures)}, {"--on-park", onPark[g.OnPark]},
 		{"--max-attempts", fmt.Sprint(g.MaxAttempts)}, {"--lease", formatSpan(g.Lease)}, {"--in-flight", fmt.Sprint(g.InFlight)},
-		{"--retry", formatSpan(g.RetryMin) + ".." + formatSpan(g.RetryMax)},
+		{"--retry", formatSpan(g.RetryMin) + ".." + formatSpan(g.RetryMax)}, bypass,
 	}
+}
+
+func typeFlags(flag string, types []string) (words []string) {
+	for _, typ := range types {
+		if strings.ContainsAny(typ, `,"`) {
+			typ = `"` + strings.ReplaceAll(typ, `"`, `""`) + `"`
+		}
+		words = append(words, flag, typ)
+	}
+	return words
 }

@@ -75,6 +75,14 @@ func groupOperations() []operation {
 			_, err := d.db.Drop(d.ctx, d.group, firn.ParkedSelection{All: true})
 			return err
 		})},
+		{name: "redeliver", is: kinds(wire.KindRedeliver), role: firn.RoleWrite, of: onGroup, do: only(func(d *doing) error {
+			_, err := d.db.Redeliver(d.ctx, d.group, firn.Redelivery{From: firn.StartPoint(), DryRun: true})
+			return err
+		})},
+		{name: "outstanding", is: kinds(wire.KindOutstanding), role: firn.RoleRead, of: onStream, do: only(func(d *doing) error {
+			_, err := d.db.Outstanding(d.ctx, firn.OutstandingQuery{Stream: d.stream})
+			return err
+		})},
 		{name: "rewind", is: kinds(wire.KindRewind), role: firn.RoleWrite, of: onGroup, do: only(func(d *doing) error {
 			_, err := d.db.Rewind(d.ctx, d.group, firn.StartPoint(), true)
 			return err

@@ -13,7 +13,8 @@ const FeatureGroupErasures = "group-erasures"
 //
 //	group = [name str, stream str, category str, all bool, types array of str, type prefixes array of str,
 //	         stream prefixes array of str, from point, unordered bool, on park uint, max attempts uint,
-//	         lease duration, in flight uint, retry min duration, retry max duration (, match (, erasures bool (, paused bool)))]
+//	         lease duration, in flight uint, retry min duration, retry max duration (, match (, erasures bool (, paused bool
+//	         (, bypass types array of str))))]
 type DefineGroup struct {
 	Is    Kind
 	ID    firn.ID
@@ -32,7 +33,7 @@ func (m *DefineGroup) fields(c *codec) {
 }
 
 func (c *codec) group(g *firn.Group) {
-	later := c.beginWith(15, max(oneIf(g.Match != nil), 2*oneIf(g.Erasures), 3*oneIf(g.Paused)))
+	later := c.beginWith(15, max(oneIf(g.Match != nil), 2*oneIf(g.Erasures), 3*oneIf(g.Paused), 4*oneIf(len(g.BypassTypes) > 0)))
 	c.string(&g.Name)
 	c.string(&g.Stream)
 	c.string(&g.Category)
@@ -58,6 +59,10 @@ func (c *codec) group(g *firn.Group) {
 	}
 	if later > 0 {
 		c.bool(&g.Paused)
+		later--
+	}
+	if later > 0 {
+		c.strings(&g.BypassTypes, typesMax)
 		later--
 	}
 	c.end(later)

@@ -11,9 +11,9 @@ import (
 //
 //	[deliveries: array of [stream str, epoch uint, number uint, attempt uint, replay bool, record bin,
 //	                       fault nil or [kind uint, message str], stored type str,
-//	                       types between array of str]]
+//	                       types between array of str, last attempt bool]]
 //
-// The last two are left out if they are empty.
+// The last three are left out from the end while they are empty or false.
 type Deliveries struct{ Items []Delivery }
 
 // Delivery is an event, and the token with which to settle it.
@@ -27,6 +27,7 @@ type Delivery struct {
 
 	StoredType   string   // see [firn.Event]
 	TypesBetween []string // likewise
+	LastAttempt  bool
 }
 
 // DeliveryFault says why an event comes in its stored shape.
@@ -58,13 +59,7 @@ func (m *Deliveries) fields(c *codec) {
 }
 
 func (c *codec) delivery(d *Delivery) {
-	optional := 0
-	if len(d.TypesBetween) > 0 {
-		optional = 2
-	} else if d.StoredType != "" {
-		optional = 1
-	}
-	later := c.beginWith(7, optional)
+	later := c.beginWith(7, max(oneIf(d.StoredType != ""), 2*oneIf(len(d.TypesBetween) > 0), 3*oneIf(d.LastAttempt)))
 	c.string(&d.Stream)
 	c.token(&d.Token)
 	c.uint32(&d.Attempt)
@@ -82,6 +77,10 @@ func (c *codec) delivery(d *Delivery) {
 	}
 	if later > 0 {
 		c.strings(&d.TypesBetween, typesBetweenMax)
+		later--
+	}
+	if later > 0 {
+		c.bool(&d.LastAttempt)
 		later--
 	}
 	c.end(later)

@@ -26,9 +26,9 @@ func (m *Group) fields(c *codec) {
 //
 //	[group, passed uint, head uint, lag uint, lag exact bool, lag time duration, in flight uint,
 //	 retrying uint, parked uint, waiting uint, consumers uint, delivered uint, settled uint,
-//	 hidden uint, checkpoint uint]
+//	 hidden uint, checkpoint uint, waiting events uint, waiting estimated bool]
 //
-// The last two are left out from the end while they are 0.
+// The last four are left out from the end while they are 0 or false.
 type GroupInfo struct{ Info firn.GroupInfo }
 
 func (*GroupInfo) Kind() Kind { return KindGroupInfo }
@@ -37,7 +37,7 @@ func (m *GroupInfo) AppendBody(dst []byte) []byte { return appendFields(dst, m) 
 
 func (m *GroupInfo) fields(c *codec) {
 	i := &m.Info
-	later := c.beginWith(13, oneIf(i.Hidden > 0 || i.Checkpoint > 0)+oneIf(i.Checkpoint > 0))
+	later := c.beginWith(13, max(oneIf(i.Hidden > 0), 2*oneIf(i.Checkpoint > 0), 3*oneIf(i.WaitingEvents > 0), 4*oneIf(i.WaitingEstimated)))
 	c.group(&i.Group)
 	c.position(&i.Passed)
 	c.position(&i.Head)
@@ -57,6 +57,14 @@ func (m *GroupInfo) fields(c *codec) {
 	}
 	if later > 0 {
 		c.position(&i.Checkpoint)
+		later--
+	}
+	if later > 0 {
+		c.uint(&i.WaitingEvents)
+		later--
+	}
+	if later > 0 {
+		c.bool(&i.WaitingEstimated)
 		later--
 	}
 	c.end(later)

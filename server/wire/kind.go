@@ -157,6 +157,11 @@ const (
 
 	KindDismiss Kind = 158 // C
 
+	KindOutstanding   Kind = 160 // C
+	KindOutstandingIs Kind = 161 // N
+	KindRedeliver     Kind = 162 // C
+	KindRedelivered   Kind = 163 // N
+
 	// Reserved: 66–68 for subscriptions, 115–127 for images and backups.
 )
 
@@ -256,6 +261,8 @@ var operations = [256]struct {
 
 	KindSlowQueries: {message{"SlowQueries", plain}, Operation{Answer: KindSlowQueriesAre, Feature: FeatureSlowQueries}},
 	KindUnsettled:   {message{"Unsettled", empty[Unsettled]}, Operation{Answer: KindUnsettledAre, Feature: FeatureUnsettled}},
+	KindOutstanding: {message{"Outstanding", empty[Outstanding]}, Operation{Answer: KindOutstandingIs, Feature: FeatureOutstanding}},
+	KindRedeliver:   {message{"Redeliver", empty[Redeliver]}, Operation{Answer: KindRedelivered, Changes: true, Lasts: true, Feature: FeatureRedelivery}},
 }
 
 // others has the kinds that start no call: answers, and the messages of the connection.
@@ -317,6 +324,8 @@ var others = [256]message{
 	KindFeedPage:         {"FeedPage", empty[FeedPage]},
 	KindSlowQueriesAre:   {"SlowQueriesAre", empty[SlowQueriesAre]},
 	KindUnsettledAre:     {"UnsettledAre", empty[UnsettledAre]},
+	KindOutstandingIs:    {"OutstandingIs", empty[OutstandingIs]},
+	KindRedelivered:      {"Redelivered", empty[Redelivered]},
 	KindErased:           {"Erased", empty[Erased]},
 	KindErasureList:      {"ErasureList", empty[ErasureList]},
 }

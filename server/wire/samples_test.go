@@ -378,6 +378,27 @@ func samples() []sample {
 		{"unpark-replay", 38, &wire.Unpark{Group: "billing", Which: firn.ParkedSelection{Stream: "order-42"}}},
 		{"unpark-drop", 38, &wire.Unpark{Group: "billing", Drop: true, Which: firn.ParkedSelection{ID: someID}}},
 		{"unpark-all", 38, &wire.Unpark{Group: "billing", Drop: true, Which: firn.ParkedSelection{All: true}}},
+		{"group-info-waiting", 37, &wire.GroupInfo{Info: firn.GroupInfo{
+			Group: firn.Group{Name: "billing", All: true, BypassTypes: []string{"PaymentOverdue"}}, Parked: 1, Waiting: 1, WaitingEvents: 3, WaitingEstimated: true,
+		}}},
+		{"deliveries-last-attempt", 37, &wire.Deliveries{Items: []wire.Delivery{{Stream: "order-42", Token: firn.Token{Epoch: 2, Number: 7}, Attempt: 10, Record: []byte{1}, LastAttempt: true}}}},
+		{"outstanding", 37, &wire.Outstanding{Query: firn.OutstandingQuery{Stream: "order-42", From: 3, Count: 50}}},
+		{"outstanding-is", 37, &wire.OutstandingIs{Outstanding: firn.Outstanding{
+			Restricted: true,
+			Schedules: []firn.StreamSchedule{{
+				ScheduleInfo: firn.ScheduleInfo{Key: "order-42/payment", ID: firn.ID{1}, State: firn.SchedulePending, Due: someTime, Position: 16, Streams: []string{"order-42"}, Events: 1},
+				Types:        []string{"PaymentOverdue"}, CorrelationID: "order 42",
+			}},
+			Groups: []firn.StreamGroup{{Group: "billing", Consumers: 2, MayConsume: true, Events: []firn.EventStatus{
+				{Revision: 3, Position: 17, ID: firn.ID{2}, Type: "OrderPaid", State: firn.DeliveryParked, Failures: 10, LastError: "no such address", Time: someTime},
+				{Revision: 4, Position: 19, ID: firn.ID{3}, Type: "OrderSent", State: firn.DeliveryWaiting, WaitsFor: 3},
+			}}},
+		}}},
+		{"redeliver", 39, &wire.Redeliver{Group: "billing", Which: firn.Redelivery{
+			IDs: []firn.ID{{2}}, Streams: []string{"order-42"}, Types: []string{"OrderPaid"}, From: firn.MomentPoint(someTime), To: firn.PositionPoint(90),
+			Where: ".total > 100", Through: 8577, DryRun: true,
+		}}},
+		{"redelivered", 39, &wire.Redelivered{Redelivered: firn.Redelivered{Handled: 5, Parked: 4, Retrying: 3, Waiting: 2, Pending: 1, Through: 8577}}},
 		{"rewind", 39, &wire.Rewind{Group: "billing", To: firn.MomentPoint(someTime), DryRun: true}},
 		{"rewound", 39, &wire.Rewound{Rewound: firn.Rewound{From: 8577, To: 16, Redelivered: 1434}}},
 		{"wait-group", 40, &wire.WaitGroup{Group: "billing", Position: 8577}},

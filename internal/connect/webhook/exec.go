@@ -90,6 +90,7 @@ func environment(group string, d *firn.Delivery) []string {
 		"FIRN_TYPE=" + d.Event.Type,
 		"FIRN_ID=" + d.Event.ID.String(),
 		"FIRN_ATTEMPT=" + strconv.FormatUint(uint64(d.Attempt), 10),
+		"FIRN_LAST_ATTEMPT=" + strconv.FormatBool(d.LastAttempt),
 		"FIRN_REPLAY=" + strconv.FormatBool(d.Replay),
 	}
 }

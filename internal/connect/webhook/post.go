@@ -106,6 +106,7 @@ func (p *Post) request(ctx context.Context, d *firn.Delivery) (*http.Request, er
 	header["idempotency-key"] = []string{id}
 	header.Set("Firn-Group", p.Group)
 	header.Set("Firn-Attempt", strconv.FormatUint(uint64(d.Attempt), 10))
+	header.Set("Firn-Last-Attempt", strconv.FormatBool(d.LastAttempt))
 	header.Set("Firn-Replay", strconv.FormatBool(d.Replay))
 	if fault := faultOf(&d.Event); fault != "" {
 		header.Set("Firn-Fault", fault)

@@ -75,6 +75,7 @@ type Group struct {
 	LagExact bool
 	LagTime  time.Duration // age of the oldest unsettled event
 	Parked   uint64
+	Waiting  uint64 // events that wait for a parked one
 	InFlight uint64
 	Hidden   uint64
 }
@@ -107,6 +108,7 @@ var (
 	groupLagDesc    = describe("firn_group_lag_events", "Events that a consumer group has yet to settle. On the leader.", "group")
 	groupExactDesc  = describe("firn_group_lag_exact", "1 if firn_group_lag_events is a count, 0 if it is an estimate. On the leader.", "group")
 	groupTimeDesc   = describe("firn_group_lag_seconds", "Age of the oldest event that a consumer group has yet to settle. On the leader.", "group")
+	groupWaitDesc   = describe("firn_group_waiting_events", "Events that wait for a parked event of their stream. On the leader.", "group")
 	groupParkedDesc = describe("firn_group_parked_events", "Events that a consumer group has set aside for somebody to look at. On the leader.", "group")
 	groupHiddenDesc = describe("firn_group_hidden_events_total", "Events that were deleted, truncated or expired before a consumer group handled them. On the leader.", "group")
 	groupFlightDesc = describe("firn_group_in_flight", "Deliveries of a consumer group that are not settled yet. On the leader.", "group")
@@ -223,6 +225,7 @@ func (g gauges) Collect(out chan<- prometheus.Metric) {
 		of(groupExactDesc, oneIf(group.LagExact))
 		of(groupTimeDesc, group.LagTime.Seconds())
 		of(groupParkedDesc, float64(group.Parked))
+		of(groupWaitDesc, float64(group.Waiting))
 		of(groupFlightDesc, float64(group.InFlight))
 		out <- prometheus.MustNewConstMetric(groupHiddenDesc, prometheus.CounterValue, float64(group.Hidden), group.Name)
 	}

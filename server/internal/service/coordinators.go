@@ -31,10 +31,15 @@ type coordinators struct {
 // coordinated is a group and its coordinator.
 type coordinated struct {
 	*group.Coordinator
-	created  firn.Position
-	version  uint64   // of the definition
-	types    []string // under which the events are stored
-	prefixes []string
+	created   firn.Position
+	version   uint64   // of the definition
+	types     []string // under which the events are stored
+	prefixes  []string
+	bypassing []string
+}
+
+func (g *coordinated) hasTypesOf(settings *firn.Group) bool {
+	return slices.Equal(g.types, settings.Types) && slices.Equal(g.prefixes, settings.TypePrefixes) && slices.Equal(g.bypassing, settings.BypassTypes)
 }
 
 func newCoordinators(s *Service, r *Replica) *coordinators {
@@ -130,13 +135,13 @@ func (c *coordinators) coordinateAll() (ended []*coordinated) {
 			g = &coordinated{created: progress.Created, Coordinator: group.Start(group.Options{
 				Engine: c.replica.Engine, Log: c.replica.Log, Group: settings, Created: progress.Created, Epoch: c.term,
 				Now: c.service.options.Now, Logger: c.service.options.Logger, WithDeleted: c.service.groupWithDeleted(&settings),
-				IsCurrent: c.watchSelection(), Counting: c.counting, Sampling: c.sampling,
+				IsCurrent: c.watchSelection(), Bypasses: c.service.bypassCheck(c.replica.Engine, d.Name), Counting: c.counting, Sampling: c.sampling,
 			})}
 			c.groups[d.Name] = g
-		} else if g.version != d.Version || !slices.Equal(g.types, settings.Types) || !slices.Equal(g.prefixes, settings.TypePrefixes) {
+		} else if g.version != d.Version || !g.hasTypesOf(&settings) {
 			g.Update(settings)
 		}
-		g.version, g.types, g.prefixes = d.Version, settings.Types, settings.TypePrefixes
+		g.version, g.types, g.prefixes, g.bypassing = d.Version, settings.Types, settings.TypePrefixes, settings.BypassTypes
 	}
 	for name, g := range c.groups {
 		if !defined[name] {
@@ -152,6 +157,9 @@ func (sh *shapes) storedSelection(d *engine.Definition) (firn.Group, error) {
 	g, _, err := group.Decode(d.Name, d.Body)
 	asked, _ := sh.asked(firn.Query{Types: g.Types, TypePrefixes: g.TypePrefixes})
 	g.Types, g.TypePrefixes = asked.Types, asked.TypePrefixes
+	if len(g.BypassTypes) > 0 {
+		g.BypassTypes = append(g.BypassTypes, sh.upcasters.StoredTypes(g.BypassTypes, nil)...)
+	}
 	return g, err
 }
 

@@ -54,6 +54,11 @@ func (s *Service) checkGroup(ctx context.Context, g *firn.Group) error {
 			return err
 		}
 	}
+	if len(g.BypassTypes) > 0 {
+		if err := s.requireVersion(ctx, command.VersionRedelivery, "a group with bypass types"); err != nil {
+			return err
+		}
+	}
 	if g.Extra != "" || g.Strategy != firn.Balanced {
 		if err := s.requireUpgraded(ctx, "a group with KurrentDB's settings"); err != nil {
 			return err
@@ -232,7 +237,7 @@ func (s *Service) GroupInfo(ctx context.Context, name string) (firn.GroupInfo, e
 	}
 	info, err := c.StoredInfo(ctx)
 	if defined, _ := s.definedGroup(ctx, name); defined != nil { // not the types under which the events are stored
-		info.Group.Types, info.Group.TypePrefixes = defined.Types, defined.TypePrefixes
+		info.Group.Types, info.Group.TypePrefixes, info.Group.BypassTypes = defined.Types, defined.TypePrefixes, defined.BypassTypes
 	}
 	return info, err
 }
@@ -264,7 +269,7 @@ func (s *Service) ParkedAfter(ctx context.Context, name string, after firn.Posit
 			yield(firn.ParkedEvent{}, noGroup(name))
 			return
 		}
-		g, _, err := group.Decode(d.Name, d.Body)
+		g, err := s.shapes(r.Engine).storedSelection(&d)
 		if err == nil {
 			err = group.EachParkedAfter(r.Engine, name, after, func(a *command.Aside) bool {
 				parked, err := group.Parked(ctx, r.Engine, &g, a, s.options.Now())

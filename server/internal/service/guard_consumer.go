@@ -34,6 +34,11 @@ func (g Guard) consume(ctx context.Context, name string, inFlight uint32, takesD
 	}
 	g.auditRead(who, "group", name)
 	u.user = who.Account
+	protocol := g.s.options.Connections.Door(who.caller.Addresses())
+	if protocol == "client" {
+		protocol = "tcp"
+	}
+	u.SetCaller(who.asConsumer(protocol))
 	guarded := &guardedConsumer{Consumer: u, guard: g}
 	if who.FromProvider() {
 		guarded.token = g.s.watch(who, u.Drain)

@@ -34,6 +34,7 @@ func (g Guard) Take(ctx context.Context, p Poll) (taken []Delivery, lease time.D
 		return nil, 0, err
 	}
 	defer joined.Detach()
+	joined.SetCaller(who.asPoller())
 	g.auditRead(who, "group", p.Group)
 	u := &Consumer{Consumer: joined, service: g.s, engine: r.Engine, name: p.Group, user: who.Account}
 	waiting, stopWaiting := context.WithTimeout(ctx, p.Wait)

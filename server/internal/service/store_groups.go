@@ -46,7 +46,7 @@ func (c consumer) Deliveries(ctx context.Context) iter.Seq2[firn.Delivery, error
 				if event, err = decoder.Stored(&d.Stored); err != nil {
 					break
 				}
-				if !yield(firn.Delivery{Event: event, Token: d.Token, Attempt: d.Attempt, Replay: d.Replay}, nil) {
+				if !yield(firn.Delivery{Event: event, Token: d.Token, Attempt: d.Attempt, Replay: d.Replay, LastAttempt: d.LastAttempt}, nil) {
 					return
 				}
 			}

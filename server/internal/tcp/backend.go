@@ -72,6 +72,8 @@ type Backend interface {
 	PauseGroup(ctx context.Context, name string, paused bool) (firn.Position, error)
 	Groups(ctx context.Context) ([]firn.Group, error)
 	GroupInfo(ctx context.Context, name string) (firn.GroupInfo, error)
+	Outstanding(ctx context.Context, q firn.OutstandingQuery) (firn.Outstanding, error)
+	Redeliver(ctx context.Context, name string, which firn.Redelivery) (firn.Redelivered, error)
 	Unsettled(ctx context.Context, name string) (firn.Unsettled, error)
 	Consume(ctx context.Context, name string, inFlight uint32) (service.GroupConsumer, error)
 	Parked(ctx context.Context, name string) iter.Seq2[firn.ParkedEvent, error]

@@ -98,7 +98,7 @@ func (j job) deliver(due []service.Delivery) error {
 func wireDelivery(d *service.Delivery) wire.Delivery {
 	sent := wire.Delivery{
 		Stream: d.Stream, Token: d.Token, Attempt: d.Attempt, Replay: d.Replay, Record: d.Bytes,
-		StoredType: d.StoredType, TypesBetween: d.TypesBetween,
+		StoredType: d.StoredType, TypesBetween: d.TypesBetween, LastAttempt: d.LastAttempt,
 	}
 	if d.Fault != nil {
 		sent.Fault = &wire.DeliveryFault{Kind: d.Fault.Kind, Message: d.Fault.Message}

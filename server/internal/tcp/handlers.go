@@ -153,6 +153,14 @@ var handlers = [256]handler{
 		n, err := unpark(ctx, m.Group, m.Which)
 		return &wire.Counted{Count: n}, err
 	}),
+	wire.KindOutstanding: fitting(single(func(ctx context.Context, b Backend, m *wire.Outstanding) (wire.Message, error) {
+		all, err := b.Outstanding(ctx, m.Query)
+		return &wire.OutstandingIs{Outstanding: all}, err
+	})),
+	wire.KindRedeliver: single(func(ctx context.Context, b Backend, m *wire.Redeliver) (wire.Message, error) {
+		done, err := b.Redeliver(ctx, m.Group, m.Which)
+		return &wire.Redelivered{Redelivered: done}, err
+	}),
 	wire.KindRewind: single(func(ctx context.Context, b Backend, m *wire.Rewind) (wire.Message, error) {
 		rewound, err := b.Rewind(ctx, m.Group, m.To, m.DryRun)
 		return &wire.Rewound{Rewound: rewound}, err

@@ -264,6 +264,19 @@ paths:
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Stream"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/outstanding:
+    get:
+      operationId: getOutstanding
+      tags: [streams]
+      summary: List a stream's open schedules, and its unhandled events in each consumer group
+      parameters:
+        - $ref: "#/components/parameters/stream"
+        - {name: from, in: query, description: "With `count`, the first revision", schema: {type: integer}}
+        - {name: count, in: query, description: "List the events of this many revisions instead, handled or not. At most 1000", schema: {type: integer}}
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Outstanding"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/stream/delete:
     post:
       operationId: deleteStream
@@ -735,6 +748,29 @@ paths:
         - $ref: "#/components/parameters/timeout"
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Unsettled"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/groups/{name}/consumers:
+    get:
+      operationId: listConsumers
+      tags: [groups]
+      summary: List a group's consumers
+      parameters:
+        - $ref: "#/components/parameters/group"
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/ConsumerList"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/groups/{name}/redeliver:
+    post:
+      operationId: redeliverEvents
+      tags: [groups]
+      summary: Deliver up to 10,000 selected events again, handled or not
+      parameters:
+        - $ref: "#/components/parameters/group"
+        - $ref: "#/components/parameters/timeout"
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Redelivery"}}}}
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Redelivered"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/groups/{name}/replay:
     post:
@@ -2298,6 +2334,7 @@ components:
         retry_min: {$ref: "#/components/schemas/Duration"}
         retry_max: {$ref: "#/components/schemas/Duration"}
         erasures: {type: boolean, description: "Also deliver the `$erased` events of the streams that the group follows. The default is false"}
+        bypass_types: {type: array, items: {type: string}, description: Types that are delivered even while their stream waits for a parked event}
     GroupSettings:
       type: object
       properties:
@@ -2313,6 +2350,7 @@ components:
         retry_min: {$ref: "#/components/schemas/Duration"}
         retry_max: {$ref: "#/components/schemas/Duration"}
         erasures: {type: boolean, description: "Also deliver the `$erased` events of the streams that the group follows. The default is false"}
+        bypass_types: {type: array, items: {type: string}, description: Types that are delivered even while their stream waits for a parked event}
     GroupList:
       type: object
       required: [groups]
@@ -2332,6 +2370,8 @@ components:
         retrying: {type: integer}
         parked: {type: integer}
         waiting_streams: {type: integer, description: The number of streams that are waiting for a parked event}
+        waiting_events: {type: integer, description: "The number of events that are waiting for a parked event. They are not part of `lag`"}
+        waiting_estimated: {type: boolean, description: "`waiting_events` is from an earlier or incomplete count"}
         consumers: {type: integer, description: An HTTP worker is counted while it is waiting for deliveries or holds any}
         delivered_per_second: {type: number}
         settled_per_second: {type: number}
@@ -2384,6 +2424,94 @@ components:
         from: {type: integer}
         to: {type: integer}
         redelivered: {type: integer}
+    Redelivery:
+      type: object
+      description: An event must match the group's filter and every field that is given.
+      properties:
+        ids: {type: array, items: {type: string, format: uuid}}
+        streams: {type: array, items: {type: string}}
+        types: {type: array, items: {type: string}}
+        from: {type: string, description: The first position or time}
+        to: {type: string, description: The last position or time}
+        where: {type: string, description: "A jq condition on the event's data. `$event` is the whole event"}
+        through: {type: integer, description: "That of a dry run, to leave out the events that were appended since"}
+        dry_run: {type: boolean, description: Only count the events}
+    Redelivered:
+      type: object
+      description: The selected events, by the state that they had.
+      required: [count, handled, parked, retrying, waiting, pending, through]
+      properties:
+        count: {type: integer}
+        handled: {type: integer, description: "Handled, dropped or passed. They are delivered again"}
+        parked: {type: integer, description: They are replayed}
+        retrying: {type: integer, description: They are delivered at once}
+        waiting: {type: integer, description: They are delivered ahead of the parked event that they wait for}
+        pending: {type: integer, description: In flight or yet to come. They are delivered only once}
+        through: {type: integer, description: The position up to which events were selected}
+    ConsumerList:
+      type: object
+      required: [consumers]
+      properties:
+        consumers: {type: array, items: {$ref: "#/components/schemas/Consumer"}}
+    Consumer:
+      type: object
+      description: The HTTP requests of one user from one host count as one consumer, and so does a connection.
+      required: [protocol, since, in_flight, silent]
+      properties:
+        protocol: {type: string, description: "`tcp`, `http`, `kurrentdb` or `embedded`"}
+        user: {type: string, description: "Shown to operators, and to that user"}
+        address: {type: string, description: "Shown to operators, and to that user"}
+        since: {type: string, format: date-time}
+        in_flight: {type: integer}
+        silent: {type: boolean, description: "It has let a lease expire, and has not answered since"}
+    Outstanding:
+      type: object
+      required: [schedules, more_schedules, schedules_paused, groups, restricted]
+      properties:
+        schedules: {type: array, items: {$ref: "#/components/schemas/StreamSchedule"}, description: "The first 100 that are pending or have failed, by due time"}
+        more_schedules: {type: boolean}
+        schedules_paused: {type: boolean}
+        groups: {type: array, items: {$ref: "#/components/schemas/StreamGroup"}}
+        restricted: {type: boolean, description: The caller's permissions may hide schedules or groups}
+    StreamSchedule:
+      type: object
+      required: [key, state, due, streams, event_count, position, id, types]
+      properties:
+        key: {type: string}
+        state: {$ref: "#/components/schemas/ScheduleState"}
+        due: {type: string, format: date-time}
+        streams: {type: array, items: {type: string}}
+        event_count: {type: integer}
+        position: {type: integer}
+        id: {type: string, format: uuid}
+        actor: {type: string}
+        reason_kind: {$ref: "#/components/schemas/Kind"}
+        reason: {type: string}
+        types: {type: array, items: {type: string}, description: The types of its events for this stream}
+        correlation_id: {type: string}
+    StreamGroup:
+      type: object
+      required: [group, paused, consumers, may_consume, events, more]
+      properties:
+        group: {type: string}
+        paused: {type: boolean}
+        consumers: {type: integer}
+        may_consume: {type: boolean, description: "The caller may replay, drop and redeliver"}
+        events: {type: array, items: {$ref: "#/components/schemas/EventStatus"}}
+        more: {type: boolean, description: There may be further unhandled events}
+    EventStatus:
+      type: object
+      required: [revision, position, state, failures, last_error]
+      properties:
+        revision: {type: integer}
+        position: {type: integer}
+        id: {type: string, format: uuid, description: Left out if the event is hidden}
+        type: {type: string, description: Left out if the event is hidden}
+        state: {type: string, description: "`pending`, `in_flight`, `retrying`, `parked`, `waiting`, `handled`, `dropped` or `passed`"}
+        failures: {type: integer}
+        last_error: {type: string}
+        time: {type: string, format: date-time, description: "The end of its lease, its next attempt, or when it was parked or dropped"}
+        waits_for: {type: integer, description: The revision of the parked or retrying event that comes first}
     Waited:
       type: object
       required: [position, parked]
@@ -2402,7 +2530,8 @@ components:
       properties:
         token: {type: string}
         attempt: {type: integer, description: From 1}
-        replay: {type: boolean, description: "The event was parked before, or the group was rewound"}
+        replay: {type: boolean, description: "The event was parked before or is redelivered, or the group was rewound"}
+        last_attempt: {type: boolean, description: The event is parked if this attempt fails}
         event: {$ref: "#/components/schemas/Event"}
     AnswerRequest:
       type: object

@@ -48,7 +48,7 @@ func TestWhoMayUseEachRoute(t *testing.T) {
 		"metadata": `{"stream":"a-1","metadata":1}`, "limits": `{"category":"a"}`, "groups": `{"name":"h","category":"a"}`,
 		"groups/g": "{}", "answer": `{"answers":[]}`, "extend": `{"tokens":[]}`, "replay": stream, "drop": stream,
 		"rewind": `{"to":"start"}`, "folds/g": fold, "fold": fold, "upcaster": source(upcasterSource),
-		"view": view, "plan": fold, "erase": stream, "sql": `{"sql":"SELECT * FROM g"}`,
+		"redeliver": `{"streams":["a-1"]}`, "view": view, "plan": fold, "erase": stream, "sql": `{"sql":"SELECT * FROM g"}`,
 	}
 	params := map[string]string{"stream": "a-1", "category": "a", "from": "start", "where": "true", "wait": "0s", "position": "0"}
 	forEverybody := map[string]string{
@@ -98,6 +98,9 @@ func TestWhoMayUseEachRoute(t *testing.T) {
 			if params[name] != "" && (name != "stream" || !strings.Contains(to.Params, "category")) {
 				query.Set(name, params[name])
 			}
+		}
+		if route == "GET /v1/outstanding" { // where it is a number
+			query.Del("from")
 		}
 		for end := range bodies {
 			if strings.HasSuffix(route, "/"+end) {

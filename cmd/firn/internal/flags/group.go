@@ -20,6 +20,7 @@ type Group struct {
 	unordered   bool
 	erasures    bool
 	onPark      string
+	bypassTypes []string
 	maxAttempts uint32
 	lease       string
 	inFlight    uint32
@@ -39,6 +40,7 @@ func (o *Group) AddSettings(f *pflag.FlagSet) {
 	f.BoolVar(&o.unordered, "unordered", false, "deliver a stream's next event without waiting for the previous event to be handled")
 	f.BoolVar(&o.erasures, "erasures", false, "also deliver an event of type $erased when events of a followed stream are erased")
 	f.StringVar(&o.onPark, "on-park", "stop", "what happens to the delivery of a stream's later events when an event is parked: stop or continue")
+	AddList(f, &o.bypassTypes, "bypass-types", "event types, such as a timeout, that are delivered even while their stream waits for a parked event; comma-separated, or empty for none")
 	f.Uint32Var(&o.maxAttempts, "max-attempts", 10, "number of delivery attempts before an event is parked")
 	f.StringVar(&o.lease, "lease", "30s", "time that a consumer has to handle an event before it is redelivered to another consumer")
 	f.Uint32Var(&o.inFlight, "in-flight", 256, "maximum number of unacknowledged events per consumer")
@@ -66,7 +68,7 @@ func (o *Group) Settings(g *firn.Group) (err error) {
 	if g.Match, err = o.tags.Match(); err != nil {
 		return err
 	}
-	g.Unordered, g.Erasures = o.unordered, o.erasures
+	g.Unordered, g.Erasures, g.BypassTypes = o.unordered, o.erasures, o.bypassTypes
 	switch o.onPark {
 	case "stop":
 		g.OnPark = firn.ParkStops
@@ -129,6 +131,7 @@ func (o *Group) Change(f *pflag.FlagSet, g, given *firn.Group) (newFilter bool) 
 		"unordered":     func() { g.Unordered = given.Unordered },
 		"erasures":      func() { g.Erasures = given.Erasures },
 		"on-park":       func() { g.OnPark = given.OnPark },
+		"bypass-types":  func() { g.BypassTypes = given.BypassTypes },
 		"max-attempts":  func() { g.MaxAttempts = given.MaxAttempts },
 		"lease":         func() { g.Lease = given.Lease },
 		"in-flight":     func() { g.InFlight = given.InFlight },

@@ -20,6 +20,7 @@ var Selectors = map[string][]string{
 	"firn metadata":        {"category", "max-age", "max-count"},
 	"firn group drop":      {"id", "stream"},
 	"firn group replay":    {"id", "stream"},
+	"firn group redeliver": {"from", "to", "where"},
 	"firn group rewind":    {"to"},
 	"firn schedule delete": {"prefix"},
 	"firn schedule retry":  {"prefix"},

@@ -32,7 +32,7 @@ func takeDeliveries(ctx context.Context, c *Call) (any, error) {
 	for _, d := range taken {
 		e, err := page.decoder.Stored(&d.Stored)
 		if err == nil {
-			err = page.eventIn(&e, map[string]any{"token": jsonapi.Token(d.Token), "attempt": d.Attempt, "replay": d.Replay})
+			err = page.eventIn(&e, map[string]any{"token": jsonapi.Token(d.Token), "attempt": d.Attempt, "replay": d.Replay, "last_attempt": d.LastAttempt})
 		}
 		if err != nil {
 			return nil, err

@@ -20,6 +20,10 @@ func (c *Call) groupInfoOf(ctx context.Context, i *firn.GroupInfo) jsonapi.Group
 	if g.Erasures {
 		erasures = &g.Erasures
 	}
+	var bypassTypes *[]string
+	if len(g.BypassTypes) > 0 {
+		bypassTypes = &g.BypassTypes
+	}
 	return jsonapi.GroupInfo{
 		Group: jsonapi.Group{
 			Name: g.Name, Stream: g.Stream, Category: g.Category, All: g.All,
@@ -28,11 +32,13 @@ func (c *Call) groupInfoOf(ctx context.Context, i *firn.GroupInfo) jsonapi.Group
 			DeliverySettings: jsonapi.DeliverySettings{
 				Ordered: new(!g.Unordered), OnPark: onPark[g.OnPark], MaxAttempts: g.MaxAttempts, InFlightMax: g.InFlight,
 				Lease: jsonapi.Duration(g.Lease), RetryMin: jsonapi.Duration(g.RetryMin), RetryMax: jsonapi.Duration(g.RetryMax), Erasures: erasures,
+				BypassTypes: bypassTypes,
 			},
 		},
 		Passed: i.Passed, Head: i.Head, Lag: i.Lag, LagExact: i.LagExact, LagSeconds: i.LagTime.Seconds(),
 		InFlight: i.InFlight, Retrying: i.Retrying, Parked: i.Parked, WaitingStreams: i.Waiting, Consumers: i.Consumers, Hidden: i.Hidden, Checkpoint: i.Checkpoint,
 		DeliveredPerSecond: i.Delivered, SettledPerSecond: i.Settled, MayConsume: c.Guard.MayConsume(ctx, g), Paused: g.Paused,
+		WaitingEvents: i.WaitingEvents, WaitingEstimated: i.WaitingEstimated,
 	}
 }
 
@@ -43,6 +49,9 @@ func applySettings(g *firn.Group, s *jsonapi.DeliverySettings) error {
 	}
 	if s.Erasures != nil {
 		g.Erasures = *s.Erasures
+	}
+	if s.BypassTypes != nil {
+		g.BypassTypes = *s.BypassTypes
 	}
 	if i := slices.Index(onPark, s.OnPark); i >= 0 {
 		g.OnPark = firn.OnPark(i)
@@ -71,6 +80,24 @@ func listGroups(ctx context.Context, c *Call) (any, error) {
 func listUnsettled(ctx context.Context, c *Call) (any, error) {
 	all, err := c.Guard.Unsettled(ctx, c.name())
 	return jsonapi.UnsettledOf(&all), err
+}
+
+func listConsumers(ctx context.Context, c *Call) (any, error) {
+	all, err := c.Guard.Consumers(ctx, c.name())
+	list := jsonapi.ConsumerList{Consumers: make([]jsonapi.Consumer, len(all))}
+	for i, u := range all {
+		list.Consumers[i] = jsonapi.Consumer{Protocol: u.Protocol, User: u.User, Address: u.Address, Since: u.Since, InFlight: u.InFlight, Silent: u.Silent}
+	}
+	return list, err
+}
+
+func getOutstanding(ctx context.Context, c *Call) (any, error) {
+	q := firn.OutstandingQuery{Stream: c.required("stream"), From: firn.Revision(c.Number("from")), Count: c.Number("count")}
+	if c.Err != nil {
+		return nil, c.Err
+	}
+	all, err := c.Guard.Outstanding(ctx, q)
+	return jsonapi.OutstandingOf(&all), err
 }
 
 func getGroup(ctx context.Context, c *Call) (any, error) {
@@ -130,6 +157,18 @@ func rewindGroup(ctx context.Context, c *Call, r *jsonapi.RewindRequest) (any, e
 	}
 	done, err := c.Guard.Rewind(ctx, c.name(), to, r.DryRun)
 	return jsonapi.Rewound(done), err
+}
+
+func redeliverEvents(ctx context.Context, c *Call, r *jsonapi.Redelivery) (_ any, err error) {
+	which := firn.Redelivery{IDs: r.IDs, Streams: r.Streams, Types: r.Types, Where: r.Where, Through: r.Through, DryRun: r.DryRun}
+	if which.From, err = times.ParsePoint("from", r.From, false, time.Now()); err != nil {
+		return nil, err
+	}
+	if which.To, err = times.ParsePoint("to", r.To, false, time.Now()); err != nil {
+		return nil, err
+	}
+	done, err := c.Guard.Redeliver(ctx, c.name(), which)
+	return jsonapi.RedeliveredOf(&done), err
 }
 
 func waitForGroup(ctx context.Context, c *Call) (any, error) {

@@ -1,0 +1,199 @@
+package service
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/group"
+)
+
+// Outstanding says what is yet to happen for a stream. Only the leader knows what is in flight.
+func (g Guard) Outstanding(ctx context.Context, q firn.OutstandingQuery) (out firn.Outstanding, _ error) {
+	if err := q.Check(); err != nil {
+		return out, err
+	}
+	who, err := g.require(ctx, firn.RightRead, "see what is outstanding for the stream", q.Stream)
+	if err != nil {
+		return out, err
+	}
+	r, err := g.s.consistent(ctx, firn.Consistency{})
+	if err != nil {
+		return out, err
+	}
+	g.auditRead(who, "outstanding work of the stream", q.Stream)
+	report := &streamReport{service: g.s, engine: r.Engine, sh: g.s.shapes(r.Engine), who: who, query: q, events: map[uint64]*firn.Event{}}
+	seesSchedules := who.CoversAll(firn.RightAppend, "") || who.Defines()
+	out.Restricted = !seesSchedules || !who.CoversAll(firn.RightRead, "")
+	if out.Groups, err = report.groups(ctx); err != nil {
+		return out, err
+	}
+	err = report.addSchedules(ctx, &out)
+	return out, err
+}
+
+// streamReport collects one answer of Outstanding.
+type streamReport struct {
+	service *Service
+	engine  *engine.Engine
+	sh      *shapes
+	who     principal
+	query   firn.OutstandingQuery
+
+	length uint64                 // events that the stream has ever had
+	asked  []engine.Place         // the visible events in the query's range
+	events map[uint64]*firn.Event // those that were read, by revision, without their data
+}
+
+func (r *streamReport) groups(ctx context.Context) (all []firn.StreamGroup, _ error) {
+	info, err := r.engine.Stream(ctx, r.query.Stream, firn.Point{}, r.service.options.Now())
+	if err != nil && !hasNoEvents(err) {
+		return nil, err
+	}
+	r.length = uint64(info.Revision) + 1
+	if r.query.Count > 0 {
+		if r.asked, err = r.read(ctx, r.query.From, r.query.Count); err != nil {
+			return nil, err
+		}
+	}
+	definitions, _ := r.engine.Definitions(command.ClassGroup)
+	for i := range definitions {
+		g, _, err := group.Decode(definitions[i].Name, definitions[i].Body)
+		if err != nil {
+			return nil, err
+		}
+		follows := group.FollowsStream(&g, r.query.Stream)
+		if mayHaveFollowed := follows || definitions[i].Version > 1; !mayHaveFollowed || !r.who.seesGroup(&g) {
+			continue
+		}
+		one, err := r.group(ctx, &g)
+		switch {
+		case errors.Is(err, firn.ErrNotFound): // it was deleted just now
+		case err != nil:
+			return nil, err
+		case follows || len(one.Events) > 0:
+			all = append(all, one)
+		}
+	}
+	return all, nil
+}
+
+func hasNoEvents(err error) bool {
+	return errors.Is(err, firn.ErrNotFound) || errors.Is(err, firn.ErrDeleted) || errors.Is(err, firn.ErrTombstoned)
+}
+
+// read adds the visible events of some revisions to events.
+func (r *streamReport) read(ctx context.Context, from firn.Revision, count uint64) (found []engine.Place, _ error) {
+	for e, err := range r.service.Read(ctx, firn.Query{Stream: r.query.Stream, From: firn.RevisionPoint(from), Limit: count, Consistency: firn.Consistency{Local: true}}) {
+		if err != nil && !hasNoEvents(err) {
+			return nil, err
+		}
+		if err != nil || uint64(e.Revision-from) >= count {
+			break
+		}
+		e.Data, e.Metadata = nil, nil
+		r.events[uint64(e.Revision)], found = &e, append(found, placeOfEvent(&e))
+	}
+	return found, nil
+}
+
+func placeOfEvent(e *firn.Event) engine.Place {
+	return engine.Place{Stream: e.Stream, Revision: uint64(e.Revision), Position: e.Position}
+}
+
+func (r *streamReport) group(ctx context.Context, g *firn.Group) (out firn.StreamGroup, _ error) {
+	c, err := r.service.coordinator(ctx, g.Name)
+	if err != nil {
+		return out, err
+	}
+	out = firn.StreamGroup{
+		Group: g.Name, Paused: g.Paused, Consumers: uint32(len(c.Consumers())),
+		MayConsume: requireStreams(r.who.Account, firn.RightConsume, "", g) == nil,
+	}
+	events := r.asked
+	if r.query.Count == 0 {
+		if events, out.More, err = c.Unhandled(ctx, r.query.Stream, r.length); err != nil {
+			return out, err
+		}
+	}
+	for _, e := range events {
+		if r.events[e.Revision] != nil {
+			continue
+		}
+		if _, err := r.read(ctx, firn.Revision(e.Revision), 1); err != nil {
+			return out, err
+		}
+	}
+	statuses, err := c.Statuses(events)
+	if len(statuses) > 0 {
+		out.Events, err = r.describe(g, statuses)
+	}
+	return out, err
+}
+
+// describe completes the statuses that are part of the answer.
+func (r *streamReport) describe(g *firn.Group, statuses []firn.EventStatus) (shown []firn.EventStatus, _ error) {
+	past, err := r.sh.pastFilters(r.engine, g)
+	if err != nil {
+		return nil, err
+	}
+	for _, status := range statuses {
+		e := r.events[uint64(status.Revision)]
+		isSelected := e != nil && r.sh.selects(g, e)
+		isAsked := r.query.Count > 0 || status.State.Unhandled()
+		if hasFailed := status.Failures > 0; !isAsked || !(isSelected || hasFailed) {
+			continue
+		}
+		if e != nil {
+			status.ID, status.Type = e.ID, e.Type
+		}
+		if status.State == firn.DeliveryHandled && !past.alwaysSelected(e) {
+			status.State = firn.DeliveryPassed
+		}
+		shown = append(shown, status)
+	}
+	return shown, nil
+}
+
+func (r *streamReport) addSchedules(ctx context.Context, out *firn.Outstanding) error {
+	keepFirst := func() {
+		slices.SortFunc(out.Schedules, func(a, b firn.StreamSchedule) int {
+			return cmp.Or(a.Due.Compare(b.Due), cmp.Compare(a.Position, b.Position))
+		})
+		if len(out.Schedules) > firn.OutstandingMax {
+			out.Schedules, out.MoreSchedules = out.Schedules[:firn.OutstandingMax], true
+		}
+	}
+	for info, err := range r.engine.OpenSchedules(ctx, r.query.Stream) {
+		if err != nil {
+			return err
+		}
+		if !seesSchedule(r.who.Account, info.Streams) {
+			continue
+		}
+		withhold(r.who.Account, &info)
+		out.Schedules = append(out.Schedules, scheduleOfStream(info, r.query.Stream))
+		if len(out.Schedules) > 2*firn.OutstandingMax {
+			keepFirst()
+		}
+	}
+	keepFirst()
+	status, err := r.engine.ScheduleStatus()
+	out.SchedulesPaused = status.Paused
+	return err
+}
+
+func scheduleOfStream(info firn.ScheduleInfo, stream string) firn.StreamSchedule {
+	s := firn.StreamSchedule{ScheduleInfo: info}
+	for _, w := range info.Writes {
+		for i := 0; i < len(w.Drafts) && w.Stream == stream; i++ {
+			s.Types, s.CorrelationID = append(s.Types, w.Drafts[i].Type), cmp.Or(s.CorrelationID, w.Drafts[i].CorrelationID)
+		}
+	}
+	s.Types, s.Writes, s.Withheld = slices.Compact(s.Types), nil, false
+	return s
+}
