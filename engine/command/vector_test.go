@@ -70,6 +70,12 @@ func items() map[string][]command.Item {
 				{State: command.AsideDue, Position: 998, Due: micros + 1, Stream: []byte("order-43"), Replay: true, Attempts: 1},
 			},
 		}},
+		"settle-queued": {&command.Settle{Group: []byte("mail"), Created: 7, Step: 302, Through: 9, Counts: command.Counts{Due: 1}, Added: []command.Aside{
+			{State: command.AsideAhead, Position: 9, Stream: []byte("order-42"), Revision: 1},
+			{State: command.AsideQueued, Position: 9, Stream: []byte("order-42"), Revision: 1},
+			{State: command.AsideDue, Position: 9, Stream: []byte("order-42"), Revision: 1, Queued: true},
+		}}},
+		"settle-since":  {&command.Settle{Group: []byte("mail"), Created: 7, Step: 301, Rewind: true, Through: 5, Since: 6}},
 		"settle-rewind": {&command.Settle{Group: []byte("mail"), Created: 7, Step: 301, Rewind: true, Through: 5}},
 		"found":         {&command.SetIdentity{Cluster: [16]byte{1, 2, 3}, History: [16]byte{0xff}}},
 		"version":       {&command.Version{To: 1}},
@@ -269,6 +275,9 @@ func meaning(item command.Item) []vector.Field {
 		for _, a := range item.Added {
 			fields = append(fields, vector.Field{Key: "added", Value: fmt.Sprintf("state %d position %d due %d %q flags %d revision %d attempts %d parked %d %q",
 				a.State, a.Position, a.Due, a.Stream, a.Flags(), a.Revision, a.Attempts, a.Parked, a.Reason)})
+		}
+		if item.Since > 0 {
+			fields = append(fields, vector.F("since", item.Since))
 		}
 		return fields
 	case *command.SetIdentity:

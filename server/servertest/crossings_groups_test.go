@@ -156,6 +156,24 @@ func (x *crossing) replayParked() {
 	maps.DeleteFunc(g.answers, func(_ int, answer firn.Outcome) bool { return answer == firn.Park })
 }
 
+func (x *crossing) redeliver() {
+	if len(x.model.groups) == 0 {
+		return
+	}
+	g := oneOf(x, x.model.groups...)
+	x.say("the visible events of %v are redelivered", g)
+	x.repeat(func() error {
+		_, err := x.nodes.admin.Redeliver(x.ctx, g.storedName, firn.Redelivery{From: firn.StartPoint()})
+		return err
+	})
+	for _, e := range x.model.events {
+		if x.model.visible(e) && x.model.matches(g.outlook.selection, e) {
+			delete(g.answers, e.number)
+		}
+	}
+	g.rewound = true
+}
+
 func (x *crossing) rewindGroup() {
 	if len(x.model.groups) == 0 {
 		return

@@ -58,6 +58,7 @@ var crossingSteps = []struct {
 	{10, (*crossing).createGroup},
 	{30, (*crossing).consume},
 	{5, (*crossing).replayParked},
+	{5, (*crossing).redeliver},
 	{2, (*crossing).rewindGroup},
 
 	{35, (*crossing).setSchedule},

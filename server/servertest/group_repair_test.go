@@ -4,6 +4,7 @@ package servertest_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -60,8 +61,10 @@ func TestOutstandingShowsWhatTheCallerMaySee(t *testing.T) {
 	ctx, c := t.Context(), servertest.Start(t, 1)
 	boss := as(t, c.Address(0), defineUser(t, c.Dial(), "boss", firn.RoleAdmin))
 	ann := as(t, c.Address(0), defineUser(t, boss, "ann", firn.RoleWrite, "pay-"))
-	due := func(stream string) firn.Write { return firn.To(stream, firn.Any, firn.Draft{Type: "Due", Data: []byte("{}")}) }
-	succeeds(boss.Define(ctx, firn.UpcasterDefinition, "late", []byte(`{upcaster: late, steps: [{from: {type: Late, schema: 1}, to: {type: TimedOut, schema: 1}}]}`), firn.None))(t)
+	due := func(stream string) firn.Write {
+		return firn.To(stream, firn.Any, firn.Draft{Type: "Due", Data: []byte("{}")})
+	}
+	succeeds(boss.Define(ctx, firn.UpcasterDefinition, "late", []byte(`{upcaster: late, steps: [{type: Late, from: 1, to: 2, rename: TimedOut}]}`), firn.None))(t)
 	succeeds(boss.Append(ctx,
 		firn.To("pay-1", firn.None, payment("Requested", 1), payment("Noted", 2), payment("Late", 3)),
 		firn.ScheduleIn("own", time.Hour, due("pay-1")), firn.ScheduleIn("both", 2*time.Hour, due("pay-1"), due("bank-1")), firn.ScheduleIn("other", time.Hour, due("pay-2")),
@@ -129,7 +132,9 @@ func TestRedeliverySelectsEvents(t *testing.T) {
 	for i := range many {
 		many[i] = payment("Paid", i)
 	}
-	succeeds(db.Append(ctx, firn.To("pay-2", firn.None, many...)))(t)
+	for part := range slices.Chunk(many, 4000) {
+		succeeds(db.Append(ctx, firn.To("pay-2", firn.Any, part...)))(t)
+	}
 	succeeds(db.Rewind(ctx, "g", firn.EndPoint(), false))(t)
 	_, err := db.Redeliver(ctx, "g", firn.Redelivery{From: firn.PositionPoint(last)})
 	wantKind(t, "one event too many", err, firn.ErrTooLarge)

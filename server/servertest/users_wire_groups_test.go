@@ -80,7 +80,7 @@ func groupOperations() []operation {
 			return err
 		})},
 		{name: "outstanding", is: kinds(wire.KindOutstanding), role: firn.RoleRead, of: onStream, do: only(func(d *doing) error {
-			_, err := d.db.Outstanding(d.ctx, firn.OutstandingQuery{Stream: d.stream})
+			_, err := d.db.Outstanding(d.ctx, firn.OutstandingQuery{Stream: "order-1"})
 			return err
 		})},
 		{name: "rewind", is: kinds(wire.KindRewind), role: firn.RoleWrite, of: onGroup, do: only(func(d *doing) error {

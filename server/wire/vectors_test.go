@@ -201,9 +201,18 @@ func fieldsOf(samples []sample) map[wire.Kind]int {
 	most := map[wire.Kind]int{}
 	for _, s := range samples {
 		k := s.message.Kind()
-		most[k] = max(most[k], int(s.message.AppendBody(nil)[0]&0x0f))
+		count, _ := splitArray(s.message.AppendBody(nil))
+		most[k] = max(most[k], count)
 	}
 	return most
+}
+
+// splitArray takes the length from an array of up to 255 items.
+func splitArray(body []byte) (count int, items []byte) {
+	if body[0] == 0xdc {
+		return int(body[2]), body[3:]
+	}
+	return int(body[0] & 0x0f), body[1:]
 }
 
 // TestShorterAndLonger cuts every good frame's body at every byte, and lets
@@ -217,15 +226,13 @@ func TestShorterAndLonger(t *testing.T) {
 				t.Errorf("%s cut to %d bytes of %d: got %v, want %v", s.name, n, len(body), err, firn.ErrInvalid)
 			}
 		}
-		if body[0]&0xf0 != 0x90 {
-			t.Fatalf("%s begins with %02x, not with a short array", s.name, body[0])
-		}
-		if int(body[0]&0x0f) < fields[s.message.Kind()] {
+		count, items := splitArray(body)
+		if count < fields[s.message.Kind()] {
 			continue // the next field is one that was left out
 		}
-		longer := append([]byte{body[0] + 1}, body[1:]...)
-		if body[0] == 0x9f { // 16 fields need an array with a 16-bit length
-			longer = append([]byte{0xdc, 0, 16}, body[1:]...)
+		longer := append([]byte{body[0] + 1}, items...)
+		if count >= 15 { // 16 fields need an array with a 16-bit length
+			longer = append([]byte{0xdc, 0, byte(count + 1)}, items...)
 		}
 		longer = append(longer, 0x92, 0xa1, 'x', 0x91, 0xc4, 0x02, 1, 2) // ["x", [h'0102']]
 		m, err := wire.Parse(s.message.Kind(), longer)

@@ -39,6 +39,8 @@ func TestKeyVectors(t *testing.T) {
 		v("snapshot", snapshots.AppendKey(nil, stream, firn.FoldVersion{0xab, 15: 0xcd}, 7), vector.F("stream", stream), vector.F("version", firn.FoldVersion{0xab, 15: 0xcd}), vector.F("revision", 7)),
 		v("group-progress", groups.ProgressKey("mail"), vector.F("group", "mail")),
 		v("group-aside", groups.AppendAsideKey(nil, "mail", command.AsideParked, 65537, stream), vector.F("group", "mail"), vector.F("state", command.AsideParked), position, vector.F("stream", stream)),
+		v("group-queued", groups.AppendKeyOf(nil, "mail", &command.Aside{State: command.AsideQueued, Position: 65537, Stream: []byte(stream)}), vector.F("group", "mail"), vector.F("stream", stream), position),
+		v("group-turn", groups.AppendKeyOf(nil, "mail", &command.Aside{State: command.AsideDue, Position: 65537, Stream: []byte(stream), Queued: true}), vector.F("group", "mail"), position, vector.F("stream", stream)),
 		v("group-held", groups.AppendHolderKey(nil, "mail", stream), vector.F("group", "mail"), vector.F("stream", stream)),
 		v("group-due", groups.AppendDueKey(nil, "mail", 1_772_000_000_000_000, 65537, stream), vector.F("group", "mail"), vector.F("due", 1_772_000_000_000_000), position, vector.F("stream", stream)),
 		v("meta", keys.Meta(keys.MetaApplied), vector.F("name", keys.MetaApplied)),
@@ -177,7 +179,7 @@ func values() []struct {
 			if err != nil {
 				return nil, err
 			}
-			return *g, nil
+			return strings.Replace(fmt.Sprintf("%+v", *g), " Since:0", "", 1), nil // the vector is older than that field
 		}},
 		{"group-aside", groups.AppendAside(nil, &set), func(b []byte) (any, error) {
 			a, err := groups.ParseAside(groups.AppendAsideKey(nil, "mail", command.AsideParked, 90, "order-1"), b)
