@@ -165,9 +165,9 @@ class Player:
     def do_declare(self, kind: str, name: str, source: str) -> Any:
         return {"version": getattr(self.db, f"declare_{kind}")(name, source)}
 
-    def do_group(self, name: str, category: str, erasures: bool | None = None, **texts: str) -> None:
-        durations = {key: parse_duration(text) for key, text in texts.items()}
-        self.db.declare_group(name, category=category, erasures=erasures, **durations)
+    def do_group(self, name: str, category: str, **settings: Any) -> None:
+        durations = {key: parse_duration(text) for key, text in settings.items() if isinstance(text, str)}
+        self.db.declare_group(name, category=category, **settings | durations)
 
     def do_decide(self, command_id: str, **source: Any) -> Any:
         meanwhile, state = list(source.get("meanwhile", ())), None
@@ -254,6 +254,31 @@ class Player:
             assert revisions == sorted(revisions)
         last = firn.Position(max(*handled, *parked, 0))
         return {"handled": len(handled), "parked": self.db.wait_for_group(group, last) if parked else 0}
+
+    def do_deliveries(self, group: str, count: int) -> Any:
+        seen: list[Any] = []
+        stop = threading.Event()
+
+        def handler(delivery: firn.Delivery) -> None:
+            event = delivery.event
+            seen.append(vars(delivery) | {"stream": event.stream, "type": event.type})
+            if len(seen) >= count:
+                stop.set()
+            if "delay_ms" in event.data:
+                raise firn.RetryAfter(event.data["delay_ms"] / 1000, "busy")
+            if event.data.get("park") and not delivery.replay:
+                raise firn.Park("broken")
+
+        self.db.work(group, handler, stop=stop)
+        return sorted(seen, key=lambda delivery: delivery["stream"])
+
+    def do_outstanding(self, **options: Any) -> Any:
+        start = options.pop("from", None)
+        return self.db.outstanding(start=start, **options)
+
+    def do_redeliver(self, group: str, select: Any, dry_run: bool = False) -> Any:
+        start = select.pop("from", None)
+        return asdict(self.db.redeliver(group, start=start, dry_run=dry_run, **select))
 
     def do_repeat(self, times: int, step: Any) -> None:
         for i in range(times):

@@ -11,14 +11,16 @@ from ._ids import derive_id
 from ._json import dumps, loads
 from ._load import Decider, Fold
 from ._origin import caused_by, correlated
+from ._outstanding import EventStatus, Outstanding, StreamGroup, StreamSchedule
 from ._parts import CancelSchedule, Check, MoveSchedule, NewEvent, Part, SetSchedule, Unless
 from ._points import Expect, Point, Position, Revision
+from ._redeliver import Redelivered
 from ._schedules import Schedule
 from ._sql import Rows
 from ._streams import Snapshot, State, Stream
 from ._typed import ErasedData, UnknownType
 from ._warnings import FirnWarning
-from ._work import Delivery, Park
+from ._work import Delivery, Park, RetryAfter
 from .errors import (
     AlreadyExistsError,
     BeforeStoreError,
@@ -77,6 +79,7 @@ __all__ = [
     "ErasureGroup",
     "ErasureType",
     "Event",
+    "EventStatus",
     "Expect",
     "FailedCondition",
     "FailedConstraint",
@@ -94,6 +97,7 @@ __all__ = [
     "NotFoundError",
     "NotLeaderError",
     "OtherHistoryError",
+    "Outstanding",
     "Park",
     "Part",
     "PartialRepeatError",
@@ -101,6 +105,8 @@ __all__ = [
     "Position",
     "ProgramError",
     "Query",
+    "Redelivered",
+    "RetryAfter",
     "Revision",
     "Rows",
     "Schedule",
@@ -110,6 +116,8 @@ __all__ = [
     "State",
     "Stream",
     "StreamChange",
+    "StreamGroup",
+    "StreamSchedule",
     "TimedOutError",
     "TombstonedError",
     "TooLargeError",

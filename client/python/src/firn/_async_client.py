@@ -11,7 +11,21 @@ import anyio
 import httpx
 from typing_extensions import TypeForm, TypeVar
 
-from . import _append, _decide, _declare, _erase, _events, _follow, _read, _schedules, _sql, _streams, _work
+from . import (
+    _append,
+    _decide,
+    _declare,
+    _erase,
+    _events,
+    _follow,
+    _outstanding,
+    _read,
+    _redeliver,
+    _schedules,
+    _sql,
+    _streams,
+    _work,
+)
 from ._cluster import expected_id
 from ._connections import Connection, Connections
 from ._effects import Effect, Emit, EndTurn, Iteration, JoinQueue, Operation, Receive, Send, Sleep, TakeTurn
@@ -203,6 +217,8 @@ class AsyncFirn:
     declare_upcaster = _method(_declare.declare_upcaster)
     declare_schema = _method(_declare.declare_schema)
     wait_for_group = _method(_work.wait_for_group)
+    outstanding = _method(_outstanding.outstanding)
+    redeliver = _method(_redeliver.redeliver)
 
     async def work(
         self,

@@ -15,7 +15,21 @@ from uuid import UUID
 import httpx
 from typing_extensions import TypeForm, TypeVar
 
-from . import _append, _decide, _declare, _erase, _events, _follow, _read, _schedules, _sql, _streams, _work
+from . import (
+    _append,
+    _decide,
+    _declare,
+    _erase,
+    _events,
+    _follow,
+    _outstanding,
+    _read,
+    _redeliver,
+    _schedules,
+    _sql,
+    _streams,
+    _work,
+)
 from ._cluster import expected_id
 from ._connections import Connection, Connections
 from ._effects import Effect, Emit, EndTurn, Iteration, JoinQueue, Operation, Receive, Send, Sleep, TakeTurn
@@ -223,6 +237,8 @@ class Firn:
     declare_upcaster = _method(_declare.declare_upcaster)
     declare_schema = _method(_declare.declare_schema)
     wait_for_group = _method(_work.wait_for_group)
+    outstanding = _method(_outstanding.outstanding)
+    redeliver = _method(_redeliver.redeliver)
 
     def work(
         self,
@@ -237,8 +253,8 @@ class Firn:
         """Handles a group's events in threads, until `stop` is set or Ctrl-C is pressed.
 
         An event is done when the handler returns, parked if it raises Park, and retried after any
-        other exception. Running handlers finish before this returns. An event with a `fault` is
-        logged; with `strict` it is parked instead of handled.
+        other exception; RetryAfter says when. Running handlers finish before this returns. An event
+        with a `fault` is logged; with `strict` it is parked instead of handled.
 
         `events` is as in `read`. What the handler appends has the event as its cause, and its trace.
         """

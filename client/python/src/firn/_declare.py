@@ -7,6 +7,7 @@ from typing import Any, Literal, NamedTuple
 from uuid import uuid4
 
 from . import errors
+from ._classes import Types, type_names
 from ._effects import Operation, Sleep
 from ._events import Query
 from ._json import Json, dumps, format_duration, parse_duration, present
@@ -122,16 +123,20 @@ def declare_group(
     retry_min: timedelta | None = None,
     retry_max: timedelta | None = None,
     erasures: bool | None = None,
+    bypass_types: Types | None = None,
 ) -> Operation[None]:
     """Creates a consumer group, or updates the settings that are given. `start` counts only at creation.
 
     It never changes what a group follows: if that differs, the error is AlreadyExistsError.
+    `bypass_types` are delivered even while their stream waits for a parked event; [] clears them.
     """
     path = f"groups/{segment(name)}"
     follows = present(stream=stream, category=category, query=query and {"items": query.items})
     plain = present(ordered=ordered, on_park=on_park, max_attempts=max_attempts, erasures=erasures)
     durations = present(lease=lease, retry_min=retry_min, retry_max=retry_max)
-    settings = plain | {key: format_duration(value) for key, value in durations.items()}
+    settings: Json = plain | {key: format_duration(value) for key, value in durations.items()}
+    if bypass_types is not None:
+        settings["bypass_types"] = type_names(bypass_types)
     try:
         group = (yield from session.get(path))["group"]
     except errors.NotFoundError:
@@ -148,6 +153,8 @@ def declare_group(
     actual = {key: group[key] for key in _SELECTION if group.get(key)}
     same = all(group.get(key, False) == value for key, value in plain.items())
     same = same and all(parse_duration(group[key]) == value for key, value in durations.items())
+    if bypass_types is not None:
+        same = same and set(group.get("bypass_types", ())) == set(settings["bypass_types"])
     if same and actual == follows:
         return
     if _is_left_alone((yield from _history(session, path)), "group", name):

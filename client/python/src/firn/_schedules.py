@@ -22,7 +22,7 @@ class Schedule:
 
 def schedule(session: Session, key: str) -> Operation[Schedule]:
     """Returns the latest schedule with the key."""
-    return _parse((yield from session.get("schedule", key=key)))
+    return parse_schedule((yield from session.get("schedule", key=key)))
 
 
 def schedules(
@@ -33,12 +33,12 @@ def schedules(
     while True:
         page = yield from session.get("schedules", **params)
         for item in page["schedules"]:
-            yield Emit(_parse(item))
+            yield Emit(parse_schedule(item))
         if not page["more"]:
             return
         params["after"] = page["next"]
 
 
-def _parse(item: Json) -> Schedule:
+def parse_schedule(item: Json) -> Schedule:
     due = parse_time(item["due"])
     return Schedule(item["key"], item["state"], due, tuple(item["streams"]), item.get("reason"))

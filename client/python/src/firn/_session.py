@@ -56,6 +56,7 @@ class Call:
     body: Json | None = None
     key: str | None = None  # the Idempotency-Key
     changes: bool = False  # a lost answer leaves the outcome unknown
+    idempotent: bool = True  # it may be repeated after an unknown outcome
     wait: float = 0  # how long a node may hold the request on purpose
     patience: float = 3  # for the first attempt, besides `wait`
     timeout: float | None = None  # for all attempts, instead of the client's
@@ -198,6 +199,9 @@ class Session:
                 raise _final(error, uncertain and not (sent and isinstance(error, _CONCLUSIVE)))
             failures[url] = error
             self._leave(url)
+            if uncertain and not call.idempotent:
+                message = f"it may have been done, and a retry could do it twice: {error}"
+                raise errors.UnknownError(message) from error
             if isinstance(error, OtherCluster) and (yield from self._follow(token, min(limit, 2))):
                 continue
             if call.long and monotonic() - began >= _LONG_WORK:
