@@ -7,7 +7,7 @@ import {
 } from "./errors.js";
 import { stringifyJson } from "./json.js";
 import { refuseRevision } from "./read.js";
-import { backOff, formatDuration, formatPoint, pause } from "./time.js";
+import { backOff, formatDuration, formatPoint, millis, pause } from "./time.js";
 import type { Transport } from "./transport.js";
 import type { CallOptions, Duration, Point, Position, Query } from "./types.js";
 import { segment, snakeCase, type Wire } from "./wire.js";
@@ -49,6 +49,8 @@ export interface Group<N extends string = string> {
   retryMax?: Duration;
   /** Also deliver the `$erased` events of the streams that it follows. */
   erasures?: boolean;
+  /** Are delivered even while their stream waits for a parked event. `[]` clears them. */
+  bypassTypes?: readonly N[];
 }
 
 type Kind = "view" | "fold" | "upcaster" | "schema";
@@ -176,6 +178,7 @@ export async function declareGroup(
   const differs = ([key, value]: [string, unknown]) => {
     if (value === undefined) return false;
     if (durations.includes(key)) return millis(value) !== millis(stored[key]);
+    if (Array.isArray(value)) return canonical(value) !== canonical(stored[key]);
     return value !== (stored[key] ?? false);
   };
   if (!otherSelection && !Object.entries(settings).some(differs)) return;
@@ -190,15 +193,6 @@ export async function declareGroup(
 }
 
 const durations = ["lease", "retry_min", "retry_max"];
-const unitMs: Record<string, number> = { ms: 1, s: 1e3, m: 6e4, h: 36e5, d: 864e5, w: 6048e5 };
-
-function millis(duration: unknown): number {
-  let sum = 0;
-  for (const [, count, unit] of String(duration).matchAll(/([\d.]+)([a-zµ]+)/g)) {
-    sum += Number(count) * (unitMs[unit ?? ""] ?? Number.NaN);
-  }
-  return Math.round(sum);
-}
 
 /** Returns text that is equal for values that differ only in order and in empty members. */
 function canonical(value: unknown): string {

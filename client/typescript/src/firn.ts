@@ -22,6 +22,7 @@ import { type Erased, type Followed, type FollowOptions, follow } from "./follow
 import { isObject, stringifyJson } from "./json.js";
 import type { Decider } from "./load.js";
 import type { DeclaredFold } from "./load-fold.js";
+import { type Outstanding, type OutstandingOptions, outstanding } from "./outstanding.js";
 import { Queues } from "./queues.js";
 import {
   type Head,
@@ -37,6 +38,7 @@ import {
   streamInfo,
   streams,
 } from "./read.js";
+import { type Redelivered, type RedeliverOptions, redeliver } from "./redeliver.js";
 import { type Schedule, type SchedulesOptions, schedules } from "./schedules.js";
 import type { Session } from "./session.js";
 import { type Row, type Rows, type SqlArgs, type SqlOptions, sql, watch } from "./sql.js";
@@ -148,6 +150,19 @@ export class Firn<E extends EventShape = EventShape> {
   /** Handles a group's events until the signal is aborted. A handler that throws is retried. */
   async work(group: string, handler: Handler<E>, options: WorkOptions = {}): Promise<void> {
     await new Worker(this.#session, group, handler, options).run();
+  }
+
+  /** Returns a stream's schedules, and the events that each group has not handled. */
+  outstanding(stream: string, options: OutstandingOptions = {}): Promise<Outstanding> {
+    return outstanding(this.#transport, stream, options);
+  }
+
+  /**
+   * Delivers chosen events of a group again, as replays. An `UnknownError` is thrown without a
+   * retry, which could deliver the events twice.
+   */
+  redeliver(group: string, options: RedeliverOptions<TypeName<E>>): Promise<Redelivered> {
+    return redeliver(this.#transport, group, options);
   }
 
   /** Returns the state that the node folds for a stream. */

@@ -51,6 +51,14 @@ export { Decimal, type Json, parseJson, stringifyJson } from "./json.js";
 export type { Decider } from "./load.js";
 export type { DeclaredFold } from "./load-fold.js";
 export type {
+  DeliveryState,
+  EventStatus,
+  Outstanding,
+  OutstandingOptions,
+  StreamGroup,
+  StreamSchedule,
+} from "./outstanding.js";
+export type {
   ReadOptions,
   SnapshotInfo,
   State,
@@ -58,6 +66,7 @@ export type {
   StreamInfo,
   StreamsOptions,
 } from "./read.js";
+export type { Redelivered, RedeliverOptions } from "./redeliver.js";
 export type { Schedule, SchedulesOptions } from "./schedules.js";
 export type { Field, Infer, Shape } from "./shape.js";
 export type { Row, Rows, SqlArgs, SqlOptions } from "./sql.js";
@@ -66,4 +75,4 @@ export type { TokenFunction } from "./tokens.js";
 export type { TraceContext, Tracing } from "./tracing.js";
 export type * from "./types.js";
 export type { FirnWarning } from "./warnings.js";
-export { type Delivery, type Handler, Park, type WorkOptions } from "./work.js";
+export { type Delivery, type Handler, Park, RetryAfter, type WorkOptions } from "./work.js";

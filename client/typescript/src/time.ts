@@ -67,6 +67,21 @@ export function formatDuration(duration: Duration | undefined): string | undefin
   return typeof duration === "number" ? `${Math.ceil(duration)}ms` : duration;
 }
 
+const unitMs: Record<string, number> = { ms: 1, s: 1e3, m: 6e4, h: 36e5, d: 864e5, w: 6048e5 };
+
+export function isDurationText(text: string): boolean {
+  return /^(\d+(\.\d+)?(ms|[smhdw]))+$/.test(text);
+}
+
+/** Converts the text of a duration to milliseconds. */
+export function millis(duration: unknown): number {
+  let sum = 0;
+  for (const [, count, unit] of String(duration).matchAll(/([\d.]+)([a-zµ]+)/g)) {
+    sum += Number(count) * (unitMs[unit ?? ""] ?? Number.NaN);
+  }
+  return Math.round(sum);
+}
+
 export function formatDue(due: Date | Duration | undefined): string | undefined {
   return due instanceof Date ? formatTime(due) : formatDuration(due);
 }

@@ -56,6 +56,8 @@ export interface Call {
   /** Set for a change: the ids with which it can be repeated. */
   ids?: string[];
   idempotencyKey?: string;
+  /** A change that must not be repeated after an unknown outcome. */
+  unrepeatable?: boolean;
   /** How long the node may hold the request if it has nothing to answer yet. */
   waitMs?: number;
   /** How long the first attempt may take. Each that runs out of time doubles it. */
@@ -214,7 +216,7 @@ export class Transport {
       const began = performance.now();
       const limit = endless
         ? Number.POSITIVE_INFINITY
-        : Math.max(Math.min(patience, deadline - began), 50);
+        : Math.max(Math.min(patience, deadline - began, timeoutMaxMs), 50);
       const token = this.token;
       const sameToken = refused?.text === token?.text ? refused : undefined;
       let error: FirnError;
@@ -250,6 +252,12 @@ export class Transport {
           this.nodes.answered(address);
         }
         throw mayBeDone && !conclusive.has(error.kind) ? unknown(error) : error;
+      }
+      if (call.unrepeatable && error.retry === "same-ids") {
+        if (!signal?.aborted) await this.nodes.failed(address, error);
+        const cause = signal?.aborted ? signal.reason : error;
+        const message = `the change may have been made, and a retry could make it twice (${cause})`;
+        throw new UnknownError(message, { cause });
       }
       mayBeDone ||= call.ids !== undefined && error.retry === "same-ids";
       if (mayBeDone) this.#beganIn ??= cluster;

@@ -2,10 +2,10 @@ import { causedByIfSupported } from "./cause.js";
 import { FirnError, faultOf, InvalidError, StaleError } from "./errors.js";
 import { type Events, typed } from "./events.js";
 import type { Session } from "./session.js";
-import { pause } from "./time.js";
+import { isDurationText, millis, pause } from "./time.js";
 import type { Tracing } from "./tracing.js";
 import type { Transport } from "./transport.js";
-import type { EventShape, Recorded } from "./types.js";
+import type { Duration, EventShape, Recorded } from "./types.js";
 import { decodeEvent, segment, type Wire } from "./wire.js";
 
 /** Throw it in a handler to set the event aside, with the message as the reason. */
@@ -13,10 +13,37 @@ export class Park extends Error {
   override name = "Park";
 }
 
+const delayMaxMs = 24 * 3600 * 1000; // a node refuses a longer one
+
+/** Throw it in a handler to fail the attempt, and to set the delay before the next one. */
+export class RetryAfter extends Error {
+  override name = "RetryAfter";
+  /** In milliseconds. */
+  readonly delay: number;
+
+  /** The delay is cut to 24 hours. If it is not positive, the group's backoff applies. */
+  constructor(
+    delay: Duration,
+    reason = "the handler asked for a retry",
+    options?: { cause?: unknown },
+  ) {
+    super(reason, options);
+    if (typeof delay !== "number" && !isDurationText(delay)) {
+      throw new InvalidError(
+        `the delay is ${JSON.stringify(delay)}; give milliseconds, or text like "30s"`,
+      );
+    }
+    const ms = typeof delay === "number" ? Math.ceil(delay) : millis(delay);
+    this.delay = ms > 0 ? Math.min(ms, delayMaxMs) : 0;
+  }
+}
+
 export interface Delivery {
   /** From 1. */
   attempt: number;
-  /** The event was parked before, or the group was rewound. */
+  /** The event is parked if this attempt fails. `work` always sets it; your tests need not. */
+  lastAttempt?: boolean;
+  /** The event was parked before or is redelivered, or the group was rewound. */
   replay: boolean;
   /** Aborted if the lease is lost. The event is then delivered again. */
   signal: AbortSignal;
@@ -39,14 +66,25 @@ export interface WorkOptions {
 }
 
 interface Taken {
-  deliveries: { token: string; attempt: number; replay: boolean; event: Wire }[];
+  deliveries: {
+    token: string;
+    attempt: number;
+    last_attempt?: boolean;
+    replay: boolean;
+    event: Wire;
+  }[];
   lease_seconds: number;
+}
+
+interface GroupInfo {
+  group: { ordered: boolean; max_attempts: number };
 }
 
 // Aborting a take could lose deliveries until their lease ends, so a stop waits for it.
 const takeWaitMs = 1000;
 const takeTimeoutMs = 3000;
 const takeMax = 256;
+const settingsMs = 1000; // for which a worker reuses the max_attempts that it has read
 
 export class Worker<E extends EventShape> {
   readonly #transport: Transport;
@@ -59,6 +97,7 @@ export class Worker<E extends EventShape> {
   /** The last delivery of each stream, or of each event if the group is unordered. */
   readonly #lanes = new Map<string, Promise<void>>();
   #ordered: boolean | undefined;
+  #settings: { info: Promise<GroupInfo>; askedAt: number } | undefined;
   #failure: { error: unknown } | undefined;
 
   constructor(session: Session<E>, group: string, handler: Handler<E>, options: WorkOptions) {
@@ -91,19 +130,20 @@ export class Worker<E extends EventShape> {
   async #take(limit: number): Promise<void> {
     const path = this.#path;
     const options = { timeout: takeTimeoutMs };
-    type Info = { group: { ordered: boolean } };
-    this.#ordered ??= (await this.#transport.send<Info>({ path }, options)).group.ordered;
+    this.#ordered ??= (await this.#transport.send<GroupInfo>({ path }, options)).group.ordered;
     const call = { method: "POST", path: `${path}/take`, params: { limit }, waitMs: takeWaitMs };
     const taken = await this.#transport.send<Taken>(call, options);
-    for (const { token, attempt, replay, event: wire } of taken.deliveries) {
+    for (const { token, attempt, last_attempt, replay, event: wire } of taken.deliveries) {
       const event = decodeEvent(wire);
       // After a change of leaders an event comes again while its first handler may still run.
       const lane = this.#ordered ? event.stream : String(event.position);
       const before = this.#lanes.get(lane);
       const task: Promise<void> = this.#hold(token, taken.lease_seconds, async (signal) => {
         await before;
+        const lastAttempt = last_attempt ?? (await this.#isLastAttempt(attempt));
+        if (lastAttempt === undefined) return { outcome: "release" };
         if (this.#stopping || signal.aborted) return { outcome: "release" };
-        return this.#handle(event, { attempt, replay, signal });
+        return this.#handle(event, { attempt, lastAttempt, replay, signal });
       })
         .catch((error) => this.#failed(error))
         .finally(() => {
@@ -112,6 +152,21 @@ export class Worker<E extends EventShape> {
         });
       this.#running.add(task);
       this.#lanes.set(lane, task);
+    }
+  }
+
+  /** An older node does not say it. The result is undefined if the group cannot be read. */
+  async #isLastAttempt(attempt: number): Promise<boolean | undefined> {
+    const now = performance.now();
+    if (!this.#settings || now - this.#settings.askedAt > settingsMs) {
+      this.#settings = { info: this.#transport.send({ path: this.#path }, {}), askedAt: now };
+    }
+    try {
+      return attempt >= (await this.#settings.info).group.max_attempts;
+    } catch (error) {
+      this.#settings = undefined;
+      this.#failed(error);
+      return undefined;
     }
   }
 
@@ -130,6 +185,9 @@ export class Worker<E extends EventShape> {
       return { outcome: "ack" };
     } catch (error) {
       this.#report(error, event);
+      if (error instanceof RetryAfter && error.delay > 0) {
+        return { outcome: "retry", reason: reasonOf(error), delay: `${error.delay}ms` };
+      }
       return { outcome: error instanceof Park ? "park" : "retry", reason: reasonOf(error) };
     }
   }

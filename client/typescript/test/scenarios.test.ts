@@ -11,6 +11,7 @@ import {
   nameId,
   Park,
   parseJson,
+  RetryAfter,
   stringifyJson,
 } from "@firndb/client";
 import { Cluster } from "./cluster.js";
@@ -86,8 +87,19 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
     if (kind === "view") return firn.declareView(name, source, { wait: true });
     return kind === "fold" ? firn.declareFold(name, source) : firn.declareUpcaster(name, source);
   },
-  group: (firn, { name, category, lease, retry_min, erasures }) =>
-    firn.declareGroup(name, { category, lease, retryMin: retry_min, erasures }),
+  group: (
+    firn,
+    { name, category, lease, retry_min, retry_max, max_attempts, bypass_types, erasures },
+  ) =>
+    firn.declareGroup(name, {
+      category,
+      lease,
+      retryMin: retry_min,
+      retryMax: retry_max,
+      maxAttempts: max_attempts,
+      bypassTypes: bypass_types,
+      erasures,
+    }),
   async decide(firn, step) {
     // `evolve` cannot wait for the steps of `meanwhile`, so the next request does.
     let meanwhile: Promise<void> | undefined;
@@ -183,6 +195,37 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
     assert.deepEqual(gaps, []);
     return { handled: handled.size, parked: parked.size };
   },
+  async deliveries(firn, { group, count }) {
+    const seen: Data[] = [];
+    const stop = new AbortController();
+    await firn.work(
+      group,
+      ({ stream, type, data }: Data, { attempt, lastAttempt, replay }) => {
+        seen.push({ stream, type, attempt, last_attempt: lastAttempt, replay });
+        if (seen.length >= count) stop.abort();
+        if (data.delay_ms) throw new RetryAfter(data.delay_ms, "busy");
+        if (data.park && !replay) throw new Park("broken");
+      },
+      { signal: stop.signal, onError: () => {} },
+    );
+    return seen.sort((a, b) => a.stream.localeCompare(b.stream));
+  },
+  async outstanding(firn, { stream, from, count }) {
+    const found = await firn.outstanding(stream, { from, count });
+    const groups = found.groups.map((group) => ({
+      ...group,
+      may_consume: group.mayConsume,
+      events: group.events.map((e) => ({ ...e, last_error: e.lastError, waits_for: e.waitsFor })),
+    }));
+    return {
+      ...found,
+      groups,
+      more_schedules: found.moreSchedules,
+      schedules_paused: found.schedulesPaused,
+    };
+  },
+  redeliver: (firn, { group, select: { from, to, ...select }, dry_run }) =>
+    firn.redeliver(group, { ...select, from: point(from), to: point(to), dryRun: dry_run }),
   async repeat(firn, { times, step }) {
     for (let i = 0; i < times; i++) {
       await play(firn, JSON.parse(JSON.stringify(step).replaceAll("{i}", String(i))));
@@ -206,9 +249,18 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
   },
 };
 
+function point(at: Data): Data {
+  return typeof at === "number" ? { position: at } : at;
+}
+
 function options({ at, query, page_size, command_id, fold, last, ...step }: Data): Data {
-  const point = typeof at === "number" ? { position: at } : at;
-  return { ...step, at: point, query: query?.items, pageSize: page_size, commandId: command_id };
+  return {
+    ...step,
+    at: point(at),
+    query: query?.items,
+    pageSize: page_size,
+    commandId: command_id,
+  };
 }
 
 function writes({ events = [], conditions = [], schedules = [] }: Data): Data[] {

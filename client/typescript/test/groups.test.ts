@@ -1,0 +1,85 @@
+// What the scenarios cannot show of groups: older nodes, lost answers and JavaScript's own values.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import {
+  defineEvents,
+  Firn,
+  InvalidError,
+  NotFoundError,
+  RetryAfter,
+  UnknownError,
+} from "@firndb/client";
+import { startFirn } from "@firndb/client/testing";
+
+// This name never reaches the network: the tests answer in place of fetch.
+const mock = "https://mock.test";
+
+test("bypass types change only if they differ", async (t) => {
+  const { addresses, stop } = await startFirn();
+  t.after(stop);
+  const firn = new Firn(addresses, { events: defineEvents({ A: {}, B: {} }) });
+  const changes = async (bypassTypes?: ("A" | "B")[]) => {
+    const { position } = await firn.head();
+    await firn.declareGroup("g", { bypassTypes });
+    return (await firn.head()).position !== position;
+  };
+  assert.equal(await changes(["B", "A"]), true);
+  assert.equal(await changes(["A", "B"]), false);
+  assert.equal(await changes(), false);
+  assert.equal(await changes([]), true);
+  assert.equal(await changes([]), false);
+  // @ts-expect-error: the type is not declared
+  await firn.declareGroup("g", { bypassTypes: ["C"] });
+});
+
+test("an older node does not mark the last attempt", async () => {
+  const attempts = [1, 1, 2];
+  const outcomes: string[] = [];
+  const stop = new AbortController();
+  const fetch = async (url: string, { body }: RequestInit) => {
+    if (url.includes("/take?")) {
+      const delivery = { token: "t", attempt: attempts.shift(), event: { stream: "a-1" } };
+      return Response.json({ deliveries: [delivery], lease_seconds: 30 });
+    }
+    if (url.includes("/answer?")) {
+      outcomes.push(JSON.parse(String(body)).answers[0].outcome);
+      if (attempts.length === 0) stop.abort();
+    }
+    if (url.includes("/g?") && attempts.length === 2) return new Response("", { status: 503 });
+    return Response.json({ group: { ordered: true, max_attempts: 2 } });
+  };
+  const seen: unknown[] = [];
+  const options = { signal: stop.signal, onError: () => {} };
+  const firn = new Firn(mock, { fetch, timeout: 300 });
+  await firn.work("g", (_, { lastAttempt }) => seen.push(lastAttempt), options);
+  assert.deepEqual(outcomes, ["release", "ack", "ack"]);
+  assert.deepEqual(seen, [false, true]);
+});
+
+test("delays are ones that a node accepts", () => {
+  const given = [0.5, "1m30s", -1, Number.NaN, Number.POSITIVE_INFINITY, "2d"];
+  const delays = given.map((delay) => new RetryAfter(delay).delay);
+  assert.deepEqual(delays, [1, 90_000, 0, 0, 864e5, 864e5]);
+  for (const text of ["120", "", "in 5s"]) assert.throws(() => new RetryAfter(text), InvalidError);
+});
+
+test("a redelivery is repeated only if nothing was done", async () => {
+  const redeliver = (code: string, dryRun: boolean) => {
+    let tries = 0;
+    const fetch = async (_: string, { method }: RequestInit) => {
+      if (method === "POST" && ++tries === 1) throw Object.assign(new Error(), { code });
+      return Response.json({ kind: "not-found", detail: "the second attempt" }, { status: 404 });
+    };
+    return new Firn(mock, { fetch }).redeliver("g", { types: ["A"], dryRun });
+  };
+  await assert.rejects(redeliver("ECONNRESET", false), UnknownError);
+  await assert.rejects(redeliver("ECONNREFUSED", false), NotFoundError);
+  await assert.rejects(redeliver("ECONNRESET", true), NotFoundError);
+});
+
+test("a redelivery refuses an empty condition, and a revision", async () => {
+  const firn = new Firn(mock, { fetch: async () => Response.json({}) });
+  await assert.rejects(firn.redeliver("g", { types: ["A"], where: "" }), InvalidError);
+  await assert.rejects(firn.redeliver("g", { from: { revision: 1 } }), InvalidError);
+});
