@@ -76,6 +76,13 @@ func (p *scenarioPlayer) do(s *scenarioStep) (any, error) {
 		return p.follow(s, s.Checkpoint, []string{})
 	case "work":
 		return p.work(s)
+	case "deliveries":
+		return p.deliveries(s)
+	case "outstanding":
+		found, err := p.db.Outstanding(p.ctx, firn.OutstandingQuery{Stream: s.Stream, From: s.From, Count: uint64(s.Count)})
+		return jsonapi.OutstandingOf(&found), err
+	case "redeliver":
+		return p.redeliver(s)
 	case "repeat":
 		return nil, p.repeat(s)
 	case "together":
@@ -198,6 +205,7 @@ func (p *scenarioPlayer) declare(s *scenarioStep) (any, error) {
 
 func (p *scenarioPlayer) group(s *scenarioStep) (any, error) {
 	g := firn.Group{Name: s.Name, Category: s.Category, Lease: time.Duration(s.Lease), RetryMin: time.Duration(s.RetryMin), Erasures: s.Erasures}
+	g.RetryMax, g.MaxAttempts, g.BypassTypes = time.Duration(s.RetryMax), s.MaxAttempts, s.BypassTypes
 	at, err := p.db.CreateGroup(p.ctx, g)
 	if errors.Is(err, firn.ErrAlreadyExists) {
 		return p.db.UpdateGroup(p.ctx, g)
@@ -372,4 +380,41 @@ func (p *scenarioPlayer) work(s *scenarioStep) (any, error) {
 		parked, err = p.db.WaitGroup(p.ctx, s.Group, lastParked)
 	}
 	return jsonObject{"handled": handled, "parked": parked}, err
+}
+
+func (p *scenarioPlayer) deliveries(s *scenarioStep) (any, error) {
+	ctx, stop := context.WithCancel(p.ctx)
+	defer stop()
+	var seen []jsonObject
+	err := client.Handle(ctx, p.db, s.Group, client.HandleOptions{Parallel: 1}, func(_ context.Context, d firn.Delivery) error {
+		var job struct {
+			Park    bool
+			DelayMs int `json:"delay_ms"`
+		}
+		if err := json.Unmarshal(d.Event.Data, &job); err != nil {
+			return client.Stop(err)
+		}
+		seen = append(seen, jsonObject{"stream": d.Event.Stream, "type": d.Event.Type, "attempt": d.Attempt, "last_attempt": d.LastAttempt, "replay": d.Replay})
+		if len(seen) >= s.Count {
+			stop()
+		}
+		if job.DelayMs != 0 {
+			return client.RetryAfter(errors.New("busy"), time.Duration(job.DelayMs)*time.Millisecond)
+		}
+		if job.Park && !d.Replay {
+			return client.Park(errors.New("broken"))
+		}
+		return nil
+	})
+	slices.SortStableFunc(seen, func(a, b jsonObject) int { return cmp.Compare(a["stream"].(string), b["stream"].(string)) })
+	return seen, err
+}
+
+func (p *scenarioPlayer) redeliver(s *scenarioStep) (any, error) {
+	by := &s.Select
+	done, err := p.db.Redeliver(p.ctx, s.Group, firn.Redelivery{
+		IDs: by.IDs, Streams: by.Streams, Types: by.Types, From: by.From.Point, To: by.To.Point,
+		Where: by.Where, Through: by.Through, DryRun: s.DryRun,
+	})
+	return jsonapi.RedeliveredOf(&done), err
 }

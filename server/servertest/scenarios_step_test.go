@@ -65,6 +65,18 @@ type scenarioStep struct {
 	Checkpoint         firn.Position
 	Count, Concurrency int
 
+	RetryMax    jsonapi.Duration `json:"retry_max"`
+	MaxAttempts uint32           `json:"max_attempts"`
+	BypassTypes []string         `json:"bypass_types"`
+	From        firn.Revision
+	Select      struct {
+		IDs            []firn.ID
+		Streams, Types []string
+		From, To       scenarioPoint
+		Where          string
+		Through        firn.Position
+	}
+
 	Times int
 	Step  json.RawMessage
 	Steps []json.RawMessage
