@@ -50,7 +50,7 @@ uses its client port plus 10 for traffic between nodes, and its client port plus
 the console, the HTTP API and metrics.
 
 With --example, the first start fills the store with a generated shop: six months of
-orders, a fold, views, an upcaster, a consumer group with a parked event, and deadlines.
+orders, a fold, views, an upcaster, consumer groups, deadlines, and a stuck order.
 The data is stored in ./firn-example, unless --dir or --temp is given, and your changes
 are kept. The definitions subdirectory contains the shop's files for firn apply and
 firn test.
@@ -253,8 +253,8 @@ func runUp(s *session, o upOptions) (err error) {
 	if err := s.printNodes(l, definitions, o.live); err != nil {
 		return err
 	}
-	if o.live {
-		defer s.startLiveShop(l, log)()
+	if o.example {
+		defer s.startShop(l, log, o.live)()
 	}
 	select {
 	case <-s.ctx.Done():

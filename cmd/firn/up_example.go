@@ -56,17 +56,21 @@ func (s *session) fillExample(l *local.Cluster, dir string) error {
 	return os.WriteFile(filepath.Join(dir, exampleFile), []byte("filled\n"), 0o600)
 }
 
-// startLiveShop keeps the shop busy until stop is called. The cluster outlasts a shop that has to end.
-func (s *session) startLiveShop(l *local.Cluster, log *slog.Logger) (stop func()) {
+// startShop runs the shop until stop is called. The cluster outlasts a shop that has to end.
+func (s *session) startShop(l *local.Cluster, log *slog.Logger, live bool) (stop func()) {
+	run := shop.Idle
+	if live {
+		run = shop.Live
+	}
 	ctx, cancel := context.WithCancel(s.ctx)
 	var running sync.WaitGroup
 	running.Go(func() {
-		db, err := client.Dial(ctx, l.Addrs(), client.Options{Name: "firn up --live"})
+		db, err := client.Dial(ctx, l.Addrs(), client.Options{Name: "firn up --example"})
 		if err == nil {
-			err = errors.Join(shop.Live(ctx, db, log), db.Close())
+			err = errors.Join(run(ctx, db, log), db.Close())
 		}
 		if ctx.Err() == nil {
-			log.Warn("the live shop has stopped; it needs a store without users", "error", err)
+			log.Warn("the example shop has stopped; it needs a store without users", "error", err)
 		}
 	})
 	return func() {
@@ -79,8 +83,9 @@ func (s *session) startLiveShop(l *local.Cluster, log *slog.Logger) (stop func()
 // definitions the directory with the shop's files.
 func exampleAdvice(addr, definitions string) string {
 	return fmt.Sprintf(`ready, with an example shop: six months of orders, the fold order, the views orders,
-order_lines, daily_revenue and customers, the upcaster order-shape, a schema, the group
-invoices with a parked event, and payment deadlines.
+order_lines, daily_revenue and customers, the upcaster order-shape, a schema, the groups
+invoices and shipping, and payment deadlines.
+One order is stuck. Search the console for order-600 to see why, and to repair it.
 In another shell:
   firn log order-42%[1]s
   firn sql 'SELECT status, count(*), sum(total) FROM orders GROUP BY status' --at 30d%[1]s

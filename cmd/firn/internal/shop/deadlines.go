@@ -27,7 +27,7 @@ func (p *past) schedule(ctx context.Context, db *client.Client, opened time.Time
 	paid, now := p.payments(), opened.Add(age)
 	skipped, cancelled := paid[len(paid)-2].stream, paid[len(paid)-3].stream
 	restocked := firn.Draft{Type: "ProductRestocked", Tags: []string{"product:teapot"}, Data: []byte(`{"sku":"teapot","quantity":48}`)}
-	writes = append(writes, deadlineAt(skipped, now), deadlineAt(cancelled, now.Add(paymentTerm)),
+	writes = append(writes, p.refund, deadlineAt(skipped, now), deadlineAt(cancelled, now.Add(paymentTerm)),
 		firn.ScheduleAt("product-teapot/restock", now, firn.To("product-teapot", firn.Any, restocked)))
 
 	_, err := db.Schedule(ctx, writes[0].Schedule.Key)

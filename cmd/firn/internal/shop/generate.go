@@ -47,6 +47,7 @@ type past struct {
 	dice
 	events    []event // sorted by time
 	deadlines []deadline
+	refund    firn.Write // the schedule of the stuck order
 }
 
 func generate() *past {
@@ -56,7 +57,7 @@ func generate() *past {
 			`{"sku":%q,"price":%s}`, product.sku, money(product.cents))
 	}
 	registered := 0
-	for n := 1; n <= orders; n++ {
+	for n := 1; n < orders; n++ {
 		at := age/orders*time.Duration(n) - p.between(time.Minute, age/orders/2)
 		customer := 1 + p.IntN(max(registered, 1))
 		if registered*orders < n*customers {
@@ -68,6 +69,7 @@ func generate() *past {
 		}
 		p.order(orderStream(n), customer, at)
 	}
+	p.addStuckOrder()
 	slices.SortStableFunc(p.events, func(a, b event) int { return cmp.Compare(a.at, b.at) })
 	return p
 }
@@ -113,7 +115,7 @@ func (p *past) add(at time.Duration, stream string, d firn.Draft, format string,
 	return d.ID
 }
 
-// payments returns the events OrderPaid.
+// payments returns the events OrderPaid, except that of the stuck order.
 func (p *past) payments() []event {
-	return slices.DeleteFunc(slices.Clone(p.events), func(e event) bool { return e.draft.Type != "OrderPaid" })
+	return slices.DeleteFunc(slices.Clone(p.events), func(e event) bool { return e.draft.Type != "OrderPaid" || e.stream == stuckOrder })
 }

@@ -33,13 +33,23 @@ func Live(ctx context.Context, db *client.Client, log *slog.Logger) error {
 	return (&live{db: db, log: log, speed: 1}).run(ctx)
 }
 
-func (l *live) run(outer context.Context) error {
+// Idle is like [Live], but only consumes the group shipping, so that a visitor can repair the stuck order.
+func Idle(ctx context.Context, db *client.Client, log *slog.Logger) error {
+	l := &live{db: db, log: log, speed: 1}
+	return l.runJobs(ctx, l.ship)
+}
+
+func (l *live) run(ctx context.Context) error {
+	return l.runJobs(ctx, l.sell, l.invoice, l.ship, l.browse, l.report)
+}
+
+func (l *live) runJobs(outer context.Context, jobs ...func(context.Context)) error {
 	var ctx context.Context
 	ctx, l.stop = context.WithCancelCause(outer)
 	defer l.stop(nil)
 	l.lastOrder.Store(orders)
 	var running sync.WaitGroup
-	for _, work := range []func(context.Context){l.sell, l.invoice, l.browse, l.report} {
+	for _, work := range jobs {
 		running.Go(func() { work(ctx) })
 	}
 	running.Wait()
@@ -91,7 +101,7 @@ func (l *live) succeeded(ctx context.Context, doing string, err error) bool {
 	case firn.ErrConflict, firn.ErrStale: // a visitor, a deadline or another leader came first
 	default:
 		if _, known := l.reported.LoadOrStore(f, true); !known {
-			l.log.Warn("the live shop cannot "+doing+"; it keeps trying", "error", err)
+			l.log.Warn("the example shop cannot "+doing+"; it keeps trying", "error", err)
 		}
 	}
 	return false

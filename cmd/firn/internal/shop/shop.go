@@ -55,7 +55,10 @@ func Fill(ctx context.Context, db *client.Client, now time.Time) error {
 		return fmt.Errorf("its deadlines: %w", err)
 	}
 	if err := p.invoice(ctx, db); err != nil {
-		return fmt.Errorf("its group: %w", err)
+		return fmt.Errorf("its invoices: %w", err)
+	}
+	if err := failShipment(ctx, db); err != nil {
+		return fmt.Errorf("its stuck order: %w", err)
 	}
 	return waitForViews(ctx, db)
 }
@@ -105,6 +108,16 @@ func define(ctx context.Context, db *client.Client) error {
 func (p *past) invoice(ctx context.Context, db *client.Client) error {
 	paid := p.payments()
 	parked := paid[len(paid)-1].draft.ID
+	return catchUp(ctx, db, group, func(d *firn.Delivery) firn.Settlement {
+		if d.Event.ID == parked {
+			return firn.Settlement{Token: d.Token, Outcome: firn.Park, Reason: parkReason}
+		}
+		return firn.Settlement{Token: d.Token, Outcome: firn.Ack}
+	})
+}
+
+// catchUp consumes a group until it has passed all stored events.
+func catchUp(ctx context.Context, db *client.Client, group string, handle func(*firn.Delivery) firn.Settlement) error {
 	head, _, err := db.Head(ctx, firn.Consistency{})
 	if err != nil {
 		return err
@@ -128,10 +141,7 @@ func (p *past) invoice(ctx context.Context, db *client.Client) error {
 			if err != nil {
 				return err
 			}
-			answer := firn.Settlement{Token: d.Token, Outcome: firn.Ack}
-			if d.Event.ID == parked {
-				answer.Outcome, answer.Reason = firn.Park, parkReason
-			}
+			answer := handle(&d)
 			work.Go(func() error { // concurrent answers share a sync
 				if err := consumer.Settle(ctx, answer); !errors.Is(err, firn.ErrStale) {
 					return err

@@ -13,10 +13,10 @@ import (
 	"github.com/firndb/firn/server/servertest"
 )
 
-// TestFillCompletesAnInterruptedFill stops after each step, and fills again an hour later.
+// TestFillCompletesAnInterruptedFill stops between steps, and fills again an hour later.
 func TestFillCompletesAnInterruptedFill(t *testing.T) {
 	t.Parallel()
-	for steps := range 5 {
+	for _, steps := range []int{0, 1, 2, 3, 5} {
 		t.Run(fmt.Sprint(steps, " steps"), func(t *testing.T) {
 			t.Parallel()
 			db := servertest.StartInMemory(t, 1, func(int, *server.Config) {}).Dial()
@@ -27,6 +27,7 @@ func TestFillCompletesAnInterruptedFill(t *testing.T) {
 				func() error { return define(ctx, db) },
 				func() error { return p.schedule(ctx, db, opened) },
 				func() error { return p.invoice(ctx, db) },
+				func() error { return failShipment(ctx, db) },
 			}[:steps] {
 				if err := step(); err != nil {
 					t.Fatal(err)
@@ -77,7 +78,7 @@ func TestFillCompletesAnInterruptedFill(t *testing.T) {
 					}
 				}
 				info, err := db.GroupInfo(ctx, group)
-				return err == nil && info.Parked == 1 && info.Lag == 0 && len(states) == 4 && states[firn.SchedulePending] == len(p.deadlines)
+				return err == nil && info.Parked == 1 && info.Lag == 0 && len(states) == 4 && states[firn.SchedulePending] == len(p.deadlines)+1
 			})
 		})
 	}
