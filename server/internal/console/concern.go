@@ -70,7 +70,9 @@ func groupConcerns(groups []jsonapi.GroupInfo) (all []concern) {
 		add := func(text string) {
 			all = append(all, concern{Text: "Group " + g.Group.Name + " " + text, Group: g.Group.Name})
 		}
-		if g.Parked > 0 {
+		if g.Parked > 0 && g.WaitingEvents > 0 {
+			add("has " + count(g.Parked, "parked event") + ", and " + waitingEvents(g) + " waiting.")
+		} else if g.Parked > 0 {
 			add("has " + count(g.Parked, "parked event") + ".")
 		}
 		lag := count(g.Lag, "event")

@@ -18,6 +18,9 @@ type eventView struct {
 	JSON          string // the whole event, to copy; "": it is too large
 	Commands      commands
 	AllTags       []string // stored and derived
+	SameAppend    sameAppend
+	Outstanding   *outstanding
+	Done          string // what the viewer has just done
 }
 
 const relatedEventsShown = 20
@@ -53,7 +56,10 @@ func showEvent(v *visit) (answer, error) {
 	revision := fmt.Sprint(e.Revision)
 	e.Commands = v.commands(link("/v1/events", params{"stream": e.Stream, "from": revision, "at": revision, "raw": true}),
 		streamCommand(e.Stream, "read", "--from", revision, "--at", revision, "--raw"))
-	return page{template: "event", data: &e, Title: e.Type + " · " + e.Stream, Section: "streams"}, e.trace(v)
+	e.Outstanding = v.outstanding(e.Stream, params{"from": e.Revision, "count": 1})
+	e.Outstanding.back = link("event", params{"position": position})
+	e.SameAppend, e.Done = v.sameAppend(&e.Event), v.outcome()
+	return page{template: "event", data: &e, Title: e.Type + " · " + e.Stream, Section: "streams", Poll: v.pollAfterRepair(e.Outstanding)}, e.trace(v)
 }
 
 func (e *eventView) trace(v *visit) (err error) {

@@ -93,3 +93,15 @@ func testBadAddresses(u user) {
 		}
 	}
 }
+
+func testSameAppend(u user) {
+	alone := u.append("leg-1", firn.Draft{Type: "Opened"})
+	both, err := u.db.Append(u.Context(), firn.To("leg-1", firn.Any, firn.Draft{Type: "Debited"}), firn.To("leg-2", firn.Any, firn.Draft{Type: "Credited"}))
+	u.must(nil, err)
+	last := u.write("leg-3", numbered(60, `{"n":%d}`)...)
+	u.get(eventPage(alone)).lacks("In the same append")
+	u.get(eventPage(both.Position)).lacks("Opened").lacks("Noted").follow("Debited").has("In the same append Credited in leg-2")
+	u.get(eventPage(last)).has("The nearest events")
+	owner := u.addUser("leg-owner", firn.UserChange{Allow: &[]firn.Rule{{Rights: firn.RightRead, Prefix: "leg-2"}}})
+	owner.get(eventPage(both.Position)).is(http.StatusOK).lacks("In the same append")
+}

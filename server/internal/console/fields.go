@@ -18,6 +18,7 @@ type field struct {
 	Change string // "added", "changed", "removed" or ""
 	Was    []byte
 	Link   string // the view at the event that set it
+	Source string // of a value that has no event
 }
 
 func (f field) Name() string { return fieldName(f.Path) }

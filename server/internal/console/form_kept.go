@@ -45,6 +45,14 @@ func formPurpose(page string, form url.Values) (does, target string) {
 		return "replays parked events of the group", form.Get("group")
 	case page == "parked" && action == "drop":
 		return "drops parked events of the group", form.Get("group")
+	case page == "redeliver":
+		return "redelivers events to the group", form.Get("group")
+	case page == "rewind":
+		return "rewinds the group", form.Get("group")
+	case page == "group" && action == "pause":
+		return "pauses the group", form.Get("group")
+	case page == "group" && action == "resume":
+		return "resumes the group", form.Get("group")
 	case page == "schedule" && action == "move":
 		return "moves the schedule", form.Get("key")
 	case page == "schedule" && action == "retry":

@@ -19,12 +19,14 @@ var templateFuncs = template.FuncMap{
 	"span":    span,
 	"seconds": seconds,
 	"ago":     func(t time.Time) string { return span(time.Since(t)) + " ago" },
+	"fromNow": fromNow,
 	"utc":     func(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05 MST") },
 	"iso":     firnTime,
 	"preview": preview,
 	"payload": newPayload,
 	"excerpt": newExcerpt,
 	"actor":   shortActor,
+	"waiting": waitingEvents,
 	"join":    strings.Join,
 }
 
@@ -65,6 +67,14 @@ func span(d time.Duration) string {
 		return count(int(d/(30*day)), "month")
 	}
 	return count(int(d/(365*day)), "year")
+}
+
+// fromNow writes "in 2 hours" or "2 hours ago".
+func fromNow(t time.Time) string {
+	if wait := time.Until(t); wait > 0 {
+		return "in " + span(wait)
+	}
+	return span(time.Since(t)) + " ago"
 }
 
 func seconds(s float64) string { return span(time.Duration(s * float64(time.Second))) }

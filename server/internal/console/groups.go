@@ -1,7 +1,6 @@
 package console
 
 import (
-	"strconv"
 	"time"
 
 	"github.com/firndb/firn"
@@ -13,16 +12,48 @@ func showGroups(v *visit) (answer, error) {
 	return page{template: "groups", data: list.Groups, Title: "Consumer groups", Section: "groups", Poll: "groups"}, err
 }
 
+// waitingEvents writes the number of events that wait for a parked one.
+func waitingEvents(g jsonapi.GroupInfo) string {
+	if g.WaitingEstimated {
+		return "≈ " + number(g.WaitingEvents)
+	}
+	return number(g.WaitingEvents)
+}
+
 type groupView struct {
 	jsonapi.GroupInfo
 	Page      jsonapi.ParkedPage
 	Unsettled jsonapi.Unsettled
 	Unlisted  error  // why Unsettled is not known
-	Done      string // what the viewer has just replayed or dropped
+	Done      string // what the viewer has just done
 	Trend     *groupTrend
+
+	Connected         jsonapi.ConsumerList
+	ConsumersUnlisted error // why Connected is not known
 }
 
 func (g groupView) Ordered() bool { return g.Group.Ordered == nil || *g.Group.Ordered }
+
+// Bypassing returns the types that do not wait for a parked event.
+func (g groupView) Bypassing() []string {
+	if g.Group.BypassTypes == nil {
+		return nil
+	}
+	return *g.Group.BypassTypes
+}
+
+// LagNote explains the lag, which leaves out parked and waiting events.
+func (g groupView) LagNote() string {
+	switch {
+	case g.Lag > 0:
+		return "Oldest from " + seconds(g.LagSeconds) + " ago"
+	case g.Parked+g.WaitingEvents+g.WaitingStreams > 0:
+		return "Without parked and waiting events"
+	case g.InFlight+g.Retrying > 0:
+		return "Some events are not settled yet"
+	}
+	return "Nothing left to deliver"
+}
 
 // State says how long a consumer has had an event, or when it is tried again.
 func (groupView) State(e jsonapi.UnsettledEvent) string {
@@ -72,13 +103,22 @@ func groupRoute(name string) (string, error) {
 	return "/v1/groups/" + segment(name), nil
 }
 
+// postToGroup calls a route of the group that the form names.
+func postToGroup[T any](v *visit, action string, request any) (result T, err error) {
+	route, err := groupRoute(v.param("group"))
+	if err != nil {
+		return result, err
+	}
+	return post[T](v, route+"/"+action, request)
+}
+
 func showGroup(v *visit) (answer, error) {
 	name, after := v.param("name"), params{"after": v.param("after")}
 	route, err := groupRoute(name)
 	if err != nil {
 		return nil, err
 	}
-	var g groupView
+	g := groupView{Done: v.outcome()}
 	if g.GroupInfo, err = get[jsonapi.GroupInfo](v, route); err != nil {
 		return nil, err
 	}
@@ -92,10 +132,8 @@ func showGroup(v *visit) (answer, error) {
 	if g.Trend, err = v.groupTrend(name, sampled); err != nil {
 		return nil, err
 	}
-	for name, action := range parkedActions {
-		if n, err := strconv.ParseUint(v.param(name), 10, 64); err == nil {
-			g.Done = action.Done + " " + count(n, "event") + "."
-		}
+	if g.Consumers > 0 {
+		g.Connected, g.ConsumersUnlisted = getOptional[jsonapi.ConsumerList](v, route+"/consumers")
 	}
 	return page{template: "group", data: g, Title: name, Section: "groups", Poll: link("group", after, params{"name": name, "sampled": sampled.Unix()})}, nil
 }

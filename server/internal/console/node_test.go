@@ -36,7 +36,9 @@ func TestConsole(t *testing.T) {
 		"sorting": testSorting, "download": testDownload, "chart": testChart, "functions": testFunctions,
 		"query marks": testQueryMarks, "definition marks": testDefinitionMarks, "bundle": testBundle,
 		"sql": testSQL, "slow blame": testSlowBlame, "sign in": testSignIn, "rights": testRights, "other origins": testOtherOrigins,
-		"other actor": testFormOfOtherActor, "snapshots": testSnapshots,
+		"other actor": testFormOfOtherActor, "snapshots": testSnapshots, "event table": testEventTable, "initial value": testInitialValue,
+		"outstanding": testOutstanding, "outstanding without events": testOutstandingWithoutEvents, "unchecked": testOutstandingUnchecked,
+		"pause and rewind": testPauseAndRewind, "redeliver": testRedeliver, "correlation": testCorrelation, "same append": testSameAppend,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -15,14 +15,15 @@ type parkedAction struct{ Verb, Done, Effect string }
 
 var parkedActions = map[string]parkedAction{
 	"replay": {"Replay", "Replayed", "Replayed events are delivered to the group's consumers again, followed by the events that wait for them. This cannot be undone."},
-	"drop": {"Drop", "Dropped", "The group gives up on dropped events and delivers those that wait for them. They stay in their streams. " +
-		"Only firn group rewind delivers them again, together with all later events."},
+	"drop":   {"Drop", "Dropped", "The group gives up on dropped events and delivers those that wait for them. They stay in their streams, and you can redeliver them."},
 }
 
 // parkedChange is a replay or a drop, which the viewer confirms after seeing Count.
 type parkedChange struct {
 	parkedAction
 	Group, Action string
+	Back          string
+	Stream        string // selects all of its parked events
 	All           bool
 	IDs           []string
 	Count         uint64
@@ -34,7 +35,7 @@ type parkedChange struct {
 
 // countParked reads the form, and counts the events that it selects.
 func countParked(v *visit) (*parkedChange, error) {
-	c := &parkedChange{Group: v.param("group"), Action: v.param("do"), All: v.param("all") != ""}
+	c := &parkedChange{Group: v.param("group"), Action: v.param("do"), Back: v.origin(), Stream: v.param("stream"), All: v.param("all") != ""}
 	route, err := groupRoute(c.Group)
 	if err != nil {
 		return nil, err
@@ -48,6 +49,8 @@ func countParked(v *visit) (*parkedChange, error) {
 		return nil, firn.Errorf(firn.ErrInvalid, "%d events are selected; select at most %d, or all", len(c.IDs), eventsPerPage)
 	case c.All:
 		c.IDs, c.selections = nil, []jsonapi.ParkedSelection{{All: true}}
+	case c.Stream != "":
+		c.IDs, c.selections = nil, []jsonapi.ParkedSelection{{Stream: c.Stream}}
 	}
 	for _, text := range c.IDs {
 		id, err := firn.ParseID(text)
@@ -97,5 +100,5 @@ func changeParked(v *visit) (answer, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s %d of %s, then: %w", strings.ToLower(c.Done), done, count(c.Count, "event"), err)
 	}
-	return redirect(link("group", params{"name": c.Group, c.Action: done})), nil
+	return v.returnWith(c.Action, done), nil
 }

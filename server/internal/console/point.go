@@ -34,3 +34,12 @@ func parsePoint(text string, oneStream bool) (firn.Point, error) {
 	}
 	return times.ParsePoint("the value", text, oneStream, time.Now())
 }
+
+// parseStart reads the beginning of a range. A time without a fraction includes all of its second.
+func parseStart(text string) (firn.Point, error) {
+	point, err := parsePoint(text, false)
+	if t := point.Moment(); !t.IsZero() && !strings.ContainsAny(text, ".,") {
+		point = firn.MomentPoint(t.Truncate(time.Second))
+	}
+	return point, err
+}

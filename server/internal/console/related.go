@@ -12,6 +12,9 @@ type relatedView struct {
 }
 
 func showRelated(v *visit) (answer, error) {
+	if id := v.param("correlation"); id != "" && v.param("view") != "table" {
+		return showCorrelation(v, id)
+	}
 	for _, by := range []struct{ param, title string }{
 		{"correlation", "Events with this correlation id"},
 		{"causation", "Events with this cause"},
@@ -25,7 +28,7 @@ func showRelated(v *visit) (answer, error) {
 		found, err := v.events(params{by.param: id, "from": v.param("from"), "limit": eventsPerPage})
 		r := relatedView{Title: by.title, ID: id, Events: found.Events}
 		if found.More {
-			r.Next = link("related", params{by.param: id, "from": found.Next})
+			r.Next = link("related", params{by.param: id, "view": v.param("view"), "from": found.Next})
 		}
 		return page{template: "related", data: r, Title: by.title}, err
 	}

@@ -54,8 +54,8 @@ func showSearch(v *visit) (answer, error) {
 		if err := s.scan(v, shortLists); err != nil {
 			return nil, err
 		}
-		if len(s.Matches) == 1 && !s.hasNamesake() {
-			return redirect(s.Matches[0].Link), nil
+		if best := s.best(); best != "" && v.param("all") == "" {
+			return redirect(best), nil
 		}
 		if err := s.find(v, prefixFinders); err != nil {
 			return nil, err
@@ -66,6 +66,22 @@ func showSearch(v *visit) (answer, error) {
 	err := s.scan(v, longLists)
 	s.Sections = append(s.Sections, listed...)
 	return page{template: "search", Title: "Search", data: s}, err
+}
+
+// best returns the page that the text means, or "". A process often has its stream's name as its
+// correlation id or tag, so the stream comes before those.
+func (s *searchView) best() string {
+	stream := link("stream", params{"name": s.Text})
+	_, positionErr := parsePosition(s.Text)
+	switch {
+	case len(s.Matches) == 0 || s.hasNamesake():
+		return ""
+	case len(s.Matches) == 1:
+		return s.Matches[0].Link
+	case s.Matches[0].Link == stream && positionErr != nil:
+		return withParam(stream, "ambiguous", 1)
+	}
+	return ""
 }
 
 // hasNamesake reports whether a group or a definition has the text as its whole name.

@@ -54,10 +54,23 @@ func (s *streamView) readState(v *visit) error {
 		for i, f := range fields {
 			if f.Event != nil {
 				fields[i].Link = s.With("at", f.Event.Revision)
+			} else {
+				fields[i].Source = s.sourceWithoutEvent()
 			}
 		}
 	}
 	return nil
+}
+
+// sourceWithoutEvent says where a value comes from if blame names no event.
+func (s *streamView) sourceWithoutEvent() string {
+	switch {
+	case s.State.Unblamed:
+		return "Not determined"
+	case s.First == 0 || s.EarlierLife:
+		return "Initial value"
+	}
+	return "Initial value, or a removed event"
 }
 
 // NeedsFold reports whether merging hides what the current event means: it has changed

@@ -24,6 +24,11 @@ type streamView struct {
 	Revision    firn.Revision // where it stands
 	EarlierLife bool          // the stream was deleted before First, and those events can be read
 
+	Outstanding *outstanding
+	Done        string      // what the viewer has just done
+	Ambiguous   bool        // a search led here, and has other results
+	Table       *eventTable // nil: the page shows the state
+
 	Timeline timeline
 	State    stateTable
 	Found    *jsonapi.Bisection
@@ -46,24 +51,39 @@ func showStream(v *visit) (answer, error) {
 	s := &streamView{
 		Name: v.param("name"), At: v.param("at"), Compare: v.param("compare"),
 		Fold: v.param("fold"), Path: v.param("path"), Since: v.param("since"),
+		Done: v.outcome(), Ambiguous: v.param("ambiguous") != "",
 	}
-	if err := s.describe(v); err != nil {
+	s.Outstanding = v.outstanding(s.Name, nil)
+	s.Outstanding.back = s.With("at", "") // the latest state shows what a repair leads to
+	p := page{template: "stream", data: s, Title: s.Name, Section: "streams", Poll: v.pollAfterRepair(s.Outstanding)}
+	switch err := s.describe(v); {
+	case isAny(err, firn.ErrNotFound) && !s.Outstanding.IsEmpty():
+		p.template = "stream-unwritten"
+		return p, nil
+	case err != nil:
 		return nil, err
-	}
-	if s.Now.Life == firn.Tombstoned.String() {
-		return showTombstone(v, s.Now)
+	case s.Now.Life == firn.Tombstoned.String():
+		return showTombstone(v, s.Now, s.Outstanding)
 	}
 	s.MayAppend, s.MayDefine = v.viewer.mayAppend(s.Name), v.viewer.Admin
 	s.MayErase = v.viewer.may(firn.RightErase, s.Name) && !firn.IsSystem(s.Name)
+	if v.param("view") == "events" {
+		p.template = "stream-events"
+		return p, s.readTable(v)
+	}
+	return p, s.readHistory(v)
+}
+
+func (s *streamView) readHistory(v *visit) error {
 	for _, step := range []func(*visit) error{s.findFolds, s.bisect, s.locate, s.readTimeline, s.readState} {
 		if err := step(v); err != nil {
-			return nil, err
+			return err
 		}
 	}
 	s.Commands = v.commands(link("/v1/state", s.folded(), params{"at": s.Revision}),
 		streamCommand(s.Name, "state", "--at", fmt.Sprint(s.Revision), "--fold", s.FoldInUse()),
 		streamCommand(s.Name, "export", "--at", fmt.Sprint(s.Revision)))
-	return page{template: "stream", data: s, Title: s.Name, Section: "streams"}, nil
+	return nil
 }
 
 func (s *streamView) asOf(v *visit, at any) (jsonapi.Stream, error) {

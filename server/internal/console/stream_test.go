@@ -135,3 +135,18 @@ func testStreams(u user) {
 	}
 	u.get("streams?name=list-x").has("No streams match")
 }
+
+func testEventTable(u user) {
+	u.write("table-1", numbered(54, `{"n":%d}`)...)
+	newest := u.get("stream?name=table-1").has(`{"n":4}`, `{"n":53}`).follow("Event table").has(`{"n":4}`, `{"n":53}`).lacks(`{"n":3}`)
+	newest.follow("Earlier events").has(`{"n":3}`, `{"n":0}`).lacks(`{"n":4}`).lacks("Earlier events")
+	newest.follow("Show the oldest first").has(`{"n":0}`).follow("Later events").has(`{"n":50}`).lacks(`{"n":49}`)
+	u.must(u.db.Change(u.Context(), "table-1", firn.Any, firn.Delete{}))
+	u.get("stream?name=table-1&view=events").has("This stream is deleted", `{"n":53}`).follow("Earlier events").has(`{"n":0}`)
+}
+
+func testInitialValue(u user) {
+	u.define(firn.FoldDefinition, "purse", `{fold: purse, category: purse, initial: {held: 0}, on: {Noted: .n = 1}}`)
+	u.write("purse-1", "{}")
+	u.get("stream?name=purse-1").has("0 Initial value")
+}

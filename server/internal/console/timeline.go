@@ -29,12 +29,13 @@ const (
 )
 
 // readTimeline reads fixed blocks of events, so that the list stands still while
-// the viewer steps through it.
+// the viewer steps through it. The last block overlaps the one before it, so that it is full.
 func (s *streamView) readTimeline(v *visit) error {
 	if s.Absent != "" && s.Latest.Events == 0 {
 		return nil
 	}
-	log, err := s.readLog(v, s.Revision-(s.Revision-s.First)%timelineEvents)
+	lastBlock := max(s.Now.Revision+1, s.First+timelineEvents) - timelineEvents
+	log, err := s.readLog(v, min(lastBlock, s.Revision-(s.Revision-s.First)%timelineEvents))
 	if len(log) > 0 && log[len(log)-1].Event.Revision < s.Revision { // large events have filled the page
 		log, err = s.readLog(v, s.Revision)
 	}

@@ -10,10 +10,12 @@ type tombstoneView struct {
 	Name, Category string
 	Record         *jsonapi.Event // of the tombstoning; nil: the viewer may not read it
 	MayErase       bool
+	Outstanding    *outstanding
+	Done           string // what the viewer has just done
 }
 
-func showTombstone(v *visit, s jsonapi.Stream) (answer, error) {
-	t := tombstoneView{Name: s.Stream, Category: s.Category, MayErase: v.viewer.may(firn.RightErase, s.Stream)}
+func showTombstone(v *visit, s jsonapi.Stream, o *outstanding) (answer, error) {
+	t := tombstoneView{Name: s.Stream, Category: s.Category, MayErase: v.viewer.may(firn.RightErase, s.Stream), Outstanding: o, Done: v.outcome()}
 	life, err := v.events(params{"stream": firn.LifeStream(s.Stream), "backwards": true, "limit": 1})
 	if len(life.Events) > 0 && life.Events[0].Type == firn.TypeTombstoned {
 		t.Record = &life.Events[0]

@@ -70,6 +70,11 @@ func get[T any](v *visit, path string, p ...params) (T, error) {
 	}
 }
 
+// getOptional is for a part that a page can do without. It waits briefly, and does not try again.
+func getOptional[T any](v *visit, path string, p ...params) (T, error) {
+	return call[T](v, http.MethodGet, link(path, append(p, params{"timeout": "2s"})...), nil)
+}
+
 func post[T any](v *visit, target string, request any) (T, error) {
 	return send[T](v, http.MethodPost, target, request)
 }

@@ -15,7 +15,7 @@ const pauseMillis = 1000;
 function inUse(region) {
   const selection = getSelection();
   if (selection && !selection.isCollapsed && selection.containsNode(region, true)) return true;
-  return region.matches(":active, :has(:checked), :has(.events [open])");
+  return region.matches(":active, :has(:checked), :has(.events [open]), :has([open] > .work)");
 }
 
 /** @param {string} url */

@@ -117,7 +117,7 @@ func testEvent(b tab) {
 	const longNumber = "90071992547409931234"
 	b.open("search?q=checkout-7f3a")
 	b.sees("h1", "correlation id")
-	b.activate("tbody a.plain")
+	b.activate("#tree .name")
 	b.sees("#effects", "PaymentReceived")
 	b.activate("#effects a")
 	b.sees("#data", longNumber)

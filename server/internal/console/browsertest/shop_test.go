@@ -8,13 +8,15 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// testShop saves each starter definition in the example shop as it is.
+// testShop repairs the example shop's stuck order, and saves each starter definition as it is.
 func testShop(t *testing.T) {
 	b := tab{t, startCluster(t, "--example"), startBrowser(t)}
 	b.use(desktop)
 	// A new window has no focus, so its editor could get none.
 	_, err := chromedp.Call(b.ctx, emulation.SetFocusEmulationEnabled, emulation.SetFocusEmulationEnabledParams{Enabled: true})
 	must(t, err)
+	repairStuckOrder(b)
+
 	b.open("editor?kind=upcasters")
 	b.rewrite("upcaster: order-shape\ncategory: order\nsteps:\n  - {type: OrderPaid, from: 1, to: 2, rename: {/amount: /sum}}\n")
 	b.activate("#try")

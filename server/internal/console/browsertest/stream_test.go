@@ -34,7 +34,7 @@ func testTimeTravel(b tab) {
 	b.open("stream?name=order-1042&at=4")
 	b.audit("stream")
 	b.use(display{390, "light"})
-	b.until(`(top => top("#state > *") < top("#questions") && top("#state > *") < 480)(s => document.querySelector(s).getBoundingClientRect().top + scrollY)`)
+	b.until(`(top => top("#state > *") < top("#questions") && top("#timeline") < top("#state > *"))(s => document.querySelector(s).getBoundingClientRect().top + scrollY)`)
 	b.use(desktop)
 }
 

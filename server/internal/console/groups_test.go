@@ -1,0 +1,47 @@
+//go:build integration
+
+package console_test
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+
+	"github.com/firndb/firn"
+)
+
+func testPauseAndRewind(u user) {
+	u.write("tape-1", "{}", "{}")
+	u.must(u.db.CreateGroup(u.Context(), firn.Group{Name: "tape", Category: "tape"}))
+	u.acknowledge("tape", "Noted", "Noted")
+	paused := u.get("group?name=tape").submit("do", "pause").has("This group is paused")
+	paused.follow("Rewind…").has("Continue after")
+	u.get("rewind?group=tape&to=soon").is(http.StatusBadRequest).has(`"soon"`, "Continue after")
+	u.get("rewind?group=tape&to=start").has("deliver 2 events again?").submit().has("It delivers 2 events again")
+	u.get("rewind?group=tape&to=end").has("skip events?")
+	paused.submit("do", "delete").is(http.StatusBadRequest)
+	paused.submit("do", "resume").is(http.StatusOK).lacks("This group is paused")
+	u.acknowledge("tape", "Noted", "Noted")
+	u.post("group", url.Values{"group": {"tape"}, "do": {"pause"}, "back": {"//elsewhere.example"}}).leadsTo("./")
+}
+
+func testRedeliver(u user) {
+	last := u.write("again-1", `{"n":1}`, `{"n":2}`, `{"n":3}`)
+	u.must(u.db.CreateGroup(u.Context(), firn.Group{Name: "again", Category: "again", BypassTypes: []string{"TimedOut"}}))
+	u.acknowledge("again", "Noted", "Noted", "Noted")
+	consumer, err := u.db.Consume(u.Context(), "again", 1)
+	u.must(nil, err)
+	defer consumer.Close()
+	u.get("group?name=again").has("Bypass typesTimedOut", "boss tcp").follow("Redeliver…").is(http.StatusOK).has("Count the events")
+
+	const form = "redeliver?group=again&"
+	for _, mistake := range []string{"", "ids=7", "from=soon", "to=soon", "where=.n+>"} {
+		u.get(form + mistake).is(http.StatusBadRequest).has("Count the events")
+	}
+	u.get(form + "types=Other").has("No event of this group matches")
+	u.get(fmt.Sprint(form, "streams=again-1%0D%0Aagain-2&from=1h&to=@", last-2)).has("Deliver 1 event to again?")
+	counted := u.get(form+"where=.n+>+1").has("Deliver 2 events to again?", "2 handled")
+	counted.submit("through", "").has("Deliver 2 events to again?")
+	u.write("again-2", `{"n":4}`)
+	counted.submit().has("Queued 2 events")
+}
