@@ -32,10 +32,11 @@ type page struct {
 	Section string // the entry of the navigation that is marked
 	Poll    string // the address from which the script refreshes the page; "": it does not
 	Viewer  viewer // set by send
+	Local   bool   // set by send: the data may be stale
 }
 
 func (p page) send(v *visit) {
-	p.Viewer = v.viewer
+	p.Viewer, p.Local = v.viewer, v.leaderless
 	var b bytes.Buffer
 	t := templates()
 	err := t.ExecuteTemplate(&b, "top", p)

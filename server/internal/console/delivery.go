@@ -2,6 +2,7 @@ package console
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -74,6 +75,13 @@ func (d delivery) awaited() string {
 	return fmt.Sprint("revision ", *d.WaitsFor)
 }
 
+// waitsForRetry reports whether the awaited event is known not to be parked. Nothing overtakes such an event.
+func (d delivery) waitsForRetry() bool {
+	return d.WaitsFor != nil && slices.ContainsFunc(d.Events, func(e jsonapi.EventStatus) bool {
+		return e.Revision == *d.WaitsFor && e.State != firn.DeliveryParked
+	})
+}
+
 // repair is a button that leads to a confirmation.
 type repair struct {
 	Label, Link string
@@ -89,7 +97,7 @@ func (d delivery) Repairs() []repair {
 		return nil
 	case d.State == firn.DeliveryParked && isHidden:
 		return []repair{{Label: "Drop…", Link: link("parked", target, params{"do": "drop", "stream": d.in.Stream})}}
-	case isHidden, d.State == firn.DeliveryPending, d.State == firn.DeliveryInFlight:
+	case isHidden, d.State == firn.DeliveryPending, d.State == firn.DeliveryInFlight, d.waitsForRetry():
 		return nil
 	case d.State == firn.DeliveryParked:
 		return []repair{

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/firndb/firn"
@@ -71,7 +72,7 @@ func readRedelivery(v *visit) (r jsonapi.Redelivery, err error) {
 	for text := range strings.FieldsSeq(v.param("ids")) {
 		id, err := firn.ParseID(text)
 		if err != nil {
-			return r, err
+			return r, firn.Errorf(firn.ErrInvalid, "the event id %v", err)
 		}
 		r.IDs = append(r.IDs, id)
 	}
@@ -89,7 +90,8 @@ func readRedelivery(v *visit) (r jsonapi.Redelivery, err error) {
 	return r, err
 }
 
-// namesIn reads one name from each line, because a name may contain commas and spaces.
+// namesIn reads one name from each line, because a name may contain commas and spaces. It returns
+// nil for none: the API refuses an empty list.
 func namesIn(text string) []string {
-	return strings.FieldsFunc(text, func(r rune) bool { return r == '\n' || r == '\r' })
+	return slices.Collect(strings.FieldsFuncSeq(text, func(r rune) bool { return r == '\n' || r == '\r' }))
 }

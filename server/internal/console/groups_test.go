@@ -34,6 +34,7 @@ func testRedeliver(u user) {
 	defer consumer.Close()
 	u.get("group?name=again").has("Bypass typesTimedOut", "boss tcp").follow("Redeliver…").is(http.StatusOK).has("Count the events")
 
+	u.write("again-2", `{"n":0}`)
 	const form = "redeliver?group=again&"
 	for _, mistake := range []string{"", "ids=7", "from=soon", "to=soon", "where=.n+>"} {
 		u.get(form + mistake).is(http.StatusBadRequest).has("Count the events")

@@ -49,12 +49,14 @@ func (v *visit) outcome() string {
 const repairPollsMax = 30
 
 // pollAfterRepair returns the address that shows how a repair proceeds, or "" once it is over.
-// The page must read o before its events, so that its last update has what the consumers appended.
 func (v *visit) pollAfterRepair(o *outstanding) string {
 	polls, _ := strconv.Atoi(v.param("polls")) // 0 at first
-	finished := o.Unchecked == nil && !o.hasUnhandled()
-	if v.outcome() == "" || finished || polls >= repairPollsMax {
+	switch {
+	case v.outcome() == "" || polls >= repairPollsMax:
 		return ""
+	case o.Unchecked == nil && !o.hasUnhandled():
+		// One last time, because parts of the page may have been read before the consumer finished.
+		return withParam(v.address(), "polls", repairPollsMax)
 	}
 	return withParam(v.address(), "polls", polls+1)
 }

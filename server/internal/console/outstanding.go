@@ -18,6 +18,10 @@ type outstanding struct {
 // outstanding lists the unhandled events of a stream, or all events in a range of revisions.
 func (v *visit) outstanding(stream string, revisions params) *outstanding {
 	o := &outstanding{Stream: stream}
+	if v.leaderless {
+		o.Unchecked = firn.Errorf(firn.ErrUnavailable, "no leader answers")
+		return o
+	}
 	o.Outstanding, o.Unchecked = getOptional[jsonapi.Outstanding](v, "/v1/outstanding", revisions, params{"stream": stream})
 	return o
 }

@@ -54,7 +54,7 @@ func testOutstanding(u user) {
 		info, err := u.db.GroupInfo(u.Context(), "payout")
 		return err == nil && info.WaitingEvents == 1
 	})
-	stream.follow("payout").has("Waiting1").lacks("Nothing left to deliver")
+	u.get("group?name=payout").has("Waiting1").lacks("Nothing left to deliver")
 
 	reader := u.addUser("payout-reader", firn.UserChange{Role: firn.RoleRead})
 	reader.get(address).has("<b>declined</b>").lacks("Replay…").lacks("Deliver now…")

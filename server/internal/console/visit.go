@@ -24,6 +24,8 @@ type visit struct {
 	token     string
 	viewer    viewer
 	refusal   atomic.Pointer[error] // set when the API refuses the token; calls may run at once
+
+	leaderless bool // get reads locally
 }
 
 // param returns a parameter of the address or the form.
@@ -55,6 +57,9 @@ func segment(name string) string { return strings.ReplaceAll(url.PathEscape(name
 // leader, and for details of what a linearizable read has just returned.
 var local = params{"local": true}
 
+// briefly limits a call that a page can do without.
+var briefly = params{"timeout": "2s"}
+
 const (
 	electionTime = 2 * time.Second
 	retryPause   = 100 * time.Millisecond
@@ -62,6 +67,9 @@ const (
 
 // get tries again for as long as an election usually takes.
 func get[T any](v *visit, path string, p ...params) (T, error) {
+	if v.leaderless {
+		p = append(p, local)
+	}
 	for start := time.Now(); ; {
 		result, err := call[T](v, http.MethodGet, link(path, p...), nil)
 		if !isAny(err, firn.ErrUnavailable, firn.ErrNotLeader) || time.Since(start) > electionTime || sleep.For(v.r.Context(), retryPause) != nil {
@@ -72,7 +80,7 @@ func get[T any](v *visit, path string, p ...params) (T, error) {
 
 // getOptional is for a part that a page can do without. It waits briefly, and does not try again.
 func getOptional[T any](v *visit, path string, p ...params) (T, error) {
-	return call[T](v, http.MethodGet, link(path, append(p, params{"timeout": "2s"})...), nil)
+	return call[T](v, http.MethodGet, link(path, append(p, briefly)...), nil)
 }
 
 func post[T any](v *visit, target string, request any) (T, error) {

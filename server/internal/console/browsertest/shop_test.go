@@ -15,7 +15,7 @@ func testShop(t *testing.T) {
 	// A new window has no focus, so its editor could get none.
 	_, err := chromedp.Call(b.ctx, emulation.SetFocusEmulationEnabled, emulation.SetFocusEmulationEnabledParams{Enabled: true})
 	must(t, err)
-	repairStuckOrder(b)
+	t.Run("stuck order", func(t *testing.T) { repairStuckOrder(tab{t, b.cluster, b.ctx}) })
 
 	b.open("editor?kind=upcasters")
 	b.rewrite("upcaster: order-shape\ncategory: order\nsteps:\n  - {type: OrderPaid, from: 1, to: 2, rename: {/amount: /sum}}\n")
