@@ -3,6 +3,7 @@ package engine
 import (
 	"errors"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/groups"
 	"github.com/firndb/firn/engine/internal/lookup"
@@ -41,9 +42,9 @@ func (r *GroupReader) Find(like command.Aside) (*command.Aside, error) {
 	return r.shown(groups.Find(r.db, r.group, &like))
 }
 
-// Queue returns the first queued asides of a stream, in order of position.
-func (r *GroupReader) Queue(stream string, limit int) ([]command.Aside, error) {
-	page, err := groups.Queue(r.db, r.group, stream, limit)
+// Queue returns the first queued asides of a stream from a position on, in order.
+func (r *GroupReader) Queue(stream string, from firn.Position, limit int) ([]command.Aside, error) {
+	page, err := groups.Queue(r.db, r.group, stream, from, limit)
 	return page.Asides, err
 }
 

@@ -76,7 +76,7 @@ func (c *Coordinator) publishStored() {
 	if len(g.Open) == 0 || !c.isArchived(slices.Min(g.Open)) {
 		return
 	}
-	if c.findFirstDue() != nil {
+	if c.findFirstDue(0) != nil {
 		return // load meets this error again
 	}
 	v := view{passed: slices.Min(g.Open) - 1, through: g.Through, stored: g.Through, open: len(g.Open), counts: g.Counts, hidden: g.Hidden, due: c.firstDue, known: true}

@@ -32,7 +32,7 @@ func (c *Coordinator) readAsides(ctx context.Context) error {
 		}
 	}
 	c.releaseUrgent(now)
-	if err := c.resumePostponed(ctx); err != nil {
+	if err := c.resumeChanged(ctx); err != nil {
 		return err
 	}
 	for l := range c.active {
@@ -58,7 +58,7 @@ func (c *Coordinator) readDue(ctx context.Context, now time.Time) error {
 	} else if ok && isMisdated(next, now) {
 		at = record.Time(math.MaxInt64 - 1)
 	}
-	c.stale = c.stale[:0]
+	c.stale, c.moreDue = c.stale[:0], false
 	for from := []byte(nil); ; {
 		page, err := c.o.Engine.AsidesDue(c.name, at, from, duePage)
 		if err != nil {
@@ -67,7 +67,7 @@ func (c *Coordinator) readDue(ctx context.Context, now time.Time) error {
 		c.stale = append(c.stale, page.Stale...)
 		for i := range page.Asides {
 			if len(c.active)+len(c.alone) >= activeMax {
-				c.dueAt = now.Add(fullPause)
+				c.dueAt, c.moreDue = now.Add(fullPause), true
 				return nil
 			}
 			if err := c.resume(ctx, &page.Asides[i]); err != nil {
@@ -215,8 +215,8 @@ func gone(err error) bool {
 	return errors.Is(err, firn.ErrNotFound) || errors.Is(err, firn.ErrDeleted) || errors.Is(err, firn.ErrTombstoned)
 }
 
-// findFirstDue finds the position of the first aside in state due.
-func (c *Coordinator) findFirstDue() error {
+// findFirstDue finds the position of the first aside in state due. There is none before from.
+func (c *Coordinator) findFirstDue(from firn.Position) error {
 	if err := c.findQueues(); err != nil {
 		return err
 	}
@@ -224,7 +224,7 @@ func (c *Coordinator) findFirstDue() error {
 	if c.progress.Counts.Due == 0 {
 		return nil
 	}
-	page, err := c.o.Engine.Asides(c.name, command.AsideDue, nil, 1)
+	page, err := c.o.Engine.Asides(c.name, command.AsideDue, engine.AsidesFrom(c.name, command.AsideDue, from), 1)
 	if len(page.Asides) > 0 {
 		c.firstDue = page.Asides[0].Position
 	}

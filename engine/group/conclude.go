@@ -100,7 +100,7 @@ func (c *Coordinator) pass(f *flight, it *item) {
 	next := behind(it.position, it.revision, l.stream)
 	next.Replay = l.aside.Replay
 	l.aside = &next
-	c.add(f, next)
+	c.addSuccessor(f, next)
 }
 
 // removeAlone removes the aside of an item that is set aside without its stream.
@@ -217,5 +217,15 @@ func (c *Coordinator) add(f *flight, a command.Aside) {
 	c.counts.Add(&a)
 	if a.State == command.AsideDue {
 		c.dueAt = sooner(c.dueAt, time.UnixMicro(int64(a.Due)))
+	}
+}
+
+// addSuccessor adds the aside with which a stream in memory continues. That needs no search for due
+// asides, which would step over the deleted keys of all its predecessors, unless others wait for space.
+func (c *Coordinator) addSuccessor(f *flight, a command.Aside) {
+	dueAt := c.dueAt
+	c.add(f, a)
+	if !c.moreDue {
+		c.dueAt = dueAt
 	}
 }

@@ -86,6 +86,7 @@ type Coordinator struct {
 	erasures  []*item             // first in their lanes, and waiting for the erased stream
 	stale     []command.Aside
 	dueAt     time.Time     // when to look for asides that are due; zero: never
+	moreDue   bool          // there was no space for some that are due
 	probeAt   time.Time     // while disks are full: when to try whether a step is stored
 	firstDue  firn.Position // position of the first aside in state due; 0: there is none
 	next      *flight       // the step that is being built

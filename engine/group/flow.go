@@ -73,7 +73,7 @@ func (c *Coordinator) load(ctx context.Context) error {
 	if c.follower, err = c.o.Engine.FollowWithHidden(q, 0); err != nil {
 		return err
 	}
-	if err := c.findFirstDue(); err != nil {
+	if err := c.findFirstDue(0); err != nil {
 		return err
 	}
 	c.loaded = true

@@ -107,7 +107,7 @@ func (s *unhandledSearch) addStored() (from firn.Position, counts command.Counts
 		if holder != nil && holder.Attempts > 0 {
 			s.found = append(s.found, placeOf(holder))
 		}
-		queue, err := r.Queue(s.stream, firn.OutstandingMax+1)
+		queue, err := r.Queue(s.stream, 0, firn.OutstandingMax+1)
 		for i := range queue {
 			s.found = append(s.found, placeOf(&queue[i]))
 		}

@@ -66,7 +66,7 @@ func (c *Coordinator) standings(events []engine.Place) ([]standing, error) {
 		streams := map[string]*streamStanding{}
 		for i, e := range events {
 			if streams[e.Stream] == nil {
-				if streams[e.Stream], err = readStreamStanding(r, e.Stream); err != nil {
+				if streams[e.Stream], err = readStreamStanding(r, e.Stream, 0); err != nil {
 					return err
 				}
 			}
@@ -80,12 +80,12 @@ func (c *Coordinator) standings(events []engine.Place) ([]standing, error) {
 	})
 }
 
-func readStreamStanding(r *engine.GroupReader, stream string) (s *streamStanding, err error) {
+func readStreamStanding(r *engine.GroupReader, stream string, queueFrom firn.Position) (s *streamStanding, err error) {
 	s = &streamStanding{}
 	if s.holder, err = r.Holder(stream); err != nil {
 		return nil, err
 	}
-	queue, err := r.Queue(stream, 1)
+	queue, err := r.Queue(stream, queueFrom, 1)
 	if len(queue) > 0 && err == nil {
 		s.turn, err = r.Find(turnOf(queue[0]))
 	}

@@ -299,7 +299,13 @@ func (c *Coordinator) settle(f *flight, err error) {
 	c.rates.settled.add(c.o.Now(), f.counts)
 	c.mu.Unlock()
 	if len(f.step.Removed)+len(f.step.Added) > 0 {
-		if err := c.findFirstDue(); err != nil {
+		from := c.firstDue
+		for i := range f.step.Added {
+			if p := f.step.Added[i].Position; from == 0 || p < from {
+				from = p
+			}
+		}
+		if err := c.findFirstDue(from); err != nil {
 			c.trouble(err)
 			c.loaded = false
 		}

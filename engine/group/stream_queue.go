@@ -1,10 +1,12 @@
 package group
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 )
@@ -24,14 +26,18 @@ const postponeFor = 10 * time.Second
 
 // streamQueues is what the loop knows of the queues.
 type streamQueues struct {
-	mayExist  bool                // false spares other groups all reads
-	loaded    map[string]*item    // at most one event of each queue
-	waiting   []*item             // those of loaded that are not offered yet
-	postponed map[string]struct{} // streams that may be able to resume
+	mayExist bool                // false spares other groups all reads
+	loaded   map[string]*item    // at most one event of each queue
+	waiting  []*item             // those of loaded that are not offered yet
+	changed  map[string]struct{} // streams whose next turn or postponed lane may be due
+
+	// from is where a queue begins, if that is known. A read from its start would step over the deleted
+	// keys of all that it has delivered.
+	from map[string]firn.Position
 }
 
 func newStreamQueues(mayExist bool) streamQueues {
-	return streamQueues{mayExist: mayExist, loaded: map[string]*item{}, postponed: map[string]struct{}{}}
+	return streamQueues{mayExist: mayExist, loaded: map[string]*item{}, changed: map[string]struct{}{}, from: map[string]firn.Position{}}
 }
 
 func (it *item) isQueued() bool { return it.aside != nil && it.aside.Queued }
@@ -43,7 +49,7 @@ func turnOf(queued command.Aside) command.Aside {
 
 // findQueues notices when the last queue has ended.
 func (c *Coordinator) findQueues() error {
-	if !c.queues.mayExist || len(c.queues.loaded) > 0 {
+	if !c.queues.mayExist || len(c.queues.loaded)+len(c.queues.from) > 0 {
 		return nil
 	}
 	page, err := c.o.Engine.Asides(c.name, command.AsideQueued, nil, 1)
@@ -51,12 +57,12 @@ func (c *Coordinator) findQueues() error {
 	return err
 }
 
-func (c *Coordinator) readQueue(stream string, limit int) (queue []command.Aside, err error) {
+func (c *Coordinator) readStream(stream string) (s *streamStanding, err error) {
 	err = c.o.Engine.ReadGroup(c.name, func(r *engine.GroupReader) (err error) {
-		queue, err = r.Queue(stream, limit)
+		s, err = readStreamStanding(r, stream, c.queues.from[stream])
 		return err
 	})
-	return queue, err
+	return s, err
 }
 
 // hasQueue is also true after an error of the engine, which then only delays the stream.
@@ -64,8 +70,11 @@ func (c *Coordinator) hasQueue(stream string) bool {
 	if !c.queues.mayExist {
 		return false
 	}
-	queue, err := c.readQueue(stream, 1)
-	return len(queue) > 0 || err != nil
+	if c.queues.from[stream] > 0 {
+		return true
+	}
+	s, err := c.readStream(stream)
+	return err != nil || s.turn != nil
 }
 
 // enqueue adds an event to its stream's queue. A step must add those of one stream in order.
@@ -77,6 +86,7 @@ func (c *Coordinator) enqueue(f *flight, s *standing, replay bool) {
 		c.add(f, turnOf(queued))
 	}
 	f.queued[s.Stream], c.queues.mayExist = true, true
+	delete(c.queues.from, s.Stream)
 	if c.firstDue == 0 || s.Position < c.firstDue {
 		c.firstDue = s.Position
 	}
@@ -85,18 +95,18 @@ func (c *Coordinator) enqueue(f *flight, s *standing, replay bool) {
 // dequeue takes an answered event out of its stream's queue, and gives the next one its turn.
 func (c *Coordinator) dequeue(f *flight, it *item) error {
 	c.remove(f, new(asideAt(command.AsideQueued, placeOf(it.aside))))
+	c.queues.changed[it.stream] = struct{}{}
 	return c.o.Engine.ReadGroup(c.name, func(r *engine.GroupReader) error {
-		queue, err := r.Queue(it.stream, 2)
+		queue, err := r.Queue(it.stream, c.queues.from[it.stream], 2)
 		queue = slices.DeleteFunc(queue, func(a command.Aside) bool { return a.Position == it.position })
 		if len(queue) == 0 || err != nil {
-			c.queues.postponed[it.stream] = struct{}{}
+			delete(c.queues.from, it.stream)
 			return err
 		}
+		c.queues.from[it.stream] = queue[0].Position
 		turn, err := r.Find(turnOf(queue[0]))
-		if turn == nil {
-			c.add(f, turnOf(queue[0]))
-		} else { // it was first until an earlier event was added
-			c.dueAt = sooner(c.dueAt, c.o.Now())
+		if turn == nil { // else it was first until an earlier event was added
+			c.addSuccessor(f, turnOf(queue[0]))
 		}
 		return err
 	})
@@ -108,8 +118,7 @@ func (c *Coordinator) resumeQueued(ctx context.Context, turn *command.Aside) err
 	if c.queues.loaded[stream] != nil {
 		return nil
 	}
-	queue, err := c.readQueue(stream, 1)
-	if isLater := len(queue) > 0 && queue[0].Position < turn.Position; isLater || err != nil {
+	if s, err := c.readStream(stream); err != nil || s.turn == nil || s.turn.Position != turn.Position {
 		return err
 	}
 	it, err := c.loadAlone(ctx, turn)
@@ -169,22 +178,28 @@ func (c *Coordinator) postpone(f *flight, it *item) error {
 	}
 	set.Holds, set.Due = true, uint64(max(0, c.o.Now().Add(postponeFor).UnixMicro()))
 	c.hold(f, it, set)
-	c.queues.postponed[it.stream] = struct{}{}
+	c.queues.changed[it.stream] = struct{}{}
 	return nil
 }
 
-// resumePostponed loads the streams whose queues have ended. One that has failed keeps its delay.
-func (c *Coordinator) resumePostponed(ctx context.Context) error {
-	for stream := range c.queues.postponed {
-		holder, held, err := c.o.Engine.HeldBy(c.name, stream)
-		isPostponed := held && holder.State == command.AsideDue && holder.Attempts == 0
-		if isPostponed && !c.hasQueue(stream) {
-			err = c.resume(ctx, &holder)
-		}
+// resumeChanged loads the next turn of each changed stream, or else its postponed lane. An event that has
+// failed keeps its delay.
+func (c *Coordinator) resumeChanged(ctx context.Context) error {
+	for stream := range c.queues.changed {
+		s, err := c.readStream(stream)
 		if err != nil {
 			return err
 		}
-		delete(c.queues.postponed, stream)
+		switch next := cmp.Or(s.turn, s.holder); {
+		case next == nil || next.State != command.AsideDue:
+		case next.Attempts > 0:
+			c.dueAt = sooner(c.dueAt, time.UnixMicro(int64(next.Due)))
+		default:
+			if err := c.resume(ctx, next); err != nil {
+				return err
+			}
+		}
+		delete(c.queues.changed, stream)
 	}
 	return nil
 }

@@ -64,7 +64,7 @@ func TestOutstandingShowsWhatTheCallerMaySee(t *testing.T) {
 	due := func(stream string) firn.Write {
 		return firn.To(stream, firn.Any, firn.Draft{Type: "Due", Data: []byte("{}")})
 	}
-	succeeds(boss.Define(ctx, firn.UpcasterDefinition, "late", []byte(`{upcaster: late, steps: [{type: Late, from: 1, to: 2, rename: TimedOut}]}`), firn.None))(t)
+	succeeds(boss.Define(ctx, firn.UpcasterDefinition, "late", []byte(`{upcaster: late, steps: [{type: Late, from: 1, to: 1, renameType: TimedOut}]}`), firn.None))(t)
 	succeeds(boss.Append(ctx,
 		firn.To("pay-1", firn.None, payment("Requested", 1), payment("Noted", 2), payment("Late", 3)),
 		firn.ScheduleIn("own", time.Hour, due("pay-1")), firn.ScheduleIn("both", 2*time.Hour, due("pay-1"), due("bank-1")), firn.ScheduleIn("other", time.Hour, due("pay-2")),

@@ -39,7 +39,7 @@ func aside(db pebbledb.Reader, key []byte) (a command.Aside, found bool, err err
 type Page struct {
 	Asides []command.Aside
 	Stale  []command.Aside // only from AsidesDue: entries whose aside no longer exists
-	Next   []byte          // start of the next page; nil: this was the last one
+	Next   []byte          // start of the next page, which may be empty; nil: this was the last one
 }
 
 // Asides returns at most limit of a group's asides in a state, in order of
@@ -57,9 +57,10 @@ func asidesUnder(db pebbledb.Reader, lower, from []byte, limit int) (page Page, 
 	return page, err
 }
 
-// Queue returns the first queued asides of a stream, in order of position.
-func Queue(db pebbledb.Reader, group, stream string, limit int) (Page, error) {
-	return asidesUnder(db, appendQueuePrefix(nil, group, stream), nil, limit)
+// Queue returns the first queued asides of a stream from a position on, in order.
+func Queue(db pebbledb.Reader, group, stream string, from firn.Position, limit int) (Page, error) {
+	first := AppendKeyOf(nil, group, &command.Aside{State: command.AsideQueued, Stream: []byte(stream), Position: from})
+	return asidesUnder(db, appendQueuePrefix(nil, group, stream), first, limit)
 }
 
 // Find returns the stored aside with the state, position, stream and Queued of another.
@@ -136,16 +137,16 @@ func fill(db pebbledb.Reader, page *Page, lower, upper, from []byte, limit int, 
 	}
 	defer it.Close()
 	for ok := it.First(); ok; ok = it.Next() {
-		if limit--; limit < 0 {
-			page.Next = bytes.Clone(it.Key())
-			break
-		}
 		value, err := it.ValueAndErr()
 		if err == nil {
 			err = visit(it.Key(), value)
 		}
 		if err != nil {
 			return pebbledb.WrapDamage(err)
+		}
+		if limit--; limit == 0 { // looking for the next key could step over many deleted ones
+			page.Next = append(bytes.Clone(it.Key()), 0)
+			break
 		}
 	}
 	return pebbledb.WrapDamage(it.Error())

@@ -151,7 +151,7 @@ func (v *checker) aside(group string, key, value []byte, counted *command.Counts
 
 // queued checks that the first aside of a stream's queue is due. Nothing else would deliver it.
 func (v *checker) queued(group string, key []byte, a *command.Aside) error {
-	first, err := Queue(v.db, group, string(a.Stream), 1)
+	first, err := Queue(v.db, group, string(a.Stream), 0, 1)
 	if err != nil {
 		return v.Unreadable(key, err)
 	}

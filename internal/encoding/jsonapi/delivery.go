@@ -12,6 +12,8 @@ type Delivery struct {
 	Attempt uint32 `json:"attempt"`
 	Replay  bool   `json:"replay"`
 	Event   Event  `json:"event"`
+
+	LastAttempt bool `json:"last_attempt"`
 }
 
 // AnswerRequest is the body of POST /v1/groups/{name}/answer.
