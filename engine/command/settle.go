@@ -109,7 +109,7 @@ const (
 
 	// Since VersionRedelivery.
 	AsideQueued  AsideState = 3 // is delivered outside its stream's order; the first of a stream also has an AsideDue
-	AsideAhead   AsideState = 4 // was queued while its stream was held, so the stream continues without it
+	AsideAhead   AsideState = 4 // was delivered while its stream was held, so the stream continues without it
 	AsideDropped AsideState = 5 // was parked and given up
 )
 

@@ -1,7 +1,6 @@
 package group
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -50,7 +49,8 @@ func (c *Coordinator) withArchive(retry *archivewait.Retry, read func(context.Co
 
 // retriesArchive reports whether the loop has a read of the archive to repeat.
 func (c *Coordinator) retriesArchive() bool {
-	return !cmp.Or(c.loadRetry.At(), c.flowRetry.At(), c.asidesRetry.At(), c.bypassRetry.At()).IsZero()
+	all := []*archivewait.Retry{&c.loadRetry, &c.flowRetry, &c.asidesRetry, &c.bypassRetry}
+	return slices.ContainsFunc(all, func(r *archivewait.Retry) bool { return !r.At().IsZero() })
 }
 
 // interruptForAnswers ends a slow read of the loop as soon as a consumer waits for the loop.

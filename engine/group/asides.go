@@ -179,11 +179,12 @@ func (c *Coordinator) catchUp(ctx context.Context, l *lane) error {
 		l.next = skipped.revision + 1
 		c.line(skipped, l)
 	}
-	for i := range min(len(visible), catchUpRead) {
-		e := &visible[i]
-		if is, err := ahead.has(e.Position); err != nil {
-			return err
-		} else if is {
+	next, err := c.standings(placesOfFollowed(visible[:min(len(visible), catchUpRead)]))
+	if err != nil {
+		return err
+	}
+	for i := range next {
+		if e := &visible[i]; next[i].isApart() {
 			l.next = e.Revision + 1
 			c.line(&item{stream: l.stream, revision: e.Revision, position: e.Position, ahead: true, hidden: true}, l)
 		} else if err := c.takeLate(l, e.Stored); err != nil {

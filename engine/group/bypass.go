@@ -12,9 +12,10 @@ import (
 	"github.com/firndb/firn/engine/command"
 )
 
-// An event of one of the group's BypassTypes does not wait for a parked event. One step puts it into its
-// stream's queue, and marks it as ahead. When the stream catches up, it passes the marked events and
-// removes their marks.
+// An event of one of the group's BypassTypes does not wait for a parked event, but goes into its stream's
+// queue. Once it is handled or parked there, it is marked as ahead. When the stream catches up, it
+// passes the marked events and removes their marks. An event that leaves the queue in another way, as
+// by a rewind, has no mark and so is still part of its stream.
 //
 // How far the streams were searched is not stored. A new leader searches all that wait, and the
 // marks keep it from delivering an event twice.
@@ -178,8 +179,8 @@ func (c *Coordinator) bypasses(ctx context.Context, e *engine.Followed) (bool, e
 
 // sendAhead lets an event that the flow has read overtake the parked one that it waits for.
 func (c *Coordinator) sendAhead(f *flight, s *standing, replay bool) {
-	c.add(f, asideAt(command.AsideAhead, s.Place))
 	c.enqueue(f, s, replay)
+	c.queues.changed[s.Stream] = struct{}{}
 	c.reach = max(c.reach, s.Position) // the flow does not know of marks, so it must not read it again
 }
 
@@ -190,10 +191,12 @@ func (c *Coordinator) passAhead(f *flight, it *item, settings *firn.Group) error
 	if err != nil {
 		return err
 	}
-	if s.mark == nil || s.stream.turn != nil { // an operation has come between, so the lane is read again
+	if !s.isApart() || s.stream.turn != nil { // an operation has come between, so the lane is read again
 		return c.postpone(f, it)
 	}
-	c.remove(f, s.mark)
+	if s.mark != nil {
+		c.remove(f, s.mark)
+	}
 	if s.state != firn.DeliveryParked || settings.OnPark != firn.ParkStops {
 		c.pass(f, it)
 		return nil
@@ -205,8 +208,8 @@ func (c *Coordinator) passAhead(f *flight, it *item, settings *firn.Group) error
 	return nil
 }
 
-// aheadEvents finds the marked events of a stream, for positions in ascending order. In a group
-// without marks it reads once.
+// aheadEvents finds the events of a stream that are marked or queued, for positions in ascending order.
+// In a group without marks it reads once.
 type aheadEvents struct {
 	engine        *engine.Engine
 	group, stream string
@@ -217,11 +220,18 @@ func (a *aheadEvents) has(p firn.Position) (bool, error) {
 	if p < a.noneBefore {
 		return false, nil
 	}
-	page, err := a.engine.Asides(a.group, command.AsideAhead, engine.AsidesFrom(a.group, command.AsideAhead, p), 1)
-	if len(page.Asides) == 0 || err != nil {
-		a.noneBefore = math.MaxUint64
+	var next []command.Aside
+	err := a.engine.ReadGroup(a.group, func(r *engine.GroupReader) (err error) {
+		next, err = r.Queue(a.stream, p, 1)
+		return err
+	})
+	if err != nil {
 		return false, err
 	}
-	a.noneBefore = page.Asides[0].Position
-	return a.noneBefore == p && string(page.Asides[0].Stream) == a.stream, nil
+	marks, err := a.engine.Asides(a.group, command.AsideAhead, engine.AsidesFrom(a.group, command.AsideAhead, p), 1)
+	a.noneBefore = math.MaxUint64
+	for _, aside := range append(next, marks.Asides...) {
+		a.noneBefore = min(a.noneBefore, aside.Position)
+	}
+	return a.noneBefore == p, err
 }

@@ -165,7 +165,44 @@ func TestRewindAndBypassedEvents(t *testing.T) {
 		skipped := append(w.appendTypes("a", "Timeout"), w.appendTypes("b", "Note")...)
 		synctest.Wait()
 		rewind(6)
+		w.expectStates(append(skipped, events[0]), "pending passed parked")
+		w.handle(u, firn.Ack, "a@5#1!") // it waits for a parked event, so no rewind skips it
+	})
+}
+
+func TestUnhandledTimeoutsRejoinTheirStream(t *testing.T) {
+	t.Parallel()
+	for _, failed := range []string{"", "a@4#1"} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld(t, sagaGroup)
+			w.appendTypes("a", "Request", "Note", "Timeout", "Timeout")
+			u := w.join(0)
+			w.handle(u, firn.Park, "a@2#1")
+			w.handle(u, firn.RetryLater, failed)
+			synctest.Wait()
+			w.replayAll()
+			w.handle(u, firn.Ack, "a@2#1! a@3#1! a@4#1! a@5#1!")
+			expect(t, w.next(u, 10), "")
+		})
+	}
+}
+
+func TestEventDroppedWhileUnorderedStaysDropped(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, firn.Group{Name: "g", All: true, Unordered: true})
+		events := w.appendTypes("a", "T", "T")
+		u := w.join(0)
+		w.settle(u, firn.Park, w.next(u, 2)[1])
+		if _, err := w.c.Drop(t.Context(), firn.ParkedSelection{All: true}); err != nil {
+			t.Fatal(err)
+		}
+		w.group.Unordered = false
+		u = w.changeLeader()
+		w.handle(u, firn.Park, "a@2#1")
+		w.replayAll()
+		w.handle(u, firn.Ack, "a@2#1!")
 		expect(t, w.next(u, 10), "")
-		w.expectStates(append(skipped, events[0]), "passed passed parked")
+		w.expectStates(events, "handled dropped")
 	})
 }

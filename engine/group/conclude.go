@@ -22,6 +22,9 @@ func (c *Coordinator) conclude(f *flight, it *item, settings *firn.Group) {
 	case answer.postponed:
 		f.err = errors.Join(f.err, c.postpone(f, it))
 		return
+	case answer.rejoins:
+		c.pass(f, it)
+		return
 	case it.ahead:
 		f.err = errors.Join(f.err, c.passAhead(f, it, settings))
 		return
@@ -107,6 +110,7 @@ func (c *Coordinator) pass(f *flight, it *item) {
 func (c *Coordinator) removeAlone(f *flight, it *item) {
 	if it.isQueued() {
 		delete(c.queues.loaded, it.stream)
+		c.queues.changed[it.stream] = struct{}{}
 	}
 	c.remove(f, it.aside)
 	delete(c.alone, keyOf(it.aside))

@@ -70,7 +70,20 @@ func Check(g *firn.Group) error {
 	case g.RetryMin < 0 || g.RetryMin > g.RetryMax || g.RetryMax > delayMax:
 		return bad("retries after %v to %v; the first may not be longer than the second, nor that longer than %v", g.RetryMin, g.RetryMax, delayMax)
 	}
+	for _, typ := range g.BypassTypes {
+		if !maySelectType(&q, typ) {
+			return bad("its filter does not select the bypass type %q, so that would never be delivered; add the type to the filter, or remove it from the bypass types", typ)
+		}
+	}
 	return nil
+}
+
+func maySelectType(q *firn.Query, typ string) bool {
+	matches := q.Match == nil
+	for _, item := range q.Match {
+		matches = matches || len(item.Types) == 0 || slices.Contains(item.Types, typ)
+	}
+	return matches && q.WantsType(typ)
 }
 
 // SameTarget reports whether two groups select the same events.

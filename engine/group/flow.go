@@ -263,7 +263,7 @@ func (c *Coordinator) offer(it *item) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if yields {
-		c.answerPostponed(it)
+		c.answerUndelivered(it, answer{postponed: true})
 		return
 	}
 	if _, erasure := erasedStream(&c.group, it.stream); erasure && !c.group.Unordered {
@@ -283,6 +283,7 @@ func (c *Coordinator) makeReady(it *item) {
 	if c.group.Unordered && it.attempts > 0 {
 		it.late = false // a retry comes before newer events
 	}
+	it.late = it.late && !it.bypasses // a timeout does not wait for a long replay
 	c.ready.push(it)
 	c.dispatch()
 }

@@ -29,6 +29,7 @@ type view struct {
 	flow      []*item // shares the loop's array, so it is valid only under mu
 
 	waitingEdits uint64
+	flowPassed   firn.Position // passed, if nothing were set aside
 }
 
 // publish publishes the group's progress.
@@ -45,6 +46,7 @@ func (c *Coordinator) publish() {
 
 func (c *Coordinator) publishView(v view) {
 	v.selection, v.step, v.taken, v.flow = c.selection, c.progress.Step, c.visibleRead, c.flow
+	v.flowPassed = v.passed
 	if c.firstDue > 0 && !planted.Is(planted.WaitOverlooksRetries) { // events that wait for a retry count as passed
 		v.passed = min(v.passed, c.firstDue-1)
 	}

@@ -17,6 +17,7 @@ type item struct {
 	time     int64 // µs
 	replay   bool
 	ahead    bool   // it has bypassed its stream, so its lane passes it without a delivery
+	bypasses bool   // it is queued ahead of a parked event
 	weight   uint64 // what it adds to the count if it is hidden; a stream that catches up has one item for many
 	slot     *slot  // in a pinned group; its fields are guarded by mu
 
@@ -50,6 +51,7 @@ type answer struct {
 	reason    string
 	hidden    bool  // the group itself has answered, because the event is hidden
 	postponed bool  // the group itself has answered, because the queue of its stream comes first
+	rejoins   bool  // likewise, because the queued event can come in its stream's order again
 	urgent    bool  // see noPause
 	call      *call // the call that waits until the answer is stored; nil: none
 }

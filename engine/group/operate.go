@@ -100,6 +100,7 @@ func (c *Coordinator) Drop(ctx context.Context, which firn.ParkedSelection) (uin
 			next := behind(a.Position, a.Revision, string(a.Stream))
 			next.Replay = true
 			c.add(f, next)
+			f.released[string(a.Stream)] = true
 		}
 		if c.o.Engine.ClusterVersion() >= command.VersionRedelivery {
 			dropped := asideAt(command.AsideDropped, placeOf(a))
@@ -176,90 +177,4 @@ func (c *Coordinator) parkedFilter(ctx context.Context, which firn.ParkedSelecti
 		return nil, readErr
 	}
 	return func(a *command.Aside) bool { return found[a.Position] }, ctx.Err()
-}
-
-// Rewind makes the group start again after a position. Parked events up to
-// there stay parked, and all other events up to there count as settled. All
-// later events are delivered again. A dry run only returns how many that would
-// be.
-func (c *Coordinator) Rewind(ctx context.Context, to firn.Position, dryRun bool) (firn.Rewound, error) {
-	if !dryRun {
-		c.Checkpoint(ctx) // staysRewound needs the position that the group has reached
-	}
-	v, err := c.standing(ctx, func(*view) bool { return true })
-	if err != nil {
-		return firn.Rewound{}, err
-	}
-	done := firn.Rewound{From: v.passed, To: to}
-	if done.Redelivered, err = c.between(ctx, to, v.passed); err != nil || dryRun {
-		return done, err
-	}
-	if to > v.stored && c.settings().Paused {
-		// A rewind stores where it came from as Reached. So only a second one shows staysRewound, also on
-		// a new leader, that the group was moved forward.
-		if err := c.rewindTo(ctx, to); err != nil {
-			return done, err
-		}
-	}
-	return done, c.rewindTo(ctx, to)
-}
-
-func (c *Coordinator) rewindTo(ctx context.Context, to firn.Position) error {
-	return c.do(ctx, func(f *flight) error {
-		f.step.Rewind, f.step.Through, f.step.Since = true, to, c.sinceAfterRewind(to)
-		kept := command.Counts{}
-		err := EachParked(c.o.Engine, c.name, func(a *command.Aside) bool {
-			if a.Position > to {
-				return false
-			}
-			kept.Parked++
-			if a.Holds {
-				kept.Waiting++
-			}
-			return true
-		})
-		c.counts = kept
-		return err
-	})
-}
-
-// sinceAfterRewind returns [command.Settle.Since].
-func (c *Coordinator) sinceAfterRewind(to firn.Position) firn.Position {
-	if c.o.Engine.ClusterVersion() < command.VersionRedelivery {
-		return 0
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if to > c.view.passed {
-		return to + 1
-	}
-	return min(deliversSince(&c.group, &c.progress), to+1)
-}
-
-// between counts the events after one position and up to another that the group
-// selects.
-func (c *Coordinator) between(ctx context.Context, behind, to firn.Position) (n uint64, err error) {
-	if behind >= to {
-		return 0, nil
-	}
-	settings := c.settings()
-	q := query(&settings)
-	q.From = firn.PositionPoint(behind + 1)
-	follower, err := c.o.Engine.Follow(q)
-	if err != nil {
-		return 0, err
-	}
-	defer follower.Rest()
-	for follower.At() < to {
-		b, err := follower.Next(ctx, c.o.Now())
-		if err != nil {
-			return n, err
-		}
-		for i := range b.Events {
-			if e := &b.Events[i]; e.Position <= to && delivers(&settings, e) {
-				n++
-			}
-		}
-	}
-	return n, nil
 }

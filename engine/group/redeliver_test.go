@@ -68,6 +68,30 @@ func TestRedeliveryOfAWholeStuckStream(t *testing.T) {
 	})
 }
 
+func TestLongRedeliveryBesideTimeoutAndRewind(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, sagaGroup)
+		var old []engine.Place
+		for i := range 520 { // more than are loaded at once
+			old = append(old, w.appendTypes(fmt.Sprint("s-", i), "T")...)
+		}
+		w.appendTypes("a", "Request")
+		if _, err := w.c.Rewind(t.Context(), 521, false); err != nil {
+			t.Fatal(err)
+		}
+		u := w.join(0)
+		w.handle(u, firn.Park, "a@522#1")
+		w.redeliver(old...)
+		if got, err := w.c.Rewind(t.Context(), 0, true); got != (firn.Rewound{From: 522, Redelivered: 521}) || err != nil {
+			t.Errorf("a rewind would do %+v, %v", got, err)
+		}
+		w.appendTypes("a", "Timeout")
+		synctest.Wait()
+		expect(t, w.next(u, 2), "s-0@2#1! a@523#1 ")
+	})
+}
+
 // owed is the model of one event. It knows nothing of queues and marks.
 type owed struct {
 	engine.Place
@@ -147,7 +171,7 @@ func (r *repairs) take() {
 			r.t.Fatalf("%+v overtakes an event", e)
 		case e.settled && !d.Replay:
 			r.t.Fatalf("%+v is not marked as a replay", e)
-		case d.LastAttempt != (d.Attempt == r.group.MaxAttempts), d.Attempt != e.failures+1 && !e.chosen:
+		case d.LastAttempt != (d.Attempt == r.group.MaxAttempts), d.Attempt != e.failures+1 && !e.chosen && !e.bypasses:
 			r.t.Fatalf("%+v has attempt %d, last %t", e, d.Attempt, d.LastAttempt)
 		}
 		r.out = append(r.out, d)

@@ -36,11 +36,27 @@ func placeOf(a *command.Aside) engine.Place {
 
 // deliversSince returns the position from which a group has left out no event that it selects.
 func deliversSince(g *firn.Group, p *engine.GroupProgress) firn.Position {
-	return cmp.Or(p.Since, g.From.Position(), 1)
+	if p.Since > 0 {
+		return p.Since
+	}
+	return max(g.From.Position(), 1)
 }
 
-func (s *standing) isHeld() bool {
-	return s.stream.holder != nil && s.stream.holder.Revision <= s.Revision
+// holds reports whether the stream has yet to catch up to a revision.
+func (s *streamStanding) holds(revision uint64) bool {
+	return s.holder != nil && s.holder.Revision <= revision
+}
+
+// turnOvertakes reports whether the first queued event is ahead of a holder in a state.
+func (s *streamStanding) turnOvertakes(holder command.AsideState) bool {
+	return s.turn != nil && s.holds(s.turn.Revision) && s.holder.State == holder
+}
+
+// isApart reports whether a stream that catches up leaves the event out. Without a mark, it was set
+// aside while the group was unordered.
+func (s *standing) isApart() bool {
+	hasOwnAside := s.aside != nil && !s.aside.Holds
+	return s.mark != nil || hasOwnAside
 }
 
 func (s *standing) waitsForParked() bool {
@@ -93,7 +109,7 @@ func readStreamStanding(r *engine.GroupReader, stream string, queueFrom firn.Pos
 }
 
 func (s *standing) readAsides(r *engine.GroupReader) (err error) {
-	if s.isHeld() {
+	if s.stream.holds(s.Revision) {
 		if s.mark, err = r.Find(asideAt(command.AsideAhead, s.Place)); err != nil {
 			return err
 		}
@@ -130,7 +146,7 @@ func (s *standing) decide(progress *engine.GroupProgress, since firn.Position) {
 		s.state = firn.DeliveryRetrying
 	case s.aside != nil:
 		s.comesAfter(s.stream.turn)
-	case s.isHeld() && s.mark == nil:
+	case s.stream.holds(s.Revision) && s.mark == nil:
 		s.comesAfter(s.stream.holder, s.stream.turn)
 	case isOpen || s.Position > progress.Through:
 		s.comesAfter(s.stream.turn)

@@ -31,7 +31,7 @@ type flight struct {
 	checkpoint bool // it is proposed even if it only records how far the group has read
 
 	queued   map[string]bool // the streams to whose queues it adds
-	released map[string]bool // the streams whose parked holders it replays
+	released map[string]bool // the streams whose parked holders it replays or drops
 	err      error           // of a read while it was built; it is then not proposed
 }
 
@@ -268,6 +268,7 @@ func (c *Coordinator) settle(f *flight, err error) {
 		delete(c.held, stream)
 	}
 	c.yieldToQueues(f.queued)
+	c.yieldToQueues(f.released)
 	if slices.ContainsFunc(f.step.Added, affectsWaiting) || slices.ContainsFunc(f.step.Removed, affectsWaiting) {
 		c.waitingEdits++
 	}

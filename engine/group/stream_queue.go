@@ -17,12 +17,16 @@ import (
 //   - The first event of a queue also has a due aside, its turn, which keeps its attempts.
 //   - A queue is delivered in order of position. An event that is parked leaves it.
 //   - The queue comes first: meanwhile the stream's lane is postponed, as an aside that holds the stream.
+//   - Once a parked event is replayed or dropped, the queued events after it rejoin the stream.
 //
 // So an ordered group never has two events of one stream in flight.
 
 // postponeFor is when a postponed lane is looked at again. The end of its queue resumes it earlier,
-// unless the leader has changed just then.
-const postponeFor = 10 * time.Second
+// unless the leader has changed just then, or its first event is a retry.
+const (
+	postponeFor      = 10 * time.Second
+	postponeRetryFor = time.Second
+)
 
 // streamQueues is what the loop knows of the queues.
 type streamQueues struct {
@@ -95,8 +99,16 @@ func (c *Coordinator) enqueue(f *flight, s *standing, replay bool) {
 // dequeue takes an answered event out of its stream's queue, and gives the next one its turn.
 func (c *Coordinator) dequeue(f *flight, it *item) error {
 	c.remove(f, new(asideAt(command.AsideQueued, placeOf(it.aside))))
-	c.queues.changed[it.stream] = struct{}{}
 	return c.o.Engine.ReadGroup(c.name, func(r *engine.GroupReader) error {
+		holder, err := r.Holder(it.stream)
+		if err != nil {
+			return err
+		}
+		if mark := asideAt(command.AsideAhead, placeOf(it.aside)); it.answer.rejoins {
+			c.remove(f, &mark) // it has one if it was handled before
+		} else if holder != nil && holder.Revision <= mark.Revision {
+			c.add(f, mark)
+		}
 		queue, err := r.Queue(it.stream, c.queues.from[it.stream], 2)
 		queue = slices.DeleteFunc(queue, func(a command.Aside) bool { return a.Position == it.position })
 		if len(queue) == 0 || err != nil {
@@ -118,14 +130,23 @@ func (c *Coordinator) resumeQueued(ctx context.Context, turn *command.Aside) err
 	if c.queues.loaded[stream] != nil {
 		return nil
 	}
-	if s, err := c.readStream(stream); err != nil || s.turn == nil || s.turn.Position != turn.Position {
+	s, err := c.readStream(stream)
+	if err != nil || s.turn == nil || s.turn.Position != turn.Position {
 		return err
 	}
 	it, err := c.loadAlone(ctx, turn)
-	if err == nil {
-		c.queues.loaded[stream], c.queues.waiting = it, append(c.queues.waiting, it)
+	if err != nil {
+		return err
 	}
-	return err
+	c.queues.loaded[stream], it.bypasses = it, s.turnOvertakes(command.AsideParked)
+	if !s.turnOvertakes(command.AsideDue) {
+		c.queues.waiting = append(c.queues.waiting, it)
+		return nil
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.answerUndelivered(it, answer{rejoins: true})
+	return nil
 }
 
 // offerQueued offers the loaded events of which no other event of the stream can be in flight.
@@ -139,28 +160,29 @@ func (c *Coordinator) offerQueued() {
 	})
 }
 
-// yieldToQueues takes back the events that are ready in streams whose queues have grown.
+// yieldToQueues takes back the events that are ready in streams whose order a step has changed.
 func (c *Coordinator) yieldToQueues(streams map[string]bool) {
-	if len(streams) == 0 {
+	if len(streams) == 0 || !c.queues.mayExist {
 		return
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, it := range c.ready.takeIf(func(it *item) bool { return streams[it.stream] && (it.lane != nil || it.isQueued()) }) {
 		if it.lane != nil {
-			c.answerPostponed(it)
+			c.answerUndelivered(it, answer{postponed: true})
 			continue
 		}
 		c.drop(it) // another may be the first of its queue
 		delete(c.alone, keyOf(it.aside))
 		delete(c.queues.loaded, it.stream)
-		c.dueAt = sooner(c.dueAt, c.o.Now())
+		c.queues.changed[it.stream] = struct{}{}
 	}
 }
 
-// answerPostponed passes the first item of a lane to postpone. The caller holds mu.
-func (c *Coordinator) answerPostponed(it *item) {
-	it.answer = answer{at: c.o.Now(), postponed: true}
+// answerUndelivered passes an item to the next step. The caller holds mu.
+func (c *Coordinator) answerUndelivered(it *item, a answer) {
+	c.drop(it)
+	it.answer = a
 	c.answered = append(c.answered, it)
 	c.poke()
 }
@@ -176,7 +198,11 @@ func (c *Coordinator) postpone(f *flight, it *item) error {
 		set = *it.lane.aside
 		set.Reason = stored.Reason // it may have been erased since the lane was loaded
 	}
-	set.Holds, set.Due = true, uint64(max(0, c.o.Now().Add(postponeFor).UnixMicro()))
+	pause := postponeFor
+	if set.Attempts > 0 {
+		pause = postponeRetryFor
+	}
+	set.Holds, set.Due = true, uint64(max(0, c.o.Now().Add(pause).UnixMicro()))
 	c.hold(f, it, set)
 	c.queues.changed[it.stream] = struct{}{}
 	return nil
@@ -190,9 +216,13 @@ func (c *Coordinator) resumeChanged(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		most := activeMax
+		if s.turn == nil || s.holds(s.turn.Revision) { // these do not wait for a long redelivery
+			most *= 2
+		}
 		switch next := cmp.Or(s.turn, s.holder); {
 		case next == nil || next.State != command.AsideDue:
-		case next.Attempts > 0:
+		case len(c.active)+len(c.alone) >= most, next.Attempts > 0 && !s.turnOvertakes(command.AsideDue):
 			c.dueAt = sooner(c.dueAt, time.UnixMicro(int64(next.Due)))
 		default:
 			if err := c.resume(ctx, next); err != nil {

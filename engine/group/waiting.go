@@ -25,7 +25,7 @@ type waitingMeter struct {
 }
 
 func affectsWaiting(a command.Aside) bool {
-	return a.State == command.AsideParked || a.State == command.AsideAhead
+	return a.State != command.AsideDue
 }
 
 // currentWaiting returns the number of waiting events. The caller holds mu, which is released meanwhile.

@@ -50,12 +50,20 @@ func (v *Previewer) Rewind(ctx context.Context, group string, to firn.Point) *Pr
 		}
 		p.Undo = UndoRewind(group, r)
 		f.Changed, f.Text = r.Redelivered, "it delivers "+dryrun.Count(r.Redelivered, "event")+" again"
+		info, err := v.Store.GroupInfo(ctx, group)
+		if err != nil {
+			return err
+		}
 		if r.To > r.From {
-			if err := v.countSkipped(ctx, &f, group, r); err != nil {
+			if err := v.countSkipped(ctx, &f, info.Group, r); err != nil {
 				return err
 			}
 		}
-		if f.Harmful = f.Changed > 0; !f.Harmful {
+		cancels := info.Lag > 0 && info.Passed < min(r.From, r.To)
+		f.Harmful = f.Changed > 0 || cancels
+		if cancels {
+			f.Text += ", and cancels the pending redeliveries and replays up to that point"
+		} else if !f.Harmful {
 			f.Text = "no event is skipped or delivered again"
 		}
 		p.add(f)
@@ -64,16 +72,15 @@ func (v *Previewer) Rewind(ctx context.Context, group string, to firn.Point) *Pr
 	return p
 }
 
-func (v *Previewer) countSkipped(ctx context.Context, f *dryrun.Finding, group string, r firn.Rewound) error {
-	info, err := v.Store.GroupInfo(ctx, group)
-	if err != nil {
-		return err
-	}
-	info.Group.From = firn.PositionPoint(r.From + 1)
-	f.Changed, err = v.countBacklog(ctx, &info.Group, firn.PositionPoint(r.To))
+func (v *Previewer) countSkipped(ctx context.Context, f *dryrun.Finding, g firn.Group, r firn.Rewound) (err error) {
+	g.From = firn.PositionPoint(r.From + 1)
+	f.Changed, err = v.countBacklog(ctx, &g, firn.PositionPoint(r.To))
 	f.Text = "it skips " + dryrun.Count(f.Changed, "event")
 	if f.Changed == backlogCounted {
 		f.Text += ", or more"
+	}
+	if r.Redelivered > 0 { // those after a retry
+		f.Changed, f.Text = f.Changed+r.Redelivered, f.Text+", and delivers "+dryrun.Count(r.Redelivered, "event")+" again"
 	}
 	return err
 }

@@ -34,16 +34,17 @@ func (c *hidingComparison) countUnhandled(ctx context.Context, group string, fol
 	if err != nil || info.LagExact && info.Lag+info.Parked+info.InFlight+info.Retrying == 0 {
 		return err
 	}
-	parked := map[string][]firn.Position{}
+	parked, waiting := map[string][]firn.Position{}, map[string]uint64{}
 	for p, err := range c.db.Parked(ctx, group) {
 		if err != nil {
 			return err
 		}
 		parked[p.Stream] = append(parked[p.Stream], p.Position)
+		waiting[p.Stream] += p.Behind
 	}
 	f := Finding{Kind: Progress, Subject: "group " + group}
 	f.Sampled, err = c.eachHidden(follows, func(h HiddenEvents) error {
-		n, err := c.unhandledIn(ctx, h, &info, parked[h.Stream])
+		n, err := c.unhandledIn(ctx, h, &info, parked[h.Stream], waiting[h.Stream])
 		f.Changed += n
 		return err
 	})
@@ -63,22 +64,24 @@ func (c *hidingComparison) countUnhandled(ctx context.Context, group string, fol
 	return nil
 }
 
-// unhandledIn counts those of one stream. parked is sorted.
-func (c *hidingComparison) unhandledIn(ctx context.Context, h HiddenEvents, info *firn.GroupInfo, parked []firn.Position) (n uint64, _ error) {
+// unhandledIn counts those of one stream. parked is sorted, and waiting counts the events behind them.
+func (c *hidingComparison) unhandledIn(ctx context.Context, h HiddenEvents, info *firn.GroupInfo, parked []firn.Position, waiting uint64) (n uint64, _ error) {
 	g, from := &info.Group, info.Passed+1
 	if len(parked) > 0 {
 		from = min(from, parked[0])
 	}
-	waitsForParked := !g.Unordered && g.OnPark == firn.ParkStops
 	filter := firn.Query{Types: g.Types, TypePrefixes: g.TypePrefixes, Match: g.Match}
 	for e, err := range c.db.Read(ctx, firn.Query{Stream: h.Stream, From: firn.PositionPoint(from)}) {
 		if err != nil || e.Revision >= h.Before {
 			return n, err
 		}
 		_, isParked := slices.BinarySearch(parked, e.Position)
-		isPending := e.Position > info.Passed || isParked || waitsForParked
-		if isPending && filter.WantsEvent(&e) {
+		switch {
+		case !filter.WantsEvent(&e):
+		case e.Position > info.Passed || isParked:
 			n++
+		case waiting > 0: // the others have bypassed the parked event
+			n, waiting = n+1, waiting-1
 		}
 	}
 	return n, nil

@@ -28,7 +28,7 @@ var loopsOverEntry = map[string]string{
 		entry erase evaluateAppend evaluateConditions evaluateErase evaluateParts find hasScavenge idTwice lacksVerdict namedTwice
 		noteStored notifyStreams parseEntries
 		repeated repetition replace searched skipTo streamRuns takeConditions useCleared write writeSteps writeVersions`,
-	"groups":    `Settle`,
+	"groups":    `rewind Settle`,
 	"schedules": `Repetitions Replace append appendScheduled applyOps byStream check findStop fireAll judge keepWrites keptEverywhere repetitionText reviewOne whyStopped`,
 	"tagindex":  `Step chooseSources cursor dropExcept drop openSegment rankTags seekTags setsIn types`,
 }

@@ -159,18 +159,6 @@ func rewindGroup(ctx context.Context, c *Call, r *jsonapi.RewindRequest) (any, e
 	return jsonapi.Rewound(done), err
 }
 
-func redeliverEvents(ctx context.Context, c *Call, r *jsonapi.Redelivery) (_ any, err error) {
-	which := firn.Redelivery{IDs: r.IDs, Streams: r.Streams, Types: r.Types, Where: r.Where, Through: r.Through, DryRun: r.DryRun}
-	if which.From, err = times.ParsePoint("from", r.From, false, time.Now()); err != nil {
-		return nil, err
-	}
-	if which.To, err = times.ParsePoint("to", r.To, false, time.Now()); err != nil {
-		return nil, err
-	}
-	done, err := c.Guard.Redeliver(ctx, c.name(), which)
-	return jsonapi.RedeliveredOf(&done), err
-}
-
 func waitForGroup(ctx context.Context, c *Call) (any, error) {
 	w := jsonapi.Waited{Position: firn.Position(c.Number("position"))}
 	err := c.Err

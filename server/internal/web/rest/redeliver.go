@@ -1,0 +1,43 @@
+package rest
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/times"
+)
+
+func redeliverEvents(ctx context.Context, c *Call, r *jsonapi.Redelivery) (_ any, err error) {
+	if err := refuseEmptySelectors(c.Body); err != nil {
+		return nil, err
+	}
+	oneStream := len(r.Streams) == 1 // then a bare number reads like a revision, which is refused
+	which := firn.Redelivery{IDs: r.IDs, Streams: r.Streams, Types: r.Types, Where: r.Where, Through: r.Through, DryRun: r.DryRun}
+	if which.From, err = times.ParsePoint("from", r.From, oneStream, time.Now()); err != nil {
+		return nil, err
+	}
+	if which.To, err = times.ParsePoint("to", r.To, oneStream, time.Now()); err != nil {
+		return nil, err
+	}
+	done, err := c.Guard.Redeliver(ctx, c.name(), which)
+	return jsonapi.RedeliveredOf(&done), err
+}
+
+// refuseEmptySelectors keeps a variable without a value from widening a selection.
+func refuseEmptySelectors(body []byte) error {
+	var fields map[string]any
+	if err := json.Unmarshal(bytes.TrimPrefix(body, []byte("\uFEFF")), &fields); err != nil {
+		return invalid("the body must be a JSON object in UTF-8 that selects events: %v", err)
+	}
+	for _, name := range []string{"ids", "streams", "types", "from", "to", "where"} {
+		value, given := fields[name]
+		if isEmpty := value == nil || value == ""; given && isEmpty {
+			return invalid("%s is empty; give it a value, or leave it out", name)
+		}
+	}
+	return nil
+}
