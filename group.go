@@ -49,7 +49,8 @@ type Group struct {
 	Paused bool
 
 	// BypassTypes are delivered even while their stream waits for a parked event, as a timeout should be.
-	// They are not delivered again when the stream continues.
+	// They are not delivered again when the stream continues. An update with nil keeps them, and one with
+	// an empty list removes them.
 	BypassTypes []string
 }
 
@@ -191,6 +192,8 @@ type ParkedSelection struct {
 	Stream string
 	ID     ID
 	All    bool
+
+	Position Position // of one event; several streams may have an event with the same id
 }
 
 // Rewound is the effect of [Groups.Rewind].

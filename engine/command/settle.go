@@ -35,7 +35,7 @@ type Settle struct {
 	Added   []Aside
 	Hidden  uint64 // events so far that were hidden before the group handled them
 
-	Since firn.Position // of a rewind: from here on, the group leaves out no event; 0: unchanged
+	Since firn.Position // from here on, the group leaves out no event; 0: unchanged
 }
 
 // Counts are the numbers of a group's asides.
@@ -79,7 +79,7 @@ func (c *Counts) change(a *Aside, by uint64) {
 //	position  uvarint
 //	due       uvarint, µs since 1970
 //	stream    uvarint length, bytes
-//	flags     1 byte: 1 holds · 2 replay · 4 queued
+//	flags     1 byte: 1 holds · 2 replay · 4 queued · 8 settled
 //	revision  uvarint
 //	attempts  uvarint
 //	parked    uvarint, µs since 1970
@@ -92,6 +92,7 @@ type Aside struct {
 	Holds    bool // the stream's later events wait for this one
 	Replay   bool // it was parked or passed before
 	Queued   bool // it is due or parked, and has come from its stream's queue
+	Settled  bool // it was settled before its redelivery, so a rewind that cancels it leaves nothing out
 
 	Revision uint64 // of the event; for a stream that catches up, its next event is not before this revision
 	Attempts uint32 // number of failed ones
@@ -122,9 +123,10 @@ func (s AsideState) Known(version uint64) bool {
 }
 
 const (
-	asideHolds  = 1
-	asideReplay = 2
-	asideQueued = 4
+	asideHolds   = 1
+	asideReplay  = 2
+	asideQueued  = 4
+	asideSettled = 8
 )
 
 func (*Settle) kind() Kind { return KindSettle }
@@ -215,7 +217,7 @@ func (a *Aside) appendHead(dst []byte) []byte {
 	return append(dst, a.Flags())
 }
 
-// Flags returns Holds, Replay and Queued as one byte.
+// Flags returns Holds, Replay, Queued and Settled as one byte.
 func (a *Aside) Flags() (flags byte) {
 	if a.Holds {
 		flags |= asideHolds
@@ -226,6 +228,9 @@ func (a *Aside) Flags() (flags byte) {
 	if a.Queued {
 		flags |= asideQueued
 	}
+	if a.Settled {
+		flags |= asideSettled
+	}
 	return flags
 }
 
@@ -233,6 +238,7 @@ func (a *Aside) Flags() (flags byte) {
 // returns.
 func (a *Aside) SetFlags(flags byte) (ok bool) {
 	a.Holds, a.Replay, a.Queued = flags&asideHolds > 0, flags&asideReplay > 0, flags&asideQueued > 0
+	a.Settled = flags&asideSettled > 0
 	return flags == a.Flags()
 }
 

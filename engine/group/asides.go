@@ -96,6 +96,9 @@ func (c *Coordinator) resume(ctx context.Context, a *command.Aside) error {
 		if l := c.lanes[string(a.Stream)]; l != nil {
 			return nil // it is already loaded
 		}
+		if queued, err := c.hasQueue(string(a.Stream)); queued || err != nil {
+			return err
+		}
 		l := &lane{stream: string(a.Stream), aside: a, next: a.Revision, more: true}
 		if planted.Is(planted.RetrySkipped) { // the stream continues after the event that should be retried
 			l.next++

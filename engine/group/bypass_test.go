@@ -206,3 +206,24 @@ func TestEventDroppedWhileUnorderedStaysDropped(t *testing.T) {
 		w.expectStates(events, "handled dropped")
 	})
 }
+
+func TestRewindKeepsAReplayedTimeout(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, sagaGroup)
+		events := w.appendTypes("a", "Opened", "Request", "Timeout", "Note")
+		u := w.join(0)
+		w.handle(u, firn.Ack, "a@2#1")
+		w.handle(u, firn.Park, "a@3#1 a@4#1")
+		if n, err := w.c.Replay(t.Context(), firn.ParkedSelection{Position: 4}); n != 1 || err != nil {
+			t.Fatal(n, err)
+		}
+		w.redeliver(events[0])
+		if got, err := w.c.Rewind(t.Context(), 5, false); got.From != 5 || err != nil {
+			t.Fatal(got, err)
+		}
+		w.expectStates(events, "handled parked pending waiting")
+		w.replayAll()
+		w.handle(u, firn.Ack, "a@3#1! a@4#1! a@5#1!")
+	})
+}

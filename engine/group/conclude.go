@@ -47,6 +47,7 @@ func (c *Coordinator) conclude(f *flight, it *item, settings *firn.Group) {
 	set := command.Aside{
 		State: command.AsideParked, Position: it.position, Stream: []byte(it.stream), Replay: it.replay,
 		Revision: it.revision, Attempts: it.attempts + 1, Reason: []byte(answer.reason), Queued: it.isQueued(),
+		Settled: it.aside != nil && it.aside.Settled,
 	}
 	if c.mustDropReason(it) {
 		set.Reason = nil

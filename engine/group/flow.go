@@ -259,7 +259,11 @@ func (c *Coordinator) line(it *item, l *lane) {
 
 // offer makes an item ready for delivery.
 func (c *Coordinator) offer(it *item) {
-	yields := it.lane != nil && c.hasQueue(it.stream)
+	yields := false
+	if it.lane != nil {
+		queued, err := c.hasQueue(it.stream)
+		yields = queued || err != nil // resume meets the error again
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if yields {

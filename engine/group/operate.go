@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 )
 
@@ -117,13 +118,13 @@ func (c *Coordinator) unpark(ctx context.Context, which firn.ParkedSelection, ea
 	if err != nil {
 		return 0, err
 	}
-	for from, more := []byte(nil), true; more && err == nil; {
+	for from, more := engine.AsidesFrom(c.name, command.AsideParked, which.Position), true; more && err == nil; {
 		err = c.do(ctx, func(f *flight) error {
 			page, err := c.o.Engine.Asides(c.name, command.AsideParked, from, asidePage)
 			if err != nil {
 				return err
 			}
-			from, more = page.Next, page.Next != nil
+			from, more = page.Next, page.Next != nil && which.Position == 0
 			found := uint64(0)
 			for i := range page.Asides {
 				a := &page.Asides[i]
@@ -150,8 +151,10 @@ func (c *Coordinator) unpark(ctx context.Context, which firn.ParkedSelection, ea
 // parkedFilter returns which parked events are selected. Finding an id may need the bucket, so the
 // caller does that, and not the loop.
 func (c *Coordinator) parkedFilter(ctx context.Context, which firn.ParkedSelection) (func(*command.Aside) bool, error) {
-	if which.All || which.Stream != "" {
-		return func(a *command.Aside) bool { return which.All || string(a.Stream) == which.Stream }, nil
+	if which.ID.IsZero() {
+		return func(a *command.Aside) bool {
+			return which.All || string(a.Stream) == which.Stream || a.Position == which.Position
+		}, nil
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

@@ -95,9 +95,12 @@ func (c *Coordinator) deliverAgain(f *flight, s *standing) {
 		c.remove(f, s.mark) // its stream is catching up, so it can come in order
 	case s.stream.holder == nil && c.selection.Unordered:
 		due := asideAt(command.AsideDue, s.Place)
-		due.Replay = true
+		due.Replay, due.Settled = true, s.isSettled()
 		c.add(f, due)
 	default:
+		if s.mark != nil && !s.isSettled() {
+			c.remove(f, s.mark) // until it is handled, it is part of its stream again
+		}
 		c.enqueue(f, s, true)
 	}
 }

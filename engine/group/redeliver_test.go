@@ -92,6 +92,24 @@ func TestLongRedeliveryBesideTimeoutAndRewind(t *testing.T) {
 	})
 }
 
+func TestPostponedRetryCostsNoSteps(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, sagaGroup)
+		events := w.appendTypes("a", "T", "T")
+		u := w.join(0)
+		w.handle(u, firn.Ack, "a@2#1")
+		w.handle(u, firn.RetryLater, "a@3#1")
+		w.redeliver(events[0])
+		before, _ := w.s.Engine().GroupProgress("g")
+		time.Sleep(time.Minute)
+		if after, _ := w.s.Engine().GroupProgress("g"); after.Step != before.Step {
+			t.Errorf("an idle group went from step %d to %d", before.Step, after.Step)
+		}
+		w.handle(u, firn.Ack, "a@2#1! a@3#2")
+	})
+}
+
 // owed is the model of one event. It knows nothing of queues and marks.
 type owed struct {
 	engine.Place

@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 )
 
@@ -21,7 +20,7 @@ func (c *Coordinator) Rewind(ctx context.Context, to firn.Position, dryRun bool)
 		return firn.Rewound{}, err
 	}
 	done := firn.Rewound{To: to}
-	if done.From, err = c.passedButForReplays(&v); err != nil {
+	if done.From, err = c.skipsAfter(&v); err != nil {
 		return done, err
 	}
 	if done.Redelivered, err = c.between(ctx, to, v.flowPassed); err != nil || dryRun {
@@ -37,29 +36,48 @@ func (c *Coordinator) Rewind(ctx context.Context, to firn.Position, dryRun bool)
 	return done, c.rewindTo(ctx, to)
 }
 
-// passedButForReplays returns where the group would be without the single events that it delivers again.
-// These may be from any time.
-func (c *Coordinator) passedButForReplays(v *view) (firn.Position, error) {
-	for from := engine.AsidesFrom(c.name, command.AsideDue, v.due); from != nil && v.due > 0; {
-		page, err := c.o.Engine.Asides(c.name, command.AsideDue, from, asidePage)
-		if err != nil {
-			return 0, err
-		}
-		for _, a := range page.Asides {
-			if isExtra := a.Replay || a.Queued; a.Holds || !isExtra {
-				return min(v.flowPassed, a.Position-1), nil
+// skipsAfter returns the position after which a rewind gives up unhandled events. That is the view's
+// passed, but for redeliveries and bypassing events, which may be from any time.
+func (c *Coordinator) skipsAfter(v *view) (firn.Position, error) {
+	after := v.flowPassed
+	for _, state := range []command.AsideState{command.AsideDue, command.AsideQueued} {
+		for from := []byte(nil); v.counts.Due > 0; {
+			page, err := c.o.Engine.Asides(c.name, state, from, asidePage)
+			for i := 0; i < len(page.Asides) && err == nil; i++ {
+				after, err = c.beforeIfSkipped(&page.Asides[i], after)
+			}
+			if err != nil {
+				return 0, err
+			}
+			if from = page.Next; from == nil {
+				break
 			}
 		}
-		from = page.Next
 	}
-	return v.flowPassed, nil
+	return after, nil
+}
+
+// beforeIfSkipped lowers a position to before an aside whose event would stay unhandled without it.
+func (c *Coordinator) beforeIfSkipped(a *command.Aside, p firn.Position) (firn.Position, error) {
+	if isExtra := a.Settled && !a.Holds; isExtra || a.Position > p {
+		return p, nil
+	}
+	holder, held, err := c.o.Engine.HeldBy(c.name, string(a.Stream))
+	if waitsAgain := held && holder.State == command.AsideParked && holder.Position < a.Position; waitsAgain {
+		return p, nil
+	}
+	return a.Position - 1, err
 }
 
 func (c *Coordinator) rewindTo(ctx context.Context, to firn.Position) error {
 	return c.do(ctx, func(f *flight) error {
-		f.step.Rewind, f.step.Through, f.step.Since = true, to, c.sinceAfterRewind(to)
+		since, err := c.sinceAfterRewind(to)
+		if err != nil {
+			return err
+		}
+		f.step.Rewind, f.step.Through, f.step.Since = true, to, since
 		kept := command.Counts{}
-		err := EachParked(c.o.Engine, c.name, func(a *command.Aside) bool {
+		err = EachParked(c.o.Engine, c.name, func(a *command.Aside) bool {
 			if a.Position > to {
 				return false
 			}
@@ -75,16 +93,18 @@ func (c *Coordinator) rewindTo(ctx context.Context, to firn.Position) error {
 }
 
 // sinceAfterRewind returns [command.Settle.Since].
-func (c *Coordinator) sinceAfterRewind(to firn.Position) firn.Position {
+func (c *Coordinator) sinceAfterRewind(to firn.Position) (firn.Position, error) {
 	if c.o.Engine.ClusterVersion() < command.VersionRedelivery {
-		return 0
+		return 0, nil
 	}
+	c.publish()
 	c.mu.Lock()
-	defer c.mu.Unlock()
-	if to > c.view.passed {
-		return to + 1
+	v := c.view
+	c.mu.Unlock()
+	if after, err := c.skipsAfter(&v); to > after || err != nil {
+		return to + 1, err
 	}
-	return min(deliversSince(&c.group, &c.progress), to+1)
+	return min(deliversSince(&c.progress), to+1), nil
 }
 
 // between counts the events after one position and up to another that the group

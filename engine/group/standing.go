@@ -34,13 +34,9 @@ func placeOf(a *command.Aside) engine.Place {
 	return engine.Place{Stream: string(a.Stream), Revision: a.Revision, Position: a.Position}
 }
 
-// deliversSince returns the position from which a group has left out no event that it selects.
-func deliversSince(g *firn.Group, p *engine.GroupProgress) firn.Position {
-	if p.Since > 0 {
-		return p.Since
-	}
-	return max(g.From.Position(), 1)
-}
+// deliversSince returns the position from which a group is known to have left out no event. The first
+// step in VersionRedelivery stores it: earlier versions kept no record of drops and rewinds.
+func deliversSince(p *engine.GroupProgress) firn.Position { return cmp.Or(p.Since, p.Through+1) }
 
 // holds reports whether the stream has yet to catch up to a revision.
 func (s *streamStanding) holds(revision uint64) bool {
@@ -59,6 +55,8 @@ func (s *standing) isApart() bool {
 	return s.mark != nil || hasOwnAside
 }
 
+func (s *standing) isSettled() bool { return s.aside == nil && !s.state.Unhandled() }
+
 func (s *standing) waitsForParked() bool {
 	return s.waitsFor != nil && s.waitsFor.State == command.AsideParked
 }
@@ -73,7 +71,7 @@ func (c *Coordinator) standings(events []engine.Place) ([]standing, error) {
 	if len(events) == 0 {
 		return nil, nil
 	}
-	all, settings := make([]standing, len(events)), c.settings()
+	all := make([]standing, len(events))
 	return all, c.o.Engine.ReadGroup(c.name, func(r *engine.GroupReader) error {
 		progress, err := r.Progress()
 		if err != nil {
@@ -90,7 +88,7 @@ func (c *Coordinator) standings(events []engine.Place) ([]standing, error) {
 			if err := all[i].readAsides(r); err != nil {
 				return err
 			}
-			all[i].decide(progress, deliversSince(&settings, progress))
+			all[i].decide(progress)
 		}
 		return nil
 	})
@@ -135,7 +133,7 @@ func (s *standing) readAsides(r *engine.GroupReader) (err error) {
 	return nil
 }
 
-func (s *standing) decide(progress *engine.GroupProgress, since firn.Position) {
+func (s *standing) decide(progress *engine.GroupProgress) {
 	_, isOpen := slices.BinarySearch(progress.Open, s.Position)
 	switch own := cmp.Or(s.aside, &command.Aside{}); {
 	case own.State == command.AsideParked:
@@ -150,7 +148,7 @@ func (s *standing) decide(progress *engine.GroupProgress, since firn.Position) {
 		s.comesAfter(s.stream.holder, s.stream.turn)
 	case isOpen || s.Position > progress.Through:
 		s.comesAfter(s.stream.turn)
-	case s.Position < since:
+	case s.Position < deliversSince(progress):
 		s.state = firn.DeliveryPassed
 	default:
 		s.state = firn.DeliveryHandled

@@ -170,6 +170,9 @@ func (c *Coordinator) propose(f *flight) {
 	if !f.step.Rewind {
 		f.step.Through, f.step.Open = c.extent()
 		f.step.Hidden = c.countToStore()
+		if c.progress.Since == 0 && c.o.Engine.ClusterVersion() >= command.VersionRedelivery {
+			f.step.Since = deliversSince(&c.progress)
+		}
 		if planted.Is(planted.CheckpointAtHead) || planted.Is(planted.ReplayMovesCheckpoint) && f.op != nil {
 			f.step.Through, _ = c.o.Engine.Head() // after events that no consumer has got
 		}
@@ -264,11 +267,11 @@ func (c *Coordinator) settle(f *flight, err error) {
 	}
 	c.progress.Step, c.progress.Through, c.progress.Open, c.progress.Counts = f.step.Step, f.step.Through, f.step.Open, f.step.Counts
 	c.progress.Hidden = max(c.progress.Hidden, f.step.Hidden)
+	c.progress.Since = max(c.progress.Since, f.step.Since)
 	for _, stream := range f.held {
 		delete(c.held, stream)
 	}
-	c.yieldToQueues(f.queued)
-	c.yieldToQueues(f.released)
+	c.yieldToQueues(f)
 	if slices.ContainsFunc(f.step.Added, affectsWaiting) || slices.ContainsFunc(f.step.Removed, affectsWaiting) {
 		c.waitingEdits++
 	}

@@ -17,16 +17,10 @@ import (
 //   - The first event of a queue also has a due aside, its turn, which keeps its attempts.
 //   - A queue is delivered in order of position. An event that is parked leaves it.
 //   - The queue comes first: meanwhile the stream's lane is postponed, as an aside that holds the stream.
+//     That is due, but is not loaded before the queue has ended.
 //   - Once a parked event is replayed or dropped, the queued events after it rejoin the stream.
 //
 // So an ordered group never has two events of one stream in flight.
-
-// postponeFor is when a postponed lane is looked at again. The end of its queue resumes it earlier,
-// unless the leader has changed just then, or its first event is a retry.
-const (
-	postponeFor      = 10 * time.Second
-	postponeRetryFor = time.Second
-)
 
 // streamQueues is what the loop knows of the queues.
 type streamQueues struct {
@@ -69,22 +63,18 @@ func (c *Coordinator) readStream(stream string) (s *streamStanding, err error) {
 	return s, err
 }
 
-// hasQueue is also true after an error of the engine, which then only delays the stream.
-func (c *Coordinator) hasQueue(stream string) bool {
-	if !c.queues.mayExist {
-		return false
-	}
-	if c.queues.from[stream] > 0 {
-		return true
+func (c *Coordinator) hasQueue(stream string) (bool, error) {
+	if !c.queues.mayExist || c.queues.from[stream] > 0 {
+		return c.queues.mayExist, nil
 	}
 	s, err := c.readStream(stream)
-	return err != nil || s.turn != nil
+	return err == nil && s.turn != nil, err
 }
 
 // enqueue adds an event to its stream's queue. A step must add those of one stream in order.
 func (c *Coordinator) enqueue(f *flight, s *standing, replay bool) {
 	queued := asideAt(command.AsideQueued, s.Place)
-	queued.Replay = replay
+	queued.Replay, queued.Settled = replay, s.isSettled()
 	c.add(f, queued)
 	if isFirst := s.stream.turn == nil || s.Position < s.stream.turn.Position; isFirst && !f.queued[s.Stream] {
 		c.add(f, turnOf(queued))
@@ -161,13 +151,20 @@ func (c *Coordinator) offerQueued() {
 }
 
 // yieldToQueues takes back the events that are ready in streams whose order a step has changed.
-func (c *Coordinator) yieldToQueues(streams map[string]bool) {
-	if len(streams) == 0 || !c.queues.mayExist {
+func (c *Coordinator) yieldToQueues(f *flight) {
+	if len(f.queued)+len(f.released) == 0 || !c.queues.mayExist {
 		return
+	}
+	for stream := range f.released {
+		c.queues.changed[stream] = struct{}{}
+	}
+	yields := func(it *item) bool {
+		isOrdered := it.lane != nil || it.isQueued()
+		return isOrdered && (f.queued[it.stream] || f.released[it.stream])
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, it := range c.ready.takeIf(func(it *item) bool { return streams[it.stream] && (it.lane != nil || it.isQueued()) }) {
+	for _, it := range c.ready.takeIf(yields) {
 		if it.lane != nil {
 			c.answerUndelivered(it, answer{postponed: true})
 			continue
@@ -198,13 +195,8 @@ func (c *Coordinator) postpone(f *flight, it *item) error {
 		set = *it.lane.aside
 		set.Reason = stored.Reason // it may have been erased since the lane was loaded
 	}
-	pause := postponeFor
-	if set.Attempts > 0 {
-		pause = postponeRetryFor
-	}
-	set.Holds, set.Due = true, uint64(max(0, c.o.Now().Add(pause).UnixMicro()))
+	set.Holds, set.Due = true, uint64(max(0, c.o.Now().UnixMicro()))
 	c.hold(f, it, set)
-	c.queues.changed[it.stream] = struct{}{}
 	return nil
 }
 
@@ -217,7 +209,7 @@ func (c *Coordinator) resumeChanged(ctx context.Context) error {
 			return err
 		}
 		most := activeMax
-		if s.turn == nil || s.holds(s.turn.Revision) { // these do not wait for a long redelivery
+		if s.turn != nil && s.holds(s.turn.Revision) { // a timeout does not wait for a long redelivery
 			most *= 2
 		}
 		switch next := cmp.Or(s.turn, s.holder); {

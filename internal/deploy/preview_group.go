@@ -143,7 +143,7 @@ func groupFlags(g *firn.Group) [][]string {
 	var query []string
 	bypass := typeFlags("--bypass-types", g.BypassTypes)
 	if bypass == nil {
-		bypass = []string{"--bypass-types="}
+		bypass = []string{"--no-bypass"}
 	}
 	if g.Match != nil {
 		query = []string{"--query", string(tagjson.Query(g.Match))}

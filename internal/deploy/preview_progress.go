@@ -62,7 +62,7 @@ func (v *Previewer) Rewind(ctx context.Context, group string, to firn.Point) *Pr
 		cancels := info.Lag > 0 && info.Passed < min(r.From, r.To)
 		f.Harmful = f.Changed > 0 || cancels
 		if cancels {
-			f.Text += ", and cancels the pending redeliveries and replays up to that point"
+			f.Text += ", and cancels any pending redeliveries up to that point"
 		} else if !f.Harmful {
 			f.Text = "no event is skipped or delivered again"
 		}

@@ -71,6 +71,10 @@ func TestOutstandingShowsWhatTheCallerMaySee(t *testing.T) {
 	))(t)
 	succeeds(boss.CreateGroup(ctx, firn.Group{Name: "audit", All: true, From: firn.EndPoint()}))(t)
 	succeeds(boss.CreateGroup(ctx, firn.Group{Name: "saga", Category: "pay", BypassTypes: []string{"TimedOut"}}))(t)
+	succeeds(boss.UpdateGroup(ctx, firn.Group{Name: "saga", Category: "pay", MaxAttempts: 3}))(t)
+	if kept := succeeds(boss.GroupInfo(ctx, "saga"))(t).Group.BypassTypes; !slices.Equal(kept, []string{"TimedOut"}) {
+		t.Fatalf("after an update without them, the bypass types are %q", kept)
+	}
 	if got := answerNext(t, ann, "saga", firn.Park, firn.Ack); got != "Requested TimedOut" {
 		t.Errorf("delivered %s", got)
 	}
@@ -82,6 +86,12 @@ func TestOutstandingShowsWhatTheCallerMaySee(t *testing.T) {
 	wantOutstanding(t, boss, firn.OutstandingQuery{Stream: "pay-2", Count: 9}, "audit: saga: other")
 	succeeds(boss.Change(ctx, "pay-1", firn.Any, firn.Delete{}))(t)
 	wantOutstanding(t, boss, q, "audit: saga: parked")
+
+	succeeds(boss.Change(ctx, firn.CategoriesStream, firn.Any, firn.Limits{Category: "pay", MaxCount: 1}))(t)
+	succeeds(boss.Append(ctx, firn.To("pay-3", firn.None, payment("Missed", 1), payment("Noted", 2))))(t)
+	answerNext(t, ann, "saga", firn.Ack)
+	succeeds(boss.Change(ctx, firn.CategoriesStream, firn.Any, firn.Limits{Category: "pay"}))(t)
+	wantOutstanding(t, ann, firn.OutstandingQuery{Stream: "pay-3", Count: 1}, "saga: Missed passed restricted")
 }
 
 func TestRedeliverySelectsEvents(t *testing.T) {
@@ -110,6 +120,7 @@ func TestRedeliverySelectsEvents(t *testing.T) {
 		{firn.Redelivery{IDs: []firn.ID{note.ID}}, 0, firn.ErrNotFound},
 		{firn.Redelivery{Streams: []string{"pay-9"}}, 0, firn.ErrNotFound},
 		{firn.Redelivery{Streams: []string{"bank-1"}}, 0, firn.ErrInvalid},
+		{firn.Redelivery{Where: ".data.amount < 1"}, 0, firn.ErrInvalid},
 		{firn.Redelivery{Where: ".amount.cents"}, 0, firn.ErrProgram},
 	} {
 		tc.which.DryRun = true

@@ -33,7 +33,7 @@ func (m *DefineGroup) fields(c *codec) {
 }
 
 func (c *codec) group(g *firn.Group) {
-	later := c.beginWith(15, max(oneIf(g.Match != nil), 2*oneIf(g.Erasures), 3*oneIf(g.Paused), 4*oneIf(len(g.BypassTypes) > 0)))
+	later := c.beginWith(15, max(oneIf(g.Match != nil), 2*oneIf(g.Erasures), 3*oneIf(g.Paused), 4*oneIf(g.BypassTypes != nil)))
 	c.string(&g.Name)
 	c.string(&g.Stream)
 	c.string(&g.Category)
@@ -62,6 +62,9 @@ func (c *codec) group(g *firn.Group) {
 		later--
 	}
 	if later > 0 {
+		if c.reading {
+			g.BypassTypes = []string{} // an empty list is not a missing one
+		}
 		c.strings(&g.BypassTypes, typesMax)
 		later--
 	}

@@ -53,7 +53,7 @@ func (m *ParkedList) fields(c *codec) {
 // Unpark delivers parked events again, or gives them up. The answer is Counted,
 // with the number of parked events concerned.
 //
-//	[group str, what uint, stream str, id, all bool]
+//	[group str, what uint, stream str, id, all bool (, position uint)]
 //
 //	what = 1 replay | 2 drop
 type Unpark struct {
@@ -76,12 +76,16 @@ func (m *Unpark) fields(c *codec) {
 	if m.Drop {
 		what = unparkDrop
 	}
-	later := c.begin(5)
+	later := c.beginWith(5, oneIf(m.Which.Position > 0))
 	c.string(&m.Group)
 	oneOf(c, &what, unparkReplay, unparkDrop, "what to do with what is parked")
 	c.string(&m.Which.Stream)
 	c.id(&m.Which.ID)
 	c.bool(&m.Which.All)
+	if later > 0 {
+		c.position(&m.Which.Position)
+		later--
+	}
 	c.end(later)
 	if c.reading {
 		m.Drop = what == unparkDrop

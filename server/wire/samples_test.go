@@ -377,6 +377,7 @@ func samples() []sample {
 		}}},
 		{"unpark-replay", 38, &wire.Unpark{Group: "billing", Which: firn.ParkedSelection{Stream: "order-42"}}},
 		{"unpark-drop", 38, &wire.Unpark{Group: "billing", Drop: true, Which: firn.ParkedSelection{ID: someID}}},
+		{"unpark-position", 38, &wire.Unpark{Group: "billing", Which: firn.ParkedSelection{Position: 17}}},
 		{"unpark-all", 38, &wire.Unpark{Group: "billing", Drop: true, Which: firn.ParkedSelection{All: true}}},
 		{"group-info-waiting", 37, &wire.GroupInfo{Info: firn.GroupInfo{
 			Group: firn.Group{Name: "billing", All: true, BypassTypes: []string{"PaymentOverdue"}}, Parked: 1, Waiting: 1, WaitingEvents: 3, WaitingEstimated: true,

@@ -94,6 +94,7 @@ func DumpAside(l *dump.Line, a *command.Aside) {
 	l.Flag("holds", a.Holds)
 	l.Flag("replay", a.Replay)
 	l.Flag("queued", a.Queued)
+	l.Flag("settled", a.Settled)
 	l.Uint("attempts", uint64(a.Attempts))
 	l.Time("due", moment(a.Due))
 	l.Time("parked", moment(a.Parked))

@@ -30,7 +30,7 @@ type Progress struct {
 	Counts  command.Counts
 	Hidden  uint64 // events that were hidden before the group handled them
 
-	// Since is the position from which no rewind has made the group leave out an event; 0: where it began.
+	// Since is the position from which the group is known to have left out no event; 0: not recorded yet.
 	Since firn.Position
 }
 
@@ -78,7 +78,7 @@ func ParseProgress(key, value []byte) (*Progress, error) {
 // The value of g … a:
 //
 //	version   1
-//	flags     1 byte: 1 holds · 2 replay · 4 queued
+//	flags     1 byte: 1 holds · 2 replay · 4 queued · 8 settled
 //	revision, attempts  uvarint each
 //	due, parked         uvarint each, µs since 1970
 //	reason    uvarint length, bytes

@@ -113,6 +113,8 @@ type ParkedSelection struct {
 	ID     firn.ID `json:"id,omitzero"`
 	All    bool    `json:"all,omitzero"`
 	DryRun bool    `json:"dry_run,omitzero"`
+
+	Position firn.Position `json:"position,omitzero"`
 }
 
 // Count answers a request about several deliveries or parked events.

@@ -56,7 +56,7 @@ func (d delivery) Explanation() string {
 	case firn.DeliveryWaiting:
 		return "Waits for " + d.awaited() + "."
 	case firn.DeliveryPending:
-		return "Not delivered yet."
+		return "Waits for a consumer."
 	case firn.DeliveryPassed:
 		return "The group is past this event, and may never have delivered it."
 	}
@@ -96,13 +96,13 @@ func (d delivery) Repairs() []repair {
 	case !d.MayConsume:
 		return nil
 	case d.State == firn.DeliveryParked && isHidden:
-		return []repair{{Label: "Drop…", Link: link("parked", target, params{"do": "drop", "stream": d.in.Stream})}}
+		return []repair{{Label: "Drop…", Link: link("parked", target, params{"do": "drop", "position": d.Position})}}
 	case isHidden, d.State == firn.DeliveryPending, d.State == firn.DeliveryInFlight, d.waitsForRetry():
 		return nil
 	case d.State == firn.DeliveryParked:
 		return []repair{
-			{Label: "Replay…", Link: link("parked", target, params{"do": "replay", "id": d.ID}), Primary: true},
-			{Label: "Drop…", Link: link("parked", target, params{"do": "drop", "id": d.ID})},
+			{Label: "Replay…", Link: link("parked", target, params{"do": "replay", "position": d.Position}), Primary: true},
+			{Label: "Drop…", Link: link("parked", target, params{"do": "drop", "position": d.Position})},
 		}
 	case d.State.Unhandled():
 		return []repair{{Label: "Deliver now…", Link: redeliver}}

@@ -18,7 +18,11 @@ type sameAppend struct {
 // can share it. JSON events do not name their append, so /v1/follow decides: its pages end where one ends.
 func (v *visit) sameAppend(e *jsonapi.Event) sameAppend {
 	first := max(e.Position, relatedEventsShown+1) - relatedEventsShown
-	before, err := v.events(local, params{"from": firn.PositionPoint(first), "at": firn.PositionPoint(e.Position)})
+	at := params{"at": firn.PositionPoint(e.Position)}
+	before, err := v.events(local, at, params{"from": firn.PositionPoint(first)})
+	for err == nil && before.More && !slices.ContainsFunc(before.Events, func(other jsonapi.Event) bool { return other.Time.Equal(e.Time) }) {
+		before, err = v.events(local, at, params{"from": before.Next}) // large events of earlier appends have filled the page
+	}
 	if err != nil {
 		return sameAppend{Unchecked: err}
 	}

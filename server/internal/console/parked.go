@@ -23,7 +23,7 @@ type parkedChange struct {
 	parkedAction
 	Group, Action string
 	Back          string
-	Stream        string // selects all of its parked events
+	Positions     []string
 	All           bool
 	IDs           []string
 	Count         uint64
@@ -35,22 +35,28 @@ type parkedChange struct {
 
 // countParked reads the form, and counts the events that it selects.
 func countParked(v *visit) (*parkedChange, error) {
-	c := &parkedChange{Group: v.param("group"), Action: v.param("do"), Back: v.origin(), Stream: v.param("stream"), All: v.param("all") != ""}
+	c := &parkedChange{Group: v.param("group"), Action: v.param("do"), Back: v.origin(), All: v.param("all") != ""}
 	route, err := groupRoute(c.Group)
 	if err != nil {
 		return nil, err
 	}
 	c.route, c.parkedAction = route+"/"+c.Action, parkedActions[c.Action]
 	c.IDs = slices.Compact(slices.Sorted(slices.Values(v.r.Form["id"])))
-	switch {
+	c.Positions = slices.Compact(slices.Sorted(slices.Values(v.r.Form["position"])))
+	switch picked := len(c.IDs) + len(c.Positions); {
 	case c.Verb == "":
 		return nil, firn.Errorf(firn.ErrInvalid, "the action %.20q is unknown; choose replay or drop", c.Action)
-	case len(c.IDs) > eventsPerPage:
-		return nil, firn.Errorf(firn.ErrInvalid, "%d events are selected; select at most %d, or all", len(c.IDs), eventsPerPage)
+	case picked > eventsPerPage:
+		return nil, firn.Errorf(firn.ErrInvalid, "%d events are selected; select at most %d, or all", picked, eventsPerPage)
 	case c.All:
-		c.IDs, c.selections = nil, []jsonapi.ParkedSelection{{All: true}}
-	case c.Stream != "":
-		c.IDs, c.selections = nil, []jsonapi.ParkedSelection{{Stream: c.Stream}}
+		c.IDs, c.Positions, c.selections = nil, nil, []jsonapi.ParkedSelection{{All: true}}
+	}
+	for _, text := range c.Positions {
+		position, err := parsePosition(text)
+		if err != nil {
+			return nil, err
+		}
+		c.selections = append(c.selections, jsonapi.ParkedSelection{Position: position})
 	}
 	for _, text := range c.IDs {
 		id, err := firn.ParseID(text)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 
 	"github.com/firndb/firn"
@@ -57,7 +58,13 @@ type redelivery struct {
 	last    firn.Position
 
 	found map[firn.Position]engine.Place
+
+	evaluated, hadDataField bool // see namesDataField
 }
+
+// namesDataField finds .data in a condition. It is most likely meant for a whole event, as firn read
+// prints it. Then it is null, and .data.amount < 5 would select everything.
+var namesDataField = regexp.MustCompile(`(^|[\s(])\.data\b`)
 
 func (s *Service) newRedelivery(ctx context.Context, name string, which firn.Redelivery) (*redelivery, error) {
 	if err := which.Check(); err != nil {
@@ -106,6 +113,9 @@ func (r *redelivery) selectEvents(ctx context.Context) ([]engine.Place, error) {
 		case !exists && !q.ID.IsZero():
 			return nil, firn.Errorf(firn.ErrNotFound, "the group %s selects no visible event with the id %v; nothing was redelivered. Check the id and the group's filter", r.group.Name, q.ID)
 		}
+	}
+	if r.evaluated && !r.hadDataField && namesDataField.MatchString(r.Where) {
+		return nil, firn.Errorf(firn.ErrInvalid, "the condition %q reads .data, which the events' data does not have; nothing was redelivered. Write .amount or $event.data.amount for .data.amount", r.Where)
 	}
 	return slices.SortedFunc(maps.Values(r.found), func(a, b engine.Place) int { return cmp.Compare(a.Position, b.Position) }), nil
 }
@@ -201,5 +211,7 @@ func (r *redelivery) evaluate(ctx context.Context, e *firn.Event) (bool, error) 
 			return false, err
 		}
 	}
+	fields, _ := data.(map[string]any)
+	r.evaluated, r.hadDataField = true, r.hadDataField || fields["data"] != nil
 	return r.where.Holds(ctx, data, event)
 }

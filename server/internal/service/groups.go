@@ -122,8 +122,16 @@ func withSettingsOf(next firn.Group) func(firn.Group) (firn.Group, error) {
 		if !group.SameTarget(&now, &next) {
 			return now, firn.Errorf(firn.ErrInvalid, "the group %s follows something else; change that with firn group update or firn apply, or create another", now.Name)
 		}
-		return next, nil
+		return keepBypassTypes(&now, next), nil
 	}
+}
+
+// keepBypassTypes keeps a program that does not know the setting from removing it.
+func keepBypassTypes(now *firn.Group, next firn.Group) firn.Group {
+	if next.BypassTypes == nil {
+		next.BypassTypes = now.BypassTypes
+	}
+	return next
 }
 
 func (s *Service) changeGroup(ctx context.Context, actor string, id firn.ID, name string, change func(firn.Group) (firn.Group, error)) (firn.Position, error) {
@@ -294,13 +302,13 @@ func (s *Service) Drop(ctx context.Context, name string, which firn.ParkedSelect
 
 func (s *Service) unpark(ctx context.Context, name string, which firn.ParkedSelection, do func(*group.Coordinator, context.Context, firn.ParkedSelection) (uint64, error)) (uint64, error) {
 	fields := 0
-	for _, set := range []bool{which.Stream != "", !which.ID.IsZero(), which.All} {
+	for _, set := range []bool{which.Stream != "", !which.ID.IsZero(), which.Position > 0, which.All} {
 		if set {
 			fields++
 		}
 	}
 	if fields != 1 {
-		return 0, firn.Errorf(firn.ErrInvalid, "%d selections of parked events; select by exactly one of stream, id and all", fields)
+		return 0, firn.Errorf(firn.ErrInvalid, "%d selections of parked events; select by exactly one of stream, id, position and all", fields)
 	}
 	c, err := s.coordinator(ctx, name)
 	if err != nil {

@@ -111,7 +111,7 @@ func (g Guard) UpdateGroup(ctx context.Context, id firn.ID, is firn.Group) (firn
 
 // UpdateGroupFilter is like UpdateGroup, and also changes which events the group selects.
 func (g Guard) UpdateGroupFilter(ctx context.Context, id firn.ID, is firn.Group) (firn.Position, error) {
-	return g.ChangeGroup(ctx, id, is.Name, func(firn.Group) (firn.Group, error) { return is, nil })
+	return g.ChangeGroup(ctx, id, is.Name, func(now firn.Group) (firn.Group, error) { return keepBypassTypes(&now, is), nil })
 }
 
 // ChangeGroup replaces a group by what change makes of it. If another change comes between, it calls

@@ -130,14 +130,18 @@ func (r *streamReport) group(ctx context.Context, g *firn.Group) (out firn.Strea
 	}
 	statuses, err := c.Statuses(events)
 	if len(statuses) > 0 {
-		out.Events, err = r.describe(g, statuses)
+		out.Events, err = r.describe(ctx, g, statuses)
 	}
 	return out, err
 }
 
 // describe completes the statuses that are part of the answer.
-func (r *streamReport) describe(g *firn.Group, statuses []firn.EventStatus) (shown []firn.EventStatus, _ error) {
+func (r *streamReport) describe(ctx context.Context, g *firn.Group, statuses []firn.EventStatus) (shown []firn.EventStatus, _ error) {
 	past, err := r.sh.pastFilters(r.engine, g)
+	if err != nil {
+		return nil, err
+	}
+	missedBefore, err := r.mayHaveMissedBefore(ctx, g.Name)
 	if err != nil {
 		return nil, err
 	}
@@ -145,18 +149,37 @@ func (r *streamReport) describe(g *firn.Group, statuses []firn.EventStatus) (sho
 		e := r.events[uint64(status.Revision)]
 		isSelected := e != nil && r.sh.selects(g, e)
 		isAsked := r.query.Count > 0 || status.State.Unhandled()
-		if hasFailed := status.Failures > 0; !isAsked || !(isSelected || hasFailed) {
+		if concernsGroup := isSelected || status.Failures > 0; !isAsked || !concernsGroup {
 			continue
 		}
 		if e != nil {
 			status.ID, status.Type = e.ID, e.Type
 		}
-		if status.State == firn.DeliveryHandled && !past.alwaysSelected(e) {
+		wasOffered := isSelected && past.alwaysSelected(e) && e.Position > missedBefore
+		if status.State == firn.DeliveryHandled && !wasOffered {
 			status.State = firn.DeliveryPassed
 		}
 		shown = append(shown, status)
 	}
 	return shown, nil
+}
+
+// mayHaveMissedBefore returns the position of the last change of a retention policy, if a group has ever
+// passed hidden events. That change may have made some of them visible again.
+func (r *streamReport) mayHaveMissedBefore(ctx context.Context, group string) (at firn.Position, _ error) {
+	if progress, _ := r.engine.GroupProgress(group); progress.Hidden == 0 || r.query.Count == 0 {
+		return 0, nil
+	}
+	for _, stream := range []string{firn.LifeStream(r.query.Stream), firn.CategoriesStream} {
+		last := firn.Query{Stream: stream, Types: []string{firn.TypeLimits}, Backwards: true, Limit: 1}
+		for e, err := range r.engine.Records(ctx, last, r.service.options.Now()) {
+			if err != nil && !hasNoEvents(err) {
+				return 0, err
+			}
+			at = max(at, e.Position)
+		}
+	}
+	return at, nil
 }
 
 func (r *streamReport) addSchedules(ctx context.Context, out *firn.Outstanding) error {

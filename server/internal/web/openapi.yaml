@@ -2402,7 +2402,8 @@ components:
     ParkedSelection:
       type: object
       properties:
-        stream: {type: string, description: "Give exactly one of `stream`, `id` and `all`"}
+        stream: {type: string, description: "Give exactly one of `stream`, `id`, `position` and `all`"}
+        position: {type: integer}
         id: {type: string, format: uuid}
         all: {type: boolean}
         dry_run: {type: boolean, description: Only count the events}

@@ -21,6 +21,7 @@ type Group struct {
 	erasures    bool
 	onPark      string
 	bypassTypes []string
+	noBypass    bool
 	maxAttempts uint32
 	lease       string
 	inFlight    uint32
@@ -40,7 +41,8 @@ func (o *Group) AddSettings(f *pflag.FlagSet) {
 	f.BoolVar(&o.unordered, "unordered", false, "deliver a stream's next event without waiting for the previous event to be handled")
 	f.BoolVar(&o.erasures, "erasures", false, "also deliver an event of type $erased when events of a followed stream are erased")
 	f.StringVar(&o.onPark, "on-park", "stop", "what happens to the delivery of a stream's later events when an event is parked: stop or continue")
-	AddList(f, &o.bypassTypes, "bypass-types", "event types, such as a timeout, that are delivered even while their stream waits for a parked event; comma-separated, or empty for none")
+	AddList(f, &o.bypassTypes, "bypass-types", "event types, such as a timeout, that are delivered even while their stream waits for a parked event; comma-separated")
+	f.BoolVar(&o.noBypass, "no-bypass", false, "let no event type bypass a parked event")
 	f.Uint32Var(&o.maxAttempts, "max-attempts", 10, "number of delivery attempts before an event is parked")
 	f.StringVar(&o.lease, "lease", "30s", "time that a consumer has to handle an event before it is redelivered to another consumer")
 	f.Uint32Var(&o.inFlight, "in-flight", 256, "maximum number of unacknowledged events per consumer")
@@ -69,6 +71,9 @@ func (o *Group) Settings(g *firn.Group) (err error) {
 		return err
 	}
 	g.Unordered, g.Erasures, g.BypassTypes = o.unordered, o.erasures, o.bypassTypes
+	if o.noBypass && o.bypassTypes != nil {
+		return firn.Errorf(firn.ErrInvalid, "both --bypass-types and --no-bypass are given; choose one")
+	}
 	switch o.onPark {
 	case "stop":
 		g.OnPark = firn.ParkStops
@@ -140,6 +145,9 @@ func (o *Group) Change(f *pflag.FlagSet, g, given *firn.Group) (newFilter bool) 
 		if f.Changed(flag) {
 			change()
 		}
+	}
+	if o.noBypass {
+		g.BypassTypes = []string{}
 	}
 	return !group.SameTarget(&before, g)
 }

@@ -41,20 +41,23 @@ func (c *Call) unpark(ctx context.Context, s *jsonapi.ParkedSelection, do func(c
 	if s.DryRun {
 		do = c.countParked
 	}
-	n, err := do(ctx, c.name(), firn.ParkedSelection{Stream: s.Stream, ID: s.ID, All: s.All})
+	n, err := do(ctx, c.name(), firn.ParkedSelection{Stream: s.Stream, ID: s.ID, All: s.All, Position: s.Position})
 	return jsonapi.Count{Count: n}, err
 }
 
 func (c *Call) countParked(ctx context.Context, group string, s firn.ParkedSelection) (n uint64, err error) {
-	single := []firn.ParkedSelection{{Stream: s.Stream}, {ID: s.ID}, {All: true}}
+	single := []firn.ParkedSelection{{Stream: s.Stream}, {ID: s.ID}, {Position: s.Position}, {All: true}}
 	if s == (firn.ParkedSelection{}) || !slices.Contains(single, s) {
-		return 0, invalid("select parked events by exactly one of stream, id and all")
+		return 0, invalid("select parked events by exactly one of stream, id, position and all")
 	}
-	for e, err := range c.Guard.Parked(ctx, group) {
+	for e, err := range c.Guard.ParkedAfter(ctx, group, max(s.Position, 1)-1) {
 		if err != nil {
 			return 0, err
 		}
-		if s.All || e.Stream == s.Stream || !s.ID.IsZero() && e.ID == s.ID {
+		if s.Position > 0 && e.Position > s.Position {
+			break
+		}
+		if hasID := !s.ID.IsZero() && e.ID == s.ID; hasID || s.All || e.Stream == s.Stream || e.Position == s.Position {
 			n++
 		}
 	}
