@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/firndb/firn"
 )
@@ -311,6 +312,9 @@ func (x *crossing) changeRights() {
 	_, err := x.nodes.admin.Define(x.ctx, firn.UserDefinition, name, change.Source(), firn.Any)
 	x.expect(err)
 	x.model.users[name] = user
+	if before.suspended {
+		time.Sleep(200 * time.Millisecond) // for so long a Go client repeats a refusal without connecting again
+	}
 	for _, s := range x.subscribers {
 		if s != nil && s.route.user == name {
 			s.rightsChanged = true
