@@ -3,6 +3,7 @@ package client
 import (
 	"cmp"
 	"context"
+	"errors"
 	"iter"
 	"time"
 
@@ -100,7 +101,11 @@ func (c *Client) Groups(ctx context.Context) ([]firn.Group, error) {
 
 // GroupInfo describes the progress of a group; see [firn.Groups].
 func (c *Client) GroupInfo(ctx context.Context, name string) (firn.GroupInfo, error) {
-	m, err := ask[wire.GroupInfo](ctx, c, &request{}, &wire.Group{Name: name})
+	m, err := ask[wire.GroupInfo](ctx, c, &request{needs: []string{wire.FeatureRedelivery}}, &wire.Group{Name: name})
+	if errors.Is(err, firn.ErrUnsupported) { // an earlier release does not count the waiting events
+		m, err = ask[wire.GroupInfo](ctx, c, &request{}, &wire.Group{Name: name})
+		m.Info.WaitingEstimated = m.Info.Waiting > 0
+	}
 	return m.Info, err
 }
 
