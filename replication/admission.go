@@ -80,6 +80,19 @@ func (a *admission) judge(id string, disk firn.ID, admitted, votes bool) (record
 	return stored && refused == "", refused
 }
 
+// recordFirstDisk records the disk of a member that has answered, if it has no record yet. From that
+// answer on, this node may count the member's vote, before it was ever asked by it.
+func (n *Node) recordFirstDisk(r *report) {
+	n.admission.disks.update(func(disks map[string]firn.ID) {
+		if !disks[r.ID].IsZero() || n.admission.isRetired(r.ID, r.Disk) {
+			return
+		}
+		if _, isMember := n.member(r.ID); isMember {
+			disks[r.ID] = r.Disk
+		}
+	})
+}
+
 // refuses returns why judge would refuse a disk, or "".
 func (a *admission) refuses(id string, disk firn.ID, admitted, votes bool) string {
 	known := a.disks.get(id)

@@ -111,6 +111,9 @@ func (n *Node) meet(r *report, seen sightings, answer *answerReport) error {
 	}
 	n.mustKnow(r)
 	n.checkOwnAge(r, seen)
+	if answer != nil { // for a question, answerStatus judges the disk
+		n.recordFirstDisk(r)
+	}
 	n.noteSighting(r)
 	n.noteReturn(r)
 	if _, leader := n.raft.LeaderWithID(); r.Leads && string(leader) == r.ID {
