@@ -32,12 +32,13 @@ func (l lossy) Subscribe(ctx context.Context, q firn.Query) iter.Seq2[firn.Messa
 }
 
 func TestDeliveryMissesEvents(t *testing.T) {
-	o := tiny(t)
-	o.Workloads, o.Clients, o.Runs, o.Duration = []string{"subscribe"}, []int{3}, 1, 20*time.Millisecond
-	for _, r := range collect(t, lossy{firn.Memory()}, o) {
-		if r.Workload == "subscribe" && (r.Errors != 3 || !strings.Contains(r.LastError.Error(), "did not come")) {
-			t.Errorf("%d errors, the last: %v; each of 3 clients misses events", r.Errors, r.LastError)
-		}
+	o, err := tiny(t).withDefaults()
+	if err != nil {
+		t.Fatal(err)
+	}
+	m := newBench(o, lossy{firn.Memory()}).deliver(t.Context(), stretch{duration: o.Duration, clients: 3})
+	if m.errors != 3 || !strings.Contains(m.lastError.Error(), "did not come") {
+		t.Errorf("%d errors, the last: %v; each of 3 clients misses events", m.errors, m.lastError)
 	}
 }
 

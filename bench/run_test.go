@@ -154,8 +154,7 @@ func TestErrorsAreCounted(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := tiny(t)
-			o.Workloads, o.Clients, o.Runs = []string{"append"}, []int{2}, 1
-			o.Duration = 3 * errorPause // room for a pause and what follows it
+			o.Workloads, o.Clients, o.Runs = []string{"append"}, []int{3}, 1 // each calls at least once, however busy the machine is
 			r := collect(t, &faulty{Store: firn.Memory(), answer: answer}, o)[0]
 			if r.Errors == 0 || r.LastError == nil || r.EventsPerS == 0 {
 				t.Errorf("%d errors (last: %v), %v events/s; want some of each", r.Errors, r.LastError, r.EventsPerS)
