@@ -50,19 +50,14 @@ func (b *Backlog) readAsides() error {
 		return nil
 	}
 	b.asides, b.held = map[firn.Position]command.AsideState{}, map[string]firn.Position{}
-	for _, state := range []command.AsideState{command.AsideAhead, command.AsideQueued, command.AsideDue, command.AsideParked} {
-		for from := engine.AsidesFrom(b.group.Name, state, 0); from != nil; {
-			page, err := b.engine.Asides(b.group.Name, state, from, asidePage)
-			if err != nil {
-				return err
-			}
-			for _, a := range page.Asides {
-				b.asides[a.Position] = state
-				if a.Holds {
-					b.held[string(a.Stream)] = a.Position
-				}
-			}
-			from = page.Next
+	// An event keeps the last of these states that it has.
+	for a, err := range scanAsides(b.engine, b.group.Name, 0, command.AsideAhead, command.AsideQueued, command.AsideDue, command.AsideParked) {
+		if err != nil {
+			return err
+		}
+		b.asides[a.Position] = a.State
+		if a.Holds {
+			b.held[string(a.Stream)] = a.Position
 		}
 	}
 	return nil

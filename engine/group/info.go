@@ -62,9 +62,9 @@ func (c *Coordinator) publishView(v view) {
 	}
 }
 
-// standing waits until the group's progress is known and reached returns true,
+// awaitView waits until the group's progress is known and reached returns true,
 // and returns the progress.
-func (c *Coordinator) standing(ctx context.Context, reached func(*view) bool) (view, error) {
+func (c *Coordinator) awaitView(ctx context.Context, reached func(*view) bool) (view, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for {
@@ -96,7 +96,7 @@ func (c *Coordinator) standing(ctx context.Context, reached func(*view) bool) (v
 // Wait waits until the group has passed a position. It returns the number of
 // parked events up to there.
 func (c *Coordinator) Wait(ctx context.Context, p firn.Position) (parked uint64, err error) {
-	if _, err := c.standing(ctx, func(v *view) bool { return v.passed >= p }); err != nil {
+	if _, err := c.awaitView(ctx, func(v *view) bool { return v.passed >= p }); err != nil {
 		return 0, err
 	}
 	err = EachParked(c.o.Engine, c.name, func(a *command.Aside) bool {
@@ -117,7 +117,7 @@ func (c *Coordinator) Info(ctx context.Context) (firn.GroupInfo, error) {
 
 // info also returns the checkpoint. pause is that between two slow counts of the lag.
 func (c *Coordinator) info(ctx context.Context, pause int) (_ firn.GroupInfo, stored firn.Position, _ error) {
-	if _, err := c.standing(ctx, func(*view) bool { return true }); err != nil {
+	if _, err := c.awaitView(ctx, func(*view) bool { return true }); err != nil {
 		return firn.GroupInfo{}, 0, err
 	}
 	now := c.o.Now()

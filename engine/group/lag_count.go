@@ -71,25 +71,21 @@ func (c *Coordinator) countHeld(ctx context.Context, s *lagState) (n uint64, err
 	if s.counts.Due == 0 {
 		return 0, nil
 	}
-	for from := engine.AsidesFrom(c.name, command.AsideDue, 0); from != nil; {
-		page, err := c.o.Engine.Asides(c.name, command.AsideDue, from, asidePage)
+	for a, err := range scanAsides(c.o.Engine, c.name, 0, command.AsideDue) {
 		if err != nil {
 			return n, err
 		}
-		for _, a := range page.Asides {
-			if err := ctx.Err(); err != nil {
-				return n, err
-			}
-			if !a.Holds {
-				continue
-			}
-			held, err := c.countBehind(ctx, s.selection, string(a.Stream), a.Position-1, s.through)
-			if err != nil {
-				return n, err
-			}
-			n += max(held, 1) - 1 // the aside counts for the first
+		if err := ctx.Err(); err != nil {
+			return n, err
 		}
-		from = page.Next
+		if !a.Holds {
+			continue
+		}
+		held, err := c.countBehind(ctx, s.selection, string(a.Stream), a.Position-1, s.through)
+		if err != nil {
+			return n, err
+		}
+		n += max(held, 1) - 1 // the aside counts for the first
 	}
 	return n, nil
 }

@@ -129,21 +129,19 @@ func (s *unhandledSearch) addLone(ctx context.Context, counts *command.Counts, l
 	if asides > max(length, asidePage) {
 		return s.addRead(ctx, firn.Query{Stream: s.stream}, func(e *standing, _ bool) bool { return e.aside != nil && e.state.Unhandled() })
 	}
-	for _, state := range states {
-		from := engine.AsidesFrom(s.c.name, state, 0)
-		for read := 0; from != nil && read < outstandingReadsMax; read += asidePage {
-			page, err := s.c.o.Engine.Asides(s.c.name, state, from, asidePage)
-			if err != nil {
-				return err
-			}
-			for _, a := range page.Asides {
-				if !a.Holds && string(a.Stream) == s.stream {
-					s.found = append(s.found, placeOf(&a))
-				}
-			}
-			from = page.Next
+	read := 0
+	for a, err := range scanAsides(s.c.o.Engine, s.c.name, 0, states...) {
+		if err != nil {
+			return err
 		}
-		s.more = s.more || from != nil
+		if read == outstandingReadsMax {
+			s.more = true
+			break
+		}
+		read++
+		if !a.Holds && string(a.Stream) == s.stream {
+			s.found = append(s.found, placeOf(a))
+		}
 	}
 	return nil
 }

@@ -19,23 +19,13 @@ func EachParked(e *engine.Engine, group string, visit func(*command.Aside) bool)
 
 // EachParkedAfter is like EachParked, for the events after a position.
 func EachParkedAfter(e *engine.Engine, group string, after firn.Position, visit func(*command.Aside) bool) error {
-	for from := engine.AsidesFrom(group, command.AsideParked, max(after, after+1)); ; {
-		page, err := e.Asides(group, command.AsideParked, from, asidePage)
-		if err != nil {
+	for a, err := range scanAsides(e, group, max(after, after+1), command.AsideParked) {
+		if err != nil || !visit(a) {
 			return err
 		}
-		for i := range page.Asides {
-			if !visit(&page.Asides[i]) {
-				return nil
-			}
-		}
-		if from = page.Next; from == nil {
-			return nil
-		}
 	}
+	return nil
 }
-
-const asidePage = 256
 
 // Parked describes a parked event.
 func Parked(ctx context.Context, e *engine.Engine, g *firn.Group, a *command.Aside, now time.Time) (firn.ParkedEvent, error) {

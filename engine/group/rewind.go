@@ -15,7 +15,7 @@ func (c *Coordinator) Rewind(ctx context.Context, to firn.Position, dryRun bool)
 	if !dryRun {
 		c.Checkpoint(ctx) // staysRewound needs the position that the group has reached
 	}
-	v, err := c.standing(ctx, func(*view) bool { return true })
+	v, err := c.awaitView(ctx, func(*view) bool { return true })
 	if err != nil {
 		return firn.Rewound{}, err
 	}
@@ -40,18 +40,15 @@ func (c *Coordinator) Rewind(ctx context.Context, to firn.Position, dryRun bool)
 // passed, but for redeliveries and bypassing events, which may be from any time.
 func (c *Coordinator) skipsAfter(v *view) (firn.Position, error) {
 	after := v.flowPassed
-	for _, state := range []command.AsideState{command.AsideDue, command.AsideQueued} {
-		for from := []byte(nil); v.counts.Due > 0; {
-			page, err := c.o.Engine.Asides(c.name, state, from, asidePage)
-			for i := 0; i < len(page.Asides) && err == nil; i++ {
-				after, err = c.beforeIfSkipped(&page.Asides[i], after)
-			}
-			if err != nil {
-				return 0, err
-			}
-			if from = page.Next; from == nil {
-				break
-			}
+	if v.counts.Due == 0 {
+		return after, nil
+	}
+	for a, err := range scanAsides(c.o.Engine, c.name, 0, command.AsideDue, command.AsideQueued) {
+		if err != nil {
+			return 0, err
+		}
+		if after, err = c.beforeIfSkipped(a, after); err != nil {
+			return 0, err
 		}
 	}
 	return after, nil

@@ -20,7 +20,8 @@ import (
 //     That is due, but is not loaded before the queue has ended.
 //   - Once a parked event is replayed or dropped, the queued events after it rejoin the stream.
 //
-// So an ordered group never has two events of one stream in flight.
+// So a queued event is never in flight together with one of its stream's lane. A plain replay of an
+// event that does not hold its stream uses neither, and so can be in flight beside them.
 
 // streamQueues is what the loop knows of the queues.
 type streamQueues struct {

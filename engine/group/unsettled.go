@@ -18,7 +18,7 @@ const retryScanMax = 64 * asidePage
 
 // Unsettled lists the events that are in flight or wait for a retry.
 func (c *Coordinator) Unsettled(ctx context.Context) (firn.Unsettled, error) {
-	v, err := c.standing(ctx, func(*view) bool { return true })
+	v, err := c.awaitView(ctx, func(*view) bool { return true })
 	if err != nil {
 		return firn.Unsettled{}, err
 	}

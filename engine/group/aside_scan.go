@@ -1,0 +1,33 @@
+package group
+
+import (
+	"iter"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+)
+
+const asidePage = 256
+
+// scanAsides yields a group's asides from a position on, state by state and in order of position.
+// It reads a page at a time, so a step may be applied in between. An error ends it.
+func scanAsides(e *engine.Engine, group string, first firn.Position, states ...command.AsideState) iter.Seq2[*command.Aside, error] {
+	return func(yield func(*command.Aside, error) bool) {
+		for _, state := range states {
+			for from := engine.AsidesFrom(group, state, first); from != nil; {
+				page, err := e.Asides(group, state, from, asidePage)
+				if err != nil {
+					yield(nil, err)
+					return
+				}
+				for i := range page.Asides {
+					if !yield(&page.Asides[i], nil) {
+						return
+					}
+				}
+				from = page.Next
+			}
+		}
+	}
+}
