@@ -1,6 +1,7 @@
 package jsonapi
 
 import (
+	"encoding/json"
 	"time"
 
 	"github.com/firndb/firn"
@@ -70,6 +71,24 @@ type GroupInfo struct {
 	Checkpoint         firn.Position `json:"checkpoint,omitempty"`
 	WaitingEvents      uint64        `json:"waiting_events"`
 	WaitingEstimated   bool          `json:"waiting_estimated,omitempty"`
+}
+
+// UnmarshalJSON marks the waiting events as estimated if a leader of an earlier release has not counted them.
+func (i *GroupInfo) UnmarshalJSON(text []byte) error {
+	type fields GroupInfo
+	decoded := struct {
+		*fields
+		Counted *uint64 `json:"waiting_events"`
+	}{fields: (*fields)(i)}
+	if err := json.Unmarshal(text, &decoded); err != nil {
+		return err
+	}
+	if decoded.Counted == nil {
+		i.WaitingEstimated = i.WaitingStreams > 0
+		return nil
+	}
+	i.WaitingEvents = *decoded.Counted
+	return nil
 }
 
 // ConsumerList answers GET /v1/groups/{name}/consumers.

@@ -16,7 +16,7 @@ func testCorrelation(u user) {
 		firn.Draft{Type: "Orphan", CorrelationID: "saga", CausationID: "a command"},
 		firn.Draft{Type: "Right", CorrelationID: "saga", CausationID: root.String()},
 		firn.Draft{Type: "Leaf", CorrelationID: "saga", CausationID: left.String()})
-	tree := u.get("related?correlation=saga").has("5 events in 2 streams", "+0 ms after Left", "not shown above")
+	tree := u.get("related?correlation=saga").has("5 events in 2 streams", "+0 ms after Left", "not shown above", "only for the streams on this page")
 	rest, found := tree.text, false
 	for _, typ := range []string{"Root", "Left", "Leaf", "Right", "Orphan"} {
 		_, rest, found = strings.Cut(rest, typ+" saga-")

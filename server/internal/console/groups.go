@@ -14,6 +14,9 @@ func showGroups(v *visit) (answer, error) {
 
 // waitingEvents writes the number of events that wait for a parked one.
 func waitingEvents(g jsonapi.GroupInfo) string {
+	if g.WaitingEstimated && g.WaitingEvents == 0 {
+		return "unknown"
+	}
 	if g.WaitingEstimated {
 		return "≈ " + number(g.WaitingEvents)
 	}
