@@ -80,14 +80,19 @@ func (a *admission) judge(id string, disk firn.ID, admitted, votes bool) (record
 	return stored && refused == "", refused
 }
 
-// recordFirstDisk records the disk of a member that has answered, if it has no record yet. From that
-// answer on, this node may count the member's vote, before it was ever asked by it.
+// recordFirstDisk records the disk of an older release from its answer, before the first election. That
+// member may vote and then miss the cluster's id before it asks this node. Only the record then tells it
+// from a node of another cluster. Later answers prove too little: the others may refuse that disk.
 func (n *Node) recordFirstDisk(r *report) {
+	isBeforeElection := !n.identity.isKnown() && r.Term <= 1
+	if !isBeforeElection || r.keepsIdentity() {
+		return
+	}
+	if _, isMember := n.member(r.ID); !isMember {
+		return
+	}
 	n.admission.disks.update(func(disks map[string]firn.ID) {
-		if !disks[r.ID].IsZero() || n.admission.isRetired(r.ID, r.Disk) {
-			return
-		}
-		if _, isMember := n.member(r.ID); isMember {
+		if disks[r.ID].IsZero() {
 			disks[r.ID] = r.Disk
 		}
 	})

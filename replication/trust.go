@@ -149,7 +149,7 @@ func (n *Node) trustLevel(r *report) (trustLevel, error) {
 		return trustFollower, nil // it was removed, and may not know
 	case !n.identity.isKnown() || n.showsCluster(r):
 		return trustFull, nil
-	case r.Knows >= command.VersionKnownIdentity && r.Last != nil:
+	case r.keepsIdentity():
 		return trustFollower, nil
 	case r.Admitted && r.Term > 1 && n.admission.disks.get(r.ID) != r.Disk:
 		return trustNone, firn.Errorf(firn.ErrForbidden, "node %s shows no cluster id, and has followed a leader on a disk that this cluster has never seen. "+
@@ -159,6 +159,11 @@ func (n *Node) trustLevel(r *report) (trustLevel, error) {
 	default:
 		return trustNone, firn.Errorf(firn.ErrForbidden, "node %s runs a release from before cluster version %d, and shows no cluster id", r.ID, version)
 	}
+}
+
+// keepsIdentity reports whether a node's release shows its cluster's id after a crash too.
+func (r *report) keepsIdentity() bool {
+	return r.Knows >= command.VersionKnownIdentity && r.Last != nil
 }
 
 // showsCluster reports whether a node is of this node's cluster and history. An older release shows

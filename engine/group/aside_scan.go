@@ -11,6 +11,7 @@ import (
 const asidePage = 256
 
 // scanAsides yields a group's asides from a position on, state by state and in order of position.
+// Queued asides are ordered by stream first, so for them first must be 0.
 // It reads a page at a time, so a step may be applied in between. An error ends it.
 func scanAsides(e *engine.Engine, group string, first firn.Position, states ...command.AsideState) iter.Seq2[*command.Aside, error] {
 	return func(yield func(*command.Aside, error) bool) {
