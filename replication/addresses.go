@@ -154,7 +154,7 @@ func (n *Node) Hint(servers []Server) {
 func (n *Node) askStatus(ctx context.Context, m member, q []byte) (a answerReport, err error) {
 	try := []string{n.addresses.of(m.ID, m.Peer)}
 	if !n.exchange.peer(m.ID).up {
-		try = n.addresses.all(m.ID, m.Peer)
+		try = slices.DeleteFunc(n.addresses.all(m.ID, m.Peer), func(at string) bool { return at != m.Peer && n.defersToRecorded(m.ID, at) })
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

@@ -71,6 +71,9 @@ func (n *Node) hasMoved() bool {
 // checkNoTwin refuses a node that runs at another address. If it has only moved, it has a later start,
 // and the next exchange finds it down there.
 func (n *Node) checkNoTwin(other *report) error {
+	if n.defersToRecorded(other.ID, other.Peer) {
+		return firn.Errorf(firn.ErrUnavailable, "node %s has moved away from %s, and node %s has yet to ask at its new address; try again", other.ID, other.Peer, n.o.ID)
+	}
 	known := n.trust.get(other.ID)
 	if known.level == trustNone || known.disk != other.Disk || known.address == other.Peer {
 		return nil
@@ -97,10 +100,25 @@ func (n *Node) raiseTwin(id, address, other string) {
 // noteReturn raises an incident if an outdated node is at the address from which it seemed to have
 // moved. That move was a copy's.
 func (n *Node) noteReturn(r *report) {
-	move := n.incidents.get(incident{Kind: incidentMove, Node: r.ID}.key())
-	if m, ok := n.member(r.ID); ok && r.Outdated != "" && move.From == r.Peer && string(m.Address) != r.Peer {
+	if m, ok := n.member(r.ID); ok && r.Outdated != "" && n.hasLeft(r.ID, r.Peer) {
 		n.raiseTwin(r.ID, string(m.Address), r.Peer)
 	}
+}
+
+// hasLeft reports whether a member's last recorded move was away from an address.
+func (n *Node) hasLeft(id, address string) bool {
+	move := n.incidents.get(incident{Kind: incidentMove, Node: id}.key())
+	if address == "" || move.From != address {
+		return false
+	}
+	m, isMember := n.member(id)
+	return isMember && string(m.Address) != address
+}
+
+// defersToRecorded reports whether to ignore an address until the member was asked at its recorded one.
+// A restart forgets which twin this node worked with, and the one that was left behind may be faster.
+func (n *Node) defersToRecorded(id, address string) bool {
+	return n.exchange.rounds.Load() == 0 && n.hasLeft(id, address)
 }
 
 // twinRefusals are the recent errors of [Node.checkNoTwin], given or received.

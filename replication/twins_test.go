@@ -111,3 +111,29 @@ func TestTwinsAreReported(t *testing.T) {
 		production.await("the warning ends", time.Minute, func() bool { return !reports("n3") })
 	})
 }
+
+// n1 has moved, and its old directory runs again. A member that restarts hears the old one first.
+func TestRestartedMemberPrefersTheRecordedAddress(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		production, copied := withCopiedDisks(t)
+		n3 := production.seats["n3"]
+		copied.seats["n1"].start(copied.first())
+		copied.seats["n2"].start(copied.first())
+		n3.start(nil)
+		time.Sleep(20 * time.Second)
+		n3.stop(false)
+		production.seats["n1"].start(nil)
+		production.sim.Delay("copy-n1", "n3", 50*time.Millisecond)
+
+		n3.start(production.first())
+		restarted, _ := n3.now()
+		old, _ := production.seats["n1"].now()
+		if restarted.Answer("n1", old.Question()) == nil {
+			t.Error("n3 answers the old directory before it has asked at the recorded address")
+		}
+		time.Sleep(5 * time.Second)
+		if at := restarted.MetAt("n1"); at != "copy-n1:7410" {
+			t.Errorf("n3 works with the n1 at %q", at)
+		}
+	})
+}
