@@ -19,7 +19,9 @@ import (
 //
 // A stalled leader refuses appends. If the other voters could elect one of themselves, it
 // also closes its gate until its lease has ended. Its log is the longest, so it would win the
-// next election: it asks for no votes until another node leads, or has had time to.
+// next election: it asks for no votes until another node leads, or has had time to. Nor does it
+// send anything else. The library continues its heartbeats to a follower during the pause before
+// a retry, and then makes that retry. Both would keep the follower from voting for a successor.
 
 // stepDown is what other goroutines know of watchCommits.
 type stepDown struct {

@@ -9,6 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/replication/replicationtest"
 )
@@ -176,4 +178,26 @@ func TestLeaderThatMakesProgressStays(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The library pauses for 10 s before it tries a follower again that has often failed. Its heartbeats
+// to that follower continue until then, even if the leader has stepped down.
+func TestLeaderThatSteppedDownIsSilent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, "n1", "n2", "n3")
+		old, rest := settled(c)
+		c.loseLarge(old.id, rest[0])
+		if err := old.propose("for one follower", overMTU); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(40 * time.Second)
+		c.loseLarge(old.id, rest[1])
+		if err := old.propose("lost", overMTU); !errors.Is(err, firn.ErrUnknown) {
+			t.Fatalf("the append that was lost ended with: %v", err)
+		}
+		c.await("the leader steps down", time.Minute, func() bool { return old.node.Raft().State() != raft.Leader })
+		if c.leader() == old {
+			t.Error("the stalled leader was elected again")
+		}
+	})
 }

@@ -59,7 +59,7 @@ type transport struct {
 	inbox      inbox
 	deliveries deliveries
 	requests   atomic.Uint64 // of leaders that have arrived, without heartbeats
-	yielding   atomic.Bool   // ask for no votes at present; see stepdown.go
+	yielding   atomic.Bool   // only answer at present, and send no requests; see stepdown.go
 
 	closed atomic.Uint32 // one bit for each reason why the gate is closed
 
@@ -157,7 +157,7 @@ func (t *transport) barred() bool        { return t.closed.Load() != 0 }
 
 // checkOutgoing returns an error if a request must not be sent.
 func (t *transport) checkOutgoing(to raft.ServerID, request any) error {
-	if t.barred() {
+	if t.barred() || t.yielding.Load() {
 		return errGate
 	}
 	return t.node.maySend(to, request)
@@ -282,13 +282,10 @@ func (t *transport) confirmed(servers []raft.ServerID, term, mark uint64) (n int
 }
 
 // RequestVote, RequestPreVote, InstallSnapshot and TimeoutNow respect the gate.
-// The first two also respect mute and yielding.
+// The first two also respect mute.
 func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
 	if t.mute {
 		return errMute
-	}
-	if t.yielding.Load() {
-		return errGate
 	}
 	if err := t.checkOutgoing(id, args); err != nil {
 		return err
@@ -299,9 +296,6 @@ func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress, arg
 func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
 	if t.mute {
 		return errMute
-	}
-	if t.yielding.Load() {
-		return errGate
 	}
 	if err := t.checkOutgoing(id, args); err != nil {
 		return err
