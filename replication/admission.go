@@ -80,12 +80,12 @@ func (a *admission) judge(id string, disk firn.ID, admitted, votes bool) (record
 	return stored && refused == "", refused
 }
 
-// recordFirstDisk records the disk of an older release from its answer, before the first election. That
-// member may vote and then miss the cluster's id before it asks this node. Only the record then tells it
-// from a node of another cluster. Later answers prove too little: the others may refuse that disk.
+// recordFirstDisk records the disk of an older release from its answer, while the cluster looks new to
+// both. That member may vote and then miss the cluster's id before it asks this node. Only the record then
+// tells it from a node of another cluster. Later answers prove too little: the others may refuse that disk.
 func (n *Node) recordFirstDisk(r *report) {
-	isBeforeElection := !n.identity.isKnown() && r.Term <= 1
-	if !isBeforeElection || r.keepsIdentity() {
+	looksNew := !n.identity.isKnown() && r.Term <= 1
+	if !looksNew || r.keepsIdentity() {
 		return
 	}
 	if _, isMember := n.member(r.ID); !isMember {

@@ -190,7 +190,7 @@ func TestLeaderThatSteppedDownIsSilent(t *testing.T) {
 		if err := old.propose("for one follower", overMTU); err != nil {
 			t.Fatal(err)
 		}
-		time.Sleep(40 * time.Second)
+		time.Sleep(32 * time.Second) // the leader then steps down early in such a pause
 		c.loseLarge(old.id, rest[1])
 		if err := old.propose("lost", overMTU); !errors.Is(err, firn.ErrUnknown) {
 			t.Fatalf("the append that was lost ended with: %v", err)

@@ -111,7 +111,7 @@ func (n *Node) meet(r *report, seen sightings, answer *answerReport) error {
 	}
 	n.mustKnow(r)
 	n.checkOwnAge(r, seen)
-	if answer != nil { // for a question, answerStatus judges the disk
+	if answer != nil && answer.Knows { // for a question, answerStatus judges the disk
 		n.recordFirstDisk(r)
 	}
 	n.noteSighting(r)
@@ -208,7 +208,7 @@ func (n *Node) mayReceive(request any) error {
 	// Only the others can tell a conflict in entries that they have trimmed, and not each of them: the
 	// sender may have started from an image itself.
 	conflicting := n.trust.conflicting(n.twinPeriod())
-	hasAskedAll := n.exchange.rounds.Load() > 0 && time.Since(s.heard) <= n.twinPeriod()
+	hasAskedAll := n.hasAskedEverywhere() && time.Since(s.heard) <= n.twinPeriod()
 	if !hasAskedAll || len(conflicting) > 0 {
 		return errNotMet
 	}

@@ -121,6 +121,14 @@ func (n *Node) defersToRecorded(id, address string) bool {
 	return n.exchange.rounds.Load() == 0 && n.hasLeft(id, address)
 }
 
+// hasAskedEverywhere reports whether a round has ended that left out no address.
+func (n *Node) hasAskedEverywhere() bool {
+	if rounds := n.exchange.rounds.Load(); rounds != 1 {
+		return rounds > 1
+	}
+	return !slices.ContainsFunc(n.listIncidents(), func(i incident) bool { return i.Kind == incidentMove })
+}
+
 // twinRefusals are the recent errors of [Node.checkNoTwin], given or received.
 type twinRefusals struct {
 	mu     sync.Mutex
