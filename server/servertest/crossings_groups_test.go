@@ -166,8 +166,12 @@ func (x *crossing) redeliver() {
 		_, err := x.nodes.admin.Redeliver(x.ctx, g.storedName, firn.Redelivery{From: firn.StartPoint()})
 		return err
 	})
+	s := g.outlook.selection
+	if s.typeFilter == typeExcluded || s.typeFilter == typeByPattern {
+		s.typ, s.typeFilter = "", "" // the port applies these on delivery, when the types may have other names
+	}
 	for _, e := range x.model.events {
-		if x.model.visible(e) && x.model.matches(g.outlook.selection, e) {
+		if x.model.visible(e) && x.model.matches(s, e) {
 			delete(g.answers, e.number)
 		}
 	}

@@ -114,6 +114,21 @@ func TestAPausedSubscription(t *testing.T) {
 	s.equal(c.next(), "A0")
 }
 
+func TestSkippedEventIsNotShownAsHandled(t *testing.T) {
+	s := newSession(t)
+	p, db := s.create(s.name, &persistentpb.Settings{Revision: 1}), s.native()
+	groups := must(db.Groups(s.ctx))
+	name := groups[slices.IndexFunc(groups, func(g firn.Group) bool { return g.Stream == s.name })].Name
+	c := p.join(1)
+	s.write(s.name, "BeforeTheStart", "B")
+	s.equal(c.next(), "B0")
+	c.ack()
+	must(db.WaitGroup(s.ctx, name, must(db.GroupInfo(s.ctx, name)).Head))
+	found := must(db.Outstanding(s.ctx, firn.OutstandingQuery{Stream: s.name, Count: 1})).Groups
+	own := found[slices.IndexFunc(found, func(g firn.StreamGroup) bool { return g.Group == name })]
+	s.equal(own.Events[0].State, firn.DeliveryPassed)
+}
+
 func TestTheParkedStream(t *testing.T) {
 	s := newSession(t)
 	stream := s.name + "::1"

@@ -156,7 +156,8 @@ func (r *streamReport) describe(ctx context.Context, g *firn.Group, statuses []f
 			status.ID, status.Type = e.ID, e.Type
 		}
 		wasOffered := isSelected && past.alwaysSelected(e) && e.Position > missedBefore
-		if status.State == firn.DeliveryHandled && !wasOffered {
+		mayBeSkipped := g.Extra != "" // by KurrentDB's port, which has filters of its own
+		if isUncertain := !wasOffered || mayBeSkipped; status.State == firn.DeliveryHandled && isUncertain {
 			status.State = firn.DeliveryPassed
 		}
 		shown = append(shown, status)
