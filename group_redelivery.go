@@ -69,6 +69,10 @@ type Redelivered struct {
 	Pending  uint64 // they are in flight or on their way already, and are not delivered twice
 
 	Through Position // up to which events were selected
+
+	// Estimated says that the counts may be too high. The group is a persistent subscription of a
+	// KurrentDB client, which skips the events outside its own filter when they are delivered.
+	Estimated bool
 }
 
 // Count returns the number of selected events.

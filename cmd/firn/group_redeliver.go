@@ -124,6 +124,9 @@ func redeliveryText(counts *firn.Redelivered, which *firn.Redelivery) string {
 			fmt.Fprintf(&text, "  %d %s\n", part.count, part.effect)
 		}
 	}
+	if counts.Estimated {
+		text.WriteString("  fewer may arrive: this KurrentDB subscription skips the events outside its own filter\n")
+	}
 	if counts.Count() == 0 && which.Where != "" {
 		text.WriteString("  in --where, . is the event's data, as in .total > 100\n")
 	}

@@ -38,7 +38,9 @@ func (m *Redeliver) fields(c *codec) {
 
 // Redelivered answers Redeliver.
 //
-//	[handled uint, parked uint, retrying uint, waiting uint, pending uint, through uint]
+//	[handled uint, parked uint, retrying uint, waiting uint, pending uint, through uint, estimated bool]
+//
+// The last is left out if it is false.
 type Redelivered struct{ Redelivered firn.Redelivered }
 
 // Kind implements [Message].
@@ -49,12 +51,16 @@ func (m *Redelivered) AppendBody(dst []byte) []byte { return appendFields(dst, m
 
 func (m *Redelivered) fields(c *codec) {
 	r := &m.Redelivered
-	later := c.begin(6)
+	later := c.beginWith(6, oneIf(r.Estimated))
 	c.uint(&r.Handled)
 	c.uint(&r.Parked)
 	c.uint(&r.Retrying)
 	c.uint(&r.Waiting)
 	c.uint(&r.Pending)
 	c.position(&r.Through)
+	if later > 0 {
+		c.bool(&r.Estimated)
+		later--
+	}
 	c.end(later)
 }

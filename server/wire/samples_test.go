@@ -399,7 +399,7 @@ func samples() []sample {
 			IDs: []firn.ID{{2}}, Streams: []string{"order-42"}, Types: []string{"OrderPaid"}, From: firn.MomentPoint(someTime), To: firn.PositionPoint(90),
 			Where: ".total > 100", Through: 8577, DryRun: true,
 		}}},
-		{"redelivered", 39, &wire.Redelivered{Redelivered: firn.Redelivered{Handled: 5, Parked: 4, Retrying: 3, Waiting: 2, Pending: 1, Through: 8577}}},
+		{"redelivered", 39, &wire.Redelivered{Redelivered: firn.Redelivered{Handled: 5, Parked: 4, Retrying: 3, Waiting: 2, Pending: 1, Through: 8577, Estimated: true}}},
 		{"rewind", 39, &wire.Rewind{Group: "billing", To: firn.MomentPoint(someTime), DryRun: true}},
 		{"rewound", 39, &wire.Rewound{Rewound: firn.Rewound{From: 8577, To: 16, Redelivered: 1434}}},
 		{"wait-group", 40, &wire.WaitGroup{Group: "billing", Position: 8577}},

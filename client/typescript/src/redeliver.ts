@@ -35,6 +35,8 @@ export interface Redelivered {
   pending: number;
   /** Up to which events were selected. */
   through: Position;
+  /** Fewer may arrive, because a KurrentDB subscription has a filter of its own. */
+  estimated?: boolean;
 }
 
 export async function redeliver(transport: Transport, group: string, options: RedeliverOptions) {

@@ -23,9 +23,11 @@ type Redelivered struct {
 	Waiting  uint64        `json:"waiting"`
 	Pending  uint64        `json:"pending"`
 	Through  firn.Position `json:"through"`
+
+	Estimated bool `json:"estimated,omitempty"`
 }
 
 // RedeliveredOf converts the result of a redelivery.
 func RedeliveredOf(r *firn.Redelivered) Redelivered {
-	return Redelivered{r.Count(), r.Handled, r.Parked, r.Retrying, r.Waiting, r.Pending, r.Through}
+	return Redelivered{r.Count(), r.Handled, r.Parked, r.Retrying, r.Waiting, r.Pending, r.Through, r.Estimated}
 }

@@ -127,6 +127,7 @@ func TestSkippedEventIsNotShownAsHandled(t *testing.T) {
 	found := must(db.Outstanding(s.ctx, firn.OutstandingQuery{Stream: s.name, Count: 1})).Groups
 	own := found[slices.IndexFunc(found, func(g firn.StreamGroup) bool { return g.Group == name })]
 	s.equal(own.Events[0].State, firn.DeliveryPassed)
+	s.equal(must(db.Redeliver(s.ctx, name, firn.Redelivery{Streams: []string{s.name}, DryRun: true})).Estimated, true)
 }
 
 func TestTheParkedStream(t *testing.T) {

@@ -41,7 +41,7 @@ func (g Guard) Redeliver(ctx context.Context, name string, which firn.Redelivery
 		return done, err
 	}
 	done, err = c.Redeliver(ctx, events, which.DryRun)
-	done.Through = s.Through
+	done.Through, done.Estimated = s.Through, maySkipEvents(s.group)
 	if which.DryRun {
 		return done, err
 	}

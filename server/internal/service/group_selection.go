@@ -26,6 +26,9 @@ func (sh *shapes) selects(g *firn.Group, e *firn.Event) bool {
 	return q.WantsEvent(e)
 }
 
+// maySkipEvents reports whether a group is consumed through KurrentDB's port, which has filters of its own.
+func maySkipEvents(g *firn.Group) bool { return g.Extra != "" }
+
 // bypassCheck returns [group.Options.Bypasses] for a group.
 func (s *Service) bypassCheck(e *engine.Engine, name string) func(context.Context, record.Stored) (bool, error) {
 	return func(ctx context.Context, stored record.Stored) (bool, error) {

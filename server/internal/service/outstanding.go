@@ -156,8 +156,7 @@ func (r *streamReport) describe(ctx context.Context, g *firn.Group, statuses []f
 			status.ID, status.Type = e.ID, e.Type
 		}
 		wasOffered := isSelected && past.alwaysSelected(e) && e.Position > missedBefore
-		mayBeSkipped := g.Extra != "" // by KurrentDB's port, which has filters of its own
-		if isUncertain := !wasOffered || mayBeSkipped; status.State == firn.DeliveryHandled && isUncertain {
+		if isUncertain := !wasOffered || maySkipEvents(g); status.State == firn.DeliveryHandled && isUncertain {
 			status.State = firn.DeliveryPassed
 		}
 		shown = append(shown, status)

@@ -2449,6 +2449,7 @@ components:
         waiting: {type: integer, description: They are delivered ahead of the parked event that they wait for}
         pending: {type: integer, description: In flight or yet to come. They are delivered only once}
         through: {type: integer, description: The position up to which events were selected}
+        estimated: {type: boolean, description: "Fewer may arrive, because a KurrentDB subscription skips the events outside its own filter"}
     ConsumerList:
       type: object
       required: [consumers]

@@ -23,6 +23,7 @@ class Redelivered:
     waiting: int  # they are delivered ahead of the parked event that they wait for
     pending: int  # they are on their way already, and are not delivered twice
     through: Position  # up to which events were selected
+    estimated: bool = False  # fewer may arrive: a KurrentDB subscription has a filter of its own
 
 
 def redeliver(
@@ -62,4 +63,8 @@ def redeliver(
     call = Call("POST", path, body=body, changes=not dry_run, idempotent=dry_run, patience=session.timeout)
     answer = yield from session.call(call)
     counts = ("count", "handled", "parked", "retrying", "waiting", "pending")
-    return Redelivered(**{name: answer[name] for name in counts}, through=Position(answer["through"]))
+    return Redelivered(
+        **{name: answer[name] for name in counts},
+        through=Position(answer["through"]),
+        estimated=answer.get("estimated", False),
+    )
