@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/client/internal/jsonfield"
 )
 
 // Fingerprints are the same in every client; docs/reference/commands.md defines them. They are keyed
@@ -56,7 +57,7 @@ func inputFingerprint(command firn.ID, input any) (firn.ID, error) {
 	if err != nil {
 		return firn.ID{}, firn.Errorf(firn.ErrInvalid, "the command's input cannot be written as JSON: %v", err)
 	}
-	if field := hiddenField(reflect.ValueOf(input)); field != "" {
+	if field := jsonfield.Hidden(reflect.ValueOf(input)); field != "" {
 		return firn.ID{}, firn.Errorf(firn.ErrInvalid, "the JSON of the command's input lacks %s, so it cannot be compared; export the field, tag it `json:\"-\"`, or give its struct a MarshalJSON method with a value receiver", field)
 	}
 	d := json.NewDecoder(bytes.NewReader(text))

@@ -70,6 +70,8 @@ func (p *scenarioPlayer) do(s *scenarioStep) (any, error) {
 		return p.group(s)
 	case "decide":
 		return p.decide(s)
+	case "typed":
+		return p.typed(s)
 	case "burst":
 		return p.burst(s)
 	case "follow":

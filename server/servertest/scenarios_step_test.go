@@ -77,6 +77,11 @@ type scenarioStep struct {
 		Through        firn.Position
 	}
 
+	Call         string
+	Versions     []int
+	Write, Value int
+	Raw          bool
+
 	Times int
 	Step  json.RawMessage
 	Steps []json.RawMessage

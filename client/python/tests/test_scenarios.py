@@ -15,6 +15,7 @@ from typing import Any
 import pytest
 from bridged import Bridged
 from cluster import Cluster, until
+from scenarios_typed import TypedCalls
 
 import firn
 from firn._ids import command_uuid, schedule_id
@@ -206,6 +207,9 @@ class Player:
         done = self.db.decide(target, counter, decision, command_id=command_id, **options)
         assert not meanwhile
         return appended(done) | {"state": state, "decisions": decisions}
+
+    def do_typed(self, versions: list[int], **step: Any) -> Any:
+        return TypedCalls(self.db, versions).play(**step)
 
     def do_burst(self, times: int, step: Any) -> Any:
         steps = [json.loads(json.dumps(step).replace("{i}", str(i))) for i in range(times)]

@@ -260,3 +260,9 @@ def test_slips_say_what_to_do(db: Firn) -> None:
     for slip, advice in slips:
         with pytest.raises((TypeError, ValueError), match=advice):
             slip()
+
+
+def test_a_second_version_changes_no_selection(db: Firn, name: str) -> None:
+    db.declare_group(name, query=firn.Query(types=[IssuedV1, Paid]))
+    db.declare_group(name, query=firn.Query(types=[IssuedV1, Issued, Paid]))
+    db.declare_group(name, query=firn.Query(types=[IssuedV1 | Issued, Paid]))

@@ -8,6 +8,7 @@ import {
   type Extra,
   Field,
   type Infer,
+  isShape,
   Misfit,
   pointer,
   type Shape,
@@ -25,20 +26,35 @@ export interface EventDeclaration {
   extra?: Extra;
 }
 
+/** A type whose shape is changing. Each new event says in `schema` which version it has. */
+export interface VersionedDeclaration {
+  versions: Record<number, Omit<EventDeclaration, "schema">>;
+}
+
+type Declarations = Record<string, EventDeclaration | VersionedDeclaration>;
+
 /** The union of the events that `defineEvents` has declared. */
 export type EventOf<D> = D extends Events<infer E> ? E : never;
 
 /** `__name` exists only for the compiler: see `TypeName`. */
 type UnionOf<D> = {
-  [T in keyof D & string]: D[T] extends { data: infer S }
-    ? { type: T; data: Infer<S>; readonly __name?: T }
-    : { type: T; data?: null; readonly __name?: T };
+  [T in keyof D & string]: D[T] extends { versions: infer V }
+    ? VersionsOf<T, V>
+    : D[T] extends { data: infer S }
+      ? { type: T; data: Infer<S>; readonly __name?: T }
+      : { type: T; data?: null; readonly __name?: T };
 }[keyof D & string];
 
-/** Declares each type's schema version and data. Give the result to a client as `events`. */
-export function defineEvents<D extends Record<string, EventDeclaration>>(
-  declarations: D,
-): Events<UnionOf<D>> {
+type VersionsOf<T extends string, V> = {
+  [K in keyof V]: V[K] extends { data: infer S }
+    ? { type: T; schema: AsNumber<K>; data: Infer<S>; readonly __name?: T }
+    : { type: T; schema: AsNumber<K>; data?: null; readonly __name?: T };
+}[keyof V];
+
+type AsNumber<K> = K extends `${infer N extends number}` ? N : K;
+
+/** Declares each type's schema versions and data. Give the result to a client as `events`. */
+export function defineEvents<D extends Declarations>(declarations: D): Events<UnionOf<D>> {
   return new Events(declarations);
 }
 
@@ -52,24 +68,73 @@ const noData = new Field((value, path, extra) => {
   return null;
 });
 
-export class Events<E extends EventShape> {
-  readonly #declared = new Map<string, { schema: number; data: Shape; extra: Extra }>();
+interface Version {
+  data: Shape;
+  extra: Extra;
+}
 
-  constructor(declarations: Record<string, EventDeclaration>) {
+interface DeclaredType {
+  versions: Map<number, Version>;
+  /** The version of a new event that names none. A type with `versions` has no default. */
+  defaultSchema?: number;
+}
+
+function declareType(type: string, declaration: Declarations[string]): DeclaredType {
+  if (!("versions" in declaration)) {
+    const { schema = 1, data, extra, ...rest } = declaration;
+    refuseStray(type, rest, "give only schema, data and extra, or versions");
+    if (!Number.isInteger(schema) || schema < 1) throw invalidSchema(type, schema);
+    const version = declareVersion(type, { data, extra });
+    return { versions: new Map([[schema, version]]), defaultSchema: schema };
+  }
+  const { versions: given, ...rest } = declaration;
+  refuseStray(type, rest, "it has versions, so give data and extra in each of them");
+  const entries = isObject(given) ? Object.entries(declaration.versions) : [];
+  const areDeclarations = entries.every(([, version]) => isObject(version) && !isShape(version));
+  if (entries.length === 0 || !areDeclarations) {
+    throw new InvalidError(
+      `${type} has no valid versions; write them like { 1: { data }, 2: { data } }`,
+    );
+  }
+  const versions = new Map<number, Version>();
+  for (const [key, version] of entries) {
+    if (!/^[1-9]\d*$/.test(key)) throw invalidSchema(type, key);
+    versions.set(Number(key), declareVersion(`version ${key} of ${type}`, version));
+  }
+  return { versions };
+}
+
+function declareVersion(
+  owner: string,
+  { data = noData, extra, ...rest }: EventDeclaration,
+): Version {
+  refuseStray(owner, rest, "give only data and extra");
+  checkShape(data, `the data of ${owner}`);
+  checkExtra(extra, owner);
+  return { data, extra };
+}
+
+function refuseStray(owner: string, rest: object, advice: string): void {
+  const [stray] = Object.keys(rest);
+  if (stray !== undefined) throw new InvalidError(`${owner} is declared with ${stray}; ${advice}`);
+}
+
+function invalidSchema(type: string, schema: unknown): InvalidError {
+  return new InvalidError(`${type} has the schema ${schema}; give a whole number from 1`);
+}
+
+function undeclaredVersion(schema: number | undefined, { versions }: DeclaredType): string {
+  const has = schema === undefined ? "no schema version" : `schema version ${schema}`;
+  const verb = versions.size === 1 ? "is" : "are";
+  return `it has ${has}, but ${[...versions.keys()].join(" and ")} ${verb} declared`;
+}
+
+export class Events<E extends EventShape> {
+  readonly #declared = new Map<string, DeclaredType>();
+
+  constructor(declarations: Declarations) {
     for (const [type, declaration] of Object.entries(declarations)) {
-      const { schema = 1, data = noData, extra, ...rest } = declaration;
-      const [stray] = Object.keys(rest);
-      if (stray !== undefined) {
-        throw new InvalidError(
-          `${type} is declared with ${stray}; give only schema, data and extra`,
-        );
-      }
-      if (!Number.isInteger(schema) || schema < 1) {
-        throw new InvalidError(`${type} has the schema ${schema}; give a whole number from 1`);
-      }
-      checkShape(data, `the data of ${type}`);
-      checkExtra(extra, type);
-      this.#declared.set(type, { schema, data, extra });
+      this.#declared.set(type, declareType(type, declaration));
     }
   }
 
@@ -86,18 +151,24 @@ export class Events<E extends EventShape> {
       });
     const declared = this.#declared.get(type);
     if (!declared) throw refusal("its type is not declared; declare it, or correct its name");
-    const { schema, data } = declared;
-    if (event.schema !== undefined && versionOf(event) !== schema) {
-      throw refusal(`it has schema version ${event.schema}, but ${schema} is declared; give none`);
+    const { versions, defaultSchema } = declared;
+    const schema = event.schema === undefined ? defaultSchema : versionOf(event);
+    const version = schema === undefined ? undefined : versions.get(schema);
+    if (!version) {
+      const advice = defaultSchema ? "give none" : "give the version to write as schema";
+      throw refusal(`${undeclaredVersion(schema, declared)}; ${advice}`);
     }
     try {
-      checkRoundTrip(data, event.data);
+      checkRoundTrip(version.data, event.data);
     } catch (error) {
       if (!(error instanceof Misfit)) throw error;
       throw refusal(`${error.message}; correct the data or its declaration`);
     }
-    // A node tells version 1 from none when it compares a repeated append with the first.
-    return schema === 1 ? event : { ...event, schema };
+    if (schema !== 1) return { ...event, schema };
+    // A node tells version 1 from none when it compares a repeated append with the first. So the
+    // event is sent as it was before its type had versions.
+    const { schema: _, ...withoutSchema } = event;
+    return defaultSchema ? event : withoutSchema;
   }
 
   /** Checks a stored event, and converts its data. */
@@ -109,14 +180,24 @@ export class Events<E extends EventShape> {
     const refusal = (problem: string) => new DecodeError(`${name}: ${problem}`, subject);
     const declared = this.#declared.get(type);
     if (!declared) throw refusal("its type is not declared; declare it, or select other types");
-    const { schema, data, extra } = declared;
-    const version = versionOf(event);
-    if (version !== schema) {
-      const advice = version < schema ? "add an upcaster" : "update the declaration";
-      throw refusal(`it has schema version ${version}, but ${schema} is declared; ${advice}`);
+    const schema = versionOf(event);
+    const version = declared.versions.get(schema);
+    if (!version) {
+      const declareIt = `declare version ${schema} too, in the type's versions`;
+      const advice =
+        schema < Math.max(...declared.versions.keys())
+          ? `add an upcaster, or ${declareIt}`
+          : `${declareIt}, and deploy that before an upcaster or a writer produces it`;
+      throw refusal(`${undeclaredVersion(schema, declared)}; ${advice}`);
     }
     if (event.erased) subject.advice = "the event is erased, so declare its replacements too";
-    return { ...event, data: decodeAs(data, event.data, subject, extra) } as Recorded<E>;
+    const data = decodeAs(version.data, event.data, subject, version.extra);
+    // Versions are told apart by `schema`, so a stored 0 must read as 1.
+    return {
+      ...event,
+      data,
+      schema: declared.defaultSchema ? event.schema : schema,
+    } as Recorded<E>;
   }
 }
 

@@ -42,7 +42,13 @@ export {
   UnknownError,
   UnsupportedError,
 } from "./errors.js";
-export { defineEvents, type EventDeclaration, type EventOf, type Events } from "./events.js";
+export {
+  defineEvents,
+  type EventDeclaration,
+  type EventOf,
+  type Events,
+  type VersionedDeclaration,
+} from "./events.js";
 export * as field from "./field.js";
 export { Firn, type FirnOptions } from "./firn.js";
 export type { Erased, Followed, FollowOptions } from "./follow.js";

@@ -3,11 +3,13 @@
 // A node compares correlation ids, causation ids and schema versions too. But the first call may
 // have run in another delivery, outside a handler, or in a client that filled in nothing. So after
 // id-reused the append is sent again as that call would have sent it. The node still compares all
-// that the caller has given.
+// that the caller has given. Only the data of an event that was stored in an earlier schema version
+// is compared here, as the upcasters present it.
 
 import type { CauseIds } from "./cause.js";
 import { type FirnError, IdReusedError, isKind } from "./errors.js";
-import { stringifyJson } from "./json.js";
+import { canonical } from "./fingerprint.js";
+import { parseJson, stringifyJson } from "./json.js";
 import { type CommandMark, sendMarked } from "./mark.js";
 import { type ReadOptions, read } from "./read.js";
 import type { Schedule } from "./schedules.js";
@@ -61,9 +63,10 @@ export async function sendWithCause(
   }
 
   const stored = await storedCause(transport, given, refusal, call);
-  const asStored = withCause(given, stored ?? cause);
+  const first = declared ? await beforeUpcasting(transport, given, call) : given;
+  const asStored = withCause(first, stored ?? cause);
   // From cluster version 5, events without ids equal any stored ones, but scheduled events do not.
-  const forms = [asStored, { ...asStored, events: given.events }, given];
+  const forms = [asStored, { ...asStored, events: first.events }, first];
   if (declared) forms.push(...forms.map(withVersionOne));
   const distinct = new Map(forms.map((form) => [stringifyJson(form), form]));
   distinct.delete(stringifyJson(sent));
@@ -94,6 +97,24 @@ function withVersionOne(body: Body): Body {
     change.events ? { ...change, events: named(change.events as Wire[]) } : change,
   );
   return { ...body, events: named(body.events), schedules };
+}
+
+/** Gives an event the form that is stored under its id, if upcasters turn that into this event. */
+async function beforeUpcasting(transport: Transport, body: Body, call: CallOptions): Promise<Body> {
+  const content = ({ type, schema, data }: Wire | Recorded) =>
+    canonical(parseJson(stringifyJson([type, schema, data ?? {}])));
+  const events = [...body.events];
+  for (const [i, event] of body.events.entries()) {
+    if (Number(event.schema ?? 1) < 2 || event.data_base64 !== undefined) continue;
+    const byId = { ...call, id: String(event.id), stream: String(event.stream) };
+    const stored = await find(transport, byId);
+    if (!stored || stored.schema === event.schema || stored.data instanceof Uint8Array) continue;
+    const upcast = await find(transport, { ...byId, raw: false });
+    if (!upcast || content(upcast) !== content(event)) return body;
+    const { type, schema, data } = stored;
+    events[i] = { ...event, type, schema: schema || undefined, data: data ?? undefined };
+  }
+  return { ...body, events };
 }
 
 /** Takes each id from a stored event for which the caller has left it out, if one can be read. */
@@ -150,9 +171,15 @@ async function latestSetting(transport: Transport, id: string, call: CallOptions
   }
 }
 
-async function find(transport: Transport, options: ReadOptions): Promise<Recorded | undefined> {
+/** A read by id cannot name a stream, so `stream` is compared here. */
+async function find(
+  transport: Transport,
+  { stream, ...options }: ReadOptions,
+): Promise<Recorded | undefined> {
   try {
-    for await (const event of read(transport, { ...options, raw: true, limit: 1 })) return event;
+    for await (const event of read(transport, { raw: true, ...options })) {
+      if (stream === undefined || event.stream === stream) return event;
+    }
   } catch (error) {
     if (!isUnreadable(error)) throw error;
   }

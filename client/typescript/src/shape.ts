@@ -115,8 +115,12 @@ export function checkExtra(extra: unknown, owner: string): void {
   throw new InvalidError(`${owner} has extra: ${String(extra)}; give "ignore", or leave it out`);
 }
 
+export function isShape(value: unknown): boolean {
+  return value instanceof Field || "~standard" in Object(value);
+}
+
 export function checkShape(shape: unknown, owner: string): void {
-  if (shape instanceof Field || "~standard" in Object(shape)) return;
+  if (isShape(shape)) return;
   throw new InvalidError(`${owner} has no valid shape; give one of field, or a Standard Schema`);
 }
 

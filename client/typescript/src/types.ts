@@ -55,7 +55,7 @@ export type NewEvent<E extends EventShape = EventShape> = E & {
   /** Fail if its stream has an event of one of these types. */
   unlessHas?: readonly TypeName<E>[];
   id?: string;
-  /** A declared event gets its own. */
+  /** A declared event gets its own, unless its type has `versions`. */
   schema?: number;
   metadata?: unknown;
   contentType?: string;

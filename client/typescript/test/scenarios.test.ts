@@ -16,6 +16,7 @@ import {
 } from "@firndb/client";
 import { Cluster } from "./cluster.js";
 import { all, inCheckout } from "./helpers.js";
+import { playTyped } from "./scenarios-typed.js";
 
 // biome-ignore lint/suspicious/noExplicitAny: scenarios are untyped data
 type Data = any;
@@ -139,6 +140,7 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
     await meanwhile;
     return { ...summary(done), state, decisions };
   },
+  typed: (_, step) => playTyped(cluster.addresses, step),
   async burst(firn, { times, step }) {
     const counts = { ok: 0, refused: 0, decisions: 0 };
     const decide = async (_: unknown, i: number) => {

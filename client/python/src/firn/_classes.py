@@ -23,7 +23,7 @@ class _Model(Protocol):
 Instance = _Dataclass | _Model
 """An instance of a class that is declared with `event`."""
 
-Types = str | type | UnionType | Sequence[str | type]
+Types = str | type | UnionType | Sequence[str | type | UnionType]
 """One or more event types, as names, classes or a union of classes."""
 
 
@@ -77,7 +77,13 @@ def declaration_of(cls: object) -> Declaration:
 
 
 def type_names(types: Types) -> list[str]:
-    if isinstance(types, UnionType):  # it may have several versions of a type
-        return list(dict.fromkeys(type_names(get_args(types))))
-    several = [types] if isinstance(types, str | type) else types
-    return [one if isinstance(one, str) else declaration_of(one).type for one in several]
+    """The classes of several versions of a type give its name once."""
+    names: list[str] = []
+    for one in [types] if isinstance(types, str | type | UnionType) else types:
+        if isinstance(one, str):
+            names.append(one)
+            continue
+        for cls in get_args(one) if isinstance(one, UnionType) else [one]:
+            if (name := declaration_of(cls).type) not in names:
+                names.append(name)
+    return names

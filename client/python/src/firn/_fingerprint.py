@@ -25,7 +25,7 @@ def target_fingerprint(command: UUID, target: str | Query, category: str | None,
 
 
 def input_fingerprint(command: UUID, value: object) -> UUID:
-    return uuid5(command, "input" + _canonical(loads(dumps(encode_input(value)))))
+    return uuid5(command, "input" + canonical(loads(dumps(encode_input(value)))))
 
 
 def _names(names: Iterable[str]) -> str:
@@ -41,12 +41,12 @@ def _quoted(text: str) -> str:
     return f'"{text.encode().hex()}"'
 
 
-def _canonical(value: Any) -> str:
+def canonical(value: Any) -> str:
     if isinstance(value, dict):
-        fields = sorted(f"{_quoted(key)}:{_canonical(item)}" for key, item in value.items())
+        fields = sorted(f"{_quoted(key)}:{canonical(item)}" for key, item in value.items())
         return "{" + ",".join(fields) + "}"
     if isinstance(value, list):
-        return f"[{','.join(map(_canonical, value))}]"
+        return f"[{','.join(map(canonical, value))}]"
     if isinstance(value, str):
         time = _UTC_TIME.fullmatch(value)
         return _quoted(f"{time[1]}.{time[2]}".removesuffix(".") + "Z" if time else value)

@@ -3,7 +3,8 @@
 The first call may have had other correlation and causation ids, or none. If it was untyped, it may have
 named schema version 1, or had no data where a class without fields has {}. An earlier release ignored a
 model's serializers for JSON. So after id-reused the append is sent again as that call would have sent it.
-The node still compares all that the caller has given.
+The node still compares all that the caller has given. Only the data of an event that was stored in an
+earlier schema version is compared here, as the upcasters present it.
 """
 
 from collections.abc import Callable, Sequence
@@ -16,7 +17,9 @@ from . import errors
 from ._classes import is_declared
 from ._effects import Operation
 from ._encode import encode_instance, encode_without_serializers
-from ._json import Json, dumps
+from ._events import Event, parse_event
+from ._fingerprint import canonical
+from ._json import Json, dumps, loads
 from ._origin import NO_ORIGIN, Origin
 from ._parts import NewEvent, Part, SetSchedule, encode
 from ._session import Session
@@ -32,6 +35,7 @@ def earlier_forms(
     session: Session, parts: Sequence[Part], command: UUID, sent: Json
 ) -> Operation[list[Json]]:
     """Returns the bodies, other than `sent`, with which an earlier call may have stored the parts."""
+    parts = yield from _before_upcasting(session, parts, sent)
     pairs = yield from _stored_events(session, encode(parts, command))
     found = {field: stored.get(field) for given, stored in pairs for field in _left_open(given)}
     origin = Origin(found.get("correlation_id"), found.get("causation_id"), trace_of(found.get("metadata")))
@@ -45,6 +49,35 @@ def earlier_forms(
     distinct = {dumps(body): body for body in bodies}
     distinct.pop(dumps(sent), None)
     return list(distinct.values())
+
+
+def _before_upcasting(session: Session, parts: Sequence[Part], sent: Json) -> Operation[Sequence[Part]]:
+    """Gives a typed event the form that is stored under its id, if upcasters turn that into this event."""
+    earlier = list(parts)
+    events = [(i, part) for i, part in enumerate(parts) if isinstance(part, NewEvent)]
+    for (i, part), encoded in zip(events, sent["events"], strict=True):
+        if not is_declared(type(part.data)) or (part.schema or 1) == 1:
+            continue
+        stored = yield from _find(session, encoded, raw=True)
+        if stored is None or stored.schema == part.schema or isinstance(stored.data, bytes):
+            continue
+        upcast = yield from _find(session, encoded, raw=None)
+        if upcast is None or upcast.fault or not _has_content(upcast, encoded):
+            return parts
+        earlier[i] = replace(part, type=stored.type, data=stored.data, schema=stored.schema or None)
+    return earlier
+
+
+def _find(session: Session, encoded: Json, raw: bool | None) -> Operation[Event | None]:
+    with suppress(*_UNREADABLE):
+        page = yield from session.get("events", id=str(encoded["id"]), raw=raw)
+        return next((parse_event(e) for e in page["events"] if e["stream"] == encoded["stream"]), None)
+    return None
+
+
+def _has_content(event: Event, encoded: Json) -> bool:
+    given = loads(dumps([encoded["type"], encoded["schema"], encoded.get("data")]))
+    return canonical([event.type, event.schema, event.data]) == canonical(given)
 
 
 def _untyped(part: Any, by_type: dict[str, Json], guess: Json, data_of: Callable[[object], Any]) -> Any:

@@ -70,7 +70,11 @@ class EventClasses:
             raise _error(event, "has no class; add one to `events`, or add firn.UnknownType")
         if schema not in versions:
             known = " and ".join(f"{cls.__name__} is version {n}" for n, cls in versions.items())
-            remedy = "update this program" if schema > max(versions) else "add an upcaster"
+            add_class = f"add a class with schema={schema} to `events`"
+            if schema > max(versions):
+                remedy = f"update this program before an upcaster or a writer produces it: {add_class}"
+            else:
+                remedy = f"add an upcaster, or {add_class}"
             raise _error(event, f"has schema version {schema}, but {known}; {remedy}")
         try:
             return _instance(versions[schema], event)

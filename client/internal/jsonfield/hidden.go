@@ -1,4 +1,5 @@
-package aggregate
+// Package jsonfield finds the fields that encoding/json leaves out without an error.
+package jsonfield
 
 import (
 	"bytes"
@@ -10,18 +11,18 @@ import (
 	"strings"
 )
 
-// hiddenField names a field in v that its JSON lacks although no tag says so, or returns "".
+// Hidden names a field in v that its JSON lacks although no tag says so, or returns "".
 // json.Marshal must have accepted v, so that it has no cycle.
-func hiddenField(v reflect.Value) string {
+func Hidden(v reflect.Value) string {
 	switch v.Kind() {
 	case reflect.Pointer, reflect.Interface:
-		return hiddenField(v.Elem())
+		return Hidden(v.Elem())
 	case reflect.Slice, reflect.Array, reflect.Map:
 		if marshalsItself(v) {
 			return ""
 		}
 		for _, item := range v.Seq2() {
-			if name := hiddenField(item); name != "" {
+			if name := Hidden(item); name != "" {
 				return name
 			}
 		}
@@ -36,7 +37,7 @@ func hiddenField(v reflect.Value) string {
 			if !field.IsExported() && !isInlined && !isNilEmbedding {
 				return fmt.Sprintf("the field %s of %s", field.Name, v.Type())
 			}
-			if name := hiddenField(value); name != "" {
+			if name := Hidden(value); name != "" {
 				return name
 			}
 		}
@@ -55,7 +56,7 @@ func hiddenByEmbedding(v reflect.Value) string {
 			continue
 		}
 		if len(fields) == 1 {
-			return hiddenField(value)
+			return Hidden(value)
 		}
 		other := fields[(i+1)%len(fields)]
 		return fmt.Sprintf("the field %s of %s, which is written as its embedded %s", other.Name, v.Type(), field.Type)
