@@ -11,13 +11,7 @@ func (r *Rules) ChangedTypes(other *Rules) []string {
 }
 
 func (r *Rules) typesNotAsIn(other *Rules) (types []string) {
-	var steps []*step
-	for _, c := range r.chains {
-		for _, l := range c.steps {
-			steps = append(steps, l.step)
-		}
-	}
-	for _, f := range familiesOf(steps) {
+	for _, f := range familiesOf(r.allSteps()) {
 		if slices.ContainsFunc(f.steps, other.lacks) {
 			for _, form := range f.forms() {
 				types = append(types, form.typ)

@@ -130,7 +130,7 @@ func (s *step) goesForward() string {
 	case s.to == s.from && s.renameType == "":
 		return "it does not lead to another version; only a step that renames the type may stay at its version"
 	case s.to < s.from:
-		return "it leads back to an older version"
+		return fmt.Sprintf("it leads back to an older version; to restore an old shape, keep the earlier steps and roll forward with from: %d, to: %d", s.from, uint64(s.from)+1)
 	case s.to > s.from+1:
 		return "it leaves versions out; a step leads to the next version, so that none of the events between is forgotten"
 	}

@@ -72,5 +72,10 @@ func findingText(prefix string, f *dryrun.Finding) string {
 	for _, example := range f.Examples {
 		text += "    " + escape.Line(example) + "\n"
 	}
+	if f.RollForward != nil {
+		for _, line := range f.RollForward.Instructions() {
+			text += "    " + escape.Line(line) + "\n"
+		}
+	}
 	return text
 }

@@ -23,6 +23,8 @@ type Options struct {
 
 	// Working is [dryrun.Change.Working].
 	Working func(subject string) (progress func(done, total uint64))
+
+	quick bool // see [Previewer]
 }
 
 // readersPerCore keeps the cores busy while reads of single streams are on their way.
@@ -53,7 +55,10 @@ func (t Trial) Effects(ctx context.Context, store Store, next []firn.Definition,
 	for i := 0; err == nil && i < len(effects.Schemas); i++ {
 		err = addRefusedSchedules(ctx, store, effects, &effects.Schemas[i], &o)
 	}
-	return effects, err
+	if err != nil {
+		return effects, err
+	}
+	return effects, t.addRollbacks(ctx, store, effects, change, &o)
 }
 
 func (t Trial) options(o *Options) dryrun.Options {

@@ -94,6 +94,9 @@ func (p *Plan) findEffects(ctx context.Context, store Store) error {
 			return err
 		}
 		p.Effects = *effects
+		if err := p.checkRevertedCommit(ctx, store); err != nil {
+			return err
+		}
 		p.Findings = append(p.Findings, Weakenings(p.state.definitions(Kind.isDefinition), next)...)
 	}
 	if err := p.checkUpcasters(ctx, store); err != nil {

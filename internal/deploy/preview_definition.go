@@ -116,7 +116,9 @@ func (v *Previewer) compareDefinition(ctx context.Context, p *Preview, before, n
 		return err
 	}
 	p.add(Weakenings(t.state.definitions(Kind.isDefinition), []firn.Definition{*next})...)
-	effects, err := t.Effects(ctx, v.Store, []firn.Definition{*next}, v.Options)
+	o := v.Options
+	o.quick = v.Quick
+	effects, err := t.Effects(ctx, v.Store, []firn.Definition{*next}, o)
 	if err != nil {
 		return err
 	}

@@ -102,6 +102,11 @@ func (s *state) may(right firn.Rights, prefix string) bool {
 
 func (s *state) mayRead(prefix string) bool { return s.may(firn.RightRead, prefix) }
 
+// seesAllSchedules reports whether lists have every schedule, and each shows all its events.
+func (s *state) seesAllSchedules() bool {
+	return s.mayRead("") && (s.may(firn.RightDefine, "") || s.may(firn.RightAppend, ""))
+}
+
 // RequireSomeRead fails if the caller may read no stream with a prefix. A read that the user has not
 // asked for checks this first, because the audit log records each refusal.
 func RequireSomeRead(ctx context.Context, store Store, prefix string) error {

@@ -44,21 +44,27 @@ func (s *Schedules) add(key string) {
 	}
 }
 
-// addIf reads a schedule, and adds it if one of its writes is affected.
-func (s *Schedules) addIf(ctx context.Context, store Store, listed *firn.ScheduleInfo, affected func(*firn.Write) bool) error {
+// open returns the writes of a listed schedule, unless too many have been read.
+func (s *Schedules) open(ctx context.Context, store Store, listed *firn.ScheduleInfo) ([]firn.Write, error) {
 	if s.opened++; s.opened > openedMax && !s.unlimited {
 		s.Unchecked++
-		return nil
+		return nil, nil
 	}
 	info, err := store.Schedule(ctx, listed.ID.String()) // several teams may use its key
 	if errors.Is(err, firn.ErrNotFound) {                // nodes of an earlier release know only keys
 		info, err = store.Schedule(ctx, listed.Key)
 	}
 	if errors.Is(err, firn.ErrNotFound) {
-		return nil // it was replaced meanwhile
+		return nil, nil // it was replaced meanwhile
 	}
-	for i := range info.Writes {
-		if affected(&info.Writes[i]) {
+	return info.Writes, err
+}
+
+// addIf reads a schedule, and adds it if one of its writes is affected.
+func (s *Schedules) addIf(ctx context.Context, store Store, listed *firn.ScheduleInfo, affected func(*firn.Write) bool) error {
+	writes, err := s.open(ctx, store, listed)
+	for i := range writes {
+		if affected(&writes[i]) {
 			s.add(listed.Key)
 			break
 		}

@@ -14,6 +14,7 @@ const (
 	States    FindingKind = "states"    // of a fold
 	Broken    FindingKind = "broken"    // streams that break a constraint, or will take no appends
 	Upcast    FindingKind = "events"    // as readers get them
+	Rollback  FindingKind = "rollback"  // events that keep a shape whose steps are removed
 	Tags      FindingKind = "tags"      // that are derived
 	Misfits   FindingKind = "schema"    // stored events that a schema would refuse
 	Schedules FindingKind = "schedules" // pending ones that would fail
@@ -40,7 +41,8 @@ type Finding struct {
 	Failed  uint64 `json:"failed"` // only by the change
 	Sampled bool   `json:"sampled"`
 
-	Examples []string `json:"examples,omitempty"`
+	Examples    []string     `json:"examples,omitempty"`
+	RollForward *RollForward `json:"roll_forward,omitempty"`
 }
 
 func (f *Finding) String() string {

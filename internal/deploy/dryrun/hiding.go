@@ -69,11 +69,14 @@ func (c *hidingComparison) try(subject string, err error) {
 
 // Unknown returns the finding for an effect that could not be computed.
 func Unknown(subject string, err error) Finding {
-	reason := err.Error()
+	return Finding{Kind: Unchecked, Subject: subject, Harmful: true, Text: "could not count the effect: " + reasonOf(err)}
+}
+
+func reasonOf(err error) string {
 	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, firn.ErrTimeout) {
-		reason = "it takes too long; a longer --timeout allows more time"
+		return "it takes too long; a longer --timeout allows more time"
 	}
-	return Finding{Kind: Unchecked, Subject: subject, Harmful: true, Text: "could not count the effect: " + reason}
+	return err.Error()
 }
 
 // eachHidden calls do for the wanted streams, and reports whether they are only a sample. It stops early

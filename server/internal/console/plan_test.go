@@ -30,6 +30,11 @@ func testPlan(u user) {
 	form.submit("do", "try").lacks("is taken").attribute(`(notice good)`)
 	form.submit("source", strings.Replace(view, "planned", "unplanned", 1), "do", "try").lacks("is taken")
 
+	u.define(firn.UpcasterDefinition, "undone", `{upcaster: undone, category: undone, steps: [{type: Jotted, from: 1, to: 1, renameType: Noted}]}`)
+	u.write("undone-1", `{}`)
+	u.get("editor?kind=upcasters&name=undone").submit("source", `{upcaster: undone, category: undone, steps: [{type: Other, from: 1, to: 2}]}`, "do", "try").
+		has("1 stored event would keep the newer shape", "- {type: Noted, from: 1, to: 2, renameType: Jotted}")
+
 	const closing = `{"type": "*", "version": 1, "category": "plan", "schema": false}`
 	u.get("editor?kind=schemas").submit("source", closing, "do", "try").has("plan.undeclared", "it would refuse 2 of 2 stored events").
 		save().has("plan.undeclared", "Version 1")

@@ -2778,6 +2778,15 @@ components:
         failed: {type: integer}
         sampled: {type: boolean}
         examples: {type: array, items: {type: string}}
+        roll_forward:
+          type: object
+          description: "In a `rollback` finding, if the removed steps can be inverted: the steps to add instead"
+          required: [upcaster, steps, type, version]
+          properties:
+            upcaster: {type: string}
+            steps: {type: array, items: {type: string}, description: Each is one line of YAML}
+            type: {type: string, description: The type that readers then get}
+            version: {type: integer, description: Its schema version}
     SQLWarning:
       description: Why a result may be incomplete, or may not be what the query's author intended. Show it to the user.
       type: object

@@ -1,0 +1,217 @@
+package dryrun
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/upcaster"
+)
+
+// RollForward has the steps that restore an old shape for all events.
+type RollForward struct {
+	Upcaster string   `json:"upcaster"`
+	Steps    []string `json:"steps"` // each is one line of YAML
+	Type     string   `json:"type"`  // that readers then get
+	Version  uint32   `json:"version"`
+}
+
+// RollbackCheck looks for the events that a rollback leaves in a newer shape, and tries on them the
+// steps that roll forward instead.
+type RollbackCheck struct {
+	*upcaster.Rollback
+
+	options       Options
+	before, after *upcaster.Registry
+	forward       *upcaster.RollForward
+	noForward     error // why forward is nil or must not be offered
+
+	finding             Finding // Total and Changed count the stored events, and those in a newer shape
+	hasOld, leavesEmpty bool
+}
+
+// RollbackChecks returns one for each rollback in a change.
+func RollbackChecks(change *Change, o Options) (checks []*RollbackCheck, _ error) {
+	var registries [2]*upcaster.Registry
+	for i, definitions := range [][]firn.Definition{change.InForce, change.After()} {
+		o.Definitions = ByClass(definitions)
+		upcasters, err := o.readUpcasters()
+		if err != nil {
+			return nil, err
+		}
+		if registries[i], err = upcaster.NewRegistry(upcasters...); err != nil {
+			return nil, err
+		}
+	}
+	for _, b := range registries[0].Rollbacks(registries[1]) {
+		c := &RollbackCheck{Rollback: b, options: o, before: registries[0], after: registries[1]}
+		c.finding = Finding{Kind: Rollback, Subject: eventsOf(b.Category())}
+		c.forward, c.noForward = b.Forward()
+		checks = append(checks, c)
+	}
+	return checks, nil
+}
+
+// Read visits the stored events, the newest first. A sample could miss the only one in the new shape,
+// so it stops early only once it has seen both shapes. It reads beyond the plan's head, where the events
+// of schedules that have just fired are.
+func (c *RollbackCheck) Read(ctx context.Context, store Events, all bool) error {
+	if prefix := prefixOf(c.Category()); !c.options.mayRead(prefix) {
+		return firn.Errorf(firn.ErrForbidden, "this user may not read %s", streamsWith(prefix))
+	}
+	f := &c.finding
+	for e, err := range store.Read(ctx, c.query()) {
+		if err != nil {
+			return err
+		}
+		if hasBoth := c.hasOld && f.Changed > 0; hasBoth && !all && f.Total >= prefixEventsMax {
+			f.Sampled = true
+			break
+		}
+		f.Total++
+		if c.IsNew(e.Stream, e.Type, e.Schema) {
+			f.Changed++
+			c.example(nameOf(&e) + ": " + clip(string(e.Data)))
+		}
+		c.Visit(ctx, &e)
+	}
+	return ctx.Err()
+}
+
+func (c *RollbackCheck) query() firn.Query {
+	q := prefixQuery(prefixOf(c.Category()))
+	q.Types, q.Backwards, q.Consistency.Local = c.Types(), true, c.options.OneNode
+	return q
+}
+
+// FindMerge looks for events that had a type before a step, defined at a position, gave it to others.
+// A step that renames the type back would rename these too.
+func (c *RollbackCheck) FindMerge(ctx context.Context, store Events, typ string, defined firn.Position) error {
+	q := c.query()
+	q.Types, q.Bound = []string{typ}, firn.PositionPoint(defined)
+	for e, err := range store.Read(ctx, q) {
+		if err != nil {
+			return err
+		}
+		if c.IsNew(e.Stream, e.Type, e.Schema) {
+			c.noForward = fmt.Errorf("%s had the type %s before a step gave it to others", placeOf(&e), typ)
+			break
+		}
+	}
+	return nil
+}
+
+func (c *RollbackCheck) example(text string) {
+	if len(c.finding.Examples) < c.options.Samples {
+		c.finding.Examples = append(c.finding.Examples, text)
+	}
+}
+
+// Visit tries the steps that roll forward on a stored or scheduled event.
+func (c *RollbackCheck) Visit(ctx context.Context, e *firn.Event) {
+	isOld := c.IsOld(e.Stream, e.Type, e.Schema)
+	c.hasOld = c.hasOld || isOld
+	if c.noForward != nil || !c.Covers(e.Stream) {
+		return
+	}
+	upcast := func(r *upcaster.Registry) (firn.Event, bool) {
+		read := *e
+		_, err := r.Upcast(ctx, &read)
+		return read, err == nil
+	}
+	got, ok := upcast(c.forward.Registry)
+	switch {
+	case !ok:
+		if _, worked := upcast(c.before); worked {
+			c.noForward = fmt.Errorf("the inverse fails for %s", placeOf(e))
+		}
+	case isOld:
+		if want, _ := upcast(c.after); !sameData(want.Data, got.Data) {
+			c.leavesEmpty = true
+			if !sameButForEmptyObjects(want.Data, got.Data) {
+				c.noForward = fmt.Errorf("the inverse does not restore %s", placeOf(e))
+			}
+		}
+	case got.Type == c.Type && got.Schema == c.forward.Version && !c.IsNew(e.Stream, e.Type, e.Schema):
+		c.noForward = fmt.Errorf("%s already has version %d", placeOf(e), e.Schema)
+	}
+}
+
+// placeOf names an event without any of its values.
+func placeOf(e *firn.Event) string {
+	if e.Position == 0 {
+		return "a scheduled event"
+	}
+	return fmt.Sprintf("the event at position %d", e.Position)
+}
+
+// sameButForEmptyObjects ignores the parents that a move has created.
+func sameButForEmptyObjects(a, b []byte) bool {
+	x, errX := Decode(a)
+	y, errY := Decode(b)
+	pruneEmptyObjects(x)
+	pruneEmptyObjects(y)
+	return errX == nil && errY == nil && Equal(x, y)
+}
+
+func pruneEmptyObjects(value any) (isEmpty bool) {
+	object, isObject := value.(map[string]any)
+	maps.DeleteFunc(object, func(_ string, field any) bool { return pruneEmptyObjects(field) })
+	return isObject && len(object) == 0
+}
+
+// Unknown is the finding for a check that could not be completed.
+func (c *RollbackCheck) Unknown(why error) Finding {
+	text := fmt.Sprintf("this rolls back %s, and it is unknown whether events have the newer shape: %s", c.Rollback, reasonOf(why))
+	return Finding{Kind: Unchecked, Subject: c.finding.Subject, Harmful: true, Text: text}
+}
+
+// Finding returns nil if no stored event and no schedule has a newer shape. others are the findings so far.
+func (c *RollbackCheck) Finding(schedules uint64, keys []string, others []Finding) *Finding {
+	f := &c.finding
+	var holders []string
+	if f.Changed > 0 {
+		holders = append(holders, Count(f.Changed, "stored event"))
+	}
+	if schedules > 0 {
+		holders = append(holders, Count(schedules, "pending schedule"))
+	}
+	if holders == nil {
+		return nil
+	}
+	for _, key := range keys {
+		c.example("schedule " + key)
+	}
+	// Steps that no event needs can be retired, unless the readers return to the old shape.
+	f.Harmful = c.hasOld || slices.ContainsFunc(others, func(o Finding) bool { return o.Harmful && (o.Kind == Rows || o.Kind == States) })
+	f.Text = fmt.Sprintf("this rolls back %s, but %s would keep the newer shape. ", c.Rollback, strings.Join(holders, " and "))
+	if f.Harmful {
+		f.Text += "Roll forward instead"
+	} else {
+		f.Text += "No event has the old shape. If your readers return to it, roll forward instead"
+	}
+	if c.noForward != nil {
+		f.Text += fmt.Sprintf(": keep the steps of the upcaster %s, and write a further one that restores the old shape. Firn cannot derive it: %v", c.Upcaster, c.noForward)
+		return f
+	}
+	if c.leavesEmpty {
+		f.Text += "; the objects that a move has created then stay, empty"
+	}
+	f.RollForward = &RollForward{Upcaster: c.Upcaster, Steps: c.forward.Steps, Type: c.Type, Version: c.forward.Version}
+	return f
+}
+
+// Instructions returns the lines that tell a person what to do.
+func (r *RollForward) Instructions() []string {
+	lines := []string{
+		fmt.Sprintf("1. Deploy typed clients that also declare %s version %d, with the old fields.", r.Type, r.Version),
+		fmt.Sprintf("2. Keep the upcaster %s with all its steps, add the following, and apply it with the reverted folds and views:", r.Upcaster),
+	}
+	for _, step := range r.Steps {
+		lines = append(lines, "  - "+step)
+	}
+	return lines
+}
