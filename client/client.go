@@ -60,9 +60,7 @@ func Dial(ctx context.Context, addresses string, o Options) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Client{o: o, addresses: list, nodes: make(map[string]*node), recheck: make(chan struct{}, 1)}
-	c.ctx, c.cancel = context.WithCancel(context.Background())
-	c.cluster.Store(new(o.ClusterID))
+	c := newClient(context.Background(), list, o)
 	if err := c.reach(ctx); err != nil {
 		c.Close()
 		return nil, err
@@ -72,6 +70,13 @@ func Dial(ctx context.Context, addresses string, o Options) (*Client, error) {
 	}
 	go c.watchMembers()
 	return c, nil
+}
+
+func newClient(lifetime context.Context, addresses []string, o Options) *Client {
+	c := &Client{o: o, addresses: addresses, nodes: make(map[string]*node), recheck: make(chan struct{}, 1)}
+	c.ctx, c.cancel = context.WithCancel(lifetime)
+	c.cluster.Store(new(o.ClusterID))
+	return c
 }
 
 func parseAddresses(s string) ([]string, error) {

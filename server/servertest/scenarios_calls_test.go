@@ -85,6 +85,8 @@ func (p *scenarioPlayer) do(s *scenarioStep) (any, error) {
 		return jsonapi.OutstandingOf(&found), err
 	case "redeliver":
 		return p.redeliver(s)
+	case "with_token":
+		return nil, p.withToken(s)
 	case "repeat":
 		return nil, p.repeat(s)
 	case "together":

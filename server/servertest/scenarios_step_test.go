@@ -82,6 +82,7 @@ type scenarioStep struct {
 	Write, Value int
 	Raw          bool
 
+	Token string
 	Times int
 	Step  json.RawMessage
 	Steps []json.RawMessage

@@ -37,14 +37,21 @@ func TestClientScenarios(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			var scenario struct{ Steps []json.RawMessage }
+			var scenario struct {
+				Steps []json.RawMessage
+				Users map[string]firn.Rule
+			}
 			if err := json.Unmarshal(text, &scenario); err != nil || len(scenario.Steps) == 0 {
 				t.Fatalf("there are no steps: %v", err)
 			}
 			ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 			defer cancel()
 			first := scenarioPlayer{t: t, ctx: ctx, cluster: cluster, kept: new(sync.Map)}
-			if err := first.another().play(scenario.Steps...); err != nil {
+			player := first.another()
+			if scenario.Users != nil {
+				player = first.withUsers(scenario.Users)
+			}
+			if err := player.play(scenario.Steps...); err != nil {
 				t.Fatal(err)
 			}
 		})
@@ -65,6 +72,31 @@ func (p *scenarioPlayer) another() *scenarioPlayer {
 	// With a small window the node is still reading when the steps of "meanwhile" run.
 	other.db = servertest.Dial(p.t, p.cluster.Addresses, client.Options{Timeout: time.Minute, WindowBytes: 64 << 10})
 	return &other
+}
+
+// withUsers starts a store of its own. The player has connected while that had no users.
+func (p *scenarioPlayer) withUsers(rules map[string]firn.Rule) *scenarioPlayer {
+	p.cluster = servertest.SpawnWith(p.t, 1, func(*server.Config) {})
+	stranger := p.another()
+	admin := servertest.Dial(p.t, p.cluster.Addresses, client.Options{Timeout: time.Minute, Token: defineUser(p.t, stranger.db, "boss", firn.RoleAdmin)})
+	for name, rule := range rules {
+		token := firn.NewToken()
+		change := firn.UserChange{Allow: &[]firn.Rule{rule}, Token: new(firn.TokenHash(token))}
+		define(p.t, admin, firn.UserDefinition, name, string(change.Source()))
+		p.kept.Store(name, jsonObject{"token": token})
+	}
+	return stranger
+}
+
+func (p *scenarioPlayer) withToken(s *scenarioStep) error {
+	db, err := p.db.WithToken(s.Token)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	other := *p
+	other.db = db
+	return other.play(s.Steps...)
 }
 
 func (p *scenarioPlayer) play(steps ...json.RawMessage) error {

@@ -3,6 +3,7 @@
 import asyncio
 import threading
 from collections.abc import AsyncIterator, Iterator
+from contextlib import contextmanager
 from typing import Any
 
 import firn
@@ -38,6 +39,13 @@ class Bridged:
 
     def work(self, group: str, handler: Any, **options: Any) -> None:
         self.run(self.db.work(group, lambda delivery: asyncio.to_thread(handler, delivery), **options))
+
+    @contextmanager
+    def with_token(self, token: str) -> Iterator["Bridged"]:
+        other = object.__new__(Bridged)
+        other.db, other.loop = self.db.with_token(token), self.loop
+        yield other
+        self.run(other.db.aclose())
 
     def close(self) -> None:
         self.run(self.db.aclose())

@@ -6,6 +6,7 @@ import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
+from copy import copy
 from dataclasses import asdict, is_dataclass
 from functools import reduce
 from operator import or_
@@ -15,6 +16,7 @@ from typing import Any
 import pytest
 from bridged import Bridged
 from cluster import Cluster, until
+from commands import command
 from scenarios_typed import TypedCalls
 
 import firn
@@ -76,10 +78,10 @@ def assert_matches(got: Any, want: Any) -> None:
 class Player:
     """Has a method do_NAME for each kind of step."""
 
-    def __init__(self, cluster: Cluster, mode: str, kept: dict[str, Any]) -> None:
+    def __init__(self, cluster: Cluster, mode: str, kept: dict[str, Any], url: str | None = None) -> None:
         self.cluster, self.mode, self.kept = cluster, mode, kept
         leader = cluster.leader()  # first, so that killing it cuts this client's connections
-        urls = cluster.urls[leader:] + cluster.urls[:leader]
+        urls = [url] if url else cluster.urls[leader:] + cluster.urls[:leader]
         self.db: Any = firn.Firn(urls) if mode == "sync" else Bridged(urls)
 
     def close(self) -> None:
@@ -284,6 +286,12 @@ class Player:
         start = select.pop("from", None)
         return asdict(self.db.redeliver(group, start=start, dry_run=dry_run, **select))
 
+    def do_with_token(self, token: str, steps: Any) -> None:
+        other = copy(self)
+        with self.db.with_token(token) as other.db:
+            for step in steps:
+                other.play(step)
+
     def do_repeat(self, times: int, step: Any) -> None:
         for i in range(times):
             self.play(json.loads(json.dumps(step).replace("{i}", str(i))))
@@ -306,16 +314,27 @@ class Player:
         self.cluster.kill(leader)
 
 
+def create_users(url: str, rules: dict[str, str]) -> dict[str, Any]:
+    admin = json.loads(command(url, "user", "create", "boss", "--role=admin"))["token"]
+    return {
+        name: json.loads(command(url, "user", "create", name, f"--allow={rule}", token=admin))
+        for name, rule in rules.items()
+    }
+
+
 @pytest.fixture(scope="module", params=["sync", "asyncio"])
 def mode(request: pytest.FixtureRequest) -> str:
     return str(request.param)
 
 
 @pytest.mark.parametrize("file", FILES, ids=lambda file: file.stem)
-def test_scenario(cluster: Cluster, mode: str, file: Path) -> None:
+def test_scenario(cluster: Cluster, mode: str, file: Path, request: pytest.FixtureRequest) -> None:
     if mode != "sync" and file.stem in SYNC_ONLY:
         pytest.skip("played with the blocking client")
-    with closing(Player(cluster, mode, {})) as player:
-        for step in json.loads(file.read_text(encoding="utf-8"))["steps"]:
+    scenario = json.loads(file.read_text(encoding="utf-8"))
+    url = request.getfixturevalue("firn_url") if "users" in scenario else None
+    users = create_users(url, scenario["users"]) if url else {}
+    with closing(Player(cluster, mode, users, url)) as player:
+        for step in scenario["steps"]:
             print(step)
             player.play(step)

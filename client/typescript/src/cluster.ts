@@ -66,23 +66,20 @@ export class Cluster {
   readonly checking = new Set<string>();
   readonly #given: string[];
   readonly #expected: boolean;
-  readonly #probe: Probe;
   readonly #warn: (warning: FirnWarning) => void;
   /** The addresses that last showed another cluster. */
   readonly #others = new Map<string, string>();
   #chosen: boolean;
-  #choosing: Promise<void> | undefined;
+  #choosing: { probe: Probe; refused: Promise<boolean> } | undefined;
 
   constructor(
     given: readonly string[],
     expected: string | undefined,
-    probe: Probe,
     warn: (warning: FirnWarning) => void,
   ) {
     this.id = expected;
     this.#given = [...new Set(given)];
     this.#expected = expected !== undefined;
-    this.#probe = probe;
     this.#warn = warn;
     this.#chosen = this.#given.length === 1;
   }
@@ -105,9 +102,9 @@ export class Cluster {
   }
 
   /** Returns the id to name in a request, or none if the node would refuse the parameter. */
-  async parameterFor(address: string): Promise<string | undefined> {
+  async parameterFor(probe: Probe, address: string): Promise<string | undefined> {
     if (this.id === undefined || this.checking.has(address)) return this.id;
-    const { id, checks, members } = await this.#probe(address, true);
+    const { id, checks, members } = await probe(address, true);
     if (id === undefined) {
       if (members?.id === zero) throw new UnavailableError("it does not know its cluster yet");
       return this.id; // the request itself will tell
@@ -121,22 +118,29 @@ export class Cluster {
    * Takes the cluster that most addresses show, or among equals the earliest. Otherwise one stray
    * node at the first address would get all requests of a new client.
    */
-  choose(): Promise<void> | undefined {
+  choose(probe: Probe): Promise<void> | undefined {
     if (this.id !== undefined || this.#chosen) return undefined;
-    this.#choosing ??= this.#vote().finally(() => {
-      this.#choosing = undefined;
-    });
-    return this.#choosing;
+    this.#choosing ??= {
+      probe,
+      refused: this.#vote(probe).finally(() => {
+        this.#choosing = undefined;
+      }),
+    };
+    const isOwn = this.#choosing.probe === probe;
+    return this.#choosing.refused.then((refused) =>
+      refused && !isOwn ? this.choose(probe) : undefined,
+    );
   }
 
-  async #vote(): Promise<void> {
+  /** Returns whether a node has refused the token. Another user's may still be accepted. */
+  async #vote(probe: Probe): Promise<boolean> {
     const shown: (Shown | undefined)[] = this.#given.map(() => undefined);
     const ids = () => shown.map((answer) => answer?.id);
     let timer: ReturnType<typeof setTimeout> | undefined;
     let over = false;
     await new Promise<void>((resolve) => {
       const asked = this.#given.map(async (address, i) => {
-        const answer = await this.#probe(address, true);
+        const answer = await probe(address, true);
         if (over) return;
         shown[i] = answer;
         if (answer.status !== 0) timer ??= setTimeout(resolve, graceMs);
@@ -152,25 +156,26 @@ export class Cluster {
       const answer = shown[i];
       if (answer?.id) this.admit(address, answer.id, answer.checks);
     }
+    return shown.some((answer) => answer?.status === 401);
   }
 
   /**
    * Moves to another cluster if every given address shows one, and no member may be ours. All are
    * asked again, since what they showed earlier may be outdated. One that is down shows nothing.
    */
-  async followIfReplaced(learned: readonly string[]): Promise<boolean> {
+  async followIfReplaced(probe: Probe, learned: readonly string[]): Promise<boolean> {
     const own = this.id;
     if (this.#expected || !this.#given.every((address) => this.#others.has(address))) return false;
     const shown = await Promise.all(
       this.#given.map(async (address) => {
-        const answer = await this.#probe(address, true);
-        return (answer.status === 401 ? await this.#probe(address, true, own) : answer).id;
+        const answer = await probe(address, true);
+        return (answer.status === 401 ? await probe(address, true, own) : answer).id;
       }),
     );
     if (shown.some((id) => id === undefined || id === own)) return false;
     const successor = mostFrequent(shown.filter((id) => id !== hidden));
     const members = learned.filter((address) => !this.#given.includes(address));
-    const doubts = await Promise.all(members.map((m) => this.#mayBeOwn(m, successor)));
+    const doubts = await Promise.all(members.map((m) => this.#mayBeOwn(probe, m, successor)));
     if (doubts.includes(true) || this.id !== own) return false;
     this.id = successor;
     this.#others.clear();
@@ -181,11 +186,11 @@ export class Cluster {
   }
 
   /** A learned address gets no token here. A store with users then only confirms an id. */
-  async #mayBeOwn(address: string, successor: string | undefined): Promise<boolean> {
-    const { status, id } = await this.#probe(address, false);
+  async #mayBeOwn(probe: Probe, address: string, successor: string | undefined): Promise<boolean> {
+    const { status, id } = await probe(address, false);
     if (status !== 401) return id !== undefined && id === this.id;
     if (successor === undefined) return true;
-    return (await this.#probe(address, false, successor)).id !== successor;
+    return (await probe(address, false, successor)).id !== successor;
   }
 }
 

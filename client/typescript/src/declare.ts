@@ -126,7 +126,7 @@ export async function awaitView(transport: Transport, view: Declared, options: C
   for (;;) {
     const token = transport.token;
     const others = transport.nodes.all.map(async (address) => {
-      if (!(await transport.nodes.trusts(address))) return undefined;
+      if (!(await transport.nodes.trusts(transport.probe, address))) return undefined;
       return transport.attempt<Views>(address, call, 1000, signal).catch(() => undefined);
     });
     const answers = await Promise.all([transport.send<Views>(call, options), ...others]);

@@ -43,6 +43,7 @@ import { type Schedule, type SchedulesOptions, schedules } from "./schedules.js"
 import type { Session } from "./session.js";
 import { type Row, type Rows, type SqlArgs, type SqlOptions, sql, watch } from "./sql.js";
 import { formatDuration } from "./time.js";
+import type { TokenFunction } from "./tokens.js";
 import { noTracing, type Tracing } from "./tracing.js";
 import { Transport, type TransportOptions } from "./transport.js";
 import type {
@@ -77,6 +78,10 @@ export interface FirnOptions<E extends EventShape = EventShape> extends Transpor
   tracing?: Tracing;
 }
 
+/** How withToken passes a session to the constructor. */
+const sessionKey = Symbol("session");
+type WithSession<E extends EventShape> = FirnOptions<E> & { [sessionKey]?: Session<E> };
+
 /**
  * A client of a cluster. `E` is the union of your events. It is checked at run time only if you
  * give `events`. The client has nothing to close.
@@ -87,11 +92,22 @@ export class Firn<E extends EventShape = EventShape> {
   /** Without addresses it uses FIRN_URL, or else the three nodes of `firn up`. */
   constructor(addresses?: Addresses, options?: FirnOptions<E>);
   constructor(options: FirnOptions<E>);
-  constructor(first?: Addresses | FirnOptions<E>, second: FirnOptions<E> = {}) {
+  constructor(first?: Addresses | FirnOptions<E>, second: WithSession<E> = {}) {
     const [addresses, options] = isOptions(first) ? [undefined, first] : [first, second];
     const { events, tracing = noTracing } = options;
-    const transport = new Transport(addresses, options);
-    this.#shared = { transport, events, tracing, decisions: new Queues() };
+    this.#shared = second[sessionKey] ?? {
+      transport: new Transport(addresses, options),
+      events,
+      tracing,
+      decisions: new Queues(),
+    };
+  }
+
+  /** Returns a client for another user. It shares this one's options, nodes and queues. */
+  withToken(token: string | TokenFunction): Firn<E> {
+    const transport = this.#shared.transport.withToken(token);
+    const options: WithSession<E> = { [sessionKey]: { ...this.#shared, transport } };
+    return new Firn(undefined, options);
   }
 
   /** Each use begins an operation, which stays in one cluster. */

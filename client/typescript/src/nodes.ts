@@ -5,13 +5,15 @@ import type { FirnWarning } from "./warnings.js";
 const local = [7420, 7421, 7422].map((port) => `http://127.0.0.1:${port}`);
 const refreshMs = 5000;
 
-/** The addresses that were given and learned, and the one in use. */
+/**
+ * The addresses that were given and learned, and the one in use. Several users can share them, so
+ * each call brings the probe that has its user's token.
+ */
 export class Nodes {
   readonly cluster: Cluster;
   /** A node has answered, so the client's TLS settings are right. */
   reached = false;
   readonly #given: string[];
-  readonly #probe: Probe;
   #learned: string[] = [];
   #members: Members | undefined;
   #learning: Promise<void> | undefined;
@@ -21,7 +23,6 @@ export class Nodes {
   constructor(
     addresses: string | readonly string[] | undefined,
     clusterId: string | undefined,
-    probe: Probe,
     warn: (warning: FirnWarning) => void,
   ) {
     const given = addresses ?? (globalThis.process?.env?.FIRN_URL || local);
@@ -29,8 +30,7 @@ export class Nodes {
     const [first] = this.#given;
     if (first === undefined) throw new InvalidError("there are no addresses; give at least one");
     this.#current = first;
-    this.#probe = probe;
-    this.cluster = new Cluster(this.#given, clusterId, probe, warn);
+    this.cluster = new Cluster(this.#given, clusterId, warn);
   }
 
   get current(): string {
@@ -42,22 +42,25 @@ export class Nodes {
   }
 
   /** Notes that a node has answered, and now and then asks it for the members. */
-  answered(address: string): void {
+  answered(probe: Probe, address: string): void {
     if (performance.now() - this.#learnedAt < refreshMs) return;
     this.#learnedAt = performance.now();
-    this.#learning = this.#learn(address);
+    this.#learning = this.#learn(probe, address);
   }
 
   /** Is pending while the client is finding out which cluster is its own. */
-  identifying(): Promise<void> | undefined {
+  identifying(probe: Probe): Promise<void> | undefined {
     if (this.cluster.id !== undefined) return undefined;
-    return this.cluster.choose() ?? this.#learning;
+    return this.cluster.choose(probe) ?? this.#learning;
   }
 
   /** Moves on to the next node, unless another call has done so. */
-  async failed(address: string, error?: FirnError): Promise<void> {
+  async failed(probe: Probe, address: string, error?: FirnError): Promise<void> {
     await this.#learning;
-    if (error instanceof OtherCluster && (await this.cluster.followIfReplaced(this.#learned))) {
+    if (
+      error instanceof OtherCluster &&
+      (await this.cluster.followIfReplaced(probe, this.#learned))
+    ) {
       this.#learned = [];
       this.#members = undefined;
       this.#learnedAt = Number.NEGATIVE_INFINITY;
@@ -68,7 +71,7 @@ export class Nodes {
     const start = all.indexOf(address) + 1;
     for (const next of [...all.slice(start), ...all.slice(0, start)]) {
       if (this.#current !== address) return;
-      if (await this.trusts(next)) {
+      if (await this.trusts(probe, next)) {
         this.#current = next;
         return;
       }
@@ -76,18 +79,17 @@ export class Nodes {
   }
 
   /** A learned address may belong to another cluster by now, which must not get the token. */
-  async trusts(address: string): Promise<boolean> {
+  async trusts(probe: Probe, address: string): Promise<boolean> {
     if (this.#given.includes(address)) return true;
-    let answer = await this.#probe(address, false);
+    let answer = await probe(address, false);
     // A store with users does not tell strangers its id. Then only a certificate can vouch for it.
-    if (answer.status === 401 && address.startsWith("https:"))
-      answer = await this.#probe(address, true);
+    if (answer.status === 401 && address.startsWith("https:")) answer = await probe(address, true);
     if (answer.id === undefined || answer.id !== this.cluster.id) return false;
     return answer.members !== undefined && answer.members.history === this.#members?.history;
   }
 
-  async #learn(address: string): Promise<void> {
-    const { id, checks, members } = await this.#probe(address, true);
+  async #learn(probe: Probe, address: string): Promise<void> {
+    const { id, checks, members } = await probe(address, true);
     if (id === undefined || members === undefined || this.cluster.admit(address, id, checks)) {
       this.#learnedAt = Number.NEGATIVE_INFINITY;
       return;

@@ -5,6 +5,7 @@ import {
   isParameterRefusal,
   knownId,
   type Members,
+  type Probe,
   type Shown,
 } from "./cluster.js";
 import {
@@ -94,10 +95,13 @@ const conclusive = new Set([
 export class Transport {
   readonly warn: (warning: FirnWarning) => void;
   readonly nodes: Nodes;
+  readonly probe: Probe;
   readonly timeout: number;
   readonly #queues: Map<string, Turns>;
   readonly #options: TransportOptions;
   readonly #defaultToken: string | undefined;
+  /** From withToken. It takes the place of the token in the options. */
+  readonly #userToken: string | TokenFunction | undefined;
   readonly #source: TokenSource | undefined;
   readonly #streamTokens = new WeakMap<Response, Token>();
   readonly #streamAddresses = new WeakMap<Response, string>();
@@ -108,6 +112,7 @@ export class Transport {
     addresses: string | readonly string[] | undefined,
     options: TransportOptions,
     shared?: Transport,
+    userToken?: string | TokenFunction,
   ) {
     if (shared) {
       this.warn = shared.warn;
@@ -116,7 +121,9 @@ export class Transport {
       this.#queues = shared.#queues;
       this.#options = options;
       this.#defaultToken = shared.#defaultToken;
-      this.#source = shared.#source;
+      this.#userToken = userToken ?? shared.#userToken;
+      this.#source = userToken ? this.#sourceOf(userToken) : shared.#source;
+      this.probe = userToken ? this.#probe.bind(this) : shared.probe;
       return;
     }
     this.#queues = new Map();
@@ -129,13 +136,24 @@ export class Transport {
     this.#options = options;
     this.#defaultToken = fallback;
     this.timeout = options.timeout ?? 30_000;
-    this.#source = typeof token === "function" ? new TokenSource(token, this.timeout) : undefined;
-    this.nodes = new Nodes(
-      addresses,
-      expectedId(options.clusterId),
-      this.#probe.bind(this),
-      this.warn,
-    );
+    this.#source = this.#sourceOf(token);
+    this.probe = this.#probe.bind(this);
+    this.nodes = new Nodes(addresses, expectedId(options.clusterId), this.warn);
+  }
+
+  #sourceOf(token: TransportOptions["token"]): TokenSource | undefined {
+    return typeof token === "function" ? new TokenSource(token, this.timeout) : undefined;
+  }
+
+  /** A missing token must not fall back to this one's. It is the fault of a service's caller. */
+  withToken(token: string | TokenFunction): Transport {
+    const isUsable = typeof token === "string" ? isTokenText(token) : typeof token === "function";
+    if (!isUsable) {
+      throw new UnauthenticatedError(
+        'the token is missing, or has blanks or non-ASCII text; give only the token, without "Bearer"',
+      );
+    }
+    return new Transport(undefined, this.#options, this, token);
   }
 
   /**
@@ -149,7 +167,7 @@ export class Transport {
   /** Moves on from a node whose stream has ended or fallen silent. */
   async leave(stream: Response): Promise<void> {
     const address = this.#streamAddresses.get(stream);
-    if (address) await this.nodes.failed(address);
+    if (address) await this.nodes.failed(this.probe, address);
   }
 
   /** What the token function has given last. */
@@ -201,7 +219,7 @@ export class Transport {
         this.#options.onRetry?.(failure, this.nodes.current);
         continue;
       }
-      const identifying = this.nodes.identifying();
+      const identifying = this.nodes.identifying(this.probe);
       if (identifying) await waitAtMost(identifying, deadline - performance.now(), signal);
       const admitted = turns ? await turns.take(deadline - performance.now(), signal) : true;
       if (!admitted || signal?.aborted) {
@@ -227,7 +245,7 @@ export class Transport {
         }
         const answer = await this.attempt<T>(address, call, limit, signal, body, token);
         this.#beganIn ??= this.nodes.cluster.id;
-        this.nodes.answered(address);
+        this.nodes.answered(this.probe, address);
         return answer;
       } catch (thrown) {
         if (!(thrown instanceof FirnError)) throw thrown;
@@ -249,12 +267,12 @@ export class Transport {
       if (error.retry === "no") {
         if (error.status !== undefined) {
           if (error.status !== 401) this.#beganIn ??= cluster ?? this.nodes.cluster.id;
-          this.nodes.answered(address);
+          this.nodes.answered(this.probe, address);
         }
         throw mayBeDone && !conclusive.has(error.kind) ? unknown(error) : error;
       }
       if (call.unrepeatable && error.retry === "same-ids") {
-        if (!signal?.aborted) await this.nodes.failed(address, error);
+        if (!signal?.aborted) await this.nodes.failed(this.probe, address, error);
         const cause = signal?.aborted ? signal.reason : error;
         const message = `the change may have been made, and a retry could make it twice (${cause})`;
         throw new UnknownError(message, { cause });
@@ -267,7 +285,7 @@ export class Transport {
       if (endless && performance.now() - began >= longWorkMs)
         deadline = performance.now() + timeout;
       if (!signal?.aborted) {
-        await this.nodes.failed(address, error);
+        await this.nodes.failed(this.probe, address, error);
         await backOff(tries, signal);
       }
       if (signal?.aborted) throw mayBeDone ? unknown(signal.reason) : signal.reason;
@@ -381,7 +399,7 @@ export class Transport {
   /** Returns the id for a request's parameter, or throws if the request must not be sent. */
   async #clusterToName(address: string) {
     const { cluster } = this.nodes;
-    const named = await cluster.parameterFor(address);
+    const named = await cluster.parameterFor(this.probe, address);
     if (this.#beganIn !== undefined && this.#beganIn !== (named ?? cluster.id)) {
       throw new OtherHistoryError(
         `the call began in cluster ${this.#beganIn}, and all addresses lead to another one now; start it again if that is intended`,
@@ -429,7 +447,7 @@ export class Transport {
   }
 
   get #fixedToken(): string | undefined {
-    const token = this.#options.token ?? this.#defaultToken;
+    const token = this.#userToken ?? this.#options.token ?? this.#defaultToken;
     return typeof token === "function" ? undefined : token;
   }
 

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
-import { after, before, test } from "node:test";
+import { after, before, type TestContext, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import {
   type Appended,
@@ -14,8 +14,9 @@ import {
   RetryAfter,
   stringifyJson,
 } from "@firndb/client";
+import { startFirn } from "@firndb/client/testing";
 import { Cluster } from "./cluster.js";
-import { all, inCheckout } from "./helpers.js";
+import { addUser, all, inCheckout } from "./helpers.js";
 import { playTyped } from "./scenarios-typed.js";
 
 // biome-ignore lint/suspicious/noExplicitAny: scenarios are untyped data
@@ -228,6 +229,7 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
   },
   redeliver: (firn, { group, select: { from, to, ...select }, dry_run }) =>
     firn.redeliver(group, { ...select, from: point(from), to: point(to), dryRun: dry_run }),
+  with_token: async (firn, { token, steps }) => playAll(firn.withToken(token), steps),
   async repeat(firn, { times, step }) {
     for (let i = 0; i < times; i++) {
       await play(firn, JSON.parse(JSON.stringify(step).replaceAll("{i}", String(i))));
@@ -316,15 +318,25 @@ async function playAll(firn: Firn, steps: Data[]): Promise<void> {
   for (const step of steps) await play(firn, step);
 }
 
+async function startWithUsers(t: TestContext, users: Record<string, string>): Promise<string[]> {
+  const { addresses, stop } = await startFirn();
+  t.after(stop);
+  const admin = addUser(addresses, ["boss", "--role=admin"]);
+  for (const [name, rule] of Object.entries(users)) {
+    kept[name] = { token: addUser(addresses, [name, `--allow=${rule}`], admin) };
+  }
+  return addresses;
+}
+
 before(() => cluster.start());
 after(() => cluster.stop());
 
 const files = readdirSync(inCheckout("client/scenarios")).filter((file) => file.endsWith(".json"));
 assert.ok(files.length > 0);
 for (const file of files) {
-  test(file, { timeout: 120_000 }, async () => {
-    const { steps } = JSON.parse(readFileSync(inCheckout("client/scenarios", file), "utf8"));
-    await playAll(new Firn(cluster.addresses), steps);
+  test(file, { timeout: 120_000 }, async (t) => {
+    const { steps, users } = JSON.parse(readFileSync(inCheckout("client/scenarios", file), "utf8"));
+    await playAll(new Firn(users ? await startWithUsers(t, users) : cluster.addresses), steps);
   });
 }
 
