@@ -173,3 +173,15 @@ func (c *Client) WaitGroup(ctx context.Context, name string, p firn.Position) (p
 func (c *Client) WaitFor(ctx context.Context, group string, p firn.Position) (parked uint64, err error) {
 	return c.WaitGroup(ctx, group, p)
 }
+
+// WaitUntilIdle waits until the groups have nothing to deliver and nothing in flight, all at the same
+// time. That includes the events that their handlers append meanwhile. It does not wait for parked
+// events or for later retries, which the result counts. After timeout, a [firn.ErrTimeout] says what
+// is outstanding.
+func (c *Client) WaitUntilIdle(ctx context.Context, timeout time.Duration, groups ...string) (firn.Idle, error) {
+	if timeout < 0 {
+		return firn.Idle{}, firn.Errorf(firn.ErrInvalid, "the timeout is %v; give 0 or more", timeout)
+	}
+	m, err := ask[wire.IdleIs](ctx, c, &request{}, &wire.WaitIdle{Groups: groups, Wait: timeout})
+	return m.Idle, err
+}

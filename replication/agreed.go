@@ -15,7 +15,7 @@ func (n *Node) AgreedTime() (now time.Time, trusted bool) {
 	trusted = n.checkClock() == nil // first: a comparison that ends in between must count below
 	l := n.clock.look()
 	ahead := max(0, l.ahead+time.Duration(n.clock.doubt.Load()))
-	return time.UnixMicro(l.micros - ahead.Microseconds()).UTC(), trusted
+	return time.UnixMicro(l.micros - ahead.Microseconds() + n.o.TestClock.Ahead().Microseconds()).UTC(), trusted
 }
 
 // clockDoubt returns how much more than ahead this node's clock is ahead of the latest

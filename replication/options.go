@@ -7,6 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/task"
+	"github.com/firndb/firn/internal/testclock"
 	"github.com/firndb/firn/replication/peer"
 	"github.com/firndb/firn/replication/raftlog"
 )
@@ -84,6 +85,10 @@ type Options struct {
 	// while the machine sleeps. A jump of the wall clock is noticed by it.
 	// Default: the machine's own measure.
 	Elapsed func() time.Duration
+
+	// TestClock, unless it is nil, adds the time that it has skipped to that of proposals. Clocks are
+	// compared without it, so an advance is no jump. All members must share it.
+	TestClock *testclock.Clock
 
 	Logger  *slog.Logger
 	Metrics Metrics

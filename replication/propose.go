@@ -175,7 +175,7 @@ func (n *Node) buildEntry(items [][]byte) []byte {
 	for _, it := range items {
 		size += len(it)
 	}
-	return command.AppendEntry(make([]byte, 0, size), n.clock.stamp(), items...)
+	return command.AppendEntry(make([]byte, 0, size), n.clock.stamp()+n.o.TestClock.Ahead().Microseconds(), items...)
 }
 
 // enqueueTimeMin keeps a short heartbeat from turning a brief pause of the process into a refusal.

@@ -28,7 +28,7 @@ func (h host) Backup(ctx context.Context, actor string, m *wire.Backup, read fun
 	for _, file := range m.Held {
 		held[file.Sum] = int64(file.Bytes)
 	}
-	taken := h.env.Now()
+	taken := h.storeNow()
 	out, err := r.images.pacedImage(ctx, held, m.Rate, read)
 	if err != nil {
 		return 0, nil, err

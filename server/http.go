@@ -79,9 +79,9 @@ func (n *Node) startHTTP() *web.Door {
 
 func (n *Node) newConsole(api http.Handler) http.Handler {
 	if n.issuers == nil {
-		return console.New(api, nil)
+		return console.New(api, nil, n.env.TestClock)
 	}
-	return console.New(api, n.issuers)
+	return console.New(api, n.issuers, n.env.TestClock)
 }
 
 func (n *Node) dialTunnel(ctx context.Context, id string) (net.Conn, error) {

@@ -8,6 +8,7 @@ import (
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/internal/diskfs"
+	"github.com/firndb/firn/internal/testclock"
 	"github.com/firndb/firn/replication/peer"
 )
 
@@ -23,6 +24,9 @@ type Surroundings struct {
 	// Elapsed measures time, from any beginning; see [replication.Options]. A jump of
 	// the wall clock is noticed by it.
 	Elapsed func() time.Duration
+
+	// TestClock is the clock of firn up --test-clock, which all nodes share. It excludes Now and a bucket.
+	TestClock *testclock.Clock
 
 	Bucket bucket.Bucket // of the continuous backup; default: the one of Config.Bucket
 
@@ -71,3 +75,6 @@ func (s Surroundings) withDefaults(c *Config) Surroundings {
 	}
 	return s
 }
+
+// storeNow returns the store's time.
+func (n *Node) storeNow() time.Time { return n.env.Now().Add(n.env.TestClock.Ahead()) }

@@ -89,7 +89,8 @@ func newNode(c Config, s Surroundings) *Node {
 	}
 	n.service = service.New(service.Options{
 		EventBytesMax: c.Limits.EventBytes, AppendBytesMax: c.Limits.AppendBytes, AppendEventsMax: c.Limits.AppendEvents,
-		Node: host{n}, Access: c.access(n.issuers), Scavenge: service.Schedule(c.Scavenge), PurgeWithin: c.PurgeWithin, Now: n.env.Now,
+		Node: host{n}, Access: c.access(n.issuers), Scavenge: service.Schedule(c.Scavenge), PurgeWithin: c.PurgeWithin,
+		Now: n.storeNow, TestClock: n.env.TestClock,
 		Connections: &n.connections, Audit: c.auditRecorder(), GroupWithDeleted: c.groupWithDeleted,
 		Appended: n.metrics.Appended, Refused: n.metrics.Refused, Logger: n.log,
 		ConstraintRefused: n.metrics.ConstraintRefused, ConstraintLoaded: n.metrics.ConstraintLoaded,

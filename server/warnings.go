@@ -31,7 +31,7 @@ func (h host) Warnings() (all []string) {
 	all = append(all, cluster.Warnings...)
 	if ahead := h.storeAhead(r); ahead > aheadMax {
 		all = append(all, fmt.Sprintf("the store's time is %v ahead of this node's clock, since an event was appended with a clock that was wrong: new events carry the time %s until then",
-			ahead.Round(time.Second), h.env.Now().Add(ahead).UTC().Format(time.RFC3339)))
+			ahead.Round(time.Second), h.storeNow().Add(ahead).UTC().Format(time.RFC3339)))
 	}
 	if status, err := r.engine.ScheduleStatus(); err == nil && status.Paused {
 		all = append(all, fixedtext.SchedulesPaused+": none fires until firn schedule resume")
@@ -100,7 +100,7 @@ func tagRulesWaitFor(r *replica) (down []string) {
 // storeAhead returns how far the time of the last event is ahead of this node's clock.
 func (n *Node) storeAhead(r *replica) time.Duration {
 	_, last := r.engine.Head()
-	return last.Sub(n.env.Now())
+	return last.Sub(n.storeNow())
 }
 
 // clockTask logs when the store's time gets ahead of the clock, and when that ends.

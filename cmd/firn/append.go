@@ -18,7 +18,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/jsonline"
-	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/internal/shell"
 )
 
@@ -98,7 +97,7 @@ for schedules.`,
 				return err
 			}
 			if o.occurred != "" {
-				at, err := times.ParsePoint("--occurred", o.occurred, false, c.now())
+				at, err := c.parsePoint("--occurred", o.occurred, false)
 				if err == nil && at.Kind() != firn.PointMoment {
 					err = usage("--occurred %s: want a timestamp, like 2026-03-01T14:32:07Z", o.occurred)
 				}

@@ -31,7 +31,7 @@ See docs/guides/time-travel.md.`
 			return usage("--where is missing: a jq expression, like '.balance < 0'")
 		}
 		var err error
-		if q.StateQuery, err = o.Query(c.now(), words[0]); err != nil {
+		if q.StateQuery, err = o.Query(c.nowFor(o.At), words[0]); err != nil {
 			return err
 		}
 		return c.connected(cmd, func(s *session) error { return runBisect(s, q) })

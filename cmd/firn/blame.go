@@ -28,7 +28,7 @@ See docs/guides/time-travel.md.`
 			q.Path = words[1]
 		}
 		var err error
-		if q.StateQuery, err = o.Query(c.now(), words[0]); err != nil {
+		if q.StateQuery, err = o.Query(c.nowFor(o.At), words[0]); err != nil {
 			return err
 		}
 		return c.connected(cmd, func(s *session) error { return runBlame(s, q) })

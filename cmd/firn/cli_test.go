@@ -107,6 +107,7 @@ type memory struct {
 	pauseCalls
 	unsettledCalls
 	repairCalls
+	clockCalls
 	snapshotCalls
 	viewCalls
 
@@ -119,6 +120,10 @@ type memory struct {
 }
 
 var _ store = (*memory)(nil)
+
+func (*memory) Clock(context.Context) (firn.ClockStatus, error) {
+	return firn.ClockStatus{}, firn.ErrUnsupported
+}
 
 func (m *memory) Append(ctx context.Context, writes ...firn.Write) (firn.Appended, error) {
 	m.mu.Lock()

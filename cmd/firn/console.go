@@ -43,6 +43,7 @@ type console struct {
 	openTerminal func() (io.ReadCloser, error) // for answers, if in is no terminal; nil: there is none
 
 	dial   func(ctx context.Context, addrs string) (store, error)
+	early  earlyDial
 	launch local.Launcher
 
 	log *slog.Logger // takes the warnings and the last error of a node whose log is JSON; else nil
@@ -166,7 +167,7 @@ func (c *console) connected(cmd *cobra.Command, run func(*session) error) error 
 		if c.outage != nil {
 			s.patience.Rest() // the client asks outage when to give up
 		}
-		db, err := c.dial(s.ctx, c.addr)
+		db, err := c.connect(s.ctx)
 		if err != nil && c.outage != nil && s.ctx.Err() != nil {
 			return patience.ErrInterrupted
 		}

@@ -16,7 +16,6 @@ import (
 	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/internal/encoding/textfile"
-	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
@@ -58,7 +57,7 @@ func newListCommand(c *console, short string, classes ...firn.DefinitionClass) *
 	cmd := &cobra.Command{
 		Use: "list", Short: short, Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			bound, err := times.ParsePoint("--at", at, false, c.now())
+			bound, err := c.parsePoint("--at", at, false)
 			if err != nil {
 				return err
 			}

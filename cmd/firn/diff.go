@@ -10,7 +10,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/snapshot/history"
 )
 
@@ -30,10 +29,10 @@ See docs/guides/time-travel.md.`
 	cmd.RunE = func(cmd *cobra.Command, words []string) error {
 		q := firn.DiffQuery{Stream: words[0], Fold: o.Fold, Consistency: o.Consistency()}
 		var err error
-		if q.From, err = times.ParsePoint("A", words[1], true, c.now()); err != nil {
+		if q.From, err = c.parsePoint("A", words[1], true); err != nil {
 			return err
 		}
-		if q.To, err = times.ParsePoint("B", words[2], true, c.now()); err != nil {
+		if q.To, err = c.parsePoint("B", words[2], true); err != nil {
 			return err
 		}
 		return c.connected(cmd, func(s *session) error { return runDiff(s, q) })

@@ -12,7 +12,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/connect/cloudevents"
 	"github.com/firndb/firn/internal/connect/parquetout"
-	"github.com/firndb/firn/internal/encoding/times"
 )
 
 type exportOptions struct {
@@ -93,10 +92,10 @@ func (o *exportOptions) query(c *console) (firn.Query, error) {
 		return q, err
 	}
 	q.Raw, q.Consistency = !o.upcast, o.Consistency()
-	if q.From, err = times.ParsePoint("--from", o.from, q.Stream != "", c.now()); err != nil {
+	if q.From, err = c.parsePoint("--from", o.from, q.Stream != ""); err != nil {
 		return q, err
 	}
-	q.Bound, err = times.ParsePoint("--at", o.at, q.Stream != "", c.now())
+	q.Bound, err = c.parsePoint("--at", o.at, q.Stream != "")
 	return q, err
 }
 

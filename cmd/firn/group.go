@@ -50,7 +50,7 @@ func newGroupCreateCommand(c *console) *cobra.Command {
   firn group create mirror --all --from end --unordered --lease 2m`,
 		Args: cmdline.Args("NAME"),
 		RunE: func(cmd *cobra.Command, words []string) error {
-			g, err := o.Group(c.now(), words[0])
+			g, err := o.Group(c.nowFor(cmd.Flag("from").Value.String()), words[0])
 			if err != nil {
 				return err
 			}

@@ -39,7 +39,7 @@ See docs/guides/stuck-processes.md.`, firn.RedeliveryMax),
 		Args:              cmdline.Args("NAME"),
 		ValidArgsFunction: c.completeGroups,
 		RunE: func(cmd *cobra.Command, words []string) error {
-			which, err := o.selection(cmd.Flags(), c.now())
+			which, err := o.selection(cmd.Flags(), c.nowFor(o.from, o.to))
 			if err != nil {
 				return err
 			}

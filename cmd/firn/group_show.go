@@ -59,13 +59,14 @@ func runGroupShow(s *session, name string) error {
 }
 
 func (s *session) unsettledTable(all *firn.Unsettled) error {
+	now := s.storeNow()
 	if len(all.Events) > 0 {
 		_, _ = fmt.Fprintln(s.print.W)
 	}
 	for i := range all.Events {
 		e := &all.Events[i]
 		state := "in flight for " + roughly(e.Held)
-		if wait := e.Due.Sub(s.now()); !e.InFlight && wait > 0 {
+		if wait := e.Due.Sub(now); !e.InFlight && wait > 0 {
 			state = "retry in " + roughly(wait)
 		} else if !e.InFlight {
 			state = "retry is due"

@@ -12,7 +12,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/jsonline"
-	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/snapshot/history"
 )
@@ -49,10 +48,10 @@ See docs/guides/time-travel.md.`
 		if o.match != nil && o.patch {
 			return usage("--patch follows the state through all events of the stream; leave it out, or --tag and --query")
 		}
-		if o.start, err = times.ParsePoint("--from", o.from, true, c.now()); err != nil {
+		if o.start, err = c.parsePoint("--from", o.from, true); err != nil {
 			return err
 		}
-		if o.end, err = times.ParsePoint("--at", o.At, true, c.now()); err != nil {
+		if o.end, err = c.parsePoint("--at", o.At, true); err != nil {
 			return err
 		}
 		return c.connected(cmd, func(s *session) error { return runLog(s, o) })

@@ -54,6 +54,8 @@ func (c *console) execute(ctx context.Context, root *cobra.Command, args []strin
 	}
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return cmdline.FlagError(cmd, err, args) })
 	defer c.flushLog()
+	c.early = earlyDial{ctx: ctx}
+	defer c.early.close()
 	return c.finish(root.ExecuteContext(ctx), args)
 }
 
@@ -78,7 +80,7 @@ func newRootCommand(c *console) *cobra.Command {
 		title    string
 		commands []*cobra.Command
 	}{
-		{"Start a cluster:", []*cobra.Command{newUpCommand(c), newServeCommand(c), newDemoCommand(c)}},
+		{"Start a cluster:", []*cobra.Command{newUpCommand(c), newServeCommand(c), newDemoCommand(c), newClockCommand(c)}},
 		{"Write and read events:", []*cobra.Command{newAppendCommand(c), newReadCommand(c), newTraceCommand(c), newOutstandingCommand(c), newSubscribeCommand(c), newScheduleCommand(c), newStreamsCommand(c)}},
 		{"Inspect past states (time travel):", []*cobra.Command{newLogCommand(c), newStateCommand(c), newDiffCommand(c), newBlameCommand(c), newBisectCommand(c)}},
 		{"Query with SQL:", []*cobra.Command{newViewCommand(c), newSQLCommand(c)}},

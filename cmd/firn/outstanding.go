@@ -70,7 +70,7 @@ func runOutstanding(s *session, stream string, all bool) error {
 		}
 		return s.print.Line(line)
 	}
-	for _, line := range outstandingLines(stream, &found, s.now()) {
+	for _, line := range outstandingLines(stream, &found, s.storeNow()) {
 		if _, err := fmt.Fprintln(s.print.W, s.print.Shown("", escape.Cell(line))); err != nil {
 			return err
 		}

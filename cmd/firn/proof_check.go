@@ -13,7 +13,6 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/encoding/textfile"
-	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/internal/proof"
 )
 
@@ -40,11 +39,11 @@ pass them with --since. Without them, the check proves nothing.`,
   firn proof check audit --since monday.checkpoint --strict`,
 		Args: proofArgs(),
 		RunE: func(cmd *cobra.Command, words []string) error {
-			from, err := times.ParsePoint("--from", o.from, false, c.now())
+			from, err := c.parsePoint("--from", o.from, false)
 			if err != nil {
 				return err
 			}
-			at, err := times.ParsePoint("--at", o.at, false, c.now())
+			at, err := c.parsePoint("--at", o.at, false)
 			if err != nil {
 				return err
 			}

@@ -13,7 +13,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
-	"github.com/firndb/firn/internal/encoding/times"
 )
 
 type readOptions struct {
@@ -88,10 +87,10 @@ func (o *readOptions) query(c *console) (firn.Query, error) {
 	}
 	q.Limit, q.Backwards, q.Raw, q.System = o.limit, o.backwards, o.raw, o.system
 	q.Consistency = o.Consistency()
-	if q.From, err = times.ParsePoint("--from", o.from, q.Stream != "", c.now()); err != nil {
+	if q.From, err = c.parsePoint("--from", o.from, q.Stream != ""); err != nil {
 		return q, err
 	}
-	if q.Bound, err = times.ParsePoint("--at", o.at, q.Stream != "", c.now()); err != nil {
+	if q.Bound, err = c.parsePoint("--at", o.at, q.Stream != ""); err != nil {
 		return q, err
 	}
 	return q, nil

@@ -8,7 +8,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
-	"github.com/firndb/firn/internal/encoding/times"
 )
 
 func newRewindCommand(c *console) *cobra.Command {
@@ -30,7 +29,7 @@ Use --to end to skip all existing events.`,
 			if to == "" {
 				return usage("--to is missing: a position, a timestamp, start or end")
 			}
-			p, err := times.ParsePoint("--to", to, false, c.now())
+			p, err := c.parsePoint("--to", to, false)
 			if err != nil {
 				return err
 			}

@@ -69,7 +69,7 @@ permission.`,
 			if err != nil {
 				return err
 			}
-			q, err := o.Query(c.now(), statement, args)
+			q, err := o.Query(c.nowFor(cmd.Flag("at").Value.String()), statement, args)
 			if err != nil {
 				return err
 			}

@@ -29,7 +29,7 @@ recorded later. See docs/guides/bitemporal.md.`
   firn state order-42 --at 2026-03-01
   firn state order-42 --at 5 --fold merge`
 	cmd.RunE = func(cmd *cobra.Command, words []string) error {
-		q, err := o.Query(c.now(), words[0])
+		q, err := o.Query(c.nowFor(o.At), words[0])
 		if err != nil {
 			return err
 		}

@@ -46,6 +46,7 @@ type store interface {
 	pauseCalls
 	unsettledCalls
 	repairCalls
+	clockCalls
 	snapshotCalls
 	viewCalls
 

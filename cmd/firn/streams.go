@@ -17,7 +17,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
-	"github.com/firndb/firn/internal/encoding/times"
 )
 
 type streamsOptions struct {
@@ -46,7 +45,7 @@ func newStreamsCommand(c *console) *cobra.Command {
 			if match != nil {
 				q.Match = &match
 			}
-			if q.Bound, err = times.ParsePoint("--at", o.at, false, c.now()); err != nil {
+			if q.Bound, err = c.parsePoint("--at", o.at, false); err != nil {
 				return err
 			}
 			if err := q.Check(); err != nil {

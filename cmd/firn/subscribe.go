@@ -14,7 +14,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/jsonline"
-	"github.com/firndb/firn/internal/encoding/times"
 )
 
 type subscribeOptions struct {
@@ -50,12 +49,12 @@ position and pass the result as --from @N, together with its history id as --his
 			if len(words) > 0 {
 				o.Stream = words[0]
 			}
+			if !o.untilCaughtUp {
+				c.outlast(cmd)
+			}
 			q, err := o.query(c)
 			if err != nil {
 				return err
-			}
-			if !o.untilCaughtUp {
-				c.outlast(cmd)
 			}
 			return stopped(c.connected(cmd, func(s *session) error { return runSubscribe(s, q, &o) }))
 		},
@@ -84,7 +83,7 @@ func (o *subscribeOptions) query(c *console) (firn.Query, error) {
 			return q, usage("--history %v", err)
 		}
 	}
-	if q.From, err = times.ParsePoint("--from", o.from, q.Stream != "", c.now()); err != nil {
+	if q.From, err = c.parsePoint("--from", o.from, q.Stream != ""); err != nil {
 		return q, err
 	}
 	return q, q.CheckSubscribe()

@@ -204,7 +204,7 @@ func (t *tracer) printTraced(e *firn.Event, branch []bool, asked, hasEffects boo
 		line += "  ←"
 	}
 	lines := []string{line}
-	for _, note := range traceNotes(&outstanding, t.now()) {
+	for _, note := range traceNotes(&outstanding, t.storeNow()) {
 		if t.terminalOut {
 			lines = append(lines, treeIndent(branch)+treeIndent([]bool{!hasEffects})+note)
 		} else { // programs read one line for each event

@@ -19,6 +19,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/shop"
 	"github.com/firndb/firn/internal/dirkind"
 	"github.com/firndb/firn/internal/openfiles"
+	"github.com/firndb/firn/internal/testclock"
 	"github.com/firndb/firn/server"
 )
 
@@ -28,6 +29,7 @@ type upOptions struct {
 	port  int
 	temp  bool
 
+	testClock   bool
 	example     bool
 	live        bool
 	kurrentPort int
@@ -63,10 +65,13 @@ With --from, the first start restores a copy of a backup, like firn restore --co
 serves it from a single node. Consumer groups and schedules are paused. The data is
 stored in ./firn-copy, unless --dir or --temp is given. Running the same command again
 reuses that copy; remove the directory to get a fresh copy. --bucket-key and
---bucket-endpoint also apply to --from.`,
+--bucket-endpoint also apply to --from.
+
+With --temp --test-clock, tests can skip time with firn clock advance.`,
 		Example: `  firn up
   firn up --example
   firn up --example --live
+  firn up --temp --test-clock
   firn up --from s3://firn/shop --bucket-key bucket.key --temp`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -74,6 +79,9 @@ reuses that copy; remove the directory to get a fresh copy. --bucket-key and
 				return usage("--live keeps the example shop busy, so it cannot go with --example=false")
 			}
 			o.example = o.example || o.live
+			if err := o.checkTestClock(); err != nil {
+				return err
+			}
 			if err := o.checkFrom(cmd); err != nil {
 				return err
 			}
@@ -96,6 +104,7 @@ reuses that copy; remove the directory to get a fresh copy. --bucket-key and
 	f.IntVar(&o.kurrentPort, "kurrentdb-port", 2113, "port of the first node for KurrentDB clients, or 0 to disable the KurrentDB protocol")
 	f.BoolVar(&o.showDeleted, "kurrentdb-show-deleted", false, "include soft-deleted and expired events in $all and its subscriptions until a scavenge, as KurrentDB does")
 	f.BoolVar(&o.temp, "temp", false, "store the data in a temporary directory that is removed on exit")
+	f.BoolVar(&o.testClock, "test-clock", false, "let firn clock advance move the time forward; requires --temp, and excludes --bucket and --from")
 	f.BoolVar(&o.example, "example", false, "start with a generated example shop, stored in ./"+exampleDir)
 	f.BoolVar(&o.live, "live", false, "keep placing new orders in the example shop; implies --example")
 	local.AddHTTPFlags(f, &o.http)
@@ -114,6 +123,21 @@ func (o *upOptions) check(dirGiven bool) error {
 		return usage("--kurrentdb-port %d; want 1 to %d, or 0 for none", o.kurrentPort, 65536-o.nodes)
 	case o.temp && dirGiven:
 		return usage("both --temp and --dir are given; the data is either kept or not")
+	}
+	return nil
+}
+
+// checkTestClock keeps a test clock away from data that matters. A store's time never goes back, and
+// an advance expires events and backups.
+func (o *upOptions) checkTestClock() error {
+	switch {
+	case !o.testClock:
+	case !o.temp:
+		return usage("--test-clock requires --temp: a store that is kept would stay in the future")
+	case o.bucket.URL != "":
+		return usage("both --test-clock and --bucket are given; events from the future must not reach a bucket, so leave out one of them")
+	case o.from.backup != "":
+		return usage("both --test-clock and --from are given; an advance would fire the deadlines of real data, so leave out one of them")
 	}
 	return nil
 }
@@ -211,7 +235,11 @@ func runUp(s *session, o upOptions) (err error) {
 	if limit := openfiles.Limit(); limit/o.nodes < upOpenFilesLow { // the nodes' own warning is not shown
 		fmt.Fprintf(s.err, "the limit of %d open files is low, so each node accepts only %d connections; ulimit -n raises it\n", limit, openfiles.Divide(limit/o.nodes).Clients)
 	}
-	var launch local.Launcher = local.WithHTTP{Launcher: s.launch, HTTP: o.http}
+	launch := s.launch
+	if o.testClock {
+		launch = local.InProcess{TestClock: testclock.New()}
+	}
+	launch = local.WithHTTP{Launcher: launch, HTTP: o.http}
 	launch = local.WithBucket{Launcher: launch, Bucket: o.bucket}
 	if o.showDeleted {
 		launch = local.ShowingDeleted{Launcher: launch}

@@ -11,7 +11,6 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/internal/encoding/times"
 )
 
 func newWaitCommand(c *console) *cobra.Command {
@@ -28,11 +27,11 @@ given.`,
 		Args:              cmdline.Args("NAME", "P"),
 		ValidArgsFunction: c.completeGroups,
 		RunE: func(cmd *cobra.Command, words []string) error {
-			p, err := times.ParsePoint("P", words[1], false, c.now())
+			c.outlast(cmd)
+			p, err := c.parsePoint("P", words[1], false)
 			if err != nil {
 				return err
 			}
-			c.outlast(cmd)
 			return c.connected(cmd, func(s *session) error { return runWait(s, words[0], p) })
 		},
 	}

@@ -116,7 +116,7 @@ func (c *Coordinator) fetch(ctx context.Context, deliveries []Delivery, items []
 	c.fetchErr, c.fetchedAt = failure, c.o.Now()
 	for i, it := range items {
 		if c.delivered[deliveries[i].Token.Number] == it {
-			it.fetching, it.deadline = false, c.o.Now().Add(c.group.Lease)
+			it.fetching, it.deadline = false, c.machineNow().Add(c.group.Lease)
 			held = append(held, it)
 		}
 	}

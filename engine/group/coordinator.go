@@ -15,6 +15,7 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/archivewait"
+	"github.com/firndb/firn/internal/testclock"
 )
 
 // Log gives access to the Raft log on the leader.
@@ -33,6 +34,8 @@ type Options struct {
 	Epoch   uint64 // identifies the leadership: the Raft term
 	Now     func() time.Time
 	Logger  *slog.Logger
+
+	TestClock *testclock.Clock // the clock behind Now, if it is one; else nil
 
 	WithDeleted bool // soft-deleted and expired events are delivered until a scavenge
 
@@ -327,7 +330,7 @@ func (c *Coordinator) await(trouble bool) {
 	}
 	now := c.o.Now()
 	c.mu.Lock()
-	soonest := sooner(c.leaseAt, c.reviewAt)
+	soonest := sooner(c.storeTime(c.leaseAt), c.reviewAt)
 	c.mu.Unlock()
 	soonest = sooner(soonest, c.flowRetry.At())
 	if c.flight == nil {

@@ -69,7 +69,7 @@ func (c *Coordinator) Extend(tokens []firn.Token) (void int, err error) {
 // Extend starts the leases of deliveries again. void is the number of tokens that
 // were no longer valid.
 func (u *Consumer) Extend(tokens []firn.Token) (void int, err error) {
-	c, now := u.c, u.c.o.Now()
+	c, now := u.c, u.c.machineNow()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, t := range tokens {

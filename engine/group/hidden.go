@@ -181,7 +181,7 @@ func (c *Coordinator) review() error {
 // their lease runs, and their event is visible and was not erased meanwhile. If it skips
 // one of the others, the group counts it as hidden, or delivers its replacement.
 func (u *Consumer) StillDue() ([]firn.Token, error) {
-	c, now := u.c, u.c.o.Now()
+	c, now := u.c, u.c.machineNow()
 	var items []*item
 	var tokens []firn.Token
 	c.mu.Lock()

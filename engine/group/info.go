@@ -22,6 +22,9 @@ type view struct {
 	due     firn.Position
 	known   bool
 
+	atRest bool // see Coordinator.isAtRest
+	dueAt  time.Time
+
 	// For the lag.
 	selection *firn.Group
 	step      uint64
@@ -41,6 +44,7 @@ func (c *Coordinator) publish() {
 	if len(c.flow) > 0 {
 		v.passed, v.oldest = c.flow[0].position-1, c.flow[0].time
 	}
+	v.atRest, v.dueAt = c.isAtRest(), c.dueAt
 	c.publishView(v)
 }
 

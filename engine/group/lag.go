@@ -142,12 +142,12 @@ func (c *Coordinator) measureLag(ctx context.Context, s lagState) (_ lagCount, o
 		open = placesOf(c.view.flow)
 	}
 	c.mu.Unlock()
-	began := c.o.Now()
+	began := c.machineNow()
 	count, err := c.countLag(ctx, s, open)
 	now := c.o.Now()
 	c.mu.Lock()
 	m := &c.lag
-	m.counting.cost, m.counting.triedAt = now.Sub(began), now
+	m.counting.cost, m.counting.triedAt = now.Sub(c.storeTime(began)), now
 	if err != nil {
 		return count, false
 	}

@@ -58,12 +58,12 @@ func (c *Coordinator) sampleLag(ctx context.Context, s lagState) {
 		return
 	}
 	c.mu.Unlock()
-	began := c.o.Now()
+	began := c.machineNow()
 	sample, err := c.takeSample(ctx, s)
 	now := c.o.Now()
 	c.mu.Lock()
 	m := &c.lag
-	m.sampling.cost, m.sampling.triedAt = now.Sub(began), now
+	m.sampling.cost, m.sampling.triedAt = now.Sub(c.storeTime(began)), now
 	m.sampleFailed = err != nil && ctx.Err() == nil
 	if sample.size >= sampleSizeMin {
 		m.sample = sample

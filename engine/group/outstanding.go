@@ -40,7 +40,7 @@ func (c *Coordinator) Statuses(events []engine.Place) ([]firn.EventStatus, error
 	defer c.mu.Unlock()
 	for _, it := range c.delivered {
 		if e := unhandled[it.position]; e != nil {
-			e.State, e.Time, e.WaitsFor = firn.DeliveryInFlight, it.deadline.UTC(), 0
+			e.State, e.Time, e.WaitsFor = firn.DeliveryInFlight, c.storeTime(it.deadline).UTC(), 0
 		}
 	}
 	return all, nil

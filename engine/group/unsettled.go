@@ -23,7 +23,7 @@ func (c *Coordinator) Unsettled(ctx context.Context) (firn.Unsettled, error) {
 		return firn.Unsettled{}, err
 	}
 	now := c.o.Now()
-	inFlight := c.inFlight(now)
+	inFlight := c.inFlight(c.machineNow())
 	all := firn.Unsettled{Events: slices.Clone(inFlight[:min(len(inFlight), firn.UnsettledMax)]), More: len(inFlight) > firn.UnsettledMax}
 	for i := range all.Events {
 		if err := c.addLastError(&all.Events[i]); err != nil {
@@ -52,7 +52,7 @@ func (c *Coordinator) inFlight(now time.Time) []firn.UnsettledEvent {
 	for _, it := range c.delivered {
 		all = append(all, firn.UnsettledEvent{
 			Stream: it.stream, Revision: firn.Revision(it.revision), Position: it.position,
-			InFlight: true, Held: max(0, now.Sub(it.handedAt)), Due: it.deadline.UTC(), Failures: it.attempts,
+			InFlight: true, Held: max(0, now.Sub(it.handedAt)), Due: c.storeTime(it.deadline).UTC(), Failures: it.attempts,
 		})
 	}
 	c.mu.Unlock()

@@ -59,12 +59,12 @@ const waitingFew = 16
 
 // measureWaiting is like measureLag.
 func (c *Coordinator) measureWaiting(ctx context.Context) (ok bool) {
-	v, m, began := c.view, &c.waitingEvents, c.o.Now()
+	v, m, began := c.view, &c.waitingEvents, c.machineNow()
 	c.mu.Unlock()
 	events, partial, err := c.countWaiting(ctx, &v)
 	now := c.o.Now()
 	c.mu.Lock()
-	m.pace.cost, m.pace.triedAt = now.Sub(began), now
+	m.pace.cost, m.pace.triedAt = now.Sub(c.storeTime(began)), now
 	if err == nil {
 		m.events, m.partial, m.selection, m.edits, m.at = events, partial, v.selection, v.waitingEdits, now
 	} else if events > m.events {

@@ -87,6 +87,10 @@ func groupOperations() []operation {
 			_, err := d.db.Rewind(d.ctx, d.group, firn.StartPoint(), true)
 			return err
 		})},
+		{name: "wait until idle", is: kinds(wire.KindWaitIdle), role: firn.RoleRead, of: onGroup, do: only(func(d *doing) error {
+			_, err := d.db.WaitUntilIdle(d.ctx, 0, d.group)
+			return err
+		})},
 		{name: "wait for a group", is: kinds(wire.KindWaitGroup), role: firn.RoleRead, of: onGroup, do: only(func(d *doing) error {
 			_, err := d.db.WaitGroup(d.ctx, d.group, 0)
 			return err

@@ -65,6 +65,14 @@ func scheduleOperations() []operation {
 		{name: "resume schedules", is: kinds(wire.KindResumeSchedules), role: firn.RoleAdmin, right: firn.RightOperate, do: only(func(d *doing) error {
 			return d.db.ResumeSchedules(d.ctx)
 		})},
+		{name: "read the test clock", is: kinds(wire.KindClock), role: firn.RoleRead, do: only(func(d *doing) error {
+			_, err := d.db.Clock(d.ctx)
+			return err
+		})},
+		{name: "advance the test clock", is: kinds(wire.KindAdvanceClock), role: firn.RoleAdmin, right: firn.RightOperate, do: only(func(d *doing) error {
+			_, err := d.db.AdvanceClock(d.ctx, firn.Advance{})
+			return err
+		})},
 		{name: "status of schedules", is: kinds(wire.KindScheduleStatus), role: firn.RoleRead, do: only(func(d *doing) error {
 			_, err := d.db.ScheduleStatus(d.ctx)
 			return err

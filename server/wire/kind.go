@@ -162,6 +162,12 @@ const (
 	KindRedeliver     Kind = 162 // C
 	KindRedelivered   Kind = 163 // N
 
+	KindClock        Kind = 164 // C
+	KindClockIs      Kind = 165 // N
+	KindAdvanceClock Kind = 166 // C
+	KindWaitIdle     Kind = 167 // C
+	KindIdleIs       Kind = 168 // N
+
 	// Reserved: 66–68 for subscriptions, 115–127 for images and backups.
 )
 
@@ -263,6 +269,10 @@ var operations = [256]struct {
 	KindUnsettled:   {message{"Unsettled", empty[Unsettled]}, Operation{Answer: KindUnsettledAre, Feature: FeatureUnsettled}},
 	KindOutstanding: {message{"Outstanding", empty[Outstanding]}, Operation{Answer: KindOutstandingIs, Feature: FeatureOutstanding}},
 	KindRedeliver:   {message{"Redeliver", empty[Redeliver]}, Operation{Answer: KindRedelivered, Changes: true, Lasts: true, Feature: FeatureRedelivery}},
+
+	KindClock:        {message{"Clock", plain}, Operation{Answer: KindClockIs, Feature: FeatureClock}},
+	KindAdvanceClock: {message{"AdvanceClock", empty[AdvanceClock]}, Operation{Answer: KindClockIs, Changes: true, Lasts: true, Feature: FeatureClock}},
+	KindWaitIdle:     {message{"WaitIdle", empty[WaitIdle]}, Operation{Answer: KindIdleIs, Lasts: true, Feature: FeatureIdle}},
 }
 
 // others has the kinds that start no call: answers, and the messages of the connection.
@@ -328,6 +338,8 @@ var others = [256]message{
 	KindRedelivered:      {"Redelivered", empty[Redelivered]},
 	KindErased:           {"Erased", empty[Erased]},
 	KindErasureList:      {"ErasureList", empty[ErasureList]},
+	KindClockIs:          {"ClockIs", empty[ClockIs]},
+	KindIdleIs:           {"IdleIs", empty[IdleIs]},
 }
 
 func empty[T any, M interface {

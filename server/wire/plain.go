@@ -2,7 +2,7 @@ package wire
 
 // Plain is a message without fields: Ping, Pong, Goodbye, Cancel, End and Done,
 // and the requests Stats, Status, Verify, VerifyArchive, WhoAmI, PauseSchedules,
-// ResumeSchedules, ScheduleStatus and SlowQueries.
+// ResumeSchedules, ScheduleStatus, SlowQueries and Clock.
 //
 //	[]
 type Plain struct{ Is Kind }

@@ -366,6 +366,11 @@ func samples() []sample {
 		{"settle-asks-due", 36, &wire.Settle{Consume: 35, AsksDue: true}},
 		{"still-due", 36, &wire.StillDue{Tokens: []firn.Token{{Epoch: 7, Number: 300}}}},
 		{"counted", 36, &wire.Counted{Count: 1}},
+		{"clock", 38, &wire.Plain{Is: wire.KindClock}},
+		{"advance-clock", 38, &wire.AdvanceClock{Advance: firn.Advance{ID: firn.ID{15: 1}, By: time.Hour, Jump: true, Groups: []string{"billing"}}}},
+		{"clock-is", 38, &wire.ClockIs{Status: firn.ClockStatus{Now: time.Unix(1_772_000_000, 0).UTC(), Ahead: time.Hour, SchedulesPaused: true}}},
+		{"wait-idle", 39, &wire.WaitIdle{Groups: []string{"billing", "mail"}, Wait: time.Second}},
+		{"idle-is", 39, &wire.IdleIs{Idle: firn.Idle{Parked: 1, Retrying: 2, NextRetry: time.Unix(1_772_000_000, 0).UTC()}}},
 		{"unsettled", 37, &wire.Unsettled{Group: "billing"}},
 		{"unsettled-are", 37, &wire.UnsettledAre{Unsettled: firn.Unsettled{More: true, Events: []firn.UnsettledEvent{{
 			Stream: "order-7", Revision: 1, Position: 19, ID: someID, Type: "OrderPaid", Age: time.Minute,

@@ -159,3 +159,10 @@ type Waited struct {
 	Position firn.Position `json:"position"`
 	Parked   uint64        `json:"parked"`
 }
+
+// Idle counts what idle groups have not handled.
+type Idle struct {
+	Parked    uint64    `json:"parked"`
+	Retrying  uint64    `json:"retrying"`
+	NextRetry time.Time `json:"next_retry,omitzero"`
+}

@@ -57,7 +57,7 @@ func (v *visit) activity(cluster *jsonapi.Cluster) (a activity, err error) {
 // events as the head moved in it.
 func (a *activity) countBars(v *visit, first, last *firn.Event) error {
 	a.From, a.To, a.BarSpan = first.Time, last.Time, last.Time.Sub(first.Time)/historyBars
-	if a.BarSpan < time.Second || a.To.After(time.Now()) {
+	if a.BarSpan < time.Second || a.To.After(v.clock.Now()) {
 		return nil
 	}
 	counted := first.Position - 1

@@ -8,6 +8,8 @@ import (
 	"net/http"
 	"sync"
 	"time"
+
+	"github.com/firndb/firn/internal/testclock"
 )
 
 // answer is a page, a redirect or a file.
@@ -16,10 +18,12 @@ type answer interface{ send(*visit) }
 //go:embed templates
 var templateFiles embed.FS
 
-// templates are parsed at the first visit, not at the start of every command.
-var templates = sync.OnceValue(func() *template.Template {
-	return template.Must(template.New("").Funcs(templateFuncs).ParseFS(templateFiles, "templates/*.html"))
-})
+// templatesFor parses the templates at the first visit, not at the start of every node.
+func templatesFor(clock *testclock.Clock) func() *template.Template {
+	return sync.OnceValue(func() *template.Template {
+		return template.Must(template.New("").Funcs(templateFuncs).Funcs(clockFuncs(clock)).ParseFS(templateFiles, "templates/*.html"))
+	})
+}
 
 // page is a template with its data, inside the layout.
 type page struct {
@@ -38,7 +42,7 @@ type page struct {
 func (p page) send(v *visit) {
 	p.Viewer, p.Local = v.viewer, v.leaderless
 	var b bytes.Buffer
-	t := templates()
+	t := v.templates()
 	err := t.ExecuteTemplate(&b, "top", p)
 	if err == nil {
 		err = t.ExecuteTemplate(&b, p.template+".html", p.data)

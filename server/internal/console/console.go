@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/testclock"
 )
 
 // handler returns what to answer a visit with.
@@ -67,12 +68,13 @@ const formBytesMax = 1 << 20
 // New returns the handler of /, /console and everything below /console/. api
 // answers the routes under /v1. providers may be nil. The caller refuses POST
 // requests from other origins.
-func New(api http.Handler, providers Providers) http.Handler {
+func New(api http.Handler, providers Providers, clock *testclock.Clock) http.Handler {
+	templates := templatesFor(clock)
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /console/assets/{name}", serveAsset)
 	for pattern, handle := range routes {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
-			serve(&visit{api: api, providers: providers, w: w, r: r}, handle)
+			serve(&visit{api: api, providers: providers, clock: clock, templates: templates, w: w, r: r}, handle)
 		})
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -33,10 +33,10 @@ func (d delivery) isFailing() bool {
 }
 
 // Explanation says why the event is in its state, or what happens to it next.
-func (d delivery) Explanation() string {
+func (d delivery) Explanation(now time.Time) string {
 	when, failures := "", ""
 	if !d.Time.IsZero() {
-		when = " " + fromNow(d.Time)
+		when = " " + fromNow(d.Time, now)
 	}
 	if d.Failures > 0 {
 		failures = ", after " + count(d.Failures, "failed attempt")
@@ -47,7 +47,7 @@ func (d delivery) Explanation() string {
 	case firn.DeliveryDropped:
 		return "Dropped" + when + failures + "."
 	case firn.DeliveryRetrying:
-		if d.Time.Before(time.Now()) {
+		if d.Time.Before(now) {
 			when = ""
 		}
 		return "The next attempt is due" + when + failures + "."

@@ -10,6 +10,7 @@ import (
 	"github.com/dustin/go-humanize"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/testclock"
 )
 
 var templateFuncs = template.FuncMap{
@@ -18,8 +19,6 @@ var templateFuncs = template.FuncMap{
 	"size":    humanize.IBytes,
 	"span":    span,
 	"seconds": seconds,
-	"ago":     func(t time.Time) string { return span(time.Since(t)) + " ago" },
-	"fromNow": fromNow,
 	"utc":     func(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05 MST") },
 	"iso":     firnTime,
 	"preview": preview,
@@ -28,6 +27,16 @@ var templateFuncs = template.FuncMap{
 	"actor":   shortActor,
 	"waiting": waitingEvents,
 	"join":    strings.Join,
+}
+
+// clockFuncs are the functions that need the store's time.
+func clockFuncs(clock *testclock.Clock) template.FuncMap {
+	return template.FuncMap{
+		"now":        clock.Now,
+		"clockAhead": clock.Ahead,
+		"ago":        func(t time.Time) string { return span(clock.Now().Sub(t)) + " ago" },
+		"fromNow":    func(t time.Time) string { return fromNow(t, clock.Now()) },
+	}
 }
 
 func firnTime(t time.Time) string { return firn.MomentPoint(t).String() }
@@ -70,11 +79,11 @@ func span(d time.Duration) string {
 }
 
 // fromNow writes "in 2 hours" or "2 hours ago".
-func fromNow(t time.Time) string {
-	if wait := time.Until(t); wait > 0 {
+func fromNow(t, now time.Time) string {
+	if wait := t.Sub(now); wait > 0 {
 		return "in " + span(wait)
 	}
-	return span(time.Since(t)) + " ago"
+	return span(now.Sub(t)) + " ago"
 }
 
 func seconds(s float64) string { return span(time.Duration(s * float64(time.Second))) }

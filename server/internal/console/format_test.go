@@ -32,7 +32,7 @@ func TestIndentJSON(t *testing.T) {
 
 func TestShownTimesCanBeTyped(t *testing.T) {
 	for _, text := range []string{"2020-03-01 14:32:00 UTC", "2020-03-01 16:32:00 UTC+02:00", " 2020-03-01 14:32"} {
-		if got, err := parsePoint(text, true); err != nil || got.String() != "2020-03-01T14:32:00.999999Z" {
+		if got, err := new(visit).parsePoint(text, true); err != nil || got.String() != "2020-03-01T14:32:00.999999Z" {
 			t.Errorf("%q is %v (%v)", text, got, err)
 		}
 	}

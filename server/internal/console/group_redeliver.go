@@ -76,11 +76,11 @@ func readRedelivery(v *visit) (r jsonapi.Redelivery, err error) {
 		}
 		r.IDs = append(r.IDs, id)
 	}
-	from, err := parseStart(v.param("from"))
+	from, err := v.parseStart(v.param("from"))
 	if err != nil {
 		return r, err
 	}
-	to, err := parsePoint(v.param("to"), false)
+	to, err := v.parsePoint(v.param("to"), false)
 	if !from.IsZero() {
 		r.From = from.String()
 	}

@@ -43,7 +43,7 @@ func rewind(v *visit) (answer, error) {
 }
 
 func requestRewind(v *visit, dryRun bool) (*jsonapi.Rewound, error) {
-	to, err := parsePoint(v.param("to"), false)
+	to, err := v.parsePoint(v.param("to"), false)
 	if err != nil {
 		return nil, err
 	}

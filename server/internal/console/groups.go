@@ -59,8 +59,8 @@ func (g groupView) LagNote() string {
 }
 
 // State says how long a consumer has had an event, or when it is tried again.
-func (groupView) State(e jsonapi.UnsettledEvent) string {
-	switch wait := time.Until(e.Due); {
+func (groupView) State(e jsonapi.UnsettledEvent, now time.Time) string {
+	switch wait := e.Due.Sub(now); {
 	case e.State == "in_flight":
 		return "In flight for " + seconds(e.HeldSeconds)
 	case wait > 0:

@@ -51,7 +51,7 @@ func (l *liveView) With(name string, value any) string {
 }
 
 func (l *liveView) read(v *visit) error {
-	until, err := parsePoint(l.Until, false)
+	until, err := v.parsePoint(l.Until, false)
 	if err != nil {
 		return err
 	}

@@ -83,7 +83,7 @@ func testOutstandingUnchecked(u user) {
 	api := http.NewServeMux()
 	api.Handle("/", httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: u.get(address).Request.URL.Host}))
 	api.Handle("/v1/outstanding", http.NotFoundHandler())
-	older := httptest.NewServer(console.New(api, nil))
+	older := httptest.NewServer(console.New(api, nil, nil))
 	defer older.Close()
 	u.base = older.URL + "/console/"
 	stream := u.get(address)

@@ -14,7 +14,7 @@ var shownTime = regexp.MustCompile(`^\S+ +\d\d?:\d\d(:[0-5]\d([.,]\d+)?([+-]\d\d
 
 // parsePoint reads a point as the command line takes it, or a time as the
 // console shows it. A time without a zone is in UTC.
-func parsePoint(text string, oneStream bool) (firn.Point, error) {
+func (v *visit) parsePoint(text string, oneStream bool) (firn.Point, error) {
 	text = strings.TrimSpace(text)
 	bare := strings.Replace(text, " UTC", "", 1)
 	isShown := shownTime.MatchString(bare)
@@ -27,17 +27,17 @@ func parsePoint(text string, oneStream bool) (firn.Point, error) {
 		t := ts.Time
 		// Pages leave out fractions of a second. A time that was copied from an
 		// event must still include that event.
-		if isShown && t.Nanosecond() == 0 && time.Since(t) > time.Second {
+		if isShown && t.Nanosecond() == 0 && v.clock.Now().Sub(t) > time.Second {
 			t = t.Add(time.Second - time.Microsecond)
 		}
 		text = firnTime(t)
 	}
-	return times.ParsePoint("the value", text, oneStream, time.Now())
+	return times.ParsePoint("the value", text, oneStream, v.clock.Now())
 }
 
 // parseStart reads the beginning of a range. A time without a fraction includes all of its second.
-func parseStart(text string) (firn.Point, error) {
-	point, err := parsePoint(text, false)
+func (v *visit) parseStart(text string) (firn.Point, error) {
+	point, err := v.parsePoint(text, false)
 	if t := point.Moment(); !t.IsZero() && !strings.ContainsAny(text, ".,") {
 		point = firn.MomentPoint(t.Truncate(time.Second))
 	}

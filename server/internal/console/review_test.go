@@ -65,7 +65,7 @@ func TestReview(t *testing.T) {
 	api.HandleFunc("/v1/checks/plan", func(w http.ResponseWriter, _ *http.Request) {
 		http.Error(w, `{"kind":"timeout","detail":"time ran out"}`, http.StatusGatewayTimeout)
 	})
-	slow := httptest.NewServer(console.New(api, nil))
+	slow := httptest.NewServer(console.New(api, nil, nil))
 	defer slow.Close()
 	u.base = slow.URL + "/console/"
 	asked = u.get("editor?kind=folds").submit("do", "save").has("could not be computed", "time ran out", "firn fold delete product")

@@ -25,7 +25,7 @@ func readSQLAddress(v *visit) (a sqlAddress, err error) {
 		Plot:  chartChoice{Shown: v.param("show") == "chart", Kind: v.param("kind"), X: v.param("x"), Y: v.param("y"), By: v.param("by")},
 	}
 	a.Live = v.param("live") != "" && a.At == ""
-	if a.Point, err = parsePoint(a.At, false); err != nil {
+	if a.Point, err = v.parsePoint(a.At, false); err != nil {
 		a.At = ""
 	}
 	return a, err

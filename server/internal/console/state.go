@@ -102,7 +102,7 @@ func (s *streamView) fieldsAt(v *visit, at firn.Point) (b jsonapi.Blame, err err
 
 // readBase returns the fields at Compare, or else before the current event.
 func (s *streamView) readBase(v *visit) (base jsonapi.Blame, err error) {
-	at, err := s.parse(s.Compare)
+	at, err := s.parse(v, s.Compare)
 	if err == nil && at.IsZero() {
 		if at = firn.StartPoint(); s.Revision > s.First {
 			at = firn.RevisionPoint(s.Revision - 1)

@@ -158,7 +158,7 @@ func (s *streamView) note(err error) error {
 // locate turns At into a revision. After a mistake it takes the latest.
 func (s *streamView) locate(v *visit) error {
 	then := s.Latest
-	point, err := s.parse(s.At)
+	point, err := s.parse(v, s.At)
 	if err == nil && !point.IsZero() {
 		then, err = s.asOf(v, point)
 	}
@@ -199,8 +199,8 @@ func (s *streamView) findEarlierLife(v *visit, at firn.Point) error {
 	return ignore(err, firn.ErrDeleted)
 }
 
-func (s *streamView) parse(text string) (firn.Point, error) {
-	point, err := parsePoint(text, true)
+func (s *streamView) parse(v *visit, text string) (firn.Point, error) {
+	point, err := v.parsePoint(text, true)
 	if point.Kind() == firn.PointRevision && point.Revision() > s.Now.Revision {
 		return firn.Point{}, firn.Errorf(firn.ErrInvalid, "there is no revision %d; the latest is %d", point.Revision(), s.Now.Revision)
 	}

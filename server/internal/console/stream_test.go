@@ -70,7 +70,7 @@ func testSlowBlame(u user) {
 	api.HandleFunc("/v1/blame", func(w http.ResponseWriter, _ *http.Request) {
 		http.Error(w, `{"kind":"timeout","detail":"time ran out"}`, http.StatusGatewayTimeout)
 	})
-	slow := httptest.NewServer(console.New(api, nil))
+	slow := httptest.NewServer(console.New(api, nil, nil))
 	defer slow.Close()
 	u.base = slow.URL + "/console/"
 	u.get("stream?name=slow-1").has(changes...).has("took too long")

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"html/template"
 	"net/http"
 	"net/url"
 	"strings"
@@ -13,12 +14,15 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/internal/testclock"
 )
 
 // visit is one request of a browser.
 type visit struct {
 	api       http.Handler
-	providers Providers // nil: there are none
+	providers Providers        // nil: there are none
+	clock     *testclock.Clock // nil: the machine's
+	templates func() *template.Template
 	w         http.ResponseWriter
 	r         *http.Request
 	token     string

@@ -68,7 +68,7 @@ type usersFollower struct {
 const usersFlushPause = time.Second
 
 func (f *usersFollower) step(context.Context) (task.Next, error) {
-	t, now := f.service.table(f.engine), f.service.options.Now()
+	t, now := f.service.table(f.engine), f.service.machineNow()
 	f.service.recheck(t, now)
 	index := f.engine.AccessIndex()
 	wait, err := f.flush(index)

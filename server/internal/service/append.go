@@ -34,7 +34,7 @@ func (s *Service) AppendAt(ctx context.Context, actor string, at time.Time, writ
 // are proposed in order, unless one searches the archive or has to search again. For streams with
 // constraints see [constraints.Checker.ProposeThen].
 func (s *Service) AppendThen(ctx context.Context, actor string, writes []command.Write, done func(firn.Appended, error)) {
-	start := s.options.Now()
+	start := s.machineNow()
 	item, events, err := s.appendItem(ctx, actor, time.Time{}, writes)
 	var r *Replica
 	if err == nil {
@@ -117,7 +117,7 @@ func (a pendingAppend) endResent(result command.Result, err error) {
 }
 
 func (s *Service) appendAt(ctx context.Context, actor string, at time.Time, writes []command.Write) (firn.Appended, error) {
-	start := s.options.Now()
+	start := s.machineNow()
 	item, events, err := s.appendItem(ctx, actor, at, writes)
 	var result command.Result
 	if err == nil {
@@ -177,7 +177,7 @@ func (s *Service) appended(start time.Time, events int, writes []command.Write, 
 	if err != nil {
 		result.Appended, err = firn.Appended{}, withIDs(err, writes)
 	}
-	s.options.Appended(events, s.options.Now().Sub(start), asError(err))
+	s.options.Appended(events, s.machineNow().Sub(start), asError(err))
 	return result.Appended, err
 }
 

@@ -15,7 +15,7 @@ func (g Guard) AppendHistory(ctx context.Context, times []time.Time, writes []co
 	if err != nil {
 		return firn.Appended{}, err
 	}
-	start := g.s.options.Now()
+	start := g.s.machineNow()
 	item, events, err := g.s.historyItem(ctx, who.Name, times, writes)
 	var result command.Result
 	if err == nil {

@@ -14,8 +14,7 @@ func (s *Service) newChecker(r *Replica) *constraints.Checker {
 		Engine: r.Engine, Log: r.Log, Cores: s.coreScheduler(),
 		Definitions: func() constraints.Definitions { return checkedFolds{s, r.Engine, s.shapes(r.Engine)} },
 		MayRead: func(actor, stream string) bool {
-			now := s.options.Now()
-			account, err := s.table(r.Engine).ResolveActor(actor, now, now)
+			account, err := s.table(r.Engine).ResolveActor(actor, s.options.Now(), s.machineNow())
 			return err == nil && account.Covers(firn.RightRead, stream)
 		},
 		Refused: s.options.ConstraintRefused, Loaded: s.options.ConstraintLoaded,

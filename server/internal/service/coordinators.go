@@ -136,6 +136,7 @@ func (c *coordinators) coordinateAll() (ended []*coordinated) {
 				Engine: c.replica.Engine, Log: c.replica.Log, Group: settings, Created: progress.Created, Epoch: c.term,
 				Now: c.service.options.Now, Logger: c.service.options.Logger, WithDeleted: c.service.groupWithDeleted(&settings),
 				IsCurrent: c.watchSelection(), Bypasses: c.service.bypassCheck(c.replica.Engine, d.Name), Counting: c.counting, Sampling: c.sampling,
+				TestClock: c.service.options.TestClock,
 			})}
 			c.groups[d.Name] = g
 		} else if g.version != d.Version || !g.hasTypesOf(&settings) {

@@ -52,7 +52,7 @@ func (g Guard) resolve(ctx context.Context) (who principal, err error) {
 	if who.table, err = g.s.currentTable(); err != nil {
 		return who, err
 	}
-	who.Account, err = who.table.Resolve(caller, g.s.options.Now())
+	who.Account, err = who.table.Resolve(caller, g.s.machineNow())
 	return who, err
 }
 
@@ -92,7 +92,7 @@ func (g Guard) authorize(ctx context.Context, check func(principal) error) (prin
 
 // learnsOfOtherRights lets a follower catch up, and reports whether the users have changed.
 func (g Guard) learnsOfOtherRights(ctx context.Context, who principal) bool {
-	if who.table.RefusesToken(who.caller, g.s.options.Now()) {
+	if who.table.RefusesToken(who.caller, g.s.machineNow()) {
 		return false
 	}
 	if b := g.s.background.Load(); b != nil && b.leads() {

@@ -32,7 +32,7 @@ func (g Guard) Authenticate(ctx context.Context) error {
 		return nil // the rights of a node are checked with each call
 	}
 	if t, err := g.s.currentTable(); err == nil {
-		now := g.s.options.Now()
+		now := g.s.machineNow()
 		_, err := t.Resolve(caller, now)
 		if err == nil && g.s.isFounding() {
 			return nil // clients may connect and see the status before the first election; other calls are checked

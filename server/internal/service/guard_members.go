@@ -26,6 +26,9 @@ func (g Guard) AddNode(ctx context.Context, id, peer string) error {
 	if err != nil {
 		return err
 	}
+	if g.s.options.TestClock != nil {
+		return firn.Errorf(firn.ErrUnsupported, "node %.80q cannot join a cluster with --test-clock, because it would not share the clock; use firn up --nodes", id)
+	}
 	if err := g.s.options.Node.CheckMember(id, peer); err != nil {
 		return err
 	}

@@ -125,7 +125,7 @@ func (c viewCalls) sql(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, er
 	}
 	result, err := v.Query(ctx, q, who)
 	if err == nil && who.who != nil && who.who.FromProvider() { // the query may have waited for its turn
-		err = who.who.checkUnchanged(who.who.table, c.s.options.Now())
+		err = who.who.checkUnchanged(who.who.table, c.s.machineNow())
 	}
 	if err != nil {
 		return firn.SQLResult{}, who.refused(err)

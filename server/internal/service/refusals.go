@@ -51,7 +51,7 @@ func (g Guard) refused(who principal, err error) error {
 		return err
 	}
 	o := &g.s.options
-	if e.Kind == firn.ErrUnauthenticated && who.caller.ProviderTokenExpired(o.Now()) {
+	if e.Kind == firn.ErrUnauthenticated && who.caller.ProviderTokenExpired(g.s.machineNow()) {
 		return err
 	}
 	o.Refused(e.Kind)
@@ -62,7 +62,7 @@ func (g Guard) refused(who principal, err error) error {
 	if who.Account != nil {
 		c.user = who.Name
 	}
-	if due, unlogged := g.s.refusals.due(c, o.Now()); due {
+	if due, unlogged := g.s.refusals.due(c, g.s.machineNow()); due {
 		o.Logger.Warn("refused", "kind", e.Kind, "reason", e.Message, "unlogged_before", unlogged, "remote", remote, "user", c.user)
 	}
 	return err

@@ -65,7 +65,7 @@ func (s *Service) checkScheduling(ctx context.Context, writes []command.Write) (
 // refuseSchedule returns why the events of a schedule must not be appended now, or nil.
 func (b *background) refuseSchedule(due *engine.DueSchedule, now time.Time) *firn.Error {
 	s, e := b.service, b.replica.Engine
-	account, err := s.table(e).ResolveActor(due.Actor, due.SetAt, now)
+	account, err := s.table(e).ResolveActor(due.Actor, due.SetAt, now.Add(-s.options.TestClock.Ahead()))
 	if err == nil {
 		err = requireWrites(account, due.Writes)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/subscription"
 	"github.com/firndb/firn/internal/task"
+	"github.com/firndb/firn/internal/testclock"
 	"github.com/firndb/firn/internal/testing/planted"
 	"github.com/firndb/firn/replication"
 	"github.com/firndb/firn/server/internal/audit"
@@ -40,6 +41,8 @@ type Options struct {
 	Appended func(events int, took time.Duration, err *firn.Error) // called after each append; default nothing
 	Refused  func(firn.Kind)                                       // called for each refused call; default nothing
 	Access   security.Rules                                        // who may call; by default everybody, while there are no users
+
+	TestClock *testclock.Clock // the clock behind Now, if it is one; else nil
 
 	// GroupWithDeleted selects the groups that deliver soft-deleted and expired events; nil: none.
 	GroupWithDeleted func(*firn.Group) bool

@@ -18,7 +18,7 @@ import (
 func (s *Service) changeUser(ctx context.Context, e *engine.Engine, item *command.Define, text []byte) (shown []byte, err error) {
 	name := string(item.Name)
 	if len(text) == 0 {
-		return nil, s.table(e).CheckUser(name, nil, s.options.Now())
+		return nil, s.table(e).CheckUser(name, nil, s.machineNow())
 	}
 	change, err := firn.ParseUserChange(text)
 	if err != nil {
@@ -35,7 +35,7 @@ func (s *Service) changeUser(ctx context.Context, e *engine.Engine, item *comman
 	if found {
 		before, _ = security.ParseUser(name, d.Body) // a user that cannot be read is created again
 	}
-	after, err := security.Changed(before, name, &change, s.options.Now())
+	after, err := security.Changed(before, name, &change, s.machineNow())
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +70,7 @@ func (s *Service) checkUser(ctx context.Context, e *engine.Engine, u *security.U
 			return err
 		}
 	}
-	if err := t.CheckUser(u.Name, u, s.options.Now()); err != nil || !u.Extended() {
+	if err := t.CheckUser(u.Name, u, s.machineNow()); err != nil || !u.Extended() {
 		return err
 	}
 	if err := s.requireUpgraded(ctx, "a user with rules, named roles, an end date or a suspension"); err != nil {

@@ -42,7 +42,7 @@ func (s *Service) watch(who principal, onCut func()) *watch {
 	s.access.watches[w] = struct{}{}
 	w.startTimer()
 	s.access.mu.Unlock()
-	w.check(s.access.table.Load(), s.options.Now()) // the users may have changed since the call was checked
+	w.check(s.access.table.Load(), s.machineNow()) // the users may have changed since the call was checked
 	return w
 }
 
@@ -62,7 +62,7 @@ func (w *watch) startTimer() {
 		return
 	}
 	s := w.service
-	w.timer = time.AfterFunc(w.until.Sub(s.options.Now()), func() {
+	w.timer = time.AfterFunc(w.until.Sub(s.machineNow()), func() {
 		if w.ended() != nil {
 			return
 		}
@@ -91,7 +91,7 @@ func (s *Service) recheck(t *security.Table, now time.Time) {
 // RecheckCalls ends the long-running calls whose tokens the issuers no longer accept.
 func (s *Service) RecheckCalls() {
 	if t := s.access.table.Load(); t != nil {
-		s.recheck(t, s.options.Now())
+		s.recheck(t, s.machineNow())
 	}
 }
 
@@ -124,7 +124,7 @@ func (w *watch) end(why error) {
 // of its token.
 func (w *watch) ended() error {
 	if t, err := w.service.currentTable(); err == nil && (w.checked.Swap(t) != t || !w.until.IsZero()) {
-		w.check(t, w.service.options.Now())
+		w.check(t, w.service.machineNow())
 	}
 	select {
 	case <-w.gone:
@@ -150,13 +150,13 @@ func (who principal) checkUnchanged(t *security.Table, now time.Time) error {
 func whileAllowed[T any](g Guard, who principal, all iter.Seq2[T, error]) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		if until := who.ProviderTokenEnd(who.caller); !until.IsZero() { // cheaper than a look at the clock for each item
-			timer := time.AfterFunc(until.Sub(g.s.options.Now()), func() { g.s.access.rechecks.Add(1) })
+			timer := time.AfterFunc(until.Sub(g.s.machineNow()), func() { g.s.access.rechecks.Add(1) })
 			defer timer.Stop()
 		}
 		checked, rechecks := who.table, uint64(0)
 		for one, err := range all {
 			if t, n := g.s.access.table.Load(), g.s.access.rechecks.Load(); err == nil && (t != checked || n != rechecks) {
-				err = g.refused(who, who.checkUnchanged(t, g.s.options.Now()))
+				err = g.refused(who, who.checkUnchanged(t, g.s.machineNow()))
 				checked, rechecks = t, n
 			}
 			if err != nil {

@@ -42,6 +42,12 @@ func (r *Replica) fireSchedules(ctx context.Context) (task.Next, error) {
 	return next, err
 }
 
+// FireNow does one step of that task beside it, and reports whether any schedule has fired.
+func (r *Replica) FireNow(ctx context.Context) (bool, error) {
+	wait, err := r.reviewAndFire(ctx)
+	return wait == 0, err
+}
+
 // fireWithoutArchive fires the schedules that do not need the bucket, until ctx ends. It runs beside
 // a search that waits for a slow bucket, so these schedules overtake the one that waits.
 func (r *Replica) fireWithoutArchive(ctx context.Context) {

@@ -81,6 +81,10 @@ type Backend interface {
 	Drop(ctx context.Context, name string, which firn.ParkedSelection) (uint64, error)
 	Rewind(ctx context.Context, name string, to firn.Point, dryRun bool) (firn.Rewound, error)
 	WaitGroup(ctx context.Context, name string, p firn.Position) (uint64, error)
+	WaitUntilIdle(ctx context.Context, names []string, wait time.Duration) (firn.Idle, error)
+
+	Clock(ctx context.Context) (firn.ClockStatus, error)
+	AdvanceClock(ctx context.Context, a firn.Advance) (firn.ClockStatus, error)
 
 	Status(ctx context.Context) (wire.ClusterStatus, error)
 	AddNode(ctx context.Context, node, peer string) error

@@ -169,6 +169,20 @@ var handlers = [256]handler{
 		parked, err := b.WaitGroup(ctx, m.Group, m.Position)
 		return &wire.Counted{Count: parked}, err
 	}),
+	wire.KindWaitIdle: single(func(ctx context.Context, b Backend, m *wire.WaitIdle) (wire.Message, error) {
+		left, err := b.WaitUntilIdle(ctx, m.Groups, m.Wait)
+		return &wire.IdleIs{Idle: left}, err
+	}),
+
+	// The test clock.
+	wire.KindClock: single(func(ctx context.Context, b Backend, _ *wire.Plain) (wire.Message, error) {
+		status, err := b.Clock(ctx)
+		return &wire.ClockIs{Status: status}, err
+	}),
+	wire.KindAdvanceClock: single(func(ctx context.Context, b Backend, m *wire.AdvanceClock) (wire.Message, error) {
+		status, err := b.AdvanceClock(ctx, m.Advance)
+		return &wire.ClockIs{Status: status}, err
+	}),
 
 	// Snapshots, definitions and the past.
 	wire.KindLoad:        byHand(job.load),

@@ -83,7 +83,7 @@ func (d *Door) readPosted(a *answer, r *http.Request, stream string) (in posted,
 	if err != nil {
 		return in, free, err
 	}
-	p := query.Of(r, slices.Concat(m.params, query.ConditionParams, []string{"timeout"})...)
+	p := query.Of(r, d.guard.Now(), slices.Concat(m.params, query.ConditionParams, []string{"timeout"})...)
 	if in.timeout, in.condition = p.Timeout(), p.Condition(stream); p.Err != nil {
 		return in, free, p.Err
 	}

@@ -23,7 +23,7 @@ func restRoutes() (all []route) {
 		method, path, _ := strings.Cut(to.Pattern, " ")
 		params := append(strings.Fields(to.Params), "timeout")
 		all = append(all, route{method: method, path: path, handle: func(d *Door, a *answer, r *http.Request) error {
-			return d.call(a, &rest.Call{Route: to, Guard: d.guard, Request: r, Params: query.Of(r, params...)})
+			return d.call(a, &rest.Call{Route: to, Guard: d.guard, Request: r, Params: query.Of(r, d.guard.Now(), params...)})
 		}})
 	}
 	return all

@@ -31,6 +31,7 @@ func TestWhoMayUseEachRoute(t *testing.T) {
 	d := newDoor(t, web.Options{})
 	d.fill("a-1", 2)
 	d.send("POST /v1/groups", `{"name":"g","category":"a"}`).wants(t, 200)
+	d.send("POST /v1/groups", `{"name":"quiet","stream":"a-2"}`).wants(t, 200)
 	fold := source(`{fold: g, category: a, on: {"*": merge}}`)
 	d.send("PUT /v1/definitions/folds/g", fold).wants(t, 200)
 	view := source(`{view: g, category: a, on: {"*": .n += 1}, columns: {n: integer}}`)
@@ -73,6 +74,9 @@ func TestWhoMayUseEachRoute(t *testing.T) {
 		"POST /v1/schedules/take-over": {"", `{"prefix":"none"}`, 403, 200, 200, `"set":0`},
 		"POST /v1/schedules/cancel":    {"", `{"prefix":"k"}`, 403, 200, 200, `"count":0`},
 		"POST /v1/schedules/pause":     {"", "", 403, 403, 403, ""},
+		"GET /v1/clock":                {"", "", 501, 501, 501, "--test-clock"},
+		"POST /v1/clock/advance":       {"", `{"by":"1d"}`, 403, 403, 403, "operate"},
+		"GET /v1/idle":                 {"?group=quiet", "", 200, 404, 403, ""},
 		"POST /v1/schedules/resume":    {"", "", 403, 403, 403, ""},
 	}
 	for _, to := range rest.Routes {

@@ -17,7 +17,7 @@ const watchHeartbeat = 3 * time.Second
 
 // watchByParams is for EventSource, which can only GET.
 func (d *Door) watchByParams(a *answer, r *http.Request) error {
-	c := &rest.Call{Request: r, Params: query.Of(r, "sql", "args", "strict", "fail-on-warning", "local", "wait-for", "timeout")}
+	c := &rest.Call{Guard: d.guard, Request: r, Params: query.Of(r, d.guard.Now(), "sql", "args", "strict", "fail-on-warning", "local", "wait-for", "timeout")}
 	q, err := c.SQLInParams()
 	if err != nil {
 		return err
@@ -26,7 +26,7 @@ func (d *Door) watchByParams(a *answer, r *http.Request) error {
 }
 
 func (d *Door) watchByBody(a *answer, r *http.Request) error {
-	c := &rest.Call{Request: r, Params: query.Of(r, "timeout")}
+	c := &rest.Call{Guard: d.guard, Request: r, Params: query.Of(r, d.guard.Now(), "timeout")}
 	q, err := d.sqlInBody(a, c)
 	if err != nil {
 		return refusedBody(r, err)

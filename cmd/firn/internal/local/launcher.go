@@ -3,6 +3,7 @@ package local
 import (
 	"context"
 
+	"github.com/firndb/firn/internal/testclock"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/wire"
 )
@@ -21,10 +22,12 @@ type Launcher interface {
 }
 
 // InProcess is the launcher of real nodes.
-type InProcess struct{}
+type InProcess struct {
+	TestClock *testclock.Clock // of all its nodes; nil: the machine's clock
+}
 
-func (InProcess) Start(c server.Config) (Node, error) {
-	n, err := server.Start(c)
+func (p InProcess) Start(c server.Config) (Node, error) {
+	n, err := server.StartIn(c, server.Surroundings{TestClock: p.TestClock})
 	if err != nil {
 		return nil, err // not n: a nil *server.Node is no nil node
 	}

@@ -20,7 +20,8 @@ const relative = new Intl.RelativeTimeFormat("en");
  */
 function format(date, style) {
   if (style === "relative") {
-    const seconds = (date.getTime() - Date.now()) / 1000;
+    const ahead = Number(document.getElementById("test-clock")?.dataset.aheadMillis ?? 0);
+    const seconds = (date.getTime() - Date.now() - ahead) / 1000;
     const [unit, size] = unitSeconds.find(([, size]) => Math.abs(seconds) >= size) ?? ["second", 1];
     return relative.format(Math.trunc(seconds / size), unit);
   }

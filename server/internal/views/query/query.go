@@ -232,7 +232,7 @@ func (x *Executor) awaitViews(ctx context.Context, r *run) error {
 
 // answer runs the statement in the reader's snapshot.
 func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result firn.SQLResult, err error) {
-	r.functions = sqlfunc.Statement{Now: r.now, Warn: r.warn}
+	r.functions = sqlfunc.Statement{Now: r.now, Clock: r.asked, Warn: r.warn}
 	if r.words == shortScan {
 		r.functions.BeforeMatch = r.countMatch
 	}

@@ -259,10 +259,10 @@ func (s *Statement) readNumber(v sqlite3.Value, unit *modifier) (reading, bool) 
 
 // readClock returns 'now', which is the same throughout a statement.
 func (s *Statement) readClock() reading {
-	if s.clock.IsZero() {
-		s.clock = time.Now()
+	if s.Clock.IsZero() {
+		s.Clock = time.Now()
 	}
-	return reading{micros: s.clock.UnixMicro(), zone: time.UTC}
+	return reading{micros: s.Clock.UnixMicro(), zone: time.UTC}
 }
 
 func (s *Statement) checkRange(r reading, from sqlite3.Value) bool {

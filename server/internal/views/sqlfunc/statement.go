@@ -14,8 +14,9 @@ import (
 
 // Statement is what the functions share during one run of a statement.
 type Statement struct {
-	Now  time.Time             // the result of now()
-	Warn func(firn.SQLWarning) // nil: nobody listens
+	Now   time.Time             // the result of now()
+	Clock time.Time             // 'now' in date functions; zero: the machine's clock at its first use
+	Warn  func(firn.SQLWarning) // nil: nobody listens
 
 	BeforeMatch func() error // is called by matches, unless it is nil; an error ends the statement
 
@@ -31,7 +32,6 @@ type Statement struct {
 	longSums  map[float64]string
 	sorted    map[int64]*sortedValues // by their place in the statement
 	seconds   map[int64]int64         // the times that [EquatedDatetime] has seen, by their second
-	clock     time.Time               // 'now'; zero until it is used
 	modifiers memo[modifier]
 	zones     memo[*time.Location]
 

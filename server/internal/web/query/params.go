@@ -21,6 +21,8 @@ import (
 type Params struct {
 	Values url.Values
 	Err    error
+
+	now time.Time // of the store, for relative times
 }
 
 // ClusterID is the parameter that any request may have. It is checked before the route is called.
@@ -28,10 +30,10 @@ const ClusterID = "cluster-id"
 
 // Of refuses unknown parameters, because a misspelt one would silently
 // select something else.
-func Of(r *http.Request, known ...string) *Params {
+func Of(r *http.Request, now time.Time, known ...string) *Params {
 	values, err := url.ParseQuery(r.URL.RawQuery)
 	values.Del(ClusterID) // also for a leader of an older release, to which the request may be passed
-	p := &Params{Values: values}
+	p := &Params{Values: values, now: now}
 	if err != nil {
 		p.Fail("the query %.200q cannot be read: %v", r.URL.RawQuery, err)
 	}
@@ -113,7 +115,7 @@ func (p *Params) Flag(name string) bool {
 }
 
 func (p *Params) Point(name string, oneStream bool) firn.Point {
-	at, err := times.ParsePoint(name, p.Text(name), oneStream, time.Now())
+	at, err := times.ParsePoint(name, p.Text(name), oneStream, p.now)
 	if err != nil {
 		p.Fail("%v", err)
 	}

@@ -106,7 +106,7 @@ func getGroup(ctx context.Context, c *Call) (any, error) {
 }
 
 func createGroup(ctx context.Context, c *Call, r *jsonapi.Group) (any, error) {
-	from, err := times.ParsePoint("from", r.From, r.Stream != "", time.Now())
+	from, err := times.ParsePoint("from", r.From, r.Stream != "", c.Guard.Now())
 	g := firn.Group{
 		Name: r.Name, Stream: r.Stream, Category: r.Category, All: r.All,
 		Types: r.Types, TypePrefixes: r.TypePrefixes, StreamPrefixes: r.StreamPrefixes, From: from, Match: firn.Match(r.Query),
@@ -151,7 +151,7 @@ func resumeGroup(ctx context.Context, c *Call) (any, error) {
 }
 
 func rewindGroup(ctx context.Context, c *Call, r *jsonapi.RewindRequest) (any, error) {
-	to, err := times.ParsePoint("to", r.To, false, time.Now())
+	to, err := times.ParsePoint("to", r.To, false, c.Guard.Now())
 	if err != nil {
 		return nil, err
 	}
@@ -169,4 +169,13 @@ func waitForGroup(ctx context.Context, c *Call) (any, error) {
 		w.Parked, err = c.Guard.WaitGroup(ctx, c.name(), w.Position)
 	}
 	return w, err
+}
+
+func waitUntilIdle(ctx context.Context, c *Call) (any, error) {
+	groups := c.List("group")
+	if c.Err != nil {
+		return nil, c.Err
+	}
+	left, err := c.Guard.WaitUntilIdle(ctx, groups, c.Wait())
+	return jsonapi.Idle(left), err
 }

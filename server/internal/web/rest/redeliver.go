@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
@@ -17,10 +16,10 @@ func redeliverEvents(ctx context.Context, c *Call, r *jsonapi.Redelivery) (_ any
 	}
 	oneStream := len(r.Streams) == 1 // then a bare number reads like a revision, which is refused
 	which := firn.Redelivery{IDs: r.IDs, Streams: r.Streams, Types: r.Types, Where: r.Where, Through: r.Through, DryRun: r.DryRun}
-	if which.From, err = times.ParsePoint("from", r.From, oneStream, time.Now()); err != nil {
+	if which.From, err = times.ParsePoint("from", r.From, oneStream, c.Guard.Now()); err != nil {
 		return nil, err
 	}
-	if which.To, err = times.ParsePoint("to", r.To, oneStream, time.Now()); err != nil {
+	if which.To, err = times.ParsePoint("to", r.To, oneStream, c.Guard.Now()); err != nil {
 		return nil, err
 	}
 	done, err := c.Guard.Redeliver(ctx, c.name(), which)

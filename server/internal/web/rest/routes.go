@@ -117,6 +117,10 @@ var Routes = []Route{
 	{"POST /v1/groups/{name}/pause", "", Leader, pauseGroup},
 	{"POST /v1/groups/{name}/resume", "", Leader, resumeGroup},
 	{"GET /v1/groups/{name}/wait", "position", Leader | Waits, waitForGroup},
+	{"GET /v1/idle", "group wait", Leader | Waits, waitUntilIdle},
+
+	{"GET /v1/clock", "", 0, getClock},
+	{"POST /v1/clock/advance", "", Leader | Long, withBody(advanceClock)},
 
 	{"GET /v1/definitions/{kind}", "at" + fresh, 0, listDefinitions},
 	{"GET /v1/definitions/{kind}/{name}", "version" + fresh, 0, getDefinition},

@@ -6,7 +6,6 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
-	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/appendline"
@@ -51,7 +50,7 @@ func (c *Call) scheduleQuery() (q firn.ScheduleQuery, err error) {
 			c.Fail("after=%.40s; send the next of the previous page unchanged", after)
 		}
 	}
-	q.DueBy, err = times.ParseDueBy("due-by", c.Text("due-by"), time.Now())
+	q.DueBy, err = times.ParseDueBy("due-by", c.Text("due-by"), c.Guard.Now())
 	return q, cmp.Or(c.Err, err)
 }
 

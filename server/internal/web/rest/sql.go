@@ -39,7 +39,7 @@ func (c *Call) SQLInBody() (q firn.SQLQuery, err error) {
 		return q, err
 	}
 	q = firn.SQLQuery{SQL: r.SQL, Strict: r.Strict, FailOnWarning: r.FailOnWarning, Consistency: firn.Consistency{Local: r.Local || r.WaitFor > 0, AtLeast: r.WaitFor}}
-	if q.At, err = sqlPoint(r.At); err != nil {
+	if q.At, err = sqlPoint(r.At, c.Guard.Now()); err != nil {
 		return q, err
 	}
 	err = setArgs(&q, r.Args)
@@ -60,7 +60,7 @@ func (c *Call) SQLInParams() (q firn.SQLQuery, err error) {
 func isAbsent(value []byte) bool { return len(value) == 0 || string(value) == "null" }
 
 // sqlPoint takes a position as a number, or any point as a string.
-func sqlPoint(value json.RawMessage) (firn.Point, error) {
+func sqlPoint(value json.RawMessage, now time.Time) (firn.Point, error) {
 	if isAbsent(value) {
 		return firn.Point{}, nil
 	}
@@ -68,7 +68,7 @@ func sqlPoint(value json.RawMessage) (firn.Point, error) {
 	if json.Unmarshal(value, &text) != nil || text == "" {
 		text = string(value)
 	}
-	return times.ParsePoint("at", fmt.Sprintf("%.100s", text), false, time.Now())
+	return times.ParsePoint("at", fmt.Sprintf("%.100s", text), false, now)
 }
 
 // setArgs takes a list as arguments by place, and an object as arguments by name.
