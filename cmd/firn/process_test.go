@@ -5,6 +5,7 @@ package main
 import (
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
@@ -14,10 +15,13 @@ import (
 	"github.com/firndb/firn/internal/testing/testenv"
 )
 
+// commandLinkName is for callers that pass on no FIRN_ variables.
+const commandLinkName = "firn-as-command"
+
 // TestMain lets the test binary stand in for the command, so that a test can
 // start what it tests as a process of its own.
 func TestMain(m *testing.M) {
-	if os.Getenv("FIRN_TEST_AS_COMMAND") != "" {
+	if os.Getenv("FIRN_TEST_AS_COMMAND") != "" || filepath.Base(os.Args[0]) == commandLinkName {
 		demo.Timeout = 5 * time.Minute
 		main()
 	}

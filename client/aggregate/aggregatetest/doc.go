@@ -7,5 +7,6 @@
 //		Then(draft("ItemAdded", `{"item":"ink"}`))
 //
 // Only the aggregate's type and the decision are used; there is no store. For
-// deadlines, a [Timeline] has one, and a clock that the test moves.
+// deadlines, a [Timeline] has one, and a clock that the test moves. For a declared fold,
+// [GivenFold] starts one.
 package aggregatetest

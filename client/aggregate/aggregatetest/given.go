@@ -24,15 +24,15 @@ type Past[S any] struct {
 // the aggregate does not exist yet. If Apply returns an error, the test fails.
 func Given[S any](t testing.TB, kind aggregate.Type[S], happened ...firn.Draft) Past[S] {
 	t.Helper()
+	if kind.Fold != "" {
+		t.Fatalf("the state of %s comes from the fold %s, which only a node runs; use GivenFold", kind.Category, kind.Fold)
+	}
 	p := Past[S]{t, aggregate.Aggregate[S]{ID: "1", Stream: kind.Stream("1"), State: kind.Start()}}
 	for i, d := range happened {
 		e := firn.Event{
 			Stream: p.aggregate.Stream, Revision: firn.Revision(i), Position: firn.Position(i + 1), Time: time.Date(2026, 1, 1, 0, 0, i, 0, time.UTC),
 			ID: d.ID, Type: d.Type, Schema: d.Schema, ContentType: d.ContentType, Data: d.Data, Metadata: d.Metadata,
 			CorrelationID: d.CorrelationID, CausationID: d.CausationID, Occurred: d.Occurred, Tags: d.Tags, Count: 1,
-		}
-		if kind.Apply == nil {
-			t.Fatalf("the state of %s comes from the fold %s, which only a node runs; call the decision with a state instead", kind.Category, kind.Fold)
 		}
 		state, err := kind.Apply(p.aggregate.State, e)
 		if err != nil {

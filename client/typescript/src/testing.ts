@@ -1,4 +1,10 @@
 // The entry "@firndb/client/testing", for Node.js and any test runner.
 
-export { given } from "./testing/given.js";
+export {
+  type AdvanceOptions,
+  type Idle,
+  type TestControls,
+  testControls,
+} from "./testing/controls.js";
+export { type GivenOptions, given } from "./testing/given.js";
 export { type StartOptions, startFirn, type TestFirn } from "./testing/server.js";

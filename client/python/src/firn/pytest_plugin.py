@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from ._client import Firn
-from .testing import temporary_firn
+from .testing import FirnServer, start_firn
 
 
 @pytest.fixture
@@ -16,16 +16,33 @@ def firn_definitions() -> str | Path | None:
 
 
 @pytest.fixture
-def firn_url(firn_definitions: str | Path | None) -> Iterator[str]:
-    """The URL of a store without events, for one test."""
-    with temporary_firn(firn_definitions) as url:
-        yield url
+def firn_test_clock() -> bool:
+    """Override it with True, to enable `advance` and `now` of firn_server."""
+    return False
 
 
 @pytest.fixture
-def firn_db(firn_url: str) -> Iterator[Firn]:
+def firn_server(firn_definitions: str | Path | None, firn_test_clock: bool) -> Iterator[FirnServer]:
+    """A store without events, for one test."""
+    with start_firn(firn_definitions, test_clock=firn_test_clock) as server:
+        yield server
+
+
+@pytest.fixture
+def firn_url(firn_server: FirnServer) -> str:
+    """The URL of that store."""
+    return firn_server.url
+
+
+@pytest.fixture
+def firn_db(firn_url: str, request: pytest.FixtureRequest) -> Iterator[Firn]:
     """A client of that store."""
-    with pytest.MonkeyPatch.context() as environment:
+    if "firn_server" in request.fixturenames:
+        server: FirnServer = request.getfixturevalue("firn_server")
+        if server.url == firn_url:
+            yield server.db
+            return
+    with pytest.MonkeyPatch.context() as environment:  # the tests override firn_url
         environment.delenv("FIRN_CLUSTER_ID", raising=False)  # it is another store's
         db = Firn(firn_url)
     with db:

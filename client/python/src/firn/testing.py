@@ -1,14 +1,7 @@
 """Tests of deciders without a server, and a throw-away server for all other tests."""
 
-import os
-import random
-import shutil
-import socket
-import subprocess
-import tempfile
-import time
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import contextmanager
 from copy import deepcopy
 from dataclasses import dataclass
 from datetime import datetime, timezone
@@ -18,9 +11,24 @@ from uuid import uuid4
 
 from ._events import parse_event
 from ._json import dumps, loads
-from ._load import Decider
+from ._load import Decider, Fold
 from ._parts import NewEvent, Part, encode
+from ._test_process import binary, firn_up
+from ._test_server import AsyncFirnServer, FirnServer, Idle, start_async_firn, start_firn
 from ._typed import EventClasses
+
+__all__ = [
+    "AsyncFirnServer",
+    "FirnServer",
+    "Given",
+    "Idle",
+    "Outcome",
+    "binary",
+    "given",
+    "start_async_firn",
+    "start_firn",
+    "temporary_firn",
+]
 
 S = TypeVar("S")
 
@@ -58,8 +66,21 @@ class Given(Generic[S]):
             return Outcome([], error)
 
 
-def given(decider: Decider[S], *events: NewEvent) -> Given[S]:
-    """Folds all of the events. Their data passes through JSON, as it would through the store."""
+def given(
+    decider: Decider[S] | Fold[S],
+    *events: NewEvent,
+    definitions: str | Path | None = None,
+    stream: str | None = None,
+) -> Given[S]:
+    """Folds all of the events. Their data passes through JSON, as it would through the store.
+
+    For a declared fold, each call starts a temporary store of its own with the directory `definitions`.
+    It takes the state of `stream`, which by default is that of the events.
+    """
+    if isinstance(decider, Fold):
+        return Given(_fold_in_store(decider, events, definitions, stream))
+    if definitions is not None or stream is not None:
+        raise ValueError("definitions and stream are for a declared Fold; leave them out for a Decider")
     state, revisions = deepcopy(decider.initial), dict[str, int]()
     classes = EventClasses(decider.events)
     for position, event in enumerate(encode(events, uuid4())["events"], 1):
@@ -69,69 +90,29 @@ def given(decider: Decider[S], *events: NewEvent) -> Given[S]:
     return Given(state)
 
 
-def binary() -> str:
-    """Returns the path of the firn command: FIRN_BIN, or the one on PATH."""
-    name = os.environ.get("FIRN_BIN") or "firn"
-    if path := shutil.which(name):
-        return path
-    raise FileNotFoundError(f"there is no program {name!r}; put firn on PATH, or its path in FIRN_BIN")
+def _fold_in_store(
+    fold: Fold[S], events: tuple[NewEvent, ...], definitions: str | Path | None, stream: str | None
+) -> S:
+    if definitions is None:
+        raise ValueError(f"give definitions, the directory that declares the fold {fold.name!r}")
+    streams = {stream} if stream else {event.stream for event in events}
+    if len(streams) != 1:
+        raise ValueError("a declared fold is of one stream; name it, as in stream='cart-1'")
+    loaded: list[S] = []
+
+    def keep(state: S) -> list[Part]:
+        loaded.append(state)
+        return []
+
+    with start_firn(definitions) as server:
+        if events:
+            server.db.append(*events)
+        server.db.decide(streams.pop(), fold, keep)
+    return loaded[0]
 
 
 @contextmanager
 def temporary_firn(definitions: str | Path | None = None) -> Iterator[str]:
-    """Runs a store of one node on loopback, and gives its URL. Its data is gone afterwards.
-
-    It has no events. `definitions` is a directory for firn apply.
-    """
-    with tempfile.TemporaryDirectory() as directory:
-        log = Path(directory, "log")
-        for _ in range(5):  # another program may take a port first
-            port = _free_ports()
-            command = [binary(), "up", "--temp", "--nodes=1", f"--port={port}", "--kurrentdb-port=0"]
-            with log.open("wb") as out, subprocess.Popen(command, stdout=out, stderr=out) as process:
-                try:
-                    if _becomes_ready(process, log):
-                        if definitions is not None:
-                            _apply(definitions, port)
-                        yield f"http://127.0.0.1:{port + 20}"
-                        return
-                finally:
-                    process.terminate()
-                    try:
-                        process.wait(30)
-                    except subprocess.TimeoutExpired:
-                        process.kill()
-        raise RuntimeError(f"firn up did not start:\n{log.read_text()}")
-
-
-def _apply(definitions: str | Path, port: int) -> None:
-    command = [binary(), "apply", f"--addr=127.0.0.1:{port}", "--yes", "--", str(definitions)]
-    own = {name: value for name, value in os.environ.items() if not name.startswith("FIRN_")}
-    done = subprocess.run(command, capture_output=True, text=True, env=own, check=False)
-    if done.returncode != 0:
-        raise RuntimeError(f"firn apply failed:\n{done.stderr}")
-
-
-def _becomes_ready(process: "subprocess.Popen[bytes]", log: Path) -> bool:
-    end = time.monotonic() + 60
-    while b"ready;" not in log.read_bytes():
-        if process.poll() is not None:
-            return False
-        if time.monotonic() > end:
-            raise TimeoutError(f"firn up is not ready after a minute:\n{log.read_text()}")
-        time.sleep(0.02)
-    return True
-
-
-def _free_ports() -> int:
-    """Returns a port that is free, as are those 10 and 20 above it, which `firn up` also uses."""
-    for _ in range(100):
-        port = random.SystemRandom().randrange(10000, 30000)  # below those of outgoing connections
-        try:
-            with ExitStack() as sockets:
-                for offset in (0, 10, 20):
-                    sockets.enter_context(socket.socket()).bind(("127.0.0.1", port + offset))
-        except OSError:
-            continue
-        return port
-    raise OSError("found no free ports on 127.0.0.1")
+    """Like start_firn, but gives only the URL."""
+    with firn_up(definitions) as started:
+        yield started.urls[0]

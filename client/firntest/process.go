@@ -1,0 +1,136 @@
+package firntest
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
+
+const (
+	startTries   = 10
+	startTimeout = time.Minute
+	stopTimeout  = 30 * time.Second
+	startPoll    = 10 * time.Millisecond
+
+	portMin, portMax = 10_100, 30_000 // below the ports of outgoing connections
+)
+
+var (
+	readyLine = regexp.MustCompile(`(?m)^ready[;,]`)
+	portTaken = regexp.MustCompile(`(?i)in use|only one usage`)
+)
+
+// process is a running firn up.
+type process struct {
+	cmd   *exec.Cmd
+	ended chan struct{}
+	nodes []node
+}
+
+// node is a line that firn up prints once it has its ports. No address is taken from anywhere else:
+// the arguments can change the ports, and another Firn may have those that were asked for.
+type node struct {
+	Address string `json:"address"`
+	HTTP    string `json:"http"`
+}
+
+// command leaves out the environment's addresses, tokens and certificates, which are another store's.
+func (o *Options) command(args ...string) *exec.Cmd {
+	cmd := exec.Command(cmp.Or(o.Binary, os.Getenv("FIRN_BIN"), "firn"), args...)
+	cmd.Env = slices.DeleteFunc(os.Environ(), func(variable string) bool { return strings.HasPrefix(variable, "FIRN_") })
+	return cmd
+}
+
+// startProcess tries several blocks of ports, because nobody can reserve one for firn up.
+func startProcess(o *Options, dir string) (*process, error) {
+	for tries := 1; ; tries++ {
+		p, output, err := startOn(o, dir, portMin+rand.IntN(portMax-portMin))
+		if err == nil {
+			return p, nil
+		}
+		if tries == startTries || !portTaken.MatchString(output) {
+			return nil, fmt.Errorf("%w\n%s", err, output)
+		}
+	}
+}
+
+func startOn(o *Options, dir string, port int) (_ *process, output string, _ error) {
+	log, err := os.CreateTemp(dir, "log")
+	if err != nil {
+		return nil, "", err
+	}
+	defer log.Close()
+	args := []string{"up", "--temp", fmt.Sprint("--nodes=", cmp.Or(o.Nodes, 1)), fmt.Sprint("--port=", port), "--kurrentdb-port=0"}
+	if o.TestClock {
+		args = append(args, "--test-clock")
+	}
+	p := &process{cmd: o.command(slices.Concat(args, o.Args, []string{"--output=json"})...), ended: make(chan struct{})}
+	p.cmd.Stdout, p.cmd.Stderr = log, log
+	if err := p.cmd.Start(); err != nil {
+		return nil, "", fmt.Errorf("cannot run firn; put it in the PATH, or set FIRN_BIN: %w", err)
+	}
+	go func() {
+		_ = p.cmd.Wait() // its output says why it has ended
+		close(p.ended)
+	}()
+	if output, err = p.awaitReady(log.Name()); err != nil {
+		p.stop()
+		return nil, output, err
+	}
+	return p, output, nil
+}
+
+func (p *process) awaitReady(log string) (output string, _ error) {
+	for began := time.Now(); time.Since(began) < startTimeout; {
+		hasEnded := p.endsWithin(startPoll)
+		text, err := os.ReadFile(log)
+		if err != nil {
+			return "", err
+		}
+		output = string(text)
+		if hasEnded {
+			return output, fmt.Errorf("firn up ended before it was ready: %v", p.cmd.ProcessState)
+		}
+		if readyLine.MatchString(output) {
+			p.nodes = nodesIn(output)
+			if len(p.nodes) == 0 {
+				return output, fmt.Errorf("%s up has printed no addresses", p.cmd.Path)
+			}
+			return output, nil
+		}
+	}
+	return output, fmt.Errorf("firn up is not ready after %v", startTimeout)
+}
+
+func nodesIn(output string) (all []node) {
+	for line := range strings.Lines(output) {
+		var n node
+		if json.Unmarshal([]byte(line), &n) == nil && n.HTTP != "" {
+			all = append(all, n)
+		}
+	}
+	return all
+}
+
+func (p *process) endsWithin(d time.Duration) bool {
+	select {
+	case <-p.ended:
+		return true
+	case <-time.After(d):
+		return false
+	}
+}
+
+func (p *process) stop() {
+	if err := p.cmd.Process.Signal(os.Interrupt); err != nil || !p.endsWithin(stopTimeout) {
+		_ = p.cmd.Process.Kill() // it fails only if the process has ended
+	}
+	<-p.ended
+}

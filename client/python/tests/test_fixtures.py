@@ -1,0 +1,89 @@
+import asyncio
+from dataclasses import dataclass
+from datetime import timedelta
+from pathlib import Path
+from uuid import uuid4
+
+import pytest
+
+from firn import Delivery, Fold, NewEvent, RetryAfter, SetSchedule, errors
+from firn.testing import FirnServer, Idle, given, start_async_firn, start_firn
+
+DAY = timedelta(days=1)
+
+
+@pytest.fixture
+def firn_test_clock() -> bool:
+    return True
+
+
+@pytest.fixture
+def definitions(tmp_path: Path) -> Path:
+    (tmp_path / "tally.yaml").write_text(
+        "{fold: tally, category: tally, initial: {n: 10}, on: {Added: .n += 1}}"
+    )
+    return tmp_path
+
+
+def test_advance_fires_schedules_at_their_times(firn_server: FirnServer) -> None:
+    db, began = firn_server.db, firn_server.now()
+    db.append(*(SetSchedule(f"hold/{n}", n * DAY, [NewEvent("hold-1", "Ended", {})]) for n in (3, 15)))
+    assert (firn_server.advance("14d") - began).days == 14
+    firn_server.advance(6 * DAY, jump=True)
+    assert [(event.time - began).days for event in db.read("hold-1")] == [3, 20]
+    with pytest.raises(errors.InvalidError, match="only moves forward"):
+        firn_server.advance(-DAY)
+
+
+def test_async_workers_keep_up_with_the_clock() -> None:
+    async def fail(_: Delivery) -> None:
+        raise RetryAfter(DAY)
+
+    async def main() -> None:
+        async with start_async_firn(test_clock=True) as server:
+            began = await server.now()
+            await server.db.declare_group("pay", category="payout", max_attempts=3)
+            await server.db.append(NewEvent("payout-1", "Requested", {}))
+            worker = asyncio.create_task(server.db.work("pay", fail))
+            left = await server.wait_until_idle("pay")
+            assert left.retrying == 1 and left.next_retry and (left.next_retry - began).days == 1
+            await server.advance(2 * DAY, groups=["pay"])
+            assert await server.wait_until_idle("pay") == Idle(parked=1)
+            worker.cancel()
+            await asyncio.wait([worker])
+
+    asyncio.run(main())
+
+
+def test_fixture_uses_only_its_own_server(definitions: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    with start_firn() as other:
+        for name in ("FIRN_URL", "http_proxy", "ALL_PROXY"):
+            monkeypatch.setenv(name, other.url)
+        monkeypatch.setenv("no_proxy", "")
+        monkeypatch.setenv("FIRN_ADDR", other.addr)
+        monkeypatch.setenv("FIRN_CLUSTER_ID", str(uuid4()))
+        monkeypatch.setenv("FIRN_TOKEN", "not a token")
+        same_port = ["--port", other.addr.partition(":")[2]]
+        with pytest.raises(RuntimeError, match="in use"), start_firn(definitions, args=same_port):
+            pass
+        with start_firn(definitions, args=["--nodes", "2", "-o", "table"]) as own:
+            own.db.append(NewEvent("tally-1", "Added", {}))
+            assert (len(own.urls), own.db.state("tally-1").state) == (2, {"n": 11})
+        assert other.db.head() == 0
+        with pytest.raises(errors.UnsupportedError, match="--test-clock"):
+            other.advance(DAY)
+
+
+@dataclass
+class Tally:
+    n: int
+
+
+def test_given_takes_a_declared_fold(definitions: Path) -> None:
+    fold, added = Fold("tally", into=Tally), NewEvent("tally-1", "Added", {})
+    assert given(fold, added, added, definitions=definitions).state == Tally(12)
+    assert given(fold, definitions=definitions, stream="tally-1").state == Tally(10)
+    with pytest.raises(ValueError, match="give definitions"):
+        given(fold, added)
+    with pytest.raises(ValueError, match="of one stream"):
+        given(fold, definitions=definitions)

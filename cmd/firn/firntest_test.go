@@ -1,0 +1,89 @@
+//go:build integration
+
+package main
+
+import (
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/client/aggregate"
+	"github.com/firndb/firn/client/aggregate/aggregatetest"
+	"github.com/firndb/firn/client/firntest"
+)
+
+// The tests of package firntest are here, because this test binary can be the firn command.
+
+// commandLink returns a path under which this binary runs as the command; see TestMain.
+func commandLink(t *testing.T) string {
+	t.Helper()
+	program, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	link := filepath.Join(t.TempDir(), commandLinkName)
+	if err := os.Symlink(program, link); err != nil {
+		t.Fatal(err)
+	}
+	return link
+}
+
+func definitionsDir(t *testing.T, source string) string {
+	t.Helper()
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "all.yaml"), []byte(source), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// fatalCatcher keeps the message with which a helper would end the test.
+type fatalCatcher struct {
+	testing.TB
+	message string
+}
+
+func (f *fatalCatcher) Fatal(args ...any) {
+	f.message = fmt.Sprint(args...)
+	runtime.Goexit()
+}
+
+func TestFixtureAndGivenUseOnlyTheirOwnServer(t *testing.T) {
+	t.Setenv("FIRN_BIN", commandLink(t))
+	other := firntest.Start(t, firntest.Options{})
+	t.Setenv("FIRN_ADDR", other.Addr)
+	t.Setenv("FIRN_CLUSTER_ID", firn.NewID().String())
+	t.Setenv("FIRN_TLS_CA", filepath.Join(t.TempDir(), "absent.crt"))
+	dir := definitionsDir(t, "{fold: tally, category: tally, initial: {n: 10}, on: {Added: .n += 1}}")
+
+	_, port, _ := net.SplitHostPort(other.Addr)
+	caught := &fatalCatcher{TB: t}
+	var starting sync.WaitGroup
+	starting.Go(func() { firntest.Start(caught, firntest.Options{Definitions: dir, Args: []string{"--port", port}}) })
+	starting.Wait()
+	if !strings.Contains(caught.message, "in use") {
+		t.Errorf("a start on a port that is taken: %q", caught.message)
+	}
+
+	type tally struct {
+		N int `json:"n"`
+	}
+	kind, added := aggregate.Type[tally]{Category: "tally", Fold: "tally"}, firn.Draft{Type: "Added", Data: []byte("{}")}
+	for _, past := range [][]firn.Draft{{added, added}, nil} {
+		if got := aggregatetest.GivenFold(t, dir, kind, past...).State(); got.N != 10+len(past) {
+			t.Errorf("the state after %d events is %v", len(past), got)
+		}
+	}
+	if head, _, err := other.DB.Head(t.Context(), firn.Consistency{}); err != nil || head != 0 {
+		t.Errorf("the other server has %d events (%v)", head, err)
+	}
+	cli := &overTCP{t: t, addr: other.Addr}
+	cli.want(exitOther, "--test-clock", "clock")
+	cli.want(exitOther, "--test-clock", "clock", "advance", "1d")
+}
