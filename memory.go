@@ -17,6 +17,10 @@ type MemoryOptions struct {
 	// Personal has the rules by which subjects are erased, by the key of their tag. Without
 	// any, only streams can be erased.
 	Personal map[string]PersonalFields
+
+	// Cron is cron.Parse. Without it, schedules with a cron expression are refused: this package
+	// imports only the standard library.
+	Cron func(expression, timeZone string) (Calendar, error)
 }
 
 // Memory returns an empty [Store] in memory, for unit tests. It never scavenges,
@@ -50,6 +54,8 @@ func NewMemory(o MemoryOptions) Store {
 		shared:  map[string][]change{},
 		moved:   make(chan struct{}),
 
+		parseCron: o.Cron,
+
 		personal: o.Personal, erasedAt: map[string]Position{}, erasedDrafts: map[draftName]bool{},
 
 		schedules: schedules{latest: map[string]*ScheduleInfo{}, receipts: map[ID]receipt{}, watches: map[ID]*watch{}, byHand: byHand},
@@ -64,6 +70,8 @@ type memory struct {
 	window   uint64
 	history  ID
 	personal map[string]PersonalFields
+
+	parseCron func(expression, timeZone string) (Calendar, error)
 
 	// Guarded by mu. An erasure replaces events in the slices, but never changes the bytes
 	// that they refer to.

@@ -26,6 +26,7 @@ type receipt struct {
 	op       *ScheduleOp
 	schedule *ScheduleInfo // that it set or found; nil: none
 	end      Position      // of its append
+	doomed   string
 }
 
 func scheduleOps(writes []Write) (ops []*ScheduleOp) {
@@ -57,6 +58,9 @@ func checkScheduleOps(ops []*ScheduleOp) error {
 			return Errorf(ErrInvalid, "the schedule %.128q has no events; give it at least one", op.Key)
 		}
 		if err := checkWrites(op.Writes); err != nil {
+			return err
+		}
+		if err := CheckRecurringWrites(op.Key, op.Writes); err != nil && !op.Recurrence.IsZero() {
 			return err
 		}
 	}
@@ -106,7 +110,15 @@ func (m *memory) appendWithSchedules(writes []Write, ops []*ScheduleOp) (Appende
 	}
 	for id, r := range made {
 		r.end = m.head()
+		if r.op.Action == ScheduleSet {
+			r.doomed = m.whyDoomed(r.schedule)
+		}
 		m.schedules.receipts[id] = r
+	}
+	for i, op := range ops {
+		if results[i].State == SchedulePending {
+			results[i].Doomed = m.schedules.receipts[op.ID].doomed
+		}
 	}
 	done.Schedules = results
 	m.fireDue()
@@ -128,6 +140,9 @@ func (m *memory) judgeScheduleOps(ops []*ScheduleOp) error {
 		}
 		if r := m.scheduleResult(op.Key, m.scheduleOf(op), false); op.RequirePending && r.State != SchedulePending {
 			return r.NotPending()
+		}
+		if _, err := m.dueOf(op); err != nil {
+			return err
 		}
 		for _, w := range op.Writes {
 			var err error
@@ -161,7 +176,7 @@ func (m *memory) scheduleOf(op *ScheduleOp) *ScheduleInfo {
 func (m *memory) repeatsOp(op *ScheduleOp, r receipt) bool {
 	epoch, first := time.Unix(0, 0), r.op
 	sameKey := op.Key == first.Key || r.schedule != nil && (op.Key == r.schedule.Key || op.Key == r.schedule.ID.String())
-	sameDue := (op.In == nil) == (first.In == nil) && op.DueFrom(epoch).Equal(first.DueFrom(epoch))
+	sameDue := (op.In == nil) == (first.In == nil) && op.DueFrom(epoch).Equal(first.DueFrom(epoch)) && op.Recurrence.Equal(first.Recurrence)
 	erasable := slices.ContainsFunc(first.Writes, func(w Write) bool { return hasDrafts(w) && m.judge(Check(w.Stream, Any)) != nil })
 	return op.Action == first.Action && sameKey && sameDue && (erasable || slices.EqualFunc(byStream(op.Writes), byStream(first.Writes), m.sameWrite))
 }
@@ -182,25 +197,27 @@ func (m *memory) applyScheduleOp(op *ScheduleOp) *ScheduleInfo {
 	s := m.scheduleOf(op)
 	pending := s != nil && s.State == SchedulePending
 	own := Draft{ID: op.ID, CorrelationID: op.CorrelationID, CausationID: op.CausationID}
+	due, _ := m.dueOf(op) // judgeScheduleOps has returned the error
 	switch {
 	case op.Action == ScheduleSet:
+		series := m.seriesOf(op)
 		m.beginWatch(op, s)
 		if pending {
 			s.State, s.Position = ScheduleCancelled, m.head()+1
 		}
-		s = &ScheduleInfo{Key: op.Key, ID: op.ID, State: SchedulePending, Due: op.DueFrom(m.clock()), Writes: op.Writes}
+		s = &ScheduleInfo{Key: op.Key, ID: op.ID, State: SchedulePending, Due: due, Streams: scheduledStreams(op.Writes), Writes: op.Writes}
+		if !op.Recurrence.IsZero() {
+			s.Recurrence, s.Fired, s.LastDue = op.Recurrence, series.Fired, series.LastDue
+		}
 		for _, w := range s.Writes {
 			if w.Condition != nil {
 				w.Condition.History = ID{} // a restored store has another one
-			} else if hasDrafts(w) {
-				s.Streams, s.Events = append(s.Streams, w.Stream), s.Events+len(w.Drafts)
 			}
+			s.Events += len(w.Drafts)
 		}
-		slices.Sort(s.Streams)
-		s.Streams = slices.Compact(s.Streams)
 		m.schedules.latest[op.Key], own.Type = s, TypeScheduleSet
 	case op.Action == ScheduleMove && pending:
-		s.Due, own.Type = op.DueFrom(m.clock()), TypeScheduleMoved
+		s.Due, own.Type = due, TypeScheduleMoved
 	case op.Action == ScheduleCancel && (pending || s != nil && s.State == ScheduleFailed):
 		s.State, own.Type = ScheduleCancelled, TypeScheduleCancelled
 	default:
@@ -240,10 +257,15 @@ func (m *memory) fireDue() {
 	if m.schedules.paused {
 		return
 	}
-	for _, s := range m.selectSchedules(ScheduleQuery{}) {
+	for pending := m.selectSchedules(ScheduleQuery{}); len(pending) > 0; {
+		s := pending[0]
 		wait := s.Due.Sub(m.clock())
 		if wait <= 0 {
 			m.fire(s)
+			pending = pending[1:]
+			if s.State == SchedulePending { // it recurs
+				pending = m.selectSchedules(ScheduleQuery{})
+			}
 			continue
 		}
 		if !m.schedules.byHand {
@@ -258,9 +280,19 @@ func (m *memory) fireDue() {
 }
 
 func (m *memory) fire(s *ScheduleInfo) {
+	var next time.Time
+	var err error
+	if s.Recurrence.IsZero() {
+		err = m.appendScheduled(s)
+	} else {
+		next, err = m.appendOccurrence(s)
+	}
 	var refused *Error
-	if !errors.As(m.appendScheduled(s), &refused) {
+	if !errors.As(err, &refused) {
 		s.State, s.Position = ScheduleFired, m.head()
+		if !next.IsZero() {
+			s.State, s.Due = SchedulePending, next
+		}
 		return
 	}
 	own := Draft{ID: DeriveID(s.ID, s.Events), Type: TypeScheduleFailed, CausationID: s.ID.String()}
@@ -409,79 +441,4 @@ func (m *memory) ScheduleStatus(ctx context.Context) (ScheduleStatus, error) {
 		status.Next = m.selectSchedules(ScheduleQuery{})[0].Due
 	}
 	return status, nil
-}
-
-// watch is what a memory knows about the time since a schedule was set.
-type watch struct {
-	from    Position // of the setting
-	matched error    // a condition has had a visible match
-}
-
-// beginWatch is called before a setting replaces a schedule, which may be nil.
-func (m *memory) beginWatch(op *ScheduleOp, before *ScheduleInfo) {
-	w := &watch{from: m.head() + 1}
-	open := before != nil && (before.State == SchedulePending || before.State == ScheduleFailed)
-	if open && op.CausationID == before.ID.String() {
-		*w = *m.schedules.watches[before.ID]
-	}
-	m.noteVisibleMatch(w, op.Writes)
-	m.schedules.watches[op.ID] = w
-}
-
-// noteVisibleMatches is called when a change of limits may have brought events back.
-func (m *memory) noteVisibleMatches() {
-	for _, s := range m.schedules.latest {
-		m.noteVisibleMatch(m.schedules.watches[s.ID], s.Writes)
-	}
-}
-
-func (m *memory) noteVisibleMatch(w *watch, writes []Write) {
-	if e, failed := errors.AsType[*Error](m.judgeConditions(writes)); failed && w.matched == nil {
-		w.matched = MatchedSinceSet(e.Condition.Index, e.Condition.Position)
-	}
-}
-
-// whyStopped returns what has happened since a schedule was set that keeps it from firing.
-func (m *memory) whyStopped(s *ScheduleInfo) error {
-	w := m.schedules.watches[s.ID]
-	for _, write := range s.Writes {
-		if at := m.lastLoss(write.Stream); at > w.from && (hasDrafts(write) || write.Expect != Any) {
-			return DeletedSinceSet(write.Stream, at)
-		}
-	}
-	return cmp.Or(w.matched, m.appendedMatch(w, s.Writes))
-}
-
-// noteAllMatches is called before an erasure, after which a match may not be found again.
-func (m *memory) noteAllMatches() {
-	for _, s := range m.schedules.latest {
-		w := m.schedules.watches[s.ID]
-		w.matched = cmp.Or(w.matched, m.appendedMatch(w, s.Writes))
-	}
-}
-
-// appendedMatch returns an error if a matching event was appended since the setting.
-func (m *memory) appendedMatch(w *watch, writes []Write) error {
-	for i, c := range conditionsOf(writes) {
-		for _, e := range m.log[max(w.from, c.After):] {
-			if c.Covers(e.Stream) && c.FailIfEventsMatch.Matches(&e) {
-				return MatchedSinceSet(i, e.Position)
-			}
-		}
-	}
-	return nil
-}
-
-// lastLoss returns where a stream last lost its events by a delete or a tombstone, or 0.
-func (m *memory) lastLoss(stream string) (at Position) {
-	kept := Revision(0) // the first revision that no delete has hidden
-	for _, c := range m.changes[stream] {
-		switch c.life.(type) {
-		case Delete, Tombstone:
-			if c.next > kept {
-				at, kept = c.position, c.next
-			}
-		}
-	}
-	return at
 }

@@ -70,7 +70,7 @@ func ParseScheduleState(name string) (ScheduleState, error) {
 }
 
 // ScheduleInfo describes a schedule. To set a skipped or failed one again, pass its Key
-// and Writes to [ScheduleIn].
+// and Writes to [ScheduleIn], and copy its Recurrence.
 type ScheduleInfo struct {
 	Key      string
 	ID       ID // of the setting
@@ -86,6 +86,11 @@ type ScheduleInfo struct {
 	// Withheld says that Writes lacks events or conditions that the caller may not read. Such
 	// writes must not be used to set the schedule again.
 	Withheld bool
+
+	// A recurring schedule is pending between its firings, and Due is its next occurrence.
+	Recurrence Recurrence
+	Fired      uint64    // the number of firings, including those of the schedules that it has replaced
+	LastDue    time.Time // the latest occurrence for which it has fired
 }
 
 // DeletedSinceSet returns the reason of a schedule that is skipped because one of its
@@ -216,6 +221,7 @@ type ScheduleOp struct {
 	ID ID
 
 	// To set or move, exactly one of them is given. Both are rounded up to the microsecond.
+	// With a Recurrence they are optional, and say when it starts.
 	Due time.Time
 	In  *time.Duration
 
@@ -226,6 +232,8 @@ type ScheduleOp struct {
 	// A setting whose CausationID is the id of the pending or failed schedule that it replaces
 	// continues that one: what has happened since the first setting still stops it.
 	CorrelationID, CausationID string
+
+	Recurrence Recurrence // to set; zero: it fires once
 }
 
 // Check returns an error if the operation is invalid. It does not look at Writes.
@@ -233,13 +241,17 @@ func (op *ScheduleOp) Check() error {
 	if err := CheckScheduleKey(op.Key); err != nil {
 		return err
 	}
+	if err := op.checkRecurrence(); err != nil {
+		return err
+	}
 	at, in := !op.Due.IsZero(), op.In != nil
+	needsDue := op.Action != ScheduleCancel && op.Recurrence.IsZero()
 	switch year := op.DueFrom(time.Unix(0, 0)).Year(); {
 	case op.Action < ScheduleSet || op.Action > ScheduleCancel:
 		return Errorf(ErrInvalid, "the action %d on the schedule %.128q; set, move or cancel it", op.Action, op.Key)
 	case op.Action == ScheduleCancel && (at || in):
 		return Errorf(ErrInvalid, "the cancellation of the schedule %.128q has a due time; leave it out", op.Key)
-	case op.Action != ScheduleCancel && at == in:
+	case at && in, needsDue && !op.hasDue():
 		return Errorf(ErrInvalid, "the schedule %.128q needs exactly one due time; give a moment or a duration", op.Key)
 	case year < 1 || year > 9999:
 		return Errorf(ErrInvalid, "the schedule %.128q is due in the year %d; give a year from 1 to 9999", op.Key, year)
@@ -301,6 +313,9 @@ type ScheduleResult struct {
 	Position Position // of its last change; if it has fired, of its last event
 	Overdue  bool     // it is pending and its time has come, so it fires at once unless schedules are paused
 	Repeated bool     // the operation was made before; the result is about the schedule that it found then
+
+	// Doomed says why the schedule that was set will be skipped, if that is already certain.
+	Doomed string
 }
 
 // ScheduleIDReused returns the error for an operation with the id of a different one.

@@ -30,6 +30,9 @@ func (c *Client) appendEncoded(ctx context.Context, cmd *firn.Command, writes []
 	if len(ops) > 0 {
 		r.needs = append(r.needs, wire.FeatureSchedules)
 	}
+	if slices.ContainsFunc(ops, func(op *command.ScheduleOp) bool { return !op.Recurrence.IsZero() }) {
+		r.needs = append(r.needs, wire.FeatureRecurrence)
+	}
 	if cmd.Required() || len(writes) == 0 {
 		r.needs = append(r.needs, wire.FeatureCommands)
 	}

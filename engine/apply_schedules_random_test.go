@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/cron"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/testing/testenv"
 )
@@ -23,7 +24,7 @@ import (
 func TestRandomSchedules(t *testing.T) {
 	ctx, s := t.Context(), openScheduling(t)
 	g := scheduleGenerator{Rand: rand.New(rand.NewPCG(testenv.Seed(t), 28))}
-	store := firn.NewMemory(firn.MemoryOptions{Now: func() time.Time { return s.now }})
+	store := firn.NewMemory(firn.MemoryOptions{Now: func() time.Time { return s.now }, Cron: cron.Parse})
 	model := store.(firn.Scheduler)
 	same := func(what any, got, want string) {
 		t.Helper()
@@ -66,9 +67,12 @@ func TestRandomSchedules(t *testing.T) {
 			s.Crash(50)
 			s.Restart() // or the next crash would replay the whole log again
 		}
-		if fire := s.due(); fire != nil {
-			s.Apply(fire, late)
+		for fire := s.due(); fire != nil; fire = s.due() {
+			fired := s.Apply(fire, late)[0].Appended.Schedules
 			late = fire
+			if len(fired) == 0 { // they are paused
+				break
+			}
 		}
 		status, err := s.Engine().ScheduleStatus()
 		status.Now = s.now
@@ -91,7 +95,7 @@ func TestRandomSchedules(t *testing.T) {
 		got := dump(t, e, "")
 		maps.DeleteFunc(got, func(key, _ string) bool { return key[0] != 'w' })
 		for key, value := range want { // a cut keeps a match that came before it, also if it was noted later
-			if strings.HasPrefix(key, "wk") && strings.HasPrefix(got[key], value) {
+			if strings.HasPrefix(key, "wk") && differOnlyInStop(value, got[key]) {
 				got[key] = value
 			}
 		}
@@ -99,6 +103,15 @@ func TestRandomSchedules(t *testing.T) {
 			t.Errorf("cut at %d:\n%q\nwant\n%q", head, got, want)
 		}
 	}
+}
+
+func differOnlyInStop(before, after string) bool {
+	same := 0
+	for same < min(len(before), len(after)) && before[same] == after[same] {
+		same++
+	}
+	recurrence, hadNoStop := strings.CutPrefix(before[same:], "\x00\x00\x00")
+	return strings.HasPrefix(after, before) || hadNoStop && strings.HasSuffix(after, recurrence)
 }
 
 // whichMatch is the part of a reason that depends on when a store has looked for matches.
@@ -135,7 +148,7 @@ func (g *scheduleGenerator) tags() []string {
 
 func (g *scheduleGenerator) writes(least int) (writes []firn.Write) {
 	for range least + g.IntN(2) {
-		expect := []firn.Expectation{firn.None, firn.Exists, firn.Any}[min(g.IntN(12), 2)]
+		expect := []firn.Expectation{firn.None, firn.Exists, firn.At(1), firn.Any}[min(g.IntN(18), 3)]
 		writes = append(writes, firn.To(g.stream(), expect, firn.Draft{ID: randomID(g.Rand), Type: "T", Data: []byte("{}"), Metadata: []byte("{}"), Tags: g.tags()}))
 	}
 	if g.IntN(5) == 0 {
@@ -160,6 +173,9 @@ func (g *scheduleGenerator) append(now time.Time) []firn.Write {
 			firn.RescheduleIn(key, in), firn.RescheduleAt(key, now.Add(in)), firn.CancelSchedule(key),
 		}[g.IntN(5)]
 		w.Schedule.ID, w.Schedule.RequirePending = randomID(g.Rand), g.IntN(8) == 0
+		if w.Schedule.Action == firn.ScheduleSet && g.IntN(3) == 0 {
+			g.recur(w.Schedule, now)
+		}
 		if g.IntN(50) == 0 {
 			w.Schedule.ID = firn.ID{1}
 		}
@@ -167,6 +183,17 @@ func (g *scheduleGenerator) append(now time.Time) []firn.Write {
 	}
 	g.sent = append(g.sent, writes)
 	return writes
+}
+
+func (g *scheduleGenerator) recur(op *firn.ScheduleOp, now time.Time) {
+	op.Recurrence = []firn.Recurrence{{Every: time.Second}, {Every: 3 * time.Second}, {Cron: "* * * * *", TimeZone: "UTC"}}[g.IntN(3)]
+	op.Recurrence.CatchUp = firn.CatchUp(g.IntN(2))
+	if g.IntN(4) == 0 {
+		op.Recurrence.Until = now.Add(time.Duration(g.IntN(9)) * time.Second)
+	}
+	if g.IntN(2) == 0 {
+		op.Due, op.In = time.Time{}, nil
+	}
 }
 
 func (g *scheduleGenerator) query(now time.Time, after firn.ScheduleCursor) firn.ScheduleQuery {

@@ -42,6 +42,10 @@ func (s *scheduling) must(err error) {
 func (s *scheduling) item(writes ...firn.Write) *command.Append {
 	encoded, err := command.EncodeWrites(s.t.Context(), writes)
 	s.must(err)
+	_, ops := command.SplitSchedules(encoded)
+	for _, op := range ops {
+		s.must(s.Engine().FindFirstOccurrence(op, s.now))
+	}
 	return &command.Append{Writes: encoded}
 }
 

@@ -147,8 +147,10 @@ func (e *Engine) DueExcept(now time.Time, waits func([]command.Write) bool, refu
 		return nil, err
 	}
 	fire := &command.Fire{Defined: schedules.Fingerprint(definitions)}
-	for i := range due {
-		due[i].Refusal = refuse(&due[i])
+	for i := range withAdvances(due, now) {
+		if due[i].Refusal == nil {
+			due[i].Refusal = refuse(&due[i])
+		}
 		fire.Firings = append(fire.Firings, due[i].Firing)
 	}
 	return fire, nil

@@ -69,6 +69,7 @@ have an "id". With "require_pending":true, the append fails unless the schedule 
 pending.
 
   {"schedule": KEY, "due": "14d", "events": [LINE, …], "conditions"?: [LINE, …]}
+  {"schedule": KEY, "cron": "0 9 1 * *", "time_zone": "UTC", "events": [LINE, …]}
   {"reschedule": KEY, "due": "2027-03-01T09:00:00Z"}
   {"cancel": KEY}
 

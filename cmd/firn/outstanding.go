@@ -144,6 +144,9 @@ func scheduleLines(o *firn.Outstanding) (lines []string) {
 	for i := range o.Schedules {
 		s := &o.Schedules[i]
 		line := fmt.Sprintf("schedule %s: %s at %s", s.Key, strings.Join(s.Types, ", "), jsonline.FormatTime(s.Due))
+		if repeats := jsonapi.ScheduleOf(&s.ScheduleInfo).Repeats(); repeats != "" {
+			line += ", repeats " + repeats
+		}
 		switch {
 		case s.Reason != nil:
 			line += fmt.Sprintf(", %s: %s", s.State, s.Reason.Message)

@@ -18,7 +18,7 @@ import (
 func newScheduleCommand(c *console) *cobra.Command {
 	cmd := cmdline.Parent("schedule", "Schedule events to be appended later, such as deadlines")
 	cmd.Long = `Schedule events to be appended later. A schedule has a key, a due time and the events to
-append. It fires once, never early, and only if its conditions still hold.
+append. It fires once or recurs, never early, and only if its conditions still hold.
 
 To create, move or cancel a schedule atomically with an append of other events, see
 firn append --help. For an introduction, see docs/guides/deadlines.md.`
@@ -76,7 +76,14 @@ func runScheduleList(s *session, q firn.ScheduleQuery, dueBy string) error {
 		fmt.Fprintln(s.err, "firn: schedules are paused; none fires until firn schedule resume")
 	}
 	return patience.Each(s.patience, s.db.Schedules(s.ctx, q), func(info *firn.ScheduleInfo) error {
-		return s.print.Row(output.Schedule(info)...)
+		fields := output.Schedule(info)
+		switch s.print.Format {
+		case "json":
+			fields = append(fields, output.Recurrence(info)...)
+		case "table":
+			fields = append(fields, output.Text("repeats", jsonapi.ScheduleOf(info).Repeats()))
+		}
+		return s.print.Row(fields...)
 	})
 }
 
@@ -99,7 +106,8 @@ retry commands.`,
 					fmt.Fprintln(s.err, "firn: events or conditions that you may not read are left out")
 				}
 				events, conditions := appendline.FormatScheduled(info.Writes)
-				return s.print.Object(append(output.Schedule(&info), output.JSON("events", events), output.JSON("conditions", conditions))...)
+				fields := append(output.Schedule(&info), output.JSON("events", events), output.JSON("conditions", conditions))
+				return s.print.Object(append(fields, output.Recurrence(&info)...)...)
 			})
 		},
 	}

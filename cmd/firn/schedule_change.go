@@ -18,7 +18,7 @@ func newScheduleMoveCommand(c *console) *cobra.Command {
 		Use:   "move KEY --due WHEN",
 		Short: "Change the due time of a pending schedule",
 		Long: `Change the due time of a pending schedule. The command fails with a conflict if no
-schedule with this key is pending.`,
+schedule with this key is pending. A recurring schedule continues from the new time.`,
 		Args: cmdline.Args("KEY"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			op, err := o.operation(firn.ScheduleMove, words[0])
@@ -134,6 +134,8 @@ func (s *session) sendScheduleLines(lines ...appendLine) error {
 func (s *session) noteSchedules(results []firn.ScheduleResult) {
 	for _, r := range results {
 		switch {
+		case r.Doomed != "":
+			fmt.Fprintf(s.err, "firn: %q will be skipped: %s\n", r.Key, r.Doomed)
 		case r.Overdue:
 			fmt.Fprintf(s.err, "firn: %q: its due time is in the past; it fires at once, unless schedules are paused\n", r.Key)
 		case r.State == firn.ScheduleNone:

@@ -18,7 +18,8 @@ func newScheduleRetryCommand(c *console) *cobra.Command {
 		Use:   "retry KEY [--due WHEN] | --prefix P",
 		Short: "Retry a failed or skipped schedule",
 		Long: `Retry a failed or skipped schedule, with the same events and conditions. The events are
-appended in your name, not in the name of the user who created the schedule.
+appended in your name, not in the name of the user who created the schedule. A recurring
+schedule catches up on what it has missed, unless --due gives it a new start.
 
 --prefix retries all failed schedules whose key starts with the prefix. They keep their
 due times, so they fire immediately and in their original order. This is not atomic; if

@@ -13,7 +13,10 @@ import (
 const dueHelp = `the due time as a duration from now (90s, 14d, 2w), a timestamp (2027-03-01T09:00:00Z, "2027-03-01 09:00 Europe/Zurich"), or now`
 
 // scheduleFlags are those of setting and moving.
-type scheduleFlags struct{ due, id string }
+type scheduleFlags struct {
+	due, id    string
+	recurrence recurrenceFlags // only for setting
+}
 
 func (o *scheduleFlags) add(f *pflag.FlagSet) {
 	f.StringVar(&o.due, "due", "", dueHelp)
@@ -22,7 +25,10 @@ func (o *scheduleFlags) add(f *pflag.FlagSet) {
 
 func (o *scheduleFlags) operation(action firn.ScheduleAction, key string) (op *firn.ScheduleOp, err error) {
 	op = &firn.ScheduleOp{Action: action, Key: key}
-	if o.due == "" {
+	if op.Recurrence, err = o.recurrence.parse(); err != nil {
+		return nil, err
+	}
+	if o.due == "" && op.Recurrence.IsZero() {
 		return nil, usage("--due is missing; give %s", dueHelp)
 	}
 	if o.id != "" {
@@ -30,8 +36,10 @@ func (o *scheduleFlags) operation(action firn.ScheduleAction, key string) (op *f
 			return nil, usage("--id %v", err)
 		}
 	}
-	if err := times.ParseDue("--due", o.due, op); err != nil {
-		return nil, err
+	if o.due != "" {
+		if err := times.ParseDue("--due", o.due, op); err != nil {
+			return nil, err
+		}
 	}
 	return op, op.Check()
 }
@@ -49,6 +57,9 @@ hold several events and conditions, in the line format of firn append. It replac
 pending schedule with the same key. If the due time is in the past, the schedule fires
 immediately.
 
+With --every or --cron, the schedule recurs until it is cancelled, is skipped or fails.
+--due is then optional, and says when it starts.
+
 Nothing is appended, and the schedule's state becomes "skipped", if:
   - the stream does not meet --expect at the due time,
   - an event matches a condition, even an event that is older than the schedule (use
@@ -58,6 +69,8 @@ Nothing is appended, and the schedule's state becomes "skipped", if:
 See docs/reference/schedules.md for the exact rules.`,
 		Example: `  firn schedule create order-42/payment --due 14d --stream order-42 --type PaymentOverdue \
       --unless-has OrderPaid
+  firn schedule create account-7/statement --cron '0 6 1 * *' --time-zone Europe/Zurich \
+      --stream account-7 --type StatementDue
   firn schedule create offer-7/end --due 2027-03-01T09:00:00Z --stdin < events.ndjson`,
 		Args: cmdline.Args("KEY"),
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -79,6 +92,7 @@ See docs/reference/schedules.md for the exact rules.`,
 	}
 	f := cmd.Flags()
 	o.add(f)
+	o.recurrence.add(f)
 	f.StringVar(&event.stream, "stream", "", "stream to append the event to")
 	event.add(c, f)
 	f.BoolVar(&requirePending, "require-pending", false, "fail unless a pending schedule with this key is replaced")

@@ -151,6 +151,9 @@ const (
 	// a position since which it has left out no event.
 	VersionRedelivery = Version6
 
+	// VersionRecurrence: a schedule may recur, and a setting answers whether its schedule is doomed.
+	VersionRecurrence = Version6
+
 	VersionNow = Version6 // the highest that this release supports
 )
 

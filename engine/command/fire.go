@@ -16,6 +16,7 @@ import (
 //	         key       uvarint length, bytes
 //	         position  uvarint
 //	         refusal   1 byte, a kind of error; unless 0, its message: uvarint length, bytes
+//	advances to the end, in order, each: the index of a firing, uvarint; its [Advance]
 type Fire struct {
 	// Defined is a fingerprint of the definitions by which the leader has checked rights
 	// and schemas. If they have changed, nothing fires.
@@ -28,6 +29,7 @@ type Firing struct {
 	Key      string        // as it is stored; see [ScheduleOp]
 	Position firn.Position // at which it was set or last moved
 	Refusal  *firn.Error   // why its events must not be appended, by the leader's checks
+	Advance  *Advance      // if it recurs
 }
 
 func (*Fire) kind() Kind { return KindFire }
@@ -39,7 +41,7 @@ func (f *Fire) appendBody(dst []byte) []byte {
 		dst = binary.AppendUvarint(codec.AppendBytes(dst, x.Key), uint64(x.Position))
 		dst = appendRefusal(dst, x.Refusal)
 	}
-	return dst
+	return f.appendAdvances(dst)
 }
 
 func appendRefusal(dst []byte, refusal *firn.Error) []byte {
@@ -62,6 +64,7 @@ func (f *Fire) parseBody(r *codec.Reader) {
 	for n := r.Count(); n > 0 && r.Failed == ""; n-- {
 		f.Firings = append(f.Firings, Firing{Key: string(r.Bytes()), Position: firn.Position(r.Uvarint()), Refusal: readRefusal(r)})
 	}
+	f.readAdvances(r)
 }
 
 // PauseSchedules pauses or resumes the firing of all schedules.

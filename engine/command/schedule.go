@@ -15,12 +15,13 @@ import (
 //
 //	action       1 byte
 //	flags        1 byte: 1 has a moment, 2 has a duration, 4 requires pending, 8 limited,
-//	             16 has a target
+//	             16 has a target, 32 recurs
 //	id           16 bytes
 //	key          uvarint length, bytes
 //	target       if flagged: uvarint length, bytes
 //	moment       if flagged: varint, µs since 1970
 //	duration     if flagged: varint, ns
+//	recurrence   if flagged: see [AppendRecurrence]; then first: varint, µs since 1970
 //	correlation  uvarint length, bytes
 //	causation    uvarint length, bytes
 //	allowed      uvarint count, then each: uvarint length, bytes
@@ -38,6 +39,9 @@ type ScheduleOp struct {
 	// Target is the key under which the schedule is stored, if that is not Key: because
 	// several schedules have Key, or Key is the schedule's id. The service sets it.
 	Target string
+
+	// First is the first occurrence of a cron expression. The service sets it.
+	First time.Time
 }
 
 // StoredKey returns the key under which the operation's schedule is stored.
@@ -49,6 +53,7 @@ const (
 	flagPending
 	flagLimited
 	flagTarget
+	flagRecurs
 )
 
 // HasSchedules reports whether one of the writes is an operation on a schedule.
@@ -121,7 +126,7 @@ func DecodeScheduled(writes []Write) (decoded []firn.Write, err error) {
 
 func (op *ScheduleOp) append(dst []byte) []byte {
 	flags := byte(0)
-	for i, set := range []bool{!op.Due.IsZero(), op.In != nil, op.RequirePending, op.Limited, op.Target != ""} {
+	for i, set := range []bool{!op.Due.IsZero(), op.In != nil, op.RequirePending, op.Limited, op.Target != "", !op.Recurrence.IsZero()} {
 		if set {
 			flags |= 1 << i
 		}
@@ -136,6 +141,9 @@ func (op *ScheduleOp) append(dst []byte) []byte {
 	}
 	if flags&flagDuration != 0 {
 		dst = binary.AppendVarint(dst, int64(*op.In))
+	}
+	if flags&flagRecurs != 0 {
+		dst = appendTime(AppendRecurrence(dst, op.Recurrence), op.First)
 	}
 	dst = codec.AppendBytes(codec.AppendBytes(dst, op.CorrelationID), op.CausationID)
 	dst = binary.AppendUvarint(dst, uint64(len(op.Allowed)))
@@ -163,7 +171,10 @@ func readScheduleOp(r *codec.Reader) *ScheduleOp {
 	if flags&flagDuration != 0 {
 		op.In = new(time.Duration(r.Varint()))
 	}
-	if flags >= flagTarget<<1 || flags&flagMoment != 0 && op.Due.IsZero() {
+	if flags&flagRecurs != 0 {
+		op.Recurrence, op.First = ReadRecurrence(r), readTime(r)
+	}
+	if flags >= flagRecurs<<1 || flags&flagMoment != 0 && op.Due.IsZero() {
 		r.Fail("schedule")
 	}
 	op.CorrelationID, op.CausationID = string(r.Bytes()), string(r.Bytes())

@@ -66,7 +66,14 @@ func (op *ScheduleOp) checkScheduled() error {
 	if n == 0 {
 		return firn.Errorf(firn.ErrInvalid, "the schedule %.128q has no events; give it at least one", op.Key)
 	}
-	return nil
+	if op.Recurrence.IsZero() {
+		return nil
+	}
+	writes, err := DecodeScheduled(op.Writes)
+	if err != nil {
+		return err
+	}
+	return firn.CheckRecurringWrites(op.Key, writes)
 }
 
 // CheckScheduledSize returns an error if the events of an append, together with those

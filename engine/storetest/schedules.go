@@ -32,6 +32,8 @@ func testSchedules(s *tester) {
 	sub("same id", scheduleTester.testSameID)
 	sub("list", scheduleTester.testList)
 	sub("refused", scheduleTester.testRefused)
+	sub("recur", scheduleTester.testRecur)
+	sub("doomed", scheduleTester.testDoomed)
 }
 
 func remind(stream string) firn.Write { return firn.To(stream, firn.Any, draft("Reminded")) }

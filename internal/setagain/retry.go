@@ -3,6 +3,7 @@ package setagain
 
 import (
 	"context"
+	"time"
 
 	"github.com/firndb/firn"
 )
@@ -18,6 +19,9 @@ func Retry(ctx context.Context, store firn.Scheduler, op *firn.ScheduleOp) error
 	case old.State != firn.ScheduleFailed && old.State != firn.ScheduleSkipped:
 		return firn.Errorf(firn.ErrConflict, "the schedule %.128q has the state %s; only a failed or skipped one can be retried. Set a new one instead", op.Key, old.State)
 	}
+	if !old.Recurrence.IsZero() && op.In != nil && *op.In == 0 { // "now" must not drop what it has missed
+		op.In, op.Due = nil, old.Due
+	}
 	return replace(&old, op)
 }
 
@@ -31,5 +35,9 @@ func replace(old *firn.ScheduleInfo, op *firn.ScheduleOp) error {
 	}
 	op.Key = old.Key // its id may have been given instead
 	op.Action, op.ID, op.Writes, op.CausationID = firn.ScheduleSet, firn.NameID(old.ID, "retry"), old.Writes, old.ID.String()
+	op.Recurrence = old.Recurrence
+	if !old.Recurrence.IsZero() && old.State != firn.ScheduleSkipped && op.Due.Equal(old.Due) {
+		op.Due = time.Time{} // the store keeps the due time, which a firing may have changed meanwhile
+	}
 	return nil
 }

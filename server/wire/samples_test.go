@@ -78,6 +78,9 @@ func samples() []sample {
 		Key: "order-42/payment", ID: someID, State: firn.ScheduleFailed, Due: someTime, Position: 9, Actor: "ann",
 		Streams: []string{"order-42"}, Events: 1, Reason: firn.Errorf(firn.ErrTombstoned, "the stream is gone"),
 	}
+	recurring := schedule
+	recurring.Recurrence = firn.Recurrence{Cron: "0 6 1 * *", TimeZone: "Europe/Zurich", CatchUp: firn.CatchUpAll, Until: someTime}
+	recurring.Fired, recurring.LastDue = 3, earlyTime
 	withheld := schedule
 	withheld.Withheld = true
 	return []sample{
@@ -88,6 +91,11 @@ func samples() []sample {
 		{"appended-schedules", 1, &wire.Appended{Position: 9, Schedules: []firn.ScheduleResult{
 			{ID: someID, State: firn.SchedulePending, Due: someTime, Position: 9, Overdue: true}, {Repeated: true},
 		}}},
+		{"append-recurring", 1, &wire.Append{Writes: []wire.Write{
+			{Schedule: &wire.ScheduleOp{ScheduleOp: firn.ScheduleOp{Action: firn.ScheduleSet, Key: "a", ID: someID, Recurrence: firn.Recurrence{Every: time.Hour}}, Writes: scheduled}},
+		}}},
+		{"appended-doomed", 1, &wire.Appended{Position: 9, Schedules: []firn.ScheduleResult{{ID: someID, State: firn.SchedulePending, Due: someTime, Position: 9, Doomed: "why"}}}},
+		{"schedule-list-recurring", 3, &wire.ScheduleList{Schedules: []firn.ScheduleInfo{recurring}}},
 		{"schedule", 2, &wire.Schedule{Key: schedule.Key}},
 		{"schedule-is", 2, &wire.ScheduleIs{Info: schedule, Writes: scheduled}},
 		{"schedule-is-withheld", 2, &wire.ScheduleIs{Info: withheld, Writes: scheduled}},

@@ -10,17 +10,20 @@ import (
 // FeatureSchedules says that a node knows writes that change schedules.
 const FeatureSchedules = "schedules"
 
+// FeatureRecurrence says that a node knows recurring schedules.
+const FeatureRecurrence = "recurrence"
+
 // ScheduleOp is the part of an Append that sets, moves or cancels a schedule.
 //
 //	[action uint, key str, id, due time, in int or nil, writes: array as in Append,
-//	 require pending bool, correlation str, causation str]
+//	 require pending bool, correlation str, causation str, optional: recurrence]
 type ScheduleOp struct {
 	firn.ScheduleOp // its Writes are nil
 	Writes          []Write
 }
 
 func (c *codec) scheduleOp(op *ScheduleOp, room *appendRoom) {
-	later := c.begin(9)
+	later := c.beginWith(9, oneIf(!op.Recurrence.IsZero()))
 	oneOf(c, &op.Action, firn.ScheduleSet, firn.ScheduleCancel, "action on a schedule")
 	c.string(&op.Key)
 	c.id(&op.ID)
@@ -30,6 +33,21 @@ func (c *codec) scheduleOp(op *ScheduleOp, room *appendRoom) {
 	c.bool(&op.RequirePending)
 	c.string(&op.CorrelationID)
 	c.string(&op.CausationID)
+	if later > 0 {
+		c.recurrence(&op.Recurrence)
+		later--
+	}
+	c.end(later)
+}
+
+// recurrence is [every int, cron str, time zone str, catch up uint, until time].
+func (c *codec) recurrence(r *firn.Recurrence) {
+	later := c.begin(5)
+	c.delay(&r.Every)
+	c.string(&r.Cron)
+	c.string(&r.TimeZone)
+	anyOf(c, &r.CatchUp)
+	c.time(&r.Until)
 	c.end(later)
 }
 
@@ -55,16 +73,20 @@ func (c *codec) delay(d *time.Duration) {
 	*d = time.Duration(micros) * time.Microsecond
 }
 
-// scheduleResult is [id, state uint, due time, position uint, overdue bool, repeated bool].
-// The key is that of the request.
+// scheduleResult is [id, state uint, due time, position uint, overdue bool, repeated bool,
+// optional: doomed str]. The key is that of the request.
 func (c *codec) scheduleResult(r *firn.ScheduleResult) {
-	later := c.begin(6)
+	later := c.beginWith(6, oneIf(r.Doomed != ""))
 	c.id(&r.ID)
 	anyOf(c, &r.State)
 	c.time(&r.Due)
 	c.position(&r.Position)
 	c.bool(&r.Overdue)
 	c.bool(&r.Repeated)
+	if later > 0 {
+		c.string(&r.Doomed)
+		later--
+	}
 	c.end(later)
 }
 

@@ -43,9 +43,10 @@ func (m *ScheduleIs) fields(c *codec) {
 // scheduleInfo is
 //
 //	[key str, id, state uint, due time, position uint, actor str, streams array of str, events uint,
-//	 reason: [kind uint, message str] or nil]
+//	 reason: [kind uint, message str] or nil, optional: recurrence, fired uint, last due time]
 func (c *codec) scheduleInfo(s *firn.ScheduleInfo) {
-	later := c.begin(9)
+	recurs := !s.Recurrence.IsZero() || s.Fired > 0 || !s.LastDue.IsZero()
+	later := c.beginWith(9, 3*oneIf(recurs))
 	c.string(&s.Key)
 	c.id(&s.ID)
 	anyOf(c, &s.State)
@@ -60,6 +61,12 @@ func (c *codec) scheduleInfo(s *firn.ScheduleInfo) {
 		c.string(&e.Message)
 		c.end(later)
 	})
+	if later >= 3 {
+		c.recurrence(&s.Recurrence)
+		c.uint(&s.Fired)
+		c.time(&s.LastDue)
+		later -= 3
+	}
 	c.end(later)
 }
 

@@ -147,6 +147,37 @@ func (l scheduleLog) FirstAppendedMatch(c *firn.Condition, after firn.Position) 
 	return l.firstMatch(lookup.ScheduleConditionAfter(l.a.definitions.Rules(), c, after))
 }
 
+func (l scheduleLog) FirstMatchAmong(c *firn.Condition, appended []command.Write) firn.Position {
+	if len(appended) == 0 {
+		return 0
+	}
+	query, drafts := l.a.definitions.Rules().CompileInForce(c.FailIfEventsMatch), l.a.drafts
+	for _, w := range appended {
+		stream := string(w.Stream)
+		for range w.Records {
+			if c.Covers(stream) && query.Matches(stream, &drafts[0].Draft) {
+				return l.Head() - firn.Position(len(drafts)-1)
+			}
+			drafts = drafts[1:]
+		}
+	}
+	return 0
+}
+
+func (l scheduleLog) HasPassed(stream []byte, expect firn.Expectation) (bool, error) {
+	if expect == firn.Any || expect == firn.Exists {
+		return false, nil
+	}
+	s, err := l.a.peek(string(stream))
+	if err != nil {
+		return false, err
+	}
+	if revision, exact := expect.Exact(); exact {
+		return s.next > uint64(revision)+1, nil
+	}
+	return !s.tombstoned() && s.meets(expect) != nil, nil
+}
+
 func (l scheduleLog) firstMatch(cond lookup.Condition) (firn.Position, error) {
 	found, err := l.a.firstMatch(cond, l.micros)
 	if found == nil {

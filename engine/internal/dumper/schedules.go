@@ -28,6 +28,7 @@ func (d *printer) scheduleOp(op *command.ScheduleOp, of func(kind string) *dump.
 	} else if !op.Due.IsZero() {
 		l.Time("due", op.Due)
 	}
+	schedules.DumpRecurrence(l, op.Recurrence)
 	l.Flag("require_pending", op.RequirePending)
 	if err := print(l); err != nil {
 		return err

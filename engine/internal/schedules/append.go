@@ -29,9 +29,10 @@ func (a *Applier) append(item *command.Append) (done firn.Appended, err error) {
 		return firn.Appended{Position: end, Repeated: true, Schedules: results}, nil
 	}
 	var receipts []*receipt
+	var left []*Schedule
 	begin := a.log.Head()
 	accepted := func() (err error) {
-		receipts, err = a.applyOps(item.Actor, ops, results)
+		receipts, left, err = a.applyOps(item.Actor, ops, results)
 		return err
 	}
 	if len(others) > 0 {
@@ -46,6 +47,12 @@ func (a *Applier) append(item *command.Append) (done firn.Appended, err error) {
 		return firn.Appended{}, errPartialRepeat()
 	}
 	for i, c := range receipts {
+		if c != nil && c.Action == firn.ScheduleSet && a.log.Version() >= command.VersionRecurrence {
+			if c.Doom, err = a.findDoom(left[i], ops[i].Writes, others); err != nil {
+				return firn.Appended{}, err
+			}
+			results[i].Doomed = c.Doom.String()
+		}
 		if c != nil && !(planted.Is(planted.CancelsTwice) && c.Action == firn.ScheduleCancel) {
 			c.Begin, c.End = begin, a.log.Head()
 			a.w.put(receiptKey(ops[i].ID), c.encode())
@@ -68,6 +75,9 @@ func (a *Applier) check(actor []byte, others []command.Write, ops []*command.Sch
 		if op.Target != "" && a.log.Version() < command.VersionSharedKeys {
 			return firn.Errorf(firn.ErrInvalid, "a shared key of a schedule needs cluster version %d; upgrade and start every node first", command.VersionSharedKeys)
 		}
+		if !op.Recurrence.IsZero() && a.log.Version() < command.VersionRecurrence {
+			return firn.Errorf(firn.ErrInvalid, "a recurring schedule needs cluster version %d; upgrade and start every node first", command.VersionRecurrence)
+		}
 		if op.Action == firn.ScheduleSet {
 			if err := a.log.Check(&command.Append{Actor: actor, Writes: op.Writes}); err != nil {
 				return err
@@ -77,9 +87,10 @@ func (a *Applier) check(actor []byte, others []command.Write, ops []*command.Sch
 	return command.CheckScheduledSize(others, ops, firn.AppendEventsMax, firn.AppendBytesMax)
 }
 
-// applyOps judges all operations that have no result yet, and then applies them.
-func (a *Applier) applyOps(actor []byte, ops []*command.ScheduleOp, results []firn.ScheduleResult) (receipts []*receipt, err error) {
-	found := make([]*Schedule, len(ops))
+// applyOps judges all operations that have no result yet, and then applies them. found has their
+// schedules afterwards.
+func (a *Applier) applyOps(actor []byte, ops []*command.ScheduleOp, results []firn.ScheduleResult) (receipts []*receipt, found []*Schedule, err error) {
+	found = make([]*Schedule, len(ops))
 	for i, op := range ops {
 		if !results[i].Repeated {
 			found[i], err = a.judge(op)
@@ -87,7 +98,7 @@ func (a *Applier) applyOps(actor []byte, ops []*command.ScheduleOp, results []fi
 			err = errPartialRepeat()
 		}
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 	}
 	receipts = make([]*receipt, len(ops))
@@ -104,14 +115,14 @@ func (a *Applier) applyOps(actor []byte, ops []*command.ScheduleOp, results []fi
 		}
 		s, err := a.applyOp(actor, op, found[i])
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		if s != nil {
 			c.Set = s.Set
 		}
-		receipts[i], results[i] = c, s.result(op.Key, a.log.Clock())
+		receipts[i], found[i], results[i] = c, s, s.result(op.Key, a.log.Clock())
 	}
-	return receipts, nil
+	return receipts, found, nil
 }
 
 // protected returns the streams on which an operation that finds s needs rights. Anybody
@@ -137,6 +148,9 @@ func (a *Applier) judge(op *command.ScheduleOp) (*Schedule, error) {
 		found := s.result(op.Key, a.log.Clock())
 		return nil, found.NotPending()
 	}
+	if _, err := a.dueOf(op, s); err != nil {
+		return nil, err
+	}
 	for _, w := range op.Writes {
 		if w.Condition != nil {
 			err = a.log.CheckCondition(w.Condition)
@@ -152,13 +166,20 @@ func (a *Applier) judge(op *command.ScheduleOp) (*Schedule, error) {
 
 // applyOp returns the latest schedule of the key after the operation, or nil.
 func (a *Applier) applyOp(actor []byte, op *command.ScheduleOp, before *Schedule) (*Schedule, error) {
+	dueTime, err := a.dueOf(op, before)
+	if err != nil {
+		return nil, err
+	}
 	var s Schedule
-	at, due := a.log.Head()+1, record.Micros(op.DueFrom(record.Time(a.log.Clock())))
+	at, due := a.log.Head()+1, record.Micros(dueTime)
 	own := firn.Draft{ID: op.ID, CorrelationID: op.CorrelationID, CausationID: op.CausationID}
 	switch {
 	case op.Action == firn.ScheduleSet:
 		s = Schedule{ID: op.ID, Key: op.StoredKey(), Actor: string(actor), Time: a.log.Time(), Due: due, State: firn.SchedulePending, Set: at, Moved: at}
-		own.Type = firn.TypeScheduleSet
+		own.Type, s.Recurrence = firn.TypeScheduleSet, op.Recurrence
+		if s.recurs() && before.isSeriesOf(op) {
+			s.Progress = before.Progress
+		}
 		a.keepWrites(&s, op.Writes)
 		if err := a.beginWatch(&s, op, before); err != nil {
 			return nil, err

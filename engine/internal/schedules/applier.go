@@ -58,6 +58,12 @@ type Log interface {
 	// must have swept any of them.
 	FirstAppendedMatch(c *firn.Condition, after firn.Position) (firn.Position, error)
 
+	// FirstMatchAmong is the same for the events of the writes that were just appended.
+	FirstMatchAmong(c *firn.Condition, appended []command.Write) firn.Position
+
+	// HasPassed reports whether a stream has too many events to meet an expectation.
+	HasPassed(stream []byte, expect firn.Expectation) (bool, error)
+
 	// Append applies an append. Unless it is refused or a repetition, accepted is called
 	// before its events are written, and may still refuse it. accepted may be nil.
 	Append(item *command.Append, accepted func() error) (firn.Appended, error)

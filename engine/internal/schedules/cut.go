@@ -61,6 +61,9 @@ func (c *cutter) cutKey(key, value []byte) error {
 	}
 	s := new(*latest)
 	for s != nil && s.Set > c.to {
+		if err := c.cutFirings(s); err != nil {
+			return err
+		}
 		c.put(writesKey(s.Set), nil)
 		c.put(reasonKey(s.Set), nil)
 		c.put(replacedKey(s.Previous), nil)
@@ -74,6 +77,9 @@ func (c *cutter) cutKey(key, value []byte) error {
 	if s != nil && s.position() > c.to {
 		s.State, s.Reason, s.Ended = firn.SchedulePending, 0, 0
 		c.put(reasonKey(s.Set), nil)
+		if err := c.cutFirings(s); err != nil {
+			return err
+		}
 		if move := c.moves[s.Set]; move != nil {
 			s.Moved, s.Due = move.Moved, move.Due
 		}
@@ -92,6 +98,25 @@ func (c *cutter) cutKey(key, value []byte) error {
 		c.replace(latest, s)
 	}
 	return c.commitIfLarge()
+}
+
+// cutFirings takes a recurring schedule back to before its first firing after the position.
+func (c *cutter) cutFirings(s *Schedule) error {
+	if !s.recurs() {
+		return nil
+	}
+	_, err := c.scan(firingKey(s.Set, c.to+1), firingKey(s.Set+1, 0), func(key, value []byte) error {
+		before, err := parse(key, value, readFiring)
+		if err != nil {
+			return err
+		}
+		if before.Fired < s.Fired {
+			s.Moved, s.Due, s.Progress = before.Moved, before.Due, before.Progress
+		}
+		c.put(key, nil)
+		return c.commitIfLarge()
+	})
+	return err
 }
 
 // cutReview makes a review that was under way start again.

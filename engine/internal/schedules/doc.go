@@ -6,7 +6,8 @@
 // [Reader] answers questions, and [Queue] remembers where the next due schedule is.
 // [Index] finds the schedules that an erasure concerns.
 //
-// verdict.go says when a schedule is skipped, and shared_key.go which one a key means.
+// verdict.go says when a schedule is skipped, recur.go how it fires again, and shared_key.go
+// which one a key means.
 //
 // The events of a schedule and the reason of its failure have keys of their own, which
 // each node removes by itself after a scavenge (erase.go). Applier reads the events only

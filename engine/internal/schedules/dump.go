@@ -27,6 +27,12 @@ func Dump(l *dump.Line, key, value []byte, max int) error {
 		l.Uint("set", uint64(v.Set))
 		l.Uint("begin", uint64(v.Begin))
 		l.Uint("end", uint64(v.End))
+	case *beforeFiring:
+		set, end := firingPositions(key)
+		l.Kind += "-firing"
+		l.Uint("set", uint64(set))
+		l.Uint("end", uint64(end))
+		l.Time("due", record.Time(v.Due))
 	case Totals:
 		l.Kind += "-totals"
 		l.Flag("paused", v.Paused)
@@ -77,6 +83,28 @@ func (s *Schedule) dump(l *dump.Line) {
 	}
 	if s.Reason != 0 {
 		l.Text("reason", s.Reason.String())
+	}
+	DumpRecurrence(l, s.Recurrence)
+	if s.Fired > 0 {
+		l.Uint("fired", s.Fired)
+		l.Time("last_due", s.lastDue())
+	}
+}
+
+// DumpRecurrence describes a recurrence, unless it is zero.
+func DumpRecurrence(l *dump.Line, r firn.Recurrence) {
+	switch {
+	case r.IsZero():
+		return
+	case r.Cron == "":
+		l.Text("every", r.Every.String())
+	default:
+		l.Text("cron", r.Cron)
+		l.Text("time_zone", r.TimeZone)
+	}
+	l.Text("catch_up", r.CatchUp.String())
+	if !r.Until.IsZero() {
+		l.Time("until", r.Until)
 	}
 }
 

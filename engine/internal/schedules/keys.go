@@ -9,6 +9,7 @@ import (
 
 // The keys. Numbers are big endian. "set" is the position at which a schedule was set.
 //
+//	w f | set u64 | end u64           a recurring schedule before the firing that ended at a position
 //	w h | set u64                     a Schedule whose key was used again
 //	w i | id 16 B                     the receipt of an operation
 //	w k | key                         the latest Schedule with the key
@@ -20,6 +21,7 @@ import (
 //
 // "key" is the stored key of a schedule; see shared_key.go.
 const (
+	kindFiring   = 'f'
 	kindReplaced = 'h'
 	kindReceipt  = 'i'
 	kindLatest   = 'k'
@@ -30,6 +32,7 @@ const (
 
 	kindBytes    = 2
 	orderBytes   = kindBytes + 1 + 8 // before the key
+	firingBytes  = kindBytes + 8 + 8
 	payloadBytes = kindBytes + 8 + 1
 )
 
@@ -44,6 +47,14 @@ func receiptKey(id firn.ID) []byte         { return append(prefix(kindReceipt), 
 func latestKey(key string) []byte          { return append(prefix(kindLatest), key...) }
 func writesKey(set firn.Position) []byte   { return append(numbered(kindPayload, set), 0) }
 func reasonKey(set firn.Position) []byte   { return append(numbered(kindPayload, set), 1) }
+
+func firingKey(set, end firn.Position) []byte {
+	return binary.BigEndian.AppendUint64(numbered(kindFiring, set), uint64(end))
+}
+
+func firingPositions(key []byte) (set, end firn.Position) {
+	return firn.Position(binary.BigEndian.Uint64(key[kindBytes:])), firn.Position(binary.BigEndian.Uint64(key[kindBytes+8:]))
+}
 
 // PayloadRange returns the bounds of the writes and reasons of the schedules that were set from
 // first to last.

@@ -120,6 +120,9 @@ type Due struct {
 	Actor  string
 	SetAt  time.Time
 	Writes []command.Write // nil: they were erased, and it will fail
+
+	At         time.Time // its due time
+	Recurrence firn.Recurrence
 }
 
 // One Fire ends with the schedule that reaches one of these, so that other appends do not
@@ -155,7 +158,7 @@ func (q *Queue) Due(now time.Time, waits func([]command.Write) bool) (due []Due,
 
 // due also returns the size of the schedule's writes.
 func (r *Reader) due(s *Schedule) (d Due, bytes int, _ error) {
-	d = Due{Firing: command.Firing{Key: s.Key, Position: s.Moved}, Actor: s.Actor, SetAt: record.Time(s.Time)}
+	d = Due{Firing: command.Firing{Key: s.Key, Position: s.Moved}, Actor: s.Actor, SetAt: record.Time(s.Time), At: record.Time(s.Due), Recurrence: s.Recurrence}
 	value, err := r.get(writesKey(s.Set))
 	if value != nil && err == nil {
 		d.Writes, err = parse(writesKey(s.Set), value, command.ReadScheduled)
@@ -170,7 +173,10 @@ func (r *Reader) DueOf(f command.Firing) (Due, error) {
 		return Due{}, err
 	}
 	d, _, err := r.due(s)
-	return d, err
+	if err != nil {
+		return d, err
+	}
+	return d, s.stamp(d.Writes, f.Advance)
 }
 
 // dueEnd returns the o key after those of the schedules that are due at a time.

@@ -8,7 +8,6 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/pebbledb"
-	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/encoding/codec"
 )
 
@@ -163,10 +162,7 @@ func (r *Reader) infoWithWrites(s *Schedule) (firn.ScheduleInfo, error) {
 }
 
 func (r *Reader) info(s *Schedule) (firn.ScheduleInfo, error) {
-	info := firn.ScheduleInfo{
-		Key: givenKey(s.Key), ID: s.ID, State: s.State, Due: record.Time(s.Due), Position: s.position(),
-		Actor: s.Actor, Streams: s.Streams, Events: s.Events,
-	}
+	info := s.info()
 	if s.Reason == 0 {
 		return info, nil
 	}

@@ -41,6 +41,9 @@ func (r *Reader) Repetitions(ops []*command.ScheduleOp, now int64, version uint6
 		}
 		results[i] = s.result(op.Key, now)
 		results[i].Repeated, end = true, max(end, made.End)
+		if s.pending() {
+			results[i].Doomed = made.Doom.String()
+		}
 	}
 	return results, end, nil
 }
@@ -74,6 +77,9 @@ func (r *Reader) sameContent(op *command.ScheduleOp, made *receipt, s *Schedule,
 	}
 	if op.Action != firn.ScheduleSet {
 		return true, nil
+	}
+	if !s.Recurrence.Equal(op.Recurrence) {
+		return false, nil
 	}
 	if ok, err := intact(s); !ok {
 		return true, err
@@ -137,6 +143,7 @@ const (
 	givenNothing  = 0 // a cancellation, or an operation before command.VersionDeadlines
 	givenMoment   = 1 // µs since 1970
 	givenDuration = 2 // µs, rounded up as the TCP protocol does
+	givenNoStart  = 3 // a recurrence without a due time
 )
 
 func dueGiven(op *command.ScheduleOp) given {
@@ -146,6 +153,8 @@ func dueGiven(op *command.ScheduleOp) given {
 		return given{givenDuration, due}
 	case !op.Due.IsZero():
 		return given{givenMoment, due}
+	case !op.Recurrence.IsZero():
+		return given{Kind: givenNoStart}
 	}
 	return given{}
 }

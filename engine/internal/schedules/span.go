@@ -24,7 +24,8 @@ func (w *Walk) NextSpans(r *Reader, l *lookup.Reader) (spans []Span, err error) 
 			span.WritesGone, err = erasable(l, s)
 		}
 		span.EventsGone = span.WritesGone
-		if err == nil && span.WritesGone && s.State == firn.ScheduleFired {
+		hasFired := s.State == firn.ScheduleFired || s.Fired > 0
+		if err == nil && span.WritesGone && hasFired {
 			span.EventsGone, err = appendedAreGone(l, s)
 		}
 		spans = append(spans, span)
@@ -43,7 +44,7 @@ func appendedAreGone(l *lookup.Reader, s *Schedule) (bool, error) {
 		if err != nil {
 			return false, err
 		}
-		next, err := l.NextAt(stream, s.Ended)
+		next, err := l.NextAt(stream, s.position())
 		if err != nil || gone >= next {
 			return err == nil, err
 		}

@@ -13,7 +13,7 @@ import (
 
 // A value is keys.ValueVersion and then the fields of its type in their order: times as
 // varints, other numbers and flags as uvarints, texts and lists after their length. Fields
-// that cluster version 4 has added are at the end, and are left out if they are all zero.
+// that later cluster versions have added are at the end, and are left out while they are zero.
 
 // Schedule is a schedule without its writes.
 type Schedule struct {
@@ -32,6 +32,9 @@ type Schedule struct {
 
 	FirstSet firn.Position // Set of the first of the schedules that this one continues; 0: none
 	Stop     Stop
+
+	Recurrence firn.Recurrence
+	Progress
 }
 
 func (s *Schedule) encode() []byte {
@@ -44,8 +47,11 @@ func (s *Schedule) encode() []byte {
 	for _, stream := range s.Streams {
 		b = codec.AppendBytes(b, stream)
 	}
-	if s.FirstSet > 0 || s.Stop.Since > 0 {
+	if s.FirstSet > 0 || s.Stop.Since > 0 || s.recurs() {
 		b = appendNumbers(b, s.FirstSet, s.Stop.Since, s.Stop.Event, firn.Position(s.Stop.Condition))
+	}
+	if s.recurs() {
+		b = appendProgress(command.AppendRecurrence(b, s.Recurrence), s.Progress)
 	}
 	return b
 }
@@ -62,6 +68,9 @@ func readSchedule(r *codec.Reader) *Schedule {
 	}
 	if len(r.Rest) > 0 {
 		s.FirstSet, s.Stop = position(r), Stop{Since: position(r), Event: position(r), Condition: int(r.Uvarint32())}
+	}
+	if len(r.Rest) > 0 {
+		s.Recurrence, s.Progress = command.ReadRecurrence(r), readProgress(r)
 	}
 	if s.State == firn.ScheduleNone || s.State > firn.ScheduleFailed || s.Previous >= s.Set || s.Set > s.Moved || s.pending() != (s.Ended == 0) {
 		r.Fail("state")
@@ -85,6 +94,28 @@ func (s *Schedule) result(key string, now int64) firn.ScheduleResult {
 	return firn.ScheduleResult{Key: key, ID: s.ID, State: s.State, Due: record.Time(s.Due), Position: s.position(), Overdue: s.pending() && s.Due <= now}
 }
 
+// info describes s, without its reason and its writes.
+func (s *Schedule) info() firn.ScheduleInfo {
+	return firn.ScheduleInfo{
+		Key: givenKey(s.Key), ID: s.ID, State: s.State, Due: record.Time(s.Due), Position: s.position(),
+		Actor: s.Actor, Streams: s.Streams, Events: s.Events, Recurrence: s.Recurrence, Fired: s.Fired, LastDue: s.lastDue(),
+	}
+}
+
+func appendProgress(dst []byte, p Progress) []byte {
+	return binary.AppendVarint(appendNumbers(dst, p.Fired), p.LastDue)
+}
+
+func readProgress(r *codec.Reader) Progress { return Progress{r.Uvarint(), r.Varint()} }
+
+func (f *beforeFiring) encode() []byte {
+	return appendProgress(binary.AppendVarint(appendNumbers([]byte{keys.ValueVersion}, f.Moved), f.Due), f.Progress)
+}
+
+func readFiring(r *codec.Reader) *beforeFiring {
+	return &beforeFiring{position(r), r.Varint(), readProgress(r)}
+}
+
 // receipt is kept for good of each operation, to recognise its repetition and to take it
 // back in a cut.
 type receipt struct {
@@ -95,6 +126,7 @@ type receipt struct {
 	Moved      firn.Position // if it has moved the schedule: Moved and Due before that
 	Due        int64
 	Given      given
+	Doom       doom // only with a Given
 }
 
 func (c *receipt) encode() []byte {
@@ -103,13 +135,19 @@ func (c *receipt) encode() []byte {
 	if c.Given.Kind != givenNothing {
 		b = binary.AppendVarint(append(b, c.Given.Kind), c.Given.Value)
 	}
+	if c.Doom.Cause != doomNone {
+		b = appendNumbers(append(b, c.Doom.Cause), uint64(c.Doom.Condition), uint64(c.Doom.Event))
+	}
 	return b
 }
 
 func readReceipt(r *codec.Reader) *receipt {
-	c := &receipt{firn.ScheduleAction(r.Byte()), string(r.Bytes()), position(r), position(r), position(r), position(r), r.Varint(), given{}}
+	c := &receipt{firn.ScheduleAction(r.Byte()), string(r.Bytes()), position(r), position(r), position(r), position(r), r.Varint(), given{}, doom{}}
 	if len(r.Rest) > 0 {
 		c.Given = given{r.Byte(), r.Varint()}
+	}
+	if len(r.Rest) > 0 {
+		c.Doom = doom{r.Byte(), int(r.Uvarint32()), position(r)}
 	}
 	return c
 }

@@ -55,29 +55,36 @@ func (a *Applier) whyStopped(s *Schedule, writes []command.Write) error {
 	if a.log.Version() < command.VersionDeadlines {
 		return nil
 	}
-	for _, w := range writes {
-		if w.Condition != nil || len(w.Records) == 0 && w.Expect == firn.Any {
-			continue
-		}
-		deleted, err := a.log.DeletedAt(string(w.Stream))
-		if err != nil {
-			return err
-		}
-		if deleted > s.watchedFrom() && !planted.Is(planted.DeadlineRevives) {
-			return &reason{firn.ErrConflict, fixedtext.DeletedSinceSet(string(w.Stream), uint64(deleted))}
-		}
+	stream, deleted, err := a.deletedSinceSet(s, writes)
+	if err != nil {
+		return err
+	}
+	if deleted > 0 && !planted.Is(planted.DeadlineRevives) {
+		return &reason{firn.ErrConflict, fixedtext.DeletedSinceSet(stream, uint64(deleted))}
 	}
 	if planted.Is(planted.DeadlineForgets) {
 		return nil
 	}
 	stop := s.Stop
 	if stop.Since == 0 {
-		var err error
 		if stop, err = a.findAppendedStop(s, writes); err != nil || stop.Since == 0 {
 			return err
 		}
 	}
 	return &reason{firn.ErrConflict, fixedtext.MatchedSinceSet(uint64(stop.Condition+1), uint64(stop.Event))}
+}
+
+// deletedSinceSet returns the first stream whose delete stops a schedule. at is 0 if there is none.
+func (a *Applier) deletedSinceSet(s *Schedule, writes []command.Write) (stream string, at firn.Position, err error) {
+	for _, w := range writes {
+		if w.Condition != nil || len(w.Records) == 0 && w.Expect == firn.Any {
+			continue
+		}
+		if at, err = a.log.DeletedAt(string(w.Stream)); at > s.watchedFrom() || err != nil {
+			return string(w.Stream), at, err
+		}
+	}
+	return "", 0, nil
 }
 
 // findAppendedStop looks for a match among the events that were appended since a schedule

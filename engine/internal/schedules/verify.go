@@ -33,6 +33,11 @@ func (c *Checker) Check(key, value []byte) error {
 			return keys.DamagedValue(key, value)
 		}
 		_, err = c.Reader.setAt(v.Key, v.Set)
+	case *beforeFiring:
+		set, end := firingPositions(key)
+		if set > v.Moved || v.Moved >= end || end > c.Head {
+			return keys.DamagedValue(key, value)
+		}
 	case *Review:
 		if v.Sweepable > v.Goal || v.Goal > c.Head {
 			return keys.DamagedValue(key, value)
@@ -111,6 +116,8 @@ func parseAny(key, value []byte) (any, error) {
 		return parse(key, value, readSchedule)
 	case is(kindReceipt) && len(key) == kindBytes+len(firn.ID{}):
 		return parse(key, value, readReceipt)
+	case is(kindFiring) && len(key) == firingBytes:
+		return parse(key, value, readFiring)
 	case is(kindTotals) && len(key) == kindBytes:
 		return parse(key, value, readTotals)
 	case is(kindReview) && len(key) == kindBytes:

@@ -65,9 +65,10 @@ func formatScheduled(writes []firn.Write, noData []byte) (events, conditions []b
 func formatSchedule(op *firn.ScheduleOp) []byte {
 	var o jsonline.Object
 	o.String(keyMembers[op.Action], op.Key)
-	if op.Action != firn.ScheduleCancel {
+	if op.In != nil || !op.Due.IsZero() {
 		o.String("due", times.FormatDue(op))
 	}
+	formatRecurrence(&o, op.Recurrence)
 	if op.Action == firn.ScheduleSet {
 		events, conditions := formatScheduled(op.Writes, nil)
 		o.JSON("events", events)
@@ -76,6 +77,22 @@ func formatSchedule(op *firn.ScheduleOp) []byte {
 	o.Bool("require_pending", op.RequirePending)
 	formatIDs(&o, op.ID, op.CorrelationID, op.CausationID)
 	return o.Bytes()
+}
+
+func formatRecurrence(o *jsonline.Object, r firn.Recurrence) {
+	switch {
+	case r.IsZero():
+		return
+	case r.Cron == "":
+		o.String("every", times.FormatEvery(r.Every))
+	default:
+		o.String("cron", r.Cron)
+		o.String("time_zone", r.TimeZone)
+	}
+	o.String("catch_up", r.CatchUp.String())
+	if !r.Until.IsZero() {
+		o.String("until", r.Until.Format(time.RFC3339Nano))
+	}
 }
 
 func formatDraft(o *jsonline.Object, d *firn.Draft) {

@@ -32,7 +32,7 @@ func ParseSchedule(members []jsonline.Member, action firn.ScheduleAction, key st
 	required, optional := []string{key}, []string{"id", "require_pending", "correlation_id", "causation_id"}
 	switch action {
 	case firn.ScheduleSet:
-		required, optional = append(required, "due", "events"), append(optional, "conditions")
+		required, optional = append(required, "events"), append(optional, "due", "conditions", "every", "cron", "time_zone", "catch_up", "until")
 	case firn.ScheduleMove:
 		required = append(required, "due")
 	}
@@ -52,6 +52,10 @@ func ParseSchedule(members []jsonline.Member, action firn.ScheduleAction, key st
 		if err != nil {
 			return Line{Check: true}, err
 		}
+	}
+	hasTime := op.In != nil || !op.Due.IsZero() || !op.Recurrence.IsZero()
+	if action == firn.ScheduleSet && !hasTime {
+		return Line{Check: true}, errors.New(`no "due"; add it, or "every" or "cron"`)
 	}
 	for _, name := range required {
 		if !has(members, name) {
@@ -85,6 +89,18 @@ func parseScheduleMember(m *jsonline.Member, op *firn.ScheduleOp) error {
 	switch m.Name {
 	case "due":
 		err = times.ParseDue("due", text, op)
+	case "every":
+		op.Recurrence.Every, err = times.ParseEvery(m.Name, text)
+	case "cron":
+		if op.Recurrence.Cron = text; text == "" {
+			err = errors.New(`cron is empty; give an expression such as "0 9 1 * *", or leave it out`)
+		}
+	case "time_zone":
+		op.Recurrence.TimeZone = text
+	case "catch_up":
+		op.Recurrence.CatchUp, err = times.ParseCatchUp(m.Name, text)
+	case "until":
+		op.Recurrence.Until, err = times.Parse(m.Name, text)
 	case "id":
 		op.ID, err = ParseID(text)
 	case "correlation_id":

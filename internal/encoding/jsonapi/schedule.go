@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 // Schedule is [firn.ScheduleInfo] without its writes.
@@ -19,6 +20,25 @@ type Schedule struct {
 	ReasonKind string        `json:"reason_kind,omitzero"`
 	Reason     string        `json:"reason,omitzero"`
 	Withheld   bool          `json:"withheld,omitzero"`
+
+	Every    string    `json:"every,omitzero"`
+	Cron     string    `json:"cron,omitzero"`
+	TimeZone string    `json:"time_zone,omitzero"`
+	CatchUp  string    `json:"catch_up,omitzero"`
+	Until    time.Time `json:"until,omitzero"`
+	Fired    uint64    `json:"fired,omitzero"`
+	LastDue  time.Time `json:"last_due,omitzero"`
+}
+
+// Repeats describes the recurrence for people; "" if there is none.
+func (s Schedule) Repeats() string {
+	switch {
+	case s.Cron != "":
+		return s.Cron + " in " + s.TimeZone
+	case s.Every != "":
+		return "every " + s.Every
+	}
+	return ""
 }
 
 // SchedulePage answers GET /v1/schedules.
@@ -47,6 +67,7 @@ type ScheduleResult struct {
 	ID       firn.ID       `json:"id,omitzero"`
 	Overdue  bool          `json:"overdue"`
 	Repeated bool          `json:"repeated"`
+	Doomed   string        `json:"doomed,omitzero"`
 }
 
 // RetryScheduleRequest is the body of POST /v1/schedule/retry.
@@ -87,14 +108,17 @@ type CancelSchedulesRequest struct {
 
 // ScheduleResultOf describes what an operation on a schedule has answered.
 func ScheduleResultOf(r *firn.ScheduleResult) ScheduleResult {
-	return ScheduleResult{Key: r.Key, State: r.State.String(), Due: r.Due, Position: r.Position, ID: r.ID, Overdue: r.Overdue, Repeated: r.Repeated}
+	return ScheduleResult{Key: r.Key, State: r.State.String(), Due: r.Due, Position: r.Position, ID: r.ID, Overdue: r.Overdue, Repeated: r.Repeated, Doomed: r.Doomed}
 }
 
 // ScheduleOf describes a schedule.
 func ScheduleOf(s *firn.ScheduleInfo) Schedule {
 	out := Schedule{
 		Key: s.Key, State: s.State.String(), Due: s.Due, Streams: s.Streams, EventCount: s.Events, Position: s.Position, ID: s.ID, Actor: s.Actor,
-		Withheld: s.Withheld,
+		Withheld: s.Withheld, Fired: s.Fired, LastDue: s.LastDue,
+	}
+	if r := s.Recurrence; !r.IsZero() {
+		out.Every, out.Cron, out.TimeZone, out.CatchUp, out.Until = times.FormatEvery(r.Every), r.Cron, r.TimeZone, r.CatchUp.String(), r.Until
 	}
 	if s.Reason != nil {
 		out.ReasonKind, out.Reason = s.Reason.Kind.String(), s.Reason.Message

@@ -11,6 +11,9 @@ func LoadZone(name string) (*time.Location, error) {
 	return time.LoadLocation(name)
 }
 
+// CachedZone is like LoadZone, but returns nil for an unknown name, and for the host's own zone.
+func CachedZone(name string) *time.Location { return policy{}.location(name) }
+
 // InZone returns the moment at which the clocks of a zone show a time, and a warning if they do so
 // twice or never.
 func InZone(wall time.Time, zone *time.Location) (t time.Time, warning string) {

@@ -27,6 +27,7 @@ var separations = []separation{
 		"the engine does not know Raft, and its only input is commands"},
 	{"engine/internal/apply", []string{"net", "os/exec", "backup/bucket", "engine/internal/rewrite"},
 		"Apply cannot reach the network, and depends on nothing that a node does by itself"},
+	{"engine/internal/apply", []string{"cron"}, "nodes may have different zone data, so the leader proposes the times of a cron expression"},
 	{"engine/internal/rewrite", []string{"engine/internal/apply"}, "a rewrite goes by what Apply has published"},
 	{"replication", []string{"engine", "server", "server/wire", "client"},
 		"Raft does not know Pebble's keys; it carries commands"},

@@ -42,7 +42,8 @@ func (s *Service) checkScheduling(ctx context.Context, writes []command.Write) (
 		return 0, err
 	}
 	for _, op := range ops {
-		if op.In != nil {
+		countsFromNow := op.Action != firn.ScheduleCancel && op.Due.IsZero()
+		if countsFromNow {
 			if err := r.Log.CheckNotBehind(); err != nil {
 				return 0, err
 			}
@@ -52,6 +53,9 @@ func (s *Service) checkScheduling(ctx context.Context, writes []command.Write) (
 				return 0, err
 			}
 		}
+		if err := s.planRecurrence(ctx, r, op); err != nil {
+			return 0, err
+		}
 	}
 	if !s.Upgraded() {
 		err = s.requireUpgraded(ctx, "a schedule")
@@ -60,6 +64,18 @@ func (s *Service) checkScheduling(ctx context.Context, writes []command.Write) (
 		return 0, err
 	}
 	return s.checkAppend(ctx, others)
+}
+
+// planRecurrence completes a setting with what Apply cannot compute.
+func (s *Service) planRecurrence(ctx context.Context, r *Replica, op *command.ScheduleOp) error {
+	if op.Recurrence.IsZero() {
+		return nil
+	}
+	if err := s.requireVersion(ctx, command.VersionRecurrence, "a recurring schedule"); err != nil {
+		return err
+	}
+	now, _ := r.Log.AgreedTime() // the log refuses the entry if the clock is off
+	return r.Engine.FindFirstOccurrence(op, now)
 }
 
 // refuseSchedule returns why the events of a schedule must not be appended now, or nil.

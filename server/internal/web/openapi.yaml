@@ -2077,13 +2077,23 @@ components:
     Due:
       type: string
       description: A duration from now (90s, 14d, P14D), a timestamp (2027-03-01T09:00:00Z, 2027-03-01 09:00 Europe/Zurich), or `now`
+    Every:
+      type: string
+      description: The interval of a recurring schedule (90s, 1h, 14d), at least 1s
+    Cron:
+      type: string
+      description: "The times of a recurring schedule as minute, hour, day of month, month and weekday, such as `0 9 1 * *`"
+    CatchUp:
+      type: string
+      enum: [once, all]
+      description: "When several occurrences are due, `once` (the default) fires once for all of them, and `all` for each. The field `$occurrence` of an event's metadata has `due`, `missed` and `first_due`"
     ScheduleState:
       type: string
       enum: [none, pending, fired, cancelled, skipped, failed]
       description: "`none` means that there is no such schedule. `skipped` means that a condition was not met, and `failed` that it could not fire for any other reason"
     ScheduleChange:
       type: object
-      description: Put the schedule's key in `schedule` to set it (with `due` and `events`), in `reschedule` to move it (with `due`), or in `cancel` to cancel it.
+      description: Put the schedule's key in `schedule` to set it (with `events`, and `due`, `every` or `cron`), in `reschedule` to move it (with `due`), or in `cancel` to cancel it.
       properties:
         schedule: {type: string}
         reschedule: {type: string}
@@ -2096,9 +2106,15 @@ components:
         require_pending: {type: boolean, description: Fail with `conflict` unless the key has a pending schedule}
         correlation_id: {type: string}
         causation_id: {type: string}
+        every: {$ref: "#/components/schemas/Every"}
+        cron: {$ref: "#/components/schemas/Cron"}
+        time_zone: {type: string, description: "Required with `cron`, such as Europe/Zurich or UTC"}
+        catch_up: {$ref: "#/components/schemas/CatchUp"}
+        until: {type: string, description: A timestamp after which a recurring schedule has no occurrence}
     SetScheduleRequest:
       type: object
-      required: [key, due, events]
+      description: Give `due`, `every` or `cron`. For a recurring schedule, `due` is an optional start.
+      required: [key, events]
       properties:
         key: {type: string}
         due: {$ref: "#/components/schemas/Due"}
@@ -2108,6 +2124,11 @@ components:
         require_pending: {type: boolean, description: Fail with `conflict` unless the key has a pending schedule}
         correlation_id: {type: string}
         causation_id: {type: string}
+        every: {$ref: "#/components/schemas/Every"}
+        cron: {$ref: "#/components/schemas/Cron"}
+        time_zone: {type: string, description: "Required with `cron`, such as Europe/Zurich or UTC"}
+        catch_up: {$ref: "#/components/schemas/CatchUp"}
+        until: {type: string, description: A timestamp after which a recurring schedule has no occurrence}
     MoveScheduleRequest:
       type: object
       required: [key, due]
@@ -2174,6 +2195,7 @@ components:
         id: {type: string, format: uuid, description: The id of the change that set the schedule. It is the causation id of the scheduled events}
         overdue: {type: boolean, description: "The due time has passed, so the schedule fires immediately unless schedules are paused"}
         repeated: {type: boolean, description: An earlier attempt made the change}
+        doomed: {type: string, description: "Why the schedule that was set will be skipped, if that is already certain"}
     Schedule:
       type: object
       description: Lists omit `events` and `conditions`. Both are empty after a scavenge has removed them.
@@ -2191,6 +2213,13 @@ components:
         reason: {type: string, description: Why the schedule was skipped or failed}
         events: {type: array, items: {$ref: "#/components/schemas/NewEvent"}, description: Without `id` and `causation_id`}
         conditions: {type: array, items: {$ref: "#/components/schemas/Condition"}, description: A match at any time after the schedule was set prevents it from firing}
+        every: {$ref: "#/components/schemas/Every"}
+        cron: {$ref: "#/components/schemas/Cron"}
+        time_zone: {type: string, description: "Required with `cron`, such as Europe/Zurich or UTC"}
+        catch_up: {$ref: "#/components/schemas/CatchUp"}
+        until: {type: string, format: date-time}
+        fired: {type: integer, description: How often a recurring schedule has fired}
+        last_due: {type: string, format: date-time, description: The latest occurrence for which it has fired}
     SchedulePage:
       type: object
       required: [schedules, next, more]
@@ -2491,6 +2520,13 @@ components:
         reason: {type: string}
         types: {type: array, items: {type: string}, description: The types of its events for this stream}
         correlation_id: {type: string}
+        every: {$ref: "#/components/schemas/Every"}
+        cron: {$ref: "#/components/schemas/Cron"}
+        time_zone: {type: string, description: "Required with `cron`, such as Europe/Zurich or UTC"}
+        catch_up: {$ref: "#/components/schemas/CatchUp"}
+        until: {type: string, format: date-time}
+        fired: {type: integer, description: How often a recurring schedule has fired}
+        last_due: {type: string, format: date-time, description: The latest occurrence for which it has fired}
     StreamGroup:
       type: object
       required: [group, paused, consumers, may_consume, events, more]

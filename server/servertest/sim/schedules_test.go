@@ -163,6 +163,8 @@ func TestSchedulesAndOutages(t *testing.T) {
 		d.wantPrompt(s)
 
 		s = d.send(setting("due while all are down", time.Minute))
+		until := time.Now().Add(time.Hour / 2)
+		series := d.send(eachSecond(firn.CatchUpOnce, until))
 		for _, seat := range d.nodes() {
 			seat.crash(0, random)
 		}
@@ -171,6 +173,8 @@ func TestSchedulesAndOutages(t *testing.T) {
 			d.must(seat.start())
 		}
 		d.wantPrompt(s)
+		d.wantFired(series, 1, time.Now())
+		d.wantEachSecondOnce(series, until, d.fired()[series.ID.String()])
 
 		d.send(setting("not due", 24*time.Hour))
 		s = d.send(setting("due after the backup", time.Minute))
@@ -192,8 +196,8 @@ func TestSchedulesAndOutages(t *testing.T) {
 		d.wantFired(s, 0, time.Now().Add(5*time.Second))
 		d.must(seat.now.Load().node.Scheduler().ResumeSchedules(d.over))
 		d.wantPrompt(s)
-		if n := len(d.fired()); n != 3 {
-			d.t.Errorf("%d schedules have fired, want 3", n)
+		if n := len(d.fired()); n != 4 {
+			d.t.Errorf("%d schedules have fired, want 4", n)
 		}
 
 		seat.ahead.Store(int64(-24 * time.Hour))
@@ -222,6 +226,7 @@ func TestSchedulesUnderFaults(t *testing.T) {
 	withDeadlines(t, Options{For: testenv.Duration(t, "FIRN_SIM_FOR", 10*time.Second)}, func(d deadlines) {
 		var clients sync.WaitGroup
 		told, end := make([][]firn.ScheduleResult, 4), time.Now().Add(d.o.For)
+		series := []firn.ScheduleResult{d.send(eachSecond(firn.CatchUpOnce, end)), d.send(eachSecond(firn.CatchUpAll, end))}
 		for i := range told {
 			clients.Go(func() { told[i] = d.race(i, end) })
 		}
@@ -242,8 +247,35 @@ func TestSchedulesUnderFaults(t *testing.T) {
 				d.t.Errorf("deadline: a client was told %+v, and the log has %+v", s, events)
 			}
 		}
+		for _, s := range series {
+			d.wantEachSecondOnce(s, end, fired[s.ID.String()])
+		}
 		d.t.Logf("answers: %v, faults: %v", states, d.report.Struck)
 	})
+}
+
+func eachSecond(catchUp firn.CatchUp, until time.Time) firn.Write {
+	w := setting(catchUp.String(), time.Second)
+	w.Schedule.Recurrence = firn.Recurrence{Every: time.Second, CatchUp: catchUp, Until: until}
+	return w
+}
+
+// wantEachSecondOnce checks that the firings of eachSecond have neither a gap nor an overlap.
+func (d deadlines) wantEachSecondOnce(s firn.ScheduleResult, until time.Time, events []firn.Event) {
+	d.t.Helper()
+	next := s.Due
+	for _, e := range events {
+		o, _ := firn.OccurrenceOf(e)
+		follows := o.FirstDue.Equal(next) && o.Due.Sub(next) == time.Duration(o.Missed)*time.Second
+		merged := o.Missed > 0 && s.Key == firn.CatchUpAll.String()
+		if !follows || merged || e.Time.Before(o.Due) {
+			d.t.Errorf("deadline: %q was due at %v, and fired at %v for %+v", s.Key, next, e.Time, o)
+		}
+		next = o.Due.Add(time.Second)
+	}
+	if left := next.Sub(until); left <= 0 || left > time.Second {
+		d.t.Errorf("deadline: %q ends at %v, and has fired up to before %v", s.Key, until, next)
+	}
 }
 
 // race sets schedules, and cancels each at about its time. Then it uses the key again,

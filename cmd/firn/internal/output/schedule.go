@@ -1,6 +1,8 @@
 package output
 
 import (
+	"slices"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/jsonline"
@@ -17,7 +19,22 @@ func Schedule(s *firn.ScheduleInfo) []Field {
 }
 
 // ScheduleResult returns the fields of what setting, moving or cancelling has answered.
-func ScheduleResult(r *firn.ScheduleResult) []Field { return Fields(jsonapi.ScheduleResultOf(r)) }
+func ScheduleResult(r *firn.ScheduleResult) []Field {
+	fields := Fields(jsonapi.ScheduleResultOf(r))
+	return slices.DeleteFunc(fields, func(f Field) bool { return f.name == "doomed" && r.Doomed == "" })
+}
+
+// Recurrence returns the further fields of a recurring schedule.
+func Recurrence(s *firn.ScheduleInfo) []Field {
+	if s.Recurrence.IsZero() {
+		return nil
+	}
+	names := []string{"every"}
+	if s.Recurrence.Cron != "" {
+		names = []string{"cron", "time_zone"}
+	}
+	return append(Fields(jsonapi.ScheduleOf(s), append(names, "catch_up", "until", "last_due")...), Number("fired", s.Fired))
+}
 
 // Objects is a list of objects, for JSON.
 func Objects[T any](name string, items []T, fields func(*T) []Field) Field {

@@ -1,0 +1,9 @@
+// Package cron computes the times of a cron expression in a time zone, as Firn's recurring
+// schedules do. Use it to preview an expression, or for [firn.MemoryOptions].
+//
+// A library parses the expression and searches the calendar. This package decides what happens when
+// a zone changes its clocks:
+//
+//   - An expression for every hour of the day follows elapsed time, so it has no gap.
+//   - Any other names times of day. Each occurs once, when the clock first reaches or passes it.
+package cron

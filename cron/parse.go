@@ -1,0 +1,41 @@
+package cron
+
+import (
+	"strings"
+	"time"
+
+	gocron "github.com/netresearch/go-cron"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/times"
+)
+
+// searchYears is the longest gap of a valid expression: a weekday on 29 February, across 2100.
+const searchYears = 40
+
+// The options are part of the stored format: they give a stored expression its meaning.
+var parser = gocron.MustNewParser(gocron.Minute | gocron.Hour | gocron.Dom | gocron.Month | gocron.Dow | gocron.Descriptor |
+	gocron.DomL | gocron.DomW | gocron.DowNth | gocron.DowLast | gocron.StrictDays | gocron.DSTSkip |
+	gocron.DowOrDom | gocron.StepWildcard | gocron.DowStepToSaturday).WithMaxSearchYears(searchYears)
+
+// Parse reads an expression of five fields, or a name such as @monthly, for a zone such as
+// Europe/Zurich. The error is ErrInvalid.
+func Parse(expression, timeZone string) (firn.Calendar, error) {
+	zone := times.CachedZone(timeZone)
+	if zone == nil {
+		return nil, firn.Errorf(firn.ErrInvalid, "%.64q is not a known time zone; give a name such as Europe/Zurich or UTC", timeZone)
+	}
+	if strings.Contains(expression, "TZ=") {
+		return nil, firn.Errorf(firn.ErrInvalid, "the cron expression %.128q has a time zone in it; give the zone separately", expression)
+	}
+	parsed, err := parser.Parse(strings.TrimSpace(expression))
+	if err != nil {
+		return nil, firn.Errorf(firn.ErrInvalid, `%.128q is not a valid cron expression: %v; give minute, hour, day of month, month and weekday, such as "0 9 1 * *"`, expression, err)
+	}
+	spec, ok := parsed.(*gocron.SpecSchedule)
+	if !ok {
+		return nil, firn.Errorf(firn.ErrInvalid, "the cron expression %.128q names no times of day; for an interval, use every instead of cron", expression)
+	}
+	spec.Location = time.Local // for the library: the zone of the time that it is given
+	return newCalendar(spec, zone), nil
+}

@@ -1,0 +1,106 @@
+package engine_test
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+)
+
+// fireAll sends each proposal twice, as two leaders might.
+func (s *scheduling) fireAll() {
+	for fire := s.due(); fire != nil; fire = s.due() {
+		s.Apply(fire, fire)
+	}
+}
+
+// wantEvents compares the stream and the metadata of all events.
+func (s *scheduling) wantEvents(want ...string) {
+	s.t.Helper()
+	var lines []string
+	for e, err := range s.Read(s.t.Context(), firn.Query{All: true}) {
+		s.must(err)
+		lines = append(lines, e.Stream+" "+string(e.Metadata))
+	}
+	if got := strings.Join(lines, "\n"); got != strings.Join(want, "\n") {
+		s.t.Errorf("the events are\n%s\nwant\n%s", got, strings.Join(want, "\n"))
+	}
+}
+
+func (s *scheduling) wantRefusal(kind firn.Kind, item command.Item) {
+	s.t.Helper()
+	if err := s.Apply(item)[0].Err; err == nil || !errors.Is(err, kind) {
+		s.t.Errorf("the answer is %v, want %v", err, kind)
+	}
+}
+
+func TestCatchingUpKeepsTheOrder(t *testing.T) {
+	s := openScheduling(t)
+	s.now = time.Date(2030, 3, 30, 0, 0, 0, 0, time.UTC) // summer time begins on the next day
+	each := firn.ScheduleCron("each", "30 2 * * *", "Europe/Zurich", firn.To("each", firn.Any, firn.Draft{Type: "Due", Metadata: []byte(`{"a":{}} `)}))
+	each.Schedule.Recurrence.CatchUp = firn.CatchUpAll
+	s.Apply(s.item(each, firn.ScheduleIn("single", 36*time.Hour, dueEvent("single", "")), firn.ScheduleCron("once", "0 9 * * *", "Europe/Zurich", dueEvent("once", ""))))
+	s.now = s.now.AddDate(0, 0, 3)
+	s.fireAll()
+	s.wantEvents(
+		`each {"a":{},"$occurrence":{"due":"2030-03-30T01:30:00Z","missed":0,"first_due":"2030-03-30T01:30:00Z"}}`,
+		`once {"$occurrence":{"due":"2030-04-01T07:00:00Z","missed":2,"first_due":"2030-03-30T08:00:00Z"}}`,
+		`each {"a":{},"$occurrence":{"due":"2030-03-31T01:00:00Z","missed":0,"first_due":"2030-03-31T01:00:00Z"}}`,
+		`single `,
+		`each {"a":{},"$occurrence":{"due":"2030-04-01T00:30:00Z","missed":0,"first_due":"2030-04-01T00:30:00Z"}}`,
+	)
+}
+
+func TestNoOccurrenceFiresTwiceOrIsLost(t *testing.T) {
+	s := openScheduling(t)
+	daily := func(start time.Time) *command.Append {
+		w := firn.ScheduleCron("k", "@daily", "UTC", dueEvent("a", ""))
+		w.Schedule.Due = start
+		return s.item(w)
+	}
+	start := s.now
+	s.Apply(daily(start))
+	overtaken := daily(start)
+	s.fireAll()
+	s.wantRefusal(firn.ErrBusy, overtaken)
+	s.Apply(daily(start))
+	s.wantRefusal(firn.ErrInvalid, s.item(firn.RescheduleIn("k", time.Hour)))
+	byOldClient := firn.ScheduleIn("k", 0, dueEvent("a", ""))
+	byOldClient.Schedule.CausationID = s.show("k").ID.String()
+	s.wantRefusal(firn.ErrInvalid, s.item(byOldClient))
+
+	s.now = s.now.AddDate(0, 0, 1)
+	refused, err := s.Engine().Due(s.now, func(*engine.DueSchedule) *firn.Error { return firn.Errorf(firn.ErrForbidden, "no") })
+	s.must(err)
+	s.Apply(refused)
+	s.now = s.now.AddDate(0, 0, 1)
+	s.fireAll()
+	s.Apply(daily(time.Time{}))
+
+	s.now = s.now.AddDate(0, 0, 1)
+	early := s.due() // by a clock that is then corrected
+	s.now = s.now.AddDate(0, 0, -1)
+	s.Apply(early)
+	s.fireAll()
+	s.wantEvents(
+		`a {"$occurrence":{"due":"2030-01-01T00:00:00Z","missed":0,"first_due":"2030-01-01T00:00:00Z"}}`,
+		`a {"$occurrence":{"due":"2030-01-03T00:00:00Z","missed":1,"first_due":"2030-01-02T00:00:00Z"}}`,
+	)
+}
+
+// Apply accepts a zone that only the leader knows. A later leader that does not know it says so.
+func TestZoneOfAnotherLeader(t *testing.T) {
+	s := openScheduling(t)
+	set := s.item(firn.ScheduleCron("k", "@daily", "UTC", dueEvent("a", "")))
+	set.Writes[0].Schedule.Recurrence.TimeZone = "Mars/Olympus"
+	s.Apply(set)
+	s.now = s.now.AddDate(0, 0, 1)
+	s.fireAll()
+	if info := s.show("k"); info.State != firn.ScheduleFailed || !strings.Contains(info.Reason.Message, "Mars/Olympus") {
+		t.Errorf("the schedule is %+v", info)
+	}
+}

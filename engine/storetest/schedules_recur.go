@@ -1,0 +1,87 @@
+package storetest
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/firndb/firn"
+)
+
+func (s scheduleTester) testRecur() {
+	start := time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
+	onDay := func(n int) time.Time { return start.AddDate(0, 0, n) }
+	daily := func(catchUp firn.CatchUp, lastDay int) firn.Write {
+		w := firn.ScheduleAt("daily", start, remind("daily-1"))
+		w.Schedule.Recurrence = firn.Recurrence{Every: day, CatchUp: catchUp, Until: onDay(lastDay)}
+		return w
+	}
+	s.append(daily(firn.CatchUpOnce, 2))
+	s.ends(firn.ScheduleFired, "daily")
+	s.fails(firn.ErrInvalid, daily(firn.CatchUpOnce, 2)) // these days have fired
+	longer := daily(firn.CatchUpAll, 4)
+	s.append(longer)
+	if info := s.ends(firn.ScheduleFired, "daily"); info.Fired != 3 || !info.LastDue.Equal(onDay(4)) || !info.Recurrence.Equal(longer.Schedule.Recurrence) {
+		s.t.Errorf("after three firings the schedule is %+v", info)
+	}
+	var got []firn.Occurrence
+	for _, e := range s.read(firn.Query{Stream: "daily-1"}) {
+		o, _ := firn.OccurrenceOf(e)
+		got = append(got, o)
+	}
+	want := []firn.Occurrence{{Due: onDay(2), Missed: 2, FirstDue: start}, {Due: onDay(3), FirstDue: onDay(3)}, {Due: onDay(4), FirstDue: onDay(4)}}
+	if !slices.Equal(got, want) {
+		s.t.Errorf("the occurrences are %+v, want %+v", got, want)
+	}
+
+	set := firn.ScheduleEvery("later", day, remind("later-1"))
+	set.Schedule.ID = firn.NewID()
+	s.append(set)
+	moved := s.answers(firn.SchedulePending, firn.RescheduleIn("later", 3*day))
+	if again := s.answers(firn.SchedulePending, firn.ScheduleEvery("later", day, remind("later-2"))); !again.Due.Equal(moved.Due) {
+		s.t.Errorf("the same interval changes the due time from %v to %v", moved.Due, again.Due)
+	}
+	set.Schedule.Recurrence.Every = 2 * day
+	s.fails(firn.ErrIDReused, set)
+
+	for _, w := range []firn.Write{
+		firn.ScheduleEvery("e", 0, remind("e-1")),
+		firn.ScheduleEvery("e", time.Millisecond, remind("e-1")),
+		firn.ScheduleEvery("e", day, firn.To("e-1", firn.None, draft("T"))),
+		firn.ScheduleEvery("e", day, firn.To("e-1", firn.Any, firn.Draft{Type: "T", Metadata: []byte("[]")})),
+		firn.ScheduleEvery("e", day, firn.To("e-1", firn.Any, firn.Draft{Type: "T", Metadata: []byte(`{"$occurrence":1}`)})),
+		firn.ScheduleCron("e", "@daily", "", remind("e-1")),
+	} {
+		if _, err := s.Append(s.t.Context(), w); !errors.Is(err, firn.ErrInvalid) {
+			s.t.Errorf("%+v gives %v", w.Schedule, err)
+		}
+	}
+}
+
+func (s scheduleTester) testDoomed() {
+	says := func(want string, writes ...firn.Write) {
+		s.t.Helper()
+		if got := s.answers(firn.SchedulePending, writes...).Doomed; got != want {
+			s.t.Errorf("the schedule is doomed by %q, want %q", got, want)
+		}
+	}
+	deadline := func() firn.Write {
+		w := firn.ScheduleIn("bill", day, remind("bill-1"), firn.UnlessHas("bill-1", "Paid"))
+		w.Schedule.ID = firn.NewID()
+		return w
+	}
+	says("", deadline(), firn.To("bill-2", firn.Any, draft("Paid")))
+	byPayment := firn.DoomedByMatch(0, s.head()+3)
+	says(byPayment, deadline(), firn.To("bill-1", firn.Any, draft("Sent"), draft("Paid"), draft("Sent")))
+	second := deadline()
+	says(byPayment, second)
+	says(byPayment, second) // a retry
+
+	expecting := func(expect firn.Expectation) firn.Write {
+		return firn.ScheduleIn("bill", day, firn.To("bill-1", expect, draft("Late")))
+	}
+	says("", expecting(firn.At(2)))
+	says("", expecting(firn.At(5)))
+	says(firn.DoomedByRevision, expecting(firn.At(2)), remind("bill-1"))
+	says(firn.DoomedByRevision, expecting(firn.None))
+}

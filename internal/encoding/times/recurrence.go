@@ -1,0 +1,42 @@
+package times
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/firndb/firn"
+)
+
+// ParseEvery reads the interval of a recurring schedule. name is for the error.
+func ParseEvery(name, text string) (time.Duration, error) {
+	every, ok := parseDelay(strings.TrimSpace(text))
+	if !ok || every < time.Second {
+		return 0, firn.Errorf(firn.ErrInvalid, "%s %.64q is not a valid interval; give at least 1s, such as 90s, 1h or 14d. For months and times of day, use a cron expression", name, text)
+	}
+	return every, nil
+}
+
+// FormatEvery is the inverse of ParseEvery, without units that are zero. It returns "" for 0.
+func FormatEvery(every time.Duration) (text string) {
+	for i, unit := range []time.Duration{24 * time.Hour, time.Hour, time.Minute} {
+		if every >= unit {
+			text += fmt.Sprintf("%d%c", every/unit, "dhm"[i])
+			every %= unit
+		}
+	}
+	if every != 0 {
+		text += every.String()
+	}
+	return text
+}
+
+// ParseCatchUp reads the name of a catch-up policy.
+func ParseCatchUp(name, text string) (firn.CatchUp, error) {
+	for c := range firn.CatchUpAll + 1 {
+		if text == c.String() {
+			return c, nil
+		}
+	}
+	return 0, firn.Errorf(firn.ErrInvalid, "%s %.64q is not a catch-up policy; give once (one firing for all missed occurrences) or all (one for each)", name, text)
+}

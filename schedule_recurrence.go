@@ -1,0 +1,196 @@
+package firn
+
+import "time"
+
+// Recurrence says when a schedule fires again. The zero value is a schedule that fires once.
+type Recurrence struct {
+	// Either an interval of elapsed time, or a cron expression with a time zone.
+	Every    time.Duration // at least a second, in whole microseconds
+	Cron     string        // five fields, such as "0 9 1 * *"
+	TimeZone string        // such as Europe/Zurich or UTC
+
+	CatchUp CatchUp
+	Until   time.Time // no occurrence is later; zero: no end
+}
+
+// CatchUp says what a schedule does when several occurrences are due, as after an outage.
+type CatchUp uint8
+
+// The values of [CatchUp]. The numbers are stored on disk and sent over the wire.
+const (
+	CatchUpOnce CatchUp = 0 // one firing for all of them; see [Occurrence].Missed
+	CatchUpAll  CatchUp = 1 // one firing for each, in order
+)
+
+func (c CatchUp) String() string {
+	if c == CatchUpAll {
+		return "all"
+	}
+	return "once"
+}
+
+// Calendar has the times of a cron expression. Package cron implements it.
+type Calendar interface {
+	// Next returns the first occurrence after a time; zero if there is none.
+	Next(after time.Time) time.Time
+
+	// Count counts the occurrences in (after, through]. last is the latest of them, or else after.
+	Count(after, through time.Time) (n uint64, last time.Time)
+}
+
+const cronBytesMax = 256
+
+// ScheduleEvery is like [ScheduleIn], but appends the writes after each interval. The schedule
+// stays pending until it is cancelled, is skipped or fails. Each event has an id of its own, and
+// its [Occurrence] in its metadata.
+//
+// If the key has a pending or failed schedule with the same interval, the new one keeps its due
+// time, so an application can set it each time that it starts. For a start, an end or
+// [CatchUpAll], change the fields of the result's Schedule.
+func ScheduleEvery(key string, interval time.Duration, writes ...Write) Write {
+	return Write{Schedule: &ScheduleOp{Action: ScheduleSet, Key: key, Recurrence: Recurrence{Every: interval}, Writes: writes}}
+}
+
+// ScheduleCron is like [ScheduleEvery], for a cron expression in a time zone.
+//
+//	firn.ScheduleCron("account-7/statement", "0 6 1 * *", "Europe/Zurich",
+//		firn.To("account-7", firn.Any, statementDue), firn.UnlessHas("account-7", "Closed"))
+func ScheduleCron(key, expression, timeZone string, writes ...Write) Write {
+	return Write{Schedule: &ScheduleOp{Action: ScheduleSet, Key: key, Recurrence: Recurrence{Cron: expression, TimeZone: timeZone}, Writes: writes}}
+}
+
+// IsZero reports whether the schedule fires only once.
+func (r Recurrence) IsZero() bool {
+	return r.sameTimes(Recurrence{}) && r.CatchUp == CatchUpOnce && r.Until.IsZero()
+}
+
+// Equal reports whether two recurrences are the same, to the microsecond.
+func (r Recurrence) Equal(other Recurrence) bool {
+	return r.sameTimes(other) && r.CatchUp == other.CatchUp && r.Until.UnixMicro() == other.Until.UnixMicro()
+}
+
+func (r Recurrence) sameTimes(other Recurrence) bool {
+	return r.Every == other.Every && r.Cron == other.Cron && r.TimeZone == other.TimeZone
+}
+
+// end returns the latest time at which an occurrence can be.
+func (r Recurrence) end() time.Time {
+	if r.Until.IsZero() {
+		return time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC)
+	}
+	return r.Until.UTC()
+}
+
+// checkRecurrence does not parse the expression or the zone, which only the leader does.
+func (op *ScheduleOp) checkRecurrence() error {
+	switch r := op.Recurrence; {
+	case r.IsZero():
+		return nil
+	case op.Action != ScheduleSet:
+		return Errorf(ErrInvalid, "the schedule %.128q is moved or cancelled with a recurrence; to change that, set it again", op.Key)
+	case r.Every == 0 && r.Cron == "":
+		return Errorf(ErrInvalid, "the schedule %.128q has a time zone, an end or a catch-up policy, but does not recur; add every or cron", op.Key)
+	case r.Every != 0 && r.Cron != "":
+		return Errorf(ErrInvalid, "the schedule %.128q has both an interval and a cron expression; give one of them", op.Key)
+	case r.Cron != "" && r.TimeZone == "":
+		return Errorf(ErrInvalid, "the cron expression %.128q needs a time zone; give one such as Europe/Zurich or UTC", r.Cron)
+	case r.Cron == "" && r.TimeZone != "":
+		return Errorf(ErrInvalid, "an interval is elapsed time, and takes no time zone; for a time of day in %.64q, give a cron expression", r.TimeZone)
+	case r.Cron == "" && r.Every < time.Second, r.Every%time.Microsecond != 0:
+		return Errorf(ErrInvalid, "the schedule %.128q has the interval %s; give at least 1s, in whole microseconds", op.Key, r.Every)
+	case max(len(r.Cron), len(r.TimeZone)) > cronBytesMax:
+		return Errorf(ErrTooLarge, "the cron expression or the time zone of the schedule %.128q has more than %d bytes; shorten it", op.Key, cronBytesMax)
+	case r.CatchUp > CatchUpAll:
+		return Errorf(ErrInvalid, "the schedule %.128q has the catch-up policy %d; give once or all", op.Key, r.CatchUp)
+	case r.end().Year() < 1970 || r.end().Year() > 9999:
+		return Errorf(ErrInvalid, "the schedule %.128q ends in the year %d; give a year from 1970 to 9999", op.Key, r.end().Year())
+	}
+	return nil
+}
+
+func (op *ScheduleOp) hasDue() bool { return op.In != nil || !op.Due.IsZero() }
+
+// FirstOccurrence returns the first time of a recurring schedule that is set now, or zero if it has
+// none. It is after lastDue, through which the key has fired. cron is nil for an interval.
+// Every [Store] calls it, and then [ScheduleOp.RecurringDue].
+func (op *ScheduleOp) FirstOccurrence(cron Calendar, now, lastDue time.Time) time.Time {
+	r, start := op.Recurrence, op.DueFrom(now)
+	if !op.hasDue() {
+		start = now.UTC().Truncate(time.Microsecond).Add(max(r.Every, time.Microsecond))
+	}
+	switch {
+	case cron != nil && start.After(lastDue):
+		return cron.Next(start.Add(-time.Microsecond))
+	case cron != nil:
+		return cron.Next(lastDue)
+	case start.After(lastDue):
+		return start
+	}
+	_, fired := interval(r.Every).Count(start, lastDue)
+	return fired.Add(r.Every)
+}
+
+// RecurringDue returns the due time that an operation gives a recurring schedule, or why it is
+// refused. proposed is the first occurrence of a setting, or the time of a move. before is the
+// recurring schedule that it moves or succeeds, or zero.
+func (op *ScheduleOp) RecurringDue(proposed time.Time, before *ScheduleInfo) (time.Time, error) {
+	r, due := op.Recurrence, proposed
+	isOpen := before.State == SchedulePending || before.State == ScheduleFailed
+	if op.Action == ScheduleMove {
+		r = before.Recurrence
+	} else if isOpen && !op.hasDue() && r.sameTimes(before.Recurrence) {
+		due = before.Due
+	}
+	switch {
+	case due.IsZero():
+		return due, Errorf(ErrInvalid, "the schedule %.128q would never fire; check its cron expression and its start", op.Key)
+	case due.After(r.end()):
+		return due, Errorf(ErrInvalid, "the schedule %.128q would be due at %s, after its end at %s; give a later end, or cancel it", op.Key, due.Format(time.RFC3339), r.end().Format(time.RFC3339))
+	case due.Year() < 1970:
+		return due, Errorf(ErrInvalid, "the recurring schedule %.128q would start in the year %d; give a year from 1970 on", op.Key, due.Year())
+	case op.Action == ScheduleMove && r.Cron != "" && due.Before(before.Due):
+		return due, Errorf(ErrInvalid, "the schedule %.128q follows a cron expression, so an earlier time than %s would add a firing; for an extra one, create another schedule, and for a new start, set this one again", op.Key, before.Due.Format(time.RFC3339))
+	case due.After(before.LastDue):
+		return due, nil
+	case op.Action == ScheduleMove:
+		return due, Errorf(ErrInvalid, "the schedule %.128q has already fired for %s; move it to a later time", op.Key, before.LastDue.Format(time.RFC3339Nano))
+	}
+	return due, Errorf(ErrBusy, "the schedule %.128q fired while it was being set again; nothing was done, try again", op.Key)
+}
+
+// RecurrenceDropped returns the error for a retry or a takeover by a client that does not know
+// that the schedule recurs.
+func RecurrenceDropped(key string) *Error {
+	return Errorf(ErrInvalid, "the schedule %.128q recurs, but this retry or takeover would make it fire only once; upgrade the client, or pass the recurrence", key)
+}
+
+// Advance returns what a schedule that is due stands for if it fires now, and when it is due next;
+// zero if it ends. cron is nil for an interval.
+func (r Recurrence) Advance(cron Calendar, due, now time.Time) (o Occurrence, next time.Time) {
+	calendar := cron
+	if cron == nil {
+		calendar = interval(r.Every)
+	}
+	if now.After(r.end()) {
+		now = r.end()
+	}
+	o = Occurrence{Due: due, FirstDue: due}
+	if r.CatchUp == CatchUpOnce {
+		o.Missed, o.Due = calendar.Count(due, now)
+	}
+	if next = calendar.Next(o.Due); next.After(r.end()) {
+		return o, time.Time{}
+	}
+	return o, next
+}
+
+// interval is a [Calendar] that counts from the time that it is given.
+type interval time.Duration
+
+func (i interval) Next(after time.Time) time.Time { return after.Add(time.Duration(i)) }
+
+func (i interval) Count(after, through time.Time) (uint64, time.Time) {
+	step := time.Duration(i).Microseconds()
+	n := max(0, through.UnixMicro()-after.UnixMicro()) / step
+	return uint64(n), time.UnixMicro(after.UnixMicro() + n*step).UTC()
+}
