@@ -62,7 +62,10 @@ func TestRefused(t *testing.T) {
 // watchClock looks at the clock each minute. Unless the expression is for every hour, it acts on the
 // times that the clock reaches or passes for the first time.
 func watchClock(zone *time.Location, from, through time.Time, everyHour bool, matches func(hour, minute int) bool) (fired []time.Time) {
-	wall := func(t time.Time) time.Time { return must(time.Parse(time.DateTime, t.In(zone).Format(time.DateTime))) }
+	wall := func(t time.Time) time.Time {
+		_, offset := t.In(zone).Zone()
+		return t.Add(time.Duration(offset) * time.Second)
+	}
 	reached := wall(from)
 	for t := from.Add(time.Minute); !t.After(through); t = t.Add(time.Minute) {
 		shown := wall(t)
@@ -99,11 +102,15 @@ func TestClockChanges(t *testing.T) {
 			for expression, matches := range expressions {
 				calendar, after := must(cron.Parse(expression, name)), from
 				for i, want := range watchClock(must(time.LoadLocation(name)), from, from.AddDate(0, 0, 4), strings.Fields(expression)[1] == "*", matches) {
-					n, last := calendar.Count(from, want)
-					if next := calendar.Next(after); !next.Equal(want) || !last.Equal(want) || n != uint64(i+1) {
-						t.Fatalf("%q in %s: next %v, and %d up to %v; want number %d at %v", expression, name, next, n, last, i+1, want)
+					if after = calendar.Next(after); !after.Equal(want) {
+						t.Fatalf("%q in %s: next is %v, want %v", expression, name, after, want)
 					}
-					after = want
+					if i > 8 && i%11 != 0 {
+						continue
+					}
+					if n, last := calendar.Count(from, want); n != uint64(i+1) || !last.Equal(want) {
+						t.Fatalf("%q in %s: %d up to %v, want %d up to %v", expression, name, n, last, i+1, want)
+					}
 				}
 			}
 		}

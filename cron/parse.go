@@ -1,6 +1,7 @@
 package cron
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -35,6 +36,9 @@ func Parse(expression, timeZone string) (firn.Calendar, error) {
 	spec, ok := parsed.(*gocron.SpecSchedule)
 	if !ok {
 		return nil, firn.Errorf(firn.ErrInvalid, "the cron expression %.128q names no times of day; for an interval, use every instead of cron", expression)
+	}
+	if slices.ContainsFunc(strings.Fields(expression), func(field string) bool { return field[0] == ',' }) { // it may be empty
+		return nil, firn.Errorf(firn.ErrInvalid, "a field of the cron expression %.128q begins with a comma; write lists like 1,15", expression)
 	}
 	spec.Location = time.Local // for the library: the zone of the time that it is given
 	return newCalendar(spec, zone), nil

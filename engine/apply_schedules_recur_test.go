@@ -2,6 +2,7 @@ package engine_test
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/enginetest/vector"
 )
 
 // fireAll sends each proposal twice, as two leaders might.
@@ -103,4 +105,24 @@ func TestZoneOfAnotherLeader(t *testing.T) {
 	if info := s.show("k"); info.State != firn.ScheduleFailed || !strings.Contains(info.Reason.Message, "Mars/Olympus") {
 		t.Errorf("the schedule is %+v", info)
 	}
+}
+
+func version6ScheduleVectors(t *testing.T) (made []vector.Vector) {
+	s := openScheduling(t)
+	hourly := firn.ScheduleCron("k", "@hourly", "UTC", dueEvent("a-1", ""))
+	doomed := firn.ScheduleIn("l", time.Hour, dueEvent("a-1", ""), firn.UnlessHas("a-1", "Due"))
+	hourly.Schedule.ID, doomed.Schedule.ID = firn.ID{1}, firn.ID{2}
+	s.do(s.item(hourly))
+	s.now = s.now.Add(time.Hour)
+	s.fireAll()
+	s.do(s.item(doomed))
+	all, zeros := s.keys(), strings.Repeat("\x00", 7)
+	for name, key := range map[string]string{"recurring": "wkk", "firing": "wf" + zeros + "\x01" + zeros + "\x02", "receipt-with-doom": "wi" + string(doomed.Schedule.ID[:])} {
+		made = append(made, vector.Vector{Name: name, Fields: []vector.Field{vector.Expect("ok"), vector.F("key", fmt.Sprintf("%x", key))}, Bytes: []byte(all[key])})
+	}
+	for e, err := range s.Read(t.Context(), firn.Query{Stream: "a-1"}) {
+		s.must(err)
+		made = append(made, vector.Vector{Name: "occurrence", Fields: []vector.Field{vector.Expect("ok"), vector.F("id", e.ID.String())}, Bytes: e.Metadata})
+	}
+	return made
 }

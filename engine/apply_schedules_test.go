@@ -243,11 +243,14 @@ func TestScheduleKeys(t *testing.T) {
 		}
 		s.must(db.Set([]byte(key), []byte(all[key])))
 	}
-	vector.Check(t, "internal/schedules/testdata", append(made, version4ScheduleVectors(t)...))
+	vector.Check(t, "internal/schedules/testdata", slices.Concat(made, version4ScheduleVectors(t), version6ScheduleVectors(t)))
 }
 
 func version4ScheduleVectors(t *testing.T) (made []vector.Vector) {
-	s := openScheduling(t)
+	s := &scheduling{t: t, now: time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)}
+	s.Store = enginetest.Open(t, enginetest.Options{Now: func() time.Time { return s.now }})
+	s.Apply(&command.Version{To: command.Version5})
+	s.wantRefusal(firn.ErrInvalid, s.item(firn.ScheduleEvery("k", time.Hour, dueEvent("a-1", ""))))
 	s.do(s.item(dueEvent("a-1", "")))
 	for i, target := range []string{"", "k\x00\x00\x00\x00\x01"} {
 		set := firn.ScheduleIn("k", time.Hour, dueEvent("a-1", ""), firn.UnlessHas("a-1", "Due"))

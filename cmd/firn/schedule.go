@@ -76,14 +76,7 @@ func runScheduleList(s *session, q firn.ScheduleQuery, dueBy string) error {
 		fmt.Fprintln(s.err, "firn: schedules are paused; none fires until firn schedule resume")
 	}
 	return patience.Each(s.patience, s.db.Schedules(s.ctx, q), func(info *firn.ScheduleInfo) error {
-		fields := output.Schedule(info)
-		switch s.print.Format {
-		case "json":
-			fields = append(fields, output.Recurrence(info)...)
-		case "table":
-			fields = append(fields, output.Text("repeats", jsonapi.ScheduleOf(info).Repeats()))
-		}
-		return s.print.Row(fields...)
+		return s.print.Row(output.ScheduleRow(info, s.print.Format)...)
 	})
 }
 

@@ -23,6 +23,9 @@ func TestScheduleVectors(t *testing.T) {
 	overdue, paid := firn.To("order-42", firn.At(0), firn.Draft{Type: "Overdue"}), firn.Match{{Types: []string{"Paid"}}}
 	shared := appending(firn.CancelSchedule("k"))
 	shared.(*command.Append).Writes[0].Schedule.Target = "k\x00\x00\x00\x00\x01"
+	due := time.UnixMicro(micros).UTC()
+	monthly := appending(firn.ScheduleCron("k", "0 6 1 * *", "Europe/Zurich", firn.To("account-7", firn.Any, firn.Draft{Type: "Due"})))
+	monthly.(*command.Append).Writes[0].Schedule.First = due
 	var made []vector.Vector
 	for name, item := range map[string]command.Item{
 		"set-in-an-hour": appending(firn.ScheduleIn("k", time.Hour, overdue, firn.Unless(paid))),
@@ -32,6 +35,10 @@ func TestScheduleVectors(t *testing.T) {
 		"review":         &command.ReviewSchedules{},
 		"review-key":     &command.ReviewSchedules{Key: "k"},
 		"pause":          &command.PauseSchedules{Paused: true},
+		"set-cron":       monthly,
+		"fire-recurring": &command.Fire{Defined: 3, Firings: []command.Firing{
+			{Key: "k", Position: 300}, {Key: "l", Position: 7, Advance: &command.Advance{Due: due, Missed: 2, Next: due.Add(time.Hour)}},
+		}},
 		"fire": &command.Fire{Defined: 3, Firings: []command.Firing{
 			{Key: "k", Position: 300}, {Key: "l", Position: 7, Refusal: firn.Errorf(firn.ErrForbidden, "no")},
 		}},

@@ -265,6 +265,25 @@ func TestSchedulesAreJudgedWhenTheyFire(t *testing.T) {
 	b.refusesOverdraft(debitOf("account-2", 1))
 }
 
+func TestRefusedOccurrenceIsKeptForARetry(t *testing.T) {
+	b := newBank(t, accountFold)
+	fee := firn.ScheduleCron("fee", "@monthly", "Europe/Zurich", debitOf("account-1", 5))
+	fee.Schedule.Due = time.Date(2019, 12, 15, 0, 0, 0, 0, time.UTC)
+	fee.Schedule.Recurrence.CatchUp, fee.Schedule.Recurrence.Until = firn.CatchUpAll, fee.Schedule.Due.AddDate(1, 0, 0)
+	b.accepts(creditOf("account-1", 12), fee)
+	if got := b.awaitSchedule("fee"); got.State != firn.ScheduleFailed || got.Fired != 2 {
+		t.Fatalf("with money for two fees, the schedule is %+v", got)
+	}
+	b.accepts(creditOf("account-1", 100))
+	if _, err := b.RetrySchedules(t.Context(), "fee"); err != nil {
+		t.Fatal(err)
+	}
+	if got := b.awaitSchedule("fee"); got.State != firn.ScheduleFired || got.Fired != 12 {
+		t.Errorf("after the retry, the schedule is %+v", got)
+	}
+	b.wantBalance("account-1", 112-12*5)
+}
+
 func TestFormerLeaderChecksFreshStates(t *testing.T) {
 	t.Parallel()
 	b := bankOn(t, calm(t), accountFold)

@@ -16,7 +16,7 @@ import (
 var applyFiles = []string{
 	"apply/*.go", "groups/applier.go", "snapshots/partial.go", "snapshots/save.go", "snapshots/writer.go", "lookup/gone.go",
 	"lookup/protections_retention.go",
-	"schedules/append.go", "schedules/applier.go", "schedules/fire.go", "schedules/reader.go", "schedules/reason.go", "schedules/repeat.go",
+	"schedules/append.go", "schedules/applier.go", "schedules/doom.go", "schedules/fire.go", "schedules/recur.go", "schedules/reader.go", "schedules/reason.go", "schedules/repeat.go",
 	"schedules/replace.go", "schedules/review.go", "schedules/verdict.go", "schedules/writer.go",
 	"tagindex/cursor.go", "tagindex/search.go", "tagindex/term.go", "tagindex/update.go",
 }
@@ -24,12 +24,12 @@ var applyFiles = []string{
 // loopsOverEntry are the functions whose loops run over the parts of the entry, of one schedule, or
 // of the rules for tags.
 var loopsOverEntry = map[string]string{
-	"apply": `appendEvents apply applyBatch check checkDefineAll checkDrafts checkInterleaved checkProtected checkSteps copyParts defineAll
+	"apply": `FirstMatchAmong appendEvents apply applyBatch check checkDefineAll checkDrafts checkInterleaved checkProtected checkSteps copyParts defineAll
 		entry erase evaluateAppend evaluateConditions evaluateErase evaluateParts find hasScavenge idTwice lacksVerdict namedTwice
 		noteStored notifyStreams parseEntries
 		repeated repetition replace searched skipTo streamRuns takeConditions useCleared write writeSteps writeVersions`,
 	"groups":    `rewind Settle`,
-	"schedules": `Repetitions Replace append appendScheduled applyOps byStream check findStop fireAll judge keepWrites keptEverywhere repetitionText reviewOne whyStopped`,
+	"schedules": `Repetitions Replace append appendScheduled applyOps byStream check deletedSinceSet findDoom findStop fireAll judge keepWrites keptEverywhere repetitionText reviewOne stamp`,
 	"tagindex":  `Step chooseSources cursor dropExcept drop openSegment rankTags seekTags setsIn types`,
 }
 

@@ -25,6 +25,9 @@ func testSchedules(u user) {
 	u.get("schedules?prefix=alarm/5&order=key").has("alarm/59").lacks("alarm/01")
 	u.get("schedules?state=late").is(http.StatusBadRequest)
 
+	u.must(u.db.Append(u.Context(), firn.ScheduleCron("alarm/00", "0 6 29 2 *", "Europe/Zurich", ring)))
+	u.get("schedules?prefix=alarm/00").has("Repeats 0 6 29 2 * in Europe/Zurich").follow("alarm/00").has("Fires once for all", "Not yet")
+
 	other := u.addUser("no-alarms", firn.UserChange{Role: firn.RoleWrite, Streams: &[]string{"cart-"}})
 	other.get("schedules").has("No pending schedules")
 	other.get("schedule?key=alarm/01").is(http.StatusNotFound)

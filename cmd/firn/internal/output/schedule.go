@@ -18,6 +18,18 @@ func Schedule(s *firn.ScheduleInfo) []Field {
 	return Fields(jsonapi.ScheduleOf(s), "key", "state", "due", "reason_kind", "streams", "event_count", "position", "actor", "id", "reason")
 }
 
+// ScheduleRow is like Schedule, for a list in a format. Only JSON lets some rows have more fields.
+func ScheduleRow(s *firn.ScheduleInfo, format string) []Field {
+	fields := Schedule(s)
+	switch {
+	case format == "json":
+		return append(fields, Recurrence(s)...)
+	case format == "table" && !s.Recurrence.IsZero():
+		fields[1] = Text("state", s.State.String()+" ("+jsonapi.ScheduleOf(s).Repeats()+")")
+	}
+	return fields
+}
+
 // ScheduleResult returns the fields of what setting, moving or cancelling has answered.
 func ScheduleResult(r *firn.ScheduleResult) []Field {
 	fields := Fields(jsonapi.ScheduleResultOf(r))
