@@ -46,6 +46,7 @@ func TestTestClock(t *testing.T) {
 	}
 	s := skipping{server, &overTCP{t: t, addr: server.Addr}}
 	s.schedulesFireAtTheirTimes()
+	s.eachOccurrenceFires()
 	s.repeatedRequestAdvancesOnce()
 	s.readersSeeTheSkippedTime()
 	s.leaseOutlastsAnAdvance()
@@ -125,6 +126,16 @@ func (s skipping) schedulesFireAtTheirTimes() {
 	s.want(exitDone, "", "schedule", "resume")
 	s.Advance(0)
 	s.wantDays("hold-1", began, 3, 14, 20, 30)
+}
+
+func (s skipping) eachOccurrenceFires() {
+	began := s.Now()
+	s.must(s.DB.Append(s.t.Context(), firn.ScheduleEvery("daily", oneDay, tickIn("daily-1"))))
+	s.Advance(3 * oneDay)
+	s.Jump(4 * oneDay)
+	s.wantDays("daily-1", began, 1, 2, 3, 7)
+	s.want(exitDone, `"missed":3`, "read", "daily-1")
+	s.want(exitDone, "", "schedule", "delete", "daily")
 }
 
 func (s skipping) repeatedRequestAdvancesOnce() {

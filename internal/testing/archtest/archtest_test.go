@@ -87,6 +87,7 @@ var clocksAllowed = map[string]string{
 	"engine/internal/pebbledb/backoff.go": "slows the retries of a store that has failed",
 	"engine/internal/rewrite/object.go":   "spaces the looks of a purge that waits for the leader",
 	"engine/internal/archive/write.go":    "draws the id of an object, on the node that proposes it",
+	"engine/group/clock.go":               "the leases of a node with a test clock",
 	"engine/subscription/messages.go":     "measures how long a consumer took",
 	"engine/subscription/subscription.go": "when it is time for a checkpoint at the head",
 

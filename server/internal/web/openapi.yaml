@@ -842,6 +842,48 @@ paths:
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Waited"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/idle:
+    get:
+      operationId: waitUntilIdle
+      tags: [groups]
+      summary: Wait until groups have nothing to deliver and nothing in flight
+      description: |
+        Returns when all of the groups are idle at the same time, so it covers the events that their handlers append meanwhile.
+        It does not wait for parked events, or for retries that are more than a second away.
+        After `wait`, a final `timeout` problem says what is outstanding.
+      parameters:
+        - {name: group, in: query, required: true, schema: {type: array, items: {type: string}}, description: Up to 256 groups}
+        - $ref: "#/components/parameters/wait"
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Idle"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/clock:
+    get:
+      operationId: getClock
+      tags: [node]
+      summary: Read the test clock
+      description: Only `firn up --temp --test-clock` has one. Any other server responds with an `unsupported` problem.
+      parameters:
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Clock"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/clock/advance:
+    post:
+      operationId: advanceClock
+      tags: [node]
+      summary: Move the test clock forward
+      description: |
+        The clock stops at each due time on the way. The response comes when every schedule that is due has fired.
+        A request that is repeated with the same `Idempotency-Key` completes the first one, and moves the clock no further.
+      parameters:
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - {name: timeout, in: query, schema: {type: string}, description: "How long to wait for the response, at most 5 minutes. By default there is no time limit."}
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/AdvanceRequest"}}}}
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Clock"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/definitions/{kind}:
     get:
       operationId: listDefinitions
@@ -2556,6 +2598,27 @@ components:
       properties:
         position: {type: integer}
         parked: {type: integer, description: The number of parked events up to the position}
+    Idle:
+      type: object
+      required: [parked, retrying]
+      properties:
+        parked: {type: integer, description: The number of parked events in all of the groups}
+        retrying: {type: integer, description: The number of events that wait for a later retry}
+        next_retry: {type: string, format: date-time}
+    Clock:
+      type: object
+      required: [now, ahead]
+      properties:
+        now: {type: string, format: date-time}
+        ahead: {type: string, description: "The sum of all advances, such as 336h0m0s"}
+        schedules_paused: {type: boolean, description: "Schedules are paused, so an advance fires none"}
+    AdvanceRequest:
+      type: object
+      required: [by]
+      properties:
+        by: {type: string, description: "A duration, such as 90s or 14d"}
+        jump: {type: boolean, description: "Move in one step, as after an outage, and then fire what is due"}
+        groups: {type: array, items: {type: string}, description: "The clock also stops at the retries of these groups, and moves only while they are idle"}
     Deliveries:
       type: object
       required: [deliveries, lease_seconds]
