@@ -49,6 +49,11 @@ func TestDeadlines(t *testing.T) {
 		},
 		"cancelled":              func(l timeline) { l.When(planOf(nil, firn.CancelSchedule("payment"))).Then() },
 		"cancellation forgotten": func(l timeline) { l.When(planOf(&invoicePaid)).Then(invoicePaid) },
+		"monthly until paid": func(l timeline) {
+			l.When(planOf(nil, firn.ScheduleCron("payment", "@monthly", "UTC", paymentDeadline.Schedule.Writes...))).Then()
+			l.After(60*day).Then(invoiceOverdue, invoiceOverdue)
+			l.When(planOf(&invoicePaid)).Then(invoicePaid)
+		},
 		"too late": func(l timeline) {
 			l.After(15 * day).Then(invoiceOverdue)
 			l.When(planOf(&invoicePaid, firn.CancelSchedule("payment").RequirePending())).ThenError(firn.ErrConflict)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client/aggregate"
+	"github.com/firndb/firn/cron"
 )
 
 // Timeline tests decisions with deadlines. It has a store in memory, whose clock starts on
@@ -27,7 +28,7 @@ type Timeline[S any] struct {
 func NewTimeline[S any](t testing.TB, kind aggregate.Type[S], happened ...firn.Draft) *Timeline[S] {
 	t.Helper()
 	l := &Timeline[S]{t: t, now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)}
-	l.store = firn.NewMemory(firn.MemoryOptions{Now: l.Now})
+	l.store = firn.NewMemory(firn.MemoryOptions{Now: l.Now, Cron: cron.Parse})
 	l.repo = aggregate.New(l.store, kind, aggregate.Options{})
 	done, err := l.store.Append(t.Context(), firn.To(kind.Stream("1"), firn.None, happened...))
 	if err != nil {
@@ -47,10 +48,28 @@ func (l *Timeline[S]) When(decide aggregate.Planner[S]) Outcome {
 	return l.outcome(err)
 }
 
-// After moves the clock. The outcome has the events that schedules have appended, to any stream.
+// stopsMax bounds After, because each append to a store in memory searches its stream.
+const stopsMax = 10_000
+
+// After moves the clock, and stops at each due time on the way. The outcome has the events that
+// schedules have appended, to any stream.
 func (l *Timeline[S]) After(d time.Duration) Outcome {
 	l.t.Helper()
-	l.now = l.now.Add(d)
+	end := l.now.Add(d)
+	for stops := 0; ; stops++ {
+		status, err := l.store.(firn.Scheduler).ScheduleStatus(l.t.Context()) // fires what is due
+		if err != nil {
+			l.t.Fatal(err)
+		}
+		if status.Pending == 0 || status.Next.After(end) {
+			break
+		}
+		if stops == stopsMax {
+			l.t.Fatalf("schedules are due more than %d times within %v; advance by less", stopsMax, d)
+		}
+		l.now = status.Next
+	}
+	l.now = end
 	return l.outcome(nil)
 }
 
