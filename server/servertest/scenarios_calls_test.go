@@ -30,6 +30,11 @@ func (p *scenarioPlayer) do(s *scenarioStep) (any, error) {
 		if s.CommandID != "" { // such a step has one event
 			id := firn.DeriveID(scenarioCommand(s.CommandID), 0)
 			writes[0].Drafts[0].ID, writes[0].Command = id, &firn.Command{ID: id}
+			for _, w := range writes {
+				if op := w.Schedule; op != nil {
+					op.ID = firn.NameID(id, op.Key)
+				}
+			}
 		}
 		done, err := p.db.Append(p.ctx, writes...)
 		return scenarioAppended(&done), err
@@ -61,7 +66,7 @@ func (p *scenarioPlayer) do(s *scenarioStep) (any, error) {
 		return mapAll(p.db.Erasures(p.ctx, firn.Consistency{}), scenarioErasure)
 	case "schedule":
 		info, err := p.db.Schedule(p.ctx, s.Key)
-		return jsonObject{"state": info.State.String()}, err
+		return jsonapi.ScheduleOf(&info), err
 	case "sql":
 		return p.sql(s)
 	case "declare":
@@ -109,14 +114,17 @@ func mapAll[T, U any](items iter.Seq2[T, error], convert func(T) U) ([]U, error)
 }
 
 func scenarioAppended(done *firn.Appended) jsonObject {
-	streams, schedules := jsonObject{}, []string{}
+	streams, schedules, doomed := jsonObject{}, []string{}, []string{}
 	for _, w := range done.Writes {
 		streams[w.Stream] = w.LastRevision
 	}
 	for _, s := range done.Schedules {
 		schedules = append(schedules, s.State.String())
+		if s.Doomed != "" {
+			doomed = append(doomed, s.Key)
+		}
 	}
-	return jsonObject{"position": done.Position, "time": done.Time, "repeated": done.Repeated, "streams": streams, "schedules": schedules}
+	return jsonObject{"position": done.Position, "time": done.Time, "repeated": done.Repeated, "streams": streams, "schedules": schedules, "doomed": doomed}
 }
 
 func scenarioErasure(e firn.Erasure) any {
@@ -156,6 +164,7 @@ func (p *scenarioPlayer) ids(s *scenarioStep) (any, error) {
 
 func (p *scenarioPlayer) read(s *scenarioStep) (any, error) {
 	types, streams, data, erased, faults := []string{}, []string{}, []string{}, []bool{}, []bool{}
+	occurrences := []*firn.Occurrence{}
 	q := firn.Query{Stream: s.Stream, Category: s.Category, Match: firn.Match(s.Query), Bound: s.At.Point, Backwards: s.Backwards, Limit: s.Limit}
 	for e, err := range p.db.Read(p.ctx, q) {
 		var compact bytes.Buffer
@@ -167,8 +176,13 @@ func (p *scenarioPlayer) read(s *scenarioStep) (any, error) {
 		}
 		types, streams, data = append(types, e.Type), append(streams, e.Stream), append(data, compact.String())
 		erased, faults = append(erased, e.Erased), append(faults, e.Fault != nil)
+		if o, ok := firn.OccurrenceOf(e); ok {
+			occurrences = append(occurrences, &o)
+		} else {
+			occurrences = append(occurrences, nil)
+		}
 	}
-	return jsonObject{"count": len(types), "types": types, "streams": streams, "json": data, "erased": erased, "faults": faults}, nil
+	return jsonObject{"count": len(types), "types": types, "streams": streams, "json": data, "erased": erased, "faults": faults, "occurrences": occurrences}, nil
 }
 
 func (p *scenarioPlayer) sql(s *scenarioStep) (any, error) {

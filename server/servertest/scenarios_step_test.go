@@ -31,11 +31,7 @@ type scenarioStep struct {
 		Expect            jsonapi.Expectation
 		FailIfEventsMatch jsonapi.Query
 	}
-	Schedules []struct {
-		Schedule, Reschedule, Cancel string
-		Due                          jsonapi.Duration
-		Events                       []scenarioEvent
-	}
+	Schedules []scenarioSchedule
 
 	Command, Key  string
 	CommandID     string `json:"command_id"`
@@ -97,6 +93,44 @@ type scenarioEvent struct {
 	Times              int
 }
 
+type scenarioSchedule struct {
+	Schedule, Reschedule, Cancel string
+	Due                          scenarioDue
+	Events                       []scenarioEvent
+
+	Every    jsonapi.Duration
+	Cron     string
+	TimeZone string `json:"time_zone"`
+	CatchUp  string `json:"catch_up"`
+	Until    time.Time
+}
+
+type scenarioDue struct{ op firn.ScheduleOp }
+
+func (d *scenarioDue) UnmarshalText(text []byte) error {
+	return times.ParseDue("due", string(text), &d.op)
+}
+
+func (s *scenarioSchedule) write() (w firn.Write) {
+	switch events := scenarioWrites(s.Events); {
+	case s.Cancel != "":
+		return firn.CancelSchedule(s.Cancel)
+	case s.Reschedule != "":
+		w = firn.RescheduleIn(s.Reschedule, 0)
+	case s.Cron != "":
+		w = firn.ScheduleCron(s.Schedule, s.Cron, s.TimeZone, events...)
+	case s.Every != 0:
+		w = firn.ScheduleEvery(s.Schedule, time.Duration(s.Every), events...)
+	default:
+		w = firn.ScheduleIn(s.Schedule, 0, events...)
+	}
+	w.Schedule.Due, w.Schedule.In, w.Schedule.Recurrence.Until = s.Due.op.Due, s.Due.op.In, s.Until
+	if s.CatchUp == "all" {
+		w.Schedule.Recurrence.CatchUp = firn.CatchUpAll
+	}
+	return w
+}
+
 type scenarioPoint struct{ firn.Point }
 
 func (p *scenarioPoint) UnmarshalJSON(text []byte) (err error) {
@@ -128,14 +162,7 @@ func (s *scenarioStep) writes() []firn.Write {
 		}
 	}
 	for _, change := range s.Schedules {
-		switch {
-		case change.Schedule != "":
-			writes = append(writes, firn.ScheduleIn(change.Schedule, time.Duration(change.Due), scenarioWrites(change.Events)...))
-		case change.Reschedule != "":
-			writes = append(writes, firn.RescheduleIn(change.Reschedule, time.Duration(change.Due)))
-		default:
-			writes = append(writes, firn.CancelSchedule(change.Cancel))
-		}
+		writes = append(writes, change.write())
 	}
 	return writes
 }

@@ -8,6 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from copy import copy
 from dataclasses import asdict, is_dataclass
+from datetime import datetime, timedelta
 from functools import reduce
 from operator import or_
 from pathlib import Path
@@ -21,7 +22,7 @@ from scenarios_typed import TypedCalls
 
 import firn
 from firn._ids import command_uuid, schedule_id
-from firn._json import parse_duration
+from firn._json import parse_duration, parse_time
 from firn.testing import binary
 
 FILES = sorted((Path(__file__).parents[2] / "scenarios").glob("*.json"))
@@ -37,6 +38,19 @@ def query(source: Any) -> Any:
     return source and reduce(or_, (firn.Query(**item) for item in source["items"]))
 
 
+def timing(change: Any) -> Any:
+    until = parse_time(change["until"]) if "until" in change else None
+    series = {"start": change.get("due"), "until": until, "catch_up": change.get("catch_up", "once")}
+    if "cron" in change:
+        return firn.Cron(change["cron"], change["time_zone"], **series)
+    return firn.Every(parse_duration(change["every"]), **series) if "every" in change else change["due"]
+
+
+def flattened(schedule: firn.Schedule) -> Any:
+    rule = vars(schedule.recurrence) if schedule.recurrence else {}
+    return vars(schedule) | rule | {"every": rule.get("interval"), "cron": rule.get("expression")}
+
+
 def parts(source: Any) -> list[Any]:
     found: list[Any] = []
     for event in map(dict, source.get("events", ())):
@@ -49,7 +63,7 @@ def parts(source: Any) -> list[Any]:
         found.append(firn.Unless(match, **condition) if match else firn.Check(**condition))
     for change in source.get("schedules", ()):
         if "schedule" in change:
-            found.append(firn.SetSchedule(change["schedule"], change["due"], parts(change)))
+            found.append(firn.SetSchedule(change["schedule"], timing(change), parts(change)))
         elif "reschedule" in change:
             found.append(firn.MoveSchedule(change["reschedule"], change["due"]))
         else:
@@ -59,7 +73,11 @@ def parts(source: Any) -> list[Any]:
 
 def appended(done: firn.Appended) -> Any:
     streams = {name: written.revision for name, written in done.streams.items()}
-    return vars(done) | {"streams": streams, "schedules": list(done.schedules.values())}
+    return vars(done) | {
+        "streams": streams,
+        "schedules": list(done.schedules.values()),
+        "doomed": list(done.doomed),
+    }
 
 
 def assert_matches(got: Any, want: Any) -> None:
@@ -71,6 +89,10 @@ def assert_matches(got: Any, want: Any) -> None:
     elif isinstance(want, list):
         for pair in zip(got, want, strict=True):
             assert_matches(*pair)
+    elif isinstance(got, datetime) and isinstance(want, str):
+        assert got == parse_time(want)
+    elif isinstance(got, timedelta):
+        assert got == parse_duration(want)
     else:
         assert got == want
 
@@ -128,6 +150,7 @@ class Player:
             "streams": [event.stream for event in events],
             "json": [firn.dumps(event.data) for event in events],
             "faults": [event.fault is not None for event in events],
+            "occurrences": [event.occurrence for event in events],
             "erased": [event.erased for event in events],
         }
 
@@ -160,7 +183,7 @@ class Player:
         return list(self.db.erasures(**options))
 
     def do_schedule(self, key: str) -> Any:
-        return self.db.schedule(key)
+        return flattened(self.db.schedule(key))
 
     def do_sql(self, sql: str, wait_for: str | None = None, **options: Any) -> Any:
         return self.db.sql(sql, wait_for=wait_for and self.kept[wait_for]["position"], **options)
@@ -280,7 +303,8 @@ class Player:
 
     def do_outstanding(self, **options: Any) -> Any:
         start = options.pop("from", None)
-        return self.db.outstanding(start=start, **options)
+        found = self.db.outstanding(start=start, **options)
+        return vars(found) | {"schedules": list(map(flattened, found.schedules))}
 
     def do_redeliver(self, group: str, select: Any, dry_run: bool = False) -> Any:
         start = select.pop("from", None)
@@ -327,6 +351,7 @@ def mode(request: pytest.FixtureRequest) -> str:
     return str(request.param)
 
 
+@pytest.mark.filterwarnings("ignore:the schedule .* will be skipped")
 @pytest.mark.parametrize("file", FILES, ids=lambda file: file.stem)
 def test_scenario(cluster: Cluster, mode: str, file: Path, request: pytest.FixtureRequest) -> None:
     if mode != "sync" and file.stem in SYNC_ONLY:

@@ -5,7 +5,7 @@ import { commandUuid, deriveId, nameId, newId } from "./ids.js";
 import type { CommandMark } from "./mark.js";
 import { type Body, sendWithCause, streamByStream } from "./repeat.js";
 import type { Session } from "./session.js";
-import { formatDue } from "./time.js";
+import { formatDue, formatDuration } from "./time.js";
 import { type TraceContext, withTrace } from "./tracing.js";
 import type {
   Appended,
@@ -54,7 +54,13 @@ export async function append(
     const plain =
       commandId !== undefined && body.events[0] ? { id: String(body.events[0].id) } : undefined;
     const answer = await sendWithCause(session, body, causeIds(causedBy), call, decided ?? plain);
-    return decode({ schedules: [], ...answer });
+    const done = decode<Appended>({ schedules: [], ...answer });
+    for (const { key, doomed } of done.schedules) {
+      if (!doomed) continue;
+      const message = `the schedule ${JSON.stringify(key)} is set, but will be skipped: ${doomed}`;
+      session.transport.warn({ kind: "doomed_schedule", message });
+    }
+    return done;
   });
 }
 
@@ -141,6 +147,7 @@ function encodeScheduleChange(change: ScheduleChange, defaults: Defaults): Wire 
   const wire = snakeCase(change);
   if ("due" in change) wire.due = formatDue(change.due);
   if ("schedule" in change) {
+    wire.every = formatDuration(change.every);
     wire.events = change.events.map((event) => encodeEvent(event, defaults));
     wire.conditions = change.conditions?.map(encodeCondition);
   }

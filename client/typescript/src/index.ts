@@ -56,6 +56,7 @@ export { deriveId, nameId, newId } from "./ids.js";
 export { Decimal, type Json, parseJson, stringifyJson } from "./json.js";
 export type { Decider } from "./load.js";
 export type { DeclaredFold } from "./load-fold.js";
+export { type Occurrence, occurrenceOf } from "./occurrence.js";
 export type {
   DeliveryState,
   EventStatus,

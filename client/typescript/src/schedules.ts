@@ -1,6 +1,7 @@
 import { formatDue } from "./time.js";
 import type { Transport } from "./transport.js";
 import type {
+  CatchUp,
   Condition,
   Consistency,
   Duration,
@@ -22,6 +23,15 @@ export interface Schedule {
   /** Why it was skipped or has failed. */
   reason?: string;
   reasonKind?: string;
+  /** With `every` or `cron`, it stays pending and `due` is its next occurrence. */
+  every?: string;
+  cron?: string;
+  timeZone?: string;
+  catchUp?: CatchUp;
+  until?: Date;
+  /** How often a recurring schedule has fired, and for which occurrence last. Absent until it has. */
+  fired?: number;
+  lastDue?: Date;
   events?: NewEvent[];
   conditions?: Condition[];
 }

@@ -87,6 +87,24 @@ export type Condition<N extends string = string> = { type?: never } & (
   | (Scope & { failIfEventsMatch: Query<N>; after?: Position; history?: string })
 );
 
+/** What a recurring schedule does about missed occurrences: one firing for all, or one for each. */
+export type CatchUp = "once" | "all";
+
+/** An interval of at least a second, or five cron fields in a time zone such as "Europe/Zurich". */
+export type Recurrence = (
+  | { every: Duration; cron?: never; timeZone?: never }
+  | { cron: string; timeZone: string; every?: never }
+) & {
+  /** The start. Without it, setting the same rule again keeps the next due time. */
+  due?: Date | Duration;
+  /** No occurrence is later. */
+  until?: Date;
+  /** The default is "once". */
+  catchUp?: CatchUp;
+};
+
+type Once = { due: Date | Duration } & { [K in Exclude<keyof Recurrence, "due">]?: never };
+
 /** Sets, moves or cancels the schedule with a key. */
 export type ScheduleChange<E extends EventShape = EventShape> = {
   id?: string;
@@ -95,12 +113,11 @@ export type ScheduleChange<E extends EventShape = EventShape> = {
   correlationId?: string;
   causationId?: string;
 } & (
-  | {
+  | ((Once | Recurrence) & {
       schedule: string;
-      due: Date | Duration;
       events: readonly NewEvent<E>[];
       conditions?: readonly Condition<TypeName<E>>[];
-    }
+    })
   | { reschedule: string; due: Date | Duration }
   | { cancel: string }
 );
@@ -119,6 +136,8 @@ export interface ScheduleResult {
   id?: string;
   overdue: boolean;
   repeated: boolean;
+  /** Why it will be skipped, if a condition or an expectation already rules out its firing. */
+  doomed?: string;
 }
 
 export interface Written {

@@ -11,6 +11,8 @@ const times = new Set([
   "time",
   "occurred",
   "due",
+  "last_due",
+  "until",
   "first_time",
   "last_time",
   "requested",

@@ -11,11 +11,13 @@ import {
   Firn,
   field,
   InvalidError,
+  occurrenceOf,
   ProgramError,
   parseJson,
   parseTime,
   type Shape,
   stringifyJson,
+  type Write,
 } from "@firndb/client";
 import { given, startFirn } from "@firndb/client/testing";
 import { z } from "zod";
@@ -393,4 +395,44 @@ test("given converts and checks as a client does", async () => {
   await given(paid, [], { events })
     .when(() => [{ type: "Issued", data: { lines: [], notes: "" } }])
     .throws(/\/notes is not declared/);
+});
+
+test("a handler reads the occurrence of a declared event, and does not pass it on", async () => {
+  const stream = "tick-1";
+  const due = parseTime("2020-01-01T00:00:00.000007Z");
+  const until = parseTime("2020-01-01T00:00:02.000007Z");
+  const ticks: Bill[] = [{ type: "Paid", data: { cents: 1n } }];
+  await firn.append(stream, [{ schedule: "tick", every: 1000, due, until, events: ticks }]);
+  await firn.declareGroup("ticks", { stream, types: ["Paid"] });
+  const done = new AbortController();
+  const handler = async () => {
+    done.abort();
+    await firn.append(stream, [{ type: "Closed" }]);
+  };
+  await firn.work("ticks", handler, { signal: done.signal });
+  const occurrences = (await all(firn.read({ stream }))).map(occurrenceOf);
+  assert.deepEqual(occurrences, [{ due: until, missed: 2, firstDue: due }, undefined]);
+  assert.equal(occurrenceOf({ metadata: { $occurrence: { due: "soon" } } }), undefined);
+
+  const refused = (write: Write<Bill>) =>
+    assert.rejects(firn.append(stream, [write]), InvalidError);
+  // @ts-expect-error cron needs a time zone
+  await refused({ schedule: "a", cron: "0 0 * * *", events: ticks });
+  // @ts-expect-error there is one rule
+  await refused({ schedule: "a", every: "1h", cron: "0 0 * * *", timeZone: "UTC", events: ticks });
+  // @ts-expect-error only a recurring schedule ends
+  await refused({ schedule: "a", due, until, events: ticks });
+  await refused({ schedule: "a", due, every: 0, events: ticks });
+  await refused({ schedule: "a", every: "1h", until: new Date(Number.NaN), events: ticks });
+});
+
+test("a doomed schedule warns", async () => {
+  const kinds: string[] = [];
+  const client = new Firn(addresses, { events, onWarning: ({ kind }) => kinds.push(kind) });
+  await client.decide(paid, { stream: "doomed-1" }, () => [
+    { type: "Closed" },
+    { schedule: "doomed", due: "1h", events: [{ type: "Closed", unlessHas: ["Closed"] }] },
+    { schedule: "sound", every: "1h", events: [{ type: "Closed", unlessHas: ["Paid"] }] },
+  ]);
+  assert.deepEqual(kinds, ["doomed_schedule"]);
 });

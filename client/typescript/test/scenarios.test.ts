@@ -9,6 +9,7 @@ import {
   deriveId,
   Firn,
   nameId,
+  occurrenceOf,
   Park,
   parseJson,
   RetryAfter,
@@ -60,6 +61,7 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
       streams: events.map((event) => event.stream),
       json: events.map((event) => stringifyJson(event.data)),
       faults: events.map((event) => event.fault !== undefined),
+      occurrences: events.map(occurrenceOf).map((found) => (found ? asInApi(found) : null)),
       erased: events.map((event) => event.erased === true),
     };
   },
@@ -82,7 +84,7 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
     return { ...done, stream_count: done.streamCount, shared_events: done.sharedEvents };
   },
   erasures: (firn, step) => all(firn.erasures(options(step))),
-  schedule: (firn, step) => firn.schedule(step.key),
+  schedule: async (firn, step) => asInApi(await firn.schedule(step.key)),
   sql: (firn, step) =>
     firn.sql(step.sql, step.args, { ...options(step), waitFor: kept[step.wait_for] }),
   declare(firn, { kind, name, source }) {
@@ -223,6 +225,7 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
     return {
       ...found,
       groups,
+      schedules: found.schedules.map(asInApi),
       more_schedules: found.moreSchedules,
       schedules_paused: found.schedulesPaused,
     };
@@ -253,6 +256,15 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
   },
 };
 
+/** Gives an object's fields the names and the times of the HTTP API. */
+function asInApi(value: object): Data {
+  const fields = Object.entries(value).map(([name, item]) => [
+    name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`),
+    item instanceof Date ? item.toJSON().replace(".000Z", "Z") : item,
+  ]);
+  return Object.fromEntries(fields);
+}
+
 function point(at: Data): Data {
   return typeof at === "number" ? { position: at } : at;
 }
@@ -275,13 +287,19 @@ function writes({ events = [], conditions = [], schedules = [] }: Data): Data[] 
     ...conditions.map((c: Data) =>
       c.failIfEventsMatch ? { ...c, failIfEventsMatch: c.failIfEventsMatch.items } : c,
     ),
-    ...schedules,
+    ...schedules.map(({ time_zone, catch_up, until, ...change }: Data) => ({
+      ...change,
+      timeZone: time_zone,
+      catchUp: catch_up,
+      until: until && new Date(until),
+    })),
   ];
 }
 
 function summary(done: Appended) {
   const streams = Object.fromEntries(done.writes.map((w) => [w.stream, w.lastRevision]));
-  return { ...done, streams, schedules: done.schedules.map((schedule) => schedule.state) };
+  const doomed = done.schedules.filter((schedule) => schedule.doomed).map(({ key }) => key);
+  return { ...done, streams, doomed, schedules: done.schedules.map((schedule) => schedule.state) };
 }
 
 function assertMatches(got: Data, want: Data, path: string): void {

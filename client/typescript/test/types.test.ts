@@ -13,7 +13,10 @@ const token = addUser(addresses, ["boss", "--role=admin"]);
 const firn = new Firn(addresses, { token });
 
 test("appends and decisions", async () => {
-  const writes = [{ type: "A" }, { schedule: "later", due: "1h", events: [{ type: "B" }] }];
+  const writes = [
+    { type: "A" },
+    { schedule: "later", due: "1h", events: [{ type: "B", unlessHas: ["A"] }] },
+  ];
   const append = () => firn.append("a-1", writes, { commandId: "a" });
   const counter = { initial: () => 0, evolve: (count: number) => count + 1 };
   const decide = () =>
@@ -48,6 +51,7 @@ test("appends and decisions", async () => {
         "position?": "number",
         "id?": "string",
         overdue: "boolean",
+        "doomed?": "string",
         repeated: "boolean",
       },
     ],
@@ -175,12 +179,16 @@ test("schedules", async () => {
     { type: "Paid" },
     { schedule: "due/now", due: 1, events, conditions },
     { schedule: "due/later", due: "1h", events, conditions },
+    { schedule: "due/ended", every: "1h", due: new Date(1000), until: new Date(1000), events },
+    { schedule: "due/yearly", cron: "0 0 1 1 *", timeZone: "UTC", due: "1h", events },
   ]);
   let skipped = await firn.schedule("due/now");
   while (skipped.state === "pending") skipped = await firn.schedule("due/now");
+  let ended = await firn.schedule("due/ended");
+  while (ended.state === "pending") ended = await firn.schedule("due/ended");
   const pending = await firn.schedule("due/later");
   assertShape<Omit<Schedule, "events" | "conditions">>(
-    [skipped, pending, ...(await all(firn.schedules()))],
+    [skipped, ended, pending, ...(await all(firn.schedules()))],
     {
       key: "string",
       state: "string",
@@ -192,6 +200,13 @@ test("schedules", async () => {
       "actor?": "string",
       "reason?": "string",
       "reasonKind?": "string",
+      "every?": "string",
+      "cron?": "string",
+      "timeZone?": "string",
+      "catchUp?": "string",
+      "until?": "date",
+      "fired?": "number",
+      "lastDue?": "date",
     },
   );
   assert.deepEqual(

@@ -14,6 +14,7 @@ from ._origin import caused_by, correlated
 from ._outstanding import EventStatus, Outstanding, StreamGroup, StreamSchedule
 from ._parts import CancelSchedule, Check, MoveSchedule, NewEvent, Part, SetSchedule, Unless
 from ._points import Expect, Point, Position, Revision
+from ._recurrence import Cron, Every, Occurrence
 from ._redeliver import Redelivered
 from ._schedules import Schedule
 from ._sql import Rows
@@ -66,6 +67,7 @@ __all__ = [
     "Checkpoint",
     "ConflictError",
     "ConstraintError",
+    "Cron",
     "DamagedError",
     "Decider",
     "DecodeError",
@@ -80,6 +82,7 @@ __all__ = [
     "ErasureType",
     "Event",
     "EventStatus",
+    "Every",
     "Expect",
     "FailedCondition",
     "FailedConstraint",
@@ -96,6 +99,7 @@ __all__ = [
     "NoSpaceError",
     "NotFoundError",
     "NotLeaderError",
+    "Occurrence",
     "OtherHistoryError",
     "Outstanding",
     "Park",

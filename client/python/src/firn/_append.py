@@ -37,6 +37,7 @@ class Appended:
     schedules: dict[str, str] = field(default_factory=dict)  # the state of each, by key
     partial: bool = False  # only from decide: the stream that it loaded lacks its beginning
     hidden: bool = field(default=False, compare=False)  # repeated, and some events can no longer be read
+    doomed: dict[str, str] = field(default_factory=dict, compare=False)  # why a schedule cannot fire, by key
 
 
 def append(session: Session, *parts: Part, command_id: str | UUID | None = None) -> Operation[Appended]:
@@ -108,6 +109,9 @@ def _send(session: Session, body: Json, command: UUID) -> Operation[Appended]:
         error.command_id, error.ids = command, [event["id"] for event in body["events"]]
         raise
     warn_if_last_unchecked(answer)
+    doomed = {result["key"]: result["doomed"] for result in answer.get("schedules", ()) if "doomed" in result}
+    for key, reason in doomed.items():
+        warn(FirnWarning(f"the schedule {key!r} is set, but will be skipped: {reason}", "doomed_schedule"))
     return Appended(
         Position(answer["position"]),
         parse_time(answer["time"]) if "time" in answer else None,
@@ -118,4 +122,5 @@ def _send(session: Session, body: Json, command: UUID) -> Operation[Appended]:
         },
         {schedule["key"]: schedule["state"] for schedule in answer.get("schedules", ())},
         hidden=answer.get("hidden", False),
+        doomed=doomed,
     )

@@ -14,6 +14,7 @@ from ._classes import Types, type_names
 from ._effects import Operation
 from ._json import Json, dumps, parse_time, present
 from ._points import HasPosition, Point, Position, Revision, format_point, position_of
+from ._recurrence import Occurrence, parse_occurrence
 from ._session import Session
 from .errors import ProgramError
 
@@ -42,6 +43,11 @@ class Event(Generic[E]):
     actor: str | None = None
     fault: str | None = None  # why it could not be upcast (it is then as stored) or parsed (bytes)
     erased: bool = False  # an erasure has replaced personal fields
+
+    @property
+    def occurrence(self) -> Occurrence | None:
+        """What the event stands for, if a recurring schedule has appended it."""
+        return parse_occurrence(self.metadata)
 
 
 def parse_event(event: Json) -> Event:

@@ -3,7 +3,7 @@
 from base64 import b64encode
 from collections.abc import Iterable, Sequence
 from dataclasses import KW_ONLY, dataclass
-from datetime import datetime, timedelta
+from datetime import datetime
 from typing import Any
 from uuid import UUID
 
@@ -11,13 +11,11 @@ from ._classes import Instance, Types, declaration_of, is_declared, is_record, t
 from ._encode import encode_instance
 from ._events import Query, names
 from ._ids import derive_id, schedule_id
-from ._json import Json, format_duration, format_time, present
+from ._json import Json, present
 from ._origin import NO_ORIGIN, Origin
 from ._points import Expect, Position, checked_expect, position_of
+from ._recurrence import Cron, Due, Every, encode_timing, format_due
 from ._tracing import with_trace
-
-Due = datetime | timedelta | str
-"""A moment, or a time from now by the leader's clock. A string is as on the command line: "14d"."""
 
 
 @dataclass(frozen=True, init=False)
@@ -121,10 +119,10 @@ class Unless:
 
 @dataclass(frozen=True)
 class SetSchedule:
-    """Appends `parts` when they are due. It replaces a pending schedule with the key."""
+    """Appends `parts` when they are due, once or repeatedly. It replaces a pending schedule with the key."""
 
     key: str
-    due: Due
+    due: Due | Every | Cron
     parts: Sequence[NewEvent | Check | Unless]
     require_pending: bool = False
 
@@ -208,7 +206,7 @@ def _event(event: NewEvent, id: UUID | None, origin: Origin) -> Json:
 def _schedule(change: SetSchedule | MoveSchedule | CancelSchedule, command: UUID, origin: Origin) -> Json:
     encoded: Json
     if isinstance(change, SetSchedule):
-        action, encoded = 1, {"schedule": change.key, "due": format_due(change.due)}
+        action, encoded = 1, {"schedule": change.key} | encode_timing(change.due)
         # The node makes the schedule the cause of its events, and passes its correlation on to them.
         encoded |= encode(change.parts, None, Origin(trace=origin.trace))
     elif isinstance(change, MoveSchedule):
@@ -218,9 +216,3 @@ def _schedule(change: SetSchedule | MoveSchedule | CancelSchedule, command: UUID
     id = schedule_id(command, action, change.key)
     encoded |= present(correlation_id=origin.correlation_id, causation_id=origin.causation_id)
     return encoded | present(id=id, require_pending=change.require_pending or None)
-
-
-def format_due(due: Due | None) -> str | None:
-    if isinstance(due, timedelta):
-        return format_duration(due) if due > timedelta(0) else "now"
-    return format_time(due) if isinstance(due, datetime) else due

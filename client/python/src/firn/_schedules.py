@@ -1,11 +1,11 @@
 """Looking at schedules. They are changed by parts of an append."""
 
-from dataclasses import dataclass
+from dataclasses import KW_ONLY, dataclass
 from datetime import datetime
 
 from ._effects import Emit, Iteration, Operation
 from ._json import Json, parse_time
-from ._parts import Due, format_due
+from ._recurrence import Cron, Due, Every, format_due, parse_recurrence
 from ._session import Session
 
 
@@ -18,6 +18,10 @@ class Schedule:
     due: datetime
     streams: tuple[str, ...]
     reason: str | None
+    _: KW_ONLY
+    recurrence: Every | Cron | None = None  # with one, it stays pending and `due` is its next occurrence
+    fired: int = 0  # the number of firings of a recurring schedule
+    last_due: datetime | None = None  # the latest occurrence for which it has fired
 
 
 def schedule(session: Session, key: str) -> Operation[Schedule]:
@@ -41,4 +45,13 @@ def schedules(
 
 def parse_schedule(item: Json) -> Schedule:
     due = parse_time(item["due"])
-    return Schedule(item["key"], item["state"], due, tuple(item["streams"]), item.get("reason"))
+    return Schedule(
+        item["key"],
+        item["state"],
+        due,
+        tuple(item["streams"]),
+        item.get("reason"),
+        recurrence=parse_recurrence(item),
+        fired=item.get("fired", 0),
+        last_due=parse_time(item["last_due"]) if "last_due" in item else None,
+    )
