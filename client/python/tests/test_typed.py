@@ -266,3 +266,6 @@ def test_a_second_version_changes_no_selection(db: Firn, name: str) -> None:
     db.declare_group(name, query=firn.Query(types=[IssuedV1, Paid]))
     db.declare_group(name, query=firn.Query(types=[IssuedV1, Issued, Paid]))
     db.declare_group(name, query=firn.Query(types=[IssuedV1 | Issued, Paid]))
+    # An earlier release named the type once for each class.
+    db.declare_group(f"{name}2", query=firn.Query(types=["Issued", "Issued"]))
+    db.declare_group(f"{name}2", query=firn.Query(types=[IssuedV1, Issued]))

@@ -108,6 +108,12 @@ def _is_left_alone(history: Json, kind: str, name: str) -> bool:
     return managed
 
 
+def _comparable(selection: Json) -> Json:
+    """A query's types are a set: their order and repetitions do not count."""
+    items = selection.get("query", {}).get("items", ())
+    return selection | {"query": [item | {"types": set(item.get("types", ()))} for item in items]}
+
+
 def declare_group(
     session: Session,
     name: str,
@@ -155,11 +161,12 @@ def declare_group(
     same = same and all(parse_duration(group[key]) == value for key, value in durations.items())
     if bypass_types is not None:
         same = same and set(group.get("bypass_types", ())) == set(settings["bypass_types"])
-    if same and actual == follows:
+    follows_same = _comparable(actual) == _comparable(follows)
+    if same and follows_same:
         return
     if _is_left_alone((yield from _history(session, path)), "group", name):
         return
-    if actual != follows:
+    if not follows_same:
         raise errors.AlreadyExistsError(
             f"the group {name} follows {actual or 'all'}, not {follows or 'all'};"
             " change that with firn apply or firn group update, which keep its progress"
