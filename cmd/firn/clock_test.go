@@ -131,6 +131,7 @@ func (s skipping) schedulesFireAtTheirTimes() {
 func (s skipping) eachOccurrenceFires() {
 	began := s.Now()
 	s.must(s.DB.Append(s.t.Context(), firn.ScheduleEvery("daily", oneDay, tickIn("daily-1"))))
+	s.want(exitUsage, "a schedule recurs", "clock", "advance", "20000d")
 	s.Advance(3 * oneDay)
 	s.Jump(4 * oneDay)
 	s.wantDays("daily-1", began, 1, 2, 3, 7)

@@ -15,6 +15,9 @@ type Store interface {
 	// NextDue returns the due time of the first schedule that is to fire.
 	NextDue() (time.Time, error)
 
+	// Stops returns a lower estimate of the number of due times up to end.
+	Stops(ctx context.Context, end time.Time) (int64, error)
+
 	// Fire fires some of the schedules that are due, and reports whether there were any that could.
 	Fire(context.Context) (bool, error)
 
@@ -50,6 +53,9 @@ func (c *Clock) Advance(ctx context.Context, store Store, a firn.Advance) error 
 	if err != nil || p.done {
 		return err
 	}
+	if err := c.checkStops(ctx, store, p); err != nil {
+		return err
+	}
 	err = c.run(ctx, store, p)
 	p.done = err == nil
 	if e := (*firn.Error)(nil); errors.As(err, &e) && e.Retry() == firn.RetryNo {
@@ -80,6 +86,20 @@ func (c *Clock) begin(a firn.Advance) (*progress, error) {
 	return p, nil
 }
 
+const stopsAdvice = "one advance stops at no more than %d due times; advance by less, jump, or cancel the schedule that recurs so often"
+
+// checkStops refuses an advance that would only fail after thousands of firings.
+func (c *Clock) checkStops(ctx context.Context, store Store, p *progress) error {
+	if p.Jump || len(p.Groups) > 0 { // a handler may cancel the schedule on the way
+		return nil
+	}
+	stops, err := store.Stops(ctx, c.Now().Add(p.left))
+	if stops > firn.ClockStopsMax {
+		return firn.Errorf(firn.ErrInvalid, "cannot advance the clock by %v: a schedule recurs %d times until then, and "+stopsAdvice, p.left, stops, firn.ClockStopsMax)
+	}
+	return err
+}
+
 // run skips exactly the requested time. The real time that it takes comes on top, so a deadline that a
 // handler sets on the way is not missed by the handler's own few milliseconds.
 func (c *Clock) run(ctx context.Context, store Store, p *progress) error {
@@ -99,7 +119,7 @@ func (c *Clock) run(ctx context.Context, store Store, p *progress) error {
 			stops++
 		}
 		if stops > firn.ClockStopsMax {
-			return firn.Errorf(firn.ErrInvalid, "one advance stops at no more than %d due times; advance by less, jump, or cancel the schedule that recurs so often", firn.ClockStopsMax)
+			return firn.Errorf(firn.ErrInvalid, stopsAdvice, firn.ClockStopsMax)
 		}
 		c.ahead.Add(int64(step))
 		p.left -= step

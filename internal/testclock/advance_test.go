@@ -26,6 +26,8 @@ type recurring struct {
 
 func (r *recurring) NextDue() (time.Time, error) { return r.next, nil }
 
+func (*recurring) Stops(context.Context, time.Time) (int64, error) { return 0, nil }
+
 func (*recurring) AwaitGroups(context.Context, []string) (time.Time, error) { return time.Time{}, nil }
 
 func (r *recurring) Fire(context.Context) (bool, error) {

@@ -10,7 +10,7 @@ import (
 type Clock struct {
 	Now             time.Time `json:"now"`
 	Ahead           Duration  `json:"ahead"`
-	SchedulesPaused bool      `json:"schedules_paused,omitzero"`
+	SchedulesPaused bool      `json:"schedules_paused"`
 }
 
 // ClockOf converts a reading.

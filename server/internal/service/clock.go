@@ -79,6 +79,27 @@ func (a advancing) NextDue() (time.Time, error) {
 	return status.Next, err
 }
 
+// Stops looks at the first schedules only: one with a short interval is among them.
+func (a advancing) Stops(ctx context.Context, end time.Time) (most int64, _ error) {
+	if due, err := a.NextDue(); err != nil || due.IsZero() {
+		return 0, err
+	}
+	now := a.guard.Now()
+	for s, err := range a.replica.Engine.Schedules(ctx, firn.ScheduleQuery{DueBy: end, Limit: 100}, nil) {
+		if err != nil {
+			return 0, err
+		}
+		last, rule := end, s.Recurrence
+		if !rule.Until.IsZero() && rule.Until.Before(end) {
+			last = rule.Until
+		}
+		if rule.Every > 0 && s.State == firn.SchedulePending {
+			most = max(most, int64(min(last.Sub(s.Due), last.Sub(now))/rule.Every))
+		}
+	}
+	return most, nil
+}
+
 func (a advancing) Fire(ctx context.Context) (bool, error) { return a.store.FireNow(ctx) }
 
 func (a advancing) AwaitGroups(ctx context.Context, names []string) (time.Time, error) {

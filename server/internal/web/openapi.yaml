@@ -2607,7 +2607,7 @@ components:
         next_retry: {type: string, format: date-time}
     Clock:
       type: object
-      required: [now, ahead]
+      required: [now, ahead, schedules_paused]
       properties:
         now: {type: string, format: date-time}
         ahead: {type: string, description: "The sum of all advances, such as 336h0m0s"}
