@@ -36,6 +36,7 @@ var pagesRun = []string{
 	"docs/guides/deadlines.md",
 	"docs/guides/groups.md",
 	"docs/guides/stuck-processes.md",
+	"docs/guides/sagas.md",
 	"docs/guides/views.md",
 	"docs/guides/multi-tenancy.md",
 	"docs/guides/folds.md",
