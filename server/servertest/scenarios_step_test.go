@@ -55,6 +55,8 @@ type scenarioStep struct {
 	WaitFor                 string `json:"wait_for"`
 
 	Group              string
+	Groups             []string
+	WaitMs             int `json:"wait_ms"`
 	Lease              jsonapi.Duration
 	RetryMin           jsonapi.Duration `json:"retry_min"`
 	Erasures           bool

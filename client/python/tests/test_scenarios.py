@@ -23,7 +23,7 @@ from scenarios_typed import TypedCalls
 import firn
 from firn._ids import command_uuid, schedule_id
 from firn._json import parse_duration, parse_time
-from firn.testing import binary
+from firn.testing import AsyncFirnServer, FirnServer, binary
 
 FILES = sorted((Path(__file__).parents[2] / "scenarios").glob("*.json"))
 assert FILES
@@ -300,6 +300,12 @@ class Player:
 
         self.db.work(group, handler, stop=stop)
         return sorted(seen, key=lambda delivery: delivery["stream"])
+
+    def do_idle(self, groups: list[str], wait_ms: int) -> Any:
+        if self.mode == "sync":
+            return FirnServer("", self.cluster.urls, self.db).wait_until_idle(*groups, timeout=wait_ms / 1000)
+        server = AsyncFirnServer("", self.cluster.urls, self.db.db)
+        return self.db.run(server.wait_until_idle(*groups, timeout=wait_ms / 1000))
 
     def do_outstanding(self, **options: Any) -> Any:
         start = options.pop("from", None)

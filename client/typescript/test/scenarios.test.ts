@@ -15,7 +15,7 @@ import {
   RetryAfter,
   stringifyJson,
 } from "@firndb/client";
-import { startFirn } from "@firndb/client/testing";
+import { startFirn, testControls } from "@firndb/client/testing";
 import { Cluster } from "./cluster.js";
 import { addUser, all, inCheckout } from "./helpers.js";
 import { playTyped } from "./scenarios-typed.js";
@@ -215,6 +215,8 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
     );
     return seen.sort((a, b) => a.stream.localeCompare(b.stream));
   },
+  idle: (_, { groups, wait_ms }) =>
+    testControls(cluster.addresses).waitUntilIdle(groups, { timeout: wait_ms }),
   async outstanding(firn, { stream, from, count }) {
     const found = await firn.outstanding(stream, { from, count });
     const groups = found.groups.map((group) => ({
