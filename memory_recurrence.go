@@ -16,16 +16,17 @@ func (m *memory) calendar(r Recurrence) (Calendar, error) {
 	return m.parseCron(r.Cron, r.TimeZone)
 }
 
-// seriesOf returns the recurring schedule that an operation moves or succeeds, or zero.
-func (m *memory) seriesOf(op *ScheduleOp) *ScheduleInfo {
+func (m *memory) seriesOf(op *ScheduleOp) *Series {
 	s := m.scheduleOf(op)
 	if s == nil || s.Recurrence.IsZero() {
-		return new(ScheduleInfo)
+		return new(Series)
 	}
-	if s.State == SchedulePending || s.State == ScheduleFailed || slices.Equal(s.Streams, scheduledStreams(op.Writes)) {
-		return s
+	series := &Series{*s, m.schedules.starts[s.ID]}
+	isShared := func(stream string) bool { return slices.Contains(s.Streams, stream) }
+	if series.isOpen() || slices.ContainsFunc(scheduledStreams(op.Writes), isShared) {
+		return series
 	}
-	return new(ScheduleInfo)
+	return new(Series)
 }
 
 func scheduledStreams(writes []Write) (streams []string) {
@@ -41,19 +42,36 @@ func scheduledStreams(writes []Write) (streams []string) {
 // dueOf returns the due time that an operation gives its schedule, or why it is refused.
 func (m *memory) dueOf(op *ScheduleOp) (time.Time, error) {
 	series := m.seriesOf(op)
-	switch {
-	case !op.Recurrence.IsZero():
-		cron, err := m.calendar(op.Recurrence)
-		if err != nil {
-			return time.Time{}, err
-		}
-		return op.RecurringDue(op.FirstOccurrence(cron, m.clock(), series.LastDue), series)
-	case op.Action == ScheduleMove && series.State == SchedulePending:
-		return op.RecurringDue(op.DueFrom(m.clock()), series)
-	case op.Action == ScheduleSet && series.State != ScheduleNone && op.CausationID == series.ID.String():
-		return time.Time{}, RecurrenceDropped(op.Key)
+	if op.Recurrence.IsZero() {
+		return series.DueAfter(op, time.Time{}, m.clock())
 	}
-	return op.DueFrom(m.clock()), nil
+	cron, err := m.calendar(op.Recurrence)
+	if err != nil {
+		return time.Time{}, err
+	}
+	first := series.First(op, cron, m.clock())
+	if err := series.CheckBacklog(op, cron, first, m.clock()); err != nil {
+		return first, err
+	}
+	return series.DueAfter(op, first, m.clock())
+}
+
+// fireRound fires each of the schedules that are due once, unless another has yet to append to one of its
+// streams for an earlier time.
+func (m *memory) fireRound(due []*ScheduleInfo) {
+	var left []ScheduleInfo
+	for _, s := range due {
+		rest := *s
+		comesFirst := func(other ScheduleInfo) bool {
+			return other.Due.Before(s.Due) && slices.ContainsFunc(s.Streams, func(stream string) bool { return slices.Contains(other.Streams, stream) })
+		}
+		if !slices.ContainsFunc(left, comesFirst) {
+			rest.Due = m.fire(s)
+		}
+		if !rest.Due.IsZero() {
+			left = append(left, rest)
+		}
+	}
 }
 
 // appendOccurrence is appendScheduled for a recurring schedule. next is zero if it has ended.

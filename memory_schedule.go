@@ -16,6 +16,7 @@ type schedules struct {
 	latest   map[string]*ScheduleInfo // by key
 	receipts map[ID]receipt           // of every operation that was made
 	watches  map[ID]*watch            // by the id of the setting
+	starts   map[ID]time.Time         // likewise; see [Series]
 	paused   bool
 	timer    *time.Timer // set to the next due time
 	byHand   bool        // the clock is the caller's, so no timer can follow it
@@ -208,6 +209,10 @@ func (m *memory) applyScheduleOp(op *ScheduleOp) *ScheduleInfo {
 		s = &ScheduleInfo{Key: op.Key, ID: op.ID, State: SchedulePending, Due: due, Streams: scheduledStreams(op.Writes), Writes: op.Writes}
 		if !op.Recurrence.IsZero() {
 			s.Recurrence, s.Fired, s.LastDue = op.Recurrence, series.Fired, series.LastDue
+			m.schedules.starts[s.ID] = series.StartAfter(op)
+		}
+		if series.FinishedFor(op) {
+			s.State = ScheduleFired
 		}
 		for _, w := range s.Writes {
 			if w.Condition != nil {
@@ -257,30 +262,21 @@ func (m *memory) fireDue() {
 	if m.schedules.paused {
 		return
 	}
-	for pending := m.selectSchedules(ScheduleQuery{}); len(pending) > 0; {
-		s := pending[0]
-		wait := s.Due.Sub(m.clock())
-		if wait <= 0 {
-			m.fire(s)
-			pending = pending[1:]
-			if s.State == SchedulePending { // it recurs
-				pending = m.selectSchedules(ScheduleQuery{})
-			}
-			continue
-		}
-		if !m.schedules.byHand {
-			m.schedules.timer = time.AfterFunc(wait, func() {
-				m.mu.Lock()
-				defer m.mu.Unlock()
-				m.fireDue()
-			})
-		}
-		return
+	now, pending := m.clock(), m.selectSchedules(ScheduleQuery{})
+	for ; len(pending) > 0 && !pending[0].Due.After(now); pending = m.selectSchedules(ScheduleQuery{}) {
+		m.fireRound(slices.DeleteFunc(pending, func(s *ScheduleInfo) bool { return s.Due.After(now) }))
+	}
+	if len(pending) > 0 && !m.schedules.byHand {
+		m.schedules.timer = time.AfterFunc(pending[0].Due.Sub(now), func() {
+			m.mu.Lock()
+			defer m.mu.Unlock()
+			m.fireDue()
+		})
 	}
 }
 
-func (m *memory) fire(s *ScheduleInfo) {
-	var next time.Time
+// fire returns the time of the following occurrence, if there is one.
+func (m *memory) fire(s *ScheduleInfo) (next time.Time) {
 	var err error
 	if s.Recurrence.IsZero() {
 		err = m.appendScheduled(s)
@@ -293,7 +289,7 @@ func (m *memory) fire(s *ScheduleInfo) {
 		if !next.IsZero() {
 			s.State, s.Due = SchedulePending, next
 		}
-		return
+		return next
 	}
 	own := Draft{ID: DeriveID(s.ID, s.Events), Type: TypeScheduleFailed, CausationID: s.ID.String()}
 	s.State, s.Reason = ScheduleFailed, &Error{Kind: refused.Kind, Message: refused.Message}
@@ -301,6 +297,7 @@ func (m *memory) fire(s *ScheduleInfo) {
 		s.State, own.Type = ScheduleSkipped, TypeScheduleSkipped
 	}
 	m.recordSchedule(s, own)
+	return next
 }
 
 func (m *memory) appendScheduled(s *ScheduleInfo) error {

@@ -38,15 +38,23 @@ func (m *memory) noteVisibleMatch(w *watch, writes []Write) {
 // whyStopped returns what has happened since a schedule was set that keeps it from firing.
 func (m *memory) whyStopped(s *ScheduleInfo) error {
 	w := m.schedules.watches[s.ID]
-	for _, write := range s.Writes {
-		if at := m.lastLoss(write.Stream); at > w.from && (hasDrafts(write) || write.Expect != Any) {
-			return DeletedSinceSet(write.Stream, at)
-		}
+	if stream, at := m.deletedSinceSet(s); at > 0 {
+		return DeletedSinceSet(stream, at)
 	}
 	if match := cmp.Or(w.matched, m.appendedMatch(w, s.Writes)); match != nil {
 		return MatchedSinceSet(match.Index, match.Position)
 	}
 	return nil
+}
+
+func (m *memory) deletedSinceSet(s *ScheduleInfo) (stream string, at Position) {
+	for _, w := range s.Writes {
+		counts := hasDrafts(w) || w.Expect != Any
+		if at := m.lastLoss(w.Stream); counts && at > m.schedules.watches[s.ID].from {
+			return w.Stream, at
+		}
+	}
+	return "", 0
 }
 
 // whyDoomed returns [ScheduleResult].Doomed after the append that has set a schedule.
@@ -60,11 +68,11 @@ func (m *memory) whyDoomed(s *ScheduleInfo) string {
 		isPast := exact && Revision(len(m.streams[write.Stream])) > revision+1
 		exists := write.Expect == None && m.judge(Check(write.Stream, None)) != nil
 		if isPast || exists {
-			return DoomedByRevision
+			return DoomedByRevision(write.Stream, write.Expect)
 		}
 	}
-	if m.whyStopped(s) != nil {
-		return DoomedByDelete
+	if _, at := m.deletedSinceSet(s); at > 0 {
+		return DoomedByDelete(at)
 	}
 	return ""
 }

@@ -49,11 +49,15 @@ func (o Occurrence) AddTo(metadata []byte) []byte {
 
 // CheckRecurringWrites returns an error if a schedule cannot append these writes again and again.
 func CheckRecurringWrites(key string, writes []Write) error {
-	appendsTo := map[string]bool{}
+	appendsTo, conditions := map[string]bool{}, conditionsOf(writes)
 	for _, w := range writes {
 		for i := range w.Drafts {
 			if err := checkRoomForOccurrence(key, &w.Drafts[i]); err != nil {
 				return err
+			}
+			e := Event{Stream: w.Stream, Type: w.Drafts[i].Type, Tags: w.Drafts[i].Tags}
+			if slices.ContainsFunc(conditions, func(c *Condition) bool { return c.Covers(e.Stream) && c.FailIfEventsMatch.Matches(&e) }) {
+				return Errorf(ErrInvalid, "the %.64q event of the recurring schedule %.128q matches its own condition, so it would fire only once; narrow the condition", e.Type, key)
 			}
 			appendsTo[w.Stream] = true
 		}

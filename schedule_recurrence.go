@@ -110,67 +110,10 @@ func (op *ScheduleOp) checkRecurrence() error {
 
 func (op *ScheduleOp) hasDue() bool { return op.In != nil || !op.Due.IsZero() }
 
-// FirstOccurrence returns the first time of a recurring schedule that is set now, or zero if it has
-// none. It is after lastDue, through which the key has fired. cron is nil for an interval.
-// Every [Store] calls it, and then [ScheduleOp.RecurringDue].
-func (op *ScheduleOp) FirstOccurrence(cron Calendar, now, lastDue time.Time) time.Time {
-	r, start := op.Recurrence, op.DueFrom(now)
-	if !op.hasDue() {
-		start = now.UTC().Truncate(time.Microsecond).Add(max(r.Every, time.Microsecond))
-	}
-	switch {
-	case cron != nil && start.After(lastDue):
-		return cron.Next(start.Add(-time.Microsecond))
-	case cron != nil:
-		return cron.Next(lastDue)
-	case start.After(lastDue):
-		return start
-	}
-	_, fired := interval(r.Every).Count(start, lastDue)
-	return fired.Add(r.Every)
-}
-
-// RecurringDue returns the due time that an operation gives a recurring schedule, or why it is
-// refused. proposed is the first occurrence of a setting, or the time of a move. before is the
-// recurring schedule that it moves or succeeds, or zero.
-func (op *ScheduleOp) RecurringDue(proposed time.Time, before *ScheduleInfo) (time.Time, error) {
-	r, due := op.Recurrence, proposed
-	isOpen := before.State == SchedulePending || before.State == ScheduleFailed
-	if op.Action == ScheduleMove {
-		r = before.Recurrence
-	} else if isOpen && !op.hasDue() && r.sameTimes(before.Recurrence) {
-		due = before.Due
-	}
-	switch {
-	case due.IsZero():
-		return due, Errorf(ErrInvalid, "the schedule %.128q would never fire; check its cron expression and its start", op.Key)
-	case due.After(r.end()):
-		return due, Errorf(ErrInvalid, "the schedule %.128q would be due at %s, after its end at %s; give a later end, or cancel it", op.Key, due.Format(time.RFC3339), r.end().Format(time.RFC3339))
-	case due.Year() < 1970:
-		return due, Errorf(ErrInvalid, "the recurring schedule %.128q would start in the year %d; give a year from 1970 on", op.Key, due.Year())
-	case op.Action == ScheduleMove && r.Cron != "" && due.Before(before.Due):
-		return due, Errorf(ErrInvalid, "the schedule %.128q follows a cron expression, so an earlier time than %s would add a firing; for an extra one, create another schedule, and for a new start, set this one again", op.Key, before.Due.Format(time.RFC3339))
-	case due.After(before.LastDue):
-		return due, nil
-	case op.Action == ScheduleMove:
-		return due, Errorf(ErrInvalid, "the schedule %.128q has already fired for %s; move it to a later time", op.Key, before.LastDue.Format(time.RFC3339Nano))
-	}
-	return due, Errorf(ErrBusy, "the schedule %.128q fired while it was being set again; nothing was done, try again", op.Key)
-}
-
-// RecurrenceDropped returns the error for a retry or a takeover by a client that does not know
-// that the schedule recurs.
-func RecurrenceDropped(key string) *Error {
-	return Errorf(ErrInvalid, "the schedule %.128q recurs, but this retry or takeover would make it fire only once; upgrade the client, or pass the recurrence", key)
-}
-
 // Advance returns what a schedule that is due stands for if it fires now, and when it is due next;
 // zero if it ends. cron is nil for an interval.
 func (r Recurrence) Advance(cron Calendar, due, now time.Time) (o Occurrence, next time.Time) {
-	calendar := cron
-	if cron == nil {
-		calendar = interval(r.Every)
-	}
+	calendar := r.calendar(cron)
 	if now.After(r.end()) {
 		now = r.end()
 	}
@@ -182,6 +125,13 @@ func (r Recurrence) Advance(cron Calendar, due, now time.Time) (o Occurrence, ne
 		return o, time.Time{}
 	}
 	return o, next
+}
+
+func (r Recurrence) calendar(cron Calendar) Calendar {
+	if cron == nil {
+		return interval(r.Every)
+	}
+	return cron
 }
 
 // interval is a [Calendar] that counts from the time that it is given.

@@ -47,12 +47,12 @@ func TestNext(t *testing.T) {
 }
 
 func TestRefused(t *testing.T) {
-	for _, expression := range []string{"", "* * * *", "0 0 9 * * *", "60 * * * *", "*/0 * * * *", "*/90 * * * *", ", * * * *", "0 0 30 2 *", "@every 1h", "@reboot", "@triggered", "TZ=UTC", "CRON_TZ=UTC @daily"} {
+	for _, expression := range []string{"", "* * * *", "0 0 9 * * *", "60 * * * *", "*/0 * * * *", "*/90 * * * *", ", * * * *", "*-5 * * * *", "0 0 * * 5L", "0 0 30 2 *", "@every 1h", "@reboot", "@triggered", "TZ=UTC", "CRON_TZ=UTC @daily"} {
 		if _, err := cron.Parse(expression, "UTC"); !errors.Is(err, firn.ErrInvalid) {
 			t.Errorf("%q gives %v", expression, err)
 		}
 	}
-	for _, zone := range []string{"", "Local", "localtime", "Zurich", "CEST", "Europe/"} {
+	for _, zone := range []string{"", "Local", "localtime", "./localtime", "right/UTC", "Europe//Zurich", "Zurich", "CEST", "Europe/"} {
 		if _, err := cron.Parse("@daily", zone); !errors.Is(err, firn.ErrInvalid) {
 			t.Errorf("the zone %q gives %v", zone, err)
 		}

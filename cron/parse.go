@@ -1,7 +1,7 @@
 package cron
 
 import (
-	"slices"
+	"regexp"
 	"strings"
 	"time"
 
@@ -19,15 +19,26 @@ var parser = gocron.MustNewParser(gocron.Minute | gocron.Hour | gocron.Dom | goc
 	gocron.DomL | gocron.DomW | gocron.DowNth | gocron.DowLast | gocron.StrictDays | gocron.DSTSkip |
 	gocron.DowOrDom | gocron.StepWildcard | gocron.DowStepToSaturday).WithMaxSearchYears(searchYears)
 
+var (
+	// portableZone leaves out the paths that only some hosts have, such as right/UTC.
+	portableZone = regexp.MustCompile(`^[A-Z+-][\w:+-]*(/[A-Z][\w+-]*)*$`)
+
+	// mistyped is what the library would misread, or refuse without a hint.
+	mistyped = regexp.MustCompile(`(^|\s),|[*?]-|\dL`)
+)
+
 // Parse reads an expression of five fields, or a name such as @monthly, for a zone such as
 // Europe/Zurich. The error is ErrInvalid.
 func Parse(expression, timeZone string) (firn.Calendar, error) {
 	zone := times.CachedZone(timeZone)
-	if zone == nil {
+	if zone == nil || !portableZone.MatchString(timeZone) {
 		return nil, firn.Errorf(firn.ErrInvalid, "%.64q is not a known time zone; give a name such as Europe/Zurich or UTC", timeZone)
 	}
 	if strings.Contains(expression, "TZ=") {
 		return nil, firn.Errorf(firn.ErrInvalid, "the cron expression %.128q has a time zone in it; give the zone separately", expression)
+	}
+	if typo := mistyped.FindString(expression); typo != "" {
+		return nil, firn.Errorf(firn.ErrInvalid, "the cron expression %.128q has %q; write a list as 1,15, a step as */5, and the last Friday as FRI#L", expression, typo)
 	}
 	parsed, err := parser.Parse(strings.TrimSpace(expression))
 	if err != nil {
@@ -36,9 +47,6 @@ func Parse(expression, timeZone string) (firn.Calendar, error) {
 	spec, ok := parsed.(*gocron.SpecSchedule)
 	if !ok {
 		return nil, firn.Errorf(firn.ErrInvalid, "the cron expression %.128q names no times of day; for an interval, use every instead of cron", expression)
-	}
-	if slices.ContainsFunc(strings.Fields(expression), func(field string) bool { return field[0] == ',' }) { // it may be empty
-		return nil, firn.Errorf(firn.ErrInvalid, "a field of the cron expression %.128q begins with a comma; write lists like 1,15", expression)
 	}
 	spec.Location = time.Local // for the library: the zone of the time that it is given
 	return newCalendar(spec, zone), nil

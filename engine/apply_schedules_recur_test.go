@@ -40,19 +40,21 @@ func (s *scheduling) wantRefusal(kind firn.Kind, item command.Item) {
 	}
 }
 
-func TestCatchingUpKeepsTheOrder(t *testing.T) {
+func TestCatchingUpHoldsBackOnlyItsStreams(t *testing.T) {
 	s := openScheduling(t)
 	s.now = time.Date(2030, 3, 30, 0, 0, 0, 0, time.UTC) // summer time begins on the next day
 	each := firn.ScheduleCron("each", "30 2 * * *", "Europe/Zurich", firn.To("each", firn.Any, firn.Draft{Type: "Due", Metadata: []byte(`{"a":{}} `)}))
 	each.Schedule.Recurrence.CatchUp = firn.CatchUpAll
-	s.Apply(s.item(each, firn.ScheduleIn("single", 36*time.Hour, dueEvent("single", "")), firn.ScheduleCron("once", "0 9 * * *", "Europe/Zurich", dueEvent("once", ""))))
+	s.Apply(s.item(each, firn.ScheduleIn("single", 36*time.Hour, dueEvent("each", "")), firn.ScheduleIn("other", 70*time.Hour, dueEvent("other", "")),
+		firn.ScheduleCron("once", "0 9 * * *", "Europe/Zurich", dueEvent("once", ""))))
 	s.now = s.now.AddDate(0, 0, 3)
 	s.fireAll()
 	s.wantEvents(
 		`each {"a":{},"$occurrence":{"due":"2030-03-30T01:30:00Z","missed":0,"first_due":"2030-03-30T01:30:00Z"}}`,
 		`once {"$occurrence":{"due":"2030-04-01T07:00:00Z","missed":2,"first_due":"2030-03-30T08:00:00Z"}}`,
+		`other `,
 		`each {"a":{},"$occurrence":{"due":"2030-03-31T01:00:00Z","missed":0,"first_due":"2030-03-31T01:00:00Z"}}`,
-		`single `,
+		`each `,
 		`each {"a":{},"$occurrence":{"due":"2030-04-01T00:30:00Z","missed":0,"first_due":"2030-04-01T00:30:00Z"}}`,
 	)
 }
@@ -66,7 +68,7 @@ func TestNoOccurrenceFiresTwiceOrIsLost(t *testing.T) {
 	}
 	start := s.now
 	s.Apply(daily(start))
-	overtaken := daily(start)
+	overtaken := daily(start.Add(-time.Hour))
 	s.fireAll()
 	s.wantRefusal(firn.ErrBusy, overtaken)
 	s.Apply(daily(start))
@@ -92,6 +94,37 @@ func TestNoOccurrenceFiresTwiceOrIsLost(t *testing.T) {
 		`a {"$occurrence":{"due":"2030-01-01T00:00:00Z","missed":0,"first_due":"2030-01-01T00:00:00Z"}}`,
 		`a {"$occurrence":{"due":"2030-01-03T00:00:00Z","missed":1,"first_due":"2030-01-02T00:00:00Z"}}`,
 	)
+}
+
+func TestSettingARecurringScheduleAgain(t *testing.T) {
+	s := openScheduling(t)
+	start := s.now.AddDate(0, -1, 0)
+	fee := func(expression string, more ...firn.Write) *command.Append {
+		w := firn.ScheduleCron("fee", expression, "UTC", append(more, dueEvent("a", ""))...)
+		w.Schedule.Due, w.Schedule.Recurrence.CatchUp = start, firn.CatchUpAll
+		return s.item(w)
+	}
+	leaves := func(item *command.Append, due string) {
+		t.Helper()
+		s.do(item)
+		s.fireAll()
+		if info := s.show("fee"); info.Fired != 1 || info.Due.Format(time.DateTime) != due {
+			t.Fatalf("it has fired %d times and is due at %v, want once and %s", info.Fired, info.Due, due)
+		}
+	}
+	leaves(fee("0 6 2 * *"), "2030-01-02 06:00:00")
+	s.do(s.item(firn.CancelSchedule("fee")))
+	leaves(fee("0 6 2 * *", dueEvent("audit", "")), "2030-01-02 06:00:00")
+	leaves(fee("0 7 2 * *"), "2030-01-02 07:00:00")
+	s.do(s.item(firn.CancelSchedule("fee")))
+	leaves(fee("0 7 2 * *"), "2030-01-02 07:00:00")
+	s.do(s.item(firn.RescheduleIn("fee", 48*time.Hour)))
+	leaves(fee("0 7 2 * *"), "2030-01-03 00:00:00")
+
+	s.now = s.show("fee").Due
+	s.wantRefusal(firn.ErrBusy, fee("@monthly"))
+	s.now = s.now.Add(time.Hour)
+	s.wantRefusal(firn.ErrInvalid, fee("@monthly"))
 }
 
 // Apply accepts a zone that only the leader knows. A later leader that does not know it says so.

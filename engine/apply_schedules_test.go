@@ -44,7 +44,7 @@ func (s *scheduling) item(writes ...firn.Write) *command.Append {
 	s.must(err)
 	_, ops := command.SplitSchedules(encoded)
 	for _, op := range ops {
-		s.must(s.Engine().FindFirstOccurrence(op, s.now))
+		s.must(s.Engine().PlanRecurrence(op, s.now))
 	}
 	return &command.Append{Writes: encoded}
 }

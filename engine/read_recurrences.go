@@ -13,16 +13,19 @@ import (
 // Nodes may have different zone data. So only the leader evaluates cron expressions, here, and its
 // results go into the log.
 
-// FindFirstOccurrence notes in a setting with a cron expression when it is first due.
-func (e *Engine) FindFirstOccurrence(op *command.ScheduleOp, now time.Time) error {
+// PlanRecurrence checks a setting that recurs, and notes in it when its cron expression is first due.
+func (e *Engine) PlanRecurrence(op *command.ScheduleOp, now time.Time) error {
 	calendar, err := calendarOf(op.Recurrence)
-	if calendar == nil {
+	if err != nil || op.Recurrence.IsZero() {
 		return err
 	}
 	return e.store.ReadSchedules(func(r *schedules.Reader) error {
-		lastDue, err := r.LastDue(op)
-		op.First = op.FirstOccurrence(calendar, now, lastDue)
-		return err
+		series, err := r.Series(op)
+		if err != nil {
+			return err
+		}
+		op.First = series.First(&op.ScheduleOp, calendar, now)
+		return series.CheckBacklog(&op.ScheduleOp, calendar, op.First, now)
 	})
 }
 
@@ -34,27 +37,40 @@ func calendarOf(r firn.Recurrence) (firn.Calendar, error) {
 	return cron.Parse(r.Cron, r.TimeZone)
 }
 
-// withAdvances completes the firings of recurring schedules. It leaves out those that would overtake
-// the next occurrence of an earlier one, so that events are appended in the order of their due times.
-func withAdvances(due []DueSchedule, now time.Time) []DueSchedule {
-	through := now
-	for i := range due {
-		d := &due[i]
-		if d.At.After(through) {
-			return due[:i]
-		}
-		if d.Recurrence.IsZero() {
-			continue
-		}
-		calendar, err := calendarOf(d.Recurrence)
-		if errors.As(err, &d.Refusal) { // this leader does not know the zone
-			continue
-		}
-		o, next := d.Recurrence.Advance(calendar, d.At, now)
-		d.Advance = &command.Advance{Due: o.Due, Missed: o.Missed, Next: next}
-		if !next.IsZero() && next.Before(through) {
-			through = next
+// firingRound chooses the schedules of one Fire, in which each fires once. A schedule that is catching up
+// holds back later ones for its own streams, so that each stream gets its events in the order of their due times.
+type firingRound struct {
+	now  time.Time
+	left map[string]time.Time // by stream: the earliest due time that is left to a later Fire
+}
+
+// admit is called in the order of due times. It completes the firing of a recurring schedule.
+func (r *firingRound) admit(d *DueSchedule) bool {
+	for _, stream := range d.Streams {
+		if earliest, ok := r.left[stream]; ok && earliest.Before(d.At) {
+			r.leave(d.Streams, d.At)
+			return false
 		}
 	}
-	return due
+	if d.Recurrence.IsZero() {
+		return true
+	}
+	calendar, err := calendarOf(d.Recurrence)
+	if errors.As(err, &d.Refusal) { // this leader does not know the zone
+		return true
+	}
+	o, next := d.Recurrence.Advance(calendar, d.At, r.now)
+	d.Advance = &command.Advance{Due: o.Due, Missed: o.Missed, Next: next}
+	if !next.IsZero() {
+		r.leave(d.Streams, next)
+	}
+	return true
+}
+
+func (r *firingRound) leave(streams []string, due time.Time) {
+	for _, stream := range streams {
+		if earliest, ok := r.left[stream]; !ok || due.Before(earliest) {
+			r.left[stream] = due
+		}
+	}
 }

@@ -136,18 +136,20 @@ func (e *Engine) DueExcept(now time.Time, waits func([]command.Write) bool, refu
 		return nil, err
 	}
 	definitions := e.store.State().Definitions
-	due, err := e.applier.Schedules().Due(now, func(writes []command.Write) bool {
+	mustWait := func(writes []command.Write) bool {
 		return waits(writes) || slices.ContainsFunc(command.Conditions(writes), func(c *firn.Condition) bool {
 			_, err := definitions.Rules().Compile(c.FailIfEventsMatch)
 			return err != nil || e.unsearched.has(c, now)
 		})
-	})
+	}
+	round := firingRound{now: now, left: map[string]time.Time{}}
+	due, err := e.applier.Schedules().Due(now, func(d *DueSchedule) bool { return !mustWait(d.Writes) && round.admit(d) })
 	e.store.Leave()
 	if len(due) == 0 || err != nil {
 		return nil, err
 	}
 	fire := &command.Fire{Defined: schedules.Fingerprint(definitions)}
-	for i := range withAdvances(due, now) {
+	for i := range due {
 		if due[i].Refusal == nil {
 			due[i].Refusal = refuse(&due[i])
 		}

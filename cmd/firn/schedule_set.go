@@ -49,7 +49,7 @@ func newScheduleSetCommand(c *console) *cobra.Command {
 	var event appendOptions
 	var requirePending bool
 	cmd := &cobra.Command{
-		Use:     "create KEY --due WHEN --stream S --type T [--data JSON]",
+		Use:     "create KEY (--due WHEN | --every D | --cron EXPR) --stream S --type T [--data JSON]",
 		Aliases: []string{"set"},
 		Short:   "Create a schedule, or replace the schedule with the same key",
 		Long: `Create a schedule that appends one event at the due time. With --stdin, the schedule can

@@ -18,8 +18,9 @@ func (s scheduleTester) testRecur() {
 	}
 	s.append(daily(firn.CatchUpOnce, 2))
 	s.ends(firn.ScheduleFired, "daily")
-	s.fails(firn.ErrInvalid, daily(firn.CatchUpOnce, 2)) // these days have fired
+	s.answers(firn.ScheduleFired, daily(firn.CatchUpOnce, 2)) // as at each start of an application
 	longer := daily(firn.CatchUpAll, 4)
+	longer.Schedule.Due = onDay(1) // a new start, among the days that have fired
 	s.append(longer)
 	if info := s.ends(firn.ScheduleFired, "daily"); info.Fired != 3 || !info.LastDue.Equal(onDay(4)) || !info.Recurrence.Equal(longer.Schedule.Recurrence) {
 		s.t.Errorf("after three firings the schedule is %+v", info)
@@ -43,6 +44,9 @@ func (s scheduleTester) testRecur() {
 	}
 	set.Schedule.Recurrence.Every = 2 * day
 	s.fails(firn.ErrIDReused, set)
+	flood := daily(firn.CatchUpAll, 1)
+	flood.Schedule.Key, flood.Schedule.Recurrence.Every = "flood", time.Second
+	s.fails(firn.ErrTooLarge, flood)
 
 	for _, w := range []firn.Write{
 		firn.ScheduleEvery("e", 0, remind("e-1")),
@@ -50,6 +54,7 @@ func (s scheduleTester) testRecur() {
 		firn.ScheduleEvery("e", day, firn.To("e-1", firn.None, draft("T"))),
 		firn.ScheduleEvery("e", day, firn.To("e-1", firn.Any, firn.Draft{Type: "T", Metadata: []byte("[]")})),
 		firn.ScheduleEvery("e", day, firn.To("e-1", firn.Any, firn.Draft{Type: "T", Metadata: []byte(`{"$occurrence":1}`)})),
+		firn.ScheduleEvery("e", day, remind("e-1"), firn.UnlessHas("e-1", "Reminded")),
 		firn.ScheduleCron("e", "@daily", "", remind("e-1")),
 	} {
 		if _, err := s.Append(s.t.Context(), w); !errors.Is(err, firn.ErrInvalid) {
@@ -82,6 +87,6 @@ func (s scheduleTester) testDoomed() {
 	}
 	says("", expecting(firn.At(2)))
 	says("", expecting(firn.At(5)))
-	says(firn.DoomedByRevision, expecting(firn.At(2)), remind("bill-1"))
-	says(firn.DoomedByRevision, expecting(firn.None))
+	says(firn.DoomedByRevision("bill-1", firn.At(2)), expecting(firn.At(2)), remind("bill-1"))
+	says(firn.DoomedByRevision("bill-1", firn.None), expecting(firn.None))
 }

@@ -47,11 +47,12 @@ func (a *Applier) append(item *command.Append) (done firn.Appended, err error) {
 		return firn.Appended{}, errPartialRepeat()
 	}
 	for i, c := range receipts {
-		if c != nil && c.Action == firn.ScheduleSet && a.log.Version() >= command.VersionRecurrence {
+		isNew := c != nil && c.Action == firn.ScheduleSet && left[i].pending()
+		if isNew && a.log.Version() >= command.VersionRecurrence {
 			if c.Doom, err = a.findDoom(left[i], ops[i].Writes, others); err != nil {
 				return firn.Appended{}, err
 			}
-			results[i].Doomed = c.Doom.String()
+			results[i].Doomed = c.Doom.explain(ops[i].Writes)
 		}
 		if c != nil && !(planted.Is(planted.CancelsTwice) && c.Action == firn.ScheduleCancel) {
 			c.Begin, c.End = begin, a.log.Head()
@@ -176,9 +177,9 @@ func (a *Applier) applyOp(actor []byte, op *command.ScheduleOp, before *Schedule
 	switch {
 	case op.Action == firn.ScheduleSet:
 		s = Schedule{ID: op.ID, Key: op.StoredKey(), Actor: string(actor), Time: a.log.Time(), Due: due, State: firn.SchedulePending, Set: at, Moved: at}
-		own.Type, s.Recurrence = firn.TypeScheduleSet, op.Recurrence
-		if s.recurs() && before.isSeriesOf(op) {
-			s.Progress = before.Progress
+		own.Type = firn.TypeScheduleSet
+		if !op.Recurrence.IsZero() {
+			s.succeed(before, op)
 		}
 		a.keepWrites(&s, op.Writes)
 		if err := a.beginWatch(&s, op, before); err != nil {

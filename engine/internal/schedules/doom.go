@@ -8,9 +8,9 @@ import (
 // doom says why a schedule was certain to be skipped when the append that set it ended. Its receipt
 // keeps it, so that a retry gets the same answer.
 type doom struct {
-	Cause     byte
-	Condition int
-	Event     firn.Position
+	Cause byte
+	Index int           // among the conditions for a match, and among the writes for a revision
+	Event firn.Position // the match or the delete
 }
 
 const (
@@ -20,14 +20,14 @@ const (
 	doomDelete   = 3
 )
 
-func (d doom) String() string {
-	switch d.Cause {
-	case doomMatch:
-		return firn.DoomedByMatch(d.Condition, d.Event)
-	case doomRevision:
-		return firn.DoomedByRevision
-	case doomDelete:
-		return firn.DoomedByDelete
+func (d doom) explain(writes []command.Write) string {
+	switch {
+	case d.Cause == doomMatch:
+		return firn.DoomedByMatch(d.Index, d.Event)
+	case d.Cause == doomRevision && d.Index < len(writes): // a retry's writes are not always compared
+		return firn.DoomedByRevision(string(writes[d.Index].Stream), writes[d.Index].Expect)
+	case d.Cause == doomDelete:
+		return firn.DoomedByDelete(d.Event)
 	}
 	return ""
 }
@@ -43,14 +43,14 @@ func (a *Applier) findDoom(s *Schedule, writes, appended []command.Write) (doom,
 			return doom{doomMatch, i, event}, nil
 		}
 	}
-	for _, w := range writes {
+	for i, w := range writes {
 		if passed, err := a.log.HasPassed(w.Stream, w.Expect); passed || err != nil {
-			return doom{Cause: doomRevision}, err
+			return doom{Cause: doomRevision, Index: i}, err
 		}
 	}
 	if s.FirstSet > 0 {
 		if _, at, err := a.deletedSinceSet(s, writes); at > 0 || err != nil {
-			return doom{Cause: doomDelete}, err
+			return doom{Cause: doomDelete, Event: at}, err
 		}
 	}
 	return doom{}, nil

@@ -122,6 +122,7 @@ type Due struct {
 	Writes []command.Write // nil: they were erased, and it will fail
 
 	At         time.Time // its due time
+	Streams    []string
 	Recurrence firn.Recurrence
 }
 
@@ -133,9 +134,10 @@ const (
 )
 
 // Due returns the first schedules that are due at a time, as many as one Fire should have.
-// It passes over those whose writes have to wait.
-func (q *Queue) Due(now time.Time, waits func([]command.Write) bool) (due []Due, err error) {
+// It passes over those that admit refuses. admit may complete a firing.
+func (q *Queue) Due(now time.Time, admit func(*Due) bool) (due []Due, err error) {
 	from, events, size := q.begin(), 0, 0
+	var d Due // one allocation for all
 	err = Read(q.db, func(r *Reader) error {
 		_, err := r.scan(from, dueEnd(now), func(key, _ []byte) error {
 			if events >= dueEventsMax || size >= dueBytesMax {
@@ -145,8 +147,8 @@ func (q *Queue) Due(now time.Time, waits func([]command.Write) bool) (due []Due,
 			if err != nil {
 				return err
 			}
-			d, bytes, err := r.due(s)
-			if !waits(d.Writes) {
+			var bytes int
+			if d, bytes, err = r.due(s); admit(&d) {
 				due, events, size = append(due, d), events+s.Events, size+bytes
 			}
 			return err
@@ -158,7 +160,7 @@ func (q *Queue) Due(now time.Time, waits func([]command.Write) bool) (due []Due,
 
 // due also returns the size of the schedule's writes.
 func (r *Reader) due(s *Schedule) (d Due, bytes int, _ error) {
-	d = Due{Firing: command.Firing{Key: s.Key, Position: s.Moved}, Actor: s.Actor, SetAt: record.Time(s.Time), At: record.Time(s.Due), Recurrence: s.Recurrence}
+	d = Due{Firing: command.Firing{Key: s.Key, Position: s.Moved}, Actor: s.Actor, SetAt: record.Time(s.Time), At: record.Time(s.Due), Streams: s.Streams, Recurrence: s.Recurrence}
 	value, err := r.get(writesKey(s.Set))
 	if value != nil && err == nil {
 		d.Writes, err = parse(writesKey(s.Set), value, command.ReadScheduled)

@@ -36,39 +36,44 @@ func (p Progress) lastDue() time.Time {
 	return record.Time(p.LastDue)
 }
 
-// isSeriesOf reports whether s recurs, and an operation moves or succeeds it. One that has ended
-// and had other streams may have been another team's. s may be nil.
-func (s *Schedule) isSeriesOf(op *command.ScheduleOp) bool {
-	return s.recurs() && (s.open() || slices.Equal(s.Streams, streamsOf(op.Writes)))
+// seriesFor returns s if it recurs, and an operation moves or succeeds it. One that has ended and had
+// other streams may have been another team's. s may be nil.
+func (s *Schedule) seriesFor(op *command.ScheduleOp) firn.Series {
+	if !s.recurs() {
+		return firn.Series{}
+	}
+	isShared := func(stream string) bool { return contains(s.Streams, stream) }
+	if s.open() || slices.ContainsFunc(streamsOf(op.Writes), isShared) {
+		return firn.Series{ScheduleInfo: s.info(), Start: s.Start}
+	}
+	return firn.Series{}
 }
 
-// LastDue returns the time through which the key of a setting has fired, or zero.
-func (r *Reader) LastDue(op *command.ScheduleOp) (time.Time, error) {
+// Series returns the recurring schedule that a setting succeeds.
+func (r *Reader) Series(op *command.ScheduleOp) (firn.Series, error) {
 	s, err := r.Latest(op.StoredKey())
-	if err != nil || !s.isSeriesOf(op) {
-		return time.Time{}, err
-	}
-	return s.lastDue(), nil
+	return s.seriesFor(op), err
 }
 
 // dueOf returns the due time that an operation gives its schedule, or why it is refused.
 func (a *Applier) dueOf(op *command.ScheduleOp, before *Schedule) (time.Time, error) {
-	var series firn.ScheduleInfo
-	if before.isSeriesOf(op) {
-		series = before.info()
+	series, first, now := before.seriesFor(op), op.First, record.Time(a.log.Clock())
+	if op.Recurrence.Every > 0 {
+		first = series.First(&op.ScheduleOp, nil, now)
 	}
-	now := record.Time(a.log.Clock())
-	switch {
-	case op.Recurrence.Cron != "":
-		return op.RecurringDue(op.First, &series)
-	case op.Recurrence.Every > 0:
-		return op.RecurringDue(op.FirstOccurrence(nil, now, series.LastDue), &series)
-	case op.Action == firn.ScheduleMove && series.State == firn.SchedulePending:
-		return op.RecurringDue(op.DueFrom(now), &series)
-	case op.Action == firn.ScheduleSet && series.State != firn.ScheduleNone && op.CausationID == series.ID.String():
-		return time.Time{}, firn.RecurrenceDropped(op.Key)
+	return series.DueAfter(&op.ScheduleOp, first, now)
+}
+
+// succeed makes a new schedule recur, from where the one before it has come.
+func (s *Schedule) succeed(before *Schedule, op *command.ScheduleOp) {
+	series := before.seriesFor(op)
+	s.Recurrence, s.Start = op.Recurrence, series.StartAfter(&op.ScheduleOp)
+	if series.Fired > 0 {
+		s.Progress = before.Progress
 	}
-	return op.DueFrom(now), nil
+	if series.FinishedFor(&op.ScheduleOp) {
+		s.State, s.Ended = firn.ScheduleFired, s.Set
+	}
 }
 
 // accepts reports whether a firing at a time moves the schedule forward, and is not early.

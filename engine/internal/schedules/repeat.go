@@ -42,7 +42,7 @@ func (r *Reader) Repetitions(ops []*command.ScheduleOp, now int64, version uint6
 		results[i] = s.result(op.Key, now)
 		results[i].Repeated, end = true, max(end, made.End)
 		if s.pending() {
-			results[i].Doomed = made.Doom.String()
+			results[i].Doomed = made.Doom.explain(op.Writes)
 		}
 	}
 	return results, end, nil

@@ -3,6 +3,7 @@ package schedules
 import (
 	"cmp"
 	"encoding/binary"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
@@ -24,7 +25,7 @@ type Schedule struct {
 	Reason     firn.Kind     // why it was skipped or has failed
 	Previous   firn.Position // Set of the schedule that had the key before; 0: none
 	Set, Moved firn.Position // Previous < Set <= Moved
-	Ended      firn.Position // 0 while it is pending, then after Moved
+	Ended      firn.Position // 0 while it is pending, then not before Moved
 	Failed     firn.Position // where it had failed, if it was cancelled after that
 	Events     int
 	Erased     bool // a cut has found it pending, but without its writes
@@ -34,6 +35,7 @@ type Schedule struct {
 	Stop     Stop
 
 	Recurrence firn.Recurrence
+	Start      time.Time // see [firn.Series]
 	Progress
 }
 
@@ -51,7 +53,8 @@ func (s *Schedule) encode() []byte {
 		b = appendNumbers(b, s.FirstSet, s.Stop.Since, s.Stop.Event, firn.Position(s.Stop.Condition))
 	}
 	if s.recurs() {
-		b = appendProgress(command.AppendRecurrence(b, s.Recurrence), s.Progress)
+		b = binary.AppendVarint(command.AppendRecurrence(b, s.Recurrence), record.Micros(s.Start))
+		b = appendProgress(b, s.Progress)
 	}
 	return b
 }
@@ -70,7 +73,7 @@ func readSchedule(r *codec.Reader) *Schedule {
 		s.FirstSet, s.Stop = position(r), Stop{Since: position(r), Event: position(r), Condition: int(r.Uvarint32())}
 	}
 	if len(r.Rest) > 0 {
-		s.Recurrence, s.Progress = command.ReadRecurrence(r), readProgress(r)
+		s.Recurrence, s.Start, s.Progress = command.ReadRecurrence(r), record.Time(r.Varint()), readProgress(r)
 	}
 	if s.State == firn.ScheduleNone || s.State > firn.ScheduleFailed || s.Previous >= s.Set || s.Set > s.Moved || s.pending() != (s.Ended == 0) {
 		r.Fail("state")
@@ -136,7 +139,7 @@ func (c *receipt) encode() []byte {
 		b = binary.AppendVarint(append(b, c.Given.Kind), c.Given.Value)
 	}
 	if c.Doom.Cause != doomNone {
-		b = appendNumbers(append(b, c.Doom.Cause), uint64(c.Doom.Condition), uint64(c.Doom.Event))
+		b = appendNumbers(append(b, c.Doom.Cause), uint64(c.Doom.Index), uint64(c.Doom.Event))
 	}
 	return b
 }

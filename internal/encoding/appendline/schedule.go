@@ -57,6 +57,10 @@ func ParseSchedule(members []jsonline.Member, action firn.ScheduleAction, key st
 	if action == firn.ScheduleSet && !hasTime {
 		return Line{Check: true}, errors.New(`no "due"; add it, or "every" or "cron"`)
 	}
+	hasCatchUp := slices.ContainsFunc(members, func(m jsonline.Member) bool { return m.Name == "catch_up" && !m.IsNull() })
+	if hasCatchUp && op.Recurrence.IsZero() {
+		return Line{Check: true}, errors.New(`"catch_up" is for a recurring schedule; add "every" or "cron"`)
+	}
 	for _, name := range required {
 		if !has(members, name) {
 			return Line{Check: true}, fmt.Errorf("no %q; add it", name)

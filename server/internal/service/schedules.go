@@ -75,7 +75,7 @@ func (s *Service) planRecurrence(ctx context.Context, r *Replica, op *command.Sc
 		return err
 	}
 	now, _ := r.Log.AgreedTime() // the log refuses the entry if the clock is off
-	return r.Engine.FindFirstOccurrence(op, now)
+	return r.Engine.PlanRecurrence(op, now)
 }
 
 // refuseSchedule returns why the events of a schedule must not be appended now, or nil.
