@@ -41,6 +41,9 @@ type ErasureCheck struct {
 	untagged map[eventName]bool // events of the subject that may have lost its tag
 	repaired map[repair]bool
 	findings findingSet
+
+	// schedules has the ids of those whose values were collected. They may fire during the erasure.
+	schedules map[string]bool
 }
 
 // eventName is the position of a stored event, or the id of a scheduled one.
@@ -68,6 +71,7 @@ func NewErasureCheck(o ErasureCheckOptions) *ErasureCheck {
 	c := &ErasureCheck{
 		o: o, similar: similarSubjects(o.Subject), harmless: map[string]bool{"": true, folded(id): true}, earlier: newEarlierErasures(o.Earlier),
 		declared: map[string]bool{}, values: newValueSet(), untagged: map[eventName]bool{}, repaired: map[repair]bool{}, findings: findingSet{},
+		schedules: map[string]bool{},
 	}
 	for rule := range o.Rules.rules {
 		for _, f := range slices.Concat(rule.data, rule.metadata) {
@@ -160,11 +164,14 @@ func (c *ErasureCheck) Before(e *firn.Event) {
 	outcome := c.o.Rules.Apply(&erased, c.o.Subject)
 	c.checkRules(e, &outcome)
 	alreadyReplaced := e.Erased && outcome.erasedBefore && len(outcome.Changed) == 0
-	if alreadyReplaced && len(c.o.Earlier) == 0 { // for another subject, or in a history that a restore has left
+	if alreadyReplaced && len(c.o.Earlier) == 0 && !c.schedules[e.CausationID] { // for another subject, or in a history that a restore has left
 		c.findings.note(unchecked(uncheckedReplaced))
 	}
 	if !tagged || len(outcome.Changed) == 0 {
 		return
+	}
+	if e.Position == 0 && !e.Erased && e.CausationID != "" {
+		c.schedules[e.CausationID] = true
 	}
 	left := c.earlier.leftIn(e)
 	for t := range removedTexts(e, &erased) {

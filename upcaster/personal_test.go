@@ -98,3 +98,19 @@ func TestFaultyPersonalRules(t *testing.T) {
 		}
 	}
 }
+
+// A schedule may fire after an erasure has replaced its values, and before that reads the events.
+func TestEventFiredDuringAnErasureIsChecked(t *testing.T) {
+	rules := personalRules(t, `{type: T, subject: customer, replace: {/name: ""}}`)
+	for cause, wantUnchecked := range map[string]bool{"schedule": false, "other": true} {
+		check := upcaster.NewErasureCheck(upcaster.ErasureCheckOptions{Subject: "customer:7", Rules: rules, Today: rules})
+		e := firn.Event{Stream: "s-1", Type: "T", ContentType: firn.JSON, CausationID: "schedule", Data: []byte(`{"customer":7,"name":"Ada"}`)}
+		check.Before(&e)
+		e.Position, e.CausationID, e.Erased, e.Data = 5, cause, true, []byte(`{"customer":7,"name":""}`)
+		check.Before(&e)
+		unchecked := slices.ContainsFunc(check.Findings(), func(f firn.ErasureFinding) bool { return strings.Contains(f.Detail, "replaced earlier") })
+		if unchecked != wantUnchecked {
+			t.Errorf("caused by %s: %+v", cause, check.Findings())
+		}
+	}
+}
