@@ -47,6 +47,6 @@ func newEvents(version int, account string, cents int64) (requested, timedOut Ev
 }
 
 // entry returns an event of an account.
-func entry(id firn.ID, typ string, cents int64) firn.Draft {
-	return firn.Draft{ID: id, Type: typ, Data: fmt.Appendf(nil, `{"cents":%d}`, cents)}
+func entry(typ string, cents int64) firn.Draft {
+	return firn.Draft{Type: typ, Data: fmt.Appendf(nil, `{"cents":%d}`, cents)}
 }

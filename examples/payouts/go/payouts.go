@@ -4,6 +4,7 @@ package payouts
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/firndb/firn"
@@ -44,7 +45,7 @@ func (s Saga) Request(ctx context.Context, payout, account string, cents int64) 
 	requested, timedOut := drafts[0], drafts[1]
 	_, err = s.DB.Append(ctx,
 		firn.To(payout, firn.None, requested),
-		firn.To(account, firn.Any, entry(firn.NewID(), "Debited", cents)),
+		firn.To(account, firn.Any, entry("Debited", cents)),
 		firn.ScheduleIn(payout+"/timeout", 14*24*time.Hour,
 			firn.To(payout, firn.Any, timedOut), firn.UnlessHas(payout, "PayoutPaid", "PayoutRefunded")))
 	return err
@@ -68,14 +69,15 @@ func (s Saga) Handle(ctx context.Context, d firn.Delivery) error {
 		return err
 	}
 
-	id := firn.NameID(firn.ID{}, payout+"/outcome")
-	outcome := []firn.Write{firn.To(payout, firn.Any, firn.Draft{ID: id, Type: "PayoutPaid"})}
+	outcome := "PayoutPaid"
+	writes := []firn.Write{firn.UnlessHas(payout, "PayoutPaid", "PayoutRefunded"), firn.CancelSchedule(payout + "/timeout")}
 	if status == Cancelled {
-		outcome = []firn.Write{
-			firn.To(payout, firn.Any, firn.Draft{ID: id, Type: "PayoutRefunded"}),
-			firn.To(account, firn.Any, entry(firn.NameID(id, "refund"), "Credited", cents)),
-		}
+		outcome = "PayoutRefunded"
+		writes = append(writes, firn.To(account, firn.Any, entry("Credited", cents)))
 	}
-	_, err = s.DB.Append(ctx, append(outcome, firn.CancelSchedule(payout+"/timeout"))...)
+	_, err = s.DB.Append(ctx, append(writes, firn.To(payout, firn.Any, firn.Draft{Type: outcome}))...)
+	if e, ok := errors.AsType[*firn.Error](err); ok && e.Condition != nil && e.Condition.Type == outcome {
+		return nil // an earlier delivery has recorded it
+	}
 	return err
 }

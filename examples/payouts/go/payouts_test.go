@@ -159,7 +159,7 @@ func testRename(t *testing.T) {
 
 func start(t *testing.T) (*firntest.Server, *fakeProvider, Saga) {
 	server := firntest.Start(t, firntest.Options{Definitions: "../definitions", TestClock: true})
-	_, err := server.DB.Append(t.Context(), firn.To(ann, firn.None, entry(firn.NewID(), "Credited", funds)))
+	_, err := server.DB.Append(t.Context(), firn.To(ann, firn.None, entry("Credited", funds)))
 	must(t, err)
 	provider := newFakeProvider()
 	return server, provider, Saga{DB: server.DB, Provider: provider, Events: Events, Version: 1}

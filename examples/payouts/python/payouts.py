@@ -6,6 +6,7 @@ from typing import Literal, Protocol
 from payout_events import PayoutEvent, cents_of, new_events
 
 from firn import CancelSchedule, Event, Firn, NewEvent, SetSchedule
+from firn.errors import ConflictError
 
 Status = Literal["pending", "paid", "cancelled"]
 
@@ -32,10 +33,14 @@ def handle(db: Firn, provider: Provider, event: Event[PayoutEvent]) -> None:
     payout, account, cents = event.stream, event.data.account, cents_of(event.data)
     timed_out = event.type == "PayoutTimedOut"
     status = provider.cancel(payout) if timed_out else provider.pay(payout, account, cents)
-    if status == "paid":
-        outcome = [NewEvent(payout, "PayoutPaid")]
-    elif status == "cancelled":
-        outcome = [NewEvent(payout, "PayoutRefunded"), NewEvent(account, "Credited", {"cents": cents})]
-    else:
+    if status == "pending":
         return
-    db.append(*outcome, CancelSchedule(f"{payout}/timeout"), command_id=f"{payout}/outcome")
+
+    outcome = "PayoutPaid" if status == "paid" else "PayoutRefunded"
+    refund = [] if status == "paid" else [NewEvent(account, "Credited", {"cents": cents})]
+    once = NewEvent(payout, outcome, unless_has=["PayoutPaid", "PayoutRefunded"])
+    try:
+        db.append(*refund, once, CancelSchedule(f"{payout}/timeout"))
+    except ConflictError as conflict:
+        if not conflict.condition or conflict.condition.type != outcome:
+            raise

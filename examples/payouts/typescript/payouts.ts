@@ -1,6 +1,6 @@
 // A saga that pays money out through a provider, or refunds it. docs/guides/sagas.md explains it.
 
-import type { Firn, Recorded } from "@firndb/client";
+import { ConflictError, type Firn, type Recorded } from "@firndb/client";
 import { inVersion, type PayoutEvent } from "./events.js";
 
 export type Store = Firn<PayoutEvent>;
@@ -30,13 +30,17 @@ export async function handle(firn: Store, provider: Provider, event: Recorded<Pa
   const cents = event.schema === 1 ? event.data.amount : event.data.cents;
   const timedOut = event.type === "PayoutTimedOut";
   const status = await (timedOut ? provider.cancel(payout) : provider.pay(payout, account, cents));
+  if (status === "pending") return;
 
-  const noTimeout = { cancel: `${payout}/timeout` };
-  const once = { commandId: `${payout}/outcome` };
-  if (status === "paid") {
-    await firn.append([{ type: "PayoutPaid", stream: payout }, noTimeout], once);
-  } else if (status === "cancelled") {
-    const refund = { type: "Credited", stream: account, data: { cents } } as const;
-    await firn.append([{ type: "PayoutRefunded", stream: payout }, refund, noTimeout], once);
+  const outcome = status === "paid" ? "PayoutPaid" : "PayoutRefunded";
+  const refund = { type: "Credited", stream: account, data: { cents } } as const;
+  try {
+    await firn.append([
+      ...(status === "paid" ? [] : [refund]),
+      { type: outcome, stream: payout, unlessHas: ["PayoutPaid", "PayoutRefunded"] },
+      { cancel: `${payout}/timeout` },
+    ]);
+  } catch (error) {
+    if (!(error instanceof ConflictError && error.condition?.type === outcome)) throw error;
   }
 }
