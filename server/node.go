@@ -82,6 +82,9 @@ type Store interface {
 // append have no Actor.
 func (n *Node) Store() Store { return n.service.Store("") }
 
+// ClusterID returns the id of the node's cluster. It is zero until a new cluster has chosen one.
+func (n *Node) ClusterID() firn.ID { return n.identity().Cluster }
+
 // Scheduler returns the schedules of the node's store, for callers in this process.
 func (n *Node) Scheduler() firn.Scheduler { return n.service.Store("") }
 

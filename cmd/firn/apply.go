@@ -95,10 +95,14 @@ func (o *applyOptions) check() error {
 }
 
 func (o *applyOptions) run(s *session, set *deploy.Set) error {
-	options := deploy.Options{All: o.all, Examples: o.examples, NodesDown: s.nodesDown()}
+	ahead, err := clockAhead(s.ctx, s.db)
+	if err != nil {
+		return err
+	}
+	options := deploy.Options{All: o.all, Examples: o.examples, NodesDown: s.nodesDown(), ClockAhead: ahead}
 	options.Working = func(subject string) func(done, total uint64) { return s.progress("checking "+subject, func() {}) }
 	var plan *deploy.Plan
-	err := s.planning(func(db deploy.Target) (err error) {
+	err = s.planning(func(db deploy.Target) (err error) {
 		defer s.eraseBar()
 		plan, err = deploy.NewPlan(s.ctx, db, set, options)
 		return err

@@ -54,6 +54,8 @@ func (l *fakeLauncher) NoteDamage(dir, what string) error {
 	return nil
 }
 
+func (n *fakeNode) ClusterID() firn.ID { return firn.ID{1} }
+
 func (n *fakeNode) Ready(context.Context) error {
 	if n == n.l.nodes[len(n.l.nodes)-1] && n.l.ready != nil {
 		n.l.ready()

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"iter"
 	"runtime"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy/dependents"
@@ -20,6 +21,8 @@ type Options struct {
 	NodesDown []string
 	Workers   int  // 0: enough for all cores
 	OneNode   bool // see [dryrun.Options]
+
+	ClockAhead time.Duration // what a test clock has skipped
 
 	// Working is [dryrun.Change.Working].
 	Working func(subject string) (progress func(done, total uint64))

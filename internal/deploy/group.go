@@ -57,6 +57,16 @@ func (i *Item) parseGroup(d *Document, complete func(firn.Group) (firn.Group, er
 	i.Text = groupText(&i.group)
 }
 
+// withClockAhead returns a file's item for a store whose test clock is ahead, from which "from: 1d" counts.
+func withClockAhead(i *Item, ahead time.Duration) *Item {
+	if ahead == 0 || i.group.From.Kind() != firn.PointMoment {
+		return i
+	}
+	shifted := *i
+	shifted.group.From, _ = times.ParsePoint("from", i.document.textOf("from"), i.group.Stream != "", time.Now().Add(ahead)) // it was valid when loaded
+	return &shifted
+}
+
 func parseQuery(d *Document) firn.Match {
 	n := d.Get("query")
 	if n == nil {

@@ -111,7 +111,7 @@ func (p *Plan) checkLimit(ctx context.Context, store Store, c *Change) error {
 		p.Findings = append(p.Findings, f)
 		return nil
 	}
-	count := &limitCount{store: store, now: time.Now(), Hiding: dryrun.Hiding{Life: next}}
+	count := &limitCount{store: store, now: time.Now().Add(p.options.ClockAhead), Hiding: dryrun.Hiding{Life: next}}
 	for s, err := range store.Streams(ctx, firn.StreamQuery{Category: c.Name}) {
 		if err != nil {
 			return err

@@ -60,7 +60,7 @@ func (p *Plan) findChanges(ctx context.Context, store Store, items []*Item) erro
 		if item.Kind == Role && !p.state.caller.Admin {
 			return firn.Errorf(firn.ErrForbidden, "%s: only an admin sees and changes roles, and the user %s is none; keep roles in a directory of their own", item.Place(), p.state.caller.Name)
 		}
-		c, err := changeFor(ctx, store, item, find(p.state.items, item))
+		c, err := changeFor(ctx, store, withClockAhead(item, p.options.ClockAhead), find(p.state.items, item))
 		if err != nil {
 			return err
 		}

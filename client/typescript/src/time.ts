@@ -52,7 +52,7 @@ export function formatPoint(point: Point | undefined, bound: "lower" | "upper") 
   if (point === undefined || point === "start" || point === "end") return point;
   if (point instanceof Date) {
     // The end of the current millisecond is in the future, which a node refuses.
-    return formatTime(point, bound === "upper" && point.getTime() < Date.now() ? "999" : "");
+    return formatTime(point, bound === "upper" && point.getTime() !== Date.now() ? "999" : "");
   }
   if (typeof point === "object" && point !== null) {
     if ("position" in point) return point.position === 0 ? "start" : `@${point.position}`;

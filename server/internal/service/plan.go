@@ -34,6 +34,9 @@ func (g Guard) Plan(ctx context.Context, file deploy.File, o deploy.Options) (*d
 	if len(set.Items) == 0 {
 		return nil, firn.Errorf(firn.ErrInvalid, "the source defines nothing; give it a fold, view, upcaster, schema, group, role or limit")
 	}
+	if clock := g.s.options.TestClock; clock != nil {
+		o.ClockAhead = clock.Ahead()
+	}
 	return deploy.NewPlan(ctx, planStore{g}, set, o)
 }
 

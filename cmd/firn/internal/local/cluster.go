@@ -49,6 +49,7 @@ func (l *Cluster) Ready(ctx context.Context) error {
 		if err := WaitReady(ctx, n); err != nil {
 			return fmt.Errorf("node %s: %w", NodeID(i), err)
 		}
+		waitForClusterID(ctx, n)
 	}
 	return nil
 }

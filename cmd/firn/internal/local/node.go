@@ -3,11 +3,15 @@ package local
 import (
 	"context"
 	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/sleep"
 )
 
 // Node is a running *server.Node.
 type Node interface {
 	Ready(context.Context) error // returns once the node answers, or says why not
+	ClusterID() firn.ID          // zero in the first moments of a new cluster
 	Open() bool                  // there are no users, and everybody may do everything
 	Failed() <-chan struct{}     // closed when the node cannot continue
 	Err() error                  // then: why
@@ -33,5 +37,15 @@ func WaitReady(ctx context.Context, n Node) error {
 			return n.Err()
 		case <-time.After(50 * time.Millisecond):
 		}
+	}
+}
+
+// waitForClusterID gives a new cluster time to choose its id, to which fixtures and scripts pin their
+// clients. A node that cannot write, as on a full disk, never has one.
+func waitForClusterID(ctx context.Context, n Node) {
+	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
+	defer cancel()
+	for n.ClusterID().IsZero() && ctx.Err() == nil {
+		_ = sleep.For(ctx, 5*time.Millisecond) // the loop's condition sees the error
 	}
 }
