@@ -80,7 +80,9 @@ func (s *Series) CheckBacklog(op *ScheduleOp, cron Calendar, first, now time.Tim
 // FinishedFor reports whether a setting repeats a schedule that has reached its end. The new schedule
 // then has the state [ScheduleFired] at once.
 func (s *Series) FinishedFor(op *ScheduleOp) bool {
-	return s.State == ScheduleFired && op.Recurrence.Equal(s.Recurrence) && !s.startedBy(op)
+	r := op.Recurrence
+	r.CatchUp = s.Recurrence.CatchUp // it no longer matters
+	return s.State == ScheduleFired && r.Equal(s.Recurrence) && !s.startedBy(op)
 }
 
 // DueAfter returns the due time that any operation gives its schedule, or why it is refused. first is

@@ -18,7 +18,7 @@ func (s scheduleTester) testRecur() {
 	}
 	s.append(daily(firn.CatchUpOnce, 2))
 	s.ends(firn.ScheduleFired, "daily")
-	s.answers(firn.ScheduleFired, daily(firn.CatchUpOnce, 2)) // as at each start of an application
+	s.answers(firn.ScheduleFired, daily(firn.CatchUpAll, 2)) // as at each start of an application
 	longer := daily(firn.CatchUpAll, 4)
 	longer.Schedule.Due = onDay(1) // a new start, among the days that have fired
 	s.append(longer)
@@ -43,10 +43,10 @@ func (s scheduleTester) testRecur() {
 		s.t.Errorf("the same interval changes the due time from %v to %v", moved.Due, again.Due)
 	}
 	set.Schedule.Recurrence.Every = 2 * day
-	s.fails(firn.ErrIDReused, set)
+	_ = s.fails(firn.ErrIDReused, set)
 	flood := daily(firn.CatchUpAll, 1)
 	flood.Schedule.Key, flood.Schedule.Recurrence.Every = "flood", time.Second
-	s.fails(firn.ErrTooLarge, flood)
+	_ = s.fails(firn.ErrTooLarge, flood)
 
 	for _, w := range []firn.Write{
 		firn.ScheduleEvery("e", 0, remind("e-1")),
