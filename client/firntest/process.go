@@ -73,6 +73,11 @@ func startOn(o *Options, dir string, port int) (_ *process, output string, _ err
 	}
 	p := &process{cmd: o.command(slices.Concat(args, o.Args, []string{"--output=json"})...), ended: make(chan struct{})}
 	p.cmd.Stdout, p.cmd.Stderr = log, log
+	// cmd holds the pipe until Wait returns. If the test is killed, the pipe closes and the server stops.
+	p.cmd.Env = append(p.cmd.Env, "FIRN_UP_STOP_ON_EOF=1")
+	if _, err := p.cmd.StdinPipe(); err != nil {
+		return nil, "", err
+	}
 	if err := p.cmd.Start(); err != nil {
 		return nil, "", fmt.Errorf("cannot run firn; put it in the PATH, or set FIRN_BIN: %w", err)
 	}

@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client/aggregate"
@@ -86,4 +88,34 @@ func TestFixtureAndGivenUseOnlyTheirOwnServer(t *testing.T) {
 	cli := &overTCP{t: t, addr: other.Addr}
 	cli.want(exitOther, "--test-clock", "clock")
 	cli.want(exitOther, "--test-clock", "clock", "advance", "1d")
+}
+
+func TestFixtureStopsWhenItsTestDies(t *testing.T) {
+	t.Parallel()
+	const dirVariable, died = "FIRN_TEST_DIES_IN", 42
+	if dir := os.Getenv(dirVariable); dir != "" {
+		link := commandLink(t)
+		os.Setenv("TMPDIR", dir)
+		firntest.Start(t, firntest.Options{Binary: link})
+		if hasTemporaryStore(dir) {
+			os.Exit(died) // runs no cleanup
+		}
+		return
+	}
+	dir := t.TempDir()
+	test := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
+	test.Env = append(os.Environ(), dirVariable+"="+dir)
+	if out, err := test.CombinedOutput(); test.ProcessState.ExitCode() != died {
+		t.Fatalf("%v: %s", err, out)
+	}
+	for began := time.Now(); hasTemporaryStore(dir); time.Sleep(10 * time.Millisecond) {
+		if time.Since(began) > time.Minute {
+			t.Fatal("the server has not removed its data")
+		}
+	}
+}
+
+func hasTemporaryStore(dir string) bool {
+	found, _ := filepath.Glob(filepath.Join(dir, "firn-up-*"))
+	return len(found) > 0
 }

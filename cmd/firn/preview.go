@@ -40,7 +40,12 @@ func (o *previewFlags) wantsQuestion(env func(string) string) bool {
 	if o.set.Changed("confirm") {
 		return o.confirm
 	}
-	return !slices.Contains([]string{"", "0", "false", "no", "off"}, strings.ToLower(env("FIRN_CONFIRM")))
+	return isOn(env("FIRN_CONFIRM"))
+}
+
+// isOn reads the value of an environment variable that is a switch.
+func isOn(value string) bool {
+	return !slices.Contains([]string{"", "0", "false", "no", "off"}, strings.ToLower(value))
 }
 
 // previewedChange is a change that shows its effect.

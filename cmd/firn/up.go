@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -67,7 +68,10 @@ stored in ./firn-copy, unless --dir or --temp is given. Running the same command
 reuses that copy; remove the directory to get a fresh copy. --bucket-key and
 --bucket-endpoint also apply to --from.
 
-With --temp --test-clock, tests can skip time with firn clock advance.`,
+With --temp --test-clock, tests can skip time with firn clock advance.
+
+With FIRN_UP_STOP_ON_EOF=1, the cluster also stops at the end of standard input. A test
+that holds a pipe to it then leaves no server running, even if the test is killed.`,
 		Example: `  firn up
   firn up --example
   firn up --example --live
@@ -203,7 +207,23 @@ func kindOfDir(dir string) (dirkind.Kind, error) {
 // upOpenFilesLow is the share of one node below which firn up warns.
 const upOpenFilesLow = 2048
 
+// stopOnEOFVariable is not a flag, because the clients' fixtures also start releases that lack it.
+const stopOnEOFVariable = "FIRN_UP_STOP_ON_EOF"
+
+// untilEOF returns a context that also ends when the input does.
+func untilEOF(ctx context.Context, in io.Reader) context.Context {
+	ctx, cancel := context.WithCancel(ctx)
+	go func() {
+		defer cancel()
+		_, _ = io.Copy(io.Discard, in) // an input that fails has ended too
+	}()
+	return ctx
+}
+
 func runUp(s *session, o upOptions) (err error) {
+	if isOn(s.env(stopOnEOFVariable)) {
+		s.ctx = untilEOF(s.ctx, s.in)
+	}
 	if o.temp {
 		if o.dir, err = os.MkdirTemp("", "firn-up-*"); err != nil {
 			return err

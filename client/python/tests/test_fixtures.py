@@ -1,4 +1,9 @@
 import asyncio
+import os
+import subprocess
+import sys
+import time
+from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import timedelta
 from pathlib import Path
@@ -6,8 +11,8 @@ from uuid import uuid4
 
 import pytest
 
-from firn import Delivery, Fold, NewEvent, RetryAfter, SetSchedule, errors
-from firn.testing import FirnServer, Idle, given, start_async_firn, start_firn
+from firn import Delivery, Firn, Fold, NewEvent, RetryAfter, SetSchedule, errors
+from firn.testing import FirnServer, Idle, given, start_async_firn, start_firn, temporary_firn
 
 DAY = timedelta(days=1)
 
@@ -87,3 +92,28 @@ def test_given_takes_a_declared_fold(definitions: Path) -> None:
         given(fold, added)
     with pytest.raises(ValueError, match="of one stream"):
         given(fold, definitions=definitions)
+    with pytest.raises(ValueError, match=r"'tally-l'; name one of \['tally-1'\]"):
+        given(fold, added, definitions=definitions, stream="tally-l")
+
+
+def test_server_stops_when_its_test_is_killed(tmp_path: Path) -> None:
+    script = "from firn.testing import start_firn\nwith start_firn(): input('started\\n')"
+    environment, pipe = os.environ | {"TMPDIR": str(tmp_path)}, subprocess.PIPE
+    with subprocess.Popen([sys.executable, "-c", script], stdin=pipe, stdout=pipe, env=environment) as test:
+        assert test.stdout and test.stdout.readline()
+        (data,) = tmp_path.glob("firn-up-*")
+        test.kill()
+        end = time.monotonic() + 60
+        while data.exists():
+            assert time.monotonic() < end, "the server has not removed its data"
+            time.sleep(0.02)
+
+
+class TestOwnFixtureNamedFirnServer:
+    @pytest.fixture
+    def firn_server(self) -> Iterator[str]:
+        with temporary_firn() as url:
+            yield url
+
+    def test_firn_db_has_a_store(self, firn_db: Firn) -> None:
+        assert firn_db.head() == 0

@@ -1,9 +1,12 @@
 import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { once } from "node:events";
+import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
 import { given, startFirn } from "@firndb/client/testing";
 
 const dayMs = 86_400_000;
@@ -84,4 +87,19 @@ test("given takes a declared fold", async () => {
   ]);
   await assert.rejects(given(fold, [added]).when(report).throws(Error), /give definitions/);
   assert.throws(() => given(fold, [], { definitions }), /of one stream/);
+  const mistyped = given(fold, [added], { definitions, stream: "tally-l" });
+  await assert.rejects(mistyped.when(report).throws(Error), /"tally-l"; name one of \["tally-1"]/);
+});
+
+test("a server stops when its test is killed", { timeout: 120_000 }, async (t) => {
+  const directory = await mkdtemp(join(tmpdir(), "firn-killed-"));
+  t.after(() => rm(directory, { recursive: true }));
+  const hasData = async () => (await readdir(directory)).some((name) => /^firn-up-/.test(name));
+  const script = `import("@firndb/client/testing").then((m) => m.startFirn()).then(console.log)`;
+  const env = { ...process.env, TMPDIR: directory };
+  const child = spawn(process.execPath, ["-e", script], { env, timeout: 120_000 });
+  await once(child.stdout, "data");
+  assert.ok(await hasData());
+  child.kill("SIGKILL");
+  while (await hasData()) await pause(20, undefined, { signal: t.signal });
 });

@@ -61,9 +61,11 @@ def _environment() -> dict[str, str]:
 
 @contextmanager
 def _running(command: list[str], log: Path) -> "Iterator[subprocess.Popen[bytes]]":
+    # If the test is killed, the pipe closes and the server stops.
+    environment = _environment() | {"FIRN_UP_STOP_ON_EOF": "1"}
     with (
         log.open("wb") as out,
-        subprocess.Popen(command, stdout=out, stderr=out, env=_environment()) as child,
+        subprocess.Popen(command, stdin=subprocess.PIPE, stdout=out, stderr=out, env=environment) as child,
     ):
         try:
             yield child

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from ._client import Firn
-from .testing import FirnServer, start_firn
+from .testing import FirnServer, start_firn, temporary_firn
 
 
 @pytest.fixture
@@ -29,17 +29,21 @@ def firn_server(firn_definitions: str | Path | None, firn_test_clock: bool) -> I
 
 
 @pytest.fixture
-def firn_url(firn_server: FirnServer) -> str:
+def firn_url(firn_server: object, firn_definitions: str | Path | None) -> Iterator[str]:
     """The URL of that store."""
-    return firn_server.url
+    if isinstance(firn_server, FirnServer):
+        yield firn_server.url
+    else:  # the tests have an unrelated fixture of that name
+        with temporary_firn(firn_definitions) as url:
+            yield url
 
 
 @pytest.fixture
 def firn_db(firn_url: str, request: pytest.FixtureRequest) -> Iterator[Firn]:
     """A client of that store."""
     if "firn_server" in request.fixturenames:
-        server: FirnServer = request.getfixturevalue("firn_server")
-        if server.url == firn_url:
+        server = request.getfixturevalue("firn_server")
+        if isinstance(server, FirnServer) and server.url == firn_url:
             yield server.db
             return
     with pytest.MonkeyPatch.context() as environment:  # the tests override firn_url

@@ -95,7 +95,10 @@ def _fold_in_store(
 ) -> S:
     if definitions is None:
         raise ValueError(f"give definitions, the directory that declares the fold {fold.name!r}")
-    streams = {stream} if stream else {event.stream for event in events}
+    past = {event.stream for event in events}
+    if stream and past and stream not in past:
+        raise ValueError(f"no given event is in the stream {stream!r}; name one of {sorted(past)}")
+    streams = {stream} if stream else past
     if len(streams) != 1:
         raise ValueError("a declared fold is of one stream; name it, as in stream='cart-1'")
     loaded: list[S] = []

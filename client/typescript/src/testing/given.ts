@@ -76,6 +76,11 @@ async function foldInStore<S, E extends EventShape>(
   if (definitions === undefined) {
     throw new InvalidError(`give definitions, the directory that declares the fold ${fold.fold}`);
   }
+  const streams = new Set(past.map((event) => event.stream ?? stream));
+  if (streams.size > 0 && !streams.has(stream)) {
+    const advice = `name one of ${JSON.stringify([...streams])}`;
+    throw new InvalidError(`no given event is in the stream ${JSON.stringify(stream)}; ${advice}`);
+  }
   const { firn, stop } = await startFirn({ definitions, events });
   try {
     if (past.length > 0) await firn.append(past.map((event) => ({ stream, ...event })));

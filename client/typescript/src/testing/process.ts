@@ -40,7 +40,9 @@ async function start(binary: string, args: string[]): Promise<Running> {
   const directory = await mkdtemp(join(tmpdir(), "firn-log-"));
   const path = join(directory, "log");
   const log = await open(path, "a");
-  const child = spawn(binary, args, { stdio: ["ignore", log.fd, log.fd], env: environment() });
+  // If the test is killed, the pipe closes and the server stops.
+  const env = { ...environment(), FIRN_UP_STOP_ON_EOF: "1" };
+  const child = spawn(binary, args, { stdio: ["pipe", log.fd, log.fd], env });
   let cause: Error | undefined;
   child.once("error", (error) => {
     cause = error;
