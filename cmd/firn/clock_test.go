@@ -47,11 +47,13 @@ func TestTestClock(t *testing.T) {
 	s := skipping{server, &overTCP{t: t, addr: server.Addr}}
 	s.schedulesFireAtTheirTimes()
 	s.eachOccurrenceFires()
+	s.seriesThatEndsOnTheWayIsNotRefused()
 	s.repeatedRequestAdvancesOnce()
 	s.readersSeeTheSkippedTime()
 	s.leaseOutlastsAnAdvance()
 	s.groupsKeepUp()
 	s.groupsThatFeedEachOtherBecomeIdle()
+	s.groupIsIdleDuringUnrelatedWrites()
 	s.noNodeSeesAJump()
 	s.tokensKeepTheMachinesTime()
 }
@@ -112,8 +114,8 @@ func (s skipping) work(g firn.Group, handle func(context.Context, firn.Delivery)
 
 func (s skipping) schedulesFireAtTheirTimes() {
 	began := s.Now()
-	for _, days := range []time.Duration{14, 3, 15, 21} {
-		s.must(s.DB.Append(s.t.Context(), firn.ScheduleIn(fmt.Sprint("hold/", int(days)), days*oneDay, tickIn("hold-1"))))
+	for _, days := range []int{14, 3, 15, 21} {
+		s.must(s.DB.Append(s.t.Context(), firn.ScheduleIn(fmt.Sprint("hold/", days), time.Duration(days)*oneDay, tickIn("hold-1"))))
 	}
 	s.want(exitDone, `"ahead":"336h0m0s"`, "clock", "advance", "14d")
 	s.wantDays("hold-1", began, 3, 14)
@@ -131,12 +133,20 @@ func (s skipping) schedulesFireAtTheirTimes() {
 func (s skipping) eachOccurrenceFires() {
 	began := s.Now()
 	s.must(s.DB.Append(s.t.Context(), firn.ScheduleEvery("daily", oneDay, tickIn("daily-1"))))
-	s.want(exitUsage, "a schedule recurs", "clock", "advance", "20000d")
+	s.want(exitUsage, "by 20000d: a schedule recurs", "clock", "advance", "20000d")
 	s.Advance(3 * oneDay)
 	s.Jump(4 * oneDay)
 	s.wantDays("daily-1", began, 1, 2, 3, 7)
 	s.want(exitDone, `"missed":3`, "read", "daily-1")
 	s.want(exitDone, "", "schedule", "delete", "daily")
+}
+
+func (s skipping) seriesThatEndsOnTheWayIsNotRefused() {
+	s.want(exitDone, "", "schedule", "create", "poll", "--every", "1m", "--stream", "poll-1", "--type", "Tick", "--unless-has", "Over")
+	s.must(s.DB.Append(s.t.Context(), firn.ScheduleEvery("probe", time.Minute, tickIn("probe-1"), firn.Check("over-1", firn.None))))
+	over := firn.To("poll-1", firn.Any, firn.Draft{Type: "Over", Data: []byte("{}")})
+	s.must(s.DB.Append(s.t.Context(), firn.ScheduleIn("over", 3*time.Minute, over, tickIn("over-1"))))
+	s.Advance(14 * oneDay)
 }
 
 func (s skipping) repeatedRequestAdvancesOnce() {
@@ -181,7 +191,11 @@ func (s skipping) leaseOutlastsAnAdvance() {
 	release := sync.OnceFunc(func() { close(finish) })
 	defer release()
 	s.must(s.DB.Append(s.t.Context(), tickIn("slow-1")))
-	<-started
+	select {
+	case <-started:
+	case <-time.After(time.Minute):
+		s.t.Fatal("the event was not delivered")
+	}
 	s.Advance(oneDay)
 	if _, err := s.DB.WaitUntilIdle(s.t.Context(), 0, "slow"); !errors.Is(err, firn.ErrTimeout) || !strings.Contains(err.Error(), "Tick, revision 0 of slow-1") {
 		s.t.Errorf("the wait for a busy group: %v", err)
@@ -227,6 +241,29 @@ func (s skipping) groupsThatFeedEachOtherBecomeIdle() {
 	s.WaitUntilIdle("ping", "pong")
 	s.want(exitDone, fmt.Sprintf(`"revision":%d`, rounds), "read", "ping-1")
 	s.want(exitNotFound, "pang", "clock", "advance", "1d", "--group", "ping,pang")
+}
+
+func (s skipping) groupIsIdleDuringUnrelatedWrites() {
+	s.must(s.DB.CreateGroup(s.t.Context(), firn.Group{Name: "quiet", Category: "quiet"}))
+	ctx, cancel := context.WithCancel(s.t.Context())
+	var writing sync.WaitGroup
+	defer writing.Wait()
+	defer cancel()
+	for range 4 {
+		writing.Go(func() {
+			for ctx.Err() == nil {
+				if _, err := s.DB.Append(s.t.Context(), tickIn("noise-1")); err != nil {
+					s.t.Error(err)
+					return
+				}
+			}
+		})
+	}
+	for range 200 {
+		s.must(s.DB.WaitUntilIdle(ctx, 0, "quiet"))
+	}
+	s.must(s.DB.Append(ctx, tickIn("quiet-1")))
+	s.wantHTTP("GET", s.URLs[0]+"/v1/idle?group=quiet&wait=0s", "", "and no consumer")
 }
 
 func (s skipping) noNodeSeesAJump() {

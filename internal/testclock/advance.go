@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/internal/sleep"
 )
 
@@ -59,7 +60,8 @@ func (c *Clock) Advance(ctx context.Context, store Store, a firn.Advance) error 
 	err = c.run(ctx, store, p)
 	p.done = err == nil
 	if e := (*firn.Error)(nil); errors.As(err, &e) && e.Retry() == firn.RetryNo {
-		stopped := firn.Errorf(e.Kind, "the clock has advanced by %v of %v: %s", (p.By - p.left).Round(time.Millisecond), p.By, e.Message)
+		stopped := firn.Errorf(e.Kind, "the clock has advanced by %v of %v: %s",
+			times.FormatAdvance((p.By - p.left).Round(time.Millisecond)), times.FormatAdvance(p.By), e.Message)
 		stopped.Final = e.Final
 		return stopped
 	}
@@ -77,10 +79,10 @@ func (c *Clock) begin(a firn.Advance) (*progress, error) {
 	case a.By < 0:
 		return nil, firn.Errorf(firn.ErrInvalid, "cannot advance the clock by %v: it only moves forward", a.By)
 	case p.By != a.By || p.Jump != a.Jump || !slices.Equal(p.Groups, a.Groups):
-		return nil, firn.Errorf(firn.ErrIDReused, "this id or idempotency key was used for a different advance, by %v; use a new one", p.By)
+		return nil, firn.Errorf(firn.ErrIDReused, "this id or idempotency key was used for a different advance, by %v; use a new one", times.FormatAdvance(p.By))
 	case p.left > firn.ClockAheadMax-c.Ahead():
 		return nil, firn.Errorf(firn.ErrInvalid, "cannot advance the clock by %v: it is %dd ahead, and the limit is %dd; advance by less, or start a new server",
-			a.By, c.Ahead()/day, firn.ClockAheadMax/day)
+			times.FormatAdvance(a.By), c.Ahead()/day, firn.ClockAheadMax/day)
 	}
 	c.advances[a.ID] = p
 	return p, nil
@@ -95,7 +97,8 @@ func (c *Clock) checkStops(ctx context.Context, store Store, p *progress) error 
 	}
 	stops, err := store.Stops(ctx, c.Now().Add(p.left))
 	if stops > firn.ClockStopsMax {
-		return firn.Errorf(firn.ErrInvalid, "cannot advance the clock by %v: a schedule recurs %d times until then, and "+stopsAdvice, p.left, stops, firn.ClockStopsMax)
+		return firn.Errorf(firn.ErrInvalid, "cannot advance the clock by %v: a schedule recurs %d times until then, and "+stopsAdvice,
+			times.FormatAdvance(p.left), stops, firn.ClockStopsMax)
 	}
 	return err
 }

@@ -71,12 +71,12 @@ func TestRetryCompletesAnAdvanceThatWasStuck(t *testing.T) {
 	withSchedule(t, day, func(t *testing.T, r *recurring) {
 		a := firn.Advance{By: 3 * day, ID: firn.NewID()}
 		r.stuck = true
-		r.want(t, a, firn.ErrTimeout, "advanced by 24h0m0s of 72h0m0s", day)
+		r.want(t, a, firn.ErrTimeout, "advanced by 1d of 3d", day)
 		r.stuck = false
 		r.want(t, a, nil, "", 3*day)
 		r.want(t, a, nil, "", 3*day)
 		a.By = day
-		r.want(t, a, firn.ErrIDReused, "different advance", 3*day)
+		r.want(t, a, firn.ErrIDReused, "different advance, by 3d;", 3*day)
 	})
 }
 

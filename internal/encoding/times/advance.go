@@ -17,3 +17,11 @@ func ParseAdvance(text string) (time.Duration, error) {
 	}
 	return by, nil
 }
+
+// FormatAdvance writes an advance of the test clock as a user would, such as 14d.
+func FormatAdvance(by time.Duration) string {
+	if by == 0 {
+		return "0s"
+	}
+	return FormatEvery(by)
+}

@@ -2,10 +2,12 @@ package service
 
 import (
 	"context"
-	"fmt"
+	"errors"
+	"slices"
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/internal/testclock"
 )
 
@@ -34,7 +36,7 @@ func (g Guard) Clock(ctx context.Context) (firn.ClockStatus, error) {
 }
 
 func errNoTestClock() error {
-	return firn.Errorf(firn.ErrUnsupported, "this server has no test clock; only one started with firn up --temp --test-clock has")
+	return firn.Errorf(firn.ErrUnsupported, "this server has no test clock; start one with firn up --temp --test-clock")
 }
 
 // AdvanceClock moves the test clock, on the leader.
@@ -56,7 +58,7 @@ func (g Guard) AdvanceClock(ctx context.Context, a firn.Advance) (firn.ClockStat
 	store := advancing{g, b}
 	defer store.wakeGroups()
 	err = clock.Advance(ctx, store, a)
-	if err := g.auditAction(who, fmt.Sprintf("advance the test clock by %v", a.By), err); err != nil {
+	if err := g.auditAction(who, "advance the test clock by "+times.FormatAdvance(a.By), err); err != nil {
 		return firn.ClockStatus{}, err
 	}
 	return g.Clock(ctx)
@@ -93,12 +95,24 @@ func (a advancing) Stops(ctx context.Context, end time.Time) (most int64, _ erro
 		if !rule.Until.IsZero() && rule.Until.Before(end) {
 			last = rule.Until
 		}
-		if rule.Every > 0 && s.State == firn.SchedulePending {
+		if rule.Every == 0 || s.State != firn.SchedulePending {
+			continue
+		}
+		whole, err := a.replica.Engine.Schedule(s.Key) // a list has no writes
+		if errors.Is(err, firn.ErrNotFound) {
+			continue
+		}
+		if err != nil {
+			return 0, err
+		}
+		if !slices.ContainsFunc(whole.Writes, mayEndSeries) {
 			most = max(most, int64(min(last.Sub(s.Due), last.Sub(now))/rule.Every))
 		}
 	}
 	return most, nil
 }
+
+func mayEndSeries(w firn.Write) bool { return w.Condition != nil || w.Expect != firn.Any }
 
 func (a advancing) Fire(ctx context.Context) (bool, error) { return a.store.FireNow(ctx) }
 

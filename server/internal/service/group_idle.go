@@ -8,11 +8,15 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/server/wire"
 )
 
 var idleBackoff = sleep.Backoff{Min: time.Millisecond, Max: 25 * time.Millisecond}
+
+// idleReadTime is how long even the shortest wait lets groups read on, while none is known to have work.
+const idleReadTime = 2 * time.Second
 
 // WaitUntilIdle waits until the groups are idle at the same time. After wait, the error says what they
 // have left to do.
@@ -39,18 +43,29 @@ func (g Guard) awaitIdle(ctx context.Context, names []string, wait, retryWait ti
 	if err != nil {
 		return firn.Idle{}, err
 	}
+	head, _ := r.Engine.Head()
+	var lastIdle []group.Idleness // from just before head was read
 	for began, tries := time.Now(), 1; ; tries++ {
-		head, _ := r.Engine.Head()
-		left, busy, err := g.busyGroups(ctx, names, head, g.s.options.Now().Add(retryWait))
+		waited := time.Since(began)
+		states, err := g.idleness(ctx, names, head, g.s.options.Now().Add(retryWait))
 		if err != nil {
 			return firn.Idle{}, err
 		}
-		// A handler appends before it answers. So if the head is the same, no group has fed another.
-		if after, _ := r.Engine.Head(); len(busy) == 0 && after == head {
-			return left, nil
+		busy, working := busyGroups(names, states)
+		if len(busy) == 0 {
+			// A handler appends before it answers. So no group has fed another if the head is the same,
+			// or if the events up to it have given no group anything to do.
+			after, _ := r.Engine.Head()
+			if after == head || slices.Equal(states, lastIdle) {
+				return sumLeft(states), nil
+			}
+			head, lastIdle = after, states
 		}
-		if len(busy) > 0 && time.Since(began) >= wait {
-			return firn.Idle{}, g.notIdle(ctx, busy, wait)
+		if limit := max(wait, idleReadTime); waited >= limit {
+			return firn.Idle{}, g.notIdle(ctx, busy, limit)
+		}
+		if len(working) > 0 && waited >= wait {
+			return firn.Idle{}, g.notIdle(ctx, working, wait)
 		}
 		if err := sleep.For(ctx, idleBackoff.Pause(tries)); err != nil {
 			return firn.Idle{}, err
@@ -58,22 +73,39 @@ func (g Guard) awaitIdle(ctx context.Context, names []string, wait, retryWait ti
 	}
 }
 
-func (g Guard) busyGroups(ctx context.Context, names []string, head firn.Position, retriesBy time.Time) (sum firn.Idle, busy []string, _ error) {
-	for _, name := range names {
+func (g Guard) idleness(ctx context.Context, names []string, head firn.Position, retriesBy time.Time) ([]group.Idleness, error) {
+	states := make([]group.Idleness, len(names))
+	for i, name := range names {
 		if _, err := g.requireGroup(ctx, firn.RightRead, "wait for a group", name); err != nil {
-			return sum, nil, err
+			return nil, err
 		}
 		c, err := g.s.coordinator(ctx, name)
 		if err != nil {
-			return sum, nil, err
+			return nil, err
 		}
-		left, isIdle, err := c.Idle(ctx, head, retriesBy)
-		if err != nil {
-			return sum, nil, err
+		if states[i], err = c.Idle(ctx, head, retriesBy); err != nil {
+			return nil, err
 		}
-		if !isIdle {
-			busy = append(busy, name)
+	}
+	return states, nil
+}
+
+// busyGroups returns the groups that are not idle, and those of them that are known to have work.
+func busyGroups(names []string, states []group.Idleness) (busy, working []string) {
+	for i, state := range states {
+		if !state.IsIdle {
+			busy = append(busy, names[i])
 		}
+		if state.HasWork {
+			working = append(working, names[i])
+		}
+	}
+	return busy, working
+}
+
+func sumLeft(states []group.Idleness) (sum firn.Idle) {
+	for _, state := range states {
+		left := state.Left
 		sum.Parked += left.Parked
 		sum.Retrying += left.Retrying
 		isSooner := !left.NextRetry.IsZero() && left.NextRetry.Before(sum.NextRetry)
@@ -81,7 +113,7 @@ func (g Guard) busyGroups(ctx context.Context, names []string, head firn.Positio
 			sum.NextRetry = left.NextRetry
 		}
 	}
-	return sum, busy, nil
+	return sum
 }
 
 func (g Guard) notIdle(ctx context.Context, busy []string, waited time.Duration) error {
@@ -97,6 +129,9 @@ func (g Guard) notIdle(ctx context.Context, busy []string, waited time.Duration)
 	if more := len(busy) - len(all); more > 0 {
 		all = append(all, fmt.Sprintf("and %d more", more))
 	}
+	if len(busy) == 0 {
+		all = append(all, "new events keep arriving; stop their writers, or wait longer")
+	}
 	late := firn.Errorf(firn.ErrTimeout, "not idle after %v: %s", waited.Round(time.Millisecond), strings.Join(all, "; "))
 	late.Final = true // or clients would wait again
 	return late
@@ -111,7 +146,7 @@ func (g Guard) describeBusy(ctx context.Context, name string) (string, error) {
 	switch {
 	case info.Group.Paused:
 		text += " and is paused"
-	case info.Consumers == 0:
+	case info.Consumers == 0 && info.Lag > 0:
 		text += " and no consumer"
 	}
 	unsettled, err := g.Unsettled(ctx, name)
