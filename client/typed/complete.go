@@ -4,8 +4,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strconv"
+	"strings"
 )
 
 // checkComplete fails if the decoded struct has a value that the data lacks. It encodes the struct
@@ -33,6 +35,9 @@ func checkStored(stored, read any, path string) error {
 	switch stored := stored.(type) {
 	case map[string]any:
 		fields, _ := read.(map[string]any)
+		if err := checkCase(stored, fields, path); err != nil {
+			return err
+		}
 		for _, name := range slices.Sorted(maps.Keys(fields)) {
 			if err := checkStored(stored[name], fields[name], path+"/"+name); err != nil {
 				return err
@@ -48,6 +53,23 @@ func checkStored(stored, read any, path string) error {
 				return err
 			}
 		}
+	}
+	return nil
+}
+
+// checkCase fails if one stored field may have overwritten another, since encoding/json ignores case.
+func checkCase(stored, read map[string]any, path string) error {
+	seen := make(map[string]string, len(stored))
+	for _, name := range slices.Sorted(maps.Keys(stored)) {
+		folded := strings.ToLower(strings.ToUpper(name))
+		if other, ok := seen[folded]; ok {
+			_, hasName := read[name]
+			_, hasOther := read[other]
+			if keepsBoth := hasName && hasOther; !keepsBoth && !reflect.DeepEqual(stored[name], stored[other]) {
+				return fmt.Errorf("%s/%s and %s/%s differ only in case; declare a field for each, or drop one with an upcaster", path, other, path, name)
+			}
+		}
+		seen[folded] = name
 	}
 	return nil
 }

@@ -25,13 +25,17 @@ var events = typed.MustSet[any](
 
 func apply(balance int64, e firn.Event) (int64, error) {
 	data, err := events.Decode(e)
+	if err != nil {
+		return 0, err
+	}
 	switch data := data.(type) {
 	case CreditedV1:
-		balance += data.Amount
+		return balance + data.Amount, nil
 	case CreditedV2:
-		balance += data.Cents
+		return balance + data.Cents, nil
+	default:
+		return 0, fmt.Errorf("%T is declared but not handled", data)
 	}
-	return balance, err
 }
 
 func Example() {

@@ -51,6 +51,7 @@ func TestDecode(t *testing.T) {
 		{stored("Credited", 0, `{"amount":5}`), CreditedV1{5}},
 		{stored("Credited", 1, `{"amount": 0}`), CreditedV1{}},
 		{stored("Credited", 3, `{"cents":5}`), CreditedV2{5}},
+		{stored("Issued", 0, `{"more":{"a":"x","A":"y"}}`), issued{More: map[string]any{"a": "x", "A": "y"}}},
 		{stored("Closed", 0, ``), closed{}},
 		{stored("Closed", 0, `null`), closed{}},
 		{stored("Lenient", 0, `{"cents":5,"note":"x"}`), lenient{CreditedV2{5}}},
@@ -75,6 +76,8 @@ func TestDecodeRefuses(t *testing.T) {
 		"/cents is missing":           stored("Lenient", 1, `{"amount":5}`),
 		"/lines/1/cents is missing":   stored("Issued", 1, `{"lines":[{"cents":1},{}]}`),
 		"/pair has length 3, not 2":   stored("Issued", 1, `{"pair":[1,2,3]}`),
+		"/Amount and /amount differ":  stored("Credited", 1, `{"amount":1,"Amount":9}`),
+		"/PAIR and /pair differ":      stored("Issued", 1, `{"pair":[1,2],"PAIR":[0,0]}`),
 		"is not JSON":                 stored("Closed", 1, `{} {}`),
 		"it is erased":                erased,
 	} {

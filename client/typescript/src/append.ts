@@ -14,6 +14,7 @@ import type {
   EventShape,
   Expectation,
   NewEvent,
+  RecurringSchedule,
   ScheduleChange,
   Write,
 } from "./types.js";
@@ -106,12 +107,14 @@ export function isEvent(write: Write): write is NewEvent {
   return "type" in write;
 }
 
-function isScheduleChange(write: Write): write is ScheduleChange {
+type AnyScheduleChange = ScheduleChange | RecurringSchedule;
+
+function isScheduleChange(write: Write): write is AnyScheduleChange {
   return "schedule" in write || "reschedule" in write || "cancel" in write;
 }
 
 /** The numbers are those of Go's `firn.ScheduleAction`. */
-function actionAndKey(change: ScheduleChange): string {
+function actionAndKey(change: AnyScheduleChange): string {
   if ("schedule" in change) return `1\0${change.schedule}`;
   return "reschedule" in change ? `2\0${change.reschedule}` : `3\0${change.cancel}`;
 }
@@ -143,7 +146,7 @@ export function encodeCondition(condition: Condition): Wire {
   return snakeCase(condition);
 }
 
-function encodeScheduleChange(change: ScheduleChange, defaults: Defaults): Wire {
+function encodeScheduleChange(change: AnyScheduleChange, defaults: Defaults): Wire {
   const wire = snakeCase(change);
   if ("due" in change) wire.due = formatDue(change.due);
   if ("schedule" in change) {

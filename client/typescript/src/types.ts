@@ -105,26 +105,32 @@ export type Recurrence = (
 
 type Once = { due: Date | Duration } & { [K in Exclude<keyof Recurrence, "due">]?: never };
 
-/** Sets, moves or cancels the schedule with a key. */
-export type ScheduleChange<E extends EventShape = EventShape> = {
+type ScheduleOptions = {
   id?: string;
   /** Fail with a conflict unless the key has a pending schedule. */
   requirePending?: boolean;
   correlationId?: string;
   causationId?: string;
-} & (
-  | ((Once | Recurrence) & {
-      schedule: string;
-      events: readonly NewEvent<E>[];
-      conditions?: readonly Condition<TypeName<E>>[];
-    })
-  | { reschedule: string; due: Date | Duration }
-  | { cancel: string }
-);
+};
+
+type Scheduled<E extends EventShape> = {
+  schedule: string;
+  events: readonly NewEvent<E>[];
+  conditions?: readonly Condition<TypeName<E>>[];
+};
+
+/** Sets, moves or cancels the schedule with a key. */
+export type ScheduleChange<E extends EventShape = EventShape> = ScheduleOptions &
+  ((Once & Scheduled<E>) | { reschedule: string; due: Date | Duration } | { cancel: string });
+
+/** Sets a schedule that fires repeatedly. */
+export type RecurringSchedule<E extends EventShape = EventShape> = ScheduleOptions &
+  Recurrence &
+  Scheduled<E>;
 
 /** One part of an atomic append. */
 export type Write<E extends EventShape = EventShape> =
-  NewEvent<E> | ScheduleChange<E> | Condition<TypeName<E>>;
+  NewEvent<E> | ScheduleChange<E> | RecurringSchedule<E> | Condition<TypeName<E>>;
 
 export type ScheduleState = "none" | "pending" | "fired" | "cancelled" | "skipped" | "failed";
 

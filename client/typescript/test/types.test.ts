@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { ConflictError, Firn, newId, type Schedule } from "@firndb/client";
+import { ConflictError, Firn, newId, type Schedule, type ScheduleChange } from "@firndb/client";
 import { startFirn } from "@firndb/client/testing";
 import { addUser, all } from "./helpers.js";
 import { assertShape } from "./shape.js";
@@ -368,3 +368,6 @@ test("conflicts", async () => {
     },
   });
 });
+
+// Must compile: only a RecurringSchedule may lack a due time.
+export const dueOf = (c: ScheduleChange) => ("schedule" in c ? c.due.toString() : undefined);
