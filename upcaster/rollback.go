@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/firndb/firn"
 )
@@ -108,6 +109,36 @@ func (b *Rollback) IsNew(stream, typ string, schema uint32) bool {
 func (b *Rollback) IsOld(stream, typ string, schema uint32) bool {
 	_, read := b.after.For(firn.Category(stream)).stepsFrom(typeVersion{typ, version(schema)})
 	return b.Covers(stream) && read == b.steps[0].source()
+}
+
+// OnlyVersion reports whether the steps change neither the data nor the type.
+func (b *Rollback) OnlyVersion() bool {
+	return !slices.ContainsFunc(b.steps, func(s *step) bool { return len(s.outline) > 0 || s.becomes() != s.typ })
+}
+
+// SharesUpcaster reports whether an upcaster has steps of both rollbacks.
+func (b *Rollback) SharesUpcaster(other *Rollback) bool {
+	return slices.ContainsFunc(b.steps, func(s *step) bool {
+		return slices.ContainsFunc(other.steps, func(o *step) bool { return o.upcaster == s.upcaster })
+	})
+}
+
+// RenamedNames returns the types and the fields, such as money.cents, that the steps rename or move.
+// The value is true for a name that readers get, and false for a former one.
+func (d *Definition) RenamedNames() map[string]bool {
+	isCurrent := map[string]bool{}
+	dotted := func(path string) string { return strings.ReplaceAll(strings.TrimPrefix(path, "/"), "/", ".") }
+	for _, s := range d.steps {
+		if s.renameType != "" {
+			isCurrent[s.typ], isCurrent[s.renameType] = false, true
+		}
+		for _, o := range s.outline {
+			if o.kind == renameOp || o.kind == moveOp {
+				isCurrent[dotted(o.path.String())], isCurrent[dotted(o.to.String())] = false, true
+			}
+		}
+	}
+	return isCurrent
 }
 
 func (b *Rollback) today() typeVersion { return b.steps[len(b.steps)-1].result() }

@@ -12,13 +12,16 @@ import (
 // RollForward is the alternative to a [Rollback]: all steps stay, and further ones restore the old shape
 // under a new version.
 type RollForward struct {
-	Steps    []string  // to add to the rollback's upcaster; each is one line of YAML
+	Steps    []string  // to add to the rollback's upcaster; each is one line of YAML; none if its steps cancel out
 	Version  uint32    // that readers then get
 	Registry *Registry // with these steps
 }
 
 // Forward inverts the removed steps. The error says why that is not possible.
 func (b *Rollback) Forward() (*RollForward, error) {
+	if b.cancelsOut() {
+		return &RollForward{Version: b.today().version, Registry: b.before}, nil
+	}
 	owner := b.before.definitions[slices.IndexFunc(b.before.definitions, func(d *Definition) bool { return d.Name == b.Upcaster })]
 	if owner.Category == "" && !slices.Equal(b.categories, categoriesOf(b.before, b.after)) {
 		return nil, fmt.Errorf("the upcaster %s also applies to categories that have other steps", b.Upcaster)
@@ -53,6 +56,34 @@ func (b *Rollback) Forward() (*RollForward, error) {
 		}
 	}
 	return f, nil
+}
+
+// cancelsOut reports whether today's shape is the old one, as it is after a roll forward.
+func (b *Rollback) cancelsOut() bool {
+	var open []*step
+	for _, s := range b.steps {
+		switch {
+		case len(s.outline) == 0:
+		case len(open) > 0 && s.undoes(open[len(open)-1]):
+			open = open[:len(open)-1]
+		default:
+			open = append(open, s)
+		}
+	}
+	return len(open) == 0 && b.Type == b.today().typ
+}
+
+func (s *step) undoes(earlier *step) bool {
+	for _, e := range earlier.outline {
+		isInverse := func(o operation) bool {
+			return o.kind == e.kind && o.path.String() == e.to.String() && o.to.String() == e.path.String()
+		}
+		if !slices.ContainsFunc(s.outline, isInverse) {
+			return false
+		}
+	}
+	_, err := earlier.inverse()
+	return err == nil && len(s.outline) == len(earlier.outline)
 }
 
 // checkSeparable returns an error if undoing a step would also change events that are not rolled back.

@@ -155,6 +155,8 @@ func (o *applyOptions) approve(s *session, plan *deploy.Plan) error {
 	case plan.Harms() == 0 || o.yes:
 	case s.terminalIn && !o.dryRun && s.print.Format != "json":
 		return s.confirm(false, "The plan has "+harms+", marked with !. Apply it?")
+	case plan.RollsBack():
+		return fmt.Errorf("the plan has %s; nothing was changed. After this rollback, readers could misread events, so change the files as the plan says", harms)
 	default:
 		return fmt.Errorf("the plan has %s; nothing was changed. Correct the files, or accept it with --yes", harms)
 	}

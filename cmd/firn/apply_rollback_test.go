@@ -92,22 +92,28 @@ func TestRollbacks(t *testing.T) {
 	}
 	testPrintedSteps(run)
 	testStepsWithoutInverse(run)
+	testSeveralTypes(run)
+	testRollbackAdvice(run)
 	testOtherRollbacks(run)
 	testRollbackPermissions(t, wallet{node, "private"}) // last, because it creates users
 }
 
 type walletRunner func(name string, test func(*testing.T, wallet))
 
+func printedSteps(plan string) (steps []string) {
+	for _, line := range regexp.MustCompile(`(?m)^      - (\{.*)$`).FindAllStringSubmatch(plan, -1) {
+		steps = append(steps, line[1])
+	}
+	return steps
+}
+
 func testPrintedSteps(run walletRunner) {
-	printedStep := regexp.MustCompile(`(?m)^      - (\{.*)$`)
 	for _, c := range []struct {
 		name, typ, field string
 		steps, events    []string
 		kept             int
-		fileRemoved      bool
 	}{
 		{name: "absent", field: "cents", steps: []string{toCents}, events: []string{inCents}},
-		{name: "file removed", field: "cents", steps: []string{toCents}, events: []string{inCents}, fileRemoved: true},
 		{
 			name: "last step removed", field: "cents", kept: 1, events: []string{`Paid 3 {"cents":2500}`},
 			steps: []string{"{type: Paid, from: 1, to: 2, default: {/fee: 0}}", "{type: Paid, from: 2, to: 3, rename: {/amount: /cents}}"},
@@ -126,22 +132,16 @@ func testPrintedSteps(run walletRunner) {
 			w.release(cmp.Or(c.typ, "Paid"), c.field, c.steps...)
 			w.append(c.events...)
 			dir := w.reverted(c.steps[:c.kept]...)
-			if c.fileRemoved {
-				dir = definitions(t, w.fold("Paid", "amount"))
-			}
 			r, f := w.run("", "apply", dir, "-o", "text"), w.rollback(dir)
-			var printed []string
-			for _, line := range printedStep.FindAllStringSubmatch(r.out, -1) {
-				printed = append(printed, line[1])
-			}
+			printed := printedSteps(r.out)
 			if r.status != exitOther || f.RollForward == nil || !slices.Equal(printed, f.RollForward.Steps) {
 				t.Fatalf("exit %d, %+v\n%s%s", r.status, f, r.out, r.err)
 			}
 			w.want(exitDone, `"harmful":false`, "apply", w.reverted(append(c.steps, printed...)...))
 			w.append(`Paid 1 {"amount":7}`)
 			w.want(exitDone, `{"sum":2607}`, "state", w.name+"-1")
-			read := w.run("", "read", w.name+"-1", "--types", f.RollForward.Type).out
-			if strings.Count(read, fmt.Sprintf(`"schema":%d,`, f.RollForward.Version)) != len(c.events)+2 {
+			read := w.run("", "read", w.name+"-1", "--types", "Paid").out
+			if strings.Count(read, fmt.Sprintf(`"schema":%d,`, f.RollForward.Versions["Paid"])) != len(c.events)+2 {
 				t.Errorf("the plan has announced %+v, and readers get\n%s", f.RollForward, read)
 			}
 		})
@@ -177,6 +177,55 @@ func testStepsWithoutInverse(run walletRunner) {
 	}
 }
 
+func testSeveralTypes(run walletRunner) {
+	const dueToCents = "{type: Due, from: 1, to: 2, rename: {/amount: /cents}}"
+	run("a second type without new events", func(t *testing.T, w wallet) {
+		w.release("Paid", "cents", toCents, dueToCents)
+		w.append(inCents)
+		plan := w.run("", "apply", w.reverted(), "-o", "text").out
+		if strings.Count(plan, "Keep the upcaster") != 1 || !strings.Contains(plan, "declare and handle Due version 3 and Paid version 3") {
+			t.Errorf("want one list for both types:\n%s", plan)
+		}
+		w.want(exitDone, "", "apply", w.reverted(append([]string{toCents, dueToCents}, printedSteps(plan)...)...))
+		w.append(`Due 1 {"amount":700}`)
+		w.want(exitDone, `{"amount":700}`, "read", w.name+"-1")
+	})
+	run("a second type without an inverse", func(_ *testing.T, w wallet) {
+		w.release("Paid", "cents", toCents, "{type: Due, from: 1, to: 2, drop: [/fee]}")
+		w.append(inCents)
+		w.want(exitOther, "your own steps for Due", "apply", w.reverted(), "-o", "text")
+	})
+}
+
+func testRollbackAdvice(run walletRunner) {
+	run("the type is only in a schedule", func(t *testing.T, w wallet) {
+		w.want(exitDone, "", "apply", definitions(t, w.fold("Paid", "cents"), w.upcaster(toCents)))
+		w.want(exitDone, "", "schedule", "create", w.name, "--stream", w.name+"-1", "--due", "14d", "--type", "Paid", "--schema", "2", "--data", `{"cents":700}`)
+		w.want(exitOther, "To roll back, add "+w.upcaster(), "apply", definitions(t, w.fold("Paid", "amount")), "--dry-run")
+		w.want(exitOther, toAmount, "apply", w.reverted())
+	})
+	run("file removed", func(t *testing.T, w wallet) {
+		w.release("Paid", "cents", toCents)
+		w.append(inCents)
+		w.want(exitOther, "To roll back, add "+w.upcaster(), "apply", definitions(t, "# no more cents\n"+w.fold("Paid", "amount")))
+		if r := w.run("", "apply", w.reverted()); r.status != exitOther || strings.Contains(r.err, "--yes") {
+			t.Errorf("exit %d: %s", r.status, r.err)
+		}
+	})
+	for want, steps := range map[string][]string{
+		"only the version differs":      {"{type: Paid, from: 1, to: 2}"},
+		"already restore the old shape": {toCents, toAmount},
+	} {
+		run(want, func(t *testing.T, w wallet) {
+			w.release("Paid", "amount", steps...)
+			w.append(inCents)
+			if f := w.rollback(w.reverted()); !f.Harmful || f.RollForward != nil || !strings.Contains(f.Text, want) || !strings.Contains(f.Text, "Keep the upcaster") {
+				t.Errorf("%+v", f)
+			}
+		})
+	}
+}
+
 func testOtherRollbacks(run walletRunner) {
 	run("nothing has the new shape", func(_ *testing.T, w wallet) {
 		w.release("Paid", "cents", toCents)
@@ -187,7 +236,7 @@ func testOtherRollbacks(run walletRunner) {
 		w.want(exitDone, "", "apply", definitions(t, w.fold("Paid", "cents"), w.upcaster(toCents)))
 		w.append(inCents)
 		w.want(exitOther, "Roll forward instead", "apply", w.reverted())
-		w.want(exitDone, "No event has the old shape", "apply", definitions(t, w.upcaster()))
+		w.want(exitOther, "No event has the old shape", "apply", definitions(t, w.upcaster()))
 	})
 	run("changes that are no rollback", func(t *testing.T, w wallet) {
 		w.release("Paid", "cents", toCents)
@@ -251,5 +300,10 @@ func testRollbackPermissions(t *testing.T, w wallet) {
 	const unknown = "it is unknown whether events have the newer shape: this user may not "
 	w.want(exitOther, unknown+"read", "apply", w.reverted(), create("blind", "--allow", "define", admin))
 	w.want(exitOther, unknown+"see all pending", "apply", w.reverted(), "--dry-run", create("reader", "--allow", "read", admin))
+	team := create("team", "--allow", "read,append:private-", "--allow", "define", admin)
+	w.want(exitDone, "also write to streams that this user may not read", "apply", w.reverted(), "--dry-run", "-o", "text", team)
+	w.want(exitDone, "", "schedule", "create", "own", "--stream", "private-1", "--due", "14d", "--type", "Paid", "--schema", "2", admin)
+	w.want(exitOther, "1 pending schedule would keep", "apply", w.reverted(), team)
+	w.want(exitDone, "", "schedule", "cancel", "own", admin)
 	w.want(exitDone, `"applied":true`, "apply", w.reverted(), create("ci", "--allow", "define", "--allow", "read", admin))
 }

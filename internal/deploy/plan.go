@@ -94,8 +94,10 @@ func (p *Plan) findEffects(ctx context.Context, store Store) error {
 			return err
 		}
 		p.Effects = *effects
-		if err := p.checkRevertedCommit(ctx, store); err != nil {
-			return err
+		for _, item := range p.Unlisted {
+			if item.Kind == Upcaster {
+				p.checkRemovedFile(item)
+			}
 		}
 		p.Findings = append(p.Findings, Weakenings(p.state.definitions(Kind.isDefinition), next)...)
 	}

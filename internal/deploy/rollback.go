@@ -1,17 +1,19 @@
 package deploy
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy/dependents"
 	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/upcaster"
 )
 
@@ -32,40 +34,42 @@ func (t Trial) addRollbacks(ctx context.Context, store Store, effects *dryrun.Ef
 		defer cancel()
 	}
 	for _, c := range checks {
-		f, err := t.checkRollback(ctx, store, c, effects.Findings, o.All)
-		switch {
+		switch err := t.checkRollback(ctx, store, c, o.All); {
 		case errors.Is(err, context.Canceled):
 			return err
 		case err != nil:
-			effects.Findings = append(effects.Findings, c.Unknown(cmp.Or(context.Cause(ctx), err)))
-		case f != nil:
-			effects.Findings, effects.Sampled = append(effects.Findings, *f), effects.Sampled || f.Sampled
+			c.Fail(cmp.Or(context.Cause(ctx), err))
+		case !c.HasNew() && !t.state.seesAllSchedules():
+			effects.Notes = append(effects.Notes, fmt.Sprintf("category %s: the rollback %s was not checked against pending schedules "+
+				"that also write to streams that this user may not read", c.Category(), c.Rollback))
 		}
+	}
+	for _, f := range dryrun.RollbackFindings(checks) {
+		effects.Findings, effects.Sampled = append(effects.Findings, f), effects.Sampled || f.Sampled
 	}
 	return nil
 }
 
-// checkRollback returns neither a finding nor an error only if it is sure that nothing has a newer shape.
-func (t Trial) checkRollback(ctx context.Context, store Store, c *dryrun.RollbackCheck, others []dryrun.Finding, all bool) (*dryrun.Finding, error) {
+// checkRollback searches for newer shapes. The error says why the search is incomplete.
+func (t Trial) checkRollback(ctx context.Context, store Store, c *dryrun.RollbackCheck, all bool) error {
 	// Schedules come first, so that one that fires meanwhile is found among the events.
 	scheduled, scheduleErr := dependents.InNewShape(ctx, store, c.Rollback, all, func(e *firn.Event) { c.Visit(ctx, e) })
 	if err := c.Read(ctx, store, all); err != nil {
-		return nil, err
+		return err
 	}
 	if err := t.findMerges(ctx, store, c); err != nil {
-		return nil, err
+		return err
 	}
-	f := c.Finding(scheduled.Count, scheduled.Keys, others)
+	c.AddSchedules(scheduled.Count, scheduled.Keys)
 	switch {
-	case f != nil && f.Harmful:
-	case !t.state.seesAllSchedules():
-		return nil, errors.New("this user may not see all pending schedules; that needs define, and read on all streams")
-	case scheduleErr != nil:
-		return nil, scheduleErr
+	case c.HasNew():
+		return nil
+	case !t.state.seesAllSchedules() && !t.state.may(firn.RightDefine, ""):
+		return errors.New("this user may not see all pending schedules; that needs define")
 	case scheduled.Unchecked > 0:
-		return nil, fmt.Errorf("the plan has left out %s; firn apply --all reads all", dryrun.Count(scheduled.Unchecked, "pending schedule"))
+		return fmt.Errorf("the plan has left out %s; firn apply --all reads all", dryrun.Count(scheduled.Unchecked, "pending schedule"))
 	}
-	return f, nil
+	return scheduleErr
 }
 
 // findMerges calls FindMerge for each rename in a rollback, with the first version of its upcaster that has it.
@@ -94,69 +98,52 @@ func (t Trial) findMerges(ctx context.Context, store Store, c *dryrun.RollbackCh
 	return nil
 }
 
-// checkRevertedCommit finds the rollback in which an upcaster's file is only removed: the upcaster
-// stays, and folds or views return to a text from before its steps.
-func (p *Plan) checkRevertedCommit(ctx context.Context, store Store) error {
-	change := &dryrun.Change{InForce: p.state.definitions(Kind.isDefinition)}
-	for _, item := range p.Unlisted {
-		if item.Kind != Upcaster {
+// checkRemovedFile finds the rollback in which an upcaster's file is only removed: the upcaster
+// stays, and a fold or view returns to names that its steps replace.
+func (p *Plan) checkRemovedFile(unlisted *Item) {
+	u, err := upcaster.ParseOutline(unlisted.source)
+	if err != nil {
+		return
+	}
+	for _, c := range p.Changes {
+		if isReader := c.Kind == Fold || c.Kind == View; !isReader || c.Action != Update || !p.mayRead(c.Item, u.Category) {
 			continue
 		}
-		u, err := upcaster.ParseOutline(item.source)
-		if err != nil || u.Steps() == 0 {
-			continue
+		formerBefore, currentBefore := countNames(find(p.state.items, c.Item), u.RenamedNames())
+		if former, current := countNames(c.Item, u.RenamedNames()); former > formerBefore && current < currentBefore {
+			text := fmt.Sprintf("it is in no file, so it stays, but the %s returns to names that its steps replace. "+
+				"To roll back, add {upcaster: %s, absent: true} to the files; the plan then says whether and how to roll forward", c.Item, u.Name)
+			p.Findings = append(p.Findings, dryrun.Finding{Kind: dryrun.Rollback, Subject: unlisted.String(), Harmful: true, Text: text})
+			return
 		}
-		reverted, err := p.revertedDeployment(ctx, store, u.Category)
-		if err != nil {
-			return err
-		}
-		if reverted.IsZero() {
-			continue
-		}
-		versions, err := store.DefinitionVersions(ctx, firn.UpcasterDefinition, item.Name)
-		if err != nil {
-			return err
-		}
-		earlier := firn.Definition{Class: firn.UpcasterDefinition, Name: item.Name}
-		for _, d := range versions {
-			if d.Time.Before(reverted) {
-				earlier = d
-			}
-		}
-		change.Next = append(change.Next, earlier)
 	}
-	if change.Next == nil {
-		return nil
-	}
-	err := Trial{p.state, p.parsers}.addRollbacks(ctx, store, &p.Effects, change, &p.options)
-	if errors.Is(err, firn.ErrInvalid) { // the earlier steps do not fit today's others, so there is nothing to return to
-		return nil
-	}
-	return err
 }
 
-// revertedDeployment returns the time of the first change that the files take back with harm to a
-// fold or view of a category, if any. The definitions of one deployment have the same time, but not the same position.
-func (p *Plan) revertedDeployment(ctx context.Context, store Store, category string) (first time.Time, _ error) {
-	for _, c := range p.Changes {
-		isReader := c.Kind == Fold || c.Kind == View
-		isHarmed := slices.ContainsFunc(p.Findings, func(f dryrun.Finding) bool { return f.Harmful && f.Subject == c.Item.String() })
-		if !isReader || !isHarmed || c.Action != Update || !p.mayRead(c.Item, category) {
-			continue
-		}
-		versions, err := store.DefinitionVersions(ctx, classes[c.Kind], c.Name)
-		if err != nil {
-			return first, err
-		}
-		for i := len(versions) - 1; i > 0; i-- {
-			if !bytes.Equal(plainText(versions[i-1].Source), plainText(c.source)) {
-				continue
+// countNames counts how often an item uses former and current names, outside YAML comments.
+func countNames(item *Item, isCurrent map[string]bool) (former, current int) {
+	d := &Document{text: item.Text}
+	if len(isCurrent) == 0 || d.parse() != nil {
+		return 0, 0
+	}
+	var names []string
+	for name := range isCurrent {
+		names = append(names, regexp.QuoteMeta(name))
+	}
+	pattern := regexp.MustCompile(strings.Join(names, "|"))
+	pattern.Longest() // one name may contain another
+	for nodes := []*strictyaml.Node{d.Root}; len(nodes) > 0; nodes = append(nodes[1:], nodes[0].Content...) {
+		for _, name := range pattern.FindAllString(nodes[0].Value, -1) {
+			if isCurrent[name] {
+				current++
+			} else {
+				former++
 			}
-			if replaced := versions[i].Time; first.IsZero() || replaced.Before(first) {
-				first = replaced
-			}
-			break
 		}
 	}
-	return first, nil
+	return former, current
+}
+
+// RollsBack reports whether the plan advises against a rollback.
+func (p *Plan) RollsBack() bool {
+	return slices.ContainsFunc(p.Findings, func(f dryrun.Finding) bool { return f.Kind == dryrun.Rollback })
 }

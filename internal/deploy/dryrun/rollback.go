@@ -4,20 +4,10 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"slices"
-	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/upcaster"
 )
-
-// RollForward has the steps that restore an old shape for all events.
-type RollForward struct {
-	Upcaster string   `json:"upcaster"`
-	Steps    []string `json:"steps"` // each is one line of YAML
-	Type     string   `json:"type"`  // that readers then get
-	Version  uint32   `json:"version"`
-}
 
 // RollbackCheck looks for the events that a rollback leaves in a newer shape, and tries on them the
 // steps that roll forward instead.
@@ -31,6 +21,8 @@ type RollbackCheck struct {
 
 	finding             Finding // Total and Changed count the stored events, and those in a newer shape
 	hasOld, leavesEmpty bool
+	schedules           uint64 // pending ones with a newer shape
+	unknown             error  // why the search is incomplete
 }
 
 // RollbackChecks returns one for each rollback in a change.
@@ -163,55 +155,16 @@ func pruneEmptyObjects(value any) (isEmpty bool) {
 	return isObject && len(object) == 0
 }
 
-// Unknown is the finding for a check that could not be completed.
-func (c *RollbackCheck) Unknown(why error) Finding {
-	text := fmt.Sprintf("this rolls back %s, and it is unknown whether events have the newer shape: %s", c.Rollback, reasonOf(why))
-	return Finding{Kind: Unchecked, Subject: c.finding.Subject, Harmful: true, Text: text}
-}
+// Fail records why the search is incomplete.
+func (c *RollbackCheck) Fail(why error) { c.unknown = why }
 
-// Finding returns nil if no stored event and no schedule has a newer shape. others are the findings so far.
-func (c *RollbackCheck) Finding(schedules uint64, keys []string, others []Finding) *Finding {
-	f := &c.finding
-	var holders []string
-	if f.Changed > 0 {
-		holders = append(holders, Count(f.Changed, "stored event"))
-	}
-	if schedules > 0 {
-		holders = append(holders, Count(schedules, "pending schedule"))
-	}
-	if holders == nil {
-		return nil
-	}
+// AddSchedules records those that have a newer shape.
+func (c *RollbackCheck) AddSchedules(count uint64, keys []string) {
+	c.schedules = count
 	for _, key := range keys {
 		c.example("schedule " + key)
 	}
-	// Steps that no event needs can be retired, unless the readers return to the old shape.
-	f.Harmful = c.hasOld || slices.ContainsFunc(others, func(o Finding) bool { return o.Harmful && (o.Kind == Rows || o.Kind == States) })
-	f.Text = fmt.Sprintf("this rolls back %s, but %s would keep the newer shape. ", c.Rollback, strings.Join(holders, " and "))
-	if f.Harmful {
-		f.Text += "Roll forward instead"
-	} else {
-		f.Text += "No event has the old shape. If your readers return to it, roll forward instead"
-	}
-	if c.noForward != nil {
-		f.Text += fmt.Sprintf(": keep the steps of the upcaster %s, and write a further one that restores the old shape. Firn cannot derive it: %v", c.Upcaster, c.noForward)
-		return f
-	}
-	if c.leavesEmpty {
-		f.Text += "; the objects that a move has created then stay, empty"
-	}
-	f.RollForward = &RollForward{Upcaster: c.Upcaster, Steps: c.forward.Steps, Type: c.Type, Version: c.forward.Version}
-	return f
 }
 
-// Instructions returns the lines that tell a person what to do.
-func (r *RollForward) Instructions() []string {
-	lines := []string{
-		fmt.Sprintf("1. Deploy typed clients that also declare %s version %d, with the old fields.", r.Type, r.Version),
-		fmt.Sprintf("2. Keep the upcaster %s with all its steps, add the following, and apply it with the reverted folds and views:", r.Upcaster),
-	}
-	for _, step := range r.Steps {
-		lines = append(lines, "  - "+step)
-	}
-	return lines
-}
+// HasNew reports whether a stored event or a schedule was found in a newer shape.
+func (c *RollbackCheck) HasNew() bool { return c.finding.Changed+c.schedules > 0 }

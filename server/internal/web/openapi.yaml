@@ -2879,13 +2879,13 @@ components:
         examples: {type: array, items: {type: string}}
         roll_forward:
           type: object
-          description: "In a `rollback` finding, if the removed steps can be inverted: the steps to add instead"
-          required: [upcaster, steps, type, version]
+          description: "In the last finding on the rollback of an upcaster: the steps to add instead, for all its types"
+          required: [upcaster, steps, versions]
           properties:
             upcaster: {type: string}
             steps: {type: array, items: {type: string}, description: Each is one line of YAML}
-            type: {type: string, description: The type that readers then get}
-            version: {type: integer, description: Its schema version}
+            versions: {type: object, additionalProperties: {type: integer}, description: The schema version that readers then get for each type}
+            missing: {type: array, items: {type: string}, description: The types whose steps you must write}
     SQLWarning:
       description: Why a result may be incomplete, or may not be what the query's author intended. Show it to the user.
       type: object
