@@ -60,7 +60,9 @@ func (s *scheduleView) change(v *visit) (none jsonapi.ScheduleResult, err error)
 	default:
 		return none, firn.Errorf(firn.ErrInvalid, "the action %.20q is unknown; choose retry, move or cancel", action)
 	}
-	if v.param("seen") != fmt.Sprint(s.Position) {
+	stillRecurs := s.Repeats() != "" && s.MayMove() && v.param("id") == s.ID.String() // each firing changes its position
+	endsSeries := stillRecurs && action == "cancel"
+	if v.param("seen") != fmt.Sprint(s.Position) && !endsSeries {
 		return none, firn.Errorf(firn.ErrConflict, "the schedule has changed since you opened it, so this request did nothing; check its new state below")
 	}
 	return post[jsonapi.ScheduleResult](v, "/v1/schedule/"+action, request)

@@ -43,4 +43,9 @@ func TestChangeSchedules(t *testing.T) {
 	failed := u.get("schedule?key=wake").has("failed", "Retry").lacks("Move to")
 	retried := failed.submit("do", "retry", "due", "2098-01-01T00:00:00Z").is(http.StatusOK).has("pending", "Due2098-01-01", "Set byboss")
 	retried.follow("Cancel…").has("will not be appended").submit("do", "cancel").has("cancelled").lacks("Cancel…").lacks("Retry")
+
+	u.must(u.db.Append(u.Context(), firn.ScheduleEvery("tick", time.Hour, firn.To("clock-1", firn.Any, firn.Draft{Type: "Ticked"}))))
+	confirmation := u.get("schedule?key=tick").follow("Cancel…").has("any later occurrence")
+	u.must(u.db.Append(u.Context(), firn.RescheduleIn("tick", 0)))
+	confirmation.submit("do", "cancel").is(http.StatusOK).has("cancelled")
 }
