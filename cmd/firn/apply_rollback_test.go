@@ -15,6 +15,7 @@ import (
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server/servertest"
 )
 
@@ -204,6 +205,21 @@ func testRollbackAdvice(run walletRunner) {
 		w.want(exitOther, "To roll back, add "+w.upcaster(), "apply", definitions(t, w.fold("Paid", "amount")), "--dry-run")
 		w.want(exitOther, toAmount, "apply", w.reverted())
 	})
+	run("the old shape is only in a schedule", func(t *testing.T, w wallet) {
+		w.want(exitDone, "", "apply", definitions(t, w.fold("Paid", "cents"), w.upcaster(toCents)))
+		w.want(exitDone, "", "schedule", "create", w.name, "--stream", w.name+"-1", "--due", "14d", "--type", "Paid", "--data", `{"amount":700}`)
+		w.want(exitDone, "were not tried on them", "apply", definitions(t, w.upcaster()), "--dry-run", "-o", "text")
+	})
+	run("a failed schedule", func(t *testing.T, w wallet) {
+		w.release("Paid", "cents", toCents)
+		w.want(exitDone, "", "schedule", "create", w.name, "--stream", w.name+"-2", "--due", "14d", "--type", "Paid", "--schema", "2")
+		if _, err := servertest.Dial(t, w.addr, client.Options{}).Change(t.Context(), w.name+"-2", firn.Any, firn.Tombstone{}); err != nil {
+			t.Fatal(err)
+		}
+		w.want(exitDone, "", "schedule", "move", w.name, "--due", "now")
+		testenv.Await(t, "it fails", func() bool { return strings.Contains(w.run("", "schedule", "show", w.name).out, `"failed"`) })
+		w.want(exitOther, "1 schedule would keep", "apply", w.reverted())
+	})
 	run("file removed", func(t *testing.T, w wallet) {
 		w.release("Paid", "cents", toCents)
 		w.append(inCents)
@@ -252,7 +268,7 @@ func testOtherRollbacks(run walletRunner) {
 	run("a schedule", func(_ *testing.T, w wallet) {
 		w.release("Paid", "cents", toCents)
 		w.want(exitDone, "", "schedule", "create", "later", "--stream", w.name+"-1", "--due", "14d", "--type", "Paid", "--schema", "2")
-		w.want(exitOther, "but 1 pending schedule would keep", "apply", w.reverted())
+		w.want(exitOther, "but 1 schedule would keep", "apply", w.reverted())
 		w.want(exitDone, "", "schedule", "cancel", "later")
 		w.want(exitDone, `"applied":true`, "apply", w.reverted())
 	})
@@ -303,7 +319,7 @@ func testRollbackPermissions(t *testing.T, w wallet) {
 	team := create("team", "--allow", "read,append:private-", "--allow", "define", admin)
 	w.want(exitDone, "also write to streams that this user may not read", "apply", w.reverted(), "--dry-run", "-o", "text", team)
 	w.want(exitDone, "", "schedule", "create", "own", "--stream", "private-1", "--due", "14d", "--type", "Paid", "--schema", "2", admin)
-	w.want(exitOther, "1 pending schedule would keep", "apply", w.reverted(), team)
+	w.want(exitOther, "1 schedule would keep", "apply", w.reverted(), team)
 	w.want(exitDone, "", "schedule", "cancel", "own", admin)
 	w.want(exitDone, `"applied":true`, "apply", w.reverted(), create("ci", "--allow", "define", "--allow", "read", admin))
 }

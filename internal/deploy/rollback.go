@@ -43,6 +43,10 @@ func (t Trial) addRollbacks(ctx context.Context, store Store, effects *dryrun.Ef
 			effects.Notes = append(effects.Notes, fmt.Sprintf("category %s: the rollback %s was not checked against pending schedules "+
 				"that also write to streams that this user may not read", c.Category(), c.Rollback))
 		}
+		if !c.HasNew() && c.IsOnlyScheduled() {
+			effects.Notes = append(effects.Notes, fmt.Sprintf("category %s: only schedules have %s events, so folds and views were not "+
+				"tried on them; make sure that they read the old shape again", c.Category(), c.Type))
+		}
 	}
 	for _, f := range dryrun.RollbackFindings(checks) {
 		effects.Findings, effects.Sampled = append(effects.Findings, f), effects.Sampled || f.Sampled
@@ -67,7 +71,7 @@ func (t Trial) checkRollback(ctx context.Context, store Store, c *dryrun.Rollbac
 	case !t.state.seesAllSchedules() && !t.state.may(firn.RightDefine, ""):
 		return errors.New("this user may not see all pending schedules; that needs define")
 	case scheduled.Unchecked > 0:
-		return fmt.Errorf("the plan has left out %s; firn apply --all reads all", dryrun.Count(scheduled.Unchecked, "pending schedule"))
+		return fmt.Errorf("the plan has left out %s; firn apply --all reads all", dryrun.Count(scheduled.Unchecked, "schedule"))
 	}
 	return scheduleErr
 }

@@ -3,17 +3,18 @@ package dependents
 import (
 	"cmp"
 	"context"
+	"iter"
 	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/upcaster"
 )
 
-// InNewShape returns the pending schedules with an event in a shape that a rollback gives up. It calls
+// InNewShape returns the pending and failed schedules with an event in a shape that a rollback gives up. It calls
 // visit for every event of the schedules that it reads. With all, it reads every schedule that may have one.
 func InNewShape(ctx context.Context, store Store, b *upcaster.Rollback, all bool, visit func(*firn.Event)) (*Schedules, error) {
 	found := &Schedules{unlimited: all}
-	for info, err := range store.Schedules(ctx, firn.ScheduleQuery{}) {
+	for info, err := range openSchedules(ctx, store) {
 		if err != nil {
 			return found, err
 		}
@@ -36,4 +37,17 @@ func InNewShape(ctx context.Context, store Store, b *upcaster.Rollback, all bool
 		}
 	}
 	return found, nil
+}
+
+// openSchedules also yields the failed ones, which a retry would append.
+func openSchedules(ctx context.Context, store Store) iter.Seq2[firn.ScheduleInfo, error] {
+	return func(yield func(firn.ScheduleInfo, error) bool) {
+		for _, state := range []firn.ScheduleState{firn.SchedulePending, firn.ScheduleFailed} {
+			for info, err := range store.Schedules(ctx, firn.ScheduleQuery{State: state}) {
+				if !yield(info, err) {
+					return
+				}
+			}
+		}
+	}
 }

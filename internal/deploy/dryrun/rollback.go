@@ -21,7 +21,7 @@ type RollbackCheck struct {
 
 	finding             Finding // Total and Changed count the stored events, and those in a newer shape
 	hasOld, leavesEmpty bool
-	schedules           uint64 // pending ones with a newer shape
+	schedules           uint64 // those with a newer shape
 	unknown             error  // why the search is incomplete
 }
 
@@ -168,3 +168,7 @@ func (c *RollbackCheck) AddSchedules(count uint64, keys []string) {
 
 // HasNew reports whether a stored event or a schedule was found in a newer shape.
 func (c *RollbackCheck) HasNew() bool { return c.finding.Changed+c.schedules > 0 }
+
+// IsOnlyScheduled reports whether the old shape is in schedules but in no stored event, on which folds
+// and views could be tried.
+func (c *RollbackCheck) IsOnlyScheduled() bool { return c.hasOld && c.finding.Total == 0 }
