@@ -84,7 +84,7 @@ func (c *RollbackCheck) obstacle() string {
 		holders = append(holders, Count(c.finding.Changed, "stored event"))
 	}
 	if c.schedules > 0 {
-		holders = append(holders, Count(c.schedules, "pending schedule"))
+		holders = append(holders, Count(c.schedules, "schedule"))
 	}
 	switch {
 	case holders == nil:
