@@ -291,4 +291,19 @@ func (s skipping) tokensKeepTheMachinesTime() {
 	s.Advance(2 * oneDay)
 	s.want(exitDone, "ahead", "clock", "--token", guest)
 	s.want(exitForbidden, "operate", "clock", "advance", "1d", "--token", guest)
+	s.tenantsShareAKey()
+}
+
+// tenantsShareAKey needs an admin's client.
+func (s skipping) tenantsShareAKey() {
+	start := s.Now()
+	for _, tenant := range []string{"north", "south"} {
+		token := firn.NewToken()
+		user := firn.UserChange{Role: firn.RoleWrite, Streams: &[]string{tenant + "-"}, Token: new(firn.TokenHash(token))}
+		s.must(s.DB.Define(s.t.Context(), firn.UserDefinition, tenant, user.Source(), firn.None))
+		s.want(exitDone, "pending", "schedule", "create", "shared", "--every", "36h", "--stream", tenant+"-1", "--type", "Tick", "--token", token)
+	}
+	s.Advance(2 * oneDay)
+	s.wantDays("north-1", start, 1)
+	s.wantDays("south-1", start, 1)
 }

@@ -98,7 +98,7 @@ func (a advancing) Stops(ctx context.Context, end time.Time) (most int64, _ erro
 		if rule.Every == 0 || s.State != firn.SchedulePending {
 			continue
 		}
-		whole, err := a.replica.Engine.Schedule(s.Key) // a list has no writes
+		whole, err := a.replica.Engine.Schedule(s.ID.String()) // a list has no writes, and teams may share a key
 		if errors.Is(err, firn.ErrNotFound) {
 			continue
 		}
