@@ -34,9 +34,7 @@ func (g Guard) Plan(ctx context.Context, file deploy.File, o deploy.Options) (*d
 	if len(set.Items) == 0 {
 		return nil, firn.Errorf(firn.ErrInvalid, "the source defines nothing; give it a fold, view, upcaster, schema, group, role or limit")
 	}
-	if clock := g.s.options.TestClock; clock != nil {
-		o.ClockAhead = clock.Ahead()
-	}
+	o.ClockAhead = g.s.options.TestClock.Ahead()
 	return deploy.NewPlan(ctx, planStore{g}, set, o)
 }
 
