@@ -99,7 +99,9 @@ func TestRandomSchedules(t *testing.T) {
 				got[key] = value
 			}
 		}
-		if want["wm"] = got["wm"]; !maps.Equal(got, want) { // verify has checked the totals, and a pause stays
+		delete(got, "wm") // verify has checked the totals, and a pause stays
+		delete(want, "wm")
+		if !maps.Equal(got, want) {
 			t.Errorf("cut at %d:\n%q\nwant\n%q", head, got, want)
 		}
 	}
