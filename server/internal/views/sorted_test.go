@@ -35,6 +35,7 @@ type passStopper struct {
 	*node
 	armed  atomic.Pointer[passStop]
 	stages atomic.Int64 // that passes have reached
+	stall  atomic.Int64 // nanoseconds that the stopped step takes in addition
 	room   uint64
 }
 
@@ -58,6 +59,7 @@ func (p *passStopper) onStage(stage string) {
 		p.armed.Store(nil)
 		p.free.Store(stop.free)
 		time.Sleep(10 * time.Millisecond) // a shorter slice does not look at the disk
+		time.Sleep(time.Duration(p.stall.Load()))
 	}
 }
 
@@ -197,12 +199,20 @@ func TestABuildStopsSortingOnATightDisk(t *testing.T) {
 		p.append(fmt.Sprint("thing-", i%7), fmt.Sprintf(`Set {"name": "a", "padding": "%x"}`, padding))
 	}
 	p.awaitBuilds()
-	for _, stop := range []passStop{{"fold", 64 << 20}, {"fold", 8 << 20}} {
-		p.rebuildUntil("sorted", stop)
+	for _, c := range []struct {
+		free  uint64
+		stall time.Duration
+	}{
+		{free: 64 << 20},
+		{free: 8 << 20},
+		{free: 8 << 20, stall: 300 * time.Millisecond}, // the slice is over when the step ends
+	} {
+		p.stall.Store(int64(c.stall))
+		p.rebuildUntil("sorted", passStop{"fold", c.free})
 		files, stages := p.sortFiles(), p.stages.Load()
 		p.finish()
 		if more := p.stages.Load() - stages; files > 0 || more > 0 {
-			t.Errorf("%+v: it has paused with %d temporary files, and then sorted for %d stages", stop, files, more)
+			t.Errorf("%+v: it has paused with %d temporary files, and then sorted for %d stages", c, files, more)
 		}
 	}
 }

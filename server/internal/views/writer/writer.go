@@ -407,7 +407,9 @@ func (w *Writer) advance(ctx context.Context, s engine.Sight, serving bool) erro
 				if took < sliceMin {
 					return true
 				}
-				return took < sliceMax/time.Duration(len(busy)) && len(w.catalogs.Nudged()) == 0 && w.disk.Room() > w.margin(b)+nearMarginBytes
+				// Read the disk even if the time is up: the slice's commit is admitted by the latest reading.
+				hasRoom := w.disk.Room() > w.margin(b)+nearMarginBytes
+				return hasRoom && took < sliceMax/time.Duration(len(busy)) && len(w.catalogs.Nudged()) == 0
 			}
 			grown, err := w.charge(b.ID, func() error {
 				if err := w.preparePass(b); err != nil {
