@@ -14,6 +14,7 @@
 // # Where to start reading
 //
 //	writer.go, file.go         rounds, and opening the file
+//	reconcile.go               which builds the definitions need
 //	build.go, row.go           how events become rows
 //	sorted.go, sortpolicy.go   building a large view in the order of its streams
 //	cut.go, refold.go          folding rows again, with sources.go
