@@ -3,6 +3,7 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 	"net"
 	"os"
@@ -56,13 +57,42 @@ func (f *fatalCatcher) Fatal(args ...any) {
 	runtime.Goexit()
 }
 
+type givenState struct {
+	N int `json:"n"`
+}
+
+// givenVectors are the cases that all clients share.
+type givenVectors struct {
+	Definitions string
+	Cases       []struct {
+		Past []struct {
+			Type string
+			Data json.RawMessage
+		}
+		State givenState
+	}
+}
+
+func readGivenVectors(t *testing.T) (v givenVectors) {
+	t.Helper()
+	text, err := os.ReadFile("../../client/scenarios/vectors/given.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := json.Unmarshal(text, &v); err != nil || len(v.Cases) == 0 {
+		t.Fatalf("given.json has %d cases (%v)", len(v.Cases), err)
+	}
+	return v
+}
+
 func TestFixtureAndGivenUseOnlyTheirOwnServer(t *testing.T) {
 	t.Setenv("FIRN_BIN", commandLink(t))
 	other := firntest.Start(t, firntest.Options{})
 	t.Setenv("FIRN_ADDR", other.Addr)
 	t.Setenv("FIRN_CLUSTER_ID", firn.NewID().String())
 	t.Setenv("FIRN_TLS_CA", filepath.Join(t.TempDir(), "absent.crt"))
-	dir := definitionsDir(t, "{fold: tally, category: tally, initial: {n: 10}, on: {Added: .n += 1}}")
+	vectors := readGivenVectors(t)
+	dir := definitionsDir(t, vectors.Definitions)
 
 	_, port, _ := net.SplitHostPort(other.Addr)
 	caught := &fatalCatcher{TB: t}
@@ -73,13 +103,14 @@ func TestFixtureAndGivenUseOnlyTheirOwnServer(t *testing.T) {
 		t.Errorf("a start on a port that is taken: %q", caught.message)
 	}
 
-	type tally struct {
-		N int `json:"n"`
-	}
-	kind, added := aggregate.Type[tally]{Category: "tally", Fold: "tally"}, firn.Draft{Type: "Added", Data: []byte("{}")}
-	for _, past := range [][]firn.Draft{{added, added}, nil} {
-		if got := aggregatetest.GivenFold(t, dir, kind, past...).State(); got.N != 10+len(past) {
-			t.Errorf("the state after %d events is %v", len(past), got)
+	kind := aggregate.Type[givenState]{Category: "tally", Fold: "tally"}
+	for _, c := range vectors.Cases {
+		var past []firn.Draft
+		for _, e := range c.Past {
+			past = append(past, firn.Draft{Type: e.Type, Data: e.Data})
+		}
+		if got := aggregatetest.GivenFold(t, dir, kind, past...).State(); got != c.State {
+			t.Errorf("the state after %s is %v; want %v", c.Past, got, c.State)
 		}
 	}
 	if head, _, err := other.DB.Head(t.Context(), firn.Consistency{}); err != nil || head != 0 {

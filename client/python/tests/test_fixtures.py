@@ -1,4 +1,5 @@
 import asyncio
+import json
 import os
 import subprocess
 import sys
@@ -15,6 +16,7 @@ from firn import Delivery, Firn, Fold, NewEvent, RetryAfter, SetSchedule, errors
 from firn.testing import FirnServer, Idle, given, start_async_firn, start_firn, temporary_firn
 
 DAY = timedelta(days=1)
+GIVEN = json.loads((Path(__file__).parents[2] / "scenarios/vectors/given.json").read_bytes())
 
 
 @pytest.fixture
@@ -24,9 +26,7 @@ def firn_test_clock() -> bool:
 
 @pytest.fixture
 def definitions(tmp_path: Path) -> Path:
-    (tmp_path / "tally.yaml").write_text(
-        "{fold: tally, category: tally, initial: {n: 10}, on: {Added: .n += 1}}"
-    )
+    (tmp_path / "tally.yaml").write_text(GIVEN["definitions"])
     return tmp_path
 
 
@@ -86,8 +86,10 @@ class Tally:
 
 def test_given_takes_a_declared_fold(definitions: Path) -> None:
     fold, added = Fold("tally", into=Tally), NewEvent("tally-1", "Added", {})
-    assert given(fold, added, added, definitions=definitions).state == Tally(12)
-    assert given(fold, definitions=definitions, stream="tally-1").state == Tally(10)
+    for case in GIVEN["cases"]:
+        past = [NewEvent("tally-1", event["type"], event["data"]) for event in case["past"]]
+        stream = None if past else "tally-1"
+        assert given(fold, *past, definitions=definitions, stream=stream).state == Tally(**case["state"])
     with pytest.raises(ValueError, match="give definitions"):
         given(fold, added)
     with pytest.raises(ValueError, match="of one stream"):

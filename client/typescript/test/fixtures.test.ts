@@ -2,17 +2,21 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { given, startFirn } from "@firndb/client/testing";
+import { inCheckout } from "./helpers.js";
 
 const dayMs = 86_400_000;
 const definitions = await mkdtemp(join(tmpdir(), "firn-fixtures-"));
-const source = "{fold: tally, category: tally, initial: {n: 10}, on: {Added: .n += 1}}";
-await writeFile(join(definitions, "tally.yaml"), source);
+const vectors: {
+  definitions: string;
+  cases: { past: { type: string; data: unknown }[]; state: unknown }[];
+} = JSON.parse(await readFile(inCheckout("client/scenarios/vectors/given.json"), "utf8"));
+await writeFile(join(definitions, "tally.yaml"), vectors.definitions);
 const server = await startFirn({ testClock: true });
 const { firn } = server;
 after(() => Promise.all([server.stop(), rm(definitions, { recursive: true })]));
@@ -77,14 +81,11 @@ test("given takes a declared fold", async () => {
   const fold = { fold: "tally" };
   const added = { stream: "tally-1", type: "Added" };
   const report = (data: unknown) => [{ type: "Reported", data }];
-  await Promise.all([
-    given(fold, [added, added], { definitions })
-      .when(report)
-      .expect(report({ n: 12 })),
-    given(fold, [], { definitions, stream: "tally-1" })
-      .when(report)
-      .expect(report({ n: 10 })),
-  ]);
+  for (const { past, state } of vectors.cases) {
+    const events = past.map((event) => ({ stream: "tally-1", ...event }));
+    const options = past.length > 0 ? { definitions } : { definitions, stream: "tally-1" };
+    await given(fold, events, options).when(report).expect(report(state));
+  }
   await assert.rejects(given(fold, [added]).when(report).throws(Error), /give definitions/);
   assert.throws(() => given(fold, [], { definitions }), /of one stream/);
   const mistyped = given(fold, [added], { definitions, stream: "tally-l" });
