@@ -264,7 +264,7 @@ func printAppended(p *output.Printer, done *firn.Appended) error {
 		p.Line(line)
 		return p.W.Flush()
 	}
-	show := p.Row
+	show := p.As(output.Writes).Row
 	if len(done.Writes) == 1 {
 		show = p.Object
 	}

@@ -299,7 +299,7 @@ func runBackupList(s *session, place backupLocation) error {
 			if list[i].Err != nil {
 				fmt.Fprintf(s.err, "firn: %v\n", list[i].Err)
 				unreadable = firn.Errorf(firn.ErrDamaged, "a manifest in %s cannot be read", place)
-			} else if err := s.print.Row(manifestFields(&list[i].Manifest)...); err != nil {
+			} else if err := s.print.As(output.Backups).Row(manifestFields(&list[i].Manifest)...); err != nil {
 				return err
 			}
 		}

@@ -51,7 +51,7 @@ func runBlame(s *session, q firn.BlameQuery) error {
 		value.Text = history.Shown(f.Value)
 		path := output.Text("path", f.Path)
 		path.Text = history.Clean(f.Path)
-		if err := s.print.Row(append([]output.Field{path, value}, causeFields(s.print, f.Event)...)...); err != nil {
+		if err := s.print.As(output.Blame).Row(append([]output.Field{path, value}, causeFields(s.print, f.Event)...)...); err != nil {
 			return err
 		}
 	}

@@ -171,7 +171,7 @@ func runCertShow(s *session, dir string) error {
 		return err
 	}
 	for i := range entries {
-		if err := s.print.Row(certFields(&entries[i])...); err != nil {
+		if err := s.print.As(output.Certificates).Row(certFields(&entries[i])...); err != nil {
 			return err
 		}
 	}

@@ -21,6 +21,7 @@ type cli struct {
 	t        *testing.T
 	db       *memory
 	terminal bool // what stdin, stdout and stderr are
+	width    int  // of the terminal; 0: not known
 	now      time.Time
 	env      map[string]string
 	launch   local.Launcher
@@ -52,7 +53,7 @@ func (c *cli) console(stdin string, out, err *bytes.Buffer) *console {
 		},
 		now: func() time.Time { return c.now },
 
-		terminalIn: c.terminal, terminalOut: c.terminal, terminalErr: c.terminal,
+		terminalIn: c.terminal, terminalOut: c.terminal, terminalErr: c.terminal, width: c.width,
 		dial:   func(context.Context, string) (store, error) { return c.db, nil },
 		launch: c.launch,
 	}

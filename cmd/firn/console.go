@@ -7,6 +7,7 @@ import (
 	"io"
 	"log/slog"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -98,9 +99,9 @@ func (c *console) globalFlags(root *cobra.Command) {
 	c.tlsFlags(f)
 	f.DurationVar(&c.timeout, "timeout", 10*time.Second, "time to wait before giving up; for long reads and writes, time to wait without progress")
 	c.timeoutFlag = f.Lookup("timeout")
-	f.StringVarP(&c.output, "output", "o", "", "output format: table, json or text; also csv for firn sql, and parquet for firn sql and firn export (default: table on a terminal, otherwise json)")
+	f.StringVarP(&c.output, "output", "o", "", "output format: table, wide (all columns, uncut), json or text; also csv for firn sql, and parquet for firn sql and firn export (default: table on a terminal, otherwise json)")
 	c.tokens.add(root)
-	root.RegisterFlagCompletionFunc("output", cobra.FixedCompletions([]string{"table", "json", "text"}, cobra.ShellCompDirectiveNoFileComp))
+	root.RegisterFlagCompletionFunc("output", cobra.FixedCompletions([]string{"table", "wide", "json", "text"}, cobra.ShellCompDirectiveNoFileComp))
 }
 
 // actorFlag adds the flag that says who causes what is appended.
@@ -132,12 +133,18 @@ func (c *console) newPrinter() (*output.Printer, error) {
 		if format = "json"; c.terminalOut {
 			format = "table"
 		}
+	case "wide":
+		format = "table"
 	case "table", "json", "text":
 	default:
-		return nil, usage("--output %q; want table, json or text", format)
+		return nil, usage("--output %q; want table, wide, json or text", format)
 	}
 	p := output.New(c.out, format, c.terminalOut)
 	p.Width, p.Colour = c.width, format == "table" && c.terminalOut && c.env("NO_COLOR") == ""
+	p.Now = c.now
+	if c.output == "wide" {
+		p.Wide, p.Width = true, 0
+	}
 	return p, nil
 }
 
@@ -152,7 +159,13 @@ func (c *console) local(cmd *cobra.Command, run func(*session) error) error {
 		print.Flush() // what was printed before the failure stays
 		return err
 	}
-	return print.Flush()
+	if err := print.Flush(); err != nil {
+		return err
+	}
+	if hint := print.Hint(); hint != "" && c.terminalErr {
+		_, _ = fmt.Fprintln(c.err, hint)
+	}
+	return nil
 }
 
 // connected runs a command against the store at --addr.
@@ -180,8 +193,17 @@ func (c *console) connected(cmd *cobra.Command, run func(*session) error) error 
 		defer db.Close()
 		s.patience.Moved() // the client's own time begins with the call, and is to end first
 		s.db = db
+		s.print.StoreAhead = sync.OnceValue(s.storeAhead)
 		return importer.ExplainBeforeStore(explainSpelling(s.ctx, db, s.patience.Explain(run(s))))
 	})
+}
+
+// storeAhead is for the ages in a table, which are not worth failing or delaying a command.
+func (s *session) storeAhead() time.Duration {
+	ctx, cancel := context.WithTimeout(s.ctx, time.Second)
+	defer cancel()
+	ahead, _ := clockAhead(ctx, s.db)
+	return ahead
 }
 
 // progress returns a function that shows progress on standard error, and calls moved.

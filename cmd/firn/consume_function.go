@@ -122,7 +122,8 @@ func telling(errs *shared, handle func(context.Context, firn.Delivery) error) fu
 // printDelivery prints an event with what a consumer knows beside it.
 func printDelivery(p *output.Printer, d *firn.Delivery) error {
 	if p.Format != "json" {
-		return p.Event(&d.Event)
+		p.Follows = true
+		return p.As(output.Events).Event(&d.Event)
 	}
 	var o jsonline.Object
 	jsonapi.AddEvent(&o, &d.Event)

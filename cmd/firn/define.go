@@ -87,7 +87,7 @@ func (s *session) create(d *definitionChange, o *changeFlags) error {
 func (s *session) define(d *definitionChange) error {
 	next := firn.Definition{Class: d.class, Name: d.name, Source: d.source, Numbers: d.options.Numbers}
 	return s.change(d.preview, previewedChange{
-		fields: []output.Field{output.Text("class", d.class.String()), output.Text("name", d.name), output.Bool("ended", len(d.source) == 0)},
+		fields: []output.Field{output.Text("class", d.class.String()), output.Text("name", d.name), output.Deleted(len(d.source) == 0)},
 		preview: func(v *deploy.Previewer) *deploy.Preview {
 			if d.class == firn.UpcasterDefinition {
 				v.Options.NodesDown = s.nodesDown()
@@ -126,7 +126,7 @@ func (s *session) defined(d *firn.Definition) error {
 	defer s.noteBinary(d)
 	return s.print.Object(
 		output.Text("class", d.Class.String()), output.Text("name", d.Name), output.Number("version", d.Version),
-		output.Number("position", d.Position), output.Time("time", d.Time), output.Bool("ended", len(d.Source) == 0),
+		output.Number("position", d.Position), output.Time("time", d.Time), output.Deleted(len(d.Source) == 0),
 	)
 }
 

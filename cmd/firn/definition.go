@@ -73,7 +73,7 @@ func newListCommand(c *console, short string, classes ...firn.DefinitionClass) *
 					protects := len(deploy.ProtectingFolds(all)) > 0
 					for i := range all {
 						fields := withNumbers(definitionFields(&all[i]), class, &all[i])
-						if err := s.print.Row(s.withProtections(fields, &all[i], protects)...); err != nil {
+						if err := s.print.As(output.Definitions).Row(s.withProtections(fields, &all[i], protects)...); err != nil {
 							return err
 						}
 					}
@@ -155,8 +155,8 @@ func newShowCommand(c *console, class func() firn.DefinitionClass) *cobra.Comman
 func (s *session) listVersions(all []firn.Definition) error {
 	protects := len(deploy.ProtectingFolds(all)) > 0
 	for i := range all {
-		fields := append(definitionFields(&all[i]), output.Bool("ended", len(all[i].Source) == 0))
-		if err := s.print.Row(s.withProtections(withNumbers(fields, all[i].Class, &all[i]), &all[i], protects)...); err != nil {
+		fields := append(definitionFields(&all[i]), output.Deleted(len(all[i].Source) == 0))
+		if err := s.print.As(output.Definitions).Row(s.withProtections(withNumbers(fields, all[i].Class, &all[i]), &all[i], protects)...); err != nil {
 			return err
 		}
 	}

@@ -42,7 +42,6 @@ See docs/guides/erasing-data.md.`,
 
 func listErasures(s *session, c firn.Consistency) error {
 	s.patience.Rest()         // the client has its own timeout for each part of the list
-	s.print.Width = 0         // a record that is cut off would mislead
 	var expired *firn.Erasure // the newest whose backups should be gone
 	for e, err := range s.db.Erasures(s.ctx, c) {
 		if !e.BackupsUntil.IsZero() && e.BackupsUntil.Before(s.now()) {

@@ -197,26 +197,6 @@ func (s *session) groupChanged(name string, at firn.Position, err error) error {
 	return s.print.Object(output.Text("group", name), output.Number("position", at))
 }
 
-func newGroupListCommand(c *console) *cobra.Command {
-	return &cobra.Command{
-		Use: "list", Short: "List consumer groups and their settings", Args: cmdline.Args(),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			return c.connected(cmd, func(s *session) error {
-				all, err := s.db.Groups(s.ctx)
-				if err != nil {
-					return err
-				}
-				for i := range all {
-					if err := s.print.Row(append(groupFields(&all[i]), output.Bool("paused", all[i].Paused), list("bypass_types", all[i].BypassTypes))...); err != nil {
-						return err
-					}
-				}
-				return nil
-			})
-		},
-	}
-}
-
 // completeGroups offers the names of groups to a shell, as completeStreams does
 // those of streams.
 func (c *console) completeGroups(cmd *cobra.Command, args []string, _ string) (names []string, _ cobra.ShellCompDirective) {

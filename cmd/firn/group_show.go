@@ -37,6 +37,9 @@ func runGroupShow(s *session, name string) error {
 		return err
 	}
 	fields := groupInfoFields(&info, s.print.Format == "table")
+	if s.print.Extended() {
+		output.Replace(fields, output.Estimate("lag", info.Lag, info.LagExact))
+	}
 	if info.InFlight == 0 && info.Retrying == 0 {
 		return s.print.Object(fields...)
 	}
@@ -71,7 +74,7 @@ func (s *session) unsettledTable(all *firn.Unsettled) error {
 		} else if !e.InFlight {
 			state = "retry is due"
 		}
-		err := s.print.Row(output.Text("state", state), output.Text("stream", e.Stream), output.Number("revision", e.Revision), output.Text("type", e.Type),
+		err := s.print.As(output.Unsettled).Row(output.Text("state", state), output.Text("stream", e.Stream), output.Number("revision", e.Revision), output.Text("type", e.Type),
 			output.Text("age", roughly(e.Age)), output.Number("failures", e.Failures), output.Text("last_error", e.LastError))
 		if err != nil {
 			return err

@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/url"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -101,8 +102,8 @@ func runHealth(s *session, o healthOptions) error {
 
 // askHealth makes one request. It sends no secret and receives none, so it does not
 // check the certificate, as Kubernetes does not for its probes.
-func askHealth(ctx context.Context, url string, cluster firn.ID) (status int, text string, err error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+func askHealth(ctx context.Context, target string, cluster firn.ID) (status int, text string, err error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, target, nil)
 	if err != nil {
 		return 0, "", err
 	}
@@ -114,6 +115,9 @@ func askHealth(ctx context.Context, url string, cluster firn.ID) (status int, te
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
 	response, err := c.Do(request)
+	if failed, ok := errors.AsType[*url.Error](err); ok {
+		err = failed.Err // without the URL, whose scheme is only a guess
+	}
 	if err != nil {
 		return 0, "", err
 	}

@@ -42,5 +42,8 @@ func TestHealth(t *testing.T) {
 	defer other.Close()
 	c.fails(exitOther, "is it the --http address of a node?", "health", strings.TrimPrefix(other.URL, "http://"))
 	other.Close()
-	c.fails(exitUnavailable, "does not answer", "health", strings.TrimPrefix(other.URL, "http://"))
+	r := c.fails(exitUnavailable, "does not answer", "health", strings.TrimPrefix(other.URL, "http://"))
+	if strings.Contains(r.err, "https://") {
+		t.Errorf("the node has no TLS: %s", r.err)
+	}
 }

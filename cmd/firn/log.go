@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -128,13 +129,8 @@ func (s *session) happened(e *firn.Event, occurred bool) error {
 	if occurred && !e.Occurred.IsZero() {
 		shown.Time = e.Occurred
 	}
-	line := history.Line(&shown)
-	if s.print.Format == "table" && s.print.Width > 0 {
-		if runes := []rune(line); len(runes) > s.print.Width {
-			line = string(runes[:s.print.Width-1]) + "…"
-		}
-	}
-	_, err := fmt.Fprintln(s.print.W, line)
+	line := strings.Replace(history.Line(&shown), jsonline.FormatTime(shown.Time), s.print.Timestamp(shown.Time), 1)
+	_, err := fmt.Fprintln(s.print.W, s.print.Cut(line))
 	if err != nil || e.Fault == nil {
 		return err
 	}

@@ -70,7 +70,7 @@ const otherCommands = "Other commands:"
 
 func newRootCommand(c *console) *cobra.Command {
 	root := cmdline.Parent("firn", "An event-sourcing database")
-	root.Long = rootHelp
+	c.setHelp(root)
 	root.SilenceErrors, root.SilenceUsage = true, true
 	root.SetIn(c.in)
 	root.SetOut(c.out)
@@ -115,10 +115,7 @@ func eachCommand(cmd *cobra.Command, visit func(*cobra.Command)) {
 	}
 }
 
-const rootHelp = `Firn is an event-sourcing database. It stores events in streams, appends them with
-optimistic concurrency, and reads them as of any point in time.
-
-A point in time (--from, --at) is inclusive, and is one of:
+const rootHelp = `A point in time (--from, --at) is inclusive, and is one of:
   5                      a revision, or a position if several streams are read
   @120                   a position
   start, end             before the first event, after the last event

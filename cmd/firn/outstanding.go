@@ -71,7 +71,11 @@ func runOutstanding(s *session, stream string, all bool) error {
 		return s.print.Line(line)
 	}
 	for _, line := range outstandingLines(stream, &found, s.storeNow()) {
-		if _, err := fmt.Fprintln(s.print.W, s.print.Shown("", escape.Cell(line))); err != nil {
+		line = s.print.Shown("", escape.Cell(line))
+		if !strings.Contains(line, ": firn ") { // a command stays on one line, to be copied
+			line = s.print.Wrap(line)
+		}
+		if _, err := fmt.Fprintln(s.print.W, line); err != nil {
 			return err
 		}
 	}

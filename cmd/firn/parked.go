@@ -21,7 +21,7 @@ func newParkedCommand(c *console) *cobra.Command {
 		RunE: func(cmd *cobra.Command, words []string) error {
 			return c.connected(cmd, func(s *session) error {
 				return patience.Each(s.patience, s.db.Parked(s.ctx, words[0]), func(e *firn.ParkedEvent) error {
-					return s.print.Row(output.Fields(jsonapi.ParkedEvent(*e))...)
+					return s.print.As(output.Parked).Row(output.Fields(jsonapi.ParkedEvent(*e))...)
 				})
 			})
 		},

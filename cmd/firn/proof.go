@@ -157,7 +157,6 @@ func verifyProof(s *session, file, key string) (err error) {
 		return fmt.Errorf("%s: %w", textfile.ShownPath(file), err)
 	}
 	fmt.Fprintf(s.err, "the event is sealed in %s, in the tree of size %d with the root hash %s\n", checkpoint.Name, checkpoint.Tree.N, checkpoint.Tree.Hash)
-	s.print.Width = 0
 	return s.print.Event(&e)
 }
 

@@ -103,14 +103,13 @@ func (s *session) positionsBetween(from, at firn.Point) (first, last firn.Positi
 
 func (o *proofCheckOptions) run(s *session, dir proof.Directory, check proof.CheckOptions) error {
 	check.SealProgress, check.Progress = s.proofProgress("seal"), s.proofProgress("check")
-	s.print.Width = 0 // the replaced fields come last, and must not be cut off
 	listed := false
 	summary, err := dir.Check(s.ctx, s.db, check, func(f *proof.Finding) error {
 		if !listed {
 			listed = true
 			s.eraseBar()
 		}
-		return s.print.Row(findingFields(f, s.print.Format == "json")...)
+		return s.print.As(output.Findings).Row(findingFields(f, s.print.Format == "json")...)
 	})
 	s.eraseBar()
 	if summary.Counts == nil {

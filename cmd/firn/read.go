@@ -12,6 +12,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
+	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/patience"
 )
 
@@ -102,6 +103,7 @@ func runRead(s *session, q firn.Query, wanted func(*firn.Event) bool, withMark b
 		return err
 	}
 	s.noteDerivedTags(&q, "leave out --raw")
+	s.print.As(output.EventsOf(q.Stream))
 	limit := q.Limit
 	if wanted != nil {
 		q.Limit = 0 // it counts those that are wanted

@@ -78,7 +78,7 @@ func (s *session) printRoles(all []firn.Definition) error {
 	for i := range all {
 		fields, err := roleFields(&all[i])
 		if err == nil {
-			err = s.print.Row(fields...)
+			err = s.print.As(output.Roles).Row(fields...)
 		}
 		if err != nil {
 			return err

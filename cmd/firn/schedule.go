@@ -76,7 +76,7 @@ func runScheduleList(s *session, q firn.ScheduleQuery, dueBy string) error {
 		fmt.Fprintln(s.err, "firn: schedules are paused; none fires until firn schedule resume")
 	}
 	return patience.Each(s.patience, s.db.Schedules(s.ctx, q), func(info *firn.ScheduleInfo) error {
-		return s.print.Row(output.ScheduleRow(info, s.print.Format)...)
+		return s.print.As(output.Schedules).Row(output.ScheduleRow(info, s.print.Format)...)
 	})
 }
 

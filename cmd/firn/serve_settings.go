@@ -85,7 +85,7 @@ func (s serveSettings) check(session *session, config server.Config) error {
 			value = cmp.Or(derived[f.Name], value)
 		}
 		if err == nil {
-			err = session.print.Row(output.Text("setting", f.Name), output.Text("source", string(source)), output.Text("value", value))
+			err = session.print.As(output.Settings).Row(output.Text("setting", f.Name), output.Text("source", string(source)), output.Text("value", value))
 		}
 	})
 	if err == nil && len(config.Warnings) > 0 {

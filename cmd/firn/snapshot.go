@@ -50,7 +50,7 @@ func listSnapshots(s *session, stream string) error {
 	s.patience.Rest() // the client has its own timeout for each part of the list
 	for i, err := range s.db.Snapshots(s.ctx, stream) {
 		if err == nil {
-			err = s.print.Row(output.Text("stream", i.Stream), output.Text("fold", i.Fold), output.Number("revision", i.Revision), output.Number("bytes", i.Bytes),
+			err = s.print.As(output.Snapshots).Row(output.Text("stream", i.Stream), output.Text("fold", i.Fold), output.Number("revision", i.Revision), output.Number("bytes", i.Bytes),
 				output.Bool("needed", i.Needed), output.Text("version", i.Version.String()), partialField(&i))
 		}
 		if err != nil {

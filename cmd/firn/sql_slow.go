@@ -48,7 +48,7 @@ func runSlowQueries(s *session) error {
 	}
 	slices.SortStableFunc(all, func(a, b nodeQuery) int { return a.Time.Compare(b.Time) })
 	for _, q := range all {
-		if err := s.print.Row(slices.Insert(output.Fields(q.SlowQuery), 1, output.Text("node", q.node))...); err != nil {
+		if err := s.print.As(output.SlowQueries).Row(slices.Insert(output.Fields(q.SlowQuery), 1, output.Text("node", q.node))...); err != nil {
 			return err
 		}
 	}

@@ -85,9 +85,13 @@ func (s *session) clusterTable(status *wire.ClusterStatus) error {
 	fmt.Fprintf(s.print.W, "leader %s, term %d, access %s, cluster version %d\n", leader, status.Term, status.Access, status.Version)
 	rows := make([][]output.Field, len(status.Nodes))
 	for i := range status.Nodes {
-		rows[i] = nodeFields(&status.Nodes[i])
+		if s.print.Extended() {
+			rows[i] = nodeRow(status, &status.Nodes[i])
+		} else {
+			rows[i] = nodeFields(&status.Nodes[i])
+		}
 	}
-	if err := s.print.Rows(rows); err != nil {
+	if err := s.print.As(output.Nodes).Rows(rows); err != nil {
 		return err
 	}
 	if id := firn.ID(status.Cluster); !id.IsZero() {
@@ -101,7 +105,7 @@ func (s *session) clusterTable(status *wire.ClusterStatus) error {
 		fmt.Fprintln(s.print.W, "last single backup:", status.LastBackup.UTC().Format(time.RFC3339))
 	}
 	for _, warning := range status.Warnings {
-		fmt.Fprintln(s.print.W, "warning:", warning)
+		fmt.Fprintln(s.print.W, s.print.Wrap("warning: "+warning))
 	}
 	for _, t := range status.Tasks {
 		if t.Failures > 0 {
@@ -142,7 +146,7 @@ func runTaskStatus(s *session) error {
 		return firn.Errorf(firn.ErrUnsupported, "the node runs a release that does not report its tasks; upgrade it, or read its log")
 	}
 	for _, t := range status.Tasks {
-		if err := s.print.Row(taskFields(t)...); err != nil {
+		if err := s.print.As(output.Tasks).Row(taskFields(t)...); err != nil {
 			return err
 		}
 	}

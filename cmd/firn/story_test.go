@@ -17,7 +17,7 @@ import (
 // TestStories tells in testdata what scripts may rely on. A step is a command
 // line, with standard input below it, and what it printed:
 //
-//	firn [terminal]
+//	firn [terminal] [width=80]
 //	append order-1 --type OrderPlaced --data '{"total":100.10}'
 //	----
 //	{"stream":"order-1",…}
@@ -47,6 +47,8 @@ func TestStories(t *testing.T) {
 				return ""
 			case "firn":
 				c.terminal = d.HasArg("terminal")
+				c.width = 0
+				d.MaybeScanArgs(t, "width", &c.width)
 				line, stdin, _ := strings.Cut(d.Input, "\n")
 				if over != nil {
 					over.terminal = c.terminal

@@ -72,7 +72,7 @@ func runStreams(s *session, q firn.StreamQuery) error {
 		return err
 	}
 	return patience.Each(s.patience, s.db.Streams(s.ctx, q), func(i *firn.StreamInfo) error {
-		return s.print.Row(streamFields(i, q.Bytes)...)
+		return s.print.As(output.Streams).Row(streamFields(i, q.Bytes)...)
 	})
 }
 

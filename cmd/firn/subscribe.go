@@ -113,6 +113,7 @@ func runSubscribe(s *session, q firn.Query, o *subscribeOptions) error {
 			}
 		}
 	}()
+	s.print.As(output.EventsOf(q.Stream)).Follows = !o.untilCaughtUp
 	if o.marks {
 		s.print.MinWidths = markWidths
 	}
@@ -197,9 +198,5 @@ func printMark(p *output.Printer, m *firn.Mark, note string) error {
 		jsonapi.AddMark(&o, m)
 		return p.Line(o.Bytes())
 	}
-	when := ""
-	if !m.Time.IsZero() {
-		when = jsonline.FormatTime(m.Time)
-	}
-	return p.Cells(output.EventColumns, []string{fmt.Sprint(m.At), m.Stream, "", when, "(" + m.Kind.String() + ")", note})
+	return p.Mark(m, note)
 }

@@ -16,6 +16,9 @@ import (
 	"github.com/firndb/firn/internal/encoding/jsonline"
 )
 
+// traceIDWidth is the width from which a terminal has room for the ids of traced events.
+const traceIDWidth = 120
+
 func newTraceCommand(c *console) *cobra.Command {
 	var limit int
 	cmd := &cobra.Command{
@@ -196,7 +199,12 @@ func (t *tracer) printTraced(e *firn.Event, branch []bool, asked, hasEffects boo
 	if p.Format == "json" {
 		return printTracedJSON(p, e, len(branch), asked, &outstanding)
 	}
-	line := fmt.Sprintf("%s%s  %s/%d  @%d  %s  %v", treePrefix(branch), e.Type, e.Stream, e.Revision, e.Position, jsonline.FormatTime(e.Time), e.ID)
+	line := fmt.Sprintf("%s%s  %s/%d  @%d  %s", treePrefix(branch), e.Type, e.Stream, e.Revision, e.Position, p.Timestamp(e.Time))
+	if !p.Fits() || p.Width >= traceIDWidth {
+		line += "  " + e.ID.String()
+	} else {
+		p.Hide("id")
+	}
 	if len(branch) == 0 && e.CausationID != "" {
 		line += "  caused by " + e.CausationID
 	}

@@ -44,10 +44,10 @@ func (s *session) listUsers(all []firn.Definition) error {
 		if err != nil {
 			return err
 		}
-		if s.print.Format == "table" { // a terminal cuts long rows: the rules come before the history
+		if s.print.Format == "table" { // the rules come before the history
 			fields = slices.Concat(fields[:4], fields[8:], fields[4:8])
 		}
-		if err := s.print.Row(fields...); err != nil {
+		if err := s.print.As(output.Users).Row(fields...); err != nil {
 			return err
 		}
 	}

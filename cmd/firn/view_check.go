@@ -57,7 +57,7 @@ func runViewCheck(s *session, source []byte, strict failOnWarning) error {
 		fields = append(fields, output.Number("partial", check.Partial), output.Number("keyless", check.Keyless))
 		fields = append(fields, output.Fields(jsonapi.ViewCheckOf(&check), "estimated_bytes")...)
 	} else {
-		fields = append(fields, sizeField("estimated_size", check.EstimatedBytes))
+		fields = append(fields, s.sizeField("estimated_size", check.EstimatedBytes))
 	}
 	if err := s.print.Object(fields...); err != nil {
 		return err

@@ -45,9 +45,9 @@ func runViewList(s *session, consistency firn.Consistency) error {
 	for i := range all {
 		fields := output.Fields(jsonapi.ViewOf(&all[i]))
 		if s.print.Format != "json" {
-			fields = append(viewFields(&all[i], "name", "follows", "version", "rows", "failed", "lag"), retentionField(&all[i]), sizeField("size", all[i].Bytes))
+			fields = append(viewFields(&all[i], "name", "follows", "version", "rows", "failed", "lag"), retentionField(&all[i]), s.sizeField("size", all[i].Bytes))
 		}
-		if err := s.print.Row(fields...); err != nil {
+		if err := s.print.As(output.Views).Row(fields...); err != nil {
 			return err
 		}
 	}
@@ -76,9 +76,12 @@ func retentionField(v *firn.View) output.Field {
 }
 
 // sizeField is for people. A size of 0 is not known.
-func sizeField(name string, bytes uint64) output.Field {
+func (s *session) sizeField(name string, bytes uint64) output.Field {
 	if bytes == 0 {
 		return output.TextOrNull(name, "")
+	}
+	if s.print.Wide {
+		return output.Number(name, bytes)
 	}
 	return output.Text(name, humanize.IBytes(bytes))
 }
@@ -113,7 +116,7 @@ func (s *session) printView(d *firn.Definition, v *firn.View) error {
 		columns[i] = c.Name + " " + string(c.Type)
 	}
 	fields := viewFields(v, "name", "follows", "history", "version", "position", "lag", "rows", "failed")
-	if err := s.print.Object(append(fields, output.Text("columns", strings.Join(columns, ", ")), numbersField(d), sizeField("size", v.Bytes))...); err != nil {
+	if err := s.print.Object(append(fields, output.Text("columns", strings.Join(columns, ", ")), numbersField(d), s.sizeField("size", v.Bytes))...); err != nil {
 		return err
 	}
 	fmt.Fprintf(s.print.W, "\n# version %d\n", d.Version)
@@ -159,7 +162,7 @@ func runViewFailures(s *session, q firn.ViewFailureQuery, limit uint64) error {
 		}
 		s.patience.Rest()
 		for _, f := range page {
-			if err := s.print.Row(output.Fields(jsonapi.ViewFailure(f))...); err != nil || q.Limit == 1 {
+			if err := s.print.As(output.ViewFailures).Row(output.Fields(jsonapi.ViewFailure(f))...); err != nil || q.Limit == 1 {
 				return err
 			}
 			q.After, q.Limit = f.Position, q.Limit-min(q.Limit, 1)

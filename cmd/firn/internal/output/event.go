@@ -10,9 +10,6 @@ import (
 	"github.com/firndb/firn/internal/encoding/jsonline"
 )
 
-// EventColumns are the columns of a list of events.
-var EventColumns = []string{"position", "stream", "revision", "time", "type", "data"}
-
 // Event prints one event of a list.
 func (p *Printer) Event(e *firn.Event) error {
 	if p.Format == "json" {
@@ -26,15 +23,32 @@ func (p *Printer) Event(e *firn.Event) error {
 	} else if printable(e.Data) {
 		data = string(e.Data)
 	}
-	if p.Format == "table" && len(e.Tags) > 0 { // scripts rely on the columns of text
+	if p.Fits() && len(e.Tags) > 0 { // the data comes first, so that the tags are cut before it
+		data = strings.TrimSpace(data + " [" + escape.Invisible(strings.Join(e.Tags, ", ")) + "]")
+	} else if p.Format == "table" && len(e.Tags) > 0 { // scripts rely on the columns of text
 		data = strings.TrimSpace("[" + escape.Invisible(strings.Join(e.Tags, ", ")) + "] " + data)
 	}
 	if p.Format == "table" && e.Erased {
 		data = strings.TrimSpace("(erased) " + data)
 	}
-	return p.Cells(EventColumns, []string{
-		fmt.Sprint(e.Position), e.Stream, fmt.Sprint(e.Revision), jsonline.FormatTime(e.Time), e.Type, data,
-	})
+	when := Field{name: "time", Text: jsonline.FormatTime(e.Time), time: e.Time}
+	return p.Row(Number("position", e.Position), Value("stream", e.Stream, nil), Number("revision", e.Revision), when, Value("type", e.Type, nil), Value("data", data, nil))
+}
+
+// Mark prints a mark among the events of a table or of text, with a note in the place of the data.
+func (p *Printer) Mark(m *firn.Mark, note string) error {
+	when := Value("time", "", nil)
+	if !m.Time.IsZero() {
+		when = Time("time", m.Time)
+	}
+	fields := []Field{Number("position", m.At), Value("stream", m.Stream, nil), Value("revision", "", nil), when, Value("type", "("+m.Kind.String()+")", nil), Value("data", note, nil)}
+	if !p.Fits() {
+		return p.Row(fields...)
+	}
+	if p.layout == StreamEvents {
+		p.layout.keep += " position" // a mark has no revision
+	}
+	return p.fitRow(fields, true)
 }
 
 // printable reports whether bytes can go to a terminal as they are.

@@ -15,36 +15,66 @@ type Field struct {
 	name string
 	Text string // in tables and text
 	json []byte
+
+	title string    // replaces the name on a terminal
+	time  time.Time // the value, if it is a time
 }
 
 // Value is a field with one form for people and another in JSON.
-func Value(name, text string, json []byte) Field { return Field{name, text, json} }
+func Value(name, text string, json []byte) Field { return Field{name: name, Text: text, json: json} }
 
 // Text is a string. For people it stays on one line, so that it cannot imitate another field.
-func Text(name, v string) Field { return Field{name, escape.Cell(v), jsonline.AppendString(nil, v)} }
+func Text(name, v string) Field { return Value(name, escape.Cell(v), jsonline.AppendString(nil, v)) }
 
 func Number[N ~uint64 | ~uint32 | ~int](name string, n N) Field {
 	text := fmt.Sprint(n)
-	return Field{name, text, []byte(text)}
+	return Value(name, text, []byte(text))
 }
 func Bool(name string, v bool) Field {
 	text := strconv.FormatBool(v)
-	return Field{name, text, []byte(text)}
+	return Value(name, text, []byte(text))
 }
 func Time(name string, t time.Time) Field {
 	if t.IsZero() {
-		return Field{name, "-", []byte("null")}
+		return Value(name, "-", []byte("null"))
 	}
 	text := jsonline.FormatTime(t)
-	return Field{name, text, jsonline.AppendString(nil, text)}
+	return Field{name: name, Text: text, json: jsonline.AppendString(nil, text), time: t}
 }
-func JSON(name string, json []byte) Field { return Field{name, string(json), json} }
+func JSON(name string, json []byte) Field { return Value(name, string(json), json) }
 
 func TextOrNull(name, v string) Field {
 	if v == "" {
-		return Field{name, "-", []byte("null")}
+		return Value(name, "-", []byte("null"))
 	}
 	return Text(name, v)
+}
+
+// Unknown stands for a number that could not be found out.
+func Unknown(name string) Field { return Value(name, "?", []byte("null")) }
+
+// Estimate is a count that may not be exact. An estimate of 0 says nothing.
+func Estimate(name string, n uint64, exact bool) Field {
+	f := Number(name, n)
+	if exact {
+		return f
+	}
+	if n == 0 {
+		return Unknown(name)
+	}
+	f.Text = "~" + f.Text
+	return f
+}
+
+// Replace puts others in the place of the fields with the same names.
+func Replace(fields []Field, others ...Field) {
+	for i := range fields {
+		for _, other := range others {
+			if other.name == fields[i].name {
+				fields[i] = other
+			}
+		}
+	}
 }
 
 // List is a list of texts.
@@ -54,7 +84,7 @@ func List[T any](name string, items []T) Field {
 		texts[i] = fmt.Sprint(item)
 		quoted[i] = jsonline.AppendString(nil, texts[i])
 	}
-	return Field{name, escape.Cell(strings.Join(texts, " ")), jsonline.List(quoted)}
+	return Value(name, escape.Cell(strings.Join(texts, " ")), jsonline.List(quoted))
 }
 
 // Lines is a field that people see as a line for each text, all but the first indented.
@@ -63,7 +93,7 @@ func Lines(name string, texts []string, json []byte) Field {
 	for i, text := range texts {
 		lines[i] = escape.Cell(text)
 	}
-	return Field{name, strings.Join(lines, "\n  "), json}
+	return Value(name, strings.Join(lines, "\n  "), json)
 }
 
 func ObjectLine(fields []Field) []byte {

@@ -7,9 +7,11 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/firndb/firn/cmd/firn/internal/escape"
+	"github.com/firndb/firn/cmd/firn/internal/textwidth"
 )
 
 // Printer prints what a command answers, in one of three formats. Lists go row
@@ -18,9 +20,20 @@ type Printer struct {
 	W      *bufio.Writer
 	raw    io.Writer // under W, which may escape control characters
 	Format string    // table, json, text
-	Width  int       // cut table rows to this; 0: never
+	Width  int       // of the terminal that tables are fitted to; 0: they are not
+	Wide   bool      // -o wide: a table with every column, exact and uncut
 	Colour bool      // on a terminal, unless NO_COLOR is set
 
+	Follows    bool                 // rows keep coming until the user stops the command
+	Now        func() time.Time     // for ages
+	StoreAhead func() time.Duration // how far the store's clock is ahead of Now; may be nil
+
+	// A table that is fitted to a terminal.
+	layout Layout
+	list   fitted
+	hidden []string // what only -o wide would have shown
+
+	// Any other table.
 	columns   []string
 	MinWidths map[string]int // widths that columns have at least, for what may come after the rows held
 	pending   [][]string     // the first rows of a table, kept to learn how wide its columns are
@@ -36,7 +49,7 @@ func New(out io.Writer, format string, terminal bool) *Printer {
 	if format != "json" || terminal { // JSON in a file or a pipe keeps its bytes
 		w = escape.Controls(out)
 	}
-	return &Printer{W: bufio.NewWriterSize(w, 64<<10), raw: out, Format: format}
+	return &Printer{W: bufio.NewWriterSize(w, 64<<10), raw: out, Format: format, Now: time.Now}
 }
 
 // Object prints an answer that is one thing.
@@ -49,9 +62,12 @@ func (p *Printer) Object(fields ...Field) error {
 		width = max(width, len(f.name))
 	}
 	for _, f := range fields {
-		if p.Format == "text" {
+		switch {
+		case p.Fits():
+			_, _ = fmt.Fprintln(p.W, p.fitField(f, width))
+		case p.Format == "text":
 			fmt.Fprintf(p.W, "%s\t%s\n", f.name, p.Shown(f.name, f.Text))
-		} else {
+		default:
 			fmt.Fprintf(p.W, "%-*s %s\n", width, f.name, p.Shown(f.name, f.Text))
 		}
 	}
@@ -82,11 +98,14 @@ func (p *Printer) Row(fields ...Field) error {
 	if p.Format == "json" {
 		return p.Line(ObjectLine(fields))
 	}
+	if p.Fits() {
+		return p.fitRow(fields, false)
+	}
 	names, cells := make([]string, len(fields)), make([]string, len(fields))
 	for i, f := range fields {
 		names[i], cells[i] = f.name, f.Text
 	}
-	return p.Cells(names, cells)
+	return p.cells(names, cells)
 }
 
 // Rows prints a whole list. Unlike with Row, some rows may have fields that others lack.
@@ -120,8 +139,8 @@ func (p *Printer) Line(json []byte) error {
 	return p.W.WriteByte('\n') // a bufio.Writer keeps its first error
 }
 
-// Cells prints a row as a table or as text.
-func (p *Printer) Cells(columns, cells []string) error {
+// cells prints a row as text, or as a table that is not fitted.
+func (p *Printer) cells(columns, cells []string) error {
 	for i := range cells {
 		cells[i] = p.Shown(columns[i], escape.Cell(cells[i]))
 	}
@@ -141,6 +160,9 @@ func (p *Printer) Cells(columns, cells []string) error {
 
 // Settle prints the head of a table and the rows held so far.
 func (p *Printer) Settle() error {
+	if p.Fits() {
+		return p.settleFitted()
+	}
 	if p.widths != nil || len(p.pending) == 0 {
 		return nil
 	}
@@ -151,7 +173,7 @@ func (p *Printer) Settle() error {
 	p.widths = make([]int, len(head))
 	for _, row := range append([][]string{head}, p.pending...) {
 		for i, cell := range row {
-			p.widths[i] = max(p.widths[i], utf8.RuneCountInString(cell), p.MinWidths[p.columns[i]])
+			p.widths[i] = max(p.widths[i], p.measure(cell), p.MinWidths[p.columns[i]])
 		}
 	}
 	p.tableRow(head)
@@ -162,19 +184,23 @@ func (p *Printer) Settle() error {
 	return nil
 }
 
+// measure returns the width of a cell. Scripts rely on -o table counting characters.
+func (p *Printer) measure(cell string) int {
+	if p.Extended() {
+		return textwidth.Of(cell)
+	}
+	return utf8.RuneCountInString(cell)
+}
+
 func (p *Printer) tableRow(cells []string) error {
 	var b strings.Builder
 	for i, cell := range cells {
 		b.WriteString(cell)
 		if i < len(cells)-1 {
-			b.WriteString(strings.Repeat(" ", max(0, p.widths[i]-utf8.RuneCountInString(cell))+2))
+			b.WriteString(strings.Repeat(" ", max(0, p.widths[i]-p.measure(cell))+2))
 		}
 	}
-	line := b.String()
-	if p.Width > 0 && utf8.RuneCountInString(line) > p.Width {
-		line = string([]rune(line)[:p.Width-1]) + "…"
-	}
-	_, err := fmt.Fprintln(p.W, line)
+	_, err := fmt.Fprintln(p.W, b.String())
 	return err
 }
 

@@ -36,25 +36,27 @@ func (p *Printer) Sample(s *upcaster.Sample) {
 	left, right := sampleLines(&s.Before), sampleLines(&s.After)
 	width := 0
 	for _, line := range left {
-		width = max(width, utf8.RuneCountInString(line))
+		width = max(width, p.measure(line))
 	}
 	most := leftColumnMax
 	if p.Width > 0 {
 		most = max(8, (p.Width-3)/2)
 	}
-	width = min(width, most)
+	if !p.Wide {
+		width = min(width, most)
+	}
 	for i := range max(len(left), len(right)) {
 		var l, r string
 		if i < len(left) {
-			l = cut(left[i], width)
+			l = p.cutSide(left[i], width)
 		}
 		if i < len(right) {
 			r = right[i]
 		}
 		if p.Width > 0 {
-			r = cut(r, most)
+			r = p.cutSide(r, most)
 		}
-		pad := strings.Repeat(" ", width-utf8.RuneCountInString(l))
+		pad := strings.Repeat(" ", width-p.measure(l))
 		fmt.Fprintln(p.W, strings.TrimRight(l+pad+" │ "+r, " "))
 	}
 }
@@ -75,8 +77,11 @@ func sampleLines(e *firn.Event) []string {
 	return append(lines, fmt.Sprintf("(%d bytes of %s)", len(e.Data), e.ContentType))
 }
 
-// cut shortens a line to a width.
-func cut(line string, width int) string {
+// cutSide shortens a line to a width.
+func (p *Printer) cutSide(line string, width int) string {
+	if p.Extended() {
+		return p.cut(line, width)
+	}
 	if utf8.RuneCountInString(line) <= width {
 		return line
 	}

@@ -1,7 +1,7 @@
 package output
 
 import (
-	"unicode/utf8"
+	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
@@ -19,19 +19,40 @@ func (p *Printer) Answer(r *firn.SQLResult) error {
 	for i := range names {
 		names[i] = escape.Line(names[i])
 	}
+	if p.Fits() {
+		return p.fitAnswer(names, r.Rows)
+	}
 	p.widths, p.MinWidths = nil, map[string]int{} // each answer is a table of its own
 	table := make([][]string, len(r.Rows))
 	for n, row := range r.Rows {
 		table[n] = make([]string, len(row))
 		for i, value := range row {
 			table[n][i] = tabular.Text(value)
-			p.MinWidths[names[i]] = max(p.MinWidths[names[i]], min(utf8.RuneCountInString(table[n][i]), alignedMax))
+			p.MinWidths[names[i]] = max(p.MinWidths[names[i]], min(p.measure(table[n][i]), alignedMax))
 		}
 	}
 	for _, cells := range table {
-		if err := p.Cells(names, cells); err != nil {
+		if err := p.cells(names, cells); err != nil {
 			return err
 		}
+	}
+	return p.Flush()
+}
+
+// fitAnswer prints every value as it is: a column's name says nothing about its unit or importance.
+func (p *Printer) fitAnswer(names []string, rows [][]any) error {
+	p.layout, p.list = Layout{}, fitted{}
+	for i := range names {
+		for slices.Contains(names[:i], names[i]) { // escaping can make two names equal
+			names[i] += " "
+		}
+	}
+	fields := make([]Field, len(names))
+	for _, row := range rows {
+		for i, value := range row {
+			fields[i] = Value(names[i], tabular.Text(value), nil)
+		}
+		p.hold(fields, true)
 	}
 	return p.Flush()
 }
