@@ -59,6 +59,10 @@ func checkFlags(t *testing.T, cmd *cobra.Command, help string) {
 	t.Helper()
 	_, flags, _ := strings.Cut(help, "\nFlags:\n")
 	flags, _, _ = strings.Cut(flags, "\nGlobal Flags:\n") // those of the root
+
+	// Join the lines of each wrapped description.
+	flags = regexp.MustCompile(`\n {8,}`).ReplaceAllString(flags, "  ")
+	flags = strings.ReplaceAll(flags, "(default  ", "(default ")
 	for _, was := range flagLine.FindAllStringSubmatch(flags, -1) {
 		f := cmd.Flag(was[2])
 		if was[2] == "help" { // which cobra adds when a command runs
@@ -84,13 +88,15 @@ func checkFlags(t *testing.T, cmd *cobra.Command, help string) {
 func checkArguments(t *testing.T, cmd *cobra.Command, path, help string) {
 	t.Helper()
 	_, usage, _ := strings.Cut(help, "\nUsage:\n  "+path)
-	usage, _, _ = strings.Cut(usage, "\n")
+	usage, _, _ = strings.Cut(usage, "\n\n")
+	usage, _, _ = strings.Cut(usage, "\n  firn ")
+	usage = strings.ReplaceAll(usage, "\n  ", " ") // it may be wrapped
 	if cmd.Args == nil {
 		return
 	}
 	usage = regexp.MustCompile(`^ [a-z]+(\|[a-z]+)+ `).ReplaceAllString(usage, " ") // subcommands are no arguments
 	optional := len(regexp.MustCompile(`\[[A-Z]`).FindAllString(usage, -1))
-	usage = regexp.MustCompile(`\[.*?\]|--[a-z-]+( \S+)?`).ReplaceAllString(usage, "")
+	usage = regexp.MustCompile(`\[.*?\]|\(--.*?\)|--[a-z-]+( \S+)?`).ReplaceAllString(usage, "")
 	usage, _, _ = strings.Cut(usage, " | ")
 	for n := len(strings.Fields(usage)); optional >= 0; n, optional = n+1, optional-1 {
 		if err := cmd.Args(cmd, slices.Repeat([]string{"x"}, n)); err != nil {
