@@ -1,21 +1,7 @@
 package server
 
-import "runtime/debug"
+import "github.com/firndb/firn/internal/version"
 
-// Version returns the version of the software: the module's version if it was
-// built from a release, else the commit, else "devel".
-func Version() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return "devel"
-	}
-	if v := info.Main.Version; v != "" && v != "(devel)" {
-		return v
-	}
-	for _, s := range info.Settings {
-		if s.Key == "vcs.revision" {
-			return s.Value[:min(12, len(s.Value))]
-		}
-	}
-	return "devel"
-}
+// Version returns the version of Firn, such as v1.2.0. A build that is not a release has the suffix
+// -dev, followed by the time and the hash of its commit if Go has recorded them.
+func Version() string { return version.String() }

@@ -76,6 +76,7 @@ func newRootCommand(c *console) *cobra.Command {
 	root.SetOut(c.out)
 	root.SetErr(c.err)
 	c.globalFlags(root)
+	addVersionFlag(c, root)
 	for _, group := range []struct {
 		title    string
 		commands []*cobra.Command

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"runtime"
 	"runtime/debug"
 
@@ -17,6 +18,22 @@ func newVersionCommand(c *console) *cobra.Command {
 		Short: "Show the version of this firn binary",
 		Args:  cmdline.Args(),
 		RunE:  func(cmd *cobra.Command, _ []string) error { return c.local(cmd, runVersion) },
+	}
+}
+
+// addVersionFlag adds firn --version. It prints one line, or with -o the same as firn version.
+func addVersionFlag(c *console, root *cobra.Command) {
+	asked := root.Flags().Bool("version", false, "show the version of this firn binary")
+	otherwise := root.RunE
+	root.RunE = func(cmd *cobra.Command, words []string) error {
+		if !*asked || len(words) > 0 {
+			return otherwise(cmd, words)
+		}
+		if cmd.Flags().Changed("output") {
+			return c.local(cmd, runVersion)
+		}
+		_, err := fmt.Fprintln(c.out, "firn", server.Version())
+		return err
 	}
 }
 
