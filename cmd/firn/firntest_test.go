@@ -125,9 +125,8 @@ func TestFixtureStopsWhenItsTestDies(t *testing.T) {
 	t.Parallel()
 	const dirVariable, died = "FIRN_TEST_DIES_IN", 42
 	if dir := os.Getenv(dirVariable); dir != "" {
-		link := commandLink(t)
 		os.Setenv("TMPDIR", dir)
-		firntest.Start(t, firntest.Options{Binary: link})
+		firntest.Start(t, firntest.Options{})
 		if hasTemporaryStore(dir) {
 			os.Exit(died) // runs no cleanup
 		}
@@ -135,7 +134,7 @@ func TestFixtureStopsWhenItsTestDies(t *testing.T) {
 	}
 	dir := t.TempDir()
 	test := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
-	test.Env = append(os.Environ(), dirVariable+"="+dir)
+	test.Env = append(os.Environ(), dirVariable+"="+dir, "FIRN_BIN="+commandLink(t))
 	if out, err := test.CombinedOutput(); test.ProcessState.ExitCode() != died {
 		t.Fatalf("%v: %s", err, out)
 	}
@@ -143,6 +142,9 @@ func TestFixtureStopsWhenItsTestDies(t *testing.T) {
 		if time.Since(began) > time.Minute {
 			t.Fatal("the server has not removed its data")
 		}
+	}
+	if left, err := os.ReadDir(dir); len(left) > 0 || err != nil {
+		t.Errorf("the fixture has left %v (%v)", left, err)
 	}
 }
 

@@ -30,6 +30,7 @@ type upOptions struct {
 	port  int
 	temp  bool
 
+	stopOnEOF   bool
 	testClock   bool
 	example     bool
 	live        bool
@@ -52,6 +53,10 @@ The nodes listen for clients on consecutive ports, starting at --port. Each node
 uses its client port plus 10 for traffic between nodes, and its client port plus 20 for
 the console, the HTTP API and metrics.
 
+With --port 0, each start chooses free ports, and the KurrentDB protocol is disabled
+unless --kurrentdb-port is given. Once the cluster is ready, -o json prints one line for
+each node, with its addresses.
+
 With --example, the first start fills the store with a generated shop: six months of
 orders, a fold, views, an upcaster, consumer groups, deadlines, and a stuck order.
 The data is stored in ./firn-example, unless --dir or --temp is given, and your changes
@@ -70,12 +75,14 @@ reuses that copy; remove the directory to get a fresh copy. --bucket-key and
 
 With --temp --test-clock, tests can skip time with firn clock advance.
 
-With FIRN_UP_STOP_ON_EOF=1, the cluster also stops at the end of standard input. A test
-that holds a pipe to it then leaves no server running, even if the test is killed.`,
+With --stop-on-stdin-close or FIRN_UP_STOP_ON_EOF=1, the cluster also stops at the end
+of standard input. A test that holds a pipe to it then leaves no server running, even if
+the test is killed.`,
 		Example: `  firn up
   firn up --example
   firn up --example --live
   firn up --temp --test-clock
+  firn up --temp --port 0 --stop-on-stdin-close -o json
   firn up --from s3://firn/shop --bucket-key bucket.key --temp`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -95,6 +102,9 @@ that holds a pipe to it then leaves no server running, even if the test is kille
 			if o.example && !cmd.Flags().Changed("dir") {
 				o.dir = exampleDir
 			}
+			if o.port == 0 && !cmd.Flags().Changed("kurrentdb-port") {
+				o.kurrentPort = 0
+			}
 			if err := local.CheckBucketFlags(o.nodeFlags(cmd.Flags()), &o.bucket); err != nil {
 				return err
 			}
@@ -104,10 +114,11 @@ that holds a pipe to it then leaves no server running, even if the test is kille
 	f := cmd.Flags()
 	f.IntVar(&o.nodes, "nodes", 3, "number of nodes, from 1 to 9")
 	flags.AddDirectory(f, &o.dir, "dir", "firn-data", "data directory")
-	f.IntVar(&o.port, "port", 7400, "client port of the first node")
+	f.IntVar(&o.port, "port", 7400, "client port of the first node, or 0 to choose free ports")
 	f.IntVar(&o.kurrentPort, "kurrentdb-port", 2113, "port of the first node for KurrentDB clients, or 0 to disable the KurrentDB protocol")
 	f.BoolVar(&o.showDeleted, "kurrentdb-show-deleted", false, "include soft-deleted and expired events in $all and its subscriptions until a scavenge, as KurrentDB does")
 	f.BoolVar(&o.temp, "temp", false, "store the data in a temporary directory that is removed on exit")
+	f.BoolVar(&o.stopOnEOF, "stop-on-stdin-close", false, "stop when standard input is closed, such as a pipe from a parent process that has ended")
 	f.BoolVar(&o.testClock, "test-clock", false, "let firn clock advance move the time forward; requires --temp, and excludes --bucket and --from")
 	f.BoolVar(&o.example, "example", false, "start with a generated example shop, stored in ./"+exampleDir)
 	f.BoolVar(&o.live, "live", false, "keep placing new orders in the example shop; implies --example")
@@ -121,7 +132,7 @@ func (o *upOptions) check(dirGiven bool) error {
 	switch {
 	case o.nodes < 1 || o.nodes > 9:
 		return usage("--nodes %d; want 1 to 9", o.nodes)
-	case o.port < 1 || o.port+20+o.nodes > 65536:
+	case o.port < 0 || o.port+20+o.nodes > 65536:
 		return usage("--port %d; want 1 to %d, since %d above it are used too", o.port, 65536-20-o.nodes, 20+o.nodes-1)
 	case o.kurrentPort < 0 || o.kurrentPort+o.nodes > 65536:
 		return usage("--kurrentdb-port %d; want 1 to %d, or 0 for none", o.kurrentPort, 65536-o.nodes)
@@ -207,7 +218,7 @@ func kindOfDir(dir string) (dirkind.Kind, error) {
 // upOpenFilesLow is the share of one node below which firn up warns.
 const upOpenFilesLow = 2048
 
-// stopOnEOFVariable is not a flag, because the clients' fixtures also start releases that lack it.
+// stopOnEOFVariable is for the clients' fixtures, which also start releases that lack the flag.
 const stopOnEOFVariable = "FIRN_UP_STOP_ON_EOF"
 
 // untilEOF returns a context that also ends when the input does.
@@ -221,7 +232,7 @@ func untilEOF(ctx context.Context, in io.Reader) context.Context {
 }
 
 func runUp(s *session, o upOptions) (err error) {
-	if isOn(s.env(stopOnEOFVariable)) {
+	if o.stopOnEOF || isOn(s.env(stopOnEOFVariable)) {
 		s.ctx = untilEOF(s.ctx, s.in)
 	}
 	if o.temp {
@@ -244,10 +255,9 @@ func runUp(s *session, o upOptions) (err error) {
 	if err := o.claimDir(); err != nil {
 		return err
 	}
-	places := make([]server.Addresses, o.nodes)
-	for i := range places {
-		at := func(port int) string { return fmt.Sprintf("127.0.0.1:%d", port+i) }
-		places[i] = server.Addresses{Client: at(o.port), Peer: at(o.port + 10), HTTP: at(o.port + 20)}
+	places, err := o.addresses()
+	if err != nil {
+		return err
 	}
 	var level slog.LevelVar
 	level.Set(slog.LevelError) // nodes that start one by one miss each other, and say so
@@ -286,7 +296,7 @@ func runUp(s *session, o upOptions) (err error) {
 	l.OfferKurrentDB(s.ctx, s.err)
 	level.Set(slog.LevelWarn)
 	if o.example && !filled {
-		if err := s.fillExample(l, o.dir); s.ctx.Err() != nil {
+		if err := s.fillExample(l, o.dir, o.temp); s.ctx.Err() != nil {
 			return nil // the next start continues
 		} else if err != nil {
 			return err

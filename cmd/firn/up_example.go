@@ -44,11 +44,14 @@ func claimExampleDir(dir string) (filled bool, err error) {
 }
 
 // fillExample fills a cluster with the shop, or completes what an earlier start began.
-func (s *session) fillExample(l *local.Cluster, dir string) error {
+func (s *session) fillExample(l *local.Cluster, dir string, temp bool) error {
 	fmt.Fprintln(s.err, "filling the store with an example shop")
 	db, err := client.Dial(s.ctx, l.Addrs(), client.Options{Name: "firn up"})
 	if err == nil {
 		err = errors.Join(shop.Fill(s.ctx, db, s.now()), db.Close())
+	}
+	if err != nil && temp {
+		return fmt.Errorf("the example is not complete: %w; run the command again", err)
 	}
 	if err != nil {
 		return fmt.Errorf("the example is not complete: %w; start it again to continue, or remove %s to start over", err, dir)

@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -17,6 +18,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/server"
 )
 
@@ -41,8 +43,31 @@ const (
 )
 
 // Fill fills an empty store with a shop whose past ends now. Each step can be repeated, so
-// another call completes one that was interrupted.
+// another call completes one that was interrupted. It retries by itself after a change of leader.
 func Fill(ctx context.Context, db *client.Client, now time.Time) error {
+	const triesMax, pause = 20, 500 * time.Millisecond
+	for tries := 1; ; tries++ {
+		err := fillOnce(ctx, db, now)
+		if !isTransient(err) || tries == triesMax {
+			return err
+		}
+		if err := sleep.For(ctx, pause); err != nil {
+			return err
+		}
+	}
+}
+
+func isTransient(err error) bool {
+	e, ok := errors.AsType[*firn.Error](err)
+	if !ok || e.Kind == firn.ErrNoSpace {
+		return false
+	}
+	// A write with an unknown outcome can commit after the next try has looked for it.
+	committedLate := e.Kind == firn.ErrConflict || e.Kind == firn.ErrAlreadyExists
+	return committedLate || e.Kind == firn.ErrUnknown || e.Retry() != firn.RetryNo
+}
+
+func fillOnce(ctx context.Context, db *client.Client, now time.Time) error {
 	p := generate()
 	opened, err := p.record(ctx, db, now.Add(-age))
 	if err != nil {
@@ -157,13 +182,23 @@ func catchUp(ctx context.Context, db *client.Client, group string, handle func(*
 	return nil
 }
 
-// waitForViews returns once the first query of a user would be answered.
+// waitForViews returns once the first query of a user would be answered. It runs no query, because
+// one that waits for a view is logged as slow.
 func waitForViews(ctx context.Context, db *client.Client) error {
-	const patience, pause = time.Minute, 50 * time.Millisecond
+	const patience, pause = 5 * time.Minute, 50 * time.Millisecond
 	for begun := time.Now(); ; time.Sleep(pause) {
-		_, err := db.SQL(ctx, firn.SQLQuery{SQL: "SELECT 1 FROM orders, order_lines, customers, daily_revenue LIMIT 1"})
-		if building := errors.Is(err, firn.ErrUnavailable); !building || time.Since(begun) > patience {
+		views, err := db.Views(ctx, firn.Consistency{})
+		if err != nil {
 			return err
+		}
+		i := slices.IndexFunc(views, func(v firn.View) bool { return v.Version == 0 })
+		switch {
+		case i < 0:
+			return nil
+		case views[i].Trouble != "":
+			return firn.Errorf(firn.ErrUnavailable, "the view %s cannot be built: %s", views[i].Name, views[i].Trouble)
+		case time.Since(begun) > patience:
+			return fmt.Errorf("the view %s is not built after %v", views[i].Name, patience)
 		}
 	}
 }

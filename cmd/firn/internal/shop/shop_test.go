@@ -19,7 +19,7 @@ func TestFillCompletesAnInterruptedFill(t *testing.T) {
 	for _, steps := range []int{0, 1, 2, 3, 5} {
 		t.Run(fmt.Sprint(steps, " steps"), func(t *testing.T) {
 			t.Parallel()
-			db := servertest.StartInMemory(t, 1, func(int, *server.Config) {}).Dial()
+			db := servertest.StartInMemory(t, 1, func(_ int, c *server.Config) { c.SlowQuery = time.Nanosecond }).Dial()
 			ctx, now, p := t.Context(), time.Now(), generate()
 			opened := now.Add(-age - time.Hour)
 			for _, step := range []func() error{
@@ -35,6 +35,9 @@ func TestFillCompletesAnInterruptedFill(t *testing.T) {
 			}
 			if err := Fill(ctx, db, now); err != nil {
 				t.Fatal(err)
+			}
+			if slow, err := db.SlowQueries(ctx, ""); err != nil || slow.Total > 0 {
+				t.Errorf("on a slow machine, filling would warn of %d queries (%v)", slow.Total, err)
 			}
 
 			stored := 0
