@@ -34,6 +34,8 @@ jobs:
         run: |
           sudo dpkg -i dist/firn_*_linux_amd64.deb
           firn version | jq -e '.version == env.GITHUB_REF_NAME'
+      - name: Check the packages for pip and npm
+        run: .ci/projects dist
       - name: Publish
         env:
           GH_TOKEN: ${{ github.token }}

@@ -25,6 +25,8 @@ const (
 var (
 	readyLine = regexp.MustCompile(`(?m)^ready[;,]`)
 	portTaken = regexp.MustCompile(`(?i)in use|only one usage`)
+
+	portZeroRefused = regexp.MustCompile(`--port 0\b`)
 )
 
 // process is a running firn up.
@@ -48,31 +50,29 @@ func (o *Options) command(args ...string) *exec.Cmd {
 	return cmd
 }
 
-// startProcess tries several blocks of ports, because nobody can reserve one for firn up.
-func startProcess(o *Options, dir string) (*process, error) {
-	for tries := 1; ; tries++ {
-		p, output, err := startOn(o, dir, portMin+rand.IntN(portMax-portMin))
+// startProcess lets firn up choose its ports. Releases before 0.5 cannot, so it tries random ones for them.
+func startProcess(o *Options) (*process, error) {
+	for tries, port := 1, 0; ; tries++ {
+		p, output, err := startOn(o, port)
 		if err == nil {
 			return p, nil
 		}
-		if tries == startTries || !portTaken.MatchString(output) {
+		if retry := portZeroRefused.MatchString(output) || portTaken.MatchString(output); !retry || tries == startTries {
 			return nil, fmt.Errorf("%w\n%s", err, output)
 		}
+		port = portMin + rand.IntN(portMax-portMin)
 	}
 }
 
-func startOn(o *Options, dir string, port int) (_ *process, output string, _ error) {
-	log, err := os.CreateTemp(dir, "log")
-	if err != nil {
-		return nil, "", err
-	}
-	defer log.Close()
+func startOn(o *Options, port int) (_ *process, output string, err error) {
 	args := []string{"up", "--temp", fmt.Sprint("--nodes=", cmp.Or(o.Nodes, 1)), fmt.Sprint("--port=", port), "--kurrentdb-port=0"}
 	if o.TestClock {
 		args = append(args, "--test-clock")
 	}
 	p := &process{cmd: o.command(slices.Concat(args, o.Args, []string{"--output=json"})...), ended: make(chan struct{})}
+	log := &transcript{}
 	p.cmd.Stdout, p.cmd.Stderr = log, log
+	p.cmd.WaitDelay = time.Second // if Binary is a script, its child may keep the output open
 	// cmd holds the pipe until Wait returns. If the test is killed, the pipe closes and the server stops.
 	p.cmd.Env = append(p.cmd.Env, "FIRN_UP_STOP_ON_EOF=1")
 	if _, err := p.cmd.StdinPipe(); err != nil {
@@ -85,21 +85,17 @@ func startOn(o *Options, dir string, port int) (_ *process, output string, _ err
 		_ = p.cmd.Wait() // its output says why it has ended
 		close(p.ended)
 	}()
-	if output, err = p.awaitReady(log.Name()); err != nil {
+	if output, err = p.awaitReady(log); err != nil {
 		p.stop()
 		return nil, output, err
 	}
 	return p, output, nil
 }
 
-func (p *process) awaitReady(log string) (output string, _ error) {
+func (p *process) awaitReady(log *transcript) (output string, _ error) {
 	for began := time.Now(); time.Since(began) < startTimeout; {
 		hasEnded := p.endsWithin(startPoll)
-		text, err := os.ReadFile(log)
-		if err != nil {
-			return "", err
-		}
-		output = string(text)
+		output = log.String()
 		if hasEnded {
 			return output, fmt.Errorf("firn up ended before it was ready: %v", p.cmd.ProcessState)
 		}

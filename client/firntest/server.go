@@ -46,7 +46,7 @@ type Server struct {
 // Start starts a store without events on loopback. It is stopped and removed when the test ends.
 func Start(t testing.TB, o Options) *Server {
 	t.Helper()
-	p, err := startProcess(&o, t.TempDir())
+	p, err := startProcess(&o)
 	if err != nil {
 		t.Fatal(err)
 	}

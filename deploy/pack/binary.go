@@ -36,16 +36,18 @@ func readBinary(path string) (*binary, error) {
 		settings[s.Key] = s.Value
 	}
 	b := &binary{
-		program: file{name: filepath.Base(path), data: data, mode: 0o755},
+		program: file{Name: filepath.Base(path), Data: data, Mode: 0o755},
 		os:      settings["GOOS"],
 		arch:    settings["GOARCH"],
 		module:  info.Main.Path,
-		version: strings.TrimPrefix(info.Main.Version, "v"),
 		commit:  settings["vcs.revision"],
 	}
 	b.committed, err = time.Parse(time.RFC3339, settings["vcs.time"])
 	if err != nil || settings["vcs.modified"] != "false" {
 		return nil, fmt.Errorf("%s was not built from a clean clone; use deploy/release", path)
+	}
+	if b.version, err = b.versionFor(info.Main.Version); err != nil {
+		return nil, err
 	}
 	if b.dependencies, err = goDependencies(info); err != nil {
 		return nil, err
@@ -63,8 +65,24 @@ func readBinary(path string) (*binary, error) {
 		b.dependencies = append(b.dependencies, libc)
 	}
 	license, err := os.ReadFile("LICENSE")
-	b.licenses = []file{{name: "LICENSE", data: license}, thirdPartyLicenses(b.dependencies)}
+	b.licenses = []file{{Name: "LICENSE", Data: license}, thirdPartyLicenses(b.dependencies)}
 	return b, err
+}
+
+// versionFor returns what the binary reports, given the version that Go has recorded; see internal/version.
+func (b *binary) versionFor(recorded string) (string, error) {
+	text, err := os.ReadFile("internal/version/VERSION")
+	if err != nil {
+		return "", err
+	}
+	number, commit := strings.TrimSpace(string(text)), b.commit[:12]
+	switch {
+	case recorded == "v"+number:
+		return number, nil
+	case strings.HasSuffix(recorded, commit):
+		return fmt.Sprintf("%s-dev.%s.g%s", number, b.committed.UTC().Format("20060102150405"), commit), nil
+	}
+	return "", fmt.Errorf("the commit is tagged %s, but its version is %s; run deploy/set-version, commit, and tag that commit", recorded, number)
 }
 
 // fileName names one of the target's files in the release.

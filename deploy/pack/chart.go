@@ -4,6 +4,8 @@ import (
 	"io/fs"
 	"os"
 	"regexp"
+
+	"github.com/firndb/firn/deploy/pack/internal/archive"
 )
 
 var chartVersions = regexp.MustCompile(`(?m)^(version|appVersion): .*$`)
@@ -20,12 +22,12 @@ func packChart(b *binary) (file, error) {
 		if name == "firn/Chart.yaml" {
 			data = chartVersions.ReplaceAll(data, []byte("$1: "+b.version))
 		}
-		files = append(files, file{name: name, data: data})
+		files = append(files, file{Name: name, Data: data})
 		return err
 	})
 	if err != nil {
 		return file{}, err
 	}
-	data, err := tarOf(files, b.committed)
-	return file{name: "firn-" + b.version + ".tgz", data: gzipOf(data)}, err
+	data, err := archive.Tar(files, b.committed)
+	return file{Name: "firn-" + b.version + ".tgz", Data: archive.Gzip(data)}, err
 }

@@ -124,5 +124,5 @@ func thirdPartyLicenses(dependencies []dependency) file {
 	for _, d := range dependencies {
 		text = fmt.Appendf(text, "\n======== %s %s\n\n%s", d.name, d.version, d.notices)
 	}
-	return file{name: "THIRD-PARTY-LICENSES", data: text}
+	return file{Name: "THIRD-PARTY-LICENSES", Data: text}
 }

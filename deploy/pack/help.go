@@ -11,6 +11,8 @@ import (
 
 	"github.com/cpuguy83/go-md2man/v2/md2man"
 	"github.com/spf13/cobra"
+
+	"github.com/firndb/firn/deploy/pack/internal/archive"
 )
 
 // helpFiles returns the manual page and the shell completions.
@@ -21,10 +23,10 @@ func helpFiles(b *binary) ([]file, error) {
 	page, err := manual(b)
 	err = errors.Join(err, firn.GenBashCompletionV2(&bash, true), firn.GenZshCompletion(&zsh), firn.GenFishCompletion(&fish, true))
 	return []file{
-		{name: "firn.1.gz", data: gzipOf(page)},
-		{name: "completions/firn.bash", data: bash.Bytes()},
-		{name: "completions/firn.zsh", data: zsh.Bytes()},
-		{name: "completions/firn.fish", data: fish.Bytes()},
+		{Name: "firn.1.gz", Data: archive.Gzip(page)},
+		{Name: "completions/firn.bash", Data: bash.Bytes()},
+		{Name: "completions/firn.zsh", Data: zsh.Bytes()},
+		{Name: "completions/firn.fish", Data: fish.Bytes()},
 	}, err
 }
 

@@ -7,20 +7,22 @@ import (
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"golang.org/x/crypto/x509roots/fallback/bundle"
+
+	"github.com/firndb/firn/deploy/pack/internal/archive"
 )
 
 const imageUser = 65532
 
 // packImage makes the container image. deploy/Containerfile describes the same one.
 func packImage(b *binary) (file, error) {
-	root, err := tarOf(append([]file{
+	root, err := archive.Tar(append([]file{
 		b.program,
-		{name: "data/", mode: 0o700, owner: imageUser},
-		{name: "etc/", mode: 0o755},
-		{name: "etc/ssl/", mode: 0o755},
-		{name: "etc/ssl/certs/", mode: 0o755},
-		{name: "etc/ssl/certs/ca-certificates.crt", data: publicAuthorities()},
-		{name: "tmp/", mode: 0o1777},
+		{Name: "data/", Mode: 0o700, Owner: imageUser},
+		{Name: "etc/", Mode: 0o755},
+		{Name: "etc/ssl/", Mode: 0o755},
+		{Name: "etc/ssl/certs/", Mode: 0o755},
+		{Name: "etc/ssl/certs/ca-certificates.crt", Data: publicAuthorities()},
+		{Name: "tmp/", Mode: 0o1777},
 	}, b.licenses...), b.committed)
 	if err != nil {
 		return file{}, err
@@ -48,7 +50,7 @@ func packImage(b *binary) (file, error) {
 			"org.opencontainers.image.licenses": "Apache-2.0",
 		},
 	})
-	return file{name: b.fileName("oci.tar"), data: data}, err
+	return file{Name: b.fileName("oci.tar"), Data: data}, err
 }
 
 // publicAuthorities returns Mozilla's root certificates, at the version that go.mod

@@ -3,18 +3,21 @@
 //
 //	pack DIRECTORY BINARY...
 //
-// The version and every date come from what Go recorded in the binaries, never
-// from this machine, so that the files are reproducible.
+// The version and every date come from the sources and from what Go recorded in the
+// binaries, never from this machine, so that the files are reproducible.
 package main
 
 import (
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"log"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/firndb/firn/deploy/pack/internal/archive"
+	"github.com/firndb/firn/deploy/pack/internal/language"
 )
 
 func main() {
@@ -35,43 +38,34 @@ func run(dir string, binaries []string) error {
 		if err != nil {
 			return err
 		}
-		formats := []func(*binary) (file, error){packArchive, packSBOM}
+		formats := []func(*binary) (file, error){packArchive, packSBOM, packServerWheel, packServerNPM}
 		if b.os == "linux" {
 			formats = append(formats, packDeb, packRPM, packImage)
 		}
 		if i == 0 { // the same for all targets
-			formats = append(formats, packChart)
+			formats = append(formats, packChart, packClientWheel, packClientNPM)
 		}
 		for _, pack := range formats {
 			f, err := pack(b)
+			if errors.Is(err, language.ErrNoTool) {
+				log.Print("left out: ", err)
+				continue
+			}
 			if err != nil {
 				return fmt.Errorf("%s/%s: %w", b.os, b.arch, err)
 			}
 			release = append(release, f)
 		}
 	}
-	return writeFiles(dir, append(release, checksums(release)))
+	return archive.Write(dir, append(release, checksums(release)))
 }
 
 // checksums returns the list that sha256sum --check reads.
 func checksums(files []file) file {
-	byName := func(a, b file) int { return strings.Compare(a.name, b.name) }
+	byName := func(a, b file) int { return strings.Compare(a.Name, b.Name) }
 	var list []byte
 	for _, f := range slices.SortedFunc(slices.Values(files), byName) {
-		list = fmt.Appendf(list, "%x  %s\n", sha256.Sum256(f.data), f.name)
+		list = fmt.Appendf(list, "%x  %s\n", sha256.Sum256(f.Data), f.Name)
 	}
-	return file{name: "SHA256SUMS", data: list}
-}
-
-func writeFiles(dir string, files []file) error {
-	for _, f := range files {
-		path := filepath.Join(dir, f.name)
-		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-			return err
-		}
-		if err := os.WriteFile(path, f.data, 0o644); err != nil {
-			return err
-		}
-	}
-	return nil
+	return file{Name: "SHA256SUMS", Data: list}
 }

@@ -8,13 +8,15 @@ import (
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/types"
+
+	"github.com/firndb/firn/deploy/pack/internal/archive"
 )
 
 // imageArchive returns an OCI image layout with one layer, as a tar file. It also has
 // Docker's manifest.json, which docker load needs unless it stores images in containerd.
 func imageArchive(b *binary, root []byte, config v1.Config) ([]byte, error) {
-	l := layout{files: []file{{name: "blobs/", mode: 0o755}, {name: "blobs/sha256/", mode: 0o755}}}
-	layer := l.addBlob(types.OCILayer, gzipOf(root))
+	l := layout{files: []file{{Name: "blobs/", Mode: 0o755}, {Name: "blobs/sha256/", Mode: 0o755}}}
+	layer := l.addBlob(types.OCILayer, archive.Gzip(root))
 	configFile := l.addBlob(types.OCIConfigJSON, l.encode(v1.ConfigFile{
 		OS: b.os, Architecture: b.arch, Created: v1.Time{Time: b.committed}, Config: config,
 		RootFS: v1.RootFS{Type: "layers", DiffIDs: []v1.Hash{digest(root)}},
@@ -36,7 +38,7 @@ func imageArchive(b *binary, root []byte, config v1.Config) ([]byte, error) {
 	if l.err != nil {
 		return nil, l.err
 	}
-	return tarOf(l.files, b.committed)
+	return archive.Tar(l.files, b.committed)
 }
 
 // layout collects the files of an image, and the errors of encoding them.
@@ -47,12 +49,12 @@ type layout struct {
 
 func (l *layout) addBlob(mediaType types.MediaType, data []byte) v1.Descriptor {
 	d := v1.Descriptor{MediaType: mediaType, Size: int64(len(data)), Digest: digest(data)}
-	l.files = append(l.files, file{name: blobPath(d), data: data})
+	l.files = append(l.files, file{Name: blobPath(d), Data: data})
 	return d
 }
 
 func (l *layout) addJSON(name string, value any) {
-	l.files = append(l.files, file{name: name, data: l.encode(value)})
+	l.files = append(l.files, file{Name: name, Data: l.encode(value)})
 }
 
 func (l *layout) encode(value any) []byte {

@@ -8,6 +8,8 @@ import (
 	"github.com/goreleaser/nfpm/v2"
 	"github.com/goreleaser/nfpm/v2/deb"
 	"github.com/goreleaser/nfpm/v2/rpm"
+
+	"github.com/firndb/firn/deploy/pack/internal/archive"
 )
 
 func packDeb(b *binary) (file, error) { return packPackage(b, "deb", deb.Default) }
@@ -34,7 +36,7 @@ func packPackage(b *binary, format string, packager nfpm.Packager) (file, error)
 	info.MTime = b.committed
 	var out bytes.Buffer
 	err = packager.Package(info, &out)
-	return file{name: b.fileName(format), data: out.Bytes()}, err
+	return file{Name: b.fileName(format), Data: out.Bytes()}, err
 }
 
 // stage writes the generated files of a package to dir, where nfpm reads them.
@@ -48,5 +50,5 @@ func stage(b *binary, dir string) error {
 		return err
 	}
 	unit = bytes.ReplaceAll(unit, []byte("/usr/local/bin/"), []byte("/usr/bin/"))
-	return writeFiles(dir, slices.Concat(help, b.licenses, []file{b.program, {name: "firn.service", data: unit}}))
+	return archive.Write(dir, slices.Concat(help, b.licenses, []file{b.program, {Name: "firn.service", Data: unit}}))
 }

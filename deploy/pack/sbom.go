@@ -15,7 +15,7 @@ import (
 func packSBOM(b *binary) (file, error) {
 	firn := component(dependency{name: b.module, version: "v" + b.version, ecosystem: "golang", licenses: []string{"Apache-2.0"}})
 	firn.Type = cdx.ComponentTypeApplication
-	firn.Hashes = &[]cdx.Hash{{Algorithm: cdx.HashAlgoSHA256, Value: fmt.Sprintf("%x", sha256.Sum256(b.program.data))}}
+	firn.Hashes = &[]cdx.Hash{{Algorithm: cdx.HashAlgoSHA256, Value: fmt.Sprintf("%x", sha256.Sum256(b.program.Data))}}
 	var components []cdx.Component
 	var refs []string
 	for _, d := range b.dependencies {
@@ -29,7 +29,7 @@ func packSBOM(b *binary) (file, error) {
 
 	var out bytes.Buffer
 	err := cdx.NewBOMEncoder(&out, cdx.BOMFileFormatJSON).SetPretty(true).EncodeVersion(bom, cdx.SpecVersion1_6)
-	return file{name: b.fileName("cdx.json"), data: out.Bytes()}, err
+	return file{Name: b.fileName("cdx.json"), Data: out.Bytes()}, err
 }
 
 func component(d dependency) cdx.Component {

@@ -9,9 +9,11 @@ import subprocess
 import tempfile
 import time
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
+from importlib import metadata
 from pathlib import Path
+from typing import BinaryIO
 
 import httpx
 
@@ -23,12 +25,39 @@ class Started:
     cluster_id: str
 
 
+@dataclass(frozen=True)
+class _Log:
+    writer: BinaryIO
+    reader: BinaryIO
+
+    def text(self) -> str:
+        self.reader.seek(0)
+        return self.reader.read().decode(errors="replace")
+
+
 def binary() -> str:
-    """Returns the path of the firn command: FIRN_BIN, or the one on PATH."""
-    name = os.environ.get("FIRN_BIN") or "firn"
+    """Returns the path of the firn command: FIRN_BIN, the package firndb-server, or the one on PATH."""
+    name = os.environ.get("FIRN_BIN") or _packaged() or "firn"
     if path := shutil.which(name):
         return path
-    raise FileNotFoundError(f"there is no program {name!r}; put firn on PATH, or its path in FIRN_BIN")
+    raise FileNotFoundError(
+        f"there is no program {name!r}; install the firndb-server wheel of a Firn release, "
+        "put firn on PATH, or set FIRN_BIN to its path"
+    )
+
+
+def _packaged() -> str | None:
+    try:
+        package = metadata.distribution("firndb-server")
+    except metadata.PackageNotFoundError:
+        return None
+    program = "firn.exe" if os.name == "nt" else "firn"
+    recorded = [str(file) for file in package.files or () if file.name == program]
+    for name in [f"bin/{program}", *recorded]:  # pip install --target uses bin, but records another path
+        path = Path(str(package.locate_file(name)))
+        if path.is_file():
+            return str(path.resolve())
+    return None
 
 
 @contextmanager
@@ -38,20 +67,35 @@ def firn_up(
     if isinstance(args, str):
         raise TypeError(f"args is the string {args!r}; give a list of flags")
     flags = ["--temp", f"--nodes={nodes}", "--kurrentdb-port=0", *(["--test-clock"] if test_clock else [])]
-    with tempfile.TemporaryDirectory() as directory:
-        log = Path(directory, "log")
-        for _ in range(10):  # nobody can reserve a block of ports for it
-            port = random.SystemRandom().randrange(10000, 30000)  # below those of outgoing connections
-            with _running([binary(), "up", *flags, f"--port={port}", *args, "--output=json"], log) as process:
-                if _becomes_ready(process, log):
-                    started = _started(log.read_text())
-                    if definitions is not None:
-                        _apply(definitions, started)
-                    yield started
-                    return
-            if not re.search("in use|only one usage", log.read_text(), re.IGNORECASE):
-                break
-        raise RuntimeError(f"firn up did not start:\n{log.read_text()}")
+    port = 0
+    for _ in range(10):
+        command = [binary(), "up", *flags, f"--port={port}", *args, "--output=json"]
+        with _temporary_log() as log, _running(command, log.writer) as process:
+            if _becomes_ready(process, log):
+                started = _started(log.text())
+                if definitions is not None:
+                    _apply(definitions, started)
+                yield started
+                return
+            output = log.text()
+        # Releases before 0.5 refuse port 0, and a random port may be taken.
+        if not re.search(r"--port 0\b|in use|only one usage", output, re.IGNORECASE):
+            break
+        port = random.SystemRandom().randrange(10000, 30000)  # below those of outgoing connections
+    raise RuntimeError(f"firn up did not start:\n{output}")
+
+
+@contextmanager
+def _temporary_log() -> Iterator[_Log]:
+    """The file is unlinked at once, so that it does not outlast a test that is killed."""
+    descriptor, path = tempfile.mkstemp(prefix="firn-log-")
+    try:
+        with open(descriptor, "wb") as writer, open(path, "rb") as reader:
+            with suppress(PermissionError):  # Windows cannot remove an open file
+                os.unlink(path)
+            yield _Log(writer, reader)
+    finally:
+        Path(path).unlink(missing_ok=True)
 
 
 def _environment() -> dict[str, str]:
@@ -60,13 +104,10 @@ def _environment() -> dict[str, str]:
 
 
 @contextmanager
-def _running(command: list[str], log: Path) -> "Iterator[subprocess.Popen[bytes]]":
+def _running(command: list[str], out: BinaryIO) -> "Iterator[subprocess.Popen[bytes]]":
     # If the test is killed, the pipe closes and the server stops.
     environment = _environment() | {"FIRN_UP_STOP_ON_EOF": "1"}
-    with (
-        log.open("wb") as out,
-        subprocess.Popen(command, stdin=subprocess.PIPE, stdout=out, stderr=out, env=environment) as child,
-    ):
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=out, stderr=out, env=environment) as child:
         try:
             yield child
         finally:
@@ -77,13 +118,13 @@ def _running(command: list[str], log: Path) -> "Iterator[subprocess.Popen[bytes]
                 child.kill()
 
 
-def _becomes_ready(process: "subprocess.Popen[bytes]", log: Path) -> bool:
+def _becomes_ready(process: "subprocess.Popen[bytes]", log: _Log) -> bool:
     end = time.monotonic() + 60
-    while not re.search(b"^ready[;,]", log.read_bytes(), re.MULTILINE):
+    while not re.search("^ready[;,]", log.text(), re.MULTILINE):
         if process.poll() is not None:
             return False
         if time.monotonic() > end:
-            raise TimeoutError(f"firn up is not ready after a minute:\n{log.read_text()}")
+            raise TimeoutError(f"firn up is not ready after a minute:\n{log.text()}")
         time.sleep(0.02)
     return True
 

@@ -1,10 +1,11 @@
 import { execFile, spawn } from "node:child_process";
-import { randomInt } from "node:crypto";
-import { mkdtemp, open, readFile, rm } from "node:fs/promises";
+import { randomInt, randomUUID } from "node:crypto";
+import { type FileHandle, open, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { promisify } from "node:util";
+import { serverPackage } from "./binary.js";
 
 /** A line that `firn up` prints once it has its ports. */
 interface Node {
@@ -23,23 +24,23 @@ const startPollMs = 10;
 const portMin = 10_100; // fetch refuses some ports, of which 10080 is the highest
 const portMax = 30_000;
 
-/** Runs `firn up --temp`. It needs a block of ports, which nobody can reserve, so it tries some. */
+/** Runs `firn up --temp` on free ports. Releases before 0.5 refuse port 0, and get random ones. */
 export async function firnUp(binary: string, flags: readonly string[]): Promise<Running> {
   for (let tries = 1; ; tries++) {
-    const ports = [`--port=${randomInt(portMin, portMax)}`, "--kurrentdb-port=0"];
+    const ports = [`--port=${tries === 1 ? 0 : randomInt(portMin, portMax)}`, "--kurrentdb-port=0"];
     try {
       return await start(binary, ["up", "--temp", ...ports, ...flags, "--output=json"]);
     } catch (error) {
-      if (tries === 10 || !/in use|only one usage/i.test(String(error))) throw error;
+      if (tries === 10 || !/--port 0\b|in use|only one usage/i.test(String(error))) throw error;
     }
   }
 }
 
 async function start(binary: string, args: string[]): Promise<Running> {
   // One file keeps the order of both outputs, so the addresses are complete when it is ready.
-  const directory = await mkdtemp(join(tmpdir(), "firn-log-"));
-  const path = join(directory, "log");
-  const log = await open(path, "a");
+  const path = join(tmpdir(), `firn-log-${randomUUID()}`);
+  const log = await open(path, "ax+", 0o600);
+  await rm(path); // so that it does not outlast a test that is killed
   // If the test is killed, the pipe closes and the server stops.
   const env = { ...environment(), FIRN_UP_STOP_ON_EOF: "1" };
   const child = spawn(binary, args, { stdio: ["pipe", log.fd, log.fd], env });
@@ -54,16 +55,15 @@ async function start(binary: string, args: string[]): Promise<Running> {
     process.off("exit", kill);
     kill();
     await closed;
-    await rm(directory, { recursive: true, force: true });
   };
 
   const timer = setTimeout(kill, startTimeoutMs);
   try {
     for (;;) {
       const hasEnded = child.exitCode !== null || child.signalCode !== null;
-      const output = await readFile(path, "utf8");
+      const output = await textOf(log);
       if (cause) {
-        const advice = "install Firn and put it in the PATH, or set FIRN_BIN";
+        const advice = `install ${serverPackage} from a Firn release, put firn in the PATH, or set FIRN_BIN`;
         throw new Error(`cannot run ${JSON.stringify(binary)}; ${advice}`, { cause });
       }
       if (hasEnded) throw new Error(`firn up ended before it was ready:\n${output}`);
@@ -77,6 +77,12 @@ async function start(binary: string, args: string[]): Promise<Running> {
     clearTimeout(timer);
     await log.close();
   }
+}
+
+async function textOf(file: FileHandle): Promise<string> {
+  const { size } = await file.stat();
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(size), 0, size, 0);
+  return buffer.toString("utf8", 0, bytesRead);
 }
 
 function nodesIn(output: string): Node[] {

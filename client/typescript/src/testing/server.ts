@@ -1,12 +1,13 @@
 import type { Events } from "../events.js";
 import { Firn } from "../firn.js";
 import type { EventShape } from "../types.js";
+import { findBinary } from "./binary.js";
 import { type TestControls, testControls } from "./controls.js";
 import { directFetch } from "./direct-fetch.js";
 import { firnUp, run } from "./process.js";
 
 export interface StartOptions<E extends EventShape = EventShape> {
-  /** The default is FIRN_BIN, or else `firn` in the PATH. */
+  /** The default is FIRN_BIN, or else the installed server package, or else `firn` in the PATH. */
   binary?: string;
   /** The default is 1. */
   nodes?: number;
@@ -34,7 +35,7 @@ export interface TestFirn<E extends EventShape = EventShape> extends TestControl
 export async function startFirn<E extends EventShape = EventShape>(
   options: StartOptions<E> = {},
 ): Promise<TestFirn<E>> {
-  const { binary = process.env.FIRN_BIN || "firn", args = [], definitions, events } = options;
+  const { binary = findBinary(), args = [], definitions, events } = options;
   const clock = options.testClock ? ["--test-clock"] : [];
   const { nodes, stop } = await firnUp(binary, [
     `--nodes=${options.nodes ?? 1}`,

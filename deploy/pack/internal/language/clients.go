@@ -1,0 +1,111 @@
+package language
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+
+	"github.com/firndb/firn/deploy/pack/internal/archive"
+)
+
+// ErrNoTool is returned if the tool that builds a client is not installed.
+var ErrNoTool = errors.New("a build tool is missing")
+
+var manifestVersion = regexp.MustCompile(`(?m)^(version = |  "version": )"[^"]*"`)
+
+// PythonClient builds the wheel of client/python, with the build backend that the tests pin.
+func (r Release) PythonClient() (archive.File, error) {
+	if r.run(".", "python3", "-c", "import pip") != nil {
+		return archive.File{}, fmt.Errorf("%w; install python3 and pip for the Python client", ErrNoTool)
+	}
+	dir, err := os.MkdirTemp("", "firn-python")
+	if err != nil {
+		return archive.File{}, err
+	}
+	defer os.RemoveAll(dir)
+	if err := stage(dir, "client/python", r.pythonVersion(), "pyproject.toml", "requirements-dev.txt"); err != nil {
+		return archive.File{}, err
+	}
+	if err := r.run(dir, "python3", "-m", "pip", "install", "--no-compile", "--target=.", "--constraint=requirements-dev.txt", "flit_core"); err != nil {
+		return archive.File{}, err
+	}
+	if err := r.run(dir, "python3", "-m", "flit_core.wheel", "--outdir=."); err != nil {
+		return archive.File{}, err
+	}
+	name := "firndb-" + r.pythonVersion() + "-py3-none-any.whl"
+	data, err := os.ReadFile(filepath.Join(dir, name))
+	return archive.File{Name: name, Data: data}, err
+}
+
+// TypeScriptClient compiles and packs client/typescript.
+func (r Release) TypeScriptClient() (archive.File, error) {
+	if _, err := exec.LookPath("npm"); err != nil {
+		return archive.File{}, fmt.Errorf("%w; install npm for the TypeScript client", ErrNoTool)
+	}
+	dir, err := os.MkdirTemp("", "firn-typescript")
+	if err != nil {
+		return archive.File{}, err
+	}
+	defer os.RemoveAll(dir)
+	if err := stage(dir, "client/typescript", r.Version, "package.json", "package-lock.json", "tsconfig.json"); err != nil {
+		return archive.File{}, err
+	}
+	if err := r.run(dir, "npm", "ci", "--include=dev", "--prefer-offline", "--ignore-scripts", "--no-audit"); err != nil {
+		return archive.File{}, err
+	}
+	if err := r.run(dir, "npm", "run", "prepack"); err != nil {
+		return archive.File{}, err
+	}
+	files, err := readFiles(dir, "package.json", "README.md", "LICENSE", "dist")
+	if err != nil {
+		return archive.File{}, err
+	}
+	return r.tarball("client", files)
+}
+
+// stage copies a client's sources and the license to dir, and writes the version into its manifest.
+func stage(dir, client, version, manifest string, others ...string) error {
+	files, err := readFiles(client, append([]string{manifest, "README.md", "src"}, others...)...)
+	if err != nil {
+		return err
+	}
+	files[0].Data = manifestVersion.ReplaceAll(files[0].Data, []byte(`$1"`+version+`"`))
+	license, err := readFiles(".", "LICENSE")
+	if err != nil {
+		return err
+	}
+	return archive.Write(dir, append(files, license...))
+}
+
+// readFiles reads the named files and directories of dir, in that order.
+func readFiles(dir string, names ...string) ([]archive.File, error) {
+	var files []archive.File
+	for _, name := range names {
+		err := fs.WalkDir(os.DirFS(dir), name, func(path string, entry fs.DirEntry, err error) error {
+			if err != nil || entry.IsDir() {
+				return err
+			}
+			data, err := os.ReadFile(filepath.Join(dir, path))
+			files = append(files, archive.File{Name: path, Data: data})
+			return err
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return files, nil
+}
+
+func (r Release) run(dir, program string, args ...string) error {
+	cmd := exec.Command(program, args...)
+	cmd.Dir = dir
+	cmd.Env = append(cmd.Environ(), fmt.Sprint("SOURCE_DATE_EPOCH=", r.Date.Unix()), "PIP_DISABLE_PIP_VERSION_CHECK=1")
+	if output, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("%s: %w\n%s", cmd, err, output)
+	}
+	return nil
+}

@@ -1,0 +1,54 @@
+// Package language makes the packages for pip and npm: the clients', and the server's for each target.
+// It needs only the standard library, so that the gate compiles it quickly.
+package language
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/firndb/firn/deploy/pack/internal/archive"
+)
+
+// Release is what all packages have in common.
+type Release struct {
+	Version string // without the "v"
+	Date    time.Time
+}
+
+// Server is the binary for one target.
+type Server struct {
+	Release
+	OS, Arch string // as Go names them
+	Program  []byte
+	Licenses []archive.File
+}
+
+const (
+	summary = "The server and command-line tool of Firn, an event-sourcing database"
+	readme  = summary + ".\n\nThis package installs the `firn` command. The test fixtures of Firn's client find it here.\n"
+)
+
+// platform is a target in the terms of pip and npm.
+type platform struct {
+	program       string
+	npmOS, npmCPU string
+	wheelTags     []string // sorted
+}
+
+// The Linux binaries are static, so they run with any C library. Go 1.26 needs macOS 12.
+var platforms = map[string]platform{
+	"linux/amd64":   {"firn", "linux", "x64", []string{"manylinux2014_x86_64", "manylinux_2_17_x86_64", "musllinux_1_1_x86_64"}},
+	"linux/arm64":   {"firn", "linux", "arm64", []string{"manylinux2014_aarch64", "manylinux_2_17_aarch64", "musllinux_1_1_aarch64"}},
+	"darwin/amd64":  {"firn", "darwin", "x64", []string{"macosx_12_0_x86_64"}},
+	"darwin/arm64":  {"firn", "darwin", "arm64", []string{"macosx_12_0_arm64"}},
+	"windows/amd64": {"firn.exe", "win32", "x64", []string{"win_amd64"}},
+	"windows/arm64": {"firn.exe", "win32", "arm64", []string{"win_arm64"}},
+}
+
+func (s Server) platform() (platform, error) {
+	p, ok := platforms[s.OS+"/"+s.Arch]
+	if !ok {
+		return p, fmt.Errorf("%s/%s is not a target; deploy/release --help lists them", s.OS, s.Arch)
+	}
+	return p, nil
+}
