@@ -28,7 +28,6 @@ import {
   type Head,
   head,
   type ReadOptions,
-  read,
   type SnapshotInfo,
   type State,
   type StateOptions,
@@ -38,6 +37,7 @@ import {
   streamInfo,
   streams,
 } from "./read.js";
+import { type Reading, reading } from "./reading.js";
 import { type Redelivered, type RedeliverOptions, redeliver } from "./redeliver.js";
 import { type Schedule, type SchedulesOptions, schedules } from "./schedules.js";
 import type { Session } from "./session.js";
@@ -150,8 +150,8 @@ export class Firn<E extends EventShape = EventShape> {
   }
 
   /** Yields the selected events. All pages are read as of one position. */
-  read(options: ReadOptions<TypeName<E>> = {}): AsyncGenerator<Recorded<E>, void> {
-    return read(this.#transport, options, this.#shared.events);
+  read(options: ReadOptions<TypeName<E>> = {}): Reading<Recorded<E>> {
+    return reading(this.#transport, options, this.#shared.events);
   }
 
   /** Yields stored events and then new ones, until the signal is aborted or the loop is left. */

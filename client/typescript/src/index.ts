@@ -73,6 +73,7 @@ export type {
   StreamInfo,
   StreamsOptions,
 } from "./read.js";
+export type { Reading } from "./reading.js";
 export type { Redelivered, RedeliverOptions } from "./redeliver.js";
 export type { Schedule, SchedulesOptions } from "./schedules.js";
 export type { Field, Infer, Shape } from "./shape.js";

@@ -159,12 +159,17 @@ export async function* read<E extends EventShape>(
   transport: Transport,
   options: ReadOptions,
   events?: Events<E>,
+  onEnd?: (first: EventPage | undefined, last: EventPage | undefined) => void,
 ) {
   const { stream, types, typePrefixes, tags, query, id, correlation, causation } = options;
   const filters = [types, typePrefixes, tags, query, id, correlation, causation];
   const wholeStream = stream !== undefined && filters.every((filter) => filter === undefined);
   let expected: number | undefined; // the next revision of a whole stream
+  let first: EventPage | undefined;
+  let last: EventPage | undefined;
   for await (const page of eventPages(transport, options)) {
+    first ??= page;
+    last = page;
     if (expected !== undefined && page.events.length === 0) throw removed(stream, expected);
     for (const wire of page.events) {
       options.signal?.throwIfAborted();
@@ -174,6 +179,7 @@ export async function* read<E extends EventShape>(
       yield typed(events, event);
     }
   }
+  onEnd?.(first, last);
 }
 
 function removed(stream: string | undefined, revision: number): ConflictError {

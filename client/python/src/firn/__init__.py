@@ -14,6 +14,7 @@ from ._origin import caused_by, correlated
 from ._outstanding import EventStatus, Outstanding, StreamGroup, StreamSchedule
 from ._parts import CancelSchedule, Check, MoveSchedule, NewEvent, Part, SetSchedule, Unless
 from ._points import Expect, Point, Position, Revision
+from ._reading import AsyncReading, Reading
 from ._recurrence import Cron, Every, Occurrence
 from ._redeliver import Redelivered
 from ._schedules import Schedule
@@ -59,6 +60,7 @@ __all__ = [
     "AlreadyExistsError",
     "Appended",
     "AsyncFirn",
+    "AsyncReading",
     "BeforeStoreError",
     "BusyError",
     "CancelSchedule",
@@ -109,6 +111,7 @@ __all__ = [
     "Position",
     "ProgramError",
     "Query",
+    "Reading",
     "Redelivered",
     "RetryAfter",
     "Revision",

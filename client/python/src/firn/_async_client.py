@@ -28,9 +28,23 @@ from . import (
 )
 from ._cluster import expected_id
 from ._connections import Connection, Connections
-from ._effects import Effect, Emit, EndTurn, Iteration, JoinQueue, Operation, Receive, Send, Sleep, TakeTurn
+from ._effects import (
+    Effect,
+    Emit,
+    EndTurn,
+    Iteration,
+    JoinQueue,
+    Operation,
+    Receive,
+    Send,
+    Sleep,
+    StopOn,
+    TakeTurn,
+)
 from ._queues import Place
+from ._reading import AsyncReading, ReadSteps
 from ._session import Session, choose_token, tls_context
+from ._stop import Stop, cancelled_by, checked_stop, is_set
 from ._tokens import TokenFunction, in_task
 from ._turns import Ticket
 from ._typed import UNTYPED
@@ -38,6 +52,8 @@ from ._typed import UNTYPED
 P = ParamSpec("P")
 T = TypeVar("T", default=Any)  # without the default, mypy makes Event[Never] of an untyped read
 E = TypeVar("E", default=Any)
+
+_STOPPED = object()
 
 
 class _Driver:
@@ -48,6 +64,7 @@ class _Driver:
         self._connection: Connection[httpx.AsyncClient] | None = None
         self._turn: tuple[str, Ticket] | None = None
         self._place: Place | None = None
+        self._stop: Stop | None = None
         self._value: Any = None  # an async generator cannot return it
 
     async def drive(self, steps: Generator[Effect | Emit[T], Any, object]) -> AsyncGenerator[T, None]:
@@ -55,11 +72,13 @@ class _Driver:
             step = next(steps)
             while True:
                 try:
-                    result = (yield step.item) if isinstance(step, Emit) else await self._do(step)
+                    result = (yield step.item) if isinstance(step, Emit) else await self._do_until_stop(step)
                 except httpx.RequestError as error:
                     await self._give_back()
                     step = steps.throw(error)
                 else:
+                    if result is _STOPPED or is_set(self._stop):
+                        return
                     step = steps.send(result)
         except StopIteration as end:
             self._value = end.value
@@ -73,6 +92,13 @@ class _Driver:
             raise AssertionError(f"an operation emitted {nothing}")
         value: T = self._value
         return value
+
+    async def _do_until_stop(self, effect: Effect) -> object:
+        if self._stop is None:
+            return await self._do(effect)
+        with cancelled_by(self._stop):
+            return await self._do(effect)
+        return _STOPPED
 
     async def _do(self, effect: Effect) -> object:
         if isinstance(effect, Send):
@@ -90,6 +116,9 @@ class _Driver:
         if isinstance(effect, JoinQueue):  # never nested, because a decision cannot await
             self._place = self._connections.pool().decisions.join(effect.stream, asyncio.Future[None]())
             return self._place
+        if isinstance(effect, StopOn):
+            self._stop = checked_stop(effect.stop)
+            return None
         if isinstance(effect, Sleep):
             await asyncio.sleep(effect.seconds)
             return None
@@ -159,6 +188,18 @@ def _iterator(
     return method
 
 
+def _reader(
+    read: Callable[Concatenate[Session, P], ReadSteps[T]],
+) -> Callable[Concatenate["AsyncFirn", P], AsyncReading[T]]:
+    @wraps(read)
+    def method(self: "AsyncFirn", /, *args: P.args, **kwargs: P.kwargs) -> AsyncReading[T]:
+        return AsyncReading(
+            read(self._session.for_operation(), *args, **kwargs), _Driver(self._connections).drive
+        )
+
+    return method
+
+
 class AsyncFirn:
     """Like Firn, for the tasks of one event loop. Decisions and `evolve` stay plain functions.
 
@@ -196,7 +237,7 @@ class AsyncFirn:
     append = _method(_append.append)
     decide = _method(_decide.decide)
     head = _method(_events.head)
-    read = _iterator(_read.read)
+    read = _reader(_read.read)
     follow = _iterator(_follow.follow)
     state = _method(_streams.state)
     streams = _iterator(_streams.streams)

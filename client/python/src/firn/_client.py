@@ -32,9 +32,23 @@ from . import (
 )
 from ._cluster import expected_id
 from ._connections import Connection, Connections
-from ._effects import Effect, Emit, EndTurn, Iteration, JoinQueue, Operation, Receive, Send, Sleep, TakeTurn
+from ._effects import (
+    Effect,
+    Emit,
+    EndTurn,
+    Iteration,
+    JoinQueue,
+    Operation,
+    Receive,
+    Send,
+    Sleep,
+    StopOn,
+    TakeTurn,
+)
 from ._queues import Place
+from ._reading import Reading, ReadSteps
 from ._session import Session, choose_token, tls_context
+from ._stop import Stop, checked_stop, is_set, wait_for_job
 from ._tokens import in_thread
 from ._turns import Ticket
 from ._typed import UNTYPED
@@ -59,8 +73,10 @@ class _Driver:
         self._connection: Connection[httpx.Client] | None = None
         self._turn: tuple[str, Ticket] | None = None
         self._place: Place | None = None
+        self._stop: Stop | None = None
+        self._value: Any = None
 
-    def drive(self, steps: Generator[Effect | Emit[Any], Any, T]) -> Generator[Any, None, T]:
+    def drive(self, steps: Generator[Effect | Emit[Any], Any, object]) -> Generator[Any, None, None]:
         with closing(self), closing(steps):
             try:
                 step = next(steps)
@@ -69,20 +85,21 @@ class _Driver:
                         result = (yield step.item) if isinstance(step, Emit) else self._do(step)
                     except httpx.RequestError as error:
                         self._give_back()
+                        if is_set(self._stop):  # the node is not at fault
+                            return
                         step = steps.throw(error)
                     else:
+                        if is_set(self._stop):
+                            return
                         step = steps.send(result)
             except StopIteration as end:
-                value: T = end.value
-                return value
+                self._value = end.value
 
     def run(self, operation: Operation[T]) -> T:
-        try:
-            next(self.drive(operation))
-        except StopIteration as end:
-            value: T = end.value
-            return value
-        raise AssertionError("an operation emits nothing")
+        for nothing in self.drive(operation):
+            raise AssertionError(f"an operation emitted {nothing}")
+        value: T = self._value
+        return value
 
     def _do(self, effect: Effect) -> object:
         if isinstance(effect, Send):
@@ -91,7 +108,8 @@ class _Driver:
             assert self._connection is not None
             if self._connection.pool.inherited:
                 raise httpx.ReadError("the connection belongs to the parent process")
-            return next(self._connection.chunks, b"")
+            with self._connection.sockets.interrupted_by(self._stop):
+                return next(self._connection.chunks, b"")
         if isinstance(effect, TakeTurn):
             return self._take_turn(effect)
         if isinstance(effect, EndTurn):
@@ -99,20 +117,27 @@ class _Driver:
             return None
         if isinstance(effect, JoinQueue):
             return self._join_queue(effect)
+        if isinstance(effect, StopOn):
+            self._stop = checked_stop(effect.stop)
+            return None
         if isinstance(effect, Sleep):
             time.sleep(effect.seconds)
             return None
-        return bool(futures.wait([effect.job], effect.seconds).done)
+        return wait_for_job(effect.job, effect.seconds, self._stop)
 
     def _send(self, effect: Send) -> httpx.Response:
         self._give_back()
         connection = self._connection = self._connections.borrow(effect.request.url.host)
-        response = connection.response = connection.http.send(effect.request, stream=True)
-        if effect.stream and response.is_success:
-            connection.chunks = response.iter_bytes()
-        else:
+        if self._stop is not None:
+            effect.request.extensions["trace"] = connection.sockets.trace
+        with connection.sockets.interrupted_by(self._stop):
+            response = connection.response = connection.http.send(effect.request, stream=True)
+            connection.sockets.add(response.extensions.get("network_stream"))
+            if effect.stream and response.is_success:
+                connection.chunks = response.iter_bytes()
+                return response
             response.read()
-            self._give_back()
+        self._give_back()
         return response
 
     def _give_back(self) -> None:
@@ -131,9 +156,7 @@ class _Driver:
         ticket = futures.Future[None]()
         self._turn = effect.queue, ticket
         self._connections.pool().turns.join(*self._turn)
-        if not ticket.done():
-            futures.wait([ticket], timeout=effect.seconds)
-        return ticket.done()
+        return wait_for_job(ticket, effect.seconds, self._stop)
 
     def _end_turn(self) -> None:
         if self._turn is not None:
@@ -170,6 +193,16 @@ def _iterator(
     @wraps(iteration)
     def method(self: "Firn", /, *args: P.args, **kwargs: P.kwargs) -> Generator[T, None, None]:
         return _Driver(self._connections).drive(iteration(self._session.for_operation(), *args, **kwargs))
+
+    return method
+
+
+def _reader(
+    read: Callable[Concatenate[Session, P], ReadSteps[T]],
+) -> Callable[Concatenate["Firn", P], Reading[T]]:
+    @wraps(read)
+    def method(self: "Firn", /, *args: P.args, **kwargs: P.kwargs) -> Reading[T]:
+        return Reading(read(self._session.for_operation(), *args, **kwargs), _Driver(self._connections).drive)
 
     return method
 
@@ -216,7 +249,7 @@ class Firn:
     append = _method(_append.append)
     decide = _method(_decide.decide)
     head = _method(_events.head)
-    read = _iterator(_read.read)
+    read = _reader(_read.read)
     follow = _iterator(_follow.follow)
     state = _method(_streams.state)
     streams = _iterator(_streams.streams)

@@ -7,7 +7,7 @@ every request in flight borrows a whole httpx client, whose pool has one connect
 import os
 import threading
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from ipaddress import ip_address
 from typing import Any, Generic, TypeVar
 from urllib.request import getproxies
@@ -16,6 +16,7 @@ from weakref import WeakSet
 import httpx
 
 from ._queues import Queues
+from ._stop import Sockets
 from ._turns import Turns
 
 H = TypeVar("H", httpx.Client, httpx.AsyncClient)
@@ -43,6 +44,7 @@ class Connection(Generic[H]):
     proxied: bool
     response: httpx.Response | None = None
     chunks: Any = None  # iterates over a streamed response
+    sockets: Sockets = field(default_factory=Sockets)  # only of the blocking client
 
 
 class Pool(Generic[H]):

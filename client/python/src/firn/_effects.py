@@ -9,6 +9,8 @@ from typing import Any, Generic, TypeVar
 
 import httpx
 
+from ._stop import Stop
+
 T = TypeVar("T")
 
 
@@ -57,12 +59,19 @@ class Wait:
 
 
 @dataclass
+class StopOn:
+    """Ends the iteration as soon as the event is set, even in the middle of a later effect."""
+
+    stop: Stop | None
+
+
+@dataclass
 class Emit(Generic[T]):
     """Hands an item to the caller's loop."""
 
     item: T
 
 
-Effect = Send | Receive | TakeTurn | EndTurn | JoinQueue | Sleep | Wait
+Effect = Send | Receive | TakeTurn | EndTurn | JoinQueue | Sleep | Wait | StopOn
 Operation = Generator[Effect, Any, T]
 Iteration = Generator[Effect | Emit[T], Any, None]

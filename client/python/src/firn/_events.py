@@ -93,7 +93,14 @@ class Query:
     def __init__(self, *, types: Types = (), tags: str | Sequence[str] = ()) -> None:
         self.items = [present(types=type_names(types) or None, tags=names(tags) or None)]
         if not self.items[0]:
-            raise ValueError("the query is empty; give it types or tags")
+            raise ValueError("the query is empty; pass types or tags, or use Query.all() for all events")
+
+    @staticmethod
+    def all() -> "Query":
+        """Selects every event outside the system streams."""
+        query = object.__new__(Query)
+        query.items = [{"all": True}]
+        return query
 
     def __or__(self, other: "Query") -> "Query":
         either = object.__new__(Query)

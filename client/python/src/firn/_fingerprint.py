@@ -18,6 +18,8 @@ _UTC_TIME = re.compile(r"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)\.(\d*?)0*Z", re.ASCII)
 
 def target_fingerprint(command: UUID, target: str | Query, category: str | None, prefix: str | None) -> UUID:
     stream, items = (target, []) if isinstance(target, str) else ("", target.items)
+    if any(item.get("all") for item in items):
+        items = []
     query = _set(f"[{_names(item.get('types', ()))},{_names(item.get('tags', ()))}]" for item in items)
     return uuid5(
         command, f"target[{_quoted(stream)},{_quoted(category or '')},{_quoted(prefix or '')},{query}]"

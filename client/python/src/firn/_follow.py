@@ -7,11 +7,12 @@ from uuid import UUID
 
 from typing_extensions import TypeForm
 
-from ._effects import Emit, Iteration
+from ._effects import Emit, Iteration, StopOn
 from ._events import E, Event, Query, fault_of, parse_event, selection
 from ._json import Json, parse_time
 from ._points import Point, Position, Revision, format_point
 from ._session import Call, Session, log
+from ._stop import Stop
 from ._typed import UNTYPED, EventClasses
 
 _WAIT_SECONDS = 5  # also bounds how long a hanging node goes unnoticed
@@ -63,6 +64,7 @@ def follow(
     checkpoint: str | None = None,
     erasures: bool = False,
     strict: bool = False,
+    stop: Stop | None = None,
 ) -> Iteration[Event[E] | StreamChange | Erased | Checkpoint]:
     """Yields stored events and then new ones, without gap or repetition, through any outage.
 
@@ -70,7 +72,9 @@ def follow(
     checkpoint, it raises OtherHistoryError. It yields Erased only with `erasures`.
     An event with a `fault` is logged and yielded. With `strict`, it raises ProgramError instead.
     `events` is as in `read`, and implies `strict`.
+    Setting `stop` from another thread or task ends the loop, even while it waits for events.
     """
+    yield StopOn(stop)
     classes = EventClasses(events)
     params = selection(stream, category, prefix, query) | {"from": format_point(start, stream)}
     params["erasures"] = erasures or None

@@ -2,10 +2,11 @@
 
 from typing_extensions import TypeForm
 
-from ._effects import Emit, Iteration
+from ._effects import Emit
 from ._events import E, Event, Query, first_page, freshness, parse_event, selection
-from ._json import present
+from ._json import Json, present
 from ._points import HasPosition, Point, Position, Revision, format_point
+from ._reading import NoPosition, ReadEnd, ReadSteps
 from ._session import Session
 from ._typed import UNTYPED, EventClasses
 from .errors import ConflictError
@@ -28,11 +29,12 @@ def read(
     local: bool = False,
     wait_for: Position | HasPosition | None = None,
     page_size: int = 1000,
-) -> Iteration[Event[E]]:
+) -> ReadSteps[Event[E]]:
     """Iterates over the events of a stream, a category or the store, all as of one position.
 
     With `events`, a class or a union of classes, each event's data is an instance.
     If events of a whole stream are removed before it has reached them, it raises ConflictError.
+    After the loop over a `query`, the result has `after()` and `history()` for `Unless`.
     """
     if limit is not None and limit < 1:
         raise ValueError(f"the limit is {limit}; give at least 1, or None")
@@ -46,7 +48,7 @@ def read(
     if single and page["more"] and len(page["events"]) != limit:
         page = yield from first_page(session, "events", params)
     whole_stream = stream is not None and query is None and correlation_id is None
-    count = 0
+    first, count = page, 0
     expected: int | None = None  # the next revision of a whole stream
     while True:
         if expected is not None and not page["events"]:
@@ -58,11 +60,24 @@ def read(
                 expected = event["revision"] + (-1 if backwards else 1)
             yield Emit(classes.decode(parse_event(event)))
             count += 1
-            if count == limit:
-                return
-        if not page["more"]:
-            return
+            if count == limit and event is not page["events"][-1]:
+                return _end(params, first, event["position"])  # the page's position covers unread events
+        if count == limit or not page["more"]:
+            return _end(params, first, page.get("after"))
         page = yield from session.get("events", **params | {"from": page["next"], "history": page["history"]})
+
+
+def _end(params: Json, first: Json, reached: int | None) -> ReadEnd | NoPosition:
+    """`reached` is the position up to which a forward read has yielded every match."""
+    if "query" not in params:
+        return NoPosition("it has no query; pass the condition's query, such as Query.all()")
+    if "correlation" in params or "after" not in first or reached is None:
+        return NoPosition("raw and correlation_id can hide matching events; read without them")
+    if not params.get("backwards"):
+        return ReadEnd(Position(reached), first["history"])
+    if params["from"] not in (None, "end"):
+        return NoPosition(f"it skips the events after start={params['from']}; pass at instead of start")
+    return ReadEnd(Position(first["after"]), first["history"])
 
 
 def _removed(stream: str | None, revision: int | None) -> ConflictError:

@@ -7,10 +7,11 @@ from decimal import Decimal
 from typing import Any
 
 from ._answers import parse_answer, readable
-from ._effects import Emit, Iteration, Operation, Receive, Sleep
+from ._effects import Emit, Iteration, Operation, Receive, Sleep, StopOn
 from ._json import Encoded, Json, dumps, parse_time, present
 from ._points import HasPosition, Point, Position, format_point, position_of
 from ._session import Call, Session
+from ._stop import Stop
 from ._warnings import FirnWarning, warn
 from .errors import from_problem
 
@@ -107,9 +108,19 @@ def sql(
 
 
 def watch(
-    session: Session, statement: str, args: Args = (), *, strict: bool = False, fail_on_warning: bool = False
+    session: Session,
+    statement: str,
+    args: Args = (),
+    *,
+    strict: bool = False,
+    fail_on_warning: bool = False,
+    stop: Stop | None = None,
 ) -> Iteration[Rows]:
-    """Yields the answer to a query, and again whenever it has changed, through any outage."""
+    """Yields the answer to a query, and again whenever it has changed, through any outage.
+
+    `stop` is as in `follow`.
+    """
+    yield StopOn(stop)
     body = _query(statement, args) | present(strict=strict, fail_on_warning=fail_on_warning or None)
     call = Call("POST", "sql/watch", body=body, wait=_SILENCE_SECONDS, patience=_QUERY_SECONDS, stream=True)
     last = None

@@ -1,0 +1,84 @@
+// The query for all events, the position of a read, and stopping an idle subscription.
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { ConflictError, Firn, InvalidError, type ReadOptions } from "@firndb/client";
+import { startFirn } from "@firndb/client/testing";
+import { all, serve } from "./helpers.js";
+
+const { firn, stop } = await startFirn();
+after(stop);
+
+const query = [{ all: true }] as const;
+const event = { type: "Booked" };
+await firn.append("a-1", Array(5).fill(event));
+await firn.append("b-1", [event]);
+
+test("the position covers what was read", async () => {
+  const cases: [ReadOptions, number][] = [
+    [{}, 6],
+    [{ pageSize: 2 }, 6],
+    [{ limit: 3, pageSize: 2 }, 3],
+    [{ backwards: true, limit: 3, pageSize: 2 }, 6],
+    [{ backwards: true, at: { position: 2 } }, 2],
+    [{ category: "empty" }, 6],
+  ];
+  for (const [options, position] of cases) {
+    const reading = firn.read({ query, category: "a", ...options });
+    await all(reading);
+    assert.equal(reading.after(), position, JSON.stringify(options));
+  }
+});
+
+test("a read that may have skipped a match has no position", async () => {
+  const cases: [ReadOptions, RegExp][] = [
+    [{}, /no query/],
+    [{ query, limit: 0 }, /limit is 0/],
+    [{ query, raw: true }, /raw can hide/],
+    [{ query, backwards: true, from: { position: 2 } }, /pass at instead/],
+  ];
+  for (const [options, message] of cases) {
+    const reading = firn.read(options);
+    await all(reading);
+    assert.throws(reading.after, message);
+  }
+  const left = firn.read({ query });
+  for await (const _ of left) break;
+  assert.throws(left.after, /not finished/);
+});
+
+test("a condition on all events fails after any append", async () => {
+  const reading = firn.read({ query });
+  await all(reading);
+  const unchanged = {
+    failIfEventsMatch: query,
+    after: reading.after(),
+    history: reading.history(),
+  };
+  await firn.append("c-1", [event, unchanged]);
+  await assert.rejects(firn.append("d-1", [event, unchanged]), ConflictError);
+});
+
+test("an empty query does not mean all events", async () => {
+  for (const empty of [[], [{}], [{ types: [] }]]) {
+    await assert.rejects(all(firn.read({ query: empty })), InvalidError);
+    await assert.rejects(firn.follow({ query: empty }).next(), InvalidError);
+    await assert.rejects(firn.append("e-1", [event, { failIfEventsMatch: empty }]), InvalidError);
+  }
+  for await (const item of firn.follow({ query })) {
+    assert.equal(item.kind, "event");
+    break;
+  }
+});
+
+test("a signal ends follow and watch while the node is silent", async (t) => {
+  let stopping = new AbortController();
+  const address = await serve(t, (request, response) => {
+    if (request.url?.startsWith("/v1/cluster")) response.writeHead(404).end();
+    else stopping.abort();
+  });
+  const silent = new Firn([address]);
+  assert.deepEqual(await all(silent.follow({ signal: stopping.signal })), []);
+  stopping = new AbortController();
+  assert.deepEqual(await all(silent.watch("SELECT 1", [], { signal: stopping.signal })), []);
+});
