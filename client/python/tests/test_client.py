@@ -31,7 +31,7 @@ def test_ambiguous_values_are_refused(db: Firn) -> None:
             db.head(at=point)
     with pytest.raises(TypeError, match="last revision"):
         db.append(NewEvent("a-1", "A", expect=firn.Position(1)))  # type: ignore[arg-type]
-    with pytest.raises(ValueError, match="no zone"):
+    with pytest.raises(ValueError, match="no time zone"):
         db.head(at=datetime.fromisoformat("2026-03-01T12:00"))
     with pytest.raises(ValueError, match="empty"):
         next(db.read(""))
@@ -42,9 +42,9 @@ def test_ambiguous_values_are_refused(db: Firn) -> None:
 def test_common_slips_say_what_to_do(db: Firn) -> None:
     points: list[Any] = [timedelta(hours=2), date(2026, 3, 1)]
     for point in points:
-        with pytest.raises(TypeError, match="give a datetime"):
+        with pytest.raises(TypeError, match="pass a datetime"):
             db.sql("SELECT 1", at=point)
-        with pytest.raises(TypeError, match="give an event"):
+        with pytest.raises(TypeError, match="pass an event"):
             db.sql("SELECT 1", wait_for=point)
     with pytest.raises(TypeError, match="unpack it"):
         db.append([NewEvent("slip-1", "A")])  # type: ignore[arg-type]

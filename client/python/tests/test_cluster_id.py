@@ -94,7 +94,7 @@ def test_it_follows_all_addresses_unless_an_id_is_given() -> None:
     network.nodes = {"a": Node(OTHER), "b": Node(OTHER)}
     with pytest.raises(firn.UnavailableError, match=OTHER):
         bound.append(EVENT)
-    with pytest.warns(firn.FirnWarning, match="follows"):
+    with pytest.warns(firn.FirnWarning, match="switched clusters"):
         free.append(EVENT)
     assert network.appended == [OTHER]
     with pytest.raises(firn.OtherHistoryError):

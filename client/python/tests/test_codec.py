@@ -150,7 +150,7 @@ def test_times_are_stored_in_utc_and_sets_in_order(kind: str) -> None:
     ],
 )
 def test_data_that_does_not_fit_is_an_error(kind: str, annotation: Any, text: str, pointer: str) -> None:
-    with pytest.raises(firn.DecodeError, match="Held at revision 0 of 'a-1' does not fit") as raised:
+    with pytest.raises(firn.DecodeError, match="Held at revision 0 of 'a-1' does not match") as raised:
         read(holder(kind, annotation), text)
     error = raised.value
     assert (error.stream, error.revision, error.type, error.field) == ("a-1", 0, "Held", pointer)

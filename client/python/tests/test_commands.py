@@ -89,7 +89,7 @@ def test_an_input_that_cannot_be_compared_is_refused(db: Firn, name: str) -> Non
     for value in (Login(password=pydantic.SecretStr("s")), without_iban, Money(), object(), float("nan")):
         with pytest.raises(ValueError, match="input cannot be compared"):
             withdraw(db, f"{name}-1", name, command_input=value)
-    with pytest.raises(ValueError, match="no command_id"):
+    with pytest.raises(ValueError, match="without a command_id"):
         db.decide(f"{name}-1", COUNT, lambda _: [], command_input=1)
 
 

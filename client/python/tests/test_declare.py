@@ -43,5 +43,5 @@ def test_what_apply_has_set_is_left_alone(tmp_path: Path) -> None:
 
 def test_a_superseded_text_warns(db: Firn) -> None:
     assert [db.declare_view("pay", text) for text in (OLD, NEW)] == [1, 2]
-    with pytest.warns(FirnWarning, match="back at the text of version 1"):
+    with pytest.warns(FirnWarning, match="reverted to the source of version 1"):
         assert db.declare_view("pay", OLD) == 3

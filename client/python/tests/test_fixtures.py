@@ -90,9 +90,9 @@ def test_given_takes_a_declared_fold(definitions: Path) -> None:
         past = [NewEvent("tally-1", event["type"], event["data"]) for event in case["past"]]
         stream = None if past else "tally-1"
         assert given(fold, *past, definitions=definitions, stream=stream).state == Tally(**case["state"])
-    with pytest.raises(ValueError, match="give definitions"):
+    with pytest.raises(ValueError, match="definitions is missing"):
         given(fold, added)
-    with pytest.raises(ValueError, match="of one stream"):
+    with pytest.raises(ValueError, match="needs one stream"):
         given(fold, definitions=definitions)
     with pytest.raises(ValueError, match=r"'tally-l'; name one of \['tally-1'\]"):
         given(fold, added, definitions=definitions, stream="tally-l")

@@ -201,9 +201,9 @@ def test_the_work_does_not_grow_with_the_stream(db: Firn, url: str, name: str, s
 
 
 def test_options_that_do_not_go_together(db: Firn) -> None:
-    with pytest.raises(ValueError, match="neither a query nor last"):
+    with pytest.raises(ValueError, match="with a query or last"):
         db.decide(Query(tags="a"), Fold("f"), lambda _: [])
-    with pytest.raises(ValueError, match="neither a query nor last"):
+    with pytest.raises(ValueError, match="with a query or last"):
         db.decide("a-1", Fold("f"), lambda _: [], last=True)
     with pytest.raises(ValueError, match="name of a declared fold"):
         Fold("")

@@ -108,13 +108,13 @@ class Debited:
 def test_conflicts_with_is_checked(db: Firn, name: str) -> None:
     typed = firn.Decider(0, lambda n, _: n + 1, events=Debited)
     db.decide(name, typed, lambda _: [NewEvent(name, Debited())], conflicts_with=Debited)
-    with pytest.raises(ValueError, match="'Debitted', but the decider's events have no such type"):
+    with pytest.raises(ValueError, match="'Debitted', but the decider has no such type"):
         db.decide(name, typed, one_event(name), conflicts_with=[Debited, "Debitted"])
     with pytest.raises(ValueError, match="names no type"):
         db.decide(name, COUNTER, one_event(name), conflicts_with=[])
-    with pytest.raises(ValueError, match="neither a query nor last"):
+    with pytest.raises(ValueError, match="with a query or last"):
         db.decide(name, COUNTER, one_event(name), conflicts_with="Debited", last=True)
-    with pytest.raises(ValueError, match="neither a query nor last"):
+    with pytest.raises(ValueError, match="with a query or last"):
         db.decide(firn.Query(tags="a"), COUNTER, one_event(name), conflicts_with="Debited")
 
 

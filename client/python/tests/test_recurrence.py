@@ -51,13 +51,13 @@ def test_a_rule_is_read_back_and_repeated_in_another_context(db: Firn, name: str
 def test_a_wrong_rule_is_refused(db: Firn, name: str) -> None:
     events = [NewEvent(f"{name}-1", "A")]
     missing: Any = None
-    with pytest.raises(TypeError, match="give a timedelta"):
+    with pytest.raises(TypeError, match="pass a timedelta"):
         Every(missing, start="1h")
-    with pytest.raises(TypeError, match="give text"):
+    with pytest.raises(TypeError, match="pass text"):
         Cron(missing, "UTC")
     with pytest.raises(firn.InvalidError):
         db.append(SetSchedule(name, Every(timedelta(0), start="1h"), events))
-    with pytest.raises(ValueError, match="has no zone"):
+    with pytest.raises(ValueError, match="has no time zone"):
         db.append(SetSchedule(name, Every("1h", until=START.replace(tzinfo=None)), events))
     with pytest.raises(TypeError, match="use SetSchedule"):
         db.append(firn.MoveSchedule(name, Every("1h")))  # type: ignore[arg-type]

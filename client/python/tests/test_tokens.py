@@ -205,7 +205,7 @@ def test_a_hanging_function_is_given_up(connect: Connect) -> None:
     db = connect(accepting("secret-1"), hangs_once, timeout=0.2)
     with closing(db.follow()) as items:
         assert next(items) == firn.CaughtUp("0-h")
-    with pytest.raises(firn.UnavailableError, match="the token function: it has given no new token"):
+    with pytest.raises(firn.UnavailableError, match="the token function: it returned no new token"):
         connect(accepting(), release.wait, timeout=0.05).head()
     release.set()
 

@@ -199,7 +199,7 @@ def test_a_worker_does_not_pass_what_it_cannot_read(either: Any, url: str, name:
     handled: list[Paid] = []
     work(either, name, lambda delivery: handled.append(delivery.event.data), events=Paid)
     assert handled == [PAID] and either.wait_for_group(name) == 1
-    assert "does not fit Paid: /amount" in httpx.get(f"{url}/v1/groups/{name}/parked").text
+    assert "does not match Paid: /amount" in httpx.get(f"{url}/v1/groups/{name}/parked").text
 
 
 @pytest.mark.parametrize(
@@ -244,18 +244,18 @@ def test_slips_say_what_to_do(db: Firn) -> None:
     event: Any = firn.event
     slips: list[tuple[Any, str]] = [
         (lambda: NewEvent("a-1", Undeclared(amount=Decimal(1))), "declare it with @firn.event"),
-        (lambda: NewEvent("a-1", Late), "give an instance"),  # type: ignore[arg-type]
-        (lambda: NewEvent("a-1", Late(), {}), "leave out the third"),
+        (lambda: NewEvent("a-1", Late), "pass an instance"),  # type: ignore[arg-type]
+        (lambda: NewEvent("a-1", Late(), {}), "omit the third"),
         (lambda: NewEvent("a-1", Issued(1), schema=1), "declared as Issued in version 2"),
         (lambda: NewEvent("a-1", "Other", PAID), "declared as Paid"),
         (lambda: db.append(PAID), "needs a stream"),  # type: ignore[arg-type]
-        (lambda: next(db.read(events=[Late])), "give a union"),  # type: ignore[arg-type]
-        (lambda: event(Late), "give the name"),
-        (lambda: event("A", schema=0), "count from 1"),
+        (lambda: next(db.read(events=[Late])), "pass a union"),  # type: ignore[arg-type]
+        (lambda: event(Late), "has no name"),
+        (lambda: event("A", schema=0), "use 1 or higher"),
         (lambda: event("A")(Late), "declared twice"),
         (lambda: event("A")(type("Plain", (), {})), "above @dataclass"),
-        (lambda: Decider(Decimal(0), evolve), "give their classes as events="),
-        (lambda: db.work("none", handler), "give their classes as events="),
+        (lambda: Decider(Decimal(0), evolve), "pass their classes as events="),
+        (lambda: db.work("none", handler), "pass their classes as events="),
     ]
     for slip, advice in slips:
         with pytest.raises((TypeError, ValueError), match=advice):

@@ -58,7 +58,7 @@ def test_erased_data_is_not_compared(db: Firn, name: str) -> None:
 
     db.decide("door-1", COUNT, come, command_id=name)
     db.erase(subject=f"{name}:1")
-    with pytest.warns(firn.FirnWarning, match="may be another command's"):
+    with pytest.warns(firn.FirnWarning, match="may belong to another command"):
         assert db.decide("door-1", COUNT, come, command_id=name).repeated
 
 
@@ -79,5 +79,5 @@ def test_a_model_that_was_stored_without_its_serializer(db: Firn, name: str) -> 
     cls = holder("pydantic", Annotated[Decimal, pydantic.PlainSerializer(str, when_used="json")])
     command, amount = uuid4(), Decimal("1.10")
     db.append(NewEvent(name, "Held", {"v": amount}, id=derive_id(command, 0)))
-    with pytest.warns(firn.FirnWarning, match="may be another command's"):
+    with pytest.warns(firn.FirnWarning, match="may belong to another command"):
         assert db.decide("u-1", COUNT, lambda _: [NewEvent(name, cls(v=amount))], command_id=command).repeated

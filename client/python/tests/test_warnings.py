@@ -101,7 +101,7 @@ def test_a_rounded_state_warns_unless_the_fold_expects_it(db: Firn) -> None:
     assert not db.state("share-1").rounded
     db.append(NewEvent("share-1", "Split"))
     assert db.state("share-1").rounded
-    with pytest.warns(FirnWarning, match="rounded state of a stream of 'share'"):
+    with pytest.warns(FirnWarning, match="rounded state in category 'share'"):
         db.decide("share-1", firn.Fold("share"), lambda _: [])
 
     def refuse(state: object) -> object:

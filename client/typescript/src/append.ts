@@ -95,7 +95,7 @@ async function encode(
   for (const [n, event] of streamByStream(events).entries()) {
     if (command && event.id !== undefined) {
       throw new InvalidError(
-        `the event ${event.id} has an id beside the command id; leave one out`,
+        `the event ${event.id} has its own id, but ids derive from commandId; omit one of them`,
       );
     }
     event.id ??= command ? await deriveId(command, n) : newId();
@@ -122,7 +122,7 @@ function actionAndKey(change: AnyScheduleChange): string {
 function encodeEvent(given: NewEvent, { stream, declared, trace }: Defaults): Wire {
   const placed = { ...given, stream: given.stream ?? stream };
   if (placed.stream === undefined) {
-    throw new InvalidError(`the event ${JSON.stringify(given.type)} has no stream; give it one`);
+    throw new InvalidError(`the event ${JSON.stringify(given.type)} has no stream; set its stream`);
   }
   const event = declared?.stamp(placed) ?? placed;
   const wire = snakeCase(event);
@@ -142,7 +142,7 @@ export function encodeCondition(condition: Condition): Wire {
   if ("failIfEventsMatch" in condition) {
     return { ...condition, failIfEventsMatch: { items: condition.failIfEventsMatch } };
   }
-  if ("data" in condition) throw new InvalidError("an event has data but no type; give it one");
+  if ("data" in condition) throw new InvalidError("an event has data but no type; set its type");
   return snakeCase(condition);
 }
 

@@ -48,6 +48,6 @@ export function causeIds(event?: Cause): CauseIds {
 function within<T>(ids: CauseIds, run: () => T): T {
   if (current) return current.run(ids, run);
   throw new UnsupportedError(
-    "causedBy and correlated need Node.js 20.16, 22.3 or later; give append the option causedBy, or each event its correlationId",
+    "causedBy and correlated need Node.js 20.16, 22.3 or later; pass the causedBy option to append, or set correlationId on each event",
   );
 }

@@ -54,7 +54,7 @@ export function expectedId(given: string | null | undefined): string | undefined
   if (text === undefined) return undefined;
   if (!/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i.test(text) || text === zero) {
     const name = given === undefined ? "FIRN_CLUSTER_ID" : "clusterId";
-    const advice = "give the UUID that firn status shows";
+    const advice = "pass the UUID that firn status shows";
     throw new InvalidError(`${name}: ${JSON.stringify(text)} is not a cluster id; ${advice}`);
   }
   return text.toLowerCase();
@@ -106,7 +106,7 @@ export class Cluster {
     if (this.id === undefined || this.checking.has(address)) return this.id;
     const { id, checks, members } = await probe(address, true);
     if (id === undefined) {
-      if (members?.id === zero) throw new UnavailableError("it does not know its cluster yet");
+      if (members?.id === zero) throw new UnavailableError("the node has not joined a cluster yet");
       return this.id; // the request itself will tell
     }
     const error = this.admit(address, id, checks);
@@ -180,7 +180,7 @@ export class Cluster {
     this.id = successor;
     this.#others.clear();
     this.checking.clear();
-    const message = `all addresses lead to ${other(successor)}, and none to cluster ${own}, so the client follows them; give it a clusterId to prevent this`;
+    const message = `all addresses lead to ${other(successor)}, and none to cluster ${own}, so the client has switched clusters; set clusterId to prevent this`;
     this.#warn({ kind: "other_cluster", message });
     return true;
   }

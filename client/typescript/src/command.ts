@@ -53,7 +53,7 @@ export async function commandOf(
   const { commandId, commandInput, stream, category, prefix, query } = options;
   const hasInput = commandInput !== undefined && commandInput !== null;
   if (commandId === undefined) {
-    if (hasInput) throw new InvalidError("there is a commandInput but no commandId; give one");
+    if (hasInput) throw new InvalidError("commandInput was passed without a commandId; pass both");
     return undefined;
   }
   const id = await commandUuid(commandId);
@@ -69,7 +69,7 @@ export async function commandOf(
 const inputUnchecked = {
   kind: "input_unchecked",
   message:
-    "decide has taken a command for a retry without comparing its input, because the first attempt had none, was stored by an earlier release, or was erased",
+    "decide treated a command as a retry without comparing its input, because the first attempt had none, was stored by an earlier release, or was erased",
 };
 
 /** Returns nothing unless the command is stored and visible. Throws for another one's id. */
@@ -88,7 +88,7 @@ export async function firstResult(
     const events = await eventsFrom(read, command.id, position);
     if (plain && !(await returnsExactly(replay, command.target, events))) {
       const stream = firsts.find((event) => event.position === position)?.stream;
-      const message = `the command's id was already used by a plain append, at position ${position}; give a new command a new id`;
+      const message = `the command id was already used by a plain append, at position ${position}; use a new id for each command`;
       throw new IdReusedError(message, { stream, positions: [position] });
     }
     if (mark.input && !has_input) transport.warn(inputUnchecked);
@@ -142,13 +142,13 @@ async function refuses(read: Read, madeUp: CommandMark): Promise<boolean> {
 }
 
 function retryAssumed(position: Position, why: string) {
-  const message = `decide has taken a command for a retry, but the events with its id, up to position ${position}, may be another command's: they ${why}`;
+  const message = `decide treated a command as a retry, but the events with its id, up to position ${position}, may belong to another command: they ${why}`;
   return { kind: "retry_assumed", message };
 }
 
 /** A new id could carry out the command twice. */
 function probablyReused({ type, stream, position }: Recorded): IdReusedError {
-  const message = `the command's id was already used for events that this decision does not return, beginning with ${type} in stream ${JSON.stringify(stream)} at position ${position}; they do not say which command stored them, so read them, and use a new id only if they are another command's`;
+  const message = `the command id was already used for events that this decision does not return, beginning with ${type} in stream ${JSON.stringify(stream)} at position ${position}; they do not say which command stored them, so read them, and use a new id only if they are another command's`;
   return new IdReusedError(message, { stream, positions: [position] });
 }
 

@@ -13,7 +13,7 @@ export function checkConflictTypes(
 ): void {
   if (!Array.isArray(types) || types.length === 0) {
     throw new InvalidError(
-      "conflictsWith names no type; give a list of at least one, or append without a decision",
+      "conflictsWith names no type; pass a list of at least one, or append without a decision",
     );
   }
   const unknown = types.find((type) => declared && !declared.has(type));

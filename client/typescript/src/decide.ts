@@ -165,11 +165,11 @@ function usesOnlyLast(decider: object): boolean {
 /** Other fields are allowed, because programs pass their whole command as the options. */
 function checkOptions(options: DecideOptions, onlyLast: boolean): void {
   if (options.stream === undefined && options.query === undefined) {
-    throw new InvalidError("decide has nothing to load; give a stream or a query");
+    throw new InvalidError("decide has nothing to load; pass a stream or a query");
   }
   if (options.conflictsWith !== undefined && (options.query || onlyLast)) {
     throw new InvalidError(
-      "conflictsWith is for a whole stream; it goes with neither a query nor last",
+      "conflictsWith cannot be combined with a query or last; remove one of them",
     );
   }
 }
@@ -177,18 +177,18 @@ function checkOptions(options: DecideOptions, onlyLast: boolean): void {
 /** Names only the category, so that the console shows it once. */
 function partialState(stream: string): FirnWarning {
   const category = JSON.stringify(stream.split("-")[0]);
-  const message = `decide has folded a stream of ${category} without its truncated or expired events; give the decider onPartial, to accept or refuse such a state`;
+  const message = `decide loaded a stream of ${category} without its truncated or expired events; set onPartial on the decider to accept or reject such a state`;
   return { kind: "partial_state", message };
 }
 
 function roundedState(stream: string): FirnWarning {
   const category = JSON.stringify(stream.split("-")[0]);
-  const message = `decide has loaded a rounded state of a stream of ${category}; round in the fold's rule, or give the fold onRounded, to accept or refuse such a state`;
+  const message = `decide loaded a rounded state in category ${category}; round in the fold's rule, or set onRounded on the fold to accept or reject such a state`;
   return { kind: "rounded_state", message };
 }
 
 /** To start again from the initial state would give out the numbers of a sequence twice. */
 function lastIsHidden(stream: string): ProgramError {
-  const message = `the last event of ${JSON.stringify(stream)} may be among its truncated or expired ones; append one to continue from, or give the decider onPartial`;
+  const message = `the last event of ${JSON.stringify(stream)} may be among its truncated or expired ones; append one to continue from, or set onPartial on the decider`;
   return new ProgramError(message, { stream });
 }

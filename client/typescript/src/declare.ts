@@ -105,7 +105,7 @@ export async function declare(
       const made = await transport.change<Definition>({ method: "PUT", path, body }, options);
       const old = definitions.filter((d) => d.source === source).at(-1);
       if (old) {
-        const message = `the ${kind} ${name} is back at the text of version ${old.version}, which was superseded; an old instance may have undone a deployment, which firn apply prevents`;
+        const message = `the ${kind} ${name} was reverted to the source of version ${old.version}, which was superseded; an old instance may have undone a deployment; use firn apply to prevent this`;
         transport.warn({ kind: "superseded_definition", message });
       }
       return result(made, true);

@@ -100,10 +100,12 @@ export interface Erasure {
 export async function erase(transport: Transport, target: EraseTarget, options: EraseOptions) {
   // A prefix that got lost on its way would widen the erasure to all streams.
   if ("prefix" in options) {
-    throw new InvalidError("prefix is no option; write erase({ subject, prefix })");
+    throw new InvalidError(
+      "prefix belongs in the first argument; write erase({ subject, prefix })",
+    );
   }
   if (target.subject !== undefined && "prefix" in target && !target.prefix) {
-    throw new InvalidError("prefix is empty; fill it, or leave it out to erase in all streams");
+    throw new InvalidError("prefix is empty; pass a value, or omit it to erase in all streams");
   }
   const { dryRun, purge, force, commandId } = options;
   const id = commandId === undefined ? newId() : await commandUuid(commandId);

@@ -82,7 +82,7 @@ interface DeclaredType {
 function declareType(type: string, declaration: Declarations[string]): DeclaredType {
   if (!("versions" in declaration)) {
     const { schema = 1, data, extra, ...rest } = declaration;
-    refuseStray(type, rest, "give only schema, data and extra, or versions");
+    refuseStray(type, rest, "pass only schema, data and extra, or versions");
     if (!Number.isInteger(schema) || schema < 1) throw invalidSchema(type, schema);
     const version = declareVersion(type, { data, extra });
     return { versions: new Map([[schema, version]]), defaultSchema: schema };
@@ -108,7 +108,7 @@ function declareVersion(
   owner: string,
   { data = noData, extra, ...rest }: EventDeclaration,
 ): Version {
-  refuseStray(owner, rest, "give only data and extra");
+  refuseStray(owner, rest, "pass only data and extra");
   checkShape(data, `the data of ${owner}`);
   checkExtra(extra, owner);
   return { data, extra };
@@ -120,7 +120,9 @@ function refuseStray(owner: string, rest: object, advice: string): void {
 }
 
 function invalidSchema(type: string, schema: unknown): InvalidError {
-  return new InvalidError(`${type} has the schema ${schema}; give a whole number from 1`);
+  return new InvalidError(
+    `${type} has the invalid schema version ${schema}; pass an integer of at least 1`,
+  );
 }
 
 function undeclaredVersion(schema: number | undefined, { versions }: DeclaredType): string {
@@ -155,7 +157,7 @@ export class Events<E extends EventShape> {
     const schema = event.schema === undefined ? defaultSchema : versionOf(event);
     const version = schema === undefined ? undefined : versions.get(schema);
     if (!version) {
-      const advice = defaultSchema ? "give none" : "give the version to write as schema";
+      const advice = defaultSchema ? "omit schema" : "set schema to the version to write";
       throw refusal(`${undeclaredVersion(schema, declared)}; ${advice}`);
     }
     try {

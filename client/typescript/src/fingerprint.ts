@@ -20,7 +20,7 @@ export function inputFingerprint(command: string, input: unknown): Promise<strin
   const value = (parseJson(stringifyJson([input])) as Json[])[0] ?? null;
   if (value === null || hidesFields(input, value)) {
     throw new InvalidError(
-      "commandInput or an object in it has getters, private fields or other content that its JSON lacks, so it cannot be compared; give a plain object, or add toJSON",
+      "commandInput or an object in it has getters, private fields or other content that its JSON lacks, so it cannot be compared; pass a plain object, or add toJSON",
     );
   }
   return nameId(command, `input${canonical(value)}`);

@@ -108,7 +108,9 @@ export async function* follow<E extends EventShape>(
 function after(checkpoint: string): Wire {
   const [, position, history] = /^(\d+)-([0-9a-f-]{36})$/.exec(checkpoint) ?? [];
   if (history === undefined) {
-    throw new InvalidError(`the checkpoint ${JSON.stringify(checkpoint)}; give one from follow`);
+    throw new InvalidError(
+      `${JSON.stringify(checkpoint)} is not a valid checkpoint; pass one that follow yielded`,
+    );
   }
   return { from: `@${Number(position) + 1}`, history };
 }

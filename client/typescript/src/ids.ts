@@ -18,7 +18,9 @@ export async function deriveId(command: string, n: number): Promise<string> {
 /** Returns the UUIDv5 of a name in a namespace, like Go's `firn.NameID`. */
 export async function nameId(namespace: string, name: string): Promise<string> {
   if (!uuid.test(namespace)) {
-    throw new InvalidError(`the namespace ${JSON.stringify(namespace)} is not a UUID; give one`);
+    throw new InvalidError(
+      `the namespace ${JSON.stringify(namespace)} is not a UUID; pass a UUID, such as an event id`,
+    );
   }
   return format(await digest("SHA-1", namespace, new TextEncoder().encode(name)), 5);
 }
@@ -26,7 +28,7 @@ export async function nameId(namespace: string, name: string): Promise<string> {
 export async function commandUuid(command: string): Promise<string> {
   if (typeof command !== "string" || command === "" || command === zero) {
     const given = JSON.stringify(command);
-    throw new InvalidError(`the command id is ${given}; give each command a text of its own`);
+    throw new InvalidError(`the command id is ${given}; pass a unique string for each command`);
   }
   return uuid.test(command) ? command.toLowerCase() : nameId(zero, command);
 }

@@ -17,7 +17,9 @@ export class Decimal {
   constructor(value: string | number | bigint | Decimal) {
     this.digits = String(value);
     if (!decimalText.test(this.digits)) {
-      throw new InvalidError(`${JSON.stringify(this.digits)} is no number; write it like 100.10`);
+      throw new InvalidError(
+        `${JSON.stringify(this.digits)} is not a valid number; write it like 100.10`,
+      );
     }
   }
 
@@ -107,7 +109,7 @@ export function stringifyJson(value: unknown): string {
     const notFinite = typeof converted === "number" && !Number.isFinite(converted);
     if (notFinite || converted instanceof Map || converted instanceof Set) {
       throw new InvalidError(
-        `${JSON.stringify(key)} is ${item}, which JSON cannot hold; give a finite number, an array or a plain object`,
+        `${JSON.stringify(key)} is ${item}, which JSON cannot hold; pass a finite number, an array or a plain object`,
       );
     }
     return converted;

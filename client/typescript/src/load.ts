@@ -65,7 +65,9 @@ export async function load<S, E extends EventShape>(
   if (isDeclaredFold(decider)) {
     if (stream !== undefined && !query)
       return loadFold(transport, decider, stream, { ...call, at });
-    throw new InvalidError(`the fold ${decider.fold} is of one stream; give a stream and no query`);
+    throw new InvalidError(
+      `the fold ${decider.fold} applies to one stream; pass a stream and no query`,
+    );
   }
   const selected = { ...selectionParams({ ...scope, query }), ...asOfParams({ at }) };
   const get: GetPage = (more) =>
@@ -146,7 +148,7 @@ export function checkDecider<S, E extends EventShape>(
     }
   } else if (typeof decider?.initial !== "function" || typeof decider.evolve !== "function") {
     throw new InvalidError(
-      "the decider is incomplete; give the functions initial and evolve, or a fold's name as { fold }",
+      "the decider is incomplete; pass the functions initial and evolve, or a fold's name as { fold }",
     );
   }
 }

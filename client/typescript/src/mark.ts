@@ -15,7 +15,7 @@ export interface CommandMark {
 
 export function oldNodeError(): UnsupportedError {
   return new UnsupportedError(
-    "the node's release cannot check a command's input, or the last event of a query; nothing was done. Upgrade all nodes first",
+    "the node is too old to check a command's input, or the last event of a query; nothing was done. Upgrade all nodes first",
   );
 }
 

@@ -28,7 +28,7 @@ export class Nodes {
     const given = addresses ?? (globalThis.process?.env?.FIRN_URL || local);
     this.#given = (typeof given === "string" ? given.split(",") : given).map(normalize);
     const [first] = this.#given;
-    if (first === undefined) throw new InvalidError("there are no addresses; give at least one");
+    if (first === undefined) throw new InvalidError("there are no addresses; pass at least one");
     this.#current = first;
     this.cluster = new Cluster(this.#given, clusterId, warn);
   }
@@ -104,7 +104,9 @@ function normalize(address: string): string {
   const text = address.trim().replace(/\/+$/, "");
   if (!/^https?:\/\/[^/?#@\s]+(\/[^?#]*)?$/.test(text)) {
     const shown = JSON.stringify(address.replace(/\/\/.*@/, "//…@"));
-    throw new InvalidError(`the address ${shown}; write it like http://127.0.0.1:7420`);
+    throw new InvalidError(
+      `the address ${shown} is not valid; write it like http://127.0.0.1:7420`,
+    );
   }
   return text;
 }

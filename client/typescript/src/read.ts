@@ -113,7 +113,9 @@ export function head(transport: Transport, options: AsOf): Promise<Head> {
 /** Outside a stream the API would take a bare number as a position. */
 export function refuseRevision(point: Point | undefined, stream: string | undefined): void {
   if (stream === undefined && /^\d+$/.test(formatPoint(point, "lower") ?? "")) {
-    throw new InvalidError(`${JSON.stringify(point)} needs a stream; give { position } or a Date`);
+    throw new InvalidError(
+      `the revision ${JSON.stringify(point)} needs a stream; pass { position } or a Date`,
+    );
   }
 }
 
@@ -137,7 +139,7 @@ async function* eventPages(transport: Transport, options: ReadOptions) {
   };
   let left = options.limit ?? Number.POSITIVE_INFINITY;
   if (!(left >= 0 && pageSize >= 1)) {
-    throw new InvalidError(`limit is ${left} and pageSize ${pageSize}; give positive numbers`);
+    throw new InvalidError(`limit is ${left} and pageSize ${pageSize}; pass positive numbers`);
   }
   for (let pinned = false; left > 0; ) {
     params.limit = Math.min(left, pageSize);

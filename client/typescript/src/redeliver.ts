@@ -42,7 +42,7 @@ export interface Redelivered {
 export async function redeliver(transport: Transport, group: string, options: RedeliverOptions) {
   const { signal, timeout = transport.timeout, from, to, ...rest } = options;
   // An empty condition must not select everything.
-  if (rest.where === "") throw new InvalidError("where is empty; fill it, or leave it out");
+  if (rest.where === "") throw new InvalidError("where is empty; pass a value, or omit it");
   for (const point of [from, to]) refuseRevision(point, undefined);
   const call = {
     method: "POST",

@@ -191,7 +191,7 @@ function isUnreadable(error: unknown): boolean {
 }
 
 function uncertain(error: FirnError): IdReusedError {
-  const message = `${error.message} (the stored one cannot be read, and may differ only in its correlation or causation id)`;
+  const message = `${error.message} (the stored event cannot be read, and may differ only in its correlation or causation id)`;
   const { status, stream, ids, positions } = error;
   return new IdReusedError(message, { status, stream, ids, positions });
 }

@@ -72,7 +72,7 @@ export function decodeAs<T>(shape: Shape<T>, value: unknown, subject: Subject, e
     if (!(error instanceof Misfit)) throw error;
     const usualAdvice =
       error instanceof Undeclared
-        ? 'declare it, or give extra: "ignore" to read the rest without it'
+        ? 'declare it, or pass extra: "ignore" to read the rest without it'
         : "correct the data or its declaration";
     const { name, advice = usualAdvice, ...details } = subject;
     throw new DecodeError(`${name}: ${error.message}; ${advice}`, {
@@ -87,7 +87,7 @@ export function convert<T>(shape: Shape<T>, value: unknown, path: string, extra:
   const result = shape["~standard"].validate(withPlainNumbers(value));
   if (result instanceof Promise) {
     result.catch(() => {}); // nobody else awaits it
-    throw new InvalidError("the schema validates asynchronously; give a synchronous one");
+    throw new InvalidError("the schema validates asynchronously; pass a synchronous one");
   }
   if (!result.issues) {
     if (extra !== "ignore") checkNoneDropped(value, result.value, path);
@@ -112,7 +112,7 @@ function checkNoneDropped(stored: unknown, read: unknown, path: string): void {
 
 export function checkExtra(extra: unknown, owner: string): void {
   if (extra === undefined || extra === "ignore") return;
-  throw new InvalidError(`${owner} has extra: ${String(extra)}; give "ignore", or leave it out`);
+  throw new InvalidError(`${owner} has extra: ${String(extra)}; pass "ignore", or leave it out`);
 }
 
 export function isShape(value: unknown): boolean {
@@ -121,7 +121,9 @@ export function isShape(value: unknown): boolean {
 
 export function checkShape(shape: unknown, owner: string): void {
   if (isShape(shape)) return;
-  throw new InvalidError(`${owner} has no valid shape; give one of field, or a Standard Schema`);
+  throw new InvalidError(
+    `${owner} has no valid shape; use a type such as field.string, or a Standard Schema`,
+  );
 }
 
 export function pointer(path: string, key: PropertyKey): string {

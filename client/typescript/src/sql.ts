@@ -193,11 +193,11 @@ function shaped<R>(rows: Row[], columns: string[], shape: Shape<R>): R[] {
   // A misspelt column must not pass as one that is always NULL.
   const absent = shape instanceof Field && shape.names.find((name) => !columns.includes(name));
   if (absent) {
-    const message = `the answer has no column ${JSON.stringify(absent)}, only ${columns.join(", ")}; select it, or correct the shape`;
+    const message = `the result has no column ${JSON.stringify(absent)}, only ${columns.join(", ")}; select it, or correct the shape`;
     throw new DecodeError(message, { field: pointer("", absent) });
   }
   // Unlike a renamed field, a renamed column is noticed above, so others may be left out.
-  return rows.map((row, i) => decodeAs(shape, row, { name: `row ${i} of the answer` }, "ignore"));
+  return rows.map((row, i) => decodeAs(shape, row, { name: `row ${i} of the result` }, "ignore"));
 }
 
 function columnValue(value: unknown, type: string | null | undefined): unknown {

@@ -28,7 +28,9 @@ export function isTimeText(value: unknown): value is string {
 /** Like `new Date(text)` for RFC 3339 text, but the Date remembers its microseconds. */
 export function parseTime(text: string): Date {
   if (isTimeText(text)) return exactDate(text);
-  throw new InvalidError(`${JSON.stringify(text)} is no time; write it like 2026-03-01T12:00:00Z`);
+  throw new InvalidError(
+    `${JSON.stringify(text)} is not a valid time; write it like 2026-03-01T12:00:00Z`,
+  );
 }
 
 /** For text that is known to be a time. */
@@ -41,7 +43,8 @@ export function exactDate(text: string): Date {
 
 /** `micros` fills the last three digits of a Date that does not come from Firn. */
 export function formatTime(date: Date, micros = ""): string {
-  if (Number.isNaN(date.getTime())) throw new InvalidError("an Invalid Date; give a real moment");
+  if (Number.isNaN(date.getTime()))
+    throw new InvalidError("the time is an Invalid Date; check the value that it was created from");
   const text = exact.get(date);
   if (text !== undefined && Date.parse(text) === date.getTime()) return text;
   return date.toISOString().replace("Z", `${micros}Z`);
@@ -59,7 +62,7 @@ export function formatPoint(point: Point | undefined, bound: "lower" | "upper") 
     if ("revision" in point) return String(point.revision);
   }
   throw new InvalidError(
-    `the point in time ${JSON.stringify(point)}; give { position }, { revision }, a Date, "start" or "end"`,
+    `${JSON.stringify(point)} is not a valid point in time; pass { position }, { revision }, a Date, "start" or "end"`,
   );
 }
 

@@ -62,7 +62,7 @@ export class TokenSource {
       if (this.#failure !== earlierFailure) return this.#failure;
       if (signal?.aborted || performance.now() >= deadline) {
         if (this.#failure?.retry === "safe") return this.#failure;
-        return new UnavailableError("the token function has given no new token in time");
+        return new UnavailableError("the token function returned no new token in time");
       }
       this.renew(old);
       const woken = new AbortController();
@@ -115,7 +115,7 @@ export class TokenSource {
 function unusable(result: unknown): FirnError {
   const what =
     typeof result === "string"
-      ? "text that is empty, or has blanks or odd characters"
+      ? "text that is empty, or has spaces or invalid characters"
       : `a value of type ${result === null ? "null" : typeof result}`;
   return new UnauthenticatedError(
     `the token function returned ${what}; return only the token, as a string without "Bearer"`,

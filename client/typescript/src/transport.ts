@@ -131,7 +131,7 @@ export class Transport {
     const fallback = options.fetch ? undefined : globalThis.process?.env?.FIRN_TOKEN?.trim();
     const token = options.token ?? fallback;
     if (token && typeof token !== "function" && !isTokenText(token)) {
-      throw new InvalidError("the token has blanks, a line break or non-ASCII text; trim it");
+      throw new InvalidError("the token has spaces, a line break or non-ASCII text; trim it");
     }
     this.#options = options;
     this.#defaultToken = fallback;
@@ -150,7 +150,7 @@ export class Transport {
     const isUsable = typeof token === "string" ? isTokenText(token) : typeof token === "function";
     if (!isUsable) {
       throw new UnauthenticatedError(
-        'the token is missing, or has blanks or non-ASCII text; give only the token, without "Bearer"',
+        'the token is missing, or has blanks or non-ASCII text; pass only the token, without "Bearer"',
       );
     }
     return new Transport(undefined, this.#options, this, token);
@@ -191,7 +191,8 @@ export class Transport {
   async send<T>(call: Call, options: CallOptions): Promise<T> {
     const { signal, timeout = this.timeout } = options;
     const endless = call.long && options.timeout === undefined;
-    if (!(timeout > 0)) throw new InvalidError(`the timeout is ${timeout}; give milliseconds`);
+    if (!(timeout > 0))
+      throw new InvalidError(`the timeout is ${timeout}; pass a positive number of milliseconds`);
     signal?.throwIfAborted();
     const body = call.body === undefined ? undefined : stringifyJson(call.body);
     let deadline = performance.now() + timeout + (call.waitMs ?? 0);
@@ -199,7 +200,7 @@ export class Transport {
     let patience = call.long ? timeoutMaxMs : (call.patienceMs ?? patienceDefaultMs);
     let mayBeDone = false;
     const unknown = (cause: unknown) =>
-      new UnknownError(`the change may have been made; repeat it with the same ids (${cause})`, {
+      new UnknownError(`the change may have been made; retry it with the same ids (${cause})`, {
         ids: call.ids,
         cause,
       });
@@ -224,7 +225,7 @@ export class Transport {
       const admitted = turns ? await turns.take(deadline - performance.now(), signal) : true;
       if (!admitted || signal?.aborted) {
         if (admitted) turns?.end();
-        const crowded = `too many calls of /v1/${call.path} were waiting; make fewer, or raise the timeout`;
+        const crowded = `too many calls of /v1/${call.path} were waiting; send fewer, or raise the timeout`;
         const message = [...failures.values(), crowded].join("; ");
         const reason = signal?.aborted ? signal.reason : new UnavailableError(message);
         throw mayBeDone ? unknown(reason) : reason;
@@ -291,7 +292,7 @@ export class Transport {
       if (signal?.aborted) throw mayBeDone ? unknown(signal.reason) : signal.reason;
       if (performance.now() >= deadline) {
         if (error.status === undefined || error.retry !== "safe") {
-          const message = `no node answered in ${timeout} ms: ${[...failures.values()].join("; ")}`;
+          const message = `no node answered in ${timeout} ms; check the addresses and that Firn is running: ${[...failures.values()].join("; ")}`;
           error = new UnavailableError(message, { cause: error });
         }
         throw mayBeDone ? unknown(error) : error;
@@ -419,7 +420,7 @@ export class Transport {
     }
     if (!shown && response.status === 400 && isParameterRefusal(errorOf(text, 400))) {
       cluster.checking.delete(address);
-      throw new UnavailableError("it runs an older release, and has not shown its cluster");
+      throw new UnavailableError("the node is too old to confirm its cluster id; upgrade it");
     }
   }
 
@@ -488,7 +489,7 @@ function networkError(thrown: unknown, reached: boolean): FirnError {
   if (/CERT|UNABLE_TO_VERIFY/.test(code)) {
     // Once a node was reached, a bad certificate is one node's fault, which a renewal can repair.
     const Class = reached ? UnavailableError : UnauthenticatedError;
-    return new Class(`${message}; check the CA and the hosts`, { cause });
+    return new Class(`${message}; check the CA and the certificate's host names`, { cause });
   }
   return new (neverSent.has(code) ? UnavailableError : UnknownError)(message, { cause });
 }

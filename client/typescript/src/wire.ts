@@ -69,7 +69,7 @@ export function asOfParams({ at, waitFor, local }: AsOf): Wire {
 
 export function positionOf(waitFor: AsOf["waitFor"]): number | undefined {
   if (waitFor !== undefined && typeof waitFor.position !== "number") {
-    throw new InvalidError(`waitFor is ${waitFor}; give an append's result, or { position }`);
+    throw new InvalidError(`waitFor is ${waitFor}; pass an append's result, or { position }`);
   }
   return waitFor?.position || undefined;
 }
@@ -82,7 +82,7 @@ export function selectionParams(selection: Selection): Wire {
   const { stream, category, prefix, types, typePrefixes, tags, query, raw, system } = selection;
   // An empty value must not come to mean everything.
   for (const [name, value] of Object.entries({ stream, category, types, typePrefixes, tags })) {
-    if (value?.length === 0) throw new InvalidError(`${name} is empty; fill it, or leave it out`);
+    if (value?.length === 0) throw new InvalidError(`${name} is empty; pass a value, or omit it`);
   }
   return {
     stream,

@@ -30,7 +30,7 @@ export class RetryAfter extends Error {
     super(reason, options);
     if (typeof delay !== "number" && !isDurationText(delay)) {
       throw new InvalidError(
-        `the delay is ${JSON.stringify(delay)}; give milliseconds, or text like "30s"`,
+        `the delay is ${JSON.stringify(delay)}; pass milliseconds, or text like "30s"`,
       );
     }
     const ms = typeof delay === "number" ? Math.ceil(delay) : millis(delay);
@@ -114,7 +114,7 @@ export class Worker<E extends EventShape> {
   async run(): Promise<void> {
     const { concurrency = 1 } = this.#options;
     if (!Number.isInteger(concurrency) || concurrency < 1) {
-      throw new InvalidError(`concurrency is ${concurrency}; give a whole number from 1`);
+      throw new InvalidError(`concurrency is ${concurrency}; pass an integer of at least 1`);
     }
     while (!this.#stopping) {
       const free = concurrency - this.#running.size;

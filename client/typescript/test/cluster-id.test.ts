@@ -99,7 +99,7 @@ test("a client follows all its addresses, unless it is given an id", async () =>
   await assert.rejects(bound.append("a", events, { timeout: 300 }), { kind: "unavailable" });
   await free.append("a", events);
   assert.deepEqual(network.appended, [other]);
-  assert.match(network.warnings.join(), /follows/);
+  assert.match(network.warnings.join(), /switched clusters/);
   await assert.rejects(following.next(), { kind: "other-history" });
 });
 

@@ -59,7 +59,7 @@ try {
 test("Node.js without process.getBuiltinModule behaves as a browser", async () => {
   const args = ["--input-type=module", "--eval", withoutAmbientIds, String(addresses[0])];
   const { stdout } = await promisify(execFile)(process.execPath, args, { timeout: 50_000 });
-  assert.match(stdout, /^false\ntrue\n.*Node.js 20.16.*give append the option causedBy/);
+  assert.match(stdout, /^false\ntrue\n.*Node.js 20.16.*pass the causedBy option/);
   const { engines } = JSON.parse(readFileSync("node_modules/@firndb/client/package.json", "utf8"));
   assert.equal(engines.node, ">=20.3");
 });

@@ -86,8 +86,8 @@ test("given takes a declared fold", async () => {
     const options = past.length > 0 ? { definitions } : { definitions, stream: "tally-1" };
     await given(fold, events, options).when(report).expect(report(state));
   }
-  await assert.rejects(given(fold, [added]).when(report).throws(Error), /give definitions/);
-  assert.throws(() => given(fold, [], { definitions }), /of one stream/);
+  await assert.rejects(given(fold, [added]).when(report).throws(Error), /definitions is missing/);
+  assert.throws(() => given(fold, [], { definitions }), /needs one stream/);
   const mistyped = given(fold, [added], { definitions, stream: "tally-l" });
   await assert.rejects(mistyped.when(report).throws(Error), /"tally-l"; name one of \["tally-1"]/);
 });

@@ -73,7 +73,7 @@ test("conflictsWith is checked", async () => {
   );
   await assert.rejects(firn.decide(counter, { stream, conflictsWith: [] }, counted), /no type/);
   const options = { stream, conflictsWith: ["Debited"] };
-  const misuse = /neither a query nor last/;
+  const misuse = /with a query or last/;
   await assert.rejects(firn.decide({ ...counter, last: true }, options, counted), misuse);
   await assert.rejects(
     firn.decide(counter, { ...options, query: [{ all: true }] }, counted),

@@ -122,7 +122,7 @@ test("fold: one that is unknown, fails or does not fit decides nothing", async (
   assert.deepEqual((await next(byFold, { stream: "no-broken", commandId: "broken" })).seen, []);
   await assert.rejects(next({ ...byFold, fold: "cont" }, { stream: "no-new" }), /no fold "cont"/);
   await assert.rejects(next(byFold, { stream: "other-1" }), { kind: "invalid" });
-  await assert.rejects(next(byFold, { query: [{ tags: ["a"] }] }), /give a stream and no query/);
+  await assert.rejects(next(byFold, { query: [{ tags: ["a"] }] }), /pass a stream and no query/);
   await assert.rejects(next({ ...byFold, fold: "merge" }, { stream: "no-new" }), { field: "/n" });
 });
 
@@ -132,8 +132,8 @@ test("a decider whose parts would be ignored is refused", async () => {
     [{ fold: "nope", initial, evolve }, /the fold "nope" is given with initial; leave/],
     [{ fold: "count", last: true }, /is given with last/],
     [{ fold: "count", shap: byFold.shape }, /is given with shap/],
-    [{ fold: "count", extra: "allow" }, /give "ignore"/],
-    [{ fold: undefined }, /give the functions initial and evolve, or a fold's name/],
+    [{ fold: "count", extra: "allow" }, /pass "ignore"/],
+    [{ fold: undefined }, /pass the functions initial and evolve, or a fold's name/],
     [{ fold: "" }, /or a fold's name/],
     [{ initial, Evolve: evolve }, /initial and evolve/],
     [{ initial: 0, evolve }, /initial and evolve/],

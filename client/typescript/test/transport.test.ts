@@ -84,7 +84,7 @@ test("an erasure is not sent if its prefix would get lost", async () => {
     await assert.rejects(firn.erase({ subject: "a:1", prefix: prefix as string }), /is empty/);
   }
   const options = { purge: true, prefix: "a-" };
-  await assert.rejects(firn.erase({ subject: "a:1" }, options), /is no option/);
+  await assert.rejects(firn.erase({ subject: "a:1" }, options), /in the first argument/);
 });
 
 test("an erasure of a tenant sends its prefixes", async () => {

@@ -39,7 +39,7 @@ test("a new event names a declared version, and has its shape", () => {
   const refused = (event: NewEvent<Wallet>, message: RegExp) =>
     assert.throws(() => events.stamp(event), { kind: "invalid", message });
   // @ts-expect-error there is no default
-  refused({ type: "Credited", data: { cents: 1 } }, /no schema version.*give the version to/);
+  refused({ type: "Credited", data: { cents: 1 } }, /no schema version.*set schema to/);
   // @ts-expect-error the version is not declared
   refused({ type: "Credited", schema: 2, data: { cents: 1 } }, /2, but 1 and 3 are declared/);
   // @ts-expect-error the data is of the other version
@@ -66,8 +66,8 @@ test("wrong versions are refused when they are declared", () => {
     [{ versions: {} }, /no valid versions/],
     [{ versions: [{ data: amount }] }, /no valid versions/],
     [{ versions: { 1: amount } }, /no valid versions/],
-    [{ versions: { 0: {} } }, /the schema 0/],
-    [{ versions: { v1: {} } }, /the schema v1/],
+    [{ versions: { 0: {} } }, /schema version 0/],
+    [{ versions: { v1: {} } }, /schema version v1/],
     [{ versions: { 1: { schema: 2 } } }, /version 1 of A is declared with schema/],
     [{ versions: { 1: {} }, schema: 1 }, /declared with schema; it has versions/],
   ];

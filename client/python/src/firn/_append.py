@@ -64,7 +64,7 @@ def append_marked(session: Session, parts: Sequence[Part], command: UUID, mark: 
 
 def old_node_error() -> UnsupportedError:
     return UnsupportedError(
-        "the node's release cannot check a command's input, or the last event of a query;"
+        "the node is too old to check a command's input, or the last event of a query;"
         " nothing was done. Upgrade all nodes first"
     )
 

@@ -40,11 +40,11 @@ def event(type: str, *, schema: int = 1, extra: Literal["forbid", "ignore"] = "f
     Reading a field that the class lacks is an error, unless `extra` is "ignore".
     """
     if not isinstance(type, str) or not type:
-        raise TypeError('give the name under which the events are stored, as in @firn.event("Paid")')
+        raise TypeError('the event type has no name; write it like @firn.event("Paid")')
     if schema < 1:
-        raise ValueError(f"the schema version of {type} is {schema}; versions count from 1")
+        raise ValueError(f"the schema version of {type} is {schema}; use 1 or higher")
     if extra not in ("forbid", "ignore"):
-        raise ValueError(f'extra is {extra!r}; give "forbid" or "ignore"')
+        raise ValueError(f'extra is {extra!r}; pass "forbid" or "ignore"')
 
     def declare(cls: C) -> C:
         if not is_record(cls):
@@ -53,7 +53,7 @@ def event(type: str, *, schema: int = 1, extra: Literal["forbid", "ignore"] = "f
                 " put @firn.event above @dataclass"
             )
         if _ATTRIBUTE in vars(cls):
-            raise TypeError(f"{cls.__name__} is declared twice; give each type and version its own class")
+            raise TypeError(f"{cls.__name__} is declared twice; use one class for each type and version")
         setattr(cls, _ATTRIBUTE, Declaration(type, schema, extra == "ignore"))
         return cls
 

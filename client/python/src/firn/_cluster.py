@@ -62,7 +62,7 @@ def expected_id(given: str | UUID | None) -> str | None:
         return None
     text = str(given).lower()
     if not re.fullmatch(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", text) or text == _ZERO:
-        raise ValueError(f"{name}: {given!r} is not a cluster id; give the UUID that firn status shows")
+        raise ValueError(f"{name}: {given!r} is not a cluster id; pass the UUID that firn status shows")
     return text
 
 
@@ -141,7 +141,7 @@ class Cluster:
 
     def warn_of_move(self, before: str | None) -> None:
         message = f"all addresses lead to {_other(self.id)}, and none to cluster {before}, so the client"
-        warn(FirnWarning(f"{message} follows them; give it a cluster_id to prevent this", "other_cluster"))
+        warn(FirnWarning(f"{message} has switched clusters; set cluster_id to prevent this", "other_cluster"))
 
 
 def _may_be_own(probe: Probe, url: str, own: str | None, successor: str | None) -> Operation[bool]:

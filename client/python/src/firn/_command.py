@@ -18,7 +18,7 @@ from ._session import Session
 from ._warnings import FirnWarning, warn
 
 _INPUT_UNCHECKED = (
-    "decide has taken a command for a retry without comparing its input, because the first attempt"
+    "decide treated a command as a retry without comparing its input, because the first attempt"
     " had none, was stored by an earlier release, or was erased"
 )
 
@@ -98,8 +98,8 @@ def _is_stored(session: Session, command: Command, field: str) -> Operation[bool
 
 def _retry_assumed(position: Position, why: str) -> FirnWarning:
     message = (
-        f"decide has taken a command for a retry, but the events with its id, up to position {position},"
-        f" may be another command's: they {why}"
+        f"decide treated a command as a retry, but the events with its id, up to position {position},"
+        f" may belong to another command: they {why}"
     )
     return FirnWarning(message, "retry_assumed")
 
@@ -107,7 +107,7 @@ def _retry_assumed(position: Position, why: str) -> FirnWarning:
 def _probably_reused(first: Event) -> errors.IdReusedError:
     """A new id could carry out the command twice."""
     message = (
-        "the command's id was already used for events that this decision does not return, beginning with"
+        "the command id was already used for events that this decision does not return, beginning with"
         f" {first.type} in stream {first.stream!r} at position {first.position}; they do not say which"
         " command stored them, so read them, and use a new id only if they are another command's"
     )
@@ -117,8 +117,8 @@ def _probably_reused(first: Event) -> errors.IdReusedError:
 def _reused_by_append(position: Position, page: Json) -> errors.IdReusedError:
     first: Json = next((event for event in page["events"] if event["position"] == position), {})
     message = (
-        f"the command's id was already used by a plain append, at position {position};"
-        " give a new command a new id"
+        f"the command id was already used by a plain append, at position {position};"
+        " use a new id for each command"
     )
     return errors.IdReusedError(message, {"stream": first.get("stream"), "positions": [position]})
 

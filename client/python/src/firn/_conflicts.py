@@ -18,7 +18,7 @@ S = TypeVar("S")
 
 def conflicting_events(types: Types, target: str | Query, decider: Decider[Any] | Fold, last: bool) -> Query:
     if last or isinstance(target, Query):
-        raise ValueError("conflicts_with is for a whole stream; it goes with neither a query nor last")
+        raise ValueError("conflicts_with cannot be combined with a query or last; remove one of them")
     names = type_names(types)
     if not names:
         raise ValueError("conflicts_with names no type; name at least one, or append without a decision")
@@ -26,7 +26,9 @@ def conflicting_events(types: Types, target: str | Query, decider: Decider[Any] 
         classes = EventClasses(decider.events)
         for name in names:
             if not classes.accepts(name):
-                raise ValueError(f"conflicts_with names {name!r}, but the decider's events have no such type")
+                raise ValueError(
+                    f"conflicts_with names {name!r}, but the decider has no such type; add its class"
+                )
     return Query(types=names)
 
 

@@ -103,7 +103,7 @@ class Connections(Generic[H]):
 
     def borrow(self, host: str) -> Connection[H]:
         if self._closed:
-            raise RuntimeError("the client has been closed; make a new one")
+            raise RuntimeError("the client has been closed; create a new client")
         return self.pool().borrow(self._has_proxies and not _is_loopback(host))
 
     def close(self) -> list[H]:

@@ -53,9 +53,9 @@ def decide(
     With `conflicts_with`, new events in the stream are a conflict only if they have one of these types.
     """
     if isinstance(target, str) and (category or prefix):
-        raise ValueError(f"category and prefix narrow a query, but {target!r} is a stream")
+        raise ValueError(f"category and prefix narrow a query, but {target!r} is a stream; omit them")
     if command_id is None and command_input is not None:
-        raise ValueError("there is a command_input but no command_id; give one")
+        raise ValueError("command_input was passed without a command_id; pass both")
     conflicts = None if conflicts_with is None else conflicting_events(conflicts_with, target, decider, last)
     uuid = command_uuid(command_id)
     command = None
@@ -66,7 +66,7 @@ def decide(
     def load(at: str | None = None) -> Operation[Loaded[S]]:
         if isinstance(decider, Fold):
             if last or isinstance(target, Query):
-                raise ValueError("a Fold is of a whole stream; it goes with neither a query nor last")
+                raise ValueError("a Fold cannot be combined with a query or last; use a Decider")
             return load_state(session, target, decider, at)
         if isinstance(target, Query):
             return load_query(session, target, decider, category, prefix, last, at)
@@ -109,7 +109,9 @@ def decide(
             if not isinstance(error, Overtaken):
                 raise
             if attempt >= tries:
-                message = f"{target!r} changed while it was loaded, in try {attempt}; decide again: {error}"
+                message = (
+                    f"{target!r} changed while it was loaded, in attempt {attempt}; decide again: {error}"
+                )
                 raise errors.ConflictError(message) from error
             yield _pause(attempt, began)
             continue
@@ -134,7 +136,7 @@ def decide(
         if not parts:
             return Appended((yield from head(session)), partial=loaded.partial)
         if command_id is not None and any(isinstance(part, NewEvent) and part.id for part in parts):
-            raise ValueError("ids derive from command_id; leave out the id of the decision's events")
+            raise ValueError("the decision set an event id, but ids derive from command_id; omit the id")
         mark = command.mark() if command else {}
         if last and isinstance(loaded.guard, Unless) and not loaded.partial:
             mark["last"] = encode([loaded.guard], None)["conditions"][0] | {"after": loaded.position or 0}
@@ -160,16 +162,16 @@ def decide(
 def _partial_state(stream: str) -> FirnWarning:
     """Names only the category, because Python remembers each text that it has shown."""
     message = (
-        f"decide has folded a stream of {stream.partition('-')[0]!r} without its truncated or expired events;"
-        " give the decider or the Fold on_partial, to accept or refuse such a state"
+        f"decide loaded a stream of {stream.partition('-')[0]!r} without its truncated or expired events;"
+        " set on_partial on the decider or the Fold to accept or reject such a state"
     )
     return FirnWarning(message, "partial_state")
 
 
 def _rounded_state(stream: str) -> FirnWarning:
     message = (
-        f"decide has loaded a rounded state of a stream of {stream.partition('-')[0]!r}; round in the fold's"
-        " rule, or give the Fold on_rounded, to accept or refuse such a state"
+        f"decide loaded a rounded state in category {stream.partition('-')[0]!r}; round in the fold's"
+        " rule, or set on_rounded on the Fold to accept or reject such a state"
     )
     return FirnWarning(message, "rounded_state")
 
@@ -178,7 +180,7 @@ def _last_event_hidden(stream: str) -> errors.ProgramError:
     """A warning would not do: a sequence that starts again gives out its numbers twice."""
     message = (
         f"the last event of {stream!r} is truncated or has expired, so its state is unknown;"
-        " give the decider on_partial, to choose one"
+        " set on_partial on the decider to choose a state"
     )
     return errors.ProgramError(message, {"stream": stream})
 
@@ -202,6 +204,6 @@ def _guarded(parts: list[Part], guard: Check | Unless) -> list[Part]:
         for i, part in enumerate(parts):
             if isinstance(part, NewEvent) and part.stream == guard.stream:
                 if part.expect is not None:
-                    raise ValueError(f"decide sets the expectation of {part.stream!r}; leave out expect")
+                    raise ValueError(f"decide sets the expected revision of {part.stream!r}; omit expect")
                 return [*parts[:i], replace(part, expect=guard.expect), *parts[i + 1 :]]
     return [guard, *parts]

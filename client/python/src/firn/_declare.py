@@ -85,8 +85,8 @@ def _declare(session: Session, kind: str, name: str, source: Source) -> Operatio
             continue
         if old := [d["version"] for d in earlier if d["source"] == text]:
             message = (
-                f"the {kind} {name} is back at the text of version {old[-1]}, which was superseded;"
-                " an old instance may have undone a deployment, which firn apply prevents"
+                f"the {kind} {name} was reverted to the source of version {old[-1]}, which was superseded;"
+                " an old instance may have undone a deployment; use firn apply to prevent this"
             )
             warn(FirnWarning(message, "superseded_definition"))
         return _Declared(version)

@@ -167,7 +167,7 @@ class _Decoder:
             place = child(path, name)
             mapping[self._key(args[0], name, place)] = self.value(args[1], item, place)
         if len(mapping) < len(data):
-            raise Misfit(path, "two keys mean the same")
+            raise Misfit(path, "two keys decode to the same value")
         return mapping
 
     def _key(self, annotation: Any, name: str, path: str) -> Any:
@@ -207,7 +207,7 @@ class _Decoder:
         try:
             return cls(**values)
         except ValueError as error:  # of __post_init__
-            raise Misfit(path, f"{cls.__name__} refuses it: {error}") from error
+            raise Misfit(path, f"{cls.__name__} rejects the value: {error}") from error
 
 
 def _completed(data: dict[str, Any], annotations: dict[str, Any], path: str) -> dict[str, Any]:

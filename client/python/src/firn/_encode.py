@@ -37,7 +37,7 @@ def encode_instance(instance: object) -> Any:
     with suppress(Misfit):
         data = _plain(instance, "")
         if dumps(_plain(_read_back(instance, data), "")) == dumps(data):
-            warn(FirnWarning(f"a serializer of {name} loses something: {misfit}", "lossy_serializer"))
+            warn(FirnWarning(f"a serializer of {name} loses data: {misfit}", "lossy_serializer"))
             return data
     return unserialized
 
@@ -67,11 +67,11 @@ def encode_input(value: object) -> Any:
         data = _plain(value, "")
         for item, shown, path in _pydantic.sources(value, data, "", written=True):
             if getattr(item, "__pydantic_private__", None):
-                raise Misfit(path, "the model has private attributes; give a dict of what is to be compared")
+                raise Misfit(path, "the model has private attributes; pass a dict of what is to be compared")
             if hasattr(item, "get_secret_value") and shown == "*" * 10:
-                raise Misfit(path, "every secret looks the same; give its value, or leave it out")
+                raise Misfit(path, "a secret is masked in JSON; pass its value, or leave it out")
             if shown is MISSING and item is not None:
-                raise Misfit(path, "the model's JSON lacks this field; give a dict of what is to be compared")
+                raise Misfit(path, "the model's JSON lacks this field; pass a dict of what is to be compared")
     except Misfit as misfit:
         raise ValueError(f"the command's input cannot be compared: {misfit}") from None
     return data

@@ -99,7 +99,7 @@ def erase(
     a node's work on it. `force` accepts that states lose hidden events which only a snapshot has.
     """
     if prefix == "":
-        raise ValueError("prefix is empty; fill it, or leave it out to erase in all streams")
+        raise ValueError("prefix is empty; pass a value, or omit it to erase in all streams")
     if isinstance(stream_prefixes, str):  # each of its letters would be a prefix
         raise TypeError(f"stream_prefixes is a string; write [{stream_prefixes!r}]")
     command = command_uuid(command_id)

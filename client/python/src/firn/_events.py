@@ -116,7 +116,7 @@ class Query:
 
 def selection(stream: str | None, category: str | None, prefix: str | None, query: Query | None) -> Json:
     if "" in (stream, category):  # it must not select everything
-        raise ValueError("the name of the stream or category is empty")
+        raise ValueError("the name of the stream or category is empty; pass a name, or None for all")
     text = query and dumps({"items": query.items})
     return present(stream=stream, category=category, query=text, **{"stream-prefix": prefix})
 

@@ -80,7 +80,7 @@ def follow(
     params["erasures"] = erasures or None
     if checkpoint is not None:
         if not (saved := re.fullmatch(r"(\d+)-([0-9a-f-]{36})", checkpoint)):
-            raise ValueError(f"{checkpoint!r} is not the token of a Checkpoint")
+            raise ValueError(f"{checkpoint!r} is not a valid checkpoint; pass the token of a Checkpoint")
         params |= {"from": f"@{int(saved[1]) + 1}", "history": saved[2]}
     mark: Checkpoint | None = None
     while True:

@@ -14,7 +14,7 @@ def command_uuid(command_id: str | UUID | None) -> UUID:
     if isinstance(command_id, UUID):
         return command_id
     if not command_id:
-        raise ValueError("the command id is empty; give each command its own, or None")
+        raise ValueError("the command id is empty; pass a unique id, or None")
     return UUID(command_id) if _CANONICAL.fullmatch(command_id) else uuid5(UUID(int=0), command_id)
 
 

@@ -27,12 +27,12 @@ def dumps(value: object) -> str:
     if isinstance(value, Decimal):
         exponent = value.as_tuple().exponent
         if not isinstance(exponent, int):
-            raise ValueError(f"JSON has no number {value}; store it as a string")
+            raise ValueError(f"JSON cannot represent {value}; store it as a string")
         return format(value, "f") if -100 < exponent <= 0 else str(value)
     if isinstance(value, Mapping):
         for key in value:
             if not isinstance(key, str):
-                raise TypeError(f"the key {key!r} would come back as a string; make it one")
+                raise TypeError(f"the key {key!r} would be read back as a string; convert it with str()")
         return "{" + ",".join(f"{dumps(key)}:{dumps(item)}" for key, item in value.items()) + "}"
     if isinstance(value, list | tuple):
         return "[" + ",".join(map(dumps, value)) + "]"
@@ -50,7 +50,7 @@ def present(**members: object) -> Json:
 
 def format_time(time: datetime) -> str:
     if time.utcoffset() is None:
-        raise ValueError(f"the time {time} has no zone; give it one, such as tzinfo=timezone.utc")
+        raise ValueError(f"the time {time} has no time zone; add one, such as tzinfo=timezone.utc")
     return time.astimezone(timezone.utc).isoformat(timespec="microseconds").replace("+00:00", "Z")
 
 

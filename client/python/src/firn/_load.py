@@ -62,7 +62,7 @@ class Fold(Generic[F]):
 
     def __post_init__(self) -> None:
         if not self.name:  # the node would choose a fold
-            raise ValueError("give the name of a declared fold")
+            raise ValueError("the fold's name is empty; pass the name of a declared fold")
 
 
 @dataclass
@@ -119,7 +119,7 @@ def load_stream(
     # All events are truncated or expired, so only the stream knows its revision.
     info = yield from session.get("stream", stream=stream, at=at)
     if info["events"] > 0:
-        raise Overtaken("the stream has got new events")
+        raise Overtaken("the stream has new events")
     return Loaded(fold.state, Check(stream, Revision(info["revision"])), None, partial)
 
 

@@ -30,7 +30,7 @@ def caused_by(event: Event) -> AbstractContextManager[None]:
 def correlated(correlation_id: str) -> Iterator[None]:
     """Events that are appended within get this correlation id. Their cause stays as it is."""
     if not correlation_id:
-        raise ValueError("the correlation id is empty")
+        raise ValueError("the correlation id is empty; pass a non-empty string")
     with _using(replace(_ids.get(), correlation_id=correlation_id)):
         yield
 

@@ -78,10 +78,10 @@ class NewEvent:
 def _stamped(name: str | Instance, data: Any, schema: int | None) -> tuple[str, Any, int | None]:
     """Returns the type, the data and the schema version. Those of an instance come from its class."""
     if isinstance(name, type):
-        raise TypeError(f"{name.__name__} is a class; give an instance of it")
+        raise TypeError(f"{name.__name__} is a class; pass an instance of it")
     if not isinstance(name, str):
         if data is not None:
-            raise TypeError(f"the {type(name).__name__} is the event's data; leave out the third argument")
+            raise TypeError(f"the {type(name).__name__} is the event's data; omit the third argument")
         name, data = declaration_of(type(name)).type, name
     if not is_record(type(data)):
         return name, data, schema
@@ -89,7 +89,7 @@ def _stamped(name: str | Instance, data: Any, schema: int | None) -> tuple[str, 
     if name != declared.type or (schema is not None and max(schema, 1) != declared.schema):
         raise ValueError(
             f"{type(data).__name__} is declared as {declared.type} in version {declared.schema};"
-            " give only the instance"
+            " pass only the instance"
         )
     if schema is None and declared.schema > 1:  # version 1 goes without, as in an untyped append
         schema = declared.schema
@@ -172,9 +172,9 @@ def encode(parts: Iterable[Part], command: UUID | None, origin: Origin = NO_ORIG
         elif isinstance(part, list | tuple):
             raise TypeError("a list is not a part of an append; unpack it, as in append(*events)")
         elif is_declared(type(part)):
-            raise TypeError(f"the {type(part).__name__} needs a stream; give NewEvent(stream, instance)")
+            raise TypeError(f"the {type(part).__name__} needs a stream; pass NewEvent(stream, instance)")
         else:
-            raise TypeError(f"{part!r} cannot be appended here; give a NewEvent, a Check or an Unless")
+            raise TypeError(f"{part!r} cannot be appended here; pass a NewEvent, a Check or an Unless")
     return present(events=events, conditions=conditions or None, schedules=schedules or None)
 
 

@@ -31,9 +31,9 @@ def position_of(point: Position | HasPosition | None) -> Position | None:
     if point is None or isinstance(point, Position):
         return point
     if isinstance(point, int):
-        raise TypeError(f"{point} is not a position; write firn.Position({point}) if it is one")
+        raise TypeError(f"{point} is not a position; write firn.Position({point}) if you mean a position")
     if not hasattr(point, "position"):
-        raise TypeError(f"{point!r} is not a position; give an event, a result or a firn.Position")
+        raise TypeError(f"{point!r} is not a position; pass an event, a result or a firn.Position")
     return point.position
 
 
@@ -43,7 +43,7 @@ def format_point(point: Point | Revision | None, stream: str | None = None) -> s
     if isinstance(point, datetime):
         return format_time(point)
     if isinstance(point, date | timedelta):
-        raise TypeError(f'{point!r} is no point in time; give a datetime, or text like "2026-03-01" or "2h"')
+        raise TypeError(f'{point!r} is not a valid time; pass a datetime, or text like "2026-03-01" or "2h"')
     if isinstance(point, Revision) and stream is not None:
         return str(point)
     position = position_of(point)  # type: ignore[arg-type]  # it refuses a revision

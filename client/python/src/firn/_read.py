@@ -37,7 +37,7 @@ def read(
     After the loop over a `query`, the result has `after()` and `history()` for `Unless`.
     """
     if limit is not None and limit < 1:
-        raise ValueError(f"the limit is {limit}; give at least 1, or None")
+        raise ValueError(f"the limit is {limit}; pass at least 1, or None")
     classes = EventClasses(events)
     params = selection(stream, category, prefix, query) | freshness(local, wait_for)
     params |= {"from": format_point(start, stream), "at": format_point(at, stream)}

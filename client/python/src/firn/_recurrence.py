@@ -25,7 +25,7 @@ class Every(_Series):
 
     def __post_init__(self) -> None:
         if not isinstance(self.interval, timedelta | str):
-            raise TypeError(f'the interval is {self.interval!r}; give a timedelta, or text such as "1h"')
+            raise TypeError(f'the interval is {self.interval!r}; pass a timedelta, or text such as "1h"')
 
 
 @dataclass(frozen=True)
@@ -38,7 +38,7 @@ class Cron(_Series):
     def __post_init__(self) -> None:
         if not isinstance(self.expression, str) or not isinstance(self.time_zone, str):
             raise TypeError(
-                f'Cron got {self.expression!r} and {self.time_zone!r}; give text, like "0 6 * * *" and "UTC"'
+                f'Cron got {self.expression!r} and {self.time_zone!r}; pass text, like "0 6 * * *" and "UTC"'
             )
 
 
@@ -53,7 +53,7 @@ class Occurrence:
 
 def format_due(due: Due | None) -> str | None:
     if isinstance(due, _Series):
-        raise TypeError(f"{due!r} is not one moment; to change how a schedule recurs, use SetSchedule")
+        raise TypeError(f"{due!r} is not a single due time; to change how a schedule recurs, use SetSchedule")
     if isinstance(due, timedelta):
         return format_duration(due) if due > timedelta(0) else "now"
     return format_time(due) if isinstance(due, datetime) else due

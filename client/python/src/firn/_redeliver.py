@@ -46,7 +46,7 @@ def redeliver(
     which could deliver the events twice.
     """
     if "" in (start, to, where):  # it must not select everything
-        raise ValueError("start, to or where is empty; fill it, or leave it out")
+        raise ValueError("start, to or where is empty; pass a value, or omit it")
     if isinstance(ids, UUID | str):
         ids = [ids]
     body = present(

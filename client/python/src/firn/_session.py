@@ -79,7 +79,7 @@ class Call:
 def segment(name: str) -> str:
     """Escapes a name for a path. Dots too, because ".." would leave it."""
     if not name:
-        raise ValueError("the name is empty")
+        raise ValueError("the name is empty; pass a non-empty string")
     return quote(name, safe="").replace(".", "%2E")
 
 
@@ -109,9 +109,11 @@ class Session:
             addresses = addresses.split(",")
         self._given = [address.strip().rstrip("/") for address in addresses]
         if not self._given or not all(url.startswith(("http://", "https://")) for url in self._given):
-            raise ValueError(f"the addresses are {self._given}; give URLs like http://127.0.0.1:7420")
+            raise ValueError(
+                f"the addresses {self._given} are not valid; pass URLs like http://127.0.0.1:7420"
+            )
         if timeout <= 0:
-            raise ValueError(f"the timeout is {timeout}; give a positive number of seconds")
+            raise ValueError(f"the timeout is {timeout}; pass a positive number of seconds")
         self.timeout = timeout
         self._start = start
         self._sign_in(token)
@@ -154,7 +156,7 @@ class Session:
             yield from self._wait_for_token(end, failures, uncertain)
             if call.queue and not (yield TakeTurn(call.queue, end - monotonic())):
                 yield EndTurn()
-                crowded = f"too many calls of /v1/{call.path} were waiting; make fewer, or raise the timeout"
+                crowded = f"too many calls of /v1/{call.path} were waiting; send fewer, or raise the timeout"
                 failures["this client"] = errors.UnavailableError(crowded)
                 raise _out_of_time(failures, uncertain)
             token = self._source.kept if self._source else self._fixed
@@ -200,7 +202,7 @@ class Session:
             failures[url] = error
             self._leave(url)
             if uncertain and not call.idempotent:
-                message = f"it may have been done, and a retry could do it twice: {error}"
+                message = f"the change may have been made, and a retry could make it twice: {error}"
                 raise errors.UnknownError(message) from error
             if isinstance(error, OtherCluster) and (yield from self._follow(token, min(limit, 2))):
                 continue
@@ -346,7 +348,7 @@ class Session:
                 return answer
             if not shown and is_parameter_refusal(answer):
                 self._cluster.checking.discard(url)
-                raise errors.UnavailableError("it runs an older release, and has not shown its cluster")
+                raise errors.UnavailableError("the node is too old to confirm its cluster id; upgrade it")
             if isinstance(answer.get("kind"), str):
                 raise errors.from_problem(answer)
         raise _from_proxy(url, response)
@@ -374,11 +376,13 @@ class Session:
             self._cluster.admit(url, shown)
         elif "id" in cluster:
             if self._cluster.id is not None:
-                raise errors.UnavailableError("it does not know its cluster yet")
+                raise errors.UnavailableError("the node has not joined a cluster yet")
             return None, False
         identity = (cluster.get("id"), cluster.get("history"))
         if not given and identity != self._nodes.cluster:
-            raise errors.UnavailableError("it has another history than the node that has named it")
+            raise errors.UnavailableError(
+                "the node's history id differs from that of the node that listed it"
+            )
         if "nodes" in cluster:
             scheme = "https" if any(own.startswith("https:") for own in self._given) else "http"
             self._nodes.learned = [f"{scheme}://{node['http']}" for node in cluster["nodes"] if node["http"]]
@@ -394,7 +398,9 @@ class Session:
                 return (yield from self._send(url, call, None, None, limit))
             # A provider's token may be valid in other places too, so a certificate must vouch for this one.
             if self._source and not url.startswith("https:"):
-                raise errors.UnavailableError("without TLS it cannot be trusted; give the client its address")
+                raise errors.UnavailableError(
+                    "a discovered node is not trusted without TLS; add it to addresses"
+                )
         try:
             return (yield from self._send(url, call, token, None, limit))
         except errors.UnauthenticatedError:
@@ -421,7 +427,7 @@ def _object_of(response: httpx.Response) -> Json | None:
 def _final(error: errors.FirnError, uncertain: bool) -> errors.FirnError:
     if not uncertain:
         return error
-    unknown = errors.UnknownError(f"an earlier attempt may have succeeded; then: {error}")
+    unknown = errors.UnknownError(f"an earlier attempt may have succeeded, but the retry failed: {error}")
     unknown.__cause__ = error
     return unknown
 
@@ -429,8 +435,10 @@ def _final(error: errors.FirnError, uncertain: bool) -> errors.FirnError:
 def _out_of_time(failures: dict[str, errors.FirnError], uncertain: bool) -> errors.FirnError:
     summary = "; ".join(f"{place}: {failure}" for place, failure in failures.items())
     if uncertain:
-        return errors.UnknownError(f"it may have been done: {summary}")
-    return errors.UnavailableError(f"no node answered in time: {summary}")
+        return errors.UnknownError(f"the change may have been made; retry it with the same ids: {summary}")
+    return errors.UnavailableError(
+        f"no node answered in time; check the addresses and that Firn is running: {summary}"
+    )
 
 
 def _from_transport(url: str, lost: httpx.RequestError, reached: bool) -> errors.FirnError:
@@ -440,7 +448,7 @@ def _from_transport(url: str, lost: httpx.RequestError, reached: bool) -> errors
     while cause is not None:
         if isinstance(cause, ssl.SSLCertVerificationError):
             kind = errors.UnavailableError if reached else errors.UnauthenticatedError
-            return kind(f"{url} is not trusted; check tls_ca: {message}")
+            return kind(f"the certificate of {url} is not trusted; check tls_ca: {message}")
         cause = cause.__cause__ or cause.__context__
     return errors.UnavailableError(message) if isinstance(lost, _NOT_SENT) else errors.UnknownError(message)
 
@@ -448,7 +456,7 @@ def _from_transport(url: str, lost: httpx.RequestError, reached: bool) -> errors
 def _from_proxy(url: str, response: httpx.Response) -> errors.FirnError:
     """Judges an answer that is not Firn's. After a 5xx, a proxy may have passed the request on."""
     status = response.status_code
-    message = f"{url} answered with status {status}, but not as Firn does: {response.text[:200]!r}"
+    message = f"status {status} from {url} is not from Firn's API; check the address: {response.text[:200]!r}"
     cut_short = response.is_success and response.content[:1] in (b"", b"{")
     if status >= 500 or status == 408 or cut_short:
         return errors.UnknownError(message)
@@ -470,7 +478,7 @@ def choose_token(token: str | TokenFunction | None, cert: str | None) -> str | T
 
 def tls_context(ca: str | None, cert: str | None, key: str | None) -> ssl.SSLContext:
     if key and not cert:
-        raise ValueError("tls_key needs tls_cert")
+        raise ValueError("tls_key needs tls_cert; pass both")
     context = ssl.create_default_context(cafile=ca) if ca else httpx.create_ssl_context()
     if cert:
         context.load_cert_chain(cert, key)

@@ -91,7 +91,7 @@ def parse_state(answer: Json, into: Any) -> State:
     except Misfit as misfit:
         when = "before its first event" if revision is None else f"at revision {revision}"
         which = f"the state of {stream!r} {when}, by the fold {answer['fold']},"
-        error = DecodeError(f"{which} does not fit its class: {misfit}", {"stream": stream})
+        error = DecodeError(f"{which} does not match its class: {misfit}", {"stream": stream})
         error.revision, error.field = revision, misfit.path
         raise error from misfit.__cause__
     return State(folded, revision, Position(answer["as_of"]), answer["partial"], answer.get("rounded", False))

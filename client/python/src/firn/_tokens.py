@@ -40,7 +40,7 @@ class Token:
 
 def fixed_token(text: str) -> Token:
     if not (text and text.strip() and text.isascii() and text.isprintable()):
-        raise ValueError("the token is empty or has a line break or another odd character")
+        raise ValueError("the token is empty or has a line break or another invalid character; check it")
     return Token(text.strip())
 
 
@@ -79,7 +79,7 @@ class TokenSource:
             return None
         while state.kept is old:
             if monotonic() >= end:
-                return state.failure or UnavailableError("it has given no new token in time")
+                return state.failure or UnavailableError("it returned no new token in time")
             job = self.renew(old)
             seconds = max(min(end, state.next_call) - monotonic(), 0)
             if job is None:
@@ -123,7 +123,7 @@ def _unusable(result: object) -> FirnError:
     """Describes the result without showing it, since it may contain a token."""
     what = f"a value of type {type(result).__name__}"
     if isinstance(result, str):
-        what = "text that is empty, or has blanks or odd characters"
+        what = "text that is empty, or has spaces or invalid characters"
     advice = "return only the token, as a str without 'Bearer'"
     if iscoroutine(result):
         result.close()

@@ -34,7 +34,7 @@ class EventClasses:
 
     def __init__(self, union: Any) -> None:
         if isinstance(union, list | tuple):
-            raise TypeError("events got a list; give a union, such as Issued | Paid")
+            raise TypeError("events got a list; pass a union, such as Issued | Paid")
         self._untyped = union is UNTYPED
         members = [] if self._untyped else alternatives(union)
         self._takes_unknown, self._takes_erased = UnknownType in members, ErasedData in members
@@ -82,7 +82,7 @@ class EventClasses:
             if event.erased and self._takes_erased:
                 return ErasedData(event.data)
             remedy = "; it was erased, so add firn.ErasedData to `events`" if event.erased else ""
-            problem = f"does not fit {versions[schema].__name__}: {misfit}{remedy}"
+            problem = f"does not match {versions[schema].__name__}: {misfit}{remedy}"
             raise _error(event, problem, misfit.path) from misfit.__cause__
 
 
@@ -111,4 +111,4 @@ def check_untyped(function: Callable[..., object], generic: type) -> None:
         return
     for name, hint in hints.items():
         if get_origin(hint) is generic and any(map(is_declared, alternatives(get_args(hint)[0]))):
-            raise TypeError(f"the parameter {name!r} expects typed events; give their classes as events=")
+            raise TypeError(f"the parameter {name!r} expects typed events; pass their classes as events=")

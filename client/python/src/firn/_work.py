@@ -47,7 +47,7 @@ class RetryAfter(Exception):
         super().__init__(delay, reason)
         seconds = delay.total_seconds() if isinstance(delay, timedelta) else delay
         if not isinstance(seconds, int | float):
-            raise TypeError(f"the delay is {delay!r}; give a timedelta or a number of seconds")
+            raise TypeError(f"the delay is {delay!r}; pass a timedelta or a number of seconds")
         self.delay = timedelta(seconds=min(seconds, _DELAY_SECONDS_MAX) if seconds > 0 else 0)
         self.reason = reason
 
@@ -84,7 +84,7 @@ class Worker:
         strict: bool,
     ) -> None:
         if concurrency < 1:
-            raise ValueError(f"the concurrency is {concurrency}; give at least 1")
+            raise ValueError(f"the concurrency is {concurrency}; pass at least 1")
         self._session, self._path = session, f"groups/{segment(group)}"
         self._start, self._stopping, self._strict = start, stopping, strict
         self._jobs: dict[Position, Any] = {}

@@ -94,13 +94,13 @@ def _fold_in_store(
     fold: Fold[S], events: tuple[NewEvent, ...], definitions: str | Path | None, stream: str | None
 ) -> S:
     if definitions is None:
-        raise ValueError(f"give definitions, the directory that declares the fold {fold.name!r}")
+        raise ValueError(f"definitions is missing; pass the directory that declares the fold {fold.name!r}")
     past = {event.stream for event in events}
     if stream and past and stream not in past:
         raise ValueError(f"no given event is in the stream {stream!r}; name one of {sorted(past)}")
     streams = {stream} if stream else past
     if len(streams) != 1:
-        raise ValueError("a declared fold is of one stream; name it, as in stream='cart-1'")
+        raise ValueError("a declared fold needs one stream; name it, as in stream='cart-1'")
     loaded: list[S] = []
 
     def keep(state: S) -> list[Part]:

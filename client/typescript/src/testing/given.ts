@@ -64,7 +64,7 @@ export function given<S, E extends EventShape>(
 function onlyStream(past: readonly NewEvent[]): string {
   const [stream, ...others] = new Set(past.flatMap((event) => event.stream ?? []));
   if (stream !== undefined && others.length === 0) return stream;
-  throw new InvalidError('a declared fold is of one stream; name it, as in { stream: "cart-1" }');
+  throw new InvalidError('a declared fold needs one stream; name it, as in { stream: "cart-1" }');
 }
 
 async function foldInStore<S, E extends EventShape>(
@@ -74,7 +74,9 @@ async function foldInStore<S, E extends EventShape>(
   { definitions, events }: GivenOptions<E>,
 ): Promise<S> {
   if (definitions === undefined) {
-    throw new InvalidError(`give definitions, the directory that declares the fold ${fold.fold}`);
+    throw new InvalidError(
+      `definitions is missing; pass the directory that declares the fold ${fold.fold}`,
+    );
   }
   const streams = new Set(past.map((event) => event.stream ?? stream));
   if (streams.size > 0 && !streams.has(stream)) {
