@@ -1,4 +1,4 @@
-"""Runs the guide."""
+"""Runs the examples of the guide, and then those of the reference."""
 
 import os
 import re
@@ -10,7 +10,8 @@ ROOT = Path(__file__).parents[3]
 
 
 def test_guide(firn_url: str) -> None:
-    blocks = re.findall(r"^```python\n(.*?)^```", (ROOT / "docs/guides/python.md").read_text(), re.S | re.M)
+    pages = "".join((ROOT / "docs" / part / "python.md").read_text() for part in ("guides", "reference"))
+    blocks = re.findall(r"^```python\n(.*?)^```", pages, re.S | re.M)
     assert blocks
     env = os.environ | {"FIRN_URL": firn_url}
     subprocess.run([sys.executable, "-c", "".join(blocks)], env=env, check=True, timeout=60)

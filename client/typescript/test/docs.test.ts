@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { promisify } from "node:util";
 import { startFirn } from "@firndb/client/testing";
 
-// .ci/typescript joins the examples of docs/guides/typescript.md into guide.ts.
+// .ci/typescript joins the examples of docs/{guides,reference}/typescript.md into guide.ts.
 test("the guide prints what its comments say", async (t) => {
   const { addresses, stop } = await startFirn();
   t.after(stop);

@@ -1,6 +1,6 @@
-"""Generates clients, and runs docs/guides/http.md with them.
+"""Generates clients, and runs the examples of the manual's HTTP pages.
 
-.ci/http-clients starts this in a scratch directory that has the tools and the page.
+.ci/http-clients starts this in a scratch directory that has the tools and the pages, joined as http.md.
 Usage: check.py FIRN_BINARY PORT
 """
 
