@@ -86,6 +86,18 @@ def test_append_during_a_retried_read_conflicts(
         db.append(NewEvent(name, "Booked"), Unless(ALL, after=reading.after(), history=reading.history()))
 
 
+def test_backward_read_that_moves_to_a_lagging_node(url: str, name: str, before: int) -> None:
+    def forward(request: httpx.Request) -> httpx.Response:
+        if "history" in request.url.params:
+            request.url = request.url.copy_set_param("at", f"@{before + 1}")
+        return transport.handle_request(request)
+
+    with httpx.HTTPTransport() as transport, mocked(forward, url, timeout=30) as reader:
+        reading = reader.read(name, query=ALL, page_size=2, backwards=True, local=True)
+        assert [event.revision for event in reading] == [4, 3, 0]
+    assert reading.after() == before + 1
+
+
 def test_no_position_if_a_match_may_be_skipped(db: Firn, name: str, before: int) -> None:
     closed, failed = db.read(name, query=ALL), db.read(name, query=ALL)
     assert next(closed) == failed.send(None)

@@ -161,17 +161,19 @@ export async function* read<E extends EventShape>(
   transport: Transport,
   options: ReadOptions,
   events?: Events<E>,
-  onEnd?: (first: EventPage | undefined, last: EventPage | undefined) => void,
+  onEnd?: (end: Partial<Pick<EventPage, "after" | "history">>) => void,
 ) {
   const { stream, types, typePrefixes, tags, query, id, correlation, causation } = options;
   const filters = [types, typePrefixes, tags, query, id, correlation, causation];
   const wholeStream = stream !== undefined && filters.every((filter) => filter === undefined);
   let expected: number | undefined; // the next revision of a whole stream
-  let first: EventPage | undefined;
-  let last: EventPage | undefined;
+  let after: Position | undefined;
+  let history: string | undefined;
   for await (const page of eventPages(transport, options)) {
-    first ??= page;
-    last = page;
+    // Backwards the lowest counts, because a page from a lagging node can lack events.
+    after =
+      options.backwards && after !== undefined ? Math.min(after, page.after ?? 0) : page.after;
+    history = page.history;
     if (expected !== undefined && page.events.length === 0) throw removed(stream, expected);
     for (const wire of page.events) {
       options.signal?.throwIfAborted();
@@ -181,7 +183,7 @@ export async function* read<E extends EventShape>(
       yield typed(events, event);
     }
   }
-  onEnd?.(first, last);
+  onEnd?.({ after, history });
 }
 
 function removed(stream: string | undefined, revision: number): ConflictError {

@@ -2,7 +2,7 @@
 
 import { InvalidError } from "./errors.js";
 import type { Events } from "./events.js";
-import { type EventPage, type ReadOptions, read } from "./read.js";
+import { type ReadOptions, read } from "./read.js";
 import type { Transport } from "./transport.js";
 import type { EventShape, Position, Recorded } from "./types.js";
 
@@ -18,18 +18,18 @@ export function reading<E extends EventShape>(
   options: ReadOptions,
   events?: Events<E>,
 ): Reading<Recorded<E>> {
-  let page: EventPage | undefined;
+  let reached: { after: Position; history: string } | undefined;
   let refusal: string | undefined = "it has not finished; iterate to its end, or pass a limit";
-  const generator = read(transport, options, events, (first, last) => {
-    page = options.backwards ? first : last;
+  const generator = read(transport, options, events, ({ after, history }) => {
+    if (after !== undefined && history !== undefined) reached = { after, history };
     refusal = whyMatchesAreSkipped(options);
   });
   function end() {
-    if (refusal !== undefined || page?.after === undefined) {
+    if (refusal !== undefined || reached === undefined) {
       const why = refusal ?? "it has no query; pass the condition's query, such as [{ all: true }]";
       throw new InvalidError(`the read has no position for a condition, because ${why}`);
     }
-    return { after: page.after, history: page.history };
+    return reached;
   }
   return Object.assign(generator, { after: () => end().after, history: () => end().history });
 }

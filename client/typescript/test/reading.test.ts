@@ -6,7 +6,7 @@ import { ConflictError, Firn, InvalidError, type ReadOptions } from "@firndb/cli
 import { startFirn } from "@firndb/client/testing";
 import { all, serve } from "./helpers.js";
 
-const { firn, stop } = await startFirn();
+const { firn, addresses, stop } = await startFirn();
 after(stop);
 
 const query = [{ all: true }] as const;
@@ -28,6 +28,20 @@ test("the position covers what was read", async () => {
     await all(reading);
     assert.equal(reading.after(), position, JSON.stringify(options));
   }
+});
+
+test("a backward read that moves to a lagging node has that node's position", async () => {
+  const lagging = new Firn(addresses, {
+    fetch(address, init) {
+      const url = new URL(String(address));
+      if (url.searchParams.has("history")) url.searchParams.set("at", "@1");
+      return fetch(url, init);
+    },
+  });
+  const at = { position: 5 };
+  const reading = lagging.read({ query, at, backwards: true, local: true, pageSize: 2 });
+  await all(reading);
+  assert.equal(reading.after(), 1);
 });
 
 test("a read that may have skipped a match has no position", async () => {

@@ -48,9 +48,12 @@ def read(
     if single and page["more"] and len(page["events"]) != limit:
         page = yield from first_page(session, "events", params)
     whole_stream = stream is not None and query is None and correlation_id is None
-    first, count = page, 0
+    count = 0
+    after: int | None = None  # the position for a condition
     expected: int | None = None  # the next revision of a whole stream
     while True:
+        # Backwards the lowest counts, because a page from a lagging node can lack events.
+        after = min(after, page["after"]) if backwards and after is not None else page.get("after")
         if expected is not None and not page["events"]:
             raise _removed(stream, expected)
         for event in page["events"]:
@@ -61,23 +64,21 @@ def read(
             yield Emit(classes.decode(parse_event(event)))
             count += 1
             if count == limit and event is not page["events"][-1]:
-                return _end(params, first, event["position"])  # the page's position covers unread events
+                # Forwards, the page's position also covers its unread events.
+                return _end(params, page, after if backwards else event["position"])
         if count == limit or not page["more"]:
-            return _end(params, first, page.get("after"))
+            return _end(params, page, after)
         page = yield from session.get("events", **params | {"from": page["next"], "history": page["history"]})
 
 
-def _end(params: Json, first: Json, reached: int | None) -> ReadEnd | NoPosition:
-    """`reached` is the position up to which a forward read has yielded every match."""
+def _end(params: Json, page: Json, after: int | None) -> ReadEnd | NoPosition:
     if "query" not in params:
         return NoPosition("it has no query; pass the condition's query, such as Query.all()")
-    if "correlation" in params or "after" not in first or reached is None:
+    if "correlation" in params or "after" not in page or after is None:
         return NoPosition("raw and correlation_id can hide matching events; read without them")
-    if not params.get("backwards"):
-        return ReadEnd(Position(reached), first["history"])
-    if params["from"] not in (None, "end"):
+    if params.get("backwards") and params["from"] not in (None, "end"):
         return NoPosition(f"it skips the events after start={params['from']}; pass at instead of start")
-    return ReadEnd(Position(first["after"]), first["history"])
+    return ReadEnd(Position(after), page["history"])
 
 
 def _removed(stream: str | None, revision: int | None) -> ConflictError:
