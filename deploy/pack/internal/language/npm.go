@@ -1,11 +1,15 @@
 package language
 
 import (
+	_ "embed"
 	"encoding/json"
 	"fmt"
 
 	"github.com/firndb/firn/deploy/pack/internal/archive"
 )
+
+//go:embed launcher.cjs
+var launcher []byte
 
 // NPM makes @firndb/server-OS-CPU. Each target has its own name, so that one lockfile can list them all.
 // No package depends on these names: npm would ask the public registry for them, where they are not ours.
@@ -22,7 +26,7 @@ func (s Server) NPM() (archive.File, error) {
 		"license":         "Apache-2.0",
 		"os":              []string{p.npmOS},
 		"cpu":             []string{p.npmCPU},
-		"bin":             map[string]string{"firn": program},
+		"bin":             map[string]string{"firn": "launcher.cjs"},
 		"preferUnplugged": true, // Yarn would keep the binary in a zip file
 	}, "", "  ")
 	if err != nil {
@@ -31,6 +35,7 @@ func (s Server) NPM() (archive.File, error) {
 	files := append([]archive.File{
 		{Name: "package.json", Data: append(manifest, '\n')},
 		{Name: "README.md", Data: []byte(readme)},
+		{Name: "launcher.cjs", Data: launcher, Mode: 0o755},
 		{Name: program, Data: s.Program, Mode: 0o755},
 	}, s.Licenses...)
 	return s.tarball(name, files)
