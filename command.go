@@ -54,9 +54,9 @@ func SplitCommand(writes []Write) (*Command, []Write) {
 func (c *Command) Check(first ID) error {
 	switch {
 	case c.ID.IsZero() && !c.Target.IsZero():
-		return Errorf(ErrInvalid, "the command has a target but no id; give the id of its first event")
+		return Errorf(ErrInvalid, "the command has a target but no id; set it to the id of the command's first event")
 	case c.Target.IsZero() && !c.Input.IsZero():
-		return Errorf(ErrInvalid, "the command has an input but no target; give both")
+		return Errorf(ErrInvalid, "the command has an input but no target; set both")
 	case !c.ID.IsZero() && !first.IsZero() && c.ID != first:
 		return Errorf(ErrInvalid, "the command has the id %s, but its first event has %s; leave out the ids of a decision's events", c.ID, first)
 	case c.Last != nil:
@@ -132,7 +132,7 @@ func (c *Command) reused(u CommandUse) *Error {
 	if u.Stream != "" {
 		where += fmt.Sprintf(" in stream %q", u.Stream)
 	}
-	advice := "give a new command a new id"
+	advice := "use a new id for a new command"
 	if !u.Marked { // it may be a retry
 		advice = "if that was another command, give this one a new id"
 	}
@@ -162,7 +162,7 @@ func CheckLastSeen(last *Condition, newest Position, conditions []*Condition) er
 	if newest <= last.After || !slices.ContainsFunc(conditions, ignoresNewest) {
 		return nil
 	}
-	return Errorf(ErrConflict, "the last event that matches the query is at position %d, but the decision has seen none after position %d; read again and decide again", newest, last.After)
+	return Errorf(ErrConflict, "the last event that matches the query is at position %d, but the decision saw none after position %d; read again and decide again", newest, last.After)
 }
 
 // LastHidden returns the error for a [Command] whose Last event is hidden.

@@ -69,19 +69,19 @@ type EraseRequest struct {
 func (r *EraseRequest) Check() error {
 	switch key, value, _ := strings.Cut(r.Subject, ":"); {
 	case r.StreamPrefixes == nil && (r.Stream == "") == (r.Subject == ""):
-		return Errorf(ErrInvalid, "an erasure needs a stream or a subject, and not both")
+		return Errorf(ErrInvalid, "an erasure requires either a stream or a subject, but not both")
 	case r.DryRun && r.Purge:
-		return Errorf(ErrInvalid, "a dry run changes nothing, so there is nothing to purge; leave one of the two out")
+		return Errorf(ErrInvalid, "a dry run cannot be combined with a purge; use only one of them")
 	case r.StreamPrefixes != nil:
 		return r.checkStreamPrefixes()
 	case IsSystem(r.Stream):
-		return Errorf(ErrInvalid, "the stream %.64q belongs to the system and cannot be erased", r.Stream)
+		return Errorf(ErrInvalid, "%.64q is a system stream and cannot be erased", r.Stream)
 	case r.Stream != "" && r.Prefix != "":
 		return Errorf(ErrInvalid, "the prefix %.64q can only limit the erasure of a subject; leave it out to erase the stream %.64q", r.Prefix, r.Stream)
 	case r.Stream != "":
 		return CheckStreamName(r.Stream)
 	case key == "" || value == "":
-		return Errorf(ErrInvalid, "the subject %.64q is no tag of the form KEY:VALUE; write it as in customer:78", r.Subject)
+		return Errorf(ErrInvalid, "%.64q is not a valid subject; use a tag of the form KEY:VALUE, such as customer:78", r.Subject)
 	}
 	if err := checkErasurePrefix(r.Prefix); err != nil {
 		return err
@@ -94,9 +94,9 @@ func checkErasurePrefix(prefix string) error {
 	case prefix == "":
 		return nil
 	case IsSystem(prefix):
-		return Errorf(ErrInvalid, "the streams that begin with %.64q belong to the system and cannot be erased", prefix)
+		return Errorf(ErrInvalid, "streams that begin with %.64q are system streams and cannot be erased", prefix)
 	case strings.HasSuffix(prefix, "*") || strings.TrimSpace(prefix) != prefix:
-		return Errorf(ErrInvalid, "the prefix %.64q; give the beginning of the streams' names without a final '*' or blanks around it, as in north-", prefix)
+		return Errorf(ErrInvalid, "%.64q is not a valid stream prefix; use one without a trailing '*' or surrounding whitespace, such as north-", prefix)
 	}
 	return checkUserStreams([]string{prefix})
 }

@@ -58,7 +58,7 @@ func (f ErasureFinding) String() string {
 	case FindingUnchecked:
 		return fmt.Sprintf("the check is incomplete: %s; read the subject's events to see what is left", f.Detail)
 	case FindingValueRemains:
-		return fmt.Sprintf("a replaced value still occurs at %q in %s; add that place to a rule and erase again, or erase the stream", f.Path, events)
+		return fmt.Sprintf("a replaced value still occurs at %q in %s; add that path to a rule and erase again, or erase the stream", f.Path, events)
 	case FindingValueInActor:
 		return fmt.Sprintf("a replaced value still occurs in the actor of %s; %s", events, f.Detail)
 	case FindingAddressInActor:
@@ -69,19 +69,19 @@ func (f ErasureFinding) String() string {
 		return fmt.Sprintf("personal paths cannot be followed to events of the type %q through %s; give that version a rule of its own, and erase again", f.Type, f.Detail)
 	case FindingUnmatchedPath:
 		if f.Detail != "" {
-			return fmt.Sprintf("the path %q matched nothing in %s: %s; add a rule that fits and erase again, or erase the stream", f.Path, events, f.Detail)
+			return fmt.Sprintf("the path %q matched nothing in %s: %s; add a matching rule and erase again, or erase the stream", f.Path, events, f.Detail)
 		}
 		return fmt.Sprintf("the path %q matched nothing in %s; if it is misspelled, correct the rule and erase again", f.Path, events)
 	case FindingUnchangedType:
 		return fmt.Sprintf("nothing changed in %s, because no path of the rules matched in %s; correct them and erase again", events, f.Detail)
 	case FindingNoRule:
-		return fmt.Sprintf("no rule fits %s, so nothing is erased there; declare the type's personal fields, or that it has none, and erase again", events)
+		return fmt.Sprintf("no rule matches %s, so nothing is erased there; declare the type's personal fields, or that it has none, and erase again", events)
 	case FindingSimilarSubject:
 		return fmt.Sprintf("the similar subject %q is not erased in %s; if it is the same person, erase it too", f.Detail, events)
 	case FindingNewStreams:
 		return fmt.Sprintf("streams such as %q were created or scheduled during the erasure, and are not erased; stop the writers, and erase again", f.Detail)
 	case FindingNoEvents:
-		return "the store has no event of the subject, but backups or the log may; is the subject right?"
+		return "the store has no events for the subject, but backups or the log may; check its spelling"
 	}
 	return fmt.Sprintf("%s: %s %q %s", f.Kind, events, f.Path, f.Detail)
 }

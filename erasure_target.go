@@ -62,9 +62,9 @@ func (r *EraseRequest) checkStreamPrefixes() error {
 	case r.Stream+r.Subject+r.Prefix != "":
 		return Errorf(ErrInvalid, "stream prefixes erase whole streams, and cannot be combined with a stream, a subject or a subject's prefix")
 	case len(prefixes) == 0 || len(prefixes) > ErasurePrefixesMax:
-		return Errorf(ErrInvalid, "an erasure has %d stream prefixes; give 1 to %d", len(prefixes), ErasurePrefixesMax)
+		return Errorf(ErrInvalid, "the erasure has %d stream prefixes; use 1 to %d", len(prefixes), ErasurePrefixesMax)
 	case slices.Contains(prefixes, ""):
-		return Errorf(ErrInvalid, "an empty stream prefix would erase every stream; give one such as invoice-acme-")
+		return Errorf(ErrInvalid, "an empty stream prefix would erase every stream; use a prefix such as invoice-acme-")
 	}
 	for _, prefix := range prefixes {
 		if err := checkErasurePrefix(prefix); err != nil {

@@ -122,7 +122,7 @@ func Errorf(k Kind, format string, args ...any) *Error {
 // repeats an event that was stored at one position and deleted with its stream
 // at another.
 func DeletedSince(stream string, id ID, stored, deleted Position) *Error {
-	e := Errorf(ErrDeletedSince, "the event %s is stored in stream %q at position %d already, and the stream was deleted at position %d; with new ids it can begin again, unless it was tombstoned",
+	e := Errorf(ErrDeletedSince, "the event %s was already stored in stream %q at position %d, and the stream was deleted at position %d; use new ids to start the stream again, unless it was tombstoned",
 		id, stream, stored, deleted)
 	e.Stream, e.IDs, e.Positions = stream, []ID{id}, []Position{stored, deleted}
 	return e

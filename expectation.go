@@ -85,7 +85,7 @@ func ParseExpectation(s string) (Expectation, error) {
 	}
 	n, err := strconv.ParseUint(s, 10, 64)
 	if err != nil {
-		return Expectation{}, Errorf(ErrInvalid, "expectation %q: want any, none, exists or a revision (0, 1, 2 …)", s)
+		return Expectation{}, Errorf(ErrInvalid, "%q is not a valid expected revision; use any, none, exists or a revision (0, 1, 2 …)", s)
 	}
 	return At(Revision(n)), nil
 }

@@ -145,7 +145,7 @@ type Consumer interface {
 // Stale returns the error of a [Consumer.Settle] that had of answers, void of
 // them with a void token.
 func Stale(void, of int) *Error {
-	return Errorf(ErrStale, "%d of %d answers came too late and changed nothing: the delivery was settled, its lease had ended, or it was given to another consumer", void, of)
+	return Errorf(ErrStale, "%d of %d responses arrived too late and had no effect: the delivery was already settled, its lease expired, or it went to another consumer", void, of)
 }
 
 // GroupInfo describes the progress and the load of a group.

@@ -26,15 +26,15 @@ func (r *Redelivery) Check() error {
 	hasTime := !r.From.IsZero() || !r.To.IsZero()
 	switch {
 	case isEmptyList(r.IDs), isEmptyList(r.Streams), isEmptyList(r.Types):
-		return Errorf(ErrInvalid, "a list of ids, streams or types is empty; name at least one, or leave the list out")
+		return Errorf(ErrInvalid, "a list of ids, streams or types is empty; add at least one item, or omit the list")
 	case longest == 0 && !hasTime && r.Where == "":
 		return Errorf(ErrInvalid, "no events are selected; select them by id, stream, type, time or a condition")
 	case longest > RedeliveryMax:
-		return Errorf(ErrTooLarge, "a list has %d ids, streams or types; give at most %d at a time", longest, RedeliveryMax)
+		return Errorf(ErrTooLarge, "a list has %d ids, streams or types; the limit is %d per request", longest, RedeliveryMax)
 	case slices.Contains(r.IDs, ID{}), slices.Contains(r.Types, ""):
-		return Errorf(ErrInvalid, "an id is zero or a type is empty, which no event has; remove it")
+		return Errorf(ErrInvalid, "the selection contains a zero id or an empty type, which matches no event; remove it")
 	case r.From.Kind() == PointRevision, r.To.Kind() == PointRevision:
-		return Errorf(ErrInvalid, "from or to is a revision; give a position, such as @120, or a time")
+		return Errorf(ErrInvalid, "from and to cannot be revisions; use a position, such as @120, or a time")
 	case r.isReversed():
 		return Errorf(ErrInvalid, "from (%v) is after to (%v); swap them", r.From, r.To)
 	}

@@ -173,7 +173,7 @@ func (q *StateQuery) Check() error {
 		return err
 	}
 	if q.Occurred && q.At.Kind() != PointMoment {
-		return Errorf(ErrInvalid, "at is %q; with occurred, give a moment like 2026-03-01", q.At)
+		return Errorf(ErrInvalid, "occurred requires at to be a timestamp, not %q; use one such as 2026-03-01", q.At)
 	}
 	if q.Fold != "" {
 		return CheckFoldName(q.Fold)

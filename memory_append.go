@@ -49,7 +49,7 @@ func (m *memory) appendParts(at time.Time, writes []Write) (Appended, error) {
 		return m.appendLocked(at, writes)
 	}
 	if !at.IsZero() {
-		return Appended{}, Errorf(ErrInvalid, "an append with a time of its own cannot change schedules; send them in another append")
+		return Appended{}, Errorf(ErrInvalid, "an append with an explicit time cannot change schedules; change them in a separate append")
 	}
 	return m.appendWithSchedules(writes, ops)
 }
@@ -272,15 +272,15 @@ func (m *memory) repetition(writes []Write) (done Appended, repeated bool, err e
 	case found == 0:
 		return Appended{}, false, nil
 	case len(reused.IDs) > 0:
-		reused.Message = fmt.Sprintf("stream %q holds the id %s at position %d with other content; a new event needs a new id",
+		reused.Message = fmt.Sprintf("stream %q already has the id %s at position %d with different content; use a new id for a new event",
 			reused.Stream, reused.IDs[0], reused.Positions[0])
 		return Appended{}, false, reused
 	case found < drafts:
-		partial.Message = fmt.Sprintf("%d of the append's %d events are already stored (the first is %s); repeat an append whole, or leave them out",
+		partial.Message = fmt.Sprintf("%d of the append's %d events are already stored (the first is %s); retry the original append unchanged, or omit those events",
 			found, drafts, partial.IDs[0])
 		return Appended{}, false, partial
 	case !inOrder:
-		partial.Message = fmt.Sprintf("the append's %d events are all stored (the first is %s), but not one behind the other in this order; repeat an append as it was",
+		partial.Message = fmt.Sprintf("the append's %d events are all stored (the first is %s), but not consecutively in this order; retry the original append unchanged",
 			drafts, partial.IDs[0])
 		return Appended{}, false, partial
 	case deletedSince != nil:

@@ -64,7 +64,7 @@ func (m *memory) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 		return Erasure{}, err
 	}
 	if r.StreamPrefixes != nil {
-		return Erasure{}, Errorf(ErrUnsupported, "a store in memory cannot erase by stream prefixes; erase each stream, or use an embedded store")
+		return Erasure{}, Errorf(ErrUnsupported, "the in-memory store cannot erase by stream prefix; erase each stream, or use an embedded store")
 	}
 	if err := m.lock(ctx, Consistency{}); err != nil {
 		return Erasure{}, err
@@ -88,7 +88,7 @@ func (m *memory) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 			continue
 		}
 		if !same {
-			return Erasure{}, Errorf(ErrIDReused, "the erasure %s was of another stream, subject or prefix; a new erasure needs a new id", r.ID)
+			return Erasure{}, Errorf(ErrIDReused, "the erasure id %s was already used for another stream, subject or prefix; use a new id", r.ID)
 		}
 		return e, nil
 	}
@@ -111,13 +111,13 @@ func (m *memory) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 		earlier.Findings = x.Findings
 		return earlier, nil
 	case !hasWork && len(x.Unruled) == 0:
-		return Erasure{}, Errorf(ErrNotFound, "%q has no events or schedules with personal data, so nothing was erased; is the name right?", r.Stream+r.Subject)
+		return Erasure{}, Errorf(ErrNotFound, "%q has no events or schedules with personal data, so nothing was erased; check the name", r.Stream+r.Subject)
 	case r.DryRun:
 		return x.Erasure, nil
 	case !hasWork:
-		return Erasure{}, Errorf(ErrInvalid, "no rule fits the events with the tag %q, so nothing was erased; declare the personal fields of %q", r.Subject, x.Unruled[0].Type)
+		return Erasure{}, Errorf(ErrInvalid, "no rule matches the events with the tag %q, so nothing was erased; declare the personal fields of %q", r.Subject, x.Unruled[0].Type)
 	case len(x.NeedsForce) > 0 && !r.Force:
-		err := Errorf(ErrConflict, "nothing was erased: the values are in a snapshot of %q that also covers hidden events. Force the erasure to lose those", slices.Min(x.NeedsForce))
+		err := Errorf(ErrConflict, "nothing was erased: the values are in a snapshot of %q that also covers hidden events; force the erasure to accept that the state loses those events", slices.Min(x.NeedsForce))
 		err.Stream = slices.Min(x.NeedsForce)
 		return Erasure{}, err
 	}
@@ -156,7 +156,7 @@ func (m *memory) planErasure(r EraseRequest) (*erasing, error) {
 	x := &erasing{Erasure: Erasure{Stream: r.Stream, Subject: r.Subject, Prefix: r.Prefix, Through: m.head()}, tags: newErasedTags()}
 	if r.Subject != "" {
 		if x.rules = m.personal[key]; x.rules == nil {
-			return nil, Errorf(ErrInvalid, "no personal fields are declared for the subject %q, so nothing was erased; give them in MemoryOptions.Personal", key)
+			return nil, Errorf(ErrInvalid, "no personal fields are declared for the subject %q, so nothing was erased; declare them in MemoryOptions.Personal", key)
 		}
 	}
 	for _, e := range m.log {

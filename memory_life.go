@@ -39,7 +39,7 @@ func (m *memory) Change(ctx context.Context, stream string, expect Expectation, 
 			return 0, err
 		}
 		if l.Before > s.next {
-			return 0, Errorf(ErrInvalid, "truncate stream %q before revision %d: its next event gets revision %d; that is the most", stream, l.Before, s.next)
+			return 0, Errorf(ErrInvalid, "cannot truncate stream %q before revision %d; use at most its next revision, %d", stream, l.Before, s.next)
 		}
 	}
 	typ, data := record(life, s.next)
@@ -80,22 +80,22 @@ func checkLife(stream string, life Life) (Life, error) {
 			return nil, err
 		}
 	} else if IsSystem(stream) {
-		return nil, Errorf(ErrInvalid, "the stream %.64q belongs to the system; only limits can be set there, on %s for a category", stream, CategoriesStream)
+		return nil, Errorf(ErrInvalid, "%.64q is a system stream and cannot be changed; only a category's retention policy can be set, on %s", stream, CategoriesStream)
 	} else if limits.Category != "" {
-		return nil, Errorf(ErrInvalid, "limits for the category %.64q are set on the stream %s, not on %.64q", limits.Category, CategoriesStream, stream)
+		return nil, Errorf(ErrInvalid, "the retention policy of the category %.64q must be set on the stream %s, not on %.64q", limits.Category, CategoriesStream, stream)
 	}
 	switch l := life.(type) {
 	case nil:
-		return nil, Errorf(ErrInvalid, "no change is given for stream %.64q; give one of delete, tombstone, truncate, limits, metadata", stream)
+		return nil, Errorf(ErrInvalid, "a change is required for stream %.64q; use delete, tombstone, truncate, limits or metadata", stream)
 	case Limits:
 		if l.MaxAge != 0 && l.MaxAge < time.Microsecond {
-			return nil, Errorf(ErrInvalid, "a maximal age of %s; give at least %s, or 0 for none", l.MaxAge, time.Microsecond)
+			return nil, Errorf(ErrInvalid, "%s is not a valid maximum age; use at least %s, or 0 for none", l.MaxAge, time.Microsecond)
 		}
 		l.MaxAge = l.MaxAge.Truncate(time.Microsecond)
 		return l, nil
 	case Metadata:
 		if len(l.Data) > EventBytesMax {
-			return nil, Errorf(ErrTooLarge, "%d bytes of metadata for stream %.64q; at most %d are allowed", len(l.Data), stream, EventBytesMax)
+			return nil, Errorf(ErrTooLarge, "%d bytes of metadata is too much for stream %.64q; the limit is %d", len(l.Data), stream, EventBytesMax)
 		}
 		return Metadata{Data: append([]byte(nil), l.Data...)}, nil
 	}
@@ -239,12 +239,12 @@ func (s status) refusal(stream string) error {
 	var e *Error
 	switch {
 	case s.state == Tombstoned:
-		e = Errorf(ErrTombstoned, "the stream %q was tombstoned at position %d; its name is out of use for good, choose another", stream, s.since)
+		e = Errorf(ErrTombstoned, "the stream %q was tombstoned at position %d, and its name cannot be reused; choose another name", stream, s.since)
 		e.Positions = []Position{s.since}
 	case s.next == 0:
-		e = Errorf(ErrNotFound, "there is no stream %q at this point; was it ever written, and is the name right?", stream)
+		e = Errorf(ErrNotFound, "the stream %q does not exist at this point in time; check the name", stream)
 	case s.state == Deleted:
-		e = Errorf(ErrDeleted, "the stream %q was deleted at position %d; read it as of an earlier point, or append to begin it again", stream, s.since)
+		e = Errorf(ErrDeleted, "the stream %q was deleted at position %d; read it as of an earlier point, or append to start it again", stream, s.since)
 		e.Positions = []Position{s.since}
 	default:
 		return nil
@@ -293,7 +293,7 @@ func (m *memory) boundAtMoment(moment time.Time) (bound, error) {
 		at--
 	}
 	if m.head() == 0 {
-		return bound{}, Errorf(ErrBeforeStore, "the store holds no event yet; %s is before it", moment.Format(time.RFC3339Nano))
+		return bound{}, Errorf(ErrBeforeStore, "the store has no events yet, so it cannot be read as of %s", moment.Format(time.RFC3339Nano))
 	}
 	if at == 0 {
 		return bound{}, Errorf(ErrBeforeStore, "the store begins at %s; %s is before it", m.timeAt(1).Format(time.RFC3339Nano), moment.Format(time.RFC3339Nano))

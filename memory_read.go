@@ -266,7 +266,7 @@ func (m *memory) beginning(ctx context.Context, q Query) (Position, error) {
 
 func (m *memory) checkHistory(q Query) error {
 	if !q.History.IsZero() && q.History != m.history {
-		return Errorf(ErrOtherHistory, "the position was noted in history %v, this store is in history %v; what was fed from the other one must be built anew", q.History, m.history)
+		return Errorf(ErrOtherHistory, "the checkpoint is from history %v, but this store is in history %v; rebuild the read models that were built from the other history", q.History, m.history)
 	}
 	return nil
 }
@@ -355,7 +355,7 @@ func (m *memory) SaveSnapshot(ctx context.Context, s Snapshot) error {
 		return (&ConflictError{Stream: s.Stream, Expected: At(s.Revision), Actual: At(now.next - 1)}).Err()
 	}
 	if at := m.erasedAt[s.Stream]; at > s.ReadAt {
-		return Errorf(ErrConflict, "no snapshot is kept: events of stream %.64q were erased at position %d, after the state was computed", s.Stream, at)
+		return Errorf(ErrConflict, "the snapshot was not saved: events of stream %.64q were erased at position %d, after the state was computed", s.Stream, at)
 	}
 	s.ReadAt = 0
 	s.State = slices.Clone(s.State)

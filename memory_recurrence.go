@@ -11,7 +11,7 @@ func (m *memory) calendar(r Recurrence) (Calendar, error) {
 	case r.Cron == "":
 		return nil, nil
 	case m.parseCron == nil:
-		return nil, Errorf(ErrUnsupported, "this store in memory cannot read the cron expression %.128q; set MemoryOptions.Cron to cron.Parse", r.Cron)
+		return nil, Errorf(ErrUnsupported, "the in-memory store cannot parse the cron expression %.128q; set MemoryOptions.Cron to cron.Parse", r.Cron)
 	}
 	return m.parseCron(r.Cron, r.TimeZone)
 }

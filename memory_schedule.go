@@ -43,7 +43,7 @@ func scheduleOps(writes []Write) (ops []*ScheduleOp) {
 // themselves.
 func checkScheduleOps(ops []*ScheduleOp) error {
 	if len(ops) > ScheduleOpsMax {
-		return Errorf(ErrTooLarge, "an append that changes %d schedules; at most %d are allowed, send several appends", len(ops), ScheduleOpsMax)
+		return Errorf(ErrTooLarge, "the append changes %d schedules, and the limit is %d; split it into several appends", len(ops), ScheduleOpsMax)
 	}
 	for i, op := range ops {
 		switch err := op.Check(); {
@@ -52,11 +52,11 @@ func checkScheduleOps(ops []*ScheduleOp) error {
 		case slices.ContainsFunc(ops[:i], func(o *ScheduleOp) bool { return o.Key == op.Key || o.ID == op.ID }):
 			return Errorf(ErrInvalid, "two parts of the append have the key %.128q or the id %s; change each schedule once", op.Key, op.ID)
 		case op.Action != ScheduleSet && len(op.Writes) > 0:
-			return Errorf(ErrInvalid, "the schedule %.128q is moved or cancelled with writes; to change its events, set it again", op.Key)
+			return Errorf(ErrInvalid, "cannot move or cancel the schedule %.128q with writes; to change its events, set it again", op.Key)
 		case op.Action != ScheduleSet:
 			continue
 		case !slices.ContainsFunc(op.Writes, hasDrafts):
-			return Errorf(ErrInvalid, "the schedule %.128q has no events; give it at least one", op.Key)
+			return Errorf(ErrInvalid, "the schedule %.128q has no events; at least one is required", op.Key)
 		}
 		if err := checkWrites(op.Writes); err != nil {
 			return err
@@ -127,7 +127,7 @@ func (m *memory) appendWithSchedules(writes []Write, ops []*ScheduleOp) (Appende
 }
 
 func errPartlyScheduled() error {
-	return Errorf(ErrPartialRepeat, "only some of the append's events and changes of schedules were made before; repeat an append as it was, with all its ids")
+	return Errorf(ErrPartialRepeat, "only some of the append's events and schedule changes are already stored; retry the original append unchanged, with all its ids")
 }
 
 // judgeScheduleOps refuses a new operation that requires a pending schedule and finds

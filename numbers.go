@@ -13,7 +13,7 @@ const (
 // Check returns an ErrInvalid unless n is one of the constants.
 func (n Numbers) Check() error {
 	if n != DecimalNumbers && n != BinaryNumbers {
-		return Errorf(ErrInvalid, "numbers is %.40q; give decimal or binary", string(n))
+		return Errorf(ErrInvalid, "%.40q is not a valid value for numbers; use decimal or binary", string(n))
 	}
 	return nil
 }

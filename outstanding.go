@@ -22,9 +22,9 @@ type OutstandingQuery struct {
 func (q *OutstandingQuery) Check() error {
 	switch {
 	case q.Count > OutstandingEventsMax:
-		return Errorf(ErrTooLarge, "the count is %d; ask for at most %d revisions at a time", q.Count, OutstandingEventsMax)
+		return Errorf(ErrTooLarge, "the count is %d; the limit is %d revisions per request", q.Count, OutstandingEventsMax)
 	case q.Count == 0 && q.From > 0:
-		return Errorf(ErrInvalid, "from is %d, but there is no count; give both, or neither", q.From)
+		return Errorf(ErrInvalid, "from is %d, but count is not set; set both or neither", q.From)
 	}
 	return CheckStreamName(q.Stream)
 }

@@ -150,20 +150,20 @@ func (q *Query) Check() error {
 		targets = max(targets, 1)
 	}
 	if targets != 1 {
-		return Errorf(ErrInvalid, "a query names %d targets; name exactly one of stream, category, all, id, correlation and causation", targets)
+		return Errorf(ErrInvalid, "the query has %d targets; set exactly one of stream, category, all, id, correlation and causation", targets)
 	}
 	if q.Stream != "" {
 		if err := CheckStreamName(q.Stream); err != nil {
 			return err
 		}
 	} else if q.From.kind == PointRevision || q.Bound.kind == PointRevision {
-		return Errorf(ErrInvalid, "a revision is a place in one stream; use a position or a moment to read several streams")
+		return Errorf(ErrInvalid, "a revision applies to only one stream; use a position or a time to read several streams")
 	}
 	if len(q.Correlation) > TraceBytesMax || len(q.Causation) > TraceBytesMax {
-		return Errorf(ErrInvalid, "a correlation or causation id of %d bytes; they have at most %d", max(len(q.Correlation), len(q.Causation)), TraceBytesMax)
+		return Errorf(ErrInvalid, "the correlation or causation id is %d bytes; the limit is %d", max(len(q.Correlation), len(q.Causation)), TraceBytesMax)
 	}
 	if len(q.StreamPrefixes) > 0 && (q.Stream != "" || q.ByID()) {
-		return Errorf(ErrInvalid, "prefixes of streams' names select among all streams or those of a category")
+		return Errorf(ErrInvalid, "stream prefixes can only be used when reading all streams or a category")
 	}
 	if slices.Contains(q.TypePrefixes, "") || slices.Contains(q.StreamPrefixes, "") {
 		return Errorf(ErrInvalid, "an empty prefix selects everything; leave it out")
@@ -213,7 +213,7 @@ func (q *StreamQuery) Check() error {
 		}
 	}
 	if q.Bound.kind == PointRevision {
-		return Errorf(ErrInvalid, "a revision is a place in one stream; list streams as of a position or a moment")
+		return Errorf(ErrInvalid, "a revision applies to only one stream; list streams as of a position or a time")
 	}
 	if q.Category != "" {
 		return CheckCategory(q.Category)

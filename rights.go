@@ -74,7 +74,7 @@ func ParseRule(text string) (Rule, error) {
 	}
 	// An exception that matches no stream by mistake would protect nothing.
 	if strings.HasSuffix(prefix, "*") || strings.TrimSpace(prefix) != prefix || strings.Contains(prefix, ",") {
-		return Rule{}, Errorf(ErrInvalid, "the rule %.80q: a rule has one prefix, without a comma, a final '*' or blanks around it, as in read:order-", text)
+		return Rule{}, Errorf(ErrInvalid, "the rule %.80q has an invalid prefix; use one prefix without a comma, a trailing '*' or surrounding whitespace, as in read:order-", text)
 	}
 	if err := checkUserStreams([]string{prefix}); err != nil {
 		return Rule{}, Errorf(ErrInvalid, "the rule %.80q: %v", text, err)
@@ -129,9 +129,9 @@ func checkRules(lists ...*[]Rule) error {
 		switch {
 		case rules == nil:
 		case len(*rules) > RulesMax:
-			return Errorf(ErrInvalid, "%d rules; at most %d are allowed, give streams that belong together a common prefix", len(*rules), RulesMax)
+			return Errorf(ErrInvalid, "there are %d rules, and the limit is %d; use a common prefix for related streams", len(*rules), RulesMax)
 		case slices.Contains(*rules, Rule{}):
-			return Errorf(ErrInvalid, `the rule null; a rule is a text like "read:order-"`)
+			return Errorf(ErrInvalid, `null is not a valid rule; use a string such as "read:order-"`)
 		}
 	}
 	return nil
@@ -156,7 +156,7 @@ func unmarshalSource(source []byte, v any, form string) error {
 	case err != nil:
 		return Errorf(ErrInvalid, "%s: %.200v", form, err)
 	case d.More():
-		return Errorf(ErrInvalid, "%s, and nothing after it", form)
+		return Errorf(ErrInvalid, "%s; remove the text after the JSON object", form)
 	}
 	return nil
 }

@@ -66,7 +66,7 @@ func ParseScheduleState(name string) (ScheduleState, error) {
 			return s, nil
 		}
 	}
-	return 0, Errorf(ErrInvalid, "the state %.40q; give pending, fired, cancelled, skipped or failed", name)
+	return 0, Errorf(ErrInvalid, "%.40q is not a valid schedule state; use pending, fired, cancelled, skipped or failed", name)
 }
 
 // ScheduleInfo describes a schedule. To set a skipped or failed one again, pass its Key
@@ -248,13 +248,13 @@ func (op *ScheduleOp) Check() error {
 	needsDue := op.Action != ScheduleCancel && op.Recurrence.IsZero()
 	switch year := op.DueFrom(time.Unix(0, 0)).Year(); {
 	case op.Action < ScheduleSet || op.Action > ScheduleCancel:
-		return Errorf(ErrInvalid, "the action %d on the schedule %.128q; set, move or cancel it", op.Action, op.Key)
+		return Errorf(ErrInvalid, "unknown action %d for the schedule %.128q; use set, move or cancel", op.Action, op.Key)
 	case op.Action == ScheduleCancel && (at || in):
 		return Errorf(ErrInvalid, "the cancellation of the schedule %.128q has a due time; leave it out", op.Key)
 	case at && in, needsDue && !op.hasDue():
-		return Errorf(ErrInvalid, "the schedule %.128q needs exactly one due time; give a moment or a duration", op.Key)
+		return Errorf(ErrInvalid, "the schedule %.128q requires exactly one due time; use either a timestamp or a duration", op.Key)
 	case year < 1 || year > 9999:
-		return Errorf(ErrInvalid, "the schedule %.128q is due in the year %d; give a year from 1 to 9999", op.Key, year)
+		return Errorf(ErrInvalid, "the schedule %.128q is due in the year %d; use a year from 1 to 9999", op.Key, year)
 	}
 	return cmp.Or(checkText("correlation id", op.CorrelationID, TraceBytesMax), checkText("causation id", op.CausationID, TraceBytesMax))
 }
@@ -271,7 +271,7 @@ func (op *ScheduleOp) DueFrom(now time.Time) time.Time {
 // CheckScheduleKey returns an error if key is no valid key of a schedule.
 func CheckScheduleKey(key string) error {
 	if key == "" {
-		return Errorf(ErrInvalid, "the schedule's key is empty; give it 1 to %d bytes", ScheduleKeyBytesMax)
+		return Errorf(ErrInvalid, "the schedule key is empty; it must be 1 to %d bytes", ScheduleKeyBytesMax)
 	}
 	return cmp.Or(checkText("schedule's key", key, ScheduleKeyBytesMax), CheckBlanks("schedule's key", key))
 }
@@ -320,7 +320,7 @@ type ScheduleResult struct {
 
 // ScheduleIDReused returns the error for an operation with the id of a different one.
 func ScheduleIDReused(id ID) *Error {
-	return Errorf(ErrIDReused, "the id %s belongs to another change of a schedule; a new change needs a new id", id)
+	return Errorf(ErrIDReused, "the id %s was already used for another schedule change; use a new id", id)
 }
 
 // NotPending returns the error for an append that required the schedule to be pending.
@@ -372,7 +372,7 @@ func (q *ScheduleQuery) Check() error {
 // CheckCancelPrefix returns an error if schedules cannot be cancelled by this prefix.
 func CheckCancelPrefix(prefix string) error {
 	if prefix == "" {
-		return Errorf(ErrInvalid, "the prefix is empty, which would cancel every schedule; give the beginning of the keys")
+		return Errorf(ErrInvalid, "an empty prefix would cancel every schedule; specify a key prefix")
 	}
 	return (&ScheduleQuery{Prefix: prefix}).Check()
 }

@@ -87,23 +87,23 @@ func (op *ScheduleOp) checkRecurrence() error {
 	case r.IsZero():
 		return nil
 	case op.Action != ScheduleSet:
-		return Errorf(ErrInvalid, "the schedule %.128q is moved or cancelled with a recurrence; to change that, set it again", op.Key)
+		return Errorf(ErrInvalid, "the recurrence of the schedule %.128q cannot be changed by a move or cancellation; set the schedule again instead", op.Key)
 	case r.Every == 0 && r.Cron == "":
 		return Errorf(ErrInvalid, "the schedule %.128q has a time zone, an end or a catch-up policy, but does not recur; add every or cron", op.Key)
 	case r.Every != 0 && r.Cron != "":
-		return Errorf(ErrInvalid, "the schedule %.128q has both an interval and a cron expression; give one of them", op.Key)
+		return Errorf(ErrInvalid, "the schedule %.128q has both an interval and a cron expression; use only one of them", op.Key)
 	case r.Cron != "" && r.TimeZone == "":
-		return Errorf(ErrInvalid, "the cron expression %.128q needs a time zone; give one such as Europe/Zurich or UTC", r.Cron)
+		return Errorf(ErrInvalid, "the cron expression %.128q requires a time zone, such as Europe/Zurich or UTC", r.Cron)
 	case r.Cron == "" && r.TimeZone != "":
-		return Errorf(ErrInvalid, "an interval is elapsed time, and takes no time zone; for a time of day in %.64q, give a cron expression", r.TimeZone)
+		return Errorf(ErrInvalid, "an interval cannot have a time zone; for a time of day in %.64q, use a cron expression", r.TimeZone)
 	case r.Cron == "" && r.Every < time.Second, r.Every%time.Microsecond != 0:
-		return Errorf(ErrInvalid, "the schedule %.128q has the interval %s; give at least 1s, in whole microseconds", op.Key, r.Every)
+		return Errorf(ErrInvalid, "the schedule %.128q has the interval %s; it must be at least 1s, in whole microseconds", op.Key, r.Every)
 	case max(len(r.Cron), len(r.TimeZone)) > cronBytesMax:
 		return Errorf(ErrTooLarge, "the cron expression or the time zone of the schedule %.128q has more than %d bytes; shorten it", op.Key, cronBytesMax)
 	case r.CatchUp > CatchUpAll:
-		return Errorf(ErrInvalid, "the schedule %.128q has the catch-up policy %d; give once or all", op.Key, r.CatchUp)
+		return Errorf(ErrInvalid, "the schedule %.128q has the unknown catch-up policy %d; use once or all", op.Key, r.CatchUp)
 	case r.end().Year() < 1970 || r.end().Year() > 9999:
-		return Errorf(ErrInvalid, "the schedule %.128q ends in the year %d; give a year from 1970 to 9999", op.Key, r.end().Year())
+		return Errorf(ErrInvalid, "the schedule %.128q ends in the year %d; use a year from 1970 to 9999", op.Key, r.end().Year())
 	}
 	return nil
 }

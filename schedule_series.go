@@ -72,7 +72,7 @@ func (s *Series) CheckBacklog(op *ScheduleOp, cron Calendar, first, now time.Tim
 	}
 	r.CatchUp = CatchUpOnce
 	if o, _ := r.Advance(cron, first, now); o.Missed >= backlogMax {
-		return Errorf(ErrTooLarge, "the schedule %.128q would fire %d times to catch up from %s; at most %d are allowed, give a later start", op.Key, o.Missed+1, first.Format(time.RFC3339), backlogMax)
+		return Errorf(ErrTooLarge, "the schedule %.128q would fire %d times to catch up from %s, and the limit is %d; use a later start", op.Key, o.Missed+1, first.Format(time.RFC3339), backlogMax)
 	}
 	return nil
 }
@@ -111,7 +111,7 @@ func (s *Series) dueAfterSetting(op *ScheduleOp, first, now time.Time) (time.Tim
 	case first.IsZero():
 		return first, Errorf(ErrInvalid, "the schedule %.128q would never fire; check its cron expression and its start", op.Key)
 	case dropsOverdue && !aboutToFire:
-		return first, Errorf(ErrInvalid, "the schedule %.128q has not fired for %s yet, and other times would drop that occurrence; resume or retry it first, or give a new due time", op.Key, s.Due.Format(time.RFC3339))
+		return first, Errorf(ErrInvalid, "the schedule %.128q has not fired for %s yet, and changing its times would drop that occurrence; resume or retry it first, or set a new due time", op.Key, s.Due.Format(time.RFC3339))
 	case dropsOverdue, !first.After(s.LastDue):
 		return first, Errorf(ErrBusy, "the schedule %.128q is firing; nothing was done, try again", op.Key)
 	}
@@ -131,9 +131,9 @@ func (s *Series) checkMove(due time.Time) error {
 func (r Recurrence) checkDue(key string, due time.Time) error {
 	switch {
 	case due.After(r.end()):
-		return Errorf(ErrInvalid, "the schedule %.128q would be due at %s, after its end at %s; give a later end, or cancel it", key, due.Format(time.RFC3339), r.end().Format(time.RFC3339))
+		return Errorf(ErrInvalid, "the schedule %.128q would be due at %s, after its end at %s; set a later end, or cancel it", key, due.Format(time.RFC3339), r.end().Format(time.RFC3339))
 	case due.Year() < 1970:
-		return Errorf(ErrInvalid, "the recurring schedule %.128q would be due in the year %d; give a year from 1970 on", key, due.Year())
+		return Errorf(ErrInvalid, "the recurring schedule %.128q would be due in the year %d; use 1970 or later", key, due.Year())
 	}
 	return nil
 }

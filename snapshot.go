@@ -46,7 +46,7 @@ func (s *Snapshot) Check() error {
 		return err
 	}
 	if len(s.State) > SnapshotBytesMax {
-		return Errorf(ErrTooLarge, "a snapshot of stream %.64q with %d bytes; at most %d are allowed", s.Stream, len(s.State), SnapshotBytesMax)
+		return Errorf(ErrTooLarge, "the snapshot of stream %.64q is %d bytes; the limit is %d", s.Stream, len(s.State), SnapshotBytesMax)
 	}
 	return nil
 }
@@ -55,13 +55,13 @@ func (s *Snapshot) Check() error {
 // letters, digits, '.', '_' and '-'.
 func CheckFoldName(name string) error {
 	if name == "" || len(name) > FoldNameBytesMax {
-		return Errorf(ErrInvalid, "the fold's name %.64q has %d bytes; give it 1 to %d", name, len(name), FoldNameBytesMax)
+		return Errorf(ErrInvalid, "the fold name %.64q is %d bytes; it must be 1 to %d", name, len(name), FoldNameBytesMax)
 	}
 	for _, c := range name {
 		switch {
 		case 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z', '0' <= c && c <= '9', c == '.', c == '_', c == '-':
 		default:
-			return Errorf(ErrInvalid, "the fold's name %.64q has %q in it; letters, digits, '.', '_' and '-' are allowed", name, c)
+			return Errorf(ErrInvalid, "the fold name %.64q contains %q; use only letters, digits, '.', '_' and '-'", name, c)
 		}
 	}
 	return nil

@@ -128,15 +128,15 @@ const (
 func (q *SQLQuery) Check() error {
 	switch args := len(q.Args) + len(q.Named); {
 	case len(q.SQL) > SQLBytesMax:
-		return Errorf(ErrTooLarge, "the statement has %d bytes; at most %d are allowed, pass values as arguments", len(q.SQL), SQLBytesMax)
+		return Errorf(ErrTooLarge, "the statement is %d bytes, and the limit is %d; pass values as arguments", len(q.SQL), SQLBytesMax)
 	case !utf8.ValidString(q.SQL):
 		return Errorf(ErrInvalid, "the statement %.64q is not UTF-8", q.SQL)
 	case args > SQLArgsMax:
-		return Errorf(ErrTooLarge, "the query has %d arguments; at most %d are allowed, pass a list as one JSON array and use json_each", args, SQLArgsMax)
+		return Errorf(ErrTooLarge, "the query has %d arguments, and the limit is %d; pass a list as one JSON array and use json_each", args, SQLArgsMax)
 	case len(q.Args) > 0 && len(q.Named) > 0:
-		return Errorf(ErrInvalid, "the query has arguments by place and by name; use one kind")
+		return Errorf(ErrInvalid, "the query has both positional and named arguments; use only one kind")
 	case q.At.kind == PointRevision:
-		return Errorf(ErrInvalid, "a revision is a place in one stream; ask as of a position or a moment")
+		return Errorf(ErrInvalid, "a revision applies to only one stream; query as of a position or a time")
 	}
 	for i, arg := range q.Args {
 		if _, err := SQLValue(arg); err != nil {
@@ -173,7 +173,7 @@ func SQLValue(arg any) (any, error) {
 		}
 		f, err := strconv.ParseFloat(string(arg), 64)
 		if err != nil {
-			return nil, Errorf(ErrInvalid, "%.64q is no number that SQL can hold; pass it as text", arg)
+			return nil, Errorf(ErrInvalid, "%.64q cannot be represented as a SQL number; pass it as text", arg)
 		}
 		return SQLValue(f)
 	}
@@ -191,5 +191,5 @@ func SQLValue(arg any) (any, error) {
 	case v.CanFloat() && !math.IsNaN(v.Float()) && !math.IsInf(v.Float(), 0):
 		return v.Float(), nil
 	}
-	return nil, Errorf(ErrInvalid, "SQL cannot hold this %T; pass nil, a boolean, a finite number of 64 bits, a string, bytes or a time", arg)
+	return nil, Errorf(ErrInvalid, "this %T cannot be represented in SQL; pass nil, a boolean, a finite 64-bit number, a string, bytes or a time", arg)
 }

@@ -112,7 +112,7 @@ type Write struct {
 // invalid operation on a schedule.
 func (w *Write) Check() error {
 	if w.Command.Required() {
-		return Errorf(ErrUnsupported, "the command of this write cannot be checked here; give it to one write of a plain Append")
+		return Errorf(ErrUnsupported, "the command of this write cannot be checked here; set it on one write of a plain Append")
 	}
 	if w.Condition != nil && (w.Stream != "" || w.Expect != Any || len(w.Drafts) > 0) {
 		return Errorf(ErrInvalid, "the write to stream %.64q also has a condition; pass the condition as a write of its own, made by Unless or UnlessSince", w.Stream)
@@ -123,7 +123,7 @@ func (w *Write) Check() error {
 	case w.Stream != "" || w.Expect != Any || len(w.Drafts) > 0 || w.Condition != nil:
 		return Errorf(ErrInvalid, "a write changes the schedule %.128q and also has a stream or a condition; pass the change as a write of its own", w.Schedule.Key)
 	case len(scheduleOps(w.Schedule.Writes)) > 0:
-		return Errorf(ErrInvalid, "the schedule %.128q changes another schedule; let the handler of its events do that", w.Schedule.Key)
+		return Errorf(ErrInvalid, "the schedule %.128q cannot change another schedule; do that in the handler of its events", w.Schedule.Key)
 	}
 	return w.Schedule.Check()
 }
@@ -188,7 +188,7 @@ type Dated interface {
 // CheckAppendTime returns an error if no event can be recorded with this time.
 func CheckAppendTime(at time.Time) error {
 	if at.UnixMicro() < 1 {
-		return Errorf(ErrInvalid, "events cannot be recorded under the time %s; give one after 1970-01-01", at.UTC().Format(time.RFC3339Nano))
+		return Errorf(ErrInvalid, "events cannot be recorded at %s; use a time after 1970-01-01", at.UTC().Format(time.RFC3339Nano))
 	}
 	return nil
 }
@@ -199,11 +199,11 @@ func CheckAppendTime(at time.Time) error {
 func AppendTimeConflict(at, last, now time.Time) error {
 	const form = "2006-01-02T15:04:05.000000Z"
 	if at.Before(last) {
-		return Errorf(ErrConflict, "the time %s is before that of the store's last event, %s, and time never goes back; append without a time, and give the events their own as occurred",
+		return Errorf(ErrConflict, "the time %s is before the store's last event at %s, and recorded times cannot go backwards; append without a time, and set occurred on the events instead",
 			at.UTC().Format(form), last.UTC().Format(form))
 	}
 	if at.After(now) {
-		return Errorf(ErrConflict, "the time %s is ahead of the leader's clock, which is at %s; append without a time, and give the events their own as occurred",
+		return Errorf(ErrConflict, "the time %s is ahead of the leader's clock, which is at %s; append without a time, and set occurred on the events instead",
 			at.UTC().Format(form), now.UTC().Format(form))
 	}
 	return nil

@@ -156,7 +156,7 @@ func CheckBlanks(what, name string) error {
 	if TrimBlanks(name) == name {
 		return nil
 	}
-	return Errorf(ErrInvalid, "the %s %.64q begins or ends with a blank, and none like it is stored; %.64q is probably meant", what, name, TrimBlanks(name))
+	return Errorf(ErrInvalid, "the %s %.64q begins or ends with whitespace, and matches nothing in the store; did you mean %.64q?", what, name, TrimBlanks(name))
 }
 
 // TrimBlanks returns a name without the blanks at its beginning and end. Those that

@@ -59,16 +59,16 @@ func (q *Query) CheckBeginning(head Position, next Revision) error {
 	var e *Error
 	switch {
 	case q.From.kind == PointPosition && q.From.Position() > head+1:
-		e = Errorf(ErrOtherHistory, "nothing can continue at position %d, because the store ends at position %d", q.From.Position(), head)
+		e = Errorf(ErrOtherHistory, "cannot resume at position %d, because the store ends at position %d", q.From.Position(), head)
 		e.Positions = []Position{q.From.Position(), head}
 	case q.From.kind == PointRevision && q.From.Revision() > next && next == 0:
-		e = Errorf(ErrOtherHistory, "nothing can continue at revision %d of stream %q, because it has no events", q.From.Revision(), q.Stream)
+		e = Errorf(ErrOtherHistory, "cannot resume at revision %d of stream %q, because it has no events", q.From.Revision(), q.Stream)
 	case q.From.kind == PointRevision && q.From.Revision() > next:
-		e = Errorf(ErrOtherHistory, "nothing can continue at revision %d of stream %q, because it ends at revision %d", q.From.Revision(), q.Stream, next-1)
+		e = Errorf(ErrOtherHistory, "cannot resume at revision %d of stream %q, because it ends at revision %d", q.From.Revision(), q.Stream, next-1)
 	default:
 		return nil
 	}
-	e.Message += "; a checkpoint from another store, or from before a restore, is worth nothing here: what was built with it must be built anew"
+	e.Message += "; if the checkpoint is from another store or from before a restore, discard it and rebuild the read model"
 	e.Stream = q.Stream
 	return e
 }
@@ -77,13 +77,13 @@ func (q *Query) CheckBeginning(head Position, next Revision) error {
 func (q *Query) CheckSubscribe() error {
 	switch {
 	case !q.Bound.IsZero():
-		return Errorf(ErrInvalid, "a subscription has no bound (%v); to read the past up to a point, read", q.Bound)
+		return Errorf(ErrInvalid, "a subscription cannot have an end point (%v); use a read instead", q.Bound)
 	case q.Backwards:
-		return Errorf(ErrInvalid, "a subscription goes forwards; to go backwards, read")
+		return Errorf(ErrInvalid, "a subscription cannot run backwards; use a read instead")
 	case q.Limit > 0:
-		return Errorf(ErrInvalid, "a subscription has no limit (%d); end it when you have enough", q.Limit)
+		return Errorf(ErrInvalid, "a subscription cannot have a limit (%d); cancel it when you have enough events", q.Limit)
 	case q.ByID():
-		return Errorf(ErrInvalid, "a subscription follows a stream, a category or everything, not an id; to find an id, read")
+		return Errorf(ErrInvalid, "a subscription follows a stream, a category or all streams, not an id; use a read to find an id")
 	}
 	return q.Check()
 }

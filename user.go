@@ -38,7 +38,7 @@ func ParseRole(name string) (Role, error) {
 	if i := slices.Index(roleNames, name); i > 0 {
 		return Role(i), nil
 	}
-	return 0, Errorf(ErrInvalid, "the role %.40q; the roles are %s", name, strings.Join(roleNames[RoleRead:], ", "))
+	return 0, Errorf(ErrInvalid, "unknown role %.40q; the roles are %s", name, strings.Join(roleNames[RoleRead:], ", "))
 }
 
 // User is a user of a cluster. [ParseUser] reads it from its [Definition].
@@ -196,7 +196,7 @@ func ParseUserChange(source []byte) (c UserChange, err error) {
 		return c, err
 	}
 	if c.Roles != nil && len(*c.Roles) > UserRolesMax {
-		return c, Errorf(ErrInvalid, "%d roles; a user can have at most %d", len(*c.Roles), UserRolesMax)
+		return c, Errorf(ErrInvalid, "the user has %d roles; the limit is %d", len(*c.Roles), UserRolesMax)
 	}
 	if err := checkRules(c.Allow, c.Deny); err != nil || c.Streams == nil {
 		return c, err
@@ -208,18 +208,18 @@ func (c *UserChange) parseToken(s *userChangeSource) (err error) {
 	if s.Token != "" {
 		hash, err := hex.DecodeString(s.Token)
 		if err != nil || len(hash) != len(c.Token) {
-			return Errorf(ErrInvalid, "a token's SHA-256 has 64 hexadecimal digits")
+			return Errorf(ErrInvalid, "a token's SHA-256 must be 64 hexadecimal digits")
 		}
 		c.Token = (*[32]byte)(hash)
 	}
 	if c.Overlap = time.Duration(s.Overlap) * time.Microsecond; s.Overlap < 0 || s.Overlap > UserOverlapMax.Microseconds() || c.Overlap > 0 && c.Token == nil {
-		return Errorf(ErrInvalid, "tokens overlap for %v; give 0 to %v, with a new token", c.Overlap, UserOverlapMax)
+		return Errorf(ErrInvalid, "the token overlap is %v; it must be 0 to %v, and requires a new token", c.Overlap, UserOverlapMax)
 	}
 	if s.TokenUntil == "" {
 		return nil
 	}
 	if c.Token == nil {
-		return Errorf(ErrInvalid, "the end date %.40q is for a new token, and there is none", s.TokenUntil)
+		return Errorf(ErrInvalid, "the token end date %.40q requires a new token", s.TokenUntil)
 	}
 	c.TokenUntil, err = parseEnd(s.TokenUntil)
 	return err
@@ -238,23 +238,23 @@ func parseEnd(text string) (time.Time, error) {
 	}
 	t, err := time.Parse(time.RFC3339, text)
 	if t = t.UTC(); err != nil || t.Unix() <= 0 || t.Year() > 9999 {
-		return time.Time{}, Errorf(ErrInvalid, "the end date %.40q; give a time like 2030-03-01T14:32:07Z, or never", text)
+		return time.Time{}, Errorf(ErrInvalid, "%.40q is not a valid end date; use a time such as 2030-03-01T14:32:07Z, or never", text)
 	}
 	return t.Truncate(time.Microsecond), nil
 }
 
 func checkUserStreams(prefixes []string) error {
 	if len(prefixes) > UserStreamsMax {
-		return Errorf(ErrInvalid, "%d beginnings of streams' names; at most %d are allowed, give those that belong together a common one", len(prefixes), UserStreamsMax)
+		return Errorf(ErrInvalid, "there are %d stream prefixes, and the limit is %d; use a common prefix for related streams", len(prefixes), UserStreamsMax)
 	}
 	for _, p := range prefixes {
 		switch {
 		case p == "":
-			return Errorf(ErrInvalid, "an empty beginning of streams' names selects every stream; leave it out")
+			return Errorf(ErrInvalid, "an empty stream prefix selects every stream; omit it")
 		case len(p) > StreamNameBytesMax || !utf8.ValidString(p):
-			return Errorf(ErrInvalid, "the beginning %.64q of streams' names; give 1 to %d bytes of UTF-8", p, StreamNameBytesMax)
+			return Errorf(ErrInvalid, "%.64q is not a valid stream prefix; use 1 to %d bytes of UTF-8", p, StreamNameBytesMax)
 		case IsSystem(p) && !strings.HasPrefix(p, ImportStreamPrefix):
-			return Errorf(ErrInvalid, "the beginning %.64q of streams' names is the system's; what records a stream's life is seen by whoever sees the stream, and of the others only %s can be given", p, ImportStreamPrefix)
+			return Errorf(ErrInvalid, "the stream prefix %.64q selects system streams, of which only %s can be granted; a stream's lifecycle events are visible to anyone who can read the stream", p, ImportStreamPrefix)
 		}
 	}
 	return nil

@@ -35,7 +35,7 @@ func (g ViewGaps) Warnings(view string) (all []SQLWarning) {
 	}
 	if g.Rounded {
 		warn(WarnRoundedRows, "the view %s has rounded rows: a rule or an upcaster has lost digits, or a number is too long for its column; the column _rounded says which. "+
-			"If that is meant, round in the rule, as in (.total / 3 | round(2))", view)
+			"If that is intended, round in the rule, as in (.total / 3 | round(2))", view)
 	}
 	if g.Outdated {
 		warn(WarnOutdatedView, "the view %s has the rows and counts of the previous release until this node has built it again; firn view list shows the progress", view)

@@ -46,7 +46,7 @@ func ArchivedListText(list []Object) []byte { return appendLine(nil, list) }
 
 // ReadArchivedList reads the file [ArchivedList] of an image.
 func ReadArchivedList(f *engine.ImageFile) (list []Object, _ error) {
-	errList := firn.Errorf(firn.ErrDamaged, "the image's list of archived layers cannot be read; take the backup again")
+	errList := firn.Errorf(firn.ErrDamaged, "the full copy's list of archived layers cannot be read; take the backup again")
 	if f.Held || f.Bytes > manifestBytesMax {
 		return nil, errList
 	}

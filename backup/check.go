@@ -45,9 +45,9 @@ func checkFile(ctx context.Context, s Storage, f File, w io.Writer, progress fun
 	case err != nil:
 		return err
 	case bytes > f.Bytes:
-		return firn.Errorf(firn.ErrDamaged, "%s is damaged: it has more than the %d bytes that were backed up", s.Describe(f), f.Bytes)
+		return firn.Errorf(firn.ErrDamaged, "%s is corrupt: it has more than the %d bytes that were backed up", s.Describe(f), f.Bytes)
 	case bytes < f.Bytes || sum != f.Sum:
-		return firn.Errorf(firn.ErrDamaged, "%s is damaged: it has %d bytes and SHA-256 %v, backed up were %d bytes", s.Describe(f), bytes, sum, f.Bytes)
+		return firn.Errorf(firn.ErrDamaged, "%s is corrupt: it is %d bytes with SHA-256 %v, and the original was %d bytes", s.Describe(f), bytes, sum, f.Bytes)
 	}
 	return nil
 }
@@ -78,14 +78,14 @@ func (m *Manifest) checkDescribes(info engine.ImageInfo) error {
 	sameState := info.Index == m.Index && info.Head == m.Position && info.Chain == m.Chain
 	sameIdentity := info.Cluster == m.Cluster && info.History == m.History
 	if !sameState || !sameIdentity {
-		return firn.Errorf(firn.ErrDamaged, "the backup is said to go up to index %d (position %d, chain %016x), its files go up to %d (position %d, chain %016x); take it again",
+		return firn.Errorf(firn.ErrDamaged, "the backup should end at index %d (position %d, chain %016x), but its files end at %d (position %d, chain %016x); take it again",
 			m.Index, m.Position, m.Chain, info.Index, info.Head, info.Chain)
 	}
 	return nil
 }
 
 func errCorruptFile(cause error) error {
-	return firn.Errorf(firn.ErrDamaged, "the files of the backup make no store: %v; remove it, and take the backup again", cause)
+	return firn.Errorf(firn.ErrDamaged, "the backup's files are not a valid store: %v; remove the backup and take it again", cause)
 }
 
 // explainNoStore looks for the corrupt file among those that were read. Verify cannot name one that
@@ -100,7 +100,7 @@ func explainNoStore(ctx context.Context, s Storage, read []File, cause error) er
 			return err
 		}
 	}
-	return firn.Errorf(firn.ErrDamaged, "the files of the backup make no store (%v); firn backup verify %s names those that are damaged: remove them, and take it again", cause, s)
+	return firn.Errorf(firn.ErrDamaged, "the backup's files are not a valid store (%v); list the corrupt files with firn backup verify %s, remove them, and take the backup again", cause, s)
 }
 
 // copyBytes is an io.Copy of about size bytes that ends with ctx, and reports each write.

@@ -27,7 +27,7 @@ func (p *Place) Choose(at firn.Point, name string) (Chosen, error) {
 // ChooseIn is like Choose, in the history whose id begins with some text.
 func (p *Place) ChooseIn(history string, at firn.Point, name string) (Chosen, error) {
 	if at.Kind() != firn.PointPosition && at.Kind() != firn.PointMoment {
-		return Chosen{}, firn.Errorf(firn.ErrInvalid, "a store is restored as of a position or a moment, not as of %v", at)
+		return Chosen{}, firn.Errorf(firn.ErrInvalid, "cannot restore as of %v; use a position or a time", at)
 	}
 	named, err := p.FindIn(history, name)
 	if err != nil {
@@ -61,10 +61,10 @@ func (p *Place) ChooseIn(history string, at firn.Point, name string) (Chosen, er
 		}
 	}
 	if c.Cut == nil && named.Local && named.takenAfter(at) {
-		return Chosen{}, firn.Errorf(firn.ErrNotFound, "the backup %s, of position %d, is what node %s had by %s without asking the leader (--local); there may have been more as of %v: restore it without --at, or choose another one", named.Name, named.Position, named.Node, named.Taken.UTC().Format(time.RFC3339), at)
+		return Chosen{}, firn.Errorf(firn.ErrNotFound, "the backup %s (position %d) was taken from node %s at %s with --local, so it may lack events up to %v; restore it without --at, or choose another backup", named.Name, named.Position, named.Node, named.Taken.UTC().Format(time.RFC3339), at)
 	}
 	if c.Cut == nil {
-		return Chosen{}, firn.Errorf(firn.ErrNotFound, "the backup %s, of position %d, was taken %s, before %v; take a backup now, or choose a later one", named.Name, named.Position, named.Taken.UTC().Format(time.RFC3339), at)
+		return Chosen{}, firn.Errorf(firn.ErrNotFound, "the backup %s (position %d) was taken at %s, before %v; take a new backup, or choose a later one", named.Name, named.Position, named.Taken.UTC().Format(time.RFC3339), at)
 	}
 	return c, nil
 }

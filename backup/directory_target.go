@@ -161,7 +161,7 @@ func (p *Place) CheckCluster(cluster firn.ID) error {
 	}
 	for _, other := range list {
 		if other.Err == nil && other.Cluster != cluster {
-			return firn.Errorf(firn.ErrInvalid, "%s holds backups of cluster %v, and this is cluster %v; give its backups a directory of their own", p.dir, other.Cluster, cluster)
+			return firn.Errorf(firn.ErrInvalid, "%s holds backups of cluster %v, but this is cluster %v; use a separate directory for each cluster", p.dir, other.Cluster, cluster)
 		}
 	}
 	return nil

@@ -122,7 +122,7 @@ func (p *Place) erasureList() (list erasureList, _ error) {
 		return list, err
 	}
 	if !list.parse(text) {
-		return erasureList{}, firn.Errorf(firn.ErrDamaged, "the list of erasures %s is damaged; move it away, and then take a backup, which writes it again, or restore with --erasures", path)
+		return erasureList{}, firn.Errorf(firn.ErrDamaged, "the erasure list %s is corrupt; move it away, then take a backup to rewrite it, or restore with --erasures", path)
 	}
 	return list, nil
 }

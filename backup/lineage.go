@@ -120,7 +120,7 @@ func (p *prover) doubt(ctx context.Context, b *Listed) (_ string, err error) {
 		return "", err
 	}
 	if !own.Equal(last) {
-		return fmt.Sprintf("it has another event at position %d than this cluster", b.Position), nil
+		return fmt.Sprintf("its event at position %d differs from this cluster's", b.Position), nil
 	}
 	switch {
 	case m.CopiedAt.Equal(b.CopiedAt), last.After(later(m.CopiedAt, b.CopiedAt)):

@@ -55,9 +55,9 @@ func (p *Place) Find(name string) (*Manifest, error) {
 		}
 	}
 	if name == "" {
-		return nil, firn.Errorf(firn.ErrNotFound, "%s holds no finished backup; firn backup create %s takes one", p.dir, p.dir)
+		return nil, firn.Errorf(firn.ErrNotFound, "%s has no completed backup; take one with firn backup create %s", p.dir, p.dir)
 	}
-	return nil, firn.Errorf(firn.ErrNotFound, "%s holds no backup %.100q; firn backup list %s shows those that it holds", p.dir, name, p.dir)
+	return nil, firn.Errorf(firn.ErrNotFound, "%s has no backup %.100q; list the backups with firn backup list %s", p.dir, name, p.dir)
 }
 
 // FindIn is like Find, in the history whose id begins with some text; for "", in all.
@@ -78,13 +78,13 @@ func (p *Place) FindIn(history, name string) (*Manifest, error) {
 			unreadable = b.Err
 		case !strings.HasPrefix(b.History.String(), strings.ToLower(history)):
 		case found != nil && found.History != b.History:
-			return nil, firn.Errorf(firn.ErrInvalid, "the histories %v and %v both begin with %q; give more of the id", found.History, b.History, history)
+			return nil, firn.Errorf(firn.ErrInvalid, "the histories %v and %v both begin with %q; use more characters of the id", found.History, b.History, history)
 		default:
 			found, unreadable = &b.Manifest, nil
 		}
 	}
 	if found == nil && unreadable == nil {
-		return nil, firn.Errorf(firn.ErrNotFound, "%s holds no such backup of the history %.64q; firn backup list %[1]s shows those that it holds", p.dir, history)
+		return nil, firn.Errorf(firn.ErrNotFound, "%s has no such backup of the history %.64q; list the backups with firn backup list %[1]s", p.dir, history)
 	}
 	return found, unreadable
 }
@@ -96,7 +96,7 @@ func (p *Place) manifest(name string) (*Manifest, error) {
 		return nil, err
 	}
 	if stat.Size() > manifestBytesMax {
-		return nil, firn.Errorf(firn.ErrDamaged, "%s has %d bytes, which no manifest has", path, stat.Size())
+		return nil, firn.Errorf(firn.ErrDamaged, "%s is %d bytes, too large for a manifest", path, stat.Size())
 	}
 	b, err := p.read(path)
 	if err != nil {

@@ -69,7 +69,7 @@ func (s Sum) MarshalText() ([]byte, error) { return hex.AppendEncode(nil, s[:]),
 func (s *Sum) UnmarshalText(text []byte) (err error) {
 	sum, ok := parseSum(string(text))
 	if !ok {
-		return fmt.Errorf("%.80q is no SHA-256 in lower-case hexadecimal", text)
+		return fmt.Errorf("%.80q is not a SHA-256 in lower-case hexadecimal", text)
 	}
 	*s = sum
 	return nil
@@ -151,10 +151,10 @@ func appendLine(dst []byte, v any) []byte {
 // ParseManifest parses a manifest's file. Errors: ErrDamaged, ErrUnsupported.
 func ParseManifest(b []byte) (*Manifest, error) {
 	bad := func(format string, args ...any) (*Manifest, error) {
-		return nil, firn.Errorf(firn.ErrDamaged, "the manifest is damaged: "+format, args...)
+		return nil, firn.Errorf(firn.ErrDamaged, "the manifest is corrupt: "+format, args...)
 	}
 	if len(b) == 0 || b[len(b)-1] != '\n' {
-		return bad("it is cut short")
+		return bad("it is truncated")
 	}
 	lines := bytes.Split(b[:len(b)-1], []byte("\n"))
 	var head manifestHead
@@ -162,12 +162,12 @@ func ParseManifest(b []byte) (*Manifest, error) {
 		return bad("its first line: %v", err)
 	}
 	if head.Format != manifestFormat {
-		return nil, firn.Errorf(firn.ErrUnsupported, "the manifest has format %d; this release knows format %d: use a later release", head.Format, manifestFormat)
+		return nil, firn.Errorf(firn.ErrUnsupported, "the manifest has format %d; this release supports format %d: use a later release", head.Format, manifestFormat)
 	}
 	last := lines[len(lines)-1]
 	var end manifestEnd
 	if err := json.Unmarshal(last, &end); err != nil || len(lines) < 2 {
-		return bad("it is cut short")
+		return bad("it is truncated")
 	}
 	if sum := Sum(sha256.Sum256(b[:len(b)-1-len(last)])); sum != end.Sum {
 		return bad("its SHA-256 is %v, and it says %v", sum, end.Sum)

@@ -38,7 +38,7 @@ func Open(fs vfs.FS, dir string) (*Place, error) {
 	p := &Place{fs, dir}
 	b, err := p.read(p.path(placeFile))
 	if errors.Is(err, os.ErrNotExist) {
-		return nil, firn.Errorf(firn.ErrNotFound, "%s holds no backups; firn backup create %s takes one", dir, dir)
+		return nil, firn.Errorf(firn.ErrNotFound, "%s holds no backups; take one with firn backup create %s", dir, dir)
 	}
 	if err != nil {
 		return nil, err
@@ -48,7 +48,7 @@ func Open(fs vfs.FS, dir string) (*Place, error) {
 		return nil, firn.Errorf(firn.ErrDamaged, "%s is not readable: %v", p.path(placeFile), err)
 	}
 	if is.Format != placeFormat {
-		return nil, firn.Errorf(firn.ErrUnsupported, "the backups in %s have format %d; this release knows format %d: use a later release", dir, is.Format, placeFormat)
+		return nil, firn.Errorf(firn.ErrUnsupported, "the backups in %s have format %d; this release supports format %d: use a later release", dir, is.Format, placeFormat)
 	}
 	return p, nil
 }
@@ -73,7 +73,7 @@ func Create(fs vfs.FS, dir string) (*Place, error) {
 	}
 	for _, name := range names {
 		if !slices.Contains([]string{placeFile + ".new", manifestsDir, filesDir, unfinishedDir, lockFile, dirkind.LostAndFound}, name) {
-			return nil, firn.Errorf(firn.ErrInvalid, "the directory %s holds %q and no backups; give backups a directory of their own", dir, name)
+			return nil, firn.Errorf(firn.ErrInvalid, "the directory %s contains %q and no backups; use a separate directory for backups", dir, name)
 		}
 	}
 	for _, name := range []string{manifestsDir, filesDir} {
@@ -124,7 +124,7 @@ func (p *Place) write(path string, b []byte) error {
 func (p *Place) lock() (io.Closer, error) {
 	lock, err := p.fs.Lock(p.path(lockFile))
 	if err != nil {
-		return nil, firn.Errorf(firn.ErrUnavailable, "another process is at work in %s (%v); let it finish first", p.dir, err)
+		return nil, firn.Errorf(firn.ErrUnavailable, "another process is using %s (%v); wait for it to finish", p.dir, err)
 	}
 	return lock, nil
 }

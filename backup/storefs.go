@@ -150,7 +150,7 @@ func (fs *storeFS) fetch(f File, offset int64) ([]byte, error) {
 	defer r.Close()
 	block, err := io.ReadAll(r)
 	if err == nil && int64(len(block)) < length {
-		return nil, firn.Errorf(firn.ErrDamaged, "%s is damaged: it has fewer than the %d bytes that were backed up", fs.storage.Describe(f), f.Bytes)
+		return nil, firn.Errorf(firn.ErrDamaged, "%s is corrupt: it has fewer than the %d bytes that were backed up", fs.storage.Describe(f), f.Bytes)
 	}
 	return block, err
 }

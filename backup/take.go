@@ -151,7 +151,7 @@ func ExtraOfCopy(copiedAt time.Time) []byte { return appendLine(nil, imageExtra{
 func (t *Taking) receiveFile(ctx context.Context, f *engine.ImageFile, progress func(done int64)) error {
 	if f.Held {
 		if size, held := t.held[f.Sum]; !held || size != f.Bytes {
-			return firn.Errorf(firn.ErrDamaged, "the image leaves out its file %s of %d bytes, which is not here (SHA-256 %x); take the backup again", f.Name, f.Bytes, f.Sum)
+			return firn.Errorf(firn.ErrDamaged, "the full copy leaves out its file %s of %d bytes, which is not here (SHA-256 %x); take the backup again", f.Name, f.Bytes, f.Sum)
 		}
 		t.countHeld(f.Sum, f.Bytes)
 		return nil

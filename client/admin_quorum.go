@@ -22,7 +22,7 @@ func (c *Client) changeVoters(ctx context.Context, change *wire.Named) error {
 		return err
 	}
 	if err := sleep.For(ctx, statusAgeMax); err != nil {
-		return firn.Errorf(firn.ErrUnavailable, "the call ended before it was known which voters are up (%v); nothing was done, try again", err)
+		return firn.Errorf(firn.ErrUnavailable, "could not determine which voters are up before the call ended (%v); nothing was done, try again", err)
 	}
 	status, err := ask[wire.ClusterStatus](ctx, c, &request{}, &wire.Plain{Is: wire.KindStatus})
 	if err != nil {
@@ -48,7 +48,7 @@ func checkQuorum(nodes []wire.NodeStatus, change *wire.Named) error {
 		}
 		voters++
 		if !n.Up {
-			down = append(down, "node "+n.ID+" is down or cut off")
+			down = append(down, "node "+n.ID+" is down or unreachable")
 		}
 	}
 	up, needed := voters-len(down), voters/2+1

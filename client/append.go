@@ -81,7 +81,7 @@ func (c *Client) encodeAppend(ctx context.Context, w wire.AppendWriter, body *wi
 		events += len(writes[i].Drafts)
 	}
 	if events > firn.AppendEventsMax {
-		return nil, firn.Errorf(firn.ErrTooLarge, "an append of %d events; at most %d are allowed", events, firn.AppendEventsMax)
+		return nil, firn.Errorf(firn.ErrTooLarge, "the append has %d events; the limit is %d", events, firn.AppendEventsMax)
 	}
 	ids := make([]firn.ID, 0, events)
 	var conditions []*firn.Condition
@@ -91,7 +91,7 @@ func (c *Client) encodeAppend(ctx context.Context, w wire.AppendWriter, body *wi
 			return nil, err
 		}
 		if writes[i].Schedule != nil {
-			return nil, firn.Errorf(firn.ErrInvalid, "an append with a time of its own cannot change schedules; send them in another append")
+			return nil, firn.Errorf(firn.ErrInvalid, "an append with an explicit time cannot change schedules; change them in a separate append")
 		}
 		if condition := writes[i].Condition; condition != nil {
 			conditions = append(conditions, condition)
@@ -112,7 +112,7 @@ func (c *Client) encodeAppend(ctx context.Context, w wire.AppendWriter, body *wi
 			ids = append(ids, d.ID)
 			bytes += w.Record(&d)
 			if bytes > firn.AppendBytesMax {
-				return nil, firn.Errorf(firn.ErrTooLarge, "an append of more than %d bytes, which is the limit; split it", firn.AppendBytesMax)
+				return nil, firn.Errorf(firn.ErrTooLarge, "the append exceeds the limit of %d bytes; split it", firn.AppendBytesMax)
 			}
 		}
 	}
@@ -143,11 +143,11 @@ func appended(m *wire.Appended, writes []firn.Write, ids []firn.ID) (firn.Append
 		ids = ids[n:]
 	}
 	if at != len(m.Writes) || len(ids) > 0 {
-		return done, firn.Errorf(firn.ErrInternal, "the node answered for %d writes of an append, which do not match those sent", len(m.Writes))
+		return done, firn.Errorf(firn.ErrInternal, "the node returned results for %d writes, which do not match the writes of the append", len(m.Writes))
 	}
 	return done, nil
 }
 
 func unexpected(asked wire.Kind, m wire.Message) error {
-	return firn.Errorf(firn.ErrInternal, "the node answered %v with %v", asked, m.Kind())
+	return firn.Errorf(firn.ErrInternal, "the node responded to %v with %v", asked, m.Kind())
 }

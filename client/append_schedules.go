@@ -54,7 +54,7 @@ func (c *Client) appendEncoded(ctx context.Context, cmd *firn.Command, writes []
 		return firn.Appended{}, err
 	}
 	if len(m.Schedules) != len(ops) {
-		return firn.Appended{}, firn.Errorf(firn.ErrInternal, "the node answered for %d schedules of an append that has %d", len(m.Schedules), len(ops))
+		return firn.Appended{}, firn.Errorf(firn.ErrInternal, "the node returned results for %d schedules, but the append has %d", len(m.Schedules), len(ops))
 	}
 	done, err := appended(&m, writes, eventIDs)
 	done.Schedules = m.Schedules

@@ -59,16 +59,16 @@ func (c *Client) Change(ctx context.Context, stream string, expect firn.Expectat
 // ErrUnknown the call can be retried safely with the same id.
 func (c *Client) ChangeWithID(ctx context.Context, id firn.ID, stream string, expect firn.Expectation, change firn.Life) (firn.Position, error) {
 	if change == nil {
-		return 0, firn.Errorf(firn.ErrInvalid, "no change is given; give one of firn.Delete, Tombstone, Truncate, Limits and Metadata")
+		return 0, firn.Errorf(firn.ErrInvalid, "a change is required; use firn.Delete, Tombstone, Truncate, Limits or Metadata")
 	}
 	if id.IsZero() {
-		return 0, firn.Errorf(firn.ErrInvalid, "a change needs an id; firn.NewID makes one")
+		return 0, firn.Errorf(firn.ErrInvalid, "a change requires an id; create one with firn.NewID")
 	}
 	if err := firn.CheckStreamName(stream); err != nil {
 		return 0, err
 	}
 	if limits, ok := change.(firn.Limits); ok && limits.MaxAge < 0 {
-		return 0, firn.Errorf(firn.ErrInvalid, "the greatest age is %v; give one of 0 (no limit) or more", limits.MaxAge)
+		return 0, firn.Errorf(firn.ErrInvalid, "the maximum age is %v; it must be positive, or 0 for no limit", limits.MaxAge)
 	}
 	r := &request{stream: stream, ids: []firn.ID{id}}
 	m, err := ask[wire.Changed](ctx, c, r, &wire.Change{Stream: stream, ID: id, Expect: expect, Life: change})

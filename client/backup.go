@@ -79,7 +79,7 @@ func beginBackup(ctx context.Context, t *tries, body []byte, progress func(uint6
 	if err == nil {
 		var begins wire.BackupBegins
 		if got.kind != wire.KindBackupBegins {
-			err = firn.Errorf(firn.ErrInternal, "a backup began with %v", got.kind)
+			err = firn.Errorf(firn.ErrInternal, "unexpected %v frame at the start of a backup", got.kind)
 		} else if err = wire.ParseInto(&begins, got.body); err == nil {
 			return f, begins.Bytes, nil
 		}
@@ -126,7 +126,7 @@ func (r *imageReader) Read(p []byte) (int, error) {
 			r.err = wire.ParseInto(&m, got.body)
 			r.rest = m.Part
 		default:
-			r.err = firn.Errorf(firn.ErrInternal, "in the middle of a backup came %v", got.kind)
+			r.err = firn.Errorf(firn.ErrInternal, "unexpected %v frame during a backup", got.kind)
 		}
 	}
 	n := copy(p, r.rest)

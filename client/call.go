@@ -54,7 +54,7 @@ func (w *waiter) receive(k wire.Kind, body []byte) bool {
 func parseAnswer(k wire.Kind, body []byte) (wire.Message, error) {
 	m, err := wire.Parse(k, body)
 	if err != nil {
-		return nil, firn.Errorf(firn.ErrInternal, "the node's answer cannot be read, so the call may have been done: %v", err)
+		return nil, firn.Errorf(firn.ErrInternal, "the node's response cannot be decoded, so the call may have succeeded: %v", err)
 	}
 	return m, nil
 }

@@ -92,7 +92,7 @@ func parseAddresses(s string) ([]string, error) {
 		list = append(list, address)
 	}
 	if len(list) == 0 {
-		return nil, firn.Errorf(firn.ErrInvalid, "no address is given; give host:port of one or more nodes, separated by commas")
+		return nil, firn.Errorf(firn.ErrInvalid, "an address is required; use the host:port of one or more nodes, separated by commas")
 	}
 	return list, nil
 }
@@ -185,7 +185,7 @@ func (c *Client) reachOne(ctx context.Context) []error {
 		case <-ctx.Done():
 			for i := range reasons {
 				if reasons[i] == nil {
-					reasons[i] = fmt.Errorf("no answer: %w", ctx.Err())
+					reasons[i] = fmt.Errorf("no response: %w", ctx.Err())
 				}
 			}
 			return reasons

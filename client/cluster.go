@@ -77,7 +77,7 @@ func (t *tries) joinCluster(ctx context.Context, conn *conn) error {
 }
 
 func errMoved(from, to firn.ID) error {
-	return firn.Errorf(firn.ErrOtherHistory, "the call began in cluster %v, and all addresses lead to cluster %v now; start it again if that is intended", from, to)
+	return firn.Errorf(firn.ErrOtherHistory, "the call began in cluster %v, but all addresses have switched to cluster %v; retry it if that is intended", from, to)
 }
 
 // chooseCluster takes the cluster that most of the given addresses show, or among equals the
@@ -172,7 +172,7 @@ func (c *Client) followIfReplaced(ctx context.Context) {
 	for _, address := range c.addresses {
 		c.node(address).forgetFailure()
 	}
-	c.o.Warn(fmt.Sprintf("all addresses lead to %s, and none to cluster %v, so the client follows them; give it a cluster id to expect to prevent this", clusterName(next), *own))
+	c.o.Warn(fmt.Sprintf("all addresses lead to %s, and none to cluster %v, so the client switches clusters; set an expected cluster id to prevent this", clusterName(next), *own))
 }
 
 // survey asks all addresses again, since what they showed earlier may be outdated. It returns

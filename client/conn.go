@@ -309,4 +309,4 @@ func (c *conn) check(now time.Time) {
 	}
 }
 
-var errOverdue = fmt.Errorf("the node did not answer in time; a longer timeout (firn --timeout) gives it more")
+var errOverdue = fmt.Errorf("the node did not respond in time; try a longer timeout (firn --timeout)")

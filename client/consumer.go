@@ -241,7 +241,7 @@ func (c *consumer) Settle(ctx context.Context, answers ...firn.Settlement) error
 func (c *consumer) settle(ctx context.Context, f *flow, answers []firn.Settlement) (void int, err error) {
 	for i := range answers {
 		if a := &answers[i]; a.Outcome < firn.Ack || a.Outcome > firn.GiveBack || a.Delay < 0 {
-			return 0, firn.Errorf(firn.ErrInvalid, "an answer with the outcome %d and the delay %v; give one of firn.Ack, RetryLater, Park, Skip and GiveBack, and a delay of 0 or more", a.Outcome, a.Delay)
+			return 0, firn.Errorf(firn.ErrInvalid, "invalid response with outcome %d and delay %v; use firn.Ack, RetryLater, Park, Skip or GiveBack, and a delay of 0 or more", a.Outcome, a.Delay)
 		}
 	}
 	if f == nil || f.in.isOver() {
@@ -293,7 +293,7 @@ func mayHaveCounted(ctx context.Context, err error) error {
 	if ctx.Err() != nil || answered(err) {
 		return err
 	}
-	return firn.Errorf(firn.ErrUnknown, "the answers may have counted, or not: %s; events of which they have not are delivered again", reason(err))
+	return firn.Errorf(firn.ErrUnknown, "the responses may or may not have been recorded: %s; events without a recorded response are redelivered", reason(err))
 }
 
 // giveBack returns the deliveries that have arrived but were never yielded.

@@ -26,7 +26,7 @@ func (c *Client) DefineWithID(ctx context.Context, id firn.ID, class firn.Defini
 // remove a fold's protections.
 func (c *Client) DefineWithOptions(ctx context.Context, id firn.ID, class firn.DefinitionClass, name string, source []byte, expect firn.Expectation, o firn.DefineOptions) (firn.Definition, error) {
 	if id.IsZero() {
-		return firn.Definition{}, firn.Errorf(firn.ErrInvalid, "a definition needs an id; firn.NewID makes one")
+		return firn.Definition{}, firn.Errorf(firn.ErrInvalid, "a definition requires an id; create one with firn.NewID")
 	}
 	r := &request{stream: firn.DefinitionsStream, ids: []firn.ID{id}}
 	if o != (firn.DefineOptions{}) {
@@ -41,7 +41,7 @@ func (c *Client) DefineWithOptions(ctx context.Context, id firn.ID, class firn.D
 // version 5.
 func (c *Client) Deploy(ctx context.Context, d firn.Deployment) (firn.Position, error) {
 	if n := len(d.Definitions) + len(d.Groups); n > firn.DeploymentChangesMax {
-		return 0, firn.Errorf(firn.ErrTooLarge, "a deployment of %d changes; at most %d are allowed, so split it", n, firn.DeploymentChangesMax)
+		return 0, firn.Errorf(firn.ErrTooLarge, "the deployment has %d changes, and the limit is %d; split it", n, firn.DeploymentChangesMax)
 	}
 	for i := range d.Groups {
 		if err := checkGroup(&d.Groups[i]); err != nil {
@@ -62,7 +62,7 @@ func (c *Client) Definitions(ctx context.Context, class firn.DefinitionClass, at
 // [firn.Definitions].
 func (c *Client) DefinitionVersions(ctx context.Context, class firn.DefinitionClass, name string) ([]firn.Definition, error) {
 	if name == "" {
-		return nil, firn.Errorf(firn.ErrInvalid, "no name is given; whose versions are wanted?")
+		return nil, firn.Errorf(firn.ErrInvalid, "a name is required to list the versions of a definition")
 	}
 	return c.definitions(ctx, &wire.Definitions{Class: class, VersionsOf: name})
 }

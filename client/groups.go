@@ -49,9 +49,9 @@ func checkGroup(g *firn.Group) error {
 	for _, span := range []struct {
 		name string
 		is   time.Duration
-	}{{"lease", g.Lease}, {"least wait before a retry", g.RetryMin}, {"longest wait before a retry", g.RetryMax}} {
+	}{{"lease", g.Lease}, {"minimum retry delay", g.RetryMin}, {"maximum retry delay", g.RetryMax}} {
 		if span.is < 0 { // the protocol has no negative durations
-			return firn.Errorf(firn.ErrInvalid, "the group's %s is %v; give a time of 0 (the default) or more", span.name, span.is)
+			return firn.Errorf(firn.ErrInvalid, "the group's %s is %v; it must be positive, or 0 for the default", span.name, span.is)
 		}
 	}
 	return nil
@@ -180,7 +180,7 @@ func (c *Client) WaitFor(ctx context.Context, group string, p firn.Position) (pa
 // is outstanding.
 func (c *Client) WaitUntilIdle(ctx context.Context, timeout time.Duration, groups ...string) (firn.Idle, error) {
 	if timeout < 0 {
-		return firn.Idle{}, firn.Errorf(firn.ErrInvalid, "the timeout is %v; give 0 or more", timeout)
+		return firn.Idle{}, firn.Errorf(firn.ErrInvalid, "the timeout is %v; it must not be negative", timeout)
 	}
 	m, err := ask[wire.IdleIs](ctx, c, &request{}, &wire.WaitIdle{Groups: groups, Wait: timeout})
 	return m.Idle, err

@@ -35,7 +35,7 @@ type HandleOptions struct {
 func (o HandleOptions) withDefaults() (HandleOptions, error) {
 	const most = 1 << 16
 	if o.Parallel < 0 || o.Parallel > most || o.Batch < 0 || o.Batch > most {
-		return o, firn.Errorf(firn.ErrInvalid, "%d handlers and batches of %d; give 1 to %d of each", o.Parallel, o.Batch, most)
+		return o, firn.Errorf(firn.ErrInvalid, "the handler count is %d and the batch size is %d; each must be 1 to %d", o.Parallel, o.Batch, most)
 	}
 	o.Parallel, o.Batch = max(o.Parallel, 1), max(o.Batch, 1)
 	return o, nil
@@ -83,7 +83,7 @@ func Handle(ctx context.Context, db firn.Groups, group string, o HandleOptions, 
 // over. The end of the lease would count as an attempt, although the event was
 // not handled. Deliveries can only be returned by a consumer that closes, so
 // Handle continues with a new one.
-var errLate = errors.New("deliveries waited for their turn longer than their lease")
+var errLate = errors.New("deliveries were queued for longer than their lease")
 
 // consume is Handle with one consumer.
 func consume(ctx context.Context, db firn.Groups, group firn.Group, o HandleOptions, handle func(context.Context, firn.Delivery) error) (err error) {
@@ -296,7 +296,7 @@ func (h *handling) stillDue(ctx context.Context, t taken) bool {
 
 // late returns a delivery that can no longer be handled within its lease.
 func (h *handling) late(t taken) {
-	h.log.Warn("a delivery waited for its turn until its lease was nearly over; it comes again. A smaller batch avoids this", "stream", t.Event.Stream, "position", t.Event.Position)
+	h.log.Warn("a delivery was queued until its lease nearly expired, and will be redelivered; use a smaller batch", "stream", t.Event.Stream, "position", t.Event.Position)
 	h.stop(errLate)
 	h.giveBack(t)
 }
@@ -323,7 +323,7 @@ func (h *handling) settle(most int) {
 		}
 		ctx, cancel := context.WithTimeout(h.ctx, h.group.Lease)
 		if err := h.consumer.Settle(ctx, some...); err != nil {
-			h.log.Warn("answers did not count; their events come again", "answers", len(some), "error", err)
+			h.log.Warn("responses were not recorded; their events will be redelivered", "answers", len(some), "error", err)
 		}
 		cancel()
 	}

@@ -20,7 +20,7 @@ func (c *Client) openInTime(address, token string) (*conn, error) {
 	defer cancel()
 	conn, err := open(ctx, c, address, token)
 	if err != nil && c.ctx.Err() == nil && ctx.Err() != nil {
-		err = fmt.Errorf("no answer within %v: %w", c.o.DialTimeout, err)
+		err = fmt.Errorf("no response within %v: %w", c.o.DialTimeout, err)
 	}
 	return conn, err
 }
@@ -95,7 +95,7 @@ func (c *conn) handshake(ctx context.Context) error {
 	}
 	var strange *firn.Error
 	if errors.As(err, &strange) {
-		return firn.Errorf(firn.ErrUnsupported, "it did not answer in Firn's protocol (%v); is this the right port?", err)
+		return firn.Errorf(firn.ErrUnsupported, "it did not respond in Firn's protocol (%v); check the port", err)
 	}
 	if err != nil {
 		return c.hungUp(err)
@@ -122,7 +122,7 @@ func (c *conn) handshake(ctx context.Context) error {
 		c.store.Store(&store{m.Cluster, m.History})
 		return c.client.checkCluster(m.Cluster)
 	}
-	return firn.Errorf(firn.ErrUnsupported, "the node answered the handshake with %v", h.Kind)
+	return firn.Errorf(firn.ErrUnsupported, "the node responded to the handshake with %v", h.Kind)
 }
 
 // reason returns the error of one address in few words.

@@ -60,7 +60,7 @@ func (b *inbox) receive(k wire.Kind, body []byte) (last bool) {
 		b.bytes += wire.HeaderBytes + len(body)
 		// The node may exceed its credit by one frame.
 		if before := b.bytes - wire.HeaderBytes - len(body); !last && before > b.window {
-			b.err = firn.Errorf(firn.ErrInternal, "the node sent %d bytes ahead, of %d that it was granted", before, b.window)
+			b.err = firn.Errorf(firn.ErrInternal, "the node sent %d bytes, which exceeds the flow control window of %d", before, b.window)
 			last = true
 		}
 	}

@@ -50,7 +50,7 @@ func (c *Client) beginLoad(ctx context.Context, t *tries, q *firn.LoadQuery) (*f
 	}
 	got, err := f.next(ctx, t.deadline)
 	if err == nil && got.kind != wire.KindLoaded {
-		err = firn.Errorf(firn.ErrInternal, "the node answered a load with %v", got.kind)
+		err = firn.Errorf(firn.ErrInternal, "the node responded to a load with %v", got.kind)
 	}
 	found := new(wire.Loaded)
 	if err == nil {

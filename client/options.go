@@ -83,14 +83,14 @@ func (o Options) withDefaults() (Options, error) {
 		{"KeepAlive", &o.KeepAlive, 2 * time.Second},
 	} {
 		if *span.value < 0 {
-			faults = append(faults, fmt.Errorf("%s is %v; want more than 0", span.name, *span.value))
+			faults = append(faults, fmt.Errorf("%s is %v; it must be greater than 0", span.name, *span.value))
 		}
 		if *span.value == 0 {
 			*span.value = span.otherwise
 		}
 	}
 	if o.WindowBytes < 0 {
-		faults = append(faults, fmt.Errorf("WindowBytes is %d; want 1 or more", o.WindowBytes))
+		faults = append(faults, fmt.Errorf("WindowBytes is %d; it must be at least 1", o.WindowBytes))
 	}
 	if o.WindowBytes == 0 {
 		o.WindowBytes = 2 << 20
@@ -99,7 +99,7 @@ func (o Options) withDefaults() (Options, error) {
 		faults = append(faults, err)
 	}
 	if o.Token != "" && o.TokenSource != nil {
-		faults = append(faults, errors.New("both Token and TokenSource are set; give one"))
+		faults = append(faults, errors.New("both Token and TokenSource are set; use only one of them"))
 	}
 	if o.Warn == nil {
 		o.Warn = func(message string) { slog.Warn("firn: " + message) }
@@ -119,7 +119,7 @@ func (o Options) withDefaults() (Options, error) {
 func checkHelloSize(token, name string) error {
 	const room = wire.HelloBytesMax - 256
 	if size := len(token) + len(name); size > room {
-		return fmt.Errorf("the token and the name have %d bytes; the handshake has room for %d", size, room)
+		return fmt.Errorf("the token and the client name are %d bytes together; the limit is %d", size, room)
 	}
 	return nil
 }

@@ -182,7 +182,7 @@ func (r *reading) frames(ctx context.Context, t *tries, f *flow) (over bool, err
 				return false, err
 			}
 		default:
-			return false, firn.Errorf(firn.ErrInternal, "among the events came %v", got.kind)
+			return false, firn.Errorf(firn.ErrInternal, "unexpected %v frame while reading events", got.kind)
 		}
 	}
 }

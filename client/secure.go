@@ -33,18 +33,18 @@ type Certificates struct {
 // are used. The error is an ErrInvalid that names the file.
 func (c Certificates) Config() (*tls.Config, error) {
 	if c.Authorities == "" {
-		return nil, firn.Errorf(firn.ErrInvalid, "no CA is given for verifying the nodes' certificates; give the CA's certificate, ca.crt")
+		return nil, firn.Errorf(firn.ErrInvalid, "a CA is required to verify the nodes' certificates; specify the CA certificate, ca.crt")
 	}
 	if (c.Cert == "") != (c.Key == "") {
-		return nil, firn.Errorf(firn.ErrInvalid, "a client's certificate and its key belong together; got the certificate %q and the key %q", c.Cert, c.Key)
+		return nil, firn.Errorf(firn.ErrInvalid, "a client certificate and its key must be set together; got the certificate %q and the key %q", c.Cert, c.Key)
 	}
 	text, err := os.ReadFile(c.Authorities)
 	if err != nil {
-		return nil, firn.Errorf(firn.ErrInvalid, "the CA certificates: %v", err)
+		return nil, firn.Errorf(firn.ErrInvalid, "cannot read the CA certificates: %v", err)
 	}
 	config := &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: x509.NewCertPool(), ServerName: c.ServerName}
 	if !config.RootCAs.AppendCertsFromPEM(text) {
-		return nil, firn.Errorf(firn.ErrInvalid, "the CA certificates: %s holds none in PEM", c.Authorities)
+		return nil, firn.Errorf(firn.ErrInvalid, "the CA file %s contains no PEM certificates", c.Authorities)
 	}
 	if c.Cert == "" {
 		return config, nil
@@ -67,7 +67,7 @@ func (c Certificates) Config() (*tls.Config, error) {
 func (c Certificates) own() (*tls.Certificate, error) {
 	pair, err := tls.LoadX509KeyPair(c.Cert, c.Key)
 	if err != nil {
-		return nil, firn.Errorf(firn.ErrInvalid, "the client's certificate %s and its key %s: %v", c.Cert, c.Key, err)
+		return nil, firn.Errorf(firn.ErrInvalid, "cannot load the client certificate %s and its key %s: %v", c.Cert, c.Key, err)
 	}
 	return &pair, nil
 }
@@ -103,9 +103,9 @@ func (c *conn) secure(ctx context.Context) error {
 	var own *firn.Error
 	switch {
 	case errors.As(err, &strange):
-		return firn.Errorf(firn.ErrInvalid, "it does not speak TLS; leave --tls-ca (FIRN_TLS_CA) out, or start the node with --tls")
+		return firn.Errorf(firn.ErrInvalid, "it does not use TLS; omit --tls-ca (FIRN_TLS_CA), or start the node with --tls")
 	case errors.As(err, &distrusted):
-		return &untrusted{firn.Errorf(firn.ErrUnauthenticated, "its certificate is not to be trusted: %v", distrusted.Err)}
+		return &untrusted{firn.Errorf(firn.ErrUnauthenticated, "its certificate is not trusted: %v", distrusted.Err)}
 	case errors.As(err, &own):
 		return own
 	}
@@ -119,11 +119,11 @@ func (c *conn) hungUp(err error) error {
 	var op *net.OpError
 	switch {
 	case errors.As(err, &op) && op.Op == "remote error" && strings.Contains(op.Err.Error(), "application protocol"):
-		return firn.Errorf(firn.ErrUnsupported, "it speaks TLS, and not Firn's protocol (%v); is this the right port?", op.Err)
+		return firn.Errorf(firn.ErrUnsupported, "it uses TLS, but not Firn's protocol (%v); check the port", op.Err)
 	case errors.As(err, &op) && op.Op == "remote error" && strings.Contains(op.Err.Error(), "certificate"): // an alert of RFC 8446, section 6.2
-		return firn.Errorf(firn.ErrUnauthenticated, "the node does not take the client's certificate (%v); it may be expired, revoked, or signed by another CA", op.Err)
+		return firn.Errorf(firn.ErrUnauthenticated, "the node rejected the client certificate (%v); it may be expired, revoked, or signed by another CA", op.Err)
 	case c.client.o.TLS == nil && errors.Is(err, io.EOF):
-		return fmt.Errorf("it hung up in the handshake: %w; if it speaks TLS, give its CA's certificate (--tls-ca, FIRN_TLS_CA)", err)
+		return fmt.Errorf("it closed the connection during the handshake: %w; if it uses TLS, specify its CA certificate (--tls-ca, FIRN_TLS_CA)", err)
 	}
-	return fmt.Errorf("it hung up in the handshake: %w", err)
+	return fmt.Errorf("it closed the connection during the handshake: %w", err)
 }

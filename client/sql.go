@@ -118,7 +118,7 @@ func (w *watching) attempt(ctx context.Context) error {
 	}
 	defer f.end()
 	if now := t.store.history; !w.history.IsZero() && !now.IsZero() && now != w.history {
-		return firn.Errorf(firn.ErrOtherHistory, "the store has history %s, and the last answer was from history %s; it was restored, so start again", now, w.history)
+		return firn.Errorf(firn.ErrOtherHistory, "the store has history %s, but the last result was from history %s; it was restored, so start again", now, w.history)
 	}
 	deadline := t.queryDeadline()
 	if err := t.awaitStart(ctx, f); err != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/firndb/firn/server/wire"
 )
 
-var errStalled = errors.New("it answers, but does not reach the leader")
+var errStalled = errors.New("it responds, but cannot reach the leader")
 
 // awaitStart waits for the first frame of a subscription or a watch, and leaves it in the inbox.
 // A follower that is cut off from its leader answers pings, but may hold the call until all its

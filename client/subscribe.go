@@ -105,7 +105,7 @@ func (s *subscribing) attempt(ctx context.Context, t *tries) (over bool, err err
 		case wire.KindMarks:
 			over, err = s.marks(got.body)
 		default:
-			err = firn.Errorf(firn.ErrInternal, "the node answered a subscription with %v", got.kind)
+			err = firn.Errorf(firn.ErrInternal, "the node responded to a subscription with %v", got.kind)
 		}
 		if over || err != nil {
 			return over, err

@@ -70,7 +70,7 @@ func (c *conn) look() {
 		for _, n := range s.Nodes {
 			if n.ID == s.Leader && n.Address != "" && n.Address != c.address {
 				c.client.leaderIs(target{n.Address, store{s.Cluster, s.History}})
-				c.fail(&lostError{c.address, fmt.Errorf("it is silent, and node %s leads", s.Leader)})
+				c.fail(&lostError{c.address, fmt.Errorf("it does not respond, and node %s is the leader", s.Leader)})
 				return
 			}
 		}

@@ -30,7 +30,7 @@ const sourcePause = time.Second
 // sourceError says that there is no token to connect with. It is no node's answer, so a retry may help.
 type sourceError struct{ cause error }
 
-func (e *sourceError) Error() string { return "the source of tokens has failed: " + e.cause.Error() }
+func (e *sourceError) Error() string { return "the token source failed: " + e.cause.Error() }
 
 // token returns the token for a new connection. fresh says that the source was asked just now.
 // Concurrent callers share one call of the source.

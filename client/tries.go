@@ -66,7 +66,7 @@ func (t *tries) progress() {
 // leader elected. The connection attempt continues, for later calls.
 const elsewhereAfter = 500 * time.Millisecond
 
-var errNoAnswer = errors.New("no answer")
+var errNoAnswer = errors.New("no response")
 
 // stood restarts the time limit of a call without a deadline, if the attempt
 // that ended was more than a quick refusal.
@@ -250,19 +250,19 @@ func (t *tries) unknown(hasIDs bool) string {
 		if e := (*firn.Error)(nil); answered(t.since) && errors.As(t.since, &e) {
 			kind = e.Kind
 		}
-		since = fmt.Sprintf("; tried again, it was not taken (%v)", kind)
+		since = fmt.Sprintf("; a retry was not accepted (%v)", kind)
 	}
 	if answered(t.open) {
 		return fmt.Sprintf("%s said: %v%s", t.openAt, t.open, since)
 	}
-	at, how := t.openAt+": ", "repeat it with the same ids to find out"
+	at, how := t.openAt+": ", "retry with the same ids to find out"
 	if lost := (*lostError)(nil); errors.As(t.open, &lost) {
 		at = "" // the error names the address itself
 	}
 	if !hasIDs {
-		how = "look, or repeat it, to find out"
+		how = "check the result, or retry"
 	}
-	return fmt.Sprintf("it may have been done, or not: %s%v%s; %s", at, t.open, since, how)
+	return fmt.Sprintf("the operation may or may not have succeeded: %s%v%s; %s", at, t.open, since, how)
 }
 
 // unavailable returns the error that a node answered, or says that none did.
@@ -275,5 +275,5 @@ func (t *tries) unavailable(err error) *firn.Error {
 	if t.said != nil {
 		said = fmt.Sprintf("; before that %s said: %s", t.saidBy, t.said.Message)
 	}
-	return firn.Errorf(firn.ErrUnavailable, "no node could answer within %v; nothing was done: %s: %s%s", t.client.o.Timeout, t.address, reason(err), said)
+	return firn.Errorf(firn.ErrUnavailable, "no node could serve the request within %v; nothing was done: %s: %s%s", t.client.o.Timeout, t.address, reason(err), said)
 }

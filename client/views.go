@@ -49,7 +49,7 @@ func (c *Client) RebuildView(ctx context.Context, name string) (firn.Definition,
 // the call can be retried safely with the same id.
 func (c *Client) RebuildViewWithID(ctx context.Context, id firn.ID, name string) (firn.Definition, error) {
 	if id.IsZero() {
-		return firn.Definition{}, firn.Errorf(firn.ErrInvalid, "a rebuild needs an id; firn.NewID makes one")
+		return firn.Definition{}, firn.Errorf(firn.ErrInvalid, "a rebuild requires an id; create one with firn.NewID")
 	}
 	r := &request{stream: firn.DefinitionsStream, ids: []firn.ID{id}}
 	m, err := ask[wire.Defined](ctx, c, r, &wire.RebuildView{ID: id, View: name})

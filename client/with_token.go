@@ -21,7 +21,7 @@ func (c *Client) WithTokenSource(source func(context.Context) (string, error)) (
 
 func (c *Client) asUser(token string, source func(context.Context) (string, error)) (*Client, error) {
 	if strings.TrimSpace(token) == "" && source == nil { // it would act as the certificate's user
-		return nil, firn.Errorf(firn.ErrUnauthenticated, "the token is empty; give that of the user to act as")
+		return nil, firn.Errorf(firn.ErrUnauthenticated, "the token is empty; pass the token of the user to act as")
 	}
 	if err := checkHelloSize(token, c.o.Name); err != nil {
 		return nil, firn.Errorf(firn.ErrUnauthenticated, "%v", err)

@@ -32,17 +32,17 @@ var (
 func Parse(expression, timeZone string) (firn.Calendar, error) {
 	zone := times.CachedZone(timeZone)
 	if zone == nil || !portableZone.MatchString(timeZone) {
-		return nil, firn.Errorf(firn.ErrInvalid, "%.64q is not a known time zone; give a name such as Europe/Zurich or UTC", timeZone)
+		return nil, firn.Errorf(firn.ErrInvalid, "%.64q is not a known time zone; use a name such as Europe/Zurich or UTC", timeZone)
 	}
 	if strings.Contains(expression, "TZ=") {
-		return nil, firn.Errorf(firn.ErrInvalid, "the cron expression %.128q has a time zone in it; give the zone separately", expression)
+		return nil, firn.Errorf(firn.ErrInvalid, "the cron expression %.128q contains a time zone; set the zone separately", expression)
 	}
 	if typo := mistyped.FindString(expression); typo != "" {
 		return nil, firn.Errorf(firn.ErrInvalid, "the cron expression %.128q has %q; write a list as 1,15, a step as */5, and the last Friday as FRI#L", expression, typo)
 	}
 	parsed, err := parser.Parse(strings.TrimSpace(expression))
 	if err != nil {
-		return nil, firn.Errorf(firn.ErrInvalid, `%.128q is not a valid cron expression: %v; give minute, hour, day of month, month and weekday, such as "0 9 1 * *"`, expression, err)
+		return nil, firn.Errorf(firn.ErrInvalid, `%.128q is not a valid cron expression: %v; use minute, hour, day of month, month and weekday, such as "0 9 1 * *"`, expression, err)
 	}
 	spec, ok := parsed.(*gocron.SpecSchedule)
 	if !ok {

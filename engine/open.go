@@ -68,7 +68,7 @@ func open(dir string, o Options) (*Engine, error) {
 		}
 	} else if planted.Is(planted.ImageNotInPlace) { // but the log begins after the image
 	} else if err := image.Swap(o.FS, dir); err != nil {
-		return nil, fmt.Errorf("engine: putting the image that was received in place: %w", err)
+		return nil, fmt.Errorf("engine: installing the received full copy: %w", err)
 	}
 	e := &Engine{layerPermits: make(chan struct{}, cmp.Or(o.FollowerLayers, layerPermitsMax)), counts: count.NewCache(o.CacheBytes / countsShare)}
 	e.scheduled = schedules.NewIndex(o.CacheBytes / schedulesShare)

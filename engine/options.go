@@ -65,7 +65,7 @@ func (o Options) withDefaults() (Options, error) {
 		o.CacheBytes = cacheBytesDefault
 	}
 	if o.CacheBytes < cacheBytesMin {
-		return o, firn.Errorf(firn.ErrInvalid, "a cache of %d bytes; give it at least %d, or 0 for %d", o.CacheBytes, cacheBytesMin, cacheBytesDefault)
+		return o, firn.Errorf(firn.ErrInvalid, "a cache of %d bytes is too small; use at least %d, or 0 for the default of %d", o.CacheBytes, cacheBytesMin, cacheBytesDefault)
 	}
 	if o.ArchiveCacheBytes <= 0 {
 		o.ArchiveCacheBytes = archiveCacheBytesDefault
@@ -81,7 +81,7 @@ func (o Options) withDefaults() (Options, error) {
 		o.OnFatal = func(error) {}
 	}
 	if log := o.Logger; o.OnDamage == nil {
-		o.OnDamage = func(err error) { log.Error("damage found", "error", err) }
+		o.OnDamage = func(err error) { log.Error("corruption found", "error", err) }
 	}
 	var err error
 	o.Settings, err = o.Settings.withDefaults()
@@ -99,7 +99,7 @@ func (s Settings) withDefaults() (Settings, error) {
 		s.Window = windowDefault
 	}
 	if s.LayerEvents < 1 || s.LayerEvents > keys.LayerEventsMax || s.LayerBytes < 1 || s.LayerBytes > keys.LayerBytesMax || s.Window > keys.WindowMax {
-		return s, firn.Errorf(firn.ErrInvalid, "layers of %d events or %d bytes and a window of %d positions; at most %d, %d and %d are allowed",
+		return s, firn.Errorf(firn.ErrInvalid, "invalid settings: layers of %d events or %d bytes, and a window of %d positions; the limits are %d, %d and %d",
 			s.LayerEvents, s.LayerBytes, s.Window, keys.LayerEventsMax, keys.LayerBytesMax, uint64(keys.WindowMax))
 	}
 	return s, nil

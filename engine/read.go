@@ -156,7 +156,7 @@ func isWanted(found *lookup.Event, types *typeFilter, matching *match.Query) (bo
 // belong to the point.
 func (e *Engine) Resolve(p firn.Point, now time.Time) (pos firn.Position, open bool, err error) {
 	if p.Kind() == firn.PointRevision {
-		return 0, false, firn.Errorf(firn.ErrInvalid, "a revision is a place in one stream; give a position or a moment")
+		return 0, false, firn.Errorf(firn.ErrInvalid, "a revision applies to a single stream; use a position or a time")
 	}
 	err = e.store.WithNewest(func(l *lookup.Reader) error {
 		b, err := l.Bound(p, "", now)

@@ -62,7 +62,7 @@ func (e *Engine) CheckDefinedBytes(changes []Definition) error {
 			continue
 		}
 		if bytes += v.Size(); bytes > keys.DefinedBytesMax {
-			return firn.Errorf(firn.ErrTooLarge, "with the %s %s all definitions would have %d bytes; at most %d are allowed, delete what is not needed", v.Class, v.Name, bytes, keys.DefinedBytesMax)
+			return firn.Errorf(firn.ErrTooLarge, "the %s %s would bring all definitions to %d bytes, and the limit is %d; delete unused definitions", v.Class, v.Name, bytes, keys.DefinedBytesMax)
 		}
 	}
 	return nil

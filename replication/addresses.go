@@ -175,7 +175,7 @@ func (n *Node) askStatus(ctx context.Context, m member, q []byte) (a answerRepor
 				n.exchange.addRecoveries(n.readRecoveries(ctx, at))
 			}
 			if disk := n.admission.disks.get(m.ID); r.err == nil && at != m.Peer && disk != r.a.Report.Disk && !disk.IsZero() {
-				r.err = firn.Errorf(firn.ErrInvalid, "at %s answers a node %s with another disk", at, m.ID)
+				r.err = firn.Errorf(firn.ErrInvalid, "the peer at %s claims to be node %s, but has a different disk", at, m.ID)
 			}
 			replies <- r
 		}()
@@ -231,10 +231,10 @@ func (n *Node) recordMoves() {
 		if !isPlaceholderAddress(string(s.Address)) {
 			n.raise(incident{Kind: incidentMove, Node: string(s.ID), From: string(s.Address)})
 		}
-		n.log.Info("the address of a member is recorded", "member", s.ID, "address", to)
+		n.log.Info("recorded a member's address", "member", s.ID, "address", to)
 		ctx, cancel := context.WithTimeout(n.ctx, 4*n.o.Timing.Heartbeat)
 		if err := n.change(ctx, n.raft.AddNonvoter(s.ID, raft.ServerAddress(to), future.Index(), configurationWait)); err != nil {
-			n.log.Warn("record the address of a member", "member", s.ID, "error", err)
+			n.log.Warn("cannot record a member's address", "member", s.ID, "error", err)
 		}
 		cancel()
 		return
@@ -300,7 +300,7 @@ func (n *Node) unreached() string {
 	if len(silent) == 0 || voters-len(silent) > voters/2 {
 		return ""
 	}
-	return "there is no leader, and these members do not answer: " + names(silent) + ". Start them, or if their addresses have changed, start every node with --bootstrap and the list of all ids and new addresses"
+	return "there is no leader, and these members do not respond: " + names(silent) + ". Start them, or if their addresses have changed, start every node with --bootstrap and the list of all ids and new addresses"
 }
 
 // judgeReach logs when too few members answer, and when that ends.
@@ -312,6 +312,6 @@ func (n *Node) judgeReach() {
 	if n.reachWarned = now; now != "" {
 		n.log.Warn(now)
 	} else {
-		n.log.Info("enough members answer again")
+		n.log.Info("enough members are reachable again")
 	}
 }

@@ -111,7 +111,7 @@ func (a *admission) refuses(id string, disk firn.ID, admitted, votes bool) strin
 	if admitted {
 		return ""
 	}
-	return "it is a member whose disk was another one (" + known.String() + ", now " + disk.String() + ")"
+	return "it is a member whose disk has changed (was " + known.String() + ", now " + disk.String() + ")"
 }
 
 func (a *admission) isRetired(id string, disk firn.ID) bool {
@@ -195,5 +195,5 @@ func (n *Node) seekAdmission() {
 	}
 	a.admitted.Store(true)
 	n.transport.admit(gateAdmission)
-	n.log.Info("this node's disk is known to a majority; it takes part from now on", "disk", a.disk)
+	n.log.Info("a quorum has recorded this node's disk; the node is admitted to the cluster", "disk", a.disk)
 }

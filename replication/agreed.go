@@ -33,7 +33,7 @@ func clockDoubt(offsets []time.Duration, members int, ahead time.Duration) time.
 // would end early once the clock is corrected.
 func (n *Node) CheckNotBehind() error {
 	if behind := -n.clock.look().ahead; behind > clockRefuse {
-		return firn.Errorf(firn.ErrUnavailable, "this node's clock is %v behind what it has shown before, or the other members', so it counts no duration from now; nothing was done. Give a moment, or set the clock. A single node believes it after %v without another jump",
+		return firn.Errorf(firn.ErrUnavailable, "this node's clock is %v behind its earlier readings or the other members' clocks, so it refuses relative times; nothing was done. Use an absolute time, or correct the clock. A single node accepts its clock after %v without another jump",
 			behind.Round(time.Second), steadyFor(behind).Round(time.Second))
 	}
 	return nil

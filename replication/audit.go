@@ -25,7 +25,7 @@ func (n *Node) answerAudit(ctx context.Context, from string, body []byte) ([]byt
 	}
 	item, _ := command.ParseItem(body)
 	if a, ok := item.(*command.Append); !ok || len(a.Writes) != 1 || string(a.Writes[0].Stream) != firn.AuditStream {
-		return nil, firn.Errorf(firn.ErrInvalid, "node %s passes on a command that is not an append to %s", from, firn.AuditStream)
+		return nil, firn.Errorf(firn.ErrInvalid, "node %s forwarded a command that is not an append to %s", from, firn.AuditStream)
 	}
 	result, err := n.Propose(ctx, body)
 	if err == nil && result.Err != nil {

@@ -251,7 +251,7 @@ func (n *Node) judgeClock() {
 	ahead := n.clock.look().ahead
 	if off := ahead.Abs() > clockWarn; off != n.clockWarned {
 		n.clockWarned = off
-		n.log.Warn("this node's clock against the others', or what it has shown before", "ahead", ahead, "off", off)
+		n.log.Warn("this node's clock offset crossed the warning threshold", "ahead", ahead, "off", off)
 	}
 }
 
@@ -275,10 +275,10 @@ func (n *Node) checkClock() *firn.Error {
 // or was never compared although there are other members.
 func (n *Node) clockTrouble() *firn.Error {
 	if ahead, off := n.clockOff(); off && n.clock.isAlone() {
-		return firn.Errorf(firn.ErrUnavailable, "this node's clock has jumped ahead by %v, and events would carry its time for good; nothing was done. If the clock is wrong, set it. If it is right, wait: it is believed after %v more without another jump, or at once when the node is started again",
+		return firn.Errorf(firn.ErrUnavailable, "this node's clock jumped ahead by %v, and event timestamps are permanent; nothing was done. If the clock is wrong, correct it. If it is right, wait %v without another jump, or restart the node",
 			ahead.Round(time.Second), n.clock.untilSteady(ahead).Round(time.Second))
 	} else if off {
-		return firn.Errorf(firn.ErrUnavailable, "this node's clock is %v ahead of the other members', more than %v in either direction keeps it from appending; nothing was done. Set the clock", ahead, clockRefuse)
+		return firn.Errorf(firn.ErrUnavailable, "this node's clock is %v ahead of the other members', and it refuses appends beyond %v in either direction; nothing was done. Correct the clock", ahead, clockRefuse)
 	}
 	if !n.clock.isCompared() && !n.isAlone() && len(n.timekeepers()) > 0 {
 		return firn.Errorf(firn.ErrUnavailable, "this node was just started and has not compared its clock with the other members' yet; nothing was done, try again")

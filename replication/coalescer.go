@@ -89,7 +89,7 @@ func (c *coalescer) propose(ctx context.Context, data []byte) (command.Result, e
 	if c.withdraw(it) {
 		return command.Result{}, unsent(ctx)
 	}
-	return command.Result{}, firn.Errorf(firn.ErrUnknown, "the caller's time ran out while the append was on its way (%v); it may have been done: repeat it with the same ids", ctx.Err())
+	return command.Result{}, firn.Errorf(firn.ErrUnknown, "the request ended while the append was in flight (%v); it may have been stored, so retry it with the same ids", ctx.Err())
 }
 
 // proposeThen is propose for a caller that does not wait. It calls done exactly
@@ -121,7 +121,7 @@ func (c *coalescer) submit(items ...*item) error {
 // done.
 func unsent(ctx context.Context) error {
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return firn.Errorf(firn.ErrTimeout, "the caller's time ran out before the append was sent; nothing was done")
+		return firn.Errorf(firn.ErrTimeout, "the request timed out or was cancelled before the append was sent; nothing was done")
 	}
 	return ctx.Err()
 }
@@ -133,7 +133,7 @@ func (c *coalescer) enqueue(items ...*item) (room, lone bool, err error) {
 	n := int64(0)
 	for _, it := range items {
 		if len(it.data) == 0 || len(it.data) > itemBytesMax {
-			return false, false, firn.Errorf(firn.ErrTooLarge, "an item of %d bytes; it must have 1 to %d", len(it.data), itemBytesMax)
+			return false, false, firn.Errorf(firn.ErrTooLarge, "the item is %d bytes; it must be 1 to %d", len(it.data), itemBytesMax)
 		}
 		n += int64(len(it.data))
 	}

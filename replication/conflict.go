@@ -80,14 +80,14 @@ func (n *Node) judgeConflicts() {
 		s := n.trust.get(id)
 		isVoter, name := slices.Contains(voters, id) && n.isKnownAt(id, s.address), id+" at "+s.address
 		if s.leads && (isAlone || isVoter && !n.knowsLeader()) {
-			_ = n.stopForConflict("the log of the leader %s has others", name)
+			_ = n.stopForConflict("the log of the leader %s has different entries", name)
 		}
 		if isVoter {
 			against = append(against, name)
 		}
 	}
 	if len(against) > len(voters)/2 {
-		_ = n.stopForConflict("the logs of %s have others", strings.Join(against, " and "))
+		_ = n.stopForConflict("the logs of %s have different entries", strings.Join(against, " and "))
 	}
 }
 

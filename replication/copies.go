@@ -47,9 +47,9 @@ func (n *Node) logCopies() {
 		}
 		n.copiesLogged[id] = copyLine{time.Now(), givenUp}
 		if !givenUp {
-			n.log.Info("a copy of the store is on its way", "from", id.from, "to", id.to, "sent", c.Sent, "bytes", c.Bytes)
+			n.log.Info("a full copy of the store is in progress", "from", id.from, "to", id.to, "sent", c.Sent, "bytes", c.Bytes)
 		} else {
-			n.log.Warn("a copy of the store was given up", "from", id.from, "to", id.to, "reason", c.GivenUp)
+			n.log.Warn("a full copy of the store was aborted", "from", id.from, "to", id.to, "reason", c.GivenUp)
 		}
 	}
 	maps.DeleteFunc(n.copiesLogged, func(id copyID, _ copyLine) bool {

@@ -52,7 +52,7 @@ func (d *disk) GetLog(index uint64, entry *raft.Log) error {
 // placeholderMark is never stored or sent.
 const placeholderMark = "placeholder"
 
-var errShortened = errors.New("the log was shortened while the request was built; an image is sent instead")
+var errShortened = errors.New("the log was shortened while the request was built; a full copy is sent instead")
 
 // isPlaceholder reports whether [disk.GetLog] has made an entry up. A request contains
 // one if the log was shortened after the leader had read the previous entry. It must not

@@ -293,7 +293,7 @@ func (n *Node) heed(p *peerState, by, why string) {
 		p.refusedSince = time.Time{}
 	case p.refusedSince.IsZero():
 		p.refusedSince = time.Now()
-		n.log.Warn("this node is refused; where it was removed and has joined again, that ends in a moment", "by", by, "reason", why)
+		n.log.Warn("a member refused this node; this is temporary if the node was removed and has rejoined", "by", by, "reason", why)
 	case time.Since(p.refusedSince) > refusalRounds*n.o.Timing.Exchange:
 		n.fatal(firn.Errorf(firn.ErrInvalid, "node %s refuses node %s: %s; a member that comes back without its data could vote twice. If its directory still exists, start it with that. Otherwise remove %s from the cluster (firn cluster remove %s), then start it with --join and a new directory. If a majority has lost its data, keep the others' directories, and see firn cluster recover", by, n.o.ID, why, n.o.ID, n.o.ID))
 	}
@@ -309,7 +309,7 @@ func (n *Node) answerStatus(_ context.Context, from string, body []byte) ([]byte
 		return nil, err
 	}
 	if q.Report.ID != from {
-		return nil, firn.Errorf(firn.ErrInvalid, "node %q asks in the name of node %q", from, q.Report.ID)
+		return nil, firn.Errorf(firn.ErrInvalid, "node %q sent a request as node %q", from, q.Report.ID)
 	}
 	if from == n.o.ID { // see askOwnAddress
 		return encode(answerReport{Report: n.report()}), nil
@@ -359,7 +359,7 @@ func (n *Node) answerStatus(_ context.Context, from string, body []byte) ([]byte
 // run until it gets the entry or an image.
 func (n *Node) mustKnow(r *report) {
 	if knows := n.o.Machine.Knows(); r.Cluster > knows {
-		n.fatal(firn.Errorf(firn.ErrUnsupported, "the cluster is at version %d, as node %s says, and this release knows %d; start this node with the release that the others run, or a later one", r.Cluster, r.ID, knows))
+		n.fatal(firn.Errorf(firn.ErrUnsupported, "the cluster is at version %d, according to node %s, and this release supports %d; start this node with the release that the others run, or a later one", r.Cluster, r.ID, knows))
 	}
 }
 
@@ -403,11 +403,11 @@ func (s *Self) issuers() string {
 func (n *Node) askReadIndex(ctx context.Context) (uint64, error) {
 	addr, id := n.raft.LeaderWithID()
 	if id == "" || string(id) == n.o.ID {
-		return 0, firn.Errorf(firn.ErrUnavailable, "node %s knows no leader at present, so it cannot serve a linearizable read; try again, or read with local consistency", n.o.ID)
+		return 0, firn.Errorf(firn.ErrUnavailable, "node %s has no leader, so it cannot serve a linearizable read; try again, or read with local consistency", n.o.ID)
 	}
 	body, err := n.o.Port.Call(ctx, string(id), string(addr), callReadIndex, nil)
 	if err == nil && len(body) != 8 {
-		err = firn.Errorf(firn.ErrInvalid, "the leader's answer has %d bytes, want 8", len(body))
+		err = firn.Errorf(firn.ErrInvalid, "the leader's response is %d bytes, expected 8", len(body))
 	}
 	if err != nil {
 		return 0, firn.Errorf(firn.ErrUnavailable, "the leader %s did not confirm the read: %v; try again", id, err)

@@ -105,10 +105,10 @@ func (f *fsm) noHole(below, above uint64) error {
 	for i := below + 1; i < above && !planted.Is(planted.ImageNotInPlace); i++ {
 		_, kind, err := f.disk.entry(i)
 		if err != nil {
-			return firn.Errorf(firn.ErrDamaged, "the store has applied the log up to %d, the next entry handed over is %d, and entry %d in between cannot be read (%v); a node of a cluster replaces it from the others by itself, a single one is restored from a backup", below, above, i, err)
+			return firn.Errorf(firn.ErrDamaged, "the store has applied the log up to %d, the next entry handed over is %d, and entry %d in between cannot be read (%v); a node in a cluster repairs itself from the other nodes, but a single node must be restored from a backup", below, above, i, err)
 		}
 		if kind == raft.LogCommand {
-			return firn.Errorf(firn.ErrDamaged, "the store has applied the log up to %d, the next entry handed over is %d, and entry %d in between is a command; a node of a cluster replaces it from the others by itself, a single one is restored from a backup", below, above, i)
+			return firn.Errorf(firn.ErrDamaged, "the store has applied the log up to %d, the next entry handed over is %d, and entry %d in between is a command; a node in a cluster repairs itself from the other nodes, but a single node must be restored from a backup", below, above, i)
 		}
 	}
 	return nil
@@ -116,7 +116,7 @@ func (f *fsm) noHole(below, above uint64) error {
 
 func applyError(first, last uint64, err error) error {
 	if errors.Is(err, command.ErrUnknownKind) {
-		return firn.Errorf(firn.ErrUnsupported, "the log holds, among entries %d to %d, a change that this release does not know (%v); the node stops before it: run it with the release that the others run", first, last, err)
+		return firn.Errorf(firn.ErrUnsupported, "the log entries %d to %d include a change that this release does not support (%v), so the node stops; run it with the same release as the other nodes", first, last, err)
 	}
 	var known *firn.Error
 	if errors.As(err, &known) {
@@ -151,12 +151,12 @@ func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 func (f *fsm) Restore(image io.ReadCloser) error {
 	if f.over == nil || f.over == errLost {
 		f.over = errRestarting
-		f.restart("an image of another replica was received, since this one's data is damaged, or the entries that it lacks are no longer in the others' logs")
+		f.restart("received a full copy from another node, because this node's data is corrupt or the entries that it lacks are no longer in the other nodes' logs")
 	}
 	return image.Close()
 }
 
-var errRestarting = firn.Errorf(firn.ErrUnavailable, "this replica restarts from an image")
+var errRestarting = firn.Errorf(firn.ErrUnavailable, "this replica restarts from a full copy")
 
 // snapshot allows Raft to shorten its log. It contains no data, because the
 // state is in the machine, which is flushed.

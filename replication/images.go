@@ -77,7 +77,7 @@ const refusedPause = 5 * time.Second
 // image too, because this replica's log has the entries after it.
 func (m *images) Receive(id string, meta raft.SnapshotMeta) (raftlog.Receiver, error) {
 	if done, _ := m.machine.Applied(); meta.Index < done && m.damaged() == "" {
-		return nil, firn.Errorf(firn.ErrUnavailable, "an image at index %d is of no use, this replica has applied %d", meta.Index, done)
+		return nil, firn.Errorf(firn.ErrUnavailable, "the full copy at index %d is outdated: this replica has applied index %d", meta.Index, done)
 	}
 	return m.machine.Receive(id, meta.Index, meta.Term)
 }

@@ -167,7 +167,7 @@ func (n *Node) awaitExchange(ctx context.Context) error {
 		select {
 		case <-look.C:
 		case <-ctx.Done():
-			return firn.Errorf(firn.ErrUnknown, "the other nodes were not told in time (%v); try again", ctx.Err())
+			return firn.Errorf(firn.ErrUnknown, "the other nodes were not notified in time (%v); try again", ctx.Err())
 		}
 	}
 	return n.serving()

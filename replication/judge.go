@@ -68,13 +68,13 @@ func (n *Node) judgeChain() {
 	voters := n.voters()
 	switch v, majority := judgeHashes(own, others, slices.Contains(voters, n.o.ID), len(voters)); v {
 	case verdictMinority:
-		n.fatal(firn.Errorf(firn.ErrDamaged, "at index %d this node's hash chain is %016x, that of the majority %016x: what this node holds is not what they have committed. %s", at, own, majority, keepDirectory))
+		n.fatal(firn.Errorf(firn.ErrDamaged, "at index %d this node's hash chain is %016x, but a quorum has %016x: this node's data differs from what the cluster committed. %s", at, own, majority, keepDirectory))
 	case verdictDiverged:
 		var names []string
 		for _, id := range slices.Sorted(maps.Keys(others)) {
 			names = append(names, fmt.Sprintf("%s has %016x", id, others[id]))
 		}
-		err := firn.Errorf(firn.ErrUnavailable, "the replicas' hash chains differ at index %d and no majority agrees: %s has %016x, %s; nothing is appended until they do. Run firn verify on each node, and stop the one that is damaged", at, n.o.ID, own, strings.Join(names, ", "))
+		err := firn.Errorf(firn.ErrUnavailable, "the replicas' hash chains differ at index %d and no quorum agrees: %s has %016x, %s; nothing is appended until they do. Run firn verify on each node, and stop the one that is corrupt", at, n.o.ID, own, strings.Join(names, ", "))
 		if n.diverged.Swap(err) == nil {
 			n.log.Error("the replicas differ", "error", err)
 		}

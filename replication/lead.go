@@ -80,7 +80,7 @@ func (n *Node) found(term uint64, identity *command.SetIdentity) {
 	if cluster, _ := n.o.Machine.Identity(); err != nil || cluster != ([16]byte{}) {
 		return
 	}
-	n.proposeOwn(ctx, "found the cluster", identity)
+	n.proposeOwn(ctx, "initialize the cluster", identity)
 }
 
 // raiseVersion raises the cluster version when every member, with or without a
@@ -154,10 +154,10 @@ func (n *Node) promoteLearners() {
 		if !n.transport.follows(s.ID, n.raft.CurrentTerm(), n.o.Timing.Heartbeat/4) {
 			continue
 		}
-		n.log.Info("a learner has caught up and becomes a voter", "member", s.ID, "applied", p.report.Applied)
+		n.log.Info("promoting a learner that has caught up to voter", "member", s.ID, "applied", p.report.Applied)
 		ctx, cancel := context.WithTimeout(n.ctx, 4*n.o.Timing.Heartbeat)
 		if err := n.change(ctx, n.raft.AddVoter(s.ID, s.Address, 0, configurationWait)); err != nil {
-			n.log.Warn("make a learner a voter", "member", s.ID, "error", err)
+			n.log.Warn("cannot promote a learner to voter", "member", s.ID, "error", err)
 		}
 		cancel()
 	}
@@ -173,9 +173,9 @@ func (n *Node) stepAside() {
 	}
 	ctx, cancel := context.WithTimeout(n.ctx, 4*n.o.Timing.Heartbeat)
 	defer cancel()
-	n.log.Warn("this node hands leadership on", "disk_full", full, "clock_ahead", ahead, "damage", damage)
+	n.log.Warn("transferring leadership", "disk_full", full, "clock_ahead", ahead, "damage", damage)
 	if err := n.Transfer(ctx, ""); err != nil {
-		n.log.Warn("hand leadership on", "error", err)
+		n.log.Warn("cannot transfer leadership", "error", err)
 	}
 }
 
@@ -194,6 +194,6 @@ func await(ctx context.Context, future raft.Future) error {
 	case err := <-done:
 		return err
 	case <-ctx.Done():
-		return firn.Errorf(firn.ErrUnknown, "Raft did not answer in time (%v)", ctx.Err())
+		return firn.Errorf(firn.ErrUnknown, "Raft did not respond in time (%v)", ctx.Err())
 	}
 }

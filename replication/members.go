@@ -27,7 +27,7 @@ func (n *Node) AddNonvoter(ctx context.Context, id, peer string) error {
 	}
 	for _, m := range n.members() {
 		if string(m.Address) == peer && string(m.ID) != id {
-			return firn.Errorf(firn.ErrInvalid, "the peer address %s is that of node %s already; give each node its own, or remove that one first", peer, m.ID)
+			return firn.Errorf(firn.ErrInvalid, "the peer address %s is already used by node %s; use another address, or remove that node first", peer, m.ID)
 		}
 	}
 	return n.change(ctx, n.raft.AddNonvoter(raft.ServerID(id), raft.ServerAddress(peer), 0, configurationWait))
@@ -104,10 +104,10 @@ func (n *Node) Transfer(ctx context.Context, id string) error {
 	}
 	if id == "" {
 		if _, needed := n.quorum(); needed == 0 {
-			return firn.Errorf(firn.ErrInvalid, "node %s is the only voter of the cluster; there is nobody to hand leadership to", n.o.ID)
+			return firn.Errorf(firn.ErrInvalid, "cannot transfer leadership: node %s is the only voter of the cluster", n.o.ID)
 		}
 		if id = n.awaitSuccessor(ctx); id == "" {
-			return firn.Errorf(firn.ErrUnavailable, "there is no other voter that is up and has room, so leadership stays with node %s", n.o.ID)
+			return firn.Errorf(firn.ErrUnavailable, "no other voter is up and has free disk space, so node %s remains the leader", n.o.ID)
 		}
 	}
 	s, ok := n.member(id)
@@ -115,10 +115,10 @@ func (n *Node) Transfer(ctx context.Context, id string) error {
 		return n.notMember(id)
 	}
 	if s.Suffrage != voter {
-		return firn.Errorf(firn.ErrInvalid, "node %s has no vote, it cannot lead; promote it first", id)
+		return firn.Errorf(firn.ErrInvalid, "node %s is not a voter and cannot become the leader; promote it first", id)
 	}
 	if err := await(ctx, n.raft.LeadershipTransferToServer(s.ID, s.Address)); err != nil {
-		return firn.Errorf(firn.ErrUnavailable, "leadership was not handed on to node %s: %v; try again", id, err)
+		return firn.Errorf(firn.ErrUnavailable, "leadership was not transferred to node %s: %v; try again", id, err)
 	}
 	return nil
 }
@@ -179,7 +179,7 @@ func (n *Node) change(ctx context.Context, future raft.IndexFuture) error {
 	case errors.As(err, &known):
 		return known
 	case errors.Is(err, raft.ErrLeadershipLost), errors.Is(err, raft.ErrRaftShutdown):
-		return firn.Errorf(firn.ErrUnknown, "leadership was lost while the members were being changed; look at the cluster's status")
+		return firn.Errorf(firn.ErrUnknown, "leadership was lost during the membership change; check with firn status whether it was applied")
 	}
 	return firn.Errorf(firn.ErrInvalid, "the members were not changed: %v", err)
 }
@@ -197,7 +197,7 @@ func (n *Node) notMember(id string) error {
 	if err := n.mustLead(); err != nil {
 		return err
 	}
-	return firn.Errorf(firn.ErrNotFound, "node %q is no member; the members are %s", id, names(n.members()))
+	return firn.Errorf(firn.ErrNotFound, "node %q is not a member; the members are %s", id, names(n.members()))
 }
 
 func names(servers []raft.Server) string {

@@ -54,7 +54,7 @@ func (n *Node) checkQuorum(ctx context.Context, change string, voters []raft.Ser
 		}
 	}
 	if ctx.Err() != nil {
-		return firn.Errorf(firn.ErrUnavailable, "the call ended before the voters had answered (%v); nothing was done, try again", ctx.Err())
+		return firn.Errorf(firn.ErrUnavailable, "the call ended before the voters responded (%v); nothing was done, try again", ctx.Err())
 	}
 	slices.Sort(faults)
 	return firn.Errorf(firn.ErrConflict, "%s would stop the cluster: %s. That leaves %d of %d voters up, and a quorum needs %d. Nothing was done. Repair or remove such a node first, or use --force",
@@ -69,7 +69,7 @@ func (n *Node) askVoter(ctx context.Context, s raft.Server, q question) voterSta
 		q.Seen = n.sightings.get(state.id)
 		answer, err := n.askStatus(ctx, member{ID: state.id, Peer: string(s.Address)}, encode(q))
 		if err != nil || n.meet(&answer.Report, answer.Seen, &answer) != nil {
-			state.unable = "is down or cut off"
+			state.unable = "is down or unreachable"
 			return state
 		}
 		r = answer.Report
@@ -84,7 +84,7 @@ func (n *Node) askVoter(ctx context.Context, s raft.Server, q question) voterSta
 	case !r.Admitted:
 		state.unable = "is not admitted to vote yet"
 	case !n.awaitFollows(ctx, s.ID):
-		state.unable = "does not take the leader's entries yet"
+		state.unable = "does not accept the leader's entries yet"
 	}
 	return state
 }
@@ -112,6 +112,6 @@ func (n *Node) beginChange(ctx context.Context) (end func(), err error) {
 	case n.changing <- struct{}{}:
 		return func() { <-n.changing }, nil
 	case <-ctx.Done():
-		return nil, firn.Errorf(firn.ErrUnavailable, "another change of the members is under way; nothing was done, try again")
+		return nil, firn.Errorf(firn.ErrUnavailable, "another membership change is in progress; nothing was done, try again")
 	}
 }

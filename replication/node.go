@@ -214,7 +214,7 @@ func (n *Node) close(handOn bool) error {
 	if _, needed := n.quorum(); handOn && needed > 0 {
 		if _, leads := n.leading(); leads && n.failure() == nil {
 			if err := n.Transfer(ctx, ""); err != nil {
-				n.log.Info("stopping without handing leadership on", "error", err)
+				n.log.Info("stopping without transferring leadership", "error", err)
 			}
 		}
 	}
@@ -252,11 +252,11 @@ func (n *Node) fatal(err error) {
 	if !n.failed.CompareAndSwap(nil, known) {
 		return
 	}
-	n.log.Error("this node must not go on", "error", err)
+	n.log.Error("this node must not continue", "error", err)
 	if n.transport != nil {
 		n.transport.bar(gateFatal)
 	}
-	n.queue.stop(firn.Errorf(firn.ErrUnavailable, "this node takes no part in the cluster any more: %v; nothing was done", err))
+	n.queue.stop(firn.Errorf(firn.ErrUnavailable, "this node no longer participates in the cluster: %v; nothing was done", err))
 	n.queue.abandon(n.explain(err))
 	go n.o.OnFatal(known)
 }

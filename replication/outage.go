@@ -141,7 +141,7 @@ func (n *Node) lookForOutage(looks int) context.Context {
 		n.log.Info("this node follows the cluster again")
 	case !ongoing && !over:
 		why := n.explainOutage(o.leaderless > outageLooks)
-		o.begin(firn.Errorf(firn.ErrUnavailable, "node %s %s, so it may lack new events; ask another node, or use local consistency", n.o.ID, why))
+		o.begin(firn.Errorf(firn.ErrUnavailable, "node %s %s, so it may lack new events; use another node, or use local consistency", n.o.ID, why))
 		n.log.Warn("this node ends its subscriptions, except local ones", "because_it", why)
 	}
 	return o.current
@@ -152,7 +152,7 @@ func (n *Node) explainOutage(leaderless bool) string {
 	case n.failure() != nil:
 		return "has failed"
 	case n.checkSuperseded() != nil:
-		return "was given up by firn cluster recover"
+		return "was excluded by firn cluster recover"
 	case n.space.full.Load():
 		return "has a full disk"
 	case leaderless:

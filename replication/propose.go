@@ -118,7 +118,7 @@ func (n *Node) serving() error {
 		return errClosed
 	}
 	if err := n.failure(); err != nil {
-		return firn.Errorf(firn.ErrUnavailable, "this node takes no part in the cluster any more: %v", err)
+		return firn.Errorf(firn.ErrUnavailable, "this node no longer participates in the cluster: %v", err)
 	}
 	return nil
 }
@@ -131,7 +131,7 @@ func (n *Node) founded(ctx context.Context) error {
 	if err := n.o.Machine.WaitApplied(wait, 1); err == nil {
 		return nil
 	}
-	return firn.Errorf(firn.ErrUnavailable, "the cluster is new and not founded yet; nothing was done, try again")
+	return firn.Errorf(firn.ErrUnavailable, "the new cluster is not initialized yet; nothing was done, try again")
 }
 
 // notLeader returns the error for calls that only a leader can answer.
@@ -141,9 +141,9 @@ func (n *Node) notLeader() *firn.Error {
 		if n.space.full.Load() {
 			return n.space.err() // if all disks are full, there is no leader, and this is the reason
 		}
-		return firn.Errorf(firn.ErrUnavailable, "there is no leader at present; nothing was done, try again")
+		return firn.Errorf(firn.ErrUnavailable, "there is no leader; nothing was done, try again")
 	}
-	err := firn.Errorf(firn.ErrNotLeader, "node %s does not lead, node %s does; nothing was done", n.o.ID, id)
+	err := firn.Errorf(firn.ErrNotLeader, "node %s is not the leader, node %s is; nothing was done", n.o.ID, id)
 	err.Leader = n.exchange.peer(id).report.Client
 	return err
 }
@@ -194,14 +194,14 @@ func (n *Node) explain(err error) error {
 	case errors.Is(err, raft.ErrNotLeader):
 		return n.notLeader()
 	case errors.Is(err, raft.ErrEnqueueTimeout), errors.Is(err, raft.ErrLeadershipTransferInProgress):
-		return firn.Errorf(firn.ErrUnavailable, "the leader takes nothing at present (%v); nothing was done, try again", err)
+		return firn.Errorf(firn.ErrUnavailable, "the leader is not accepting writes (%v); nothing was done, try again", err)
 	case errors.As(err, &known):
-		return firn.Errorf(firn.ErrUnknown, "the append may have been done: %v; repeat it with the same ids", known)
+		return firn.Errorf(firn.ErrUnknown, "the append may have been stored: %v; retry it with the same ids", known)
 	}
 	if planted.Is(planted.UnknownIsRefused) { // an append that may have been done is reported as not done
 		return firn.Errorf(firn.ErrUnavailable, "the leader has changed (%v); nothing was done, try again", err)
 	}
 	// Leadership was lost, Raft was shut down, or the write to the log failed. The
 	// entry had reached Raft, and a later leader may have it.
-	return firn.Errorf(firn.ErrUnknown, "the append may have been done: %v; repeat it with the same ids", err)
+	return firn.Errorf(firn.ErrUnknown, "the append may have been stored: %v; retry it with the same ids", err)
 }

@@ -35,10 +35,10 @@ func (n *Node) AskPurge(ctx context.Context, id string, through firn.Position) (
 // answerPurge handles callPurge on the peer port.
 func (n *Node) answerPurge(_ context.Context, from string, body []byte) ([]byte, error) {
 	if _, ok := n.member(from); !ok {
-		return nil, firn.Errorf(firn.ErrUnavailable, "node %s is no member that node %s knows of", from, n.o.ID)
+		return nil, firn.Errorf(firn.ErrUnavailable, "node %s is not a member, according to node %s", from, n.o.ID)
 	}
 	if len(body) != 8 {
-		return nil, firn.Errorf(firn.ErrInvalid, "a purge names its position in %d bytes, want 8", len(body))
+		return nil, firn.Errorf(firn.ErrInvalid, "the position in a purge request is %d bytes, expected 8", len(body))
 	}
 	return encode(n.o.Purge(firn.Position(binary.BigEndian.Uint64(body)))), nil
 }

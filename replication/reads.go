@@ -174,7 +174,7 @@ func (n *Node) confirm(ctx context.Context, term uint64) error {
 		select {
 		case <-more:
 		case <-ctx.Done():
-			return firn.Errorf(firn.ErrUnavailable, "a majority did not confirm in time that node %s still leads; try again", n.o.ID)
+			return firn.Errorf(firn.ErrUnavailable, "a quorum did not confirm in time that node %s is still the leader; try again", n.o.ID)
 		}
 		if now, ok := n.leading(); !ok || now != term {
 			return n.notLeader()

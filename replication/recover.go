@@ -34,7 +34,7 @@ func Remain(log *raftlog.Log, applied uint64) (r Remains, err error) {
 		return r, err
 	}
 	if snapshot.Index > applied || first > applied+1 {
-		return r, firn.Errorf(firn.ErrDamaged, "the store holds the log up to index %d, and the log begins behind %d: entries in between are lost; recover from another node, or restore a backup", applied, max(snapshot.Index, first-1))
+		return r, firn.Errorf(firn.ErrDamaged, "the store holds the log up to index %d, and the log begins after %d: entries in between are lost; recover from another node, or restore a backup", applied, max(snapshot.Index, first-1))
 	}
 	err = eachEntry(log, max(first, 1), last, func(e *raft.Log) error {
 		r.Index, r.Term = e.Index, e.Term

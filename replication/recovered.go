@@ -26,7 +26,7 @@ func NoteRecovery(log *raftlog.Log, id string, history firn.ID) error {
 	}
 	disk, err := log.Get(nameDisk)
 	if err != nil || len(disk) != len(firn.ID{}) {
-		return firn.Errorf(firn.ErrDamaged, "the Raft log has no id of its disk (%v); start the node once, stop it, and recover it then", err)
+		return firn.Errorf(firn.ErrDamaged, "the Raft log has no disk id (%v); start the node once, stop it, and then recover it", err)
 	}
 	recovery := incident{Kind: incidentRecovery, Node: id, ID: firn.NewID(), History: history, Disk: firn.ID(disk)}
 	incidents.updateLater(func(all map[string]incident) {
@@ -80,7 +80,7 @@ func (n *Node) judgeRecoveries() {
 	was := n.checkSuperseded()
 	n.mergeIncidents(heard)
 	if err := n.checkSuperseded(); err != nil && was == nil {
-		n.log.Error("this cluster takes no appends", "error", err)
+		n.log.Error("this cluster refuses appends", "error", err)
 	}
 }
 
@@ -92,7 +92,7 @@ func (n *Node) checkSuperseded() error {
 	}
 	for _, i := range all {
 		if n.supersedes(i) {
-			return firn.Errorf(firn.ErrUnavailable, "the cluster was recovered on node %s without node %s, which therefore takes no appends and serves only local reads. "+
+			return firn.Errorf(firn.ErrUnavailable, "the cluster was recovered on node %s without node %s, which therefore refuses appends and serves only local reads. "+
 				"Use the recovered cluster, and stop this node. Keep its directory, which may have events that the recovery has lost. "+
 				"If the recovery was a mistake, run firn cluster dismiss --recovery here", i.Node, n.o.ID)
 		}
@@ -107,5 +107,5 @@ func (n *Node) DismissRecovery(ctx context.Context) error {
 	if err := n.dismiss(ctx, matches); err != nil || slices.ContainsFunc(n.listIncidents(), matches) {
 		return err
 	}
-	return firn.Errorf(firn.ErrNotFound, "node %s has not heard of a recovery without it; give the address of a node that refuses appends for that reason", n.o.ID)
+	return firn.Errorf(firn.ErrNotFound, "node %s knows of no recovery that excluded it; use the address of a node that refuses appends for that reason", n.o.ID)
 }

@@ -19,7 +19,7 @@ func (n *Node) CheckMembership() error {
 	if n.confirmed.Load() || !n.isRemoved() {
 		return nil
 	}
-	return firn.Errorf(firn.ErrUnavailable, "node %s was removed from the cluster, or has not finished joining it, and answers no calls; ask another node", n.o.ID)
+	return firn.Errorf(firn.ErrUnavailable, "node %s was removed from the cluster, or has not finished joining it, and serves no requests; use another node", n.o.ID)
 }
 
 func (n *Node) isRemoved() bool {
@@ -41,7 +41,7 @@ func (n *Node) judgeMembership() {
 	err := n.CheckMembership()
 	removed := err != nil && !n.knowsLeader()
 	if removed && !n.removalLogged {
-		n.log.Error("this node was removed from the cluster, and answers no calls; if firn status agrees, stop it")
+		n.log.Error("this node was removed from the cluster, and serves no requests; if firn status agrees, stop it")
 		if n.o.OnRemoved != nil {
 			n.o.OnRemoved(err)
 		}

@@ -40,7 +40,7 @@ func (n *Node) applyFailed(err error) {
 		n.fatal(err)
 		return
 	}
-	n.log.Error("an entry cannot be applied, since this node's data is damaged", "error", err)
+	n.log.Error("an entry cannot be applied, since this node's data is corrupt", "error", err)
 	n.Damaged(err)
 	n.transport.bar(gateRestart)
 	go n.o.OnDamage(err)
@@ -65,7 +65,7 @@ func (n *Node) RequestImage(ctx context.Context) error {
 	}
 	addr, id := n.raft.LeaderWithID()
 	if id == "" || string(id) == n.o.ID {
-		return firn.Errorf(firn.ErrUnavailable, "there is no leader at present that could send an image")
+		return firn.Errorf(firn.ErrUnavailable, "there is no leader to send a full copy")
 	}
 	_, err := n.o.Port.Call(ctx, string(id), string(addr), callImage, nil)
 	return err
@@ -77,7 +77,7 @@ func (n *Node) answerImage(_ context.Context, from string, _ []byte) ([]byte, er
 		return nil, err
 	}
 	if what := n.damaged(); what != "" {
-		return nil, firn.Errorf(firn.ErrUnavailable, "node %s leads, and is damaged itself: %s", n.o.ID, what)
+		return nil, firn.Errorf(firn.ErrUnavailable, "the leader %s has corrupt data too: %s", n.o.ID, what)
 	}
 	s, ok := n.member(from)
 	if !ok {
@@ -87,7 +87,7 @@ func (n *Node) answerImage(_ context.Context, from string, _ []byte) ([]byte, er
 	case n.wanted <- s:
 		return nil, nil
 	default:
-		return nil, firn.Errorf(firn.ErrBusy, "node %s is sending an image already; ask again", n.o.ID)
+		return nil, firn.Errorf(firn.ErrBusy, "node %s is already sending a full copy; try again", n.o.ID)
 	}
 }
 
@@ -106,7 +106,7 @@ func (n *Node) AskLayer(ctx context.Context, id string, question []byte) ([]byte
 // damaged one, whose machine answers from its undamaged data.
 func (n *Node) answerLayer(_ context.Context, from string, question []byte) ([]byte, error) {
 	if _, ok := n.member(from); !ok {
-		return nil, firn.Errorf(firn.ErrUnavailable, "node %s is no member that node %s knows of", from, n.o.ID)
+		return nil, firn.Errorf(firn.ErrUnavailable, "node %s is not a member, according to node %s", from, n.o.ID)
 	}
 	return n.o.Machine.Layer(question)
 }
@@ -116,9 +116,9 @@ func (n *Node) runImages() {
 	for {
 		select {
 		case to := <-n.wanted:
-			n.log.Info("a member has asked for an image, since its data is damaged", "member", to.ID)
+			n.log.Info("a member has asked for a full copy, since its data is corrupt", "member", to.ID)
 			if err := n.sendImage(to); err != nil {
-				n.log.Warn("send an image", "member", to.ID, "error", err)
+				n.log.Warn("cannot send a full copy", "member", to.ID, "error", err)
 			}
 		case <-n.closing:
 			return
@@ -151,11 +151,11 @@ func (n *Node) sendImage(to raft.Server) error {
 	var answer raft.InstallSnapshotResponse
 	err = n.transport.InstallSnapshot(to.ID, to.Address, &request, &answer, image.Data)
 	if err == nil && !answer.Success {
-		err = firn.Errorf(firn.ErrUnavailable, "node %s did not take it, in term %d", to.ID, answer.Term)
+		err = firn.Errorf(firn.ErrUnavailable, "node %s rejected it in term %d", to.ID, answer.Term)
 	}
 	return err
 }
 
 // errLost is the reason why nothing is applied to an empty machine that
 // replaces one that could not be opened.
-var errLost = firn.Errorf(firn.ErrUnavailable, "this replica's data is damaged; it waits for an image")
+var errLost = firn.Errorf(firn.ErrUnavailable, "this replica's data is corrupt; it waits for a full copy")

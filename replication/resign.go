@@ -30,7 +30,7 @@ type Resigned struct {
 }
 
 // ErrNobody says that no member of the cluster has called.
-var ErrNobody = errors.New("no other member of its cluster has called")
+var ErrNobody = errors.New("no other member of its cluster has contacted it")
 
 // How long Resign waits for a call of another member, which each makes once a
 // second, and for a leader.
@@ -57,7 +57,7 @@ func Resign(ctx context.Context, port *peer.Port, id string) (r Resigned, err er
 		for _, m := range q.Members {
 			members[m.ID] = m.Peer
 		}
-		return nil, firn.Errorf(firn.ErrUnavailable, "the Raft log of node %s is damaged; it begins a new one", id)
+		return nil, firn.Errorf(firn.ErrUnavailable, "the Raft log of node %s is corrupt; it begins a new one", id)
 	})
 	err = ErrNobody
 	for uncalled := time.After(resignCalled); ctx.Err() == nil; {
@@ -85,7 +85,7 @@ func Resign(ctx context.Context, port *peer.Port, id string) (r Resigned, err er
 		case <-time.After(100 * time.Millisecond):
 		}
 	}
-	return r, firn.Errorf(firn.ErrUnavailable, "no leader has taken this node's vote back within %v: %v", resignLed, err)
+	return r, firn.Errorf(firn.ErrUnavailable, "no leader demoted this node to non-voter within %v: %v", resignLed, err)
 }
 
 // answerResign handles callResign on the peer port.
@@ -98,14 +98,14 @@ func (n *Node) answerResign(ctx context.Context, from string, _ []byte) ([]byte,
 	if !ok {
 		return nil, n.notMember(from)
 	}
-	n.log.Warn("a member's Raft log is damaged; its vote is taken back until it has a new one", "member", from)
+	n.log.Warn("a member's Raft log is corrupt; demoting it to non-voter until it has a new log", "member", from)
 	// If the node has no vote already, that is committed again, because the
 	// earlier change may not be committed, or not in this term.
 	if err := n.change(ctx, n.raft.DemoteVoter(s.ID, 0, configurationWait)); err != nil {
 		return nil, err
 	}
 	if now, leads := n.leading(); !leads || now != term {
-		return nil, firn.Errorf(firn.ErrUnavailable, "leadership has changed; ask again")
+		return nil, firn.Errorf(firn.ErrUnavailable, "leadership has changed; try again")
 	}
 	members := n.raft.GetConfiguration().Configuration()
 	return encode(Resigned{Term: term, Leader: n.o.Port.Addr(), Members: raft.EncodeConfiguration(members)}), nil

@@ -65,9 +65,9 @@ func (s *space) makeRoomToDeleteView() bool {
 
 func (s *space) err() *firn.Error {
 	if s.exhausted() {
-		return firn.Errorf(firn.ErrNoSpace, "this node's disk has %d bytes free, less than half of the %d that it keeps in reserve, so it refuses appends and deletes; nothing was done. Make room on the disk, or start the node with a smaller --disk-reserve, then delete and scavenge%s", s.free.Load(), s.reserve, s.viewsAdvice())
+		return firn.Errorf(firn.ErrNoSpace, "this node's disk has %d bytes free, less than half of the %d that it keeps in reserve, so it refuses appends and deletes; nothing was done. Free disk space, or start the node with a smaller --disk-reserve, then delete and scavenge%s", s.free.Load(), s.reserve, s.viewsAdvice())
 	}
-	return firn.Errorf(firn.ErrNoSpace, "this node's disk has %d bytes free and keeps %d in reserve, so it refuses appends; nothing was done. Make room: delete, truncate and scavenge work as long as %d are free, and appends above %d%s", s.free.Load(), s.reserve, s.reserve/2, 2*s.reserve, s.viewsAdvice())
+	return firn.Errorf(firn.ErrNoSpace, "this node's disk has %d bytes free and keeps %d in reserve, so it refuses appends; nothing was done. Free disk space: delete, truncate and scavenge work while %d bytes are free, and appends resume above %d%s", s.free.Load(), s.reserve, s.reserve/2, 2*s.reserve, s.viewsAdvice())
 }
 
 // ample reports whether there is room for more than usual: above twice the
@@ -142,11 +142,11 @@ func (s *space) canHelpToDelete() bool {
 func (n *Node) watchSpace() {
 	changed, err := n.space.look()
 	if err != nil {
-		n.log.Warn("ask how much space is free", "error", err)
+		n.log.Warn("cannot read the free disk space", "error", err)
 	}
 	full := n.space.full.Load()
 	if changed {
-		n.log.Warn("free space", "bytes", n.space.free.Load(), "reserve", n.space.reserve, "too_little", full)
+		n.log.Warn("free disk space crossed a threshold", "bytes", n.space.free.Load(), "reserve", n.space.reserve, "too_little", full)
 	}
 	needed := n.judgeSpace()
 	_, leads := n.leading()
@@ -189,6 +189,6 @@ func (n *Node) judgeSpace() (needed bool) {
 		n.space.crowded.Store(nil)
 		return needed
 	}
-	n.space.crowded.Store(firn.Errorf(firn.ErrNoSpace, "appends are refused, because the disks of too many nodes are full (%s); nothing was done. Make room: delete, truncate and scavenge work%s", strings.Join(full, ", "), n.space.viewsAdvice()))
+	n.space.crowded.Store(firn.Errorf(firn.ErrNoSpace, "appends are refused, because the disks of too many nodes are full (%s); nothing was done. Free disk space: delete, truncate and scavenge still work%s", strings.Join(full, ", "), n.space.viewsAdvice()))
 	return needed
 }

@@ -21,14 +21,14 @@ func adoptImage(log *raftlog.Log, machine Machine) error {
 		return nil
 	}
 	if done, _ := machine.Applied(); done < meta.Index && !planted.Is(planted.ImageNotInPlace) {
-		return firn.Errorf(firn.ErrDamaged, "an image at index %d was received, but the store opened holds the log only up to %d; the image is not where it was put", meta.Index, done)
+		return firn.Errorf(firn.ErrDamaged, "a full copy at index %d was received, but the store opened holds the log only up to %d; the full copy is not where it was put", meta.Index, done)
 	}
 	return log.Adopt()
 }
 
 // ErrLogEnd is wrapped by the error of Open if the log has lost entries, not
 // the machine.
-var ErrLogEnd = errors.New("the Raft log has lost its end")
+var ErrLogEnd = errors.New("the end of the Raft log is missing")
 
 // shortLog is such an error.
 type shortLog struct{ fault *firn.Error }
@@ -44,7 +44,7 @@ func checkStart(log *raftlog.Log, machine Machine) error {
 	if planted.Is(planted.ImageNotInPlace) { // the record of a snapshot is trusted
 		return nil
 	}
-	const remedy = "a node of a cluster replaces it from the others by itself, a single one is restored from a backup"
+	const remedy = "a node in a cluster repairs itself from the other nodes, but a single node must be restored from a backup"
 	done, _ := machine.Applied()
 	snapshot, _ := log.Snapshot()
 	first, last, err := bounds(log)

@@ -140,7 +140,7 @@ func memberWarning(m member, p peerState) string {
 	case p.up:
 		return p.report.Outdated
 	case p.refusal != "":
-		return fmt.Sprintf("the node at %s takes no part as member %s: %s", m.Peer, m.ID, p.refusal)
+		return fmt.Sprintf("the node at %s does not participate as member %s: %s", m.Peer, m.ID, p.refusal)
 	}
 	return ""
 }
@@ -184,7 +184,7 @@ func (n *Node) trouble() string {
 		return fmt.Sprintf("this node's clock is %v ahead of the other members'; above %v in either direction it does not append", ahead, clockRefuse)
 	}
 	if !n.admission.admitted.Load() && len(n.memberList()) > 0 {
-		return "this node waits until a majority of the members has answered it for the first time; in a cluster that is in use, it does not count itself"
+		return "this node is waiting for a first response from a quorum of the members; in an existing cluster, it does not count towards that quorum"
 	}
 	return ""
 }

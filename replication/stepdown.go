@@ -96,7 +96,7 @@ func (n *Node) watchCommits() {
 		}
 		why := fmt.Sprintf("the leader %s cannot commit, because its entries do not reach %s; check whether these nodes are up, and whether the network loses large packets (MTU)", n.o.ID, strings.Join(idle, ", "))
 		if n.stepDown.stalled.Swap(&why) == nil {
-			n.log.Warn("this node leads, and its entries make no progress towards a majority", "not_reached", idle, "commit", w.commit)
+			n.log.Warn("this node is the leader, but its entries are not reaching a quorum", "not_reached", idle, "commit", w.commit)
 		}
 		if !n.stepDown.isRecent() {
 			inVain = 0

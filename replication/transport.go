@@ -87,10 +87,10 @@ const (
 )
 
 var (
-	errGate = errors.New("this node does not take part in Raft at present")
-	errMute = errors.New("this node must not lead: its data is damaged")
+	errGate = errors.New("this node is not participating in Raft")
+	errMute = errors.New("this node must not lead: its data is corrupt")
 
-	errUncommitted = errors.New("it hears that it is removed once that is committed")
+	errUncommitted = errors.New("the node is notified of its removal once that is committed")
 )
 
 func newTransport(o *Options, node *Node) *transport {

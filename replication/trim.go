@@ -85,7 +85,7 @@ func (n *Node) keepFrom() uint64 {
 		backup, _ := n.backupFrom()
 		return min(usual, n.neededFrom(), backup)
 	}
-	n.images.giveUp(usual, firn.Errorf(firn.ErrNoSpace, "node %s has %d bytes free, and below %d, twice its reserve, it does not keep the log that a copy on its way needs; make room there",
+	n.images.giveUp(usual, firn.Errorf(firn.ErrNoSpace, "node %s has %d bytes free, less than %d (twice its reserve), so it cannot keep the log for a full copy in progress; free disk space on it",
 		n.o.ID, n.space.free.Load(), 2*n.space.reserve))
 	return usual
 }

@@ -72,7 +72,7 @@ func (n *Node) hasMoved() bool {
 // and the next exchange finds it down there.
 func (n *Node) checkNoTwin(other *report) error {
 	if n.defersToRecorded(other.ID, other.Peer) {
-		return firn.Errorf(firn.ErrUnavailable, "node %s has moved away from %s, and node %s has yet to ask at its new address; try again", other.ID, other.Peer, n.o.ID)
+		return firn.Errorf(firn.ErrUnavailable, "node %s has moved away from %s, and node %s has not yet checked its new address; try again", other.ID, other.Peer, n.o.ID)
 	}
 	known := n.trust.get(other.ID)
 	if known.level == trustNone || known.disk != other.Disk || known.address == other.Peer {
@@ -94,7 +94,7 @@ func (n *Node) checkNoTwin(other *report) error {
 
 func (n *Node) raiseTwin(id, address, other string) {
 	n.raise(incident{Kind: incidentTwin, Node: id, Text: fmt.Sprintf(
-		"node %s was heard both at %s and at %s, on copies of one disk. Check which one is production's, and whether the other has sent appends or erasures", id, address, other)})
+		"node %s was seen both at %s and at %s, on copies of one disk. Check which one is production's, and whether the other has sent appends or erasures", id, address, other)})
 }
 
 // noteReturn raises an incident if an outdated node is at the address from which it seemed to have
@@ -160,7 +160,7 @@ func (n *Node) noteTwin(refusal error) bool {
 	}
 	if !r.isLasting && r.last.Sub(r.first) > n.twinPeriod() {
 		r.isLasting = true
-		n.log.Error("a member runs twice", "error", refusal)
+		n.log.Error("two nodes are running as the same member", "error", refusal)
 	}
 	t.byText[text] = r
 	return r.isLasting

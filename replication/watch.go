@@ -83,7 +83,7 @@ func (n *Node) watch() {
 			n.transport.bar(gateStall)
 		}
 		if writes >= looks {
-			n.fatal(firn.Errorf(firn.ErrUnavailable, "a write to the Raft log has not ended for %v; look at the disk, then start the node again", limit))
+			n.fatal(firn.Errorf(firn.ErrUnavailable, "a write to the Raft log has not ended for %v; check the disk, then start the node again", limit))
 		}
 		if applyErr != nil {
 			n.fatal(applyErr)

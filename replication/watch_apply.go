@@ -41,7 +41,7 @@ func (w *applyWatch) check(looks int, stall time.Duration) (idle int, err error)
 	idle, hanging := w.work.look(), w.disk.look()
 	switch {
 	case idle >= looks && hanging >= looks-1: // the disk's progress ends one check after the hang begins
-		err = firn.Errorf(firn.ErrUnavailable, "applying the newest entries has not ended for %v; look at the disk, then start the node again", stall)
+		err = firn.Errorf(firn.ErrUnavailable, "applying the newest entries has not ended for %v; check the disk, then start the node again", stall)
 	case idle >= deadlockStalls*looks:
 		err = firn.Errorf(firn.ErrInternal, "applying the newest entries has made no progress for %v, although the disk responds; start the node again, and report this as a bug", deadlockStalls*stall)
 	}
@@ -63,7 +63,7 @@ func (n *Node) awaitStopped(done <-chan error) error {
 		}
 		wasApplying := w.work.since != nil
 		if idle := w.work.look(); idle > 0 || !wasApplying {
-			return firn.Errorf(firn.ErrUnavailable, "node %s did not stop within %v; something below it hangs", n.o.ID, closeWait)
+			return firn.Errorf(firn.ErrUnavailable, "node %s did not stop within %v; an internal operation is stuck", n.o.ID, closeWait)
 		}
 	}
 }

@@ -26,10 +26,10 @@ func (a *Archive) moves() bool { return a.After > 0 || a.AboveBytes > 0 }
 
 func (a *Archive) check() (faults []error) {
 	if a.After < 0 || a.AboveBytes < 0 || a.CacheBytes < 0 {
-		faults = append(faults, fmt.Errorf("an archive after %v or above %d bytes, with a cache of %d bytes; none of these may be negative", a.After, a.AboveBytes, a.CacheBytes))
+		faults = append(faults, fmt.Errorf("the archive's age (%v), size threshold (%d bytes) and cache (%d bytes) must not be negative", a.After, a.AboveBytes, a.CacheBytes))
 	}
 	if a.Off && a.moves() {
-		faults = append(faults, errors.New("the archive is both off and given an age or a size; layers either move to the bucket or come back"))
+		faults = append(faults, errors.New("--archive-off cannot be combined with --archive-after or --archive-above"))
 	}
 	return faults
 }

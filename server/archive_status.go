@@ -86,7 +86,7 @@ func (n *Node) archiveWarnings(r *replica) (all []string) {
 		all = append(all, "old events are archived, and this node cannot read them; start it with the cluster's --bucket")
 	}
 	if a.Losses > 0 {
-		all = append(all, "since its start this node has met an archived layer that is damaged or missing; firn verify --archive says whether it still is")
+		all = append(all, "this node found a corrupt or missing archived layer since it started; check the current state with firn verify --archive")
 	}
 	return all
 }

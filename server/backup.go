@@ -44,7 +44,7 @@ func (h host) Backup(ctx context.Context, actor string, m *wire.Backup, read fun
 		}
 	}
 	out.sent = func() { h.noteBackup(r, taken) }
-	h.log.Info("a backup is taken", "position", out.info.Head, "index", out.info.Index, "bytes", out.size, "actor", actor)
+	h.log.Info("taking a backup", "position", out.info.Head, "index", out.info.Index, "bytes", out.size, "actor", actor)
 	return uint64(out.size), out, nil
 }
 

@@ -56,17 +56,17 @@ const (
 func (n *Node) openBucket() (err error) {
 	c := &n.config.Bucket
 	if c.URL == "" && *c != (Bucket{}) {
-		return firn.Errorf(firn.ErrInvalid, "there are settings for a bucket, but no bucket; give its URL")
+		return firn.Errorf(firn.ErrInvalid, "the bucket settings require a bucket; set its URL with --bucket")
 	}
 	if c.URL == "" && n.env.Bucket == nil && n.config.Archive != (Archive{}) {
-		return firn.Errorf(firn.ErrInvalid, "there are settings for an archive, but no bucket for it; give its URL")
+		return firn.Errorf(firn.ErrInvalid, "the archive settings require a bucket; set its URL with --bucket")
 	}
 	c.Every, c.Keep = cmp.Or(c.Every, bucketEveryDefault), cmp.Or(c.Keep, bucketKeepDefault)
 	switch {
 	case c.Every < bucketEveryMin || c.Every > bucketEveryMax:
-		return firn.Errorf(firn.ErrInvalid, "the log is to be uploaded every %v; give %v to %v", c.Every, bucketEveryMin, bucketEveryMax)
+		return firn.Errorf(firn.ErrInvalid, "an upload interval of %v is out of range; set --bucket-every between %v and %v", c.Every, bucketEveryMin, bucketEveryMax)
 	case c.Keep < bucketKeepMin:
-		return firn.Errorf(firn.ErrInvalid, "backups are to be kept for %v; give at least %v", c.Keep, bucketKeepMin)
+		return firn.Errorf(firn.ErrInvalid, "a backup retention of %v is too short; --bucket-keep must be at least %v", c.Keep, bucketKeepMin)
 	case c.URL != "" && n.env.Bucket == nil:
 		n.env.Bucket, err = bucket.Open(bucket.Options{URL: c.URL, Endpoint: c.Endpoint, KeyFile: c.KeyFile})
 	}

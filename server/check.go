@@ -46,7 +46,7 @@ func CheckWithWarnings(c Config) (_ Config, warnings []string, err error) {
 	entries, err := os.ReadDir(c.Dir)
 	isEmpty := errors.Is(err, fs.ErrNotExist) || err == nil && len(entries) == 0
 	if errors.Is(err, syscall.ENOTDIR) {
-		return c, nil, firn.Errorf(firn.ErrInvalid, "the data directory %s is a file; name a directory", c.Dir)
+		return c, nil, firn.Errorf(firn.ErrInvalid, "the data directory %s is a file; use a directory", c.Dir)
 	}
 	if isEmpty && len(c.Bootstrap) == 0 && c.Join == "" {
 		return c, nil, n.errNoSource()
@@ -59,14 +59,14 @@ func (c *Config) checkAddresses() error {
 	reached := append(strings.Split(c.Join, ","), c.Advertise.Client, c.Advertise.Peer, c.Advertise.HTTP, c.Advertise.KurrentDB)
 	for _, address := range reached {
 		if err := checkAddress(strings.TrimSpace(address)); address != "" && err != nil {
-			return firn.Errorf(firn.ErrInvalid, "the address %.80q to join or advertise: %v", address, err)
+			return firn.Errorf(firn.ErrInvalid, "%.80q is not a valid address to join or advertise: %v", address, err)
 		}
 	}
 	listened := []string{c.Listen.Client, c.Listen.Peer, c.Listen.HTTP, c.Listen.KurrentDB}
 	for i, address := range listened {
 		isFixed := address != "" && !strings.HasSuffix(address, ":0")
 		if isFixed && slices.Contains(listened[:i], address) {
-			return firn.Errorf(firn.ErrInvalid, "two ports are to listen on %s; give each its own address", address)
+			return firn.Errorf(firn.ErrInvalid, "two listeners have the address %s; use a different address for each", address)
 		}
 	}
 	return nil

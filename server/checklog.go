@@ -30,12 +30,12 @@ func (n *Node) checkLog(r *replica, pace func(bytes int) error) error {
 		return err
 	}
 	if err := n.replaceLogFiles(r, pace); err != nil {
-		err = firn.Errorf(firn.ErrDamaged, "the Raft log is damaged: %s; new files could not take the place of the old ones: %v. This node will not start again: take a backup while it runs, and restore that", damage, err)
+		err = firn.Errorf(firn.ErrDamaged, "the Raft log is corrupt: %s; its files could not be replaced: %v. This node will not start again: take a backup while it runs, and restore that", damage, err)
 		n.logDamaged(r, err)
 		return err
 	}
-	err = firn.Errorf(firn.ErrDamaged, "the Raft log was damaged: %s; the store has all of its entries, and new files have taken the place of the old ones", damage)
-	n.log.Error("damage found and repaired", "error", err)
+	err = firn.Errorf(firn.ErrDamaged, "the Raft log was corrupt: %s; the store has all of its entries, and the log's files were replaced", damage)
+	n.log.Error("corruption found and repaired", "error", err)
 	return err
 }
 
@@ -48,7 +48,7 @@ func isOnlyVoter(nodes []replication.NodeStatus, id string) bool {
 // logDamaged records damage to a replica's Raft log. It is forgotten with the
 // replica, or when everything was found intact.
 func (n *Node) logDamaged(r *replica, err error) {
-	n.log.Error("damage found", "error", err)
+	n.log.Error("corruption found", "error", err)
 	r.raft.Damaged(err)
 	n.metrics.Damaged(true)
 	n.mu.Lock()

@@ -87,7 +87,7 @@ func (n *Node) handOn() {
 			return
 		}
 	}
-	n.log.Warn("leadership was not handed on before stopping", "error", err)
+	n.log.Warn("leadership was not transferred before stopping", "error", err)
 }
 
 // closeDoors closes the ports for callers. It cuts off those that do not take
@@ -99,7 +99,7 @@ func (n *Node) closeDoors() {
 			ctx, cancel := context.WithTimeout(context.Background(), d.closeMax)
 			defer cancel()
 			if err := d.server.Close(ctx); err != nil {
-				n.log.Info("calls in flight were cut off", "port", d.name, "error", err)
+				n.log.Info("requests in flight were aborted", "port", d.name, "error", err)
 			}
 		})
 	}

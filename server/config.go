@@ -127,7 +127,7 @@ func (l *Limits) check() error {
 		{"the number of events in an append", l.AppendEvents, 1}, {"stream names", l.NameBytes, 1},
 	} {
 		if limit.value != 0 && limit.value < limit.least {
-			return fmt.Errorf("a limit of %d on %s; give at least %d", limit.value, limit.name, limit.least)
+			return fmt.Errorf("a limit of %d on %s is too low; use at least %d", limit.value, limit.name, limit.least)
 		}
 	}
 	return nil
@@ -168,7 +168,7 @@ func ParseScavenge(s string) (Scavenge, error) {
 	begin, err1 := time.Parse("15:04", from)
 	end, err2 := time.Parse("15:04", to)
 	if !ok || err1 != nil || err2 != nil || begin.Equal(end) {
-		return Scavenge{}, firn.Errorf(firn.ErrInvalid, "scavenge %.40q; give auto, off, or two times of day, UTC, as in 03:00-05:00", s)
+		return Scavenge{}, firn.Errorf(firn.ErrInvalid, "%.40q is not a valid scavenge setting; use auto, off, or a UTC time window such as 03:00-05:00", s)
 	}
 	midnight := begin.Truncate(24 * time.Hour)
 	return Scavenge{From: begin.Sub(midnight), To: end.Sub(midnight)}, nil
@@ -211,16 +211,16 @@ func (c *Config) check() error {
 	var faults []error
 	fault := func(format string, args ...any) { faults = append(faults, fmt.Errorf(format, args...)) }
 	if !validID.MatchString(c.ID) {
-		fault("the id %.80q; give 1 to 64 letters, digits, '.', '_' or '-'", c.ID)
+		fault("%.80q is not a valid node id; use 1 to 64 letters, digits, '.', '_' or '-'", c.ID)
 	}
 	if c.Heartbeat != 0 && (c.Heartbeat < heartbeatMin || c.Heartbeat > heartbeatMax) {
-		fault("a heartbeat of %v; give one of %v to %v", c.Heartbeat, heartbeatMin, heartbeatMax)
+		fault("a heartbeat of %v is out of range; use %v to %v", c.Heartbeat, heartbeatMin, heartbeatMax)
 	}
 	if c.Dir == "" {
-		fault("there is no data directory; name one")
+		fault("a data directory is required")
 	}
 	if c.KurrentDBShowDeleted && c.Listen.KurrentDB == "" {
-		fault("deleted events are to be shown to KurrentDB's clients, but they have no port; give --kurrentdb host:port")
+		fault("--kurrentdb-show-deleted requires --kurrentdb host:port")
 	}
 	for _, port := range []struct {
 		name               string
@@ -235,7 +235,7 @@ func (c *Config) check() error {
 	} {
 		if port.listen == "" {
 			if port.required {
-				fault("there is no %s address to listen on; give host:port", port.name)
+				fault("the %s address to listen on is required; use host:port", port.name)
 			}
 			continue
 		}
@@ -247,16 +247,16 @@ func (c *Config) check() error {
 			continue
 		}
 		if c.TLS == "" && !c.Insecure && !isLoopback(port.listen) {
-			fault("%s address %q is not loopback, and without TLS everybody who reaches it may read and write everything; give certificates with --tls (firn cert makes them), listen on 127.0.0.1, or say --insecure where the network itself is closed",
+			fault("%s address %q is not loopback, and without TLS anyone who can reach it may read and write everything; use --tls (create certificates with firn cert), listen on 127.0.0.1, or use --insecure on a trusted network",
 				port.name, port.listen)
 		}
 		if host, _, err := net.SplitHostPort(*port.advertise); err != nil || isUnspecified(host) {
-			fault("others cannot reach the %s address %q; advertise one that they can", port.name, *port.advertise)
+			fault("the %s address %q is not reachable from other machines; advertise a reachable address", port.name, *port.advertise)
 		}
 	}
 	faults = append(faults, c.HTTP.check()...)
 	if c.TLS != "" && c.Insecure {
-		fault("both TLS and insecure are given; the ports are either closed to strangers or open")
+		fault("--tls cannot be combined with --insecure")
 	}
 	faults = append(faults, c.checkBootstrap()...)
 	if err := c.Limits.check(); err != nil {
@@ -269,26 +269,26 @@ func (c *Config) check() error {
 		c.CacheBytes = cacheBytesDefault
 	}
 	if c.CacheBytes < 8<<20 {
-		fault("a cache of %d bytes; give at least 8 MiB", c.CacheBytes)
+		fault("a cache of %d bytes is too small; use at least 8 MiB", c.CacheBytes)
 	}
 	faults = append(faults, c.Archive.check()...)
 	if c.PurgeWithin < 0 {
-		fault("a purge within %v; give a positive time", c.PurgeWithin)
+		fault("--purge-within is %v; it must be positive", c.PurgeWithin)
 	}
 	if c.SlowQuery < 0 {
-		fault("a threshold of %v for slow queries; give a positive time", c.SlowQuery)
+		fault("--slow-query is %v; it must be positive", c.SlowQuery)
 	}
 	if c.MaxConnections == 0 {
 		c.MaxConnections = maxConnectionsDefault
 	}
 	if c.MaxConnections < 0 {
-		fault("at most %d connections; give a positive number", c.MaxConnections)
+		fault("--max-connections is %d; it must be positive", c.MaxConnections)
 	}
 	if c.OpenFiles < 0 {
-		fault("at most %d open files; give a positive number", c.OpenFiles)
+		fault("the open file limit is %d; it must be positive", c.OpenFiles)
 	}
 	if n := len(c.AdminToken); n > 0 && n < adminTokenBytesMin {
-		fault("an admin token of %d bytes can be guessed; give one of %d or more, as firn user token makes it", n, adminTokenBytesMin)
+		fault("an admin token of %d bytes is too short; use at least %d bytes, or generate one with firn user token", n, adminTokenBytesMin)
 	}
 	if c.Issuers != "" { // an open store admits everybody before it looks at a token
 		c.RequireUsers = true
@@ -303,7 +303,7 @@ func (c *Config) check() error {
 		c.Peers = peer.TCP{}
 	}
 	if err := errors.Join(faults...); err != nil {
-		return firn.Errorf(firn.ErrInvalid, "this node cannot be configured so: %s", strings.ReplaceAll(err.Error(), "\n", "; and "))
+		return firn.Errorf(firn.ErrInvalid, "invalid node configuration: %s", strings.ReplaceAll(err.Error(), "\n", "; and "))
 	}
 	return nil
 }
@@ -313,15 +313,15 @@ func (c *Config) checkBootstrap() (faults []error) {
 		return nil
 	}
 	if c.Replica {
-		faults = append(faults, errors.New("both bootstrap and replica are given; the first nodes of a cluster have a vote, and a read replica joins them"))
+		faults = append(faults, errors.New("--bootstrap cannot be combined with --replica; a cluster's initial nodes are voters, and a read replica uses --join"))
 	}
 	if c.Join != "" {
-		faults = append(faults, errors.New("both bootstrap and join are given; a node either begins a cluster or joins one"))
+		faults = append(faults, errors.New("--bootstrap cannot be combined with --join; a node either creates a cluster or joins one"))
 	}
 	seen := map[string]bool{}
 	for _, m := range c.Bootstrap {
 		if !validID.MatchString(m.ID) || seen[m.ID] || seen[m.Peer] {
-			faults = append(faults, fmt.Errorf("bootstrap entry %s=%s: ids and addresses must be valid and differ", m.ID, m.Peer))
+			faults = append(faults, fmt.Errorf("bootstrap entry %s=%s: ids and addresses must be valid and unique", m.ID, m.Peer))
 		}
 		if err := checkAddress(m.Peer); err != nil {
 			faults = append(faults, fmt.Errorf("bootstrap entry %s=%s: %w", m.ID, m.Peer, err))
@@ -331,7 +331,7 @@ func (c *Config) checkBootstrap() (faults []error) {
 	self := slices.IndexFunc(c.Bootstrap, func(m Member) bool { return m.ID == c.ID })
 	switch {
 	case self < 0:
-		faults = append(faults, fmt.Errorf("the bootstrap list does not name this node, %q; it is the same list on every first node", c.ID))
+		faults = append(faults, fmt.Errorf("the bootstrap list does not include this node, %q; use the same complete list on every initial node", c.ID))
 	case c.Bootstrap[self].Peer != c.Advertise.Peer && c.Advertise.Peer != "":
 		faults = append(faults, fmt.Errorf("the bootstrap list has %s=%s, but this node's peer address is %s", c.ID, c.Bootstrap[self].Peer, c.Advertise.Peer))
 	}

@@ -73,7 +73,7 @@ type dataDir struct {
 // openDir locks the data directory of the node called id.
 func openDir(fs vfs.FS, path, id string) (d *dataDir, err error) {
 	if err := diskfs.MakeDir(fs, path); err != nil {
-		return nil, fmt.Errorf("making the data directory %s: %w", path, err)
+		return nil, fmt.Errorf("creating the data directory %s: %w", path, err)
 	}
 	d = &dataDir{fs: fs, path: path}
 	if d.lock, err = d.hold("stop that first"); err != nil {
@@ -121,7 +121,7 @@ func (d *dataDir) refuseForeign() error {
 	}
 	for _, name := range names {
 		if !slices.Contains([]string{dirkind.LostAndFound, lockFile, ballastFile, identityFile + draftSuffix, identityCopy + draftSuffix}, name) {
-			return firn.Errorf(firn.ErrInvalid, "the directory %s holds %q but no data of Firn; give the node an empty directory", d.path, name)
+			return firn.Errorf(firn.ErrInvalid, "the directory %s contains %q but no Firn data; use an empty directory", d.path, name)
 		}
 	}
 	return nil

@@ -92,10 +92,10 @@ func (h host) Raft() (*replication.Node, error) {
 // try it forever.
 func (host) CheckMember(id, peer string) error {
 	if !validID.MatchString(id) {
-		return firn.Errorf(firn.ErrInvalid, "the id %.80q; give 1 to 64 letters, digits, '.', '_' or '-'", id)
+		return firn.Errorf(firn.ErrInvalid, "%.80q is not a valid node id; use 1 to 64 letters, digits, '.', '_' or '-'", id)
 	}
 	if err := checkAddress(peer); err != nil {
-		return firn.Errorf(firn.ErrInvalid, "the peer address %.80q: %v", peer, err)
+		return firn.Errorf(firn.ErrInvalid, "%.80q is not a valid peer address: %v", peer, err)
 	}
 	return nil
 }

@@ -31,13 +31,13 @@ type HTTPConfig struct {
 func (c *HTTPConfig) check() (faults []error) {
 	for _, host := range c.Hosts {
 		if host == "" || strings.ContainsAny(host, "/* ") {
-			faults = append(faults, fmt.Errorf("the HTTP host %.80q; give a name like firn.example, without scheme, path or wildcard", host))
+			faults = append(faults, fmt.Errorf("%.80q is not a valid HTTP host; use a name like firn.example, without scheme, path or wildcard", host))
 		}
 	}
 	for _, origin := range c.CORSOrigins {
 		u, err := url.Parse(origin)
 		if err != nil || u.Host == "" || strings.Contains(origin, "*") || origin != strings.ToLower(u.Scheme+"://"+u.Host) {
-			faults = append(faults, fmt.Errorf("the CORS origin %.80q; give it as browsers send it, like https://shop.example:8443, without path or wildcard", origin))
+			faults = append(faults, fmt.Errorf("%.80q is not a valid CORS origin; use the form that browsers send, like https://shop.example:8443, without path or wildcard", origin))
 		}
 	}
 	return faults

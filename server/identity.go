@@ -55,7 +55,7 @@ func (d *dataDir) checkIdentity(id string) (fresh bool, err error) {
 // errNoNode is the error for a directory that does not belong to a node.
 func (d *dataDir) errNoNode() error {
 	if _, restored, err := d.restored(); restored && err == nil {
-		return firn.Errorf(firn.ErrInvalid, "%s holds a restored store that is no node's yet (it was verified when it was restored); start it once with firn serve", d.path)
+		return firn.Errorf(firn.ErrInvalid, "%s holds a restored store that no node has opened yet (it was verified when it was restored); start it once with firn serve", d.path)
 	}
 	return firn.Errorf(firn.ErrInvalid, "%s is not the data directory of a node: it has no %s", d.path, identityFile)
 }
@@ -64,10 +64,10 @@ func (d *dataDir) errNoNode() error {
 // the directory.
 func (d *dataDir) fits(who identity, id string) error {
 	if who.Format != dirFormat {
-		return firn.Errorf(firn.ErrUnsupported, "the data directory %s has format %d; this release knows format %d: use the release that wrote it, or a later one", d.path, who.Format, dirFormat)
+		return firn.Errorf(firn.ErrUnsupported, "the data directory %s has format %d; this release supports format %d: use the release that wrote it, or a later one", d.path, who.Format, dirFormat)
 	}
 	if who.ID != id && id != "" {
-		return firn.Errorf(firn.ErrInvalid, "the data directory %s belongs to node %q, not %q; give the node its own directory, or its own id", d.path, who.ID, id)
+		return firn.Errorf(firn.ErrInvalid, "the data directory %s belongs to node %q, not %q; check --dir and --id", d.path, who.ID, id)
 	}
 	return nil
 }
@@ -84,13 +84,13 @@ func (d *dataDir) identity(name string) (who identity, err error) {
 		return who, err
 	}
 	if err := json.Unmarshal(b, &who); err != nil {
-		return who, firn.Errorf(firn.ErrDamaged, "%s is not readable as the identity of a data directory: %v", d.sub(name), err)
+		return who, firn.Errorf(firn.ErrDamaged, "cannot read the data directory's identity file %s: %v", d.sub(name), err)
 	}
 	if who.CRC == "" && who.Format != dirFormat {
 		return who, nil // written by another release
 	}
 	if who.CRC != who.sum() {
-		return who, firn.Errorf(firn.ErrDamaged, "%s is damaged: its checksum is %.20q and should be %q", d.sub(name), who.CRC, who.sum())
+		return who, firn.Errorf(firn.ErrDamaged, "%s is corrupt: its checksum is %.20q and should be %q", d.sub(name), who.CRC, who.sum())
 	}
 	return who, nil
 }

@@ -65,6 +65,6 @@ func (n *Node) issuersWarnings(members []replication.NodeStatus) []string {
 	if differing == nil {
 		return nil
 	}
-	return []string{fmt.Sprintf("the issuers of %s differ from those of %s, so a token may work on one node and not on another; give all the same --issuers file, and send SIGHUP after a change",
+	return []string{fmt.Sprintf("the issuers of %s differ from those of %s, so a token may work on one node and not on another; use the same --issuers file on all nodes, and send SIGHUP after a change",
 		strings.Join(differing, ", "), n.config.ID)}
 }

@@ -68,7 +68,7 @@ func (n *Node) askCluster(ctx context.Context, ask func(context.Context, *client
 // asks the cluster at Config.Join for the addresses of the other members, which may
 // have moved.
 func (n *Node) findMembersTask() task.Task {
-	return task.Task{Name: "find-members", Step: n.findMembers, Delay: joinPause, Warning: "the other members' addresses could not be asked for"}
+	return task.Task{Name: "find-members", Step: n.findMembers, Delay: joinPause, Warning: "cannot fetch the other members' addresses"}
 }
 
 func (n *Node) findMembers(ctx context.Context) (task.Next, error) {
@@ -104,7 +104,7 @@ func (n *Node) fitsCluster(ctx context.Context, c *client.Client) error {
 	}
 	status, err := c.Status(ctx, "")
 	if knows := r.engine.Knows(); err == nil && status.Version > knows {
-		return firn.Errorf(firn.ErrUnsupported, "the cluster at %s is at version %d, and this release knows %d; start this node with the release that the others run, or a later one", n.config.Join, status.Version, knows)
+		return firn.Errorf(firn.ErrUnsupported, "the cluster at %s is at version %d, and this release supports %d; start this node with the release that the others run, or a later one", n.config.Join, status.Version, knows)
 	}
 	return nil
 }
@@ -120,7 +120,7 @@ func (n *Node) awaitReady(ctx context.Context) error {
 		case <-n.failed:
 			return n.Err()
 		case <-ctx.Done():
-			return firn.Errorf(firn.ErrUnavailable, "the cluster did not answer in time: %v", err)
+			return firn.Errorf(firn.ErrUnavailable, "the cluster did not respond in time: %v", err)
 		case <-time.After(10 * time.Millisecond):
 		}
 	}

@@ -15,7 +15,7 @@ import (
 // answerOffer says which tables of an image this node has.
 func (m *machine) answerOffer(offer []byte, damaged bool) ([]byte, error) {
 	if m.receiving.Load() {
-		return nil, firn.Errorf(firn.ErrBusy, "this node is receiving another copy of the store; ask again")
+		return nil, firn.Errorf(firn.ErrBusy, "this node is receiving another copy of the store; try again")
 	}
 	m.offered.Store(true)
 	if damaged && !m.distrusted.Load() {

@@ -22,11 +22,11 @@ func (c *Config) checkMemory() error {
 	switch most := (c.MemoryBytes - memoryBytesMin/2) / 2; {
 	case c.MemoryBytes == 0:
 	case c.MemoryBytes < memoryBytesMin:
-		return fmt.Errorf("memory of %d bytes; give at least 1 GiB", c.MemoryBytes)
+		return fmt.Errorf("a memory limit of %d bytes is too low; use at least 1 GiB", c.MemoryBytes)
 	case c.CacheBytes == 0:
 		c.CacheBytes = c.MemoryBytes / 4
 	case c.CacheBytes > most:
-		return fmt.Errorf("a cache of %d MiB in %d MiB of memory; give a cache of at most %d MiB, or leave it out", c.CacheBytes>>20, c.MemoryBytes>>20, most>>20)
+		return fmt.Errorf("a cache of %d MiB is too large for %d MiB of memory; use at most %d MiB, or omit --cache", c.CacheBytes>>20, c.MemoryBytes>>20, most>>20)
 	}
 	return nil
 }

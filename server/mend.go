@@ -25,7 +25,7 @@ func (n *Node) mend(r *replica) (again bool, err error) {
 		if err := n.mendLayer(r, layer); err != nil {
 			return true, err
 		}
-		n.log.Info("the events of a damaged layer were replaced by those of another member", "layer", layer)
+		n.log.Info("the events of a corrupt layer were replaced by those of another member", "layer", layer)
 	}
 	if len(layers) == 0 {
 		// The damage is of another kind, or a reader has hit a table that was
@@ -55,7 +55,7 @@ func (n *Node) mendLayer(r *replica, layer uint32) error {
 		if err == nil {
 			return nil
 		}
-		n.log.Warn("a damaged layer could not be replaced", "layer", layer, "from", member.ID, "error", err)
+		n.log.Warn("a corrupt layer could not be replaced", "layer", layer, "from", member.ID, "error", err)
 	}
 	return err
 }

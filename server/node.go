@@ -126,7 +126,7 @@ func (n *Node) fail(err error) {
 	if !first {
 		return
 	}
-	n.log.Error("this node cannot go on", "error", err)
+	n.log.Error("this node cannot continue", "error", err)
 	if n.config.OnFatal != nil {
 		n.logQueue.Flush() // the owner may end the process
 		n.config.OnFatal(err)
@@ -151,7 +151,7 @@ func (n *Node) current() (*replica, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.replica == nil {
-		return nil, firn.Errorf(firn.ErrUnavailable, "node %s is starting, stopping or being set up from an image; try again, or ask another node", n.config.ID)
+		return nil, firn.Errorf(firn.ErrUnavailable, "node %s is starting, stopping or being set up from a full copy; try again, or use another node", n.config.ID)
 	}
 	return n.replica, nil
 }
@@ -174,10 +174,10 @@ func (n *Node) reopen(r *replica, broken part, why error) {
 		if n.dir.gone.Load() != nil {
 			return
 		}
-		n.log.Info("the replica is closed and opened again", "reason", why)
+		n.log.Info("reopening the replica", "reason", why)
 		n.use(nil)
 		if err := r.close(); err != nil {
-			n.log.Warn("closing the replica", "error", err)
+			n.log.Warn("cannot close the replica", "error", err)
 		}
 		var next *replica
 		var err error

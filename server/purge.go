@@ -105,7 +105,7 @@ func unasked(err error) string {
 	case errors.Is(err, firn.ErrUnsupported):
 		return "it runs a release that cannot purge; upgrade it"
 	}
-	return "it does not answer: " + err.Error()
+	return "it does not respond: " + err.Error()
 }
 
 // purging is how far this replica has come with the newest purge that it was asked
@@ -132,7 +132,7 @@ func (p *purging) stop() {
 // other again and again.
 func (n *Node) purge(r *replica, through firn.Position) replication.Purging {
 	if coming, err := engine.ImageComing(n.dir.fs, n.dir.sub(engineDir)); coming || err != nil {
-		return replication.Purging{Left: "it receives a copy of another member's data"}
+		return replication.Purging{Left: "it is receiving a copy of another member's data"}
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -163,12 +163,12 @@ func (n *Node) purge(r *replica, through firn.Position) replication.Purging {
 		err := n.purgeFiles(ctx, r, through, say)
 		if err == nil {
 			say(replication.Purging{})
-			n.log.Info("no file holds what was scavenged", "through", through)
+			n.log.Info("purged the scavenged data from this node's files", "through", through)
 			return
 		}
 		say(replication.Purging{Left: "it has failed: " + err.Error(), Failed: true})
 		if ctx.Err() == nil {
-			n.log.Warn("what was scavenged is still in files", "error", err)
+			n.log.Warn("the purge failed; scavenged data is still in this node's files", "error", err)
 		}
 	})
 	return p.now
@@ -176,7 +176,7 @@ func (n *Node) purge(r *replica, through firn.Position) replication.Purging {
 
 // purgeFiles does the work of purge, one kind of file after the other.
 func (n *Node) purgeFiles(ctx context.Context, r *replica, through firn.Position, say func(replication.Purging)) error {
-	say(replication.Purging{Left: "it removes the events"})
+	say(replication.Purging{Left: "it is removing the events"})
 	if err := until(ctx, func() bool {
 		head, _ := r.engine.Head()
 		_, swept := r.engine.Scavenged()
@@ -184,15 +184,15 @@ func (n *Node) purgeFiles(ctx context.Context, r *replica, through firn.Position
 	}); err != nil {
 		return err
 	}
-	say(replication.Purging{Left: "the leader rewrites archived layers in the bucket"})
+	say(replication.Purging{Left: "the leader is rewriting archived layers in the bucket"})
 	if err := r.awaitArchive(ctx); err != nil {
 		return err
 	}
-	say(replication.Purging{Left: "it rewrites the files of its store"})
+	say(replication.Purging{Left: "it is rewriting the files of its store"})
 	if err := r.engine.Purge(ctx); err != nil {
 		return err
 	}
-	say(replication.Purging{Left: "it rewrites the rows of its views"})
+	say(replication.Purging{Left: "it is rewriting the rows of its views"})
 	if err := n.service.PurgeViews(ctx, through); err != nil {
 		return err
 	}
@@ -200,7 +200,7 @@ func (n *Node) purgeFiles(ctx context.Context, r *replica, through firn.Position
 	if err := n.awaitCopies(ctx, r); err != nil {
 		return err
 	}
-	say(replication.Purging{Left: "it removes old entries from its Raft log, which other members may still need", Later: true})
+	say(replication.Purging{Left: "it is removing old entries from its Raft log, which other members may still need", Later: true})
 	return r.raft.PurgeLog(ctx)
 }
 

@@ -118,7 +118,7 @@ func recoverNode(raft *raftlog.Log, e *engine.Engine, id string, log *slog.Logge
 	}
 	r.Position, r.Time = e.Head()
 	r.Cluster, r.History, r.Before = done.Cluster, done.History, done.Before
-	log.Warn("this node goes on without the majority of its cluster; what the others had acknowledged behind its last entry is lost",
+	log.Warn("this node continues without its cluster's quorum; writes that the other nodes acknowledged after its last entry are lost",
 		"node", id, "index", r.Index, "term", r.Term, "position", r.Position, "time", r.Time, "pending", r.Pending, "voters", r.Voters, "history", r.History, "history_before", r.Before)
 	return r, replication.Restart(raft, at.Index, at.Term, self)
 }
@@ -127,7 +127,7 @@ func recoverNode(raft *raftlog.Log, e *engine.Engine, id string, log *slog.Logge
 // in the log's list of voters.
 func remains(log *raftlog.Log, e *engine.Engine, id string) (r Remains, self replication.Server, err error) {
 	if _, _, received := log.Received(); received {
-		return r, self, firn.Errorf(firn.ErrUnavailable, "the node has received an image that is not in its place yet; start it once (firn serve), stop it, and recover it then")
+		return r, self, firn.Errorf(firn.ErrUnavailable, "the node received a full copy that is not installed yet; start it once (firn serve), stop it, and then recover it")
 	}
 	applied, _ := e.Applied()
 	left, err := replication.Remain(log, applied)
@@ -143,10 +143,10 @@ func remains(log *raftlog.Log, e *engine.Engine, id string) (r Remains, self rep
 	}
 	at := slices.Index(r.Voters, id)
 	if at < 0 {
-		return r, self, firn.Errorf(firn.ErrInvalid, "the node %s has no vote in its cluster, of %q; recover one that has", id, r.Voters)
+		return r, self, firn.Errorf(firn.ErrInvalid, "the node %s is not a voter in its cluster of %q; recover a voter instead", id, r.Voters)
 	}
 	if len(r.Voters) == 1 { // a new history would only stop those who follow the old one
-		return r, self, firn.Errorf(firn.ErrInvalid, "the node %s is the only voter of its cluster, so no majority is missing, or it was recovered before; start it with firn serve", id)
+		return r, self, firn.Errorf(firn.ErrInvalid, "the node %s is the only voter of its cluster, so it has a quorum or was already recovered; start it with firn serve", id)
 	}
 	return r, left.Voters[at], nil
 }

@@ -35,14 +35,14 @@ func (n *Node) renewLog() error {
 	var held engine.ImageInfo
 	if data := engine.DataDir(n.dir.fs, n.dir.sub(engineDir)); exists(n.dir, data) {
 		if held, _, err = engine.LookInto(n.dir.fs, data); err != nil {
-			n.log.Warn("what the store holds cannot be seen either", "error", err)
+			n.log.Warn("cannot read the store either", "error", err)
 			held = engine.ImageInfo{}
 		}
 	}
 	if err := n.dir.newLog(&resigned, held, raftlog.Options{Logger: n.log, SegmentBytes: n.env.LogFile}); err != nil {
 		return err
 	}
-	n.log.Info("a new Raft log was begun", "behind", held.Index, "term", resigned.Term)
+	n.log.Info("started a new Raft log", "behind", held.Index, "term", resigned.Term)
 	return nil
 }
 

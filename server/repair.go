@@ -37,10 +37,10 @@ var repairBackoff = sleep.Backoff{Min: time.Second, Max: time.Minute}
 // repair runs a task until r is repaired, or another replica has replaced it.
 func (n *Node) repair(r *replica, damage error) {
 	if err := n.dir.noteDamage(damage); err != nil {
-		n.log.Warn("that the store is damaged could not be noted for the next start", "error", err)
+		n.log.Warn("cannot mark the store as corrupt for the next start", "error", err)
 	}
 	p := &repairer{node: n, replica: r, damage: damage, inLayers: r.lost == nil}
-	n.tasks.Run(n.ctx, task.Replica, task.Task{Name: "repair", Step: p.step, Warning: "the damaged data cannot be replaced yet"})
+	n.tasks.Run(n.ctx, task.Replica, task.Task{Name: "repair", Step: p.step, Warning: "the corrupt data cannot be replaced yet"})
 }
 
 type repairer struct {
@@ -70,7 +70,7 @@ func (p *repairer) step(ctx context.Context) (task.Next, error) {
 		if p.inLayers, err = n.mend(r); err == nil {
 			return task.Done(), nil
 		}
-		n.log.Info("a copy of everything is needed", "error", err)
+		n.log.Info("the repair needs a full copy", "error", err)
 	}
 	ctx, cancel := context.WithTimeout(ctx, closeTimeout)
 	defer cancel()
@@ -79,7 +79,7 @@ func (p *repairer) step(ctx context.Context) (task.Next, error) {
 		p.attempts = 1 // a refusal costs nothing, and an election is soon over
 	}
 	if err == nil && !p.granted {
-		n.log.Info("the leader sends an image, to take the place of the damaged data")
+		n.log.Info("the leader is sending a full copy to replace the corrupt data")
 	}
 	p.granted = err == nil
 	return task.After(repairBackoff.Pause(p.attempts)), err
@@ -87,7 +87,7 @@ func (p *repairer) step(ctx context.Context) (task.Next, error) {
 
 func (n *Node) askForImage(ctx context.Context, r *replica) error {
 	if others := len(r.raft.Status().Nodes) - 1; others < 1 {
-		return firn.Errorf(firn.ErrUnavailable, "this node is its whole cluster, so nobody has another copy: see with firn verify what is damaged, take a backup of what can be read, and restore an earlier one, or add nodes")
+		return firn.Errorf(firn.ErrUnavailable, "this is the cluster's only node, so there is no copy to repair it from; find the corruption with firn verify, back up what is readable, and restore an earlier backup, or add nodes")
 	}
 	return r.raft.RequestImage(ctx)
 }
@@ -98,14 +98,14 @@ func (n *Node) askForImage(ctx context.Context, r *replica) error {
 func (n *Node) openRepaired(broken part, why error) (r *replica, err error) {
 	err = why
 	if broken == partLog && !n.isolated() {
-		n.log.Error("the Raft log is damaged; the node gives up its vote until it has a new one", "error", err)
+		n.log.Error("the Raft log is corrupt; the node gives up its vote until it has a new one", "error", err)
 		if renewing := n.renewLog(); renewing != nil {
 			return nil, errors.Join(err, renewing)
 		}
 		r, broken, err = n.open(nil)
 	}
 	if broken == partStore {
-		n.log.Error("the store is damaged and cannot be opened; the node waits for an image of another one", "error", err)
+		n.log.Error("the store is corrupt and cannot be opened; the node waits for a full copy from another node", "error", err)
 		r, _, err = n.open(err)
 	}
 	return r, err
@@ -166,7 +166,7 @@ func (n *Node) resumeRepair(r *replica, replaced bool) error {
 // finds. The node must be stopped.
 func NoteDamage(dir, what string) error {
 	d := &dataDir{fs: diskfs.Private, path: dir}
-	lock, err := d.hold("a running node is repaired with --addr")
+	lock, err := d.hold("to repair a running node, use --addr")
 	if err != nil {
 		return err
 	}
@@ -189,7 +189,7 @@ func (d *dataDir) knownDamage() (string, error) {
 	}
 	defer f.Close()
 	text, err := io.ReadAll(io.LimitReader(f, 4<<10))
-	return cmp.Or(strings.TrimSpace(string(text)), "an earlier process has found damage"), err
+	return cmp.Or(strings.TrimSpace(string(text)), "an earlier process has found corruption"), err
 }
 
 func (d *dataDir) forgetDamage() error {

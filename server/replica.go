@@ -16,10 +16,10 @@ import (
 	"github.com/firndb/firn/server/internal/service"
 )
 
-var errAborted = errors.New("the sender gave the image up")
+var errAborted = errors.New("the sender aborted the full copy")
 
 func errOtherImage(info engine.ImageInfo, index, term uint64) error {
-	return firn.Errorf(firn.ErrDamaged, "an image of index %d, term %d came where one of index %d, term %d was announced", info.Index, info.Term, index, term)
+	return firn.Errorf(firn.ErrDamaged, "received a full copy at index %d, term %d, but expected index %d, term %d", info.Index, info.Term, index, term)
 }
 
 // replica is the part of a node that can be closed and opened again while the
@@ -109,7 +109,7 @@ func (n *Node) open(lost error) (_ *replica, broken part, err error) {
 		return nil, damagedPart(err), fmt.Errorf("the store: %w", err)
 	}
 	if r.joining, err = n.joiningOf(r); err != nil {
-		return nil, partNone, fmt.Errorf("noting that the node must catch up: %w", err)
+		return nil, partNone, fmt.Errorf("recording that the node must catch up: %w", err)
 	}
 	r.images = &machine{
 		Engine: r.engine, fs: n.dir.fs, before: n.env.BeforeApply, found: func(err error) { n.damaged(r, err) },

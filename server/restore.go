@@ -282,7 +282,7 @@ func beginHistoryBehind(e *engine.Engine, index, term uint64, done *Restored) (a
 	}
 	cluster, history := e.Identity()
 	if index == 0 || cluster == ([16]byte{}) {
-		return at, firn.Errorf(firn.ErrInvalid, "the store is empty: no cluster has begun in it")
+		return at, firn.Errorf(firn.ErrInvalid, "the store is empty: no cluster was initialized in it")
 	}
 	found := command.SetIdentity{Cluster: cluster}
 	rand.Read(found.History[:]) // never fails, see crypto/rand
@@ -304,7 +304,7 @@ func verifyRestored(ctx context.Context, e *engine.Engine, progress func(done, t
 	}
 	done.Events, done.Streams = report.Events, report.Streams
 	if len(report.Faults) > 0 {
-		return firn.Errorf(firn.ErrDamaged, "it does not hold what it should: %v (and %d more)", report.Faults[0], len(report.Faults)-1)
+		return firn.Errorf(firn.ErrDamaged, "verification failed: %v (and %d more)", report.Faults[0], len(report.Faults)-1)
 	}
 	return nil
 }

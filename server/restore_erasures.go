@@ -93,7 +93,7 @@ func checkRecorded(lost []firn.ID, recorded []firn.Erasure) error {
 	for _, id := range lost {
 		if !isRecorded[id] {
 			return firn.Errorf(firn.ErrDamaged, "the backups have lost the erasure %v, so the store would serve what it erased. "+
-				"Give firn restore --erasures FILE, from firn erase list -o json on the cluster or on a restore of its newest state, or add --skip-erasure %[1]v", id)
+				"Run firn restore --erasures FILE, from firn erase list -o json on the cluster or on a restore of its newest state, or add --skip-erasure %[1]v", id)
 		}
 	}
 	return nil

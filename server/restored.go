@@ -29,10 +29,10 @@ func (d *dataDir) restored() (r restoredStore, ok bool, err error) {
 	}
 	defer f.Close()
 	if err := json.NewDecoder(f).Decode(&r); err != nil || r.Index == 0 || r.Term == 0 {
-		return r, false, firn.Errorf(firn.ErrDamaged, "%s does not say where a restored store stands (%v); restore it again", d.sub(restoredFile), err)
+		return r, false, firn.Errorf(firn.ErrDamaged, "%s is not a valid description of a restored store (%v); restore it again", d.sub(restoredFile), err)
 	}
 	if r.Format != dirFormat {
-		return r, false, firn.Errorf(firn.ErrUnsupported, "the restored store in %s has format %d; this release knows format %d: use the release that restored it, or a later one", d.path, r.Format, dirFormat)
+		return r, false, firn.Errorf(firn.ErrUnsupported, "the restored store in %s has format %d; this release supports format %d: use the release that restored it, or a later one", d.path, r.Format, dirFormat)
 	}
 	return r, true, nil
 }

@@ -28,7 +28,7 @@ const (
 func (n *Node) scrubTask() task.Task {
 	first, every := cmp.Or(n.config.Scrub.First, scrubFirst), cmp.Or(n.config.Scrub.Every, scrubEvery)
 	return task.Task{
-		Name: "scrub", Delay: first, Retry: sleep.Constant(first), Warning: "the data could not be read for damage to its end",
+		Name: "scrub", Delay: first, Retry: sleep.Constant(first), Warning: "the scrub did not finish checking the data for corruption",
 		Step: func(ctx context.Context) (task.Next, error) {
 			begun := time.Now()
 			err := n.scrubOnce(ctx)
@@ -67,7 +67,7 @@ func (n *Node) scrubOnce(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	n.log.Info("the data was read for damage", "events", report.Events, "layers", report.Layers, "bytes", total, "faults", len(report.Faults), "took", time.Since(begun).Round(time.Millisecond))
+	n.log.Info("the scrub finished", "events", report.Events, "layers", report.Layers, "bytes", total, "faults", len(report.Faults), "took", time.Since(begun).Round(time.Millisecond))
 	n.judge(r, report)
 	if len(report.Faults) == 0 {
 		return n.whole(r)

@@ -111,10 +111,10 @@ func (n *Node) openDir() (err error) {
 		return err
 	}
 	if err := diskfs.MakePrivate(n.env.FS, c.Dir); err != nil {
-		n.log.Warn("everybody on this machine can enter the data directory; as its owner, run chmod o-rwx on it", "dir", c.Dir, "error", err)
+		n.log.Warn("every user on this machine can access the data directory; as its owner, run chmod o-rwx on it", "dir", c.Dir, "error", err)
 	}
 	if n.dir.rewritten != "" {
-		n.log.Error("damage found and repaired", "file", n.dir.sub(n.dir.rewritten))
+		n.log.Error("corruption found and repaired", "file", n.dir.sub(n.dir.rewritten))
 	}
 	if c.DiskReserve == 0 {
 		_, total := n.dir.space()
@@ -124,7 +124,7 @@ func (n *Node) openDir() (err error) {
 		return n.claimDir()
 	}
 	if c.Replica && !n.dir.replica {
-		n.log.Warn("--replica is ignored: this directory is of a node that has a vote, or gets one; a read replica joins with an empty one", "dir", c.Dir)
+		n.log.Warn("--replica is ignored: this directory belongs to a current or future voter; a read replica must join with an empty directory", "dir", c.Dir)
 	}
 	return nil
 }
@@ -135,7 +135,7 @@ func (n *Node) claimDir() error {
 	if _, restored, err := n.dir.restored(); err != nil {
 		return err
 	} else if restored && len(c.Bootstrap) != 1 {
-		return firn.Errorf(firn.ErrInvalid, "the data directory %s holds a restored store, which begins a cluster by itself: start it with --bootstrap %s=%s, and have other nodes --join it with empty directories",
+		return firn.Errorf(firn.ErrInvalid, "the data directory %s holds a restored store, which must start as a one-node cluster: start it with --bootstrap %s=%s, and have other nodes --join it with empty directories",
 			c.Dir, c.ID, c.Advertise.Peer)
 	}
 	if len(c.Bootstrap) == 0 && c.Join == "" {
@@ -148,7 +148,7 @@ func (n *Node) claimDir() error {
 // to get it.
 func (n *Node) errNoSource() error {
 	c := &n.config
-	return firn.Errorf(firn.ErrInvalid, "the data directory %s has no data yet, and nothing says where it comes from; begin a cluster with --bootstrap %s=%s (for several first nodes, the same list of id=peer-address on each), or join one with --join host:port, the client address of any of its nodes",
+	return firn.Errorf(firn.ErrInvalid, "the data directory %s has no data yet, so --bootstrap or --join is required; create a cluster with --bootstrap %s=%s (for several initial nodes, use the same id=peer-address list on each), or join one with --join host:port, the client address of any of its nodes",
 		c.Dir, c.ID, c.Advertise.Peer)
 }
 
@@ -174,7 +174,7 @@ func (n *Node) openData() error {
 		return n.errNoSource()
 	}
 	if n.wasMember && !n.dir.fresh && (len(c.Bootstrap) > 0 || c.Join != "") {
-		n.log.Info("this node belongs to a cluster already; --bootstrap and --join only say where to look for members that have moved", "dir", c.Dir)
+		n.log.Info("this node already belongs to a cluster; --bootstrap and --join are only used to find members that have moved", "dir", c.Dir)
 	}
 	n.keepBallast(true)
 	return nil
@@ -209,7 +209,7 @@ func (n *Node) openDoors() error {
 		}
 		l, err := n.env.Clients.Listen(d.address)
 		if err != nil {
-			err = firn.Errorf(firn.ErrUnavailable, "the %s address %s cannot be listened on: %v", d.name, d.address, err)
+			err = firn.Errorf(firn.ErrUnavailable, "cannot listen on the %s address %s: %v", d.name, d.address, err)
 			return &socket.ListenError{Address: d.address, Err: err}
 		}
 		s, err := d.serve(n.connections.Listener(strings.ToLower(d.name), l))
@@ -246,6 +246,6 @@ func (n *Node) keepBallast(keep bool) {
 	if !keep {
 		n.dir.dropBallast()
 	} else if err := n.dir.takeBallast(n.config.DiskReserve); err != nil {
-		n.log.Warn("the ballast could not be written", "error", err)
+		n.log.Warn("cannot write the ballast file that reserves disk space", "error", err)
 	}
 }

@@ -97,7 +97,7 @@ func (h host) Verify(ctx context.Context, progress func(done, total uint64)) (wi
 // damaged turns an error of Pebble about corruption into an ErrDamaged.
 func damaged(what string, err error) error {
 	if err != nil && !errors.Is(err, firn.ErrDamaged) && pebble.IsCorruptionError(err) {
-		return firn.Errorf(firn.ErrDamaged, "%s is damaged: %v; a node of a cluster repairs itself from the others when it is started", what, err)
+		return firn.Errorf(firn.ErrDamaged, "%s is corrupt: %v; a node of a cluster repairs itself from the others when it is started", what, err)
 	}
 	if known := (*firn.Error)(nil); errors.As(err, &known) && known.Kind != firn.ErrDamaged {
 		return err // it is not about the content of the directory

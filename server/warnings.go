@@ -30,7 +30,7 @@ func (h host) Warnings() (all []string) {
 	}
 	all = append(all, cluster.Warnings...)
 	if ahead := h.storeAhead(r); ahead > aheadMax {
-		all = append(all, fmt.Sprintf("the store's time is %v ahead of this node's clock, since an event was appended with a clock that was wrong: new events carry the time %s until then",
+		all = append(all, fmt.Sprintf("the store's time is %v ahead of this node's clock, because an event was appended while a clock was wrong: new events get the time %s until then",
 			ahead.Round(time.Second), h.storeNow().Add(ahead).UTC().Format(time.RFC3339)))
 	}
 	if status, err := r.engine.ScheduleStatus(); err == nil && status.Paused {
@@ -40,7 +40,7 @@ func (h host) Warnings() (all []string) {
 		all = append(all, fmt.Sprintf("consumer groups are paused (%d): they deliver nothing until firn group resume", paused))
 	}
 	if down := tagRulesWaitFor(r); down != nil {
-		all = append(all, fmt.Sprintf("rules for tags wait for nodes that are down (%s): queries and conditions with their keys are refused until these are back or removed; see firn upcaster tags",
+		all = append(all, fmt.Sprintf("tag rules are waiting for nodes that are down (%s): queries and conditions with their keys are refused until these are back or removed; see firn upcaster tags",
 			strings.Join(down, ", ")))
 	}
 	if r.backer != nil {
@@ -114,7 +114,7 @@ func (n *Node) clockTask() task.Task {
 		ahead := n.storeAhead(r)
 		if tooFar := ahead > aheadMax; tooFar != wasTooFar {
 			wasTooFar = tooFar
-			n.log.Warn("the store's time against this node's clock", "ahead", max(0, ahead), "too_far", tooFar)
+			n.log.Warn("the offset between the store's time and this node's clock crossed the warning threshold", "ahead", max(0, ahead), "too_far", tooFar)
 		}
 		return task.After(aheadMax), nil
 	}}

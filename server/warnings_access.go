@@ -114,7 +114,7 @@ func issuersTexts(a replication.Access, withDetails bool) (all []string) {
 func openMemberWarnings(members []replication.NodeStatus) (all []string) {
 	for _, m := range members {
 		if isBehind := !m.Up || m.Stuck > 0; isBehind && m.Access.Open {
-			all = append(all, fmt.Sprintf("node %s: it had not heard of the first user when it last answered, so it may serve local reads and backups to anyone who can connect; start every node with --require-users", m.ID))
+			all = append(all, fmt.Sprintf("node %s: it had not heard of the first user when it last responded, so it may serve local reads and backups to anyone who can connect; start every node with --require-users", m.ID))
 		}
 	}
 	return all

@@ -32,7 +32,7 @@ func jsonData(e *firn.Event) (rawjson.Value, error) {
 	return v, nil
 }
 
-var errRuleFails = errors.New("its rule is fail")
+var errRuleFails = errors.New("the fold's rule for this type is \"fail\"")
 
 // treeState is the state of a fold without jq expressions: a tree that keeps
 // the text of its values and the order of its members. It is changed in place,

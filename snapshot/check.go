@@ -97,7 +97,7 @@ func (d *Declared) Check(ctx context.Context, state []byte, e *firn.Event) ([]by
 func checkUnambiguous(e *firn.Event) error {
 	for _, text := range [][]byte{e.Data, e.Metadata} {
 		if name, found := jsonline.RepeatedName(text); found {
-			return fmt.Errorf("the field %.64q occurs twice in one object, and readers differ in which value they take; give it once", name)
+			return fmt.Errorf("the field %.64q occurs twice in one object, and readers may disagree on its value; remove the duplicate", name)
 		}
 	}
 	return nil
@@ -170,7 +170,7 @@ func (d *Declared) nextValue(ctx context.Context, value *jq.State, r *rule, e *f
 		return nil, fmt.Errorf("the rule for %.64q loses digits, as 10 / 3 does; round its result, as in (… | round(2))", e.Type)
 	}
 	if err := value.Check(); err != nil {
-		return nil, fmt.Errorf("the next state cannot be kept: %w", err)
+		return nil, fmt.Errorf("the next state cannot be stored: %w", err)
 	}
 	return d.encodeState(value)
 }
@@ -186,7 +186,7 @@ func (d *Declared) nextTree(ctx context.Context, value *jq.State, state []byte, 
 	}
 	next := tree.Text()
 	if *value, err = jq.DecodeState(next); err != nil {
-		return nil, fmt.Errorf("the next state cannot be kept: %w", err)
+		return nil, fmt.Errorf("the next state cannot be stored: %w", err)
 	}
 	return next, nil
 }

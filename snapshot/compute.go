@@ -111,7 +111,7 @@ func compute(ctx context.Context, f Fold, from *firn.Snapshot, events iter.Seq2[
 
 // GapError returns the error of a fold whose events lack the revisions from first to last.
 func GapError(stream string, first, last firn.Revision) error {
-	err := firn.Errorf(firn.ErrConflict, "no state is computed, because revisions %d to %d are missing from the events; if the stream was truncated meanwhile, ask again", first, last)
+	err := firn.Errorf(firn.ErrConflict, "cannot compute the state, because revisions %d to %d are missing; if the stream was truncated during the read, try again", first, last)
 	err.Stream = stream
 	return err
 }

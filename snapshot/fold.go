@@ -69,7 +69,7 @@ func where(fold string, e *firn.Event) string {
 }
 
 func tooLarge(fold string, n int) error {
-	return firn.Errorf(firn.ErrTooLarge, "the state of the fold %s has %d bytes; at most %d are allowed", fold, n, firn.SnapshotBytesMax)
+	return firn.Errorf(firn.ErrTooLarge, "the state of the fold %s is %d bytes; the limit is %d", fold, n, firn.SnapshotBytesMax)
 }
 
 // New returns a fold written in Go. Snapshots of the same version are used
@@ -81,7 +81,7 @@ func New[S any](name, version string, initial func() S, apply func(*S, *firn.Eve
 		return nil, err
 	}
 	if version == "" {
-		return nil, firn.Errorf(firn.ErrInvalid, "the fold %s has no version; give it one, and another one whenever it changes", name)
+		return nil, firn.Errorf(firn.ErrInvalid, "the fold %s has no version; set one, and change it whenever the fold changes", name)
 	}
 	return &goFold[S]{name, version, initial, apply}, nil
 }

@@ -60,7 +60,7 @@ func ParseWith(text []byte, numbers firn.Numbers) (*Declared, error) {
 		case "constraints":
 			d.parseConstraints(&r, e.Value)
 		default:
-			r.Fault(e.At, "%q is not known; a fold has fold, category, permanent, numbers, initial, on and constraints", strictyaml.Clip(e.Key))
+			r.Fault(e.At, "unknown key %q; a fold has fold, category, permanent, numbers, initial, on and constraints", strictyaml.Clip(e.Key))
 		}
 	}
 	for _, key := range []string{"fold", "category", "on"} {
@@ -122,7 +122,7 @@ func (d *Declared) parseRules(r *strictyaml.Reader, n *strictyaml.Node, variable
 		case e.Key == otherTypes:
 			d.rest = rule
 		case e.Key == "" || len(e.Key) > firn.TypeBytesMax:
-			r.Fault(e.At, "a type of %d bytes; give it 1 to %d", len(e.Key), firn.TypeBytesMax)
+			r.Fault(e.At, "the event type is %d bytes; it must be 1 to %d", len(e.Key), firn.TypeBytesMax)
 		default:
 			d.rules[e.Key] = rule
 		}

@@ -57,7 +57,7 @@ func join(steps []*step) (map[string]*chain, []fault) {
 		case s.from < c.end():
 			faults = append(faults, fault{s, fmt.Sprintf("two steps begin at version %d of %q%s", s.from, clip(s.typ), others(c.at(s.from).step, s))})
 		case s.from > c.end():
-			faults = append(faults, fault{s, fmt.Sprintf("a gap: no step leads from version %d of %q to version %d, where %s begins", c.end(), clip(s.typ), s.from, s)})
+			faults = append(faults, fault{s, fmt.Sprintf("a step is missing: none leads from version %d of %q to version %d, where %s begins", c.end(), clip(s.typ), s.from, s)})
 			c.first, c.steps = s.from, nil // continue to look for faults from here
 			fallthrough
 		default:
@@ -70,7 +70,7 @@ func join(steps []*step) (map[string]*chain, []fault) {
 	for _, s := range sorted {
 		l := chains[s.typ].at(s.from)
 		if l.target = chains[s.becomes()]; l.target != nil && s.to < l.target.first {
-			faults = append(faults, fault{s, fmt.Sprintf("a gap: %s leads to version %d of %q, whose first step begins at version %d", s, s.to, clip(s.becomes()), l.target.first)})
+			faults = append(faults, fault{s, fmt.Sprintf("a step is missing: %s leads to version %d of %q, whose first step begins at version %d", s, s.to, clip(s.becomes()), l.target.first)})
 		}
 	}
 	return chains, append(faults, circles(sorted, chains)...)
@@ -97,7 +97,7 @@ func circles(steps []*step, chains map[string]*chain) []fault {
 				for _, on := range way[i:] {
 					names += fmt.Sprintf("%q, ", clip(on.typ))
 				}
-				faults = append(faults, fault{l.step, fmt.Sprintf("a circle of renamed types: %sand back to %q", names, clip(l.typ))})
+				faults = append(faults, fault{l.step, fmt.Sprintf("the type renames form a cycle: %sand back to %q", names, clip(l.typ))})
 				break
 			}
 			way = append(way, l)

@@ -77,7 +77,7 @@ func (r *reader) conversions(n *yaml.Node, list bool) []conversion {
 		return nil
 	}
 	if conversions[name] == nil {
-		r.Fault(n, "unknown conversion %q; there are %s", clip(name), conversionNames)
+		r.Fault(n, "unknown conversion %q; use %s", clip(name), conversionNames)
 		return nil
 	}
 	return []conversion{{name: name}}
@@ -86,14 +86,14 @@ func (r *reader) conversions(n *yaml.Node, list bool) []conversion {
 func (r *reader) conversionWithValue(n *yaml.Node) []conversion {
 	entries := r.Entries(n, "a conversion")
 	if len(entries) != 1 || entries[0].Key != "map" && entries[0].Key != "shift" {
-		r.Fault(n, "a conversion is one of %s", conversionNames)
+		r.Fault(n, "a conversion must be one of %s", conversionNames)
 		return nil
 	}
 	e := entries[0]
 	if e.Key == "shift" {
 		by, err := strconv.Atoi(e.Value.Value)
 		if err != nil || by == 0 || by < -shiftMax || by > shiftMax {
-			r.Fault(e.Value, "shift moves the decimal point by -%d to %d places and not by 0; not by %s", shiftMax, shiftMax, strictyaml.Words(e.Value))
+			r.Fault(e.Value, "shift must be a non-zero integer from -%d to %d, not %s", shiftMax, shiftMax, strictyaml.Words(e.Value))
 			return nil
 		}
 		return []conversion{{name: "shift", shift: by}}
@@ -106,7 +106,7 @@ func (r *reader) conversionWithValue(n *yaml.Node) []conversion {
 	}
 	whole, ok := r.json(e.Value)
 	if c.text = string(whole.Bytes()); ok && len(c.words) == 0 {
-		r.Fault(e.Value, "map says nothing; give each value and what becomes of it")
+		r.Fault(e.Value, "map is empty; list each value and its replacement")
 	}
 	return []conversion{c}
 }
@@ -157,7 +157,7 @@ func toInteger(v *rawjson.Value) error {
 		return err
 	}
 	if d = d.trimmed(); d.exponent < 0 {
-		return fmt.Errorf("%s is no whole number", shown(v))
+		return fmt.Errorf("%s is not an integer", shown(v))
 	}
 	text, err := d.text()
 	if err != nil {
@@ -187,7 +187,7 @@ func toBoolean(v *rawjson.Value) error {
 			*v = rawjson.Truth(text == "true")
 			return nil
 		}
-		return fmt.Errorf(`%s is neither "true" nor "false"; map says what other words mean`, shown(v))
+		return fmt.Errorf(`%s is neither "true" nor "false"; use map to convert other strings`, shown(v))
 	}
 	return wrongKind(v, "a string or a boolean")
 }
@@ -240,4 +240,4 @@ func wrongKind(v *rawjson.Value, wanted string) error {
 // shown returns a value as messages show it.
 func shown(v *rawjson.Value) string { return clip(string(v.Bytes())) }
 
-var errDigits = errors.New("the number has more digits than a conversion takes")
+var errDigits = errors.New("the number has too many digits to convert")

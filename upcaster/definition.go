@@ -126,13 +126,13 @@ func (s *step) String() string {
 func (s *step) goesForward() string {
 	switch {
 	case s.renameType == s.typ:
-		return "renameType gives the type the name that it has"
+		return "renameType is the same as the current type name"
 	case s.to == s.from && s.renameType == "":
-		return "it does not lead to another version; only a step that renames the type may stay at its version"
+		return "it does not change the version; only a step that renames the type may keep its version"
 	case s.to < s.from:
 		return fmt.Sprintf("it leads back to an older version; to restore an old shape, keep the earlier steps and roll forward with from: %d, to: %d", s.from, uint64(s.from)+1)
 	case s.to > s.from+1:
-		return "it leaves versions out; a step leads to the next version, so that none of the events between is forgotten"
+		return "it skips versions; a step must lead to the next version, so that events of every version are upcast"
 	}
 	return ""
 }
@@ -142,7 +142,7 @@ func checkName(name string) string {
 		return !('a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9' || strings.ContainsRune("._-", r))
 	}
 	if name == "" || len(name) > NameBytesMax || strings.ContainsFunc(name, odd) {
-		return "a name has 1 to 128 letters, digits, '.', '_' or '-'"
+		return "a name must be 1 to 128 letters, digits, '.', '_' or '-'"
 	}
 	return ""
 }
@@ -150,9 +150,9 @@ func checkName(name string) string {
 func checkType(typ string) string {
 	switch {
 	case typ == "" || len(typ) > firn.TypeBytesMax:
-		return "a type has 1 to 255 bytes"
+		return "a type must be 1 to 255 bytes"
 	case !utf8.ValidString(typ):
-		return "a type is UTF-8"
+		return "a type must be valid UTF-8"
 	}
 	return ""
 }

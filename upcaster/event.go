@@ -31,7 +31,7 @@ func compileStep(numbers firn.Numbers, text string) (o operation, err error) {
 		return o, err
 	}
 	if reach := o.program.Reach(eventVariable); reach != nil && !reach.Whole && reach.Member("tags") != nil {
-		return o, errors.New("a step cannot see $event.tags; name the event by $event.id, or by $event.stream and $event.revision")
+		return o, errors.New("a step cannot read $event.tags; identify the event by $event.id, or by $event.stream and $event.revision")
 	}
 	o.usesEvent = true
 	return o, nil

@@ -51,7 +51,7 @@ func (f *Functions) Add(typ string, from uint32, u Upcaster) error {
 	case u == nil:
 		return firn.Errorf(firn.ErrInvalid, "the upcaster for %q, version %d, is nil", clip(typ), key.version)
 	case f.from[key] != nil:
-		return firn.Errorf(firn.ErrAlreadyExists, "there is an upcaster for %q, version %d, already", clip(typ), key.version)
+		return firn.Errorf(firn.ErrAlreadyExists, "an upcaster for %q, version %d, already exists", clip(typ), key.version)
 	}
 	if f.from == nil {
 		f.from = map[typeVersion]Upcaster{}
@@ -86,12 +86,12 @@ func (f *Functions) apply(done []firn.Event, whole, piece firn.Event, rounds int
 	}
 	if !f.Applies(&piece) {
 		if len(done) == PiecesMax {
-			return nil, fail("more than %d events are made of it", PiecesMax)
+			return nil, fail("it produces more than %d events", PiecesMax)
 		}
 		return append(done, piece), nil
 	}
 	if rounds == RoundsMax {
-		return nil, fail("%d upcasters were applied one after another; do they lead in a circle?", RoundsMax)
+		return nil, fail("%d upcasters were applied in a row; check them for a cycle", RoundsMax)
 	}
 	next, err := f.from[typeVersion{piece.Type, version(piece.Schema)}].Upcast(piece)
 	if err != nil {
@@ -99,10 +99,10 @@ func (f *Functions) apply(done []firn.Event, whole, piece firn.Event, rounds int
 	}
 	for _, n := range next {
 		if n.Type == piece.Type && version(n.Schema) <= version(piece.Schema) {
-			return nil, fail("it gives version %d of the same type, which is not a later one", version(n.Schema))
+			return nil, fail("it returns version %d of the same type; it must return a later version", version(n.Schema))
 		}
 		if why := checkType(n.Type); why != "" {
-			return nil, fail("it gives the type %q: %s", clip(n.Type), why)
+			return nil, fail("it returns the type %q: %s", clip(n.Type), why)
 		}
 		n.Stream, n.Revision, n.Position, n.Time = whole.Stream, whole.Revision, whole.Position, whole.Time
 		n.ID, n.Actor, n.Index, n.Count = whole.ID, whole.Actor, whole.Index, whole.Count

@@ -85,7 +85,7 @@ func (o *operation) move(doc *rawjson.Value) error {
 		return nil
 	}
 	if doc.Get(o.to) != nil {
-		return fmt.Errorf("there is a value at %s already", o.to)
+		return fmt.Errorf("a value already exists at %s", o.to)
 	}
 	if o.kind == moveOp {
 		return doc.Put(o.to, doc.Remove(o.path))

@@ -47,7 +47,7 @@ func (r *reader) definition(text []byte) (*Definition, error) {
 			if err := firn.CheckCategory(d.Category); err != nil {
 				r.Fault(e.Value, "%v", err)
 			} else if firn.IsSystem(d.Category) {
-				r.Fault(e.Value, "the category %q is the system's; its events are not upcast", clip(d.Category))
+				r.Fault(e.Value, "%q is a system category; its events cannot be upcast", clip(d.Category))
 			}
 		case "numbers":
 		case "steps":
@@ -78,11 +78,11 @@ func (r *reader) definition(text []byte) (*Definition, error) {
 	}
 	items := r.Items(steps, "steps")
 	if len(items) > StepsMax {
-		r.Fault(steps, "%d steps; at most %d are allowed", len(items), StepsMax)
+		r.Fault(steps, "there are %d steps; the limit is %d", len(items), StepsMax)
 		return nil, r.Err()
 	}
 	if len(items) == 0 {
-		r.Fault(steps, "there is no step")
+		r.Fault(steps, "at least one step is required")
 	}
 	for _, n := range items {
 		s := r.step(n)
@@ -220,7 +220,7 @@ func (r *reader) moves(s *step, n *yaml.Node, kind opKind) {
 			continue
 		}
 		if kind == renameOp && !from.Sibling(to) {
-			r.Fault(e.At, "rename leads from %s to %s, which is another place; rename changes the last name of a path, move its place", from, to)
+			r.Fault(e.At, "cannot rename %s to %s, which has a different parent; use move instead", from, to)
 		}
 		s.operations = append(s.operations, operation{kind: kind, path: from, to: to})
 	}
@@ -244,7 +244,7 @@ func (r *reader) apart(s *step, values map[string]*yaml.Node) {
 		for j, o := range paths[:i] {
 			bothToEnd := i%2 == 1 && j%2 == 1 && p.AtEnd() && o.AtEnd() // several may move to the end of one array
 			if (p.Contains(o) || o.Contains(p)) && !bothToEnd {
-				r.Fault(n, "%s: the paths %s and %s of rename and move overlap; make two steps of it", s, o, p)
+				r.Fault(n, "%s: the paths %s and %s of rename and move overlap; split the step in two", s, o, p)
 				return
 			}
 		}
@@ -262,7 +262,7 @@ func (r *reader) path(n *yaml.Node, what string) (rawjson.Pointer, bool) {
 func (r *reader) pointer(n *yaml.Node, text string, whole bool) (rawjson.Pointer, bool) {
 	p, err := rawjson.ParsePointer(text)
 	if err == nil && p.IsRoot() && !whole {
-		r.Fault(n, `the path "" is the whole of the data; name a part of it, as in /customer`)
+		r.Fault(n, `the path "" refers to all of the data; use the path of a field, such as /customer`)
 		return p, false
 	}
 	if err != nil {

@@ -94,7 +94,7 @@ func (p *PersonalRule) Erase(e *firn.Event) (changed []string, ok bool) {
 func (r *reader) personalRules(n *yaml.Node, d *Definition) (rules []PersonalRule) {
 	items := r.Items(n, "personal")
 	if len(items) == 0 || len(items) > PersonalRulesMax {
-		r.Fault(n, "%d rules for personal fields; give 1 to %d", len(items), PersonalRulesMax)
+		r.Fault(n, "there are %d rules for personal fields; use 1 to %d", len(items), PersonalRulesMax)
 		return nil
 	}
 	for i, item := range items {
@@ -125,13 +125,13 @@ func (r *reader) personalRule(n *yaml.Node, category string) PersonalRule {
 		case "data":
 			text, ok := r.Text(e.Value, "data")
 			if p.allData = text == allData; ok && !p.allData {
-				r.Fault(e.Value, "data: %q; write %s to erase all of the data, or name paths under replace", clip(text), allData)
+				r.Fault(e.Value, "%q is not a valid value for data; use %s to erase all of the data, or list paths under replace", clip(text), allData)
 			}
 		case "tags":
 			for _, item := range r.Items(e.Value, "tags") {
 				key, _ := r.Text(item, "the key of a tag")
 				if p.tagKeys = append(p.tagKeys, key); checkName(key) != "" {
-					r.Fault(item, "tags: %q; give the key of a tag, which is the part before its colon", clip(key))
+					r.Fault(item, "tags: %q is not a valid tag key; use the part of the tag before its colon", clip(key))
 				}
 			}
 		default:
@@ -142,10 +142,10 @@ func (r *reader) personalRule(n *yaml.Node, category string) PersonalRule {
 		r.Fault(n, "type: %s", why)
 	}
 	if checkName(p.Subject) != "" {
-		r.Fault(n, "subject: %q; give the key of the tag that names the person, such as customer for customer:78", clip(p.Subject))
+		r.Fault(n, "subject: %q is not a valid tag key; use the key of the tag that identifies the person, such as customer for customer:78", clip(p.Subject))
 	}
 	if p.allData && p.data != nil {
-		r.Fault(n, "the rule has both replace and data: %s; give one of them", allData)
+		r.Fault(n, "the rule has both replace and data: %s; use only one of them", allData)
 	}
 	if p.item != "" {
 		r.checkWithinItem(n, &p)
@@ -159,7 +159,7 @@ func (r *reader) item(n *yaml.Node) string {
 		return ""
 	}
 	if !path(pointer.String()).hasStar() {
-		r.Fault(n, "item: %q has no *; give the path of the subject's id in a list, as in /guests/*/id", clip(pointer.String()))
+		r.Fault(n, "item: %q has no *; use the path of the subject's id in a list, as in /guests/*/id", clip(pointer.String()))
 		return ""
 	}
 	return pointer.String()
@@ -169,7 +169,7 @@ func (r *reader) item(n *yaml.Node) string {
 func (r *reader) checkWithinItem(n *yaml.Node, p *PersonalRule) {
 	list := path(p.item).list()
 	if p.allData {
-		r.Fault(n, "the rule has both item and data: %s; name the item's paths under replace", allData)
+		r.Fault(n, "the rule has both item and data: %s; list the item's paths under replace", allData)
 	}
 	for _, f := range p.data {
 		if !path(f.text).startsWith(list) {
@@ -214,7 +214,7 @@ func (r *reader) checkGivesNoTag(n *yaml.Node, p *PersonalRule, tags []TagRule) 
 		for _, f := range p.data {
 			same := t.Type == p.Type && (t.from == f.text || t.from+"/*" == f.text)
 			if same && !slices.Contains([]string{`""`, "null", "[]"}, string(f.value)) {
-				r.Fault(n, `%s gives the tag %s, so its replacement must be "" or null, not %s`, clip(f.text), t.Key, clip(string(f.value)))
+				r.Fault(n, `%s is the source of the tag %s, so its replacement must be "" or null, not %s`, clip(f.text), t.Key, clip(string(f.value)))
 			}
 		}
 	}

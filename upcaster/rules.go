@@ -101,7 +101,7 @@ func (r *Rules) apply(ctx context.Context, in Shape, stored *firn.Event) (Shape,
 		out.Data = doc.Append(make([]byte, 0, len(in.Data)+len(in.Data)/4+32))
 		if len(out.Data) > dataBytesMax {
 			return in, &Error{Type: in.Type, Schema: in.Schema,
-				Reason: fmt.Sprintf("its data would have %d bytes; at most %d are allowed", len(out.Data), dataBytesMax)}
+				Reason: fmt.Sprintf("its data would be %d bytes; the limit is %d", len(out.Data), dataBytesMax)}
 		}
 	}
 	return out, nil
@@ -109,7 +109,7 @@ func (r *Rules) apply(ctx context.Context, in Shape, stored *firn.Event) (Shape,
 
 func parseData(in *Shape) (rawjson.Value, error) {
 	if !cloudevents.IsJSON(in.ContentType) {
-		return rawjson.Value{}, fmt.Errorf("its data is %s, and the step changes JSON", clip(in.ContentType))
+		return rawjson.Value{}, fmt.Errorf("its data is %s, but the step requires JSON", clip(in.ContentType))
 	}
 	doc, err := rawjson.Parse(in.Data, dataBytesMax)
 	if err != nil {

@@ -43,7 +43,7 @@ type Schema struct {
 // schema itself. The error is an ErrInvalid or ErrTooLarge.
 func NewSchema(text []byte) (*Schema, error) {
 	if len(text) > SchemaBytesMax {
-		return nil, firn.Errorf(firn.ErrTooLarge, "the schema has %d bytes; at most %d are allowed", len(text), SchemaBytesMax)
+		return nil, firn.Errorf(firn.ErrTooLarge, "the schema is %d bytes; the limit is %d", len(text), SchemaBytesMax)
 	}
 	s := &Schema{text: slices.Clone(text)}
 	compiled, err := s.compile()
@@ -62,7 +62,7 @@ func (s *Schema) Validate(contentType string, data []byte) (err error) {
 		return nil
 	}
 	if !cloudevents.IsJSON(contentType) {
-		return firn.Errorf(firn.ErrInvalid, "the data is %s; the schema of its type and version wants JSON", clip(contentType))
+		return firn.Errorf(firn.ErrInvalid, "the data is %s, but the schema of its type and version requires JSON", clip(contentType))
 	}
 	v, values, err := decodeForSchema(data, dataBytesMax)
 	if err != nil {
@@ -71,13 +71,13 @@ func (s *Schema) Validate(contentType string, data []byte) (err error) {
 	b, _ := s.pool.Get().(*budgeted)
 	if b == nil {
 		if b, err = s.compile(); err != nil {
-			return firn.Errorf(firn.ErrInternal, "the schema compiled once and no more: %v", err)
+			return firn.Errorf(firn.ErrInternal, "the schema could not be recompiled: %v", err)
 		}
 	}
 	err = b.validate(v, values)
 	s.pool.Put(b)
 	if err != nil {
-		return firn.Errorf(firn.ErrInvalid, "the data does not fit the schema of its type and version: %s", describe(err))
+		return firn.Errorf(firn.ErrInvalid, "the data does not match the schema of its type and version: %s", describe(err))
 	}
 	return nil
 }
@@ -118,7 +118,7 @@ func checkSchema(doc any) error {
 		for name, inner := range v {
 			if name == "$dynamicRef" || name == "$recursiveRef" {
 				if _, ok := inner.(string); ok {
-					return fmt.Errorf("%s is not taken; use $ref", name)
+					return fmt.Errorf("%s is not supported; use $ref", name)
 				}
 			}
 			if err := checkSchema(inner); err != nil {
@@ -138,7 +138,7 @@ func checkSchema(doc any) error {
 type noLoader struct{}
 
 func (noLoader) Load(url string) (any, error) {
-	return nil, errors.New("nothing is loaded; put what it refers to into the schema's own $defs")
+	return nil, errors.New("external references are not supported; copy the referenced schema into $defs")
 }
 
 // patternCompiler compiles the regular expressions of one schema.
@@ -146,7 +146,7 @@ type patternCompiler struct{ size int }
 
 func (p *patternCompiler) compile(pattern string) (jsonschema.Regexp, error) {
 	if len(pattern) > schemaPatternBytes {
-		return nil, fmt.Errorf("the regular expression has %d bytes; at most %d are allowed", len(pattern), schemaPatternBytes)
+		return nil, fmt.Errorf("the regular expression is %d bytes; the limit is %d", len(pattern), schemaPatternBytes)
 	}
 	parsed, err := syntax.Parse(pattern, syntax.Perl)
 	if err != nil {
@@ -176,7 +176,7 @@ func decodeForSchema(text []byte, bytesMax int) (v any, values int, err error) {
 
 func decode(v *rawjson.Value, left *int) (any, error) {
 	if *left--; *left < 0 {
-		return nil, fmt.Errorf("it has more than %d values; a schema looks at no more", SchemaValuesMax)
+		return nil, fmt.Errorf("it has more than %d values, which is the limit for schema validation", SchemaValuesMax)
 	}
 	switch v.Kind() {
 	case rawjson.Bool:
@@ -237,7 +237,7 @@ func describe(err error) string {
 			more++
 			return
 		}
-		where := "the whole"
+		where := "the root value"
 		if len(e.InstanceLocation) > 0 {
 			where = ""
 			for _, name := range e.InstanceLocation {

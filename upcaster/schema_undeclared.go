@@ -14,12 +14,12 @@ func (s *Schema) Closes(typ string) bool {
 // CheckUndeclared refuses a definition for the type [Undeclared] that would not close its category.
 func (s *Schema) CheckUndeclared(typ string, version uint64) error {
 	if typ == Undeclared && (version != 1 || !s.Closes(typ)) {
-		return firn.Errorf(firn.ErrInvalid, "the type %q stands for all types and versions without a schema, and can only refuse them; give it the schema false, and version 1", typ)
+		return firn.Errorf(firn.ErrInvalid, "the type %q covers all types and versions without a schema, and can only refuse them; use the schema false and version 1", typ)
 	}
 	return nil
 }
 
 // ErrUndeclared returns why a closed category refuses an event.
 func ErrUndeclared() error {
-	return firn.Errorf(firn.ErrInvalid, "no schema is declared for this type and version, and the category takes no others")
+	return firn.Errorf(firn.ErrInvalid, "no schema is declared for this type and version, and the category requires one")
 }

@@ -41,9 +41,9 @@ func (b *budgeted) validate(v any, values int) (err error) {
 		switch r := recover(); r.(type) {
 		case nil:
 		case exhausted:
-			err = fmt.Errorf("the schema looks at %d values too often; does it refer to itself in several ways?", values)
+			err = fmt.Errorf("the schema needs too many steps to validate %d values; check it for multiple recursive references", values)
 		default:
-			err = fmt.Errorf("the library failed: %v", r)
+			err = fmt.Errorf("the schema validator failed: %v", r)
 		}
 	}()
 	return b.schema.Validate(v)

@@ -230,7 +230,7 @@ func byPath(fields []field) map[string]json.RawMessage {
 func ParsePersonal(text []byte) (*Personal, error) {
 	var parts []json.RawMessage
 	if err := json.Unmarshal(text, &parts); err != nil {
-		return nil, firn.Errorf(firn.ErrInvalid, "the rules of an erasure are an array of upcasters: %v", err)
+		return nil, firn.Errorf(firn.ErrInvalid, "the rules of an erasure must be an array of upcasters: %v", err)
 	}
 	p := &Personal{}
 	for _, part := range parts {

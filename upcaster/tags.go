@@ -96,7 +96,7 @@ func (r *Registry) withDerivedTags(e *firn.Event) []string {
 func (r *reader) tagRules(n *yaml.Node, category string) (rules []TagRule) {
 	items := r.Items(n, "tags")
 	if len(items) == 0 || len(items) > TagRulesMax {
-		r.Fault(n, "%d rules for tags; give 1 to %d", len(items), TagRulesMax)
+		r.Fault(n, "there are %d rules for tags; use 1 to %d", len(items), TagRulesMax)
 		return nil
 	}
 	for _, item := range items {
@@ -130,7 +130,7 @@ func (r *reader) tagRule(n *yaml.Node, category string) TagRule {
 		r.Fault(n, "key: %q: %s", clip(t.Key), why)
 	}
 	if t.from == "" {
-		r.Fault(n, "the rule has no value; give a path, as in /room, or the word %s", fromStream)
+		r.Fault(n, "the rule requires a value; use a path, such as /room, or the word %s", fromStream)
 	}
 	return t
 }

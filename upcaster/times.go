@@ -37,7 +37,7 @@ func toTime(v *rawjson.Value, places int) error {
 	nanos, _ := new(big.Int).SetString(text, 10) // only digits
 	second, rest := new(big.Int).DivMod(nanos, nanosPerSecond, new(big.Int))
 	if !second.IsInt64() || second.Int64() < minSecond || second.Int64() > maxSecond {
-		return fmt.Errorf("%s lies outside the years 1 to 9999; is the unit right?", shown(v))
+		return fmt.Errorf("%s is outside the years 1 to 9999; check the unit", shown(v))
 	}
 	*v = rawjson.Text(time.Unix(second.Int64(), rest.Int64()).UTC().Format(time.RFC3339Nano))
 	return nil
@@ -86,7 +86,7 @@ func timeOf(v *rawjson.Value) (time.Time, error) {
 	var t time.Time
 	err := t.UnmarshalText([]byte(text))
 	if err != nil || strings.Contains(text, ",") { // package time accepts a comma as decimal point
-		return t, fmt.Errorf("%s is no time as RFC 3339 writes them (2026-03-01T14:32:07Z)", shown(v))
+		return t, fmt.Errorf("%s is not a valid RFC 3339 time, such as 2026-03-01T14:32:07Z", shown(v))
 	}
 	if _, fraction, found := strings.Cut(text, "."); found {
 		if digits := len(fraction) - len(strings.TrimLeft(fraction, "0123456789")); digits > 9 {

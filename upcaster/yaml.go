@@ -26,7 +26,7 @@ func (r *reader) number(n *yaml.Node, what string) uint32 {
 	v, err := strconv.ParseUint(n.Value, 10, 31)
 	switch {
 	case n.Kind != yaml.ScalarNode || n.Tag != "!!int" || err != nil:
-		r.Fault(n, "%s is a schema version, a whole number from 1 to 2147483647, not %s", what, strictyaml.Words(n))
+		r.Fault(n, "%s must be a schema version, an integer from 1 to 2147483647, not %s", what, strictyaml.Words(n))
 	case v == 0:
 		r.Fault(n, "%s is 0; events without a schema version count as version 1, so write 1", what)
 	}
@@ -48,7 +48,7 @@ func (r *reader) json(n *yaml.Node) (rawjson.Value, bool) {
 
 func clip(s string) string { return strictyaml.Clip(s) }
 
-var errNoNumber = errors.New("is no number as JSON writes them")
+var errNoNumber = errors.New("is not a valid JSON number")
 
 // numberOf parses a text as a JSON number.
 func numberOf(text string) (rawjson.Value, error) {

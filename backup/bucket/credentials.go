@@ -93,7 +93,7 @@ func keys(source, id, secret, token string) (credentials.Value, error) {
 		SignerType: credentials.SignatureV4,
 	}
 	if value.AccessKeyID == "" || value.SecretAccessKey == "" {
-		return credentials.Value{}, firn.Errorf(firn.ErrUnauthenticated, "%s must give both AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", source)
+		return credentials.Value{}, firn.Errorf(firn.ErrUnauthenticated, "%s must set both AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", source)
 	}
 	return value, nil
 }
@@ -105,7 +105,7 @@ type credentialProvider interface {
 func ask(source string, provider credentialProvider) (credentials.Value, error) {
 	given, err := provider.RetrieveWithCredContext(&credentials.CredContext{})
 	if err != nil {
-		return credentials.Value{}, firn.Errorf(firn.ErrUnauthenticated, "%s gave no credentials: %v", source, withoutURL(err))
+		return credentials.Value{}, firn.Errorf(firn.ErrUnauthenticated, "%s returned no credentials: %v", source, withoutURL(err))
 	}
 	value, err := keys(source, given.AccessKeyID, given.SecretAccessKey, given.SessionToken)
 	value.Expiration = given.Expiration

@@ -60,7 +60,7 @@ func (d *directory) ready(ctx context.Context) error {
 	case errors.Is(err, fs.ErrNotExist):
 		return firn.Errorf(firn.ErrInvalid, "%s: the directory %s does not exist; create or mount it", d, parent)
 	case errors.Is(err, syscall.ENOTDIR), err == nil && !info.IsDir():
-		return firn.Errorf(firn.ErrInvalid, "%s is not a directory; name one", d)
+		return firn.Errorf(firn.ErrInvalid, "%s is not a directory", d)
 	}
 	return d.failed(err)
 }
@@ -70,7 +70,7 @@ func (d *directory) failed(err error) error {
 	case err == nil:
 		return nil
 	case errors.Is(err, fs.ErrPermission), errors.Is(err, syscall.EROFS):
-		return firn.Errorf(firn.ErrForbidden, "%s: %v; let the user who runs Firn read and write there", d, err)
+		return firn.Errorf(firn.ErrForbidden, "%s: %v; the user who runs Firn needs read and write permission there", d, err)
 	}
 	return firn.Errorf(firn.ErrUnavailable, "%s: %v", d, err)
 }

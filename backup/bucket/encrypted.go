@@ -115,7 +115,7 @@ func (k *keyed) Get(ctx context.Context, name string) (io.ReadCloser, error) {
 }
 
 func (k *keyed) errDamaged(name string) error {
-	return firn.Errorf(firn.ErrDamaged, "%s/%s is damaged: it cannot be decrypted to its end", k, name)
+	return firn.Errorf(firn.ErrDamaged, "%s/%s is corrupt: it cannot be decrypted to its end", k, name)
 }
 
 func (k *keyed) errPlain(name string) error {
@@ -123,7 +123,7 @@ func (k *keyed) errPlain(name string) error {
 }
 
 func (k *keyed) errOtherKey(name string) error {
-	return keyErrorf(ErrOtherKey, "%s/%s is encrypted for another key, or its header is damaged; add the key that wrote it to %s", k, name, k.keyFile)
+	return keyErrorf(ErrOtherKey, "%s/%s is encrypted for another key, or its header is corrupt; add the key that wrote it to %s", k, name, k.keyFile)
 }
 
 // content returns what was put, given what is stored.
@@ -133,7 +133,7 @@ func (k *keyed) content(name string, stored *bufio.Reader) (io.Reader, error) {
 	case err != nil && !errors.Is(err, io.EOF):
 		return nil, err
 	case k.recipient == nil && string(start) == ageIntro:
-		return nil, keyErrorf(ErrNoKey, "%s/%s is encrypted; give its key with --bucket-key FILE", k, name)
+		return nil, keyErrorf(ErrNoKey, "%s/%s is encrypted; pass its key with --bucket-key FILE", k, name)
 	case k.recipient == nil, k.acceptsPlain && (len(start) == 0 || !resemblesIntro(start)):
 		return stored, nil
 	case !resemblesIntro(start):

@@ -21,7 +21,7 @@ const (
 // editors and PowerShell add: a byte order mark, UTF-16, CRLF and spaces. No error quotes the file.
 func readKeys(file string) ([]age.Identity, age.Recipient, error) {
 	if strings.Contains(strings.ToUpper(file), "AGE-SECRET-KEY-") {
-		return nil, nil, firn.Errorf(firn.ErrInvalid, "--bucket-key was given a key; it takes the name of a file that holds the key")
+		return nil, nil, firn.Errorf(firn.ErrInvalid, "--bucket-key takes the path of a key file, not the key itself")
 	}
 	text, err := readText(file)
 	if err != nil {
@@ -73,7 +73,7 @@ func whyNoKey(line string) string {
 	case strings.HasPrefix(line, "age1"):
 		return "is a public key; Firn also reads the bucket, and needs the line that begins with AGE-SECRET-KEY-"
 	case strings.HasPrefix(line, "AGE-SECRET-KEY-"):
-		return "is an incomplete or mistyped key; copy it again, one key a line"
+		return "is an incomplete or mistyped key; copy it again, one key per line"
 	case strings.HasPrefix(line, "age-encryption.org/"), strings.HasPrefix(line, "-----BEGIN AGE"):
 		return "begins an encrypted file; decrypt it with `age -d` first"
 	}

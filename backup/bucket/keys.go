@@ -11,7 +11,7 @@ import (
 // The reasons why the given keys do not open an object. An error with one of them is an ErrInvalid.
 var (
 	ErrNoKey    = errors.New("the object is encrypted, and no key was given")
-	ErrPlain    = errors.New("the object is plain, and a key was given")
+	ErrPlain    = errors.New("the object is not encrypted, but a key was given")
 	ErrOtherKey = errors.New("the object is encrypted for another key")
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/firndb/firn"
 )
 
-const urlForms = "write s3://BUCKET/PREFIX or file:///DIRECTORY"
+const urlForms = "use s3://BUCKET/PREFIX or file:///DIRECTORY"
 
 var scheme = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9+.-]+://|^(?i:s3|file):/`)
 
@@ -43,9 +43,9 @@ func openProvider(o Options) (Bucket, error) {
 	isDirectory := kind == "file" && strings.HasPrefix(rest, "/")
 	switch {
 	case !isDirectory && strings.Contains(o.URL, "@"):
-		return nil, firn.Errorf(firn.ErrInvalid, "the bucket's URL has an '@'; it takes no user or password: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
+		return nil, firn.Errorf(firn.ErrInvalid, "the bucket URL contains '@', but must not include credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
 	case strings.Contains(o.URL, "?"):
-		return nil, firn.Errorf(firn.ErrInvalid, "the bucket's URL has a '?'; it takes no parameters: use --bucket-endpoint, AWS_REGION and the other AWS variables")
+		return nil, firn.Errorf(firn.ErrInvalid, "the bucket URL contains '?', but must not have parameters; use --bucket-endpoint, AWS_REGION and the other AWS variables")
 	case isDirectory && o.Endpoint != "":
 		return nil, firn.Errorf(firn.ErrInvalid, "%s is a directory and has no endpoint; leave out --bucket-endpoint", o.URL)
 	case isDirectory:
@@ -54,11 +54,11 @@ func openProvider(o Options) (Bucket, error) {
 		}
 		return &directory{root: filepath.Clean(rest)}, nil
 	case kind == "file":
-		return nil, firn.Errorf(firn.ErrInvalid, "%q names no absolute path; write file:///DIRECTORY, with three slashes", o.URL)
+		return nil, firn.Errorf(firn.ErrInvalid, "%q does not have an absolute path; use file:///DIRECTORY, with three slashes", o.URL)
 	case kind == "s3":
 		return openS3(rest, o.Endpoint, stallTimeout, o.Retry)
 	}
-	return nil, firn.Errorf(firn.ErrInvalid, "%q is not the URL of a bucket; %s. Other providers are reached through their S3 API, with --bucket-endpoint", o.URL, urlForms)
+	return nil, firn.Errorf(firn.ErrInvalid, "%q is not a valid bucket URL; %s. For other providers, use their S3 API with --bucket-endpoint", o.URL, urlForms)
 }
 
 // validName reports whether every provider takes a name as it is. Parts that begin with a dot are
@@ -76,7 +76,7 @@ func validName(name string) bool {
 func CheckNames(names ...string) error {
 	for _, name := range names {
 		if !validName(name) {
-			return firn.Errorf(firn.ErrInvalid, "%q is not the name of an object: no part may be empty, begin with a dot, or have a backslash or a control character", name)
+			return firn.Errorf(firn.ErrInvalid, "%q is not a valid object name: no part may be empty, begin with a dot, or have a backslash or a control character", name)
 		}
 	}
 	return nil

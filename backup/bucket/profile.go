@@ -45,7 +45,7 @@ func readProfile() (profile, error) {
 			continue
 		}
 		if err != nil {
-			return nil, firn.Errorf(firn.ErrInvalid, "cannot read the settings of AWS: %v", err)
+			return nil, firn.Errorf(firn.ErrInvalid, "cannot read the AWS configuration: %v", err)
 		}
 		parsed, err := ini.LoadSources(ini.LoadOptions{PreserveSurroundedQuote: true}, []byte(text))
 		if err != nil { // which quotes the line, and so perhaps a secret

@@ -46,7 +46,7 @@ type s3 struct {
 func openS3(path, endpoint string, stall time.Duration, retry Retry) (Bucket, error) {
 	name, prefix, _ := strings.Cut(path, "/")
 	if s3utils.CheckValidBucketName(name) != nil || strings.Contains(name, ":") {
-		return nil, firn.Errorf(firn.ErrInvalid, "%q is not a bucket's name (3 to 63 letters, digits, dots and hyphens); write s3://BUCKET/PREFIX, and a server's address in --bucket-endpoint", name)
+		return nil, firn.Errorf(firn.ErrInvalid, "%q is not a valid bucket name (3 to 63 letters, digits, dots and hyphens); use s3://BUCKET/PREFIX, and put the server's address in --bucket-endpoint", name)
 	}
 	if prefix = strings.TrimRight(prefix, "/"); prefix != "" {
 		prefix += "/"
@@ -91,11 +91,11 @@ func (b *s3) call(ctx context.Context, action, name string, attempt func() error
 
 func parseEndpoint(endpoint string) (*url.URL, error) {
 	if strings.ContainsAny(endpoint, "@?") {
-		return nil, firn.Errorf(firn.ErrInvalid, "the bucket's endpoint has an '@' or a '?'; it takes no user, password or parameters: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
+		return nil, firn.Errorf(firn.ErrInvalid, "the bucket endpoint contains '@' or '?', but must not include credentials or parameters; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
 	}
 	u, err := url.Parse(strings.TrimRight(endpoint, "/"))
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || u.Path != "" {
-		return nil, firn.Errorf(firn.ErrInvalid, "%q is not an endpoint; write https://HOST or http://HOST:PORT, without the bucket's name", endpoint)
+		return nil, firn.Errorf(firn.ErrInvalid, "%q is not a valid endpoint; use https://HOST or http://HOST:PORT, without the bucket name", endpoint)
 	}
 	return u, nil
 }
@@ -109,7 +109,7 @@ func (b *s3) Put(ctx context.Context, name string, body io.ReaderAt, size int64)
 		return err
 	}
 	if size > objectBytesMax {
-		return firn.Errorf(firn.ErrInvalid, "%s has %d bytes; an object of %s takes at most 5 GiB", name, size, b)
+		return firn.Errorf(firn.ErrInvalid, "%s is %d bytes; the limit for an object in %s is 5 GiB", name, size, b)
 	}
 	sum := md5.New()
 	if _, err := io.CopyN(sum, &contextReader{ctx, io.NewSectionReader(body, 0, size)}, size); err != nil {

@@ -16,7 +16,7 @@ import (
 
 var (
 	errReplaced   = errors.New("the object was replaced while it was being read; try again")
-	errWrongRange = errors.New("the server has not answered with the range of bytes that was asked for")
+	errWrongRange = errors.New("the server did not return the requested byte range")
 )
 
 const wholeObject = math.MaxInt64

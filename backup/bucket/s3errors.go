@@ -15,7 +15,7 @@ import (
 	"github.com/firndb/firn"
 )
 
-var errNotS3 = errors.New("the answer is not one of S3; check --bucket-endpoint and its port")
+var errNotS3 = errors.New("the response is not from an S3 API; check --bucket-endpoint and its port")
 
 // keyAction finds the permission on a bucket's own key that a refusal names.
 var keyAction = regexp.MustCompile(`\bkms:[A-Z][A-Za-z]+`)
@@ -50,7 +50,7 @@ func (b *s3) explain(action, name string, err error) error {
 		return fail(known.Kind, "%s", known.Message)
 	}
 	if _, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
-		return fail(firn.ErrUnavailable, "%v; if the server has a private CA, name the CA's certificate in AWS_CA_BUNDLE", withoutURL(err))
+		return fail(firn.ErrUnavailable, "%v; if the server has a private CA, set AWS_CA_BUNDLE to the CA's certificate file", withoutURL(err))
 	}
 	answer, ok := errors.AsType[minio.ErrorResponse](err)
 	if !ok {
@@ -68,7 +68,7 @@ func (b *s3) explain(action, name string, err error) error {
 	case "InvalidAccessKeyId", "SignatureDoesNotMatch", "InvalidToken", "ExpiredToken", "TokenRefreshRequired", "InvalidSecurity", "Unauthorized":
 		return fail(firn.ErrUnauthenticated, "the credentials were refused (%s); check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, or the profile or role", answer.Code)
 	case "RequestTimeTooSkewed":
-		return fail(firn.ErrUnauthenticated, "this machine's clock differs too much from the provider's; set it")
+		return fail(firn.ErrUnauthenticated, "this machine's clock differs too much from the provider's; correct the clock")
 	case "AuthorizationHeaderMalformed", "PermanentRedirect", "InvalidRegion", "IllegalLocationConstraintException":
 		if answer.Region != "" {
 			return fail(firn.ErrInvalid, "the bucket is in another region; set AWS_REGION=%s", answer.Region)
@@ -86,9 +86,9 @@ func (b *s3) explain(action, name string, err error) error {
 		}
 		return fail(firn.ErrForbidden, "access was denied (%s); check the credentials, and allow them %s", answer.Code, action)
 	case !hasS3Code(answer):
-		return fail(firn.ErrUnavailable, "the server answered %s", answer.Code)
+		return fail(firn.ErrUnavailable, "the server responded with %s", answer.Code)
 	}
-	return fail(firn.ErrUnavailable, "the server answered %s: %.200q", answer.Code, answer.Message)
+	return fail(firn.ErrUnavailable, "the server responded with %s: %.200q", answer.Code, answer.Message)
 }
 
 func withoutURL(err error) error {

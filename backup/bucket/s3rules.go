@@ -83,7 +83,7 @@ func (r *rulesReader) get(ctx context.Context, s setting, token string) (root el
 		r.noteLack(s)
 		return element{}, true, nil
 	}
-	reason := fmt.Sprintf("the server answered %.60s", answer.Code)
+	reason := fmt.Sprintf("the server responded with %.60s", answer.Code)
 	if errors.Is(err, firn.ErrForbidden) {
 		reason = "access was denied; allow " + s.permission
 	}
@@ -113,7 +113,7 @@ func (r *rulesReader) parse(s setting, body []byte) (root element, known bool) {
 	case err == nil && root.text() == "":
 		return root, true
 	case s == lifecycleSetting, s == tieringSetting:
-		setOnce(&r.Unclear, "the server's answer about "+s.title+" is not understood")
+		setOnce(&r.Unclear, "the server's response about "+s.title+" is not understood")
 	default:
 		r.noteRefusal(s, notUnderstood)
 	}
@@ -123,7 +123,7 @@ func (r *rulesReader) parse(s setting, body []byte) (root element, known bool) {
 // noteLack notes a feature that the server lacks. Only lifecycle rules are often set by other means.
 func (r *rulesReader) noteLack(s setting) { r.Unknown = r.Unknown || s == lifecycleSetting }
 
-const notUnderstood = "the answer is not understood"
+const notUnderstood = "the response is not understood"
 
 func (r *rulesReader) noteRefusal(s setting, reason string) {
 	r.Unknown = true

@@ -78,7 +78,7 @@ func (a *archiver) release(ctx context.Context) error {
 	if err := a.replica.Propose(ctx, &command.ReleaseArchive{}); err != nil {
 		return err
 	}
-	a.Logger.Info("the archive is switched off, and each node brings its layers back", "layers", layers)
+	a.Logger.Info("the archive is off; each node is downloading its archived layers", "layers", layers)
 	a.lead.collectWanted.Store(true)
 	return nil
 }
@@ -224,7 +224,7 @@ func (a *archiver) propose(ctx context.Context, item *command.Archive) error {
 	if item.Replaces != "" {
 		a.lead.collectWanted.Store(true)
 	}
-	a.Logger.Info("a layer has a new object in the archive", "layer", item.Layer, "object", item.Object.Name, "bytes", item.Object.Bytes, "replaces", item.Replaces)
+	a.Logger.Info("uploaded a layer to the archive", "layer", item.Layer, "object", item.Object.Name, "bytes", item.Object.Bytes, "replaces", item.Replaces)
 	return nil
 }
 

@@ -145,7 +145,7 @@ func (c *checker) reportLoss(now time.Time, losses []error) {
 	}
 	c.Logger.Warn("the bucket has lost objects", "reason", loss)
 	c.lead.publish(func(r *report) { r.Loss, r.LossFound = loss.Error(), now })
-	c.unrepairedLoss = fmt.Errorf("the newest events cannot be restored until a new base is finished, because %w", loss)
+	c.unrepairedLoss = fmt.Errorf("the newest events cannot be restored until a new base backup is finished, because %w", loss)
 }
 
 // repair does what needs no new base.
@@ -168,7 +168,7 @@ func (c *checker) repair(ctx context.Context, in *inspection) error {
 		if err := c.Bucket.Delete(ctx, name); err != nil {
 			return err
 		}
-		c.Logger.Info("a corrupt manifest is removed from the bucket", "object", name)
+		c.Logger.Info("removed a corrupt manifest from the bucket", "object", name)
 	}
 	return nil
 }

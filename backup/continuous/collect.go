@@ -314,7 +314,7 @@ func (c *collector) drop(ctx context.Context, only Base) error {
 		return err
 	}
 	retired, err := c.Engine.RetiredObjects()
-	const stay = "all but their replaced objects of the archive are deleted"
+	const stay = "all are deleted, except for their replaced archive objects"
 	switch {
 	case err != nil:
 		return err

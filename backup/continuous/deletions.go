@@ -131,9 +131,9 @@ func (l *lead) noteRemoval(ctx context.Context, err error) {
 
 // deletionAdvice says why nobody knows when the bucket will delete an object; "" if that is known.
 func (l *lead) deletionAdvice() string {
-	const effect = "so erased data stays in it with no known end, and may outlast the dates of earlier erasures"
+	const effect = "so erased data stays in it indefinitely, possibly beyond the dates reported for earlier erasures"
 	if err := l.failedRemoval.Load(); err != nil {
-		return fmt.Sprintf("the bucket has not deleted old backups (%v), %s: remove the lock or allow deletions, and repeat --drop-backups if that has failed", *err, effect)
+		return fmt.Sprintf("the bucket has not deleted old backups (%v), %s: remove the lock or allow deletions, and retry --drop-backups if it failed", *err, effect)
 	}
 	refused := l.refusedProbe.Load()
 	keeps, _ := l.providerKeeps()

@@ -148,7 +148,7 @@ func (s *Store) getErasure(ctx context.Context, history, id firn.ID) (backup.Kep
 			return plain, plainErr
 		}
 	case errors.Is(err, firn.ErrDamaged):
-		err = firn.Errorf(firn.ErrDamaged, "%v; delete it, and a running cluster uploads it again, or give that erasure to firn restore with --erasures", err)
+		err = firn.Errorf(firn.ErrDamaged, "%v; delete it so that a running cluster uploads it again, or pass that erasure to firn restore with --erasures", err)
 	default:
 		return kept, err
 	}

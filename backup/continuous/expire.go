@@ -101,8 +101,8 @@ func (m *maintainer) expire(ctx context.Context) error {
 		m.expiredAt = now
 		return nil
 	}
-	return fmt.Errorf("%w. Earlier backups stay until an intact base is older than --bucket-keep, and may outlast the dates of erasures; "+
-		"wait, put the object back, or give up all old backups with firn scavenge --purge --drop-backups", err)
+	return fmt.Errorf("%w. Earlier backups stay until an intact base backup is older than --bucket-keep, and may outlast the dates of erasures; "+
+		"wait, put the object back, or delete all old backups with firn scavenge --purge --drop-backups", err)
 }
 
 // baseReading is how far a base has been read. An expiry that fails is repeated every minute, and must
@@ -145,7 +145,7 @@ func (m *maintainer) announceExpiry(now, from time.Time, keep time.Duration) {
 	isOverdue := len(bases) > 1 && from.Sub(bases[1].Taken) > keep+settingsDelay+2*checkEvery
 	looksShorter := m.lead.hadBackups && (keep < settingsDelay || isOverdue)
 	if looksShorter && now.Before(from) {
-		warning = fmt.Sprintf("the cluster does not know for how long its backups were kept before, so the --bucket-keep of %s applies from %s, or with firn bucket confirm: then %s",
+		warning = fmt.Sprintf("the cluster's previous backup retention is unknown, so the --bucket-keep of %s applies from %s, or with firn bucket confirm: then %s",
 			durationText(keep), timeText(from), expiryEffect(keep, from))
 	}
 	if warning == m.lead.backer.newestReport().Expiry {
@@ -167,7 +167,7 @@ func (m *maintainer) removeBefore(ctx context.Context, oldest Base, written time
 	if err != nil {
 		return fmt.Errorf("removing old backups: %w", err)
 	}
-	m.Logger.Info("the backups before a base are removed from the bucket", "base", oldest.Name, "keep", durationText(m.keep()))
+	m.Logger.Info("removed expired backups from the bucket", "base", oldest.Name, "keep", durationText(m.keep()))
 	m.oldest, m.expiredAt = oldest.Name, m.Now()
 	m.lead.changeBases(func(known *inventory) {
 		known.bases = slices.DeleteFunc(known.bases, func(b Base) bool { return compareBases(b, oldest) < 0 })

@@ -66,7 +66,7 @@ func erasesOthers(a, b *backup.KeptErasure) bool {
 // Check returns why the erasures cannot be handed on, or nil.
 func (h *Handover) Check() error {
 	if len(h.Erasures) > 0 && h.heirErr != nil {
-		return fmt.Errorf("the history's erasures must be handed on to %v, but %w", h.Heir, h.heirErr)
+		return fmt.Errorf("the history's erasures must be transferred to %v, but %w", h.Heir, h.heirErr)
 	}
 	return checkReadable(h.Erasures)
 }

@@ -137,5 +137,5 @@ func keepBegun(ctx context.Context, b bucket.Bucket, history firn.ID) error {
 }
 
 func errNoBackups(b bucket.Bucket) error {
-	return firn.Errorf(firn.ErrNotFound, "%s holds no backups; check the prefix, which is the one of firn serve --bucket", b)
+	return firn.Errorf(firn.ErrNotFound, "%s holds no backups; use the same prefix as in firn serve --bucket", b)
 }

@@ -105,7 +105,7 @@ func (p *Plan) Hold(ctx context.Context, child firn.ID, objects []command.Object
 	bases, err := s.Bases(ctx)
 	isKept := slices.ContainsFunc(bases, func(b Base) bool { return b.Name == p.Base.Name })
 	if err == nil && !isKept && !planted.Is(planted.HeldTooLate) {
-		err = firn.Errorf(firn.ErrConflict, "the base %s was removed during the restore, and its archived layers may be too; restore again", p.Base.Name)
+		err = firn.Errorf(firn.ErrConflict, "the base backup %s was removed during the restore, and its archived layers may be too; restore again", p.Base.Name)
 	}
 	if err != nil {
 		return errors.Join(err, LiftHolds(ctx, s.bucket, child, parents))
@@ -171,7 +171,7 @@ func (s *Store) checkNotHeld(ctx context.Context) error {
 
 func (s *Store) errHeld(child firn.ID) error {
 	return firn.Errorf(firn.ErrConflict, "the history %v was restored from %v, and needs its archived layers until it has copied them and its earlier backups have expired; "+
-		"if that store is given up, run firn bucket delete %s %[1]v --force", child, s.ID, s.bucket)
+		"if that store is no longer needed, run firn bucket delete %s %[1]v --force", child, s.ID, s.bucket)
 }
 
 // HasArchive reports whether the history has archived objects, or holds those of another. A cluster

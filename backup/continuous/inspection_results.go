@@ -58,7 +58,7 @@ func (in *inspection) whyNewBase() string {
 		}
 	}
 	if m := in.manifestOf(newest); m != nil && m.Release != in.checker.Release {
-		return "the last one is of another release"
+		return "the last one is from another release"
 	}
 	return ""
 }
@@ -133,7 +133,7 @@ func (in *inspection) erasureFault() error {
 func (in *inspection) keyFault() error {
 	for _, d := range in.dependencies {
 		if bucket.IsKeyError(d.fault) {
-			return fmt.Errorf("the node's keys do not open all backups: %w. If that key is lost, delete the object", d.fault)
+			return fmt.Errorf("the node's keys cannot decrypt all backups: %w. If that key is lost, delete the object", d.fault)
 		}
 	}
 	return nil

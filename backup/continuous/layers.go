@@ -116,7 +116,7 @@ func errUnreadableLayers(faults []error) error {
 	if len(faults) == 0 {
 		return nil
 	}
-	return firn.Errorf(firn.ErrDamaged, "the archive lacks %d of its objects in a readable form, and their events cannot be read until you put them back or give their key; the first: %v", len(faults), faults[0])
+	return firn.Errorf(firn.ErrDamaged, "the archive cannot read %d of its objects, so their events are unavailable until you put the objects back or provide their key; first error: %v", len(faults), faults[0])
 }
 
 func (s *Store) errMissingLayers(names []string) error {

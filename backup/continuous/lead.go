@@ -72,7 +72,7 @@ const (
 )
 
 func (l *lead) run(ctx context.Context) {
-	const warning = "the backup to the bucket has trouble"
+	const warning = "the backup to the bucket failed"
 	reportShipping := func(err error) { l.setFailure(shipping, err) }
 	l.Tasks.Run(ctx, task.Term, task.Task{
 		Name: "backup-open", Retry: sleep.Backoff{Min: l.Every, Max: retryMax}, Warning: warning, Report: reportShipping,
@@ -85,9 +85,9 @@ func (l *lead) run(ctx context.Context) {
 		task.Task{Name: "backup-ownership", Step: l.watchOwnership(), Retry: l.retry(), Warning: warning, Report: func(err error) { l.setFailure(owning, err) }},
 		task.Task{Name: "backup-log", Step: newShipper(l).step, Retry: sleep.Backoff{Min: 2 * l.Every, Max: retryMax}, Warning: warning, Report: reportShipping},
 		l.checkTask(),
-		task.Task{Name: "backup-maintain", Step: newMaintainer(l).step, Warning: "the maintenance of the bucket has trouble"},
+		task.Task{Name: "backup-maintain", Step: newMaintainer(l).step, Warning: "bucket maintenance failed"},
 		task.Task{Name: "backup-rules", Step: (&rulesWatcher{lead: l}).step},
-		task.Task{Name: "archive-upload", Step: newArchiver(l).step, Retry: l.retry(), Warning: "the archive has trouble", Report: func(err error) { l.setFailure(archiving, err) }},
+		task.Task{Name: "archive-upload", Step: newArchiver(l).step, Retry: l.retry(), Warning: "archiving failed", Report: func(err error) { l.setFailure(archiving, err) }},
 	)
 }
 
@@ -219,7 +219,7 @@ func (l *lead) begin(ctx context.Context) (err error) {
 	}
 	if l.owner.corrupt != nil {
 		l.change(func() { l.baseWanted = true })
-		l.Logger.Warn("the bucket gets a new base", "reason", l.owner.corrupt)
+		l.Logger.Warn("the bucket needs a new base backup", "reason", l.owner.corrupt)
 	}
 	if end == 0 { // the first base will have all before
 		end = l.Engine.Mark().Index
@@ -250,7 +250,7 @@ func (l *lead) watchOwnership() task.Step {
 		}
 		objection := l.owner.objection()
 		if objection != nil && !wasObjected {
-			l.Logger.Warn("the history in the bucket is disputed", "reason", objection)
+			l.Logger.Warn("ownership of the history in the bucket is disputed", "reason", objection)
 			if err := l.store.removeNotices(ctx); err != nil { // the delay starts again when the objection ends
 				return task.After(0), err
 			}

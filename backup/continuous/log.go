@@ -123,7 +123,7 @@ func (s *Store) getLog(ctx context.Context, o *logObject) (entries []engine.Entr
 		return nil, 0, s.errDamaged(name, "%v", err)
 	}
 	if len(body) < logHeadLen || !bytes.HasPrefix(body, s.beginLog(nil)[:logHeadLen-8]) {
-		return nil, 0, s.errDamaged(name, "it is no part of this history's log")
+		return nil, 0, s.errDamaged(name, "it is not part of this history's log")
 	}
 	r, next := codec.Reader{Rest: body[logHeadLen:]}, o.first
 	for len(r.Rest) > 0 && r.Failed == "" {

@@ -117,7 +117,7 @@ func (m *maintainer) baseDue() string {
 	case !m.lead.isConnected(newest, uploaded):
 		return "the log has a gap"
 	case m.lead.baseWanted:
-		return "of a purge or damage"
+		return "of a purge or corruption"
 	case m.lead.unfitBase != "" && m.Now().Sub(m.replacedAt) >= checkPause/2: // in case the bucket corrupts each one
 		return m.lead.unfitBase
 	case in.bytes >= baseLogBytes:
@@ -145,11 +145,11 @@ func (m *maintainer) takeBase(parent context.Context, reason string) (b Base, er
 		return b, err
 	}
 	b = m.addBase(manifest, logBytes)
-	m.Logger.Info("the bucket has a new base", "name", b.Name, "because", reason, "position", manifest.Position, "bytes", manifest.Bytes(), "uploaded", copied)
+	m.Logger.Info("uploaded a new base backup", "name", b.Name, "because", reason, "position", manifest.Position, "bytes", manifest.Bytes(), "uploaded", copied)
 	return b, nil
 }
 
-var errAbandoned = firn.Errorf(firn.ErrUnavailable, "a purge has interrupted a base; it is taken again")
+var errAbandoned = firn.Errorf(firn.ErrUnavailable, "a purge interrupted the base backup; it will be retried")
 
 func (m *maintainer) uploadBase(ctx context.Context) (_ *backup.Manifest, copied int64, err error) {
 	if err := m.lead.checkAlone(ctx); err != nil {
@@ -168,7 +168,7 @@ func (m *maintainer) uploadBase(ctx context.Context) (_ *backup.Manifest, copied
 		return nil, 0, err
 	}
 	if r, err := taking.Repairs(); err == nil && len(r.Files) > 0 { // the base is complete without this report
-		m.Logger.Warn("corrupt or missing files in the bucket are repaired", "files", r.Files, "bases", r.Healed)
+		m.Logger.Warn("repaired corrupt or missing files in the bucket", "files", r.Files, "bases", r.Healed)
 	}
 	return manifest, taking.Copied, nil
 }

@@ -56,7 +56,7 @@ func (l *lead) checkReaders(probe string, isFirst bool) error {
 		case !m.Up && isFirst:
 			return firn.Errorf(firn.ErrUnavailable, "archiving begins once every member has read the bucket, and %s is down; start it, or remove it", m.ID)
 		case m.Up && m.report().Answers.Read != probe:
-			return firn.Errorf(firn.ErrUnavailable, "no layer is archived, because the member %s has not read the bucket; give it this release and the same --bucket, credentials and key", m.ID)
+			return firn.Errorf(firn.ErrUnavailable, "no layer is archived, because the member %s has not read the bucket; run it with this release and the same --bucket, credentials and key", m.ID)
 		}
 	}
 	return nil

@@ -98,7 +98,7 @@ func (c *collector) deleteAfterDelay(ctx context.Context, unneeded []string, not
 		if err := c.lead.store.removeLayers(ctx, due); err != nil {
 			return err
 		}
-		c.Logger.Info("objects that nothing needs are deleted from the archive", "objects", len(due))
+		c.Logger.Info("deleted unused objects from the archive", "objects", len(due))
 	}
 	var ended []string
 	for _, n := range notices {

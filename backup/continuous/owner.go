@@ -204,7 +204,7 @@ func (o *owner) refuse(ctx context.Context, w writers, r *bucketRecord) error {
 		return refusal
 	}
 	if err := o.store.putWriter(ctx, m); err != nil {
-		return firn.Errorf(firn.ErrConflict, "%v. The other cluster could not be told: %v", refusal, err)
+		return firn.Errorf(firn.ErrConflict, "%v. The other cluster could not be notified: %v", refusal, err)
 	}
 	return refusal
 }

@@ -38,14 +38,14 @@ type Plan struct {
 // point that can still be restored.
 func (s *Store) Plan(ctx context.Context, at firn.Point, base string) (*Plan, error) {
 	if at.Kind() == firn.PointStart || at.Kind() == firn.PointRevision {
-		return nil, firn.Errorf(firn.ErrInvalid, "a store is restored as of a position or a moment, not as of %v", at)
+		return nil, firn.Errorf(firn.ErrInvalid, "cannot restore as of %v; use a position or a time", at)
 	}
 	bases, err := s.Bases(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if len(bases) == 0 {
-		return nil, firn.Errorf(firn.ErrNotFound, "the history %v in %s has no finished base, so nothing can be restored from it", s.ID, s.bucket)
+		return nil, firn.Errorf(firn.ErrNotFound, "the history %v in %s has no finished base backup, so nothing can be restored from it", s.ID, s.bucket)
 	}
 	p := &planner{Store: s, bases: bases, at: at, toEnd: at.IsZero() || at.Kind() == firn.PointEnd}
 	if base == "" {
@@ -57,7 +57,7 @@ func (s *Store) Plan(ctx context.Context, at firn.Point, base string) (*Plan, er
 	}
 	i := slices.IndexFunc(bases, func(b Base) bool { return b.Name == base })
 	if i < 0 {
-		return nil, firn.Errorf(firn.ErrNotFound, "the history %v has no backup %.100q; firn backup list %s shows those that it has", s.ID, base, s.bucket)
+		return nil, firn.Errorf(firn.ErrNotFound, "the history %v has no backup %.100q; list the backups with firn backup list %s", s.ID, base, s.bucket)
 	}
 	plan, err := p.begin(ctx, i)
 	if err != nil || at.IsZero() {
@@ -124,7 +124,7 @@ func (p *planner) choose(ctx context.Context) (*Plan, error) {
 	case len(p.faults) == 0:
 		return nil, failure
 	case failure == nil:
-		return nil, firn.Errorf(firn.ErrDamaged, "%s; no base is whole, so nothing can be restored", p.faults[0])
+		return nil, firn.Errorf(firn.ErrDamaged, "%s; no base backup is intact, so nothing can be restored", p.faults[0])
 	}
 	return nil, firn.Errorf(firn.ErrDamaged, "%s; and %v", p.faults[0], failure)
 }
@@ -203,7 +203,7 @@ func (p *planner) follow(ctx context.Context, plan *Plan) error {
 	case p.toEnd || takenAfter:
 		return nil
 	}
-	return firn.Errorf(firn.ErrNotFound, "the backup ends at %v, and cannot tell what happened up to %v; restore it without --at, or as of an earlier point", plan.To, p.at)
+	return firn.Errorf(firn.ErrNotFound, "the backup ends at %v and does not cover %v; restore it without --at, or as of an earlier point", plan.To, p.at)
 }
 
 // add adds objects, of which the last is marked.
@@ -236,10 +236,10 @@ func (p *Plan) Fill(ctx context.Context, dir string, progress func(done, total u
 	case !errors.Is(err, firn.ErrDamaged):
 		return err
 	case p.older == "":
-		return firn.Errorf(firn.ErrDamaged, "%v; it belongs to the base %s, and there is no older one", err, p.Base.Name)
+		return firn.Errorf(firn.ErrDamaged, "%v; it belongs to the base backup %s, and there is no older one", err, p.Base.Name)
 	case at == "":
-		return firn.Errorf(firn.ErrDamaged, "%v; begin with the base before: --backup %s --at end", err, p.older)
+		return firn.Errorf(firn.ErrDamaged, "%v; start from the previous base backup: --backup %s --at end", err, p.older)
 	default:
-		return firn.Errorf(firn.ErrDamaged, "%v; begin with the base before: --backup %s --at %s", err, p.older, at)
+		return firn.Errorf(firn.ErrDamaged, "%v; start from the previous base backup: --backup %s --at %s", err, p.older, at)
 	}
 }

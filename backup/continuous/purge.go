@@ -130,7 +130,7 @@ func (l *lead) awaitDrop(ctx context.Context, alive func()) error {
 	limited, cancel := context.WithTimeout(ctx, uploadWait)
 	defer cancel()
 	if err := l.awaitUpload(limited); limited.Err() != nil {
-		return firn.Errorf(firn.ErrUnavailable, "the bucket has not taken the last entries within %v; purge again when it has caught up", uploadWait)
+		return firn.Errorf(firn.ErrUnavailable, "the latest entries were not uploaded to the bucket within %v; purge again when the backup has caught up", uploadWait)
 	} else if err != nil {
 		return err
 	}

@@ -22,7 +22,7 @@ type responder struct {
 func (r *responder) tasks() []task.Task {
 	newTask := func(name string, work func(context.Context) error, result *error) task.Task {
 		return task.Task{
-			Name: name, Delay: r.tick(), Step: task.Every(r.tick(), work), Retry: r.retry(), Warning: "this node has trouble with the archive",
+			Name: name, Delay: r.tick(), Step: task.Every(r.tick(), work), Retry: r.retry(), Warning: "an archive operation failed on this node",
 			Report: func(err error) {
 				r.mu.Lock()
 				defer r.mu.Unlock()

@@ -90,10 +90,10 @@ func adviceOn(rules bucket.Rules, deletions string) string {
 	}
 	if rules.Expiry != "" {
 		all = append(all, fmt.Sprintf("a lifecycle rule of the bucket removes or freezes objects (%s). New backups need old objects, so they may become impossible to restore: "+
-			"take the rule off this prefix. Firn itself removes what is older than --bucket-keep", rules.Expiry))
+			"remove the rule from this prefix. Firn itself removes what is older than --bucket-keep", rules.Expiry))
 	}
 	if rules.Unclear != "" {
-		all = append(all, rules.Unclear+". It may delete or freeze objects that backups need: take the rule off this prefix")
+		all = append(all, rules.Unclear+". It may delete or freeze objects that backups need: remove the rule from this prefix")
 	}
 	if rules.Refused != "" {
 		all = append(all, "settings of the bucket cannot be read: "+rules.Refused+". So Firn cannot tell whether the provider deletes, freezes or keeps objects. "+
@@ -114,12 +114,12 @@ func (a *archiver) checkExpiry(ctx context.Context) error {
 			return err
 		}
 		if rules.Unknown && a.rulesAt.IsZero() {
-			a.Logger.Warn("the bucket does not tell its lifecycle rules; make sure that none deletes or freezes objects, because the archive has no other copy")
+			a.Logger.Warn("cannot read the bucket's lifecycle rules; make sure that none deletes or freezes objects, because the archive has no other copy")
 		}
 		a.rules, a.rulesAt = rules, a.Now()
 	}
 	if danger := cmp.Or(a.rules.Expiry, a.rules.Unclear); danger != "" && !planted.Is(planted.ArchivedUnderExpiry) {
-		return firn.Errorf(firn.ErrInvalid, "no layer is archived, because %s; take the rule off this prefix", danger)
+		return firn.Errorf(firn.ErrInvalid, "no layer is archived, because %s; remove the rule from this prefix", danger)
 	}
 	return nil
 }

@@ -45,7 +45,7 @@ func (s Settings) Differences(flags Settings) string {
 	}
 	var all []string
 	if flags.URL != s.URL {
-		all = append(all, "another --bucket than the cluster")
+		all = append(all, "a --bucket that differs from the cluster's")
 	}
 	if s.Encrypted && !flags.Encrypted {
 		all = append(all, "no --bucket-key, although the cluster's backups are encrypted")
@@ -105,9 +105,9 @@ func (e *env) checkFlags() error {
 	case err != nil:
 		return err
 	case url == r.ParentURL:
-		return firn.Errorf(firn.ErrInvalid, "%s is for the backups of the cluster of which this one is a copy, so nothing is written there; give the copy a prefix of its own, or no --bucket", url)
+		return firn.Errorf(firn.ErrInvalid, "%s holds the backups of the cluster that this one was copied from, so nothing is written there; run the copy with its own prefix, or without --bucket", url)
 	case url == r.Settings.URL && r.Settings.Encrypted && !e.Encrypted:
-		return firn.Errorf(firn.ErrInvalid, "%s is encrypted, and this node has no --bucket-key, so it writes nothing there; give it the key. If you have decrypted the prefix, run firn bucket confirm", url)
+		return firn.Errorf(firn.ErrInvalid, "%s is encrypted, and this node has no --bucket-key, so it writes nothing there; restart it with the key. If you have decrypted the prefix, run firn bucket confirm", url)
 	}
 	return nil
 }
@@ -149,7 +149,7 @@ func (l *lead) rememberSettings(ctx context.Context) error {
 		return err
 	}
 	if r.Settings != before {
-		l.Logger.Info("the cluster remembers the settings of its bucket", "url", r.Settings.URL, "encrypted", r.Settings.Encrypted, "keep", durationText(r.Settings.Keep))
+		l.Logger.Info("saved the cluster's bucket settings", "url", r.Settings.URL, "encrypted", r.Settings.Encrypted, "keep", durationText(r.Settings.Keep))
 	}
 	return nil
 }
@@ -177,7 +177,7 @@ func (s Settings) effectsOf(next Settings, at time.Time) (all []string) {
 }
 
 func expiryEffect(keep time.Duration, at time.Time) string {
-	return fmt.Sprintf("the backups for restores to before %s are deleted", timeText(at.Add(-keep)))
+	return fmt.Sprintf("the backups needed to restore to a time before %s are deleted", timeText(at.Add(-keep)))
 }
 
 // SettingsWarnings names the members whose flags are not the cluster's settings, beginning with this
@@ -228,7 +228,7 @@ func Confirm(ctx context.Context, e *engine.Engine, leader Replica, flags Settin
 	}
 	for _, m := range leader.Members() {
 		if m.Up && m.report().Flags != flags {
-			return nil, firn.Errorf(firn.ErrConflict, "the member %s has other flags for the bucket than the leader; give all nodes the same first. firn status shows the differences", m.ID)
+			return nil, firn.Errorf(firn.ErrConflict, "the bucket flags of the member %s differ from the leader's; use the same flags on all nodes first. firn status shows the differences", m.ID)
 		}
 	}
 	if flags.URL != "" {

@@ -90,7 +90,7 @@ func (l *lead) uploadNext(ctx context.Context, body []byte, marks []mark) (_ []b
 // short of space, a purge has removed them, or the backup was switched off.
 func (l *lead) skipGap(from uint64) {
 	to := l.Engine.Mark().Index
-	l.Logger.Warn("the backup to the bucket has a gap, and continues with a new base", "first_index", from, "last_index", to)
+	l.Logger.Warn("the backup to the bucket has a gap, and continues with a new base backup", "first_index", from, "last_index", to)
 	l.change(func() { l.setUploaded(to) })
 	wake(l.woken)
 }
@@ -117,4 +117,4 @@ func (l *lead) awaitUpload(ctx context.Context) error {
 	}
 }
 
-var errNotLeading = firn.Errorf(firn.ErrUnavailable, "this node no longer leads; try again")
+var errNotLeading = firn.Errorf(firn.ErrUnavailable, "this node is no longer the leader; try again")

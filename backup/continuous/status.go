@@ -132,7 +132,7 @@ func (b *Backer) Status() Status {
 }
 
 func (s *Status) erasuresWarning() string {
-	return fmt.Sprintf("erasures may be missing in the bucket (%d), and a restore would not repeat those: until it has caught up, save the output of firn erase list -o json", s.ErasuresMissing)
+	return fmt.Sprintf("erasures may be missing from the bucket (%d), and a restore would not reapply them; until the backup catches up, save the output of firn erase list -o json", s.ErasuresMissing)
 }
 
 // reported returns the state by the newest report, and the number of erasures that are uploaded.
@@ -147,7 +147,7 @@ func (b *Backer) reported() (_ Status, erasures int) {
 	s.Trouble = b.troubleWithChecks(now)
 	s.Archive.Trouble = cmp.Or(ownFailure, s.Archive.Trouble)
 	if b.lead == nil && now.Sub(b.heard) > unheardMax {
-		s.Trouble = "no leader uploads to this bucket: there is none, or it has another --bucket; give all nodes the same"
+		s.Trouble = "nothing is uploaded to this bucket: there is no leader, or it has a different --bucket; use the same --bucket on all nodes"
 	}
 	return s, b.report.Erasures
 }
@@ -163,9 +163,9 @@ func (b *Backer) troubleWithChecks(now time.Time) string {
 	case r.CheckFailure != "":
 		return "the check of the bucket has failed: " + r.CheckFailure
 	case r.Checked.IsZero() && now.Sub(b.started) > unheardMax:
-		return "the bucket has not been checked yet, so its backups may be incomplete: it answers slowly, has a long log, or the leader runs an earlier release. firn bucket verify checks it"
+		return "the bucket has not been checked yet, so its backups may be incomplete: it responds slowly, has a long log, or the leader runs an earlier release. firn bucket verify checks it"
 	case !r.Checked.IsZero() && now.Sub(r.Checked) > checkOverdue:
-		return fmt.Sprintf("the bucket was last checked at %s, and the next check is overdue: it answers slowly, or a new leader lists a long log. firn bucket verify checks it", timeText(r.Checked))
+		return fmt.Sprintf("the bucket was last checked at %s, and the next check is overdue: it responds slowly, or a new leader lists a long log. firn bucket verify checks it", timeText(r.Checked))
 	}
 	return ""
 }
@@ -178,7 +178,7 @@ func (b *Backer) Warnings() (all []string) {
 	s := b.Status()
 	switch {
 	case s.Trouble != "":
-		all = append(all, fmt.Sprintf("the backup to the bucket has trouble, and lags by %v; firn bucket status says what to do", s.Lag.Round(time.Second)))
+		all = append(all, fmt.Sprintf("the backup to the bucket has an error, and lags by %v; see firn bucket status", s.Lag.Round(time.Second)))
 	case s.Lag > b.Every+lagMax:
 		all = append(all, fmt.Sprintf("the backup to the bucket lags by %v; see firn bucket status", s.Lag.Round(time.Second)))
 	}
@@ -186,10 +186,10 @@ func (b *Backer) Warnings() (all []string) {
 		all = append(all, s.erasuresWarning())
 	}
 	if s.Stranded {
-		all = append(all, "the newest events cannot be restored from the bucket until its next base is finished")
+		all = append(all, "the newest events cannot be restored from the bucket until its next base backup is finished")
 	}
 	if s.Archive.Trouble != "" {
-		all = append(all, "the archive has trouble; firn bucket status says what to do")
+		all = append(all, "the archive has an error; see firn bucket status")
 	}
 	if s.Objection != "" {
 		all = append(all, s.Objection)

@@ -112,7 +112,7 @@ func openToWrite(ctx context.Context, b bucket.Bucket, own History) (*Store, err
 		return nil, err
 	}
 	if !owner.IsZero() && owner != own.Cluster {
-		return nil, firn.Errorf(firn.ErrInvalid, "%s holds the backups of cluster %v, and this is cluster %v; give each cluster a prefix of its own", b, owner, own.Cluster)
+		return nil, firn.Errorf(firn.ErrInvalid, "%s holds the backups of cluster %v, and this is cluster %v; use a separate prefix for each cluster", b, owner, own.Cluster)
 	}
 	fault := (&Store{bucket: b}).errMissing(own.marker())
 	if i := slices.IndexFunc(all, func(h History) bool { return h.marker() == own.marker() }); i >= 0 {
@@ -143,7 +143,7 @@ func (s *Store) checkMarker(ctx context.Context) error {
 		return s.errDamaged(s.marker(), "it is not JSON")
 	}
 	if is.Format != format {
-		return firn.Errorf(firn.ErrUnsupported, "the backups in %s have format %d; this release knows format %d: use a later release", s.bucket, is.Format, format)
+		return firn.Errorf(firn.ErrUnsupported, "the backups in %s have format %d; this release supports format %d: use a later release", s.bucket, is.Format, format)
 	}
 	return nil
 }
@@ -261,7 +261,7 @@ func (s *Store) errMissing(name string) error {
 }
 
 func (s *Store) errDamaged(name, format string, args ...any) error {
-	return firn.Errorf(firn.ErrDamaged, "the object %s is damaged: %s", s.url(name), fmt.Sprintf(format, args...))
+	return firn.Errorf(firn.ErrDamaged, "the object %s is corrupt: %s", s.url(name), fmt.Sprintf(format, args...))
 }
 
 // head returns a base's manifest without its files.

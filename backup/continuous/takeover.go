@@ -194,10 +194,10 @@ func (t *takeover) effects() []string {
 		all = append(all, fmt.Sprintf("the bucket's log after %v is deleted; it ends at %v", t.common, t.last))
 	}
 	for _, b := range t.bases {
-		all = append(all, fmt.Sprintf("the base %s is deleted", b.Name))
+		all = append(all, fmt.Sprintf("the base backup %s is deleted", b.Name))
 	}
 	for _, e := range t.erasures {
-		all = append(all, fmt.Sprintf("the erasure of the %s is deleted, because this cluster has not made it; erase again if the request was real", e.Target()))
+		all = append(all, fmt.Sprintf("the erasure of the %s is deleted, because this cluster did not perform it; erase again if the request was real", e.Target()))
 	}
 	return all
 }
@@ -290,7 +290,7 @@ func (b *Backer) awaitRestorable(ctx context.Context, term uint64) error {
 				return l.awaitUpload(ctx)
 			}
 			if trouble := firstMessage(l.failure(owning), l.failure(shipping), l.failure(maintaining)); trouble != "" {
-				return firn.Errorf(firn.ErrConflict, "the history is claimed, but has no new base yet: %s; see firn bucket status", trouble)
+				return firn.Errorf(firn.ErrConflict, "the history is claimed, but has no new base backup yet: %s; see firn bucket status", trouble)
 			}
 			if l != asked {
 				asked = l

@@ -120,7 +120,7 @@ func (s *Store) checkOneWriter(ctx context.Context, to firn.Position) error {
 		return nil
 	}
 	return firn.Errorf(firn.ErrDamaged, "two clusters from copies of one disk have written to the history %v, so its newest events may be those of either; "+
-		"run firn bucket claim on the one that is production. Without that, %s; the other cluster's erasures are then repeated too, unless you give --skip-erasure", s.ID, lastGood(Point{Position: common}))
+		"run firn bucket claim on the one that is production. Without that, %s; the other cluster's erasures are then reapplied too, unless you pass --skip-erasure", s.ID, lastGood(Point{Position: common}))
 }
 
 // Dispute says why the history's backups may be those of a copy; "" if nobody has said so.
@@ -141,5 +141,5 @@ func (s *Store) CheckClaim(ctx context.Context, claim firn.ID) error {
 		return err
 	}
 	return firn.Errorf(firn.ErrConflict, "%s has the continuous backup of history %v, and this cluster has not proved that it is its own; nothing was written. "+
-		"See firn bucket status, or give single backups a prefix of their own", s.bucket, s.ID)
+		"See firn bucket status, or use a separate prefix for one-off backups", s.bucket, s.ID)
 }

@@ -64,7 +64,7 @@ func (r *Repository[S]) loadToDecide(ctx context.Context, id string) (a Aggregat
 func (r *Repository[S]) checkConflicts() error {
 	switch {
 	case len(r.conflicts[0].Types) == 0:
-		return firn.Errorf(firn.ErrInvalid, "ConflictsWith names no type; name at least one, or append without a decision")
+		return firn.Errorf(firn.ErrInvalid, "ConflictsWith has no types; add at least one, or append without a decision")
 	case r.kind.Last:
 		return firn.Errorf(firn.ErrInvalid, "the aggregate %q depends on its last event, so every type conflicts; leave out ConflictsWith", r.kind.Category)
 	}

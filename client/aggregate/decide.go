@@ -80,7 +80,7 @@ func (r *Repository[S]) SavePlan(ctx context.Context, a Aggregate[S], plan Plan)
 // savePlan expects the aggregate's exact revision, unless conditions take its place.
 func (r *Repository[S]) savePlan(ctx context.Context, a Aggregate[S], plan Plan, c command, conditions []firn.Write) (Aggregate[S], firn.Appended, error) {
 	if i := slices.IndexFunc(plan.Schedules, func(w firn.Write) bool { return w.Schedule == nil }); i >= 0 {
-		return a, firn.Appended{}, firn.Errorf(firn.ErrInvalid, "Schedules[%d] of the plan for %s changes no schedule; pass what is to be appended later to firn.ScheduleIn", i, a.Stream)
+		return a, firn.Appended{}, firn.Errorf(firn.ErrInvalid, "Schedules[%d] of the plan for %s is not a schedule change; wrap writes for later in firn.ScheduleIn", i, a.Stream)
 	}
 	if plan.empty() {
 		return a, firn.Appended{}, nil

@@ -51,7 +51,7 @@ func inputFingerprint(command firn.ID, input any) (firn.ID, error) {
 		return firn.ID{}, nil
 	}
 	if command.IsZero() {
-		return firn.ID{}, firn.Errorf(firn.ErrInvalid, "the decision has an input but no command id; give it one")
+		return firn.ID{}, firn.Errorf(firn.ErrInvalid, "the decision has an input but no command id; set one")
 	}
 	text, err := json.Marshal(input)
 	if err != nil {

@@ -149,7 +149,7 @@ func (c storedCommand) result(ctx context.Context, firsts []firn.Event) (firn.Ap
 }
 
 func (c command) reusedAt(p firn.Position) error {
-	reused := firn.Errorf(firn.ErrIDReused, "command %s was carried out at position %d, with another decision; give a new command a new id", c.id, p)
+	reused := firn.Errorf(firn.ErrIDReused, "command %s was already applied at position %d, with a different decision; use a new id for a new command", c.id, p)
 	reused.Positions = []firn.Position{p}
 	return reused
 }

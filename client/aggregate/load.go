@@ -56,7 +56,7 @@ func (r *Repository[S]) LoadAt(ctx context.Context, id string, at firn.Point) (A
 			return Aggregate[S]{}, err
 		}
 		if try >= r.options.Tries {
-			conflict := firn.Errorf(firn.ErrConflict, "stream %q lost events during each of %d loads; try again, or raise Options.Tries: %v", a.Stream, try, overtaken)
+			conflict := firn.Errorf(firn.ErrConflict, "events were removed from stream %q during each of %d loads; try again, or raise Options.Tries: %v", a.Stream, try, overtaken)
 			conflict.Stream = a.Stream
 			return Aggregate[S]{}, conflict
 		}

@@ -17,7 +17,7 @@ type states interface {
 func (r *Repository[S]) loadFold(ctx context.Context, a *Aggregate[S], at firn.Point) error {
 	store, ok := r.store.(states)
 	if !ok {
-		return firn.Errorf(firn.ErrUnsupported, "the store computes no declared folds, such as %q; use a client or an embedded node, or give the type an Apply instead", r.kind.Fold)
+		return firn.Errorf(firn.ErrUnsupported, "this store does not support declared folds, such as %q; use a client or an embedded node, or set Apply on the type instead", r.kind.Fold)
 	}
 	s, err := store.State(ctx, firn.StateQuery{Stream: a.Stream, Fold: r.kind.Fold, At: at})
 	if errors.Is(err, firn.ErrDeleted) {

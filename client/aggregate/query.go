@@ -116,7 +116,7 @@ func (q Query[S]) foldOnce(ctx context.Context, store firn.Store, command firn.I
 		return f, err
 	}
 	if q.Apply == nil {
-		return f, firn.Errorf(firn.ErrInvalid, "the query has no Apply; give it a function that returns the state after an event")
+		return f, firn.Errorf(firn.ErrInvalid, "the query has no Apply; set it to a function that returns the state after an event")
 	}
 	if q.Initial != nil {
 		f.state = q.Initial()

@@ -57,7 +57,7 @@ func (t *Type[S]) check() error {
 		return firn.Errorf(firn.ErrInvalid, "the aggregate %q loads only its last event, and needs no snapshots; leave out Version", t.Category)
 	}
 	if (t.Encode == nil) != (t.Decode == nil) {
-		return firn.Errorf(firn.ErrInvalid, "the aggregate %q has one of Encode and Decode; give both or none", t.Category)
+		return firn.Errorf(firn.ErrInvalid, "the aggregate %q has only one of Encode and Decode; set both or neither", t.Category)
 	}
 	return nil
 }

@@ -97,7 +97,7 @@ func (p *process) awaitReady(log *transcript) (output string, _ error) {
 		hasEnded := p.endsWithin(startPoll)
 		output = log.String()
 		if hasEnded {
-			return output, fmt.Errorf("firn up ended before it was ready: %v", p.cmd.ProcessState)
+			return output, fmt.Errorf("firn up exited before it was ready: %v", p.cmd.ProcessState)
 		}
 		if readyLine.MatchString(output) {
 			p.nodes = nodesIn(output)

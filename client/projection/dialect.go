@@ -28,7 +28,7 @@ func ask(ctx context.Context, db *sql.DB) (dialect, error) {
 	if other == nil {
 		return sqlite, nil
 	}
-	return 0, fmt.Errorf("this is neither PostgreSQL nor SQLite, or it does not answer: %w", errors.Join(err, other))
+	return 0, fmt.Errorf("the database is neither PostgreSQL nor SQLite, or does not respond: %w", errors.Join(err, other))
 }
 
 // numbered returns a statement with ?1, ?2 … instead of $1, $2 …. To SQLite, $2 is

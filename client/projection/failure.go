@@ -32,7 +32,7 @@ type HandlerError struct {
 }
 
 func (e *HandlerError) Error() string {
-	return fmt.Sprintf("projection %s: the handler of %s failed %d times at position %d, stream %q revision %d; correct it and run again, it goes on with this event: %v",
+	return fmt.Sprintf("projection %s: the handler of %s failed %d times at position %d, stream %q revision %d; fix it and run again to resume at this event: %v",
 		e.Projection, e.Type, e.Attempts, e.Position, e.Stream, e.Revision, e.Err)
 }
 

@@ -53,7 +53,7 @@ func (o Options) check() (Options, []error) {
 		{"Attempts", &o.Attempts, 8},
 	} {
 		if *n.value < 0 {
-			faults = append(faults, fmt.Errorf("%s is %d; want 1 or more", n.name, *n.value))
+			faults = append(faults, fmt.Errorf("%s is %d; it must be at least 1", n.name, *n.value))
 		}
 		if *n.value == 0 {
 			*n.value = n.otherwise
@@ -71,7 +71,7 @@ func (o Options) check() (Options, []error) {
 		{"DropAfter", &o.DropAfter, time.Minute},
 	} {
 		if *d.value < 0 {
-			faults = append(faults, fmt.Errorf("%s is %v; want more than 0", d.name, *d.value))
+			faults = append(faults, fmt.Errorf("%s is %v; it must be greater than 0", d.name, *d.value))
 		}
 		if *d.value == 0 {
 			*d.value = d.otherwise

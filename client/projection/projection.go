@@ -88,23 +88,23 @@ func (p Projection) check() (Projection, []error) {
 			if i > 0 {
 				what = "the table's name"
 			}
-			faults = append(faults, fmt.Errorf("%s is %.64q; want lower-case letters, digits and _, not beginning with a digit, at most 48 bytes", what, name))
+			faults = append(faults, fmt.Errorf("%s is %.64q; it must be at most 48 bytes of lower-case letters, digits and _, and not begin with a digit", what, name))
 		}
 	}
 	if len(p.Tables) == 0 {
-		faults = append(faults, errors.New("there are no Tables; name those that Setup makes"))
+		faults = append(faults, errors.New("the Tables field is required; list the tables that Setup creates"))
 	}
 	if p.Setup == nil {
-		faults = append(faults, errors.New("there is no Setup, which makes the tables"))
+		faults = append(faults, errors.New("a Setup function is required to create the tables"))
 	}
 	if len(p.On) == 0 && p.Otherwise == nil && p.OnLife == nil && p.OnErasure == nil {
 		faults = append(faults, errors.New("there is no handler; set On, Otherwise, OnLife or OnErasure"))
 	}
 	if p.Query.From.Kind() == firn.PointEnd {
-		faults = append(faults, errors.New("the query's From is the end, which is another place after a crash; give the position behind what Head returns"))
+		faults = append(faults, errors.New("the query's From cannot be the end, because the end moves between restarts; use the position after the one that Head returns"))
 	}
 	if !p.Query.History.IsZero() {
-		faults = append(faults, errors.New("the query's History is set; the runner keeps the history with its checkpoint"))
+		faults = append(faults, errors.New("the query's History must not be set; the runner stores the history with its checkpoint"))
 	}
 	if err := p.Query.CheckSubscribe(); err != nil {
 		faults = append(faults, fmt.Errorf("the query: %w", err))

@@ -105,7 +105,7 @@ func (r *Runner) project(ctx context.Context, s set, shown *state, once bool) er
 	if s.state == building {
 		return errors.Join(errMoved, drop(ctx, r.db, &s))
 	}
-	return firn.Errorf(firn.ErrOtherHistory, "projection %s was fed from history %s up to position %d, and the store has another history behind that: it was restored or recovered. Rebuild the projection (Runner.Rebuild, or a higher Version): %v",
+	return firn.Errorf(firn.ErrOtherHistory, "projection %s was built from history %s up to position %d, but the store was restored or recovered, and has a different history; rebuild the projection (Runner.Rebuild, or a higher Version): %v",
 		r.p.Name, s.history, s.position, err)
 }
 
@@ -130,7 +130,7 @@ func (r *Runner) find(ctx context.Context, anew bool) (found set, err error) {
 		}
 		switch old := oneServing(all); {
 		case old != nil && old.version > r.p.Version:
-			return fmt.Errorf("projection %s, version %d, is served in version %d: %w", r.p.Name, r.p.Version, old.version, ErrSuperseded)
+			return fmt.Errorf("projection %s has version %d, but version %d is already live: %w", r.p.Name, r.p.Version, old.version, ErrSuperseded)
 		case old != nil && old.version == r.p.Version && !anew:
 			found = *old
 		case old == nil && !anew && found.number == 0:

@@ -110,7 +110,7 @@ func (s *Store) Load(ctx context.Context, q firn.LoadQuery) (firn.Loaded, error)
 func (s *Store) State(ctx context.Context, q firn.StateQuery) (firn.StreamState, error) {
 	history, ok := s.Traced.(firn.History)
 	if !ok {
-		return firn.StreamState{}, firn.Errorf(firn.ErrUnsupported, "the wrapped store computes no states; wrap a client or an embedded node")
+		return firn.StreamState{}, firn.Errorf(firn.ErrUnsupported, "the wrapped store cannot compute states; wrap a client or an embedded node")
 	}
 	ctx, span := s.o.Tracer.Start(ctx, "firn state", trace.WithSpanKind(trace.SpanKindClient), trace.WithAttributes(attribute.String("firn.stream", q.Stream)))
 	state, err := history.State(ctx, q)

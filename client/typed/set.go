@@ -61,13 +61,13 @@ func MustSet[E any](declarations ...Declaration) *Set[E] {
 func (s *Set[E]) check(d Declaration) error {
 	switch {
 	case d.name == "":
-		return firn.Errorf(firn.ErrInvalid, "%v has no event type; give the name under which its events are stored", d.data)
+		return firn.Errorf(firn.ErrInvalid, "%v has no event type; specify the name under which its events are stored", d.data)
 	case d.schema == 0:
 		return firn.Errorf(firn.ErrInvalid, "the schema version of %s is 0; versions count from 1", d.name)
 	case d.data.Kind() != reflect.Struct:
 		return firn.Errorf(firn.ErrInvalid, "the data of %s is %v; declare a struct", d.name, d.data)
 	case !d.data.AssignableTo(reflect.TypeFor[E]()):
-		return firn.Errorf(firn.ErrInvalid, "%v does not implement %v; give it the methods, with a value receiver", d.data, reflect.TypeFor[E]())
+		return firn.Errorf(firn.ErrInvalid, "%v does not implement %v; add the methods, with a value receiver", d.data, reflect.TypeFor[E]())
 	}
 	if _, ok := s.byStruct[d.data]; ok {
 		return firn.Errorf(firn.ErrInvalid, "%v is declared twice; give each type and version its own struct", d.data)
@@ -82,7 +82,7 @@ func (s *Set[E]) check(d Declaration) error {
 func (s *Set[E]) Draft(data E) (firn.Draft, error) {
 	d, ok := s.byStruct[reflect.TypeOf(data)]
 	if !ok {
-		return firn.Draft{}, firn.Errorf(firn.ErrInvalid, "%T is not declared; give a declared struct, by value", data)
+		return firn.Draft{}, firn.Errorf(firn.ErrInvalid, "%T is not declared; pass a declared struct, by value", data)
 	}
 	// Through a pointer, encoding/json also finds the marshalers that have a pointer receiver.
 	pointer := reflect.New(d.data)

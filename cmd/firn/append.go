@@ -91,7 +91,7 @@ for schedules.`,
 				o.stream = words[0]
 			}
 			if o.each && !o.stdin {
-				return usage("--each is for --stdin")
+				return usage("--each requires --stdin")
 			}
 			defaults, err := o.line(cmd.Flags())
 			if err != nil {
@@ -100,7 +100,7 @@ for schedules.`,
 			if o.occurred != "" {
 				at, err := c.parsePoint("--occurred", o.occurred, false)
 				if err == nil && at.Kind() != firn.PointMoment {
-					err = usage("--occurred %s: want a timestamp, like 2026-03-01T14:32:07Z", o.occurred)
+					err = usage("--occurred %s is not a timestamp; use one such as 2026-03-01T14:32:07Z", o.occurred)
 				}
 				if err != nil {
 					return err
@@ -163,18 +163,18 @@ func (o *appendOptions) line(f *pflag.FlagSet) (l appendLine, err error) {
 	}
 	for _, given := range []struct{ flag, text string }{{"--data", o.data}, {"--metadata", o.metadata}} {
 		if given.text != "" && !jsonline.Valid([]byte(given.text)) {
-			return l, usage("%s %.64q is not JSON; a JSON string needs its quotes inside the shell's: '\"text\"'", given.flag, given.text)
+			return l, usage("%s %.64q is not JSON; for a JSON string, put double quotes inside the shell's quotes: '\"text\"'", given.flag, given.text)
 		}
 	}
 	if !o.stdin {
 		if o.stream == "" {
-			return l, usage("STREAM is missing; usage: firn append STREAM --type T [--data JSON]")
+			return l, usage("STREAM is required; usage: firn append STREAM --type T [--data JSON]")
 		}
 		if o.typ == "" {
-			return l, usage("--type is missing: the event's type")
+			return l, usage("--type is required; specify the event type, such as OrderPlaced")
 		}
 	} else if o.id != "" {
-		return l, usage("--id names one event; with --stdin put the id into the line")
+		return l, usage("--id cannot be combined with --stdin; put an id in each line instead")
 	}
 	return l, nil
 }
@@ -199,7 +199,7 @@ func runAppend(s *session, l appendLine) error {
 func (s *session) claimActor(d *firn.Draft, actor string) {
 	d.SetActor(actor)
 	if metadata := bytes.TrimSpace(d.Metadata); actor != "" && metadata[0] != '{' {
-		fmt.Fprintf(s.err, "firn: the actor %s is left out: it is a field of the metadata, which is no object here\n", actor)
+		fmt.Fprintf(s.err, "firn: the actor %s is not stored, because the metadata is not a JSON object\n", actor)
 	}
 }
 

@@ -33,7 +33,7 @@ func runAppendLines(s *session, defaults appendLine, separately bool) error {
 	}
 	return s.readLines(defaults, func(number int, l appendLine) error {
 		if l.Write.Condition != nil {
-			return usage("line %d is a condition, which with --each would guard no other line; leave out --each", number)
+			return usage("line %d is a condition, which would not apply to any other line with --each; omit --each", number)
 		}
 		s.patience.Moved()
 		defer s.patience.Rest()
@@ -50,12 +50,12 @@ func (s *session) readAllLines(defaults appendLine) (lines []appendLine, err err
 		case len(lines) <= firn.AppendEventsMax:
 			return nil
 		case defaults.Scheduled:
-			return usage("more than %d lines; one schedule holds no more, so set several", firn.AppendEventsMax)
+			return usage("the input has more than %d lines, the limit for one schedule; split it into several schedules", firn.AppendEventsMax)
 		}
-		return usage("more than %d lines; one atomic append holds no more. With --each every line is an append of its own", firn.AppendEventsMax)
+		return usage("the input has more than %d lines, the limit for one atomic append; use --each to append each line separately", firn.AppendEventsMax)
 	})
 	if err == nil && len(lines) == 0 {
-		err = usage("standard input has no lines; give one JSON object per line")
+		err = usage("standard input has no lines; pass one JSON object per line")
 	}
 	return lines, err
 }
@@ -65,7 +65,7 @@ func (s *session) readLines(defaults appendLine, take func(number int, l appendL
 	defer s.patience.Moved()
 	return textfile.Lines(s.in, appendLineBytesMax, func(number int, text []byte, tooLong bool) error {
 		if tooLong {
-			return usage("line %d has more than %d MiB; an event holds at most %d MiB", number, appendLineBytesMax>>20, firn.EventBytesMax>>20)
+			return usage("line %d is larger than %d MiB; the limit for an event is %d MiB", number, appendLineBytesMax>>20, firn.EventBytesMax>>20)
 		}
 		l, err := parseAppendLine(text, defaults)
 		switch {
@@ -116,7 +116,7 @@ func withUnless(lines []appendLine) ([]appendLine, error) {
 		}
 	}
 	if len(written) == 0 {
-		return nil, usage(`--unless-has is about the streams that get an event, but no line is an event; give the line {"unless_has": […], "stream": …} instead`)
+		return nil, usage(`--unless-has applies to the streams that are appended to, but no line is an event; use the line {"unless_has": […], "stream": …} instead`)
 	}
 	return lines, nil
 }

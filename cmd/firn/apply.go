@@ -64,7 +64,7 @@ See docs/guides/deploying.md, and docs/reference/apply.md for the file format.`,
 				return err
 			}
 			if len(set.Items) == 0 {
-				return usage("%s defines nothing; firn test runs tests", words[0])
+				return usage("%s contains no definitions; to run tests, use firn test", words[0])
 			}
 			o.timed = cmd.Flags().Changed("timeout")
 			return c.connected(cmd, func(s *session) error { return o.run(s, set) })
@@ -85,11 +85,11 @@ func (o *applyOptions) check() error {
 	const examplesMax = 1000
 	switch {
 	case o.export && (o.dryRun || o.all || o.yes || o.exitCode || bool(o.strict)):
-		return usage("--export only writes files; give it without --dry-run, --all, --yes, --exit-code and --fail-on-warning")
+		return usage("--export cannot be combined with --dry-run, --all, --yes, --exit-code or --fail-on-warning")
 	case o.exitCode && !o.dryRun:
-		return usage("--exit-code is for --dry-run")
+		return usage("--exit-code requires --dry-run")
 	case o.examples < 0 || o.examples > examplesMax:
-		return usage("--examples %d; give 0 to %d", o.examples, examplesMax)
+		return usage("--examples %d is out of range; use 0 to %d", o.examples, examplesMax)
 	}
 	return nil
 }
@@ -143,7 +143,7 @@ func (o *applyOptions) approve(s *session, plan *deploy.Plan) error {
 		return fmt.Errorf("%w; nothing was changed", err)
 	}
 	if bool(o.strict) && plan.Sampled && !o.all {
-		return errors.New("--fail-on-warning needs every event, but the plan has read only a sample; nothing was changed, so add --all")
+		return errors.New("--fail-on-warning needs every event, but the plan read only a sample, so nothing was changed; add --all")
 	}
 	harms := plural(plan.Harms(), "harmful effect")
 	switch {

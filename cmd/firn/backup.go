@@ -96,7 +96,7 @@ func completeBackupVerb(c *console, cmd *cobra.Command) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, words []string) error {
 		if len(words) == 0 {
 			if _, err := os.Stat(verb); err != nil {
-				fmt.Fprintf(c.err, "firn: no DIR follows, so %[1]s is the name of the directory; for the command, say firn backup %[1]s DIR\n", verb)
+				fmt.Fprintf(c.err, "firn: treating %[1]s as a directory name, because no DIR follows; for the subcommand, run firn backup %[1]s DIR\n", verb)
 			}
 			return o.run(c, cmd, verb)
 		}
@@ -104,10 +104,10 @@ func completeBackupVerb(c *console, cmd *cobra.Command) *cobra.Command {
 			return err
 		}
 		if o.list || o.verify {
-			return usage("firn backup %s takes neither --list nor --verify; say firn backup list DIR or firn backup verify DIR", verb)
+			return usage("firn backup %s does not accept --list or --verify; use firn backup list DIR or firn backup verify DIR", verb)
 		}
 		if verb != "create" && takesBackup(cmd) {
-			return usage("firn backup %s looks at what is in %s, without a node; leave out --addr, --keep, --local and --rate", verb, words[0])
+			return usage("firn backup %s reads %s directly, without a node; omit --addr, --keep, --local and --rate", verb, words[0])
 		}
 		o.list, o.verify = verb == "list", verb == "verify"
 		return o.run(c, cmd, words[0])
@@ -136,9 +136,9 @@ func takesBackup(cmd *cobra.Command) bool {
 func (o *backupOptions) run(c *console, cmd *cobra.Command, name string) error {
 	switch looks := o.list || o.verify; {
 	case o.list && o.verify || looks && takesBackup(cmd):
-		return usage("--list and --verify look at what is in %s, without a node, and go with no other flag", name)
+		return usage("--list and --verify read %s directly, without a node, and cannot be combined with other flags", name)
 	case cmd.Flags().Changed("keep") && o.keep < 1:
-		return usage("--keep %d; keep at least 1", o.keep)
+		return usage("--keep must be at least 1, not %d", o.keep)
 	}
 	place, err := newBackupLocation(c, name, bucketHistory{Options: o.bucket})
 	switch {

@@ -18,7 +18,7 @@ func (o *backupOptions) clusterErasures(s *session) (all []firn.Erasure, asked t
 			all = append(all, e)
 		case errors.Is(err, firn.ErrUnsupported): // nothing can be erased while a node has an older release
 		case o.local: // it may be the last chance for a backup
-			fmt.Fprintf(s.err, "warning: the list of erasures beside the backups stays as it is: %v\n", err)
+			fmt.Fprintf(s.err, "warning: the list of erasures stored with the backups was not updated: %v\n", err)
 		default:
 			return nil, asked, err
 		}

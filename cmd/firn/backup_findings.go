@@ -23,7 +23,7 @@ func backupNamesField(key string, names []string) output.Field {
 // reportRepairs warns of corrupt files, and returns a field for each kind of finding.
 func (s *session) reportRepairs(place backupLocation, r backup.Repairs) (fields []output.Field) {
 	for _, file := range r.Files {
-		fmt.Fprintf(s.err, "warning: %s was corrupt or missing, and is repaired\n", file)
+		fmt.Fprintf(s.err, "warning: %s was corrupt or missing, and was repaired\n", file)
 	}
 	if len(r.Healed) > 0 {
 		fmt.Fprintf(s.err, "the repair also applies to the earlier backups %s\n", strings.Join(r.Healed, ", "))
@@ -54,6 +54,6 @@ func (s *session) reportUnproved(place backupLocation, m *backup.Manifest, unpro
 		fmt.Fprintf(s.err, "  %s: %s\n    to remove it: %s\n", b.Name, b.Reason, removal)
 		names = append(names, b.Name)
 	}
-	fmt.Fprintln(s.err, "if a copy of a disk is backed up here, give it a location of its own: firn restore takes the newest backup unless you give --backup, and repeats the erasures of both clusters")
+	fmt.Fprintln(s.err, "if a cluster started from a disk copy is backed up here, use a separate location for it: firn restore uses the newest backup unless you pass --backup, and reapplies the erasures of both clusters")
 	return []output.Field{backupNamesField("unproved", names)}
 }

@@ -177,11 +177,11 @@ func (o *benchOptions) check(cmd *cobra.Command) error {
 	own := cmd.Flags().Changed("nodes")
 	switch {
 	case own && o.nodes != 1 && o.nodes != 3:
-		return usage("--nodes %d; want 1 or 3", o.nodes)
+		return usage("--nodes must be 1 or 3, not %d", o.nodes)
 	case own && cmd.Flags().Changed("addr"):
-		return usage("--nodes starts a cluster and --addr names one; give one of the two")
+		return usage("--nodes starts a new cluster, so it cannot be combined with --addr")
 	case o.connections < 1 || o.connections > bench.ClientsMax:
-		return usage("--connections %d; give 1 to %d", o.connections, bench.ClientsMax)
+		return usage("--connections %d is out of range; use 1 to %d", o.connections, bench.ClientsMax)
 	}
 	return nil
 }
@@ -196,7 +196,7 @@ func (o *benchOptions) readNames() error {
 		return usage("--stream-names %s: %v", o.names, err)
 	}
 	if o.Filled = strings.Fields(string(text)); len(o.Filled) == 0 {
-		return usage("--stream-names %s is empty; give a file with one stream's name per line", o.names)
+		return usage("--stream-names %s is empty; use a file with one stream name per line", o.names)
 	}
 	return nil
 }
@@ -246,7 +246,7 @@ func (o *benchOptions) run(s *session, db store, addrs string) error {
 	}
 	o.Dir = o.dir
 	if bench.InMemory(o.dir) {
-		fmt.Fprintf(s.err, "firn: %s is in memory: its syncs cost nothing, and the baseline (floor) says nothing about a disk (--dir takes another directory)\n", o.dir)
+		fmt.Fprintf(s.err, "firn: %s is in memory, so the baseline (floor) does not measure disk syncs; choose another directory with --dir\n", o.dir)
 	}
 	o.Usage = func(ctx context.Context) (bench.Usage, error) { return nodesUsage(ctx, db) }
 	if _, err := o.Usage(s.ctx); err != nil {

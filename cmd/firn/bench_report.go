@@ -81,7 +81,7 @@ func nodesUsage(ctx context.Context, db measuredCluster) (sum bench.Usage, err e
 func processUsage(figures map[string]uint64) (u bench.Usage, err error) {
 	cpu, ok := figures["process_cpu_us"]
 	if !ok {
-		return u, firn.Errorf(firn.ErrUnsupported, "the node does not say what it uses")
+		return u, firn.Errorf(firn.ErrUnsupported, "the node does not report its resource usage")
 	}
 	u.CPU = time.Duration(cpu) * time.Microsecond
 	u.Memory = figures["process_memory_bytes"]

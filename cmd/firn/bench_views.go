@@ -65,11 +65,11 @@ See docs/reference/benchmarks.md for published results.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
 			case o.nodes != 1 && o.nodes != 3:
-				return usage("--nodes %d; want 1 or 3", o.nodes)
+				return usage("--nodes must be 1 or 3, not %d", o.nodes)
 			case cmd.Flags().Changed("addr"):
 				return usage("bench views starts its own nodes; leave out --addr")
 			case cmd.Flags().Changed("events") && !slices.Contains(o.Parts, bench.ViewPartInterleaved):
-				return usage("--events %d sizes only the part interleaved; name it in --parts", o.Events)
+				return usage("--events %d applies only to the interleaved part; add that to --parts", o.Events)
 			}
 			if err := o.Check(); err != nil {
 				return err

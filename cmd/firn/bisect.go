@@ -28,7 +28,7 @@ See docs/guides/time-travel.md.`
   firn bisect order-42 --where '.items | length > 3' --scan`
 	cmd.RunE = func(cmd *cobra.Command, words []string) error {
 		if q.Where == "" {
-			return usage("--where is missing: a jq expression, like '.balance < 0'")
+			return usage("--where is required; use a jq expression, such as '.balance < 0'")
 		}
 		var err error
 		if q.StateQuery, err = o.Query(c.nowFor(o.At), words[0]); err != nil {
@@ -73,17 +73,17 @@ func bisectNote(b *firn.Bisected, scanned bool) string {
 	case b.AtStart && b.Event.Revision > b.State.Begun:
 		return fmt.Sprintf("the condition already holds at revision %d, the first one searched", b.Event.Revision)
 	case b.Skipped > 0 && scanned && !b.Found:
-		return "the condition holds after none of the events that were searched"
+		return "the condition does not hold after any event that was searched"
 	case b.AtStart:
-		return "the condition holds after the first event already"
+		return "the condition already holds after the first event"
 	case b.Doubtful() && !scanned:
-		return fmt.Sprintf("the condition changes more than once: %d times among the states that were looked at; --scan finds the first event for sure", b.Changes)
+		return fmt.Sprintf("the condition changes more than once: %d times among the states that were checked; use --scan to be sure of finding the first event", b.Changes)
 	case !b.Found && b.Exact:
-		return "the condition holds after no event that the stream still shows"
+		return "the condition does not hold after any visible event of the stream"
 	case !b.Found:
-		return "the condition does not hold at the end, nor at any state that was looked at; --scan looks at every one"
+		return "the condition does not hold at the end, or in any state that was checked; use --scan to check every state"
 	case !b.AtEnd:
-		return "the condition does not hold any more at the end"
+		return "the condition no longer holds at the end"
 	}
 	return ""
 }

@@ -64,7 +64,7 @@ func (o *bucketDecision) complete(c *console, cmd *cobra.Command) *cobra.Command
 	cmd.Args = cmdline.Args()
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if !o.yes && !o.dryRun && !c.terminalIn {
-			return usage("--yes is missing; this may delete backups, and --dry-run says which")
+			return usage("--yes is required, because this may delete backups; --dry-run shows which")
 		}
 		return c.connected(cmd, o.run)
 	}

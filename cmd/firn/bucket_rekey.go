@@ -49,11 +49,11 @@ See docs/guides/backups.md.`,
 			o.bucket.URL = words[0]
 			switch {
 			case o.bucket.KeyFile == "":
-				return usage("--bucket-key is missing: a file with the new key in its first line, and the old keys after it")
+				return usage("--bucket-key is required; use a file with the new key on its first line, and the old keys after it")
 			case o.encrypt && o.decrypt:
-				return usage("--encrypt and --decrypt are both given; give one of them")
+				return usage("--encrypt cannot be combined with --decrypt")
 			case !o.yes && !o.dryRun && !c.terminalIn:
-				return usage("--yes is missing; a node with other keys cannot read the bucket afterwards")
+				return usage("--yes is required, because a node with other keys cannot read the bucket afterwards")
 			}
 			return c.local(cmd, o.run)
 		},
@@ -85,7 +85,7 @@ func (o *bucketRekeyOptions) run(s *session) error {
 	if o.decrypt {
 		rekey.To, goal = bucket.WithoutKey(b), "stored as plain text"
 	}
-	if err := s.confirm(o.yes || o.dryRun, fmt.Sprintf("Have all objects in %s %s?", b, goal)); err != nil {
+	if err := s.confirm(o.yes || o.dryRun, fmt.Sprintf("All objects in %s will be %s. Continue?", b, goal)); err != nil {
 		return err
 	}
 	pass := rekey.Rewrite
@@ -115,7 +115,7 @@ func (o *bucketRekeyOptions) report(s *session, done *continuous.Rekeyed, goal s
 	case o.dryRun:
 		fmt.Fprintln(s.err, left)
 	default:
-		return firn.Errorf(firn.ErrConflict, "%s, because a node or a job has written them meanwhile; correct its --bucket-key, and run this command again", left)
+		return firn.Errorf(firn.ErrConflict, "%s, because a node or a job wrote them in the meantime; correct its --bucket-key, and run this command again", left)
 	}
 	return nil
 }

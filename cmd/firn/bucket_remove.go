@@ -55,10 +55,10 @@ If the command is interrupted, run it again. See docs/guides/restoring.md.`,
 		RunE: func(cmd *cobra.Command, words []string) error {
 			o.history.URL, o.history.id = words[0], words[1]
 			if new(firn.ID).UnmarshalText([]byte(words[1])) != nil || words[1] == "" {
-				return usage("HISTORY is %.80q; give the whole id, as firn bucket status URL shows it", words[1])
+				return usage("%.80q is not a valid history id; use the full id that firn bucket status URL shows", words[1])
 			}
 			if !o.yes && !c.terminalIn {
-				return usage("--yes is missing; the backups cannot be brought back")
+				return usage("--yes is required, because deleted backups cannot be recovered")
 			}
 			return c.local(cmd, o.run)
 		},
@@ -96,14 +96,14 @@ func (o *bucketRemoveOptions) run(s *session) error {
 			return err
 		}
 		if age := min(s.now().Sub(survey.Upload), s.now().Sub(store.Begun)); age < historyInUse {
-			return firn.Errorf(firn.ErrConflict, "the history %v was written %v ago, so its cluster may still run; stop that and wait, or add --force", store.ID, max(0, age).Round(time.Second))
+			return firn.Errorf(firn.ErrConflict, "the history %v was written %v ago, so its cluster may still be running; stop the cluster and wait, or add --force", store.ID, max(0, age).Round(time.Second))
 		}
 	}
 	handover, erasures, err := o.planHandover(s, store)
 	if err != nil {
 		return err
 	}
-	if err := s.confirm(o.yes, fmt.Sprintf("Remove all backups of the history %v, for good?", store.ID)); err != nil {
+	if err := s.confirm(o.yes, fmt.Sprintf("Permanently remove all backups of the history %v?", store.ID)); err != nil {
 		return err
 	}
 	if err := store.RemoveWith(s.ctx, handover); err != nil {
@@ -125,7 +125,7 @@ func (o *bucketRemoveOptions) openWithOtherKey(s *session, from *backupBucket, r
 	case store == nil:
 		return nil, refusal
 	case !o.force:
-		return nil, fmt.Errorf("%w. To delete the history unread, stop its cluster and add --force", refusal)
+		return nil, fmt.Errorf("%w. To delete the history without reading it, stop its cluster and add --force", refusal)
 	}
 	return store, nil
 }
@@ -144,7 +144,7 @@ func (o *bucketRemoveOptions) planHandover(s *session, store *continuous.Store) 
 	if err := handover.Check(); err != nil {
 		return nil, nil, fmt.Errorf("%w. To delete an erasure instead, add --skip-erasure ID:%s", err, restore.ErasureLines(kept))
 	}
-	s.nameErasures("handing %s on to the history "+handover.Heir.String()+"; a restore repeats each, unless it is given --skip-erasure ID:", kept)
+	s.nameErasures("transferring %s to the history "+handover.Heir.String()+"; a restore reapplies each one, unless you pass --skip-erasure ID:", kept)
 	s.nameErasures("deleting %s with the history:", skipped)
 	return handover, append(erasuresField("handed_on_erasures", kept), erasuresField("skipped_erasures", skipped)...), nil
 }
@@ -172,7 +172,7 @@ func (o *bucketRemoveOptions) liftHolds(s *session, notFound error) error {
 	case !o.force:
 		return errHasArchive(history)
 	}
-	if err := s.confirm(o.yes, fmt.Sprintf("Give up the archived layers of the restored history %v, for good?", history)); err != nil {
+	if err := s.confirm(o.yes, fmt.Sprintf("Permanently give up the archived layers of the restored history %v?", history)); err != nil {
 		return err
 	}
 	if err := continuous.LiftHolds(s.ctx, b, history, parents); err != nil {

@@ -73,7 +73,7 @@ func (o *bucketVerifyOptions) askCluster(s *session) error {
 		return err
 	}
 	if status.Bucket.URL == "" {
-		return firn.Errorf(firn.ErrForbidden, "only a user with the backup or operate permission is told where the bucket is; give its URL")
+		return firn.Errorf(firn.ErrForbidden, "the backup or operate permission is required to look up the bucket's location; pass its URL instead")
 	}
 	o.from.URL, o.from.Endpoint = status.Bucket.URL, cmp.Or(o.from.Endpoint, status.Bucket.Endpoint)
 	o.from.id = cmp.Or(o.from.id, firn.ID(status.History).String())
@@ -83,7 +83,7 @@ func (o *bucketVerifyOptions) askCluster(s *session) error {
 func (o *bucketVerifyOptions) run(s *session) (err error) {
 	dir, err := os.MkdirTemp(o.tempDir, "firn-verify-*")
 	if err != nil {
-		return usage("cannot create a temporary directory (%v); name another place with --temp-dir", err)
+		return usage("cannot create a temporary directory (%v); choose another location with --temp-dir", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	at, err := times.ParsePoint("--at", o.at, false, s.now())

@@ -144,7 +144,7 @@ func (o *certOptions) issue(c *console, cmd *cobra.Command, kind certificate.Kin
 	return c.local(cmd, func(s *session) error {
 		o.Subject, o.Days = certificate.Subject{Kind: kind, Name: name}, o.days
 		if o.days == 0 {
-			return usage("--days 0; give 1 or more")
+			return usage("--days must be at least 1, not 0")
 		}
 		if err := o.Subject.Check(); err != nil {
 			return err

@@ -73,7 +73,7 @@ func runClusterConnections(s *session) (failed error) {
 	}
 	for _, n := range status.Nodes {
 		if !n.Up {
-			fmt.Fprintf(s.err, "firn: node %s is down or cut off, and is not listed\n", n.ID)
+			fmt.Fprintf(s.err, "firn: node %s is down or unreachable, and is not listed\n", n.ID)
 			continue
 		}
 		if len(status.Nodes) == 1 {

@@ -20,7 +20,7 @@ a mistake, and stop the recovered node first. Give --addr the address of one of 
 See docs/guides/copied-disks.md.`,
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if recovery == (len(words) > 0) {
-				return usage("give either the id of a node or --recovery")
+				return usage("specify either a node id or --recovery")
 			}
 			return c.connected(cmd, func(s *session) error {
 				if recovery {

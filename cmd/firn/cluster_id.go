@@ -31,7 +31,7 @@ func (c *console) expectedCluster() (firn.ID, error) {
 	}
 	id, err := firn.ParseID(text)
 	if err != nil || id.IsZero() {
-		return id, usage("%s: %.64q is not a cluster id; give the UUID that firn status shows", what, text)
+		return id, usage("%s: %.64q is not a cluster id; use the UUID that firn status shows", what, text)
 	}
 	return id, nil
 }

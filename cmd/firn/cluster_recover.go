@@ -38,7 +38,7 @@ See docs/guides/troubleshooting.md.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if dir == "" || id == "" {
-				return usage("--dir and --id are needed: the data directory and the name of a node that is stopped")
+				return usage("--dir and --id are required; specify the data directory and the id of a stopped node")
 			}
 			return c.local(cmd, func(s *session) error {
 				if !lost {
@@ -63,7 +63,7 @@ func runClusterRemains(s *session, dir, id string) error {
 	if err := s.print.Object(remainsFields(id, &r)...); err != nil {
 		return err
 	}
-	return usage("nothing was changed. Node %s, one of the voters %s, holds everything up to index %d of term %d, with %d entries that are not applied yet and not counted in the position; what others have acknowledged after that would be lost. If quorum is lost for good, and no other node has more, say --yes-i-lost-the-majority",
+	return usage("nothing was changed. Node %s, one of the voters %s, has everything up to index %d of term %d, including %d entries that are not yet applied or counted in the position; later writes that other nodes acknowledged would be lost. If quorum is permanently lost, and no other node has more, add --yes-i-lost-the-majority",
 		id, strings.Join(r.Voters, ", "), r.Index, r.Term, r.Pending)
 }
 

@@ -36,7 +36,7 @@ func (s *session) ask(question string) error {
 	case answer == "n", answer == "no", isTerminal:
 		return errDeclined
 	}
-	return fmt.Errorf("%w, because standard input has no answer; add --yes to go ahead without the question", errDeclined)
+	return fmt.Errorf("%w, because no confirmation could be read from standard input; add --yes to skip the prompt", errDeclined)
 }
 
 // readAnswer reads one line without a buffer, which would take the input of the next command.

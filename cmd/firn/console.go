@@ -172,7 +172,7 @@ func (c *console) local(cmd *cobra.Command, run func(*session) error) error {
 func (c *console) connected(cmd *cobra.Command, run func(*session) error) error {
 	return c.local(cmd, func(s *session) error {
 		if c.timeout <= 0 {
-			return usage("--timeout %s; give a time above 0, like 10s", c.timeout)
+			return usage("--timeout %s is not valid; use a positive duration, such as 10s", c.timeout)
 		}
 		s.patience = patience.New(s.ctx, c.timeout+c.timeout/timeoutMargin)
 		defer s.patience.Stop()
@@ -185,7 +185,7 @@ func (c *console) connected(cmd *cobra.Command, run func(*session) error) error 
 			return patience.ErrInterrupted
 		}
 		if errors.Is(err, firn.ErrUnavailable) {
-			return fmt.Errorf("%w; is the cluster running? (firn up starts one, --addr names its nodes)", err)
+			return fmt.Errorf("%w; is the cluster running? Start one with firn up, or set its addresses with --addr", err)
 		}
 		if err != nil {
 			return s.patience.Explain(err)

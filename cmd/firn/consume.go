@@ -110,11 +110,11 @@ See docs/reference/groups.md, and docs/guides/integrations.md for Kafka.`,
 func (o *consumeOptions) check(exec, post bool) error {
 	switch {
 	case exec && post:
-		return usage("both --exec and --post are given; choose one")
+		return usage("--exec cannot be combined with --post")
 	case post:
 		return webhook.CheckURL(o.post)
 	case o.binary || o.secretFile != "" || o.headerFile != "":
-		return usage("--binary, --secret-file and --header-file are for --post")
+		return usage("--binary, --secret-file and --header-file require --post")
 	}
 	return nil
 }
@@ -132,7 +132,7 @@ func runConsume(s *session, o *consumeOptions) error {
 		return err
 	}
 	if o.exec != "" || o.post != "" || o.kafka.Brokers != "" {
-		defer context.AfterFunc(s.ctx, func() { fmt.Fprintln(errs, "firn: stopping, once what has begun is finished") })()
+		defer context.AfterFunc(s.ctx, func() { fmt.Fprintln(errs, "firn: stopping after the deliveries in progress finish") })()
 	}
 	ctx, stop := context.WithCancelCause(s.ctx)
 	defer stop(nil)

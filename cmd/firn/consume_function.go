@@ -28,7 +28,7 @@ func (s *session) functionConsumer(o *consumeOptions, errs *shared, log *slog.Lo
 		return nil, err
 	}
 	tell := func(pause time.Duration) {
-		fmt.Fprintf(errs, "firn: the webhook takes no events now; one is tried again in %v, and no attempt is counted\n", pause.Round(time.Millisecond))
+		fmt.Fprintf(errs, "firn: the webhook is not accepting events; retrying one in %v, without counting an attempt\n", pause.Round(time.Millisecond))
 	}
 	return func(ctx context.Context) error {
 		return webhook.Handle(ctx, s.db, o.group, client.HandleOptions{Parallel: o.parallel, Batch: o.batch, Logger: log}, tell, handle)

@@ -32,17 +32,17 @@ func (o *kafkaOptions) add(f *pflag.FlagSet) {
 func (o *kafkaOptions) check(f *pflag.FlagSet) error {
 	if !f.Changed("kafka") {
 		if *o != (kafkaOptions{}) {
-			return usage("--topic and the flags that begin with --kafka- are for --kafka BROKERS")
+			return usage("--topic and the --kafka-* flags require --kafka BROKERS")
 		}
 		return nil
 	}
 	switch {
 	case f.Changed("exec") || f.Changed("post"):
-		return usage("--kafka is given with --exec or --post; choose one")
+		return usage("--kafka cannot be combined with --exec or --post")
 	case f.Changed("parallel") || f.Changed("batch"):
-		return usage("--parallel and --batch are not for --kafka, which sends as many events at a time as the group's --in-flight allows")
+		return usage("--parallel and --batch cannot be combined with --kafka, which sends as many events at a time as the group's --in-flight allows")
 	case o.passwordFile != "" && o.SASL == "":
-		return usage("--kafka-password-file is for --kafka-sasl")
+		return usage("--kafka-password-file requires --kafka-sasl")
 	}
 	return nil
 }

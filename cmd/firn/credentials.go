@@ -53,7 +53,7 @@ func (c *console) tlsConfig() (*tls.Config, error) {
 		return nil, nil
 	}
 	if c.tls.Authorities == "" {
-		return nil, usage("--tls-cert, --tls-key and --tls-server-name are of no use without --tls-ca, which says whose nodes are to be trusted")
+		return nil, usage("--tls-cert, --tls-key and --tls-server-name require --tls-ca, the CA certificate for verifying the nodes")
 	}
 	c.warnIfPublic(c.tls.Key)
 	return c.tls.Config()
@@ -75,7 +75,7 @@ func (o *tokenFlags) add(root *cobra.Command) {
 // none.
 func (c *console) callerToken() (string, error) {
 	if c.tokens.token != "" && c.tokens.file != "" {
-		return "", usage("both --token and --token-file are given; give one")
+		return "", usage("--token cannot be combined with --token-file")
 	}
 	if what, path := c.tokenFile(); path != "" {
 		c.warnIfPublic(path)
@@ -106,14 +106,14 @@ func (c *console) rereadToken() func(context.Context) (string, error) {
 func readToken(what, path string) (string, error) {
 	text, err := textfile.Read(path)
 	if err != nil && looksLikeToken(path) {
-		return "", usage("%s is given a token; put it into a file, and name that", what)
+		return "", usage("the value of %s looks like a token, not a path; save the token in a file, and use that file's path", what)
 	}
 	if err != nil {
 		return "", usage("%s: %v", what, err)
 	}
 	token := strings.TrimSpace(string(text))
 	if token == "" || strings.ContainsAny(token, " \t\r\n") {
-		return "", usage("%s: %s does not hold a token alone; it is one word", what, path)
+		return "", usage("%s: %s must contain only the token, as a single word", what, path)
 	}
 	return token, nil
 }

@@ -40,10 +40,10 @@ func (c *console) readDefinition(path string) (text, stdin []byte, err error) {
 		return nil, nil, usage("%s cannot be read: %v", path, err)
 	}
 	if len(text) == 0 {
-		return nil, nil, usage("%s is empty; docs/guides/folds.md, docs/guides/upcasters.md and docs/guides/views.md say what is to be in it", textfile.ShownPath(path))
+		return nil, nil, usage("%s is empty; for the format, see docs/guides/folds.md, docs/guides/upcasters.md or docs/guides/views.md", textfile.ShownPath(path))
 	}
 	if bytes.IndexByte(text, 0) >= 0 {
-		return nil, nil, usage("%s holds zero bytes, as UTF-16 and UTF-32 do; save it as UTF-8", textfile.ShownPath(path))
+		return nil, nil, usage("%s contains NUL bytes, so it may be UTF-16 or UTF-32; save it as UTF-8", textfile.ShownPath(path))
 	}
 	if path == "-" {
 		stdin = text
@@ -124,9 +124,9 @@ func newShowCommand(c *console, class func() firn.DefinitionClass) *cobra.Comman
 		Use: "show NAME", Args: cmdline.Args("NAME"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if given := cmd.Flags().Changed("version"); given && version == 0 {
-				return usage("--version 0; versions count from 1")
+				return usage("--version must be at least 1, not 0")
 			} else if given && versions {
-				return usage("--versions lists all; give it without --version")
+				return usage("--versions cannot be combined with --version")
 			}
 			return c.connected(cmd, func(s *session) error {
 				all, err := s.db.DefinitionVersions(s.ctx, class(), words[0])
@@ -201,9 +201,9 @@ func pickVersion(all []firn.Definition, version uint64) (*firn.Definition, error
 	}
 	hint := ""
 	if i > 0 {
-		hint = fmt.Sprintf("; version %d is the one before", all[i-1].Version)
+		hint = fmt.Sprintf("; the previous version is %d", all[i-1].Version)
 	}
-	return nil, firn.Errorf(firn.ErrNotFound, "the %s %s was deleted with version %d%s", newest.Class, newest.Name, version, hint)
+	return nil, firn.Errorf(firn.ErrNotFound, "the %s %s was deleted in version %d%s", newest.Class, newest.Name, version, hint)
 }
 
 // newRollbackCommand defines an older version's text again.
@@ -242,7 +242,7 @@ func (s *session) rollback(d *definitionChange, version uint64, expectNewest boo
 	}
 	newest := &all[len(all)-1]
 	if old == newest {
-		return usage("version %d of the %s %s is in force already", version, d.class, d.name)
+		return usage("version %d of the %s %s is already the current version", version, d.class, d.name)
 	}
 	if expectNewest {
 		if d.expect = firn.At(firn.Revision(newest.Version)); len(newest.Source) == 0 {
@@ -260,7 +260,7 @@ func parseVersion(word string) (uint64, error) {
 	e, err := firn.ParseExpectation(word)
 	version, exact := e.Exact()
 	if err != nil || !exact || version == 0 {
-		return 0, usage("VERSION %.64q; want 1, 2, 3 …", word)
+		return 0, usage("%.64q is not a valid version; use a positive integer", word)
 	}
 	return uint64(version), nil
 }

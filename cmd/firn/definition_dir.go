@@ -37,7 +37,7 @@ func (c *console) loadDefinitions(path string) (*deploy.Set, error) {
 		fmt.Fprintf(c.err, "firn: warning: %s is not read; its name must end in .yaml, .yml or .json\n", name)
 	}
 	if len(dir.files) == 0 {
-		return nil, usage("%s has no file whose name ends in .yaml, .yml or .json; firn apply --export writes those of a store", path)
+		return nil, usage("%s contains no .yaml, .yml or .json files; use firn apply --export to create them from a store", path)
 	}
 	return deploy.Load(dir.files, server.Parsers())
 }
@@ -77,14 +77,14 @@ func (d *definitionDir) read(dir string, parents []os.FileInfo) error {
 func (d *definitionDir) add(path string, info os.FileInfo) error {
 	const fileBytesMax = 16 << 20
 	if info.Size() > fileBytesMax {
-		return usage("%s has %d bytes, and a file of definitions at most %d; keep other files outside the directory", path, info.Size(), fileBytesMax)
+		return usage("%s is %d bytes, and the limit for a definition file is %d; keep other files outside the directory", path, info.Size(), fileBytesMax)
 	}
 	text, err := textfile.ReadAtMost(path, 2*fileBytesMax) // a pipe has no size, and UTF-16 may grow
 	if err != nil {
 		return usage("%v", err)
 	}
 	if slices.Contains(text, 0) {
-		return usage("%s holds zero bytes, as UTF-16 and UTF-32 do; save it as UTF-8", path)
+		return usage("%s contains NUL bytes, so it may be UTF-16 or UTF-32; save it as UTF-8", path)
 	}
 	d.files = append(d.files, deploy.File{Path: path, Text: text})
 	return nil

@@ -57,7 +57,7 @@ func runDelete(s *session, o deleteOptions) error {
 	life, name, question := firn.Life(firn.Delete{}), "deleted", ""
 	if o.tombstone {
 		life, name = firn.Tombstone{}, "tombstoned"
-		question = fmt.Sprintf("%s of %q go for good, and so does the name. Continue?", plural(info.Events, "event"), o.stream)
+		question = fmt.Sprintf("This permanently removes %s of %q, and the stream name cannot be reused. Continue?", plural(info.Events, "event"), o.stream)
 	}
 	fields := []output.Field{output.Text("stream", o.stream), output.Text("life", name), output.Number("events", info.Events)}
 	return s.change(&o.preview, previewedChange{

@@ -108,11 +108,11 @@ func (o *dumpOptions) parse() (d server.DumpOptions, err error) {
 	}
 	switch {
 	case o.engine && o.raft:
-		return d, usage("both --engine and --raft are given; without either both are printed")
+		return d, usage("--engine cannot be combined with --raft; omit both to print both")
 	case !o.engine && !o.raft && o.from != "":
 		return d, usage("--from needs --engine (a key in hexadecimal) or --raft (an index)")
 	case o.raft && len(o.keys) > 0:
-		return d, usage("--keys is of the store, not of the Raft log")
+		return d, usage("--keys applies only to the store, not to the Raft log")
 	case o.engine && o.from != "":
 		if d.FromKey, err = hex.DecodeString(o.from); err != nil {
 			return d, usage("--from %.80q is not a key in hexadecimal", o.from)
@@ -126,7 +126,7 @@ func (o *dumpOptions) parse() (d server.DumpOptions, err error) {
 	}
 	for _, k := range o.keys {
 		if len(k) != 1 || !strings.Contains(server.DumpKeys(), k) {
-			return d, usage("--keys %.80q; give single letters of %s, as in e,l", strings.Join(o.keys, ","), server.DumpKeys())
+			return d, usage("--keys %.80q is not valid; use single letters from %s, as in e,l", strings.Join(o.keys, ","), server.DumpKeys())
 		}
 		d.Keys = append(d.Keys, k[0])
 	}

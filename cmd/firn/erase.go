@@ -121,7 +121,7 @@ func (o *eraseOptions) eraseAll(s *session, requests []firn.EraseRequest) error 
 			for _, left := range requests[i:] {
 				fmt.Fprintf(s.err, "not finished: the %s\n", left.Target())
 			}
-			err = errors.Join(fmt.Errorf("%d of %d erasures are done; the %s: %w", i, len(requests), r.Target(), err), o.print(s, made))
+			err = errors.Join(fmt.Errorf("%d of %d erasures succeeded; the %s: %w", i, len(requests), r.Target(), err), o.print(s, made))
 		}
 		if err != nil {
 			return err
@@ -130,7 +130,7 @@ func (o *eraseOptions) eraseAll(s *session, requests []firn.EraseRequest) error 
 	}
 	if o.purge && len(made) > 1 {
 		if err := s.renewConfirmations(made); err != nil {
-			return fmt.Errorf("all erasures are done, but their records could not be read; see firn erase list: %w", err)
+			return fmt.Errorf("all erasures succeeded, but their records could not be read; see firn erase list: %w", err)
 		}
 	}
 	return o.report(s, made)
@@ -165,9 +165,9 @@ func (o *eraseOptions) print(s *session, all []firn.Erasure) error {
 		}
 		switch {
 		case e.Repeated && !foundNoEvents(e) && !hasFinding(e, firn.FindingNewStreams):
-			fmt.Fprintln(s.err, "this was erased before; nothing more has to change")
+			fmt.Fprintln(s.err, "this was already erased; no further changes are needed")
 		case o.dryRun:
-			fmt.Fprintln(s.err, "a dry run: nothing was changed")
+			fmt.Fprintln(s.err, "dry run: nothing was changed")
 		}
 		if !o.dryRun {
 			s.noteRemains(e)
@@ -183,7 +183,7 @@ func (o *eraseOptions) report(s *session, all []firn.Erasure) error {
 	}
 	for i := range all {
 		if _, waiting := confirmations(&all[i]); o.purge && !all[i].Purged() {
-			return firn.Errorf(firn.ErrUnavailable, "no read shows the values, but the purge is not complete: files may still hold them on %s. A node cleans its files when it is back, and firn erase list shows that; for one that never comes back, use firn cluster remove, and wipe its disk",
+			return firn.Errorf(firn.ErrUnavailable, "the values are unreadable, but the purge is not complete: files may still contain them on %s. A node purges its files when it is back, which firn erase list shows; if it never comes back, use firn cluster remove, and wipe its disk",
 				strings.Join(waiting, ", "))
 		}
 	}

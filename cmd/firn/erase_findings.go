@@ -55,7 +55,7 @@ func (o *eraseOptions) checkStrict(e *firn.Erasure) error {
 	case !o.strict:
 		return nil
 	case isUnchecked(e):
-		return errors.New("--strict: the result was not checked, because a node runs an earlier release; upgrade the nodes, and repeat the command")
+		return errors.New("--strict: the result was not checked, because a node runs an earlier release; upgrade the nodes, and run the command again")
 	case len(e.Findings) == 0:
 		return nil
 	case o.dryRun:
@@ -87,5 +87,5 @@ func (o *eraseOptions) checkFound(all []firn.Erasure) error {
 	if o.dryRun {
 		recorded = "would be recorded"
 	}
-	return firn.Errorf(firn.ErrNotFound, "the store has no event of the %s; check the spelling. Backups may have some, so the erasure %s, and a restore repeats it", strings.Join(missing, " or the "), recorded)
+	return firn.Errorf(firn.ErrNotFound, "the store has no events for the %s; check the spelling. Backups may have some, so the erasure %s, and a restore reapplies it", strings.Join(missing, " or the "), recorded)
 }

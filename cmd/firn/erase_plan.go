@@ -16,22 +16,22 @@ func (o *eraseOptions) requests(words []string) ([]firn.EraseRequest, error) {
 	isTenant := len(o.streamPrefixes) > 0
 	switch {
 	case slices.Contains(o.prefixes, ""):
-		return nil, usage("--prefix is empty, so nothing was erased; give the beginning of the streams' names, or leave the flag out to erase in all streams")
+		return nil, usage("--prefix is empty, so nothing was erased; set a stream prefix, or omit the flag to erase in all streams")
 	case len(words) > 0:
-		return nil, usage("%.64q is not expected here; give --stream S or --subject KEY:VALUE, or use firn erase list", words[0])
+		return nil, usage("unexpected argument %.64q; use --stream S, --subject KEY:VALUE, or firn erase list", words[0])
 	case isTenant && len(o.streams)+len(o.subjects)+len(o.prefixes) > 0:
 		return nil, usage("--stream-prefix erases whole streams, and cannot be combined with --stream, --subject or --prefix; to limit a subject to some streams, use --prefix")
 	case isTenant:
 		r := firn.EraseRequest{StreamPrefixes: &o.streamPrefixes, DryRun: o.dryRun, Purge: o.purge, Force: o.force}
 		return []firn.EraseRequest{r}, r.Check()
 	case hasStream == hasSubject:
-		return nil, usage("give either --stream S or --subject KEY:VALUE")
+		return nil, usage("specify either --stream S or --subject KEY:VALUE")
 	}
 	var all []firn.EraseRequest
 	for _, stream := range valuesOrEmpty(o.streams) {
 		for _, subject := range valuesOrEmpty(o.subjects) {
 			if stream+subject == "" {
-				return nil, usage("a value of --stream or --subject is empty, so nothing was erased; fill it, or leave it out")
+				return nil, usage("a value of --stream or --subject is empty, so nothing was erased; set a value, or omit the flag")
 			}
 			for _, prefix := range valuesOrEmpty(o.prefixes) {
 				r := firn.EraseRequest{Stream: stream, Subject: subject, Prefix: prefix, DryRun: o.dryRun, Purge: o.purge, Force: o.force}
@@ -105,7 +105,7 @@ func (o *eraseOptions) checkPlan(e *firn.Erasure) error {
 	case len(e.NeedsForce) > 0 && !o.force:
 		return firn.Errorf(firn.ErrConflict, "snapshots of %q also cover hidden events, which their states would lose; add --force to accept that", e.NeedsForce)
 	case changesNothing && len(e.Unruled) > 0:
-		return firn.Errorf(firn.ErrInvalid, "no rule fits its events of the type %q; declare their personal fields", e.Unruled[0].Type)
+		return firn.Errorf(firn.ErrInvalid, "no rule matches its events of the type %q; declare their personal fields", e.Unruled[0].Type)
 	}
 	return nil
 }
@@ -139,7 +139,7 @@ func (o *eraseOptions) ask(s *session, plans []firn.Erasure) error {
 	if len(names) == 0 {
 		return nil
 	}
-	return s.confirm(false, fmt.Sprintf("Erase %s and %s of %s, for good?", plural(events, "event"), plural(schedules, "schedule"), strings.Join(names, ", ")))
+	return s.confirm(false, fmt.Sprintf("Permanently erase %s and %s of %s?", plural(events, "event"), plural(schedules, "schedule"), strings.Join(names, ", ")))
 }
 
 // noteScope warns about the folds, the groups and the other tenants that a plan concerns.
@@ -173,7 +173,7 @@ func (s *session) noteScope(e *firn.Erasure, forced bool) {
 		if len(lines) > 10 {
 			lines = append(lines[:10], "and more, which --dry-run -o json lists")
 		}
-		fmt.Fprintf(s.err, "warning: streams with similar names stay; erase them too if they are this tenant's: %s\n", escape.Line(strings.Join(lines, ", ")))
+		fmt.Fprintf(s.err, "warning: streams with similar names are not erased; erase them too if they belong to this tenant: %s\n", escape.Line(strings.Join(lines, ", ")))
 	}
 }
 

@@ -79,7 +79,7 @@ func typeLines(types []firn.ErasureType) (lines []string) {
 // noteUnerasable warns about what may be left, about other subjects, and about snapshots that need --force.
 func (s *session) noteUnerasable(e *firn.Erasure, forced bool) {
 	for _, t := range e.Unruled {
-		fmt.Fprintf(s.err, "warning: no rule fits %s of the type %q, so nothing is erased there; if the type has personal fields, declare them in an upcaster, and erase again\n", plural(t.Events, "event"), t.Type)
+		fmt.Fprintf(s.err, "warning: no rule matches %s of the type %q, so nothing is erased there; if the type has personal fields, declare them in an upcaster, and erase again\n", plural(t.Events, "event"), t.Type)
 	}
 	s.noteFindings(e)
 	if e.Subject != "" && e.SharedEvents > 0 && !erasesOwnItemsOnly(e) {
@@ -96,10 +96,10 @@ func (s *session) noteUnerasable(e *firn.Erasure, forced bool) {
 // noteRemains says where the values may still be.
 func (s *session) noteRemains(e *firn.Erasure) {
 	if e.Subject != "" {
-		fmt.Fprintf(s.err, "the erasure holds up to position %d; later events are not erased\n", e.Through)
+		fmt.Fprintf(s.err, "the erasure applies up to position %d; later events are not erased\n", e.Through)
 	}
 	if _, waiting := confirmations(e); len(waiting) > 0 {
-		fmt.Fprintf(s.err, "the files of %s hold the values until they are cleaned, within a day by default (firn serve --purge-within); firn erase list shows when that is done\n", strings.Join(waiting, ", "))
+		fmt.Fprintf(s.err, "the files of %s contain the values until they are purged, within a day by default (firn serve --purge-within); firn erase list shows when that is done\n", strings.Join(waiting, ", "))
 	}
 	if !e.BackupsUntil.IsZero() {
 		fmt.Fprintf(s.err, "the bucket holds the values %s\n", heldUntil(e.BackupsUntil))

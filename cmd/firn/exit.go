@@ -94,7 +94,7 @@ func (c *console) finish(err error, args []string) int {
 	} else {
 		fmt.Fprintf(c.err, "firn: %s\n", errorText(err))
 		if errors.As(err, &f) && f.repeat != "" {
-			fmt.Fprintf(escape.Raw(c.err), "This repeats it safely:\n  %s\n", f.repeat)
+			fmt.Fprintf(escape.Raw(c.err), "To retry safely, run:\n  %s\n", f.repeat)
 		}
 	}
 	return statusOf(err)

@@ -21,7 +21,7 @@ var errParquetOnTerminal = usage("Parquet is binary, and standard output is a te
 func (o *exportOptions) destination(c *console, parquet bool) (bucket.Bucket, error) {
 	switch url := o.into; {
 	case o.endpoint != "" && !bucket.IsURL(url):
-		return nil, usage("--bucket-endpoint is given without --into s3://BUCKET/PREFIX")
+		return nil, usage("--bucket-endpoint requires --into s3://BUCKET/PREFIX")
 	case url == "":
 		return nil, nil
 	case !parquet:

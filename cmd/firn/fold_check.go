@@ -32,7 +32,7 @@ The exit status is 0 if nothing fails, and 1 otherwise. See docs/guides/folds.md
 		Args:    cmdline.Args("FILE"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if failures < 1 {
-				return usage("--failures %d; give at least 1", failures)
+				return usage("--failures must be at least 1, not %d", failures)
 			}
 			fold, source, _, err := c.readFold(words[0])
 			if err != nil {

@@ -38,7 +38,7 @@ func (s *session) noteUncheckedErasure(e *firn.Erasure) {
 	for _, fold := range s.protectingFolds() {
 		isCovered := func(stream string) bool { return firn.Category(stream) == fold.Category() }
 		if fold.Constrained() && slices.ContainsFunc(e.Streams, isCovered) {
-			fmt.Fprintf(s.err, "warning: a forced erasure is not checked against the fold %s, which has constraints; if it computes with a replaced field, states change for good, and their streams may refuse appends. A dry run without --force tests that\n", fold.Name())
+			fmt.Fprintf(s.err, "warning: a forced erasure is not checked against the fold %s, which has constraints; if it uses a replaced field, states change permanently, and their streams may refuse appends. To check, do a dry run without --force\n", fold.Name())
 		}
 	}
 }
@@ -59,4 +59,4 @@ func (s *session) withProtections(fields []output.Field, d *firn.Definition, bes
 }
 
 // errWeakens ends a change that removes protections, if nobody can be asked.
-var errWeakens = errors.New("the fold would protect less, so nothing was changed; accept that with --yes")
+var errWeakens = errors.New("this would weaken the fold's protections, so nothing was changed; add --yes to accept that")

@@ -180,7 +180,7 @@ func deleteGroup(s *session, name string, preview *previewFlags) error {
 		return err
 	}
 	return s.change(preview, previewedChange{
-		question: "The group " + name + " goes, with " + plural(info.Parked, "parked event") + ". Continue?",
+		question: "The group " + name + " will be deleted, with " + plural(info.Parked, "parked event") + ". Continue?",
 		fields:   []output.Field{output.Text("group", name)},
 		preview:  func(v *deploy.Previewer) *deploy.Preview { return v.DeleteGroup(s.ctx, &info) },
 		commit: func(*deploy.Preview) error {

@@ -41,7 +41,7 @@ func completePauseCommand(c *console, paused bool, cmd *cobra.Command) *cobra.Co
 	cmd.Args, cmd.ValidArgsFunction = cmdline.Args("[NAME]"), c.completeGroups
 	cmd.RunE = func(cmd *cobra.Command, names []string) error {
 		if *all == (len(names) > 0) {
-			return usage("give either the NAME of a group or --all")
+			return usage("specify either a group NAME or --all")
 		}
 		return c.connected(cmd, func(s *session) error { return s.setPaused(names, paused) })
 	}
@@ -84,6 +84,6 @@ func (s *session) notePausedGroup(group string) {
 	s.patience.Rest()
 	defer s.patience.Moved()
 	if info, err := s.db.GroupInfo(ctx, group); err == nil && info.Group.Paused {
-		fmt.Fprintf(s.err, "the group is paused, and delivers nothing until: firn group resume %s\n", shell.Quote(group))
+		fmt.Fprintf(s.err, "the group is paused, and delivers nothing until you run: firn group resume %s\n", shell.Quote(group))
 	}
 }

@@ -61,7 +61,7 @@ See docs/guides/stuck-processes.md.`, firn.RedeliveryMax),
 func (o *redeliverOptions) selection(f *pflag.FlagSet, now time.Time) (which firn.Redelivery, err error) {
 	for _, name := range []string{"id", "stream", "types", "from", "to", "where"} {
 		if f.Changed(name) && strings.TrimSpace(f.Lookup(name).Value.String()) == "" { // as from an unset variable
-			return which, usage("--%s is empty; give it a value, or leave it out", name)
+			return which, usage("--%s is empty; set a value, or omit the flag", name)
 		}
 	}
 	which = firn.Redelivery{Streams: o.streams, Types: o.types, Where: o.where}

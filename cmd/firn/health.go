@@ -65,10 +65,10 @@ See docs/reference/metrics.md.`,
 func runHealth(s *session, o healthOptions) error {
 	_, port, err := net.SplitHostPort(o.addr)
 	if number, notPort := net.LookupPort("tcp", port); err != nil || notPort != nil || number == 0 {
-		return usage("%.200q is no address; give host:port, like %s", o.addr, healthAddrDefault)
+		return usage("%.200q is not a valid address; use host:port, such as %s", o.addr, healthAddrDefault)
 	}
 	if s.timeout <= 0 {
-		return usage("--timeout %s; give a time above 0, like 10s", s.timeout)
+		return usage("--timeout %s is not valid; use a positive duration, such as 10s", s.timeout)
 	}
 	ctx, cancel := context.WithTimeout(s.ctx, s.timeout)
 	defer cancel()
@@ -88,13 +88,13 @@ func runHealth(s *session, o healthOptions) error {
 	case errors.Is(err, errClusterUnchecked):
 		return firn.Errorf(firn.ErrUnsupported, "the node at %s %v; upgrade it, or use firn status", o.addr, err)
 	case err != nil:
-		return firn.Errorf(firn.ErrUnavailable, "the node at %s does not answer: %v", o.addr, err)
+		return firn.Errorf(firn.ErrUnavailable, "the node at %s does not respond: %v", o.addr, err)
 	case status == http.StatusMisdirectedRequest:
 		return firn.Errorf(firn.ErrUnavailable, "the node at %s does not belong to cluster %v; check the address", o.addr, cluster)
 	case status == http.StatusServiceUnavailable:
 		return firn.Errorf(firn.ErrUnavailable, "%s", text)
 	case status != http.StatusOK:
-		return fmt.Errorf("%s answers %d to %s; is it the --http address of a node?", o.addr, status, route)
+		return fmt.Errorf("%s returned status %d for %s; check that it is the --http address of a node", o.addr, status, route)
 	}
 	lines := strings.Split(text, "\n")
 	return s.print.Object(output.Text("health", lines[0]), list("warnings", lines[1:]))

@@ -103,7 +103,7 @@ func newImportCommand(c *console) *cobra.Command {
 			if reached || !o.DryRun || !errors.Is(err, firn.ErrUnavailable) {
 				return err
 			}
-			fmt.Fprintf(c.err, "firn: no node answers at %s; the dry run assumes an empty store\n", c.addr)
+			fmt.Fprintf(c.err, "firn: no node responds at %s; the dry run assumes an empty store\n", c.addr)
 			return c.local(cmd, func(s *session) error { return runImport(s, firn.Memory().(importer.Store), o) })
 		},
 	}
@@ -152,23 +152,23 @@ func (o *importOptions) complete(cmd *cobra.Command, words []string) error {
 	case o.from == "" && len(words) == 0:
 		return cmdline.Args("FILE")(cmd, words)
 	case o.from != "" && (len(words) > 0 || o.columns.Columns != ""):
-		return usage("--from takes neither a file nor --columns")
+		return usage("--from cannot be combined with a file or --columns")
 	case strings.Contains(o.path, "://"):
-		return usage("a URL is no file; a running store is read with --from URL")
+		return usage("the argument is a URL, not a file; to import from a running store, use --from URL")
 	case o.from == "" && (o.Follow || o.table != ""):
-		return usage("--follow and --table need --from; a file that grows is imported again with the same --name")
+		return usage("--follow and --table require --from; if a file has grown, import it again with the same --name")
 	case o.from != "" && (o.reverse || o.Similar != ""):
-		return usage("--reverse and --similar are for files; leave them out with --from")
+		return usage("--reverse and --similar apply only to files, and cannot be combined with --from")
 	case !slices.Contains([]string{"", importer.SkipSimilar, importer.AppendSimilar}, o.Similar):
-		return usage("--similar %.64q; want skip or append", o.Similar)
+		return usage("--similar %.64q is not valid; use skip or append", o.Similar)
 	case o.ignoreACL && !kurrent.IsURL(o.from):
 		return usage("--ignore-acl needs --from kurrentdb://…")
 	case kurrent.IsURL(o.from) && (o.Again || o.table != "" || o.Mapping != ""):
-		return usage("KurrentDB's events are copied as they are, and once; leave out --again, --table and the flags for columns")
+		return usage("KurrentDB events are copied unchanged, and only once; omit --again, --table and the column flags")
 	case o.Follow && o.DryRun:
-		return usage("a dry run cannot follow; leave out --follow or --dry-run")
+		return usage("--follow cannot be combined with --dry-run")
 	case o.Batch < 1 || o.Batch > importer.BatchMax:
-		return usage("--batch %d; want 1 to %d", o.Batch, importer.BatchMax)
+		return usage("--batch %d is out of range; use 1 to %d", o.Batch, importer.BatchMax)
 	}
 	if o.anyOrder = cmd.Flags().Changed("reverse") && !o.reverse; o.reverse {
 		o.Mapping = strings.TrimSpace(o.Mapping + " --reverse")

@@ -47,7 +47,7 @@ See docs/guides/time-travel.md.`
 			return err
 		}
 		if o.match != nil && o.patch {
-			return usage("--patch follows the state through all events of the stream; leave it out, or --tag and --query")
+			return usage("--patch needs all events of the stream, so it cannot be combined with --tag or --query")
 		}
 		if o.start, err = c.parsePoint("--from", o.from, true); err != nil {
 			return err
@@ -110,7 +110,7 @@ func runLog(s *session, o logOptions) error {
 
 // notePartial says on stderr that the partial entries of a log begin, or have ended.
 func (s *session) notePartial(e *history.Entry) error {
-	note := fmt.Sprintf("from revision %d on the states are whole: a snapshot covers the hidden events", e.Event.Revision)
+	note := fmt.Sprintf("the states are complete from revision %d on: a snapshot covers the hidden events", e.Event.Revision)
 	if e.Partial {
 		note = fmt.Sprintf("the beginning of %q is hidden, by a truncation or a retention policy; the changes from revision %d on are computed without it", e.Event.Stream, e.Event.Revision)
 	}
@@ -202,7 +202,7 @@ func foldNamed(s *session, name string) (snapshot.Fold, error) {
 			return snapshot.ParseWith(d.Source, d.Numbers)
 		}
 	}
-	return nil, firn.Errorf(firn.ErrNotFound, "the fold %s was deleted meanwhile", name)
+	return nil, firn.Errorf(firn.ErrNotFound, "the fold %s was deleted while this command was running", name)
 }
 
 // statesOfNode is a stream's past as a node computes it.

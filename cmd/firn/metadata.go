@@ -82,7 +82,7 @@ func (o *metadataOptions) complete(c *console, cmd *cobra.Command) {
 
 func runMetadata(s *session, o metadataOptions) error {
 	if (o.stream == "") == (o.category == "") {
-		return usage("name either STREAM or --category C")
+		return usage("specify either STREAM or --category C")
 	}
 	if o.category != "" && o.set != nil {
 		return usage("--set is for a stream; a category has a retention policy, but no custom metadata")
@@ -94,7 +94,7 @@ func runMetadata(s *session, o metadataOptions) error {
 		return changeLimits(s, o)
 	}
 	if o.set != nil && (o.preview.dryRun || o.preview.confirm) {
-		return usage("--dry-run and --confirm are for --max-age and --max-count; --set hides no events")
+		return usage("--dry-run and --confirm apply only to --max-age and --max-count; --set hides no events")
 	}
 	return storeMetadata(s, o)
 }
@@ -169,7 +169,7 @@ func (o *metadataOptions) apply(l *firn.Limits) error {
 		if l.MaxAge = 0; *o.maxAge != "none" {
 			d, err := times.ParseSpan(*o.maxAge)
 			if err != nil || d == 0 {
-				return usage("--max-age %q; want a length of time like 36h or 30d, or none", *o.maxAge)
+				return usage("--max-age %q is not valid; use a duration such as 36h or 30d, or none", *o.maxAge)
 			}
 			l.MaxAge = d
 		}
@@ -177,7 +177,7 @@ func (o *metadataOptions) apply(l *firn.Limits) error {
 	if o.maxCount != nil {
 		if l.MaxCount = 0; *o.maxCount != "none" {
 			if err := json.Unmarshal([]byte(*o.maxCount), &l.MaxCount); err != nil || l.MaxCount == 0 {
-				return usage("--max-count %q; want a number from 1, or none", *o.maxCount)
+				return usage("--max-count %q is not valid; use a positive integer, or none", *o.maxCount)
 			}
 		}
 	}

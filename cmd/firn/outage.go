@@ -41,7 +41,7 @@ func (c *console) waitOn() {
 		defer mu.Unlock()
 		if now := c.now(); now.Sub(noted) >= outageNoted {
 			noted = now
-			fmt.Fprintf(errs, "firn: waiting for the cluster, until Ctrl-C: %v\n", err)
+			fmt.Fprintf(errs, "firn: waiting for the cluster (Ctrl-C to stop): %v\n", err)
 		}
 		return true
 	}

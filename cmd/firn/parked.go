@@ -48,12 +48,12 @@ func (o *parkedFlags) selection() (which firn.ParkedSelection, err error) {
 		}
 	}
 	if given != 1 {
-		return which, usage("%d selections are given; give exactly one of --stream S, --id UUID, --all", given)
+		return which, usage("found %d selections; specify exactly one of --stream S, --id UUID, --all", given)
 	}
 	which = firn.ParkedSelection{Stream: o.stream, All: o.all}
 	if o.id != "" {
 		if which.ID, err = firn.ParseID(o.id); err == nil && which.ID.IsZero() {
-			err = usage("--id %s: the zero UUID names no event", o.id)
+			err = usage("--id %s: the zero UUID is not a valid event id", o.id)
 		}
 		if err != nil {
 			return which, usage("--id %v", err)

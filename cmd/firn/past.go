@@ -20,12 +20,12 @@ func (s *session) notePast(at firn.Point, state *firn.StreamState) error {
 	if at.Kind() == firn.PointMoment && (state.Open || s.print.Format != "json") {
 		note := fmt.Sprintf("as of %s, position %d", at, state.Past)
 		if state.Open {
-			note += "; later events could still fall into this moment"
+			note += "; new events could still be recorded at or before this time"
 		}
 		notes = append(notes, note)
 	}
 	if at.Kind() == firn.PointRevision && !state.Empty && at.Revision() > state.Revision {
-		notes = append(notes, fmt.Sprintf("revision %d is yet to come; this is revision %d", at.Revision(), state.Revision))
+		notes = append(notes, fmt.Sprintf("revision %d does not exist yet; showing revision %d", at.Revision(), state.Revision))
 	}
 	if state.Partial {
 		notes = append(notes, fmt.Sprintf("the beginning of %q is hidden, by a truncation or a retention policy, and is not in its state", state.Stream))
@@ -42,7 +42,7 @@ func (s *session) notePast(at firn.Point, state *firn.StreamState) error {
 }
 
 func roundedNote(stream string) string {
-	return fmt.Sprintf("the state of %q is rounded: a rule or an upcaster has lost digits. If that is meant, round in the rule, as in (.total / 3 | round(2))", stream)
+	return fmt.Sprintf("the state of %q is rounded: a rule or an upcaster has lost digits. If that is intended, round in the rule, as in (.total / 3 | round(2))", stream)
 }
 
 // placeFields say where in its stream a state is, null for one without an event.
@@ -89,7 +89,7 @@ func (s *session) noteMoment(p firn.Point, c firn.Consistency) error {
 	}
 	note := ""
 	if open {
-		note = "; later events could still fall into this moment"
+		note = "; new events could still be recorded at or before this time"
 	}
 	_, err = fmt.Fprintf(s.err, "firn: as of %s, position %d%s\n", p, at, note)
 	return err

@@ -42,7 +42,7 @@ func proofDirectory(path string) proof.Directory {
 func proofArgs(more ...string) cobra.PositionalArgs {
 	isDirectory := func(cmd *cobra.Command, words []string) error {
 		if words[0] == "" {
-			return usage("DIR is empty; give the path of the directory")
+			return usage("DIR is empty; specify the path of the directory")
 		}
 		return flags.DirectoryArg(cmd, words[:1])
 	}
@@ -61,11 +61,11 @@ and appears in every checkpoint.`,
 		Args:    proofArgs(),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if name == "" {
-				return usage("the tree needs a name; give one that is yours alone, as in --name shop.example/firn")
+				return usage("--name is required; use a unique name for the tree, as in --name shop.example/firn")
 			}
 			var predecessor *proof.Directory
 			if cmd.Flags().Changed("after") && after == "" {
-				return usage("--after is empty; give a directory, or leave it out")
+				return usage("--after is empty; specify a directory, or omit the flag")
 			}
 			if after != "" {
 				predecessor = new(proofDirectory(after))
@@ -98,10 +98,10 @@ values from the proof.`,
 		RunE: func(cmd *cobra.Command, words []string) error {
 			revision, err := strconv.ParseUint(words[2], 10, 63)
 			if err != nil {
-				return usage("the revision %.32q; give a number from 0, as firn read shows it", words[2])
+				return usage("%.32q is not a valid revision; use a non-negative integer, as shown by firn read", words[2])
 			}
 			if c.output != "" && c.output != "text" {
-				return usage("--output %s; a proof has a format of its own, so leave the flag out", c.output)
+				return usage("--output %s is not supported, because a proof has its own format; omit the flag", c.output)
 			}
 			return c.connected(cmd, func(s *session) error {
 				text, err := proofDirectory(words[0]).Prove(s.ctx, s.db, words[1], firn.Revision(revision))
@@ -135,7 +135,7 @@ The exit status is 7 if the proof is invalid or was signed with a different key.
 
 func verifyProof(s *session, file, key string) (err error) {
 	if key == "" {
-		return usage("a proof means nothing without the auditor's public key; give --key KEY or --key FILE")
+		return usage("the auditor's public key is required to verify a proof; use --key KEY or --key FILE")
 	}
 	keyText, keyName := []byte(key), "--key"
 	if !proof.IsKey(key) {
@@ -163,7 +163,7 @@ func verifyProof(s *session, file, key string) (err error) {
 // readProofFile reads a proof, a checkpoint or a key.
 func (c *console) readProofFile(path string) ([]byte, error) {
 	if path == "" {
-		return nil, usage("the path of a file is empty; is a variable of the shell not set?")
+		return nil, usage("a file path is empty; check for an unset shell variable")
 	}
 	in := c.in
 	if path != "-" {
@@ -179,7 +179,7 @@ func (c *console) readProofFile(path string) ([]byte, error) {
 	case err != nil:
 		return nil, usage("%v", err)
 	case len(text) > proof.ProofBytesMax:
-		return nil, usage("%s has more than %d bytes, which no proof has", textfile.ShownPath(path), proof.ProofBytesMax)
+		return nil, usage("%s is larger than %d bytes, so it cannot be a proof", textfile.ShownPath(path), proof.ProofBytesMax)
 	case len(bytes.TrimSpace(text)) == 0:
 		return nil, usage("%s is empty", textfile.ShownPath(path))
 	}

@@ -96,7 +96,7 @@ func (s *session) positionsBetween(from, at firn.Point) (first, last firn.Positi
 		last, _, err = s.db.Resolve(s.ctx, at, firn.Consistency{})
 	}
 	if err == nil && last < max(first, 1) {
-		err = usage("--at means position %d, which is before the first to compare, %d", last, max(first, 1))
+		err = usage("--at resolves to position %d, but the comparison starts at position %d", last, max(first, 1))
 	}
 	return first, last, err
 }
@@ -134,12 +134,12 @@ func (o *proofCheckOptions) failure(s *proof.Summary) error {
 		}
 	}
 	if len(parts) == 0 && o.strict && s.Explained {
-		return firn.Errorf(firn.ErrDamaged, "the log records erasures or removals, though of no event that was compared")
+		return firn.Errorf(firn.ErrDamaged, "the log records erasures or removals, although none affects the compared events")
 	}
 	if len(parts) == 0 {
 		return nil
 	}
-	return firn.Errorf(firn.ErrDamaged, "the store's events are not as they were sealed: %s", strings.Join(parts, ", "))
+	return firn.Errorf(firn.ErrDamaged, "the store's events differ from those that were sealed: %s", strings.Join(parts, ", "))
 }
 
 func (s *session) printCheckSummary(summary *proof.Summary, ok, afterRows bool) error {

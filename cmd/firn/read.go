@@ -158,11 +158,11 @@ func eachFound[T any](s *session, q *firn.Query, seq iter.Seq2[T, error], do fun
 func (s *session) explainNothing(q *firn.Query) error {
 	note := ""
 	if moment, ok := unixTime(q.From); ok {
-		note = fmt.Sprintf("--from %s is a number of an event, and there is none so high; the moment is written %s", q.From, moment.UTC().Format(time.RFC3339))
+		note = fmt.Sprintf("--from %s was read as a revision or position, and no event has one that high; if you meant a Unix time, use %s", q.From, moment.UTC().Format(time.RFC3339))
 	} else if q.Stream != "" {
 		info, err := s.db.Stream(s.ctx, q.Stream, firn.Point{})
 		if err == nil && info.Events > 0 && (isHidden(&info, q.Bound) || q.Backwards && isHidden(&info, q.From)) {
-			note = fmt.Sprintf("%s begins at revision %d; what was before was truncated or has expired", q.Stream, info.FirstRevision)
+			note = fmt.Sprintf("%s begins at revision %d; earlier events were truncated or have expired", q.Stream, info.FirstRevision)
 		}
 	}
 	if note == "" {
@@ -225,7 +225,7 @@ var errStopped = errors.New("stopped")
 func occurredFilter(q *firn.Query) (wanted func(*firn.Event) bool, err error) {
 	from, at := q.From, q.Bound
 	if from.Kind() != firn.PointMoment && at.Kind() != firn.PointMoment {
-		return nil, firn.Errorf(firn.ErrInvalid, "--occurred is for --from or --at with a timestamp, like 2026-03-01; revisions and positions do not need it")
+		return nil, firn.Errorf(firn.ErrInvalid, "--occurred requires --from or --at with a timestamp, such as 2026-03-01; revisions and positions do not need it")
 	}
 	var since, until time.Time
 	if at.Kind() == firn.PointMoment {

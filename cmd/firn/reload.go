@@ -34,10 +34,10 @@ See docs/guides/configuration.md.`,
 				return usage("--addr %s: firn reload reaches only the node at %s; run it on the node's machine", c.addr, reload.Variable)
 			}
 			if cmd.Flags().Changed("pid") && pid <= 0 {
-				return usage("--pid %d; give the node's process id", pid)
+				return usage("--pid %d is not valid; use the node's process id", pid)
 			}
 			if c.timeout <= 0 {
-				return usage("--timeout %s; give a time above 0, like 10s", c.timeout)
+				return usage("--timeout %s is not valid; use a positive duration, such as 10s", c.timeout)
 			}
 			return c.local(cmd, func(s *session) error {
 				if pid > 0 && s.lacksReloadSocket() {
@@ -54,7 +54,7 @@ See docs/guides/configuration.md.`,
 func runReload(s *session) error {
 	path := s.env(reload.Variable)
 	if path == "" {
-		return usage("%s is not set; give it the same path as for firn serve, or run systemctl reload firn", reload.Variable)
+		return usage("%s is not set; set it to the same path as for firn serve, or run systemctl reload firn", reload.Variable)
 	}
 	ctx, cancel := context.WithTimeout(s.ctx, s.timeout)
 	defer cancel()

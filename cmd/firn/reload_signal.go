@@ -35,7 +35,7 @@ func reloadBySignal(s *session, cmd *cobra.Command, pid int) error {
 		return fmt.Errorf("nothing was reloaded, because the node has no socket and its settings cannot be read: %w", err)
 	}
 	if o.TLS == "" && o.Issuers == "" {
-		s.warn(fmt.Sprintf("nothing was reloaded: the node has no socket, and its settings name neither tls nor issuers, so SIGHUP could end it. If it has --tls or --issuers as a flag, run kill -HUP %d", pid))
+		s.warn(fmt.Sprintf("nothing was reloaded: the node has no socket, and its settings include neither tls nor issuers, so SIGHUP could terminate it. If it was started with --tls or --issuers, run kill -HUP %d", pid))
 	} else {
 		if err := sendHangUp(pid); err != nil {
 			return firn.Errorf(firn.ErrUnavailable, "nothing was reloaded: cannot send SIGHUP to process %d: %v; check that the node is running, and run this command as its user", pid, err)

@@ -100,7 +100,7 @@ See docs/guides/restoring.md.`,
 		Args: flags.DirectoryOrURLArg,
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if o.to == "" {
-				return usage("--to is missing: the data directory to make")
+				return usage("--to is required; specify the data directory to create")
 			}
 			return c.local(cmd, func(s *session) error { return runRestore(s, words[0], &o) })
 		},

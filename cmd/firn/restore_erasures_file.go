@@ -51,7 +51,7 @@ func (o *restoreOptions) givenErasures(s *session) (all []firn.Erasure, err erro
 		}
 		more, err := parseErasures(text)
 		if err != nil {
-			return nil, usage("--erasures: %s: %v; give what firn erase list -o json writes", textfile.ShownPath(path), err)
+			return nil, usage("--erasures: %s: %v; use the output of firn erase list -o json", textfile.ShownPath(path), err)
 		}
 		all = append(all, more...)
 		o.erasureCounts += fmt.Sprintf(", and %d from %s", len(more), textfile.ShownPath(path))
@@ -75,9 +75,9 @@ func parseErasures(text []byte) (all []firn.Erasure, _ error) {
 		err := decoder.Decode(&value)
 		if rest[0] != '{' && rest[0] != '[' {
 			first, _, _ := bytes.Cut(rest, []byte("\n"))
-			err = fmt.Errorf("%.60q is no JSON object", bytes.TrimSpace(first))
+			err = fmt.Errorf("%.60q is not a JSON object", bytes.TrimSpace(first))
 		} else if errors.Is(err, io.ErrUnexpectedEOF) {
-			err = errors.New("the text ends inside of this value")
+			err = errors.New("the input ends in the middle of this value")
 		}
 		if err == nil {
 			page, err = parseErasurePage(value)

@@ -26,9 +26,9 @@ func (o *restoreOptions) announce(s *session, p *restore.Plan) {
 	case p.Log != nil:
 		fmt.Fprintf(s.err, "as of %v\n", p.At)
 	case p.Groups != nil:
-		fmt.Fprintf(s.err, "as of %v; consumer groups begin where they stood in backup %s\n", p.At, p.Groups.Name)
+		fmt.Fprintf(s.err, "as of %v; consumer groups resume from their positions in backup %s\n", p.At, p.Groups.Name)
 	default:
-		fmt.Fprintf(s.err, "as of %v; consumer groups begin where they stand in that backup, since there is none from before\n", p.At)
+		fmt.Fprintf(s.err, "as of %v; consumer groups resume from their positions in that backup, because there is no earlier one\n", p.At)
 	}
 }
 
@@ -103,9 +103,9 @@ func (s *session) noteReached(p *restore.Plan, done *server.Restored) {
 func (o *restoreOptions) noteErasures(s *session, p *restore.Plan) output.Field {
 	until := output.Time("erasures_known_until", p.Erasures.Until.Truncate(time.Microsecond))
 	if p.Erasures.Until.IsZero() {
-		fmt.Fprintf(s.err, "it may not know all erasures%s; ", o.erasureCounts)
+		fmt.Fprintf(s.err, "the restore may not include all erasures%s; ", o.erasureCounts)
 	} else {
-		fmt.Fprintf(s.err, "it knows the erasures up to %s%s; ", until.Text, o.erasureCounts)
+		fmt.Fprintf(s.err, "the restore includes the erasures up to %s%s; ", until.Text, o.erasureCounts)
 	}
 	fmt.Fprintln(s.err, "if there are later ones, restore with --erasures FILE, which firn erase list -o json writes")
 	return until
@@ -114,7 +114,7 @@ func (o *restoreOptions) noteErasures(s *session, p *restore.Plan) output.Field 
 func (o *restoreOptions) noteNextSteps(s *session, p *restore.Plan, done *server.Restored) {
 	bucketWords, serveFlags := o.from.arguments(o.from.URL), ""
 	if done.ArchivedLayers > 0 {
-		fmt.Fprintf(s.err, "the bucket keeps %s for it: start its nodes with --bucket %s. If you give it up, run: firn bucket delete %[2]s %v --force\n",
+		fmt.Fprintf(s.err, "the bucket keeps %s for the restored store: start its nodes with --bucket %s. If you discard the store, run: firn bucket delete %[2]s %v --force\n",
 			plural(uint64(done.ArchivedLayers), "archived layer"), bucketWords, done.History)
 	}
 	continuesBackup := p.Log != nil && !p.Log.IsSingle() && !o.copy && !o.unarchive
@@ -124,7 +124,7 @@ func (o *restoreOptions) noteNextSteps(s *session, p *restore.Plan, done *server
 			serveFlags += " --bucket-keep " + done.BucketKeep.String()
 		}
 	}
-	fmt.Fprintf(s.err, "it begins a new history; start it with: firn serve --id n1 --dir %s%s --listen H:P --peer H:P --bootstrap n1=H:P (n1's peer address)\n", shell.Quote(o.to), serveFlags)
+	fmt.Fprintf(s.err, "the restored store begins a new history; start it with: firn serve --id n1 --dir %s%s --listen H:P --peer H:P --bootstrap n1=H:P (n1's peer address)\n", shell.Quote(o.to), serveFlags)
 	if o.copy {
 		s.noteCopy(done)
 		return
@@ -136,7 +136,7 @@ func (o *restoreOptions) noteNextSteps(s *session, p *restore.Plan, done *server
 }
 
 func (s *session) noteCopy(done *server.Restored) {
-	fmt.Fprintln(s.err, "it is a copy, and a cluster of its own: to back it up, give it another directory or prefix. It does not learn of its parent's later erasures")
+	fmt.Fprintln(s.err, "it is a copy, and a separate cluster: back it up to a different directory or prefix. Later erasures in the original cluster do not apply to it")
 	if done.PausedGroups > 0 {
 		fmt.Fprintf(s.err, "consumer groups are paused (%d) until firn group resume NAME, or --all\n", done.PausedGroups)
 	}

@@ -27,7 +27,7 @@ Use --to end to skip all existing events.`,
 		ValidArgsFunction: c.completeGroups,
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if to == "" {
-				return usage("--to is missing: a position, a timestamp, start or end")
+				return usage("--to is required; use a position, a timestamp, start or end")
 			}
 			p, err := c.parsePoint("--to", to, false)
 			if err != nil {

@@ -43,7 +43,7 @@ func newRoleCreateCommand(c *console) *cobra.Command {
 				return err
 			}
 			if allow == nil && deny == nil {
-				return usage("the role has no rules; give --allow or --deny")
+				return usage("the role has no rules; add --allow or --deny")
 			}
 			d, err := o.change(firn.RoleDefinition, slices.Concat([]string{"role", cmd.CalledAs()}, words, rules.Words())...)
 			if err != nil {

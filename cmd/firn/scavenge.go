@@ -45,10 +45,10 @@ See docs/guides/retention.md.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.dryRun && o.purge {
-				return usage("both --dry-run and --purge are given; count first, then purge")
+				return usage("--dry-run cannot be combined with --purge; do the dry run first, then purge")
 			}
 			if o.dropBackups && !o.purge {
-				return usage("--drop-backups is given without --purge; add --purge")
+				return usage("--drop-backups requires --purge")
 			}
 			return c.connected(cmd, o.run)
 		},
@@ -94,7 +94,7 @@ func (o *scavengeOptions) ask(s *session) error {
 	if o.dropBackups {
 		what += " and all earlier backups"
 	}
-	return s.ask("Remove " + what + " for good?")
+	return s.ask("Remove " + what + " permanently?")
 }
 
 func removed(s *wire.Scavenged) []output.Field {

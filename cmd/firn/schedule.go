@@ -49,7 +49,7 @@ is listed.`,
 				return fmt.Errorf("--state: %w", err)
 			}
 			if q.After.Position > 0 && (q.ByKey || q.State == firn.SchedulePending) {
-				return usage("--after is for a list in order of position; give a --state other than pending, and leave out --by-key")
+				return usage("--after requires a list that is ordered by position; use a --state other than pending, and omit --by-key")
 			}
 			return c.connected(cmd, func(s *session) error { return runScheduleList(s, q, dueBy) })
 		},

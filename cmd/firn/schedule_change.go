@@ -55,9 +55,9 @@ as arguments are cancelled atomically. Cancelling by --prefix is not atomic.`,
 		RunE: func(cmd *cobra.Command, keys []string) error {
 			switch {
 			case prefix == "" && len(keys) == 0:
-				return usage("KEY is missing; usage: %s", cmd.UseLine())
+				return usage("KEY is required; usage: %s", cmd.UseLine())
 			case prefix != "" && (len(keys) > 0 || requirePending):
-				return usage("--prefix takes neither keys nor --require-pending; give one or the other")
+				return usage("--prefix cannot be combined with keys or --require-pending")
 			case prefix != "":
 				return c.connected(cmd, func(s *session) error { return runCancelPrefix(s, prefix, &preview) })
 			}

@@ -21,7 +21,7 @@ func (o *recurrenceFlags) add(f *pflag.FlagSet) {
 func (o *recurrenceFlags) parse() (r firn.Recurrence, err error) {
 	switch {
 	case o.cron != "" && o.timeZone == "":
-		return r, usage("--cron needs --time-zone; give a name such as Europe/Zurich or UTC")
+		return r, usage("--cron requires --time-zone; use a name such as Europe/Zurich or UTC")
 	case o.cron == "" && o.every == "" && *o != recurrenceFlags{}:
 		return r, usage("--time-zone, --catch-up and --until are for a recurring schedule; add --every or --cron")
 	}

@@ -28,9 +28,9 @@ the command is interrupted, run it again to continue.`,
 		RunE: func(cmd *cobra.Command, words []string) error {
 			switch {
 			case prefix == "" && len(words) == 0:
-				return usage("KEY is missing; usage: %s", cmd.UseLine())
+				return usage("KEY is required; usage: %s", cmd.UseLine())
 			case prefix != "" && (len(words) > 0 || cmd.Flags().Changed("due")):
-				return usage("--prefix takes neither a key nor --due; give one or the other")
+				return usage("--prefix cannot be combined with a key or --due")
 			case prefix != "":
 				return c.connected(cmd, func(s *session) error {
 					return s.setAgain(func(db setagain.Store) (setagain.Outcome, error) { return db.RetryAll(s.ctx, prefix) })
@@ -69,7 +69,7 @@ This is not atomic; if the command is interrupted, run it again to continue.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			// An empty --prefix beside --user would take more than was meant.
 			if prefix == "" && (user == "" || cmd.Flags().Changed("prefix")) {
-				return usage("say which schedules to take over: give a --prefix that is not empty, --user, or both")
+				return usage("select the schedules to take over with a non-empty --prefix, --user, or both")
 			}
 			return c.connected(cmd, func(s *session) error {
 				return s.setAgain(func(db setagain.Store) (setagain.Outcome, error) { return db.TakeOver(s.ctx, prefix, user) })
@@ -87,7 +87,7 @@ func (s *session) setAgain(run func(setagain.Store) (setagain.Outcome, error)) e
 	done, err := run(setagain.Store{Scheduler: s.db, Append: s.db.Append})
 	s.patience.Moved()
 	for _, left := range done.Reasons {
-		fmt.Fprintf(s.err, "firn: %q is left as it is: %v\n", left.Key, left.Err)
+		fmt.Fprintf(s.err, "firn: %q was not changed: %v\n", left.Key, left.Err)
 	}
 	if err != nil {
 		return fmt.Errorf("%w; %d were set again before that, run the command again to continue", err, done.Set)

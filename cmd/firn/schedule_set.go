@@ -29,7 +29,7 @@ func (o *scheduleFlags) operation(action firn.ScheduleAction, key string) (op *f
 		return nil, err
 	}
 	if o.due == "" && op.Recurrence.IsZero() {
-		return nil, usage("--due is missing; give %s", dueHelp)
+		return nil, usage("--due is required; specify %s", dueHelp)
 	}
 	if o.id != "" {
 		if op.ID, err = flags.ParseNewID(o.id); err != nil {
@@ -79,7 +79,7 @@ See docs/reference/schedules.md for the exact rules.`,
 				return err
 			}
 			if event.stream == "" && !event.stdin {
-				return usage("--stream is missing: where the event goes. To change only the due time, use firn schedule move")
+				return usage("--stream is required; specify the stream to append to, or use firn schedule move to change only the due time")
 			}
 			defaults, err := event.line(cmd.Flags())
 			if err != nil {

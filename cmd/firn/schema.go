@@ -79,9 +79,9 @@ func (o *schemaTarget) add(f *pflag.FlagSet, version uint64) {
 func (o *schemaTarget) check() error {
 	switch {
 	case o.typ == "":
-		return usage("--type is missing; give the type of the events that must fit, like --type OrderPlaced")
+		return usage("--type is required; specify the event type to validate, as in --type OrderPlaced")
 	case o.version == 0 || o.version > math.MaxUint32:
-		return usage("--version %d; want 1 to %d", o.version, uint32(math.MaxUint32))
+		return usage("--version %d is out of range; use 1 to %d", o.version, uint32(math.MaxUint32))
 	}
 	return nil
 }

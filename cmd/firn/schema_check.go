@@ -37,7 +37,7 @@ The exit status is 0 if all events are valid, and 1 otherwise.`,
 				return err
 			}
 			if o.failures < 1 {
-				return usage("--failures %d; give at least 1", o.failures)
+				return usage("--failures must be at least 1, not %d", o.failures)
 			}
 			text, _, err := c.readDefinition(words[0])
 			if err != nil {
@@ -109,7 +109,7 @@ func runSchemaCheck(s *session, o schemaCheckOptions, compiled *upcaster.Schema,
 	}
 	defer s.watchEffects(next)()
 	if events == 0 {
-		fmt.Fprintf(s.err, "firn: the schema was tried on no event: none of type %q with schema version %d was found; check --type, --version and --category\n", o.typ, o.version)
+		fmt.Fprintf(s.err, "firn: no events were checked: none of type %q with schema version %d was found; check --type, --version and --category\n", o.typ, o.version)
 		s.noteUnmatched(schema.Filter())
 	}
 	err = s.print.Object(

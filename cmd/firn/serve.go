@@ -207,10 +207,10 @@ func (o *serveOptions) complete(c *console, f *pflag.FlagSet) (config server.Con
 // checkLimits refuses limits that the node would not keep.
 func (o *serveOptions) checkLimits(f *pflag.FlagSet) error {
 	if o.PurgeWithin < time.Second {
-		return usage("--purge-within %v; give at least 1s, as in 24h or 7d", o.PurgeWithin)
+		return usage("--purge-within %v is too short; use at least 1s, such as 24h or 7d", o.PurgeWithin)
 	}
 	if o.SlowQuery <= 0 {
-		return usage("--slow-query %v; give a time above 0, like 1s, or 1us to log every query", o.SlowQuery)
+		return usage("--slow-query %v is not valid; use a positive duration, such as 1s, or 1us to log every query", o.SlowQuery)
 	}
 	limits := wire.DefaultLimits()
 	for _, limit := range []struct {
@@ -224,7 +224,7 @@ func (o *serveOptions) checkLimits(f *pflag.FlagSet) error {
 		{"max-name", uint64(o.Limits.NameBytes), 1, limits.NameBytes},
 	} {
 		if f.Changed(limit.flag) && (limit.value < limit.least || limit.value > limit.most) {
-			return usage("--%s %s; give %d to %d", limit.flag, f.Lookup(limit.flag).Value, limit.least, limit.most)
+			return usage("--%s %s is out of range; use %d to %d", limit.flag, f.Lookup(limit.flag).Value, limit.least, limit.most)
 		}
 	}
 	return nil
@@ -237,18 +237,18 @@ func (o *serveOptions) config() (server.Config, error) {
 		{"id", o.ID}, {"dir", o.Dir}, {"listen", o.Listen.Client}, {"peer", o.Listen.Peer},
 	} {
 		if flag.value == "" {
-			return config, usage("--%s is missing; usage: firn serve --id n1 --dir D --listen H:P --peer H:P", flag.name)
+			return config, usage("--%s is required; usage: firn serve --id n1 --dir D --listen H:P --peer H:P", flag.name)
 		}
 	}
 	for _, entry := range o.bootstrap {
 		id, address, ok := strings.Cut(entry, "=")
 		if !ok || id == "" || address == "" {
-			return config, usage("--bootstrap %q: want id=peer-address, as in n1=127.0.0.1:7410,n2=127.0.0.1:7411", entry)
+			return config, usage("--bootstrap %q is not valid; use id=peer-address, as in n1=127.0.0.1:7410,n2=127.0.0.1:7411", entry)
 		}
 		config.Bootstrap = append(config.Bootstrap, server.Member{ID: id, Peer: address})
 	}
 	if len(o.bootstrap) > 0 && o.Join != "" {
-		return config, usage("both --bootstrap and --join are given; a node either begins a cluster or joins one")
+		return config, usage("--bootstrap cannot be combined with --join; a node either starts a cluster or joins one")
 	}
 	config.NoViews = !o.views
 	var err error
@@ -276,7 +276,7 @@ func parseRate(text string) (uint64, error) {
 	size, perSecond := strings.CutSuffix(text, "/s")
 	var rate flags.ByteSize
 	if err := rate.Set(size); err != nil || !perSecond || rate == 0 {
-		return 0, fmt.Errorf("%.40q is no rate; give off, or bytes per second, as in 8MiB/s", text)
+		return 0, fmt.Errorf("%.40q is not a valid rate; use off, or bytes per second, such as 8MiB/s", text)
 	}
 	return uint64(rate), nil
 }
@@ -299,7 +299,7 @@ func runServe(s *session, config server.Config, file string) error {
 		return err
 	}
 	if config.TLS == "" && config.Insecure {
-		log.Warn("there is no TLS: anyone who can listen to the network reads everything that is sent, tokens too")
+		log.Warn("TLS is off, so anyone on the network path can read all traffic, including tokens; enable it with --tls")
 	}
 	log.Info("listening", "clients", config.Listen.Client, "peers", config.Listen.Peer, "http", config.Listen.HTTP, "dir", config.Dir)
 	ctx, cancel := context.WithCancel(s.ctx)

@@ -33,7 +33,7 @@ func (a *archiveFlags) config(f *pflag.FlagSet, bucket string) (server.Archive, 
 		name, remedy        string
 		given, valid, moves bool
 	}{
-		{"archive-after", "a time above 0, like 90d", f.Changed("archive-after"), a.after > 0, true},
+		{"archive-after", "a positive duration, like 90d", f.Changed("archive-after"), a.after > 0, true},
 		{"archive-above", "at least 1MiB, like 500GiB", f.Changed("archive-above"), a.above >= archiveBytesMin, true},
 		{"archive-cache", "at least 1MiB, like 20GiB", f.Changed("archive-cache"), a.cache >= archiveBytesMin, false},
 		{"archive-off", "", a.off, true, false},
@@ -41,11 +41,11 @@ func (a *archiveFlags) config(f *pflag.FlagSet, bucket string) (server.Archive, 
 		switch {
 		case !flag.given:
 		case !flag.valid:
-			return c, usage("--%s is too small; give %s, or leave the flag out", flag.name, flag.remedy)
+			return c, usage("--%s is too small; use %s, or omit the flag", flag.name, flag.remedy)
 		case bucket == "":
-			return c, usage("--%s is given without --bucket, which holds the archive; give s3://BUCKET/PREFIX or file:///DIRECTORY", flag.name)
+			return c, usage("--%s requires --bucket, which holds the archive; use s3://BUCKET/PREFIX or file:///DIRECTORY", flag.name)
 		case flag.moves && a.off:
-			return c, usage("both --%s and --archive-off are given; layers either move to the bucket or come back", flag.name)
+			return c, usage("--%s cannot be combined with --archive-off, which moves layers back from the bucket", flag.name)
 		}
 	}
 	return c, nil

@@ -33,11 +33,11 @@ func (l *logFlags) logger(w io.Writer) (*slog.Logger, error) {
 	level, known := logLevels[strings.ToLower(l.level)]
 	switch {
 	case !known:
-		return nil, usage("--log-level %.40q; give debug, info, warn or error", l.level)
+		return nil, usage("--log-level %.40q is not valid; use debug, info, warn or error", l.level)
 	case l.isJSON():
 		return slog.New(slog.NewJSONHandler(w, &slog.HandlerOptions{Level: level, ReplaceAttr: asInTextLog})), nil
 	case !strings.EqualFold(l.format, "text"):
-		return nil, usage("--log-format %.40q; give text or json", l.format)
+		return nil, usage("--log-format %.40q is not valid; use text or json", l.format)
 	}
 	return slog.New(slog.NewTextHandler(w, &slog.HandlerOptions{Level: level})), nil
 }

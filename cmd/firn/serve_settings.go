@@ -20,8 +20,8 @@ const servePrefix = "FIRN_SERVE_"
 var serveFileRules = settings.FileRules{
 	Alternatives: []string{"bootstrap", "join"},
 	Refused: map[string]string{
-		"config": "one file has all settings",
-		"token":  "put the token into a file of its own, and name that in token-file",
+		"config": "put all settings in one file",
+		"token":  "put the token in a separate file, and set token-file to its path",
 	},
 }
 

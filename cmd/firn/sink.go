@@ -39,7 +39,7 @@ docs/guides/integrations.md.`,
 		ValidArgsFunction: c.completeViews,
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if o.View = words[0]; o.URL == "" {
-				return usage("--to is missing; give a URL like postgres://user@host:5432/database")
+				return usage("--to is required; use a URL such as postgres://user@host:5432/database")
 			}
 			if c.outlast(cmd); cmd.Flags().Changed("timeout") {
 				o.Patience = c.timeout

@@ -61,7 +61,7 @@ permission.`,
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if slow {
 				if len(words) > 0 || changedBeside(cmd.LocalNonPersistentFlags(), "slow") {
-					return usage("--slow lists the queries that were slow; give it without a query and its flags")
+					return usage("--slow lists slow queries, and cannot be combined with a query or its flags")
 				}
 				return c.connected(cmd, runSlowQueries)
 			}
@@ -82,13 +82,13 @@ permission.`,
 			format := c.output
 			switch {
 			case raw && format != "csv":
-				return usage("--raw is for CSV; give it with -o csv")
+				return usage("--raw requires -o csv")
 			case watch && !q.At.IsZero():
-				return usage("--watch follows the present; give it without --at")
+				return usage("--watch follows the current result, and cannot be combined with --at")
 			case watch && format == "csv":
-				return usage("--watch prints many answers, and CSV holds one; use -o json")
+				return usage("--watch prints many results, but CSV can hold only one; use -o json")
 			case watch && format == "parquet":
-				return usage("--watch prints many answers, and a Parquet file holds one; use -o json")
+				return usage("--watch prints many results, but a Parquet file can hold only one; use -o json")
 			case watch:
 				c.outlast(cmd)
 				return stopped(c.connected(cmd, func(s *session) error { return runWatch(s, q) }))
@@ -120,14 +120,14 @@ func (c *console) statement(file string, words []string) (statement string, args
 		statement, err = c.readStatement(file)
 		return statement, words, err
 	case len(words) == 0 || strings.TrimSpace(words[0]) == "":
-		return "", nil, usage("QUERY is missing; usage: firn sql 'SELECT …' [ARG…], or firn sql --file FILE")
+		return "", nil, usage("QUERY is required; usage: firn sql 'SELECT …' [ARG…], or firn sql --file FILE")
 	case words[0] == "-":
 		statement, err = c.readStatement("-")
 		return statement, words[1:], err
 	case len(words) > 1 && strings.EqualFold(words[0], "select"):
 		return "", nil, usage("the query is split into %d words; put it in quotes: firn sql 'SELECT …'", len(words))
 	case strings.HasSuffix(words[0], ".sql") && !strings.ContainsAny(words[0], " \t\n"):
-		return "", nil, usage("%.64q looks like a file, not a query; give it as --file", words[0])
+		return "", nil, usage("%.64q looks like a file, not a query; pass it with --file", words[0])
 	}
 	return words[0], words[1:], nil
 }
@@ -148,11 +148,11 @@ func (c *console) readStatement(path string) (string, error) {
 	case err != nil:
 		return "", usage("%s cannot be read: %v", shown, err)
 	case len(text) > firn.SQLBytesMax:
-		return "", usage("%s has more than the %d bytes that a query may have; pass values as arguments", shown, firn.SQLBytesMax)
+		return "", usage("%s exceeds the limit of %d bytes for a query; pass values as arguments", shown, firn.SQLBytesMax)
 	case len(bytes.TrimSpace(text)) == 0:
-		return "", usage("%s is empty; it is to hold one SELECT", shown)
+		return "", usage("%s is empty; it must contain one SELECT statement", shown)
 	case bytes.IndexByte(text, 0) >= 0:
-		return "", usage("%s holds zero bytes, as UTF-16 and UTF-32 do; save it as UTF-8", shown)
+		return "", usage("%s contains NUL bytes, so it may be UTF-16 or UTF-32; save it as UTF-8", shown)
 	}
 	if bytes.IndexByte(text, '\n') < 0 { // SQLite ends a comment only at a line feed
 		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))

@@ -56,7 +56,7 @@ func runSlowQueries(s *session) error {
 		return firn.Errorf(firn.ErrUnavailable, "the list lacks the slow queries of %s; each node's log has its own", strings.Join(missing, ", "))
 	}
 	if len(all) == 0 && s.print.Format == "table" {
-		_, _ = fmt.Fprintln(s.err, "firn: no query was slow since the nodes started")
+		_, _ = fmt.Fprintln(s.err, "firn: no slow queries since the nodes started")
 	}
 	return nil
 }

@@ -34,7 +34,7 @@ recorded later. See docs/guides/bitemporal.md.`
 			return err
 		}
 		if occurred && q.At.Kind() != firn.PointMoment {
-			return usage("--occurred is for --at with a timestamp, like 2026-03-01; revisions and positions do not need it")
+			return usage("--occurred requires --at with a timestamp, such as 2026-03-01; revisions and positions do not need it")
 		}
 		q.Occurred = occurred
 		return c.connected(cmd, func(s *session) error { return runState(s, q) })

@@ -123,7 +123,7 @@ func explainSpelling(ctx context.Context, db firn.Store, err error) error {
 		}
 		named := *missing
 		quoted := strings.ReplaceAll(strings.Trim(strconv.QuoteToASCII(name), `"`), "'", `\'`)
-		named.Message += fmt.Sprintf(" (one that looks the same exists, with accents written as other characters: in bash $'%s')", quoted)
+		named.Message += fmt.Sprintf(" (a name that looks the same exists, with differently encoded accents: in bash $'%s')", quoted)
 		return &named
 	}
 	return err

@@ -45,11 +45,11 @@ there are no tests.`,
 				return err
 			}
 			if len(tests) == 0 {
-				return usage("%s has no test; docs/guides/testing.md shows one", words[0])
+				return usage("%s contains no tests; see docs/guides/testing.md for an example", words[0])
 			}
 			tests = slices.DeleteFunc(tests, func(t *scenario.Test) bool { return !strings.Contains(t.Name, only) })
 			if len(tests) == 0 {
-				return usage("--run %q; no test has that in its name", only)
+				return usage("--run %q matches no test name", only)
 			}
 			return c.local(cmd, func(s *session) error { return runTests(s, set, tests, strict) })
 		},

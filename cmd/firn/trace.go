@@ -37,7 +37,7 @@ of each stream with that stream's pending schedules.`,
 		Args: cmdline.Args("ID"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if limit < 1 {
-				return usage("--limit %d; give at least 1", limit)
+				return usage("--limit must be at least 1, not %d", limit)
 			}
 			return c.connected(cmd, func(s *session) error { return runTrace(s, words[0], limit) })
 		},
@@ -71,7 +71,7 @@ func runTrace(s *session, id string, limit int) error {
 		}
 	}
 	if len(id) > firn.TraceBytesMax {
-		return usage("the id has %d bytes; correlation ids have at most %d", len(id), firn.TraceBytesMax)
+		return usage("the id is %d bytes; the limit for a correlation id is %d", len(id), firn.TraceBytesMax)
 	}
 	found, err := t.find(firn.Query{Correlation: id})
 	if err != nil {
@@ -166,7 +166,7 @@ func (t *tracer) ended() error {
 	if t.left > 0 {
 		return nil
 	}
-	_, err := fmt.Fprintln(t.err, "firn: not more events are shown; --limit N shows more")
+	_, err := fmt.Fprintln(t.err, "firn: the output stops at the limit; use --limit N to show more events")
 	return err
 }
 

@@ -27,7 +27,7 @@ func newTruncateCommand(c *console) *cobra.Command {
 		RunE: func(cmd *cobra.Command, words []string) error {
 			o.stream = words[0]
 			if !cmd.Flags().Changed("before") {
-				return usage("--before is missing: the first revision to keep")
+				return usage("--before is required; specify the first revision to keep")
 			}
 			return c.connected(cmd, func(s *session) error { return runTruncate(s, o) })
 		},
@@ -47,7 +47,7 @@ func runTruncate(s *session, o truncateOptions) error {
 	gone := deploy.EventsBefore(&info, before)
 	fields := []output.Field{output.Text("stream", o.stream), output.Number("before", before), output.Number("events", gone)}
 	return s.change(&o.preview, previewedChange{
-		question: fmt.Sprintf("%s of %q below revision %d go, from every point in time. Continue?", plural(gone, "event"), o.stream, before),
+		question: fmt.Sprintf("This removes %s of %q before revision %d, from every point in time. Continue?", plural(gone, "event"), o.stream, before),
 		fields:   fields,
 		preview:  func(v *deploy.Previewer) *deploy.Preview { return v.Truncate(s.ctx, &info, before) },
 		commit: func(*deploy.Preview) error {

@@ -87,7 +87,7 @@ the test is killed.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.live && !o.example && cmd.Flags().Changed("example") {
-				return usage("--live keeps the example shop busy, so it cannot go with --example=false")
+				return usage("--live requires the example shop, so it cannot be combined with --example=false")
 			}
 			o.example = o.example || o.live
 			if err := o.checkTestClock(); err != nil {
@@ -131,13 +131,13 @@ the test is killed.`,
 func (o *upOptions) check(dirGiven bool) error {
 	switch {
 	case o.nodes < 1 || o.nodes > 9:
-		return usage("--nodes %d; want 1 to 9", o.nodes)
+		return usage("--nodes %d is out of range; use 1 to 9", o.nodes)
 	case o.port < 0 || o.port+20+o.nodes > 65536:
-		return usage("--port %d; want 1 to %d, since %d above it are used too", o.port, 65536-20-o.nodes, 20+o.nodes-1)
+		return usage("--port %d is out of range; use 1 to %d, because ports up to %d higher are used too", o.port, 65536-20-o.nodes, 20+o.nodes-1)
 	case o.kurrentPort < 0 || o.kurrentPort+o.nodes > 65536:
-		return usage("--kurrentdb-port %d; want 1 to %d, or 0 for none", o.kurrentPort, 65536-o.nodes)
+		return usage("--kurrentdb-port %d is out of range; use 1 to %d, or 0 for none", o.kurrentPort, 65536-o.nodes)
 	case o.temp && dirGiven:
-		return usage("both --temp and --dir are given; the data is either kept or not")
+		return usage("--temp cannot be combined with --dir; use --dir to keep the data, or --temp to discard it")
 	}
 	return nil
 }
@@ -148,11 +148,11 @@ func (o *upOptions) checkTestClock() error {
 	switch {
 	case !o.testClock:
 	case !o.temp:
-		return usage("--test-clock requires --temp: a store that is kept would stay in the future")
+		return usage("--test-clock requires --temp, because a persistent store would keep timestamps from the future")
 	case o.bucket.URL != "":
-		return usage("both --test-clock and --bucket are given; events from the future must not reach a bucket, so leave out one of them")
+		return usage("--test-clock cannot be combined with --bucket, because events with future timestamps must not reach a bucket")
 	case o.from.backup != "":
-		return usage("both --test-clock and --from are given; an advance would fire the deadlines of real data, so leave out one of them")
+		return usage("--test-clock cannot be combined with --from, because advancing the clock would fire the deadlines of real data")
 	}
 	return nil
 }
@@ -179,9 +179,9 @@ func (o *upOptions) claimDir() error {
 		return err
 	}
 	if found, err := strconv.ParseUint(strings.TrimSpace(string(b)), 10, 8); err != nil {
-		return usage("%s is no directory of firn up: %s holds %.20q; choose another --dir", o.dir, path, b)
+		return usage("%s is not a valid firn up directory: %s contains %.20q; choose another --dir", o.dir, path, b)
 	} else if int(found) != o.nodes {
-		return usage("%s holds a cluster of %s; say --nodes %d, or choose another --dir", o.dir, plural(found, "node"), found)
+		return usage("%s contains a cluster of %s; use --nodes %d, or choose another --dir", o.dir, plural(found, "node"), found)
 	}
 	return nil
 }
@@ -198,7 +198,7 @@ func (o *upOptions) refuseOtherData() error {
 	first := filepath.Join(o.dir, local.NodeID(0))
 	kind, err = kindOfDir(first)
 	if kind == dirkind.Restored && o.nodes != 1 {
-		return usage("%s holds a restored store, which begins a cluster by itself; say --nodes 1", first)
+		return usage("%s contains a restored store, which must start as a single node; use --nodes 1", first)
 	}
 	return err
 }

@@ -61,21 +61,21 @@ func (o *upOptions) checkFrom(cmd *cobra.Command) error {
 	f := cmd.Flags()
 	if !f.Changed("from") {
 		if words := o.from.chosen(); len(words) > 0 {
-			return usage("%s is given without --from, the backup to copy", words[0])
+			return usage("%s requires --from, the backup to copy", words[0])
 		}
 		return nil
 	}
 	switch {
 	case o.from.backup == "":
-		return usage("--from is empty; name a directory of backups, or the URL of a bucket")
+		return usage("--from is empty; specify a backup directory or a bucket URL")
 	case o.live:
-		return usage("both --from and --live are given; --live is for the example shop")
+		return usage("--from cannot be combined with --live, which applies only to the example shop")
 	case o.example:
-		return usage("both --from and --example are given; the store starts with one of them")
+		return usage("--from cannot be combined with --example")
 	case f.Changed("nodes") && o.nodes != 1:
-		return usage("--nodes %d; a copy begins a cluster of one node, which others can join with firn serve --join", o.nodes)
+		return usage("--nodes %d is not supported for a copy, which starts as a single node; add others with firn serve --join", o.nodes)
 	case strings.TrimRight(o.bucket.URL, "/") == strings.TrimRight(o.from.backup, "/"):
-		return usage("--bucket is the same as --from, and a copy never writes to its parent's backups; give it a prefix of its own, or no --bucket")
+		return usage("--bucket is the same as --from, but a copy must not write to the original's backups; use a different prefix, or omit --bucket")
 	}
 	o.nodes = 1
 	if !f.Changed("dir") {
@@ -147,7 +147,7 @@ func (u *upFrom) copyOnce(s *session, dir string) error {
 
 func (s *session) continueCopy(dir, made, wanted string) error {
 	if made != wanted {
-		return usage("%s holds a copy that was made with %.500s; give the same flags, remove the directory, or choose another --dir", dir, made)
+		return usage("%s contains a copy that was made with %.500s; use the same flags, remove the directory, or choose another --dir", dir, made)
 	}
 	fmt.Fprintf(s.err, "continuing with the copy in %s; the backup is not read again, nor are its erasures. For a fresh copy, remove that directory, or use --temp\n", dir)
 	return nil

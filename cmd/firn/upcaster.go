@@ -89,13 +89,13 @@ func newUpcasterCreateCommand(c *console) *cobra.Command {
 func (o *upcasterCreateOptions) definition(c *console, words []string) (d definitionChange, err error) {
 	switch schema := o.schema != ""; {
 	case schema == (len(words) > 0):
-		return d, usage("give either FILE, or --schema FILE with --type and --version")
+		return d, usage("specify either FILE, or --schema FILE with --type and --version")
 	case schema && (o.typ == "" || o.version == 0 || o.version > math.MaxUint32):
-		return d, usage("--schema needs --type and --version, the type and version (1, 2, 3 …) of the events that are to fit")
+		return d, usage("--schema requires --type and --version, the type and version (1, 2, 3 …) of the events to validate")
 	case schema:
 		return o.schemaTarget.definition(c, &o.changeFlags, o.schema, "upcaster", "create", "--schema")
 	case o.typ != "" || o.version != 0 || o.category != "":
-		return d, usage("--type, --version and --category are for --schema; an upcaster says them itself")
+		return d, usage("--type, --version and --category require --schema; an upcaster declares them in its file")
 	}
 	text, stdin, err := c.readDefinition(words[0])
 	if err != nil {

@@ -49,7 +49,7 @@ The exit status is 0 if nothing fails, and 1 otherwise.`,
 		RunE: func(cmd *cobra.Command, words []string) error {
 			o.path = words[0]
 			if o.failures < 1 || o.samples < 0 {
-				return usage("--failures %d, --sample %d; give at least 1 and 0", o.failures, o.samples)
+				return usage("--failures is %d and --sample is %d; --failures must be at least 1, and --sample at least 0", o.failures, o.samples)
 			}
 			text, _, err := c.readDefinition(o.path)
 			if err != nil {
@@ -115,7 +115,7 @@ func (s *session) upcasterReport(u *upcaster.Definition, r *dryrun.UpcasterRepor
 	}
 	s.printNotes(r.Notes)
 	if err == nil && r.Failed > 0 {
-		err = fmt.Errorf("%d of %s cannot be shown in today's shape", r.Failed, plural(r.Events, "event"))
+		err = fmt.Errorf("%d of %s cannot be upcast to the current schema", r.Failed, plural(r.Events, "event"))
 	}
 	if err == nil && failed > 0 {
 		err = fmt.Errorf("erasing by the rules for personal fields would cause %s", plural(failed, "failure"))

@@ -76,7 +76,7 @@ func newUserCreateCommand(c *console) *cobra.Command {
 	cmd.Flags().BoolVar(&o.NoToken, "no-token", false, "do not generate a token; the user signs in with a client certificate or through an identity provider")
 	return o.command(c, cmd, firn.None, func(change *firn.UserChange) error {
 		if change.Role == 0 && change.Roles == nil && change.Allow == nil {
-			return usage("--role is missing; give read, write, admin or a named role, or rules with --allow")
+			return usage("--role is required; use read, write, admin or a named role, or add rules with --allow")
 		}
 		return nil
 	})
@@ -99,7 +99,7 @@ can then be restarted.`,
 	cmd.Flags().BoolVar(&o.AllStreams, "all-streams", false, "remove the --streams restriction, so that the role applies to all streams")
 	return o.command(c, cmd, firn.Exists, func(change *firn.UserChange) error {
 		if *change == (firn.UserChange{}) {
-			return usage("nothing is to change; give --role, --streams, --all-streams, --allow, --deny or --until")
+			return usage("no change was specified; use --role, --streams, --all-streams, --allow, --deny or --until")
 		}
 		return nil
 	})
@@ -175,7 +175,7 @@ func (s *session) userOrSelf(words []string) (string, error) {
 	}
 	who, err := s.db.WhoAmI(s.ctx)
 	if err == nil && who.Name == "" {
-		err = usage("NAME is missing, and you are no user: this store has none")
+		err = usage("NAME is required: this store has no users, so there is no current user")
 	}
 	return access.ParseActor(who.Name).User, err
 }
@@ -212,7 +212,7 @@ func (s *session) changeUser(d *definitionChange, token string, changesRights bo
 		return err
 	}
 	if token != "" && s.terminalErr {
-		_, err = fmt.Fprintln(s.err, "The token is shown now, and never again.")
+		_, err = fmt.Fprintln(s.err, "Save the token: it is shown only once.")
 	}
 	return err
 }

@@ -47,21 +47,21 @@ func (s *session) watchFirstUser() (tell func(), _ error) {
 		defer s.patience.Moved()
 		var warnings []string
 		if unlisted != nil {
-			warnings = append(warnings, fmt.Sprintf("could not check whether all nodes have heard of the first user: %v", unlisted))
+			warnings = append(warnings, fmt.Sprintf("could not check whether all nodes have replicated the first user: %v", unlisted))
 		}
 		for i, err := range s.askMembers(members, s.awaitUsers) {
 			switch err := cmp.Or(err, refusals[i]); {
 			case errors.Is(err, errStillOpen):
-				warnings = append(warnings, fmt.Sprintf("node %s has not heard of the first user", members[i].ID))
+				warnings = append(warnings, fmt.Sprintf("node %s has not replicated the first user", members[i].ID))
 			case err != nil:
-				warnings = append(warnings, fmt.Sprintf("could not check whether node %s has heard of the first user: %v", members[i].ID, err))
+				warnings = append(warnings, fmt.Sprintf("could not check whether node %s has replicated the first user: %v", members[i].ID, err))
 			}
 		}
 		for _, warning := range warnings {
 			s.warn(escape.Line(warning))
 		}
 		if warnings != nil {
-			s.warn("a node that has not heard of the first user serves --local reads and backups to anyone who can connect, unless it was started with --require-users")
+			s.warn("a node that has not replicated the first user serves --local reads and backups to anyone who can connect, unless it was started with --require-users")
 		}
 	}, nil
 }

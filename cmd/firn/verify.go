@@ -51,9 +51,9 @@ See docs/guides/troubleshooting.md.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
 			case o.archive && o.dir != "":
-				return usage("both --archive and --dir are given; a running node reads the archive, so give --addr")
+				return usage("--archive cannot be combined with --dir; only a running node can read the archive, so use --addr")
 			case o.archive && o.repair:
-				return usage("both --archive and --repair are given; no node has a copy of an archived layer, so put it back from a replica of the bucket")
+				return usage("--archive cannot be combined with --repair; no node has a copy of an archived layer, so restore it from a replica of the bucket")
 			case o.archive:
 				return c.connected(cmd, verifyArchive)
 			}
@@ -64,7 +64,7 @@ See docs/guides/troubleshooting.md.`,
 				return c.connected(cmd, o.running)
 			}
 			if cmd.Flags().Changed("addr") {
-				return usage("both --dir and --addr are given; a node is either stopped or running")
+				return usage("--dir cannot be combined with --addr; use --dir for a stopped node, or --addr for a running one")
 			}
 			return c.local(cmd, func(s *session) error { return o.stopped(s, c.launch) })
 		},
@@ -82,7 +82,7 @@ func verifyArchive(s *session) error {
 }
 
 // repairHint is the remedy for a broken invariant of a node's own data.
-const repairHint = ". A node of a cluster replaces it from the others; see firn verify --repair"
+const repairHint = ". In a cluster, a node repairs its data from the other nodes; see firn verify --repair"
 
 // afterRepair is connected for a node that may take nobody in yet: one whose store
 // cannot be opened does not before it is repaired. It tries for --timeout.
@@ -123,7 +123,7 @@ func (s *session) awaitRepair() error {
 			return nil
 		}
 		if status, err := s.db.Status(s.ctx, s.address()); err == nil && len(status.Nodes) == 1 {
-			return firn.Errorf(firn.ErrDamaged, "the node is corrupt, and is its whole cluster: nobody has another copy. Take a backup of what can be read, and restore an earlier one")
+			return firn.Errorf(firn.ErrDamaged, "the node is corrupt, and the cluster has no other node to repair it from; back up what is still readable, then restore an earlier backup")
 		}
 		if err := sleep.For(s.ctx, repairLook); err != nil {
 			return firn.Errorf(firn.ErrDamaged, "the node was still being repaired: %v", err)

@@ -145,11 +145,11 @@ func (s *session) rollbackView(d *definitionChange, version uint64, o *changeFla
 		case version == 0 && !same:
 			version = old.Version
 		case version == old.Version && same && o.id == "": // with an id, it may be a repetition
-			return usage("the text of version %d of the view %s is in force already; firn view rebuild builds it again", version, d.name)
+			return usage("the definition in version %d of the view %s is already current; to rebuild the view, use firn view rebuild", version, d.name)
 		}
 	}
 	if version == 0 {
-		return firn.Errorf(firn.ErrNotFound, "the view %s has no earlier version with another text", d.name)
+		return firn.Errorf(firn.ErrNotFound, "the view %s has no earlier version with a different definition", d.name)
 	}
 	d.words = []string{"view", "rollback", d.name, strconv.FormatUint(version, 10)}
 	return s.rollback(d, version, o.expect == "")

@@ -115,7 +115,7 @@ func (b *viewBuild) await(timed bool) error {
 		}
 	}
 	if err == nil && !b.anyReady() {
-		err = firn.Errorf(firn.ErrUnavailable, "the view %s is defined, but no node that keeps views has answered", b.definition.Name)
+		err = firn.Errorf(firn.ErrUnavailable, "the view %s is defined, but no node that maintains views responded", b.definition.Name)
 	}
 	b.warnAll(furthest.Gaps().Warnings(b.definition.Name))
 	return err

@@ -56,7 +56,7 @@ func runWait(s *session, group string, to firn.Point) error {
 		case late && !patient:
 			return s.notPassed(group, p, err)
 		case late && !noted:
-			fmt.Fprintf(s.err, "firn: still waiting, until Ctrl-C: %v\n", s.notPassed(group, p, err))
+			fmt.Fprintf(s.err, "firn: still waiting (Ctrl-C to stop): %v\n", s.notPassed(group, p, err))
 		case late:
 		case err != nil:
 			return err

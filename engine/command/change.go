@@ -79,7 +79,7 @@ func ParseLife(b []byte) (firn.Life, error) {
 	r := codec.Reader{Rest: b}
 	life := readLife(&r)
 	if !r.Done() {
-		return nil, firn.Errorf(firn.ErrInvalid, "a change of life of %d bytes is malformed", len(b))
+		return nil, firn.Errorf(firn.ErrInvalid, "a lifecycle change of %d bytes is malformed", len(b))
 	}
 	return life, nil
 }
@@ -101,7 +101,7 @@ func readLife(r *codec.Reader) firn.Life {
 	case lifeMetadata:
 		return firn.Metadata{Data: r.Bytes()}
 	}
-	r.Fail("change of life")
+	r.Fail("lifecycle change")
 	return nil
 }
 

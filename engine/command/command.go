@@ -261,7 +261,7 @@ func ParseEntry(b []byte) (Entry, error) {
 		return Entry{}, errors.New("command: an empty entry")
 	}
 	if b[0] != entryVersion {
-		return Entry{}, fmt.Errorf("command: entry of version %d, this release knows %d: %w", b[0], entryVersion, ErrUnknownKind)
+		return Entry{}, fmt.Errorf("command: entry of version %d, this release supports %d: %w", b[0], entryVersion, ErrUnknownKind)
 	}
 	r := codec.Reader{Rest: b[1:]}
 	e := Entry{Micros: int64(r.Uvarint())}

@@ -22,7 +22,7 @@ func SplitSchedules(writes []Write) (others []Write, ops []*ScheduleOp) {
 // that fail here must not be encoded, because they might not be read again.
 func CheckScheduleOps(ops []*ScheduleOp) error {
 	if len(ops) > firn.ScheduleOpsMax {
-		return firn.Errorf(firn.ErrTooLarge, "an append that changes %d schedules; at most %d are allowed, send several appends", len(ops), firn.ScheduleOpsMax)
+		return firn.Errorf(firn.ErrTooLarge, "the append changes %d schedules, and the limit is %d; split it into several appends", len(ops), firn.ScheduleOpsMax)
 	}
 	keys, ids := map[string]bool{}, map[firn.ID]bool{}
 	for _, op := range ops {
@@ -36,7 +36,7 @@ func CheckScheduleOps(ops []*ScheduleOp) error {
 		case op.Action == firn.ScheduleSet:
 			err = op.checkScheduled()
 		case len(op.Writes) > 0:
-			err = firn.Errorf(firn.ErrInvalid, "the schedule %.128q is moved or cancelled with writes; to change its events, set it again", op.Key)
+			err = firn.Errorf(firn.ErrInvalid, "cannot move or cancel the schedule %.128q with writes; to change its events, set it again", op.Key)
 		}
 		if err != nil {
 			return err
@@ -55,7 +55,7 @@ func (op *ScheduleOp) checkScheduled() error {
 		for _, b := range w.Records {
 			d, err := record.ParseDraft(b)
 			if err != nil {
-				return firn.Errorf(firn.ErrInvalid, "a draft of the schedule %.128q: %v", op.Key, err)
+				return firn.Errorf(firn.ErrInvalid, "invalid event in the schedule %.128q: %v", op.Key, err)
 			}
 			if id := firn.DeriveID(op.ID, n); d.ID != id || string(d.CausationID) != cause {
 				return firn.Errorf(firn.ErrInvalid, "event %d of the schedule %.128q must have the id %s and the causation id %s", n, op.Key, id, op.ID)
@@ -64,7 +64,7 @@ func (op *ScheduleOp) checkScheduled() error {
 		}
 	}
 	if n == 0 {
-		return firn.Errorf(firn.ErrInvalid, "the schedule %.128q has no events; give it at least one", op.Key)
+		return firn.Errorf(firn.ErrInvalid, "the schedule %.128q has no events; at least one is required", op.Key)
 	}
 	if op.Recurrence.IsZero() {
 		return nil
@@ -92,7 +92,7 @@ func CheckScheduledSize(others []Write, ops []*ScheduleOp, eventsMax, bytesMax i
 		count(op.Writes)
 	}
 	if events > eventsMax || bytes > bytesMax {
-		return firn.Errorf(firn.ErrTooLarge, "an append of %d events and %d bytes, with those that it schedules; at most %d events and %d bytes are allowed, send several appends", events, bytes, eventsMax, bytesMax)
+		return firn.Errorf(firn.ErrTooLarge, "the append has %d events and %d bytes, including scheduled events, and the limits are %d events and %d bytes; split it into several appends", events, bytes, eventsMax, bytesMax)
 	}
 	return nil
 }

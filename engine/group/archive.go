@@ -39,7 +39,7 @@ func (c *Coordinator) withArchive(retry *archivewait.Retry, read func(context.Co
 		retry.Interrupt(c.o.Now())
 	case engine.FromArchive(err):
 		retry.Fail(c.o.Now(), 0)
-		c.archiveErr = fmt.Errorf("it waits for the archive: %w", err)
+		c.archiveErr = fmt.Errorf("waiting for the archive: %w", err)
 	default:
 		retry.Reset()
 		return err

@@ -297,7 +297,7 @@ func (c *Coordinator) Failure() error {
 	case c.failure != nil:
 		return fmt.Errorf("group %s: %w", c.name, c.failure)
 	case c.fetchErr != nil && c.o.Now().Sub(c.fetchedAt) < fetchErrLasts:
-		return fmt.Errorf("group %s: it waits for the archive: %w", c.name, c.fetchErr)
+		return fmt.Errorf("group %s: waiting for the archive: %w", c.name, c.fetchErr)
 	}
 	return nil
 }
@@ -318,7 +318,7 @@ func (c *Coordinator) publishFailure(err error) {
 // trouble logs an error of the engine. The loop tries again.
 func (c *Coordinator) trouble(err error) {
 	if c.ctx.Err() == nil && !errors.Is(err, firn.ErrUnavailable) {
-		c.o.Logger.Error("consumer group", "group", c.name, "error", err)
+		c.o.Logger.Error("consumer group error", "group", c.name, "error", err)
 	}
 }
 

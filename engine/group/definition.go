@@ -58,17 +58,17 @@ func Check(g *firn.Group) error {
 	case max(len(g.Types), len(g.TypePrefixes), len(g.StreamPrefixes), len(g.BypassTypes)) > namesMax:
 		return bad("it names more than %d types or prefixes", namesMax)
 	case slices.ContainsFunc(g.BypassTypes, func(typ string) bool { return typ == "" || len(typ) > firn.TypeBytesMax }):
-		return bad("its bypass types are %.64q; each must have 1 to %d bytes", g.BypassTypes, firn.TypeBytesMax)
+		return bad("the bypass types %.64q are not valid; each must be 1 to %d bytes", g.BypassTypes, firn.TypeBytesMax)
 	case g.OnPark > firn.ParkContinues:
-		return bad("when an event is parked it does %d; give %d to stop the stream or %d to continue", g.OnPark, firn.ParkStops, firn.ParkContinues)
+		return bad("%d is not a valid on-park action; use %d to stop the stream or %d to continue", g.OnPark, firn.ParkStops, firn.ParkContinues)
 	case g.Strategy > firn.InTurn, g.Strategy != firn.Balanced && !g.Unordered:
-		return bad("the strategy %d; an unordered group has 0 to %d, an ordered one 0", g.Strategy, firn.InTurn)
+		return bad("%d is not a valid strategy; use 0 to %d for an unordered group, and 0 for an ordered one", g.Strategy, firn.InTurn)
 	case g.Lease < leaseMin || g.Lease > delayMax:
-		return bad("a lease of %v; give %v to %v", g.Lease, leaseMin, delayMax)
+		return bad("a lease of %v is out of range; use %v to %v", g.Lease, leaseMin, delayMax)
 	case g.InFlight > inFlightMax:
-		return bad("%d deliveries in flight to one consumer; at most %d are allowed", g.InFlight, inFlightMax)
+		return bad("%d deliveries in flight per consumer is too many; the limit is %d", g.InFlight, inFlightMax)
 	case g.RetryMin < 0 || g.RetryMin > g.RetryMax || g.RetryMax > delayMax:
-		return bad("retries after %v to %v; the first may not be longer than the second, nor that longer than %v", g.RetryMin, g.RetryMax, delayMax)
+		return bad("retry delays from %v to %v are not valid; the minimum must be between 0 and the maximum, and the maximum at most %v", g.RetryMin, g.RetryMax, delayMax)
 	}
 	for _, typ := range g.BypassTypes {
 		if !maySelectType(&q, typ) {

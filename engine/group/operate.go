@@ -33,7 +33,7 @@ func (c *Coordinator) do(ctx context.Context, plan func(f *flight) error) error 
 	case <-c.ended:
 		return c.ending()
 	case <-ctx.Done():
-		return firn.Errorf(firn.ErrUnknown, "the change of the group %s was on its way when the caller's time ran out (%v); look at what it is like", c.name, ctx.Err())
+		return firn.Errorf(firn.ErrUnknown, "the request ended while the group %s was being changed (%v); check with firn group show whether the change was applied", c.name, ctx.Err())
 	}
 }
 
@@ -51,7 +51,7 @@ func (c *Coordinator) operate(op *operation) {
 	f.op = op
 	err := error(nil)
 	if !c.loaded {
-		err = firn.Errorf(firn.ErrUnavailable, "the group %s is being taken up; nothing was done, try again", c.name)
+		err = firn.Errorf(firn.ErrUnavailable, "the group %s is still loading; nothing was done, try again", c.name)
 	} else {
 		err = op.plan(f)
 	}
@@ -143,7 +143,7 @@ func (c *Coordinator) unpark(ctx context.Context, which firn.ParkedSelection, ea
 		})
 	}
 	if err == nil && n == 0 && !which.All {
-		err = firn.Errorf(firn.ErrNotFound, "the group %s has parked no such event; list what it has parked", c.name)
+		err = firn.Errorf(firn.ErrNotFound, "the group %s has no such parked event; list its parked events with firn group parked", c.name)
 	}
 	return n, err
 }

@@ -63,17 +63,17 @@ func (u *Consumer) Answer(answers []firn.Settlement) (wait func(context.Context)
 		case <-w.done:
 			return void + w.voided, w.err
 		case <-ctx.Done():
-			return void, firn.Errorf(firn.ErrUnknown, "the answers were on their way when the caller's time ran out (%v); where they have not counted, the events are delivered again", ctx.Err())
+			return void, firn.Errorf(firn.ErrUnknown, "the request ended while the acknowledgements were being stored (%v); events whose acknowledgement was lost will be redelivered", ctx.Err())
 		}
 	}
 }
 
 func checkAnswer(a *firn.Settlement) error {
 	if a.Outcome < firn.Ack || a.Outcome > firn.GiveBack {
-		return firn.Errorf(firn.ErrInvalid, "an answer of outcome %d; there are %d to %d", a.Outcome, firn.Ack, firn.GiveBack)
+		return firn.Errorf(firn.ErrInvalid, "%d is not a valid delivery outcome; use %d to %d", a.Outcome, firn.Ack, firn.GiveBack)
 	}
 	if a.Delay < 0 || a.Delay > delayMax {
-		return firn.Errorf(firn.ErrInvalid, "an event is to be delivered again after %v; give 0 to %v", a.Delay, delayMax)
+		return firn.Errorf(firn.ErrInvalid, "a redelivery delay of %v is out of range; use 0 to %v", a.Delay, delayMax)
 	}
 	return nil
 }

@@ -101,7 +101,7 @@ func ParseNode[T string | []byte](stream T, b []byte) (n Node, draft []byte, err
 		if len(b) == 0 {
 			return n, nil, firn.Errorf(firn.ErrDamaged, "an empty record in stream %.64q", string(stream))
 		}
-		return n, nil, firn.Errorf(firn.ErrUnsupported, "a record in stream %.64q begins with 0x%02x, which this release does not know", string(stream), b[0])
+		return n, nil, firn.Errorf(firn.ErrUnsupported, "a record in stream %.64q begins with 0x%02x, which this release does not support", string(stream), b[0])
 	}
 	r := codec.Reader{Rest: b[1:]}
 	n.Position = firn.Position(r.Uvarint())

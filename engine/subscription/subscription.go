@@ -95,7 +95,7 @@ func Open(e *engine.Engine, q firn.Query, o Options) (*Subscription, error) {
 // checked.
 func CheckHistory(e *engine.Engine, noted firn.ID) error {
 	if _, history := e.Identity(); !noted.IsZero() && noted != history {
-		return firn.Errorf(firn.ErrOtherHistory, "the position was noted in history %v, this store is in history %v; what was fed from the other one must be built anew", noted, firn.ID(history))
+		return firn.Errorf(firn.ErrOtherHistory, "the checkpoint is from history %v, but this store is in history %v; rebuild the read models that were built from the other history", noted, firn.ID(history))
 	}
 	return nil
 }

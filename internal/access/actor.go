@@ -28,7 +28,7 @@ func NewActor(user, tenant, subject string) (Actor, error) {
 	}
 	a := Actor{User: user, Tenant: tenant, text: user + ":" + tenant + ":" + escapeSubject(subject)}
 	if len(a.text) > firn.ActorBytesMax {
-		return Actor{}, fmt.Errorf("user, tenant and subject have %d bytes together; at most %d are allowed, so choose a shorter claim as the subject", len(a.text), firn.ActorBytesMax)
+		return Actor{}, fmt.Errorf("user, tenant and subject total %d bytes; the limit is %d, so choose a shorter claim as the subject", len(a.text), firn.ActorBytesMax)
 	}
 	return a, nil
 }

@@ -46,7 +46,7 @@ func (all *Rules) ForTenant(tenant string) (Rules, error) {
 
 func (all *Rules) checkTenant(tenant string, r firn.Rule) error {
 	if tenant == "" {
-		return fmt.Errorf("the rule %s needs a tenant, and there is none; name its claim as tenant in the issuers file", r)
+		return fmt.Errorf("the rule %s requires a tenant, but the caller has none; set tenant to its claim in the issuers file", r)
 	}
 	if err := CheckPlaceholders(r.Prefix); err != nil {
 		return err
@@ -54,7 +54,7 @@ func (all *Rules) checkTenant(tenant string, r firn.Rule) error {
 	fixed := strings.Split(r.Prefix, Placeholder)
 	for _, after := range fixed[1:] {
 		if separator, _ := utf8.DecodeRuneInString(after); strings.ContainsRune(tenant, separator) {
-			return fmt.Errorf("the tenant %q contains %q, which ends the tenant in the rule %s; end it with a character that no tenant has, such as '/'", tenant, separator, r)
+			return fmt.Errorf("the tenant %q contains %q, which is the separator after the tenant in the rule %s; use a separator that no tenant contains, such as '/'", tenant, separator, r)
 		}
 	}
 	// With order-{tenant}/ and order-old-{tenant}/, the tenant old-acme would get acme's old orders.

@@ -78,14 +78,14 @@ func OpenAuthority(dir string) (*Authority, error) {
 	certPath, keyPath := AuthorityFiles(dir)
 	certs, err := ReadCertificates(certPath)
 	if errors.Is(err, firn.ErrNotFound) {
-		return nil, firn.Errorf(firn.ErrNotFound, "there is no CA yet: %s is missing; firn cert create ca makes one", certPath)
+		return nil, firn.Errorf(firn.ErrNotFound, "there is no CA yet: %s is missing; create one with firn cert create ca", certPath)
 	}
 	if err != nil {
 		return nil, err
 	}
 	text, err := os.ReadFile(keyPath)
 	if err != nil {
-		return nil, firn.Errorf(firn.ErrNotFound, "there is no key to sign with: %v; it is made by firn cert create ca, and lies where that was run", err)
+		return nil, firn.Errorf(firn.ErrNotFound, "cannot read the CA's signing key: %v; use the directory that firn cert create ca wrote it to", err)
 	}
 	key, err := parseKey(text)
 	if err != nil {
@@ -96,7 +96,7 @@ func OpenAuthority(dir string) (*Authority, error) {
 			return &Authority{cert, key}, nil
 		}
 	}
-	return nil, firn.Errorf(firn.ErrInvalid, "%s is the key of no certificate in %s", keyPath, certPath)
+	return nil, firn.Errorf(firn.ErrInvalid, "the key %s does not match any certificate in %s", keyPath, certPath)
 }
 
 // Request is a certificate to be made.
@@ -121,7 +121,7 @@ func (a *Authority) Issue(dir string, now time.Time, r Request) (Entry, error) {
 		return Entry{}, err
 	}
 	if until.After(a.cert.NotAfter) {
-		return Entry{}, firn.Errorf(firn.ErrInvalid, "%d days are longer than the CA itself is valid, which is until %s; give fewer, or create another CA", r.Days, a.cert.NotAfter.UTC().Format(time.DateOnly))
+		return Entry{}, firn.Errorf(firn.ErrInvalid, "a validity of %d days would outlast the CA, which expires on %s; use fewer days, or create a new CA", r.Days, a.cert.NotAfter.UTC().Format(time.DateOnly))
 	}
 	certPath, keyPath := Files(dir, r.Subject)
 	if r.Renew {
@@ -134,7 +134,7 @@ func (a *Authority) Issue(dir string, now time.Time, r Request) (Entry, error) {
 		}
 	}
 	if r.Subject.Kind == Node && len(r.Hosts) == 0 {
-		return Entry{}, firn.Errorf(firn.ErrInvalid, "the certificate of node %s has no host; name what clients connect to it by, as in --host db1.example.com --host 10.0.0.1", r.Subject.Name)
+		return Entry{}, firn.Errorf(firn.ErrInvalid, "the certificate of node %s requires a host; list the names that clients connect to, such as --host db1.example.com --host 10.0.0.1", r.Subject.Name)
 	}
 	template := &x509.Certificate{
 		SerialNumber: newSerial(), Subject: pkix.Name{CommonName: r.Subject.Name, OrganizationalUnit: []string{string(r.Subject.Kind)}, Organization: []string{"Firn"}},
@@ -159,7 +159,7 @@ func (a *Authority) Issue(dir string, now time.Time, r Request) (Entry, error) {
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, key.Public(), a.key)
 	if err != nil {
-		return Entry{}, firn.Errorf(firn.ErrInvalid, "the certificate of %s cannot be made: %v", r.Subject, err)
+		return Entry{}, firn.Errorf(firn.ErrInvalid, "cannot create the certificate of %s: %v", r.Subject, err)
 	}
 	if err := writePair(certPath, keyPath, der, key, r.Renew); err != nil {
 		return Entry{}, err
@@ -169,7 +169,7 @@ func (a *Authority) Issue(dir string, now time.Time, r Request) (Entry, error) {
 
 func holdsUntil(now time.Time, days int) (time.Time, error) {
 	if days < 1 || days > daysMax {
-		return time.Time{}, firn.Errorf(firn.ErrInvalid, "a certificate that holds for %d days; give 1 to %d", days, daysMax)
+		return time.Time{}, firn.Errorf(firn.ErrInvalid, "a validity of %d days is out of range; use 1 to %d", days, daysMax)
 	}
 	return now.AddDate(0, 0, days), nil
 }
@@ -187,7 +187,7 @@ func newSerial() *big.Int {
 func parseKey(text []byte) (crypto.Signer, error) {
 	block, _ := pem.Decode(text)
 	if block == nil {
-		return nil, firn.Errorf(firn.ErrInvalid, "it holds no key in PEM")
+		return nil, firn.Errorf(firn.ErrInvalid, "it contains no PEM key")
 	}
 	key, err := x509.ParsePKCS8PrivateKey(block.Bytes)
 	if err != nil {

@@ -34,7 +34,7 @@ func writePair(certPath, keyPath string, der []byte, key crypto.Signer, renew bo
 	}
 	for _, path := range []string{keyPath, certPath} {
 		if _, err := os.Lstat(path); err == nil && !renew {
-			return firn.Errorf(firn.ErrAlreadyExists, "%s is there already and is not overwritten; take it away, or choose another --dir", path)
+			return firn.Errorf(firn.ErrAlreadyExists, "%s already exists; remove it, or choose another --dir", path)
 		}
 	}
 	// The key first: what has a certificate has its key.
@@ -70,7 +70,7 @@ func writeFile(path, kind string, mode fs.FileMode, replace bool, blocks ...[]by
 func ReadCertificates(path string) ([]*x509.Certificate, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
-		return nil, firn.Errorf(firn.ErrNotFound, "there is no certificate: %v", err)
+		return nil, firn.Errorf(firn.ErrNotFound, "cannot read the certificate: %v", err)
 	}
 	certs, err := ParseCertificates(text)
 	if err != nil {
@@ -88,7 +88,7 @@ func ParseCertificates(text []byte) (certs []*x509.Certificate, err error) {
 			break
 		}
 		if block.Type != "CERTIFICATE" {
-			return nil, firn.Errorf(firn.ErrInvalid, "it holds a %s where certificates belong", block.Type)
+			return nil, firn.Errorf(firn.ErrInvalid, "it contains a %s instead of a certificate", block.Type)
 		}
 		cert, err := x509.ParseCertificate(block.Bytes)
 		if err != nil {
@@ -97,7 +97,7 @@ func ParseCertificates(text []byte) (certs []*x509.Certificate, err error) {
 		certs = append(certs, cert)
 	}
 	if len(certs) == 0 {
-		return nil, firn.Errorf(firn.ErrInvalid, "it holds no certificate in PEM")
+		return nil, firn.Errorf(firn.ErrInvalid, "it contains no PEM certificate")
 	}
 	return certs, nil
 }
@@ -131,7 +131,7 @@ func DaysLeft(until, now time.Time) int {
 func List(dir string, now time.Time) ([]Entry, error) {
 	names, err := os.ReadDir(dir)
 	if err != nil {
-		return nil, firn.Errorf(firn.ErrNotFound, "there is no directory of certificates: %v; firn cert create ca makes one", err)
+		return nil, firn.Errorf(firn.ErrNotFound, "cannot read the certificate directory: %v; create one with firn cert create ca", err)
 	}
 	pool := x509.NewCertPool()
 	authorities, _ := AuthorityFiles(dir)

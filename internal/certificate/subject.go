@@ -43,7 +43,7 @@ func (s Subject) Check() error {
 		if s.Kind == User {
 			allowed = "'.', '_', '-', '@' or '+'"
 		}
-		return firn.Errorf(firn.ErrInvalid, "the name %.80q of a %s; give 1 to 64 letters, digits, %s", s.Name, s.Kind, allowed)
+		return firn.Errorf(firn.ErrInvalid, "%.80q is not a valid %s name; use 1 to 64 letters, digits, %s", s.Name, s.Kind, allowed)
 	}
 	return nil
 }

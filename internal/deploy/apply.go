@@ -66,7 +66,7 @@ func (p *Plan) Apply(ctx context.Context, store Target) (switched firn.Position,
 			err = applyLimit(ctx, store, c)
 		}
 		if err != nil {
-			return switched, fmt.Errorf("%s: the %s: %w; the changes before it are made, and another run makes the rest", c.Place(), c.Item, err)
+			return switched, fmt.Errorf("%s: the %s: %w; the earlier changes were applied, so run the command again to apply the rest", c.Place(), c.Item, err)
 		}
 	}
 	return switched, nil

@@ -120,7 +120,7 @@ func drift(applied, latest *firn.Definition) string {
 	if latest.Actor != "" {
 		by = " by " + latest.Actor
 	}
-	return fmt.Sprintf("since firn apply made version %d, it was %s%s at %s (version %d)", applied.Version, did, by, latest.Time.UTC().Format(time.RFC3339), latest.Version)
+	return fmt.Sprintf("since firn apply created version %d, it was %s%s at %s (version %d)", applied.Version, did, by, latest.Time.UTC().Format(time.RFC3339), latest.Version)
 }
 
 // withStoredNames returns the items of some files, sorted. A schema without a name gets that of the

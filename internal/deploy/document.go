@@ -138,7 +138,7 @@ func (d *Document) listOf(key string) (all []string) {
 	if n.Tag == "!!seq" {
 		items = d.Items(n, key)
 	} else if strings.Contains(n.Value, ", ") {
-		d.Fault(n, "%s is one text with a comma; write a list, as in [A, B]", key)
+		d.Fault(n, "%s is a single string with a comma; use a list, as in [A, B]", key)
 	}
 	for _, item := range items {
 		if text, ok := d.Text(item, "an item of "+key); ok {
@@ -151,7 +151,7 @@ func (d *Document) listOf(key string) (all []string) {
 func (d *Document) isTrue(key string) bool {
 	n := d.Get(key)
 	if n != nil && n.Tag != "!!bool" {
-		d.Fault(n, "%s is true or false, not %s", key, strictyaml.Words(n))
+		d.Fault(n, "%s must be true or false, not %s", key, strictyaml.Words(n))
 	}
 	return n != nil && strings.EqualFold(n.Value, "true")
 }
@@ -163,7 +163,7 @@ func (d *Document) countOf(key string, bits int) uint64 {
 	}
 	count, err := strconv.ParseUint(n.Value, 10, bits)
 	if err != nil || count == 0 {
-		d.Fault(n, "%s is a whole number from 1 to %d, not %s", key, uint64(1)<<bits-1, strictyaml.Words(n))
+		d.Fault(n, "%s must be an integer from 1 to %d, not %s", key, uint64(1)<<bits-1, strictyaml.Words(n))
 	}
 	return count
 }
@@ -175,7 +175,7 @@ func (d *Document) spanOf(key string) time.Duration {
 	}
 	span, err := times.ParseSpan(n.Value)
 	if err != nil || span < time.Microsecond {
-		d.Fault(n, "%s is a length of time like 90s, 2h30m or 30d, not %s", key, strictyaml.Words(n))
+		d.Fault(n, "%s must be a duration like 90s, 2h30m or 30d, not %s", key, strictyaml.Words(n))
 	}
 	return span.Truncate(time.Microsecond)
 }

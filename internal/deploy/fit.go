@@ -58,7 +58,7 @@ func checkSchemas(after []*Item) (faults []error) {
 			schema, other = other, schema
 		}
 		if schema.document != nil {
-			faults = append(faults, schema.fault("the %s is for the same events; keep one, or leave out name", other))
+			faults = append(faults, schema.fault("the %s covers the same events; keep only one, or omit name", other))
 		}
 	}
 	return faults
@@ -83,7 +83,7 @@ func checkUpcasters(items, after []*Item) (faults []error) {
 			place := item.document.Place(&strictyaml.Node{Line: misfit.Line})
 			faults = append(faults, firn.Errorf(firn.ErrInvalid, "%s: %s", place, misfit.Why))
 		} else {
-			faults = append(faults, items[first].fault("the upcaster %s, which only the store has, does not fit the files: %s", misfit.Upcaster, misfit.Why))
+			faults = append(faults, items[first].fault("the upcaster %s, which exists only in the store, conflicts with the files: %s", misfit.Upcaster, misfit.Why))
 		}
 	}
 	return faults

@@ -38,7 +38,7 @@ func (i *Item) parseGroup(d *Document, complete func(firn.Group) (firn.Group, er
 	}
 	var err error
 	if n := d.Get("on_park"); n != nil && !slices.Contains(onPark, n.Value) {
-		d.Fault(n, "on_park is stop or continue, not %s", strictyaml.Words(n))
+		d.Fault(n, "on_park must be stop or continue, not %s", strictyaml.Words(n))
 	} else if n != nil {
 		g.OnPark = firn.OnPark(slices.Index(onPark, n.Value))
 	}
@@ -46,7 +46,7 @@ func (i *Item) parseGroup(d *Document, complete func(firn.Group) (firn.Group, er
 		d.Fault(d.Get("from"), "%v", err)
 	}
 	if g.Stream == "" && g.Category == "" && !g.All && d.Get("query") == nil {
-		d.Fault(d.Root, "the group follows nothing; give it a stream, a category, a query, or all: true")
+		d.Fault(d.Root, "the group selects no events; set stream, category, query, or all: true")
 	}
 	if d.Count() > 0 {
 		return
@@ -141,7 +141,7 @@ func (p *Plan) checkGroup(ctx context.Context, store Store, c *Change) error {
 	case err != nil && !isHidden:
 		return err
 	case c.Action == Delete && isHidden:
-		f.Text = "its progress is deleted for good"
+		f.Text = "its progress is permanently deleted"
 	case c.Action == Delete:
 		f = deletedGroup(&info)
 	case isHidden && !includes(next, &c.before.group):
@@ -152,7 +152,7 @@ func (p *Plan) checkGroup(ctx context.Context, store Store, c *Change) error {
 	}
 	p.Findings = append(p.Findings, f)
 	if c.Action != Delete && !includesStreams(&c.before.group, &c.group) {
-		p.note("the %s follows further streams; a consumer without the consume permission on all of them is refused", c.Item)
+		p.note("the %s follows additional streams; consumers need the consume permission on all of them", c.Item)
 	}
 	return nil
 }
@@ -160,7 +160,7 @@ func (p *Plan) checkGroup(ctx context.Context, store Store, c *Change) error {
 func deletedGroup(info *firn.GroupInfo) dryrun.Finding {
 	return dryrun.Finding{
 		Kind: dryrun.Progress, Subject: "group " + info.Group.Name, Harmful: true,
-		Total: info.Lag + info.WaitingEvents + info.Parked, Text: "its progress is deleted for good, with " + backlog(info),
+		Total: info.Lag + info.WaitingEvents + info.Parked, Text: "its progress is permanently deleted, with " + backlog(info),
 	}
 }
 

@@ -15,11 +15,11 @@ import (
 
 func checkLimitName(d *Document, n *strictyaml.Node) {
 	if strings.Contains(n.Value, "-") {
-		d.Fault(n, "%q is no category; a file has the limits of a category, such as %s, and firn limit sets those of one stream", strictyaml.Clip(n.Value), firn.Category(n.Value))
+		d.Fault(n, "%q is not a valid category; use one such as %s, or use firn limit for a single stream", strictyaml.Clip(n.Value), firn.Category(n.Value))
 	} else if err := firn.CheckCategory(n.Value); err != nil {
 		d.Fault(n, "%v", err)
 	} else if firn.IsSystem(n.Value) {
-		d.Fault(n, "the category %q belongs to the system", strictyaml.Clip(n.Value))
+		d.Fault(n, "the category %q is reserved for system streams", strictyaml.Clip(n.Value))
 	}
 }
 
@@ -27,7 +27,7 @@ func (i *Item) parseLimit(d *Document) {
 	d.Allow("a limit", "limit", "max_age", "max_count")
 	i.limits = firn.Limits{Category: i.Name, MaxAge: d.spanOf("max_age"), MaxCount: d.countOf("max_count", 63)}
 	if i.Text = limitText(i.limits); i.Text == nil && d.Count() == 0 {
-		d.Fault(d.Root, "the limit has neither max_age nor max_count; give one, or remove the limits with absent: true")
+		d.Fault(d.Root, "the limit requires max_age or max_count; to remove it, use absent: true")
 	}
 }
 
@@ -135,7 +135,7 @@ func (p *Plan) checkLimit(ctx context.Context, store Store, c *Change) error {
 			return err
 		}
 	}
-	f.Harmful, f.Text = f.Changed > 0, fmt.Sprintf("it hides events at once in %d of %s", f.Changed, dryrun.Count(f.Total, "stream"))
+	f.Harmful, f.Text = f.Changed > 0, fmt.Sprintf("it immediately hides events in %d of %s", f.Changed, dryrun.Count(f.Total, "stream"))
 	p.Findings = append(p.Findings, f)
 	if !f.Harmful {
 		return nil

@@ -50,7 +50,7 @@ func Load(files []File, parsers Parsers) (*Set, error) {
 	slices.SortStableFunc(s.Items, compareItems)
 	for i := 1; i < len(s.Items); i++ {
 		if first, again := s.Items[i-1], s.Items[i]; compareItems(first, again) == 0 {
-			faults = append(faults, again.fault("the %s is defined at %s too; keep one", again, first.Place()))
+			faults = append(faults, again.fault("the %s is also defined at %s; keep only one", again, first.Place()))
 		}
 	}
 	if err := refused(faults); err != nil {
@@ -93,7 +93,7 @@ func (s *Set) add(d *Document) error {
 		item.parseName(d)
 	}
 	if absent && kind != Schema && len(d.entries) > 2 { // a forgotten --- would delete the document above
-		d.Fault(d.Get(absentKey), "absent would delete the %s, which has further keys; to delete it, leave only %s: %s and absent: true, and otherwise put --- between the documents", item, kind, item.Name)
+		d.Fault(d.Get(absentKey), "absent would delete the %s, but the document has other keys; to delete it, keep only %s: %s and absent: true, otherwise put --- between the documents", item, kind, item.Name)
 	}
 	if d.Count() > 0 {
 		return d.Faults()
@@ -139,7 +139,7 @@ var validName = regexp.MustCompile(`^[A-Za-z0-9._-]{1,128}$`)
 
 func checkName(d *Document, n *strictyaml.Node) {
 	if !validName.MatchString(n.Value) {
-		d.Fault(n, "the name %q; give 1 to 128 letters, digits, '.', '_' or '-'", strictyaml.Clip(n.Value))
+		d.Fault(n, "%q is not a valid name; use 1 to 128 letters, digits, '.', '_' or '-'", strictyaml.Clip(n.Value))
 	}
 }
 

@@ -58,7 +58,7 @@ func (p *Plan) findChanges(ctx context.Context, store Store, items []*Item) erro
 	}
 	for _, item := range items {
 		if item.Kind == Role && !p.state.caller.Admin {
-			return firn.Errorf(firn.ErrForbidden, "%s: only an admin sees and changes roles, and the user %s is none; keep roles in a directory of their own", item.Place(), p.state.caller.Name)
+			return firn.Errorf(firn.ErrForbidden, "%s: only admins can see and change roles, and the user %s is not an admin; keep roles in a separate directory", item.Place(), p.state.caller.Name)
 		}
 		c, err := changeFor(ctx, store, withClockAhead(item, p.options.ClockAhead), find(p.state.items, item))
 		if err != nil {
@@ -68,7 +68,7 @@ func (p *Plan) findChanges(ctx context.Context, store Store, items []*Item) erro
 		case c == nil:
 			p.Unchanged++
 		case c.Action == Create && c.group.From.Position() > p.state.head+1:
-			return item.fault("the %s begins at position %d, and this store ends at %d; give from: start, end or a time", item, c.group.From.Position(), p.state.head)
+			return item.fault("the %s starts at position %d, but this store ends at %d; set from to start, end or a time", item, c.group.From.Position(), p.state.head)
 		default:
 			p.Changes = append(p.Changes, c)
 		}

@@ -66,7 +66,7 @@ func (v *Previewer) Validate(ctx context.Context, p *Preview, next firn.Definiti
 		return
 	}
 	if isAccess(next.Class) || o.Force { // a deployment has neither
-		p.note("the store checks this change only when it is made, and may refuse it")
+		p.note("the store checks this change only when it is applied, and may refuse it")
 		return
 	}
 	head, _, err := v.Store.Head(ctx, firn.Consistency{})
@@ -92,7 +92,7 @@ func undoDefinition(before, next *firn.Definition) string {
 	case len(before.Source) == 0:
 		return toUndo + commandLine(noun+" delete", name)
 	case next.Class == firn.UserDefinition:
-		return cannotUndo + "; firn user create makes the user again, with a new token"
+		return cannotUndo + "; firn user create recreates the user, with a new token"
 	case next.Class == firn.RoleDefinition:
 		rules, err := firn.ParseRules(before.Source)
 		if err != nil {

@@ -31,7 +31,7 @@ func (v *Previewer) CreateGroup(ctx context.Context, g firn.Group) *Preview {
 			return err
 		}
 		if slices.ContainsFunc(groups, func(other firn.Group) bool { return other.Name == g.Name }) {
-			p.refuse(firn.ErrAlreadyExists, "the group %s already exists; firn group update changes it", g.Name)
+			p.refuse(firn.ErrAlreadyExists, "the group %s already exists; use firn group update to change it", g.Name)
 			return nil
 		}
 		if f.Total, err = v.countBacklog(ctx, &g, firn.Point{}); err != nil {

@@ -54,7 +54,7 @@ func (v *Previewer) StreamLimits(ctx context.Context, s *firn.StreamInfo, next f
 		if err := c.add(ctx, s, inherit(before, shared), inherit(next, shared)); err != nil {
 			return err
 		}
-		text := fmt.Sprintf("it hides %d of %s at once", c.hidden, dryrun.Count(s.Events, "event"))
+		text := fmt.Sprintf("it immediately hides %d of %s", c.hidden, dryrun.Count(s.Events, "event"))
 		p.add(dryrun.Finding{Kind: dryrun.Hidden, Subject: subject, Harmful: c.hidden > 0, Total: s.Events, Changed: c.hidden, Text: text})
 		return nil
 	})
@@ -113,7 +113,7 @@ func (v *Previewer) countCategory(ctx context.Context, c *limitCount, before, ne
 func (c *limitCount) categoryFinding(subject string) dryrun.Finding {
 	return dryrun.Finding{
 		Kind: dryrun.Hidden, Subject: subject, Harmful: c.hidden > 0, Total: c.streams, Changed: c.losing, Sampled: c.isIncomplete,
-		Text: fmt.Sprintf("it hides %s at once, in %d of %s", dryrun.Count(c.hidden, "event"), c.losing, dryrun.Count(c.streams, "stream")),
+		Text: fmt.Sprintf("it immediately hides %s, in %d of %s", dryrun.Count(c.hidden, "event"), c.losing, dryrun.Count(c.streams, "stream")),
 	}
 }
 
@@ -171,7 +171,7 @@ func (v *Previewer) finishLimits(ctx context.Context, p *Preview, c *limitCount,
 	c.Life, c.Sampled = next, c.isIncomplete || c.losing > comparedStreamsMax
 	v.compareHiding(ctx, p, &c.Hiding)
 	if tightens(next, before) {
-		p.note("events that expire later also leave views, and any state that has no snapshot of them")
+		p.note("events that expire later are also removed from views, and from any state that has no snapshot of them")
 	}
 }
 

@@ -38,7 +38,7 @@ func (v *Previewer) RemoveSnapshots(ctx context.Context, which wire.RemoveSnapsh
 		}
 		f.Text = fmt.Sprintf("it deletes %d of %s", f.Changed, dryrun.Count(f.Total, "snapshot"))
 		if f.Harmful = which.Force && len(needed) > 0; f.Harmful {
-			f.Text += "; the state of " + dryrun.Count(uint64(len(needed)), "fold") + " loses the truncated or expired events for good"
+			f.Text += "; the state of " + dryrun.Count(uint64(len(needed)), "fold") + " permanently loses the truncated or expired events"
 			p.Undo = onlyFromBackup
 		}
 		p.add(f)

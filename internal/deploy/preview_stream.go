@@ -45,7 +45,7 @@ func (v *Previewer) Truncate(ctx context.Context, s *firn.StreamInfo, before fir
 	p := &Preview{}
 	p.requireLive(s)
 	if before > s.Revision+1 {
-		p.refuse(firn.ErrInvalid, "cannot truncate the stream %q before revision %d; give at most %d, the revision of its next event", s.Name, before, s.Revision+1)
+		p.refuse(firn.ErrInvalid, "cannot truncate the stream %q before revision %d; the revision must be at most %d, that of its next event", s.Name, before, s.Revision+1)
 	}
 	if before > 0 {
 		p.Undo = onlyFromBackup
@@ -90,7 +90,7 @@ func (v *Previewer) checkChangeable(ctx context.Context, p *Preview, s *firn.Str
 		p.requireLive(s)
 	}
 	if err := firn.CheckWritable(s.Name); err != nil {
-		p.refuse(firn.ErrInvalid, "the stream %.64q cannot be changed; give the name of a stream that you append to", s.Name)
+		p.refuse(firn.ErrInvalid, "the stream %.64q cannot be changed; use the name of an ordinary stream", s.Name)
 	}
 	caller, err := v.Store.WhoAmI(ctx)
 	if rules := access.Rules(caller.Rules); err == nil && !caller.Admin && !rules.Covers(firn.RightDelete, s.Name) {

@@ -112,7 +112,7 @@ func (p *Plan) checkRolesUnused(users []firn.Definition) error {
 		}
 		for _, c := range p.Changes {
 			if c.Kind == Role && c.Action == Delete && slices.Contains(user.Roles, c.Name) {
-				return c.fault("the user %s has the %s; take it from all its users first", user.Name, c.Item)
+				return c.fault("the user %s still has the %s; remove it from all users first", user.Name, c.Item)
 			}
 		}
 	}

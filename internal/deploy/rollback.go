@@ -20,7 +20,7 @@ import (
 // quickRollbackLasts limits the search when nobody decides by its result.
 const quickRollbackLasts = 5 * time.Second
 
-var errRollbackLate = errors.New("the search takes long; --dry-run and --confirm wait for it")
+var errRollbackLate = errors.New("the search timed out; --dry-run and --confirm wait for it to finish")
 
 // addRollbacks adds a finding for each removal of steps that leaves events in a newer shape.
 func (t Trial) addRollbacks(ctx context.Context, store Store, effects *dryrun.Effects, change *dryrun.Change, o *Options) error {
@@ -45,7 +45,7 @@ func (t Trial) addRollbacks(ctx context.Context, store Store, effects *dryrun.Ef
 		}
 		if !c.HasNew() && c.IsOnlyScheduled() {
 			effects.Notes = append(effects.Notes, fmt.Sprintf("category %s: only schedules have %s events, so folds and views were not "+
-				"tried on them; make sure that they read the old shape again", c.Category(), c.Type))
+				"checked against them; make sure that they read the old shape again", c.Category(), c.Type))
 		}
 	}
 	for _, f := range dryrun.RollbackFindings(checks) {
@@ -69,9 +69,9 @@ func (t Trial) checkRollback(ctx context.Context, store Store, c *dryrun.Rollbac
 	case c.HasNew():
 		return nil
 	case !t.state.seesAllSchedules() && !t.state.may(firn.RightDefine, ""):
-		return errors.New("this user may not see all pending schedules; that needs define")
+		return errors.New("this user may not see all pending schedules; that needs the define permission")
 	case scheduled.Unchecked > 0:
-		return fmt.Errorf("the plan has left out %s; firn apply --all reads all", dryrun.Count(scheduled.Unchecked, "schedule"))
+		return fmt.Errorf("the plan skipped %s; firn apply --all checks all of them", dryrun.Count(scheduled.Unchecked, "schedule"))
 	}
 	return scheduleErr
 }
@@ -115,7 +115,7 @@ func (p *Plan) checkRemovedFile(unlisted *Item) {
 		}
 		formerBefore, currentBefore := countNames(find(p.state.items, c.Item), u.RenamedNames())
 		if former, current := countNames(c.Item, u.RenamedNames()); former > formerBefore && current < currentBefore {
-			text := fmt.Sprintf("it is in no file, so it stays, but the %s returns to names that its steps replace. "+
+			text := fmt.Sprintf("it is not in any file, so it is kept, but the %s reverts to names that its steps replace. "+
 				"To roll back, add {upcaster: %s, absent: true} to the files; the plan then says whether and how to roll forward", c.Item, u.Name)
 			p.Findings = append(p.Findings, dryrun.Finding{Kind: dryrun.Rollback, Subject: unlisted.String(), Harmful: true, Text: text})
 			return

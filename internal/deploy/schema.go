@@ -62,7 +62,7 @@ func (i *Item) parseSchemaName(d *Document) {
 	d.Allow("a schema", "type", "version", "category", "schema", "name", absentKey)
 	i.target = schemaTarget{d.textOf("category"), d.textOf("type"), max(d.countOf("version", 32), 1)}
 	if i.target.typ == "" {
-		d.Fault(d.Root, "the schema names no type; add that of its events, as in type: OrderPlaced")
+		d.Fault(d.Root, "the schema requires an event type, as in type: OrderPlaced")
 	}
 	if n := d.Get("category"); n != nil {
 		if err := firn.CheckCategory(i.target.category); err != nil {

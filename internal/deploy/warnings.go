@@ -104,7 +104,7 @@ func (p *Plan) noteForgotten(i *Item) {
 	if err == nil && u.Steps() == 0 {
 		return
 	}
-	note := fmt.Sprintf("%s: firn apply has set it, and it is in no file, but its steps still change the events that all readers get; "+
+	note := fmt.Sprintf("%s: firn apply created it and no file defines it, but its steps still change the events for all readers; "+
 		"to remove it, apply {upcaster: %s, absent: true}", i, i.Name)
 	if err != nil || slices.ContainsFunc(p.after, func(other *Item) bool { return other.document != nil && p.mayRead(other, u.Category) }) {
 		p.Warnings = append(p.Warnings, note)

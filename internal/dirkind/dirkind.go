@@ -59,9 +59,9 @@ func (k Kind) Advice(dir string) string {
 	case Cluster:
 		return fmt.Sprintf("%s holds a cluster of firn up, with a directory for each node; start it with firn up --dir %[1]s", dir)
 	case Backups:
-		return fmt.Sprintf("%s holds backups; make a store of one with firn restore %[1]s --to DIR", dir)
+		return fmt.Sprintf("%s holds backups; restore one with firn restore %[1]s --to DIR", dir)
 	case Bucket:
-		return fmt.Sprintf("%s is a bucket of backups; make a store of it with firn restore file://PATH --to DIR", dir)
+		return fmt.Sprintf("%s is a backup bucket; restore from it with firn restore file://PATH --to DIR", dir)
 	case Unfinished:
 		return fmt.Sprintf("%s holds an unfinished restore; run firn restore again", dir)
 	}

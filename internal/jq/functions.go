@@ -61,13 +61,13 @@ func table(lists map[string]string) map[string]string {
 // off says why a function or variable is refused, for those that people may
 // look for.
 var off = map[string]string{
-	"now": "the answer would depend on the clock; use the event's time", "localtime": "the answer would depend on the node's time zone; use gmtime",
-	"strflocaltime": "the answer would depend on the node's time zone; use strftime", "env": "the node's environment is not the program's business",
-	"$ENV": "the node's environment is not the program's business", "input": "there is no further input", "inputs": "there is no further input",
-	"debug": "there is nowhere to print to", "stderr": "there is nowhere to print to", "input_line_number": "there is no file", "input_filename": "there is no file",
-	"halt": "it would end more than this program; use error", "halt_error": "it would end more than this program; use error",
-	"modulemeta": "there are no modules", "get_search_list": "there are no modules", "builtins": "the answer would depend on the release",
-	"jn": "it can take any time", "yn": "it can take any time",
+	"now": "the result would depend on the clock; use the event's time", "localtime": "the result would depend on the node's time zone; use gmtime",
+	"strflocaltime": "the result would depend on the node's time zone; use strftime", "env": "expressions cannot read the node's environment",
+	"$ENV": "expressions cannot read the node's environment", "input": "there is no further input", "inputs": "there is no further input",
+	"debug": "expressions cannot print", "stderr": "expressions cannot print", "input_line_number": "expressions have no input file", "input_filename": "expressions have no input file",
+	"halt": "expressions cannot halt the process; use error", "halt_error": "expressions cannot halt the process; use error",
+	"modulemeta": "modules are not supported", "get_search_list": "modules are not supported", "builtins": "the result would depend on the release",
+	"jn": "its running time is unbounded", "yn": "its running time is unbounded",
 }
 
 // formats says how @name is computed, as a function.

@@ -99,7 +99,7 @@ func (p *Program) compileExact() *Program {
 func compile(c compiled) (*Program, error) {
 	p, text, variables := &Program{compiled: c}, c.text, c.variables
 	if len(text) > ExpressionBytes {
-		return nil, p.invalid(fmt.Errorf("it has %d bytes; at most %d are allowed", len(text), ExpressionBytes))
+		return nil, p.invalid(fmt.Errorf("it is %d bytes; the limit is %d", len(text), ExpressionBytes))
 	}
 	query, err := gojq.Parse(text)
 	if err != nil {
@@ -249,7 +249,7 @@ func (p *Program) runError(ctx context.Context, fault error) error {
 	case errors.Is(fault, errSeveralOutputs):
 		return severalValuesError{p.failed(describe(fault))}
 	case errors.Is(fault, errTooSlow):
-		return firn.Errorf(firn.ErrUnavailable, "the jq expression %s was not done after %v, which is no fault of its: the machine is too slow or too busy; try again", p.quoted(), TimeMax)
+		return firn.Errorf(firn.ErrUnavailable, "the jq expression %s timed out after %v, because the machine is too slow or too busy; try again", p.quoted(), TimeMax)
 	}
 	return p.failed(describe(fault))
 }

@@ -72,7 +72,7 @@ func signature(name string, args int) string { return name + "/" + strconv.Itoa(
 // prelude.
 func (r *rewriter) program(q *gojq.Query) error {
 	if q.Meta != nil || len(q.Imports) > 0 {
-		return fmt.Errorf("import, include and module are off: a program stands alone")
+		return fmt.Errorf("import, include and module are not supported")
 	}
 	if err := r.queryIn(q); err != nil {
 		return err
@@ -235,7 +235,7 @@ func (r *rewriter) entered(body *gojq.Query, parts int) *gojq.Query {
 
 func (r *rewriter) def(def *gojq.FuncDef) error {
 	if !r.prelude && strings.HasPrefix(def.Name, "_") {
-		return fmt.Errorf("the function %s: names that begin with _ are the library's", def.Name)
+		return fmt.Errorf("the function name %s is not allowed; names that begin with _ are reserved", def.Name)
 	}
 	if r.decimal {
 		r.conversions.define(def)

@@ -11,7 +11,7 @@ import (
 // term rewrites a term with its suffixes.
 func (r *rewriter) term(t **gojq.Term) error {
 	if r.depth++; r.depth > expressionDepth && !r.strict { // it has passed without its guards
-		return fmt.Errorf("it is nested deeper than %d", expressionDepth)
+		return fmt.Errorf("it is nested more than %d levels deep", expressionDepth)
 	}
 	defer func() { r.depth-- }()
 	suffixes := (*t).SuffixList
@@ -58,7 +58,7 @@ func (r *rewriter) bare(t **gojq.Term) error {
 	case gojq.TermTypeNumber:
 		r.computes = r.computes || isLongLiteral(e.Number)
 		if len(e.Number) > NumberBytes {
-			return fmt.Errorf("a number of %d bytes; at most %d are allowed", len(e.Number), NumberBytes)
+			return fmt.Errorf("a number is %d bytes long; the limit is %d", len(e.Number), NumberBytes)
 		}
 		if r.exact && isLongLiteral(e.Number) {
 			*t = r.call("__reread", literal(e.Number)).Term
@@ -176,7 +176,7 @@ func (r *rewriter) text(t **gojq.Term) error {
 	e, format := *t, "tostring"
 	if e.Type == gojq.TermTypeFormat {
 		if format = formats[e.Format]; format == "" {
-			return fmt.Errorf("the format %s is not known", e.Format)
+			return fmt.Errorf("the format %s is not supported", e.Format)
 		}
 		if e.Str == nil {
 			*t = r.paid(deep, &gojq.Func{Name: format})
@@ -218,7 +218,7 @@ func (r *rewriter) paid(how string, f *gojq.Func) *gojq.Term {
 
 func (r *rewriter) variable(name string) error {
 	if why := off[name]; why != "" {
-		return fmt.Errorf("%s is off: %s", name, why)
+		return fmt.Errorf("%s is disabled: %s", name, why)
 	}
 	r.uses[name] = true
 	return nil
@@ -263,7 +263,7 @@ func (r *rewriter) function(t **gojq.Term) (err error) {
 	case !known && withDecimals[called] != "":
 		return fmt.Errorf("%s(…) needs decimal numbers, and this definition has binary ones; add the line \"numbers: decimal\"", f.Name)
 	case off[f.Name] != "":
-		return fmt.Errorf("%s is off: %s", f.Name, off[f.Name])
+		return fmt.Errorf("%s is disabled: %s", f.Name, off[f.Name])
 	case !known:
 		return fmt.Errorf("there is no function %s with %d arguments", f.Name, len(f.Args))
 	case r.exact && slices.Contains(exactFunctions, called):

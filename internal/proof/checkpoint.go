@@ -31,7 +31,7 @@ var (
 
 func checkName(name string) error {
 	if !namePattern.MatchString(name) || len(name) > nameBytesMax {
-		return firn.Errorf(firn.ErrInvalid, "the name %.64q; give up to %d ASCII letters, digits and . _ ~ / : @ -, as in shop.example/firn", name, nameBytesMax)
+		return firn.Errorf(firn.ErrInvalid, "%.64q is not a valid name; use up to %d ASCII letters, digits and . _ ~ / : @ -, as in shop.example/firn", name, nameBytesMax)
 	}
 	return nil
 }
@@ -42,7 +42,7 @@ func IsKey(text string) bool { return keyPattern.MatchString(text) }
 // ParseKey finds the public key in a text, which may also be what "firn proof create" has printed.
 func ParseKey(text []byte) (note.Verifier, error) {
 	if bytes.Contains(text, []byte("PRIVATE+KEY+")) {
-		return nil, firn.Errorf(firn.ErrInvalid, "it is the private key, which must stay in its directory; give the public key, %s", publicKeyFile)
+		return nil, firn.Errorf(firn.ErrInvalid, "it is the private key, which must stay in its directory; use the public key, %s", publicKeyFile)
 	}
 	found := keyPattern.FindAll(text, 2)
 	if len(found) != 1 {
@@ -50,7 +50,7 @@ func ParseKey(text []byte) (note.Verifier, error) {
 	}
 	key, err := note.NewVerifier(string(found[0]))
 	if err != nil {
-		return nil, firn.Errorf(firn.ErrInvalid, "the public key %.80q was changed or cut short: %v", found[0], err)
+		return nil, firn.Errorf(firn.ErrInvalid, "the public key %.80q was changed or truncated: %v", found[0], err)
 	}
 	return key, nil
 }

@@ -47,7 +47,7 @@ func (d Directory) Create(name string, predecessor *Directory) (publicKey string
 		}
 	}
 	if earlier.Name == name {
-		return "", firn.Errorf(firn.ErrInvalid, "%s has the name %s already, and a name belongs to one tree; give another, such as %s/2", predecessor.Path, name, name)
+		return "", firn.Errorf(firn.ErrInvalid, "%s already has the name %s, and each tree needs its own; use another, such as %s/2", predecessor.Path, name, name)
 	}
 	if err := d.makeEmpty(); err != nil {
 		return "", err
@@ -77,7 +77,7 @@ func (d Directory) makeEmpty() error {
 	}
 	for _, name := range names {
 		if name != "lost+found" { // the root of a file system has it
-			return firn.Errorf(firn.ErrAlreadyExists, "the directory %s is not empty: it has %s. Give a new or empty one", d.Path, name)
+			return firn.Errorf(firn.ErrAlreadyExists, "the directory %s is not empty: it contains %s; use a new or empty directory", d.Path, name)
 		}
 	}
 	return diskfs.MakeDir(d.FS, d.file(privateDir))
@@ -110,7 +110,7 @@ func (d Directory) writeKeys(name string) (publicKey string, err error) {
 func (d Directory) publicKey() (note.Verifier, error) {
 	text, err := d.readFile(publicKeyFile)
 	if errors.Is(err, os.ErrNotExist) {
-		return nil, firn.Errorf(firn.ErrNotFound, "%s is no directory of proofs: it has no %s. To make one: %s", d.Path, publicKeyFile, d.command("create", "--name", "NAME"))
+		return nil, firn.Errorf(firn.ErrNotFound, "%s is not a proof directory: it has no %s. To create one: %s", d.Path, publicKeyFile, d.command("create", "--name", "NAME"))
 	}
 	if err != nil {
 		return nil, err
@@ -133,7 +133,7 @@ func (d Directory) checkpoint() (Checkpoint, note.Verifier, error) {
 	}
 	signed, err := d.readFile(checkpointFile)
 	if errors.Is(err, os.ErrNotExist) {
-		return Checkpoint{}, key, fmt.Errorf("%s: %w; this signs it again: %s", d.Path, errUnpublished, d.command("seal"))
+		return Checkpoint{}, key, fmt.Errorf("%s: %w; to sign it again: %s", d.Path, errUnpublished, d.command("seal"))
 	}
 	if err != nil {
 		return Checkpoint{}, nil, err

@@ -47,7 +47,7 @@ func (d Directory) Prove(ctx context.Context, db firn.Store, stream string, revi
 	case !ok:
 		return nil, firn.Errorf(firn.ErrDamaged, "%s was not in the store when that position was sealed; see %s", name, d.command("check"))
 	case e.Erased && differs.onlyContent():
-		return nil, firn.Errorf(firn.ErrDamaged, "%s is marked as erased, and is not what was sealed. If the erasure came after the last seal, first: %s", name, d.command("seal"))
+		return nil, firn.Errorf(firn.ErrDamaged, "%s is marked as erased, and is not what was sealed. If the erasure came after the last seal, first run: %s", name, d.command("seal"))
 	case differs != 0:
 		return nil, firn.Errorf(firn.ErrDamaged, "%s is not what was sealed: %v; see %s", name, differs, d.command("check"))
 	}
@@ -92,7 +92,7 @@ func Verify(text []byte, key note.Verifier) (firn.Event, Checkpoint, error) {
 	r := codec.Reader{Rest: p.extra}
 	leaf := r.Bytes()
 	if tlog.CheckRecord(p.path, checkpoint.Tree.N, checkpoint.Tree.Hash, p.index, tlog.RecordHash(leaf)) != nil {
-		return firn.Event{}, Checkpoint{}, firn.Errorf(firn.ErrDamaged, "the proof is false: its entry is not in the signed tree")
+		return firn.Event{}, Checkpoint{}, firn.Errorf(firn.ErrDamaged, "the proof is invalid: its entry is not in the signed tree")
 	}
 	// The entry is authentic now. The salt and the event are not, until they give its hashes.
 	sealed, ok := sealedEvent{hasSalt: true}, false
@@ -100,7 +100,7 @@ func Verify(text []byte, key note.Verifier) (firn.Event, Checkpoint, error) {
 	copy(sealed.salt[:], r.Take(saltBytes))
 	e := readEvent(&r, sealed.event)
 	if f := new(fingerprinter).of(&e); !ok || !sealed.hasEvent() || !r.Done() || sealed.compare(&f) != 0 {
-		return firn.Event{}, Checkpoint{}, firn.Errorf(firn.ErrDamaged, "the proof is false: its event is not the one that was sealed")
+		return firn.Event{}, Checkpoint{}, firn.Errorf(firn.ErrDamaged, "the proof is invalid: its event is not the one that was sealed")
 	}
 	return e, checkpoint, nil
 }
@@ -116,7 +116,7 @@ func parseProof(text []byte) (p inclusionProof, err error) {
 	head, checkpoint, complete := bytes.Cut(text, []byte("\n\n"))
 	lines := strings.Split(string(head), "\n")
 	if lines[0] != proofHeader {
-		return p, firn.Errorf(firn.ErrInvalid, "it begins with %.40q, and a proof with %s; firn proof event makes one", lines[0], proofHeader)
+		return p, firn.Errorf(firn.ErrInvalid, "it begins with %.40q, but a proof begins with %s; create one with firn proof event", lines[0], proofHeader)
 	}
 	if !complete || len(lines) < 3 {
 		return p, firn.Errorf(firn.ErrInvalid, "the proof is incomplete: it needs the lines extra and index, the hashes, an empty line, and a checkpoint")

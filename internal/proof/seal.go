@@ -97,7 +97,7 @@ func (s *sealing) enterHistory(ctx context.Context, history, accepted firn.ID) e
 	case err != nil:
 		return err
 	case !continues:
-		return firn.Errorf(firn.ErrOtherHistory, "the store does not continue what is sealed up to position %d: it is another store, or has lost or changed events, which a check names. If a restore has lost them, see --after in firn proof create --help", s.start)
+		return firn.Errorf(firn.ErrOtherHistory, "the store does not match what is sealed up to position %d: it is a different store, or events were lost or changed, which a check will list. If a restore lost them, see --after in firn proof create --help", s.start)
 	case history == s.history:
 		return nil
 	case !s.history.IsZero() && accepted.IsZero():
@@ -190,7 +190,7 @@ func (s *sealing) appendUpTo(ctx context.Context, asOf firn.Point, bound firn.Po
 			return errEnough
 		}
 		if e.Position <= previous || len(e.Stream) > streamBytesMax {
-			return firn.Errorf(firn.ErrDamaged, "a read has returned position %d of the stream %.64q after position %d, which no node does", e.Position, e.Stream, previous)
+			return firn.Errorf(firn.ErrDamaged, "a read returned position %d of the stream %.64q out of order, after position %d", e.Position, e.Stream, previous)
 		}
 		previous = e.Position
 		if err := closeBefore(e.Position); err != nil {

@@ -113,7 +113,7 @@ func (t *tree) readHashes(tile tlog.Tile) ([]byte, error) {
 		return nil, err
 	}
 	if len(data) < tile.W*tlog.HashSize {
-		return nil, t.dir.damaged("%s is cut short", tilePath(tile))
+		return nil, t.dir.damaged("%s is truncated", tilePath(tile))
 	}
 	return data[:tile.W*tlog.HashSize], nil
 }

@@ -27,7 +27,7 @@ func (p *Plan) chooseInBucket(ctx context.Context, from Source) error {
 	}
 	for _, fault := range p.Log.Faults {
 		p.Faults = append(p.Faults, fault)
-		p.notef("warning: %s; an older base is used", fault)
+		p.notef("warning: %s; an older base backup is used", fault)
 	}
 	if p.Log.IsSingle() {
 		list, err := store.Backups(ctx)

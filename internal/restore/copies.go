@@ -17,7 +17,7 @@ func (p *Plan) warnOfCopies(list []backup.Listed) {
 			continue
 		}
 		if doubt := divergence(p.Base, &b.Manifest); doubt != "" {
-			p.notef("warning: the backup %s may be another cluster's than %s (up to position %d), because %s; --backup NAME chooses one", p.Base.Name, b.Name, b.Position, doubt)
+			p.notef("warning: the backup %s may be from a different cluster than %s (up to position %d), because %s; choose one with --backup NAME", p.Base.Name, b.Name, b.Position, doubt)
 			return
 		}
 	}
@@ -44,5 +44,5 @@ func (p *Plan) warnOfForeignErasures(lacking []backup.KeptErasure) {
 	foreign := slices.DeleteFunc(slices.Clone(lacking), func(e backup.KeptErasure) bool {
 		return !p.isOwn(e) || !e.Erasure.Requested.Before(p.Base.Taken)
 	})
-	p.notify(ErasureList("warning: the backup lacks %s from before it was taken, which may be a copied disk's, or corrupt; to leave one out, restore again with --skip-erasure ID:", foreign))
+	p.notify(ErasureList("warning: the backup lacks %s from before it was taken, which may be corrupt or from a copied disk; to skip one, restore again with --skip-erasure ID:", foreign))
 }

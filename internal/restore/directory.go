@@ -85,7 +85,7 @@ func StaleListWarning(list []backup.Listed, history firn.ID, until time.Time) st
 	for _, b := range slices.Backward(list) {
 		if b.Err == nil && b.History == history && !b.Local && b.Taken.After(until) {
 			return fmt.Sprintf("warning: the list of erasures is missing or older than the backup %s, so a restore of an earlier one may serve erased values; "+
-				"save firn erase list -o json from the cluster or a restore of that backup, and give it to firn restore with --erasures", b.Name)
+				"save firn erase list -o json from the cluster or a restore of that backup, and pass it to firn restore with --erasures", b.Name)
 		}
 	}
 	return ""

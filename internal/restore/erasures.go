@@ -59,10 +59,10 @@ func (p *Plan) noteErasures() {
 	x := &p.Erasures
 	p.note(ErasureList("warning: the bucket has lost %s; a restore to an earlier point needs --erasures:", x.Lost))
 	if len(x.Others) > 0 {
-		p.note(ErasureList("the backups have %s that this history is not known to have made:", x.Others))
-		p.note("a restore repeats each, unless the store has it or an earlier restore of the store left it out; to leave one out, add --skip-erasure ID")
+		p.note(ErasureList("the backups have %s that this history is not known to have applied:", x.Others))
+		p.note("a restore reapplies each, unless the store already has it or an earlier restore of the store skipped it; to skip one, add --skip-erasure ID")
 	}
-	p.note(ErasureList("leaving out %s:", x.Skipped))
+	p.note(ErasureList("skipping %s:", x.Skipped))
 	if slices.ContainsFunc(x.Skipped, p.isOwn) {
 		p.note("warning: the restored history's own erasures are among these, so a store from before them will serve what they erased")
 	}
@@ -92,7 +92,7 @@ func (p *Plan) addErasures(o *server.RestoreOptions) {
 	// Older releases handed erasures on without their origin, so those that look like the history's own are named too.
 	o.BeforeErasing = func(erasures []firn.Erasure) {
 		lacking := without(x.withOrigins(erasures), x.Others)
-		p.notify(ErasureList("repeating %s that the restored store lacks:", lacking))
+		p.notify(ErasureList("reapplying %s that the restored store lacks:", lacking))
 		p.warnOfForeignErasures(lacking)
 	}
 }
@@ -112,7 +112,7 @@ func (p *Plan) erasuresAfter(done *server.Restored) Erasures {
 	}
 	x.Unlisted = slices.DeleteFunc(x.withOrigins(done.Erasures.Unlisted), func(e backup.KeptErasure) bool { return isLost[e.Erasure.ID] })
 
-	p.notify(ErasureList("left out %s, as an earlier restore of this store did:", earlier))
+	p.notify(ErasureList("skipped %s, as an earlier restore of this store did:", earlier))
 	if done.ErasedAgain > 0 {
 		p.notify("made " + countErasures(int(done.ErasedAgain)) + " again")
 	}

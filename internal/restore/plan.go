@@ -107,7 +107,7 @@ func NewPlan(ctx context.Context, from Source, o Options) (*Plan, error) {
 func (p *Plan) checkSpace(free int64) error {
 	needed := p.Base.StoreBytes()
 	if needed > free {
-		return firn.Errorf(firn.ErrNoSpace, "the backup %s has %d bytes, and the disk of %s has %d free; make room, or choose another disk", p.Base.Name, needed, p.options.To, free)
+		return firn.Errorf(firn.ErrNoSpace, "the backup %s is %d bytes, but the disk of %s has %d free; free disk space, or choose another disk", p.Base.Name, needed, p.options.To, free)
 	}
 	if p.Log != nil {
 		needed += p.Log.LogBytes

@@ -60,11 +60,11 @@ func findErasure(all []backup.KeptErasure, name string, restored firn.ID) (*firn
 	case len(others) == 1:
 		return &others[0].Erasure, nil
 	case len(others) > 1:
-		return nil, firn.Errorf(firn.ErrInvalid, "--skip-erasure %.100q fits several erasures; name each by what tells it apart:%s", name, ErasureLines(others))
+		return nil, firn.Errorf(firn.ErrInvalid, "--skip-erasure %.100q matches several erasures; specify each one unambiguously:%s", name, ErasureLines(others))
 	case len(own) == 0:
-		return nil, firn.Errorf(firn.ErrInvalid, "--skip-erasure %.100q: there is no such erasure to leave out; give a whole id, stream or subject, as firn restore --dry-run lists them", name)
+		return nil, firn.Errorf(firn.ErrInvalid, "--skip-erasure %.100q matches no erasure that can be skipped; use a full id, stream or subject, as listed by firn restore --dry-run", name)
 	case !hasID(&own[0].Erasure):
-		return nil, firn.Errorf(firn.ErrInvalid, "--skip-erasure %.100q fits only the restored history's own erasures; if you mean to bring that data back, give the id:%s", name, ErasureLines(own))
+		return nil, firn.Errorf(firn.ErrInvalid, "--skip-erasure %.100q matches only the restored history's own erasures; to bring that data back, use the id:%s", name, ErasureLines(own))
 	}
 	return &own[0].Erasure, nil
 }

@@ -56,7 +56,7 @@ func (s *Map) Set(key, value []byte) (err error) {
 		err = s.db.Set(key, value)
 	}
 	if err != nil {
-		return fmt.Errorf("the command needs temporary files (TMPDIR says where): %w", err)
+		return fmt.Errorf("cannot create temporary files (set TMPDIR to a writable directory): %w", err)
 	}
 	return nil
 }

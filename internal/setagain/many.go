@@ -41,7 +41,7 @@ const (
 // was done before it.
 func (s Store) RetryAll(ctx context.Context, prefix string) (Outcome, error) {
 	if prefix == "" {
-		return Outcome{}, firn.Errorf(firn.ErrInvalid, "the prefix is empty; give the beginning of the keys")
+		return Outcome{}, firn.Errorf(firn.ErrInvalid, "the key prefix must not be empty")
 	}
 	return s.setAgain(ctx, prefix, "", firn.ScheduleFailed)
 }
@@ -50,7 +50,7 @@ func (s Store) RetryAll(ctx context.Context, prefix string) (Outcome, error) {
 // those that this user has set.
 func (s Store) TakeOver(ctx context.Context, prefix, user string) (Outcome, error) {
 	if prefix == "" && user == "" {
-		return Outcome{}, firn.Errorf(firn.ErrInvalid, "neither a prefix nor a user is given; say which schedules to take over")
+		return Outcome{}, firn.Errorf(firn.ErrInvalid, "a prefix or a user is required to select the schedules to take over")
 	}
 	// Pending ones first: one that fails meanwhile is then in the second list.
 	return s.setAgain(ctx, prefix, user, firn.SchedulePending, firn.ScheduleFailed)
@@ -135,7 +135,7 @@ func (s Store) replacement(ctx context.Context, one listed) (*firn.ScheduleOp, e
 		return nil, err
 	}
 	if open := old.State == firn.SchedulePending || old.State == firn.ScheduleFailed; !open || old.ID != one.id {
-		return nil, firn.Errorf(firn.ErrConflict, "the schedule %.128q has ended or was replaced meanwhile", one.key)
+		return nil, firn.Errorf(firn.ErrConflict, "the schedule %.128q ended or was replaced in the meantime", one.key)
 	}
 	op := &firn.ScheduleOp{Key: old.Key, Due: old.Due, RequirePending: old.State == firn.SchedulePending}
 	return op, replace(&old, op)

@@ -17,7 +17,7 @@ func Retry(ctx context.Context, store firn.Scheduler, op *firn.ScheduleOp) error
 	case err != nil:
 		return err
 	case old.State != firn.ScheduleFailed && old.State != firn.ScheduleSkipped:
-		return firn.Errorf(firn.ErrConflict, "the schedule %.128q has the state %s; only a failed or skipped one can be retried. Set a new one instead", op.Key, old.State)
+		return firn.Errorf(firn.ErrConflict, "the schedule %.128q is %s, and only failed or skipped schedules can be retried; create a new one instead", op.Key, old.State)
 	}
 	if !old.Recurrence.IsZero() && op.In != nil && *op.In == 0 { // "now" must not drop what it has missed
 		op.In, op.Due = nil, old.Due
@@ -31,7 +31,7 @@ func replace(old *firn.ScheduleInfo, op *firn.ScheduleOp) error {
 	case old.Withheld:
 		return firn.ScheduleWithheld(op.Key)
 	case old.Writes == nil:
-		return firn.Errorf(firn.ErrNotFound, "a scavenge has erased the events of the schedule %.128q; set a new one", op.Key)
+		return firn.Errorf(firn.ErrNotFound, "a scavenge removed the events of the schedule %.128q; create a new schedule", op.Key)
 	}
 	op.Key = old.Key // its id may have been given instead
 	op.Action, op.ID, op.Writes, op.CausationID = firn.ScheduleSet, firn.NameID(old.ID, "retry"), old.Writes, old.ID.String()

@@ -27,7 +27,7 @@ const (
 // new leader if one is known. Terms never overlap: the next one waits until lead has returned.
 func WhileLeading(name string, raft Raft, lead func(ctx context.Context, term uint64)) Task {
 	l := &leadership{raft: raft, lead: lead}
-	return Task{Name: name, Step: l.step, Close: l.running.Wait, Warning: "this node was elected, and cannot begin a leader's work yet"}
+	return Task{Name: name, Step: l.step, Close: l.running.Wait, Warning: "this node was elected leader, but cannot start the leader's tasks yet"}
 }
 
 type leadership struct {

@@ -88,7 +88,7 @@ func (c *Clock) begin(a firn.Advance) (*progress, error) {
 	return p, nil
 }
 
-const stopsAdvice = "one advance stops at no more than %d due times; advance by less, jump, or cancel the schedule that recurs so often"
+const stopsAdvice = "one advance can stop at no more than %d due times; advance by less, jump, or cancel the schedule that recurs so often"
 
 // checkStops refuses an advance that would only fail after thousands of firings.
 func (c *Clock) checkStops(ctx context.Context, store Store, p *progress) error {

@@ -115,7 +115,7 @@ func (p *Port) answer(conn net.Conn, h hello) {
 		}
 		status := byte(statusDone)
 		if err == nil && len(reply) > bodyBytesMax {
-			err = firn.Errorf(firn.ErrTooLarge, "the answer to the call has %d bytes; the limit is %d", len(reply), bodyBytesMax)
+			err = firn.Errorf(firn.ErrTooLarge, "the response is %d bytes; the limit is %d", len(reply), bodyBytesMax)
 		}
 		if err != nil {
 			status, reply = statusError, appendError(nil, err)
@@ -135,7 +135,7 @@ func (p *Port) handle(from string, kind byte, timeLeft uint32, body []byte) ([]b
 	h := p.handlers[kind]
 	p.mu.Unlock()
 	if h == nil {
-		return nil, firn.Errorf(firn.ErrUnsupported, "node %s does not answer calls of kind %d; it may be of an older version", p.opts.Node, kind)
+		return nil, firn.Errorf(firn.ErrUnsupported, "node %s does not support calls of kind %d; it may run an older release", p.opts.Node, kind)
 	}
 	ctx := p.ctx
 	if timeLeft > 0 {
@@ -164,7 +164,7 @@ func (p *Port) Fetch(ctx context.Context, to, addr string, kind uint8, body []by
 	defer stall.Stop()
 	answer, err := p.call(watched, to, addr, kind, body, func() { stall.Reset(p.opts.StallMax) })
 	if err != nil && watched.Err() != nil && ctx.Err() == nil {
-		err = firn.Errorf(firn.ErrUnknown, "the answer of node %s at %s stalled: less than %d KiB within %v", orAny(to), addr, stallBytes>>10, p.opts.StallMax)
+		err = firn.Errorf(firn.ErrUnknown, "the response from node %s at %s stalled: less than %d KiB within %v", orAny(to), addr, stallBytes>>10, p.opts.StallMax)
 	}
 	return answer, err
 }
@@ -188,7 +188,7 @@ func (p *Port) call(ctx context.Context, to, addr string, kind uint8, body []byt
 		if pooled && !begun && ctx.Err() == nil {
 			continue // the other side had closed it
 		}
-		return nil, contextOr(ctx, firn.Errorf(firn.ErrUnknown, "the answer of node %s at %s was lost: %v", orAny(to), addr, err))
+		return nil, contextOr(ctx, firn.Errorf(firn.ErrUnknown, "the response from node %s at %s was lost: %v", orAny(to), addr, err))
 	}
 }
 

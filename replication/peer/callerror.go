@@ -42,7 +42,7 @@ func parseError(b []byte) *firn.Error {
 	e.Leader = string(r.Take(int(r.Uint16())))
 	e.Message = string(r.Take(int(r.Uint16())))
 	if !r.Done() || e.Kind == 0 {
-		return firn.Errorf(firn.ErrInvalid, "the error that answers the call: its lengths do not add up")
+		return firn.Errorf(firn.ErrInvalid, "the call's error response has inconsistent lengths")
 	}
 	return e
 }

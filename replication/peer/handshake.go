@@ -72,7 +72,7 @@ func IsNotMember(err error) bool {
 func (p *Port) judge(conn net.Conn, sender string) (hello, error) {
 	var stranger error
 	if sender != "" && !p.opts.Member(sender) {
-		stranger = firn.Errorf(firn.ErrForbidden, "node %s"+notMember+", as node %s knows it", sender, p.opts.Node)
+		stranger = firn.Errorf(firn.ErrForbidden, "node %s"+notMember+", according to node %s", sender, p.opts.Node)
 	}
 	if stranger != nil && p.currentNotice() == nil {
 		return hello{from: sender}, stranger
@@ -89,7 +89,7 @@ func (p *Port) judge(conn net.Conn, sender string) (hello, error) {
 		return h, stranger
 	}
 	if sender != "" && h.from != sender {
-		return h, firn.Errorf(firn.ErrForbidden, "the certificate is of node %s, and not of node %.80q, whose connection this is said to be", sender, h.from)
+		return h, firn.Errorf(firn.ErrForbidden, "the certificate belongs to node %s, but the connection claims to be from node %.80q", sender, h.from)
 	}
 	ours := p.opts.Identity()
 	if refusal := p.fits(ours, h.identity, h.purpose); refusal != nil {
@@ -100,7 +100,7 @@ func (p *Port) judge(conn net.Conn, sender string) (hello, error) {
 	}
 	// A new node has no history. Nor has one of an older release for a while after a crash.
 	if !ours.History.IsZero() && h.identity.History.IsZero() && !p.opts.Member(h.from) {
-		return h, firn.Errorf(firn.ErrForbidden, "node %s"+notMember+", as node %s knows it, and does not say which history it follows", h.from, p.opts.Node)
+		return h, firn.Errorf(firn.ErrForbidden, "node %s"+notMember+", according to node %s, and does not report which history it follows", h.from, p.opts.Node)
 	}
 	if h.to != "" && h.to != p.opts.Node {
 		return h, firn.Errorf(firn.ErrInvalid, "this is node %s, not %.80q; check the addresses", p.opts.Node, h.to)
@@ -116,7 +116,7 @@ func (p *Port) judge(conn net.Conn, sender string) (hello, error) {
 			return h, firn.Errorf(firn.ErrUnsupported, "node %s does not take entries in frames", p.opts.Node)
 		}
 	default:
-		return h, firn.Errorf(firn.ErrUnsupported, "node %s does not know the connection purpose %d; it may be of an older version", p.opts.Node, h.purpose)
+		return h, firn.Errorf(firn.ErrUnsupported, "node %s does not support the connection purpose %d; it may run an older release", p.opts.Node, h.purpose)
 	}
 	return h, nil
 }
@@ -156,7 +156,7 @@ func (p *Port) introduce(ctx context.Context, conn net.Conn, to, addr string, wh
 		return nil, err
 	}
 	if to != "" && answering != "" && answering != to {
-		return nil, firn.Errorf(firn.ErrForbidden, "at %s answers the certificate of node %s, not %s; check the addresses", addr, answering, to)
+		return nil, firn.Errorf(firn.ErrForbidden, "the peer at %s has the certificate of node %s, not %s; check the addresses", addr, answering, to)
 	}
 	h := hello{purpose: what, identity: p.opts.Identity(), from: p.opts.Node, to: to}
 	if _, err := conn.Write(frame(h.append(nil))); err != nil {
@@ -179,10 +179,10 @@ func (p *Port) introduce(ctx context.Context, conn net.Conn, to, addr string, wh
 	}
 	*theirs = w.identity
 	if answering != "" && w.node != answering {
-		return nil, firn.Errorf(firn.ErrForbidden, "at %s answers the certificate of node %s, in the name of node %s", addr, answering, w.node)
+		return nil, firn.Errorf(firn.ErrForbidden, "the peer at %s has the certificate of node %s, but claims to be node %s", addr, answering, w.node)
 	}
 	if to != "" && w.node != to {
-		return nil, firn.Errorf(firn.ErrInvalid, "at %s answers node %s, not %s; check the addresses", addr, w.node, to)
+		return nil, firn.Errorf(firn.ErrInvalid, "the peer at %s is node %s, not %s; check the addresses", addr, w.node, to)
 	}
 	return conn, nil
 }

@@ -94,7 +94,7 @@ func (o *Options) setDefaults() error {
 	case o.Addr == "":
 		return firn.Errorf(firn.ErrInvalid, "the peer port has no address to listen on")
 	case o.Node == "" || len(o.Node) > nodeBytesMax:
-		return firn.Errorf(firn.ErrInvalid, "node id %.80q has %d bytes, it must have 1 to %d", o.Node, len(o.Node), nodeBytesMax)
+		return firn.Errorf(firn.ErrInvalid, "node id %.80q is %d bytes; it must be 1 to %d", o.Node, len(o.Node), nodeBytesMax)
 	case o.Identity == nil:
 		return firn.Errorf(firn.ErrInvalid, "the peer port has no Identity to show")
 	}

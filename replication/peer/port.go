@@ -133,7 +133,7 @@ func (p *Port) admit(conn net.Conn) bool {
 		return false
 	}
 	if len(p.open) >= p.opts.ConnectionsMax && !p.makeRoom() {
-		p.opts.Logger.Warn("the peer port refuses a connection: there are too many", "from", conn.RemoteAddr(), "limit", p.opts.ConnectionsMax)
+		p.opts.Logger.Warn("the peer port refused a connection: too many connections", "from", conn.RemoteAddr(), "limit", p.opts.ConnectionsMax)
 		return false
 	}
 	p.open[conn], p.greeting = struct{}{}, append(p.greeting, conn)

@@ -63,7 +63,7 @@ func (l *Log) recordReceived(meta raft.SnapshotMeta) error {
 func (l *Log) Adopt() error {
 	_, meta, ok := l.Received()
 	if !ok {
-		return firn.Errorf(firn.ErrInvalid, "the Raft log in %s has no received image to adopt", l.dir)
+		return firn.Errorf(firn.ErrInvalid, "the Raft log in %s has no received full copy to adopt", l.dir)
 	}
 	agrees, err := l.agrees(meta)
 	if err != nil {
@@ -98,7 +98,7 @@ func (l *Log) agrees(meta raft.SnapshotMeta) (bool, error) {
 // the majority. All of this is one synced write. Raft must not be running.
 func (l *Log) Reset(meta raft.SnapshotMeta) error {
 	if meta.Index == 0 || meta.Term == 0 {
-		return firn.Errorf(firn.ErrInvalid, "a snapshot at index %d of term %d cannot be", meta.Index, meta.Term)
+		return firn.Errorf(firn.ErrInvalid, "invalid snapshot at index %d, term %d", meta.Index, meta.Term)
 	}
 	return l.restart(meta, 1<<64-1)
 }

@@ -156,7 +156,7 @@ func dumped(line *dump.Line, key, value []byte, e *raft.Log) error {
 		line.Text("name", string(key[1:]))
 	default:
 		line.Kind = "unknown"
-		return errors.New("no key of this release begins so")
+		return errors.New("unrecognised key prefix")
 	}
 	if len(value) == 0 {
 		line.Flag("removed", true)

@@ -122,7 +122,7 @@ func (l *Log) follows(entries []*raft.Log) (bytes int, err error) {
 	}
 	for _, e := range entries {
 		if e.Index != next {
-			return 0, firn.Errorf(firn.ErrInvalid, "entry %d does not follow: the Raft log in %s goes on at %d", e.Index, l.dir, next)
+			return 0, firn.Errorf(firn.ErrInvalid, "entry %d does not follow: the Raft log in %s continues at %d", e.Index, l.dir, next)
 		}
 		if bytes += entryRecordBytes(e); bytes > frameMax/2 {
 			return 0, firn.Errorf(firn.ErrTooLarge, "%d entries up to %d have %d bytes; the Raft log takes at most 2 GiB at once", len(entries), e.Index, bytes)
@@ -141,7 +141,7 @@ func (l *Log) mayChange() error {
 // mayChange refuses changes of the entries after an image was received.
 func (s *state) mayChange(dir string) error {
 	if s.received.Index != 0 {
-		return firn.Errorf(firn.ErrUnavailable, "an image at index %d has been received; the Raft log in %s takes entries again once the replica is opened from it", s.received.Index, dir)
+		return firn.Errorf(firn.ErrUnavailable, "a full copy at index %d has been received; the Raft log in %s takes entries again once the replica is opened from it", s.received.Index, dir)
 	}
 	return nil
 }
@@ -199,7 +199,7 @@ func (l *Log) read(index uint64, entry *raft.Log) error {
 	}
 	key, value, _, err := parseRecordAt(b)
 	if err == nil && string(key) != string(entryKey(index)) {
-		err = fmt.Errorf("in its place lies %.40q", key)
+		err = fmt.Errorf("found %.40q instead", key)
 	}
 	if err == nil {
 		err = getEntry(key, value, entry)

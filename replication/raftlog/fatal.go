@@ -29,11 +29,11 @@ func (l *Log) word(err error) *firn.Error {
 	case errors.As(err, &known):
 		return known
 	case errors.Is(err, syscall.ENOSPC):
-		return firn.Errorf(firn.ErrNoSpace, "the disk with the Raft log in %s is full: %v; make room and start the node again", l.dir, err)
+		return firn.Errorf(firn.ErrNoSpace, "the disk with the Raft log in %s is full: %v; free disk space and restart the node", l.dir, err)
 	case !l.opened.Load() && !diskfs.Refused(err):
 		return l.damaged("%v", err)
 	}
-	return firn.Errorf(firn.ErrUnavailable, "the Raft log in %s cannot go on: %v", l.dir, err)
+	return firn.Errorf(firn.ErrUnavailable, "the Raft log in %s cannot continue: %v", l.dir, err)
 }
 
 // alive returns the failure, if there was one.

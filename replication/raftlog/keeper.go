@@ -152,7 +152,7 @@ func (l *Log) makeNext(number, zeros uint64) error {
 		l.keeper.next = s
 	case l.ctx.Err() != nil:
 	case errors.Is(err, syscall.ENOSPC):
-		l.opts.Logger.Warn("there is no room for the next file of the Raft log", "error", err)
+		l.opts.Logger.Warn("not enough disk space for the next Raft log file", "error", err)
 		l.keeper.tryAt = l.keeper.written + l.opts.SegmentBytes/4
 	default:
 		return err

@@ -13,7 +13,7 @@ import (
 )
 
 func (l *Log) damaged(format string, args ...any) *firn.Error {
-	return firn.Errorf(firn.ErrDamaged, "the Raft log in %s is damaged: %s; a node of a cluster replaces it from the others by itself, a single one is restored from a backup",
+	return firn.Errorf(firn.ErrDamaged, "the Raft log in %s is corrupt: %s; a node in a cluster repairs itself from the other nodes, but a single node must be restored from a backup",
 		l.dir, fmt.Sprintf(format, args...))
 }
 
@@ -22,7 +22,7 @@ func (l *Log) damagedEntry(index uint64, err error) *firn.Error {
 }
 
 func (l *Log) newer(format string, args ...any) *firn.Error {
-	return firn.Errorf(firn.ErrUnsupported, "the Raft log in %s was written by a newer version: %s; start that one", l.dir, fmt.Sprintf(format, args...))
+	return firn.Errorf(firn.ErrUnsupported, "the Raft log in %s was written by a newer release: %s; run that release", l.dir, fmt.Sprintf(format, args...))
 }
 
 // load reads and checks the content of all segments, frame by frame. It also
@@ -78,7 +78,7 @@ func (l *Log) openSegments(numbers []uint64) error {
 		return err
 	}
 	if len(l.segments) == 1 {
-		return l.damaged("%s: its first frame is damaged, and there is nothing before it", segmentName(newest.number))
+		return l.damaged("%s: its first frame is corrupt, and there is nothing before it", segmentName(newest.number))
 	}
 	l.segments = l.segments[:len(l.segments)-1]
 	return newest.file.Close()
@@ -93,7 +93,7 @@ func (l *Log) checkEnd(s *segment, r *reader, end int64) error {
 	}
 	at, found, err := r.find(end)
 	if err == nil && found {
-		err = l.damaged("%s: the frame at %d is damaged, and the one at %d is not", segmentName(s.number), end, at)
+		err = l.damaged("%s: the frame at %d is corrupt, and the one at %d is not", segmentName(s.number), end, at)
 	}
 	return err
 }

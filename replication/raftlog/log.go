@@ -100,7 +100,7 @@ func newLog(dir string, opts Options) (*Log, error) {
 			return nil, l.damaged("its directory cannot be opened: %v", err)
 		}
 	} else if err := diskfs.MakeDir(opts.FS, dir); err != nil {
-		return nil, firn.Errorf(firn.ErrUnavailable, "the directory %s for the Raft log cannot be made: %v", dir, err)
+		return nil, firn.Errorf(firn.ErrUnavailable, "cannot create the Raft log directory %s: %v", dir, err)
 	}
 	var err error
 	if l.lock, err = opts.FS.Lock(opts.FS.PathJoin(dir, lockName)); err != nil {
@@ -150,7 +150,7 @@ func (l *Log) Close() error {
 	l.mu.Unlock()
 	l.cancel()
 	if !l.idle(kept) {
-		return l.fail(firn.Errorf(firn.ErrUnavailable, "the Raft log in %s cannot be closed: a write has not ended for %v; look at the disk", l.dir, l.opts.closeMax))
+		return l.fail(firn.Errorf(firn.ErrUnavailable, "the Raft log in %s cannot be closed: a write has not ended for %v; check the disk", l.dir, l.opts.closeMax))
 	}
 	err := l.shut()
 	if failure := l.alive(); failure != nil {

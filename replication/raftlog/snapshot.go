@@ -46,7 +46,7 @@ func (s *Snapshots) Create(version raft.SnapshotVersion, index, term uint64, con
 		return nil, err
 	}
 	if index == 0 || term == 0 {
-		return nil, firn.Errorf(firn.ErrInvalid, "a snapshot at index %d of term %d cannot be", index, term)
+		return nil, firn.Errorf(firn.ErrInvalid, "invalid snapshot at index %d, term %d", index, term)
 	}
 	if newest, ok := s.log.Snapshot(); ok && index < newest.Index {
 		return nil, firn.Errorf(firn.ErrInvalid, "the snapshot at index %d is older than this replica's own at %d", index, newest.Index)
@@ -74,15 +74,15 @@ func (s *Snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	}
 	newest, ok := s.log.Snapshot()
 	if !ok || newest.ID != id {
-		return nil, nil, firn.Errorf(firn.ErrUnavailable, "there is no snapshot %.80q (any more); the newest is %q", id, newest.ID)
+		return nil, nil, firn.Errorf(firn.ErrUnavailable, "the snapshot %.80q does not exist; the newest is %q", id, newest.ID)
 	}
 	image, err := s.images.Produce(s.log.ctx)
 	if err != nil {
-		return nil, nil, fmt.Errorf("produce an image: %w", err)
+		return nil, nil, fmt.Errorf("produce a full copy: %w", err)
 	}
 	if image.Index < newest.Index || image.Term == 0 || image.Size <= 0 || len(image.Configuration.Servers) == 0 {
 		_ = image.Data.Close()
-		return nil, nil, firn.Errorf(firn.ErrInternal, "the image produced (index %d, term %d, %d bytes, %d servers) does not stand for the snapshot at %d",
+		return nil, nil, firn.Errorf(firn.ErrInternal, "the full copy produced (index %d, term %d, %d bytes, %d servers) does not cover the snapshot at %d",
 			image.Index, image.Term, image.Size, len(image.Configuration.Servers), newest.Index)
 	}
 	return &raft.SnapshotMeta{
@@ -127,7 +127,7 @@ func (s *Sink) Write(p []byte) (int, error) {
 	if s.receiver == nil {
 		r, err := s.snapshots.images.Receive(s.meta.ID, s.meta)
 		if err != nil {
-			return 0, fmt.Errorf("receive an image: %w", err)
+			return 0, fmt.Errorf("receive a full copy: %w", err)
 		}
 		s.receiver = r
 	}
@@ -152,7 +152,7 @@ func (s *Sink) finish() error {
 		return firn.Errorf(firn.ErrInternal, "the snapshot %s is said to be both this replica's own and received", s.meta.ID)
 	case s.receiver != nil:
 		if err := s.receiver.Finish(); err != nil {
-			return fmt.Errorf("finish the image %s: %w", s.meta.ID, err)
+			return fmt.Errorf("finish the full copy %s: %w", s.meta.ID, err)
 		}
 		return s.snapshots.log.recordReceived(s.meta)
 	case s.flushed:
@@ -167,7 +167,7 @@ func (s *Sink) Cancel() error {
 		return nil
 	}
 	s.done = true
-	s.err = firn.Errorf(firn.ErrUnavailable, "the snapshot %s was given up", s.meta.ID)
+	s.err = firn.Errorf(firn.ErrUnavailable, "the snapshot %s was cancelled", s.meta.ID)
 	if s.receiver != nil {
 		s.receiver.Abort()
 	}

@@ -56,7 +56,7 @@ func (l *Log) GetUint64(name []byte) (uint64, error) {
 // LastVoteTerm.
 func (l *Log) Set(name, value []byte) error {
 	if len(name) >= keyBytesMax {
-		return firn.Errorf(firn.ErrInvalid, "the name %.40q… of a value in the Raft log has %d bytes, at most %d are allowed", name, len(name), keyBytesMax-1)
+		return firn.Errorf(firn.ErrInvalid, "the name %.40q… of a value in the Raft log has %d bytes, the limit is %d", name, len(name), keyBytesMax-1)
 	}
 	if err := l.begin(); err != nil {
 		return err

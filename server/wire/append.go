@@ -121,7 +121,7 @@ func CheckWrites(writes []Write) error {
 		}
 	}
 	if used.records > firn.AppendEventsMax || used.writes > allWritesMax || used.names > allNamesMax {
-		return firn.Errorf(firn.ErrTooLarge, "with its schedules the append has %d events, %d writes, and %d items, types and tags in conditions; at most %d, %d and %d are allowed, send several appends",
+		return firn.Errorf(firn.ErrTooLarge, "with its schedules the append has %d events, %d writes, and %d items, types and tags in conditions; the limits are %d, %d and %d, so split it into several appends",
 			used.records, used.writes, used.names, firn.AppendEventsMax, allWritesMax, allNamesMax)
 	}
 	return nil

@@ -36,7 +36,7 @@ func (m *Backup) fields(c *codec) {
 	list(c, &m.Held, anyNumber, func(h *HeldFile) {
 		later := c.begin(2)
 		c.uint(&h.Bytes)
-		c.fixed(h.Sum[:], "held files: a SHA-256 is not of 32 bytes")
+		c.fixed(h.Sum[:], "held files: a SHA-256 is not 32 bytes")
 		c.end(later)
 	})
 	c.uint(&m.Rate)

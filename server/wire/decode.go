@@ -40,7 +40,7 @@ func (r *reader) left() int { return len(r.body) - r.at }
 // reading it.
 func (r *reader) code() byte {
 	if r.at == len(r.body) {
-		r.fail("end: it is cut short")
+		r.fail("end: it is truncated")
 		return 0
 	}
 	return r.body[r.at]
@@ -193,7 +193,7 @@ func (r *reader) end(n int) {
 		case isUnsigned(c), isSigned(c):
 			r.integer()
 		default:
-			r.fail("fields: one is of a sort that the protocol does not use")
+			r.fail("fields: one has an unsupported type")
 		}
 	}
 }

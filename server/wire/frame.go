@@ -80,10 +80,10 @@ func ParseHeader(b []byte) (Header, error) {
 	length := binary.BigEndian.Uint32(b)
 	h := Header{Kind: Kind(b[5]), Call: binary.BigEndian.Uint64(b[6:]), BodyBytes: int(length) - overheadBytes}
 	if b[4] != FrameVersion {
-		return h, firn.Errorf(firn.ErrUnsupported, "a frame of version %d; this side knows version %d", b[4], FrameVersion)
+		return h, firn.Errorf(firn.ErrUnsupported, "unsupported frame version %d; this side supports version %d", b[4], FrameVersion)
 	}
 	if length < overheadBytes {
-		return h, firn.Errorf(firn.ErrInvalid, "a frame of length %d; its version, kind and call alone take %d", length, overheadBytes)
+		return h, firn.Errorf(firn.ErrInvalid, "frame length %d is too short; the version, kind and call alone take %d", length, overheadBytes)
 	}
 	return h, nil
 }

@@ -40,10 +40,10 @@ func (c *codec) life(life *firn.Life) {
 		c.bin(&l.Data)
 		read, fields = l, 1
 	default:
-		c.fail("change of life: its number is not known")
+		c.fail("lifecycle change: unknown kind")
 	}
 	if later < fields {
-		c.fail("change of life: fields are missing")
+		c.fail("lifecycle change: fields are missing")
 	}
 	c.end(max(later-fields, 0))
 	if c.reading {

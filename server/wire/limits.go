@@ -53,7 +53,7 @@ func (c *codec) limits(l *Limits) {
 // CheckFrame returns an error if the frame is longer than the limit.
 func (l *Limits) CheckFrame(h Header) error {
 	if uint64(h.BodyBytes)+overheadBytes > l.FrameBytes {
-		return firn.Errorf(firn.ErrTooLarge, "a %v frame of %d bytes; at most %d are allowed", h.Kind, uint64(h.BodyBytes)+overheadBytes, l.FrameBytes)
+		return firn.Errorf(firn.ErrTooLarge, "the %v frame is %d bytes; the limit is %d", h.Kind, uint64(h.BodyBytes)+overheadBytes, l.FrameBytes)
 	}
 	return nil
 }

@@ -30,7 +30,7 @@ func (m *Load) fields(c *codec) {
 }
 
 func (c *codec) foldVersion(v *firn.FoldVersion) {
-	c.fixed(v[:], "version of the fold: it is not of 16 bytes")
+	c.fixed(v[:], "version of the fold: it is not 16 bytes")
 }
 
 // Loaded is the first frame of the answer to Load. It uses credit, as Events

@@ -24,7 +24,7 @@ func New(k Kind) Message {
 func Parse(k Kind, body []byte) (Message, error) {
 	m := New(k)
 	if m == nil {
-		return nil, firn.Errorf(firn.ErrUnsupported, "message kind %d is not known here; this side speaks protocol version %d", uint8(k), ProtocolVersion)
+		return nil, firn.Errorf(firn.ErrUnsupported, "unsupported message kind %d; this side uses protocol version %d", uint8(k), ProtocolVersion)
 	}
 	if err := ParseInto(m, body); err != nil {
 		return nil, err

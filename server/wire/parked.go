@@ -78,7 +78,7 @@ func (m *Unpark) fields(c *codec) {
 	}
 	later := c.beginWith(5, oneIf(m.Which.Position > 0))
 	c.string(&m.Group)
-	oneOf(c, &what, unparkReplay, unparkDrop, "what to do with what is parked")
+	oneOf(c, &what, unparkReplay, unparkDrop, "action on parked events")
 	c.string(&m.Which.Stream)
 	c.id(&m.Which.ID)
 	c.bool(&m.Which.All)

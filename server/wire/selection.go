@@ -13,7 +13,7 @@ func CheckSelection(types, typePrefixes, streamPrefixes []string) error {
 		items []string
 	}{{"types", types}, {"prefixes of types", typePrefixes}, {"prefixes of streams", streamPrefixes}} {
 		if n := len(list.items); n > typesMax {
-			return firn.Errorf(firn.ErrTooLarge, "%d %s are selected; at most %d are allowed", n, list.noun, typesMax)
+			return firn.Errorf(firn.ErrTooLarge, "%d %s are selected; the limit is %d", n, list.noun, typesMax)
 		}
 	}
 	return nil

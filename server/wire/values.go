@@ -15,7 +15,7 @@ func (c *codec) revision(v *firn.Revision) { c.uint((*uint64)(v)) }
 // id is 16 bytes, or nil for the zero id.
 func (c *codec) id(id *firn.ID) {
 	if !c.isNil(id.IsZero()) {
-		c.fixed(id[:], "ids: one is not of 16 bytes")
+		c.fixed(id[:], "ids: one is not 16 bytes")
 	}
 }
 

@@ -127,11 +127,11 @@ func (s FeedStart) Explain() string {
 	case FeedNew:
 		return "there is no checkpoint"
 	case FeedOtherHistory:
-		return "the checkpoint is of another history: the store was restored, or is another one"
+		return "the checkpoint is from another history: the store was restored, or is a different store"
 	case FeedOtherVersion:
 		return "the view has another version"
 	case FeedExpired:
-		return "the checkpoint is too old, or of another node, an earlier build or other permissions"
+		return "the checkpoint is too old, or from another node, an earlier build or other permissions"
 	}
 	return string(s)
 }

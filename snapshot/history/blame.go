@@ -36,7 +36,7 @@ func (p *Past) Blame(ctx context.Context, within string) ([]firn.BlamedField, er
 	b := blame{root: &field{}, pointer: pointer}
 	b.add(b.root, within, top)
 	if b.bytes > ReportBytesMax {
-		return nil, firn.Errorf(firn.ErrTooLarge, "the fields with their paths take more than %d bytes, which is the limit; name the part of the state that is meant", ReportBytesMax)
+		return nil, firn.Errorf(firn.ErrTooLarge, "the fields and their paths exceed the limit of %d bytes; select a part of the state", ReportBytesMax)
 	}
 	if p, err = p.anchored(ctx, p.Begin); err != nil {
 		return nil, err

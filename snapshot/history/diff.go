@@ -40,7 +40,7 @@ func diff(a, b *rawjson.Value) (Patch, error) {
 	var d differ
 	d.value("", a, b)
 	if d.bytes > ReportBytesMax {
-		return nil, firn.Errorf(firn.ErrTooLarge, "the difference takes more than %d bytes, which is the limit; look at the two states instead", ReportBytesMax)
+		return nil, firn.Errorf(firn.ErrTooLarge, "the diff exceeds the limit of %d bytes; read the two states instead", ReportBytesMax)
 	}
 	return d.patch, nil
 }

@@ -29,7 +29,7 @@ type occurrence struct {
 func (p *Past) Occurred(ctx context.Context, by time.Time) (c snapshot.Computed, warnings []string, err error) {
 	o, err := p.findOccurred(ctx, by)
 	if o.erased > 0 {
-		warnings = append(warnings, fmt.Sprintf("erased events no longer say when they occurred, and %d of them were left out because they were recorded later", o.erased))
+		warnings = append(warnings, fmt.Sprintf("erased events have no occurred time, and %d of them were left out because they were recorded later", o.erased))
 	}
 	if err != nil || o.end == 0 {
 		return snapshot.Computed{Empty: true}, warnings, err

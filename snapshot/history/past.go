@@ -147,7 +147,7 @@ func (p *Past) gapless(ctx context.Context, from, end uint64) iter.Seq2[firn.Eve
 func parse(state []byte) (rawjson.Value, error) {
 	v, err := rawjson.Parse(state, firn.SnapshotBytesMax)
 	if err != nil {
-		return v, firn.Errorf(firn.ErrInternal, "a state is no JSON: %v", err)
+		return v, firn.Errorf(firn.ErrInternal, "a state is not valid JSON: %v", err)
 	}
 	return v, nil
 }

@@ -107,7 +107,7 @@ func (a *anchoredSource) replay(ctx context.Context, end uint64) (snapshot.Compu
 // it may load. That is after the first event, if only the state after that one is whole.
 func (p *Past) search(ctx context.Context, find func(known *Past, anchor uint64) (firn.Bisected, error)) (firn.Bisected, error) {
 	if p.Begin >= p.End {
-		return firn.Bisected{}, firn.Errorf(firn.ErrNotFound, "there are no events to look at")
+		return firn.Bisected{}, firn.Errorf(firn.ErrNotFound, "there are no events to inspect")
 	}
 	known, err := p.anchored(ctx, p.Begin)
 	if err != nil {

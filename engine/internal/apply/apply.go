@@ -61,11 +61,11 @@ func parseEntries(applied, knows uint64, entries []Entry) ([]command.Entry, erro
 			if errors.Is(err, command.ErrUnknownKind) {
 				return nil, fmt.Errorf("engine: the entry of index %d needs a later release of Firn than this one; start the node with that release: %w", x.Index, err)
 			}
-			return nil, fmt.Errorf("engine: the entry of index %d is damaged: %w", x.Index, err)
+			return nil, fmt.Errorf("engine: the entry of index %d is corrupt: %w", x.Index, err)
 		}
 		for _, item := range parsed[i].Items {
 			if v, ok := item.(*command.Version); ok && v.To > knows {
-				return nil, fmt.Errorf("engine: the entry of index %d moves the cluster to version %d, this release knows %d; start the node with a later release: %w",
+				return nil, fmt.Errorf("engine: the entry of index %d moves the cluster to version %d, this release supports %d; start the node with a later release: %w",
 					x.Index, v.To, knows, command.ErrUnknownKind)
 			}
 		}
@@ -220,7 +220,7 @@ func (a *Applier) item(micros int64, item command.Item) (command.Result, error) 
 		return command.Result{Appended: firn.Appended{Position: a.progress.Head}}, a.setIdentity(item)
 	case *command.Version:
 		if item.To < a.version {
-			return command.Result{}, firn.Errorf(firn.ErrInvalid, "the cluster is at version %d; it never goes back to %d", a.version, item.To)
+			return command.Result{}, firn.Errorf(firn.ErrInvalid, "the cluster is at version %d and cannot be downgraded to %d", a.version, item.To)
 		}
 		a.revealed = a.version < command.VersionDeadlines // earlier settings have noted no match
 		a.version = item.To

@@ -50,10 +50,10 @@ func (a *Applier) evaluateArchive(item *command.Archive) error {
 	case item.Term != a.term && !planted.Is(planted.ObjectOfEarlierTerm):
 		return refuse("the leader has changed since it was written")
 	case item.Layer > a.archive.Layers || int(item.Layer) >= len(a.sealed) || a.settings.InWindow(&a.sealed[item.Layer], a.progress.Head):
-		return refuse("it is not that layer's turn")
+		return refuse("that layer is not due to be archived")
 	case item.Layer < a.archive.Layers:
 		if current := &a.archive.Objects[item.Layer]; current.Name != item.Replaces || o.Through < current.Through {
-			return refuse("the layer has got another object since it was written")
+			return refuse("the layer's object was replaced since it was written")
 		}
 		return nil
 	case item.Replaces != "":

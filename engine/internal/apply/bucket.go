@@ -11,7 +11,7 @@ func (a *Applier) setBucketRecord(item *command.SetBucketRecord) error {
 		return firn.Errorf(firn.ErrInvalid, "a record of the bucket needs cluster version %d; upgrade and start every node first", command.VersionBucketRecord)
 	}
 	if item.Term != a.term || item.Replaces != a.bucket.Index {
-		return firn.Errorf(firn.ErrUnavailable, "the leader or the cluster's record of its bucket has changed meanwhile; try again")
+		return firn.Errorf(firn.ErrUnavailable, "the leader or the cluster's bucket settings changed during the request; try again")
 	}
 	a.bucket = keys.BucketRecord{Index: a.index, Term: a.term, Data: string(item.Data)}
 	return a.set(keys.Meta(keys.MetaBucket), a.bucket.Append(nil))

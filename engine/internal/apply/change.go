@@ -54,14 +54,14 @@ func (a *Applier) checkChange(stream string, id firn.ID, life firn.Life) *firn.E
 	}
 	switch {
 	case firn.IsSystem(stream) && !(isLimits && a.isAudit(stream)):
-		return firn.Errorf(firn.ErrInvalid, "the stream %.64q belongs to the system; only limits can be set there, on %s for a category", stream, firn.CategoriesStream)
+		return firn.Errorf(firn.ErrInvalid, "%.64q is a system stream and cannot be changed; only a category's retention policy can be set, on %s", stream, firn.CategoriesStream)
 	case limits.Category != "":
-		return firn.Errorf(firn.ErrInvalid, "limits for the category %.64q are set on the stream %s, not on %.64q", limits.Category, firn.CategoriesStream, stream)
+		return firn.Errorf(firn.ErrInvalid, "the retention policy of the category %.64q must be set on the stream %s, not on %.64q", limits.Category, firn.CategoriesStream, stream)
 	case limits.MaxAge < 0:
-		return firn.Errorf(firn.ErrInvalid, "a maximal age of %s; give at least %s, or 0 for none", limits.MaxAge, time.Microsecond)
+		return firn.Errorf(firn.ErrInvalid, "%s is not a valid maximum age; use at least %s, or 0 for none", limits.MaxAge, time.Microsecond)
 	}
 	if m, ok := life.(firn.Metadata); ok && len(m.Data) > firn.EventBytesMax {
-		return firn.Errorf(firn.ErrTooLarge, "%d bytes of metadata for stream %.64q; at most %d are allowed", len(m.Data), stream, firn.EventBytesMax)
+		return firn.Errorf(firn.ErrTooLarge, "%d bytes of metadata is too much for stream %.64q; the limit is %d", len(m.Data), stream, firn.EventBytesMax)
 	}
 	return nil
 }

@@ -55,17 +55,17 @@ func (a *Applier) headResult() command.Result {
 // checkSteps returns what is wrong with changes regardless of the stream's state, or nil.
 func (a *Applier) checkSteps(stream string, steps []command.Step) error {
 	if len(steps) == 0 || len(steps) > command.StepsMax {
-		return firn.Errorf(firn.ErrInvalid, "%d changes of the stream %.64q at once; give 1 to %d", len(steps), stream, command.StepsMax)
+		return firn.Errorf(firn.ErrInvalid, "the request has %d changes for the stream %.64q; it must have 1 to %d", len(steps), stream, command.StepsMax)
 	}
 	if firn.IsSystem(stream) {
-		return firn.Errorf(firn.ErrInvalid, "the stream %.64q belongs to the system and cannot be changed", stream)
+		return firn.Errorf(firn.ErrInvalid, "%.64q is a system stream and cannot be changed", stream)
 	}
 	for i, step := range steps {
 		if err := a.checkChange(stream, step.ID, step.Life); err != nil {
 			return err
 		}
 		if _, data := keys.LifeEvent(step.Life, 0, 0); len(data)+len(step.Metadata) > firn.EventBytesMax {
-			return firn.Errorf(firn.ErrTooLarge, "a change of the stream %.64q takes %d bytes; at most %d are allowed", stream, len(data)+len(step.Metadata), firn.EventBytesMax)
+			return firn.Errorf(firn.ErrTooLarge, "a change of the stream %.64q takes %d bytes; the limit is %d", stream, len(data)+len(step.Metadata), firn.EventBytesMax)
 		}
 		if _, ends := step.Life.(firn.Tombstone); ends && i < len(steps)-1 {
 			return firn.Errorf(firn.ErrInvalid, "a change of the stream %.64q follows its tombstone", stream)

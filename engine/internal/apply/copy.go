@@ -20,7 +20,7 @@ func (a *Applier) copyParts(micros int64, item *command.Copy) (command.Result, e
 		return command.Result{}, err
 	}
 	if n := len(item.Parts); n == 0 || n > firn.AppendEventsMax {
-		return command.Result{}, firn.Errorf(firn.ErrInvalid, "a copy of %d parts; give 1 to %d", n, firn.AppendEventsMax)
+		return command.Result{}, firn.Errorf(firn.ErrInvalid, "the copy has %d parts; it must have 1 to %d", n, firn.AppendEventsMax)
 	}
 	a.writes = a.writes[:0]
 	for i := range item.Parts {
@@ -63,7 +63,7 @@ func (a *Applier) checkPart(p *command.Part) error {
 	case len(p.Steps) > 0:
 		return a.checkSteps(stream, p.Steps)
 	case p.Revision > copiedRevisionMax:
-		return firn.Errorf(firn.ErrInvalid, "the revision %d in the stream %.64q; at most 2^62 is allowed", p.Revision, stream)
+		return firn.Errorf(firn.ErrInvalid, "revision %d of the stream %.64q is too high; the limit is 2^62", p.Revision, stream)
 	}
 	if err := firn.CheckWritable(stream); err != nil && stream != command.OriginStream {
 		return err
@@ -73,7 +73,7 @@ func (a *Applier) checkPart(p *command.Part) error {
 	}
 	d, err := record.ParseDraft(p.Record)
 	if err != nil {
-		return firn.Errorf(firn.ErrInvalid, "a draft for stream %.64q: %v", stream, err)
+		return firn.Errorf(firn.ErrInvalid, "invalid event for stream %.64q: %v", stream, err)
 	}
 	if err := d.CheckAnyType(); err != nil {
 		return err

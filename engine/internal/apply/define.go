@@ -40,7 +40,7 @@ func (a *Applier) define(micros int64, item *command.Define) (command.Result, er
 func (a *Applier) checkDefine(item *command.Define) error {
 	switch err := keys.CheckDefinition(item.Class, string(item.Name), item.Body); {
 	case a.version < command.VersionViews && (item.Class == 0 || item.Class >= command.ClassView): // as earlier releases answer
-		return firn.Errorf(firn.ErrInvalid, "a definition of class %d; the classes are 1 to %d", item.Class, command.ClassTags)
+		return firn.Errorf(firn.ErrInvalid, "%d is not a valid definition class; use 1 to %d", item.Class, command.ClassTags)
 	case err != nil:
 		return err
 	case item.ID.IsZero():
@@ -118,10 +118,10 @@ func (a *Applier) evaluateDefine(defined *lookup.Definitions, expect firn.Expect
 		current := &defined.List[i]
 		bytes -= current.Size()
 		if expect == firn.None {
-			return firn.Errorf(firn.ErrAlreadyExists, "the %s %s is there already, of version %d", v.Class, v.Name, current.Version)
+			return firn.Errorf(firn.ErrAlreadyExists, "the %s %s already exists, at version %d", v.Class, v.Name, current.Version)
 		}
 		if want, exact := expect.Exact(); exact && uint64(want) != current.Version {
-			return firn.Errorf(firn.ErrConflict, "the %s %s is at version %d, not %d; look at what has changed", v.Class, v.Name, current.Version, want)
+			return firn.Errorf(firn.ErrConflict, "the %s %s is at version %d, not %d; review the current version and try again", v.Class, v.Name, current.Version, want)
 		}
 	}
 	if v.Class == command.ClassGroup && !ends {
@@ -140,7 +140,7 @@ func (a *Applier) evaluateDefine(defined *lookup.Definitions, expect firn.Expect
 		}
 	}
 	if !ends && bytes > keys.DefinedBytesMax {
-		return firn.Errorf(firn.ErrTooLarge, "with the %s %s all definitions would have %d bytes; at most %d are allowed, delete what is not needed", v.Class, v.Name, bytes, keys.DefinedBytesMax)
+		return firn.Errorf(firn.ErrTooLarge, "the %s %s would bring all definitions to %d bytes, and the limit is %d; delete unused definitions", v.Class, v.Name, bytes, keys.DefinedBytesMax)
 	}
 	return nil
 }

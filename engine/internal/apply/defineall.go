@@ -42,7 +42,7 @@ func (a *Applier) defineAll(micros int64, item *command.DefineAll) (command.Resu
 		next, versions[i] = next.With(v.Definition), v
 	}
 	if n := len(next.Of(command.ClassGroup)); n > groups.Max {
-		return command.Result{}, firn.Errorf(firn.ErrTooLarge, "there would be %d groups; at most %d are allowed, delete those that are not needed", n, groups.Max)
+		return command.Result{}, firn.Errorf(firn.ErrTooLarge, "there would be %d consumer groups, and the limit is %d; delete unused groups", n, groups.Max)
 	}
 	err = a.writeVersions(system, micros, next, versions...)
 	return a.headResult(), err
@@ -54,7 +54,7 @@ func (a *Applier) checkDefineAll(item *command.DefineAll) error {
 		return firn.Errorf(firn.ErrInvalid, "a deployment needs cluster version %d; upgrade and start every node first", command.VersionDeployments)
 	}
 	if n := len(item.Changes); n == 0 || n > firn.DeploymentChangesMax {
-		return firn.Errorf(firn.ErrInvalid, "a deployment of %d changes; give 1 to %d", n, firn.DeploymentChangesMax)
+		return firn.Errorf(firn.ErrInvalid, "the deployment has %d changes; it must have 1 to %d", n, firn.DeploymentChangesMax)
 	}
 	named := map[string]bool{}
 	for i := range item.Changes {

@@ -55,7 +55,7 @@ func (s *streamState) evaluateChange(expect firn.Expectation, life firn.Life) er
 	case s.isDeleted():
 		return lookup.DeletedError(s.name, s.life.DeletedAt)
 	case uint64(truncate.Before) > s.next:
-		return firn.Errorf(firn.ErrInvalid, "truncate stream %q before revision %d: its next event gets revision %d; that is the most", s.name, truncate.Before, s.next)
+		return firn.Errorf(firn.ErrInvalid, "cannot truncate stream %q before revision %d; use at most its next revision, %d", s.name, truncate.Before, s.next)
 	}
 	return nil
 }

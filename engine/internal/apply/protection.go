@@ -18,7 +18,7 @@ func (a *Applier) checkProtected(s *streamState, steps ...command.Step) error {
 			return err
 		}
 		if t, _ := step.Life.(firn.Truncate); uint64(t.Before) > s.next && protectors.Constrained != "" {
-			return firn.Errorf(firn.ErrInvalid, "cannot truncate the stream %q before revision %d: that would hide its next events from the constraints of the fold %s; give at most %d",
+			return firn.Errorf(firn.ErrInvalid, "cannot truncate the stream %q before revision %d: that would hide its next events from the constraints of the fold %s; use at most %d",
 				s.name, t.Before, protectors.Constrained, s.next)
 		}
 	}

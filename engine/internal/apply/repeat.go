@@ -111,15 +111,15 @@ func (a *Applier) repeated(micros int64, item *command.Append) (done firn.Append
 		stale.Positions = a.uncompared
 		return firn.Appended{}, false, stale
 	case len(reused.IDs) > 0:
-		reused.Message = firn.Errorf(reused.Kind, "stream %q holds the id %s at position %d with other content; a new event needs a new id",
+		reused.Message = firn.Errorf(reused.Kind, "stream %q already has the id %s at position %d with different content; use a new id for a new event",
 			reused.Stream, reused.IDs[0], reused.Positions[0]).Message
 		return firn.Appended{}, false, reused
 	case found < n:
-		partial.Message = firn.Errorf(partial.Kind, "%d of the append's %d events are already stored (the first is %s); repeat an append whole, or leave them out",
+		partial.Message = firn.Errorf(partial.Kind, "%d of the append's %d events are already stored (the first is %s); retry the original append unchanged, or omit those events",
 			found, n, partial.IDs[0]).Message
 		return firn.Appended{}, false, partial
 	case !inOrder:
-		partial.Message = firn.Errorf(partial.Kind, "the append's %d events are all stored (the first is %s), but not one behind the other in this order; repeat an append as it was",
+		partial.Message = firn.Errorf(partial.Kind, "the append's %d events are all stored (the first is %s), but not consecutively in this order; retry the original append unchanged",
 			n, partial.IDs[0]).Message
 		return firn.Appended{}, false, partial
 	case deletedSince != nil:
@@ -251,7 +251,7 @@ func (a *Applier) repeatedChange(system *streamState, item *command.Change, typ 
 }
 
 func reusedID(system string, h *storedEvent) error {
-	e := firn.Errorf(firn.ErrIDReused, "stream %q holds the id %s at position %d with other content; a new change needs a new id", system, h.id, h.node.Position)
+	e := firn.Errorf(firn.ErrIDReused, "stream %q already has the id %s at position %d with different content; use a new id for a new change", system, h.id, h.node.Position)
 	e.Stream, e.IDs, e.Positions = system, []firn.ID{h.id}, []firn.Position{h.node.Position}
 	return e
 }

@@ -16,7 +16,7 @@ func (a *Applier) applySchedules(micros int64, own []int64, actor []byte, item c
 		return command.Result{}, err
 	}
 	if own != nil {
-		return command.Result{}, firn.Errorf(firn.ErrInvalid, "an append with a time of its own cannot change schedules; send them in another append")
+		return command.Result{}, firn.Errorf(firn.ErrInvalid, "an append with an explicit time cannot change schedules; change them in a separate append")
 	}
 	_, a.firing = item.(*command.Fire)
 	defer func() { a.firing = false }()

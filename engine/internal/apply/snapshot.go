@@ -24,7 +24,7 @@ func (a *Applier) snapshot(item *command.Snapshot) (command.Result, error) {
 		return command.Result{}, err
 	}
 	if stream.life != nil && stream.life.Erased > item.ReadAt && !planted.Is(planted.StaleSnapshotKept) {
-		return command.Result{}, firn.Errorf(firn.ErrConflict, "no snapshot is kept: events of stream %.64q were erased at position %d, after the state was computed", stream.name, stream.life.Erased)
+		return command.Result{}, firn.Errorf(firn.ErrConflict, "the snapshot was not saved: events of stream %.64q were erased at position %d, after the state was computed", stream.name, stream.life.Erased)
 	}
 	age, count, err := a.limits(stream)
 	if err != nil {
@@ -52,7 +52,7 @@ func (s *streamState) evaluateSnapshot(revision uint64) error {
 	if revision < first || revision >= s.next {
 		actual := firn.At(firn.Revision(s.next - 1))
 		e := (&firn.ConflictError{Stream: s.name, Expected: firn.At(firn.Revision(revision)), Actual: actual}).Err()
-		e.Message = "no snapshot is kept: " + e.Message
+		e.Message = "the snapshot was not saved: " + e.Message
 		return e
 	}
 	return nil

@@ -94,7 +94,7 @@ func (a *Applier) loadLast(s *streamState, it pebbledb.Iterator) error {
 	if stored == nil {
 		r, err := layers.ReadRemoved(a.store.ApplyDB(), newest.Layer, s.name)
 		if err == nil && !r.Has(newest.First) {
-			err = firn.Errorf(firn.ErrDamaged, "stream %q should go on in layer %d from revision %d, but nothing is there; restore this node from another replica or a backup", s.name, newest.Layer, newest.First)
+			err = firn.Errorf(firn.ErrDamaged, "stream %q should continue in layer %d from revision %d, but nothing is there; restore this node from another replica or a backup", s.name, newest.Layer, newest.First)
 		}
 		if err == nil {
 			s.next = r.End() // the last event was removed and cannot be found by its id, so lastID stays 0

@@ -18,7 +18,7 @@ func userRole(body []byte) (string, error) {
 		Role string `json:"role"`
 	}
 	if err := json.Unmarshal(body, &fields); err != nil || fields.Role == "" {
-		return "", firn.Errorf(firn.ErrInvalid, `the definition of a user must be a JSON object, "role" in it a text`)
+		return "", firn.Errorf(firn.ErrInvalid, "a user's definition must be a JSON object, and its field \"role\" must be a string")
 	}
 	return fields.Role, nil
 }
@@ -46,9 +46,9 @@ func (a *Applier) evaluateUser(v *keys.Definition) error {
 		}
 	}
 	if len(users) == 0 {
-		return firn.Errorf(firn.ErrInvalid, "the first user must be an admin: from then on nobody is let in who is not a user, and somebody has to add the others")
+		return firn.Errorf(firn.ErrInvalid, "the first user must be an admin: once a user exists, every request needs authentication, and an admin has to add the other users")
 	}
-	return firn.Errorf(firn.ErrInvalid, "the user %s is the only admin, and without one nobody could change users any more; make another user an admin first", v.Name)
+	return firn.Errorf(firn.ErrInvalid, "the user %s is the only admin, and an admin is required to manage users; make another user an admin first", v.Name)
 }
 
 func (a *Applier) isAdmin(name string) bool {

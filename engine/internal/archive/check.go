@@ -29,7 +29,7 @@ func (s *Store) Check(o command.Object, layer *keys.Layer) (pebbledb.Reader, err
 		err = firn.Errorf(firn.ErrDamaged, "it lacks %d events instead of %d", found.Removed, o.Removed)
 	}
 	if err != nil && !IsOwn(err) {
-		return nil, damaged("the object %s is not that of layer %d: %v", o.Name, layer.Number, err)
+		return nil, damaged("the object %s does not match layer %d: %v", o.Name, layer.Number, err)
 	}
 	if err != nil {
 		return nil, err

@@ -24,7 +24,7 @@ type missingError struct{ error }
 func (e missingError) Unwrap() error { return e.error }
 
 func missing(object string) error {
-	return missingError{unavailable("the object %s is missing, unless this is the wrong bucket", object)}
+	return missingError{unavailable("the object %s is missing, or this is the wrong bucket", object)}
 }
 
 // IsOwn reports whether an error comes from the bucket or an object, and not from the node's store.

@@ -84,7 +84,7 @@ func seek(it pebbledb.Iterator, key []byte) ([]byte, error) {
 	if err := it.Error(); err != nil {
 		return nil, err
 	}
-	return nil, firn.Errorf(firn.ErrDamaged, "the outline of an archived layer lacks the key %q; restore this node from another replica or a backup", key)
+	return nil, firn.Errorf(firn.ErrDamaged, "the stub of an archived layer lacks the key %q; restore this node from another replica or a backup", key)
 }
 
 // Outline is all that a node keeps under a of one layer.

@@ -59,7 +59,7 @@ func (r *remote) fetch(caller context.Context, o *command.Object, first, end int
 		b, err := r.request(o, first, end)
 		for page := first; page < end && err == nil; page++ {
 			if !isIntact(o, page, pageIn(b, page-first)) {
-				err = damaged("page %d of the object %s is damaged; put it back from a replica of the bucket, or restore a backup", page, o.Name)
+				err = damaged("page %d of the object %s is corrupt; put it back from a replica of the bucket, or restore a backup", page, o.Name)
 			}
 		}
 		if err != nil {
@@ -100,7 +100,7 @@ func (r *remote) request(o *command.Object, first, end int) ([]byte, error) {
 	waiting, cancel := r.limit(waitMax)
 	defer cancel()
 	if err := r.turns.Acquire(waiting, weight); err != nil {
-		return nil, unavailable("too many reads wait for the bucket; try again later")
+		return nil, unavailable("too many reads are waiting for the bucket; try again later")
 	}
 	defer r.turns.Release(weight)
 
@@ -121,7 +121,7 @@ func (r *remote) request(o *command.Object, first, end int) ([]byte, error) {
 	case errors.Is(err, firn.ErrNotFound):
 		return nil, missing(o.Name)
 	case errors.Is(err, firn.ErrDamaged), err == io.EOF, err == io.ErrUnexpectedEOF:
-		return nil, damaged("the object %s is damaged (%v); put it back from a replica of the bucket, or restore a backup", o.Name, err)
+		return nil, damaged("the object %s is corrupt (%v); put it back from a replica of the bucket, or restore a backup", o.Name, err)
 	}
 	return nil, unavailable("cannot read %s: %v", o.Name, err)
 }

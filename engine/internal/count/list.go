@@ -94,7 +94,7 @@ func listOutline(it pebbledb.Iterator, layer *keys.Layer, within lookup.Position
 	if err := it.Error(); err != nil || listed == layer.Count() {
 		return err
 	}
-	return firn.Errorf(firn.ErrDamaged, "the outline of layer %d has %d events instead of %d; restore this node from another replica or a backup", layer.Number, listed, layer.Count())
+	return firn.Errorf(firn.ErrDamaged, "the stub of layer %d has %d events instead of %d; restore this node from another replica or a backup", layer.Number, listed, layer.Count())
 }
 
 // search returns the index of a view's first record at or after a position.

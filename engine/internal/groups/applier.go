@@ -39,7 +39,7 @@ func (a *Applier) CheckDefinition(body []byte, exists bool) error {
 		return err
 	}
 	if !exists && len(a.All) >= Max {
-		return firn.Errorf(firn.ErrTooLarge, "there are %d groups, which is the most; delete those that are not needed", len(a.All))
+		return firn.Errorf(firn.ErrTooLarge, "the limit of %d consumer groups is reached; delete unused groups", len(a.All))
 	}
 	return nil
 }
@@ -78,7 +78,7 @@ func beginning(body []byte) (firn.Position, error) {
 		After firn.Position `json:"after"`
 	}
 	if err := json.Unmarshal(body, &fields); err != nil {
-		return 0, firn.Errorf(firn.ErrInvalid, `the definition of a group must be a JSON object, "after" in it a position`)
+		return 0, firn.Errorf(firn.ErrInvalid, "a group's definition must be a JSON object, and its field \"after\" must be a position")
 	}
 	return fields.After, nil
 }
@@ -98,7 +98,7 @@ func (a *Applier) Settle(b pebbledb.Batch, item *command.Settle, head firn.Posit
 	}
 	before := a.All[i]
 	if item.Created != before.Created || item.Step != before.Step+1 {
-		return firn.Errorf(firn.ErrStale, "a step %d of the group %s made at position %d; it was made at %d and is at step %d",
+		return firn.Errorf(firn.ErrStale, "step %d is for the group %s created at position %d, but the current group was created at %d and is at step %d",
 			item.Step, before.Name, item.Created, before.Created, before.Step)
 	}
 	if err := checkSettle(before, item, head, version); err != nil {
@@ -151,9 +151,9 @@ func checkSettle(before *Progress, item *command.Settle, head firn.Position, ver
 	case item.Hidden > 0 && version < command.VersionHiddenCount:
 		return bad("it counts hidden events, which needs cluster version %d", command.VersionHiddenCount)
 	case len(item.Open) > OpenMax:
-		return bad("%d events are open; at most %d are allowed", len(item.Open), OpenMax)
+		return bad("%d events are open; the limit is %d", len(item.Open), OpenMax)
 	case len(item.Removed) > asidesMax || len(item.Added) > asidesMax:
-		return bad("%d asides removed and %d added; at most %d each are allowed", len(item.Removed), len(item.Added), asidesMax)
+		return bad("it removes %d parked or retrying events and adds %d; the limit is %d each", len(item.Removed), len(item.Added), asidesMax)
 	}
 	last, wasOpen := firn.Position(0), before.Open
 	for _, p := range item.Open {
@@ -177,7 +177,7 @@ func checkSettle(before *Progress, item *command.Settle, head firn.Position, ver
 			s := &asides[i]
 			size += len(s.Stream) + len(s.Reason) + asideOverhead
 			if !s.State.Known(version) || s.Position == 0 || s.Position > head+1 || len(s.Reason) > ReasonMax {
-				return bad("an aside of state %d at position %d with a reason of %d bytes", s.State, s.Position, len(s.Reason))
+				return bad("invalid parked or retrying event: state %d, position %d, reason of %d bytes", s.State, s.Position, len(s.Reason))
 			}
 			if err := firn.CheckStreamName(string(s.Stream)); err != nil {
 				return err
@@ -185,7 +185,7 @@ func checkSettle(before *Progress, item *command.Settle, head firn.Position, ver
 		}
 	}
 	if size > bytesMax {
-		return bad("%d bytes of asides; at most %d are allowed", size, bytesMax)
+		return bad("its parked or retrying events take %d bytes; the limit is %d", size, bytesMax)
 	}
 	return nil
 }

@@ -88,7 +88,7 @@ func Cut(db pebbledb.Reader, b pebbledb.Batch, to firn.Position, created []keys.
 			return err
 		}
 	} else if saved.at > to {
-		return firn.Errorf(firn.ErrInvalid, "the groups are those of position %d, which is behind %d", saved.at, to)
+		return firn.Errorf(firn.ErrInvalid, "the groups' state is from position %d, which is after %d", saved.at, to)
 	}
 	if err := b.DeleteRange([]byte{keys.PrefixGroup}, []byte{keys.PrefixGroup + 1}); err != nil {
 		return err

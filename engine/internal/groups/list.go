@@ -42,7 +42,7 @@ func Load(db pebbledb.Reader, defined []keys.Definition) (all List, err error) {
 		key := ProgressKey(d.Name)
 		value, err := pebbledb.Get(db, key)
 		if err == nil && value == nil {
-			err = firn.Errorf(firn.ErrDamaged, "nothing says where the group %s stands; restore this node from another replica or a backup", d.Name)
+			err = firn.Errorf(firn.ErrDamaged, "the progress record of the group %s is missing; restore this node from another replica or a backup", d.Name)
 		}
 		if err != nil {
 			return nil, err

@@ -89,12 +89,12 @@ func (v *checker) group(d *keys.Definition) error {
 	key := ProgressKey(d.Name)
 	switch {
 	case progress == nil:
-		return v.Fault(key, "", 0, "nothing says where the group %s stands", d.Name)
+		return v.Fault(key, "", 0, "the progress record of the group %s is missing", d.Name)
 	case progress.Created > d.Position || progress.Through > v.head:
 		return v.Fault(key, "", progress.Through, "the group %s of position %d is said to be made at %d, and to have looked at %d; the head is %d",
 			d.Name, d.Position, progress.Created, progress.Through, v.head)
 	case progress.Counts != counted:
-		return v.Fault(key, "", 0, "the asides of the group %s are counted as %+v, and there are %+v", d.Name, progress.Counts, counted)
+		return v.Fault(key, "", 0, "the group %s counts its parked or retrying events as %+v, but has %+v", d.Name, progress.Counts, counted)
 	}
 	open := progress.Open
 	if len(open) > 0 && (open[0] == 0 || open[len(open)-1] > progress.Through || !slices.IsSortedFunc(open, firstBefore)) {
@@ -127,7 +127,7 @@ func (v *checker) aside(group string, key, value []byte, counted *command.Counts
 			return v.Unreadable(key, err)
 		}
 		if due == nil {
-			return v.Fault(key, string(a.Stream), a.Position, "the aside is not found by its time")
+			return v.Fault(key, string(a.Stream), a.Position, "the parked or retrying event is missing from the time index")
 		}
 	}
 	if !a.Holds {
@@ -144,9 +144,9 @@ func (v *checker) aside(group string, key, value []byte, counted *command.Counts
 		if err == nil && state == a.State && p == a.Position {
 			return nil
 		}
-		text = fmt.Sprintf("an aside of state %d at %d (%v)", state, p, err)
+		text = fmt.Sprintf("a parked or retrying event in state %d at %d (%v)", state, p, err)
 	}
-	return v.Fault(key, string(a.Stream), a.Position, "the aside holds its stream, but %s is said to hold it", text)
+	return v.Fault(key, string(a.Stream), a.Position, "the parked or retrying event blocks its stream, but the recorded blocker is %s", text)
 }
 
 // queued checks that the first aside of a stream's queue is due. Nothing else would deliver it.
@@ -163,7 +163,7 @@ func (v *checker) queued(group string, key []byte, a *command.Aside) error {
 	case err != nil:
 		return v.Unreadable(key, err)
 	case !found:
-		return v.Fault(key, string(a.Stream), a.Position, "the aside is the first of its stream's queue, but it is not due")
+		return v.Fault(key, string(a.Stream), a.Position, "the event is the first of its stream's queue, but it is not due")
 	}
 	return nil
 }

@@ -89,7 +89,7 @@ func readTable(fs vfs.FS, path string) (*table, error) {
 		generation: binary.BigEndian.Uint64(b[17:]), digest: binary.BigEndian.Uint64(b[25:]), bytes: stat.Size(),
 	}
 	if string(b) != string(t.footer()) || t.name() != fs.PathBase(path) || t.bits > bucketBitsMax || t.offsetsAt() < 0 {
-		return nil, errors.New("its footer is damaged, or of another version")
+		return nil, errors.New("its footer is corrupt, or of another version")
 	}
 	return t, nil
 }

@@ -51,11 +51,11 @@ func Inspect(fs vfs.FS, dir string) (info Info, last time.Time, err error) {
 func checkInfo(fs vfs.FS, dir string, info *Info) error {
 	actual, _, err := Inspect(fs, dir)
 	if err != nil {
-		return firn.Errorf(firn.ErrDamaged, "the files of an image make no store: %v; send it again", err)
+		return firn.Errorf(firn.ErrDamaged, "the files of a full copy are not a valid store: %v; send it again", err)
 	}
 	actual.Extra = info.Extra
 	if !bytes.Equal(actual.append(nil), info.append(nil)) {
-		return firn.Errorf(firn.ErrDamaged, "an image says that it goes up to index %d (head %d, chain %016x), its files go up to %d (head %d, chain %016x); send it again",
+		return firn.Errorf(firn.ErrDamaged, "a full copy says that it goes up to index %d (head %d, chain %016x), its files go up to %d (head %d, chain %016x); send it again",
 			info.Index, info.Head, info.Chain, actual.Index, actual.Head, actual.Chain)
 	}
 	return nil

@@ -63,7 +63,7 @@ func parseInfo(header, body []byte, sum uint64) (i Info, err error) {
 	hash.Write(header)
 	hash.Write(body)
 	if actual := hash.Sum64(); actual != sum {
-		return i, firn.Errorf(firn.ErrDamaged, "the image's head has checksum %016x, its bytes give %016x; send it again", sum, actual)
+		return i, firn.Errorf(firn.ErrDamaged, "the full copy's header has checksum %016x, but the computed one is %016x; send it again", sum, actual)
 	}
 	r := codec.Reader{Rest: body}
 	i.Index, i.Term, i.Head, i.Chain = r.Uvarint(), r.Uvarint(), firn.Position(r.Uvarint()), r.Uint64()
@@ -71,7 +71,7 @@ func parseInfo(header, body []byte, sum uint64) (i Info, err error) {
 	copy(i.History[:], r.Take(len(i.History)))
 	i.Extra = append([]byte(nil), r.Bytes()...)
 	if !r.Done() || len(i.Extra) > imageExtraMax {
-		return Info{}, firn.Errorf(firn.ErrDamaged, "the image's head of %d bytes is malformed; send it again", len(body))
+		return Info{}, firn.Errorf(firn.ErrDamaged, "the full copy's header of %d bytes is malformed; send it again", len(body))
 	}
 	return i, nil
 }

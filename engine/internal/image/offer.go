@@ -66,7 +66,7 @@ func (o *Offer) Accept(answer []byte) (omit map[string]Sum, bytes int64, err err
 
 func parseShortSums(list []byte) (map[shortSum]bool, error) {
 	if len(list)%shortSumBytes != 0 {
-		return nil, firn.Errorf(firn.ErrInvalid, "a list of tables has %d bytes, want a multiple of %d", len(list), shortSumBytes)
+		return nil, firn.Errorf(firn.ErrInvalid, "a list of tables has %d bytes, expected a multiple of %d", len(list), shortSumBytes)
 	}
 	set := make(map[shortSum]bool)
 	for sum := range slices.Chunk(list, shortSumBytes) {

@@ -46,7 +46,7 @@ func Read(r io.Reader, visit func(*File) error) (Info, error) {
 		case kind == kindTrailer:
 			return info, in.trailer(files, total)
 		case kind != kindFile && kind != kindOmitted:
-			return Info{}, firn.Errorf(firn.ErrDamaged, "an image goes on with 0x%02x where a file or its end should be; send it again", kind)
+			return Info{}, firn.Errorf(firn.ErrDamaged, "a full copy continues with 0x%02x where a file or its end should be; send it again", kind)
 		}
 		name := string(in.bytes(imageNameMax))
 		size := in.uvarint()
@@ -54,10 +54,10 @@ func Read(r io.Reader, visit func(*File) error) (Info, error) {
 			return Info{}, in.failure("at a file's name")
 		}
 		if !validName(name) || name <= last {
-			return Info{}, firn.Errorf(firn.ErrDamaged, "an image holds a file named %q after %q; that is no image of Firn's, or it was damaged", name, last)
+			return Info{}, firn.Errorf(firn.ErrDamaged, "a full copy has an unexpected file %q after %q; it is corrupt, or not from Firn", name, last)
 		}
 		if size > imageFileBytesMax {
-			return Info{}, firn.Errorf(firn.ErrDamaged, "an image holds a file %s of %d bytes; send it again", name, size)
+			return Info{}, firn.Errorf(firn.ErrDamaged, "a full copy holds a file %s of %d bytes; send it again", name, size)
 		}
 		last = name
 		total += size
@@ -65,7 +65,7 @@ func Read(r io.Reader, visit func(*File) error) (Info, error) {
 			return Info{}, err
 		}
 	}
-	return Info{}, firn.Errorf(firn.ErrDamaged, "an image of more than %d files; that is no image of Firn's", imageFilesMax)
+	return Info{}, firn.Errorf(firn.ErrDamaged, "a full copy has more than %d files; it is corrupt, or not from Firn", imageFilesMax)
 }
 
 // imageFileBytesMax is the largest file size that an image may state.
@@ -91,7 +91,7 @@ func (b *fileBody) Read(p []byte) (int, error) {
 	b.sum.Write(p[:n])
 	b.left -= int64(n)
 	if errors.Is(err, io.EOF) {
-		err = firn.Errorf(firn.ErrDamaged, "an image is cut short in its file %s; send it again", b.file.Name)
+		err = firn.Errorf(firn.ErrDamaged, "a full copy is truncated in its file %s; send it again", b.file.Name)
 	}
 	return n, err
 }
@@ -99,11 +99,11 @@ func (b *fileBody) Read(p []byte) (int, error) {
 func (b *fileBody) end() error {
 	stated := b.in.read(sha256.Size)
 	if b.in.err != nil {
-		return b.in.failure("behind its file " + b.file.Name)
+		return b.in.failure("after its file " + b.file.Name)
 	}
 	b.file.Sum = [sha256.Size]byte(b.sum.Sum(nil))
 	if !bytes.Equal(stated, b.file.Sum[:]) {
-		return firn.Errorf(firn.ErrDamaged, "the file %s of an image arrived damaged: its SHA-256 is not the one that was sent; send it again", b.file.Name)
+		return firn.Errorf(firn.ErrDamaged, "the file %s of a full copy arrived corrupt: its SHA-256 is not the one that was sent; send it again", b.file.Name)
 	}
 	b.ended = true
 	return io.EOF

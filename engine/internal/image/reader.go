@@ -17,7 +17,7 @@ func (in *reader) file(f *File, visit func(*File) error) error {
 	if f.Held {
 		copy(f.Sum[:], in.read(sha256.Size))
 		if in.err != nil {
-			return in.failure("behind its file " + f.Name)
+			return in.failure("after its file " + f.Name)
 		}
 		return visit(f)
 	}
@@ -27,7 +27,7 @@ func (in *reader) file(f *File, visit func(*File) error) error {
 		return err
 	}
 	if !body.ended {
-		return firn.Errorf(firn.ErrInternal, "the file %s of an image was not read to its end", f.Name)
+		return firn.Errorf(firn.ErrInternal, "the file %s of a full copy was not read to its end", f.Name)
 	}
 	return nil
 }
@@ -41,7 +41,7 @@ type reader struct {
 
 func (in *reader) failure(where string) error {
 	if errors.Is(in.err, io.EOF) || errors.Is(in.err, io.ErrUnexpectedEOF) {
-		return firn.Errorf(firn.ErrDamaged, "an image is cut short %s; send it again", where)
+		return firn.Errorf(firn.ErrDamaged, "a full copy is truncated %s; send it again", where)
 	}
 	return in.err
 }
@@ -69,7 +69,7 @@ func (in *reader) uvarint() (n uint64) {
 	for shift := 0; in.err == nil; shift += 7 {
 		b := in.byte()
 		if shift == 63 && b > 1 {
-			in.err = firn.Errorf(firn.ErrDamaged, "an image holds a number of more than 64 bits; send it again")
+			in.err = firn.Errorf(firn.ErrDamaged, "a full copy holds a number of more than 64 bits; send it again")
 			return 0
 		}
 		n |= uint64(b&0x7f) << shift
@@ -83,7 +83,7 @@ func (in *reader) uvarint() (n uint64) {
 func (in *reader) bytes(bytesMax uint64) []byte {
 	n := in.uvarint()
 	if in.err == nil && n > bytesMax {
-		in.err = firn.Errorf(firn.ErrDamaged, "an image holds a length of %d where at most %d is possible; send it again", n, bytesMax)
+		in.err = firn.Errorf(firn.ErrDamaged, "a full copy holds a length of %d where at most %d is possible; send it again", n, bytesMax)
 	}
 	if in.err != nil {
 		return nil
@@ -94,18 +94,18 @@ func (in *reader) bytes(bytesMax uint64) []byte {
 func (in *reader) info() (Info, error) {
 	magic := in.read(len(imageMagic) + 1)
 	if in.err != nil {
-		return Info{}, in.failure("in its head")
+		return Info{}, in.failure("in its header")
 	}
 	if string(magic[:len(imageMagic)]) != imageMagic {
-		return Info{}, firn.Errorf(firn.ErrInvalid, "these bytes are no image of a Firn store: they begin with %q", magic)
+		return Info{}, firn.Errorf(firn.ErrInvalid, "the data is not a full copy of a Firn store: it begins with %q", magic)
 	}
 	if version := magic[len(imageMagic)]; version != imageVersion {
-		return Info{}, firn.Errorf(firn.ErrUnsupported, "an image of version %d; this release reads version %d", version, imageVersion)
+		return Info{}, firn.Errorf(firn.ErrUnsupported, "a full copy of version %d; this release reads version %d", version, imageVersion)
 	}
 	body := in.bytes(imageInfoMax)
 	sum := in.read(8)
 	if in.err != nil {
-		return Info{}, in.failure("in its head")
+		return Info{}, in.failure("in its header")
 	}
 	return parseInfo(binary.AppendUvarint(magic, uint64(len(body))), body, binary.BigEndian.Uint64(sum))
 }
@@ -119,7 +119,7 @@ func (in *reader) trailer(files, total uint64) error {
 		return in.failure("in its trailer")
 	}
 	if statedFiles != files || statedTotal != total || !bytes.Equal(stated, sum) {
-		return firn.Errorf(firn.ErrDamaged, "an image ends with %d files of %d bytes in all; %d of %d arrived, or its SHA-256 is another; send it again",
+		return firn.Errorf(firn.ErrDamaged, "a full copy ends with %d files of %d bytes in all; %d of %d arrived, or its SHA-256 differs; send it again",
 			statedFiles, statedTotal, files, total)
 	}
 	return nil

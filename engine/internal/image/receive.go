@@ -69,7 +69,7 @@ func receiveFile(fs vfs.FS, engineDir string, f *File) error {
 	if f.Held {
 		kept := keptPath(fs, engineDir, f.Sum)
 		if stat, err := fs.Stat(kept); err != nil || stat.Size() != f.Bytes {
-			return firn.Errorf(firn.ErrDamaged, "an image leaves out its file %s, which is not here; send it whole", f.Name)
+			return firn.Errorf(firn.ErrDamaged, "a full copy omits its file %s, which this node does not have; send all files", f.Name)
 		}
 		return fs.Link(kept, path)
 	}
@@ -79,7 +79,7 @@ func receiveFile(fs vfs.FS, engineDir string, f *File) error {
 	// The sum only proves that the file arrived as it was sent, not that it was
 	// undamaged at the sender.
 	if err := pebbledb.CheckTable(fs, dir, f.Name, nil); err != nil {
-		return firn.Errorf(firn.ErrDamaged, "the file %s of an image is damaged, as it was sent: %v; verify the node that it came from", f.Name, err)
+		return firn.Errorf(firn.ErrDamaged, "the file %s of a full copy was already corrupt when it was sent: %v; run firn verify on the sending node", f.Name, err)
 	}
 	_ = fs.Link(path, keptPath(fs, engineDir, f.Sum)) // fails if there was no offer
 	return nil

@@ -71,12 +71,12 @@ func Waiting(fs vfs.FS, engineDir string) (info Info, ok bool, err error) {
 	}
 	head := len(imageMagic) + 1
 	if len(marker) < head+1+8 || string(marker[:head]) != imageMagic+string(rune(imageVersion)) {
-		return info, false, firn.Errorf(firn.ErrDamaged, "the marker %s in %s is not what was written; remove it and %s, and send the image again", markerFile, engineDir, incomingDir)
+		return info, false, firn.Errorf(firn.ErrDamaged, "the marker %s in %s is corrupt; remove it and %s, and send the full copy again", markerFile, engineDir, incomingDir)
 	}
 	n, width := binary.Uvarint(marker[head:])
 	body := marker[min(len(marker), head+max(width, 0)):]
 	if width <= 0 || len(body) < 8 || n != uint64(len(body)-8) {
-		return info, false, firn.Errorf(firn.ErrDamaged, "the marker %s in %s is cut short; remove it and %s, and send the image again", markerFile, engineDir, incomingDir)
+		return info, false, firn.Errorf(firn.ErrDamaged, "the marker %s in %s is truncated; remove it and %s, and send the full copy again", markerFile, engineDir, incomingDir)
 	}
 	info, err = parseInfo(marker[:head+width], body[:n], binary.BigEndian.Uint64(body[n:]))
 	return info, err == nil, err

@@ -64,7 +64,7 @@ func listFiles(fs vfs.FS, dir string) ([]fileInfo, error) {
 			return nil, err
 		}
 		if stat.IsDir() || !validName(name) {
-			return nil, firn.Errorf(firn.ErrInvalid, "the directory %s holds %q, which is no part of a checkpoint; give the directory that Checkpoint has made", dir, name)
+			return nil, firn.Errorf(firn.ErrInvalid, "the directory %s contains %q, which is not part of a checkpoint; use the directory that Checkpoint created", dir, name)
 		}
 		files = append(files, fileInfo{name, stat.Size()})
 	}
@@ -121,7 +121,7 @@ type Options struct {
 // checkpoint's own files are damaged.
 func Write(fs vfs.FS, dir string, info Info, o Options, w io.Writer) error {
 	if len(info.Extra) > imageExtraMax {
-		return firn.Errorf(firn.ErrTooLarge, "%d bytes of extra information in an image; at most %d are allowed", len(info.Extra), imageExtraMax)
+		return firn.Errorf(firn.ErrTooLarge, "%d bytes of extra information in a full copy; the limit is %d", len(info.Extra), imageExtraMax)
 	}
 	files, err := listFiles(fs, dir)
 	if err != nil {

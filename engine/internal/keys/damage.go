@@ -11,12 +11,12 @@ import (
 
 // DamagedValue is the error for a value that Firn cannot have written.
 func DamagedValue(key, value []byte) error {
-	return firn.Errorf(firn.ErrDamaged, "the value of key %q (%d bytes) is not what was written; restore this node from another replica or a backup", key, len(value))
+	return firn.Errorf(firn.ErrDamaged, "the value of key %q (%d bytes) is corrupt; restore this node from another replica or a backup", key, len(value))
 }
 
 // DamagedKey is the error for a key that Firn cannot have written.
 func DamagedKey(key []byte) error {
-	return firn.Errorf(firn.ErrDamaged, "the key %q has no place in the key space; restore this node from another replica or a backup", key)
+	return firn.Errorf(firn.ErrDamaged, "the key %q is outside the key space; restore this node from another replica or a backup", key)
 }
 
 // DamagedRecord is the error for an event whose record cannot be parsed.

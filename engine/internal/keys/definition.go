@@ -106,11 +106,11 @@ func CheckDefinition(class command.Class, name string, body []byte) error {
 	}
 	switch {
 	case !class.Known():
-		return firn.Errorf(firn.ErrInvalid, "a definition of class %d; the classes are 1 to %d", class, len(command.Classes()))
+		return firn.Errorf(firn.ErrInvalid, "%d is not a valid definition class; use 1 to %d", class, len(command.Classes()))
 	case name == "" || len(name) > DefinitionNameMax || strings.ContainsFunc(name, odd):
-		return firn.Errorf(firn.ErrInvalid, "the name %.140q of a %s; give 1 to %d letters, digits, %s", name, class, DefinitionNameMax, allowed)
+		return firn.Errorf(firn.ErrInvalid, "%.140q is not a valid %s name; use 1 to %d letters, digits, %s", name, class, DefinitionNameMax, allowed)
 	case len(body) > DefinitionBytesMax:
-		return firn.Errorf(firn.ErrTooLarge, "the %s %s has %d bytes; at most %d are allowed", class, name, len(body), DefinitionBytesMax)
+		return firn.Errorf(firn.ErrTooLarge, "the %s %s is %d bytes; the limit is %d", class, name, len(body), DefinitionBytesMax)
 	case len(body) > 0 && !json.Valid(body):
 		return firn.Errorf(firn.ErrInvalid, "the %s %s is not JSON", class, name)
 	}

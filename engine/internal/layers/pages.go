@@ -22,7 +22,7 @@ import (
 // Page answers a question with about most bytes. db has the layers before open.
 func Page(db pebbledb.Reader, open uint32, question []byte, most int) (answer []byte, err error) {
 	if len(question) < 8 {
-		return nil, firn.Errorf(firn.ErrInvalid, "a question of %d bytes for a layer", len(question))
+		return nil, firn.Errorf(firn.ErrInvalid, "malformed layer request of %d bytes", len(question))
 	}
 	layer, have, from := binary.BigEndian.Uint32(question), int(binary.BigEndian.Uint32(question[4:])), question[8:]
 	lower := keys.AppendLayerKey(nil, keys.PrefixEvent, layer)
@@ -30,7 +30,7 @@ func Page(db pebbledb.Reader, open uint32, question []byte, most int) (answer []
 		from = lower
 	}
 	if !bytes.HasPrefix(from, lower) {
-		return nil, firn.Errorf(firn.ErrInvalid, "a question for layer %d that goes on at the key %q", layer, from)
+		return nil, firn.Errorf(firn.ErrInvalid, "a request for layer %d continues at the invalid key %q", layer, from)
 	}
 	if layer >= open {
 		return nil, firn.Errorf(firn.ErrNotFound, "layer %d is not sealed on this node, which is at layer %d", layer, open)

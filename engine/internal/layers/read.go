@@ -190,7 +190,7 @@ func byPlace(recs []Record, count int) []Record {
 func (v *View) addRecord(key, stored []byte, count int, ahead *bool) error {
 	_, name, revision, ok := keys.ParseEventKey(key)
 	if !ok {
-		return firn.Errorf(firn.ErrDamaged, "the key %q in layer %d is no event's; restore this node from another replica or a backup", key, v.Layer)
+		return firn.Errorf(firn.ErrDamaged, "the key %q in layer %d is not an event key; restore this node from another replica or a backup", key, v.Layer)
 	}
 	n, _, err := record.ParseNode(name, stored)
 	if err != nil {

@@ -3,19 +3,19 @@ package lookup
 import "github.com/firndb/firn"
 
 func TombstonedError(stream string, since firn.Position) *firn.Error {
-	e := firn.Errorf(firn.ErrTombstoned, "the stream %q was tombstoned at position %d; its name is out of use for good, choose another", stream, since)
+	e := firn.Errorf(firn.ErrTombstoned, "the stream %q was tombstoned at position %d, and its name cannot be reused; choose another name", stream, since)
 	e.Stream, e.Positions = stream, []firn.Position{since}
 	return e
 }
 
 func DeletedError(stream string, since firn.Position) *firn.Error {
-	e := firn.Errorf(firn.ErrDeleted, "the stream %q was deleted at position %d; read it as of an earlier point, or append to begin it again", stream, since)
+	e := firn.Errorf(firn.ErrDeleted, "the stream %q was deleted at position %d; read it as of an earlier point, or append to start it again", stream, since)
 	e.Stream, e.Positions = stream, []firn.Position{since}
 	return e
 }
 
 func NotFoundError(stream string) *firn.Error {
-	e := firn.Errorf(firn.ErrNotFound, "there is no stream %q at this point; was it ever written, and is the name right?", stream)
+	e := firn.Errorf(firn.ErrNotFound, "the stream %q does not exist at this point in time; check the name", stream)
 	e.Stream = stream
 	return e
 }

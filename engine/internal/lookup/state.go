@@ -50,7 +50,7 @@ type State struct {
 
 func (s *State) beforeStore(moment time.Time) error {
 	if s.Progress.Head == 0 {
-		return firn.Errorf(firn.ErrBeforeStore, "the store holds no event yet; %s is before it", moment.Format(time.RFC3339Nano))
+		return firn.Errorf(firn.ErrBeforeStore, "the store has no events yet, so it cannot be read as of %s", moment.Format(time.RFC3339Nano))
 	}
 	first := s.Progress.Time
 	if len(s.Sealed) > 0 {

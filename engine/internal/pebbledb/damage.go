@@ -53,5 +53,5 @@ func DamagedTable(path string, err error) error {
 }
 
 func damagedFiles(details string) error {
-	return firn.Errorf(firn.ErrDamaged, "the store's files are damaged: %s; restore this node from another replica or a backup", details)
+	return firn.Errorf(firn.ErrDamaged, "the store's files are corrupt: %s; restore this node from another replica or a backup", details)
 }

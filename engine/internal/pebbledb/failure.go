@@ -28,7 +28,7 @@ func (f *Failure) Set(err error) {
 		f.err = err
 		close(f.done)
 		if f.opened.Load() {
-			f.log.Error("the store cannot go on", "error", err)
+			f.log.Error("the store cannot continue", "error", err)
 			go f.onFatal(err)
 		}
 	})

@@ -54,7 +54,7 @@ func noteFlushed(fs vfs.FS, dir string, index uint64, failure *Failure) error {
 		err = errors.Join(err, f.Sync(), f.Close())
 	}
 	if err != nil {
-		err = fmt.Errorf("engine: noting how far the store was flushed: %w", err)
+		err = fmt.Errorf("engine: recording the flushed index: %w", err)
 		failure.Set(err)
 	}
 	return err
@@ -78,7 +78,7 @@ func CheckFlushed(fs vfs.FS, dir string, applied uint64) error {
 		return nil
 	}
 	if index := binary.BigEndian.Uint64(b); index > applied && !planted.Is(planted.AppliedTwice) { // which takes the index back by itself
-		return firn.Errorf(firn.ErrDamaged, "the store in %s was flushed with all entries up to index %d, and opens with those up to %d: its manifest is damaged; restore this node from another replica or a backup", dir, index, applied)
+		return firn.Errorf(firn.ErrDamaged, "the store in %s was flushed with all entries up to index %d, and opens with those up to %d: its manifest is corrupt; restore this node from another replica or a backup", dir, index, applied)
 	}
 	return nil
 }

@@ -221,7 +221,7 @@ func (c *cutter) event(b pebbledb.Batch, stream string, r *layers.Record, stored
 				return b.Delete(keys.AppendDefinedKey(nil, class, of.Name, p))
 			}
 		}
-		return firn.Errorf(firn.ErrUnsupported, "the event at position %d records a definition of class %.40q, which this release does not know; use a later one", p, of.Class)
+		return firn.Errorf(firn.ErrUnsupported, "the event at position %d records a definition of class %.40q, which this release does not support; use a later one", p, of.Class)
 	case stream == firn.CategoriesStream:
 		of, err := recorded(stream, stored)
 		if err != nil {

@@ -42,7 +42,7 @@ func (c *cutter) checkArchivedGone(before, atCut *lookup.Reader) error {
 			continue
 		}
 		if !dropped {
-			return firn.Errorf(firn.ErrInvalid, "the object of layer %d may lack events that were scavenged after position %d; take a copy from before that, or a later position", layer, c.to)
+			return firn.Errorf(firn.ErrInvalid, "the object of layer %d may lack events that were scavenged after position %d; use a backup from before that, or a later position", layer, c.to)
 		}
 		err = archive.EachRun(c.db, layer, func(stream string, run *keys.OutlinedRun) error {
 			later, err := before.FirstKept(stream)

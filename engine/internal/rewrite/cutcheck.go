@@ -53,7 +53,7 @@ func endOfAppend(l *lookup.Reader, to firn.Position) (lookup.Event, error) {
 	}
 	first := to - firn.Position(event.Node.Index)
 	last := first + firn.Position(event.Node.Count) - 1
-	return event, firn.Errorf(firn.ErrInvalid, "position %d is inside of the append of positions %d to %d, which is there whole or not at all; give %d or %d", to, first, last, first-1, last)
+	return event, firn.Errorf(firn.ErrInvalid, "position %d is inside an atomic append (positions %d to %d); use %d or %d", to, first, last, first-1, last)
 }
 
 // readerAtCut reads the store as of the position, at which it had some scavenges.

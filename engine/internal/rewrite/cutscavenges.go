@@ -86,7 +86,7 @@ func (c *cutter) swept(newest firn.Position) error {
 }
 
 func (c *cutter) removedSince(stream string, r *keys.Removed) error {
-	return firn.Errorf(firn.ErrInvalid, "as of position %d, events of the stream %.64q would be seen that were scavenged since, and are not in this copy any more (position %d is the first); take a copy from before that, or a later position",
+	return firn.Errorf(firn.ErrInvalid, "as of position %d, the stream %.64q had visible events that were later scavenged and are not in this copy (the first is at position %d); use a backup from before the scavenge, or a later position",
 		c.to, stream, r.Events[0].Position)
 }
 

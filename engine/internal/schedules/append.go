@@ -64,7 +64,7 @@ func (a *Applier) append(item *command.Append) (done firn.Appended, err error) {
 }
 
 func errPartialRepeat() error {
-	return firn.Errorf(firn.ErrPartialRepeat, "only some of the append's events and changes of schedules were made before; repeat an append as it was, with all its ids")
+	return firn.Errorf(firn.ErrPartialRepeat, "only some of the append's events and schedule changes are already stored; retry the original append unchanged, with all its ids")
 }
 
 // check returns an error if the operations are invalid in themselves.
@@ -74,7 +74,7 @@ func (a *Applier) check(actor []byte, others []command.Write, ops []*command.Sch
 	}
 	for _, op := range ops {
 		if op.Target != "" && a.log.Version() < command.VersionSharedKeys {
-			return firn.Errorf(firn.ErrInvalid, "a shared key of a schedule needs cluster version %d; upgrade and start every node first", command.VersionSharedKeys)
+			return firn.Errorf(firn.ErrInvalid, "a shared schedule key needs cluster version %d; upgrade and start every node first", command.VersionSharedKeys)
 		}
 		if !op.Recurrence.IsZero() && a.log.Version() < command.VersionRecurrence {
 			return firn.Errorf(firn.ErrInvalid, "a recurring schedule needs cluster version %d; upgrade and start every node first", command.VersionRecurrence)
@@ -143,7 +143,7 @@ func (a *Applier) judge(op *command.ScheduleOp) (*Schedule, error) {
 	}
 	unchecked := func(stream string) bool { return !contains(op.Allowed, stream) }
 	if op.Limited && slices.ContainsFunc(s.protected(op), unchecked) {
-		return nil, firn.Errorf(firn.ErrBusy, "the schedule %.128q was set while the rights for this call were checked; nothing was done, try again", op.Key)
+		return nil, firn.Errorf(firn.ErrBusy, "the schedule %.128q was set while the permissions for this call were checked; nothing was done, try again", op.Key)
 	}
 	if op.RequirePending && !s.pending() {
 		found := s.result(op.Key, a.log.Clock())

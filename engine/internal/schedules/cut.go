@@ -44,7 +44,7 @@ func (c *cutter) cutReceipt(key, value []byte) error {
 		return err
 	}
 	if made.Begin < c.to {
-		return firn.Errorf(firn.ErrInvalid, "position %d is inside of the append of positions %d to %d, which changes a schedule and is there whole or not at all; give %d or %d",
+		return firn.Errorf(firn.ErrInvalid, "position %d is inside an atomic append (positions %d to %d) that changes a schedule; use %d or %d",
 			c.to, made.Begin+1, made.End, made.Begin, made.End)
 	}
 	if made.Moved > 0 && made.Moved <= c.to {

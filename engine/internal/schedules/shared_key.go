@@ -68,7 +68,7 @@ func (r *Reader) find(c Caller, op *firn.ScheduleOp, near func(stream string) bo
 	case op.Action == firn.ScheduleSet:
 		return free, nil
 	case len(best) > 1:
-		return slot{}, firn.Errorf(firn.ErrInvalid, "%d schedules of different users have the key %.128q, such as %s and %s; give the id of one instead of the key (firn schedule list --prefix shows them)",
+		return slot{}, firn.Errorf(firn.ErrInvalid, "%d schedules of different users have the key %.128q, such as %s and %s; use a schedule id instead of the key (firn schedule list --prefix shows them)",
 			len(best), op.Key, best[0].ID, best[1].ID)
 	}
 	s, err := r.latestWithID(op.Key)

@@ -99,7 +99,7 @@ func (w *Writer) makeRoom(list *List, stream string, item *command.Snapshot, kee
 		return f, nil
 	}
 	if len(list.Folds) >= firn.StreamFoldsMax {
-		return nil, firn.Errorf(firn.ErrTooLarge, "stream %.64q has snapshots of %d folds, which is the most; delete folds that are no longer used", stream, len(list.Folds))
+		return nil, firn.Errorf(firn.ErrTooLarge, "stream %.64q has snapshots of %d folds, which is the limit; delete unused folds", stream, len(list.Folds))
 	}
 	list.Folds = append(list.Folds, Fold{Name: string(item.Fold), Version: item.Version})
 	return &list.Folds[len(list.Folds)-1], nil

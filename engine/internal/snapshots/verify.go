@@ -41,7 +41,7 @@ func (v *checker) all(l *lookup.Reader) error {
 		stream := string(key[1:max(1, len(key)-1)])
 		list, err := ParseList(key, value)
 		if err != nil || firn.CheckStreamName(stream) != nil || key[len(key)-1] != keys.NameEnd {
-			return v.Fault(key, stream, 0, "a list of snapshots that is none: %v", err)
+			return v.Fault(key, stream, 0, "invalid snapshot list: %v", err)
 		}
 		next, err := l.NextAt(stream, l.State.Progress.Head)
 		if err != nil {
@@ -86,7 +86,7 @@ func (v *checker) fold(key []byte, stream string, f *Fold, next uint64) error {
 		case value == nil:
 			err = v.Fault(key, stream, 0, "the snapshot of the fold %q at revision %d is listed, and not there", f.Name, k.Revision)
 		case err != nil || uint64(len(state)) != k.Bytes:
-			err = v.Fault(key, stream, 0, "the snapshot of the fold %q at revision %d is damaged; listed are %d bytes, and there are %d", f.Name, k.Revision, k.Bytes, len(state))
+			err = v.Fault(key, stream, 0, "the snapshot of the fold %q at revision %d is corrupt; listed are %d bytes, and there are %d", f.Name, k.Revision, k.Bytes, len(state))
 		case k.Revision >= next:
 			err = v.Fault(key, stream, 0, "there is a snapshot at revision %d, and the stream's next revision is %d", k.Revision, next)
 		}

@@ -32,11 +32,11 @@ func (s *Local) checkFormat() error {
 		return err
 	}
 	if !empty {
-		return firn.Errorf(firn.ErrDamaged, "the store does not say which format it has; restore this node from another replica or a backup")
+		return firn.Errorf(firn.ErrDamaged, "the store has no format version; restore this node from another replica or a backup")
 	}
 	err = s.DB.Set(key, keys.AppendNumber(nil, keys.FormatVersion))
 	if errors.Is(err, pebbledb.ErrReadOnly) { // a store that is opened for verification must already exist
-		return firn.Errorf(firn.ErrDamaged, "the store holds nothing, not even its format; restore this node from another replica or a backup")
+		return firn.Errorf(firn.ErrDamaged, "the store is empty and has no format version; restore this node from another replica or a backup")
 	}
 	if err != nil {
 		return err
@@ -51,7 +51,7 @@ func (s *Local) checkVersion() error {
 		return err
 	}
 	if version > s.Knows {
-		return firn.Errorf(firn.ErrUnsupported, "the store is at cluster version %d, this release knows %d; start it with the release that the other nodes run, or a later one", version, s.Knows)
+		return firn.Errorf(firn.ErrUnsupported, "the store is at cluster version %d, this release supports %d; start it with the release that the other nodes run, or a later one", version, s.Knows)
 	}
 	return nil
 }

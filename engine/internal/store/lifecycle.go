@@ -25,7 +25,7 @@ func (s *Local) Enter() error {
 func (s *Local) Leave() { s.inUse.RUnlock() }
 
 func errClosed() error {
-	return firn.Errorf(firn.ErrUnavailable, "the store is closed; ask another node, or this one after it has started again")
+	return firn.Errorf(firn.ErrUnavailable, "the store is closed; use another node, or retry after this one restarts")
 }
 
 // Interrupted returns the reason why a long read must stop, or nil.

@@ -35,7 +35,7 @@ func (v *verifier) objects(ctx context.Context) (err error) {
 		return errEnoughFaults
 	}
 	return v.each(ctx, keys.AppendLayerKey(nil, keys.PrefixOutline, v.dropped), []byte{keys.PrefixOutline + 1}, func(key, _ []byte) error {
-		return v.fault(20, key, "", 0, "a key of an outline, but the layer is local")
+		return v.fault(20, key, "", 0, "a key of a layer stub, but the layer is local")
 	})
 }
 
@@ -81,7 +81,7 @@ func (v *verifier) outline(ctx context.Context, s *keys.Layer) error {
 	timesFit := len(times) == s.Count() && slices.IsSorted(times) && v.lastTime <= times[0] && times[0] == s.FirstTime && times[len(times)-1] == s.LastTime
 	complete := !slices.ContainsFunc(view.Records, func(r layers.Record) bool { return r.Size == 0 })
 	if v.lastTime = s.LastTime; !timesFit || !complete || removed != int(stated.Removed) {
-		return v.fault(20, lower, "", s.First, "the outline of layer %d lacks an event, or its times or its count are wrong", s.Number)
+		return v.fault(20, lower, "", s.First, "the stub of layer %d lacks an event, or its times or its count are wrong", s.Number)
 	}
 	err = v.each(ctx, keys.AppendLayerKey(nil, keys.PrefixIDs, s.Number), keys.AppendLayerKey(nil, keys.PrefixIDs, s.Number+1), func(key, value []byte) error {
 		entries, err := keys.ParseIDs(nil, key, value)
@@ -121,7 +121,7 @@ func (v *verifier) outlinedRun(s *keys.Layer, view *layers.View, stream string, 
 			return v.unreadable(key, err)
 		}
 		if n, client, err := record.ParseNode(stream, stored); err != nil || n.Position != p || n.Digest != record.DigestOf(client) {
-			return v.fault(10, key, stream, p, "an event that stays local is missing or damaged")
+			return v.fault(10, key, stream, p, "an event that stays local is missing or corrupt")
 		}
 	}
 	if firn.IsSystem(stream) {

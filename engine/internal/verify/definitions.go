@@ -23,7 +23,7 @@ func (v *verifier) definitions(ctx context.Context) error {
 		found++
 		d, err := keys.ParseDefinition(key, value)
 		if err != nil {
-			return v.fault(13, key, "", 0, "a version of a definition that is none: %v", err)
+			return v.fault(13, key, "", 0, "invalid definition version: %v", err)
 		}
 		next := uint64(1)
 		if before.Class == d.Class && before.Name == d.Name {
@@ -31,7 +31,7 @@ func (v *verifier) definitions(ctx context.Context) error {
 		}
 		before = d
 		if d.Version != next {
-			if err := v.fault(13, key, "", d.Position, "the %s %s has version %d where %d comes", d.Class, d.Name, d.Version, next); err != nil {
+			if err := v.fault(13, key, "", d.Position, "the %s %s has version %d, expected %d", d.Class, d.Name, d.Version, next); err != nil {
 				return err
 			}
 		}

@@ -56,7 +56,7 @@ func (v *verifier) layers(ctx context.Context) error {
 			first++
 		}
 		err := v.each(ctx, keys.AppendLayerKey(nil, prefix.Byte, first), []byte{prefix.Byte + 1}, func(key, _ []byte) error {
-			return v.fault(11, key, "", 0, "a key of a layer that is not sealed, or behind the open layer %d", p.Layer)
+			return v.fault(11, key, "", 0, "a key of a layer that is not sealed, or after the open layer %d", p.Layer)
 		})
 		if err != nil {
 			return err
@@ -139,7 +139,7 @@ func (v *verifier) records(ctx context.Context, s *keys.Layer, left map[string]*
 	err := v.each(ctx, lower, upper, func(key, value []byte) error {
 		_, raw, revision, ok := keys.ParseEventKey(key)
 		if !ok {
-			return v.fault(11, key, "", 0, "a key under e that is no event's")
+			return v.fault(11, key, "", 0, "a key with the prefix e is not an event key")
 		}
 		stream := string(raw)
 		n, draft, err := record.ParseNode(stream, value)
@@ -153,7 +153,7 @@ func (v *verifier) records(ctx context.Context, s *keys.Layer, left map[string]*
 			return v.fault(10, key, stream, n.Position, "revision %d: %v", revision, err)
 		}
 		if uint64(n.Revision) != revision {
-			return v.fault(10, key, stream, n.Position, "under revision %d lies the record of revision %d", revision, n.Revision)
+			return v.fault(10, key, stream, n.Position, "the key of revision %d holds the record of revision %d", revision, n.Revision)
 		}
 		if v.crashed && s.Number == v.state.Progress.Layer && n.Position > s.Last {
 			return nil

@@ -40,7 +40,7 @@ func (v *verifier) meta() error {
 		case name == keys.MetaFormat:
 			var version uint64
 			if version, err = keys.ParseNumber(key, value); err == nil && version != keys.FormatVersion {
-				return v.fault(12, key, "", 0, "the format is %d, this release knows %d", version, keys.FormatVersion)
+				return v.fault(12, key, "", 0, "the format is %d, this release supports %d", version, keys.FormatVersion)
 			}
 		case strings.HasPrefix(name, keys.MetaChain+"\x00") && len(name) == len(keys.MetaChain)+9:
 			chains[binary.BigEndian.Uint64(key[len(key)-8:])], err = keys.ParseChain(key, value)

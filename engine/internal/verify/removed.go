@@ -21,7 +21,7 @@ func (v *verifier) removed(ctx context.Context, s *keys.Layer) (map[string]*keys
 		_, raw, ok := keys.ParseRemovedKey(key)
 		r, err := keys.ParseRemoved(key, value)
 		if !ok || err != nil {
-			return v.fault(16, key, "", 0, "what is left of removed events is damaged: %v", err)
+			return v.fault(16, key, "", 0, "the removal markers are corrupt: %v", err)
 		}
 		if left == nil {
 			left = map[string]*keys.Removed{}
@@ -108,7 +108,7 @@ func (v *verifier) partial(ctx context.Context, s *keys.Layer, view *layers.View
 		FirstTime: view.Records[0].Time, LastTime: view.Records[len(view.Records)-1].Time,
 	}
 	if want := made.Append(nil, [32]byte(all.Sum(nil)), &sum); !bytes.Equal(stated, want) {
-		return v.fault(6, key, "", s.First, "the layer's bounds, bytes or digest %x are not those of its records and of what is left of the removed ones: %x, should be %x", digest, stated, want)
+		return v.fault(6, key, "", s.First, "the layer's bounds, bytes or digest %x are not those of its records and removal markers: %x, should be %x", digest, stated, want)
 	}
 	return nil
 }

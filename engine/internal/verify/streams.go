@@ -30,7 +30,7 @@ func (v *verifier) streams(ctx context.Context) error {
 		raw, first, ok := keys.ParseNamed(key[1:])
 		number, err := keys.ParseNumber(key, value)
 		if !ok || err != nil {
-			return v.fault(11, key, "", 0, "an entry of the index that is none: %v", err)
+			return v.fault(11, key, "", 0, "invalid index entry: %v", err)
 		}
 		if string(raw) != stream {
 			stream, next, layer = string(raw), 0, -1
@@ -42,18 +42,18 @@ func (v *verifier) streams(ctx context.Context) error {
 			}
 		}
 		if first < next || first > next && !isTruncated(it, stream, first) {
-			if err := v.fault(2, key, stream, 0, "after revision %d the index goes on with revision %d", int64(next)-1, first); err != nil {
+			if err := v.fault(2, key, stream, 0, "after revision %d the index continues with revision %d", int64(next)-1, first); err != nil {
 				return err
 			}
 		}
 		if int64(number) <= layer || number > uint64(v.state.Progress.Layer) {
-			return v.fault(3, key, stream, 0, "the index goes on in layer %d after layer %d; the open one is %d", number, layer, v.state.Progress.Layer)
+			return v.fault(3, key, stream, 0, "the index continues in layer %d after layer %d; the open one is %d", number, layer, v.state.Progress.Layer)
 		}
 		layer = int64(number)
 		if uint32(number) < v.dropped {
 			run, err := archive.ReadRun(it, uint32(number), stream)
 			if errors.Is(err, firn.ErrDamaged) || err == nil && run.First != first {
-				return v.fault(3, key, stream, 0, "the index says that layer %d holds the stream from revision %d on; its outline does not", number, first)
+				return v.fault(3, key, stream, 0, "the index says that layer %d holds the stream from revision %d on; its stub does not", number, first)
 			}
 			if err == nil {
 				next = run.End()
@@ -100,7 +100,7 @@ func (v *verifier) lives(ctx context.Context) error {
 		raw, _, ok := keys.ParseNamed(key[1:])
 		state, err := keys.ParseLife(key, value)
 		if !ok || err != nil {
-			return v.fault(7, key, "", 0, "a state of life that is none: %v", err)
+			return v.fault(7, key, "", 0, "invalid lifecycle state: %v", err)
 		}
 		if string(raw) != stream {
 			stream, before = string(raw), nil
@@ -117,7 +117,7 @@ func (v *verifier) lives(ctx context.Context) error {
 		return err
 	}
 	if found := v.counted.Changes + v.counted.Shared; events != found {
-		return v.fault(7, []byte{keys.PrefixLife}, "", 0, "%d events record changes of life, and there are %d states", events, found)
+		return v.fault(7, []byte{keys.PrefixLife}, "", 0, "%d events record lifecycle changes, but there are %d states", events, found)
 	}
 	return nil
 }
@@ -133,7 +133,7 @@ func (v *verifier) loadTail() error {
 // life checks one state against the previous one and its event.
 func (v *verifier) life(l *lookup.Reader, key []byte, stream string, before, state *keys.Life) error {
 	if state.Position == 0 || state.Position > v.state.Progress.Head {
-		return v.fault(7, key, stream, state.Position, "a state of life at a position that is not there")
+		return v.fault(7, key, stream, state.Position, "a lifecycle state refers to a position that does not exist")
 	}
 	recordedIn := keys.LifeStream(stream)
 	if strings.HasPrefix(stream, keys.CategoryLimit) {

@@ -150,7 +150,7 @@ func (v *verifier) unreadable(last []byte, err error) error {
 		text += fmt.Sprintf("; it concerns layer %d, positions %d to %d", s.Number, s.First, s.Last)
 		if _, name, revision, ok := keys.ParseEventKey(last); ok {
 			stream = string(name)
-			text += fmt.Sprintf(", what lies behind %s@%d", name, revision)
+			text += fmt.Sprintf(", after %s@%d", name, revision)
 		}
 	}
 	return v.fault(10, last, stream, first, "%s", text)

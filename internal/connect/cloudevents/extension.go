@@ -19,7 +19,7 @@ func checkExtension(m *jsonline.Member) error {
 		return nil // older exports have these as numbers of any size
 	}
 	if !attributeName.MatchString(m.Name) {
-		return fmt.Errorf("%.64q cannot be the name of an attribute; CloudEvents allows a-z and 0-9", m.Name)
+		return fmt.Errorf("%.64q is not a valid attribute name; CloudEvents allows only a-z and 0-9", m.Name)
 	}
 	switch first := m.Value[0]; {
 	case first == '"':
@@ -42,7 +42,7 @@ func checkAttribute(m *jsonline.Member) error {
 		case err != nil:
 			return err
 		case text == "":
-			return fmt.Errorf("%s is empty, which CloudEvents does not allow; give a value, or leave it out", m.Name)
+			return fmt.Errorf("%s is empty, which CloudEvents does not allow; set a value, or omit it", m.Name)
 		case m.Name == "datacontenttype" && !isMediaType(text):
 			return fmt.Errorf("datacontenttype is %.64q; %s", text, wantMediaType)
 		}

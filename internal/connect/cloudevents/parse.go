@@ -56,7 +56,7 @@ func ParseBinary(stream string, attributes map[string]string, contentType string
 	for _, name := range slices.Sorted(maps.Keys(attributes)) {
 		switch name {
 		case "data", "data_base64", "datacontenttype":
-			return firn.Draft{}, firn.Errorf(firn.ErrInvalid, "ce-%s is no attribute of an event in binary mode: the data is the body, its type Content-Type", name)
+			return firn.Draft{}, firn.Errorf(firn.ErrInvalid, "the header ce-%s is not allowed in binary mode; send the data as the body, and its type as Content-Type", name)
 		}
 		m := jsonline.Member{Name: name, Value: jsonline.AppendString(nil, attributes[name])}
 		if err := p.member(&m); err != nil {
@@ -207,7 +207,7 @@ func (p *parser) finish() error {
 		p.stream = p.into
 	}
 	if p.version != "1.0" {
-		return fmt.Errorf("specversion is %.20q; CloudEvents 1.0 is what can be read", p.version)
+		return fmt.Errorf("specversion %.20q is not supported; use CloudEvents 1.0", p.version)
 	}
 	for _, need := range []struct{ name, value string }{
 		{"id", p.id}, {"source", p.source}, {"type", p.draft.Type}, {"subject", p.stream},
@@ -221,13 +221,13 @@ func (p *parser) finish() error {
 		}
 	}
 	if p.into != "" && p.stream != p.into {
-		return fmt.Errorf("the subject %.64q is not the stream %.64q that the event is sent to; make them the same, or leave the subject out", p.stream, p.into)
+		return fmt.Errorf("the subject %.64q does not match the target stream %.64q; make them the same, or omit the subject", p.stream, p.into)
 	}
 	if err := firn.CheckStreamName(p.stream); err != nil {
 		return err
 	}
 	if firn.IsSystem(p.stream) {
-		return fmt.Errorf("the subject %.64q begins with '$'; such streams are the system's", p.stream)
+		return fmt.Errorf("the subject %.64q begins with '$', which is reserved for system streams", p.stream)
 	}
 	if err := cmp.Or(p.payload(), p.checkMembers("the metadata", p.metadata)); err != nil {
 		return err
@@ -262,7 +262,7 @@ func (p *parser) identify() {
 func (p *parser) payload() (err error) {
 	switch {
 	case p.base64 != nil && p.data != nil:
-		return fmt.Errorf("both data and data_base64 are given; only one can be the data")
+		return fmt.Errorf("both data and data_base64 are set; use only one")
 	case p.base64 != nil:
 		p.draft.Data, err = decodeText("data_base64", *p.base64)
 		p.untyped()

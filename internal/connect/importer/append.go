@@ -136,7 +136,7 @@ func (im *importer) retry(call func(context.Context) error) error {
 		err := call(ctx)
 		e, ok := errors.AsType[*firn.Error](err)
 		if !ok && errors.Is(err, context.DeadlineExceeded) {
-			return firn.Errorf(firn.ErrTimeout, "no answer within %s; is the cluster up and has it a leader (firn status)? A longer --timeout waits longer", im.Timeout)
+			return firn.Errorf(firn.ErrTimeout, "no response within %s; check that the cluster is up and has a leader (firn status), or increase --timeout", im.Timeout)
 		}
 		if !ok || e.Retry() == firn.RetryNo || sleep.For(ctx, backoff.Pause(attempt)) != nil {
 			return err

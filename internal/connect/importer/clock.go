@@ -14,7 +14,7 @@ import (
 const skewMax = time.Hour
 
 // errSplitByTime says that events of different times have to be appended separately.
-var errSplitByTime = errors.New("the events cannot be recorded under their times in one append")
+var errSplitByTime = errors.New("the events cannot keep their original times in one append")
 
 // clock decides under which times events are recorded.
 type clock struct {
@@ -94,7 +94,7 @@ func (c *clock) explain(conflict error, at, now time.Time) error {
 
 func (im *importer) stopKeepingTimes(place string, why error) {
 	im.clock.keeping = false
-	im.notef("%s: from here on events are recorded under the time of the import, and their own is kept as occurred: %v", place, why)
+	im.notef("%s: from here on, events get the time of the import, and their original time is kept as occurred: %v", place, why)
 }
 
 // isTimeConflict reports whether an append was refused for its time.

@@ -33,7 +33,7 @@ func (im *importer) appendAhead(e *entry, times []time.Time, writes []firn.Write
 	if last, exists := im.expect.Exact(); exists {
 		parts[1].Revision = last + 1
 	}
-	err = firn.Errorf(firn.ErrUnsupported, "this store cannot copy")
+	err = firn.Errorf(firn.ErrUnsupported, "this store does not support copying events with their revisions")
 	if db, ok := im.db.(revisionKeeper); ok {
 		err = im.retry(func(ctx context.Context) (err error) {
 			done.Position, err = db.Copy(ctx, parts...)

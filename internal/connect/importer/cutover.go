@@ -21,7 +21,7 @@ func (c *copier) finish(ctx context.Context) (*Result, error) {
 		return nil, c.stopped(err)
 	}
 	result, err := c.report("correct them at the source, and import with --again; nothing is stored twice")
-	busy := fmt.Sprintf("%s is still written to (%s)", c.input, cmp.Or(activity.Writer, count(activity.Ahead, "new event")))
+	busy := fmt.Sprintf("%s is still receiving writes (%s)", c.input, cmp.Or(activity.Writer, count(activity.Ahead, "new event")))
 	switch {
 	case err != nil, c.DryRun:
 		return result, err
@@ -30,14 +30,14 @@ func (c *copier) finish(ctx context.Context) (*Result, error) {
 	case found.wrong.count > 0:
 		return result, fmt.Errorf("%s and Firn differ in %s; stored events cannot be changed, so import into a new store", c.input, &found.wrong)
 	case found.absent > 0:
-		return result, Stopped{"not complete", fmt.Errorf("%s keeps getting events under numbers that the import has passed", c.input)}
+		return result, Stopped{"not complete", fmt.Errorf("%s keeps receiving events with sequence numbers that the import has already passed", c.input)}
 	}
 	for _, what := range slices.Sorted(maps.Keys(found.remarks)) {
 		c.notef("firn: %s, in %s", what, found.remarks[what])
 	}
 	switch {
 	case !activity.isQuiet():
-		c.notef("firn: %s; the same command brings what is new, and --follow keeps doing so", busy)
+		c.notef("firn: %s; run the same command again to import new events, or use --follow", busy)
 	case len(found.remarks) > 0:
 		c.notef("firn: none of the %s of %s is missing", count(found.events, "event"), c.input)
 	default:
@@ -61,7 +61,7 @@ func (c *copier) settle(ctx context.Context) (found *comparison, activity Activi
 		if found, err = c.bringMissing(ctx); err != nil || found.absent == 0 {
 			break
 		}
-		c.notef("firn: %s had appeared under numbers that the import had passed", count(found.absent, "event"))
+		c.notef("firn: %s appeared with sequence numbers that the import had already passed", count(found.absent, "event"))
 	}
 	if err == nil {
 		activity, err = c.source.Activity(ctx) // last, so that it covers the time of the comparison
@@ -129,7 +129,7 @@ func (c *copier) refuseHeld() error {
 		if err != nil {
 			return err
 		}
-		gap = cmp.Or(c.wouldSplit(stream), gap, fmt.Errorf("stream %q has an earlier event that was written after the import had come to its end", stream))
+		gap = cmp.Or(c.wouldSplit(stream), gap, fmt.Errorf("stream %q has an earlier event that was written after the import reached its end", stream))
 		c.refuse(c.read.Line, e.Place, gap) // a strict import ends here too
 	}
 	return nil

@@ -20,7 +20,7 @@ func (o *overlap) decide(f *File) error {
 		return err
 	}
 	if o.misplaced.count > 0 {
-		o.im.notef("%s: this row is stored already, but at another place in its stream, and stays there (%s like this)", o.misplaced.first, count(o.misplaced.count, "row"))
+		o.im.notef("%s: this row is already stored at a different place in its stream, and stays there (%s like this)", o.misplaced.first, count(o.misplaced.count, "row"))
 	}
 	if o.similar.count == 0 {
 		return nil
@@ -33,8 +33,8 @@ func (o *overlap) decide(f *File) error {
 	if i := slices.IndexFunc(o.earlier, o.readOtherwise); i >= 0 {
 		cause = fmt.Sprintf("the file was imported before (%s); ", o.earlier[i].describe())
 	}
-	return firn.Errorf(firn.ErrConflict, "%s: nothing was stored: %sthis row may be an event that an earlier import has stored with other content, at another time or under another name (%s like this). "+
-		"Give --similar skip if such rows are the stored events, which then stay as they are, or --similar append if they are new events that belong after the stored ones",
+	return firn.Errorf(firn.ErrConflict, "%s: nothing was stored: %sthis row may be an event that an earlier import stored with different content, time or name (%s like this). "+
+		"Use --similar skip if such rows are the stored events, which stay unchanged, or --similar append if they are new events that belong after the stored ones",
 		o.similar.first, cause, count(o.similar.count, "row"))
 }
 
@@ -79,7 +79,7 @@ func (o *overlap) checkOtherFlags(path string) error {
 	for _, p := range o.earlier {
 		if o.readOtherwise(p) && o.accountedFor(&p) < p.shared {
 			return firn.Errorf(firn.ErrConflict, "%s: nothing was stored: the file was imported before (%s), and its rows would be stored a second time, as other events. "+
-				"Stored events cannot be changed: import as before, or into a new store; or give --similar append if you want both",
+				"Stored events cannot be changed: import as before, or into a new store; or use --similar append to keep both",
 				textfile.ShownPath(path), p.describe())
 		}
 	}
@@ -98,9 +98,9 @@ func (o *overlap) checkMended(path string) error {
 		return nil
 	case o.unreadable.count > 0:
 		return firn.Errorf(firn.ErrConflict, "%s: nothing was stored: this row has no id, and the import of %s may have stored it with other content, but this user may not read its stream to compare. "+
-			"Import as a user who may, or give --similar append if no stored row was changed", o.unreadable.first, textfile.ShownPath(last.File))
+			"Import as a user who may read it, or use --similar append if no stored row was changed", o.unreadable.first, textfile.ShownPath(last.File))
 	}
-	return firn.Errorf(firn.ErrConflict, "%s: nothing was stored: this looks like the corrected file of the last import (%s), but only %d of the %s which that stored are found in it. "+
-		"Check that the streams have the same names, as a spreadsheet makes 7 of 007; or give --similar append to store the rows that are not found",
+	return firn.Errorf(firn.ErrConflict, "%s: nothing was stored: this looks like a corrected version of the last imported file (%s), but it contains only %d of the %s stored by that import. "+
+		"Check that the stream names are unchanged (a spreadsheet turns 007 into 7), or use --similar append to store the unmatched rows",
 		textfile.ShownPath(path), last.describe(), o.accountedFor(&last), count(last.Events, "event"))
 }

@@ -129,9 +129,9 @@ func (p *earlierImport) mayBeMendedAs(file string, lines int) bool {
 
 // describe names its file and its flags.
 func (p *earlierImport) describe() string {
-	text := textfile.ShownPath(p.File) + ", with " + cmp.Or(p.Mapping, "no flags for columns")
+	text := textfile.ShownPath(p.File) + ", with " + cmp.Or(p.Mapping, "no column flags")
 	if p.isLegacy() {
-		text += ", by an earlier release that read some rows otherwise"
+		text += ", by an earlier release that read some rows differently"
 	}
 	return text
 }

@@ -55,7 +55,7 @@ func FromFile(ctx context.Context, db Store, f *File, o Options) (*Result, error
 			if stored, err = im.prepare(f, &before); err != nil {
 				return nil, err
 			}
-			im.notef("firn: %s was corrected after %s %d; what follows is imported again, without the events that are stored", f.Path, f.Unit, sound.Line)
+			im.notef("firn: %s was corrected after %s %d; importing the rest again, and skipping stored events", f.Path, f.Unit, sound.Line)
 			err = im.readFile(f, stored)
 		}
 		if err != nil {
@@ -66,7 +66,7 @@ func FromFile(ctx context.Context, db Store, f *File, o Options) (*Result, error
 		im.notef("firn: %s has no events", textfile.ShownPath(f.Path))
 	}
 	if im.hasNothingNew() {
-		im.notef("firn: %s is imported already: %s of %d %ss; --again reads it once more", f.Path, count(im.progress.Events, "event"), im.progress.Line, f.Unit)
+		im.notef("firn: %s is already imported: %s of %d %ss; use --again to reread it", f.Path, count(im.progress.Events, "event"), im.progress.Line, f.Unit)
 	}
 	if im.first.Refused > 0 && im.first.Sound == nil { // the first release did not store where
 		return im.report("import the corrected file with --again; nothing is stored twice")
@@ -78,7 +78,7 @@ func FromFile(ctx context.Context, db Store, f *File, o Options) (*Result, error
 // import's earlier progress, if it starts again.
 func (im *importer) prepare(f *File, own *progress) (stored bitset, _ error) {
 	if im.progress.Cursor != "" {
-		return nil, firn.Errorf(firn.ErrConflict, "the name %s belongs to the import from %s; give another --name", im.Name, im.progress.File)
+		return nil, firn.Errorf(firn.ErrConflict, "the name %s belongs to the import from %s; use a different --name", im.Name, im.progress.File)
 	}
 	if im.progress.Done && im.Name == "" {
 		return nil, nil
@@ -172,14 +172,14 @@ func (im *importer) explainFileError(err error) error {
 		}
 		return fmt.Errorf("%s cannot be read after %s %d: %w", im.input, im.unit, im.read.Line, err)
 	case *correctedFile:
-		return firn.Errorf(firn.ErrConflict, "the import %s is at %s %d, with %[2]ss missing, and this input differs before that; --again imports a corrected file from its beginning, without the events that are stored", name, im.unit, at)
+		return firn.Errorf(firn.ErrConflict, "the import %s is at %s %d, with %[2]ss missing, but this input differs before that point; use --again to import a corrected file from the beginning, skipping stored events", name, im.unit, at)
 	}
 	if errors.Is(err, errOtherFile) {
-		differs := "begins otherwise"
+		differs := "begins differently"
 		if im.read.Line < at {
 			differs = fmt.Sprintf("has only %d", im.read.Line)
 		}
-		return firn.Errorf(firn.ErrConflict, "the name %s belongs to another file (%s), of which %d %ss were read; %s %s. Give it a name of its own, or none; or --again, which imports it from its beginning, without the rows that are stored",
+		return firn.Errorf(firn.ErrConflict, "the name %s belongs to another file (%s), of which %d %ss were read; %s %s. Use a different --name or none, or use --again to import it from the beginning, skipping stored rows",
 			name, textfile.ShownPath(im.progress.File), at, im.unit, textfile.ShownPath(im.input), differs)
 	}
 	return im.stopped(err)

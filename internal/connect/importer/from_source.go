@@ -82,7 +82,7 @@ func (c *copier) noteWaiting(since map[string]time.Time) {
 			since[stream] = time.Now()
 		} else if !at.IsZero() && time.Since(at) > quietWait {
 			since[stream] = time.Time{}
-			c.notef("firn: events of stream %q are held back until an earlier version of it comes", stream)
+			c.notef("firn: events of stream %q are held back until a missing earlier version arrives", stream)
 		}
 	}
 }
@@ -108,7 +108,7 @@ func (c *copier) catchUp(ctx context.Context) error {
 		case len(page.Events) > 0 || page.Blocker == "":
 			moved, explained = time.Now(), false
 		case waited > c.Timeout && !c.patient:
-			return firn.Errorf(firn.ErrUnavailable, "waited %s for %s; a longer --timeout waits longer", c.Timeout, page.Blocker)
+			return firn.Errorf(firn.ErrUnavailable, "timed out after %s waiting for %s; increase --timeout to wait longer", c.Timeout, page.Blocker)
 		case waited > quietWait && !explained:
 			explained = true
 			c.notef("firn: waiting for %s", page.Blocker)

@@ -19,5 +19,5 @@ func ExplainBeforeStore(err error) error {
 	if !errors.Is(err, firn.ErrBeforeStore) || !strings.Contains(err.Error(), fixedtext.StoreBegins) {
 		return err
 	}
-	return fmt.Errorf("%w; imported events count from the time of their import, unless firn import --keep-time brought them into an empty store", err)
+	return fmt.Errorf("%w; imported events have the time of their import, unless they were imported into an empty store with firn import --keep-time", err)
 }

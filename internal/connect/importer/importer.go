@@ -110,7 +110,7 @@ func (im *importer) take(before mark, e *Event) error {
 	if e.Err != nil {
 		why := e.Err
 		if im.unread == 0 && e.Stream == "" && !im.Strict {
-			why = fmt.Errorf("%w; it does not tell its stream, so nothing is imported from here on", why)
+			why = fmt.Errorf("%w; its stream is unknown, so nothing after it is imported", why)
 		}
 		if err := im.refuse(im.read.Line, e.Place, why); err != nil {
 			return err
@@ -153,6 +153,6 @@ func (im *importer) advise(e *Event) {
 	}
 	if im.hintTimes && !e.Time.IsZero() {
 		im.hintTimes = false
-		im.Note("firn: the store is empty: with --keep-time the events would be recorded under their own times, so that --at can read their past; that works only as a store's first write")
+		im.Note("firn: the store is empty: --keep-time would keep the events' original times, so that --at can read their past; it works only as a store's first write")
 	}
 }

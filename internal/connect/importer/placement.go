@@ -65,14 +65,14 @@ func (im *importer) checkPlaces(entries []entry) (int, error) {
 		}
 	}
 	if err := group.Wait(); err != nil {
-		return 0, fmt.Errorf("looking for events that are stored already: %w", err)
+		return 0, fmt.Errorf("looking for already stored events: %w", err)
 	}
 	refused := map[string]bool{}
 	for i := range entries {
 		e, p := &entries[i], &places[i]
 		e.old = e.old || p.isStored || p.elsewhere != ""
 		if p.elsewhere != "" && !im.isLive { // the comparison says so for a source
-			im.warnings.add("the event is stored already, under the name that its stream had in an earlier import", e.place)
+			im.warnings.add("the event is already stored, under the stream name from an earlier import", e.place)
 		}
 		if p.elsewhere != "" && e.revision >= 0 {
 			im.renamed[e.stream] = p.elsewhere
@@ -97,7 +97,7 @@ func (im *importer) wouldSplit(stream string) error {
 	if before == "" {
 		return nil
 	}
-	return fmt.Errorf("the earlier events of stream %q are in Firn as %q, and names cannot change; restore the name or the flags that gave it, or import into a new store", stream, before)
+	return fmt.Errorf("the earlier events of stream %q are in Firn as %q, and streams cannot be renamed; use the earlier name or flags, or import into a new store", stream, before)
 }
 
 func (im *importer) placeOf(e *entry) (p placement, err error) {
@@ -122,11 +122,11 @@ func (im *importer) placeOf(e *entry) (p placement, err error) {
 	if p, err = im.findByID(e); err != nil || p.isStored {
 		return p, err
 	}
-	cause := "the stream was written in Firn too, or the source has used its name again or was restored"
+	cause := "the stream was also written in Firn, or the source reused its name or was restored"
 	if e.standIn {
-		cause = "the source has marked it as skipped after it was imported"
+		cause = "the source marked it as skipped after it was imported"
 	}
-	return placement{refusal: fmt.Errorf("stream %q has another event as revision %d: %s; only a new store can take it", e.stream, e.revision, cause)}, nil
+	return placement{refusal: fmt.Errorf("stream %q has a different event at revision %d: %s; import into a new store", e.stream, e.revision, cause)}, nil
 }
 
 // checkTruncation refuses a compacted event that would hide an event written in Firn.
@@ -137,7 +137,7 @@ func (im *importer) checkTruncation(stream string) (refusal, err error) {
 				return err
 			}
 			if !isImported(&last) {
-				refusal = fmt.Errorf("stream %q was compacted at the source, but written in Firn too; only a new store can take it", stream)
+				refusal = fmt.Errorf("stream %q was compacted at the source, but also written in Firn; import into a new store", stream)
 			}
 		}
 		return nil
@@ -159,7 +159,7 @@ func (im *importer) findByID(e *entry) (p placement, err error) {
 			case stored.Type == e.draft.Type && bytes.Equal(stored.Data, e.draft.Data):
 				p = placement{elsewhere: stored.Stream}
 			case p.elsewhere == "":
-				p.refusal = fmt.Errorf("its id %s is in the stream %q of Firn, with other content; give the flags of that import, or import into a new store", stored.ID, stored.Stream)
+				p.refusal = fmt.Errorf("its id %s is already in Firn's stream %q, with different content; use the same flags as that import, or import into a new store", stored.ID, stored.Stream)
 			}
 		}
 		return nil

@@ -80,7 +80,7 @@ func (im *importer) openProgress(file string, check func(own *progress) error) e
 		return firn.Errorf(firn.ErrInvalid, "--name %.64q: %v", im.Name, err)
 	}
 	if err := im.retry(im.readState); err != nil {
-		return fmt.Errorf("reading how far the import has come: %w", err)
+		return fmt.Errorf("reading the import's progress: %w", err)
 	}
 	own := im.progress
 	if im.progress.Line == 0 || im.progress.Mapping != im.Mapping {
@@ -88,8 +88,8 @@ func (im *importer) openProgress(file string, check func(own *progress) error) e
 	}
 	if im.expect != firn.None && !im.Again {
 		if im.first = im.progress; im.progress.Mapping != im.Mapping && im.progress.Line > 0 {
-			return firn.Errorf(firn.ErrConflict, "the import %s began with %s, and now has %s; give the same flags, or --again to start from the beginning",
-				im.result.Name, cmp.Or(im.progress.Mapping, "no flags for columns"), cmp.Or(im.Mapping, "none"))
+			return firn.Errorf(firn.ErrConflict, "the import %s began with %s, but this run has %s; use the same flags, or --again to start from the beginning",
+				im.result.Name, cmp.Or(im.progress.Mapping, "no column flags"), cmp.Or(im.Mapping, "none"))
 		}
 		im.progress.Mapping = im.Mapping
 		return check(nil)
@@ -103,7 +103,7 @@ func (im *importer) openProgress(file string, check func(own *progress) error) e
 		_, err = im.rehearse(im.ctx, nil, []firn.Write{im.progress.write(im.stream, im.expect)})
 	}
 	if blamesEvents(err) && im.Name == "" {
-		return firn.Errorf(firn.ErrInvalid, "the store does not take the name under which this import would keep its progress, %s; give it a shorter --name: %v", im.stream, err)
+		return firn.Errorf(firn.ErrInvalid, "the store refused %s as the name for this import's progress; use a shorter --name: %v", im.stream, err)
 	}
 	return err
 }
@@ -169,6 +169,6 @@ func (im *importer) explainConflict(err error) error {
 		return err
 	}
 	e := conflict.Err()
-	e.Message = fmt.Sprintf("another import of the same file or source (%s) is running or has continued since; let it finish, or give this one a --name of its own", im.result.Name)
+	e.Message = fmt.Sprintf("another import of the same file or source (%s) is running or has advanced in the meantime; let it finish, or use a different --name", im.result.Name)
 	return e
 }

@@ -50,7 +50,7 @@ func (d DeadEnd) Unwrap() error { return d.Err }
 // strictStop ends a strict import. It is the number of the wrong record.
 type strictStop int
 
-func (s strictStop) Error() string { return fmt.Sprintf("record %d is wrong", int(s)) }
+func (s strictStop) Error() string { return fmt.Sprintf("record %d is invalid", int(s)) }
 
 // refuse reports a record that cannot be imported.
 func (im *importer) refuse(number int, place string, why error) error {
@@ -87,7 +87,7 @@ func (im *importer) stopped(err error) error {
 	case isDeadEnd:
 		return err
 	case isStrict:
-		return fmt.Errorf("stopped at %s %d, which is wrong; the %[1]ss up to %[3]d are imported", im.unit, int(wrong), im.progress.Line)
+		return fmt.Errorf("stopped at %s %d, which is invalid; the %[1]ss up to %[3]d are imported", im.unit, int(wrong), im.progress.Line)
 	}
 	return Stopped{fmt.Sprintf("stopped after %s %d", im.unit, im.progress.Line), err}
 }
@@ -101,14 +101,14 @@ func (im *importer) report(remedy string) (*Result, error) {
 	if r.Refused == 0 {
 		return r, nil
 	}
-	which := "each is named above"
+	which := "each is listed above"
 	switch {
 	case im.wrong == 0:
-		which = "they were wrong, or came after a wrong one of their stream, in an earlier run; --again names them"
+		which = "in an earlier run they were invalid, or followed an invalid one in their stream; --again lists them"
 	case im.wrong > im.wrongShown():
-		which = fmt.Sprintf("%d are wrong, of which the first %d are named above", im.wrong, im.wrongShown())
+		which = fmt.Sprintf("%d are invalid, of which the first %d are listed above", im.wrong, im.wrongShown())
 	case im.wrong < r.Refused:
-		which = count(im.wrong, "wrong "+im.unit) + ", named above, and what comes after"
+		which = count(im.wrong, "invalid "+im.unit) + ", listed above, and what follows"
 	}
 	if im.DryRun {
 		return r, fmt.Errorf("%s of %d would not be imported: %s", count(r.Refused, im.unit), r.Lines, which)

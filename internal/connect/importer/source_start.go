@@ -13,7 +13,7 @@ import (
 func (c *copier) start(ctx context.Context, own *progress) error {
 	p := &c.progress
 	if p.Line > 0 && p.Cursor == "" {
-		return firn.Errorf(firn.ErrConflict, "the name %s belongs to the import of a file (%s); give another --name", c.result.Name, textfile.ShownPath(p.File))
+		return firn.Errorf(firn.ErrConflict, "the name %s belongs to a file import (%s); use a different --name", c.result.Name, textfile.ShownPath(p.File))
 	}
 	c.read, c.lost, c.hintTimes = mark{Line: p.Line, Cursor: p.Cursor, Held: p.Held}, p.Held, false
 	if p.Line == 0 {
@@ -51,7 +51,7 @@ func (c *copier) checkEarlierImports(own *progress) error {
 	}
 	for _, p := range slices.DeleteFunc(all, func(p earlierImport) bool { return p.File != c.input }) {
 		if p.Mapping != c.Mapping && flagOf(p.Mapping, "id")+flagOf(c.Mapping, "id") != "" {
-			return firn.Errorf(firn.ErrConflict, "nothing was stored: this source was imported before (%s), and with other ids its events could be stored twice; give the same flags, or import into a new store", p.describe())
+			return firn.Errorf(firn.ErrConflict, "nothing was stored: this source was imported before (%s), and different ids could store its events twice; use the same flags, or import into a new store", p.describe())
 		}
 		c.progress.Rules = min(c.progress.Rules, p.Rules)
 	}

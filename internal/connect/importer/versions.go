@@ -29,9 +29,9 @@ func (im *importer) checkVersion(e *Event) (err error) {
 	case e.Err != nil, v.Column == "", im.IgnoreVersions:
 	case seen && v.Number == last.number && e.Draft.ID == last.id: // the same event twice
 	case seen && v.Number <= last.number:
-		advice := "two streams may have got the same name"
+		advice := "two streams may have been mapped to the same name"
 		if v.Guessed && !last.wasLate && im.queues.streams[e.Stream] == nil {
-			advice = "give --ignore-versions if the column does not count a stream's events"
+			advice = "use --ignore-versions if the column does not number a stream's events"
 		}
 		e.Err = fmt.Errorf("%s: version %d of stream %q comes after version %d; %s", v.Column, v.Number, e.Stream, last.number, advice)
 	default:
@@ -61,7 +61,7 @@ func (im *importer) gapBefore(e *Event) (gap, err error) {
 		last = lastVersion{number: v.First + info.next - 1, isStored: true}
 		im.versions[strings.Clone(e.Stream)] = last
 	}
-	const advice = "import that version first, or give --allow-gaps if it was removed on purpose"
+	const advice = "import that version first, or use --allow-gaps if it was removed on purpose"
 	switch {
 	case v.Number <= last.number+1:
 		return nil, nil

@@ -29,19 +29,19 @@ func (t *Target) explain(err error) error {
 	)
 	switch {
 	case errors.Is(err, kerr.SaslAuthenticationFailed):
-		return firn.Errorf(firn.ErrUnauthenticated, "Kafka refuses the user %q with %s; check --kafka-user, --kafka-sasl, and the password in %s or --kafka-password-file", t.User, t.SASL, PasswordVariable)
+		return firn.Errorf(firn.ErrUnauthenticated, "Kafka refused the user %q with %s; check --kafka-user, --kafka-sasl, and the password in %s or --kafka-password-file", t.User, t.SASL, PasswordVariable)
 	case errors.Is(err, kerr.UnsupportedSaslMechanism), errors.Is(err, kerr.IllegalSaslState):
-		return firn.Errorf(firn.ErrUnauthenticated, "Kafka does not offer SASL with %s at %s; give another --kafka-sasl, or the port of another listener (%v)", t.SASL, t.Brokers, err)
+		return firn.Errorf(firn.ErrUnauthenticated, "Kafka does not offer SASL with %s at %s; use a different --kafka-sasl, or the port of another listener (%v)", t.SASL, t.Brokers, err)
 	case errors.Is(err, kerr.TopicAuthorizationFailed):
 		return firn.Errorf(firn.ErrForbidden, "Kafka does not let this user write to the topic %s; grant it: kafka-acls.sh --add --allow-principal User:NAME --operation Write --topic %[1]s", t.Topic)
 	case errors.Is(err, kerr.ClusterAuthorizationFailed):
 		return firn.Errorf(firn.ErrForbidden, "Kafka does not let this user be an idempotent producer; grant Write on the topic %s, and before Kafka 2.8 also IdempotentWrite on the cluster", t.Topic)
 	case errors.As(err, &untrusted):
-		return firn.Errorf(firn.ErrUnauthenticated, "a broker's certificate is not trusted: %v; give its CA certificate with --kafka-ca, and a host that it names with --kafka", untrusted.Err)
+		return firn.Errorf(firn.ErrUnauthenticated, "a broker's certificate is not trusted: %v; pass its CA certificate with --kafka-ca, and use a host name from the certificate in --kafka", untrusted.Err)
 	case errors.As(err, new(tls.RecordHeaderError)):
-		return invalid("Kafka does not speak TLS at %s; give the port of a listener that does", t.Brokers)
+		return invalid("Kafka does not use TLS at %s; use the port of a TLS listener", t.Brokers)
 	case errors.As(err, &network) && network.Op == "remote error": // an alert of TLS
-		return firn.Errorf(firn.ErrUnauthenticated, "a broker refuses the connection (%v); give a certificate that it trusts with --kafka-cert and --kafka-key", network.Err)
+		return firn.Errorf(firn.ErrUnauthenticated, "a broker refused the connection (%v); pass a certificate that it trusts with --kafka-cert and --kafka-key", network.Err)
 	case errors.As(err, &answer) && !answer.Retriable && !errors.Is(err, kerr.UnknownServerError):
 		return fmt.Errorf("the brokers refuse to write to the topic %s: %w; see their log and the topic's settings", t.Topic, err)
 	}

@@ -145,7 +145,7 @@ func (r *Relay) outlast(ctx context.Context, group *firn.Group) error {
 		}
 		if !reached && hungUp(err) {
 			if hangUps++; hangUps == hangUpsMax {
-				return firn.Errorf(firn.ErrUnauthenticated, "Kafka closes each connection at %s without an answer; check what its listener expects: TLS (--kafka-tls, --kafka-cert), SASL (--kafka-sasl, and the right password), or neither", r.Target.Brokers)
+				return firn.Errorf(firn.ErrUnauthenticated, "Kafka at %s closes each connection without responding; check what its listener expects: TLS (--kafka-tls, --kafka-cert), SASL (--kafka-sasl, and the right password), or neither", r.Target.Brokers)
 			}
 		}
 		if err := r.wait(ctx, &current, err); err != nil {
@@ -161,11 +161,11 @@ func (r *Relay) wait(ctx context.Context, o *outage, cause error) error {
 		o.began = now
 	}
 	if r.GiveUp > 0 && now.Sub(o.began) >= r.GiveUp {
-		return firn.Errorf(firn.ErrUnavailable, "Kafka at %s was away for %v: %v; no attempt is counted, so run this again when it is back", r.Target.Brokers, r.GiveUp, cause)
+		return firn.Errorf(firn.ErrUnavailable, "Kafka at %s was unavailable for %v: %v; this does not count as a delivery attempt, so run the command again when it is back", r.Target.Brokers, r.GiveUp, cause)
 	}
 	if now.Sub(o.noted) >= time.Minute {
 		o.noted = now
-		r.Note(fmt.Sprintf("waiting for Kafka, and no attempt is counted: %v", cause))
+		r.Note(fmt.Sprintf("waiting for Kafka, which does not count as a delivery attempt: %v", cause))
 	}
 	o.failures++
 	_ = sleep.For(ctx, outageBackoff.Pause(o.failures)) // the caller looks at ctx
@@ -193,7 +193,7 @@ func (r *Relay) forward(ctx context.Context, p *producer, group *firn.Group) err
 			r.Note(fmt.Sprintf("%s revision %d (position %d) is parked: %v", e.Stream, e.Revision, e.Position, reason))
 			return client.Park(reason)
 		case errors.Is(err, context.DeadlineExceeded):
-			return client.Stop(&away{fmt.Errorf("no confirmation within %v; a broker is down or slow, or the topic has too few in-sync replicas", wait.Round(100*time.Millisecond))})
+			return client.Stop(&away{fmt.Errorf("no acknowledgement within %v; a broker is down or slow, or the topic has too few in-sync replicas", wait.Round(100*time.Millisecond))})
 		default:
 			return client.Stop(r.Target.explain(err))
 		}

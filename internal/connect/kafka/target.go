@@ -55,7 +55,7 @@ func (t *Target) options() ([]kgo.Opt, error) {
 		return nil, invalid("--kafka needs --topic, the topic that gets the events")
 	}
 	if !topicName.MatchString(t.Topic) || t.Topic == "." || t.Topic == ".." {
-		return nil, invalid("--topic %.260q is no name of a topic; give up to 249 letters, digits, dots, underscores and hyphens", t.Topic)
+		return nil, invalid("--topic %.260q is not a valid topic name; use up to 249 letters, digits, dots, underscores and hyphens", t.Topic)
 	}
 	options := []kgo.Opt{kgo.SeedBrokers(seeds...), kgo.DefaultProduceTopic(t.Topic)}
 	if t.Encrypted() {
@@ -77,7 +77,7 @@ func (t *Target) options() ([]kgo.Opt, error) {
 
 func (t *Target) seeds() ([]string, error) {
 	if strings.Contains(t.Brokers, "@") { // not quoted, because it may hold a password
-		return nil, invalid("--kafka takes no user or password; give --kafka-user, and the password in %s", PasswordVariable)
+		return nil, invalid("--kafka must not contain a user or password; use --kafka-user, and put the password in %s", PasswordVariable)
 	}
 	seeds := strings.Split(t.Brokers, ",")
 	for i := range seeds {
@@ -85,7 +85,7 @@ func (t *Target) seeds() ([]string, error) {
 		host, port, err := net.SplitHostPort(seeds[i])
 		number, portErr := strconv.ParseUint(port, 10, 16)
 		if err != nil || portErr != nil || host == "" || number == 0 {
-			return nil, invalid("--kafka: %.200q is no address of a broker; give HOST:PORT, or several with commas between them", seeds[i])
+			return nil, invalid("--kafka: %.200q is not a valid broker address; use HOST:PORT, or a comma-separated list", seeds[i])
 		}
 	}
 	return seeds, nil
@@ -100,16 +100,16 @@ func (t *Target) tlsConfig() (*tls.Config, error) {
 		}
 		config.RootCAs = x509.NewCertPool()
 		if !config.RootCAs.AppendCertsFromPEM(text) {
-			return nil, invalid("--kafka-ca %s holds no certificate; give a PEM file", t.CA)
+			return nil, invalid("--kafka-ca %s contains no certificate; use a PEM file", t.CA)
 		}
 	}
 	if (t.Cert == "") != (t.Key == "") {
-		return nil, invalid("--kafka-cert and --kafka-key belong together; give both")
+		return nil, invalid("--kafka-cert and --kafka-key must be used together")
 	}
 	if t.Cert != "" {
 		pair, err := tls.LoadX509KeyPair(t.Cert, t.Key)
 		if err != nil {
-			return nil, invalid("--kafka-cert %s with --kafka-key %s: %v; give PEM files, the key without a password", t.Cert, t.Key, err)
+			return nil, invalid("--kafka-cert %s with --kafka-key %s: %v; use PEM files, and a key without a password", t.Cert, t.Key, err)
 		}
 		config.Certificates = []tls.Certificate{pair}
 	}
@@ -126,7 +126,7 @@ func (t *Target) mechanism() (sasl.Mechanism, error) {
 	case "SCRAM-SHA-512":
 		m = scram.Auth{User: t.User, Pass: t.Password}.AsSha512Mechanism()
 	default:
-		return nil, invalid("--kafka-sasl is %.40q; give PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512", t.SASL)
+		return nil, invalid("--kafka-sasl %.40q is not supported; use PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512", t.SASL)
 	}
 	if t.User == "" || t.Password == "" {
 		return nil, invalid("--kafka-sasl needs --kafka-user, and a password in %s or --kafka-password-file", PasswordVariable)

@@ -39,7 +39,7 @@ func ParseMetadata(document []byte) (m Metadata, err error) {
 		}
 		n, ok := wholeNumber(string(member.Value))
 		if !ok {
-			return m, firn.Errorf(firn.ErrInvalid, "%s is %.40s; give a whole number that is not negative", member.Name, member.Value)
+			return m, firn.Errorf(firn.ErrInvalid, "%s is %.40s; it must be a non-negative integer", member.Name, member.Value)
 		}
 		switch member.Name {
 		case keyMaxAge:

@@ -46,7 +46,7 @@ func Warnings(names []string, r *firn.SQLResult) (all []firn.SQLWarning) {
 		values := valuesOf(r, i)
 		written, scale := typeFor(c, values).name, scaleFor(c, values)
 		if static, ok := staticType(c, scale); !ok {
-			warn(firn.WarnType, "has no type that the node can tell from the statement, so it is %s in this Parquet file and may differ in the next; %s", written, advice)
+			warn(firn.WarnType, "has no type that can be inferred from the statement, so it is %s in this Parquet file and may differ in the next; %s", written, advice)
 		} else if written != static.name {
 			warn(firn.WarnType, "has the value %.64s, which Parquet cannot hold as %s, so it is written as %s, unlike in other files of this statement; %s",
 				jsonapi.AppendSQLValue(nil, static.misfit(values)), static.name, written, advice)

@@ -142,7 +142,7 @@ func (x *Export) settle(ctx context.Context, seg *segment, head firn.Mark) error
 	n, err := strconv.ParseUint(agreed, 10, 63)
 	switch through := firn.Position(n); {
 	case err != nil || through <= seg.after:
-		return firn.Errorf(firn.ErrInvalid, "%s/%s is corrupt: %.64q is no position after %d; %s", x.Bucket, ownFolder, agreed, seg.after, startAgain)
+		return firn.Errorf(firn.ErrInvalid, "%s/%s is corrupt: %.64q is not a position after %d; %s", x.Bucket, ownFolder, agreed, seg.after, startAgain)
 	case through != seg.through:
 		seg.reset(seg.after)
 		return x.fill(ctx, seg, head, through)

@@ -22,7 +22,7 @@ const (
 	stateFormat   = 1
 	stateBytesMax = 4 << 20
 
-	startAgain = "export into a new place, or delete everything in this one, including " + ownFolder
+	startAgain = "export to a new location, or delete everything in this one, including " + ownFolder
 )
 
 // state says what an export holds.
@@ -48,7 +48,7 @@ func openState(ctx context.Context, b bucket.Bucket, want state) (state, error) 
 	found, err := loadState(ctx, b)
 	switch {
 	case errors.Is(err, firn.ErrNotFound) && other != "":
-		return want, firn.Errorf(firn.ErrInvalid, "%s holds %.200q, but no %s; export into an empty place", b, other, stateName)
+		return want, firn.Errorf(firn.ErrInvalid, "%s contains %.200q, but no %s; export to an empty location", b, other, stateName)
 	case errors.Is(err, firn.ErrNotFound):
 		return want, want.begin(ctx, b)
 	case err != nil:

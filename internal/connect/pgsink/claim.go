@@ -81,7 +81,7 @@ func (s *sink) prepareSchema(ctx context.Context) error {
 		s.table.schema = rows[0][0]
 	}
 	if s.table.schema == "" {
-		return firn.Errorf(firn.ErrNotFound, "the role has no schema in its search_path; give --table SCHEMA.NAME")
+		return firn.Errorf(firn.ErrNotFound, "the role has no schema in its search_path; use --table SCHEMA.NAME")
 	}
 	if rows, err = s.db.query(ctx, "SELECT to_regclass($1)", s.table.claims()); err != nil || rows[0][0] != "" {
 		return err
@@ -108,10 +108,10 @@ func (s *sink) readClaim(ctx context.Context, lock bool) (c claim, run int64, _ 
 	position, positionErr := strconv.ParseUint(row[4], 10, 64)
 	switch written := row[5] == "t"; {
 	case row[0] != s.View && written:
-		return c, 0, firn.Errorf(firn.ErrConflict, "%s is the table of the view %s; give another --table, or stop that sink and run:\n  DELETE FROM %s WHERE table_name = %s;",
+		return c, 0, firn.Errorf(firn.ErrConflict, "%s already belongs to the view %s; use a different --table, or stop that sink and run:\n  DELETE FROM %s WHERE table_name = %s;",
 			s.table, row[0], s.table.claims(), literal(s.table.name))
 	case s.run != 0 && run > s.run:
-		return c, 0, firn.Errorf(firn.ErrConflict, "another sink has taken over %s; run one for each table", s.table)
+		return c, 0, firn.Errorf(firn.ErrConflict, "another sink took over %s; run only one sink per table", s.table)
 	}
 	return claim{row[2], row[3] == "t", firn.Position(position)}, run, errors.Join(runErr, positionErr)
 }

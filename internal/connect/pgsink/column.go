@@ -26,10 +26,10 @@ func columnsOf(feed []firn.Column) (all columns, _ error) {
 	for _, c := range feed {
 		switch {
 		case len(c.Name) > nameBytesMax || slices.Contains(systemColumns, c.Name):
-			return nil, firn.Errorf(firn.ErrInvalid, "PostgreSQL cannot have the column %q: a name has at most %d bytes, and is none of %s; rename it in the view",
+			return nil, firn.Errorf(firn.ErrInvalid, "%q is not a valid column name in PostgreSQL: it must be at most %d bytes, and not one of %s; rename it in the view",
 				c.Name, nameBytesMax, strings.Join(systemColumns, ", "))
 		case types[c.Type] == "":
-			return nil, firn.Errorf(firn.ErrUnsupported, "the column %q has the type %q, which this firn does not know; use that of the nodes' release", c.Name, c.Type)
+			return nil, firn.Errorf(firn.ErrUnsupported, "the column %q has the type %q, which this firn binary does not support; use the same release as the nodes", c.Name, c.Type)
 		}
 		all = append(all, column{c.Name, types[c.Type]})
 	}

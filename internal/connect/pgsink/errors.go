@@ -39,22 +39,22 @@ func (s *sink) explain(err error) error {
 	case !errors.As(err, new(*postgresError)):
 		return err
 	case hasState(err, "28"):
-		return firn.Errorf(firn.ErrUnauthenticated, "PostgreSQL refuses the login: %v; check the user in --to, and give the password in PGPASSWORD or ~/.pgpass", err)
+		return firn.Errorf(firn.ErrUnauthenticated, "PostgreSQL refused the login: %v; check the user in --to, and put the password in PGPASSWORD or ~/.pgpass", err)
 	case hasState(err, "42501"):
-		return firn.Errorf(firn.ErrForbidden, "PostgreSQL refuses: %v; the sink's role needs USAGE and CREATE on the schema, must own %s, and needs to write %s beside it", err, s.table, claimsTable)
+		return firn.Errorf(firn.ErrForbidden, "PostgreSQL returned an error: %v; the sink's role needs USAGE and CREATE on the schema, ownership of %s, and write access to %s in the same schema", err, s.table, claimsTable)
 	case hasState(err, "3D", "3F"):
-		return firn.Errorf(firn.ErrNotFound, "PostgreSQL refuses: %v; create it, or name another in --to or --table", err)
+		return firn.Errorf(firn.ErrNotFound, "PostgreSQL returned an error: %v; create it, or use another in --to or --table", err)
 	case hasState(err, "57014"):
-		return firn.Errorf(firn.ErrTimeout, "PostgreSQL has ended a statement: %v; raise statement_timeout for the sink's role, and start the sink again", err)
+		return firn.Errorf(firn.ErrTimeout, "PostgreSQL cancelled a statement: %v; raise statement_timeout for the sink's role, and restart the sink", err)
 	case hasState(err, "42703"):
-		return firn.Errorf(firn.ErrConflict, "PostgreSQL refuses: %v; to have the column added and filled, run this and start the sink again:\n  %s", err, s.table.forgetSQL())
+		return firn.Errorf(firn.ErrConflict, "PostgreSQL returned an error: %v; to add and fill the column, run this and restart the sink:\n  %s", err, s.table.forgetSQL())
 	case isCollision(err):
 		return fmt.Errorf("PostgreSQL refuses to write %s: %w; nothing is lost. If two rows of the view have the same value, correct one, or drop the index. "+
 			"If rows have only swapped values, replace the index as follows. Then start the sink again:\n  ALTER TABLE %[1]s ADD UNIQUE (COLUMNS) DEFERRABLE INITIALLY DEFERRED;", s.table, err)
 	case errors.As(err, new(*stallError)):
 		return firn.Errorf(firn.ErrUnavailable, "PostgreSQL is not available: %v; check that the server runs, and that no session holds a lock on %s or %s; if it is only slow, raise --timeout", err, s.table, claimsTable)
 	case isPassing(err):
-		return firn.Errorf(firn.ErrUnavailable, "PostgreSQL is not available: %v; check --to, and that the server runs and takes writes", err)
+		return firn.Errorf(firn.ErrUnavailable, "PostgreSQL is not available: %v; check --to, and that the server is running and accepts writes", err)
 	}
 	return fmt.Errorf("PostgreSQL refuses to write %s: %w; nothing is lost: remove the constraint, trigger or other cause, and start the sink again", s.table, err)
 }

@@ -28,14 +28,14 @@ func parseTable(given, view string) (t table, _ error) {
 	for _, part := range parts {
 		unfit := !utf8.ValidString(part) || strings.ContainsFunc(part, unicode.IsControl)
 		if part == "" || len(part) > nameBytesMax || len(parts) > 2 || unfit {
-			return t, firn.Errorf(firn.ErrInvalid, "%.200q cannot name a table; give --table NAME or SCHEMA.NAME, each of 1 to %d bytes", given, nameBytesMax)
+			return t, firn.Errorf(firn.ErrInvalid, "%.200q is not a valid table name; use --table NAME or SCHEMA.NAME, each of 1 to %d bytes", given, nameBytesMax)
 		}
 	}
 	if t.name = parts[len(parts)-1]; len(parts) == 2 {
 		t.schema = parts[0]
 	}
 	if t.name == claimsTable || strings.HasPrefix(t.name, stagingPrefix) {
-		return t, firn.Errorf(firn.ErrInvalid, "the sink needs the name %q for itself; give another --table", t.name)
+		return t, firn.Errorf(firn.ErrInvalid, "the name %q is reserved by the sink; use a different --table", t.name)
 	}
 	return t, nil
 }

@@ -18,7 +18,7 @@ const (
 type stallError struct{ waited time.Duration }
 
 func (e *stallError) Error() string {
-	return fmt.Sprintf("a statement got no answer in %v", e.waited.Round(100*time.Millisecond))
+	return fmt.Sprintf("a statement got no response within %v", e.waited.Round(100*time.Millisecond))
 }
 
 // answerTime returns the limit for the next statements, after the last ones took so long.

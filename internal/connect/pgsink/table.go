@@ -72,10 +72,10 @@ func (s *sink) alterations(ctx context.Context, wanted columns) (statements []st
 		}
 	}
 	if !keyed {
-		return nil, true, firn.Errorf(firn.ErrConflict, "%s exists, and has no unique column _key of type text, so it is not a sink's table; give another --table, or drop it", s.table)
+		return nil, true, firn.Errorf(firn.ErrConflict, "%s exists, but has no unique text column _key, so it is not a sink's table; use a different --table, or drop it", s.table)
 	}
 	if len(refused) > 0 {
-		return nil, true, firn.Errorf(firn.ErrConflict, "%s has columns that the view %s has dropped, or has with another type; run this, and start the sink again, which then fills the table:\n  %s",
+		return nil, true, firn.Errorf(firn.ErrConflict, "%s has columns that the view %s dropped or changed to another type; run this, and restart the sink to fill the table:\n  %s",
 			s.table, s.View, strings.Join(refused, "\n  "))
 	}
 	for _, c := range wanted {

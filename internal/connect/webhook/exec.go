@@ -70,11 +70,11 @@ func (x *Exec) Handle(ctx context.Context, d firn.Delivery) error {
 		return client.Stop(fmt.Errorf("the command cannot be run: %s", cmp.Or(said, err.Error())))
 	}
 	if ctx.Err() != nil {
-		killed := fmt.Errorf("killed after %v, since the lease ends", time.Since(began).Round(time.Millisecond))
+		killed := fmt.Errorf("killed after %v, because the lease was about to expire", time.Since(began).Round(time.Millisecond))
 		if said == "" {
 			return killed
 		}
-		return fmt.Errorf("%w; last it said: %s", killed, said)
+		return fmt.Errorf("%w; last output: %s", killed, said)
 	}
 	return errors.New(cmp.Or(said, err.Error()))
 }

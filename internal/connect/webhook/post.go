@@ -56,7 +56,7 @@ func NewClient(parallel int) *http.Client {
 func CheckURL(text string) error {
 	u, err := url.Parse(text)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-		return firn.Errorf(firn.ErrInvalid, "%.200q is no URL of a webhook; give http://… or https://…", text)
+		return firn.Errorf(firn.ErrInvalid, "%.200q is not a valid webhook URL; use http://… or https://…", text)
 	}
 	return nil
 }
@@ -147,13 +147,13 @@ func (p *Post) unanswered(ctx context.Context, way *progress, err error) error {
 	case !way.tried.Load() && !late:
 		return client.Park(err) // HTTP does not allow this request, and will not the next time
 	case !way.connected.Load() && late:
-		return client.Stop(&away{error: fmt.Errorf("no connection in time (%v, or the end of the lease)", p.Timeout)})
+		return client.Stop(&away{error: fmt.Errorf("timed out connecting (after %v, or at the end of the lease)", p.Timeout)})
 	case !way.connected.Load():
 		return client.Stop(&away{error: err})
 	case late:
-		return fmt.Errorf("no answer in time (%v, or the end of the lease)", p.Timeout)
+		return fmt.Errorf("timed out waiting for a response (after %v, or at the end of the lease)", p.Timeout)
 	}
-	return fmt.Errorf("the connection broke before an answer came: %w", err)
+	return fmt.Errorf("the connection was lost before a response arrived: %w", err)
 }
 
 // answered says what becomes of an event by the receiver's answer.

@@ -32,11 +32,11 @@ func ParseSecrets(text string) (all []Secret, err error) {
 		decoded, err := base64.StdEncoding.DecodeString(encoded)
 		if prefixed {
 			if secret = decoded; err != nil {
-				return nil, firn.Errorf(firn.ErrInvalid, "the webhook's secret begins with %s, and what follows is not base64", secretPrefix)
+				return nil, firn.Errorf(firn.ErrInvalid, "the webhook's secret begins with %s, but the rest is not base64", secretPrefix)
 			}
 		}
 		if len(secret) < secretBytesMin {
-			return nil, firn.Errorf(firn.ErrInvalid, "the webhook's secret has %d bytes; give %d or more", len(secret), secretBytesMin)
+			return nil, firn.Errorf(firn.ErrInvalid, "the webhook's secret is %d bytes; it must be at least %d", len(secret), secretBytesMin)
 		}
 		all = append(all, secret)
 		// The libraries of Standard Webhooks read every secret as base64. Receivers

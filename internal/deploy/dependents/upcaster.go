@@ -180,10 +180,10 @@ func (d *OfUpcaster) Notes() (notes []string) {
 		}
 	}
 	if len(d.NodesDown) > 0 {
-		notes = append(notes, fmt.Sprintf("nodes that are down hold this up until they are back or removed: %s", strings.Join(d.NodesDown, ", ")))
+		notes = append(notes, fmt.Sprintf("indexing waits until these nodes are back up or removed: %s", strings.Join(d.NodesDown, ", ")))
 	}
 	for _, form := range d.Untagged {
-		notes = append(notes, fmt.Sprintf("events stored as %q, version %d, get no tag %s:…, unlike others of type %q that steps connect them with; conditions on the tag miss them, so add a rule for this form",
+		notes = append(notes, fmt.Sprintf("events stored as %q, version %d, get no tag %s:…, unlike the events of type %q that upcaster steps link them to; conditions on the tag miss them, so add a rule for this type and version",
 			form.Type, form.Schema, form.Key, form.Like))
 	}
 	if len(d.Types) > 0 {
@@ -191,7 +191,7 @@ func (d *OfUpcaster) Notes() (notes []string) {
 	}
 	notes = append(notes, d.Schedules.notes("with a condition on these tags or types")...)
 	if len(d.Groups) > 0 {
-		notes = append(notes, fmt.Sprintf("groups that select by these tags or types, and do not go back for events that they pass: %d (%s)", len(d.Groups), some(d.Groups)))
+		notes = append(notes, fmt.Sprintf("groups that select by these tags or types, and will not revisit events that they have passed: %d (%s)", len(d.Groups), some(d.Groups)))
 	}
 	return notes
 }

@@ -75,10 +75,10 @@ func (u *ofUser) lostGroups(groups []firn.Group) (lost []string) {
 func (u *ofUser) notes(name string, lost []string) []string {
 	notes := u.failing.notes(fmt.Sprintf("of %s that will fail when they are due", name))
 	if u.failed > 0 {
-		notes = append(notes, fmt.Sprintf("schedules of %s that have failed, and stay so until they are set again: %d", name, u.failed))
+		notes = append(notes, fmt.Sprintf("failed schedules of %s, which are not retried automatically: %d", name, u.failed))
 	}
 	if u.failing.Count+u.failed > 0 {
-		notes = append(notes, "to set them again, run as the user who is to have them: "+shell.Command([]string{"schedule", "take-over", "--user", name}))
+		notes = append(notes, "to take them over, run this as their new owner: "+shell.Command([]string{"schedule", "take-over", "--user", name}))
 	}
 	if lost != nil {
 		notes = append(notes, fmt.Sprintf("groups that %s can no longer consume: %d (%s)", name, len(lost), some(lost)))

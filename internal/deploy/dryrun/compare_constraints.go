@@ -259,7 +259,7 @@ func (s *constraintSearch) findings() (all []Finding) {
 	for _, name := range s.names {
 		add(Broken, s.broken[name], fmt.Sprintf("already %s the constraint %s", agreeing(s.broken[name].count, "break"), name))
 	}
-	add(Broken, &s.blocked, "will take no appends")
+	add(Broken, &s.blocked, "will refuse all appends")
 	add(Unchecked, &s.unchecked, "may break a constraint; only a snapshot has the last event")
 	if all == nil && s.total > 0 {
 		return []Finding{{Kind: Broken, Text: fmt.Sprintf("0 of %s break %s", Count(s.total, "stream"), strings.Join(s.names, " or "))}}

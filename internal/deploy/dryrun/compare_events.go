@@ -51,7 +51,7 @@ func (c *comparison) compareEvents(ctx context.Context) error {
 			f.Text += "; " + doing(repaired, "no longer fail")
 		}
 		if c.Findings = append(c.Findings, f); f.Total > 0 && f.Changed+f.Failed+repaired == 0 && !f.Sampled {
-			c.Notes = append(c.Notes, fmt.Sprintf("%s: the changed steps change no stored data; are the types, versions and paths as in the events?", f.Subject))
+			c.Notes = append(c.Notes, fmt.Sprintf("%s: the changed steps affect no stored data; check that their types, versions and paths match the events", f.Subject))
 		}
 		c.reportUntagged(untagged)
 	}

@@ -36,10 +36,10 @@ func (c *comparison) compareDefaultFolds() {
 		if was == nil || is != nil && was.Name() == is.Name() {
 			continue
 		}
-		f := Finding{Kind: States, Subject: eventsOf(category), Text: "a read of a state that names no fold "}
+		f := Finding{Kind: States, Subject: eventsOf(category), Text: "reading a state without naming a fold "}
 		f.Harmful = was != snapshot.Merge // few programs rely on merge
 		if is == nil {
-			f.Text += "would be refused, because there are several: " + strings.Join(c.after.foldsOf(category), ", ")
+			f.Text += "would be refused, because several folds match: " + strings.Join(c.after.foldsOf(category), ", ")
 		} else {
 			f.Harmful = f.Harmful && (is == snapshot.Merge || was.Version(nil) != is.Version(nil))
 			f.Text += fmt.Sprintf("gets %s instead of %s", is.Name(), was.Name())

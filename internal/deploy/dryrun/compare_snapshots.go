@@ -41,7 +41,7 @@ func (c *comparison) findLostSnapshots(caller context.Context) error {
 		}
 	}
 	if f.Changed > 0 {
-		f.Text = fmt.Sprintf("the states of %s would lose truncated or expired events, which only a snapshot of today's definitions has", Count(f.Changed, "stream"))
+		f.Text = fmt.Sprintf("the states of %s would lose truncated or expired events, which only snapshots of the current definitions preserve", Count(f.Changed, "stream"))
 		c.Findings = append(c.Findings, f)
 	}
 	return nil

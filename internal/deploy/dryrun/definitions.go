@@ -90,7 +90,7 @@ func (o *Options) readReaders(classes ...firn.DefinitionClass) (*readers, error)
 		}
 		for i := range defined {
 			if err := r.add(&defined[i], o.ParseView); err != nil {
-				r.notes = append(r.notes, fmt.Sprintf("the %s %s cannot be read, and was not tried: %v", class, defined[i].Name, err))
+				r.notes = append(r.notes, fmt.Sprintf("the %s %s cannot be read, and was not checked: %v", class, defined[i].Name, err))
 			}
 		}
 	}

@@ -183,7 +183,7 @@ func (r *erasureRun) erase(e *firn.Event, subject string, count bool) change {
 			rule.count(e, len(subjects), &outcome)
 		}
 		if len(subjects) > 0 && !outcome.Ruled {
-			c.refusedRule, c.refusal = rule.name, "the event would stay as it is, because its data or metadata is not JSON; for such data write data: all"
+			c.refusedRule, c.refusal = rule.name, "the event would not be erased, because its data or metadata is not JSON; use data: all for such events"
 		} else if len(outcome.Changed) > 0 {
 			names = append(names, rule.name)
 		}
@@ -195,7 +195,7 @@ func (r *erasureRun) erase(e *firn.Event, subject string, count bool) change {
 	c.Erased = true
 	for _, tag := range r.derivedTags(&c.Event) {
 		if !slices.Contains(derived, tag) {
-			return change{Event: *e, refusedRule: c.rules, refusal: fmt.Sprintf(`the event would stay as it is, because the replacement gives it the new tag %q; replace that value with "" or null`, tag)}
+			return change{Event: *e, refusedRule: c.rules, refusal: fmt.Sprintf(`the event would not be erased, because the replacement would derive the new tag %q; replace that value with "" or null`, tag)}
 		}
 	}
 	return c

@@ -105,7 +105,7 @@ func (r *erasureRun) notesOnForms(u *upcaster.Definition, key string, types []st
 	})
 	for form, events := range r.unruled {
 		if form.key == key && slices.Contains(types, form.typ) {
-			notes = append(notes, fmt.Sprintf("events with a tag %s:… in %s, which no personal rule fits: %d; add a rule for that version", key, formOf(form.typ, form.schema), events))
+			notes = append(notes, fmt.Sprintf("events with a tag %s:… in %s that match no personal rule: %d; add a rule for that version", key, formOf(form.typ, form.schema), events))
 		}
 	}
 	slices.Sort(notes)
@@ -119,11 +119,11 @@ func (r *erasureRun) notesOn(p *personalRule) (notes []string) {
 	derives := slices.ContainsFunc(r.tags, func(t upcaster.TagRule) bool { return t.Key == p.Subject })
 	switch {
 	case p.fitted == 0:
-		note("it fits no stored event; are %q and its version those under which the events are stored?", p.Type)
+		note("it matches no stored event; check that the events are stored with the type %q and this version", p.Type)
 	case p.untagged > 0 && p.tagged == 0 && !derives:
-		note("none of its events has a tag %s:…, and no rule for tags gives one, so no erasure finds them; is the subject spelt like the key of the tag?", p.Subject)
+		note("none of its events has a tag %s:…, and no tag rule derives one, so erasures will miss them; check that the subject matches the tag's key", p.Subject)
 	case p.untagged > 0 && len(p.Parts()) > 0:
-		note("events without a tag %s:…, which no erasure finds: %d of %d; does a rule for tags cover this type and version?", p.Subject, p.untagged, p.fitted)
+		note("events that erasures will miss, because they have no tag %s:…: %d of %d; check that a tag rule covers this type and version", p.Subject, p.untagged, p.fitted)
 	}
 	var unmet []string
 	for _, part := range p.Parts() {
@@ -136,7 +136,7 @@ func (r *erasureRun) notesOn(p *personalRule) (notes []string) {
 		}
 	}
 	if p.tagged > 0 && len(unmet) > 0 {
-		note("no stored event has anything to erase at %s; is it spelt as in the events, before any step?", strings.Trim(fmt.Sprintf("%q", unmet), "[]"))
+		note("no stored event has anything to erase at %s; check that the path matches the stored events, before upcasting", strings.Trim(fmt.Sprintf("%q", unmet), "[]"))
 	}
 	if p.shared > 0 && !p.ChoosesItem() {
 		note("events with several subjects %s:…, where erasing one erases the fields of all: %d of %d; in a list, choose the subject's own item, as in item: /guests/*/id", p.Subject, p.shared, p.fitted)

@@ -64,7 +64,7 @@ func (n *Names) unmatched(ctx context.Context, f *Filter) (u unmatched, _ error)
 		return u, nil
 	}
 	if errors.Is(err, errNamesLate) {
-		u.notes, err = append(u.notes, "there was no time to look up whether all its categories, streams and types exist"), nil
+		u.notes, err = append(u.notes, "timed out checking whether all its categories, streams and types exist"), nil
 	}
 	return u, err
 }
@@ -120,7 +120,7 @@ func (n *Names) checkStream(ctx context.Context, stream string, u *unmatched) er
 	}
 	category := strings.TrimRight(stream, "-"+wildcards)
 	if isCategory, err := n.hasStreams(ctx, category+"-"); isCategory && firn.CheckCategory(category) == nil {
-		u.note(nothing, stream, "stream takes one whole name, so for all such streams write category: "+category)
+		u.note(nothing, stream, "stream takes one exact name; to select all such streams, use category: "+category)
 		return nil
 	} else if err != nil && !errors.Is(err, firn.ErrForbidden) {
 		return err

@@ -74,7 +74,7 @@ func Unknown(subject string, err error) Finding {
 
 func reasonOf(err error) string {
 	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, firn.ErrTimeout) {
-		return "it takes too long; a longer --timeout allows more time"
+		return "it timed out; increase --timeout"
 	}
 	return err.Error()
 }

@@ -192,7 +192,7 @@ func (c *hidingComparison) foldFindings(o *foldOutcome) (all []Finding) {
 		}
 	}
 	if o.covered > 0 {
-		text := "whole snapshots preserve " + Count(o.covered, "state") + ", as long as the fold and its upcasters stay the same"
+		text := "complete snapshots preserve " + Count(o.covered, "state") + ", as long as the fold and its upcasters stay the same"
 		all = append(all, Finding{Kind: Snapshots, Total: o.covered, Text: text})
 	}
 	if f := o.fromPartial; f.Changed > 0 {
@@ -211,11 +211,11 @@ func (c *hidingComparison) foldFindings(o *foldOutcome) (all []Finding) {
 }
 
 func (c *hidingComparison) lossText(o *foldOutcome) string {
-	text := fmt.Sprintf("the state of %s is lost for good", o.lost[0])
+	text := fmt.Sprintf("the state of %s is permanently lost", o.lost[0])
 	if len(o.lost) > 1 {
-		text = fmt.Sprintf("the states of %d streams, such as %s, are lost for good", len(o.lost), o.lost[0])
+		text = fmt.Sprintf("the states of %d streams, such as %s, are permanently lost", len(o.lost), o.lost[0])
 	}
-	const uncovered = ", because no whole snapshot covers the hidden events"
+	const uncovered = ", because no complete snapshot covers the hidden events"
 	switch c.hiding.Life.(type) {
 	case firn.Truncate:
 		return text + uncovered

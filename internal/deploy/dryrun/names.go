@@ -57,7 +57,7 @@ func (o *Options) namesWith(store Events, registry *upcaster.Registry) *Names {
 	}
 }
 
-var errNamesLate = errors.New("the time for names is used up")
+var errNamesLate = errors.New("the name lookup timed out")
 
 // limited runs a search in what is left of the time.
 func (n *Names) limited(caller context.Context, search func(context.Context) error) error {

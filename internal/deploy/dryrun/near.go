@@ -119,7 +119,7 @@ func hintAt(name string, names []string) string {
 		return fmt.Sprintf("it is read as one name, not as the list %q", parts)
 	}
 	if i := strings.IndexAny(name, wildcards); i >= 0 {
-		hint := name[i:i+1] + " is no wildcard here"
+		hint := name[i:i+1] + " is not a wildcard here"
 		start, end := name[:i], name[strings.LastIndexAny(name, wildcards)+1:]
 		matches := slices.DeleteFunc(slices.Clone(names), func(other string) bool {
 			return !strings.HasPrefix(other, start) || !strings.HasSuffix(other, end)

@@ -177,7 +177,7 @@ func (w *observer) untriedNotes(unmet []string) []string {
 		if len(unmet) > most {
 			unmet, more = unmet[:most], fmt.Sprintf(" and %d more", len(unmet)-most)
 		}
-		return []string{fmt.Sprintf("the %s has rules for types that no event has: %s%s; are they spelt like those of the events?", w.class, strings.Trim(fmt.Sprintf("%q", unmet), "[]"), more)}
+		return []string{fmt.Sprintf("the %s has rules for types that match no event: %s%s; check their spelling", w.class, strings.Trim(fmt.Sprintf("%q", unmet), "[]"), more)}
 	}
 	return nil
 }
@@ -185,9 +185,9 @@ func (w *observer) untriedNotes(unmet []string) []string {
 func noEventsNote(class firn.DefinitionClass, categories []string) string {
 	where := "the store has none"
 	if categories[0] != "" {
-		where = fmt.Sprintf("the category %s has none; is it spelt like the streams' names?", strings.Join(categories, " or "))
+		where = fmt.Sprintf("the category %s has none; check its spelling", strings.Join(categories, " or "))
 	}
-	return fmt.Sprintf("the %s was tried on no event: %s", class, where)
+	return fmt.Sprintf("the %s was not checked against any event: %s", class, where)
 }
 
 func (w *observer) roundedNotes() []string {

@@ -150,5 +150,5 @@ func (w *observer) replaceNotes() []string {
 	if w.replaced || w.addedLists == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("replace holds for none of %s with items, so no list is replaced; check its fields and types, and let it hold for a stream's first list too", Count(w.addedLists, "event"))}
+	return []string{fmt.Sprintf("replace is true for none of %s with items, so no list is replaced; check its fields and types, and make it true for a stream's first list too", Count(w.addedLists, "event"))}
 }

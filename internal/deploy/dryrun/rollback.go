@@ -89,7 +89,7 @@ func (c *RollbackCheck) FindMerge(ctx context.Context, store Events, typ string,
 			return err
 		}
 		if c.IsNew(e.Stream, e.Type, e.Schema) {
-			c.noForward = fmt.Errorf("%s had the type %s before a step gave it to others", placeOf(&e), typ)
+			c.noForward = fmt.Errorf("%s already had the type %s before a step renamed other events to it", placeOf(&e), typ)
 			break
 		}
 	}

@@ -26,16 +26,16 @@ type RowStats struct {
 func (s *RowStats) Notes() (notes []string) {
 	note := func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
 	if s.Rows == 0 && s.Failed == 0 && s.Events > 0 {
-		note("no event has left a row: each key or state is null")
+		note("the events produced no rows: every key or state is null")
 	}
 	if s.LargestBytes > largeStateBytes {
-		note("%s has %d bytes, and is written again for each event; keep long lists as rows of a view with a key", rowNamed(s.LargestKey), s.LargestBytes)
+		note("%s is %d bytes, and is rewritten for each event; keep long lists as rows of a view with a key", rowNamed(s.LargestKey), s.LargestBytes)
 	}
 	if s.NotAdditive != "" && s.LongestEvents >= WideRowEvents {
-		note("%s folds %d events, and queries wait while all are folded again whenever one is deleted, erased or expires, because %s; use only exact counts and sums, or a finer key and GROUP BY",
+		note("%s folds %d events, and queries wait while it is recomputed whenever one is deleted, erased or expires, because %s; use only exact counts and sums, or a finer key and GROUP BY",
 			rowNamed(s.LongestKey), s.LongestEvents, s.NotAdditive)
 	} else if s.LongestEvents >= longRowEvents {
-		note("%s folds %d events, and hiding one of them folds all again; compute large totals with GROUP BY", rowNamed(s.LongestKey), s.LongestEvents)
+		note("%s folds %d events, and hiding any of them recomputes the whole row; compute large totals with GROUP BY", rowNamed(s.LongestKey), s.LongestEvents)
 	}
 	for i := 0; s.Rows > 0 && i < len(s.EmptyColumns); i++ {
 		note("the column %s is NULL in every row; no state has a field of exactly that name", s.EmptyColumns[i])

@@ -170,7 +170,7 @@ func (t *tally) finding() Finding {
 		parts = append(parts, t.otherChanges(field)...)
 	}
 	if t.keyless > 0 {
-		parts = append(parts, fmt.Sprintf(`it would leave out %s with a rule but no key; end the key with "// empty" if that is meant`, Count(t.keyless, "event")))
+		parts = append(parts, fmt.Sprintf(`it would skip %s with a rule but no key; end the key with "// empty" if that is intended`, Count(t.keyless, "event")))
 	}
 	f.Text = strings.Join(parts, "; ")
 	return f

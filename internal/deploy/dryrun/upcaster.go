@@ -72,7 +72,7 @@ func withUpcaster(inForce []firn.Definition, u *upcaster.Definition) (all []*upc
 		other, err := upcaster.ParseWith(d.Source, d.Numbers)
 		switch replaced := d.Name == u.Name; {
 		case !replaced && err != nil:
-			notes = append(notes, fmt.Sprintf("the upcaster %s, which is in force, cannot be read, and is left out here: %v", d.Name, err))
+			notes = append(notes, fmt.Sprintf("the active upcaster %s cannot be read, and is skipped in this check: %v", d.Name, err))
 		case !replaced:
 			all = append(all, other)
 		case err != nil || other.Category != u.Category: // its events lose it
@@ -87,7 +87,7 @@ func unchangedNotes(u *upcaster.Definition, events uint64) []string {
 	if events == 0 || len(u.Types()) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("the upcaster changes none of %s; are its types and versions those of the events?", Count(events, "event"))}
+	return []string{fmt.Sprintf("the upcaster changes none of %s; check that its types and versions match the events", Count(events, "event"))}
 }
 
 // rangeReader reads the history in ranges of positions, so that several can be read at once.

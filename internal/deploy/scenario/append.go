@@ -21,11 +21,11 @@ func (s *step) parseAppend(d *deploy.Document, n *strictyaml.Node) {
 		events = d.Items(n, "append")
 	}
 	if len(events) == 0 {
-		d.Fault(n, "append has no event; give one, as in {stream: account-7, type: Debited, data: {amount: 5}}")
+		d.Fault(n, "append requires an event, as in {stream: account-7, type: Debited, data: {amount: 5}}")
 	}
 	for _, event := range events {
 		if event.Tag != "!!map" {
-			d.Fault(event, "an event is a mapping (key: value), not %s", strictyaml.Words(event))
+			d.Fault(event, "an event must be a mapping (key: value), not %s", strictyaml.Words(event))
 			continue
 		}
 		write, ok := parseWrite(d, event, "a test's")
@@ -45,7 +45,7 @@ func (s *step) parseRefused(d *deploy.Document, n *strictyaml.Node) {
 	case n.Tag == "!!bool":
 		s.isRefused = strings.EqualFold(text, "true")
 	case ok && text == "":
-		d.Fault(n, "refused is empty; give the name of a constraint, or true")
+		d.Fault(n, "refused is empty; use the name of a constraint, or true")
 	default:
 		s.isRefused, s.refusedBy = true, text
 	}

@@ -32,7 +32,7 @@ func (s *step) check(ctx context.Context, db *server.Embedded) *Failure {
 	if got = spelledLike(got, s.want); dryrun.Equal(got, s.want) {
 		return nil
 	}
-	return &Failure{File: s.place, Message: what + ": - is expected, + is what came", Diff: shortened(deploy.Diff(indented(s.want), indented(got)))}
+	return &Failure{File: s.place, Message: what + ": - expected, + actual", Diff: shortened(deploy.Diff(indented(s.want), indented(got)))}
 }
 
 // shortened returns the beginning of a long difference.

@@ -120,10 +120,10 @@ func parseWrite(d *deploy.Document, n *strictyaml.Node, which string) (firn.Writ
 	}
 	parsed, err := appendline.Parse(text, appendline.Line{Write: firn.Write{Expect: firn.Any}})
 	if err == nil && parsed.Check {
-		err = errors.New("this is no event; give it a stream, a type and data")
+		err = errors.New("this is not an event; an event has a stream, a type and data")
 	}
 	if err == nil && (parsed.ExpectGiven || parsed.UnlessHas != nil) {
-		err = fmt.Errorf("%s event has no expected revision and no condition; remove expect and unless_has", which)
+		err = fmt.Errorf("%s event cannot have an expected revision or a condition; remove expect and unless_has", which)
 	}
 	if err != nil {
 		d.Fault(n, "%v", err)
@@ -144,7 +144,7 @@ func parseStep(d *deploy.Document, n *strictyaml.Node) (s step) {
 	keys := stepKinds[i]
 	s = step{place: d.Place(n), kind: keys[0]}
 	if slices.Contains(keys, "equals") && !has("equals") {
-		d.Fault(n, "equals is missing; it has what is expected of %s", s.kind)
+		d.Fault(n, "equals is required; set it to the expected result of %s", s.kind)
 	}
 	for _, e := range entries {
 		if slices.Contains(keys, e.Key) {
@@ -162,7 +162,7 @@ func (s *step) parseKey(d *deploy.Document, e strictyaml.Entry) {
 		s.fold, _ = d.Text(e.Value, e.Key)
 	case "failed":
 		if _, err := fmt.Sscanf(e.Value.Value, "%d\n", &s.failed); err != nil {
-			d.Fault(e.Value, "failed is a number of rows, not %s", strictyaml.Words(e.Value))
+			d.Fault(e.Value, "failed must be a number of rows, not %s", strictyaml.Words(e.Value))
 		}
 	case "append":
 		s.parseAppend(d, e.Value)
@@ -179,9 +179,9 @@ func (s *step) parseWant(d *deploy.Document, n *strictyaml.Node) {
 	if s.kind != "state" {
 		for _, item := range d.Items(n, "equals") {
 			if item.Tag != "!!map" {
-				d.Fault(item, "each item of equals is a mapping (name: value), not %s", strictyaml.Words(item))
+				d.Fault(item, "each item of equals must be a mapping (name: value), not %s", strictyaml.Words(item))
 			} else if len(item.Content) == 0 {
-				d.Fault(item, "an item of equals names nothing, so anything would match it")
+				d.Fault(item, "an item of equals is empty, so it would match anything")
 			}
 		}
 	}

@@ -114,7 +114,7 @@ func (t *Test) runOn(ctx context.Context, db *server.Embedded, stored *[]dryrun.
 		*stored = append(*stored, dryrun.Example{Event: e, Place: places[e.Position]})
 	}
 	if err := t.define(ctx, db); err != nil {
-		return nil, fmt.Errorf("the definitions cannot be made: %w", err)
+		return nil, fmt.Errorf("cannot apply the definitions: %w", err)
 	}
 	failures := []Failure{}
 	for i := range t.steps {

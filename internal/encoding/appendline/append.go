@@ -52,7 +52,7 @@ func (a *Append) Add(l *Line) error {
 	w := &a.Writes[i]
 	if l.ExpectGiven {
 		if a.expected[i] && w.Expect != l.Write.Expect {
-			return fmt.Errorf("the lines for stream %.512q expect both %s and %s; all are one atomic append, so say it once", w.Stream, w.Expect, l.Write.Expect)
+			return fmt.Errorf("the lines for stream %.512q expect both %s and %s; they form one atomic append, so set the expected revision once", w.Stream, w.Expect, l.Write.Expect)
 		}
 		w.Expect, a.expected[i] = l.Write.Expect, true
 	}

@@ -21,7 +21,7 @@ func ParseLine(text []byte, defaults Line) (Line, error) {
 
 func layoutProblem(text []byte) string {
 	if bytes.HasPrefix(text, []byte("[")) {
-		return "a JSON list begins here; give one object a line, as jq -c '.[]' prints them"
+		return "found a JSON array; use one object per line, as jq -c '.[]' prints them"
 	}
 	if !bytes.HasPrefix(text, []byte("{")) {
 		return ""
@@ -29,7 +29,7 @@ func layoutProblem(text []byte) string {
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	switch err := decoder.Decode(new(json.RawMessage)); {
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		return "the JSON object does not end on this line; give one whole object a line, as jq -c . prints them"
+		return "the JSON object does not end on this line; use one complete object per line, as jq -c . prints them"
 	case err != nil:
 		return ""
 	}
@@ -37,9 +37,9 @@ func layoutProblem(text []byte) string {
 	case bytes.HasPrefix(rest, []byte("\r")):
 		return "the lines end in a carriage return alone; save them with line feeds"
 	case bytes.HasPrefix(bytes.TrimSpace(rest), []byte(",")):
-		return "a comma follows the JSON object; give one object a line, without commas between them"
+		return "a comma follows the JSON object; use one object per line, without commas between them"
 	case bytes.HasPrefix(bytes.TrimSpace(rest), []byte("{")):
-		return "a second JSON object follows the first; give one object a line, as jq -c . prints them"
+		return "a second JSON object follows the first; use one object per line, as jq -c . prints them"
 	}
 	return ""
 }

@@ -36,7 +36,7 @@ var (
 )
 
 // ErrMark is the error for a mark, such as the last line of firn read --tag.
-var ErrMark = errors.New("this is the mark of a read, not an event; leave it out")
+var ErrMark = errors.New("this line is a read's position marker, not an event; remove it")
 
 // membersMax is more than a line has.
 const membersMax = 64
@@ -45,7 +45,7 @@ const membersMax = 64
 func Parse(text []byte, l Line) (Line, error) {
 	members, err := jsonline.MembersUpTo(text, membersMax)
 	if err != nil && listing.Match(text) {
-		return l, errors.New("this is a list for people; firn read -o json prints lines that can be appended")
+		return l, errors.New("this is human-readable output, not JSON; use firn read -o json for lines that can be appended")
 	}
 	if err != nil {
 		return l, err
@@ -82,7 +82,7 @@ func isCondition(members []jsonline.Member) bool {
 func parseMembers(members []jsonline.Member, l Line) (_ Line, err error) {
 	for _, name := range []string{"data", "metadata"} {
 		if has(members, name) && has(members, name+"_base64") {
-			return l, fmt.Errorf("both %s and %s_base64 are given; only one can be the %s", name, name, name)
+			return l, fmt.Errorf("both %s and %s_base64 are set; use only one for the %s", name, name, name)
 		}
 	}
 	for i := range members {
@@ -139,9 +139,9 @@ func parseMembers(members []jsonline.Member, l Line) (_ Line, err error) {
 		case "due":
 			err = errors.New(`"due" belongs to a schedule: {"schedule": KEY, "due": "14d", "events": […]}`)
 		case "specversion":
-			err = errors.New("this is a CloudEvent, as firn export writes it; firn import takes it")
+			err = errors.New("this is a CloudEvent, as written by firn export; use firn import instead")
 		default:
-			err = fmt.Errorf("unknown key %.64q; known are stream, type, data, data_base64, content_type, metadata, tags, id, schema, occurred, expect, unless_has, correlation_id, causation_id and check, or in a condition failIfEventsMatch, stream, category, prefix, after and history", m.Name)
+			err = fmt.Errorf("unknown key %.64q; valid keys are stream, type, data, data_base64, content_type, metadata, tags, id, schema, occurred, expect, unless_has, correlation_id, causation_id and check, or in a condition failIfEventsMatch, stream, category, prefix, after and history", m.Name)
 		}
 		if err != nil {
 			return l, err
@@ -151,7 +151,7 @@ func parseMembers(members []jsonline.Member, l Line) (_ Line, err error) {
 	case l.Write.Stream == "":
 		return l, ErrNoStream
 	case l.Check && has(members, "tags"):
-		return l, errors.New(`a check of a stream has no "tags"; a condition on tags is {"failIfEventsMatch":{"items":[{"tags":[…]}]}}`)
+		return l, errors.New(`a stream check cannot have "tags"; for a condition on tags, use {"failIfEventsMatch":{"items":[{"tags":[…]}]}}`)
 	case l.Check:
 		return l, nil
 	case l.Draft.Type == "":
@@ -176,7 +176,7 @@ func parseOccurred(m *jsonline.Member) (time.Time, error) {
 func ParseID(text string) (firn.ID, error) {
 	id, err := firn.ParseID(text)
 	if err == nil && id.IsZero() {
-		err = firn.Errorf(firn.ErrInvalid, "%s: the zero UUID stands for no id", text)
+		err = firn.Errorf(firn.ErrInvalid, "%s: the zero UUID is not a valid id", text)
 	}
 	return id, err
 }

@@ -42,7 +42,7 @@ func ParseSchedule(members []jsonline.Member, action firn.ScheduleAction, key st
 		var err error
 		switch m := &members[i]; {
 		case !slices.Contains(known, m.Name):
-			err = fmt.Errorf("unknown key %.64q; known are %s", m.Name, strings.Join(known, ", "))
+			err = fmt.Errorf("unknown key %.64q; valid keys are %s", m.Name, strings.Join(known, ", "))
 		case m.IsNull() && slices.Contains(optional, m.Name):
 		case m.Name == "events" || m.Name == "conditions":
 			err = scheduled.addScheduledList(m, defaults.Write.Stream)
@@ -55,7 +55,7 @@ func ParseSchedule(members []jsonline.Member, action firn.ScheduleAction, key st
 	}
 	hasTime := op.In != nil || !op.Due.IsZero() || !op.Recurrence.IsZero()
 	if action == firn.ScheduleSet && !hasTime {
-		return Line{Check: true}, errors.New(`no "due"; add it, or "every" or "cron"`)
+		return Line{Check: true}, errors.New(`"due", "every" or "cron" is required`)
 	}
 	hasCatchUp := slices.ContainsFunc(members, func(m jsonline.Member) bool { return m.Name == "catch_up" && !m.IsNull() })
 	if hasCatchUp && op.Recurrence.IsZero() {
@@ -63,7 +63,7 @@ func ParseSchedule(members []jsonline.Member, action firn.ScheduleAction, key st
 	}
 	for _, name := range required {
 		if !has(members, name) {
-			return Line{Check: true}, fmt.Errorf("no %q; add it", name)
+			return Line{Check: true}, fmt.Errorf("%q is required", name)
 		}
 	}
 	return scheduled.ScheduledBy(op), op.Check()
@@ -97,7 +97,7 @@ func parseScheduleMember(m *jsonline.Member, op *firn.ScheduleOp) error {
 		op.Recurrence.Every, err = times.ParseEvery(m.Name, text)
 	case "cron":
 		if op.Recurrence.Cron = text; text == "" {
-			err = errors.New(`cron is empty; give an expression such as "0 9 1 * *", or leave it out`)
+			err = errors.New(`cron is empty; use an expression such as "0 9 1 * *", or omit it`)
 		}
 	case "time_zone":
 		op.Recurrence.TimeZone = text
@@ -142,7 +142,7 @@ func (a *Append) addScheduledList(m *jsonline.Member, stream string) error {
 // CheckCondition returns an error unless the line belongs in a list of conditions.
 func (l *Line) CheckCondition() error {
 	if l.Write.Condition == nil && (!l.ExpectGiven || l.Draft.Type != "" || l.Draft.Data != nil) {
-		return errors.New(`a condition has a "stream" and an "expect" or an "unless_has", or a "failIfEventsMatch"; events belong in "events"`)
+		return errors.New(`a condition requires either "stream" with "expect" or "unless_has", or "failIfEventsMatch"; events belong in "events"`)
 	}
 	return nil
 }

@@ -30,7 +30,7 @@ func (d Duration) MarshalText() ([]byte, error) { return []byte(d.String()), nil
 func (d *Duration) UnmarshalText(text []byte) error {
 	span, err := times.ParseSpan(string(text))
 	if err != nil {
-		return fmt.Errorf("%.40q is not a length of time; write it like 500ms, 30s or 7d", text)
+		return fmt.Errorf("%.40q is not a valid duration; use one such as 500ms, 30s or 7d", text)
 	}
 	*d = Duration(span)
 	return nil

@@ -157,7 +157,7 @@ func repeated(all []Member) error {
 }
 
 func errTwice(name string) error {
-	return fmt.Errorf("the name %.64q stands twice in one object", name)
+	return fmt.Errorf("the field %.64q occurs twice in one object", name)
 }
 
 // unquote returns the text of a valid JSON string.

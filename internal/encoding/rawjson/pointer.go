@@ -33,7 +33,7 @@ func ParsePointer(text string) (Pointer, error) {
 		return p, nil
 	}
 	if text[0] != '/' {
-		return p, fmt.Errorf("%.64q is no JSON Pointer: it must begin with '/', as in /customer/name", text)
+		return p, fmt.Errorf("%.64q is not a valid JSON Pointer: it must begin with '/', as in /customer/name", text)
 	}
 	parts := strings.Split(text[1:], "/")
 	if len(parts) > PointerTokensMax {
@@ -42,7 +42,7 @@ func ParsePointer(text string) (Pointer, error) {
 	for _, part := range parts {
 		for i := 0; i < len(part); i++ {
 			if part[i] == '~' && (i+1 == len(part) || part[i+1] != '0' && part[i+1] != '1') {
-				return p, fmt.Errorf("%.64q is no JSON Pointer: '~' is written ~0, and '/' within a name ~1", text)
+				return p, fmt.Errorf("%.64q is not a valid JSON Pointer: write '~' as ~0, and '/' within a name as ~1", text)
 			}
 		}
 		name := strings.ReplaceAll(strings.ReplaceAll(part, "~1", "/"), "~0", "~")
@@ -168,12 +168,12 @@ func (v *Value) Put(p Pointer, value Value) error {
 func (p Pointer) blocked(v *Value, n int) error {
 	where := p.head(n)
 	if n == 0 {
-		where = "the whole"
+		where = "the root value"
 	}
 	if v.Kind() == Array {
-		return fmt.Errorf("%s is an array of %d items and has no place %.64q", where, v.Len(), p.tokens[n].text)
+		return fmt.Errorf("%s is an array of %d items and has no index %.64q", where, v.Len(), p.tokens[n].text)
 	}
-	return fmt.Errorf("%s is %v, which can hold no %.64q", where, v.Kind(), p.tokens[n].text)
+	return fmt.Errorf("%s is %v, which cannot have a field %.64q", where, v.Kind(), p.tokens[n].text)
 }
 
 // Remove takes the value at p out and returns it; None where there was none. The

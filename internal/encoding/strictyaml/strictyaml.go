@@ -93,7 +93,7 @@ func Settings(text []byte) (*Node, error) {
 // decode returns nil for a text without a document. Its errors call the text what.
 func decode(text []byte, what, noun string) (*Node, error) {
 	if len(text) > DocumentBytesMax {
-		return nil, firn.Errorf(firn.ErrTooLarge, "%s has %d bytes; at most %d are allowed", what, len(text), DocumentBytesMax)
+		return nil, firn.Errorf(firn.ErrTooLarge, "%s is %d bytes; the limit is %d", what, len(text), DocumentBytesMax)
 	}
 	if !utf8.Valid(text) {
 		return nil, firn.Errorf(firn.ErrInvalid, "%s is not UTF-8; save it as UTF-8", what)
@@ -103,7 +103,7 @@ func decode(text []byte, what, noun string) (*Node, error) {
 	err := d.Decode(&root)
 	if err == nil && len(root.Content) == 1 {
 		if err = d.Decode(&second); err == nil {
-			return nil, firn.Errorf(firn.ErrInvalid, "line %d: a second document begins; one file defines one %s", second.Line, noun)
+			return nil, firn.Errorf(firn.ErrInvalid, "line %d: found a second YAML document; a file can define only one %s", second.Line, noun)
 		}
 	}
 	switch {
@@ -128,7 +128,7 @@ func (r *Reader) Entries(n *Node, what string) []Entry {
 		return nil
 	}
 	if n.Kind != yaml.MappingNode {
-		r.Fault(n, "%s is a mapping (key: value), not %s", what, Words(n))
+		r.Fault(n, "%s must be a mapping (key: value), not %s", what, Words(n))
 		return nil
 	}
 	lines := map[string]int{}
@@ -139,11 +139,11 @@ func (r *Reader) Entries(n *Node, what string) []Entry {
 			continue
 		}
 		if k.Kind != yaml.ScalarNode || k.Tag == "!!merge" {
-			r.Fault(k, "a key of %s is %s; keys are text", what, Words(k))
+			r.Fault(k, "a key of %s is %s; keys must be strings", what, Words(k))
 			continue
 		}
 		if line, twice := lines[k.Value]; twice {
-			r.Fault(k, "%q stands twice in %s, first in line %d", Clip(k.Value), what, line)
+			r.Fault(k, "%q occurs twice in %s, first on line %d", Clip(k.Value), what, line)
 			continue
 		}
 		lines[k.Value] = k.Line
@@ -158,7 +158,7 @@ func (r *Reader) Items(n *Node, what string) []*Node {
 		return nil
 	}
 	if n.Kind != yaml.SequenceNode {
-		r.Fault(n, "%s is a list, not %s", what, Words(n))
+		r.Fault(n, "%s must be a list, not %s", what, Words(n))
 		return nil
 	}
 	return n.Content
@@ -170,7 +170,7 @@ func (r *Reader) Text(n *Node, what string) (string, bool) {
 		return "", false
 	}
 	if n.Kind != yaml.ScalarNode || n.Tag == "!!null" {
-		r.Fault(n, "%s is text, not %s", what, Words(n))
+		r.Fault(n, "%s must be a string, not %s", what, Words(n))
 		return "", false
 	}
 	return n.Value, true
@@ -224,7 +224,7 @@ func (r *Reader) scalar(dst []byte, n *Node) ([]byte, bool) {
 	case "!!int", "!!float":
 		v, err := rawjson.Parse([]byte(n.Value), numberBytesMax)
 		if err != nil || v.Kind() != rawjson.Number || len(v.Bytes()) != len(n.Value) {
-			r.Fault(n, "%q is a number, but not one that JSON can write; put it in quotes if it is text", Clip(n.Value))
+			r.Fault(n, "%q is not a valid JSON number; put it in quotes if it is a string", Clip(n.Value))
 			return dst, false
 		}
 		return append(dst, n.Value...), true
@@ -236,9 +236,9 @@ func (r *Reader) scalar(dst []byte, n *Node) ([]byte, bool) {
 func (r *Reader) Plain(n *Node) bool {
 	switch {
 	case n.Kind == yaml.AliasNode || n.Anchor != "":
-		r.Fault(n, "anchors and aliases (& and *) are not taken; write it out")
+		r.Fault(n, "anchors and aliases (& and *) are not supported; write the value in full")
 	case n.Style&yaml.TaggedStyle != 0:
-		r.Fault(n, "the tag %.40s is not taken", n.Tag)
+		r.Fault(n, "the YAML tag %.40s is not supported", n.Tag)
 	default:
 		return true
 	}

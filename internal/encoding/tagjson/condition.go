@@ -32,7 +32,7 @@ func ParseCondition(members []jsonline.Member, defaultStream string) (_ *firn.Co
 		case m.Name == ConditionKey:
 			c.FailIfEventsMatch, err = ParseQuery(m.Value)
 		case !slices.Contains(optionalKeys, m.Name):
-			return nil, fmt.Errorf("unknown key %.64q in a condition, which has only %s, %s; an event is an object of its own", m.Name, ConditionKey, strings.Join(optionalKeys, ", "))
+			return nil, fmt.Errorf("unknown key %.64q in a condition, which accepts only %s, %s; put an event in a separate object", m.Name, ConditionKey, strings.Join(optionalKeys, ", "))
 		case m.IsNull():
 		case m.Name == UnlessHasKey:
 			if types, err = UnlessHas(&m); err != nil {
@@ -55,10 +55,10 @@ func ParseCondition(members []jsonline.Member, defaultStream string) (_ *firn.Co
 	}
 	if types != nil {
 		if c.FailIfEventsMatch != nil || c.Category+c.Prefix != "" {
-			return nil, errors.New(`"unless_has" is about one stream, and has no "failIfEventsMatch", "category" or "prefix"; give two conditions, or leave it out`)
+			return nil, errors.New(`"unless_has" applies to one stream, and cannot be combined with "failIfEventsMatch", "category" or "prefix"; use two conditions, or omit it`)
 		}
 		if c.Stream = cmp.Or(c.Stream, defaultStream); c.Stream == "" {
-			return nil, errors.New(`"unless_has" has no "stream"; add it`)
+			return nil, errors.New(`"unless_has" requires "stream"`)
 		}
 		c.FailIfEventsMatch = firn.Match{{Types: types}}
 	}
@@ -80,7 +80,7 @@ func UnlessHas(m *jsonline.Member) ([]string, error) {
 		}
 	}
 	if len(types) == 0 || slices.Contains(types, "") {
-		return nil, fmt.Errorf(`%s is %.40s; give one or more types, like ["OrderPaid"]`, m.Name, m.Value)
+		return nil, fmt.Errorf(`%s is %.40s; it must list one or more types, such as ["OrderPaid"]`, m.Name, m.Value)
 	}
 	return types, nil
 }
@@ -89,7 +89,7 @@ func UnlessHas(m *jsonline.Member) ([]string, error) {
 func parseName(m *jsonline.Member) (string, error) {
 	name, err := m.String()
 	if err == nil && name == "" {
-		err = errors.New("it is empty; give a name, or leave it out for all streams")
+		err = errors.New("it is empty; specify a name, or omit it for all streams")
 	}
 	return name, err
 }
@@ -97,7 +97,7 @@ func parseName(m *jsonline.Member) (string, error) {
 func parseAfter(text string) (firn.Position, error) {
 	n, err := strconv.ParseUint(strings.TrimPrefix(text, "@"), 10, 64)
 	if err != nil {
-		return 0, fmt.Errorf("%.40q is no position; give the whole number, 0 or more, that the read returned", text)
+		return 0, fmt.Errorf("%.40q is not a valid position; use the non-negative integer that the read returned", text)
 	}
 	return firn.Position(n), nil
 }
@@ -105,7 +105,7 @@ func parseAfter(text string) (firn.Position, error) {
 func parseHistory(text string) (firn.ID, error) {
 	id, err := firn.ParseID(text)
 	if err == nil && id.IsZero() {
-		err = fmt.Errorf("%s is no store's history; give the one that the read returned, or leave it out", text)
+		err = fmt.Errorf("%s is not a valid history id; use the one that the read returned, or omit it", text)
 	}
 	return id, err
 }

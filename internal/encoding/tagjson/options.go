@@ -52,15 +52,15 @@ func (o *Options) Condition() (_ *firn.Condition, err error) {
 	}
 	if len(o.Has) > 0 {
 		if c.FailIfEventsMatch != nil || c.Narrowed() {
-			return nil, firn.Errorf(firn.ErrInvalid, "%sunless-has is a whole condition, on the stream that is written; for tags or other streams use %[1]sunless-type instead, and give several conditions as JSON", o.Dashes)
+			return nil, firn.Errorf(firn.ErrInvalid, "%sunless-has is a complete condition on the target stream; for tags or other streams use %[1]sunless-type instead, and pass several conditions as JSON", o.Dashes)
 		}
 		c.FailIfEventsMatch = firn.Match{{Types: o.Has}}
 	}
 	if c.FailIfEventsMatch == nil {
 		if o.After+o.History != "" {
-			err = firn.Errorf(firn.ErrInvalid, "%safter and %[1]shistory belong to a condition, whose query is empty; give at least 1 %[1]s%s", o.Dashes, simple)
+			err = firn.Errorf(firn.ErrInvalid, "%safter and %[1]shistory require a condition; add at least one %[1]s%s", o.Dashes, simple)
 		} else if kind, _ := Narrowing(&c); c.Narrowed() {
-			err = firn.Errorf(firn.ErrInvalid, "%sunless-%s narrows a condition, whose query is empty; give at least 1 %[1]s%[3]s", o.Dashes, kind, simple)
+			err = firn.Errorf(firn.ErrInvalid, "%sunless-%s requires a condition to narrow; add at least one %[1]s%[3]s", o.Dashes, kind, simple)
 		}
 		return nil, err
 	}

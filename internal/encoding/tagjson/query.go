@@ -18,7 +18,7 @@ const (
 func ParseQuery(text []byte) (match firn.Match, err error) {
 	members, err := jsonline.MembersUpTo(text, membersMax)
 	if err != nil {
-		return nil, fmt.Errorf("%#.60q is no query (%v); write it like %s", text, err, exampleQuery)
+		return nil, fmt.Errorf("%#.60q is not a valid query (%v); write it like %s", text, err, exampleQuery)
 	}
 	var items [][]byte
 	for _, m := range members {
@@ -53,7 +53,7 @@ func parseItem(text []byte) (item firn.MatchItem, err error) {
 				err = fmt.Errorf("all is %.40s; it must be true or false", m.Value)
 			}
 		default:
-			err = fmt.Errorf("unknown key %.64q; known are types, tags and all", m.Name)
+			err = fmt.Errorf("unknown key %.64q; valid keys are types, tags and all", m.Name)
 		}
 	}
 	return item, err

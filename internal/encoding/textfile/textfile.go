@@ -47,7 +47,7 @@ func ReadAtMost(path string, bytesMax int) ([]byte, error) {
 	defer f.Close()
 	text, err := io.ReadAll(io.LimitReader(NewReader(f), int64(bytesMax)+1))
 	if len(text) > bytesMax {
-		return nil, &fs.PathError{Op: "read", Path: path, Err: fmt.Errorf("the file has more than %d bytes, which is the most that is allowed", bytesMax)}
+		return nil, &fs.PathError{Op: "read", Path: path, Err: fmt.Errorf("the file exceeds the limit of %d bytes", bytesMax)}
 	}
 	return text, err
 }

@@ -10,7 +10,7 @@ import (
 func ParseAdvance(text string) (time.Duration, error) {
 	by, ok := parseDelay(text)
 	if !ok {
-		return 0, firn.Errorf(firn.ErrInvalid, "cannot advance the clock by %.40q; give a duration such as 90s, 2h30m or 14d", text)
+		return 0, firn.Errorf(firn.ErrInvalid, "cannot advance the clock by %.40q; use a duration such as 90s, 2h30m or 14d", text)
 	}
 	if by < 0 {
 		return 0, firn.Errorf(firn.ErrInvalid, "cannot advance the clock by %s: it only moves forward", text)

@@ -17,7 +17,7 @@ func ParseDue(name, text string, op *firn.ScheduleOp) error {
 		return nil
 	}
 	if !HasDate(text) {
-		return firn.Errorf(firn.ErrInvalid, "%s %.64q is no due time; give a length of time (90s, 2h30m, 14d, 2w; under 292 years), a moment (2027-03-01T09:00:00Z, 2027-03-01 09:00 Europe/Zurich), or now", name, text)
+		return firn.Errorf(firn.ErrInvalid, "%s %.64q is not a valid due time; use a duration (90s, 2h30m, 14d, 2w; under 292 years), a timestamp (2027-03-01T09:00:00Z, 2027-03-01 09:00 Europe/Zurich), or now", name, text)
 	}
 	var err error
 	op.Due, err = Parse(name, text)

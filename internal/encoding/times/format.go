@@ -40,7 +40,7 @@ func NewFormat(text string) (*Format, error) {
 	lacksHalf := (strings.Contains(text, "%I") || strings.Contains(text, "%-I")) && !strings.Contains(text, "%p")
 	lostFraction := strings.Contains(text, "%f") && !strings.Contains(text, ".%f") && !strings.Contains(text, ",%f")
 	if strings.Contains(layout, "%") || lacksHalf || lostFraction || !hasDate {
-		return nil, fmt.Errorf("%.64q cannot be read; write it like '%%d.%%m.%%Y %%H:%%M', with a year (%%Y, %%y), a month (%%m, %%b, %%B) and a day (%%d); there are also %%a, %%H, %%I with %%p, %%M, %%S, .%%f and %%z", f.text)
+		return nil, fmt.Errorf("%.64q is not a valid time format; write it like '%%d.%%m.%%Y %%H:%%M', with a year (%%Y, %%y), a month (%%m, %%b, %%B) and a day (%%d); also supported are %%a, %%H, %%I with %%p, %%M, %%S, .%%f and %%z", f.text)
 	}
 	return f, nil
 }

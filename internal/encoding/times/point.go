@@ -34,7 +34,7 @@ func ParsePoint(name, text string, oneStream bool, now time.Time) (firn.Point, e
 		return firn.PositionPoint(firn.Position(n)), nil
 	}
 	if n, ok := strings.CutPrefix(text, "r"); ok && isDigits(n) {
-		return firn.Point{}, firn.Errorf(firn.ErrInvalid, "%s %s: a revision is written as the bare number, and only where one stream is read", name, text)
+		return firn.Point{}, firn.Errorf(firn.ErrInvalid, "%s %s: write a revision as a plain number; it is valid only when reading one stream", name, text)
 	}
 	var t time.Time
 	if HasDate(text) {
@@ -45,11 +45,11 @@ func ParsePoint(name, text string, oneStream bool, now time.Time) (firn.Point, e
 	} else if ago, err := ParseSpan(strings.TrimPrefix(text, "-")); err == nil {
 		t = now.Add(-ago)
 	} else {
-		return firn.Point{}, firn.Errorf(firn.ErrInvalid, "%s %q is no point in time; want %s, a position (@120), start, end, a moment (2026-03-01T14:32:07Z or 2026-03-01), or how long ago (2h30m)",
+		return firn.Point{}, firn.Errorf(firn.ErrInvalid, "%s %q is not a valid point in time; use %s, a position (@120), start, end, yesterday, a timestamp (2026-03-01T14:32:07Z or 2026-03-01), or how long ago (2h30m)",
 			name, text, map[bool]string{true: "a revision (5)", false: "a position (120)"}[oneStream])
 	}
 	if t.After(now) {
-		return firn.Point{}, firn.Errorf(firn.ErrInvalid, "%s %s is in the future: it is %s now", name, text, now.UTC().Format(time.RFC3339))
+		return firn.Point{}, firn.Errorf(firn.ErrInvalid, "%s %s is in the future; the current time is %s", name, text, now.UTC().Format(time.RFC3339))
 	}
 	return firn.MomentPoint(t), nil
 }
@@ -63,7 +63,7 @@ func ParseSpan(text string) (time.Duration, error) {
 	if n, rest, ok := strings.Cut(text, "d"); ok && isDigits(n) {
 		count, err := strconv.ParseInt(n, 10, 64)
 		if err != nil || count > maxDays {
-			return 0, firn.Errorf(firn.ErrInvalid, "%q is too long a time; at most %dd can be given", text, maxDays)
+			return 0, firn.Errorf(firn.ErrInvalid, "the duration %q is too long; the limit is %dd", text, maxDays)
 		}
 		if days = time.Duration(count) * 24 * time.Hour; rest == "" {
 			return days, nil
@@ -72,7 +72,7 @@ func ParseSpan(text string) (time.Duration, error) {
 	}
 	d, err := time.ParseDuration(text)
 	if err != nil || d < 0 || text[0] == '+' || days+d < 0 {
-		return 0, firn.Errorf(firn.ErrInvalid, "%q is no length of time; want something like 90s, 2h30m or 30d", text)
+		return 0, firn.Errorf(firn.ErrInvalid, "%q is not a valid duration; use one such as 90s, 2h30m or 30d", text)
 	}
 	return days + d, nil
 }

@@ -12,7 +12,7 @@ import (
 func ParseEvery(name, text string) (time.Duration, error) {
 	every, ok := parseDelay(strings.TrimSpace(text))
 	if !ok || every < time.Second {
-		return 0, firn.Errorf(firn.ErrInvalid, "%s %.64q is not a valid interval; give at least 1s, such as 90s, 1h or 14d. For months and times of day, use a cron expression", name, text)
+		return 0, firn.Errorf(firn.ErrInvalid, "%s %.64q is not a valid interval; use at least 1s, such as 90s, 1h or 14d. For months and times of day, use a cron expression", name, text)
 	}
 	return every, nil
 }
@@ -38,5 +38,5 @@ func ParseCatchUp(name, text string) (firn.CatchUp, error) {
 			return c, nil
 		}
 	}
-	return 0, firn.Errorf(firn.ErrInvalid, "%s %.64q is not a catch-up policy; give once (one firing for all missed occurrences) or all (one for each)", name, text)
+	return 0, firn.Errorf(firn.ErrInvalid, "%s %.64q is not a valid catch-up policy; use once (one firing for all missed occurrences) or all (one for each)", name, text)
 }

@@ -32,13 +32,13 @@ const zoneAdvice = "Z for UTC, an offset like +01:00, or a name like Europe/Zuri
 // Each error continues a sentence that begins with the value.
 var (
 	errSyntax        = errors.New("is not a valid time; write it like 2026-03-01T14:32:07Z, 2026-03-01 14:32 Europe/Zurich or 2026-03-01")
-	errCalendar      = errors.New("is not in the calendar; check the month, the day and the time")
+	errCalendar      = errors.New("is not a valid date or time; check the month, the day and the time")
 	errNoZone        = errors.New("has no time zone; add " + zoneAdvice)
-	errUnknownZone   = errors.New("has an unknown time zone; give " + zoneAdvice)
+	errUnknownZone   = errors.New("has an unknown time zone; use " + zoneAdvice)
 	errZonesDisagree = errors.New("has an offset that disagrees with its zone at that time; correct one of the two, or leave it out")
-	errRepeated      = errors.New("comes twice, because the clocks are put back; give an offset like +01:00 instead of the zone's name")
-	errWinterTime    = errors.New("is in summer, but names winter time; give " + zoneAdvice)
-	errSkipped       = errors.New("does not exist, because the clocks are put forward; give another time")
+	errRepeated      = errors.New("occurs twice, because the clocks are put back; use an offset like +01:00 instead of the zone name")
+	errWinterTime    = errors.New("falls in daylight saving time, but names standard time; use " + zoneAdvice)
+	errSkipped       = errors.New("does not exist, because the clocks are put forward; use another time")
 )
 
 // Parse reads a timestamp, and returns it in UTC. A date alone is the start of that day in UTC.

@@ -28,7 +28,7 @@ func InZone(wall time.Time, zone *time.Location) (t time.Time, warning string) {
 	for _, day := range []time.Duration{-24 * time.Hour, 24 * time.Hour} {
 		_, other := t.Add(day).Zone()
 		if _, then := t.Add(time.Duration(offset-other) * time.Second).Zone(); other != offset && then == other {
-			return t, "the time is ambiguous: it comes twice in " + zone.String() + ", because the clocks are put back" + takenAs()
+			return t, "the time is ambiguous: it occurs twice in " + zone.String() + ", because the clocks are put back" + takenAs()
 		}
 	}
 	return t, ""

@@ -15,7 +15,7 @@ func (t *Target) checkOutsideBackups() error {
 	for path := t.path; path != filepath.Dir(path); path = filepath.Dir(path) {
 		dir, name := filepath.Dir(path), filepath.Base(path)
 		if isPartOfBackups(dir, name) || isPartOfBucket(dir, name) {
-			return firn.Errorf(firn.ErrInvalid, "cannot restore to %s, because %s belongs to the backups, and Firn may delete what is there; name a directory outside %s", t.name, path, dir)
+			return firn.Errorf(firn.ErrInvalid, "cannot restore to %s, because %s belongs to the backups, and Firn may delete what is there; use a directory outside %s", t.name, path, dir)
 		}
 	}
 	return nil

@@ -37,7 +37,7 @@ type Target struct {
 // Resolve returns the target with a name, or an ErrInvalid if a restore cannot use it. It changes nothing.
 func Resolve(name string) (*Target, error) {
 	if name == "" {
-		return nil, firn.Errorf(firn.ErrInvalid, "the directory to restore to has no name")
+		return nil, firn.Errorf(firn.ErrInvalid, "a directory to restore to is required")
 	}
 	t := &Target{name: name}
 	for _, step := range []func() error{t.locate, t.checkOutsideBackups, t.checkEmpty, t.checkWorkDir, t.checkWritable} {
@@ -60,7 +60,7 @@ func (t *Target) workDir() string {
 }
 
 func (t *Target) errUnusable(cause error) error {
-	return firn.Errorf(firn.ErrInvalid, "cannot restore to %s (%v); name a directory that this user can write to or create", t.name, cause)
+	return firn.Errorf(firn.ErrInvalid, "cannot restore to %s (%v); use a directory that this user can write to or create", t.name, cause)
 }
 
 // locate does not clean the name, because "link/.." is not the directory that has the link.
@@ -70,7 +70,7 @@ func (t *Target) locate() error {
 	for {
 		info, err := os.Stat(existing)
 		if err == nil && !info.IsDir() {
-			return firn.Errorf(firn.ErrInvalid, "%s is a file; name a directory that is empty or does not exist", existing)
+			return firn.Errorf(firn.ErrInvalid, "%s is a file; use a directory that is empty or does not exist", existing)
 		}
 		if err == nil {
 			break
@@ -121,7 +121,7 @@ func (t *Target) checkEmpty() error {
 		return t.errUnusable(err)
 	}
 	if other != "" {
-		return firn.Errorf(firn.ErrInvalid, "%s holds %q already, and a restore overwrites nothing; name a directory that is empty or does not exist", t.name, other)
+		return firn.Errorf(firn.ErrInvalid, "%s already contains %q, and a restore never overwrites files; use a directory that is empty or does not exist", t.name, other)
 	}
 	return nil
 }
@@ -140,7 +140,7 @@ func (t *Target) checkWorkDir() error {
 	case err != nil:
 		return t.errUnusable(err)
 	}
-	return firn.Errorf(firn.ErrInvalid, "a restore to %s works in %s, which holds something else; move that away", t.name, t.workDir())
+	return firn.Errorf(firn.ErrInvalid, "a restore to %s needs the working directory %s, which contains other files; move them away", t.name, t.workDir())
 }
 
 // isLeftover reports whether a directory has only what an interrupted restore leaves.

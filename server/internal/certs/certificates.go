@@ -85,16 +85,16 @@ func (c *Certificates) read() (*files, error) {
 	}{{authorities, &f.authorities}, {cert, &f.cert}, {key, &f.key}} {
 		info, err := os.Stat(file.path)
 		if err == nil && info.Size() > fileBytesMax {
-			err = fmt.Errorf("%s has %d bytes", file.path, info.Size())
+			err = fmt.Errorf("%s is too large (%d bytes)", file.path, info.Size())
 		}
 		if err == nil {
 			*file.text, err = os.ReadFile(file.path)
 		}
 		if err != nil {
-			return nil, firn.Errorf(firn.ErrInvalid, "node %s has no certificate: %v; it needs ca.crt, node-%s.crt and node-%s.key (firn cert create node makes them)", c.node, err, c.node, c.node)
+			return nil, firn.Errorf(firn.ErrInvalid, "node %s has no certificate: %v; it needs ca.crt, node-%s.crt and node-%s.key (see firn cert create node)", c.node, err, c.node, c.node)
 		}
 		if file.path == key && info.Mode().Perm()&0o007 != 0 && runtime.GOOS != "windows" {
-			return nil, firn.Errorf(firn.ErrInvalid, "the key %s can be read by everybody on this machine (mode %04o); say chmod 600 %s", key, info.Mode().Perm(), key)
+			return nil, firn.Errorf(firn.ErrInvalid, "the key %s is world-readable (mode %04o); run chmod 600 %s", key, info.Mode().Perm(), key)
 		}
 	}
 	var err error
@@ -135,7 +135,7 @@ func (c *Certificates) parse(f *files, now time.Time) (*loaded, error) {
 		return nil, wrong("it is for %s", subject)
 	}
 	if now.After(own.Leaf.NotAfter) {
-		return nil, wrong("it has expired at %s; firn cert create node %s --renew makes a new one", own.Leaf.NotAfter.UTC().Format(time.RFC3339), c.node)
+		return nil, wrong("it expired at %s; renew it with firn cert create node %s --renew", own.Leaf.NotAfter.UTC().Format(time.RFC3339), c.node)
 	}
 	for _, usage := range []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth} {
 		chains, err := verify(own.Leaf, intermediates(&own), l.roots, usage, now)
@@ -166,7 +166,7 @@ func verify(cert *x509.Certificate, between []*x509.Certificate, roots *x509.Cer
 	return cert.Verify(x509.VerifyOptions{Roots: roots, Intermediates: pool, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{usage}})
 }
 
-const unusableWarning = "the new certificates cannot be used; the node goes on with those that it has"
+const unusableWarning = "the new certificates cannot be used; the node keeps its current ones"
 
 // Reload reads the files again. If they cannot be used, the previous ones stay
 // in use, and the error says why.
@@ -245,9 +245,9 @@ func (c *Certificates) warn(now time.Time) {
 	c.mu.Unlock()
 	switch {
 	case due && days < 0:
-		c.log.Error("the certificate of this node has expired: nobody can connect any more", "expired", until, "dir", c.dir)
+		c.log.Error("this node's certificate has expired, so new connections fail; renew it with firn cert create node NAME --renew", "expired", until, "dir", c.dir)
 	case due:
-		c.log.Warn("the certificate of this node will expire", "days", days, "expires", until, "dir", c.dir)
+		c.log.Warn("this node's certificate expires soon; renew it with firn cert create node NAME --renew", "days", days, "expires", until, "dir", c.dir)
 	}
 }
 

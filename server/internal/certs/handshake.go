@@ -70,7 +70,7 @@ func (c *Certificates) Dial(conn net.Conn) *tls.Config {
 		InsecureSkipVerify: true,
 		VerifyConnection: func(state tls.ConnectionState) error {
 			if len(state.PeerCertificates) == 0 {
-				return firn.Errorf(firn.ErrUnauthenticated, "the other side has no certificate")
+				return firn.Errorf(firn.ErrUnauthenticated, "the peer presented no certificate")
 			}
 			leaf := state.PeerCertificates[0]
 			chains, err := verify(leaf, state.PeerCertificates[1:], l.roots, x509.ExtKeyUsageServerAuth, time.Now())
@@ -90,14 +90,14 @@ func (c *Certificates) Dial(conn net.Conn) *tls.Config {
 // handshake has verified the chain of its certificate.
 func (c *Certificates) Node(state tls.ConnectionState) (string, error) {
 	if len(state.PeerCertificates) == 0 {
-		return "", firn.Errorf(firn.ErrUnauthenticated, "the other side has no certificate")
+		return "", firn.Errorf(firn.ErrUnauthenticated, "the peer presented no certificate")
 	}
 	s, err := certificate.SubjectOf(state.PeerCertificates[0])
 	if err != nil {
 		return "", err
 	}
 	if s.Kind != certificate.Node {
-		return "", firn.Errorf(firn.ErrForbidden, "the certificate is for %s; this is the port for nodes", s)
+		return "", firn.Errorf(firn.ErrForbidden, "the certificate is for %s, but this port accepts only nodes", s)
 	}
 	return s.Name, nil
 }

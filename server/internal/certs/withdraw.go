@@ -47,7 +47,7 @@ func (c *Certificates) closeInvalid(now time.Time) {
 	c.connections.CloseInvalid(func(remote string, chain []*x509.Certificate) bool {
 		err := c.now.Load().check(chain, now)
 		if err != nil {
-			c.log.Warn("a connection is closed", "remote", remote, "reason", err)
+			c.log.Warn("closing a connection whose certificate is no longer valid", "remote", remote, "reason", err)
 		}
 		return err == nil
 	})

@@ -32,7 +32,7 @@ type limit struct {
 // refused. reached is called for each of those. Limit must be called before Listener.
 func (r *Registry) Limit(node string, most, excess int, reached func()) {
 	r.limit.most, r.limit.excessMost, r.limit.reached = most, excess, reached
-	r.limit.refusal = firn.Errorf(firn.ErrBusy, "node %s has %d connections, which is all that its limit of open files allows; close idle ones, raise that limit (ulimit -n, LimitNOFILE), or use another node. If it leads, firn cluster transfer still works", node, most)
+	r.limit.refusal = firn.Errorf(firn.ErrBusy, "node %s has %d connections, the most that its open file limit allows; close idle connections, raise the limit (ulimit -n, LimitNOFILE), or use another node. If it is the leader, firn cluster transfer still works", node, most)
 }
 
 // Admitted returns the number of callers' connections, and whether that is the limit.

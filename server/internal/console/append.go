@@ -79,7 +79,7 @@ func (f *appendForm) send(v *visit) (none jsonapi.Written, err error) {
 	}
 	if f.Version != "" {
 		if event["schema"], err = strconv.ParseUint(f.Version, 10, 32); err != nil {
-			return none, firn.Errorf(firn.ErrInvalid, "the schema version %.20q is not a number; give 1, 2, 3 … or leave it out", f.Version)
+			return none, firn.Errorf(firn.ErrInvalid, "the schema version %.20q is not a number; use 1, 2, 3 … or leave it empty", f.Version)
 		}
 	}
 	done, err := post[jsonapi.AppendResult](v, "/v1/append", map[string]any{"events": []any{event}})

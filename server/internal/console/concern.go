@@ -41,15 +41,15 @@ func clusterConcerns(c *jsonapi.Cluster) []concern {
 		byUrgency[urgent] = append(byUrgency[urgent], concern{Text: fmt.Sprintf(format, args...), Urgent: urgent})
 	}
 	if c.Leader == "" {
-		add(true, "There is no leader. Nothing can be appended until a majority of the voters reach each other.")
+		add(true, "There is no leader. Appends fail until a quorum of the voters can reach each other.")
 	}
 	for _, n := range c.Nodes {
 		if !n.Up {
-			add(true, "Node %s does not answer.", n.ID)
+			add(true, "Node %s is not responding.", n.ID)
 			continue
 		}
 		if n.Damage != "" {
-			add(true, "Node %s has damaged data: %s.", n.ID, n.Damage)
+			add(true, "Node %s has corrupt data: %s.", n.ID, n.Damage)
 		}
 		if n.Lag > nodeLagMax {
 			add(false, "Node %s is %s log entries behind the leader.", n.ID, number(n.Lag))
@@ -123,7 +123,7 @@ func viewConcerns(views []jsonapi.View) (all []concern) {
 		case v.Trouble != "":
 			add(true, "makes no progress on this node: "+v.Trouble+".")
 		case v.Refolding:
-			add(false, "is folding rows again on this node, so its queries wait.")
+			add(false, "is recomputing rows on this node, so its queries wait.")
 		case v.Version > 0 && v.Lag > viewLagMax:
 			add(false, "lags by "+count(v.Lag, "event")+" on this node, so its queries wait.")
 		}

@@ -91,7 +91,7 @@ func New(api http.Handler, providers Providers, clock *testclock.Clock) http.Han
 func serve(v *visit, handle handler) {
 	v.r.Body = http.MaxBytesReader(v.w, v.r.Body, formBytesMax)
 	if err := v.r.ParseForm(); err != nil {
-		errorPage(firn.Errorf(firn.ErrInvalid, "the address or form cannot be read: %v", err)).send(v)
+		errorPage(firn.Errorf(firn.ErrInvalid, "cannot parse the URL or form: %v", err)).send(v)
 		return
 	}
 	v.allow(workTimeout + writeTimeout)

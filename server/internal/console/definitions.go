@@ -123,7 +123,7 @@ func (v *visit) versions(kind, name string) ([]jsonapi.Definition, error) {
 func (v *visit) definition(kind string) (d definitionView, err error) {
 	name, version := v.param("name"), v.param("version")
 	if kind == "" || name == "" {
-		return d, firn.Errorf(firn.ErrInvalid, "the address needs a kind and a name; choose from the list of definitions")
+		return d, firn.Errorf(firn.ErrInvalid, "the URL requires a kind and a name; choose from the list of definitions")
 	}
 	versions, err := v.versions(kind, name)
 	if err != nil {

@@ -53,7 +53,7 @@ func (e *eraseView) show(v *visit) (answer, error) {
 func submitErase(v *visit) (answer, error) {
 	e := newEraseView(v)
 	if err := e.ID.UnmarshalText([]byte(v.param("id"))); err != nil {
-		return nil, firn.Errorf(firn.ErrInvalid, "the form has no valid id; begin with a dry run on the page Erase")
+		return nil, firn.Errorf(firn.ErrInvalid, "the form has no valid id; start with a dry run on the Erase page")
 	}
 	if v.param("confirm") != e.Name {
 		e.Problem = firn.Errorf(firn.ErrInvalid, "nothing was erased, because you typed %.80q and not %.80q", v.param("confirm"), e.Name)

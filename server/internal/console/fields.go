@@ -61,7 +61,7 @@ func leaves(state []byte, within string) (fields []jsonapi.BlamedField, err erro
 		}
 	}
 	if add("", within, tree.Get(pointer)); room < 0 {
-		return nil, firn.Errorf(firn.ErrTooLarge, "a state has too many fields to compare; name a part of it")
+		return nil, firn.Errorf(firn.ErrTooLarge, "the state has too many fields to compare; select a part of it")
 	}
 	return fields, nil
 }

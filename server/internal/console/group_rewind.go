@@ -48,7 +48,7 @@ func requestRewind(v *visit, dryRun bool) (*jsonapi.Rewound, error) {
 		return nil, err
 	}
 	if to.IsZero() {
-		return nil, firn.Errorf(firn.ErrInvalid, "the form names no point; give a time, a position, start or end")
+		return nil, firn.Errorf(firn.ErrInvalid, "a point to rewind to is required; enter a time, a position, start or end")
 	}
 	return postToGroup[*jsonapi.Rewound](v, "rewind", jsonapi.RewindRequest{To: to.String(), DryRun: dryRun})
 }

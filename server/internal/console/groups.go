@@ -101,7 +101,7 @@ func exactSpan(d time.Duration) string {
 
 func groupRoute(name string) (string, error) {
 	if name == "" {
-		return "", firn.Errorf(firn.ErrInvalid, "the address names no group; choose one from the list of groups")
+		return "", firn.Errorf(firn.ErrInvalid, "the URL requires a group; choose one from the list of groups")
 	}
 	return "/v1/groups/" + segment(name), nil
 }

@@ -19,7 +19,7 @@ type outstanding struct {
 func (v *visit) outstanding(stream string, revisions params) *outstanding {
 	o := &outstanding{Stream: stream}
 	if v.leaderless {
-		o.Unchecked = firn.Errorf(firn.ErrUnavailable, "no leader answers")
+		o.Unchecked = firn.Errorf(firn.ErrUnavailable, "no leader is responding")
 		return o
 	}
 	o.Outstanding, o.Unchecked = getOptional[jsonapi.Outstanding](v, "/v1/outstanding", revisions, params{"stream": stream})

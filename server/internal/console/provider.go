@@ -38,7 +38,7 @@ func (v *visit) findLogin(issuer string) (login, error) {
 			return l, nil
 		}
 	}
-	return login{}, firn.Errorf(firn.ErrUnauthenticated, "this node does not offer that provider; give all nodes the same issuers file")
+	return login{}, firn.Errorf(firn.ErrUnauthenticated, "this node does not offer that provider; use the same issuers file on all nodes")
 }
 
 // Start returns where a sign-in begins. It is the console's only absolute link: the attempt's cookie
@@ -107,7 +107,7 @@ func finishLogin(v *visit) (answer, error) {
 	}{a.next, strings.HasPrefix(a.next, "download?")}}, nil
 }
 
-var errNoAttempt = errors.New("this sign-in was not begun in this browser, is already over, or has taken too long; sign in again")
+var errNoAttempt = errors.New("this sign-in was started in another browser, is already complete, or has expired; sign in again")
 
 func (v *visit) acceptCallback(a attempt) error {
 	l, err := v.findLogin(a.Issuer)

@@ -104,7 +104,7 @@ func signInAgain(v *visit, l rememberedLogin, refusal error) answer {
 	return redirect(l.Start(next))
 }
 
-var errSignInEnded = errors.New("your sign-in has ended")
+var errSignInEnded = errors.New("your session has ended")
 
 // interruptedPage keeps a request that cannot be taken to the provider and back. The viewer signs in
 // in another tab, and then sends it again from this page.

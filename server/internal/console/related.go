@@ -32,5 +32,5 @@ func showRelated(v *visit) (answer, error) {
 		}
 		return page{template: "related", data: r, Title: by.title}, err
 	}
-	return nil, firn.Errorf(firn.ErrInvalid, "the address names no correlation, causation, tag or id; use the search box")
+	return nil, firn.Errorf(firn.ErrInvalid, "the URL requires a correlation, causation, tag or id; use the search box")
 }

@@ -72,7 +72,7 @@ func showSchedule(v *visit) (answer, error) {
 func readSchedule(v *visit) (*scheduleView, error) {
 	key := v.param("key")
 	if key == "" {
-		return nil, firn.Errorf(firn.ErrInvalid, "the address names no schedule; choose one from the list of schedules")
+		return nil, firn.Errorf(firn.ErrInvalid, "the URL requires a schedule; choose one from the list of schedules")
 	}
 	route := link("/v1/schedule", params{"key": key})
 	s, err := get[scheduleView](v, route)

@@ -40,7 +40,7 @@ func showSlowQueries(v *visit) (answer, error) {
 			return nil, err
 		}
 		if err != nil {
-			p.Missing = append(p.Missing, fmt.Sprintf("Node %s cannot be asked (%v)", n.ID, err))
+			p.Missing = append(p.Missing, fmt.Sprintf("Node %s cannot be queried (%v)", n.ID, err))
 			continue
 		}
 		p.add(&list)

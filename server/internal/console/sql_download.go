@@ -79,7 +79,7 @@ func askAgain(v *visit, a *sqlAddress) (*jsonapi.SQLResult, error) {
 	}
 	position, err := strconv.ParseUint(v.param("position"), 10, 64)
 	if err != nil {
-		return nil, firn.Errorf(firn.ErrInvalid, "%.40q is no position", v.param("position"))
+		return nil, firn.Errorf(firn.ErrInvalid, "%.40q is not a valid position", v.param("position"))
 	}
 	shown, digest := firn.Position(position), v.param("rows")
 	// Without an event in between, only the clock or random() can have changed the rows.
@@ -116,7 +116,7 @@ func encodeJSON(r *jsonapi.SQLResult) ([]byte, error) {
 		}
 		line = o.Bytes()
 		if out = append(append(out, '\n'), line...); len(out) > jsonBytesMax {
-			return nil, firn.Errorf(firn.ErrTooLarge, "with the names of its columns in every row, the result has over %d MiB as JSON; download it as CSV, or shorten the names with AS", jsonBytesMax>>20)
+			return nil, firn.Errorf(firn.ErrTooLarge, "the result exceeds %d MiB as JSON, which repeats the column names in every row; download it as CSV, or shorten the names with AS", jsonBytesMax>>20)
 		}
 	}
 	return append(out, "\n]\n"...), nil

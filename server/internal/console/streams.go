@@ -112,7 +112,7 @@ func (l *streamList) readNames(v *visit) error {
 		slices.SortStableFunc(found.Streams, func(a, b jsonapi.Stream) int { return b.LastTime.Compare(a.LastTime) })
 		skip, err := strconv.ParseUint(cmp.Or(v.param("skip"), "0"), 10, 16)
 		if err != nil {
-			return firn.Errorf(firn.ErrInvalid, "skip=%.20s is not a number of streams; leave it out", v.param("skip"))
+			return firn.Errorf(firn.ErrInvalid, "skip=%.20s is not a valid number of streams; omit it", v.param("skip"))
 		}
 		if shown = found.Streams[min(int(skip), len(found.Streams)):]; len(shown) > streamsPerPage {
 			shown, l.Next = shown[:streamsPerPage], l.link(params{"skip": skip + streamsPerPage})

@@ -33,7 +33,7 @@ func (v *visit) trends(cluster *jsonapi.Cluster, end time.Time) *clusterTrends {
 	var asking sync.WaitGroup
 	for i, n := range cluster.Nodes {
 		if !n.Up && n.ID != cluster.Node {
-			errs[i] = errors.New("it does not answer")
+			errs[i] = errors.New("it is not responding")
 			continue
 		}
 		asking.Go(func() {

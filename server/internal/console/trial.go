@@ -72,7 +72,7 @@ func viewTrial(c *jsonapi.ViewCheck) *trial {
 	}
 	t.Notes = append(t.Notes, c.Notes...)
 	if !c.Complete {
-		t.Notes = append(t.Notes, "the trial ended before the last event")
+		t.Notes = append(t.Notes, "the dry run stopped before the last event")
 	}
 	return t
 }

@@ -126,7 +126,7 @@ func call[T any](v *visit, method, target string, body []byte) (result T, err er
 	}
 	var problem jsonapi.Problem
 	if json.Unmarshal(w.Bytes(), &problem) != nil || problem.Detail == "" {
-		return result, firn.Errorf(firn.ErrInternal, "%s %s was answered with status %d", method, r.URL.Path, w.status)
+		return result, firn.Errorf(firn.ErrInternal, "%s %s returned status %d", method, r.URL.Path, w.status)
 	}
 	if err = problem.Err(); isAny(err, firn.ErrUnauthenticated) {
 		v.refusal.Store(new(err))

@@ -82,7 +82,7 @@ func New(o Options) *Checker {
 	return c
 }
 
-var errClosed = firn.Errorf(firn.ErrUnavailable, "this node is stopping or being set up from an image; nothing was done, try again")
+var errClosed = firn.Errorf(firn.ErrUnavailable, "this node is stopping or installing a full copy of the store; nothing was stored, try again")
 
 // Close ends loads and evaluations. Requests that are not proposed yet get an ErrUnavailable.
 func (c *Checker) Close() {
@@ -127,7 +127,7 @@ func (c *Checker) Propose(ctx context.Context, item command.Item) (command.Resul
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if r.maybeApplied {
-		return command.Result{}, firn.Errorf(firn.ErrUnknown, "the caller's time ran out while the append was on its way (%v); it may have been done: repeat it with the same ids", ctx.Err())
+		return command.Result{}, firn.Errorf(firn.ErrUnknown, "the request timed out while the append was in progress (%v); it may have been stored, so retry it with the same ids", ctx.Err())
 	}
 	return command.Result{}, unsent(ctx)
 }
@@ -190,7 +190,7 @@ func (c *Checker) submit(r *request) {
 // unsent returns the error for a caller whose context has ended before anything was done.
 func unsent(ctx context.Context) error {
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return firn.Errorf(firn.ErrTimeout, "the caller's time ran out before the append's constraints were checked; nothing was done")
+		return firn.Errorf(firn.ErrTimeout, "the request timed out before the append's constraints were checked; nothing was stored")
 	}
 	return ctx.Err()
 }

@@ -23,7 +23,7 @@ const (
 // park lets a request wait for a stream's load, without holding up its other streams. It needs Checker.mu.
 func (c *Checker) park(r *request, s *stream) {
 	if c.loads >= loadsMax && s.loadBegan.IsZero() {
-		r.fail(firn.Errorf(firn.ErrBusy, "the states of %d streams are being loaded for their constraints, which is the limit; nothing was done, try again", c.loads))
+		r.fail(firn.Errorf(firn.ErrBusy, "the states of %d streams are already being loaded to check constraints, which is the limit; nothing was stored, try again", c.loads))
 		return
 	}
 	s.parked = append(s.parked, r)
@@ -72,7 +72,7 @@ func (c *Checker) load(name string) (loaded state, err error) {
 			return loaded, err
 		}
 	}
-	return loaded, firn.Errorf(firn.ErrBusy, "events of the stream %q keep being removed while its state is loaded for its constraints; nothing was done, try again", name)
+	return loaded, firn.Errorf(firn.ErrBusy, "events of the stream %q kept being removed while its state was loaded to check constraints; nothing was stored, try again", name)
 }
 
 func isEmpty(err error) bool {
@@ -118,7 +118,7 @@ func (c *Checker) endLoad(s *stream, forgotten int, loaded state, err error) (fa
 	if c.ctx.Err() != nil {
 		err = errClosed
 	} else if most := 2 * c.o.StateBytes; err == nil && c.stateBytes+cap(loaded.json) > most {
-		err = firn.Errorf(firn.ErrBusy, "the states of the streams that appends are waiting for take more than %d bytes; nothing was done. Try again, or append to fewer such streams at once", most)
+		err = firn.Errorf(firn.ErrBusy, "the stream states needed by waiting appends exceed %d bytes; nothing was stored. Try again, or append to fewer streams with constraints at once", most)
 	}
 	if err != nil {
 		s.failedAt = time.Now()
@@ -141,7 +141,7 @@ func (c *Checker) giveUp(r *request, s *stream) {
 	i := slices.Index(s.parked, r)
 	if i >= 0 {
 		s.parked = slices.Delete(s.parked, i, i+1)
-		r.fail(firn.Errorf(firn.ErrBusy, "the state of the stream %q is still being loaded for its constraints", s.name))
+		r.fail(firn.Errorf(firn.ErrBusy, "the state of the stream %q is still being loaded to check constraints", s.name))
 		c.release(r)
 	}
 	c.mu.Unlock()

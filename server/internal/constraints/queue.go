@@ -49,7 +49,7 @@ func (c *Checker) admit(r *request) (queued bool) {
 	case c.ctx.Err() != nil:
 		r.fail(errClosed)
 	case c.requestBytes > 0 && c.requestBytes+r.bytes > requestBytesMax:
-		r.fail(firn.Errorf(firn.ErrBusy, "%d bytes of appends are waiting for the check of their constraints, the limit is %d; nothing was done, try again", c.requestBytes, requestBytesMax))
+		r.fail(firn.Errorf(firn.ErrBusy, "%d bytes of appends are waiting for constraint checks, and the limit is %d; nothing was stored, try again", c.requestBytes, requestBytesMax))
 	default:
 		c.findStreams(r)
 	}

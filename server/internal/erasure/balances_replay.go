@@ -111,7 +111,7 @@ func (r *replay) applyScheduled(ctx context.Context, e *eventPair) error {
 		return err
 	}
 	if !slices.EqualFunc(was, is, func(a, b *snapshot.Refusal) bool { return a.Constraint == b.Constraint }) {
-		return r.refuse("would change whether a scheduled event keeps the constraints")
+		return r.refuse("would change whether a scheduled event satisfies the constraints")
 	}
 	return nil
 }
@@ -185,7 +185,7 @@ func (r *replay) refuseFailure(err error, effect string) error {
 
 func (r *replay) refuse(effect string) error {
 	err := firn.Errorf(firn.ErrConflict, "nothing was erased: the fold %s has constraints, and in stream %q, erasing %s %s. "+
-		"Let the personal rules name only fields that no balance depends on, or force the erasure", r.fold.Name(), r.stream, r.cause, effect)
+		"Limit the personal rules to fields that no balance depends on, or force the erasure", r.fold.Name(), r.stream, r.cause, effect)
 	err.Stream = r.stream
 	return err
 }

@@ -143,7 +143,7 @@ func (s *steps) begin(ctx context.Context, actor string, r firn.EraseRequest) (i
 	known, err := s.Find(ctx, r.ID, nil)
 	same := known.Target() == r.Target()
 	if err == nil && !known.ID.IsZero() && !same {
-		err = firn.Errorf(firn.ErrIDReused, "the erasure %s was of another stream, subject or prefix; a new erasure needs a new id", r.ID)
+		err = firn.Errorf(firn.ErrIDReused, "the erasure id %s was already used for another stream, subject or prefix; use a new id", r.ID)
 	}
 	if err != nil || !known.ID.IsZero() {
 		return known.ID, true, err

@@ -145,15 +145,15 @@ func (t *target) hasWork(ctx context.Context, e *firn.Erasure, now time.Time) (b
 func errNothingMatches(e *firn.Erasure) error {
 	switch {
 	case e.Stream != "":
-		return firn.Errorf(firn.ErrNotFound, "there is no stream %q and no schedule for it, so nothing was erased; is the name right?", e.Stream)
+		return firn.Errorf(firn.ErrNotFound, "there is no stream %q and no schedule for it, so nothing was erased; check the name", e.Stream)
 	case len(e.Unruled) == 0:
-		return firn.Errorf(firn.ErrNotFound, "no event with the tag %q has personal fields, so nothing was erased; is the subject right?%s", e.Subject, hints(e))
+		return firn.Errorf(firn.ErrNotFound, "no event with the tag %q has personal fields, so nothing was erased; check the subject.%s", e.Subject, hints(e))
 	}
 	var types []string
 	for _, t := range e.Unruled[:min(len(e.Unruled), 10)] {
 		types = append(types, fmt.Sprintf("%q", t.Type))
 	}
-	return firn.Errorf(firn.ErrInvalid, "no rule fits the events with the tag %q, so nothing was erased; declare the personal fields of %s", e.Subject, strings.Join(types, ", "))
+	return firn.Errorf(firn.ErrInvalid, "no rule matches the events with the tag %q, so nothing was erased; declare the personal fields of %s", e.Subject, strings.Join(types, ", "))
 }
 
 // hints returns further sentences on why nothing matches.

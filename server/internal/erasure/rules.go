@@ -82,7 +82,7 @@ func CheckRecord(e *firn.Erasure) error {
 	case e.Subject == "":
 		return nil
 	case len(e.Rules) == 0:
-		return firn.Errorf(firn.ErrInvalid, "the erasure of %q has no rules, which say what fields to replace", e.Subject)
+		return firn.Errorf(firn.ErrInvalid, "the erasure of %q requires rules that specify which fields to replace", e.Subject)
 	}
 	if _, err := ParseRules(e); err != nil {
 		return firn.Errorf(firn.ErrInvalid, "the rules of the erasure of %q cannot be used: %v", e.Subject, err)

@@ -19,7 +19,7 @@ func (t *tenant) plan(ctx context.Context, e *firn.Erasure, r *firn.EraseRequest
 		return err
 	}
 	if len(t.streams) == 0 {
-		return firn.Errorf(firn.ErrNotFound, "there are no %s and no schedules for them, so nothing was erased; is the prefix right?", r.Target())
+		return firn.Errorf(firn.ErrNotFound, "there are no %s and no schedules for them, so nothing was erased; check the prefix", r.Target())
 	}
 	for _, prefix := range t.prefixes {
 		matches := t.matches(prefix)

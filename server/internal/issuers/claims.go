@@ -36,7 +36,7 @@ func onlyValue(claims *rawjson.Value, claim rawjson.Pointer, what string) (strin
 	if text, ok := textOf(v); ok && text != "" && v.Kind() != rawjson.Bool {
 		return text, nil
 	}
-	return "", refusal("the token's claim %s must name one %s, and is %s", claim, what, shown(claims.Get(claim)))
+	return "", refusal("the token's claim %s must name one %s, but is %s", claim, what, shown(claims.Get(claim)))
 }
 
 // valuesOf returns a claim's value, or the items of its list. Scopes are a list in one string

@@ -49,7 +49,7 @@ func (r *fileReader) consoleURL(n *yaml.Node) string {
 	address = strings.TrimSuffix(address, "/") + "/"
 	r.checkURL(n, address)
 	if u, err := url.Parse(address); err == nil && (!strings.HasSuffix(u.Path, "/console/") || u.RawQuery != "" || u.Fragment != "") {
-		r.Fault(n, "url is %q; give the console's address in a browser, like https://firn.example/console/", strictyaml.Clip(address))
+		r.Fault(n, "%q is not a valid url; use the console's address in a browser, like https://firn.example/console/", strictyaml.Clip(address))
 	}
 	return address
 }
@@ -60,7 +60,7 @@ func (r *fileReader) scopes(n *yaml.Node) []string {
 	all := []string{oidc.ScopeOpenID}
 	for _, scope := range r.texts(n, "scopes") {
 		if scope != "" && !validScope.MatchString(scope) {
-			r.Fault(n, "%q is no scope; give a list like [profile, groups]", strictyaml.Clip(scope))
+			r.Fault(n, "%q is not a valid scope; use a list like [profile, groups]", strictyaml.Clip(scope))
 		}
 		if !slices.Contains(all, scope) {
 			all = append(all, scope)
@@ -85,9 +85,9 @@ func (r *fileReader) parameters(n *yaml.Node) map[string]string {
 	for _, e := range r.Entries(n, "parameters") {
 		switch {
 		case slices.Contains(reservedParameters, e.Key):
-			r.Fault(e.At, "Firn decides the parameter %s itself; leave it out", e.Key)
+			r.Fault(e.At, "Firn sets the parameter %s itself; remove it", e.Key)
 		case !validParameter.MatchString(e.Key):
-			r.Fault(e.At, "%q is no name of a parameter; give a mapping like {audience: firn}", strictyaml.Clip(e.Key))
+			r.Fault(e.At, "%q is not a valid parameter name; use a mapping like {audience: firn}", strictyaml.Clip(e.Key))
 		default:
 			all[e.Key] = r.text(e.Value, "the parameter "+e.Key)
 		}

@@ -121,7 +121,7 @@ func (r *fileReader) addEntry(n *yaml.Node) {
 	shared, from := r.policy(f, cmp.Or(names...)), r.source(f)
 	for i, name := range names {
 		if name != "" && r.file.find(name) != nil {
-			r.Fault(f["issuer"], "the issuer %s is listed twice; give it one entry, with a list of audiences if need be", name)
+			r.Fault(f["issuer"], "the issuer %s is listed twice; use one entry, with a list of audiences if needed", name)
 		}
 		is := &issuer{source: from, policy: shared}
 		is.name = name
@@ -193,7 +193,7 @@ func (r *fileReader) authorities(n *yaml.Node) string {
 	if err != nil {
 		r.Fault(n, "ca: %v", err)
 	} else if !x509.NewCertPool().AppendCertsFromPEM(pem) {
-		r.Fault(n, "ca: %s has no certificate in PEM", name)
+		r.Fault(n, "ca: %s contains no PEM certificate", name)
 	}
 	return string(pem)
 }

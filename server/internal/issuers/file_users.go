@@ -12,7 +12,7 @@ import (
 func (r *fileReader) users(n *yaml.Node, issuer string) (all []mapping) {
 	for _, item := range r.list(n, "users") {
 		if last := len(all) - 1; last >= 0 && len(all[last].when) == 0 {
-			r.Fault(item, "no token gets here, because the entry before has no when and matches all; put that one last")
+			r.Fault(item, "this entry is unreachable, because the previous one has no when and matches every token; move that one to the end")
 		}
 		all = append(all, r.mapping(item, issuer))
 	}
@@ -25,7 +25,7 @@ func (r *fileReader) mapping(n *yaml.Node, issuer string) mapping {
 	m.allowsAnyone, m.allowsEmail = r.flag(f["allow-anyone"], "allow-anyone"), r.flag(f["allow-email"], "allow-email")
 	if when := f["when"]; when != nil {
 		if when.Kind == yaml.MappingNode && len(when.Content) == 0 {
-			r.Fault(when, "when is empty; name a claim, or leave it out to match every token")
+			r.Fault(when, "when is empty; add a claim, or omit when to match every token")
 		}
 		for _, e := range r.Entries(when, "when") {
 			m.when = append(m.when, r.condition(e.At, e.Value))

@@ -18,7 +18,7 @@ func (r *fileReader) fields(n *yaml.Node, what string, keys ...string) map[strin
 	found := map[string]*yaml.Node{}
 	for _, e := range r.Entries(n, what) {
 		if !slices.Contains(keys, e.Key) && !slices.Contains(keys, e.Key+"?") {
-			r.Fault(e.At, "%q is no key of %s; the keys are %s", strictyaml.Clip(e.Key), what, strings.ReplaceAll(strings.Join(keys, ", "), "?", ""))
+			r.Fault(e.At, "unknown key %q in %s; valid keys are %s", strictyaml.Clip(e.Key), what, strings.ReplaceAll(strings.Join(keys, ", "), "?", ""))
 		}
 		found[e.Key] = e.Value
 	}
@@ -37,7 +37,7 @@ func (r *fileReader) text(n *yaml.Node, what string) string {
 	}
 	text, ok := r.Text(n, what)
 	if ok && (text == "" || strings.TrimSpace(text) != text) {
-		r.Fault(n, "%s is %q; give text without blanks around it", what, strictyaml.Clip(text))
+		r.Fault(n, "%s is %q; it must be non-empty text without leading or trailing whitespace", what, strictyaml.Clip(text))
 	}
 	return text
 }
@@ -62,7 +62,7 @@ func (r *fileReader) list(n *yaml.Node, what string) []*yaml.Node {
 		return nil
 	}
 	if n.Kind == yaml.SequenceNode && len(n.Content) == 0 {
-		r.Fault(n, "%s is an empty list; give at least one", what)
+		r.Fault(n, "%s is an empty list; at least one item is required", what)
 	}
 	return r.Items(n, what)
 }
@@ -92,7 +92,7 @@ func (r *fileReader) choice(n *yaml.Node, what, one, other string) string {
 	text := r.text(n, what)
 	word := strings.ToLower(text)
 	if word != "" && word != one && word != other {
-		r.Fault(n, "%s is %q; give %s or %s", what, strictyaml.Clip(text), one, other)
+		r.Fault(n, "%s is %q; it must be %s or %s", what, strictyaml.Clip(text), one, other)
 	}
 	return word
 }

@@ -103,7 +103,7 @@ const retryEvery = 10 * time.Second
 
 // Task keeps the providers' keys up to date.
 func (s *Issuers) Task() task.Task {
-	return task.Task{Name: "issuers", Step: s.refresh, Warning: "the keys of an identity provider cannot be fetched; its tokens work only with keys that this node has fetched in the last 24 hours"}
+	return task.Task{Name: "issuers", Step: s.refresh, Warning: "cannot fetch the keys of an identity provider; its tokens work only with keys that this node fetched in the last 24 hours"}
 }
 
 func (s *Issuers) refresh(ctx context.Context) (task.Next, error) {

@@ -45,7 +45,7 @@ func readKeys(path string) (keySet, error) {
 func parseKeys(from string, text []byte) (keySet, error) {
 	var published struct{ Keys []json.RawMessage }
 	if json.Unmarshal(text, &published) != nil || published.Keys == nil {
-		return keySet{}, fmt.Errorf(`%s is no JSON Web Key Set, which begins with {"keys": […`, from)
+		return keySet{}, fmt.Errorf(`%s is not a JSON Web Key Set, which begins with {"keys": […`, from)
 	}
 	set := keySet{keys: []signingKey{}, skipped: map[string]string{}}
 	var reasons strings.Builder

@@ -99,13 +99,13 @@ func HasExpired(token string, now time.Time) bool {
 func (a Attempt) checkCallback(callback url.Values) error {
 	switch {
 	case a.State == "" || callback.Get("state") != a.State:
-		return refusal("the provider's answer belongs to another sign-in")
+		return refusal("the provider's response belongs to another sign-in")
 	case callback.Has("iss") && callback.Get("iss") != a.Issuer && !nameMatches(a.Issuer, callback.Get("iss")): // RFC 9207
-		return refusal("the answer comes from the issuer %.200q, but the sign-in began at %.200q", callback.Get("iss"), a.Issuer)
+		return refusal("the response came from the issuer %.200q, but the sign-in began at %.200q", callback.Get("iss"), a.Issuer)
 	case callback.Has("error"):
-		return refusal("the provider has refused the sign-in: %.300q", errorText(callback.Get("error"), callback.Get("error_description")))
+		return refusal("the provider refused the sign-in: %.300q", errorText(callback.Get("error"), callback.Get("error_description")))
 	case callback.Get("code") == "":
-		return refusal("the provider's answer has no code; allow the authorization code flow for the console's client")
+		return refusal("the provider's response has no code; allow the authorization code flow for the console's client")
 	}
 	return nil
 }
@@ -117,7 +117,7 @@ func errorText(code, description string) string {
 func (s *Issuers) loginClient(ctx context.Context, name string) (*issuer, *oauth2.Config, error) {
 	is := s.file.Load().find(name)
 	if is == nil || is.console == nil {
-		return nil, nil, refusal("this node's issuers file has no console for that provider; give all nodes the same file")
+		return nil, nil, refusal("this node's issuers file has no console entry for that provider; use the same file on all nodes")
 	}
 	endpoint, err := is.provider.loginEndpoint(ctx)
 	if err != nil {
@@ -143,7 +143,7 @@ func (p *provider) loginEndpoint(ctx context.Context) (oauth2.Endpoint, error) {
 	case endpoint == nil:
 		return oauth2.Endpoint{}, firn.Errorf(firn.ErrUnavailable, "this node cannot reach the provider %s; try again. The node's log and firn status have the cause", p.name)
 	case endpoint.AuthURL == "" || endpoint.TokenURL == "":
-		return oauth2.Endpoint{}, refusal("the provider %s offers no sign-in for browsers: its discovery lacks authorization_endpoint or token_endpoint", p.name)
+		return oauth2.Endpoint{}, refusal("the provider %s does not support browser sign-in: its discovery document lacks authorization_endpoint or token_endpoint", p.name)
 	default:
 		return *endpoint, nil
 	}
@@ -164,14 +164,14 @@ func explainExchange(err error, secrets ...string) error {
 	case !answered:
 		return firn.Errorf(firn.ErrUnavailable, "this node cannot get a token from the provider: %.300s", hide(err.Error()))
 	case answer.ErrorCode == "" || answer.Response.StatusCode >= http.StatusInternalServerError:
-		return firn.Errorf(firn.ErrUnavailable, "this node cannot get a token from the provider, which answers with status %d", answer.Response.StatusCode)
+		return firn.Errorf(firn.ErrUnavailable, "this node cannot get a token from the provider, which responded with status %d", answer.Response.StatusCode)
 	}
-	return refusal("the provider has refused to issue a token: %.300q", hide(errorText(answer.ErrorCode, answer.ErrorDescription)))
+	return refusal("the provider refused to issue a token: %.300q", hide(errorText(answer.ErrorCode, answer.ErrorDescription)))
 }
 
 func (is *issuer) verifyIDToken(ctx context.Context, text, nonce string) error {
 	if text == "" {
-		return refusal("the provider has sent no ID token; allow the scope openid for the client %s", is.console.id)
+		return refusal("the provider sent no ID token; allow the scope openid for the client %s", is.console.id)
 	}
 	p, err := parse(text, is.provider.owner.now())
 	if err != nil { // the verifier's text could quote a malformed token

@@ -67,7 +67,7 @@ func (p *provider) tryKeys(token *parsed) ([]byte, error) {
 			}
 		}
 		if header.KeyID != "" {
-			err = refusal("the token's signature is wrong: the key %.80q of %s does not verify it with the algorithm %s", header.KeyID, p.name, header.Algorithm)
+			err = refusal("the token's signature is invalid: the key %.80q of %s does not verify it with the algorithm %s", header.KeyID, p.name, header.Algorithm)
 		}
 	}
 	return nil, err

@@ -77,9 +77,9 @@ func (s *source) discover(ctx context.Context, client *http.Client) (_ *oauth2.E
 	case json.Unmarshal(text, &document) != nil:
 		return nil, "", fmt.Errorf("discovery: %s is not a discovery document in JSON; check issuer and discovery in the issuers file", s.discovery)
 	case document.IssuerURL != s.discoveredName:
-		return nil, "", fmt.Errorf("discovery: the provider's name %.200q did not match %q; give the provider's name as issuer in the issuers file", document.IssuerURL, s.discoveredName)
+		return nil, "", fmt.Errorf("discovery: the provider's name %.200q did not match %q; set issuer to the provider's name in the issuers file", document.IssuerURL, s.discoveredName)
 	case !isURL(document.JWKSURL):
-		return nil, "", fmt.Errorf("discovery: jwks_uri is %.100q; give keys in the issuers file", document.JWKSURL)
+		return nil, "", fmt.Errorf("discovery: jwks_uri is %.100q; set keys in the issuers file", document.JWKSURL)
 	}
 	endpoint := &oauth2.Endpoint{}
 	if document.TokenURL != "" { // Amazon EKS has none, and a URN as its authorization_endpoint
@@ -114,7 +114,7 @@ func (s *source) get(ctx context.Context, client *http.Client, address string) (
 	if err != nil {
 		return nil, err
 	}
-	remedy := "if it needs credentials, as Kubernetes does, set token-file in the issuers file, or give keys as a file"
+	remedy := "if it needs credentials, as Kubernetes does, set token-file in the issuers file, or set keys to a file"
 	if s.tokenFile != "" && s.namesOriginOf(request.URL) {
 		token, err := readSecret(s.tokenFile, "token-file") // Kubernetes replaces it about every hour
 		if err != nil {
@@ -123,7 +123,7 @@ func (s *source) get(ctx context.Context, client *http.Client, address string) (
 		request.Header.Set("Authorization", "Bearer "+token)
 		remedy = "check that the token in token-file is valid there, and may read it"
 	} else if s.tokenFile != "" {
-		remedy = "the token in token-file is sent only to hosts that the issuers file names, so give this URL as keys"
+		remedy = "the token in token-file is sent only to hosts that the issuers file names, so set keys to this URL"
 	}
 	answer, err := client.Do(request)
 	if err != nil {
@@ -137,7 +137,7 @@ func (s *source) get(ctx context.Context, client *http.Client, address string) (
 	if answer.StatusCode == http.StatusOK {
 		return text, nil
 	}
-	failure := fmt.Sprintf("%s was answered with status %d", address, answer.StatusCode)
+	failure := fmt.Sprintf("%s responded with status %d", address, answer.StatusCode)
 	if len(text) > 0 && s.tokenFile == "" { // it could quote the token
 		failure += fmt.Sprintf(": %.300q", strings.Join(strings.Fields(string(text)), " "))
 	}
@@ -162,7 +162,7 @@ func isURL(text string) bool { return strings.Contains(text, "://") }
 func checkURL(address string) error {
 	u, err := url.Parse(address)
 	if err != nil || u.Host == "" || u.User != nil || u.Scheme != "https" && u.Scheme != "http" {
-		return fmt.Errorf("%.100q is no address like https://login.example/realms/shop", address)
+		return fmt.Errorf("%.100q is not a valid URL; use one like https://login.example/realms/shop", address)
 	}
 	if host := u.Hostname(); u.Scheme == "http" && host != "localhost" && !net.ParseIP(host).IsLoopback() {
 		return fmt.Errorf("%.100q is plain HTTP, which is allowed only on loopback; use https://", address)
@@ -180,7 +180,7 @@ func (s *source) newClient() *http.Client {
 	return &http.Client{
 		Transport: boundedTransport{transport}, Timeout: fetchTime,
 		CheckRedirect: func(*http.Request, []*http.Request) error {
-			return errors.New("the provider redirects to this address, and Firn follows no redirect")
+			return errors.New("the provider redirects to this address, but Firn does not follow redirects")
 		},
 	}
 }

@@ -36,18 +36,18 @@ type parsed struct {
 
 func parse(token string, presented time.Time) (*parsed, error) {
 	if len(token) > TokenBytesMax {
-		return nil, refusal("the token has %d bytes; at most %d are allowed, so have the provider put fewer claims into it", len(token), TokenBytesMax)
+		return nil, refusal("the token is %d bytes; the limit is %d, so configure the provider to include fewer claims", len(token), TokenBytesMax)
 	}
 	signed, err := jose.ParseSignedCompact(token, algorithms)
 	if wrong, ok := errors.AsType[*jose.ErrUnexpectedSignatureAlgorithm](err); ok {
 		return nil, refusal("the token's algorithm is %.20q; the accepted ones are %v", wrong.Got, algorithms)
 	}
 	if err != nil { // the library's text may quote the token
-		return nil, refusal("the token is malformed: it is no signed JWT, which is three parts in base64url with dots between them")
+		return nil, refusal("the token is malformed: it is not a signed JWT (three base64url parts separated by dots)")
 	}
 	p := &parsed{signed: signed, header: &signed.Signatures[0].Header, issued: presented}
 	if josejson.Unmarshal(signed.UnsafePayloadWithoutVerification(), &p.claims) != nil {
-		return nil, refusal("the token is malformed: its claims are no JSON object, one is repeated, or one of iss, sub, aud, exp, nbf, iat and jti has the wrong type")
+		return nil, refusal("the token is malformed: its claims are not a JSON object, a claim is duplicated, or one of iss, sub, aud, exp, nbf, iat and jti has the wrong type")
 	}
 	if p.claims.Expiry == nil {
 		return nil, refusal("the token has no claim exp, so it would never expire")
@@ -114,7 +114,7 @@ func (p *policy) checkAudience(claims *rawjson.Value) error {
 	case overlap(got, p.audiences):
 		return nil
 	case p.audienceClaim.String() != defaultAudience.String():
-		return refusal("the token's claim %s, which has its audience, is %s; this node accepts %q, so send an access token with that", p.audienceClaim, shown(claims.Get(p.audienceClaim)), p.audiences)
+		return refusal("the token's audience claim %s is %s; this node accepts %q, so send an access token with that audience", p.audienceClaim, shown(claims.Get(p.audienceClaim)), p.audiences)
 	case got == nil && claims.Get(clientID) != nil:
 		return refusal("the token's audience is []; this node accepts %q. If the provider names only the client, as Cognito does, set audience-claim: /client_id in the issuers file", p.audiences)
 	}

@@ -49,7 +49,7 @@ type check struct {
 // first write.
 func (t *transaction) addRecords(m *pb.AppendRecordsRequest) ([]check, error) {
 	if len(m.Records) == 0 {
-		return nil, invalid("the append has no records; give at least one")
+		return nil, invalid("the append has no records; at least one is required")
 	}
 	checks, byStream := make([]check, len(m.Checks)), map[string]*check{}
 	for i, c := range m.Checks {
@@ -59,7 +59,7 @@ func (t *transaction) addRecords(m *pb.AppendRecordsRequest) ([]check, error) {
 			return nil, err
 		}
 		if byStream[stream] != nil {
-			return nil, invalid("the stream %.64q has two checks; give it one", stream)
+			return nil, invalid("the stream %.64q has two checks; only one is allowed", stream)
 		}
 		checks[i], byStream[stream] = check{stream: stream, expect: expect}, &checks[i]
 	}
@@ -103,7 +103,7 @@ func (t *transaction) addRecord(r *pb.AppendRecord) (err error) {
 	}
 	format, ok := formatNames[r.Schema.GetFormat()]
 	if !ok {
-		return invalid("the record %s has the format %v; give JSON, Protobuf, Avro or bytes", id, r.Schema.GetFormat())
+		return invalid("the record %s has the unsupported format %v; use JSON, Protobuf, Avro or bytes", id, r.Schema.GetFormat())
 	}
 	properties := map[string]any{}
 	for name, value := range r.Properties {

@@ -43,5 +43,5 @@ func parseAuthorization(header string) (user, token string, err error) {
 			return user, token, nil
 		}
 	}
-	return "", "", firn.Errorf(firn.ErrUnauthenticated, "the credentials are malformed; give a user's name and token (Basic), or a token (Bearer)")
+	return "", "", firn.Errorf(firn.ErrUnauthenticated, "the credentials are malformed; send a user name and token (Basic), or a token (Bearer)")
 }

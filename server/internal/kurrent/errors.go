@@ -41,7 +41,7 @@ var codeOfKind = map[firn.Kind]codes.Code{
 	firn.ErrDamaged: codes.DataLoss, firn.ErrInternal: codes.Internal,
 }
 
-var errStopping = firn.Errorf(firn.ErrUnavailable, "this node is stopping; ask another node, or this one later")
+var errStopping = firn.Errorf(firn.ErrUnavailable, "this node is stopping; use another node, or try again later")
 
 // status returns the gRPC status for the error of a call, and sets its trailers.
 func (d *Door) status(ctx context.Context, method string, err error) error {

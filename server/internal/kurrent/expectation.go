@@ -44,7 +44,7 @@ func parseState(n int64) (firn.Expectation, error) {
 	case n == stateExists:
 		return firn.Exists, nil
 	}
-	return firn.Any, invalid("the expected revision is %d; give a revision, -1 (no stream), -2 (any) or -4 (exists)", n)
+	return firn.Any, invalid("%d is not a valid expected revision; use a revision, -1 (no stream), -2 (any) or -4 (exists)", n)
 }
 
 func parseWriteOptions(o *pb.WriteOptions) (stream string, expect firn.Expectation, err error) {
@@ -60,7 +60,7 @@ func parseWriteOptions(o *pb.WriteOptions) (stream string, expect firn.Expectati
 	case o.StreamExists != nil:
 		expect = firn.Exists
 	case o.Any == nil:
-		err = invalid("the request for stream %.64q has no expected revision; give one, or any", stream)
+		err = invalid("the request for stream %.64q requires an expected revision, or any", stream)
 	}
 	return stream, expect, err
 }

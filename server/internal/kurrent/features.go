@@ -52,10 +52,10 @@ func (s features) GetSupportedMethods(context.Context, *pb.Empty) (*pb.Supported
 // alternatives says what to use in place of the missing methods of a service.
 var alternatives = map[string]string{
 	projectionspb.Projections_ServiceDesc.ServiceName: "the system projections always run, and Firn's folds and subscriptions do the work of custom ones: " + docs + "guides/kurrentdb.md#projections",
-	userspb.Users_ServiceDesc.ServiceName:             "users have tokens, not chosen passwords; manage them with firn user, and give the token as the password",
+	userspb.Users_ServiceDesc.ServiceName:             "users have tokens instead of passwords; manage them with firn user, and use the token as the password",
 	pb.Operations_ServiceDesc.ServiceName:             "stop a node with SIGTERM, and choose the leader with firn cluster transfer",
 
-	persistentpb.PersistentSubscriptions_ServiceDesc.ServiceName: "give up parked events with firn group drop",
+	persistentpb.PersistentSubscriptions_ServiceDesc.ServiceName: "discard parked events with firn group drop",
 	"kurrentdb.protocol.registry.v2.SchemaRegistryService":       "define JSON Schemas with firn schema create: " + docs + "guides/upcasters.md",
 	"kurrentdb.protocol.v2.indexes.IndexesService":               "read the views $ce-…, $et-… and $bc-…, or build a read model: " + docs + "guides/read-models.md",
 	"kurrent.client.redaction.Redaction":                         "see how data is erased: " + docs + "guides/erasing-data.md",
@@ -68,5 +68,5 @@ func unimplemented(_ any, call grpc.ServerStream) error {
 	if !ok {
 		instead = "see what to use instead: " + docs + "reference/kurrentdb.md#calls"
 	}
-	return firn.Errorf(firn.ErrUnsupported, fixedtext.ServerIsFirn+", which does not have %.200s; %s", method, instead)
+	return firn.Errorf(firn.ErrUnsupported, fixedtext.ServerIsFirn+", which does not support %.200s; %s", method, instead)
 }

@@ -42,7 +42,7 @@ type filter struct {
 func newFilter(o filterOptions) (*filter, error) {
 	switch {
 	case len(o.Prefixes) > prefixesMax:
-		return nil, invalid("a filter with %d prefixes; at most %d are allowed", len(o.Prefixes), prefixesMax)
+		return nil, invalid("the filter has %d prefixes; the limit is %d", len(o.Prefixes), prefixesMax)
 	case len(o.Prefixes) > 0:
 		return &filter{byStream: o.ByStream, listed: nameList{prefixes: o.Prefixes}}, nil
 	case o.Regex == "":

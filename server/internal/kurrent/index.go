@@ -20,7 +20,7 @@ func indexOf(o filterOptions) (*index, error) {
 		return nil, nil
 	}
 	if len(o.Prefixes) > 1 {
-		return nil, invalid("a filter with an index among its %d prefixes; read an index alone", len(o.Prefixes))
+		return nil, invalid("the filter has an index among its %d prefixes; an index must be the only prefix", len(o.Prefixes))
 	}
 	name := o.Prefixes[0]
 	switch kind, key, _ := strings.Cut(strings.TrimPrefix(name, indexPrefix), "-"); {

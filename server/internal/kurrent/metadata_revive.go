@@ -25,7 +25,7 @@ func (d *Door) recordRevivals(ctx context.Context, done *firn.Appended) {
 			err = d.recordRevivalOf(ctx, w.Stream)
 		}
 		if err != nil {
-			d.o.Logger.Debug("a stream's metadata does not say that it began again", "stream", w.Stream, "error", err)
+			d.o.Logger.Debug("could not record in a stream's metadata that it was recreated", "stream", w.Stream, "error", err)
 		}
 	}
 }

@@ -22,7 +22,7 @@ func describedBy(metastream string) (stream string, ok bool) {
 func (d *Door) setMetadata(ctx context.Context, w *command.Write) (*pb.Success, error) {
 	name := string(w.Stream)
 	if len(w.Records) != 1 {
-		return nil, invalid("%d events for the stream %.64q; metadata is set with one event at a time", len(w.Records), name)
+		return nil, invalid("the append has %d events for the stream %.64q; set metadata with one event at a time", len(w.Records), name)
 	}
 	draft, err := record.ParseDraft(w.Records[0])
 	if err != nil {

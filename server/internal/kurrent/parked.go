@@ -109,7 +109,7 @@ func (r *reader) sendParked(ctx context.Context, def *definition, parked *firn.P
 // up all parked events.
 func (d *Door) dropParked(ctx context.Context, name string, expect firn.Expectation) (*pb.DeleteResp, error) {
 	if expect != firn.Any {
-		return nil, unsupported("a stream of parked events is deleted only with any revision expected; give up single events with firn group drop")
+		return nil, unsupported("a stream of parked events can be deleted only with the expected revision any; discard individual events with firn group drop")
 	}
 	def, err := d.parkedOwner(ctx, name)
 	if err != nil {

@@ -99,7 +99,7 @@ func (s persistent) ReplayParked(ctx context.Context, m *persistentpb.ReplayPark
 	}
 	name, left := info.Group.Name, m.Options.GetStopAt()
 	if left < 0 {
-		return nil, invalid("stop at %d; give the number of parked events to replay", left)
+		return nil, invalid("cannot stop at %d; use the number of parked events to replay", left)
 	}
 	if m.Options.StopAt == nil || uint64(left) >= info.Parked {
 		_, err := s.guard.Replay(ctx, name, firn.ParkedSelection{All: true})

@@ -87,7 +87,7 @@ type definition struct {
 func parseDefinition(o *persistentpb.CreateReq_Options) (definition, error) {
 	s := o.GetSettings()
 	if s == nil {
-		return definition{}, invalid("the subscription has no settings; give them")
+		return definition{}, invalid("the subscription's settings are required")
 	}
 	def := definition{
 		subscriptionID: subscriptionID{allName, o.GroupName}, Filter: parseFilter(o.All.GetFilter()),
@@ -108,10 +108,10 @@ func parseDefinition(o *persistentpb.CreateReq_Options) (definition, error) {
 		def.Start = startAtEnd
 	}
 	if def.Group == "" || len(def.Group) > firn.StreamNameBytesMax {
-		return def, invalid("the group's name has %d bytes; give it 1 to %d", len(def.Group), firn.StreamNameBytesMax)
+		return def, invalid("the group name is %d bytes; it must be 1 to %d", len(def.Group), firn.StreamNameBytesMax)
 	}
 	if _, known := strategies[def.Strategy]; !known {
-		return def, invalid("the consumer strategy %.40q; give RoundRobin, DispatchToSingle, Pinned or PinnedByCorrelation", def.Strategy)
+		return def, invalid("the consumer strategy %.40q is not supported; use RoundRobin, DispatchToSingle, Pinned or PinnedByCorrelation", def.Strategy)
 	}
 	return def, nil
 }

@@ -23,7 +23,7 @@ func (s persistent) Read(call persistentpb.PersistentSubscriptions_ReadServer) e
 	}
 	o := m.GetOptions()
 	if o.GetBufferSize() < 1 {
-		return invalid("the buffer size is %d; begin with options that give 1 or more", o.GetBufferSize())
+		return invalid("the buffer size is %d; the first message must have options with a buffer size of at least 1", o.GetBufferSize())
 	}
 	ctx, end := context.WithCancelCause(call.Context())
 	defer end(nil)
@@ -126,7 +126,7 @@ func (c *consumer) receive(call persistentpb.PersistentSubscriptions_ReadServer)
 		uuids, outcome := m.Ack.GetIds(), firn.Ack
 		if m.Nack != nil {
 			if uuids, outcome = m.Nack.Ids, outcomes[m.Nack.Action]; outcome == 0 {
-				return c.def.dropped("was left by a nack with the action " + m.Nack.Action.String())
+				return c.def.dropped("was dropped by a nack with the action " + m.Nack.Action.String())
 			}
 		}
 		ids := make([]firn.ID, len(uuids))

@@ -65,7 +65,7 @@ func (t positions) Stored(shown uint64) (firn.Position, error) {
 		}
 		gap := firn.Position(gapAfter(f))
 		if p-f.After <= gap {
-			return 0, firn.Errorf(firn.ErrOtherHistory, "the position %d is of events that were lost when this store was restored to position %d; what was built from them must be built again",
+			return 0, firn.Errorf(firn.ErrOtherHistory, "the position %d refers to events that were lost when this store was restored to position %d; rebuild anything derived from them",
 				shown, t.Shown(f.After))
 		}
 		p -= gap

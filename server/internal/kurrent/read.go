@@ -49,13 +49,13 @@ func (r *reader) open(ctx context.Context) (err error) {
 	o := r.options
 	switch {
 	case (o.GetStream() == nil) == (o.GetAll() == nil):
-		return invalid("a read names either a stream or $all")
+		return invalid("a read must specify either a stream or $all")
 	case (o.Count == nil) == (o.Subscription == nil):
-		return invalid("a read has either a count or is a subscription")
+		return invalid("a read must either have a count or be a subscription")
 	case o.Stream != nil && o.Filter != nil:
-		return invalid("a filter is for $all, not for one stream")
+		return invalid("filters are supported only on $all, not on a single stream")
 	case o.Subscription != nil && r.backwards():
-		return invalid("a subscription goes forwards; to go backwards, read")
+		return invalid("a subscription cannot run backwards; use a read instead")
 	}
 	if r.head, _, err = r.door.guard.Head(ctx, firn.Consistency{}); err != nil {
 		return err
@@ -162,7 +162,7 @@ func (r *reader) firstPoint() (firn.Point, error) {
 }
 
 func (r *reader) errAfterHead() error {
-	return firn.Errorf(firn.ErrOtherHistory, "the position %d is not of this store, which ends at %d; what was built from another store, or before a restore, must be built again",
+	return firn.Errorf(firn.ErrOtherHistory, "the position %d is not in this store, which ends at %d; rebuild anything that was derived from another store, or before a restore",
 		r.from, r.positions.Shown(r.head))
 }
 

@@ -36,7 +36,7 @@ const (
 
 func compileRegex(text string) (*nameRegex, error) {
 	if len(text) > regexBytesMax {
-		return nil, invalid("a regular expression of %d bytes; at most %d are allowed", len(text), regexBytesMax)
+		return nil, invalid("the regular expression is %d bytes; the limit is %d", len(text), regexBytesMax)
 	}
 	whole, err := compileDotNet(text)
 	if err != nil {
@@ -52,7 +52,7 @@ func compileRegex(text string) (*nameRegex, error) {
 func compileDotNet(text string) (*regexp2.Regexp, error) {
 	regex, err := regexp2.Compile(text, regexp2.None)
 	if err != nil {
-		return nil, invalid("the filter is no regular expression: %.200s", err.Error())
+		return nil, invalid("the filter is not a valid regular expression: %.200s", err.Error())
 	}
 	regex.MatchTimeout = matchTimeout
 	return regex, nil

@@ -50,11 +50,11 @@ func checkStored(name string) error {
 	case "$et":
 		instead = "views have only events that clients wrote; an admin finds deletes and metadata in $all"
 	case "$bc":
-		instead = fmt.Sprintf("a correlation id has 1 to %d bytes, no control characters, and no blanks at its ends", firn.TraceBytesMax)
+		instead = fmt.Sprintf("a correlation id must be 1 to %d bytes, without control characters or leading or trailing whitespace", firn.TraceBytesMax)
 	case "$persistentsubscription":
-		instead = "of a persistent subscription only the stream …-parked can be read; its info has the checkpoint"
+		instead = "only the …-parked stream of a persistent subscription can be read; the checkpoint is in the subscription's info"
 	default:
-		instead = "see the streams named $… that it has: " + docs + "reference/kurrentdb.md#reserved-names"
+		instead = "see the supported $… streams: " + docs + "reference/kurrentdb.md#reserved-names"
 	}
 	return unsupported(fixedtext.ServerIsFirn+", which has no stream %.80q; %s", name, instead)
 }

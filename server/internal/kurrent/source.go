@@ -43,7 +43,7 @@ func streamSource(name string) (source, error) {
 	described, isMetadata := describedBy(name)
 	switch prefix, key, _ := strings.Cut(name, "-"); {
 	case name == allName:
-		return s, invalid("$all is not read by its name; use the client's call for all events")
+		return s, invalid("$all cannot be read as a named stream; use the client's call for all events")
 	case name == "$streams":
 		s.query.All, s.firstOnly = true, true
 	case name == "$users":

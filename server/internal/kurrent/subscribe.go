@@ -115,7 +115,7 @@ func (s *subscriber) checkRevision(ctx context.Context) error {
 	if s.from < uint64(next) {
 		return nil
 	}
-	return firn.Errorf(firn.ErrOtherHistory, "the stream %.64q has no revision %d, its next one is %d, and this store was restored; what was built from the lost events must be built again",
+	return firn.Errorf(firn.ErrOtherHistory, "the stream %.64q has no revision %d (its next one is %d), and this store was restored; rebuild anything derived from the lost events",
 		s.name, s.from, next)
 }
 

@@ -31,9 +31,9 @@ type sizeError struct {
 
 func (e *sizeError) Error() string {
 	if e.event.IsZero() {
-		return fmt.Sprintf("an append of more than %d %s; split it", e.max, e.unit)
+		return fmt.Sprintf("the append has more than %d %s; split it", e.max, e.unit)
 	}
-	return fmt.Sprintf("the event %s for stream %.64q has %d %s; at most %d are allowed", e.event, e.stream, e.size, e.unit, e.max)
+	return fmt.Sprintf("the event %s for stream %.64q has %d %s; the limit is %d", e.event, e.stream, e.size, e.unit, e.max)
 }
 
 // begin starts a write. Without events it is only a condition.
@@ -66,7 +66,7 @@ func (t *transaction) add(d *firn.Draft) (err error) {
 	case t.events > int(limits.AppendEvents):
 		return &sizeError{size: t.events, max: int(limits.AppendEvents), unit: "events"}
 	case all > appendingMax:
-		return firn.Errorf(firn.ErrBusy, "this node is working on %d bytes of appends; nothing was done, try again", all)
+		return firn.Errorf(firn.ErrBusy, "this node is busy with %d bytes of appends; nothing was stored, try again", all)
 	}
 	return nil
 }

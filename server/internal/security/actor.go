@@ -32,11 +32,11 @@ func (t *Table) ResolveActor(name string, ordered, now time.Time) (*Account, err
 		}
 		why = fmt.Sprintf("has changed (%v)", err)
 	case a.deniesByTenant:
-		why = "has come to stand for tenants"
+		why = "was changed to require a tenant"
 	default:
 		return a, nil
 	}
-	return nil, firn.Errorf(firn.ErrForbidden, "the user %s, who set it, %s; set it again as another user", actor.User, why)
+	return nil, firn.Errorf(firn.ErrForbidden, "the user %s, who created the schedule, %s; create it again as another user", actor.User, why)
 }
 
 // FromProvider reports whether the account is that of a caller with a provider's token.
@@ -69,7 +69,7 @@ func (t *Table) findByActor(actor access.Actor) (*Account, error) {
 	}
 	user := t.accounts[actor.User]
 	if user == nil {
-		return nil, unauthenticated("the token is valid and acts as the user %s, who is not known here; an admin adds it (firn user create %[1]s --no-token …)", actor.User)
+		return nil, unauthenticated("the token is valid, but maps to the user %s, who does not exist; an admin can create it (firn user create %[1]s --no-token …)", actor.User)
 	}
 	a, err := user.actingAs(actor)
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 
 // ErrNode is the error for a node that makes a call for users.
 func ErrNode(node string) *firn.Error {
-	return firn.Errorf(firn.ErrForbidden, "the certificate is of node %s, which may add that node to the cluster and do nothing else here; use a user's (firn cert create user NAME makes one)", node)
+	return firn.Errorf(firn.ErrForbidden, "the certificate belongs to node %s, and only permits adding that node to the cluster; use a user certificate (firn cert create user NAME)", node)
 }
 
 // Caller is who makes a call, as presented. Of a user's own token it has only the hash.

@@ -19,7 +19,7 @@ func Changed(before *User, name string, c *firn.UserChange, now time.Time) (*Use
 	if before != nil {
 		*after = *before
 	} else if c.Role == 0 && c.Roles == nil && c.Allow == nil {
-		return nil, firn.Errorf(firn.ErrInvalid, "the user %s is new, and no role or rule says what it may do", name)
+		return nil, firn.Errorf(firn.ErrInvalid, "the new user %s requires a role or a rule", name)
 	}
 	if err := after.changeRights(c); err != nil {
 		return nil, err
@@ -34,12 +34,12 @@ func Changed(before *User, name string, c *firn.UserChange, now time.Time) (*Use
 	}
 	for _, end := range []*time.Time{c.Until, &c.TokenUntil} {
 		if end != nil && expired(*end, now) {
-			return nil, firn.Errorf(firn.ErrInvalid, "the end date %s has passed: it is %s now; to lock a user out at once, suspend it", end.Format(time.RFC3339), now.Format(time.RFC3339))
+			return nil, firn.Errorf(firn.ErrInvalid, "the end date %s is in the past (the current time is %s); to lock a user out immediately, suspend it", end.Format(time.RFC3339), now.Format(time.RFC3339))
 		}
 	}
 	after.Tokens = slices.DeleteFunc(after.Tokens, func(t Token) bool { return expired(t.Until, now) })
 	if len(after.Tokens) > tokensMax {
-		return nil, firn.Errorf(firn.ErrInvalid, "the user %s would have %d valid tokens at once; at most %d are allowed: rotate without an overlap", name, len(after.Tokens), tokensMax)
+		return nil, firn.Errorf(firn.ErrInvalid, "the user %s would have %d valid tokens; the limit is %d, so rotate without an overlap", name, len(after.Tokens), tokensMax)
 	}
 	return after, nil
 }
@@ -67,11 +67,11 @@ func (u *User) changeRights(c *firn.UserChange) error {
 	set(&u.Suspended, c.Suspended)
 	switch {
 	case u.Role == firn.RoleAdmin && len(u.Streams) > 0:
-		return firn.Errorf(firn.ErrInvalid, "the user %s is to be an admin for some streams only; an admin may do everything, on every stream", u.Name)
+		return firn.Errorf(firn.ErrInvalid, "the user %s cannot be an admin for only some streams; admins have all permissions on every stream", u.Name)
 	case u.Role == firn.RoleAdmin && u.hasRules():
-		return firn.Errorf(firn.ErrInvalid, "the user %s would be an admin with rules or other roles; an admin may do everything, so remove them (--allow none --deny none)", u.Name)
+		return firn.Errorf(firn.ErrInvalid, "the user %s cannot be an admin and also have rules or other roles; admins have all permissions, so remove them (--allow none --deny none)", u.Name)
 	case u.Role == 0 && len(u.Streams) > 0:
-		return firn.Errorf(firn.ErrInvalid, "streams limit the roles read and write, and the user %s has neither; use a rule like read:%s", u.Name, u.Streams[0])
+		return firn.Errorf(firn.ErrInvalid, "a list of streams applies only to the read and write roles, and the user %s has neither; use a rule like read:%s", u.Name, u.Streams[0])
 	}
 	return nil
 }
@@ -111,7 +111,7 @@ func earlier(a, b time.Time) time.Time {
 // be revoked, can be exchanged for it.
 func (a *Account) LimitOwnChange(caller Caller, c *firn.UserChange) error {
 	if c.Token == nil || *c != (firn.UserChange{Token: c.Token, Overlap: c.Overlap, TokenUntil: c.TokenUntil}) {
-		return a.RequireAdmin("change anything about itself but its token")
+		return a.RequireAdmin("change its own settings, other than its token")
 	}
 	if len(a.Tokens) > 0 && caller.hasToken {
 		switch newest := &a.Tokens[0]; {
@@ -123,5 +123,5 @@ func (a *Account) LimitOwnChange(caller Caller, c *firn.UserChange) error {
 			return nil
 		}
 	}
-	return a.forbidden("change its token", "", "it must present its newest token for that; an admin can make a new one")
+	return a.forbidden("change its token", "", "that needs its newest token; an admin can issue a new one")
 }

@@ -31,7 +31,7 @@ func (a *Account) RequireAdmin(doing string) error {
 	if a.Admin() {
 		return nil
 	}
-	return a.forbidden(doing, "", "that needs the role admin")
+	return a.forbidden(doing, "", "that needs the admin role")
 }
 
 const adminOrAuditor = "the admin role, or the backup permission and read on every stream"
@@ -52,7 +52,7 @@ func (a *Account) lacks(right firn.Rights, doing, stream string) error {
 	case a.CoversAll(right, "") && right == firn.RightRead:
 		return a.forbidden(doing, stream, "that system stream needs "+adminOrAuditor)
 	case a.CoversAll(right, ""):
-		return a.forbidden(doing, stream, "that system stream needs the role admin")
+		return a.forbidden(doing, stream, "that system stream needs the admin role")
 	}
 	var allowed, excepted []string
 	for _, r := range a.rules.Allow {

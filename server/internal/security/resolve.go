@@ -28,7 +28,7 @@ func (t *Table) Resolve(c Caller, now time.Time) (*Account, error) {
 	case expired(a.Until, now):
 		return nil, unauthenticated("the user %s expired at %s; an admin can extend it (firn user update %[1]s --until …)", a.UserName(), a.Until.Format(time.RFC3339))
 	case t.needsTenant(a):
-		return nil, unauthenticated("the user %s stands for tenants, so it signs in only with an identity provider's token that names one", a.Name)
+		return nil, unauthenticated("the user %s has per-tenant rules; sign in with an identity provider's token that names a tenant", a.Name)
 	}
 	return a, nil
 }
@@ -44,7 +44,7 @@ func (t *Table) find(c Caller, now time.Time) (*Account, error) {
 	case t.Access == Certificates && c.presented.Certificate != "":
 		return adminNamed(c.presented.Certificate), nil
 	case t.Access == Certificates:
-		return nil, unauthenticated("this node asks for a client's certificate; give one that its CA has signed (firn cert create user NAME makes it, --tls-cert and --tls-key name the files)")
+		return nil, unauthenticated("this node requires a client certificate signed by its CA; create one with firn cert create user NAME, and pass it with --tls-cert and --tls-key")
 	case c.verified.FromProvider():
 		return t.findByActor(c.verified)
 	case t.providerToken(c) != nil:
@@ -58,9 +58,9 @@ func (t *Table) find(c Caller, now time.Time) (*Account, error) {
 	case c.presented.Certificate != "":
 		return t.findByCertificate(c.presented.Certificate, c.presented.Issued)
 	case len(t.accounts) == 0:
-		return nil, unauthenticated("this node takes users only, and there is none yet; add the first one, an admin, with the token that the node was started with (serve --admin-token-file)")
+		return nil, unauthenticated("this node requires authentication, but has no users yet; create the first admin with the token that the node was started with (serve --admin-token-file)")
 	}
-	return nil, unauthenticated("this cluster asks who you are; give a token (--token-file FILE, or FIRN_TOKEN), or a client certificate that names a user")
+	return nil, unauthenticated("this cluster requires authentication; use a token (--token-file FILE, or FIRN_TOKEN), or a user's client certificate")
 }
 
 func (t *Table) findByToken(c Caller, now time.Time) (found *Account, err error) {
@@ -70,18 +70,18 @@ func (t *Table) findByToken(c Caller, now time.Time) (found *Account, err error)
 			continue
 		}
 		if found != nil && found != h.account { // a node of an older release has accepted that
-			return nil, unauthenticated("several users have this token, so it proves nothing; an admin gives each a new one (firn user rotate NAME)")
+			return nil, unauthenticated("the token is ambiguous, because several users share it; an admin can issue a new one for each (firn user rotate NAME)")
 		}
 		found = h.account
 	}
 	if found == nil && c.isJWT && t.rules.Issuers == nil {
-		return nil, unauthenticated("the token is not known here; it looks like an identity provider's, and this node was started without --issuers")
+		return nil, unauthenticated("the token is not recognised; it looks like an identity provider's token, but this node was started without --issuers")
 	}
 	if found == nil && t.rules.Issuers != nil {
-		return nil, unauthenticated("the token is not known here, or is not good any more; an admin makes a new one (firn user rotate NAME). An identity provider's token must be a JWT, so from Google send an ID token")
+		return nil, unauthenticated("the token is unknown or no longer valid; an admin can issue a new one (firn user rotate NAME). An identity provider's token must be a JWT, so with Google, send an ID token")
 	}
 	if found == nil {
-		return nil, unauthenticated("the token is not known here, or is not good any more; an admin makes a new one (firn user rotate NAME)")
+		return nil, unauthenticated("the token is unknown or no longer valid; an admin can issue a new one (firn user rotate NAME)")
 	}
 	return found, nil
 }
@@ -89,9 +89,9 @@ func (t *Table) findByToken(c Caller, now time.Time) (found *Account, err error)
 func (t *Table) findByCertificate(name string, issued time.Time) (*Account, error) {
 	switch a := t.accounts[name]; {
 	case a == nil:
-		return nil, unauthenticated("the certificate names the user %.64q, who is not known here; an admin adds users (firn user create)", name)
+		return nil, unauthenticated("the certificate is for the user %.64q, who does not exist; an admin can create it (firn user create)", name)
 	case issued.Before(a.NameFreed.Truncate(time.Second)): // certificates count whole seconds
-		return nil, unauthenticated("the certificate was issued to an earlier user %s, who was removed at %s; make a new one (firn cert create user %[1]s --renew)", name, a.NameFreed.Format(time.RFC3339))
+		return nil, unauthenticated("the certificate was issued to an earlier user %s, who was removed at %s; create a new one (firn cert create user %[1]s --renew)", name, a.NameFreed.Format(time.RFC3339))
 	default:
 		return a, nil
 	}

@@ -36,11 +36,11 @@ const (
 func (a Access) Words() string {
 	switch a {
 	case Open:
-		return "open; there are no users, and everybody who reaches the ports may do everything, until the first user is added (firn user create NAME --role admin)"
+		return "open; there are no users, so anyone who can reach the ports has full access until the first user is created (firn user create NAME --role admin)"
 	case Certificates:
-		return "there are no users, and everybody who has a user's certificate may do everything, until the first user is added (firn user create NAME --role admin)"
+		return "there are no users, so anyone with a user certificate has full access until the first user is created (firn user create NAME --role admin)"
 	}
-	return "nobody is let in who is not a user"
+	return "only authenticated users have access"
 }
 
 // holder is a user and one of its tokens.

@@ -13,7 +13,7 @@ func (t *Table) CheckUser(name string, after *User, now time.Time) error {
 	if after != nil {
 		for _, role := range after.Roles {
 			if _, found := t.roles[role]; !found {
-				return firn.Errorf(firn.ErrInvalid, "the role %.40q does not exist; the roles are read, write, admin, and those of firn role list", role)
+				return firn.Errorf(firn.ErrInvalid, "the role %.40q does not exist; use read, write, admin, or a role from firn role list", role)
 			}
 		}
 	}
@@ -25,7 +25,7 @@ func (t *Table) CheckUser(name string, after *User, now time.Time) error {
 func (t *Table) CheckToken(name string, token Hash) error {
 	taken := slices.ContainsFunc(t.byToken[key(&token)], func(h holder) bool { return h.account.Name != name && h.token.Hash.Equal(&token) })
 	if taken || t.rules.Operator != nil && t.rules.Operator.Equal(&token) {
-		return firn.Errorf(firn.ErrInvalid, "the token for the user %s already belongs to another user or to the node's operator; make a new one (firn user token)", name)
+		return firn.Errorf(firn.ErrInvalid, "the token for the user %s already belongs to another user or to the node's operator; generate a new one (firn user token)", name)
 	}
 	return nil
 }
@@ -49,9 +49,9 @@ func (t *Table) checkAdminRemains(name string, after *User, now time.Time) error
 	case len(admins) == 0, slices.ContainsFunc(admins, func(u *User) bool { return t.permanentAdmin(u, now) }):
 		return nil
 	case slices.ContainsFunc(admins, func(u *User) bool { return !u.Extended() }):
-		return firn.Errorf(firn.ErrInvalid, "after this change of the user %s no admin would have a token, and without TLS there are no certificates to sign in with; give an admin a token", name)
+		return firn.Errorf(firn.ErrInvalid, "this change to the user %s would leave no admin with a token, and certificates cannot be used without TLS; issue a token to an admin first", name)
 	}
-	return firn.Errorf(firn.ErrInvalid, "after this change of the user %s every admin would be suspended or have an end date; keep one admin without either", name)
+	return firn.Errorf(firn.ErrInvalid, "this change to the user %s would leave every admin suspended or with an end date; keep one active admin without an end date", name)
 }
 
 func (t *Table) permanentAdmin(u *User, now time.Time) bool {
@@ -68,7 +68,7 @@ func (t *Table) CheckRoleUnused(role string) error {
 		}
 	}
 	if slices.Sort(users); len(users) > 0 {
-		return firn.Errorf(firn.ErrConflict, "the role %s is in use; first take it from %s (firn user update NAME --role …)", role, list(users))
+		return firn.Errorf(firn.ErrConflict, "the role %s is in use; first remove it from %s (firn user update NAME --role …)", role, list(users))
 	}
 	return nil
 }

@@ -103,7 +103,7 @@ func ParseUser(name string, text []byte) (*User, error) {
 	for _, t := range b.Tokens {
 		hash, bad := hex.DecodeString(t.Hash)
 		if bad != nil || len(hash) != len(Hash{}) {
-			err = firn.Errorf(firn.ErrDamaged, "a token without its hash")
+			err = firn.Errorf(firn.ErrDamaged, "a token has no hash")
 			break
 		}
 		u.Tokens = append(u.Tokens, Token{Hash(hash), fromMicros(t.Made), fromMicros(t.Until)})

@@ -53,7 +53,7 @@ func (s *Service) currentTable() (*security.Table, error) {
 // caught up; see [Joining].
 func (b *background) usersTask() task.Task {
 	f := &usersFollower{service: b.service, engine: b.replica.Engine}
-	return task.Task{Name: "users", Step: f.step, Warning: "changed users were not flushed"}
+	return task.Task{Name: "users", Step: f.step, Warning: "user changes were not flushed to disk"}
 }
 
 type usersFollower struct {

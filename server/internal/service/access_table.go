@@ -51,7 +51,7 @@ func (s *Service) updateTable(e *engine.Engine) *security.Table {
 	for _, d := range changed {
 		rules, err := firn.ParseRules(d.Body)
 		if err != nil {
-			s.options.Logger.Error("the users of a role may do nothing on this node", "role", d.Name, "error", err)
+			s.options.Logger.Error("cannot read a role; its users have no access on this node", "role", d.Name, "error", err)
 			c.RemovedRoles = append(c.RemovedRoles, d.Name)
 			continue
 		}
@@ -61,7 +61,7 @@ func (s *Service) updateTable(e *engine.Engine) *security.Table {
 	for _, d := range changed {
 		u, err := security.ParseUser(d.Name, d.Body)
 		if err != nil {
-			s.options.Logger.Error("a user may do nothing on this node", "user", d.Name, "error", err)
+			s.options.Logger.Error("cannot load a user; it has no access on this node", "user", d.Name, "error", err)
 		}
 		c.Users[d.Name] = u
 	}

@@ -219,7 +219,7 @@ func (s *Service) proposeSearched(ctx context.Context, item command.Item) (comma
 // the state of the store are made by the engine when it applies the command.
 func (s *Service) checkWrites(writes []command.Write) (events int, err error) {
 	if len(writes) == 0 {
-		return 0, firn.Errorf(firn.ErrInvalid, "an append without any write; give it at least one stream")
+		return 0, firn.Errorf(firn.ErrInvalid, "the append has no writes; at least one stream is required")
 	}
 	size := 0
 	for i := range writes {
@@ -229,7 +229,7 @@ func (s *Service) checkWrites(writes []command.Write) (events int, err error) {
 		}
 		events += len(w.Records)
 		if events > s.options.AppendEventsMax {
-			return events, firn.Errorf(firn.ErrTooLarge, "an append of more than %d events; split it", s.options.AppendEventsMax)
+			return events, firn.Errorf(firn.ErrTooLarge, "the append has more than %d events; split it", s.options.AppendEventsMax)
 		}
 		check := firn.CheckWritable
 		if len(w.Records) == 0 {
@@ -244,7 +244,7 @@ func (s *Service) checkWrites(writes []command.Write) (events int, err error) {
 		}
 		for _, b := range w.Records {
 			if size += len(b); size > s.options.AppendBytesMax {
-				return events, firn.Errorf(firn.ErrTooLarge, "an append of more than %d bytes of records; split it", s.options.AppendBytesMax)
+				return events, firn.Errorf(firn.ErrTooLarge, "the append's records exceed %d bytes; split it", s.options.AppendBytesMax)
 			}
 			if err := s.checkRecord(b, w.Lenient); err != nil {
 				return events, err
@@ -260,7 +260,7 @@ func (s *Service) checkRecord(b []byte, anyType bool) error {
 		return err
 	}
 	if payload := len(d.Data) + len(d.Metadata); payload > s.options.EventBytesMax {
-		return firn.Errorf(firn.ErrTooLarge, "an event of type %.64q has %d bytes of data and metadata; at most %d are allowed", d.Type, payload, s.options.EventBytesMax)
+		return firn.Errorf(firn.ErrTooLarge, "an event of type %.64q has %d bytes of data and metadata; the limit is %d", d.Type, payload, s.options.EventBytesMax)
 	}
 	if d.Erased {
 		return firn.Errorf(firn.ErrInvalid, "an event of type %.64q is marked as erased, which only an erasure may do", d.Type)
@@ -375,7 +375,7 @@ func (s *Service) Change(ctx context.Context, actor string, id firn.ID, stream s
 		return 0, err
 	}
 	if id.IsZero() {
-		return 0, firn.Errorf(firn.ErrInvalid, "a change to stream %.64q has no id", stream)
+		return 0, firn.Errorf(firn.ErrInvalid, "a change to stream %.64q requires an id", stream)
 	}
 	if err := s.renewSnapshots(ctx, actor, stream, life); err != nil {
 		return 0, err
@@ -394,20 +394,20 @@ func (s *Service) checkLife(stream string, life firn.Life) error {
 	switch l := life.(type) {
 	case firn.Limits:
 		if l.MaxAge < 0 || l.MaxAge%time.Microsecond != 0 {
-			return firn.Errorf(firn.ErrInvalid, "a max age of %v; give a positive duration in whole microseconds", l.MaxAge)
+			return firn.Errorf(firn.ErrInvalid, "%v is not a valid max age; use a positive duration in whole microseconds", l.MaxAge)
 		}
 		if (l.Category != "") != (stream == firn.CategoriesStream) {
-			return firn.Errorf(firn.ErrInvalid, "limits name a category exactly when they are set on the stream %q", firn.CategoriesStream)
+			return firn.Errorf(firn.ErrInvalid, "a category is required for limits on the stream %q, and not allowed on other streams", firn.CategoriesStream)
 		}
 		if l.Category != "" {
 			return firn.CheckCategory(l.Category)
 		}
 	case firn.Metadata:
 		if len(l.Data) > s.options.EventBytesMax {
-			return firn.Errorf(firn.ErrTooLarge, "metadata of %d bytes; at most %d are allowed", len(l.Data), s.options.EventBytesMax)
+			return firn.Errorf(firn.ErrTooLarge, "the metadata is %d bytes; the limit is %d", len(l.Data), s.options.EventBytesMax)
 		}
 	case nil:
-		return firn.Errorf(firn.ErrInvalid, "a change to stream %.64q that does not say what to change", stream)
+		return firn.Errorf(firn.ErrInvalid, "the change to stream %.64q does not specify what to change", stream)
 	}
 	return nil
 }

@@ -31,7 +31,7 @@ func (s *Service) historyItem(ctx context.Context, actor string, times []time.Ti
 		}
 	}
 	if len(times) != len(writes) {
-		return nil, 0, firn.Errorf(firn.ErrInvalid, "%d times for %d writes; give one for each", len(times), len(writes))
+		return nil, 0, firn.Errorf(firn.ErrInvalid, "the append has %d timestamps for %d writes; one for each write is required", len(times), len(writes))
 	}
 	history := command.AppendHistory{Append: command.Append{Actor: []byte(actor), Writes: writes}}
 	for _, at := range times {

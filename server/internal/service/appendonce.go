@@ -58,7 +58,7 @@ func (g Guard) AppendOnce(ctx context.Context, writes ...firn.Write) (firn.Appen
 }
 
 func keyReused(stream string) error {
-	e := firn.Errorf(firn.ErrIDReused, "stream %q holds an append with the same key and other events; a new append needs a new key", stream)
+	e := firn.Errorf(firn.ErrIDReused, "stream %q already has an append with the same key but different events; use a new key for a new append", stream)
 	e.Stream = stream
 	return e
 }
@@ -138,7 +138,7 @@ func (k *keyed) find(ctx context.Context, q firn.Query, stream string, id firn.I
 		return nil
 	})
 	if errors.Is(err, firn.ErrConflict) { // of this read; the append may be stored
-		return nil, firn.Errorf(firn.ErrUnknown, "stream %q was truncated during each search for an earlier attempt of this append; send it again with the same key", stream)
+		return nil, firn.Errorf(firn.ErrUnknown, "stream %q was truncated during each search for an earlier attempt of this append; retry with the same key", stream)
 	}
 	return found, err
 }
@@ -156,7 +156,7 @@ func (k *keyed) compare(ctx context.Context, old *firn.Event) (firn.Appended, er
 		stored[e.ID] = e
 	}
 	if len(stored) < int(old.Count) {
-		return firn.Appended{}, firn.Errorf(firn.ErrPartialRepeat, "an append with this key was stored at position %d, and some of its events are gone, so it cannot be compared; nothing was appended now", first)
+		return firn.Appended{}, firn.Errorf(firn.ErrPartialRepeat, "an append with this key was stored at position %d, but cannot be compared, because some of its events were removed; this request appended nothing", first)
 	}
 	for _, w := range k.writes {
 		var ids []firn.ID

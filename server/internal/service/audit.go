@@ -74,7 +74,7 @@ func target(q *firn.Query) (what, name string) {
 func (b *background) auditTask() task.Task {
 	return task.Task{
 		Name: "audit", Step: task.Every(auditEvery, b.flushAudit), Delay: auditEvery, Close: b.drainAudit,
-		Warning: "the audit stream cannot be written for now",
+		Warning: "cannot write to the audit stream",
 	}
 }
 

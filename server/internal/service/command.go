@@ -129,7 +129,7 @@ func (s *Service) appendCommand(ctx context.Context, who commandCaller, c *firn.
 	if now, err := s.leaderTerm(); err != nil {
 		return done, err
 	} else if now != term { // the locks do not hold on other leaders
-		return done, firn.Errorf(firn.ErrUnavailable, "the leader changed while the command was checked; nothing was done, try again")
+		return done, firn.Errorf(firn.ErrUnavailable, "the leader changed while the command was being checked; nothing was stored, try again")
 	}
 	if done, err = s.appendWithReceipts(ctx, who.name, writes, admitted.receipts); err == nil {
 		done.LastUnchecked = admitted.lastUnchecked

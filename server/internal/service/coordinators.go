@@ -76,7 +76,7 @@ func (c *coordinators) anyFailure(context.Context) error {
 
 func (c *coordinators) endTerm(cause error) {
 	if errors.Is(cause, context.Canceled) {
-		cause = firn.Errorf(firn.ErrUnavailable, "this node is stopping, or being set up from an image; ask another node")
+		cause = firn.Errorf(firn.ErrUnavailable, "this node is stopping or installing a full copy of the store; try another node")
 	}
 	for _, g := range c.setTerm(0) {
 		g.Stop(cause)
@@ -202,7 +202,7 @@ func (c *coordinators) coordinator(ctx context.Context, name string, stopped <-c
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		case <-stopped:
-			return nil, firn.Errorf(firn.ErrUnavailable, "this node is stopping; ask another node")
+			return nil, firn.Errorf(firn.ErrUnavailable, "this node is stopping; try another node")
 		}
 	}
 	c.coordinate() // the group may have been defined just now

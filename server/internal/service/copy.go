@@ -41,7 +41,7 @@ func (g Guard) Copy(ctx context.Context, parts []wire.CopyPart) (firn.Position, 
 		item.Parts[i] = part
 	}
 	if size > g.s.options.AppendBytesMax {
-		return 0, firn.Errorf(firn.ErrTooLarge, "a copy of %d bytes; at most %d are allowed", size, g.s.options.AppendBytesMax)
+		return 0, firn.Errorf(firn.ErrTooLarge, "the copy is %d bytes; the limit is %d", size, g.s.options.AppendBytesMax)
 	}
 	result, err := g.s.propose(ctx, command.AppendItem(nil, &item))
 	return result.Appended.Position, err

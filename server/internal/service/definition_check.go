@@ -68,7 +68,7 @@ func (s *Service) checkRules(ctx context.Context, change *definitionChange, text
 		name = u.Name
 	}
 	if name != change.name {
-		return p, firn.Errorf(firn.ErrInvalid, "the definition is of the %s %q, and is to be named %q; names must agree", change.class, name, change.name)
+		return p, firn.Errorf(firn.ErrInvalid, "the definition names the %s %q, but the request names %q; the names must match", change.class, name, change.name)
 	}
 	return p, nil
 }
@@ -165,7 +165,7 @@ func (a *definitionsAfter) checkSchemas() error {
 		}
 		changes := slices.ContainsFunc(defined, func(next engine.Definition) bool { return next.Name == d.Name })
 		if other, taken := names[of]; taken && changes {
-			return firn.Errorf(firn.ErrAlreadyExists, "the schema %s is for version %d of %q already; change that one", other, of.version, of.typ)
+			return firn.Errorf(firn.ErrAlreadyExists, "the schema %s already covers version %d of %q; change that schema instead", other, of.version, of.typ)
 		}
 		names[of] = d.Name
 	}
@@ -188,7 +188,7 @@ func (a *definitionsAfter) checkViews() error {
 		}
 	}
 	if before, _ := a.engine.Definitions(command.ClassView); len(a.of(command.ClassView)) > max(len(before), definition.ViewsMax) {
-		return firn.Errorf(firn.ErrTooLarge, "there would be %d views, and at most %d are allowed; define fewer, or delete those that are not needed", len(a.of(command.ClassView)), definition.ViewsMax)
+		return firn.Errorf(firn.ErrTooLarge, "there would be %d views, but the limit is %d; define fewer, or delete unused ones", len(a.of(command.ClassView)), definition.ViewsMax)
 	}
 	return nil
 }

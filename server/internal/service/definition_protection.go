@@ -27,7 +27,7 @@ func checkWeakening(e *engine.Engine, next ...firn.Definition) error {
 		inForce = append(inForce, current)
 		changes := slices.ContainsFunc(next, func(n firn.Definition) bool { return n.Class == current.Class && n.Name == d.Name })
 		if changes && body.Protection != (command.Protection{}) && deploy.ProtectingFold(current) == nil {
-			lost = append(lost, "fold "+d.Name+": its current text cannot be read, and so not compared")
+			lost = append(lost, "fold "+d.Name+": its current text cannot be read for comparison")
 		}
 	}
 	for _, f := range deploy.Weakenings(inForce, next) {
@@ -36,7 +36,7 @@ func checkWeakening(e *engine.Engine, next ...firn.Definition) error {
 	if len(lost) == 0 {
 		return nil
 	}
-	return firn.Errorf(firn.ErrInvalid, "nothing was changed, because a fold would protect less (%.1000s). If that is intended, use firn apply --yes of the nodes' release, or set the option weaken in Go or over HTTP",
+	return firn.Errorf(firn.ErrInvalid, "nothing was changed, because this would weaken a fold's protection (%.1000s). If that is intended, run firn apply --yes from the same release as the nodes, or set the weaken option in Go or over HTTP",
 		strings.Join(lost, "; "))
 }
 
@@ -76,7 +76,7 @@ func checkRetention(e *engine.Engine, changes []command.Define) error {
 // hideStream takes from the refusal of a protecting fold the name of a stream that the author may not read.
 func (a author) hideStream(err error) error {
 	if e := asError(err); e != nil && e.Kind == firn.ErrInvalid && e.Stream != "" && !a.mayRead(e.Stream) {
-		return firn.Errorf(firn.ErrInvalid, "the category %q cannot be protected while one of its streams has a retention policy, or is truncated beyond its end; a user who may read the category is told which",
+		return firn.Errorf(firn.ErrInvalid, "the category %q cannot be protected while one of its streams has a retention policy, or is truncated beyond its end; retry as a user who may read the category to see which stream",
 			firn.Category(e.Stream))
 	}
 	return err

@@ -80,10 +80,10 @@ func (s *Service) defineAuthorized(ctx context.Context, change definitionChange,
 		return none, err
 	}
 	if id.IsZero() {
-		return none, firn.Errorf(firn.ErrInvalid, "a change of the %s %.140q has no id", class, name)
+		return none, firn.Errorf(firn.ErrInvalid, "a change to the %s %.140q requires an id", class, name)
 	}
 	if change.Numbers != "" && !hasNumbers(class) {
-		return none, firn.Errorf(firn.ErrInvalid, "only a fold or an upcaster takes numbers beside its text; leave them out for the %s %.140q", class, name)
+		return none, firn.Errorf(firn.ErrInvalid, "the numbers option applies only to folds and upcasters; omit it for the %s %.140q", class, name)
 	}
 	// One at a time, so that each definition is compared with the previous ones.
 	if err := s.defining.lock(ctx); err != nil {
@@ -123,7 +123,7 @@ func (s *Service) defineAuthorized(ctx context.Context, change definitionChange,
 		result, err = s.proposeSearched(ctx, item)
 	}
 	if change.wasOvertaken(r.Engine, item, err) {
-		return none, firn.Errorf(firn.ErrUnavailable, "the fold %s has changed while its new text was checked; nothing was done, try again", name)
+		return none, firn.Errorf(firn.ErrUnavailable, "the fold %s changed while its new text was being checked; nothing was applied, try again", name)
 	}
 	if err != nil {
 		return none, withID(author.hideStream(err), id)
@@ -183,7 +183,7 @@ func checkClass(class firn.DefinitionClass) error {
 	case firn.FoldDefinition, firn.UpcasterDefinition, firn.SchemaDefinition, firn.UserDefinition, firn.RoleDefinition, firn.ViewDefinition:
 		return nil
 	}
-	return firn.Errorf(firn.ErrInvalid, "a definition of class %d; the classes are %d (fold), %d (upcaster), %d (schema), %d (user), %d (role) and %d (view)",
+	return firn.Errorf(firn.ErrInvalid, "unknown definition class %d; use %d (fold), %d (upcaster), %d (schema), %d (user), %d (role) or %d (view)",
 		class, firn.FoldDefinition, firn.UpcasterDefinition, firn.SchemaDefinition, firn.UserDefinition, firn.RoleDefinition, firn.ViewDefinition)
 }
 
@@ -220,7 +220,7 @@ func sourceOf(d *engine.Definition) ([]byte, error) {
 	}
 	var body source
 	if err := json.Unmarshal(d.Body, &body); err != nil || body.Source == "" {
-		return nil, firn.Errorf(firn.ErrDamaged, "version %d of the %s %s is not what was written; restore this node from another replica or a backup", d.Version, d.Class, d.Name)
+		return nil, firn.Errorf(firn.ErrDamaged, "version %d of the %s %s is corrupt; restore this node from another replica or a backup", d.Version, d.Class, d.Name)
 	}
 	return []byte(body.Source), nil
 }

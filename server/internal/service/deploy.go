@@ -36,7 +36,7 @@ func (s Store) Deploy(ctx context.Context, d firn.Deployment) (firn.Position, er
 
 func (s *Service) deploy(ctx context.Context, id firn.ID, d *firn.Deployment, authorize func() (author, error)) (firn.Position, error) {
 	if n := len(d.Definitions) + len(d.Groups); n == 0 || n > firn.DeploymentChangesMax {
-		return 0, firn.Errorf(firn.ErrInvalid, "a deployment of %d changes; give 1 to %d", n, firn.DeploymentChangesMax)
+		return 0, firn.Errorf(firn.ErrInvalid, "the deployment has %d changes; it must have 1 to %d", n, firn.DeploymentChangesMax)
 	}
 	if err := s.requireVersion(ctx, command.VersionDeployments, "firn apply"); err != nil {
 		return 0, err
@@ -66,7 +66,7 @@ func (s *Service) deploy(ctx context.Context, id firn.ID, d *firn.Deployment, au
 		change.Actor, change.ID, bytes = []byte(by.name), changeID(id, i), bytes+len(change.Body)
 	}
 	if bytes > firn.AppendBytesMax {
-		return 0, firn.Errorf(firn.ErrTooLarge, "a deployment of %d bytes; at most %d are allowed, so split it", bytes, firn.AppendBytesMax)
+		return 0, firn.Errorf(firn.ErrTooLarge, "the deployment is %d bytes; the limit is %d, so split it", bytes, firn.AppendBytesMax)
 	}
 	if d.DryRun {
 		if err := checkRetention(r.Engine, item.Changes); err != nil {
@@ -95,7 +95,7 @@ func checkCounts(e *engine.Engine, changes []command.Define) error {
 		after.changes = append(after.changes, engine.Definition{Class: c.Class, Name: string(c.Name), Body: c.Body})
 	}
 	if n := len(after.of(command.ClassGroup)); n > engine.GroupsMax {
-		return firn.Errorf(firn.ErrTooLarge, "there would be %d groups; at most %d are allowed, delete those that are not needed", n, engine.GroupsMax)
+		return firn.Errorf(firn.ErrTooLarge, "there would be %d groups, but the limit is %d; delete unused ones", n, engine.GroupsMax)
 	}
 	return e.CheckDefinedBytes(after.changes)
 }
@@ -110,7 +110,7 @@ func changeID(deployment firn.ID, change int) (id firn.ID) {
 // deploymentItem checks each change by itself. The item lacks actors and ids.
 func (s *Service) deploymentItem(ctx context.Context, r *Replica, d *firn.Deployment) (*command.DefineAll, error) {
 	if head, _ := r.Engine.Head(); d.Planned > head {
-		return nil, firn.Errorf(firn.ErrConflict, "the plan was made at position %d, and the store ends at %d; plan again", d.Planned, head)
+		return nil, firn.Errorf(firn.ErrConflict, "the plan was computed at position %d, but the store ends at %d; plan again", d.Planned, head)
 	}
 	item := &command.DefineAll{Planned: d.Planned}
 	for _, class := range command.PlannedClasses() {
@@ -149,7 +149,7 @@ func (s *Service) deployedDefinition(ctx context.Context, r *Replica, d *firn.De
 		return item, nil
 	}
 	if !slices.Contains(command.PlannedClasses(), item.Class) {
-		return item, firn.Errorf(firn.ErrInvalid, "a deployment has the texts of folds, views, upcasters and schemas only")
+		return item, firn.Errorf(firn.ErrInvalid, "the definitions in a deployment must be folds, views, upcasters or schemas")
 	}
 	change := definitionChange{class: d.Class, name: d.Name}
 	if err := change.checkText(d.Source); err != nil {

@@ -58,7 +58,7 @@ func (s *Service) eraserAt(ctx context.Context, c firn.Consistency) (*background
 	}
 	b := s.background.Load()
 	if b == nil || b.replica != r {
-		return nil, firn.Errorf(firn.ErrUnavailable, "this node is starting or stopping; ask another node")
+		return nil, firn.Errorf(firn.ErrUnavailable, "this node is starting or stopping; try another node")
 	}
 	return b, nil
 }
@@ -160,7 +160,7 @@ func (b *background) confirmPurge(ctx context.Context, progress func(done, total
 			if m.Left == "" {
 				purged.Nodes = append(purged.Nodes, m.ID)
 			} else {
-				b.service.options.Logger.Warn("a node has not cleaned its files of erased data; it is asked again", "member", m.ID, "reason", m.Left)
+				b.service.options.Logger.Warn("a node has not purged erased data from its files; retrying", "member", m.ID, "reason", m.Left)
 				failed(m.ID, m.Left)
 			}
 		}
@@ -193,7 +193,7 @@ func (s *Service) SendingImage(to string) {
 	go func() {
 		defer done()
 		if err := b.eraser.Revoke(ctx, to, s.options.Node.Identity().Node); err != nil {
-			s.options.Logger.Warn("a node gets files that may hold erased data, and this could not be recorded; it cleans them when this node does", "member", to, "reason", err)
+			s.options.Logger.Warn("could not record that a node is receiving files that may contain erased data; it will purge them when this node does", "member", to, "reason", err)
 		}
 	}()
 	go func() {
@@ -209,7 +209,7 @@ func (s *Service) SendingImage(to string) {
 // erasuresTask is the leader's task that finishes interrupted erasures, and has files cleaned in time.
 func (b *background) erasuresTask() task.Task {
 	f := &erasureFinisher{background: b}
-	return task.Task{Name: "erasures", Step: f.step, Delay: erasurePoll, Warning: "an erasure has to wait"}
+	return task.Task{Name: "erasures", Step: f.step, Delay: erasurePoll, Warning: "an erasure is delayed"}
 }
 
 type erasureFinisher struct {

@@ -25,7 +25,7 @@ func (sh *shapes) fold(stream, name string) (*snapshot.Declared, error) {
 	case f == nil:
 		return nil, sh.unmade[slices.IndexFunc(sh.unmade, func(u *unread) bool { return u.name == name })].err()
 	case f.Category() != firn.Category(stream):
-		return nil, firn.Errorf(firn.ErrInvalid, "the fold %s is for streams of the category %s, and %q is not; use %s, or declare one for it", name, f.Category(), stream, firn.MergeFold)
+		return nil, firn.Errorf(firn.ErrInvalid, "the fold %s applies to the category %s, which does not include %q; use %s, or define a fold for that stream's category", name, f.Category(), stream, firn.MergeFold)
 	}
 	return f, nil
 }
@@ -39,7 +39,7 @@ func (sh *shapes) noFold(name string, sees func(category string) bool) error {
 			names = append(names, other)
 		}
 	}
-	return firn.Errorf(firn.ErrNotFound, "there is no fold %q; there are: %s", name, strings.Join(append(names, firn.MergeFold), ", "))
+	return firn.Errorf(firn.ErrNotFound, "there is no fold %q; available: %s", name, strings.Join(append(names, firn.MergeFold), ", "))
 }
 
 func (sh *shapes) foldOfCategory(stream string) (*snapshot.Declared, error) {
@@ -55,7 +55,7 @@ func (sh *shapes) foldOfCategory(stream string) (*snapshot.Declared, error) {
 	for _, f := range found {
 		names = append(names, f.Name())
 	}
-	return nil, firn.Errorf(firn.ErrInvalid, "there are several folds for the stream %q; name one of %s", stream, strings.Join(names, ", "))
+	return nil, firn.Errorf(firn.ErrInvalid, "several folds apply to the stream %q; specify one of %s", stream, strings.Join(names, ", "))
 }
 
 // foldsFor returns the folds that are declared for a category, sorted by name.

@@ -22,7 +22,7 @@ const idleReadTime = 2 * time.Second
 // have left to do.
 func (g Guard) WaitUntilIdle(ctx context.Context, names []string, wait time.Duration) (firn.Idle, error) {
 	if len(names) == 0 {
-		return firn.Idle{}, firn.Errorf(firn.ErrInvalid, "no group is named; name the consumer groups to wait for")
+		return firn.Idle{}, firn.Errorf(firn.ErrInvalid, "at least one consumer group to wait for is required")
 	}
 	if _, err := g.identify(ctx); err != nil {
 		return firn.Idle{}, err
@@ -36,7 +36,7 @@ func (g Guard) WaitUntilIdle(ctx context.Context, names []string, wait time.Dura
 // awaitIdle also waits for the retries that are due within retryWait.
 func (g Guard) awaitIdle(ctx context.Context, names []string, wait, retryWait time.Duration) (firn.Idle, error) {
 	if len(names) > wire.IdleGroupsMax {
-		return firn.Idle{}, firn.Errorf(firn.ErrInvalid, "%d groups are named; name at most %d", len(names), wire.IdleGroupsMax)
+		return firn.Idle{}, firn.Errorf(firn.ErrInvalid, "the request lists %d groups; the limit is %d", len(names), wire.IdleGroupsMax)
 	}
 	names = slices.Compact(slices.Sorted(slices.Values(names)))
 	r, err := g.s.current()

@@ -115,7 +115,7 @@ func (r *redelivery) selectEvents(ctx context.Context) ([]engine.Place, error) {
 		}
 	}
 	if r.evaluated && !r.hadDataField && namesDataField.MatchString(r.Where) {
-		return nil, firn.Errorf(firn.ErrInvalid, "the condition %q reads .data, which the events' data does not have; nothing was redelivered. Write .amount or $event.data.amount for .data.amount", r.Where)
+		return nil, firn.Errorf(firn.ErrInvalid, "the condition %q reads .data, which the events' data does not have; nothing was redelivered. Use .amount or $event.data.amount instead of .data.amount", r.Where)
 	}
 	return slices.SortedFunc(maps.Values(r.found), func(a, b engine.Place) int { return cmp.Compare(a.Position, b.Position) }), nil
 }
@@ -165,7 +165,7 @@ func (r *redelivery) read(ctx context.Context, q firn.Query) (exists bool, _ err
 			r.found[e.Position] = placeOfEvent(&e)
 		}
 		if len(r.found) > firn.RedeliveryMax {
-			return false, firn.Errorf(firn.ErrTooLarge, "more than %d events are selected, which is the limit; nothing was redelivered. Select a shorter time, or rewind the group", firn.RedeliveryMax)
+			return false, firn.Errorf(firn.ErrTooLarge, "the selection exceeds the limit of %d events; nothing was redelivered. Select a shorter time range, or rewind the group", firn.RedeliveryMax)
 		}
 	}
 	return exists, nil

@@ -104,7 +104,7 @@ func (s *Service) beginning(ctx context.Context, r *Replica, g *firn.Group, head
 // define changes the definition of a group.
 func (s *Service) define(ctx context.Context, actor string, id firn.ID, d *command.Define) (firn.Position, error) {
 	if id.IsZero() {
-		return 0, firn.Errorf(firn.ErrInvalid, "a change of the group %.128q has no id", d.Name)
+		return 0, firn.Errorf(firn.ErrInvalid, "a change to the group %.128q requires an id", d.Name)
 	}
 	d.Actor, d.ID, d.Class = []byte(actor), id, command.ClassGroup
 	result, err := s.proposeSearched(ctx, d)
@@ -120,7 +120,7 @@ func (s *Service) UpdateGroup(ctx context.Context, actor string, id firn.ID, g f
 func withSettingsOf(next firn.Group) func(firn.Group) (firn.Group, error) {
 	return func(now firn.Group) (firn.Group, error) {
 		if !group.SameTarget(&now, &next) {
-			return now, firn.Errorf(firn.ErrInvalid, "the group %s follows something else; change that with firn group update or firn apply, or create another", now.Name)
+			return now, firn.Errorf(firn.ErrInvalid, "the group %s has a different filter; change it with firn group update or firn apply, or create another group", now.Name)
 		}
 		return keepBypassTypes(&now, next), nil
 	}
@@ -188,7 +188,7 @@ func (s *Service) groupAfter(ctx context.Context, d *engine.Definition, change f
 		return nil, err
 	}
 	if !next.From.IsZero() && next.From != now.From {
-		return nil, firn.Errorf(firn.ErrInvalid, "the group %s began at another point; that cannot be changed: rewind it, or create another", now.Name)
+		return nil, firn.Errorf(firn.ErrInvalid, "the group %s has a different starting point, which cannot be changed; rewind it, or create another group", now.Name)
 	}
 	return s.changedGroup(ctx, &now, next, after)
 }
@@ -197,7 +197,7 @@ func (s *Service) groupAfter(ctx context.Context, d *engine.Definition, change f
 func (s *Service) changedGroup(ctx context.Context, now *firn.Group, next firn.Group, after firn.Position) ([]byte, error) {
 	if !group.SameTarget(now, &next) {
 		if now.Extra != "" {
-			return nil, firn.Errorf(firn.ErrInvalid, "the group %s is a persistent subscription of KurrentDB's protocol, whose filter cannot change; create another", now.Name)
+			return nil, firn.Errorf(firn.ErrInvalid, "the group %s is a KurrentDB persistent subscription, whose filter cannot change; create another group", now.Name)
 		}
 		if err := s.requireVersion(ctx, command.VersionDeployments, "changing the filter of a group"); err != nil {
 			return nil, err
@@ -308,7 +308,7 @@ func (s *Service) unpark(ctx context.Context, name string, which firn.ParkedSele
 		}
 	}
 	if fields != 1 {
-		return 0, firn.Errorf(firn.ErrInvalid, "%d selections of parked events; select by exactly one of stream, id, position and all", fields)
+		return 0, firn.Errorf(firn.ErrInvalid, "the request has %d selectors for parked events; use exactly one of stream, id, position and all", fields)
 	}
 	c, err := s.coordinator(ctx, name)
 	if err != nil {
@@ -324,7 +324,7 @@ func (s *Service) Rewind(ctx context.Context, name string, to firn.Point, dryRun
 		return firn.Rewound{}, err
 	}
 	if to.IsZero() {
-		return firn.Rewound{}, firn.Errorf(firn.ErrInvalid, "no point says where the group %s is rewound to; give a position, a moment, start or end", name)
+		return firn.Rewound{}, firn.Errorf(firn.ErrInvalid, "a point to rewind the group %s to is required; use a position, a time, start or end", name)
 	}
 	p, _, err := s.Resolve(ctx, to, firn.Consistency{})
 	if r, _ := s.current(); r != nil && err == nil {

@@ -40,7 +40,7 @@ func (g Guard) identify(ctx context.Context) (principal, error) {
 func (g Guard) resolve(ctx context.Context) (who principal, err error) {
 	caller, ok := security.CallerOf(ctx)
 	if !ok {
-		return who, firn.Errorf(firn.ErrInternal, "a call that does not say on whose behalf it is made")
+		return who, firn.Errorf(firn.ErrInternal, "the call has no caller identity")
 	}
 	if err := g.s.checkMembership(); err != nil {
 		return who, err

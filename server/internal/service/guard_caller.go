@@ -41,7 +41,7 @@ func (g Guard) Authenticate(ctx context.Context) error {
 			limited, cancel := context.WithTimeout(ctx, authenticateTime)
 			defer cancel()
 			if _, err := g.s.consistent(limited, firn.Consistency{}); err != nil {
-				return firn.Errorf(firn.ErrUnavailable, "this node does not know who calls, and cannot find out just now whether others do (%v); try again", cmp.Or(g.s.checkMembership(), err))
+				return firn.Errorf(firn.ErrUnavailable, "this node does not recognise the caller, and cannot check whether its users are up to date (%v); try again", cmp.Or(g.s.checkMembership(), err))
 			}
 		}
 	}

@@ -21,7 +21,7 @@ func (g Guard) Define(ctx context.Context, id firn.ID, class firn.DefinitionClas
 		if err != nil {
 			return author{}, nil, err
 		}
-		by, doing := author{who.Name, who.Account}, "define a "+class.String()
+		by, doing := author{who.Name, who.Account}, "define "+class.String()+"s"
 		if !grantsAccess(class) {
 			return by, text, g.refused(who, who.Require(firn.RightDefine, doing, ""))
 		}

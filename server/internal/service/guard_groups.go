@@ -99,7 +99,7 @@ func (g Guard) CreateGroup(ctx context.Context, id firn.ID, is firn.Group) (firn
 	p, err := g.s.CreateGroup(ctx, who.Name, id, is)
 	if errors.Is(err, firn.ErrAlreadyExists) {
 		if other, _ := g.s.definedGroup(ctx, is.Name); other != nil && !who.seesGroup(other) {
-			err = firn.Errorf(firn.ErrAlreadyExists, "the name %s is taken by a group that the user %s may not see; all users share the names of groups, so choose another one", is.Name, who.Name)
+			err = firn.Errorf(firn.ErrAlreadyExists, "the name %s is taken by a group that the user %s may not see; group names are shared by all users, so choose another one", is.Name, who.Name)
 		}
 	}
 	return p, err
@@ -183,7 +183,7 @@ func (g Guard) GroupInfo(ctx context.Context, name string) (firn.GroupInfo, erro
 
 // Unsettled lists the events that a group has in flight or will retry.
 func (g Guard) Unsettled(ctx context.Context, name string) (firn.Unsettled, error) {
-	who, err := g.requireGroup(ctx, firn.RightRead, "see what a group has in flight", name)
+	who, err := g.requireGroup(ctx, firn.RightRead, "list the in-flight events of a group", name)
 	if err != nil {
 		return firn.Unsettled{}, err
 	}
@@ -208,7 +208,7 @@ func (g Guard) Parked(ctx context.Context, name string) iter.Seq2[firn.ParkedEve
 
 // ParkedAfter is like Parked, for the events after a position.
 func (g Guard) ParkedAfter(ctx context.Context, name string, after firn.Position) iter.Seq2[firn.ParkedEvent, error] {
-	who, err := g.requireGroup(ctx, firn.RightRead, "see what a group has parked", name)
+	who, err := g.requireGroup(ctx, firn.RightRead, "list the parked events of a group", name)
 	if err != nil {
 		return failed[firn.ParkedEvent](err)
 	}
@@ -226,7 +226,7 @@ func (g Guard) ParkedAfter(ctx context.Context, name string, after firn.Position
 
 // Replay is [Service.Replay].
 func (g Guard) Replay(ctx context.Context, name string, which firn.ParkedSelection) (uint64, error) {
-	who, err := g.requireGroup(ctx, firn.RightConsume, "replay what a group has parked", name)
+	who, err := g.requireGroup(ctx, firn.RightConsume, "replay the parked events of a group", name)
 	if err != nil {
 		return 0, err
 	}
@@ -236,7 +236,7 @@ func (g Guard) Replay(ctx context.Context, name string, which firn.ParkedSelecti
 
 // Drop is [Service.Drop].
 func (g Guard) Drop(ctx context.Context, name string, which firn.ParkedSelection) (uint64, error) {
-	who, err := g.requireGroup(ctx, firn.RightConsume, "drop what a group has parked", name)
+	who, err := g.requireGroup(ctx, firn.RightConsume, "drop the parked events of a group", name)
 	if err != nil {
 		return 0, err
 	}

@@ -51,7 +51,7 @@ func (l StreamLookup) Stream(ctx context.Context, name string, at firn.Point, c 
 
 func (l StreamLookup) check(name string) error {
 	if name == "" || name != l.stream && name != firn.LifeStream(l.stream) {
-		return firn.Errorf(firn.ErrInternal, "a look at the stream %.64q with the rights for %.64q", name, l.stream)
+		return firn.Errorf(firn.ErrInternal, "the stream %.64q was looked up with the permissions for %.64q", name, l.stream)
 	}
 	return nil
 }

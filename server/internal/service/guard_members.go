@@ -50,7 +50,7 @@ func (g Guard) requireAddNode(ctx context.Context, id string) (actor string, err
 		return g.Administer(ctx, doing)
 	}
 	if caller.Node() != id {
-		return "", g.refused(principal{caller: caller}, firn.Errorf(firn.ErrForbidden, "node %s may add itself to the cluster, and not node %.80q", caller.Node(), id))
+		return "", g.refused(principal{caller: caller}, firn.Errorf(firn.ErrForbidden, "node %s may add only itself to the cluster, not node %.80q", caller.Node(), id))
 	}
 	r, err := g.s.consistent(ctx, firn.Consistency{})
 	if err != nil {
@@ -62,7 +62,7 @@ func (g Guard) requireAddNode(ctx context.Context, id string) (actor string, err
 	if caller.Presents() {
 		return g.Administer(security.WithCaller(ctx, caller.WithoutNode()), doing)
 	}
-	return "", g.refused(principal{caller: caller}, firn.Errorf(firn.ErrForbidden, "node %s was removed from the cluster, and needs an admin to return: run firn cluster add %[1]s PEER-ADDRESS, or start it with an admin's --token-file", id))
+	return "", g.refused(principal{caller: caller}, firn.Errorf(firn.ErrForbidden, "node %s was removed from the cluster, and only an admin can add it back; run firn cluster add %[1]s PEER-ADDRESS, or start it with an admin's --token-file", id))
 }
 
 // RemoveNode removes a member. With force it does so even if that costs the quorum.

@@ -118,7 +118,7 @@ func (g Guard) checkHasBucket(ctx context.Context) error {
 	}
 	status, err := g.s.options.Node.Status()
 	if err == nil && status.Bucket == nil {
-		return firn.Errorf(firn.ErrInvalid, "there are no backups to drop, because the cluster has no --bucket; nothing was done. Purge without dropping, and remove backups that firn backup took with its --keep 1")
+		return firn.Errorf(firn.ErrInvalid, "there are no backups to drop, because the cluster has no --bucket; nothing was changed. Purge without dropping backups, and remove those taken by firn backup with its --keep 1")
 	}
 	return err
 }

@@ -33,7 +33,7 @@ func narrow(a *security.Account, q *firn.Query) (err error) {
 	case q.Stream != "":
 		return a.Require(firn.RightRead, "read the stream", q.Stream)
 	case q.System:
-		return a.RequireSystem("read the streams of the system")
+		return a.RequireSystem("read system streams")
 	case q.ByID():
 		return a.Require(firn.RightRead, "read events", "")
 	case q.Category != "" && !a.CoversSome(firn.RightRead, q.Category+"-"):

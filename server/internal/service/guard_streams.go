@@ -80,7 +80,7 @@ func (g Guard) visiblePrefixes(ctx context.Context, q *firn.StreamQuery) (prefix
 	g.auditReadOf(who, "names of streams", cmp.Or(q.Prefix, q.Category, "(all)"), q.System)
 	switch {
 	case q.System:
-		err = who.RequireSystem("list the streams of the system")
+		err = who.RequireSystem("list system streams")
 	case q.Category != "" && !who.CoversSome(firn.RightRead, q.Category+"-"):
 		err = who.RequireAll(firn.RightRead, "list the streams of the category "+q.Category, q.Category+"-")
 	}

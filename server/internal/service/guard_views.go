@@ -110,7 +110,7 @@ func (c viewCalls) beginSQL(ctx context.Context, q *firn.SQLQuery) (*views.Views
 	if c.s.reads.Add(1); who.who != nil {
 		// The statement may hold personal data, which must not get into the audit stream.
 		c.s.Guard().auditRead(*who.who, "SQL", fmt.Sprintf("of %d bytes", len(q.SQL)))
-		err = who.refused(who.who.Require(firn.RightRead, "ask in SQL", ""))
+		err = who.refused(who.who.Require(firn.RightRead, "run SQL queries", ""))
 	}
 	return v, who, err
 }
@@ -136,7 +136,7 @@ func (c viewCalls) sql(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, er
 
 func (c viewCalls) watch(ctx context.Context, q firn.SQLQuery, encoding SQLEncoding) iter.Seq2[io.Reader, error] {
 	if !q.At.IsZero() {
-		return failed[io.Reader](firn.Errorf(firn.ErrInvalid, "the past as of %v does not change; watch a query without at", q.At))
+		return failed[io.Reader](firn.Errorf(firn.ErrInvalid, "a query as of %v cannot be watched, because its result does not change; omit at", q.At))
 	}
 	return func(yield func(io.Reader, error) bool) {
 		if err := c.s.checkCurrent(q.Consistency); err != nil {
@@ -225,7 +225,7 @@ func (c viewCalls) suggest(ctx context.Context, category string) ([]byte, error)
 	}
 	who, err := c.admit(ctx, firn.Consistency{})
 	if err == nil && who.who != nil {
-		err = who.refused(who.who.RequireAll(firn.RightRead, "have a view suggested for the category "+category, category+"-"))
+		err = who.refused(who.who.RequireAll(firn.RightRead, "get a suggested view for the category "+category, category+"-"))
 	}
 	if err != nil {
 		return nil, err

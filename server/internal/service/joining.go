@@ -67,12 +67,12 @@ func (s *Service) checkJoined(ctx context.Context, caller security.Caller) error
 	if limited.Err() == nil {
 		reason = " (" + err.Error() + ")"
 	}
-	return firn.Errorf(firn.ErrUnavailable, "this node has not caught up with its cluster yet%s, so it does not know who may call; try again, or ask another node", reason)
+	return firn.Errorf(firn.ErrUnavailable, "this node has not caught up with its cluster yet%s, so it cannot authenticate callers; try again, or use another node", reason)
 }
 
 // catchUpTask waits until a joining replica has caught up, and records that for the next start.
 func (b *background) catchUpTask() task.Task {
-	const warning = "after its next start this node must catch up again before it answers"
+	const warning = "could not record that this node has caught up; after a restart it must catch up again before it serves requests"
 	return task.Task{
 		Name: "catch-up", Step: b.catchUp, Retry: sleep.Constant(time.Minute), Warning: warning,
 		Close: func() { // a call may have caught up since the last step

@@ -102,7 +102,7 @@ func (k *keeper) take() (s madeSnapshot, ok bool) {
 // beginTerm starts to count events at the head, and returns the leader's task.
 func (k *keeper) beginTerm() task.Task {
 	k.due.begin(k.engine)
-	return task.Task{Name: "snapshots", Step: k.step, Retry: sleep.Constant(keeperFailed), Close: k.endTerm, Warning: "snapshots are not made for now"}
+	return task.Task{Name: "snapshots", Step: k.step, Retry: sleep.Constant(keeperFailed), Close: k.endTerm, Warning: "cannot save snapshots"}
 }
 
 // endTerm drops the offered snapshots, which only a leader can save.

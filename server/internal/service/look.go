@@ -71,7 +71,7 @@ func (l *look) run(ctx context.Context, slots cores.Slots, see func(ctx context.
 	l.hasArchive = l.engine.SearchedThrough() > 0
 	err := see(limited, l)
 	if err != nil && ctx.Err() == nil && limited.Err() != nil {
-		return firn.Errorf(firn.ErrUnavailable, "looking into the past of %q with the fold %s was ended after %v. Snapshots were made on the way: try again, or ask about an earlier point first", l.stream, l.fold.Name(), lookTimeMax)
+		return firn.Errorf(firn.ErrUnavailable, "reading the past of %q with the fold %s timed out after %v; progress was saved in snapshots, so try again, or query an earlier point first", l.stream, l.fold.Name(), lookTimeMax)
 	}
 	return err
 }
@@ -84,7 +84,7 @@ func (s *Service) lookAgain(ctx context.Context, q *firn.StateQuery, see func(ct
 // checkPast returns an error for a moment in the future.
 func (s *Service) checkPast(at firn.Point) error {
 	if now := s.options.Now(); at.Kind() == firn.PointMoment && at.Moment().After(now.Add(clockSlack)) {
-		return firn.Errorf(firn.ErrInvalid, "%s is in the future: it is %s now", at, now.UTC().Format(time.RFC3339))
+		return firn.Errorf(firn.ErrInvalid, "%s is in the future; the current time is %s", at, now.UTC().Format(time.RFC3339))
 	}
 	return nil
 }
@@ -179,7 +179,7 @@ func (l *look) describe(ctx context.Context, found *engine.Loading, c *snapshot.
 // state at its end.
 func (l *look) past(ctx context.Context, at firn.Point) (*history.Past, firn.StreamState, error) {
 	if l.byOccurrence {
-		return nil, firn.StreamState{}, firn.Errorf(firn.ErrInvalid, "only a state can be asked for by the time at which events occurred; leave occurred out")
+		return nil, firn.StreamState{}, firn.Errorf(firn.ErrInvalid, "occurred is supported only when reading a state; omit it")
 	}
 	if at.Kind() == firn.PointStart {
 		s, err := l.initial(ctx)

@@ -97,7 +97,7 @@ func (s *Service) changeRules(ctx context.Context, r *Replica, change *definitio
 func (s *Service) chooseNumbers(ctx context.Context, r *Replica, change *definitionChange, text []byte) (firn.Numbers, error) {
 	stated := strictyaml.Numbers(text)
 	if stated != "" && change.Numbers != "" && stated != change.Numbers {
-		return "", firn.Errorf(firn.ErrInvalid, "the text states %s numbers, and the call asks for %.40q; leave one out", stated, change.Numbers)
+		return "", firn.Errorf(firn.ErrInvalid, "the definition specifies %s numbers, but the request specifies %.40q; omit one of them", stated, change.Numbers)
 	}
 	if asked := cmp.Or(stated, change.Numbers); asked == firn.DecimalNumbers {
 		return asked, s.requireVersion(ctx, command.VersionDecimals, "a definition with decimal numbers")
@@ -157,8 +157,8 @@ func (s *Service) checkSwitch(ctx context.Context, set *definitionsAfter, next *
 		if by.mayRead(info.Stream) {
 			stream = fmt.Sprintf("the stream %q", info.Stream)
 		}
-		return firn.Errorf(firn.ErrConflict, "the %s %s is not switched to %s numbers: %s has a snapshot that depends on it, and stands for "+
-			"truncated or expired events (see needed in firn snapshot list). Keep its numbers, or force the change with --force, and the state loses those events",
+		return firn.Errorf(firn.ErrConflict, "cannot switch the %s %s to %s numbers: %s has a snapshot that depends on it, and covers "+
+			"truncated or expired events (see needed in firn snapshot list). Keep its numbers, or use --force and lose those events from the state",
 			next.Class, next.Name, storedNumbers(next), stream)
 	}
 	return nil

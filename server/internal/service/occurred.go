@@ -24,13 +24,13 @@ func (l *look) occurred(ctx context.Context, by firn.Point) (firn.StreamState, e
 		return firn.StreamState{}, err
 	}
 	if c.Empty && (found.First > found.Begun || warnings != nil) {
-		return firn.StreamState{}, firn.Errorf(firn.ErrBeforeStore, "the state of stream %q as it was true at %s is not known, because events that may have occurred by then were removed or erased; give a later moment", l.stream, by)
+		return firn.StreamState{}, firn.Errorf(firn.ErrBeforeStore, "the state of stream %q as it was true at %s is unknown, because events that may have occurred by then were removed or erased; use a later time", l.stream, by)
 	}
 	if c.Empty {
-		return firn.StreamState{}, firn.Errorf(firn.ErrBeforeStore, "no event of stream %q had occurred by %s; give a later moment", l.stream, by)
+		return firn.StreamState{}, firn.Errorf(firn.ErrBeforeStore, "no event of stream %q had occurred by %s; use a later time", l.stream, by)
 	}
 	if found.First > found.Begun && !c.Partial {
-		warnings = append(warnings, fmt.Sprintf("the events before revision %d were removed; a snapshot of them is in the state, whenever they occurred", found.First))
+		warnings = append(warnings, fmt.Sprintf("the events before revision %d were removed; the state includes a snapshot of them, regardless of when they occurred", found.First))
 	}
 	s, err := l.describe(ctx, &found, &c)
 	s.Past, s.Partial, s.Warnings = cmp.Or(s.Position, s.Past), c.Partial, warnings

@@ -32,7 +32,7 @@ func (g Guard) Plan(ctx context.Context, file deploy.File, o deploy.Options) (*d
 		return nil, err
 	}
 	if len(set.Items) == 0 {
-		return nil, firn.Errorf(firn.ErrInvalid, "the source defines nothing; give it a fold, view, upcaster, schema, group, role or limit")
+		return nil, firn.Errorf(firn.ErrInvalid, "the source defines nothing; add a fold, view, upcaster, schema, group, role or limit")
 	}
 	o.ClockAhead = g.s.options.TestClock.Ahead()
 	return deploy.NewPlan(ctx, planStore{g}, set, o)

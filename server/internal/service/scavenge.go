@@ -65,7 +65,7 @@ func newSweeper(s *Service, r *Replica, leads func() bool) *sweeper {
 }
 
 func (w *sweeper) task() task.Task {
-	return task.Task{Name: "scavenge", Step: w.step, Delay: sweepPoll, Warning: "scavenging has stopped; it begins again", Level: slog.LevelError}
+	return task.Task{Name: "scavenge", Step: w.step, Delay: sweepPoll, Warning: "scavenge failed; retrying", Level: slog.LevelError}
 }
 
 // step sweeps after a scavenge. Otherwise it considers one from time to time.
@@ -151,7 +151,7 @@ func worth(could, held uint64, daily bool) bool {
 // rests while the store is in use, unless the space is needed.
 func (w *sweeper) sweep(ctx context.Context, through firn.Position) error {
 	r, log := w.replica, w.service.options.Logger
-	log.Info("scavenging begins", "through", through)
+	log.Info("scavenge started", "through", through)
 	share, logged := sleep.Share{Context: ctx, Rest: sweepRest, Activity: r.Engine.Activity}, time.Now()
 	done, err := r.Engine.Sweep(ctx, func(ctx context.Context, done engine.Swept, _ uint64) error {
 		w.mu.Lock()
@@ -216,7 +216,7 @@ func (s *Service) scavengeItem(scavenge command.Scavenge) (command.Item, error) 
 		last = now
 	}
 	if wrong := last.Sub(ages); wrong > agesSlack {
-		return nil, firn.Errorf(firn.ErrUnavailable, "the store's time is in doubt by %v after a leap, and events could be removed that are not too old yet; nothing was done. Scavenge a day after the leap, or once all nodes run this release", wrong.Round(time.Second))
+		return nil, firn.Errorf(firn.ErrUnavailable, "the store's time may be off by %v after a clock jump, so a scavenge could remove events that have not expired; nothing was removed. Scavenge a day after the jump, or once all nodes run this release", wrong.Round(time.Second))
 	}
 	return &scavenge, nil
 }
@@ -224,7 +224,7 @@ func (s *Service) scavengeItem(scavenge command.Scavenge) (command.Item, error) 
 // scavenge proposes a scavenge.
 func (s *Service) scavenge(ctx context.Context, actor string, id firn.ID) (firn.Appended, error) {
 	if id.IsZero() {
-		return firn.Appended{}, firn.Errorf(firn.ErrInvalid, "a scavenge has no id")
+		return firn.Appended{}, firn.Errorf(firn.ErrInvalid, "a scavenge requires an id")
 	}
 	item, err := s.scavengeItem(command.Scavenge{Actor: []byte(actor), ID: id})
 	if err != nil {
@@ -253,7 +253,7 @@ func (s *Service) Scavenge(ctx context.Context, actor string, id firn.ID, progre
 	for {
 		b := s.background.Load()
 		if b == nil {
-			return wire.Scavenged{}, firn.Errorf(firn.ErrUnavailable, "this node is stopping; the scavenge at position %d goes on by itself", appended.Position)
+			return wire.Scavenged{}, firn.Errorf(firn.ErrUnavailable, "this node is stopping; the scavenge at position %d continues automatically", appended.Position)
 		}
 		_, swept := b.replica.Engine.Scavenged()
 		done := b.sweeper.progress(appended.Position)

@@ -182,7 +182,7 @@ func (s *Service) current() (*Replica, error) {
 }
 
 func errNoReplica() error {
-	return firn.Errorf(firn.ErrUnavailable, "this node is starting, stopping or being set up from an image; try again, or ask another node")
+	return firn.Errorf(firn.ErrUnavailable, "this node is starting, stopping or installing a full copy of the store; try again, or use another node")
 }
 
 // serving returns the replica once the consistency that a query asks for is
@@ -199,7 +199,7 @@ func (s *Service) serving(ctx context.Context, q *firn.Query) (*Replica, error) 
 		return r, err
 	}
 	if _, history := r.Engine.Identity(); firn.ID(history).IsZero() {
-		return r, firn.Errorf(firn.ErrUnavailable, "this node was just started and does not know yet whether its store is in history %v, in which the position was noted; try again, or ask another node", q.History)
+		return r, firn.Errorf(firn.ErrUnavailable, "this node just started, and cannot yet check whether its store has the position's history %v; try again, or use another node", q.History)
 	}
 	return r, nil
 }

@@ -136,13 +136,13 @@ func parseSchema(text []byte) (of schemaFor, schema *upcaster.Schema, err error)
 	err = d.Decode(&fields)
 	of = schemaFor{fields.Category, fields.Type, fields.Version}
 	if err != nil || d.More() {
-		return of, nil, firn.Errorf(firn.ErrInvalid, `the definition of a schema is {"type":…, "version":…, "category":…, "schema":{…}}: %v`, err)
+		return of, nil, firn.Errorf(firn.ErrInvalid, `a schema definition must have the form {"type":…, "version":…, "category":…, "schema":{…}}: %v`, err)
 	}
 	switch {
 	case fields.Type == "":
-		return of, nil, firn.Errorf(firn.ErrInvalid, "the definition of a schema names no type")
+		return of, nil, firn.Errorf(firn.ErrInvalid, "a schema definition requires a type")
 	case fields.Version == 0:
-		return of, nil, firn.Errorf(firn.ErrInvalid, "the definition of a schema for %q names no version; they count from 1", fields.Type)
+		return of, nil, firn.Errorf(firn.ErrInvalid, "the schema definition for %q requires a version of 1 or more", fields.Type)
 	case fields.Category != "":
 		if err := firn.CheckCategory(fields.Category); err != nil {
 			return of, nil, err
@@ -169,7 +169,7 @@ func (sh *shapes) fits(stream string, d *record.Draft) error {
 		schema, declared := sh.schemas[of]
 		undeclared = undeclared && !declared
 		if declared && schema == nil {
-			return firn.Errorf(firn.ErrProgram, "the schema for events of type %q, version %d, cannot be read by this node; define it anew, or delete it", of.typ, of.version)
+			return firn.Errorf(firn.ErrProgram, "the schema for events of type %q, version %d, cannot be read by this node; define it again, or delete it", of.typ, of.version)
 		}
 		if declared {
 			contentType := firn.JSON
@@ -185,7 +185,7 @@ func (sh *shapes) fits(stream string, d *record.Draft) error {
 		}
 	}
 	if undeclared && sh.isClosed(stream) {
-		return refused(fmt.Errorf("%w; correct the type or its version, or define a schema. firn schema list shows those that there are", upcaster.ErrUndeclared()))
+		return refused(fmt.Errorf("%w; correct the type or its version, or define a schema. firn schema list shows the existing ones", upcaster.ErrUndeclared()))
 	}
 	return nil
 }

@@ -54,7 +54,7 @@ func (s *Service) VerifySnapshots(ctx context.Context, e *engine.Engine, alive f
 		l := &look{service: s, engine: e, shapes: sh, stream: info.Stream, fold: sh.foldWithVersion(info.Stream, info.Version)}
 		if l.disagrees(ctx, info.Revision) {
 			faults = append(faults, wire.Fault{Stream: info.Stream, Text: fmt.Sprintf(
-				"the snapshot of the fold %s at revision %d of the stream %q is not what its events give; remove it with firn snapshot delete", info.Fold, info.Revision, info.Stream)})
+				"the snapshot of the fold %s at revision %d of the stream %q does not match its events; remove it with firn snapshot delete", info.Fold, info.Revision, info.Stream)})
 		}
 	}
 	return faults, needed, ctx.Err()

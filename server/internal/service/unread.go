@@ -26,7 +26,7 @@ func newUnread(d *engine.Definition, text []byte, why error) *unread {
 
 // err returns the error for a call that needs the definition.
 func (u *unread) err() *firn.Error {
-	return firn.Errorf(firn.ErrProgram, "the %s %s cannot be read by this node: %v; define it anew, or delete it", u.class, u.name, u.why)
+	return firn.Errorf(firn.ErrProgram, "the %s %s cannot be read by this node: %v; define it again, or delete it", u.class, u.name, u.why)
 }
 
 // touching returns an unreadable definition that may apply to a category, or
@@ -77,7 +77,7 @@ func checkBeside(defined []engine.Definition, categories []string) error {
 	}
 	for _, u := range broken {
 		if u.category == "" || slices.Contains(categories, "") || slices.Contains(categories, u.category) {
-			return fmt.Errorf("whether it fits the others cannot be known: %w", u.err())
+			return fmt.Errorf("cannot check it against the other upcasters: %w", u.err())
 		}
 	}
 	return nil

@@ -65,7 +65,7 @@ func (s *Service) checkErased(caller context.Context, source []byte, found *firn
 	defer cancel()
 	report, err := dryrun.ErasedView(ctx, s, source, o)
 	if err != nil && caller.Err() == nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		report.Notes, err = append(report.Notes, fmt.Sprintf("the view was tried on erased events for %s only; firn upcaster check tries all of them, once the view is created", erasedCheckLasts)), nil
+		report.Notes, err = append(report.Notes, fmt.Sprintf("the view was checked against erased events for only %s; after creating it, run firn upcaster check to check all of them", erasedCheckLasts)), nil
 	}
 	found.Failed, found.Warnings = found.Failed+report.Failed, append(found.Warnings, report.Notes...)
 	for _, f := range report.Failures {

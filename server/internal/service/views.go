@@ -49,7 +49,7 @@ func (b *background) keepViews(ctx context.Context) {
 	s := b.service
 	if b.views == nil {
 		if s.hasViewFiles() {
-			s.options.Logger.Info("views are off; their rows are kept for a start with views, until a purge removes them; delete the directory to free its space",
+			s.options.Logger.Info("views are disabled; their rows are kept until a purge, in case views are enabled again; delete the directory to free its space",
 				"directory", s.options.Views.Dir, "bytes", schema.FileBytes(s.options.Views.Dir))
 		}
 		return
@@ -61,7 +61,7 @@ func (b *background) keepViews(ctx context.Context) {
 
 func (s *Service) currentViews() (*views.Views, error) {
 	if s.options.Views.Off {
-		return nil, firn.Errorf(firn.ErrUnavailable, "this node runs with --views=false, and answers no SQL; ask another node")
+		return nil, firn.Errorf(firn.ErrUnavailable, "this node runs with --views=false, and does not serve SQL queries; use another node")
 	}
 	if b := s.background.Load(); b != nil {
 		return b.views, nil
@@ -101,7 +101,7 @@ func (s *Service) removeViewFiles() error {
 		return nil
 	}
 	if s.hasViewFiles() {
-		s.options.Logger.Warn("a purge removes the rows of views, because views are off; a start with views builds them again", "directory", dir)
+		s.options.Logger.Warn("a purge is removing the rows of views, because views are disabled; they are rebuilt when views are enabled again", "directory", dir)
 	}
 	if err := os.RemoveAll(dir); err != nil {
 		return err
@@ -252,7 +252,7 @@ func (s *Service) changeView(ctx context.Context, e *engine.Engine, id firn.ID, 
 		}
 	}
 	if d.Name != name {
-		return nil, firn.Errorf(firn.ErrInvalid, "the definition is of the view %q, and is to be named %q; names must agree", d.Name, name)
+		return nil, firn.Errorf(firn.ErrInvalid, "the definition names the view %q, but the request names %q; the names must match", d.Name, name)
 	}
 	before, _ := e.Definition(command.ClassView, name)
 	body := source{Source: string(text), Rebuild: bodyOf(&before).Rebuild}
@@ -279,7 +279,7 @@ func (s *Service) rebuildView(ctx context.Context, id firn.ID, name string, auth
 		}
 		d, found := r.Engine.Definition(command.ClassView, name)
 		if !found {
-			return author{}, nil, firn.Errorf(firn.ErrNotFound, "there is no view %.64q; firn view list shows those that there are", name)
+			return author{}, nil, firn.Errorf(firn.ErrNotFound, "there is no view %.64q; see firn view list", name)
 		}
 		return author{name: actor}, []byte(bodyOf(&d).Source), nil
 	})

@@ -141,7 +141,7 @@ func (who principal) checkUnchanged(t *security.Table, now time.Time) error {
 		return err
 	}
 	if current.Name != who.Name || !current.SameRights(who.Account) && !planted.Is(planted.RightsCheckedOnce) {
-		return firn.Errorf(firn.ErrForbidden, "what the user %s may do has changed; start again, with its new permissions", current.Name)
+		return firn.Errorf(firn.ErrForbidden, "the permissions of the user %s changed; retry to continue with the new permissions", current.Name)
 	}
 	return nil
 }

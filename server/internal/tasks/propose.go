@@ -42,7 +42,7 @@ func (p Proposer) Propose(ctx context.Context, item command.Item, stale error) (
 			return result, err
 		}
 	}
-	return command.Result{}, firn.Errorf(firn.ErrBusy, "the archive keeps changing while it is searched; nothing was done, try again")
+	return command.Result{}, firn.Errorf(firn.ErrBusy, "the archive kept changing during the search; nothing was stored, try again")
 }
 
 // Stale returns the refusal of an item whose search or check must be repeated, or else nil.
@@ -86,7 +86,7 @@ func search(ctx context.Context, e *engine.Engine, log *replication.Node, item c
 	}
 	cleared, err := e.SearchConditions(ctx, item, now)
 	if errors.Is(err, context.DeadlineExceeded) {
-		err = firn.Errorf(firn.ErrTimeout, "the search for the matches of a condition has not ended in time; nothing was done, try again")
+		err = firn.Errorf(firn.ErrTimeout, "the search for events that match a condition timed out; nothing was stored, try again")
 	}
 	return command.WithCleared(searched, cleared), err
 }

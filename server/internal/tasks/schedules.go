@@ -28,7 +28,7 @@ const (
 // that is lost, repeated or outdated does no harm. Only one is under way at a time, so that
 // other appends get their turn when many schedules are due.
 func (r *Replica) FireSchedules() task.Task {
-	return task.Task{Name: "schedules", Step: r.fireSchedules, Warning: "schedules that are due have to wait", Level: slog.LevelInfo}
+	return task.Task{Name: "schedules", Step: r.fireSchedules, Warning: "due schedules are delayed", Level: slog.LevelInfo}
 }
 
 func (r *Replica) fireSchedules(ctx context.Context) (task.Next, error) {
@@ -120,7 +120,7 @@ func (r *Replica) logFailedSchedules(ended []firn.ScheduleResult) {
 		}
 	}
 	if len(failed) > 0 {
-		r.Logger.Warn("schedules have failed; firn schedule list --state failed says why", "count", len(failed), "first", failed[0])
+		r.Logger.Warn("schedules failed; see firn schedule list --state failed", "count", len(failed), "first", failed[0])
 	}
 }
 
@@ -132,6 +132,6 @@ func (r *Replica) IndexSchedules() task.Task {
 	})
 	return task.Task{
 		Name: "index-schedules", Step: step, Retry: sleep.Constant(indexRetry),
-		Warning: "the index of schedules was not updated; the next erasure has to do that",
+		Warning: "the index of schedules was not updated; the next erasure will update it",
 	}
 }

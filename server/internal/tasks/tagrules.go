@@ -21,7 +21,7 @@ const tagRulesQuietPolls = 9
 // has indexed the history for them.
 func (r *Replica) EnforceTagRules() task.Task {
 	enforcer := &tagRulesEnforcer{Replica: r}
-	return task.Task{Name: "tag-rules", Step: enforcer.step, Retry: tagRulesBackoff, Warning: "rules for tags are not in force yet"}
+	return task.Task{Name: "tag-rules", Step: enforcer.step, Retry: tagRulesBackoff, Warning: "tag rules are not active yet"}
 }
 
 type tagRulesEnforcer struct {
@@ -40,7 +40,7 @@ func (t *tagRulesEnforcer) step(ctx context.Context) (task.Next, error) {
 	if waiting := t.Log.Unindexed(rules.At); waiting != nil && change.Body != nil {
 		t.polls++
 		if t.polls == tagRulesQuietPolls {
-			t.Logger.Info("rules for tags wait until all nodes have indexed the history", "key", string(change.Name), "nodes", waiting)
+			t.Logger.Info("tag rules are waiting for all nodes to index the existing events", "key", string(change.Name), "nodes", waiting)
 		}
 		return task.Skip(tagRulesBackoff.Pause(t.polls)), nil
 	}

@@ -106,7 +106,7 @@ func checkAppend(writes []wire.Write, limits *wire.Limits) error {
 	var events, bytes uint64
 	for w := range wire.AllWrites(writes) {
 		if uint64(len(w.Stream)) > limits.NameBytes {
-			return firn.Errorf(firn.ErrInvalid, "the stream's name has %d bytes (%.32q…); at most %d are allowed", len(w.Stream), w.Stream, limits.NameBytes)
+			return firn.Errorf(firn.ErrInvalid, "the stream name is %d bytes (%.32q…); the limit is %d", len(w.Stream), w.Stream, limits.NameBytes)
 		}
 		events += uint64(len(w.Records))
 		for _, r := range w.Records {
@@ -121,10 +121,10 @@ func checkAppend(writes []wire.Write, limits *wire.Limits) error {
 		}
 	}
 	if events > limits.AppendEvents {
-		return firn.Errorf(firn.ErrTooLarge, "an append of %d events; at most %d are allowed", events, limits.AppendEvents)
+		return firn.Errorf(firn.ErrTooLarge, "the append has %d events; the limit is %d", events, limits.AppendEvents)
 	}
 	if bytes > limits.AppendBytes {
-		return firn.Errorf(firn.ErrTooLarge, "an append of %d bytes; at most %d are allowed", bytes, limits.AppendBytes)
+		return firn.Errorf(firn.ErrTooLarge, "the append is %d bytes; the limit is %d", bytes, limits.AppendBytes)
 	}
 	return nil
 }

@@ -78,7 +78,7 @@ func (b *batches) add(stored *record.Stored, many bool) error {
 		}
 	}
 	if size > frameMax {
-		return firn.Errorf(firn.ErrTooLarge, "the event at position %d (stream %.64q) takes a frame of %d bytes; this connection allows %d", stored.Position, stored.Stream, size, frameMax)
+		return firn.Errorf(firn.ErrTooLarge, "the event at position %d (stream %.64q) needs a frame of %d bytes; this connection's limit is %d", stored.Position, stored.Stream, size, frameMax)
 	}
 	if b.frame == nil {
 		if err := b.job.beginBatch(); err != nil {

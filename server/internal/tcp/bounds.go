@@ -78,7 +78,7 @@ func (s *Server) relieve(r *relief, l lack) {
 			return
 		}
 		l.missing -= l.holds(a.conn)
-		s.o.Logger.Warn("cutting off a client that has stalled: its memory is needed", "remote", a.conn.nc.RemoteAddr(), "for", a.since)
+		s.o.Logger.Warn("disconnecting a stalled client to free memory", "remote", a.conn.nc.RemoteAddr(), "for", a.since)
 		l.cut(a.conn)
 	}
 }

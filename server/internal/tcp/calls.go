@@ -79,7 +79,7 @@ func (c *conn) dispatch(h wire.Header, body *wire.Buffer) {
 		return
 	}
 	if handlers[h.Kind] == nil && h.Kind != wire.KindAppend {
-		c.answerError(h.Call, firn.Errorf(firn.ErrUnsupported, "this node does not take frames of kind %v; it speaks protocol version %d", h.Kind, wire.ProtocolVersion))
+		c.answerError(h.Call, firn.Errorf(firn.ErrUnsupported, "this node does not support frames of kind %v; it uses protocol version %d", h.Kind, wire.ProtocolVersion))
 		c.free(body)
 		return
 	}
@@ -146,7 +146,7 @@ func (c *conn) register(id uint64) *call {
 	return k
 }
 
-var errStopping = firn.Errorf(firn.ErrUnavailable, "this node is stopping; go on at another one")
+var errStopping = firn.Errorf(firn.ErrUnavailable, "this node is stopping; continue on another node")
 
 // untilStopping makes the context of a call that may last forever end when the
 // server begins to close. ended releases it, and returns err, or errStopping if

@@ -125,7 +125,7 @@ const cutOffTime = 50 * time.Millisecond
 func (c *conn) cutOff() {
 	ctx, cancel := context.WithTimeout(c.ctx, cutOffTime)
 	defer cancel()
-	why := firn.Errorf(firn.ErrBusy, "this node works on %d bytes of requests, which is its limit, and a frame of this connection has taken %v to arrive so far; send it again, faster or in parts", c.server.bytes.max, c.arriving(time.Now()).Round(time.Millisecond))
+	why := firn.Errorf(firn.ErrBusy, "this node is at its limit of %d bytes of requests in flight, and a frame on this connection is still incomplete after %v; send it again, faster or in parts", c.server.bytes.max, c.arriving(time.Now()).Round(time.Millisecond))
 	if c.out.Send(ctx, wire.FrameOf(0, &wire.Error{Err: why})) == nil {
 		c.out.Flush(ctx)
 	}
@@ -238,7 +238,7 @@ func (c *conn) body(h wire.Header) (*wire.Buffer, error) {
 // its body.
 func (c *conn) passOver(h wire.Header, left int) error {
 	c.holds.Store(0)
-	c.answerError(h.Call, firn.Errorf(firn.ErrBusy, "this node works on %d bytes of requests, which is its limit; repeat the call in a moment", c.server.bytes.max))
+	c.answerError(h.Call, firn.Errorf(firn.ErrBusy, "this node is at its limit of %d bytes of requests in flight; retry shortly", c.server.bytes.max))
 	_, err := io.CopyN(io.Discard, c.in, int64(left))
 	return err
 }

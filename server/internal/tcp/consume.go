@@ -82,7 +82,7 @@ func (j job) deliver(due []service.Delivery) error {
 		w.End()
 		frame.B = w.Buf
 		if len(frame.B) > frameMax {
-			err := firn.Errorf(firn.ErrTooLarge, "an event of stream %.64q takes a frame of %d bytes; this connection allows %d", due[0].Stream, len(frame.B), frameMax)
+			err := firn.Errorf(firn.ErrTooLarge, "an event of stream %.64q needs a frame of %d bytes; this connection's limit is %d", due[0].Stream, len(frame.B), frameMax)
 			frame.Free()
 			j.giveBatch()
 			return err

@@ -66,7 +66,7 @@ func fitting(handle handler) handler {
 		frame := wire.FrameOf(j.header.Call, m)
 		defer frame.Free()
 		if n := len(frame.B); uint64(n) > j.conn.limits.FrameBytes {
-			return nil, firn.Errorf(firn.ErrTooLarge, "the answer takes a frame of %d bytes; this connection allows %d; ask about a part of the state, or about less of the past", n, j.conn.limits.FrameBytes)
+			return nil, firn.Errorf(firn.ErrTooLarge, "the response needs a frame of %d bytes, but this connection's limit is %d; request a part of the state, or a shorter range", n, j.conn.limits.FrameBytes)
 		}
 		return m, nil
 	}

@@ -64,7 +64,7 @@ var handlers = [256]handler{
 	}),
 	wire.KindAddNode: single(func(ctx context.Context, b Backend, m *wire.AddNode) (wire.Message, error) {
 		if m.Node == "" || m.Peer == "" {
-			return nil, firn.Errorf(firn.ErrInvalid, "to add a node takes its id and its peer address (got %q and %q)", m.Node, m.Peer)
+			return nil, firn.Errorf(firn.ErrInvalid, "adding a node requires its id and peer address (got %q and %q)", m.Node, m.Peer)
 		}
 		return doneMessage, b.AddNode(ctx, m.Node, m.Peer)
 	}),
@@ -252,5 +252,5 @@ var handlers = [256]handler{
 var doneMessage = &wire.Plain{Is: wire.KindDone}
 
 func errNoNode(k wire.Kind) error {
-	return firn.Errorf(firn.ErrInvalid, "%v takes the id of a node", k)
+	return firn.Errorf(firn.ErrInvalid, "%v requires a node id", k)
 }

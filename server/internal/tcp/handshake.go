@@ -22,13 +22,13 @@ func (c *conn) handshake(state *tls.ConnectionState) error {
 	c.in = bufio.NewReaderSize(socket.NewReader(c.nc), readBytes)
 	hello, err := c.hello()
 	if errors.Is(err, os.ErrDeadlineExceeded) {
-		return firn.Errorf(firn.ErrTimeout, "the handshake was not over after %v", o.HandshakeTimeout)
+		return firn.Errorf(firn.ErrTimeout, "the handshake timed out after %v", o.HandshakeTimeout)
 	}
 	if err != nil {
 		return err
 	}
 	if hello.VersionMin > wire.ProtocolVersion || hello.VersionMax < wire.ProtocolVersion {
-		return firn.Errorf(firn.ErrUnsupported, "this node speaks protocol version %d, the client versions %d to %d", wire.ProtocolVersion, hello.VersionMin, hello.VersionMax)
+		return firn.Errorf(firn.ErrUnsupported, "this node uses protocol version %d, but the client supports versions %d to %d", wire.ProtocolVersion, hello.VersionMin, hello.VersionMax)
 	}
 	if err := registry.Refusal(c.nc); err != nil && hello.Client != wire.StatusClient {
 		return err
@@ -40,7 +40,7 @@ func (c *conn) handshake(state *tls.ConnectionState) error {
 	}
 	c.limits = hello.Limits.Lower(o.Limits)
 	if c.limits.FrameBytes < 1024 {
-		return firn.Errorf(firn.ErrInvalid, "the client asks for frames of at most %d bytes; ask for 1,024 or more", c.limits.FrameBytes)
+		return firn.Errorf(firn.ErrInvalid, "the client requested a frame limit of %d bytes; it must be at least 1,024", c.limits.FrameBytes)
 	}
 	who := c.server.backend.Identity()
 	c.answer(0, &wire.Welcome{
@@ -63,7 +63,7 @@ func (c *conn) explainRefusal(refusal error, expected firn.ID) error {
 	case expected.IsZero() || own == expected:
 		return refusal
 	case own.IsZero():
-		return firn.Errorf(firn.ErrUnavailable, "this node does not know its cluster yet, and the client expects cluster %v; try again, or ask another node", expected)
+		return firn.Errorf(firn.ErrUnavailable, "this node does not know its cluster id yet, and the client expects cluster %v; try again, or use another node", expected)
 	}
 	return firn.Errorf(firn.ErrOtherHistory, "this node does not belong to cluster %v; check the address", expected)
 }

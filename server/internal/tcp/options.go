@@ -36,7 +36,7 @@ func (o Options) withDefaults() (Options, error) {
 	var faults []error
 	number := func(name string, value *int, otherwise int) {
 		if *value < 0 {
-			faults = append(faults, fmt.Errorf("%s is %d; want 1 or more", name, *value))
+			faults = append(faults, fmt.Errorf("%s is %d; it must be at least 1", name, *value))
 		}
 		if *value == 0 {
 			*value = otherwise
@@ -44,7 +44,7 @@ func (o Options) withDefaults() (Options, error) {
 	}
 	span := func(name string, value *time.Duration, otherwise time.Duration) {
 		if *value < 0 {
-			faults = append(faults, fmt.Errorf("%s is %v; want more than 0", name, *value))
+			faults = append(faults, fmt.Errorf("%s is %v; it must be greater than 0", name, *value))
 		}
 		if *value == 0 {
 			*value = otherwise
@@ -54,7 +54,7 @@ func (o Options) withDefaults() (Options, error) {
 	number("MaxCallsPerConnection", &o.MaxCallsPerConnection, 4096)
 	size := func(name string, value *int64, otherwise int64) {
 		if *value < 0 {
-			faults = append(faults, fmt.Errorf("%s is %d; want 1 or more", name, *value))
+			faults = append(faults, fmt.Errorf("%s is %d; it must be at least 1", name, *value))
 		}
 		if *value == 0 {
 			*value = otherwise
@@ -67,7 +67,7 @@ func (o Options) withDefaults() (Options, error) {
 	span("KeepAlive", &o.KeepAlive, 30*time.Second)
 	o.Limits = o.Limits.Lower(wire.DefaultLimits())
 	if o.Limits.FrameBytes < 1024 {
-		faults = append(faults, fmt.Errorf("Limits.FrameBytes is %d; want 1,024 or more", o.Limits.FrameBytes))
+		faults = append(faults, fmt.Errorf("Limits.FrameBytes is %d; it must be at least 1,024", o.Limits.FrameBytes))
 	}
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)

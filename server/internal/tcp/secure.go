@@ -38,7 +38,7 @@ func (c *conn) secure() (*tls.ConnectionState, error) {
 	return nil, err
 }
 
-var errPlain = firn.Errorf(firn.ErrInvalid, "this port speaks TLS, and the client does not; give it the CA's certificate (--tls-ca, FIRN_TLS_CA)")
+var errPlain = firn.Errorf(firn.ErrInvalid, "this port requires TLS, but the client connected without it; pass the CA certificate (--tls-ca, FIRN_TLS_CA)")
 
 // tlsBegins is how a TLS client starts: with a handshake record, of any
 // version.
@@ -47,7 +47,7 @@ const tlsBegins = "\x16\x03"
 // strangerSaid explains the first bytes of a client that uses another protocol.
 func strangerSaid(first []byte) *firn.Error {
 	if len(first) >= len(tlsBegins) && string(first[:len(tlsBegins)]) == tlsBegins {
-		return firn.Errorf(firn.ErrInvalid, "the client speaks TLS, and this port does not; leave --tls-ca out, or start the node with --tls")
+		return firn.Errorf(firn.ErrInvalid, "the client uses TLS, but this port does not; omit --tls-ca, or start the node with --tls")
 	}
 	return firn.Errorf(firn.ErrInvalid, "the connection begins with %q, which is not Firn's protocol (%q); is this the right port?", first, wire.Magic)
 }

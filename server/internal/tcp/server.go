@@ -45,7 +45,7 @@ type Server struct {
 func Serve(l net.Listener, b Backend, o Options) (*Server, error) {
 	o, err := o.withDefaults()
 	if err != nil {
-		return nil, fmt.Errorf("tcp door: %w", err)
+		return nil, fmt.Errorf("tcp listener: %w", err)
 	}
 	s := &Server{
 		backend: b, o: o, listener: l,
@@ -118,7 +118,7 @@ func (s *Server) admit(nc net.Conn) {
 	go func() {
 		defer s.done.Done()
 		if over {
-			c.refuse(firn.Errorf(firn.ErrBusy, "this node has %d connections, which is its limit; use another node, or raise its limit of connections", s.o.MaxConnections))
+			c.refuse(firn.Errorf(firn.ErrBusy, "this node is at its limit of %d connections; use another node, or raise the limit", s.o.MaxConnections))
 			c.close()
 			return
 		}

@@ -23,7 +23,7 @@ func (j job) sql(m *wire.SQL) (wire.Message, error) {
 	}
 	held := rowsBytes(result.Rows) + len(result.Rows)*len(result.Columns)*valueBytes
 	if held > promptBytes && s.sending.over() { // answers that waited here would have no bound
-		return nil, firn.Errorf(firn.ErrBusy, "the answers that wait for their clients take %d bytes, which is this node's limit; try again in a moment, or with a lower LIMIT", s.sending.max)
+		return nil, firn.Errorf(firn.ErrBusy, "this node is at its limit of %d bytes of results waiting for clients; retry shortly, or use a lower LIMIT", s.sending.max)
 	}
 	s.sending.used.Add(int64(held))
 	defer s.sending.give(held)
@@ -122,7 +122,7 @@ func (f sqlFrames) split(result *firn.SQLResult, send func(*wire.SQLRows) error)
 	head := len(withoutRows.B) - wire.HeaderBytes
 	withoutRows.Free()
 	if head > frameMax {
-		return nil, firn.Errorf(firn.ErrTooLarge, "the names of the columns take a frame of %d bytes; this connection allows %d", head, f.frameBytes)
+		return nil, firn.Errorf(firn.ErrTooLarge, "the column names need a frame of %d bytes; this connection's limit is %d", head, f.frameBytes)
 	}
 	if head+rowsBytes(rows) <= room {
 		last.Result.Rows = rows
@@ -131,7 +131,7 @@ func (f sqlFrames) split(result *firn.SQLResult, send func(*wire.SQLRows) error)
 	for len(rows) > 0 {
 		n, bytes := 1, wire.SQLRowBytes(rows[0])
 		if bytes > frameMax {
-			return nil, firn.Errorf(firn.ErrTooLarge, "a row takes a frame of %d bytes; this connection allows %d; select less of it", bytes, f.frameBytes)
+			return nil, firn.Errorf(firn.ErrTooLarge, "a row needs a frame of %d bytes, but this connection's limit is %d; select fewer or smaller columns", bytes, f.frameBytes)
 		}
 		for ; n < len(rows); n++ {
 			if bytes += wire.SQLRowBytes(rows[n]); bytes > room {

@@ -112,7 +112,7 @@ func (d *Door) elsewhere(a *answer, r *http.Request, err error) error {
 	location := scheme + "://" + address + r.URL.RequestURI()
 	a.Header().Set("Location", location)
 	if err == nil {
-		err = firn.Errorf(firn.ErrNotLeader, "this node does not lead, and nothing was done; send the request to %s (curl does with -L)", location)
+		err = firn.Errorf(firn.ErrNotLeader, "this node is not the leader, and nothing was applied; send the request to %s (with curl, use -L)", location)
 	}
 	return &refusal{asError(err), http.StatusTemporaryRedirect}
 }
@@ -150,7 +150,7 @@ func asError(err error) *firn.Error {
 // happened. An append whose time ran out before it was sent has done nothing.
 func inTime(err error, timeout time.Duration) error {
 	if errors.Is(err, context.DeadlineExceeded) {
-		return firn.Errorf(firn.ErrTimeout, "no answer within %v; nothing was done. Try again, with more time (timeout=%v)", timeout, min(2*timeout, query.TimeoutMax))
+		return firn.Errorf(firn.ErrTimeout, "the request timed out after %v; nothing was applied. Retry with a longer timeout (timeout=%v)", timeout, min(2*timeout, query.TimeoutMax))
 	}
 	return err
 }
@@ -163,10 +163,10 @@ func expectation(h http.Header) (firn.Expectation, error) {
 	case len(match)+len(noneMatch) == 0:
 		return firn.Any, nil
 	case len(match)+len(noneMatch) > 1:
-		return firn.Any, firn.Errorf(firn.ErrInvalid, "several expectations are given (If-Match, If-None-Match); give one")
+		return firn.Any, firn.Errorf(firn.ErrInvalid, "the request has several expectations (If-Match, If-None-Match); send only one")
 	case len(noneMatch) == 1:
 		if noneMatch[0] != "*" {
-			return firn.Any, firn.Errorf(firn.ErrInvalid, "If-None-Match: %.40s; for an append it can only be *: the stream does not exist", noneMatch[0])
+			return firn.Any, firn.Errorf(firn.ErrInvalid, "If-None-Match: %.40s is not valid for an append; use * to require that the stream does not exist", noneMatch[0])
 		}
 		return firn.None, nil
 	case match[0] == "*":
@@ -174,7 +174,7 @@ func expectation(h http.Header) (firn.Expectation, error) {
 	}
 	revision, ok := parseETag(match[0])
 	if !ok {
-		return firn.Any, firn.Errorf(firn.ErrInvalid, `If-Match: %.40s; want the stream's last revision in double quotes, as its ETag has it (If-Match: "7"), or * for a stream that exists`, match[0])
+		return firn.Any, firn.Errorf(firn.ErrInvalid, `If-Match: %.40s is not valid; use the stream's last revision in double quotes, as in its ETag (If-Match: "7"), or * to require that the stream exists`, match[0])
 	}
 	return firn.At(revision), nil
 }

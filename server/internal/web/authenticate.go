@@ -15,12 +15,12 @@ func (d *Door) authenticated(r *http.Request) (*http.Request, error) {
 	presented := connectionOf(r)
 	presented.Door = DoorName
 	if presented.Token = bearerToken(r); presented.Token == "" && r.Header.Get("Authorization") != "" {
-		return r, firn.Errorf(firn.ErrUnauthenticated, "the header Authorization is not of the form: Bearer TOKEN")
+		return r, firn.Errorf(firn.ErrUnauthenticated, "the Authorization header must have the form Bearer TOKEN")
 	}
 	ctx := d.guard.WithCaller(r.Context(), presented)
 	err := d.guard.Authenticate(ctx)
 	if presented.Token == "" && errors.Is(err, firn.ErrUnauthenticated) {
-		err = firn.Errorf(firn.ErrUnauthenticated, "%v. Over HTTP, a token goes into the header Authorization: Bearer TOKEN", err)
+		err = firn.Errorf(firn.ErrUnauthenticated, "%v. Over HTTP, send the token in the header Authorization: Bearer TOKEN", err)
 	}
 	return r.WithContext(ctx), err
 }

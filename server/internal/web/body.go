@@ -19,10 +19,10 @@ func (d *Door) body(a *answer, r *http.Request, most int) (body []byte, free fun
 	taken := 0
 	free = func() { d.bytes.Add(int64(-taken)) }
 	if encoding := r.Header.Get("Content-Encoding"); encoding != "" && encoding != "identity" {
-		return nil, free, refused(http.StatusUnsupportedMediaType, firn.ErrUnsupported, "the body is encoded as %.40q; send it as it is", encoding)
+		return nil, free, refused(http.StatusUnsupportedMediaType, firn.ErrUnsupported, "the content encoding %.40q is not supported; send the body unencoded", encoding)
 	}
 	tooLarge := func() error {
-		return firn.Errorf(firn.ErrTooLarge, "the body has more than %d bytes; split the request, or keep large content elsewhere", most)
+		return firn.Errorf(firn.ErrTooLarge, "the body exceeds %d bytes; split the request, or store large content elsewhere", most)
 	}
 	if r.ContentLength > int64(most) {
 		return nil, free, tooLarge()
@@ -30,7 +30,7 @@ func (d *Door) body(a *answer, r *http.Request, most int) (body []byte, free fun
 	take := func(n int) error {
 		taken += n
 		if d.bytes.Add(int64(n)) > d.o.MaxBytesInFlight {
-			return firn.Errorf(firn.ErrBusy, "the bodies of requests in flight take %d bytes, which is this node's limit; try again in a moment", d.o.MaxBytesInFlight)
+			return firn.Errorf(firn.ErrBusy, "this node is at its limit of %d bytes of request bodies in flight; retry shortly", d.o.MaxBytesInFlight)
 		}
 		return nil
 	}
@@ -69,7 +69,7 @@ func (d *Door) body(a *answer, r *http.Request, most int) (body []byte, free fun
 func notRead(err error, announced int64, arrived int) error {
 	var timeout interface{ Timeout() bool }
 	if errors.As(err, &timeout) && timeout.Timeout() {
-		return refused(http.StatusRequestTimeout, firn.ErrTimeout, "the body did not arrive in time; %d bytes of it did. Nothing was done", arrived)
+		return refused(http.StatusRequestTimeout, firn.ErrTimeout, "timed out reading the body after %d bytes; nothing was applied", arrived)
 	}
-	return firn.Errorf(firn.ErrInvalid, "the body was not read to its end (%d bytes arrived, %d were announced): %v", arrived, announced, err)
+	return firn.Errorf(firn.ErrInvalid, "the body is incomplete (received %d bytes, expected %d): %v", arrived, announced, err)
 }

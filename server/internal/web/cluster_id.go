@@ -45,16 +45,16 @@ func (d *Door) checkCluster(a *answer, expected []string, authenticated bool) er
 		id, err := firn.ParseID(text)
 		switch {
 		case err != nil || id.IsZero():
-			return firn.Errorf(firn.ErrInvalid, "%.64q is not a cluster id; give the UUID that firn status shows", text)
+			return firn.Errorf(firn.ErrInvalid, "%.64q is not a valid cluster id; use the UUID that firn status shows", text)
 		case own == "":
-			return firn.Errorf(firn.ErrUnavailable, "this node does not know its cluster yet, and the request is for cluster %v; try again, or ask another node", id)
+			return firn.Errorf(firn.ErrUnavailable, "this node does not know its cluster id yet, and the request is for cluster %v; try again, or use another node", id)
 		case !strings.EqualFold(text, own):
 			shown := "cluster " + own
 			if !authenticated {
 				shown = "another cluster"
 				a.Header().Set(clusterHeader, otherCluster)
 			}
-			return refused(http.StatusMisdirectedRequest, firn.ErrUnavailable, "this node belongs to %s, and the request is for cluster %v; nothing was done. Check the address", shown, id)
+			return refused(http.StatusMisdirectedRequest, firn.ErrUnavailable, "this node belongs to %s, but the request is for cluster %v; nothing was applied. Check the address", shown, id)
 		}
 		a.Header().Set(clusterHeader, own)
 	}

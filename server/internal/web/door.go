@@ -64,7 +64,7 @@ func New(g service.Guard, m *metrics.Metrics, o Options) *Door {
 // cannot continue.
 func (d *Door) Serve(l net.Listener) error {
 	if !d.checksHosts() {
-		d.o.Logger.Warn("the HTTP port answers to any host name; give its names with --http-host to have others refused")
+		d.o.Logger.Warn("the HTTP port accepts any host name; use --http-host to restrict it")
 	}
 	if d.o.TLS != nil {
 		l = tls.NewListener(l, d.o.TLS) // net/http allows the handshake the time for reading headers
@@ -75,7 +75,7 @@ func (d *Door) Serve(l net.Listener) error {
 	return nil
 }
 
-var errStopping = firn.Errorf(firn.ErrUnavailable, "this node is stopping; nothing more comes from it. Ask another node, or this one later")
+var errStopping = firn.Errorf(firn.ErrUnavailable, "this node is stopping; use another node, or try again later")
 
 // cutTime is how much time an interrupted read has to report that.
 const cutTime = 100 * time.Millisecond

@@ -134,7 +134,7 @@ func idOf(keys []string) (firn.ID, error) {
 	}
 	key := unquoted(keys[0])
 	if key == "" {
-		return firn.ID{}, firn.Errorf(firn.ErrInvalid, "the header Idempotency-Key is empty; give a value, or leave it out")
+		return firn.ID{}, firn.Errorf(firn.ErrInvalid, "the Idempotency-Key header is empty; set a value, or omit it")
 	}
 	if id, err := firn.ParseID(key); err == nil && !id.IsZero() {
 		return id, nil
@@ -147,7 +147,7 @@ func idOf(keys []string) (firn.ID, error) {
 func plain(p *query.Params, body []byte) (firn.Draft, error) {
 	d := firn.Draft{Type: p.Text("type"), Data: body, Tags: p.Values["tag"], CorrelationID: p.Text("correlation"), CausationID: p.Text("causation")}
 	if d.Type == "" && p.Err == nil {
-		return d, firn.Errorf(firn.ErrInvalid, "the event has no type; give it in the query (?type=OrderPlaced), or send a CloudEvent (%s)", typeEvent)
+		return d, firn.Errorf(firn.ErrInvalid, "the event type is required; pass it in the query string (?type=OrderPlaced), or send a CloudEvent (%s)", typeEvent)
 	}
 	if id := p.Text("id"); id != "" {
 		var err error
@@ -155,7 +155,7 @@ func plain(p *query.Params, body []byte) (firn.Draft, error) {
 			return d, firn.Errorf(firn.ErrInvalid, "id: %v", err)
 		}
 		if d.ID.IsZero() {
-			return d, firn.Errorf(firn.ErrInvalid, "id=%s: the zero UUID stands for no id", id)
+			return d, firn.Errorf(firn.ErrInvalid, "id=%s: the zero UUID is not a valid event id", id)
 		}
 	}
 	if text := p.Text("schema"); text != "" {
@@ -183,7 +183,7 @@ func checkData(contentType string, data []byte) error {
 		return nil
 	}
 	if err := jsonline.Check(data); err != nil {
-		return firn.Errorf(firn.ErrInvalid, "the body: %v", err)
+		return firn.Errorf(firn.ErrInvalid, "invalid body: %v", err)
 	}
 	return nil
 }

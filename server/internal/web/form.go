@@ -36,7 +36,7 @@ func formOf(accept []string) (form, error) {
 		return ndjson, nil
 	}
 	if best < 0 {
-		return 0, refused(http.StatusNotAcceptable, firn.ErrUnsupported, "events cannot be written as %.200s; accept %s", strings.Join(accept, ", "), strings.Join(forms, " or "))
+		return 0, refused(http.StatusNotAcceptable, firn.ErrUnsupported, "events cannot be returned as %.200s; set Accept to %s", strings.Join(accept, ", "), strings.Join(forms, " or "))
 	}
 	return best, nil
 }

@@ -20,7 +20,7 @@ func (d *Door) checkHost(host string) error {
 	case slices.ContainsFunc(d.o.Hosts, func(h string) bool { return hostName(h) == name }):
 	case name == hostName(d.o.Advertised), ip != nil && !d.o.Loopback: // redirects, probes and scrapes
 	default:
-		return firn.Errorf(firn.ErrForbidden, "this node does not answer to the host %.255q; if that is its name, start it with --http-host and that name", name)
+		return firn.Errorf(firn.ErrForbidden, "this node does not accept the host name %.255q; to allow it, start the node with --http-host and that name", name)
 	}
 	return nil
 }

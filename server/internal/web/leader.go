@@ -74,13 +74,13 @@ func (d *Door) pass(ctx context.Context, a *answer, c *rest.Call, leader string)
 	case answered:
 		return err
 	case sent.Load() && out.Method != http.MethodGet && !c.Route.Is(rest.Waits):
-		return firn.Errorf(firn.ErrUnknown, "no answer from the leader, node %s: %v", leader, err)
+		return firn.Errorf(firn.ErrUnknown, "no response from the leader, node %s: %v", leader, err)
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case errors.Is(err, firn.ErrUnsupported):
-		return firn.Errorf(firn.ErrUnsupported, "the leader, node %s, is of a release without this route; update it, or let another node lead (firn cluster transfer)", leader)
+		return firn.Errorf(firn.ErrUnsupported, "the leader, node %s, runs a release without this route; upgrade it, or transfer leadership (firn cluster transfer)", leader)
 	}
-	return firn.Errorf(firn.ErrUnavailable, "no answer from the leader, node %s (%v); try again, or ask another node", leader, err)
+	return firn.Errorf(firn.ErrUnavailable, "no response from the leader, node %s (%v); try again, or use another node", leader, err)
 }
 
 // relay sends a request to another node, and its answer to the client. If the node has answered,

@@ -32,9 +32,9 @@ func checkHead(r *http.Request) error {
 		return nil
 	case target > headers:
 		return refused(http.StatusRequestURITooLong, firn.ErrTooLarge,
-			"the URL has %d bytes, and with the headers it may have 64 KiB; send a long query in a JSON body, with POST /v1/events, /v1/follow or /v1/streams, a condition with POST /v1/append, and SQL with POST /v1/sql or /v1/sql/watch", target)
+			"the URL is %d bytes, and the limit for URL and headers together is 64 KiB; send a long query in a JSON body, with POST /v1/events, /v1/follow or /v1/streams, a condition with POST /v1/append, and SQL with POST /v1/sql or /v1/sql/watch", target)
 	}
-	return refused(http.StatusRequestHeaderFieldsTooLarge, firn.ErrTooLarge, "the headers have %d bytes, and with the URL they may have 64 KiB; send large content in the body", headers)
+	return refused(http.StatusRequestHeaderFieldsTooLarge, firn.ErrTooLarge, "the headers are %d bytes, and the limit for URL and headers together is 64 KiB; send large content in the body", headers)
 }
 
 // withPosts adds a POST for each read that takes a query, which may not fit into a URL. The path

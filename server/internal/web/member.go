@@ -38,7 +38,7 @@ func (d *Door) answerAtMember(ctx context.Context, a *answer, c *rest.Call) erro
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case errors.Is(err, firn.ErrUnsupported):
-		return firn.Errorf(firn.ErrUnsupported, "node %s is of a release without this route; update it", id)
+		return firn.Errorf(firn.ErrUnsupported, "node %s runs a release without this route; upgrade it", id)
 	}
-	return firn.Errorf(firn.ErrUnavailable, "no answer from node %s (%v); try again", id, err)
+	return firn.Errorf(firn.ErrUnavailable, "no response from node %s (%v); try again", id, err)
 }

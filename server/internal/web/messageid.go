@@ -29,7 +29,7 @@ func parseMessageID(id string) (at firn.Position, history firn.ID, err error) {
 		history, err = firn.ParseID(noted)
 	}
 	if err != nil {
-		return 0, history, firn.Errorf(firn.ErrInvalid, "Last-Event-ID: %.60s; want the id that an event or a mark had", id)
+		return 0, history, firn.Errorf(firn.ErrInvalid, "Last-Event-ID: %.60s is not valid; use the id of an event or mark that you received", id)
 	}
 	return firn.Position(n), history, nil
 }

@@ -35,7 +35,7 @@ func (d *Door) admit(a *answer, r *http.Request, to *route) error {
 		return nil
 	}
 	if sameOrigin.Check(&http.Request{Method: r.Method, URL: r.URL, Host: public, Header: r.Header}) != nil {
-		return firn.Errorf(firn.ErrForbidden, "a web page of the origin %.255q may change nothing here; start the node with --cors-origin and that origin, and send the header Authorization: Bearer TOKEN", origin)
+		return firn.Errorf(firn.ErrForbidden, "cross-origin writes from %.255q are not allowed; start the node with --cors-origin and that origin, and send the header Authorization: Bearer TOKEN", origin)
 	}
 	return nil
 }

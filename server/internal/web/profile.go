@@ -16,7 +16,7 @@ const profilePath = "/debug/pprof/"
 // profile answers callers on this machine.
 func (d *Door) profile(a *answer, r *http.Request) error {
 	if !fromHere(r) {
-		return firn.Errorf(firn.ErrForbidden, "profiles are for callers on the node's own machine; ask from there, or through ssh -L")
+		return firn.Errorf(firn.ErrForbidden, "profiles are available only from the node's own machine; connect from there, or through ssh -L")
 	}
 	if _, err := d.guard.Administer(r.Context(), "see profiles"); err != nil {
 		return err

@@ -36,7 +36,7 @@ func (d *Door) read(a *answer, r *http.Request, q firn.Query) error {
 	q.Limit = p.Number("limit")
 	timeout, erasures, payloads := p.Timeout(), p.Flag("erasures"), p.Payloads()
 	if erasures && form != sse {
-		p.Fail("erasures is for following; send Accept: text/event-stream, or leave it out")
+		p.Fail("the parameter erasures applies only to subscriptions; send Accept: text/event-stream, or omit it")
 	}
 	if p.Err != nil {
 		return p.Err

@@ -122,7 +122,7 @@ func (d *Door) answerHere(ctx context.Context, a *answer, c *rest.Call) error {
 // slow clients keep them in memory.
 func (d *Door) holdPage(size int64) (free func(), err error) {
 	if d.pageBytes.Add(size) > d.o.MaxBytesInFlight {
-		err = firn.Errorf(firn.ErrBusy, "the answers that wait for their clients take %d bytes, which is this node's limit; try again in a moment, or with a lower limit", d.o.MaxBytesInFlight)
+		err = firn.Errorf(firn.ErrBusy, "this node is at its limit of %d bytes of responses waiting for clients; retry shortly, or use a lower limit", d.o.MaxBytesInFlight)
 	}
 	return func() { d.pageBytes.Add(-size) }, err
 }

@@ -99,7 +99,7 @@ func (d *Door) answering(to route, admit admission) http.Handler {
 		defer func() { d.metrics.Answered(to.path, r.Method, a.status, a.began.Sub(a.start)) }()
 		if running := d.requests.Add(1); !to.always && running > d.o.MaxRequests {
 			d.requests.Add(-1)
-			a.fail(firn.Errorf(firn.ErrBusy, "this node is answering %d requests, which is its limit; try again in a moment, or ask another node", d.o.MaxRequests))
+			a.fail(firn.Errorf(firn.ErrBusy, "this node is at its limit of %d concurrent requests; retry shortly, or use another node", d.o.MaxRequests))
 			return
 		}
 		defer d.requests.Add(-1)
@@ -148,7 +148,7 @@ func notAllowed(allowed []string) func(*Door, *answer, *http.Request) error {
 			return nil
 		}
 		a.Header().Set("Allow", list)
-		return refused(http.StatusMethodNotAllowed, firn.ErrInvalid, "%.20s is not answered on %.200s; this path takes %s", r.Method, r.URL.Path, list)
+		return refused(http.StatusMethodNotAllowed, firn.ErrInvalid, "the method %.20s is not allowed on %.200s; use %s", r.Method, r.URL.Path, list)
 	}
 }
 
@@ -156,10 +156,10 @@ func notHere(_ *Door, _ *answer, r *http.Request) error {
 	hint := ""
 	for _, prefix := range []string{"/streams/", "/categories/"} {
 		if rest, ok := strings.CutPrefix(r.URL.Path, prefix); ok && strings.Contains(rest, "/") {
-			hint = "; a slash within a name is written %2F"
+			hint = "; encode a slash within a name as %2F"
 		}
 	}
-	return refused(http.StatusNotFound, firn.ErrNotFound, "there is nothing at %.200s%s; /openapi.json describes what there is", r.URL.Path, hint)
+	return refused(http.StatusNotFound, firn.ErrNotFound, "there is no route %.200s%s; see /openapi.json for the routes", r.URL.Path, hint)
 }
 
 func (d *Door) live(a *answer, _ *http.Request) error {

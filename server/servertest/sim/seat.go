@@ -216,7 +216,7 @@ const cutShort = "because a transfer of leadership did not end"
 
 // storeDamaged is what no node ends for that is not alone: others have what it has
 // lost, and at its next start it would meet the damage again.
-const storeDamaged = "the store's files are damaged"
+const storeDamaged = "the store's files are corrupt"
 
 // again starts a node whose life has ended.
 func (s *seat) again() {

@@ -71,9 +71,9 @@ func Args(names ...string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, given []string) error {
 		switch {
 		case len(given) < least:
-			return firn.Errorf(firn.ErrInvalid, "%s is missing; usage: %s", names[len(given)], cmd.UseLine())
+			return firn.Errorf(firn.ErrInvalid, "%s is required; usage: %s", names[len(given)], cmd.UseLine())
 		case len(given) > len(names):
-			return firn.Errorf(firn.ErrInvalid, "%q is one word too many (a name with spaces needs quotes); usage: %s", given[len(names)], cmd.UseLine())
+			return firn.Errorf(firn.ErrInvalid, "unexpected argument %q (a name with spaces needs quotes); usage: %s", given[len(names)], cmd.UseLine())
 		}
 		return nil
 	}

@@ -25,7 +25,7 @@ func AddBucketAccess(f *pflag.FlagSet, endpoint, keyFile *string) {
 func RefuseBucketFlags(f *pflag.FlagSet, missing string) error {
 	for _, name := range []string{"bucket-endpoint", "bucket-key", "bucket-every", "bucket-keep", "bucket-provider-keeps"} {
 		if f.Changed(name) && f.Lookup(name).Value.String() != "" {
-			return firn.Errorf(firn.ErrInvalid, "--%s is given without %s, such as s3://BUCKET/PREFIX or file:///DIRECTORY", name, missing)
+			return firn.Errorf(firn.ErrInvalid, "--%s requires %s, such as s3://BUCKET/PREFIX or file:///DIRECTORY", name, missing)
 		}
 	}
 	return nil
@@ -60,10 +60,10 @@ func checkLayout(place string) error {
 	}
 	switch isBucket, isDirectory := has("histories"), has("FIRN-BACKUPS"); {
 	case isURL && isDirectory && !isBucket:
-		return firn.Errorf(firn.ErrInvalid, "%s is a directory of single backups, not a bucket; name it without file://", dir)
+		return firn.Errorf(firn.ErrInvalid, "%s is a directory of single backups, not a bucket; use its path without file://", dir)
 	case !isURL && isBucket && !isDirectory:
 		path, err := filepath.Abs(dir)
-		return cmp.Or[error](err, firn.Errorf(firn.ErrInvalid, "%s is a bucket; name it as file://%s", dir, filepath.ToSlash(path)))
+		return cmp.Or[error](err, firn.Errorf(firn.ErrInvalid, "%s is a bucket; use file://%s", dir, filepath.ToSlash(path)))
 	}
 	return nil
 }

@@ -28,7 +28,7 @@ func (b *ByteSize) Set(text string) error {
 		*b = ByteSize(n << unit.shift)
 		return nil
 	}
-	return fmt.Errorf("%q is no size; want a number with KiB, MiB or GiB, as in 512MiB", text)
+	return fmt.Errorf("%q is not a valid size; use a number with KiB, MiB or GiB, such as 512MiB", text)
 }
 
 func (b *ByteSize) String() string {

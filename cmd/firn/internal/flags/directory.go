@@ -18,10 +18,10 @@ var urlScheme = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9+.-]*://`)
 // to s3://bucket would otherwise succeed, into a local folder "s3:".
 func checkDirectory(path string) error {
 	if path == "-" {
-		return errors.New("a directory is needed, not standard input or output; give its path (./- for one that is called -)")
+		return errors.New("a directory is required, not standard input or output; use its path (./- for a directory named -)")
 	}
 	if scheme := urlScheme.FindString(path); scheme != "" {
-		return fmt.Errorf("a directory on this machine is needed, and %s begins a URL; give a local path", scheme)
+		return fmt.Errorf("a local directory is required, but %s starts a URL; use a local path", scheme)
 	}
 	return nil
 }

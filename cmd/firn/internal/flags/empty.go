@@ -18,7 +18,7 @@ func RefuseEmpty(cmd *cobra.Command, _ []string) (err error) {
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		isText := f.Value.Type() == "string" || f.Value.Type() == list{}.Type()
 		if isText && f.Value.String() == "" && !mayBeEmpty[f.Name] && cmd.InheritedFlags().Lookup(f.Name) == nil && cmd.Name() != "serve" {
-			err = firn.Errorf(firn.ErrInvalid, "--%s is empty; give a value, or leave it out", f.Name)
+			err = firn.Errorf(firn.ErrInvalid, "--%s is empty; set a value, or omit the flag", f.Name)
 		}
 	})
 	return err

@@ -72,7 +72,7 @@ func (o *Group) Settings(g *firn.Group) (err error) {
 	}
 	g.Unordered, g.Erasures, g.BypassTypes = o.unordered, o.erasures, o.bypassTypes
 	if o.noBypass && o.bypassTypes != nil {
-		return firn.Errorf(firn.ErrInvalid, "both --bypass-types and --no-bypass are given; choose one")
+		return firn.Errorf(firn.ErrInvalid, "--bypass-types cannot be combined with --no-bypass")
 	}
 	switch o.onPark {
 	case "stop":
@@ -80,14 +80,14 @@ func (o *Group) Settings(g *firn.Group) (err error) {
 	case "continue":
 		g.OnPark = firn.ParkContinues
 	default:
-		return firn.Errorf(firn.ErrInvalid, "--on-park %q; want stop or continue", o.onPark)
+		return firn.Errorf(firn.ErrInvalid, "--on-park %q is not valid; use stop or continue", o.onPark)
 	}
 	for _, n := range []struct {
 		flag string
 		is   uint32
 	}{{"--max-attempts", o.maxAttempts}, {"--in-flight", o.inFlight}} {
 		if n.is == 0 {
-			return firn.Errorf(firn.ErrInvalid, "%s 0; want 1 or more", n.flag)
+			return firn.Errorf(firn.ErrInvalid, "%s must be at least 1, not 0", n.flag)
 		}
 	}
 	g.MaxAttempts, g.InFlight = o.maxAttempts, o.inFlight
@@ -96,13 +96,13 @@ func (o *Group) Settings(g *firn.Group) (err error) {
 	}
 	least, most, both := strings.Cut(o.retry, "..")
 	if !both {
-		return firn.Errorf(firn.ErrInvalid, "--retry %q; want the shortest and the longest wait, like 1s..5m", o.retry)
+		return firn.Errorf(firn.ErrInvalid, "--retry %q is not valid; use a minimum and a maximum delay, such as 1s..5m", o.retry)
 	}
 	if g.RetryMin, err = parseSpan("--retry", least); err == nil {
 		g.RetryMax, err = parseSpan("--retry", most)
 	}
 	if err == nil && g.RetryMax < g.RetryMin {
-		err = firn.Errorf(firn.ErrInvalid, "--retry %s: the longest wait is shorter than the shortest", o.retry)
+		err = firn.Errorf(firn.ErrInvalid, "--retry %s: the maximum delay is less than the minimum", o.retry)
 	}
 	return err
 }
@@ -113,7 +113,7 @@ func parseSpan(flag, text string) (time.Duration, error) {
 		return 0, firn.Errorf(firn.ErrInvalid, "%s: %v", flag, err)
 	}
 	if d < time.Microsecond {
-		return 0, firn.Errorf(firn.ErrInvalid, "%s %s; want a time above 0", flag, text)
+		return 0, firn.Errorf(firn.ErrInvalid, "%s must be greater than 0, not %s", flag, text)
 	}
 	return d, nil
 }

@@ -50,10 +50,10 @@ func (o *SQL) Query(now time.Time, statement string, args []string) (q firn.SQLQ
 	for _, pair := range o.named {
 		name, word, ok := strings.Cut(pair, "=")
 		if name = strings.TrimLeft(name, ":@$"); !ok || name == "" {
-			return q, firn.Errorf(firn.ErrInvalid, "--arg %.64q; want NAME=VALUE", pair)
+			return q, firn.Errorf(firn.ErrInvalid, "--arg %.64q is not valid; use NAME=VALUE", pair)
 		}
 		if _, twice := q.Named[name]; twice {
-			return q, firn.Errorf(firn.ErrInvalid, "--arg %.64q is given twice; give each name once", name)
+			return q, firn.Errorf(firn.ErrInvalid, "--arg %.64q is given twice; use each name once", name)
 		}
 		if q.Named[name], err = parseArg(word); err != nil {
 			return q, err
@@ -98,7 +98,7 @@ func parseArg(word string) (any, error) {
 		value, err = strconv.ParseInt(word, 10, 64)
 	}
 	if err != nil {
-		return nil, firn.Errorf(firn.ErrInvalid, `the argument %.64s is too large for a number of SQL; to pass it as text, write '"%.64s"'`, word, word)
+		return nil, firn.Errorf(firn.ErrInvalid, `the argument %.64s is too large for a SQL number; to pass it as text, write '"%.64s"'`, word, word)
 	}
 	return value, nil
 }

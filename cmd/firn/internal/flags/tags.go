@@ -42,7 +42,7 @@ func (o *Unless) Add(f *pflag.FlagSet) {
 // Condition returns the condition; nil if there is none.
 func (o *Unless) Condition(f *pflag.FlagSet) (*firn.Condition, error) {
 	if f.Changed("after") && o.given.After == "" {
-		return nil, firn.Errorf(firn.ErrInvalid, "--after is empty; give a position, or leave it out")
+		return nil, firn.Errorf(firn.ErrInvalid, "--after is empty; set a position, or omit the flag")
 	}
 	return o.given.Condition()
 }

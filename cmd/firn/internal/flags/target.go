@@ -50,14 +50,14 @@ func (o *Target) Query() (q firn.Query, err error) {
 		if o.byID {
 			targets += ", --id UUID"
 		}
-		return q, firn.Errorf(firn.ErrInvalid, "%d targets are given; name exactly one of %s", given, targets)
+		return q, firn.Errorf(firn.ErrInvalid, "found %d targets; specify exactly one of %s", given, targets)
 	}
 	if strings.Contains(o.Category, "-") {
 		return q, firn.Errorf(firn.ErrInvalid, "%v; --all --stream-prefix %s selects such streams", firn.CheckCategory(o.Category), shell.Quote(strings.TrimSuffix(o.Category, "-")+"-"))
 	}
 	if o.id != "" {
 		if q.ID, err = firn.ParseID(o.id); err == nil && q.ID.IsZero() {
-			err = firn.Errorf(firn.ErrInvalid, "--id %s: the zero UUID names no event", o.id)
+			err = firn.Errorf(firn.ErrInvalid, "--id %s: the zero UUID is not a valid event id", o.id)
 		}
 		if err != nil {
 			return q, firn.Errorf(firn.ErrInvalid, "--id %v", err)

@@ -42,9 +42,9 @@ func (o *User) AddToken(f *pflag.FlagSet) {
 func (o *User) Change(now func() time.Time) (c firn.UserChange, err error) {
 	switch {
 	case o.AllStreams && len(o.streams) > 0:
-		return c, firn.Errorf(firn.ErrInvalid, "both --streams and --all-streams are given; give one")
+		return c, firn.Errorf(firn.ErrInvalid, "--streams cannot be combined with --all-streams")
 	case o.NoToken && o.hash != "":
-		return c, firn.Errorf(firn.ErrInvalid, "both --no-token and --token-sha256 are given; give one")
+		return c, firn.Errorf(firn.ErrInvalid, "--no-token cannot be combined with --token-sha256")
 	case o.AllStreams || len(o.streams) > 0:
 		c.Streams = &o.streams
 	}
@@ -58,7 +58,7 @@ func (o *User) Change(now func() time.Time) (c firn.UserChange, err error) {
 	if o.hash != "" {
 		hash, err := hex.DecodeString(o.hash)
 		if err != nil || len(hash) != len(c.Token) {
-			return c, firn.Errorf(firn.ErrInvalid, "--token-sha256 %.80q; want 64 hexadecimal digits", o.hash)
+			return c, firn.Errorf(firn.ErrInvalid, "--token-sha256 %.80q is not valid; use 64 hexadecimal digits", o.hash)
 		}
 		c.Token = (*[32]byte)(hash)
 	}
@@ -108,7 +108,7 @@ func parseEnd(flag, text string, now time.Time) (time.Time, error) {
 	if d, err := times.ParseSpan(text); err == nil {
 		return now.Add(d), nil
 	}
-	return time.Time{}, firn.Errorf(firn.ErrInvalid, "%s %.80q; want a date (2030-03-01), a timestamp (2030-03-01T14:00:00Z), a time from now (90d), or never", flag, text)
+	return time.Time{}, firn.Errorf(firn.ErrInvalid, "%s %.80q is not a valid end date; use a date (2030-03-01), a timestamp (2030-03-01T14:00:00Z), a duration from now (90d), or never", flag, text)
 }
 
 func formatEnd(t time.Time) string {
@@ -140,7 +140,7 @@ func (l *roleList) split() (builtIn firn.Role, named *[]string, err error) {
 		case err != nil:
 			names, named = append(names, name), &names
 		case builtIn != 0:
-			return 0, nil, firn.Errorf(firn.ErrInvalid, "--role %.80s; give only one of read, write and admin", l)
+			return 0, nil, firn.Errorf(firn.ErrInvalid, "--role %.80s has more than one built-in role; use only one of read, write and admin", l)
 		default:
 			builtIn = role
 		}

@@ -28,13 +28,13 @@ func CheckBucketFlags(f *pflag.FlagSet, c *server.Bucket) error {
 		*c = server.Bucket{}
 		return err
 	case c.Every <= 0:
-		return firn.Errorf(firn.ErrInvalid, "--bucket-every %v; give a time above 0, like 1s", c.Every)
+		return firn.Errorf(firn.ErrInvalid, "--bucket-every %v is not valid; use a positive duration, such as 1s", c.Every)
 	case c.Keep <= 0:
-		return firn.Errorf(firn.ErrInvalid, "--bucket-keep %v; give a time above 0, like 30d", c.Keep)
+		return firn.Errorf(firn.ErrInvalid, "--bucket-keep %v is not valid; use a positive duration, such as 30d", c.Keep)
 	case f.Changed("bucket-key") && c.KeyFile == "":
-		return firn.Errorf(firn.ErrInvalid, "--bucket-key is empty; name a file, or leave the flag out to back up without encryption")
+		return firn.Errorf(firn.ErrInvalid, "--bucket-key is empty; specify a file, or omit the flag to back up without encryption")
 	case c.ProviderKeeps != 0 && c.ProviderKeeps < time.Hour: // 6m is easily meant as months
-		return firn.Errorf(firn.ErrInvalid, "--bucket-provider-keeps %v; give 0, or at least an hour, like 7d", c.ProviderKeeps)
+		return firn.Errorf(firn.ErrInvalid, "--bucket-provider-keeps %v is not valid; use 0, or at least an hour, such as 7d", c.ProviderKeeps)
 	case f.Changed("bucket-provider-keeps") && c.ProviderKeeps == 0:
 		c.ProviderKeeps = -1
 	}

@@ -31,7 +31,7 @@ func StartWithKurrentDB(launch Launcher, dir string, places []server.Addresses, 
 	}
 	for _, place := range with {
 		if place.KurrentDB == taken.Address {
-			fmt.Fprintf(notes, "%s is taken, so this cluster starts without ports for KurrentDB's clients; --kurrentdb-port names others\n", taken.Address)
+			fmt.Fprintf(notes, "%s is taken, so this cluster starts without ports for KurrentDB clients; choose other ports with --kurrentdb-port\n", taken.Address)
 			return Start(launch, dir, places, log)
 		}
 	}

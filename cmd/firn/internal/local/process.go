@@ -42,7 +42,7 @@ func StartProcess(ctx context.Context, program, dir string, o client.Options, fl
 	go func() {
 		defer close(p.ended)
 		err := p.cmd.Wait()
-		ended := errors.Join(fmt.Errorf("the node has ended: %s", &log), err)
+		ended := errors.Join(fmt.Errorf("the node exited: %s", &log), err)
 		if err != nil && running.Err() == nil {
 			p.err = ended
 		}

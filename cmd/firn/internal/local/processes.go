@@ -44,7 +44,7 @@ func StartProcesses(ctx context.Context, nodes int, dir string) (db *client.Clie
 		cmd := serveCommand(running, program, id, filepath.Join(dir, id), place, strings.Join(members, ","))
 		processes.Go(func() {
 			log, err := cmd.CombinedOutput()
-			kill(errors.Join(fmt.Errorf("node %s has ended: %s", id, log), err))
+			kill(errors.Join(fmt.Errorf("node %s exited: %s", id, log), err))
 		})
 	}
 	stopNodes := func() { kill(nil); processes.Wait() }

@@ -22,7 +22,7 @@ type Timer struct {
 }
 
 var (
-	ErrExpired     = errors.New("--timeout has passed")
+	ErrExpired     = errors.New("--timeout expired")
 	ErrInterrupted = errors.New("interrupted")
 )
 
@@ -61,7 +61,7 @@ func (p *Timer) Explain(err error) error {
 		if stated := (*firn.Error)(nil); errors.As(err, &stated) && stated.Kind != firn.ErrTimeout {
 			before = "; before that: " + stated.Message
 		}
-		return firn.Errorf(firn.ErrTimeout, "no answer within %s; is the cluster up and has it a leader (firn status)? A longer --timeout waits longer%s", p.timeout, before)
+		return firn.Errorf(firn.ErrTimeout, "no response within %s; check that the cluster is up and has a leader (firn status), or raise --timeout%s", p.timeout, before)
 	}
 	if p.ctx.Err() != nil {
 		return ErrInterrupted

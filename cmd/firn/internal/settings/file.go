@@ -107,7 +107,7 @@ func (s *Settings) set(r *strictyaml.Reader, f *pflag.Flag, e strictyaml.Entry, 
 		case n.Kind != yaml.ScalarNode:
 			r.Fault(n, "%s takes %s, not %s", e.Key, wanted(f), strictyaml.Words(n))
 		case n.Tag == "!!null" || n.Value == "": // as from a template whose variable was not set
-			r.Fault(n, "%s has no value; give one, or remove the line", e.Key)
+			r.Fault(n, "%s has no value; set one, or remove the line", e.Key)
 		case strings.Contains(n.Value, "${"):
 			r.Fault(n, "%s has ${…}, but variables are not expanded here; set %s instead", e.Key, s.Variable(e.Key))
 		default:
@@ -140,14 +140,14 @@ func setText(f *pflag.Flag, text, dir string) error {
 }
 
 // examples replace the errors of the types that the flag library parses.
-var examples = map[string]string{"bool": "true or false", "int": "a whole number", "duration": "a time with its unit, like 500ms, 10s or 7d"}
+var examples = map[string]string{"bool": "true or false", "int": "a whole number", "duration": "a duration with a unit, such as 500ms, 10s or 7d"}
 
 func wanted(f *pflag.Flag) string {
 	switch example := examples[f.Value.Type()]; {
 	case example != "":
 		return example
 	case flags.IsList(f):
-		return "a list of texts"
+		return "a list of strings"
 	}
 	return "one value"
 }

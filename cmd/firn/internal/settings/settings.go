@@ -76,7 +76,7 @@ func (s *Settings) UnknownVariables(environ []string) (warnings []string) {
 		if !isOurs || value == "" || s.flags.Lookup(name) != nil && s.Variable(name) == variable {
 			continue
 		}
-		warning := fmt.Sprintf("the variable %.100s is no setting, and is ignored", variable)
+		warning := fmt.Sprintf("the variable %.100s is not a known setting, and is ignored", variable)
 		if nearest := cmdline.NearestFlag(s.flags, name); nearest != "" {
 			warning += "; did you mean " + s.Variable(nearest) + "?"
 		}

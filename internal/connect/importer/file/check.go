@@ -137,7 +137,7 @@ func (f *File) checkRecords() error {
 func (f *File) explain(err error) error {
 	place, message := textfile.ShownPath(f.Path), err.Error()
 	if at, ok := errors.AsType[*fault](err); needsMoreMemory(err) {
-		message = fmt.Sprintf("the file was compressed with a very large window, which takes too much memory here; it need not be corrupt; try: %s FILE | firn import -", unpackers[f.input.compression])
+		message = fmt.Sprintf("the file may be intact, but its compression window needs too much memory; try: %s FILE | firn import -", unpackers[f.input.compression])
 	} else if !ok {
 		message = strings.TrimSpace(f.input.compression+" data") + " cannot be read to its end: " + message
 	} else if at.line > 0 {

@@ -74,7 +74,7 @@ func (in *input) unzip() (io.ReadCloser, error) {
 	const encrypted = 1
 	switch {
 	case len(files) == 0:
-		return nil, faultAt(0, 0, "this is a zip archive without a file")
+		return nil, faultAt(0, 0, "this zip archive contains no files")
 	case len(files) > 1:
 		return nil, faultAt(0, 0, "this is a zip archive of %d files; import each, the oldest events first: unzip -p FILE %s | firn import -", len(files), shell.Quote(printable(files[0].Name)))
 	case files[0].Flags&encrypted != 0:

@@ -105,7 +105,7 @@ func (r *csvReader) strayQuote(rowLine, ahead int) error {
 	}
 	t := r.table
 	return faultAt(t.headerLine+r.line, len(r.whole)-len(r.rest)+ahead,
-		`this is %s, but column %d of the row from line %d has a quote too many or too few; a cell with quotes is written like "{""a"":1}"`,
+		`this is %s, but column %d of the row from line %d has unbalanced quotes; write a cell with quotes like "{""a"":1}"`,
 		t.name(), len(r.cells)+1, t.headerLine+rowLine)
 }
 

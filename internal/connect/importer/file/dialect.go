@@ -50,7 +50,7 @@ func (t *table) note() string {
 	if t.dialect != copyText || t.isCertain {
 		return ""
 	}
-	return `this is read as PostgreSQL's COPY text, where \\ stands for one backslash, but it could also be plain TSV; if it is, export it as CSV`
+	return `this is read as PostgreSQL's COPY text, where \\ means one backslash, but it could also be plain TSV; if it is, export it as CSV`
 }
 
 // dialectOf returns the likeliest dialect of a cell.

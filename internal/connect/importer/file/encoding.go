@@ -39,7 +39,7 @@ func checkEncoding(content io.Reader) error {
 		return pieces.Err()
 	}
 	if c.hasUTF8 {
-		return faultAt(c.invalid.line, c.invalid.column, "the encodings are mixed: %v, though other letters are; %s", c.invalid, mixedAdvice)
+		return faultAt(c.invalid.line, c.invalid.column, "the encodings are mixed: %v, though other characters are; %s", c.invalid, mixedAdvice)
 	}
 	return faultAt(c.invalid.line, c.invalid.column, "%v; if the file is in Windows-1252, try: iconv -f WINDOWS-1252 -t UTF-8 FILE | firn import -", c.invalid)
 }

@@ -19,7 +19,7 @@ import (
 // than its event.
 const recordBytesMax = 32 << 20
 
-var errTooLong = fmt.Errorf("the line has more than %d MiB; an event holds at most %d MiB", recordBytesMax>>20, firn.EventBytesMax>>20)
+var errTooLong = fmt.Errorf("the line exceeds %d MiB; the limit for an event is %d MiB", recordBytesMax>>20, firn.EventBytesMax>>20)
 
 // Options say which file to read, and how.
 type Options struct {

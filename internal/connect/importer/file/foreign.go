@@ -46,7 +46,7 @@ func checkForeign(head []byte) error {
 		}
 	}
 	if !isUTF16(head) && bytes.ContainsAny(head[:min(len(head), 64)], "\x01\x02\x03\x04\x05\x06\x07\x08") {
-		return faultAt(0, 0, "this is not text, and no compression that is known (it begins with % .8x); %s", head, exportAdvice)
+		return faultAt(0, 0, "this is neither text nor a supported compression format (it begins with % .8x); %s", head, exportAdvice)
 	}
 	return nil
 }

@@ -59,7 +59,7 @@ func (in *input) open(o *Options) error {
 	case err != nil:
 		return err
 	case info.IsDir():
-		return errors.New(o.Path + " is a directory; name a file")
+		return errors.New(o.Path + " is a directory, not a file")
 	case info.Mode().IsRegular():
 		in.file, in.size = f, info.Size()
 		return nil

@@ -44,7 +44,7 @@ func splitJSON(text io.Reader, do func(*record) error) error {
 		r, _, err := s.in.ReadRune()
 		switch {
 		case err == io.EOF && inArray:
-			return faultAt(s.line, s.column, "the JSON array has no end (]); the file is probably cut off")
+			return faultAt(s.line, s.column, "the JSON array has no closing ]; the file is probably truncated")
 		case err == io.EOF:
 			return nil
 		case err != nil:
@@ -70,7 +70,7 @@ func splitJSON(text io.Reader, do func(*record) error) error {
 				}
 			}
 		case !strings.ContainsRune(" \t\r\n,\x1e\uFEFF", r):
-			return faultAt(s.line, s.column, "this is JSON, but here is %q where an event ({…}) must begin", r)
+			return faultAt(s.line, s.column, "unexpected %q in JSON; expected the start of an event ({…})", r)
 		}
 	}
 }
@@ -112,9 +112,9 @@ func (s *jsonScanner) readObject() error {
 		}
 		return faultAt(start.line, start.column, "not JSON: %v", syntax)
 	case len(s.object) > recordBytesMax:
-		return faultAt(start.line, start.column, "this JSON object has more than %d MiB; if it holds the events in a field, try: jq .FIELD FILE | firn import -", recordBytesMax>>20)
+		return faultAt(start.line, start.column, "this JSON object exceeds %d MiB; if it holds the events in a field, try: jq .FIELD FILE | firn import -", recordBytesMax>>20)
 	}
-	return faultAt(start.line, start.column, "this JSON object has no end; the file is probably cut off")
+	return faultAt(start.line, start.column, "this JSON object is not closed; the file is probably truncated")
 }
 
 // feedEntries returns the events of a page of KurrentDB's HTTP API, oldest first.

@@ -53,7 +53,7 @@ func (f *File) recognise() (err error) {
 	case isKafkaText(head.String()):
 		f.format = kafkaText
 	case psqlRule.MatchString(first) || psqlRule.MatchString(second):
-		return faultAt(0, 0, "this is a table drawn for reading, as psql prints it; export it with psql --csv")
+		return faultAt(0, 0, "this is a table formatted for display, as psql prints it; export it with psql --csv")
 	default:
 		f.format, err = f.recogniseTable(head.String())
 	}

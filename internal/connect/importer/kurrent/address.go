@@ -37,7 +37,7 @@ func badURL(format string, args ...any) error {
 func parseAddress(text string) (a address, err error) {
 	_, rest, _ := strings.Cut(text, "://")
 	rest, query, _ := strings.Cut(rest, "?")
-	malformed := badURL("want kurrentdb://USER:PASSWORD@HOST:PORT,HOST:PORT?tls=false, with special characters percent-encoded")
+	malformed := badURL("expected kurrentdb://USER:PASSWORD@HOST:PORT,HOST:PORT?tls=false, with special characters percent-encoded")
 	if at := strings.LastIndexByte(rest, '@'); at >= 0 {
 		user, password, _ := strings.Cut(rest[:at], ":")
 		if a.user, err = url.PathUnescape(user); err == nil {
@@ -70,11 +70,11 @@ func parseAddress(text string) (a address, err error) {
 func tlsConfig(settings map[string]string) (*tls.Config, error) {
 	secure, err := strconv.ParseBool(settings["tls"])
 	if err != nil {
-		return nil, badURL("tls=%.20s; want true or false", settings["tls"])
+		return nil, badURL("tls=%.20s is not valid; use true or false", settings["tls"])
 	}
 	verify, err := strconv.ParseBool(settings["tlsverifycert"])
 	if err != nil {
-		return nil, badURL("tlsVerifyCert=%.20s; want true or false", settings["tlsverifycert"])
+		return nil, badURL("tlsVerifyCert=%.20s is not valid; use true or false", settings["tlsverifycert"])
 	}
 	if !secure {
 		return nil, nil

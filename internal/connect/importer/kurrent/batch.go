@@ -78,14 +78,14 @@ func (r *run) flush(ctx context.Context) error {
 
 func (r *run) explainRefusal(ctx context.Context, err error) error {
 	if errors.Is(err, firn.ErrTooLarge) {
-		return fmt.Errorf("%w; give a smaller --batch, or raise the node's limit", err)
+		return fmt.Errorf("%w; use a smaller --batch, or raise the node's limit", err)
 	}
 	conflict, ok := errors.AsType[*firn.ConflictError](err)
 	if !ok {
 		return err
 	}
 	if _, next, _ := r.lastEvent(ctx, r.progressStream()); next > r.revision || firn.IsSystem(conflict.Stream) {
-		return firn.Errorf(firn.ErrConflict, "another import is running or has continued since; let it finish")
+		return firn.Errorf(firn.ErrConflict, "another import is running or has advanced in the meantime; let it finish")
 	}
 	return fmt.Errorf("%w (%v)", errOnBothSides(conflict.Stream), err)
 }

@@ -140,7 +140,7 @@ func (c *comparison) match(theirs *event) (verdict, error) {
 	case ours.Revision < theirs.revision:
 		return differs(ours.Revision, "only Firn shows revision %d"), nil
 	case ours.ID != theirs.ID || ours.Type != theirs.Type || !bytes.Equal(ours.Data, theirs.Data) || !bytes.Equal(ours.Metadata, theirs.Metadata):
-		v := differs(ours.Revision, "revision %d is another event")
+		v := differs(ours.Revision, "revision %d is a different event")
 		v.certain = true
 		return v, nil
 	}

@@ -74,7 +74,7 @@ func (r *run) copyPage(ctx context.Context, head *event) error {
 func (r *run) begin(ctx context.Context, first, head *event) error {
 	if r.progress.Dated && first.Occurred.Before(r.latest) {
 		r.progress.Dated = false
-		r.notef("the store has later events, so these are recorded under the time of the import; their own is kept as occurred; %s", importer.KeepTimeAdvice)
+		r.notef("the store has later events, so these get the time of the import, and their original time is kept as occurred; %s", importer.KeepTimeAdvice)
 	}
 	r.latest = first.Occurred
 	return r.changeOrigin(ctx, func(p *kurrentdb.Positions) {

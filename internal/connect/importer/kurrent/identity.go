@@ -124,7 +124,7 @@ func (r *run) errOtherLog() error {
 	if p.CursorEvent != "" {
 		last = p.CursorEvent
 	}
-	return firn.Errorf(firn.ErrConflict, "the import %s has read %s up to the event %.100q at position %d, and %s has another log; "+
-		"if this node lags, try again when it has caught up; if the source was restored or has lost events, import into an empty store; for a second server give another --name",
+	return firn.Errorf(firn.ErrConflict, "the import %s has read %s up to the event %.100q at position %d, but %s has a different log; "+
+		"if this node lags, try again when it has caught up; if the source was restored or has lost events, import into an empty store; for a second server, use a different --name",
 		r.Name, p.Source, last, p.Cursor.Commit, r.source)
 }

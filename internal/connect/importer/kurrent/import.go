@@ -128,7 +128,7 @@ func (r *run) retry(ctx context.Context, call func(context.Context) error) error
 		case r.progress.Read > read:
 			failed, read = time.Now(), r.progress.Read
 		case waited > r.Timeout && !r.patient:
-			return fmt.Errorf("%w; a longer --timeout waits longer", err)
+			return fmt.Errorf("%w; increase --timeout to wait longer", err)
 		case waited > quietWait && r.waiting.CompareAndSwap(false, true):
 			defer r.waiting.Store(false)
 			r.notef("waiting: %v", err)

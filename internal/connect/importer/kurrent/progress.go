@@ -64,7 +64,7 @@ func (r *run) readProgress(ctx context.Context) error {
 		return err
 	}
 	if _, err := r.readOrigin(ctx); err != nil {
-		return fmt.Errorf("this import takes an admin of Firn: %w", err)
+		return fmt.Errorf("this import requires a Firn admin: %w", err)
 	}
 	r.latest = at
 	last, next, err := r.lastEvent(ctx, r.progressStream())
@@ -73,7 +73,7 @@ func (r *run) readProgress(ctx context.Context) error {
 		return err
 	}
 	if last.Type != progressType || json.Unmarshal(last.Data, &r.progress) != nil {
-		return firn.Errorf(firn.ErrConflict, "the name %s belongs to another kind of import; give another --name", r.Name)
+		return firn.Errorf(firn.ErrConflict, "the name %s belongs to another kind of import; use a different --name", r.Name)
 	}
 	r.revision, r.resumed = last.Revision, true
 	r.progressStored(last.Position)

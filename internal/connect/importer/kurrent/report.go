@@ -42,17 +42,17 @@ func (r *run) report(end outcome) (_ *importer.Result, err error) {
 	r.result.Name, r.result.Lines, r.result.Events, r.result.Refused = r.Name, p.Read, p.Events, p.Refused
 	r.showSkipped()
 	r.showDifferences(end)
-	r.notef("start every node with --kurrentdb-show-deleted, so that subscribers of $all get soft-deleted and expired events until a scavenge, as they did")
+	r.notef("start every node with --kurrentdb-show-deleted, so that subscribers of $all get soft-deleted and expired events until a scavenge, as they did in KurrentDB")
 	switch {
 	case len(end.differences) > 0:
 		err = fmt.Errorf("this store and %s differ in %s: %.80q; if they were changed since they were copied, import into an empty store; "+
 			"if the source lacks a revision between two events, truncate the stream there after that gap", r.source, count(len(end.differences), "stream"), firstKeys(end.differences))
 	case end.busy && r.Follow:
-		err = importer.Stopped{Where: "no cut-over", Err: fmt.Errorf("%s is still written to; stop its writers first", r.source)}
+		err = importer.Stopped{Where: "no cut-over", Err: fmt.Errorf("%s is still receiving writes; stop its writers first", r.source)}
 	case p.Refused > 0:
 		err = fmt.Errorf("%s left out, in the streams %.80q", count(p.Refused, "event"), p.LeftOut)
 	case end.busy:
-		r.notef("%s is still written to; the same command brings what is new, and --follow keeps doing so", r.source)
+		r.notef("%s is still receiving writes; run the same command again to import new events, or use --follow", r.source)
 	case !r.DryRun:
 		r.notef("Firn and %s have the same events; %d were copied", r.source, p.Events)
 	}

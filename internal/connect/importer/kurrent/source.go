@@ -33,7 +33,7 @@ import (
 const messageBytesMax = 17 << 20 // KurrentDB's events have at most 16 MiB
 
 // errRequestRefused says that the server does not take a read's options.
-var errRequestRefused = errors.New("refuses the read")
+var errRequestRefused = errors.New("refused the read")
 
 // source is the old server. It is only read. Its methods are safe for concurrent use, and
 // return a firn.ErrUnavailable if another attempt may succeed.
@@ -111,7 +111,7 @@ func (s *source) read(ctx context.Context, o *pb.ReadReq_Options) iter.Seq2[*pb.
 		case ctx.Err() != nil:
 			yield(nil, ctx.Err())
 		case calling.Err() != nil:
-			yield(nil, s.explain(host, status.Errorf(codes.DeadlineExceeded, "no answer within %s", s.timeout), nil))
+			yield(nil, s.explain(host, status.Errorf(codes.DeadlineExceeded, "no response within %s", s.timeout), nil))
 		case call == nil:
 			yield(nil, s.explain(host, err, nil))
 		default:
@@ -159,7 +159,7 @@ func (s *source) explain(host string, err error, trailers metadata.MD) error {
 		return firn.ErrTombstoned
 	case trailer("exception") == "not-leader":
 		next = net.JoinHostPort(trailer("leader-endpoint-host"), trailer("leader-endpoint-port"))
-		err = firn.Errorf(firn.ErrUnavailable, "KurrentDB at %s refers to its leader %s; nodePreference=follower in the URL reads from any node", host, next)
+		err = firn.Errorf(firn.ErrUnavailable, "KurrentDB at %s redirects to its leader %s; add nodePreference=follower to the URL to read from any node", host, next)
 	case code == codes.Unauthenticated, code == codes.PermissionDenied:
 		return fmt.Errorf("KurrentDB at %s: %s; the URL needs an admin's name and password, and TLS to send them to another machine", host, message)
 	case strings.Contains(message, "handshake failed: tls:"):

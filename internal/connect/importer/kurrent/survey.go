@@ -98,7 +98,7 @@ func (r *run) surveyEvent(ctx context.Context, stream string, e *event) (err err
 		copied = kurrentdb.Metadata{}
 	}
 	if !inOrder || !d.hidesLike(copied) {
-		return firn.Errorf(firn.ErrConflict, "an earlier release of Firn has copied the metadata %.100q with another meaning than it has in KurrentDB; import into an empty store", e)
+		return firn.Errorf(firn.ErrConflict, "an earlier release of Firn copied the metadata %.100q with a different meaning than in KurrentDB; import into an empty store", e)
 	}
 	return nil
 }
@@ -116,7 +116,7 @@ func (r *run) checkACLs(streams ...string) error {
 		}
 		r.Note(fmt.Sprintf("%q has %s", stream, what))
 	}
-	return fmt.Errorf("%s with an ACL or policies, which Firn does not enforce; give Firn's users the same permissions (firn user), then add --ignore-acl", count(len(streams), "stream"))
+	return fmt.Errorf("%s with an ACL or policies, which Firn does not enforce; grant Firn's users the same permissions (firn user), then add --ignore-acl", count(len(streams), "stream"))
 }
 
 // checkForeign finds the streams that the store had before. None may be at the source too.

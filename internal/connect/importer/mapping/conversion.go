@@ -131,7 +131,7 @@ func (c *conversion) name(f field) (string, error) {
 	case v.Text == "":
 		return "", c.wrong(f, needs("", "it is empty, and every event needs a %s", flag))
 	case v.Kind == JSON && (v.isObject() || v.Text[0] == '['), strings.HasPrefix(v.Text, `{"`):
-		return "", c.wrong(f, needs("--"+flag+" COLUMN.FIELD", "%#.40q is JSON and not a name", v.Text))
+		return "", c.wrong(f, needs("--"+flag+" COLUMN.FIELD", "%#.40q is JSON, not a name", v.Text))
 	}
 	return v.Text, nil
 }
@@ -155,7 +155,7 @@ func (c *conversion) version() error {
 	}
 	n, err := strconv.ParseUint(strings.TrimSuffix(text, ".0"), 10, 62)
 	if err != nil {
-		return c.wrong(fieldVersion, needs("--version =", "%.40q is no whole number, so it cannot be the event's version in its stream", text))
+		return c.wrong(fieldVersion, needs("--version =", "%.40q is not an integer, so it cannot be the event's version in its stream", text))
 	}
 	c.event.Version = importer.Version{Column: c.layout.labels[fieldVersion], Number: int64(n), First: c.layout.system.first}
 	c.event.Version.Guessed = c.is(generic) || c.options.Version != "" || c.options.Stream != ""

@@ -32,7 +32,7 @@ func parseGUID(text string) (id firn.ID, ok bool) {
 func (c *conversion) givenID() error {
 	text := c.text(fieldID)
 	if text == "{}" { // all events would get the same id
-		return c.wrong(fieldID, needs("--id =", "{} is no id (export a Uuid of .NET with ToString)"))
+		return c.wrong(fieldID, needs("--id =", "{} is not a valid id (export a .NET Uuid with ToString)"))
 	}
 	id, ok := parseGUID(text)
 	if !ok && text != "" {

@@ -173,7 +173,7 @@ func (l *layout) check(o *Options, isFirst bool) error {
 	case len(missing) == 0:
 		return nil
 	case l.system == rails && missing[0] == "stream":
-		return needs("", "Rails Event Store's table event_store_events has no column for the stream; use firn import --from postgres://…, or export it with stream and position of event_store_events_in_streams, or give --stream COLUMN")
+		return needs("", "Rails Event Store's table event_store_events has no stream column; use firn import --from postgres://…, export it with stream and position from event_store_events_in_streams, or use --stream COLUMN")
 	}
 	hint := ""
 	if slices.Contains(missing, "data") {

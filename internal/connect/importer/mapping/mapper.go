@@ -45,7 +45,7 @@ func New(o Options) (*Mapper, error) {
 	var err error
 	if o.TimeZone != "" {
 		if m.reader.zone, err = times.LoadZone(o.TimeZone); err != nil {
-			return nil, firn.Errorf(firn.ErrInvalid, "--time-zone %.64q is not known; give one like UTC, Europe/Berlin or +01:00", o.TimeZone)
+			return nil, firn.Errorf(firn.ErrInvalid, "unknown --time-zone %.64q; use one like UTC, Europe/Berlin or +01:00", o.TimeZone)
 		}
 	}
 	if o.TimeFormat != "" {
@@ -96,7 +96,7 @@ func (m *Mapper) CheckHeader(columns []string) error {
 
 func (m *Mapper) newLayout(row *Row) (*layout, error) {
 	if len(row.Columns) > ColumnsMax {
-		return nil, needs("", "there are %d columns; at most %d can be read", len(row.Columns), ColumnsMax)
+		return nil, needs("", "there are %d columns; the limit is %d", len(row.Columns), ColumnsMax)
 	}
 	s := m.system
 	if s == nil {

@@ -33,7 +33,7 @@ func (m *Mapper) Object(text []byte) importer.Event {
 		for i, v := range row.Values {
 			if m.isListOfEvents(v) {
 				filter := shell.Quote(fmt.Sprintf(".[%q]", row.Columns[i]))
-				e.Err = needs("", "the events are in the field %q of an object; take them out: jq %s FILE | firn import -", row.Columns[i], filter)
+				e.Err = needs("", "the events are in the field %q of an object; extract them: jq %s FILE | firn import -", row.Columns[i], filter)
 			}
 		}
 	}

@@ -69,7 +69,7 @@ func (e *SetupError) Error() string {
 	if e.Flags == "" {
 		return e.Problem
 	}
-	return e.Problem + "; give " + e.Flags
+	return e.Problem + "; use " + e.Flags
 }
 
 func needs(flags, format string, args ...any) error {

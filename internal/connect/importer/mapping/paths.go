@@ -62,7 +62,7 @@ func missingMember(text string, row *Row) string {
 	for _, name := range s.path {
 		members, err := jsonline.Members([]byte(v.Text))
 		if err != nil {
-			return fmt.Sprintf("%.64q holds no JSON object", at)
+			return fmt.Sprintf("%.64q does not contain a JSON object", at)
 		}
 		inner := rowOf(members)
 		i := indexOf(inner.Columns, name)

@@ -121,7 +121,7 @@ func (c *conversion) data() (err error) {
 		d.Data = []byte(v.Text)
 	default:
 		if d.Data, err = compactJSON(v); err != nil && !isStructured(v.Text) {
-			err = needs("", "%v; if the data is not meant to be JSON, give --content-type, such as text/plain", err)
+			err = needs("", "%v; if the data is not meant to be JSON, set --content-type, such as text/plain", err)
 		}
 		if err != nil {
 			return c.wrong(fieldData, err)

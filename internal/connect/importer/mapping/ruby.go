@@ -38,7 +38,7 @@ func (y rubyYAML) toJSON(text string) ([]byte, error) {
 
 func (y rubyYAML) append(dst []byte, n *yaml.Node, depth int) (_ []byte, err error) {
 	if depth > yamlDepthMax || len(dst) > firn.EventBytesMax { // aliases can repeat without end
-		return nil, fmt.Errorf("as JSON, the YAML is nested deeper than %d or has more than %d bytes", yamlDepthMax, firn.EventBytesMax)
+		return nil, fmt.Errorf("converted to JSON, the YAML is nested more than %d levels deep or exceeds %d bytes", yamlDepthMax, firn.EventBytesMax)
 	}
 	switch n.Kind {
 	case yaml.DocumentNode:
@@ -62,7 +62,7 @@ func (y rubyYAML) append(dst []byte, n *yaml.Node, depth int) (_ []byte, err err
 		}
 		if key := n.Content[i]; n.Kind == yaml.MappingNode {
 			if key.Kind != yaml.ScalarNode {
-				return nil, errors.New("the YAML has a key that is no text, which JSON cannot hold")
+				return nil, errors.New("the YAML has a non-string key, which JSON does not support")
 			}
 			dst = append(jsonline.AppendString(dst, y.scalar(key).Text), ':')
 		}

@@ -48,7 +48,7 @@ func (c *conversion) stream() error {
 	}
 	c.event.Stream = name
 	if firn.IsSystem(name) {
-		return c.wrong(fieldStream, needs("", "%.64q begins with '$'; such streams are the system's", name))
+		return c.wrong(fieldStream, needs("", "%.64q begins with '$', which is reserved for system streams", name))
 	}
 	if err := firn.CheckStreamName(name); err != nil {
 		c.event.Stream = name[:min(len(name), firn.StreamNameBytesMax)] // the progress stores it

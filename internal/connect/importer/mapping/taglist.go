@@ -27,7 +27,7 @@ func tagList(v Value) (tags []string, err error) {
 	case isMissing(v):
 		return nil, nil
 	case len(text) > tagListBytesMax:
-		return nil, fmt.Errorf("a list of %d bytes; an event has at most %d tags of %d bytes", len(text), firn.EventTagsMax, firn.TagBytesMax)
+		return nil, fmt.Errorf("the list is %d bytes; an event can have at most %d tags of %d bytes", len(text), firn.EventTagsMax, firn.TagBytesMax)
 	case text[0] == '[':
 		return eachElement(text, func(element Value) ([]string, error) {
 			if key := element.member("key"); element.Kind == JSON && key.Kind == String {
@@ -82,7 +82,7 @@ func oneTag(prefix string, v Value) ([]string, error) {
 	case isMissing(v):
 		return nil, nil
 	case v.Kind == JSON && (v.isObject() || v.Text[0] == '['), v.Kind != String && strings.HasPrefix(v.Text, `{"`):
-		return nil, fmt.Errorf("%#.40q is JSON and not a tag; name a field of it", v.Text)
+		return nil, fmt.Errorf("%#.40q is JSON, not a tag; select one of its fields", v.Text)
 	}
 	return []string{prefix + strings.TrimSpace(v.Text)}, nil
 }
@@ -92,7 +92,7 @@ func eachElement(text string, convert func(Value) ([]string, error)) (tags []str
 	if _, tooMany := errors.AsType[jsonline.TooMany](err); tooMany {
 		return nil, fmt.Errorf("%w; an event has at most that many tags", err)
 	} else if err != nil {
-		return nil, fmt.Errorf(`%#.40q is no JSON list; write it like ["a","b"], or as a,b`, text)
+		return nil, fmt.Errorf(`%#.40q is not a valid JSON list; write it like ["a","b"], or as a,b`, text)
 	}
 	for i := 0; err == nil && i < len(elements); i++ {
 		var some []string

@@ -30,7 +30,7 @@ func (c *conversion) tags() error {
 		} else if c.is(firnRead) {
 			return fmt.Errorf("column tags: %w", err)
 		} else { // the column may mean something else
-			c.warn("the column tags does not hold valid tags, so such events get none; --tags tags says why and refuses them, --tags = takes no tags")
+			c.warn("the column tags has invalid tags, so those events get none; use --tags tags to refuse them and see why, or --tags = to import no tags")
 		}
 	}
 	if c.is(kurrentDB) {
@@ -91,7 +91,7 @@ func checkTagColumns(sources, columns []string) error {
 	for _, source := range sources {
 		_, text := splitSource(source, columns)
 		if _, ok := parseSelector(text, columns); !ok {
-			return needs("", "--tags names the column %q, which is not among %s; give COLUMN, KEY=COLUMN, or a constant as '=%[1]s'", text, list(columns))
+			return needs("", "--tags names the column %q, which is not among %s; use COLUMN, KEY=COLUMN, or a constant as '=%[1]s'", text, list(columns))
 		}
 	}
 	return nil

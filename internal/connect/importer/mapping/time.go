@@ -23,7 +23,7 @@ func (r timeReader) read(text string) (t time.Time, warning string, err error) {
 	case r.zone != nil:
 		t, warning = times.InZone(t, r.zone)
 	case !t.IsZero():
-		return time.Time{}, "", needs("--time-zone UTC", "the time %q does not say its zone (such as UTC or Europe/Berlin)", text)
+		return time.Time{}, "", needs("--time-zone UTC", "the time %q has no time zone (such as UTC or Europe/Berlin)", text)
 	}
 	return t.UTC().Truncate(time.Microsecond), warning, nil
 }
@@ -32,7 +32,7 @@ func (r timeReader) read(text string) (t time.Time, warning string, err error) {
 func (r timeReader) parse(text string) (t time.Time, isLocal bool, err error) {
 	if t, ok := times.ParseEpoch(text); ok && r.format == nil {
 		if !r.legacy && beginsLikeDate(text) && t.After(time.Now()) {
-			return t, false, needs(formatFlag(text), "%s can be a date, or a count since 1970 that means %s", text, t.Format(time.DateOnly))
+			return t, false, needs(formatFlag(text), "%s is ambiguous: it can be a date, or a Unix timestamp that means %s", text, t.Format(time.DateOnly))
 		}
 	}
 	if t, isLocal, ok := times.ParseData(text, r.format); ok {

@@ -26,10 +26,10 @@ func (c *conversion) warnOfColumns() {
 			c.warn(fmt.Sprintf("column %d has the name of an earlier one; it is kept as %.80q", i+1, name))
 		}
 		if c.options.Data == "." && c.row.Types != nil && c.row.Types[i] == Mixed && TypeOf(v.Text) == Texts {
-			c.warn(fmt.Sprintf("column %d (%.80s) is no plain integer here, so all its cells are strings", i+1, name))
+			c.warn(fmt.Sprintf("column %d (%.80s) is not a plain integer here, so all its cells are imported as strings", i+1, name))
 		}
 		if lacksTime && looksLikeTime(v.Text) {
-			c.warn(fmt.Sprintf("no column is taken as the event's time; --time %.80q would take that one, and --time = none", name))
+			c.warn(fmt.Sprintf("no column is used as the event's time; pass --time %.80q to use that column, or --time = for none", name))
 			lacksTime = false
 		}
 	}

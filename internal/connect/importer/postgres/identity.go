@@ -31,7 +31,7 @@ func (s *source) StartAfter(ctx context.Context, cursor string) (err error) {
 	}
 	number, id, _ := strings.Cut(cursor, " ")
 	if s.passed, err = strconv.ParseInt(number, 10, 64); err != nil {
-		return firn.Errorf(firn.ErrConflict, "the import's name belongs to a source that is not PostgreSQL; give another --name")
+		return firn.Errorf(firn.ErrConflict, "the import's name belongs to a source that is not PostgreSQL; use a different --name")
 	}
 	s.identity = identity{number: s.passed, id: id}
 	return s.read(ctx, func() error { return nil })
@@ -65,7 +65,7 @@ func (s *source) checkIdentity(ctx context.Context) error {
 	}
 	if !isSame {
 		return importer.DeadEnd{Err: firn.Errorf(firn.ErrConflict, "%s does not have the event %s as number %d, which was imported last: it was deleted, or the database was restored to an earlier state; "+
-			"--again reads it from the beginning and compares; if it is another database, give this import a --name of its own", s.Name(), i.id, i.number)}
+			"use --again to reread and compare it from the beginning; if it is another database, use a different --name", s.Name(), i.id, i.number)}
 	}
 	if i.server != "" && server != i.server {
 		if err := s.table.inspect(ctx, s.db); err != nil {

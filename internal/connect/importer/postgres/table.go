@@ -111,7 +111,7 @@ func (t *table) inspect(ctx context.Context, db *database) error {
 	case err != nil:
 		return err
 	case isStandby:
-		return firn.Errorf(firn.ErrInvalid, "this server is a standby, which does not know the running transactions; import from the primary")
+		return firn.Errorf(firn.ErrInvalid, "this server is a standby, which cannot see running transactions; import from the primary")
 	case isCached:
 		return firn.Errorf(firn.ErrInvalid, "the sequence of %s has a CACHE above 1, so its numbers are not in the order of the events; %s", t.qualified(), exportAdvice)
 	case isPerTenant:

@@ -161,7 +161,7 @@ func (a *Additive) readInitial() error {
 		}
 		var ok bool
 		if a.fields[i].initial, ok = amountCell(members[i]); !ok {
-			return fmt.Errorf("the field %.64q does not begin as a number", f.name)
+			return fmt.Errorf("the initial value of the field %.64q is not a number", f.name)
 		}
 	}
 	return nil

@@ -57,9 +57,9 @@ func newColumn(name, typ string) (Column, error) {
 	case name == "" || len(name) > columnNameBytesMax || strings.ContainsFunc(name, unicode.IsControl):
 		return c, fmt.Errorf("the column %.64q needs a name of 1 to %d bytes without control characters", name, columnNameBytesMax)
 	case name[0] == '_':
-		return c, fmt.Errorf("the column %q begins with '_', as Firn's own columns do; copy the field to another name in a rule", name)
+		return c, fmt.Errorf("the column %q begins with '_', which is reserved for Firn's own columns; copy the field to another name in a rule", name)
 	case sqlTypes[c.Type] == "" || c.Type == firn.BlobColumn:
-		return c, fmt.Errorf("the column %q has the type %.40q; give text, integer, real, decimal, decimal(PLACES), boolean, time or json", name, typ)
+		return c, fmt.Errorf("the column %q has the unknown type %.40q; use text, integer, real, decimal, decimal(PLACES), boolean, time or json", name, typ)
 	}
 	return c, nil
 }

@@ -102,7 +102,7 @@ func parse(text []byte, numbers firn.Numbers, inherited, hasIndex bool) (*Defini
 	entries := r.Entries(root, "the definition")
 	for _, e := range entries {
 		if given[e.Key] = e.Value; !slices.Contains(known, e.Key) {
-			r.Fault(e.At, "%q is not known; a view has %s", strictyaml.Clip(e.Key), strings.Join(known, ", "))
+			r.Fault(e.At, "unknown key %q; a view has %s", strictyaml.Clip(e.Key), strings.Join(known, ", "))
 		}
 	}
 	for _, key := range []string{"view", "category", "columns"} {
@@ -143,9 +143,9 @@ func parse(text []byte, numbers firn.Numbers, inherited, hasIndex bool) (*Defini
 	case given["each"] != nil && d.Fold != "":
 		r.Fault(given["fold"], "the view names a fold, whose rules cannot see $item; write the rules under on")
 	case given["initial"] != nil || given["on"] != nil:
-		r.Fault(given["fold"], "the view names a fold, and also has initial or on; give one or the other")
+		r.Fault(given["fold"], "the view has both a fold and initial or on; use one or the other")
 	case given["numbers"] != nil:
-		r.Fault(given["numbers"], "the view names a fold, and computes as that does; state the numbers in the fold")
+		r.Fault(given["numbers"], "the view uses a fold, and inherits its numbers setting; set numbers in the fold")
 	}
 	for _, v := range [][2]string{{"$item", "each"}, {"$index", "each"}, {"$remembered", "remember"}} {
 		if r.Count() > 0 && given[v[1]] == nil && bytes.Contains(text, []byte(v[0])) {
@@ -160,12 +160,12 @@ func (d *Definition) checkKeyed(r *strictyaml.Reader, given map[string]*strictya
 	if given["key"] != nil {
 		d.checkListKey(r, given["key"])
 		if d.RowSecurity && given["tenant"] == nil {
-			r.Fault(given["row_security"], "a row of a view with a key can mix the streams of several tenants; say which part of a stream's name keeps them apart, as in tenant: %s", d.tenantExample())
+			r.Fault(given["row_security"], "a row of a view with a key can mix the streams of several tenants; specify which part of the stream name is the tenant, as in tenant: %s", d.tenantExample())
 		}
 		return
 	}
 	for _, field := range []struct{ name, advice string }{
-		{"each", "name the row of an item, as in key: $item.article"},
+		{"each", "specify the row for each item, as in key: $item.article"},
 		{"remember", "without one, the state of a stream's row remembers what its rules keep"},
 		{"tenant", "without one, each row is a stream, and row_security: true is enough"},
 	} {
@@ -180,9 +180,9 @@ func (d *Definition) parseName(r *strictyaml.Reader, n *strictyaml.Node) {
 	switch d.Name = name; {
 	case !ok:
 	case !viewName.MatchString(name):
-		r.Fault(n, "the name %q is no plain name in SQL; give up to 64 lowercase letters, digits and '_', beginning with a letter", strictyaml.Clip(name))
+		r.Fault(n, "%q is not a valid view name; use up to 64 lowercase letters, digits and '_', beginning with a letter", strictyaml.Clip(name))
 	case IsReservedName(name):
-		r.Fault(n, "SQL has a table %q already, or may get one; choose a name that is not %s, does not end with %s, and does not begin with sqlite_, pragma_ or json_", name, EventsTable, HistorySuffix)
+		r.Fault(n, "the table name %q is reserved; choose a name that is not %s, does not end with %s, and does not begin with sqlite_, pragma_ or json_", name, EventsTable, HistorySuffix)
 	}
 }
 
@@ -191,7 +191,7 @@ func texts(r *strictyaml.Reader, n *strictyaml.Node, what string) (all []string)
 	items := []*strictyaml.Node{n}
 	if n.Tag == "!!seq" {
 		if items = r.Items(n, what); len(items) == 0 || len(items) > followsMax {
-			r.Fault(n, "%s is a list of %d; give 1 to %d", what, len(items), followsMax)
+			r.Fault(n, "%s has %d items; it must have 1 to %d", what, len(items), followsMax)
 			return nil
 		}
 	}
@@ -209,7 +209,7 @@ func (d *Definition) parseCategories(r *strictyaml.Reader, n *strictyaml.Node) {
 		if err := firn.CheckCategory(category); err != nil {
 			r.Fault(n, "%v", err)
 		} else if firn.IsSystem(category) {
-			r.Fault(n, "the category %q belongs to the system; a view follows users' streams", strictyaml.Clip(category))
+			r.Fault(n, "the category %q is reserved for system streams, which a view cannot follow", strictyaml.Clip(category))
 		}
 		d.Follows = append(d.Follows, category+"-")
 	}
@@ -222,7 +222,7 @@ func (d *Definition) parsePrefixes(r *strictyaml.Reader, n *strictyaml.Node) {
 	for _, prefix := range slices.Sorted(slices.Values(texts(r, n, "prefix"))) {
 		category := firn.Category(prefix)
 		if !slices.Contains(d.Categories, category) {
-			r.Fault(n, "the prefix %q is in none of the view's categories; begin it with a category and '-', as the streams' names begin", strictyaml.Clip(prefix))
+			r.Fault(n, "the prefix %q is not in any of the view's categories; it must begin with one of them, followed by '-'", strictyaml.Clip(prefix))
 		}
 		d.Follows = slices.DeleteFunc(d.Follows, func(whole string) bool { return whole == category+"-" })
 		if len(narrowed) == 0 || !strings.HasPrefix(prefix, narrowed[len(narrowed)-1]) {
@@ -246,12 +246,12 @@ func (d *Definition) parseColumns(r *strictyaml.Reader, n *strictyaml.Node) {
 	faults := r.Count()
 	entries := r.Entries(n, "columns")
 	if r.Count() == faults && (len(entries) == 0 || len(entries) > ColumnsMax) {
-		r.Fault(n, "the view has %d columns; give it 1 to %d", len(entries), ColumnsMax)
+		r.Fault(n, "the view has %d columns; it must have 1 to %d", len(entries), ColumnsMax)
 		return
 	}
 	for _, e := range entries {
 		if other := d.ColumnIndex(e.Key); other >= 0 {
-			r.Fault(e.At, "the columns %q and %q have one name in SQL, which ignores the case of letters; rename one", d.Columns[other].Name, e.Key)
+			r.Fault(e.At, "the columns %q and %q have the same name in SQL, which is case-insensitive; rename one", d.Columns[other].Name, e.Key)
 		}
 		typ, ok := r.Text(e.Value, "the type of "+strictyaml.Clip(e.Key))
 		c, err := newColumn(e.Key, typ)
@@ -280,7 +280,7 @@ func (d *Definition) parseIndexes(r *strictyaml.Reader, n *strictyaml.Node) {
 			} else if stored, ok := BuiltInColumns[name]; ok {
 				index = append(index, stored)
 			} else {
-				r.Fault(item, "an index names %q, which is none of the columns", strictyaml.Clip(name))
+				r.Fault(item, "an index refers to %q, which is not a column of the view", strictyaml.Clip(name))
 			}
 		}
 		d.Indexes = append(d.Indexes, index)
@@ -294,7 +294,7 @@ func (d *Definition) parseHistory(r *strictyaml.Reader, n *strictyaml.Node) {
 	}
 	retention, err := times.ParseSpan(n.Value)
 	if err != nil || retention < time.Second {
-		r.Fault(n, "history is %s; give true, false, or how long to keep it: at least 1s, like 90d or 12h", strictyaml.Words(n))
+		r.Fault(n, "history is %s; it must be true, false, or a duration of at least 1s, like 90d or 12h", strictyaml.Words(n))
 	}
 	d.Retention, d.RetentionText = retention, n.Value
 }
@@ -302,14 +302,14 @@ func (d *Definition) parseHistory(r *strictyaml.Reader, n *strictyaml.Node) {
 func (d *Definition) parsePartial(r *strictyaml.Reader, n *strictyaml.Node) {
 	text, ok := r.Text(n, "partial")
 	if d.AcceptsPartial = text == "accept"; ok && !d.AcceptsPartial {
-		r.Fault(n, "partial is %s; give accept, or leave it out to be warned of partial rows", strictyaml.Words(n))
+		r.Fault(n, "partial is %s; use accept, or omit it to be warned of partial rows", strictyaml.Words(n))
 	}
 }
 
 func (d *Definition) parseRowSecurity(r *strictyaml.Reader, n *strictyaml.Node) {
 	value, _ := r.JSON(n, 1)
 	if d.RowSecurity = string(value) == "true"; !d.RowSecurity && string(value) != "false" {
-		r.Fault(n, "row_security is %s; give true or false", strictyaml.Words(n))
+		r.Fault(n, "row_security is %s; it must be true or false", strictyaml.Words(n))
 	}
 }
 

@@ -100,7 +100,7 @@ func (p *Plan) itemsOf(ctx context.Context, e *Entry) ([]any, error) {
 
 func itemError(items []any, i int, err error) error {
 	if _, isList := items[i].([]any); isList && len(items) == 1 {
-		return fmt.Errorf("%w; each gave one list, so write [] after it to get its items", err)
+		return fmt.Errorf("%w; each returned a single list, so add [] after it to get its items", err)
 	}
 	return fmt.Errorf("item %d of %d: %w", i+1, len(items), err)
 }

@@ -166,14 +166,14 @@ func keyText(value any, err error) (text string, ok bool, _ error) {
 	case jq.GaveNoValue(err):
 		return "", false, nil
 	case jq.GaveSeveralValues(err):
-		return "", false, errors.New("the key gives several values; to put one event into several rows, let each yield them, and use $item in the key")
+		return "", false, errors.New("the key returned several values; to put one event into several rows, move that expression to each, and use $item in the key")
 	case err != nil:
 		return "", false, fmt.Errorf("the key: %w", err)
 	case value == nil:
 		return "", false, errNullKey
 	}
 	if text = jq.AsText(value); len(text) > KeyBytesMax {
-		return "", false, fmt.Errorf("the key: it has %d bytes; at most %d are allowed", len(text), KeyBytesMax)
+		return "", false, fmt.Errorf("the key is %d bytes; the limit is %d", len(text), KeyBytesMax)
 	}
 	return text, true, nil
 }

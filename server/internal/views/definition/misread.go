@@ -68,7 +68,7 @@ func (m *misreadTimes) check(before, after []any) error {
 	}
 	for _, f := range m.found {
 		if c := &m.columns[f.column]; columnOf(before, f.column) == f.stored || columnOf(after, f.column) == f.stored {
-			return fmt.Errorf("the rule compares %q and %q, which have another order in the column %s, because rules do not know its type %s; "+
+			return fmt.Errorf("the rule compares %q and %q, which sort differently in the column %s, because rules ignore its type %s; "+
 				"compare them in SQL, store times with an offset, or convert them with strptime and mktime", f.Left, f.Right, c.Name, c.times)
 		}
 	}

@@ -110,5 +110,5 @@ func (p *Plan) RefoldNote() string {
 	if p.NotAdditive == "" || !p.MayMixStreams() {
 		return ""
 	}
-	return fmt.Sprintf("queries will wait while a row is folded again whenever one of its events is deleted, erased or expires, because %s; if a row can have thousands of events, use only counts and sums, or a finer key and GROUP BY", p.NotAdditive)
+	return fmt.Sprintf("queries will wait while a row is recomputed whenever one of its events is deleted, erased or expires, because %s; if a row can have thousands of events, use only counts and sums, or a finer key and GROUP BY", p.NotAdditive)
 }

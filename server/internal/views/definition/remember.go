@@ -19,7 +19,7 @@ const rememberedBytesMax = 256 << 10
 
 func (d *Definition) parseRemember(r *strictyaml.Reader, n *strictyaml.Node) {
 	if n.Tag != "!!map" {
-		r.Fault(n, "remember has a rule for each type, as in {Lent: $event.data.member}, and is not %s", strictyaml.Words(n))
+		r.Fault(n, "remember must map types to rules, as in {Lent: $event.data.member}, but is %s", strictyaml.Words(n))
 		n = nil
 	}
 	d.memory = snapshot.ParseRulesWith(r, d.Name, strictyaml.Null(), n, d.Numbers).ForColumns(jq.Columns{}, d.Inherited)
@@ -40,7 +40,7 @@ func (m *Memory) failureAt(e *firn.Event, hasRule bool) error {
 	case e.Revision == m.Revision:
 		return errors.New("remember: " + m.Failure)
 	case hasRule:
-		return fmt.Errorf("remember has failed at revision %d of the stream", m.Revision)
+		return fmt.Errorf("remember failed at revision %d of the stream", m.Revision)
 	}
 	return nil
 }
@@ -82,7 +82,7 @@ func (p *Plan) stateAfter(ctx context.Context, before []byte, e *Entry) ([]byte,
 	e.RouteRounded = snapshot.Rounded(state)
 	after := state.Text()
 	if len(after) > rememberedBytesMax {
-		return nil, fmt.Errorf("it has %d bytes; at most %d are allowed, so keep only what later events need", len(after), rememberedBytesMax)
+		return nil, fmt.Errorf("it is %d bytes; the limit is %d, so keep only what later events need", len(after), rememberedBytesMax)
 	}
 	return after, nil
 }

@@ -23,7 +23,7 @@ const replaceExample = "$event.data.lines != null"
 
 func (d *Definition) parseReplace(r *strictyaml.Reader, n *strictyaml.Node) {
 	if !d.hasEach {
-		r.Fault(n, "replace needs each; name the items of the list, as in each: $event.data.lines[]")
+		r.Fault(n, "replace requires each; specify the items of the list, as in each: $event.data.lines[]")
 		return
 	}
 	variables := d.eventVariables()
@@ -33,7 +33,7 @@ func (d *Definition) parseReplace(r *strictyaml.Reader, n *strictyaml.Node) {
 		}
 	}
 	// With true, an event that has no list would remove all rows.
-	r.Fault(n, "replace %q does not use the event; say which events have a whole list, as in replace: %s", strictyaml.Clip(n.Value), replaceExample)
+	r.Fault(n, "replace %q does not use the event; specify which events carry a complete list, as in replace: %s", strictyaml.Clip(n.Value), replaceExample)
 }
 
 // checkListKey refuses a key that would let streams share rows.

@@ -20,9 +20,9 @@ func (d *Definition) parseSearch(r *strictyaml.Reader, n *strictyaml.Node) {
 		case name == "_key":
 			d.Search = append(d.Search, SearchedKey)
 		case i < 0:
-			r.Fault(n, "search names %q, which is none of the columns", strictyaml.Clip(name))
+			r.Fault(n, "search refers to %q, which is not a column of the view", strictyaml.Clip(name))
 		case d.Columns[i].Type != firn.TextColumn:
-			r.Fault(n, "search names %s, which is of type %s; only text has words, so copy it to a text column in a rule", name, d.Columns[i].Type)
+			r.Fault(n, "search refers to %s, which is of type %s; only text columns are searchable, so copy it to one in a rule", name, d.Columns[i].Type)
 		default:
 			d.Search = append(d.Search, i)
 		}

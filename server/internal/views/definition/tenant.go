@@ -45,9 +45,9 @@ func (d *Definition) parseTenant(r *strictyaml.Reader, n *strictyaml.Node) {
 		separator, size := utf8.DecodeRuneInString(end)
 		switch {
 		case size == 0 || size < len(end) || unicode.IsLetter(separator) || unicode.IsDigit(separator):
-			r.Fault(n, "the tenant %q is no prefix of streams, then %s, then one separator; write it like %s", strictyaml.Clip(pattern), tenantPlaceholder, d.tenantExample())
+			r.Fault(n, "%q is not a valid tenant pattern; use a stream prefix, then %s, then one separator, as in %s", strictyaml.Clip(pattern), tenantPlaceholder, d.tenantExample())
 		case d.Tenants.End != "" && end != d.Tenants.End:
-			r.Fault(n, "one tenant ends with %q and another with %q; give all the same separator", d.Tenants.End, end)
+			r.Fault(n, "one tenant pattern ends with %q and another with %q; use the same separator in all", d.Tenants.End, end)
 		default:
 			heads, d.Tenants.End = append(heads, head), end
 		}

@@ -27,7 +27,7 @@ type timeReader struct {
 func newTimeReader(zone, format string) (_ *timeReader, err error) {
 	r := &timeReader{}
 	if r.zone, err = times.LoadZone(zone); err != nil || r.zone == time.Local {
-		return nil, fmt.Errorf("the zone %.64q is not known; write time(UTC), time(Europe/Berlin) or time(+01:00, %%d.%%m.%%Y)", zone)
+		return nil, fmt.Errorf("unknown time zone %.64q; use a type like time(UTC), time(Europe/Berlin) or time(+01:00, %%d.%%m.%%Y)", zone)
 	}
 	if format != "" {
 		if r.format, err = times.NewFormat(format); err != nil {

@@ -12,7 +12,7 @@ import (
 
 const rowBytesMax = 256 << 10 // of the columns of one row
 
-var errNoObject = errors.New("the state is neither an object nor null; a rule gives the whole new state, as .total += 1 does")
+var errNoObject = errors.New("the state is neither an object nor null; a rule must return the whole new state, as .total += 1 does")
 
 // StartRow returns the state of a row from its JSON, or the initial state for nil.
 func (p *Plan) StartRow(state []byte) (snapshot.Row, error) { return p.fold.StartRow(state) }
@@ -73,7 +73,7 @@ func (p *Plan) ValuesAfter(ctx context.Context, state snapshot.Row, t *Target, p
 		bytes += len(text)
 	}
 	if bytes > rowBytesMax {
-		return nil, fmt.Errorf("its columns have %d bytes; at most %d are allowed, so keep long lists as rows of a view with a key", bytes, rowBytesMax)
+		return nil, fmt.Errorf("its columns total %d bytes; the limit is %d, so keep long lists as rows of a view with a key", bytes, rowBytesMax)
 	}
 	if err := misread.check(stored, values); err != nil {
 		return nil, err

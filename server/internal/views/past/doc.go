@@ -57,4 +57,4 @@ type Tables struct {
 }
 
 // ErrCorrupt says that the tables do not have what was written to them.
-var ErrCorrupt = errors.New("the past of a view is corrupt")
+var ErrCorrupt = errors.New("a view's history is corrupt")

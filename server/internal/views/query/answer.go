@@ -46,7 +46,7 @@ func (r *run) collect(stmt *sqlite3.Stmt) (result firn.SQLResult, err error) {
 		result.Rows = append(result.Rows, row)
 	}
 	if bytes > firn.SQLAnswerBytesMax {
-		return result, firn.Errorf(firn.ErrTooLarge, "the answer has more than %d MiB at row %d; add a LIMIT, and page by _key or position", firn.SQLAnswerBytesMax>>20, len(result.Rows))
+		return result, firn.Errorf(firn.ErrTooLarge, "the result exceeds %d MiB at row %d; add a LIMIT, and page by _key or position", firn.SQLAnswerBytesMax>>20, len(result.Rows))
 	}
 	if err := stmt.Err(); err != nil {
 		return result, err

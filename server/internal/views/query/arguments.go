@@ -23,7 +23,7 @@ func (r *run) bind(stmt *sqlite3.Stmt) error {
 		case byName:
 			var found bool
 			if arg, found = r.Named[name[1:]]; !found {
-				return firn.Errorf(firn.ErrInvalid, "the statement has the parameter %.64s, and no argument has the name %.64q; pass one", name, name[1:])
+				return firn.Errorf(firn.ErrInvalid, "the statement has the parameter %.64s, but no argument is named %.64q; pass one", name, name[1:])
 			}
 			delete(unused, name[1:])
 		case len(r.Args) != count:
@@ -41,7 +41,7 @@ func (r *run) bind(stmt *sqlite3.Stmt) error {
 		}
 	}
 	if len(unused) > 0 {
-		return firn.Errorf(firn.ErrInvalid, "the argument %.64q has no parameter in the statement; leave it out, or write its name after a colon, without quotes", slices.Min(slices.Collect(maps.Keys(unused))))
+		return firn.Errorf(firn.ErrInvalid, "the argument %.64q matches no parameter in the statement; remove it, or refer to it as :name, without quotes", slices.Min(slices.Collect(maps.Keys(unused))))
 	}
 	if count == 0 && len(r.Args) > 0 {
 		return errArgs(count, len(r.Args))
@@ -50,5 +50,5 @@ func (r *run) bind(stmt *sqlite3.Stmt) error {
 }
 
 func errArgs(parameters, args int) error {
-	return firn.Errorf(firn.ErrInvalid, "the number of parameters in the statement is %d, and of arguments %d; give one for each ? or :name, and put no quotes around these", parameters, args)
+	return firn.Errorf(firn.ErrInvalid, "the statement's parameter count is %d, but the argument count is %d; pass one argument for each ? or :name, and do not quote the placeholders", parameters, args)
 }

@@ -18,7 +18,7 @@ func (x *Executor) CheckFile(ctx context.Context) (faults []string) {
 	_ = x.read(limited, func(_ context.Context, r *reader, _ *schema.Catalog) error { // a busy node is no fault
 		damage = r.Each(schema.Statement{SQL: "PRAGMA quick_check(1)"}, func(stmt *sqlite3.Stmt) {
 			if text := stmt.ColumnText(0); text != "ok" {
-				faults = append(faults, "the file of views is damaged, and is built again: "+text)
+				faults = append(faults, "the views file is corrupt, and is being rebuilt: "+text)
 			}
 		})
 		if len(faults) > 0 {
@@ -27,7 +27,7 @@ func (x *Executor) CheckFile(ctx context.Context) (faults []string) {
 		return damage
 	})
 	if len(faults) == 0 && schema.NeedsNewFile(damage) {
-		faults = append(faults, "the file of views is damaged, and is built again: "+damage.Error())
+		faults = append(faults, "the views file is corrupt, and is being rebuilt: "+damage.Error())
 	}
 	return faults
 }
@@ -38,7 +38,7 @@ func (x *Executor) RunTrial(caller context.Context, view string, build func(cont
 	defer cancel()
 	err := x.read(ctx, func(ctx context.Context, _ *reader, _ *schema.Catalog) error { return build(ctx) })
 	if schema.IsFull(err) {
-		return firn.Errorf(firn.ErrTooLarge, "trying the view %s takes more than the %d MiB of temporary files, or than this node's disk can spare; make room, or give it smaller rows", view, x.files.TempBytesMax()>>20)
+		return firn.Errorf(firn.ErrTooLarge, "checking the view %s needs more than %d MiB of temporary files, or more than this node's disk can spare; free disk space, or make its rows smaller", view, x.files.TempBytesMax()>>20)
 	}
 	if err != nil {
 		return x.explain(caller, ctx, "", 0, err)

@@ -40,7 +40,7 @@ func parseCheckpoint(text string) (c checkpoint, _ error) {
 	}
 	raw, err := base64.RawURLEncoding.DecodeString(text)
 	if err != nil || json.Unmarshal(raw, &c) != nil || c.Build == "" || c.After > c.Last {
-		return c, firn.Errorf(firn.ErrInvalid, "%.64q is no checkpoint of a view's feed; give the one that the feed gave last, or none for all rows", text)
+		return c, firn.Errorf(firn.ErrInvalid, "%.64q is not a valid checkpoint for a view's feed; use the last one that the feed returned, or omit it to get all rows", text)
 	}
 	return c, nil
 }

@@ -29,13 +29,13 @@ func (x *Executor) explain(caller, limited context.Context, sql string, restarts
 	case errors.As(err, &known):
 		return known
 	case errors.Is(err, errBusy):
-		return firn.Errorf(firn.ErrBusy, "after %v the query is still waiting for its turn: this node runs %d at once, and none while it replaces its file of views; try again, or ask another node", x.timeMax, RunningMax)
+		return firn.Errorf(firn.ErrBusy, "the query is still queued after %v: this node runs %d at once, and none while it replaces its views file; try again, or use another node", x.timeMax, RunningMax)
 	case errors.Is(err, schema.ErrCatalogLags):
-		return firn.Errorf(firn.ErrTimeout, "after %v this node has not loaded the definitions of its views; try again later, or ask another node", x.timeMax)
+		return firn.Errorf(firn.ErrTimeout, "after %v this node has not loaded its view definitions; try again later, or use another node", x.timeMax)
 	case limited.Err() != nil:
-		tooSlow := firn.Errorf(firn.ErrTimeout, "the query has met its time limit of %v; narrow it, or give the view an index", x.timeMax)
+		tooSlow := firn.Errorf(firn.ErrTimeout, "the query exceeded its time limit of %v; narrow it, or add an index to the view", x.timeMax)
 		if restarts > 0 {
-			tooSlow = firn.Errorf(firn.ErrTimeout, "the query has met its time limit of %v in attempt %d: it starts again after a scavenge, an erasure or a change of upcasters that concerns it. Run it again when these have ended, or narrow it", x.timeMax, restarts+1)
+			tooSlow = firn.Errorf(firn.ErrTimeout, "the query exceeded its time limit of %v in attempt %d: it restarts after each scavenge, erasure or upcaster change that affects it. Run it again when these have finished, or narrow it", x.timeMax, restarts+1)
 		}
 		tooSlow.Final = true
 		return tooSlow
@@ -44,16 +44,16 @@ func (x *Executor) explain(caller, limited context.Context, sql string, restarts
 	case errors.Is(err, errStack):
 		return firn.Errorf(firn.ErrTooLarge, "the statement, or a JSON value in it, is nested too deeply for the %d KiB of SQLite's stack; make it flatter", stackBytes>>10)
 	case errors.Is(err, sqlite3.FULL):
-		return firn.Errorf(firn.ErrTooLarge, "the node's queries need more than their %d MiB of temporary files, or than its disk can spare; sort or group fewer rows", x.files.TempBytesMax()>>20)
+		return firn.Errorf(firn.ErrTooLarge, "the node's queries need more than %d MiB of temporary files, or more than its disk can spare; sort or group fewer rows", x.files.TempBytesMax()>>20)
 	case errors.Is(err, sqlite3.TOOBIG):
-		return firn.Errorf(firn.ErrTooLarge, "a value or row of the query has more than %d MiB; make it smaller", valueBytesMax>>20)
+		return firn.Errorf(firn.ErrTooLarge, "a value or row of the query exceeds %d MiB; make it smaller", valueBytesMax>>20)
 	case errors.Is(err, sqlite3.ERROR) || errors.Is(err, sqlite3.MISMATCH) || errors.Is(err, sqlite3.RANGE):
 		if refusal := errOverLimit(err); refusal != nil {
 			return refusal
 		}
 		return firn.Errorf(firn.ErrInvalid, "%s", describe(sql, err))
 	}
-	return firn.Errorf(firn.ErrUnavailable, "this node cannot answer the query: %v; try again, or ask another node", err)
+	return firn.Errorf(firn.ErrUnavailable, "this node cannot run the query: %v; try again, or use another node", err)
 }
 
 // limitMessages has how SQLite begins its messages about limits, most of which lack the number.
@@ -62,10 +62,10 @@ var limitMessages = []struct {
 	limit   sqlite3.LimitCategory
 	refusal string
 }{
-	{"LIKE or GLOB pattern too complex", sqlite3.LIMIT_LIKE_PATTERN_LENGTH, "a pattern of LIKE or GLOB has more than %d bytes; use instr"},
-	{"too many columns", sqlite3.LIMIT_COLUMN, "a table or answer has more than %d columns; select fewer"},
-	{"too many terms in ORDER BY", sqlite3.LIMIT_COLUMN, "an ORDER BY has more than %d terms; give fewer"},
-	{"too many terms in GROUP BY", sqlite3.LIMIT_COLUMN, "a GROUP BY has more than %d terms; give fewer"},
+	{"LIKE or GLOB pattern too complex", sqlite3.LIMIT_LIKE_PATTERN_LENGTH, "a LIKE or GLOB pattern exceeds %d bytes; use instr"},
+	{"too many columns", sqlite3.LIMIT_COLUMN, "a table or result has more than %d columns; select fewer"},
+	{"too many terms in ORDER BY", sqlite3.LIMIT_COLUMN, "an ORDER BY has more than %d terms; use fewer"},
+	{"too many terms in GROUP BY", sqlite3.LIMIT_COLUMN, "a GROUP BY has more than %d terms; use fewer"},
 	{"Recursion limit", sqlite3.LIMIT_PARSER_DEPTH, "the statement has more than %d parentheses and clauses open at once; make it flatter"},
 	{"too many terms in compound", sqlite3.LIMIT_COMPOUND_SELECT, "a UNION, INTERSECT or EXCEPT has more than %d parts; use VALUES or json_each for a list"},
 	{"Expression tree is too large", sqlite3.LIMIT_EXPR_DEPTH, "an expression has more than %d levels; use IN for a long chain of OR"},
@@ -149,16 +149,16 @@ func errNoView(c *schema.Catalog, who Caller, noun, name string, others ...strin
 	if len(others) == 0 {
 		return firn.Errorf(firn.ErrNotFound, "there is no %s %.64q; firn view suggest CATEGORY prints a definition", noun, name)
 	}
-	return firn.Errorf(firn.ErrNotFound, "there is no %s %.64q; there are: %s", noun, name, strings.Join(others, ", "))
+	return firn.Errorf(firn.ErrNotFound, "there is no %s %.64q; available: %s", noun, name, strings.Join(others, ", "))
 }
 
 func (x *Executor) errUnbuilt(l *schema.View) error {
 	head, _ := x.engine.Head()
 	if l.Serving != nil {
-		return firn.Errorf(firn.ErrUnavailable, "the view %s has the old upcasters until it is built again, and the table events has the new ones; join them later, or query the view alone", l.Name)
+		return firn.Errorf(firn.ErrUnavailable, "the view %s uses the old upcasters until it is rebuilt, but the events table uses the new ones; join them later, or query the view alone", l.Name)
 	}
 	if build := l.Describe(head).Building; l.Trouble == "" && build != nil {
-		return firn.Errorf(firn.ErrUnavailable, "the view %s is being built on this node: %d %%, position %d of %d; try again later, or ask another node",
+		return firn.Errorf(firn.ErrUnavailable, "the view %s is being built on this node: %d %%, position %d of %d; try again later, or use another node",
 			l.Name, 100*build.Position/max(1, build.Head), build.Position, build.Head)
 	}
 	return firn.Errorf(firn.ErrUnavailable, "the view %s has no rows on this node: %s", l.Name, l.Trouble)
@@ -166,9 +166,9 @@ func (x *Executor) errUnbuilt(l *schema.View) error {
 
 func errLags(l *schema.View, needs firn.Position, waited time.Duration) error {
 	if l.Serving.Position >= needs || l.Serving.Refolds {
-		return firn.Errorf(firn.ErrTimeout, "after %v the view %s is still folding rows again whose events were hidden; try again later", waited, l.Name)
+		return firn.Errorf(firn.ErrTimeout, "after %v the view %s is still recomputing rows whose events were hidden; try again later", waited, l.Name)
 	}
-	return firn.Errorf(firn.ErrTimeout, "after %v the view %s has reached position %d, and the query needs %d; try again later, or ask with local for what it has",
+	return firn.Errorf(firn.ErrTimeout, "after %v the view %s has reached position %d, but the query needs %d; try again later, or use the local option to accept stale rows",
 		waited, l.Name, l.Serving.Position, needs)
 }
 
@@ -177,6 +177,6 @@ func errPaused(l *schema.View, needs firn.Position) error {
 	if l.Serving.Position >= needs || l.Serving.Refolds {
 		return firn.Errorf(firn.ErrUnavailable, "the view %s has yet to remove hidden events from its rows, and is paused on this node: %s", l.Name, l.Trouble)
 	}
-	return firn.Errorf(firn.ErrUnavailable, "the view %s is paused on this node at position %d, and the query needs %d: %s. Until then, ask another node, or ask with local for what it has",
+	return firn.Errorf(firn.ErrUnavailable, "the view %s is paused on this node at position %d, but the query needs %d: %s. Until then, use another node, or the local option to accept stale rows",
 		l.Name, l.Serving.Position, needs, l.Trouble)
 }

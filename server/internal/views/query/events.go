@@ -229,7 +229,7 @@ func (c *eventsCursor) RowID() (int64, error) { return int64(c.row.Position), ni
 func (c *eventsCursor) Column(ctx sqlite3.Context, n int) error {
 	switch {
 	case n == boundsColumn && c.argument < 0: // no row would match
-		return c.fail(firn.Errorf(firn.ErrInternal, "the plan of this count lacks its bounds; write FROM events NOT INDEXED"))
+		return c.fail(firn.Errorf(firn.ErrInternal, "the query plan for this count has no bounds; use FROM events NOT INDEXED"))
 	case n == boundsColumn:
 		ctx.ResultInt64(c.argument)
 		return nil

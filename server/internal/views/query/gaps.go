@@ -46,7 +46,7 @@ func (r *run) viewsUsed(reader *reader) (all []firn.ViewUsed, _ error) {
 			return nil, err
 		}
 		if gaps.Failed > 0 && r.Strict {
-			return nil, firn.Errorf(firn.ErrProgram, "the view %s has failed rows (%d), and the query is strict; firn view failures %s names the events", t.Name, gaps.Failed, t.Name)
+			return nil, firn.Errorf(firn.ErrProgram, "the view %s has failed rows (%d), and the query is strict; firn view failures %s lists the events", t.Name, gaps.Failed, t.Name)
 		}
 		r.warnings = append(r.warnings, gaps.Warnings(t.Name)...)
 		all = append(all, firn.ViewUsed{Name: t.Name, Version: t.Version, Failed: gaps.Failed, Partial: gaps.Partial, Keyless: gaps.Keyless})

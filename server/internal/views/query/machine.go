@@ -54,7 +54,7 @@ func machineOf(c *sqlite3.Conn) (*machine, error) {
 	}
 	field := reflect.ValueOf(m.env.Module).Elem().FieldByName("memory")
 	if !field.Equal(reflect.ValueOf(&m.env.Buf)) { // in type and value
-		return nil, errors.New("a query could not be halted in this release of go-sqlite3; build with the release in Firn's go.mod")
+		return nil, errors.New("this release of go-sqlite3 cannot interrupt queries; build with the release in Firn's go.mod")
 	}
 	m.memory = (**[]byte)(field.Addr().UnsafePointer())
 	return m, nil

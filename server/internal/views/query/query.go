@@ -289,7 +289,7 @@ func (r *run) choosePosition(now time.Time) (again bool, err error) {
 		switch {
 		case !t.used:
 		case asked != schema.Present && !t.History:
-			return false, firn.Errorf(firn.ErrInvalid, "the view %s keeps no history, so it cannot be asked about the past; leave out at, or define it with history: true", t.Name)
+			return false, firn.Errorf(firn.ErrInvalid, "the view %s keeps no history, so its past cannot be queried; omit at, or define it with history: true", t.Name)
 		case !t.Answers(r.needs, now):
 			return false, errNotReady
 		default:

@@ -159,7 +159,7 @@ func (x *Executor) readAdmitted(ctx context.Context, o cores.Options, use readFu
 	}
 	if schema.NeedsNewFile(err) {
 		go x.reportCorruption(c, err)
-		return firn.Errorf(firn.ErrUnavailable, "this node's file of views is damaged, and is built again from the events; try again, or ask another node")
+		return firn.Errorf(firn.ErrUnavailable, "this node's views file is corrupt, and is being rebuilt from the events; try again, or use another node")
 	}
 	return err
 }

@@ -49,11 +49,11 @@ func (p *Readers) admit(ctx context.Context, slots *semaphore.Weighted) (_ conte
 	exchange := sync.OnceValue(func() error {
 		if slots == p.watchSlots {
 			if isColdWatch = p.coldWatches.TryAcquire(1); !isColdWatch {
-				return firn.Errorf(firn.ErrBusy, "this node runs %d watches that read the archive at once", coldWatchRunsMax)
+				return firn.Errorf(firn.ErrBusy, "this node is at its limit of %d concurrent watches that read the archive", coldWatchRunsMax)
 			}
 		}
 		if !p.coldSlots.TryAcquire(1) {
-			return firn.Errorf(firn.ErrBusy, "this node runs %d queries that read the archive at once; try again, or ask another node", coldQueriesMax)
+			return firn.Errorf(firn.ErrBusy, "this node is at its limit of %d concurrent queries that read the archive; try again, or use another node", coldQueriesMax)
 		}
 		held.Release(1)
 		held = p.coldSlots

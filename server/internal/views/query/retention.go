@@ -36,6 +36,6 @@ func (r *run) checkRetention(t *table) error {
 		return nil
 	}
 	roundedUp := r.asked.Add(time.Second - 1 - t.Retention)
-	return firn.Errorf(firn.ErrInvalid, "the view %s keeps %s of history, back to @%d and %s, so it cannot be asked about %v; ask about a later point, or define it with a longer history",
+	return firn.Errorf(firn.ErrInvalid, "the view %s keeps %s of history, back to @%d and %s, so it cannot be queried as of %v; use a later point, or define it with a longer history",
 		t.Name, t.RetentionText, horizon, roundedUp.UTC().Format(time.RFC3339), r.At)
 }

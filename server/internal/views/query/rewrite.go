@@ -43,7 +43,7 @@ func (r *run) compileRewritten(reader *reader) (*sqlite3.Stmt, error) {
 	}
 	r.rewritten = &sqlrewrite.Result{SQL: r.SQL}
 	r.warn(firn.SQLWarning{Kind: firn.WarnStatement, Message: fmt.Sprintf(
-		"the statement could not be checked (%.100s), so its arithmetic is binary, computed times compare as text, and LIKE knows only ASCII; write it in a simpler way", messageOf(failure))})
+		"the statement could not be checked (%.100s), so its arithmetic is binary, computed times compare as text, and LIKE supports only ASCII; simplify it", messageOf(failure))})
 	return original, nil
 }
 

@@ -59,11 +59,11 @@ func (s *spool) put(answer []byte) (*spooled, error) {
 	case s.memory.TryAcquire(size):
 		return newSpooled(inMemory, func() { s.memory.Release(size) }), nil
 	case !s.hasRoom(size) || !s.files.TryAcquire(size):
-		return nil, firn.Errorf(firn.ErrBusy, "there is no room for an answer of %d bytes", size)
+		return nil, firn.Errorf(firn.ErrBusy, "not enough space for a result of %d bytes", size)
 	}
 	if !s.descriptors.TryAcquire(1) {
 		s.files.Release(size)
-		return nil, firn.Errorf(firn.ErrBusy, "too many answers wait in temporary files for slow clients")
+		return nil, firn.Errorf(firn.ErrBusy, "too many results are buffered in temporary files for slow clients")
 	}
 	release := func() {
 		s.files.Release(size)
@@ -72,7 +72,7 @@ func (s *spool) put(answer []byte) (*spooled, error) {
 	inFile, err := s.spill(answer, release)
 	if err != nil {
 		release()
-		return nil, firn.Errorf(firn.ErrBusy, "an answer cannot be written to a temporary file: %v", err)
+		return nil, firn.Errorf(firn.ErrBusy, "cannot write a result to a temporary file: %v", err)
 	}
 	return inFile, nil
 }

@@ -105,7 +105,7 @@ func (r *run) compile(reader *reader, sql string) (*sqlite3.Stmt, error) {
 	case err != nil:
 		return nil, r.prepareError(err)
 	case stmt == nil:
-		return nil, firn.Errorf(firn.ErrInvalid, "the query is empty; give one SELECT, such as SELECT * FROM events LIMIT 10")
+		return nil, firn.Errorf(firn.ErrInvalid, "the query is empty; send one SELECT, such as SELECT * FROM events LIMIT 10")
 	case !stmt.ReadOnly() || stmt.ColumnCount() == 0:
 		return stmt, errOnlySelect()
 	case tail == "":
@@ -122,7 +122,7 @@ func (r *run) checkTail(conn *sqlite3.Conn, tail string) error {
 	}
 	_ = next.Close() // it never ran
 	r.failure = nil
-	return firn.Errorf(firn.ErrInvalid, "a query is one statement, and another begins %s; send them one by one", placeIn(r.SQL, strings.TrimLeft(tail, " \t\r\n")))
+	return firn.Errorf(firn.ErrInvalid, "a query must be a single statement, but a second one begins %s; send them separately", placeIn(r.SQL, strings.TrimLeft(tail, " \t\r\n")))
 }
 
 // defineTables also removes the views that earlier queries have left, if the statement could name them.

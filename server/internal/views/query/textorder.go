@@ -55,7 +55,7 @@ func (r *run) checkTextOrder(reader *reader) error {
 		}
 		if c.Mismatches(sample.first) {
 			r.warn(firn.SQLWarning{Kind: firn.WarnType, Message: fmt.Sprintf(
-				"the column %s of %s has text such as %q, and is compared as text with a time that is written in another way; declare it as time, or write both alike", c.Column, t.Name, sample.first)})
+				"the column %s of %s has text such as %q, and is compared as text with a time in a different format; declare it as time, or use the same format for both", c.Column, t.Name, sample.first)})
 		}
 		if sample.a != "" && !c.Converted() {
 			r.warn(firn.SQLWarning{Kind: firn.WarnType, Message: fmt.Sprintf(

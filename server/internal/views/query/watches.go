@@ -36,7 +36,7 @@ func (s *watches) reserve(key watchKey) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.count+key.weight() > s.max {
-		return firn.Errorf(firn.ErrBusy, "this node serves at most %d watches: those that are open count as %d, and this one as %d; close some, ask another node, or give it more --memory", s.max, s.count, key.weight())
+		return firn.Errorf(firn.ErrBusy, "this node serves at most %d watches: the open ones count as %d, and this one as %d; close some, use another node, or increase --memory", s.max, s.count, key.weight())
 	}
 	s.count += key.weight()
 	return nil

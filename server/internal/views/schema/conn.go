@@ -168,7 +168,7 @@ func PlainValue(stmt *sqlite3.Stmt, i int) any {
 // The errors of [Guarded].
 var (
 	ErrMemory   = errors.New("out of memory in SQLite")
-	ErrPanicked = errors.New("a fault in SQLite")
+	ErrPanicked = errors.New("internal error in SQLite")
 )
 
 // Guarded turns a panic of the library into an error; that is how it reports the end of its

@@ -90,5 +90,5 @@ var ErrCatalogLags = fmt.Errorf("waiting for the definitions of views: %w", cont
 
 // StoppedError returns the error for a call that the node's shutdown has ended.
 func StoppedError() error {
-	return firn.Errorf(firn.ErrUnavailable, "this node is stopping, or being set up from an image; ask another node")
+	return firn.Errorf(firn.ErrUnavailable, "this node is stopping or installing a full copy of the store; try another node")
 }

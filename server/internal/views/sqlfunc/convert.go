@@ -54,9 +54,9 @@ const (
 )
 
 var (
-	usedAsNumber  = &cause{firn.WarnType, "the text %s is used as a number, and is none; write numbers like 1234.50, or leave such rows out"}
-	usedAsBoolean = &cause{firn.WarnType, "the text %s is used as a boolean, and is neither true nor false; compare it with a value, or leave such rows out"}
-	usedAsTime    = &cause{firn.WarnType, "the value %s is used as a time, and is none; write times like 2026-03-01T14:30:00Z, read seconds with datetime(x, 'unixepoch'), or leave such rows out"}
+	usedAsNumber  = &cause{firn.WarnType, "the text %s is not a valid number; write numbers like 1234.50, or filter out such rows"}
+	usedAsBoolean = &cause{firn.WarnType, "the text %s is used as a boolean, but is neither true nor false; compare it with a value, or filter out such rows"}
+	usedAsTime    = &cause{firn.WarnType, "the value %s is not a valid time; write times like 2026-03-01T14:30:00Z, convert seconds with datetime(x, 'unixepoch'), or filter out such rows"}
 	noInteger     = &cause{firn.WarnPrecision, "%v is too large for an integer, so CAST gives the nearest one; cast it to decimal, or to text"}
 )
 

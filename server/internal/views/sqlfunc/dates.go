@@ -31,11 +31,11 @@ const SameSecond = "_firn_same_second"
 
 var (
 	cutFraction  = &cause{firn.WarnPrecision, "%s and %s count as equal, because datetime gives whole seconds; add the modifier 'subsec' or use CAST(x AS timestamp), or compare unixepoch(x) if seconds are meant"}
-	noTime       = &cause{firn.WarnType, "%s is not a time, so a date function gives NULL; write times like 2026-03-01T14:30:00Z, or leave such rows out"}
+	noTime       = &cause{firn.WarnType, "%s is not a valid time, so a date function returns NULL; write times like 2026-03-01T14:30:00Z, or filter out such rows"}
 	numberAsTime = &cause{firn.WarnType, "a date function takes the number %s as days since 4714 BC; for seconds since 1970 write datetime(n, 'unixepoch'), and write a date like '2026-03-01'"}
 	needlessUnit = &cause{firn.WarnType, "%s is not a number, so 'unixepoch' and 'julianday' give NULL; leave the modifier out, or write 'auto'"}
 	beyondRange  = &cause{firn.WarnType, "a time computed from %s is after the year 9999 or before 4714 BC, and becomes NULL; check the units: 'unixepoch' takes seconds, not milliseconds"}
-	missingDay   = &cause{firn.WarnStatement, "%s leads to a day that its month lacks, which counts on into the next month; add 'floor' for the month's last day, as in date(t, '+1 month', 'floor'), or 'ceiling' to count on"}
+	missingDay   = &cause{firn.WarnStatement, "%s results in a day that the month does not have, and overflows into the next month; add 'floor' for the month's last day, as in date(t, '+1 month', 'floor'), or 'ceiling' to allow the overflow"}
 )
 
 func now(s *Statement, ctx sqlite3.Context, _ []sqlite3.Value) {
@@ -191,7 +191,7 @@ func (s *Statement) readModifiers(ctx sqlite3.Context, args []sqlite3.Value) boo
 		}
 		m, err := s.modifiers.get(text, parseModifier)
 		if err == nil && i > 0 && m.namesUnit() {
-			err = fmt.Errorf("the date modifier %s says what a number counts; write it directly after the number", shown(arg))
+			err = fmt.Errorf("the date modifier %s sets the unit of a number; put it directly after the number", shown(arg))
 		}
 		if err != nil {
 			ctx.ResultError(err)

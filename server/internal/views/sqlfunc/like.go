@@ -54,7 +54,7 @@ func likeCall(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 			return
 		}
 		if utf8.RuneCount(escape) != 1 {
-			ctx.ResultError(fmt.Errorf(`the ESCAPE of LIKE is %s; give one character, such as '\'`, shown(args[2])))
+			ctx.ResultError(fmt.Errorf(`the ESCAPE of LIKE is %s; it must be one character, such as '\'`, shown(args[2])))
 			return
 		}
 	}

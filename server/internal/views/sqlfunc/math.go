@@ -10,7 +10,7 @@ import (
 	"github.com/firndb/firn/internal/encoding/decimal"
 )
 
-var undefined = &cause{firn.WarnStatement, "%s is not defined for %v, and gives NULL; leave such rows out"}
+var undefined = &cause{firn.WarnStatement, "%s is not defined for %v, and returns NULL; filter out such rows"}
 
 // placesMax is beyond the range of float64.
 const placesMax = 400

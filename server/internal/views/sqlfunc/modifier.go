@@ -11,7 +11,7 @@ import (
 	"github.com/firndb/firn"
 )
 
-var nodeZone = &cause{firn.WarnStatement, "the modifier '%s' uses the time zone of the node that answers; name the zone, as in datetime(t, 'Europe/Berlin') or utc(text, 'Europe/Berlin')"}
+var nodeZone = &cause{firn.WarnStatement, "the modifier '%s' uses the time zone of the node that runs the query; specify a zone, as in datetime(t, 'Europe/Berlin') or utc(text, 'Europe/Berlin')"}
 
 // modifier is an argument after the time in a date function: https://sqlite.org/lang_datefunc.html.
 type modifier struct {
@@ -96,7 +96,7 @@ func parseModifier(text string) (modifier, error) {
 	if zone, err := loadZone(text); err == nil || strings.Contains(text, "/") {
 		return modifier{kind: toZone, zone: zone}, err
 	}
-	return modifier{}, fmt.Errorf("the date modifier %.40q is not known; write %s", text, adviceFor(lower))
+	return modifier{}, fmt.Errorf("the date modifier %.40q is not supported; use %s", text, adviceFor(lower))
 }
 
 func adviceFor(modifier string) string {

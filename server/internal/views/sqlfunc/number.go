@@ -11,8 +11,8 @@ import (
 )
 
 var (
-	textAsNumber = &cause{firn.WarnType, "the text %s is not a number, and counts as %v; write numbers like 1234.50, or leave such rows out"}
-	timeAsNumber = &cause{firn.WarnType, "the time %s is not a number, and counts as %v; write datetime(t, '+1 hour') to move a time, or unixepoch(t) for its seconds"}
+	textAsNumber = &cause{firn.WarnType, "the text %s is not a number, and is treated as %v; write numbers like 1234.50, or filter out such rows"}
+	timeAsNumber = &cause{firn.WarnType, "the time %s is not a number, and is treated as %v; use datetime(t, '+1 hour') to shift a time, or unixepoch(t) for its seconds"}
 )
 
 // number is a value as arithmetic sees it.

@@ -31,7 +31,7 @@ const (
 var (
 	lostDigits     = &cause{firn.WarnPrecision, "%v %s %v needs more than 15 digits, so the result is not exact; round the operands first, or CAST measurements to real"}
 	overflow       = &cause{firn.WarnPrecision, "%v %s %v is too large for an integer, so the result is a real of about 15 digits; use a larger unit"}
-	divisionByZero = &cause{firn.WarnStatement, "%v is divided by zero, which gives NULL; if that is meant, write nullif(divisor, 0)"}
+	divisionByZero = &cause{firn.WarnStatement, "%v is divided by zero, which returns NULL; if that is intended, write nullif(divisor, 0)"}
 	lostRemainder  = &cause{firn.WarnType, "%v / %v drops the remainder, because these values from JSON or text are whole; write CAST(x AS decimal) to keep it, or CAST(x AS integer)"}
 	sumRemainder   = &cause{firn.WarnPrecision, "%v / %v drops the remainder, because a sum of integers is an integer; write CAST(sum(x) AS decimal) to keep it, or CAST(a / b AS integer) if that is meant"}
 )

@@ -11,7 +11,7 @@ import (
 	"github.com/firndb/firn"
 )
 
-var constantFormat = &cause{firn.WarnStatement, "the format %s of strftime has no %%, so it shows nothing of the time; write it like strftime('%%Y-%%m-%%d', t)"}
+var constantFormat = &cause{firn.WarnStatement, "the strftime format %s has no %%, so its result is constant; use a format like strftime('%%Y-%%m-%%d', t)"}
 
 func strftime(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	if len(args) == 0 {
@@ -37,7 +37,7 @@ func strftime(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 		}
 		if i == len(format) || text == nil {
 			const known = "%Y %m %d %e %F (date), %H %k %I %l %p %P %M %S %f %R %T (clock), %G %g %V %U %W %u %w (week), %j, %J, %s or %%"
-			ctx.ResultError(fmt.Errorf("strftime does not know %.2q in the format %s; write %s", format[i-1:], shown(args[0]), known))
+			ctx.ResultError(fmt.Errorf("strftime does not support %.2q in the format %s; use %s", format[i-1:], shown(args[0]), known))
 			return
 		}
 	}

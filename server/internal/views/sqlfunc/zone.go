@@ -13,7 +13,7 @@ import (
 	"github.com/firndb/firn"
 )
 
-var hasOffset = &cause{firn.WarnType, "the time %s has an offset already, so utc ignores the zone; write local(t, zone) for the clock in that zone, or utc(datetime(t), zone) if t shows that clock"}
+var hasOffset = &cause{firn.WarnType, "the time %s already has an offset, so utc ignores the zone; use local(t, zone) for the local time in that zone, or utc(datetime(t), zone) if t is such a local time"}
 
 var (
 	// zoneName matches Area/Place. That leaves out paths, the node's own zone ("Local", "localtime"),
@@ -43,7 +43,7 @@ func loadZone(name string) (*time.Location, error) {
 			return zone, nil
 		}
 	}
-	return nil, fmt.Errorf("the time zone %.40q is not known; write 'UTC', or area and city as the IANA database spells them, such as 'Europe/Berlin' or 'America/New_York'", name)
+	return nil, fmt.Errorf("unknown time zone %.40q; use 'UTC', or an IANA name such as 'Europe/Berlin' or 'America/New_York'", name)
 }
 
 // CheckZone returns the error that local and utc give for a zone.

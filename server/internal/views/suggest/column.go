@@ -138,7 +138,7 @@ func (f *sampledField) textColumn(doubt string) column {
 		c.filters = []string{"tostring"}
 	}
 	if i := slices.IndexFunc(f.missing, func(mark string) bool { return strings.TrimSpace(mark) != "" }); i >= 0 && doubt == "" {
-		c.doubt = fmt.Sprintf("has %q, which may stand for no value. It is kept as text.", f.missing[i])
+		c.doubt = fmt.Sprintf("has %q, which may mean a missing value. It is kept as text.", f.missing[i])
 	}
 	return c
 }
@@ -195,7 +195,7 @@ func (f *sampledField) numberColumn() column {
 	}
 	c := f.typedColumn(decimalType(places))
 	if inStrings && f.every(groupsText.MatchString) {
-		c.doubt = `has numbers written like "1.250". The point is taken as a decimal point, not as a mark of thousands.`
+		c.doubt = `has numbers written like "1.250". The point is taken as a decimal point, not as a thousands separator.`
 	}
 	return c
 }

@@ -178,7 +178,7 @@ func (g *suggestion) omissions() (notes []string) {
 		return slices.ContainsFunc(g.times, func(t typeTime) bool { return t.typ == typ })
 	}))
 	if g.sample.odd {
-		notes = append(notes, "Check: data that is no JSON object is left out.")
+		notes = append(notes, "Check: data that is not a JSON object is left out.")
 	}
 	return notes
 }

@@ -29,7 +29,7 @@ const archiveRest = 4
 // enough, to more than a request can take.
 var rowPatience = sleep.Backoff{Min: archivewait.Patience, Max: time.Hour}
 
-var errSlowArchive = errors.New("the bucket is slow to answer")
+var errSlowArchive = errors.New("the bucket is slow to respond")
 
 // coldReads is how a build's reads of the archive stand.
 type coldReads struct {
@@ -44,7 +44,7 @@ func (c *coldReads) status() string {
 	if c.retry.At().IsZero() {
 		return ""
 	}
-	return "it waits for the archive, and continues by itself; see firn bucket status"
+	return "it is waiting for the archive, and resumes automatically; see firn bucket status"
 }
 
 // fetch is a call of the follower's Next. The follower belongs to it until done is closed.

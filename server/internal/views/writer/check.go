@@ -77,7 +77,7 @@ func (w *Writer) tryBuild(ctx context.Context, b *build) (found firn.ViewCheck, 
 		found.Warnings = append(found.Warnings, doubts.Notes()...)
 	}
 	if room := w.disk.Room() - schema.BuildMarginBytes - int64(min(found.EstimatedBytes, w.disk.Reserve)); int64(found.EstimatedBytes) > room {
-		found.Warnings = append(found.Warnings, fmt.Sprintf("the view needs about %d MiB, and this node's disk can spare %d MiB, so its build would pause; make room, or keep less history", found.EstimatedBytes>>20+1, max(0, room)>>20))
+		found.Warnings = append(found.Warnings, fmt.Sprintf("the view needs about %d MiB, but this node's disk can spare only %d MiB, so its build would pause; free disk space, or keep less history", found.EstimatedBytes>>20+1, max(0, room)>>20))
 	}
 	return found, err
 }

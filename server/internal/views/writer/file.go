@@ -115,7 +115,7 @@ func (w *Writer) checkFile(ctx context.Context, s engine.Sight) error {
 	known := schema.SupportsFormat(format)
 	switch {
 	case errors.Is(err, sqlite3.ERROR) || err == nil && (!known || head == 0):
-		return fmt.Errorf("%w: it is incomplete, or of another format", schema.ErrStale)
+		return fmt.Errorf("%w: it is incomplete, or has a different format", schema.ErrStale)
 	case err != nil:
 		return err
 	case head > s.Head():
@@ -127,13 +127,13 @@ func (w *Writer) checkFile(ctx context.Context, s engine.Sight) error {
 	}
 	at, err := s.TimeAt(head)
 	if err == nil && (history != w.history() || at.UnixMicro() != micros) {
-		err = fmt.Errorf("%w: it is of another history", schema.ErrStale)
+		err = fmt.Errorf("%w: it belongs to another history", schema.ErrStale)
 	}
 	if err != nil || format == definition.FileFormat {
 		return err
 	}
 	if err := w.db.UpgradeFile(format); err != nil {
-		return fmt.Errorf("%w: converting it has failed: %w", schema.ErrStale, err)
+		return fmt.Errorf("%w: its conversion failed: %w", schema.ErrStale, err)
 	}
 	return nil
 }
@@ -224,14 +224,14 @@ func (w *Writer) removeFile() (err error) {
 
 // Why a sound file is given up.
 var (
-	errNoRoomToCopy   = errors.New("the disk has no room for a copy of their file")
-	errNoRoomToDelete = errors.New("the disk has no room to delete a single view")
+	errNoRoomToCopy   = errors.New("not enough disk space to copy the views file")
+	errNoRoomToDelete = errors.New("not enough disk space to delete an individual view")
 	errPurgeWaits     = errors.New("a purge cannot wait for a view that makes no progress")
 )
 
 // startOver removes the file, so that all views are built again.
 func (w *Writer) startOver(reason error) error {
-	w.logger.Warn("the views are built again", "reason", reason)
+	w.logger.Warn("rebuilding the views", "reason", reason)
 	if err := w.removeFile(); err != nil {
 		return err
 	}

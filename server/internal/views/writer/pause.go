@@ -115,7 +115,7 @@ func (w *Writer) pauseReason(b *build) string {
 		verb = "update"
 	}
 	free := int64(w.disk.Reserve) + max(w.margin(b), w.overflows[b.ID].room) + 2*resumeBytes // once for the WAL
-	return fmt.Sprintf("the disk is too full to %s it; it continues by itself when %d MiB are free. Make room, or delete a large view", verb, free>>20+1)
+	return fmt.Sprintf("the disk is too full to %s it; it resumes automatically when %d MiB are free. Free disk space, or delete a large view", verb, free>>20+1)
 }
 
 // undoSlice returns to the last commit after a write was refused, and pauses the build that wrote

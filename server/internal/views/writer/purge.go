@@ -76,7 +76,7 @@ func (w *Writer) restartBuilds(ids []string) error {
 		if !slices.Contains(ids, b.ID) {
 			continue
 		}
-		w.logger.Warn("the view is built again", "view", b.Name, "reason", errPurgeWaits)
+		w.logger.Warn("rebuilding the view", "view", b.Name, "reason", errPurgeWaits)
 		w.reconciled = false
 		w.opened++ // the new build has the same id, and counts its changes from zero
 		err := w.disk.Borrow(func() error {

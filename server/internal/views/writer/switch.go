@@ -109,7 +109,7 @@ func (w *Writer) dropOvertaken(builds []*build) error {
 		if !b.overtaken {
 			continue
 		}
-		w.logger.Warn("a view answers no queries until its new version is built, because events are appended in the new shape", "view", b.Name)
+		w.logger.Warn("a view cannot be queried until its new version is built, because events are being appended in the new shape", "view", b.Name)
 		if err := w.drop(b); err != nil {
 			return err
 		}

@@ -56,7 +56,7 @@ func (b *build) loadTruncated(s engine.Sight) error {
 		after, more, err = b.completeTruncated(s, after)
 	}
 	if schema.IsFull(err) {
-		return fmt.Errorf("%w: converting it has failed: %w", schema.ErrStale, err)
+		return fmt.Errorf("%w: its conversion failed: %w", schema.ErrStale, err)
 	} else if err != nil {
 		return err
 	}

@@ -26,7 +26,7 @@ func (w *Writer) Verify(ctx context.Context) (faults []string, err error) {
 	err = w.do(ctx, func() error {
 		if err := schema.Guarded(func() error { return w.verifyRows(ctx) }); err != nil {
 			if w.failed(err); schema.NeedsNewFile(err) {
-				faults = append(faults, "the views are built again: "+err.Error())
+				faults = append(faults, "the views are being rebuilt: "+err.Error())
 			}
 		}
 		return nil
@@ -168,7 +168,7 @@ func (b *build) verifyRow(ctx context.Context, s engine.Sight, key string, hasTi
 	after, err := b.digestRow(key)
 	// The row has yet to change if the build has not reached the last erasure.
 	if err == nil && after != before && b.engine.ErasedAt() <= b.Position {
-		err = fmt.Errorf("%w: the row %.64q of the view %s is not what its events give", schema.ErrStale, key, b.Name)
+		err = fmt.Errorf("%w: the row %.64q of the view %s does not match its events", schema.ErrStale, key, b.Name)
 	}
 	return err
 }

@@ -426,6 +426,6 @@ func (w *Writer) failed(err error) {
 			return
 		}
 	}
-	w.trouble, w.unreported = "writing its rows has failed: "+err.Error(), err
+	w.trouble, w.unreported = "writing its rows failed: "+err.Error(), err
 	w.readers.Exclusively(w.closeFile)
 }

@@ -35,11 +35,11 @@ func Of(r *http.Request, now time.Time, known ...string) *Params {
 	values.Del(ClusterID) // also for a leader of an older release, to which the request may be passed
 	p := &Params{Values: values, now: now}
 	if err != nil {
-		p.Fail("the query %.200q cannot be read: %v", r.URL.RawQuery, err)
+		p.Fail("cannot parse the query string %.200q: %v", r.URL.RawQuery, err)
 	}
 	for name := range values {
 		if !slices.Contains(known, name) {
-			p.Fail("the parameter %.64q is not known here; known are %s", name, strings.Join(slices.Sorted(slices.Values(known)), ", "))
+			p.Fail("unknown parameter %.64q; valid parameters are %s", name, strings.Join(slices.Sorted(slices.Values(known)), ", "))
 		}
 	}
 	return p
@@ -57,9 +57,9 @@ func (p *Params) Fail(format string, args ...any) {
 func (p *Params) Text(name string) string {
 	switch all := p.Values[name]; {
 	case len(all) > 1:
-		p.Fail("the parameter %s is given %d times; give it once", name, len(all))
+		p.Fail("the parameter %s appears %d times; pass it only once", name, len(all))
 	case len(all) == 1 && all[0] == "" && name != "from": // which then is the beginning
-		p.Fail("the parameter %s is empty; give a value, or leave it out", name)
+		p.Fail("the parameter %s is empty; set a value, or omit it", name)
 	}
 	return p.Values.Get(name)
 }
@@ -82,7 +82,7 @@ func (p *Params) Number(name string) (n uint64) {
 	if text := p.Text(name); text != "" {
 		var err error
 		if n, err = strconv.ParseUint(text, 10, 64); err != nil {
-			p.Fail("%s=%.40s is not a number from 0", name, text)
+			p.Fail("%s=%.40s is not a non-negative integer", name, text)
 		}
 	}
 	return n
@@ -135,7 +135,7 @@ func (p *Params) Timeout() time.Duration {
 	}
 	d, err := times.ParseSpan(text)
 	if err != nil || d <= 0 || d > TimeoutMax {
-		p.Fail("timeout=%.40s; give a time like 30s, at most %v", text, TimeoutMax)
+		p.Fail("timeout=%.40s is not valid; use a duration like 30s, at most %v", text, TimeoutMax)
 	}
 	return d
 }

@@ -25,7 +25,7 @@ func appendEvents(ctx context.Context, c *Call) (any, error) {
 	done, err := c.store(ctx, all, c.Guard.AppendOnce)
 	if e, ok := errors.AsType[*firn.Error](err); ok && e.Kind == firn.ErrIDReused && !c.Key.IsZero() {
 		reused := *e
-		reused.Message = fmt.Sprintf("the Idempotency-Key %.80q was used for another append to stream %q; repeat that one unchanged, or use a new key",
+		reused.Message = fmt.Sprintf("the Idempotency-Key %.80q was used for a different append to stream %q; retry that append unchanged, or use a new key",
 			c.Request.Header.Get("Idempotency-Key"), e.Stream)
 		return nil, &reused
 	}
@@ -115,7 +115,7 @@ func (c *Call) readObject(all *appendline.Append) error {
 			continue
 		}
 		if m.Name != "events" && m.Name != "conditions" && m.Name != "schedules" {
-			return invalid(`%.80q is not known here; send {"events":[…]}, and optionally "conditions" and "schedules"`, m.Name)
+			return invalid(`unknown field %.80q; send {"events":[…]}, and optionally "conditions" and "schedules"`, m.Name)
 		}
 		if m.IsNull() {
 			continue
@@ -158,7 +158,7 @@ func addLine(all *appendline.Append, text []byte, list string) error {
 	l, err := parse(text, appendline.Line{Check: list == "conditions"})
 	switch {
 	case list == "schedules" && !l.Check, list != "" && err == nil && (list == "schedules") != (l.Write.Schedule != nil):
-		return errors.New(`what has a "schedule", a "reschedule" or a "cancel" with its key belongs in "schedules", and nothing else does`)
+		return errors.New(`items with a key in "schedule", "reschedule" or "cancel" must be in "schedules", and other items must not`)
 	case errors.Is(err, appendline.ErrNoStream), errors.Is(err, appendline.ErrNoType):
 		return fmt.Errorf("%w; add it", err)
 	case err != nil:

@@ -16,7 +16,7 @@ import (
 )
 
 // ErrContentType is the error for a body that is not declared as JSON.
-var ErrContentType = errors.New("the body has another content type")
+var ErrContentType = errors.New("the body has an unsupported content type")
 
 // membersMax is more than any body has.
 const membersMax = 64
@@ -31,14 +31,14 @@ func (c *Call) text() []byte { return bytes.TrimPrefix(c.Body, []byte("\uFEFF"))
 
 func (c *Call) members() ([]jsonline.Member, error) {
 	if len(c.Body) == 0 {
-		return nil, invalid("the request has no body; send one JSON object, as /openapi.json describes it")
+		return nil, invalid("the request has no body; send one JSON object, as described in /openapi.json")
 	}
 	if !c.hasType(firn.JSON) {
 		return nil, ErrContentType
 	}
 	members, err := jsonline.MembersUpTo(c.text(), membersMax)
 	if err != nil {
-		return nil, invalid("the body: %v; send one JSON object, as /openapi.json describes it", err)
+		return nil, invalid("invalid body: %v; send one JSON object, as described in /openapi.json", err)
 	}
 	return members, nil
 }
@@ -76,7 +76,7 @@ func decodeObject(path string, members []jsonline.Member, into reflect.Value) er
 		known = append(known, name)
 		i := slices.IndexFunc(members, func(m jsonline.Member) bool { return m.Name == name })
 		if i >= 0 && field.Tag.Get("empty") == "refused" && slices.Contains([]string{`""`, "null"}, string(members[i].Value)) {
-			return invalid("%s%s is %s; give it a value, or leave it out", path, name, members[i].Value)
+			return invalid("%s%s is %s; set a value, or omit it", path, name, members[i].Value)
 		}
 		if i >= 0 && (!members[i].IsNull() || field.Type == reflect.TypeFor[json.RawMessage]()) {
 			if err := decodeValue(path+name, members[i].Value, into.FieldByIndex(field.Index)); err != nil {
@@ -88,7 +88,7 @@ func decodeObject(path string, members []jsonline.Member, into reflect.Value) er
 	}
 	for _, m := range members {
 		if !slices.Contains(known, m.Name) {
-			return invalid("%.80q is not known here; known are %s", path+m.Name, strings.Join(known, ", "))
+			return invalid("unknown field %.80q; valid fields are %s", path+m.Name, strings.Join(known, ", "))
 		}
 	}
 	return missing
@@ -123,7 +123,7 @@ func decodeValue(path string, text []byte, into reflect.Value) error {
 		if mismatch.Type.Kind() == reflect.Bool {
 			want = "true or false"
 		} else if into.CanUint() {
-			want = fmt.Sprintf("a whole number from 0, of at most %d bits", into.Type().Bits())
+			want = fmt.Sprintf("a non-negative integer of at most %d bits", into.Type().Bits())
 		}
 		return invalid("%s is %.40s; it must be %s", path, text, want)
 	}

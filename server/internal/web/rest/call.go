@@ -54,7 +54,7 @@ func (c *Call) Wait() time.Duration {
 	}
 	wait, err := times.ParseSpan(text)
 	if err != nil || wait > query.TimeoutMax {
-		c.Fail("wait=%.40s; give a time like 20s, at most %v", text, query.TimeoutMax)
+		c.Fail("wait=%.40s is not valid; use a duration like 20s, at most %v", text, query.TimeoutMax)
 	}
 	return wait
 }
@@ -74,7 +74,7 @@ func (c *Call) limit(otherwise int) int {
 	}
 	n := c.Number("limit")
 	if n < 1 || n > pageItemsMax {
-		c.Fail("limit=%d; give 1 to %d, and ask again for more", n, pageItemsMax)
+		c.Fail("limit=%d is out of range; use 1 to %d, and send another request for more", n, pageItemsMax)
 	}
 	return int(n)
 }
@@ -96,7 +96,7 @@ func changed(at firn.Position, err error) (any, error) { return jsonapi.Changed{
 
 // Unknown returns the error for a call that may have been done.
 func (c *Call) Unknown() error {
-	advice := "look whether it was before you send it again"
+	advice := "check whether it was before you retry"
 	var ids []firn.ID
 	if c.Route.Pattern == appendPattern {
 		all, err := c.parseAppend()
@@ -104,12 +104,12 @@ func (c *Call) Unknown() error {
 			return err
 		}
 		ids = appendline.IDs(all.Writes)
-		advice = "send it again with the ids in this answer, which are listed stream by stream, and then for schedules"
+		advice = "retry with the ids in this response, which are listed stream by stream, followed by those of schedules"
 	}
 	if !c.Key.IsZero() && !c.Route.Is(Once) {
-		advice = "send it again with the same Idempotency-Key"
+		advice = "retry with the same Idempotency-Key"
 	}
-	e := firn.Errorf(firn.ErrUnknown, "the leader was lost or time ran out, and the request may have been done; %s", advice)
+	e := firn.Errorf(firn.ErrUnknown, "the leader was lost or the request timed out, so it may or may not have been applied; %s", advice)
 	e.IDs = ids
 	return e
 }

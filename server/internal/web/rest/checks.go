@@ -32,7 +32,7 @@ func (c *Call) beginCheck(ctx context.Context) (o dryrun.Options, end func(), er
 		}
 		return o, func() { <-checking }, nil
 	case <-ctx.Done():
-		return o, nil, firn.Errorf(firn.ErrBusy, "this node is busy with another dry run; try again later, or ask another node")
+		return o, nil, firn.Errorf(firn.ErrBusy, "this node is busy with another dry run; try again later, or use another node")
 	}
 }
 

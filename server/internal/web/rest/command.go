@@ -33,7 +33,7 @@ func parseCommand(text []byte) (*firn.Command, error) {
 		return nil, tagjson.Refusal("command.last", err)
 	}
 	if c.Last = l.Write.Condition; c.Last == nil {
-		return nil, invalid(`command.last has no query; give it a "failIfEventsMatch"`)
+		return nil, invalid(`command.last has no query; add "failIfEventsMatch"`)
 	}
 	return c, nil
 }

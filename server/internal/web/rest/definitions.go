@@ -17,7 +17,7 @@ var classes = map[string]firn.DefinitionClass{
 func (c *Call) class() firn.DefinitionClass {
 	kind := c.Request.PathValue("kind")
 	if classes[kind] == 0 {
-		c.Fail("there are no definitions of the kind %.40q; give folds, views, upcasters, schemas or tags", kind)
+		c.Fail("unknown definition kind %.40q; use folds, views, upcasters, schemas or tags", kind)
 	}
 	return classes[kind]
 }
@@ -64,12 +64,12 @@ func getDefinition(ctx context.Context, c *Call) (any, error) {
 			return definitionOf(d), nil
 		}
 	}
-	return nil, firn.Errorf(firn.ErrNotFound, "the %s %s has no version %s; add /versions to the path to see those that it has", c.class(), c.name(), cmp.Or(c.Text("version"), "in force"))
+	return nil, firn.Errorf(firn.ErrNotFound, "the %s %s has no version %s; add /versions to the path to list its versions", c.class(), c.name(), cmp.Or(c.Text("version"), "in force"))
 }
 
 func putDefinition(ctx context.Context, c *Call, r *jsonapi.DefineRequest) (any, error) {
 	if r.Source == "" {
-		return nil, invalid("source is empty; give the definition's text, or use DELETE to end it")
+		return nil, invalid("source is empty; send the definition's text, or use DELETE to delete it")
 	}
 	return c.define(ctx, []byte(r.Source), r.Expect.Expectation, firn.DefineOptions{Numbers: r.Numbers, Force: r.Force, Weaken: r.Weaken})
 }

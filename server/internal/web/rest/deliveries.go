@@ -14,7 +14,7 @@ import (
 func takeDeliveries(ctx context.Context, c *Call) (any, error) {
 	p := service.Poll{Group: c.name(), Most: c.limit(1), Bytes: pageBytes, Wait: c.Wait()}
 	if body := bytes.TrimSpace(c.Body); len(body) > 0 && string(body) != "{}" {
-		c.Fail("the request has the body %.40q; give limit and wait in the query", body)
+		c.Fail("unexpected request body %.40q; pass limit and wait in the query string", body)
 	}
 	if c.Err != nil {
 		return nil, c.Err
@@ -48,7 +48,7 @@ func answerDeliveries(ctx context.Context, c *Call, r *jsonapi.AnswerRequest) (a
 	for i, a := range r.Answers {
 		outcome, ok := outcomes[a.Outcome]
 		if !ok {
-			return nil, invalid("answers[%d].outcome is %.40q; give ack, retry, park, skip or release", i, a.Outcome)
+			return nil, invalid("answers[%d].outcome is %.40q; it must be ack, retry, park, skip or release", i, a.Outcome)
 		}
 		answers[i] = firn.Settlement{Token: firn.Token(a.Token), Outcome: outcome, Delay: time.Duration(a.Delay), Reason: a.Reason}
 	}
@@ -66,5 +66,5 @@ func stale(void, of int) error {
 	if void == 0 {
 		return nil
 	}
-	return firn.Errorf(firn.ErrStale, "%d of %d tokens are void: the delivery was answered before, its lease has ended, or the leader has changed. The others counted; take deliveries again", void, of)
+	return firn.Errorf(firn.ErrStale, "%d of %d tokens are no longer valid: the delivery was already settled, its lease expired, or the leader changed. The others were accepted; fetch deliveries again", void, of)
 }

@@ -44,7 +44,7 @@ func listErasures(ctx context.Context, c *Call) (any, error) {
 		page.Erasures, page.Next = append(page.Erasures, jsonapi.ErasureOf(&e)), e.ID
 	}
 	if !begun {
-		return nil, firn.Errorf(firn.ErrNotFound, "after=%s is no erasure of this store; list them from the beginning", start)
+		return nil, firn.Errorf(firn.ErrNotFound, "after=%s is not an erasure in this store; list erasures from the beginning", start)
 	}
 	return page, nil
 }

@@ -17,7 +17,7 @@ func (c *Call) selected() firn.Query {
 		ID: c.ID("id"), Correlation: c.Text("correlation"), Causation: c.Text("causation"),
 	}
 	if q.ID.IsZero() && c.Values.Has("id") {
-		c.Fail("id=%s: the zero UUID is no event's id", q.ID)
+		c.Fail("id=%s: the zero UUID is not a valid event id", q.ID)
 	}
 	q.All = q.Stream == "" && q.Category == "" && !q.ByID()
 	c.Selection(&q)

@@ -56,7 +56,7 @@ func applySettings(g *firn.Group, s *jsonapi.DeliverySettings) error {
 	if i := slices.Index(onPark, s.OnPark); i >= 0 {
 		g.OnPark = firn.OnPark(i)
 	} else if s.OnPark != "" {
-		return invalid("on_park is %.40q; give stop or continue", s.OnPark)
+		return invalid("on_park is %.40q; it must be stop or continue", s.OnPark)
 	}
 	g.MaxAttempts, g.InFlight = cmp.Or(s.MaxAttempts, g.MaxAttempts), cmp.Or(s.InFlightMax, g.InFlight)
 	g.Lease = cmp.Or(time.Duration(s.Lease), g.Lease)
@@ -116,7 +116,7 @@ func createGroup(ctx context.Context, c *Call, r *jsonapi.Group) (any, error) {
 		Types: r.Types, TypePrefixes: r.TypePrefixes, StreamPrefixes: r.StreamPrefixes, From: from, Match: firn.Match(r.Query),
 	}
 	if g.Stream == "" && g.Category == "" && !g.All && g.Match == nil {
-		return nil, invalid(`the group %.128q follows nothing; give "stream", "category", "query" or "all"`, g.Name)
+		return nil, invalid(`the group %.128q selects no events; set "stream", "category", "query" or "all"`, g.Name)
 	}
 	if err := cmp.Or(err, applySettings(&g, &r.DeliverySettings)); err != nil {
 		return nil, err

@@ -20,7 +20,7 @@ func (c *Call) ParamsInBody() (url.Values, error) {
 		values := [][]byte{m.Value}
 		switch {
 		case m.Name == query.ClusterID: // it was checked before the body was read
-			return nil, invalid("%s is in the body; give it in the URL", m.Name)
+			return nil, invalid("%s is not allowed in the body; pass it in the URL", m.Name)
 		case m.IsNull():
 			continue
 		case m.Value[0] == '[':
@@ -29,7 +29,7 @@ func (c *Call) ParamsInBody() (url.Values, error) {
 			}
 		}
 		if len(values) == 0 { // left out, it would select everything
-			return nil, invalid("%.80q is an empty list; give a value, or leave it out", m.Name)
+			return nil, invalid("%.80q is an empty list; add a value, or omit it", m.Name)
 		}
 		for _, value := range values {
 			text, err := paramText(m.Name, value)
@@ -50,7 +50,7 @@ func paramText(name string, value []byte) (string, error) {
 	case '"':
 		text, err := (&jsonline.Member{Name: name, Value: value}).String()
 		if err != nil {
-			return "", invalid("the body: %v", err)
+			return "", invalid("invalid body: %v", err)
 		}
 		return text, nil
 	case '[', 'n':
@@ -61,5 +61,5 @@ func paramText(name string, value []byte) (string, error) {
 	default:
 		return string(value), nil
 	}
-	return "", invalid("%.80q has the value %.40s; give a string, a number, true or false", name, value)
+	return "", invalid("%.80q has the value %.40s; it must be a string, a number, true or false", name, value)
 }

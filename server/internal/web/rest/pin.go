@@ -30,7 +30,7 @@ func (c *Call) pin() service.Pin {
 	text := c.Values.Get("pin")
 	b, err := base64.RawURLEncoding.DecodeString(text)
 	if err != nil || len(b) != pinBytes {
-		c.Fail("pin=%.64q is not the pin of a page; send the one that the previous page had, or leave it out", text)
+		c.Fail("pin=%.64q is not valid; send the pin from the previous page, or omit it", text)
 		return service.Pin{}
 	}
 	return service.Pin{History: firn.ID(b), Head: firn.Position(binary.BigEndian.Uint64(b[16:])), Time: int64(binary.BigEndian.Uint64(b[24:]))}

@@ -35,7 +35,7 @@ func refuseEmptySelectors(body []byte) error {
 	for _, name := range []string{"ids", "streams", "types", "from", "to", "where"} {
 		value, given := fields[name]
 		if isEmpty := value == nil || value == ""; given && isEmpty {
-			return invalid("%s is empty; give it a value, or leave it out", name)
+			return invalid("%s is empty; set a value, or omit it", name)
 		}
 	}
 	return nil

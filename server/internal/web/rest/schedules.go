@@ -47,7 +47,7 @@ func (c *Call) scheduleQuery() (q firn.ScheduleQuery, err error) {
 	}
 	if after := c.Values.Get("after"); after != "" {
 		if cursor, err := base64.RawURLEncoding.DecodeString(after); err != nil || json.Unmarshal(cursor, &q.After) != nil {
-			c.Fail("after=%.40s; send the next of the previous page unchanged", after)
+			c.Fail("after=%.40s is not valid; send the previous page's next field unchanged", after)
 		}
 	}
 	q.DueBy, err = times.ParseDueBy("due-by", c.Text("due-by"), c.Guard.Now())

@@ -87,7 +87,7 @@ func setArgs(q *firn.SQLQuery, args []byte) (err error) {
 		return firn.Errorf(firn.ErrTooLarge, "args is %v; pass the list as one argument, and use json_each", err)
 	}
 	if err != nil {
-		return invalid("args is %.40s: %v; give a JSON list for ?, or an object for :name", args, err)
+		return invalid("args is %.40s: %v; use a JSON list for ?, or an object for :name", args, err)
 	}
 	for _, m := range members {
 		if q.Named[m.Name], err = sqlArg(m.Value); err != nil {

@@ -75,7 +75,7 @@ func setMetadata(ctx context.Context, c *Call, r *jsonapi.MetadataRequest) (any,
 
 func checkLimited(l *jsonapi.Limits) error {
 	if (l.Stream == "") == (l.Category == "") {
-		return invalid("stream is %.64q and category is %.64q; give exactly one of them", l.Stream, l.Category)
+		return invalid("stream is %.64q and category is %.64q; exactly one of them is required", l.Stream, l.Category)
 	}
 	return nil
 }

@@ -26,7 +26,7 @@ func (c *Call) budget() (spent func() bool) {
 	text := cmp.Or(c.Text("budget"), budgetDefault.String())
 	budget, err := time.ParseDuration(text)
 	if err != nil || budget < 0 || budget > budgetMax {
-		c.Fail("budget=%.40q; give a duration of up to %v, such as 200ms", text, budgetMax)
+		c.Fail("budget=%.40q is not valid; use a duration of up to %v, such as 200ms", text, budgetMax)
 	}
 	start := time.Now()
 	return func() bool { return time.Since(start) >= budget }

@@ -67,7 +67,7 @@ func (r *rewriter) cast(e *ast.CastExpr, s *scope) value {
 		r.wantNumberBy(sqlfunc.ToReal, x)
 		return value{kind: realKind, affinity: true, float: true}
 	}
-	r.warn(firn.WarnType, "%s gives a number, because the type %.40s is not known; cast to text, integer, real, decimal, boolean, date, timestamp or json", r.show(e), e.Type.Name)
+	r.warn(firn.WarnType, "%s returns a number, because the type %.40s is not supported; cast to text, integer, real, decimal, boolean, date, timestamp or json", r.show(e), e.Type.Name)
 	return value{kind: numberKind, affinity: true}
 }
 

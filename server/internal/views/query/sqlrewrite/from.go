@@ -147,7 +147,7 @@ func (r *rewriter) joinUsing(left, right *field, join ast.JoinType) {
 	case needsInstant && !left.source.ref.HasArgs:
 		r.collateColumn(left)
 	case needsInstant || neverEqual(left.value, right.value) || neverEqual(right.value, left.value):
-		r.warn(firn.WarnType, "the column %.64s has another type on each side of the join, so equal values may not match; join with ON", left.name)
+		r.warn(firn.WarnType, "the column %.64s has a different type on each side of the join, so equal values may not match; join with ON", left.name)
 	case mayRound(left.value, right.value) || mayRound(right.value, left.value):
 		r.warn(firn.WarnType, "the column %.64s is text on one side of the join, so its long numbers may be rounded; join with ON", left.name)
 	}

@@ -184,7 +184,7 @@ func (r *rewriter) distinctColumn(c *field, v value) {
 		r.wrap(c.expr, byInstant)
 		c.instant = true
 	case c.copies.source.ref.HasArgs:
-		r.warn(firn.WarnType, "the times in the column %.64s are compared by their text; name the columns instead of *", c.name)
+		r.warn(firn.WarnType, "the times in the column %.64s are compared as text; list the columns instead of *", c.name)
 	default:
 		r.collateColumn(c.copies)
 		c.instant = true

@@ -29,7 +29,7 @@ func parse(sql string) (_ *ast.SelectStmt, explains bool, err error) {
 	if query, ok := stmt.(*ast.SelectStmt); ok {
 		return query, explains, nil
 	}
-	return nil, false, errors.New("it is no SELECT")
+	return nil, false, errors.New("it is not a SELECT")
 }
 
 // respellNotNull writes each "x NOT NULL" as "x NOTNULL", at the same offsets. Both are the same to

@@ -150,7 +150,7 @@ func (r *rewriter) inList(left row, list []ast.Expr, s *scope) {
 			r.wrap(list[0], wrapper{"SELECT value FROM json_each(", ")"})
 			rows[1] = subqueryRow(list[0], []field{{value: jsonItem}})
 		default:
-			r.warn(firn.WarnType, "the argument of IN, %s, is one text and not a list; %s", r.show(only.node), listAdvice)
+			r.warn(firn.WarnType, "the argument of IN, %s, is a single string, not a list; %s", r.show(only.node), listAdvice)
 		}
 	}
 	if len(left.operands) == 1 && left.operands[0].kind == dynamicKind {

@@ -226,7 +226,7 @@ func (r *rewriter) checkTime(p purpose, time, other *operand) {
 	case !other.constant || other.layout != noLayout || other.is(isEmpty):
 	case other.is(isTimePrefix) && p == forOrder:
 	case other.is(isTimePrefix):
-		r.warn(firn.WarnType, "the time %s never equals %s, which is not a whole time; compare with >= and <, or use strftime", r.show(time.node), r.show(other.node))
+		r.warn(firn.WarnType, "the time %s never equals %s, which is not a complete time; compare with >= and <, or use strftime", r.show(time.node), r.show(other.node))
 	case other.is(isOtherDate):
 		r.refuse(other.node, timeAdvice, "the time %s is compared with %s, which is not a time", r.show(time.node), r.show(other.node))
 	default: // such as 'infinity', or the 'all' that another condition tests for
