@@ -44,7 +44,7 @@ groups:
       - alert: FirnDamaged
         expr: firn_damaged > 0
         labels: {severity: critical}
-        annotations: {summary: "damage was found in the data of {{ $labels.instance }}; its log says in which file"}
+        annotations: {summary: "corruption was found in the data of {{ $labels.instance }}; its log says in which file"}
 
       - alert: FirnDiskFull
         expr: firn_disk_free_bytes < 3 * firn_disk_reserve_bytes
@@ -122,7 +122,7 @@ groups:
       - alert: FirnArchiveLoss
         expr: sum by (job) (increase(firn_archive_losses_total[1h])) > 0
         labels: {severity: critical}
-        annotations: {summary: "an archived layer is damaged or missing, and no node has a copy; firn verify --archive, and docs/guides/archive.md"}
+        annotations: {summary: "an archived layer is corrupt or missing, and no node has a copy; firn verify --archive, and docs/guides/archive.md"}
 
       - alert: FirnArchiveTrouble
         expr: max by (job) (firn_archive_trouble) == 1 or sum by (job) (increase(firn_archive_failures_total[5m])) > 0

@@ -1786,7 +1786,7 @@ components:
             plain: {type: boolean, description: "A plain append has the id. It is this command only if it has the same events"}
             last_unchecked: {type: string, description: As in the result of its append}
         history: {type: string, format: uuid, description: "The history id. Store it with a checkpoint, and send it with `from`"}
-        after: {type: integer, description: "With `tag`, `query` or `types`: the position for an append condition. Use the last page's value, or the first page's when reading backwards"}
+        after: {type: integer, description: "With `tag`, `query` or `types`: the position for an append condition. Use the last page's value. When reading backwards, use the lowest value of all pages, and only if the read started at the end: the value also covers events that `from` skipped"}
     FollowPage:
       type: object
       required: [events, changes, next, caught_up, history]
@@ -1796,7 +1796,7 @@ components:
         next: {type: string, description: Send it as `from` to continue. It never falls in the middle of an append}
         caught_up: {type: boolean, description: No more events were available}
         history: {type: string, format: uuid, description: "The history id. Store it with a checkpoint, and send it with `from`"}
-        after: {type: integer, description: "With `tag`, `query` or `types`: the position for an append condition. Use the last page's value, or the first page's when reading backwards"}
+        after: {type: integer, description: "With `tag`, `query` or `types`: the position for an append condition. Use the last page's value"}
     StreamChange:
       type: object
       required: [stream, change, position, time]
