@@ -223,7 +223,7 @@ func TestMemoryRefusesBlanksThatCannotBeSeen(t *testing.T) {
 }
 
 func TestAFoldsNameIsReadByLetters(t *testing.T) {
-	if err := firn.CheckFoldName("ｆold"); err == nil || !strings.Contains(err.Error(), "has 'ｆ' in it") {
+	if err := firn.CheckFoldName("ｆold"); err == nil || !strings.Contains(err.Error(), "contains 'ｆ'") {
 		t.Error(err)
 	}
 }

@@ -243,17 +243,17 @@ func checkRoundTrip(tr *trial) {
 
 func checkBadImages(tr *trial) {
 	whole := tr.store.image(nil)
-	tr.wantRefused(fixed(whole[:len(whole)/2]), firn.ErrDamaged, "cut short")
+	tr.wantRefused(fixed(whole[:len(whole)/2]), firn.ErrDamaged, "truncated")
 	tr.wantRefused(fixed(flipped(whole)), firn.ErrDamaged, "")
 	tr.wantRefused(newStranger(tr.t).image, firn.ErrInvalid, "")
-	tr.wantRefused(tr.edited(func(_ vfs.FS, _ string, info *engine.ImageInfo) { info.Chain++ }), firn.ErrDamaged, "is said to go up to")
+	tr.wantRefused(tr.edited(func(_ vfs.FS, _ string, info *engine.ImageInfo) { info.Chain++ }), firn.ErrDamaged, "should end at")
 	tr.wantRefused(tr.edited(func(fs vfs.FS, dir string, _ *engine.ImageInfo) {
 		for _, name := range must(fs.List(dir)) {
 			if strings.HasSuffix(name, ".sst") {
 				check(fs.Remove(fs.PathJoin(dir, name)))
 			}
 		}
-	}), firn.ErrDamaged, "make no store")
+	}), firn.ErrDamaged, "are not a valid store")
 	tr.wantFaults(1)
 
 	held := map[backup.Sum]int64{}
@@ -263,7 +263,7 @@ func checkBadImages(tr *trial) {
 	for sum := range held {
 		tr.remove(tr.files + sum.String())
 	}
-	tr.wantRefused(fixed(tr.store.image(held)), firn.ErrDamaged, "leaves out")
+	tr.wantRefused(fixed(tr.store.image(held)), firn.ErrDamaged, "omits")
 }
 
 func flipped(content []byte) []byte {
@@ -291,7 +291,7 @@ func checkCorruptSharedFile(tr *trial) {
 		tr.write(tr.path(f), bytes.Repeat([]byte("?"), int(f.Bytes)))
 	}
 	tr.beforeRead = func() error { return firn.Errorf(firn.ErrDamaged, "it cannot be decrypted") }
-	tr.wantRefused(tr.store.image, firn.ErrDamaged, "remove it")
+	tr.wantRefused(tr.store.image, firn.ErrDamaged, "remove the backup")
 	tr.beforeRead = func() error { return nil }
 	for _, f := range tr.first.Files {
 		tr.write(tr.path(f), bytes.Repeat([]byte("?"), len(tr.read(tr.path(f)))))
@@ -332,8 +332,8 @@ func checkCorruptManifests(tr *trial) {
 	}
 	untrue.Position++
 	tr.write(path, untrue.Text())
-	tr.wantFaults(1, "is said to go up to")
-	tr.wantError(tr.extract(&untrue), firn.ErrDamaged, "is said to go up to")
+	tr.wantFaults(1, "should end at")
+	tr.wantError(tr.extract(&untrue), firn.ErrDamaged, "should end at")
 }
 
 func checkCorruptErasures(tr *trial) {

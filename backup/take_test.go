@@ -303,8 +303,8 @@ func TestVerifyFindsDamage(t *testing.T) {
 			t.Errorf("%s: it is copied: %v", what, err)
 		}
 	}
-	damage("is damaged", func() { rewrite(path, append(bytes.Clone(whole[1:]), whole[0]^1)) })
-	damage("is damaged", func() { rewrite(path, whole[:len(whole)-1]) })
+	damage("is corrupt", func() { rewrite(path, append(bytes.Clone(whole[1:]), whole[0]^1)) })
+	damage("is corrupt", func() { rewrite(path, whole[:len(whole)-1]) })
 	damage("is missing", func() { fs.Remove(path) })
 	rewrite(path, whole)
 	sound(t, fs)

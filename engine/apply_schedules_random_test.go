@@ -28,7 +28,7 @@ func TestRandomSchedules(t *testing.T) {
 	model := store.(firn.Scheduler)
 	same := func(what any, got, want string) {
 		t.Helper()
-		if got != want {
+		if got != asStored.Replace(want) {
 			t.Fatalf("%s:\n%s from the engine,\n%s from the model; they differ", outcome(what, nil), got, want)
 		}
 	}
@@ -115,6 +115,9 @@ func differOnlyInStop(before, after string) bool {
 	recurrence, hadNoStop := strings.CutPrefix(before[same:], "\x00\x00\x00")
 	return strings.HasPrefix(after, before) || hadNoStop && strings.HasSuffix(after, recurrence)
 }
+
+// asStored rewords the model's reason, which is an error's message, as fixedtext.Tombstoned, which the engine stores.
+var asStored = strings.NewReplacer(", and its name cannot be reused; choose another name", "; its name is out of use for good, choose another")
 
 // whichMatch is the part of a reason that depends on when a store has looked for matches.
 var whichMatch = regexp.MustCompile(`condition \d+ failed: the event at position \d+ has matched`)

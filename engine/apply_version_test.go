@@ -31,7 +31,7 @@ func TestStoreOfALaterVersion(t *testing.T) {
 	if _, err := e.Apply(entry(1, command.VersionNow)); err != nil || e.Knows() != command.VersionNow || e.ClusterVersion() != command.VersionNow {
 		t.Fatalf("version %d of %d: %v", e.ClusterVersion(), e.Knows(), err)
 	}
-	if _, err := e.Apply(entry(2, next)); !errors.Is(err, command.ErrUnknownKind) || !strings.Contains(err.Error(), fmt.Sprintf("moves the cluster to version %d, this release knows %d", next, command.VersionNow)) {
+	if _, err := e.Apply(entry(2, next)); !errors.Is(err, command.ErrUnknownKind) || !strings.Contains(err.Error(), fmt.Sprintf("moves the cluster to version %d, this release supports %d", next, command.VersionNow)) {
 		t.Errorf("an entry that moves to version %d: %v", next, err)
 	}
 	if index, _ := e.Applied(); index != 1 || e.ClusterVersion() != command.VersionNow {
@@ -50,7 +50,7 @@ func TestStoreOfALaterVersion(t *testing.T) {
 	if err := e.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if _, err = open(0); !errors.Is(err, firn.ErrUnsupported) || !strings.Contains(err.Error(), fmt.Sprintf("at cluster version %d, this release knows %d", next, command.VersionNow)) {
+	if _, err = open(0); !errors.Is(err, firn.ErrUnsupported) || !strings.Contains(err.Error(), fmt.Sprintf("at cluster version %d, this release supports %d", next, command.VersionNow)) {
 		t.Errorf("opened by a release before it: %v", err)
 	}
 	if e, err = open(next); err != nil {

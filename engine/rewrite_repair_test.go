@@ -133,7 +133,7 @@ func TestLayerRefuses(t *testing.T) {
 	for question, says := range map[string]string{
 		"\x00\x00":                          "2 bytes",
 		"\x00\x00\x00\x63\x00\x00\x00\x00":  "not sealed",
-		"\x00\x00\x00\x00\x00\x00\x00\x00m": "goes on at",
+		"\x00\x00\x00\x00\x00\x00\x00\x00m": "continues at",
 	} {
 		if answer, err := e.Layer([]byte(question)); err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("the question %q: %q, %v; the error should say %q", question, answer, err, says)

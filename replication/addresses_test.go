@@ -66,7 +66,7 @@ func TestAllNodesMove(t *testing.T) {
 					for _, name := range c.names {
 						c.await(name+" says what is wrong", 10*time.Second, func() bool {
 							node, _ := c.seats[name].now()
-							return strings.Contains(node.Status().Trouble, "do not answer") && strings.Contains(node.Status().Trouble, "--bootstrap")
+							return strings.Contains(node.Status().Trouble, "do not respond") && strings.Contains(node.Status().Trouble, "--bootstrap")
 						})
 					}
 					c.stop()
@@ -237,7 +237,7 @@ func TestSilentMembersAreNotReportedAtTheStart(t *testing.T) {
 		c := newCluster(t, "n1", "n2", "n3")
 		c.seats["n1"].start(c.first())
 		node, _ := c.seats["n1"].now()
-		reported := func() bool { return strings.Contains(node.Status().Trouble, "do not answer") }
+		reported := func() bool { return strings.Contains(node.Status().Trouble, "do not respond") }
 		for range 5 {
 			node.Hint(c.first()) // starts a round
 			time.Sleep(10 * time.Millisecond)

@@ -21,7 +21,7 @@ func TestClockJumpsAlone(t *testing.T) {
 		node, machine := s.now()
 		refused := func(when string) {
 			t.Helper()
-			if err := s.propose("refused", 10); !errors.Is(err, firn.ErrUnavailable) || !strings.Contains(err.Error(), "clock has jumped ahead by 8760h0m0s") {
+			if err := s.propose("refused", 10); !errors.Is(err, firn.ErrUnavailable) || !strings.Contains(err.Error(), "clock jumped ahead by 8760h0m0s") {
 				t.Errorf("%s: %v", when, err)
 			}
 		}
@@ -30,7 +30,7 @@ func TestClockJumpsAlone(t *testing.T) {
 		refused("at once")
 		time.Sleep(9 * time.Minute)
 		refused("after nine minutes")
-		if trouble := node.Status().Trouble; !strings.Contains(trouble, "clock has jumped") {
+		if trouble := node.Status().Trouble; !strings.Contains(trouble, "clock jumped") {
 			t.Errorf("the status says %q", trouble)
 		}
 		s.ahead.Store(0)

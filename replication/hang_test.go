@@ -160,7 +160,7 @@ func TestRaftEnds(t *testing.T) {
 	for _, text := range []string{"on its way", "afterwards"} {
 		err := s.propose(text, 10)
 		refused := text == "afterwards" && errors.Is(err, firn.ErrUnavailable) // where the node has seen by then that its log is broken
-		if !refused && !errors.Is(err, firn.ErrUnknown) || strings.Contains(err.Error(), "time ran out") {
+		if !refused && !errors.Is(err, firn.ErrUnknown) || strings.Contains(err.Error(), "the request ended") || strings.Contains(err.Error(), "the request timed out") {
 			t.Errorf("the append %q ended with: %v", text, err)
 		}
 	}

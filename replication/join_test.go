@@ -175,7 +175,7 @@ func TestCopyIsGivenUpForSpace(t *testing.T) {
 		for _, s := range []*seat{c.seats["n1"], joins} {
 			c.await(s.id+" says that the copy was given up", 10*time.Second, func() bool {
 				node, _ := s.now()
-				return strings.Contains(copyTo(node).GivenUp, "make room")
+				return strings.Contains(copyTo(node).GivenUp, "free disk space")
 			})
 		}
 		c.await("the log is short", 10*time.Second, func() bool { return c.seats["n1"].log.Bytes() < 1<<20 })

@@ -84,7 +84,7 @@ func TestMembers(t *testing.T) {
 		if err := node.Remove(context.Background(), "n5"); !errors.Is(err, firn.ErrNotFound) {
 			t.Errorf("remove n5: %v, want not found", err)
 		}
-		if err := node.AddNonvoter(context.Background(), "n5", "n2:7410"); !errors.Is(err, firn.ErrInvalid) || !strings.Contains(err.Error(), "that of node n2") {
+		if err := node.AddNonvoter(context.Background(), "n5", "n2:7410"); !errors.Is(err, firn.ErrInvalid) || !strings.Contains(err.Error(), "already used by node n2") {
 			t.Errorf("add n5 at the address of n2: %v", err)
 		}
 		// The leader itself can be removed; the others elect another one.

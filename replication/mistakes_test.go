@@ -123,7 +123,7 @@ func TestCrashedNodeOfAnotherCluster(t *testing.T) {
 		c.seats["n3"].use(trial)
 		c.seats["n3"].start(c.first())
 		c.wantNoLeader("n3")
-		if !c.seats["n1"].says("the node at n3:7410 takes no part as member n3") {
+		if !c.seats["n1"].says("the node at n3:7410 does not participate as member n3") {
 			t.Errorf("n1 says %+v", c.seats["n1"].status())
 		}
 		c.killAll()
@@ -378,14 +378,14 @@ func TestMoveIsShownAndTheOldAddressWarns(t *testing.T) {
 					s.start(nil)
 				}
 				time.Sleep(time.Minute)
-				if !n1.says("heard both at copy:7410 and at n3:7410") || !n2.says("heard both") {
+				if !n1.says("seen both at copy:7410 and at n3:7410") || !n2.says("seen both") {
 					t.Fatalf("after the original has run: %+v", n1.status())
 				}
 				node, _ := n2.now()
 				if err := node.Dismiss(t.Context(), "n3"); err != nil {
 					t.Fatal(err)
 				}
-				if s := n1.status(); n1.says("heard both") || s.Nodes[2].MovedFrom != "" {
+				if s := n1.status(); n1.says("seen both") || s.Nodes[2].MovedFrom != "" {
 					t.Errorf("after it was dismissed: %+v", s)
 				}
 			})
@@ -412,7 +412,7 @@ func TestLateReportOfAMovedNodeIsNoTwin(t *testing.T) {
 				t.Errorf("a report from the old address: %v", err)
 			}
 			time.Sleep(10 * time.Second)
-			if n1.says("heard both") != isTooLate {
+			if n1.says("seen both") != isTooLate {
 				t.Fatalf("too late: %t, but the warnings are %q", isTooLate, n1.status().Warnings)
 			}
 		}

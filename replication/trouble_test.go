@@ -36,7 +36,7 @@ func TestReplicaDiverges(t *testing.T) {
 		_, machine = leader.now()
 		machine.Damage()
 		time.Sleep(3 * time.Second)
-		if err := leader.propose("which of them?", 10); !errors.Is(err, firn.ErrUnavailable) || !strings.Contains(err.Error(), "no majority agrees") {
+		if err := leader.propose("which of them?", 10); !errors.Is(err, firn.ErrUnavailable) || !strings.Contains(err.Error(), "no quorum agrees") {
 			t.Errorf("an append where two replicas differ: %v", err)
 		}
 	})

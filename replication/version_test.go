@@ -79,7 +79,7 @@ func TestClusterVersion(t *testing.T) {
 		s.adjust = release(command.VersionNow)
 		s.start(nil)
 		c.await("the node of the old release ends", time.Minute, func() bool { return s.failure() != nil })
-		if err := s.failure(); !errors.Is(err, firn.ErrUnsupported) || !strings.Contains(err.Error(), fmt.Sprintf("the cluster is at version %d", next)) || !strings.Contains(err.Error(), fmt.Sprintf("this release knows %d", command.VersionNow)) {
+		if err := s.failure(); !errors.Is(err, firn.ErrUnsupported) || !strings.Contains(err.Error(), fmt.Sprintf("the cluster is at version %d", next)) || !strings.Contains(err.Error(), fmt.Sprintf("this release supports %d", command.VersionNow)) {
 			t.Errorf("it says: %v", err)
 		}
 		c.write("without it", without(voters, old)...)

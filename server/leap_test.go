@@ -76,7 +76,7 @@ func TestClockWasAhead(t *testing.T) {
 		}
 
 		ahead.Store(int64(365 * 24 * time.Hour))
-		if err := appendTo("other-1"); !errors.Is(err, firn.ErrUnavailable) || !strings.Contains(err.Error(), "clock has jumped") {
+		if err := appendTo("other-1"); !errors.Is(err, firn.ErrUnavailable) || !strings.Contains(err.Error(), "clock jumped") {
 			t.Errorf("an append after the jump: %v", err)
 		}
 		time.Sleep(3 * time.Second) // the clock is looked at each second

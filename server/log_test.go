@@ -84,7 +84,7 @@ func TestDamageIsLoggedInAWord(t *testing.T) {
 		t.Errorf("the damage is reported as: %v", err)
 	}
 	text := log.String()
-	if opened && (!strings.Contains(text, "damage found") || !strings.Contains(text, filepath.Dir(tables[0]))) {
+	if opened && (!strings.Contains(text, "corruption found") || !strings.Contains(text, filepath.Dir(tables[0]))) {
 		t.Errorf("the damage is not in the log:\n%s", text)
 	}
 	if strings.Contains(text, "stack trace") || strings.Contains(text, ".go:") {

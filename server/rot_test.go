@@ -112,7 +112,7 @@ func (s *rotSubject) examine(t testing.TB, f flip) (found bool) {
 	damage := func(what string, err error) {
 		found = true
 		// An append that comes upon damage may have been done, and says both.
-		if !errors.Is(err, firn.ErrDamaged) && !(errors.Is(err, firn.ErrUnknown) && strings.Contains(err.Error(), "files are damaged")) {
+		if !errors.Is(err, firn.ErrDamaged) && !(errors.Is(err, firn.ErrUnknown) && strings.Contains(err.Error(), "files are corrupt")) {
 			t.Errorf("%s: %s: %v, which is not said to be damage", where, what, err)
 		}
 	}

@@ -45,7 +45,7 @@ func testScrub(t *testing.T) {
 	if _, err := n.scrubTask().Step(t.Context()); err != nil {
 		t.Fatalf("a scrub: %v\n%s", err, log)
 	}
-	testenv.Await(t, "the log tells of the scrub", func() bool { return strings.Contains(log.String(), "was read for damage") })
+	testenv.Await(t, "the log tells of the scrub", func() bool { return strings.Contains(log.String(), "scrub finished") })
 	if err := n.Damage(); err != nil {
 		t.Fatalf("a whole store: %v", err)
 	}

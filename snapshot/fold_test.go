@@ -118,28 +118,28 @@ func TestParseFaults(t *testing.T) {
 		``:                         "the definition is empty",
 		`# nothing`:                "the definition is empty",
 		"a: [":                     "is not YAML: line 1",
-		"5":                        `line 1: the definition is a mapping (key: value), not "5"`,
-		"fold: a\n---\nfold: b":    "line 2: a second document begins",
-		strings.Repeat("#", 1<<19): "has 524288 bytes; at most 262144",
-		"fold: a b\ncategory: x-y\ninitial: {n: 0x1f, m: .inf}\non:\n  A: now\n  B: .a | nosuch\n  C: [1]\n  A: merge\nwhen: 5\n": `line 1: the fold's name "a b" has ' ' in it; letters, digits, '.', '_' and '-' are allowed
+		"5":                        `line 1: the definition must be a mapping (key: value), not "5"`,
+		"fold: a\n---\nfold: b":    "line 2: found a second YAML document",
+		strings.Repeat("#", 1<<19): "is 524288 bytes; the limit is 262144",
+		"fold: a b\ncategory: x-y\ninitial: {n: 0x1f, m: .inf}\non:\n  A: now\n  B: .a | nosuch\n  C: [1]\n  A: merge\nwhen: 5\n": `line 1: the fold name "a b" contains ' '; use only letters, digits, '.', '_' and '-'
 line 2: the category "x-y" contains '-'; a category is the part of a stream's name before the first '-'
-line 3: "0x1f" is a number, but not one that JSON can write; put it in quotes if it is text
-line 3: ".inf" is a number, but not one that JSON can write; put it in quotes if it is text
-line 8: "A" stands twice in on, first in line 5
-line 5: the rule for A: the jq expression ` + "`now`" + `: now is off: the answer would depend on the clock; use the event's time
+line 3: "0x1f" is not a valid JSON number; put it in quotes if it is a string
+line 3: ".inf" is not a valid JSON number; put it in quotes if it is a string
+line 8: "A" occurs twice in on, first on line 5
+line 5: the rule for A: the jq expression ` + "`now`" + `: now is disabled: the result would depend on the clock; use the event's time
 line 6: the rule for B: the jq expression ` + "`.a | nosuch`" + `: there is no function nosuch with 0 arguments
-line 7: the rule for C is text, not a list
-line 9: "when" is not known; a fold has fold, category, permanent, numbers, initial, on and constraints`,
+line 7: the rule for C must be a string, not a list
+line 9: unknown key "when"; a fold has fold, category, permanent, numbers, initial, on and constraints`,
 		`{}`:                                                        "line 1: fold is missing\nline 1: category is missing\nline 1: on is missing",
 		`{fold: "", category: "", on: {}}`:                          "fold and category must not be empty",
 		`{fold: merge, category: c, on: {}}`:                        "merge is the name of the built-in fold",
-		`{fold: f, category: c, on: {"": merge}}`:                   "a type of 0 bytes",
-		`{fold: f, category: c, on: {A: }}`:                         "the rule for A is text, not nothing",
-		`{fold: f, category: c, on: }`:                              "on is a mapping (key: value), not nothing",
-		`{fold: f, category: c, on: {[1]: merge}}`:                  "a key of on is a list; keys are text",
+		`{fold: f, category: c, on: {"": merge}}`:                   "the event type is 0 bytes",
+		`{fold: f, category: c, on: {A: }}`:                         "the rule for A must be a string, not nothing",
+		`{fold: f, category: c, on: }`:                              "on must be a mapping (key: value), not nothing",
+		`{fold: f, category: c, on: {[1]: merge}}`:                  "a key of on is a list; keys must be strings",
 		`{fold: f, category: c, on: {<<: {A: merge}}}`:              "a key of on is",
-		`{fold: f, category: c, on: {A: !!binary bWVyZ2U=}}`:        "the tag !!binary is not taken",
-		"x: &x [1]\nfold: f\ncategory: c\ninitial: {a: *x}\non: {}": "anchors and aliases (& and *) are not taken",
+		`{fold: f, category: c, on: {A: !!binary bWVyZ2U=}}`:        "the YAML tag !!binary is not supported",
+		"x: &x [1]\nfold: f\ncategory: c\ninitial: {a: *x}\non: {}": "anchors and aliases (& and *) are not supported",
 		"fold: f\ncategory: c\non: {}\ninitial: " + strings.Repeat("[", 200) + strings.Repeat("]", 200): "the value is nested too deep",
 		"fold: f\ncategory: c\non: {" + strings.Repeat("A: [], ", 30) + "}":                             "and 10 more",
 	} {
@@ -175,8 +175,8 @@ func TestRulesFail(t *testing.T) {
 	f := parse(t, `{fold: f, category: c, on: {A: .n += 1, Loop: "[range(1e12)]", Large: '"x" * 1e9', Zero: .n / 0, None: empty, Two: "1, 2", Own: 'error("no \($event.data.what)")',
 		Bad: fail, Deep: "reduce range(1000) as $i (0; [.])", "*": ignore}}`)
 	for typ, want := range map[string]string{
-		"Loop": "it was ended after", "Large": "a string of 1000000000 bytes", "Zero": "cannot divide", "None": "it gives no value", "Two": "several values",
-		"Own": "no such thing", "Bad": "its rule is fail", "Deep": "nested deeper",
+		"Loop": "it exceeded the limit of", "Large": "a string is 1000000000 bytes", "Zero": "cannot divide", "None": "it returned no value", "Two": "several values",
+		"Own": "no such thing", "Bad": "the fold's rule for this type is", "Deep": "nested deeper",
 	} {
 		_, err := snapshot.Compute(context.Background(), f, nil, history(event(0, "A", `{}`), event(1, typ, `{"what":"such thing"}`), event(2, "A", `{}`)))
 		if at, ok := snapshot.IsFoldFailure(err); !ok || at != 11 || !strings.Contains(err.Error(), want) ||

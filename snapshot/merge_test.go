@@ -278,7 +278,7 @@ func TestStateTooLarge(t *testing.T) {
 			return err
 		}(),
 	} {
-		if at, _ := snapshot.IsFoldFailure(err); at != 51 || !strings.Contains(err.Error(), "at most 4194304 are allowed") {
+		if at, _ := snapshot.IsFoldFailure(err); at != 51 || !strings.Contains(err.Error(), "the limit is 4194304") {
 			t.Errorf("%.300v", err)
 		}
 	}

@@ -69,11 +69,11 @@ func TestCheck(t *testing.T) {
 		const want = `Other 1: 10000 0 0
 T 1: 10000 9000 1000
 T 2: 10000 0 0
-@1 s-0 {"n":"x"}: number: "x" is no number as JSON writes them
-@31 s-2 {"n":"x"}: number: "x" is no number as JSON writes them
-@61 s-4 {"n":"x"}: number: "x" is no number as JSON writes them
-@91 s-6 {"n":"x"}: number: "x" is no number as JSON writes them
-@121 s-1 {"n":"x"}: number: "x" is no number as JSON writes them
+@1 s-0 {"n":"x"}: number: "x" is not a valid JSON number
+@31 s-2 {"n":"x"}: number: "x" is not a valid JSON number
+@61 s-4 {"n":"x"}: number: "x" is not a valid JSON number
+@91 s-6 {"n":"x"}: number: "x" is not a valid JSON number
+@121 s-1 {"n":"x"}: number: "x" is not a valid JSON number
 @4 1 {"n":"1.50"} -> 2 {"n":1.50}
 @7 0 {"n":"1.50"} -> 2 {"n":1.50}
 `

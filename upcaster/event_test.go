@@ -25,7 +25,7 @@ func TestAStepSeesTheStoredEvent(t *testing.T) {
 		}
 	}
 	_, err := upcaster.Parse([]byte(`{upcaster: u, steps: [{type: T, from: 1, to: 2, jq: .t = $event.tags}]}`))
-	if err == nil || !strings.Contains(err.Error(), "cannot see $event.tags") {
+	if err == nil || !strings.Contains(err.Error(), "cannot read $event.tags") {
 		t.Errorf("a step with $event.tags: %v", err)
 	}
 }

@@ -93,7 +93,7 @@ func TestPersonalPathsFollowSteps(t *testing.T) {
 		"converted forward": {`replace: {/n: "0", /m: deep}`, stepsOfT("rename: {/n: /a, /m: /b}, convert: {/a: number, /b: {map: {deep: " + strings.Repeat("[", 20) + strings.Repeat("]", 20) + "}}}"),
 			[]string{`T2 {"a":1,"b":1} {"a":0,"b":null}`}},
 		"within a text": {`replace: {/a/0: 0}`, stepsOfT("convert: {/a: json}"), []string{`T1 {"a":"[1]"} {"a":"[1]"} single value`}},
-		"renamed types": {`replace: {/b: 0}`, `{type: S, from: 1, to: 1, renameType: T, rename: {/a: /b}}, {type: T, from: 1, to: 2, renameType: U, rename: {/b: /c}}`,
+		"renames form a cycle": {`replace: {/b: 0}`, `{type: S, from: 1, to: 1, renameType: T, rename: {/a: /b}}, {type: T, from: 1, to: 2, renameType: U, rename: {/b: /c}}`,
 			[]string{`S1 {"a":1} {"a":0}`, `S2 {"a":1} {"a":1}`, `U2 {"c":1} {"c":0}`, `U1 {"c":1} {"c":1}`}},
 		"all data": {`data: all`, `{type: T, from: 1, to: 1, renameType: U, rename: {/b: /c}}`, []string{`U1 {"c":1} {}`}},
 		"jq": {`replace: {/n: 0}`, stepsOfT("jq: '.m = .n'"),

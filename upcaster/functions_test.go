@@ -58,10 +58,10 @@ func TestFunctions(t *testing.T) {
 		t.Errorf("got %s, want %s", text, want)
 	}
 	for typ, want := range map[string]string{
-		"Back":  "step Back 2: it gives version 1 of the same type, which is not a later one",
-		"Ring":  "100 upcasters were applied one after another; do they lead in a circle?",
-		"Many":  `it gives the type "": a type has 1 to 255 bytes`,
-		"Crowd": "more than 1000 events are made of it",
+		"Back":  "step Back 2: it returns version 1 of the same type; it must return a later version",
+		"Ring":  "100 upcasters were applied in a row; check them for a cycle",
+		"Many":  `it returns the type "": a type must be 1 to 255 bytes`,
+		"Crowd": "it produces more than 1000 events",
 		"Bad":   "no customer",
 	} {
 		schema := uint32(1)

@@ -34,7 +34,10 @@ func TestPage(t *testing.T) {
 		}
 	}
 	_, err := upcaster.Parse([]byte("upcaster: u\nsteps: [{type: T, from: 1, to: 2, convert: {/a: none}}]"))
-	_, list, _ := strings.Cut(errorText(err), "there are ")
+	_, list, found := strings.Cut(errorText(err), "; use ")
+	if !found {
+		t.Fatalf("the error lists no conversions: %v", err)
+	}
 	for _, name := range regexp.MustCompile(`[a-z]+(-[a-z]+)*`).FindAllString(strings.NewReplacer("or", "", "{", "", "}", "").Replace(list), -1) {
 		if !strings.Contains(page, name) {
 			t.Errorf("the page has no conversion %s", name)

@@ -82,15 +82,15 @@ func TestFaultyPersonalRules(t *testing.T) {
 		`{type: T, replace: {/name: ""}}`:                       "subject",
 		`{type: T, subject: "customer:78"}`:                     "such as customer",
 		`{type: T, subject: c, replace: {name: ""}}`:            "name",
-		`{type: T, subject: c, data: none}`:                     "write all",
+		`{type: T, subject: c, data: none}`:                     "use all",
 		`{type: T, subject: c, data: all, replace: {/a: 1}}`:    "both",
 		`{type: T, subject: c, tags: ["mail:x"]}`:               "before its colon",
 		`{type: T, subject: c, item: /id}`:                      "has no *",
-		`{type: T, subject: c, item: ""}`:                       "name a part",
+		`{type: T, subject: c, item: ""}`:                       "use the path of a field",
 		`{type: T, subject: c, item: /g/*/id, data: all}`:       "both item",
 		`{type: T, subject: c, item: /g/*, replace: {/n: 0}}`:   "not within the item",
 		`{type: T, subject: c, fields: [/a]}`:                   "unknown key",
-		`{type: T, subject: c, replace: {/customer: "erased"}}`: "gives the tag customer",
+		`{type: T, subject: c, replace: {/customer: "erased"}}`: "is the source of the tag customer",
 	} {
 		_, err := upcaster.Parse([]byte("upcaster: u\ntags: [{type: T, key: customer, value: /customer}]\npersonal: [" + rule + "]"))
 		if err == nil || !strings.Contains(err.Error(), want) {

@@ -43,7 +43,7 @@ func TestUpcastFails(t *testing.T) {
 		t.Fatalf("%v, %v, %+v", changed, err, e)
 	}
 	if want := (upcaster.Error{Upcaster: "test", Type: "T", Schema: 1, Step: "T 2 to U 2", Action: "convert", Path: "/n",
-		Reason: `number: "x" is no number as JSON writes them`}); *typed != want {
+		Reason: `number: "x" is not a valid JSON number`}); *typed != want {
 		t.Errorf("got %+v, want %+v", *typed, want)
 	}
 	if typed.Err().Kind != firn.ErrProgram {
@@ -63,9 +63,9 @@ func TestDefinitionsThatDoNotFit(t *testing.T) {
 			`b: two steps begin at version 1 of "T" (of the upcasters a and b)`},
 		{[]*upcaster.Definition{parse("a", "category: order", "{type: T, from: 1, to: 2}"), parse("b", "category: cart", "{type: T, from: 1, to: 2}")}, ""},
 		{[]*upcaster.Definition{parse("a", "", "{type: T, from: 1, to: 2}"), parse("b", "", "{type: T, from: 3, to: 4}")},
-			`b: a gap: no step leads from version 2 of "T" to version 3, where T 3 to 4 begins`},
+			`b: a step is missing: none leads from version 2 of "T" to version 3, where T 3 to 4 begins`},
 		{[]*upcaster.Definition{parse("a", "", "{type: T, from: 1, to: 1, renameType: U}"), parse("b", "category: order", "{type: U, from: 1, to: 1, renameType: T}")},
-			`a: a circle of renamed types: "T", "U", and back to "T"`},
+			`a: the type renames form a cycle: "T", "U", and back to "T"`},
 	} {
 		_, err := upcaster.NewRegistry(c.list...)
 		if got := errorText(err); got != c.want {

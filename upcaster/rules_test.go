@@ -61,14 +61,14 @@ func TestOperations(t *testing.T) {
 
 func TestFailures(t *testing.T) {
 	for _, c := range []struct{ operations, data, want string }{
-		{"rename: {/cust: /customer}", `{"cust":1,"customer":2}`, "rename /cust: there is a value at /customer already"},
+		{"rename: {/cust: /customer}", `{"cust":1,"customer":2}`, "rename /cust: a value already exists at /customer"},
 		{"rename: {/l/0: /l/5}", `{"l":[1]}`, "rename /l/0: it is an item of an array, which has no name"},
-		{"move: {/a: /b/c}", `{"a":1,"b":"text"}`, `move /a: /b is a string, which can hold no "c"`},
-		{"move: {/a: /b/7}", `{"a":1,"b":[1]}`, `move /a: /b is an array of 1 items and has no place "7"`},
-		{"default: {/a: 1}", `[]`, `default /a: the whole is an array of 0 items and has no place "a"`},
-		{"default: {/a/b: 1}", `{"a":null}`, `default /a/b: /a is null, which can hold no "b"`},
-		{"convert: {/a: number}", `{"a":"12 EUR"}`, `convert /a: number: "12 EUR" is no number as JSON writes them`},
-		{"convert: {/a: [number, {shift: 2}, integer]}", `{"a":"1.234"}`, `convert /a: integer: 123.4 is no whole number`},
+		{"move: {/a: /b/c}", `{"a":1,"b":"text"}`, `move /a: /b is a string, which cannot have a field "c"`},
+		{"move: {/a: /b/7}", `{"a":1,"b":[1]}`, `move /a: /b is an array of 1 items and has no index "7"`},
+		{"default: {/a: 1}", `[]`, `default /a: the root value is an array of 0 items and has no index "a"`},
+		{"default: {/a/b: 1}", `{"a":null}`, `default /a/b: /a is null, which cannot have a field "b"`},
+		{"convert: {/a: number}", `{"a":"12 EUR"}`, `convert /a: number: "12 EUR" is not a valid JSON number`},
+		{"convert: {/a: [number, {shift: 2}, integer]}", `{"a":"1.234"}`, `convert /a: integer: 123.4 is not an integer`},
 		{"drop: [/a]", `{"a":`, "its data: not JSON: it ends too early, after 5 bytes"},
 		{"drop: [/a]", ``, "its data: not JSON: it ends too early, after 0 bytes"},
 	} {
@@ -103,7 +103,7 @@ func TestOtherContent(t *testing.T) {
 	r := registry(t, steps(t, "{type: T, from: 1, to: 2, drop: [/a]}", "{type: P, from: 1, to: 2}", "{type: Q, from: 1, to: 1, renameType: P}"))
 	for _, c := range []struct{ typ, contentType, want string }{
 		{"T", "application/vnd.x+json; charset=utf-8", "T 2 {}"},
-		{"T", "image/png", `T 1 {"a":1} its data is image/png, and the step changes JSON`},
+		{"T", "image/png", `T 1 {"a":1} its data is image/png, but the step requires JSON`},
 		{"P", "image/png", `P 2 {"a":1}`},
 		{"Q", "image/png", `P 2 {"a":1}`},
 	} {
@@ -160,7 +160,7 @@ func TestGrowth(t *testing.T) {
 	if _, err := do(t, "default: {/a: 1}", big); err != nil {
 		t.Error(err)
 	}
-	if _, err := do(t, "default: {/a: more than twenty bytes}", big); err == nil || !strings.Contains(err.Error(), "its data would have 4194321 bytes; at most 4194304 are allowed") {
+	if _, err := do(t, "default: {/a: more than twenty bytes}", big); err == nil || !strings.Contains(err.Error(), "its data would be 4194321 bytes; the limit is 4194304") {
 		t.Errorf("got %.300v", err)
 	}
 }

@@ -29,18 +29,18 @@ func TestSchema(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const prefix = "the data does not fit the schema of its type and version: "
+	const prefix = "the data does not match the schema of its type and version: "
 	for _, c := range []struct{ contentType, data, want string }{
 		{"", `{"customer":"c","total":100.10,"placed":"2026-03-01T14:32:07Z","lines":[{"n/a":12345678901234567890}]}`, ""},
 		{"application/json; charset=utf-8", `{"customer":"c","total":1e-5}`, ""},
-		{"", `{"customer":"c"}`, prefix + "the whole: missing property 'total'"},
+		{"", `{"customer":"c"}`, prefix + "the root value: missing property 'total'"},
 		{"", `{"customer":"","total":0,"placed":"today","lines":[{},{"n/a":1.5}],"x":1}`, prefix + "/customer: minLength: got 0, want 1; /lines/1/n~1a: got number, want integer; " +
-			"/placed: 'today' is not valid date-time: less than 20 characters long; /total: exclusiveMinimum: got 0, want 0; the whole: additional properties 'x' not allowed"},
-		{"", `[]`, prefix + "the whole: got array, want object"},
+			"/placed: 'today' is not valid date-time: less than 20 characters long; /total: exclusiveMinimum: got 0, want 0; the root value: additional properties 'x' not allowed"},
+		{"", `[]`, prefix + "the root value: got array, want object"},
 		{"", `{`, "the data: not JSON: it ends too early, after 1 bytes"},
-		{"image/png", `{}`, "the data is image/png; the schema of its type and version wants JSON"},
-		{"", `{"customer":"c","total":1e999999999}`, "the data: the number 1e999999999: the number has more digits than a conversion takes"},
-		{"", `{"lines":[` + strings.Repeat("1,", 50_000) + `1]}`, "the data: it has more than 50000 values; a schema looks at no more"},
+		{"image/png", `{}`, "the data is image/png, but the schema of its type and version requires JSON"},
+		{"", `{"customer":"c","total":1e999999999}`, "the data: the number 1e999999999: the number has too many digits to convert"},
+		{"", `{"lines":[` + strings.Repeat("1,", 50_000) + `1]}`, "the data: it has more than 50000 values, which is the limit for schema validation"},
 	} {
 		if got := errorText(s.Validate(c.contentType, []byte(c.data))); got != c.want {
 			t.Errorf("%.80s:\ngot  %s\nwant %s", c.data, got, c.want)
@@ -61,14 +61,14 @@ func TestSchemasRefused(t *testing.T) {
 		`{`:                            "the schema: not JSON: it ends too early, after 1 bytes",
 		`{"type": "strin"}`:            "/type: value must be one of",
 		`{"type": 7, "minLength": -1}`: "the schema: /minLength: minimum",
-		`7`:                            "the schema: the whole: got number, want boolean or object",
-		`{"$ref": "https://example.org/order.json"}`:                     "nothing is loaded; put what it refers to into the schema's own $defs",
-		`{"$ref": "file:///etc/passwd"}`:                                 "nothing is loaded; put what it refers to into the schema's own $defs",
-		`{"$schema": "https://example.org/draft"}`:                       "nothing is loaded",
+		`7`:                            "the schema: the root value: got number, want boolean or object",
+		`{"$ref": "https://example.org/order.json"}`:                     "external references are not supported; copy the referenced schema into $defs",
+		`{"$ref": "file:///etc/passwd"}`:                                 "external references are not supported; copy the referenced schema into $defs",
+		`{"$schema": "https://example.org/draft"}`:                       "external references are not supported",
 		`{"$ref": "#/$defs/none"}`:                                       "the schema: ",
-		`{"$dynamicRef": "#a"}`:                                          "the schema: $dynamicRef is not taken; use $ref",
+		`{"$dynamicRef": "#a"}`:                                          "the schema: $dynamicRef is not supported; use $ref",
 		`{"pattern": "("}`:                                               "the schema: /pattern: ",
-		`{"pattern": "` + strings.Repeat("a", 1001) + `"}`:               "the regular expression has 1001 bytes; at most 1000 are allowed",
+		`{"pattern": "` + strings.Repeat("a", 1001) + `"}`:               "the regular expression is 1001 bytes; the limit is 1000",
 		`{"properties": {` + patterns + `"x": {}}}`:                      "the regular expressions of the schema are too large together",
 		`{"minimum": 1e999999999}`:                                       "the number 1e999999999",
 		strings.Repeat(`{"not":`, 200) + `{}` + strings.Repeat(`}`, 200): "nested deeper than 128",
@@ -97,7 +97,7 @@ func TestSchemaIsBounded(t *testing.T) {
 			t.Fatal(name, err)
 		}
 		deep := strings.Repeat(`{"a":`, 100) + "1" + strings.Repeat("}", 100)
-		if err := s.Validate("", []byte(deep)); !errors.Is(err, firn.ErrInvalid) || !strings.Contains(err.Error(), "values too often") {
+		if err := s.Validate("", []byte(deep)); !errors.Is(err, firn.ErrInvalid) || !strings.Contains(err.Error(), "needs too many steps") {
 			t.Errorf("%s: %.300v", name, err)
 		}
 		if name != "flat" {

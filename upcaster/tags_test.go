@@ -41,9 +41,9 @@ func TestTagRuleIdentity(t *testing.T) {
 func TestTagRulesRefused(t *testing.T) {
 	for rule, want := range map[string]string{
 		"":                                    "0 rules",
-		"{key: k, value: /a}":                 "a type has",
+		"{key: k, value: /a}":                 "a type must be",
 		"{type: T, key: 'k:', value: /a}":     `key: "k:"`,
-		"{type: T, key: k}":                   "no value",
+		"{type: T, key: k}":                   "requires a value",
 		"{type: T, key: k, value: room}":      "room",
 		"{type: T, key: k, value: /a, jq: .}": `unknown key "jq"`,
 	} {

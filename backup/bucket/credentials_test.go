@@ -60,7 +60,7 @@ func TestCredentials(t *testing.T) {
 		{"container", "CONTAINER_CREDENTIALS_FULL_URI=" + roles + "/container", 0, "=container/", true},
 		{"instance", "EC2_METADATA_DISABLED=false", 0, "=instance/", true},
 		{"none", "", firn.ErrUnauthenticated, "no credentials were found", false},
-		{"half", files + " SECRET_ACCESS_KEY=" + secret, firn.ErrUnauthenticated, "must give both", false},
+		{"half", files + " SECRET_ACCESS_KEY=" + secret, firn.ErrUnauthenticated, "must set both", false},
 		{"failing role", "CONTAINER_CREDENTIALS_FULL_URI=" + roles + "/none", firn.ErrUnauthenticated, "404", true},
 		{"unknown profile", files + " PROFILE=shpo", firn.ErrInvalid, `"shpo"`, false},
 		{"assumed role", files + " PROFILE=role", firn.ErrUnauthenticated, "credential_process", false},

@@ -29,7 +29,7 @@ func TestWrongKeys(t *testing.T) {
 	_, err := get(t.Context(), first, "plain")
 	wantError(t, err, firn.ErrInvalid, "plain is not encrypted")
 	_, err = get(t.Context(), plain, "encrypted")
-	wantError(t, err, firn.ErrInvalid, "give its key")
+	wantError(t, err, firn.ErrInvalid, "pass its key")
 	_, err = get(t.Context(), second, "encrypted")
 	wantError(t, err, firn.ErrInvalid, "another key")
 	_, err = getRange(t.Context(), first, "plain", 1, 1)
@@ -61,12 +61,12 @@ func TestDamagedObjects(t *testing.T) {
 		places = append(places, at)
 	}
 	for _, at := range places {
-		wantError(t, read(whole[:at]), firn.ErrDamaged, "/a is damaged")
+		wantError(t, read(whole[:at]), firn.ErrDamaged, "/a is corrupt")
 		flipped := slices.Clone(whole)
 		flipped[at] ^= 1
 		inWrappedKey := at > bytes.IndexByte(whole, '\n') && at < bytes.Index(whole, []byte("\n---"))
 		if err := read(flipped); inWrappedKey && errors.Is(err, firn.ErrInvalid) {
-			wantError(t, err, firn.ErrInvalid, "header is damaged") // no reader can tell this from another key
+			wantError(t, err, firn.ErrInvalid, "header is corrupt") // no reader can tell this from another key
 		} else {
 			wantError(t, err, firn.ErrDamaged)
 		}
@@ -116,7 +116,7 @@ func TestKeyFiles(t *testing.T) {
 	for file, words := range map[string]string{
 		write(t, ""): "holds no key", write(t, old.Recipient().String()): "public key", write(t, key+"\n"+key[:50]): "line 2",
 		write(t, "-----BEGIN AGE ENCRYPTED FILE-----"): "age -d", write(t, buckettest.SecretKey): "age-keygen",
-		t.TempDir(): "cannot read", t.TempDir() + "/none": "cannot read", key: "name of a file",
+		t.TempDir(): "cannot read", t.TempDir() + "/none": "cannot read", key: "path of a key file",
 	} {
 		_, err := bucket.WithKey(stored, file)
 		wantError(t, err, firn.ErrInvalid, words)

@@ -24,7 +24,7 @@ func TestHowLongFailuresAreRetried(t *testing.T) {
 		{minio.ErrorResponse{StatusCode: 400, Code: "RequestTimeout"}, firstContactFor, long},
 		{io.ErrUnexpectedEOF, firstContactFor, long},
 		{errNotS3, 0, long},
-		{firn.Errorf(firn.ErrUnauthenticated, "the role gave no credentials"), 0, long},
+		{firn.Errorf(firn.ErrUnauthenticated, "the role returned no credentials"), 0, long},
 		{minio.ErrorResponse{StatusCode: 403, Code: "SignatureDoesNotMatch"}, 0, 0},
 		{minio.ErrorResponse{StatusCode: 403, Code: "InvalidObjectState"}, 0, 0},
 		{minio.ErrorResponse{StatusCode: 404, Code: minio.NoSuchKey}, 0, 0},

@@ -94,7 +94,7 @@ func TestRulesThatHarm(t *testing.T) {
 		{awsRule(moveTo("TAPE")), bucket.Rules{Unclear: `"TAPE"`}},
 		{awsRule() + googleRule("<Shred/>"), bucket.Rules{Unclear: "number 2 has <Shred>"}},
 		{"<Policy/>", bucket.Rules{Unclear: "<Policy>"}},
-		{"<Rule>", bucket.Rules{Unclear: "answer about lifecycle rules"}},
+		{"<Rule>", bucket.Rules{Unclear: "response about lifecycle rules"}},
 	} {
 		settings{"lifecycle": tag("LifecycleConfiguration", c.rules)}.wantRules(t, c.want)
 	}

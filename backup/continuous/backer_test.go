@@ -196,7 +196,7 @@ func TestOthersOnTheSamePrefixAreRefused(t *testing.T) {
 
 		stranger := w.start(1)
 		stranger.append(1, "of another cluster")
-		stranger.awaitWarning("trouble")
+		stranger.awaitWarning("has an error")
 
 		w.setAway(true) // until the copy has as many entries as the original
 		first.configs[0].Dir, copied = copied, first.configs[0].Dir
@@ -205,7 +205,7 @@ func TestOthersOnTheSamePrefixAreRefused(t *testing.T) {
 		calls := w.bucket.Calls()
 		w.setAway(false)
 		testenv.Await(t, "several attempts", func() bool { return w.bucket.Calls() > calls+12 })
-		first.awaitWarning("trouble")
+		first.awaitWarning("has an error")
 		first.stop(0)
 		if now := w.names(""); !slices.Equal(now, objects) {
 			t.Errorf("the bucket had %v, and has %v", objects, now)

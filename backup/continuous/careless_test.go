@@ -445,7 +445,7 @@ func (o *operator) addKey() (finish func()) {
 	return func() {
 		rekey := continuous.Rekey{From: o.bucketOf(both), To: o.bucketOf(o.flags), TempDir: o.t.TempDir(), Progress: func(int) {}}
 		done := must(rekey.Rewrite(o.t.Context()))
-		if o.flipped != "" && strings.Contains(fmt.Sprint(done.Faults), o.flipped+" is damaged") {
+		if o.flipped != "" && strings.Contains(fmt.Sprint(done.Faults), o.flipped+" is corrupt") {
 			o.delete(o.flipped)
 			done = must(rekey.Rewrite(o.t.Context()))
 		}

@@ -177,7 +177,7 @@ func TestNothingIsWrittenToAPrefixThatAnotherClusterHasTaken(t *testing.T) {
 		c.nextCheck()
 		c.append(1, "x")
 		s, written := c.nextCheck(), slices.Concat(c.names("/log/"), c.names("/files/"))
-		if len(s.Spans) > 0 || !strings.Contains(s.Trouble, "a prefix of its own") || len(written) > 0 {
+		if len(s.Spans) > 0 || !strings.Contains(s.Trouble, "a separate prefix") || len(written) > 0 {
 			t.Errorf("the status is %+v, and the cluster has written %v", s, written)
 		}
 	})

@@ -175,7 +175,7 @@ func TestErasuresReachTheBucketLater(t *testing.T) {
 		c.awaitBackup()
 		c.setAway(true)
 		e := c.erase(firn.EraseRequest{Stream: "s-1"})
-		c.awaitWarning("erasures may be missing in the bucket (1)")
+		c.awaitWarning("erasures may be missing from the bucket (1)")
 		leader := must(c.db.Status(t.Context(), "")).Leader
 		c.stop(slices.IndexFunc(c.configs, func(config server.Config) bool { return config.ID == leader }))
 		c.setAway(false)

@@ -120,7 +120,7 @@ func TestCopyIsRefusedAfterEntriesWithoutEvents(t *testing.T) {
 		must(copied.db.Purge(t.Context(), firn.ID{}, nil))
 		production.setAway(false)
 		copied.awaitBucketTrouble("has entries")
-		copied.wantError(copied.store().CheckClaim(t.Context(), must(copied.db.Status(t.Context(), "")).Bucket.Claim), firn.ErrConflict, "single backups")
+		copied.wantError(copied.store().CheckClaim(t.Context(), must(copied.db.Status(t.Context(), "")).Bucket.Claim), firn.ErrConflict, "one-off backups")
 	})
 }
 

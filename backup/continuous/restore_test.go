@@ -107,7 +107,7 @@ func TestDamagedLogIsNamed(t *testing.T) {
 		saved := c.content(victim)
 
 		c.bucket.Damage(victim)
-		c.wantDamage(whole, victim, "damaged")
+		c.wantDamage(whole, victim, "corrupt")
 
 		check(c.bucket.Delete(t.Context(), victim))
 		c.wantDamage(whole, strings.Split(victim, "-")[4], "missing")

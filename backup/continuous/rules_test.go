@@ -148,7 +148,7 @@ func TestRefusedDeletionsHaveNoKnownEnd(t *testing.T) {
 		c.stateProvider(day)
 		c.wantDroppedUntil(expires.Add(2 * day))
 		c.pass(2*day + time.Hour) // which disproves the statement
-		c.awaitAdvice("no known end")
+		c.awaitAdvice("indefinitely")
 		c.wantDroppedUntil(bucket.NoKnownEnd())
 		if probes := c.names("/probes/"); len(probes) != 1 {
 			t.Errorf("the probes are %q", probes)

@@ -67,7 +67,7 @@ func TestForgottenBucketIsReported(t *testing.T) {
 			t.Errorf("the erasure says that backups have the values until %v", e.BackupsUntil)
 		}
 		_, err := c.db.ConfirmBucket(ctx, false, nil)
-		c.wantError(err, firn.ErrConflict, "other flags")
+		c.wantError(err, firn.ErrConflict, "differ from the leader's")
 		for i := range 2 {
 			c.restartWith(i, func(b *server.Bucket) { *b = server.Bucket{} })
 		}

@@ -208,7 +208,7 @@ func testRollbackAdvice(run walletRunner) {
 	run("the old shape is only in a schedule", func(t *testing.T, w wallet) {
 		w.want(exitDone, "", "apply", definitions(t, w.fold("Paid", "cents"), w.upcaster(toCents)))
 		w.want(exitDone, "", "schedule", "create", w.name, "--stream", w.name+"-1", "--due", "14d", "--type", "Paid", "--data", `{"amount":700}`)
-		w.want(exitDone, "were not tried on them", "apply", definitions(t, w.upcaster()), "--dry-run", "-o", "text")
+		w.want(exitDone, "were not checked against them", "apply", definitions(t, w.upcaster()), "--dry-run", "-o", "text")
 	})
 	run("a failed schedule", func(t *testing.T, w wallet) {
 		w.release("Paid", "cents", toCents)

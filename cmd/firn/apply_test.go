@@ -202,7 +202,7 @@ func TestTheRightToDefineShowsNoData(t *testing.T) {
 		{exitNotFound, "", "group show mail"},
 		{exitOther, "may not see whether", "apply " + definitions(t, "{group: mail, category: pay, types: [Late]}")},
 		{exitNotFound, "", "schedule show late"},
-		{exitForbidden, "only an admin", "apply " + definitions(t, "{role: more, allow: read}")},
+		{exitForbidden, "only admins", "apply " + definitions(t, "{role: more, allow: read}")},
 		{exitForbidden, "delete:pay-", "apply --yes " + definitions(t, "{limit: pay, max_count: 1}")},
 		{exitForbidden, "", "user add eve --role admin"},
 	} {

@@ -90,6 +90,6 @@ func TestACopyWithoutARecordedLocation(t *testing.T) {
 	})
 	run("the original's restore", dir, func(o *overTCP) {
 		o.want(0, "", "backup", "create", place)
-		o.want(0, "may be a copied disk's", "restore", place, "--to", t.TempDir())
+		o.want(0, "may be corrupt or from a copied disk", "restore", place, "--to", t.TempDir())
 	})
 }

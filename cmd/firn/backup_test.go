@@ -43,30 +43,30 @@ func TestBackup(t *testing.T) {
 
 	o.want(exitUsage, "without a node", "backup", dir, "--list", "--verify")
 	o.want(exitUsage, "without a node", "backup", dir, "--list", "--keep", "3")
-	o.want(exitUsage, "keep at least 1", "backup", dir, "--keep", "0")
-	o.want(exitUsage, "is no size", "backup", dir, "--rate", "fast")
+	o.want(exitUsage, "must be at least 1", "backup", dir, "--keep", "0")
+	o.want(exitUsage, "is not a valid size", "backup", dir, "--rate", "fast")
 	o.want(exitUsage, "DIR", "backup")
 	o.want(exitUsage, "without file://", "backup", "file://"+dir)
-	o.want(exitUsage, "--to is missing", "restore", dir)
-	o.want(exitNotFound, "holds no backup", "restore", dir, "--to", to, "--backup", "yesterday")
-	o.want(exitUsage, "overwrites nothing", "restore", dir, "--to", o.Configs[0].Dir)
-	o.want(exitUsage, "a directory of their own", "backup", o.Configs[0].Dir)
+	o.want(exitUsage, "--to is required", "restore", dir)
+	o.want(exitNotFound, "has no backup", "restore", dir, "--to", to, "--backup", "yesterday")
+	o.want(exitUsage, "never overwrites files", "restore", dir, "--to", o.Configs[0].Dir)
+	o.want(exitUsage, "a separate directory", "backup", o.Configs[0].Dir)
 
 	o.want(0, `"dry_run":true`, "restore", dir, "--to", to, "--dry-run")
 	if _, err := os.Stat(to); err == nil {
 		t.Error("a dry run has made the directory")
 	}
 	o.want(0, `"position":1,"events":1,`, "restore", dir, "--to", to, "--backup", first)
-	o.want(exitUsage, "overwrites nothing", "restore", dir, "--to", to)
+	o.want(exitUsage, "never overwrites files", "restore", dir, "--to", to)
 
 	// As of a point in time.
 	past := filepath.Join(t.TempDir(), "past")
-	o.want(exitNotFound, "of position 2, was taken", "restore", dir, "--to", past, "--at", "3")
-	o.want(exitNotFound, "of position 1, was taken", "restore", dir, "--to", past, "--at", "2", "--backup", first)
+	o.want(exitNotFound, "(position 2) was taken", "restore", dir, "--to", past, "--at", "3")
+	o.want(exitNotFound, "(position 1) was taken", "restore", dir, "--to", past, "--at", "2", "--backup", first)
 	o.want(exitNotFound, "before", "restore", dir, "--to", past, "--at", "2020-01-01")
 	o.want(exitUsage, "in the future", "restore", dir, "--to", past, "--at", "2999-01-01")
-	o.want(exitUsage, "a position or a moment", "restore", dir, "--to", past, "--at", "end")
-	o.want(0, "as of @1; consumer groups begin where they stood in backup "+first, "restore", dir, "--to", past, "--at", "1", "--dry-run")
+	o.want(exitUsage, "a position or a time", "restore", dir, "--to", past, "--at", "end")
+	o.want(0, "as of @1; consumer groups resume from their positions in backup "+first, "restore", dir, "--to", past, "--at", "1", "--dry-run")
 	o.want(0, `"position":1,"events":1,`, "restore", dir, "--to", past, "--at", "1")
 
 	// Its own cluster, which it begins alone.
@@ -110,8 +110,8 @@ func TestBackup(t *testing.T) {
 			}
 		}
 	}
-	o.want(exitDamaged, "is damaged", "backup", dir, "--verify")
-	o.want(exitDamaged, "is damaged", "restore", dir, "--to", to+"x")
+	o.want(exitDamaged, "is corrupt", "backup", dir, "--verify")
+	o.want(exitDamaged, "is corrupt", "restore", dir, "--to", to+"x")
 	if left, _ := filepath.Glob(to + "x*"); len(left) > 0 {
 		t.Errorf("a restore of damaged files has left %q", left)
 	}
@@ -168,6 +168,6 @@ func TestBackupIsPatient(t *testing.T) {
 		c.db.noBackups, c.db.eraseCalls = heldBackups{}, beforeErasures{}
 		c.fails(exitNotFound, "nothing new", "backup", dir)
 		c.db.noBackups = heldBackups{silent: true}
-		c.fails(exitUnavailable, "no answer within 11s", "backup", dir)
+		c.fails(exitUnavailable, "no response within 11s", "backup", dir)
 	})
 }

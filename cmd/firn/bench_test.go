@@ -158,7 +158,7 @@ func TestBenchPrintsOneLineAFigure(t *testing.T) {
 		t.Errorf("figures %v, want %v", figures, want)
 	}
 	said := r.err.String()
-	if note, rest, _ := strings.Cut(said, "\n"); bench.InMemory(t.TempDir()) && strings.Contains(note, " is in memory: ") {
+	if note, rest, _ := strings.Cut(said, "\n"); bench.InMemory(t.TempDir()) && strings.Contains(note, " is in memory, ") {
 		said = rest
 	}
 	if r.dialled != "10.0.0.1:7400" || !r.closed || len(r.started) > 0 || said != "" {
@@ -283,10 +283,10 @@ func TestBenchRefusesBadInput(t *testing.T) {
 		words string
 		want  string
 	}{
-		{"", "WORKLOAD is missing"},
+		{"", "WORKLOAD is required"},
 		{"apend", `no workload "apend"; there are append, batch, load, scan, category, subscribe, group, mixed, interference, cond-append, cond-batch, tag-load, decide and growth`},
-		{"append --nodes 2", "want 1 or 3"},
-		{"append --nodes 1 --addr 127.0.0.1:7400", "give one of the two"},
+		{"append --nodes 2", "must be 1 or 3"},
+		{"append --nodes 1 --addr 127.0.0.1:7400", "cannot be combined with --addr"},
 		{"append --clients 0", "0 clients"},
 		{"subscribe --rate -1", "-1 appends per second"},
 		{"append --connections 0", "--connections 0"},

@@ -35,7 +35,7 @@ func TestAKeyIsRetiredWithAnArchive(t *testing.T) {
 	want(0, `"archive":"opened"`, newFile, "bucket", "verify")
 
 	newObject := contentOf(t, objects[0])
-	for fault, content := range map[string][]byte{"another key": oldObject, "is damaged": newObject[:len(newObject)-1]} {
+	for fault, content := range map[string][]byte{"another key": oldObject, "is corrupt": newObject[:len(newObject)-1]} {
 		setContent(t, objects[0], content)
 		want(exitDamaged, fault, newFile, "bucket", "verify")
 		want(exitDamaged, fault, newFile, "backup", "verify")
@@ -46,7 +46,7 @@ func TestAKeyIsRetiredWithAnArchive(t *testing.T) {
 	want(0, `"left":0,`, newFile, "bucket", "rekey", "--decrypt", "--yes")
 	plain := contentOf(t, objects[0])
 	setContent(t, objects[0], plain[:100])
-	want(exitDamaged, "is damaged", "", "bucket", "verify")
+	want(exitDamaged, "is corrupt", "", "bucket", "verify")
 	setContent(t, objects[0], make([]byte, len(plain)))
 	want(exitDamaged, filepath.Base(objects[0]), "", "bucket", "verify", "--archive")
 	setContent(t, objects[0], plain)

@@ -48,7 +48,7 @@ func TestBucketKeepsSecrets(t *testing.T) {
 		shown += r.out + r.err
 	}
 	o.want(exitUnavailable, "the backups were not dropped", "scavenge", "--purge", "--drop-backups")
-	for path, part := range map[string]string{"/metrics": "firn_bucket_trouble 1", "/v1/cluster": url, "/console/": url, "/health/ready": "has trouble"} {
+	for path, part := range map[string]string{"/metrics": "firn_bucket_trouble 1", "/v1/cluster": url, "/console/": url, "/health/ready": "has an error"} {
 		page := fetchPage(t, "http://"+o.Configs[0].Listen.HTTP+path)
 		if shown += page; !strings.Contains(page, part) {
 			t.Errorf("%s lacks %s:\n%s", path, part, page)

@@ -92,7 +92,7 @@ func TestBucket(t *testing.T) {
 	o.want(0, `"log_position":3,`, "restore", url, "--to", to, "--dry-run")
 	o.want(exitNotFound, "the backup ends at position 3", "restore", url, "--to", to, "--at", "4")
 	o.want(0, `"position":2,"events":2,`, "restore", url, "--to", to, "--at", "2")
-	o.want(exitUsage, "overwrites nothing", "restore", url, "--to", to)
+	o.want(exitUsage, "never overwrites files", "restore", url, "--to", to)
 
 	restored := startWithBucket(t, second, server.Bucket{URL: url}, slog.DiscardHandler)
 	restored.await(`"spans":[{`, "bucket", "status")
@@ -104,8 +104,8 @@ func TestBucket(t *testing.T) {
 	restored.want(0, "the bucket holds what was removed until about", "scavenge", "--purge")
 	restored.want(0, `"bucket_holds_until":null,"backups_dropped":true,"other_histories":["`+first, "scavenge", "--purge", "--drop-backups")
 
-	o.want(exitUsage, "--yes is missing", "bucket", "remove", url, first)
-	o.want(exitConflict, "may still run", "bucket", "remove", url, first, "--yes")
+	o.want(exitUsage, "--yes is required", "bucket", "remove", url, first)
+	o.want(exitConflict, "may still be running", "bucket", "remove", url, first, "--yes")
 	o.terminal = true
 	if r := o.run("n\n", "bucket", "remove", url, first, "--force"); !strings.Contains(r.err, "nothing was done") {
 		t.Errorf("a removal that was declined: %+v", r)
@@ -137,7 +137,7 @@ func TestSingleBackupsInBucket(t *testing.T) {
 	want(0, `{"ok":true,"backups":1,"faults":[],"depth":{"base":"read",`, "backup", "--verify")
 	want(0, `"position":1,"events":1,`, "restore", "--to", filepath.Join(t.TempDir(), "n1"), "--at", "1")
 	o.want(exitUsage, "--bucket-key", "bucket", "verify", "file://"+dir)
-	o.want(exitUsage, "name it as file://"+dir, "backup", dir, "--list")
+	o.want(exitUsage, "use file://"+dir, "backup", dir, "--list")
 
 	files, err := filepath.Glob(filepath.Join(dir, "*", "files", "*"))
 	if err != nil || len(files) == 0 {

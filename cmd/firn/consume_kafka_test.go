@@ -46,17 +46,17 @@ func TestKafkaFlags(t *testing.T) {
 		"--topic", "orders", "--kafka-sasl", "plain", "--kafka-user", "u", "--kafka-password-file", password}
 	for flag, words := range map[string]string{
 		"--kafka=localhost":      "HOST:PORT",
-		"--kafka=u:p@localhost":  "takes no user or password",
-		"--topic=a b":            "no name of a topic",
-		"--exec=cat":             "choose one",
+		"--kafka=u:p@localhost":  "must not contain a user or password",
+		"--topic=a b":            "not a valid topic name",
+		"--exec=cat":             "cannot be combined with --exec",
 		"--parallel=4":           "--in-flight",
-		"--kafka-sasl=GSSAPI":    "give PLAIN",
-		"--kafka-cert=a.crt":     "give both",
-		"--kafka-ca=" + password: "holds no certificate",
+		"--kafka-sasl=GSSAPI":    "use PLAIN",
+		"--kafka-cert=a.crt":     "must be used together",
+		"--kafka-ca=" + password: "contains no certificate",
 	} {
 		o.want(exitUsage, words, append(good, flag)...)
 	}
-	o.want(exitUsage, "are for --kafka", "consume", "g", "--topic", "orders")
+	o.want(exitUsage, "flags require --kafka", "consume", "g", "--topic", "orders")
 	o.want(exitUsage, "needs --topic", good[:5]...)
 	o.want(exitUsage, "FIRN_KAFKA_PASSWORD", good[:len(good)-2]...)
 	o.want(exitNotFound, "no topic other", append(good, "--topic=other")...)

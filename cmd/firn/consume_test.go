@@ -104,7 +104,7 @@ func TestConsumerStopsOnSIGTERM(t *testing.T) {
 	cmd := o.consumer(&printed, file, "g", "--exec", "yes | head -n 1; touch "+begun+"; while ! test -e "+release+"; do sleep 0.01; done; echo finished $FIRN_STREAM")
 	testenv.Await(t, "the command has begun", func() bool { _, err := os.Stat(begun); return err == nil })
 	cmd.Process.Signal(syscall.SIGTERM)
-	const stopping = "firn: stopping, once what has begun is finished\n"
+	const stopping = "firn: stopping after the deliveries in progress finish\n"
 	testenv.Await(t, "it has heard of the signal", func() bool { b, err := os.ReadFile(said); return err == nil && strings.Contains(string(b), stopping) })
 	if err := os.WriteFile(release, nil, 0o644); err != nil {
 		t.Fatal(err)
@@ -231,7 +231,7 @@ func TestReceiverComesBack(t *testing.T) {
 		})
 	})
 	r := o.run("", "consume", "g", "--post", "http://"+address, "--until-caught-up", "--header-file", headers)
-	if r.status != exitDone || !strings.Contains(r.err, "connection refused") || !strings.Contains(r.err, "no attempt is counted") {
+	if r.status != exitDone || !strings.Contains(r.err, "connection refused") || !strings.Contains(r.err, "without counting an attempt") {
 		t.Errorf("exit %d\n%s", r.status, r.err)
 	}
 	if len(hook.sent) != 3 || hook.head.Get("Authorization") != "Bearer x" || hook.head.Get("Firn-Attempt") != "1" {

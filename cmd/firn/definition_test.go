@@ -35,7 +35,7 @@ func (o *overTCP) lose(stdin string, args ...string) []string {
 		return losing{db}, err
 	}
 	status := run(o.t.Context(), args, c)
-	_, repeat, found := strings.Cut(errs.String(), "This repeats it safely:\n  firn ")
+	_, repeat, found := strings.Cut(errs.String(), "To retry safely, run:\n  firn ")
 	if status != exitUnknown || !found {
 		o.t.Fatalf("firn %s: exit %d: %s", strings.Join(args, " "), status, &errs)
 	}

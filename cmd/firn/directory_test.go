@@ -16,12 +16,12 @@ func TestURLIsNoDirectory(t *testing.T) {
 		"serve --dir %", "serve --tls %", "up --dir %", "verify --dir %", "bench --dir %", "cluster recover --dir %",
 		"cert ca --dir %", "cert node n1 --dir %", "cert user ann --dir %", "cert revoke 1 --dir %", "cert show --dir %",
 	} {
-		for name, want := range map[string]string{"s3://library/nightly": "s3:// begins a URL", "-": "not standard input or output"} {
+		for name, want := range map[string]string{"s3://library/nightly": "s3:// starts a URL", "-": "not standard input or output"} {
 			c.fails(exitUsage, want, strings.Fields(strings.Replace(line, "%", name, 1))...)
 		}
 	}
 	for _, line := range []string{"backup %", "backup % --list", "backup % --verify", "restore % --to new"} {
-		for name, want := range map[string]string{"gs://library/nightly": "not the URL of a bucket", "s3:/library": "not the URL of a bucket", "-": "not standard input or output"} {
+		for name, want := range map[string]string{"gs://library/nightly": "not a valid bucket URL", "s3:/library": "not a valid bucket URL", "-": "not standard input or output"} {
 			c.fails(exitUsage, want, strings.Fields(strings.Replace(line, "%", name, 1))...)
 		}
 	}

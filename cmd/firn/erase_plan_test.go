@@ -115,7 +115,7 @@ func TestRemoveATenant(t *testing.T) {
 	n.prints(exitUsage, remove, "needs --yes")
 	n.prints(exitDone, remove+" --dry-run", `"stream_count":3`, "a-acme2- (1 stream), c-acme- (1 stream)")
 	n.terminal = true
-	n.prints(exitOther, remove, "a-acme- (2 streams)", `Erase 3 events and 0 schedules of all streams that begin with "a-acme-" or "b-acme-"`)
+	n.prints(exitOther, remove, "a-acme- (2 streams)", `Permanently erase 3 events and 0 schedules of all streams that begin with "a-acme-" or "b-acme-"`)
 	n.terminal = false
 	n.prints(exitDone, remove+" --yes --strict", `"events":3`, "!repeated")
 	n.prints(exitDone, "read --all --system", "!"+secret, "a-acme2-1", "c-acme-1")

@@ -51,7 +51,7 @@ func TestEraseForOneTenant(t *testing.T) {
 	says("north", exitForbidden, "", "scavenge --purge --drop-backups")
 	says("north", exitDone, "", "erase --subject c:7 --prefix north- --dry-run", "north-7", "!south")
 	o.terminal = true
-	says("north", exitOther, "y\n", "erase --subject c:7 --prefix north- --strict", "in 1 stream: north-7", `with the prefix "north-", for good?`, "unmatched_path T /mail", "is recorded, but")
+	says("north", exitOther, "y\n", "erase --subject c:7 --prefix north- --strict", "in 1 stream: north-7", `with the prefix "north-"?`, "Permanently erase", "unmatched_path T /mail", "is recorded, but")
 	says("boss", exitDone, "", "erase list", "subject c:7, prefix north-", "unmatched_path T /mail", "south-8", "!only the erasures")
 	o.terminal = false
 	says("north", exitDone, "", "erase --stream north-8 --yes --purge")

@@ -51,18 +51,18 @@ func TestErase(t *testing.T) {
 	says(exitUsage, "", "erase customer:78 --yes", "--subject KEY:VALUE")
 	says(exitUsage, "", "erase --subject customer:78", "needs --yes")
 	says(exitNotFound, "", "erase --subject customer:79 --yes", "nothing was erased")
-	says(exitDone, "", "erase --subject customer:78 --dry-run -o table", "Placed: 1 event, /name", `no rule fits 1 event of the type "Paid"`, "nothing was changed")
+	says(exitDone, "", "erase --subject customer:78 --dry-run -o table", "Placed: 1 event, /name", `no rule matches 1 event of the type "Paid"`, "nothing was changed")
 	o.terminal = true
-	says(exitOther, "n\n", "erase --subject customer:78", "Erase 1 event", "nothing was done")
+	says(exitOther, "n\n", "erase --subject customer:78", "Permanently erase 1 event", "nothing was done")
 	says(exitDone, "", "read order-1", "Ada")
-	says(exitDone, "y\n", "erase --subject customer:78", "holds up to position", "the files of n1")
+	says(exitDone, "y\n", "erase --subject customer:78", "applies up to position", "the files of n1")
 	says(exitDone, "", "read order-1", `(erased) [customer:78] {"name":"","total":5}`)
 	says(exitDone, "", "subscribe order-1 --marks --until-caught-up", "(erasure)", "customer:78, revisions 0 to 0")
 	says(exitDone, "", "erase list", "subject customer:78  1       erased")
 	o.terminal = false
 	says(exitDone, "", "subscribe --all --marks --until-caught-up", `"erased":true`, `"mark":"erasure"`, `"subject":"customer:78"`)
 	says(exitDone, "", "log order-1", "Paid")
-	says(exitDone, "", "erase --subject customer:78 --yes", `"repeated":true`, "erased before")
+	says(exitDone, "", "erase --subject customer:78 --yes", `"repeated":true`, "already erased")
 	says(exitDone, "", "erase --stream person-9 --yes --purge", `"purged":true`)
 
 	first, _, _ := strings.Cut(says(exitDone, "", "erase list", "person-9"), "\n")
@@ -94,13 +94,13 @@ func TestEraseNamesNodesThatHaveNotPurged(t *testing.T) {
 	c := newCLI(t)
 	c.db.eraseCalls = halfPurged{}
 	c.ok("erase", "--stream", "person-9", "--yes")
-	c.fails(exitUnavailable, "may still hold them on n2.", "erase", "--stream", "person-9", "--yes", "--purge")
+	c.fails(exitUnavailable, "may still contain them on n2.", "erase", "--stream", "person-9", "--yes", "--purge")
 }
 
 func TestPurgeWithinIsChecked(t *testing.T) {
 	t.Parallel()
 	for _, value := range []string{"0s", "-1h", "5ms"} {
-		newCLI(t).fails(exitUsage, "give at least 1s", "serve", "--purge-within="+value)
+		newCLI(t).fails(exitUsage, "use at least 1s", "serve", "--purge-within="+value)
 	}
 }
 

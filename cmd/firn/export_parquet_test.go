@@ -23,9 +23,9 @@ func TestParquetRefusals(t *testing.T) {
 	t.Parallel()
 	c := newCLI(t)
 	c.fails(exitUsage, "add -o parquet", "export", "--into", t.TempDir())
-	c.fails(exitUsage, "not the URL of a bucket", "export", "-o", "parquet", "--into", "gs://lake")
-	c.fails(exitUsage, "without --into", "export", "-o", "parquet", "--bucket-endpoint", "http://127.0.0.1:1")
-	c.fails(exitUsage, "holds one", "sql", "SELECT 1", "-o", "parquet", "--watch")
+	c.fails(exitUsage, "not a valid bucket URL", "export", "-o", "parquet", "--into", "gs://lake")
+	c.fails(exitUsage, "requires --into", "export", "-o", "parquet", "--bucket-endpoint", "http://127.0.0.1:1")
+	c.fails(exitUsage, "can hold only one", "sql", "SELECT 1", "-o", "parquet", "--watch")
 	c.terminal = true
 	c.fails(exitUsage, "is a terminal", "export", "-o", "parquet")
 	c.fails(exitUsage, "is a terminal", "sql", "SELECT 1", "-o", "parquet")

@@ -35,14 +35,14 @@ func TestHealth(t *testing.T) {
 		c.ok("health")
 	}
 	for _, addr := range []string{"here", "127.0.0.1:", "127.0.0.1:http:", "http://127.0.0.1:7420", "127.0.0.1:7420/metrics"} {
-		c.fails(exitUsage, fmt.Sprintf("%q is no address", addr), "health", addr)
+		c.fails(exitUsage, fmt.Sprintf("%q is not a valid address", addr), "health", addr)
 	}
 
 	other := httptest.NewServer(http.NotFoundHandler())
 	defer other.Close()
-	c.fails(exitOther, "is it the --http address of a node?", "health", strings.TrimPrefix(other.URL, "http://"))
+	c.fails(exitOther, "is the --http address of a node", "health", strings.TrimPrefix(other.URL, "http://"))
 	other.Close()
-	r := c.fails(exitUnavailable, "does not answer", "health", strings.TrimPrefix(other.URL, "http://"))
+	r := c.fails(exitUnavailable, "does not respond", "health", strings.TrimPrefix(other.URL, "http://"))
 	if strings.Contains(r.err, "https://") {
 		t.Errorf("the node has no TLS: %s", r.err)
 	}

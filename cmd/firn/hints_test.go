@@ -30,19 +30,19 @@ func TestHints(t *testing.T) {
 		lines  int // on standard output
 		words  string
 	}{
-		{"read order-1 --from 1797829065", exitDone, 0, "the moment is written 2026-12-21T"},
-		{"read --all --from 1797829065000", exitDone, 0, "the moment is written 2026-12-21T"},
+		{"read order-1 --from 1797829065", exitDone, 0, "if you meant a Unix time, use 2026-12-21T"},
+		{"read --all --from 1797829065000", exitDone, 0, "if you meant a Unix time, use 2026-12-21T"},
 		{"read order-1 --at 1", exitDone, 0, "order-1 begins at revision 2"},
 		{"read order-1 --at 2", exitDone, 1, ""},
 		{"read order-1 --backwards --from 1", exitDone, 0, "order-1 begins at revision 2"},
 		{"log order-1 --at 1", exitDone, 0, "order-1 begins at revision 2"},
-		{"log order-1 --from 1797829065", exitDone, 0, "the moment is written 2026-12-21T"},
+		{"log order-1 --from 1797829065", exitDone, 0, "if you meant a Unix time, use 2026-12-21T"},
 		{"read order-1 --types T", exitDone, 0, ""},
 		{`read order-1 --types '"Price, changed"'`, exitDone, 2, ""},
 		{"read --category commanded-car", exitUsage, 0, "--all --stream-prefix commanded-car- selects"},
-		{"append order-2 --type T --metadata [1] --actor bob", exitDone, 1, "the actor bob is left out"},
+		{"append order-2 --type T --metadata [1] --actor bob", exitDone, 1, "the actor bob is not stored"},
 		{"append order-2 --type T --actor bob", exitDone, 1, ""},
-		{"append order-2 --type T --occurred end", exitUsage, 0, "want a timestamp"},
+		{"append order-2 --type T --occurred end", exitUsage, 0, "is not a timestamp"},
 		{"append order-2 --type T --occurred 2020-01-01", exitDone, 1, ""},
 		{"read order-2 --from 2", exitDone, 1, ""},
 		{"read late-1 --occurred --from 2020-06-01", exitDone, 2, ""},
@@ -52,8 +52,8 @@ func TestHints(t *testing.T) {
 		{"read late-1 --occurred --from 1", exitUsage, 0, "with a timestamp"},
 		{"read cafe\u0301-1", exitNotFound, 0, `$'caf\u00e9-1'`},
 		{"truncate b\u00fcro-1 --before 1 --yes", exitNotFound, 0, `$'bu\u0308ro-1'`},
-		{"read caf\u00e9-2", exitNotFound, 0, "is the name right?\n"},
-		{"export", exitDone, 11, "firn backup takes everything"},
+		{"read caf\u00e9-2", exitNotFound, 0, "check the name\n"},
+		{"export", exitDone, 11, "firn backup to copy everything"},
 		{"export order-1", exitDone, 2, ""},
 	} {
 		r := c.run("", words(test.line)...)
@@ -126,7 +126,7 @@ func TestCopyOfAStream(t *testing.T) {
 		t.Errorf("the copy has\n%s\nwant\n%s", got, want)
 	}
 	for _, format := range []string{"text", "table"} {
-		if r := c.run(c.ok("read", "a-1", "-o", format), "append", "b-1", "--stdin"); r.status != exitUsage || !strings.Contains(r.err, "firn read -o json prints") {
+		if r := c.run(c.ok("read", "a-1", "-o", format), "append", "b-1", "--stdin"); r.status != exitUsage || !strings.Contains(r.err, "firn read -o json for") {
 			t.Errorf("-o %s: exit %d: %s", format, r.status, r.err)
 		}
 	}
@@ -169,8 +169,8 @@ func TestFoldOfTypesThatNothingHas(t *testing.T) {
 	for _, test := range []struct{ text, words string }{
 		{"fold: f\ncategory: a\non: {Größer: merge}\n", ""},
 		{"fold: f\ncategory: a\non: {\"*\": merge}\n", ""},
-		{"fold: f\ncategory: a\non: {\"Größer\u00a0\": merge}\n", `that no event has: "Größer\u00a0"; are`},
-		{"fold: f\ncategory: a\non: {Größer: merge, größer: merge, kleiner: merge}\n", `that no event has: "größer" "kleiner"`},
+		{"fold: f\ncategory: a\non: {\"Größer\u00a0\": merge}\n", `that match no event: "Größer\u00a0"; check their spelling`},
+		{"fold: f\ncategory: a\non: {Größer: merge, größer: merge, kleiner: merge}\n", `that match no event: "größer" "kleiner"`},
 	} {
 		r := c.run("", "fold", "check", file(t, test.text))
 		if r.status != exitDone || !strings.Contains(r.err, test.words) || test.words == "" && r.err != "" {

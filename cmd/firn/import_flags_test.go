@@ -23,16 +23,16 @@ func TestImportOfWhatReadPrints(t *testing.T) {
 func TestImportFlags(t *testing.T) {
 	c := newCLI(t)
 	path := file(t, "stream,type,data\n1,T,{}\n")
-	c.fails(exitUsage, "FILE is missing", "import")
-	c.fails(exitUsage, "need --from", "import", path, "--follow")
-	c.fails(exitUsage, `"Mars" is not known`, "import", path, "--time-zone", "Mars")
+	c.fails(exitUsage, "FILE is required", "import")
+	c.fails(exitUsage, "require --from", "import", path, "--follow")
+	c.fails(exitUsage, `unknown --time-zone "Mars"`, "import", path, "--time-zone", "Mars")
 	for _, words := range [][]string{{"postgres://a:secret@h"}, {"--from", "mysql://a:secret@h"}, {"--from", "postgres://a:secret@h:port"}} {
 		if r := c.fails(exitUsage, "URL", append([]string{"import"}, words...)...); strings.Contains(r.err, "secret") {
 			t.Error(r.err)
 		}
 	}
 	c.ok("import", path, "--name", "x", "--category", "order")
-	c.fails(exitConflict, "began with --category order, and now has none", "import", path, "--name", "x")
+	c.fails(exitConflict, "began with --category order, but this run has none", "import", path, "--name", "x")
 }
 
 func TestImportByAUserWithRules(t *testing.T) {
@@ -43,7 +43,7 @@ func TestImportByAUserWithRules(t *testing.T) {
 	path := file(t, cloudEvents(3))
 	o.want(exitDone, `"appended":3`, "import", path, "--name", "x", "--token", shop, "--dry-run")
 	o.want(exitDone, `"appended":3`, "import", path, "--name", "x", "--token", shop)
-	o.want(exitDone, "imported already", "import", path, "--name", "x", "--token", shop)
+	o.want(exitDone, "already imported", "import", path, "--name", "x", "--token", shop)
 	o.want(exitDone, `"already_stored":3`, "import", path, "--name", "x", "--token", boss)
 	o.want(exitForbidden, "may not", "read", "$import-x", "--token", shop)
 }

@@ -122,7 +122,7 @@ func TestImportAgainDuplicatesNothing(t *testing.T) {
 			t.Errorf("%v changed the store", words)
 		}
 	}
-	if got := c.run(cloudEvents(120), "import", "-"); got.status != 0 || !strings.Contains(got.err, "imported already") {
+	if got := c.run(cloudEvents(120), "import", "-"); got.status != 0 || !strings.Contains(got.err, "already imported") {
 		t.Errorf("the same bytes from standard input: exit %d\n%s", got.status, got.err)
 	}
 }

@@ -59,7 +59,7 @@ func TestImportKeepsTimes(t *testing.T) {
 		{
 			name:  "back in the middle",
 			times: []string{"2010-10-01T00:00:00Z", "2010-10-03T00:00:00Z", "2010-10-02T00:00:00Z", "2010-10-04T00:00:00Z"},
-			own:   2, note: ":3: from here on events are recorded under the time of the import, and their own is kept as occurred: the time 2010-10-02T00:00:00.000000Z is before",
+			own:   2, note: ":3: from here on, events get the time of the import, and their original time is kept as occurred: the time 2010-10-02T00:00:00.000000Z is before",
 			want: "2010-10-01/2010-10-01 2010-10-03/2010-10-03 2026-03-01/2010-10-02 2026-03-01/2010-10-04",
 		},
 		{
@@ -71,13 +71,13 @@ func TestImportKeepsTimes(t *testing.T) {
 		{
 			name:  "of the future",
 			times: []string{"2010-10-01T00:00:00Z", "2077-01-01T00:00:00Z"},
-			own:   1, note: ":2: from here on events are recorded under the time of the import, and their own is kept as occurred: the time 2077-01-01T00:00:00.000000Z is ahead",
+			own:   1, note: ":2: from here on, events get the time of the import, and their original time is kept as occurred: the time 2077-01-01T00:00:00.000000Z is ahead",
 			want: "2010-10-01/2010-10-01 2026-03-01/2077-01-01",
 		},
 		{
 			name:  "without a time at first",
 			times: []string{"", "2010-10-01T00:00:00Z"},
-			note:  ":1: from here on events are recorded under the time of the import, and their own is kept as occurred: no event up to here has a time",
+			note:  ":1: from here on, events get the time of the import, and their original time is kept as occurred: no event up to here has a time",
 			want:  "2026-03-01 2026-03-01/2010-10-01",
 		},
 		{name: "nothing at all", note: "has no events"},
@@ -98,7 +98,7 @@ func TestImportKeepsTimes(t *testing.T) {
 			if got := c.recorded(); got != test.want {
 				t.Errorf("recorded are\n%s\nwant\n%s", got, test.want)
 			}
-			if r := c.run("", "import", path, "--keep-time"); r.status != exitDone || !strings.Contains(r.err, "imported already") {
+			if r := c.run("", "import", path, "--keep-time"); r.status != exitDone || !strings.Contains(r.err, "already imported") {
 				t.Errorf("once more: exit %d: %s", r.status, r.err)
 			}
 		})
@@ -145,5 +145,5 @@ func TestImportKeepsTimesOverTCP(t *testing.T) {
 	}
 	o.want(0, `{"ok":true,`, "verify")
 	o.want(0, `"first_position":`, "append", "order-1", "--type", "T")
-	o.want(0, `is before that of the store's last event`, "import", file(t, strings.ReplaceAll(datedEvents("2010-10-03T00:00:00Z"), "d-0", "late")), "--keep-time", "--name", "late")
+	o.want(0, `is before the store's last event`, "import", file(t, strings.ReplaceAll(datedEvents("2010-10-03T00:00:00Z"), "d-0", "late")), "--keep-time", "--name", "late")
 }

@@ -123,7 +123,7 @@ func TestANameBelongsToOneFile(t *testing.T) {
 			t.Errorf("printed %s", r.out)
 		}
 	}
-	c.fails(exitConflict, "events.ndjson has only 1. Give", "import", "--name", "orders", file(t, ce("1", "a-1")))
+	c.fails(exitConflict, "events.ndjson has only 1. Use", "import", "--name", "orders", file(t, ce("1", "a-1")))
 	c.ok("import", "--name", "orders", first)
 	c.ok("import", "--name", "orders", "--again", file(t, ce("3", "b-1")+ce("4", "b-1")))
 	if a, b := c.order("a-1"), c.order("b-1"); a != "1 2" || b != "3 4" {
@@ -171,7 +171,7 @@ func TestImportGoesOnFromTheFirstRelease(t *testing.T) {
 
 func TestImportStopsAtAWrongLine(t *testing.T) {
 	c := newCLI(t)
-	const words = "stopped at line 3, which is wrong; the lines up to 2 are imported"
+	const words = "stopped at line 3, which is invalid; the lines up to 2 are imported"
 	good := ce("1", "a-1") + ce("2", "a-1")
 	for _, wrong := range []string{"{\n", spoilt("3", "a-1"), strings.Replace(ce("3", "a-1"), `"T"`, `"$T"`, 1)} {
 		path := file(t, good+wrong+ce("4", "a-1"))

@@ -44,7 +44,7 @@ func TestErasuresOfOtherHistories(t *testing.T) {
 		dryRun := []string{"restore", place, "--history", production.History, "--to", t.TempDir(), "--dry-run"}
 		o.want(0, named, dryRun...)
 		o.want(0, `"erasures_known_until":"`+production.Taken+`","other_erasures":[{"id":"`+id.String()+`","stream":"person-1"`, dryRun...)
-		o.want(exitUsage, "no such erasure", append(dryRun, "--skip-erasure", "person-3")...)
+		o.want(exitUsage, "matches no erasure", append(dryRun, "--skip-erasure", "person-3")...)
 		o.want(exitUsage, "own erasures", append(dryRun, "--skip-erasure", "person-2")...)
 		if scheme != "" {
 			o.want(0, named, "bucket", "delete", place, other, "--yes", "--force")
@@ -92,8 +92,8 @@ func TestAHistoryWithAnotherKey(t *testing.T) {
 		o.want(exitUsage, "is encrypted", asStaging("bucket", "delete", url, production, "--yes", "--force")...)
 		verify := []string{"bucket", "verify", url, "--bucket-key", key, "--history", production}
 		remove := []string{"bucket", "delete", url, other, "--yes", "--force"}
-		o.want(exitUsage, "must be handed on", asStaging(remove...)...)
-		o.want(0, "leaving out 1 erasure", append(verify, "--skip-erasure", id.String())...)
+		o.want(exitUsage, "must be transferred", asStaging(remove...)...)
+		o.want(0, "skipping 1 erasure", append(verify, "--skip-erasure", id.String())...)
 		if stagingKey == "" {
 			o.want(0, ", not encrypted", verify...)
 			o.want(0, `"handed_on_erasures"`, append(remove, "--bucket-key", key)...)
@@ -118,7 +118,7 @@ func TestErasuresThatMatchNothing(t *testing.T) {
 	o.want(0, "", "backup", "create", dir)
 	o.eraseStream(firn.NewID(), "person-é😀")
 	list := o.run("", "erase", "list").out
-	if o.restoresSecret(secret, "made 1 erasure again\nit knows", dir, "--erasures", file(t, list)) {
+	if o.restoresSecret(secret, "made 1 erasure again\nthe restore includes", dir, "--erasures", file(t, list)) {
 		t.Errorf("nobody is erased by %s", list)
 	}
 	decomposed := strings.Replace(list, `\u00e9`, `e\u0301`, 1)
@@ -174,7 +174,7 @@ func TestRestoreNeedsLostErasure(t *testing.T) {
 	remove := []string{"bucket", "delete", url, history, "--yes", "--force"}
 	o.want(exitDamaged, "--skip-erasure", remove...)
 	o.want(0, "", "backup", "create", url)
-	o.want(0, "handing 1 erasure on", remove...)
+	o.want(0, "transferring 1 erasure", remove...)
 	loseFiles(t, dir, other, "erasures")
 	o.want(0, named, "restore", url, "--to", t.TempDir())
 }

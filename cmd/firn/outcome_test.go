@@ -29,7 +29,7 @@ func TestAnUnknownOutcomeCanBeRepeated(t *testing.T) {
 	c.db.lose = lost
 	r := c.fails(exitUnknown, "was lost (ids ", "append", "a b-1", "--type", "it's", "--data", `{"x": "it's"}`, "--metadata", "{}", "--schema", "2", "--expect", "none")
 	c.db.lose = nil
-	_, repeat, found := strings.Cut(r.err, "This repeats it safely:\n  firn ")
+	_, repeat, found := strings.Cut(r.err, "To retry safely, run:\n  firn ")
 	if !found {
 		t.Fatal(r.err)
 	}
@@ -73,7 +73,7 @@ type hanging struct {
 func (h hanging) lost(ctx context.Context) error {
 	<-ctx.Done()
 	if h.left {
-		return firn.Errorf(firn.ErrUnknown, "it may have been done, or not: %v", ctx.Err())
+		return firn.Errorf(firn.ErrUnknown, "the operation may or may not have succeeded: %v", ctx.Err())
 	}
 	return fmt.Errorf("%w; before that: %w", ctx.Err(), firn.Errorf(firn.ErrUnavailable, "there is no leader; nothing was done"))
 }
@@ -103,10 +103,10 @@ func TestTimeout(t *testing.T) {
 		words  string
 		line   string
 	}{
-		{false, exitUnavailable, "no answer within", "read a-1"},
-		{true, exitUnknown, "it may have been done, or not", "append a-1 --type T"},
-		{true, exitUnknown, "This repeats it safely:\n  firn delete a-1 --timeout 20ms", "delete a-1"},
-		{false, exitUnavailable, "no answer within 22ms", "append a-1 --type T"},
+		{false, exitUnavailable, "no response within", "read a-1"},
+		{true, exitUnknown, "the operation may or may not have succeeded", "append a-1 --type T"},
+		{true, exitUnknown, "To retry safely, run:\n  firn delete a-1 --timeout 20ms", "delete a-1"},
+		{false, exitUnavailable, "no response within 22ms", "append a-1 --type T"},
 		{false, exitUnavailable, "before that: there is no leader; nothing was done", "delete a-1"},
 	} {
 		var out, errs bytes.Buffer

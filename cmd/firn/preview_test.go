@@ -49,18 +49,18 @@ func TestPreviewKnowsSnapshots(t *testing.T) {
 	says := func(line, part string) { t.Helper(); o.want(exitDone, part, words(line)...) }
 	save("a", fold.Version(nil), 3)
 	save("own", firn.FoldVersion{1}, 2)
-	says("truncate a-1 --before 3 --dry-run", "fold own: whole snapshots preserve 1 state")
-	says("truncate a-1 --before 4 --dry-run", "fold own: the state of a-1 is lost for good")
-	says("truncate a-1 --before 4 --dry-run", "fold a: whole snapshots preserve 1 state")
+	says("truncate a-1 --before 3 --dry-run", "fold own: complete snapshots preserve 1 state")
+	says("truncate a-1 --before 4 --dry-run", "fold own: the state of a-1 is permanently lost")
+	says("truncate a-1 --before 4 --dry-run", "fold a: complete snapshots preserve 1 state")
 	says("truncate a-1 --before 5 --dry-run", "n 10 → 5")
 
 	says("limit a-1 --max-count 4", "n 10 → 4")
 	says("append a-1 --type C", "")
 	save("a", fold.Version(nil), 10) // partial
-	says("truncate a-1 --before 4 --dry-run", "fold a: whole snapshots preserve 1 state")
-	says("truncate a-1 --before 9 --dry-run", "fold a: the state of a-1 is lost for good, because no whole snapshot")
+	says("truncate a-1 --before 4 --dry-run", "fold a: complete snapshots preserve 1 state")
+	says("truncate a-1 --before 9 --dry-run", "fold a: the state of a-1 is permanently lost, because no complete snapshot")
 	says("limit a-1 --max-count none", "up to 7 expired events")
-	says("truncate a-1 --before 9 --dry-run", "fold a: the state of a-1 is lost for good, because no whole snapshot")
+	says("truncate a-1 --before 9 --dry-run", "fold a: the state of a-1 is permanently lost, because no complete snapshot")
 	says("truncate a-1 --before 9 --dry-run", `a-1: {"n":11} → the state from the partial snapshot at revision 10`)
 
 	says("snapshot delete a-1 --fold a", "it deletes")
@@ -68,7 +68,7 @@ func TestPreviewKnowsSnapshots(t *testing.T) {
 	says("truncate a-1 --before 4", "fold a: 0 of 1 state changes")
 	says("state a-1", `{"n":11}`)
 	says("delete a-1 --dry-run", "which is deleted too")
-	says("snapshot delete a-1 --force --dry-run", "loses the truncated or expired events for good")
+	says("snapshot delete a-1 --force --dry-run", "permanently loses the truncated or expired events")
 }
 
 func TestPreviewCountsParkedEvents(t *testing.T) {
@@ -147,7 +147,7 @@ func TestConfirmByEnvironment(t *testing.T) {
 	}
 	c.env["FIRN_CONFIRM"] = "1"
 	c.fails(exitOther, "add --yes", "delete", "a-1")
-	c.fails(exitOther, "it hides 1 of 3 events", "limit", "a-1", "--max-age", "150m")
+	c.fails(exitOther, "it immediately hides 1 of 3 events", "limit", "a-1", "--max-age", "150m")
 	c.ok("limit", "a-1")
 	c.ok("truncate", "a-1", "--before", "1", "--confirm=false")
 	c.ok("delete", "a-1", "--yes")
@@ -206,7 +206,7 @@ func TestPreviewEndsInTime(t *testing.T) {
 	v := deploy.Previewer{Store: endlessStreams{newCLI(t).db}, Timeout: time.Millisecond}
 	p := v.CategoryLimits(t.Context(), firn.Limits{Category: "a"}, firn.Limits{Category: "a", MaxCount: 1})
 	got := fmt.Sprint(&p.Findings[0], &p.Findings[1])
-	if !strings.Contains(got, "in a sample: it hides 2 events") || !strings.Contains(got, "it takes too long") || p.Refusal != nil {
+	if !strings.Contains(got, "in a sample: it immediately hides 2 events") || !strings.Contains(got, "it timed out") || p.Refusal != nil {
 		t.Errorf("%s; refusal: %v", got, p.Refusal)
 	}
 }

@@ -26,7 +26,7 @@ func TestProofsOfAnAuditor(t *testing.T) {
 	boss := "--token-file=" + o.addUser("boss", "--role", "admin")
 	auditor := "--token-file=" + o.addUser("auditor", "--allow", "read,backup", boss)
 	o.want(exitNotFound, "firn proof create", "proof", "seal", dir, auditor)
-	o.want(exitUsage, `the name "a b"`, "proof", "create", dir, "--name", "a b")
+	o.want(exitUsage, `"a b" is not a valid name`, "proof", "create", dir, "--name", "a b")
 	created := o.run("", "proof", "create", dir, "--name", "shop.example/firn")
 	o.want(exitConflict, "is not empty", "proof", "create", dir, "--name", "other")
 	for range 3 {
@@ -58,7 +58,7 @@ func TestProofsOfAnAuditor(t *testing.T) {
 	o.want(exitDamaged, "is signed by the key", "proof", "verify", proofFile, "--key", file(t, stranger))
 	o.want(exitDamaged, "not in the signed tree", "proof", "verify", file(t, strings.Replace(proof, "index 5", "index 4", 1)), "--key", string(key))
 	o.want(exitUsage, "it is the private key", "proof", "verify", proofFile, "--key", filepath.Join(dir, "private/key"))
-	o.want(exitUsage, "firn proof event makes one", "proof", "verify", filepath.Join(dir, "checkpoint"), "--key", string(key))
+	o.want(exitUsage, "create one with firn proof event", "proof", "verify", filepath.Join(dir, "checkpoint"), "--key", string(key))
 
 	o.want(0, "", "truncate", "order-1", "--before", "2", boss)
 	const row = `{"verdict":"removed","stream":"order-1","events":2,"first_revision":0,"last_revision":1,"first_position":3,"last_position":4,"record":9,"record_sealed":true,"actor":"boss",`

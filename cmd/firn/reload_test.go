@@ -188,7 +188,7 @@ func TestReloadWithoutAnAnswer(t *testing.T) {
 	t.Parallel()
 	c, path := newCLI(t), filepath.Join(socketDir(t), "s")
 	c.fails(exitUsage, "FIRN_RELOAD_SOCKET is not set", "reload")
-	c.fails(exitUsage, "give the node's process id", "reload", "--pid", "0")
+	c.fails(exitUsage, "use the node's process id", "reload", "--pid", "0")
 	c.env[reload.Variable] = path
 	c.fails(exitUsage, "run it on the node's machine", "reload", "--addr", "127.0.0.1:1")
 	c.fails(exitUnavailable, "earlier release", "reload", "--timeout", "1ms")

@@ -61,7 +61,7 @@ func TestACopyLeavesItsParentAlone(t *testing.T) {
 	before := contentsOf(t, bucketDir, dir)
 	for _, from := range []string{url, dir} {
 		staging := o.serveRestored(server.Bucket{URL: url}, `"copy":true,"groups_paused":1`, from, "--copy")
-		staging.await("a prefix of its own", "bucket", "status")
+		staging.await("its own prefix", "bucket", "status")
 		staging.want(0, "schedules are paused", "status")
 		staging.want(0, "consumer groups are paused (1)", "status")
 		staging.want(0, "", "group", "update", "mail", "--lease", "1m")
@@ -69,7 +69,7 @@ func TestACopyLeavesItsParentAlone(t *testing.T) {
 		staging.want(0, `"paused":false`, "group", "resume", "--all")
 		staging.want(0, `"order-3"`, "consume", "mail", "--until-caught-up")
 		staging.want(0, "", "erase", "--stream", "order-1", "--yes")
-		staging.want(exitUsage, "of their own", "backup", "create", dir, "--keep", "1")
+		staging.want(exitUsage, "a separate directory for each cluster", "backup", "create", dir, "--keep", "1")
 		staging.want(exitUsage, "of its own", "backup", "create", url, "--keep", "1")
 	}
 	if !maps.Equal(before, contentsOf(t, bucketDir, dir)) {
@@ -90,9 +90,9 @@ func TestUpFromCopiesOnce(t *testing.T) {
 			t.Errorf("exit %d, want %q in: %s", r.status, says, r.err)
 		}
 	}
-	c.fails(exitUsage, "holds a copy that was made with", "up", "--from", url, "--at", "1", "--dir", dir)
+	c.fails(exitUsage, "contains a copy that was made with", "up", "--from", url, "--at", "1", "--dir", dir)
 	c.fails(exitUsage, "holds other data", "up", "--from", url, "--dir", filepath.Dir(key))
-	c.fails(exitUsage, "without --from", "up", "--at", "1", "--dir", dir)
+	c.fails(exitUsage, "requires --from", "up", "--at", "1", "--dir", dir)
 }
 
 func TestACopyOfAnOlderClusterVersion(t *testing.T) {
@@ -139,7 +139,7 @@ func TestACopyDoesNotTakeItsParentsDamagedPrefix(t *testing.T) {
 		t.Fatal(err)
 	}
 	staging := startWithBucket(t, copied, server.Bucket{URL: url}, slog.DiscardHandler)
-	staging.await("of which this one is a copy", "bucket", "status") // only then it surely knows its cluster
+	staging.await("that this one was copied from", "bucket", "status") // only then it surely knows its cluster
 	staging.want(exitUsage, "holds the backups of cluster", "backup", "create", url)
 	o.want(0, "", "backup", "create", url)
 }

@@ -88,7 +88,7 @@ func TestRestoreOfSingleBackupsErasesAgain(t *testing.T) {
 	o.want(0, "", "backup", "create", dir, "--token-file", backups)
 	o.want(0, "", "backup", "create", url, "--bucket-key", key, "--token-file", backups)
 
-	if !o.restoresSecret(secret, "it knows the erasures up to 20", stale) {
+	if !o.restoresSecret(secret, "the restore includes the erasures up to 20", stale) {
 		t.Error("a directory from before the erasure does not have the values")
 	}
 	line, _ := json.Marshal(erasure)
@@ -132,14 +132,14 @@ func TestParseErasures(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]string{
-		"ID  STREAM\n1  person-7":                     `line 1: "ID  STREAM" is no JSON object`,
-		one + "\n" + one[:30]:                         "line 2: the text ends",
-		`{` + id + `,"subject":"c:1"}`:                "has no rules",
+		"ID  STREAM\n1  person-7":                     `line 1: "ID  STREAM" is not a JSON object`,
+		one + "\n" + one[:30]:                         "line 2: the input ends",
+		`{` + id + `,"subject":"c:1"}`:                "requires rules",
 		`{` + id + `,"subject":"c:1","rules":[]}`:     "no personal fields",
 		`{` + id + `,"stream":7}`:                     `number in "stream"`,
 		`{` + id + `,"stream":"m` + "\xfc" + `ller"}`: "neither UTF-8",
 		`{"stream":"person-7"}`:                       "has no id",
-		`{"error":{"kind":"forbidden"}}`:              "needs a stream or a subject",
+		`{"error":{"kind":"forbidden"}}`:              "requires either a stream or a subject",
 		`{"erasures":[` + one + `],"more":true}`:      "not the last",
 	} {
 		if _, err := parseErasures([]byte(text)); err == nil || !strings.Contains(err.Error(), want) {

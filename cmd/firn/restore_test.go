@@ -46,7 +46,7 @@ func TestDryRunRefusesWhatTheRestoreWould(t *testing.T) {
 		dryRun := []string{"restore", place, "--to", t.TempDir(), "--dry-run", "--at"}
 		o.want(0, `"position":1,"time":"`, append(dryRun, "1")...)
 		o.want(0, "up to position 1 (", append(dryRun, "1")...)
-		o.want(exitUsage, "give 1 or 3", append(dryRun, "2")...)
+		o.want(exitUsage, "use 1 or 3", append(dryRun, "2")...)
 		o.want(exitNotFound, "before", append(dryRun, "2020-01-01")...)
 	}
 }

@@ -17,7 +17,7 @@ import (
 func TestTeams(t *testing.T) {
 	t.Parallel()
 	o := startNodes(t, 1)
-	o.want(exitUsage, "no admin would have a token", words("user add boss --role admin --no-token")...)
+	o.want(exitUsage, "no admin with a token", words("user add boss --role admin --no-token")...)
 	boss := tokenOf(t, o.run("", words("user add boss --role admin")...))
 	as := func(token, line string) []string { return append(words(line), "--token", token) }
 	o.want(exitDone, `"version":1`, as(boss, "role set shop --allow all:order- --allow read:invoice-")...)
@@ -31,27 +31,27 @@ func TestTeams(t *testing.T) {
 		want        string
 	}{
 		{ann, "whoami", 0, `{"user":"ann","proof":"token","roles":["shop"],"rights":["read","append","delete","consume"],"allow":["all:order-","read:invoice-"],"deny":[],"until":"2099-01-01T`},
-		{first, "user rotate", 8, "must present its newest token"},
-		{ann, "user rotate boss", 8, "needs the role admin"},
-		{ann, "user update ann --role admin", 8, "but its token"},
-		{"guess", "whoami", 8, "firn: the token is not known"},
+		{first, "user rotate", 8, "that needs its newest token"},
+		{ann, "user rotate boss", 8, "needs the admin role"},
+		{ann, "user update ann --role admin", 8, "its own settings, other than its token"},
+		{"guess", "whoami", 8, "firn: the token is unknown"},
 
 		{boss, "user update ann --allow raed:order-", 2, `"raed" is not a permission`},
 		{boss, "user update ann --deny all:pay-*", 2, `"all:pay-*"`},
 		{boss, "user update ann --deny all:pay-,hr-", 2, "one prefix"},
 		{boss, "user update ann --allow backup:order-", 2, "applies to the whole store"},
 		{boss, "user update ann --allow read:", 2, `the rule "read:"`},
-		{boss, "user update ann --allow read:$definitions", 2, "the system's"},
+		{boss, "user update ann --allow read:$definitions", 2, "selects system streams"},
 		{boss, "user update ann --until 2099-02-30", 2, `"2099-02-30"`},
-		{boss, "user update ann --until 2001-01-01", 2, "2001-01-01T00:00:00Z has passed"},
+		{boss, "user update ann --until 2001-01-01", 2, "2001-01-01T00:00:00Z is in the past"},
 		{boss, "user update ann --role shpo", 2, `the role "shpo"`},
 		{boss, "user update ann --streams cart-", 2, "has neither"},
 		{boss, "user show ann", 0, `"version":2,`},
 		{boss, fmt.Sprintf("user add dup --role admin --token-sha256 %x", firn.TokenHash(ann)), 2, "already belongs to another user"},
-		{boss, "user suspend boss", 2, "keep one admin"},
-		{boss, "user update boss --until 30d", 2, "keep one admin"},
+		{boss, "user suspend boss", 2, "keep one active admin"},
+		{boss, "user update boss --until 30d", 2, "keep one active admin"},
 		{boss, "role set admin --allow read", 2, "is built in"},
-		{boss, "role remove shop", 3, "first take it from ann"},
+		{boss, "role remove shop", 3, "first remove it from ann"},
 		{boss, "role list", 0, `{"role":"shop","allow":["all:order-","read:invoice-"],"deny":[]`},
 
 		{ann, `append order-77 --type Refunded --data '{"a":1}' --actor boss`, 0, ""},

@@ -16,7 +16,7 @@ func TestScheduleAfterUnknownOutcome(t *testing.T) {
 	t.Parallel()
 	c := newCLI(t)
 	c.db.lose = func([]firn.Write) error { return firn.Errorf(firn.ErrUnknown, "the answer was lost") }
-	failed := c.fails(exitUnknown, "repeats it safely", words(`schedule set k --due 2w --stream s --type T --data 1.10 --tag a --expect 3 --unless-tag b --correlation c`)...)
+	failed := c.fails(exitUnknown, "To retry safely", words(`schedule set k --due 2w --stream s --type T --data 1.10 --tag a --expect 3 --unless-tag b --correlation c`)...)
 	_, path, _ := strings.Cut(strings.TrimSpace(failed.err), "--stdin < ")
 	lines, err := os.ReadFile(path)
 	if err != nil {

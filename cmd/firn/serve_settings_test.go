@@ -91,26 +91,26 @@ func TestWrongSettings(t *testing.T) {
 		"bucket:":                                 "bucket has no value",
 		"bucket: ${BUCKET}":                       "set FIRN_SERVE_BUCKET instead",
 		"tls: ~/certs":                            "only a shell expands",
-		"tls: s3://certs":                         "a directory on this machine is needed",
-		"heartbeat: 300":                          `"300" is not a time with its unit`,
+		"tls: s3://certs":                         "a local directory is required",
+		"heartbeat: 300":                          `"300" is not a duration with a unit`,
 		"audit: maybe":                            "not true or false",
-		"cache: 1GB":                              "is no size",
-		"id: n2":                                  "stands twice",
-		"max-event: 5":                            "give 1024 to",
-		"bucket-key: key":                         "without --bucket",
-		"log-level: loud":                         "give debug, info, warn or error",
-		"log-format: xml":                         "give text or json",
-		"slow-query: 0s":                          "give a time above 0",
-		"bucket: s3://a:HIDDEN@b/c":               "it takes no user or password",
+		"cache: 1GB":                              "is not a valid size",
+		"id: n2":                                  "occurs twice",
+		"max-event: 5":                            "use 1024 to",
+		"bucket-key: key":                         "requires --bucket",
+		"log-level: loud":                         "use debug, info, warn or error",
+		"log-format: xml":                         "use text or json",
+		"slow-query: 0s":                          "use a positive duration",
+		"bucket: s3://a:HIDDEN@b/c":               "must not include credentials",
 		"http: 0.0.0.0:3":                         "is not loopback",
-		"http: 127.0.0.1:1":                       "two ports",
+		"http: 127.0.0.1:1":                       "two listeners have the address",
 		"join: http://127.0.0.1:9":                "not of the form host:port",
 		"advertise: 127.0.0.1:abc":                "is not a port",
-		"audit: true":                             "nothing says where it comes from",
+		"audit: true":                             "so --bootstrap or --join is required",
 		"admin-token-file: /none":                 "no such file",
 		"audit: true\nviews: true\n- cache: 1GiB": "not YAML: line 7:",
 		"tls: missing":                            "missing",
-		"---\nid: n2":                             "a second document",
+		"---\nid: n2":                             "a second YAML document",
 	} {
 		r := c.run("", "serve", "--check", "--config", settingsFile(t, someSettings+text))
 		if r.status != exitUsage || !strings.Contains(r.err, want) || strings.Contains(r.out+r.err, "HIDDEN") {
@@ -121,7 +121,7 @@ func TestWrongSettings(t *testing.T) {
 		t.Errorf("a file of variables: %s", r.err)
 	}
 	c.fails(exitUsage, "none.yaml: no such file", "serve", "--config", "none.yaml")
-	c.fails(exitUsage, "--id is missing", "serve", "--config", settingsFile(t, "# only a comment\n"))
+	c.fails(exitUsage, "--id is required", "serve", "--config", settingsFile(t, "# only a comment\n"))
 }
 
 func TestUnknownVariables(t *testing.T) {
@@ -137,7 +137,7 @@ func TestUnknownVariables(t *testing.T) {
 	}
 
 	c.env["FIRN_SERVE_BUCKET_URL"] = "s3://HIDDEN"
-	const warning = "the variable FIRN_SERVE_BUCKET_URL is no setting, and is ignored; did you mean FIRN_SERVE_BUCKET?"
+	const warning = "the variable FIRN_SERVE_BUCKET_URL is not a known setting, and is ignored; did you mean FIRN_SERVE_BUCKET?"
 	c.fails(exitUsage, warning, "serve", "--config", path, "--check")
 	got, r := c.served("--config", path)
 	if !slices.Equal(got.Warnings, []string{warning}) || !strings.Contains(r.err, `"level":"WARN","msg":"`+warning) || strings.Contains(r.err, "HIDDEN") {

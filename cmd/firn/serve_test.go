@@ -121,7 +121,7 @@ func TestServeFromFlagsAndEnvironment(t *testing.T) {
 		}
 	}
 	c.env["FIRN_SERVE_CACHE"] = "much"
-	c.fails(exitUsage, `FIRN_SERVE_CACHE: invalid argument "much" for "--cache" flag: "much" is no size`, "serve")
+	c.fails(exitUsage, `FIRN_SERVE_CACHE: invalid argument "much" for "--cache" flag: "much" is not a valid size`, "serve")
 }
 
 // A list that has a line for each node, as in a YAML file, is whole: a node that knew
@@ -172,11 +172,11 @@ func TestUpRefusesAnotherNumberOfNodes(t *testing.T) {
 	if r := c.runUntilReady(&fakeLauncher{}, "up", "--dir", dir); r.status != exitDone {
 		t.Fatal(r.err)
 	}
-	c.fails(exitUsage, "holds a cluster of 3 nodes; say --nodes 3", "up", "--dir", dir, "--nodes", "1")
+	c.fails(exitUsage, "contains a cluster of 3 nodes; use --nodes 3", "up", "--dir", dir, "--nodes", "1")
 	if err := os.WriteFile(filepath.Join(dir, nodesFile), []byte("many"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	c.fails(exitUsage, "is no directory of firn up", "up", "--dir", dir)
+	c.fails(exitUsage, "is not a valid firn up directory", "up", "--dir", dir)
 }
 
 func TestUpInATemporaryDirectory(t *testing.T) {

@@ -32,7 +32,7 @@ func TestOlderSpellings(t *testing.T) {
 		{"schema show", "upcaster show --schema", "order.Placed.2", exitNotFound, "deleted"},
 		{"schema rollback", "upcaster rollback --schema", "order.Placed.2 1", exitDone, `"version":3`},
 		{"limit", "metadata", "--category session --max-age 30d", exitDone, `"max_age":"720h0m0s"`},
-		{"limit", "metadata", "order-1 --max-count 0", exitUsage, "want a number from 1"},
+		{"limit", "metadata", "order-1 --max-count 0", exitUsage, "use a positive integer"},
 		{"schedule create", "schedule set", "k --due 1d --stream order-1 --type Due", exitDone, "pending"},
 		{"schedule delete", "schedule cancel", "k", exitDone, "cancelled"},
 		{"schedule delete", "schedule cancel", "k --require-pending", exitConflict, "pending"},
@@ -49,7 +49,7 @@ func TestOlderSpellings(t *testing.T) {
 		{"cert create node", "cert node", "n1 --host localhost --dir DIR/c", exitDone, "node-n1.crt"},
 		{"cert create user", "cert user", "shop --dir DIR/c", exitDone, "user-shop.crt"},
 		{"cert list", "cert show", "--dir DIR/c", exitDone, "user-shop.crt"},
-		{"bucket delete", "bucket remove", "file://DIR 1", exitUsage, "give the whole id"},
+		{"bucket delete", "bucket remove", "file://DIR 1", exitUsage, "use the full id"},
 		{"role create", "role set", "shop --allow read:order-", exitDone, `"version":1`},
 		{"role show", "role show", "shop", exitDone, `"allow":["read:order-"]`},
 		{"role delete", "role remove", "shop", exitDone, `"ended":true`},
@@ -105,11 +105,11 @@ func TestABackupDirectoryNamedLikeACommand(t *testing.T) {
 	t.Chdir(t.TempDir())
 	o := startNodes(t, 1)
 	o.want(exitDone, "", "append", "order-1", "--type", "Placed")
-	o.want(exitDone, "so list is the name of the directory", "backup", "list", "--keep", "2")
+	o.want(exitDone, "treating list as a directory name", "backup", "list", "--keep", "2")
 	o.want(exitDone, `"ok":true`, "backup", "list", "--verify")
 	o.want(exitDone, `"position":1`, "backup", "list", "list")
-	o.want(exitUsage, "neither --list nor --verify", "backup", "create", "list", "--verify")
-	o.want(exitUsage, "leave out", "backup", "verify", "list", "--keep", "1")
+	o.want(exitUsage, "does not accept --list or --verify", "backup", "create", "list", "--verify")
+	o.want(exitUsage, "omit", "backup", "verify", "list", "--keep", "1")
 	o.want(exitUsage, "did you mean --keep?", "backup", "elsewhere", "--kep", "1")
 }
 
@@ -125,7 +125,7 @@ func TestLimit(t *testing.T) {
 	if got := c.ok("read", "order-1"); strings.Contains(got, "Placed") || !strings.Contains(got, "Paid") {
 		t.Errorf("the stream has %s", got)
 	}
-	c.fails(exitUsage, "name either STREAM or --category", "limit")
+	c.fails(exitUsage, "specify either STREAM or --category", "limit")
 }
 
 func TestSchemaCheck(t *testing.T) {
@@ -148,7 +148,7 @@ func TestSchemaCheck(t *testing.T) {
 		t.Errorf("it printed %s", r.out)
 	}
 	c.fails(exitOther, "refuse 1 of 1 event", "schema", "check", path, "--type", "Placed", "--version", "2")
-	c.fails(exitDone, "tried on no event", "schema", "check", path, "--type", "Plaecd")
-	c.fails(exitUsage, "--type is missing", "schema", "create", path)
-	c.fails(exitUsage, "--version 0", "schema", "create", path, "--type", "Placed", "--version", "0")
+	c.fails(exitDone, "no events were checked", "schema", "check", path, "--type", "Plaecd")
+	c.fails(exitUsage, "--type is required", "schema", "create", path)
+	c.fails(exitUsage, "--version must be at least 1, not 0", "schema", "create", path, "--type", "Placed", "--version", "0")
 }

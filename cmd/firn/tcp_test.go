@@ -106,7 +106,7 @@ func TestOverTCP(t *testing.T) {
 	o.want(exitUsage, "belongs to the system", "append", "$order-1", "--type", "T")
 	o.want(0, `"data":{"n":1.50},"metadata":null}`, "read", "order-1")
 	o.want(0, `"position":1,`, "read", "--id", id)
-	o.want(exitNotFound, `no stream "order-9"`, "read", "order-9")
+	o.want(exitNotFound, `the stream "order-9" does not exist`, "read", "order-9")
 	o.want(exitNotFound, "before", "read", "--all", "--at", "2020-01-01")
 	o.want(0, "position 1", "read", "--all", "--at", "0s", "-o", "text")
 	o.want(0, `{"stream":"order-1","category":"order","revision":0,"events":1,`, "streams")
@@ -134,7 +134,7 @@ func TestImportOverTCP(t *testing.T) {
 	o := startNodes(t, 1)
 	path := file(t, cloudEvents(300))
 	o.want(0, `"events":300,"appended":300,`, "import", path)
-	o.want(0, "imported already", "import", path)
+	o.want(0, "already imported", "import", path)
 	o.want(0, `"appended":0,"already_stored":300,`, "import", path, "--again", "--name", "twice")
 	first := o.run("", "export").out
 	if got := strings.Count(o.run("", "streams").out, "\n"); got != 4 {

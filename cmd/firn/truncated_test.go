@@ -36,7 +36,7 @@ func TestPastOfTruncatedStream(t *testing.T) {
 	o.want(exitDone, `"value":true,"revision":null`, "blame", "a-1", "/big")
 	log := o.run("", "log", "a-1", "-p")
 	lines := strings.Split(strings.TrimSpace(log.out), "\n")
-	if len(lines) != 161 || !strings.Contains(log.err, "from revision 100 on the states are whole") {
+	if len(lines) != 161 || !strings.Contains(log.err, "the states are complete from revision 100 on") {
 		t.Fatalf("%d entries, and %s", len(lines), log.err)
 	}
 	for i, line := range lines {
@@ -56,5 +56,5 @@ func TestPastOfTruncatedStream(t *testing.T) {
 	fill("a-3", 250)
 	o.want(exitDone, "", "truncate", "a-3", "--before", "200", "--yes")
 	o.want(exitDone, "already holds at revision 200", "bisect", "a-3", "--where", ".n >= 5")
-	o.want(exitDone, "no event that the stream still shows", "bisect", "a-3", "--where", ".n == 5", "--scan")
+	o.want(exitDone, "any visible event of the stream", "bisect", "a-3", "--where", ".n == 5", "--scan")
 }

@@ -63,8 +63,8 @@ func TestTheExampleHasItsOwnDirectory(t *testing.T) {
 func TestLiveImpliesTheExample(t *testing.T) {
 	t.Parallel()
 	c, dir := newCLI(t), t.TempDir()
-	c.fails(exitUsage, "cannot go with --example=false", "up", "--live", "--example=false")
-	c.fails(exitUsage, "--live is for the example shop", "up", "--live", "--from", dir)
+	c.fails(exitUsage, "cannot be combined with --example=false", "up", "--live", "--example=false")
+	c.fails(exitUsage, "applies only to the example shop", "up", "--live", "--from", dir)
 	if err := os.WriteFile(filepath.Join(dir, exampleFile), []byte("filled\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -92,7 +92,7 @@ func TestDirectoriesOfOtherCommandsAreRefused(t *testing.T) {
 		}
 	}
 	for dir, advice := range map[string]string{
-		restored: "holds a restored store", copied: "say --nodes 1", cluster.Dir(0): "firn serve", backups: "firn restore", bucket: "firn restore",
+		restored: "holds a restored store", copied: "use --nodes 1", cluster.Dir(0): "firn serve", backups: "firn restore", bucket: "firn restore",
 	} {
 		if r := c.runUntilReady(&fakeLauncher{}, "up", "--dir", dir); r.status != exitUsage || !strings.Contains(r.err, advice) {
 			t.Errorf("up: got exit %d: %s; want %q", r.status, r.err, advice)
@@ -114,7 +114,7 @@ func TestDirectoriesOfOtherCommandsAreRefused(t *testing.T) {
 type warningLauncher struct{ *fakeLauncher }
 
 func (l warningLauncher) Start(c server.Config) (local.Node, error) {
-	c.Logger.Warn("these members do not answer")
+	c.Logger.Warn("these members do not respond")
 	c.Logger.Error("the disk is damaged")
 	return l.fakeLauncher.Start(c)
 }
@@ -127,7 +127,7 @@ func TestUpStartsWithoutFalseAlarms(t *testing.T) {
 	c.launch = warningLauncher{&fakeLauncher{ready: cancel}}
 	var out, said bytes.Buffer
 	run(ctx, []string{"up", "--temp"}, c.console("", &out, &said))
-	if strings.Contains(said.String(), "do not answer") || !strings.Contains(said.String(), "damaged") {
+	if strings.Contains(said.String(), "do not respond") || !strings.Contains(said.String(), "damaged") {
 		t.Errorf("it said: %s", &said)
 	}
 }

@@ -64,7 +64,7 @@ func TestFirstUserNamesNodes(t *testing.T) {
 		want    string
 	}{
 		{[]string{"healthy", "slow"}, ""},
-		{[]string{"healthy", "cut-off"}, "node cut-off has not heard"},
+		{[]string{"healthy", "cut-off"}, "node cut-off has not replicated"},
 		{[]string{"healthy", "down"}, "could not check whether node down"},
 		{[]string{"healthy", "unseen"}, "could not check whether node unseen"},
 		{[]string{"healthy", "untrusted"}, "could not check whether node untrusted"},

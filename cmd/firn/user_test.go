@@ -31,8 +31,8 @@ func TestUsers(t *testing.T) {
 	o.want(exitUsage, "the first user must be an admin", "user", "add", "shop", "--role", "write")
 	boss := []string{"--token", tokenOf(t, o.run("", "user", "add", "boss", "--role", "admin"))}
 	as := func(words ...string) []string { return append(words, boss...) }
-	o.want(exitForbidden, "this cluster asks who you are", "append", "order-1", "--type", "T")
-	o.want(exitForbidden, "is not known here", "append", "order-1", "--type", "T", "--token", "guess")
+	o.want(exitForbidden, "this cluster requires authentication", "append", "order-1", "--type", "T")
+	o.want(exitForbidden, "the token is unknown", "append", "order-1", "--type", "T", "--token", "guess")
 	o.want(exitForbidden, `"kind":"unauthenticated"`, "user", "list", "-o", "json")
 	o.want(exitDone, `"access":"users"`, as("cluster", "status")...)
 
@@ -43,18 +43,18 @@ func TestUsers(t *testing.T) {
 	}
 	o.want(exitDone, `"stream":"order-1"`, "append", "order-1", "--type", "T", "--token-file", file)
 	o.want(exitForbidden, `the user shop may not append to the stream "plain": it has the append permission only on streams that begin with order-, cart-`, "append", "plain", "--type", "T", "--token-file", file)
-	o.want(exitForbidden, "needs the role admin", "user", "list", "--token-file", file)
-	o.want(exitUsage, "give one", "streams", "--token-file", file, "--token", "x")
+	o.want(exitForbidden, "needs the admin role", "user", "list", "--token-file", file)
+	o.want(exitUsage, "cannot be combined with --token-file", "streams", "--token-file", file, "--token", "x")
 	o.want(exitUsage, "no such file", "streams", "--token-file", file+"s")
 
-	o.want(exitConflict, "is there already", as("user", "add", "shop", "--role", "read")...)
-	o.want(exitUsage, "an admin may do everything", as("user", "add", "a", "--role", "admin", "--streams", "x")...)
+	o.want(exitConflict, "already exists", as("user", "add", "shop", "--role", "read")...)
+	o.want(exitUsage, "admins have all permissions", as("user", "add", "a", "--role", "admin", "--streams", "x")...)
 	o.want(exitUsage, `the role "owner"`, as("user", "add", "a", "--role", "owner")...)
-	o.want(exitUsage, "is the system's", as("user", "add", "a", "--role", "read", "--streams", "$$x")...)
-	o.want(exitUsage, "--role is missing", "user", "add", "a")
-	o.want(exitUsage, "nothing is to change", "user", "update", "shop")
+	o.want(exitUsage, "selects system streams", as("user", "add", "a", "--role", "read", "--streams", "$$x")...)
+	o.want(exitUsage, "--role is required", "user", "add", "a")
+	o.want(exitUsage, "no change was specified", "user", "update", "shop")
 	o.want(exitUsage, "64 hexadecimal digits", "user", "rotate", "shop", "--token-sha256", "abc")
-	o.want(exitUsage, "tokens overlap", "user", "rotate", "shop", "--overlap", "-1s")
+	o.want(exitUsage, "the token overlap", "user", "rotate", "shop", "--overlap", "-1s")
 	o.want(exitNotFound, "no user nobody", as("user", "rotate", "nobody")...)
 	o.want(exitDone, `{"user":"shop","role":"write","streams":["order-","cart-"],"tokens":1,"version":1,`, as("user", "list")...)
 
@@ -70,7 +70,7 @@ func TestUsers(t *testing.T) {
 	o.want(exitDone, `"streams":null`, as("user", "update", "shop", "--all-streams", "--role", "read")...)
 	o.want(exitForbidden, "needs the append permission", "append", "order-1", "--type", "T", "--token", next)
 	o.want(exitDone, `"ended":true`, as("user", "remove", "shop")...)
-	o.want(exitForbidden, "not known here", "read", "order-1", "--token", next)
+	o.want(exitForbidden, "the token is unknown", "read", "order-1", "--token", next)
 	o.want(exitUsage, "is the only admin", as("user", "remove", "boss")...)
 	versions := o.run("", as("user", "show", "shop", "--versions")...)
 	if strings.Count(versions.out, "\n") != 5 || strings.Count(versions.out, `"actor":"boss"`) != 5 || strings.Count(versions.out, `"removed":true`) != 1 {
@@ -95,7 +95,7 @@ func TestAnUnknownUserCanBeRepeated(t *testing.T) {
 		return losing{db}, err
 	}
 	status := run(t.Context(), []string{"user", "add", "shop", "--role", "write", "--streams", "it's-"}, c)
-	_, repeat, found := strings.Cut(errs.String(), "This repeats it safely:\n  firn ")
+	_, repeat, found := strings.Cut(errs.String(), "To retry safely, run:\n  firn ")
 	if status != exitUnknown || !found {
 		t.Fatalf("exit %d: %s%s", status, &out, &errs)
 	}

@@ -40,7 +40,7 @@ func (b *builders) NodeViews(_ context.Context, address string, _ firn.Consisten
 	defer b.mu.Unlock()
 	left := b.answers[address]
 	if len(left) == 0 {
-		return nil, firn.Errorf(firn.ErrUnavailable, "views are off")
+		return nil, firn.Errorf(firn.ErrUnavailable, "views are disabled")
 	}
 	b.answers[address] = left[min(1, len(left)-1):]
 	return left[:1], nil
@@ -81,9 +81,9 @@ func TestWaitForViews(t *testing.T) {
 	}{
 		{"the slowest counts", map[string][]firn.View{"a": {ready}, "b": {old, building, {Name: "v", Version: 2, Failed: 3}}}, "1m", exitDone, "leaves out 3 failed rows"},
 		{"a node is down", map[string][]firn.View{"a": {ready}, "b": {ready}}, "1m", exitDone, "did not wait for node n3: it is down"},
-		{"views are off", map[string][]firn.View{"a": {ready}}, "1m", exitDone, "did not wait for node n2: views are off"},
+		{"views are disabled", map[string][]firn.View{"a": {ready}}, "1m", exitDone, "did not wait for node n2: views are disabled"},
 		{"only --addr can be reached", map[string][]firn.View{"": {building, ready}}, "1m", exitDone, "did not wait for node n1"},
-		{"nobody builds", nil, "1m", exitUnavailable, "no node that keeps views has answered"},
+		{"nobody builds", nil, "1m", exitUnavailable, "no node that maintains views responded"},
 		{"trouble", map[string][]firn.View{"a": {ready}, "b": {troubled}}, "1m", exitOther, "node n2 cannot build the view v: the disk is full"},
 		{"trouble of the old version", map[string][]firn.View{"a": {troubled, building, ready}}, "1m", exitDone, ""},
 		{"no progress", map[string][]firn.View{"a": {building}}, "200ms", exitUnavailable, "within 200ms"},

@@ -71,8 +71,8 @@ func TestMistakesAreNamedAlike(t *testing.T) {
 		{fold(`Placed: 'if $event.data.amount > .hi then .hi = $event.data.amount end'`), ""},
 		{fold(`Placed: 'if .lo == null or $event.data.amount < .lo then .lo = $event.data.amount end'`), ""},
 		{fold(`Placed: '.lo = ([.lo // infinite, $event.data.amount] | min)'`), ""},
-		{lines(byIndex, "replace: $event.data.lnes != null"), "replace holds for none of 2 events with items"},
-		{lines(byIndex, `replace: '$event.type == "Plcaed"'`), "replace holds for none of 2 events with items"},
+		{lines(byIndex, "replace: $event.data.lnes != null"), "replace is true for none of 2 events with items"},
+		{lines(byIndex, `replace: '$event.type == "Plcaed"'`), "replace is true for none of 2 events with items"},
 		{lines(byIndex, "replace: $event.data.lines != null"), ""},
 		{fold(`Paied: merge`), `no event has the type "Paied"; did you mean "Paid"?`},
 		{fold(`"Paid, Placed": merge`), `not as the list ["Paid" "Placed"]`},
@@ -83,7 +83,7 @@ func TestMistakesAreNamedAlike(t *testing.T) {
 		{fold(`Placed: .n = ($event.data.amount | sin | round)`), "the last digit of sin"},
 		{"{fold: f, category: Order, on: {Paid: merge}}", `no stream has the category "Order"; did you mean "order"?`},
 		{"view: v\ncategory: order, invoice\ncolumns: {amount: integer}", `not as the list ["order" "invoice"]`},
-		{"{view: v, category: order, prefix: order-*, columns: {amount: integer}}", "* is no wildcard"},
+		{"{view: v, category: order, prefix: order-*, columns: {amount: integer}}", "* is not a wildcard"},
 		{"{view: v, category: order, on: {Paid: .n += $event.data.amout}, columns: {n: integer}}", "did you mean $event.data.amount?"},
 		{lines(byArticle, "on: {Placed: merge}"), "in 2 events of the type Placed, items have the same key and overwrite each other (qty), first in … with the key \"order-1/A\"; for a row for each item, put $index"},
 		{lines(byArticle, "on: {Placed: .qty = $item.qty}"), "in 2 events of the type Placed, items have the same key"},
@@ -125,10 +125,10 @@ func TestFiltersThatMatchNothingAreNamed(t *testing.T) {
 	o := startShop(t)
 	for text, want := range map[string]string{
 		"{group: g, from: end, all: true, types: [Paid Refunded]}":          `not as the list ["Paid" "Refunded"]`,
-		`{group: g, from: end, category: order, types: ["Pla*"]}`:           `* is no wildcard here, so it does not match "Placed"`,
+		`{group: g, from: end, category: order, types: ["Pla*"]}`:           `* is not a wildcard here, so it does not match "Placed"`,
 		"{group: g, from: end, category: order, type_prefixes: [pla]}":      `did you mean "Pla"?`,
-		"{group: g, from: end, stream: order-*}":                            "write category: order",
-		"{group: g, from: end, stream: order}":                              "write category: order",
+		"{group: g, from: end, stream: order-*}":                            "use category: order",
+		"{group: g, from: end, stream: order}":                              "use category: order",
 		"{group: g, from: end, stream: Order-1}":                            `did you mean "order-1"?`,
 		"{group: g, from: end, all: true, stream_prefixes: [orders-]}":      `did you mean "order-"?`,
 		"{group: g, from: end, query: {items: [{types: [Refundd]}]}}":       `did you mean "Refunded"?`,
@@ -221,8 +221,8 @@ func TestADryRunRefusesTooManyDefinitions(t *testing.T) {
 		}
 		return definitions(t, documents...)
 	}
-	o.want(exitUsage, "there would be 1100 groups; at most 1024", "apply", many(1100, "{group: g%d, all: true}"), "--dry-run")
-	o.want(exitUsage, "there would be 101 views, and at most 100", "apply", many(101, "{view: v%d, category: a, columns: {n: integer}}"), "--dry-run")
+	o.want(exitUsage, "there would be 1100 groups, but the limit is 1024", "apply", many(1100, "{group: g%d, all: true}"), "--dry-run")
+	o.want(exitUsage, "there would be 101 views, but the limit is 100", "apply", many(101, "{view: v%d, category: a, columns: {n: integer}}"), "--dry-run")
 }
 
 func TestAFailedTestPrintsLittle(t *testing.T) {
@@ -242,7 +242,7 @@ func TestAHugeFileOfSettingsIsNotRead(t *testing.T) {
 	if err := os.Truncate(path, 200<<20); err != nil {
 		t.Fatal(err)
 	}
-	newCLI(t).fails(exitUsage, "has more than 262144 bytes", "serve", "--config", path, "--check")
+	newCLI(t).fails(exitUsage, "exceeds the limit of 262144 bytes", "serve", "--config", path, "--check")
 }
 
 func TestErasureThatWouldBringBackAListIsNamed(t *testing.T) {

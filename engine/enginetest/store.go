@@ -95,10 +95,10 @@ func encode(ctx context.Context, writes []firn.Write) *command.Append {
 // Change changes a stream's life.
 func (s *Store) Change(ctx context.Context, stream string, expect firn.Expectation, life firn.Life) (firn.Position, error) {
 	if life == nil {
-		return 0, firn.Errorf(firn.ErrInvalid, "no change is given for stream %.64q", stream)
+		return 0, firn.Errorf(firn.ErrInvalid, "a change is required for stream %.64q", stream)
 	}
 	if l, ok := life.(firn.Limits); ok && (l.MaxAge < 0 || l.MaxAge > 0 && l.MaxAge < time.Microsecond) {
-		return 0, firn.Errorf(firn.ErrInvalid, "a maximal age of %s; give at least a microsecond", l.MaxAge)
+		return 0, firn.Errorf(firn.ErrInvalid, "%s is not a valid maximum age; use at least a microsecond", l.MaxAge)
 	}
 	done, err := s.one(ctx, &command.Change{ID: firn.NewID(), Stream: []byte(stream), Expect: expect, Life: life})
 	return done.Position, err

@@ -31,7 +31,7 @@ func TestForTenant(t *testing.T) {
 		{"read:order-{tenant}", "", "acme", "fixed text before and after"},
 		{"read:{tenant}-", "", "acme", "fixed text before and after"},
 		{"read:a-{tenant}{tenant}/", "", "acme", "fixed text before and after"},
-		{"read", "read:order-{tenant}/", "", "needs a tenant"},
+		{"read", "read:order-{tenant}/", "", "requires a tenant"},
 		{"read:order-{tenant}/ read:order-old-{tenant}/", "", "acme", "{[read:order-acme/ read:order-old-acme/] []}"},
 		{"read:order-{tenant}/ read:order-old-{tenant}/", "", "old-acme", "other tenants' streams"},
 		{"read:order-{tenant}- read:order-old-{tenant}-", "", "old", "other tenants' streams"},

@@ -111,14 +111,14 @@ func TestNothingIsOverwritten(t *testing.T) {
 func TestRefusals(t *testing.T) {
 	dir, a := authority(t)
 	for words, r := range map[string]Request{
-		"has no host":         {Subject: Subject{Node, "n1"}},
-		"the name":            {Subject: Subject{Node, "../n1"}, Hosts: []string{"a"}},
-		"letters, digits":     {Subject: Subject{Node, "a@b"}, Hosts: []string{"a"}},
-		"1 to 64":             {Subject: Subject{User, strings.Repeat("u", 65)}},
-		"3651 days":           {Subject: Subject{User, "u"}, Days: AuthorityDays + 1},
-		"holds for -1 days":   {Subject: Subject{User, "u"}, Days: -1},
-		"cannot be made":      {Subject: Subject{Node, "n1"}, Hosts: []string{"exämple"}},
-		"holds for 9999999 d": {Subject: Subject{User, "u"}, Days: 9999999},
+		"requires a host":          {Subject: Subject{Node, "n1"}},
+		"valid node name":          {Subject: Subject{Node, "../n1"}, Hosts: []string{"a"}},
+		"letters, digits":          {Subject: Subject{Node, "a@b"}, Hosts: []string{"a"}},
+		"1 to 64":                  {Subject: Subject{User, strings.Repeat("u", 65)}},
+		"3651 days":                {Subject: Subject{User, "u"}, Days: AuthorityDays + 1},
+		"validity of -1 days":      {Subject: Subject{User, "u"}, Days: -1},
+		"cannot create":            {Subject: Subject{Node, "n1"}, Hosts: []string{"exämple"}},
+		"validity of 9999999 days": {Subject: Subject{User, "u"}, Days: 9999999},
 	} {
 		if _, err := a.Issue(dir, now, r); !errors.Is(err, firn.ErrInvalid) || !strings.Contains(err.Error(), words) {
 			t.Errorf("%+v: %v, want it refused with %q", r, err, words)

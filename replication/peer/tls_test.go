@@ -116,10 +116,10 @@ func TestTLS(t *testing.T) {
 		"another cluster's certificate": {"a", theirs.node("a"), ours.node("b"), "unknown authority"},
 		"another cluster's, answering":  {"a", ours.node("a"), theirs.node("b"), "unknown authority"},
 		"no TLS":                        {"a", nil, ours.node("b"), "node b speaks TLS with other nodes"},
-		"no TLS, answering":             {"a", ours.node("a"), nil, "does not speak TLS"},
-		"one that is no member":         {"removed", ours.node("removed"), ours.node("b"), "node removed is no member"},
-		"another member's certificate":  {"a", ours.node("c"), ours.node("b"), `the certificate is of node c, and not of node "a"`},
-		"another member's, answering":   {"a", ours.node("a"), ours.node("c"), "answers the certificate of node c, not b"},
+		"no TLS, answering":             {"a", ours.node("a"), nil, "does not use TLS"},
+		"one that is no member":         {"removed", ours.node("removed"), ours.node("b"), "node removed is not a member"},
+		"another member's certificate":  {"a", ours.node("c"), ours.node("b"), `the certificate belongs to node c, but the connection claims to be from node "a"`},
+		"another member's, answering":   {"a", ours.node("a"), ours.node("c"), "has the certificate of node c, not b"},
 		"no certificate":                {"a", &mutual{ours, tls.Certificate{}}, ours.node("b"), "certificate"},
 	} {
 		b := listen("b", c.answer)

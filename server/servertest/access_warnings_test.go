@@ -49,7 +49,7 @@ func TestIssuersInTheStatus(t *testing.T) {
 	wantRefusal(t, s.Node(1).ReloadIssuers(), firn.ErrInvalid, "initech")
 	const failed = "n2: the last reload of the issuers failed"
 	s.awaitWarning("node " + failed)
-	s.awaitWarning(`"initech" is no key`)
+	s.awaitWarning(`unknown key "initech"`)
 	s.awaitWarning("nodes n2, n3: more warnings about the issuers are left out (2)")
 	s.awaitWarning("initech0")
 	testenv.Await(t, "the failure in the console", func() bool {

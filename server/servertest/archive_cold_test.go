@@ -186,7 +186,7 @@ func testViewsWaitForTheArchive(t *testing.T, failing int, fault func(*archived)
 	testenv.Await(t, "views to say that they wait", func() bool {
 		views, err := a.db.Views(ctx, firn.Consistency{})
 		a.check(err)
-		return strings.Count(fmt.Sprint(views), "waits for the archive") >= failing
+		return strings.Count(fmt.Sprint(views), "is waiting for the archive") >= failing
 	})
 	appendCounts(t, a.db, 3)
 	if result, err := a.db.SQL(ctx, firn.SQLQuery{SQL: "SELECT sum(n) FROM counts"}); err != nil || result.Rows[0][0] != int64(3) {
@@ -243,7 +243,7 @@ func TestAViewSubtractsWithoutTheArchive(t *testing.T) {
 		testenv.Await(t, "the view to say that it waits", func() bool {
 			views, err := a.db.Views(t.Context(), firn.Consistency{})
 			a.check(err)
-			return strings.Contains(views[0].Trouble, "waits for the archive")
+			return strings.Contains(views[0].Trouble, "is waiting for the archive")
 		})
 		a.bucket.SetFault(nil)
 		want(20100-2, 199)
@@ -330,7 +330,7 @@ func testGroupsWaitForTheArchive(t *testing.T) {
 		status, err := a.db.Status(ctx, a.Address(0))
 		a.check(err)
 		return slices.ContainsFunc(status.Tasks, func(s wire.TaskStatus) bool {
-			return s.Failures > 0 && strings.Contains(s.LastError, "group old: it waits for the archive")
+			return s.Failures > 0 && strings.Contains(s.LastError, "group old: waiting for the archive")
 		})
 	}
 	testenv.Await(t, "the status to name the group", reported)

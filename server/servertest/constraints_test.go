@@ -199,7 +199,7 @@ func TestConstraintsFollowDeployments(t *testing.T) {
 
 	b.refusesOverdraft(debitOf("account-1", 1))
 	b.accepts(creditOf("account-1", 1)) // an overdrawn account may recover
-	b.refuses(firn.ErrProgram, "its rule is fail", creditOf("account-2", 1))
+	b.refuses(firn.ErrProgram, "the fold's rule for this type is", creditOf("account-2", 1))
 	b.refuses(firn.ErrInvalid, "has a retention policy", creditOf("account-3", 1))
 	b.accepts(kept)
 	b.change("account-3", firn.Limits{})

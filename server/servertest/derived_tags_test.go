@@ -46,7 +46,7 @@ func testDerivedTags(t *testing.T) {
 	wantKind(t, "a read before the rule is in force", err, firn.ErrUnavailable)
 	wantKind(t, "a condition before the rule is in force", book(leader, room), firn.ErrUnavailable)
 	testenv.Await(t, "the status warns", func() bool {
-		return strings.Contains(strings.Join(succeeds(db.Status(ctx, c.Address(c.AwaitLeader())))(t).Warnings, "\n"), "rules for tags wait")
+		return strings.Contains(strings.Join(succeeds(db.Status(ctx, c.Address(c.AwaitLeader())))(t).Warnings, "\n"), "rules are waiting for")
 	})
 
 	c.Run(away)

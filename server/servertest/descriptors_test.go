@@ -55,7 +55,7 @@ func TestConnectionsAreLimitedByOpenFiles(t *testing.T) {
 		}
 	}
 	answers("/health/ready", http.StatusOK, "refuses new connections")
-	answers("/v1/head", http.StatusServiceUnavailable, "limit of open files")
+	answers("/v1/head", http.StatusServiceUnavailable, "open file limit")
 	testenv.AwaitSuccess(t, "the status", func() error {
 		status, err := client.Dial(t.Context(), c.Address(0), client.Options{Name: wire.StatusClient})
 		if err != nil {
@@ -72,7 +72,7 @@ func TestConnectionsAreLimitedByOpenFiles(t *testing.T) {
 		if err == nil {
 			t.Fatalf("it was admitted; closing it: %v", refused.Close())
 		}
-		return strings.Contains(err.Error(), "limit of open files")
+		return strings.Contains(err.Error(), "open file limit")
 	})
 	if _, err := db.Append(t.Context(), firn.To("a-1", firn.Any, firn.Draft{Type: "T"})); err != nil {
 		t.Errorf("a client that was there before: %v", err)

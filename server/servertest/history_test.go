@@ -335,7 +335,7 @@ func TestHistorySays(t *testing.T) {
 			kind firn.Kind
 			want string
 		}{
-			{firn.StateQuery{Stream: "order-9"}, firn.ErrNotFound, `no stream "order-9"`},
+			{firn.StateQuery{Stream: "order-9"}, firn.ErrNotFound, `the stream "order-9" does not exist`},
 			{firn.StateQuery{Stream: "order-1", At: firn.MomentPoint(begun)}, firn.ErrBeforeStore, "before"},
 			{firn.StateQuery{Stream: "order-1", At: firn.MomentPoint(time.Now().Add(time.Hour))}, firn.ErrInvalid, "in the future"},
 			{firn.StateQuery{Stream: "order-1", Fold: "nothing"}, firn.ErrNotFound, "there are: first, huge, loop, other, zero, merge"},

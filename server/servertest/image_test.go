@@ -75,7 +75,7 @@ func beginsBehind(log string, index uint64) bool {
 	return err == nil && first > index
 }
 
-const imageWords = "an image of another replica was received"
+const imageWords = "received a full copy from another node"
 
 // TestAnImageIsReceived keeps a node away until the others have truncated their
 // logs. It then needs an image, which it puts to use while clients write.

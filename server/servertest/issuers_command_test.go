@@ -40,7 +40,7 @@ func TestIssuersOnTheCommandLine(t *testing.T) {
 		p.AwaitLog(0, reload.logged, func(log string) bool { return strings.Contains(log, reload.logged) })
 		firn(acme, "whoami").Want(t, 0, `"user":"customer:acme:ann","proof":"oidc"`, "read,append:order-acme/")
 	}
-	servertest.Firn(t, "", "serve", "--check", "--id", "n1", "--dir", p.Dir(0), "--listen", p.Address(0), "--peer", p.Peer(0), "--issuers", file).Want(t, 2, `line 3: "tennant" is no key`)
+	servertest.Firn(t, "", "serve", "--check", "--id", "n1", "--dir", p.Dir(0), "--listen", p.Address(0), "--peer", p.Peer(0), "--issuers", file).Want(t, 2, `line 3: unknown key "tennant"`)
 
 	// Commands that look at a user's schedules find those of its callers, with their tenants.
 	firn(acme, "schedule", "set", "pay", "--stream", "order-acme/1", "--type", "Due", "--due", "1h").Want(t, 0)

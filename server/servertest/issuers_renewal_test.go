@@ -252,7 +252,7 @@ func TestTokenSource(t *testing.T) {
 	put(t, s.admin, "a-2")
 	testenv.Await(t, "the source has failed", func() bool { return asked.Load() > 2 })
 	_, err := client.Dial(t.Context(), s.Addresses, client.Options{TokenSource: source})
-	wantRefusal(t, err, firn.ErrUnavailable, "the source of tokens has failed: the provider is down")
+	wantRefusal(t, err, firn.ErrUnavailable, "the token source failed: the provider is down")
 	down.Store(false)
 	following.event(t)
 

@@ -136,10 +136,10 @@ func TestTenantsOfAProvider(t *testing.T) {
 
 	wrong := s.provider.Token(time.Hour, issuerstest.Claims{"aud": "account"})
 	wantRefusal(t, knock(t, s.Addresses, client.Options{Token: wrong}), firn.ErrUnauthenticated, `audience is ["account"]`)
-	wantRefusal(t, knock(t, s.Addresses, client.Options{}), firn.ErrUnauthenticated, "asks who you are")
+	wantRefusal(t, knock(t, s.Addresses, client.Options{}), firn.ErrUnauthenticated, "requires authentication")
 	own := firn.NewToken()
 	changeUser(t, s.admin, "customer", firn.UserChange{Token: new(firn.TokenHash(own))})
-	wantRefusal(t, knock(t, s.Addresses, client.Options{Token: own}), firn.ErrUnauthenticated, "stands for tenants")
+	wantRefusal(t, knock(t, s.Addresses, client.Options{Token: own}), firn.ErrUnauthenticated, "has per-tenant rules")
 	dba := as(t, s.Addresses, s.provider.Token(time.Hour, issuerstest.Claims{"groups": []string{"dba"}}))
 	for name, db := range map[string]*client.Client{"customer": acme, "dba": dba} {
 		_, err := db.Define(t.Context(), firn.UserDefinition, name, (&firn.UserChange{Token: new(firn.TokenHash(name))}).Source(), firn.Any)

@@ -25,11 +25,11 @@ func wantOnlyHealth(t *testing.T, at server.Addresses) {
 	t.Helper()
 	for _, path := range []string{"/all?local=true", "/v1/follow?local=true", "/v1/sql/watch?local=true&sql=x", "/metrics", "/console/streams"} {
 		answer, text := ask(t, "GET", "http://"+at.HTTP+path, "", "")
-		if answer.StatusCode != http.StatusServiceUnavailable || !strings.Contains(text, "who may call") {
+		if answer.StatusCode != http.StatusServiceUnavailable || !strings.Contains(text, "cannot authenticate callers") {
 			t.Errorf("%s: %s %.300s", path, answer.Status, text)
 		}
 	}
-	if answer, text := ask(t, "POST", "http://"+at.KurrentDB+"/admin/node/resign", "", ""); !strings.Contains(text, "who may call") {
+	if answer, text := ask(t, "POST", "http://"+at.KurrentDB+"/admin/node/resign", "", ""); !strings.Contains(text, "cannot authenticate callers") {
 		t.Errorf("KurrentDB's port: %s %s", answer.Status, text)
 	}
 	if answer, text := ask(t, "GET", "http://"+at.HTTP+"/health/live", "", ""); answer.StatusCode != http.StatusOK {

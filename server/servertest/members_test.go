@@ -113,9 +113,9 @@ func TestMembersAreRefused(t *testing.T) {
 		words  string
 		args   []string
 	}{
-		{4, `node "n9" is no member`, []string{"remove", "n9"}},
-		{4, `node "n9" is no member`, []string{"promote", "n9"}},
-		{4, `node "n9" is no member`, []string{"transfer", "n9"}},
+		{4, `node "n9" is not a member`, []string{"remove", "n9"}},
+		{4, `node "n9" is not a member`, []string{"promote", "n9"}},
+		{4, `node "n9" is not a member`, []string{"transfer", "n9"}},
 		{2, "only voter", []string{"remove", "n1"}},
 		{2, "only voter", []string{"transfer"}},
 		{2, "", []string{"add", "n9", "nonsense"}},

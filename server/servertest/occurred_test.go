@@ -107,7 +107,7 @@ func TestStateOfOccurredEventsAfterRemovals(t *testing.T) {
 			t.Errorf("%s: %s, partial %t, %q, %v", c.stream, got.State, got.Partial, warnings, err)
 		}
 		_, err = db.State(ctx, occurredBy(c.stream, 2))
-		if !errors.Is(err, firn.ErrBeforeStore) || strings.Contains(err.Error(), "is not known") != (c.stream != "a-3") {
+		if !errors.Is(err, firn.ErrBeforeStore) || strings.Contains(err.Error(), "is unknown") != (c.stream != "a-3") {
 			t.Errorf("%s, when only removed events had occurred: %v", c.stream, err)
 		}
 	}

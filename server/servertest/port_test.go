@@ -115,7 +115,7 @@ func TestTooManyConnections(t *testing.T) {
 	if !errors.Is(err, firn.ErrBusy) {
 		t.Errorf("one connection too many is answered with: %v", err)
 	}
-	servertest.Firn(t, "", "stats", "--addr", p.Addresses).Want(t, 5, "8 connections, which is its limit")
+	servertest.Firn(t, "", "stats", "--addr", p.Addresses).Want(t, 5, "at its limit of 8 connections")
 	append1(t, clients[0], "order-1")
 	clients[1].Close()
 	r := servertest.Firn(t, "", "stats", "--addr", p.Addresses)

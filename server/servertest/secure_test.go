@@ -210,13 +210,13 @@ func TestPlainMeetsTLS(t *testing.T) {
 	withTLS := []string{"--tls-ca", authorities, "--tls-cert", cert, "--tls-key", key}
 
 	servertest.Firn(t, "", append([]string{"stats", "--addr", secure.Address(0)}, withTLS...)...).Want(t, 0, `"events":0`)
-	servertest.Firn(t, "", "stats", "--addr", secure.Address(0)).Want(t, 2, "this port speaks TLS, and the client does not", "--tls-ca")
-	servertest.Firn(t, "", append([]string{"stats", "--addr", plain.Address(0)}, withTLS...)...).Want(t, 2, "it does not speak TLS")
-	servertest.Firn(t, "", "stats", "--addr", secure.Address(0), "--tls-ca", authorities).Want(t, 8, "asks for a client's certificate", "--tls-cert")
-	servertest.Firn(t, "", "stats", "--addr", secure.Address(0), "--tls-ca", cert, "--tls-cert", cert, "--tls-key", key).Want(t, 8, "its certificate is not to be trusted", "unknown authority")
-	servertest.Firn(t, "", append([]string{"stats", "--addr", secure.Address(0), "--tls-server-name", "elsewhere"}, withTLS...)...).Want(t, 8, "not to be trusted", "elsewhere")
-	servertest.Firn(t, "", append([]string{"stats", "--addr", secure.HTTP(0)}, withTLS...)...).Want(t, 1, "is this the right port?")
-	servertest.Firn(t, "", "stats", "--addr", secure.HTTP(0)).Want(t, 5, "if it speaks TLS")
+	servertest.Firn(t, "", "stats", "--addr", secure.Address(0)).Want(t, 2, "this port requires TLS, but the client connected without it", "--tls-ca")
+	servertest.Firn(t, "", append([]string{"stats", "--addr", plain.Address(0)}, withTLS...)...).Want(t, 2, "it does not use TLS")
+	servertest.Firn(t, "", "stats", "--addr", secure.Address(0), "--tls-ca", authorities).Want(t, 8, "requires a client certificate", "--tls-cert")
+	servertest.Firn(t, "", "stats", "--addr", secure.Address(0), "--tls-ca", cert, "--tls-cert", cert, "--tls-key", key).Want(t, 8, "its certificate is not trusted", "unknown authority")
+	servertest.Firn(t, "", append([]string{"stats", "--addr", secure.Address(0), "--tls-server-name", "elsewhere"}, withTLS...)...).Want(t, 8, "not trusted", "elsewhere")
+	servertest.Firn(t, "", append([]string{"stats", "--addr", secure.HTTP(0)}, withTLS...)...).Want(t, 1, "check the port")
+	servertest.Firn(t, "", "stats", "--addr", secure.HTTP(0)).Want(t, 5, "if it uses TLS")
 	for address, tlsConfig := range map[string]*tls.Config{secure.Peer(0): config, plain.Peer(0): config} {
 		if _, err := client.Dial(t.Context(), address, client.Options{TLS: tlsConfig}); err == nil {
 			t.Errorf("a client is let in on the peer port %s", address)
@@ -286,8 +286,8 @@ func TestConfigOfTLS(t *testing.T) {
 		config server.Config
 		words  string
 	}{
-		"beyond loopback without TLS": {server.Config{ID: "n1", Listen: server.Addresses{Client: "0.0.0.0:0"}}, "give certificates with --tls"},
-		"both":                        {server.Config{ID: "n1", TLS: a.Dir, Insecure: true}, "both TLS and insecure"},
+		"beyond loopback without TLS": {server.Config{ID: "n1", Listen: server.Addresses{Client: "0.0.0.0:0"}}, "use --tls"},
+		"both":                        {server.Config{ID: "n1", TLS: a.Dir, Insecure: true}, "--tls cannot be combined with --insecure"},
 		"no certificate":              {server.Config{ID: "n7", TLS: a.Dir}, "node-n7.crt"},
 	} {
 		if c.config.Listen.Client == "" {

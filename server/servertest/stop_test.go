@@ -87,7 +87,7 @@ func TestASilentHTTPConnection(t *testing.T) {
 		t.Errorf("exit status %d", status)
 	}
 	t.Logf("handed on after %v, stopped after %v", handed.Round(time.Millisecond), time.Since(start).Round(time.Millisecond))
-	if strings.Contains(p.Log(leader), "not handed on") {
+	if strings.Contains(p.Log(leader), "not transferred") {
 		t.Error(p.Log(leader))
 	}
 }

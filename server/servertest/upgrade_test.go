@@ -209,7 +209,7 @@ func TestRollingUpgrade(t *testing.T) {
 			}
 		}
 
-		words := fmt.Sprintf("this release knows %d", now)
+		words := fmt.Sprintf("this release supports %d", now)
 		old, err := u.start("n4", "n1:7400", now) // a new node
 		if err != nil {
 			t.Fatal(err)

@@ -201,7 +201,7 @@ func TestUsersAreKnownAfterAKill(t *testing.T) {
 	open := p.Dial()
 	put(t, open, "order-1")
 	defineUser(t, open, "boss", firn.RoleAdmin)
-	const words = "access: nobody is let in"
+	const words = "access: only authenticated users have access"
 	p.AwaitLog(0, words, func(log string) bool { return strings.Contains(log, words) })
 	p.KillAll()
 	p.Run(0)

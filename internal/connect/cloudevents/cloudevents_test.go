@@ -105,14 +105,14 @@ func TestRefusedLines(t *testing.T) {
 	for line, want := range map[string]string{
 		`{"specversion":`:                             "not JSON: it ends too early, after 15 bytes",
 		`[]`:                                          "not a JSON object ({…})",
-		change(`"1.0"`, `"0.3"`):                      `specversion is "0.3"; CloudEvents 1.0 is what can be read`,
+		change(`"1.0"`, `"0.3"`):                      `specversion "0.3" is not supported; use CloudEvents 1.0`,
 		change(`"subject":"permit-891",`, ``):         "the attribute subject is missing or empty (it names the stream)",
-		change(`"permit-891"`, `"$permit"`):           `the subject "$permit" begins with '$'; such streams are the system's`,
+		change(`"permit-891"`, `"$permit"`):           `the subject "$permit" begins with '$', which is reserved for system streams`,
 		change(`"permit-891"`, `"a\u0000b"`):          `the stream's name "a\x00b" has a control character at byte 1`,
 		change(`"permit-891"`, `7`):                   "subject is 7; it must be a string",
 		change(`2010-10-02T07:20:39.266Z`, `noon`):    `time is "noon"; it must be a timestamp like 2026-03-01T14:32:07Z`,
 		change(`"data":`, `"data_base64":"!","x":`):   "data_base64 is not base64: illegal base64 data at input byte 0",
-		change(`"data":`, `"data_base64":"","data":`): "both data and data_base64 are given; only one can be the data",
+		change(`"data":`, `"data_base64":"","data":`): "both data and data_base64 are set; use only one",
 		change(`"data":`, `"firnschema":-1,"data":`):  "firnschema is -1; it must be a number from 0 to 4294967295",
 	} {
 		_, _, err := cloudevents.Parse([]byte(line))

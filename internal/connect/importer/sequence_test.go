@@ -38,8 +38,8 @@ func TestAStreamsOwnOrderWins(t *testing.T) {
 		{rows: "a0 a2 b0 a1 a3", want: "a0 b0 a1 a2 a3", note: "1 line came before an earlier one"},
 		{rows: "a0 a3 b0 a1", want: "a0 b0 a1", note: "-:3: column 2 (version): version 3 of stream \"a-1\" comes after version 1, so 2 is missing"},
 		{rows: "a5 b3 a9 a7 b4 a12", want: "a5 b3 a7 a9 b4 a12", allowGaps: true},
-		{rows: "a0 a1 a0", want: "a0 a1", note: "give --ignore-versions"},
-		{rows: "a1 a0 a1 a1", want: "a0 a1", note: "two streams may have got the same name"},
+		{rows: "a0 a1 a0", want: "a0 a1", note: "use --ignore-versions"},
+		{rows: "a1 a0 a1 a1", want: "a0 a1", note: "two streams may have been mapped to the same name"},
 	} {
 		db := importtest.NewStore()
 		_, notes := run(t, db, table(test.rows), func(o *importer.Options) { o.AllowGaps = test.allowGaps })
@@ -99,14 +99,14 @@ func TestALaterExportHasRenamedAStream(t *testing.T) {
 	const rails = "event_id,event_type,data,metadata,created_at,stream,position\n%032d,Paid,{},,2020-01-01 09:00,%s,\n"
 	db := importtest.NewStore()
 	run(t, db, fmt.Sprintf(rails, 1, "all"), plain)
-	if r, notes := run(t, db, fmt.Sprintf(rails, 1, "Order-1"), plain); r.AlreadyStored != 1 || !strings.Contains(notes, "in an earlier import") {
+	if r, notes := run(t, db, fmt.Sprintf(rails, 1, "Order-1"), plain); r.AlreadyStored != 1 || !strings.Contains(notes, "from an earlier import") {
 		t.Errorf("%+v\n%s", r, notes)
 	}
 
 	const marten = "seq_id,id,stream_id,version,type,data,is_archived\n1,%032d,a-1,1,Old,{},%s\n"
 	run(t, db, fmt.Sprintf(marten, 2, "f"), plain)
 	reused := fmt.Sprintf(marten+"2,%032d,a-1,1,New,{},f\n", 2, "t", 3)
-	if _, notes := run(t, db, reused, plain); typesOf(t, db) != "Paid Old" || !strings.Contains(notes, "has used its name again") {
+	if _, notes := run(t, db, reused, plain); typesOf(t, db) != "Paid Old" || !strings.Contains(notes, "reused its name") {
 		t.Errorf("%s\n%s", typesOf(t, db), notes)
 	}
 }

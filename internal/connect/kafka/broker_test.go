@@ -122,7 +122,7 @@ func TestRealBroker(t *testing.T) {
 	}
 
 	fill(t, db, streams, events-1)
-	servertest.Firn(t, "", append(args, "--kafka-user", "nobody")...).Want(t, 8, "Kafka refuses the user")
+	servertest.Firn(t, "", append(args, "--kafka-user", "nobody")...).Want(t, 8, "Kafka refused the user")
 	servertest.Firn(t, "", append(args, "--kafka-sasl", "PLAIN")...).Want(t, 8, "does not offer SASL with PLAIN")
 	servertest.Firn(t, "", append(args, "--topic", "other")...).Want(t, 4, "Kafka has no topic other")
 	servertest.Firn(t, "", "consume", "g", "--addr", node.Address(0), "--kafka", b.sasl, "--topic", "events").Want(t, 8, "--kafka-sasl")

@@ -96,7 +96,7 @@ func TestRefusesOtherEvents(t *testing.T) {
 	if err := w.bucket.Delete(t.Context(), stateName); err != nil {
 		t.Fatal(err)
 	}
-	refused(w.export(selected), "export into an empty place")
+	refused(w.export(selected), "export to an empty location")
 }
 
 // stepped calls step before each write and listing. A write fails if step returns false.

@@ -97,7 +97,7 @@ func TestChangeOfNode(t *testing.T) {
 		w.nodes.Run(i)
 		w.nodes.AwaitServing(i)
 	}
-	w.awaitNote(sink, "of another node")
+	w.awaitNote(sink, "from another node")
 }
 
 func TestNewVersions(t *testing.T) {
@@ -130,7 +130,7 @@ func TestTwoCopies(t *testing.T) {
 	w.start()
 	testenv.Await(w.t, "the second sink", func() bool { return w.sql("SELECT run FROM firn_sinks") == "2" })
 	w.fill(5, "b")
-	w.awaitNote(first, "another sink has taken over")
+	w.awaitNote(first, "another sink took over")
 	if _ = first.Wait(); first.ProcessState.ExitCode() != 3 {
 		t.Errorf("the first sink: %v", first.ProcessState)
 	}
@@ -166,12 +166,12 @@ func TestRefusals(t *testing.T) {
 	w.sql("CREATE TABLE customers AS SELECT 1 AS id")
 	w.catchUp("--table", "customers").Want(t, 3, "not a sink's table")
 	w.want("TABLE customers", "1")
-	w.catchUp("--table", "a.b.c").Want(t, 2, "cannot name a table")
+	w.catchUp("--table", "a.b.c").Want(t, 2, "is not a valid table name")
 	w.firn("sink", "postgres", "none", "--to", w.to, "--table", "notes").Want(t, 4, `no view "none"`)
 
 	w.catchUp().Want(t, 0)
 	w.define(strings.Replace(notes, "notes", "others", 1))
-	w.firn("sink", "postgres", "others", "--to", w.to, "--table", "notes").Want(t, 3, "the table of the view notes")
+	w.firn("sink", "postgres", "others", "--to", w.to, "--table", "notes").Want(t, 3, "already belongs to the view notes")
 
 	w.sql("ALTER TABLE notes ADD CONSTRAINT small CHECK (n < 10)")
 	w.set("note-1", `{"n": 10}`)
@@ -251,9 +251,9 @@ func TestStalledStatement(t *testing.T) {
 	w.catchUp().Want(t, 0)
 	w.fill(1, "b")
 	w.sql("BEGIN; LOCK notes")
-	w.catchUp("--timeout", "4s").Want(t, 5, "waiting for PostgreSQL", "no answer")
+	w.catchUp("--timeout", "4s").Want(t, 5, "waiting for PostgreSQL", "no response")
 	sink := w.start()
-	w.awaitNote(sink, "no answer")
+	w.awaitNote(sink, "no response")
 	w.sql("ROLLBACK")
 	w.awaitEqual()
 }

@@ -124,11 +124,11 @@ func TestPostAnswers(t *testing.T) {
 		{404, "", "", "HTTP 404 Not Found", "retry"},
 		{408, "", "", "HTTP 408 Request Timeout", "retry"},
 		{410, "", "", "HTTP 410 Gone", "retry"},
-		{429, "120", "", "HTTP 429 Too Many Requests", "away for 2m0s"},
-		{503, "Sun, 01 Mar 2026 12:00:05 GMT", "", "HTTP 503 Service Unavailable", "away for 5s"},
-		{503, "Sun, 01 Mar 2026 11:00:00 GMT", "", "HTTP 503 Service Unavailable", "away for 0s"},
-		{503, "soon", "", "HTTP 503 Service Unavailable", "away for 0s"},
-		{502, "", "", "HTTP 502 Bad Gateway", "away for 0s"},
+		{429, "120", "", "HTTP 429 Too Many Requests", "unavailable for 2m0s"},
+		{503, "Sun, 01 Mar 2026 12:00:05 GMT", "", "HTTP 503 Service Unavailable", "unavailable for 5s"},
+		{503, "Sun, 01 Mar 2026 11:00:00 GMT", "", "HTTP 503 Service Unavailable", "unavailable for 0s"},
+		{503, "soon", "", "HTTP 503 Service Unavailable", "unavailable for 0s"},
+		{502, "", "", "HTTP 502 Bad Gateway", "unavailable for 0s"},
 		{431, "", "", "HTTP 431 Request Header Fields Too Large", "retry"},
 		{500, "4000000000", strings.Repeat("x", 1<<20), "HTTP 500 Internal Server Error: xxx", "retry in 24h0m0s"},
 	} {
@@ -194,7 +194,7 @@ func TestOneAttemptIsOneRequest(t *testing.T) {
 		requests.Add(1)
 		panic(http.ErrAbortHandler)
 	}
-	if err := p.Handle(t.Context(), delivery()); err == nil || err.Error() != "the connection broke before an answer came: EOF" || asOutcome(err) != "retry" || requests.Load() != 1 {
+	if err := p.Handle(t.Context(), delivery()); err == nil || err.Error() != "the connection was lost before a response arrived: EOF" || asOutcome(err) != "retry" || requests.Load() != 1 {
 		t.Errorf("%v, %s, after %d requests", err, asOutcome(err), requests.Load())
 	}
 }
@@ -227,14 +227,14 @@ func TestPostUnanswered(t *testing.T) {
 	h.answer = func(http.ResponseWriter) { <-release }
 	p := h.post()
 	p.Timeout = 20 * time.Millisecond
-	if err := p.Handle(t.Context(), delivery()); err == nil || !strings.Contains(err.Error(), "no answer in time (20ms") {
+	if err := p.Handle(t.Context(), delivery()); err == nil || !strings.Contains(err.Error(), "timed out waiting for a response (after 20ms") {
 		t.Errorf("a slow receiver: %v", err)
 	}
 	close(release)
 	h.Close()
 	p.Timeout = 10 * time.Second
 	p.URL = strings.Replace(p.URL, "http://", "http://user:secret@", 1)
-	if err := p.Handle(t.Context(), delivery()); err == nil || asOutcome(err) != "away for 0s" || strings.Contains(err.Error(), "secret") {
+	if err := p.Handle(t.Context(), delivery()); err == nil || asOutcome(err) != "unavailable for 0s" || strings.Contains(err.Error(), "secret") {
 		t.Errorf("nobody there: %v, %s", err, asOutcome(err))
 	}
 }
@@ -292,7 +292,7 @@ func TestBadSecretsAndURLs(t *testing.T) {
 func asOutcome(err error) string {
 	var a *away
 	if errors.As(err, &a) {
-		return "away for " + a.pause.String()
+		return "unavailable for " + a.pause.String()
 	}
 	var l *later
 	if errors.As(err, &l) {

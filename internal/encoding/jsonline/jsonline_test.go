@@ -42,7 +42,7 @@ func TestMembers(t *testing.T) {
 	for text, want := range map[string]string{
 		`[1]`:              "not a JSON object ({…})",
 		`{"a":1`:           "not JSON: it ends too early, after 6 bytes",
-		`{"a":1,"a":2}`:    `the name "a" stands twice in one object`,
+		`{"a":1,"a":2}`:    `the field "a" occurs twice in one object`,
 		`{} x`:             "not JSON at byte 4: invalid character 'x' after top-level value",
 		"{\"a\":\"\xff\"}": "not UTF-8 at byte 6",
 		`{"a":tru}`:        "not JSON at byte 9: invalid character '}' in literal true (expecting 'e')",
@@ -87,7 +87,7 @@ func FuzzMembers(f *testing.F) {
 		var want map[string]json.RawMessage
 		wrong := !jsonline.Valid(b) || json.Unmarshal(b, &want) != nil || want == nil
 		if err != nil {
-			if !wrong && !strings.Contains(err.Error(), "stands twice") {
+			if !wrong && !strings.Contains(err.Error(), "occurs twice") {
 				t.Errorf("%q was refused: %v", b, err)
 			}
 			return

@@ -100,9 +100,9 @@ func TestRepeatedNames(t *testing.T) {
 
 func TestPointers(t *testing.T) {
 	for text, want := range map[string]string{
-		"a":                      `"a" is no JSON Pointer: it must begin with '/', as in /customer/name`,
-		"/~":                     `"/~" is no JSON Pointer: '~' is written ~0, and '/' within a name ~1`,
-		"/~2":                    `"/~2" is no JSON Pointer: '~' is written ~0, and '/' within a name ~1`,
+		"a":                      `"a" is not a valid JSON Pointer: it must begin with '/', as in /customer/name`,
+		"/~":                     `"/~" is not a valid JSON Pointer: write '~' as ~0, and '/' within a name as ~1`,
+		"/~2":                    `"/~2" is not a valid JSON Pointer: write '~' as ~0, and '/' within a name as ~1`,
 		strings.Repeat("/a", 33): fmt.Sprintf("the JSON Pointer %.64q has 33 steps; at most 32 are allowed", strings.Repeat("/a", 33)),
 	} {
 		if _, err := rawjson.ParsePointer(text); err == nil || err.Error() != want {
@@ -163,11 +163,11 @@ func TestChanges(t *testing.T) {
 		{`{"a":1}`, put("", `null`), `null`},
 		{`{"a":[1,2]}`, put("/a/1", `9`), `{"a":[1,9]}`},
 		{`{"a":[1,2]}`, put("/a/-", `9`), `{"a":[1,2,9]}`},
-		{`{"a":[1,2]}`, put("/a/2", `9`), `/a is an array of 2 items and has no place "2"`},
-		{`{"a":[1,2]}`, put("/a/x/y", `9`), `/a is an array of 2 items and has no place "x"`},
-		{`{"a":"text"}`, put("/a/b", `9`), `/a is a string, which can hold no "b"`},
-		{`{"a":null}`, put("/a/b/c", `9`), `/a is null, which can hold no "b"`},
-		{`7`, put("/a", `9`), `the whole is a number, which can hold no "a"`},
+		{`{"a":[1,2]}`, put("/a/2", `9`), `/a is an array of 2 items and has no index "2"`},
+		{`{"a":[1,2]}`, put("/a/x/y", `9`), `/a is an array of 2 items and has no index "x"`},
+		{`{"a":"text"}`, put("/a/b", `9`), `/a is a string, which cannot have a field "b"`},
+		{`{"a":null}`, put("/a/b/c", `9`), `/a is null, which cannot have a field "b"`},
+		{`7`, put("/a", `9`), `the root value is a number, which cannot have a field "a"`},
 		{`{"a":1,"b":2,"c":3}`, remove("/b", "2"), `{"a":1,"c":3}`},
 		{`{"a":1}`, remove("/a", "1"), `{}`},
 		{`{"a":[1,2,3]}`, remove("/a/0", "1"), `{"a":[2,3]}`},

@@ -35,13 +35,13 @@ func TestParseDue(t *testing.T) {
 
 func TestBadDue(t *testing.T) {
 	for want, texts := range map[string][]string{
-		"no due time":       {"", "14", "P", "P1M", "3M", "1 month", "1y", "99999w", "1 2h", "01.03.2027"},
-		"not in the":        {"2027-02-29", "2027-03-01T25:00Z"},
-		"no time zone":      {"2027-03-01 09:00", "2027-03-01T09:00:00"},
-		"unknown time zone": {"2027-03-01 09:00 Local", "2027-03-01 09:00 Zurich", "2027-03-01T09:00+01:00[Zurich]", "2027-03-01T09:00Z[]"},
-		"disagrees":         {"2027-07-01T09:00:00+01:00[Europe/Zurich]", "2027-03-01T09:00Z[Europe/Zurich]", "2027-03-28T02:30+01:00[Europe/Zurich]"},
-		"does not exist":    {"2027-03-28 02:30 Europe/Zurich"},
-		"comes twice":       {"2027-10-31 02:30 Europe/Zurich"},
+		"not a valid due time":     {"", "14", "P", "P1M", "3M", "1 month", "1y", "99999w", "1 2h", "01.03.2027"},
+		"not a valid date or time": {"2027-02-29", "2027-03-01T25:00Z"},
+		"no time zone":             {"2027-03-01 09:00", "2027-03-01T09:00:00"},
+		"unknown time zone":        {"2027-03-01 09:00 Local", "2027-03-01 09:00 Zurich", "2027-03-01T09:00+01:00[Zurich]", "2027-03-01T09:00Z[]"},
+		"disagrees":                {"2027-07-01T09:00:00+01:00[Europe/Zurich]", "2027-03-01T09:00Z[Europe/Zurich]", "2027-03-28T02:30+01:00[Europe/Zurich]"},
+		"does not exist":           {"2027-03-28 02:30 Europe/Zurich"},
+		"occurs twice":             {"2027-10-31 02:30 Europe/Zurich"},
 	} {
 		for _, text := range texts {
 			if err := times.ParseDue("due", text, new(firn.ScheduleOp)); !errors.Is(err, firn.ErrInvalid) || !strings.Contains(err.Error(), want) {

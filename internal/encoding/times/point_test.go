@@ -41,12 +41,12 @@ func TestMoments(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"2026-03-01 09:00:00":    "no time zone",
-		"2026-03-01T09:00:60Z":   "not in the calendar",
-		"2026-02-30":             "not in the calendar",
+		"2026-03-01T09:00:60Z":   "not a valid date or time",
+		"2026-02-30":             "not a valid date or time",
 		"2026-03-01 09:00[]":     "unknown time zone",
 		"2026-03-01T09:00 01:00": "unknown time zone", // a + that a URL has lost
 		"2026-03-02 09:00:00+01": "in the future",
-		"01.03.2026":             "no point in time",
+		"01.03.2026":             "not a valid point in time",
 	} {
 		if _, err := times.ParsePoint("--at", text, false, now); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)

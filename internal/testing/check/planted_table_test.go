@@ -86,7 +86,7 @@ var says = map[string]string{
 	"verify":   "invariant ",                   // an invariant of the store is broken
 	"damage":   "another replica or a backup",  // the store finds itself damaged
 	"log":      "the log holds",                // the Raft log holds what it should not
-	"unopened": "raft is damaged",              // the Raft log misses what it had synced
+	"unopened": "raft is corrupt",              // the Raft log misses what it had synced
 	"read":     "acknowledged before it began", // a linearizable read is stale
 	"backup":   "a backup from node",           // a backup lacks what was acknowledged
 	"start":    "the node does not start",      // what a node has left does not fit together

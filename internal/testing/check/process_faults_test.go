@@ -251,7 +251,7 @@ func (f *processFaults) fill(kind int) (struck bool) {
 	wait(f.t.Context(), time.Duration(f.rand.IntN(1500))*time.Millisecond)
 	f.disk.Free()
 	wait(f.t.Context(), 100*time.Millisecond) // one that has met the full disk may be about to end
-	if text := f.p.Log(f.small)[before:]; strings.Contains(text, "cannot go on") {
+	if text := f.p.Log(f.small)[before:]; strings.Contains(text, "cannot continue") {
 		<-f.p.Exited(f.small)
 	}
 	select {

@@ -40,7 +40,7 @@ func issue(t *testing.T, dir string, a *certificate.Authority, s certificate.Sub
 // TestWrongFiles: a node does not start with files that others would not take.
 func TestWrongFiles(t *testing.T) {
 	for words, spoil := range map[string]func(t *testing.T, dir string, a *certificate.Authority){
-		"it has expired": func(t *testing.T, dir string, a *certificate.Authority) {
+		"it expired": func(t *testing.T, dir string, a *certificate.Authority) {
 			issue(t, dir, a, n1, time.Now().AddDate(0, 0, -3), 2)
 		},
 		"not yet valid": func(t *testing.T, dir string, a *certificate.Authority) {
@@ -74,7 +74,7 @@ func TestWrongFiles(t *testing.T) {
 		"node-n1.key: no such file": func(t *testing.T, dir string, _ *certificate.Authority) {
 			os.Remove(filepath.Join(dir, "node-n1.key"))
 		},
-		"holds no certificate": func(t *testing.T, dir string, _ *certificate.Authority) {
+		"contains no PEM certificate": func(t *testing.T, dir string, _ *certificate.Authority) {
 			os.WriteFile(filepath.Join(dir, "ca.crt"), nil, 0o600)
 		},
 	} {
@@ -180,7 +180,7 @@ func TestExpiryIsSaid(t *testing.T) {
 	for hours := 0; hours < 24*42; hours++ {
 		c.warn(time.Now().Add(time.Duration(hours) * time.Hour))
 	}
-	if will, has := strings.Count(log.String(), "will expire"), strings.Count(log.String(), "has expired"); will < 29 || will > 31 || has < 1 || has > 3 {
+	if will, has := strings.Count(log.String(), "expires soon"), strings.Count(log.String(), "has expired"); will < 29 || will > 31 || has < 1 || has > 3 {
 		t.Errorf("it is said %d times that it will expire, and %d times that it has\n%s", will, has, &log)
 	}
 }

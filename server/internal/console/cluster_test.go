@@ -56,6 +56,6 @@ func TestFollower(t *testing.T) {
 			break
 		}
 	}
-	u.get("").is(http.StatusOK).has("There is no leader", "does not answer", "bill-0", "Append latency", "are missing from the charts", "can be a second old")
+	u.get("").is(http.StatusOK).has("There is no leader", "is not responding", "bill-0", "Append latency", "are missing from the charts", "can be a second old")
 	u.get("stream?name=bill-0").is(http.StatusOK).has("may be out of date", "could not be checked", "State after Noted")
 }

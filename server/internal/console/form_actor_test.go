@@ -43,7 +43,7 @@ func testEndedFormOfOtherActor(c company) {
 	c.signIn()
 	form := c.open("append?stream=handover-1")
 	c.endToken()
-	kept := form.submit("type", "HandedOver").has("your sign-in has ended", "appends an event to handover-1").lacks("clock")
+	kept := form.submit("type", "HandedOver").has("your session has ended", "appends an event to handover-1").lacks("clock")
 	kept = kept.submit().has("Send the form again") // too early
 
 	c.login.Set(issuerstest.Outcome{Access: issuerstest.Claims{"sub": "cid"}})

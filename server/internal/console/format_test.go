@@ -52,7 +52,7 @@ func TestClusterConcerns(t *testing.T) {
 		{ID: "n1", Up: true, DiskFree: 1 << 40}, {ID: "n2"}, {ID: "n3", Up: true, Lag: 5000, DiskFree: 1 << 20, Damage: "log"},
 	}, Tasks: []jsonapi.Task{{Node: "n1", Name: "audit", LastError: "over"}, {Node: "n3", Name: "scrub", Failures: 1, LastError: "full"}, {Name: "certificates", Failures: 1}}})
 	want := []string{
-		"no leader", "n2 does not answer", "n3 has damaged", "Node n3: the last reload", "certificates", "n3 is 5,000", "only 1.0 MiB",
+		"no leader", "n2 is not responding", "n3 has corrupt", "Node n3: the last reload", "certificates", "n3 is 5,000", "only 1.0 MiB",
 		"n1 reports: clock", "Nodes n1, n3: risky", "n1 reports: node n3 refuses", "scrub is failing on node n3: full",
 	}
 	if len(got) != len(want) {

@@ -135,8 +135,8 @@ func testCancelledAttempts(c company) {
 	for address, form := range map[string]url.Values{"sign-out": nil, "sign-in": {"token": {c.admin.token}}} {
 		first, second := c.begin(orderPage), c.begin("streams")
 		c.post(address, form)
-		c.settle(first).has("already over")
-		c.settle(second).has("already over")
+		c.settle(first).has("already complete")
+		c.settle(second).has("already complete")
 	}
 }
 
@@ -199,14 +199,14 @@ func testRefusals(c company) {
 
 func testCallback(c company) {
 	callback := c.begin(orderPage).Header.Get("Location")
-	c.refusedWith(c.visit(strings.Replace(callback, "state=", "state=x", 1)), "not begun in this browser")
-	c.refusedWith(newBrowser(c.admin).visit(callback), "not begun in this browser")
-	c.refusedWith(c.get("callback?error=Call+this+number"), "not begun in this browser").lacks("number")
+	c.refusedWith(c.visit(strings.Replace(callback, "state=", "state=x", 1)), "started in another browser")
+	c.refusedWith(newBrowser(c.admin).visit(callback), "started in another browser")
+	c.refusedWith(c.get("callback?error=Call+this+number"), "started in another browser").lacks("number")
 
 	attempt := c.jar.Cookies(c.baseURL())[0]
 	c.settle(c.visit(callback)).isAt(c.base + orderPage)
 	c.post("sign-out", nil)
-	c.refusedWith(c.visit(callback), "already over")
+	c.refusedWith(c.visit(callback), "already complete")
 	c.setCookie(attempt.Name, attempt.Value)
 	c.refusedWith(c.visit(callback), "invalid_grant")
 }

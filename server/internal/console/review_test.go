@@ -84,6 +84,6 @@ func TestWeakeningNeedsItsPlan(t *testing.T) {
 	u.define(firn.FoldDefinition, "wallet", plain+"permanent: true\n")
 
 	asked := u.get(definition).follow("Edit").submit("source", plain, "do", "save").has("no longer makes the category wallet permanent", "Save anyway")
-	asked.submit("weaken", "", "do", "confirm").is(http.StatusBadRequest).has("would protect less")
+	asked.submit("weaken", "", "do", "confirm").is(http.StatusBadRequest).has("would weaken")
 	asked.submit("do", "confirm").has("Version 2")
 }

@@ -22,7 +22,7 @@ func TestChangeSchedules(t *testing.T) {
 	leaver := servertest.Dial(t, cluster.Addresses, client.Options{Token: u.addUser("leaver", firn.UserChange{Role: firn.RoleWrite}).token})
 	u.must(leaver.Append(u.Context(), firn.ScheduleIn("wake", time.Hour, firn.To("clock-1", firn.Any, firn.Draft{Type: "Rang"}))))
 	first := u.get("schedules").follow("wake").lacks("Retry")
-	first.submit("do", "move", "due", "soon").is(http.StatusBadRequest).has("no due time")
+	first.submit("do", "move", "due", "soon").is(http.StatusBadRequest).has("not a valid due time")
 	first.submit("do", "take").is(http.StatusBadRequest)
 	moved := first.submit("do", "move", "due", "2099-03-01 09:00:00 UTC").is(http.StatusOK).has("Due2099-03-01 09:00:00")
 	first.submit("do", "cancel").is(http.StatusConflict).has("has changed", "pending")

@@ -71,7 +71,7 @@ func testSQL(u user) {
 	past := u.get(sqlPage("SELECT _key, sum FROM loans", "&at=", firn.PositionPoint(first).String())).has("1 row", "loan-1 100.10")
 	past.follow("loan-1").has("As of revision 0")
 	past.follow("Back to now").has("loan-1 200.20")
-	u.get(sqlPage("SELECT 1", "&at=soon")).has("no point in time")
+	u.get(sqlPage("SELECT 1", "&at=soon")).has("not a valid point in time")
 
 	u.get(sqlPage("WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 1200) SELECT 'row' || i FROM n")).
 		has("1,200 rows", "The first 500", "row500").lacks("row501")

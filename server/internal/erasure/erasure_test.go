@@ -118,8 +118,8 @@ func TestRefusalsChangeNothing(t *testing.T) {
 	}
 	refused(ada, firn.ErrInvalid, "no upcaster declares")
 	s.define(rules)
-	refused(firn.EraseRequest{Subject: "customer:9"}, firn.ErrNotFound, "is the subject right")
-	refused(firn.EraseRequest{Stream: "order-99"}, firn.ErrNotFound, "is the name right")
+	refused(firn.EraseRequest{Subject: "customer:9"}, firn.ErrNotFound, "check the subject")
+	refused(firn.EraseRequest{Stream: "order-99"}, firn.ErrNotFound, "check the name")
 	if _, err := s.Append(t.Context(), firn.To("call-1", firn.Any, firn.Draft{Type: "Called", Tags: []string{"customer:9"}})); err != nil {
 		t.Fatal(err)
 	}

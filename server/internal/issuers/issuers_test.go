@@ -109,7 +109,7 @@ func TestReload(t *testing.T) {
 		{p.Entry("[{user: u, when: {/groups: dba}}]"), false, firn.ErrUnauthenticated, "no entry of users"},
 		{strings.Replace(p.Entry(anybody), "audience: firn", "audience: new", 1), false, firn.ErrUnauthenticated, "audience"},
 		{p.Entry(anybody) + "  bound-tokens: refuse", false, 0, "u::ann"},
-		{p.Entry(anybody) + "  audience-claim: /client_id", false, firn.ErrUnauthenticated, "/client_id, which has its audience, is missing"},
+		{p.Entry(anybody) + "  audience-claim: /client_id", false, firn.ErrUnauthenticated, "audience claim /client_id is missing"},
 		{p.Entry(anybody) + "  required-claims: /groups", false, firn.ErrUnauthenticated, "requires"},
 		{"[]", false, firn.ErrUnauthenticated, "issuer"},
 	} {

@@ -87,21 +87,21 @@ func TestLoginRefusals(t *testing.T) {
 	idToken := func(text string) map[string]any { return map[string]any{"id_token": text} }
 	id := claims{"iss": f.provider.URL, "aud": issuerstest.Client, "exp": time.Now().Add(time.Hour).Unix()}
 	for cause, outcome := range map[string]issuerstest.Outcome{
-		"belongs to another sign-in": {Callback: url.Values{"state": {"other"}}},
-		"comes from the issuer":      {Callback: url.Values{"iss": {"https://other.invalid"}}},
-		`"access_denied"`:            {Callback: url.Values{"error": {"access_denied"}}},
-		"has no code":                {Callback: url.Values{"code": nil}},
-		"invalid_grant":              {Callback: url.Values{"code": {"code-other"}}},
-		"nonce differs":              {ID: claims{"nonce": nil}},
-		"expected audience":          {ID: claims{"aud": "other"}},
-		"different provider":         {ID: claims{"iss": "https://other.invalid"}},
-		"expired":                    {ID: claims{"exp": time.Now().Add(-time.Minute).Unix()}},
-		"no ID token":                {Tokens: idToken("")},
-		"malformed":                  {Tokens: idToken("hush.hush.hush")},
-		`algorithm is "HS256"`:       {Tokens: idToken(issuerstest.Sign(jose.HS256, make([]byte, 32), id))},
-		"signature is wrong":         {Tokens: idToken(issuerstest.Start(t).Token(time.Hour, id))},
-		"opaque":                     {Tokens: map[string]any{"access_token": "hush"}},
-		"missing access_token":       {Tokens: map[string]any{"access_token": ""}},
+		"belongs to another sign-in":    {Callback: url.Values{"state": {"other"}}},
+		"response came from the issuer": {Callback: url.Values{"iss": {"https://other.invalid"}}},
+		`"access_denied"`:               {Callback: url.Values{"error": {"access_denied"}}},
+		"has no code":                   {Callback: url.Values{"code": nil}},
+		"invalid_grant":                 {Callback: url.Values{"code": {"code-other"}}},
+		"nonce differs":                 {ID: claims{"nonce": nil}},
+		"expected audience":             {ID: claims{"aud": "other"}},
+		"different provider":            {ID: claims{"iss": "https://other.invalid"}},
+		"expired":                       {ID: claims{"exp": time.Now().Add(-time.Minute).Unix()}},
+		"no ID token":                   {Tokens: idToken("")},
+		"malformed":                     {Tokens: idToken("hush.hush.hush")},
+		`algorithm is "HS256"`:          {Tokens: idToken(issuerstest.Sign(jose.HS256, make([]byte, 32), id))},
+		"signature is invalid":          {Tokens: idToken(issuerstest.Start(t).Token(time.Hour, id))},
+		"opaque":                        {Tokens: map[string]any{"access_token": "hush"}},
+		"missing access_token":          {Tokens: map[string]any{"access_token": ""}},
 	} {
 		f.login.Set(outcome)
 		a, callback := f.begin()
@@ -162,9 +162,9 @@ func TestLoginSettings(t *testing.T) {
 	}
 
 	for key, fault := range map[string]string{
-		"secret: hush": `"secret" is no key`, "secret-file: hush": "cannot be read", "secret-file: issuers.yaml": "one line", "scopes: a b": "is no scope",
-		"parameters: {state: a}": "Firn decides", "parameters: {prompt: none}": "Firn decides", "parameters: {client_secret: hush}": "Firn decides",
-		"parameters: [a]": "parameters", "parameters: {audience: [a, b]}": "audience", `parameters: {"a b": c}`: "is no name",
+		"secret: hush": `unknown key "secret"`, "secret-file: hush": "cannot be read", "secret-file: issuers.yaml": "one line", "scopes: a b": "is not a valid scope",
+		"parameters: {state: a}": "Firn sets", "parameters: {prompt: none}": "Firn sets", "parameters: {client_secret: hush}": "Firn sets",
+		"parameters: [a]": "parameters", "parameters: {audience: [a, b]}": "audience", `parameters: {"a b": c}`: "is not a valid parameter name",
 	} {
 		_, err := issuers.Check(issuerstest.File(t, f.provider.Entry("[{user: staff}]")+f.login.Entry(key)))
 		if err == nil || !strings.Contains(err.Error(), fault) || strings.Contains(err.Error(), "hush") {

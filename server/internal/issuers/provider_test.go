@@ -145,7 +145,7 @@ func TestWhatIsFetched(t *testing.T) {
 		{"good", "", "certificate"},
 		{"good/", trusted, "did not match"},
 		{"plain", trusted, "is not HTTPS"},
-		{"moved", trusted, "follows no redirect"},
+		{"moved", trusted, "does not follow redirects"},
 		{"endless", trusted, "too large"},
 		{"file", trusted, "jwks_uri"},
 	} {
@@ -187,6 +187,6 @@ func TestTokenFile(t *testing.T) {
 	if err := os.WriteFile(token, []byte("new\r\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	wantFetch(s, "give this URL as keys")
+	wantFetch(s, "set keys to this URL")
 	wantFetch(trust(t, file+"\n  keys: "+elsewhere.URL+"/private"), "<nil>")
 }

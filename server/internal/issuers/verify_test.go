@@ -41,7 +41,7 @@ func TestRefusals(t *testing.T) {
 		with(claims{"iss": "a@example.com"}):            `issuer is "…@example.com"`,
 		with(claims{"iss": nil}):                        `issuer is ""`,
 		stranger.Token(time.Hour, nil):                  "issuer is",
-		stranger.Token(time.Hour, claims{"iss": p.URL}): "signature is wrong",
+		stranger.Token(time.Hour, claims{"iss": p.URL}): "signature is invalid",
 		with(claims{"exp": now}):                        "expired at",
 		with(claims{"exp": 0}):                          "expired at 1970",
 		with(claims{"exp": -62135596800}):               "seconds since 1970", // Go's zero time
@@ -50,12 +50,12 @@ func TestRefusals(t *testing.T) {
 		with(claims{"exp": "tomorrow"}):                 "malformed",
 		with(claims{"nbf": now + 3000}):                 "not valid before",
 		with(claims{"iat": now + 3000}):                 "issued at",
-		with(claims{"sub": nil}):                        "/sub must name one subject, and is missing",
+		with(claims{"sub": nil}):                        "/sub must name one subject, but is missing",
 		with(claims{"sub": strings.Repeat("s", 300)}):   "at most 255",
 		with(claims{"x": strings.Repeat("x", 15<<10)}):  "at most 15360",
 
-		good[0] + "." + strings.Split(with(claims{"sub": "boss"}), ".")[1] + "." + good[2]: "signature is wrong",
-		good[0] + "." + good[1] + ".":                                      "signature is wrong",
+		good[0] + "." + strings.Split(with(claims{"sub": "boss"}), ".")[1] + "." + good[2]: "signature is invalid",
+		good[0] + "." + good[1] + ".":                                      "signature is invalid",
 		good[0] + "." + encoded(`{"iss":"a","iss":"b"}`) + "." + good[2]:   "malformed",
 		encoded(`{"alg":"none"}`) + "." + good[1] + ".":                    `algorithm is "none"`,
 		encoded(`{"alg":"RS256","kid":"key-1"}`) + "." + good[1] + ".AAAA": "with the algorithm RS256",
@@ -139,7 +139,7 @@ func TestKindsOfKeys(t *testing.T) {
 		{jose.JSONWebKey{Key: edwards, KeyID: "ed"}, "", jose.EdDSA, ""},
 		{jose.JSONWebKey{Key: strong, KeyID: "enc"}, `"use":"enc",`, jose.RS256, `its use is "enc"`},
 		{jose.JSONWebKey{Key: strong, KeyID: "wrap"}, `"key_ops":["wrapKey"],`, jose.RS256, "its key_ops lack"},
-		{jose.JSONWebKey{Key: strong, KeyID: "other"}, `"alg":"RS512",`, jose.RS256, "signature is wrong"},
+		{jose.JSONWebKey{Key: strong, KeyID: "other"}, `"alg":"RS512",`, jose.RS256, "signature is invalid"},
 		{jose.JSONWebKey{Key: weak, KeyID: "weak"}, "", jose.RS256, "it has 1024 bits"},
 	}
 	set := `{"keys":[7,{"kty":"future"},{"kty":"oct","k":"c2VjcmV0"}`

@@ -162,7 +162,7 @@ func TestForbidden(t *testing.T) {
 		{ann.RequireAll(firn.RightRead, "see all", ""), "the user ann may not see all: it has the read permission only on streams that begin with order-, cart-"},
 		{boss.Require(firn.RightRead, "read the stream", "$definitions"), `the user boss may not read the stream "$definitions": that system stream needs the admin role, or the backup permission and read on every stream`},
 		{boss.RequireAll(firn.RightDelete, "do all", ""), ""},
-		{boss.RequireAdmin("do all"), "the user boss may not do all: that needs the role admin"},
+		{boss.RequireAdmin("do all"), "the user boss may not do all: that needs the admin role"},
 	} {
 		got := ""
 		if test.err != nil {

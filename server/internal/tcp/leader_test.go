@@ -69,7 +69,7 @@ func clusterOn(t *testing.T, listen func(node string) net.Listener) *cluster {
 			if c.elects.Add(-1) == 0 {
 				c.leader.Store(1)
 			}
-			e := firn.Errorf(firn.ErrNotLeader, "%s does not lead", b.Is.Node)
+			e := firn.Errorf(firn.ErrNotLeader, "%s is not the leader", b.Is.Node)
 			if leader >= 0 && c.hints.Load() {
 				e.Leader = c.doors[leader].Addr().String()
 			}
@@ -175,7 +175,7 @@ func TestNoLeaderAndNobodyElse(t *testing.T) {
 		}
 		_, err := db.Append(t.Context(), firn.To("s", firn.Any, firn.Draft{Type: "T"}))
 		var e *firn.Error
-		if !errors.As(err, &e) || e.Retry() != firn.RetrySafe || !strings.Contains(e.Message, "a does not lead") {
+		if !errors.As(err, &e) || e.Retry() != firn.RetrySafe || !strings.Contains(e.Message, "a is not the leader") {
 			t.Fatalf("got %v, want also what the node that is there has said", err)
 		}
 	})
@@ -190,8 +190,8 @@ func TestAnOpenOutcomeIsNotContradicted(t *testing.T) {
 		err   error
 		words string
 	}{
-		"leadership was lost": {firn.Errorf(firn.ErrUnknown, "the append may have been done: leadership was lost; repeat it with the same ids"), "leadership was lost"},
-		"no answer came":      {nil, "did not answer in time"},
+		"leadership was lost": {firn.Errorf(firn.ErrUnknown, "the append may have been stored: leadership was lost; retry it with the same ids"), "leadership was lost"},
+		"no answer came":      {nil, "did not respond in time"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inVirtualTime(t, func(t *testing.T, c *cluster, o client.Options) {
@@ -205,7 +205,7 @@ func TestAnOpenOutcomeIsNotContradicted(t *testing.T) {
 				}
 				for _, b := range c.nodes[1:] {
 					b.OnAppend = func(context.Context, []command.Write) (firn.Appended, error) {
-						return firn.Appended{}, firn.Errorf(firn.ErrUnavailable, "there is no leader at present; nothing was done, try again")
+						return firn.Appended{}, firn.Errorf(firn.ErrUnavailable, "there is no leader; nothing was done, try again")
 					}
 				}
 				db := dial(t, c.addresses(), o)
@@ -335,7 +335,7 @@ func TestDial(t *testing.T) {
 	if !errors.Is(err, firn.ErrUnavailable) {
 		t.Fatalf("got %v, want %v", err, firn.ErrUnavailable)
 	}
-	for _, part := range append(list, "refused", "right port", "no answer") {
+	for _, part := range append(list, "refused", "check the port", "no answer") {
 		if !strings.Contains(err.Error(), part) {
 			t.Errorf("%q does not say %q", err, part)
 		}
@@ -381,7 +381,7 @@ func TestDialStrangers(t *testing.T) {
 				return near, nil
 			}}
 			_, err := client.Dial(t.Context(), "stranger:1", o)
-			if !errors.Is(err, firn.ErrUnsupported) || !strings.Contains(err.Error(), "right port") {
+			if !errors.Is(err, firn.ErrUnsupported) || !strings.Contains(err.Error(), "check the port") {
 				t.Errorf("got %v", err)
 			}
 		})

@@ -63,7 +63,7 @@ func TestOnlySelect(t *testing.T) {
 		`PRAGMA table_list`, `PRAGMA hard_heap_limit = 1`, "/* a */ -- b\n ; pragma temp_store = MEMORY",
 	} {
 		n.refuses(sql, firn.ErrInvalid, "only SELECT")
-		n.refuses("SELECT 1;\n"+sql, firn.ErrInvalid, "one statement", "line 2, column 1")
+		n.refuses("SELECT 1;\n"+sql, firn.ErrInvalid, "must be a single statement", "line 2, column 1")
 		// These pass the look at the first word.
 		if _, err := n.views.SQL(t.Context(), firn.SQLQuery{SQL: "EXPLAIN " + sql}); err == nil && !slices.Contains([]string{"VACUUM temp", "REINDEX"}, sql) {
 			t.Errorf("EXPLAIN %s was answered", sql)
@@ -72,7 +72,7 @@ func TestOnlySelect(t *testing.T) {
 			t.Errorf("%s was answered after a byte order mark", sql)
 		}
 	}
-	n.refuses(`SELECT 1;; SELECT 2`, firn.ErrInvalid, "one statement")
+	n.refuses(`SELECT 1;; SELECT 2`, firn.ErrInvalid, "must be a single statement")
 	n.want("SELECT count(*), sum(total) FROM sales; ; -- all", `[[3,129.30]]`)
 	n.want(`VALUES (1, ';')`, `[[1,";"]]`)
 	if made := must(os.ReadDir(dir)); len(made) > 0 {

@@ -47,12 +47,12 @@ func TestFailuresOfItems(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ each, key, data, reason string }{
 		{"$event.data.lines[]", "$item", `{}`, "each: the jq expression `$event.data.lines[]`: cannot iterate over: null"},
-		{"$event.data.lines", "$item.sku", `{"lines": [{"sku": "a"}]}`, "write [] after it"},
+		{"$event.data.lines", "$item.sku", `{"lines": [{"sku": "a"}]}`, "add [] after it"},
 		{"$event.data.lines[]", "$item.sku", `{"lines": [{"sku": "a"}, 7]}`, "item 2 of 2: the key"},
 		{"range($event.data.n)", "$item", `{"n": 1001}`, "more than 1000 values"},
 		{"repeat($event.data)", "$item", `{}`, "more than 1000 values"},
 		{"$event.data | {n: (.a + .b)}", "$item.n", `{"a": "10", "b": "25"}`, "joins text"},
-		{"1", "$event.data[]", `["a", "b"]`, "let each yield them"},
+		{"1", "$event.data[]", `["a", "b"]`, "move that expression to each"},
 	} {
 		t.Run(c.reason, func(t *testing.T) {
 			t.Parallel()
@@ -103,23 +103,23 @@ func TestFaultsOfRouting(t *testing.T) {
 		`each: '1', key: $item, fold: f`:                             "cannot see $item",
 		`key: $index`:                                                "$index exists only in a view with each",
 		`each: '$event.data[$index]', key: $item`:                    "$index",
-		`key: $event.stream, replace: $event.data`:                   "replace needs each",
-		`each: '$event.data[]', key: $event.stream, replace: true`:   "say which events have a whole list",
-		`each: '$event.data[]', key: $event.stream, replace: .lines`: "say which events have a whole list",
+		`key: $event.stream, replace: $event.data`:                   "replace requires each",
+		`each: '$event.data[]', key: $event.stream, replace: true`:   "specify which events carry a complete list",
+		`each: '$event.data[]', key: $event.stream, replace: .lines`: "specify which events carry a complete list",
 		`each: '$event.data[]', key: $item, replace: $event.data`:    "the key needs $event.stream",
-		`each: [1], key: $item`:                                      "each is text, not a list",
+		`each: [1], key: $item`:                                      "each must be a string, not a list",
 		`remember: {A: merge}`:                                       "remember needs a key",
-		`remember: $event.data, key: $remembered`:                    "a rule for each type",
+		`remember: $event.data, key: $remembered`:                    "must map types to rules",
 		`key: $event.type, on: {A: .n = $remembered}`:                "$remembered",
 		`key: $event.type, row_security: true`:                       `tenant: ["a-{tenant}-", "b-{tenant}-"]`,
-		`row_security: yes`:                                          "give true or false",
+		`row_security: yes`:                                          "it must be true or false",
 		`tenant: ["a-{tenant}-", "b-{tenant}-"]`:                     "tenant needs a key",
 		`key: $event.type, tenant: "a-{tenant}-"`:                    "one pattern for each category",
 		`key: $event.type, tenant: ["a-{tenant}", "b-{tenant}"]`:     "one separator",
 		`key: $event.type, tenant: ["a-{tenant}-", "b-{tenant}/"]`:   "the same separator",
 		`key: $event.type, tenant: ["a-x-{tenant}-", "b-{tenant}-"]`: "right after it",
-		`search: n`:    "only text has words",
-		`search: name`: "none of the columns",
+		`search: n`:    "only text columns are searchable",
+		`search: name`: "not a column of the view",
 	} {
 		_, err := definition.Parse([]byte("{view: v, category: [a, b], columns: {n: integer}, " + fields + "}"))
 		wantError(t, err, firn.ErrInvalid, words)

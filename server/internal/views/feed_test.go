@@ -106,7 +106,7 @@ func TestFeedContinuesOrStartsAgain(t *testing.T) {
 		t.Error("another store has taken the checkpoint")
 	}
 	for _, err := range m.dial().FollowView(t.Context(), "notes", "12") {
-		wantError(t, err, firn.ErrInvalid, `"12" is no checkpoint`)
+		wantError(t, err, firn.ErrInvalid, `"12" is not a valid checkpoint`)
 		break
 	}
 }

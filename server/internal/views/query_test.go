@@ -36,12 +36,12 @@ func TestArguments(t *testing.T) {
 		t.Errorf("named arguments gave %s", got)
 	}
 	for words, q := range map[string]firn.SQLQuery{
-		"is 1, and of arguments 0": {SQL: `SELECT ?`},
-		"is 0, and of arguments 1": {SQL: `SELECT '?'`, Args: []any{1}},
-		"is 1, and of arguments 2": {SQL: `SELECT ?`, Args: []any{1, 2}},
-		"write ?2":                 {SQL: `SELECT $2, $1`, Args: []any{1, 2}},
-		`the name "b"`:             {SQL: `SELECT :b`, Named: map[string]any{"a": 1}},
-		`the argument "c"`:         {SQL: `SELECT :a, @a`, Named: map[string]any{"a": 1, "c": 2}},
+		"is 1, but the argument count is 0": {SQL: `SELECT ?`},
+		"is 0, but the argument count is 1": {SQL: `SELECT '?'`, Args: []any{1}},
+		"is 1, but the argument count is 2": {SQL: `SELECT ?`, Args: []any{1, 2}},
+		"write ?2":                          {SQL: `SELECT $2, $1`, Args: []any{1, 2}},
+		`the name "b"`:                      {SQL: `SELECT :b`, Named: map[string]any{"a": 1}},
+		`the argument "c"`:                  {SQL: `SELECT :a, @a`, Named: map[string]any{"a": 1, "c": 2}},
 	} {
 		_, err := n.views.SQL(t.Context(), q)
 		wantError(t, err, firn.ErrInvalid, words)

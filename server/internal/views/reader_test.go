@@ -214,7 +214,7 @@ func TestOtherLimits(t *testing.T) {
 		}
 	}
 	n.refuses(`SELECT printf('%.*c', 5000, 'x') FROM generate_series(1, 1e9)`, firn.ErrTooLarge, "more than 12 MiB", "LIMIT")
-	n.refuses(large+`SELECT x, x, x, x FROM big`, firn.ErrTooLarge, "more than 12 MiB at row 1")
+	n.refuses(large+`SELECT x, x, x, x FROM big`, firn.ErrTooLarge, "result exceeds 12 MiB at row 1")
 	n.refuses(`WITH t(`+strings.Repeat("n", 50_000)+`) AS (SELECT 1) SELECT `+repeated("*", ",", 300)+` FROM t WHERE 0`, firn.ErrTooLarge, "more than 12 MiB")
 	n.refuses(large+`SELECT x || x || x FROM big`, firn.ErrTooLarge, "8 MiB")
 	n.refuses(large+`SELECT replace(x, '1', x) FROM big`, firn.ErrTooLarge, "8 MiB")

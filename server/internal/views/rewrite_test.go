@@ -180,8 +180,8 @@ func TestTypesOfTimesInIndexedText(t *testing.T) {
 	n.define(`{view: logs, category: log, columns: {at: text, us: text, z: text}, indexes: [[at], [us]]}`)
 	for condition, want := range map[string]map[string]string{
 		"at BETWEEN datetime(now(), '-1 hour') AND now()": {"rows": "[[2]]"},
-		"z > '2026-03-01 11:00'":                          {"warning": "written in another way"},
-		"z > '2026-03-01T11:00:00+09:00'":                 {"warning": "written in another way"},
+		"z > '2026-03-01 11:00'":                          {"warning": "in a different format"},
+		"z > '2026-03-01T11:00:00+09:00'":                 {"warning": "in a different format"},
 		"z > '2026-03-01T11:00:00+00:00'":                 {"rows": "[[0]]"},
 		"us > now()":                                      {"warning": "03/01/2027"},
 	} {

@@ -75,7 +75,7 @@ func TestNames(t *testing.T) {
 		a := d.do("POST", "/streams/"+encoded+"?type=T", plainJSON, "1").wants(t, 201, `{"stream":"`+name+`"`)
 		d.get(a.header.Get("Location")).wants(t, 200, `{"stream":"`+name+`"`)
 	}
-	d.get("/streams/a/b-1").wants(t, 404, "a slash within a name is written %2F")
+	d.get("/streams/a/b-1").wants(t, 404, "a slash within a name as %2F")
 	d.get("/categories/a%2Fb").wants(t, 200, `"stream":"a/b-1"`)
 	d.do("POST", "/streams/%00?type=T", plainJSON, "1").wants(t, 400, "control character")
 	d.do("POST", "/streams/%FF?type=T", plainJSON, "1").wants(t, 400, "not UTF-8")
@@ -93,13 +93,13 @@ func TestUnmetExpectations(t *testing.T) {
 	post("/streams/b-1", `If-Match: *`).wants(t, 409, `"expected":"exists","actual":"none"}}`)
 	for head, words := range map[string]string{
 		`If-Match: 7`:                         `(If-Match: \"7\")`,
-		`If-Match: W/"7"`:                     `want the stream's last revision`,
-		`If-Match: "7", "8"`:                  `want the stream's last revision`,
+		`If-Match: W/"7"`:                     `use the stream's last revision`,
+		`If-Match: "7", "8"`:                  `use the stream's last revision`,
 		"If-Match: \"7\"\nIf-Match: \"8\"":    "several expectations",
 		"If-Match: \"7\"\nIf-None-Match: *":   "several expectations",
-		`If-None-Match: "7"`:                  "it can only be *",
-		`If-Match: "18446744073709551616"`:    "want the stream's last revision",
-		`If-Match: "-1"`:                      "want the stream's last revision",
+		`If-None-Match: "7"`:                  "use * to require",
+		`If-Match: "18446744073709551616"`:    "use the stream's last revision",
+		`If-Match: "-1"`:                      "use the stream's last revision",
 		"If-Match: \"7\"\nIf-None-Match: \"7": "several",
 	} {
 		post("/streams/a-1", head).wants(t, 400, words)
@@ -126,14 +126,14 @@ func TestBadAppends(t *testing.T) {
 		{"", structured, `[` + placed + `]`, 400, "not a JSON object"},
 		{"", structured, ``, 400, "it ends too early, after 0 bytes"},
 		{"", structured, strings.Replace(placed, `"type"`, `"typ"`, 1), 400, "the attribute type is missing"},
-		{"", structured, strings.Replace(placed, `"1.0"`, `"0.3"`, 1), 400, `specversion is \"0.3\"`},
-		{"", structured, placed[:len(placed)-1] + `,"Trace ID":"x"}`, 400, `\"Trace ID\" cannot be the name of an attribute`},
+		{"", structured, strings.Replace(placed, `"1.0"`, `"0.3"`, 1), 400, `specversion \"0.3\" is not supported`},
+		{"", structured, placed[:len(placed)-1] + `,"Trace ID":"x"}`, 400, `\"Trace ID\" is not a valid attribute name`},
 		{"", structured, placed[:len(placed)-1] + `,"nested":{"a":1}}`, 400, `nested is {\"a\":1}; an attribute must be a string`},
 		{"", structured, placed[:len(placed)-1] + `,"n":1.5}`, 400, `n is 1.5; an attribute must be`},
 		{"", structured, placed[:len(placed)-1] + `,"n":2147483648}`, 400, `n is 2147483648; an attribute must be`},
-		{"", "Content-Type: text/plain\nce-trace_id: x\n" + binary + "1", "x", 400, "cannot be the name of an attribute"},
-		{"", structured, placed[:len(placed)-1] + `,"subject":"order-43"}`, 400, `the subject \"order-43\" is not the stream \"order-42\"`},
-		{"", structured, placed[:len(placed)-1] + `,"x":"` + strings.Repeat(long, 30) + `"}`, 413, "more than 2000 bytes"},
+		{"", "Content-Type: text/plain\nce-trace_id: x\n" + binary + "1", "x", 400, "is not a valid attribute name"},
+		{"", structured, placed[:len(placed)-1] + `,"subject":"order-43"}`, 400, `the subject \"order-43\" does not match the target stream \"order-42\"`},
+		{"", structured, placed[:len(placed)-1] + `,"x":"` + strings.Repeat(long, 30) + `"}`, 413, "exceeds 2000 bytes"},
 		{"", structured, placed[:len(placed)-1] + `,"subject":""}`, 400, "subject is empty"},
 		{"", structured, placed[:len(placed)-1] + `,"dataschema":""}`, 400, "dataschema is empty"},
 		{"", structured, placed[:len(placed)-1] + `,"dataschema":5}`, 400, "dataschema is 5"},
@@ -150,25 +150,25 @@ func TestBadAppends(t *testing.T) {
 		{"", "Content-Type: application/json\n" + binary + "1", "{", 400, "the body: not JSON: it ends too early"},
 		{"", "Content-Type: text/plain\n" + binary + "1%f", "x", 400, "percent-encoded"},
 		{"", "Content-Type: text/plain\n" + binary + "1%ff", "x", 400, "percent-encoded"},
-		{"", "Content-Type: text/plain\n" + binary + "1\nce-data: 1", "x", 400, "the data is the body"},
+		{"", "Content-Type: text/plain\n" + binary + "1\nce-data: 1", "x", 400, "the data as the body"},
 		{"", "Content-Type: text/plain\n" + binary + "1\nce-time: noon", "x", 400, "ce-time is"},
-		{"", "Content-Type: text/plain\n" + binary + "1", long + long, 413, "more than 100 bytes"},
-		{"", plainJSON, `1`, 400, "the event has no type; give it in the query"},
+		{"", "Content-Type: text/plain\n" + binary + "1", long + long, 413, "exceeds 100 bytes"},
+		{"", plainJSON, `1`, 400, "the event type is required; pass it in the query"},
 		{"?type=T", plainJSON, `{"a":1,}`, 400, "the body: not JSON at byte 8"},
 		{"?type=T", plainJSON, "\"\xff\"", 400, "the body: not UTF-8 at byte 1"},
-		{"?type=T&type=U", plainJSON, `1`, 400, "the parameter type is given 2 times"},
+		{"?type=T&type=U", plainJSON, `1`, 400, "the parameter type appears 2 times"},
 		{"?type=T&id=7", plainJSON, `1`, 400, "id: "},
 		{"?type=T&id=", plainJSON, `1`, 400, "the parameter id is empty"},
 		{"?type=T&id=00000000-0000-0000-0000-000000000000", plainJSON, `1`, 400, "the zero UUID"},
 		{"?type=T&correlation=", plainJSON, `1`, 400, "the parameter correlation is empty"},
-		{"?type=T", plainJSON + `Idempotency-Key: ""`, `1`, 400, "the header Idempotency-Key is empty"},
+		{"?type=T", plainJSON + `Idempotency-Key: ""`, `1`, 400, "the Idempotency-Key header is empty"},
 		{"", structured, placed[:len(placed)-1] + `,"note":"a\nb"}`, 400, "note has the character U+000A"},
 		{"", structured, placed[:len(placed)-1] + `,"correlationid":"a\u0085"}`, 400, "correlationid has the character U+0085"},
 		{"", "Content-Type: text/plain\n" + binary + "1%00", "x", 400, "has the character U+0000"},
-		{"?type=T&schema=-1", plainJSON, `1`, 400, "schema=-1 is not a number"},
+		{"?type=T&schema=-1", plainJSON, `1`, 400, "schema=-1 is not a non-negative integer"},
 		{"?type=T&metadata=x", plainJSON, `1`, 400, "metadata: not JSON at byte 1"},
-		{"?type=T&typo=x", plainJSON, `1`, 400, `the parameter \"typo\" is not known here; known are after, causation, correlation, history, id, metadata, schema, tag, timeout, type`},
-		{"?type=T", structured, placed, 400, `the parameter \"type\" is not known here; known are after, history, timeout, unless`},
+		{"?type=T&typo=x", plainJSON, `1`, 400, `unknown parameter \"typo\"; valid parameters are after, causation, correlation, history, id, metadata, schema, tag, timeout, type`},
+		{"?type=T", structured, placed, 400, `unknown parameter \"type\"; valid parameters are after, history, timeout, unless`},
 		{"?type=T&timeout=1h", plainJSON, `1`, 400, "at most 5m"},
 		{"?type=%zz", plainJSON, `1`, 400, "cannot be read"},
 		{"?type=" + strings.Repeat(long, 3), plainJSON, `1`, 413, "the type has 270 bytes"},

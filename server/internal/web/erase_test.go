@@ -39,8 +39,8 @@ func TestEraseAndList(t *testing.T) {
 	erase(`{"stream_prefixes":["a-"]}`, 400, "whole category")
 	erase(`{"stream_prefixes":["b-","a-"],"dry_run":true,"force":true}`, 200, `"stream_prefixes":["a-","b-"]`, `"stream_count":2`)
 	erase(`{"subject":"customer:3"}`, 404)
-	erase(`{"subject":"customer:1","prefix":""}`, 400, "give it a value")
-	erase(`{"subject":"customer:1","prefix":null}`, 400, "give it a value")
+	erase(`{"subject":"customer:1","prefix":""}`, 400, "set a value")
+	erase(`{"subject":"customer:1","prefix":null}`, 400, "set a value")
 	erase(`{"subject":"customer:1","prefix":"b-"}`, 404, "Only streams that begin with")
 	erase(`{"subject":"customer:1","prefix":"a-","dry_run":true}`, 200, `"prefix":"a-"`, `"streams":["a-1"]`, `"checked":true`)
 	erase(`{"subject":"customer:1","dry_run":true}`, 200, `"fields":["/name"]`)
@@ -56,7 +56,7 @@ func TestEraseAndList(t *testing.T) {
 	if !first.More || first.Erasures[0].Subject != "customer:1" || rest.More || len(rest.Erasures) != 1 || rest.Erasures[0].Stream != "b-1" {
 		t.Errorf("the pages are %+v and %+v", first, rest)
 	}
-	d.get("/v1/erasures?after="+firn.NewID().String()).wants(t, 404, "is no erasure")
+	d.get("/v1/erasures?after="+firn.NewID().String()).wants(t, 404, "is not an erasure")
 }
 
 func TestAnErasureOutdatesETags(t *testing.T) {

@@ -134,7 +134,7 @@ func TestFollowRefused(t *testing.T) {
 	d.fill("a-1", 1)
 	const sse = "Accept: text/event-stream\n"
 	for path, words := range map[string]string{
-		"/all?limit=1": "a subscription has no limit", "/all?at=1": "no bound", "/all?backwards": "goes forwards", "/all?from=x": "no point in time",
+		"/all?limit=1": "a subscription cannot have a limit", "/all?at=1": "cannot have an end point", "/all?backwards": "cannot run backwards", "/all?from=x": "not a valid point in time",
 	} {
 		d.do("GET", path, sse, "").wants(t, 400, words)
 	}

@@ -34,15 +34,15 @@ func TestQueryInTheBody(t *testing.T) {
 	}
 	d.send("POST /v1/events", `{"types":["x,\"y"],"limit":1}`).wants(t, 200, `"a-2"`).isAsDescribed(t, "POST /v1/events")
 	d.send("POST /v1/events", `{"types":"U,T"}`).wants(t, 200, `"a-1"`)
-	d.send("POST /v1/events?stream=a-1", `{"stream":"a-2"}`).wants(t, 400, "given 2 times")
+	d.send("POST /v1/events?stream=a-1", `{"stream":"a-2"}`).wants(t, 400, "appears 2 times")
 	for body, words := range map[string]string{
-		``: "no body", `{"items":[]}`: "empty list", `{"strem":"a-1"}`: "is not known", `{"stream":{}}`: "give a string",
-		`{"tag":[null]}`: "give a string", `{"stream":""}`: "is empty", `{"cluster-id":"x"}`: "in the URL",
+		``: "no body", `{"items":[]}`: "empty list", `{"strem":"a-1"}`: "unknown parameter", `{"stream":{}}`: "it must be a string",
+		`{"tag":[null]}`: "it must be a string", `{"stream":""}`: "is empty", `{"cluster-id":"x"}`: "in the URL",
 	} {
 		d.send("POST /v1/events", body).wants(t, 400, words)
 	}
 	d.do("POST", "/v1/events", "Content-Type: text/plain", "{}").wants(t, 415)
-	d.do("GET", "/v1/events", "X-Large: "+strings.Repeat("x", 80<<10), "").wants(t, 431, "the headers have")
+	d.do("GET", "/v1/events", "X-Large: "+strings.Repeat("x", 80<<10), "").wants(t, 431, "the headers are")
 
 	addUser(t, d.store, "boss", firn.UserChange{Role: firn.RoleAdmin})
 	stranger := addUser(t, d.store, "bob", firn.UserChange{Role: firn.RoleRead, Streams: &[]string{"b-"}})

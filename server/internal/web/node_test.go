@@ -117,7 +117,7 @@ func TestWhoCalls(t *testing.T) {
 	d.do("POST", "/streams/a?type=T", plainJSON+"Authorization: bearer  "+secret, "{}").wants(t, 201)
 	d.do("GET", "/all", "Authorization: Bearer "+secret, "").wants(t, 200, `"stream":"a"`)
 	for _, header := range []string{"Basic secret", "Bearer", "Bearer ", "secret"} {
-		d.do("GET", "/all", "Authorization: "+header, "").wants(t, 401, "is not of the form: Bearer TOKEN")
+		d.do("GET", "/all", "Authorization: "+header, "").wants(t, 401, "must have the form Bearer TOKEN")
 	}
 	for _, path := range []string{"/health/live", "/health/ready", "/openapi.json", "/openapi.yaml"} {
 		d.get(path).wants(t, 200)

@@ -23,9 +23,9 @@ func TestWeakeningAFoldMustBeAskedFor(t *testing.T) {
 	d.send(put, source(permanent+" # the same protections")).wants(t, 200)
 	d.send("POST /v1/stream/delete", `{"stream":"a-1"}`).wants(t, 400, "permanent")
 
-	d.send(put, source(plain)).wants(t, 400, "would protect less")
-	d.send(put, with(`"force":true`)).wants(t, 400, "would protect less")
-	d.send("DELETE /v1/definitions/folds/a", "").wants(t, 400, "would protect less")
+	d.send(put, source(plain)).wants(t, 400, "would weaken")
+	d.send(put, with(`"force":true`)).wants(t, 400, "would weaken")
+	d.send("DELETE /v1/definitions/folds/a", "").wants(t, 400, "would weaken")
 	d.send(put, with(`"weaken":true`)).wants(t, 200)
 
 	d.send(put, source(permanent)).wants(t, 200)

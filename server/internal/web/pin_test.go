@@ -39,7 +39,7 @@ func TestPinnedPages(t *testing.T) {
 		} else if rest := decoded[page](t, a); len(rest.Events) != 2 || rest.After != 3 || rest.Pin != "" {
 			t.Errorf("after %s %s: %s", c.request, c.body, a.body)
 		}
-		if a := d.send(second+"x", ""); a.status != 400 || !strings.Contains(a.body, "not the pin") {
+		if a := d.send(second+"x", ""); a.status != 400 || !strings.Contains(a.body, "is not valid; send the pin") {
 			t.Errorf("a wrong pin: %d %s", a.status, a.body)
 		}
 	}

@@ -73,18 +73,18 @@ func TestReadParameters(t *testing.T) {
 		}
 	}
 	for path, words := range map[string]string{
-		"/streams/a-1?from=soon":       `from \"soon\" is no point in time`,
+		"/streams/a-1?from=soon":       `from \"soon\" is not a valid point in time`,
 		"/streams/a-1?at=2100-01-01":   "in the future",
 		"/all?at=@0":                   "positions begin at 1",
-		"/streams/a-1?limit=-1":        "limit=-1 is not a number",
-		"/streams/a-1?limit=1&limit=2": "given 2 times",
+		"/streams/a-1?limit=-1":        "limit=-1 is not a non-negative integer",
+		"/streams/a-1?limit=1&limit=2": "appears 2 times",
 		"/streams/a-1?backwards=yes":   "neither true nor false",
 		"/streams/a-1?types=A,":        "an empty value",
-		"/streams/a-1?type=A":          `the parameter \"type\" is not known here; known are at, backwards`,
+		"/streams/a-1?type=A":          `unknown parameter \"type\"; valid parameters are at, backwards`,
 		"/categories/a-b":              "contains '-'",
 		"/all?wait-for=x":              "wait-for=x",
 		"/all?history=7":               "history: ",
-		"/streams/a-1?stream-prefix=a": "prefixes of streams' names",
+		"/streams/a-1?stream-prefix=a": "prefixes can only be used when reading",
 		"/all?type-prefix=":            "an empty prefix",
 		"/all?at=":                     "the parameter at is empty",
 		"/all?history=":                "the parameter history is empty",
@@ -188,11 +188,11 @@ func TestForms(t *testing.T) {
 func TestOtherPathsAndMethods(t *testing.T) {
 	t.Parallel()
 	d := newDoor(t, web.Options{})
-	d.get("/").wants(t, 404, "there is nothing at /", "/openapi.json")
+	d.get("/").wants(t, 404, "there is no route /", "/openapi.json")
 	d.get("/streams/").wants(t, 404)
 	for path, allowed := range map[string]string{"/streams/a": "GET, HEAD, POST", "/all": "GET, HEAD, POST", "/metrics": "GET, HEAD"} {
 		for _, method := range []string{"PUT", "DELETE", "OPTIONS", "PATCH"} {
-			a := d.do(method, path, "Origin: http://elsewhere", "").wants(t, 405, method+" is not answered on "+path, allowed)
+			a := d.do(method, path, "Origin: http://elsewhere", "").wants(t, 405, method+" is not allowed on "+path, allowed)
 			if a.header.Get("Allow") != allowed || a.header.Get("Access-Control-Allow-Origin") != "" {
 				t.Errorf("%v", a.header)
 			}
@@ -204,7 +204,7 @@ func TestOtherPathsAndMethods(t *testing.T) {
 // answer off afterwards.
 func TestAnErrorInTheMiddle(t *testing.T) {
 	t.Parallel()
-	damaged := firn.Errorf(firn.ErrDamaged, "layer 7 is damaged")
+	damaged := firn.Errorf(firn.ErrDamaged, "layer 7 is corrupt")
 	e := &firn.Event{Stream: "a-1", Position: 1, Type: "T", ContentType: firn.JSON, Data: []byte(`"` + strings.Repeat("x", 1000) + `"`)}
 	early := httptest.NewRecorder()
 	web.BreakRead(early, "*/*", e, 3, damaged)
@@ -225,7 +225,7 @@ func TestAnErrorInTheMiddle(t *testing.T) {
 func TestReadThatIsNotAnsweredInTime(t *testing.T) {
 	t.Parallel()
 	d := newDoor(t, web.Options{})
-	d.get("/all?wait-for=9&timeout=10ms").wants(t, 503, `"kind":"timeout"`, "no answer within 10ms")
+	d.get("/all?wait-for=9&timeout=10ms").wants(t, 503, `"kind":"timeout"`, "the request timed out after 10ms")
 }
 
 // TestTagChangesWithTheBody: whoever has an old body never hears that it is the

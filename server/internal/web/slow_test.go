@@ -110,9 +110,9 @@ func TestABodyThatDoesNotArrive(t *testing.T) {
 	t.Parallel()
 	address := newDoor(t, web.Options{StallTimeout: time.Second}).serve()
 	const head = "POST /streams/a?type=T HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\n"
-	answered(t, raw(t, address, head+"Content-Length: 100\r\n\r\n12345")).wants(t, 408, "5 bytes of it did", "Nothing was done", `"retry":"safe"`)
+	answered(t, raw(t, address, head+"Content-Length: 100\r\n\r\n12345")).wants(t, 408, "5 bytes; nothing", "nothing was applied", `"retry":"safe"`)
 	// Said to be too much, it is refused before anything of it arrives.
-	answered(t, raw(t, address, head+"Content-Length: 100000000\r\nExpect: 100-continue\r\n\r\n")).wants(t, 413, "more than 4194304 bytes")
+	answered(t, raw(t, address, head+"Content-Length: 100000000\r\nExpect: 100-continue\r\n\r\n")).wants(t, 413, "exceeds 4194304 bytes")
 	// Too much without having said so.
 	nc := raw(t, address, head+"Transfer-Encoding: chunked\r\n\r\n")
 	go func() {
@@ -120,9 +120,9 @@ func TestABodyThatDoesNotArrive(t *testing.T) {
 			io.WriteString(nc, "10000\r\n"+strings.Repeat("1", 0x10000)+"\r\n") // fails once it is refused
 		}
 	}()
-	answered(t, nc).wants(t, 413, "more than 4194304 bytes")
+	answered(t, nc).wants(t, 413, "exceeds 4194304 bytes")
 	cut := raw(t, address, head+"Transfer-Encoding: chunked\r\n\r\n5\r\n12345\r\nx\r\n")
-	answered(t, cut).wants(t, 400, "was not read to its end (5 bytes arrived")
+	answered(t, cut).wants(t, 400, "is incomplete (received 5 bytes")
 	for _, line := range []string{"GET /streams/%zz HTTP/1.1\r\nHost: x\r\n\r\n", "nonsense\r\n\r\n", "GET / HTTP/1.1\r\n\r\n"} {
 		answered(t, raw(t, address, line)).wants(t, 400)
 	}

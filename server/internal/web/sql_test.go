@@ -87,7 +87,7 @@ func TestLargeSQLAnswersShareTheBudget(t *testing.T) {
 	t.Parallel()
 	d := newDoor(t, web.Options{MaxBytesInFlight: 200 << 10})
 	const large = `{"sql":"WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 50000) SELECT i FROM n"}`
-	d.send("POST /v1/sql", large).wants(t, 503, "answers that wait")
+	d.send("POST /v1/sql", large).wants(t, 503, "responses waiting for clients")
 	d.send("POST /v1/sql", `{"sql":"SELECT 1"}`).wants(t, 200)
 }
 

@@ -69,7 +69,7 @@ func TestTrendsOfEachNodeThroughAnyNode(t *testing.T) {
 		if s := d.newestSample(t, follower); s.EventsPerSecond != nil || s.NodeLag != nil || s.ReadsPerSecond == nil {
 			t.Errorf("%+v", s)
 		}
-		d.send("GET /v1/trends?node="+leader, "").wants(t, 503, "no answer from node "+leader)
+		d.send("GET /v1/trends?node="+leader, "").wants(t, 503, "no response from node "+leader)
 	})
 }
 

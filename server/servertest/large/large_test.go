@@ -170,7 +170,7 @@ func (r *run) finishJoin() string {
 		}
 		return false
 	})
-	copies := strings.Count(r.nodes.Log(1), `msg="the replica is closed and opened again"`)
+	copies := strings.Count(r.nodes.Log(1), `msg="reopening the replica"`)
 	if copies > 1 {
 		r.t.Errorf("the second node needed %d complete copies", copies)
 	}

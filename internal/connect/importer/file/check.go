@@ -144,7 +144,7 @@ func (f *File) explain(err error) error {
 		place = f.place(at.line, at.column)
 	}
 	if setup, ok := errors.AsType[*mapping.SetupError](err); ok && setup.Flags != "" {
-		message = strings.TrimSuffix(message, "give "+setup.Flags) + "try: " + f.options.Command + " " + setup.Flags
+		message = strings.TrimSuffix(message, "use "+setup.Flags) + "try: " + f.options.Command + " " + setup.Flags
 	} else if f.Path != "-" {
 		message = strings.ReplaceAll(message, " FILE ", " "+shell.Quote(f.Path)+" ")
 	}

@@ -64,5 +64,5 @@ func TestQuoteWithinAnUnquotedCell(t *testing.T) {
 	if !strings.Contains(got, `"item":"27\" monitor","note":"a,b"`) || !strings.Contains(got, `"item":"5\"","note":"the \"best\""`) {
 		t.Error(got)
 	}
-	wantRefused(t, "stream,type,data\n"+`a-1,T,{""a"":1}"`, "a quote too many or too few")
+	wantRefused(t, "stream,type,data\n"+`a-1,T,{""a"":1}"`, "unbalanced quotes")
 }

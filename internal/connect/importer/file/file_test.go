@@ -101,7 +101,7 @@ func TestLargeWindows(t *testing.T) {
 
 func TestTimeFormatsThatAreRefused(t *testing.T) {
 	for _, format := range []string{"dd.MM.yyyy", "%d.%m", "%F %I:%M", "%F %T %Z", "%F %T:%f"} {
-		if got := imported(t, "stream,type,data\n", "--time-format", format); !strings.Contains(got, "cannot be read; write it like") {
+		if got := imported(t, "stream,type,data\n", "--time-format", format); !strings.Contains(got, "is not a valid time format; write it like") {
 			t.Errorf("%s: %s", format, got)
 		}
 	}

@@ -27,7 +27,7 @@ func (n *node) head() firn.Position {
 	return must(head, err)
 }
 
-const otherLog = "has another log"
+const otherLog = "has a different log"
 
 // cutOverAfter follows a source, and cuts over after a change.
 func (n *node) cutOverAfter(old *oldServer, change func()) *transcript {
@@ -96,5 +96,5 @@ func TestDifferencesAreNotOverlooked(t *testing.T) {
 	old.setLog("0@busy U", "0@quiet T")
 	db.importFrom(t.Context(), old.host, func(o *Options) {
 		o.onNote("comparing", func() { old.setLog("0@busy U", "0@quiet T", "1@busy T") })
-	}).has(`"busy" differs: revision 0 is another event`)
+	}).has(`"busy" differs: revision 0 is a different event`)
 }

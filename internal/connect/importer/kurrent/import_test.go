@@ -75,7 +75,7 @@ func TestFromFirnsDoor(t *testing.T) {
 	db.importFrom(ctx, from, func(o *Options) {
 		ignoreACL(o)
 		o.onNote("comparing", func() { old.write("plain", 1) })
-	}).has("still written to", "error: <nil>")
+	}).has("still receiving writes", "error: <nil>")
 	db.write("plain", 1)
 	db.importFrom(ctx, from, ignoreACL).has(`"plain" differs: only Firn shows revision 7`, "differ in 1 stream")
 	old.write("plain", 1)
@@ -115,7 +115,7 @@ func TestFromOldServer(t *testing.T) {
 
 	// The second server's events are recorded today, so the expired one must be hidden.
 	other := startOldServer(t, "0@aged T", `0@$$aged $metadata {"$maxAge":3600}`, "0@long "+strings.Repeat("T", 300), "1@long T")
-	db.importFrom(ctx, other.host, nil).has("has another log")
+	db.importFrom(ctx, other.host, nil).has("has a different log")
 	db.importFrom(ctx, other.host, func(o *Options) { o.Name, o.Strict = "other", true }).has(`"0@long" cannot be stored`, "time of the import")
 	db.importFrom(ctx, other.host, named("other")).has("error: 2 events left out")
 	equal(t, must(db.Stream(ctx, "aged", firn.Point{})).Events, 0)
@@ -129,11 +129,11 @@ func TestParseAddress(t *testing.T) {
 	for text, want := range map[string]string{
 		"kurrentdb://a": "[a:2113]   true",
 		"esdb+discover://ann:p%3F@ss@a:1,[::1]/?TLS=False&keepAliveInterval=1": "[a:1 [::1]:2113] ann p?@ss false",
-		"kurrentdb://":                 "want kurrentdb://",
-		"kurrentdb://ann:secret?x@a":   "want kurrentdb://",
-		"kurrentdb://ann:secret%zz@a":  "want kurrentdb://",
-		"kurrentdb://a/path":           "want kurrentdb://",
-		"kurrentdb://a?tls=no":         "want true or false",
+		"kurrentdb://":                 "expected kurrentdb://",
+		"kurrentdb://ann:secret?x@a":   "expected kurrentdb://",
+		"kurrentdb://ann:secret%zz@a":  "expected kurrentdb://",
+		"kurrentdb://a/path":           "expected kurrentdb://",
+		"kurrentdb://a?tls=no":         "use true or false",
 		"kurrentdb://a?tlsCaFile=none": "tlsCaFile: open none",
 	} {
 		a, err := parseAddress(text)

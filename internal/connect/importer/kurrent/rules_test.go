@@ -67,7 +67,7 @@ func TestMetadataKeepsItsMeaning(t *testing.T) {
 	db.forgetNewProgress("kurrentdb")
 	head := db.head()
 	old.setLog(append(log, "0@new T")...)
-	db.importFrom(ctx, old.host, nil).has(`an earlier release of Firn has copied the metadata "0@$$old-delete"`)
+	db.importFrom(ctx, old.host, nil).has(`an earlier release of Firn copied the metadata "0@$$old-delete"`)
 	equal(t, db.head(), head)
 }
 

@@ -69,7 +69,7 @@ func TestStreamsThatWereChangedInFirn(t *testing.T) {
 	db.wantNote(`since they were imported, in 3 streams: "b-1", "c-1", "d-1"`)
 	db.mustImport(store, again)
 	db.put(6, "a-1:2")
-	db.importFails(store, `stream "a-1" has another event as revision 1`)
+	db.importFails(store, `stream "a-1" has a different event at revision 1`)
 	wantStreams(t, store, "a-1/0:v1 b-1/1:v2 a-1/1:Own")
 }
 
@@ -108,8 +108,8 @@ func TestRailsLinksAndDeletesBetweenImports(t *testing.T) {
 		db.wantNote(`when they were imported, in 2 streams: "Order-1", "all"`)
 	}
 	db.mapping.ID = "="
-	db.importFails(store, "could be stored twice", again)
-	db.importFails(store, "could be stored twice", func(o *importer.Options) { o.Name = "third" })
+	db.importFails(store, "could store its events twice", again)
+	db.importFails(store, "could store its events twice", func(o *importer.Options) { o.Name = "third" })
 	wantStreams(t, store, "all/0:Paid Order-2/0:Placed")
 }
 

@@ -105,7 +105,7 @@ func TestSkippedEvents(t *testing.T) {
 		}
 	})
 	db.importFails(early, "was marked as skipped after it was imported")
-	db.importFails(early, "has marked it as skipped after it was imported", again)
+	db.importFails(early, "marked it as skipped after it was imported", again)
 	wantTypes(t, early, "v1 v2 v3 v4")
 }
 
@@ -120,7 +120,7 @@ func TestArchivedStreamWithTheIDOfALiveOne(t *testing.T) {
 	db.bothWays(func(store importer.Store) {
 		wantStreams(t, store, "a-1~archived/0:v1 a-1~archived/1:v2 b-1/0:v1 a-1/0:v1")
 	})
-	db.importFails(early, "has used its name again")
+	db.importFails(early, "reused its name")
 	wantStreams(t, early, "a-1/0:v1 a-1/1:v2 b-1/0:v1")
 }
 

@@ -24,7 +24,7 @@ func TestMathOfDecimals(t *testing.T) {
 	db.want(`trunc(2.679, 2), trunc(-0.29, 2), trunc(-0.299, 2), trunc(1299, -2), trunc(1, NULL)`, `2.67 -0.29 -0.29 1200.0 NULL`)
 	db.want(`mod(0.3, 0.1), pow(1.1, 2), power(1.05, 3), pow(0.1, -3), sqrt(0.0049), log10(1000), log(1e15)`, `0.0 1.21 1.157625 1000.0 0.07 3.0 15.0`)
 	db.warns(`round('12,50', 2)`, `12.0`, `"12,50" is not a number`)
-	db.warns(`sqrt('12,50')`, `NULL`, `counts as NULL`)
+	db.warns(`sqrt('12,50')`, `NULL`, `is treated as NULL`)
 	for _, sql := range []string{`sqrt(-1)`, `ln(0)`, `pow(-8, 0.5)`} {
 		db.warns(sql, `NULL`, `is not defined for`)
 	}

@@ -37,7 +37,7 @@ func TestOperatorsAreExact(t *testing.T) {
 
 func TestWarningsOfOperators(t *testing.T) {
 	db := replaced(t)
-	db.warns(`_firn_add(value, 1) FROM json_each('["12,50", "abc"]')`, `13 1`, `"12,50" is not a number, and counts as 12`)
+	db.warns(`_firn_add(value, 1) FROM json_each('["12,50", "abc"]')`, `13 1`, `"12,50" is not a number, and is treated as 12`)
 	db.warns(`_firn_sub('2026-03-01T10:00:00Z', 3600)`, `-1574`, `datetime(t, '+1 hour')`)
 	db.warns(`_firn_div(1.5, 0), _firn_mod(1, 0.0), mod(1, 0)`, `NULL NULL NULL`, `1.5 is divided by zero`)
 	db.want(`_firn_div(NULL, 0), _firn_div(1, nullif(0, 0))`, `NULL NULL`)
