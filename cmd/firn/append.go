@@ -84,8 +84,7 @@ for schedules.`,
   firn append booking-7 --type Booked --tag room:1 --unless-tag room:1 --after 41
   firn append --stdin < events.ndjson
   firn read order-42 | firn append order-43 --stdin --expect none`,
-		Args:              cmdline.Args("[STREAM]"),
-		ValidArgsFunction: c.completeStreams,
+		Args: cmdline.Args("[STREAM]"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if len(words) > 0 {
 				o.stream = words[0]

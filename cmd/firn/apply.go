@@ -147,7 +147,7 @@ func (o *applyOptions) approve(s *session, plan *deploy.Plan) error {
 	}
 	harms := plural(plan.Harms(), "harmful effect")
 	switch {
-	case len(plan.Changes) > 0 && o.wantsQuestion(s.env):
+	case len(plan.Changes) > 0 && o.wantsQuestion(s.console):
 		if s.print.Format == "json" { // which has the plan only in its result
 			s.printPreview(&deploy.Preview{Findings: plan.Findings, Notes: plan.Notes})
 		}

@@ -29,6 +29,9 @@ func (s *session) ask(question string) error {
 			in, isTerminal = terminal, true
 		}
 	}
+	if name := s.contexts.protecting; name != "" {
+		question = "[" + name + "] " + question
+	}
 	fmt.Fprintf(s.err, "%s [y/N] ", question)
 	switch answer := readAnswer(in); {
 	case answer == "y", answer == "yes":

@@ -27,9 +27,6 @@ import (
 // addrDefault is where firn up puts its three nodes.
 const addrDefault = "127.0.0.1:7400,127.0.0.1:7401,127.0.0.1:7402"
 
-// completionPatience is how long a shell waits for names after the tab key.
-const completionPatience = time.Second
-
 // console is what a command line stands on: everything that a test replaces.
 type console struct {
 	in       io.Reader
@@ -64,6 +61,7 @@ type console struct {
 	output  string
 	tokens  tokenFlags
 
+	contexts    contextChoice
 	clusterID   clusterIDFlag
 	timeoutFlag *pflag.Flag
 }
@@ -95,6 +93,7 @@ func (c *console) globalFlags(root *cobra.Command) {
 	f := root.PersistentFlags()
 	f.StringVar(&c.addr, "addr", addr, "comma-separated host:port addresses of the nodes to connect to (environment: FIRN_ADDR)")
 	f.Lookup("addr").DefValue = addrDefault
+	c.contexts.add(f)
 	c.clusterID.add(f)
 	c.tlsFlags(f)
 	f.DurationVar(&c.timeout, "timeout", 10*time.Second, "time to wait before giving up; for long reads and writes, time to wait without progress")
@@ -150,6 +149,9 @@ func (c *console) newPrinter() (*output.Printer, error) {
 
 // local runs a command that needs no store.
 func (c *console) local(cmd *cobra.Command, run func(*session) error) error {
+	if err := c.contexts.refuseUnused(cmd); err != nil {
+		return err
+	}
 	print, err := c.newPrinter()
 	if err != nil {
 		return err
@@ -170,7 +172,13 @@ func (c *console) local(cmd *cobra.Command, run func(*session) error) error {
 
 // connected runs a command against the store at --addr.
 func (c *console) connected(cmd *cobra.Command, run func(*session) error) error {
+	if err := c.useContext(); err != nil {
+		return err
+	}
 	return c.local(cmd, func(s *session) error {
+		if err := s.protect(cmd); err != nil {
+			return err
+		}
 		if c.timeout <= 0 {
 			return usage("--timeout %s is not valid; use a positive duration, such as 10s", c.timeout)
 		}
@@ -184,6 +192,9 @@ func (c *console) connected(cmd *cobra.Command, run func(*session) error) error 
 		if err != nil && c.outage != nil && s.ctx.Err() != nil {
 			return patience.ErrInterrupted
 		}
+		if err != nil && c.contexts.inUse != "" {
+			return fmt.Errorf("context %s: %w", c.contexts.inUse, s.patience.Explain(err))
+		}
 		if errors.Is(err, firn.ErrUnavailable) {
 			return fmt.Errorf("%w; is the cluster running? Start one with firn up, or set its addresses with --addr", err)
 		}
@@ -194,7 +205,7 @@ func (c *console) connected(cmd *cobra.Command, run func(*session) error) error 
 		s.patience.Moved() // the client's own time begins with the call, and is to end first
 		s.db = db
 		s.print.StoreAhead = sync.OnceValue(s.storeAhead)
-		return importer.ExplainBeforeStore(explainSpelling(s.ctx, db, s.patience.Explain(run(s))))
+		return importer.ExplainBeforeStore(s.withSuggestion(cmd, s.patience.Explain(run(s))))
 	})
 }
 

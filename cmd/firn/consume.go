@@ -74,8 +74,7 @@ See docs/reference/groups.md, and docs/guides/integrations.md for Kafka.`,
   firn consume mirror --post https://example.com/hook
   firn consume outbox --kafka localhost:9092 --topic orders
   firn consume audit --until-caught-up > audit.ndjson`,
-		Args:              cmdline.Args("NAME"),
-		ValidArgsFunction: c.completeGroups,
+		Args: cmdline.Args("NAME"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			o.group = words[0]
 			if err := o.kafka.check(cmd.Flags()); err != nil {

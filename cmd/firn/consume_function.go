@@ -39,7 +39,7 @@ func (s *session) functionConsumer(o *consumeOptions, errs *shared, log *slog.Lo
 func (s *session) consumer(o *consumeOptions, errs *shared) (func(context.Context, firn.Delivery) error, error) {
 	switch {
 	case o.exec != "":
-		x := &webhook.Exec{Group: o.group, Command: o.exec, Stdout: s.out, Stderr: errs}
+		x := &webhook.Exec{Group: o.group, Command: o.exec, Env: s.targetVariables(), Stdout: s.out, Stderr: errs}
 		if s.terminalOut {
 			x.Stdout = escape.Controls(s.out)
 		}

@@ -31,8 +31,7 @@ its name again. The events can remain in the data files until you run
 firn scavenge --purge.
 
 See docs/guides/retention.md.`,
-		Args:              cmdline.Args("STREAM"),
-		ValidArgsFunction: c.completeStreams,
+		Args: cmdline.Args("STREAM"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			o.stream = words[0]
 			return c.connected(cmd, func(s *session) error { return runDelete(s, o) })

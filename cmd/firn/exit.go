@@ -87,6 +87,9 @@ func (c *console) finish(err error, args []string) int {
 		f = &failure{err: err, repeat: shell.Command(args)}
 		err = f
 	}
+	if errors.As(err, &f) {
+		f.repeat = c.withTarget(f.repeat)
+	}
 	if c.log != nil {
 		c.log.Error("the node has stopped", "error", err.Error(), "exit_status", statusOf(err))
 	} else if c.output == "json" || wantsJSON(args) {

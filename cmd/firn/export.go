@@ -43,8 +43,7 @@ See docs/guides/integrations.md for Parquet.`,
   firn export --category order --at 2026-03-01
   firn export -o parquet > events.parquet
   firn export -o parquet --into s3://lake/events`,
-		Args:              cmdline.Args("[STREAM]"),
-		ValidArgsFunction: c.completeStreams,
+		Args: cmdline.Args("[STREAM]"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if len(words) > 0 {
 				o.stream = words[0]

@@ -13,7 +13,6 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/jsonline"
@@ -94,8 +93,7 @@ type, use firn group rewind afterwards.
 To change the group's stream or category, use firn apply.`,
 		Example: `  firn group update billing --lease 2m --max-attempts 20
   firn group update billing --types OrderPlaced,OrderPaid,OrderRefunded`,
-		Args:              cmdline.Args("NAME"),
-		ValidArgsFunction: c.completeGroups,
+		Args: cmdline.Args("NAME"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			var given firn.Group
 			if err := o.Settings(&given); err != nil {
@@ -161,11 +159,10 @@ func (s *session) warnOfOverwrittenGroup(name string, readAt, updatedAt firn.Pos
 func newGroupDeleteCommand(c *console) *cobra.Command {
 	var preview previewFlags
 	cmd := &cobra.Command{
-		Use:               "delete NAME",
-		Aliases:           []string{"remove"},
-		Short:             "Delete a consumer group, including its progress and parked events",
-		Args:              cmdline.Args("NAME"),
-		ValidArgsFunction: c.completeGroups,
+		Use:     "delete NAME",
+		Aliases: []string{"remove"},
+		Short:   "Delete a consumer group, including its progress and parked events",
+		Args:    cmdline.Args("NAME"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			return c.connected(cmd, func(s *session) error { return deleteGroup(s, words[0], &preview) })
 		},
@@ -195,26 +192,6 @@ func (s *session) groupChanged(name string, at firn.Position, err error) error {
 		return err
 	}
 	return s.print.Object(output.Text("group", name), output.Number("position", at))
-}
-
-// completeGroups offers the names of groups to a shell, as completeStreams does
-// those of streams.
-func (c *console) completeGroups(cmd *cobra.Command, args []string, _ string) (names []string, _ cobra.ShellCompDirective) {
-	if len(args) > 0 {
-		return nil, cobra.ShellCompDirectiveNoFileComp
-	}
-	p := patience.New(cmd.Context(), completionPatience)
-	defer p.Stop()
-	db, err := c.dial(p.Context(), c.addr)
-	if err != nil {
-		return nil, cobra.ShellCompDirectiveNoFileComp
-	}
-	defer db.Close()
-	all, _ := db.Groups(p.Context())
-	for i := range all {
-		names = append(names, all[i].Name)
-	}
-	return names, cobra.ShellCompDirectiveNoFileComp
 }
 
 // followsField is the one of stream, category and all that is set, and the group's query.

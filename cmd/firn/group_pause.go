@@ -38,7 +38,7 @@ first run firn group rewind NAME --to end.`,
 
 func completePauseCommand(c *console, paused bool, cmd *cobra.Command) *cobra.Command {
 	all := cmd.Flags().Bool("all", false, "apply to all groups that you have permission to see")
-	cmd.Args, cmd.ValidArgsFunction = cmdline.Args("[NAME]"), c.completeGroups
+	cmd.Args = cmdline.Args("[NAME]")
 	cmd.RunE = func(cmd *cobra.Command, names []string) error {
 		if *all == (len(names) > 0) {
 			return usage("specify either a group NAME or --all")

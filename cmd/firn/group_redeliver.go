@@ -36,8 +36,7 @@ events at a time; for more, use firn group rewind.
 See docs/guides/stuck-processes.md.`, firn.RedeliveryMax),
 		Example: `  firn group redeliver billing --stream order-42
   firn group redeliver billing --types OrderPaid --from 2h --where '.currency == "CHF"'`,
-		Args:              cmdline.Args("NAME"),
-		ValidArgsFunction: c.completeGroups,
+		Args: cmdline.Args("NAME"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			which, err := o.selection(cmd.Flags(), c.nowFor(o.from, o.to))
 			if err != nil {

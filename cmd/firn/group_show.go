@@ -24,7 +24,6 @@ func newGroupShowCommand(c *console) *cobra.Command {
 		Use: "show NAME", Short: "Show a consumer group's settings and progress", Args: cmdline.Args("NAME"),
 		Long: fmt.Sprintf(`Show a consumer group's settings and progress. The command also lists events that are in
 flight or waiting for a retry, up to %d of each, with their age and last error.`, firn.UnsettledMax),
-		ValidArgsFunction: c.completeGroups,
 		RunE: func(cmd *cobra.Command, words []string) error {
 			return c.connected(cmd, func(s *session) error { return runGroupShow(s, words[0]) })
 		},

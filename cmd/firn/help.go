@@ -25,6 +25,7 @@ Common commands:
   group       Manage consumer groups and their parked events
   status      Show the health of the cluster's nodes
   backup      Create, list and verify backups
+  context     Switch between clusters, such as staging and production
 
 `
 

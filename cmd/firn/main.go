@@ -12,6 +12,7 @@ import (
 	"context"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 	_ "time/tzdata" // names of zones in moments also work in an image without zone files
 
@@ -43,6 +44,9 @@ func run(ctx context.Context, args []string, c *console) int {
 func (c *console) execute(ctx context.Context, root *cobra.Command, args []string) int {
 	line := cmdline.Separate(root, args)
 	root.SetArgs(line)
+	if len(args) > 0 && strings.HasPrefix(args[0], cobra.ShellCompRequestCmd) {
+		eachCommand(root, c.addCompletions)
+	}
 	root.PersistentPreRunE = func(cmd *cobra.Command, words []string) (err error) {
 		if c.repeated, err = flags.CheckRepeated(cmd, line); err != nil {
 			return err
@@ -92,7 +96,7 @@ func newRootCommand(c *console) *cobra.Command {
 		{"Back up and restore:", []*cobra.Command{newBackupCommand(c), newRestoreCommand(c), newBucketCommand(c)}},
 		{"Control access and audit:", []*cobra.Command{newWhoAmICommand(c), newUserCommand(c), newRoleCommand(c), newCertCommand(c), newProofCommand(c)}},
 		{"Operate a cluster:", []*cobra.Command{newStatusCommand(c), newHealthCommand(c), newReloadCommand(c), newStatsCommand(c), newClusterCommand(c), newVerifyCommand(c), newDumpCommand(c), newScavengeCommand(c), newBenchCommand(c, c.startForBench)}},
-		{otherCommands, []*cobra.Command{newVersionCommand(c)}},
+		{otherCommands, []*cobra.Command{newContextCommand(c), newVersionCommand(c)}},
 	} {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
 		for _, cmd := range group.commands {
@@ -105,6 +109,7 @@ func newRootCommand(c *console) *cobra.Command {
 	root.InitDefaultCompletionCmd()
 	eachCommand(root, func(cmd *cobra.Command) { cmd.DisableFlagsInUseLine = true })
 	eachCommand(root, flags.AcceptDays)
+	eachCommand(root, addYesFlag)
 	return root
 }
 
@@ -122,6 +127,7 @@ const rootHelp = `A point in time (--from, --at) is inclusive, and is one of:
   start, end             before the first event, after the last event
   2026-03-01T14:32:07Z   a timestamp
   2026-03-01             the start of that day in UTC
+  today, yesterday       the start of that day in UTC
   2h, 2h30m, 3d          that long ago
 
 Exit status:

@@ -61,7 +61,7 @@ limit that you do not specify is left unchanged. To remove a limit, set it to no
 
 // complete adds what firn metadata and firn limit share to a command.
 func (o *metadataOptions) complete(c *console, cmd *cobra.Command) {
-	cmd.Args, cmd.ValidArgsFunction = cmdline.Args("[STREAM]"), c.completeStreams
+	cmd.Args = cmdline.Args("[STREAM]")
 	cmd.RunE = func(cmd *cobra.Command, words []string) error {
 		if len(words) > 0 {
 			o.stream = words[0]

@@ -36,8 +36,7 @@ the last error.
 See docs/guides/stuck-processes.md.`,
 		Example: `  firn outstanding payout-17
   firn outstanding payout-17 --all`,
-		Args:              cmdline.Args("STREAM"),
-		ValidArgsFunction: c.completeStreams,
+		Args: cmdline.Args("STREAM"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			return c.connected(cmd, func(s *session) error { return runOutstanding(s, words[0], all) })
 		},

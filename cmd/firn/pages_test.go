@@ -22,6 +22,7 @@ var pagesRun = []string{
 	"README.md",
 	"docs/guides/audit-trail.md",
 	"docs/guides/backups.md",
+	"docs/guides/command-line.md",
 	"docs/guides/configuration.md",
 	"docs/guides/correcting-events.md",
 	"docs/guides/deploying.md",

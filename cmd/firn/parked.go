@@ -14,10 +14,9 @@ import (
 
 func newParkedCommand(c *console) *cobra.Command {
 	return &cobra.Command{
-		Use:               "parked NAME",
-		Short:             "List a group's parked events (its dead letter queue) and why they failed",
-		Args:              cmdline.Args("NAME"),
-		ValidArgsFunction: c.completeGroups,
+		Use:   "parked NAME",
+		Short: "List a group's parked events (its dead letter queue) and why they failed",
+		Args:  cmdline.Args("NAME"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			return c.connected(cmd, func(s *session) error {
 				return patience.Each(s.patience, s.db.Parked(s.ctx, words[0]), func(e *firn.ParkedEvent) error {
@@ -65,10 +64,9 @@ func (o *parkedFlags) selection() (which firn.ParkedSelection, err error) {
 func newReplayCommand(c *console) *cobra.Command {
 	var o parkedFlags
 	cmd := &cobra.Command{
-		Use:               "replay NAME [--stream S | --id UUID | --all]",
-		Short:             "Redeliver parked events, then the events that they were blocking, in order",
-		Args:              cmdline.Args("NAME"),
-		ValidArgsFunction: c.completeGroups,
+		Use:   "replay NAME [--stream S | --id UUID | --all]",
+		Short: "Redeliver parked events, then the events that they were blocking, in order",
+		Args:  cmdline.Args("NAME"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			which, err := o.selection()
 			if err != nil {
@@ -91,10 +89,9 @@ func newDropCommand(c *console) *cobra.Command {
 	var o parkedFlags
 	var preview previewFlags
 	cmd := &cobra.Command{
-		Use:               "drop NAME [--stream S | --id UUID | --all]",
-		Short:             "Discard parked events, and deliver the events that they were blocking",
-		Args:              cmdline.Args("NAME"),
-		ValidArgsFunction: c.completeGroups,
+		Use:   "drop NAME [--stream S | --id UUID | --all]",
+		Short: "Discard parked events, and deliver the events that they were blocking",
+		Args:  cmdline.Args("NAME"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			which, err := o.selection()
 			if err != nil {

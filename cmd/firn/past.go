@@ -74,7 +74,7 @@ func indented(p *output.Printer, name string, state []byte) output.Field {
 
 // newPastCommand returns a command about the past of one stream.
 func newPastCommand(c *console, use, short string, words ...string) *cobra.Command {
-	return &cobra.Command{Use: use, Short: short, Args: cmdline.Args(words...), ValidArgsFunction: c.completeStreams}
+	return &cobra.Command{Use: use, Short: short, Args: cmdline.Args(words...)}
 }
 
 // noteMoment says on stderr which position a moment was: an answer as of a

@@ -33,14 +33,17 @@ func (o *previewFlags) addWithHelp(f *pflag.FlagSet, dryRun, yes string) {
 }
 
 // wantsQuestion takes any value of the variable that is not a clear no for a yes.
-func (o *previewFlags) wantsQuestion(env func(string) string) bool {
+func (o *previewFlags) wantsQuestion(c *console) bool {
 	if o.yes || o.dryRun {
 		return false
+	}
+	if c.contexts.protecting != "" {
+		return true
 	}
 	if o.set.Changed("confirm") {
 		return o.confirm
 	}
-	return isOn(env("FIRN_CONFIRM"))
+	return isOn(c.env("FIRN_CONFIRM"))
 }
 
 // isOn reads the value of an environment variable that is a switch.
@@ -63,7 +66,7 @@ type previewedChange struct {
 // is made, so that a refused change leaves nothing but its error on standard error.
 func (s *session) change(o *previewFlags, c previewedChange) error {
 	asksAnyway := c.question != "" && s.terminalIn && !o.yes
-	asks := asksAnyway || o.wantsQuestion(s.env)
+	asks := asksAnyway || o.wantsQuestion(s.console)
 	s.patience.Rest()
 	p := c.preview(&deploy.Previewer{
 		Store: s.db, Parsers: server.Parsers(), Options: deploy.Options{Examples: examplesDefault}, Now: s.storeNow(), Timeout: s.timeout,
@@ -113,7 +116,7 @@ func (s *session) printPreview(p *deploy.Preview) {
 	}
 	s.printNotes(p.Notes)
 	if p.Undo != "" {
-		s.printNotes([]string{p.Undo})
+		s.printNotes([]string{s.withTarget(p.Undo)})
 	}
 }
 

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -21,6 +22,7 @@ const commandLinkName = "firn-as-command"
 // TestMain lets the test binary stand in for the command, so that a test can
 // start what it tests as a process of its own.
 func TestMain(m *testing.M) {
+	lookupTimeout = time.Minute
 	if os.Getenv("FIRN_TEST_AS_COMMAND") != "" || filepath.Base(os.Args[0]) == commandLinkName {
 		demo.Timeout = 5 * time.Minute
 		main()
@@ -30,6 +32,10 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	os.Setenv("TMPDIR", dir) // for what commands leave there, such as lines to repeat
+	// A developer's current context may be production.
+	if err := errors.Join(os.Setenv("FIRN_CONFIG_DIR", filepath.Join(dir, "config")), os.Unsetenv(contextVariable)); err != nil {
+		panic(err)
+	}
 	testenv.Parallel(8)
 	status := m.Run()
 	os.RemoveAll(dir)

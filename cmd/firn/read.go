@@ -27,6 +27,7 @@ type readOptions struct {
 	system    bool
 	occurred  bool
 	noMark    bool
+	follow    bool
 }
 
 func newReadCommand(c *console) *cobra.Command {
@@ -42,15 +43,18 @@ mark instead of an event. To make an append conditional on this read, pass the m
 position and history id to firn append as --after and --history. Use --no-mark to print
 only events.`,
 		Example: `  firn read order-42
+  firn read --category order --from yesterday --follow
   firn read --all --from @1000 --limit 100
   firn read --tag room:1 --types Booked,Cancelled
   firn read --category order --types OrderPlaced,OrderPaid --at 2026-03-01
   firn read order-42 --occurred --from 2026-01-01 --at 2026-03-01`,
-		Args:              cmdline.Args("[STREAM]"),
-		ValidArgsFunction: c.completeStreams,
+		Args: cmdline.Args("[STREAM]"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if len(words) > 0 {
 				o.Stream = words[0]
+			}
+			if o.follow {
+				return o.runFollow(c, cmd)
 			}
 			q, err := o.query(c)
 			if err != nil {
@@ -76,8 +80,22 @@ only events.`,
 	f.BoolVar(&o.raw, "raw", false, "print events as stored, without upcasting")
 	f.BoolVar(&o.system, "system", false, "include system streams, whose names start with $")
 	f.BoolVar(&o.noMark, "no-mark", false, "omit the mark that ends a read by --tag, --query or --types")
+	f.BoolVarP(&o.follow, "follow", "f", false, "also print new events as they are appended, like firn subscribe, until Ctrl-C or --limit")
 	o.Freshness.Add(f)
 	return cmd
+}
+
+// runFollow runs the read as a subscription.
+func (o *readOptions) runFollow(c *console, cmd *cobra.Command) error {
+	for _, name := range []string{"at", "backwards", "id", "occurred"} {
+		if f := cmd.Flag(name); f.Value.String() != f.DefValue {
+			return usage("--follow cannot be combined with --%s; remove one of them", name)
+		}
+	}
+	subscription := subscribeOptions{
+		Target: o.Target, Filter: o.Filter, Freshness: o.Freshness, from: o.from, raw: o.raw, system: o.system, limit: o.limit,
+	}
+	return subscription.run(c, cmd)
 }
 
 // query turns the flags into a query.
@@ -166,6 +184,7 @@ func (s *session) explainNothing(q *firn.Query) error {
 		}
 	}
 	if note == "" {
+		s.suggestFor(q)
 		return nil
 	}
 	_, err := fmt.Fprintf(s.err, "firn: nothing found: %s\n", note)

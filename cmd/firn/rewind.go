@@ -23,8 +23,7 @@ parked are removed from the parked list.
 Use --to end to skip all existing events.`,
 		Example: `  firn group rewind billing --to 2026-03-01 --dry-run
   firn group rewind billing --to @70000`,
-		Args:              cmdline.Args("NAME"),
-		ValidArgsFunction: c.completeGroups,
+		Args: cmdline.Args("NAME"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if to == "" {
 				return usage("--to is required; use a position, a timestamp, start or end")

@@ -61,7 +61,7 @@ See docs/guides/retention.md.`,
 }
 
 func (o *scavengeOptions) run(s *session) error {
-	if o.wantsQuestion(s.env) {
+	if o.wantsQuestion(s.console) {
 		if err := o.ask(s); err != nil {
 			return err
 		}

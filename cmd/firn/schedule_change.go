@@ -79,7 +79,7 @@ as arguments are cancelled atomically. Cancelling by --prefix is not atomic.`,
 }
 
 func runCancelKeys(s *session, ops []*firn.ScheduleOp, preview *previewFlags) error {
-	if !preview.dryRun && !preview.wantsQuestion(s.env) {
+	if !preview.dryRun && !preview.wantsQuestion(s.console) {
 		return s.changeSchedules(ops...) // its result is the effect, key by key
 	}
 	return s.change(preview, previewedChange{

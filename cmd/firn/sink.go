@@ -35,8 +35,7 @@ the URL omits are read from the other PG environment variables. See
 docs/guides/integrations.md.`,
 		Example: `  firn sink postgres permits --to postgres://firn@db.example.com/reports
   firn sink postgres permits --to postgres:// --table city.permits --until-caught-up`,
-		Args:              cmdline.Args("VIEW"),
-		ValidArgsFunction: c.completeViews,
+		Args: cmdline.Args("VIEW"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if o.View = words[0]; o.URL == "" {
 				return usage("--to is required; use a URL such as postgres://user@host:5432/database")

@@ -26,10 +26,12 @@ func newSQLCommand(c *console) *cobra.Command {
 	var file string
 	var watch, raw, slow bool
 	cmd := &cobra.Command{
-		Use:   "sql QUERY|- [ARG…]",
+		Use:   "sql [QUERY|-] [ARG…]",
 		Short: "Query views and events with SQL",
 		Long: `Run one SELECT statement, in the SQLite dialect. You can query each view, a NAME_history
 table for each view, and the events table. See docs/reference/sql.md.
+
+Without a QUERY, a terminal shows a prompt with history and completion.
 
 The ARGs are bound to the ? parameters. A JSON number, true, false or null is passed as
 that value. A JSON string is passed as the text that it contains, and anything else is
@@ -64,6 +66,10 @@ permission.`,
 					return usage("--slow lists slow queries, and cannot be combined with a query or its flags")
 				}
 				return c.connected(cmd, runSlowQueries)
+			}
+			hasQuery := file != "" || len(words) > 0
+			if onTerminal := c.terminalIn && c.terminalOut; onTerminal && !hasQuery && !watch {
+				return c.promptForSQL(cmd, &o, raw)
 			}
 			statement, args, err := c.statement(file, words)
 			if err != nil {

@@ -25,7 +25,7 @@ func (c *console) nowFor(points ...string) time.Time {
 	e := &c.early
 	if !e.tried && c.timeout > 0 && slices.ContainsFunc(points, c.dependsOnClock) {
 		e.tried = true
-		if e.db, e.err = c.dial(e.ctx, c.addr); e.err == nil {
+		if e.db, e.err = c.connect(e.ctx); e.err == nil {
 			e.ahead, e.err = clockAhead(e.ctx, e.db)
 		}
 	}
@@ -52,6 +52,9 @@ func (c *console) connect(ctx context.Context) (store, error) {
 	if db := e.db; db != nil {
 		e.db = nil
 		return db, nil
+	}
+	if err := c.useContext(); err != nil {
+		return nil, err
 	}
 	return c.dial(ctx, c.addr)
 }

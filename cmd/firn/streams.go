@@ -1,21 +1,14 @@
 package main
 
 import (
-	"context"
-	"errors"
-	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/text/unicode/norm"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
@@ -71,7 +64,11 @@ func runStreams(s *session, q firn.StreamQuery) error {
 	if err := s.noteMoment(q.Bound, q.Consistency); err != nil {
 		return err
 	}
-	return patience.Each(s.patience, s.db.Streams(s.ctx, q), func(i *firn.StreamInfo) error {
+	selected := firn.Query{Category: q.Category, StreamPrefixes: []string{q.Prefix}}
+	if q.Match != nil {
+		selected.Match = *q.Match
+	}
+	return eachFound(s, &selected, s.db.Streams(s.ctx, q), func(i *firn.StreamInfo) error {
 		return s.print.As(output.Streams).Row(streamFields(i, q.Bytes)...)
 	})
 }
@@ -82,49 +79,4 @@ func streamFields(i *firn.StreamInfo, bytes bool) []output.Field {
 		fields = slices.Insert(fields, 4, output.Number("bytes", i.Bytes))
 	}
 	return fields
-}
-
-// completeStreams offers the names of streams to a shell. It never fails: a
-// shell without a cluster offers nothing.
-func (c *console) completeStreams(cmd *cobra.Command, args []string, typed string) (names []string, _ cobra.ShellCompDirective) {
-	if len(args) > 0 {
-		return nil, cobra.ShellCompDirectiveNoFileComp
-	}
-	p := patience.New(cmd.Context(), completionPatience)
-	defer p.Stop()
-	db, err := c.dial(p.Context(), c.addr)
-	if err != nil {
-		return nil, cobra.ShellCompDirectiveNoFileComp
-	}
-	defer db.Close()
-	for info, err := range db.Streams(p.Context(), firn.StreamQuery{Prefix: typed, Limit: 50, Consistency: firn.Consistency{Local: true}}) {
-		if err != nil {
-			break
-		}
-		names = append(names, info.Name)
-	}
-	return names, cobra.ShellCompDirectiveNoFileComp
-}
-
-// explainSpelling names the stream that was probably meant where one was not found:
-// é can be one character or two (files from macOS), and both look the same.
-func explainSpelling(ctx context.Context, db firn.Store, err error) error {
-	var missing *firn.Error
-	if !errors.Is(err, firn.ErrNotFound) || !errors.As(err, &missing) {
-		return err
-	}
-	for _, form := range []norm.Form{norm.NFC, norm.NFD} {
-		name := form.String(missing.Stream)
-		if name == missing.Stream {
-			continue
-		}
-		if info, lookErr := db.Stream(ctx, name, firn.Point{}); lookErr != nil || info.State != firn.Live {
-			continue
-		}
-		named := *missing
-		quoted := strings.ReplaceAll(strings.Trim(strconv.QuoteToASCII(name), `"`), "'", `\'`)
-		named.Message += fmt.Sprintf(" (a name that looks the same exists, with differently encoded accents: in bash $'%s')", quoted)
-		return &named
-	}
-	return err
 }

@@ -25,6 +25,7 @@ type subscribeOptions struct {
 	marks         bool
 	raw           bool
 	system        bool
+	limit         uint64 // of events; 0: none
 }
 
 func newSubscribeCommand(c *console) *cobra.Command {
@@ -43,20 +44,12 @@ position and pass the result as --from @N, together with its history id as --his
 		Example: `  firn subscribe --all --from end
   firn subscribe --category order --types OrderPlaced,OrderPaid --marks
   firn subscribe order-42 --until-caught-up`,
-		Args:              cmdline.Args("[STREAM]"),
-		ValidArgsFunction: c.completeStreams,
+		Args: cmdline.Args("[STREAM]"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if len(words) > 0 {
 				o.Stream = words[0]
 			}
-			if !o.untilCaughtUp {
-				c.outlast(cmd)
-			}
-			q, err := o.query(c)
-			if err != nil {
-				return err
-			}
-			return stopped(c.connected(cmd, func(s *session) error { return runSubscribe(s, q, &o) }))
+			return o.run(c, cmd)
 		},
 	}
 	f := cmd.Flags()
@@ -70,6 +63,17 @@ position and pass the result as --from @N, together with its history id as --his
 	f.BoolVar(&o.system, "system", false, "include system streams, whose names start with $")
 	o.Freshness.Add(f)
 	return cmd
+}
+
+func (o *subscribeOptions) run(c *console, cmd *cobra.Command) error {
+	if !o.untilCaughtUp {
+		c.outlast(cmd)
+	}
+	q, err := o.query(c)
+	if err != nil {
+		return err
+	}
+	return stopped(c.connected(cmd, func(s *session) error { return runSubscribe(s, q, o) }))
 }
 
 func (o *subscribeOptions) query(c *console) (firn.Query, error) {
@@ -117,7 +121,7 @@ func runSubscribe(s *session, q firn.Query, o *subscribeOptions) error {
 	if o.marks {
 		s.print.MinWidths = markWidths
 	}
-	caughtUp := false
+	caughtUp, printed := false, uint64(0)
 	for {
 		m, err := s.nextMessage(messages, caughtUp)
 		if err == nil {
@@ -128,13 +132,20 @@ func runSubscribe(s *session, q firn.Query, o *subscribeOptions) error {
 		}
 		if m.Mark == nil {
 			err = s.event(&m.Event)
+			printed++
 		} else if o.marks {
 			err = printMark(s.print, m.Mark, markNote(m.Mark))
 		}
 		if err != nil {
 			return err
 		}
+		if o.limit > 0 && printed == o.limit {
+			return nil
+		}
 		if m.Mark != nil && m.Mark.Kind == firn.CaughtUp {
+			if !caughtUp && printed == 0 {
+				s.suggestFor(&q)
+			}
 			if o.untilCaughtUp {
 				return nil
 			}

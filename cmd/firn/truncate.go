@@ -20,10 +20,9 @@ type truncateOptions struct {
 func newTruncateCommand(c *console) *cobra.Command {
 	var o truncateOptions
 	cmd := &cobra.Command{
-		Use:               "truncate STREAM --before N",
-		Short:             "Remove a stream's events before a revision, from every point in time",
-		Args:              cmdline.Args("STREAM"),
-		ValidArgsFunction: c.completeStreams,
+		Use:   "truncate STREAM --before N",
+		Short: "Remove a stream's events before a revision, from every point in time",
+		Args:  cmdline.Args("STREAM"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			o.stream = words[0]
 			if !cmd.Flags().Changed("before") {

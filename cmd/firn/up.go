@@ -232,6 +232,7 @@ func untilEOF(ctx context.Context, in io.Reader) context.Context {
 }
 
 func runUp(s *session, o upOptions) (err error) {
+	s.warnOfContext()
 	if o.stopOnEOF || isOn(s.env(stopOnEOFVariable)) {
 		s.ctx = untilEOF(s.ctx, s.in)
 	}

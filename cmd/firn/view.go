@@ -11,7 +11,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
-	"github.com/firndb/firn/cmd/firn/internal/patience"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/internal/shell"
 	"github.com/firndb/firn/server/wire"
@@ -44,10 +43,7 @@ for the file format, or generate a definition with firn view suggest.
 Each change creates a new version. Every node builds the new version alongside the old
 version, which serves queries until the new version has caught up.`
 	cmd.AddCommand(newViewSuggestCommand(c), newViewCheckCommand(c), newViewCreateCommand(c), newViewListCommand(c))
-	for _, named := range []*cobra.Command{show, newViewFollowCommand(c), newViewFailuresCommand(c), newViewRollbackCommand(c), newViewRebuildCommand(c), undefine} {
-		named.ValidArgsFunction = c.completeViews
-		cmd.AddCommand(named)
-	}
+	cmd.AddCommand(show, newViewFollowCommand(c), newViewFailuresCommand(c), newViewRollbackCommand(c), newViewRebuildCommand(c), undefine)
 	return cmd
 }
 
@@ -183,23 +179,4 @@ build. A rebuild adds a new version with the same definition.
 	o.addID(cmd.Flags())
 	wait.add(cmd.Flags())
 	return cmd
-}
-
-// completeViews offers the names of views to a shell, as completeStreams does those of streams.
-func (c *console) completeViews(cmd *cobra.Command, args []string, _ string) (names []string, _ cobra.ShellCompDirective) {
-	if len(args) > 0 {
-		return nil, cobra.ShellCompDirectiveNoFileComp
-	}
-	p := patience.New(cmd.Context(), completionPatience)
-	defer p.Stop()
-	db, err := c.dial(p.Context(), c.addr)
-	if err != nil {
-		return nil, cobra.ShellCompDirectiveNoFileComp
-	}
-	defer db.Close()
-	all, _ := db.Views(p.Context(), firn.Consistency{Local: true})
-	for i := range all {
-		names = append(names, all[i].Name)
-	}
-	return names, cobra.ShellCompDirectiveNoFileComp
 }

@@ -23,9 +23,8 @@ position printed by firn append, or end for all existing events.
 
 The command waits indefinitely and reports that it is still waiting, unless --timeout is
 given.`,
-		Example:           `  firn group wait orders-view end --timeout 1m`,
-		Args:              cmdline.Args("NAME", "P"),
-		ValidArgsFunction: c.completeGroups,
+		Example: `  firn group wait orders-view end --timeout 1m`,
+		Args:    cmdline.Args("NAME", "P"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			c.outlast(cmd)
 			p, err := c.parsePoint("P", words[1], false)

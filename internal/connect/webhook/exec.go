@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -24,7 +25,8 @@ import (
 // by line, so that those of commands that run at the same time do not mix.
 type Exec struct {
 	Group   string
-	Command string // for the shell
+	Command string   // for the shell
+	Env     []string // variables to add to those of this process
 	Stdout  io.Writer
 	Stderr  io.Writer
 
@@ -46,7 +48,7 @@ const (
 // does, the command is killed with all processes of its group.
 func (x *Exec) Handle(ctx context.Context, d firn.Delivery) error {
 	cmd := shell(ctx, x.Command)
-	cmd.Env = append(os.Environ(), environment(x.Group, &d)...)
+	cmd.Env = slices.Concat(os.Environ(), x.Env, environment(x.Group, &d))
 	var event jsonline.Object
 	jsonapi.AddEvent(&event, &d.Event)
 	cmd.Stdin = bytes.NewReader(append(event.Bytes(), '\n'))

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/spelling"
 )
 
 // Filter is the names by which a definition selects events. Each of them should match something.
@@ -147,7 +148,7 @@ func (n *Names) hintAtStreams(ctx context.Context, prefix string) (string, error
 		}
 		return n.hintAtCase(ctx, category, prefix)
 	}
-	near := nearest(category, categories)
+	near := spelling.Nearest(category, categories)
 	if near == "" {
 		return "", nil
 	}

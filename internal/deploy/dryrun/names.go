@@ -11,15 +11,12 @@ import (
 	"unicode/utf8"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/spelling"
 	"github.com/firndb/firn/upcaster"
 )
 
-// What the search for names may cost, however large the store is.
-const (
-	namesLast    = 10 * time.Second // for all filters together
-	listingsMax  = 100              // of streams, for the categories that begin alike
-	listedAtOnce = 16
-)
+// namesLast is how long the searches for all filters may take together, however large the store is.
+const namesLast = 10 * time.Second
 
 // Names finds the streams, categories and types that a store has. It keeps what it has found.
 type Names struct {
@@ -134,28 +131,16 @@ func (n *Names) categoriesLike(ctx context.Context, name string) (all []string, 
 	return slices.DeleteFunc(all, func(category string) bool { return !n.mayRead(category + "-") }), nil
 }
 
-// categoriesWith skips from one category to the next.
 func (n *Names) categoriesWith(ctx context.Context, start string) ([]string, error) {
 	if categories, known := n.categories[start]; known {
 		return categories, nil
 	}
-	found, after := map[string]bool{}, ""
-	for range listingsMax {
-		names, err := n.list(ctx, firn.StreamQuery{Prefix: start, After: after, Limit: listedAtOnce})
-		if err != nil && !errors.Is(err, firn.ErrForbidden) {
-			return nil, err
-		}
-		for _, name := range names {
-			if after = name; firn.Category(name) != "" {
-				found[firn.Category(name)], after = true, firn.Category(name)+string('-'+1)
-			}
-		}
-		if len(names) < listedAtOnce {
-			break
-		}
+	categories, err := spelling.Categories(ctx, n.store, start, firn.Consistency{Local: n.options.OneNode})
+	if err != nil && !errors.Is(err, firn.ErrForbidden) {
+		return nil, err
 	}
-	n.categories[start] = slices.Collect(maps.Keys(found))
-	return n.categories[start], nil
+	n.categories[start] = categories
+	return categories, nil
 }
 
 // guessesAt returns the names to look up, because a sample may lack them.

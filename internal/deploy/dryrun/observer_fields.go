@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn/internal/jq"
+	"github.com/firndb/firn/internal/spelling"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -81,7 +82,7 @@ func (p *probe) hintAtField(o *jq.Operand, ofState bool) string {
 			siblings = append(siblings, other)
 		}
 	}
-	if near := nearest(name, siblings); near != "" {
+	if near := spelling.Nearest(name, siblings); near != "" {
 		return fmt.Sprintf("; did you mean %s.%s?", parent, near)
 	}
 	if o.IsList {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/rawjson"
+	"github.com/firndb/firn/internal/spelling"
 	"github.com/firndb/firn/upcaster"
 )
 
@@ -66,7 +67,7 @@ func (c *pathCount) nearIn(data *rawjson.Value) string {
 			names = append(names, name)
 		}
 	}
-	if near := nearest(c.Path[end+1:], names); near != "" {
+	if near := spelling.Nearest(c.Path[end+1:], names); near != "" {
 		return parent.String() + "/" + near
 	}
 	return ""

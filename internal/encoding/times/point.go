@@ -10,8 +10,8 @@ import (
 )
 
 // ParsePoint reads a point in time: a revision (5), a position (@120), start, end, a
-// moment (see [Parse]) or how long ago
-// (2h30m, 30d). Nothing is the zero point. oneStream says that a bare number is
+// moment (see [Parse]) or a relative time
+// (2h30m, 3 days ago, yesterday). Nothing is the zero point. oneStream says that a bare number is
 // a revision; elsewhere it is a position. name is what the caller has called the
 // point, for the error, an ErrInvalid.
 func ParsePoint(name, text string, oneStream bool, now time.Time) (firn.Point, error) {
@@ -20,7 +20,7 @@ func ParsePoint(name, text string, oneStream bool, now time.Time) (firn.Point, e
 		return firn.Point{}, nil
 	case "start":
 		return firn.StartPoint(), nil
-	case "end":
+	case "end", "now":
 		return firn.EndPoint(), nil
 	}
 	digits, at := strings.CutPrefix(text, "@")
@@ -42,8 +42,8 @@ func ParsePoint(name, text string, oneStream bool, now time.Time) (firn.Point, e
 		if t, err = Parse(name, text); err != nil {
 			return firn.Point{}, err
 		}
-	} else if ago, err := ParseSpan(strings.TrimPrefix(text, "-")); err == nil {
-		t = now.Add(-ago)
+	} else if past, ok := parseRelative(text, now); ok {
+		t = past
 	} else {
 		return firn.Point{}, firn.Errorf(firn.ErrInvalid, "%s %q is not a valid point in time; use %s, a position (@120), start, end, yesterday, a timestamp (2026-03-01T14:32:07Z or 2026-03-01), or how long ago (2h30m)",
 			name, text, map[bool]string{true: "a revision (5)", false: "a position (120)"}[oneStream])

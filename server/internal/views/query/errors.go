@@ -101,6 +101,9 @@ func describe(sql string, err error) string {
 	if m := nearWord.FindStringSubmatch(text); m != nil && slices.Contains(keywordsUsedAsNames, strings.ToLower(m[1])) {
 		text += fmt.Sprintf("; if that is a name, write %q", m[1])
 	}
+	if misspelt, ok := errors.AsType[*misspeltColumnError](err); ok {
+		text += fmt.Sprintf("; did you mean %s?", misspelt.meant)
+	}
 	if text == "incomplete input" {
 		return "the statement ends too early, " + placeIn(sql, "")
 	}
@@ -115,6 +118,11 @@ func placeIn(sql, rest string) string {
 }
 
 func (r *run) prepareError(err error) error {
+	if name, found := strings.CutPrefix(messageOf(err), "no such column: "); found {
+		if meant := r.columnLike(name); meant != "" {
+			return &misspeltColumnError{err, meant}
+		}
+	}
 	if _, name, found := strings.Cut(err.Error(), "no such table: "); found {
 		return r.errNoTable(name)
 	}
