@@ -4,7 +4,15 @@ import { checkExtra, decodeAs, type Extra, type Shape } from "./shape.js";
 import { formatPoint } from "./time.js";
 import type { Transport } from "./transport.js";
 import type { AsOf, EventShape, Point, Position, Query, Revision, Selection } from "./types.js";
-import { asOfParams, decode, decodeEvent, queryParam, selectionParams, type Wire } from "./wire.js";
+import {
+  asOfParams,
+  decode,
+  decodeEvent,
+  queryParam,
+  refuseEmpty,
+  selectionParams,
+  type Wire,
+} from "./wire.js";
 
 export interface ReadOptions<N extends string = string> extends Selection<N>, AsOf {
   id?: string;
@@ -193,6 +201,7 @@ function removed(stream: string | undefined, revision: number): ConflictError {
 
 export async function* streams(transport: Transport, options: StreamsOptions) {
   const { prefix, category, tags, query, system, pageSize } = options;
+  refuseEmpty({ category, tags });
   refuseRevision(options.at, undefined);
   const params: Wire = {
     ...asOfParams(options),

@@ -38,6 +38,9 @@ function whyMatchesAreSkipped(options: ReadOptions): string | undefined {
   const { limit, backwards, from = "end" } = options;
   if (limit === 0) return "its limit is 0; pass at least 1";
   if (backwards && from !== "end") return "it skips the events after from; pass at instead of from";
+  if (options.query && options.types) {
+    return "types can hide events that match the query; put the types into the query's items";
+  }
   const filters = ["raw", "typePrefixes", "id", "correlation", "causation"] as const;
   const filter = filters.find((name) => options[name]);
   return filter && `${filter} can hide matching events; read without it`;

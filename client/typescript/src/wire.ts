@@ -78,12 +78,16 @@ export function queryParam(query: Query | undefined): string | undefined {
   return query && JSON.stringify({ items: query });
 }
 
-export function selectionParams(selection: Selection): Wire {
-  const { stream, category, prefix, types, typePrefixes, tags, query, raw, system } = selection;
-  // An empty value must not come to mean everything.
-  for (const [name, value] of Object.entries({ stream, category, types, typePrefixes, tags })) {
+/** An empty filter must not come to mean everything. */
+export function refuseEmpty(filters: Record<string, string | readonly string[] | undefined>): void {
+  for (const [name, value] of Object.entries(filters)) {
     if (value?.length === 0) throw new InvalidError(`${name} is empty; pass a value, or omit it`);
   }
+}
+
+export function selectionParams(selection: Selection): Wire {
+  const { stream, category, prefix, types, typePrefixes, tags, query, raw, system } = selection;
+  refuseEmpty({ stream, category, types, typePrefixes, tags });
   return {
     stream,
     category,

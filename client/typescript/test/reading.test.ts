@@ -48,6 +48,7 @@ test("a read that may have skipped a match has no position", async () => {
   const cases: [ReadOptions, RegExp][] = [
     [{}, /no query/],
     [{ query, limit: 0 }, /limit is 0/],
+    [{ query: [{ tags: ["t"] }], types: ["A"] }, /types can hide/],
     [{ query, raw: true }, /raw can hide/],
     [{ query, backwards: true, from: { position: 2 } }, /pass at instead/],
   ];
@@ -83,6 +84,17 @@ test("an empty query does not mean all events", async () => {
     assert.equal(item.kind, "event");
     break;
   }
+});
+
+test("types and tags without a query have a position", async () => {
+  const reading = firn.read({ types: ["Booked"], tags: ["t"], at: { position: 6 } });
+  await all(reading);
+  assert.equal(reading.after(), 6);
+});
+
+test("an empty filter does not mean all streams", async () => {
+  await assert.rejects(all(firn.streams({ tags: [] })), /tags is empty/);
+  await assert.rejects(all(firn.streams({ category: "" })), /category is empty/);
 });
 
 test("a signal ends follow and watch while the node is silent", async (t) => {
