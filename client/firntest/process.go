@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"os"
 	"os/exec"
@@ -32,6 +33,7 @@ var (
 // process is a running firn up.
 type process struct {
 	cmd   *exec.Cmd
+	stdin io.Closer
 	ended chan struct{}
 	nodes []node
 }
@@ -75,7 +77,7 @@ func startOn(o *Options, port int) (_ *process, output string, err error) {
 	p.cmd.WaitDelay = time.Second // if Binary is a script, its child may keep the output open
 	// cmd holds the pipe until Wait returns. If the test is killed, the pipe closes and the server stops.
 	p.cmd.Env = append(p.cmd.Env, "FIRN_UP_STOP_ON_EOF=1")
-	if _, err := p.cmd.StdinPipe(); err != nil {
+	if p.stdin, err = p.cmd.StdinPipe(); err != nil {
 		return nil, "", err
 	}
 	if err := p.cmd.Start(); err != nil {
@@ -130,7 +132,10 @@ func (p *process) endsWithin(d time.Duration) bool {
 }
 
 func (p *process) stop() {
-	if err := p.cmd.Process.Signal(os.Interrupt); err != nil || !p.endsWithin(stopTimeout) {
+	// Windows has no such signal, and releases before 0.5 ignore their input.
+	_ = p.stdin.Close()
+	_ = p.cmd.Process.Signal(os.Interrupt)
+	if !p.endsWithin(stopTimeout) {
 		_ = p.cmd.Process.Kill() // it fails only if the process has ended
 	}
 	<-p.ended

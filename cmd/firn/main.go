@@ -29,10 +29,8 @@ func main() {
 	// that are run for events would inherit that.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	context.AfterFunc(ctx, stop) // a second Ctrl-C ends the process at once
-	status := run(ctx, os.Args[1:], newConsole())
-	stop()
-	os.Exit(status)
+	releaseSignalsAfter(ctx, stop)
+	os.Exit(run(ctx, os.Args[1:], newConsole()))
 }
 
 // run executes one command line and returns the exit status.

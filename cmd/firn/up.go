@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -133,7 +132,7 @@ func (o *upOptions) check(dirGiven bool) error {
 	case o.nodes < 1 || o.nodes > 9:
 		return usage("--nodes %d is out of range; use 1 to 9", o.nodes)
 	case o.port < 0 || o.port+20+o.nodes > 65536:
-		return usage("--port %d is out of range; use 1 to %d, because ports up to %d higher are used too", o.port, 65536-20-o.nodes, 20+o.nodes-1)
+		return usage("--port %d is out of range; use 0 to choose free ports, or 1 to %d, because ports up to %d higher are used too", o.port, 65536-20-o.nodes, 20+o.nodes-1)
 	case o.kurrentPort < 0 || o.kurrentPort+o.nodes > 65536:
 		return usage("--kurrentdb-port %d is out of range; use 1 to %d, or 0 for none", o.kurrentPort, 65536-o.nodes)
 	case o.temp && dirGiven:
@@ -218,25 +217,16 @@ func kindOfDir(dir string) (dirkind.Kind, error) {
 // upOpenFilesLow is the share of one node below which firn up warns.
 const upOpenFilesLow = 2048
 
-// stopOnEOFVariable is for the clients' fixtures, which also start releases that lack the flag.
-const stopOnEOFVariable = "FIRN_UP_STOP_ON_EOF"
-
-// untilEOF returns a context that also ends when the input does.
-func untilEOF(ctx context.Context, in io.Reader) context.Context {
-	ctx, cancel := context.WithCancel(ctx)
-	go func() {
-		defer cancel()
-		_, _ = io.Copy(io.Discard, in) // an input that fails has ended too
-	}()
-	return ctx
-}
-
 func runUp(s *session, o upOptions) (err error) {
 	s.warnOfContext()
 	if o.stopOnEOF || isOn(s.env(stopOnEOFVariable)) {
 		s.ctx = untilEOF(s.ctx, s.in)
+		defer explainEOF(s.ctx, s.err)
 	}
 	if o.temp {
+		var release func()
+		s.ctx, release = untilHangup(s.ctx)
+		defer release()
 		if o.dir, err = os.MkdirTemp("", "firn-up-*"); err != nil {
 			return err
 		}

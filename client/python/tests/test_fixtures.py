@@ -98,8 +98,24 @@ def test_given_takes_a_declared_fold(definitions: Path) -> None:
         given(fold, added, definitions=definitions, stream="tally-l")
 
 
-def test_server_stops_when_its_test_is_killed(tmp_path: Path) -> None:
-    script = "from firn.testing import start_firn\nwith start_firn(): input('started\\n')"
+def test_stop_needs_no_signal(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Windows has no signal that lets a process clean up."""
+    monkeypatch.setenv("TMPDIR", str(tmp_path))
+    monkeypatch.setattr(subprocess.Popen, "terminate", lambda _: None)
+    with start_firn():
+        (data,) = tmp_path.glob("firn-up-*")
+    assert not data.exists()
+
+
+def test_server_stops_when_its_test_is_killed_and_a_fork_survives(tmp_path: Path) -> None:
+    script = """
+import os
+from firn.testing import start_firn
+with start_firn():
+    if os.fork():
+        print("started", flush=True)
+    os.read(0, 1)
+"""
     environment, pipe = os.environ | {"TMPDIR": str(tmp_path)}, subprocess.PIPE
     with subprocess.Popen([sys.executable, "-c", script], stdin=pipe, stdout=pipe, env=environment) as test:
         assert test.stdout and test.stdout.readline()

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
+import { ChildProcess, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
@@ -103,4 +103,10 @@ test("a server stops when its test is killed", { timeout: 120_000 }, async (t) =
   assert.ok(await hasData());
   child.kill("SIGKILL");
   while (await hasData()) await pause(20, undefined, { signal: t.signal });
+});
+
+test("stop needs no signal, which Windows lacks", { timeout: 120_000 }, async (t) => {
+  const server = await startFirn();
+  t.mock.method(ChildProcess.prototype, "kill", () => true);
+  await server.stop();
 });

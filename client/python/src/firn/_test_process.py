@@ -13,9 +13,21 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from importlib import metadata
 from pathlib import Path
-from typing import BinaryIO
+from typing import IO, BinaryIO
 
 import httpx
+
+_server_inputs: set[IO[bytes]] = set()
+
+
+def _close_inherited_inputs() -> None:
+    """A forked child that kept a pipe open would keep the server of a killed test running."""
+    while _server_inputs:
+        _server_inputs.pop().close()
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_close_inherited_inputs)
 
 
 @dataclass(frozen=True)
@@ -108,10 +120,16 @@ def _running(command: list[str], out: BinaryIO) -> "Iterator[subprocess.Popen[by
     # If the test is killed, the pipe closes and the server stops.
     environment = _environment() | {"FIRN_UP_STOP_ON_EOF": "1"}
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=out, stderr=out, env=environment) as child:
+        assert child.stdin
+        _server_inputs.add(child.stdin)
         try:
             yield child
         finally:
-            child.terminate()
+            _server_inputs.discard(child.stdin)
+            child.stdin.close()
+            # Releases before 0.5 need the signal. On Windows it would prevent the cleanup.
+            if os.name != "nt":
+                child.terminate()
             try:
                 child.wait(30)
             except subprocess.TimeoutExpired:

@@ -20,6 +20,7 @@ interface Running {
 }
 
 const startTimeoutMs = 60_000;
+const stopTimeoutMs = 30_000;
 const startPollMs = 10;
 const portMin = 10_100; // fetch refuses some ports, of which 10080 is the highest
 const portMax = 30_000;
@@ -48,16 +49,22 @@ async function start(binary: string, args: string[]): Promise<Running> {
   child.once("error", (error) => {
     cause = error;
   });
-  const kill = () => void child.kill();
-  process.once("exit", kill);
+  const askToStop = () => {
+    child.stdin?.destroy();
+    // Releases before 0.5 need the signal. On Windows it would prevent the cleanup.
+    if (process.platform !== "win32") child.kill();
+  };
+  process.once("exit", askToStop);
   const closed = new Promise<void>((resolve) => child.once("close", () => resolve()));
   const stop = async () => {
-    process.off("exit", kill);
-    kill();
+    process.off("exit", askToStop);
+    askToStop();
+    const overdue = setTimeout(() => child.kill("SIGKILL"), stopTimeoutMs);
     await closed;
+    clearTimeout(overdue);
   };
 
-  const timer = setTimeout(kill, startTimeoutMs);
+  const timer = setTimeout(stop, startTimeoutMs);
   try {
     for (;;) {
       const hasEnded = child.exitCode !== null || child.signalCode !== null;

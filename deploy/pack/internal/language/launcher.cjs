@@ -3,7 +3,6 @@
 // package's: pnpm installs the tarballs of all platforms, and links the command of any one of them.
 const { spawn } = require("node:child_process");
 const { constants } = require("node:os");
-const { isatty } = require("node:tty");
 
 function fail(message) {
   console.error(`firn: ${message}`);
@@ -21,8 +20,10 @@ try {
 const child = spawn(binary, process.argv.slice(2), { stdio: "inherit" });
 child.on("error", (error) => fail(error.message));
 child.on("exit", (status, signal) => process.exit(status ?? 128 + constants.signals[signal]));
-for (const signal of ["SIGTERM", "SIGHUP"]) process.on(signal, () => child.kill(signal));
-process.on("SIGINT", () => {
-  // A terminal sends Ctrl-C to the child too, and a second one would end it without cleaning up.
-  if (![0, 1, 2].some(isatty)) child.kill("SIGINT");
-});
+for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) {
+  // The binary ignores the copy of a signal that its whole process group has received. On Windows the
+  // console always signals the child too, and kill would end it without cleaning up.
+  process.on(signal, () => {
+    if (process.platform !== "win32") child.kill(signal);
+  });
+}
