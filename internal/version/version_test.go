@@ -32,6 +32,7 @@ func TestCopiesOfTheVersion(t *testing.T) {
 		{"client/python/pyproject.toml", "\nversion = \"NUMBER\"\n"},
 		{"client/typescript/package.json", "\n  \"version\": \"NUMBER\","},
 		{"client/typescript/package-lock.json", "\n  \"version\": \"NUMBER\","},
+		{"README.md", "\nFirn is at NUMBER:"},
 		{"package.json", "\n  \"version\": \"NUMBER\","},
 		{"deploy/helm/firn/Chart.yaml", "\nversion: NUMBER\n"},
 	} {
