@@ -83,7 +83,7 @@ func (o *bucketDecision) run(s *session) error {
 		for _, effect := range planned.Effects {
 			fmt.Fprintln(s.err, effect)
 		}
-		if err := s.confirm(len(planned.Effects) == 0, o.question); err != nil {
+		if err := s.confirm(len(planned.Effects) == 0 && s.contexts.protecting == "", o.question); err != nil {
 			return err
 		}
 	}

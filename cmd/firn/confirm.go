@@ -33,7 +33,16 @@ func (s *session) ask(question string) error {
 		question = "[" + name + "] " + question
 	}
 	fmt.Fprintf(s.err, "%s [y/N] ", question)
-	switch answer := readAnswer(in); {
+	answers := make(chan string, 1)
+	go func() { answers <- readAnswer(in) }()
+	var answer string
+	select {
+	case answer = <-answers:
+	case <-s.ctx.Done(): // Ctrl-C
+		_, _ = fmt.Fprintln(s.err)
+		return errDeclined
+	}
+	switch {
 	case answer == "y", answer == "yes":
 		return nil
 	case answer == "n", answer == "no", isTerminal:

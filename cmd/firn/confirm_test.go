@@ -3,6 +3,8 @@
 package main
 
 import (
+	"context"
+	"errors"
 	"io"
 	"strings"
 	"testing"
@@ -11,12 +13,24 @@ import (
 func TestAQuestionLeavesInputAlone(t *testing.T) {
 	t.Parallel()
 	in := strings.NewReader("y\na-1\n")
-	s := session{console: &console{in: in, err: io.Discard}}
+	s := session{console: &console{in: in, err: io.Discard}, ctx: t.Context()}
 	for _, source := range []string{"standard input", "the terminal"} {
 		if err := s.ask("?"); err != nil || in.Len() != len("a-1\n") {
 			t.Errorf("an answer from %s leaves %d bytes: %v", source, in.Len(), err)
 		}
 		s.openTerminal = func() (io.ReadCloser, error) { return io.NopCloser(strings.NewReader("yes\n")), nil }
+	}
+}
+
+func TestCtrlCDeclinesAQuestion(t *testing.T) {
+	t.Parallel()
+	in, silent := io.Pipe()
+	defer func() { _ = silent.Close() }()
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	s := session{console: &console{in: in, err: io.Discard}, ctx: ctx}
+	if err := s.ask("?"); !errors.Is(err, errDeclined) {
+		t.Error(err)
 	}
 }
 

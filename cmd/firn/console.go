@@ -176,9 +176,6 @@ func (c *console) connected(cmd *cobra.Command, run func(*session) error) error 
 		return err
 	}
 	return c.local(cmd, func(s *session) error {
-		if err := s.protect(cmd); err != nil {
-			return err
-		}
 		if c.timeout <= 0 {
 			return usage("--timeout %s is not valid; use a positive duration, such as 10s", c.timeout)
 		}
@@ -193,7 +190,7 @@ func (c *console) connected(cmd *cobra.Command, run func(*session) error) error 
 			return patience.ErrInterrupted
 		}
 		if err != nil && c.contexts.inUse != "" {
-			return fmt.Errorf("context %s: %w", c.contexts.inUse, s.patience.Explain(err))
+			return fmt.Errorf("%s: %w", c.describeContext(), s.patience.Explain(err))
 		}
 		if errors.Is(err, firn.ErrUnavailable) {
 			return fmt.Errorf("%w; is the cluster running? Start one with firn up, or set its addresses with --addr", err)
@@ -204,6 +201,9 @@ func (c *console) connected(cmd *cobra.Command, run func(*session) error) error 
 		defer db.Close()
 		s.patience.Moved() // the client's own time begins with the call, and is to end first
 		s.db = db
+		if err := s.protect(cmd); err != nil {
+			return err
+		}
 		s.print.StoreAhead = sync.OnceValue(s.storeAhead)
 		return importer.ExplainBeforeStore(s.withSuggestion(cmd, s.patience.Explain(run(s))))
 	})

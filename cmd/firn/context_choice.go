@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -23,9 +24,10 @@ type contextChoice struct {
 	named string         // by --context
 
 	chosen     bool
-	inUse      string // "": none
-	confirm    bool   // of the context in use
-	protecting string // the context for which this command must ask; "": none
+	inUse      string   // "": none
+	overrides  []string // the variables that apply beside it
+	confirm    bool     // of the context in use
+	protecting string   // the context for which this command must ask; "": none
 }
 
 func (o *contextChoice) add(f *pflag.FlagSet) {
@@ -119,6 +121,11 @@ func (c *console) useContext() error {
 	}
 	c.contexts.inUse, c.contexts.confirm = chosen.Name, chosen.Confirm
 	env, variables := c.env, c.variablesWith(chosen)
+	for _, name := range slices.Sorted(maps.Keys(variables)) {
+		if env(name) != "" && env(name) == variables[name] {
+			c.contexts.overrides = append(c.contexts.overrides, name)
+		}
+	}
 	c.env = func(name string) string {
 		if value, ok := variables[name]; ok {
 			return value
@@ -152,7 +159,21 @@ func (c *console) variablesWith(chosen *contexts.Context) map[string]string {
 	if byFlag && chosen.Values["token-file"] != "" {
 		variables["FIRN_TOKEN"] = ""
 	}
+	// A node prefers a token to a certificate, so the context's token would override a chosen identity.
+	flags := c.contexts.flags
+	certificateByVariable := !byFlag && env("FIRN_TLS_CERT") != ""
+	if certificateByVariable || slices.ContainsFunc([]string{"tls-cert", "token", "token-file"}, flags.Changed) {
+		variables["FIRN_TOKEN_FILE"] = env("FIRN_TOKEN_FILE")
+	}
 	return variables
+}
+
+// describeContext names the context in use, and the variables that may be why it does not connect.
+func (c *console) describeContext() string {
+	if len(c.contexts.overrides) == 0 {
+		return "context " + c.contexts.inUse
+	}
+	return fmt.Sprintf("context %s, with %s from the environment", c.contexts.inUse, strings.Join(c.contexts.overrides, " and "))
 }
 
 // warnOfContext is for firn up, whose examples would otherwise be pasted into another cluster.

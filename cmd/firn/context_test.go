@@ -37,6 +37,9 @@ func TestContextPrecedence(t *testing.T) {
 		{"", "--addr p2:1", "p2:1|secret|p"},
 		{"", "--addr p2:1,x:1", "p2:1,x:1||"},
 		{"", "--addr x:1 --context production --token mine", "x:1|mine|p"},
+		{"", "--tls-cert alice.crt", "p1:1,p2:1||p"},
+		{"FIRN_TLS_CERT=alice.crt", "", "p1:1,p2:1||p"},
+		{"", "--token-file=", "p1:1,p2:1||p"},
 		{"FIRN_ADDR=x:1", "", "x:1||"},
 		{"FIRN_TOKEN=mine", "", "p1:1,p2:1|mine|p"},
 		{"FIRN_TOKEN=mine", "--context production", "p1:1,p2:1|secret|p"},
@@ -118,6 +121,7 @@ func TestContextDemandsConfirmation(t *testing.T) {
 	for _, line := range []string{
 		"delete a-1", "delete a-1 --confirm=false", "delete a-1 --context staging --addr " + o.addr, "truncate a-1 --before 2",
 		"limit --category a --max-count 1", "metadata a-1 --set {}", "metadata a-1 --max-count 1", "scavenge",
+		"append --stdin", "delete a-1 --addr " + strings.Replace(o.addr, "127.0.0.1", "localhost", 1),
 		"group delete g", "group rewind g --to end", "group pause g", "consume g --until-caught-up", "cluster remove n1", "user create u --role admin",
 	} {
 		if r := firn("", line); r.status != exitOther || strings.Count(r.err, "[production] ") != 1 {
@@ -138,11 +142,15 @@ func TestContextDemandsConfirmation(t *testing.T) {
 	if r := firn("y\n", "limit a-1 --max-count 1"); r.status != exitDone || !strings.Contains(r.err, "firn --context production limit") {
 		t.Errorf("the undo command has no context:\n%s", r.story())
 	}
+	c.ok("context", "update", "production", "--addr", "p1:1", "--cluster-id", db.ClusterID().String())
+	if r := firn("", "group replay g --all --addr "+o.addr); !strings.Contains(r.err, "[production] Run firn group replay g --all?") {
+		t.Errorf("the cluster is not recognised by its id:\n%s", r.story())
+	}
 }
 
 func TestEveryCommandIsConfirmedOrHarmless(t *testing.T) {
 	t.Parallel()
-	harmless := strings.Fields(`aged append backup bisect blame cert check completion connections context demo diff dump export
+	harmless := strings.Fields(`aged backup bisect blame cert check completion connections context demo diff dump export
 		failures follow health list log outstanding parked proof read recover reload restore serve show sink sql state stats status
 		streams subscribe suggest tags test token trace up verify version views wait whoami`)
 	unseen := maps.Clone(disruptive)

@@ -87,6 +87,9 @@ func (c *console) callerToken() (string, error) {
 // tokenFile returns the file that the token comes from, if it does, and what has named it.
 func (c *console) tokenFile() (what, path string) {
 	if c.tokens.file == "" && c.tokens.token == "" && c.env("FIRN_TOKEN") == "" {
+		if c.contexts.inUse != "" {
+			return "the token file", c.env("FIRN_TOKEN_FILE")
+		}
 		return "FIRN_TOKEN_FILE", c.env("FIRN_TOKEN_FILE")
 	}
 	return "--token-file", c.tokens.file

@@ -35,7 +35,7 @@ policy, which you set with firn limit.`,
 	}
 	o.complete(c, cmd)
 	cmd.Flags().String("set", "", "replace the custom metadata with this JSON; an empty string removes it")
-	cmdline.UnlistFlags(cmd, "category", "max-age", "max-count", "dry-run", "confirm", "yes")
+	cmdline.UnlistFlags(cmd, "category", "max-age", "max-count", "dry-run", "confirm")
 	return cmd
 }
 

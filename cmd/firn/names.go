@@ -60,7 +60,7 @@ func argumentNames(cmd *cobra.Command) nameList {
 }
 
 func listStreams(ctx context.Context, db store, search nameSearch) []string {
-	return spelling.Streams(ctx, db, search.prefix)
+	return spelling.StreamsToComplete(ctx, db, search.prefix)
 }
 
 func listCategories(ctx context.Context, db store, search nameSearch) []string {

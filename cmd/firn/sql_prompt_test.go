@@ -36,6 +36,11 @@ func (p promptTerminal) expect(text string) {
 func (p promptTerminal) enter(keys, want string) {
 	p.t.Helper()
 	p.expect("\x1b[?2004h")
+	p.press(keys, want)
+}
+
+func (p promptTerminal) press(keys, want string) {
+	p.t.Helper()
 	if _, err := p.keys.WriteString(keys); err != nil {
 		p.t.Fatal(err)
 	}
@@ -62,7 +67,8 @@ func TestSQLPrompt(t *testing.T) {
 		}
 	}
 	session(func(p promptTerminal, process *os.Process) {
-		p.enter("SELECT 'n=' || max(revi\t)\rFROM eve\t;\r", "n=9")
+		p.enter("SELECT 'n=' || max(revi\t", "revision")
+		p.press(")\rFROM\tevents;\r", "n=9")
 		p.enter("SELECT steam FROM events;\r", "did you mean stream?")
 		p.enter("SELECT 'discarded\x03", "")
 		p.enter("\\d events\r", "revision")

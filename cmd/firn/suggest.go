@@ -64,8 +64,8 @@ func (s *session) withSuggestion(cmd *cobra.Command, err error) error {
 	defer cancel()
 	hint := ""
 	if missing, ok := errors.AsType[*firn.Error](err); ok && missing.Stream != "" {
-		hint = streamHint(ctx, s.db, missing.Stream)
-	} else if list, name := argumentNames(cmd), cmd.Flags().Arg(0); list != nil {
+		hint = s.streamHint(ctx, missing.Stream)
+	} else if list, name := argumentNames(cmd), cmd.Flags().Arg(0); list != nil && placeholder(cmd) != "STREAM" {
 		if names := list(ctx, s.db, nameSearch{}); !slices.Contains(names, name) && strings.Contains(err.Error(), name) {
 			hint = didYouMean(spelling.Nearest(name, names))
 		}
@@ -73,7 +73,24 @@ func (s *session) withSuggestion(cmd *cobra.Command, err error) error {
 	if hint == "" {
 		return err
 	}
-	return fmt.Errorf("%w; %s", err, hint)
+	return &suggestionError{err, hint}
+}
+
+// suggestionError has a suggestion in the place of an error's general advice.
+type suggestionError struct {
+	err        error
+	suggestion string
+}
+
+func (e *suggestionError) Unwrap() error { return e.err }
+
+func (e *suggestionError) Error() string {
+	message := e.err.Error()
+	// A semicolon before a quote may be part of the name.
+	if i := strings.LastIndex(message, "; "); i > strings.LastIndexByte(message, '"') {
+		message = message[:i]
+	}
+	return message + "; " + e.suggestion
 }
 
 func didYouMean(name string) string {
@@ -83,18 +100,18 @@ func didYouMean(name string) string {
 	return fmt.Sprintf("did you mean %q?", name)
 }
 
-func streamHint(ctx context.Context, db store, missing string) string {
+func (s *session) streamHint(ctx context.Context, missing string) string {
 	// é can be one character or two (files from macOS), and both look the same.
 	for _, form := range []norm.Form{norm.NFC, norm.NFD} {
-		if name := form.String(missing); name != missing && slices.Contains(spelling.Streams(ctx, db, name), name) {
+		if name := form.String(missing); name != missing && slices.Contains(spelling.Streams(ctx, s.db, name), name) {
 			quoted := strings.ReplaceAll(strings.Trim(strconv.QuoteToASCII(name), `"`), "'", `\'`)
 			return fmt.Sprintf("a name that looks the same exists, with differently encoded accents: in bash $'%s'", quoted)
 		}
 	}
 	if firn.CheckCategory(missing) == nil {
-		if streams := spelling.Streams(ctx, db, missing+"-"); len(streams) > 0 {
+		if streams := spelling.Streams(ctx, s.db, missing+"-"); len(streams) > 0 {
 			return fmt.Sprintf("that is a category, with streams such as %q", streams[0])
 		}
 	}
-	return didYouMean(spelling.Suggester{Store: db}.Stream(ctx, missing))
+	return didYouMean(spelling.Suggester{Store: s.db, Thorough: s.terminalErr}.Stream(ctx, missing))
 }

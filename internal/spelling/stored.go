@@ -49,11 +49,32 @@ func Streams(ctx context.Context, store StreamLister, prefix string) []string {
 	return names
 }
 
+// StreamsToComplete is like [Streams]. If there are too many, it adds the categories as "order-", or
+// else the prefix, so that a shell does not insert what only the first names have in common.
+func StreamsToComplete(ctx context.Context, store StreamLister, prefix string) []string {
+	names := Streams(ctx, store, prefix)
+	if len(names) < streamsMax {
+		return names
+	}
+	categories, _ := Categories(ctx, store, prefix, anyNode)
+	if len(categories) == 0 || firn.Category(prefix) != "" {
+		return append(names, prefix)
+	}
+	for _, category := range categories {
+		names = append(names, category+"-")
+	}
+	return names
+}
+
 // Categories returns the first categories with a prefix, by skipping from one to the next. With an error,
 // it returns those that it had found.
-func Categories(ctx context.Context, store StreamLister, prefix string, c firn.Consistency) (categories []string, _ error) {
+func Categories(ctx context.Context, store StreamLister, prefix string, c firn.Consistency) ([]string, error) {
+	return listCategories(ctx, store, prefix, c, listingsMax)
+}
+
+func listCategories(ctx context.Context, store StreamLister, prefix string, c firn.Consistency, listings int) (categories []string, _ error) {
 	after := ""
-	for range listingsMax {
+	for range listings {
 		names, err := streamNames(ctx, store, firn.StreamQuery{Prefix: prefix, After: after, Limit: listedAtOnce, Consistency: c})
 		for _, name := range names {
 			after = name

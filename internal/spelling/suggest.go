@@ -15,7 +15,7 @@ import (
 type Suggester struct {
 	Store Store
 
-	// Thorough also searches the types of old events. That is too costly for a script that polls.
+	// Thorough also searches many categories, and the types of old events. That is too costly for a script that polls.
 	Thorough bool
 }
 
@@ -40,9 +40,13 @@ func (s Suggester) Category(ctx context.Context, name string) string {
 	if name == "" || !s.lacksPrefix(ctx, name+"-") {
 		return ""
 	}
+	listings := 3
+	if s.Thorough {
+		listings = listingsMax
+	}
 	first, _ := utf8.DecodeRuneInString(name)
 	for _, start := range []string{string(unicode.ToLower(first)), string(unicode.ToUpper(first)), ""} {
-		categories, _ := Categories(ctx, s.Store, start, anyNode) // a part of them will do
+		categories, _ := listCategories(ctx, s.Store, start, anyNode, listings) // a part of them will do
 		if near := Nearest(name, categories); near != "" {
 			return near
 		}
@@ -70,6 +74,9 @@ func (s Suggester) Stream(ctx context.Context, name string) string {
 	}
 	letters := []rune(name)
 	withDash := strings.NewReplacer("_", "-", ":", "-", "/", "-").Replace(strings.ToLower(name))
+	if i := strings.IndexFunc(withDash, unicode.IsDigit); i > 0 && !strings.Contains(withDash, "-") {
+		withDash = withDash[:i] + "-" + withDash[i:]
+	}
 	for _, prefix := range slices.Compact([]string{name, withDash, s.Prefix(ctx, name), string(letters[:max(0, len(letters)-2)]), string(letters[:len(letters)/2])}) {
 		if prefix == "" {
 			continue

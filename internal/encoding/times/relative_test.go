@@ -11,7 +11,7 @@ func TestRelativePoints(t *testing.T) {
 		"today": "2024-03-01T00:00:00Z", "yesterday": "2024-02-29T00:00:00Z", "Yesterday": "2024-02-29T00:00:00Z",
 		"2h": "2024-03-01T21:30:00Z", "-2h": "2024-03-01T21:30:00Z", "2h ago": "2024-03-01T21:30:00Z", "30s ago": "2024-03-01T23:29:30Z",
 		"1 day ago": "2024-02-29T23:30:00Z", "2 weeks ago": "2024-02-16T23:30:00Z",
-		"tomorrow": "", "1 month ago": "", "1M ago": "", " ago": "", "2 days": "", "99999999 weeks ago": "", "yesterday 14:00": "",
+		"tomorrow": "", "1 month ago": "", "1M ago": "", " ago": "", "in 2 days": "", "+2h": "", "1w": "2024-02-23T23:30:00Z", "99999999 weeks ago": "", "yesterday 14:00": "",
 	} {
 		got := ""
 		if p, err := ParsePoint("--at", text, false, now); err == nil {

@@ -57,7 +57,24 @@ func Addresses(addr string) []string {
 
 // Has reports whether the context lists an address.
 func (c *Context) Has(address string) bool {
-	return slices.Contains(Addresses(c.Values["addr"]), address)
+	return slices.ContainsFunc(Addresses(c.Values["addr"]), func(own string) bool { return canonical(own) == canonical(address) })
+}
+
+// canonical gives the usual names of this machine one spelling.
+func canonical(address string) string {
+	host, port, err := net.SplitHostPort(address)
+	if err == nil && slices.Contains([]string{"", "0.0.0.0", "127.0.0.1", "::1"}, host) {
+		return "localhost:" + port
+	}
+	return address
+}
+
+// isFor reports whether the context is for a cluster, by its id or by one of its addresses.
+func (c *Context) isFor(addr string, cluster firn.ID) bool {
+	if id, err := firn.ParseID(c.Values["cluster-id"]); err == nil && id == cluster {
+		return true
+	}
+	return slices.ContainsFunc(Addresses(addr), c.Has)
 }
 
 func (c *Context) check() error {
@@ -136,6 +153,10 @@ func (d Dir) require(name string) error {
 	if err != nil || slices.Contains(names, name) {
 		return err
 	}
+	misnamed := filepath.Join(d.contexts(), name+".yml")
+	if _, err := os.Stat(misnamed); err == nil {
+		return firn.Errorf(firn.ErrInvalid, "there is no context %.64q; rename %s so that it ends in %s", name, misnamed, extension)
+	}
 	if near := spelling.Nearest(name, names); near != "" {
 		return firn.Errorf(firn.ErrInvalid, "there is no context %.64q; did you mean %q?", name, near)
 	}
@@ -181,15 +202,15 @@ func (d Dir) Current() (string, error) {
 	return strings.TrimSpace(string(text)), err
 }
 
-// Protecting returns the name of a context that demands confirmation and lists one of the addresses, or "".
-func (d Dir) Protecting(addr string) (string, error) {
+// Protecting returns the name of a context that demands confirmation for a cluster, or "".
+func (d Dir) Protecting(addr string, cluster firn.ID) (string, error) {
 	names, err := d.Names()
 	for _, name := range names {
 		c, err := d.Load(name)
 		if err != nil {
 			return "", err
 		}
-		if c.Confirm && slices.ContainsFunc(Addresses(addr), c.Has) {
+		if c.Confirm && c.isFor(addr, cluster) {
 			return name, nil
 		}
 	}

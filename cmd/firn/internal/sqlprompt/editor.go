@@ -22,14 +22,16 @@ type Editor struct{ shell *readline.Shell }
 func NewEditor(schema Schema, timeout time.Duration, prompt func() string) *Editor {
 	shell := readline.NewShell(inputrc.WithApp("firn"))
 	for name, value := range map[string]bool{
-		"enable-bracketed-paste": true, // a pasted tab must not complete
-		"completion-ignore-case": true,
-		"cursor-position-probe":  false, // it waits for ever on a terminal that does not reply
+		"enable-bracketed-paste":       true, // a pasted tab must not complete
+		"completion-ignore-case":       true,
+		"menu-complete-display-prefix": true,  // list several matches, instead of choosing the first
+		"cursor-position-probe":        false, // it waits for ever on a terminal that does not reply
 		// Characters outside ASCII are text, and not keys with Alt.
 		"convert-meta": false, "input-meta": true, "output-meta": true,
 	} {
 		shell.Config.Vars[name] = value
 	}
+	adjustKeys(shell)
 	shell.Prompt.Primary(prompt)
 	shell.AcceptMultiline = func(line []rune) bool {
 		_, isComplete := Split(string(line))
@@ -44,6 +46,25 @@ func NewEditor(schema Schema, timeout time.Duration, prompt func() string) *Edit
 		return readline.CompleteValues(offers...).Prefix(word[:len(word)-len(typed)])
 	}
 	return &Editor{shell}
+}
+
+func adjustKeys(shell *readline.Shell) {
+	complete, abort := shell.Keymap.Commands()["complete"], shell.Keymap.Commands()["abort"]
+	shell.Keymap.Register(map[string]func(){
+		"complete": func() {
+			if shell.Keys.Empty() {
+				complete()
+			} else { // a paste, on a terminal that does not mark it
+				shell.Cursor().InsertAt('\t')
+			}
+		},
+		"abort": func() {
+			abort()
+			if ended, _, _ := shell.History.LineAccepted(); !ended { // it has only closed a list
+				abort()
+			}
+		},
+	})
 }
 
 func lastWord(text string) string {

@@ -30,6 +30,9 @@ func Split(text string) (inputs []string, complete bool) {
 		}
 		end := slices.IndexFunc(tokens, func(t token.Token) bool { return t.Text(text) == ";" })
 		if end < 0 {
+			if slices.ContainsFunc(tokens, func(t token.Token) bool { return strings.TrimSpace(text[t.Pos:]) == `\q` }) {
+				return append(inputs, `\q`), true
+			}
 			return append(inputs, text[start:]), false
 		}
 		if end > 0 {

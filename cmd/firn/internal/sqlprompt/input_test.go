@@ -17,6 +17,7 @@ func TestSplit(t *testing.T) {
 		{"SELECT ';", "SELECT ';", false},
 		{`SELECT ';', ";" /* ; */;`, `SELECT ';', ";" /* ; */`, true},
 		{"SELECT 1 -- ;", "SELECT 1 -- ;", false},
+		{"SELECT\n\\q", `\q`, true},
 		{"/* SELECT 1;", "", false},
 		{"\\at 2h\nSELECT 1; quit;", `\at 2h|SELECT 1|quit`, true},
 		{"SELECT\nexit\n.5;", "SELECT\nexit\n.5", true},
