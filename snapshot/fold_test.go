@@ -175,7 +175,7 @@ func TestRulesFail(t *testing.T) {
 	f := parse(t, `{fold: f, category: c, on: {A: .n += 1, Loop: "[range(1e12)]", Large: '"x" * 1e9', Zero: .n / 0, None: empty, Two: "1, 2", Own: 'error("no \($event.data.what)")',
 		Bad: fail, Deep: "reduce range(1000) as $i (0; [.])", "*": ignore}}`)
 	for typ, want := range map[string]string{
-		"Loop": "it exceeded the limit of", "Large": "a string is 1000000000 bytes", "Zero": "cannot divide", "None": "it returned no value", "Two": "several values",
+		"Loop": "it was ended after", "Large": "a string of 1000000000 bytes", "Zero": "cannot divide", "None": "it gives no value", "Two": "several values",
 		"Own": "no such thing", "Bad": "the fold's rule for this type is", "Deep": "nested deeper",
 	} {
 		_, err := snapshot.Compute(context.Background(), f, nil, history(event(0, "A", `{}`), event(1, typ, `{"what":"such thing"}`), event(2, "A", `{}`)))

@@ -242,7 +242,7 @@ func (m *machine) total(v any) any {
 		}
 	}
 	if m.strict && slices.Contains(items, nil) {
-		return m.stop("add cannot sum a list that contains null; give each item a default, as in map(.amount // 0)")
+		return m.stop("add cannot sum up a list that has null; give each item a default, as in map(.amount // 0)")
 	}
 	items = slices.DeleteFunc(slices.Clone(items), func(item any) bool { return item == nil })
 	if m.exact && len(items) == 1 && isNumber(items[0]) {

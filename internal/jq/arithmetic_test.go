@@ -106,7 +106,7 @@ func TestDecimalEdges(t *testing.T) {
 		"1.5 / 0":                                           "cannot divide",
 		"1.5 % 0":                                           "cannot modulo",
 		"1.5 | round(0.5)":                                  "needs a whole number of places",
-		"last(repeat(pow(1.1; 0.3)))":                       "exceeded the limit of 500000 steps",
+		"last(repeat(pow(1.1; 0.3)))":                       "ended after 500000 steps",
 	} {
 		if got := outcome(t, mustCompile(t, firn.DecimalNumbers, expression), "null"); !strings.Contains(got, want) {
 			t.Errorf("%s gives %s, want %s", expression, got, want)

@@ -226,7 +226,7 @@ func TestExactEdges(t *testing.T) {
 		"[1.5, 2.5, 12345678901234567890.5 | rint]":            "[2,2,12345678901234567890]",
 		"[fmax(1; 1.000000000000000001), fdim(0.3; 0.1)]":      "[1.000000000000000001,0.2]",
 		"[infinite - 1e400, nan + 1, 1.5 % infinite, nan < 1]": "[1.7976931348623157e+308,null,1.5,true]",
-		"[range(100000) | 0.30000000000000004] | length":       "exceeded the limit of 500000 steps",
+		"[range(100000) | 0.30000000000000004] | length":       "ended after 500000 steps",
 		"1.000000000000000001 / 0.0":                           "cannot divide",
 		"1.000000000000000001 % 0":                             "cannot modulo",
 	} {

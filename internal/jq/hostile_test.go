@@ -19,7 +19,7 @@ import (
 // no promise.
 const bounded = "bounded"
 
-var limits = regexp.MustCompile(`it exceeded the limit of|the limit is \d+|at most \d+ are allowed|with more than \d+|nested (more|deeper) than|too large`)
+var limits = regexp.MustCompile(`it was ended after|at most \d+ are allowed|with more than \d+|the limit is \d+|nested (deeper|more) than|too large`)
 
 // hostile are programs that would take a node's time or memory, with what each
 // of them must be ended by.

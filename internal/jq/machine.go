@@ -67,9 +67,9 @@ func newMachine(p *Program) (*machine, error) {
 // spent reports whether the machine should not be kept.
 func (m *machine) spent() bool { return len(m.patterns) > patternsKept }
 
-var errNoOutput = errors.New("it returned no value; exactly one is required (`empty` and a `select` that does not match return none)")
+var errNoOutput = errors.New("it gives no value; exactly one is wanted (`empty` and a `select` that does not hold give none)")
 
-var errSeveralOutputs = errors.New("it returned several values")
+var errSeveralOutputs = errors.New("it gives several values")
 
 // finisher makes of a program's one output what the caller gets.
 type finisher func(m *machine, output any) (any, error)
@@ -160,7 +160,7 @@ func (m *machine) interpret(input any, finish finisher) (any, error) {
 		return nil, err
 	}
 	if ok {
-		return nil, fmt.Errorf("%w, %s and %s; exactly one is required (use […] to collect them in an array)",
+		return nil, fmt.Errorf("%w, %s and %s; exactly one is wanted ([…] makes one of several)",
 			errSeveralOutputs, gojq.Preview(result), gojq.Preview(second))
 	}
 	return finish(m, result)
@@ -197,7 +197,7 @@ func (m *machine) Done() <-chan struct{} {
 }
 
 // errTooSlow says that the machine, not the program, is why a run was ended.
-var errTooSlow = errors.New("it exceeded the time limit")
+var errTooSlow = errors.New("it was ended for the time that it took")
 
 const tooMuch = "does it loop, or is the value too large for it?"
 
@@ -210,7 +210,7 @@ func (m *machine) look() {
 	switch {
 	case m.stopped != nil:
 	case m.steps < 0:
-		m.stopped = fmt.Errorf("it exceeded the limit of %d steps; "+tooMuch, StepsMax)
+		m.stopped = fmt.Errorf("it was ended after %d steps; "+tooMuch, StepsMax)
 	case m.ctx.Err() != nil:
 		m.stopped = m.ctx.Err()
 	case now.After(m.deadline):

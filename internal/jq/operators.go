@@ -94,7 +94,7 @@ func (m *machine) plain(l, r any) any {
 	}
 	if n, ok := gojq.ToFloat64(times); ok && n > 0 {
 		if size := n * float64(len(s)); size > ValueBytes {
-			return m.stop("a string is %.0f bytes; the limit is %d", size, ValueBytes)
+			return m.stop("a string of %.0f bytes; at most %d are allowed", size, ValueBytes)
 		}
 		if err := m.text(int(n) * len(s)); err != nil {
 			return err
@@ -108,7 +108,7 @@ func (m *machine) plain(l, r any) any {
 func (m *machine) merged(l, r any, depth int) any {
 	to, from := l.(map[string]any), r.(map[string]any)
 	if depth > walkDepth {
-		return m.stop("a value is nested more than %d levels deep", walkDepth)
+		return m.stop("a value nested deeper than %d", walkDepth)
 	}
 	if err := m.pay(len(to) + len(from)); err != nil {
 		return err

@@ -87,7 +87,7 @@ func (m *machine) shallow(v any) error {
 	switch v := v.(type) {
 	case string:
 		if len(v) > ValueBytes {
-			return m.stop("a string is %d bytes; the limit is %d", len(v), ValueBytes)
+			return m.stop("a string of %d bytes; at most %d are allowed", len(v), ValueBytes)
 		}
 		return m.pay(len(v) / 16)
 	case []any:
@@ -324,7 +324,7 @@ func (m *machine) joined(v, separator any) error {
 // text pays for a string of n bytes that is about to be made.
 func (m *machine) text(n int) error {
 	if n < 0 || n > ValueBytes {
-		return m.stop("a string is %d bytes; the limit is %d", n, ValueBytes)
+		return m.stop("a string of %d bytes; at most %d are allowed", n, ValueBytes)
 	}
 	return m.pay(n / 16)
 }

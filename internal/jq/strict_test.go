@@ -47,7 +47,7 @@ func TestStrict(t *testing.T) {
 		"$v.currancy is missing":        {`$v.currancy != "USD"`},
 		"$x is missing or null":         {". as {$x} | .n = $x", ".l as [$a, $b, $x] | $x"},
 		`getpath(["x"]) is missing`:     {`getpath(["x"])`},
-		"add cannot sum":                {".holes | add", "try add(.holes[]) catch 0"},
+		"add cannot sum up":             {".holes | add", "try add(.holes[]) catch 0"},
 		"cannot compute with":           {"null + 1", "1 + null", ".new |= . + 1", ".n += null", ".new += null", ". + null", `"a" + null`, "try (null - 1) catch 0", "(null * 2)?", "(1 / null)?", "(null % 2)?"},
 		"test for null with":            {"null < 1", "null <= null", ".holes | max", ".holes | sort", "[null] < [1]", "([] | add) != 0", "(.x // null) == (.y // null)"},
 		"their types differ":            {".s >= 0", ".s == 0", `.n != "5"`, `.t == "true"`, "[.s, 1] | min", "[.s] < [1]", `.n | IN("5")`, `.l | index("1")`, `.l | contains(["1"])`, `.l - ["1"]`, "try (.s > 0) catch true"},

@@ -52,7 +52,7 @@ func TestRecover(t *testing.T) {
 	if !maps.Equal(files(t, dir), before) {
 		t.Error("without the flag files were changed")
 	}
-	recover("--dir", dir, "--id", "n3", really).Want(t, 0, fmt.Sprintf(`"position":%d,`, mark.At), "is lost")
+	recover("--dir", dir, "--id", "n3", really).Want(t, 0, fmt.Sprintf(`"position":%d,`, mark.At), "are lost")
 	servertest.Firn(t, "", "verify", "--dir", dir).Want(t, 0, `"ok":true`)
 	for _, again := range [][]string{{}, {really}} {
 		recover(append([]string{"--dir", dir, "--id", "n3"}, again...)...).Want(t, 2, "the only voter", "start it with firn serve")

@@ -99,7 +99,7 @@ func TestUsableTargets(t *testing.T) {
 
 func TestUnusableTargets(t *testing.T) {
 	for _, c := range []struct{ before, name, want string }{
-		{"", "", "no name"},
+		{"", "", "is required"},
 		{"file", "file", "is a file"},
 		{"file", "file/n1", "not a directory"},
 		{"data>vol", "data/", "a link to vol"},

@@ -186,7 +186,7 @@ func testRefusals(c company) {
 		"access token is opaque":   {Tokens: map[string]any{"access_token": "opaque-1"}},
 		`audience is ["account"]`:  {Access: claims{"aud": "account"}},
 		`/sub is "bob"`:            {Access: claims{"sub": "bob"}},
-		"at most 15360":            {Access: claims{"groups": strings.Repeat("x", 12000)}},
+		"the limit is 15360":       {Access: claims{"groups": strings.Repeat("x", 12000)}},
 		"nonce differs":            {ID: claims{"nonce": "other"}},
 	} {
 		c.login.Set(outcome)

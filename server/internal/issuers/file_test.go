@@ -36,7 +36,7 @@ func TestFaultsOfTheFile(t *testing.T) {
 		users(anybody) + "  token-file: missing\n":               "token-file cannot be read",
 		users(anybody) + "  audience-claim: client_id\n":         "write /client_id",
 		users(anybody) + "  required-claims: ['']\n":             `a claim is ""`,
-		users(anybody) + "  bound-tokens: deny\n":                "give refuse or accept",
+		users(anybody) + "  bound-tokens: deny\n":                "it must be refuse or accept",
 
 		users(anybody) + "  console: {client: c, url: 'https://a/console/', token: id}": `add "c" to audience`,
 		"- {issuer: [], audience: a, users: [{user: u}]}":                               "issuer is an empty list",
@@ -51,7 +51,7 @@ func TestFaultsOfTheFile(t *testing.T) {
 		users("[{user: u, allow-anyone: yes}]"):   `allow-anyone is "yes"; it must be true or false`,
 		users("[{user: u, tenant: }]"):            "must be a string, not nothing",
 		users("[{user: u, tenant: ''}]"):          `a claim is ""`,
-		users("[{user: 'a:b'}]"):                  `the name "a:b"`,
+		users("[{user: 'a:b'}]"):                  `"a:b" is not a valid user name`,
 		users("[{user: a}, {user: b}]"):           "this entry is unreachable",
 
 		users("[{user: u, when: {/a: b}, tenant: /org}, {user: u}]"):          "both with and without a tenant",

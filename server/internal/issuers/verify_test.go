@@ -51,8 +51,8 @@ func TestRefusals(t *testing.T) {
 		with(claims{"nbf": now + 3000}):                 "not valid before",
 		with(claims{"iat": now + 3000}):                 "issued at",
 		with(claims{"sub": nil}):                        "/sub must name one subject, but is missing",
-		with(claims{"sub": strings.Repeat("s", 300)}):   "at most 255",
-		with(claims{"x": strings.Repeat("x", 15<<10)}):  "at most 15360",
+		with(claims{"sub": strings.Repeat("s", 300)}):   "the limit is 255",
+		with(claims{"x": strings.Repeat("x", 15<<10)}):  "the limit is 15360",
 
 		good[0] + "." + strings.Split(with(claims{"sub": "boss"}), ".")[1] + "." + good[2]: "signature is invalid",
 		good[0] + "." + good[1] + ".":                                      "signature is invalid",

@@ -52,10 +52,10 @@ func TestAKnownIDIsARepetition(t *testing.T) {
 func TestBadAppendsStoreNothing(t *testing.T) {
 	s := newSession(t)
 	for text, bad := range map[string]*pb.ProposedMessage{
-		"not a UUID":    {},
-		"content-type":  {Id: kurrentdb.UUID(firn.NewID())},
-		"needs a type":  event("", ""),
-		"at most 65536": event("Large", strings.Repeat("x", eventBytesMax+1)),
+		"not a UUID":         {},
+		"content-type":       {Id: kurrentdb.UUID(firn.NewID())},
+		"needs a type":       event("", ""),
+		"the limit is 65536": event("Large", strings.Repeat("x", eventBytesMax+1)),
 	} {
 		_, err := s.tryAppend(s.name, anyState, event("A", ""), bad)
 		s.fails(err, codes.InvalidArgument, text)

@@ -128,7 +128,7 @@ func TestClientFollowsAllItsAddresses(t *testing.T) {
 		if err := <-ended; !errors.Is(err, firn.ErrOtherHistory) {
 			t.Errorf("the subscription ended with %v", err)
 		}
-		if err := free.appendOne(t.Context()); err != nil || !free.warned("follows") || free.ClusterID() != otherCluster {
+		if err := free.appendOne(t.Context()); err != nil || !free.warned("switches clusters") || free.ClusterID() != otherCluster {
 			t.Errorf("without an id: %v, in cluster %v", err, free.ClusterID())
 		}
 		if err := bound.appendOne(t.Context()); !errors.Is(err, firn.ErrUnavailable) || !strings.Contains(err.Error(), otherCluster.String()) {

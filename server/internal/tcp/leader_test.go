@@ -335,7 +335,7 @@ func TestDial(t *testing.T) {
 	if !errors.Is(err, firn.ErrUnavailable) {
 		t.Fatalf("got %v, want %v", err, firn.ErrUnavailable)
 	}
-	for _, part := range append(list, "refused", "check the port", "no answer") {
+	for _, part := range append(list, "refused", "check the port", "no response") {
 		if !strings.Contains(err.Error(), part) {
 			t.Errorf("%q does not say %q", err, part)
 		}

@@ -32,8 +32,8 @@ func TestFaultyDefinitions(t *testing.T) {
 		"view: my-view\ncategory: c\ncolumns: {a: text}":   "not a valid view name",
 		"view: events\ncategory: c\ncolumns: {a: text}":    "is reserved",
 		"view: v_history\ncategory: c\ncolumns: {a: text}": "is reserved",
-		"view: v\ncategory: []\ncolumns: {a: text}":        "a list of 0",
-		"view: v\ncategory: $audit\ncolumns: {a: text}":    "belongs to the system",
+		"view: v\ncategory: []\ncolumns: {a: text}":        "has 0 items",
+		"view: v\ncategory: $audit\ncolumns: {a: text}":    "is reserved for system",
 	} {
 		_, err := definition.Parse([]byte(source))
 		wantError(t, err, firn.ErrInvalid, want)
@@ -109,7 +109,7 @@ func TestTimesInAZone(t *testing.T) {
 		n.define(source("time(" + zone + ", %d.%m.%Y %H:%M)"))
 		n.want("SELECT time(due) FROM tasks ORDER BY _key", `[["`+want+`"],["12:00:00"]]`)
 	}
-	for typ, want := range map[string]string{"time(Local)": "not known", "time(Berlin)": "not known", "time(UTC, %d)": "cannot be read"} {
+	for typ, want := range map[string]string{"time(Local)": "unknown time zone", "time(Berlin)": "unknown time zone", "time(UTC, %d)": "is not a valid time format"} {
 		_, err := definition.Parse([]byte(source(typ)))
 		wantError(t, err, firn.ErrInvalid, want)
 	}

@@ -213,9 +213,9 @@ func TestOtherLimits(t *testing.T) {
 			t.Errorf("the file %s is left", entry.Name())
 		}
 	}
-	n.refuses(`SELECT printf('%.*c', 5000, 'x') FROM generate_series(1, 1e9)`, firn.ErrTooLarge, "more than 12 MiB", "LIMIT")
+	n.refuses(`SELECT printf('%.*c', 5000, 'x') FROM generate_series(1, 1e9)`, firn.ErrTooLarge, "exceeds 12 MiB", "LIMIT")
 	n.refuses(large+`SELECT x, x, x, x FROM big`, firn.ErrTooLarge, "result exceeds 12 MiB at row 1")
-	n.refuses(`WITH t(`+strings.Repeat("n", 50_000)+`) AS (SELECT 1) SELECT `+repeated("*", ",", 300)+` FROM t WHERE 0`, firn.ErrTooLarge, "more than 12 MiB")
+	n.refuses(`WITH t(`+strings.Repeat("n", 50_000)+`) AS (SELECT 1) SELECT `+repeated("*", ",", 300)+` FROM t WHERE 0`, firn.ErrTooLarge, "exceeds 12 MiB")
 	n.refuses(large+`SELECT x || x || x FROM big`, firn.ErrTooLarge, "8 MiB")
 	n.refuses(large+`SELECT replace(x, '1', x) FROM big`, firn.ErrTooLarge, "8 MiB")
 	n.refuses(`SELECT printf('%.*c', 2000000000, 'x')`, firn.ErrTooLarge, "8 MiB")

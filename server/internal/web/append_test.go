@@ -170,7 +170,7 @@ func TestBadAppends(t *testing.T) {
 		{"?type=T&typo=x", plainJSON, `1`, 400, `unknown parameter \"typo\"; valid parameters are after, causation, correlation, history, id, metadata, schema, tag, timeout, type`},
 		{"?type=T", structured, placed, 400, `unknown parameter \"type\"; valid parameters are after, history, timeout, unless`},
 		{"?type=T&timeout=1h", plainJSON, `1`, 400, "at most 5m"},
-		{"?type=%zz", plainJSON, `1`, 400, "cannot be read"},
+		{"?type=%zz", plainJSON, `1`, 400, "cannot parse"},
 		{"?type=" + strings.Repeat(long, 3), plainJSON, `1`, 413, "the type has 270 bytes"},
 		{"?type=T", "Content-Type: application/x-www-form-urlencoded", `1`, 415, "application/cloudevents+json"},
 		{"?type=T", "Content-Type: text/plain", `1`, 415, "application/json with ?type=T"},

@@ -88,7 +88,7 @@ func TestReadParameters(t *testing.T) {
 		"/all?type-prefix=":            "an empty prefix",
 		"/all?at=":                     "the parameter at is empty",
 		"/all?history=":                "the parameter history is empty",
-		"/all?from=1;limit=1":          "cannot be read",
+		"/all?from=1;limit=1":          "cannot parse",
 	} {
 		d.get(path).wants(t, 400, words)
 	}
