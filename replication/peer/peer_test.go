@@ -182,7 +182,7 @@ func TestWhoMayTalk(t *testing.T) {
 		{"no member, with the history", func(o *peer.Options) { o.Node = "lost" }, "b", 0, ""},
 		{"no member, and no history yet", func(o *peer.Options) {
 			o.Node, o.Identity = "lost", func() peer.Identity { return peer.Identity{Cluster: clusterA} }
-		}, "b", firn.ErrForbidden, "node lost is not a member"},
+		}, "b", firn.ErrForbidden, "node lost is no member"},
 		{"another cluster", identity(clusterB, history1), "b", firn.ErrForbidden, "belongs to cluster 0a000000"},
 		{"another history", identity(clusterA, history2), "b", firn.ErrOtherHistory, "follows history 01000000"},
 		{"another node", identity(clusterA, history1), "c", firn.ErrInvalid, `this is node b, not "c"`},

@@ -76,7 +76,7 @@ raft snapshot index=2 term=7 configuration_index=1 members=[] key="6d736e6170736
 raft removed first=4 last=4 key="64"
 raft entry index=4 damage="too short" key="650000000000000004"
 raft stable name="Lost" damage="its checksum does not fit its bytes" key="734c6f7374"
-raft unknown damage="no key of this release begins so" key="78"
+raft unknown damage="unrecognised key prefix" key="78"
 `
 	if got := run(0); got != want {
 		t.Errorf("%s\nwant\n%s", got, want)
