@@ -45,8 +45,8 @@ func ParsePoint(name, text string, oneStream bool, now time.Time) (firn.Point, e
 	} else if past, ok := parseRelative(text, now); ok {
 		t = past
 	} else {
-		return firn.Point{}, firn.Errorf(firn.ErrInvalid, "%s %q is not a valid point in time; use %s, a position (@120), start, end, yesterday, a timestamp (2026-03-01T14:32:07Z or 2026-03-01), or how long ago (2h30m)",
-			name, text, map[bool]string{true: "a revision (5)", false: "a position (120)"}[oneStream])
+		return firn.Point{}, firn.Errorf(firn.ErrInvalid, "%s %q is not a valid point in time; use %s, start, end, yesterday, a timestamp (2026-03-01T14:32:07Z or 2026-03-01), or how long ago (2h30m)",
+			name, text, map[bool]string{true: "a revision (5), a position (@120)", false: "a position (120)"}[oneStream])
 	}
 	if t.After(now) {
 		return firn.Point{}, firn.Errorf(firn.ErrInvalid, "%s %s is in the future; the current time is %s", name, text, now.UTC().Format(time.RFC3339))
