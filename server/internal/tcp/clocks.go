@@ -36,6 +36,9 @@ func (c *conn) lookAfter(now time.Time) {
 		c.server.o.Logger.Warn("closing a connection whose client does not read", "remote", c.nc.RemoteAddr(), "since", c.out.Stuck(now))
 		c.close()
 	case arriving > frameMax:
+		if c.timedOut.Swap(true) { // an earlier check is still sending the error
+			return
+		}
 		// The reading goroutine is still reading the frame, and continues to until
 		// the connection is closed.
 		go func() {

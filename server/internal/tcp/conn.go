@@ -31,13 +31,14 @@ type conn struct {
 
 	batches chan struct{} // has an element for each batch of events in memory that is not queued yet
 
-	ready   atomic.Bool  // the handshake has finished
-	heard   atomic.Int64 // when the last frame arrived, in Unix nanoseconds
-	began   atomic.Int64 // when the arriving frame began; 0: there is none
-	allowed atomic.Int64 // how much longer than FrameTimeout that frame may take, in nanoseconds
-	holds   atomic.Int64 // bytes allocated for the arriving frame
-	running atomic.Int32 // calls in flight
-	unsent  atomic.Int32 // calls that have ended and whose answers are not queued yet
+	ready    atomic.Bool  // the handshake has finished
+	heard    atomic.Int64 // when the last frame arrived, in Unix nanoseconds
+	began    atomic.Int64 // when the arriving frame began; 0: there is none
+	allowed  atomic.Int64 // how much longer than FrameTimeout that frame may take, in nanoseconds
+	timedOut atomic.Bool  // a frame took too long, and the connection is being closed
+	holds    atomic.Int64 // bytes allocated for the arriving frame
+	running  atomic.Int32 // calls in flight
+	unsent   atomic.Int32 // calls that have ended and whose answers are not queued yet
 
 	mu    sync.Mutex
 	calls map[uint64]*call // calls that can be cancelled or get credit
