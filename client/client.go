@@ -185,7 +185,7 @@ func (c *Client) reachOne(ctx context.Context) []error {
 		case <-ctx.Done():
 			for i := range reasons {
 				if reasons[i] == nil {
-					reasons[i] = fmt.Errorf("no response: %w", ctx.Err())
+					reasons[i] = fmt.Errorf("no response: %w", context.Cause(ctx))
 				}
 			}
 			return reasons

@@ -84,7 +84,7 @@ for schedules.`,
   firn append booking-7 --type Booked --tag room:1 --unless-tag room:1 --after 41
   firn append --stdin < events.ndjson
   firn read order-42 | firn append order-43 --stdin --expect none`,
-		Args: cmdline.Args("[STREAM]"),
+		Args: cmdline.ArgsWithHint("pass the event as --type T --data JSON, and quote values that contain spaces", "[STREAM]"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if len(words) > 0 {
 				o.stream = words[0]
@@ -162,7 +162,7 @@ func (o *appendOptions) line(f *pflag.FlagSet) (l appendLine, err error) {
 	}
 	for _, given := range []struct{ flag, text string }{{"--data", o.data}, {"--metadata", o.metadata}} {
 		if given.text != "" && !jsonline.Valid([]byte(given.text)) {
-			return l, usage("%s %.64q is not JSON; for a JSON string, put double quotes inside the shell's quotes: '\"text\"'", given.flag, given.text)
+			return l, flags.NotJSON(given.flag, given.text)
 		}
 	}
 	if !o.stdin {

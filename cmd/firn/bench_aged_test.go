@@ -76,9 +76,9 @@ func TestBenchAgedRefuses(t *testing.T) {
 	for flags, want := range map[string]string{
 		"--parts rows":       `there is no part "rows"`,
 		"--stores worn":      `there is no store "worn"`,
-		"--runs 0":           "0 runs; give 1 or more",
-		"--duration 0s":      "give a time above 0",
-		"--events 999":       "999 events; give 50000 to",
+		"--runs 0":           "--runs 0 is not valid",
+		"--duration 0s":      "use a positive duration",
+		"--events 999":       "--events 999 is out of range",
 		"--addr 127.0.0.1:1": "leave out --addr",
 	} {
 		var r benchRun

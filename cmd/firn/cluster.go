@@ -85,7 +85,7 @@ func runClusterConnections(s *session) (failed error) {
 			failed = fmt.Errorf("node %s: %w", n.ID, err)
 		}
 		for _, c := range all {
-			err := s.print.As(output.Connections).Row(output.Text("node", n.ID), output.Text("door", c.Door), output.Text("address", c.Remote), output.TextOrNull("user", c.User), output.TextOrNull("proof", c.Proof), output.Time("since", c.Since), output.TextOrNull("serial", c.Serial))
+			err := s.print.As(output.Connections).Row(output.Text("node", n.ID), output.Text("door", c.Door).Titled("protocol"), output.Text("address", c.Remote), output.TextOrNull("user", c.User), output.TextOrNull("proof", c.Proof).Titled("auth"), output.Time("since", c.Since), output.TextOrNull("serial", c.Serial))
 			if err != nil {
 				return err
 			}

@@ -136,7 +136,7 @@ func (c *console) newPrinter() (*output.Printer, error) {
 		format = "table"
 	case "table", "json", "text":
 	default:
-		return nil, usage("--output %q; want table, wide, json or text", format)
+		return nil, usage("--output %q is not supported by this command; use table, wide, json or text", format)
 	}
 	p := output.New(c.out, format, c.terminalOut)
 	p.Width, p.Colour = c.width, format == "table" && c.terminalOut && c.env("NO_COLOR") == ""
@@ -191,6 +191,9 @@ func (c *console) connected(cmd *cobra.Command, run func(*session) error) error 
 		}
 		if err != nil && c.contexts.inUse != "" {
 			return fmt.Errorf("%s: %w", c.describeContext(), s.patience.Explain(err))
+		}
+		if errors.Is(err, firn.ErrUnavailable) && errors.Is(context.Cause(s.ctx), patience.ErrExpired) {
+			return fmt.Errorf("%w; check that --addr has a node's client port, not its HTTP port, or raise --timeout", err)
 		}
 		if errors.Is(err, firn.ErrUnavailable) {
 			return fmt.Errorf("%w; is the cluster running? Start one with firn up, or set its addresses with --addr", err)

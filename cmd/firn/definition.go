@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -129,7 +130,7 @@ func newShowCommand(c *console, class func() firn.DefinitionClass) *cobra.Comman
 				return usage("--versions cannot be combined with --version")
 			}
 			return c.connected(cmd, func(s *session) error {
-				all, err := s.db.DefinitionVersions(s.ctx, class(), words[0])
+				all, err := s.definitionVersions(class(), words[0])
 				if err != nil {
 					return err
 				}
@@ -231,8 +232,17 @@ func newRollbackCommand(c *console, group string, class func() firn.DefinitionCl
 	return cmd
 }
 
+// definitionVersions returns the versions of a definition that the user has named.
+func (s *session) definitionVersions(class firn.DefinitionClass, name string) ([]firn.Definition, error) {
+	all, err := s.db.DefinitionVersions(s.ctx, class, name)
+	if errors.Is(err, firn.ErrNotFound) {
+		return nil, firn.Errorf(firn.ErrNotFound, "there is no %s %q", class, name)
+	}
+	return all, err
+}
+
 func (s *session) rollback(d *definitionChange, version uint64, expectNewest bool) error {
-	all, err := s.db.DefinitionVersions(s.ctx, d.class, d.name)
+	all, err := s.definitionVersions(d.class, d.name)
 	if err != nil {
 		return err
 	}

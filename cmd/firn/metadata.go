@@ -9,6 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/deploy/dryrun"
@@ -88,7 +89,7 @@ func runMetadata(s *session, o metadataOptions) error {
 		return usage("--set is for a stream; a category has a retention policy, but no custom metadata")
 	}
 	if o.set != nil && *o.set != "" && !jsonline.Valid([]byte(*o.set)) {
-		return usage("--set %.64q is not JSON", *o.set)
+		return flags.NotJSON("--set", *o.set)
 	}
 	if o.setsLimits() {
 		return changeLimits(s, o)

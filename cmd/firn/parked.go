@@ -46,8 +46,12 @@ func (o *parkedFlags) selection() (which firn.ParkedSelection, err error) {
 			given++
 		}
 	}
-	if given != 1 {
-		return which, usage("found %d selections; specify exactly one of --stream S, --id UUID, --all", given)
+	const choices = "--stream S, --id UUID, --all"
+	if given == 0 {
+		return which, usage("no parked events are selected; specify one of %s", choices)
+	}
+	if given > 1 {
+		return which, usage("specify only one of %s", choices)
 	}
 	which = firn.ParkedSelection{Stream: o.stream, All: o.all}
 	if o.id != "" {

@@ -115,7 +115,7 @@ func showRole(s *session, name string, versions bool) error {
 	if _, err := firn.ParseRole(name); err == nil {
 		return usage("the role %s is built in, and has no rules of its own; docs/guides/users.md says what it may do", name)
 	}
-	all, err := s.db.DefinitionVersions(s.ctx, firn.RoleDefinition, name)
+	all, err := s.definitionVersions(firn.RoleDefinition, name)
 	if err != nil {
 		return err
 	}

@@ -150,5 +150,5 @@ func TestSchemaCheck(t *testing.T) {
 	c.fails(exitOther, "refuse 1 of 1 event", "schema", "check", path, "--type", "Placed", "--version", "2")
 	c.fails(exitDone, "no events were checked", "schema", "check", path, "--type", "Plaecd")
 	c.fails(exitUsage, "--type is required", "schema", "create", path)
-	c.fails(exitUsage, "--version must be at least 1, not 0", "schema", "create", path, "--type", "Placed", "--version", "0")
+	c.fails(exitUsage, "--version 0 is out of range", "schema", "create", path, "--type", "Placed", "--version", "0")
 }

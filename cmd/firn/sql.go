@@ -196,11 +196,10 @@ func runSQL(s *session, q firn.SQLQuery, format string, raw bool) error {
 	if err := s.print.Flush(); err != nil {
 		return err
 	}
-	if len(result.Rows) == 0 && s.print.Format == "table" {
-		fmt.Fprintln(s.err, "firn: no rows")
-	}
 	if s.print.Format == "table" && s.terminalErr && result.Elapsed > 0 {
 		_, _ = fmt.Fprintf(s.err, "(%s in %.1f ms)\n", plural(uint64(len(result.Rows)), "row"), jsonapi.Milliseconds(result.Elapsed))
+	} else if s.print.Format == "table" && len(result.Rows) == 0 {
+		_, _ = fmt.Fprintln(s.err, "firn: no rows")
 	}
 	s.warnAll(result.Warnings)
 	return nil

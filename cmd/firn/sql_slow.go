@@ -48,7 +48,11 @@ func runSlowQueries(s *session) error {
 	}
 	slices.SortStableFunc(all, func(a, b nodeQuery) int { return a.Time.Compare(b.Time) })
 	for _, q := range all {
-		if err := s.print.As(output.SlowQueries).Row(slices.Insert(output.Fields(q.SlowQuery), 1, output.Text("node", q.node))...); err != nil {
+		fields := slices.Insert(output.Fields(q.SlowQuery), 1, output.Text("node", q.node))
+		if s.print.Fits() {
+			output.Replace(fields, output.Elapsed(q.ElapsedMS))
+		}
+		if err := s.print.As(output.SlowQueries).Row(fields...); err != nil {
 			return err
 		}
 	}

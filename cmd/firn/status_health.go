@@ -11,6 +11,9 @@ import (
 // nodeRow is like nodeFields, but adds the node's health, and does not show 0 for what is not known.
 func nodeRow(status *wire.ClusterStatus, n *wire.NodeStatus) []output.Field {
 	fields := slices.Insert(nodeFields(n), 2, output.Text("health", nodeHealth(status, n)))
+	if n.ID == status.Leader {
+		output.Replace(fields, output.Text("role", "leader"))
+	}
 	leaderIsUp := slices.ContainsFunc(status.Nodes, func(n wire.NodeStatus) bool { return n.Up && n.ID == status.Leader })
 	if !n.Up {
 		output.Replace(fields, output.Unknown("applied"), output.Unknown("lag"), output.Unknown("disk_free"))

@@ -25,7 +25,7 @@ func newStreamsCommand(c *console) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "streams",
 		Short: "List streams, sorted by name",
-		Args:  cmdline.Args(),
+		Args:  cmdline.ArgsWithHint("select streams with --category C or --prefix P"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q := firn.StreamQuery{
 				Category: o.category, Prefix: o.prefix, After: o.after,
@@ -69,7 +69,9 @@ func runStreams(s *session, q firn.StreamQuery) error {
 		selected.Match = *q.Match
 	}
 	return eachFound(s, &selected, s.db.Streams(s.ctx, q), func(i *firn.StreamInfo) error {
-		return s.print.As(output.Streams).Row(streamFields(i, q.Bytes)...)
+		fields := streamFields(i, q.Bytes)
+		output.Replace(fields, output.Text("life", i.State.String()).Titled("status"))
+		return s.print.As(output.Streams).Row(fields...)
 	})
 }
 

@@ -40,7 +40,7 @@ func TestTablesMarkUnknownNumbers(t *testing.T) {
 	c := newCLI(t)
 	c.terminal, c.width = true, 80
 	for _, step := range []struct{ leader, line, want string }{
-		{"n1", "status", "n1 voter up 0 0 1.0 GiB n2 voter down ? ? ? n3 voter corrupt 0 4 0 B a layer"},
+		{"n1", "status", "n1 leader up 0 0 1.0 GiB n2 voter down ? ? ? n3 voter corrupt 0 4 0 B a layer"},
 		{"", "status", "n1 voter no leader 0 ? 1.0 GiB"},
 		{"n1", "status -o wide", "1073741824 n2 voter down false ? ? ?"},
 		{"n1", "group list", "billing 12 3 0 0 all shipping ? ? ? ? all"},
@@ -51,6 +51,27 @@ func TestTablesMarkUnknownNumbers(t *testing.T) {
 		status := run(t.Context(), strings.Fields(step.line), console)
 		if status != exitDone || !strings.Contains(strings.Join(strings.Fields(out.String()), " "), step.want) {
 			t.Errorf("firn %s: exit %d\n%s%s\nwant: %s", step.line, status, &out, &errs, step.want)
+		}
+	}
+}
+
+func TestTerminalOutputOfANode(t *testing.T) {
+	t.Parallel()
+	o := startNodes(t, 1)
+	token := tokenOf(t, o.run("", words("user create boss --role admin")...))
+	for _, line := range []string{"role set shop --allow all:order-", "user create ann --role read --role shop --allow append:a-"} {
+		o.want(exitDone, `"version":1`, append(words(line), "--token", token)...)
+	}
+	o.terminal, o.width = true, 80
+	for line, want := range map[string]string{
+		"user list":                "USER ROLES STREAMS TOKENS ALLOW ann read shop * 1 append:a- boss admin",
+		"user show ann --versions": "USER ROLES STREAMS TOKENS VERSION TIME ACTOR ALLOW",
+		"cluster connections":      "NODE PROTOCOL ADDRESS USER AUTH",
+		"sql 'SELECT 1 WHERE 0'":   "(0 rows in ",
+	} {
+		r := o.run("", append(words(line), "--token", token)...)
+		if got := strings.Join(strings.Fields(r.out+r.err), " "); !strings.HasPrefix(got, want) {
+			t.Errorf("firn %s printed %q, want it to start with %q", line, got, want)
 		}
 	}
 }

@@ -25,6 +25,7 @@ type overTCP struct {
 	*local.Cluster
 	addr     string
 	terminal bool      // what stdin, stdout and stderr are
+	width    int       // of the terminal
 	watch    io.Writer // unless nil, also gets standard error, as it is written
 }
 
@@ -77,7 +78,7 @@ func (o *overTCP) run(stdin string, args ...string) result {
 		env: func(name string) string { return map[string]string{"FIRN_ADDR": o.addr}[name] },
 		now: func() time.Time { return time.Now().Add(o.ahead) }, launch: relauncher{t: o.t},
 
-		terminalIn: o.terminal, terminalOut: o.terminal, terminalErr: o.terminal,
+		terminalIn: o.terminal, terminalOut: o.terminal, terminalErr: o.terminal, width: o.width,
 	}
 	c.dial = c.dialCluster
 	status := run(o.t.Context(), args, c)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -32,13 +33,13 @@ func newUserListCommand(c *console) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				return s.listUsers(all)
+				return s.listUsers(output.Users, all)
 			})
 		},
 	}
 }
 
-func (s *session) listUsers(all []firn.Definition) error {
+func (s *session) listUsers(layout output.Layout, all []firn.Definition) error {
 	for i := range all {
 		fields, err := s.userFields(&all[i])
 		if err != nil {
@@ -47,7 +48,11 @@ func (s *session) listUsers(all []firn.Definition) error {
 		if s.print.Format == "table" { // the rules come before the history
 			fields = slices.Concat(fields[:4], fields[8:], fields[4:8])
 		}
-		if err := s.print.As(output.Users).Row(fields...); err != nil {
+		if s.print.Fits() { // one column for the built-in role and the custom ones
+			roles := output.Value("roles", strings.TrimSpace(fields[1].Text+" "+fields[4].Text), nil)
+			fields = slices.Concat(fields[:1], []output.Field{roles}, fields[2:4], fields[5:])
+		}
+		if err := s.print.As(layout).Row(fields...); err != nil {
 			return err
 		}
 	}
@@ -80,14 +85,14 @@ func newUserShowCommand(c *console) *cobra.Command {
 		Use: "show NAME [--versions]", Short: "Show a user's current or earlier settings", Args: cmdline.Args("NAME"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			return c.connected(cmd, func(s *session) error {
-				all, err := s.db.DefinitionVersions(s.ctx, firn.UserDefinition, words[0])
+				all, err := s.definitionVersions(firn.UserDefinition, words[0])
 				if err != nil {
 					return err
 				}
 				if !versions {
 					return s.showUser(all)
 				}
-				return s.listUsers(all)
+				return s.listUsers(output.UserVersions, all)
 			})
 		},
 	}

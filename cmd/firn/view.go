@@ -130,7 +130,7 @@ the current definition. Versions that only rebuilt the view are skipped.
 // rollbackView is [session.rollback] for a definition whose versions may have the same text.
 // Version 0 is the last one with another text.
 func (s *session) rollbackView(d *definitionChange, version uint64, o *changeFlags) error {
-	all, err := s.db.DefinitionVersions(s.ctx, d.class, d.name)
+	all, err := s.definitionVersions(d.class, d.name)
 	if err != nil {
 		return err
 	}

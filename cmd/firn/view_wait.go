@@ -71,7 +71,7 @@ type buildingNode struct {
 func (n *buildingNode) settled() bool { return n.ready || n.skipped != nil }
 
 func (s *session) newViewBuild(view string) (*viewBuild, error) {
-	all, err := s.db.DefinitionVersions(s.ctx, firn.ViewDefinition, view)
+	all, err := s.definitionVersions(firn.ViewDefinition, view)
 	if err != nil {
 		return nil, err
 	}

@@ -44,7 +44,7 @@ func distance(x, y string) int {
 			return lastWord
 		}
 	case len(b)-len(a) <= most:
-		if d := edits(a, b); d <= most {
+		if d := Edits(string(a), string(b)); d <= most {
 			return d
 		}
 	}
@@ -80,8 +80,9 @@ func beginsWord(name string, letters int) bool {
 	return false
 }
 
-// edits returns the least number of letters to insert, delete, replace or swap.
-func edits(a, b []rune) int {
+// Edits returns the least number of letters to insert, delete, replace or swap.
+func Edits(x, y string) int {
+	a, b := []rune(x), []rune(y)
 	twoAbove, above, row := make([]int, len(b)+1), make([]int, len(b)+1), make([]int, len(b)+1)
 	for j := range row {
 		row[j] = j

@@ -169,6 +169,9 @@ func (t *tally) finding() Finding {
 		parts[0] = changing(t.changed, t.total, noun) + t.firstChange()
 		parts = append(parts, t.otherChanges(field)...)
 	}
+	if t.before != nil && t.removed > 0 && t.changed+t.failed == 0 { // say it in place of the two zeros and the count
+		parts = slices.Replace(parts, 0, 3, fmt.Sprintf("%d of %s %s", t.removed, Count(t.total, noun), agreeing(t.removed, "disappear")))
+	}
 	if t.keyless > 0 {
 		parts = append(parts, fmt.Sprintf(`it would skip %s with a rule but no key; end the key with "// empty" if that is intended`, Count(t.keyless, "event")))
 	}

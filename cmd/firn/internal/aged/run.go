@@ -63,11 +63,11 @@ type Options struct {
 func (o *Options) Check() error {
 	switch {
 	case o.Events < eventsMin || o.Events > eventsMax:
-		return firn.Errorf(firn.ErrInvalid, "%d events; give %d to %d", o.Events, eventsMin, eventsMax)
+		return firn.Errorf(firn.ErrInvalid, "--events %d is out of range; use %d to %d", o.Events, eventsMin, eventsMax)
 	case o.Duration <= 0:
-		return firn.Errorf(firn.ErrInvalid, "runs of %s; give a time above 0", o.Duration)
+		return firn.Errorf(firn.ErrInvalid, "--duration %s is not valid; use a positive duration, such as 500ms", o.Duration)
 	case o.Runs < 1:
-		return firn.Errorf(firn.ErrInvalid, "%d runs; give 1 or more", o.Runs)
+		return firn.Errorf(firn.ErrInvalid, "--runs %d is not valid; use 1 or more", o.Runs)
 	}
 	if err := checkNames("part", o.Parts, Parts()); err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/spelling"
 )
 
 // Parent is a command that only has subcommands. Alone it prints its
@@ -49,7 +50,7 @@ func unknownCommand(group *cobra.Command, word string) error {
 	hint := "; see " + group.CommandPath() + " --help"
 	similar := group.SuggestionsFor(word)
 	for _, sub := range group.Commands() { // cobra leaves out those that are unlisted
-		if len(similar) == 0 && sub.Hidden && editDistance(word, sub.Name()) == 1 {
+		if len(similar) == 0 && sub.Hidden && spelling.Edits(word, sub.Name()) == 1 {
 			similar = append(similar, sub.Name())
 		}
 	}
@@ -79,6 +80,16 @@ func Args(names ...string) cobra.PositionalArgs {
 	}
 }
 
+// ArgsWithHint is like [Args], for a command whose flags are often mistaken for arguments.
+func ArgsWithHint(hint string, names ...string) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, given []string) error {
+		if len(given) > len(names) {
+			return firn.Errorf(firn.ErrInvalid, "unexpected argument %q; %s", given[len(names)], hint)
+		}
+		return Args(names...)(cmd, given)
+	}
+}
+
 // FlagError says which flag was probably meant. A group of commands is only
 // asked to parse flags of others where the word before them is no command.
 func FlagError(cmd *cobra.Command, err error, line []string) error {
@@ -101,8 +112,11 @@ func FlagError(cmd *cobra.Command, err error, line []string) error {
 // spelling, one that begins with the name, or the longest one that the name adds words to.
 func NearestFlag(flags *pflag.FlagSet, name string) string {
 	best, distance, shorter := "", 3, ""
+	if len(name) <= 3 { // two edits would turn dir into addr
+		distance = 2
+	}
 	flags.VisitAll(func(f *pflag.Flag) {
-		if d := editDistance(name, f.Name); d < distance || strings.HasPrefix(f.Name, name) && best == "" {
+		if d := spelling.Edits(name, f.Name); d < distance || strings.HasPrefix(f.Name, name) && best == "" {
 			best, distance = f.Name, min(d, distance)
 		}
 		addsWords := strings.HasPrefix(name, f.Name+"-") || strings.HasSuffix(name, "-"+f.Name)
@@ -138,26 +152,4 @@ func mayTakeValue(cmd *cobra.Command, word string) bool {
 		return false
 	}
 	return findFlag(cmd, word) == nil || takesValue(cmd, word)
-}
-
-// editDistance is the least number of letters to insert, delete or replace.
-func editDistance(a, b string) int {
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j := range len(b) {
-			above := row[j+1]
-			replace := diagonal
-			if a[i] != b[j] {
-				replace++
-			}
-			row[j+1] = min(above+1, row[j]+1, replace)
-			diagonal = above
-		}
-	}
-	return row[len(b)]
 }

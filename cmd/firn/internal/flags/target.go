@@ -50,10 +50,17 @@ func (o *Target) Query() (q firn.Query, err error) {
 		if o.byID {
 			targets += ", --id UUID"
 		}
-		return q, firn.Errorf(firn.ErrInvalid, "found %d targets; specify exactly one of %s", given, targets)
+		if given == 0 {
+			return q, firn.Errorf(firn.ErrInvalid, "no events are selected; specify one of %s", targets)
+		}
+		return q, firn.Errorf(firn.ErrInvalid, "specify only one of %s", targets)
 	}
-	if strings.Contains(o.Category, "-") {
-		return q, firn.Errorf(firn.ErrInvalid, "%v; --all --stream-prefix %s selects such streams", firn.CheckCategory(o.Category), shell.Quote(strings.TrimSuffix(o.Category, "-")+"-"))
+	if category, rest, found := strings.Cut(o.Category, "-"); found {
+		meant := "--all --stream-prefix " + shell.Quote(strings.TrimSuffix(o.Category, "-")+"-")
+		if category != "" && rest == "" {
+			meant = "--category " + shell.Quote(category)
+		}
+		return q, firn.Errorf(firn.ErrInvalid, "the category %.64q must not contain '-'; use %s", o.Category, meant)
 	}
 	if o.id != "" {
 		if q.ID, err = firn.ParseID(o.id); err == nil && q.ID.IsZero() {

@@ -41,6 +41,9 @@ func TestFitted(t *testing.T) {
 			p.Follows = true
 			return p.As(StreamEvents).Row(Time("time", now))
 		}, "TIME\n01:46:40Z\n"},
+		"elapsed times are rounded": {80, func(p *Printer) error {
+			return p.As(SlowQueries).Rows([][]Field{{Elapsed(1273.855)}, {Elapsed(12.345)}})
+		}, "ELAPSED\n1.27s\n12.3ms\n"},
 		"an object": {30, func(p *Printer) error {
 			return p.Object(Text("token", id), Number("disk_bytes", 2048), Deleted(true), Estimate("lag", 0, false), Estimate("waiting", 9, false))
 		}, "token           " + id + "\ndisk_bytes      2.0 KiB\ndeleted         true\nlag             ?\nwaiting         ~9\n"},

@@ -19,7 +19,7 @@ var (
 	Events       = Layout{keep: "position stream type", optional: "time revision", last: "data", cutLast: true, storeClock: true}
 	StreamEvents = Layout{keep: "revision type", optional: "time position", last: "data", cutLast: true, storeClock: true}
 	Writes       = Layout{keep: "stream first_revision last_revision", notable: "repeated hidden", optional: "last_position first_position ids"}
-	Streams      = Layout{keep: "stream events bytes life", optional: "last_time revision first_time category", storeClock: true}
+	Streams      = Layout{keep: "stream events bytes status", optional: "last_time revision first_time category", storeClock: true}
 	Blame        = Layout{keep: "path revision type", optional: "time actor position", last: "value", cutLast: true, storeClock: true}
 	Snapshots    = Layout{keep: "stream fold revision bytes", notable: "needed partial", optional: "version"}
 	Schedules    = Layout{keep: "key state due", optional: "streams event_count actor", last: "reason", storeClock: true}
@@ -31,16 +31,17 @@ var (
 	Definitions  = Layout{keep: "class name version", notable: "deleted permanent", optional: "category time actor numbers position", last: "constraints", storeClock: true}
 	Views        = Layout{keep: "name rows lag", notable: "failed building", optional: "size version follows failed retention", last: "trouble"}
 	ViewFailures = Layout{keep: "key stream revision", optional: "type position", last: "reason"}
-	SlowQueries  = Layout{keep: "time elapsed_ms result", optional: "rows node user client watch", last: "statement"}
+	SlowQueries  = Layout{keep: "time elapsed result", optional: "rows node user client watch", last: "statement"}
 
-	Users        = Layout{keep: "user role", notable: "streams roles deny until suspended removed", optional: "version tokens time actor", last: "allow", storeClock: true}
+	Users        = Layout{keep: "user roles", notable: "streams deny until suspended", optional: "tokens", last: "allow", storeClock: true}
+	UserVersions = Layout{keep: "roles version time", notable: "streams deny until suspended removed actor", optional: "tokens user", last: "allow", storeClock: true}
 	Roles        = Layout{keep: "role version", notable: "deny", optional: "time actor", last: "allow", storeClock: true}
 	Certificates = Layout{keep: "kind name expires serial", optional: "file hosts key", last: "problem"}
 	Findings     = Layout{keep: "verdict stream revisions positions events", notable: "actor time", last: "detail", storeClock: true}
 
 	Nodes       = Layout{keep: "id role health lag", notable: "copied copy_bytes moved_from", optional: "address disk_free version http peer applied", last: "problem"}
 	Tasks       = Layout{keep: "node name failures", optional: "failed_at scope", last: "last_error"}
-	Connections = Layout{keep: "node door address user", optional: "since proof serial"}
+	Connections = Layout{keep: "node protocol address user", optional: "since auth serial"}
 	Backups     = Layout{keep: "backup position", optional: "taken bytes node release files history"}
 	Settings    = Layout{keep: "setting source", last: "value"}
 )

@@ -104,6 +104,9 @@ func (p *Printer) Row(fields ...Field) error {
 	names, cells := make([]string, len(fields)), make([]string, len(fields))
 	for i, f := range fields {
 		names[i], cells[i] = f.name, f.Text
+		if p.Wide {
+			names[i] = f.label()
+		}
 	}
 	return p.cells(names, cells)
 }

@@ -15,10 +15,23 @@ import (
 )
 
 // Deleted says whether a version of a definition deletes it. Scripts know the field as "ended".
-func Deleted(v bool) Field {
-	f := Bool("ended", v)
-	f.title = "deleted"
+func Deleted(v bool) Field { return Bool("ended", v).Titled("deleted") }
+
+// Titled gives a field another name on a terminal and in a wide list. Layouts use that name.
+func (f Field) Titled(title string) Field {
+	f.title = title
 	return f
+}
+
+// Elapsed shows the field "elapsed_ms" rounded, and with its unit.
+func Elapsed(milliseconds float64) Field {
+	d, unit := time.Duration(milliseconds*float64(time.Millisecond)), time.Microsecond
+	if d >= time.Second {
+		unit = 10 * time.Millisecond
+	} else if d >= time.Millisecond {
+		unit = 100 * time.Microsecond
+	}
+	return Text("elapsed_ms", d.Round(unit).String()).Titled("elapsed")
 }
 
 func (f Field) label() string { return cmp.Or(f.title, f.name) }
