@@ -13,7 +13,9 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/internal/tcp"
+	"github.com/firndb/firn/server/servertest"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -227,7 +229,9 @@ func TestWaitLongerThanTimeout(t *testing.T) {
 // its user but for answers to what it held.
 func TestConsumerFollowsTheLeader(t *testing.T) {
 	t.Parallel()
-	cluster := realNodes(t, 3)
+	cluster := servertest.StartInMemory(t, 3, func(_ int, c *server.Config) {
+		c.Listen.HTTP, c.Heartbeat = "", 3*time.Second // an election on a busy machine would void deliveries too
+	})
 	connected, cut := context.WithCancel(t.Context())
 	defer cut()
 	o := patientOptions()
