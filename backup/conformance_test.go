@@ -263,7 +263,7 @@ func checkBadImages(tr *trial) {
 	for sum := range held {
 		tr.remove(tr.files + sum.String())
 	}
-	tr.wantRefused(fixed(tr.store.image(held)), firn.ErrDamaged, "omits")
+	tr.wantRefused(fixed(tr.store.image(held)), firn.ErrDamaged, "leaves out")
 }
 
 func flipped(content []byte) []byte {

@@ -158,24 +158,24 @@ func (o Options) withDefaults() (Options, error) {
 		fault(w != Growth && w != Decide && !slices.Contains(Workloads, w), "there is no workload %.64q; there are %s, %s and %s", w, strings.Join(Workloads, ", "), Decide, Growth)
 	}
 	for _, c := range o.Clients {
-		fault(c < 1 || c > ClientsMax, "%d clients; give 1 to %d", c, ClientsMax)
+		fault(c < 1 || c > ClientsMax, "%d clients is out of range; use 1 to %d", c, ClientsMax)
 	}
 	fault(o.Duration < 0 || o.WarmUp < 0 || o.Floor < 0, "a duration is negative")
-	fault(o.Runs < 0, "%d runs; give 1 or more", o.Runs)
-	fault(o.Streams < 0, "%d streams; give 1 or more", o.Streams)
-	fault(o.Events < 0 || o.Events > EventsMax, "%d events; give 1 to %d", o.Events, EventsMax)
+	fault(o.Runs < 0, "%d runs is out of range; use 1 or more", o.Runs)
+	fault(o.Streams < 0, "%d streams is out of range; use 1 or more", o.Streams)
+	fault(o.Events < 0 || o.Events > EventsMax, "%d events is out of range; use 1 to %d", o.Events, EventsMax)
 	for i, n := range o.Sizes {
-		fault(n < 1 || n > EventsMax || i > 0 && n <= o.Sizes[i-1], "a store of %d events; give sizes of 1 to %d, each larger than the one before", n, EventsMax)
+		fault(n < 1 || n > EventsMax || i > 0 && n <= o.Sizes[i-1], "a store of %d events is out of range; use sizes of 1 to %d, each larger than the one before", n, EventsMax)
 	}
 	fault(bothLengths, "both lengths and the shape %.16q are given; a shape says how long its streams are", o.Shape)
 	for _, l := range o.Lengths {
-		fault(l < 1 || l > LengthMax, "streams of %d events; give 1 to %d", l, LengthMax)
+		fault(l < 1 || l > LengthMax, "streams of %d events is out of range; use 1 to %d", l, LengthMax)
 	}
 	fault(o.Shape != "" && shapes[o.Shape] == shape{}, "there is no shape %.16q; there are S, D and G", o.Shape)
-	fault(!(o.Skew >= 0 && o.Skew <= SkewMax), "a skew of %g; give 0 to %g", o.Skew, SkewMax)
-	fault(o.Arrivals < 0 || o.Arrivals > RateMax, "%d calls per second arrive; give 1 to %d", o.Arrivals, RateMax)
-	fault(o.Rate < 0 || o.Rate > RateMax, "%d appends per second; give 1 to %d", o.Rate, RateMax)
-	fault(o.Size < 0 || o.Size > SizeMax, "events of %d bytes; give 1 to %d", o.Size, SizeMax)
+	fault(!(o.Skew >= 0 && o.Skew <= SkewMax), "a skew of %g is out of range; use 0 to %g", o.Skew, SkewMax)
+	fault(o.Arrivals < 0 || o.Arrivals > RateMax, "%d calls per second is out of range; use 1 to %d", o.Arrivals, RateMax)
+	fault(o.Rate < 0 || o.Rate > RateMax, "%d appends per second is out of range; use 1 to %d", o.Rate, RateMax)
+	fault(o.Size < 0 || o.Size > SizeMax, "events of %d bytes is out of range; use 1 to %d", o.Size, SizeMax)
 	for workload, events := range map[string]int{"batch": BatchEvents, "cond-batch": BatchEvents, "tag-load": StreamEvents, "load": slices.Max(o.Lengths)} {
 		if len(faults) > 0 || !slices.Contains(o.Workloads, workload) {
 			continue

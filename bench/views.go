@@ -65,12 +65,12 @@ func (o *ViewOptions) Check() error {
 		fault(!slices.Contains(known, part), "there is no part %.64q; there are %s", part, strings.Join(known, ", "))
 	}
 	fault(len(o.Parts) == 0, "no part is named; there are %s", strings.Join(known, ", "))
-	fault(o.Duration <= 0, "runs of %s; give a time above 0", o.Duration)
-	fault(o.Runs < 1, "%d runs; give 1 or more", o.Runs)
-	fault(o.Permits < 1, "%d permits; give 1 or more", o.Permits)
-	fault(o.Rows < 1, "%d rows; give 1 or more", o.Rows)
-	fault(o.Arrivals < 1 || o.Arrivals > RateMax, "%d appends per second; give 1 to %d", o.Arrivals, RateMax)
-	fault(o.Events != 0 && (o.Events < viewEventsMin || o.Events > EventsMax), "%d events; give %d to %d", o.Events, viewEventsMin, EventsMax)
+	fault(o.Duration <= 0, "runs of %s are out of range; use a positive duration", o.Duration)
+	fault(o.Runs < 1, "%d runs is out of range; use 1 or more", o.Runs)
+	fault(o.Permits < 1, "%d permits is out of range; use 1 or more", o.Permits)
+	fault(o.Rows < 1, "%d rows is out of range; use 1 or more", o.Rows)
+	fault(o.Arrivals < 1 || o.Arrivals > RateMax, "%d appends per second is out of range; use 1 to %d", o.Arrivals, RateMax)
+	fault(o.Events != 0 && (o.Events < viewEventsMin || o.Events > EventsMax), "%d events is out of range; use %d to %d", o.Events, viewEventsMin, EventsMax)
 	if len(faults) > 0 {
 		return firn.Errorf(firn.ErrInvalid, "%s", strings.Join(faults, "; "))
 	}

@@ -69,8 +69,8 @@ func TestBenchViewsRefuses(t *testing.T) {
 	t.Parallel()
 	for flags, want := range map[string]string{
 		"--parts rows":                        `there is no part "rows"`,
-		"--rows 0 --runs 0":                   "0 runs; give 1 or more; 0 rows",
-		"--parts interleaved --events 999":    "999 events; give 1000 to",
+		"--rows 0 --runs 0":                   "0 runs is out of range; use 1 or more; 0 rows",
+		"--parts interleaved --events 999":    "999 events is out of range; use 1000 to",
 		"--events 5000":                       "--events 5000 applies only to the interleaved part",
 		"--nodes 2":                           "must be 1 or 3",
 		"--addr 127.0.0.1:1":                  "leave out --addr",

@@ -70,7 +70,7 @@ func TestACopyLeavesItsParentAlone(t *testing.T) {
 		staging.want(0, `"order-3"`, "consume", "mail", "--until-caught-up")
 		staging.want(0, "", "erase", "--stream", "order-1", "--yes")
 		staging.want(exitUsage, "a separate directory for each cluster", "backup", "create", dir, "--keep", "1")
-		staging.want(exitUsage, "of its own", "backup", "create", url, "--keep", "1")
+		staging.want(exitUsage, "a separate prefix", "backup", "create", url, "--keep", "1")
 	}
 	if !maps.Equal(before, contentsOf(t, bucketDir, dir)) {
 		t.Error("a copy has changed its parent's backups")

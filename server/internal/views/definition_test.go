@@ -19,7 +19,7 @@ func TestFaultyDefinitions(t *testing.T) {
 		head + "colums: {a: text}":                         `unknown key "colums"`,
 		head + "columns: {}":                               "has 0 columns",
 		head + "columns: [a, b]":                           "columns must be a mapping",
-		head + "columns: {a: string}":                      `the type "string"`,
+		head + "columns: {a: string}":                      `unknown type "string"`,
 		head + "columns: {a: text, A: text}":               "the same name in SQL",
 		head + "columns: {_a: text}":                       "begins with '_'",
 		head + "columns: {a: text}\nindexes: [[a, b]]":     `an index refers to "b"`,

@@ -40,7 +40,7 @@ func TestArguments(t *testing.T) {
 		"is 0, but the argument count is 1": {SQL: `SELECT '?'`, Args: []any{1}},
 		"is 1, but the argument count is 2": {SQL: `SELECT ?`, Args: []any{1, 2}},
 		"write ?2":                          {SQL: `SELECT $2, $1`, Args: []any{1, 2}},
-		`the name "b"`:                      {SQL: `SELECT :b`, Named: map[string]any{"a": 1}},
+		`is named "b"`:                      {SQL: `SELECT :b`, Named: map[string]any{"a": 1}},
 		`the argument "c"`:                  {SQL: `SELECT :a, @a`, Named: map[string]any{"a": 1, "c": 2}},
 	} {
 		_, err := n.views.SQL(t.Context(), q)

@@ -181,7 +181,7 @@ func TestForms(t *testing.T) {
 	if a := d.do("GET", "/all?from=end", "Accept: application/json", ""); a.body != "[]\n" {
 		t.Errorf("an empty list is %q", a.body)
 	}
-	d.do("GET", "/all", "Accept: image/png", "").wants(t, 406, "accept application/x-ndjson or application/json or text/event-stream")
+	d.do("GET", "/all", "Accept: image/png", "").wants(t, 406, "set Accept to application/x-ndjson or application/json or text/event-stream")
 	d.do("GET", "/all", "Accept: application/x-ndjson;q=0", "").wants(t, 406)
 }
 
@@ -209,7 +209,7 @@ func TestAnErrorInTheMiddle(t *testing.T) {
 	early := httptest.NewRecorder()
 	web.BreakRead(early, "*/*", e, 3, damaged)
 	answer{status: early.Code, body: early.Body.String()}.wants(t, 500, `{"error":{"kind":"damaged"`)
-	for accept, last := range map[string]string{"*/*": `{"error":{"kind":"damaged","message":"layer 7 is damaged","retry":"no"}}` + "\n", "application/json": `"metadata":null}`} {
+	for accept, last := range map[string]string{"*/*": `{"error":{"kind":"damaged","message":"layer 7 is corrupt","retry":"no"}}` + "\n", "application/json": `"metadata":null}`} {
 		w := httptest.NewRecorder()
 		aborted := func() (aborted any) {
 			defer func() { aborted = recover() }()

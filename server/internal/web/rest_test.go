@@ -84,9 +84,9 @@ func TestPagesAreLimitedInBytes(t *testing.T) {
 func TestBodiesOfManySmallParts(t *testing.T) {
 	t.Parallel()
 	d := newDoor(t, web.Options{})
-	d.send("POST /v1/append", `{"events":[`+strings.Repeat("{},", 5000)+`{}]}`).wants(t, 413, "exceeds 4096")
-	d.send("POST /v1/append", `{"events":[{`+strings.Repeat(`"":0,`, 5000)+`"":0}]}`).wants(t, 400, "exceeds 64 fields")
-	d.send("POST /v1/groups/g/answer", `{"answers":[`+strings.Repeat("{},", 5000)+`{}]}`).wants(t, 413, "exceeds 4096")
+	d.send("POST /v1/append", `{"events":[`+strings.Repeat("{},", 5000)+`{}]}`).wants(t, 413, "more than 4096")
+	d.send("POST /v1/append", `{"events":[{`+strings.Repeat(`"":0,`, 5000)+`"":0}]}`).wants(t, 400, "more than 64 fields")
+	d.send("POST /v1/groups/g/answer", `{"answers":[`+strings.Repeat("{},", 5000)+`{}]}`).wants(t, 413, "more than 4096")
 	d.send("POST /v1/groups", strings.Repeat(" ", 600_000)).wants(t, 413, "exceeds 524288 bytes")
 }
 
@@ -105,7 +105,7 @@ func TestCloudEventsOfManyMembers(t *testing.T) {
 	}
 	many := "{" + members(4097) + "}"
 	for _, rest := range []string{members(4093), `"firnmetadata":` + many, fmt.Sprintf(`"firnmetadata":%q`, many), fmt.Sprintf(`"firnattributes":%q`, many)} {
-		send(rest).wants(t, 400, "exceeds 4096 fields")
+		send(rest).wants(t, 400, "more than 4096 fields")
 	}
 	send(members(4090)+`,"data":`+many+`,"firnmetadata":{`+strings.Repeat(" ", 30_000)+"}").wants(t, 201)
 }

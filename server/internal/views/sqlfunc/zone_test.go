@@ -13,7 +13,7 @@ func TestZones(t *testing.T) {
 	for _, zone := range []string{"", "Local", "localtime", "Berlin", "Europe/Berlim", "CET", "+02:00", "/Europe/Berlin", "Europe/../UTC", "Europe//Berlin", "America/Argentina"} {
 		db.refuses(`local(NULL, '`+zone+`')`, `unknown time zone "`+zone+`"`)
 	}
-	db.refuses(`date('now', 'Europe/Berlim')`, `the time zone`)
+	db.refuses(`date('now', 'Europe/Berlim')`, `unknown time zone`)
 }
 
 // The results are those of PostgreSQL.
