@@ -100,7 +100,7 @@ func (c *console) globalFlags(root *cobra.Command) {
 	c.timeoutFlag = f.Lookup("timeout")
 	f.StringVarP(&c.output, "output", "o", "", "output format: table, wide (all columns, uncut), json or text; also csv for firn sql, and parquet for firn sql and firn export (default: table on a terminal, otherwise json)")
 	c.tokens.add(root)
-	root.RegisterFlagCompletionFunc("output", cobra.FixedCompletions([]string{"table", "wide", "json", "text"}, cobra.ShellCompDirectiveNoFileComp))
+	_ = root.RegisterFlagCompletionFunc("output", cobra.FixedCompletions([]string{"table", "wide", "json", "text"}, cobra.ShellCompDirectiveNoFileComp))
 }
 
 // actorFlag adds the flag that says who causes what is appended.

@@ -25,7 +25,7 @@ func TestStoredNames(t *testing.T) {
 			"streams --category acount": `"account"?`, "streams --prefix acount-1": `"account-1"?`,
 			"subscribe --category Account --until-caught-up": `"account"?`,
 			"read account17": `"account-17"?`, "read acount-17": `"account-17"?`, "state account_17": `"account-17"?`, "log customer-anm": `"customer-ann"?`,
-			"group show biling": `"billing"?`, "fold show balanse": `"balance"?`, "schedule show order/paymnt": `"order/payment"?`,
+			"group show biling": `"billing"?`, "fold show blnce": `"balance"?`, "schedule show order/paymnt": `"order/payment"?`,
 			"read account-18": "", "read acount-18": "", "read --types Shipped": "", "read --tag owner:anne": "",
 			"read --category account --from end": "", "read customer-ann --types Credited": "", "fold show balance --version 9": "",
 		} {
