@@ -7,32 +7,33 @@ import (
 	"github.com/firndb/firn/server"
 )
 
+// Programs find one port of a node from another by these distances, also with --port 0.
+const peerPortOffset, httpPortOffset = 10, 20
+
 // addresses returns where each node listens. Fixed ports for KurrentDB's clients are added later,
 // because the cluster starts without them if they are taken.
 func (o *upOptions) addresses() ([]server.Addresses, error) {
-	if o.port == 0 {
-		return o.freeAddresses()
-	}
-	places := make([]server.Addresses, o.nodes)
-	for i := range places {
-		at := func(port int) string { return fmt.Sprintf("127.0.0.1:%d", port+i) }
-		places[i] = server.Addresses{Client: at(o.port), Peer: at(o.port + 10), HTTP: at(o.port + 20)}
-	}
-	return places, nil
-}
-
-// freeAddresses differ at each start. The nodes of a kept directory find each other like any members
-// that have moved.
-func (o *upOptions) freeAddresses() ([]server.Addresses, error) {
-	const perNode = 3
-	free, err := loopback.ReserveEphemeral(perNode * o.nodes)
+	first, err := o.firstPort()
 	if err != nil {
 		return nil, err
 	}
 	places := make([]server.Addresses, o.nodes)
 	for i := range places {
-		own := free[perNode*i:]
-		places[i] = server.Addresses{Client: own[0], Peer: own[1], HTTP: own[2]}
+		at := func(offset int) string { return fmt.Sprintf("127.0.0.1:%d", first+offset+i) }
+		places[i] = server.Addresses{Client: at(0), Peer: at(peerPortOffset), HTTP: at(httpPortOffset)}
 	}
 	return places, nil
+}
+
+// firstPort differs at each start with --port 0. The nodes of a kept directory find each other like
+// any members that have moved.
+func (o *upOptions) firstPort() (int, error) {
+	if o.port != 0 {
+		return o.port, nil
+	}
+	var offsets []int
+	for i := range o.nodes {
+		offsets = append(offsets, i, i+peerPortOffset, i+httpPortOffset)
+	}
+	return loopback.ReserveGroup(offsets)
 }

@@ -4,6 +4,7 @@ package main
 
 import (
 	"encoding/json"
+	"net/netip"
 	"os/exec"
 	"testing"
 )
@@ -32,11 +33,14 @@ func upOnFreePorts(t *testing.T, dir string, use func(address string)) {
 	}()
 	lines := json.NewDecoder(out)
 	for range 3 {
-		var node struct{ Address string }
+		var node struct{ Address, HTTP netip.AddrPort }
 		if err := lines.Decode(&node); err != nil {
 			t.Fatal(err)
 		}
-		use(node.Address)
+		if node.HTTP.Port() != node.Address.Port()+20 {
+			t.Errorf("the HTTP port is not the client port plus 20: %v", node)
+		}
+		use(node.Address.String())
 	}
 }
 
