@@ -50,7 +50,7 @@ func TextOrNull(name, v string) Field {
 	return Text(name, v)
 }
 
-// Unknown stands for a number that could not be found out.
+// Unknown is shown for a number that could not be determined.
 func Unknown(name string) Field { return Value(name, "?", []byte("null")) }
 
 // Estimate is a count that may not be exact. An estimate of 0 says nothing.
