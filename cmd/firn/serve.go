@@ -40,6 +40,7 @@ type serveOptions struct {
 	log         logFlags
 	file        string
 	check       bool
+	stopOnEOF   bool
 }
 
 func newServeCommand(c *console) *cobra.Command { return new(serveOptions).command(c) }
@@ -104,6 +105,7 @@ See docs/guides/operations.md and docs/guides/configuration.md.`,
 	f := cmd.Flags()
 	f.StringVar(&o.file, "config", "", "YAML configuration file; relative paths in it are resolved from the file's directory")
 	f.BoolVar(&o.check, "check", false, "validate the settings and print each with its source, without starting the node")
+	f.BoolVar(&o.stopOnEOF, "stop-on-stdin-close", false, "stop when standard input is closed, so that a node of a test ends with the test's process")
 	o.log.add(f)
 	f.DurationVar(&o.SlowQuery, "slow-query", server.SlowQueryDefault, "log SQL queries that take at least this long, and list them in firn sql --slow")
 	f.StringVar(&o.ID, "id", "", "permanent name of the node in its cluster")
@@ -179,7 +181,12 @@ func (o *serveOptions) run(c *console, cmd *cobra.Command) (err error) {
 	if o.check {
 		return c.local(cmd, func(s *session) error { return settings.check(s, config) })
 	}
-	return c.local(cmd, func(s *session) error { return runServe(s, config, o.file) })
+	return c.local(cmd, func(s *session) error {
+		if o.stopOnEOF {
+			s.ctx = untilEOF(s.ctx, s.in)
+		}
+		return runServe(s, config, o.file)
+	})
 }
 
 // complete checks the flags, and reads the tokens that they name.
@@ -317,6 +324,9 @@ func runServe(s *session, config server.Config, file string) error {
 	for running := true; running; {
 		select {
 		case <-s.ctx.Done():
+			if errors.Is(context.Cause(s.ctx), errStdinClosed) {
+				log.Info("standard input is closed, and --stop-on-stdin-close is set")
+			}
 			log.Info("stopping")
 			return n.Close()
 		case <-hangUps:
