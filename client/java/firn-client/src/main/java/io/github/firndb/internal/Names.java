@@ -1,6 +1,10 @@
 package io.github.firndb.internal;
 
+import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** Checks the names of streams, types, tags and keys before they are sent. */
 public final class Names {
@@ -25,5 +29,11 @@ public final class Names {
       index += Character.charCount(codePoint);
     }
     return name;
+  }
+
+  /** Checks and copies names. It sorts a set, whose order can differ in the JVM of a retry. */
+  public static List<String> requireAll(Collection<String> names, String what) {
+    Stream<String> checked = names.stream().map(name -> require(name, what));
+    return (names instanceof Set ? checked.sorted() : checked).toList();
   }
 }
