@@ -1,13 +1,47 @@
 package io.github.firndb.codec;
 
+import org.jspecify.annotations.Nullable;
+
+/** Looks for Jackson at first use, so that a client of untyped events never loads it. */
 final class DetectedCodec implements Codec {
+  private static final class Lazy {
+    static final @Nullable Codec JACKSON = find();
+  }
+
   @Override
   public byte[] encode(Object value) {
-    throw new IllegalStateException("no codec; set one");
+    return jackson(value.getClass()).encode(value);
   }
 
   @Override
   public <T> T decode(byte[] json, Class<T> type) {
-    throw new IllegalStateException("no codec; set one");
+    return jackson(type).decode(json, type);
+  }
+
+  static boolean isPresent(String className) {
+    try {
+      Class.forName(className, false, DetectedCodec.class.getClassLoader());
+      return true;
+    } catch (ClassNotFoundException e) {
+      return false;
+    }
+  }
+
+  private static @Nullable Codec find() {
+    if (isPresent("tools.jackson.databind.ObjectMapper")) {
+      return Jackson3Codec.create();
+    }
+    return isPresent("com.fasterxml.jackson.databind.ObjectMapper") ? Jackson2Codec.create() : null;
+  }
+
+  private static Codec jackson(Class<?> type) {
+    Codec codec = Lazy.JACKSON;
+    if (codec == null) {
+      throw new IllegalStateException(
+          type.getName()
+              + " needs a codec; add the dependency tools.jackson.core:jackson-databind, or set one"
+              + " with Firn.builder().codec()");
+    }
+    return codec;
   }
 }

@@ -6,12 +6,17 @@ import java.lang.reflect.Constructor;
 /** A record that stands for events of unknown types, or for erased ones. */
 record CatchAll(Constructor<?> constructor) {
   static CatchAll of(Class<?> type) {
-    String problem = type.getName() + " cannot stand for other events; make it a record with one Payload or no component";
+    String problem =
+        type.getName()
+            + " cannot stand for other events; make it a record with one Payload or no component";
     if (!type.isRecord()) {
       throw new IllegalArgumentException(problem);
     }
     try {
-      Constructor<?> constructor = type.getRecordComponents().length == 0 ? type.getDeclaredConstructor() : type.getDeclaredConstructor(Payload.class);
+      Constructor<?> constructor =
+          type.getRecordComponents().length == 0
+              ? type.getDeclaredConstructor()
+              : type.getDeclaredConstructor(Payload.class);
       constructor.setAccessible(true);
       return new CatchAll(constructor);
     } catch (NoSuchMethodException e) {
@@ -21,7 +26,9 @@ record CatchAll(Constructor<?> constructor) {
 
   Object create(Payload data) {
     try {
-      return constructor.getParameterCount() == 0 ? constructor.newInstance() : constructor.newInstance(data);
+      return constructor.getParameterCount() == 0
+          ? constructor.newInstance()
+          : constructor.newInstance(data);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("the constructor of " + constructor.getName() + " failed", e);
     }

@@ -1,5 +1,7 @@
 package io.github.firndb.internal;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.github.firndb.Event;
 import io.github.firndb.Payload;
 import io.github.firndb.Revision;
@@ -14,7 +16,6 @@ import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** The classes that one reader gives to stored events. There is no global registry. */
 public final class EventClasses<E> {
@@ -52,7 +53,8 @@ public final class EventClasses<E> {
   public static List<String> typesOf(Class<?> root) {
     List<String> types = EventHierarchy.of(root).types();
     if (types.isEmpty()) { // a query would take that for "any type"
-      throw new IllegalArgumentException(root.getName() + " names no event type; pass an event's class");
+      throw new IllegalArgumentException(
+          root.getName() + " names no event type; pass an event's class");
     }
     return types;
   }
@@ -64,7 +66,8 @@ public final class EventClasses<E> {
       new ReadBack(codec).compare(event, codec.decode(data, event.getClass()), "");
       return data;
     } catch (CodecException e) {
-      throw new IllegalArgumentException("this " + event.getClass().getSimpleName() + " cannot be stored: " + e.getMessage(), e);
+      throw new IllegalArgumentException(
+          "this " + event.getClass().getSimpleName() + " cannot be stored: " + e.getMessage(), e);
     }
   }
 
@@ -74,16 +77,23 @@ public final class EventClasses<E> {
   }
 
   /** Decodes the state of a fold, and names its revision in an error. */
-  public static <T> T decodeState(Json state, Class<T> type, Codec codec, String stream, @Nullable Revision revision) {
+  public static <T> T decodeState(
+      Json state, Class<T> type, Codec codec, String stream, @Nullable Revision revision) {
     if (type.equals(Json.class)) {
       return type.cast(state);
     }
     try {
       return codec.decode(state.toBytes(), type);
     } catch (RuntimeException e) {
-      String message = "the state of \"%s\" does not match %s: %s; check the fold's rules and initial state"
-          .formatted(stream, type.getSimpleName(), e.getMessage());
-      throw failure(message, Json.object().put("stream", stream).put("revision", revision == null ? null : revision.value()), e);
+      String message =
+          "the state of \"%s\" does not match %s: %s; check the fold's rules and initial state"
+              .formatted(stream, type.getSimpleName(), e.getMessage());
+      throw failure(
+          message,
+          Json.object()
+              .put("stream", stream)
+              .put("revision", revision == null ? null : revision.value()),
+          e);
     }
   }
 
@@ -99,13 +109,19 @@ public final class EventClasses<E> {
 
   private Object data(EventHierarchy classes, Event<Payload> event) {
     if (event.fault() != null) {
-      throw new ProgramException(describe(event) + " cannot be read: " + event.fault(), place(event).build());
+      throw new ProgramException(
+          describe(event) + " cannot be read: " + event.fault(), place(event).build());
     }
     NavigableMap<Integer, Class<?>> versions = classes.versions(event.type());
     if (versions == null) {
       CatchAll unknown = classes.unknown();
       if (unknown == null) {
-        throw failure(event, "has no class in " + root.getSimpleName() + "; read with a sealed interface that has one, or an @UnknownType record", null);
+        throw failure(
+            event,
+            "has no class in "
+                + root.getSimpleName()
+                + "; read with a sealed interface that has one, or an @UnknownType record",
+            null);
       }
       return unknown.create(event.data());
     }
@@ -118,7 +134,8 @@ public final class EventClasses<E> {
         return erased.create(event.data());
       }
       String advice = event.erased() ? "; it was erased, so add an @ErasedData record" : "";
-      throw failure(event, "does not match " + type.getSimpleName() + ": " + e.getMessage() + advice, e);
+      throw failure(
+          event, "does not match " + type.getSimpleName() + ": " + e.getMessage() + advice, e);
     } catch (RuntimeException e) {
       throw failure(event, "cannot be read: " + e.getMessage(), e);
     }
@@ -130,11 +147,19 @@ public final class EventClasses<E> {
     if (type != null) {
       return type;
     }
-    String known = versions.entrySet().stream()
-        .map(version -> version.getValue().getSimpleName() + " is version " + version.getKey())
-        .collect(Collectors.joining(" and "));
-    String advice = schema > versions.lastKey() ? "update this program before an upcaster or a writer produces it:" : "add an upcaster, or";
-    throw failure(event, "has schema version %s, but %s; %s add a class with @EventType(schema = %s)".formatted(schema, known, advice, schema), null);
+    String known =
+        versions.entrySet().stream()
+            .map(version -> version.getValue().getSimpleName() + " is version " + version.getKey())
+            .collect(Collectors.joining(" and "));
+    String advice =
+        schema > versions.lastKey()
+            ? "update this program before an upcaster or a writer produces it:"
+            : "add an upcaster, or";
+    throw failure(
+        event,
+        "has schema version %s, but %s; %s add a class with @EventType(schema = %s)"
+            .formatted(schema, known, advice, schema),
+        null);
   }
 
   private Object instance(Class<?> type, Event<Payload> event) {
@@ -155,19 +180,25 @@ public final class EventClasses<E> {
   }
 
   private static String describe(Event<?> event) {
-    return "the event %s at revision %s of \"%s\"".formatted(event.type(), event.revision().value(), event.stream());
+    return "the event %s at revision %s of \"%s\""
+        .formatted(event.type(), event.revision().value(), event.stream());
   }
 
   private static Json.Builder place(Event<?> event) {
-    return Json.object().put("stream", event.stream()).put("positions", List.of(event.position().value()))
-        .put("revision", event.revision().value()).put("type", event.type());
+    return Json.object()
+        .put("stream", event.stream())
+        .put("positions", List.of(event.position().value()))
+        .put("revision", event.revision().value())
+        .put("type", event.type());
   }
 
-  private static DecodeException failure(Event<?> event, String problem, @Nullable Exception cause) {
+  private static DecodeException failure(
+      Event<?> event, String problem, @Nullable Exception cause) {
     return failure(describe(event) + " " + problem, place(event), cause);
   }
 
-  private static DecodeException failure(String message, Json.Builder place, @Nullable Exception cause) {
+  private static DecodeException failure(
+      String message, Json.Builder place, @Nullable Exception cause) {
     String field = cause instanceof CodecException mismatch ? mismatch.field() : null;
     DecodeException failure = new DecodeException(message, place.put("field", field).build());
     failure.initCause(cause);

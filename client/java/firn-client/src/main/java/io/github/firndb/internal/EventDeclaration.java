@@ -9,19 +9,27 @@ import java.lang.reflect.Modifier;
 record EventDeclaration(String type, int schema) {
   static EventDeclaration of(Class<?> eventClass) {
     String name = eventClass.getName();
-    if (eventClass.isAnnotationPresent(UnknownType.class) || eventClass.isAnnotationPresent(ErasedData.class)) {
-      throw new IllegalArgumentException(name + " only stands for events that cannot be read; pass an event's own class");
+    if (eventClass.isAnnotationPresent(UnknownType.class)
+        || eventClass.isAnnotationPresent(ErasedData.class)) {
+      throw new IllegalArgumentException(
+          name + " only stands for events that cannot be read; pass an event's own class");
     }
     EventType declared = eventClass.getAnnotation(EventType.class);
     if (declared == null && eventClass.isRecord()) {
       return new EventDeclaration(eventClass.getSimpleName(), 1);
     }
     if (declared == null || Modifier.isAbstract(eventClass.getModifiers())) {
-      throw new IllegalArgumentException(name + " is not the class of an event; use a record or a class with @EventType, and a sealed interface to read several");
+      throw new IllegalArgumentException(
+          name
+              + " is not the class of an event; use a record or a class with @EventType, and a"
+              + " sealed interface to read several");
     }
     if (declared.schema() < 1) {
-      throw new IllegalArgumentException("the schema version of " + name + " is " + declared.schema() + "; use 1 or higher");
+      throw new IllegalArgumentException(
+          "the schema version of " + name + " is " + declared.schema() + "; use 1 or higher");
     }
-    return new EventDeclaration(declared.value().isEmpty() ? eventClass.getSimpleName() : declared.value(), declared.schema());
+    return new EventDeclaration(
+        declared.value().isEmpty() ? eventClass.getSimpleName() : declared.value(),
+        declared.schema());
   }
 }

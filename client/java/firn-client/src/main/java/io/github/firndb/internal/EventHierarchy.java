@@ -15,14 +15,15 @@ import org.jspecify.annotations.Nullable;
 
 /** The event classes under a sealed interface, by type and version. It never changes once built. */
 final class EventHierarchy {
-  private static final ClassValue<EventHierarchy> CACHE = new ClassValue<>() {
-    @Override
-    protected EventHierarchy computeValue(Class<?> root) {
-      EventHierarchy hierarchy = new EventHierarchy();
-      concreteClasses(root).distinct().forEach(hierarchy::add);
-      return hierarchy;
-    }
-  };
+  private static final ClassValue<EventHierarchy> CACHE =
+      new ClassValue<>() {
+        @Override
+        protected EventHierarchy computeValue(Class<?> root) {
+          EventHierarchy hierarchy = new EventHierarchy();
+          concreteClasses(root).distinct().forEach(hierarchy::add);
+          return hierarchy;
+        }
+      };
 
   private final Map<String, NavigableMap<Integer, Class<?>>> byType = new LinkedHashMap<>();
   private @Nullable CatchAll unknown;
@@ -54,12 +55,14 @@ final class EventHierarchy {
     if (!type.isSealed()) {
       return Stream.of(type);
     }
-    Stream<Class<?>> below = Arrays.stream(type.getPermittedSubclasses()).flatMap(EventHierarchy::concreteClasses);
+    Stream<Class<?>> below =
+        Arrays.stream(type.getPermittedSubclasses()).flatMap(EventHierarchy::concreteClasses);
     if (!Modifier.isAbstract(type.getModifiers())) {
       return Stream.concat(Stream.of(type), below);
     }
     if (type.isAnnotationPresent(EventType.class)) {
-      throw new IllegalArgumentException("@EventType on " + type.getName() + " is not inherited; put it on each record");
+      throw new IllegalArgumentException(
+          "@EventType on " + type.getName() + " is not inherited; put it on each record");
     }
     return below;
   }
@@ -77,7 +80,10 @@ final class EventHierarchy {
       return;
     }
     EventDeclaration declared = EventDeclaration.of(type);
-    Class<?> other = byType.computeIfAbsent(declared.type(), name -> new TreeMap<>()).put(declared.schema(), type);
+    Class<?> other =
+        byType
+            .computeIfAbsent(declared.type(), name -> new TreeMap<>())
+            .put(declared.schema(), type);
     if (other != null) {
       throw ambiguous(other, type, declared.type() + " in version " + declared.schema());
     }
@@ -91,6 +97,8 @@ final class EventHierarchy {
   }
 
   private static IllegalArgumentException ambiguous(Class<?> one, Class<?> other, String role) {
-    return new IllegalArgumentException("%s and %s are both %s; read with only one of them".formatted(one.getName(), other.getName(), role));
+    return new IllegalArgumentException(
+        "%s and %s are both %s; read with only one of them"
+            .formatted(one.getName(), other.getName(), role));
   }
 }

@@ -64,7 +64,8 @@ final class ReadBack {
     Class<?> type = given.getClass();
     try {
       if (!type.isRecord()) {
-        boolean lacksEquals = type.getMethod("equals", Object.class).getDeclaringClass().equals(Object.class);
+        boolean lacksEquals =
+            type.getMethod("equals", Object.class).getDeclaringClass().equals(Object.class);
         return lacksEquals && Arrays.equals(codec.encode(given), codec.encode(read));
       }
       for (RecordComponent component : type.getRecordComponents()) {

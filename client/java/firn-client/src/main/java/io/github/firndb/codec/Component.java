@@ -1,0 +1,101 @@
+package io.github.firndb.codec;
+
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import io.github.firndb.json.Json;
+import java.lang.reflect.AnnotatedArrayType;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.AnnotatedParameterizedType;
+import java.lang.reflect.AnnotatedType;
+import java.lang.reflect.AnnotatedWildcardType;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Member;
+import java.lang.reflect.Parameter;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a record component, or another parameter of a creator, allows. Any annotation that is named
+ * Nullable and kept at run time counts.
+ */
+record Component(AnnotatedType type, boolean nullable) {
+  private static final Set<Class<?>> OPTIONALS =
+      Set.of(Optional.class, OptionalInt.class, OptionalLong.class, OptionalDouble.class);
+
+  static Component of(Member creator, int index) {
+    Parameter parameter = ((Executable) creator).getParameters()[index];
+    // Some compilers do not copy a component's annotations to a compact constructor.
+    RecordComponent component = find(creator.getDeclaringClass(), parameter.getName());
+    AnnotatedType type =
+        component == null ? parameter.getAnnotatedType() : component.getAnnotatedType();
+    boolean onAccessor = component != null && isAnnotated(component.getAccessor());
+    return new Component(type, allowsNull(type) || isAnnotated(parameter) || onAccessor);
+  }
+
+  /** Returns whether a property comes from a record's helper method, such as isEmpty(). */
+  static boolean isDerived(Class<?> owner, String property) {
+    return owner.isRecord() && find(owner, property) == null;
+  }
+
+  /** Returns Jackson's rules for null. Both of its versions share these annotations. */
+  JsonSetter.Value nulls() {
+    Nulls required = raw(type) == Json.class ? Nulls.AS_EMPTY : Nulls.FAIL;
+    return JsonSetter.Value.construct(nullable ? Nulls.SET : required, contentNulls());
+  }
+
+  /** Jackson has one rule for all levels of nested collections, so the most lenient one counts. */
+  private Nulls contentNulls() {
+    if (contents(type).anyMatch(item -> allowsNull(item) || raw(item) == Object.class)) {
+      return Nulls.SET;
+    }
+    return contents(type).anyMatch(item -> raw(item) == Json.class) ? Nulls.AS_EMPTY : Nulls.FAIL;
+  }
+
+  private static Stream<AnnotatedType> contents(AnnotatedType type) {
+    Stream<AnnotatedType> direct = Stream.empty();
+    if (type instanceof AnnotatedParameterizedType generic) {
+      direct = Stream.of(generic.getAnnotatedActualTypeArguments());
+    } else if (type instanceof AnnotatedArrayType array) {
+      direct = Stream.of(array.getAnnotatedGenericComponentType());
+    } else if (type instanceof AnnotatedWildcardType wildcard) {
+      direct = Stream.of(wildcard.getAnnotatedUpperBounds());
+    }
+    return direct.flatMap(item -> Stream.concat(Stream.of(item), contents(item)));
+  }
+
+  private static @Nullable RecordComponent find(Class<?> owner, String name) {
+    if (!owner.isRecord()) {
+      return null;
+    }
+    return Stream.of(owner.getRecordComponents())
+        .filter(component -> component.getName().equals(name))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static boolean allowsNull(AnnotatedType type) {
+    return isAnnotated(type) || OPTIONALS.contains(raw(type));
+  }
+
+  /** Returns void for a wildcard, a type variable or a generic array. */
+  private static Class<?> raw(AnnotatedType annotated) {
+    Type type =
+        annotated.getType() instanceof ParameterizedType generic
+            ? generic.getRawType()
+            : annotated.getType();
+    return type instanceof Class<?> plain ? plain : void.class;
+  }
+
+  private static boolean isAnnotated(AnnotatedElement element) {
+    return Stream.of(element.getAnnotations())
+        .anyMatch(annotation -> annotation.annotationType().getSimpleName().equals("Nullable"));
+  }
+}

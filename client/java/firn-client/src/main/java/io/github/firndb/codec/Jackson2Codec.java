@@ -1,0 +1,132 @@
+package io.github.firndb.codec;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
+import io.github.firndb.json.JsonException;
+import java.io.IOException;
+import java.util.Objects;
+
+/**
+ * A strict codec on Jackson 2.18 or a later 2.x. A field that is unknown, missing, null or of
+ * another kind is an error, unless the class allows it. Jackson's annotations work as usual.
+ */
+public final class Jackson2Codec implements Codec {
+  private final ObjectMapper mapper;
+
+  private Jackson2Codec(ObjectMapper mapper) {
+    this.mapper = mapper;
+  }
+
+  /**
+   * Returns a codec with its own mapper. Times need jackson-datatype-jsr310 on the class path, and
+   * Optional needs jackson-datatype-jdk8.
+   */
+  public static Jackson2Codec create() {
+    ObjectMapper mapper = new ObjectMapper();
+    registerIfPresent(mapper, "com.fasterxml.jackson.datatype.jsr310.JavaTimeModule");
+    registerIfPresent(mapper, "com.fasterxml.jackson.datatype.jdk8.Jdk8Module");
+    return create(mapper);
+  }
+
+  /** Returns a codec with a strict copy of the mapper, which keeps its modules and its naming. */
+  public static Jackson2Codec create(ObjectMapper mapper) {
+    return new Jackson2Codec(
+        mapper
+            .copy()
+            .registerModule(new Jackson2Module())
+            .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+            .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+            .disable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
+            .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+            .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false)
+            .enable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
+            .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+            .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+            .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS));
+  }
+
+  @Override
+  public byte[] encode(Object value) {
+    try {
+      return Jackson2Tokens.write(mapper, value).toBytes();
+    } catch (JsonMappingException e) {
+      throw path(e).failure(e.getOriginalMessage(), e);
+    } catch (IOException | JsonException e) {
+      throw new CodecException("", String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public <T> T decode(byte[] json, Class<T> type) {
+    ObjectReader reader = mapper.readerFor(type);
+    EventType declared = type.getAnnotation(EventType.class);
+    if (declared != null && declared.ignoreUnknownFields()) {
+      reader = reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    }
+    try {
+      T value = reader.readValue(json);
+      if (value == null) {
+        throw new CodecException("", "expected " + type.getSimpleName() + ", found null");
+      }
+      return value;
+    } catch (InvalidDefinitionException e) {
+      throw new IllegalArgumentException(
+          "Jackson cannot read " + type.getName() + ": " + e.getOriginalMessage(), e);
+    } catch (JsonMappingException e) {
+      throw explain(e, json);
+    } catch (IOException | JsonException e) {
+      throw new CodecException("", String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static CodecException explain(JsonMappingException e, byte[] json) {
+    Throwable cause = e.getCause();
+    if (e instanceof UnrecognizedPropertyException unknown) {
+      return path(e)
+          .failure(unknown.getReferringClass().getSimpleName() + " has no such field", null);
+    } else if (e instanceof MismatchedInputException mismatch) {
+      return path(e).mismatch(json, mismatch.getTargetType());
+    } else if (e instanceof ValueInstantiationException rejected && cause != null) {
+      String name = rejected.getType().getRawClass().getSimpleName();
+      return path(e).failure(name + " rejects the value: " + cause.getMessage(), cause);
+    } else if (cause instanceof JsonException || cause instanceof CodecException) {
+      return path(e).failure(String.valueOf(cause.getMessage()), null);
+    }
+    return path(e).failure(e.getOriginalMessage(), e);
+  }
+
+  private static FieldPath path(JsonMappingException e) {
+    return new FieldPath(
+        e.getPath().stream()
+            .map(step -> Objects.toString(step.getFieldName(), String.valueOf(step.getIndex())))
+            .toList());
+  }
+
+  private static void registerIfPresent(ObjectMapper mapper, String module) {
+    if (!DetectedCodec.isPresent(module)) {
+      return;
+    }
+    try {
+      mapper.registerModule(
+          Class.forName(module)
+              .asSubclass(com.fasterxml.jackson.databind.Module.class)
+              .getConstructor()
+              .newInstance());
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(
+          module + " cannot be loaded; use the same version for all of Jackson's jars", e);
+    }
+  }
+}

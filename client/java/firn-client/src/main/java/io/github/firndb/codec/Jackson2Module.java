@@ -1,0 +1,257 @@
+package io.github.firndb.codec;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.BeanProperty;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBuilder;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.ContextualDeserializer;
+import com.fasterxml.jackson.databind.deser.CreatorProperty;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
+import com.fasterxml.jackson.databind.ser.ContextualSerializer;
+import com.fasterxml.jackson.databind.type.ArrayType;
+import io.github.firndb.json.Json;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies {@link Component} and {@link Scalars} to Jackson 2. Keep it in step with Jackson3Module.
+ */
+final class Jackson2Module extends SimpleModule {
+  private static final long serialVersionUID = 1;
+
+  Jackson2Module() {
+    super("firn");
+    addSerializer(Json.class, new ExactWriter(null));
+    addDeserializer(
+        Json.class,
+        new JsonDeserializer<>() {
+          @Override
+          public Json deserialize(JsonParser parser, DeserializationContext context)
+              throws IOException {
+            return Jackson2Tokens.read(parser);
+          }
+
+          @Override
+          public Object getEmptyValue(DeserializationContext context) {
+            return Json.NULL;
+          }
+        });
+    setDeserializerModifier(new Reading());
+    setSerializerModifier(new Writing());
+  }
+
+  @Override
+  public void setupModule(SetupContext context) {
+    super.setupModule(context);
+    context.insertAnnotationIntrospector(new Required());
+    context.appendAnnotationIntrospector(new NotNull()); // last, so that @JsonSetter wins
+  }
+
+  /** An application's own serializers and deserializers stay in charge. */
+  private static boolean isBuiltIn(Object handler) {
+    return handler.getClass().getName().startsWith("com.fasterxml.jackson.");
+  }
+
+  private static boolean hasFormat(
+      MapperConfig<?> config, @Nullable BeanProperty property, Class<?> type) {
+    JsonFormat.Value format =
+        property == null
+            ? config.getDefaultPropertyFormat(type)
+            : property.findPropertyFormat(config, type);
+    return format.hasShape() || format.hasPattern();
+  }
+
+  private static @Nullable Component component(Annotated member) {
+    return member instanceof AnnotatedParameter parameter
+        ? Component.of(parameter.getMember(), parameter.getIndex())
+        : null;
+  }
+
+  private static final class Required extends NopAnnotationIntrospector {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public @Nullable Boolean hasRequiredMarker(AnnotatedMember member) {
+      Component component = component(member);
+      return component == null || component.nullable() ? null : Boolean.TRUE;
+    }
+  }
+
+  private static final class NotNull extends NopAnnotationIntrospector {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public JsonSetter.Value findSetterInfo(Annotated member) {
+      Component component = component(member);
+      return component == null ? JsonSetter.Value.empty() : component.nulls();
+    }
+  }
+
+  private static final class Reading extends BeanDeserializerModifier {
+    private static final long serialVersionUID = 1;
+
+    /** Jackson notices a missing field only if it is a parameter of a creator. */
+    @Override
+    public BeanDeserializerBuilder updateBuilder(
+        DeserializationConfig config, BeanDescription bean, BeanDeserializerBuilder builder) {
+      if (bean.getType().isAbstract() || builder.getValueInstantiator().canCreateUsingDelegate()) {
+        return builder;
+      }
+      builder
+          .getProperties()
+          .forEachRemaining(
+              property -> {
+                if (!(property instanceof CreatorProperty) && !bean.getBeanClass().isRecord()) {
+                  throw new IllegalArgumentException(
+                      "%s could lack \"%s\" unnoticed; make it a record, or take all fields in a @JsonCreator"
+                          .formatted(bean.getBeanClass().getName(), property.getName()));
+                }
+              });
+      return builder;
+    }
+
+    @Override
+    public JsonDeserializer<?> modifyDeserializer(
+        DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> original) {
+      return exact(bean.getBeanClass(), original);
+    }
+
+    @Override
+    public JsonDeserializer<?> modifyArrayDeserializer(
+        DeserializationConfig config,
+        ArrayType type,
+        BeanDescription bean,
+        JsonDeserializer<?> original) {
+      return exact(type.getRawClass(), original);
+    }
+
+    @Override
+    public KeyDeserializer modifyKeyDeserializer(
+        DeserializationConfig config, JavaType type, KeyDeserializer original) {
+      if (!type.isTypeOrSubTypeOf(Number.class) || !isBuiltIn(original)) {
+        return original;
+      }
+      return new KeyDeserializer() {
+        @Override
+        public Object deserializeKey(String name, DeserializationContext context)
+            throws IOException {
+          return Scalars.key(name, original.deserializeKey(name, context));
+        }
+      };
+    }
+
+    private static JsonDeserializer<?> exact(Class<?> type, JsonDeserializer<?> original) {
+      Function<Json, ?> reader = Scalars.reader(type);
+      return reader != null && isBuiltIn(original)
+          ? new ExactReader(type, reader, original)
+          : original;
+    }
+  }
+
+  private static final class ExactReader extends JsonDeserializer<Object>
+      implements ContextualDeserializer {
+    private final Class<?> type;
+    private final Function<Json, ?> reader;
+    private final JsonDeserializer<?> original;
+
+    ExactReader(Class<?> type, Function<Json, ?> reader, JsonDeserializer<?> original) {
+      this.type = type;
+      this.reader = reader;
+      this.original = original;
+    }
+
+    @Override
+    public JsonDeserializer<?> createContextual(
+        DeserializationContext context, @Nullable BeanProperty property)
+        throws JsonMappingException {
+      return hasFormat(context.getConfig(), property, type)
+          ? context.handleSecondaryContextualization(
+              original, property, context.constructType(type))
+          : this;
+    }
+
+    @Override
+    public Object deserialize(JsonParser parser, DeserializationContext context)
+        throws IOException {
+      return reader.apply(Jackson2Tokens.read(parser));
+    }
+
+    @Override
+    public @Nullable Object getEmptyValue(DeserializationContext context)
+        throws JsonMappingException {
+      return original.getEmptyValue(context);
+    }
+  }
+
+  private static final class Writing extends BeanSerializerModifier {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public List<BeanPropertyWriter> changeProperties(
+        SerializationConfig config, BeanDescription bean, List<BeanPropertyWriter> writers) {
+      for (BeanPropertyDefinition property : bean.findProperties()) {
+        if (!property.isExplicitlyIncluded()
+            && Component.isDerived(bean.getBeanClass(), property.getInternalName())) {
+          writers.removeIf(writer -> writer.getName().equals(property.getName()));
+        }
+      }
+      return writers;
+    }
+
+    @Override
+    public JsonSerializer<?> modifySerializer(
+        SerializationConfig config, BeanDescription bean, JsonSerializer<?> original) {
+      return bean.getBeanClass() == Instant.class && isBuiltIn(original)
+          ? new ExactWriter(original)
+          : original;
+    }
+  }
+
+  /** Writes a Json or an Instant as {@link Json#of} does. */
+  private static final class ExactWriter extends JsonSerializer<Object>
+      implements ContextualSerializer {
+    private final @Nullable JsonSerializer<?> original;
+
+    ExactWriter(@Nullable JsonSerializer<?> original) {
+      this.original = original;
+    }
+
+    @Override
+    public JsonSerializer<?> createContextual(
+        SerializerProvider context, @Nullable BeanProperty property) throws JsonMappingException {
+      return original != null && hasFormat(context.getConfig(), property, Instant.class)
+          ? context.handleSecondaryContextualization(original, property)
+          : this;
+    }
+
+    @Override
+    public void serialize(Object value, JsonGenerator generator, SerializerProvider context)
+        throws IOException {
+      generator.writeEmbeddedObject(Json.of(value));
+    }
+  }
+}

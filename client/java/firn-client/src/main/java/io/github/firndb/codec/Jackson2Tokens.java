@@ -1,0 +1,133 @@
+package io.github.firndb.codec;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.util.RawValue;
+import com.fasterxml.jackson.databind.util.TokenBuffer;
+import io.github.firndb.json.Json;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns Jackson's tokens into {@link Json}, so that typed and untyped events have the same bytes.
+ */
+final class Jackson2Tokens {
+  private enum Marker {
+    /** The first entry of a set or map whose order may differ in another process. */
+    UNORDERED
+  }
+
+  private Jackson2Tokens() {}
+
+  static Json write(ObjectMapper mapper, Object value) throws IOException {
+    TokenBuffer tokens = new TokenBuffer(mapper, false);
+    mapper.writeValue(new MarkingGenerator(tokens), value);
+    try (JsonParser parser = tokens.asParser()) {
+      parser.nextToken();
+      return read(parser);
+    }
+  }
+
+  /** Reads the value that starts at the current token. */
+  static Json read(JsonParser parser) throws IOException {
+    return switch (parser.currentToken()) {
+      case START_OBJECT -> object(parser);
+      case START_ARRAY -> array(parser);
+      case VALUE_STRING -> Json.of(parser.getText());
+      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> Scalars.number(parser.getNumberValueDeferred());
+      case VALUE_TRUE, VALUE_FALSE -> Json.of(parser.getBooleanValue());
+      case VALUE_EMBEDDED_OBJECT -> embedded(parser.getEmbeddedObject());
+      case VALUE_NULL -> Json.NULL;
+      default -> throw new CodecException("", "expected a value, found " + parser.currentToken());
+    };
+  }
+
+  private static Json object(JsonParser parser) throws IOException {
+    Map<String, Json> fields = new LinkedHashMap<>();
+    while (parser.nextToken() != JsonToken.END_OBJECT) {
+      String name = parser.currentName();
+      parser.nextToken();
+      if (isMarker(parser)) {
+        fields = new TreeMap<>();
+      } else if (fields.put(name, read(parser)) != null) {
+        throw new CodecException("", "two fields are named " + name);
+      }
+    }
+    return Json.of(fields);
+  }
+
+  private static Json array(JsonParser parser) throws IOException {
+    Collection<Json> items = new ArrayList<>();
+    while (parser.nextToken() != JsonToken.END_ARRAY) {
+      if (isMarker(parser)) {
+        items = new HashSet<>(); // Json.of sorts a set
+      } else if (!items.add(read(parser))) {
+        throw new CodecException("", "two items of a set have the same JSON");
+      }
+    }
+    return Json.of(items);
+  }
+
+  private static boolean isMarker(JsonParser parser) throws IOException {
+    return parser.hasToken(JsonToken.VALUE_EMBEDDED_OBJECT)
+        && parser.getEmbeddedObject() instanceof Marker;
+  }
+
+  private static Json embedded(Object value) {
+    if (value instanceof RawValue raw) {
+      return Json.parse(String.valueOf(raw.rawValue()));
+    }
+    return Json.of(
+        value instanceof byte[] bytes ? Base64.getEncoder().encodeToString(bytes) : value);
+  }
+
+  private static final class MarkingGenerator extends JsonGeneratorDelegate {
+
+    MarkingGenerator(TokenBuffer tokens) {
+      super(tokens, false);
+    }
+
+    /** Keeps a UUID from being written as bytes. */
+    @Override
+    public boolean canWriteBinaryNatively() {
+      return false;
+    }
+
+    @Override
+    public void writeStartArray(@Nullable Object value) throws IOException {
+      delegate.writeStartArray(value);
+      if (value instanceof Set) {
+        delegate.writeEmbeddedObject(Marker.UNORDERED);
+      }
+    }
+
+    @Override
+    public void writeStartArray(@Nullable Object value, int size) throws IOException {
+      writeStartArray(value);
+    }
+
+    @Override
+    public void writeStartObject(@Nullable Object value) throws IOException {
+      delegate.writeStartObject(value);
+      if (value instanceof Map && !(value instanceof LinkedHashMap)) {
+        delegate.writeFieldName("");
+        delegate.writeEmbeddedObject(Marker.UNORDERED);
+      }
+    }
+
+    @Override
+    public void writeStartObject(@Nullable Object value, int size) throws IOException {
+      writeStartObject(value);
+    }
+  }
+}

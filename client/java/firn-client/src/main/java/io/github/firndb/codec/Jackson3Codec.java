@@ -1,0 +1,120 @@
+package io.github.firndb.codec;
+
+import io.github.firndb.json.JsonException;
+import java.util.Objects;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.cfg.JsonNodeFeature;
+import tools.jackson.databind.exc.InvalidDefinitionException;
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
+import tools.jackson.databind.exc.ValueInstantiationException;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * A strict codec on Jackson 3. A field that is unknown, missing, null or of another kind is an
+ * error, unless the class allows it. Jackson's annotations work as usual.
+ */
+public final class Jackson3Codec implements Codec {
+  private final ObjectMapper mapper;
+
+  private Jackson3Codec(ObjectMapper mapper) {
+    this.mapper = mapper;
+  }
+
+  /** Returns a codec with its own mapper. */
+  public static Jackson3Codec create() {
+    // Stores the same bytes as Jackson 2.
+    return create(
+        JsonMapper.builder()
+            .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
+            .disable(
+                EnumFeature.READ_ENUMS_USING_TO_STRING, EnumFeature.WRITE_ENUMS_USING_TO_STRING)
+            .build());
+  }
+
+  /** Returns a codec with a strict copy of the mapper, which keeps its modules and its naming. */
+  public static Jackson3Codec create(ObjectMapper mapper) {
+    return new Jackson3Codec(
+        mapper
+            .rebuild()
+            .addModule(new Jackson3Module())
+            .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+            .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+            .disable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false)
+            .enable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
+            .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
+            .disable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
+            .disable(DateTimeFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
+            .build());
+  }
+
+  @Override
+  public byte[] encode(Object value) {
+    try {
+      return Jackson3Tokens.write(mapper, value).toBytes();
+    } catch (JacksonException e) {
+      throw path(e).failure(e.getOriginalMessage(), e);
+    } catch (JsonException e) {
+      throw new CodecException("", String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public <T> T decode(byte[] json, Class<T> type) {
+    ObjectReader reader = mapper.readerFor(type);
+    EventType declared = type.getAnnotation(EventType.class);
+    if (declared != null && declared.ignoreUnknownFields()) {
+      reader = reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    }
+    try {
+      T value = reader.readValue(json);
+      if (value == null) {
+        throw new CodecException("", "expected " + type.getSimpleName() + ", found null");
+      }
+      return value;
+    } catch (InvalidDefinitionException e) {
+      throw new IllegalArgumentException(
+          "Jackson cannot read " + type.getName() + ": " + e.getOriginalMessage(), e);
+    } catch (JacksonException e) {
+      throw explain(e, json);
+    } catch (JsonException e) {
+      throw new CodecException("", String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static CodecException explain(JacksonException e, byte[] json) {
+    Throwable cause = e.getCause();
+    if (e instanceof UnrecognizedPropertyException unknown) {
+      return path(e)
+          .failure(unknown.getReferringClass().getSimpleName() + " has no such field", null);
+    } else if (e instanceof MismatchedInputException mismatch) {
+      return path(e).mismatch(json, mismatch.getTargetType());
+    } else if (e instanceof ValueInstantiationException rejected && cause != null) {
+      String name = rejected.getType().getRawClass().getSimpleName();
+      return path(e).failure(name + " rejects the value: " + cause.getMessage(), cause);
+    } else if (cause instanceof JsonException || cause instanceof CodecException) {
+      return path(e).failure(String.valueOf(cause.getMessage()), null);
+    }
+    return path(e).failure(e.getOriginalMessage(), e);
+  }
+
+  private static FieldPath path(JacksonException e) {
+    return new FieldPath(
+        e.getPath().stream()
+            .map(step -> Objects.toString(step.getPropertyName(), String.valueOf(step.getIndex())))
+            .toList());
+  }
+}

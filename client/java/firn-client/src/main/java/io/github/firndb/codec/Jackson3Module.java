@@ -1,0 +1,251 @@
+package io.github.firndb.codec;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import io.github.firndb.json.Json;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.KeyDeserializer;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.deser.BeanDeserializerBuilder;
+import tools.jackson.databind.deser.CreatorProperty;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.AnnotatedParameter;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.introspect.NopAnnotationIntrospector;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.BeanPropertyWriter;
+import tools.jackson.databind.ser.ValueSerializerModifier;
+import tools.jackson.databind.type.ArrayType;
+
+/**
+ * Applies {@link Component} and {@link Scalars} to Jackson 3. Keep it in step with Jackson2Module.
+ */
+final class Jackson3Module extends SimpleModule {
+  private static final long serialVersionUID = 1;
+
+  Jackson3Module() {
+    super("firn");
+    addSerializer(Json.class, new ExactWriter(null));
+    addDeserializer(
+        Json.class,
+        new ValueDeserializer<>() {
+          @Override
+          public Json deserialize(JsonParser parser, DeserializationContext context) {
+            return Jackson3Tokens.read(parser);
+          }
+
+          @Override
+          public Object getEmptyValue(DeserializationContext context) {
+            return Json.NULL;
+          }
+        });
+    setDeserializerModifier(new Reading());
+    setSerializerModifier(new Writing());
+  }
+
+  @Override
+  public void setupModule(SetupContext context) {
+    super.setupModule(context);
+    context.insertAnnotationIntrospector(new Required());
+    context.appendAnnotationIntrospector(new NotNull()); // last, so that @JsonSetter wins
+  }
+
+  /** An application's own serializers and deserializers stay in charge. */
+  private static boolean isBuiltIn(Object handler) {
+    return handler.getClass().getName().startsWith("tools.jackson.");
+  }
+
+  private static boolean hasFormat(
+      MapperConfig<?> config, @Nullable BeanProperty property, Class<?> type) {
+    JsonFormat.Value format =
+        property == null
+            ? config.getDefaultPropertyFormat(type)
+            : property.findPropertyFormat(config, type);
+    return format.hasShape() || format.hasPattern();
+  }
+
+  private static @Nullable Component component(Annotated member) {
+    return member instanceof AnnotatedParameter parameter
+        ? Component.of(parameter.getMember(), parameter.getIndex())
+        : null;
+  }
+
+  private static final class Required extends NopAnnotationIntrospector {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public @Nullable Boolean hasRequiredMarker(MapperConfig<?> config, AnnotatedMember member) {
+      Component component = component(member);
+      return component == null || component.nullable() ? null : Boolean.TRUE;
+    }
+  }
+
+  private static final class NotNull extends NopAnnotationIntrospector {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public JsonSetter.Value findSetterInfo(MapperConfig<?> config, Annotated member) {
+      Component component = component(member);
+      return component == null ? JsonSetter.Value.empty() : component.nulls();
+    }
+  }
+
+  private static final class Reading extends ValueDeserializerModifier {
+    private static final long serialVersionUID = 1;
+
+    /** Jackson notices a missing field only if it is a parameter of a creator. */
+    @Override
+    public BeanDeserializerBuilder updateBuilder(
+        DeserializationConfig config,
+        BeanDescription.Supplier bean,
+        BeanDeserializerBuilder builder) {
+      if (bean.getType().isAbstract() || builder.getValueInstantiator().canCreateUsingDelegate()) {
+        return builder;
+      }
+      builder
+          .getProperties()
+          .forEachRemaining(
+              property -> {
+                if (!(property instanceof CreatorProperty) && !bean.getBeanClass().isRecord()) {
+                  throw new IllegalArgumentException(
+                      "%s could lack \"%s\" unnoticed; make it a record, or take all fields in a @JsonCreator"
+                          .formatted(bean.getBeanClass().getName(), property.getName()));
+                }
+              });
+      return builder;
+    }
+
+    @Override
+    public ValueDeserializer<?> modifyDeserializer(
+        DeserializationConfig config,
+        BeanDescription.Supplier bean,
+        ValueDeserializer<?> original) {
+      return exact(bean.getBeanClass(), original);
+    }
+
+    @Override
+    public ValueDeserializer<?> modifyArrayDeserializer(
+        DeserializationConfig config,
+        ArrayType type,
+        BeanDescription.Supplier bean,
+        ValueDeserializer<?> original) {
+      return exact(type.getRawClass(), original);
+    }
+
+    @Override
+    public KeyDeserializer modifyKeyDeserializer(
+        DeserializationConfig config, JavaType type, KeyDeserializer original) {
+      if (!type.isTypeOrSubTypeOf(Number.class) || !isBuiltIn(original)) {
+        return original;
+      }
+      return new KeyDeserializer() {
+        @Override
+        public Object deserializeKey(String name, DeserializationContext context) {
+          return Scalars.key(name, original.deserializeKey(name, context));
+        }
+      };
+    }
+
+    private static ValueDeserializer<?> exact(Class<?> type, ValueDeserializer<?> original) {
+      Function<Json, ?> reader = Scalars.reader(type);
+      return reader != null && isBuiltIn(original)
+          ? new ExactReader(type, reader, original)
+          : original;
+    }
+  }
+
+  private static final class ExactReader extends ValueDeserializer<Object> {
+    private final Class<?> type;
+    private final Function<Json, ?> reader;
+    private final ValueDeserializer<?> original;
+
+    ExactReader(Class<?> type, Function<Json, ?> reader, ValueDeserializer<?> original) {
+      this.type = type;
+      this.reader = reader;
+      this.original = original;
+    }
+
+    @Override
+    public ValueDeserializer<?> createContextual(
+        DeserializationContext context, @Nullable BeanProperty property) {
+      return hasFormat(context.getConfig(), property, type)
+          ? context.handleSecondaryContextualization(
+              original, property, context.constructType(type))
+          : this;
+    }
+
+    @Override
+    public Object deserialize(JsonParser parser, DeserializationContext context) {
+      return reader.apply(Jackson3Tokens.read(parser));
+    }
+
+    @Override
+    public @Nullable Object getEmptyValue(DeserializationContext context) {
+      return original.getEmptyValue(context);
+    }
+  }
+
+  private static final class Writing extends ValueSerializerModifier {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public List<BeanPropertyWriter> changeProperties(
+        SerializationConfig config,
+        BeanDescription.Supplier bean,
+        List<BeanPropertyWriter> writers) {
+      for (BeanPropertyDefinition property : bean.get().findProperties()) {
+        if (!property.isExplicitlyIncluded()
+            && Component.isDerived(bean.getBeanClass(), property.getInternalName())) {
+          writers.removeIf(writer -> writer.getName().equals(property.getName()));
+        }
+      }
+      return writers;
+    }
+
+    @Override
+    public ValueSerializer<?> modifySerializer(
+        SerializationConfig config, BeanDescription.Supplier bean, ValueSerializer<?> original) {
+      return bean.getBeanClass() == Instant.class && isBuiltIn(original)
+          ? new ExactWriter(original)
+          : original;
+    }
+  }
+
+  /** Writes a Json or an Instant as {@link Json#of} does. */
+  private static final class ExactWriter extends ValueSerializer<Object> {
+    private final @Nullable ValueSerializer<?> original;
+
+    ExactWriter(@Nullable ValueSerializer<?> original) {
+      this.original = original;
+    }
+
+    @Override
+    public ValueSerializer<?> createContextual(
+        SerializationContext context, @Nullable BeanProperty property) {
+      return original != null && hasFormat(context.getConfig(), property, Instant.class)
+          ? context.handleSecondaryContextualization(original, property)
+          : this;
+    }
+
+    @Override
+    public void serialize(Object value, JsonGenerator generator, SerializationContext context) {
+      generator.writeEmbeddedObject(Json.of(value));
+    }
+  }
+}
