@@ -1,0 +1,103 @@
+package io.github.firndb.internal.http;
+
+import static java.util.Objects.requireNonNull;
+
+import io.github.firndb.error.FirnException;
+import io.github.firndb.error.Retry;
+import io.github.firndb.error.UnauthenticatedException;
+import org.jspecify.annotations.Nullable;
+
+/** One attempt of a call: checks the current node, and sends the call to it. */
+final class Attempt {
+  private static final long CHECK_NANOS = 2 * Nanos.SECOND;
+
+  final String url;
+  final @Nullable Token token;
+  final Discovery discovery;
+  private final Session session;
+  private final Call call;
+  private final long limitNanos;
+  private final long began = System.nanoTime();
+
+  private @Nullable String cluster;
+  private @Nullable Exchange exchange;
+  private @Nullable Response response;
+  private @Nullable FirnException failure;
+
+  Attempt(Session session, Call call, @Nullable Token token, long limitNanos) {
+    this.session = session;
+    this.call = call;
+    this.token = token;
+    this.limitNanos = limitNanos;
+    url = session.transport.nodes.current();
+    discovery = new Discovery(session, token, Math.min(limitNanos, CHECK_NANOS));
+  }
+
+  /**
+   * Ends with a response or a failure, unless it is cancelled. Marks what may have been changed.
+   */
+  void run(Outcome outcome) {
+    try {
+      cluster = discovery.check(url);
+      session.requireSameCluster(cluster);
+      if (token != null && token.isOnTrial() && call.isHeld()) {
+        tryToken();
+      }
+      exchange = new Exchange(session, url, call, token, limitNanos, cluster);
+      response = exchange.result();
+      session.bindTo(cluster);
+    } catch (FirnException e) {
+      failure = e;
+      if (mayHaveChanged() && e.retry() == Retry.SAME_IDS) {
+        outcome.markUncertain();
+      }
+      boolean isResult = e.retry() == Retry.NO && !(e instanceof UnauthenticatedException);
+      boolean binds = isResult || outcome.isUncertain();
+      if (passedChecks() && binds) {
+        session.bindTo(cluster);
+      }
+    } catch (RuntimeException e) {
+      if (mayHaveChanged()) {
+        outcome.markUncertain();
+      }
+      throw e;
+    }
+  }
+
+  @Nullable FirnException failure() {
+    return failure;
+  }
+
+  Response response() {
+    return requireNonNull(response);
+  }
+
+  /** Returns whether a failure is that of the call itself, and not of a check before it. */
+  boolean passedChecks() {
+    return exchange != null;
+  }
+
+  long elapsedNanos() {
+    return Nanos.since(began);
+  }
+
+  boolean usedAllItsTime() {
+    return elapsedNanos() >= limitNanos;
+  }
+
+  private boolean mayHaveChanged() {
+    return exchange != null && exchange.mayHaveChanged();
+  }
+
+  /** A held request that ends with its token looks like a rejected one. This tells them apart. */
+  private void tryToken() {
+    try {
+      new Exchange(session, url, Call.get("whoami"), token, Math.min(limitNanos, CHECK_NANOS), null)
+          .result();
+    } catch (FirnException e) {
+      if (e.retry() != Retry.NO) { // otherwise the call itself will tell
+        throw e;
+      }
+    }
+  }
+}

@@ -1,0 +1,169 @@
+package io.github.firndb.internal.http;
+
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a client with its cluster, although another one may take over an address.
+ *
+ * <p>A connection can be opened again at any time, to another process on the same port. So each
+ * request names its cluster, which the node checks before it does anything.
+ */
+final class ClusterIdentity {
+  private static final String HIDDEN =
+      "other"; // from another cluster that does not know the caller
+  private static final String ZERO = new UUID(0, 0).toString();
+
+  /** What an address says about itself. The status is 0 if it does not answer. */
+  record Shown(int status, @Nullable String id) {}
+
+  /** Asks an address for its cluster, and may name a cluster to it. */
+  interface Probe {
+    Shown ask(String url, boolean withToken, @Nullable String cluster);
+  }
+
+  private final List<String> given;
+  private final boolean isFixed;
+  private final Map<String, String> foreign =
+      new ConcurrentHashMap<>(); // address to the id it showed
+  private volatile @Nullable String id; // written under this object's lock
+  private volatile boolean chosen;
+
+  ClusterIdentity(Settings settings) {
+    given = settings.addresses();
+    isFixed = settings.clusterId() != null;
+    id = settings.clusterId() == null ? null : settings.clusterId().toString();
+    chosen = given.size() == 1;
+  }
+
+  /** Returns null for the id of a node that does not know its cluster yet. */
+  static @Nullable String known(@Nullable String id) {
+    return "".equals(id) || ZERO.equals(id) ? null : id;
+  }
+
+  static String describeOther(@Nullable String id) {
+    return id == null || id.equals(HIDDEN) ? "another cluster" : "another cluster (" + id + ")";
+  }
+
+  @Nullable String id() {
+    return id;
+  }
+
+  /** Throws if an address shows another cluster. A client without a cluster adopts this one. */
+  void admit(String url, String shown) {
+    if (!shown.equals(HIDDEN)) {
+      replace(null, shown);
+    }
+    if (!note(url, shown)) {
+      throw new Failures.OtherClusterException(mismatch(shown));
+    }
+  }
+
+  /**
+   * Adopts the cluster that most addresses show, or in a tie the earliest. Otherwise one stray node
+   * at the first address would get all requests of a new client.
+   */
+  void choose(Probe probe) {
+    if (id != null || chosen) {
+      return;
+    }
+    var shown = new LinkedHashMap<String, String>();
+    boolean answered = false;
+    for (String url : given) {
+      Shown answer = probe.ask(url, true, null);
+      answered |= answer.status() > 0 && answer.status() < 500 && answer.status() != 401;
+      if (answer.id() != null) {
+        shown.put(url, answer.id());
+        if (2 * Collections.frequency(shown.values(), answer.id()) > given.size()) {
+          break;
+        }
+      }
+    }
+    replace(null, mostFrequent(shown.values()));
+    chosen = answered;
+    shown.forEach(this::note);
+  }
+
+  /**
+   * Moves to another cluster if every given address shows one, and no known member may still be
+   * ours. All are asked again, because what they showed earlier may be outdated.
+   */
+  boolean followIfReplaced(Probe probe, List<String> members) {
+    String own = id;
+    if (isFixed || !foreign.keySet().containsAll(given)) {
+      return false;
+    }
+    var shown = new ArrayList<String>();
+    for (String url : given) {
+      Shown answer = probe.ask(url, true, null);
+      if (answer.status() == 401) {
+        answer = probe.ask(url, true, own);
+      }
+      if (answer.id() == null || answer.id().equals(own)) {
+        return false;
+      }
+      shown.add(answer.id());
+    }
+    String successor = mostFrequent(shown);
+    for (String url : members) {
+      if (!given.contains(url) && mayBeOwn(probe, url, own, successor)) {
+        return false;
+      }
+    }
+    return replace(own, successor);
+  }
+
+  /** A discovered address gets no token here. A store with users then only confirms an id. */
+  private static boolean mayBeOwn(
+      Probe probe, String url, @Nullable String own, @Nullable String successor) {
+    Shown answer = probe.ask(url, false, null);
+    if (answer.status() != 401) {
+      return answer.id() != null && answer.id().equals(own);
+    }
+    return successor == null || !successor.equals(probe.ask(url, false, successor).id());
+  }
+
+  private synchronized boolean replace(@Nullable String expected, @Nullable String next) {
+    if (!Objects.equals(id, expected)) {
+      return false;
+    }
+    id = next;
+    foreign.clear();
+    return true;
+  }
+
+  /** Records what an address shows, and returns whether that is the client's cluster. */
+  private boolean note(String url, String shown) {
+    if (shown.equals(id)) {
+      foreign.remove(url);
+      return true;
+    }
+    if (!shown.equals(foreign.put(url, shown)) && given.contains(url)) {
+      Transport.LOG.log(
+          Level.WARNING, url + " is not used: " + mismatch(shown) + "; check the address");
+    }
+    return false;
+  }
+
+  private String mismatch(String shown) {
+    return "it belongs to " + describeOther(shown) + ", not to cluster " + id;
+  }
+
+  private static @Nullable String mostFrequent(Collection<String> ids) {
+    return ids.stream()
+        .filter(id -> !id.equals(HIDDEN))
+        .reduce(
+            (best, next) ->
+                Collections.frequency(ids, next) > Collections.frequency(ids, best) ? next : best)
+        .orElse(null);
+  }
+}

@@ -1,0 +1,173 @@
+package io.github.firndb.internal.http;
+
+import static java.util.Objects.requireNonNull;
+
+import io.github.firndb.Warning;
+import io.github.firndb.error.FirnException;
+import io.github.firndb.error.UnauthenticatedException;
+import io.github.firndb.error.UnavailableException;
+import io.github.firndb.json.Json;
+import java.io.IOException;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Asks addresses for their cluster and its members, on behalf of one attempt of a call. */
+final class Discovery implements ClusterIdentity.Probe {
+  private static final Call CLUSTER = Call.get("cluster");
+  private static final Pattern OLD_RELEASE = Pattern.compile("v?0\\.[1-4]\\.\\d+(-dev)?");
+
+  private final Session session;
+  private final Nodes nodes;
+  private final ClusterIdentity identity;
+  private final @Nullable Token token;
+  private final long limitNanos;
+
+  Discovery(Session session, @Nullable Token token, long limitNanos) {
+    this.session = session;
+    this.nodes = session.transport.nodes;
+    this.identity = session.transport.identity;
+    this.token = token;
+    this.limitNanos = limitNanos;
+  }
+
+  /** Makes sure that the address belongs to the client's cluster, and returns its id if known. */
+  @Nullable String check(String url) {
+    if (!nodes.claimCheck(url)) {
+      return identity.id();
+    }
+    boolean isGiven = nodes.isGiven(url);
+    Json cluster = isGiven ? askGiven(url) : askDiscovered(url);
+    String shown = ClusterIdentity.known(text(cluster, "id"));
+    if (shown != null) {
+      identity.admit(url, shown);
+    } else if (cluster.has("id")) {
+      if (identity.id() != null) {
+        throw new UnavailableException("the node has not joined a cluster yet");
+      }
+      return null;
+    }
+    String history = text(cluster, "history");
+    boolean isAsListed = shown != null && nodes.hasHistory(history);
+    if (!isGiven && !isAsListed) {
+      throw new UnavailableException(
+          "the node's history id differs from that of the node that listed it");
+    }
+    cluster
+        .find("nodes")
+        .filter(Json::isArray)
+        .map(Json::asList)
+        .ifPresent(
+            members -> {
+              nodes.discover(
+                  members.stream()
+                      .map(member -> text(member, "http"))
+                      .filter(address -> !address.isEmpty())
+                      .toList(),
+                  history);
+              rejectOldLeader(members, text(cluster, "leader"));
+            });
+    nodes.markChecked(url);
+    return shown != null ? shown : identity.id();
+  }
+
+  /** Returns whether the client has moved to a cluster that has replaced its own. */
+  boolean followIfReplaced() {
+    String before = identity.id();
+    if (!identity.followIfReplaced(this, nodes.all())) {
+      return false;
+    }
+    nodes.reset();
+    session.warn(
+        new Warning(
+            "other_cluster",
+            "all addresses lead to "
+                + ClusterIdentity.describeOther(identity.id())
+                + ", and none to cluster "
+                + before
+                + ", so the client has switched clusters; set clusterId to prevent this"));
+    return true;
+  }
+
+  @Override
+  public ClusterIdentity.Shown ask(String url, boolean withToken, @Nullable String cluster) {
+    Response response;
+    try {
+      response =
+          new Exchange(session, url, CLUSTER, withToken ? token : null, limitNanos, cluster)
+              .response();
+    } catch (FirnException unreachable) {
+      return new ClusterIdentity.Shown(0, null);
+    }
+    String id = response.clusterId();
+    if (id == null && response.isSuccess() && response.json() != null) {
+      id = text(response.json(), "id");
+    }
+    return new ClusterIdentity.Shown(response.status(), ClusterIdentity.known(id));
+  }
+
+  /**
+   * A current node would forward appends to it, and it would store their events in another order.
+   */
+  private static void rejectOldLeader(List<Json> members, String leader) {
+    for (Json member : members) {
+      String version = text(member, "version");
+      if (text(member, "id").equals(leader) && OLD_RELEASE.matcher(version).matches()) {
+        throw new Failures.OldNodeException("the leader, " + leader + ", runs " + version);
+      }
+    }
+  }
+
+  private Json askGiven(String url) {
+    try {
+      return read(url, token);
+    } catch (FirnException e) {
+      if (e instanceof Failures.OtherClusterException || e.getCause() instanceof IOException) {
+        throw e;
+      }
+      return Json.object().build(); // a proxy may hide this route; the request itself will tell
+    }
+  }
+
+  /** Whatever answers at a discovered address, the other nodes may still work. */
+  private Json askDiscovered(String url) {
+    try {
+      return readWithTokenIfNeeded(url);
+    } catch (FirnException e) {
+      throw Failures.causedBy(e, new UnavailableException(e.getMessage()));
+    }
+  }
+
+  private Json readWithTokenIfNeeded(String url) {
+    try {
+      return read(url, null);
+    } catch (UnauthenticatedException e) {
+      if (token == null) {
+        throw e;
+      }
+    }
+    // A provider's token may be valid elsewhere too, so a certificate must vouch for this address.
+    if (session.tokens.renews() && !url.startsWith("https:")) {
+      throw new UnavailableException(
+          "a discovered node is not trusted without TLS; add it to the addresses");
+    }
+    try {
+      return read(url, token);
+    } catch (UnauthenticatedException e) {
+      // The token may have expired. It stays in use meanwhile, because this may be another cluster.
+      session.tokens.renew(token, session.timeoutNanos());
+      throw e;
+    }
+  }
+
+  private Json read(String url, @Nullable Token credentials) {
+    return requireNonNull(
+        new Exchange(session, url, CLUSTER, credentials, limitNanos, null).result().json());
+  }
+
+  private static String text(Json object, String field) {
+    return object.isObject()
+        ? object.find(field).filter(Json::isString).map(Json::asString).orElse("")
+        : "";
+  }
+}

@@ -1,0 +1,184 @@
+package io.github.firndb.internal.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.github.firndb.error.UnknownOutcomeException;
+import io.github.firndb.json.Json;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.util.List;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.concurrent.CancellationException;
+import org.jspecify.annotations.Nullable;
+
+/** One request to one address, and its response. */
+final class Exchange {
+  private static final Set<String> QUERY_ROUTES = Set.of("events", "follow", "streams");
+  private static final int QUERY_CHARS_MAX = 4000; // proxies often reject 8 KiB, with the headers
+  private static final long GRACE_NANOS = Nanos.SECOND / 2; // for a node to report its own timeout
+  private static final Cancellation INTERRUPT_ONLY = new Cancellation(null);
+
+  private final String url;
+  private final @Nullable Token token;
+  private final Session session;
+  private final Call call;
+  private final @Nullable String cluster;
+  private final long nanos;
+  private final HttpRequest.Builder request;
+  private final @Nullable RequestBody body;
+  private boolean sent;
+
+  /**
+   * Prepares a request.
+   *
+   * @param limit the nanoseconds that the node may take, in addition to the call's wait
+   * @param cluster the id that the node must have to act on the request
+   */
+  Exchange(
+      Session session,
+      String url,
+      Call call,
+      @Nullable Token token,
+      long limit,
+      @Nullable String cluster) {
+    this.session = session;
+    this.url = url;
+    this.call = call;
+    this.token = token;
+    this.cluster = cluster;
+    nanos = call.longRunning ? Nanos.FOREVER : Nanos.of(call.wait) + limit + GRACE_NANOS;
+
+    String method = call.method;
+    byte[] content = call.body;
+    StringJoiner query = queryOf(call);
+    if (query.length() > QUERY_CHARS_MAX && QUERY_ROUTES.contains(call.path)) {
+      method = "POST";
+      content = Json.of(call.params).toBytes();
+      query = new StringJoiner("&");
+    } else if (content == null && call.changes) {
+      content = "{}".getBytes(UTF_8); // only a body reveals a retry by the JDK
+    }
+    if (!call.longRunning) {
+      query.add("timeout=" + limit / Nanos.MILLISECOND + "ms");
+    }
+    if (cluster != null) {
+      query.add("cluster-id=" + URLEncoder.encode(cluster, UTF_8));
+    }
+    body = content == null ? null : new RequestBody(content);
+    request =
+        HttpRequest.newBuilder(URI.create(url + "/v1/" + call.path + "?" + query))
+            .method(method, body == null ? BodyPublishers.noBody() : body);
+    if (body != null) {
+      request.header("Content-Type", "application/json");
+    }
+    if (token != null) {
+      request.header("Authorization", "Bearer " + token.text);
+    }
+    if (call.key != null) {
+      request.header("Idempotency-Key", call.key);
+    }
+  }
+
+  private static StringJoiner queryOf(Call call) {
+    var query = new StringJoiner("&");
+    call.params.forEach(
+        (name, values) -> {
+          for (Json value : values.isArray() ? values.asList() : List.of(values)) {
+            query.add(
+                name + "=" + Call.escape(value.isString() ? value.asString() : value.toString()));
+          }
+        });
+    return query;
+  }
+
+  /** Returns whether the call is a change that may have reached the node. */
+  boolean mayHaveChanged() {
+    return call.changes && sent;
+  }
+
+  /** Sends the request, and returns a result or a stream from the client's cluster. */
+  Response result() {
+    Response response = response();
+    admit(response);
+    // A node gives these only after it has looked at the token.
+    boolean authenticated = response.isSuccess() || response.status() == 409;
+    if (token != null && authenticated && !call.path.equals("cluster")) {
+      token.accepted = true;
+    }
+    boolean hasContent = call.streams ? response.stream() != null : response.json() != null;
+    if (response.isSuccess() && hasContent) {
+      return response;
+    }
+    throw Failures.ofResponse(url, response);
+  }
+
+  private void admit(Response response) {
+    String shown = response.clusterId();
+    if (shown == null || shown.equals(cluster)) {
+      return;
+    }
+    try {
+      session.transport.identity.admit(url, shown);
+    } catch (Failures.OtherClusterException e) {
+      if (response.stream() != null) {
+        response.stream().close();
+      }
+      // Only a request that names its cluster is certain to be rejected by another.
+      throw call.changes && response.status() != 421
+          ? new UnknownOutcomeException(e.getMessage())
+          : e;
+    }
+  }
+
+  /** Sends the request, and returns any response. */
+  Response response() {
+    session.cancellation.check();
+    try {
+      return transfer();
+    } catch (CancellationException e) {
+      sent = wasSent(e);
+      throw e;
+    } catch (IOException e) {
+      sent = wasSent(e);
+      throw Failures.ofNetwork(url, e, mayHaveChanged(), session.transport.connections.reached);
+    }
+  }
+
+  /** A node cannot act without the call's body. If the call has none, the headers may be enough. */
+  private boolean wasSent(Exception failure) {
+    if (sent || body == null || !body.withdraw()) {
+      return true;
+    }
+    return call.body == null && !(failure instanceof ConnectException);
+  }
+
+  private Response transfer() throws IOException {
+    Connections connections = session.transport.connections;
+    long end = System.nanoTime() + nanos;
+    // Closing the client lets a short request finish, so that its caller learns the outcome.
+    boolean cancellable = session.isCancellable() || call.isHeld();
+    ResponseBody received =
+        cancellable
+            ? connections.sendCancellably(request, nanos, call.streams, session.cancellation)
+            : connections.send(request, nanos);
+    sent = true;
+    connections.reached = true;
+    if (received.streams) {
+      return new Response(received.status, received.clusterId, null, "", received);
+    }
+    try {
+      long left = call.longRunning ? session.timeoutNanos() : Nanos.until(end);
+      byte[] bytes =
+          received.read(
+              cancellable ? session.cancellation : INTERRUPT_ONLY, Math.max(left, GRACE_NANOS));
+      return Response.of(received.status, received.clusterId, bytes);
+    } finally {
+      received.close();
+    }
+  }
+}

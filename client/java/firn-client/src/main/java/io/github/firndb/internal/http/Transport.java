@@ -1,0 +1,24 @@
+package io.github.firndb.internal.http;
+
+import java.lang.System.Logger;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The state that all sessions of a client share. */
+final class Transport {
+  static final Logger LOG = System.getLogger("io.github.firndb");
+
+  final Settings settings;
+  final Connections connections;
+  final ClusterIdentity identity;
+  final Nodes nodes;
+  final Map<String, Turns> queues = new ConcurrentHashMap<>();
+  final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
+
+  Transport(Settings settings) {
+    this.settings = settings;
+    connections = new Connections(settings);
+    identity = new ClusterIdentity(settings);
+    nodes = new Nodes(settings);
+  }
+}
