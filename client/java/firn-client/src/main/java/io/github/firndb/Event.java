@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param actor the user who appended it, in a store with users
  * @param fault why it could not be upcast; it is then as stored
  * @param erased whether an erasure has replaced personal fields
+ * @param storedType the type as it was appended, if an upcaster has renamed it
  */
 public record Event<E>(
     String stream,
@@ -34,7 +35,8 @@ public record Event<E>(
     @Nullable Instant occurred,
     @Nullable String actor,
     @Nullable String fault,
-    boolean erased) {
+    boolean erased,
+    @Nullable String storedType) {
   /** Copies the tags. */
   public Event {
     tags = List.copyOf(tags);
@@ -59,7 +61,8 @@ public record Event<E>(
         occurred,
         actor,
         fault,
-        erased);
+        erased,
+        storedType);
   }
 
   /** Returns what the event stands for, if a recurring schedule has appended it. */

@@ -1,6 +1,7 @@
 package io.github.firndb;
 
 import io.github.firndb.json.Json;
+import io.github.firndb.json.JsonException;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -15,7 +16,7 @@ public record Occurrence(Instant due, long missed, Instant firstDue) {
   static Optional<Occurrence> in(Payload metadata) {
     try {
       return metadata.json().find("$occurrence").map(Occurrence::parse);
-    } catch (RuntimeException otherForm) {
+    } catch (JsonException otherForm) {
       // Metadata can be anything, and need not be JSON.
       return Optional.empty();
     }

@@ -38,7 +38,7 @@ public final class Payload {
    * @throws IllegalArgumentException if they are not JSON
    */
   public Json json() {
-    return isEmpty() ? Json.of(null) : Json.parse(bytes);
+    return isEmpty() ? Json.NULL : Json.parse(bytes);
   }
 
   /** Reports whether there are no bytes. */

@@ -1,0 +1,46 @@
+package io.github.firndb.read;
+
+import static java.util.Objects.requireNonNull;
+
+import io.github.firndb.Position;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Where a subscription can continue. Store its {@link #token()} with the read model.
+ *
+ * @param position everything up to and including it was delivered
+ * @param history the id of the history that the position belongs to
+ */
+public record Checkpoint(Position position, UUID history) {
+  private static final Pattern TOKEN =
+      Pattern.compile("(\\d{1,18})-([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})");
+
+  /** Rejects null. */
+  public Checkpoint {
+    requireNonNull(position, "position");
+    requireNonNull(history, "history");
+  }
+
+  /** Returns the checkpoint of a token. */
+  public static Checkpoint parse(String token) {
+    Matcher parts = TOKEN.matcher(token);
+    if (!parts.matches()) {
+      throw new IllegalArgumentException(
+          "\"" + token + "\" is not a valid checkpoint; pass the token of a Checkpoint");
+    }
+    return new Checkpoint(
+        new Position(Long.parseLong(parts.group(1))), UUID.fromString(parts.group(2)));
+  }
+
+  /** Returns the checkpoint as text, which {@link #parse} reads back. */
+  public String token() {
+    return position + "-" + history;
+  }
+
+  @Override
+  public String toString() {
+    return token();
+  }
+}

@@ -1,0 +1,102 @@
+package io.github.firndb.read;
+
+import static java.util.Objects.requireNonNull;
+
+import io.github.firndb.Payload;
+import io.github.firndb.Point;
+import io.github.firndb.Selection;
+import io.github.firndb.internal.EventClasses;
+import io.github.firndb.internal.Params;
+import io.github.firndb.internal.http.Call;
+import io.github.firndb.internal.http.Session;
+import io.github.firndb.json.Json;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A prepared subscription. Each option returns a copy.
+ *
+ * @param <E> the class of the events' data
+ */
+public final class Follow<E> {
+  private static final Pattern FIXED_POINT = Pattern.compile("start|@?\\d+");
+
+  private final Session session;
+  private final EventClasses<E> classes;
+  private final Map<String, Object> params;
+  private final @Nullable Checkpoint checkpoint;
+  private final boolean strict;
+
+  private Follow(
+      Session session,
+      EventClasses<E> classes,
+      Map<String, Object> params,
+      @Nullable Checkpoint checkpoint,
+      boolean strict) {
+    this.session = session;
+    this.classes = classes;
+    this.params = params;
+    this.checkpoint = checkpoint;
+    this.strict = strict;
+  }
+
+  /** Called by {@code Firn.follow}. */
+  public static Follow<Payload> of(Session session, Selection selection) {
+    return new Follow<>(
+        session,
+        EventClasses.of(Payload.class, session.codec()),
+        Params.selection(selection),
+        null,
+        false);
+  }
+
+  /** Decodes the data as {@link Read#as} does. This implies {@link #strict()}. */
+  public <F> Follow<F> as(Class<F> events) {
+    return new Follow<>(
+        session, EventClasses.of(events, session.codec()), params, checkpoint, strict);
+  }
+
+  /** Starts at this point, inclusive, unless there is a checkpoint. */
+  public Follow<E> from(Point from) {
+    return with("from", Params.point(from, (String) params.get("stream")));
+  }
+
+  /**
+   * Continues after a checkpoint. If a restore has replaced its history, the subscription throws an
+   * {@link io.github.firndb.error.OtherHistoryException}.
+   */
+  public Follow<E> checkpoint(Checkpoint checkpoint) {
+    return new Follow<>(session, classes, params, requireNonNull(checkpoint, "checkpoint"), strict);
+  }
+
+  /** Also delivers an {@link Update.Erased} for each stream that an erasure changes. */
+  public Follow<E> erasures() {
+    return with("erasures", true);
+  }
+
+  /** Throws at an event that could not be upcast, instead of logging and delivering it. */
+  public Follow<E> strict() {
+    return new Follow<>(session, classes, params, checkpoint, true);
+  }
+
+  /**
+   * Starts the subscription. From {@link Point#END} or a time, it asks a node at once, so that it
+   * misses nothing that is appended after this call. Otherwise it connects when it is iterated.
+   */
+  public Subscription<E> open() {
+    Session operation = session.forOperation();
+    Call call = Call.get("follow").params(params).param("base64", true).param("wait", "0s");
+    Json firstPage = null;
+    if (checkpoint != null) {
+      call = Subscription.after(checkpoint, call);
+    } else if (params.get("from") instanceof String from && !FIXED_POINT.matcher(from).matches()) {
+      firstPage = operation.call(call);
+    }
+    return new Subscription<>(operation.cancellable(), classes, strict, call, firstPage);
+  }
+
+  private Follow<E> with(String name, Object value) {
+    return new Follow<>(session, classes, Params.with(params, name, value), checkpoint, strict);
+  }
+}

@@ -1,0 +1,114 @@
+package io.github.firndb.stream;
+
+import io.github.firndb.Expect;
+import io.github.firndb.Position;
+import io.github.firndb.Revision;
+import io.github.firndb.Selection;
+import io.github.firndb.internal.Names;
+import io.github.firndb.internal.Params;
+import io.github.firndb.internal.http.Call;
+import io.github.firndb.internal.http.Session;
+import io.github.firndb.json.Json;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/** The operations on whole streams. Each change returns the position at which it was recorded. */
+public final class Streams {
+  private final Session session;
+
+  /** Called by {@code Firn.streams()}. */
+  public Streams(Session session) {
+    this.session = session;
+  }
+
+  /** Prepares a read of a stream's state by its declared fold, or else of its merged data. */
+  public StateRead<Json> state(String stream) {
+    return new StateRead<>(
+        session, Names.require(stream, "stream name"), Json.class, Call.get("state"));
+  }
+
+  /** Prepares a list, by name, of all streams or those of a category, a prefix or a query. */
+  public StreamListing list(Selection selection) {
+    if (selection.stream() != null) {
+      throw new IllegalArgumentException(
+          "the selection is the single stream \""
+              + selection.stream()
+              + "\"; list by category, prefix or query");
+    }
+    Map<String, Object> params = Params.selection(selection);
+    Object prefix = params.remove("stream-prefix");
+    if (prefix != null) {
+      params.put("prefix", prefix);
+    }
+    return new StreamListing(session, params);
+  }
+
+  /** Returns a stream's snapshots. Only a whole one keeps the state through a truncation. */
+  public List<Snapshot> snapshots(String stream) {
+    Call call = Call.get("snapshots").param("stream", Names.require(stream, "stream name"));
+    return session.forOperation().call(call).get("snapshots").asList().stream()
+        .map(Snapshot::parse)
+        .toList();
+  }
+
+  /** Deletes a stream. Its past stays readable, and it can be written again. */
+  public Position delete(String stream) {
+    return delete(stream, Expect.ANY);
+  }
+
+  /** Like {@link #delete(String)}, if the expectation holds. */
+  public Position delete(String stream, Expect expect) {
+    return change(Call.post("stream/delete"), expecting(stream, expect));
+  }
+
+  /** Deletes a stream, and retires its name for good. */
+  public Position tombstone(String stream) {
+    return tombstone(stream, Expect.ANY);
+  }
+
+  /** Like {@link #tombstone(String)}, if the expectation holds. */
+  public Position tombstone(String stream, Expect expect) {
+    return change(Call.post("stream/tombstone"), expecting(stream, expect));
+  }
+
+  /** Hides the events before a revision, also from reads of the past. */
+  public Position truncate(String stream, Revision before) {
+    return truncate(stream, before, Expect.ANY);
+  }
+
+  /** Like {@link #truncate(String, Revision)}, if the expectation holds. */
+  public Position truncate(String stream, Revision before, Expect expect) {
+    return change(
+        Call.post("stream/truncate"), expecting(stream, expect).put("before", before.value()));
+  }
+
+  /** Replaces both limits of a stream. */
+  public Position setLimits(String stream, Limits limits) {
+    return change(
+        Call.put("limits"), encode(limits).put("stream", Names.require(stream, "stream name")));
+  }
+
+  /** Replaces both limits of a category. */
+  public Position setCategoryLimits(String category, Limits limits) {
+    return change(
+        Call.put("limits"), encode(limits).put("category", Names.require(category, "category")));
+  }
+
+  private static Json.Builder expecting(String stream, Expect expect) {
+    return Json.object()
+        .put("stream", Names.require(stream, "stream name"))
+        .put("expect", Params.expect(expect));
+  }
+
+  private static Json.Builder encode(Limits limits) {
+    return Json.object()
+        .put("max_age", limits.maxAge() == null ? null : Params.duration(limits.maxAge()))
+        .put("max_count", limits.maxCount());
+  }
+
+  private Position change(Call call, Json.Builder body) {
+    Call change = call.body(body.build()).key(UUID.randomUUID().toString()).changes();
+    return new Position(session.forOperation().call(change).get("position").asLong());
+  }
+}
