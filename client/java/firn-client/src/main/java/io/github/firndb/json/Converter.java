@@ -53,7 +53,7 @@ final class Converter {
 
   static void checkDepth(int depth) {
     if (depth > Json.DEPTH_MAX) {
-      throw new JsonException("the JSON is nested deeper than " + Json.DEPTH_MAX + " levels");
+      throw JsonException.tooDeep();
     }
   }
 
