@@ -1,0 +1,64 @@
+package io.github.firndb.group;
+
+import static java.util.Objects.requireNonNull;
+
+import java.time.Duration;
+import java.util.concurrent.ThreadFactory;
+import org.jspecify.annotations.Nullable;
+
+/** How a worker runs. Each method returns a copy. */
+public final class WorkOptions {
+  final int concurrency;
+  final boolean strict;
+  final Duration closeTimeout;
+  final @Nullable ThreadFactory threadFactory;
+
+  private WorkOptions(
+      int concurrency,
+      boolean strict,
+      Duration closeTimeout,
+      @Nullable ThreadFactory threadFactory) {
+    this.concurrency = concurrency;
+    this.strict = strict;
+    this.closeTimeout = closeTimeout;
+    this.threadFactory = threadFactory;
+  }
+
+  /** Returns the options for one handler at a time, and a close timeout of 30 seconds. */
+  public static WorkOptions defaults() {
+    return new WorkOptions(1, false, Duration.ofSeconds(30), null);
+  }
+
+  /** Sets how many handlers run at once. An ordered group still keeps each stream in order. */
+  public WorkOptions concurrency(int concurrency) {
+    if (concurrency < 1) {
+      throw new IllegalArgumentException("the concurrency is " + concurrency + "; pass at least 1");
+    }
+    return new WorkOptions(concurrency, strict, closeTimeout, threadFactory);
+  }
+
+  /** Parks an event that an upcaster has failed on, without calling the handler. */
+  public WorkOptions strict() {
+    return new WorkOptions(concurrency, true, closeTimeout, threadFactory);
+  }
+
+  /** Sets how long closing the worker, or its client, waits for running handlers. */
+  public WorkOptions closeTimeout(Duration timeout) {
+    return new WorkOptions(concurrency, strict, requireNotNegative(timeout), threadFactory);
+  }
+
+  /**
+   * Sets what creates the handlers' threads, such as virtual ones. The worker renews leases on its
+   * own platform threads, so that busy handlers cannot hold that up.
+   */
+  public WorkOptions threadFactory(ThreadFactory factory) {
+    return new WorkOptions(concurrency, strict, closeTimeout, requireNonNull(factory, "factory"));
+  }
+
+  static Duration requireNotNegative(Duration timeout) {
+    if (timeout.isNegative()) {
+      throw new IllegalArgumentException("the timeout is " + timeout + "; pass zero or more");
+    }
+    return timeout;
+  }
+}
