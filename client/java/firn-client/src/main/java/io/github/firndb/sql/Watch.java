@@ -1,0 +1,88 @@
+package io.github.firndb.sql;
+
+import io.github.firndb.Warning;
+import io.github.firndb.internal.http.Call;
+import io.github.firndb.internal.http.EventStream;
+import io.github.firndb.internal.http.Session;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The results of a query as it changes. Iteration blocks until the next one, continues through any
+ * outage, and ends when the watch or the client is closed. One thread iterates; any thread may
+ * close.
+ */
+public final class Watch implements Iterable<Rows>, AutoCloseable {
+  private final Session session;
+  private final EventStream results;
+  private @Nullable Rows last;
+  private @Nullable Rows pending;
+  private @Nullable RuntimeException failure;
+
+  Watch(Session session, Call call) {
+    this.session = session;
+    this.results = session.stream(call);
+  }
+
+  /** Returns the results that no iterator of this watch has returned yet. */
+  @Override
+  public Iterator<Rows> iterator() {
+    return new Iterator<>() {
+      @Override
+      public boolean hasNext() {
+        return peek() != null;
+      }
+
+      @Override
+      public Rows next() {
+        Rows rows = peek();
+        if (rows == null) {
+          throw new NoSuchElementException("the watch is closed");
+        }
+        pending = null;
+        return rows;
+      }
+    };
+  }
+
+  /** Ends the iteration, even while it waits, and releases the connection. */
+  @Override
+  public void close() {
+    session.cancel();
+    results.close();
+  }
+
+  private @Nullable Rows peek() {
+    if (failure != null) { // a failed watch must not look like a closed one
+      throw failure;
+    }
+    try {
+      while (pending == null && !isClosed()) {
+        accept(new Rows(results.next()));
+      }
+    } catch (RuntimeException e) {
+      if (!isClosed()) {
+        failure = e;
+        close();
+        throw e;
+      }
+    }
+    return pending;
+  }
+
+  private void accept(Rows rows) {
+    if (last != null && rows.repeats(last)) { // each new connection starts with the current result
+      return;
+    }
+    List<Warning> reported = last == null ? List.of() : last.warnings();
+    rows.warnings().stream().filter(warning -> !reported.contains(warning)).forEach(session::warn);
+    last = rows;
+    pending = rows;
+  }
+
+  private boolean isClosed() {
+    return session.isCancelled() || session.isClosed();
+  }
+}
