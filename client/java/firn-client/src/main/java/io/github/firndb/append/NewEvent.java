@@ -6,9 +6,7 @@ import io.github.firndb.Event;
 import io.github.firndb.Expect;
 import io.github.firndb.Payload;
 import io.github.firndb.codec.Codec;
-import io.github.firndb.codec.ErasedData;
 import io.github.firndb.codec.EventType;
-import io.github.firndb.codec.UnknownType;
 import io.github.firndb.internal.EventClasses;
 import io.github.firndb.internal.Events;
 import io.github.firndb.internal.Names;
@@ -43,11 +41,7 @@ public final class NewEvent implements Part {
   public static NewEvent of(String stream, Object data) {
     Class<?> dataClass = requireNonNull(data, "data").getClass();
     boolean isDeclared = dataClass.isRecord() || dataClass.isAnnotationPresent(EventType.class);
-    boolean isWrapper =
-        data instanceof Event
-            || data instanceof Part
-            || data instanceof UnknownType
-            || data instanceof ErasedData;
+    boolean isWrapper = data instanceof Event || data instanceof Part;
     if (!isDeclared || isWrapper) {
       throw new IllegalArgumentException(
           "a "

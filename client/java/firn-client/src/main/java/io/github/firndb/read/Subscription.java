@@ -94,7 +94,7 @@ public final class Subscription<E> implements Iterable<Update<E>>, AutoCloseable
   }
 
   private boolean awaitUpdate() {
-    while (!isClosed()) {
+    while (!session.isCancelled()) {
       if (Thread.currentThread().isInterrupted()) {
         throw new CancellationException("the subscription's thread was interrupted");
       }
@@ -104,16 +104,12 @@ public final class Subscription<E> implements Iterable<Update<E>>, AutoCloseable
       try {
         enqueue(session.persist(nextCall()));
       } catch (IllegalStateException e) { // includes CancellationException
-        if (!isClosed()) {
+        if (!session.isCancelled()) {
           throw e;
         }
       }
     }
     return false;
-  }
-
-  private boolean isClosed() {
-    return session.isCancelled() || session.isClosed();
   }
 
   private Call nextCall() {
