@@ -5,7 +5,7 @@ import io.github.firndb.internal.Enums;
 import io.github.firndb.json.Json;
 
 /**
- * A stream in a listing.
+ * A summary of a stream.
  *
  * @param revision that of its last event
  * @param events the number of its visible events

@@ -28,6 +28,16 @@ public final class Streams {
         session, Names.require(stream, "stream name"), Json.class, Call.get("state"));
   }
 
+  /**
+   * Describes a stream, even a deleted one.
+   *
+   * @throws io.github.firndb.error.NotFoundException if it never existed
+   */
+  public StreamInfo info(String stream) {
+    Call call = Call.get("stream").param("stream", Names.require(stream, "stream name"));
+    return StreamInfo.parse(session.forOperation().call(call));
+  }
+
   /** Prepares a list, by name, of all streams or those of a category, a prefix or a query. */
   public StreamListing list(Selection selection) {
     if (selection.stream() != null) {
