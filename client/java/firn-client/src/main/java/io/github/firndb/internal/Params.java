@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 public final class Params {
   private static final Pattern DURATION_PART = Pattern.compile("([\\d.]+)(ns|µs|ms|s|m|h|d)");
 
+  private static final Pattern NANOSECOND_TIME = Pattern.compile("[\\d-]{10}T[\\d:]{8}\\.\\d{9}Z");
+
   private Params() {}
 
   /** Returns the parameters that select events, in a new mutable map. */
@@ -64,6 +66,13 @@ public final class Params {
           "the revision " + point + " has a meaning only in one stream; pass a Position");
     }
     return point.toString();
+  }
+
+  /** Rounds up the start of a forward read. A node would round down, and add earlier events. */
+  public static String roundUp(String point) {
+    return NANOSECOND_TIME.matcher(point).matches()
+        ? time(Instant.parse(point).plusNanos(999))
+        : point;
   }
 
   /** Writes an expectation as a number or a word. */

@@ -98,6 +98,7 @@ final class Telemetry {
 
   private static final class MapGetter implements TextMapGetter<Map<String, String>> {
     @Override
+    @SuppressWarnings("deprecation") // older versions of the API require it
     public Iterable<String> keys(Map<String, String> carrier) {
       return carrier.keySet();
     }

@@ -59,7 +59,7 @@ public final class Follow<E> {
 
   /** Starts at this point, inclusive, unless there is a checkpoint. */
   public Follow<E> from(Point from) {
-    return with("from", Params.point(from, (String) params.get("stream")));
+    return with("from", Params.roundUp(Params.point(from, (String) params.get("stream"))));
   }
 
   /**

@@ -149,6 +149,9 @@ public final class Read<E> implements Iterable<Event<E>> {
             .params(params)
             .param("base64", true)
             .param("limit", Math.min(limit, pageSize));
+    if (params.get("from") instanceof String from && !params.containsKey("backwards")) {
+      call = call.param("from", Params.roundUp(from));
+    }
     FirstPage first = new FirstPage(call, operation.call(call));
     if (first.page().get("events").asList().size() < limit) {
       first = pinned ? first.pinned() : first.atOnePosition(operation, params);
