@@ -1,0 +1,155 @@
+package io.github.firndb.axon;
+
+import static java.util.Objects.requireNonNull;
+
+import io.github.firndb.CommandId;
+import io.github.firndb.Event;
+import io.github.firndb.Payload;
+import io.github.firndb.append.NewEvent;
+import io.github.firndb.json.Json;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import org.axonframework.eventsourcing.eventstore.ConsistencyMarker;
+import org.axonframework.eventsourcing.eventstore.EventStoreException;
+import org.axonframework.eventsourcing.eventstore.TaggedEventMessage;
+import org.axonframework.messaging.core.Context;
+import org.axonframework.messaging.core.MessageStream;
+import org.axonframework.messaging.core.MessageType;
+import org.axonframework.messaging.core.SimpleEntry;
+import org.axonframework.messaging.eventhandling.EventMessage;
+import org.axonframework.messaging.eventhandling.GenericEventMessage;
+import org.axonframework.messaging.eventhandling.conversion.EventConverter;
+import org.axonframework.messaging.eventhandling.processing.streaming.token.TrackingToken;
+import org.axonframework.messaging.eventstreaming.EventCriteria;
+import org.jspecify.annotations.Nullable;
+
+/** Translates between Axon's messages and Firn's events. */
+final class EventMapper {
+  /** The metadata field for what a Firn event has no place for. */
+  private static final String RESERVED = "_axon";
+
+  private static final String JSON = "application/json";
+  private static final String BINARY = "application/octet-stream";
+  private static final Pattern CANONICAL_UUID =
+      Pattern.compile("[0-9a-f]{8}-[0-9a-f]{4}-[1-8][0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}");
+
+  private final EventConverter converter;
+  private final AxonVersions axon = new AxonVersions();
+
+  EventMapper(EventConverter converter) {
+    this.converter = requireNonNull(converter, "converter");
+  }
+
+  NewEvent toEvent(String stream, TaggedEventMessage<?> tagged) {
+    EventMessage message = tagged.event();
+    String id = message.identifier();
+    boolean isUuid = CANONICAL_UUID.matcher(id).matches();
+    if (message.metadata().containsKey(RESERVED)) {
+      throw new IllegalArgumentException(
+          "the event " + id + " has the reserved metadata key " + RESERVED + "; use another key");
+    }
+    // Sorted, so that Firn recognises a message that is published again.
+    Map<String, Object> metadata = new TreeMap<>(message.metadata());
+    metadata.put(
+        RESERVED,
+        Json.object()
+            .put("version", message.type().version())
+            .put("id", isUuid ? null : id)
+            .build());
+    return withPayload(stream, message)
+        .id(isUuid ? UUID.fromString(id) : CommandId.of("axon:" + id).uuid())
+        .tags(Tags.encode(tagged.tags()))
+        .metadata(Json.of(metadata))
+        .occurred(message.timestamp().truncatedTo(ChronoUnit.MICROS));
+  }
+
+  /** Returns the entry for an event that was read with these criteria. */
+  MessageStream.Entry<EventMessage> toEntry(
+      Event<Payload> event, UUID history, EventCriteria criteria) {
+    checkUpcast(event, criteria);
+    var token = new FirnTrackingToken(event.position().value(), history);
+    return new SimpleEntry<>(toMessage(event), Context.with(TrackingToken.RESOURCE_KEY, token));
+  }
+
+  MessageStream.Entry<EventMessage> toEntry(ConsistencyMarker marker) {
+    return new SimpleEntry<>(
+        axon.terminalMessage(), Context.with(ConsistencyMarker.RESOURCE_KEY, marker));
+  }
+
+  static String describe(Event<?> event) {
+    return "revision " + event.revision().value() + " of " + event.stream();
+  }
+
+  private NewEvent withPayload(String stream, EventMessage message) {
+    String type = message.type().name();
+    byte[] data =
+        message.payload() == null ? null : converter.convertPayload(message, byte[].class);
+    if (data == null) {
+      return NewEvent.of(stream, type);
+    }
+    return NewEvent.of(stream, type, data).contentType(parse(data).isPresent() ? JSON : BINARY);
+  }
+
+  private EventMessage toMessage(Event<Payload> event) {
+    // Other writers' events can have any metadata.
+    Map<String, Json> stored =
+        parse(event.metadata().bytes()).filter(Json::isObject).map(Json::asMap).orElse(Map.of());
+    Map<String, @Nullable String> metadata = new HashMap<>();
+    stored.forEach((key, value) -> metadata.put(key, value.isNull() ? null : text(value)));
+    metadata.remove(RESERVED);
+    if (event.erased()) {
+      metadata.put(FirnEventStorageEngine.ERASED, "true");
+    }
+    boolean noPayload = event.data().isEmpty() && event.contentType().equals(JSON);
+    var message =
+        new GenericEventMessage(
+            reserved(stored, "id").orElseGet(event.id()::toString),
+            new MessageType(
+                event.type(), reserved(stored, "version").orElse(MessageType.DEFAULT_VERSION)),
+            noPayload ? null : event.data().bytes(),
+            metadata,
+            Objects.requireNonNullElse(event.occurred(), event.time()));
+    return axon.attach(message, converter);
+  }
+
+  private static void checkUpcast(Event<Payload> event, EventCriteria criteria) {
+    if (event.fault() != null) {
+      throw new EventStoreException(
+          describe(event) + " could not be upcast: " + event.fault() + "; correct the upcaster");
+    }
+    // Firn also matches an event by its old type, but Axon would skip it for lack of a handler.
+    if (event.storedType() != null && !Queries.acceptsType(criteria, event.type())) {
+      throw new EventStoreException(
+          "an upcaster renames "
+              + describe(event)
+              + " to "
+              + event.type()
+              + ", which the criteria do not name; handle the new type");
+    }
+  }
+
+  private static Optional<String> reserved(Map<String, Json> metadata, String field) {
+    return Optional.ofNullable(metadata.get(RESERVED))
+        .filter(Json::isObject)
+        .flatMap(fields -> fields.find(field))
+        .map(EventMapper::text);
+  }
+
+  private static String text(Json value) {
+    return value.isString() ? value.asString() : value.toString();
+  }
+
+  private static Optional<Json> parse(byte[] bytes) {
+    try {
+      return Optional.of(Json.parse(bytes));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+}

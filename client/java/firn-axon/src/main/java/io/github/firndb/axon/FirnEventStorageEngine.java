@@ -1,0 +1,227 @@
+package io.github.firndb.axon;
+
+import static java.util.Objects.requireNonNull;
+
+import io.github.firndb.Firn;
+import io.github.firndb.Payload;
+import io.github.firndb.Position;
+import io.github.firndb.read.Checkpoint;
+import io.github.firndb.read.Head;
+import io.github.firndb.read.Read;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.axonframework.common.infra.ComponentDescriptor;
+import org.axonframework.eventsourcing.eventstore.AppendCondition;
+import org.axonframework.eventsourcing.eventstore.ConsistencyMarker;
+import org.axonframework.eventsourcing.eventstore.EventStorageEngine;
+import org.axonframework.eventsourcing.eventstore.GlobalIndexPosition;
+import org.axonframework.eventsourcing.eventstore.SourcingCondition;
+import org.axonframework.eventsourcing.eventstore.TaggedEventMessage;
+import org.axonframework.messaging.core.Context;
+import org.axonframework.messaging.core.MessageStream;
+import org.axonframework.messaging.core.unitofwork.ProcessingContext;
+import org.axonframework.messaging.eventhandling.EventMessage;
+import org.axonframework.messaging.eventhandling.conversion.EventConverter;
+import org.axonframework.messaging.eventhandling.processing.streaming.token.MergedTrackingToken;
+import org.axonframework.messaging.eventhandling.processing.streaming.token.ReplayToken;
+import org.axonframework.messaging.eventhandling.processing.streaming.token.TrackingToken;
+import org.axonframework.messaging.eventstreaming.EventCriteria;
+import org.axonframework.messaging.eventstreaming.StreamingCondition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the events of an Axon Framework 5 application in Firn, with tags and append conditions.
+ *
+ * <pre>{@code
+ * configurer.registerEventStorageEngine(
+ *     c -> new FirnEventStorageEngine(firn, c.getComponent(EventConverter.class), "bank-"));
+ * }</pre>
+ *
+ * <p>The engine sees only the streams under its prefix. Declare their category permanent: an event
+ * can belong to several entities, but is stored in one stream.
+ *
+ * <p>It is thread-safe. Sourcing and appending block the calling thread, so that a command stays on
+ * the thread of its SQL transaction. A conflict is an {@link
+ * AppendEventsTransactionRejectedException}. After an {@link
+ * io.github.firndb.error.UnknownOutcomeException}, the events may or may not be stored.
+ */
+public final class FirnEventStorageEngine implements EventStorageEngine {
+  /** The stream prefix of an engine that is given none. */
+  public static final String DEFAULT_PREFIX = "axon-";
+
+  /** The metadata key that is {@code "true"} if an erasure has replaced values of the event. */
+  public static final String ERASED = "firn.erased";
+
+  private final Firn firn;
+  private final EventMapper mapper;
+  private final StreamLayout layout;
+  private final Context.ResourceKey<PendingAppend> pendingKey =
+      Context.ResourceKey.withLabel("firnAppend");
+
+  /** Creates an engine for the streams that start with {@value #DEFAULT_PREFIX}. */
+  public FirnEventStorageEngine(Firn firn, EventConverter converter) {
+    this(firn, converter, DEFAULT_PREFIX);
+  }
+
+  /**
+   * Creates an engine for the streams that start with {@code prefix}.
+   *
+   * @param firn the client, which you close after Axon has stopped
+   * @param converter turns payloads into bytes
+   * @param prefix a category and a dash, such as {@code bank-}
+   * @throws IllegalStateException if the engine does not work with this version of Axon
+   */
+  public FirnEventStorageEngine(Firn firn, EventConverter converter, String prefix) {
+    this(firn, new EventMapper(converter), new StreamLayout(prefix, null));
+  }
+
+  private FirnEventStorageEngine(Firn firn, EventMapper mapper, StreamLayout layout) {
+    this.firn = requireNonNull(firn, "firn");
+    this.mapper = mapper;
+    this.layout = layout;
+  }
+
+  /**
+   * Returns an engine that names each event's stream after the first of these tag keys that the
+   * event has. Other events share the stream {@code events} under the prefix.
+   *
+   * <p>By default, the first tag in alphabetical order names the stream. Stream names cannot be
+   * erased, so use this method if any tag holds personal data.
+   */
+  public FirnEventStorageEngine withStreamTags(String... keys) {
+    return new FirnEventStorageEngine(
+        firn, mapper, new StreamLayout(layout.prefix(), List.of(keys)));
+  }
+
+  @Override
+  public CompletableFuture<AppendTransaction<?>> appendEvents(
+      AppendCondition condition,
+      @Nullable ProcessingContext context,
+      List<TaggedEventMessage<?>> events) {
+    var append = new PendingAppend(firn, layout, mapper, condition, events);
+    if (context != null) {
+      append.sendBeforeCommit(context);
+      context.putResource(pendingKey, append);
+    }
+    return CompletableFuture.completedFuture(append);
+  }
+
+  @Override
+  public MessageStream<EventMessage> source(
+      SourcingCondition condition, @Nullable ProcessingContext context) {
+    try {
+      EventCriteria criteria = condition.criteria();
+      Read<Payload> read = firn.read(layout.select(Queries.of(criteria))).pinned();
+      // Axon's index of the next event, from 0, equals Firn's position of the last one, from 1.
+      long after = GlobalIndexPosition.toIndex(condition.start());
+      if (after > 0) {
+        read = read.from(new Position(after + 1));
+      }
+      var removals = new RemovalCheck(firn, layout, criteria);
+      return new SourcingStream(
+          Blocking.call(read::open),
+          criteria,
+          mapper,
+          removals,
+          marker -> guardLateRead(context, criteria, marker));
+    } catch (RuntimeException e) {
+      return MessageStream.failed(e);
+    }
+  }
+
+  /** Returns the matching events, followed by the consistency marker. */
+  public MessageStream<EventMessage> source(SourcingCondition condition) {
+    return source(condition, null);
+  }
+
+  @Override
+  public MessageStream<EventMessage> stream(
+      StreamingCondition condition, @Nullable ProcessingContext context) {
+    return stream(condition);
+  }
+
+  /** Returns the matching events after the condition's token, and then new ones, until closed. */
+  public MessageStream<EventMessage> stream(StreamingCondition condition) {
+    try {
+      EventCriteria criteria = condition.criteria();
+      Head head = Blocking.call(firn::head);
+      var start = new Checkpoint(startOf(condition.position(), head), head.history());
+      return LiveStream.start(
+          firn.follow(layout.select(Queries.of(criteria))).checkpoint(start).open(),
+          event -> mapper.toEntry(event, head.history(), criteria));
+    } catch (RuntimeException e) {
+      return MessageStream.failed(e);
+    }
+  }
+
+  @Override
+  public CompletableFuture<TrackingToken> firstToken(@Nullable ProcessingContext context) {
+    return firstToken();
+  }
+
+  /** Returns the token before all events. */
+  public CompletableFuture<TrackingToken> firstToken() {
+    return CompletableFuture.completedFuture(FirnTrackingToken.START);
+  }
+
+  @Override
+  public CompletableFuture<TrackingToken> latestToken(@Nullable ProcessingContext context) {
+    return latestToken();
+  }
+
+  /** Returns the token of the store's last position, whichever stream that is in. */
+  public CompletableFuture<TrackingToken> latestToken() {
+    return Blocking.<Head>future(firn::head)
+        .thenApply(head -> new FirnTrackingToken(head.position().value(), head.history()));
+  }
+
+  @Override
+  public CompletableFuture<TrackingToken> tokenAt(Instant at, @Nullable ProcessingContext context) {
+    return tokenAt(at);
+  }
+
+  /**
+   * Returns the token before the first event whose timestamp is {@code at} or later, or else the
+   * latest token. A node scans all earlier events under the prefix to find it.
+   */
+  public CompletableFuture<TrackingToken> tokenAt(Instant at) {
+    return Blocking.future(
+        () ->
+            TimestampSearch.find(firn, layout.category(), at, TimestampSearch.POSITIONS_PER_QUERY));
+  }
+
+  @Override
+  public void describeTo(ComponentDescriptor descriptor) {
+    descriptor.describeProperty("prefix", layout.prefix());
+  }
+
+  private void guardLateRead(
+      @Nullable ProcessingContext context, EventCriteria criteria, ConsistencyMarker marker) {
+    PendingAppend append = context == null ? null : context.getResource(pendingKey);
+    if (append != null) {
+      append.addLateRead(AppendCondition.withCriteria(criteria).withMarker(marker));
+    }
+  }
+
+  private static Position startOf(@Nullable TrackingToken token, Head head) {
+    if (TrackingToken.LATEST.equals(token)) {
+      return head.position();
+    }
+    checkHistory(token, head.history());
+    return new Position(FirnTrackingToken.of(token).after());
+  }
+
+  private static void checkHistory(@Nullable TrackingToken token, UUID history) {
+    if (token instanceof ReplayToken replay) {
+      checkHistory(replay.getTokenAtReset(), history);
+      checkHistory(replay.getCurrentToken(), history);
+    } else if (token instanceof MergedTrackingToken merged) {
+      checkHistory(merged.lowerSegmentToken(), history);
+      checkHistory(merged.upperSegmentToken(), history);
+    } else {
+      FirnTrackingToken.of(token).checkHistory(history);
+    }
+  }
+}

@@ -1,0 +1,144 @@
+package io.github.firndb.axon;
+
+import static io.github.firndb.axon.Fixtures.CONVERTER;
+import static io.github.firndb.axon.Fixtures.account;
+import static io.github.firndb.axon.Fixtures.append;
+import static io.github.firndb.axon.Fixtures.newEvent;
+import static io.github.firndb.axon.Fixtures.newPrefix;
+import static io.github.firndb.axon.Fixtures.source;
+import static io.github.firndb.axon.Fixtures.take;
+import static io.github.firndb.axon.Fixtures.texts;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.firndb.Firn;
+import io.github.firndb.error.ConflictException;
+import io.github.firndb.testing.FirnExtension;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.axonframework.eventsourcing.eventstore.GenericTaggedEventMessage;
+import org.axonframework.eventsourcing.eventstore.SourcingCondition;
+import org.axonframework.eventsourcing.eventstore.TaggedEventMessage;
+import org.axonframework.messaging.core.MessageType;
+import org.axonframework.messaging.eventhandling.GenericEventMessage;
+import org.axonframework.messaging.eventstreaming.EventCriteria;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SourcingStreamTest {
+  @RegisterExtension static final FirnExtension server = new FirnExtension();
+
+  private final Firn firn = server.client();
+  private final String prefix = newPrefix();
+  private final FirnEventStorageEngine engine = new FirnEventStorageEngine(firn, CONVERTER, prefix);
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "delete S",
+        "delete S --tombstone --yes",
+        "truncate S --before 1 --yes",
+        "limit S --max-count 1",
+        "erase --stream S --yes"
+      })
+  void refusesAnEntityThatHasLostEvents(String command) {
+    append(engine, newEvent("a", account(1)), newEvent("b", account(1)), newEvent("c", account(2)));
+    server.server().run(command.replace("S", prefix + "account-1").split(" "));
+
+    assertThatThrownBy(() -> source(engine, account(1))).hasMessageContaining("would be wrong");
+    server.server().run("scavenge");
+    assertThatThrownBy(() -> source(engine, account(1))).hasMessageContaining("would be wrong");
+    assertThat(source(engine, account(2)).events()).hasSize(1);
+  }
+
+  @Test
+  void refusesAnEntityThatContinuesAfterItsDeletion() {
+    append(engine, newEvent("a", account(1)));
+    server.server().run("delete", prefix + "account-1");
+    append(engine, newEvent("b", account(1)));
+
+    assertThatThrownBy(() -> source(engine, account(1))).hasMessageContaining("would be wrong");
+  }
+
+  @Test
+  void criteriaMaySkipTheFirstEvent() {
+    store("Opened", "{}");
+    append(engine, newEvent("a", account(1)));
+
+    assertThat(texts(source(engine, ofType("Noted")).events())).containsExactly("a");
+  }
+
+  @Test
+  void allPagesShowOneState() {
+    append(
+        engine,
+        Stream.generate(() -> newEvent("a", account(1)))
+            .limit(1500)
+            .toArray(TaggedEventMessage<?>[]::new));
+    assertThat(source(engine, account(1)).events()).hasSize(1500);
+    var stream = engine.source(SourcingCondition.conditionFor(ofType("Noted")));
+    assertThat(stream.next()).isPresent();
+    server.server().run("truncate", prefix + "account-1", "--before", "1200", "--yes");
+
+    assertThatThrownBy(() -> stream.reduce(0, (count, entry) -> count + 1).join())
+        .hasCauseInstanceOf(ConflictException.class);
+  }
+
+  @Test
+  void marksErasedEventsAndRefusesEmptyOnes() {
+    firn.definitions()
+        .declareUpcaster(
+            "people",
+            """
+            upcaster: people
+            personal:
+              - {type: Moved, subject: account, replace: {/city: ''}}
+              - {type: Wrote, subject: account, data: all}
+            """);
+    store("Moved", "{\"city\":\"Bern\"}");
+    store("Wrote", "{\"text\":\"Hello\"}");
+    server.server().run("erase", "--subject", "account:1", "--prefix", prefix, "--yes");
+
+    assertThat(texts(source(engine, ofType("Moved")).events())).containsExactly("{\"city\":\"\"}");
+    assertThatThrownBy(() -> source(engine, account(1))).hasMessageContaining("was erased");
+    assertThat(take(engine, null, 2))
+        .allMatch(event -> "true".equals(event.metadata().get(FirnEventStorageEngine.ERASED)));
+  }
+
+  @Test
+  void stopsAtAnEventThatCannotBeUpcast() {
+    firn.definitions()
+        .declareUpcaster(
+            "cents", "{upcaster: cents, steps: [{type: Priced, from: 1, to: 2, jq: .n += 1}]}");
+    store("Priced", "{\"n\":1}");
+    store("Priced", "{\"n\":\"one\"}");
+
+    assertThatThrownBy(() -> source(engine, account(1))).hasMessageContaining("not be upcast");
+    assertThat(texts(take(engine, null, 1))).containsExactly("{\"n\":2}");
+    assertThatThrownBy(() -> take(engine, null, 2)).hasMessageContaining("not be upcast");
+  }
+
+  @Test
+  void refusesAnEventThatIsRenamedOutOfTheCriteria() {
+    store("Old", "{}");
+    firn.definitions()
+        .declareUpcaster(
+            "names", "{upcaster: names, steps: [{type: Old, from: 1, to: 1, renameType: New}]}");
+
+    assertThat(source(engine, ofType("New")).events()).hasSize(1);
+    assertThatThrownBy(() -> source(engine, ofType("Old"))).hasMessageContaining("renames");
+  }
+
+  private void store(String type, String json) {
+    append(
+        engine,
+        new GenericTaggedEventMessage<>(
+            new GenericEventMessage(new MessageType(type), json), Set.of(account(1))));
+  }
+
+  private static EventCriteria ofType(String type) {
+    return EventCriteria.havingTags(account(1)).andBeingOneOfTypes(type);
+  }
+}
