@@ -83,8 +83,13 @@ final class HandlerPool<E> {
     return outcome;
   }
 
-  /** Ends the threads, and interrupts the handlers that are still running. */
-  void shutDown() {
+  /** Ends each thread once it is idle. */
+  void close() {
+    threads.shutdown();
+  }
+
+  /** Interrupts the running handlers, and starts no more. */
+  void interrupt() {
     threads.shutdownNow();
   }
 

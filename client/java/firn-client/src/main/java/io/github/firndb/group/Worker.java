@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
 public final class Worker implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger("io.github.firndb");
 
+  private final Session client;
   private final Session session;
   private final String group;
   private final Duration closeTimeout;
   private final HandlerPool<?> handlers;
-  private final Workers workers;
   private final List<Thread> slots = new ArrayList<>();
 
   private final AtomicInteger slotsLeft;
@@ -37,11 +37,11 @@ public final class Worker implements AutoCloseable {
   private volatile boolean stopping;
 
   Worker(Session client, String group, WorkOptions options, HandlerPool<?> handlers) {
+    this.client = client;
     this.session = client.forOperation().cancellable();
     this.group = group;
     this.closeTimeout = options.closeTimeout;
     this.handlers = handlers;
-    this.workers = client.shared(Workers.class, Workers::new);
     this.slotsLeft = new AtomicInteger(options.concurrency);
     for (int i = 1; i <= options.concurrency; i++) {
       var thread = new Thread(this::runSlot, "firn-" + group + "-lease-" + i);
@@ -51,7 +51,7 @@ public final class Worker implements AutoCloseable {
   }
 
   void start() {
-    workers.add(this, session);
+    client.shared(Workers.class, Workers::new).add(this, client);
     for (Thread slot : slots) {
       try {
         slot.start();
@@ -108,7 +108,10 @@ public final class Worker implements AutoCloseable {
   void closeWithClient(Duration elapsed) {
     if (!handlers.equals(HandlerPool.current())) {
       waitOrAbort(termination, closeTimeout.minus(elapsed));
-    } else if (slots.size() > 1) {
+      return;
+    }
+    LOG.log(Level.WARNING, "a handler of the group " + group + " has closed its client, so its event will be delivered again; stop the worker instead");
+    if (slots.size() > 1) {
       waitOrAbort(oneSlotLeft, closeTimeout.minus(elapsed));
     }
   }
@@ -146,7 +149,7 @@ public final class Worker implements AutoCloseable {
   private void abort() {
     session.cancel(); // First, so that a handler that swallows its interrupt acknowledges nothing.
     slots.forEach(Thread::interrupt);
-    handlers.shutDown();
+    handlers.interrupt();
     LOG.log(
         Level.WARNING,
         "the worker of the group "
@@ -170,8 +173,7 @@ public final class Worker implements AutoCloseable {
     if (left == 1) {
       oneSlotLeft.complete(null);
     } else if (left == 0) {
-      handlers.shutDown();
-      workers.remove(this);
+      handlers.close();
       Throwable cause = failure.get();
       if (cause == null) {
         termination.complete(null);

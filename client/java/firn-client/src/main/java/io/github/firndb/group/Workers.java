@@ -3,38 +3,30 @@ package io.github.firndb.group;
 import io.github.firndb.internal.http.Session;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** A client's running workers. They stop together when it closes, so their waits do not add up. */
+/** The running workers. Those of one client stop together, so that their waits do not add up. */
 final class Workers {
-  private final Set<Worker> running = new HashSet<>();
-  private boolean hooked;
-  private boolean closing;
+  private final Map<Worker, Session> clients = new ConcurrentHashMap<>();
 
-  synchronized void add(Worker worker, Session session) {
-    if (closing || session.isClosed()) {
-      throw new IllegalStateException("the client is closed; start the worker on an open one");
-    }
-    if (!hooked) {
-      session.onClose(this::close);
-      hooked = true;
-    }
-    running.add(worker);
+  @SuppressWarnings("FutureReturnValueIgnored") // The worker logs its own failure.
+  void add(Worker worker, Session client) {
+    Session.Registration hook = client.onClose(() -> close(worker, client));
+    clients.put(worker, client);
+    worker.termination().whenComplete((result, failure) -> {
+      hook.close();
+      clients.remove(worker);
+    });
   }
 
-  synchronized void remove(Worker worker) {
-    running.remove(worker);
-  }
-
-  private void close() {
-    List<Worker> workers;
-    synchronized (this) {
-      closing = true;
-      workers = List.copyOf(running);
-    }
+  private void close(Worker first, Session client) {
+    // The first may be so new that it is not in the map yet.
+    Set<Worker> closing = new HashSet<>(Set.of(first));
+    clients.keySet().stream().filter(worker -> client.equals(clients.get(worker))).forEach(closing::add);
     long start = System.nanoTime();
-    workers.forEach(Worker::stop);
-    workers.forEach(worker -> worker.closeWithClient(Duration.ofNanos(System.nanoTime() - start)));
+    closing.forEach(Worker::stop);
+    closing.forEach(worker -> worker.closeWithClient(Duration.ofNanos(System.nanoTime() - start)));
   }
 }
