@@ -35,7 +35,9 @@ public final class Erasures {
 
   /** Reports what {@link #erase} would change, and changes nothing. */
   public Erasure dryRun(EraseRequest request) {
-    return send(Call.post("erase").body(request.body.toBuilder().put("dry_run", true).build()));
+    // A node refuses a dry run with a purge, but one request should serve both calls.
+    Json body = request.body.toBuilder().put("dry_run", true).put("purge", false).build();
+    return send(Call.post("erase").body(body));
   }
 
   /** Returns all erasures, the oldest first. */

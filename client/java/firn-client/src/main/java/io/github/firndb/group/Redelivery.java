@@ -81,7 +81,8 @@ public final class Redelivery {
 
   /** Leaves out what was appended after a dry run, given its {@link Redelivered#through}. */
   public Redelivery through(Position position) {
-    return with("through", position.value());
+    // A node would take 0 for no limit.
+    return with("through", Params.positive(position.value(), "position"));
   }
 
   private Redelivery with(String name, Object value) {

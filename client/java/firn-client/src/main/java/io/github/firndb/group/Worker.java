@@ -110,7 +110,12 @@ public final class Worker implements AutoCloseable {
       waitOrAbort(termination, closeTimeout.minus(elapsed));
       return;
     }
-    LOG.log(Level.WARNING, "a handler of the group " + group + " has closed its client, so its event will be delivered again; stop the worker instead");
+    LOG.log(
+        Level.WARNING,
+        "a handler of the group "
+            + group
+            + " has closed its client, so its event will be delivered again; stop the worker"
+            + " instead");
     if (slots.size() > 1) {
       waitOrAbort(oneSlotLeft, closeTimeout.minus(elapsed));
     }

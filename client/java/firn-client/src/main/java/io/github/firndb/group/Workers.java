@@ -15,16 +15,21 @@ final class Workers {
   void add(Worker worker, Session client) {
     Session.Registration hook = client.onClose(() -> close(worker, client));
     clients.put(worker, client);
-    worker.termination().whenComplete((result, failure) -> {
-      hook.close();
-      clients.remove(worker);
-    });
+    worker
+        .termination()
+        .whenComplete(
+            (result, failure) -> {
+              hook.close();
+              clients.remove(worker);
+            });
   }
 
   private void close(Worker first, Session client) {
     // The first may be so new that it is not in the map yet.
     Set<Worker> closing = new HashSet<>(Set.of(first));
-    clients.keySet().stream().filter(worker -> client.equals(clients.get(worker))).forEach(closing::add);
+    clients.keySet().stream()
+        .filter(worker -> client.equals(clients.get(worker)))
+        .forEach(closing::add);
     long start = System.nanoTime();
     closing.forEach(Worker::stop);
     closing.forEach(worker -> worker.closeWithClient(Duration.ofNanos(System.nanoTime() - start)));

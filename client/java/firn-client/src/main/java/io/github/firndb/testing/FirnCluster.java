@@ -216,7 +216,7 @@ public final class FirnCluster implements AutoCloseable {
             .toList();
     return !status.get("leader").asString().isEmpty()
         && status.get("version").asInt() >= CLUSTER_VERSION
-        && nodes.stream().allMatch(node -> urls.contains(node.url()));
+        && running().stream().allMatch(node -> urls.contains(node.url()));
   }
 
   private boolean leads(ClusterNode node) {
