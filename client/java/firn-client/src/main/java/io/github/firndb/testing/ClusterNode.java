@@ -4,7 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -86,10 +88,10 @@ final class ClusterNode implements AutoCloseable {
 
   private int reserve() {
     try {
-      var socket = new Socket(java.net.Proxy.NO_PROXY);
+      var socket = new Socket(Proxy.NO_PROXY);
       reservations.add(socket);
       socket.setReuseAddress(true);
-      socket.bind(new InetSocketAddress(HOST, 0));
+      socket.bind(new InetSocketAddress(InetAddress.getAllByName(HOST)[0], 0));
       return socket.getLocalPort();
     } catch (IOException e) {
       throw new UncheckedIOException("cannot reserve a port on " + HOST, e);

@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.github.firndb.Firn;
 import io.github.firndb.json.Json;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,7 +20,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class BadGateway implements AutoCloseable {
   private final HttpClient http =
       HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).build();
-  private final HttpServer proxy = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+  private final HttpServer proxy =
+      HttpServer.create(new InetSocketAddress(InetAddress.getAllByName("127.0.0.1")[0], 0), 0);
   private final List<Json> posted = new CopyOnWriteArrayList<>();
   private final URI node;
   private final Firn client;
