@@ -48,7 +48,7 @@ final class Attempt {
       session.bindTo(cluster);
     } catch (FirnException e) {
       failure = e;
-      if (mayHaveChanged() && e.retry() == Retry.SAME_IDS) {
+      if (exchange != null && exchange.isUncertainAfter(e)) {
         outcome.markUncertain();
       }
       boolean isResult = e.retry() == Retry.NO && !(e instanceof UnauthenticatedException);
@@ -57,7 +57,7 @@ final class Attempt {
         session.bindTo(cluster);
       }
     } catch (RuntimeException e) {
-      if (mayHaveChanged()) {
+      if (exchange != null && exchange.mayHaveChanged()) {
         outcome.markUncertain();
       }
       throw e;
@@ -83,10 +83,6 @@ final class Attempt {
 
   boolean usedAllItsTime() {
     return elapsedNanos() >= limitNanos;
-  }
-
-  private boolean mayHaveChanged() {
-    return exchange != null && exchange.mayHaveChanged();
   }
 
   /** A held request that ends with its token looks like a rejected one. This tells them apart. */

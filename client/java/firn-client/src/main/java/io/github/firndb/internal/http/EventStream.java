@@ -1,5 +1,6 @@
 package io.github.firndb.internal.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.github.firndb.error.FirnException;
@@ -9,6 +10,7 @@ import io.github.firndb.json.Json;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,7 +104,7 @@ public final class EventStream implements AutoCloseable {
       Transport.LOG.log(Level.DEBUG, "reconnecting a broken stream", e);
       return null;
     }
-    return Json.parse(parser.next());
+    return Response.parse(parser.next().getBytes(UTF_8));
   }
 
   private void stop() {

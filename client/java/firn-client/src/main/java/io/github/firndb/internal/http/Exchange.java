@@ -2,6 +2,8 @@ package io.github.firndb.internal.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.github.firndb.error.FirnException;
+import io.github.firndb.error.Retry;
 import io.github.firndb.error.UnknownOutcomeException;
 import io.github.firndb.json.Json;
 import java.io.IOException;
@@ -32,6 +34,7 @@ final class Exchange {
   private final HttpRequest.Builder request;
   private final @Nullable RequestBody body;
   private boolean sent;
+  private boolean succeeded;
 
   /**
    * Prepares a request.
@@ -101,6 +104,12 @@ final class Exchange {
     return call.changes && sent;
   }
 
+  /** Returns whether the change may have been made in spite of this failure. */
+  boolean isUncertainAfter(FirnException failure) {
+    boolean isInconclusive = succeeded || failure.retry() == Retry.SAME_IDS;
+    return mayHaveChanged() && isInconclusive;
+  }
+
   /** Sends the request, and returns a result or a stream from the client's cluster. */
   Response result() {
     Response response = response();
@@ -167,6 +176,7 @@ final class Exchange {
             ? connections.sendCancellably(request, nanos, call.streams, session.cancellation)
             : connections.send(request, nanos);
     sent = true;
+    succeeded = received.status / 100 == 2;
     connections.reached = true;
     if (received.streams) {
       return new Response(received.status, received.clusterId, null, "", received);

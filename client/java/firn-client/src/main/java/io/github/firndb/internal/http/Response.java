@@ -2,7 +2,9 @@ package io.github.firndb.internal.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.github.firndb.error.TooLargeException;
 import io.github.firndb.json.Json;
+import io.github.firndb.json.JsonException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,9 +33,21 @@ record Response(
     return new Response(status, clusterId, json, excerpt, null);
   }
 
+  /** Parses a node's JSON. A state or a SQL value in it can be deeper than the parser allows. */
+  static Json parse(byte[] body) {
+    try {
+      return Json.parse(body);
+    } catch (JsonException e) {
+      throw e.isTooDeep()
+          ? Failures.causedBy(
+              e, new TooLargeException("the client cannot parse the response: " + e.getMessage()))
+          : e;
+    }
+  }
+
   private static @Nullable Json objectOf(byte[] body) {
     try {
-      Json json = Json.parse(body);
+      Json json = parse(body);
       return json.isObject() ? json : null;
     } catch (IllegalArgumentException notJson) {
       return null;

@@ -1,0 +1,235 @@
+package io.github.firndb.internal.http;
+
+import static io.github.firndb.internal.http.FakeNode.APPEND;
+import static io.github.firndb.internal.http.FakeNode.DROP;
+import static io.github.firndb.internal.http.FakeNode.HEAD;
+import static io.github.firndb.internal.http.FakeNode.OURS;
+import static io.github.firndb.internal.http.FakeNode.PATIENT;
+import static io.github.firndb.internal.http.FakeNode.SILENCE;
+import static io.github.firndb.internal.http.FakeNode.eventually;
+import static io.github.firndb.internal.http.FakeNode.members;
+import static io.github.firndb.internal.http.FakeNode.problem;
+import static io.github.firndb.internal.http.FakeNode.reply;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.firndb.Warning;
+import io.github.firndb.codec.Codec;
+import io.github.firndb.error.FirnException;
+import io.github.firndb.error.OtherHistoryException;
+import io.github.firndb.error.UnavailableException;
+import io.github.firndb.error.UnknownOutcomeException;
+import io.github.firndb.error.UnsupportedException;
+import io.github.firndb.json.Json;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ClusterIdentityTest {
+  private static final String OTHER = "22222222-2222-4222-8222-222222222222";
+  private static final Call BRIEF_APPEND = APPEND.timeout(Duration.ofMillis(200));
+
+  @AutoClose private final FakeNode first = new FakeNode();
+  @AutoClose private final FakeNode second = new FakeNode();
+  @AutoClose private final FakeNode third = new FakeNode();
+  private final List<String> appendedTo = new CopyOnWriteArrayList<>();
+  private final List<Warning> warnings = new CopyOnWriteArrayList<>();
+
+  @BeforeEach
+  void formCluster() {
+    Stream.of(first, second, third).forEach(node -> node.handleAll(memberOf(OURS)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"current", "old", "users", "new"})
+  void strangerGetsNoAppend(String kind) {
+    var sessions = List.of(client(null, first), client(null, first, second));
+    sessions.forEach(session -> session.call(APPEND));
+    first.handleAll(
+        switch (kind) {
+          case "current" -> memberOf(OTHER);
+          case "old" -> oldMemberOf(OTHER);
+          case "users" ->
+              request ->
+                  namesCluster(request)
+                      ? problem(421, "unavailable").header("Firn-Cluster-Id: other")
+                      : problem(401, "unauthenticated");
+          default ->
+              request ->
+                  namesCluster(request)
+                      ? problem(503, "unavailable")
+                      : members(new UUID(0, 0).toString(), "");
+        });
+    sessions.forEach(session -> session.call(APPEND));
+    assertThat(appendedTo).hasSize(4).containsOnly(OURS);
+  }
+
+  @Test
+  void addressThatIsDownShowsNoCluster() {
+    Session session = client(null, first, second);
+    session.call(HEAD);
+    first.handleAll(memberOf(OTHER));
+    second.handleAll(request -> DROP);
+    assertThatThrownBy(() -> session.call(BRIEF_APPEND)).isInstanceOf(FirnException.class);
+    assertThat(appendedTo).isEmpty();
+  }
+
+  @Test
+  void onlyNewCallsWithoutAnIdFollowAllAddresses() {
+    Session free = client(null, first, second);
+    Session begun = free.forOperation();
+    begun.call(HEAD);
+    replaceCluster();
+    Session bound = client(UUID.fromString(OURS), first, second);
+    eventually(
+        () ->
+            assertThatThrownBy(() -> bound.call(BRIEF_APPEND))
+                .isInstanceOf(UnavailableException.class)
+                .hasMessageContaining(OTHER));
+    free.call(APPEND);
+    assertThat(appendedTo).containsExactly(OTHER);
+    assertThat(warnings).extracting(Warning::kind).containsExactly("other_cluster");
+    assertThatThrownBy(() -> begun.forOperation().cancellable().call(HEAD))
+        .isInstanceOf(OtherHistoryException.class);
+  }
+
+  @Test
+  void unansweredAppendDoesNotFollow() {
+    first.handle(
+        request -> {
+          replaceCluster();
+          return DROP;
+        });
+    assertThatThrownBy(() -> client(null, first).call(APPEND))
+        .isInstanceOf(UnknownOutcomeException.class);
+    assertThat(appendedTo).isEmpty();
+  }
+
+  @Test
+  void newClientTakesTheClusterOfMostAddresses() {
+    first.handleAll(memberOf(OTHER));
+    eventually(
+        () -> {
+          appendedTo.clear();
+          client(null, first, second, third).call(APPEND);
+          client(null, second, first).call(APPEND);
+          assertThat(appendedTo).containsExactly(OURS, OURS);
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({OTHER + ",h,another cluster", OURS + ",restored,history id"})
+  void strangerAtDiscoveredAddressGetsNoToken(String id, String history, String message) {
+    Session session = client(null, first).withToken("secret");
+    session.call(HEAD);
+    first.handleAll(request -> DROP);
+    second.handleAll(request -> members(id, history));
+    eventually(
+        () -> assertThatThrownBy(() -> session.call(BRIEF_APPEND)).hasMessageContaining(message));
+    assertThat(second.requests)
+        .allMatch(request -> request.token().isEmpty() && request.route().equals("cluster"));
+  }
+
+  @Test
+  void suppliedTokenGoesToDiscoveredAddressOnlyOverTls() {
+    Session session = client(null, first).withToken(() -> "secret");
+    session.call(HEAD);
+    first.handleAll(request -> DROP);
+    second.handleAll(request -> problem(401, "unauthenticated"));
+    eventually(
+        () ->
+            assertThatThrownBy(() -> session.call(BRIEF_APPEND))
+                .hasMessageContaining("without TLS"));
+    assertThat(second.requests).allMatch(request -> request.token().isEmpty());
+  }
+
+  @Test
+  void hangingNodeIsLeftForDiscoveredOne() {
+    Session session = client(null, first);
+    session.call(HEAD);
+    first.handleAll(request -> SILENCE);
+    session.call(APPEND.patience(Duration.ofMillis(50)));
+    assertThat(second.received("append")).isNotEmpty();
+  }
+
+  @Test
+  void oldNodesAreAvoidedOrElseRefused() {
+    first.handleAll(oldMemberOf(OURS));
+    client(null, first).call(APPEND);
+    second.handleAll(oldMemberOf(OURS));
+    assertThatThrownBy(() -> client(null, first).persist(APPEND))
+        .isInstanceOf(UnsupportedException.class)
+        .hasMessageContaining("needs Firn 0.5");
+    assertThat(appendedTo).hasSize(1);
+  }
+
+  @Test
+  void oldLeaderIsRefused() {
+    Json status =
+        Json.of(
+            Map.of(
+                "id",
+                OURS,
+                "leader",
+                "n2",
+                "nodes",
+                List.of(Map.of("id", "n2", "version", "v0.4.0"))));
+    first.handleAll(request -> reply(200, status.toString()));
+    assertThatThrownBy(() -> client(null, first).call(APPEND))
+        .isInstanceOf(UnsupportedException.class)
+        .hasMessageContaining("n2, runs v0.4.0");
+  }
+
+  private void replaceCluster() {
+    first.handleAll(memberOf(OTHER));
+    second.handleAll(memberOf(OTHER));
+  }
+
+  private Session client(@Nullable UUID id, FakeNode... nodes) {
+    return first.session(
+        new Settings(
+            Stream.of(nodes).map(FakeNode::url).toList(),
+            id,
+            null,
+            false,
+            PATIENT,
+            Codec.detect(),
+            warnings::add),
+        TokenSource.none());
+  }
+
+  private FakeNode.Handler memberOf(String id) {
+    return request -> {
+      boolean misdirected = namesCluster(request) && !request.target().contains(id);
+      return (misdirected ? problem(421, "unavailable") : serve(request, id))
+          .header("Firn-Cluster-Id: " + id);
+    };
+  }
+
+  private FakeNode.Handler oldMemberOf(String id) {
+    Json refusal =
+        Json.of(Map.of("kind", "invalid", "detail", "the parameter \"cluster-id\" is unknown"));
+    return request -> namesCluster(request) ? reply(400, refusal.toString()) : serve(request, id);
+  }
+
+  private FakeNode.Reply serve(FakeNode.Request request, String id) {
+    if (request.route().equals("append")) {
+      appendedTo.add(id);
+    }
+    return members(id, "h", first, second);
+  }
+
+  private static boolean namesCluster(FakeNode.Request request) {
+    return request.target().contains("cluster-id=");
+  }
+}

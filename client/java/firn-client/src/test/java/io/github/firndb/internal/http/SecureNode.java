@@ -1,0 +1,191 @@
+package io.github.firndb.internal.http;
+
+import static io.github.firndb.internal.http.FakeNode.reply;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.firndb.Firn;
+import io.github.firndb.json.Json;
+import io.github.firndb.testing.FirnBinary;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.Signature;
+import java.security.interfaces.RSAKey;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/** A real node with TLS, the admin "boss", and an identity provider for the user "shop". */
+final class SecureNode implements AutoCloseable {
+  private static final String OPERATOR = "the-token-of-the-operator-of-a-test";
+
+  private final Path directory;
+  private final FakeNode provider = new FakeNode();
+  private final KeyPair providerKey;
+  private final String address;
+  private final Process process;
+  final String url;
+
+  SecureNode(Path directory) throws Exception {
+    this.directory = directory;
+    var generator = KeyPairGenerator.getInstance("RSA");
+    generator.initialize(2048);
+    providerKey = generator.generateKeyPair();
+    startProvider();
+    run("cert ca --dir=.");
+    run("cert node n1 --host=127.0.0.1 --dir=.");
+    run("cert user boss --dir=.");
+    Path tokenFile = Files.writeString(Files.createTempFile(directory, "operator", ""), OPERATOR);
+    String flags;
+    try (var client = reserve();
+        var peer = reserve();
+        var http = reserve()) {
+      address = addressOf(client);
+      url = "https://" + addressOf(http);
+      flags =
+          " --listen=%s --peer=%s --bootstrap=n1=%s --http=%s"
+              .formatted(address, addressOf(peer), addressOf(peer), addressOf(http));
+    }
+    process =
+        command(
+                "serve --id=n1 --dir=data --tls=. --issuers=issuers.yaml --stop-on-stdin-close"
+                    + " --admin-token-file="
+                    + tokenFile.getFileName()
+                    + flags)
+            .redirectErrorStream(true)
+            .redirectOutput(directory.resolve("log").toFile())
+            .start();
+    try (Firn firn =
+        Firn.builder()
+            .ignoreEnvironment()
+            .addresses(url)
+            .timeout(FakeNode.PATIENT)
+            .tlsCa(directory.resolve("ca.crt"))
+            .token(OPERATOR)
+            .build()) {
+      firn.head(); // waits for the election
+    }
+    createUser("boss --role=admin");
+    createUser("shop --no-token --allow=read,append:order-");
+  }
+
+  Json createUser(String arguments) throws Exception {
+    return Json.parse(
+        run("user create " + arguments + " --addr=" + address + " --timeout=120s --tls-ca=ca.crt"));
+  }
+
+  String signIn(String audience, long seconds) {
+    long now = Instant.now().getEpochSecond();
+    Json claims =
+        Json.of(
+            Map.of(
+                "iss",
+                provider.url(),
+                "aud",
+                audience,
+                "sub",
+                "ann",
+                "jti",
+                UUID.randomUUID(),
+                "iat",
+                now,
+                "exp",
+                now + seconds));
+    String signed =
+        base64(Json.of(Map.of("alg", "RS256", "kid", "k")).toBytes())
+            + "."
+            + base64(claims.toBytes());
+    try {
+      var signature = Signature.getInstance("SHA256withRSA");
+      signature.initSign(providerKey.getPrivate());
+      signature.update(signed.getBytes(UTF_8));
+      return signed + "." + base64(signature.sign());
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    process.destroyForcibly().onExit().join();
+    provider.close();
+  }
+
+  private void startProvider() throws IOException {
+    byte[] modulus = ((RSAKey) providerKey.getPublic()).getModulus().toByteArray();
+    var key =
+        Map.of(
+            "kty",
+            "RSA",
+            "kid",
+            "k",
+            "e",
+            "AQAB",
+            "n",
+            base64(Arrays.copyOfRange(modulus, 1, modulus.length)));
+    Json page =
+        Json.of(
+            Map.of(
+                "issuer",
+                provider.url(),
+                "jwks_uri",
+                provider.url() + "/keys",
+                "keys",
+                List.of(key)));
+    provider.handleAll(request -> reply(200, page.toString()));
+    Files.write(
+        directory.resolve("issuers.yaml"),
+        Json.of(
+                List.of(
+                    Map.of(
+                        "issuer",
+                        provider.url(),
+                        "audience",
+                        "firn",
+                        "users",
+                        List.of(Map.of("user", "shop")))))
+            .toBytes());
+  }
+
+  private String run(String arguments) throws Exception {
+    Process tool = command(arguments).start();
+    String output = new String(tool.getInputStream().readAllBytes(), UTF_8);
+    assertThat(tool.waitFor()).as(new String(tool.getErrorStream().readAllBytes(), UTF_8)).isZero();
+    return output;
+  }
+
+  private ProcessBuilder command(String arguments) {
+    var builder =
+        new ProcessBuilder(FirnBinary.find().toAbsolutePath().toString())
+            .directory(directory.toFile());
+    builder.command().addAll(List.of(arguments.split(" ", -1)));
+    builder
+        .environment()
+        .keySet()
+        .removeIf(name -> name.startsWith("FIRN_") || name.startsWith("XDG_"));
+    builder.environment().put("HOME", directory.toString());
+    builder.environment().put("FIRN_TOKEN", OPERATOR);
+    return builder;
+  }
+
+  private static ServerSocket reserve() throws IOException {
+    return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+  }
+
+  private static String addressOf(ServerSocket socket) {
+    return "127.0.0.1:" + socket.getLocalPort();
+  }
+
+  private static String base64(byte[] bytes) {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+  }
+}
