@@ -3,8 +3,8 @@ package io.github.firndb.codec;
 /** Converts between objects and JSON in UTF-8. An implementation must be safe for many threads. */
 public interface Codec {
   /**
-   * Returns the JSON of a value. Equal values must give the same bytes in every process, because
-   * Firn recognises a retry by them.
+   * Returns the JSON of a value. A value must give the same bytes in every process, because Firn
+   * recognises a retry by them.
    *
    * @throws CodecException if the value has no JSON form
    */

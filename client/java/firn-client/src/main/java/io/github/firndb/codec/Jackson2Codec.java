@@ -1,6 +1,7 @@
 package io.github.firndb.codec;
 
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.exc.StreamReadException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -20,6 +21,8 @@ import java.util.Objects;
  * another kind is an error, unless the class allows it. Jackson's annotations work as usual.
  */
 public final class Jackson2Codec implements Codec {
+  private static final String MALFORMED = "the data is not JSON, or repeats a field";
+
   private final ObjectMapper mapper;
 
   private Jackson2Codec(ObjectMapper mapper) {
@@ -81,6 +84,8 @@ public final class Jackson2Codec implements Codec {
         throw new CodecException("", "expected " + type.getSimpleName() + ", found null");
       }
       return value;
+    } catch (StreamReadException e) {
+      throw new CodecException("", MALFORMED);
     } catch (InvalidDefinitionException e) {
       throw new IllegalArgumentException(
           "Jackson cannot read " + type.getName() + ": " + e.getOriginalMessage(), e);
@@ -101,6 +106,8 @@ public final class Jackson2Codec implements Codec {
     } else if (e instanceof ValueInstantiationException rejected && cause != null) {
       String name = rejected.getType().getRawClass().getSimpleName();
       return path(e).failure(name + " rejects the value: " + cause.getMessage(), cause);
+    } else if (cause instanceof StreamReadException) {
+      return path(e).failure(MALFORMED, null);
     } else if (cause instanceof JsonException || cause instanceof CodecException) {
       return path(e).failure(String.valueOf(cause.getMessage()), null);
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.DeserializationConfig;
@@ -20,6 +21,8 @@ import com.fasterxml.jackson.databind.deser.BeanDeserializerBuilder;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.ContextualDeserializer;
 import com.fasterxml.jackson.databind.deser.CreatorProperty;
+import com.fasterxml.jackson.databind.deser.ValueInstantiator;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
@@ -97,7 +100,8 @@ final class Jackson2Module extends SimpleModule {
     @Override
     public @Nullable Boolean hasRequiredMarker(AnnotatedMember member) {
       Component component = component(member);
-      return component == null || component.nullable() ? null : Boolean.TRUE;
+      boolean required = component != null && !component.nullable();
+      return required ? Boolean.TRUE : null;
     }
   }
 
@@ -127,7 +131,7 @@ final class Jackson2Module extends SimpleModule {
               property -> {
                 if (!(property instanceof CreatorProperty) && !bean.getBeanClass().isRecord()) {
                   throw new IllegalArgumentException(
-                      "%s could lack \"%s\" unnoticed; make it a record, or take all fields in a @JsonCreator"
+                      "%s could lack \"%s\" unnoticed; make it a record, or use a @JsonCreator"
                           .formatted(bean.getBeanClass().getName(), property.getName()));
                 }
               });
@@ -137,6 +141,12 @@ final class Jackson2Module extends SimpleModule {
     @Override
     public JsonDeserializer<?> modifyDeserializer(
         DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> original) {
+      if (original instanceof ValueInstantiator.Gettable source) {
+        ValueInstantiator creator = source.getValueInstantiator();
+        if (creator != null && WrapperReader.appliesTo(creator)) {
+          return new WrapperReader(original, creator);
+        }
+      }
       return exact(bean.getBeanClass(), original);
     }
 
@@ -204,6 +214,47 @@ final class Jackson2Module extends SimpleModule {
     public @Nullable Object getEmptyValue(DeserializationContext context)
         throws JsonMappingException {
       return original.getEmptyValue(context);
+    }
+  }
+
+  /**
+   * Reads a class that wraps one number or boolean. Jackson would pass a BigDecimal through a
+   * double, and convert a string.
+   */
+  private static final class WrapperReader extends DelegatingDeserializer {
+    private static final long serialVersionUID = 1;
+
+    private final transient ValueInstantiator creator;
+
+    WrapperReader(JsonDeserializer<?> original, ValueInstantiator creator) {
+      super(original);
+      this.creator = creator;
+    }
+
+    static boolean appliesTo(ValueInstantiator creator) {
+      return creator.canCreateFromBigDecimal()
+          || creator.canCreateFromInt()
+          || creator.canCreateFromLong()
+          || creator.canCreateFromDouble()
+          || creator.canCreateFromBoolean();
+    }
+
+    @Override
+    protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> original) {
+      return new WrapperReader(original, creator);
+    }
+
+    @Override
+    public Object deserialize(JsonParser parser, DeserializationContext context)
+        throws IOException {
+      if (parser.currentToken().isNumeric() && creator.canCreateFromBigDecimal()) {
+        return creator.createFromBigDecimal(context, parser.getDecimalValue());
+      }
+      boolean takesStrings = creator.canCreateFromString() || creator.canCreateUsingDelegate();
+      if (parser.hasToken(JsonToken.VALUE_STRING) && !takesStrings) {
+        return context.reportInputMismatch(this, "found a string");
+      }
+      return super.deserialize(parser, context);
     }
   }
 

@@ -4,6 +4,7 @@ import io.github.firndb.json.JsonException;
 import java.util.Objects;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectMapper;
@@ -23,6 +24,8 @@ import tools.jackson.databind.json.JsonMapper;
  * error, unless the class allows it. Jackson's annotations work as usual.
  */
 public final class Jackson3Codec implements Codec {
+  private static final String MALFORMED = "the data is not JSON, or repeats a field";
+
   private final ObjectMapper mapper;
 
   private Jackson3Codec(ObjectMapper mapper) {
@@ -85,6 +88,8 @@ public final class Jackson3Codec implements Codec {
         throw new CodecException("", "expected " + type.getSimpleName() + ", found null");
       }
       return value;
+    } catch (StreamReadException e) {
+      throw new CodecException("", MALFORMED);
     } catch (InvalidDefinitionException e) {
       throw new IllegalArgumentException(
           "Jackson cannot read " + type.getName() + ": " + e.getOriginalMessage(), e);

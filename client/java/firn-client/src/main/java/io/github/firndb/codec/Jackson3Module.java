@@ -9,6 +9,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DeserializationConfig;
@@ -23,6 +24,8 @@ import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.deser.BeanDeserializerBuilder;
 import tools.jackson.databind.deser.CreatorProperty;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.ValueInstantiator;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.AnnotatedParameter;
@@ -92,7 +95,8 @@ final class Jackson3Module extends SimpleModule {
     @Override
     public @Nullable Boolean hasRequiredMarker(MapperConfig<?> config, AnnotatedMember member) {
       Component component = component(member);
-      return component == null || component.nullable() ? null : Boolean.TRUE;
+      boolean required = component != null && !component.nullable();
+      return required ? Boolean.TRUE : null;
     }
   }
 
@@ -124,7 +128,7 @@ final class Jackson3Module extends SimpleModule {
               property -> {
                 if (!(property instanceof CreatorProperty) && !bean.getBeanClass().isRecord()) {
                   throw new IllegalArgumentException(
-                      "%s could lack \"%s\" unnoticed; make it a record, or take all fields in a @JsonCreator"
+                      "%s could lack \"%s\" unnoticed; make it a record, or use a @JsonCreator"
                           .formatted(bean.getBeanClass().getName(), property.getName()));
                 }
               });
@@ -136,6 +140,12 @@ final class Jackson3Module extends SimpleModule {
         DeserializationConfig config,
         BeanDescription.Supplier bean,
         ValueDeserializer<?> original) {
+      if (original instanceof ValueInstantiator.Gettable source) {
+        ValueInstantiator creator = source.getValueInstantiator();
+        if (creator != null && WrapperReader.appliesTo(creator)) {
+          return new WrapperReader(original, creator);
+        }
+      }
       return exact(bean.getBeanClass(), original);
     }
 
@@ -198,6 +208,45 @@ final class Jackson3Module extends SimpleModule {
     @Override
     public @Nullable Object getEmptyValue(DeserializationContext context) {
       return original.getEmptyValue(context);
+    }
+  }
+
+  /**
+   * Reads a class that wraps one number or boolean. Jackson would pass a BigDecimal through a
+   * double, and convert a string.
+   */
+  private static final class WrapperReader extends DelegatingDeserializer {
+
+    private final ValueInstantiator creator;
+
+    WrapperReader(ValueDeserializer<?> original, ValueInstantiator creator) {
+      super(original);
+      this.creator = creator;
+    }
+
+    static boolean appliesTo(ValueInstantiator creator) {
+      return creator.canCreateFromBigDecimal()
+          || creator.canCreateFromInt()
+          || creator.canCreateFromLong()
+          || creator.canCreateFromDouble()
+          || creator.canCreateFromBoolean();
+    }
+
+    @Override
+    protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> original) {
+      return new WrapperReader(original, creator);
+    }
+
+    @Override
+    public Object deserialize(JsonParser parser, DeserializationContext context) {
+      if (parser.currentToken().isNumeric() && creator.canCreateFromBigDecimal()) {
+        return creator.createFromBigDecimal(context, parser.getDecimalValue());
+      }
+      boolean takesStrings = creator.canCreateFromString() || creator.canCreateUsingDelegate();
+      if (parser.hasToken(JsonToken.VALUE_STRING) && !takesStrings) {
+        return context.reportInputMismatch(this, "found a string");
+      }
+      return super.deserialize(parser, context);
     }
   }
 

@@ -8,7 +8,6 @@ import io.github.firndb.Revision;
 import io.github.firndb.codec.Codec;
 import io.github.firndb.codec.CodecException;
 import io.github.firndb.error.DecodeException;
-import io.github.firndb.error.ProgramException;
 import io.github.firndb.json.Json;
 import java.util.Arrays;
 import java.util.List;
@@ -109,8 +108,7 @@ public final class EventClasses<E> {
 
   private Object data(EventHierarchy classes, Event<Payload> event) {
     if (event.fault() != null) {
-      throw new ProgramException(
-          describe(event) + " cannot be read: " + event.fault(), place(event).build());
+      throw Events.faultOf(event);
     }
     NavigableMap<Integer, Class<?>> versions = classes.versions(event.type());
     if (versions == null) {

@@ -6,6 +6,7 @@ import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
+import java.time.temporal.ChronoField;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -63,7 +64,9 @@ final class Converter {
     } else if (value instanceof Enum<?> constant) {
       return constant.name();
     } else if (value instanceof Instant time) {
-      return time.getNano() % 1000 == 0 ? MICROSECONDS.format(time) : time.toString();
+      return time.get(ChronoField.NANO_OF_SECOND) % 1000 == 0
+          ? MICROSECONDS.format(time)
+          : time.toString();
     } else if (value instanceof OffsetDateTime time) {
       return text(time.toInstant());
     } else if (value instanceof ZonedDateTime time) {

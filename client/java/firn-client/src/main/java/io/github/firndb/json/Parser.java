@@ -33,7 +33,7 @@ final class Parser {
   }
 
   static Json parse(String text) {
-    checkDepth(text);
+    precheck(text);
     try {
       return convert(JsonParser.any().withLazyNumbers().from(text));
     } catch (JsonParserException e) {
@@ -41,8 +41,8 @@ final class Parser {
     }
   }
 
-  /** The library recurses without a limit. */
-  private static void checkDepth(String text) {
+  /** The library recurses without a limit, and accepts 1e++2. */
+  private static void precheck(String text) {
     int depth = 0;
     boolean inString = false;
     for (int i = 0; i < text.length(); i++) {
@@ -57,6 +57,8 @@ final class Parser {
           Converter.checkDepth(depth);
         } else if (c == ']' || c == '}') {
           depth--;
+        } else if (c == '+' && !text.regionMatches(true, i - 1, "e", 0, 1)) {
+          throw new JsonException("invalid JSON at character " + (i + 1));
         }
       }
     }
@@ -76,11 +78,7 @@ final class Parser {
       }
       return Json.wrap(items);
     } else if (value instanceof Number) {
-      String text = value.toString();
-      if (text.contains("++") || text.contains("-+")) { // the library accepts 1e++2
-        throw new JsonException("invalid JSON: an exponent has two signs");
-      }
-      return Json.ofNumber(text);
+      return Json.ofNumber(value.toString());
     }
     return Json.of(value);
   }

@@ -68,9 +68,13 @@ public final class Row {
     return read(column, Json::asDecimal);
   }
 
-  /** Returns a boolean. */
+  /** Returns a boolean, or the 1 or 0 that a comparison gives in SQL. */
   public boolean getBoolean(String column) {
-    return read(column, Json::asBoolean);
+    return switch (getJson(column).toString()) {
+      case "1" -> true;
+      case "0" -> false;
+      default -> read(column, Json::asBoolean);
+    };
   }
 
   /** Returns a time. */

@@ -21,9 +21,6 @@ public final class Sql {
   /** A node lets a query run for 10 seconds. */
   private static final Duration PATIENCE = Duration.ofSeconds(12);
 
-  /** How long a watch may be silent before it reconnects. */
-  private static final Duration SILENCE = Duration.ofSeconds(20);
-
   private final Session session;
   private final Json request;
 
@@ -102,7 +99,7 @@ public final class Sql {
     }
     return new Watch(
         session.forOperation().cancellable(),
-        Call.post("sql/watch").body(request).waits(SILENCE).patience(PATIENCE));
+        Call.post("sql/watch").body(request).patience(PATIENCE));
   }
 
   private Sql with(String option, @Nullable Object value) {

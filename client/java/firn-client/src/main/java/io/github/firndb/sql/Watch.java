@@ -7,6 +7,7 @@ import io.github.firndb.internal.http.Session;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,9 +64,13 @@ public final class Watch implements Iterable<Rows>, AutoCloseable {
         accept(new Rows(results.next()));
       }
     } catch (RuntimeException e) {
-      if (!isClosed()) {
+      // A closing client cancels its streams before it counts as closed.
+      boolean cancelled =
+          e instanceof CancellationException && !Thread.currentThread().isInterrupted();
+      boolean ended = cancelled || isClosed();
+      close();
+      if (!ended) {
         failure = e;
-        close();
         throw e;
       }
     }

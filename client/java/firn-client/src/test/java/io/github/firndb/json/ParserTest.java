@@ -1,0 +1,121 @@
+package io.github.firndb.json;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ParserTest {
+  private static final ObjectMapper JACKSON =
+      new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+  private static final String ALPHABET = "{}[]\",:\\/+-.eE019untf \n\t\0é";
+  private static final List<String> ATOMS =
+      List.of(
+          "null",
+          "true",
+          "false",
+          "0",
+          "-0.10",
+          "12e+3",
+          "1E-7",
+          "123456789012345678901",
+          "\"\"",
+          "\"[é😀\"",
+          "\"\\n\\\\\\\"\\/\\u00e9\\ud83d\\ude00\"",
+          "\"\\ud83d\"");
+
+  @Test
+  void agreesWithJacksonOnRandomAndDamagedTexts() {
+    long seed = Long.getLong("firn.seed", 1);
+    Random random = new Random(seed);
+    for (int i = 0; i < 10_000; i++) {
+      StringBuilder text = new StringBuilder(value(random, 3));
+      int at = random.nextInt(text.length());
+      switch (random.nextInt(4)) {
+        case 0 -> text.insert(at + 1, ALPHABET.charAt(random.nextInt(ALPHABET.length())));
+        case 1 -> text.deleteCharAt(at);
+        case 2 -> text.setLength(at);
+        default -> text.append(' ');
+      }
+      assertAgreement(text.toString(), "seed " + seed + ": " + text);
+    }
+  }
+
+  @Test
+  void agreesWithJacksonAtTheEndOfTheLibrarysBuffer() {
+    String atoms = String.join(",", ATOMS);
+    for (int length = 32_768 - 400; length < 32_768 + 10; length++) {
+      assertAgreement("[" + " ".repeat(length) + atoms + "]", length + " spaces");
+      assertAgreement(
+          "[\"\\n" + "x".repeat(length) + "\\u00e9\\\\\"," + atoms + "]", length + " letters");
+      assertAgreement("\"" + "x".repeat(length) + "\\", length + " letters, cut off");
+    }
+  }
+
+  @Test
+  void refusesWhatIsNotJson() {
+    for (String text :
+        List.of("", " ", "{} x", "1 2", "[1,]", "01", "1e++2", "1e-+2", "NaN", "{a:1}")) {
+      assertThatThrownBy(() -> Json.parse(text), text).isInstanceOf(JsonException.class);
+    }
+    for (String hex : List.of("22c32822", "22c08022", "22eda08022", "22ff22", "31002000")) {
+      assertThatThrownBy(() -> Json.parse(HexFormat.of().parseHex(hex)), hex)
+          .isInstanceOf(JsonException.class);
+    }
+    assertThat(Json.parse(HexFormat.of().parseHex("22efbfbd22")).asString()).hasSize(1);
+  }
+
+  @Test
+  void limitsNesting() {
+    String deepest = "{\"a\":".repeat(500) + "1" + "}".repeat(500);
+    assertThat(Json.parse(deepest)).hasToString(deepest).isEqualTo(Json.parse(deepest));
+    assertThat(
+            catchThrowableOfType(JsonException.class, () -> Json.parse("[".repeat(100_000)))
+                .isTooDeep())
+        .isTrue();
+    assertThat(Json.parse("\"\\\"" + "[".repeat(1000) + "\"").isString()).isTrue();
+  }
+
+  private static void assertAgreement(String text, String description) {
+    Optional<Object> expected = jackson(text);
+    if (expected.isEmpty()) {
+      assertThatThrownBy(() -> Json.parse(text), description).isInstanceOf(JsonException.class);
+    } else {
+      assertThat(jackson(new String(Json.parse(text).toBytes(), UTF_8)))
+          .as(description)
+          .isEqualTo(expected);
+    }
+  }
+
+  private static Optional<Object> jackson(String text) {
+    try {
+      return text.isBlank() ? Optional.empty() : Optional.of(JACKSON.readTree(text));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Objects draw on few names, so that some repeat one. */
+  private static String value(Random random, int depth) {
+    Stream<String> items = Stream.generate(() -> value(random, depth - 1)).limit(random.nextInt(4));
+    return switch (depth == 0 ? 0 : random.nextInt(3)) {
+      case 0 -> ATOMS.get(random.nextInt(ATOMS.size()));
+      case 1 -> items.collect(Collectors.joining(", ", "[", "]"));
+      default ->
+          items
+              .map(item -> "\"" + random.nextInt(4) + "\":" + item)
+              .collect(Collectors.joining(",", "{", "}"));
+    };
+  }
+}
