@@ -29,7 +29,7 @@ public final class Params {
 
   /** Returns the parameters that select events, in a new mutable map. */
   public static Map<String, Object> selection(Selection selection) {
-    Query query = selection.query();
+    final Query query = selection.query();
     Map<String, Object> params = new LinkedHashMap<>();
     putPresent(params, "stream", selection.stream());
     putPresent(params, "category", selection.category());

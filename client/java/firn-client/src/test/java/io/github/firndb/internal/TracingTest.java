@@ -53,7 +53,7 @@ class TracingTest {
         plain.metadata(Json.of(Map.of("a", 1))),
         plain.metadata(own),
         plain.metadata(Json.of(5)),
-        plain.metadata("{ }".getBytes(UTF_8)));
+        plain.metadata(" {}".getBytes(UTF_8)));
 
     List<Payload> stored = firn.read(stream).stream().map(Event::metadata).toList();
     assertThat(stored.subList(0, 2))
@@ -64,7 +64,7 @@ class TracingTest {
     assertThat(stored.get(1).json().has("a")).isTrue();
     assertThat(stored.subList(2, 5))
         .map(Payload::toString)
-        .containsExactly(own.toString(), "5", "{ }");
+        .containsExactly(own.toString(), "5", " {}");
   }
 
   @Test
