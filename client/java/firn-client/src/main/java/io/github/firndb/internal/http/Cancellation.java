@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Ends waits from another thread. Cancelling a parent also cancels its children. A parent refers
  * only to the waits in progress, so a child needs no clean-up.
  */
+@SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
 final class Cancellation {
   private final @Nullable Cancellation parent;
   private final Set<Future<?>> waits = ConcurrentHashMap.newKeySet();

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
@@ -47,13 +48,13 @@ final class Connections {
    * machines to a new thread.
    */
   ResponseBody send(HttpRequest.Builder request, long nanos) throws IOException {
+    var received = new CompletableFuture<ResponseBody>();
     try {
       return client()
-          .send(
-              request.timeout(Duration.ofNanos(nanos)).build(),
-              head -> new ResponseBody(head, false))
+          .send(request.timeout(Duration.ofNanos(nanos)).build(), handler(received, false))
           .body();
     } catch (InterruptedException e) {
+      abandon(received);
       throw Cancellation.interrupted();
     } catch (IllegalArgumentException e) {
       throw new IOException("the response is malformed: " + e.getMessage(), e);
@@ -66,17 +67,7 @@ final class Connections {
       throws IOException {
     // The handler completes this itself, so that a busy common pool does not delay a response.
     var received = new CompletableFuture<ResponseBody>();
-    var exchange =
-        client()
-            .sendAsync(
-                request.build(),
-                head -> {
-                  var body = new ResponseBody(head, wantsStream);
-                  if (!received.complete(body)) {
-                    body.close();
-                  }
-                  return body;
-                });
+    var exchange = client().sendAsync(request.build(), handler(received, wantsStream));
     try {
       if (!cancellation.await(CompletableFuture.anyOf(received, exchange), nanos)) {
         throw new HttpTimeoutException("request timed out");
@@ -85,9 +76,7 @@ final class Connections {
     } catch (CompletionException e) {
       throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
     } catch (HttpTimeoutException | CancellationException e) {
-      if (!received.cancel(false)) {
-        received.join().close();
-      }
+      abandon(received);
       exchange.cancel(true);
       throw e;
     }
@@ -105,6 +94,24 @@ final class Connections {
       } catch (ReflectiveOperationException e) {
         Transport.LOG.log(Level.DEBUG, "the connections are left to the garbage collector", e);
       }
+    }
+  }
+
+  private static BodyHandler<ResponseBody> handler(
+      CompletableFuture<ResponseBody> received, boolean wantsStream) {
+    return head -> {
+      var body = new ResponseBody(head, wantsStream);
+      if (!received.complete(body)) {
+        body.close();
+      }
+      return body;
+    };
+  }
+
+  /** Closes a response that has just arrived, or that arrives later. */
+  private static void abandon(CompletableFuture<ResponseBody> received) {
+    if (!received.cancel(false)) {
+      received.join().close();
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
  * Bounds the requests in flight, so that a burst of calls does not open a connection for each. It
  * is a fair semaphore whose waits can be cancelled.
  */
+@SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
 final class Turns {
   static final int IN_FLIGHT_MAX = 128;
 

@@ -156,7 +156,7 @@ class CancellationTest {
           return OK;
         });
     session.call(HEAD);
-    var calls =
+    final var calls =
         IntStream.range(0, Turns.IN_FLIGHT_MAX + 5)
             .mapToObj(i -> node.inBackground(() -> session.call(APPEND.param("slow", true))))
             .toList();
@@ -197,7 +197,7 @@ class CancellationTest {
   private Throwable abort(Call call, String how) throws Exception {
     Session own = how.equals("interrupt") ? node.session() : node.session().cancellable();
     var thread = new CompletableFuture<Thread>();
-    Future<Throwable> result =
+    final Future<Throwable> result =
         node.inBackground(
             () -> {
               thread.complete(Thread.currentThread());

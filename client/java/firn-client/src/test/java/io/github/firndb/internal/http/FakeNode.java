@@ -122,11 +122,13 @@ final class FakeNode implements AutoCloseable {
     this.handler = handler;
   }
 
-  /** Handles all but the request for the cluster's status. */
+  /** Handles all but the request for the cluster's status, which leaves no idle connection. */
   void handle(Handler handler) {
     handleAll(
         request ->
-            request.route().equals("cluster") ? members(OURS, "h") : handler.answer(request));
+            request.route().equals("cluster")
+                ? members(OURS, "h").header("Connection: close")
+                : handler.answer(request));
   }
 
   /** Gives these replies in turn, and repeats the last. */
