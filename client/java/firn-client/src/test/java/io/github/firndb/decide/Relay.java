@@ -6,6 +6,7 @@ import io.github.firndb.Firn;
 import io.github.firndb.json.Json;
 import io.github.firndb.testing.FirnServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -27,7 +28,7 @@ final class Relay implements AutoCloseable {
   private final HttpServer listener;
 
   Relay(FirnServer server, BiFunction<String, Json, Json> changeAnswer) throws IOException {
-    listener = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    listener = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     listener.createContext("/", exchange -> forward(exchange, server.url(), changeAnswer));
     listener.start();
     client =

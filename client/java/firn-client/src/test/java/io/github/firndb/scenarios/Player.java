@@ -60,7 +60,7 @@ final class Player {
     Arguments in = new Arguments(resolve(step));
     boolean mustFail = in.has("error");
     Optional<Json> expected = in.find(mustFail ? "error" : "want");
-    Optional<Json> name = in.find("as");
+    final Optional<Json> name = in.find("as");
     Json result;
     try {
       result = Results.of(run(in));
