@@ -36,6 +36,7 @@ final class EventMapper {
 
   private static final String JSON = "application/json";
   private static final String BINARY = "application/octet-stream";
+  private static final Pattern SCHEMA_VERSION = Pattern.compile("[1-9][0-9]{0,8}");
   private static final Pattern CANONICAL_UUID =
       Pattern.compile("[0-9a-f]{8}-[0-9a-f]{4}-[1-8][0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}");
 
@@ -49,6 +50,7 @@ final class EventMapper {
   NewEvent toEvent(String stream, TaggedEventMessage<?> tagged) {
     EventMessage message = tagged.event();
     String id = message.identifier();
+    String version = message.type().version();
     boolean isUuid = CANONICAL_UUID.matcher(id).matches();
     if (message.metadata().containsKey(RESERVED)) {
       throw new IllegalArgumentException(
@@ -57,14 +59,11 @@ final class EventMapper {
     // Sorted, so that Firn recognises a message that is published again.
     Map<String, Object> metadata = new TreeMap<>(message.metadata());
     metadata.put(
-        RESERVED,
-        Json.object()
-            .put("version", message.type().version())
-            .put("id", isUuid ? null : id)
-            .build());
+        RESERVED, Json.object().put("version", version).put("id", isUuid ? null : id).build());
     return withPayload(stream, message)
         .id(isUuid ? UUID.fromString(id) : CommandId.of("axon:" + id).uuid())
         .tags(Tags.encode(tagged.tags()))
+        .schema(SCHEMA_VERSION.matcher(version).matches() ? Integer.parseInt(version) : 1)
         .metadata(Json.of(metadata))
         .occurred(message.timestamp().truncatedTo(ChronoUnit.MICROS));
   }
@@ -106,12 +105,16 @@ final class EventMapper {
     if (event.erased()) {
       metadata.put(FirnEventStorageEngine.ERASED, "true");
     }
+    // An upcaster raises the schema version, but leaves the metadata as it is.
+    String version =
+        event.schema() > 1
+            ? String.valueOf(event.schema())
+            : reserved(stored, "version").orElse(MessageType.DEFAULT_VERSION);
     boolean noPayload = event.data().isEmpty() && event.contentType().equals(JSON);
     var message =
         new GenericEventMessage(
             reserved(stored, "id").orElseGet(event.id()::toString),
-            new MessageType(
-                event.type(), reserved(stored, "version").orElse(MessageType.DEFAULT_VERSION)),
+            new MessageType(event.type(), version),
             noPayload ? null : event.data().bytes(),
             metadata,
             Objects.requireNonNullElse(event.occurred(), event.time()));

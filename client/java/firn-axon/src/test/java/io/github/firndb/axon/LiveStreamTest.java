@@ -34,8 +34,9 @@ class LiveStreamTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final StreamingCondition FROM_START = StreamingCondition.startingFrom(null);
 
+  private final String prefix = newPrefix();
   private final FirnEventStorageEngine engine =
-      new FirnEventStorageEngine(server.client(), CONVERTER, newPrefix());
+      new FirnEventStorageEngine(server.client(), CONVERTER, prefix);
 
   @Test
   void slowConsumerGetsEverythingFromBoundedBuffer() {
@@ -85,25 +86,25 @@ class LiveStreamTest {
   @ParameterizedTest
   @ValueSource(strings = {"1960-01-01T00:00:00Z", "2200-01-01T00:00:00.123456789Z"})
   void startsAtTimestampsThatAreOutOfOrder(Instant time) {
-    var timed = new FirnEventStorageEngine(server.client(), CONVERTER, "y" + time.getNano() + "-");
+
     for (int second : List.of(1, 5, 2, 9, 3)) {
       var message =
           new GenericEventMessage(
               "id-" + second, new MessageType("Noted"), second, Map.of(), time.plusSeconds(second));
-      append(timed, new GenericTaggedEventMessage<>(message, Set.of()));
+      append(engine, new GenericTaggedEventMessage<>(message, Set.of()));
     }
-    TrackingToken atNine = timed.tokenAt(time.plusSeconds(9)).join();
+    TrackingToken atNine = engine.tokenAt(time.plusSeconds(9)).join();
 
-    assertThat(texts(take(timed, timed.tokenAt(time).join(), 1))).containsExactly("1");
-    assertThat(texts(take(timed, timed.tokenAt(time.plusSeconds(3)).join(), 1)))
+    assertThat(texts(take(engine, engine.tokenAt(time).join(), 1))).containsExactly("1");
+    assertThat(texts(take(engine, engine.tokenAt(time.plusSeconds(3)).join(), 1)))
         .containsExactly("5");
-    assertThat(texts(take(timed, atNine, 1))).containsExactly("9");
-    assertThat(timed.tokenAt(time.plusSeconds(10)).join()).isEqualTo(timed.latestToken().join());
+    assertThat(texts(take(engine, atNine, 1))).containsExactly("9");
+    assertThat(engine.tokenAt(time.plusSeconds(10)).join()).isEqualTo(engine.latestToken().join());
     long before = atNine.position().orElseThrow();
     for (long step : List.of(before, before + 1)) {
       assertThat(
               TimestampSearch.find(
-                  server.client(), "y" + time.getNano(), time.plusSeconds(9), step))
+                  server.client(), prefix.replace("-", ""), time.plusSeconds(9), step))
           .isEqualTo(atNine);
     }
   }

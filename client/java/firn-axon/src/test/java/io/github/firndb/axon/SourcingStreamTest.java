@@ -14,12 +14,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.github.firndb.Firn;
 import io.github.firndb.error.ConflictException;
 import io.github.firndb.testing.FirnExtension;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.axonframework.eventsourcing.eventstore.GenericTaggedEventMessage;
 import org.axonframework.eventsourcing.eventstore.SourcingCondition;
 import org.axonframework.eventsourcing.eventstore.TaggedEventMessage;
 import org.axonframework.messaging.core.MessageType;
+import org.axonframework.messaging.eventhandling.EventMessage;
 import org.axonframework.messaging.eventhandling.GenericEventMessage;
 import org.axonframework.messaging.eventstreaming.EventCriteria;
 import org.junit.jupiter.api.Test;
@@ -129,6 +131,20 @@ class SourcingStreamTest {
 
     assertThat(source(engine, ofType("New")).events()).hasSize(1);
     assertThatThrownBy(() -> source(engine, ofType("Old"))).hasMessageContaining("renames");
+  }
+
+  @Test
+  void upcastsOnlyOlderVersions() {
+    firn.definitions()
+        .declareUpcaster(
+            "fees", "{upcaster: fees, steps: [{type: Fee, from: 1, to: 2, jq: .n *= 100}]}");
+    store("Fee", "{\"n\":1}");
+    var current = new GenericEventMessage(new MessageType("Fee", "2"), "{\"n\":100}");
+    append(engine, new GenericTaggedEventMessage<>(current, Set.of(account(1))));
+
+    List<EventMessage> events = source(engine, account(1)).events();
+    assertThat(texts(events)).containsExactly("{\"n\":100}", "{\"n\":100}");
+    assertThat(events).extracting(EventMessage::type).containsOnly(current.type());
   }
 
   private void store(String type, String json) {
