@@ -98,7 +98,15 @@ public final class FirnExtension
 
   @Override
   public void afterAll(ExtensionContext context) {
-    release(context);
+    // JUnit closes its store after all callbacks, so Spring's application ends before the server.
+    Cleanup cleanup = () -> release(context);
+    context.getStore(ExtensionContext.Namespace.create(this)).put(Cleanup.class, cleanup);
+  }
+
+  @SuppressWarnings("deprecation") // JUnit before 5.13 closes only a CloseableResource.
+  private interface Cleanup extends AutoCloseable, ExtensionContext.Store.CloseableResource {
+    @Override
+    void close();
   }
 
   @Override
