@@ -26,6 +26,10 @@ jobs:
         with:
           go-version: 1.26.8
           cache: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
       - name: Install the C compiler for arm64
         run: sudo apt-get update && sudo apt-get install -y gcc-aarch64-linux-gnu libc6-dev-arm64-cross
       - name: Build # named targets are never left out
@@ -34,7 +38,7 @@ jobs:
         run: |
           sudo dpkg -i dist/firn_*_linux_amd64.deb
           firn version | jq -e '.version == env.GITHUB_REF_NAME'
-      - name: Check the packages for pip and npm
+      - name: Check the packages for pip, npm and Maven
         run: .ci/projects dist
       - name: Publish
         env:

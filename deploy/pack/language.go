@@ -6,6 +6,8 @@ func packServerWheel(b *binary) (file, error) { return b.server().Wheel() }
 func packServerNPM(b *binary) (file, error)   { return b.server().NPM() }
 func packClientWheel(b *binary) (file, error) { return b.server().PythonClient() }
 func packClientNPM(b *binary) (file, error)   { return b.server().TypeScriptClient() }
+func packServerMaven(b *binary) (file, error) { return b.server().Maven() }
+func packClientMaven(b *binary) (file, error) { return b.server().JavaClient() }
 
 func (b *binary) server() language.Server {
 	return language.Server{

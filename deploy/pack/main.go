@@ -38,12 +38,12 @@ func run(dir string, binaries []string) error {
 		if err != nil {
 			return err
 		}
-		formats := []func(*binary) (file, error){packArchive, packSBOM, packServerWheel, packServerNPM}
+		formats := []func(*binary) (file, error){packArchive, packSBOM, packServerWheel, packServerNPM, packServerMaven}
 		if b.os == "linux" {
 			formats = append(formats, packDeb, packRPM, packImage)
 		}
 		if i == 0 { // the same for all targets
-			formats = append(formats, packChart, packClientWheel, packClientNPM)
+			formats = append(formats, packChart, packClientWheel, packClientNPM, packClientMaven)
 		}
 		for _, pack := range formats {
 			f, err := pack(b)

@@ -1,4 +1,4 @@
-// Command languages makes only the packages for pip and npm, from binaries that need not be a release's.
+// Command languages makes only the packages for pip, npm and Maven, from binaries that need not be a release's.
 // .ci/projects runs it in the root of the repository:
 //
 //	languages DIRECTORY OS/ARCH=BINARY...
@@ -30,7 +30,7 @@ func main() {
 
 func run(dir string, binaries []string) error {
 	release := language.Release{Version: "0.0.0-dev.1.gtest", Date: time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)}
-	formats := []func() (archive.File, error){release.PythonClient, release.TypeScriptClient}
+	formats := []func() (archive.File, error){release.PythonClient, release.TypeScriptClient, release.JavaClient}
 	for _, binary := range binaries {
 		target, path, _ := strings.Cut(binary, "=")
 		program, err := os.ReadFile(path)
@@ -39,7 +39,7 @@ func run(dir string, binaries []string) error {
 		}
 		server := language.Server{Release: release, Program: program}
 		server.OS, server.Arch, _ = strings.Cut(target, "/")
-		formats = append(formats, server.Wheel, server.NPM)
+		formats = append(formats, server.Wheel, server.NPM, server.Maven)
 	}
 	files, errs := make([]archive.File, len(formats)), make([]error, len(formats))
 	var packing sync.WaitGroup
