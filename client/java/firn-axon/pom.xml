@@ -69,6 +69,13 @@
       <version>3.9.0</version>
       <scope>test</scope>
     </dependency>
+    <!-- Axon brings an older version than the starter's Jackson 3 needs. In an application, Spring Boot sets it. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+      <version>2.23</version>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
@@ -100,6 +107,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <jvm>${java.home}/bin/java</jvm>
           <environmentVariables>
             <AXONIQ_UPDATE_CHECKER_DISABLED>true</AXONIQ_UPDATE_CHECKER_DISABLED>
           </environmentVariables>
