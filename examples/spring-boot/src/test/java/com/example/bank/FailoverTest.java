@@ -67,12 +67,12 @@ class FailoverTest {
   private void killLeaderUnderLoad(FirnCluster cluster, BankClient bank) throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(CALLERS);
     try {
-      List<Future<Void>> callers =
+      final List<Future<Void>> callers =
           IntStream.range(0, CALLERS).mapToObj(n -> threads.submit(caller(bank, n))).toList();
       underLoad.await();
-      int before = acknowledged.size();
+      final int before = acknowledged.size();
       cluster.killLeader();
-      int untilKilled = acknowledged.size();
+      final int untilKilled = acknowledged.size();
       leaderKilled = true;
       for (Future<Void> caller : callers) {
         caller.get();
