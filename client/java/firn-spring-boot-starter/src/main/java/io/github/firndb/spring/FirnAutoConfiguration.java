@@ -39,6 +39,11 @@ public final class FirnAutoConfiguration {
     return builder.build();
   }
 
+  @Bean
+  static HiddenWorkers firnHiddenWorkers(ConfigurableListableBeanFactory beans) {
+    return new HiddenWorkers(beans);
+  }
+
   @Bean(WorkerLifecycle.BEAN_NAME)
   WorkerLifecycle firnWorkerLifecycle(
       FirnProperties properties, ConfigurableListableBeanFactory beans) {

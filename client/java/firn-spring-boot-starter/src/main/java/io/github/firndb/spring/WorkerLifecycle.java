@@ -38,6 +38,7 @@ final class WorkerLifecycle implements SmartLifecycle, DisposableBean {
       return;
     }
     List<WorkerMethod> methods = WorkerMethod.findAll(beans);
+    beans.getBean(HiddenWorkers.class).refuseAllBut(methods);
     destroyBeforeBeansOf(methods);
     beans.getBeansOfType(Group.class).values().forEach(group -> groups().declare(group));
     try {

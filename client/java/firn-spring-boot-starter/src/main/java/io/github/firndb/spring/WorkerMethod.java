@@ -34,6 +34,11 @@ record WorkerMethod(
     Class<?> events,
     WorkOptions options) {
 
+  private static final boolean HAS_TRANSACTIONS =
+      ClassUtils.isPresent(
+          "org.springframework.transaction.TransactionManager",
+          WorkerMethod.class.getClassLoader());
+
   /** Finds the methods of all beans. Of the lazy beans, it creates only those that have one. */
   static List<WorkerMethod> findAll(ConfigurableListableBeanFactory beans) {
     Map<String, WorkerMethod> byGroup = new HashMap<>();
@@ -42,12 +47,10 @@ record WorkerMethod(
         continue; // Its proxy is a bean too.
       }
       Class<?> type = targetClass(beans, name);
-      if (type == null || !AnnotationUtils.isCandidateClass(type, FirnWorker.class)) {
+      if (type == null) {
         continue;
       }
-      MethodIntrospector.MetadataLookup<FirnWorker> lookup =
-          method -> AnnotatedElementUtils.findMergedAnnotation(method, FirnWorker.class);
-      for (var found : MethodIntrospector.selectMethods(type, lookup).entrySet()) {
+      for (var found : annotatedIn(type).entrySet()) {
         WorkerMethod worker = of(beans, name, type, found.getKey(), found.getValue());
         WorkerMethod other = byGroup.put(worker.group(), worker);
         if (other != null) {
@@ -62,6 +65,14 @@ record WorkerMethod(
       }
     }
     return List.copyOf(byGroup.values());
+  }
+
+  static Map<Method, FirnWorker> annotatedIn(Class<?> type) {
+    MethodIntrospector.MetadataLookup<FirnWorker> lookup =
+        method -> AnnotatedElementUtils.findMergedAnnotation(method, FirnWorker.class);
+    return AnnotationUtils.isCandidateClass(type, FirnWorker.class)
+        ? MethodIntrospector.selectMethods(type, lookup)
+        : Map.of();
   }
 
   private static @Nullable Class<?> targetClass(
@@ -88,6 +99,14 @@ record WorkerMethod(
       throw invalid(method, "is in the bean " + name + ", which is not a singleton; make it one");
     }
     checkSynchronous(method, type);
+    Class<?> committing = HAS_TRANSACTIONS ? Rollbacks.findCommitting(beans, method, type) : null;
+    if (committing != null) {
+      throw invalid(
+          method,
+          "would commit after "
+              + committing.getSimpleName()
+              + ", and then be retried; use @Transactional(rollbackFor = Exception.class)");
+    }
     String group = beans.resolveEmbeddedValue(annotation.group());
     if (group == null || group.isBlank() || group.contains("${")) {
       throw invalid(method, "has the group \"" + group + "\"; name one, or set the property");

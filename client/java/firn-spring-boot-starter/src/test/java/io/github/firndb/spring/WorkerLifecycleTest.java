@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -56,7 +58,7 @@ class WorkerLifecycleTest {
       this.handler = handler;
     }
 
-    @Transactional
+    @Transactional(rollbackFor = Exception.class)
     @FirnWorker(group = "${billing.group}", concurrency = "${billing.concurrency:2}")
     void bill(Delivery<Paid> delivery) throws Exception {
       handler.handle(delivery);
@@ -84,6 +86,26 @@ class WorkerLifecycleTest {
               assertThat(jdbc.queryForList("SELECT * FROM attempts", Integer.class))
                   .containsExactly(2);
             });
+  }
+
+  static class Hiding {
+    @Bean
+    @Lazy
+    Object hidden() {
+      return new Billing(delivery -> {});
+    }
+  }
+
+  @Test
+  void refusesLazyBeanWhoseTypeHidesItsWorker() {
+    var application = Applications.connectedTo(server.url()).withUserConfiguration(Hiding.class);
+    application.run(
+        context ->
+            assertThatThrownBy(() -> context.getBean("hidden"))
+                .hasMessageContaining("has no worker"));
+    application
+        .withPropertyValues("firn.workers.enabled=false")
+        .run(context -> assertThat(context.getBean("hidden")).isInstanceOf(Billing.class));
   }
 
   private static final class FailingCommit implements TransactionSynchronization {
