@@ -14,6 +14,10 @@ import java.lang.reflect.Parameter;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
@@ -51,15 +55,66 @@ record Component(AnnotatedType type, boolean nullable) {
     return JsonSetter.Value.construct(nullable ? Nulls.SET : required, contentNulls());
   }
 
-  /** Jackson has one rule for all levels of nested collections, so the most lenient one counts. */
+  /** Jackson has one rule for all levels of nested collections, so it gets the most lenient one. */
   private Nulls contentNulls() {
-    if (contents(type).anyMatch(item -> allowsNull(item) || raw(item) == Object.class)) {
-      return Nulls.SET;
+    return contents(type).anyMatch(item -> takesNull(item) || raw(item) == Json.class)
+        ? Nulls.SET
+        : Nulls.FAIL;
+  }
+
+  /** Returns whether a null item is read as {@link Json#NULL}. */
+  boolean hasJsonItems() {
+    return Stream.concat(Stream.of(type), contents(type))
+        .filter(container -> raw(container) != Optional.class)
+        .flatMap(Component::arguments)
+        .anyMatch(item -> raw(item) == Json.class && !allowsNull(item));
+  }
+
+  /** Returns whether Jackson's rule may be too lenient, so that {@link #checkItems} is needed. */
+  boolean needsItemCheck() {
+    return contentNulls() == Nulls.SET
+        && arguments(type).flatMap(Component::arguments).findAny().isPresent();
+  }
+
+  /** Refuses a null at any level of the value that does not allow one. */
+  static void checkItems(Object value, AnnotatedType type) {
+    List<AnnotatedType> arguments = arguments(type).toList();
+    if (arguments.size() != (value instanceof Map ? 2 : 1)) {
+      return; // the items have no declared type
     }
-    return contents(type).anyMatch(item -> raw(item) == Json.class) ? Nulls.AS_EMPTY : Nulls.FAIL;
+    AnnotatedType itemType = arguments.get(arguments.size() - 1);
+    if (itemType instanceof AnnotatedWildcardType wildcard) {
+      itemType = wildcard.getAnnotatedUpperBounds()[0];
+    }
+    for (Object item : items(value)) {
+      if (item != null) {
+        checkItems(item, itemType);
+      } else if (!takesNull(itemType)) {
+        throw new CodecException("", "an item is null, but is not @Nullable");
+      }
+    }
+  }
+
+  private static Collection<?> items(Object value) {
+    if (value instanceof Map<?, ?> map) {
+      return map.values();
+    } else if (value instanceof Object[] array) {
+      return Arrays.asList(array);
+    } else if (value instanceof Optional<?> optional) {
+      return optional.stream().toList();
+    }
+    return value instanceof Collection<?> collection ? collection : List.of();
+  }
+
+  private static boolean takesNull(AnnotatedType item) {
+    return allowsNull(item) || raw(item) == Object.class;
   }
 
   private static Stream<AnnotatedType> contents(AnnotatedType type) {
+    return arguments(type).flatMap(item -> Stream.concat(Stream.of(item), contents(item)));
+  }
+
+  private static Stream<AnnotatedType> arguments(AnnotatedType type) {
     Stream<AnnotatedType> direct = Stream.empty();
     if (type instanceof AnnotatedParameterizedType generic) {
       direct = Stream.of(generic.getAnnotatedActualTypeArguments());
@@ -68,7 +123,7 @@ record Component(AnnotatedType type, boolean nullable) {
     } else if (type instanceof AnnotatedWildcardType wildcard) {
       direct = Stream.of(wildcard.getAnnotatedUpperBounds());
     }
-    return direct.flatMap(item -> Stream.concat(Stream.of(item), contents(item)));
+    return direct;
   }
 
   private static @Nullable RecordComponent find(Class<?> owner, String name) {

@@ -4,9 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Looks for Jackson at first use, so that a client of untyped events never loads it. */
 final class DetectedCodec implements Codec {
-  private static final class Lazy {
-    static final @Nullable Codec JACKSON = find();
-  }
+  // Two threads may each create one, which is harmless.
+  private static volatile @Nullable Codec found;
 
   @Override
   public byte[] encode(Object value) {
@@ -35,13 +34,27 @@ final class DetectedCodec implements Codec {
   }
 
   private static Codec jackson(Class<?> type) {
-    Codec codec = Lazy.JACKSON;
+    Codec codec = found;
+    if (codec != null) {
+      return codec;
+    }
+    try {
+      codec = find();
+    } catch (LinkageError e) {
+      throw new IllegalStateException(
+          "Jackson cannot be loaded: "
+              + e
+              + "; use the versions of jackson-annotations and jackson-core that your"
+              + " jackson-databind requires, or set a codec with Firn.builder().codec()",
+          e);
+    }
     if (codec == null) {
       throw new IllegalStateException(
           type.getName()
               + " needs a codec; add the dependency tools.jackson.core:jackson-databind, or set one"
               + " with Firn.builder().codec()");
     }
+    found = codec;
     return codec;
   }
 }

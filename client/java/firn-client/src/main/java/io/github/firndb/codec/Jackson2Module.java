@@ -33,6 +33,9 @@ import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import com.fasterxml.jackson.databind.ser.ContextualSerializer;
 import com.fasterxml.jackson.databind.type.ArrayType;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import com.fasterxml.jackson.databind.util.StdConverter;
+import com.fasterxml.jackson.databind.util.TokenBuffer;
 import io.github.firndb.json.Json;
 import java.io.IOException;
 import java.time.Instant;
@@ -49,20 +52,7 @@ final class Jackson2Module extends SimpleModule {
   Jackson2Module() {
     super("firn");
     addSerializer(Json.class, new ExactWriter(null));
-    addDeserializer(
-        Json.class,
-        new JsonDeserializer<>() {
-          @Override
-          public Json deserialize(JsonParser parser, DeserializationContext context)
-              throws IOException {
-            return Jackson2Tokens.read(parser);
-          }
-
-          @Override
-          public Object getEmptyValue(DeserializationContext context) {
-            return Json.NULL;
-          }
-        });
+    addDeserializer(Json.class, new JsonReader(null));
     setDeserializerModifier(new Reading());
     setSerializerModifier(new Writing());
   }
@@ -81,11 +71,15 @@ final class Jackson2Module extends SimpleModule {
 
   private static boolean hasFormat(
       MapperConfig<?> config, @Nullable BeanProperty property, Class<?> type) {
-    JsonFormat.Value format =
-        property == null
-            ? config.getDefaultPropertyFormat(type)
-            : property.findPropertyFormat(config, type);
+    JsonFormat.Value format = format(config, property, type);
     return format.hasShape() || format.hasPattern();
+  }
+
+  private static JsonFormat.Value format(
+      MapperConfig<?> config, @Nullable BeanProperty property, Class<?> type) {
+    return property == null
+        ? config.getDefaultPropertyFormat(type)
+        : property.findPropertyFormat(config, type);
   }
 
   private static @Nullable Component component(Annotated member) {
@@ -112,6 +106,66 @@ final class Jackson2Module extends SimpleModule {
     public JsonSetter.Value findSetterInfo(Annotated member) {
       Component component = component(member);
       return component == null ? JsonSetter.Value.empty() : component.nulls();
+    }
+
+    @Override
+    public @Nullable Object findDeserializationConverter(Annotated member) {
+      Component component = component(member);
+      return component != null && component.needsItemCheck()
+          ? new ItemCheck(component, member.getType())
+          : null;
+    }
+  }
+
+  private static final class ItemCheck extends StdConverter<Object, Object> {
+    private final Component component;
+    private final JavaType type;
+
+    ItemCheck(Component component, JavaType type) {
+      this.component = component;
+      this.type = type;
+    }
+
+    @Override
+    public Object convert(Object value) {
+      Component.checkItems(value, component.type());
+      return value;
+    }
+
+    @Override
+    public JavaType getInputType(TypeFactory types) {
+      return type;
+    }
+  }
+
+  private static final class JsonReader extends JsonDeserializer<Json>
+      implements ContextualDeserializer {
+    private final @Nullable Json nullValue;
+
+    JsonReader(@Nullable Json nullValue) {
+      this.nullValue = nullValue;
+    }
+
+    @Override
+    public JsonDeserializer<?> createContextual(
+        DeserializationContext context, @Nullable BeanProperty property) {
+      Component component = property == null ? null : component(property.getMember());
+      return component != null && component.hasJsonItems() ? new JsonReader(Json.NULL) : this;
+    }
+
+    @Override
+    public Json deserialize(JsonParser parser, DeserializationContext context) throws IOException {
+      return Jackson2Tokens.read(parser);
+    }
+
+    @Override
+    public @Nullable Json getNullValue(DeserializationContext context) {
+      return nullValue;
+    }
+
+    @Override
+    public Object getEmptyValue(DeserializationContext context) {
+      return Json.NULL;
     }
   }
 
@@ -199,8 +253,11 @@ final class Jackson2Module extends SimpleModule {
         DeserializationContext context, @Nullable BeanProperty property)
         throws JsonMappingException {
       return hasFormat(context.getConfig(), property, type)
-          ? context.handleSecondaryContextualization(
-              original, property, context.constructType(type))
+          ? new FormatReader(
+              type,
+              format(context.getConfig(), property, type),
+              context.handleSecondaryContextualization(
+                  original, property, context.constructType(type)))
           : this;
     }
 
@@ -214,6 +271,26 @@ final class Jackson2Module extends SimpleModule {
     public @Nullable Object getEmptyValue(DeserializationContext context)
         throws JsonMappingException {
       return original.getEmptyValue(context);
+    }
+  }
+
+  private static final class FormatReader extends JsonDeserializer<Object> {
+    private final Class<?> type;
+    private final JsonFormat.Value format;
+    private final JsonDeserializer<?> original;
+
+    FormatReader(Class<?> type, JsonFormat.Value format, JsonDeserializer<?> original) {
+      this.type = type;
+      this.format = format;
+      this.original = original;
+    }
+
+    @Override
+    public Object deserialize(JsonParser parser, DeserializationContext context)
+        throws IOException {
+      TokenBuffer value = context.bufferAsCopyOfValue(parser);
+      Formats.check(Jackson2Tokens.read(value.asParserOnFirstToken()), type, format);
+      return original.deserialize(value.asParserOnFirstToken(), context);
     }
   }
 

@@ -35,6 +35,9 @@ import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 import tools.jackson.databind.type.ArrayType;
+import tools.jackson.databind.type.TypeFactory;
+import tools.jackson.databind.util.StdConverter;
+import tools.jackson.databind.util.TokenBuffer;
 
 /**
  * Applies {@link Component} and {@link Scalars} to Jackson 3. Keep it in step with Jackson2Module.
@@ -45,19 +48,7 @@ final class Jackson3Module extends SimpleModule {
   Jackson3Module() {
     super("firn");
     addSerializer(Json.class, new ExactWriter(null));
-    addDeserializer(
-        Json.class,
-        new ValueDeserializer<>() {
-          @Override
-          public Json deserialize(JsonParser parser, DeserializationContext context) {
-            return Jackson3Tokens.read(parser);
-          }
-
-          @Override
-          public Object getEmptyValue(DeserializationContext context) {
-            return Json.NULL;
-          }
-        });
+    addDeserializer(Json.class, new JsonReader(null));
     setDeserializerModifier(new Reading());
     setSerializerModifier(new Writing());
   }
@@ -76,11 +67,15 @@ final class Jackson3Module extends SimpleModule {
 
   private static boolean hasFormat(
       MapperConfig<?> config, @Nullable BeanProperty property, Class<?> type) {
-    JsonFormat.Value format =
-        property == null
-            ? config.getDefaultPropertyFormat(type)
-            : property.findPropertyFormat(config, type);
+    JsonFormat.Value format = format(config, property, type);
     return format.hasShape() || format.hasPattern();
+  }
+
+  private static JsonFormat.Value format(
+      MapperConfig<?> config, @Nullable BeanProperty property, Class<?> type) {
+    return property == null
+        ? config.getDefaultPropertyFormat(type)
+        : property.findPropertyFormat(config, type);
   }
 
   private static @Nullable Component component(Annotated member) {
@@ -107,6 +102,65 @@ final class Jackson3Module extends SimpleModule {
     public JsonSetter.Value findSetterInfo(MapperConfig<?> config, Annotated member) {
       Component component = component(member);
       return component == null ? JsonSetter.Value.empty() : component.nulls();
+    }
+
+    @Override
+    public @Nullable Object findDeserializationConverter(MapperConfig<?> config, Annotated member) {
+      Component component = component(member);
+      return component != null && component.needsItemCheck()
+          ? new ItemCheck(component, member.getType())
+          : null;
+    }
+  }
+
+  private static final class ItemCheck extends StdConverter<Object, Object> {
+    private final Component component;
+    private final JavaType type;
+
+    ItemCheck(Component component, JavaType type) {
+      this.component = component;
+      this.type = type;
+    }
+
+    @Override
+    public Object convert(Object value) {
+      Component.checkItems(value, component.type());
+      return value;
+    }
+
+    @Override
+    public JavaType getInputType(TypeFactory types) {
+      return type;
+    }
+  }
+
+  private static final class JsonReader extends ValueDeserializer<Json> {
+    private final @Nullable Json nullValue;
+
+    JsonReader(@Nullable Json nullValue) {
+      this.nullValue = nullValue;
+    }
+
+    @Override
+    public ValueDeserializer<?> createContextual(
+        DeserializationContext context, @Nullable BeanProperty property) {
+      Component component = property == null ? null : component(property.getMember());
+      return component != null && component.hasJsonItems() ? new JsonReader(Json.NULL) : this;
+    }
+
+    @Override
+    public Json deserialize(JsonParser parser, DeserializationContext context) {
+      return Jackson3Tokens.read(parser);
+    }
+
+    @Override
+    public @Nullable Json getNullValue(DeserializationContext context) {
+      return nullValue;
+    }
+
+    @Override
+    public Object getEmptyValue(DeserializationContext context) {
+      return Json.NULL;
     }
   }
 
@@ -195,8 +249,11 @@ final class Jackson3Module extends SimpleModule {
     public ValueDeserializer<?> createContextual(
         DeserializationContext context, @Nullable BeanProperty property) {
       return hasFormat(context.getConfig(), property, type)
-          ? context.handleSecondaryContextualization(
-              original, property, context.constructType(type))
+          ? new FormatReader(
+              type,
+              format(context.getConfig(), property, type),
+              context.handleSecondaryContextualization(
+                  original, property, context.constructType(type)))
           : this;
     }
 
@@ -208,6 +265,25 @@ final class Jackson3Module extends SimpleModule {
     @Override
     public @Nullable Object getEmptyValue(DeserializationContext context) {
       return original.getEmptyValue(context);
+    }
+  }
+
+  private static final class FormatReader extends ValueDeserializer<Object> {
+    private final Class<?> type;
+    private final JsonFormat.Value format;
+    private final ValueDeserializer<?> original;
+
+    FormatReader(Class<?> type, JsonFormat.Value format, ValueDeserializer<?> original) {
+      this.type = type;
+      this.format = format;
+      this.original = original;
+    }
+
+    @Override
+    public Object deserialize(JsonParser parser, DeserializationContext context) {
+      TokenBuffer value = context.bufferAsCopyOfValue(parser);
+      Formats.check(Jackson3Tokens.read(value.asParserOnFirstToken(context)), type, format);
+      return original.deserialize(value.asParserOnFirstToken(context), context);
     }
   }
 

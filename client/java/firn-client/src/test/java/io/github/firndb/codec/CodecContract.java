@@ -330,6 +330,77 @@ abstract class CodecContract {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          id    | ''
+          id    | 'null'
+          id    | '1.5'
+          id    | '9223372036854775808'
+          id    | 9223372036854775808
+          id    | 1.5
+          small | '200'
+          ratio | '9007199254740993'
+          price | ' '
+          paid  | 2
+          sizes | [null]
+          sizes | [4294967297]
+          sizes | ['']
+          day   | ''
+          day   | 20260301
+          day   | '31.02.2026'
+          at    | ''
+          """)
+  void formatsAreAsStrict(String name, String value) {
+    @SuppressWarnings("ArrayRecordComponent")
+    record Formatted(
+        @JsonFormat(shape = JsonFormat.Shape.STRING) long id,
+        @JsonFormat(shape = JsonFormat.Shape.STRING) byte small,
+        @JsonFormat(shape = JsonFormat.Shape.STRING) double ratio,
+        @JsonFormat(shape = JsonFormat.Shape.STRING) BigDecimal price,
+        @JsonFormat(shape = JsonFormat.Shape.NUMBER) boolean paid,
+        @JsonFormat(shape = JsonFormat.Shape.ARRAY) int[] sizes,
+        @JsonFormat(pattern = "dd.MM.yyyy") LocalDate day,
+        @JsonFormat(shape = JsonFormat.Shape.NUMBER) Instant at) {}
+
+    String text =
+        "{'id':'9007199254740993','small':'1','ratio':'0.5','price':'0.12345678901234567890',"
+            + "'paid':1,'sizes':[1],'day':'31.03.2026','at':1700000000.123456789}";
+    assertStored(decode(text, Formatted.class), text);
+    assertRefused(text, name, value, Formatted.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      quoteCharacter = '`',
+      value = {"inner,[null]", "outer,[[null]]", "maps,[null]", "json,{'a':null}", "maybe,[null]"})
+  void nullableCountsForOneLevel(String name, String value) {
+    record Nested(
+        List<List<@Nullable String>> inner,
+        List<@Nullable List<String>> outer,
+        @Nullable List<Map<String, Object>> maps,
+        Map<String, List<Json>> json,
+        Optional<List<List<@Nullable String>>> maybe) {}
+
+    String start = "{'inner':[[null]],'outer':[null],";
+    String text = start + "'maps':[{'a':null}],'json':{'a':[null]},'maybe':[[null]]}";
+    assertStored(decode(text, Nested.class), text);
+    assertThat(decode(start + "'json':{'a':[null]}}", Nested.class))
+        .returns(Map.of("a", List.of(Json.NULL)), Nested::json)
+        .returns(Optional.empty(), Nested::maybe);
+    assertRefused(text, name, value, Nested.class);
+  }
+
+  private void assertRefused(String valid, String name, String value, Class<?> type) {
+    Json data = Json.parse(bytes(valid)).toBuilder().put(name, Json.parse(bytes(value))).build();
+    assertThatThrownBy(() -> codec.decode(data.toBytes(), type), "%s: %s", name, value)
+        .isInstanceOf(CodecException.class)
+        .hasMessageStartingWith("/" + name);
+  }
+
   private void assertStored(Object event, String expected) {
     assertThat(EventClasses.encode(event, codec))
         .asString(UTF_8)

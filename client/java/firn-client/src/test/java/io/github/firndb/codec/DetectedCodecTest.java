@@ -25,6 +25,14 @@ class DetectedCodecTest {
 
     @Override
     public String get() {
+      try {
+        return encode();
+      } catch (IllegalStateException first) {
+        return encode(); // a class that failed to load fails differently the second time
+      }
+    }
+
+    private String encode() {
       return new String(EventClasses.encode(new Paid(1, null), codec), UTF_8);
     }
   }
@@ -40,6 +48,14 @@ class DetectedCodecTest {
     assertThatThrownBy(() -> runWithout("jackson-.*"))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("jackson-databind");
+  }
+
+  @Test
+  void saysEachTimeThatJacksonsJarsDoNotMatch() {
+    assertThatThrownBy(() -> runWithout("jackson-annotations.*"))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContaining("jackson-annotations")
+        .hasCauseInstanceOf(LinkageError.class);
   }
 
   private static Object runWithout(String jars) throws Exception {
