@@ -28,7 +28,7 @@ public record Event<E>(
     Instant time,
     List<String> tags,
     Payload metadata,
-    int schema,
+    long schema,
     String contentType,
     @Nullable String correlationId,
     @Nullable String causationId,

@@ -1,5 +1,7 @@
 package io.github.firndb;
 
+import static java.util.Objects.requireNonNull;
+
 import io.github.firndb.append.Appended;
 import io.github.firndb.append.Part;
 import io.github.firndb.cluster.ClusterInfo;
@@ -113,6 +115,16 @@ public final class Firn implements AutoCloseable {
   /** Returns the store's last position at a point in time. */
   public Head head(Point at) {
     return Heads.read(session.forOperation(), at);
+  }
+
+  /** Returns the last position of the node that answers, which can lag but needs no quorum. */
+  public Head localHead() {
+    return Heads.readLocal(session.forOperation(), null);
+  }
+
+  /** Returns the last position of the node that answers, once it has the given one. */
+  public Head localHead(Position waitFor) {
+    return Heads.readLocal(session.forOperation(), requireNonNull(waitFor, "waitFor"));
   }
 
   /** Prepares a SQL query, with one argument for each {@code ?}. */

@@ -168,9 +168,10 @@ public final class NewEvent implements Part {
   }
 
   /** Sets the version of the type. For a typed event, it must be that of its class. */
-  public NewEvent schema(int schema) {
-    if (schema < 0) {
-      throw new IllegalArgumentException("the schema version is " + schema + "; use 1 or higher");
+  public NewEvent schema(long schema) {
+    if (schema < 0 || schema > 0xFFFF_FFFFL) {
+      throw new IllegalArgumentException(
+          "the schema version is " + schema + "; use 1 to 4294967295");
     }
     if (isTyped()
         && Math.max(schema, 1) != EventClasses.schemaOf(requireNonNull(data).getClass())) {

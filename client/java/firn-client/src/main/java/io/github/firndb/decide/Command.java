@@ -101,12 +101,12 @@ public final class Command {
    * Sets what the caller asked for, so that another request with the same id is not taken for a
    * retry. The command needs an id.
    *
-   * <p>Only the input's JSON is compared, not its class. If two kinds of request have the same
-   * fields, name the kind too, as in {@code List.of("withdraw", request)}. The scale of a number
-   * and the order of a map or set do not matter.
+   * <p>An object's JSON is compared together with the name of its class, which is that in its
+   * {@code @EventType}, or else the simple name. The scale of a number and the order of a map or
+   * set do not matter.
    *
    * @param input a value that {@link io.github.firndb.json.Json#of} takes, an object that the codec
-   *     reads back as an equal one, or a collection or map of these
+   *     reads back with all its fields, or a collection or map of these
    */
   public Command input(Object input) {
     return new Command(

@@ -1,11 +1,12 @@
 package io.github.firndb.decide;
 
 import io.github.firndb.codec.Codec;
+import io.github.firndb.codec.EventType;
 import io.github.firndb.internal.EventClasses;
+import io.github.firndb.internal.Values;
 import io.github.firndb.json.Json;
 import io.github.firndb.json.JsonException;
-import java.lang.reflect.Method;
-import java.lang.reflect.RecordComponent;
+import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * for the same.
  */
 final class Inputs {
+  private static final System.Logger logger = System.getLogger("io.github.firndb");
+  private static final Map<String, Set<String>> classesByName = new ConcurrentHashMap<>();
+
   private Inputs() {}
 
   static Json encode(@Nullable Object value, Codec codec) {
@@ -38,48 +43,47 @@ final class Inputs {
         items.sort(Comparator.comparing(Json::toBytes, Arrays::compareUnsigned));
       }
       return Json.of(items);
+    } else if (value instanceof Object[] items) {
+      return encode(Arrays.asList(items), codec);
+    } else if (value instanceof Optional<?> optional) {
+      return encode(optional.orElse(null), codec);
+    } else if (value instanceof Enum<?> constant) {
+      return named(constant.getDeclaringClass(), Json.of(constant));
+    } else if (!Values.isStandard(value.getClass())) {
+      return named(value.getClass(), encodeWhole(value, codec));
     }
     try {
       return Json.of(value);
     } catch (JsonException needsCodec) {
-      Json encoded = Json.parse(EventClasses.encode(value, codec));
-      requireEquality(value);
-      return encoded;
+      return encodeWhole(value, codec);
     }
   }
 
-  /** Reading an object back reveals a field that the codec skips only if equals compares it. */
-  private static void requireEquality(@Nullable Object value) {
-    if (value instanceof Map<?, ?> map) {
-      map.values().forEach(Inputs::requireEquality);
-    } else if (value instanceof Collection<?> items) {
-      items.forEach(Inputs::requireEquality);
-    } else if (value instanceof Object[] items) {
-      requireEquality(Arrays.asList(items));
-    } else if (value instanceof Optional<?> optional) {
-      optional.ifPresent(Inputs::requireEquality);
-    } else if (value != null && !value.getClass().isArray()) {
-      requireEqualityOfFields(value);
+  /** Classes within the value need no names: it is read back only if its JSON determines them. */
+  private static Json encodeWhole(Object value, Codec codec) {
+    byte[] json = EventClasses.encode(value, codec);
+    if (!Values.areSame(value, codec.decode(json, value.getClass()))) {
+      throw new IllegalArgumentException(
+          "the JSON of "
+              + value.getClass().getName()
+              + " lacks a part of it; pass a map, or a record whose fields are all stored");
     }
+    return Json.parse(json);
   }
 
-  private static void requireEqualityOfFields(Object value) {
-    Class<?> type = value.getClass();
-    try {
-      if (type.isRecord()) {
-        for (RecordComponent component : type.getRecordComponents()) {
-          Method accessor = component.getAccessor();
-          if (accessor.trySetAccessible()) {
-            requireEquality(accessor.invoke(value));
-          }
-        }
-      } else if (type.getMethod("equals", Object.class).getDeclaringClass() == Object.class) {
-        throw new IllegalArgumentException(
-            type.getName()
-                + " has no equals method, so its JSON may lack a field; pass a record or a map");
-      }
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalArgumentException("an accessor of " + type.getName() + " failed", e);
+  private static Json named(Class<?> type, Json value) {
+    EventType declared = type.getAnnotation(EventType.class);
+    String name =
+        declared == null || declared.value().isEmpty() ? type.getSimpleName() : declared.value();
+    Set<String> classes = classesByName.computeIfAbsent(name, key -> ConcurrentHashMap.newKeySet());
+    if (classes.add(type.getName()) && classes.size() > 1) {
+      logger.log(
+          Level.WARNING,
+          "the inputs {0} share the name {1}, so one can pass for a retry of another; give each its"
+              + " own with @EventType",
+          classes,
+          name);
     }
+    return Json.of(Map.of(name, value));
   }
 }

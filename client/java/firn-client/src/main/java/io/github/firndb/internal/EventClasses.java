@@ -110,7 +110,7 @@ public final class EventClasses<E> {
     if (event.fault() != null) {
       throw Events.faultOf(event);
     }
-    NavigableMap<Integer, Class<?>> versions = classes.versions(event.type());
+    NavigableMap<Long, Class<?>> versions = classes.versions(event.type());
     if (versions == null) {
       CatchAll unknown = classes.unknown();
       if (unknown == null) {
@@ -139,8 +139,8 @@ public final class EventClasses<E> {
     }
   }
 
-  private static Class<?> version(NavigableMap<Integer, Class<?>> versions, Event<Payload> event) {
-    int schema = Math.max(event.schema(), 1);
+  private static Class<?> version(NavigableMap<Long, Class<?>> versions, Event<Payload> event) {
+    long schema = Math.max(event.schema(), 1);
     Class<?> type = versions.get(schema);
     if (type != null) {
       return type;

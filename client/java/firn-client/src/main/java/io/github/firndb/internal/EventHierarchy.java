@@ -25,7 +25,7 @@ final class EventHierarchy {
         }
       };
 
-  private final Map<String, NavigableMap<Integer, Class<?>>> byType = new LinkedHashMap<>();
+  private final Map<String, NavigableMap<Long, Class<?>>> byType = new LinkedHashMap<>();
   private @Nullable CatchAll unknown;
   private @Nullable CatchAll erased;
 
@@ -39,7 +39,7 @@ final class EventHierarchy {
     return List.copyOf(byType.keySet());
   }
 
-  @Nullable NavigableMap<Integer, Class<?>> versions(String type) {
+  @Nullable NavigableMap<Long, Class<?>> versions(String type) {
     return byType.get(type);
   }
 
@@ -83,7 +83,7 @@ final class EventHierarchy {
     Class<?> other =
         byType
             .computeIfAbsent(declared.type(), name -> new TreeMap<>())
-            .put(declared.schema(), type);
+            .put((long) declared.schema(), type);
     if (other != null) {
       throw ambiguous(other, type, declared.type() + " in version " + declared.schema());
     }

@@ -27,8 +27,7 @@ public final class Events {
         json.get("time").asInstant(),
         tagsOf(json),
         payload(json.get("metadata_base64")),
-        // A version has 32 bits without a sign. One that no class can have must not end a read.
-        (int) Math.min(json.get("schema").asLong(), Integer.MAX_VALUE),
+        json.get("schema").asLong(),
         json.find("content_type").map(Json::asString).orElse("application/json"),
         json.find("correlation_id").map(Json::asString).orElse(null),
         json.find("causation_id").map(Json::asString).orElse(null),

@@ -14,7 +14,19 @@ public final class Heads {
 
   /** Returns the head now, or at a point. */
   public static Head read(Session session, @Nullable Point at) {
-    Json answer = session.call(Call.get("head").param("at", at == null ? null : Params.point(at)));
+    return fetch(session, Call.get("head").param("at", at == null ? null : Params.point(at)));
+  }
+
+  /** Returns the head of the node that answers, once it has the position, if one is given. */
+  public static Head readLocal(Session session, @Nullable Position waitFor) {
+    Call call = Call.get("head");
+    return fetch(
+        session,
+        waitFor == null ? call.param("local", true) : call.param("wait-for", waitFor.value()));
+  }
+
+  private static Head fetch(Session session, Call call) {
+    Json answer = session.call(call);
     return new Head(new Position(answer.get("position").asLong()), answer.get("history").asUuid());
   }
 }

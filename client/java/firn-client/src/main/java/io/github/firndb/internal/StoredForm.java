@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.github.firndb.Payload;
 import io.github.firndb.append.NewEvent;
 import io.github.firndb.codec.Codec;
-import io.github.firndb.codec.CodecException;
 import io.github.firndb.json.Json;
 import java.util.Base64;
 import java.util.Set;
@@ -53,7 +52,7 @@ record StoredForm(NewEvent event, Json encoded, Codec codec) {
     }
     Json metadata = metadata(stored);
     Json traced = Tracing.withTrace(metadata(encoded), Tracing.traceOf(metadata));
-    if (encoded.find("metadata").isPresent() && isSame(traced, metadata, /* ordered= */ true)) {
+    if (encoded.find("metadata").isPresent() && isSame(traced, metadata, /* strict= */ true)) {
       putBytes(form, "metadata", stored);
     }
     return form.build();
@@ -69,7 +68,7 @@ record StoredForm(NewEvent event, Json encoded, Codec codec) {
 
   private boolean hasData(Json stored) {
     Json data = encoded.find("data").orElse(Json.NULL);
-    if (isSame(data, stored, /* ordered= */ true)) {
+    if (isSame(data, stored, /* strict= */ true)) {
       return true;
     }
     if (!event.isTyped()) {
@@ -78,35 +77,36 @@ record StoredForm(NewEvent event, Json encoded, Codec codec) {
     if (stored.isNull()) {
       return data.equals(NO_FIELDS);
     }
-    // Only the class knows which arrays are sets. Its equals alone might overlook a field.
-    return isSame(data, stored, /* ordered= */ false) && decodesToEqual(data, stored);
+    // Only the class knows which arrays are sets, and which strings are times.
+    return isSame(data, stored, /* strict= */ false) && decodesToEqual(data, stored);
   }
 
   private boolean decodesToEqual(Json data, Json stored) {
     Class<?> type = requireNonNull(event.data()).getClass();
     try {
-      return codec.decode(data.toBytes(), type).equals(codec.decode(stored.toBytes(), type));
-    } catch (CodecException misfit) {
+      return Values.areSame(
+          codec.decode(data.toBytes(), type), codec.decode(stored.toBytes(), type));
+    } catch (IllegalArgumentException incomparable) {
       return false;
     }
   }
 
-  private static boolean isSame(Json first, Json second, boolean ordered) {
-    return canonical(first, ordered).equals(canonical(second, ordered));
+  private static boolean isSame(Json first, Json second, boolean strict) {
+    return canonical(first, strict).equals(canonical(second, strict));
   }
 
-  private static String canonical(Json value, boolean ordered) {
+  private static String canonical(Json value, boolean strict) {
     if (value.isObject()) {
       return value.asMap().entrySet().stream()
-          .map(field -> Json.of(field.getKey()) + ":" + canonical(field.getValue(), ordered))
+          .map(field -> Json.of(field.getKey()) + ":" + canonical(field.getValue(), strict))
           .sorted()
           .collect(Collectors.joining(",", "{", "}"));
     }
     if (value.isArray()) {
-      Stream<String> items = value.asList().stream().map(item -> canonical(item, ordered));
-      return (ordered ? items : items.sorted()).collect(Collectors.joining(",", "[", "]"));
+      Stream<String> items = value.asList().stream().map(item -> canonical(item, strict));
+      return (strict ? items : items.sorted()).collect(Collectors.joining(",", "[", "]"));
     }
-    if (value.isString()) {
+    if (value.isString() && !strict) {
       Matcher time = UTC_TIME.matcher(value.asString());
       if (time.matches()) {
         return '"' + time.group(1) + (time.group(2).isEmpty() ? "" : "." + time.group(2)) + "Z\"";

@@ -27,9 +27,6 @@ import org.jspecify.annotations.Nullable;
 public final class FirnCluster implements AutoCloseable {
   private static final String TOKEN_FLAG = "--admin-token-file";
 
-  // A new cluster lacks features until it has reached the version of this release.
-  private static final int CLUSTER_VERSION = 6;
-
   private final Path binary;
   private final List<String> flags;
   private final @Nullable String token;
@@ -214,8 +211,10 @@ public final class FirnCluster implements AutoCloseable {
         status.get("nodes").asList().stream()
             .map(node -> "http://" + node.get("http").asString())
             .toList();
+    // A new cluster goes from version 0 to that of its binary in one step.
+    boolean hasAllFeatures = status.get("version").asInt() > 0;
     return !status.get("leader").asString().isEmpty()
-        && status.get("version").asInt() >= CLUSTER_VERSION
+        && hasAllFeatures
         && running().stream().allMatch(node -> urls.contains(node.url()));
   }
 

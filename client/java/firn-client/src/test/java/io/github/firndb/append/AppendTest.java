@@ -66,7 +66,7 @@ class AppendTest {
                 .id(id.uuid())
                 .tags("a", "b")
                 .metadata(binary)
-                .schema(3)
+                .schema(4_294_967_295L)
                 .correlationId("talk")
                 .causationId("cause")
                 .occurred(Instant.ofEpochSecond(5, 123_456_789)),
@@ -86,7 +86,7 @@ class AppendTest {
                 requireNonNull(done.time()),
                 List.of("a", "b"),
                 Payload.of(binary),
-                3,
+                4_294_967_295L,
                 "application/json",
                 "talk",
                 "cause",
@@ -230,7 +230,7 @@ class AppendTest {
 
   @Test
   void recognisesTheTrailingZerosOfOtherLanguages() {
-    Json stored = Json.parse("{\"amount\":10.0,\"at\":\"1970-01-01T00:00:00.000000Z\"}");
+    Json stored = Json.parse("{\"amount\":10.0,\"at\":\"1970-01-01T00:00:00.000Z\"}");
     assertRetry(
         NewEvent.of(stream, "Paid", stored),
         NewEvent.of(stream, new Paid(BigDecimal.TEN, Instant.EPOCH)),
@@ -260,6 +260,52 @@ class AppendTest {
     assertThat(firn.append(id, NewEvent.of("purse-1", new Credited(500))).repeated()).isTrue();
     assertThatThrownBy(() -> firn.append(id, NewEvent.of("purse-1", new Credited(5))))
         .isInstanceOf(IdReusedException.class);
+  }
+
+  @Test
+  void listsKeepTheirOrderWhateverEqualsSays() {
+    record Routed(List<Integer> stops) {
+      @Override
+      public boolean equals(@Nullable Object other) {
+        return other instanceof Routed;
+      }
+
+      @Override
+      public int hashCode() {
+        return 0;
+      }
+    }
+
+    NewEvent first = NewEvent.of(stream, new Routed(List.of(1, 2)));
+    assertRetry(first, first, NewEvent.of(stream, new Routed(List.of(2, 1))));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1.10,1.1", "2026-03-01T12:00:00.50Z,2026-03-01T12:00:00.5Z"})
+  void stringsMustBeTheSame(String text, String other) {
+    record Noted(String text) {}
+
+    NewEvent first = NewEvent.of(stream, new Noted(text)).metadata(Json.of(text));
+    assertRetry(
+        first,
+        first,
+        first.metadata(Json.of(other)),
+        NewEvent.of(stream, new Noted(other)).metadata(Json.of(text)),
+        NewEvent.of(stream, "Noted", Json.object().put("text", other).build())
+            .metadata(Json.of(text)));
+  }
+
+  @Test
+  void bytesMustBeTheSame() {
+    byte[] bytes = "1.10".getBytes(UTF_8);
+    byte[] other = "1.1".getBytes(UTF_8);
+    NewEvent first = NewEvent.of(stream, "A", bytes).metadata(bytes);
+    assertRetry(
+        first,
+        first,
+        first.metadata(other),
+        NewEvent.of(stream, "A", other).metadata(bytes),
+        NewEvent.of(stream, "A", Json.parse(other)).metadata(bytes));
   }
 
   /** Checks the events both appended and scheduled. */

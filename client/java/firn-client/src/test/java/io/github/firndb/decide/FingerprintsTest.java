@@ -9,6 +9,7 @@ import io.github.firndb.CommandId;
 import io.github.firndb.Query;
 import io.github.firndb.Selection;
 import io.github.firndb.codec.Codec;
+import io.github.firndb.codec.EventType;
 import io.github.firndb.json.Json;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -17,7 +18,9 @@ import java.time.OffsetDateTime;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +32,42 @@ class FingerprintsTest {
   record Login(String user, @JsonIgnore @Nullable String password) {}
 
   record Order(List<Money> lines) {}
+
+  sealed interface Request {}
+
+  record Deposit(int amount) implements Request {}
+
+  @EventType("Withdraw")
+  record Withdrawal(int amount) implements Request {}
+
+  enum Freeze implements Request {
+    ALL {
+      @Override
+      public String toString() {
+        return "everything";
+      }
+    }
+  }
+
+  enum Thaw implements Request {
+    ALL
+  }
+
+  record Envelope(Request request) {}
+
+  record Session(String user, @JsonIgnore @Nullable String key) {
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Session session && user.equals(session.user);
+    }
+
+    @Override
+    public int hashCode() {
+      return user.hashCode();
+    }
+  }
+
+  record Sessions(Set<Session> all) {}
 
   static final class Money {
     public String currency = "EUR";
@@ -64,13 +103,14 @@ class FingerprintsTest {
   void ignoresScaleZoneAndTheOrderOfSets() {
     OffsetDateTime at = OffsetDateTime.parse("2026-03-01T14:00:00+02:00");
     Set<String> labels = new LinkedHashSet<>(List.of("b", "a"));
-    Json json =
+    Json fields =
         Json.parse("{\"at\":\"2026-03-01T12:00:00Z\",\"amount\":100,\"labels\":[\"a\",\"b\"]}");
+    Json json = Json.object().put("Payment", fields).build();
     for (Object input :
         List.of(
             new Payment(new BigDecimal("100.00"), at.toInstant(), labels),
             new Payment(new BigDecimal("1E+2"), at.toInstant(), Set.of("a", "b")),
-            Map.of("amount", 100.0, "at", at, "labels", labels))) {
+            Map.of("Payment", Map.of("amount", 100.0, "at", at, "labels", labels)))) {
       assertThat(markOf(input)).isEqualTo(markOf(json));
       assertThat(markOf(List.of("pay", input))).isEqualTo(markOf(List.of("pay", json)));
     }
@@ -87,6 +127,10 @@ class FingerprintsTest {
             new Order(List.of(new Money())),
             Map.of("a", new Money()),
             new Object(),
+            new Session("ann", "secret"),
+            new Sessions(Set.of(new Session("ann", "secret"))),
+            new Envelope(new Deposit(10)),
+            new Envelope(Freeze.ALL),
             Double.NaN,
             String.valueOf(Character.MIN_HIGH_SURROGATE))) {
       assertThatIllegalArgumentException()
@@ -95,6 +139,25 @@ class FingerprintsTest {
           .withMessageContaining("input cannot be compared")
           .withMessageNotContaining("secret");
     }
+  }
+
+  @Test
+  void classesWithTheSameFieldsDiffer() {
+    List<Object> requests = List.of(new Deposit(10), new Withdrawal(10), Freeze.ALL, Thaw.ALL);
+    List<UnaryOperator<Object>> places =
+        List.of(
+            item -> item,
+            List::of,
+            Optional::of,
+            item -> Map.of("a", item),
+            item -> new Object[] {item});
+    for (UnaryOperator<Object> place : places) {
+      assertThat(requests.stream().map(place).map(FingerprintsTest::markOf))
+          .doesNotHaveDuplicates();
+    }
+    assertThat(markOf(new Withdrawal(10)))
+        .isEqualTo(markOf(Map.of("Withdraw", Map.of("amount", 10))));
+    assertThat(markOf(Freeze.ALL)).isEqualTo(markOf(Map.of("Freeze", "ALL")));
   }
 
   private static Mark markOf(Object input) {

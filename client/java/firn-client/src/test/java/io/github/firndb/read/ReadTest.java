@@ -141,6 +141,8 @@ class ReadTest {
     assertThat(read.at(Point.of(time.minusNanos(1))).toList()).hasSize(5);
     assertThat(read.from(Point.of(time)).toList()).hasSize(1);
     assertThat(read.from(Point.of(time.plusNanos(1))).toList()).isEmpty();
+    assertThat(firn.localHead()).isEqualTo(firn.head());
+    assertThat(firn.localHead(last.position())).isEqualTo(firn.head());
     assertThat(firn.head(Point.of(time)).position()).isEqualTo(last.position());
   }
 

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Asks addresses for their cluster and its members, on behalf of one attempt of a call. */
 final class Discovery implements ClusterIdentity.Probe {
   private static final Call CLUSTER = Call.get("cluster");
+  private static final int CLUSTER_VERSION_MIN = 6;
   private static final Pattern OLD_RELEASE = Pattern.compile("v?0\\.[1-4]\\.\\d+(-dev)?");
 
   private final Session session;
@@ -65,7 +66,7 @@ final class Discovery implements ClusterIdentity.Probe {
                       .filter(address -> !address.isEmpty())
                       .toList(),
                   history);
-              rejectOldLeader(members, text(cluster, "leader"));
+              rejectOldMembers(members, cluster.find("version").map(Json::asLong).orElse(0L));
             });
     nodes.markChecked(url);
     return shown != null ? shown : identity.id();
@@ -107,14 +108,23 @@ final class Discovery implements ClusterIdentity.Probe {
   }
 
   /**
-   * A current node would forward appends to it, and it would store their events in another order.
+   * An old member could become the leader at any time, and store an append's events in another
+   * order. Only the cluster version rules that out. It is 0 until a new cluster has chosen one.
    */
-  private static void rejectOldLeader(List<Json> members, String leader) {
+  private static void rejectOldMembers(List<Json> members, long clusterVersion) {
+    if (clusterVersion >= CLUSTER_VERSION_MIN) {
+      return;
+    }
     for (Json member : members) {
-      String version = text(member, "version");
-      if (text(member, "id").equals(leader) && OLD_RELEASE.matcher(version).matches()) {
-        throw new Failures.OldNodeException("the leader, " + leader + ", runs " + version);
+      String release = text(member, "version");
+      if (OLD_RELEASE.matcher(release).matches()) {
+        throw new Failures.OldNodeException(
+            "the member " + text(member, "id") + " runs " + release);
       }
+    }
+    if (clusterVersion > 0) {
+      throw new Failures.OldNodeException(
+          "the cluster version is " + clusterVersion + " until every member is upgraded and up");
     }
   }
 

@@ -29,7 +29,7 @@ final class Failures {
     }
   }
 
-  /** The node, or the leader that it would forward to, runs an earlier release. */
+  /** The node, or a member that it could forward to, runs an earlier release. */
   static final class OldNodeException extends UnavailableException {
     private static final long serialVersionUID = 1;
 

@@ -174,20 +174,32 @@ class ClusterIdentityTest {
   }
 
   @Test
-  void oldLeaderIsRefused() {
-    Json status =
-        Json.of(
-            Map.of(
-                "id",
-                OURS,
-                "leader",
-                "n2",
-                "nodes",
-                List.of(Map.of("id", "n2", "version", "v0.4.0"))));
-    first.handleAll(request -> reply(200, status.toString()));
+  void clusterIsRefusedWhileAnOldNodeCouldLead() {
+    showFollower("v0.4.0", 0);
     assertThatThrownBy(() -> client(null, first).call(APPEND))
         .isInstanceOf(UnsupportedException.class)
-        .hasMessageContaining("n2, runs v0.4.0");
+        .hasMessageContaining("n2 runs v0.4.0");
+    showFollower("", 5);
+    assertThatThrownBy(() -> client(null, first).call(APPEND))
+        .isInstanceOf(UnsupportedException.class)
+        .hasMessageContaining("cluster version is 5");
+    assertThat(first.received("append")).isEmpty();
+
+    showFollower("v0.4.0", 6);
+    client(null, first).call(APPEND);
+    showFollower("v0.5.0", 0);
+    client(null, first).call(APPEND);
+  }
+
+  private void showFollower(String release, int clusterVersion) {
+    Json status =
+        Json.object()
+            .put("id", OURS)
+            .put("leader", "n1")
+            .put("version", clusterVersion)
+            .put("nodes", List.of(Map.of("id", "n2", "version", release)))
+            .build();
+    first.handleAll(request -> reply(200, status.toString()));
   }
 
   private void replaceCluster() {
