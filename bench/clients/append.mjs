@@ -10,7 +10,9 @@ for await (const _ of createInterface({ input: process.stdin })) {
   let count = 0;
   const write = async (writer) => {
     while (performance.now() < end) {
-      await firn.append(`ts-${writer}`, [{ type: "Placed", data: { writer, note }, tags: [`ts:${writer}`] }]);
+      await firn.append(`ts-${writer}`, [
+        { type: "Placed", data: { writer, note }, tags: [`ts:${writer}`] },
+      ]);
       count++;
     }
   };
