@@ -1,5 +1,8 @@
 package io.github.firndb.spring;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.github.firndb.FirnBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -50,7 +53,7 @@ record PropertiesCustomizer(FirnProperties properties, ObjectProvider<SslBundles
 
   private static String readToken(String file) {
     try {
-      String token = Files.readString(Path.of(file)).strip();
+      String token = decode(Files.readAllBytes(Path.of(file))).strip();
       if (token.isEmpty()) {
         // The client retries after an exception, so it outlasts a file that is being rewritten.
         throw new IllegalStateException(
@@ -61,6 +64,12 @@ record PropertiesCustomizer(FirnProperties properties, ObjectProvider<SslBundles
       throw new UncheckedIOException(
           "cannot read firn.token-file " + file + "; check the path and its permissions", e);
     }
+  }
+
+  /** Editors and PowerShell on Windows write a byte order mark, or UTF-16. */
+  private static String decode(byte[] text) {
+    boolean isUtf16 = text.length > 0 && (text[0] == (byte) 0xff || text[0] == (byte) 0xfe);
+    return new String(text, isUtf16 ? UTF_16 : UTF_8).replace("\uFEFF", "");
   }
 
   private void setTls(FirnBuilder builder) {

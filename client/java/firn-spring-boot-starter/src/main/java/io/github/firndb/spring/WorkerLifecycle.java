@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -24,7 +23,7 @@ final class WorkerLifecycle implements SmartLifecycle, DisposableBean {
 
   private final ConfigurableListableBeanFactory beans;
   private final boolean enabled;
-  private final Map<String, Worker> workers = new ConcurrentHashMap<>();
+  private final Map<String, SupervisedWorker> workers = new ConcurrentHashMap<>();
   private volatile boolean running;
 
   WorkerLifecycle(ConfigurableListableBeanFactory beans, boolean enabled) {
@@ -42,7 +41,10 @@ final class WorkerLifecycle implements SmartLifecycle, DisposableBean {
     destroyBeforeBeansOf(methods);
     beans.getBeansOfType(Group.class).values().forEach(group -> groups().declare(group));
     try {
-      methods.forEach(method -> workers.put(method.group(), method.start(groups())));
+      for (WorkerMethod method : methods) {
+        Groups groups = groups();
+        workers.put(method.group(), SupervisedWorker.start(() -> method.start(groups)));
+      }
     } catch (RuntimeException e) {
       stop(); // Spring does not stop a bean that failed to start.
       throw e;
@@ -64,29 +66,27 @@ final class WorkerLifecycle implements SmartLifecycle, DisposableBean {
 
   @Override
   public void stop() {
-    stopTaking();
-    workers.values().forEach(Worker::close);
+    stopTaking().forEach(Worker::close);
   }
 
   @Override
   public void stop(Runnable callback) {
-    stopTaking();
     var terminations =
-        workers.values().stream().map(Worker::termination).toArray(CompletableFuture<?>[]::new);
+        stopTaking().stream().map(Worker::termination).toArray(CompletableFuture<?>[]::new);
     // A worker that failed has logged why.
     var unused =
         CompletableFuture.allOf(terminations).whenComplete((result, failure) -> callback.run());
   }
 
-  private void stopTaking() {
+  private List<Worker> stopTaking() {
     running = false;
-    workers.values().forEach(Worker::stop);
+    return workers.values().stream().map(SupervisedWorker::stop).toList();
   }
 
   /** Abandons handlers that outlasted the shutdown phase, so none acknowledges half-done work. */
   @Override
   public void destroy() {
-    workers.values().forEach(worker -> worker.close(Duration.ZERO));
+    stopTaking().forEach(worker -> worker.close(Duration.ZERO));
   }
 
   @Override
@@ -99,18 +99,14 @@ final class WorkerLifecycle implements SmartLifecycle, DisposableBean {
     return PHASE;
   }
 
-  /** Returns the error of each worker that has died, by its group. */
+  /** Returns the error of each worker that has not recovered, by its group. */
   Map<String, String> failures() {
     Map<String, String> failures = new HashMap<>();
     workers.forEach(
         (group, worker) -> {
-          CompletableFuture<Void> termination = worker.termination();
-          try {
-            if (termination.isDone()) {
-              termination.join();
-            }
-          } catch (CompletionException e) {
-            failures.put(group, String.valueOf(e.getCause()));
+          Throwable failure = worker.failure();
+          if (failure != null) {
+            failures.put(group, failure.toString());
           }
         });
     return failures;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.github.firndb.Firn;
 import io.github.firndb.Payload;
+import io.github.firndb.append.NewEvent;
 import io.github.firndb.group.Delivery;
 import io.github.firndb.group.Group;
 import io.github.firndb.json.Json;
@@ -12,6 +13,7 @@ import io.github.firndb.testing.FirnExtension;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,7 +50,8 @@ class HealthCheckTest {
   @Test
   void isDownWhileTheTokenFileHasRejectedToken(@TempDir Path directory) throws IOException {
     Path file =
-        Files.writeString(directory.resolve("token"), createUser("ann", "--allow=read:a-") + "\n");
+        Files.writeString(
+            directory.resolve("token"), "\uFEFF" + createUser("ann", "--allow=read:a-") + "\n");
     application
         .withPropertyValues("firn.token=", "firn.token-file=" + file)
         .run(
@@ -56,7 +59,7 @@ class HealthCheckTest {
               assertThat(health(context).getStatus()).isEqualTo(Status.UP);
               server.server().run("user", "suspend", "ann");
               assertDown(context, "UnauthenticatedException");
-              Files.writeString(file, token);
+              Files.writeString(file, "\uFEFF" + token + "\r\n", StandardCharsets.UTF_16LE);
               assertThat(health(context).getStatus()).isEqualTo(Status.UP);
             });
   }
@@ -90,7 +93,7 @@ class HealthCheckTest {
   }
 
   @Test
-  void isDownUntilDeadWorkerIsRestarted() {
+  void isDownUntilFailedWorkerRecovers() {
     application
         .withBean(Mailer.class)
         .run(
@@ -99,9 +102,12 @@ class HealthCheckTest {
                   .atMost(Duration.ofMinutes(1))
                   .untilAsserted(() -> assertDown(context, "failedWorkers={mails="));
               context.getBean(Firn.class).groups().declare(Group.named("mails").category("mail"));
-              context.stop();
-              context.start();
-              assertThat(health(context).getStatus()).isEqualTo(Status.UP);
+              Firn firn = context.getBean(Firn.class);
+              firn.append(NewEvent.of("mail-1", "Queued"));
+              assertThat(firn.groups().waitFor("mails")).isZero();
+              await()
+                  .atMost(Duration.ofMinutes(1))
+                  .until(() -> health(context).getStatus(), Status.UP::equals);
             });
   }
 
