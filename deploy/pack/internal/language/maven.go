@@ -22,7 +22,6 @@ var (
 	javaModules   = []string{"firn-client", "firn-spring-boot-starter", "firn-axon"}
 	parentVersion = regexp.MustCompile(`(firn-parent</artifactId>\s*<version>)[^<]*`)
 	java21OrLater = regexp.MustCompile(`Java version: (2[1-9]|[3-9]\d)`)
-	jarManifest   = archive.File{Name: "META-INF/MANIFEST.MF", Data: []byte("Manifest-Version: 1.0\r\n\r\n")}
 
 	//go:embed server-pom.xml
 	serverPOM string
@@ -36,7 +35,7 @@ func (s Server) Maven() (archive.File, error) {
 	}
 	dir := "io/github/firndb/server/" + p.java.Classifier + "/"
 	files := []archive.File{
-		jarManifest,
+		jarManifest("server." + s.OS + "." + s.Arch),
 		{Name: dir + p.program, Data: s.Program, Mode: 0o755},
 		{Name: dir + "firn.sha256", Data: fmt.Appendf(nil, "%x", sha256.Sum256(s.Program))},
 	}
@@ -122,8 +121,14 @@ func (r Release) sharedServerArtifacts() ([]archive.File, error) {
 	if err := template.Must(template.New("pom").Parse(serverPOM)).Execute(&pom, values); err != nil {
 		return nil, err
 	}
-	jar, err := archive.Zip([]archive.File{jarManifest}, r.Date)
+	jar, err := archive.Zip([]archive.File{jarManifest("server")}, r.Date)
 	return append(r.artifact("firn-server", ".pom", []byte(pom.String())), r.artifact("firn-server", ".jar", jar)...), err
+}
+
+// jarManifest names the module, because Java would derive the same name for all jars of firn-server.
+func jarManifest(module string) archive.File {
+	text := "Manifest-Version: 1.0\r\nAutomatic-Module-Name: io.github.firndb." + module + "\r\n\r\n"
+	return archive.File{Name: "META-INF/MANIFEST.MF", Data: []byte(text)}
 }
 
 // artifact returns a file at its place in the repository, and its checksum.
