@@ -8,7 +8,9 @@ import io.github.firndb.Payload;
 import io.github.firndb.append.NewEvent;
 import io.github.firndb.json.Json;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -56,13 +58,20 @@ final class EventMapper {
       throw new IllegalArgumentException(
           "the event " + id + " has the reserved metadata key " + RESERVED + "; use another key");
     }
+    List<String> tags = Tags.encode(tagged.tags());
+    List<String> keys = tags.stream().map(Tags::keyOf).sorted().toList();
     // Sorted, so that Firn recognises a message that is published again.
     Map<String, Object> metadata = new TreeMap<>(message.metadata());
     metadata.put(
-        RESERVED, Json.object().put("version", version).put("id", isUuid ? null : id).build());
+        RESERVED,
+        Json.object()
+            .put("version", version)
+            .put("id", isUuid ? null : id)
+            .put("keys", keys)
+            .build());
     return withPayload(stream, message)
         .id(isUuid ? UUID.fromString(id) : CommandId.of("axon:" + id).uuid())
-        .tags(Tags.encode(tagged.tags()))
+        .tags(tags)
         .schema(SCHEMA_VERSION.matcher(version).matches() ? Integer.parseInt(version) : 1)
         .metadata(Json.of(metadata))
         .occurred(message.timestamp().truncatedTo(ChronoUnit.MICROS));
@@ -81,6 +90,16 @@ final class EventMapper {
         axon.terminalMessage(), Context.with(ConsistencyMarker.RESOURCE_KEY, marker));
   }
 
+  /** Returns the key of each tag that the engine has stored with the event, and that is gone. */
+  static List<String> droppedTagKeys(Event<Payload> event) {
+    List<String> keys = new ArrayList<>();
+    reserved(metadataOf(event), "keys")
+        .filter(Json::isArray)
+        .ifPresent(stored -> stored.asList().forEach(key -> keys.add(text(key))));
+    event.tags().forEach(tag -> keys.remove(Tags.keyOf(tag)));
+    return keys;
+  }
+
   static String describe(Event<?> event) {
     return "revision " + event.revision().value() + " of " + event.stream();
   }
@@ -96,24 +115,18 @@ final class EventMapper {
   }
 
   private EventMessage toMessage(Event<Payload> event) {
-    // Other writers' events can have any metadata.
-    Map<String, Json> stored =
-        parse(event.metadata().bytes()).filter(Json::isObject).map(Json::asMap).orElse(Map.of());
+    Map<String, Json> stored = metadataOf(event);
     Map<String, @Nullable String> metadata = new HashMap<>();
     stored.forEach((key, value) -> metadata.put(key, value.isNull() ? null : text(value)));
     metadata.remove(RESERVED);
     if (event.erased()) {
       metadata.put(FirnEventStorageEngine.ERASED, "true");
     }
-    // An upcaster raises the schema version, but leaves the metadata as it is.
-    String version =
-        event.schema() > 1
-            ? String.valueOf(event.schema())
-            : reserved(stored, "version").orElse(MessageType.DEFAULT_VERSION);
+    String version = versionOf(event, stored);
     boolean noPayload = event.data().isEmpty() && event.contentType().equals(JSON);
     var message =
         new GenericEventMessage(
-            reserved(stored, "id").orElseGet(event.id()::toString),
+            reserved(stored, "id").map(EventMapper::text).orElseGet(event.id()::toString),
             new MessageType(event.type(), version),
             noPayload ? null : event.data().bytes(),
             metadata,
@@ -137,11 +150,34 @@ final class EventMapper {
     }
   }
 
-  private static Optional<String> reserved(Map<String, Json> metadata, String field) {
+  /** An upcaster raises the schema version, but leaves the metadata as it is. */
+  private static String versionOf(Event<Payload> event, Map<String, Json> metadata) {
+    String published =
+        reserved(metadata, "version").map(EventMapper::text).orElse(MessageType.DEFAULT_VERSION);
+    boolean knownToFirn =
+        published.equals(MessageType.DEFAULT_VERSION)
+            || SCHEMA_VERSION.matcher(published).matches();
+    boolean mayBeUpcast = event.schema() > 1 || event.storedType() != null;
+    if (mayBeUpcast && !knownToFirn) {
+      throw new EventStoreException(
+          describe(event)
+              + " has the version "
+              + published
+              + ", but an upcaster has treated it as version 1;"
+              + " remove that step, and convert this type in the application");
+    }
+    return event.schema() > 1 ? String.valueOf(event.schema()) : published;
+  }
+
+  /** Other writers' events can have any metadata. */
+  private static Map<String, Json> metadataOf(Event<Payload> event) {
+    return parse(event.metadata().bytes()).filter(Json::isObject).map(Json::asMap).orElse(Map.of());
+  }
+
+  private static Optional<Json> reserved(Map<String, Json> metadata, String field) {
     return Optional.ofNullable(metadata.get(RESERVED))
         .filter(Json::isObject)
-        .flatMap(fields -> fields.find(field))
-        .map(EventMapper::text);
+        .flatMap(fields -> fields.find(field));
   }
 
   private static String text(Json value) {

@@ -1,6 +1,7 @@
 package io.github.firndb.axon;
 
 import io.github.firndb.Firn;
+import java.time.Instant;
 import java.util.List;
 import org.axonframework.eventsourcing.eventstore.EventStorageEngine;
 import org.axonframework.eventsourcing.eventstore.EventStore;
@@ -30,7 +31,13 @@ public final class FirnAxonAutoConfiguration {
   @ConditionalOnMissingBean({EventStorageEngine.class, EventStore.class})
   EventStorageEngine firnEventStorageEngine(
       Firn firn, EventConverter converter, FirnAxonProperties properties) {
-    var engine = new FirnEventStorageEngine(firn, converter, properties.prefix());
+    var engine =
+        new FirnEventStorageEngine(firn, converter, properties.prefix())
+            .withErasableTags(properties.erasableTags().toArray(String[]::new));
+    Instant until = properties.removalsAcceptedUntil();
+    if (until != null) {
+      engine = engine.withRemovalsAcceptedUntil(until);
+    }
     List<String> keys = properties.streamTags();
     return keys == null ? engine : engine.withStreamTags(keys.toArray(String[]::new));
   }

@@ -10,6 +10,7 @@ import io.github.firndb.read.Head;
 import io.github.firndb.read.Read;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.axonframework.common.infra.ComponentDescriptor;
@@ -41,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The engine sees only the streams under its prefix. Declare their category permanent: an event
- * can belong to several entities, but is stored in one stream.
+ * can belong to several entities, so once any event is removed, the engine refuses to source any
+ * entity until you accept the loss.
  *
  * <p>It is thread-safe. Sourcing and appending block the calling thread, so that a command stays on
  * the thread of its SQL transaction. A conflict is an {@link
@@ -58,6 +60,8 @@ public final class FirnEventStorageEngine implements EventStorageEngine {
   private final Firn firn;
   private final EventMapper mapper;
   private final StreamLayout layout;
+  private final RemovalLog.Accepted accepted;
+  private final RemovalLog removalLog;
   private final Context.ResourceKey<PendingAppend> pendingKey =
       Context.ResourceKey.withLabel("firnAppend");
 
@@ -75,13 +79,20 @@ public final class FirnEventStorageEngine implements EventStorageEngine {
    * @throws IllegalStateException if the engine does not work with this version of Axon
    */
   public FirnEventStorageEngine(Firn firn, EventConverter converter, String prefix) {
-    this(firn, new EventMapper(converter), new StreamLayout(prefix, null));
+    this(
+        firn,
+        new EventMapper(converter),
+        new StreamLayout(prefix, null),
+        RemovalLog.Accepted.NOTHING);
   }
 
-  private FirnEventStorageEngine(Firn firn, EventMapper mapper, StreamLayout layout) {
+  private FirnEventStorageEngine(
+      Firn firn, EventMapper mapper, StreamLayout layout, RemovalLog.Accepted accepted) {
     this.firn = requireNonNull(firn, "firn");
     this.mapper = mapper;
     this.layout = layout;
+    this.accepted = accepted;
+    this.removalLog = new RemovalLog(firn, layout, accepted);
   }
 
   /**
@@ -93,7 +104,29 @@ public final class FirnEventStorageEngine implements EventStorageEngine {
    */
   public FirnEventStorageEngine withStreamTags(String... keys) {
     return new FirnEventStorageEngine(
-        firn, mapper, new StreamLayout(layout.prefix(), List.of(keys)));
+        firn, mapper, new StreamLayout(layout.prefix(), List.of(keys)), accepted);
+  }
+
+  /**
+   * Returns an engine that sources entities despite the deletions, truncations, erasures and
+   * retention policies up to and including this time. That covers what such a policy expires later.
+   *
+   * <p>Entities then lack the events that were removed from other entities' streams. An entity
+   * whose own stream has lost events is still refused.
+   */
+  public FirnEventStorageEngine withRemovalsAcceptedUntil(Instant time) {
+    requireNonNull(time, "time");
+    return new FirnEventStorageEngine(
+        firn, mapper, layout, new RemovalLog.Accepted(time, accepted.erasableKeys()));
+  }
+
+  /**
+   * Returns an engine that lets erasures drop tags with these keys, for example to free an email
+   * address. By default, such an erasure stops the sourcing of all entities that use the key.
+   */
+  public FirnEventStorageEngine withErasableTags(String... keys) {
+    return new FirnEventStorageEngine(
+        firn, mapper, layout, new RemovalLog.Accepted(accepted.until(), Set.copyOf(List.of(keys))));
   }
 
   @Override
@@ -120,13 +153,16 @@ public final class FirnEventStorageEngine implements EventStorageEngine {
       if (after > 0) {
         read = read.from(new Position(after + 1));
       }
-      var removals = new RemovalCheck(firn, layout, criteria);
-      return new SourcingStream(
-          Blocking.call(read::open),
-          criteria,
-          mapper,
-          removals,
-          marker -> guardLateRead(context, criteria, marker));
+      var removals = new RemovalCheck(firn, layout, removalLog, criteria);
+      var stream =
+          new SourcingStream(
+              Blocking.call(read::open),
+              criteria,
+              mapper,
+              removals,
+              marker -> guardLateRead(context, criteria, marker));
+      stream.peek(); // An entity without events is checked here, so polling it never blocks.
+      return stream;
     } catch (RuntimeException e) {
       return MessageStream.failed(e);
     }

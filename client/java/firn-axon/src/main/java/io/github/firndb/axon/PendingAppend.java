@@ -30,6 +30,8 @@ final class PendingAppend implements EventStorageEngine.AppendTransaction<Consis
   private static final ProcessingLifecycle.Phase BEFORE_COMMIT =
       () -> ProcessingLifecycle.DefaultPhases.COMMIT.order() - 1;
 
+  private static final ProcessingLifecycle.Phase LAST = () -> Integer.MAX_VALUE;
+
   private final Firn firn;
   private final StreamLayout layout;
   private final EventMapper mapper;
@@ -60,8 +62,14 @@ final class PendingAppend implements EventStorageEngine.AppendTransaction<Consis
 
   /** Sends the append while a rejection can still roll the unit of work back. */
   void sendBeforeCommit(ProcessingContext context) {
-    context.on(BEFORE_COMMIT, unused -> commit());
-    context.whenComplete(unused -> reportUnsent());
+    context.on(
+        BEFORE_COMMIT,
+        root -> {
+          // In Axon 5.0.1, a handler's own context throws when it lists its resources.
+          ClosedQueue.replace(events, root);
+          return commit();
+        });
+    context.runOn(LAST, unused -> checkAllSent());
   }
 
   /** Records a read that Axon's condition lacks, because it came after the preparation. */
@@ -154,14 +162,10 @@ final class PendingAppend implements EventStorageEngine.AppendTransaction<Consis
         .toList();
   }
 
-  private void reportUnsent() {
+  /** Catches a publisher that got hold of the queue before it was closed. */
+  private void checkAllSent() {
     if (events.size() > sentCount) {
-      logger.log(
-          Level.ERROR,
-          "{0} events were published during or after the commit and are not stored, starting with"
-              + " {1}; publish them earlier, or in a new unit of work",
-          events.size() - sentCount,
-          events.get(sentCount).event().type());
+      throw ClosedQueue.tooLate(events.get(sentCount));
     }
   }
 }

@@ -9,6 +9,7 @@ import io.github.firndb.error.NotFoundException;
 import io.github.firndb.stream.StreamInfo;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.UUID;
 import org.axonframework.eventsourcing.eventstore.EventStoreException;
 import org.axonframework.messaging.eventstreaming.EventCriteria;
 
@@ -16,16 +17,20 @@ import org.axonframework.messaging.eventstreaming.EventCriteria;
  * Refuses to source an entity that has lost events, which a query by tag would simply not return.
  *
  * <p>It checks the streams that the criteria name. An event that went to the stream of another of
- * its tags leaves no trace in those, so only a permanent category protects it.
+ * its tags leaves no trace in those, so it also asks the {@link RemovalLog}.
  */
 final class RemovalCheck {
   private final Firn firn;
+  private final RemovalLog log;
+  private final EventCriteria criteria;
 
   /** Streams lose events from the start, so one whose first event was read is complete. */
   private final Set<String> unproven = new HashSet<>();
 
-  RemovalCheck(Firn firn, StreamLayout layout, EventCriteria criteria) {
+  RemovalCheck(Firn firn, StreamLayout layout, RemovalLog log, EventCriteria criteria) {
     this.firn = firn;
+    this.log = log;
+    this.criteria = criteria;
     criteria.flatten().forEach(criterion -> unproven.add(layout.streamOf(criterion.tags())));
   }
 
@@ -45,7 +50,7 @@ final class RemovalCheck {
   }
 
   /** Must run after the read, so that it sees every removal that has affected the read. */
-  void finish() {
+  void finish(UUID history) {
     for (String stream : unproven) {
       if (hasLostEvents(stream)) {
         throw new EventStoreException(
@@ -55,6 +60,7 @@ final class RemovalCheck {
                 + " be wrong; use a new entity id, or restore the store");
       }
     }
+    log.check(criteria, history);
   }
 
   private boolean hasLostEvents(String stream) {

@@ -107,7 +107,7 @@ final class SourcingStream implements MessageStream<EventMessage> {
       removals.accept(event);
       return mapper.toEntry(event, reading.history(), criteria);
     }
-    removals.finish();
+    removals.finish(reading.history());
     var marker = new HistoryMarker(reading.after(), reading.history());
     onMarker.accept(marker);
     return mapper.toEntry(marker);

@@ -24,6 +24,11 @@ final class Tags {
 
   private Tags() {}
 
+  /** Returns the key of an encoded tag, or an empty string if the tag was cut within its key. */
+  static String keyOf(String encoded) {
+    return encoded.substring(0, Math.max(0, encoded.indexOf(':')));
+  }
+
   /** Returns the tags in Firn's form, sorted. */
   static List<String> encode(Set<Tag> tags) {
     return tags.stream().map(tag -> encode(tag, ':')).sorted().toList();

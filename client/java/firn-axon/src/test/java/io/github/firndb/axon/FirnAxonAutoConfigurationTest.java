@@ -4,10 +4,14 @@ import static io.github.firndb.axon.Fixtures.CONVERTER;
 import static io.github.firndb.axon.Fixtures.account;
 import static io.github.firndb.axon.Fixtures.append;
 import static io.github.firndb.axon.Fixtures.newEvent;
+import static io.github.firndb.axon.Fixtures.source;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.firndb.Firn;
 import io.github.firndb.spring.FirnAutoConfiguration;
 import io.github.firndb.testing.FirnExtension;
+import java.util.List;
 import org.axonframework.eventsourcing.eventstore.EventStorageEngine;
 import org.axonframework.eventsourcing.eventstore.inmemory.InMemoryEventStorageEngine;
 import org.axonframework.messaging.eventhandling.conversion.EventConverter;
@@ -44,6 +48,29 @@ class FirnAxonAutoConfigurationTest {
     assertStream(
         runner.withPropertyValues("firn.axon.prefix=bank-", "firn.axon.stream-tags=order,account"),
         "bank-order-7");
+  }
+
+  @Test
+  void acceptsRemovalsAsThePropertiesSay() {
+    Firn firn = server.client();
+    var engine = new FirnEventStorageEngine(firn, CONVERTER, "shop-");
+    var mail = new Tag("mail", "ann@example.com");
+    append(engine, newEvent("{}", account(1), mail));
+    firn.definitions()
+        .declareUpcaster(
+            "mail", "{upcaster: mail, personal: [{type: Noted, subject: account, tags: [mail]}]}");
+    server.server().run("erase", "--subject=account:1", "--prefix=shop-", "--yes");
+    ApplicationContextRunner shop = runner.withPropertyValues("firn.axon.prefix=shop-");
+
+    shop.run(
+        context ->
+            assertThatThrownBy(() -> source(context.getBean(FirnEventStorageEngine.class), mail))
+                .hasMessageContaining("firn.axon.erasable-tags"));
+    for (String setting :
+        List.of("erasable-tags=mail", "removals-accepted-until=9999-01-01T00:00:00Z")) {
+      shop.withPropertyValues("firn.axon." + setting)
+          .run(context -> source(context.getBean(FirnEventStorageEngine.class), mail));
+    }
   }
 
   @Test

@@ -16,6 +16,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -28,8 +29,10 @@ import org.axonframework.eventsourcing.eventstore.ConsistencyMarker;
 import org.axonframework.eventsourcing.eventstore.EventStore;
 import org.axonframework.eventsourcing.eventstore.SourcingCondition;
 import org.axonframework.eventsourcing.eventstore.StorageEngineBackedEventStore;
+import org.axonframework.eventsourcing.eventstore.TaggedEventMessage;
 import org.axonframework.messaging.core.EmptyApplicationContext;
 import org.axonframework.messaging.core.unitofwork.ProcessingContext;
+import org.axonframework.messaging.core.unitofwork.ProcessingLifecycle;
 import org.axonframework.messaging.core.unitofwork.SimpleUnitOfWorkFactory;
 import org.axonframework.messaging.core.unitofwork.TransactionalUnitOfWorkFactory;
 import org.axonframework.messaging.core.unitofwork.UnitOfWork;
@@ -112,6 +115,35 @@ class PendingAppendTest {
     run(context -> publish(context, "cause"));
 
     assertThat(stored()).containsExactly("cause", "effect");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"COMMIT", "AFTER_COMMIT"})
+  void publishingTooLateThrows(ProcessingLifecycle.DefaultPhases phase) {
+    Consumer<ProcessingContext> late =
+        context ->
+            assertThatThrownBy(() -> publish(context, "late"))
+                .isInstanceOf(IllegalStateException.class);
+    run(context -> context.runOn(phase, late));
+    run(
+        context -> {
+          publish(context, "early");
+          context.runOn(phase, late);
+        });
+
+    assertThat(stored()).containsExactly("early");
+  }
+
+  @Test
+  void failsTheUnitOfWorkIfItsEventsGrowAfterTheAppend() {
+    List<TaggedEventMessage<?>> events = new ArrayList<>(List.of(newEvent("early")));
+    Consumer<ProcessingContext> handler =
+        context -> {
+          engine.appendEvents(AppendCondition.none(), context, events).join();
+          context.runOnAfterCommit(unused -> events.add(newEvent("late")));
+        };
+
+    assertThatThrownBy(() -> run(handler)).hasMessageContaining("is not stored");
   }
 
   @Test

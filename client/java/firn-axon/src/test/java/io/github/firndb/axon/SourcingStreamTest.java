@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.github.firndb.Firn;
 import io.github.firndb.error.ConflictException;
 import io.github.firndb.testing.FirnExtension;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -52,7 +53,9 @@ class SourcingStreamTest {
     assertThatThrownBy(() -> source(engine, account(1))).hasMessageContaining("would be wrong");
     server.server().run("scavenge");
     assertThatThrownBy(() -> source(engine, account(1))).hasMessageContaining("would be wrong");
-    assertThat(source(engine, account(2)).events()).hasSize(1);
+    var accepting = engine.withRemovalsAcceptedUntil(Instant.parse("9999-01-01T00:00:00Z"));
+    assertThatThrownBy(() -> source(accepting, account(1))).hasMessageContaining("would be wrong");
+    assertThat(source(accepting, account(2)).events()).hasSize(1);
   }
 
   @Test
@@ -145,6 +148,19 @@ class SourcingStreamTest {
     List<EventMessage> events = source(engine, account(1)).events();
     assertThat(texts(events)).containsExactly("{\"n\":100}", "{\"n\":100}");
     assertThat(events).extracting(EventMessage::type).containsOnly(current.type());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"to: 2", "to: 1, renameType: Levy"})
+  void refusesToUpcastVersionsThatFirnDoesNotKnow(String step) {
+    var tax = new GenericEventMessage(new MessageType("Tax", "0.0.2"), "{\"n\":100}");
+    append(engine, new GenericTaggedEventMessage<>(tax, Set.of(account(1))));
+    firn.definitions()
+        .declareUpcaster(
+            "tax", "{upcaster: tax, steps: [{type: Tax, from: 1, " + step + ", jq: .n *= 100}]}");
+
+    assertThatThrownBy(() -> source(engine, account(1))).hasMessageContaining("version 0.0.2");
+    assertThatThrownBy(() -> take(engine, null, 1)).hasMessageContaining("version 0.0.2");
   }
 
   private void store(String type, String json) {
