@@ -187,7 +187,8 @@ public final class FirnEventStorageEngine implements EventStorageEngine {
       var start = new Checkpoint(startOf(condition.position(), head), head.history());
       return LiveStream.start(
           firn.follow(layout.select(Queries.of(criteria))).checkpoint(start).open(),
-          event -> mapper.toEntry(event, head.history(), criteria));
+          event -> mapper.toEntry(event, head.history(), criteria),
+          () -> layout.checkReadable(firn));
     } catch (RuntimeException e) {
       return MessageStream.failed(e);
     }
@@ -225,8 +226,13 @@ public final class FirnEventStorageEngine implements EventStorageEngine {
    */
   public CompletableFuture<TrackingToken> tokenAt(Instant at) {
     return Blocking.future(
-        () ->
-            TimestampSearch.find(firn, layout.category(), at, TimestampSearch.POSITIONS_PER_QUERY));
+        () -> {
+          TrackingToken token =
+              TimestampSearch.find(
+                  firn, layout.category(), at, TimestampSearch.POSITIONS_PER_QUERY);
+          layout.checkReadable(firn);
+          return token;
+        });
   }
 
   @Override

@@ -26,6 +26,7 @@ final class LiveStream implements MessageStream<EventMessage> {
 
   private final Subscription<Payload> subscription;
   private final Function<Event<Payload>, Entry<EventMessage>> toEntry;
+  private final Runnable checkPage;
   private final Queue<Buffered> buffer = new ConcurrentLinkedQueue<>();
   private final Semaphore freeBytes = new Semaphore(BUFFER_BYTES);
   private final AtomicInteger pendingSignals = new AtomicInteger();
@@ -35,14 +36,19 @@ final class LiveStream implements MessageStream<EventMessage> {
   private volatile @Nullable Throwable error;
 
   private LiveStream(
-      Subscription<Payload> subscription, Function<Event<Payload>, Entry<EventMessage>> toEntry) {
+      Subscription<Payload> subscription,
+      Function<Event<Payload>, Entry<EventMessage>> toEntry,
+      Runnable checkPage) {
     this.subscription = subscription;
     this.toEntry = toEntry;
+    this.checkPage = checkPage;
   }
 
   static LiveStream start(
-      Subscription<Payload> subscription, Function<Event<Payload>, Entry<EventMessage>> toEntry) {
-    var stream = new LiveStream(subscription, toEntry);
+      Subscription<Payload> subscription,
+      Function<Event<Payload>, Entry<EventMessage>> toEntry,
+      Runnable checkPage) {
+    var stream = new LiveStream(subscription, toEntry, checkPage);
     stream.reader.start();
     return stream;
   }
@@ -107,10 +113,15 @@ final class LiveStream implements MessageStream<EventMessage> {
 
   private void run() {
     try (subscription) {
+      boolean startsPage = true;
       for (Update<Payload> update : subscription) {
         if (closed.get()) {
           break;
         }
+        if (startsPage) {
+          checkPage.run();
+        }
+        startsPage = update instanceof Update.Progress;
         if (update instanceof Update.Received<Payload> received) {
           add(received.event());
         }

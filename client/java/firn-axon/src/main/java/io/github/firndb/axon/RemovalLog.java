@@ -129,6 +129,7 @@ final class RemovalLog {
               + " entities that rely on derived tags or on other writers' events, and then "
               + howToAccept(lastErasure.time()));
     }
+    layout.checkReadable(firn); // Otherwise the findings may be incomplete too.
     latest = new Findings(progress.checkpoint(), losses);
     return losses;
   }

@@ -1,11 +1,13 @@
 package io.github.firndb.axon;
 
+import io.github.firndb.Firn;
 import io.github.firndb.Query;
 import io.github.firndb.Selection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.axonframework.eventsourcing.eventstore.EventStoreException;
 import org.axonframework.messaging.eventstreaming.Tag;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,18 @@ record StreamLayout(String prefix, @Nullable List<String> keys) {
 
   String category() {
     return prefix.substring(0, prefix.length() - 1);
+  }
+
+  /** Must follow each read, because Firn leaves out the streams that the user may not read. */
+  void checkReadable(Firn firn) {
+    if (!firn.streams().mayReadAll(prefix)) {
+      throw new EventStoreException(
+          "the user may not read all streams under "
+              + prefix
+              + ", so Axon would miss events; allow read:"
+              + prefix
+              + " and deny no part of it");
+    }
   }
 
   Selection select(Query query) {

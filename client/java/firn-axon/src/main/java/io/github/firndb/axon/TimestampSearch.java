@@ -16,6 +16,10 @@ import java.time.temporal.ChronoUnit;
 final class TimestampSearch {
   static final long POSITIONS_PER_QUERY = 100_000;
 
+  // SQL compares only timestamps with years of four digits.
+  private static final Instant EARLIEST = Instant.parse("0001-01-01T00:00:00Z");
+  private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59.999999Z");
+
   private static final String FIRST_MATCH =
       """
       SELECT position FROM events
@@ -28,8 +32,11 @@ final class TimestampSearch {
 
   /** Returns the token just before that event, or else that of the head. */
   static FirnTrackingToken find(Firn firn, String category, Instant at, long positionsPerQuery) {
-    Instant asStored = at.truncatedTo(ChronoUnit.MICROS);
+    Instant asStored = at.isBefore(EARLIEST) ? EARLIEST : at.truncatedTo(ChronoUnit.MICROS);
     Head head = firn.head();
+    if (asStored.isAfter(LATEST)) {
+      return new FirnTrackingToken(head.position().value(), head.history());
+    }
     long step = positionsPerQuery;
     long searched = 0;
     while (searched < head.position().value()) {

@@ -99,6 +99,8 @@ class LiveStreamTest {
     assertThat(texts(take(engine, engine.tokenAt(time.plusSeconds(3)).join(), 1)))
         .containsExactly("5");
     assertThat(texts(take(engine, atNine, 1))).containsExactly("9");
+    assertThat(engine.tokenAt(Instant.MIN).join()).isEqualTo(engine.tokenAt(time).join());
+    assertThat(engine.tokenAt(Instant.MAX).join()).isEqualTo(engine.latestToken().join());
     assertThat(engine.tokenAt(time.plusSeconds(10)).join()).isEqualTo(engine.latestToken().join());
     long before = atNine.position().orElseThrow();
     for (long step : List.of(before, before + 1)) {

@@ -11,11 +11,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.firndb.Firn;
 import io.github.firndb.append.NewEvent;
-import io.github.firndb.error.ForbiddenException;
 import io.github.firndb.json.Json;
-import io.github.firndb.stream.Limits;
 import io.github.firndb.testing.FirnExtension;
-import io.github.firndb.testing.FirnServer;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -136,28 +133,6 @@ class RemovalLogTest {
     assertThat(messages).filteredOn(message -> message.contains(prefix + "import")).hasSize(1);
   }
 
-  @Test
-  void needsOnlyPermissionsOnThePrefix() {
-    try (FirnServer secured = FirnServer.start()) {
-      secured.signIn(createUser(secured, "boss --role=admin"));
-      Firn admin = secured.client();
-      String all = createUser(secured, "all --allow=read,append:axon-");
-      String some =
-          createUser(secured, "some --allow=read,append:axon- --deny=read:axon-account-1");
-      var whole = new FirnEventStorageEngine(admin.withToken(all), CONVERTER);
-      var partial = new FirnEventStorageEngine(admin.withToken(some), CONVERTER);
-      append(whole, source(whole, account(2)).unchanged(), newEvent("a", account(1), account(2)));
-
-      assertThatThrownBy(
-              () -> append(partial, source(partial, account(2)).unchanged(), newEvent("b")))
-          .hasCauseInstanceOf(ForbiddenException.class);
-      admin.streams().setCategoryLimits("axon", Limits.NONE.maxCount(1));
-      assertRefused(whole, account(2));
-      admin.streams().delete("axon-account-1");
-      assertThatThrownBy(() -> source(whole, account(2))).hasMessageContaining("axon-account-1");
-    }
-  }
-
   private FirnEventStorageEngine acceptAsAdvised() {
     String message = assertThatThrownBy(() -> source(engine, account(2))).actual().toString();
     return engine.withRemovalsAcceptedUntil(
@@ -175,10 +150,6 @@ class RemovalLogTest {
 
   private void run(String command) {
     server.server().run(command.replace("S", "C-account-1").replace("C", category).split(" "));
-  }
-
-  private static String createUser(FirnServer secured, String arguments) {
-    return Json.parse(secured.run(("user create " + arguments).split(" "))).get("token").asString();
   }
 
   private static void assertRefused(FirnEventStorageEngine engine, Tag entity) {

@@ -12,6 +12,7 @@ import io.github.firndb.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** The operations on whole streams. Each change returns the position at which it was recorded. */
 public final class Streams {
@@ -52,6 +53,19 @@ public final class Streams {
       params.put("prefix", prefix);
     }
     return new StreamListing(session, params);
+  }
+
+  /**
+   * Tells whether the user may read every stream with this prefix. Reads of a category or a prefix
+   * leave out the other streams without an error.
+   */
+  public boolean mayReadAll(String prefix) {
+    Json user = session.forOperation().call(Call.get("whoami"));
+    boolean allowed = readPrefixes(user, "allow").anyMatch(prefix::startsWith);
+    boolean denied =
+        readPrefixes(user, "deny")
+            .anyMatch(rule -> prefix.startsWith(rule) || rule.startsWith(prefix));
+    return user.get("admin").asBoolean() || (allowed && !denied);
   }
 
   /** Returns a stream's snapshots. Only a whole one keeps the state through a truncation. */
@@ -103,6 +117,14 @@ public final class Streams {
   public Position setCategoryLimits(String category, Limits limits) {
     return change(
         Call.put("limits"), encode(limits).put("category", Names.require(category, "category")));
+  }
+
+  /** Returns the prefixes of the rules about reading, such as {@code read,append:order-}. */
+  private static Stream<String> readPrefixes(Json user, String field) {
+    return user.find(field).map(Json::asList).orElse(List.of()).stream()
+        .map(rule -> rule.asString().split(":", 2))
+        .filter(rule -> Stream.of(rule[0].split(",")).anyMatch(List.of("read", "all")::contains))
+        .map(rule -> rule.length == 2 ? rule[1] : "");
   }
 
   private static Json.Builder expecting(String stream, Expect expect) {
