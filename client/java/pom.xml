@@ -73,6 +73,7 @@
         <version>3.16.0</version>
         <configuration>
           <parameters>true</parameters>
+          <useModulePath>false</useModulePath> <!-- for the tests -->
         </configuration>
       </plugin>
       <plugin>
@@ -80,6 +81,7 @@
         <version>3.6.1</version>
         <configuration>
           <jvm>${test.java}</jvm>
+          <useModulePath>false</useModulePath>
           <systemPropertyVariables>
             <junit.jupiter.execution.timeout.default>5m</junit.jupiter.execution.timeout.default>
           </systemPropertyVariables>
@@ -139,8 +141,9 @@
             <configuration>
               <compilerArgs combine.children="append">
                 <arg>-Werror</arg>
-                <!-- "processing" only reports annotations that no processor has claimed. -->
-                <arg>-Xlint:all,-processing</arg>
+                <!-- "processing" only reports annotations that no processor has claimed.
+                     "exports" reports the internal and optional types in the client's signatures. -->
+                <arg>-Xlint:all,-processing,-exports</arg>
                 <arg>-Xdoclint:all,-missing</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>

@@ -34,12 +34,23 @@ record Component(AnnotatedType type, boolean nullable) {
   private static final Set<Class<?>> OPTIONALS =
       Set.of(Optional.class, OptionalInt.class, OptionalLong.class, OptionalDouble.class);
 
+  /** Types that promise an order which is not stored. Java 17 lacks two of the classes. */
+  private static final Set<String> ORDERED =
+      Set.of("java.util.LinkedHashSet", "java.util.SequencedSet", "java.util.SequencedMap");
+
   static Component of(Member creator, int index) {
     Parameter parameter = ((Executable) creator).getParameters()[index];
     // Some compilers do not copy a component's annotations to a compact constructor.
     RecordComponent component = find(creator.getDeclaringClass(), parameter.getName());
     AnnotatedType type =
         component == null ? parameter.getAnnotatedType() : component.getAnnotatedType();
+    for (AnnotatedType part : Stream.concat(Stream.of(type), contents(type)).toList()) {
+      if (ORDERED.contains(raw(part).getName())) {
+        throw new IllegalArgumentException(
+            "the %s in \"%s\" could lose its order; use a List, or a LinkedHashMap for a map"
+                .formatted(raw(part).getSimpleName(), parameter.getName()));
+      }
+    }
     boolean onAccessor = component != null && isAnnotated(component.getAccessor());
     return new Component(type, allowsNull(type) || isAnnotated(parameter) || onAccessor);
   }

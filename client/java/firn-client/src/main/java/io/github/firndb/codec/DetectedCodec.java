@@ -1,5 +1,6 @@
 package io.github.firndb.codec;
 
+import io.github.firndb.internal.Libraries;
 import org.jspecify.annotations.Nullable;
 
 /** Looks for Jackson at first use, so that a client of untyped events never loads it. */
@@ -17,20 +18,13 @@ final class DetectedCodec implements Codec {
     return jackson(type).decode(json, type);
   }
 
-  static boolean isPresent(String className) {
-    try {
-      Class.forName(className, false, DetectedCodec.class.getClassLoader());
-      return true;
-    } catch (ClassNotFoundException e) {
-      return false;
-    }
-  }
-
   private static @Nullable Codec find() {
-    if (isPresent("tools.jackson.databind.ObjectMapper")) {
+    if (Libraries.link("tools.jackson.databind.ObjectMapper")) {
       return Jackson3Codec.create();
     }
-    return isPresent("com.fasterxml.jackson.databind.ObjectMapper") ? Jackson2Codec.create() : null;
+    return Libraries.link("com.fasterxml.jackson.databind.ObjectMapper")
+        ? Jackson2Codec.create()
+        : null;
   }
 
   private static Codec jackson(Class<?> type) {
@@ -51,8 +45,8 @@ final class DetectedCodec implements Codec {
     if (codec == null) {
       throw new IllegalStateException(
           type.getName()
-              + " needs a codec; add the dependency tools.jackson.core:jackson-databind, or set one"
-              + " with Firn.builder().codec()");
+              + " needs a codec; add the dependency tools.jackson.core:jackson-databind (in a"
+              + " module, require it too), or set one with Firn.builder().codec()");
     }
     found = codec;
     return codec;

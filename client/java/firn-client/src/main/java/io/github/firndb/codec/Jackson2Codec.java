@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
+import io.github.firndb.internal.Libraries;
 import io.github.firndb.json.JsonException;
 import java.io.IOException;
 import java.util.Objects;
@@ -122,7 +123,7 @@ public final class Jackson2Codec implements Codec {
   }
 
   private static void registerIfPresent(ObjectMapper mapper, String module) {
-    if (!DetectedCodec.isPresent(module)) {
+    if (!Libraries.link(module)) {
       return;
     }
     try {

@@ -102,8 +102,8 @@ public final class Command {
    * retry. The command needs an id.
    *
    * <p>An object's JSON is compared together with the name of its class, which is that in its
-   * {@code @EventType}, or else the simple name. The scale of a number and the order of a map or
-   * set do not matter.
+   * {@code @EventType}, or else the fully qualified name. The scale of a number, the zone of a time
+   * and the order of a map or set do not matter.
    *
    * @param input a value that {@link io.github.firndb.json.Json#of} takes, an object that the codec
    *     reads back with all its fields, or a collection or map of these

@@ -1,12 +1,16 @@
 package io.github.firndb.decide;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.github.firndb.codec.Codec;
 import io.github.firndb.codec.EventType;
 import io.github.firndb.internal.EventClasses;
 import io.github.firndb.internal.Values;
 import io.github.firndb.json.Json;
 import io.github.firndb.json.JsonException;
-import java.lang.System.Logger.Level;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -15,8 +19,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +29,6 @@ import org.jspecify.annotations.Nullable;
  * for the same.
  */
 final class Inputs {
-  private static final System.Logger logger = System.getLogger("io.github.firndb");
-  private static final Map<String, Set<String>> classesByName = new ConcurrentHashMap<>();
-
   private Inputs() {}
 
   static Json encode(@Nullable Object value, Codec codec) {
@@ -68,22 +70,36 @@ final class Inputs {
               + value.getClass().getName()
               + " lacks a part of it; pass a map, or a record whose fields are all stored");
     }
-    return Json.parse(json);
+    Map<Json, Queue<Json>> times = new HashMap<>();
+    for (Object leaf : Values.leaves(value).toList()) {
+      if (leaf instanceof OffsetDateTime || leaf instanceof ZonedDateTime) {
+        times
+            .computeIfAbsent(Json.parse(codec.encode(leaf)), text -> new ArrayDeque<>())
+            .add(Json.of(leaf));
+      }
+    }
+    return inUtc(Json.parse(json), times);
+  }
+
+  /** Replaces the text of each time only once, so that a string with the same text still counts. */
+  private static Json inUtc(Json json, Map<Json, Queue<Json>> times) {
+    if (json.isObject()) {
+      Json.Builder fields = json.toBuilder();
+      new TreeMap<>(json.asMap()).forEach((name, field) -> fields.put(name, inUtc(field, times)));
+      return fields.build();
+    } else if (json.isArray()) {
+      return Json.of(json.asList().stream().map(item -> inUtc(item, times)).toList());
+    }
+    Queue<Json> utc = json.isString() ? times.get(json) : null;
+    return utc == null || utc.isEmpty() ? json : utc.remove();
   }
 
   private static Json named(Class<?> type, Json value) {
     EventType declared = type.getAnnotation(EventType.class);
     String name =
-        declared == null || declared.value().isEmpty() ? type.getSimpleName() : declared.value();
-    Set<String> classes = classesByName.computeIfAbsent(name, key -> ConcurrentHashMap.newKeySet());
-    if (classes.add(type.getName()) && classes.size() > 1) {
-      logger.log(
-          Level.WARNING,
-          "the inputs {0} share the name {1}, so one can pass for a retry of another; give each its"
-              + " own with @EventType",
-          classes,
-          name);
-    }
+        declared == null || declared.value().isEmpty()
+            ? requireNonNullElse(type.getCanonicalName(), type.getName())
+            : declared.value();
     return Json.of(Map.of(name, value));
   }
 }

@@ -71,11 +71,6 @@ public final class EventClasses<E> {
   }
 
   /** Decodes the state of a fold. {@code Json.class} needs no codec. */
-  public static <T> T decodeState(Json state, Class<T> type, Codec codec, String stream) {
-    return decodeState(state, type, codec, stream, null);
-  }
-
-  /** Decodes the state of a fold, and names its revision in an error. */
   public static <T> T decodeState(
       Json state, Class<T> type, Codec codec, String stream, @Nullable Revision revision) {
     if (type.equals(Json.class)) {

@@ -5,10 +5,13 @@ import io.github.firndb.codec.CodecException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Compares an event with what its data decodes to, and names the first difference. */
@@ -24,8 +27,7 @@ final class ReadBack {
       return;
     }
     if (given == null || read == null || !matches(given, read, path)) {
-      String other = kind(given).equals(kind(read)) ? "another value" : kind(read);
-      throw new CodecException(path, kind(given) + " would be read back as " + other);
+      throw new CodecException(path, kind(given) + " would be read back as " + change(given, read));
     }
   }
 
@@ -37,8 +39,8 @@ final class ReadBack {
       }
       left.forEach((key, value) -> compare(value, right.get(key), path + "/" + key));
       return true;
-    } else if (given instanceof List<?> left && read instanceof List<?> right) {
-      return itemsMatch(left.toArray(), right.toArray(), path);
+    } else if (isSequence(given) && isSequence(read)) {
+      return itemsMatch(((Collection<?>) given).toArray(), ((Collection<?>) read).toArray(), path);
     } else if (given instanceof Object[] left && read instanceof Object[] right) {
       return itemsMatch(left, right, path);
     } else if (given instanceof Optional<?> left && read instanceof Optional<?> right) {
@@ -83,7 +85,29 @@ final class ReadBack {
     return value instanceof Number && !(value instanceof Double) && !(value instanceof Float);
   }
 
+  private static boolean isSequence(Object value) {
+    return value instanceof Collection && !(value instanceof Set);
+  }
+
+  private static String change(@Nullable Object given, @Nullable Object read) {
+    boolean isSameKind = kind(given).equals(kind(read));
+    if (given == null || read == null || isSameKind) {
+      return (isSameKind ? "another value" : kind(read))
+          + "; check its declared type, its annotations and the constructor";
+    }
+    return kind(read) + "; use " + kind(read) + ", or declare the exact type";
+  }
+
   private static String kind(@Nullable Object value) {
-    return value == null ? "null" : "a " + value.getClass().getSimpleName();
+    if (value == null) {
+      return "null";
+    }
+    Class<?> type =
+        Stream.<Class<?>>of(List.class, Set.class, Map.class, Collection.class)
+            .filter(container -> container.isInstance(value))
+            .findFirst()
+            .orElse(value.getClass());
+    String name = type.isAnonymousClass() ? type.getName() : type.getSimpleName();
+    return (name.matches("(?i)[aeio].*") ? "an " : "a ") + name;
   }
 }

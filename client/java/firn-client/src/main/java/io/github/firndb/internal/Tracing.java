@@ -8,7 +8,8 @@ import java.util.Map;
 
 /** Carries traces through events. Without OpenTelemetry's API, it has no effect. */
 public final class Tracing {
-  private static final boolean INSTALLED = isInstalled();
+  private static final boolean INSTALLED =
+      Libraries.link("io.opentelemetry.api.GlobalOpenTelemetry");
 
   private Tracing() {}
 
@@ -52,15 +53,5 @@ public final class Tracing {
       metadata.asMap().forEach(traced::put);
     }
     return traced.build();
-  }
-
-  private static boolean isInstalled() {
-    try {
-      Class.forName(
-          "io.opentelemetry.api.GlobalOpenTelemetry", false, Tracing.class.getClassLoader());
-      return true;
-    } catch (ClassNotFoundException absent) {
-      return false;
-    }
   }
 }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Compares objects field by field, because an application's equals may overlook something. */
@@ -30,6 +31,15 @@ public final class Values {
   /** Reports whether a class is Json or belongs to the JDK. */
   public static boolean isStandard(Class<?> type) {
     return type == Json.class || type.getPackageName().startsWith("java.");
+  }
+
+  /** Returns the plain values within an object that has no cycles, without the keys of maps. */
+  public static Stream<Object> leaves(@Nullable Object value) {
+    if (value == null || value instanceof Enum) {
+      return Stream.ofNullable(value);
+    }
+    Collection<?> parts = value instanceof Map<?, ?> map ? map.values() : parts(value);
+    return parts == null ? Stream.of(value) : parts.stream().flatMap(Values::leaves);
   }
 
   private static @Nullable Object contents(@Nullable Object value, int depth) {

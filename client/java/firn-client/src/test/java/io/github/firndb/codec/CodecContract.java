@@ -21,6 +21,9 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -229,6 +232,31 @@ abstract class CodecContract {
   }
 
   @Test
+  void refusesSetsThatPromiseAnOrder() {
+    @SuppressWarnings("NonApiType")
+    record Ranked(LinkedHashSet<String> names) {}
+
+    record Rounds(List<LinkedHashSet<String>> all) {}
+
+    var names = new LinkedHashSet<>(List.of("b", "a"));
+    for (Object event : List.of(new Ranked(names), new Rounds(List.of(names)))) {
+      assertThatThrownBy(() -> EventClasses.encode(event, codec))
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageContainingAll("LinkedHashSet", "use a List");
+    }
+  }
+
+  @Test
+  void storesOtherCollectionsInTheirOrder() {
+    record Names(Collection<String> all) {}
+
+    assertStored(new Names(Map.of(1, "a").values()), "{'all':['a']}");
+    assertStored(new Names(new ArrayDeque<>(List.of("b", "a"))), "{'all':['b','a']}");
+    assertThatThrownBy(() -> EventClasses.encode(new Names(Set.of("a")), codec))
+        .hasMessageContaining("a Set would be read back as a List; use a List");
+  }
+
+  @Test
   void timesKeepZoneAndNanoseconds() {
     record Times(Instant at, OffsetDateTime offset, ZonedDateTime zoned, Duration span) {}
 
@@ -318,7 +346,8 @@ abstract class CodecContract {
     assertStored(new Any(Map.of("a", 1L)), "{'value':{'a':1}}");
     assertThatThrownBy(() -> EventClasses.encode(new Any(List.of(0.5)), codec))
         .hasMessage(
-            "this Any cannot be stored: /value/0: a Double would be read back as a BigDecimal");
+            "this Any cannot be stored: /value/0: a Double would be read back as a BigDecimal;"
+                + " use a BigDecimal, or declare the exact type");
     for (Object event :
         List.of(
             new Any(Double.NaN),

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 class FingerprintsTest {
   private static final Codec CODEC = Codec.detect();
 
+  @EventType("Payment")
   record Payment(BigDecimal amount, Instant at, Set<String> labels) {}
 
   record Login(String user, @JsonIgnore @Nullable String password) {}
@@ -51,6 +53,10 @@ class FingerprintsTest {
 
   enum Thaw implements Request {
     ALL
+  }
+
+  interface Savings {
+    record Deposit(int amount) {}
   }
 
   record Envelope(Request request) {}
@@ -119,6 +125,18 @@ class FingerprintsTest {
   }
 
   @Test
+  void timesInRecordsAreInUtcButStringsAreKept() {
+    @EventType("Booked")
+    record Booked(OffsetDateTime at, List<ZonedDateTime> ends, String note) {}
+
+    String text = "2026-03-01T14:00:00+02:00";
+    OffsetDateTime at = OffsetDateTime.parse(text);
+    var ends = List.of(ZonedDateTime.parse("2026-03-01T09:00:00.5+01:00[Europe/Berlin]"));
+    assertThat(markOf(new Booked(at, ends, text)))
+        .isEqualTo(markOf(Map.of("Booked", Map.of("at", at, "ends", ends, "note", text))));
+  }
+
+  @Test
   void refusesInputWhoseJsonMayLackSomething() {
     for (Object input :
         List.of(
@@ -143,7 +161,8 @@ class FingerprintsTest {
 
   @Test
   void classesWithTheSameFieldsDiffer() {
-    List<Object> requests = List.of(new Deposit(10), new Withdrawal(10), Freeze.ALL, Thaw.ALL);
+    List<Object> requests =
+        List.of(new Deposit(10), new Savings.Deposit(10), new Withdrawal(10), Freeze.ALL, Thaw.ALL);
     List<UnaryOperator<Object>> places =
         List.of(
             item -> item,
@@ -157,7 +176,8 @@ class FingerprintsTest {
     }
     assertThat(markOf(new Withdrawal(10)))
         .isEqualTo(markOf(Map.of("Withdraw", Map.of("amount", 10))));
-    assertThat(markOf(Freeze.ALL)).isEqualTo(markOf(Map.of("Freeze", "ALL")));
+    assertThat(markOf(Freeze.ALL))
+        .isEqualTo(markOf(Map.of("io.github.firndb.decide.FingerprintsTest.Freeze", "ALL")));
   }
 
   private static Mark markOf(Object input) {

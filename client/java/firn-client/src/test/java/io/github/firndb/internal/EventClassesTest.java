@@ -104,7 +104,7 @@ class EventClassesTest {
     assertThat(e.type()).isEqualTo("Paid");
     assertThat(e.field()).isEqualTo("/cents");
     assertThatThrownBy(
-            () -> EventClasses.decodeState(Json.parse("{}"), Paid.class, CODEC, "account-1"))
+            () -> EventClasses.decodeState(Json.parse("{}"), Paid.class, CODEC, "account-1", null))
         .isInstanceOf(DecodeException.class)
         .hasMessageContainingAll("account-1", "/amount");
   }

@@ -70,9 +70,10 @@ final class ClusterIdentity {
 
   /**
    * Adopts the cluster that most addresses show, or in a tie the earliest. Otherwise one stray node
-   * at the first address would get all requests of a new client.
+   * at the first address would get all requests of a new client. The client starts at the first
+   * address that has shown the adopted cluster.
    */
-  void choose(Probe probe) {
+  void choose(Probe probe, Nodes nodes) {
     if (id != null || chosen) {
       return;
     }
@@ -88,7 +89,13 @@ final class ClusterIdentity {
         }
       }
     }
-    replace(null, mostFrequent(shown.values()));
+    String adopted = mostFrequent(shown.values());
+    if (replace(null, adopted) && adopted != null) {
+      given.stream()
+          .filter(url -> adopted.equals(shown.get(url)))
+          .findFirst()
+          .ifPresent(nodes::use);
+    }
     chosen = answered;
     shown.forEach(this::note);
   }

@@ -2,14 +2,14 @@ package io.github.firndb.internal.http;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpTimeoutException;
-import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,80 +19,76 @@ import org.jspecify.annotations.Nullable;
  * connection, and fails those beyond the node's limit of streams, which long polls can use up.
  */
 final class Connections {
-  private volatile @Nullable HttpClient client;
+  private final Settings settings;
+  private final Lock replacing = new ReentrantLock();
+  private volatile @Nullable JdkClient client;
 
   /** Whether a node has answered, which shows that the TLS settings are right. */
   volatile boolean reached;
 
   Connections(Settings settings) {
-    var builder =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .followRedirects(HttpClient.Redirect.NEVER)
-            .connectTimeout(Duration.ofSeconds(3))
-            .proxy(settings.usesProxies() ? new Proxies() : HttpClient.Builder.NO_PROXY);
-    if (settings.tls() != null) {
-      builder.sslContext(settings.tls());
-    }
-    if (!settings.usesTls()) {
-      // Without TLS, the JDK's tasks only move bytes. Handing them to a pool costs more than they
-      // do.
-      builder.executor(Runnable::run);
-    }
-    client = builder.build();
+    this.settings = settings;
+    client = new JdkClient(settings);
   }
 
   /**
-   * Waits for the head of the response. Only an interrupt or the time limit ends the wait. This is
-   * the fast way: the JDK passes each asynchronous response to the common pool, or on small
-   * machines to a new thread.
+   * Waits for the head of the response. The calling thread keeps the time limit, because
+   * HttpClient.send can wait forever after an OutOfMemoryError.
    */
-  ResponseBody send(HttpRequest.Builder request, long nanos) throws IOException {
-    var received = new CompletableFuture<ResponseBody>();
-    try {
-      return client()
-          .send(request.timeout(Duration.ofNanos(nanos)).build(), handler(received, false))
-          .body();
-    } catch (InterruptedException e) {
-      abandon(received);
-      throw Cancellation.interrupted();
-    } catch (IllegalArgumentException e) {
-      throw new IOException("the response is malformed: " + e.getMessage(), e);
-    }
-  }
-
-  /** Like {@link #send}, but another thread can end the wait. */
-  ResponseBody sendCancellably(
-      HttpRequest.Builder request, long nanos, boolean wantsStream, Cancellation cancellation)
+  @SuppressWarnings("FutureReturnValueIgnored") // completing a future cannot fail
+  ResponseBody send(HttpRequest request, long nanos, boolean wantsStream, Cancellation cancellation)
       throws IOException {
+    JdkClient sender = client();
     // The handler completes this itself, so that a busy common pool does not delay a response.
     var received = new CompletableFuture<ResponseBody>();
-    var exchange = client().sendAsync(request.build(), handler(received, wantsStream));
+    var exchange = sender.http.sendAsync(request, handler(received, wantsStream));
+    // Otherwise the JDK completes it in the common pool, or on small machines in a new thread.
+    received.thenRun(() -> exchange.complete(null));
     try {
-      if (!cancellation.await(CompletableFuture.anyOf(received, exchange), nanos)) {
-        throw new HttpTimeoutException("request timed out");
-      }
-      return received.isDone() ? received.join() : exchange.join().body();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
-    } catch (HttpTimeoutException | CancellationException e) {
+      await(exchange, sender, nanos, cancellation);
+    } catch (IOException | CancellationException e) {
       abandon(received);
       exchange.cancel(true);
       throw e;
+    }
+    if (received.isDone()) {
+      return received.join();
+    }
+    try {
+      // Only the response to a CONNECT bypasses the handler.
+      throw new IOException(
+          "the proxy refused the connection with status "
+              + exchange.join().statusCode()
+              + "; proxy passwords are not supported, so add the host to http.nonProxyHosts");
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
     }
   }
 
   /** Closes the connections once the requests in flight have ended. It does not wait for that. */
   void close() {
-    HttpClient closing = client;
-    // Before Java 21, the garbage collector ends a client that is unreachable. Its threads are
-    // daemons.
-    client = null;
-    if (closing != null && Runtime.version().feature() >= 21) {
-      try {
-        HttpClient.class.getMethod("shutdown").invoke(closing);
-      } catch (ReflectiveOperationException e) {
-        Transport.LOG.log(Level.DEBUG, "the connections are left to the garbage collector", e);
+    replacing.lock();
+    try {
+      JdkClient closing = client;
+      client = null;
+      if (closing != null) {
+        closing.shutdown();
+      }
+    } finally {
+      replacing.unlock();
+    }
+  }
+
+  private static void await(
+      CompletableFuture<?> exchange, JdkClient sender, long nanos, Cancellation cancellation)
+      throws IOException {
+    long end = System.nanoTime() + nanos;
+    while (!cancellation.await(exchange, Math.min(Nanos.until(end), Nanos.SECOND))) {
+      if (sender.isDead()) {
+        throw new IOException("the HTTP client's thread has died");
+      }
+      if (Nanos.until(end) <= 0) {
+        throw new HttpTimeoutException("request timed out");
       }
     }
   }
@@ -115,8 +111,27 @@ final class Connections {
     }
   }
 
-  private HttpClient client() {
-    HttpClient open = client;
+  private JdkClient client() {
+    JdkClient open = requireOpen();
+    if (!open.isDead()) {
+      return open;
+    }
+    replacing.lock();
+    try {
+      if (requireOpen().isDead()) {
+        client = new JdkClient(settings);
+        Transport.LOG.log(
+            Level.WARNING,
+            "the HTTP client's thread died and was replaced; check the JVM's memory");
+      }
+      return requireOpen();
+    } finally {
+      replacing.unlock();
+    }
+  }
+
+  private JdkClient requireOpen() {
+    JdkClient open = client;
     if (open == null) {
       throw new CancellationException("the client was closed");
     }

@@ -170,11 +170,9 @@ final class Exchange {
     Connections connections = session.transport.connections;
     long end = System.nanoTime() + nanos;
     // Closing the client lets a short request finish, so that its caller learns the outcome.
-    boolean cancellable = session.isCancellable() || call.isHeld();
-    ResponseBody received =
-        cancellable
-            ? connections.sendCancellably(request, nanos, call.streams, session.cancellation)
-            : connections.send(request, nanos);
+    Cancellation cancellation =
+        session.isCancellable() || call.isHeld() ? session.cancellation : INTERRUPT_ONLY;
+    ResponseBody received = connections.send(request.build(), nanos, call.streams, cancellation);
     sent = true;
     succeeded = received.status / 100 == 2;
     connections.reached = true;
@@ -183,9 +181,7 @@ final class Exchange {
     }
     try {
       long left = call.longRunning ? session.timeoutNanos() : Nanos.until(end);
-      byte[] bytes =
-          received.read(
-              cancellable ? session.cancellation : INTERRUPT_ONLY, Math.max(left, GRACE_NANOS));
+      byte[] bytes = received.read(cancellation, Math.max(left, GRACE_NANOS));
       return Response.of(received.status, received.clusterId, bytes);
     } finally {
       received.close();

@@ -34,6 +34,10 @@ final class Nodes {
     return current;
   }
 
+  synchronized void use(String url) {
+    current = url;
+  }
+
   boolean isGiven(String url) {
     return given.contains(url);
   }

@@ -125,7 +125,7 @@ final class RetryLoop {
       throw outcome.rejected(requireNonNull(unauthenticated.failure()), false);
     }
     unauthenticated = null;
-    session.transport.identity.choose(new Discovery(session, token, limit(Nanos.SECOND)));
+    session.transport.identity.choose(new Discovery(session, token, limit(Nanos.SECOND)), nodes);
     var attempt = new Attempt(session, call, token, limit(patienceNanos));
     attempt.run(outcome);
     return attempt;

@@ -10,7 +10,6 @@ import io.github.firndb.error.UnauthenticatedException;
 import io.github.firndb.json.Json;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -57,13 +56,6 @@ public final class Session {
     var transport = new Transport(settings);
     var lifetime = new Lifetime(transport.connections::close);
     return new Session(transport, tokens, lifetime, lifetime.closed, null);
-  }
-
-  /** Returns a session without a token or a proxy, for a test server. */
-  public static Session open(List<String> addresses, Duration timeout) {
-    return open(
-        new Settings(Addresses.parse(addresses), null, null, false, timeout, Codec.detect(), null),
-        TokenSource.none());
   }
 
   /** Returns the result from the first node that has one. */

@@ -75,6 +75,17 @@ class ClusterIdentityTest {
   }
 
   @Test
+  void newClientAsksAnUnresponsiveAddressOnce() {
+    first.handleAll(request -> new FakeNode.Reply("not HTTP\r\n\r\n", true));
+    eventually(
+        () -> {
+          first.requests.clear();
+          client(null, first, second, third).call(HEAD);
+          assertThat(first.requests).hasSize(1);
+        });
+  }
+
+  @Test
   void addressThatIsDownShowsNoCluster() {
     Session session = client(null, first, second);
     session.call(HEAD);

@@ -78,6 +78,10 @@ final class FakeNode implements AutoCloseable {
     threads.execute(this::accept);
   }
 
+  static Settings settings(String url) {
+    return new Settings(List.of(url), null, null, false, PATIENT, Codec.detect(), null);
+  }
+
   static Reply reply(int status, String body) {
     return new Reply(
         "HTTP/1.1 "
@@ -146,8 +150,7 @@ final class FakeNode implements AutoCloseable {
   }
 
   Session session(TokenSource tokens) {
-    return session(
-        new Settings(List.of(url()), null, null, false, PATIENT, Codec.detect(), null), tokens);
+    return session(settings(url()), tokens);
   }
 
   Session session(Settings settings, TokenSource tokens) {

@@ -9,7 +9,9 @@ import io.github.firndb.json.Json;
 import io.github.firndb.testing.FirnBinary;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -18,11 +20,13 @@ import java.security.KeyPairGenerator;
 import java.security.Signature;
 import java.security.interfaces.RSAKey;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.junit.jupiter.api.condition.OS;
 
 /** A real node with TLS, the admin "boss", and an identity provider for the user "shop". */
 final class SecureNode implements AutoCloseable {
@@ -31,6 +35,7 @@ final class SecureNode implements AutoCloseable {
   private final Path directory;
   private final FakeNode provider = new FakeNode();
   private final KeyPair providerKey;
+  private final List<Socket> reservations = new ArrayList<>();
   private final String address;
   private final Process process;
   final String url;
@@ -44,16 +49,17 @@ final class SecureNode implements AutoCloseable {
     run("cert ca --dir=.");
     run("cert node n1 --host=127.0.0.1 --dir=.");
     run("cert user boss --dir=.");
-    Path tokenFile = Files.writeString(Files.createTempFile(directory, "operator", ""), OPERATOR);
-    String flags;
-    try (var client = reserve();
-        var peer = reserve();
-        var http = reserve()) {
-      address = addressOf(client);
-      url = "https://" + addressOf(http);
-      flags =
-          " --listen=%s --peer=%s --bootstrap=n1=%s --http=%s"
-              .formatted(address, addressOf(peer), addressOf(peer), addressOf(http));
+    final Path tokenFile =
+        Files.writeString(Files.createTempFile(directory, "operator", ""), OPERATOR);
+    address = reserve();
+    String peer = reserve();
+    String http = reserve();
+    url = "https://" + http;
+    String flags =
+        " --listen=%s --peer=%s --bootstrap=n1=%s --http=%s".formatted(address, peer, peer, http);
+    // Only Linux lets a process listen on a reserved port.
+    if (!OS.LINUX.isCurrentOs()) {
+      releasePorts();
     }
     process =
         command(
@@ -118,6 +124,7 @@ final class SecureNode implements AutoCloseable {
   public void close() throws IOException {
     process.destroyForcibly().onExit().join();
     provider.close();
+    releasePorts();
   }
 
   private void startProvider() throws IOException {
@@ -177,12 +184,18 @@ final class SecureNode implements AutoCloseable {
     return builder;
   }
 
-  private static ServerSocket reserve() throws IOException {
-    return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+  private String reserve() throws IOException {
+    var socket = new Socket(Proxy.NO_PROXY);
+    reservations.add(socket);
+    socket.setReuseAddress(true);
+    socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    return "127.0.0.1:" + socket.getLocalPort();
   }
 
-  private static String addressOf(ServerSocket socket) {
-    return "127.0.0.1:" + socket.getLocalPort();
+  private void releasePorts() throws IOException {
+    for (Socket socket : reservations) {
+      socket.close();
+    }
   }
 
   private static String base64(byte[] bytes) {

@@ -35,7 +35,9 @@ class SessionTest {
   @RegisterExtension static final FirnExtension firn = new FirnExtension();
 
   @AutoClose private final FakeNode proxy = new FakeNode();
-  @AutoClose private final Session session = Session.open(List.of(firn.url()), PATIENT);
+
+  @AutoClose
+  private final Session session = Session.open(FakeNode.settings(firn.url()), TokenSource.none());
 
   @Test
   void appendWithLostResponseAndRejectedRetryCanBeResolved() {

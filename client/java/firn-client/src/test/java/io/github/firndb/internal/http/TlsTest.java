@@ -92,7 +92,7 @@ class TlsTest {
 
   @Test
   void untrustedCertificateIsFinalOnlyUntilSomeNodeHasAnswered() {
-    Session session = Session.open(List.of(node.url), PATIENT);
+    Session session = Session.open(FakeNode.settings(node.url), TokenSource.none());
     assertThatThrownBy(() -> session.call(APPEND))
         .isInstanceOf(UnauthenticatedException.class)
         .hasMessageContaining("tlsCa");
