@@ -21,7 +21,7 @@ public record CommandId(UUID uuid) {
     Objects.requireNonNull(uuid, "uuid");
   }
 
-  /** Returns the id for any unique text. A UUID in its canonical form stands for itself. */
+  /** Returns the id for any unique text. A UUID in its canonical form is used as it is. */
   public static CommandId of(String text) {
     Names.require(text, "command id");
     boolean isUuid = CANONICAL.matcher(text).matches();

@@ -65,7 +65,7 @@ public record Event<E>(
         storedType);
   }
 
-  /** Returns what the event stands for, if a recurring schedule has appended it. */
+  /** Returns the occurrence, if a recurring schedule has appended it. */
   public Optional<Occurrence> occurrence() {
     return Occurrence.in(metadata);
   }

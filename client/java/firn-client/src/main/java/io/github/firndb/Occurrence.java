@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What one firing of a recurring schedule stands for.
+ * One firing of a recurring schedule.
  *
  * @param due the latest occurrence whose time had come
  * @param missed the number of earlier ones that get no firing of their own

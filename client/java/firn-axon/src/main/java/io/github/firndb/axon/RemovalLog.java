@@ -42,7 +42,7 @@ final class RemovalLog {
   /** A subscription gets all changes, whatever its query. No tag of Axon has this form. */
   private static final Query NO_EVENTS = Query.tags("firn.axon.none");
 
-  /** Stands for tags that are not known. No key contains a colon. */
+  /** Represents tags that are not known. No key contains a colon. */
   private static final String ANY_KEY = ":";
 
   private static final int PAGE_SECONDS_MAX = 30;

@@ -7,7 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks the record of a sealed interface that stands for events which no longer fit their class
+ * Marks the record of a sealed interface that represents events which no longer fit their class
  * after an erasure. It has one {@code Payload} component or none, and cannot be appended.
  */
 @Documented

@@ -14,7 +14,6 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -106,7 +105,7 @@ final class Jackson2Tokens {
     @Override
     public void writeStartArray(@Nullable Object value) throws IOException {
       delegate.writeStartArray(value);
-      if (value instanceof Set) {
+      if (Ordering.isSetToSort(value)) {
         delegate.writeEmbeddedObject(Marker.UNORDERED);
       }
     }
@@ -119,7 +118,7 @@ final class Jackson2Tokens {
     @Override
     public void writeStartObject(@Nullable Object value) throws IOException {
       delegate.writeStartObject(value);
-      if (value instanceof Map && !(value instanceof LinkedHashMap)) {
+      if (Ordering.isMapToSort(value)) {
         delegate.writeFieldName("");
         delegate.writeEmbeddedObject(Marker.UNORDERED);
       }

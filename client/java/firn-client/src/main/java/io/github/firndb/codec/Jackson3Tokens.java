@@ -7,7 +7,6 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -115,7 +114,7 @@ final class Jackson3Tokens {
     @Override
     public JsonGenerator writeStartArray(@Nullable Object value) {
       delegate.writeStartArray(value);
-      if (value instanceof Set) {
+      if (Ordering.isSetToSort(value)) {
         delegate.writeEmbeddedObject(Marker.UNORDERED);
       }
       return this;
@@ -129,7 +128,7 @@ final class Jackson3Tokens {
     @Override
     public JsonGenerator writeStartObject(@Nullable Object value) {
       delegate.writeStartObject(value);
-      if (value instanceof Map && !(value instanceof LinkedHashMap)) {
+      if (Ordering.isMapToSort(value)) {
         delegate.writeName("");
         delegate.writeEmbeddedObject(Marker.UNORDERED);
       }

@@ -7,7 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks the record of a sealed interface that stands for event types without a class. It has one
+ * Marks the record of a sealed interface that represents event types without a class. It has one
  * {@code Payload} component or none, and cannot be appended.
  */
 @Documented

@@ -88,7 +88,7 @@ final class Slot {
     }
   }
 
-  /** Returns the time between renewals, or null if the lease cannot be renewed any more. */
+  /** Returns the time between renewals, or null if the lease cannot be renewed. */
   private @Nullable Duration renew(String token, Duration interval) {
     Json body = Json.object().put("tokens", List.of(token)).build();
     try {

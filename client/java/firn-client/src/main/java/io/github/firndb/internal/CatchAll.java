@@ -3,12 +3,12 @@ package io.github.firndb.internal;
 import io.github.firndb.Payload;
 import java.lang.reflect.Constructor;
 
-/** A record that stands for events of unknown types, or for erased ones. */
+/** A record that represents events of unknown types, or for erased ones. */
 record CatchAll(Constructor<?> constructor) {
   static CatchAll of(Class<?> type) {
     String problem =
         type.getName()
-            + " cannot stand for other events; make it a record with one Payload or no component";
+            + " cannot represent other events; make it a record with one Payload or no component";
     if (!type.isRecord()) {
       throw new IllegalArgumentException(problem);
     }

@@ -5,14 +5,14 @@ import io.github.firndb.codec.EventType;
 import io.github.firndb.codec.UnknownType;
 import java.lang.reflect.Modifier;
 
-/** The event type and schema version that a class stands for. */
+/** The event type and schema version that a class represents. */
 record EventDeclaration(String type, int schema) {
   static EventDeclaration of(Class<?> eventClass) {
     String name = eventClass.getName();
     if (eventClass.isAnnotationPresent(UnknownType.class)
         || eventClass.isAnnotationPresent(ErasedData.class)) {
       throw new IllegalArgumentException(
-          name + " only stands for events that cannot be read; pass an event's own class");
+          name + " only represents events that cannot be read; pass an event's own class");
     }
     EventType declared = eventClass.getAnnotation(EventType.class);
     if (declared == null && eventClass.isRecord()) {

@@ -23,11 +23,16 @@ import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -244,6 +249,22 @@ abstract class CodecContract {
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContainingAll("LinkedHashSet", "use a List");
     }
+  }
+
+  @Test
+  void refusesComparators() {
+    record Sorted(SortedSet<String> names, SortedMap<String, Integer> ranks) {}
+
+    Comparator<String> reversed = Comparator.reverseOrder();
+    for (Object event :
+        List.of(
+            new Sorted(new TreeSet<>(reversed), new TreeMap<>()),
+            new Sorted(new TreeSet<>(), new TreeMap<>(reversed)))) {
+      assertThatThrownBy(() -> EventClasses.encode(event, codec))
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageContaining("lose its comparator");
+    }
+    assertStored(new Sorted(new TreeSet<>(), new TreeMap<>()), "{'names':[],'ranks':{}}");
   }
 
   @Test

@@ -66,7 +66,7 @@ final class Discovery implements ClusterIdentity.Probe {
                       .filter(address -> !address.isEmpty())
                       .toList(),
                   history);
-              rejectOldMembers(members, cluster.find("version").map(Json::asLong).orElse(0L));
+              cluster.find("version").ifPresent(version -> checkVersion(members, version.asLong()));
             });
     nodes.markChecked(url);
     return shown != null ? shown : identity.id();
@@ -109,9 +109,10 @@ final class Discovery implements ClusterIdentity.Probe {
 
   /**
    * An old member could become the leader at any time, and store an append's events in another
-   * order. Only the cluster version rules that out. It is 0 until a new cluster has chosen one.
+   * order. Only the cluster version rules that out. A new cluster has version 0, and regroups
+   * events too, until all its members have been up.
    */
-  private static void rejectOldMembers(List<Json> members, long clusterVersion) {
+  private static void checkVersion(List<Json> members, long clusterVersion) {
     if (clusterVersion >= CLUSTER_VERSION_MIN) {
       return;
     }
@@ -126,6 +127,8 @@ final class Discovery implements ClusterIdentity.Probe {
       throw new Failures.OldNodeException(
           "the cluster version is " + clusterVersion + " until every member is upgraded and up");
     }
+    throw new UnavailableException(
+        "the new cluster has no cluster version yet; start all of its nodes");
   }
 
   private Json askGiven(String url) {

@@ -12,6 +12,7 @@ import static io.github.firndb.internal.http.FakeNode.problem;
 import static io.github.firndb.internal.http.FakeNode.reply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.github.firndb.Warning;
 import io.github.firndb.codec.Codec;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -198,8 +200,19 @@ class ClusterIdentityTest {
 
     showFollower("v0.4.0", 6);
     client(null, first).call(APPEND);
+  }
+
+  @Test
+  void waitsUntilNewClusterHasItsVersion() {
     showFollower("v0.5.0", 0);
-    client(null, first).call(APPEND);
+    Session session = client(null, first);
+    final var append = CompletableFuture.runAsync(() -> session.persist(APPEND));
+    await().forever().until(() -> first.received("cluster").size() > 2 || append.isDone());
+    assertThat(first.received("append")).isEmpty();
+
+    showFollower("v0.5.0", 6);
+    append.join();
+    assertThat(first.received("append")).hasSize(1);
   }
 
   private void showFollower(String release, int clusterVersion) {
