@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.firndb.Warning;
 import io.github.firndb.error.FirnException;
+import io.github.firndb.error.Retry;
 import io.github.firndb.error.UnauthenticatedException;
 import io.github.firndb.error.UnavailableException;
 import io.github.firndb.json.Json;
@@ -138,7 +139,21 @@ final class Discovery implements ClusterIdentity.Probe {
       if (e instanceof Failures.OtherClusterException || e.getCause() instanceof IOException) {
         throw e;
       }
+      if (e.retry() == Retry.NO && !(e instanceof UnauthenticatedException)) {
+        warnOfUncheckedVersion(url);
+      }
       return Json.object().build(); // a proxy may hide this route; the request itself will tell
+    }
+  }
+
+  private void warnOfUncheckedVersion(String url) {
+    if (session.transport.warnedOfUncheckedVersion.compareAndSet(false, true)) {
+      String message =
+          "cannot read the cluster version at "
+              + url
+              + "/v1/cluster, and before version 6 an append can lose the order of its events;"
+              + " let your proxy pass that route on";
+      session.warn(new Warning("version_unchecked", message));
     }
   }
 

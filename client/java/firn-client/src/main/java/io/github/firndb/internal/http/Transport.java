@@ -3,6 +3,7 @@ package io.github.firndb.internal.http;
 import java.lang.System.Logger;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The state that all sessions of a client share. */
 final class Transport {
@@ -14,6 +15,7 @@ final class Transport {
   final Nodes nodes;
   final Map<String, Turns> queues = new ConcurrentHashMap<>();
   final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
+  final AtomicBoolean warnedOfUncheckedVersion = new AtomicBoolean();
 
   Transport(Settings settings) {
     this.settings = settings;

@@ -215,6 +215,17 @@ class ClusterIdentityTest {
     assertThat(first.received("append")).hasSize(1);
   }
 
+  @Test
+  void warnsOnceIfTheVersionIsHidden() {
+    first.handleAll(
+        request -> request.route().equals("cluster") ? reply(404, "hidden") : reply(200, "{}"));
+    Session session = client(null, first);
+    session.call(APPEND);
+    session.transport.nodes.forgetCheck();
+    session.call(APPEND);
+    assertThat(warnings).map(Warning::kind).containsExactly("version_unchecked");
+  }
+
   private void showFollower(String release, int clusterVersion) {
     Json status =
         Json.object()
