@@ -7,6 +7,7 @@ import io.github.firndb.Event;
 import io.github.firndb.Payload;
 import io.github.firndb.append.NewEvent;
 import io.github.firndb.json.Json;
+import java.lang.System.Logger.Level;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,8 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.axonframework.eventsourcing.eventstore.ConsistencyMarker;
 import org.axonframework.eventsourcing.eventstore.EventStoreException;
@@ -33,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Translates between Axon's messages and Firn's events. */
 final class EventMapper {
+  private static final System.Logger logger = System.getLogger("io.github.firndb");
+
   /** The metadata field for what a Firn event has no place for. */
   private static final String RESERVED = "_axon";
 
@@ -44,6 +49,7 @@ final class EventMapper {
 
   private final EventConverter converter;
   private final AxonVersions axon = new AxonVersions();
+  private final Set<MessageType> warnedOf = ConcurrentHashMap.newKeySet();
 
   EventMapper(EventConverter converter) {
     this.converter = requireNonNull(converter, "converter");
@@ -72,7 +78,7 @@ final class EventMapper {
     return withPayload(stream, message)
         .id(isUuid ? UUID.fromString(id) : CommandId.of("axon:" + id).uuid())
         .tags(tags)
-        .schema(SCHEMA_VERSION.matcher(version).matches() ? Integer.parseInt(version) : 1)
+        .schema(schemaOf(message.type()))
         .metadata(Json.of(metadata))
         .occurred(message.timestamp().truncatedTo(ChronoUnit.MICROS));
   }
@@ -102,6 +108,23 @@ final class EventMapper {
 
   static String describe(Event<?> event) {
     return "revision " + event.revision().value() + " of " + event.stream();
+  }
+
+  private int schemaOf(MessageType type) {
+    String version = type.version();
+    if (!isKnownToFirn(version) && warnedOf.add(type)) {
+      logger.log(
+          Level.WARNING,
+          type.name()
+              + " has the version "
+              + version
+              + ", which Firn's views, folds and upcasters treat as version 1; use a whole number");
+    }
+    return SCHEMA_VERSION.matcher(version).matches() ? Integer.parseInt(version) : 1;
+  }
+
+  private static boolean isKnownToFirn(String version) {
+    return version.equals(MessageType.DEFAULT_VERSION) || SCHEMA_VERSION.matcher(version).matches();
   }
 
   private NewEvent withPayload(String stream, EventMessage message) {
@@ -154,11 +177,8 @@ final class EventMapper {
   private static String versionOf(Event<Payload> event, Map<String, Json> metadata) {
     String published =
         reserved(metadata, "version").map(EventMapper::text).orElse(MessageType.DEFAULT_VERSION);
-    boolean knownToFirn =
-        published.equals(MessageType.DEFAULT_VERSION)
-            || SCHEMA_VERSION.matcher(published).matches();
     boolean mayBeUpcast = event.schema() > 1 || event.storedType() != null;
-    if (mayBeUpcast && !knownToFirn) {
+    if (mayBeUpcast && !isKnownToFirn(published)) {
       throw new EventStoreException(
           describe(event)
               + " has the version "

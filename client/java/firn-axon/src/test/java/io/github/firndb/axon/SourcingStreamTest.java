@@ -17,6 +17,8 @@ import io.github.firndb.testing.FirnExtension;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.axonframework.eventsourcing.eventstore.GenericTaggedEventMessage;
 import org.axonframework.eventsourcing.eventstore.SourcingCondition;
@@ -161,6 +163,26 @@ class SourcingStreamTest {
 
     assertThatThrownBy(() -> source(engine, account(1))).hasMessageContaining("version 0.0.2");
     assertThatThrownBy(() -> take(engine, null, 1)).hasMessageContaining("version 0.0.2");
+  }
+
+  @Test
+  void warnsOnceOfVersionThatFirnDoesNotKnow() {
+    var logged = new CopyOnWriteArrayList<String>();
+    Logger logger = Logger.getLogger("io.github.firndb");
+    logger.setFilter(record -> logged.add(record.getMessage()));
+    try {
+      for (String version : List.of("0.0.1", "2", "0.0.2", "0.0.2")) {
+        var toll = new GenericEventMessage(new MessageType("Toll", version), "{}");
+        append(engine, new GenericTaggedEventMessage<>(toll, Set.of(account(1))));
+      }
+    } finally {
+      logger.setFilter(null);
+    }
+    assertThat(logged)
+        .filteredOn(line -> line.startsWith("Toll"))
+        .singleElement()
+        .asString()
+        .contains("version 0.0.2");
   }
 
   private void store(String type, String json) {
