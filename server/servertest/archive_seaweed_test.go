@@ -72,7 +72,7 @@ func startLargeArchive(t *testing.T, events int) *largeArchive {
 	a.check(err)
 	a.far.proxy.ErrorHandler = func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) }
 	a.far.proxy.Transport = &http.Transport{MaxIdleConnsPerHost: 64}
-	endpoint = buckettest.Serve(t, a.far)
+	endpoint = buckettest.Serve(t, testenv.BufferRequests(a.far))
 	a.settings = server.Archive{CacheBytes: 1 << 30}
 	in := server.Surroundings{Store: engine.Settings{LayerEvents: events / 50, Window: uint64(events * 6 / 100)}}
 	a.Cluster = servertest.StartIn(t, a.nodes, in, func(i int, c *server.Config) {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/internal/issuers/issuerstest"
 	"github.com/firndb/firn/server/servertest"
@@ -51,9 +52,10 @@ func TestProvider(t *testing.T) {
 func startCompany(t *testing.T) company {
 	c := company{provider: issuerstest.Start(t)}
 	var requests atomic.Int64
-	proxy := httptest.NewUnstartedServer(http.StripPrefix("/tools", &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
+	forward := testenv.BufferRequests(&httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
 		r.SetURL(&url.URL{Scheme: "http", Host: c.cluster.HTTP(int(requests.Add(1) % 3))})
-	}}))
+	}})
+	proxy := httptest.NewUnstartedServer(http.StripPrefix("/tools", forward))
 	t.Cleanup(proxy.Close)
 	base := "http://" + proxy.Listener.Addr().String() + "/tools/console/"
 	c.login = c.provider.ServeLogin(base, "")

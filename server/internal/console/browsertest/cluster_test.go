@@ -13,6 +13,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // cluster is "firn up", behind a proxy with a path prefix that it does not know of.
@@ -52,10 +54,10 @@ func startCluster(t *testing.T, flags ...string) *cluster {
 func (c *cluster) startProxy(t *testing.T) {
 	node, err := url.Parse(strings.TrimSuffix(c.direct, "/console/"))
 	must(t, err)
-	forward := http.StripPrefix(pathPrefix, &httputil.ReverseProxy{
+	forward := http.StripPrefix(pathPrefix, testenv.BufferRequests(&httputil.ReverseProxy{
 		Rewrite:      func(r *httputil.ProxyRequest) { r.SetURL(node) },
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) },
-	})
+	}))
 	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !c.hold.Load() || strings.Contains(r.URL.Path, "/assets/") {
 			forward.ServeHTTP(w, r)

@@ -14,5 +14,5 @@ require (
 	golang.org/x/oauth2 v0.38.0 // indirect
 )
 
-// For the identity provider of the tests.
+// For test helpers, such as the identity provider.
 replace github.com/firndb/firn => ../../../..
