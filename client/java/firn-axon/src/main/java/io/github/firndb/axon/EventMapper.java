@@ -96,14 +96,23 @@ final class EventMapper {
         axon.terminalMessage(), Context.with(ConsistencyMarker.RESOURCE_KEY, marker));
   }
 
-  /** Returns the key of each tag that the engine has stored with the event, and that is gone. */
-  static List<String> droppedTagKeys(Event<Payload> event) {
+  /**
+   * Returns the key of each tag that the engine has stored with the event, and that is gone. The
+   * result is absent if an erasure has overwritten the stored keys.
+   */
+  static Optional<List<String>> droppedTagKeys(Event<Payload> event) {
+    Map<String, Json> metadata = metadataOf(event);
+    if (!metadata.containsKey(RESERVED)) {
+      return Optional.of(List.of());
+    }
+    Json stored = reserved(metadata, "keys").orElse(Json.NULL);
+    if (!stored.isArray() || !stored.asList().stream().allMatch(Json::isString)) {
+      return Optional.empty();
+    }
     List<String> keys = new ArrayList<>();
-    reserved(metadataOf(event), "keys")
-        .filter(Json::isArray)
-        .ifPresent(stored -> stored.asList().forEach(key -> keys.add(text(key))));
+    stored.asList().forEach(key -> keys.add(key.asString()));
     event.tags().forEach(tag -> keys.remove(Tags.keyOf(tag)));
-    return keys;
+    return Optional.of(keys);
   }
 
   static String describe(Event<?> event) {
@@ -197,7 +206,8 @@ final class EventMapper {
   private static Optional<Json> reserved(Map<String, Json> metadata, String field) {
     return Optional.ofNullable(metadata.get(RESERVED))
         .filter(Json::isObject)
-        .flatMap(fields -> fields.find(field));
+        .flatMap(fields -> fields.find(field))
+        .filter(value -> !value.isNull());
   }
 
   private static String text(Json value) {

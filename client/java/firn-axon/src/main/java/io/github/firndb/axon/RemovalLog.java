@@ -23,6 +23,9 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 import org.axonframework.eventsourcing.eventstore.EventStoreException;
 import org.axonframework.messaging.eventstreaming.EventCriteria;
@@ -45,7 +48,7 @@ final class RemovalLog {
   /** Represents tags that are not known. No key contains a colon. */
   private static final String ANY_KEY = ":";
 
-  private static final int PAGE_SECONDS_MAX = 30;
+  private static final int WAIT_SECONDS_MAX = 30;
 
   /** What the application accepts: all losses up to a time, and erased tags with certain keys. */
   record Accepted(@Nullable Instant until, Set<String> erasableKeys) {
@@ -69,10 +72,11 @@ final class RemovalLog {
   private final StreamLayout layout;
   private final Accepted accepted;
 
-  /**
-   * Each value is complete up to its checkpoint, so it does not matter which thread sets it last.
-   */
-  private volatile @Nullable Findings latest;
+  /** Each value is complete up to its checkpoint. */
+  private final AtomicReference<@Nullable Findings> latest = new AtomicReference<>();
+
+  /** Examining a change costs requests, so one thread does it and the others use its findings. */
+  private final Lock examining = new ReentrantLock();
 
   RemovalLog(Firn firn, StreamLayout layout, Accepted accepted) {
     this.firn = firn;
@@ -99,7 +103,47 @@ final class RemovalLog {
   }
 
   private Map<String, Loss> catchUp(UUID history) {
-    Findings known = latest;
+    Findings known = latest.get();
+    if (known != null && history.equals(known.checkpoint().history())) {
+      Checkpoint end = endIfUnchanged(known.checkpoint());
+      if (end != null) {
+        layout.checkReadable(firn); // Otherwise a change may be hidden.
+        latest.compareAndSet(known, new Findings(end, known.lossByKey()));
+        return known.lossByKey();
+      }
+    }
+    lockForExamining();
+    try {
+      return examineChanges(history);
+    } finally {
+      examining.unlock();
+    }
+  }
+
+  /** Returns the end of the log, or null if there is a change to examine before it. */
+  private @Nullable Checkpoint endIfUnchanged(Checkpoint after) {
+    while (nextPage(after).getFirst() instanceof Update.Progress<Payload> progress) {
+      after = progress.checkpoint();
+      if (progress.caughtUp()) {
+        return after;
+      }
+    }
+    return null;
+  }
+
+  private void lockForExamining() {
+    try {
+      if (!examining.tryLock(WAIT_SECONDS_MAX, TimeUnit.SECONDS)) {
+        throw unchecked("an earlier check is still running");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw unchecked("the thread was interrupted");
+    }
+  }
+
+  private Map<String, Loss> examineChanges(UUID history) {
+    Findings known = latest.get();
     if (known == null || !history.equals(known.checkpoint().history())) {
       known = new Findings(new Checkpoint(start(), history), Map.of());
     }
@@ -110,9 +154,8 @@ final class RemovalLog {
       for (Update<Payload> update : nextPage(progress.checkpoint())) {
         switch (update) {
           case Update.Progress<Payload> reached -> progress = reached;
-          case Update.StreamChanged<Payload> change when !accepted.covers(change.time()) ->
-              addChange(change, losses);
-          case Update.Erased<Payload> erasure when !accepted.covers(erasure.time()) -> {
+          case Update.StreamChanged<Payload> change -> addChange(change, losses);
+          case Update.Erased<Payload> erasure -> {
             addErasure(erasure, losses);
             lastErasure = erasure;
           }
@@ -130,7 +173,7 @@ final class RemovalLog {
               + howToAccept(lastErasure.time()));
     }
     layout.checkReadable(firn); // Otherwise the findings may be incomplete too.
-    latest = new Findings(progress.checkpoint(), losses);
+    latest.set(new Findings(progress.checkpoint(), losses));
     return losses;
   }
 
@@ -150,35 +193,41 @@ final class RemovalLog {
     }
   }
 
-  /** Returns the updates up to and including the next progress. */
+  /** Returns the changes to examine, followed by the next progress. */
   private List<Update<Payload>> nextPage(Checkpoint after) {
     List<Update<Payload>> page = new ArrayList<>();
     // A subscription waits through any outage, but a command must not.
     var deadline =
         new CompletableFuture<Boolean>()
-            .completeOnTimeout(true, PAGE_SECONDS_MAX, TimeUnit.SECONDS);
+            .completeOnTimeout(true, WAIT_SECONDS_MAX, TimeUnit.SECONDS);
     try (Subscription<Payload> updates =
         firn.follow(layout.select(NO_EVENTS)).erasures().checkpoint(after).open()) {
       var unused = deadline.thenRun(updates::close);
       for (Update<Payload> update : updates) {
-        page.add(update);
         if (update instanceof Update.Progress) {
+          page.add(update);
           return page;
+        }
+        if (needsExamining(update)) {
+          page.add(update);
         }
       }
     } finally {
       deadline.complete(false);
     }
-    throw new EventStoreException(
-        "could not check "
-            + layout.prefix()
-            + " for removed events, because no node answered or the client was closed; try again");
+    throw unchecked("no node answered or the client was closed");
+  }
+
+  private boolean needsExamining(Update<Payload> update) {
+    return switch (update) {
+      case Update.StreamChanged<Payload> change ->
+          change.change() != Update.Change.METADATA && !accepted.covers(change.time());
+      case Update.Erased<Payload> erasure -> !accepted.covers(erasure.time());
+      default -> false;
+    };
   }
 
   private void addChange(Update.StreamChanged<Payload> change, Map<String, Loss> losses) {
-    if (change.change() == Update.Change.METADATA) {
-      return;
-    }
     String target =
         change.stream().startsWith(layout.prefix())
             ? change.stream()
@@ -191,8 +240,9 @@ final class RemovalLog {
   }
 
   private void addErasure(Update.Erased<Payload> erasure, Map<String, Loss> losses) {
+    String unknown = erasure.subject() == null ? "events" : "the list of tags at _axon.keys";
     for (String key : droppedKeys(erasure)) {
-      String dropped = key.equals(ANY_KEY) ? "events" : "tags with the key " + key;
+      String dropped = key.equals(ANY_KEY) ? unknown : "tags with the key " + key;
       String description = "an erasure removed " + dropped + " from " + erasure.stream();
       losses.merge(key, new Loss(description, erasure.time(), 1), Loss::followedBy);
     }
@@ -206,11 +256,20 @@ final class RemovalLog {
     try {
       return firn.read(erasure.stream()).raw().from(erasure.firstRevision()).limit(count).stream()
           .filter(Event::erased)
-          .flatMap(event -> EventMapper.droppedTagKeys(event).stream())
+          .flatMap(event -> EventMapper.droppedTagKeys(event).orElse(List.of(ANY_KEY)).stream())
           .collect(Collectors.toSet());
     } catch (NotFoundException | DeletedException e) {
       return Set.of(); // The stream's deletion is a change of its own.
     }
+  }
+
+  private EventStoreException unchecked(String reason) {
+    return new EventStoreException(
+        "could not check "
+            + layout.prefix()
+            + " for removed events, because "
+            + reason
+            + "; try again");
   }
 
   private static EventStoreException refusal(Loss loss, String remedy) {

@@ -6,6 +6,7 @@ import static io.github.firndb.axon.Fixtures.append;
 import static io.github.firndb.axon.Fixtures.newEvent;
 import static io.github.firndb.axon.Fixtures.newPrefix;
 import static io.github.firndb.axon.Fixtures.source;
+import static java.util.concurrent.CompletableFuture.runAsync;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,8 +16,11 @@ import io.github.firndb.json.Json;
 import io.github.firndb.testing.FirnExtension;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
 import java.util.logging.Logger;
+import java.util.stream.IntStream;
 import org.axonframework.eventsourcing.eventstore.SourcingCondition;
 import org.axonframework.messaging.core.MessageStream;
 import org.axonframework.messaging.eventhandling.EventMessage;
@@ -116,16 +120,33 @@ class RemovalLogTest {
     assertThat(source(acceptAsAdvised(), account(2)).events()).isEmpty();
   }
 
-  @Test
-  void warnsOnceOfTagsThatItCannotCheck() {
+  @ParameterizedTest
+  @ValueSource(strings = {"/*: null", "/*: x", "/_axon/*: null", "/_axon/keys/*: null"})
+  void refusesErasuresThatOverwriteTheListOfKeys(String replacement) {
+    erase("account:1", "tags: [mail], metadata: {" + replacement + "}");
+
+    assertRefused(engine, MAIL);
+    assertThat(source(acceptAsAdvised(), MAIL).events()).isEmpty();
+    assertThat(source(acceptAsAdvised(), account(2)).events())
+        .extracting(event -> event.type().version())
+        .containsExactly("0.0.1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void warnsOnceOfTagsThatItCannotCheck(boolean restarted) {
+    var shared = restarted ? new FirnEventStorageEngine(firn, CONVERTER, prefix) : engine;
     firn.append(NewEvent.of(prefix + "import", "Noted", Json.parse("{}")).tags("account:3"));
     erase("account:3", "tags: [account]");
     List<String> messages = new CopyOnWriteArrayList<>();
     Logger logger = Logger.getLogger("io.github.firndb");
     logger.setFilter(line -> messages.add(line.getMessage()));
-    try {
-      source(engine, account(3));
-      source(engine, account(3));
+    try (var threads = Executors.newCachedThreadPool()) {
+      IntStream.range(0, 16)
+          .mapToObj(i -> runAsync(() -> source(shared, account(3)), threads))
+          .toList()
+          .forEach(CompletableFuture::join);
+      source(shared, account(3));
     } finally {
       logger.setFilter(null);
     }
