@@ -3,7 +3,7 @@ package io.github.firndb.internal;
 import io.github.firndb.Payload;
 import java.lang.reflect.Constructor;
 
-/** A record that represents events of unknown types, or for erased ones. */
+/** A record that represents events of unknown types, or erased ones. */
 record CatchAll(Constructor<?> constructor) {
   static CatchAll of(Class<?> type) {
     String problem =

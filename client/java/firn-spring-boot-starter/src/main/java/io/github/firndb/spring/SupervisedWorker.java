@@ -2,6 +2,7 @@ package io.github.firndb.spring;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.github.firndb.error.OtherHistoryException;
 import io.github.firndb.group.Worker;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -63,6 +64,15 @@ final class SupervisedWorker {
     } catch (InterruptedException | RuntimeException e) {
       failure = e;
       log.error("cannot restart the worker of " + current.group() + "; restart the application", e);
+      awaitStop();
+    }
+  }
+
+  private void awaitStop() {
+    try {
+      stopped.await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 
@@ -79,6 +89,9 @@ final class SupervisedWorker {
       }
       return false;
     } catch (ExecutionException e) {
+      if (e.getCause() instanceof OtherHistoryException replaced) {
+        throw replaced; // A new worker would mix the events of two stores.
+      }
       failure = e.getCause();
       log.warn(
           "the worker of "
