@@ -3,9 +3,7 @@
 package servertest_test
 
 import (
-	"bytes"
 	"fmt"
-	"io"
 	"net/http"
 	"net/http/httputil"
 	"net/url"
@@ -18,6 +16,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup/bucket/buckettest"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // bucketFront is a proxy between nodes and an S3 server. It sees what is uploaded, and can fail.
@@ -48,20 +47,18 @@ func newBucketFront(t testing.TB, endpoint string) *bucketFront {
 	f := &bucketFront{proxy: httputil.NewSingleHostReverseProxy(target)}
 	f.proxy.ModifyResponse = f.note
 	f.proxy.ErrorHandler = func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) }
-	f.endpoint = buckettest.Serve(t, f)
+	f.endpoint = buckettest.Serve(t, testenv.BufferRequests(f))
 	return f
 }
 
 func (f *bucketFront) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	body, err := io.ReadAll(r.Body)
-	if err != nil || f.away.Load() {
+	if f.away.Load() {
 		panic(http.ErrAbortHandler)
 	}
 	if r.Method == http.MethodPut && strings.Contains(r.URL.Path, "/files/") && f.files.Add(1) == f.holdFile.Load() {
 		<-r.Context().Done()
 		panic(http.ErrAbortHandler)
 	}
-	r.Body = io.NopCloser(bytes.NewReader(body))
 	f.proxy.ServeHTTP(w, r)
 }
 

@@ -206,8 +206,7 @@ final class EventMapper {
   private static Optional<Json> reserved(Map<String, Json> metadata, String field) {
     return Optional.ofNullable(metadata.get(RESERVED))
         .filter(Json::isObject)
-        .flatMap(fields -> fields.find(field))
-        .filter(value -> !value.isNull());
+        .flatMap(fields -> fields.find(field));
   }
 
   private static String text(Json value) {
