@@ -315,6 +315,8 @@ func TestFollowerLosesNothingToAnError(t *testing.T) {
 		f.left.Store(1 << 40)
 		e := openOn(t, fs, engine.Settings{LayerEvents: 20})
 		defer e.Close()
+		// Pebble's reads in the background must not use up the failure.
+		e.AwaitTableStats()
 		if !direct { // a direct read that fails is repeated through Pebble, so no error shows
 			e.DB()
 		}
