@@ -14,7 +14,8 @@ from firn.testing import temporary_firn
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory: pytest.TempPathFactory, mode: str) -> Iterator[Cluster]:
     """A cluster for each of the module's modes."""
-    nodes = Cluster(tmp_path_factory.mktemp(mode))
+    # A short stall must not cause an election, which repeats deliveries.
+    nodes = Cluster(tmp_path_factory.mktemp(mode), "--heartbeat=1s")
     try:
         nodes.start()
         yield nodes

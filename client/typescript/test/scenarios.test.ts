@@ -348,7 +348,8 @@ async function startWithUsers(t: TestContext, users: Record<string, string>): Pr
   return addresses;
 }
 
-before(() => cluster.start());
+// A short stall must not cause an election, which repeats deliveries.
+before(() => cluster.start("--heartbeat=1s"));
 after(() => cluster.stop());
 
 const files = readdirSync(inCheckout("client/scenarios")).filter((file) => file.endsWith(".json"));

@@ -30,7 +30,8 @@ class ScenariosTest {
 
   @BeforeAll
   static void startCluster() {
-    cluster = FirnCluster.start();
+    // A short stall must not cause an election, which repeats deliveries.
+    cluster = FirnCluster.start("--heartbeat=1s");
   }
 
   @AfterAll
