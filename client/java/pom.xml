@@ -5,7 +5,7 @@
 
   <groupId>io.github.firndb</groupId>
   <artifactId>firn-parent</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
   <name>Firn for the JVM</name>
   <url>https://github.com/firndb/firn</url>
