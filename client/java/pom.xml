@@ -131,6 +131,13 @@
       </modules>
     </profile>
 
+    <profile>
+      <id>bench</id>
+      <modules>
+        <module>../../bench/clients/java</module>
+      </modules>
+    </profile>
+
     <!-- What the gate checks. It needs JDK 25. -->
     <profile>
       <id>lint</id>

@@ -1,0 +1,5 @@
+/** Runs the workloads of {@code bench/clients/run} with the Java client, and with JDBC. */
+@NullMarked
+package io.github.firndb.bench;
+
+import org.jspecify.annotations.NullMarked;
