@@ -1,12 +1,20 @@
+import { Batch, freshMs, type Held, type Lease, type Slot } from "./batch.js";
 import { causedByIfSupported } from "./cause.js";
 import { FirnError, faultOf, InvalidError, StaleError } from "./errors.js";
 import { type Events, typed } from "./events.js";
+import {
+  type Answer,
+  GroupApi,
+  type GroupSettings,
+  type TakenDelivery,
+  takeTimeoutMs,
+} from "./group-api.js";
+import { Lanes } from "./lanes.js";
 import type { Session } from "./session.js";
-import { isDurationText, millis, pause } from "./time.js";
+import { isDurationText, millis } from "./time.js";
 import type { Tracing } from "./tracing.js";
-import type { Transport } from "./transport.js";
 import type { Duration, EventShape, Recorded } from "./types.js";
-import { decodeEvent, segment, type Wire } from "./wire.js";
+import { decodeEvent } from "./wire.js";
 
 /** Throw it in a handler to set the event aside, with the message as the reason. */
 export class Park extends Error {
@@ -57,6 +65,8 @@ export type Handler<E extends EventShape = EventShape> = (
 export interface WorkOptions {
   /** Handlers at once. The default is 1. */
   concurrency?: number;
+  /** The most events that each of those handlers takes at once, up to 4,096. The default is 256. */
+  batch?: number;
   /** Stops the worker once its running handlers have finished. */
   signal?: AbortSignal;
   /** Park an event that could not be upcast, instead of handling it. `onError` is told either way. */
@@ -65,61 +75,50 @@ export interface WorkOptions {
   onError?: (error: unknown, event?: Recorded) => void;
 }
 
-interface Taken {
-  deliveries: {
-    token: string;
-    attempt: number;
-    last_attempt?: boolean;
-    replay: boolean;
-    event: Wire;
-  }[];
-  lease_seconds: number;
-}
-
-interface GroupInfo {
-  group: { ordered: boolean; max_attempts: number };
-}
-
-// Aborting a take could lose deliveries until their lease ends, so a stop waits for it.
-const takeWaitMs = 1000;
-const takeTimeoutMs = 3000;
-const takeMax = 256;
+const limitMax = 256; // free handlers that one take serves
+const takeMax = 4096; // of a node, with the prefetched deliveries
+const growthMax = 4; // from one batch to the next
 const settingsMs = 1000; // for which a worker reuses the max_attempts that it has read
 
+/** Takes deliveries for all free handlers with one request, and gives each handler a batch. */
 export class Worker<E extends EventShape> {
-  readonly #transport: Transport;
+  readonly #api: GroupApi;
   readonly #events: Events<E> | undefined;
   readonly #tracing: Tracing;
   readonly #group: string;
-  readonly #path: string;
   readonly #handler: Handler<E>;
   readonly #options: WorkOptions;
   readonly #running = new Set<Promise<void>>();
-  /** The last delivery of each stream, or of each event if the group is unordered. */
-  readonly #lanes = new Map<string, Promise<void>>();
+  /** A lane for each stream, or for each event if the group is unordered. */
+  readonly #lanes = new Lanes();
+  /** The size of the next batches, before the option `batch` limits it. */
+  #size = 1;
+  #wake = () => {};
   #ordered: boolean | undefined;
-  #settings: { info: Promise<GroupInfo>; askedAt: number } | undefined;
+  #settings: { read: Promise<GroupSettings>; askedAt: number } | undefined;
   #failure: { error: unknown } | undefined;
 
   constructor(session: Session<E>, group: string, handler: Handler<E>, options: WorkOptions) {
-    this.#transport = session.transport;
+    this.#api = new GroupApi(session.transport, group);
     this.#events = session.events;
     this.#tracing = session.tracing;
     this.#group = group;
-    this.#path = `groups/${segment(group)}`;
     this.#handler = handler;
     this.#options = options;
   }
 
   async run(): Promise<void> {
-    const { concurrency = 1 } = this.#options;
+    const { concurrency = 1, batch = 256 } = this.#options;
     if (!Number.isInteger(concurrency) || concurrency < 1) {
       throw new InvalidError(`concurrency is ${concurrency}; pass an integer of at least 1`);
     }
+    if (!Number.isInteger(batch) || batch < 1 || batch > takeMax) {
+      throw new InvalidError(`batch is ${batch}; pass an integer from 1 to ${takeMax}`);
+    }
     while (!this.#stopping) {
-      const free = concurrency - this.#running.size;
-      if (free === 0) await Promise.race(this.#running);
-      else await this.#take(Math.min(free, takeMax)).catch((error) => this.#failed(error));
+      const free = Math.min(concurrency - this.#running.size, limitMax);
+      if (free === 0) await this.#slotFreed();
+      else await this.#take(free, Math.min(this.#size, batch)).catch((e) => this.#failed(e));
     }
     await Promise.all(this.#running);
     if (this.#failure) throw this.#failure.error;
@@ -129,42 +128,64 @@ export class Worker<E extends EventShape> {
     return this.#failure !== undefined || this.#options.signal?.aborted === true;
   }
 
-  async #take(limit: number): Promise<void> {
-    const path = this.#path;
-    const options = { timeout: takeTimeoutMs };
-    this.#ordered ??= (await this.#transport.send<GroupInfo>({ path }, options)).group.ordered;
-    const call = { method: "POST", path: `${path}/take`, params: { limit }, waitMs: takeWaitMs };
-    const taken = await this.#transport.send<Taken>(call, options);
-    for (const { token, attempt, last_attempt, replay, event: wire } of taken.deliveries) {
-      const event = decodeEvent(wire);
-      // After a change of leaders an event comes again while its first handler may still run.
-      const lane = this.#ordered ? event.stream : String(event.position);
-      const before = this.#lanes.get(lane);
-      const task: Promise<void> = this.#hold(token, taken.lease_seconds, async (signal) => {
-        await before;
-        const lastAttempt = last_attempt ?? (await this.#isLastAttempt(attempt));
-        if (lastAttempt === undefined) return { outcome: "release" };
-        if (this.#stopping || signal.aborted) return { outcome: "release" };
-        return this.#handle(event, { attempt, lastAttempt, replay, signal });
-      })
-        .catch((error) => this.#failed(error))
+  #slotFreed(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#wake = resolve;
+    });
+  }
+
+  async #take(free: number, size: number): Promise<void> {
+    this.#ordered ??= (await this.#api.settings({ timeout: takeTimeoutMs })).ordered;
+    const askedAt = performance.now();
+    const taken = await this.#api.take(free, Math.min(free * size, takeMax) - free);
+    const timing = { askedAt, takenAt: performance.now(), leaseMs: 1000 * taken.lease_seconds };
+
+    // In turns, so that each of the first deliveries, which may be retries, has its own handler.
+    const count = Math.min(free, taken.deliveries.length);
+    const batches = Array.from({ length: count }, (): Held[] => []);
+    for (const [i, delivery] of taken.deliveries.entries()) {
+      const { stream, position } = delivery.event;
+      const place = this.#lanes.enter(String(this.#ordered ? stream : position));
+      batches[i % count]?.push({ delivery, place });
+    }
+    const slot = this.#slotFor(size);
+    for (const held of batches) {
+      const task: Promise<void> = new Batch(slot, held, timing)
+        .run()
+        .catch((error) => {
+          this.#failure ??= { error };
+        })
         .finally(() => {
           this.#running.delete(task);
-          if (this.#lanes.get(lane) === task) this.#lanes.delete(lane);
+          this.#wake();
         });
       this.#running.add(task);
-      this.#lanes.set(lane, task);
     }
+  }
+
+  #slotFor(size: number): Slot {
+    return {
+      api: this.#api,
+      lanes: this.#lanes,
+      isStopping: () => this.#stopping,
+      isLastAttempt: (attempt) => this.#isLastAttempt(attempt),
+      handle: (taken, lastAttempt, lease) => this.#handle(taken, lastAttempt, lease),
+      measured: (handled, ms) => {
+        const fitting = ms > 0 ? Math.floor((handled * freshMs) / ms) : takeMax;
+        this.#size = Math.max(Math.min(fitting, growthMax * size), 1);
+      },
+      failed: (error) => this.#failed(error),
+    };
   }
 
   /** An older node does not say it. The result is undefined if the group cannot be read. */
   async #isLastAttempt(attempt: number): Promise<boolean | undefined> {
     const now = performance.now();
     if (!this.#settings || now - this.#settings.askedAt > settingsMs) {
-      this.#settings = { info: this.#transport.send({ path: this.#path }, {}), askedAt: now };
+      this.#settings = { read: this.#api.settings({}), askedAt: now };
     }
     try {
-      return attempt >= (await this.#settings.info).group.max_attempts;
+      return attempt >= (await this.#settings.read).max_attempts;
     } catch (error) {
       this.#settings = undefined;
       this.#failed(error);
@@ -172,51 +193,31 @@ export class Worker<E extends EventShape> {
     }
   }
 
-  async #handle(event: Recorded, delivery: Delivery): Promise<Wire> {
+  async #handle(taken: TakenDelivery, lastAttempt: boolean, lease: Lease): Promise<Answer> {
+    const { token } = taken;
+    const event = decodeEvent(taken.event);
     if (event.fault) {
       const error = faultOf(event);
       this.#report(error, event);
-      if (this.#options.strict || this.#events) return { outcome: "park", reason: reasonOf(error) };
+      const parks = this.#options.strict || this.#events;
+      if (parks) return { token, outcome: "park", reason: reasonOf(error) };
     }
     try {
       const run = async () => {
         // An event that does not fit is retried: during a rollout, a newer worker may get it.
         const checked = typed(this.#events, event);
+        const delivery = deliveryOf(taken, lastAttempt, lease);
         await causedByIfSupported(event, () => this.#handler(checked, delivery));
       };
       await this.#tracing.handle(event, run, { group: this.#group });
-      return { outcome: "ack" };
+      return { token, outcome: "ack" };
     } catch (error) {
       this.#report(error, event);
+      const reason = reasonOf(error);
       if (error instanceof RetryAfter && error.delay > 0) {
-        return { outcome: "retry", reason: reasonOf(error), delay: `${error.delay}ms` };
+        return { token, outcome: "retry", reason, delay: `${error.delay}ms` };
       }
-      return { outcome: error instanceof Park ? "park" : "retry", reason: reasonOf(error) };
-    }
-  }
-
-  /** Keeps the lease of a delivery while the job runs, and sends the job's answer. */
-  async #hold(token: string, leaseSeconds: number, job: (lost: AbortSignal) => Promise<Wire>) {
-    const done = new AbortController();
-    const lost = new AbortController();
-    const renewing = this.#renew(token, leaseSeconds, done.signal).catch((e) => lost.abort(e));
-    const answer = await job(lost.signal).finally(() => done.abort());
-    await renewing;
-    const body = { answers: [{ token, ...answer }] };
-    await this.#transport.send({ method: "POST", path: `${this.#path}/answer`, body }, {});
-  }
-
-  async #renew(token: string, leaseSeconds: number, signal: AbortSignal): Promise<void> {
-    const call = { method: "POST", path: `${this.#path}/extend`, body: { tokens: [token] } };
-    for (let seconds = leaseSeconds; ; ) {
-      await pause((seconds * 1000) / 3, signal);
-      try {
-        const options = { signal, timeout: seconds * 1000 };
-        seconds = (await this.#transport.send<Taken>(call, options)).lease_seconds;
-      } catch (error) {
-        if (signal.aborted) return;
-        throw error;
-      }
+      return { token, outcome: error instanceof Park ? "park" : "retry", reason };
     }
   }
 
@@ -229,8 +230,23 @@ export class Worker<E extends EventShape> {
 
   #report(error: unknown, event?: Recorded): void {
     if (this.#options.onError) this.#options.onError(error, event);
-    else console.error("firn: %s:", this.#path, error);
+    else console.error("firn: %s:", this.#api.path, error);
   }
+}
+
+function deliveryOf({ attempt, replay }: TakenDelivery, lastAttempt: boolean, lease: Lease) {
+  let replaced: AbortSignal | undefined;
+  return {
+    attempt,
+    lastAttempt,
+    replay,
+    get signal(): AbortSignal {
+      return replaced ?? lease.signal;
+    },
+    set signal(signal) {
+      replaced = signal;
+    },
+  };
 }
 
 function reasonOf(error: unknown): string {
