@@ -18,6 +18,12 @@
   </properties>
 
   <dependencies>
+    <!-- Only its HTTP/1.1 parser is used. Spring Boot 3.5 replaces it with 5.3, which works too. -->
+    <dependency>
+      <groupId>org.apache.httpcomponents.core5</groupId>
+      <artifactId>httpcore5</artifactId>
+      <version>5.4.4</version>
+    </dependency>
     <dependency>
       <groupId>com.grack</groupId>
       <artifactId>nanojson</artifactId>

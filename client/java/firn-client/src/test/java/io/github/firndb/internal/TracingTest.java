@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.apache.hc.core5.http.HttpResponse;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -99,7 +100,7 @@ class TracingTest {
   @Test
   void worksWithoutOptionalDependencies() throws Exception {
     URL[] path =
-        Stream.of(Firn.class, JsonParser.class, Application.class)
+        Stream.of(Firn.class, JsonParser.class, HttpResponse.class, Application.class)
             .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
             .toArray(URL[]::new);
     try (var loader = new URLClassLoader(path, ClassLoader.getPlatformClassLoader())) {

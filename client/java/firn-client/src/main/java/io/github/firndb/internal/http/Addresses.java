@@ -47,7 +47,7 @@ public final class Addresses {
       throw new IllegalArgumentException(
           "the host name in \""
               + address
-              + "\" has an underscore, which Java's HTTP client does not accept; use an alias"
+              + "\" has an underscore, which Java does not accept in a URL; use an alias"
               + " without one, or the IP address");
     }
     boolean isHttp = url.startsWith("http://") || url.startsWith("https://");

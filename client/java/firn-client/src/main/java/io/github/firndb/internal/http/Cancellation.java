@@ -14,10 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Ends waits from another thread. Cancelling a parent also cancels its children. A parent refers
  * only to the waits in progress, so a child needs no clean-up.
  */
-@SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
 final class Cancellation {
   private final @Nullable Cancellation parent;
-  private final Set<Future<?>> waits = ConcurrentHashMap.newKeySet();
+  private final Set<Runnable> hooks = ConcurrentHashMap.newKeySet();
   private volatile @Nullable String reason;
 
   Cancellation(@Nullable Cancellation parent) {
@@ -26,7 +25,7 @@ final class Cancellation {
 
   void cancel(String reason) {
     this.reason = reason;
-    waits.forEach(wait -> wait.cancel(false));
+    hooks.forEach(Runnable::run);
   }
 
   boolean isCancelled() {
@@ -51,9 +50,8 @@ final class Cancellation {
       return true;
     }
     Future<?> wait = future.copy();
-    for (Cancellation scope = this; scope != null; scope = scope.parent) {
-      scope.waits.add(wait);
-    }
+    Runnable hook = () -> wait.cancel(false);
+    addHook(hook);
     try {
       check();
       wait.get(nanos, TimeUnit.NANOSECONDS);
@@ -62,11 +60,22 @@ final class Cancellation {
     } catch (CancellationException | ExecutionException | TimeoutException e) {
       check();
     } finally {
-      for (Cancellation scope = this; scope != null; scope = scope.parent) {
-        scope.waits.remove(wait);
-      }
+      removeHook(hook);
     }
     return future.isDone();
+  }
+
+  /** Adds what ends a wait. The caller must then {@link #check} for an earlier cancellation. */
+  void addHook(Runnable hook) {
+    for (Cancellation scope = this; scope != null; scope = scope.parent) {
+      scope.hooks.add(hook);
+    }
+  }
+
+  void removeHook(Runnable hook) {
+    for (Cancellation scope = this; scope != null; scope = scope.parent) {
+      scope.hooks.remove(hook);
+    }
   }
 
   void sleep(long nanos) {

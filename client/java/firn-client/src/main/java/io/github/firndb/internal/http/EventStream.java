@@ -94,7 +94,7 @@ public final class EventStream implements AutoCloseable {
     session.cancellation.check();
     try {
       while (!parser.hasNext()) {
-        byte[] bytes = body.read(session.cancellation, SILENCE_NANOS);
+        byte[] bytes = body.readSome(System.nanoTime() + SILENCE_NANOS, session.cancellation);
         if (bytes.length == 0) {
           return null;
         }

@@ -1,21 +1,14 @@
 package io.github.firndb.internal.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.firndb.error.FirnException;
 import io.github.firndb.error.Retry;
 import io.github.firndb.error.UnknownOutcomeException;
 import io.github.firndb.json.Json;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.URI;
-import java.net.URLEncoder;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
 /** One request to one address, and its response. */
@@ -30,9 +23,7 @@ final class Exchange {
   private final Session session;
   private final Call call;
   private final @Nullable String cluster;
-  private final long nanos;
-  private final HttpRequest.Builder request;
-  private final @Nullable RequestBody body;
+  private final long limit;
   private boolean sent;
   private boolean succeeded;
 
@@ -54,8 +45,10 @@ final class Exchange {
     this.call = call;
     this.token = token;
     this.cluster = cluster;
-    nanos = call.longRunning ? Nanos.FOREVER : Nanos.of(call.wait) + limit + GRACE_NANOS;
+    this.limit = limit;
+  }
 
+  private Request request() {
     String method = call.method;
     byte[] content = call.body;
     StringJoiner query = queryOf(call);
@@ -63,28 +56,18 @@ final class Exchange {
       method = "POST";
       content = Json.of(call.params).toBytes();
       query = new StringJoiner("&");
-    } else if (content == null && call.changes) {
-      content = "{}".getBytes(UTF_8); // only a body reveals a retry by the JDK
     }
     if (!call.longRunning) {
       query.add("timeout=" + limit / Nanos.MILLISECOND + "ms");
     }
     if (cluster != null) {
-      query.add("cluster-id=" + URLEncoder.encode(cluster, UTF_8));
+      query.add("cluster-id=" + Call.escape(cluster));
     }
-    body = content == null ? null : new RequestBody(content);
-    request =
-        HttpRequest.newBuilder(URI.create(url + "/v1/" + call.path + "?" + query))
-            .method(method, body == null ? BodyPublishers.noBody() : body);
-    if (body != null) {
-      request.header("Content-Type", "application/json");
-    }
-    if (token != null) {
-      request.header("Authorization", "Bearer " + token.text);
-    }
+    Request request = new Request(method, "/v1/" + call.path + "?" + query).token(token);
     if (call.key != null) {
       request.header("Idempotency-Key", call.key);
     }
+    return content == null ? request : request.body("application/json", content);
   }
 
   private static StringJoiner queryOf(Call call) {
@@ -149,42 +132,34 @@ final class Exchange {
     session.cancellation.check();
     try {
       return transfer();
-    } catch (CancellationException e) {
-      sent = wasSent(e);
-      throw e;
     } catch (IOException e) {
-      sent = wasSent(e);
       throw Failures.ofNetwork(url, e, mayHaveChanged(), session.transport.connections.reached);
     }
   }
 
-  /** A node cannot act without the call's body. If the call has none, the headers may be enough. */
-  private boolean wasSent(Exception failure) {
-    if (sent || body == null || !body.withdraw()) {
-      return true;
-    }
-    return call.body == null && !(failure instanceof ConnectException);
-  }
-
   private Response transfer() throws IOException {
-    Connections connections = session.transport.connections;
+    long nanos = call.longRunning ? Nanos.FOREVER : Nanos.of(call.wait) + limit + GRACE_NANOS;
     long end = System.nanoTime() + nanos;
     // Closing the client lets a short request finish, so that its caller learns the outcome.
     Cancellation cancellation =
         session.isCancellable() || call.isHeld() ? session.cancellation : INTERRUPT_ONLY;
-    ResponseBody received = connections.send(request.build(), nanos, call.streams, cancellation);
+    return transferAlone(end, cancellation);
+  }
+
+  private Response transferAlone(long end, Cancellation cancellation) throws IOException {
+    Request request = request();
+    Connections connections = session.transport.connections;
+    Connection connection = connections.acquire(url, end, cancellation);
     sent = true;
-    succeeded = received.status / 100 == 2;
+    ResponseBody body = connection.send(request, end, cancellation);
+    ResponseBody.Head head = body.head;
+    succeeded = head.status() / 100 == 2;
     connections.reached = true;
-    if (received.streams) {
-      return new Response(received.status, received.clusterId, null, "", received);
+    if (call.streams && head.isOk("text/event-stream")) {
+      return new Response(head.status(), head.clusterId(), null, "", body);
     }
-    try {
-      long left = call.longRunning ? session.timeoutNanos() : Nanos.until(end);
-      byte[] bytes = received.read(cancellation, Math.max(left, GRACE_NANOS));
-      return Response.of(received.status, received.clusterId, bytes);
-    } finally {
-      received.close();
-    }
+    long left = call.longRunning ? session.timeoutNanos() : Nanos.until(end);
+    byte[] bytes = body.readAll(System.nanoTime() + Math.max(left, GRACE_NANOS), cancellation);
+    return Response.of(head.status(), head.clusterId(), bytes);
   }
 }

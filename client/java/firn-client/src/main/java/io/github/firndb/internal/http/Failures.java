@@ -12,7 +12,7 @@ import io.github.firndb.error.UnsupportedException;
 import io.github.firndb.json.Json;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.nio.channels.UnresolvedAddressException;
+import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +60,7 @@ final class Failures {
                 + url
                 + " is not trusted; check tlsCa and the host name: "
                 + cause.getMessage();
-      } else if (cause instanceof UnresolvedAddressException) {
+      } else if (cause instanceof UnknownHostException) {
         message = "the host name cannot be resolved";
       }
     }

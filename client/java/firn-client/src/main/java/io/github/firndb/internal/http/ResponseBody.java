@@ -1,127 +1,94 @@
 package io.github.firndb.internal.http;
 
-import static java.util.Objects.requireNonNull;
-
 import java.io.IOException;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodySubscriber;
-import java.net.http.HttpTimeoutException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Flow;
+import java.io.InputStream;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** A body that is read with a time limit. The JDK's own timeout ends with the headers. */
-final class ResponseBody implements BodySubscriber<ResponseBody> {
-  final int status;
-  final @Nullable String clusterId;
-  final boolean streams;
+/** A body that is still on its connection. One thread reads it, and any thread may close it. */
+final class ResponseBody implements AutoCloseable {
+  private static final int PIECE_BYTES = 16 << 10;
 
-  // Guarded by this object's lock.
-  private final List<ByteBuffer> buffers = new ArrayList<>();
-  private CompletableFuture<Boolean> readable = new CompletableFuture<>();
-  private boolean ended;
-  private @Nullable Throwable failure;
+  /** The JDK reads through native memory of the requested size, and keeps it for each thread. */
+  private static final int READ_BYTES_MAX = 64 << 10;
 
-  private volatile Flow.@Nullable Subscription subscription;
-  private volatile boolean closed;
+  /** A longer body's memory is allocated as its bytes arrive. */
+  private static final int TRUSTED_BYTES_MAX = 16 << 20;
 
-  ResponseBody(HttpResponse.ResponseInfo head, boolean wantsStream) {
-    status = head.statusCode();
-    clusterId = head.headers().firstValue("Firn-Cluster-Id").orElse(null);
-    streams =
-        wantsStream
-            && status == 200
-            && head.headers().firstValue("Content-Type").orElse("").startsWith("text/event-stream");
+  final Head head;
+  private final InputStream content;
+  private final Connection connection;
+  private final AtomicBoolean finished = new AtomicBoolean();
+
+  /** What precedes the body. The length is negative if it is not known. */
+  record Head(
+      int status,
+      @Nullable String clusterId,
+      @Nullable String contentType,
+      long length,
+      boolean keepsAlive) {
+    boolean isOk(String mediaType) {
+      return status == 200 && contentType != null && contentType.startsWith(mediaType);
+    }
   }
 
-  /** Returns the whole body, or the next bytes of a stream, which are none at its end. */
-  byte[] read(Cancellation cancellation, long nanos) throws IOException {
-    if (!cancellation.await(readable(), nanos)) {
-      throw new HttpTimeoutException("the response has stalled");
-    }
-    byte[] bytes = drain();
-    if (streams && bytes.length > 0) {
-      requireNonNull(subscription).request(1);
-    }
+  ResponseBody(Head head, InputStream content, Connection connection) {
+    this.head = head;
+    this.content = content;
+    this.connection = connection;
+  }
+
+  byte[] readAll(long end, Cancellation cancellation) throws IOException {
+    byte[] bytes = connection.within(end, cancellation, this::readToEnd);
+    finish(head.keepsAlive());
     return bytes;
+  }
+
+  /** Returns the next bytes as soon as there are any, or none at the end. */
+  byte[] readSome(long end, Cancellation cancellation) throws IOException {
+    if (finished.get()) {
+      return new byte[0];
+    }
+    byte[] piece = new byte[PIECE_BYTES];
+    int count = connection.within(end, cancellation, () -> content.read(piece));
+    if (count < 0) {
+      finish(head.keepsAlive());
+    }
+    return Arrays.copyOf(piece, Math.max(count, 0));
   }
 
   /** Closes the connection, unless the body has ended. */
-  void close() {
-    synchronized (this) {
-      if (ended) {
-        return;
+  @Override
+  public void close() {
+    finish(false);
+  }
+
+  private byte[] readToEnd() throws IOException {
+    boolean isTrusted = head.length() >= 0 && head.length() <= TRUSTED_BYTES_MAX;
+    byte[] bytes = new byte[isTrusted ? (int) head.length() : PIECE_BYTES];
+    int size = 0;
+    while (size != head.length()) {
+      if (size == bytes.length) {
+        bytes = Arrays.copyOf(bytes, Math.multiplyExact(size, 2));
       }
+      int count = content.read(bytes, size, Math.min(bytes.length - size, READ_BYTES_MAX));
+      if (count < 0) { // The stream throws if the body was cut short.
+        break;
+      }
+      size += count;
     }
-    closed = true;
-    Flow.Subscription open = subscription;
-    if (open != null) {
-      open.cancel();
-    }
+    return size == bytes.length ? bytes : Arrays.copyOf(bytes, size);
   }
 
-  private synchronized CompletableFuture<Boolean> readable() {
-    return readable;
-  }
-
-  private synchronized byte[] drain() throws IOException {
-    boolean hasStreamed = streams && !buffers.isEmpty();
-    if (failure != null && !hasStreamed) {
-      throw new IOException("the response was cut short: " + failure, failure);
-    }
-    byte[] bytes = new byte[buffers.stream().mapToInt(ByteBuffer::remaining).sum()];
-    buffers.forEach(ByteBuffer.wrap(bytes)::put);
-    buffers.clear();
-    if (!ended) {
-      readable = new CompletableFuture<>();
-    }
-    return bytes;
-  }
-
-  @Override
-  public CompletionStage<ResponseBody> getBody() {
-    return CompletableFuture.completedFuture(this);
-  }
-
-  @Override
-  public void onSubscribe(Flow.Subscription subscription) {
-    this.subscription = subscription;
-    if (closed) {
-      subscription.cancel();
-    } else {
-      subscription.request(streams ? 1 : Long.MAX_VALUE);
-    }
-  }
-
-  @Override
-  public void onNext(List<ByteBuffer> items) {
-    if (streams && items.stream().noneMatch(ByteBuffer::hasRemaining)) {
-      requireNonNull(subscription).request(1);
+  private void finish(boolean isReusable) {
+    if (finished.getAndSet(true)) {
       return;
     }
-    synchronized (this) {
-      buffers.addAll(items);
-      if (streams) {
-        readable.complete(true);
-      }
+    if (isReusable) {
+      connection.release();
+    } else {
+      connection.close();
     }
-  }
-
-  @Override
-  public synchronized void onError(Throwable error) {
-    if (!ended) {
-      failure = error;
-      onComplete();
-    }
-  }
-
-  @Override
-  public synchronized void onComplete() {
-    ended = true;
-    readable.complete(true);
   }
 }

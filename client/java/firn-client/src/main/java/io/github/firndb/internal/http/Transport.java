@@ -19,7 +19,7 @@ final class Transport {
 
   Transport(Settings settings) {
     this.settings = settings;
-    connections = new Connections(settings);
+    connections = new Connections(new Dialer(settings));
     identity = new ClusterIdentity(settings);
     nodes = new Nodes(settings);
   }

@@ -89,7 +89,7 @@ class CancellationTest {
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("closed");
     assertThat(Thread.getAllStackTraces().keySet())
-        .filteredOn(thread -> thread.getName().startsWith("HttpClient"))
+        .filteredOn(thread -> thread.getName().equals("firn-watchdog"))
         .allMatch(Thread::isDaemon);
   }
 

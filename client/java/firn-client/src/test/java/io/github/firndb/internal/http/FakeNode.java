@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
@@ -42,7 +43,8 @@ final class FakeNode implements AutoCloseable {
   static final Reply SILENCE = new Reply("", false);
   static final Reply STALL = new Reply("HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n{", false);
 
-  record Request(String method, String target, Map<String, String> headers, String body) {
+  /** The port is the client's, and so identifies the connection. */
+  record Request(String method, String target, Map<String, String> headers, String body, int port) {
     String route() {
       return URI.create(target).getPath().replace("/v1/", "");
     }
@@ -122,6 +124,10 @@ final class FakeNode implements AutoCloseable {
     return "http://127.0.0.1:" + listener.getLocalPort();
   }
 
+  InetSocketAddress address() {
+    return (InetSocketAddress) listener.getLocalSocketAddress();
+  }
+
   void handleAll(Handler handler) {
     this.handler = handler;
   }
@@ -190,7 +196,7 @@ final class FakeNode implements AutoCloseable {
       var in = new BufferedInputStream(socket.getInputStream());
       Reply reply;
       do {
-        Request request = read(in);
+        Request request = read(in, socket.getPort());
         requests.add(request);
         reply = handler.answer(request);
         socket.getOutputStream().write(reply.text().getBytes(UTF_8));
@@ -202,7 +208,7 @@ final class FakeNode implements AutoCloseable {
     }
   }
 
-  private static Request read(InputStream in) throws IOException {
+  private static Request read(InputStream in, int port) throws IOException {
     String[] start = line(in).split(" ", 3);
     var headers = new HashMap<String, String>();
     for (String line = line(in); !line.isEmpty(); line = line(in)) {
@@ -213,7 +219,7 @@ final class FakeNode implements AutoCloseable {
     if (in.readNBytes(body, 0, body.length) < body.length) {
       throw new EOFException();
     }
-    return new Request(start[0], start[1], headers, new String(body, UTF_8));
+    return new Request(start[0], start[1], headers, new String(body, UTF_8), port);
   }
 
   private static String line(InputStream in) throws IOException {

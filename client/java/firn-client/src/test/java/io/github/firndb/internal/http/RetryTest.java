@@ -4,7 +4,6 @@ import static io.github.firndb.internal.http.FakeNode.APPEND;
 import static io.github.firndb.internal.http.FakeNode.DROP;
 import static io.github.firndb.internal.http.FakeNode.HEAD;
 import static io.github.firndb.internal.http.FakeNode.OK;
-import static io.github.firndb.internal.http.FakeNode.PATIENT;
 import static io.github.firndb.internal.http.FakeNode.SILENCE;
 import static io.github.firndb.internal.http.FakeNode.STALL;
 import static io.github.firndb.internal.http.FakeNode.events;
@@ -26,7 +25,6 @@ import io.github.firndb.error.UnsupportedException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.Socket;
 import java.net.URI;
@@ -87,14 +85,6 @@ class RetryTest {
     assertThatThrownBy(() -> session.persist(APPEND.notIdempotent()))
         .isInstanceOf(UnknownOutcomeException.class);
     assertThat(node.received("append")).hasSize(1);
-  }
-
-  /** The JDK repeats a GET by default, as it does a POST with enableAllMethodRetry. */
-  @Test
-  void jdkCannotRepeatChangesUnnoticed() {
-    node.replies(DROP, problem(403, "forbidden"));
-    assertThatThrownBy(() -> session.call(Call.get("append").changes().patience(PATIENT)))
-        .isInstanceOf(UnknownOutcomeException.class);
   }
 
   @Test
@@ -203,11 +193,9 @@ class RetryTest {
     ProxySelector before = ProxySelector.getDefault();
     ProxySelector.setDefault(ProxySelector.of(proxy));
     try { // selecting sends nothing
-      assertThat(new Proxies().select(URI.create("http://firn.invalid")).get(0).address())
-          .isEqualTo(proxy);
+      assertThat(Proxies.select(URI.create("http://firn.invalid"))).isEqualTo(proxy);
       for (String host : List.of("localhost", "127.0.0.2", "[::1]")) {
-        assertThat(new Proxies().select(URI.create("http://" + host)))
-            .containsExactly(Proxy.NO_PROXY);
+        assertThat(Proxies.select(URI.create("http://" + host))).isNull();
       }
     } finally {
       ProxySelector.setDefault(before);

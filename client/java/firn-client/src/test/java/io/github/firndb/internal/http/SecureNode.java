@@ -47,7 +47,7 @@ final class SecureNode implements AutoCloseable {
     providerKey = generator.generateKeyPair();
     startProvider();
     run("cert ca --dir=.");
-    run("cert node n1 --host=127.0.0.1 --dir=.");
+    run("cert node n1 --host=127.0.0.1,firn.invalid --dir=.");
     run("cert user boss --dir=.");
     final Path tokenFile =
         Files.writeString(Files.createTempFile(directory, "operator", ""), OPERATOR);

@@ -7,10 +7,12 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.github.firndb.Event;
 import io.github.firndb.Firn;
 import io.github.firndb.FirnBuilder;
+import io.github.firndb.Position;
 import io.github.firndb.append.NewEvent;
 import io.github.firndb.codec.Codec;
 import io.github.firndb.error.ForbiddenException;
@@ -18,6 +20,7 @@ import io.github.firndb.error.UnauthenticatedException;
 import io.github.firndb.error.UnavailableException;
 import io.github.firndb.json.Json;
 import java.io.IOException;
+import java.net.ProxySelector;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -28,7 +31,10 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -103,6 +109,39 @@ class TlsTest {
   }
 
   @Test
+  void checksTheHostNameThroughProxy() throws IOException {
+    ProxySelector before = ProxySelector.getDefault();
+    try (var proxy = new TunnelProxy(node.url)) {
+      ProxySelector.setDefault(ProxySelector.of(proxy.address()));
+      assertThat(callThroughProxy("https://firn.invalid").has("position")).isTrue();
+      assertThatThrownBy(() -> callThroughProxy("https://other.invalid"))
+          .isInstanceOf(UnauthenticatedException.class)
+          .hasMessageContaining("other.invalid is not trusted");
+      assertThat(proxy.requestLines).startsWith("CONNECT firn.invalid:443 HTTP/1.1");
+    } finally {
+      ProxySelector.setDefault(before);
+    }
+  }
+
+  @Test
+  void interruptEndsBlockedRead() {
+    try (Firn firn = builder().tlsCa(ca).tlsCertificate(certificate, key).build()) {
+      firn.head();
+      var thrown = new CompletableFuture<Throwable>();
+      var thread =
+          new Thread(
+              () -> thrown.complete(catchThrowable(() -> firn.localHead(new Position(1 << 30)))));
+      thread.start();
+      FakeNode.eventually(
+          () ->
+              assertThat(thread.getStackTrace())
+                  .anyMatch(frame -> frame.getMethodName().equals("readHead")));
+      thread.interrupt();
+      assertThat(thrown.join()).isInstanceOf(CancellationException.class);
+    }
+  }
+
+  @Test
   void watchOutlastsItsTokenOnlyWithSupplier() {
     var issued = new AtomicInteger();
     Call watch = Call.post("sql/watch").body(Json.of(Map.of("sql", "SELECT 1")));
@@ -131,7 +170,7 @@ class TlsTest {
         .hasMessageContaining("audience");
   }
 
-  /** The node rejects the token and closes the connection while the JDK is still writing. */
+  /** The node rejects the token and closes the connection while the client is still writing. */
   @Test
   void largeAppendRenewsItsToken() {
     var issued = new AtomicInteger();
@@ -205,6 +244,19 @@ class TlsTest {
                 assertThatThrownBy(() -> builder().tlsCertificate(certificate, file).build())
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContainingAll(file.toString(), cause));
+  }
+
+  private static Json callThroughProxy(String url) {
+    SSLContext tls = Tls.context(ca, certificate, key);
+    Session session =
+        Session.open(
+            new Settings(List.of(url), null, tls, true, PATIENT, Codec.detect(), null),
+            TokenSource.none());
+    try {
+      return session.call(HEAD);
+    } finally {
+      session.close();
+    }
   }
 
   private static Path pem(String label, String content) throws IOException {
