@@ -10,6 +10,7 @@ from uuid import UUID, uuid4
 import httpx
 import pytest
 from bridged import Bridged
+from mocks import use_transport
 
 import firn
 from firn import Firn, NewEvent
@@ -36,7 +37,7 @@ class Network:
 
     def client(self, *hosts: str, timeout: float = 30, cluster_id: str | UUID | None = None) -> Firn:
         db = Firn([f"http://{host}" for host in hosts], timeout=timeout, cluster_id=cluster_id)
-        db._connections._connect = lambda _: httpx.Client(transport=httpx.MockTransport(self.answer))
+        use_transport(db, httpx.MockTransport(self.answer))
         return db
 
     def answer(self, request: httpx.Request) -> httpx.Response:

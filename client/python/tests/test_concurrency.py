@@ -23,7 +23,7 @@ def test_the_work_of_gathered_appends_grows_linearly(url: str) -> None:
             with cProfile.Profile() as profile:
                 done = await asyncio.gather(*(db.append(EVENT) for _ in range(count)))
             assert len({result.position for result in done}) == count
-            assert len(db._connections.pool().clients()) <= IN_FLIGHT_MAX
+            assert len(db._connections.pool()._all) <= IN_FLIGHT_MAX
         return sum(entry.callcount for entry in profile.getstats())
 
     assert asyncio.run(function_calls(300)) < 15 * asyncio.run(function_calls(30))
@@ -32,7 +32,7 @@ def test_the_work_of_gathered_appends_grows_linearly(url: str) -> None:
 def test_threads_share_few_connections(db: Firn) -> None:
     with ThreadPoolExecutor(100) as threads:
         assert len(set(threads.map(lambda _: db.append(EVENT).position, range(300)))) == 300
-    assert len(db._connections.pool().clients()) <= IN_FLIGHT_MAX
+    assert len(db._connections.pool()._all) <= IN_FLIGHT_MAX
 
 
 def test_open_watches_and_cancelled_calls_keep_no_turn(url: str) -> None:

@@ -72,11 +72,10 @@ def test_an_async_child_leaves_the_parents_connections_open(url: str) -> None:
         assert await anext(answers) == [{"n": 0}]
         await db.head()
         in_children(2, lambda i: asyncio.run(child(i)))
-        (watching,) = (c for c in db._connections.pool()._all if c.response)
-        response = watching.response
+        connections = set(db._connections.pool()._all)
         await db.append(NewEvent("loop-parent", "A"))
         assert await anext(answers) == [{"n": 1}]
-        assert watching.response is response  # it did not have to connect again
+        assert set(db._connections.pool()._all) == connections  # it did not have to connect again
         await answers.aclose()
         await db.aclose()
 

@@ -5,20 +5,24 @@ import socket
 import threading
 from collections.abc import Iterator
 from contextlib import closing
+from dataclasses import replace
 from typing import Any
 
-import httpx
 import pytest
 from bridged import Bridged
 
 import firn
+from firn._http import Request
 
 
 @pytest.fixture
 def only_stop_ends_a_wait(monkeypatch: pytest.MonkeyPatch) -> None:
     """A wait that is not interrupted hangs, so that no test has to measure time."""
     monkeypatch.setattr("firn._follow._WAIT_SECONDS", 280)
-    monkeypatch.setattr(httpx.Timeout, "as_dict", lambda _: {})
+    monkeypatch.setattr("firn._session._SILENCE_SECONDS", None)
+    monkeypatch.setattr(
+        "firn._session.Request", lambda *fields: replace(Request(*fields), silence_seconds=None)
+    )
 
 
 pytestmark = pytest.mark.usefixtures("only_stop_ends_a_wait")

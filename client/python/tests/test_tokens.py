@@ -14,6 +14,7 @@ import httpx
 import pytest
 from bridged import Bridged
 from cluster import until
+from mocks import use_transport
 from test_fork import in_children
 
 import firn
@@ -61,10 +62,10 @@ def connect(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> 
         transport = httpx.MockTransport(node)
         if request.param == "sync":
             db = Firn(url, token=token, timeout=timeout)
-            db._connections._connect = lambda _: httpx.Client(transport=transport)
+            use_transport(db, transport)
             return clients.enter_context(db)
         bridged = Bridged([url], token=token, timeout=timeout)
-        bridged.db._connections._connect = lambda _: httpx.AsyncClient(transport=transport)
+        use_transport(bridged.db, transport)
         return clients.enter_context(closing(bridged))
 
     with ExitStack() as clients:
@@ -262,7 +263,7 @@ def test_an_async_function_needs_the_async_client() -> None:
 
     async def main() -> None:
         async with AsyncFirn("http://given") as db:
-            db._connections._connect = lambda _: httpx.AsyncClient(transport=transport)
+            use_transport(db, transport)
             assert await db.with_token(token).head() == 7
             assert await db.with_token(lambda: token()).head() == 7
 

@@ -1,10 +1,8 @@
 """The blocking client."""
 
 import threading
-import time
 from collections.abc import Callable, Generator, Sequence
 from concurrent import futures
-from contextlib import closing
 from contextvars import copy_context
 from copy import copy
 from functools import wraps
@@ -12,7 +10,6 @@ from inspect import iscoroutinefunction
 from typing import Any, Concatenate, ParamSpec
 from uuid import UUID
 
-import httpx
 from typing_extensions import TypeForm, TypeVar
 
 from . import (
@@ -31,26 +28,14 @@ from . import (
     _work,
 )
 from ._cluster import expected_id
-from ._connections import Connection, Connections
+from ._driver import Driver, close_dropped, new_connections
 from ._effects import (
-    Effect,
-    Emit,
-    EndTurn,
     Iteration,
-    JoinQueue,
     Operation,
-    Receive,
-    Send,
-    Sleep,
-    StopOn,
-    TakeTurn,
 )
-from ._queues import Place
 from ._reading import Reading, ReadSteps
 from ._session import Session, choose_token, tls_context
-from ._stop import Stop, checked_stop, is_set, wait_for_job
 from ._tokens import in_thread
-from ._turns import Ticket
 from ._typed import UNTYPED
 
 P = ParamSpec("P")
@@ -58,131 +43,12 @@ T = TypeVar("T", default=Any)  # without the default, mypy makes Event[Never] of
 E = TypeVar("E", default=Any)
 
 
-class _Thread(threading.local):
-    decides = False  # it has a place in a queue of decisions, of any client
-
-
-_this_thread = _Thread()
-
-
-class _Driver:
-    """Carries out the effects of one operation."""
-
-    def __init__(self, connections: Connections[httpx.Client]) -> None:
-        self._connections = connections
-        self._connection: Connection[httpx.Client] | None = None
-        self._turn: tuple[str, Ticket] | None = None
-        self._place: Place | None = None
-        self._stop: Stop | None = None
-        self._value: Any = None
-
-    def drive(self, steps: Generator[Effect | Emit[Any], Any, object]) -> Generator[Any, None, None]:
-        with closing(self), closing(steps):
-            try:
-                step = next(steps)
-                while True:
-                    try:
-                        result = (yield step.item) if isinstance(step, Emit) else self._do(step)
-                    except httpx.RequestError as error:
-                        self._give_back()
-                        if is_set(self._stop):  # the node is not at fault
-                            return
-                        step = steps.throw(error)
-                    else:
-                        if is_set(self._stop):
-                            return
-                        step = steps.send(result)
-            except StopIteration as end:
-                self._value = end.value
-
-    def run(self, operation: Operation[T]) -> T:
-        for nothing in self.drive(operation):
-            raise AssertionError(f"an operation emitted {nothing}")
-        value: T = self._value
-        return value
-
-    def _do(self, effect: Effect) -> object:
-        if isinstance(effect, Send):
-            return self._send(effect)
-        if isinstance(effect, Receive):
-            assert self._connection is not None
-            if self._connection.pool.inherited:
-                raise httpx.ReadError("the connection belongs to the parent process")
-            with self._connection.sockets.interrupted_by(self._stop):
-                return next(self._connection.chunks, b"")
-        if isinstance(effect, TakeTurn):
-            return self._take_turn(effect)
-        if isinstance(effect, EndTurn):
-            self._end_turn()
-            return None
-        if isinstance(effect, JoinQueue):
-            return self._join_queue(effect)
-        if isinstance(effect, StopOn):
-            self._stop = checked_stop(effect.stop)
-            return None
-        if isinstance(effect, Sleep):
-            time.sleep(effect.seconds)
-            return None
-        return wait_for_job(effect.job, effect.seconds, self._stop)
-
-    def _send(self, effect: Send) -> httpx.Response:
-        self._give_back()
-        connection = self._connection = self._connections.borrow(effect.request.url.host)
-        if self._stop is not None:
-            effect.request.extensions["trace"] = connection.sockets.trace
-        with connection.sockets.interrupted_by(self._stop):
-            response = connection.response = connection.http.send(effect.request, stream=True)
-            connection.sockets.add(response.extensions.get("network_stream"))
-            if effect.stream and response.is_success:
-                connection.chunks = response.iter_bytes()
-                return response
-            response.read()
-        self._give_back()
-        return response
-
-    def _give_back(self) -> None:
-        connection, self._connection = self._connection, None
-        if connection is None or connection.pool.inherited:
-            return
-        try:
-            if connection.response is not None:
-                connection.response.close()
-        finally:
-            kept = connection.pool.give_back(connection)
-            if not kept:
-                connection.http.close()
-
-    def _take_turn(self, effect: TakeTurn) -> bool:
-        ticket = futures.Future[None]()
-        self._turn = effect.queue, ticket
-        self._connections.pool().turns.join(*self._turn)
-        return wait_for_job(ticket, effect.seconds, self._stop)
-
-    def _end_turn(self) -> None:
-        if self._turn is not None:
-            self._connections.pool().turns.leave(*self._turn)
-            self._turn = None
-
-    def _join_queue(self, effect: JoinQueue) -> Place:
-        queues = self._connections.pool().decisions
-        self._place = queues.join(effect.stream, futures.Future[None](), nested=_this_thread.decides)
-        _this_thread.decides = True
-        return self._place
-
-    def close(self) -> None:
-        if self._place is not None:
-            _this_thread.decides = self._place.nested
-            self._place.leave()
-        self._end_turn()
-        self._give_back()
-
-
 def _method(
     operation: Callable[Concatenate[Session, P], Operation[T]],
 ) -> Callable[Concatenate["Firn", P], T]:
     @wraps(operation)
     def method(self: "Firn", /, *args: P.args, **kwargs: P.kwargs) -> T:
-        return _Driver(self._connections).run(operation(self._session.for_operation(), *args, **kwargs))
+        return Driver(self._connections).run(operation(self._session.for_operation(), *args, **kwargs))
 
     return method
 
@@ -192,7 +58,7 @@ def _iterator(
 ) -> Callable[Concatenate["Firn", P], Generator[T, None, None]]:
     @wraps(iteration)
     def method(self: "Firn", /, *args: P.args, **kwargs: P.kwargs) -> Generator[T, None, None]:
-        return _Driver(self._connections).drive(iteration(self._session.for_operation(), *args, **kwargs))
+        return Driver(self._connections).drive(iteration(self._session.for_operation(), *args, **kwargs))
 
     return method
 
@@ -202,7 +68,7 @@ def _reader(
 ) -> Callable[Concatenate["Firn", P], Reading[T]]:
     @wraps(read)
     def method(self: "Firn", /, *args: P.args, **kwargs: P.kwargs) -> Reading[T]:
-        return Reading(read(self._session.for_operation(), *args, **kwargs), _Driver(self._connections).drive)
+        return Reading(read(self._session.for_operation(), *args, **kwargs), Driver(self._connections).drive)
 
     return method
 
@@ -232,11 +98,7 @@ class Firn:
         self._session = Session(
             addresses, choose_token(token, tls_cert), timeout, in_thread, expected_id(cluster_id)
         )
-        verify = tls_context(tls_ca, tls_cert, tls_key)
-        limits = httpx.Limits(max_connections=None)
-        self._connections = Connections(
-            lambda proxied: httpx.Client(verify=verify, limits=limits, trust_env=proxied)
-        )
+        self._connections = new_connections(tls_context(tls_ca, tls_cert, tls_key))
         self._owns_connections = True
 
     def with_token(self, token: str | Callable[[], str]) -> "Firn":
@@ -312,7 +174,7 @@ class Firn:
             slots = []
             try:
                 for _ in range(concurrency):
-                    slots.append(threads.submit(_Driver(self._connections).run, worker.slot()))
+                    slots.append(threads.submit(Driver(self._connections).run, worker.slot()))
                 futures.wait(slots, return_when=futures.FIRST_EXCEPTION)
             finally:
                 ended.set()
@@ -323,8 +185,7 @@ class Firn:
     def close(self) -> None:
         if not self._owns_connections:
             return
-        for http in self._connections.close():
-            http.close()
+        close_dropped(self._connections.close())
 
     def __enter__(self) -> "Firn":
         return self

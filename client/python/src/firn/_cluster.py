@@ -21,8 +21,6 @@ from ._warnings import FirnWarning, warn
 
 log = logging.getLogger("firn")
 
-HEADER = "Firn-Cluster-Id"
-PARAMETER = "cluster-id"
 _HIDDEN = "other"  # the header of another cluster's node that does not know the caller
 _ZERO = str(UUID(int=0))
 
@@ -50,7 +48,7 @@ def known_id(text: object) -> str | None:
 
 def is_parameter_refusal(problem: Json) -> bool:
     """Only its text tells an older node's refusal of the parameter from that of the request."""
-    return problem.get("kind") == "invalid" and f'parameter "{PARAMETER}"' in str(problem.get("detail"))
+    return problem.get("kind") == "invalid" and 'parameter "cluster-id"' in str(problem.get("detail"))
 
 
 def expected_id(given: str | UUID | None) -> str | None:

@@ -1,27 +1,35 @@
-"""The connections of a client. Each process has its own, and each serves one request at a time.
-
-httpcore's pool does work that is quadratic in its size for every request (httpx issue 3215). So
-every request in flight borrows a whole httpx client, whose pool has one connection for each node.
-"""
+"""The connections of a client. Each process has its own, and each serves one request at a time."""
 
 import os
 import threading
+from collections import defaultdict
 from collections.abc import Callable
-from dataclasses import dataclass, field
-from ipaddress import ip_address
-from typing import Any, Generic, TypeVar
+from typing import Any, Generic, Protocol, TypeVar
 from urllib.request import getproxies
 from weakref import WeakSet
 
-import httpx
-
+from ._address import Address
+from ._httpx import is_hooked
 from ._queues import Queues
-from ._stop import Sockets
+from ._shared_appends import SharedAppends, Spawn
+from ._signals import Signal
 from ._turns import Turns
 
-H = TypeVar("H", httpx.Client, httpx.AsyncClient)
 
-_IDLE_MAX = 64
+class Connection(Protocol):
+    def is_finished(self) -> bool:
+        """Reports whether it has read a whole response, and can serve another request."""
+
+    def is_fresh(self) -> bool:
+        """Reports whether that still holds, after it was idle."""
+
+    def record_failure(self) -> None:
+        """Makes new connections prefer the host's other IP addresses."""
+
+
+C = TypeVar("C", bound=Connection)
+
+_IDLE_MAX = 64  # for each address
 
 _pools: "WeakSet[Pool[Any]]" = WeakSet()
 # One entry for each fork. A child neither closes nor finalizes these pools: that could end the
@@ -37,83 +45,106 @@ def process() -> tuple[int, int]:
     return os.getpid(), len(_inherited)
 
 
-@dataclass(eq=False)
-class Connection(Generic[H]):
-    pool: "Pool[H]"
-    http: H
-    proxied: bool
-    response: httpx.Response | None = None
-    chunks: Any = None  # iterates over a streamed response
-    sockets: Sockets = field(default_factory=Sockets)  # only of the blocking client
-
-
-class Pool(Generic[H]):
+class Pool(Generic[C]):
     """What one process has of a client, including all locks."""
 
-    def __init__(self, connect: Callable[[bool], H]) -> None:
+    def __init__(self, new_signal: Callable[[], Signal], spawn: Spawn) -> None:
         self.turns = Turns()
         self.decisions = Queues()
-        self._connect: Callable[[bool], H] = connect
+        self.appends = SharedAppends(new_signal, spawn, self.drop_idle)
+        self.dropped: list[C] = []  # the drivers close these, because that may need an await
         self._owner = process()
         self._lock = threading.RLock()  # the garbage collector may end an iterator at any point
-        self._all: set[Connection[H]] = set()
-        self._idle: dict[bool, list[Connection[H]]] = {False: [], True: []}
+        self._all: dict[C, tuple[str, bool]] = {}  # with its address, and whether it uses httpx
+        self._idle: dict[tuple[str, bool], list[C]] = defaultdict(list)
         _pools.add(self)
 
     @property
     def inherited(self) -> bool:
         return self._owner != process()
 
-    def borrow(self, proxied: bool) -> Connection[H]:
+    def take_idle(self, url: str, uses_httpx: bool) -> C | None:
+        while True:
+            with self._lock:
+                if not (idle := self._idle[url, uses_httpx]):
+                    return None
+                connection = idle.pop()
+            if connection.is_fresh():
+                return connection
+            self._drop(connection)
+
+    def add(self, connection: C, url: str, uses_httpx: bool) -> C:
         with self._lock:
-            if self._idle[proxied]:
-                return self._idle[proxied].pop()
-            connection = Connection(self, self._connect(proxied), proxied)
-            self._all.add(connection)
-            return connection
+            self._all[connection] = url, uses_httpx
+        return connection
 
-    def give_back(self, connection: Connection[H]) -> bool:
-        """Returns whether the pool keeps it. If not, the caller closes it."""
-        connection.response = connection.chunks = None
+    def give_back(self, connection: C, failed: bool) -> None:
         with self._lock:
-            idle = self._idle[connection.proxied]
-            if len(idle) < _IDLE_MAX:
-                idle.append(connection)
-                return True
-            self._all.discard(connection)
-            return False
+            if (key := self._all.get(connection)) is None:  # the client is closed
+                self.dropped.append(connection)
+            elif failed:
+                connection.record_failure()
+                self._drop(connection)
+                self.drop_idle(key[0])
+            elif connection.is_finished() and len(self._idle[key]) < _IDLE_MAX:
+                self._idle[key].append(connection)
+            else:
+                self._drop(connection)
 
-    def clients(self) -> list[H]:
+    def drop_idle(self, url: str) -> None:
+        """What has broken one connection has often broken all, and each would cost an attempt."""
         with self._lock:
-            return [connection.http for connection in self._all.copy()]
+            for connection in self._idle.pop((url, False), []) + self._idle.pop((url, True), []):
+                self._drop(connection)
+
+    def drop_all(self) -> None:
+        with self._lock:
+            self._idle.clear()
+            for connection in list(self._all):
+                self._drop(connection)
+
+    def next_dropped(self) -> C | None:
+        with self._lock:
+            return self.dropped.pop() if self.dropped else None
+
+    def _drop(self, connection: C) -> None:
+        with self._lock:
+            if self._all.pop(connection, None):
+                self.dropped.append(connection)
 
 
-class Connections(Generic[H]):
-    """`connect` makes an httpx client, and is told whether it may use the environment's proxies."""
+class Connections(Generic[C]):
+    """`through_httpx` is told whether its connection may use the environment's proxies."""
 
-    def __init__(self, connect: Callable[[bool], H]) -> None:
-        self._connect: Callable[[bool], H] = connect
-        self._pools: dict[tuple[int, int], Pool[H]] = {}
-        self._has_proxies = bool(getproxies())  # on macOS, this look-up is not safe after a fork
+    def __init__(
+        self,
+        direct: Callable[[Address], C] | None,
+        through_httpx: Callable[[bool], C],
+        new_signal: Callable[[], Signal],
+        spawn: Spawn,
+    ) -> None:
+        self.direct, self.through_httpx = direct, through_httpx
+        self._new_signal, self._spawn = new_signal, spawn
+        self._pools: dict[tuple[int, int], Pool[C]] = {}
+        self._addresses: dict[str, Address] = {}
+        self._proxies = getproxies()  # on macOS, this look-up is not safe after a fork
         self._closed = False
 
-    def pool(self) -> Pool[H]:
+    def pool(self) -> Pool[C]:
         owner = process()
-        return self._pools.get(owner) or self._pools.setdefault(owner, Pool(self._connect))
+        return self._pools.get(owner) or self._pools.setdefault(owner, Pool(self._new_signal, self._spawn))
 
-    def borrow(self, host: str) -> Connection[H]:
+    def borrow(self, pool: Pool[C], url: str) -> C:
         if self._closed:
             raise RuntimeError("the client has been closed; create a new client")
-        return self.pool().borrow(self._has_proxies and not _is_loopback(host))
+        address = self._addresses.get(url) or self._addresses.setdefault(url, Address(url, self._proxies))
+        if self.direct is None or address.needs_httpx or is_hooked():
+            return pool.take_idle(url, True) or pool.add(self.through_httpx(address.may_use_proxy), url, True)
+        return pool.take_idle(url, False) or pool.add(self.direct(address), url, False)
 
-    def close(self) -> list[H]:
-        """Refuses further requests, and returns what the caller has to close."""
+    def close(self) -> Pool[C]:
+        """Refuses further requests. The caller closes the pool's dropped connections."""
         self._closed = True
-        return self.pool().clients()
-
-
-def _is_loopback(host: str) -> bool:
-    try:
-        return ip_address(host).is_loopback
-    except ValueError:
-        return host.rstrip(".") == "localhost"
+        pool = self.pool()
+        pool.drop_all()
+        return pool

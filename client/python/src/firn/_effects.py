@@ -3,12 +3,12 @@
 Firn and AsyncFirn only carry out these effects, so both share all other logic.
 """
 
-from collections.abc import Generator
+from collections.abc import Generator, Iterable
 from dataclasses import dataclass
 from typing import Any, Generic, TypeVar
 
-import httpx
-
+from ._http import Request
+from ._signals import Signal
 from ._stop import Stop
 
 T = TypeVar("T")
@@ -16,14 +16,31 @@ T = TypeVar("T")
 
 @dataclass
 class Send:
-    """Gives the response, or raises httpx's error. With `stream`, Receive reads a successful body."""
+    """Gives the response, or raises httpx's error. Receive reads the body of a successful stream."""
 
-    request: httpx.Request
-    stream: bool = False
+    request: Request
 
 
+@dataclass
 class Receive:
     """Gives the next bytes of the streamed response, and none at its end."""
+
+    seconds: float | None  # of silence, after which it raises
+
+
+@dataclass
+class JoinAppends:
+    """Gives the append's line among those that may share a request, or None."""
+
+    request: Request
+
+
+@dataclass
+class WaitForSignal:
+    """Gives whether the signal was set within the time."""
+
+    signal: Signal
+    seconds: float
 
 
 @dataclass
@@ -67,11 +84,11 @@ class StopOn:
 
 @dataclass
 class Emit(Generic[T]):
-    """Hands an item to the caller's loop."""
+    """Hands items to the caller's loop, one by one. It takes each only when the caller asks."""
 
-    item: T
+    items: Iterable[T]
 
 
-Effect = Send | Receive | TakeTurn | EndTurn | JoinQueue | Sleep | Wait | StopOn
+Effect = Send | Receive | TakeTurn | EndTurn | JoinAppends | JoinQueue | Sleep | Wait | WaitForSignal | StopOn
 Operation = Generator[Effect, Any, T]
 Iteration = Generator[Effect | Emit[T], Any, None]

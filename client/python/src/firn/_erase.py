@@ -122,7 +122,7 @@ def erasures(session: Session, *, page_size: int = 1000) -> Iteration[Erasure]:
     while True:
         page = yield from session.get("erasures", after=after, limit=page_size)
         for item in page["erasures"]:
-            yield Emit(_parse(item))
+            yield Emit([_parse(item)])
         if not page["more"]:
             return
         after = page["next"]

@@ -91,14 +91,14 @@ def follow(
                 if strict:
                     raise fault_of(event)
                 log.warning("%s", fault_of(event))
-            yield Emit(event)
+            yield Emit([event])
         for change in page["changes"]:
-            yield Emit(_parse_change(change))
+            yield Emit([_parse_change(change)])
         params |= {"from": page["next"], "history": page["history"]}
         token = f"{int(page['next'].removeprefix('@')) - 1}-{page['history']}"
         previous, mark = mark, CaughtUp(token) if page["caught_up"] else Checkpoint(token)
         if mark != previous:
-            yield Emit(mark)
+            yield Emit([mark])
 
 
 def _parse_change(change: Json) -> StreamChange | Erased:

@@ -61,7 +61,7 @@ def read(
                 raise _removed(stream, expected)
             if whole_stream:
                 expected = event["revision"] + (-1 if backwards else 1)
-            yield Emit(classes.decode(parse_event(event)))
+            yield Emit([classes.decode(parse_event(event))])
             count += 1
             if count == limit and event is not page["events"][-1]:
                 # Forwards, the page's position also covers its unread events.

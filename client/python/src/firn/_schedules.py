@@ -37,7 +37,7 @@ def schedules(
     while True:
         page = yield from session.get("schedules", **params)
         for item in page["schedules"]:
-            yield Emit(parse_schedule(item))
+            yield Emit([parse_schedule(item)])
         if not page["more"]:
             return
         params["after"] = page["next"]

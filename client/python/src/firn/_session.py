@@ -16,10 +16,12 @@ from urllib.parse import quote
 import httpx
 
 from . import errors
-from ._answers import parse_answer
-from ._cluster import HEADER, PARAMETER, Cluster, OtherCluster, Shown, is_parameter_refusal, known_id
+from ._cluster import Cluster, OtherCluster, Shown, is_parameter_refusal, known_id
 from ._effects import EndTurn, Operation, Send, Sleep, TakeTurn
+from ._failures import final_error, from_proxy, from_transport, out_of_time
+from ._http import Request, Response, encode_query
 from ._json import Json, dumps, present
+from ._shared_appends import SharingRefused, send_append
 from ._tokens import Start, Token, TokenFunction, TokenSource, fixed_token
 
 log = logging.getLogger("firn")
@@ -32,7 +34,6 @@ _SILENCE_SECONDS = 10  # a node that checks cluster ids also sends a comment in 
 _QUERY_ROUTES = ("events", "follow", "streams")  # they take their parameters in a body too
 _URL_LONG = 4000  # proxies often refuse 8 KiB, with the headers
 _URL_MAX = 64000  # of a node, and of httpx
-_NOT_SENT = (httpx.ConnectError, httpx.ConnectTimeout, httpx.PoolTimeout, httpx.ProxyError)
 _ACCEPTED = (200, 201, 409)  # a node has looked at the token before it gives these
 
 # A node gives these only after it has looked for an earlier attempt. Other refusals say nothing about one.
@@ -62,7 +63,7 @@ class Call:
     timeout: float | None = None  # for all attempts, instead of the client's
     long: bool = False  # a node may work on it for any time
     blocks: bool = False  # a node may hold it until its time limit
-    stream: bool = False  # Receive reads the answer; the call returns the token that it was sent with
+    stream: bool = False  # Receive reads the answer; the call returns its token, and Receive's time limit
 
     @property
     def queue(self) -> str | None:
@@ -127,7 +128,9 @@ class Session:
 
         The positions, tokens and outcomes of one cluster mean nothing in the other.
         """
-        return copy(self)
+        other = object.__new__(Session)  # copy() takes five times as long
+        other.__dict__ = self.__dict__.copy()
+        return other
 
     def _sign_in(self, token: str | TokenFunction | None) -> None:
         self._source = TokenSource(token, self._start, self.timeout) if callable(token) else None
@@ -152,20 +155,25 @@ class Session:
         patience, pause, uncertain = call.patience, 0.02, False
         failures: dict[str, errors.FirnError] = {}
         refused: tuple[str, errors.FirnError] | None = None  # the last attempt's token, and the answer
+        queue = call.queue
         while True:
-            yield from self._wait_for_token(end, failures, uncertain)
-            if call.queue and not (yield TakeTurn(call.queue, end - monotonic())):
+            if self._source:
+                yield from _wait_for_token(self._source, end, failures, uncertain)
+            if queue and not (yield TakeTurn(queue, end - monotonic())):
                 yield EndTurn()
                 crowded = f"too many calls of /v1/{call.path} were waiting; send fewer, or raise the timeout"
                 failures["this client"] = errors.UnavailableError(crowded)
-                raise _out_of_time(failures, uncertain)
+                raise out_of_time(failures, uncertain)
             token = self._source.kept if self._source else self._fixed
             if token and refused and token.text == refused[0]:
                 yield EndTurn()
                 token.refused = True
-                raise _final(refused[1], uncertain)
+                raise final_error(refused[1], uncertain)
             refused = None
-            yield from self._cluster.choose(partial(self._probe, token, min(self.timeout, _CHOICE_SECONDS)))
+            if self._cluster.id is None:
+                yield from self._cluster.choose(
+                    partial(self._probe, token, min(self.timeout, _CHOICE_SECONDS))
+                )
             url, began, sent = self._nodes.current, monotonic(), False
             limit = max(min(patience, end - began - call.wait, 300), 0.05)
             cluster = None
@@ -179,8 +187,11 @@ class Session:
                 self._began_in = cluster or self._cluster.id
                 yield EndTurn()
                 return answer
+            except SharingRefused:
+                yield EndTurn()
+                continue
             except httpx.RequestError as lost:
-                error = _from_transport(url, lost, self._nodes.reached)
+                error = from_transport(url, lost, self._nodes.reached)
             except errors.FirnError as refusal:
                 error = refusal
                 if self._source and token and isinstance(error, errors.UnauthenticatedError):
@@ -198,7 +209,7 @@ class Session:
             if sent and (uncertain or error.retry == "no"):
                 self._began_in = cluster or self._cluster.id
             if error.retry == "no":
-                raise _final(error, uncertain and not (sent and isinstance(error, _CONCLUSIVE)))
+                raise final_error(error, uncertain and not (sent and isinstance(error, _CONCLUSIVE)))
             failures[url] = error
             self._leave(url)
             if uncertain and not call.idempotent:
@@ -211,7 +222,7 @@ class Session:
             if monotonic() + pause >= end:
                 if not uncertain and error.retry == "safe" and not isinstance(error, errors.UnavailableError):
                     raise error
-                raise _out_of_time(failures, uncertain) from error
+                raise out_of_time(failures, uncertain) from error
             if monotonic() - began >= limit:  # the request may be slow on every node
                 patience *= 2
             yield Sleep(random.uniform(pause / 2, pause))
@@ -245,16 +256,6 @@ class Session:
                 raise
             token.refused = True
 
-    def _wait_for_token(
-        self, end: float, failures: dict[str, errors.FirnError], uncertain: bool
-    ) -> Operation[None]:
-        failure = (yield from self._source.wait(end)) if self._source else None
-        if failure is None:
-            return
-        if failure.retry == "no":
-            raise _final(copy(failure), uncertain)  # other threads raise it too
-        raise _out_of_time(failures | {"the token function": failure}, uncertain) from failure.__cause__
-
     def _try_out(self, url: str, token: Token, limit: float) -> Operation[None]:
         """A held request that is cut at its token's end looks like a refused one. This tells them apart."""
         try:
@@ -284,46 +285,13 @@ class Session:
     ) -> Operation[Shown]:
         token = token if with_token else None
         try:
-            response = yield from self._exchange(url, Call("GET", "cluster"), token, None, limit, cluster)
+            response: Response = yield Send(
+                _request(url, Call("GET", "cluster"), token, None, limit, cluster)
+            )
         except httpx.RequestError:
             return Shown()
-        shown = response.headers.get(HEADER) or (_object_of(response) or {}).get("id")
-        return Shown(response.status_code, known_id(shown))
-
-    def _exchange(
-        self, url: str, call: Call, token: Token | None, body: bytes | None, limit: float, cluster: str | None
-    ) -> Operation[httpx.Response]:
-        headers = present(Authorization=token and f"Bearer {token.text}", **{"Idempotency-Key": call.key})
-        if body is not None:
-            headers["Content-Type"] = "application/json"
-        timeout = httpx.Timeout(None if call.long else call.wait + limit + 0.5, connect=min(limit, 2))
-        params = present(**call.params or {}, timeout=None if call.long else f"{limit:.3f}s")
-        request = httpx.Request(
-            call.method,
-            f"{url}/v1/{call.path}",
-            params=params | present(**{PARAMETER: cluster}),
-            headers=headers,
-            content=body,
-            extensions={"timeout": timeout.as_dict()},
-        )
-        response: httpx.Response = yield Send(request, call.stream)
         self._nodes.reached = True
-        if call.stream and HEADER in response.headers:  # httpcore looks at this again for the body
-            request.extensions["timeout"]["read"] = _SILENCE_SECONDS
-        return response
-
-    def _exchange_long(
-        self, url: str, call: Call, token: Token | None, body: bytes | None, limit: float, cluster: str | None
-    ) -> Operation[httpx.Response]:
-        """Sends a long query in the body, unless the node is of a release that takes it only in the URL."""
-        params = present(**call.params or {}) if call.path in _QUERY_ROUTES else {}
-        length = len(str(httpx.QueryParams(params)))
-        if length > _URL_LONG:
-            post = replace(call, method="POST", params=None)
-            response = yield from self._exchange(url, post, token, dumps(params).encode(), limit, cluster)
-            if response.status_code != 405 or length > _URL_MAX:
-                return response
-        return (yield from self._exchange(url, call, token, body, limit, cluster))
+        return Shown(response.status, known_id(response.cluster or (response.object() or {}).get("id")))
 
     def _send(
         self,
@@ -334,16 +302,23 @@ class Session:
         limit: float,
         cluster: str | None = None,
     ) -> Operation[Any]:
-        response = yield from self._exchange_long(url, call, token, body, limit, cluster)
-        if shown := response.headers.get(HEADER):
+        request = _request(url, call, token, body, limit, cluster)
+        if call.path == "append":
+            response = yield from send_append(request)
+        elif len(request.query) > _URL_LONG and call.path in _QUERY_ROUTES:
+            response = yield from _send_long_query(request, call.params or {})
+        else:
+            response = yield Send(request)
+        self._nodes.reached = True
+        if shown := response.cluster:
             self._cluster.admit(url, shown)
             self._cluster.checking.add(url)
-        if token and response.status_code in _ACCEPTED and call.path != "cluster":
+        if token and response.status in _ACCEPTED and call.path != "cluster":
             token.accepted = True
         if call.stream and response.is_success:
             self._streams_from = url
-            return token
-        if (answer := _object_of(response)) is not None:
+            return token, _SILENCE_SECONDS if shown else request.silence_seconds
+        if (answer := response.object()) is not None:
             if response.is_success:
                 return answer
             if not shown and is_parameter_refusal(answer):
@@ -351,7 +326,7 @@ class Session:
                 raise errors.UnavailableError("the node is too old to confirm its cluster id; upgrade it")
             if isinstance(answer.get("kind"), str):
                 raise errors.from_problem(answer)
-        raise _from_proxy(url, response)
+        raise from_proxy(url, response)
 
     def _check(self, url: str, token: Token | None, limit: float) -> Operation[tuple[str | None, bool]]:
         """Learns the members, and makes sure that the address still belongs to the cluster.
@@ -416,57 +391,46 @@ class Session:
             self._nodes.current = urls[(urls.index(url) + 1) % len(urls)] if url in urls else urls[0]
 
 
-def _object_of(response: httpx.Response) -> Json | None:
-    try:
-        answer = parse_answer(response.content)
-    except ValueError:
-        return None
-    return answer if isinstance(answer, dict) else None
+def _wait_for_token(
+    source: TokenSource, end: float, failures: dict[str, errors.FirnError], uncertain: bool
+) -> Operation[None]:
+    failure = yield from source.wait(end)
+    if failure is None:
+        return
+    if failure.retry == "no":
+        raise final_error(copy(failure), uncertain)  # other threads raise it too
+    raise out_of_time(failures | {"the token function": failure}, uncertain) from failure.__cause__
 
 
-def _final(error: errors.FirnError, uncertain: bool) -> errors.FirnError:
-    if not uncertain:
-        return error
-    unknown = errors.UnknownError(f"an earlier attempt may have succeeded, but the retry failed: {error}")
-    unknown.__cause__ = error
-    return unknown
-
-
-def _out_of_time(failures: dict[str, errors.FirnError], uncertain: bool) -> errors.FirnError:
-    summary = "; ".join(f"{place}: {failure}" for place, failure in failures.items())
-    if uncertain:
-        return errors.UnknownError(f"the change may have been made; retry it with the same ids: {summary}")
-    return errors.UnavailableError(
-        f"no node answered in time; check the addresses and that Firn is running: {summary}"
+def _request(
+    url: str, call: Call, token: Token | None, body: bytes | None, limit: float, cluster: str | None
+) -> Request:
+    query = encode_query(call.params) if call.params else ""
+    node_seconds, silence = (None, None) if call.long else (limit, call.wait + limit + 0.5)
+    text = token.text if token else None
+    return Request(
+        url,
+        call.method,
+        call.path,
+        query,
+        node_seconds,
+        cluster,
+        text,
+        call.key,
+        body,
+        min(limit, 2),
+        silence,
+        call.stream,
     )
 
 
-def _from_transport(url: str, lost: httpx.RequestError, reached: bool) -> errors.FirnError:
-    """Once a node was reached, a bad certificate is one node's fault, which a renewal can repair."""
-    message = str(lost) or type(lost).__name__
-    cause: BaseException | None = lost
-    while cause is not None:
-        if isinstance(cause, ssl.SSLCertVerificationError):
-            kind = errors.UnavailableError if reached else errors.UnauthenticatedError
-            return kind(f"the certificate of {url} is not trusted; check tls_ca: {message}")
-        cause = cause.__cause__ or cause.__context__
-    return errors.UnavailableError(message) if isinstance(lost, _NOT_SENT) else errors.UnknownError(message)
-
-
-def _from_proxy(url: str, response: httpx.Response) -> errors.FirnError:
-    """Judges an answer that is not Firn's. After a 5xx, a proxy may have passed the request on."""
-    status = response.status_code
-    message = f"status {status} from {url} is not from Firn's API; check the address: {response.text[:200]!r}"
-    cut_short = response.is_success and response.content[:1] in (b"", b"{")
-    if status >= 500 or status == 408 or cut_short:
-        return errors.UnknownError(message)
-    known: dict[int, type[errors.FirnError]] = {
-        401: errors.UnauthenticatedError,
-        403: errors.ForbiddenError,
-        413: errors.TooLargeError,
-        429: errors.BusyError,
-    }
-    return known.get(status, errors.UnsupportedError)(message)
+def _send_long_query(request: Request, params: Json) -> Operation[Response]:
+    """Sends it in the body, unless the node is of a release that takes it only in the URL."""
+    post = replace(request, method="POST", query="", body=dumps(present(**params)).encode())
+    response: Response = yield Send(post)
+    if response.status == 405 and len(request.query) <= _URL_MAX:
+        response = yield Send(request)
+    return response
 
 
 def choose_token(token: str | TokenFunction | None, cert: str | None) -> str | TokenFunction | None:

@@ -126,10 +126,10 @@ def watch(
     last = None
     warned: list[str] = []
     while True:
-        token = yield from session.persist(call)
+        token, silence = yield from session.persist(call)
         buffer = b""
         with session.renewing(token), session.streaming():
-            while chunk := (yield Receive()):
+            while chunk := (yield Receive(silence)):
                 *messages, buffer = (buffer + chunk).split(b"\n\n")
                 for answer in filter(None, map(_parse_message, messages)):
                     rows = Rows(answer)
@@ -139,7 +139,7 @@ def watch(
                     warned = [str(warning) for warning in rows.warnings]
                     if (current := (answer["columns"], answer["rows"], warned)) != last:
                         last = current
-                        yield Emit(rows)
+                        yield Emit([rows])
         yield Sleep(0.2)
 
 

@@ -35,20 +35,14 @@ def wait_for_job(job: futures.Future[Any], seconds: float, stop: Stop | None) ->
 
 
 class Sockets:
-    """The sockets of a blocking httpx client, which has no way to cancel a request."""
+    """The sockets of a blocking connection, which has no way to cancel a request."""
 
     def __init__(self) -> None:
         self._open: tuple[socket.socket, ...] = ()  # replaced whole, because another thread reads it
 
-    def add(self, network_stream: Any) -> None:
-        new = network_stream and network_stream.get_extra_info("socket")
-        if new and new not in self._open:
+    def add(self, new: socket.socket) -> None:
+        if new not in self._open:
             self._open = (new, *(old for old in self._open if old.fileno() >= 0))
-
-    def trace(self, step: str, info: dict[str, Any]) -> None:
-        """As httpx's `trace` extension, this learns of a socket before its first response."""
-        if step.endswith((".connect_tcp.complete", ".start_tls.complete")):
-            self.add(info["return_value"])
 
     @contextmanager
     def interrupted_by(self, stop: Stop | None) -> Iterator[None]:

@@ -112,7 +112,7 @@ def streams(
     page = yield from first_page(session, "streams", params)
     while True:
         for info in page["streams"]:
-            yield Emit(Stream(info["stream"], info["life"], Revision(info["revision"]), info["events"]))
+            yield Emit([Stream(info["stream"], info["life"], Revision(info["revision"]), info["events"])])
         if not page["more"]:
             return
         page = yield from session.get("streams", **params, after=page["next"])

@@ -4,6 +4,7 @@ import asyncio
 import threading
 from collections import OrderedDict, defaultdict
 from concurrent import futures
+from typing import Any
 
 IN_FLIGHT_MAX = 32
 
@@ -15,8 +16,16 @@ class Turns:
 
     def __init__(self) -> None:
         self._lock = threading.RLock()  # the garbage collector may end a call at any point
-        self._running: dict[str, set[Ticket]] = defaultdict(set)
-        self._waiting: dict[str, OrderedDict[Ticket, None]] = defaultdict(OrderedDict)
+        self._running: dict[str, set[object]] = defaultdict(set)
+        self._waiting: dict[str, OrderedDict[Any, None]] = defaultdict(OrderedDict)
+
+    def enter(self, queue: str, holder: object) -> bool:
+        """Takes a turn if one is free, which saves making a ticket. `leave` must then follow."""
+        with self._lock:
+            running = self._running[queue]
+            if is_free := len(running) < IN_FLIGHT_MAX:  # then nobody is waiting
+                running.add(holder)
+            return is_free
 
     def join(self, queue: str, ticket: Ticket) -> None:
         """Completes the ticket when its turn has come. Call `leave` in any case."""
@@ -24,11 +33,13 @@ class Turns:
             self._waiting[queue][ticket] = None
             self._admit(queue)
 
-    def leave(self, queue: str, ticket: Ticket) -> None:
+    def leave(self, queue: str, holder: object) -> None:
+        """The holder is a ticket, or what was passed to `enter`."""
         with self._lock:
-            self._waiting[queue].pop(ticket, None)
-            self._running[queue].discard(ticket)
-            self._admit(queue)
+            self._running[queue].discard(holder)
+            if waiting := self._waiting[queue]:
+                waiting.pop(holder, None)
+                self._admit(queue)
 
     def _admit(self, queue: str) -> None:
         if self._waiting[queue] and len(self._running[queue]) < IN_FLIGHT_MAX:

@@ -1,0 +1,83 @@
+"""Requests and responses, whichever transport carries them. Every transport raises httpx's errors."""
+
+import re
+from dataclasses import dataclass
+from urllib.parse import quote_plus
+
+from ._answers import parse_answer
+from ._json import Json
+
+CLUSTER_HEADER = "Firn-Cluster-Id"
+
+_needs_no_escape = re.compile(r"[\w.~-]*", re.ASCII).fullmatch
+
+
+@dataclass(slots=True)
+class Request:
+    address: str  # a node's URL
+    method: str
+    path: str  # after /v1/
+    query: str  # encoded, without the two parameters below
+    node_seconds: float | None  # the node's time limit
+    cluster: str | None  # the only one that may answer
+    token: str | None
+    key: str | None  # the Idempotency-Key
+    body: bytes | None
+    connect_seconds: float
+    silence_seconds: float | None  # how long each write and read may take
+    stream: bool = False  # the body of a successful response is read piece by piece
+    content_type: str = "application/json"
+
+    def target(self) -> str:
+        query = self.query
+        if self.node_seconds is not None:
+            query += f"&timeout={self.node_seconds:.3f}s"
+        if self.cluster is not None:
+            query += f"&cluster-id={_escaped(self.cluster)}"
+        return f"/v1/{self.path}?{query.lstrip('&')}" if query else f"/v1/{self.path}"
+
+    def headers(self) -> list[tuple[str, str]]:
+        headers = [] if self.body is None else [("Content-Type", self.content_type)]
+        if self.token is not None:
+            headers.append(("Authorization", f"Bearer {self.token}"))
+        if self.key is not None:
+            headers.append(("Idempotency-Key", self.key))
+        return headers
+
+
+@dataclass(slots=True)
+class Response:
+    status: int
+    cluster: str | None  # the value of CLUSTER_HEADER
+    content: bytes = b""
+    parsed: Json | None = None  # in place of the content, for a line of a shared response
+
+    @property
+    def is_success(self) -> bool:
+        return 200 <= self.status < 300
+
+    def object(self) -> Json | None:
+        """Returns the body, if it is a JSON object."""
+        if self.parsed is not None:
+            return self.parsed
+        try:
+            answer = parse_answer(self.content)
+        except ValueError:
+            return None
+        return answer if isinstance(answer, dict) else None
+
+
+def encode_query(params: Json) -> str:
+    """Leaves out None, and repeats the name for each item of a list."""
+    pairs = []
+    for name, value in params.items():
+        if isinstance(value, list):
+            pairs += [f"{name}={_escaped(item)}" for item in value]
+        elif value is not None:
+            pairs.append(f"{name}={_escaped(value)}")
+    return "&".join(pairs)
+
+
+def _escaped(value: object) -> str:
+    text = str(value).lower() if isinstance(value, bool) else str(value)
+    return text if _needs_no_escape(text) else quote_plus(text)
