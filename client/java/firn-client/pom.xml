@@ -25,11 +25,6 @@
       <version>5.4.4</version>
     </dependency>
     <dependency>
-      <groupId>com.grack</groupId>
-      <artifactId>nanojson</artifactId>
-      <version>1.10</version>
-    </dependency>
-    <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
       <version>3.3.0</version>

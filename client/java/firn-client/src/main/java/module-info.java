@@ -1,7 +1,6 @@
 /** The client of Firn. Jackson, OpenTelemetry and JUnit are optional. */
 @SuppressWarnings("requires-automatic") // HttpCore and OpenTelemetry have no module descriptors
 module io.github.firndb {
-  requires com.grack.nanojson;
   requires java.net.http;
   requires org.apache.httpcomponents.core5.httpcore5;
   requires transitive org.jspecify;

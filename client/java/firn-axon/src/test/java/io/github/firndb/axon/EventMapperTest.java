@@ -11,6 +11,7 @@ import static io.github.firndb.axon.Fixtures.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import io.github.firndb.Event;
 import io.github.firndb.Firn;
 import io.github.firndb.Payload;
@@ -18,6 +19,7 @@ import io.github.firndb.Selection;
 import io.github.firndb.append.NewEvent;
 import io.github.firndb.json.Json;
 import io.github.firndb.testing.FirnExtension;
+import java.lang.management.ManagementFactory;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,6 +35,7 @@ import org.axonframework.messaging.core.MessageType;
 import org.axonframework.messaging.core.Metadata;
 import org.axonframework.messaging.eventhandling.EventMessage;
 import org.axonframework.messaging.eventhandling.GenericEventMessage;
+import org.axonframework.messaging.eventstreaming.EventCriteria;
 import org.axonframework.messaging.eventstreaming.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -47,6 +50,20 @@ class EventMapperTest {
   private final FirnEventStorageEngine engine = new FirnEventStorageEngine(firn, CONVERTER, prefix);
 
   record Paid(BigDecimal amount) {}
+
+  @Test
+  void mappingAnEventAllocatesLittle() {
+    append(engine, newEvent("a", account(1)));
+    Event<Payload> stored = firn.read(prefix + "account-1").toList().get(0);
+    var mapper = new EventMapper(CONVERTER);
+    Runnable map = () -> mapper.toEntry(stored, stored.id(), EventCriteria.havingAnyTag());
+    map.run(); // loads the classes
+
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    IntStream.range(0, 1000).forEach(i -> map.run());
+    assertThat((threads.getCurrentThreadAllocatedBytes() - before) / 1000).isLessThan(10_000);
+  }
 
   @Test
   void keepsTheOrderAcrossStreams() {

@@ -15,7 +15,9 @@ import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
 import io.github.firndb.internal.Libraries;
 import io.github.firndb.json.JsonException;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A strict codec on Jackson 2.18 or a later 2.x. A field that is unknown, missing, null or of
@@ -25,6 +27,7 @@ public final class Jackson2Codec implements Codec {
   private static final String MALFORMED = "the data is not JSON, or repeats a field";
 
   private final ObjectMapper mapper;
+  private final Map<Class<?>, ObjectReader> readers = new ConcurrentHashMap<>();
 
   private Jackson2Codec(ObjectMapper mapper) {
     this.mapper = mapper;
@@ -74,11 +77,7 @@ public final class Jackson2Codec implements Codec {
 
   @Override
   public <T> T decode(byte[] json, Class<T> type) {
-    ObjectReader reader = mapper.readerFor(type);
-    EventType declared = type.getAnnotation(EventType.class);
-    if (declared != null && declared.ignoreUnknownFields()) {
-      reader = reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-    }
+    ObjectReader reader = readers.computeIfAbsent(type, this::readerFor);
     try {
       T value = reader.readValue(json);
       if (value == null) {
@@ -95,6 +94,14 @@ public final class Jackson2Codec implements Codec {
     } catch (IOException | JsonException e) {
       throw new CodecException("", String.valueOf(e.getMessage()), e);
     }
+  }
+
+  private ObjectReader readerFor(Class<?> type) {
+    ObjectReader reader = mapper.readerFor(type);
+    EventType declared = type.getAnnotation(EventType.class);
+    return declared != null && declared.ignoreUnknownFields()
+        ? reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+        : reader;
   }
 
   private static CodecException explain(JsonMappingException e, byte[] json) {

@@ -1,7 +1,9 @@
 package io.github.firndb.codec;
 
 import io.github.firndb.json.JsonException;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.exc.StreamReadException;
@@ -27,6 +29,7 @@ public final class Jackson3Codec implements Codec {
   private static final String MALFORMED = "the data is not JSON, or repeats a field";
 
   private final ObjectMapper mapper;
+  private final Map<Class<?>, ObjectReader> readers = new ConcurrentHashMap<>();
 
   private Jackson3Codec(ObjectMapper mapper) {
     this.mapper = mapper;
@@ -77,11 +80,7 @@ public final class Jackson3Codec implements Codec {
 
   @Override
   public <T> T decode(byte[] json, Class<T> type) {
-    ObjectReader reader = mapper.readerFor(type);
-    EventType declared = type.getAnnotation(EventType.class);
-    if (declared != null && declared.ignoreUnknownFields()) {
-      reader = reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-    }
+    ObjectReader reader = readers.computeIfAbsent(type, this::readerFor);
     try {
       T value = reader.readValue(json);
       if (value == null) {
@@ -98,6 +97,14 @@ public final class Jackson3Codec implements Codec {
     } catch (JsonException e) {
       throw new CodecException("", String.valueOf(e.getMessage()), e);
     }
+  }
+
+  private ObjectReader readerFor(Class<?> type) {
+    ObjectReader reader = mapper.readerFor(type);
+    EventType declared = type.getAnnotation(EventType.class);
+    return declared != null && declared.ignoreUnknownFields()
+        ? reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+        : reader;
   }
 
   private static CodecException explain(JacksonException e, byte[] json) {

@@ -89,7 +89,9 @@ final class Converter {
       }
       fields.put(name, convert(entry.getValue(), depth));
     }
-    return Json.wrap(fields);
+    var ordered = new Fields();
+    fields.forEach(ordered::set);
+    return Json.wrap(ordered);
   }
 
   private static Json array(Collection<?> collection, int depth) {

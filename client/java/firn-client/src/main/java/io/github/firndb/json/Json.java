@@ -3,10 +3,10 @@ package io.github.firndb.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.math.BigDecimal;
+import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,9 +29,13 @@ public final class Json {
   /** Limits nesting, so that no recursion over a value overflows the stack. */
   static final int DEPTH_MAX = 500;
 
+  // Any number of so many digits fits.
+  private static final int INT_DIGITS = 9;
+  private static final int LONG_DIGITS = 18;
+
   record NumberText(String text) {}
 
-  /** A String, Boolean, NumberText, unmodifiable List or Map of Json, or null. */
+  /** A String, Boolean, NumberText, unmodifiable List of Json, Fields, or null. */
   private final @Nullable Object value;
 
   private Json(@Nullable Object value) {
@@ -54,8 +58,8 @@ public final class Json {
     return new Json(Collections.unmodifiableList(items));
   }
 
-  static Json wrap(Map<String, Json> fields) {
-    return new Json(Collections.unmodifiableMap(fields));
+  static Json wrap(Fields fields) {
+    return new Json(fields);
   }
 
   /**
@@ -87,22 +91,22 @@ public final class Json {
 
   /** Starts an object. */
   public static Builder object() {
-    return new Builder(Map.of());
+    return new Builder(new Fields());
   }
 
   /** Starts an object with the fields of this one. */
   public Builder toBuilder() {
-    return new Builder(asMap());
+    return new Builder(fields().copy());
   }
 
   /** Returns whether this is an object with the field, even if its value is null. */
   public boolean has(String name) {
-    return value instanceof Map<?, ?> fields && fields.containsKey(name);
+    return value instanceof Fields fields && fields.containsKey(name);
   }
 
   /** Returns a field that this object must have. */
   public Json get(String name) {
-    Json field = asMap().get(name);
+    Json field = fields().get(name);
     if (field == null) {
       throw new JsonException(
           "the field \"" + name + "\" is missing; use find() if it is optional");
@@ -121,7 +125,7 @@ public final class Json {
 
   /** Returns a field of this object, unless it is missing or null. */
   public Optional<Json> find(String name) {
-    Json field = asMap().get(name);
+    Json field = fields().get(name);
     return field == null || field.isNull() ? Optional.empty() : Optional.of(field);
   }
 
@@ -132,7 +136,7 @@ public final class Json {
 
   /** Returns whether this is an object. */
   public boolean isObject() {
-    return value instanceof Map;
+    return value instanceof Fields;
   }
 
   /** Returns whether this is an array. */
@@ -182,6 +186,9 @@ public final class Json {
 
   /** Returns this number, which must be whole and fit in a long. */
   public long asLong() {
+    if (isDigits(LONG_DIGITS)) {
+      return Long.parseLong(numberText());
+    }
     try {
       return asDecimal().longValueExact();
     } catch (ArithmeticException e) {
@@ -191,6 +198,9 @@ public final class Json {
 
   /** Returns this number, which must be whole and fit in an int. */
   public int asInt() {
+    if (isDigits(INT_DIGITS)) {
+      return Integer.parseInt(numberText());
+    }
     try {
       return asDecimal().intValueExact();
     } catch (ArithmeticException e) {
@@ -201,8 +211,8 @@ public final class Json {
   /** Returns the time in this string, which must follow RFC 3339. */
   public Instant asInstant() {
     try {
-      return OffsetDateTime.parse(asString()).toInstant();
-    } catch (DateTimeParseException e) {
+      return Times.parse(asString());
+    } catch (DateTimeException e) {
       throw new JsonException("expected a time with a zone, found another string", e);
     }
   }
@@ -211,16 +221,21 @@ public final class Json {
   public UUID asUuid() {
     String text = asString();
     String problem = "expected a UUID, found another string";
-    UUID id;
+    // UUID.fromString would pad and cut the groups.
+    boolean hasGroups = text.length() == 36;
+    for (int dash = 8; dash <= 23 && hasGroups; dash += 5) {
+      hasGroups = text.charAt(dash) == '-';
+    }
+    if (!hasGroups) {
+      throw new JsonException(problem);
+    }
     try {
-      id = UUID.fromString(text);
+      return new UUID(
+          hex(text, 0, 8) << 32 | hex(text, 9, 13) << 16 | hex(text, 14, 18),
+          hex(text, 19, 23) << 48 | hex(text, 24, 36));
     } catch (IllegalArgumentException e) {
       throw new JsonException(problem, e);
     }
-    if (!id.toString().equalsIgnoreCase(text)) { // fromString pads and cuts groups
-      throw new JsonException(problem);
-    }
-    return id;
   }
 
   /** Returns the items of this array, unmodifiable. */
@@ -233,12 +248,8 @@ public final class Json {
   }
 
   /** Returns the fields of this object in their order, unmodifiable. */
-  @SuppressWarnings("unchecked") // only wrap() stores a map
   public Map<String, Json> asMap() {
-    if (value instanceof Map<?, ?> fields) {
-      return (Map<String, Json>) fields;
-    }
-    throw expected("an object");
+    return Collections.unmodifiableMap(fields());
   }
 
   /** Returns compact JSON in UTF-8. */
@@ -262,11 +273,32 @@ public final class Json {
     return Objects.hashCode(value);
   }
 
+  Fields fields() {
+    if (value instanceof Fields fields) {
+      return fields;
+    }
+    throw expected("an object");
+  }
+
   String numberText() {
     if (value instanceof NumberText number) {
       return number.text();
     }
     throw expected("a number");
+  }
+
+  private static long hex(String text, int start, int end) {
+    return HexFormat.fromHexDigitsToLong(text, start, end);
+  }
+
+  private boolean isDigits(int countMax) {
+    String text = numberText();
+    for (int i = 0; i < text.length(); i++) {
+      if (i == countMax || text.charAt(i) < '0' || text.charAt(i) > '9') {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Leaves out the value, which may be personal data. */
@@ -289,10 +321,10 @@ public final class Json {
 
   /** Collects the fields of an object, in order. */
   public static final class Builder {
-    private final Map<String, Json> fields;
+    private Fields fields;
 
-    private Builder(Map<String, Json> fields) {
-      this.fields = new LinkedHashMap<>(fields);
+    private Builder(Fields fields) {
+      this.fields = fields;
     }
 
     /**
@@ -302,16 +334,16 @@ public final class Json {
     public Builder put(String name, @Nullable Object value) {
       Objects.requireNonNull(name, "name");
       if (value == null) {
-        fields.remove(name);
+        fields = fields.without(name);
       } else {
-        fields.put(name, of(value));
+        fields.set(name, of(value));
       }
       return this;
     }
 
     /** Returns the object. */
     public Json build() {
-      return wrap(new LinkedHashMap<>(fields));
+      return wrap(fields.copy());
     }
   }
 }

@@ -35,6 +35,11 @@ final class Numbers {
     if (number.doubleValue() == 0) {
       return number.toString();
     }
+    // No two decimals of up to 15 digits are the same double, so such a text is the shortest.
+    String usual = number.toString();
+    if (number instanceof Double && usual.length() <= 16 && usual.indexOf('E') < 0) {
+      return usual;
+    }
     BigDecimal digits = shortest(number).stripTrailingZeros();
     int exponent = digits.precision() - digits.scale() - 1;
     if (exponent < -4 || exponent >= 16) {

@@ -8,7 +8,7 @@ import java.util.Map;
  * retry by its bytes, so they must not depend on a library's choices.
  */
 final class Printer {
-  private final StringBuilder out = new StringBuilder(128);
+  private final StringBuilder out = new StringBuilder(256);
 
   private Printer() {}
 
@@ -37,7 +37,7 @@ final class Printer {
   private void object(Json json) {
     String separator = "";
     out.append('{');
-    for (Map.Entry<String, Json> field : json.asMap().entrySet()) {
+    for (Map.Entry<String, Json> field : json.fields().entrySet()) {
       out.append(separator);
       string(field.getKey());
       out.append(':');
@@ -64,7 +64,7 @@ final class Printer {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       boolean reserved = c < ' ' || c == '"' || c == '\\';
-      if (Character.isSupplementaryCodePoint(text.codePointAt(i))) {
+      if (Character.isHighSurrogate(c) && Character.isSupplementaryCodePoint(text.codePointAt(i))) {
         i++;
       } else if (reserved || Character.isSurrogate(c)) {
         out.append(text, written, i).append(escape(c));

@@ -3,7 +3,6 @@ package io.github.firndb.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.grack.nanojson.JsonParser;
 import io.github.firndb.CommandId;
 import io.github.firndb.Event;
 import io.github.firndb.Firn;
@@ -100,7 +99,7 @@ class TracingTest {
   @Test
   void worksWithoutOptionalDependencies() throws Exception {
     URL[] path =
-        Stream.of(Firn.class, JsonParser.class, HttpResponse.class, Application.class)
+        Stream.of(Firn.class, HttpResponse.class, Application.class)
             .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
             .toArray(URL[]::new);
     try (var loader = new URLClassLoader(path, ClassLoader.getPlatformClassLoader())) {

@@ -8,8 +8,13 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -53,13 +58,53 @@ class ParserTest {
   }
 
   @Test
-  void agreesWithJacksonAtTheEndOfTheLibrarysBuffer() {
-    String atoms = String.join(",", ATOMS);
-    for (int length = 32_768 - 400; length < 32_768 + 10; length++) {
-      assertAgreement("[" + " ".repeat(length) + atoms + "]", length + " spaces");
-      assertAgreement(
-          "[\"\\n" + "x".repeat(length) + "\\u00e9\\\\\"," + atoms + "]", length + " letters");
-      assertAgreement("\"" + "x".repeat(length) + "\\", length + " letters, cut off");
+  void agreesWithJacksonOnEachCharacterAtEachPlaceInString() {
+    for (char c = 0; c < 0x101; c++) {
+      for (int place = 0; place < 10; place++) {
+        String text = '"' + "x".repeat(place) + c + "n".repeat(9 - place) + '"';
+        assertAgreement(text, text);
+        assertAgreement("{" + text + ":1}", text);
+      }
+    }
+  }
+
+  @Test
+  void keepsUnpairedSurrogates() {
+    char high = Character.highSurrogate(0x1F600);
+    assertThat(Json.parse("\"\\\\" + high + "😀\"").asString()).isEqualTo("\\" + high + "😀");
+    assertThatThrownBy(() -> Json.parse("\"\\" + high + "\"")).isInstanceOf(JsonException.class);
+  }
+
+  @Test
+  void objectsOfAnySizeBehaveLikeLinkedHashMap() {
+    Random random = new Random(Long.getLong("firn.seed", 1));
+    Map<String, Json> expected = new LinkedHashMap<>();
+    Json object = Json.object().build();
+    for (int i = 0; i < 1000; i++) {
+      String name = "n" + random.nextInt(60);
+      Json value = random.nextInt(4) == 0 ? null : Json.of(i);
+      expected.compute(name, (key, old) -> value);
+      object = Json.parse(object.toBuilder().put(name, value).build().toString());
+      assertThat(object.asMap()).containsExactlyEntriesOf(expected).hasSameHashCodeAs(expected);
+      assertThat(object.has(name)).isEqualTo(value != null);
+    }
+  }
+
+  @Test
+  void readsTimesAsTheJdkDoes() {
+    Random random = new Random(Long.getLong("firn.seed", 1));
+    for (int i = 0; i < 5000; i++) {
+      var text = new StringBuilder("2024-02-29T23:59:50.1234567891");
+      text.setLength(18 + random.nextInt(13));
+      text.append('Z');
+      text.setCharAt(random.nextInt(text.length()), "0123469-:.Tz".charAt(random.nextInt(12)));
+      Json time = Json.of(text);
+      try {
+        Instant expected = OffsetDateTime.parse(text).toInstant();
+        assertThat(time.asInstant()).as("%s", text).isEqualTo(expected);
+      } catch (DateTimeParseException e) {
+        assertThatThrownBy(time::asInstant, "%s", text).isInstanceOf(JsonException.class);
+      }
     }
   }
 
