@@ -84,7 +84,7 @@ public final class Appender {
   private static Appended send(Session session, Json body, CommandId command) {
     Json answer;
     try {
-      answer = session.call(Call.post("append").body(body).changes());
+      answer = session.call(Call.append(body));
     } catch (UnknownOutcomeException unknown) {
       throw unknown.withCommand(
           command,

@@ -114,6 +114,7 @@ final class Player {
       case "burst" ->
           concurrently(
               copies(in).map(step -> step.toBuilder().put("do", "decide").build()), this::play);
+      case "at_once" -> new AtOnceStep(in.flag("lose_response")).run(cluster, copies(in).toList());
       case "together" -> together(in.get("steps").asList());
       case "kill_leader" -> killLeader(in.selection(), in.number("count"));
       default -> throw in.unknown("do");

@@ -5,6 +5,7 @@ import io.github.firndb.Event;
 import io.github.firndb.Firn;
 import io.github.firndb.Payload;
 import io.github.firndb.Position;
+import io.github.firndb.append.Appended;
 import io.github.firndb.append.CancelSchedule;
 import io.github.firndb.append.MoveSchedule;
 import io.github.firndb.append.NewEvent;
@@ -49,7 +50,7 @@ final class StoreSteps {
         .build();
   }
 
-  static Object append(Firn firn, Arguments in) {
+  static Appended append(Firn firn, Arguments in) {
     return in.has("command_id")
         ? firn.append(in.commandId("command_id"), Parts.of(in))
         : firn.append(Parts.of(in));

@@ -28,6 +28,7 @@ public final class Call {
   boolean longRunning;
   boolean blocks;
   boolean streams;
+  boolean shareable;
 
   private Call(String method, String path) {
     this.method = method;
@@ -42,6 +43,11 @@ public final class Call {
   /** Returns a POST to a path under {@code /v1/}. */
   public static Call post(String path) {
     return new Call("POST", path);
+  }
+
+  /** Returns an append, which may share a request with others. It takes no parameter or key. */
+  public static Call append(Json body) {
+    return post("append").body(body).changes().with(copy -> copy.shareable = true);
   }
 
   /** Returns a PUT to a path under {@code /v1/}. */
@@ -191,6 +197,7 @@ public final class Call {
     copy.longRunning = longRunning;
     copy.blocks = blocks;
     copy.streams = streams;
+    copy.shareable = shareable;
     change.accept(copy);
     return copy;
   }

@@ -28,6 +28,10 @@ final class Connections {
     return idle != null ? idle : dialer.open(endpoint, end, cancellation);
   }
 
+  void dropIdle(String url) {
+    endpoints.computeIfAbsent(url, Endpoint::new).dropIdle();
+  }
+
   /** Closes the connections once the requests in flight have ended. It does not wait for that. */
   void close() {
     closed = true;

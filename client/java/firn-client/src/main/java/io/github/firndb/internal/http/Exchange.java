@@ -1,5 +1,6 @@
 package io.github.firndb.internal.http;
 
+import static java.util.Objects.requireNonNull;
 
 import io.github.firndb.error.FirnException;
 import io.github.firndb.error.Retry;
@@ -63,11 +64,15 @@ final class Exchange {
     if (cluster != null) {
       query.add("cluster-id=" + Call.escape(cluster));
     }
-    Request request = new Request(method, "/v1/" + call.path + "?" + query).token(token);
+    Request request = new Request(method, "/v1/" + call.path + "?" + query).token(tokenText());
     if (call.key != null) {
       request.header("Idempotency-Key", call.key);
     }
     return content == null ? request : request.body("application/json", content);
+  }
+
+  private @Nullable String tokenText() {
+    return token == null ? null : token.text;
   }
 
   private static StringJoiner queryOf(Call call) {
@@ -143,7 +148,21 @@ final class Exchange {
     // Closing the client lets a short request finish, so that its caller learns the outcome.
     Cancellation cancellation =
         session.isCancellable() || call.isHeld() ? session.cancellation : INTERRUPT_ONLY;
-    return transferAlone(end, cancellation);
+    return call.shareable ? transferShared(end, cancellation) : transferAlone(end, cancellation);
+  }
+
+  private Response transferShared(long end, Cancellation cancellation) throws IOException {
+    var route = new SharedAppends.Route(url, tokenText(), cluster);
+    var line = new SharedLine(requireNonNull(call.body), limit, end);
+    try {
+      Response response =
+          session.transport.appends.send(
+              route, line, cancellation, () -> transferAlone(end, cancellation));
+      succeeded = response.isSuccess();
+      return response;
+    } finally {
+      sent |= line.withdraw();
+    }
   }
 
   private Response transferAlone(long end, Cancellation cancellation) throws IOException {

@@ -25,8 +25,8 @@ final class Request {
     return this;
   }
 
-  Request token(@Nullable Token token) {
-    return token == null ? this : header("Authorization", "Bearer " + token.text);
+  Request token(@Nullable String token) {
+    return token == null ? this : header("Authorization", "Bearer " + token);
   }
 
   Request body(String contentType, byte[] body) {

@@ -54,7 +54,7 @@ public final class Session {
   /** Returns the session of a new client. It connects on its first call. */
   public static Session open(Settings settings, TokenSource tokens) {
     var transport = new Transport(settings);
-    var lifetime = new Lifetime(transport.connections::close);
+    var lifetime = new Lifetime(transport::close);
     return new Session(transport, tokens, lifetime, lifetime.closed, null);
   }
 

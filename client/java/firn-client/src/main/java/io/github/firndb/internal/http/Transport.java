@@ -11,6 +11,7 @@ final class Transport {
 
   final Settings settings;
   final Connections connections;
+  final SharedAppends appends;
   final ClusterIdentity identity;
   final Nodes nodes;
   final Map<String, Turns> queues = new ConcurrentHashMap<>();
@@ -20,7 +21,13 @@ final class Transport {
   Transport(Settings settings) {
     this.settings = settings;
     connections = new Connections(new Dialer(settings));
+    appends = new SharedAppends(connections);
     identity = new ClusterIdentity(settings);
     nodes = new Nodes(settings);
+  }
+
+  void close() {
+    connections.close();
+    appends.close();
   }
 }
