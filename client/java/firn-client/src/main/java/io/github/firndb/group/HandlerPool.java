@@ -9,6 +9,7 @@ import io.github.firndb.Position;
 import io.github.firndb.internal.EventClasses;
 import io.github.firndb.internal.Events;
 import io.github.firndb.internal.Tracing;
+import io.github.firndb.json.Json;
 import java.lang.System.Logger.Level;
 import java.util.Map;
 import java.util.UUID;
@@ -16,8 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a worker's handler in its own threads, and turns each run into an outcome. */
@@ -32,6 +35,7 @@ final class HandlerPool<E> {
   private final ExecutorService threads;
   private final AtomicInteger threadCount = new AtomicInteger();
   private final Map<EventKey, CompletableFuture<Outcome>> running = new ConcurrentHashMap<>();
+  private volatile boolean aborted;
 
   /** After a restore, a position can belong to another event. */
   private record EventKey(Position position, UUID id) {}
@@ -54,33 +58,13 @@ final class HandlerPool<E> {
     return CURRENT.get();
   }
 
-  /**
-   * Starts the handler, unless it is running for this event. A new leader delivers such an event
-   * again. A second run could end first and let the stream's next event overtake, so both
-   * deliveries share one outcome.
-   */
-  CompletableFuture<Outcome> start(Delivery<Payload> delivery) {
-    var key = new EventKey(delivery.event().position(), delivery.event().id());
-    var outcome = new CompletableFuture<Outcome>();
-    CompletableFuture<Outcome> earlier = running.putIfAbsent(key, outcome);
-    if (earlier != null) {
-      return earlier;
-    }
+  /** Works through the batch in one thread, until no more may start or the worker is stopping. */
+  Future<?> start(Batch batch, BooleanSupplier isStopping) {
     try {
-      threads.execute(
-          () -> {
-            try {
-              Outcome result = run(delivery);
-              running.remove(key); // First, or the event's next attempt could share this result.
-              outcome.complete(result);
-            } catch (RuntimeException | Error e) {
-              outcome.completeExceptionally(e);
-            }
-          });
+      return threads.submit(() -> workThrough(batch, isStopping));
     } catch (RuntimeException | Error e) {
-      outcome.completeExceptionally(e);
+      return CompletableFuture.failedFuture(e);
     }
-    return outcome;
   }
 
   /** Ends each thread once it is idle. */
@@ -88,9 +72,59 @@ final class HandlerPool<E> {
     threads.shutdown();
   }
 
-  /** Interrupts the running handlers, and starts no more. */
+  /** Interrupts the running handlers, discards their outcomes, and starts no more. */
   void interrupt() {
+    aborted = true; // First, so that a handler that swallows its interrupt acknowledges nothing.
     threads.shutdownNow();
+  }
+
+  private void workThrough(Batch batch, BooleanSupplier isStopping) {
+    while (true) {
+      Thread.interrupted(); // An interrupt that came late for one handler must not fail the next.
+      Json item = isStopping.getAsBoolean() ? null : batch.start();
+      if (item == null) {
+        return;
+      }
+      Outcome outcome = Outcome.RELEASE; // unless the handler gets its turn
+      try {
+        outcome = runOnce(parse(item));
+      } finally {
+        if (!aborted) {
+          batch.finish(outcome);
+        }
+      }
+    }
+  }
+
+  /**
+   * Runs the handler, unless it is running for this event. A new leader delivers such an event
+   * again. A second run could end first and let the stream's next event overtake, so both
+   * deliveries share one outcome.
+   */
+  private Outcome runOnce(Delivery<Payload> delivery) {
+    var key = new EventKey(delivery.event().position(), delivery.event().id());
+    var outcome = new CompletableFuture<Outcome>();
+    CompletableFuture<Outcome> earlier = running.putIfAbsent(key, outcome);
+    if (earlier != null) {
+      return earlier.join();
+    }
+    try {
+      Outcome result = run(delivery);
+      running.remove(key); // First, or the event's next attempt could share this result.
+      outcome.complete(result);
+      return result;
+    } catch (RuntimeException | Error e) {
+      outcome.completeExceptionally(e);
+      throw e;
+    }
+  }
+
+  private static Delivery<Payload> parse(Json item) {
+    return new Delivery<>(
+        Events.parse(item.get("event")),
+        item.get("attempt").asInt(),
+        item.get("replay").asBoolean(),
+        item.get("last_attempt").asBoolean());
   }
 
   private Outcome run(Delivery<Payload> delivery) {
@@ -128,7 +162,7 @@ final class HandlerPool<E> {
       handler.handle(
           new Delivery<>(event, delivery.attempt(), delivery.replay(), delivery.lastAttempt()));
     } finally {
-      CURRENT.remove();
+      CURRENT.set(null);
     }
     if (Thread.currentThread().isInterrupted()) {
       throw new InterruptedException(

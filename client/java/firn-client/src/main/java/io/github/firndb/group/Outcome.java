@@ -12,7 +12,7 @@ record Outcome(String name, @Nullable String reason, Duration delay) {
   static final Outcome ACK = new Outcome("ack", null, Duration.ZERO);
   static final Outcome RELEASE = new Outcome("release", null, Duration.ZERO);
 
-  private static final int REASON_CHARS_MAX = 256; // These fit into the 1,024 bytes that are kept.
+  static final int REASON_CHARS_MAX = 256; // These fit into the 1,024 bytes that are kept.
 
   static Outcome park(@Nullable String reason) {
     return new Outcome("park", reason, Duration.ZERO);

@@ -8,25 +8,33 @@ import org.jspecify.annotations.Nullable;
 
 /** How a worker runs. Each method returns a copy. */
 public final class WorkOptions {
+  private static final int BATCH_MAX = 4096;
+
   final int concurrency;
+  final int batch;
   final boolean strict;
   final Duration closeTimeout;
   final @Nullable ThreadFactory threadFactory;
 
   private WorkOptions(
       int concurrency,
+      int batch,
       boolean strict,
       Duration closeTimeout,
       @Nullable ThreadFactory threadFactory) {
     this.concurrency = concurrency;
+    this.batch = batch;
     this.strict = strict;
     this.closeTimeout = closeTimeout;
     this.threadFactory = threadFactory;
   }
 
-  /** Returns the options for one handler at a time, and a close timeout of 30 seconds. */
+  /**
+   * Returns the options for one handler at a time, batches of up to 256, and a close timeout of 30
+   * seconds.
+   */
   public static WorkOptions defaults() {
-    return new WorkOptions(1, false, Duration.ofSeconds(30), null);
+    return new WorkOptions(1, 256, false, Duration.ofSeconds(30), null);
   }
 
   /** Sets how many handlers run at once. An ordered group still keeps each stream in order. */
@@ -34,17 +42,28 @@ public final class WorkOptions {
     if (concurrency < 1) {
       throw new IllegalArgumentException("the concurrency is " + concurrency + "; pass at least 1");
     }
-    return new WorkOptions(concurrency, strict, closeTimeout, threadFactory);
+    return new WorkOptions(concurrency, batch, strict, closeTimeout, threadFactory);
+  }
+
+  /**
+   * Sets the most events that one handler takes from the node at once, from 1 to 4096. It still
+   * sees them one at a time, and a slow handler takes fewer. A crash repeats up to this many.
+   */
+  public WorkOptions batch(int batch) {
+    if (batch < 1 || batch > BATCH_MAX) {
+      throw new IllegalArgumentException("the batch is " + batch + "; pass 1 to " + BATCH_MAX);
+    }
+    return new WorkOptions(concurrency, batch, strict, closeTimeout, threadFactory);
   }
 
   /** Parks an event that an upcaster has failed on, without calling the handler. */
   public WorkOptions strict() {
-    return new WorkOptions(concurrency, true, closeTimeout, threadFactory);
+    return new WorkOptions(concurrency, batch, true, closeTimeout, threadFactory);
   }
 
   /** Sets how long closing the worker, or its client, waits for running handlers. */
   public WorkOptions closeTimeout(Duration timeout) {
-    return new WorkOptions(concurrency, strict, requireNotNegative(timeout), threadFactory);
+    return new WorkOptions(concurrency, batch, strict, requireNotNegative(timeout), threadFactory);
   }
 
   /**
@@ -52,7 +71,8 @@ public final class WorkOptions {
    * own platform threads, so that busy handlers cannot hold that up.
    */
   public WorkOptions threadFactory(ThreadFactory factory) {
-    return new WorkOptions(concurrency, strict, closeTimeout, requireNonNull(factory, "factory"));
+    return new WorkOptions(
+        concurrency, batch, strict, closeTimeout, requireNonNull(factory, "factory"));
   }
 
   static Duration requireNotNegative(Duration timeout) {

@@ -23,11 +23,15 @@ import org.jspecify.annotations.Nullable;
 public final class Worker implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger("io.github.firndb");
 
+  private static final Duration LAST_ANSWER_TIMEOUT = Duration.ofSeconds(1);
+
   private final Session client;
+  private final Session operation;
   private final Session session;
   private final String group;
   private final Duration closeTimeout;
   private final HandlerPool<?> handlers;
+  private final Leases leases;
   private final List<Thread> slots = new ArrayList<>();
 
   private final AtomicInteger slotsLeft;
@@ -35,16 +39,19 @@ public final class Worker implements AutoCloseable {
   private final CompletableFuture<Void> oneSlotLeft = new CompletableFuture<>();
   private final CompletableFuture<Void> termination = new CompletableFuture<>();
   private volatile boolean stopping;
+  private volatile boolean aborted;
 
   Worker(Session client, String group, WorkOptions options, HandlerPool<?> handlers) {
     this.client = client;
-    this.session = client.forOperation().cancellable();
+    this.operation = client.forOperation();
+    this.session = operation.cancellable();
+    this.leases = new Leases(session, group);
     this.group = group;
     this.closeTimeout = options.closeTimeout;
     this.handlers = handlers;
     this.slotsLeft = new AtomicInteger(options.concurrency);
     for (int i = 1; i <= options.concurrency; i++) {
-      var thread = new Thread(this::runSlot, "firn-" + group + "-lease-" + i);
+      var thread = new Thread(() -> runSlot(options.batch), "firn-" + group + "-lease-" + i);
       thread.setDaemon(false);
       slots.add(thread);
     }
@@ -67,7 +74,10 @@ public final class Worker implements AutoCloseable {
     return group;
   }
 
-  /** Stops taking events, and returns at once. Running handlers finish. */
+  /**
+   * Stops taking events, and returns at once. Running handlers finish, and other events are
+   * released.
+   */
   public void stop() {
     stopping = true;
   }
@@ -127,11 +137,21 @@ public final class Worker implements AutoCloseable {
 
   void fail(Throwable cause) {
     stop();
-    if (!session.isCancelled() && failure.compareAndSet(null, cause)) {
+    if (!aborted && !session.isCancelled() && failure.compareAndSet(null, cause)) {
       LOG.log(
           Level.ERROR,
           "the worker of the group " + group + " has failed, and takes no more events",
           cause);
+    }
+  }
+
+  /** Tries once to report finished and unstarted deliveries, whose attempts would else fail. */
+  void settleAfterAbort(List<Answer> answers) {
+    Thread.interrupted();
+    try {
+      new Leases(operation, group).answer(answers, LAST_ANSWER_TIMEOUT);
+    } catch (RuntimeException e) {
+      LOG.log(Level.DEBUG, "the deliveries are left to their leases", e);
     }
   }
 
@@ -150,11 +170,12 @@ public final class Worker implements AutoCloseable {
     return false;
   }
 
-  /** Deliveries are not released, because another worker would overtake handlers that still run. */
+  /** Running deliveries are not released, because another worker would overtake their handlers. */
   private void abort() {
-    session.cancel(); // First, so that a handler that swallows its interrupt acknowledges nothing.
-    slots.forEach(Thread::interrupt);
+    aborted = true;
     handlers.interrupt();
+    slots.forEach(Thread::interrupt); // Before the cancel, or it could end a slot's last answer.
+    session.cancel();
     LOG.log(
         Level.WARNING,
         "the worker of the group "
@@ -163,9 +184,9 @@ public final class Worker implements AutoCloseable {
             + " expire");
   }
 
-  private void runSlot() {
+  private void runSlot(int batch) {
     try {
-      new Slot(session, this, handlers).run();
+      new Slot(session, this, handlers, leases, new BatchSize(batch)).run();
     } catch (InterruptedException | RuntimeException | Error e) {
       fail(e);
     } finally {

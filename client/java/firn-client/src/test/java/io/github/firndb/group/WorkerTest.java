@@ -14,6 +14,7 @@ import io.github.firndb.codec.Codec;
 import io.github.firndb.error.FirnException;
 import io.github.firndb.error.NotFoundException;
 import io.github.firndb.internal.EventClasses;
+import io.github.firndb.json.Json;
 import io.github.firndb.testing.FirnExtension;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -24,7 +25,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -122,17 +126,41 @@ class WorkerTest {
   }
 
   @Test
-  void secondDeliveryOfRunningEventSharesItsOutcome() {
-    declareWithEvent(group);
-    var delivery = new Delivery<>(firn.client().read(stream).toList().get(0), 1, false, false);
+  void secondDeliveryOfRunningEventSharesItsOutcome() throws Exception {
+    var runs = new AtomicInteger();
+    List<Thread> threads = new CopyOnWriteArrayList<>();
+    ThreadFactory noting =
+        task -> {
+          threads.add(new Thread(task));
+          return threads.get(threads.size() - 1);
+        };
     var pool =
         new HandlerPool<>(
-            name, EventClasses.of(Payload.class, Codec.detect()), TWO, any -> block());
-    CompletableFuture<Outcome> first = pool.start(delivery);
-    assertThat(pool.start(delivery)).isSameAs(first);
+            name,
+            EventClasses.of(Payload.class, Codec.detect()),
+            TWO.threadFactory(noting),
+            any -> {
+              runs.incrementAndGet();
+              block();
+            });
+    final Future<?> first = pool.start(batchOfOneEvent(), () -> false);
+    entered.await();
+    Batch again = batchOfOneEvent();
+    final Future<?> second = pool.start(again, () -> false);
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () ->
+                Stream.of(threads.get(1).getStackTrace())
+                    .anyMatch(frame -> frame.getMethodName().equals("join")));
     proceed.countDown();
-    assertThat(first.join()).isEqualTo(Outcome.ACK);
-    assertThat(pool.start(delivery)).isNotSameAs(first);
+    first.get();
+    second.get();
+    assertThat(again.answers()).extracting(Answer::outcome).containsExactly(Outcome.ACK);
+    assertThat(runs).hasValue(1);
+
+    pool.start(batchOfOneEvent(), () -> false).get();
+    assertThat(runs).hasValue(2);
     pool.close();
   }
 
@@ -280,6 +308,18 @@ class WorkerTest {
   private void declareWithEvent(Group declaration) {
     groups.declare(declaration);
     firn.client().append(NewEvent.of(stream, new Paid(new BigDecimal("12.50"))));
+  }
+
+  private static Batch batchOfOneEvent() {
+    Json delivery =
+        Json.parse(
+            """
+            {"token": "t", "attempt": 1, "replay": false, "last_attempt": false, "event": {
+              "stream": "a-1", "type": "A", "revision": 0, "position": 1, "schema": 0,
+              "id": "11111111-1111-4111-8111-111111111111", "time": "2026-01-01T00:00:00Z",
+              "data_base64": "", "metadata_base64": ""}}
+            """);
+    return new Batch(new Taken(List.of(delivery), PATIENCE, 0, 0), () -> 0);
   }
 
   private void block() throws InterruptedException {

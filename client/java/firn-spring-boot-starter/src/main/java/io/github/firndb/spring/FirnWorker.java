@@ -33,6 +33,9 @@ public @interface FirnWorker {
   /** How many events to handle at once: a number, or a placeholder. */
   String concurrency() default "1";
 
+  /** The most events that one handler takes at once: a number from 1 to 4096, or a placeholder. */
+  String batch() default "256";
+
   /** Whether to park an event that could not be upcast, without any attempt to handle it. */
   boolean strict() default false;
 }

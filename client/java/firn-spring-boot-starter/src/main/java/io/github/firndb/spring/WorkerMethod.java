@@ -117,6 +117,12 @@ record WorkerMethod(
       throw invalid(method, "has the concurrency \"" + concurrency + "\"; use a number from 1");
     }
     WorkOptions options = WorkOptions.defaults().concurrency(Integer.parseInt(concurrency));
+    String batch = String.valueOf(beans.resolveEmbeddedValue(annotation.batch())).strip();
+    try {
+      options = options.batch(Integer.parseInt(batch));
+    } catch (IllegalArgumentException e) {
+      throw invalid(method, "has the batch \"" + batch + "\"; use a number from 1 to 4096");
+    }
     Object bean = beans.getBean(name);
     return new WorkerMethod(
         name,

@@ -105,6 +105,11 @@ class WorkerMethodTest {
     void on(Delivery<Paid> delivery) {}
   }
 
+  static class HugeBatch {
+    @FirnWorker(group = "g", batch = "4097")
+    void on(Delivery<Paid> delivery) {}
+  }
+
   static class SharedGroup extends Inheriting {
     @FirnWorker(group = "g")
     void onOther(Delivery<Paid> delivery) {}
@@ -152,6 +157,7 @@ class WorkerMethodTest {
         arguments(Final.class, "would bypass a proxy"),
         arguments(Unresolved.class, "${unset}"),
         arguments(NoConcurrency.class, "concurrency \"0\""),
+        arguments(HugeBatch.class, "batch \"4097\""),
         arguments(SharedGroup.class, "shares the group g"),
         arguments(Asynchronous.class, "is @Async"),
         arguments(CommitsOnFailure.class, "would commit after IOException"),
