@@ -5,12 +5,16 @@ import io.github.firndb.error.ConflictException;
 import io.github.firndb.internal.http.Call;
 import io.github.firndb.internal.http.Session;
 import io.github.firndb.json.Json;
+import java.nio.ByteBuffer;
+import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.OptionalLong;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -18,20 +22,50 @@ import java.util.stream.StreamSupport;
 /** The first page of a result, and the call from which those for further pages derive. */
 public record FirstPage(Call call, Json page) {
   private static final Pattern FIXED_POINT = Pattern.compile("@?\\d+");
+  private static final Pattern ABSOLUTE_TIME = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT.*Z");
+  private static final Pattern PIN = Pattern.compile("[\\w-]{43}");
 
-  /** If more pages follow, fixes {@code at} and starts again, so that all share one position. */
+  /**
+   * If more pages follow, fixes {@code at}, so that all share one position. It fetches this page
+   * again only if it cannot tell the page's position.
+   */
   public FirstPage atOnePosition(Session session, Map<String, Object> params) {
-    boolean isFixed = params.get("at") instanceof String at && FIXED_POINT.matcher(at).matches();
-    if (isFixed || !page.get("more").asBoolean()) {
+    String at = (String) params.getOrDefault("at", "end");
+    if (FIXED_POINT.matcher(at).matches() || !page.get("more").asBoolean()) {
       return this;
     }
-    Call head = Call.get("head");
-    for (String name : List.of("at", "local", "wait-for")) {
-      head = head.param(name, params.get(name));
+    OptionalLong head = headOfPage();
+    if (head.isPresent() && at.equals("end")) {
+      return new FirstPage(callAt(head.getAsLong()), page);
     }
-    Position position = new Position(session.call(head).get("position").asLong());
-    Call fixed = call.param("at", Params.point(position));
-    return new FirstPage(fixed, session.call(fixed));
+    Call lookUp = Call.get("head");
+    for (String name : List.of("at", "local", "wait-for")) {
+      lookUp = lookUp.param(name, params.get(name));
+    }
+    long position = session.call(lookUp).get("position").asLong();
+    if (head.isPresent() && ABSOLUTE_TIME.matcher(at).matches()) {
+      return new FirstPage(callAt(Math.min(position, head.getAsLong())), page);
+    }
+    return new FirstPage(callAt(position), session.call(callAt(position)));
+  }
+
+  private Call callAt(long position) {
+    return call.param("at", Params.point(new Position(position)));
+  }
+
+  /**
+   * Returns the head at which the page was read. A pin is the history's 16 bytes, the head's 8 and
+   * the time's 8. Sending it back instead would make any removal fail the read.
+   */
+  private OptionalLong headOfPage() {
+    String pin = page.find("pin").map(Json::asString).orElse("");
+    if (!PIN.matcher(pin).matches()) {
+      return OptionalLong.empty();
+    }
+    ByteBuffer bytes = ByteBuffer.wrap(Base64.getUrlDecoder().decode(pin));
+    boolean isKnownForm =
+        new UUID(bytes.getLong(0), bytes.getLong(8)).equals(page.get("history").asUuid());
+    return isKnownForm ? OptionalLong.of(bytes.getLong(16)) : OptionalLong.empty();
   }
 
   /** Makes a node answer for further pages as of the first, or with a conflict. */

@@ -21,6 +21,8 @@ import io.github.firndb.error.ConflictException;
 import io.github.firndb.error.DecodeException;
 import io.github.firndb.error.OtherHistoryException;
 import io.github.firndb.testing.FirnExtension;
+import io.github.firndb.testing.HttpRelay;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,6 +91,29 @@ class ReadTest {
       Unless unchanged = Unless.matches(matches).after(reading.after(), reading.history());
       assertThatThrownBy(() -> firn.append(booked, unchanged))
           .isInstanceOf(ConflictException.class);
+    }
+  }
+
+  @Test
+  void fetchesEachPageOnceAndAsOfTheFirst() throws IOException {
+    var appendsAfterEachPage =
+        new HttpRelay(
+            server.url(),
+            (request, node) -> {
+              HttpRelay.Reply reply = node.get();
+              if (request.route().equals("events")) {
+                firn.append(booked);
+              }
+              return reply;
+            });
+    try (HttpRelay relay = appendsAfterEachPage;
+        Firn client = server.server().clientBuilder().addresses(relay.url()).build()) {
+      Read<Payload> read = client.read(matches).pageSize(3);
+      assertThat(read.toList()).hasSize(5);
+      assertThat(relay.requests()).hasSize(2);
+      Instant last = requireNonNull(firn.append(booked).time());
+      assertThat(read.pageSize(5).at(Point.of(last)).toList()).hasSize(8);
+      assertThat(relay.requests("events")).hasSize(4);
     }
   }
 
