@@ -4,6 +4,7 @@ from ._append import Appended, Written
 from ._async_client import AsyncFirn
 from ._classes import event
 from ._client import Firn
+from ._delivery import Delivery, Park, RetryAfter
 from ._erase import Erasure, ErasureFinding, ErasureGroup, ErasureType
 from ._events import Event, Query
 from ._follow import CaughtUp, Checkpoint, Erased, StreamChange
@@ -22,7 +23,6 @@ from ._sql import Rows
 from ._streams import Snapshot, State, Stream
 from ._typed import ErasedData, UnknownType
 from ._warnings import FirnWarning
-from ._work import Delivery, Park, RetryAfter
 from .errors import (
     AlreadyExistsError,
     BeforeStoreError,

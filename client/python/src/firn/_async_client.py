@@ -27,10 +27,12 @@ from . import (
 )
 from ._async_driver import Driver, close_dropped, new_connections
 from ._cluster import expected_id
+from ._delivery import Delivery
 from ._effects import (
     Iteration,
     Operation,
 )
+from ._handling import Handling
 from ._reading import AsyncReading, ReadSteps
 from ._session import Session, choose_token, tls_context
 from ._tokens import TokenFunction, in_task
@@ -133,26 +135,23 @@ class AsyncFirn:
     async def work(
         self,
         group: str,
-        handler: Callable[[_work.Delivery[E]], Awaitable[object]],
+        handler: Callable[[Delivery[E]], Awaitable[object]],
         *,
         events: TypeForm[E] = UNTYPED,
         concurrency: int = 1,
+        batch: int = _work.BATCH_DEFAULT,
         stop: asyncio.Event | None = None,
         strict: bool = False,
     ) -> None:
         """Like Firn.work, until `stop` is set or the task is cancelled. Running handlers finish first."""
-        handling = _work.Handling(group, handler, events)
-
-        async def handle(delivery: _work.Delivery) -> None:
-            with handling.of(delivery) as decoded:
-                await handler(decoded)
-
+        handling = Handling(group, handler, events)
         ended = asyncio.Event()
         worker = _work.Worker(
             self._session.for_operation(),
             group,
             concurrency,
-            start=lambda delivery: asyncio.create_task(handle(delivery)),
+            batch,
+            start=lambda taken: asyncio.create_task(handling.run_async(taken)),
             stopping=lambda: ended.is_set() or (stop is not None and stop.is_set()),
             strict=strict,
         )

@@ -3,7 +3,6 @@
 import threading
 from collections.abc import Callable, Generator, Sequence
 from concurrent import futures
-from contextvars import copy_context
 from copy import copy
 from functools import wraps
 from inspect import iscoroutinefunction
@@ -28,11 +27,13 @@ from . import (
     _work,
 )
 from ._cluster import expected_id
+from ._delivery import Delivery
 from ._driver import Driver, close_dropped, new_connections
 from ._effects import (
     Iteration,
     Operation,
 )
+from ._handling import Handling
 from ._reading import Reading, ReadSteps
 from ._session import Session, choose_token, tls_context
 from ._tokens import in_thread
@@ -138,10 +139,11 @@ class Firn:
     def work(
         self,
         group: str,
-        handler: Callable[[_work.Delivery[E]], object],
+        handler: Callable[[Delivery[E]], object],
         *,
         events: TypeForm[E] = UNTYPED,
         concurrency: int = 1,
+        batch: int = _work.BATCH_DEFAULT,
         stop: threading.Event | None = None,
         strict: bool = False,
     ) -> None:
@@ -151,22 +153,19 @@ class Firn:
         other exception; RetryAfter says when. Running handlers finish before this returns. An event
         with a `fault` is logged; with `strict` it is parked instead of handled.
 
+        Each of `concurrency` handlers takes up to `batch` events at once, if it is fast enough.
         `events` is as in `read`. What the handler appends has the event as its cause, and its trace.
         """
         if iscoroutinefunction(handler):
             raise TypeError("the handler is async, and would never run; use AsyncFirn")
-        handling, context = _work.Handling(group, handler, events), copy_context()
-
-        def handle(delivery: _work.Delivery) -> None:
-            with handling.of(delivery) as decoded:
-                handler(decoded)
-
+        handling = Handling(group, handler, events)
         ended = threading.Event()
         worker = _work.Worker(
             self._session.for_operation(),
             group,
             concurrency,
-            start=lambda delivery: threads.submit(context.copy().run, handle, delivery),
+            batch,
+            start=lambda taken: threads.submit(handling.run, taken),
             stopping=lambda: ended.is_set() or (stop is not None and stop.is_set()),
             strict=strict,
         )

@@ -18,12 +18,18 @@ class Origin:
 
 NO_ORIGIN = Origin()
 
-_ids = ContextVar("firn.origin", default=NO_ORIGIN)
+# A worker puts its event here, since most handlers append nothing and need no ids.
+_ids: ContextVar[Origin | Event] = ContextVar("firn.origin", default=NO_ORIGIN)
 
 
 def caused_by(event: Event) -> AbstractContextManager[None]:
     """Events that are appended within get this one as their cause, and its correlation id or its id."""
-    return _using(Origin(event.correlation_id or str(event.id), str(event.id)))
+    return _using(_following(event))
+
+
+def set_cause(event: Event) -> None:
+    """Like caused_by, for the rest of the current context."""
+    _ids.set(event)
 
 
 @contextmanager
@@ -31,12 +37,22 @@ def correlated(correlation_id: str) -> Iterator[None]:
     """Events that are appended within get this correlation id. Their cause stays as it is."""
     if not correlation_id:
         raise ValueError("the correlation id is empty; pass a non-empty string")
-    with _using(replace(_ids.get(), correlation_id=correlation_id)):
+    with _using(replace(_current_ids(), correlation_id=correlation_id)):
         yield
 
 
 def current_origin() -> Origin:
-    return replace(_ids.get(), trace=current_trace())
+    trace = current_trace()
+    return _current_ids() if trace is None else replace(_current_ids(), trace=trace)
+
+
+def _current_ids() -> Origin:
+    ids = _ids.get()
+    return ids if isinstance(ids, Origin) else _following(ids)
+
+
+def _following(event: Event) -> Origin:
+    return Origin(event.correlation_id or str(event.id), str(event.id))
 
 
 @contextmanager

@@ -67,22 +67,19 @@ class Line:
 
 def send_append(request: Request) -> Operation[Response]:
     """Takes the place of Send. May also raise SharingRefused."""
-    response: Response
     line: Line | None = yield JoinAppends(request)
-    if line is None:
-        response = yield Send(request)
-        return response
     try:
-        if line.signal is not None:
+        if line and line.signal:
             yield from _wait(line, line.signal)
-        if isinstance(line.outcome, Response):
-            return line.outcome
-        if isinstance(line.outcome, Exception):
-            raise copy(line.outcome) from line.outcome  # other threads raise it too
-        response = yield Send(request)
+            if isinstance(line.outcome, Response):
+                return line.outcome
+            if isinstance(line.outcome, Exception):
+                raise copy(line.outcome) from line.outcome  # other threads raise it too
+        response: Response = yield Send(request)
         return response
     finally:
-        line.appends.leave(line)
+        if line:
+            line.appends.leave(line)
 
 
 def _wait(line: Line, signal: Signal) -> Operation[None]:

@@ -10,15 +10,15 @@ try:
     from opentelemetry import context, trace
     from opentelemetry.trace.propagation.tracecontext import TraceContextTextMapPropagator
 except ImportError:
-    _INSTALLED = False
+    IS_INSTALLED = False
 else:
-    _INSTALLED = True
+    IS_INSTALLED = True
 
 
 def current_trace() -> dict[str, str] | None:
     """Returns the active span as W3C Trace Context. The global propagator would add baggage."""
     fields: dict[str, str] = {}
-    if _INSTALLED:
+    if IS_INSTALLED:
         TraceContextTextMapPropagator().inject(fields)
     return fields or None
 
@@ -43,10 +43,10 @@ def with_trace(metadata: Any, fields: Mapping[str, str] | None) -> Any:
 
 @contextmanager
 def consumer_span(group: str, event: Event) -> Iterator[None]:
-    """Continues the trace of the append that has stored the event, in a span that records exceptions."""
-    if not _INSTALLED:
-        yield
-        return
+    """Continues the trace of the append that has stored the event, in a span that records exceptions.
+
+    It needs the API package.
+    """
     parent, links = context.get_current(), []
     carried = TraceContextTextMapPropagator().extract(trace_of(event.metadata) or {}, context.Context())
     producer = trace.get_current_span(carried)

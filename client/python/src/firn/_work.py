@@ -1,115 +1,100 @@
 """A worker of a consumer group."""
 
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
-from dataclasses import dataclass, replace
-from datetime import timedelta
+from contextlib import suppress
 from time import monotonic
-from typing import Any, Generic
+from typing import Any
 
 from . import errors
+from ._batch import ACK, FRESH_SECONDS, RELEASE, Batch, Claims, Held
 from ._effects import Operation, Sleep, Wait
-from ._events import E, Event, fault_of, head, parse_event
-from ._json import Json, format_duration, present
-from ._origin import caused_by
+from ._events import head
+from ._json import Encoded, Json, dumps
 from ._points import HasPosition, Position, position_of
 from ._session import Call, Session, log, segment
-from ._tracing import consumer_span
-from ._typed import UNTYPED, EventClasses, check_untyped
 
+BATCH_DEFAULT = 256
+
+_BATCH_MAX = 4096
+_BATCH_SECONDS = 0.025  # a slot takes as many events as its handler finishes in this time
+_GROWTH_MAX = 4  # of a batch's size, from one to the next
 _POLL_SECONDS = 1  # an idle worker notices within this time that it is to stop
-_REASON_CHARACTERS_MAX = 256  # which fit into the 1,024 bytes that are kept
-_DELAY_SECONDS_MAX = 24 * 3600  # a node refuses a longer one
 _SETTINGS_SECONDS = 1  # for which a worker reuses the max_attempts that it has read
-
-
-@dataclass(frozen=True)
-class Delivery(Generic[E]):
-    """An event for a handler. It may come again, with the same id. `attempt` counts from 1."""
-
-    event: Event[E]
-    attempt: int
-    replay: bool  # it was parked before or is redelivered, or the group was rewound
-    last_attempt: bool = False  # the event is parked if this attempt fails
-
-
-class Park(Exception):
-    """Raised by a handler to set its event aside for a person, with the message as the reason."""
-
-
-class RetryAfter(Exception):
-    """Raised by a handler to fail its attempt, and to set the delay before the next one.
-
-    A number means seconds. The delay is cut to 24 hours. If it is not positive, the group's backoff applies.
-    """
-
-    def __init__(self, delay: timedelta | float, reason: str = "the handler asked for a retry") -> None:
-        super().__init__(delay, reason)
-        seconds = delay.total_seconds() if isinstance(delay, timedelta) else delay
-        if not isinstance(seconds, int | float):
-            raise TypeError(f"the delay is {delay!r}; pass a timedelta or a number of seconds")
-        self.delay = timedelta(seconds=min(seconds, _DELAY_SECONDS_MAX) if seconds > 0 else 0)
-        self.reason = reason
-
-    def __str__(self) -> str:
-        return str(self.reason)
-
-
-class Handling:
-    """What surrounds each run of a handler, in the handler's own thread or task."""
-
-    def __init__(self, group: str, handler: Callable[..., object], events: Any) -> None:
-        if events is UNTYPED:
-            check_untyped(handler, Delivery)
-        self._group = group
-        self._classes = EventClasses(events)
-
-    @contextmanager
-    def of(self, delivery: Delivery) -> Iterator[Delivery]:
-        """An event that cannot be decoded fails as its handler would: a newer worker may read it."""
-        with consumer_span(self._group, delivery.event), caused_by(delivery.event):
-            yield replace(delivery, event=self._classes.decode(delivery.event))
+_NO_PREFETCH_SECONDS = 60  # after an older node has refused the parameter
+_DUE_SECONDS = 1
+_ANSWERS_BYTES_MAX = 500_000
 
 
 class Worker:
-    """Runs in several slots at once. Each holds one delivery, so none waits while its lease runs."""
+    """Runs in several slots at once. Each takes a batch, has it handled, and answers.
+
+    `start` begins a job that runs a batch's handlers, and returns it for Wait.
+    """
 
     def __init__(
         self,
         session: Session,
         group: str,
         concurrency: int,
-        start: Callable[[Delivery], Any],
+        batch: int,
+        start: Callable[[Batch], Any],
         stopping: Callable[[], bool],
         strict: bool,
     ) -> None:
         if concurrency < 1:
             raise ValueError(f"the concurrency is {concurrency}; pass at least 1")
+        if not isinstance(batch, int) or not 1 <= batch <= _BATCH_MAX:
+            raise ValueError(f"the batch is {batch!r}; pass a whole number from 1 to {_BATCH_MAX}")
         self._session, self._path = session, f"groups/{segment(group)}"
-        self._start, self._stopping, self._strict = start, stopping, strict
-        self._jobs: dict[Position, Any] = {}
+        self._size_max, self._start, self._stopping = batch, start, stopping
+        self._claims = Claims(stopping, strict)
         self._max_attempts = 0, float("-inf")  # and when it was read
+        self._prefetch_from = float("-inf")
 
     def slot(self) -> Operation[None]:
-        params = {"wait": f"{_POLL_SECONDS}s"}
-        take = Call("POST", f"{self._path}/take", params, wait=_POLL_SECONDS, timeout=3)
+        size = 1
         while not self._stopping():
             try:
-                taken = yield from self._session.call(take)
-                for delivery in taken["deliveries"]:
-                    if "last_attempt" not in delivery:
-                        delivery["last_attempt"] = yield from self._is_last_attempt(delivery)
+                batch = yield from self._take(size)
             except errors.FirnError as error:
                 if error.retry == "no":
                     raise
                 log.warning("still trying: %s", error)
                 yield Sleep(0.2)
                 continue
-            for delivery in taken["deliveries"]:
-                answer = {"outcome": "release"}
-                if not self._stopping():
-                    answer = yield from self._handle(delivery, float(taken["lease_seconds"]))
-                yield from self._tell("answer", {"answers": [answer | {"token": delivery["token"]}]})
+            if batch is None:
+                continue
+            try:
+                unsent = yield from self._run(batch)
+            except errors.FirnError:
+                yield from self._wind_up(batch)
+                raise
+            finally:
+                batch.close()
+            yield from self._answer(unsent + _answers(batch.take_settled()))
+            fitting = _BATCH_SECONDS * batch.handled / max(batch.handler_seconds, 1e-6)
+            size = max(min(int(fitting), _GROWTH_MAX * size, self._size_max), 1)
+
+    def _take(self, size: int) -> Operation[Batch | None]:
+        asked_at = monotonic()
+        prefetch = size - 1 if asked_at >= self._prefetch_from else 0
+        params = {"wait": f"{_POLL_SECONDS}s"} | (
+            {"limit": "1", "prefetch": str(prefetch)} if prefetch else {}
+        )
+        call = Call("POST", f"{self._path}/take", params, wait=_POLL_SECONDS, timeout=3)
+        try:
+            taken = yield from self._session.call(call)
+        except errors.InvalidError:
+            if not prefetch:
+                raise
+            self._prefetch_from = monotonic() + _NO_PREFETCH_SECONDS
+            return None
+        for delivery in taken["deliveries"]:
+            if "last_attempt" not in delivery:
+                delivery["last_attempt"] = yield from self._is_last_attempt(delivery)
+        if not taken["deliveries"]:
+            return None
+        return Batch(self._claims, taken["deliveries"], float(taken["lease_seconds"]), asked_at)
 
     def _is_last_attempt(self, delivery: Json) -> Operation[bool]:
         """An older node does not say it. If the group cannot be read, the delivery is released."""
@@ -118,57 +103,116 @@ class Worker:
             try:
                 max_attempts = (yield from self._session.get(self._path))["group"]["max_attempts"]
             except errors.FirnError:
-                release = {"outcome": "release", "token": delivery["token"]}
-                yield from self._tell("answer", {"answers": [release]})
+                yield from self._answer([dumps(RELEASE | {"token": delivery["token"]})])
                 raise
             self._max_attempts = max_attempts, monotonic()
         return bool(delivery["attempt"] >= max_attempts)
 
-    def _handle(self, delivery: Json, lease: float) -> Operation[Json]:
-        event = parse_event(delivery["event"])
-        if event.fault is not None:
-            log.warning("%s", fault_of(event))
-            if self._strict:
-                return {"outcome": "park", "reason": _reason(event.fault)}
-        # A new leader delivers again what is still running here. A second run could end first, and
-        # let the stream's next event overtake, so this delivery shares the outcome of the first.
-        job: Any = self._jobs.get(event.position)
-        if job is None:
-            job = self._start(
-                Delivery(event, delivery["attempt"], delivery["replay"], delivery["last_attempt"])
-            )
-            self._jobs[event.position] = job
-        held = True
-        while not (yield Wait(job, lease / 3)):
-            held = held and (yield from self._tell("extend", {"tokens": [delivery["token"]]}, lease / 3))
-        if self._jobs.get(event.position) is job:
-            self._jobs.pop(event.position, None)
-        failure = RuntimeError("the handler was cancelled") if job.cancelled() else job.exception()
-        if failure is None:
-            return {"outcome": "ack"}
-        if isinstance(failure, Park):
-            return {"outcome": "park", "reason": _reason(str(failure))}
-        log.warning("the handler failed at position %d of %r", event.position, event.stream, exc_info=failure)
-        if isinstance(failure, RetryAfter):
-            delay = format_duration(failure.delay or None)
-            return present(outcome="retry", reason=_reason(str(failure)), delay=delay)
-        return {"outcome": "retry", "reason": _reason(repr(failure))}
+    def _run(self, batch: Batch) -> Operation[list[str]]:
+        """Returns when no handler runs, and none may start. Its result is answers that could not be sent."""
+        if batch.twin is not None:
+            unsent = yield from self._outlast(batch, batch.twin.batch.job)
+            batch.adopt_outcome_of_twin()
+            return unsent
+        while True:
+            batch.start_job(self._start)
+            if not (yield Wait(batch.job, max(batch.closes_at - monotonic(), 0))):
+                unsent = yield from self._outlast(batch, batch.job)
+                _raise_own_failure(batch.job)
+                return unsent
+            _raise_own_failure(batch.job)
+            if not (yield from self._confirm(batch)):
+                return []
 
-    def _tell(self, what: str, body: Json, timeout: float | None = None) -> Operation[bool]:
+    def _wind_up(self, batch: Batch) -> Operation[None]:
+        """After an error that ends the worker, lets the running handler finish, and tries to answer."""
+        batch.close()
+        while batch.job is not None and not (yield Wait(batch.job, batch.lease)):
+            pass
+        with suppress(errors.FirnError):
+            yield from self._answer(_answers(batch.take_settled()))
+
+    def _confirm(self, batch: Batch) -> Operation[bool]:
+        """Asks which buffered deliveries are still due. Returns whether any may start."""
+        if not (tokens := batch.waiting_tokens()):
+            return False
+        asked_at, timeout = monotonic(), min(_DUE_SECONDS, batch.lease / 3)
+        try:
+            call = Call("POST", f"{self._path}/due", body={"tokens": tokens}, timeout=timeout)
+            due = (yield from self._session.call(call)).get("due")
+        except errors.FirnError:  # they are released, and the next take reports a lasting failure
+            return False
+        if not isinstance(due, list):
+            return False
+        # With the call's duration, a worker that is far from its node still makes progress.
+        batch.confirm(set(due), max(FRESH_SECONDS, monotonic() - asked_at))
+        return bool(due)
+
+    def _outlast(self, batch: Batch, job: Any) -> Operation[list[str]]:
+        """Gives up all but the running delivery, and renews its lease until the job has ended."""
+        running, interval = batch.close_buffer(), batch.lease / 3
+        unsent = yield from self._answer(_answers(batch.take_settled()), interval)
+        is_held, renewed_at = running is not None, batch.taken_at
+        while not (yield Wait(job, max(renewed_at + interval - monotonic(), 0))):
+            if is_held and running is not None:
+                is_held = yield from self._extend(running, interval)
+            renewed_at = monotonic()
+        return unsent
+
+    def _extend(self, held: Held, timeout: float) -> Operation[bool]:
         """Returns whether the token may still be valid. If not, the event is delivered again."""
         try:
-            yield from self._session.call(Call("POST", f"{self._path}/{what}", body=body, timeout=timeout))
+            yield from self._tell("extend", {"tokens": [held.delivery["token"]]}, timeout)
         except errors.StaleError:
             return False
+        return True
+
+    def _answer(self, answers: list[str], timeout: float | None = None) -> Operation[list[str]]:
+        """Returns the answers that may not have reached a node."""
+        unsent = []
+        for part in _in_parts(answers):
+            with suppress(errors.StaleError):  # those are delivered again, and the others were accepted
+                if not (
+                    yield from self._tell("answer", {"answers": Encoded(f"[{','.join(part)}]")}, timeout)
+                ):
+                    unsent += part
+        return unsent
+
+    def _tell(self, what: str, body: Json, timeout: float | None) -> Operation[bool]:
+        """Returns whether a node has taken the request."""
+        try:
+            yield from self._session.call(Call("POST", f"{self._path}/{what}", body=body, timeout=timeout))
         except errors.FirnError as error:
             if error.retry == "no":
                 raise
             log.warning("could not %s a delivery: %s", what, error)
+            return False
         return True
 
 
-def _reason(text: str) -> str:
-    return text[:_REASON_CHARACTERS_MAX].encode(errors="replace").decode()
+def _raise_own_failure(job: Any) -> None:
+    """A job keeps its handlers' exceptions in the batch. Any other one ends the worker."""
+    if not job.cancelled():
+        job.result()
+
+
+def _answers(settled: list[Held]) -> list[str]:
+    """Returns each answer as JSON. Nearly all are acknowledgements, which take a shortcut."""
+    return [
+        f'{{"outcome":"ack","token":{dumps(held.delivery["token"])}}}'
+        if held.outcome is ACK
+        else dumps(held.answer() | {"token": held.delivery["token"]})
+        for held in settled
+    ]
+
+
+def _in_parts(answers: list[str]) -> Iterator[list[str]]:
+    """Keeps each request under a node's limit."""
+    if len(answers) > 1 and len(",".join(answers).encode()) > _ANSWERS_BYTES_MAX:
+        yield from _in_parts(answers[: len(answers) // 2])
+        yield from _in_parts(answers[len(answers) // 2 :])
+    elif answers:
+        yield answers
 
 
 def wait_for_group(
