@@ -8,7 +8,7 @@ from uuid import UUID, uuid4
 
 from ._effects import Operation
 from ._ids import command_uuid, derive_id
-from ._json import Json, parse_time
+from ._json import Json, parse_node_time, parse_node_uuid
 from ._origin import current_origin
 from ._parts import NewEvent, Part, encode
 from ._points import Position, Revision
@@ -114,10 +114,12 @@ def _send(session: Session, body: Json, command: UUID) -> Operation[Appended]:
         warn(FirnWarning(f"the schedule {key!r} is set, but will be skipped: {reason}", "doomed_schedule"))
     return Appended(
         Position(answer["position"]),
-        parse_time(answer["time"]) if "time" in answer else None,
+        parse_node_time(answer["time"]) if "time" in answer else None,
         answer["repeated"],
         {
-            write["stream"]: Written(Revision(write["last_revision"]), tuple(map(UUID, write["ids"])))
+            write["stream"]: Written(
+                Revision(write["last_revision"]), tuple(map(parse_node_uuid, write["ids"]))
+            )
             for write in answer["writes"]
         },
         {schedule["key"]: schedule["state"] for schedule in answer.get("schedules", ())},

@@ -6,12 +6,13 @@ from dataclasses import MISSING, fields
 from datetime import date, datetime, timezone
 from decimal import Decimal
 from enum import Enum
+from functools import lru_cache
 from typing import Any
 from uuid import UUID
 
 from . import _pydantic
 from ._classes import declaration_of, is_record
-from ._decode import decode
+from ._decode import decoder_of_class
 from ._json import dumps, loads
 from ._misfit import Misfit, child
 from ._warnings import FirnWarning, warn
@@ -57,8 +58,8 @@ def _checked(instance: object, dump: _Dump) -> Any:
 
 
 def _read_back(instance: object, data: Any) -> Any:
-    cls = type(instance)
-    return decode(cls, loads(dumps(data)), declaration_of(cls).ignores_extra)
+    cls: type = type(instance)
+    return decoder_of_class(cls, declaration_of(cls).ignores_extra)(loads(dumps(data)))
 
 
 def encode_input(value: object) -> Any:
@@ -78,12 +79,18 @@ def encode_input(value: object) -> Any:
 
 
 def _plain(value: Any, path: str, dump: _Dump = _pydantic.dump, in_model: bool = False) -> Any:
+    if _is_simple(value):
+        return value
     if isinstance(value, Enum):
         return _plain(value.value, path, dump, in_model)
     if _pydantic.is_pydantic(type(value)):
         return _plain(dump(value, path), path, dump, in_model=True)
     if is_record(type(value)):
-        return _plain({f.name: getattr(value, f.name) for f in fields(value) if f.init}, path, dump, in_model)
+        stored = {name: getattr(value, name) for name in _field_names(value.__class__)[0]}
+        for name, item in stored.items():
+            if not _is_simple(item):
+                stored[name] = _plain(item, child(path, name), dump, in_model)
+        return stored
     if isinstance(value, Mapping):
         return {_key(k, path): _plain(item, child(path, k), dump, in_model) for k, item in value.items()}
     if isinstance(value, list | tuple):
@@ -99,7 +106,21 @@ def _plain(value: Any, path: str, dump: _Dump = _pydantic.dump, in_model: bool =
     return value
 
 
+def _is_simple(value: Any) -> bool:
+    """Reports whether JSON is sure to hold the value as it is. Python refuses to print a huge integer."""
+    kind = type(value)
+    return kind is str or kind is bool or value is None or (kind in (int, float) and -1e300 < value < 1e300)
+
+
+@lru_cache(maxsize=1024)
+def _field_names(cls: type) -> tuple[list[str], list[str]]:
+    """Returns the fields of a dataclass that are stored, and those that are compared after reading."""
+    return [f.name for f in fields(cls) if f.init], [f.name for f in fields(cls) if f.init or f.compare]
+
+
 def _key(key: object, path: str) -> str:
+    if type(key) is str:
+        return key
     name = loads(dumps(_plain(key, path)))
     return name if isinstance(name, str) else dumps(name)
 
@@ -108,20 +129,22 @@ def _compare(given: Any, read: Any, path: str) -> None:
     if is_record(type(given)) and type(read) is type(given):
         given, read = _field_values(given), _field_values(read)
     if isinstance(given, Mapping) and isinstance(read, Mapping) and given.keys() == read.keys():
-        for key in given:
-            _compare(given[key], read[key], child(path, key))
+        for key, item in given.items():
+            other = read[key]
+            if not (type(item) is type(other) and type(item) in (str, int, float, bool) and item == other):
+                _compare(item, other, child(path, key))
     elif isinstance(given, list | tuple) and isinstance(read, list | tuple) and len(given) == len(read):
         for i, item in enumerate(given):
             _compare(item, read[i], child(path, i))
     elif not _same(given, read):
-        other = "another value" if type(read) is type(given) else f"a {type(read).__name__}"
-        raise Misfit(path, f"the {type(given).__name__} would be read back as {other}")
+        result = "another value" if type(read) is type(given) else f"a {type(read).__name__}"
+        raise Misfit(path, f"the {type(given).__name__} would be read back as {result}")
 
 
 def _field_values(instance: Any) -> dict[str, Any]:
     if _pydantic.is_pydantic(type(instance)):
         return _pydantic.field_values(instance)
-    return {f.name: getattr(instance, f.name) for f in fields(instance) if f.init or f.compare}
+    return {name: getattr(instance, name) for name in _field_names(instance.__class__)[1]}
 
 
 def _same(given: object, read: object) -> bool:

@@ -2,7 +2,7 @@
 
 from base64 import b64decode
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, fields
 from datetime import datetime
 from typing import Any, Generic
 from uuid import UUID
@@ -12,7 +12,7 @@ from typing_extensions import TypeVar
 from ._answers import Unreadable
 from ._classes import Types, type_names
 from ._effects import Operation
-from ._json import Json, dumps, parse_time, present
+from ._json import Json, dumps, parse_node_time, parse_node_uuid, present
 from ._points import HasPosition, Point, Position, Revision, format_point, position_of
 from ._recurrence import Occurrence, parse_occurrence
 from ._session import Session
@@ -50,30 +50,40 @@ class Event(Generic[E]):
         return parse_occurrence(self.metadata)
 
 
+_DEFAULTS: Json = {field.name: field.default for field in fields(Event)}  # in the order of the fields
+_USUAL_FIELDS = len(_DEFAULTS)
+_new, _set = object.__new__, object.__setattr__
+
+
 def parse_event(event: Json) -> Event:
-    fault = event["fault"].get("message", "it could not be upcast") if "fault" in event else None
-    content: Json = {}
+    """Fills in the fields directly, because the constructor of a frozen class is slow."""
+    values = _DEFAULTS | event
+    values["revision"] = Revision(event["revision"])
+    values["position"] = Position(event["position"])
+    values["id"] = parse_node_uuid(event["id"])
+    values["time"] = parse_node_time(event["time"])
+    if "tags" in event:
+        values["tags"] = tuple(event["tags"])
+    if "occurred" in event:
+        values["occurred"] = parse_node_time(event["occurred"])
+    has_other_fields = len(values) != _USUAL_FIELDS or "fault" in event or "data" not in event
+    if has_other_fields or type(values["data"]) is Unreadable or type(values["metadata"]) is Unreadable:
+        values = {name: values[name] for name in _DEFAULTS} | _unusual_content(event)
+    parsed = _new(Event)
+    _set(parsed, "__dict__", values)
+    return parsed
+
+
+def _unusual_content(event: Json) -> Json:
+    """Returns the data, the metadata and the fault, if any of them is not plain JSON."""
+    content = {"fault": event["fault"].get("message", "it could not be upcast") if "fault" in event else None}
     for name in ("data", "metadata"):
         value = b64decode(event[f"{name}_base64"]) if f"{name}_base64" in event else event.get(name)
         if isinstance(value, Unreadable):
-            fault = fault or f"Python cannot parse its {name}: {value.reason}"
+            content["fault"] = content["fault"] or f"Python cannot parse its {name}: {value.reason}"
             value = value.text
         content[name] = value
-
-    plain = ("stream", "type", "schema", "content_type", "correlation_id", "causation_id", "actor")
-    return Event(
-        data=content["data"],
-        metadata=content["metadata"],
-        revision=Revision(event["revision"]),
-        position=Position(event["position"]),
-        id=UUID(event["id"]),
-        time=parse_time(event["time"]),
-        tags=tuple(event.get("tags", ())),
-        occurred=parse_time(event["occurred"]) if "occurred" in event else None,
-        fault=fault,
-        erased=event.get("erased", False),
-        **{name: event[name] for name in plain if name in event},
-    )
+    return content
 
 
 def fault_of(event: Event) -> ProgramError:
@@ -137,13 +147,11 @@ def head(
     return Position(answer["position"])
 
 
-def first_page(session: Session, path: str, params: Json) -> Operation[Json]:
-    """If more pages follow, fixes `at` in params, so that all are read as of one position."""
-    page: Json = yield from session.get(path, **params)
+def fix_position(session: Session, params: Json) -> Operation[Position | None]:
+    """Sets `at` to a position, so that all further pages are read as of it. Returns None if it was one."""
     at = params.get("at") or ""
-    if page["more"] and not (at.startswith("@") or at.isdigit()):
-        fresh = {name: params.get(name) for name in ("at", "local", "wait-for")}
-        now = yield from session.get("head", **fresh)
-        params["at"] = format_point(Position(now["position"]))
-        page = yield from session.get(path, **params)
-    return page
+    if at.startswith("@") or at.isdigit():
+        return None
+    now = yield from session.get("head", **{name: params.get(name) for name in ("at", "local", "wait-for")})
+    params["at"] = format_point(position := Position(now["position"]))
+    return position

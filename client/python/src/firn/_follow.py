@@ -1,6 +1,7 @@
 """Following the store as it grows."""
 
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime
 from uuid import UUID
@@ -86,12 +87,7 @@ def follow(
     while True:
         wait = _WAIT_SECONDS if isinstance(mark, CaughtUp) else 0
         page = yield from session.persist(Call("GET", "follow", params | {"wait": f"{wait}s"}, wait=wait))
-        for event in map(classes.decode, map(parse_event, page["events"])):
-            if event.fault is not None:
-                if strict:
-                    raise fault_of(event)
-                log.warning("%s", fault_of(event))
-            yield Emit([event])
+        yield Emit(_checked(map(classes.decode, map(parse_event, page["events"])), strict))
         for change in page["changes"]:
             yield Emit([_parse_change(change)])
         params |= {"from": page["next"], "history": page["history"]}
@@ -99,6 +95,15 @@ def follow(
         previous, mark = mark, CaughtUp(token) if page["caught_up"] else Checkpoint(token)
         if mark != previous:
             yield Emit([mark])
+
+
+def _checked(events: Iterator[Event], strict: bool) -> Iterator[Event]:
+    for event in events:
+        if event.fault is not None:
+            if strict:
+                raise fault_of(event)
+            log.warning("%s", fault_of(event))
+        yield event
 
 
 def _parse_change(change: Json) -> StreamChange | Erased:

@@ -2,11 +2,14 @@
 
 import json
 import re
+import sys
 from collections.abc import Mapping
 from datetime import date, datetime, timedelta, timezone
 from decimal import Decimal
+from json.encoder import encode_basestring
+from math import isfinite
 from typing import Any
-from uuid import UUID
+from uuid import UUID, SafeUUID
 
 Json = dict[str, Any]
 
@@ -15,13 +18,31 @@ class Encoded(str):
     """JSON that `dumps` writes as it is."""
 
 
+_new, _set, _SAFETY = object.__new__, object.__setattr__, SafeUUID.unknown
+_decode = json.JSONDecoder(parse_float=Decimal).decode
+
+
 def loads(text: str | bytes) -> Any:
     """Parses JSON. Numbers with a fraction or an exponent become Decimal."""
-    return json.loads(text, parse_float=Decimal)
+    if type(text) is bytes and text.startswith(b'{"') and not text.startswith(b'{"\0'):  # so it is UTF-8
+        return _decode(text.decode("utf-8", "surrogatepass"))
+    if type(text) is str and text.startswith("{"):
+        return _decode(text)
+    return json.loads(text, parse_float=Decimal)  # it makes a new decoder for each call
 
 
 def dumps(value: object) -> str:
     """Encodes JSON, with Decimal as a number, and datetime, date and UUID as strings."""
+    if type(value) is str:
+        return encode_basestring(value)
+    if type(value) is dict:
+        return _dump_object(value)
+    if type(value) is int or (type(value) is float and isfinite(value)):
+        return repr(value)
+    if type(value) is list:
+        return "[" + ",".join(map(dumps, value)) + "]"
+    if type(value) is UUID:
+        return f'"{value}"'
     if isinstance(value, Encoded):
         return str(value)
     if isinstance(value, Decimal):
@@ -30,17 +51,26 @@ def dumps(value: object) -> str:
             raise ValueError(f"JSON cannot represent {value}; store it as a string")
         return format(value, "f") if -100 < exponent <= 0 else str(value)
     if isinstance(value, Mapping):
-        for key in value:
-            if not isinstance(key, str):
-                raise TypeError(f"the key {key!r} would be read back as a string; convert it with str()")
-        return "{" + ",".join(f"{dumps(key)}:{dumps(item)}" for key, item in value.items()) + "}"
+        return _dump_object(value)
     if isinstance(value, list | tuple):
         return "[" + ",".join(map(dumps, value)) + "]"
     if isinstance(value, datetime):
         value = format_time(value)
     elif isinstance(value, date | UUID):
         value = str(value)
-    return json.dumps(value, ensure_ascii=False, allow_nan=False)
+    elif isinstance(value, int):  # also a position or a revision
+        return ("true" if value else "false") if isinstance(value, bool) else int.__repr__(value)
+    return "null" if value is None else json.dumps(value, ensure_ascii=False, allow_nan=False)
+
+
+def _dump_object(value: Mapping[Any, object]) -> str:
+    fields = []
+    for key, item in value.items():
+        if not isinstance(key, str):
+            raise TypeError(f"the key {key!r} would be read back as a string; convert it with str()")
+        name = encode_basestring(key) if type(key) is str else dumps(key)
+        fields.append(f"{name}:{encode_basestring(item) if type(item) is str else dumps(item)}")
+    return "{" + ",".join(fields) + "}"
 
 
 def present(**members: object) -> Json:
@@ -58,6 +88,18 @@ def parse_time(text: str) -> datetime:
     # Python 3.10 takes no Z, and only fractions of three or six digits.
     text = re.sub(r"\.(\d+)", lambda fraction: "." + fraction[1].ljust(6, "0")[:6], text)
     return datetime.fromisoformat(text.replace("Z", "+00:00"))
+
+
+# For the times that a node writes, which need no such care in later versions of Python.
+parse_node_time = datetime.fromisoformat if sys.version_info >= (3, 11) else parse_time
+
+
+def parse_node_uuid(text: str) -> UUID:
+    """Does what unpickling a UUID does. The constructor's checks take three times as long."""
+    uuid = _new(UUID)
+    _set(uuid, "int", int(text.replace("-", ""), 16))
+    _set(uuid, "is_safe", _SAFETY)
+    return uuid
 
 
 def format_duration(duration: timedelta | None) -> str | None:

@@ -6,7 +6,12 @@ class Misfit(Exception):
 
     def __init__(self, path: str, reason: str) -> None:
         super().__init__(f"{path or 'the data'}: {reason}")
-        self.path = path
+        self.path, self.reason = path, reason
+
+    def move_under(self, key: object) -> None:
+        """A decoder knows only its own part of the path. Each one around it adds its key."""
+        self.path = child("", key) + self.path
+        self.args = (f"{self.path}: {self.reason}",)
 
 
 def child(path: str, key: object) -> str:

@@ -2,8 +2,8 @@
 
 from typing_extensions import TypeForm
 
-from ._effects import Emit
-from ._events import E, Event, Query, first_page, freshness, parse_event, selection
+from ._effects import Emit, Operation
+from ._events import E, Event, Query, fix_position, freshness, parse_event, selection
 from ._json import Json, present
 from ._points import HasPosition, Point, Position, Revision, format_point
 from ._reading import NoPosition, ReadEnd, ReadSteps
@@ -43,10 +43,9 @@ def read(
     params |= {"from": format_point(start, stream), "at": format_point(at, stream)}
     params |= present(correlation=correlation_id, backwards=backwards or None, raw=raw or None)
     params["limit"] = min(page_size, limit or page_size)
-    single = limit is not None and limit <= page_size  # one page will do, unless its events are large
-    page = yield from (session.get("events", **params) if single else first_page(session, "events", params))
-    if single and page["more"] and len(page["events"]) != limit:
-        page = yield from first_page(session, "events", params)
+    page = yield from session.get("events", **params)
+    if page["more"] and len(page["events"]) != limit:
+        page = yield from _continued(session, params, page)
     whole_stream = stream is not None and query is None and correlation_id is None
     count = 0
     after: int | None = None  # the position for a condition
@@ -56,19 +55,42 @@ def read(
         after = min(after, page["after"]) if backwards and after is not None else page.get("after")
         if expected is not None and not page["events"]:
             raise _removed(stream, expected)
-        for event in page["events"]:
-            if expected not in (None, event["revision"]):
-                raise _removed(stream, expected)
-            if whole_stream:
-                expected = event["revision"] + (-1 if backwards else 1)
-            yield Emit([classes.decode(parse_event(event))])
-            count += 1
-            if count == limit and event is not page["events"][-1]:
-                # Forwards, the page's position also covers its unread events.
-                return _end(params, page, after if backwards else event["position"])
+        wanted = page["events"] if limit is None else page["events"][: limit - count]
+        gapless = wanted
+        if whole_stream and wanted:
+            first, step = wanted[0]["revision"] if expected is None else expected, -1 if backwards else 1
+            gapless = _consecutive(wanted, first, step)
+            expected = first + step * len(gapless)
+        yield Emit(map(classes.decode, map(parse_event, gapless)))
+        if len(gapless) < len(wanted):
+            raise _removed(stream, expected)
+        count += len(wanted)
+        if len(wanted) < len(page["events"]):
+            # Forwards, the page's position also covers its unread events.
+            return _end(params, page, after if backwards else wanted[-1]["position"])
         if count == limit or not page["more"]:
             return _end(params, page, after)
         page = yield from session.get("events", **params | {"from": page["next"], "history": page["history"]})
+
+
+def _continued(session: Session, params: Json, page: Json) -> Operation[Json]:
+    """Fixes the position for the pages after the first, and returns the first.
+
+    Events are only added at the end, so the first page also holds as of a later position. It is read again
+    only if the position is earlier, as it can be on a node that lags.
+    """
+    position = yield from fix_position(session, params)
+    if position is not None and any(event["position"] > position for event in page["events"]):
+        page = yield from session.get("events", **params)
+    return page
+
+
+def _consecutive(events: list[Json], first: int, step: int) -> list[Json]:
+    """Returns the events up to the first gap in their revisions."""
+    for i, event in enumerate(events):
+        if event["revision"] != first + i * step:
+            return events[:i]
+    return events
 
 
 def _end(params: Json, page: Json, after: int | None) -> ReadEnd | NoPosition:

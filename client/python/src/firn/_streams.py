@@ -10,7 +10,7 @@ from typing_extensions import TypeForm, TypeVar
 from ._answers import readable
 from ._decode import decode_state
 from ._effects import Emit, Iteration, Operation
-from ._events import Query, first_page, freshness, selection
+from ._events import Query, fix_position, freshness, selection
 from ._json import Json, format_duration, present
 from ._misfit import Misfit
 from ._points import Expect, HasPosition, Point, Position, Revision, checked_expect, format_point
@@ -109,7 +109,10 @@ def streams(
     """Iterates over streams by name, all as of one position."""
     params = selection(None, category, None, query)
     params |= present(prefix=prefix, at=format_point(at), limit=page_size)
-    page = yield from first_page(session, "streams", params)
+    page = yield from session.get("streams", **params)
+    # The first page would lack a stream that was created before the position is known.
+    if page["more"] and (yield from fix_position(session, params)) is not None:
+        page = yield from session.get("streams", **params)
     while True:
         for info in page["streams"]:
             yield Emit([Stream(info["stream"], info["life"], Revision(info["revision"]), info["events"])])

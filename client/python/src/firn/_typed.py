@@ -1,12 +1,12 @@
 """Gives stored events the instances of a reader's classes."""
 
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from inspect import signature
 from typing import Any, get_args, get_origin, get_type_hints
 
 from ._classes import declaration_of, is_declared
-from ._decode import alternatives, decode
+from ._decode import Decoder, alternatives, decoder_of_class
 from ._events import Event, fault_of
 from ._misfit import Misfit
 from .errors import DecodeError
@@ -39,6 +39,7 @@ class EventClasses:
         members = [] if self._untyped else alternatives(union)
         self._takes_unknown, self._takes_erased = UnknownType in members, ErasedData in members
         self._by_type: dict[str, dict[int, type]] = {}
+        self._decoders: dict[tuple[str, int], Decoder] = {}  # by type and schema version
         for cls in members:
             if cls not in (UnknownType, ErasedData):
                 self._add(cls)
@@ -51,46 +52,50 @@ class EventClasses:
                 f"{other!r} and {cls!r} are both {declared.type} in version {declared.schema};"
                 " read with only one of them"
             )
+        self._decoders[declared.type, declared.schema] = decoder_of_class(cls, declared.ignores_extra)
 
     def accepts(self, type: str) -> bool:
         return self._untyped or self._takes_unknown or type in self._by_type
 
     def decode(self, event: Event) -> Event:
-        if self._untyped:
-            return event
-        if event.fault is not None:
-            raise fault_of(event)
-        return replace(event, data=self._data(event))
+        """Changes the event, which must be newly parsed."""
+        if not self._untyped:
+            values = event.__dict__
+            if values["fault"] is not None:
+                raise fault_of(event)
+            values["data"] = self._data(event)
+        return event
 
     def _data(self, event: Event) -> object:
-        versions, schema = self._by_type.get(event.type), event.schema or 1
-        if versions is None:
-            if self._takes_unknown:
-                return UnknownType(event.data)
-            raise _error(event, "has no class; add one to `events`, or add firn.UnknownType")
-        if schema not in versions:
-            known = " and ".join(f"{cls.__name__} is version {n}" for n, cls in versions.items())
-            add_class = f"add a class with schema={schema} to `events`"
-            if schema > max(versions):
-                remedy = f"update this program before an upcaster or a writer produces it: {add_class}"
-            else:
-                remedy = f"add an upcaster, or {add_class}"
-            raise _error(event, f"has schema version {schema}, but {known}; {remedy}")
+        schema = event.schema or 1
+        decoder = self._decoders.get((event.type, schema))
+        if decoder is None:
+            return self._without_class(event, schema)
+        data = {} if event.data is None else event.data
         try:
-            return _instance(versions[schema], event)
+            if event.erased and data == {} and signature(self._by_type[event.type][schema]).parameters:
+                raise Misfit("", "all fields are gone")  # defaults must not pass for its values
+            return decoder(data)
         except Misfit as misfit:
             if event.erased and self._takes_erased:
                 return ErasedData(event.data)
             remedy = "; it was erased, so add firn.ErasedData to `events`" if event.erased else ""
-            problem = f"does not match {versions[schema].__name__}: {misfit}{remedy}"
+            problem = f"does not match {self._by_type[event.type][schema].__name__}: {misfit}{remedy}"
             raise _error(event, problem, misfit.path) from misfit.__cause__
 
-
-def _instance(cls: type, event: Event) -> object:
-    data = {} if event.data is None else event.data
-    if event.erased and data == {} and signature(cls).parameters:  # defaults must not pass for its values
-        raise Misfit("", "all fields are gone")
-    return decode(cls, data, declaration_of(cls).ignores_extra)
+    def _without_class(self, event: Event, schema: int) -> UnknownType:
+        versions = self._by_type.get(event.type)
+        if versions is None:
+            if self._takes_unknown:
+                return UnknownType(event.data)
+            raise _error(event, "has no class; add one to `events`, or add firn.UnknownType")
+        known = " and ".join(f"{cls.__name__} is version {n}" for n, cls in versions.items())
+        add_class = f"add a class with schema={schema} to `events`"
+        if schema > max(versions):
+            remedy = f"update this program before an upcaster or a writer produces it: {add_class}"
+        else:
+            remedy = f"add an upcaster, or {add_class}"
+        raise _error(event, f"has schema version {schema}, but {known}; {remedy}")
 
 
 def _error(event: Event, problem: str, field: str | None = None) -> DecodeError:
