@@ -18,7 +18,7 @@ import type {
   ScheduleChange,
   Write,
 } from "./types.js";
-import { decode, snakeCase, toBase64, type Wire } from "./wire.js";
+import { decodeInto, merged, snakeCase, toBase64, type Wire } from "./wire.js";
 
 export interface AppendOptions extends CallOptions {
   /** The ids of events and schedule changes derive from it, so that it can be sent again. */
@@ -43,10 +43,11 @@ interface Defaults {
 export async function append(
   session: Session,
   writes: readonly Write[],
-  { stream, expect, commandId, causedBy, ...call }: AppendOptions & Target,
+  { stream, expect, commandId, causedBy, signal, timeout }: AppendOptions & Target,
   decided?: CommandMark,
 ): Promise<Appended> {
   const { events: declared, tracing } = session;
+  const call = { signal, timeout };
   const events = writes.filter(isEvent);
   const about = { stream: events[0]?.stream ?? stream, events: events.length };
   return tracing.append(about, async (trace) => {
@@ -55,7 +56,7 @@ export async function append(
     const plain =
       commandId !== undefined && body.events[0] ? { id: String(body.events[0].id) } : undefined;
     const answer = await sendWithCause(session, body, causeIds(causedBy), call, decided ?? plain);
-    const done = decode<Appended>({ schedules: [], ...answer });
+    const done = decodeInto<Appended>({ schedules: [] }, answer);
     for (const { key, doomed } of done.schedules) {
       if (!doomed) continue;
       const message = `the schedule ${JSON.stringify(key)} is set, but will be skipped: ${doomed}`;
@@ -120,7 +121,7 @@ function actionAndKey(change: AnyScheduleChange): string {
 }
 
 function encodeEvent(given: NewEvent, { stream, declared, trace }: Defaults): Wire {
-  const placed = { ...given, stream: given.stream ?? stream };
+  const placed = merged(given, { stream: given.stream ?? stream });
   if (placed.stream === undefined) {
     throw new InvalidError(`the event ${JSON.stringify(given.type)} has no stream; set its stream`);
   }

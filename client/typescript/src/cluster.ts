@@ -101,9 +101,13 @@ export class Cluster {
     return new OtherCluster(reason);
   }
 
+  /** Reports whether a request to an address can name `id` without asking first. */
+  isKnownAt(address: string): boolean {
+    return this.id === undefined || this.checking.has(address);
+  }
+
   /** Returns the id to name in a request, or none if the node would refuse the parameter. */
-  async parameterFor(probe: Probe, address: string): Promise<string | undefined> {
-    if (this.id === undefined || this.checking.has(address)) return this.id;
+  async askFor(probe: Probe, address: string): Promise<string | undefined> {
     const { id, checks, members } = await probe(address, true);
     if (id === undefined) {
       if (members?.id === zero) throw new UnavailableError("the node has not joined a cluster yet");

@@ -10,6 +10,7 @@ import type { Session } from "./session.js";
 import { backOff } from "./time.js";
 import type { Appended, EventShape, Position, Query, Scope, Write } from "./types.js";
 import type { FirnWarning } from "./warnings.js";
+import { merged } from "./wire.js";
 
 /** Returns what to append, or throws to refuse. It may run several times for one command. */
 export type Decision<S, E extends EventShape = EventShape> = (
@@ -130,7 +131,7 @@ async function decideInTurn<S, E extends EventShape>(
     const last = checksLast ? { ...encodeCondition(condition), after: position } : undefined;
     try {
       const guarded = [...writes, ...(condition ? [condition] : narrowed)];
-      const target = { ...call, stream, expect, commandId, causedBy };
+      const target = { stream, expect, commandId, causedBy, ...call };
       const done = await append(
         session,
         guarded,
@@ -138,7 +139,7 @@ async function decideInTurn<S, E extends EventShape>(
         last ? { ...command?.mark, last } : command?.mark,
       );
       if (command && done.repeated) await warnIfUnchecked(transport, command, done, call);
-      return { ...done, partial };
+      return merged(done, { partial });
     } catch (error) {
       if (last && decider.onPartial && isKind(error, "program")) {
         lastUnknown = true;

@@ -5,6 +5,7 @@ import { Decimal } from "./json.js";
 export type Numeric = number | bigint | Decimal;
 
 const exponentMax = 4096; // 1e999999999 is short to write, and too long to expand
+const fewDigits = /^[-\d.]{1,15}$/; // a number holds any 15 digits
 
 export function isNumeric(value: unknown): value is Numeric {
   return typeof value === "bigint" || value instanceof Decimal || Number.isFinite(value);
@@ -19,6 +20,7 @@ export function sameNumber(a: Numeric, b: Numeric): boolean {
 /** Returns the `number` that prints as this value, if there is one. */
 export function exactNumber(value: Numeric): number | undefined {
   if (typeof value === "number") return value;
+  if (value instanceof Decimal && fewDigits.test(value.digits)) return Number(value.digits);
   const nearest = Number(value);
   return Number.isFinite(nearest) && sameNumber(nearest, value) ? nearest : undefined;
 }

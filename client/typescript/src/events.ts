@@ -4,7 +4,8 @@ import {
   checkExtra,
   checkRoundTrip,
   checkShape,
-  decodeAs,
+  convert,
+  decodeError,
   type Extra,
   Field,
   type Infer,
@@ -16,6 +17,7 @@ import {
   Undeclared,
 } from "./shape.js";
 import type { EventShape, NewEvent, Recorded } from "./types.js";
+import { merged } from "./wire.js";
 
 export interface EventDeclaration {
   /** The version that is appended, and that reads expect after upcasting. The default is 1. */
@@ -166,22 +168,21 @@ export class Events<E extends EventShape> {
       if (!(error instanceof Misfit)) throw error;
       throw refusal(`${error.message}; correct the data or its declaration`);
     }
-    if (schema !== 1) return { ...event, schema };
+    if (schema !== 1) return merged(event, { schema });
     // A node tells version 1 from none when it compares a repeated append with the first. So the
     // event is sent as it was before its type had versions.
+    if (defaultSchema) return event;
     const { schema: _, ...withoutSchema } = event;
-    return defaultSchema ? event : withoutSchema;
+    return withoutSchema;
   }
 
   /** Checks a stored event, and converts its data. */
   parse(event: Recorded): Recorded<E> {
     if (event.fault) throw faultOf(event);
-    const { stream, revision, type } = event;
-    const name = `the event ${type} at revision ${revision} of ${JSON.stringify(stream)}`;
-    const subject: Subject = { name, stream, revision, type, positions: [event.position] };
-    const refusal = (problem: string) => new DecodeError(`${name}: ${problem}`, subject);
-    const declared = this.#declared.get(type);
-    if (!declared) throw refusal("its type is not declared; declare it, or select other types");
+    const declared = this.#declared.get(event.type);
+    if (!declared) {
+      throw unreadable(event, "its type is not declared; declare it, or select other types");
+    }
     const schema = versionOf(event);
     const version = declared.versions.get(schema);
     if (!version) {
@@ -190,17 +191,29 @@ export class Events<E extends EventShape> {
         schema < Math.max(...declared.versions.keys())
           ? `add an upcaster, or ${declareIt}`
           : `${declareIt}, and deploy that before an upcaster or a writer produces it`;
-      throw refusal(`${undeclaredVersion(schema, declared)}; ${advice}`);
+      throw unreadable(event, `${undeclaredVersion(schema, declared)}; ${advice}`);
     }
-    if (event.erased) subject.advice = "the event is erased, so declare its replacements too";
-    const data = decodeAs(version.data, event.data, subject, version.extra);
+    const parsed = { ...event };
+    try {
+      parsed.data = convert(version.data, event.data, "", version.extra);
+    } catch (error) {
+      throw error instanceof Misfit ? decodeError(error, subjectOf(event)) : error;
+    }
     // Versions are told apart by `schema`, so a stored 0 must read as 1.
-    return {
-      ...event,
-      data,
-      schema: declared.defaultSchema ? event.schema : schema,
-    } as Recorded<E>;
+    parsed.schema = declared.defaultSchema ? event.schema : schema;
+    return parsed as Recorded<E>;
   }
+}
+
+function subjectOf({ stream, revision, type, position, erased }: Recorded): Subject {
+  const name = `the event ${type} at revision ${revision} of ${JSON.stringify(stream)}`;
+  const advice = erased ? "the event is erased, so declare its replacements too" : undefined;
+  return { name, advice, stream, revision, type, positions: [position] };
+}
+
+function unreadable(event: Recorded, problem: string): DecodeError {
+  const subject = subjectOf(event);
+  return new DecodeError(`${subject.name}: ${problem}`, subject);
 }
 
 /** Without declarations, `E` is only the caller's word. */

@@ -1,7 +1,7 @@
 // The shapes that the package exports as `field`. Each gives one type, whatever the digits.
 
 import { exactInteger, exactNumber, isNumeric } from "./digits.js";
-import { Decimal, isDecimalText, isObject, type Json } from "./json.js";
+import { Decimal, isDecimalText, isObject, type Json, setField } from "./json.js";
 import {
   checkShape,
   convert,
@@ -102,20 +102,27 @@ export function record<T>(item: Shape<T>): Field<Record<string, T>> {
 
 /** An object with these fields and no others. */
 export function object<F extends Record<string, Shape>>(fields: F): Field<ObjectOf<F>> {
-  const declared = Object.entries(fields);
-  for (const [name, shape] of declared) checkShape(shape, `the field ${name}`);
+  const names = Object.keys(fields);
+  const declared = Object.entries(fields).map(([name, shape]) => {
+    checkShape(shape, `the field ${name}`);
+    return { name, shape, step: pointer("", name) };
+  });
   return new Field((value, path, extra) => {
     if (!isObject(value)) throw misfit(value, path, "an object");
-    const entries = declared.map(([name, shape]) => {
-      const stored = Object.hasOwn(value, name) ? value[name] : undefined;
-      return [name, convert(shape, stored, pointer(path, name), extra)];
-    });
-    const undeclared = Object.keys(value).find((name) => !Object.hasOwn(fields, name));
-    if (undeclared !== undefined && extra !== "ignore") {
-      throw new Undeclared(pointer(path, undeclared));
+    const result: Record<string, unknown> = {};
+    let found = 0;
+    for (const { name, shape, step } of declared) {
+      const isStored = Object.hasOwn(value, name);
+      if (isStored) found++;
+      const item = convert(shape, isStored ? value[name] : undefined, path + step, extra);
+      if (item !== undefined) setField(result, name, item);
     }
-    return Object.fromEntries(entries.filter(([, item]) => item !== undefined));
-  }, Object.keys(fields));
+    if (extra !== "ignore" && Object.keys(value).length !== found) {
+      const undeclared = Object.keys(value).find((name) => !Object.hasOwn(fields, name));
+      if (undeclared !== undefined) throw new Undeclared(pointer(path, undeclared));
+    }
+    return result as ObjectOf<F>;
+  }, names);
 }
 
 type OptionalKeys<F> = { [K in keyof F]: undefined extends Infer<F[K]> ? K : never }[keyof F];

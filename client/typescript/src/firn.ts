@@ -59,7 +59,7 @@ import type {
   TypeName,
   Write,
 } from "./types.js";
-import { decode } from "./wire.js";
+import { decode, merged } from "./wire.js";
 import { type Handler, Worker, type WorkOptions } from "./work.js";
 
 type Expecting = CallOptions & { expect?: Expectation };
@@ -116,7 +116,8 @@ export class Firn<E extends EventShape = EventShape> {
   }
 
   get #session(): Session<E> {
-    return { ...this.#shared, transport: this.#transport };
+    const { events, tracing, decisions } = this.#shared;
+    return { transport: this.#transport, events, tracing, decisions };
   }
 
   /** Stores events, checks conditions and changes schedules: all of it, or nothing. */
@@ -132,7 +133,7 @@ export class Firn<E extends EventShape = EventShape> {
     options?: AppendOptions & Expecting,
   ): Promise<Appended> {
     return typeof first === "string"
-      ? append(this.#session, second as Write[], { ...options, stream: first })
+      ? append(this.#session, second as Write[], merged(options, { stream: first }))
       : append(this.#session, first, { ...(second as AppendOptions) });
   }
 

@@ -3,8 +3,21 @@ import { InvalidError, UnsupportedError } from "./errors.js";
 const uuid = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 const zero = "00000000-0000-0000-0000-000000000000";
 
+let stamp = { ms: Number.NaN, text: "" }; // the last id's time, and its text up to the version
+
 /** Returns a new UUIDv7. */
 export function newId(): string {
+  // This is much faster than getRandomValues, but a page from plain http lacks it.
+  if (!crypto.randomUUID) return newIdFromBytes();
+  if (stamp.ms !== Date.now()) {
+    const ms = Date.now();
+    const hex = ms.toString(16).padStart(12, "0");
+    stamp = { ms, text: `${hex.slice(0, 8)}-${hex.slice(8)}-7` };
+  }
+  return stamp.text + crypto.randomUUID().slice(stamp.text.length);
+}
+
+function newIdFromBytes(): string {
   const bytes = crypto.getRandomValues(new Uint8Array(16));
   bytes.set(bigEndian(Date.now()).subarray(2));
   return format(bytes, 7);

@@ -1,8 +1,9 @@
 // JSON whose numbers keep their digits. Node.js 20 gives neither a reviver the source text nor a
-// replacer raw output, so such numbers pass through JSON as strings with a random prefix.
+// replacer raw output, so such numbers pass through JSON as placeholders.
 
 import { InvalidError } from "./errors.js";
 import { newId } from "./ids.js";
+import { findFragileNumbers } from "./number-scan.js";
 import { formatTime } from "./time.js";
 
 export type Json =
@@ -46,27 +47,62 @@ export function isObject(value: unknown): value is Record<string, unknown> {
   return isContainer(value) && Object.prototype.toString.call(value) === "[object Object]";
 }
 
-const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+/** Like an assignment, except that the name __proto__ does not set the prototype. */
+export function setField(object: Record<string, unknown>, name: string, value: unknown): void {
+  if (name !== "__proto__") object[name] = value;
+  else Object.defineProperty(object, name, { value, ...asAssigned });
+}
+
+const asAssigned = { enumerable: true, writable: true, configurable: true };
 const integer = /^-?[1-9]\d*$/;
+// The n-th fragile number is parsed as n times this. All numbers that remain are smaller.
+const placeholderUnit = 1e16;
 
 /** Like `JSON.parse`, but a number that would change becomes a `bigint` or a `Decimal`. */
 export function parseJson(text: string): Json {
-  let prefix = "";
-  const quoted = text.replace(stringOrNumber, (token) => {
-    if (token.startsWith('"') || fitsNumber(token)) return token;
-    prefix ||= newId();
-    return `"${prefix}${token}"`;
-  });
-  if (!prefix) return JSON.parse(text);
-  const root: { value: Json } = { value: JSON.parse(quoted) };
-  for (const holder of containers(root)) {
-    for (const [key, value] of Object.entries(holder)) {
-      if (typeof value !== "string" || !value.startsWith(prefix)) continue;
-      const digits = value.slice(prefix.length);
-      holder[key] = integer.test(digits) ? BigInt(digits) : new Decimal(digits);
+  const bounds = findFragileNumbers(text);
+  if (bounds.length === 0) return JSON.parse(text);
+  const numbers: string[] = [];
+  let replaced = "";
+  let end = 0;
+  for (let i = 0; i < bounds.length; i += 2) {
+    const start = bounds[i] as number;
+    replaced += text.slice(end, start);
+    end = bounds[i + 1] as number;
+    replaced += `${numbers.push(text.slice(start, end))}e16`;
+  }
+  return restoreNumbers(JSON.parse(replaced + text.slice(end)), numbers);
+}
+
+/** It does not recurse, for the sake of deep events. */
+function restoreNumbers(value: Json, numbers: string[]): Json {
+  const root = { value };
+  const pending: Record<string, Json>[] = [root];
+  let left = numbers.length;
+  for (let holder = pending.pop(); holder && left > 0; holder = pending.pop()) {
+    for (const key in holder) {
+      const item = holder[key];
+      if (typeof item === "object") {
+        if (item && Object.hasOwn(holder, key)) pending.push(item as Record<string, Json>);
+      } else if (
+        typeof item === "number" &&
+        item >= placeholderUnit &&
+        Object.hasOwn(holder, key)
+      ) {
+        holder[key] = exactValue(numbers[Math.round(item / placeholderUnit) - 1] as string);
+        left--;
+      }
     }
   }
   return root.value;
+}
+
+function exactValue(digits: string): number | bigint | Decimal {
+  const isAmount = digits.endsWith("0") && digits.includes(".") && !digits.includes("e");
+  if (isAmount) return new Decimal(digits); // the usual case, as in 19.90
+  const value = Number(digits);
+  if (integer.test(digits)) return Number.isSafeInteger(value) ? value : BigInt(digits);
+  return String(value) === digits ? value : new Decimal(digits);
 }
 
 /** Yields all objects and arrays. A reviver or replacer recurses, which deep events would overflow. */
@@ -94,14 +130,19 @@ export function comparable(root: object): string {
   return text;
 }
 
-function fitsNumber(digits: string): boolean {
-  const value = Number(digits);
-  return integer.test(digits) ? Number.isSafeInteger(value) : String(value) === digits;
+/** Exact numbers are written as strings with a random prefix, which never leaves the process. */
+let marking: { prefix: string; marked: RegExp } | undefined;
+
+function newMarking() {
+  const prefix = newId();
+  return { prefix, marked: new RegExp(`"${prefix}([^"]+)"`, "g") };
 }
 
 /** Like `JSON.stringify`, with `bigint` and `Decimal`. It refuses what JSON would lose. */
 export function stringifyJson(value: unknown): string {
-  const prefix = newId();
+  if (isPlain(value, 0)) return JSON.stringify(value);
+  marking ??= newMarking();
+  const { prefix, marked } = marking;
   const text = JSON.stringify(value, function (this: Record<string, unknown>, key, converted) {
     const item = this[key];
     if (typeof item === "bigint" || item instanceof Decimal) return `${prefix}${item}`;
@@ -114,5 +155,21 @@ export function stringifyJson(value: unknown): string {
     }
     return converted;
   });
-  return text.replace(new RegExp(`"${prefix}([^"]+)"`, "g"), "$1");
+  return text.replace(marked, "$1");
+}
+
+const plainDepthMax = 64; // it also ends the search in a cycle
+
+/** Reports whether `JSON.stringify` needs no replacer, with which it is several times slower. */
+function isPlain(value: unknown, depth: number): boolean {
+  if (typeof value === "string" || typeof value === "boolean" || value === null) return true;
+  if (typeof value === "number") return Number.isFinite(value);
+  if (value === undefined) return depth > 0;
+  if (typeof value !== "object" || depth > plainDepthMax || "toJSON" in value) return false;
+  if (Array.isArray(value)) return value.every((item) => isPlain(item, depth + 1));
+  if (Object.getPrototypeOf(value) !== Object.prototype) return false;
+  for (const key in value) {
+    if (!isPlain((value as Record<string, unknown>)[key], depth + 1)) return false;
+  }
+  return true;
 }

@@ -15,7 +15,7 @@ import type {
   Recorded,
   Scope,
 } from "./types.js";
-import { asOfParams, decodeEvent, selectionParams } from "./wire.js";
+import { asOfParams, decodeEvent, merged, selectionParams } from "./wire.js";
 
 /** Folds events into the state that a decision needs. */
 export interface Decider<S, E extends EventShape = EventShape> {
@@ -69,9 +69,9 @@ export async function load<S, E extends EventShape>(
       `the fold ${decider.fold} applies to one stream; pass a stream and no query`,
     );
   }
-  const selected = { ...selectionParams({ ...scope, query }), ...asOfParams({ at }) };
+  const selected = merged(selectionParams({ query, ...scope }), asOfParams({ at }));
   const get: GetPage = (more) =>
-    transport.send({ path: "events", params: { ...selected, ...more } }, call);
+    transport.send({ path: "events", params: merged(selected, more) }, call);
   const condition = { failIfEventsMatch: query ?? [], ...scope };
 
   const onlyLast = decider.last === true;
@@ -104,7 +104,7 @@ export async function load<S, E extends EventShape>(
   if (query || stream === undefined) {
     return { ...loaded, condition: { ...condition, after, history: first.history } };
   }
-  if (last) return { ...loaded, expect: last.revision };
+  if (last) return { expect: last.revision, ...loaded };
 
   // All events are truncated or expired, but the stream keeps its revision. If it has got new
   // events meanwhile, "none" makes the append fail.

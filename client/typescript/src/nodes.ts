@@ -11,14 +11,13 @@ const refreshMs = 5000;
  */
 export class Nodes {
   readonly cluster: Cluster;
-  /** A node has answered, so the client's TLS settings are right. */
-  reached = false;
   readonly #given: string[];
   #learned: string[] = [];
   #members: Members | undefined;
   #learning: Promise<void> | undefined;
   #learnedAt = Number.NEGATIVE_INFINITY;
   #current: string;
+  #leaving: { probe: Probe; address: string; done: Promise<void> } | undefined;
 
   constructor(
     addresses: string | readonly string[] | undefined,
@@ -55,12 +54,21 @@ export class Nodes {
   }
 
   /** Moves on to the next node, unless another call has done so. */
-  async failed(probe: Probe, address: string, error?: FirnError): Promise<void> {
+  failed(probe: Probe, address: string, error?: FirnError): Promise<void> {
+    if (error instanceof OtherCluster) return this.#leave(probe, address, true);
+    // The appends of a shared request fail together, and must not each probe the other nodes.
+    const leaving = this.#leaving;
+    if (leaving?.probe === probe && leaving.address === address) return leaving.done;
+    const done = this.#leave(probe, address, false).finally(() => {
+      if (this.#leaving?.done === done) this.#leaving = undefined;
+    });
+    this.#leaving = { probe, address, done };
+    return done;
+  }
+
+  async #leave(probe: Probe, address: string, isOtherCluster: boolean): Promise<void> {
     await this.#learning;
-    if (
-      error instanceof OtherCluster &&
-      (await this.cluster.followIfReplaced(probe, this.#learned))
-    ) {
+    if (isOtherCluster && (await this.cluster.followIfReplaced(probe, this.#learned))) {
       this.#learned = [];
       this.#members = undefined;
       this.#learnedAt = Number.NEGATIVE_INFINITY;

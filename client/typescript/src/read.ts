@@ -8,6 +8,7 @@ import {
   asOfParams,
   decode,
   decodeEvent,
+  fromBase64,
   queryParam,
   refuseEmpty,
   selectionParams,
@@ -127,12 +128,31 @@ export function refuseRevision(point: Point | undefined, stream: string | undefi
   }
 }
 
-/** Returns the parameters that keep all pages at one position, on whichever node. */
-async function pin(transport: Transport, options: AsOf): Promise<Wire> {
-  const { at } = options;
+/**
+ * Returns the parameters that keep all pages at one position, on whichever node. With `firstHead`,
+ * the head at which the first page was read, that is the first page's position.
+ */
+async function pin(transport: Transport, options: AsOf, firstHead?: Position): Promise<Wire> {
+  const { at = "end" } = options;
   if (typeof at === "object" && !(at instanceof Date)) return {};
-  const { position } = await head(transport, options);
+  const latest = firstHead ?? Number.POSITIVE_INFINITY;
+  const position =
+    at === "end" && firstHead !== undefined
+      ? firstHead
+      : Math.min((await head(transport, options)).position, latest);
   return { at: `@${position}`, "wait-for": position, local: undefined };
+}
+
+/**
+ * A pin is the history's 16 bytes, the head's 8 and the time's 8. A read cannot send it back as a
+ * load does, since any removal would then fail the read. Another form gives nothing.
+ */
+function headOf({ pin, history }: EventPage): Position | undefined {
+  if (pin === undefined || !/^[\w-]{43}$/.test(pin)) return undefined;
+  const bytes = fromBase64(pin.replaceAll("-", "+").replaceAll("_", "/"));
+  const hex = Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
+  if (hex.slice(0, 32) !== history.replaceAll("-", "")) return undefined;
+  return Number.parseInt(hex.slice(32, 48), 16);
 }
 
 async function* eventPages(transport: Transport, options: ReadOptions) {
@@ -140,11 +160,8 @@ async function* eventPages(transport: Transport, options: ReadOptions) {
   refuseRevision(options.at, options.stream);
   refuseRevision(options.from, options.stream);
   const from = formatPoint(options.from, backwards ? "upper" : "lower");
-  const params: Wire = {
-    ...selectionParams(options),
-    ...asOfParams(options),
-    ...{ id, correlation, causation, backwards, from },
-  };
+  const params: Wire = selectionParams(options);
+  Object.assign(params, asOfParams(options), { id, correlation, causation, backwards, from });
   let left = options.limit ?? Number.POSITIVE_INFINITY;
   if (!(left >= 0 && pageSize >= 1)) {
     throw new InvalidError(`limit is ${left} and pageSize ${pageSize}; pass positive numbers`);
@@ -152,11 +169,12 @@ async function* eventPages(transport: Transport, options: ReadOptions) {
   for (let pinned = false; left > 0; ) {
     params.limit = Math.min(left, pageSize);
     const page = await transport.send<EventPage>({ path: "events", params }, options);
-    // Most reads fit one page and need one request. The others start again at a fixed position.
+    // Most reads fit one page and need one request. The others continue at a fixed position.
     if (!pinned && page.more && page.events.length < left) {
-      Object.assign(params, await pin(transport, options));
+      const firstHead = headOf(page);
+      Object.assign(params, await pin(transport, options, firstHead));
       pinned = true;
-      continue;
+      if (firstHead === undefined) continue; // the page may be of an earlier position
     }
     yield page;
     if (!page.more) return;

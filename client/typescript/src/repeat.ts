@@ -16,7 +16,7 @@ import type { Schedule } from "./schedules.js";
 import type { Session } from "./session.js";
 import type { Transport } from "./transport.js";
 import type { CallOptions, Recorded } from "./types.js";
-import { decode, type Wire } from "./wire.js";
+import { decode, merged, type Wire } from "./wire.js";
 
 /** An append as it is sent. */
 export interface Body {
@@ -27,6 +27,7 @@ export interface Body {
 
 /** The order in which the ids of events are derived and listed. Stored commands depend on it. */
 export function streamByStream(events: readonly Wire[]): Wire[] {
+  if (events.every(({ stream }) => stream === events[0]?.stream)) return events.slice();
   const byStream = new Map<unknown, Wire[]>();
   for (const event of events) {
     const others = byStream.get(event.stream);
@@ -48,7 +49,7 @@ export async function sendWithCause(
   const send = (body: Body) =>
     sendMarked(transport, mark, call, (fields) =>
       transport.send<Wire>(
-        { method: "POST", path: "append", body: { ...body, ...fields }, ids },
+        { method: "POST", path: "append", body: merged(body, fields), ids },
         call,
       ),
     );
@@ -83,9 +84,10 @@ export async function sendWithCause(
 
 /** Fills in the ids that the caller has left out. */
 function withCause(body: Body, { correlationId, causationId }: CauseIds): Body {
+  if (correlationId === undefined && causationId === undefined) return body;
   const fill = (part: Wire) => {
     const { correlation_id = correlationId, causation_id = causationId } = part;
-    return { ...part, correlation_id, causation_id };
+    return merged(part, { correlation_id, causation_id });
   };
   return { ...body, events: body.events.map(fill), schedules: body.schedules.map(fill) };
 }

@@ -69,17 +69,18 @@ export function decodeAs<T>(shape: Shape<T>, value: unknown, subject: Subject, e
   try {
     return convert(shape, value, "", extra);
   } catch (error) {
-    if (!(error instanceof Misfit)) throw error;
-    const usualAdvice =
-      error instanceof Undeclared
-        ? 'declare it, or pass extra: "ignore" to read the rest without it'
-        : "correct the data or its declaration";
-    const { name, advice = usualAdvice, ...details } = subject;
-    throw new DecodeError(`${name}: ${error.message}; ${advice}`, {
-      ...details,
-      field: error.path,
-    });
+    throw error instanceof Misfit ? decodeError(error, subject) : error;
   }
+}
+
+export function decodeError(misfit: Misfit, subject: Subject): DecodeError {
+  const usualAdvice =
+    misfit instanceof Undeclared
+      ? 'declare it, or pass extra: "ignore" to read the rest without it'
+      : "correct the data or its declaration";
+  const { name, advice = usualAdvice, ...details } = subject;
+  const message = `${name}: ${misfit.message}; ${advice}`;
+  return new DecodeError(message, { ...details, field: misfit.path });
 }
 
 export function convert<T>(shape: Shape<T>, value: unknown, path: string, extra: Extra): T {
@@ -127,6 +128,7 @@ export function checkShape(shape: unknown, owner: string): void {
 }
 
 export function pointer(path: string, key: PropertyKey): string {
+  if (typeof key === "number") return `${path}/${key}`;
   return `${path}/${String(key).replaceAll("~", "~0").replaceAll("/", "~1")}`;
 }
 
@@ -137,8 +139,25 @@ export function asStored(value: unknown): unknown {
 
 /** Throws unless a reader with this shape gets the value back, with nothing dropped or changed. */
 export function checkRoundTrip(shape: Shape, value: unknown): void {
-  const stored = asStored(value);
-  checkKept(stored, asStored(convert(shape, stored, "", undefined)), "");
+  const stored = isStoredUnchanged(value, 0) ? value : asStored(value);
+  const read = convert(shape, stored, "", undefined);
+  checkKept(stored, isStoredUnchanged(read, 0) ? read : asStored(read), "");
+}
+
+const unchangedDepthMax = 64; // it also ends the search in a cycle
+
+/** Reports whether `asStored` would only copy a value. It may say no in doubt. */
+function isStoredUnchanged(value: unknown, depth: number): boolean {
+  if (typeof value === "string" || typeof value === "boolean" || value === null) return true;
+  if (typeof value === "number") {
+    return Math.abs(value) <= Number.MAX_SAFE_INTEGER && !Object.is(value, -0);
+  }
+  if (typeof value !== "object" || depth > unchangedDepthMax || "toJSON" in value) return false;
+  const isArray = Array.isArray(value);
+  if (Object.getPrototypeOf(value) !== (isArray ? Array : Object).prototype) return false;
+  const items = Object.values(value);
+  if (isArray && items.length !== value.length) return false;
+  return items.every((item) => isStoredUnchanged(item, depth + 1));
 }
 
 function checkKept(stored: unknown, read: unknown, path: string): void {
@@ -147,9 +166,10 @@ function checkKept(stored: unknown, read: unknown, path: string): void {
   if (isNumeric(stored) && isNumeric(read) && sameNumber(stored, read)) return;
   const alike = Array.isArray(stored) ? Array.isArray(read) : isObject(stored) && isObject(read);
   if (!alike) throw new Misfit(path, "would be read back as another value");
-  const kept = new Map(Object.entries(read));
-  for (const [key, item] of Object.entries(stored as object)) {
-    checkKept(item, kept.get(key), pointer(path, key));
+  for (const key of Object.keys(stored as object)) {
+    const item = (stored as Record<string, unknown>)[key];
+    const kept = Object.hasOwn(read, key) ? (read as Record<string, unknown>)[key] : undefined;
+    if (item !== kept) checkKept(item, kept, pointer(path, key));
   }
 }
 

@@ -1,6 +1,6 @@
 import { clusterHeader } from "./cluster.js";
 import { DecodeError, errorOf, InvalidError } from "./errors.js";
-import { comparable, Decimal, isObject, parseJson } from "./json.js";
+import { comparable, Decimal, isObject, parseJson, setField } from "./json.js";
 import { refuseRevision } from "./read.js";
 import { decodeAs, Field, pointer, type Shape } from "./shape.js";
 import { backOff, exactDate, formatPoint } from "./time.js";
@@ -68,11 +68,16 @@ function hasLongDecimal(args: SqlArgs): boolean {
 function request(path: string, sql: string, args: SqlArgs, options: SqlOptions<unknown>): Call {
   const { at, local, strict, waitFor } = options;
   refuseRevision(at, undefined);
-  const wait_for = positionOf(waitFor);
-  const fail_on_warning = options.failOnWarning || undefined; // an older node refuses the field
-  const point = formatPoint(at, "upper");
-  const query = { sql, args: encodeArgs(args), long_decimals: hasLongDecimal(args) || undefined };
-  const body = { ...query, local, strict, at: point, wait_for, fail_on_warning };
+  const body = {
+    sql,
+    args: encodeArgs(args),
+    long_decimals: hasLongDecimal(args) || undefined,
+    local,
+    strict,
+    at: formatPoint(at, "upper"),
+    wait_for: positionOf(waitFor),
+    fail_on_warning: options.failOnWarning || undefined, // an older node refuses the field
+  };
   return { method: "POST", path, body, patienceMs: queryPatienceMs };
 }
 
@@ -163,11 +168,15 @@ async function* messages(response: Response, signal: AbortSignal | undefined) {
 
 /** An older node only counts failed rows. */
 function failedRowWarnings(views: About["views"]): FirnWarning[] {
-  return Object.entries(views).flatMap(([view, { failed }]) => {
+  const warnings: FirnWarning[] = [];
+  for (const view of Object.keys(views)) {
+    const failed = views[view]?.failed;
+    if (!failed) continue;
     const rows = failed === 1 ? "1 failed row" : `${failed} failed rows`;
     const message = `the view ${view} leaves out ${rows}; firn view failures ${view} says why`;
-    return failed > 0 ? [{ kind: "failed_rows", message }] : [];
-  });
+    warnings.push({ kind: "failed_rows", message });
+  }
+  return warnings;
 }
 
 function rowsOf<R>(answer: Answer, shape: Shape<R> | undefined): Rows<R> {
@@ -176,15 +185,18 @@ function rowsOf<R>(answer: Answer, shape: Shape<R> | undefined): Rows<R> {
   if (twice !== undefined) {
     throw new InvalidError(`two columns are named ${JSON.stringify(twice)}; rename one with AS`);
   }
-  const plain = rows.map((row) =>
-    Object.fromEntries(columns.map((name, i) => [name, columnValue(row[i], types[i])])),
-  );
+  const plain = rows.map((values) => {
+    const row: Row = {};
+    for (const [i, name] of columns.entries())
+      setField(row, name, columnValue(values[i], types[i]));
+    return row;
+  });
   const objects = shape ? shaped(plain, columns, shape) : plain;
   const elapsedMs = answer.elapsed_ms === undefined ? undefined : Number(answer.elapsed_ms);
   const described: About = { columns, types, position, views, warnings, elapsedMs };
   // Not enumerable, so that the rows print and compare as a plain array.
-  for (const [name, value] of Object.entries(described)) {
-    Object.defineProperty(objects, name, { value });
+  for (const name of Object.keys(described) as (keyof About)[]) {
+    Object.defineProperty(objects, name, { value: described[name] });
   }
   return objects as Rows<R>;
 }

@@ -1,8 +1,30 @@
 import { InvalidError } from "./errors.js";
 import type { Duration, Point } from "./types.js";
 
-// Firn's times have microseconds, and a Date has not. This keeps the text of each Date read.
-const exact = new WeakMap<Date, string>();
+/** A constructor that returns an object makes that the `this` of its subclass. */
+// biome-ignore lint/complexity/useArrowFunction: an arrow function is no constructor
+const Adopting = function (date: Date) {
+  return date;
+} as unknown as new (
+  date: Date,
+) => object;
+
+/**
+ * Firn's times have microseconds, and a Date has not. So each Date that is read gets its text as a
+ * private field, which is as invisible as an entry in a WeakMap, at a tenth of the cost.
+ */
+class WithText extends Adopting {
+  readonly #text: string;
+
+  constructor(date: Date, text: string) {
+    super(date);
+    this.#text = text;
+  }
+
+  static of(date: object): string | undefined {
+    return #text in date ? date.#text : undefined;
+  }
+}
 
 const belowMillisecond = /\.\d{3}0*[1-9]/;
 
@@ -36,7 +58,7 @@ export function parseTime(text: string): Date {
 /** For text that is known to be a time. */
 export function exactDate(text: string): Date {
   const date = new Date(text);
-  exact.set(date, text);
+  new WithText(date, text);
   if (belowMillisecond.test(text)) Object.defineProperty(date, "toJSON", exactJson);
   return date;
 }
@@ -45,7 +67,7 @@ export function exactDate(text: string): Date {
 export function formatTime(date: Date, micros = ""): string {
   if (Number.isNaN(date.getTime()))
     throw new InvalidError("the time is an Invalid Date; check the value that it was created from");
-  const text = exact.get(date);
+  const text = WithText.of(date);
   if (text !== undefined && Date.parse(text) === date.getTime()) return text;
   return date.toISOString().replace("Z", `${micros}Z`);
 }

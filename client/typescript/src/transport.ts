@@ -1,5 +1,4 @@
 import {
-  clusterHeader,
   clusterParam,
   expectedId,
   isParameterRefusal,
@@ -18,12 +17,16 @@ import {
   UnavailableError,
   UnknownError,
 } from "./errors.js";
+import { isSuccess, type Reply, type Request } from "./exchange.js";
+import { Http } from "./http.js";
 import { newId } from "./ids.js";
 import { parseJson, stringifyJson } from "./json.js";
 import { Nodes } from "./nodes.js";
+import { paramLists, queryString } from "./query-string.js";
+import { notShared, SharedAppends } from "./shared-appends.js";
 import { backOff, waitAtMost } from "./time.js";
 import { isTokenText, type Token, type TokenFunction, TokenSource } from "./tokens.js";
-import { Turns } from "./turns.js";
+import { type Turn, Turns } from "./turns.js";
 import type { CallOptions } from "./types.js";
 import { type FirnWarning, warnOnConsole } from "./warnings.js";
 import type { Wire } from "./wire.js";
@@ -77,7 +80,6 @@ const graceMs = 500; // for the node's own answer that its time is over
 const queryRoutes = new Set(["events", "follow", "streams"]); // they take parameters in a body too
 const urlLong = 4000; // proxies often refuse 8 KiB, with the headers
 const urlMax = 64_000; // of a node
-const neverSent = new Set(["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "UND_ERR_CONNECT_TIMEOUT"]);
 const accepting = new Set([200, 201, 409]); // a node has looked at the token before it gives these
 // A node gives these only after it has looked for an earlier attempt. Others say nothing about one.
 const conclusive = new Set([
@@ -91,20 +93,30 @@ const conclusive = new Set([
   "tombstoned",
 ]);
 
+/** Where each streamed response comes from, and with which token. */
+const streams = new WeakMap<Response, { address: string; token: Token | undefined }>();
+
+/** What `attempt` takes from the retry loop. */
+interface Extras {
+  body?: string | undefined;
+  token?: Token | undefined;
+  turn?: Turn | undefined;
+}
+
 /** Sends requests, and repeats them on other nodes while that is safe and there is time. */
 export class Transport {
   readonly warn: (warning: FirnWarning) => void;
   readonly nodes: Nodes;
   readonly probe: Probe;
   readonly timeout: number;
+  readonly #http: Http;
+  readonly #appends: SharedAppends;
   readonly #queues: Map<string, Turns>;
   readonly #options: TransportOptions;
   readonly #defaultToken: string | undefined;
   /** From withToken. It takes the place of the token in the options. */
   readonly #userToken: string | TokenFunction | undefined;
   readonly #source: TokenSource | undefined;
-  readonly #streamTokens = new WeakMap<Response, Token>();
-  readonly #streamAddresses = new WeakMap<Response, string>();
   /** See forOperation. */
   #beganIn: string | undefined;
 
@@ -118,6 +130,8 @@ export class Transport {
       this.warn = shared.warn;
       this.nodes = shared.nodes;
       this.timeout = shared.timeout;
+      this.#http = shared.#http;
+      this.#appends = shared.#appends;
       this.#queues = shared.#queues;
       this.#options = options;
       this.#defaultToken = shared.#defaultToken;
@@ -126,6 +140,8 @@ export class Transport {
       this.probe = userToken ? this.#probe.bind(this) : shared.probe;
       return;
     }
+    this.#http = new Http(options.fetch);
+    this.#appends = new SharedAppends(this.#http);
     this.#queues = new Map();
     this.warn = options.onWarning ?? warnOnConsole();
     const fallback = options.fetch ? undefined : globalThis.process?.env?.FIRN_TOKEN?.trim();
@@ -166,8 +182,10 @@ export class Transport {
 
   /** Moves on from a node whose stream has ended or fallen silent. */
   async leave(stream: Response): Promise<void> {
-    const address = this.#streamAddresses.get(stream);
-    if (address) await this.nodes.failed(this.probe, address);
+    const address = streams.get(stream)?.address;
+    if (!address) return;
+    this.#http.dropIdle(address);
+    await this.nodes.failed(this.probe, address);
   }
 
   /** What the token function has given last. */
@@ -177,7 +195,7 @@ export class Transport {
 
   /** Returns whether a stream has failed because its token has ended, and another can be had. */
   renews(stream: Response, error: FirnError): boolean {
-    const token = this.#streamTokens.get(stream);
+    const token = streams.get(stream)?.token;
     if (!token || !isKind(error, "unauthenticated")) return false;
     token.refused = true;
     return true;
@@ -222,9 +240,10 @@ export class Transport {
       }
       const identifying = this.nodes.identifying(this.probe);
       if (identifying) await waitAtMost(identifying, deadline - performance.now(), signal);
-      const admitted = turns ? await turns.take(deadline - performance.now(), signal) : true;
-      if (!admitted || signal?.aborted) {
-        if (admitted) turns?.end();
+      const turn =
+        turns && (turns.take() ?? (await turns.wait(deadline - performance.now(), signal)));
+      if ((turns && !turn) || signal?.aborted) {
+        turn?.end();
         const crowded = `too many calls of /v1/${call.path} were waiting; send fewer, or raise the timeout`;
         const message = [...failures.values(), crowded].join("; ");
         const reason = signal?.aborted ? signal.reason : new UnavailableError(message);
@@ -244,7 +263,11 @@ export class Transport {
         if (token?.onTrial && (call.waitMs || call.long)) {
           await this.#tryOut(address, limit, signal, token);
         }
-        const answer = await this.attempt<T>(address, call, limit, signal, body, token);
+        const answer = await this.attempt<T>(address, call, limit, signal, { body, token, turn });
+        if (answer === notShared) {
+          tries--;
+          continue;
+        }
         this.#beganIn ??= this.nodes.cluster.id;
         this.nodes.answered(this.probe, address);
         return answer;
@@ -252,7 +275,7 @@ export class Transport {
         if (!(thrown instanceof FirnError)) throw thrown;
         error = thrown;
       } finally {
-        turns?.end();
+        turn?.end();
       }
       refused = undefined;
       if (token && error.status === 401) {
@@ -317,7 +340,7 @@ export class Transport {
   async #tryOut(address: string, limit: number, signal: AbortSignal | undefined, token: Token) {
     try {
       const short = Math.min(limit, patienceDefaultMs);
-      await this.attempt(address, { path: "whoami" }, short, signal, undefined, token);
+      await this.attempt(address, { path: "whoami" }, short, signal, { token });
     } catch (error) {
       if (!(error instanceof FirnError)) throw error;
       // The request itself was not sent, so its outcome is known. It will tell of a refusal.
@@ -325,100 +348,74 @@ export class Transport {
     }
   }
 
-  /** Asks one node once. */
+  /** Asks one node once. An append may give `notShared`. */
   async attempt<T>(
     address: string,
     call: Call,
     limit: number,
     signal?: AbortSignal,
-    body?: string,
-    token = this.token,
-  ) {
-    const wait = call.waitMs === undefined ? undefined : `${call.waitMs}ms`;
-    const timeout = Number.isFinite(limit) ? `${Math.ceil(limit)}ms` : undefined;
-    const named = await this.#clusterToName(address);
-    // Below, only an abort that comes while the request runs is noticed.
+    { body, token = this.token, turn }: Extras = {},
+  ): Promise<T> {
+    const { cluster } = this.nodes;
+    const clusterId = cluster.isKnownAt(address)
+      ? cluster.id
+      : await cluster.askFor(this.probe, address);
+    this.#checkBeginning(clusterId);
     if (signal?.aborted) throw new UnavailableError("the call was aborted");
-    const general = { wait, timeout, [clusterParam]: named };
+
+    const { method, path, params, waitMs, streaming } = call;
+    const timeoutMs = Math.ceil(limit);
+    const general = {
+      wait: waitMs === undefined ? undefined : `${waitMs}ms`,
+      timeout: Number.isFinite(limit) ? `${timeoutMs}ms` : undefined,
+      [clusterParam]: clusterId,
+    };
+    const query = queryString(general, queryString(params));
     const headers = this.#headers(token?.text ?? this.#fixedToken);
     if (body !== undefined) headers["Content-Type"] = "application/json";
     if (call.idempotencyKey) headers["Idempotency-Key"] = call.idempotencyKey;
+    const request = { address, target: `/v1/${path}?${query}`, method, headers, body, streaming };
 
-    // AbortSignal.any would leak on Node.js 20 while the caller's signal lives.
-    const attempt = new AbortController();
-    const abort = () => attempt.abort(new Error("no answer in time"));
-    const timer = timeout ? setTimeout(abort, limit + (call.waitMs ?? 0) + graceMs) : undefined;
-    signal?.addEventListener("abort", abort);
-    let response: Response;
-    let text: string;
-    try {
-      const init = { method: call.method, headers, body, signal: attempt.signal };
-      response = await this.#request(address, call, general, init);
-      if (token && accepting.has(response.status)) token.accepted = true;
-      if (token && call.streaming) this.#streamTokens.set(response, token);
-      if (call.streaming) this.#streamAddresses.set(response, address);
-      text = response.ok && call.streaming ? "" : await response.text();
-    } catch (thrown) {
-      throw networkError(thrown, this.nodes.reached);
-    } finally {
-      clearTimeout(timer);
-      signal?.removeEventListener("abort", abort);
+    const http = this.#http;
+    const ms = timeoutMs + (waitMs ?? 0) + graceMs;
+    let reply: Reply;
+    if (path === "append") {
+      const exchange = this.#appends.start({ request, clusterId, timeoutMs, turn });
+      reply = await http.finish(address, exchange, ms, signal);
+      if (reply === notShared) return reply as T;
+    } else if (queryRoutes.has(path) && query.length > urlLong) {
+      reply = await http.send(withQueryInBody(request, call, general), ms, signal);
+      // A node of an earlier release takes the query only in the URL.
+      const needsUrl = reply.status === 405 && query.length <= urlMax;
+      if (needsUrl) reply = await http.send(request, ms, signal);
+    } else {
+      reply = await http.send(request, ms, signal);
     }
-    this.#checkCluster(address, response, text);
-    if (!response.ok) throw errorOf(text, response.status);
-    if (call.streaming) return response as T;
-    try {
-      return parseJson(text) as T;
-    } catch {
-      throw errorOf(text, response.status);
-    }
+
+    if (token && accepting.has(reply.status)) token.accepted = true;
+    this.#checkCluster(address, reply);
+    if (reply.stream) streams.set(reply.stream, { address, token });
+    return contentOf(reply) as T;
   }
 
-  /** Sends a long query in the body, unless the node is of a release that takes it only in the URL. */
-  async #request(
-    address: string,
-    { path, params }: Call,
-    general: Wire,
-    init: RequestInit & { headers: Record<string, string> },
-  ): Promise<Response> {
-    const url = `${address}/v1/${path}`;
-    const query = queryString({ ...params, ...general });
-    if (queryRoutes.has(path) && query.length > urlLong) {
-      const lists = paramLists(params ?? {});
-      const response = await this.#fetch(`${url}?${queryString(general)}`, {
-        ...init,
-        method: "POST",
-        headers: { ...init.headers, "Content-Type": "application/json" },
-        body: JSON.stringify({ ...lists, types: lists.types?.join() }), // they are quoted for a URL
-      });
-      if (response.status !== 405 || query.length > urlMax) return response;
-      await response.body?.cancel();
-    }
-    return this.#fetch(`${url}?${query}`, init);
-  }
-
-  /** Returns the id for a request's parameter, or throws if the request must not be sent. */
-  async #clusterToName(address: string) {
-    const { cluster } = this.nodes;
-    const named = await cluster.parameterFor(this.probe, address);
-    if (this.#beganIn !== undefined && this.#beganIn !== (named ?? cluster.id)) {
+  /** Throws if the request would go to another cluster than the operation's earlier ones. */
+  #checkBeginning(named: string | undefined): void {
+    if (this.#beganIn !== undefined && this.#beganIn !== (named ?? this.nodes.cluster.id)) {
       throw new OtherHistoryError(
         `the call began in cluster ${this.#beganIn}, and all addresses lead to another one now; start it again if that is intended`,
       );
     }
-    return named;
   }
 
   /** Throws if the answer comes from another cluster, or from a node that cannot check that. */
-  #checkCluster(address: string, response: Response, text: string) {
+  #checkCluster(address: string, { status, cluster: shown, text, stream }: Reply) {
     const { cluster } = this.nodes;
-    const shown = response.headers.get(clusterHeader);
     const other = shown && cluster.admit(address, shown, true);
     if (other) {
-      if (!response.bodyUsed) void response.body?.cancel().catch(() => {});
+      void stream?.body?.cancel().catch(() => {});
       throw other;
     }
-    if (!shown && response.status === 400 && isParameterRefusal(errorOf(text, 400))) {
+    if (!shown && status === 400 && isParameterRefusal(errorOf(text, 400))) {
       cluster.checking.delete(address);
       throw new UnavailableError("the node is too old to confirm its cluster id; upgrade it");
     }
@@ -430,18 +427,13 @@ export class Transport {
     try {
       // A page of another origin is admitted only with a token, and an open store takes any.
       const headers = this.#headers(text && (withToken ? text : "x"));
-      const signal = AbortSignal.timeout(patienceDefaultMs);
-      const query = queryString({ timeout: "1s", [clusterParam]: clusterId });
-      const response = await this.#fetch(`${address}/v1/cluster?${query}`, { headers, signal });
+      const target = `/v1/cluster?${queryString({ timeout: "1s", [clusterParam]: clusterId })}`;
+      const reply = await this.#http.send({ address, target, headers }, patienceDefaultMs);
+      const { status, cluster } = reply;
       // The token may have ended. It stays in use meanwhile, since this may be another cluster.
-      if (withToken && response.status === 401 && address !== this.nodes.current) {
-        this.#source?.renew(token);
-      }
-      const body = (await response.json().catch(() => undefined)) as Members | undefined;
-      const members = response.ok && Array.isArray(body?.nodes) ? body : undefined;
-      const header = response.headers.get(clusterHeader);
-      const id = knownId(header ?? members?.id);
-      return { status: response.status, id, checks: header !== null, members };
+      if (withToken && status === 401 && address !== this.nodes.current) this.#source?.renew(token);
+      const members = membersIn(reply);
+      return { status, id: knownId(cluster ?? members?.id), checks: cluster !== null, members };
     } catch {
       return { status: 0 };
     }
@@ -455,41 +447,34 @@ export class Transport {
   #headers(token: string | undefined): Record<string, string> {
     return token ? { Authorization: `Bearer ${token}` } : {};
   }
+}
 
-  async #fetch(url: string, init: RequestInit): Promise<Response> {
-    const response = await (this.#options.fetch ?? fetch)(url, { ...init, redirect: "manual" });
-    this.nodes.reached = true;
-    return response;
+function withQueryInBody(request: Request, { path, params }: Call, general: Wire): Request {
+  const lists = paramLists(params ?? {});
+  return {
+    ...request,
+    target: `/v1/${path}?${queryString(general)}`,
+    method: "POST",
+    headers: { ...request.headers, "Content-Type": "application/json" },
+    body: JSON.stringify({ ...lists, types: lists.types?.join() }), // they are quoted for a URL
+  };
+}
+
+function contentOf(reply: Reply): unknown {
+  const { status, text, value, stream } = reply;
+  if (!isSuccess(reply)) throw errorOf(text, status);
+  try {
+    return stream ?? value ?? parseJson(text);
+  } catch {
+    throw errorOf(text, status);
   }
 }
 
-/** Returns the values of each parameter that has any. */
-function paramLists(params: Wire): Record<string, string[]> {
-  const lists: Record<string, string[]> = {};
-  for (const [name, values] of Object.entries(params)) {
-    const given = [values].flat().filter((value) => value !== undefined && value !== false);
-    if (given.length > 0) lists[name] = given.map(String);
+function membersIn(reply: Reply): Members | undefined {
+  try {
+    const body = JSON.parse(reply.text);
+    return isSuccess(reply) && Array.isArray(body?.nodes) ? body : undefined;
+  } catch {
+    return undefined;
   }
-  return lists;
-}
-
-function queryString(params: Wire): string {
-  const query = new URLSearchParams();
-  for (const [name, values] of Object.entries(paramLists(params))) {
-    for (const value of values) query.append(name, value);
-  }
-  return query.toString();
-}
-
-/** Only Node.js says why `fetch` failed. In a browser any request may have arrived. */
-function networkError(thrown: unknown, reached: boolean): FirnError {
-  const cause = thrown instanceof Error && thrown.cause instanceof Error ? thrown.cause : thrown;
-  const code = cause instanceof Error && "code" in cause ? String(cause.code) : "";
-  const message = (cause instanceof Error && cause.message) || code || String(cause);
-  if (/CERT|UNABLE_TO_VERIFY/.test(code)) {
-    // Once a node was reached, a bad certificate is one node's fault, which a renewal can repair.
-    const Class = reached ? UnavailableError : UnauthenticatedError;
-    return new Class(`${message}; check the CA and the certificate's host names`, { cause });
-  }
-  return new (neverSent.has(code) ? UnavailableError : UnknownError)(message, { cause });
 }

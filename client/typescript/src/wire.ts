@@ -20,33 +20,87 @@ const times = new Set([
   "backups_until",
 ]);
 
-/** Converts an answer. The user's own JSON in it stays as it is. */
+/** How a field of the API is converted. */
+interface Conversion {
+  kind: "own" | "time" | "bytes" | "query" | "nested";
+  name: string;
+}
+
+const conversions = new Map<string, Conversion>();
+const conversionsMax = 1000; // the API has fewer names
+
+function conversionOf(key: string): Conversion {
+  let conversion = conversions.get(key);
+  if (conversion) return conversion;
+  if (usersOwn.has(key)) conversion = { kind: "own", name: key };
+  else if (times.has(key)) conversion = { kind: "time", name: camelCase(key) };
+  else if (key.endsWith("_base64"))
+    conversion = { kind: "bytes", name: key.replace("_base64", "") };
+  else if (key === "failIfEventsMatch") conversion = { kind: "query", name: key };
+  else conversion = { kind: "nested", name: camelCase(key) };
+  if (conversions.size < conversionsMax) conversions.set(key, conversion);
+  return conversion;
+}
+
+/** Converts an answer. The user's own JSON in it stays as it is, and is not copied. */
 export function decode<T>(value: unknown): T {
-  if (Array.isArray(value)) return value.map(decode) as T;
   if (typeof value !== "object" || value === null) return value as T;
-  const result: Wire = {};
-  for (const [key, item] of Object.entries(value)) {
-    if (usersOwn.has(key)) result[key] ??= item;
-    else if (times.has(key)) result[camelCase(key)] = exactDate(item);
-    else if (key.endsWith("_base64")) result[key.replace("_base64", "")] = fromBase64(item);
-    else if (key === "failIfEventsMatch") result[key] = item.items;
-    else result[camelCase(key)] = decode(item);
-    // Programs may have come to read `first_time` and its like, so times keep the API's name too.
-    if (times.has(key)) result[key] = result[camelCase(key)];
-  }
+  return (Array.isArray(value) ? value.map(decode) : decodeInto({}, value as Wire)) as T;
+}
+
+/** Adds the converted fields of an answer to their defaults. */
+export function decodeInto<T>(result: Wire, wire: Wire): T {
+  for (const key of Object.keys(wire)) decodeField(result, key, wire[key]);
   return result as T;
+}
+
+function decodeField(result: Wire, key: string, item: unknown): void {
+  const { kind, name } = conversionOf(key);
+  if (kind === "nested") result[name] = decode(item);
+  else if (kind === "own") result[name] ??= item;
+  else if (kind === "bytes") result[name] = fromBase64(item as string);
+  else if (kind === "query") result[name] = (item as Wire).items;
+  else {
+    result[name] = exactDate(item as string);
+    // Programs may have come to read `first_time` and its like, so times keep the API's name too.
+    result[key] = result[name];
+  }
 }
 
 function camelCase(name: string): string {
   return name.replace(/_(.)/g, (_, letter) => letter.toUpperCase());
 }
 
-export function decodeEvent(event: Wire): Recorded {
-  return decode({ tags: [], ...event });
+/** Like `decode`. Storing the fields of every event by their names is several times faster. */
+export function decodeEvent(wire: Wire): Recorded {
+  const event: Wire = {};
+  event.tags = [];
+  for (const key of Object.keys(wire)) {
+    if (key === "stream") event.stream = wire.stream;
+    else if (key === "revision") event.revision = wire.revision;
+    else if (key === "position") event.position = wire.position;
+    else if (key === "id") event.id = wire.id;
+    else if (key === "type") event.type = wire.type;
+    else if (key === "schema") event.schema = wire.schema;
+    else if (key === "time") event.time = exactDate(wire.time as string);
+    else if (key === "data") event.data ??= wire.data;
+    else if (key === "metadata") event.metadata ??= wire.metadata;
+    else decodeField(event, key, wire[key]);
+  }
+  return event as unknown as Recorded;
+}
+
+/** Like `{ ...a, ...b }`, which takes ten times as long in Node.js 20 if `b` adds a field. */
+export function merged<A extends object | undefined, B extends object>(a: A, b: B) {
+  // An assignment to __proto__ would set the prototype.
+  const canAssign = !Object.hasOwn(a ?? b, "__proto__") && !Object.hasOwn(b, "__proto__");
+  return (canAssign ? Object.assign({}, a, b) : { ...a, ...b }) as NonNullable<A> & B;
 }
 
 /** Renames the members of an object. It keeps unknown ones, so that the node refuses them. */
 export function snakeCase(value: object): Wire {
+  if (Object.keys(value).every((key) => key === key.toLowerCase()))
+    return merged({}, value as Wire);
   return Object.fromEntries(
     Object.entries(value).map(([key, item]) => [
       key.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`),

@@ -10,6 +10,12 @@ export function inCheckout(...path: string[]): string {
   return join(process.env.FIRN_CHECKOUT ?? "../..", ...path);
 }
 
+/** The options with which a client uses each of its transports. */
+export const transports = {
+  socket: {},
+  fetch: { fetch: (url: string, init: RequestInit) => fetch(url, init) },
+};
+
 export async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
   const list: T[] = [];
   for await (const item of items) list.push(item);

@@ -30,6 +30,29 @@ test("the position covers what was read", async () => {
   }
 });
 
+test("a long read fetches each page once, and ignores what happens after the first", async (t) => {
+  const { firn, addresses, stop } = await startFirn();
+  t.after(stop);
+  const cases: ReadOptions[] = [{}, { backwards: true }, { local: true }];
+  for (const [i, options] of cases.entries()) {
+    const stream = `paged-${i}`;
+    await firn.append(stream, Array(5).fill(event));
+    let pages = 0;
+    const client = new Firn(addresses, {
+      async fetch(url, init) {
+        const response = await fetch(url, init);
+        if (url.includes("/events?") && ++pages === 1) {
+          await firn.append(stream, [event]);
+          await firn.delete(stream);
+        }
+        return response;
+      },
+    });
+    const read = await all(client.read({ stream, pageSize: 2, ...options }));
+    assert.deepEqual([read.map(({ revision }) => revision).sort(), pages], [[0, 1, 2, 3, 4], 3]);
+  }
+});
+
 test("a backward read that moves to a lagging node has that node's position", async () => {
   const lagging = new Firn(addresses, {
     fetch(address, init) {

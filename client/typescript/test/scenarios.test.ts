@@ -18,6 +18,7 @@ import {
 import { startFirn, testControls } from "@firndb/client/testing";
 import { Cluster } from "./cluster.js";
 import { addUser, all, inCheckout } from "./helpers.js";
+import { startProxy } from "./scenarios-proxy.js";
 import { playTyped } from "./scenarios-typed.js";
 
 // biome-ignore lint/suspicious/noExplicitAny: scenarios are untyped data
@@ -159,6 +160,21 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
     };
     await Promise.all(Array.from({ length: times }, decide));
     return counts;
+  },
+  async at_once(_, { times, step, lose_response }) {
+    const proxy = await startProxy(String(cluster.addresses[0]), lose_response === true);
+    const firn = new Firn(proxy.address);
+    const append = async (_: unknown, i: number) => {
+      const numbered = JSON.parse(JSON.stringify(step).replaceAll("{i}", String(i)));
+      const done = await firn.append(writes(numbered)).catch((error) => ({ i, kind: error.kind }));
+      if ("kind" in done) return [done];
+      assert.equal(done.writes[0]?.stream, numbered.events[0].stream);
+      return [];
+    };
+    const all = Promise.all(Array.from({ length: times }, append));
+    const errors = (await all.finally(proxy.stop)).flat();
+    assert.ok(proxy.sharedRequests() > 0, "no request was shared");
+    return { ok: times - errors.length, errors };
   },
   async follow(firn, step) {
     const seen: string[] = [];

@@ -155,7 +155,9 @@ test("a burst of calls waits in the client, and holds up only its route", async 
     return Response.json({ position: 7 });
   };
   const firn = new Firn(first, { fetch });
-  const append = (options: client.CallOptions) => firn.append("a", [{ type: "A" }], options);
+  let users = 0; // the appends of different users cannot share a request
+  const append = (options: client.CallOptions) =>
+    firn.withToken(`user-${users++}`).append("a", [{ type: "A" }], options);
   const burst = Array.from({ length: 200 }, () => append({}));
   await assert.rejects(append({ timeout: 10 }), { kind: "unavailable", message: /too many calls/ });
   const signal = AbortSignal.timeout(10);

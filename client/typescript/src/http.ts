@@ -1,0 +1,78 @@
+import { type FirnError, UnauthenticatedError, UnavailableError, UnknownError } from "./errors.js";
+import { type Exchange, NotSent, type Reply, type Request } from "./exchange.js";
+import { dropIdleFetchConnections, watchFetchConnections } from "./fetch-connections.js";
+import { isFetchUntouched } from "./global-fetch.js";
+import { Pool } from "./pool.js";
+import { hasResponseParser } from "./response-parser.js";
+import { type Fetch, viaFetch } from "./via-fetch.js";
+
+const neverSent = new Set(["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "UND_ERR_CONNECT_TIMEOUT"]);
+const silenceMaxMs = 300_000; // for a request without a limit, as in Node.js's fetch
+
+/** Sends single requests, by the cheapest way that bypasses nothing the program has set up. */
+export class Http {
+  readonly #fetch: Fetch | undefined;
+  /** A node has answered, so the client's TLS settings are right. */
+  #reached = false;
+
+  constructor(fetch: Fetch | undefined) {
+    this.#fetch = fetch;
+  }
+
+  start(request: Request): Exchange {
+    const isDirect = !this.#fetch && !request.streaming && isFetchUntouched();
+    const pool = isDirect && hasResponseParser() ? Pool.of(request.address) : undefined;
+    if (pool) return pool.start(request);
+    watchFetchConnections(request.address);
+    return viaFetch(this.#fetch ?? globalThis.fetch, request);
+  }
+
+  /** Waits for a reply for at most `ms`. Throws only a `FirnError`. */
+  async finish(address: string, exchange: Exchange, ms: number, signal?: AbortSignal) {
+    // AbortSignal.any would leak on Node.js 20 while the caller's signal lives.
+    const abort = () => exchange.abort(new Error("no answer in time"));
+    const timer = setTimeout(abort, Number.isFinite(ms) ? ms : silenceMaxMs);
+    signal?.addEventListener("abort", abort);
+    if (signal?.aborted) abort();
+    try {
+      const reply = await exchange.reply;
+      this.#reached = true;
+      return reply;
+    } catch (thrown) {
+      if (!signal?.aborted) this.dropIdle(address);
+      throw networkError(thrown, this.#reached);
+    } finally {
+      clearTimeout(timer);
+      signal?.removeEventListener("abort", abort);
+    }
+  }
+
+  send(request: Request, ms: number, signal?: AbortSignal): Promise<Reply> {
+    return this.finish(request.address, this.start(request), ms, signal);
+  }
+
+  /** After one connection has failed, the idle ones must not cost an attempt each. */
+  dropIdle(address: string): void {
+    Pool.dropIdle(address);
+    dropIdleFetchConnections(address);
+  }
+}
+
+/** Only Node.js says why a request failed. In a browser any request may have arrived. */
+function networkError(thrown: unknown, reached: boolean): FirnError {
+  const cause = thrown instanceof Error && thrown.cause instanceof Error ? thrown.cause : thrown;
+  const code = cause instanceof Error && "code" in cause ? String(cause.code) : "";
+  const message = (cause instanceof Error && cause.message) || code || String(cause);
+  if (/CERT|UNABLE_TO_VERIFY/.test(code)) {
+    // Once a node was reached, a bad certificate is one node's fault, which a renewal can repair.
+    const Class = reached ? UnavailableError : UnauthenticatedError;
+    return new Class(`${message}; check the CA and the certificate's host names`, { cause });
+  }
+  const wasNotSent = thrown instanceof NotSent || neverSent.has(code) || isEachAddressDown(cause);
+  return new (wasNotSent ? UnavailableError : UnknownError)(message, { cause });
+}
+
+/** Node.js tries each address of a host name, and gives the error the code of the first. */
+function isEachAddressDown(cause: unknown): boolean {
+  return cause instanceof AggregateError && cause.errors.every((e) => e?.syscall === "connect");
+}

@@ -1,0 +1,207 @@
+// The client's own connections, when it uses fetch instead, and what a dead connection costs.
+
+import assert from "node:assert/strict";
+import { execFile, execFileSync } from "node:child_process";
+import diagnostics from "node:diagnostics_channel";
+import dns from "node:dns";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync } from "node:fs";
+import type { ServerResponse } from "node:http";
+import { createServer as createTlsServer } from "node:https";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { type TestContext, test } from "node:test";
+import type { TLSSocket } from "node:tls";
+import { promisify } from "node:util";
+import { Worker } from "node:worker_threads";
+import { Firn, UnavailableError } from "@firndb/client";
+import { serve, transports } from "./helpers.js";
+
+const body = '{"position":7}';
+const position = async (firn: Firn) => (await firn.head()).position;
+
+/** Answers each request on a plain socket. */
+async function serveBytes(t: TestContext, answer: (socket: Socket) => void): Promise<string> {
+  const server = createServer((socket) => {
+    t.after(() => socket.destroy());
+    socket.on("error", () => {});
+    socket.on("data", (data) => {
+      if (data.includes("/v1/cluster")) socket.end("HTTP/1.1 404 \r\nConnection: close\r\n\r\n");
+      else answer(socket);
+    });
+  });
+  t.after(() => server.close());
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+test("a response may have any framing", async (t) => {
+  const sized = `Content-Length: ${body.length}\r\n\r\n${body}`;
+  const responses = [
+    `HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n4\r\n{"po\r\na\r\nsition":7}\r\n0\r\nA: b\r\n\r\n`,
+    `HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 200 OK\r\n${sized}`,
+    `HTTP/1.1 200 OK\r\n${"A: b\r\n".repeat(100)}${sized}`,
+    // The second response must not answer the next request.
+    `HTTP/1.1 200 OK\r\n${sized}HTTP/1.1 200 OK\r\nContent-Length: 14\r\n\r\n{"posi`,
+    `HTTP/1.0 200 OK\r\n\r\n${body}`,
+  ];
+  for (const response of responses) {
+    const address = await serveBytes(t, (socket) => {
+      socket.write(response);
+      if (response.startsWith("HTTP/1.0")) socket.end();
+    });
+    const firn = new Firn(address);
+    assert.deepEqual([await position(firn), await position(firn)], [7, 7], response);
+  }
+});
+
+test("a response that is cut short, or is not HTTP, is a failed attempt", async (t) => {
+  const responses = [
+    `HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n{"position":1}`,
+    `HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\ne\r\n{"position":1}\r\n`,
+    "SSH-2.0\r\n",
+    "",
+  ];
+  const good = `HTTP/1.0 200 OK\r\n\r\n${body}`;
+  const address = await serveBytes(t, (socket) => socket.end(responses.shift() ?? good));
+  assert.equal(await position(new Firn(address)), 7);
+});
+
+test("the cluster's header is found among many", async (t) => {
+  const head = `HTTP/1.0 200 OK\r\nfirn-cluster-id: other\r\n${"A: b\r\n".repeat(100)}\r\n`;
+  const address = await serveBytes(t, (socket) => socket.end(head + body));
+  const warned = new AbortController();
+  const firn = new Firn(address, { onWarning: ({ kind }) => warned.abort(kind) });
+  await assert.rejects(
+    firn.head({ signal: warned.signal }),
+    (reason) => reason === "other_cluster",
+  );
+});
+
+test("a line break in a header is not sent", async (t) => {
+  const address = await serve(t, () => assert.fail("it was sent"));
+  const options = { token: "good", timeout: 20 };
+  const firn = new Firn(address, options);
+  options.token = "a\r\nX-Admin: yes";
+  await assert.rejects(firn.head(), UnavailableError);
+});
+
+test("nothing that a program has done to fetch is bypassed", async (t) => {
+  let usedFetch = false;
+  const address = await serve(t, (request, response) => {
+    if (request.url?.startsWith("/base/v1/head?")) usedFetch = "sec-fetch-mode" in request.headers;
+    response.end(body);
+  });
+  const firn = new Firn(`${address}/base`);
+  const usesFetch = async () => (await position(firn)) && usedFetch;
+  await fetch(address);
+  assert.equal(await usesFetch(), false);
+
+  const wrapped = t.mock.method(globalThis, "fetch");
+  assert.equal(await usesFetch(), true);
+  wrapped.mock.restore();
+
+  const listener = () => {};
+  diagnostics.subscribe("undici:request:create", listener);
+  assert.equal(await usesFetch(), true);
+  diagnostics.unsubscribe("undici:request:create", listener);
+
+  // This is what undici's setGlobalDispatcher does.
+  const globals = globalThis as unknown as Record<symbol, object>;
+  const keys = [1, 2].map((n) => Symbol.for(`undici.globalDispatcher.${n}`));
+  const key = keys.filter((each) => each in globals).at(-1) as symbol;
+  const original = globals[key] as object;
+  const Agent = original.constructor as new (options?: object) => object;
+  class ProxyAgent extends Agent {}
+  for (const dispatcher of [new Agent({ connect: { ca: [] } }), new ProxyAgent()]) {
+    globals[key] = dispatcher;
+    assert.equal(await usesFetch().finally(() => (globals[key] = original)), true);
+  }
+  assert.equal(await usesFetch(), false);
+});
+
+test("TLS checks the certificate, and an idle connection keeps no process alive", async (t) => {
+  const dir = mkdtempSync("tls-");
+  const [key, cert] = [`${dir}/key.pem`, `${dir}/cert.pem`];
+  const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2";
+  const names = "-subj /CN=test -addext subjectAltName=DNS:localhost";
+  execFileSync("openssl", `${request} ${names} -keyout ${key} -out ${cert}`.split(" "), {
+    stdio: "pipe",
+  });
+  const server = createTlsServer(
+    { key: readFileSync(key), cert: readFileSync(cert) },
+    (req, res) => {
+      res.end(JSON.stringify({ history: (req.socket as TLSSocket).servername }));
+    },
+  );
+  t.after(() => server.close().closeAllConnections());
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const { port } = server.address() as AddressInfo;
+  await assert.rejects(new Firn(`https://localhost:${port}`).head(), /check the CA/);
+
+  const program = `
+    const { Firn } = await import("@firndb/client");
+    console.log((await new Firn("https://localhost:${port}").head()).history);
+    console.log(await new Firn("https://127.0.0.1:${port}").head().catch((error) => error.kind));
+    const { Socket } = await import("node:net");
+    // The client closes an idle connection in the end, which would also let the process go.
+    Socket.prototype.destroy = function () { return this; };`;
+  server.keepAliveTimeout = 0;
+  const options = { env: { ...process.env, NODE_EXTRA_CA_CERTS: cert }, timeout: 60_000 };
+  const args = ["--input-type=module", "--eval", program];
+  const { stdout } = await promisify(execFile)(process.execPath, args, options);
+  assert.equal(stdout, "localhost\nunauthenticated\n");
+});
+
+/** Listens without accepting, and fills the backlog, so that the kernel drops further packets. */
+async function dropPackets(t: TestContext, host: string, port: number): Promise<void> {
+  const program = `
+    const { parentPort, workerData } = require("node:worker_threads");
+    require("node:net").createServer().listen(workerData, () => {
+      parentPort.postMessage("listening");
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+    });`;
+  const worker = new Worker(program, { eval: true, workerData: { host, port, backlog: 1 } });
+  t.after(() => worker.terminate());
+  await once(worker, "message");
+  for (let i = 0; i < 2; i++) {
+    const socket = connect(port, host).on("error", () => {});
+    t.after(() => socket.destroy());
+    await once(socket, "connect");
+  }
+}
+
+for (const [transport, base] of Object.entries(transports)) {
+  for (const death of ["reset", "silent"]) {
+    test(`${transport}: ${death} connections cost one attempt together`, async (t) => {
+      const [known, dead] = [new Set<Socket>(), new Set<Socket>()];
+      const waiting: ServerResponse[] = [];
+      let tried = 0;
+      const address = await serve(t, ({ socket, url }, response) => {
+        known.add(socket);
+        if (url?.startsWith("/v1/cluster")) {
+          response.setHeader("Firn-Cluster-Id", "c").end('{"nodes":[]}');
+        } else if (dead.has(socket)) {
+          tried++;
+          if (death === "reset") socket.resetAndDestroy();
+        } else if (waiting.push(response) >= 16) {
+          for (const each of waiting) if (!each.writableEnded) each.end(body);
+        }
+      });
+      const firn = new Firn(address, base);
+      await Promise.all(Array.from({ length: 16 }, () => position(firn)));
+      for (const socket of known) dead.add(socket);
+      assert.equal(await position(firn), 7);
+      assert.ok(tried <= 1, `${tried} dead connections were tried`);
+    });
+  }
+
+  test(`${transport}: each address of a name is tried`, async (t) => {
+    const { port } = new URL(await serve(t, (_, response) => response.end(body)));
+    await dropPackets(t, "127.0.0.3", Number(port));
+    const addresses = [2, 3, 1].map((n) => ({ address: `127.0.0.${n}`, family: 4 }));
+    t.mock.method(dns, "lookup", (_: string, __: object, found: (...all: unknown[]) => void) => {
+      process.nextTick(found, null, addresses);
+    });
+    assert.equal(await position(new Firn(`http://several.test:${port}`, base)), 7);
+  });
+}
