@@ -69,7 +69,8 @@ func TestReleaseIsKept(t *testing.T) {
 		fillVersion3(t, db, kurrent, round)
 		fillVersion4(t, db, round)
 		fillVersion5(t, db, program, round)
-		write(t, filepath.Join(kept, file), []byte(listing(t, db, db)+listingVersion4(t, db)+listingVersion5(t, db)))
+		fillVersion6(t, db, round)
+		write(t, filepath.Join(kept, file), []byte(listing(t, db, db)+listingVersion4(t, db)+listingVersion5(t, db)+listingVersion6(t, db)))
 		awaitUploaded(t, db)
 	}
 	asAdmin := client.Options{Token: adminToken}
@@ -174,6 +175,10 @@ func holdsEveryKind(t *testing.T, dump string) {
 				continue
 			case "searched": // is shown as the item that it wraps
 				shown = `(?m)^raft item .*findings=`
+			case "checked": // likewise
+				shown = `(?m)^raft item .*checked_with=`
+			case "queued", "ahead", "dropped": // states of an aside, whose table looks the same
+				shown = fmt.Sprintf(`(?m)^engine group-aside .*state="%s"`, kind)
 			}
 			if !regexp.MustCompile(shown).MatchString(dump) {
 				t.Errorf("the node has stored no %q of docs/internals/formats/%s; have fill make one", row[1], kinds.page)

@@ -173,6 +173,10 @@ func opens(t *testing.T, kept keptStore) {
 	if version5 {
 		listed += listingVersion5(t, db)
 	}
+	version6 := strings.Contains(string(want), "\n"+version6Heading+"\n")
+	if version6 {
+		listed += listingVersion6(t, db)
+	}
 	got, lines := strings.Split(listed, "\n"), strings.Split(string(want), "\n")
 	for i := range max(len(got), len(lines)) {
 		if i >= min(len(got), len(lines)) || got[i] != lines[i] {
@@ -193,6 +197,9 @@ func opens(t *testing.T, kept keptStore) {
 		usesVersion5(t, db)
 	} else if kept.version4 {
 		keepsBinaryNumbers(t, db)
+	}
+	if version6 {
+		usesVersion6(t, db)
 	}
 }
 
