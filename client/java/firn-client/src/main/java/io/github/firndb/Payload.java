@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.firndb.json.Json;
 import java.util.Arrays;
+import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /** The exact bytes of an event's data or metadata. It is immutable. */
@@ -25,6 +26,15 @@ public final class Payload {
   /** Returns a payload with the value as compact JSON. */
   public static Payload of(Json json) {
     return new Payload(json.toBytes());
+  }
+
+  /**
+   * Returns a payload with the bytes that the text encodes.
+   *
+   * @throws IllegalArgumentException if it is not Base64
+   */
+  public static Payload ofBase64(String text) {
+    return text.isEmpty() ? EMPTY : new Payload(Base64.getDecoder().decode(text));
   }
 
   /** Returns a copy of the bytes. */

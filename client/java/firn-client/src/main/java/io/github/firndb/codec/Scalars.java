@@ -66,11 +66,7 @@ final class Scalars {
 
   /** Converts a number that Jackson has either parsed, or kept as text. */
   static Json number(Object number) {
-    if (number instanceof String text) {
-      Json plain = Json.of(new BigDecimal(text));
-      return plain.toString().equals(text) ? plain : Json.parse(text);
-    }
-    return Json.of(number);
+    return number instanceof String text ? Json.parse(text) : Json.of(number);
   }
 
   /** Refuses a key such as "01", which could overwrite the entry of "1". */
@@ -128,9 +124,12 @@ final class Scalars {
 
   /** A fraction is read as the nearest value, but a whole number may be an id or a count. */
   private static Number floating(Json json, Function<String, Number> parser) {
-    BigDecimal exact = json.asDecimal();
-    Number nearest = parser.apply(json.toString());
-    if (!Double.isFinite(nearest.doubleValue()) || roundsWholeNumber(exact, nearest)) {
+    // For any other kind of value, asDecimal throws.
+    String text = json.isNumber() ? json.toString() : json.asDecimal().toString();
+    Number nearest = parser.apply(text);
+    double value = nearest.doubleValue();
+    boolean isWhole = value == Math.rint(value);
+    if (!Double.isFinite(value) || (isWhole && roundsWholeNumber(json.asDecimal(), nearest))) {
       throw new CodecException(
           "", "floating point would round this number; make the field a long or a BigDecimal");
     }

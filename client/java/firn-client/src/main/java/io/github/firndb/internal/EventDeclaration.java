@@ -7,7 +7,19 @@ import java.lang.reflect.Modifier;
 
 /** The event type and schema version that a class represents. */
 record EventDeclaration(String type, int schema) {
+  private static final ClassValue<EventDeclaration> CACHE =
+      new ClassValue<>() {
+        @Override
+        protected EventDeclaration computeValue(Class<?> eventClass) {
+          return read(eventClass);
+        }
+      };
+
   static EventDeclaration of(Class<?> eventClass) {
+    return CACHE.get(eventClass);
+  }
+
+  private static EventDeclaration read(Class<?> eventClass) {
     String name = eventClass.getName();
     if (eventClass.isAnnotationPresent(UnknownType.class)
         || eventClass.isAnnotationPresent(ErasedData.class)) {

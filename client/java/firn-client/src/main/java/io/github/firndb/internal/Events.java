@@ -7,7 +7,6 @@ import io.github.firndb.Revision;
 import io.github.firndb.error.ProgramException;
 import io.github.firndb.json.Json;
 import io.github.firndb.json.JsonException;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
@@ -61,7 +60,7 @@ public final class Events {
   }
 
   static Payload payload(Json base64) {
-    return Payload.of(Base64.getDecoder().decode(base64.asString()));
+    return Payload.ofBase64(base64.asString());
   }
 
   /** Parses a payload that need not be JSON. */

@@ -21,7 +21,7 @@ final class FieldNames {
 
     Name(byte[] ascii) {
       this.ascii = ascii;
-      this.text = new String(ascii, ISO_8859_1);
+      this.text = new String(ascii, ISO_8859_1).intern(); // so that it equals a constant at once
     }
   }
 

@@ -260,7 +260,7 @@ public final class Json {
   /** Returns compact JSON. */
   @Override
   public String toString() {
-    return Printer.print(this);
+    return value instanceof NumberText number ? number.text() : Printer.print(this);
   }
 
   @Override

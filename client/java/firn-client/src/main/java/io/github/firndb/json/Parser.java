@@ -24,6 +24,7 @@ final class Parser {
   private static final VarHandle EIGHT_BYTES =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final long EACH_BYTE = 0x0101010101010101L;
+  private static final long HIGH_BITS = 0x8080808080808080L;
 
   private final byte[] bytes;
   private int at;
@@ -47,7 +48,7 @@ final class Parser {
 
   /** UTF-8 cannot hold them. After a backslash they are invalid, as is the "?" that they become. */
   private static String escapeUnpairedSurrogates(String text) {
-    var escaped = new StringBuilder();
+    var escaped = new StringBuilder(0);
     int copied = 0;
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
@@ -163,7 +164,7 @@ final class Parser {
       long quotes = (word ^ ('"' * EACH_BYTE)) - EACH_BYTE;
       long backslashes = (word ^ ('\\' * EACH_BYTE)) - EACH_BYTE;
       long controls = word - ' ' * EACH_BYTE;
-      long stops = (word | quotes | backslashes | controls) & (0x80 * EACH_BYTE);
+      long stops = (word | quotes | backslashes | controls) & HIGH_BITS;
       if (stops != 0) {
         at = i + Long.numberOfTrailingZeros(stops) / Byte.SIZE;
         return;
@@ -242,11 +243,15 @@ final class Parser {
   /** Skips white space, and returns the byte after it. */
   private int peekToken() {
     int next = peek();
-    while (next == ' ' || next == '\n' || next == '\r' || next == '\t') {
+    while (next <= ' ' && isSpace(next)) {
       at++;
       next = peek();
     }
     return next;
+  }
+
+  private static boolean isSpace(int c) {
+    return c == ' ' || c == '\n' || c == '\r' || c == '\t';
   }
 
   private boolean skipToken(char expected) {

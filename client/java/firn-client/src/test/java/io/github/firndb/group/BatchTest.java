@@ -76,9 +76,9 @@ class BatchTest {
   void sizeGrowsInStepsAndShrinksAtOnce() {
     var size = new BatchSize(100);
     List<Integer> sizes = new ArrayList<>();
-    for (int microsEach : new int[] {0, 1, 1, 1, 5000, 30_000, 1}) {
+    for (long microsEach : new long[] {0, 1, 1, 1, 5000, 30_000, 1}) {
       sizes.add(size.get());
-      size.update(size.get(), size.get() * microsEach * 1000L);
+      size.update(size.get(), size.get() * microsEach * 1000);
     }
     assertThat(sizes).containsExactly(1, 4, 16, 64, 100, 5, 1);
   }

@@ -143,8 +143,21 @@ class ConnectionsTest {
   @Test
   void readsEachKindOfBodyAndKeepsOnlyUsableConnections() {
     String chunked =
-        "HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n"
-            + "4\r\n{\"po\r\nA;x=y\r\nsition\":7}\r\n0\r\nTrailer: 1\r\n\r\n";
+        """
+        HTTP/1.1 103 Early Hints
+
+        HTTP/1.1 200 OK
+        transfer-encoding: chunked
+
+        4
+        {"po
+        A;x=y
+        sition":7}
+        0
+        Trailer: 1
+
+        """
+            .replace("\n", "\r\n");
     node.replies(
         new FakeNode.Reply(chunked, false),
         new FakeNode.Reply(OK.text() + reply(200, "{\"position\":0}").text(), false),
