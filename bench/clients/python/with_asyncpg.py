@@ -5,7 +5,7 @@ import json
 from typing import Any
 from uuid import uuid4
 
-import asyncpg
+import asyncpg  # type: ignore[import-untyped]
 import statements
 from orders import STREAMS, Placed, Tally, placed
 

@@ -126,6 +126,20 @@ def test_a_failed_upcast_is_not_passed_in_silence(db: Firn, caplog: pytest.LogCa
     assert caplog.text.count("could not be upcast") == 3
 
 
+@pytest.mark.parametrize("backwards", [False, True])
+def test_a_read_fetches_each_page_once(
+    db: Firn, url: str, network: httpx.Client, name: str, backwards: bool
+) -> None:
+    db.append(*[NewEvent(name, "A")] * 5)
+    paths: list[str] = []
+    network.event_hooks["request"].append(lambda request: paths.append(request.url.path))
+    events = mocked(network.send, url, 30).read(name, page_size=2, backwards=backwards)
+    revisions = [next(events).revision]
+    db.append(NewEvent(name, "Later"))
+    assert revisions + [event.revision for event in events] == sorted(range(5), reverse=backwards)
+    assert paths.count("/v1/events") == 3
+
+
 def test_a_pinned_load_reads_each_page_once(db: Firn, url: str, network: httpx.Client) -> None:
     db.append(*[NewEvent("once-1", "A", tags=["once"])] * 2001)
     paths: list[str] = []

@@ -1,4 +1,4 @@
-"""Plays client/scenarios with both clients."""
+"""Plays client/scenarios with both clients, on both transports."""
 
 import json
 import subprocess
@@ -15,9 +15,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from bridged import Bridged
+from clients import MODES, client
 from cluster import Cluster, until
 from commands import command
+from proxy import Exchange, Proxy
 from scenarios_typed import TypedCalls
 
 import firn
@@ -104,7 +105,7 @@ class Player:
         self.cluster, self.mode, self.kept = cluster, mode, kept
         leader = cluster.leader()  # first, so that killing it cuts this client's connections
         urls = [url] if url else cluster.urls[leader:] + cluster.urls[:leader]
-        self.db: Any = firn.Firn(urls) if mode == "sync" else Bridged(urls)
+        self.db: Any = client(mode, urls)
 
     def close(self) -> None:
         self.db.close()
@@ -243,6 +244,39 @@ class Player:
         ok = [run.result() for run in runs if not isinstance(run.exception(), Refused)]
         return {"ok": len(ok), "refused": times - len(ok), "decisions": sum(done["decisions"] for done in ok)}
 
+    def do_at_once(self, times: int, step: Any, lose_response: bool = False) -> Any:
+        first_shared, shared_seen = threading.Lock(), threading.Event()
+
+        def serve(exchange: Exchange) -> None:
+            if exchange.path == "/v1/append":
+                shared_seen.wait(2)  # the others gather meanwhile
+            if exchange.path == "/v1/appends":
+                shared_seen.set()
+                if lose_response and first_shared.acquire(blocking=False):
+                    exchange.fetch()
+                    return
+            exchange.forward()
+
+        def append(i: int) -> Any:
+            source = json.loads(json.dumps(step).replace("{i}", str(i)))
+            together.wait()
+            try:
+                done = db.append(*parts(source), command_id=source.get("command_id"))
+            except firn.FirnError as error:
+                return {"i": i, "kind": error.kind}
+            assert set(done.streams) == {event["stream"] for event in source["events"]}
+
+        together = threading.Barrier(times)
+        with (
+            Proxy(self.cluster.urls[self.cluster.leader()], serve) as proxy,
+            closing(client(self.mode, [proxy.url])) as db,
+            ThreadPoolExecutor(times) as threads,
+        ):
+            db.head()
+            errors = list(filter(None, threads.map(append, range(times))))
+        assert shared_seen.is_set()
+        return {"ok": times - len(errors), "errors": errors}
+
     def do_follow(self, count: int = 0, **options: Any) -> Any:
         seen: list[str] = []
         last = 0
@@ -302,7 +336,7 @@ class Player:
         return sorted(seen, key=lambda delivery: delivery["stream"])
 
     def do_idle(self, groups: list[str], wait_ms: int) -> Any:
-        if self.mode == "sync":
+        if self.mode.startswith("sync"):
             return FirnServer("", self.cluster.urls, self.db).wait_until_idle(*groups, timeout=wait_ms / 1000)
         server = AsyncFirnServer("", self.cluster.urls, self.db.db)
         return self.db.run(server.wait_until_idle(*groups, timeout=wait_ms / 1000))
@@ -352,7 +386,7 @@ def create_users(url: str, rules: dict[str, str]) -> dict[str, Any]:
     }
 
 
-@pytest.fixture(scope="module", params=["sync", "asyncio"])
+@pytest.fixture(scope="module", params=MODES)
 def mode(request: pytest.FixtureRequest) -> str:
     return str(request.param)
 
@@ -360,7 +394,7 @@ def mode(request: pytest.FixtureRequest) -> str:
 @pytest.mark.filterwarnings("ignore:the schedule .* will be skipped")
 @pytest.mark.parametrize("file", FILES, ids=lambda file: file.stem)
 def test_scenario(cluster: Cluster, mode: str, file: Path, request: pytest.FixtureRequest) -> None:
-    if mode != "sync" and file.stem in SYNC_ONLY:
+    if mode.startswith("asyncio") and file.stem in SYNC_ONLY:
         pytest.skip("played with the blocking client")
     scenario = json.loads(file.read_text(encoding="utf-8"))
     url = request.getfixturevalue("firn_url") if "users" in scenario else None

@@ -7,8 +7,8 @@ from datetime import datetime
 from uuid import UUID, uuid4
 
 from ._effects import Operation
-from ._ids import command_uuid, derive_id
-from ._json import Json, parse_node_time, parse_node_uuid
+from ._ids import command_uuid, derive_id, parse_node_uuid
+from ._json import Json, parse_node_time
 from ._origin import current_origin
 from ._parts import NewEvent, Part, encode
 from ._points import Position, Revision
@@ -43,8 +43,8 @@ class Appended:
 def append(session: Session, *parts: Part, command_id: str | UUID | None = None) -> Operation[Appended]:
     """Stores all parts or none. With the same command id and parts, a second call stores nothing."""
     command = command_uuid(command_id)
-    first = next((part for part in parts if isinstance(part, NewEvent)), None)
-    is_derived = command_id is not None and first is not None and first.id is None
+    first = None if command_id is None else next((part for part in parts if isinstance(part, NewEvent)), None)
+    is_derived = first is not None and first.id is None
     # The mark keeps decide from taking this append for its own.
     mark = {"id": derive_id(command, 0)} if is_derived else {}
     return (yield from append_marked(session, parts, command, mark))
@@ -109,7 +109,11 @@ def _send(session: Session, body: Json, command: UUID) -> Operation[Appended]:
         error.command_id, error.ids = command, [event["id"] for event in body["events"]]
         raise
     warn_if_last_unchecked(answer)
-    doomed = {result["key"]: result["doomed"] for result in answer.get("schedules", ()) if "doomed" in result}
+    states, doomed = {}, {}
+    for result in answer.get("schedules", ()):
+        states[result["key"]] = result["state"]
+        if "doomed" in result:
+            doomed[result["key"]] = result["doomed"]
     for key, reason in doomed.items():
         warn(FirnWarning(f"the schedule {key!r} is set, but will be skipped: {reason}", "doomed_schedule"))
     return Appended(
@@ -122,7 +126,7 @@ def _send(session: Session, body: Json, command: UUID) -> Operation[Appended]:
             )
             for write in answer["writes"]
         },
-        {schedule["key"]: schedule["state"] for schedule in answer.get("schedules", ())},
+        states,
         hidden=answer.get("hidden", False),
         doomed=doomed,
     )

@@ -18,12 +18,14 @@ from uuid import UUID
 
 from . import _pydantic
 from ._json import parse_time
-from ._misfit import Misfit, child
+from ._misfit import Misfit, Unsupported, child
+from ._plain_classes import is_plain
 
 Decoder = Callable[[Any], Any]
 
 _INTEGER = re.compile(r"0|-?[1-9][0-9]*")
 _NUMBER = re.compile(r"-?[0-9]+(\.[0-9]+)?([eE][-+]?[0-9]+)?")
+_SHAPES_MAX = 64  # for each class
 _DIGITS_MAX = 4300  # as in Python's own conversion from text
 _ABSENT_FROM_STATE = (
     "the field is missing; check the fold's rules and set it in its initial state, or make the field optional"
@@ -97,32 +99,15 @@ class _Rules:
     has_defaults: bool
 
 
-class _Unsupported(Misfit):
-    """No data could fit. Unions do not try another member, and the caller gets a TypeError."""
-
-
-def decoder_of(annotation: Any, ignores_extra: bool = False, has_defaults: bool = True) -> Decoder:
-    """The function raises Misfit if the data does not fit, and TypeError if no data could."""
-    decoder = _decoder(annotation, _Rules(ignores_extra, has_defaults))
-
-    def decode(data: Any) -> Any:
-        try:
-            return decoder(data)
-        except _Unsupported as error:
-            raise TypeError(f"{error.path or 'the data'}{error.reason}") from None
-
-    return decode
-
-
 @lru_cache(maxsize=1024)
 def decoder_of_class(cls: type, ignores_extra: bool) -> Decoder:
-    """Other annotations cannot be keys: `int | float` equals `float | int`."""
-    return decoder_of(cls, ignores_extra)
+    """The function raises Misfit if the data does not fit, and TypeError if no data could."""
+    return _decoder(cls, _Rules(ignores_extra, has_defaults=True))
 
 
 def decode_state(annotation: Any, data: Any) -> Any:
     """A default would hide that a fold has not set the field. So only an optional one may be absent."""
-    return decoder_of(annotation, has_defaults=False)(data)
+    return _decoder(annotation, _Rules(ignores_extra=False, has_defaults=False))(data)
 
 
 def alternatives(annotation: Any) -> list[Any]:
@@ -155,8 +140,6 @@ def _decoder(annotation: Any, rules: _Rules) -> Decoder:
         for _, decoder in for_fractions if isinstance(data, Decimal) else pairs:
             try:
                 return decoder(data)
-            except _Unsupported:
-                raise
             except Misfit as misfit:
                 misfits.append(misfit)
         raise max(misfits, key=lambda misfit: misfit.path.count("/"))
@@ -190,7 +173,7 @@ def _single(annotation: Any, rules: _Rules) -> Decoder:
 
 
 def _refuse(reason: str, _data: Any) -> None:
-    raise _Unsupported("", reason)
+    raise Unsupported(reason)
 
 
 def _items(origin: Any, args: tuple[Any, ...], rules: _Rules) -> Decoder:
@@ -205,7 +188,7 @@ def _items(origin: Any, args: tuple[Any, ...], rules: _Rules) -> Decoder:
         try:
             for decoder, item in zip(decoders() if is_fixed else decoders() * len(data), data, strict=True):
                 items.append(decoder(item))
-        except Misfit as misfit:
+        except (Misfit, Unsupported) as misfit:
             misfit.move_under(len(items))
             raise
         return items if origin in (list, Sequence) else origin(items)
@@ -222,7 +205,7 @@ def _mapping(args: tuple[Any, ...], rules: _Rules) -> Decoder:
         for name, item in data.items():
             try:
                 mapping[_key(key, name)] = value(item)
-            except Misfit as misfit:
+            except (Misfit, Unsupported) as misfit:
                 misfit.move_under(name)
                 raise
         if len(mapping) < len(data):
@@ -235,8 +218,8 @@ def _mapping(args: tuple[Any, ...], rules: _Rules) -> Decoder:
 def _key(decoder: Decoder, name: str) -> Any:
     try:
         return decoder(name)
-    except Misfit as misfit:
-        if isinstance(misfit, _Unsupported) or not _INTEGER.fullmatch(name):
+    except Misfit:
+        if not _INTEGER.fullmatch(name):
             raise
     return decoder(int(name))
 
@@ -256,46 +239,96 @@ def _model(cls: type, rules: _Rules, data: Any) -> Any:
 
 @lru_cache(maxsize=1024)
 def _dataclass(cls: type, rules: _Rules) -> Decoder:
-    @cache
-    def plan() -> tuple[dict[str, Any], dict[str, None], dict[str, Decoder], dict[str, type]]:
-        """Returns the annotations, the required fields, the decoders, and the types that need none."""
-        hints, stored = get_type_hints(cls), [field for field in fields(cls) if field.init]
-        annotations = {field.name: hints[field.name] for field in stored}
-        required = {f.name: None for f in stored if f.default is MISSING and f.default_factory is MISSING}
-        decoders = {name: _decoder(hint, rules) for name, hint in annotations.items()}
-        firsts = {name: alternatives(hint)[0] for name, hint in annotations.items()}
-        return annotations, required, decoders, {n: t for n, t in firsts.items() if t in (str, int, bool)}
+    """Objects with the same names and JSON types need the same steps, so these are worked out once."""
+    plans: dict[tuple[object, ...], _Plan] = {}
+    new, set_attribute = object.__new__, object.__setattr__
 
     def decode(data: Any) -> Any:
         if type(data) is not dict:
             _require(dict, data)
-        annotations, required, decoders, unchanged = plan()
         if not rules.has_defaults:
-            data = _completed(data, annotations)
-        if not required.keys() <= data.keys():
-            raise Misfit(
-                child("", next(name for name in required if name not in data)), "the field is missing"
-            )
+            data = _completed(data, annotations_of(cls))
+        shape = (*data, *map(type, data.values()))
+        if (plan := plans.get(shape)) is None:
+            plan = _plan(cls, rules, data)
+            if len(plans) < _SHAPES_MAX:
+                plans[shape] = plan
         values = data.copy()
-        for name, item in data.items():
-            if type(item) is unchanged.get(name):
-                continue
-            if name in decoders:
-                try:
-                    values[name] = decoders[name](item)
-                except Misfit as misfit:
-                    misfit.move_under(name)
-                    raise
-            elif rules.ignores_extra:
-                del values[name]
-            else:
-                raise Misfit(child("", name), f"{cls.__name__} has no such field")
+        for name, decoder in plan.steps:
+            try:
+                values[name] = decoder(values[name])
+            except (Misfit, Unsupported) as misfit:
+                misfit.move_under(name)
+                raise
+        if plan.is_whole_instance:  # the constructor of a frozen class takes longer than all of the above
+            instance: object = new(cls)
+            set_attribute(instance, "__dict__", values)
+            return instance
+        for name in plan.ignored:
+            del values[name]
         try:
             return cls(**values)
         except ValueError as error:  # of __post_init__
             raise Misfit("", f"{cls.__name__} rejects the value: {error}") from error
 
     return decode
+
+
+@dataclass(slots=True)
+class _Plan:
+    steps: list[tuple[str, Decoder]]  # for the fields that cannot stay as they are
+    ignored: list[str]
+    is_whole_instance: bool  # the values are exactly what the constructor would put into __dict__
+
+
+def _plan(cls: type, rules: _Rules, data: dict[str, Any]) -> _Plan:
+    annotations, (required, decoders, plain) = annotations_of(cls), _prepared(cls, rules)
+    for name in required:
+        if name not in data:
+            raise Misfit(child("", name), "the field is missing")
+    plan = _Plan([], [], plain and list(data) == list(annotations))
+    for name, item in data.items():
+        if name in decoders:
+            unchanged, decoder = decoders[name]
+            if type(item) not in unchanged:
+                plan.steps.append((name, decoder))
+        elif rules.ignores_extra:
+            plan.ignored.append(name)
+        else:
+            plan.steps.append((name, partial(_refuse_field, cls)))
+    return plan
+
+
+def _refuse_field(cls: type, _data: Any) -> None:
+    raise Misfit("", f"{cls.__name__} has no such field")
+
+
+@lru_cache(maxsize=1024)
+def _prepared(cls: type, rules: _Rules) -> tuple[list[str], dict[str, tuple[set[type], Decoder]], bool]:
+    """Returns the fields without a default, how each field is decoded, and whether the class is plain."""
+    required = [
+        f.name for f in fields(cls) if f.init and f.default is MISSING and f.default_factory is MISSING
+    ]
+    decoders = {
+        name: (exact_types(hint), _decoder(hint, rules)) for name, hint in annotations_of(cls).items()
+    }
+    return required, decoders, is_plain(cls)
+
+
+@lru_cache(maxsize=1024)
+def annotations_of(cls: type) -> dict[str, Any]:
+    """Returns those of a dataclass's stored fields."""
+    hints = get_type_hints(cls)
+    return {field.name: hints[field.name] for field in fields(cls) if field.init}
+
+
+def exact_types(annotation: Any) -> set[type]:
+    """Returns the scalar types whose values are sure to be read back as they were written."""
+    members = alternatives(annotation)
+    first = [member for member in members if member is not NoneType][:1]
+    return {kind for kind in (str, int, bool, float) if kind in first} | (
+        {NoneType} if NoneType in members else set()
+    )
 
 
 def _completed(data: dict[str, Any], annotations: dict[str, Any]) -> dict[str, Any]:

@@ -12,9 +12,10 @@ from uuid import UUID
 
 from . import _pydantic
 from ._classes import declaration_of, is_record
-from ._decode import decoder_of_class
+from ._decode import annotations_of, decoder_of_class, exact_types
 from ._json import dumps, loads
 from ._misfit import Misfit, child
+from ._plain_classes import is_plain
 from ._warnings import FirnWarning, warn
 
 _Scalar = str | int | float | Decimal | date | UUID | None
@@ -24,6 +25,8 @@ _CHECK_SERIALIZER = "; check the field's serializer for JSON, and with ser_json_
 
 def encode_instance(instance: object) -> Any:
     """Reads the data back, so that nothing is stored which its own class would refuse or misread."""
+    if (data := _flat(instance)) is not None:
+        return data
     name = type(instance).__name__
     try:
         return _checked(instance, _pydantic.dump)
@@ -41,6 +44,24 @@ def encode_instance(instance: object) -> Any:
             warn(FirnWarning(f"a serializer of {name} loses data: {misfit}", "lossy_serializer"))
             return data
     return unserialized
+
+
+def _flat(instance: object) -> Any:
+    """Returns the data if it needs no reading back, and otherwise None."""
+    cls: type = type(instance)
+    if (types := _exact_field_types(cls)) is None:
+        return None
+    data = {}
+    for name, exact in types.items():
+        value = data[name] = getattr(instance, name)
+        if type(value) not in exact or (type(value) is not str and not _is_simple(value)):
+            return None
+    return data
+
+
+@lru_cache(maxsize=1024)
+def _exact_field_types(cls: type) -> dict[str, set[type]] | None:
+    return {name: exact_types(hint) for name, hint in annotations_of(cls).items()} if is_plain(cls) else None
 
 
 def encode_without_serializers(instance: object) -> Any:

@@ -12,7 +12,8 @@ from typing_extensions import TypeVar
 from ._answers import Unreadable
 from ._classes import Types, type_names
 from ._effects import Operation
-from ._json import Json, dumps, parse_node_time, parse_node_uuid, present
+from ._ids import parse_node_uuid
+from ._json import Json, dumps, parse_node_time, present
 from ._points import HasPosition, Point, Position, Revision, format_point, position_of
 from ._recurrence import Occurrence, parse_occurrence
 from ._session import Session

@@ -87,7 +87,8 @@ def follow(
     while True:
         wait = _WAIT_SECONDS if isinstance(mark, CaughtUp) else 0
         page = yield from session.persist(Call("GET", "follow", params | {"wait": f"{wait}s"}, wait=wait))
-        yield Emit(_checked(map(classes.decode, map(parse_event, page["events"])), strict))
+        parsed = map(parse_event, page["events"])
+        yield Emit(_checked(parsed, strict) if events is UNTYPED else map(classes.decode, parsed))
         for change in page["changes"]:
             yield Emit([_parse_change(change)])
         params |= {"from": page["next"], "history": page["history"]}

@@ -9,7 +9,7 @@ from decimal import Decimal
 from json.encoder import encode_basestring
 from math import isfinite
 from typing import Any
-from uuid import UUID, SafeUUID
+from uuid import UUID
 
 Json = dict[str, Any]
 
@@ -18,17 +18,17 @@ class Encoded(str):
     """JSON that `dumps` writes as it is."""
 
 
-_new, _set, _SAFETY = object.__new__, object.__setattr__, SafeUUID.unknown
-_decode = json.JSONDecoder(parse_float=Decimal).decode
+_decode_start = json.JSONDecoder(parse_float=Decimal).raw_decode
 
 
 def loads(text: str | bytes) -> Any:
     """Parses JSON. Numbers with a fraction or an exponent become Decimal."""
-    if type(text) is bytes and text.startswith(b'{"') and not text.startswith(b'{"\0'):  # so it is UTF-8
-        return _decode(text.decode("utf-8", "surrogatepass"))
-    if type(text) is str and text.startswith("{"):
-        return _decode(text)
-    return json.loads(text, parse_float=Decimal)  # it makes a new decoder for each call
+    if type(text) is bytes and text.startswith(b'{"') and text[2:3] != b"\0":  # so it is UTF-8
+        decoded = text.decode("utf-8", "surrogatepass")
+        value, end = _decode_start(decoded)
+        if decoded[end:] in ("", "\n"):
+            return value
+    return json.loads(text, parse_float=Decimal)  # slower, because it makes a decoder for each call
 
 
 def dumps(value: object) -> str:
@@ -42,7 +42,7 @@ def dumps(value: object) -> str:
     if type(value) is list:
         return "[" + ",".join(map(dumps, value)) + "]"
     if type(value) is UUID:
-        return f'"{value}"'
+        return '"' + str(value) + '"'
     if isinstance(value, Encoded):
         return str(value)
     if isinstance(value, Decimal):
@@ -92,14 +92,6 @@ def parse_time(text: str) -> datetime:
 
 # For the times that a node writes, which need no such care in later versions of Python.
 parse_node_time = datetime.fromisoformat if sys.version_info >= (3, 11) else parse_time
-
-
-def parse_node_uuid(text: str) -> UUID:
-    """Does what unpickling a UUID does. The constructor's checks take three times as long."""
-    uuid = _new(UUID)
-    _set(uuid, "int", int(text.replace("-", ""), 16))
-    _set(uuid, "is_safe", _SAFETY)
-    return uuid
 
 
 def format_duration(duration: timedelta | None) -> str | None:

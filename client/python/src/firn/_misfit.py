@@ -14,5 +14,17 @@ class Misfit(Exception):
         self.args = (f"{self.path}: {self.reason}",)
 
 
+class Unsupported(TypeError):
+    """No data could fit the annotation at `path`. `rest` continues the message after the path."""
+
+    def __init__(self, rest: str) -> None:
+        super().__init__(f"the data{rest}")
+        self.path, self.rest = "", rest
+
+    def move_under(self, key: object) -> None:
+        self.path = child("", key) + self.path
+        self.args = (self.path + self.rest,)
+
+
 def child(path: str, key: object) -> str:
     return f"{path}/{str(key).replace('~', '~0').replace('/', '~1')}"

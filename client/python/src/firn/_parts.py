@@ -186,17 +186,17 @@ def _event(event: NewEvent, id: UUID | None, origin: Origin) -> Json:
         id=id,
         tags=names(event.tags) or None,
         expect=checked_expect(event.expect),
-        unless_has=type_names(event.unless_has) or None,
+        unless_has=None if event.unless_has == () else type_names(event.unless_has) or None,
         schema=event.schema,
         content_type=event.content_type,
         correlation_id=event.correlation_id or origin.correlation_id,
         causation_id=event.causation_id or origin.causation_id,
         occurred=event.occurred,
     )
-    for name, content in present(data=data, metadata=with_trace(event.metadata, origin.trace)).items():
+    for name, content in (("data", data), ("metadata", with_trace(event.metadata, origin.trace))):
         if isinstance(content, bytes):
             encoded[f"{name}_base64"] = b64encode(content).decode()
-        else:
+        elif content is not None:
             encoded[name] = content
     if isinstance(event.data, bytes):
         encoded.setdefault("content_type", "application/octet-stream")

@@ -38,17 +38,26 @@ class Rows(list[dict[str, Any]]):
     def __init__(self, answer: Json) -> None:
         self.columns: list[str] = answer["columns"]
         self.position = Position(answer["position"])
-        self.failed: int = sum(view["failed"] for view in answer["views"].values())
-        self.partial: int = sum(view.get("partial", 0) for view in answer["views"].values())
-        self.keyless: int = sum(view.get("keyless", 0) for view in answer["views"].values())
+        self.failed = self.partial = self.keyless = 0
+        for view in answer["views"].values():
+            self.failed += view["failed"]
+            self.partial += view.get("partial", 0)
+            self.keyless += view.get("keyless", 0)
         self.elapsed = timedelta(milliseconds=float(answer["elapsed_ms"])) if "elapsed_ms" in answer else None
-        self.warnings = _warnings_of(answer)
+        self.warnings = _warnings_of(answer) if self.failed or "warnings" in answer else []
         if len(set(self.columns)) < len(self.columns):
             raise ValueError(f"the columns {self.columns} repeat a name; rename one with AS")
-        parsers = [_PARSERS.get(name) for name in answer["types"]]
+        parsers = [
+            (name, _PARSERS[kind])
+            for name, kind in zip(self.columns, answer["types"], strict=True)
+            if kind in _PARSERS
+        ]
         for row in readable(answer["rows"], "a value in the rows"):
-            cells = zip(self.columns, parsers, row, strict=True)
-            self.append({name: parse(v) if parse and v is not None else v for name, parse, v in cells})
+            cells = dict(zip(self.columns, row, strict=True))
+            for name, parse in parsers:
+                if cells[name] is not None:
+                    cells[name] = parse(cells[name])
+            self.append(cells)
 
 
 def _warnings_of(answer: Json) -> list[FirnWarning]:
@@ -67,13 +76,15 @@ def _failed_rows(view: str, count: int) -> FirnWarning:
 def _query(statement: str, args: Args) -> Json:
     """Returns the fields for a statement and its arguments."""
     values = []
-    if isinstance(args, Mapping):
+    if isinstance(args, list | tuple):
+        args = values = list(map(_encode_arg, args))
+    elif isinstance(args, Mapping):
         args = {name: _encode_arg(arg) for name, arg in args.items()}
         values = list(args.values())
-    elif isinstance(args, list | tuple):
-        args = values = [_encode_arg(arg) for arg in args]
     # An older node would round a whole Decimal of more than 15 digits. It refuses the field instead.
-    long = any(isinstance(value, Encoded) and abs(float(value)) >= 1e15 for value in values)
+    long = Encoded in map(type, values) and any(
+        isinstance(v, Encoded) and abs(float(v)) >= 1e15 for v in values
+    )
     return present(sql=statement, args=args, long_decimals=long or None)
 
 
@@ -99,8 +110,13 @@ def sql(
 
     A doubtful answer issues a FirnWarning, or with `fail_on_warning` raises ProgramError.
     """
-    body = _query(statement, args) | present(at=format_point(at), wait_for=position_of(wait_for))
-    body |= present(local=local or None, strict=strict or None, fail_on_warning=fail_on_warning or None)
+    body = _query(statement, args) | present(
+        at=format_point(at),
+        wait_for=position_of(wait_for),
+        local=local or None,
+        strict=strict or None,
+        fail_on_warning=fail_on_warning or None,
+    )
     rows = Rows((yield from session.call(Call("POST", "sql", body=body, patience=_QUERY_SECONDS))))
     for warning in rows.warnings:
         warn(warning)

@@ -36,7 +36,7 @@ class EventClasses:
         if isinstance(union, list | tuple):
             raise TypeError("events got a list; pass a union, such as Issued | Paid")
         self._untyped = union is UNTYPED
-        members = [] if self._untyped else alternatives(union)
+        members = [] if self._untyped else [union] if is_declared(union) else alternatives(union)
         self._takes_unknown, self._takes_erased = UnknownType in members, ErasedData in members
         self._by_type: dict[str, dict[int, type]] = {}
         self._decoders: dict[tuple[str, int], Decoder] = {}  # by type and schema version
@@ -59,29 +59,28 @@ class EventClasses:
 
     def decode(self, event: Event) -> Event:
         """Changes the event, which must be newly parsed."""
-        if not self._untyped:
-            values = event.__dict__
-            if values["fault"] is not None:
-                raise fault_of(event)
-            values["data"] = self._data(event)
-        return event
-
-    def _data(self, event: Event) -> object:
-        schema = event.schema or 1
-        decoder = self._decoders.get((event.type, schema))
-        if decoder is None:
-            return self._without_class(event, schema)
-        data = {} if event.data is None else event.data
+        if self._untyped:
+            return event
+        values = event.__dict__
+        if values["fault"] is not None:
+            raise fault_of(event)
+        data, schema = values["data"], values["schema"] or 1
+        if (decoder := self._decoders.get((values["type"], schema))) is None:
+            values["data"] = self._without_class(event, schema)
+            return event
         try:
-            if event.erased and data == {} and signature(self._by_type[event.type][schema]).parameters:
+            if (
+                values["erased"]
+                and data in (None, {})
+                and signature(self._by_type[event.type][schema]).parameters
+            ):
                 raise Misfit("", "all fields are gone")  # defaults must not pass for its values
-            return decoder(data)
+            values["data"] = decoder({} if data is None else data)
         except Misfit as misfit:
-            if event.erased and self._takes_erased:
-                return ErasedData(event.data)
-            remedy = "; it was erased, so add firn.ErasedData to `events`" if event.erased else ""
-            problem = f"does not match {self._by_type[event.type][schema].__name__}: {misfit}{remedy}"
-            raise _error(event, problem, misfit.path) from misfit.__cause__
+            if not (event.erased and self._takes_erased):
+                raise _mismatch(event, self._by_type[event.type][schema], misfit) from misfit.__cause__
+            values["data"] = ErasedData(data)
+        return event
 
     def _without_class(self, event: Event, schema: int) -> UnknownType:
         versions = self._by_type.get(event.type)
@@ -96,6 +95,11 @@ class EventClasses:
         else:
             remedy = f"add an upcaster, or {add_class}"
         raise _error(event, f"has schema version {schema}, but {known}; {remedy}")
+
+
+def _mismatch(event: Event, cls: type, misfit: Misfit) -> DecodeError:
+    remedy = "; it was erased, so add firn.ErasedData to `events`" if event.erased else ""
+    return _error(event, f"does not match {cls.__name__}: {misfit}{remedy}", misfit.path)
 
 
 def _error(event: Event, problem: str, field: str | None = None) -> DecodeError:

@@ -17,14 +17,15 @@ _HEAD_BYTES_MAX = 1 << 17
 
 
 def encode_request(request: Request, address: Address) -> bytes:
-    body = request.body or b""
-    lines = [f"{request.method} {address.prefix}{request.target()} HTTP/1.1", f"Host: {address.authority}"]
-    lines += map(": ".join, request.headers())
-    if not "".join(lines).isprintable():
-        raise ValueError("a header of the request has a line break or another invalid character; check it")
+    body, target = request.body or b"", address.prefix + request.target()
+    head = f"{request.method} {target} HTTP/1.1\r\nHost: {address.authority}\r\n"
+    for name, value in request.headers():
+        if not value.isprintable():
+            raise ValueError(f"the header {name} has a line break or another invalid character; check it")
+        head += f"{name}: {value}\r\n"
     if request.method != "GET":
-        lines.append(f"Content-Length: {len(body)}")
-    return "\r\n".join(lines).encode() + b"\r\n\r\n" + body
+        head += f"Content-Length: {len(body)}\r\n"
+    return head.encode() + b"\r\n" + body
 
 
 class ResponseReader:
