@@ -1,5 +1,6 @@
 import type { Socket } from "node:net";
 import { type Head, NotSent, PendingExchange, type Request } from "./exchange.js";
+import { Bytes, backgroundTimer, builtIn } from "./node-modules.js";
 import { type ResponseListener, ResponseParser } from "./response-parser.js";
 
 const connectMaxMs = 10_000;
@@ -34,12 +35,14 @@ export class Connection implements ResponseListener {
     this.#listener = listener;
     const socket = connect(url, (bytes) => this.#read(bytes));
     this.#socket = socket;
-    const timer = setTimeout(this.#abort, connectMaxMs, new Error("no connection in time")).unref();
+    const timer = backgroundTimer(
+      () => this.close(new Error("no connection in time")),
+      connectMaxMs,
+    );
     socket.once(url.protocol === "https:" ? "secureConnect" : "connect", () => {
-      clearTimeout(timer);
+      timer.close();
       this.#isConnected = true;
-      // The timer of a running request keeps the process alive.
-      socket.setNoDelay(true).setKeepAlive(true, keepAliveMs).unref().write(this.#unsent);
+      socket.setNoDelay(true).setKeepAlive(true, keepAliveMs).write(this.#unsent);
       this.#unsent = "";
     });
     socket.on("error", this.#abort);
@@ -48,7 +51,7 @@ export class Connection implements ResponseListener {
       this.close();
     });
     socket.once("close", () => {
-      clearTimeout(timer);
+      timer.close();
       this.close();
       this.#parser.close();
     });
@@ -59,7 +62,7 @@ export class Connection implements ResponseListener {
     exchange.onAbort = this.#abort;
     this.#exchange = exchange;
     this.#onText = onText;
-    if (this.#isConnected) this.#socket.write(message);
+    if (this.#isConnected) this.#socket.ref().write(message);
     else this.#unsent = message;
     return exchange;
   }
@@ -78,10 +81,11 @@ export class Connection implements ResponseListener {
     // Bytes that nobody has asked for must not become the next request's response.
     if (!this.#exchange) return void this.close();
     const error = this.#parser.read(bytes);
-    if (error) this.close(error);
-    else if (this.#exchange) return;
-    else if (this.#isReusable()) this.#listener.onIdle(this);
-    else this.close();
+    if (error) return void this.close(error);
+    if (this.#exchange) return;
+    if (!this.#isReusable()) return void this.close();
+    this.#socket.unref();
+    this.#listener.onIdle(this);
   }
 
   /** A peer can answer before it has read the whole request. */
@@ -117,14 +121,14 @@ export class Connection implements ResponseListener {
 
   #takeText(): string {
     const chunks = this.#chunks;
-    const bytes = chunks.length > 1 ? Buffer.concat(chunks.splice(0)) : chunks.pop();
+    const bytes = chunks.length > 1 ? Bytes.concat(chunks.splice(0)) : chunks.pop();
     return bytes ? bytes.toString() : "";
   }
 }
 
 /** Node.js tries each address of a host name, and the next one too if an address is silent. */
 function connect(url: URL, read: (bytes: Buffer) => void): Socket {
-  readBuffer ??= Buffer.allocUnsafe(256 * 1024);
+  readBuffer ??= Bytes.allocUnsafe(256 * 1024);
   const buffer = readBuffer;
   const callback = (length: number) => {
     read(buffer.subarray(0, length));
@@ -132,9 +136,9 @@ function connect(url: URL, read: (bytes: Buffer) => void): Socket {
   };
   const host = url.hostname.replace(/^\[|\]$/g, "");
   const options = { host, onread: { buffer, callback } };
-  const net = process.getBuiltinModule("node:net");
+  const net = builtIn("node:net");
   if (url.protocol === "http:") return net.connect({ ...options, port: Number(url.port || 80) });
-  return process.getBuiltinModule("node:tls").connect({
+  return builtIn("node:tls").connect({
     ...options,
     port: Number(url.port || 443),
     servername: net.isIP(host) ? undefined : host,

@@ -97,7 +97,9 @@ function restoreNumbers(value: Json, numbers: string[]): Json {
   return root.value;
 }
 
-function exactValue(digits: string): number | bigint | Decimal {
+function exactValue(slice: string): number | bigint | Decimal {
+  // In V8 a slice of 13 characters or more would keep the whole page in memory.
+  const digits: string = slice.length < 13 ? slice : JSON.parse(`"${slice}"`);
   const isAmount = digits.endsWith("0") && digits.includes(".") && !digits.includes("e");
   if (isAmount) return new Decimal(digits); // the usual case, as in 19.90
   const value = Number(digits);

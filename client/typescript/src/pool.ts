@@ -1,5 +1,6 @@
 import { Connection, type ConnectionListener } from "./connection.js";
 import { type Exchange, NotSent, PendingExchange, type Request } from "./exchange.js";
+import { Bytes, backgroundTimer } from "./node-modules.js";
 
 const idleMaxMs = 4000; // as for fetch: many proxies close a connection after 5 s
 const unsafeInTarget = /[^!-~]/;
@@ -54,7 +55,7 @@ export class Pool implements ConnectionListener {
       head += `${name}: ${value}\r\n`;
     }
     if (method === "GET") return `${head}\r\n`;
-    return `${head}Content-Length: ${body ? Buffer.byteLength(body) : 0}\r\n\r\n${body ?? ""}`;
+    return `${head}Content-Length: ${body ? Bytes.byteLength(body) : 0}\r\n\r\n${body ?? ""}`;
   }
 
   #connection(): Connection {
@@ -68,7 +69,7 @@ export class Pool implements ConnectionListener {
   onIdle(connection: Connection): void {
     connection.idleSince = Date.now();
     this.#idle.push(connection);
-    this.#expiry ??= setTimeout(this.#expire, idleMaxMs).unref();
+    this.#expiry ??= backgroundTimer(this.#expire, idleMaxMs);
   }
 
   onClose(connection: Connection): void {
@@ -77,7 +78,7 @@ export class Pool implements ConnectionListener {
 
   readonly #expire = () => {
     this.#closeIdle(idleMaxMs);
-    this.#expiry = this.#idle.length > 0 ? setTimeout(this.#expire, idleMaxMs).unref() : undefined;
+    this.#expiry = this.#idle.length > 0 ? backgroundTimer(this.#expire, idleMaxMs) : undefined;
   };
 
   #closeIdle(ageMs: number): void {

@@ -4,6 +4,7 @@
 
 import { clusterHeader } from "./cluster.js";
 import type { Head } from "./exchange.js";
+import { Bytes, builtIn } from "./node-modules.js";
 
 export interface ResponseListener {
   onHead(head: Head, keepAlive: boolean): void;
@@ -40,7 +41,7 @@ export class ResponseParser {
   readonly #native: Native;
 
   constructor(listener: ResponseListener) {
-    const { HTTPParser } = process.getBuiltinModule("_http_common") as { HTTPParser: NativeClass };
+    const { HTTPParser } = builtIn("_http_common") as { HTTPParser: NativeClass };
     const native = new HTTPParser();
     let cluster: string | null = null; // many fields come in several parts
     let isInterim = false;
@@ -104,7 +105,7 @@ function passesTrial(): boolean {
       onBody: (chunk) => seen.push(chunk),
       onEnd: () => seen.push("end"),
     });
-    const bytes = Buffer.from(
+    const bytes = Bytes.from(
       `HTTP/1.1 200 OK\r\n${clusterHeader}: c\r\nContent-Length: 2\r\n\r\n{}`,
     );
     const error = parser.read(bytes);

@@ -57,10 +57,33 @@ export function parseTime(text: string): Date {
 
 /** For text that is known to be a time. */
 export function exactDate(text: string): Date {
-  const date = new Date(text);
+  const ms = text.length === nodeForm.length ? millisOfNodeForm(text) : Number.NaN;
+  const isNodeForm = !Number.isNaN(ms);
+  const date = isNodeForm ? new Date(ms) : new Date(text);
   new WithText(date, text);
-  if (belowMillisecond.test(text)) Object.defineProperty(date, "toJSON", exactJson);
+  const hasMicros = isNodeForm ? digitsAt(text, 23, 3) > 0 : belowMillisecond.test(text);
+  if (hasMicros) Object.defineProperty(date, "toJSON", exactJson);
   return date;
+}
+
+const nodeForm = "2026-03-01T12:00:00.000000Z";
+let lastDay = { text: "none", ms: 0 };
+
+/** Is much faster than `Date.parse`, since most events are of the same day as the one before. */
+function millisOfNodeForm(text: string): number {
+  if (text[19] !== "." || text[26] !== "Z") return Number.NaN;
+  if (!text.startsWith(lastDay.text)) {
+    const day = text.slice(0, 11);
+    lastDay = { text: day, ms: Date.parse(`${day}00:00:00Z`) };
+  }
+  const seconds = (digitsAt(text, 11, 2) * 60 + digitsAt(text, 14, 2)) * 60 + digitsAt(text, 17, 2);
+  return lastDay.ms + seconds * 1000 + digitsAt(text, 20, 3);
+}
+
+function digitsAt(text: string, start: number, count: number): number {
+  let value = 0;
+  for (let i = start; i < start + count; i++) value = 10 * value + text.charCodeAt(i) - 0x30;
+  return value;
 }
 
 /** `micros` fills the last three digits of a Date that does not come from Firn. */

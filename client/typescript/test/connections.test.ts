@@ -140,6 +140,8 @@ test("TLS checks the certificate, and an idle connection keeps no process alive"
 
   const program = `
     const { Firn } = await import("@firndb/client");
+    globalThis.setTimeout = () => 1; // as with a test's fake timers, only sockets keep it running
+    console.log((await new Firn("https://localhost:${port}").head()).history);
     console.log((await new Firn("https://localhost:${port}").head()).history);
     console.log(await new Firn("https://127.0.0.1:${port}").head().catch((error) => error.kind));
     const { Socket } = await import("node:net");
@@ -149,7 +151,7 @@ test("TLS checks the certificate, and an idle connection keeps no process alive"
   const options = { env: { ...process.env, NODE_EXTRA_CA_CERTS: cert }, timeout: 60_000 };
   const args = ["--input-type=module", "--eval", program];
   const { stdout } = await promisify(execFile)(process.execPath, args, options);
-  assert.equal(stdout, "localhost\nunauthenticated\n");
+  assert.equal(stdout, "localhost\nlocalhost\nunauthenticated\n");
 });
 
 /** Listens without accepting, and fills the backlog, so that the kernel drops further packets. */

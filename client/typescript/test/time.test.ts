@@ -58,3 +58,12 @@ test("parseTime refuses what is no moment", () => {
     assert.throws(() => parseTime(text), InvalidError);
   }
 });
+
+test("a parsed time is the one that Date reads, with its own digits", () => {
+  const days = ["0001-01-01", "1969-12-31", "2028-02-29", "9999-12-31"];
+  const times = ["00:00:00.000000Z", "23:59:59.999999Z", "09:08:07.654001Z", "09:08:07.6543Z"];
+  for (const text of days.flatMap((day) => times.map((time) => `${day}T${time}`))) {
+    assert.deepEqual(parseTime(text), new Date(text));
+    assert.equal(parseTime(text).toJSON(), text.replace(".000000", ".000"));
+  }
+});
