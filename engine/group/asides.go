@@ -135,7 +135,8 @@ func (c *Coordinator) loadAlone(ctx context.Context, a *command.Aside) (*item, e
 	if err != nil {
 		return nil, err
 	}
-	it.aside, it.attempts, it.replay = a, a.Attempts, it.replay || a.Replay
+	it.aside, it.replay = a, it.replay || a.Replay
+	it.takeAttempts(a)
 	c.alone[keyOf(a)] = it
 	return it, nil
 }
@@ -207,7 +208,7 @@ func (c *Coordinator) takeLate(l *lane, r record.Stored) error {
 	}
 	it.replay = it.replay || l.aside.Replay
 	if it.revision == l.aside.Revision && !planted.Is(planted.AttemptsForgotten) { // the attempts are counted from 0 again
-		it.attempts = l.aside.Attempts
+		it.takeAttempts(l.aside)
 	}
 	l.next = it.revision + 1
 	c.line(it, l)

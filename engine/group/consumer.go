@@ -15,7 +15,7 @@ import (
 // other methods are safe for concurrent use.
 type Consumer struct {
 	c     *Coordinator
-	limit uint32        // maximum number of deliveries at the same time; 0: as many as the group allows
+	limit uint32        // maximum number of deliveries at the same time, without prefetch; 0: as many as the group allows
 	woken chan struct{} // it has got a delivery, or is drained
 	gone  chan struct{} // closed by Close
 
@@ -31,6 +31,12 @@ type Consumer struct {
 	pinned   queue   // the ready events of these slots
 	caller   Caller
 	since    time.Time
+
+	// Guarded by c.mu; see prefetch.go.
+	prefetch        uint32
+	buffers         bool // it has had a prefetch
+	holdsUnbuffered int
+	holdsSuspect    bool
 
 	silentSince time.Time // when it last let a lease expire; zero: it has answered since. See silent.go
 }
@@ -118,7 +124,7 @@ func (u *Consumer) nextVisible(ctx context.Context, most int) ([]Delivery, error
 		deliveries = append(deliveries, Delivery{
 			Stored: record.Stored{Stream: it.stream, Position: it.position, Bytes: it.stored},
 			Token:  firn.Token{Epoch: c.o.Epoch, Number: it.number}, Attempt: it.attempts + 1, Replay: it.replay,
-			LastAttempt: it.attempts+1 >= settings.MaxAttempts,
+			LastAttempt: it.isLastAttempt(&settings),
 		})
 		handed = append(handed, it)
 		it.erasedAt, it.outdated = erasedAt, false
@@ -233,7 +239,7 @@ func (u *Consumer) room() bool {
 // most returns how many deliveries the consumer may hold.
 func (u *Consumer) most() int {
 	if u.limit > 0 {
-		return int(min(u.c.group.InFlight, u.limit))
+		return int(min(uint64(u.c.group.InFlight), uint64(u.limit)+uint64(u.prefetch)))
 	}
 	return int(u.c.group.InFlight)
 }
@@ -265,7 +271,7 @@ func (u *Consumer) Close() error {
 	}
 	if oldest != nil {
 		back = slices.DeleteFunc(back, func(it *item) bool { return it == oldest })
-		c.fail(oldest, "the consumer has gone without an answer")
+		c.fail(oldest, "the consumer has gone"+withoutAnswer)
 	}
 	c.takeBack(back)
 	c.poke()

@@ -66,6 +66,42 @@ func (c *Coordinator) Extend(tokens []firn.Token) (void int, err error) {
 	return (&Consumer{c: c, detached: true}).Extend(tokens)
 }
 
+// StillDue is [Consumer.StillDue] for some deliveries of detached consumers, none of which has been
+// started. It ends those that it does not return.
+func (c *Coordinator) StillDue(tokens []firn.Token) ([]firn.Token, error) {
+	u, now := &Consumer{c: c, detached: true}, c.machineNow()
+	var items []*item
+	var valid []firn.Token
+	c.mu.Lock()
+	for _, t := range tokens {
+		if it := u.held(t, now); it != nil {
+			items, valid = append(items, it), append(valid, t)
+		}
+	}
+	over := c.over
+	c.mu.Unlock()
+	if over != nil {
+		return nil, over
+	}
+	due, err := c.dueAmong(items, valid)
+	if err != nil {
+		return nil, err
+	}
+	var skipped []firn.Settlement
+	rest := due // which is in the order of valid
+	for _, t := range valid {
+		if len(rest) > 0 && rest[0] == t {
+			rest = rest[1:]
+		} else {
+			skipped = append(skipped, firn.Settlement{Token: t, Outcome: firn.Skip})
+		}
+	}
+	if len(skipped) > 0 {
+		u.Answer(skipped) // a new leader would find them again, so nobody waits until this is stored
+	}
+	return due, nil
+}
+
 // Extend starts the leases of deliveries again. void is the number of tokens that
 // were no longer valid.
 func (u *Consumer) Extend(tokens []firn.Token) (void int, err error) {

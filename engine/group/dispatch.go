@@ -93,6 +93,13 @@ func (c *Coordinator) hand(u *Consumer, it *item) *item {
 	}
 	c.delivered[it.number] = it
 	u.holds++
+	if it.unbuffered = it.needsHandler(&c.group); it.unbuffered {
+		u.holdsUnbuffered++
+	}
+	if it.suspect {
+		u.holdsSuspect = true
+		c.ready.suspectsOut++
+	}
 	if it.slot != nil {
 		it.slot.holder = u
 		it.slot.held++
@@ -109,6 +116,13 @@ func (c *Coordinator) hand(u *Consumer, it *item) *item {
 func (c *Coordinator) undo(it *item) {
 	delete(c.delivered, it.number)
 	it.consumer.holds--
+	if it.unbuffered {
+		it.consumer.holdsUnbuffered--
+	}
+	if it.suspect {
+		it.consumer.holdsSuspect = false
+		c.ready.suspectsOut--
+	}
 	if it.slot != nil {
 		it.slot.held--
 	}

@@ -191,6 +191,11 @@ func (u *Consumer) StillDue() ([]firn.Token, error) {
 		}
 	}
 	c.mu.Unlock()
+	return c.dueAmong(items, tokens)
+}
+
+// dueAmong returns the tokens of the delivered items that are visible and were not erased.
+func (c *Coordinator) dueAmong(items []*item, tokens []firn.Token) ([]firn.Token, error) {
 	hidden, err := c.hiddenItems(items)
 	if err != nil {
 		return nil, err
@@ -201,7 +206,7 @@ func (u *Consumer) StillDue() ([]firn.Token, error) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	due := tokens[:0]
+	due := make([]firn.Token, 0, len(tokens))
 	for i, it := range items {
 		if hidden[i] && it.number == tokens[i].Number {
 			c.markHidden(it)

@@ -39,6 +39,11 @@ type item struct {
 	fetching bool // its delivery waits for the archive, so its consumer does not have it yet
 	answer   answer
 
+	// Guarded by mu; see prefetch.go.
+	unanswered bool // its last failed attempt got no answer
+	suspect    bool // as of when it became ready
+	unbuffered bool // it needed a handler when it was handed out
+
 	erasedAt firn.Position // that of the engine, when it was last handed out
 	outdated bool          // its consumer was told not to start it, because it was erased since
 }

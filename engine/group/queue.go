@@ -13,15 +13,30 @@ type queue struct {
 	flow  byPosition
 	aside []*item
 	turn  bool // the next one is of the flow, if there is one
+
+	// Suspects come first, but not while another is delivered; see prefetch.go.
+	suspects    []*item
+	suspectsOut int
 }
 
-func (q *queue) len() int { return len(q.flow) + len(q.aside) }
+// len returns how many items can be popped.
+func (q *queue) len() int {
+	if q.suspectIsNext() {
+		return len(q.flow) + len(q.aside) + len(q.suspects)
+	}
+	return len(q.flow) + len(q.aside)
+}
+
+func (q *queue) suspectIsNext() bool { return len(q.suspects) > 0 && q.suspectsOut == 0 }
 
 func (q *queue) push(items ...*item) {
 	for _, it := range items {
-		if it.late {
+		switch {
+		case it.suspect:
+			q.suspects = append(q.suspects, it)
+		case it.late:
 			q.aside = append(q.aside, it)
-		} else {
+		default:
 			heap.Push(&q.flow, it)
 		}
 	}
@@ -31,10 +46,10 @@ func (q *queue) push(items ...*item) {
 func (q *queue) giveBack(items []*item) {
 	var aside []*item
 	for _, it := range items {
-		if it.late {
+		if it.late && !it.suspect {
 			aside = append(aside, it)
 		} else {
-			heap.Push(&q.flow, it)
+			q.push(it)
 		}
 	}
 	if len(aside) > 0 {
@@ -54,6 +69,7 @@ func (q *queue) takeIf(wanted func(*item) bool) (taken []*item) {
 		return is
 	}
 	q.flow, q.aside = slices.DeleteFunc(q.flow, take), slices.DeleteFunc(q.aside, take)
+	q.suspects = slices.DeleteFunc(q.suspects, take)
 	heap.Init(&q.flow)
 	return taken
 }
@@ -61,6 +77,9 @@ func (q *queue) takeIf(wanted func(*item) bool) (taken []*item) {
 func (q *queue) flowIsNext() bool { return len(q.aside) == 0 || q.turn && len(q.flow) > 0 }
 
 func (q *queue) peek() *item {
+	if q.suspectIsNext() {
+		return q.suspects[0]
+	}
 	if q.flowIsNext() {
 		return q.flow[0]
 	}
@@ -68,6 +87,11 @@ func (q *queue) peek() *item {
 }
 
 func (q *queue) pop() *item {
+	if q.suspectIsNext() {
+		it := q.suspects[0]
+		q.suspects[0], q.suspects = nil, q.suspects[1:]
+		return it
+	}
 	flow := q.flowIsNext()
 	q.turn = !flow
 	if flow {

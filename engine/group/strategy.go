@@ -53,11 +53,12 @@ func (c *Coordinator) queueFor(u *Consumer) *queue {
 		return nil
 	}
 	if u.pinned.len() > 0 {
-		if s := u.pinned.peek().slot; s.held == 0 || s.holder == u {
+		next := u.pinned.peek()
+		if isFree := next.slot.held == 0 || next.slot.holder == u; isFree && u.accepts(next) {
 			return &u.pinned
 		}
 	}
-	if c.ready.len() == 0 || isPinned(c.group.Strategy) {
+	if c.ready.len() == 0 || isPinned(c.group.Strategy) || !u.accepts(c.ready.peek()) {
 		return nil
 	}
 	if c.group.Strategy == firn.ToSingle {
