@@ -54,7 +54,7 @@ const FeatureTags = "tags"
 // Features returns the features of this release, for Welcome. A node skips the fields of a
 // feature that it lacks, so a client must not send them to it.
 func Features() []string {
-	return []string{FeatureTags, FeatureSchedules, FeatureNarrowed, FeatureViews, FeatureDropBackups, FeatureErasure, FeatureGroupErasures, FeatureViewFeed, FeatureArchive, FeatureBucketDecisions, FeatureErasurePrefix, FeaturePauseGroup, FeatureNumbers, FeatureSQLWarnings, FeatureDeploy, FeatureSlowQueries, FeatureUnsettled, FeatureDismiss, FeatureQuorumCheck, FeatureCommands, FeatureExtend, FeatureOccurred, FeatureEraseStreams, FeatureOutstanding, FeatureRedelivery, FeatureClock, FeatureIdle, FeatureRecurrence}
+	return []string{FeatureTags, FeatureSchedules, FeatureNarrowed, FeatureViews, FeatureDropBackups, FeatureErasure, FeatureGroupErasures, FeatureViewFeed, FeatureArchive, FeatureBucketDecisions, FeatureErasurePrefix, FeaturePauseGroup, FeatureNumbers, FeatureSQLWarnings, FeatureDeploy, FeatureSlowQueries, FeatureUnsettled, FeatureDismiss, FeatureQuorumCheck, FeatureCommands, FeatureExtend, FeatureOccurred, FeatureEraseStreams, FeatureOutstanding, FeatureRedelivery, FeatureClock, FeatureIdle, FeatureRecurrence, FeaturePrefetch}
 }
 
 // Welcome answers Hello.

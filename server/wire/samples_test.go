@@ -371,6 +371,7 @@ func samples() []sample {
 			{Token: firn.Token{Epoch: 6, Number: 9}, Outcome: firn.Skip},
 			{Token: firn.Token{Epoch: 7, Number: 302}, Outcome: firn.GiveBack},
 		}}},
+		{"settle-prefetch", 36, &wire.Settle{Consume: 35, Prefetch: &wire.Prefetch{Count: 255, Release: []firn.Token{{Epoch: 7, Number: 300}}}}},
 		{"settle-asks-due", 36, &wire.Settle{Consume: 35, AsksDue: true}},
 		{"still-due", 36, &wire.StillDue{Tokens: []firn.Token{{Epoch: 7, Number: 300}}}},
 		{"counted", 36, &wire.Counted{Count: 1}},

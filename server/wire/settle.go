@@ -7,7 +7,8 @@ import "github.com/firndb/firn"
 // of void tokens. Outcomes for void tokens change nothing.
 //
 //	[consume call uint, answers: array of [epoch uint, number uint, outcome uint, delay duration, reason str],
-//	 asks due bool if true or followed, extend: array of [epoch uint, number uint] if not empty]
+//	 asks due bool if true or followed, extend: array of [epoch uint, number uint] if not empty or followed,
+//	 prefetch: [count uint, release: array of [epoch uint, number uint]] if set]
 type Settle struct {
 	Consume uint64 // id of the Consume call
 	Answers []firn.Settlement
@@ -18,7 +19,20 @@ type Settle struct {
 
 	// Extend, in a Settle with nothing else, starts the leases of these deliveries again.
 	Extend []firn.Token
+
+	// Prefetch, in a Settle with nothing else, changes what the consumer buffers.
+	Prefetch *Prefetch
 }
+
+// Prefetch lets a consumer hold more deliveries than [Consume].InFlight. The further ones are
+// never retries or last attempts.
+type Prefetch struct {
+	Count   uint32
+	Release []firn.Token // not started; unlike after GiveBack, the consumer gets more deliveries
+}
+
+// FeaturePrefetch says that a node understands [Settle].Prefetch.
+const FeaturePrefetch = "prefetch"
 
 // FeatureExtend says that a node understands [Settle].Extend.
 const FeatureExtend = "extend"
@@ -31,7 +45,7 @@ func (*Settle) Kind() Kind { return KindSettle }
 func (m *Settle) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *Settle) fields(c *codec) {
-	later := c.beginWith(2, max(oneIf(m.AsksDue), 2*oneIf(len(m.Extend) > 0)))
+	later := c.beginWith(2, max(oneIf(m.AsksDue), 2*oneIf(len(m.Extend) > 0), 3*oneIf(m.Prefetch != nil)))
 	c.uint(&m.Consume)
 	list(c, &m.Answers, SettlementsMax, func(a *firn.Settlement) {
 		later := c.begin(5)
@@ -49,6 +63,20 @@ func (m *Settle) fields(c *codec) {
 		c.deliveryTokens(&m.Extend)
 		later--
 	}
+	if later > 0 {
+		if c.reading {
+			m.Prefetch = new(Prefetch)
+		}
+		c.prefetch(m.Prefetch)
+		later--
+	}
+	c.end(later)
+}
+
+func (c *codec) prefetch(p *Prefetch) {
+	later := c.begin(2)
+	c.uint32(&p.Count)
+	c.deliveryTokens(&p.Release)
 	c.end(later)
 }
 

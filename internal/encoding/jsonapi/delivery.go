@@ -38,3 +38,13 @@ type ExtendRequest struct {
 type Extended struct {
 	LeaseSeconds float64 `json:"lease_seconds"`
 }
+
+// DueRequest is the body of POST /v1/groups/{name}/due.
+type DueRequest struct {
+	Tokens []Token `json:"tokens"`
+}
+
+// StillDue answers a [DueRequest].
+type StillDue struct {
+	Due []Token `json:"due"`
+}

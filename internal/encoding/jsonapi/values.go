@@ -2,6 +2,7 @@ package jsonapi
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
@@ -40,13 +41,22 @@ func (d *Duration) UnmarshalText(text []byte) error {
 type Token firn.Token
 
 func (t Token) MarshalText() ([]byte, error) {
-	return fmt.Appendf(nil, "%d-%d", t.Epoch, t.Number), nil
+	return t.AppendText(nil)
+}
+
+// AppendText never fails.
+func (t Token) AppendText(b []byte) ([]byte, error) {
+	return strconv.AppendUint(append(strconv.AppendUint(b, t.Epoch, 10), '-'), t.Number, 10), nil
 }
 
 func (t *Token) UnmarshalText(text []byte) error {
-	if _, err := fmt.Sscanf(string(text), "%d-%d\n", &t.Epoch, &t.Number); err != nil {
+	before, after, _ := strings.Cut(strings.TrimSpace(string(text)), "-")
+	epoch, epochErr := strconv.ParseUint(before, 10, 64)
+	number, numberErr := strconv.ParseUint(after, 10, 64)
+	if epochErr != nil || numberErr != nil {
 		return fmt.Errorf("%.60q is not a token; send the token of a delivery unchanged", text)
 	}
+	*t = Token{Epoch: epoch, Number: number}
 	return nil
 }
 

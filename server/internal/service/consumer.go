@@ -35,6 +35,9 @@ type GroupConsumer interface {
 	// Extend starts the leases of deliveries again. It returns the number of void tokens.
 	Extend(tokens []firn.Token) (void int, err error)
 
+	// Prefetch sets how many deliveries the consumer may buffer, and takes back some that it has not started.
+	Prefetch(count uint32, release []firn.Token)
+
 	Close() error
 }
 

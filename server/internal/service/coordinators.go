@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/group"
+	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/internal/task"
 )
 
@@ -72,6 +73,20 @@ func (c *coordinators) anyFailure(context.Context) error {
 		}
 	}
 	return nil
+}
+
+// buffersOutlasted is twice the time for which clients start a buffered delivery without asking
+// whether it is still due.
+const buffersOutlasted = 50 * time.Millisecond
+
+// outlastBuffers waits until no worker starts an event from its buffer that was erased before the call.
+func (c *coordinators) outlastBuffers(ctx context.Context) {
+	for _, g := range c.all() {
+		if g.HasBuffered() {
+			_ = sleep.For(ctx, buffersOutlasted) // the erasure stands, even if its caller has gone
+			return
+		}
+	}
 }
 
 func (c *coordinators) endTerm(cause error) {

@@ -97,6 +97,7 @@ func (s *Service) Erase(ctx context.Context, actor string, r firn.EraseRequest, 
 	id, repeated, err := b.eraser.Erase(ctx, actor, r)
 	if err == nil {
 		s.options.Node.UploadErasures(ctx)
+		b.groups.outlastBuffers(ctx)
 	}
 	if err == nil && r.Purge {
 		if err = b.eraser.BeginPurge(ctx); err == nil {

@@ -11,10 +11,11 @@ import (
 
 // Poll asks for deliveries for a worker that keeps no connection.
 type Poll struct {
-	Group string
-	Most  int
-	Bytes int           // no further delivery is added once the events have this size
-	Wait  time.Duration // for the first delivery
+	Group    string
+	Most     int
+	Prefetch int           // further deliveries, which wait in the worker's buffer
+	Bytes    int           // no further delivery is added once the events have this size
+	Wait     time.Duration // for the first delivery
 }
 
 // Take returns deliveries, or none if the wait is over. They last until they are
@@ -35,13 +36,14 @@ func (g Guard) Take(ctx context.Context, p Poll) (taken []Delivery, lease time.D
 	}
 	defer joined.Detach()
 	joined.SetCaller(who.asPoller())
+	joined.Prefetch(uint32(p.Prefetch), nil)
 	g.auditRead(who, "group", p.Group)
 	u := &Consumer{Consumer: joined, service: g.s, engine: r.Engine, name: p.Group, user: who.Account}
 	waiting, stopWaiting := context.WithTimeout(ctx, p.Wait)
 	defer stopWaiting()
 	w := g.s.watch(who, stopWaiting)
 	defer g.s.unwatch(w)
-	for size := 0; err == nil && len(taken) < p.Most && size < p.Bytes; stopWaiting() {
+	for size := 0; err == nil && len(taken) < p.Most+p.Prefetch && size < p.Bytes; stopWaiting() {
 		var one []Delivery // one at a time, because each may be large
 		if one, err = u.next(ctx, waiting, 1); err == nil {
 			taken, size = append(taken, one[0]), size+len(one[0].Bytes)
@@ -79,6 +81,19 @@ func (g Guard) Extend(ctx context.Context, name string, tokens []firn.Token) (vo
 	}
 	void, err = c.Extend(tokens)
 	return void, c.Lease(), err
+}
+
+// StillDue returns those deliveries of [Guard.Take] that may still be started, and ends the others.
+func (g Guard) StillDue(ctx context.Context, name string, tokens []firn.Token) ([]firn.Token, error) {
+	// A leader that was cut off does not know what the next one has erased.
+	if _, err := g.s.consistent(ctx, firn.Consistency{}); err != nil {
+		return nil, err
+	}
+	c, _, err := g.workFor(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	return c.StillDue(tokens)
 }
 
 // workFor returns the coordinator of a group from which the caller may consume.

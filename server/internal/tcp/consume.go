@@ -119,6 +119,10 @@ func (j job) settle(m *wire.Settle) (wire.Message, error) {
 	if consumer == nil {
 		return &wire.Counted{Count: uint64(len(m.Answers))}, nil
 	}
+	if p := m.Prefetch; p != nil && len(m.Answers) == 0 {
+		consumer.Prefetch(p.Count, p.Release)
+		return &wire.Counted{}, nil
+	}
 	void, err := consumer.Settle(j.ctx(), m.Answers)
 	return &wire.Counted{Count: uint64(void)}, err
 }

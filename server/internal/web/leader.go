@@ -94,7 +94,11 @@ func (d *Door) relay(a *answer, out *http.Request) (answered bool, err error) {
 	if in.StatusCode == http.StatusOK {
 		maps.Copy(a.Header(), in.Header) // with Content-Length, so the client notices if the rest is missing
 		a.WriteHeader(in.StatusCode)
-		_, err = io.Copy(a, in.Body)
+		to := io.Writer(a)
+		if in.ContentLength < 0 { // the node sends each part when it is ready
+			to = flushing{a}
+		}
+		_, err = io.Copy(to, in.Body)
 		return true, err
 	}
 	var p jsonapi.Problem
@@ -102,6 +106,17 @@ func (d *Door) relay(a *answer, out *http.Request) (answered bool, err error) {
 		return false, err
 	}
 	return true, &refusal{p.Err(), in.StatusCode}
+}
+
+// flushing sends each write to the client at once.
+type flushing struct{ a *answer }
+
+func (f flushing) Write(b []byte) (int, error) {
+	n, err := f.a.Write(b)
+	if err != nil {
+		return n, err
+	}
+	return n, http.NewResponseController(f.a).Flush()
 }
 
 func passedRequest(ctx context.Context, c *rest.Call, node string) (*http.Request, error) {

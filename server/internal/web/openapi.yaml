@@ -55,6 +55,23 @@ paths:
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/AppendResult"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/appends:
+    post:
+      operationId: appendIndependently
+      tags: [events]
+      summary: Make several independent appends in one request
+      description: |
+        Each line is an `AppendRequest`, and succeeds or fails by itself, as if it were sent to `/v1/append`. A request has up to
+        1,024 lines that are not blank. They run concurrently, in no particular order.
+
+        The response has one `AppendOutcome` for each, in the order in which they finish. If an outcome is missing, that append may or
+        may not have been made: retry it with the same event ids.
+      parameters:
+        - $ref: "#/components/parameters/timeout"
+      requestBody: {required: true, content: {application/x-ndjson: {schema: {type: string}}}}
+      responses:
+        "200": {description: One outcome on each line, content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/AppendOutcome"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/events:
     get:
       operationId: readEvents
@@ -692,6 +709,12 @@ paths:
         - $ref: "#/components/parameters/wait"
         - $ref: "#/components/parameters/base64"
         - $ref: "#/components/parameters/timeout"
+        - name: prefetch
+          in: query
+          schema: {type: integer}
+          description: |
+            How many further deliveries the worker wants for its buffer, up to 4096 together with `limit`. They are never retries or
+            last attempts, and are left out if one of the first `limit` deliveries is.
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Deliveries"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -723,6 +746,21 @@ paths:
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ExtendRequest"}}}}
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Extended"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/groups/{name}/due:
+    post:
+      operationId: confirmDeliveries
+      tags: [groups]
+      summary: Ask which buffered deliveries may still be started
+      description: |
+        Send only deliveries that have not been started. One that is not returned has ended, and needs no outcome: its event was
+        hidden or erased, its lease has expired, or the leader has changed. If its event is still due, it is delivered again.
+      parameters:
+        - $ref: "#/components/parameters/group"
+        - $ref: "#/components/parameters/timeout"
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/DueRequest"}}}}
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/StillDue"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/groups/{name}/parked:
     get:
@@ -1917,6 +1955,14 @@ components:
         hidden: {type: boolean, description: Some events of that attempt can no longer be read}
         last_unchecked: {type: string, description: A stream or a pattern of streams whose removed or renamed events could not be compared with the command's `last`}
         schedules: {type: array, items: {$ref: "#/components/schemas/ScheduleResult"}, description: One result for each schedule change in the request}
+    AppendOutcome:
+      type: object
+      required: [index]
+      description: Has either `result` or `problem`
+      properties:
+        index: {type: integer, description: "Which append of the request this is, from 0"}
+        result: {$ref: "#/components/schemas/AppendResult"}
+        problem: {$ref: "#/components/schemas/Problem"}
     Written:
       type: object
       description: The events of one stream. Events of the append's other streams can be between its first and its last position.
@@ -2658,6 +2704,16 @@ components:
       required: [lease_seconds]
       properties:
         lease_seconds: {type: number, description: How long the leases last from now}
+    DueRequest:
+      type: object
+      required: [tokens]
+      properties:
+        tokens: {type: array, items: {type: string}}
+    StillDue:
+      type: object
+      required: [due]
+      properties:
+        due: {type: array, items: {type: string}, description: The tokens of the deliveries that may be started}
     Definition:
       type: object
       required: [name, version, position, time, source]

@@ -79,10 +79,15 @@ func (d *Door) call(a *answer, c *rest.Call) (err error) {
 	default:
 		err = d.answerHere(ctx, a, c)
 	}
+	return refusedBody(r, timedOut(ctx, err, timeout))
+}
+
+// timedOut replaces the error of a context by the reason why it has ended.
+func timedOut(ctx context.Context, err error, timeout time.Duration) error {
 	if errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) {
 		return inTime(cause(ctx, err), timeout)
 	}
-	return refusedBody(r, err)
+	return err
 }
 
 // refusedBody gives a wrong content type its status. Other errors stay as they are.
@@ -103,6 +108,9 @@ func (d *Door) answerHere(ctx context.Context, a *answer, c *rest.Call) error {
 			buffers.Put(c.Out)
 		}
 	}()
+	if c.Route.Is(rest.Shared) {
+		return d.answerShared(ctx, a, c)
+	}
 	result, err := c.Route.Handle(ctx, c)
 	if err == nil && result != nil {
 		e := json.NewEncoder(c.Out)

@@ -47,7 +47,7 @@ func TestWhoMayUseEachRoute(t *testing.T) {
 	bodies := map[string]string{
 		"append": eventFor("a-1"), "delete": stream, "tombstone": stream, "truncate": `{"stream":"a-1","before":1}`,
 		"metadata": `{"stream":"a-1","metadata":1}`, "limits": `{"category":"a"}`, "groups": `{"name":"h","category":"a"}`,
-		"groups/g": "{}", "answer": `{"answers":[]}`, "extend": `{"tokens":[]}`, "replay": stream, "drop": stream,
+		"groups/g": "{}", "answer": `{"answers":[]}`, "extend": `{"tokens":[]}`, "due": `{"tokens":[]}`, "replay": stream, "drop": stream,
 		"rewind": `{"to":"start"}`, "folds/g": fold, "fold": fold, "upcaster": source(upcasterSource),
 		"redeliver": `{"streams":["a-1"]}`, "view": view, "plan": fold, "erase": stream, "sql": `{"sql":"SELECT * FROM g"}`,
 	}
@@ -94,6 +94,9 @@ func TestWhoMayUseEachRoute(t *testing.T) {
 					d.send(request, row.body, admin, "Sec-Fetch-Site: same-site").wants(t, 403, "--cors-origin")
 				}
 			})
+			continue
+		}
+		if to.Is(rest.Shared) { // see TestSharedAppendsNeedTheirOwnRights
 			continue
 		}
 		route := strings.NewReplacer("{name}", "g", "{kind}", "folds").Replace(to.Pattern)

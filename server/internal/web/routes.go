@@ -99,7 +99,7 @@ func (d *Door) answering(to route, admit admission) http.Handler {
 		defer func() { d.metrics.Answered(to.path, r.Method, a.status, a.began.Sub(a.start)) }()
 		if running := d.requests.Add(1); !to.always && running > d.o.MaxRequests {
 			d.requests.Add(-1)
-			a.fail(firn.Errorf(firn.ErrBusy, "this node is at its limit of %d concurrent requests; retry shortly, or use another node", d.o.MaxRequests))
+			a.fail(d.tooManyRequests())
 			return
 		}
 		defer d.requests.Add(-1)
@@ -126,6 +126,10 @@ func (d *Door) answering(to route, admit admission) http.Handler {
 			a.fail(err)
 		}
 	})
+}
+
+func (d *Door) tooManyRequests() error {
+	return firn.Errorf(firn.ErrBusy, "this node is at its limit of %d concurrent requests; retry shortly, or use another node", d.o.MaxRequests)
 }
 
 // identified authenticates the caller, and checks that the request is for this cluster. The

@@ -139,7 +139,7 @@ func TestRoutesTakeWhatIsDescribed(t *testing.T) {
 	for _, body := range []any{
 		jsonapi.DeleteRequest{}, jsonapi.TruncateRequest{}, jsonapi.MetadataRequest{}, jsonapi.Limits{}, jsonapi.Group{}, jsonapi.GroupSettings{},
 		jsonapi.ParkedSelection{}, jsonapi.RewindRequest{}, jsonapi.Redelivery{}, jsonapi.AnswerRequest{}, jsonapi.Answer{}, jsonapi.ExtendRequest{},
-		jsonapi.DefineRequest{}, jsonapi.CheckRequest{}, jsonapi.RetryScheduleRequest{}, jsonapi.CancelSchedulesRequest{},
+		jsonapi.DueRequest{}, jsonapi.DefineRequest{}, jsonapi.CheckRequest{}, jsonapi.RetryScheduleRequest{}, jsonapi.CancelSchedulesRequest{},
 		jsonapi.RetrySchedulesRequest{}, jsonapi.TakeOverSchedulesRequest{}, jsonapi.SetAgain{}, jsonapi.SQLRequest{}, jsonapi.EraseRequest{},
 	} {
 		schema := description().Components.Schemas[reflect.TypeOf(body).Name()].Value

@@ -65,7 +65,7 @@ func (c *Call) store(ctx context.Context, all *appendline.Append, keyed service.
 func (c *Call) parseAppend() (*appendline.Append, error) {
 	var all appendline.Append
 	read := c.readObject
-	if c.hasType("application/x-ndjson") {
+	if c.hasType(ndjson) && !c.isLine {
 		read = c.readLines
 	}
 	if err := read(&all); err != nil {

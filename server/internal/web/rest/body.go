@@ -10,6 +10,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonline"
@@ -17,6 +18,8 @@ import (
 
 // ErrContentType is the error for a body that is not declared as JSON.
 var ErrContentType = errors.New("the body has an unsupported content type")
+
+const ndjson = "application/x-ndjson"
 
 // membersMax is more than any body has.
 const membersMax = 64
@@ -33,7 +36,7 @@ func (c *Call) members() ([]jsonline.Member, error) {
 	if len(c.Body) == 0 {
 		return nil, invalid("the request has no body; send one JSON object, as described in /openapi.json")
 	}
-	if !c.hasType(firn.JSON) {
+	if !c.hasType(firn.JSON) && !c.isLine {
 		return nil, ErrContentType
 	}
 	members, err := jsonline.MembersUpTo(c.text(), membersMax)
@@ -66,23 +69,21 @@ func decodeBody[T any](c *Call) (*T, error) {
 // decodeObject fills a struct. Unlike encoding/json it refuses members that are missing,
 // repeated or misspelt, limits lists, and names the place and the value of a mistake.
 func decodeObject(path string, members []jsonline.Member, into reflect.Value) error {
-	var known []string
+	fields := fieldsOf(into.Type())
+	known := make([]string, 0, len(fields))
 	var missing error
-	for _, field := range reflect.VisibleFields(into.Type()) {
-		if field.Anonymous {
-			continue
-		}
-		name, optional := strings.CutSuffix(field.Tag.Get("json"), ",omitzero")
+	for _, field := range fields {
+		name := field.name
 		known = append(known, name)
 		i := slices.IndexFunc(members, func(m jsonline.Member) bool { return m.Name == name })
-		if i >= 0 && field.Tag.Get("empty") == "refused" && slices.Contains([]string{`""`, "null"}, string(members[i].Value)) {
+		if i >= 0 && field.refusesEmpty && slices.Contains([]string{`""`, "null"}, string(members[i].Value)) {
 			return invalid("%s%s is %s; set a value, or omit it", path, name, members[i].Value)
 		}
 		if i >= 0 && (!members[i].IsNull() || field.Type == reflect.TypeFor[json.RawMessage]()) {
 			if err := decodeValue(path+name, members[i].Value, into.FieldByIndex(field.Index)); err != nil {
 				return err
 			}
-		} else if !optional && missing == nil {
+		} else if !field.optional && missing == nil {
 			missing = invalid("%s%s is missing; add it to the body", path, name)
 		}
 	}
@@ -92,6 +93,32 @@ func decodeObject(path string, members []jsonline.Member, into reflect.Value) er
 		}
 	}
 	return missing
+}
+
+// bodyField is a field of a struct that a body fills.
+type bodyField struct {
+	reflect.StructField
+	name                   string
+	optional, refusesEmpty bool
+}
+
+// bodyFields has the []bodyField of each reflect.Type, because a list has many objects of one type.
+var bodyFields sync.Map
+
+func fieldsOf(t reflect.Type) []bodyField {
+	known, _ := bodyFields.Load(t)
+	fields, ok := known.([]bodyField)
+	if ok {
+		return fields
+	}
+	for _, field := range reflect.VisibleFields(t) {
+		if !field.Anonymous {
+			name, optional := strings.CutSuffix(field.Tag.Get("json"), ",omitzero")
+			fields = append(fields, bodyField{field, name, optional, field.Tag.Get("empty") == "refused"})
+		}
+	}
+	bodyFields.Store(t, fields)
+	return fields
 }
 
 func decodeValue(path string, text []byte, into reflect.Value) error {

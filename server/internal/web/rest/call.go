@@ -29,6 +29,8 @@ type Call struct {
 	// has the same, on whichever node, so that a change of leaders cannot double an append.
 	Seed firn.ID
 
+	isLine bool // the body is a line of a [Shared] request
+
 	Out  *bytes.Buffer // the answer
 	Mark *firn.Mark    // set by a route, for the headers
 	Undo func()        // set by a route; called if the answer cannot be sent

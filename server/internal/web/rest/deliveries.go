@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"strconv"
 	"time"
 
 	"github.com/firndb/firn"
@@ -13,6 +14,11 @@ import (
 
 func takeDeliveries(ctx context.Context, c *Call) (any, error) {
 	p := service.Poll{Group: c.name(), Most: c.limit(1), Bytes: pageBytes, Wait: c.Wait()}
+	if n := c.Number("prefetch"); n > uint64(pageItemsMax-min(p.Most, pageItemsMax)) {
+		c.Fail("prefetch=%d is out of range; together with limit=%d it must be at most %d", n, p.Most, pageItemsMax)
+	} else {
+		p.Prefetch = int(n)
+	}
 	if body := bytes.TrimSpace(c.Body); len(body) > 0 && string(body) != "{}" {
 		c.Fail("unexpected request body %.40q; pass limit and wait in the query string", body)
 	}
@@ -31,14 +37,22 @@ func takeDeliveries(ctx context.Context, c *Call) (any, error) {
 	page := c.beginList("deliveries")
 	for _, d := range taken {
 		e, err := page.decoder.Stored(&d.Stored)
-		if err == nil {
-			err = page.eventIn(&e, map[string]any{"token": jsonapi.Token(d.Token), "attempt": d.Attempt, "replay": d.Replay, "last_attempt": d.LastAttempt})
-		}
 		if err != nil {
 			return nil, err
 		}
+		page.delivery(&e, &d)
 	}
 	return nil, page.end(map[string]any{"lease_seconds": lease.Seconds()})
+}
+
+// delivery is [list.eventIn] for a delivery. Encoding a map would take most of a poll's time.
+func (l *list) delivery(e *firn.Event, d *service.Delivery) {
+	l.beginEvent(e)
+	b := strconv.AppendUint(append(l.out.AvailableBuffer(), `,"attempt":`...), uint64(d.Attempt), 10)
+	b = strconv.AppendBool(append(b, `,"last_attempt":`...), d.LastAttempt)
+	b = strconv.AppendBool(append(b, `,"replay":`...), d.Replay)
+	b, _ = jsonapi.Token(d.Token).AppendText(append(b, `,"token":"`...))
+	l.out.Write(append(b, `"}`...))
 }
 
 var outcomes = map[string]firn.Outcome{"ack": firn.Ack, "retry": firn.RetryLater, "park": firn.Park, "skip": firn.Skip, "release": firn.GiveBack}
@@ -57,9 +71,17 @@ func answerDeliveries(ctx context.Context, c *Call, r *jsonapi.AnswerRequest) (a
 }
 
 func extendLeases(ctx context.Context, c *Call, r *jsonapi.ExtendRequest) (any, error) {
-	tokens := mapped(r.Tokens, func(t *jsonapi.Token) firn.Token { return firn.Token(*t) })
-	void, lease, err := c.Guard.Extend(ctx, c.name(), tokens)
-	return jsonapi.Extended{LeaseSeconds: lease.Seconds()}, cmp.Or(err, stale(void, len(tokens)))
+	void, lease, err := c.Guard.Extend(ctx, c.name(), deliveryTokens(r.Tokens))
+	return jsonapi.Extended{LeaseSeconds: lease.Seconds()}, cmp.Or(err, stale(void, len(r.Tokens)))
+}
+
+func confirmDeliveries(ctx context.Context, c *Call, r *jsonapi.DueRequest) (any, error) {
+	due, err := c.Guard.StillDue(ctx, c.name(), deliveryTokens(r.Tokens))
+	return jsonapi.StillDue{Due: mapped(due, func(t *firn.Token) jsonapi.Token { return jsonapi.Token(*t) })}, err
+}
+
+func deliveryTokens(tokens []jsonapi.Token) []firn.Token {
+	return mapped(tokens, func(t *jsonapi.Token) firn.Token { return firn.Token(*t) })
 }
 
 func stale(void, of int) error {

@@ -51,12 +51,16 @@ func (l *list) record(r *record.Stored) (appendEnd firn.Position, err error) {
 
 // eventIn adds an object with the event and further members.
 func (l *list) eventIn(e *firn.Event, members map[string]any) error {
-	l.nextItem()
-	l.out.WriteString(`{"event":`)
-	l.out.Write(l.payloads.EventIn(l.out.AvailableBuffer(), e))
+	l.beginEvent(e)
 	err := l.closeObject(members)
 	l.out.Truncate(l.out.Len() - 1) // the end of the line
 	return err
+}
+
+func (l *list) beginEvent(e *firn.Event) {
+	l.nextItem()
+	l.out.WriteString(`{"event":`)
+	l.out.Write(l.payloads.EventIn(l.out.AvailableBuffer(), e))
 }
 
 // end completes the answer with its other members.

@@ -33,6 +33,7 @@ const (
 	Query                    // a POST that only reads, with a time limit of its own and a large answer
 	Long                     // may take any time, unless the caller sets a timeout
 	Member                   // the node that the parameter node names answers
+	Shared                   // each line of the body is a call of its own; see [Call.Split]
 )
 
 // SmallBodyBytes limits the bodies of routes that are not Large.
@@ -58,6 +59,7 @@ const (
 // Routes are all routes under /v1.
 var Routes = []Route{
 	{appendPattern, "", Leader | Large, appendEvents},
+	{"POST /v1/appends", "", Leader | Large | Once | Shared, appendEvents},
 	{"GET /v1/events", selection + " id target input correlation causation at backwards pin", 0, readEvents},
 	{"GET /v1/follow", selection + " wait erasures", Waits, followEvents},
 	{"GET /v1/head", "at" + fresh, 0, getHead},
@@ -104,9 +106,10 @@ var Routes = []Route{
 	{"PATCH /v1/groups/{name}", "", Leader, withBody(updateGroup)},
 	{"DELETE /v1/groups/{name}", "", Leader, deleteGroup},
 	{"GET /v1/groups/{name}/versions", "", 0, listGroupVersions},
-	{"POST /v1/groups/{name}/take", "limit wait base64", Leader | Waits, takeDeliveries},
+	{"POST /v1/groups/{name}/take", "limit prefetch wait base64", Leader | Waits, takeDeliveries},
 	{"POST /v1/groups/{name}/answer", "", Leader, withBody(answerDeliveries)},
 	{"POST /v1/groups/{name}/extend", "", Leader, withBody(extendLeases)},
+	{"POST /v1/groups/{name}/due", "", Leader, withBody(confirmDeliveries)},
 	{"GET /v1/groups/{name}/parked", "stream after limit", 0, listParked},
 	{"GET /v1/groups/{name}/unsettled", "", Leader, listUnsettled},
 	{"GET /v1/groups/{name}/consumers", "", Leader, listConsumers},

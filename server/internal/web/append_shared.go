@@ -1,0 +1,104 @@
+package web
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"strconv"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/web/rest"
+)
+
+// sharedFlushAfter is how long the outcome of a shared append waits for those of the others.
+const sharedFlushAfter = 10 * time.Millisecond
+
+// outcome is that of one line of a shared request.
+type outcome struct {
+	index  int
+	result any
+	err    error
+}
+
+// answerShared runs each line of a request as a call of its own, and answers with a line for each, in
+// the order in which they finish.
+func (d *Door) answerShared(ctx context.Context, a *answer, c *rest.Call) error {
+	calls, err := c.Split()
+	if err != nil {
+		return err
+	}
+	further := int64(len(calls) - 1) // each costs as much as a request
+	defer d.requests.Add(-further)
+	if d.requests.Add(further) > d.o.MaxRequests {
+		return d.tooManyRequests()
+	}
+	outcomes, timeout := make(chan outcome, len(calls)), c.Timeout()
+	for i, call := range calls {
+		go func() {
+			result, err := call.Route.Handle(ctx, call)
+			outcomes <- outcome{i, result, timedOut(ctx, err, timeout)}
+		}()
+	}
+	return sendOutcomes(a, c.Out, outcomes, len(calls))
+}
+
+// sendOutcomes receives all outcomes, even if the client has gone, because the calls use the body
+// of the request. If no call has found a leader, it sends nothing and returns that error.
+func sendOutcomes(a *answer, out *bytes.Buffer, outcomes <-chan outcome, count int) error {
+	var flush <-chan time.Time
+	leaderless := 0
+	for left := count; left > 0; {
+		select {
+		case o := <-outcomes:
+			left--
+			if errors.Is(o.err, firn.ErrNotLeader) {
+				if leaderless++; leaderless == count && a.began.IsZero() {
+					return o.err
+				}
+			}
+			o.writeTo(out)
+			if flush == nil {
+				flush = time.After(sharedFlushAfter)
+			}
+		case <-flush:
+			flush = nil
+			if sendLines(a, out) == nil {
+				_ = http.NewResponseController(a).Flush() // the last write reports a failure
+			}
+		}
+	}
+	if a.began.IsZero() {
+		a.Header().Set("Content-Length", strconv.Itoa(out.Len()))
+	}
+	return sendLines(a, out)
+}
+
+func sendLines(a *answer, out *bytes.Buffer) error {
+	if a.began.IsZero() {
+		a.Header().Set("Content-Type", forms[ndjson])
+		a.Header().Set("X-Content-Type-Options", "nosniff")
+		a.Header().Set("X-Accel-Buffering", "no")
+		a.uncached()
+	}
+	_, err := a.Write(out.Bytes())
+	out.Reset()
+	return err
+}
+
+func (o *outcome) writeTo(out *bytes.Buffer) {
+	if o.err == nil {
+		e := json.NewEncoder(out)
+		e.SetEscapeHTML(false)
+		o.err = e.Encode(struct {
+			Index  int `json:"index"`
+			Result any `json:"result"`
+		}{o.index, o.result})
+	}
+	if o.err != nil {
+		fmt.Fprintf(out, `{"index":%d,"problem":%s}`+"\n", o.index, problem(o.err, statusOf[asError(o.err).Kind]))
+	}
+}

@@ -1,0 +1,37 @@
+package rest
+
+import (
+	"bytes"
+
+	"github.com/firndb/firn"
+)
+
+// sharedAppendsMax is how many appends may share a request.
+const sharedAppendsMax = 1024
+
+// Split returns a call of POST /v1/append for each line of a [Shared] request that is not blank.
+func (c *Call) Split() ([]*Call, error) {
+	if !c.Key.IsZero() {
+		return nil, invalid("an Idempotency-Key cannot identify several appends; leave it out, and give each event an id")
+	}
+	if len(c.Body) > 0 && !c.hasType(ndjson) {
+		return nil, invalid("the body has the content type %.80q; send Content-Type: %s, with one append on each line",
+			c.Request.Header.Get("Content-Type"), ndjson)
+	}
+	var calls []*Call
+	for line := range bytes.Lines(c.text()) {
+		if len(bytes.TrimSpace(line)) == 0 {
+			continue
+		}
+		if len(calls) == sharedAppendsMax {
+			return nil, firn.Errorf(firn.ErrTooLarge, "the body has more than %d appends, and none was made; split the request", sharedAppendsMax)
+		}
+		one := *c
+		one.Body, one.Seed, one.isLine = line, firn.NewID(), true
+		calls = append(calls, &one)
+	}
+	if len(calls) == 0 {
+		return nil, invalid("the request has no appends; send one on each line, as described in /openapi.json")
+	}
+	return calls, nil
+}
