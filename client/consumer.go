@@ -56,6 +56,7 @@ type consumer struct {
 	maxAttempts uint32 // of the group, if the leader is too old to mark last attempts; else 0
 
 	confirmed confirmation
+	granted   grant
 
 	mu    sync.Mutex
 	flow  *flow // the call that deliveries arrive on; nil: none

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/firndb/firn"
@@ -16,11 +17,13 @@ type HandleOptions struct {
 	// Parallel is how many events are handled at a time. Default 1.
 	Parallel int
 
-	// Batch is how many answers may be sent together. To have them at hand, Handle
-	// takes up to Batch-1 more deliveries than it handles at a time. Their leases
-	// already run while they wait. So raise Batch for handlers that take
-	// milliseconds, not seconds. One whose event was hidden while it waited is not
-	// started. Default 1.
+	// Batch limits prefetching: Handle takes up to Batch-1 more deliveries than it
+	// handles at a time, and sends their answers together. It takes only what the
+	// handlers finish in about 25 ms, so slow handlers get one at a time. An event that
+	// was hidden or erased while it waited is not handled from the buffer. Default 256.
+	//
+	// With 1, a crash repeats only the running handlers, and a group's only handler
+	// gets the events of all streams in position order.
 	Batch int
 
 	// Strict parks an event that could not be upcast. Without it the handler gets the
@@ -37,7 +40,7 @@ func (o HandleOptions) withDefaults() (HandleOptions, error) {
 	if o.Parallel < 0 || o.Parallel > most || o.Batch < 0 || o.Batch > most {
 		return o, firn.Errorf(firn.ErrInvalid, "the handler count is %d and the batch size is %d; each must be 1 to %d", o.Parallel, o.Batch, most)
 	}
-	o.Parallel, o.Batch = max(o.Parallel, 1), max(o.Batch, 1)
+	o.Parallel, o.Batch = max(o.Parallel, 1), cmp.Or(o.Batch, batchDefault)
 	return o, nil
 }
 
@@ -90,15 +93,15 @@ func consume(ctx context.Context, db firn.Groups, group firn.Group, o HandleOpti
 	stopping, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	h := &handling{
-		group: group, handle: handle, strict: o.Strict,
+		group: group, handle: handle, o: o,
 		log:      cmp.Or(o.Logger, slog.New(slog.DiscardHandler)).With("group", group.Name),
 		faultLog: cmp.Or(o.Logger, slog.Default()).With("group", group.Name),
 		// The running handlers finish even if ctx has ended.
 		ctx: context.WithoutCancel(ctx), stopping: stopping, stop: stop,
 		turns: turns{free: o.Parallel}, lanes: make(map[string][]taken),
-		idle: make(chan taken), answers: make(chan firn.Settlement, o.Parallel+o.Batch),
+		idle: make(chan taken), answers: make(chan outcome, o.Parallel+o.Batch),
 	}
-	if h.consumer, err = db.Consume(ctx, group.Name, uint32(o.Parallel+o.Batch-1)); err != nil {
+	if h.consumer, err = db.Consume(ctx, group.Name, uint32(o.Parallel)); err != nil {
 		return unlessOver(ctx, err)
 	}
 	settled := make(chan struct{})
@@ -146,7 +149,7 @@ type handling struct {
 	group    firn.Group
 	log      *slog.Logger
 	faultLog *slog.Logger
-	strict   bool
+	o        HandleOptions
 	handle   func(context.Context, firn.Delivery) error
 	ctx      context.Context // for the handlers; never ends
 	stopping context.Context // ends when no further handler may start
@@ -155,8 +158,10 @@ type handling struct {
 
 	turns   turns      // of the deliveries, in the order in which they arrived
 	idle    chan taken // workers without a delivery receive from it
-	answers chan firn.Settlement
+	answers chan outcome
 	working sync.WaitGroup // counts the workers
+	pace    pace
+	buffers atomic.Bool // the consumer has prefetched
 
 	mu    sync.Mutex
 	lanes map[string][]taken // by stream: the deliveries that wait until an earlier one of their stream is handled
@@ -169,6 +174,12 @@ type taken struct {
 	since time.Time // when it was taken
 	until time.Time
 	turn  <-chan struct{} // closed when its handler may run
+}
+
+// outcome is the answer to a delivery, or its release from the buffer.
+type outcome struct {
+	firn.Settlement
+	released bool
 }
 
 // leaseMargin is the part of a lease (a tenth) that is reserved for sending the
@@ -232,18 +243,9 @@ func (h *handling) lane(t taken) {
 }
 
 // work handles a delivery when it is its turn. If Handle is stopping, or the
-// lease is nearly over, it returns the delivery to the group; no other handler
-// begins after that, so its turn need not be passed on.
+// lease is nearly over, it returns the delivery to the group.
 func (h *handling) work(t taken) {
-	late := time.NewTimer(time.Until(t.until))
-	defer late.Stop()
-	select {
-	case <-t.turn:
-	case <-late.C:
-		h.late(t)
-		return
-	case <-h.stopping.Done():
-		h.giveBack(t)
+	if !h.awaitTurn(t) {
 		return
 	}
 	defer h.turns.pass()
@@ -261,20 +263,47 @@ func (h *handling) work(t taken) {
 		return
 	}
 	if e := &t.Event; e.Fault != nil {
-		h.faultLog.Warn("an event could not be upcast", "stream", e.Stream, "position", e.Position, "parked", h.strict, "error", e.Fault)
-		if h.strict {
-			h.answers <- answerTo(t.Token, Park(e.Fault))
+		h.faultLog.Warn("an event could not be upcast", "stream", e.Stream, "position", e.Position, "parked", h.o.Strict, "error", e.Fault)
+		if h.o.Strict {
+			h.answers <- outcome{Settlement: answerTo(t.Token, Park(e.Fault))}
 			return
 		}
 	}
+	began := time.Now()
 	err := h.handleWithLease(ctx, t)
+	h.pace.add(time.Since(began), h.o.Batch)
 	var stopped *stopError
 	if errors.As(err, &stopped) {
 		h.stop(stopped)
 		h.giveBack(t)
 		return
 	}
-	h.answers <- answerTo(t.Token, err)
+	h.answers <- outcome{Settlement: answerTo(t.Token, err)}
+}
+
+// awaitTurn reports whether a delivery has got its turn. If not, it is returned to the group.
+func (h *handling) awaitTurn(t taken) bool {
+	until, buffered := t.until, h.buffers.Load()
+	if buffered {
+		until = t.since.Add(min(bufferedMax, h.group.Lease/3))
+	}
+	late := time.NewTimer(time.Until(until))
+	defer late.Stop()
+	select {
+	case <-t.turn:
+		return true
+	case <-late.C:
+		if buffered {
+			h.pace.reset()
+			h.answers <- outcome{Settlement: firn.Settlement{Token: t.Token}, released: true}
+		} else {
+			h.late(t)
+		}
+	case <-h.stopping.Done():
+		h.giveBack(t)
+	}
+	h.turns.withdraw(t.turn)
+	return false
 }
 
 // stillDue reports whether a delivery that has waited may be handled. If not, it is
@@ -296,19 +325,19 @@ func (h *handling) stillDue(ctx context.Context, t taken) bool {
 
 // late returns a delivery that can no longer be handled within its lease.
 func (h *handling) late(t taken) {
-	h.log.Warn("a delivery was queued until its lease nearly expired, and will be redelivered; use a smaller batch", "stream", t.Event.Stream, "position", t.Event.Position)
+	h.log.Warn("a delivery was queued until its lease nearly expired, and will be redelivered; make handlers return when their context ends", "stream", t.Event.Stream, "position", t.Event.Position)
 	h.stop(errLate)
 	h.giveBack(t)
 }
 
 func (h *handling) giveBack(t taken) {
-	h.answers <- firn.Settlement{Token: t.Token, Outcome: firn.GiveBack}
+	h.answers <- outcome{Settlement: firn.Settlement{Token: t.Token, Outcome: firn.GiveBack}}
 }
 
 // settle sends the answers. Each call has all answers that were ready when the
 // previous call ended.
 func (h *handling) settle(most int) {
-	var some []firn.Settlement
+	var some []outcome
 	for first := range h.answers {
 		some = append(some[:0], first)
 		for more := true; more && len(some) < most; {
@@ -321,10 +350,33 @@ func (h *handling) settle(most int) {
 				more = false
 			}
 		}
-		ctx, cancel := context.WithTimeout(h.ctx, h.group.Lease)
-		if err := h.consumer.Settle(ctx, some...); err != nil {
-			h.log.Warn("responses were not recorded; their events will be redelivered", "answers", len(some), "error", err)
+		h.send(some)
+	}
+}
+
+// send adjusts the buffer first, because the node refills it as soon as it has the answers.
+func (h *handling) send(outcomes []outcome) {
+	ctx, cancel := context.WithTimeout(h.ctx, h.group.Lease)
+	defer cancel()
+	answers := make([]firn.Settlement, 0, len(outcomes))
+	var release []firn.Token
+	for _, o := range outcomes {
+		if o.released {
+			release = append(release, o.Token)
+		} else {
+			answers = append(answers, o.Settlement)
 		}
-		cancel()
+	}
+	if err := h.adjustBuffer(ctx, release); err != nil {
+		h.stop(errLate) // what the node prefetches for this consumer is unknown
+		for _, token := range release {
+			answers = append(answers, firn.Settlement{Token: token, Outcome: firn.GiveBack})
+		}
+	}
+	if len(answers) == 0 {
+		return
+	}
+	if err := h.consumer.Settle(ctx, answers...); err != nil {
+		h.log.Warn("responses were not recorded; their events will be redelivered", "answers", len(answers), "error", err)
 	}
 }

@@ -50,6 +50,7 @@ type embeddedConsumer interface {
 	firn.Consumer
 	StillDue() ([]firn.Token, error)
 	Extend([]firn.Token) (void int, err error)
+	Prefetch(count uint32, release []firn.Token)
 }
 
 // stillDueEmbedded is like [consumer.stillDue].

@@ -1,6 +1,9 @@
 package client
 
-import "sync"
+import (
+	"slices"
+	"sync"
+)
 
 // turns lets a number of handlers run at a time, and begin in the order in which
 // they asked.
@@ -34,4 +37,17 @@ func (t *turns) pass() {
 	}
 	close(t.waiting[0])
 	t.waiting = t.waiting[1:]
+}
+
+// withdraw gives up a turn, whether or not it has come.
+func (t *turns) withdraw(turn <-chan struct{}) {
+	t.mu.Lock()
+	i := slices.IndexFunc(t.waiting, func(waiting chan struct{}) bool { return waiting == turn })
+	if i >= 0 {
+		t.waiting = slices.Delete(t.waiting, i, i+1)
+	}
+	t.mu.Unlock()
+	if i < 0 {
+		t.pass()
+	}
 }

@@ -95,7 +95,7 @@ See docs/reference/groups.md, and docs/guides/integrations.md for Kafka.`,
 	}
 	f := cmd.Flags()
 	f.IntVar(&o.parallel, "parallel", 1, "number of events to handle concurrently; in an ordered group, each stream's events are still handled one at a time")
-	f.IntVar(&o.batch, "batch", 1, "maximum number of acknowledgements to send together; events are prefetched for this, and their leases run while they wait")
+	f.IntVar(&o.batch, "batch", 1, "maximum number of events to take and acknowledge together; slow handlers get fewer")
 	f.StringVar(&o.exec, "exec", "", "shell command to run for each event")
 	f.StringVar(&o.post, "post", "", "URL to send each event to, as a CloudEvent; --timeout applies to each request")
 	f.BoolVar(&o.binary, "binary", false, "with --post: use CloudEvents binary mode instead of structured mode")

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -31,7 +32,7 @@ func (s *session) functionConsumer(o *consumeOptions, errs *shared, log *slog.Lo
 		fmt.Fprintf(errs, "firn: the webhook is not accepting events; retrying one in %v, without counting an attempt\n", pause.Round(time.Millisecond))
 	}
 	return func(ctx context.Context) error {
-		return webhook.Handle(ctx, s.db, o.group, client.HandleOptions{Parallel: o.parallel, Batch: o.batch, Logger: log}, tell, handle)
+		return webhook.Handle(ctx, s.db, o.group, client.HandleOptions{Parallel: o.parallel, Batch: cmp.Or(o.batch, 1), Logger: log}, tell, handle)
 	}, nil
 }
 

@@ -77,6 +77,8 @@ func (p *scenarioPlayer) do(s *scenarioStep) (any, error) {
 		return p.decide(s)
 	case "typed":
 		return p.typed(s)
+	case "at_once":
+		return p.atOnce(s)
 	case "burst":
 		return p.burst(s)
 	case "follow":

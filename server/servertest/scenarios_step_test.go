@@ -84,6 +84,8 @@ type scenarioStep struct {
 	Times int
 	Step  json.RawMessage
 	Steps []json.RawMessage
+
+	LoseResponse bool `json:"lose_response"`
 }
 
 type scenarioEvent struct {

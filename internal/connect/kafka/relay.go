@@ -175,7 +175,7 @@ func (r *Relay) wait(ctx context.Context, o *outage, cause error) error {
 // forward is a consumer of the group until the first failure, at which it gives back all
 // that the brokers have not confirmed.
 func (r *Relay) forward(ctx context.Context, p *producer, group *firn.Group) error {
-	o := client.HandleOptions{Parallel: int(group.InFlight), Logger: r.Logger}
+	o := client.HandleOptions{Parallel: int(group.InFlight), Batch: 1, Logger: r.Logger}
 	return client.Handle(ctx, r.DB, r.Group, o, func(ctx context.Context, d firn.Delivery) error {
 		// The end of a lease counts as an attempt, so half of it is kept for giving back.
 		leaseEnd, _ := ctx.Deadline()
