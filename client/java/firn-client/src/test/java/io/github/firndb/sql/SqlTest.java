@@ -2,6 +2,7 @@ package io.github.firndb.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.github.firndb.Firn;
 import io.github.firndb.Position;
@@ -12,6 +13,7 @@ import io.github.firndb.error.TooLargeException;
 import io.github.firndb.json.Json;
 import io.github.firndb.testing.FirnExtension;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
@@ -20,6 +22,7 @@ import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -147,9 +150,12 @@ class SqlTest {
     FutureTask<Boolean> more = new FutureTask<>(watch.iterator()::hasNext);
     Thread reader = new Thread(more);
     reader.start();
-    while (reader.getState() == Thread.State.RUNNABLE) {
-      Thread.onSpinWait();
-    }
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(
+            () ->
+                Stream.of(reader.getStackTrace())
+                    .anyMatch(frame -> frame.getMethodName().equals("readSome")));
     AutoCloseable target = byClosingTheClient ? db : watch;
     target.close();
     assertThat(more.get()).isFalse();
