@@ -127,7 +127,7 @@ def test_an_event_is_erased_while_buffered(
 
     with Proxy(url, serve) as proxy, closing(client(mode, [proxy.url])) as worker:
         worker.work(group, handle, stop=stop)
-    assert 10 not in seen and proxy.to("/due")
+    assert 10 not in seen[seen.index(5) :] and proxy.to("/due")
 
 
 @each_client

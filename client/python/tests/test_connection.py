@@ -7,10 +7,13 @@ import ssl
 import subprocess
 import threading
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
 from pathlib import Path
 
 import httpx
 import pytest
+from clients import MODES
+from clients import client as new_client
 from cluster import Cluster, free_addresses, until
 from mocks import mocked
 
@@ -139,8 +142,15 @@ def test_a_tenant_decides_over_tls(tmp_path: Path, monkeypatch: pytest.MonkeyPat
         try:
             url = f"https://{http}"
             Firn(url, tls_ca=ca, tls_cert=cert, tls_key=key).append(NewEvent("other-1", "A", tags=["seat"]))
-            with pytest.raises(firn.UnauthenticatedError, match="tls_ca"):
-                Firn(url).head()
+            for mode in MODES:
+                with closing(new_client(mode, [url], tls_ca=ca, tls_cert=cert, tls_key=key)) as trusting:
+                    trusting.append(NewEvent(f"large-{mode}", "A", "x" * 200_000))
+                    assert [len(event.data) for event in trusting.read(f"large-{mode}")] == [200_000]
+                with (
+                    closing(new_client(mode, [url])) as wary,
+                    pytest.raises(firn.UnauthenticatedError, match="tls_ca"),
+                ):
+                    wary.head()
 
             add = (
                 "user",

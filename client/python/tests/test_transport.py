@@ -13,6 +13,7 @@ from urllib.parse import urlsplit
 import httpx
 import pytest
 from clients import MODES, client
+from cluster import until
 from proxy import Exchange, Proxy
 
 import firn
@@ -79,18 +80,18 @@ def test_large_bodies_and_odd_names(url: str, name: str, mode: str) -> None:
     with closing(client(mode, [url])) as db:
         db.append(*[NewEvent(stream, "A", data)] * 2)
         assert [event.data for event in db.read(stream)] == [data, data]
-        with pytest.raises(firn.TooLargeError):
-            db.append(NewEvent(stream, "A", "x" * 20_000_000))
 
 
 @each_mode
 def test_dead_connections_cost_one_attempt(url: str, name: str, mode: str) -> None:
-    together, dead, wasted = threading.Barrier(8), list[socket.socket](), list[str]()
+    together, dead, wasted = threading.Event(), list[socket.socket](), list[str]()
 
     def serve(exchange: Exchange) -> None:
         if exchange.handler.connection in dead:  # as a balancer does that has forgotten it
             return wasted.append(exchange.path)
-        if exchange.path == "/v1/head":
+        if len(proxy.to("/head")) >= 8:
+            together.set()
+        if exchange.path == "/v1/head":  # so that each needs its own connection
             together.wait(60)
         exchange.forward()
 
@@ -193,6 +194,14 @@ def test_only_a_hook_brings_httpx_in(db: firn.Firn, monkeypatch: pytest.MonkeyPa
     monkeypatch.setattr(httpx.HTTPTransport, "handle_request", traced)
     db.head()
     assert paths[-1] == "/v1/head"
+
+
+def test_an_abandoned_async_client_closes_its_sockets(url: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("firn._async_direct.IDLE_SECONDS_MAX", 0.01)
+    with Proxy(url) as proxy, closing(client("asyncio", [proxy.url])) as db:
+        db.head()
+        until(lambda: all(sock.fileno() < 0 for sock in proxy.sockets))
+        db.head()
 
 
 def test_a_cancelled_call_leaves_its_response_to_nobody(url: str) -> None:

@@ -113,12 +113,23 @@ class AsyncDirectConnection(asyncio.BufferedProtocol):
 
     def _check_deadline(self) -> None:
         self._timer = None
+        if self._reader.complete:
+            self._expire_if_idle()
+            return
         if self._waiter is None or self._waiter.done() or self._deadline is None:
             return
         if self._deadline > self._timer_due:
             self._set_timer(self._deadline)
         else:
             self._waiter.set_exception(httpx.ReadTimeout("timed out"))
+
+    def _expire_if_idle(self) -> None:
+        """The event loop holds an open connection, even if its client was abandoned without closing."""
+        if (due := self._used_at + IDLE_SECONDS_MAX) > self._timer_due:
+            self._set_timer(due)
+        elif self._transport is not None:
+            self._reader.reusable = False
+            self._transport.abort()
 
     def _feed(self, data: bytes | memoryview) -> None:
         try:

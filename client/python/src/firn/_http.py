@@ -2,6 +2,7 @@
 
 import re
 from dataclasses import dataclass
+from functools import lru_cache
 from urllib.parse import quote_plus
 
 from ._answers import parse_answer
@@ -29,11 +30,7 @@ class Request:
     content_type: str = "application/json"
 
     def target(self) -> str:
-        query = self.query
-        if self.node_seconds is not None:
-            query += f"&timeout={self.node_seconds:.3f}s"
-        if self.cluster is not None:
-            query += f"&cluster-id={_escaped(self.cluster)}"
+        query = self.query + _common_query(self.node_seconds, self.cluster)
         return f"/v1/{self.path}?{query.lstrip('&')}" if query else f"/v1/{self.path}"
 
     def headers(self) -> list[tuple[str, str]]:
@@ -65,6 +62,12 @@ class Response:
         except ValueError:
             return None
         return answer if isinstance(answer, dict) else None
+
+
+@lru_cache(maxsize=64)
+def _common_query(node_seconds: float | None, cluster: str | None) -> str:
+    timeout = "" if node_seconds is None else f"&timeout={node_seconds:.3f}s"
+    return timeout if cluster is None else f"{timeout}&cluster-id={_escaped(cluster)}"
 
 
 def encode_query(params: Json) -> str:

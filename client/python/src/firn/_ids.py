@@ -9,14 +9,15 @@ _CANONICAL = re.compile(r"[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}")
 _VERSION_AND_VARIANT = 0xF000_C000 << 48
 _RANDOM, _DERIVED = 0x4000_8000 << 48, 0x8000_8000 << 48  # versions 4 and 8
 
-_new, _set, _UNKNOWN = object.__new__, object.__setattr__, SafeUUID.unknown
+_new, _UNKNOWN = object.__new__, SafeUUID.unknown
+_set_int, _set_is_safe = vars(UUID)["int"].__set__, vars(UUID)["is_safe"].__set__
 
 
 def _uuid(number: int) -> UUID:
     """Does what unpickling a UUID does. The constructor's checks take three times as long."""
     uuid = _new(UUID)
-    _set(uuid, "int", number)
-    _set(uuid, "is_safe", _UNKNOWN)
+    _set_int(uuid, number)
+    _set_is_safe(uuid, _UNKNOWN)
     return uuid
 
 
