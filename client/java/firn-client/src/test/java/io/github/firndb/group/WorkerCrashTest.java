@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -31,7 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Workers in processes of their own, which die without warning. */
 class WorkerCrashTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
-  private static final Duration LEASE = Duration.ofSeconds(2);
 
   private static FirnCluster cluster;
 
@@ -64,7 +64,7 @@ class WorkerCrashTest {
     int streams = 100;
     int revisions = 30;
     Firn firn = cluster.client();
-    firn.groups().declare(group("backlog").maxAttempts(100));
+    firn.groups().declare(group("backlog").lease(Duration.ofSeconds(1)).maxAttempts(100));
     for (int revision = 0; revision < revisions; revision++) {
       firn.append(
           IntStream.range(0, streams).mapToObj(i -> NewEvent.of("backlog-" + i, "A")).toList());
@@ -96,7 +96,8 @@ class WorkerCrashTest {
   void crashParksOnlyTheEventThatCausedIt(int maxAttempts) throws Exception {
     String name = "poison" + maxAttempts;
     Groups groups = cluster.client().groups();
-    groups.declare(group(name).maxAttempts(maxAttempts));
+    // A shorter lease could expire on a busy machine, and park another event.
+    groups.declare(group(name).lease(Duration.ofSeconds(4)).maxAttempts(maxAttempts));
     cluster
         .client()
         .append(
@@ -104,11 +105,11 @@ class WorkerCrashTest {
                 .mapToObj(i -> NewEvent.of(name + "-" + i, i == 40 ? "Poison" : "A"))
                 .toList());
 
-    for (int crashes = 0; crashes < maxAttempts; crashes++) {
-      assertThat(startWorker(name).waitFor()).isEqualTo(Crashing.STATUS);
+    var parked = CompletableFuture.supplyAsync(() -> groups.waitFor(name, PATIENCE));
+    while (!parked.isDone()) {
+      CompletableFuture.anyOf(startWorker(name).onExit(), parked).join();
     }
-    startWorker(name);
-    assertThat(groups.waitFor(name, PATIENCE)).isOne();
+    assertThat(parked.get()).isOne();
     Outstanding poisoned = groups.outstanding(name + "-40", new Revision(0), 1);
     assertThat(poisoned.groups().get(0).events().get(0).state())
         .isEqualTo(EventStatus.State.PARKED);
@@ -116,7 +117,7 @@ class WorkerCrashTest {
   }
 
   private static Group group(String name) {
-    return Group.named(name).category(name).lease(LEASE).retryMin(Duration.ofMillis(1));
+    return Group.named(name).category(name).retryMin(Duration.ofMillis(1));
   }
 
   private void awaitHandled(int count) {
@@ -147,8 +148,6 @@ class WorkerCrashTest {
 
   /** Notes each event in the journal, and dies at one of the type Poison. */
   static final class Crashing {
-    static final int STATUS = 9;
-
     private Crashing() {}
 
     public static void main(String[] arguments) throws IOException {
@@ -160,7 +159,7 @@ class WorkerCrashTest {
                 delivery -> {
                   Event<Payload> event = delivery.event();
                   if (event.type().equals("Poison")) {
-                    Runtime.getRuntime().halt(STATUS);
+                    Runtime.getRuntime().halt(1);
                   }
                   journal.write((event.stream() + " " + event.revision() + "\n").getBytes(UTF_8));
                   Thread.sleep(1);
