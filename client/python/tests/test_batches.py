@@ -207,8 +207,8 @@ def test_a_cancelled_worker_finishes_one_and_gives_back(url: str, group: str) ->
 class Leaders:
     """A node whose takes a test supplies. A token is a letter and the event's position."""
 
-    def __init__(self, takes: Callable[[], list[str]]) -> None:
-        self.takes = takes
+    def __init__(self, takes: Callable[[], list[str]], lease: float = 300) -> None:
+        self.takes, self.lease = takes, lease
         self.answers: dict[str, str] = {}
         self.sizes: list[int] = []
 
@@ -228,7 +228,7 @@ class Leaders:
         }
         first = {"attempt": 1, "replay": False, "last_attempt": False}
         deliveries = [first | {"token": t, "event": event | {"position": int(t[1:])}} for t in tokens]
-        return httpx.Response(200, json={"deliveries": deliveries, "lease_seconds": 300})
+        return httpx.Response(200, json={"deliveries": deliveries, "lease_seconds": self.lease})
 
 
 @pytest.mark.parametrize("again", ["b1", "b2"], ids=["running", "buffered"])
@@ -261,6 +261,24 @@ def test_what_a_new_leader_delivers_again_runs_once(again: str) -> None:
     mocked(node, timeout=60).work("g", handle, concurrency=2, stop=stop)
     assert runs == ([1] if again == "b1" else [1, 2, 3])
     assert [node.answers[token] for token in ("a1", "a2", again)] == ["ack", "release", "ack"]
+
+
+def test_a_fatal_error_lets_the_running_handler_finish() -> None:
+    started, refused, node = threading.Event(), threading.Event(), Leaders(lambda: ["a1", "a2"], lease=0.03)
+
+    def forbidding(request: httpx.Request) -> httpx.Response:
+        if not request.url.path.endswith("/extend") or not started.is_set():
+            return node(request)
+        refused.set()
+        return httpx.Response(403, json={"kind": "forbidden"})
+
+    def handle(_: Delivery) -> None:
+        started.set()
+        refused.wait(60)
+
+    with pytest.raises(firn.ForbiddenError):
+        mocked(forbidding, timeout=60).work("g", handle)
+    assert node.answers == {"a1": "ack", "a2": "release"}
 
 
 def test_long_reasons_are_sent_in_parts() -> None:

@@ -7,90 +7,24 @@ items are made on first use, because a type may contain itself.
 import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import MISSING, dataclass, fields, is_dataclass
-from datetime import date, datetime
 from decimal import Decimal
 from enum import Enum
 from functools import cache, lru_cache, partial
-from math import isfinite
 from types import NoneType, UnionType
 from typing import Annotated, Any, Literal, Union, get_args, get_origin, get_type_hints
-from uuid import UUID
 
 from . import _pydantic
-from ._json import parse_time
 from ._misfit import Misfit, Unsupported, child
 from ._plain_classes import is_plain
+from ._scalars import SCALARS, decode_float, decode_scalar, refuse_rounding, require
 
 Decoder = Callable[[Any], Any]
 
 _INTEGER = re.compile(r"0|-?[1-9][0-9]*")
-_NUMBER = re.compile(r"-?[0-9]+(\.[0-9]+)?([eE][-+]?[0-9]+)?")
 _SHAPES_MAX = 64  # for each class
-_DIGITS_MAX = 4300  # as in Python's own conversion from text
 _ABSENT_FROM_STATE = (
     "the field is missing; check the fold's rules and set it in its initial state, or make the field optional"
 )
-_KINDS = {
-    NoneType: "null",
-    bool: "a boolean",
-    int: "an integer",
-    Decimal: "a fraction",
-    str: "a string",
-    list: "a list",
-    dict: "an object",
-}
-
-
-def _decimal(value: int | Decimal | str) -> Decimal:
-    if isinstance(value, str) and not _NUMBER.fullmatch(value):
-        raise ValueError
-    return Decimal(value)
-
-
-def _integer(value: int | Decimal) -> int:
-    if isinstance(value, Decimal) and (value.adjusted() >= _DIGITS_MAX or not _is_whole(value)):
-        raise ValueError
-    return int(value)
-
-
-def _is_whole(value: int | Decimal) -> bool:
-    return isinstance(value, int) or value == value.to_integral_value()
-
-
-def _float(value: int | Decimal) -> float:
-    if not isfinite(number := float(value)):
-        raise ValueError
-    return number
-
-
-def _refuse_rounding(value: Any, data: Any, path: str) -> None:
-    """A fraction is read as the nearest float, but a whole number may be an id or a count."""
-    if not isinstance(value, float) or type(data) not in (int, Decimal) or not _is_whole(data):
-        return
-    is_nearest = value == float(Decimal(data))  # else a validator has chosen the value
-    if is_nearest and data not in (Decimal(value), Decimal(repr(value))):
-        raise Misfit(path, "a float would round this number; make the field an int or a Decimal")
-
-
-def _time(text: str) -> datetime:
-    time = parse_time(text)
-    if time.utcoffset() is None:
-        raise ValueError
-    return time
-
-
-# For each annotation: what it takes in words and as JSON types, and the conversion.
-_SCALARS: dict[object, tuple[str, tuple[type, ...], Callable[[Any], Any]]] = {
-    NoneType: ("null", (NoneType,), lambda _: None),
-    bool: ("a boolean", (bool,), bool),
-    int: ("an integer", (int, Decimal), _integer),
-    str: ("a string", (str,), str),
-    float: ("a number", (int, Decimal), _float),
-    Decimal: ("a number", (int, Decimal, str), _decimal),
-    datetime: ("a time with a zone", (str,), _time),
-    date: ("a date", (str,), date.fromisoformat),
-    UUID: ("a UUID", (str,), UUID),
-}
 
 
 @dataclass(frozen=True)
@@ -152,9 +86,9 @@ def _single(annotation: Any, rules: _Rules) -> Decoder:
     if origin in (Any, object):
         return lambda data: data
     if origin is float:
-        return _fast_float
-    if origin in _SCALARS:
-        return partial(_scalar, origin)
+        return decode_float
+    if origin in SCALARS:
+        return partial(decode_scalar, origin)
     if origin is Literal:
         return _choice(args)
     if origin in (list, Sequence, set, frozenset, tuple):
@@ -181,7 +115,7 @@ def _items(origin: Any, args: tuple[Any, ...], rules: _Rules) -> Decoder:
     decoders = cache(lambda: [_decoder(arg, rules) for arg in (args if is_fixed else args[:1] or [Any])])
 
     def decode(data: Any) -> Any:
-        _require(list, data)
+        require(list, data)
         if is_fixed and len(args) != len(data):
             raise Misfit("", f"expected {len(args)} items, found {len(data)}")
         items = []
@@ -200,7 +134,7 @@ def _mapping(args: tuple[Any, ...], rules: _Rules) -> Decoder:
     decoders = cache(lambda: (_decoder(args[0], rules), _decoder(args[1], rules)))
 
     def decode(data: Any) -> dict[Any, Any]:
-        _require(dict, data)
+        require(dict, data)
         (key, value), mapping = decoders(), {}
         for name, item in data.items():
             try:
@@ -231,7 +165,7 @@ def _model(cls: type, rules: _Rules, data: Any) -> Any:
     for value, source, place in _pydantic.sources(instance, data, ""):
         if source is MISSING and value is not None and not rules.has_defaults:
             raise Misfit(place, _ABSENT_FROM_STATE)
-        _refuse_rounding(value, source, place)
+        refuse_rounding(value, source, place)
         if isinstance(source, dict) and not rules.ignores_extra:
             _pydantic.refuse_dropped_fields(value, source, place)
     return instance
@@ -245,7 +179,7 @@ def _dataclass(cls: type, rules: _Rules) -> Decoder:
 
     def decode(data: Any) -> Any:
         if type(data) is not dict:
-            _require(dict, data)
+            require(dict, data)
         if not rules.has_defaults:
             data = _completed(data, annotations_of(cls))
         shape = (*data, *map(type, data.values()))
@@ -339,26 +273,6 @@ def _completed(data: dict[str, Any], annotations: dict[str, Any]) -> dict[str, A
     return dict.fromkeys(annotations) | data
 
 
-def _scalar(annotation: type, data: Any) -> Any:
-    expected, accepted, convert = _SCALARS[annotation]
-    if type(data) not in accepted:
-        raise Misfit("", f"expected {expected}, found {_kind(data)}")
-    try:
-        value = convert(data)
-    except (ValueError, ArithmeticError):
-        raise Misfit("", f"expected {expected}, found {_kind(data)} that is not one") from None
-    if annotation is float:
-        _refuse_rounding(value, data, "")
-    return value
-
-
-def _fast_float(data: Any) -> Any:
-    """Below 2^53, a float is finite and rounds no whole number."""
-    if type(data) is Decimal and -9e15 < (number := float(data)) < 9e15:
-        return number
-    return _scalar(float, data)
-
-
 def _choice(choices: Sequence[Any]) -> Decoder:
     values = [choice.value if isinstance(choice, Enum) else choice for choice in choices]
 
@@ -369,12 +283,3 @@ def _choice(choices: Sequence[Any]) -> Decoder:
         raise Misfit("", f"expected one of {', '.join(map(repr, values))}")
 
     return decode
-
-
-def _require(kind: type, data: Any) -> None:
-    if not isinstance(data, kind):
-        raise Misfit("", f"expected {_KINDS[kind]}, found {_kind(data)}")
-
-
-def _kind(data: Any) -> str:
-    return _KINDS.get(type(data), "bytes")
