@@ -8,7 +8,6 @@ import {
   asOfParams,
   decode,
   decodeEvent,
-  fromBase64,
   queryParam,
   refuseEmpty,
   selectionParams,
@@ -109,7 +108,8 @@ export interface EventPage extends Page {
   events: Wire[];
   history: string;
   after?: Position;
-  /** Nodes of earlier releases give neither of these. */
+  /** Nodes of earlier releases lack these. */
+  head?: Position;
   pin?: string;
   partial?: boolean;
 }
@@ -143,18 +143,6 @@ async function pin(transport: Transport, options: AsOf, firstHead?: Position): P
   return { at: `@${position}`, "wait-for": position, local: undefined };
 }
 
-/**
- * A pin is the history's 16 bytes, the head's 8 and the time's 8. A read cannot send it back as a
- * load does, since any removal would then fail the read. Another form gives nothing.
- */
-function headOf({ pin, history }: EventPage): Position | undefined {
-  if (pin === undefined || !/^[\w-]{43}$/.test(pin)) return undefined;
-  const bytes = fromBase64(pin.replaceAll("-", "+").replaceAll("_", "/"));
-  const hex = Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
-  if (hex.slice(0, 32) !== history.replaceAll("-", "")) return undefined;
-  return Number.parseInt(hex.slice(32, 48), 16);
-}
-
 async function* eventPages(transport: Transport, options: ReadOptions) {
   const { id, correlation, causation, backwards, pageSize = 1000 } = options;
   refuseRevision(options.at, options.stream);
@@ -171,10 +159,9 @@ async function* eventPages(transport: Transport, options: ReadOptions) {
     const page = await transport.send<EventPage>({ path: "events", params }, options);
     // Most reads fit one page and need one request. The others continue at a fixed position.
     if (!pinned && page.more && page.events.length < left) {
-      const firstHead = headOf(page);
-      Object.assign(params, await pin(transport, options, firstHead));
+      Object.assign(params, await pin(transport, options, page.head));
       pinned = true;
-      if (firstHead === undefined) continue; // the page may be of an earlier position
+      if (page.head === undefined) continue; // an older node's page may be of an earlier position
     }
     yield page;
     if (!page.more) return;

@@ -1813,6 +1813,7 @@ components:
         next: {type: string, description: Send it as `from` for the next page}
         more: {type: boolean, description: More events are available}
         pin: {type: string, description: Present with `more`. Send it with `next` if all pages must show the store in the same state}
+        head: {type: integer, description: Present with `pin`. The last position of the store when the first page was read}
         partial: {type: boolean, description: "With `stream`: the stream's first events are truncated or have expired"}
         command:
           type: object

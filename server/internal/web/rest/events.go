@@ -106,7 +106,7 @@ func (c *Call) writeEvents(ctx context.Context, q firn.Query, limit int, pinned 
 		fields["command"] = command
 	}
 	if pinned != nil && more {
-		fields["pin"] = formatPin(pinned.Pin)
+		fields["pin"], fields["head"] = formatPin(pinned.Pin), pinned.Pin.Head
 	}
 	if pinned != nil && q.Stream != "" {
 		fields["partial"] = pinned.Partial
