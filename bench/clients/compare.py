@@ -24,8 +24,10 @@ from servers import QUANTITY, Firn, Server, processor_seconds, run_firn, run_pos
 SYSTEMS = {
     "typescript": ["firn", "pg", "postgres"],
     "python": ["firn", "firn-async", "psycopg", "asyncpg"],
-    "java": ["firn", "jdbc"],
+    "java": ["firn", "axon", "jdbc"],
 }
+FIRN_SYSTEMS = {"firn", "firn-async", "axon"}
+JAVA_WARM_UP_FACTOR = 6  # its compilers need tens of thousands of calls
 FEED_STREAMS, LOADED_STREAMS, LOADED_EVENTS, DECIDED_EVENTS = 1000, 100, 100, 20
 
 
@@ -92,10 +94,14 @@ class Comparison:
 
     def run(self, work: Workload) -> dict[Program, Result]:
         """Sizes each turn by the rate of the one before. The first turns are for warming up."""
-        times = dict.fromkeys(self._programs, work.first_count)
-        results: dict[Program, list[Result]] = {program: [] for program in self._programs}
-        for turn in range(-self._options.warm_ups, self._options.rounds):
-            for program in self._programs:
+        programs = [p for p in self._programs if p.system != "axon" or work.name == "append-64"]
+        times = dict.fromkeys(programs, work.first_count)
+        results: dict[Program, list[Result]] = {program: [] for program in programs}
+        warm_ups = self._options.warm_ups
+        for turn in range(-warm_ups * JAVA_WARM_UP_FACTOR, self._options.rounds):
+            for program in programs:
+                if turn < -warm_ups and program.language != "java":
+                    continue
                 result = self._take_turn(program, work, times[program])
                 wanted = int(result.rate / work.items * self._options.seconds)
                 times[program] = max(1, min(wanted, self._options.events) // work.callers) * work.callers
@@ -155,7 +161,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--only", choices=SYSTEMS, help="one language")
     parser.add_argument("--workloads", default=",".join(w.name for w in WORKLOADS), help="%(default)s")
     parser.add_argument("--rounds", type=int, default=5, help="measured turns (%(default)s)")
-    parser.add_argument("--warm-ups", type=int, default=3, help="turns before these (%(default)s)")
+    parser.add_argument("--warm-ups", type=int, default=2, help="turns before these (%(default)s)")
     parser.add_argument("--seconds", type=float, default=1, help="length of a turn (%(default)s)")
     parser.add_argument("--events", type=int, default=300_000, help="stored beforehand (%(default)s)")
     parser.add_argument("--connections", default="64", help="to PostgreSQL, at most (%(default)s)")
@@ -185,9 +191,11 @@ def main() -> None:
         for language in [options.only] if options.only else SYSTEMS:
             built = directory / language
             built.mkdir()
-            subprocess.run([Path(__file__).parent / language / "prepare", built], check=True, stdout=sys.stderr)
+            subprocess.run(
+                [Path(__file__).parent / language / "prepare", built], check=True, stdout=sys.stderr
+            )
             for system in SYSTEMS[language]:
-                server = firn if system.startswith("firn") else postgresql
+                server = firn if system in FIRN_SYSTEMS else postgresql
                 command = [str(built / "start"), system, server.url, options.connections]
                 process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
                 stack.enter_context(process)
@@ -195,7 +203,9 @@ def main() -> None:
                 programs.append(Program(language, system, server, process))
 
         print(f"The disk syncs {syncs_per_second(directory):,.0f} times a second.\n")
-        print_row("workload", "language", "system", "per second", "client µs", "server µs", "rate ÷", "client ÷")
+        print_row(
+            "workload", "language", "system", "per second", "client µs", "server µs", "rate ÷", "client ÷"
+        )
         print_row(*["---"] * 3, *["--:"] * 5)
         comparison = Comparison(programs, options)
         for work in WORKLOADS:

@@ -160,7 +160,9 @@ def run_postgresql(directory: Path) -> Iterator[PostgreSQL]:
         subprocess.run(command, user=user, cwd="/", check=True, stdout=subprocess.DEVNULL)
 
     call("initdb", "--auth=trust", "--username=postgres", "--encoding=UTF8", "--locale=C")
-    settings = f"-p {port} -h 127.0.0.1 -k '' -c shared_buffers=1GB -c max_connections=500 -c max_wal_size=8GB"
+    settings = (
+        f"-p {port} -h 127.0.0.1 -k '' -c shared_buffers=1GB -c max_connections=500 -c max_wal_size=8GB"
+    )
     call("pg_ctl", "--log", str(data / "log"), "-o", settings, "--wait", "start")
     try:
         pid = int((data / "postmaster.pid").read_text().split()[0])

@@ -32,6 +32,7 @@ func TestCopiesOfTheVersion(t *testing.T) {
 		{"client/python/pyproject.toml", "\nversion = \"NUMBER\"\n"},
 		{"client/typescript/package.json", "\n  \"version\": \"NUMBER\","},
 		{"client/typescript/package-lock.json", "\n  \"version\": \"NUMBER\","},
+		{"bench/clients/java/pom.xml", "<version>NUMBER<"},
 		{"client/java/pom.xml", "<version>NUMBER<"},
 		{"client/java/firn-axon/pom.xml", "<version>NUMBER<"},
 		{"client/java/firn-client/pom.xml", "<version>NUMBER<"},
