@@ -5,16 +5,13 @@ import io.github.firndb.error.ConflictException;
 import io.github.firndb.internal.http.Call;
 import io.github.firndb.internal.http.Session;
 import io.github.firndb.json.Json;
-import java.nio.ByteBuffer;
-import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
-import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -23,7 +20,6 @@ import java.util.stream.StreamSupport;
 public record FirstPage(Call call, Json page) {
   private static final Pattern FIXED_POINT = Pattern.compile("@?\\d+");
   private static final Pattern ABSOLUTE_TIME = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT.*Z");
-  private static final Pattern PIN = Pattern.compile("[\\w-]{43}");
 
   /**
    * If more pages follow, fixes {@code at}, so that all share one position. It fetches this page
@@ -34,9 +30,9 @@ public record FirstPage(Call call, Json page) {
     if (FIXED_POINT.matcher(at).matches() || !page.get("more").asBoolean()) {
       return this;
     }
-    OptionalLong head = headOfPage();
+    Optional<Long> head = page.find("head").map(Json::asLong); // an older node omits it
     if (head.isPresent() && at.equals("end")) {
-      return new FirstPage(callAt(head.getAsLong()), page);
+      return new FirstPage(callAt(head.get()), page);
     }
     Call lookUp = Call.get("head");
     for (String name : List.of("at", "local", "wait-for")) {
@@ -44,28 +40,13 @@ public record FirstPage(Call call, Json page) {
     }
     long position = session.call(lookUp).get("position").asLong();
     if (head.isPresent() && ABSOLUTE_TIME.matcher(at).matches()) {
-      return new FirstPage(callAt(Math.min(position, head.getAsLong())), page);
+      return new FirstPage(callAt(Math.min(position, head.get())), page);
     }
     return new FirstPage(callAt(position), session.call(callAt(position)));
   }
 
   private Call callAt(long position) {
     return call.param("at", Params.point(new Position(position)));
-  }
-
-  /**
-   * Returns the head at which the page was read. A pin is the history's 16 bytes, the head's 8 and
-   * the time's 8. Sending it back instead would make any removal fail the read.
-   */
-  private OptionalLong headOfPage() {
-    String pin = page.find("pin").map(Json::asString).orElse("");
-    if (!PIN.matcher(pin).matches()) {
-      return OptionalLong.empty();
-    }
-    ByteBuffer bytes = ByteBuffer.wrap(Base64.getUrlDecoder().decode(pin));
-    boolean isKnownForm =
-        new UUID(bytes.getLong(0), bytes.getLong(8)).equals(page.get("history").asUuid());
-    return isKnownForm ? OptionalLong.of(bytes.getLong(16)) : OptionalLong.empty();
   }
 
   /** Makes a node answer for further pages as of the first, or with a conflict. */
