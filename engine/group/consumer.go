@@ -36,7 +36,7 @@ type Consumer struct {
 	prefetch        uint32
 	buffers         bool // it has had a prefetch
 	holdsUnbuffered int
-	holdsSuspect    bool
+	holdsIsolated   bool
 
 	silentSince time.Time // when it last let a lease expire; zero: it has answered since. See silent.go
 }
@@ -271,7 +271,7 @@ func (u *Consumer) Close() error {
 	}
 	if oldest != nil {
 		back = slices.DeleteFunc(back, func(it *item) bool { return it == oldest })
-		c.fail(oldest, "the consumer has gone"+withoutAnswer)
+		c.fail(oldest, reasonGone)
 	}
 	c.takeBack(back)
 	c.poke()

@@ -97,7 +97,7 @@ func (c *Coordinator) hand(u *Consumer, it *item) *item {
 		u.holdsUnbuffered++
 	}
 	if it.suspect {
-		u.holdsSuspect = true
+		u.holdsIsolated = it.isIsolated()
 		c.ready.suspectsOut++
 	}
 	if it.slot != nil {
@@ -120,7 +120,7 @@ func (c *Coordinator) undo(it *item) {
 		it.consumer.holdsUnbuffered--
 	}
 	if it.suspect {
-		it.consumer.holdsSuspect = false
+		it.consumer.holdsIsolated = false
 		c.ready.suspectsOut--
 	}
 	if it.slot != nil {

@@ -115,7 +115,7 @@ func (c *Coordinator) void() {
 	}
 	for consumer := range c.consumers {
 		consumer.holds, consumer.got = 0, nil
-		consumer.holdsUnbuffered, consumer.holdsSuspect = 0, false
+		consumer.holdsUnbuffered, consumer.holdsIsolated = 0, false
 		consumer.slots, consumer.pinned = 0, queue{}
 		consumer.silentSince = time.Time{}
 		c.forgetIfDone(consumer)
@@ -289,7 +289,7 @@ func (c *Coordinator) makeReady(it *item) {
 		it.late = false // a retry comes before newer events
 	}
 	it.late = it.late && !it.bypasses // a timeout does not wait for a long replay
-	it.suspect = it.unanswered && it.isLastAttempt(&c.group)
+	it.suspect = (it.abandoned || it.expired) && it.isLastAttempt(&c.group)
 	c.ready.push(it)
 	c.dispatch()
 }

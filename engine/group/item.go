@@ -40,7 +40,8 @@ type item struct {
 	answer   answer
 
 	// Guarded by mu; see prefetch.go.
-	unanswered bool // its last failed attempt got no answer
+	abandoned  bool // its last failed attempt ended with its consumer's connection
+	expired    bool // or with its lease
 	suspect    bool // as of when it became ready
 	unbuffered bool // it needed a handler when it was handed out
 

@@ -1,7 +1,7 @@
 package group
 
 import (
-	"bytes"
+	"strings"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
@@ -14,16 +14,26 @@ import (
 //   - A retry or a last attempt is never prefetched, and nothing is prefetched while one is held. So
 //     waiting in a buffer costs an event at most its first attempt.
 //   - A suspect is an event on its last attempt whose previous attempt got no answer. It may have
-//     crashed its consumer, or run beside an event that did. Its consumer holds nothing else. A
-//     worker that polls is many consumers, so the group also delivers only one suspect at a time.
+//     crashed its consumer, or run beside an event that did. The group delivers one suspect at a time.
+//     That separates those whose leases ended together, since each of them lost an attempt. But a lost
+//     connection costs only its oldest delivery one, so the cause may look innocent. That suspect is
+//     isolated: its consumer holds nothing else.
 
-// withoutAnswer ends the reason of an attempt that the group itself has failed.
-const withoutAnswer = " without an answer"
+// The reasons of attempts that the group itself has failed. They are stored, so they never change.
+const (
+	reasonGone        = "the consumer has gone without an answer"
+	reasonLeaseBefore = "the lease of "
+	reasonLeaseAfter  = " has ended without an answer"
+)
 
 // takeAttempts gives an item the failed attempts that its aside has recorded.
 func (it *item) takeAttempts(a *command.Aside) {
-	it.attempts, it.unanswered = a.Attempts, bytes.HasSuffix(a.Reason, []byte(withoutAnswer))
+	reason := string(a.Reason)
+	it.attempts, it.abandoned = a.Attempts, reason == reasonGone
+	it.expired = strings.HasPrefix(reason, reasonLeaseBefore) && strings.HasSuffix(reason, reasonLeaseAfter)
 }
+
+func (it *item) isIsolated() bool { return it.suspect && it.abandoned }
 
 // isLastAttempt reports whether an item is parked if its next delivery fails.
 func (it *item) isLastAttempt(g *firn.Group) bool { return it.attempts+1 >= g.MaxAttempts }
@@ -33,7 +43,7 @@ func (it *item) needsHandler(g *firn.Group) bool { return it.attempts > 0 || it.
 
 // accepts reports whether a consumer that has room may be given an item. The caller holds mu.
 func (u *Consumer) accepts(it *item) bool {
-	if it.suspect || u.holdsSuspect {
+	if it.isIsolated() || u.holdsIsolated {
 		return u.holds == 0
 	}
 	if hasFreeHandler := u.limit == 0 || u.holds < int(u.limit); hasFreeHandler {

@@ -143,6 +143,23 @@ func TestCrashParksOnlyItsCause(t *testing.T) {
 	}
 }
 
+func TestExpiredLeaseDelaysNoOtherStream(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, firn.Group{Name: "g", All: true, MaxAttempts: 2, Lease: time.Minute})
+		u := w.join(8)
+		w.appendOneTo("hung")
+		w.wantNext(u, "hung#1")
+		time.Sleep(40 * time.Second)
+		w.appendOneTo("slow")
+		w.wantNext(u, "slow#1")
+		time.Sleep(40 * time.Second)
+		w.wantNext(u, "hung#2")
+		w.appendOneTo("a", "b")
+		w.wantNext(u, "a#1 b#1")
+	})
+}
+
 func TestStillDueForPolls(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

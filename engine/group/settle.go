@@ -173,7 +173,7 @@ func (c *Coordinator) expire() {
 		if !it.consumer.detached { // each poll is a consumer of its own, which ends anyway
 			it.consumer.silentSince = now
 		}
-		c.fail(it, "the lease of "+c.group.Lease.String()+" has ended"+withoutAnswer)
+		c.fail(it, reasonLeaseBefore+c.group.Lease.String()+reasonLeaseAfter)
 	}
 	c.reviewSilent(now)
 }
