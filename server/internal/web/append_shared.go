@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"runtime/debug"
 	"strconv"
 	"time"
 
@@ -39,11 +40,22 @@ func (d *Door) answerShared(ctx context.Context, a *answer, c *rest.Call) error 
 	outcomes, timeout := make(chan outcome, len(calls)), c.Timeout()
 	for i, call := range calls {
 		go func() {
-			result, err := call.Route.Handle(ctx, call)
+			result, err := d.handleLine(ctx, call)
 			outcomes <- outcome{i, result, timedOut(ctx, err, timeout)}
 		}()
 	}
 	return sendOutcomes(a, c.Out, outcomes, len(calls))
+}
+
+// handleLine contains a panic, as net/http does for a request's own goroutine.
+func (d *Door) handleLine(ctx context.Context, c *rest.Call) (result any, err error) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			d.o.Logger.Error("panic in a shared append", "cause", cause, "stack", string(debug.Stack()))
+			err = firn.Errorf(firn.ErrUnknown, "the node failed during the append, so it may or may not have been applied; see the node's log")
+		}
+	}()
+	return c.Route.Handle(ctx, c)
 }
 
 // sendOutcomes receives all outcomes, even if the client has gone, because the calls use the body
