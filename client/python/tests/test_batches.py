@@ -38,6 +38,7 @@ def unhurried(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_work, "_DUE_SECONDS", 60)
     monkeypatch.setattr(_batch, "_HOLD_SECONDS", 60)
     monkeypatch.setattr(_batch, "FRESH_SECONDS", 60)
+    monkeypatch.setattr(_batch, "_TAKE_TRUSTED_SECONDS", 60)
 
 
 @pytest.fixture
@@ -104,6 +105,22 @@ def test_a_slow_handler_hoards_nothing(
     with Proxy(url) as proxy, closing(client(mode, [proxy.url])) as worker:
         work(worker, group, handle, 7)
     assert sorted(seen) == list(range(21)) and db.wait_for_group(group) == 0
+
+
+def test_a_very_slow_take_is_confirmed_before_its_second_event(
+    db: Firn, url: str, group: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(_batch, "_TAKE_TRUSTED_SECONDS", 0)
+    stop, seen = threading.Event(), list[int]()
+
+    def handle(delivery: Delivery) -> None:
+        seen.append(delivery.event.position)
+        if len(seen) == 21:
+            stop.set()
+
+    with Proxy(url, lambda each: each.forward()) as proxy, closing(client("sync", [proxy.url])) as worker:
+        worker.work(group, handle, stop=stop)
+    assert len(set(seen)) == 21 and proxy.to("/due")
 
 
 @each_client

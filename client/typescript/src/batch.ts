@@ -8,6 +8,7 @@ import { pause } from "./time.js";
 /** A batch is sized for this time, and its events count as due for as long. */
 export const freshMs = 25;
 const openMaxMs = 100;
+const takeTrustedMs = 500; // with less, a distant worker would have to confirm every batch
 
 /** What a batch needs from its worker. */
 export interface Slot {
@@ -71,8 +72,8 @@ export class Batch {
     this.#timing = timing;
     this.#unstarted = held.reverse();
     this.#closesAt = takenAt + Math.min(openMaxMs, leaseMs / 3);
-    // The response may have been on its way for long, so the leases count from the request.
-    this.#freshUntil = Math.min(takenAt + freshMs, askedAt + leaseMs);
+    // The response may have waited long, as for a blocked event loop.
+    this.#freshUntil = Math.min(takenAt + freshMs, askedAt + Math.min(takeTrustedMs, leaseMs));
   }
 
   /** Resolves when all answers have returned. It reports errors to the slot. */

@@ -123,6 +123,7 @@ interface Script {
   /** The streams of each take. A delivery's token is its stream and the take's number. */
   takes: string[][];
   handle?(stream: string, clock: { now: number }): unknown;
+  takeMs?: number;
   due?(tokens: string[]): Response;
   options?: WorkOptions;
 }
@@ -141,6 +142,7 @@ async function play(t: TestContext, script: Script): Promise<string[]> {
     const body = JSON.parse(String(init.body ?? "{}"));
     if (pathname.endsWith("/take")) {
       const streams = script.takes[takes++];
+      clock.now += script.takeMs ?? 0;
       if (streams)
         log.push(`take ${searchParams.get("limit")}+${searchParams.get("prefetch") ?? 0}`);
       else if (open > 0 && script.options?.concurrency)
@@ -207,6 +209,12 @@ test("an event that has waited is started only if the node confirms it", async (
   for (const [ms, due, answers] of cases) {
     assert.deepEqual(await play(t, { takes, handle: taking(ms), due }), ["take 1+0", answers]);
   }
+});
+
+test("a take that was very slow is confirmed before its second event", async (t) => {
+  const script = { takes: [["a", "b", "c"]], due: () => Response.json({ due: ["c1"] }) };
+  assert.deepEqual(await play(t, { ...script, takeMs: 200 }), ["take 1+0", "ack a1,ack b1,ack c1"]);
+  assert.deepEqual(await play(t, { ...script, takeMs: 1000 }), ["take 1+0", "ack a1,ack c1"]);
 });
 
 test("a failure affects only its event, and long reasons are sent in parts", async (t) => {

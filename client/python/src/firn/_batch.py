@@ -21,6 +21,7 @@ from ._json import Json
 from ._session import log
 
 FRESH_SECONDS = 0.025  # after the node last said that they are due, buffered deliveries may start
+_TAKE_TRUSTED_SECONDS = 0.5  # with less, a distant worker would have to confirm every batch
 _HOLD_SECONDS = 0.1  # after which a batch gives back what has not started
 
 ACK: Json = {"outcome": "ack"}
@@ -62,7 +63,8 @@ class Batch:
         self.twin: Held | None = None  # of another batch; `running` shares its outcome
         self.handled, self.handler_seconds = 0, 0.0
         self._claims = claims
-        self._fresh_until = self.taken_at + FRESH_SECONDS
+        # The response may have waited long, as for a blocked event loop.
+        self._fresh_until = min(self.taken_at + FRESH_SECONDS, asked_at + _TAKE_TRUSTED_SECONDS)
         self._started_at = 0.0
         self._is_closed = False
         self._settled: list[Held] = []  # and not yet answered

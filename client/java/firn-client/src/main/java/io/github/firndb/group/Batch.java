@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * nothing, and only a running delivery needs its lease renewed.
  */
 final class Batch {
+  // With less, a distant worker would have to confirm every batch.
+  private static final long TAKE_TRUSTED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
   private static final long AGE_MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -42,9 +44,9 @@ final class Batch {
     long leaseNanos = taken.lease().toNanos();
     unstarted = new ArrayDeque<>(taken.deliveries());
     oldAt = taken.received() + Math.min(AGE_MAX_NANOS, leaseNanos / 3);
-    // The response may have spent a whole lease on its way.
-    long surelyLeased = taken.asked() + leaseNanos - taken.received();
-    freshUntil = taken.received() + Math.min(FRESH_NANOS, surelyLeased);
+    // The response may have waited long, as during a garbage collection.
+    long trusted = taken.asked() + Math.min(TAKE_TRUSTED_NANOS, leaseNanos) - taken.received();
+    freshUntil = taken.received() + Math.min(FRESH_NANOS, trusted);
   }
 
   long nanosUntilOld() {

@@ -54,8 +54,8 @@ class BatchTest {
   }
 
   @Test
-  void responseThatMayBeOlderThanTheLeaseNeedsCheck() {
-    Batch batch = batch(LEASE, -LEASE.toNanos());
+  void responseThatMayHaveWaitedLongNeedsCheck() {
+    Batch batch = batch(LEASE, -MILLISECONDS.toNanos(500));
     handle(batch, 0);
     assertThat(batch.start()).isNull();
   }
