@@ -13,6 +13,7 @@ export const clusterParam = "cluster-id";
 export interface Members {
   id: string;
   history: string;
+  access?: string;
   nodes: { http: string }[];
 }
 

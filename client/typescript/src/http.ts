@@ -19,8 +19,13 @@ export class Http {
     this.#fetch = fetch;
   }
 
+  /** The program's own code may see each request, and change it. */
+  get isIntercepted(): boolean {
+    return this.#fetch !== undefined || !isFetchUntouched();
+  }
+
   start(request: Request): Exchange {
-    const isDirect = !this.#fetch && !request.streaming && isFetchUntouched();
+    const isDirect = !request.streaming && !this.isIntercepted;
     const pool = isDirect && hasResponseParser() ? Pool.of(request.address) : undefined;
     if (pool) return pool.start(request);
     watchFetchConnections(request.address);

@@ -40,6 +40,11 @@ export class Nodes {
     return [...new Set([...this.#given, ...this.#learned])];
   }
 
+  /** False while that is unknown. */
+  get hasNoUsers(): boolean {
+    return this.#members?.access === "open";
+  }
+
   /** Notes that a node has answered, and now and then asks it for the members. */
   answered(probe: Probe, address: string): void {
     if (performance.now() - this.#learnedAt < refreshMs) return;

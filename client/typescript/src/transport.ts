@@ -348,6 +348,13 @@ export class Transport {
     }
   }
 
+  /** A program's `fetch` may name another user for each call, and a request has only one. */
+  #hasOneUser(headers: Record<string, string>): boolean {
+    return (
+      headers.Authorization !== undefined || this.nodes.hasNoUsers || !this.#http.isIntercepted
+    );
+  }
+
   /** Asks one node once. An append may give `notShared`. */
   async attempt<T>(
     address: string,
@@ -379,7 +386,7 @@ export class Transport {
     const http = this.#http;
     const ms = timeoutMs + (waitMs ?? 0) + graceMs;
     let reply: Reply;
-    if (path === "append") {
+    if (path === "append" && this.#hasOneUser(headers)) {
       const exchange = this.#appends.start({ request, clusterId, timeoutMs, turn });
       reply = await http.finish(address, exchange, ms, signal);
       if (reply === notShared) return reply as T;

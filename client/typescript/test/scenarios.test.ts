@@ -163,7 +163,7 @@ const calls: Record<string, (firn: Firn, step: Data) => Promise<unknown>> = {
   },
   async at_once(_, { times, step, lose_response }) {
     const proxy = await startProxy(String(cluster.addresses[0]), lose_response === true);
-    const firn = new Firn(proxy.address);
+    const firn = new Firn(proxy.address, { token: "any" }); // so that it shares through fetch too
     const append = async (_: unknown, i: number) => {
       const numbered = JSON.parse(JSON.stringify(step).replaceAll("{i}", String(i)));
       const done = await firn.append(writes(numbered)).catch((error) => ({ i, kind: error.kind }));

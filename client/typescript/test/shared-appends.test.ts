@@ -1,6 +1,7 @@
 // Concurrent appends against a mock node, over the client's own connections and through fetch.
 
 import assert from "node:assert/strict";
+import { AsyncLocalStorage } from "node:async_hooks";
 import type { ServerResponse } from "node:http";
 import { text } from "node:stream/consumers";
 import { type TestContext, test } from "node:test";
@@ -57,7 +58,8 @@ const appendAll = (firn: Firn, streams: string[]) =>
   Promise.all(streams.map((s) => append(firn, s)));
 
 for (const [transport, base] of Object.entries(transports)) {
-  const client = (address: string, more?: FirnOptions) => new Firn(address, { ...base, ...more });
+  const client = (address: string, more?: FirnOptions) =>
+    new Firn(address, { token: "t", ...base, ...more });
 
   test(`${transport}: a slow line holds up nobody, and an abort cancels nobody`, async (t) => {
     let finish = () => {};
@@ -129,6 +131,26 @@ test("users share no request, and a refused token is renewed once", async (t) =>
   }
 });
 
+test("a fetch that names the user of each call shares only where there are no users", async (t) => {
+  for (const access of ["users", "open"]) {
+    const { address, requests } = await mockNode(t);
+    const caller = new AsyncLocalStorage<string>();
+    const cluster = { id: "6f1c1f0e-8d0b-4a53-9f0e-0c6f5b1f2a01", history: "h", access, nodes: [] };
+    const firn = new Firn(address, {
+      async fetch(url, init) {
+        if (url.includes("/v1/cluster")) return Response.json(cluster);
+        const headers = { ...init.headers, Authorization: String(caller.getStore()) };
+        return fetch(url, { ...init, headers });
+      },
+    });
+    for (let round = 0; round < 2; round++) {
+      await Promise.all(["ann", "bob"].map((user) => caller.run(user, () => append(firn, user))));
+    }
+    const hasMixed = requests.some(({ token, streams }) => streams.some((s) => s !== token));
+    assert.equal(hasMixed, access === "open");
+  }
+});
+
 test("requests keep to their limits", async (t) => {
   const { address, requests } = await mockNode(t);
   const firn = new Firn(address);
@@ -154,7 +176,7 @@ test("an append that gives up while it gathers is not sent, and the others leave
     if (sent.push(stream) <= 2) await new Promise<void>((resolve) => held.push(resolve));
     return Response.json(result(stream));
   };
-  const firn = new Firn("https://mock.test", { fetch });
+  const firn = new Firn("https://mock.test", { fetch, token: "t" });
   // Unlike a pause, this lets no timer fire.
   const proceed = async () => {
     for (let i = 0; i < 100; i++) await undefined;
