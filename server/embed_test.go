@@ -5,7 +5,7 @@ package server
 import (
 	"context"
 	"errors"
-	"slices"
+	"fmt"
 	"testing"
 	"time"
 
@@ -63,28 +63,34 @@ func TestHandleLeavesOutErased(t *testing.T) {
 	defer stop()
 	db := embed(t, t.TempDir())
 	_, created := db.CreateGroup(ctx, firn.Group{Name: "g", All: true, Lease: time.Minute})
-	event := firn.Draft{Type: "T"}
-	_, appended := db.Append(ctx, firn.To("first", firn.Any, event), firn.To("person", firn.Any, event), firn.To("last", firn.Any, event))
+	writes := make([]firn.Write, 1000)
+	for i := range writes {
+		writes[i] = firn.To(fmt.Sprint("s-", i), firn.None, firn.Draft{Type: "T"})
+	}
+	_, appended := db.Append(ctx, writes...)
 	if err := errors.Join(created, appended); err != nil {
 		t.Fatal(err)
 	}
-	var handled []string
-	err := client.Handle(ctx, db, "g", client.HandleOptions{Batch: 8}, func(ctx context.Context, d firn.Delivery) (err error) {
-		handled = append(handled, d.Event.Stream)
-		if d.Event.Stream == "last" {
+	handled, erased := 0, ""
+	err := client.Handle(ctx, db, "g", client.HandleOptions{}, func(ctx context.Context, d firn.Delivery) error {
+		if d.Event.Stream == erased {
+			t.Errorf("%s is handled after its deletion", erased)
+		}
+		if handled++; handled == len(writes)-1 {
 			stop()
 		}
-		if d.Event.Stream != "first" {
+		if erased != "" || handled%50 != 0 {
 			return nil
 		}
-		for info := (firn.GroupInfo{}); info.InFlight < 3 && err == nil; time.Sleep(time.Millisecond) {
-			info, err = db.GroupInfo(ctx, "g")
+		if info, err := db.GroupInfo(ctx, "g"); err != nil || info.InFlight <= 2 {
+			return err
 		}
-		_, err = db.Change(ctx, "person", firn.Any, firn.Tombstone{})
+		erased = fmt.Sprint("s-", handled) // the next in the buffer
+		_, err := db.Change(ctx, erased, firn.Any, firn.Tombstone{})
 		time.Sleep(50 * time.Millisecond) // for so long a delivery is trusted
 		return err
 	})
-	if !slices.Equal(handled, []string{"first", "last"}) {
-		t.Errorf("handled are %q (%v)", handled, err)
+	if err != nil || erased == "" {
+		t.Errorf("nothing was prefetched (%v)", err)
 	}
 }

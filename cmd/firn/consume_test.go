@@ -275,7 +275,7 @@ func TestConsumeFollowsTheLeader(t *testing.T) {
 	}
 }
 
-// An event that was taken ahead, and erased while it waited, is not handed to the command.
+// An event that was erased while it waited for a slow command is not handed to it.
 func TestConsumerLeavesOutErased(t *testing.T) {
 	t.Parallel()
 	o := startNodes(t, 1)
@@ -287,10 +287,9 @@ func TestConsumerLeavesOutErased(t *testing.T) {
 	log, release := filepath.Join(dir, "log"), filepath.Join(dir, "release")
 	run := fmt.Sprintf(`echo $FIRN_STREAM >> %s; until [ -e %s ]; do sleep 0.05; done`, log, release)
 	cmd := o.consumer(nil, nil, "g", "--batch", "8", "--until-caught-up", "--exec", run)
-	testenv.Await(t, "all are delivered", func() bool { return strings.Contains(o.run("", "group", "show", "g").out, `"in_flight":3`) })
 	testenv.Await(t, "the first has begun", func() bool { _, err := os.Stat(log); return err == nil })
+	o.want(0, `"in_flight":1`, "group", "show", "g")
 	o.want(0, "", "delete", "person", "--tombstone", "--yes")
-	time.Sleep(50 * time.Millisecond) // for so long a client trusts a delivery
 	if err := os.WriteFile(release, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -29,18 +29,18 @@ func withBacklog(t *testing.T, streams int) *client.Client {
 	return db
 }
 
-func inFlight(t *testing.T, db *client.Client) int {
+// inFlight returns the streams whose events a consumer holds.
+func inFlight(t *testing.T, db *client.Client) (streams []string) {
 	unsettled, err := db.Unsettled(t.Context(), "g")
 	if err != nil {
 		t.Error(err)
 	}
-	count := 0
 	for _, e := range unsettled.Events {
 		if e.InFlight {
-			count++
+			streams = append(streams, e.Stream)
 		}
 	}
-	return count
+	return streams
 }
 
 // A fast handler gets events ahead. When it then blocks, they go back to the group, and that is no attempt.
@@ -55,7 +55,7 @@ func TestSlowHandlerHoardsNothing(t *testing.T) {
 				t.Errorf("%s comes as attempt %d", d.Event.Stream, d.Attempt)
 			}
 			if calls++; !prefetched && calls%50 == 0 {
-				if prefetched = inFlight(t, db) > 2; prefetched {
+				if prefetched = len(inFlight(t, db)) > 2; prefetched {
 					close(blocked)
 					<-proceed
 				}
@@ -68,10 +68,35 @@ func TestSlowHandlerHoardsNothing(t *testing.T) {
 	case err := <-ended:
 		t.Fatalf("nothing was prefetched: %v", err)
 	}
-	testenv.Await(t, "the release of the buffer", func() bool { return inFlight(t, db) == 1 })
+	testenv.Await(t, "the release of the buffer", func() bool { return len(inFlight(t, db)) == 1 })
 	close(proceed)
 	if err := <-ended; err != nil {
 		t.Error(err)
+	}
+}
+
+func TestHandlerErasesABufferedEvent(t *testing.T) {
+	t.Parallel()
+	db := withBacklog(t, 2000)
+	seen, erased := map[string]bool{}, ""
+	err := handled(t, db, client.HandleOptions{}, func(ctx context.Context, d firn.Delivery) error {
+		if d.Event.Stream == erased {
+			t.Errorf("%s is handled after its erasure", erased)
+		}
+		if seen[d.Event.Stream] = true; erased != "" || len(seen)%50 != 0 {
+			return nil
+		}
+		for _, stream := range inFlight(t, db) {
+			if !seen[stream] {
+				erased = stream
+				_, err := db.Erase(ctx, firn.EraseRequest{Stream: stream})
+				return err
+			}
+		}
+		return nil
+	})
+	if err != nil || erased == "" || len(seen) != 1999 {
+		t.Errorf("%d events were handled, and %q was erased: %v", len(seen), erased, err)
 	}
 }
 
