@@ -148,3 +148,13 @@ def test_a_pinned_load_reads_each_page_once(db: Firn, url: str, network: httpx.C
         mocked(network.send, url, 30).decide(target, COUNT, lambda n: [NewEvent("once-2", "A", n)])
     assert [event.data for event in db.read("once-2")] == [2001, 2001]
     assert paths.count("/v1/events") == 6
+
+
+def test_a_time_that_python_lacks_is_a_fault(db: Firn, url: str, name: str, network: httpx.Client) -> None:
+    events = [
+        {"stream": name, "type": "T", "occurred": f"{year}-01-01T00:00:00Z"} for year in ("0000", "2020")
+    ]
+    network.post(f"{url}/v1/append", json={"events": events}).raise_for_status()
+    early, usual = db.read(name)
+    assert early.occurred is None and "0000-01-01" in str(early.fault)
+    assert usual.occurred is not None and usual.fault is None

@@ -66,7 +66,11 @@ def parse_event(event: Json) -> Event:
     if "tags" in event:
         values["tags"] = tuple(event["tags"])
     if "occurred" in event:
-        values["occurred"] = parse_node_time(event["occurred"])
+        try:
+            values["occurred"] = parse_node_time(event["occurred"])
+        except ValueError:  # Firn has a year 0
+            message = f"Python cannot represent the time at which it occurred, {event['occurred']}"
+            values["occurred"], event = None, {"fault": {"message": message}} | event
     has_other_fields = len(values) != _USUAL_FIELDS or "fault" in event or "data" not in event
     if has_other_fields or type(values["data"]) is Unreadable or type(values["metadata"]) is Unreadable:
         values = {name: values[name] for name in _DEFAULTS} | _unusual_content(event)

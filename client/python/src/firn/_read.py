@@ -79,6 +79,9 @@ def _continued(session: Session, params: Json, page: Json) -> Operation[Json]:
     Events are only added at the end, so the first page also holds as of a later position. It is read again
     only if the position is earlier, as it can be on a node that lags.
     """
+    if "head" in page and params["at"] is None:  # an older node omits it
+        params["at"] = format_point(Position(page["head"]))
+        return page
     position = yield from fix_position(session, params)
     if position is not None and any(event["position"] > position for event in page["events"]):
         page = yield from session.get("events", **params)
