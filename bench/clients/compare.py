@@ -27,7 +27,7 @@ SYSTEMS = {
     "java": ["firn", "axon", "jdbc"],
 }
 FIRN_SYSTEMS = {"firn", "firn-async", "axon"}
-JAVA_WARM_UP_FACTOR = 6  # its compilers need tens of thousands of calls
+WARM_UPS = {"typescript": 10, "python": 2, "java": 25}  # turns; compilers need tens of thousands of calls
 FEED_STREAMS, LOADED_STREAMS, LOADED_EVENTS, DECIDED_EVENTS = 1000, 100, 100, 20
 
 
@@ -97,10 +97,9 @@ class Comparison:
         programs = [p for p in self._programs if p.system != "axon" or work.name == "append-64"]
         times = dict.fromkeys(programs, work.first_count)
         results: dict[Program, list[Result]] = {program: [] for program in programs}
-        warm_ups = self._options.warm_ups
-        for turn in range(-warm_ups * JAVA_WARM_UP_FACTOR, self._options.rounds):
+        for turn in range(-max(WARM_UPS.values()), self._options.rounds):
             for program in programs:
-                if turn < -warm_ups and program.language != "java":
+                if turn < -WARM_UPS[program.language]:
                     continue
                 result = self._take_turn(program, work, times[program])
                 wanted = int(result.rate / work.items * self._options.seconds)
@@ -161,7 +160,6 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--only", choices=SYSTEMS, help="one language")
     parser.add_argument("--workloads", default=",".join(w.name for w in WORKLOADS), help="%(default)s")
     parser.add_argument("--rounds", type=int, default=5, help="measured turns (%(default)s)")
-    parser.add_argument("--warm-ups", type=int, default=2, help="turns before these (%(default)s)")
     parser.add_argument("--seconds", type=float, default=1, help="length of a turn (%(default)s)")
     parser.add_argument("--events", type=int, default=300_000, help="stored beforehand (%(default)s)")
     parser.add_argument("--connections", default="64", help="to PostgreSQL, at most (%(default)s)")
