@@ -23,7 +23,10 @@ import (
 // TestFramesThatStall: clients begin frames, as many as there is memory for, and
 // do not go on. One that comes later is served all the same.
 func TestFramesThatStall(t *testing.T) {
-	t.Parallel()
+	// Other tests leave larger buffers in the pools, with which the frames would not fill the budget
+	// exactly. So this test runs alone, and two collections empty the pools.
+	runtime.GC()
+	runtime.GC()
 	door := memoryDoor(t, tcp.Options{MaxBytesInFlight: 64 << 10})
 	begin := wire.AppendFrame(nil, 1, &wire.Append{Writes: []wire.Write{{Stream: "s", Records: [][]byte{make([]byte, 1<<20)}}}})[:100]
 	var stalled []*raw
