@@ -25,7 +25,10 @@ func (d *door) share(t *testing.T, head string, lines ...string) string {
 	a := d.do("POST", "/v1/appends", linesType+head, strings.Join(lines, "\n")).wants(t, 200)
 	outcomes := make([]string, strings.Count(a.body, "\n"))
 	for line := range strings.Lines(a.body) {
-		answer{a.status, a.header, line}.isAsDescribed(t, "POST /v1/appends")
+		schema := description().Components.Schemas["AppendOutcome"].Value
+		if err := schema.VisitJSON(withoutNulls(t, decoded[any](t, answer{status: 200, body: line}), schema)); err != nil {
+			t.Errorf("%s: %v", line, err)
+		}
 		o := decoded[struct {
 			Index   int
 			Result  *jsonapi.AppendResult
@@ -63,7 +66,7 @@ func TestSharedAppendsAreRefusedAsAWhole(t *testing.T) {
 	d.do("POST", "/v1/appends", linesType, strings.Repeat(line, 1025)).wants(t, 413, "more than 1024 appends")
 	d.do("POST", "/v1/appends", linesType, strings.Repeat(line, 11)).wants(t, 503, "limit of 10 concurrent requests")
 	d.get("/streams/a-1").wants(t, 404)
-	d.do("POST", "/v1/appends", linesType, strings.Repeat(line, 10)).wants(t, 200)
+	d.do("POST", "/v1/appends", "Content-Type: application/octet-stream", strings.Repeat(line, 10)).wants(t, 200)
 }
 
 func TestSharedAppendsNeedTheirOwnRights(t *testing.T) {

@@ -62,15 +62,16 @@ paths:
       summary: Make several independent appends in one request
       description: |
         Each line is an `AppendRequest`, and succeeds or fails by itself, as if it were sent to `/v1/append`. A request has up to
-        1,024 lines that are not blank. They run concurrently, in no particular order.
+        1,024 lines that are not blank. They run concurrently, in no particular order. The content type may also be
+        application/x-ndjson.
 
         The response has one `AppendOutcome` for each, in the order in which they finish. If an outcome is missing, that append may or
         may not have been made: retry it with the same event ids.
       parameters:
         - $ref: "#/components/parameters/timeout"
-      requestBody: {required: true, content: {application/x-ndjson: {schema: {type: string}}}}
+      requestBody: {required: true, content: {application/octet-stream: {schema: {type: string, format: binary}}}}
       responses:
-        "200": {description: One outcome on each line, content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/AppendOutcome"}}}}
+        "200": {description: "Lines of the type application/x-ndjson, each an `AppendOutcome`"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/events:
     get:

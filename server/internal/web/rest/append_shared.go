@@ -14,7 +14,8 @@ func (c *Call) Split() ([]*Call, error) {
 	if !c.Key.IsZero() {
 		return nil, invalid("an Idempotency-Key cannot identify several appends; leave it out, and give each event an id")
 	}
-	if len(c.Body) > 0 && !c.hasType(ndjson) {
+	// Generators of clients know no NDJSON, so the OpenAPI description has the second type.
+	if len(c.Body) > 0 && !c.hasType(ndjson) && !c.hasType("application/octet-stream") {
 		return nil, invalid("the body has the content type %.80q; send Content-Type: %s, with one append on each line",
 			c.Request.Header.Get("Content-Type"), ndjson)
 	}
