@@ -2,6 +2,7 @@ package firn
 
 import (
 	"context"
+	"slices"
 	"time"
 )
 
@@ -97,4 +98,55 @@ type Definitions interface {
 
 	// DefinitionVersions returns all versions of a definition, the oldest first.
 	DefinitionVersions(ctx context.Context, class DefinitionClass, name string) ([]Definition, error)
+}
+
+// DeploymentChangesMax is the most definitions and groups that one [Deployment] changes.
+const DeploymentChangesMax = 4096
+
+// Deployment is a set of changes that come into force together or not at all, as firn apply makes
+// them. They are checked as a set, so a view may name a fold that the same deployment defines.
+type Deployment struct {
+	// Planned is the position at which the caller has read the definitions. The deployment fails with
+	// ErrConflict if any fold, view, upcaster or schema, or one of its groups, has changed since.
+	Planned Position
+
+	// Definitions has the Class, Name and Source of folds, views, upcasters and schemas. An empty
+	// source deletes the definition, which may also be a group's.
+	Definitions []Definition
+
+	// Groups are created, or get these settings and this filter and keep their progress. From counts
+	// only for a new one.
+	Groups []Group
+
+	DryRun bool // only check the changes
+	Weaken bool // as in [DefineOptions]; a dry run does not need it
+}
+
+// LastApplied returns the newest of a name's versions that a [Deployment] has made. There is none if
+// the name was deleted by another call afterwards, which releases it.
+func LastApplied(versions []Definition) (_ Definition, found bool) {
+	for _, d := range slices.Backward(versions) {
+		if d.Applied || len(d.Source) == 0 {
+			return d, d.Applied
+		}
+	}
+	return Definition{}, false
+}
+
+// Numbers says how the jq rules of a fold, a view or an upcaster compute with fractions.
+// A definition may state it, as in "numbers: decimal".
+type Numbers string
+
+// The ways to compute.
+const (
+	DecimalNumbers Numbers = "decimal" // exact within 100 digits, or 15 below cluster version 6: 0.1 + 0.2 is 0.3
+	BinaryNumbers  Numbers = "binary"  // float64: 0.1 + 0.2 is 0.30000000000000004
+)
+
+// Check returns an ErrInvalid unless n is one of the constants.
+func (n Numbers) Check() error {
+	if n != DecimalNumbers && n != BinaryNumbers {
+		return Errorf(ErrInvalid, "%.40q is not a valid value for numbers; use decimal or binary", string(n))
+	}
+	return nil
 }
