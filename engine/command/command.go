@@ -154,6 +154,10 @@ const (
 	// VersionRecurrence: a schedule may recur, and a setting answers whether its schedule is doomed.
 	VersionRecurrence = Version6
 
+	// VersionMin is the lowest version at which a node serves: that of the previous release. Only
+	// code that replays old logs or opens old stores may ask for a version up to it.
+	VersionMin = Version6
+
 	VersionNow = Version6 // the highest that this release supports
 )
 
