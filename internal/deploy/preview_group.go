@@ -57,7 +57,7 @@ func (v *Previewer) countBacklog(ctx context.Context, g *firn.Group, bound firn.
 		Types: g.Types, TypePrefixes: g.TypePrefixes, StreamPrefixes: g.StreamPrefixes, Match: g.Match,
 	}
 	for _, err := range v.Store.Read(ctx, q) {
-		if errors.Is(err, firn.ErrNotFound) || errors.Is(err, firn.ErrDeleted) {
+		if errors.Is(err, firn.ErrNotFound) || errors.Is(err, firn.ErrDeleted) { // a tombstoned stream never gets events
 			break
 		}
 		if err != nil {

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/noevents"
 )
 
 // source reads a store's events as they are stored, system streams included. A node refuses such
@@ -54,8 +55,7 @@ func (s source) eachInStream(ctx context.Context, q firn.Query, visit func(*firn
 		visitErr = visit(e)
 		return visitErr
 	})
-	hasNoEvents := errors.Is(err, firn.ErrNotFound) || errors.Is(err, firn.ErrDeleted) || errors.Is(err, firn.ErrTombstoned)
-	if hasNoEvents && visitErr == nil {
+	if noevents.Is(err) && visitErr == nil {
 		return nil
 	}
 	return err

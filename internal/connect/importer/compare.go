@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/noevents"
 	"github.com/firndb/firn/internal/scratch"
 )
 
@@ -162,10 +163,8 @@ func (c *comparison) readStore(ctx context.Context, q firn.Query, do func(*firn.
 			full = n == q.Limit
 			return nil
 		})
-		for _, noEvents := range []firn.Kind{firn.ErrNotFound, firn.ErrDeleted, firn.ErrTombstoned} {
-			if errors.Is(err, noEvents) {
-				return nil
-			}
+		if noevents.Is(err) {
+			return nil
 		}
 		if err != nil {
 			return err

@@ -10,6 +10,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/textfile"
+	"github.com/firndb/firn/internal/noevents"
 )
 
 // earlierImport is an import that has stored events before this run.
@@ -103,10 +104,8 @@ func (im *importer) readEvents(q firn.Query) (events []firn.Event, err error) {
 		}
 		return nil
 	})
-	for _, k := range []firn.Kind{firn.ErrNotFound, firn.ErrDeleted, firn.ErrTombstoned, firn.ErrInvalid} {
-		if errors.Is(err, k) {
-			return nil, nil
-		}
+	if noevents.Is(err) || errors.Is(err, firn.ErrInvalid) { // no stream has an invalid name
+		return nil, nil
 	}
 	return events, err
 }

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/noevents"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -92,7 +93,7 @@ func (s *constraintSearch) run(ctx context.Context) (sawAll bool, _ error) {
 	sawAll, err := s.eachCandidate(ctx, func(info firn.StreamInfo) {
 		workers.Go(func() error {
 			err := s.checkStream(ctx, &info)
-			if isGone(err) || errors.Is(err, firn.ErrDeleted) {
+			if noevents.Is(err) {
 				return nil
 			}
 			if err == nil {
@@ -180,7 +181,7 @@ func (s *constraintSearch) checkFromSnapshot(ctx context.Context, r *checkedRepl
 		if isPartial = info.Events == 0 || info.Revision == 0; !isPartial {
 			from, isPartial, err = s.snapshotAt(ctx, info.Name, firn.RevisionPoint(info.Revision-1))
 		}
-		if isPartial || isGone(err) {
+		if isPartial || noevents.Is(err) {
 			s.add(&s.unchecked, "%s", info.Name)
 			return nil
 		} else if err != nil {

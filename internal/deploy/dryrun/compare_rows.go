@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/noevents"
 )
 
 // compareRows computes a follower's rows before and after the change. before is nil for a new one.
@@ -143,7 +144,7 @@ func (c *comparison) replayByStream(ctx context.Context, t *tally, prefixes []st
 	replayStream := func(ctx context.Context, stream string) error {
 		r := c.newReplay(t)
 		for e, err := range c.events.Read(ctx, c.query(firn.Query{Stream: stream, Raw: true})) {
-			if isGone(err) {
+			if noevents.Is(err) {
 				return nil
 			}
 			if err == nil {

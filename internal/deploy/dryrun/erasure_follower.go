@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/noevents"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -53,7 +54,7 @@ func (r *erasureRun) replay(ctx context.Context, f *Follower, subject string, q 
 	q.Raw = true
 	stored, erased := newRows(f), newRows(f)
 	for e, err := range r.store.Read(ctx, r.query(q)) {
-		if isGone(err) {
+		if noevents.Is(err) {
 			return nil
 		}
 		if err != nil {

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/noevents"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
@@ -138,7 +139,7 @@ func (r *foldRun) try(ctx context.Context, stream string) error {
 		}
 	})
 	switch {
-	case isGone(readErr):
+	case noevents.Is(readErr):
 		return nil
 	case readErr != nil, ctx.Err() != nil:
 		return cmp.Or(readErr, ctx.Err())

@@ -3,7 +3,6 @@ package dryrun
 import (
 	"cmp"
 	"context"
-	"errors"
 	"iter"
 	"maps"
 	"math/bits"
@@ -14,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/noevents"
 )
 
 // The size of a sample. Its prefixes share the events, the bytes and the time.
@@ -98,7 +98,7 @@ func (p *sampler) read(ctx context.Context, q firn.Query, most, bytes int) (even
 	q.Raw, q.Limit = true, uint64(most)+1
 	for e, err := range p.store.Read(ctx, p.query(q)) {
 		switch {
-		case isGone(err) || errors.Is(err, firn.ErrDeleted):
+		case noevents.Is(err):
 			return nil, false, nil
 		case err != nil:
 			return nil, false, err

@@ -3,7 +3,6 @@ package dryrun
 import (
 	"cmp"
 	"context"
-	"errors"
 
 	"golang.org/x/sync/errgroup"
 
@@ -36,9 +35,4 @@ func (o *Options) eachStreamInParallel(ctx context.Context, store Events, prefix
 	})
 	failed := workers.Wait()
 	return cmp.Or(failed, listed)
-}
-
-// isGone reports whether a read has failed because its stream was removed after it was listed.
-func isGone(err error) bool {
-	return errors.Is(err, firn.ErrTombstoned) || errors.Is(err, firn.ErrNotFound)
 }

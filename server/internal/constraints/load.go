@@ -8,6 +8,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/noevents"
 )
 
 const (
@@ -68,15 +69,11 @@ func (c *Checker) keepLoading(load func()) {
 func (c *Checker) load(name string) (loaded state, err error) {
 	c.o.Loaded()
 	for range loadTries {
-		if loaded, err = c.tryLoad(name); !isEmpty(err) && !errors.Is(err, firn.ErrConflict) {
+		if loaded, err = c.tryLoad(name); !noevents.Is(err) && !errors.Is(err, firn.ErrConflict) {
 			return loaded, err
 		}
 	}
 	return loaded, firn.Errorf(firn.ErrBusy, "events of the stream %q kept being removed while its state was loaded to check constraints; nothing was stored, try again", name)
-}
-
-func isEmpty(err error) bool {
-	return errors.Is(err, firn.ErrNotFound) || errors.Is(err, firn.ErrDeleted) || errors.Is(err, firn.ErrTombstoned)
 }
 
 func (c *Checker) tryLoad(name string) (state, error) {
@@ -99,7 +96,7 @@ func (c *Checker) tryLoad(name string) (state, error) {
 		loaded.closed = hasRetention(fold, name)
 	case errors.Is(err, firn.ErrProgram), errors.Is(err, firn.ErrTooLarge):
 		loaded.closed = hasNoState(fold, name, err)
-	case isEmpty(err) && end.Empty:
+	case noevents.Is(err) && end.Empty:
 	case err != nil:
 		return state{}, err
 	}

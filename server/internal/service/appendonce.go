@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/noevents"
 )
 
 // AppendOnce is like AppendDrafts, for ids that derive from one key, the stream and
@@ -106,7 +107,7 @@ func (k *keyed) findOld(ctx context.Context) (*firn.Event, error) {
 // findFirst returns the event with the id of a write's first draft, as of a point, or nil.
 func (k *keyed) findFirst(ctx context.Context, w firn.Write, at firn.Point) (*firn.Event, error) {
 	info, err := k.engine.Stream(ctx, w.Stream, at, k.now)
-	if err != nil && !isGone(err) {
+	if err != nil && !noevents.Is(err) {
 		return nil, err
 	}
 	if info.Events == 0 {
@@ -119,15 +120,11 @@ func (k *keyed) findFirst(ctx context.Context, w firn.Write, at firn.Point) (*fi
 	return k.find(ctx, q, w.Stream, w.Drafts[0].ID)
 }
 
-func isGone(err error) bool {
-	return errors.Is(err, firn.ErrNotFound) || errors.Is(err, firn.ErrDeleted) || errors.Is(err, firn.ErrTombstoned)
-}
-
 // find returns the event with an id among those that q selects, or nil.
 func (k *keyed) find(ctx context.Context, q firn.Query, stream string, id firn.ID) (found *firn.Event, err error) {
 	err = engine.RetryAfterLoss(func() error {
 		for e, err := range k.engine.Read(ctx, q, k.now) {
-			if err != nil && !isGone(err) {
+			if err != nil && !noevents.Is(err) {
 				return err
 			}
 			if e.ID == id && e.Stream == stream {

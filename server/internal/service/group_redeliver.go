@@ -14,6 +14,7 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/internal/jq"
+	"github.com/firndb/firn/internal/noevents"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -107,7 +108,7 @@ func (r *redelivery) selectEvents(ctx context.Context) ([]engine.Place, error) {
 	for _, q := range r.queries() {
 		exists, err := r.read(ctx, q)
 		switch {
-		case hasNoEvents(err) && len(r.Streams) == 0: // the group's own stream
+		case noevents.Is(err) && len(r.Streams) == 0: // the group's own stream
 		case err != nil:
 			return nil, err
 		case !exists && !q.ID.IsZero():

@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/group"
+	"github.com/firndb/firn/internal/noevents"
 )
 
 // Outstanding says what is yet to happen for a stream. Only the leader knows what is in flight.
@@ -51,7 +52,7 @@ type streamReport struct {
 
 func (r *streamReport) groups(ctx context.Context) (all []firn.StreamGroup, _ error) {
 	info, err := r.engine.Stream(ctx, r.query.Stream, firn.Point{}, r.service.options.Now())
-	if err != nil && !hasNoEvents(err) {
+	if err != nil && !noevents.Is(err) {
 		return nil, err
 	}
 	r.length = uint64(info.Revision) + 1
@@ -82,14 +83,10 @@ func (r *streamReport) groups(ctx context.Context) (all []firn.StreamGroup, _ er
 	return all, nil
 }
 
-func hasNoEvents(err error) bool {
-	return errors.Is(err, firn.ErrNotFound) || errors.Is(err, firn.ErrDeleted) || errors.Is(err, firn.ErrTombstoned)
-}
-
 // read adds the visible events of some revisions to events.
 func (r *streamReport) read(ctx context.Context, from firn.Revision, count uint64) (found []engine.Place, _ error) {
 	for e, err := range r.service.Read(ctx, firn.Query{Stream: r.query.Stream, From: firn.RevisionPoint(from), Limit: count, Consistency: firn.Consistency{Local: true}}) {
-		if err != nil && !hasNoEvents(err) {
+		if err != nil && !noevents.Is(err) {
 			return nil, err
 		}
 		if err != nil || uint64(e.Revision-from) >= count {
@@ -173,7 +170,7 @@ func (r *streamReport) mayHaveMissedBefore(ctx context.Context, group string) (a
 	for _, stream := range []string{firn.LifeStream(r.query.Stream), firn.CategoriesStream} {
 		last := firn.Query{Stream: stream, Types: []string{firn.TypeLimits}, Backwards: true, Limit: 1}
 		for e, err := range r.engine.Records(ctx, last, r.service.options.Now()) {
-			if err != nil && !hasNoEvents(err) {
+			if err != nil && !noevents.Is(err) {
 				return 0, err
 			}
 			at = max(at, e.Position)

@@ -2,11 +2,11 @@ package shop
 
 import (
 	"context"
-	"errors"
 	"math/rand/v2"
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/noevents"
 )
 
 // browse looks at recent orders, as their customers would.
@@ -15,15 +15,10 @@ func (l *live) browse(ctx context.Context) {
 	for l.pause(ctx, byDemand(200*time.Millisecond)) {
 		stream := orderStream(int(l.lastOrder.Load()) - rand.IntN(recent))
 		_, err := l.db.State(ctx, firn.StateQuery{Stream: stream})
-		if !isRemoved(err) {
+		if !noevents.Is(err) {
 			l.succeeded(ctx, "read the state of an order", err)
 		}
 	}
-}
-
-// isRemoved reports whether an error says that a stream is not there.
-func isRemoved(err error) bool {
-	return errors.Is(err, firn.ErrNotFound) || errors.Is(err, firn.ErrDeleted) || errors.Is(err, firn.ErrTombstoned)
 }
 
 // dashboard has queries that take no longer as the shop grows.

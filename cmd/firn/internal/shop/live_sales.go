@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/noevents"
 )
 
 const (
@@ -126,7 +127,7 @@ func (l *live) register(ctx context.Context, customer int) error {
 func (l *live) read(ctx context.Context, stream string) (events []firn.Event, _ error) {
 	const eventsMax = 20
 	for e, err := range l.db.Read(ctx, firn.Query{Stream: stream, Limit: eventsMax}) {
-		if isRemoved(err) {
+		if noevents.Is(err) {
 			return nil, nil
 		}
 		if err != nil {

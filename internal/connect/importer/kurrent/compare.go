@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/connect/kurrentdb"
+	"github.com/firndb/firn/internal/noevents"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -96,7 +97,7 @@ func (r *run) compareTruncation(ctx context.Context, stream string, next firn.Re
 		shownFrom = max(next, before)
 	}
 	for e, err := range r.db.Read(ctx, firn.Query{Stream: firn.LifeStream(stream), Types: []string{firn.TypeTruncated}, Raw: true}) {
-		if isAbsent(err) {
+		if noevents.Is(err) {
 			break
 		} else if err != nil {
 			return verdict{}, err
@@ -117,7 +118,7 @@ func (c *comparison) isOld(created time.Time, margin time.Duration) bool {
 func (c *comparison) nextStored() (*firn.Event, error) {
 	for {
 		switch e, err, ok := c.pull(); {
-		case isAbsent(err):
+		case noevents.Is(err):
 			c.ending = err
 			return nil, nil
 		case !ok || err != nil:

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/noevents"
 )
 
 // KurrentDB's $all may have a stream's revision twice, or out of order. A read of the stream
@@ -96,15 +97,11 @@ func (r *run) firstStored(ctx context.Context, q firn.Query) (*firn.Event, error
 	for e, err := range r.db.Read(ctx, q) {
 		if err == nil {
 			return &e, nil
-		} else if !isAbsent(err) {
+		} else if !noevents.Is(err) {
 			return nil, err
 		}
 	}
 	return nil, nil
-}
-
-func isAbsent(err error) bool {
-	return errors.Is(err, firn.ErrNotFound) || errors.Is(err, firn.ErrDeleted) || errors.Is(err, firn.ErrTombstoned)
 }
 
 // takePredecessors copies the events that come before e in its stream, but after it in $all.

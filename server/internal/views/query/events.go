@@ -9,6 +9,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/noevents"
 	"github.com/firndb/firn/server/internal/views/definition"
 	"github.com/firndb/firn/server/internal/views/schema"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
@@ -194,7 +195,7 @@ func (r *run) plainRows(s *selection) iter.Seq2[*eventRow, error] {
 				return
 			}
 		}
-		if err != nil && !meansNoEvents(err) {
+		if err != nil && !noevents.Is(err) && !errors.Is(err, firn.ErrBeforeStore) { // a table is empty before the first event
 			yield(nil, err)
 		}
 	}
@@ -210,10 +211,6 @@ func (c *eventsCursor) Next() error {
 		c.end()
 	}
 	return nil
-}
-
-func meansNoEvents(err error) bool {
-	return errors.Is(err, firn.ErrNotFound) || errors.Is(err, firn.ErrDeleted) || errors.Is(err, firn.ErrTombstoned) || errors.Is(err, firn.ErrBeforeStore)
 }
 
 // fail keeps the error for the answer. SQLite gets only its text, and cannot mistake it for its own.
