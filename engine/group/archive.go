@@ -67,13 +67,13 @@ func (c *Coordinator) interruptForAnswers(ctx context.Context, cancel context.Ca
 }
 
 // isArchived reports whether reading the event at a position may need the bucket.
-func (c *Coordinator) isArchived(p firn.Position) bool { return p <= c.o.Engine.DroppedThrough() }
+func (rd *reader) isArchived(p firn.Position) bool { return p <= rd.engine.DroppedThrough() }
 
 // publishStored publishes the stored progress if loading its open events needs the bucket, so
 // that the group can be looked at meanwhile.
 func (c *Coordinator) publishStored() {
 	g := &c.progress
-	if len(g.Open) == 0 || !c.isArchived(slices.Min(g.Open)) {
+	if len(g.Open) == 0 || !c.reader.isArchived(slices.Min(g.Open)) {
 		return
 	}
 	if c.findFirstDue(0) != nil {
@@ -116,7 +116,7 @@ func (c *Coordinator) fetch(ctx context.Context, deliveries []Delivery, items []
 	c.fetchErr, c.fetchedAt = failure, c.o.Now()
 	for i, it := range items {
 		if c.delivered[deliveries[i].Token.Number] == it {
-			it.fetching, it.deadline = false, c.machineNow().Add(c.group.Lease)
+			it.fetching, it.deadline = false, c.clock.machineNow().Add(c.group.Lease)
 			held = append(held, it)
 		}
 	}

@@ -96,7 +96,7 @@ func (c *Coordinator) resume(ctx context.Context, a *command.Aside) error {
 		if l := c.lanes[string(a.Stream)]; l != nil {
 			return nil // it is already loaded
 		}
-		if queued, err := c.hasQueue(string(a.Stream)); queued || err != nil {
+		if queued, err := c.queues.hasQueue(&c.reader, string(a.Stream)); queued || err != nil {
 			return err
 		}
 		l := &lane{stream: string(a.Stream), aside: a, next: a.Revision, more: true}
@@ -160,7 +160,7 @@ func (c *Coordinator) catchUp(ctx context.Context, l *lane) error {
 		if err != nil {
 			return err
 		}
-		hidden, err := c.hiddenFollowed(b.Events)
+		hidden, err := c.reader.hiddenFollowed(b.Events)
 		if err != nil {
 			return err
 		}
@@ -183,7 +183,7 @@ func (c *Coordinator) catchUp(ctx context.Context, l *lane) error {
 		l.next = skipped.revision + 1
 		c.line(skipped, l)
 	}
-	next, err := c.standings(placesOfFollowed(visible[:min(len(visible), catchUpRead)]))
+	next, err := c.reader.standings(placesOfFollowed(visible[:min(len(visible), catchUpRead)]))
 	if err != nil {
 		return err
 	}
@@ -222,7 +222,7 @@ func gone(err error) bool {
 
 // findFirstDue finds the position of the first aside in state due. There is none before from.
 func (c *Coordinator) findFirstDue(from firn.Position) error {
-	if err := c.findQueues(); err != nil {
+	if err := c.queues.findQueues(&c.reader); err != nil {
 		return err
 	}
 	c.firstDue = 0

@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/record"
 )
 
 // An event of one of the group's BypassTypes does not wait for a parked event, but goes into its stream's
@@ -23,12 +24,13 @@ import (
 // bypassSearch is what is left to search for bypassing events.
 type bypassSearch struct {
 	types      []string
-	streams    map[string]firn.Position // each from a position on
-	parkedFrom firn.Position            // also the streams of the events that are parked from here on; 0: none
+	confirms   func(context.Context, record.Stored) (bool, error) // Options.Bypasses
+	streams    map[string]firn.Position                           // each from a position on
+	parkedFrom firn.Position                                      // also the streams of the events that are parked from here on; 0: none
 }
 
-func newBypassSearch(types []string, counts *command.Counts) bypassSearch {
-	s := bypassSearch{types: types, streams: map[string]firn.Position{}}
+func newBypassSearch(types []string, counts *command.Counts, o *Options) bypassSearch {
+	s := bypassSearch{types: types, confirms: o.Bypasses, streams: map[string]firn.Position{}}
 	if len(types) > 0 && counts.Waiting > 0 {
 		s.parkedFrom = 1
 	}
@@ -58,7 +60,7 @@ func (c *Coordinator) takeBypassTypes() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.newBypassTypes {
-		c.bypass, c.newBypassTypes = newBypassSearch(c.group.BypassTypes, &c.counts), false
+		c.bypass, c.newBypassTypes = newBypassSearch(c.group.BypassTypes, &c.counts, &c.o), false
 	}
 }
 
@@ -68,7 +70,7 @@ func (c *Coordinator) proposeBypassing(ctx context.Context) (err error) {
 	if isDone := len(s.streams) == 0 && s.parkedFrom == 0; isDone || !c.probeAt.IsZero() {
 		return nil
 	}
-	if err := c.includeParked(); err != nil {
+	if err := s.includeParked(&c.reader); err != nil {
 		return err
 	}
 	// The newest come first, so that they do not wait for the archive.
@@ -88,12 +90,11 @@ func (c *Coordinator) proposeBypassing(ctx context.Context) (err error) {
 }
 
 // includeParked adds the streams of the next parked events, once the earlier ones are searched.
-func (c *Coordinator) includeParked() error {
-	s := &c.bypass
+func (s *bypassSearch) includeParked(rd *reader) error {
 	if s.parkedFrom == 0 || s.searchedThrough(s.parkedFrom) < s.parkedFrom-1 {
 		return nil
 	}
-	page, err := c.o.Engine.Asides(c.name, command.AsideParked, engine.AsidesFrom(c.name, command.AsideParked, s.parkedFrom), asidePage)
+	page, err := rd.engine.Asides(rd.group, command.AsideParked, engine.AsidesFrom(rd.group, command.AsideParked, s.parkedFrom), asidePage)
 	if err != nil {
 		return err
 	}
@@ -120,11 +121,11 @@ func (c *Coordinator) searchStream(ctx context.Context, f *flight, stream string
 		delete(c.bypass.streams, stream)
 		return nil
 	}
-	events, through, err := c.readBypassing(ctx, stream, from)
+	events, through, err := c.bypass.readBypassing(ctx, &c.reader, c.selection, stream, from, c.through)
 	if err != nil {
 		return err
 	}
-	found, err := c.standings(events)
+	found, err := c.reader.standings(events)
 	if err != nil {
 		return err
 	}
@@ -140,21 +141,21 @@ func (c *Coordinator) searchStream(ctx context.Context, f *flight, stream string
 	return nil
 }
 
-func (c *Coordinator) readBypassing(ctx context.Context, stream string, from firn.Position) (found []engine.Place, through firn.Position, _ error) {
-	q := streamQuery(c.selection, stream, 0)
+func (s *bypassSearch) readBypassing(ctx context.Context, rd *reader, g *firn.Group, stream string, from, until firn.Position) (found []engine.Place, through firn.Position, _ error) {
+	q := streamQuery(g, stream, 0)
 	q.From = firn.PositionPoint(from)
-	follower, err := c.o.Engine.FollowWithHidden(q, c.through)
+	follower, err := rd.engine.FollowWithHidden(q, until)
 	if err != nil {
 		return nil, 0, err
 	}
 	defer follower.Rest()
-	b, err := follower.Next(ctx, c.o.Now())
+	b, err := follower.Next(ctx, rd.now())
 	if err != nil {
 		return nil, 0, err
 	}
 	for i := range b.Events {
 		e := &b.Events[i]
-		if bypasses, err := c.bypasses(ctx, e); err != nil {
+		if bypasses, err := s.bypasses(ctx, e); err != nil {
 			return nil, 0, err
 		} else if bypasses {
 			found = append(found, engine.Place{Stream: stream, Revision: e.Revision, Position: e.Position})
@@ -163,18 +164,18 @@ func (c *Coordinator) readBypassing(ctx context.Context, stream string, from fir
 	return found, b.Through, nil
 }
 
-func (c *Coordinator) bypasses(ctx context.Context, e *engine.Followed) (bool, error) {
+func (s *bypassSearch) bypasses(ctx context.Context, e *engine.Followed) (bool, error) {
 	if e.Change || len(e.Bytes) == 0 {
 		return false, nil
 	}
 	d, err := draftOf(&e.Stored)
-	if err != nil || !slices.Contains(c.bypass.types, string(d.Type)) {
+	if err != nil || !slices.Contains(s.types, string(d.Type)) {
 		return false, err
 	}
-	if c.o.Bypasses == nil {
+	if s.confirms == nil {
 		return true, nil
 	}
-	return c.o.Bypasses(ctx, e.Stored)
+	return s.confirms(ctx, e.Stored)
 }
 
 // sendAhead lets an event that the flow has read overtake the parked one that it waits for.
@@ -187,7 +188,7 @@ func (c *Coordinator) sendAhead(f *flight, s *standing, replay bool) {
 // passAhead continues a stream after an event that has overtaken it. If that was parked, the stream
 // stops there, as if it had been delivered in order.
 func (c *Coordinator) passAhead(f *flight, it *item, settings *firn.Group) error {
-	s, err := c.standingOf(placesOf([]*item{it})[0])
+	s, err := c.reader.standingOf(placesOf([]*item{it})[0])
 	if err != nil {
 		return err
 	}

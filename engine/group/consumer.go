@@ -105,7 +105,7 @@ func (u *Consumer) nextVisible(ctx context.Context, most int) ([]Delivery, error
 	if err != nil {
 		return nil, err
 	}
-	hidden, err := c.hiddenItems(items)
+	hidden, err := c.reader.hiddenItems(items)
 	if err != nil {
 		return nil, err
 	}
@@ -130,7 +130,7 @@ func (u *Consumer) nextVisible(ctx context.Context, most int) ([]Delivery, error
 		it.erasedAt, it.outdated = erasedAt, false
 		c.drop(it)
 	}
-	cold := slices.ContainsFunc(deliveries, func(d Delivery) bool { return d.Bytes == nil && c.isArchived(d.Position) })
+	cold := slices.ContainsFunc(deliveries, func(d Delivery) bool { return d.Bytes == nil && c.reader.isArchived(d.Position) })
 	for _, it := range handed {
 		it.fetching = cold
 	}
@@ -141,7 +141,7 @@ func (u *Consumer) nextVisible(ctx context.Context, most int) ([]Delivery, error
 	}
 	there := deliveries[:0]
 	for i, d := range deliveries {
-		err := c.loadCurrent(&d)
+		err := c.reader.loadCurrent(c.ctx, &d)
 		if errors.Is(err, firn.ErrNotFound) { // scavenged just now
 			c.mu.Lock()
 			c.withdraw(handed[i], d.Token.Number)
@@ -151,7 +151,7 @@ func (u *Consumer) nextVisible(ctx context.Context, most int) ([]Delivery, error
 		if err != nil {
 			return nil, err
 		}
-		if selected, err := c.stillSelects(&settings, &d.Stored); err != nil {
+		if selected, err := c.reader.stillSelects(&settings, &d.Stored); err != nil {
 			return nil, err
 		} else if selected {
 			there = append(there, d)

@@ -54,10 +54,38 @@ type Options struct {
 
 // Coordinator delivers a group's events to its consumers while this node is the
 // leader. Its methods are safe for concurrent use.
+//
+// A group's progress is replicated: [engine.GroupProgress] and its asides. A coordinator loads it,
+// and changes it only in steps ([command.Settle]), which it proposes one at a time. Answers that
+// arrive during a step go into the next one, so a busy group batches without a timer. Steps are
+// numbered, and Apply refuses one that does not follow the last. So after any failed step, whose
+// outcome may be unknown, the coordinator can safely load the progress again. Deliveries and their
+// leases are only in memory. Each load makes them void, and delivers again what was not settled.
+//
+// The loop reads the events that the group follows, in order: the flow. In an ordered group, the
+// events of one stream form a lane, of which only the first is delivered. An event that is parked,
+// or must be delivered later, is set aside. In an ordered group the aside then holds its whole
+// stream: the flow skips the stream's further events. When the aside is due, the stream catches up:
+// its events are read from the aside to the present position of the flow. Then the aside is removed,
+// and the stream is part of the flow again. So a failing stream never stops the flow, and the window
+// limits the memory.
+//
+// Two invariants keep events from being lost. Each selected event up to the stored position is
+// settled, passed, listed as open, set aside, or held by an aside of its stream. And an answer is
+// confirmed only after its step is applied. The stored position may trail what was read; see
+// checkpoint.go.
+//
+// One goroutine, the loop, reads, decides and proposes. It shares three things with the consumers,
+// under mu: what can be delivered, what is delivered, and the answers. After each round it publishes
+// a copy of its progress, the view. Reports use the view, the deliveries and the engine, never the
+// loop's fields. Further goroutines propose the step, wait for the head to move, and make slow counts
+// for the lag. All of them end with Stop.
 type Coordinator struct {
 	// Set by Start, then only read.
 	o       Options
 	name    string
+	reader  reader
+	clock   clock
 	ctx     context.Context // ends with Stop
 	cancel  context.CancelFunc
 	running sync.WaitGroup
@@ -136,7 +164,6 @@ type Coordinator struct {
 	rates     rates
 	lag       lagMeter
 
-	waitingEvents  waitingMeter
 	newBypassTypes bool  // the loop has yet to search for them
 	checkpoint     *call // requested, and not yet part of a step
 }
@@ -146,8 +173,9 @@ type Coordinator struct {
 // acknowledged.
 func Start(o Options) *Coordinator {
 	c := &Coordinator{
-		o: o, name: o.Group.Name, group: o.Group,
-		wake: make(chan struct{}, 1), ops: make(chan *operation), landed: make(chan error, 1),
+		o: o, name: o.Group.Name, group: o.Group, clock: clock{o.Now, o.TestClock},
+		reader: reader{engine: o.Engine, group: o.Group.Name, now: o.Now, withDeleted: o.WithDeleted},
+		wake:   make(chan struct{}, 1), ops: make(chan *operation), landed: make(chan error, 1),
 		moved: make(chan struct{}, 1), ended: make(chan struct{}),
 		consumers: make(map[*Consumer]struct{}),
 		// Numbers are never reused, even by another coordinator in the same epoch.
@@ -156,6 +184,12 @@ func Start(o Options) *Coordinator {
 	c.next = c.newFlight()
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.rates.began = o.Now()
+	c.lag = lagMeter{reader: &c.reader, clock: c.clock, began: c.rates.began, countTurns: o.Counting, sampleTurns: o.Sampling, mu: &c.mu, view: &c.view}
+	c.lag.spawn = func(work func(context.Context)) {
+		if c.over == nil {
+			c.running.Go(func() { work(c.ctx) })
+		}
+	}
 	c.running.Go(c.run)
 	return c
 }
@@ -216,8 +250,7 @@ const (
 	troublePause = 100 * time.Millisecond
 )
 
-// run is the loop. Only the loop reads events, decides and proposes. All other
-// code gives it work and wakes it with poke.
+// run is the loop. All other code gives it work and wakes it with poke.
 func (c *Coordinator) run() {
 	defer c.rest()
 	for c.ctx.Err() == nil {
@@ -330,7 +363,7 @@ func (c *Coordinator) await(trouble bool) {
 	}
 	now := c.o.Now()
 	c.mu.Lock()
-	soonest := sooner(c.storeTime(c.leaseAt), c.reviewAt)
+	soonest := sooner(c.clock.storeTime(c.leaseAt), c.reviewAt)
 	c.mu.Unlock()
 	soonest = sooner(soonest, c.flowRetry.At())
 	if c.flight == nil {

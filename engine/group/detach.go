@@ -69,7 +69,7 @@ func (c *Coordinator) Extend(tokens []firn.Token) (void int, err error) {
 // StillDue is [Consumer.StillDue] for some deliveries of detached consumers, none of which has been
 // started. It ends those that it does not return.
 func (c *Coordinator) StillDue(tokens []firn.Token) ([]firn.Token, error) {
-	u, now := &Consumer{c: c, detached: true}, c.machineNow()
+	u, now := &Consumer{c: c, detached: true}, c.clock.machineNow()
 	var items []*item
 	var valid []firn.Token
 	c.mu.Lock()
@@ -105,7 +105,7 @@ func (c *Coordinator) StillDue(tokens []firn.Token) ([]firn.Token, error) {
 // Extend starts the leases of deliveries again. void is the number of tokens that
 // were no longer valid.
 func (u *Consumer) Extend(tokens []firn.Token) (void int, err error) {
-	c, now := u.c, u.c.machineNow()
+	c, now := u.c, u.c.clock.machineNow()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, t := range tokens {

@@ -85,7 +85,7 @@ func (u *Consumer) wake() {
 
 // hand starts a delivery. The caller holds mu.
 func (c *Coordinator) hand(u *Consumer, it *item) *item {
-	now := c.machineNow()
+	now := c.clock.machineNow()
 	c.number++
 	it.number, it.consumer, it.handedAt, it.deadline = c.number, u, now, now.Add(c.group.Lease)
 	if planted.Is(planted.TokenOfEvent) { // all deliveries of an event have the same token
@@ -108,7 +108,7 @@ func (c *Coordinator) hand(u *Consumer, it *item) *item {
 		c.leaseAt = it.deadline
 		c.poke()
 	}
-	c.rates.delivered.add(c.storeTime(now), 1)
+	c.rates.delivered.add(c.clock.storeTime(now), 1)
 	return it
 }
 

@@ -13,28 +13,28 @@ import (
 // reason is stored for its failure, because that may quote the values.
 
 // loadCurrent gives a delivery the record that its event has now.
-func (c *Coordinator) loadCurrent(d *Delivery) (err error) {
+func (rd *reader) loadCurrent(ctx context.Context, d *Delivery) (err error) {
 	if d.Bytes == nil {
-		d.Stored, err = c.o.Engine.RecordAtContext(c.ctx, d.Position)
+		d.Stored, err = rd.engine.RecordAtContext(ctx, d.Position)
 		return err
 	}
-	return c.o.Engine.UpdateErased(&d.Stored)
+	return rd.engine.UpdateErased(&d.Stored)
 }
 
 // stillSelects reports whether the group wants an event that it has read earlier. The event may
 // have lost tags by an erasure, or the group its setting Erasures.
-func (c *Coordinator) stillSelects(g *firn.Group, r *record.Stored) (bool, error) {
+func (rd *reader) stillSelects(g *firn.Group, r *record.Stored) (bool, error) {
 	if _, ok := erasedStream(g, r.Stream); ok {
 		return g.Erasures, nil
 	}
-	if g.Match == nil || c.o.Engine.ErasedAt() == 0 {
+	if g.Match == nil || rd.engine.ErasedAt() == 0 {
 		return true, nil
 	}
 	d, err := draftOf(r)
 	if err != nil || !d.Erased {
 		return true, err
 	}
-	return c.o.Engine.TagRules().CompileInForce(g.Match).Matches(r.Stream, &d), nil
+	return rd.engine.TagRules().CompileInForce(g.Match).Matches(r.Stream, &d), nil
 }
 
 // skip answers a delivery in the place of its consumer, unless it has ended.

@@ -47,7 +47,7 @@ func (c *Coordinator) load(ctx context.Context) error {
 	settings := c.settings()
 	c.selection = &settings
 	c.queues = newStreamQueues(g.Counts.Due > 0)
-	c.bypass = newBypassSearch(settings.BypassTypes, &g.Counts)
+	c.bypass = newBypassSearch(settings.BypassTypes, &g.Counts, &c.o)
 	c.publishStored()
 	for _, p := range g.Open {
 		r, err := c.o.Engine.RecordAtContext(ctx, p)
@@ -163,7 +163,7 @@ func (c *Coordinator) readFlow(ctx context.Context) (busy bool, err error) {
 }
 
 func (c *Coordinator) takeBatch(events []engine.Followed, settings *firn.Group) error {
-	hidden, err := c.hiddenFollowed(events)
+	hidden, err := c.reader.hiddenFollowed(events)
 	for i := 0; i < len(events) && err == nil; i++ {
 		if delivers(&c.followed, &events[i]) {
 			err = c.takeFollowed(&events[i], hidden[i], settings)
@@ -262,7 +262,7 @@ func (c *Coordinator) line(it *item, l *lane) {
 func (c *Coordinator) offer(it *item) {
 	yields := false
 	if it.lane != nil {
-		queued, err := c.hasQueue(it.stream)
+		queued, err := c.queues.hasQueue(&c.reader, it.stream)
 		yields = queued || err != nil // resume meets the error again
 	}
 	c.mu.Lock()

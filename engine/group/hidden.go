@@ -18,17 +18,17 @@ import (
 
 // hidden reports for each event whether the group's consumers may no longer see it. It
 // is the only place that decides this.
-func (c *Coordinator) hidden(events []engine.Place) ([]bool, error) {
-	if c.o.WithDeleted {
-		return c.o.Engine.HiddenWithDeleted(events)
+func (rd *reader) hidden(events []engine.Place) ([]bool, error) {
+	if rd.withDeleted {
+		return rd.engine.HiddenWithDeleted(events)
 	}
-	return c.o.Engine.Hidden(events, c.o.Now())
+	return rd.engine.Hidden(events, rd.now())
 }
 
 // WithDeleted returns [Options.WithDeleted].
 func (c *Coordinator) WithDeleted() bool { return c.o.WithDeleted }
 
-func (c *Coordinator) hiddenItems(items []*item) ([]bool, error) { return c.hidden(placesOf(items)) }
+func (rd *reader) hiddenItems(items []*item) ([]bool, error) { return rd.hidden(placesOf(items)) }
 
 func placesOf(items []*item) []engine.Place {
 	places := make([]engine.Place, len(items))
@@ -38,8 +38,8 @@ func placesOf(items []*item) []engine.Place {
 	return places
 }
 
-func (c *Coordinator) hiddenFollowed(events []engine.Followed) ([]bool, error) {
-	return c.hidden(placesOfFollowed(events))
+func (rd *reader) hiddenFollowed(events []engine.Followed) ([]bool, error) {
+	return rd.hidden(placesOfFollowed(events))
 }
 
 func placesOfFollowed(events []engine.Followed) []engine.Place {
@@ -109,7 +109,7 @@ func (c *Coordinator) isMissed(it *item) bool {
 	if marked := c.isMarked(it); marked || it.answer.outcome == firn.Skip {
 		return marked
 	}
-	hidden, err := c.hiddenItems([]*item{it})
+	hidden, err := c.reader.hiddenItems([]*item{it})
 	return err == nil && hidden[0]
 }
 
@@ -156,7 +156,7 @@ func (c *Coordinator) review() error {
 	for l := range c.active {
 		items = append(items, l.items...)
 	}
-	hidden, err := c.hiddenItems(items)
+	hidden, err := c.reader.hiddenItems(items)
 	if err != nil {
 		return err
 	}
@@ -181,7 +181,7 @@ func (c *Coordinator) review() error {
 // their lease runs, and their event is visible and was not erased meanwhile. If it skips
 // one of the others, the group counts it as hidden, or delivers its replacement.
 func (u *Consumer) StillDue() ([]firn.Token, error) {
-	c, now := u.c, u.c.machineNow()
+	c, now := u.c, u.c.clock.machineNow()
 	var items []*item
 	var tokens []firn.Token
 	c.mu.Lock()
@@ -196,7 +196,7 @@ func (u *Consumer) StillDue() ([]firn.Token, error) {
 
 // dueAmong returns the tokens of the delivered items that are visible and were not erased.
 func (c *Coordinator) dueAmong(items []*item, tokens []firn.Token) ([]firn.Token, error) {
-	hidden, err := c.hiddenItems(items)
+	hidden, err := c.reader.hiddenItems(items)
 	if err != nil {
 		return nil, err
 	}

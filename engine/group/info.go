@@ -133,14 +133,14 @@ func (c *Coordinator) info(ctx context.Context, pause int) (_ firn.GroupInfo, st
 		InFlight: uint64(len(c.delivered)), Retrying: v.counts.Retrying, Parked: v.counts.Parked, Waiting: v.counts.Waiting, Hidden: v.hidden,
 		Consumers: uint32(len(c.consumers)), Delivered: c.rates.of(&c.rates.delivered, now), Settled: c.rates.of(&c.rates.settled, now),
 	}
-	info.Lag, info.LagExact = c.currentLag(ctx, head, now, pause)
-	info.WaitingEvents, info.WaitingEstimated = c.currentWaiting(ctx, pause)
+	info.Lag, info.LagExact = c.lag.currentLag(ctx, head, now, pause)
+	info.WaitingEvents, info.WaitingEstimated = c.lag.currentWaiting(ctx, pause)
 	c.mu.Unlock()
 	info.LagExact = info.LagExact && SameSelection(&info.Group, v.selection) // the loop may not have a new filter yet
 	if v.stored > v.passed {
 		info.Checkpoint = v.stored
 	}
-	oldest, err := c.oldest(&v, head)
+	oldest, err := c.reader.oldest(&v, head)
 	if oldest > 0 && info.Lag > 0 {
 		info.LagTime = max(0, now.Sub(record.Time(oldest)))
 	}
@@ -149,7 +149,7 @@ func (c *Coordinator) info(ctx context.Context, pause int) (_ firn.GroupInfo, st
 
 // oldest returns the time in µs of the oldest event that may be unsettled, or 0
 // if there is none.
-func (c *Coordinator) oldest(v *view, head firn.Position) (int64, error) {
+func (rd *reader) oldest(v *view, head firn.Position) (int64, error) {
 	p := v.due
 	if v.oldest == 0 && p == 0 && v.through < head {
 		p = v.through + 1
@@ -157,7 +157,7 @@ func (c *Coordinator) oldest(v *view, head firn.Position) (int64, error) {
 	if p == 0 {
 		return v.oldest, nil
 	}
-	at, err := c.o.Engine.TimeAt(min(p, head))
+	at, err := rd.engine.TimeAt(min(p, head))
 	micros := record.Micros(at)
 	if v.oldest > 0 {
 		micros = min(micros, v.oldest)

@@ -2,6 +2,7 @@ package group
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"github.com/firndb/firn"
@@ -49,8 +50,19 @@ func (s *lagState) isNearHead() bool {
 	return s.head-s.through <= readPositionsMax && s.counts.Due == 0
 }
 
-// lagMeter is what a coordinator remembers of its counts and samples.
+// lagMeter measures what waits for a group: its lag, and the events that wait for parked ones. Of the
+// coordinator it sees only the published view, and it writes only its own fields.
 type lagMeter struct {
+	// Set by Start, then only read.
+	reader                  *reader
+	clock                   clock
+	began                   time.Time
+	countTurns, sampleTurns chan struct{}               // see Options.Counting
+	spawn                   func(func(context.Context)) // starts a goroutine that Stop ends; needs mu
+
+	mu           *sync.Mutex // the coordinator's; it guards the view and the rest
+	view         *view
+	waiting      waitingCount
 	last         lagCount
 	lastAt       time.Time
 	sample       lagSample
@@ -85,115 +97,118 @@ func (c *Coordinator) Lag() (name string, lag uint64, known bool) {
 	if !c.view.known || c.over != nil {
 		return c.name, 0, false
 	}
-	s := c.view.lagState(head)
+	return c.name, c.lag.quickLag(head, now), true
+}
+
+// quickLag returns an estimate, and starts a count or a sample if one is due. The caller holds mu.
+func (m *lagMeter) quickLag(head firn.Position, now time.Time) uint64 {
+	s := m.view.lagState(head)
 	firstPause := time.Duration(s.head-s.through) * costPerPosition * pauseMonitored
-	tooEarly := c.lag.counting.triedAt.IsZero() && isWithin(now, c.rates.began, firstPause)
-	if !tooEarly && !s.isNearHead() && !c.isCounted(s, now) && c.lag.counting.hasPaused(now, pauseMonitored) {
-		c.countInBackground()
+	tooEarly := m.counting.triedAt.IsZero() && isWithin(now, m.began, firstPause)
+	if !tooEarly && !s.isNearHead() && !m.isCounted(s, now) && m.counting.hasPaused(now, pauseMonitored) {
+		m.countInBackground()
 	}
-	if c.needsSample(s, now, pauseMonitored) {
-		c.sampleInBackground()
+	if m.needsSample(s, now, pauseMonitored) {
+		m.sampleInBackground()
 	}
-	return c.name, c.estimateLag(s), true
+	return m.estimateLag(s)
 }
 
 // currentLag returns the lag of the published view. The caller holds mu, which is released meanwhile.
-func (c *Coordinator) currentLag(ctx context.Context, head firn.Position, now time.Time, pause int) (lag uint64, exact bool) {
-	s, m := c.view.lagState(head), &c.lag.counting
-	if c.isCounted(s, now) {
-		return c.lag.last.total(), c.lag.last.exact
+func (m *lagMeter) currentLag(ctx context.Context, head firn.Position, now time.Time, pause int) (lag uint64, exact bool) {
+	s, pace := m.view.lagState(head), &m.counting
+	if m.isCounted(s, now) {
+		return m.last.total(), m.last.exact
 	}
-	isQuick := m.cost < lagCheap || m.cost < lagPatience && m.hasPaused(now, pauseAsked)
-	mayCount := m.hasPaused(now, pause)
-	if s.isNearHead() || isQuick && !m.running && ctx.Err() == nil {
+	isQuick := pace.cost < lagCheap || pace.cost < lagPatience && pace.hasPaused(now, pauseAsked)
+	mayCount := pace.hasPaused(now, pause)
+	if s.isNearHead() || isQuick && !pace.running && ctx.Err() == nil {
 		ctx, cancel := context.WithTimeout(ctx, lagPatience)
 		defer cancel()
-		if count, ok := c.measureLag(ctx, s); ok {
+		if count, ok := m.measureLag(ctx, s); ok {
 			return count.total(), count.exact
 		}
 		mayCount = ctx.Err() != nil
 	}
-	if ctx.Err() == nil && c.needsSample(s, now, pause) {
+	if ctx.Err() == nil && m.needsSample(s, now, pause) {
 		ctx, cancel := context.WithTimeout(ctx, lagPatience)
 		defer cancel()
-		c.sampleLag(ctx, s)
+		m.sampleLag(ctx, s)
 	}
-	if c.needsSample(s, c.o.Now(), pause) {
-		c.sampleInBackground()
+	if m.needsSample(s, m.clock.now(), pause) {
+		m.sampleInBackground()
 	}
 	if mayCount {
-		c.countInBackground()
+		m.countInBackground()
 	}
-	return c.estimateLag(s), false
+	return m.estimateLag(s), false
 }
 
 // isCounted reports whether the last count still holds. The caller holds mu.
-func (c *Coordinator) isCounted(s lagState, now time.Time) bool {
-	m := &c.lag
-	isFinal := m.last.exact && !c.o.Engine.MayHide()
+func (m *lagMeter) isCounted(s lagState, now time.Time) bool {
+	isFinal := m.last.exact && !m.reader.engine.MayHide()
 	return m.last.lagState == s && (isFinal || isWithin(now, m.lastAt, lagLasts))
 }
 
 // measureLag counts the lag of the published view, and notes the result and its cost. The caller holds
 // mu, which is released meanwhile. A failure leaves the estimate: the loop reports what it cannot read.
-func (c *Coordinator) measureLag(ctx context.Context, s lagState) (_ lagCount, ok bool) {
+func (m *lagMeter) measureLag(ctx context.Context, s lagState) (_ lagCount, ok bool) {
 	var open []engine.Place
-	if c.o.Engine.MayHide() {
-		open = placesOf(c.view.flow)
+	if m.reader.engine.MayHide() {
+		open = placesOf(m.view.flow)
 	}
-	c.mu.Unlock()
-	began := c.machineNow()
-	count, err := c.countLag(ctx, s, open)
-	now := c.o.Now()
-	c.mu.Lock()
-	m := &c.lag
-	m.counting.cost, m.counting.triedAt = now.Sub(c.storeTime(began)), now
+	m.mu.Unlock()
+	began := m.clock.machineNow()
+	count, err := m.reader.countLag(ctx, s, open)
+	now := m.clock.now()
+	m.mu.Lock()
+	m.counting.cost, m.counting.triedAt = now.Sub(m.clock.storeTime(began)), now
 	if err != nil {
 		return count, false
 	}
-	if m.last.selection != s.selection && !c.mustRead(s.selection) { // the first count has filled the engine's cache
+	if m.last.selection != s.selection && !m.reader.mustRead(s.selection) { // the first count has filled the engine's cache
 		m.counting.cost = 0
 	}
 	m.last, m.lastAt = count, now
 	return count, true
 }
 
-func (c *Coordinator) countInBackground() {
-	c.inBackground(&c.lag.counting, c.o.Counting, func(ctx context.Context, s lagState) { c.measureLag(ctx, s) })
+func (m *lagMeter) countInBackground() {
+	m.inBackground(&m.counting, m.countTurns, func(ctx context.Context, s lagState) { m.measureLag(ctx, s) })
 }
 
-func (c *Coordinator) sampleInBackground() {
-	c.inBackground(&c.lag.sampling, c.o.Sampling, c.sampleLag)
+func (m *lagMeter) sampleInBackground() {
+	m.inBackground(&m.sampling, m.sampleTurns, m.sampleLag)
 }
 
 // inBackground calls measure under mu when it is this group's turn. The caller holds mu.
-func (c *Coordinator) inBackground(pace *lagPace, turns chan struct{}, measure func(context.Context, lagState)) {
-	if pace.running || c.over != nil {
+func (m *lagMeter) inBackground(pace *lagPace, turns chan struct{}, measure func(context.Context, lagState)) {
+	if pace.running {
 		return
 	}
 	pace.running = true
-	c.running.Go(func() {
+	m.spawn(func(ctx context.Context) {
 		if turns != nil {
 			select {
 			case turns <- struct{}{}:
 				defer func() { <-turns }()
-			case <-c.ctx.Done():
+			case <-ctx.Done():
 				return
 			}
 		}
-		began := c.o.Now()
-		head, _ := c.o.Engine.Head()
-		c.mu.Lock()
-		measure(c.ctx, c.view.lagState(head))
+		began := m.clock.now()
+		head, _ := m.reader.engine.Head()
+		m.mu.Lock()
+		measure(ctx, m.view.lagState(head))
 		pace.running = false
-		c.mu.Unlock()
-		_ = sleep.For(c.ctx, min(pauseShared*c.o.Now().Sub(began), pauseSharedMax)) // it fails only at Stop
+		m.mu.Unlock()
+		_ = sleep.For(ctx, min(pauseShared*m.clock.now().Sub(began), pauseSharedMax)) // it fails only at Stop
 	})
 }
 
 // estimateLag needs mu.
-func (c *Coordinator) estimateLag(s lagState) uint64 {
-	last := &c.lag.last
+func (m *lagMeter) estimateLag(s lagState) uint64 {
+	last := &m.last
 	if last.lagState == s {
 		return last.total()
 	}
@@ -205,9 +220,9 @@ func (c *Coordinator) estimateLag(s lagState) uint64 {
 			lag += last.held
 		}
 	}
-	lag += c.lag.sample.correct(unread, s)
-	if !firn.IsSystem(c.group.Stream) && !firn.IsSystem(c.group.Category) {
-		lag = min(lag, c.o.Engine.Events()) // records of the system have positions too
+	lag += m.sample.correct(unread, s)
+	if !firn.IsSystem(s.selection.Stream) && !firn.IsSystem(s.selection.Category) {
+		lag = min(lag, m.reader.engine.Events()) // records of the system have positions too
 	}
 	return lag
 }

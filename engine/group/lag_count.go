@@ -32,7 +32,7 @@ const readPositionsMax = 256
 var errNeedsArchive = errors.New("a lag is counted without the archive")
 
 // countLag never waits for the archive. open has the events of the flow, if any may be hidden.
-func (c *Coordinator) countLag(ctx context.Context, s lagState, open []engine.Place) (n lagCount, err error) {
+func (rd *reader) countLag(ctx context.Context, s lagState, open []engine.Place) (n lagCount, err error) {
 	var refused atomic.Bool
 	ctx = archivewait.Before(ctx, func() error {
 		refused.Store(true)
@@ -41,23 +41,23 @@ func (c *Coordinator) countLag(ctx context.Context, s lagState, open []engine.Pl
 	n = lagCount{lagState: s, exact: s.counts.Due == 0} // asides change while they are read
 	if len(open) != s.open {
 		n.exact = n.exact && open == nil
-	} else if n.hidden, err = c.countHidden(open); err != nil {
+	} else if n.hidden, err = rd.countHidden(open); err != nil {
 		return n, err
 	}
-	if n.held, err = c.countHeld(ctx, &s); err != nil && !refused.Swap(false) {
+	if n.held, err = rd.countHeld(ctx, &s); err != nil && !refused.Swap(false) {
 		return n, err
 	}
-	n.unread, err = c.countSelected(ctx, s.selection, s.through, s.head)
+	n.unread, err = rd.countSelected(ctx, s.selection, s.through, s.head)
 	if err != nil && refused.Load() {
-		local := min(max(s.through, c.o.Engine.DroppedThrough()), s.head)
-		n.unread, err = c.countSelected(ctx, s.selection, local, s.head)
+		local := min(max(s.through, rd.engine.DroppedThrough()), s.head)
+		n.unread, err = rd.countSelected(ctx, s.selection, local, s.head)
 		n.unread, n.exact = n.unread+uint64(local-s.through), false
 	}
 	return n, err
 }
 
-func (c *Coordinator) countHidden(events []engine.Place) (n uint64, err error) {
-	hidden, err := c.hidden(events)
+func (rd *reader) countHidden(events []engine.Place) (n uint64, err error) {
+	hidden, err := rd.hidden(events)
 	for _, is := range hidden {
 		if is {
 			n++
@@ -67,11 +67,11 @@ func (c *Coordinator) countHidden(events []engine.Place) (n uint64, err error) {
 }
 
 // countHeld counts the events that the flow has skipped because their stream has yet to catch up.
-func (c *Coordinator) countHeld(ctx context.Context, s *lagState) (n uint64, err error) {
+func (rd *reader) countHeld(ctx context.Context, s *lagState) (n uint64, err error) {
 	if s.counts.Due == 0 {
 		return 0, nil
 	}
-	for a, err := range scanAsides(c.o.Engine, c.name, 0, command.AsideDue) {
+	for a, err := range scanAsides(rd.engine, rd.group, 0, command.AsideDue) {
 		if err != nil {
 			return n, err
 		}
@@ -81,7 +81,7 @@ func (c *Coordinator) countHeld(ctx context.Context, s *lagState) (n uint64, err
 		if !a.Holds {
 			continue
 		}
-		held, err := c.countBehind(ctx, s.selection, string(a.Stream), a.Position-1, s.through)
+		held, err := rd.countBehind(ctx, s.selection, string(a.Stream), a.Position-1, s.through)
 		if err != nil {
 			return n, err
 		}
@@ -91,27 +91,27 @@ func (c *Coordinator) countHeld(ctx context.Context, s *lagState) (n uint64, err
 }
 
 // countBehind counts what a held stream has yet to deliver of its events after one position, up to another.
-func (c *Coordinator) countBehind(ctx context.Context, g *firn.Group, stream string, after, through firn.Position) (uint64, error) {
+func (rd *reader) countBehind(ctx context.Context, g *firn.Group, stream string, after, through firn.Position) (uint64, error) {
 	q := streamQuery(g, stream, 0)
 	one := &firn.Group{Stream: stream, Types: q.Types, TypePrefixes: q.TypePrefixes, Match: q.Match}
-	ahead := aheadEvents{engine: c.o.Engine, group: c.name, stream: stream}
+	ahead := aheadEvents{engine: rd.engine, group: rd.group, stream: stream}
 	if _, err := ahead.has(after + 1); err != nil || after >= through {
 		return 0, err
 	}
 	if ahead.noneBefore > through {
-		return c.countSelected(ctx, one, after, through)
+		return rd.countSelected(ctx, one, after, through)
 	}
-	return c.countExcept(ctx, one, after, through, ahead.has)
+	return rd.countExcept(ctx, one, after, through, ahead.has)
 }
 
 // countSelected counts what a group would deliver of the events after one position, up to another.
-func (c *Coordinator) countSelected(ctx context.Context, g *firn.Group, after, through firn.Position) (n uint64, err error) {
-	sight := c.o.Engine.Sight(c.o.Now())
+func (rd *reader) countSelected(ctx context.Context, g *firn.Group, after, through firn.Position) (n uint64, err error) {
+	sight := rd.engine.Sight(rd.now())
 	switch {
 	case after >= through:
 		return 0, nil
-	case through-after <= readPositionsMax, c.mustRead(g):
-		return c.countByReading(ctx, g, after, through)
+	case through-after <= readPositionsMax, rd.mustRead(g):
+		return rd.countExcept(ctx, g, after, through, func(firn.Position) (bool, error) { return false, nil })
 	case g.Stream != "":
 		n, err = sight.CountStream(g.Stream, after, through)
 	default:
@@ -121,7 +121,7 @@ func (c *Coordinator) countSelected(ctx context.Context, g *firn.Group, after, t
 		return n, err
 	}
 	q := firn.Query{All: true, System: true, Types: []string{firn.TypeErased}, From: firn.PositionPoint(after + 1), Bound: firn.PositionPoint(through)}
-	for r, err := range c.o.Engine.RecordsWithHidden(ctx, q) {
+	for r, err := range rd.engine.RecordsWithHidden(ctx, q) {
 		if err != nil {
 			return 0, err
 		}
@@ -133,8 +133,8 @@ func (c *Coordinator) countSelected(ctx context.Context, g *firn.Group, after, t
 }
 
 // mustRead reports whether the engine cannot count what a group selects.
-func (c *Coordinator) mustRead(g *firn.Group) bool {
-	seesHidden := c.o.WithDeleted && c.o.Engine.MayHide()
+func (rd *reader) mustRead(g *firn.Group) bool {
+	seesHidden := rd.withDeleted && rd.engine.MayHide()
 	streamByType := g.Stream != "" && len(g.Types)+len(g.TypePrefixes) > 0
 	return len(g.Match) > 0 || seesHidden || streamByType
 }
@@ -154,24 +154,20 @@ func countStreams(ctx context.Context, sight engine.Sight, g *firn.Group, after,
 	return n, nil
 }
 
-func (c *Coordinator) countByReading(ctx context.Context, g *firn.Group, after, through firn.Position) (uint64, error) {
-	return c.countExcept(ctx, g, after, through, func(firn.Position) (bool, error) { return false, nil })
-}
-
-func (c *Coordinator) countExcept(ctx context.Context, g *firn.Group, after, through firn.Position, except func(firn.Position) (bool, error)) (n uint64, _ error) {
+func (rd *reader) countExcept(ctx context.Context, g *firn.Group, after, through firn.Position, except func(firn.Position) (bool, error)) (n uint64, _ error) {
 	q := query(g)
 	q.From = firn.PositionPoint(after + 1)
-	follower, err := c.o.Engine.FollowWithHidden(q, through)
+	follower, err := rd.engine.FollowWithHidden(q, through)
 	if err != nil {
 		return 0, err
 	}
 	defer follower.Rest()
 	for follower.At() < through {
-		b, err := follower.Next(ctx, c.o.Now())
+		b, err := follower.Next(ctx, rd.now())
 		if err != nil {
 			return 0, err
 		}
-		hidden, err := c.hiddenFollowed(b.Events)
+		hidden, err := rd.hiddenFollowed(b.Events)
 		if err != nil {
 			return 0, err
 		}

@@ -42,8 +42,7 @@ func (m *lagSample) correct(bound uint64, s lagState) uint64 {
 }
 
 // needsSample needs mu.
-func (c *Coordinator) needsSample(s lagState, now time.Time, pause int) bool {
-	m := &c.lag
+func (m *lagMeter) needsSample(s lagState, now time.Time, pause int) bool {
 	isCheap := m.last.selection == s.selection && m.counting.cost < lagCheap
 	if isCheap || m.last.lagState == s || s.head-s.through < samplePositionsMin {
 		return false
@@ -53,17 +52,16 @@ func (c *Coordinator) needsSample(s lagState, now time.Time, pause int) bool {
 }
 
 // sampleLag notes a new sample and its cost. The caller holds mu, which is released meanwhile.
-func (c *Coordinator) sampleLag(ctx context.Context, s lagState) {
+func (m *lagMeter) sampleLag(ctx context.Context, s lagState) {
 	if s.head == s.through { // it has caught up while it waited for its turn
 		return
 	}
-	c.mu.Unlock()
-	began := c.machineNow()
-	sample, err := c.takeSample(ctx, s)
-	now := c.o.Now()
-	c.mu.Lock()
-	m := &c.lag
-	m.sampling.cost, m.sampling.triedAt = now.Sub(c.storeTime(began)), now
+	m.mu.Unlock()
+	began := m.clock.machineNow()
+	sample, err := m.reader.takeSample(ctx, s)
+	now := m.clock.now()
+	m.mu.Lock()
+	m.sampling.cost, m.sampling.triedAt = now.Sub(m.clock.storeTime(began)), now
 	m.sampleFailed = err != nil && ctx.Err() == nil
 	if sample.size >= sampleSizeMin {
 		m.sample = sample
@@ -71,10 +69,10 @@ func (c *Coordinator) sampleLag(ctx context.Context, s lagState) {
 }
 
 // takeSample returns what it has seen so far if it fails.
-func (c *Coordinator) takeSample(ctx context.Context, s lagState) (lagSample, error) {
+func (rd *reader) takeSample(ctx context.Context, s lagState) (lagSample, error) {
 	ctx = archivewait.Before(ctx, func() error { return errNeedsArchive })
 	m := lagSample{selection: s.selection, head: s.head}
-	follower, err := c.o.Engine.Follow(query(s.selection))
+	follower, err := rd.engine.Follow(query(s.selection))
 	if err != nil {
 		return m, err
 	}
@@ -84,7 +82,7 @@ func (c *Coordinator) takeSample(ctx context.Context, s lagState) (lagSample, er
 		// from falling into step with writers that take turns.
 		_, jitter := math.Modf(m.size * m.size * math.Sqrt2)
 		_, fraction := math.Modf(m.size*math.Phi + jitter/sampleSize)
-		waits, err := c.mayWait(ctx, follower, s.through+1+firn.Position(fraction*float64(s.head-s.through)))
+		waits, err := rd.mayWait(ctx, follower, s.through+1+firn.Position(fraction*float64(s.head-s.through)))
 		if err != nil {
 			return m, err
 		}
@@ -96,14 +94,14 @@ func (c *Coordinator) takeSample(ctx context.Context, s lagState) (lagSample, er
 }
 
 // mayWait reports whether the event at a position is selected and visible, or only in the archive.
-func (c *Coordinator) mayWait(ctx context.Context, follower *engine.Follower, p firn.Position) (bool, error) {
-	if p <= c.o.Engine.DroppedThrough() {
+func (rd *reader) mayWait(ctx context.Context, follower *engine.Follower, p firn.Position) (bool, error) {
+	if p <= rd.engine.DroppedThrough() {
 		return true, nil
 	}
 	place, selected, err := follower.Sample(ctx, p)
 	if !selected || err != nil {
 		return false, err
 	}
-	hidden, err := c.countHidden([]engine.Place{place})
+	hidden, err := rd.countHidden([]engine.Place{place})
 	return hidden == 0, err
 }

@@ -73,7 +73,7 @@ func (c *Coordinator) Replay(ctx context.Context, which firn.ParkedSelection) (u
 			c.replay(f, a)
 			return nil
 		}
-		s, err := c.standingOf(placeOf(a))
+		s, err := c.reader.standingOf(placeOf(a))
 		if err == nil {
 			c.deliverAgain(f, &s)
 		}

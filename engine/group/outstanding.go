@@ -17,7 +17,7 @@ const outstandingReadsMax = 50_000
 // Statuses returns the state of each event, without its id and type. For an event that the group does
 // not select, only the state parked has a meaning.
 func (c *Coordinator) Statuses(events []engine.Place) ([]firn.EventStatus, error) {
-	found, err := c.standings(events)
+	found, err := c.reader.standings(events)
 	if len(found) == 0 || err != nil {
 		return nil, err
 	}
@@ -40,7 +40,7 @@ func (c *Coordinator) Statuses(events []engine.Place) ([]firn.EventStatus, error
 	defer c.mu.Unlock()
 	for _, it := range c.delivered {
 		if e := unhandled[it.position]; e != nil {
-			e.State, e.Time, e.WaitsFor = firn.DeliveryInFlight, c.storeTime(it.deadline).UTC(), 0
+			e.State, e.Time, e.WaitsFor = firn.DeliveryInFlight, c.clock.storeTime(it.deadline).UTC(), 0
 		}
 	}
 	return all, nil
@@ -60,7 +60,7 @@ func (s *standing) status() firn.EventStatus {
 // Unhandled returns the first unhandled events of a stream that has had length events, with those that
 // are hidden but still parked. more says that there may be others.
 func (c *Coordinator) Unhandled(ctx context.Context, stream string, length uint64) (events []engine.Place, more bool, _ error) {
-	s := &unhandledSearch{c: c, stream: stream, settings: c.settings()}
+	s := &unhandledSearch{reader: &c.reader, stream: stream, settings: c.settings()}
 	from, counts, err := s.addStored()
 	if err != nil {
 		return nil, false, err
@@ -81,7 +81,7 @@ func (c *Coordinator) Unhandled(ctx context.Context, stream string, length uint6
 }
 
 type unhandledSearch struct {
-	c        *Coordinator
+	reader   *reader
 	stream   string
 	settings firn.Group
 	found    []engine.Place
@@ -91,7 +91,7 @@ type unhandledSearch struct {
 // addStored adds the asides that are found by their stream. It returns the position before which all
 // events without an aside are settled.
 func (s *unhandledSearch) addStored() (from firn.Position, counts command.Counts, err error) {
-	err = s.c.o.Engine.ReadGroup(s.c.name, func(r *engine.GroupReader) error {
+	err = s.reader.engine.ReadGroup(s.reader.group, func(r *engine.GroupReader) error {
 		progress, err := r.Progress()
 		if err != nil {
 			return err
@@ -130,7 +130,7 @@ func (s *unhandledSearch) addLone(ctx context.Context, counts *command.Counts, l
 		return s.addRead(ctx, firn.Query{Stream: s.stream}, func(e *standing, _ bool) bool { return e.aside != nil && e.state.Unhandled() })
 	}
 	read := 0
-	for a, err := range scanAsides(s.c.o.Engine, s.c.name, 0, states...) {
+	for a, err := range scanAsides(s.reader.engine, s.reader.group, 0, states...) {
 		if err != nil {
 			return err
 		}
@@ -148,25 +148,25 @@ func (s *unhandledSearch) addLone(ctx context.Context, counts *command.Counts, l
 
 // addRead adds the first wanted events of a query.
 func (s *unhandledSearch) addRead(ctx context.Context, q firn.Query, wanted func(e *standing, hidden bool) bool) error {
-	head, _ := s.c.o.Engine.Head()
-	follower, err := s.c.o.Engine.FollowWithHidden(q, head)
+	head, _ := s.reader.engine.Head()
+	follower, err := s.reader.engine.FollowWithHidden(q, head)
 	if err != nil {
 		return err
 	}
 	defer follower.Rest()
 	enough := len(s.found) + firn.OutstandingMax
 	for read := 0; follower.At() < head && read < outstandingReadsMax && len(s.found) <= enough; {
-		b, err := follower.Next(ctx, s.c.o.Now())
+		b, err := follower.Next(ctx, s.reader.now())
 		if err != nil {
 			return err
 		}
 		read += len(b.Events)
 		events := placesOfFollowed(slices.DeleteFunc(b.Events, func(e engine.Followed) bool { return e.Change }))
-		hidden, err := s.c.hidden(events)
+		hidden, err := s.reader.hidden(events)
 		if err != nil {
 			return err
 		}
-		found, err := s.c.standings(events)
+		found, err := s.reader.standings(events)
 		if err != nil {
 			return err
 		}

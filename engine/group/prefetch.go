@@ -55,7 +55,7 @@ func (u *Consumer) accepts(it *item) bool {
 // Prefetch lets the consumer hold count deliveries more than its limit. It first takes back
 // deliveries that the consumer has not started, which is no attempt. Void tokens are ignored.
 func (u *Consumer) Prefetch(count uint32, release []firn.Token) {
-	c, now := u.c, u.c.machineNow()
+	c, now := u.c, u.c.clock.machineNow()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	u.prefetch, u.buffers = count, u.buffers || count > 0

@@ -42,7 +42,7 @@ func (c *Coordinator) Redeliver(ctx context.Context, events []engine.Place, dryR
 
 // planRedelivery counts the events, and returns those that are not on their way already.
 func (c *Coordinator) planRedelivery(events []engine.Place, counts *firn.Redelivered) (chosen []*standing, _ error) {
-	all, err := c.standings(events)
+	all, err := c.reader.standings(events)
 	if err != nil {
 		return nil, err
 	}

@@ -20,10 +20,10 @@ func (c *Coordinator) Rewind(ctx context.Context, to firn.Position, dryRun bool)
 		return firn.Rewound{}, err
 	}
 	done := firn.Rewound{To: to}
-	if done.From, err = c.skipsAfter(&v); err != nil {
+	if done.From, err = c.reader.skipsAfter(&v); err != nil {
 		return done, err
 	}
-	if done.Redelivered, err = c.between(ctx, to, v.flowPassed); err != nil || dryRun {
+	if done.Redelivered, err = c.reader.countSelected(ctx, new(c.settings()), to, v.flowPassed); err != nil || dryRun {
 		return done, err
 	}
 	if to > v.stored && c.settings().Paused {
@@ -38,16 +38,16 @@ func (c *Coordinator) Rewind(ctx context.Context, to firn.Position, dryRun bool)
 
 // skipsAfter returns the position after which a rewind gives up unhandled events. That is the view's
 // passed, but for redeliveries and bypassing events, which may be from any time.
-func (c *Coordinator) skipsAfter(v *view) (firn.Position, error) {
+func (rd *reader) skipsAfter(v *view) (firn.Position, error) {
 	after := v.flowPassed
 	if v.counts.Due == 0 {
 		return after, nil
 	}
-	for a, err := range scanAsides(c.o.Engine, c.name, 0, command.AsideDue, command.AsideQueued) {
+	for a, err := range scanAsides(rd.engine, rd.group, 0, command.AsideDue, command.AsideQueued) {
 		if err != nil {
 			return 0, err
 		}
-		if after, err = c.beforeIfSkipped(a, after); err != nil {
+		if after, err = rd.beforeIfSkipped(a, after); err != nil {
 			return 0, err
 		}
 	}
@@ -55,11 +55,11 @@ func (c *Coordinator) skipsAfter(v *view) (firn.Position, error) {
 }
 
 // beforeIfSkipped lowers a position to before an aside whose event would stay unhandled without it.
-func (c *Coordinator) beforeIfSkipped(a *command.Aside, p firn.Position) (firn.Position, error) {
+func (rd *reader) beforeIfSkipped(a *command.Aside, p firn.Position) (firn.Position, error) {
 	if isExtra := a.Settled && !a.Holds; isExtra || a.Position > p {
 		return p, nil
 	}
-	holder, held, err := c.o.Engine.HeldBy(c.name, string(a.Stream))
+	holder, held, err := rd.engine.HeldBy(rd.group, string(a.Stream))
 	if waitsAgain := held && holder.State == command.AsideParked && holder.Position < a.Position; waitsAgain {
 		return p, nil
 	}
@@ -98,36 +98,8 @@ func (c *Coordinator) sinceAfterRewind(to firn.Position) (firn.Position, error) 
 	c.mu.Lock()
 	v := c.view
 	c.mu.Unlock()
-	if after, err := c.skipsAfter(&v); to > after || err != nil {
+	if after, err := c.reader.skipsAfter(&v); to > after || err != nil {
 		return to + 1, err
 	}
 	return min(deliversSince(&c.progress), to+1), nil
-}
-
-// between counts the events after one position and up to another that the group
-// selects.
-func (c *Coordinator) between(ctx context.Context, behind, to firn.Position) (n uint64, err error) {
-	if behind >= to {
-		return 0, nil
-	}
-	settings := c.settings()
-	q := query(&settings)
-	q.From = firn.PositionPoint(behind + 1)
-	follower, err := c.o.Engine.Follow(q)
-	if err != nil {
-		return 0, err
-	}
-	defer follower.Rest()
-	for follower.At() < to {
-		b, err := follower.Next(ctx, c.o.Now())
-		if err != nil {
-			return n, err
-		}
-		for i := range b.Events {
-			if e := &b.Events[i]; e.Position <= to && delivers(&settings, e) {
-				n++
-			}
-		}
-	}
-	return n, nil
 }

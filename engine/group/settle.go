@@ -87,7 +87,7 @@ func (u *Consumer) answer(answers []firn.Settlement, w *call) (void int, waits b
 		}
 	}
 	c := u.c
-	now := c.machineNow()
+	now := c.clock.machineNow()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if err := u.refusal(); err != nil {
@@ -111,7 +111,7 @@ func (u *Consumer) answer(answers []firn.Settlement, w *call) (void int, waits b
 			back = append(back, it)
 			continue
 		}
-		it.answer = answer{outcome: a.Outcome, at: c.storeTime(now), delay: a.Delay, reason: reason(a.Reason), call: w}
+		it.answer = answer{outcome: a.Outcome, at: c.clock.storeTime(now), delay: a.Delay, reason: reason(a.Reason), call: w}
 		taken = append(taken, it)
 	}
 	if len(back) > 0 {
@@ -148,7 +148,7 @@ func (c *Coordinator) fail(it *item, why string) {
 
 // expire ends the deliveries whose lease has expired.
 func (c *Coordinator) expire() {
-	now := c.machineNow()
+	now := c.clock.machineNow()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.leaseAt.IsZero() || now.Before(c.leaseAt) {

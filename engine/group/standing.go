@@ -61,18 +61,18 @@ func (s *standing) waitsForParked() bool {
 	return s.waitsFor != nil && s.waitsFor.State == command.AsideParked
 }
 
-func (c *Coordinator) standingOf(e engine.Place) (standing, error) {
-	all, err := c.standings([]engine.Place{e})
+func (rd *reader) standingOf(e engine.Place) (standing, error) {
+	all, err := rd.standings([]engine.Place{e})
 	return all[0], err
 }
 
 // standings reads a few keys for each event, all as of one step.
-func (c *Coordinator) standings(events []engine.Place) ([]standing, error) {
+func (rd *reader) standings(events []engine.Place) ([]standing, error) {
 	if len(events) == 0 {
 		return nil, nil
 	}
 	all := make([]standing, len(events))
-	return all, c.o.Engine.ReadGroup(c.name, func(r *engine.GroupReader) error {
+	return all, rd.engine.ReadGroup(rd.group, func(r *engine.GroupReader) error {
 		progress, err := r.Progress()
 		if err != nil {
 			return err

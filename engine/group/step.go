@@ -250,10 +250,7 @@ func (c *Coordinator) land(err error) {
 
 // settle updates the state in memory after a step.
 func (c *Coordinator) settle(f *flight, err error) {
-	if err != nil {
-		// It is unknown whether the step was or will be applied, so the progress must
-		// be loaded again. If the step is applied late, it is refused, because
-		// another step has its number.
+	if err != nil { // it may have been applied, or still be
 		c.loaded = false
 		return
 	}

@@ -47,28 +47,28 @@ func turnOf(queued command.Aside) command.Aside {
 }
 
 // findQueues notices when the last queue has ended.
-func (c *Coordinator) findQueues() error {
-	if !c.queues.mayExist || len(c.queues.loaded)+len(c.queues.from) > 0 {
+func (q *streamQueues) findQueues(rd *reader) error {
+	if !q.mayExist || len(q.loaded)+len(q.from) > 0 {
 		return nil
 	}
-	page, err := c.o.Engine.Asides(c.name, command.AsideQueued, nil, 1)
-	c.queues.mayExist = len(page.Asides) > 0 || err != nil
+	page, err := rd.engine.Asides(rd.group, command.AsideQueued, nil, 1)
+	q.mayExist = len(page.Asides) > 0 || err != nil
 	return err
 }
 
-func (c *Coordinator) readStream(stream string) (s *streamStanding, err error) {
-	err = c.o.Engine.ReadGroup(c.name, func(r *engine.GroupReader) (err error) {
-		s, err = readStreamStanding(r, stream, c.queues.from[stream])
+func (q *streamQueues) readStream(rd *reader, stream string) (s *streamStanding, err error) {
+	err = rd.engine.ReadGroup(rd.group, func(r *engine.GroupReader) (err error) {
+		s, err = readStreamStanding(r, stream, q.from[stream])
 		return err
 	})
 	return s, err
 }
 
-func (c *Coordinator) hasQueue(stream string) (bool, error) {
-	if !c.queues.mayExist || c.queues.from[stream] > 0 {
-		return c.queues.mayExist, nil
+func (q *streamQueues) hasQueue(rd *reader, stream string) (bool, error) {
+	if !q.mayExist || q.from[stream] > 0 {
+		return q.mayExist, nil
 	}
-	s, err := c.readStream(stream)
+	s, err := q.readStream(rd, stream)
 	return err == nil && s.turn != nil, err
 }
 
@@ -121,7 +121,7 @@ func (c *Coordinator) resumeQueued(ctx context.Context, turn *command.Aside) err
 	if c.queues.loaded[stream] != nil {
 		return nil
 	}
-	s, err := c.readStream(stream)
+	s, err := c.queues.readStream(&c.reader, stream)
 	if err != nil || s.turn == nil || s.turn.Position != turn.Position {
 		return err
 	}
@@ -205,7 +205,7 @@ func (c *Coordinator) postpone(f *flight, it *item) error {
 // failed keeps its delay.
 func (c *Coordinator) resumeChanged(ctx context.Context) error {
 	for stream := range c.queues.changed {
-		s, err := c.readStream(stream)
+		s, err := c.queues.readStream(&c.reader, stream)
 		if err != nil {
 			return err
 		}

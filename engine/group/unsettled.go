@@ -23,22 +23,22 @@ func (c *Coordinator) Unsettled(ctx context.Context) (firn.Unsettled, error) {
 		return firn.Unsettled{}, err
 	}
 	now := c.o.Now()
-	inFlight := c.inFlight(c.machineNow())
+	inFlight := c.inFlight(c.clock.machineNow())
 	all := firn.Unsettled{Events: slices.Clone(inFlight[:min(len(inFlight), firn.UnsettledMax)]), More: len(inFlight) > firn.UnsettledMax}
 	for i := range all.Events {
-		if err := c.addLastError(&all.Events[i]); err != nil {
+		if err := c.reader.addLastError(&all.Events[i]); err != nil {
 			return firn.Unsettled{}, err
 		}
 	}
 	if v.counts.Retrying > 0 {
-		retries, more, err := c.retries(inFlight, v.counts.Retrying)
+		retries, more, err := c.reader.retries(inFlight, v.counts.Retrying)
 		if err != nil {
 			return firn.Unsettled{}, err
 		}
 		all.Events, all.More = append(all.Events, retries...), all.More || more
 	}
 	for i := range all.Events {
-		if err := c.describe(ctx, &all.Events[i], now); err != nil {
+		if err := c.reader.describe(ctx, &all.Events[i], now); err != nil {
 			return firn.Unsettled{}, err
 		}
 	}
@@ -52,7 +52,7 @@ func (c *Coordinator) inFlight(now time.Time) []firn.UnsettledEvent {
 	for _, it := range c.delivered {
 		all = append(all, firn.UnsettledEvent{
 			Stream: it.stream, Revision: firn.Revision(it.revision), Position: it.position,
-			InFlight: true, Held: max(0, now.Sub(it.handedAt)), Due: c.storeTime(it.deadline).UTC(), Failures: it.attempts,
+			InFlight: true, Held: max(0, now.Sub(it.handedAt)), Due: c.clock.storeTime(it.deadline).UTC(), Failures: it.attempts,
 		})
 	}
 	c.mu.Unlock()
@@ -63,12 +63,12 @@ func (c *Coordinator) inFlight(now time.Time) []firn.UnsettledEvent {
 }
 
 // addLastError finds the reason for an event in flight. The aside of the failed attempt still has it.
-func (c *Coordinator) addLastError(e *firn.UnsettledEvent) error {
+func (rd *reader) addLastError(e *firn.UnsettledEvent) error {
 	if e.Failures == 0 {
 		return nil
 	}
 	const sharing = 8 // streams that catch up can have their asides at the same position
-	page, err := c.o.Engine.Asides(c.name, command.AsideDue, engine.AsidesFrom(c.name, command.AsideDue, e.Position), sharing)
+	page, err := rd.engine.Asides(rd.group, command.AsideDue, engine.AsidesFrom(rd.group, command.AsideDue, e.Position), sharing)
 	for _, a := range page.Asides {
 		if a.Position == e.Position && string(a.Stream) == e.Stream {
 			e.LastError = string(a.Reason)
@@ -79,14 +79,14 @@ func (c *Coordinator) addLastError(e *firn.UnsettledEvent) error {
 
 // retries returns the oldest events that have failed and are not in flight. It stops once it has
 // seen as many asides with a failure as the group has counted.
-func (c *Coordinator) retries(inFlight []firn.UnsettledEvent, failed uint64) (all []firn.UnsettledEvent, more bool, _ error) {
+func (rd *reader) retries(inFlight []firn.UnsettledEvent, failed uint64) (all []firn.UnsettledEvent, more bool, _ error) {
 	delivered := make(map[firn.Position]bool, len(inFlight))
 	for i := range inFlight {
 		delivered[inFlight[i].Position] = true
 	}
 	var from []byte
 	for scanned := 0; scanned < retryScanMax; scanned += asidePage {
-		page, err := c.o.Engine.Asides(c.name, command.AsideDue, from, asidePage)
+		page, err := rd.engine.Asides(rd.group, command.AsideDue, from, asidePage)
 		if err != nil {
 			return nil, false, err
 		}
@@ -119,8 +119,8 @@ func retryOf(a *command.Aside) firn.UnsettledEvent {
 }
 
 // describe adds what only the stored event says.
-func (c *Coordinator) describe(ctx context.Context, e *firn.UnsettledEvent, now time.Time) error {
-	event, err := parkedEvent(ctx, c.o.Engine, &command.Aside{Position: e.Position, Stream: []byte(e.Stream), Revision: uint64(e.Revision)})
+func (rd *reader) describe(ctx context.Context, e *firn.UnsettledEvent, now time.Time) error {
+	event, err := parkedEvent(ctx, rd.engine, &command.Aside{Position: e.Position, Stream: []byte(e.Stream), Revision: uint64(e.Revision)})
 	if err != nil {
 		return err
 	}
@@ -130,7 +130,7 @@ func (c *Coordinator) describe(ctx context.Context, e *firn.UnsettledEvent, now 
 	if e.Due.IsZero() {
 		e.Due = now.UTC()
 	}
-	hidden, err := c.o.Engine.Hidden([]engine.Place{{Stream: e.Stream, Revision: uint64(e.Revision)}}, now)
+	hidden, err := rd.engine.Hidden([]engine.Place{{Stream: e.Stream, Revision: uint64(e.Revision)}}, now)
 	if err == nil && hidden[0] {
 		e.LastError = "" // it may quote the event
 	}
