@@ -18,9 +18,7 @@ type Entry struct {
 // All entries of a call are written in one batch, except that an entry
 // that scavenges or erases events gets a batch of its own.
 // How entries are divided into calls does not change what is stored. Readers see
-// the changes when Apply returns, at the latest.
-// They are durable after the next Flush at the latest; until then the Raft log
-// has them.
+// the changes when Apply returns, at the latest; see [Engine] for when they are durable.
 //
 // An error is fatal: the store applies nothing more. It wraps
 // command.ErrUnknownKind if a later release wrote the entry.

@@ -11,18 +11,7 @@
 //	index, _, err := e.Flush()                // the log may now be truncated up to index
 //	err = e.Close()
 //
-// The engine has no log of its own. What was applied becomes durable when it is
-// flushed, by Flush or because memory is full, and always as a prefix of the
-// applied entries. So the caller must keep the entries until then, and after a
-// start apply those after Applied again.
-//
-// The results of Apply, and everything that it writes, depend only on the
-// entries and the store: not on a clock, on random numbers, on the order of a
-// map or on a node's configuration. So replicas that have applied the same
-// entries store the same bytes, which the hash chain confirms.
-//
-// Reads are safe for concurrent use, also during Apply. They see whole batches:
-// a batch becomes visible at once, when Apply returns.
+// The comment of [Engine] has the protocol.
 //
 // # Three parts
 //
@@ -39,9 +28,7 @@
 // # Reading
 //
 // A source finds the events: of one stream (internal/streamread), by position (read_scan.go), by types
-// and tags (read_bytag.go), or by id (read_byid.go). A read holds no snapshot of Pebble, so events may
-// be removed or erased while it runs. Two types own what happens then: the cursor of a read
-// (read_cursor.go), and the [Follower] of a subscription.
+// and tags (read_bytag.go), or by id (read_byid.go).
 //
 // # The other packages in internal
 //
@@ -63,10 +50,12 @@
 //	tagindex   which events may match such a query
 //	window     recent events by their ids
 //	streamread the events of one stream
-//	verify     the checks of the invariants
 //	image      full copies of a store
 //	dumper     keys and commands as text
 //	store      what the three parts share
+//	verify     the checks of the invariants, and of the files
+//	presearch  searches for conditions before their items are proposed
+//	lastmatch  whether the last match of a condition is still visible
 //	count      how many visible events have each category and type
 //
 // Each key prefix has one row in internal/keys/prefixes.go, which purge, restore,

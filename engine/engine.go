@@ -15,6 +15,23 @@ import (
 
 // Engine is an open store. Only one goroutine may call Apply. All other methods
 // are safe for concurrent use.
+//
+// The engine has no log of its own. What was applied becomes durable when it is flushed, by Flush or
+// because memory is full, and always as a prefix of the applied entries. So the caller must keep the
+// entries until then, and after a start apply those after Applied again.
+//
+// The results of Apply, and everything that it writes, depend only on the entries and the store: not
+// on a clock, on random numbers, on the order of a map or on a node's configuration. So replicas that
+// have applied the same entries store the same bytes, which the hash chain confirms. After each batch
+// the numbered invariants of the package's comment hold.
+//
+// Apply ends a batch by publishing a new state, which is never changed afterwards. A read begins with
+// the newest state, so it sees whole batches. But it holds no snapshot of Pebble, and each node
+// rewrites its sealed layers by itself, so events may be removed or erased while it runs. Two types
+// own what happens then: the cursor of a read (read_cursor.go), and the [Follower] of a subscription.
+//
+// A call holds the store open while it uses Pebble, and never waits for its consumer meanwhile. So
+// Close waits only for the current steps of the reads.
 type Engine struct {
 	// Set by Open, then only read.
 	store    *store.Store

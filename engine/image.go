@@ -1,15 +1,12 @@
 package engine
 
 import (
-	"fmt"
 	"io"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn/engine/internal/image"
-	"github.com/firndb/firn/engine/internal/pebbledb"
-	"github.com/firndb/firn/internal/testing/planted"
 )
 
 // An image is a full copy of a store at one index, for a new replica or a backup. See
@@ -26,44 +23,12 @@ type (
 // exist yet. The copy consists of hard links, so it needs no space until the
 // store has rewritten its files. The caller must remove it.
 func (e *Engine) Checkpoint(dir string) (ImageInfo, error) {
-	if err := e.checkpoint(dir); err != nil {
+	if err := e.store.Checkpoint(dir); err != nil {
 		return ImageInfo{}, err
 	}
 	// Other entries may have been applied since, so the info is read from the copy.
 	info, _, err := image.Inspect(e.store.FS, dir)
 	return info, err
-}
-
-func (e *Engine) checkpoint(dir string) error {
-	if err := e.store.Enter(); err != nil {
-		return err
-	}
-	defer e.store.Leave()
-	release, err := e.freezeFiles(dir)
-	if err != nil {
-		return err
-	}
-	defer release()
-	// If the copy's directory cannot be synced, which does not harm the store,
-	// Pebble panics. If a manifest cannot be written, Pebble waits.
-	if err := e.store.Failure.Guard(func() error { return e.store.DB.Checkpoint(dir) }); err != nil {
-		return pebbledb.WrapDamage(fmt.Errorf("engine: a checkpoint in %s: %w", dir, err))
-	}
-	return nil
-}
-
-// freezeFiles flushes the store. A checkpoint in dir then gets exactly the events
-// up to its applied index. Earlier releases refuse an image with more.
-func (e *Engine) freezeFiles(dir string) (release func(), err error) {
-	if planted.Is(planted.CheckpointUnflushed) { // the copy lacks what is in memory, because there is no other log
-		return e.store.Writer.Hold(dir)
-	}
-	resume, err := e.store.Writer.Pause(e.store.Flush)
-	if err != nil {
-		return nil, err
-	}
-	defer resume()
-	return e.store.Writer.Hold(dir)
 }
 
 // SaveTableSums saves the sums of this store's tables for the next start. It fails once

@@ -63,7 +63,7 @@ type archiveSearch struct {
 }
 
 func (s *archiveSearch) append(item *command.Append, refusal error) error {
-	if err := s.find(appendConditions(s.state, item.Writes)...); err != nil || !command.IsStale(refusal) {
+	if err := s.find(presearch.AppendConditions(s.state, item.Writes)...); err != nil || !command.IsStale(refusal) {
 		return err
 	}
 	refused, _ := errors.AsType[*firn.Error](refusal)

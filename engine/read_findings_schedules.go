@@ -9,18 +9,19 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/presearch"
 	"github.com/firndb/firn/engine/internal/schedules"
 )
 
 // watch searches for what the firing or the review of a schedule needs.
 func (s *archiveSearch) watch(w schedules.Watch) error {
-	return s.find(watchConditions(s.state, w)...)
+	return s.find(presearch.WatchConditions(s.state, w)...)
 }
 
 // fire searches for the schedules in their order. Once the bucket has failed, it leaves out all that
 // need it, so that the others wait for it only once.
 func (s *archiveSearch) fire(item *command.Fire) error {
-	watches, err := s.engine.firingWatches(s.state, item)
+	watches, err := s.engine.clearer.FiringWatches(s.state, item)
 	if err != nil {
 		return err
 	}
@@ -42,7 +43,7 @@ func (s *archiveSearch) fire(item *command.Fire) error {
 }
 
 func (s *archiveSearch) review(item *command.ReviewSchedules) error {
-	watches, err := s.engine.reviewWatches(s.state, item)
+	watches, err := s.engine.clearer.ReviewWatches(s.state, item)
 	for i := 0; i < len(watches) && err == nil; i++ {
 		err = s.watch(watches[i])
 	}

@@ -50,16 +50,7 @@ type ScheduleReceipt = schedules.Receipt
 
 // ScheduleReceipt returns that of the operation with an id, if it was made.
 func (e *Engine) ScheduleReceipt(id firn.ID) (made ScheduleReceipt, known bool, err error) {
-	if err := e.store.Enter(); err != nil {
-		return made, false, err
-	}
-	defer e.store.Leave()
-	return e.receiptWhileOpen(id)
-}
-
-// receiptWhileOpen is [Engine.ScheduleReceipt] for a caller that has entered the store.
-func (e *Engine) receiptWhileOpen(id firn.ID) (made ScheduleReceipt, known bool, err error) {
-	err = schedules.Read(e.store.DB, func(r *schedules.Reader) (err error) {
+	err = e.store.ReadSchedules(func(r *schedules.Reader) (err error) {
 		made, known, err = r.Receipt(id)
 		return err
 	})

@@ -8,6 +8,7 @@ import (
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/engine/internal/verify"
 )
 
 // Sealed layers are most of a store. Tables with their events contain nothing
@@ -23,7 +24,8 @@ func (e *Engine) DamagedLayers(ctx context.Context) (layers []uint32, err error)
 	if err != nil {
 		return nil, err
 	}
-	err = e.eachDamaged(ctx, e.store.DataDir, pebbledb.FileNames(tables), nil, func(i int, damage error) error {
+	files := verify.Files{Store: e.store.Local, Dir: e.store.DataDir}
+	err = files.EachDamaged(ctx, pebbledb.FileNames(tables), func(i int, damage error) error {
 		from, to := layerOfEvents(tables[i].Smallest), layerOfEvents(tables[i].Largest)
 		if from != to || from >= open || from < uint64(e.store.State().Archive.Boundary) {
 			return damage

@@ -48,9 +48,6 @@ func AllRecent(state *lookup.State, writes []command.Write) bool {
 
 var errBudget = errors.New("presearch: the budget is spent")
 
-// Conditions compiles the conditions of an item for a state.
-type Conditions func(*lookup.State) ([]lookup.Condition, error)
-
 // Clearer finds out how far conditions have no match. It is safe for concurrent use.
 type Clearer struct {
 	store        *store.Store
@@ -87,15 +84,15 @@ func NewClearer(s *store.Store) *Clearer {
 func (c *Clearer) Steps() uint64 { return c.steps.Load() }
 
 // Quickly is Clear for a caller that cannot wait. ok is false if the search is not short.
-func (c *Clearer) Quickly(ctx context.Context, conditions Conditions, now func() time.Time) (_ command.Cleared, ok bool) {
-	cleared, err := c.try(ctx, conditions, now, quickSteps)
+func (c *Clearer) Quickly(ctx context.Context, item command.Item, now func() time.Time) (_ command.Cleared, ok bool) {
+	cleared, err := c.try(ctx, item, now, quickSteps)
 	return cleared, err == nil
 }
 
-// Clear searches for the conditions, however long that takes. now must not be after the time that
+// Clear searches for the conditions of an item, however long that takes. now must not be after the time that
 // an entry would get. It fails only if ctx ends or the store closes. If the store cannot be read,
 // nothing is cleared: Apply then meets that error, and has the node repaired.
-func (c *Clearer) Clear(ctx context.Context, conditions Conditions, now func() time.Time) (command.Cleared, error) {
+func (c *Clearer) Clear(ctx context.Context, item command.Item, now func() time.Time) (command.Cleared, error) {
 	var cleared command.Cleared
 	var err error
 	tryInTurn := func(permits chan struct{}, budget int) {
@@ -104,17 +101,17 @@ func (c *Clearer) Clear(ctx context.Context, conditions Conditions, now func() t
 		}
 		select {
 		case permits <- struct{}{}: // it starts again, because the search before it may have been the same
-			cleared, err = c.try(ctx, conditions, now, budget)
+			cleared, err = c.try(ctx, item, now, budget)
 			<-permits
 		case <-ctx.Done():
 		}
 	}
 	select {
 	case c.medium <- struct{}{}:
-		cleared, err = c.try(ctx, conditions, now, longSteps)
+		cleared, err = c.try(ctx, item, now, longSteps)
 		<-c.medium
 	default: // a quick search waits for no other
-		cleared, err = c.try(ctx, conditions, now, quickSteps)
+		cleared, err = c.try(ctx, item, now, quickSteps)
 		tryInTurn(c.medium, longSteps)
 	}
 	tryInTurn(c.long, math.MaxInt)
@@ -134,12 +131,12 @@ type attempt struct {
 	spent, budget int
 }
 
-func (c *Clearer) try(ctx context.Context, conditions Conditions, now func() time.Time, budget int) (command.Cleared, error) {
+func (c *Clearer) try(ctx context.Context, item command.Item, now func() time.Time, budget int) (command.Cleared, error) {
 	state := c.store.State()
 	if state.Version < command.VersionCleared || state.Progress.Head <= restOf(state) {
 		return command.Cleared{}, nil
 	}
-	all, err := conditions(state)
+	all, err := c.conditionsOf(state, item)
 	all = slices.DeleteFunc(all, func(cond lookup.Condition) bool { return c.isLeftToApply(state, &cond) })
 	if err != nil || len(all) == 0 {
 		return command.Cleared{}, err

@@ -3,11 +3,13 @@ package store
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/internal/testing/planted"
 )
 
 // Enter begins a call that uses Pebble. Between Enter and Leave no call may
@@ -101,4 +103,37 @@ func (s *Local) close(dirLock io.Closer) error {
 		return failure
 	}
 	return err
+}
+
+// Checkpoint flushes the store, and makes a copy of hard links. It enters the store itself.
+func (s *Local) Checkpoint(dir string) error {
+	if err := s.Enter(); err != nil {
+		return err
+	}
+	defer s.Leave()
+	release, err := s.freezeFiles(dir)
+	if err != nil {
+		return err
+	}
+	defer release()
+	// If the copy's directory cannot be synced, which does not harm the store,
+	// Pebble panics. If a manifest cannot be written, Pebble waits.
+	if err := s.Failure.Guard(func() error { return s.DB.Checkpoint(dir) }); err != nil {
+		return pebbledb.WrapDamage(fmt.Errorf("engine: a checkpoint in %s: %w", dir, err))
+	}
+	return nil
+}
+
+// freezeFiles flushes the store. A checkpoint in dir then gets exactly the events
+// up to its applied index. Earlier releases refuse an image with more.
+func (s *Local) freezeFiles(dir string) (release func(), err error) {
+	if planted.Is(planted.CheckpointUnflushed) { // the copy lacks what is in memory, because there is no other log
+		return s.Writer.Hold(dir)
+	}
+	resume, err := s.Writer.Pause(s.Flush)
+	if err != nil {
+		return nil, err
+	}
+	defer resume()
+	return s.Writer.Hold(dir)
 }

@@ -1,3 +1,3 @@
 // Package verify checks the invariants that the documentation of package engine lists. It
-// reads only a snapshot of Pebble, and trusts nothing that an engine has in memory.
+// reads only a snapshot of Pebble and its files, and trusts nothing that an engine has in memory.
 package verify

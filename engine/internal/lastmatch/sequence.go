@@ -1,4 +1,4 @@
-package engine
+package lastmatch
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/lookup"
+	"github.com/firndb/firn/engine/internal/schedules"
 )
 
 // sequenceKind identifies the queries that differ only in the values of their tags, such as one
@@ -63,9 +64,9 @@ func (k sequenceKind) receipts(after firn.Position, streams []string) []firn.ID 
 	return ids
 }
 
-func (e *Engine) missingReceipts(ids []firn.ID) (missing []firn.ID, _ error) {
+func (k *Checker) missingReceipts(ids []firn.ID) (missing []firn.ID, _ error) {
 	for _, id := range ids {
-		_, known, err := e.ScheduleReceipt(id)
+		_, known, err := k.Reads.ScheduleReceipt(id)
 		if err != nil {
 			return nil, err
 		}
@@ -78,26 +79,26 @@ func (e *Engine) missingReceipts(ids []firn.ID) (missing []firn.ID, _ error) {
 
 // isDecided reports whether decisions write a sequence, so that their receipts show what it has lost.
 // streams are those of the new matching events.
-func (e *Engine) isDecided(kind sequenceKind, last keptMatch, streams []string) (bool, error) {
+func (k *Checker) isDecided(kind sequenceKind, last keptMatch, streams []string) (bool, error) {
 	if last.position > 0 {
-		first, known, err := e.ScheduleReceipt(kind.wroteStream(last.Stream))
+		first, known, err := k.Reads.ScheduleReceipt(kind.wroteStream(last.Stream))
 		return known && first.Begin < last.position, err
 	}
 	if len(streams) == 0 {
 		return false, nil
 	}
-	_, known, err := e.ScheduleReceipt(kind.wroteCategory(firn.LastCategory(streams[len(streams)-1])))
+	_, known, err := k.Reads.ScheduleReceipt(kind.wroteCategory(firn.LastCategory(streams[len(streams)-1])))
 	return known, err
 }
 
 // lostSuccessor returns a stream in the categories that has lost the match which a decision wrote after
 // the last one that is kept, or "".
-func (e *Engine) lostSuccessor(ctx context.Context, c *firn.Condition, kind sequenceKind, last keptMatch, categories []string) (string, error) {
-	_, isFollowed, err := e.ScheduleReceipt(kind.followed(last.position))
+func (k *Checker) lostSuccessor(ctx context.Context, c *firn.Condition, kind sequenceKind, last keptMatch, categories []string) (string, error) {
+	_, isFollowed, err := k.Reads.ScheduleReceipt(kind.followed(last.position))
 	if err != nil {
 		return "", err
 	}
-	_, wroteSeveral, err := e.ScheduleReceipt(kind.wroteSeveralStreams())
+	_, wroteSeveral, err := k.Reads.ScheduleReceipt(kind.wroteSeveralStreams())
 	if err != nil {
 		return "", err
 	}
@@ -107,15 +108,15 @@ func (e *Engine) lostSuccessor(ctx context.Context, c *firn.Condition, kind sequ
 	}
 	var written []string
 	for _, category := range categories {
-		if _, isWritten, err := e.ScheduleReceipt(kind.wroteCategory(category)); err != nil {
+		if _, isWritten, err := k.Reads.ScheduleReceipt(kind.wroteCategory(category)); err != nil {
 			return "", err
 		} else if isWritten {
 			written = append(written, category)
 		}
 	}
 	byTags := hasTags(c) && last.position > 0 // the first event of another sequence may well have kept its tags
-	return e.findLossAmong(ctx, c, written, last.position, func(l *lookup.Reader, stream string) (bool, error) {
-		decision, known, err := e.receiptWhileOpen(kind.followedIn(last.position, stream))
+	return k.findLossAmong(ctx, c, written, last.position, func(l *lookup.Reader, stream string) (bool, error) {
+		decision, known, err := k.receiptWhileOpen(kind.followedIn(last.position, stream))
 		switch {
 		case err != nil:
 			return false, err
@@ -129,4 +130,13 @@ func (e *Engine) lostSuccessor(ctx context.Context, c *firn.Condition, kind sequ
 		}
 		return removedAfter(l, stream, last.position)
 	})
+}
+
+// receiptWhileOpen is ScheduleReceipt for a caller that has entered the store.
+func (k *Checker) receiptWhileOpen(id firn.ID) (made schedules.Receipt, known bool, err error) {
+	err = schedules.Read(k.Store.DB, func(r *schedules.Reader) (err error) {
+		made, known, err = r.Receipt(id)
+		return err
+	})
+	return made, known, err
 }

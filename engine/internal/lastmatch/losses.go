@@ -1,4 +1,4 @@
-package engine
+package lastmatch
 
 import (
 	"context"
@@ -22,8 +22,8 @@ const uncheckedStreamsMax = 10_000
 type lossTest func(l *lookup.Reader, stream string) (bool, error)
 
 // removedSince reports whether there was a scavenge or an erasure after a position.
-func (e *Engine) removedSince(p firn.Position) (removed bool, err error) {
-	err = e.store.WithNewest(func(l *lookup.Reader) error {
+func (k *Checker) removedSince(p firn.Position) (removed bool, err error) {
+	err = k.Store.WithNewest(func(l *lookup.Reader) error {
 		erased, err := hasEventsAfter(l, firn.ErasuresStream, p, 0)
 		removed = erased || l.State.ScavengedAt() > p
 		return err
@@ -33,10 +33,10 @@ func (e *Engine) removedSince(p firn.Position) (removed bool, err error) {
 
 // changedCategories returns each [firn.LastCategory] in which a condition's streams may have lost events
 // after a position.
-func (e *Engine) changedCategories(ctx context.Context, c *firn.Condition, after firn.Position) ([]string, error) {
+func (k *Checker) changedCategories(ctx context.Context, c *firn.Condition, after firn.Position) ([]string, error) {
 	found := map[string]bool{}
-	err := e.store.WithReader(ctx, e.store.State(), func(l *lookup.Reader) error {
-		_, err := e.findChanged(ctx, l, keys.CategoryLimit, after, func(_ *lookup.Reader, name string) (bool, error) {
+	err := k.Store.WithReader(ctx, k.Store.State(), func(l *lookup.Reader) error {
+		_, err := k.findChanged(ctx, l, keys.CategoryLimit, after, func(_ *lookup.Reader, name string) (bool, error) {
 			if category := strings.TrimPrefix(name, keys.CategoryLimit); c.Covers(category+"-") || firn.Category(c.Prefix) == category {
 				found[category] = true
 			}
@@ -45,7 +45,7 @@ func (e *Engine) changedCategories(ctx context.Context, c *firn.Condition, after
 		if err != nil {
 			return err
 		}
-		_, err = e.findChanged(ctx, l, c.Category+c.Prefix, after, func(_ *lookup.Reader, stream string) (bool, error) {
+		_, err = k.findChanged(ctx, l, c.Category+c.Prefix, after, func(_ *lookup.Reader, stream string) (bool, error) {
 			if c.Covers(stream) {
 				found[firn.LastCategory(stream)] = true
 			}
@@ -58,17 +58,17 @@ func (e *Engine) changedCategories(ctx context.Context, c *firn.Condition, after
 
 // findRemoval returns one of a condition's streams in the categories that has lost an event after a
 // position, or "".
-func (e *Engine) findRemoval(ctx context.Context, c *firn.Condition, categories []string, after firn.Position) (string, error) {
-	return e.findLossAmong(ctx, c, categories, after, func(l *lookup.Reader, stream string) (bool, error) {
+func (k *Checker) findRemoval(ctx context.Context, c *firn.Condition, categories []string, after firn.Position) (string, error) {
+	return k.findLossAmong(ctx, c, categories, after, func(l *lookup.Reader, stream string) (bool, error) {
 		return removedAfter(l, stream, after)
 	})
 }
 
 // findUnchecked is findRemoval for any loss. If there are too many streams, it returns the first that it
 // has not checked.
-func (e *Engine) findUnchecked(ctx context.Context, c *firn.Condition, categories []string, after firn.Position) (string, error) {
+func (k *Checker) findUnchecked(ctx context.Context, c *firn.Condition, categories []string, after firn.Position) (string, error) {
 	checked, byTags := 0, hasTags(c)
-	return e.findLossAmong(ctx, c, categories, after, func(l *lookup.Reader, stream string) (bool, error) {
+	return k.findLossAmong(ctx, c, categories, after, func(l *lookup.Reader, stream string) (bool, error) {
 		checked++
 		if checked > uncheckedStreamsMax {
 			return true, nil
@@ -81,9 +81,9 @@ func hasTags(c *firn.Condition) bool {
 	return slices.ContainsFunc(c.FailIfEventsMatch, func(item firn.MatchItem) bool { return len(item.Tags) > 0 })
 }
 
-func (e *Engine) findLossAmong(ctx context.Context, c *firn.Condition, categories []string, after firn.Position, hasLost lossTest) (string, error) {
+func (k *Checker) findLossAmong(ctx context.Context, c *firn.Condition, categories []string, after firn.Position, hasLost lossTest) (string, error) {
 	for _, category := range categories {
-		if stream, err := e.findLoss(ctx, c, category, after, hasLost); stream != "" || err != nil {
+		if stream, err := k.findLoss(ctx, c, category, after, hasLost); stream != "" || err != nil {
 			return stream, err
 		}
 	}
@@ -92,7 +92,7 @@ func (e *Engine) findLossAmong(ctx context.Context, c *firn.Condition, categorie
 
 // findLoss returns the first of a condition's streams in a category for which hasLost holds, or "". It asks
 // only about streams that may have lost an event after a position.
-func (e *Engine) findLoss(ctx context.Context, c *firn.Condition, category string, after firn.Position, hasLost lossTest) (found string, _ error) {
+func (k *Checker) findLoss(ctx context.Context, c *firn.Condition, category string, after firn.Position, hasLost lossTest) (found string, _ error) {
 	prefix := c.Category + c.Prefix
 	if category != "" && len(prefix) <= len(category) {
 		prefix = category + "-"
@@ -104,24 +104,24 @@ func (e *Engine) findLoss(ctx context.Context, c *firn.Condition, category strin
 		}
 		return hasLost(l, stream)
 	}
-	state, anyMayExpire := e.store.State(), false
-	err := e.store.WithReader(ctx, state, func(l *lookup.Reader) error {
+	state, anyMayExpire := k.Store.State(), false
+	err := k.Store.WithReader(ctx, state, func(l *lookup.Reader) error {
 		scavenged, err := l.Retention(firn.Category(prefix), lookup.Bound{})
 		anyMayExpire = scavenged.ByCount || scavenged.Expired > after
 		if anyMayExpire || err != nil {
 			return err
 		}
-		found, err = e.findChanged(ctx, l, prefix, after, check)
+		found, err = k.findChanged(ctx, l, prefix, after, check)
 		return err
 	})
 	if !anyMayExpire || err != nil {
 		return found, err
 	}
 	// StreamNames enters the store itself. Entering it twice would deadlock with Close.
-	for stream, err := range e.StreamNames(ctx, firn.StreamQuery{Prefix: prefix}) {
+	for stream, err := range k.Reads.StreamNames(ctx, firn.StreamQuery{Prefix: prefix}) {
 		isLost := false
 		if err == nil {
-			err = e.store.WithReader(ctx, state, func(l *lookup.Reader) (err error) {
+			err = k.Store.WithReader(ctx, state, func(l *lookup.Reader) (err error) {
 				isLost, err = check(l, stream)
 				return err
 			})
@@ -176,7 +176,7 @@ func removedAfter(l *lookup.Reader, stream string, p firn.Position) (bool, error
 
 // findChanged returns the first stream with a prefix for which hasLost holds, or "". It asks only about
 // streams whose life has a change that can affect events after a position.
-func (e *Engine) findChanged(ctx context.Context, l *lookup.Reader, prefix string, after firn.Position, hasLost lossTest) (string, error) {
+func (k *Checker) findChanged(ctx context.Context, l *lookup.Reader, prefix string, after firn.Position, hasLost lossTest) (string, error) {
 	it, err := pebbledb.PrefixIter(l.DB, keys.PrefixLife)
 	if err != nil {
 		return "", err
@@ -184,7 +184,7 @@ func (e *Engine) findChanged(ctx context.Context, l *lookup.Reader, prefix strin
 	defer it.Close()
 	previous := ""
 	for ok := it.SeekGE(keys.AppendLifePrefix(nil, prefix)); ok; ok = it.Next() {
-		if err := e.store.Interrupted(ctx); err != nil {
+		if err := k.Store.Interrupted(ctx); err != nil {
 			return "", err
 		}
 		stream, life, err := lookup.LifeUnder(it)
