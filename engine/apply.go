@@ -12,8 +12,7 @@ type Entry struct {
 }
 
 // Apply applies entries in the order of the log and returns the results of each
-// entry's items. Only one goroutine may call it. It skips entries at or below
-// the applied index; their results are nil.
+// entry's items. It skips entries at or below the applied index; their results are nil.
 //
 // All entries of a call are written in one batch, except that an entry
 // that scavenges or erases events gets a batch of its own.

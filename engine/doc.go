@@ -1,5 +1,6 @@
 // Package engine is the storage engine: it applies the commands of the Raft log
-// to a store of events on Pebble, and reads the events as of any point in time.
+// to a store of events on Pebble, and reads the events as of any point in time. The comment
+// of [Engine] has the protocol.
 //
 // # What the caller must do
 //
@@ -10,8 +11,6 @@
 //	}
 //	index, _, err := e.Flush()                // the log may now be truncated up to index
 //	err = e.Close()
-//
-// The comment of [Engine] has the protocol.
 //
 // # Three parts
 //

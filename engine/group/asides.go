@@ -215,11 +215,6 @@ func (c *Coordinator) takeLate(l *lane, r record.Stored) error {
 	return nil
 }
 
-// gone reports whether an error means that a stream has no more events to read.
-func gone(err error) bool {
-	return errors.Is(err, firn.ErrNotFound) || errors.Is(err, firn.ErrDeleted) || errors.Is(err, firn.ErrTombstoned)
-}
-
 // findFirstDue finds the position of the first aside in state due. There is none before from.
 func (c *Coordinator) findFirstDue(from firn.Position) error {
 	if err := c.queues.findQueues(&c.reader); err != nil {

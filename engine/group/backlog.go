@@ -1,8 +1,6 @@
 package group
 
 import (
-	"slices"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
@@ -16,8 +14,8 @@ type Backlog struct {
 	progress engine.GroupProgress
 
 	// Read when they are first needed.
-	asides map[firn.Position]command.AsideState
-	held   map[string]firn.Position // the streams that wait, and from where
+	asides, marks map[asideKey]*command.Aside
+	holders       map[string]*command.Aside
 }
 
 // NewBacklog returns the backlog of a group, whose types must be those that events are stored with.
@@ -32,32 +30,36 @@ func (b *Backlog) Has(e *firn.Event) (unhandled, parked bool, _ error) {
 	if err := b.readAsides(); err != nil {
 		return false, false, err
 	}
-	if b.asides[e.Position] == command.AsideParked { // also under an earlier filter
+	key := asideKey{e.Position, e.Stream}
+	place := engine.Place{Stream: e.Stream, Revision: uint64(e.Revision), Position: e.Position}
+	s := standing{Place: place, stream: &streamStanding{holder: b.holders[e.Stream]}, aside: b.asides[key], mark: b.marks[key]}
+	s.decide(&b.progress)
+	if s.state == firn.DeliveryParked { // also under an earlier filter
 		return true, true, nil
 	}
-	if q := query(&b.group); !FollowsStream(&b.group, e.Stream) || !q.WantsEvent(e) {
-		return false, false, nil
-	}
-	_, isOpen := slices.BinarySearch(b.progress.Open, e.Position)
-	from, isHeld := b.held[e.Stream]
-	waits := isHeld && e.Position >= from && b.asides[e.Position] != command.AsideAhead
-	isDue := b.asides[e.Position] == command.AsideDue || b.asides[e.Position] == command.AsideQueued
-	return e.Position > b.progress.Through || isOpen || waits || isDue, false, nil
+	q := query(&b.group)
+	return s.state.Unhandled() && FollowsStream(&b.group, e.Stream) && q.WantsEvent(e), false, nil
 }
 
+// readAsides reads them all at once, because a caller asks about many events.
 func (b *Backlog) readAsides() error {
 	if b.asides != nil {
 		return nil
 	}
-	b.asides, b.held = map[firn.Position]command.AsideState{}, map[string]firn.Position{}
+	b.asides, b.marks, b.holders = map[asideKey]*command.Aside{}, map[asideKey]*command.Aside{}, map[string]*command.Aside{}
 	// An event keeps the last of these states that it has.
-	for a, err := range scanAsides(b.engine, b.group.Name, 0, command.AsideAhead, command.AsideQueued, command.AsideDue, command.AsideParked) {
+	for a, err := range scanAsides(b.engine, b.group.Name, 0, command.AsideAhead, command.AsideDropped, command.AsideDue, command.AsideParked, command.AsideQueued) {
 		if err != nil {
 			return err
 		}
-		b.asides[a.Position] = a.State
+		a.Reason = nil // to save memory
+		if a.State == command.AsideAhead {
+			b.marks[keyOf(a)] = a
+		} else if isOfEvent(a) {
+			b.asides[keyOf(a)] = a
+		}
 		if a.Holds {
-			b.held[string(a.Stream)] = a.Position
+			b.holders[string(a.Stream)] = a
 		}
 	}
 	return nil

@@ -20,8 +20,7 @@ const (
 	slow        = 100 * time.Millisecond // after so long without space, the follower releases its memory
 )
 
-// load reads the group's progress if the coordinator does not know it. All
-// previous deliveries become void, and their events are delivered again.
+// load reads the group's progress if the coordinator does not know it.
 func (c *Coordinator) load(ctx context.Context) error {
 	if c.flight == nil && c.takeAnew() && c.loaded {
 		if c.hasBegun() { // a new filter must not get the events that the old one has passed

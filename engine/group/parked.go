@@ -45,8 +45,10 @@ func Parked(ctx context.Context, e *engine.Engine, g *firn.Group, a *command.Asi
 		parked.Reason = "" // it may quote the event
 	}
 	if a.Holds {
+		head, _ := e.Head()
+		rd := reader{engine: e, group: g.Name, now: func() time.Time { return now }}
 		err = engine.RetryAfterLoss(func() (err error) {
-			parked.Behind, err = waiting(ctx, e, g, &event, now)
+			parked.Behind, err = rd.countBehind(ctx, g, event.Stream, a.Position, head)
 			return err
 		})
 	}
@@ -65,30 +67,4 @@ func parkedEvent(ctx context.Context, e *engine.Engine, a *command.Aside) (firn.
 	}
 	var decoder record.Decoder
 	return decoder.Event(r.Stream, r.Bytes)
-}
-
-// waiting counts the events of a stream after one event that the group selects, and that have not
-// bypassed it.
-func waiting(ctx context.Context, e *engine.Engine, g *firn.Group, event *firn.Event, now time.Time) (n uint64, err error) {
-	wanted := streamQuery(g, event.Stream, uint64(event.Revision)+1)
-	q := firn.Query{Stream: wanted.Stream, From: wanted.From, Match: wanted.Match}
-	ahead := aheadEvents{engine: e, group: g.Name, stream: event.Stream}
-	for r, err := range e.Records(ctx, q, now) {
-		if gone(err) {
-			return 0, nil
-		}
-		if err != nil {
-			return n, err
-		}
-		d, err := draftOf(&r)
-		if err != nil {
-			return n, err
-		}
-		if isAhead, err := ahead.has(r.Position); err != nil {
-			return n, err
-		} else if !isAhead && wanted.WantsType(string(d.Type)) {
-			n++
-		}
-	}
-	return n, nil
 }

@@ -1,9 +1,12 @@
 package group
 
 import (
+	"iter"
 	"time"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
 )
 
 // reader answers questions about a group from what the engine has stored. It has no state and knows
@@ -13,4 +16,29 @@ type reader struct {
 	group       string
 	now         func() time.Time
 	withDeleted bool // see Options
+}
+
+const asidePage = 256
+
+// scanAsides yields a group's asides from a position on, state by state and in order of position.
+// Queued asides are ordered by stream first, so for them first must be 0.
+// It reads a page at a time, so a step may be applied in between. An error ends it.
+func scanAsides(e *engine.Engine, group string, first firn.Position, states ...command.AsideState) iter.Seq2[*command.Aside, error] {
+	return func(yield func(*command.Aside, error) bool) {
+		for _, state := range states {
+			for from := engine.AsidesFrom(group, state, first); from != nil; {
+				page, err := e.Asides(group, state, from, asidePage)
+				if err != nil {
+					yield(nil, err)
+					return
+				}
+				for i := range page.Asides {
+					if !yield(&page.Asides[i], nil) {
+						return
+					}
+				}
+				from = page.Next
+			}
+		}
+	}
 }

@@ -248,6 +248,9 @@ func (r *repairs) compare() {
 		if state.Unhandled() != isOpen || (state == firn.DeliveryParked) != e.parked || (state == firn.DeliveryInFlight) != isOut {
 			r.t.Fatalf("%+v is said to be %+v", e, got)
 		}
+		if has, parked := r.inBacklog(e.Place); has != isOpen || parked != e.parked {
+			r.t.Fatalf("%+v is in the backlog: %t, parked: %t", e, has, parked)
+		}
 		if isOpen {
 			unhandled[e.Stream] = append(unhandled[e.Stream], e.Place)
 		}

@@ -124,8 +124,7 @@ func (s *standing) readAsides(r *engine.GroupReader) (err error) {
 		if err != nil {
 			return err
 		}
-		// A holder without a failure only says where its stream continues.
-		if a != nil && (!a.Holds || a.Attempts > 0) {
+		if a != nil && isOfEvent(a) {
 			s.aside = a
 			break
 		}
@@ -133,6 +132,10 @@ func (s *standing) readAsides(r *engine.GroupReader) (err error) {
 	return nil
 }
 
+// isOfEvent is false for a holder without a failure, which only says where its stream continues.
+func isOfEvent(a *command.Aside) bool { return !a.Holds || a.Attempts > 0 }
+
+// decide is the only place that tells from the stored progress whether a group still gets an event.
 func (s *standing) decide(progress *engine.GroupProgress) {
 	_, isOpen := slices.BinarySearch(progress.Open, s.Position)
 	switch own := cmp.Or(s.aside, &command.Aside{}); {

@@ -26,6 +26,8 @@ type world struct {
 	epoch   uint64
 	ahead   atomic.Int64 // of the leader's clock, ns
 
+	withDeleted bool // of the next leader
+
 	// What becomes of a step; nil: it is applied.
 	fault func(*command.Settle) stepFault
 }
@@ -63,7 +65,7 @@ var errDeposed = firn.Errorf(firn.ErrNotLeader, "deposed")
 func (w *world) lead() {
 	w.epoch++
 	w.c = group.Start(group.Options{
-		Engine: w.s.Engine(), Log: w, Group: w.group, Created: w.created, Epoch: w.epoch,
+		Engine: w.s.Engine(), Log: w, Group: w.group, Created: w.created, Epoch: w.epoch, WithDeleted: w.withDeleted,
 		Now: func() time.Time { return time.Now().Add(time.Duration(w.ahead.Load())) }, Logger: slog.New(slog.NewTextHandler(io.Discard, nil)),
 	})
 }

@@ -65,6 +65,7 @@ func (c *hidingComparison) countUnhandled(ctx context.Context, group string, fol
 }
 
 // unhandledIn counts those of one stream. parked is sorted, and waiting counts the events behind them.
+// It goes by what the API shows of a group, so it may count more than package group would.
 func (c *hidingComparison) unhandledIn(ctx context.Context, h HiddenEvents, info *firn.GroupInfo, parked []firn.Position, waiting uint64) (n uint64, _ error) {
 	g, from := &info.Group, info.Passed+1
 	if len(parked) > 0 {
@@ -77,7 +78,7 @@ func (c *hidingComparison) unhandledIn(ctx context.Context, h HiddenEvents, info
 		}
 		_, isParked := slices.BinarySearch(parked, e.Position)
 		switch {
-		case !filter.WantsEvent(&e):
+		case !isParked && !filter.WantsEvent(&e): // a replay also delivers what was parked under an earlier filter
 		case e.Position > info.Passed || isParked:
 			n++
 		case waiting > 0: // the others have bypassed the parked event
