@@ -2,13 +2,11 @@ package typed
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"maps"
-	"math/big"
 	"slices"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/jsonvalue"
 )
 
 // Append is like store.Append, but also recognises a retry whose first attempt wrote earlier
@@ -50,7 +48,8 @@ func undoUpcast(ctx context.Context, store firn.Store, stream string, d *firn.Dr
 	if err != nil {
 		return false, err
 	}
-	if read.Type != d.Type || read.Schema != d.Schema || !sameJSON(read.Data, d.Data) {
+	// Upcasting changes the order of fields and the notation of numbers.
+	if read.Type != d.Type || read.Schema != d.Schema || !jsonvalue.EqualTexts(read.Data, d.Data) {
 		return false, nil
 	}
 	stored, err := findEvent(ctx, store, stream, firn.Query{ID: d.ID, Raw: true})
@@ -72,27 +71,4 @@ func findEvent(ctx context.Context, store firn.Store, stream string, q firn.Quer
 		}
 	}
 	return firn.Event{}, nil
-}
-
-// sameJSON ignores the order of fields and the notation of numbers, which upcasting changes.
-func sameJSON(a, b []byte) bool {
-	var x, y any
-	return newDecoder(a).Decode(&x) == nil && newDecoder(b).Decode(&y) == nil && sameValue(x, y)
-}
-
-func sameValue(a, b any) bool {
-	switch a := a.(type) {
-	case map[string]any:
-		fields, ok := b.(map[string]any)
-		return ok && maps.EqualFunc(a, fields, sameValue)
-	case []any:
-		items, ok := b.([]any)
-		return ok && slices.EqualFunc(a, items, sameValue)
-	case json.Number:
-		number, _ := b.(json.Number)
-		x, okX := new(big.Rat).SetString(string(a))
-		y, okY := new(big.Rat).SetString(string(number))
-		return okX && okY && x.Cmp(y) == 0
-	}
-	return a == b
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/jsonvalue"
 	"github.com/firndb/firn/upcaster"
 )
 
@@ -67,12 +68,7 @@ func (c *comparison) stepsChangeWithin(category string) bool {
 
 // sameData ignores that a step with jq writes the fields in another order.
 func sameData(a, b []byte) bool {
-	if bytes.Equal(a, b) {
-		return true
-	}
-	x, errX := Decode(a)
-	y, errY := Decode(b)
-	return errX == nil && errY == nil && Equal(x, y)
+	return bytes.Equal(a, b) || jsonvalue.EqualTexts(a, b)
 }
 
 // shapeOf shows an event's data, after its type if that is another.

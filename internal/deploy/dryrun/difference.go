@@ -1,46 +1,14 @@
 package dryrun
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"maps"
-	"math/big"
 	"slices"
 	"strings"
+
+	"github.com/firndb/firn/internal/encoding/jsonvalue"
 )
-
-// Decode reads JSON, and keeps the digits of its numbers.
-func Decode(text []byte) (value any, _ error) {
-	d := json.NewDecoder(bytes.NewReader(text))
-	d.UseNumber()
-	err := d.Decode(&value)
-	return value, err
-}
-
-// Equal reports whether two decoded values are the same. 1.50 is 1.5, and fields have no order.
-func Equal(a, b any) bool {
-	switch a := a.(type) {
-	case map[string]any:
-		b, ok := b.(map[string]any)
-		return ok && maps.EqualFunc(a, b, Equal)
-	case []any:
-		b, ok := b.([]any)
-		return ok && slices.EqualFunc(a, b, Equal)
-	case json.Number:
-		b, ok := b.(json.Number)
-		return ok && (a == b || sameNumber(a, b))
-	}
-	return a == b
-}
-
-// sameNumber rounds to more digits than a rule can compute. A rational would need memory for 1e999999.
-func sameNumber(a, b json.Number) bool {
-	const precision = 4096
-	x, okX := new(big.Float).SetPrec(precision).SetString(string(a))
-	y, okY := new(big.Float).SetPrec(precision).SetString(string(b))
-	return okX && okY && x.Cmp(y) == 0
-}
 
 type changeKind uint8
 
@@ -73,7 +41,7 @@ func differences(was, is any, path string, depth int) (all []difference) {
 	wasList, _ := was.([]any)
 	isList, _ := is.([]any)
 	switch {
-	case Equal(was, is):
+	case jsonvalue.Equal(was, is):
 	case depth > 0 && wasAnObject && isAnObject:
 		return fieldDifferences(wasObject, isObject, path, depth)
 	case depth > 0 && len(wasList) > 0 && len(wasList) == len(isList):

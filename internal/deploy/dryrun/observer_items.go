@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/firndb/firn/internal/encoding/jsonvalue"
 )
 
 // Items of one event may share a key on purpose, if the rule adds them up. Whether it does is found by
@@ -85,11 +87,11 @@ func tryItems(ctx context.Context, f *Follower, e *Event, s *SharedKey) (replace
 	}
 	first, last, both, reversed := rows[0], rows[1], rows[2], rows[3]
 	for _, c := range f.Columns {
-		if !Equal(first[c], last[c]) && Equal(both[c], last[c]) && Equal(reversed[c], first[c]) {
+		if !jsonvalue.Equal(first[c], last[c]) && jsonvalue.Equal(both[c], last[c]) && jsonvalue.Equal(reversed[c], first[c]) {
 			replaced = append(replaced, c)
 		}
 	}
-	return replaced, Equal(first, last) && Equal(first, both)
+	return replaced, jsonvalue.Equal(first, last) && jsonvalue.Equal(first, both)
 }
 
 // columnsAfter returns nil if a new row fails or ends. The row itself reports failures.
@@ -105,7 +107,7 @@ func columnsAfter(ctx context.Context, f *Follower, e *Event, inputs []any) map[
 	if err != nil {
 		return nil
 	}
-	value, _ := Decode(text)
+	value, _ := jsonvalue.Decode(text)
 	columns, _ := value.(map[string]any)
 	return columns
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/jsonvalue"
 	"github.com/firndb/firn/internal/encoding/rawjson"
 	"github.com/firndb/firn/internal/spelling"
 	"github.com/firndb/firn/upcaster"
@@ -59,7 +60,7 @@ func (c *pathCount) nearIn(data *rawjson.Value) string {
 	if object == nil {
 		return ""
 	}
-	value, _ := Decode(object.Bytes())
+	value, _ := jsonvalue.Decode(object.Bytes())
 	fields, _ := value.(map[string]any)
 	var names []string
 	for name := range fields {

@@ -6,6 +6,7 @@ import (
 	"maps"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/jsonvalue"
 	"github.com/firndb/firn/upcaster"
 )
 
@@ -142,11 +143,11 @@ func placeOf(e *firn.Event) string {
 
 // sameButForEmptyObjects ignores the parents that a move has created.
 func sameButForEmptyObjects(a, b []byte) bool {
-	x, errX := Decode(a)
-	y, errY := Decode(b)
+	x, errX := jsonvalue.Decode(a)
+	y, errY := jsonvalue.Decode(b)
 	pruneEmptyObjects(x)
 	pruneEmptyObjects(y)
-	return errX == nil && errY == nil && Equal(x, y)
+	return errX == nil && errY == nil && jsonvalue.Equal(x, y)
 }
 
 func pruneEmptyObjects(value any) (isEmpty bool) {

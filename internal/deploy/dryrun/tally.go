@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/jsonvalue"
 )
 
 // tally counts how the rows of one follower differ.
@@ -109,7 +110,7 @@ func (t *tally) valueOf(w *row) (outcome, error) {
 	if err != nil {
 		return outcome{}, err
 	}
-	value, err := Decode(text)
+	value, err := jsonvalue.Decode(text)
 	return outcome{exists: value != nil || t.after.Class == firn.FoldDefinition, value: value}, err
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/internal/encoding/jsonvalue"
 	"github.com/firndb/firn/server"
 )
 
@@ -29,7 +30,7 @@ func (s *step) check(ctx context.Context, db *server.Embedded) *Failure {
 	if s.kind != "state" {
 		got = namedParts(got, s.want)
 	}
-	if got = spelledLike(got, s.want); dryrun.Equal(got, s.want) {
+	if got = spelledLike(got, s.want); jsonvalue.Equal(got, s.want) {
 		return nil
 	}
 	return &Failure{File: s.place, Message: what + ": - expected, + actual", Diff: shortened(deploy.Diff(indented(s.want), indented(got)))}
@@ -61,7 +62,7 @@ func (s *step) ask(ctx context.Context, db *server.Embedded) (got any, what stri
 	case "state":
 		var state firn.StreamState
 		if state, err = db.State(ctx, firn.StateQuery{Stream: s.subject, Fold: s.fold}); err == nil {
-			got, err = dryrun.Decode(state.State)
+			got, err = jsonvalue.Decode(state.State)
 		}
 		return got, "the state of " + s.subject, err
 	case "rows":
@@ -101,7 +102,7 @@ func query(ctx context.Context, db *server.Embedded, q firn.SQLQuery) (any, erro
 	for _, values := range result.Rows {
 		row := map[string]any{}
 		for i, value := range values {
-			if row[result.Columns[i].Name], err = dryrun.Decode(jsonapi.AppendSQLValue(nil, value)); err != nil {
+			if row[result.Columns[i].Name], err = jsonvalue.Decode(jsonapi.AppendSQLValue(nil, value)); err != nil {
 				return nil, err
 			}
 		}
@@ -120,7 +121,7 @@ func events(ctx context.Context, db *server.Embedded, stream string) (any, error
 			return nil, fmt.Errorf("revision %d: %w", e.Revision, e.Fault)
 		}
 		e.Schema = max(e.Schema, 1)
-		event, err := dryrun.Decode(jsonapi.EventIn(nil, &e))
+		event, err := jsonvalue.Decode(jsonapi.EventIn(nil, &e))
 		if err != nil {
 			return nil, err
 		}
@@ -175,7 +176,7 @@ func spelledLike(got, want any) any {
 			g[i] = spelledLike(g[i], wanted[i])
 		}
 	case json.Number:
-		if dryrun.Equal(g, want) {
+		if jsonvalue.Equal(g, want) {
 			return want
 		}
 	case string:

@@ -11,8 +11,8 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy"
-	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/appendline"
+	"github.com/firndb/firn/internal/encoding/jsonvalue"
 	"github.com/firndb/firn/internal/encoding/rawjson"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/internal/encoding/times"
@@ -190,7 +190,7 @@ func (s *step) parseWant(d *deploy.Document, n *strictyaml.Node) {
 		return
 	}
 	var err error
-	if s.want, err = dryrun.Decode(text); err != nil {
+	if s.want, err = jsonvalue.Decode(text); err != nil {
 		d.Fault(n, "%v", err)
 	}
 }
