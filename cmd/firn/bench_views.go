@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -123,18 +124,26 @@ func (o *benchViewsOptions) run(s *session) (err error) {
 }
 
 func (o *benchViewsOptions) startCluster(ctx context.Context) (bench.ViewCluster, error) {
+	program, err := os.Executable()
+	if err != nil {
+		return bench.ViewCluster{}, err
+	}
 	dir, err := os.MkdirTemp(o.dir, "firn-bench-*")
 	if err != nil {
 		return bench.ViewCluster{}, usage("--dir %s: %v", o.dir, err)
 	}
-	db, stop, err := local.StartProcesses(ctx, o.nodes, dir)
+	var dirs []string
+	for i := range o.nodes {
+		dirs = append(dirs, filepath.Join(dir, local.NodeID(i)))
+	}
+	nodes, err := local.StartProcesses(ctx, program, dirs, client.Options{Name: "firn", Timeout: time.Minute})
 	if err != nil {
 		return bench.ViewCluster{}, errors.Join(err, os.RemoveAll(dir))
 	}
+	db := nodes.Client
 	status, err := db.Status(ctx, "")
 	if err != nil {
-		stop()
-		return bench.ViewCluster{}, errors.Join(err, os.RemoveAll(dir))
+		return bench.ViewCluster{}, errors.Join(err, nodes.Kill(), os.RemoveAll(dir))
 	}
 	var users []*client.Client
 	return bench.ViewCluster{
@@ -156,8 +165,7 @@ func (o *benchViewsOptions) startCluster(ctx context.Context) (bench.ViewCluster
 			for _, user := range users {
 				err = errors.Join(err, user.Close())
 			}
-			stop()
-			return errors.Join(err, os.RemoveAll(dir))
+			return errors.Join(err, nodes.Kill(), os.RemoveAll(dir))
 		},
 	}, nil
 }

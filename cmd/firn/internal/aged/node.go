@@ -25,7 +25,7 @@ type node struct {
 	model
 	dir     string
 	db      *client.Client
-	process *local.Process
+	process *local.Processes
 
 	mayEstimateLag bool // it is another program, and earlier releases do not count a long backlog
 
@@ -43,7 +43,7 @@ func (o *Options) startNode(ctx context.Context, dir, token string, m model) (*n
 		return nil, err
 	}
 	// A scavenge or a purge would undo the wear.
-	process, err := local.StartProcess(ctx, cmp.Or(o.Program, self), dir, client.Options{Name: "firn bench", Token: token, Timeout: callTimeout},
+	process, err := local.StartProcesses(ctx, cmp.Or(o.Program, self), []string{dir}, client.Options{Name: "firn bench", Token: token, Timeout: callTimeout},
 		"--scavenge", "off", "--scrub", "off", "--purge-within", stableFor.String())
 	if err != nil {
 		return nil, err

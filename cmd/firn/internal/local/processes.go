@@ -1,15 +1,16 @@
 package local
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/firndb/firn"
@@ -22,37 +23,85 @@ const (
 	processStartPause = 20 * time.Millisecond
 )
 
-// StartProcesses starts a new cluster on loopback, each node as a process of this program, and
-// returns a client once it has a leader. stop kills the nodes, so it is for data that is thrown away.
-func StartProcesses(ctx context.Context, nodes int, dir string) (db *client.Client, stop func(), err error) {
-	program, err := os.Executable()
+// Processes is a cluster on loopback, each node in its own process. If one node exits, the others are killed.
+type Processes struct {
+	Client *client.Client
+
+	addrs    string
+	options  client.Options
+	commands []*exec.Cmd
+	kill     context.CancelCauseFunc
+	stopping atomic.Bool
+	running  sync.WaitGroup
+	errs     []error // one for each node; read them only after running
+}
+
+// StartProcesses runs `program serve` on each of the data directories, and returns once the cluster
+// has a leader. The directory of a single node can be used again after Stop.
+func StartProcesses(ctx context.Context, program string, dirs []string, o client.Options, flags ...string) (*Processes, error) {
+	places, err := FreeAddresses(len(dirs))
 	if err != nil {
-		return nil, nil, err
-	}
-	places, err := FreeAddresses(nodes)
-	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	var members, addrs []string
 	for i, place := range places {
-		members, addrs = append(members, fmt.Sprintf("n%d=%s", i+1, place.Peer)), append(addrs, place.Client)
+		members, addrs = append(members, NodeID(i)+"="+place.Peer), append(addrs, place.Client)
 	}
-	running, kill := context.WithCancelCause(ctx)
-	var processes sync.WaitGroup
+	alive, kill := context.WithCancelCause(ctx)
+	p := &Processes{addrs: strings.Join(addrs, ","), options: o, kill: kill, errs: make([]error, len(dirs))}
 	for i, place := range places {
-		id := fmt.Sprint("n", i+1)
-		cmd := serveCommand(running, program, id, filepath.Join(dir, id), place, strings.Join(members, ","))
-		processes.Go(func() {
-			log, err := cmd.CombinedOutput()
-			kill(errors.Join(fmt.Errorf("node %s exited: %s", id, log), err))
-		})
+		cmd := serveCommand(alive, program, NodeID(i), dirs[i], place, strings.Join(members, ","))
+		cmd.Args = append(cmd.Args, flags...)
+		if err := p.start(alive, i, cmd); err != nil {
+			return nil, errors.Join(err, p.Kill())
+		}
 	}
-	stopNodes := func() { kill(nil); processes.Wait() }
-	if db, err = dialLeader(running, strings.Join(addrs, ","), client.Options{Name: "firn", Timeout: processStartMax}); err != nil {
-		stopNodes()
-		return nil, nil, err
+	if p.Client, err = p.Dial(alive); err != nil {
+		_ = p.Kill() // if a node has failed, err has its log
+		return nil, err
 	}
-	return db, func() { _ = db.Close(); stopNodes() }, nil
+	// Otherwise calls would wait for a dead node until their timeout.
+	context.AfterFunc(alive, func() { _ = p.Client.Close() })
+	return p, nil
+}
+
+func (p *Processes) start(alive context.Context, node int, cmd *exec.Cmd) error {
+	var log bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &log, &log
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+	p.commands = append(p.commands, cmd)
+	p.running.Go(func() {
+		err := cmd.Wait()
+		exited := errors.Join(fmt.Errorf("node %s exited: %s", NodeID(node), &log), err)
+		if err != nil && alive.Err() == nil {
+			p.errs[node] = exited
+		}
+		if !p.stopping.Load() {
+			p.kill(exited)
+		}
+	})
+	return nil
+}
+
+// Stop shuts the nodes down cleanly.
+func (p *Processes) Stop() error {
+	p.stopping.Store(true)
+	for _, cmd := range p.commands {
+		if err := cmd.Process.Signal(os.Interrupt); err != nil {
+			return errors.Join(err, p.Kill())
+		}
+	}
+	p.running.Wait()
+	return p.Kill()
+}
+
+// Kill ends the nodes at once. It returns an error with a node's log if that node had failed before.
+func (p *Processes) Kill() error {
+	p.kill(nil)
+	p.running.Wait()
+	return errors.Join(p.errs...)
 }
 
 func serveCommand(ctx context.Context, program, id, dir string, place server.Addresses, members string) *exec.Cmd {
@@ -63,10 +112,10 @@ func serveCommand(ctx context.Context, program, id, dir string, place server.Add
 	return cmd
 }
 
-// dialLeader connects to nodes that are starting.
-func dialLeader(ctx context.Context, addrs string, o client.Options) (*client.Client, error) {
+// Dial returns another client once the cluster has a leader. The caller closes it.
+func (p *Processes) Dial(ctx context.Context) (*client.Client, error) {
 	for began := time.Now(); ctx.Err() == nil; time.Sleep(processStartPause) {
-		db, err := client.Dial(ctx, addrs, o)
+		db, err := client.Dial(ctx, p.addrs, p.options)
 		if err == nil {
 			if _, _, err = db.Head(ctx, firn.Consistency{}); err == nil {
 				return db, nil
