@@ -15,6 +15,7 @@ import (
 // megabytes. It also does not know which entries are still needed.
 func (n *Node) trimTask() task.Task {
 	every := max(n.o.Timing.Exchange/4, 10*time.Millisecond)
+	// Replica task: Trims the Raft log. If it fails: The log grows.
 	return task.Task{
 		Name: "trim-log", Delay: every, Warning: "the Raft log was not shortened",
 		Step: func(context.Context) (task.Next, error) {

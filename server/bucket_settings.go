@@ -26,6 +26,7 @@ func (n *Node) bucketSettingsWarnings(r *replica) []string {
 func (n *Node) bucketSettingsTask() task.Task {
 	const every = time.Second
 	var logged []string
+	// Node task: Logs when a node's bucket flags differ from the cluster's settings.
 	return task.Task{Name: "bucket-settings", Step: func(context.Context) (task.Next, error) {
 		r, err := n.current()
 		if err != nil {

@@ -26,6 +26,9 @@ func (d *dataDir) watch() (err error) {
 
 // directoryTask stops the node when its data is gone.
 func (n *Node) directoryTask() task.Task {
+	// Node task: Stops the node if its data directory was [deleted, moved or
+	// replaced](../guides/troubleshooting.md#cluster-problems).
+	// If it fails: The node notices that only when it writes to its Raft log.
 	return task.Task{Name: "directory", Step: task.Every(time.Second, n.checkDirectory), Warning: "cannot check that the data directory still exists"}
 }
 

@@ -18,6 +18,7 @@ const joinPause = time.Second
 
 // joinTask asks a running cluster to add this node, until the cluster has done so or refuses for good.
 func (n *Node) joinTask() task.Task {
+	// Node task: Requests that the cluster add this node. If it fails: The node serves no requests.
 	return task.Task{Name: "join", Step: n.join, Retry: sleep.Constant(joinPause), Warning: "could not join the cluster yet"}
 }
 
@@ -68,6 +69,8 @@ func (n *Node) askCluster(ctx context.Context, ask func(context.Context, *client
 // asks the cluster at Config.Join for the addresses of the other members, which may
 // have moved.
 func (n *Node) findMembersTask() task.Task {
+	// Node task: Fetches the other nodes' addresses from the `--join` address until a leader is known.
+	// If it fails: Nodes that have moved are not found.
 	return task.Task{Name: "find-members", Step: n.findMembers, Delay: joinPause, Warning: "cannot fetch the other members' addresses"}
 }
 

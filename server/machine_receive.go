@@ -97,5 +97,6 @@ func (n *Node) keptTablesTask() task.Task {
 		}
 		return engine.DropKeptTables(n.dir.fs, n.dir.sub(engineDir))
 	}
+	// Node task: Deletes the files of an interrupted copy of the store. If it fails: The files take up disk space.
 	return task.Task{Name: "expire-copy", Step: task.Every(every, expire), Delay: every, Warning: "the files of an interrupted copy were not removed"}
 }

@@ -40,6 +40,7 @@ func (n *Node) repair(r *replica, damage error) {
 		n.log.Warn("cannot mark the store as corrupt for the next start", "error", err)
 	}
 	p := &repairer{node: n, replica: r, damage: damage, inLayers: r.lost == nil}
+	// Replica task: Replaces corrupt data with data from other nodes. If it fails: The node serves only intact data.
 	n.tasks.Run(n.ctx, task.Replica, task.Task{Name: "repair", Step: p.step, Warning: "the corrupt data cannot be replaced yet"})
 }
 

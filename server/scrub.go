@@ -27,6 +27,8 @@ const (
 // scrubTask checks the node's data for damage again and again.
 func (n *Node) scrubTask() task.Task {
 	first, every := cmp.Or(n.config.Scrub.First, scrubFirst), cmp.Or(n.config.Scrub.Every, scrubEvery)
+	// Node task: Checks the data for [corruption](../guides/troubleshooting.md#data-corruption).
+	// If it fails: Corruption is found only when the data is read.
 	return task.Task{
 		Name: "scrub", Delay: first, Retry: sleep.Constant(first), Warning: "the scrub did not finish checking the data for corruption",
 		Step: func(ctx context.Context) (task.Next, error) {

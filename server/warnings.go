@@ -106,6 +106,7 @@ func (n *Node) storeAhead(r *replica) time.Duration {
 // clockTask logs when the store's time gets ahead of the clock, and when that ends.
 func (n *Node) clockTask() task.Task {
 	wasTooFar := false
+	// Node task: Logs when the store's time is ahead of the system clock.
 	return task.Task{Name: "clock", Step: func(context.Context) (task.Next, error) {
 		r, err := n.current()
 		if err != nil {

@@ -127,7 +127,10 @@ func (b *Backer) Start(r Replica) {
 	ctx, stop := context.WithCancel(context.Background())
 	b.replica, b.stop = r, stop
 	tasks := append(b.responder.tasks(),
+		// Replica task: Tracks which log entries are not yet in the bucket.
 		task.Task{Name: "backup-progress", Delay: b.tick(), Step: b.trackProgress},
+		// Replica task: Starts and stops the `term` tasks of the backup and the archive.
+		// If it fails: Those tasks do not run.
 		task.WhileLeading("backup-leadership", r, b.runTerm),
 	)
 	b.running.Go(func() { b.Tasks.Run(ctx, task.Replica, tasks...) })

@@ -44,6 +44,8 @@ type checker struct {
 
 func (l *lead) checkTask() task.Task {
 	c := &checker{env: l.env, lead: l, verdicts: verdicts{byName: map[string]verdict{}}, erasureKeys: map[firn.ID]backup.ErasureKey{}}
+	// Term task: Checks the bucket every minute, and repairs what it can.
+	// If it fails: Lost objects go unnoticed. The status shows a warning.
 	return task.Task{
 		Name: "backup-check", Step: c.step, Retry: sleep.Backoff{Min: 2 * l.tick(), Max: checkPause / 4}, Warning: "the bucket cannot be checked",
 		Report: func(err error) { l.publish(func(r *report) { r.CheckFailure = firstMessage(err) }) },

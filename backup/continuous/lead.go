@@ -74,6 +74,8 @@ const (
 func (l *lead) run(ctx context.Context) {
 	const warning = "the backup to the bucket failed"
 	reportShipping := func(err error) { l.setFailure(shipping, err) }
+	// Term task: Verifies that the history in the bucket belongs to this cluster, and finds the end of its log.
+	// If it fails: Nothing is uploaded.
 	l.Tasks.Run(ctx, task.Term, task.Task{
 		Name: "backup-open", Retry: sleep.Backoff{Min: l.Every, Max: retryMax}, Warning: warning, Report: reportShipping,
 		Step: func(ctx context.Context) (task.Next, error) { return task.Done(), l.begin(ctx) },
@@ -82,11 +84,20 @@ func (l *lead) run(ctx context.Context) {
 		return
 	}
 	l.Tasks.Run(ctx, task.Term,
+		// Term task: Repeats the verification of `backup-open`, and records the bucket's settings.
+		// If it fails: Nothing is uploaded or deleted.
 		task.Task{Name: "backup-ownership", Step: l.watchOwnership(), Retry: l.retry(), Warning: warning, Report: func(err error) { l.setFailure(owning, err) }},
+		// Term task: Uploads new log entries and erasures. If it fails: The backup falls behind.
 		task.Task{Name: "backup-log", Step: newShipper(l).step, Retry: sleep.Backoff{Min: 2 * l.Every, Max: retryMax}, Warning: warning, Report: reportShipping},
 		l.checkTask(),
+		// Term task: Takes base backups, and deletes expired objects.
+		// If it fails: Restores take longer, and the bucket grows.
 		task.Task{Name: "backup-maintain", Step: newMaintainer(l).step, Warning: "bucket maintenance failed"},
+		// Term task: Reads the bucket's lifecycle rules and versioning settings every minute, and tests whether it deletes
+		// objects.
+		// If it fails: The advice in the bucket status reports that they cannot be read.
 		task.Task{Name: "backup-rules", Step: (&rulesWatcher{lead: l}).step},
+		// Term task: Uploads layers to the archive. If it fails: The layers stay on the nodes' disks.
 		task.Task{Name: "archive-upload", Step: newArchiver(l).step, Retry: l.retry(), Warning: "archiving failed", Report: func(err error) { l.setFailure(archiving, err) }},
 	)
 }

@@ -30,7 +30,13 @@ func (r *responder) tasks() []task.Task {
 			},
 		}
 	}
-	return []task.Task{newTask("archive-move", r.moveLayers, &r.moveErr), newTask("archive-probe", r.readProbe, &r.probeErr)}
+	return []task.Task{
+		// Replica task: Removes archived layers from the disk, or brings them back.
+		// If it fails: The layers stay where they are.
+		newTask("archive-move", r.moveLayers, &r.moveErr),
+		// Replica task: Checks that this node can read the leader's bucket. If it fails: No further layers are archived.
+		newTask("archive-probe", r.readProbe, &r.probeErr),
+	}
 }
 
 func (r *responder) answered() answers {

@@ -22,7 +22,9 @@ import (
 	"github.com/firndb/firn/internal/sleep"
 )
 
-// Task is one kind of background work. Name and Step are required.
+// Task is one kind of background work. Name and Step are required. Its row in
+// docs/reference/tasks.md is generated from a comment above the literal: "Term task: Fires
+// schedules. If it fails: Schedules fire late."
 type Task struct {
 	Name  string // as operators see it, such as "index-ids"
 	Step  Step

@@ -14,7 +14,7 @@ import (
 // Append appends events atomically; the answer is Appended. Each record is the
 // client part of a record, as package record encodes it.
 //
-//	[writes: array of [stream str, expectation, records: array of bin (, condition or nil (, schedule op or nil))] (, command or nil)]
+//	[writes array of write, command or nil]
 type Append struct {
 	Writes  []Write
 	Command *firn.Command // needs FeatureCommands if it is required, or there are no writes
@@ -22,6 +22,8 @@ type Append struct {
 
 // Write is the part of an append for one stream. Without records it is only a
 // condition.
+//
+//	write = [stream str, expectation, records array of bin, condition or nil, change or nil]
 type Write struct {
 	Stream  string
 	Expect  firn.Expectation
@@ -131,8 +133,8 @@ func CheckWrites(writes []Write) error {
 // request, so only the numbers are sent: one entry for each write with records,
 // in order.
 //
-//	[writes: array of [first revision uint, last revision uint, first position uint, last position uint],
-//	 position uint, time, repeated bool, hidden bool, schedules: array of result, last unchecked str]
+//	[writes array of written, position uint, time, repeated bool, hidden bool, schedules array of result,
+//	 last unchecked str]
 //
 // The last three fields are left out from the end while they are zero.
 type Appended struct {
@@ -148,6 +150,8 @@ type Appended struct {
 }
 
 // WrittenAt says where the events of one write are.
+//
+//	written = [first revision uint, last revision uint, first position uint, last position uint]
 type WrittenAt struct {
 	FirstRevision, LastRevision firn.Revision
 	FirstPosition, LastPosition firn.Position
@@ -233,7 +237,7 @@ func (w *AppendWriter) Record(d *firn.Draft) int {
 // AppendAt is like Append, for events with a given time instead of the
 // leader's. The answer is Appended.
 //
-//	[time, writes: array as in Append]
+//	[time, writes array of write]
 type AppendAt struct {
 	Time   time.Time
 	Writes []Write

@@ -4,7 +4,7 @@ import "time"
 
 // AppendHistory is like AppendAt, with a time for each write. The answer is Appended.
 //
-//	[times: array of time, writes: array as in Append]
+//	[times array of time, writes array of write]
 type AppendHistory struct {
 	Times  []time.Time
 	Writes []Write

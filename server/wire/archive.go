@@ -14,8 +14,9 @@ const (
 
 // ArchiveStatus says which layers are in the bucket, and what the answering node has on its disk.
 //
-//	[state str, layers uint, through uint, bytes uint, local layers uint, local bytes uint,
-//	 cached bytes uint, cache bytes max uint, retired uint, trouble str, holds array of id, copying uint]
+//	archive = [state str, layers uint, through uint, bytes uint, local layers uint, local bytes uint,
+//	           cached bytes uint, cache bytes max uint, retired uint, trouble str, holds array of id,
+//	           copying uint]
 type ArchiveStatus struct {
 	State   string
 	Layers  uint64        // archived

@@ -5,9 +5,7 @@ package wire
 // allows, then End. The image names the files that the client holds, but leaves
 // out their content.
 //
-//	[held array of held, rate uint, local bool, credit uint,
-//	 object str, only from a client that knows of archived layers]
-//
+//	[held array of held, rate uint, local bool, credit uint, object str]
 //	held = [bytes uint, SHA-256 bin of 32 bytes]
 type Backup struct {
 	Held   []HeldFile

@@ -21,8 +21,8 @@ func (m *Bisect) fields(c *codec) {
 
 // Bisected answers Bisect. Its state has all fields except the state's bytes.
 //
-//	[state, found bool, event or nil, has state bin or nil, had bin or nil,
-//	 at start bool, at end bool, changes uint, exact bool, loads uint, skipped uint]
+//	[state, found bool, event or nil, has state bin or nil, had bin or nil, at start bool, at end bool,
+//	 changes uint, exact bool, loads uint, skipped uint]
 type Bisected struct{ Bisected firn.Bisected }
 
 func (*Bisected) Kind() Kind { return KindBisected }

@@ -21,10 +21,8 @@ func (m *Blame) fields(c *codec) {
 // BlameIs answers Blame. Its state has all fields except the state's bytes.
 //
 //	[state, fields array of field]
-//
 //	field = [path str, value bin, event or nil]
-//	event = [revision uint, position uint, time, id, type str, actor str,
-//	         optional: claimed actor str]
+//	event = [revision uint, position uint, time, id, type str, actor str, claimed actor str]
 type BlameIs struct{ Blame firn.Blame }
 
 func (*BlameIs) Kind() Kind { return KindBlameIs }

@@ -8,10 +8,10 @@ import (
 
 // BucketStatus is the state of a cluster's continuous backup.
 //
-//	[url str, endpoint str, keep duration, lag duration, upload time, base time,
-//	 spans: array of [from uint, from time, to uint, to time],
-//	 stranded bool, trouble str, advice str, archive or nil,
-//	 check: [checked time, unopened uint, loss str, loss found time, claim id]]
+//	bucket = [url str, endpoint str, keep duration, lag duration, upload time, base time, spans array of span,
+//	          stranded bool, trouble str, advice str, archive, check]
+//	span = [from uint, from time, to uint, to time]
+//	check = [checked time, unopened uint, loss str, loss found time, claim id]
 //
 // The last two are left out from the end if they are empty.
 type BucketStatus struct {

@@ -4,9 +4,8 @@ import "github.com/firndb/firn"
 
 // CallerIs answers the request WhoAmI.
 //
-//	[name str, proof str, admin bool, roles array of str, rights uint,
-//	 allow array of rule, deny array of rule, until time]
-//
+//	[name str, proof str, admin bool, roles array of str, rights uint, allow array of rule, deny array of rule,
+//	 until time]
 //	rule = [rights uint, prefix str]
 type CallerIs struct{ Caller firn.Caller }
 

@@ -7,8 +7,7 @@ import "github.com/firndb/firn"
 // nothing more.
 //
 //	[stream str, id, expectation, life]
-//
-//	life = [1] delete | [2] tombstone | [3, before uint] truncate
+//	life:  [1] delete | [2] tombstone | [3, before uint] truncate
 //	     | [4, category str, max age uint (µs), max count uint] limits | [5, data bin] metadata
 type Change struct {
 	Stream string

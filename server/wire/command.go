@@ -5,9 +5,9 @@ import "github.com/firndb/firn"
 // FeatureCommands says that a node knows the command of an Append.
 const FeatureCommands = "commands"
 
-// command is
+// command has this layout:
 //
-//	[id, target id, input id, stream str, last: condition or nil]
+//	command = [id, target id, input id, stream str, last condition or nil]
 func (c *codec) command(v *firn.Command) {
 	later := c.begin(5)
 	c.id(&v.ID)

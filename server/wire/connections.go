@@ -22,7 +22,7 @@ func (m *Connections) fields(c *codec) {
 
 // ConnectionList is a part of the answer to Connections.
 //
-//	[connections: array of [door str, remote str, since time, user str, proof str, serial str]]
+//	[array of [door str, remote str, since time, user str, proof str, serial str]]
 type ConnectionList struct{ Connections []Connection }
 
 // Connection is a caller's open connection to a node.

@@ -9,7 +9,7 @@ import (
 // Copy stores a part of another store's log atomically, with its revisions and times.
 // The answer is Changed. A retry is recognised if the last part is an event.
 //
-//	[parts: array of [stream str, time, revision uint, record bin, steps: array of [id, life, metadata bin]]]
+//	[parts array of [stream str, time, revision uint, record bin, steps array of [id, life, metadata bin]]]
 type Copy struct{ Parts []CopyPart }
 
 // CopyPart is an event, or changes of a stream, or neither: then it only moves the

@@ -62,7 +62,9 @@ func (c *codec) definitionID(id *firn.ID) {
 
 // Defined answers Define.
 //
-//	[class uint, name str, version uint, position uint, time, actor str, source bin, numbers str, applied bool]
+//	the fields of `definition`
+//	definition = [class uint, name str, version uint, position uint, time, actor str, source bin, numbers str,
+//	              applied bool]
 type Defined struct{ Definition firn.Definition }
 
 func (*Defined) Kind() Kind { return KindDefined }

@@ -10,11 +10,10 @@ const FeatureGroupErasures = "group-erasures"
 // retry with the same id changes nothing more.
 //
 //	[id, group]
-//
 //	group = [name str, stream str, category str, all bool, types array of str, type prefixes array of str,
 //	         stream prefixes array of str, from point, unordered bool, on park uint, max attempts uint,
-//	         lease duration, in flight uint, retry min duration, retry max duration (, match (, erasures bool (, paused bool
-//	         (, bypass types array of str))))]
+//	         lease duration, in flight uint, retry min duration, retry max duration, match, erasures bool,
+//	         paused bool, bypass types array of str]
 type DefineGroup struct {
 	Is    Kind
 	ID    firn.ID

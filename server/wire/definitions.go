@@ -32,7 +32,7 @@ func (m *Definitions) fields(c *codec) {
 
 // DefinitionList is a part of the answer to Definitions.
 //
-//	[definitions: array of what Defined draws]
+//	[definitions array of definition]
 type DefinitionList struct{ Definitions []firn.Definition }
 
 func (*DefinitionList) Kind() Kind { return KindDefinitionList }

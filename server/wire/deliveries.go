@@ -9,9 +9,10 @@ import (
 
 // Deliveries delivers events to a consumer.
 //
-//	[deliveries: array of [stream str, epoch uint, number uint, attempt uint, replay bool, record bin,
-//	                       fault nil or [kind uint, message str], stored type str,
-//	                       types between array of str, last attempt bool]]
+//	[deliveries array of delivery]
+//	delivery = [stream str, epoch uint, number uint, attempt uint, replay bool, record bin,
+//	            fault nil or [kind uint, message str], stored type str, types between array of str,
+//	            last attempt bool]
 //
 // The last three are left out from the end while they are empty or false.
 type Deliveries struct{ Items []Delivery }

@@ -8,7 +8,8 @@ const FeatureDeploy = "deploy"
 // Deploy changes several definitions and groups at once; the answer is Changed. A retry with the
 // same id changes nothing more.
 //
-//	[id, planned uint, definitions: array of [class uint, name str, source bin], groups: array of group, dry run bool, weaken bool]
+//	[id, planned uint, definitions array of [class uint, name str, source bin], groups array of group,
+//	 dry run bool, weaken bool]
 type Deploy struct {
 	ID         firn.ID
 	Deployment firn.Deployment

@@ -25,7 +25,6 @@ func (m *Diff) fields(c *codec) {
 // DiffIs answers Diff. Its states have all fields except the states' bytes.
 //
 //	[from state, to state, patch array of operation]
-//
 //	operation = [op str, path str, was bin or nil, is bin or nil]
 type DiffIs struct{ Diff firn.StateDiff }
 

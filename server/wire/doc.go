@@ -22,7 +22,8 @@
 // kind.go lists all messages, and has an [Operation] for each request. A question
 // and its answer share a file. The method fields of a message lists its fields in
 // order. A codec (codec.go) goes through that list and either writes the fields
-// or reads them; values.go has the values that many messages contain.
+// or reads them; values.go has the values that many messages contain. The layouts in
+// the specification are generated from those in the comments.
 //
 // New fields can be added at the end of a body: readers skip fields that they do
 // not know. So a new field must be one that older readers may ignore. Any other

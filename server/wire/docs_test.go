@@ -3,7 +3,6 @@ package wire_test
 import (
 	"fmt"
 	"os"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -47,14 +46,16 @@ func rows(text string) [][]string {
 	return all
 }
 
-// TestMessagesPage holds the list of messages of docs/reference/protocol.md against the
-// code, and the number of each body's fields against a sample.
+// TestMessagesPage compares the number of fields in each layout with what the codec writes for a
+// sample. The layouts in docs/reference/protocol.md are generated from this package's comments.
 func TestMessagesPage(t *testing.T) {
 	fields := fieldsOf(samples())
-	var got, want []string
 	text := page(t, "reference/protocol.md")
-	for _, cells := range rows(section(t, text, "Messages")) {
-		got = append(got, cells[0]+" "+cells[1])
+	messages := rows(section(t, text, "Messages"))
+	if len(messages) != len(fields) {
+		t.Errorf("docs/reference/protocol.md has %d messages, and the samples have %d", len(messages), len(fields))
+	}
+	for _, cells := range messages {
 		body := strings.Trim(cells[3], "`")
 		if name, ok := strings.CutPrefix(cells[3], "the fields of "); ok {
 			_, body, _ = strings.Cut(text, name+" = `")
@@ -64,38 +65,6 @@ func TestMessagesPage(t *testing.T) {
 		fmt.Sscan(cells[0], &k)
 		if n := count(body); n != fields[k] {
 			t.Errorf("docs/reference/protocol.md gives %v %d fields (%s), the code %d", k, n, body, fields[k])
-		}
-	}
-	for _, k := range wire.Kinds() {
-		want = append(want, fmt.Sprintf("%d %v", k, k))
-	}
-	if !reflect.DeepEqual(got, want) {
-		t.Errorf("docs/reference/protocol.md lists the messages\n%q\nthe code\n%q", got, want)
-	}
-}
-
-// TestOperations fails for a request of docs/reference/protocol.md that has no row among the operations,
-// and for a row that names other answers than the page does.
-func TestOperations(t *testing.T) {
-	startsNoCall := []wire.Kind{wire.KindHello, wire.KindCancel, wire.KindCredit}
-	for _, cells := range rows(section(t, page(t, "reference/protocol.md"), "Messages")) {
-		var k wire.Kind
-		fmt.Sscan(cells[0], &k)
-		op := k.Operation()
-		if cells[2] != "C" || slices.Contains(startsNoCall, k) {
-			if op != (wire.Operation{}) {
-				t.Errorf("%v starts no call, but has a row among the operations", k)
-			}
-			continue
-		}
-		if op.Answer == 0 {
-			t.Errorf("the request %s has no row among the operations in kind.go", cells[1])
-			continue
-		}
-		answers := strings.Fields(strings.TrimSuffix(cells[4], ", or StillDue"))
-		isList := strings.HasSuffix(answers[0], "List")
-		if answers[len(answers)-1] != op.Answer.String() || isList != (answers[0] == op.List.String()) {
-			t.Errorf("docs/reference/protocol.md answers %v with %q, the code with %+v", k, cells[4], op)
 		}
 	}
 }

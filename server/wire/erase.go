@@ -129,7 +129,7 @@ func (m *Erasures) fields(c *codec) {
 
 // ErasureList is a part of the answer to Erasures.
 //
-//	[erasures: array of erasure]
+//	[erasures array of erasure]
 type ErasureList struct{ Erasures []firn.Erasure }
 
 func (*ErasureList) Kind() Kind { return KindErasureList }
@@ -142,12 +142,12 @@ func (m *ErasureList) fields(c *codec) {
 	c.end(later)
 }
 
-// erasure is
+// erasure has this layout:
 //
-//	[id, stream str, subject str, rules bin or nil, actor str, requested time, finished time,
-//	 through uint, events uint, schedules uint, types array of type, unruled array of type,
-//	 needs force array of str, repeated bool, nodes array of [id str, purged time],
-//	 backups until time, other histories array of id, unattributed array of str, details, scope]
+//	erasure = [id, stream str, subject str, rules bin or nil, actor str, requested time, finished time,
+//	           through uint, events uint, schedules uint, types array of type, unruled array of type,
+//	           needs force array of str, repeated bool, nodes array of [id str, purged time], backups until time,
+//	           other histories array of id, unattributed array of str, details, scope]
 //
 // Empty fields at the end, after other histories, are left out.
 func (c *codec) erasure(e *firn.Erasure) {
@@ -192,10 +192,10 @@ func (c *codec) erasure(e *firn.Erasure) {
 	c.end(later)
 }
 
-// erasureDetails is
+// erasureDetails has this layout:
 //
-//	[prefix str, checked bool, findings array of finding, streams array of str,
-//	 stream count uint, shared events uint]
+//	details = [prefix str, checked bool, findings array of finding, streams array of str, stream count uint,
+//	           shared events uint]
 func (c *codec) erasureDetails(e *firn.Erasure) {
 	later := c.begin(6)
 	c.string(&e.Prefix)
@@ -207,10 +207,11 @@ func (c *codec) erasureDetails(e *firn.Erasure) {
 	c.end(later)
 }
 
-// erasureScope is
+// erasureScope has this layout:
 //
-//	[stream prefixes array of str, matches array of match, near misses array of match,
-//	 groups checked bool, unhandled array of [group str, events uint, parked uint]]
+//	scope = [stream prefixes array of str, matches array of [prefix str, streams uint],
+//	         near misses array of [prefix str, streams uint], groups checked bool, unhandled array of [group str,
+//	         events uint, parked uint]]
 func (c *codec) erasureScope(e *firn.Erasure) {
 	later := c.begin(5)
 	c.strings(&e.StreamPrefixes, anyNumber)
@@ -235,7 +236,9 @@ func (c *codec) erasureMatch(m *firn.ErasureMatch) {
 	c.end(later)
 }
 
-// erasureFinding is [kind str, type str, path str, detail str, events uint, positions array of uint].
+// erasureFinding has this layout:
+//
+//	finding = [kind str, type str, path str, detail str, events uint, positions array of uint]
 func (c *codec) erasureFinding(f *firn.ErasureFinding) {
 	later := c.begin(6)
 	c.string((*string)(&f.Kind))
@@ -247,7 +250,9 @@ func (c *codec) erasureFinding(f *firn.ErasureFinding) {
 	c.end(later)
 }
 
-// erasureType is [type str, events uint, fields array of str].
+// erasureType has this layout:
+//
+//	type = [type str, events uint, fields array of str]
 func (c *codec) erasureType(t *firn.ErasureType) {
 	later := c.begin(3)
 	c.string(&t.Type)
@@ -256,7 +261,9 @@ func (c *codec) erasureType(t *firn.ErasureType) {
 	c.end(later)
 }
 
-// erased is [erasure id, subject str, first revision uint, last revision uint].
+// erased has this layout:
+//
+//	erased = [erasure id, subject str, first revision uint, last revision uint]
 func (c *codec) erased(e *firn.Erased) {
 	later := c.begin(4)
 	c.id(&e.Erasure)

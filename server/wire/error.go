@@ -11,10 +11,8 @@ import (
 // Error ends a call, or with call 0 the connection. All fields of an
 // *firn.Error are sent, so the other side gets the same value.
 //
-//	[kind uint, message str, stream str, conflict or nil, leader str,
-//	 positions: array of uint, ids: array of id (, failed condition or nil (, final bool (, archive bool
-//	 (, failed constraint or nil))))]
-//
+//	[kind uint, message str, stream str, conflict or nil, leader str, positions array of uint, ids array of id,
+//	 failed condition or nil, final bool, archive bool, failed constraint or nil]
 //	conflict = [stream str, expected expectation, actual expectation, deleted bool]
 //	failed condition = [index uint, head uint, position uint, stream str, revision uint, type str, id]
 //	failed constraint = [name str, fold str, stream str, index uint]

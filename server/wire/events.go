@@ -3,7 +3,7 @@ package wire
 // Events sends events: the name of a stream, then complete records (node part
 // and client part) of that stream, until the next name.
 //
-//	[items: array of (str: the stream of the records that follow | bin: a record)]
+//	[items array of (str or bin)]
 //
 // The first item is a name. [EventsWriter] and [EventsReader] write and read
 // such a frame without a copy or an allocation for each event.

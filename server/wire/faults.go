@@ -5,9 +5,9 @@ import "github.com/firndb/firn"
 // Faults precedes an Events frame if upcasting failed for some of its events, or
 // has renamed or rounded some. Those for which it failed come in their stored shape.
 //
-//	[faults: array of [position uint, kind uint, message str],
-//	 renamed: array of [position uint, stored type str, types between array of str],
-//	 rounded: array of position uint]
+//	[faults array of fault of showing, renamed array of renamed, rounded array of uint]
+//	fault of showing = [position uint, kind uint, message str]
+//	renamed = [position uint, stored type str, types between array of str]
 //
 // An empty last array is left out.
 type Faults struct {

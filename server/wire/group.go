@@ -24,9 +24,9 @@ func (m *Group) fields(c *codec) {
 // GroupInfo answers Group. The protocol has no floating-point numbers, so rates
 // are in events per 1,000 seconds.
 //
-//	[group, passed uint, head uint, lag uint, lag exact bool, lag time duration, in flight uint,
-//	 retrying uint, parked uint, waiting uint, consumers uint, delivered uint, settled uint,
-//	 hidden uint, checkpoint uint, waiting events uint, waiting estimated bool]
+//	[group, passed uint, head uint, lag uint, lag exact bool, lag time duration, in flight uint, retrying uint,
+//	 parked uint, waiting uint, consumers uint, delivered uint, settled uint, hidden uint, checkpoint uint,
+//	 waiting events uint, waiting estimated bool]
 //
 // The last four are left out from the end while they are 0 or false.
 type GroupInfo struct{ Info firn.GroupInfo }

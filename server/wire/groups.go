@@ -20,7 +20,7 @@ func (m *Groups) fields(c *codec) {
 
 // GroupList is a part of the answer to Groups.
 //
-//	[groups: array of what DefineGroup draws]
+//	[groups array of group]
 type GroupList struct{ Groups []firn.Group }
 
 func (*GroupList) Kind() Kind { return KindGroupList }

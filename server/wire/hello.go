@@ -9,8 +9,7 @@ import (
 // Hello is the first frame of a connection, directly after Magic. It has call
 // 0.
 //
-//	[lowest version uint, highest version uint, token str, limits, client str,
-//	 cluster id (optional)]
+//	[lowest version uint, highest version uint, token str, limits, client str, cluster id]
 type Hello struct {
 	VersionMin, VersionMax uint64
 	Token                  string // "": none
@@ -59,8 +58,8 @@ func Features() []string {
 
 // Welcome answers Hello.
 //
-//	[version uint, limits, node str, cluster id, history id, leader str,
-//	 features array of str, release str, keepalive uint]
+//	[version uint, limits, node str, cluster id, history id, leader str, features array of str, release str,
+//	 keepalive duration]
 type Welcome struct {
 	Version   uint64 // of the protocol, within the range in Hello
 	Limits    Limits

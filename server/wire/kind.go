@@ -7,12 +7,12 @@ import "fmt"
 type Kind uint8
 
 // The messages. C: sent by the client; N: sent by the node. [Kind.Operation]
-// says how a request is answered. Zero is no kind.
+// says how a request is answered; an arrow gives the frames where it does not say all. Zero is no kind.
 const (
-	KindHello   Kind = 1 // C  first frame; ended by Welcome
+	KindHello   Kind = 1 // C  first frame → Welcome
 	KindWelcome Kind = 2 // N
 	KindError   Kind = 3 // N  ends a call; on call 0 it ends the connection
-	KindPing    Kind = 4 // CN on call 0; answered by Pong
+	KindPing    Kind = 4 // CN on call 0 → Pong
 	KindPong    Kind = 5 // CN
 	KindGoodbye Kind = 6 // N  on call 0: start no further calls on this connection
 	KindCancel  Kind = 7 // C  the client no longer needs the answer
@@ -21,7 +21,7 @@ const (
 
 	KindAppend     Kind = 16 // C
 	KindAppended   Kind = 17 // N
-	KindRead       Kind = 18 // C
+	KindRead       Kind = 18 // C  → (Marks,) Events …, End
 	KindEvents     Kind = 19 // N
 	KindStream     Kind = 20 // C
 	KindStreamInfo Kind = 21 // N
@@ -55,18 +55,18 @@ const (
 	KindPromoteNode Kind = 52 // C
 	KindTransfer    Kind = 53 // C
 	KindDone        Kind = 54 // N
-	KindVerify      Kind = 55 // C
+	KindVerify      Kind = 55 // C  → Progress …, Verified
 	KindProgress    Kind = 56 // N
 	KindVerified    Kind = 57 // N
 	KindCounted     Kind = 58 // N
-	KindScavenge    Kind = 60 // C
+	KindScavenge    Kind = 60 // C  → Progress …, Scavenged
 	KindScavenged   Kind = 61 // N
-	KindPurge       Kind = 62 // C
+	KindPurge       Kind = 62 // C  → Progress …, Purged
 	KindPurged      Kind = 63 // N
 
-	KindVerifyArchive Kind = 59 // C
+	KindVerifyArchive Kind = 59 // C  → Progress …, Verified
 
-	KindSubscribe Kind = 64 // C
+	KindSubscribe Kind = 64 // C  → Events and Marks …, Error
 	KindMarks     Kind = 65 // N
 
 	KindSchedule         Kind = 70 // C
@@ -89,9 +89,9 @@ const (
 	KindGroupList   Kind = 84 // N
 	KindGroup       Kind = 85 // C
 	KindGroupInfo   Kind = 86 // N
-	KindConsume     Kind = 87 // C
+	KindConsume     Kind = 87 // C  → Deliveries …, End
 	KindDeliveries  Kind = 88 // N
-	KindSettle      Kind = 89 // C
+	KindSettle      Kind = 89 // C  → Counted, or StillDue
 	KindParked      Kind = 90 // C
 	KindParkedList  Kind = 91 // N
 	KindUnpark      Kind = 92 // C
@@ -99,7 +99,7 @@ const (
 	KindRewound     Kind = 94 // N
 	KindWaitGroup   Kind = 95 // C
 
-	KindLoad           Kind = 96  // C
+	KindLoad           Kind = 96  // C  → Loaded, Events …, End
 	KindLoaded         Kind = 97  // N
 	KindSaveSnapshot   Kind = 98  // C
 	KindDefine         Kind = 99  // C
@@ -116,16 +116,16 @@ const (
 	KindBisect         Kind = 110 // C
 	KindBisected       Kind = 111 // N
 
-	KindBackup       Kind = 112 // C
+	KindBackup       Kind = 112 // C  → BackupBegins, BackupPart and Progress …, End
 	KindBackupBegins Kind = 113 // N
 	KindBackupPart   Kind = 114 // N
 
-	KindClaimBucket   Kind = 115 // C
-	KindConfirmBucket Kind = 116 // C
+	KindClaimBucket   Kind = 115 // C  → Progress …, BucketEffects
+	KindConfirmBucket Kind = 116 // C  → Progress …, BucketEffects
 	KindBucketEffects Kind = 117 // N
 
-	KindSQL           Kind = 128 // C
-	KindWatchSQL      Kind = 129 // C
+	KindSQL           Kind = 128 // C  → SQLRows …, SQLAnswer
+	KindWatchSQL      Kind = 129 // C  → SQLRows and SQLAnswer …, Error
 	KindSQLRows       Kind = 130 // N
 	KindSQLAnswer     Kind = 131 // N
 	KindViews         Kind = 132 // C
@@ -140,12 +140,12 @@ const (
 	KindViewFeed      Kind = 141 // C
 	KindFeedPage      Kind = 142 // N
 
-	KindErase        Kind = 144 // C
+	KindErase        Kind = 144 // C  → Progress …, Erased
 	KindErased       Kind = 145 // N
 	KindErasures     Kind = 146 // C
 	KindErasureList  Kind = 147 // N
-	KindEraseWithin  Kind = 148 // C
-	KindEraseStreams Kind = 149 // C
+	KindEraseWithin  Kind = 148 // C  → Progress …, Erased
+	KindEraseStreams Kind = 149 // C  → Progress …, Erased
 
 	KindDeploy            Kind = 152 // C
 	KindUpdateGroupFilter Kind = 153 // C

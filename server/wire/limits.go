@@ -6,7 +6,7 @@ import "github.com/firndb/firn"
 // answers in Welcome with the lower of these and its own. In Hello, 0 means
 // those of the node.
 //
-//	[frame bytes uint, event bytes uint, append bytes uint, append events uint, name bytes uint]
+//	limits = [frame bytes uint, event bytes uint, append bytes uint, append events uint, name bytes uint]
 type Limits struct {
 	FrameBytes   uint64 // everything that the frame's length includes
 	EventBytes   uint64 // data and metadata of one event

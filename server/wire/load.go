@@ -6,7 +6,7 @@ import "github.com/firndb/firn"
 // after it. The node answers with Loaded, then Events frames as far as the
 // credit allows, then End.
 //
-//	[stream str, fold str, version bin of 16 bytes, bound point, raw bool, consistency, credit uint]
+//	[stream str, fold str, version bin, bound point, raw bool, consistency, credit uint]
 type Load struct {
 	Query  firn.LoadQuery
 	Credit uint64 // bytes; see Credit
@@ -36,9 +36,8 @@ func (c *codec) foldVersion(v *firn.FoldVersion) {
 // Loaded is the first frame of the answer to Load. It uses credit, as Events
 // do.
 //
-//	[version bin of 16 bytes, revision uint, position uint, open bool, partial bool, snapshot or nil]
-//
-//	snapshot = [fold str, revision uint, partial bool, state bin, rounded bool if it is true]
+//	[version bin, revision uint, position uint, open bool, partial bool, snapshot or nil]
+//	snapshot = [fold str, revision uint, partial bool, state bin, rounded bool]
 type Loaded struct {
 	Version  firn.FoldVersion // the version to save a snapshot of this state with
 	Revision firn.Revision    // the stream's last one, whether visible or not

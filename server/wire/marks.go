@@ -5,10 +5,8 @@ import "github.com/firndb/firn"
 // Marks tells a subscriber about progress, and about changes to streams; see
 // [firn.Mark].
 //
-//	[marks: array of mark]
-//
-//	mark = [kind uint, at uint, history id, stream str, life or nil, time, actor str,
-//	        erased, only in a mark of an erasure]
+//	[marks array of mark]
+//	mark = [kind uint, at uint, history id, stream str, life or nil, time, actor str, erased]
 //
 // Stream, time and actor are only set for a change to a stream or an erasure; for life see Change.
 type Marks struct{ Marks []firn.Mark }

@@ -7,7 +7,8 @@ const FeatureQuorumCheck = "quorum-check"
 // Named is a message with the id of a node: RemoveNode, PromoteNode and
 // Transfer (where "" lets the leader choose).
 //
-//	[node str, force bool, only if true]
+//	[node str, force bool]
+//	Transfer: [node str]
 type Named struct {
 	Is    Kind
 	Node  string

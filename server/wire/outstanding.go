@@ -26,12 +26,12 @@ func (m *Outstanding) fields(c *codec) {
 
 // OutstandingIs answers Outstanding.
 //
-//	[schedules: array of [schedule, types array of str, correlation id str], more schedules bool,
-//	 schedules paused bool, groups: array of [group str, paused bool, consumers uint, may consume bool,
-//	 events array of status, more bool], restricted bool]
-//
-//	status = [revision uint, position uint, id, type str, state str, failures uint, last error str,
-//	          time, waits for uint]
+//	[schedules array of open schedule, more schedules bool, schedules paused bool, groups array of stream group,
+//	 restricted bool]
+//	open schedule = [schedule, types array of str, correlation id str]
+//	stream group = [group str, paused bool, consumers uint, may consume bool, events array of status, more bool]
+//	status = [revision uint, position uint, id, type str, state str, failures uint, last error str, time,
+//	          waits for uint]
 type OutstandingIs struct{ Outstanding firn.Outstanding }
 
 // Kind implements [Message].

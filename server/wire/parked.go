@@ -24,8 +24,9 @@ func (m *Parked) fields(c *codec) {
 
 // ParkedList is a part of the answer to Parked.
 //
-//	[events: array of [stream str, revision uint, position uint, id, type str, attempts uint,
-//	                   reason str, time, behind uint]]
+//	[events array of parked]
+//	parked = [stream str, revision uint, position uint, id, type str, attempts uint, reason str, time,
+//	          behind uint]
 type ParkedList struct{ Events []firn.ParkedEvent }
 
 func (*ParkedList) Kind() Kind { return KindParkedList }
@@ -53,8 +54,7 @@ func (m *ParkedList) fields(c *codec) {
 // Unpark delivers parked events again, or gives them up. The answer is Counted,
 // with the number of parked events concerned.
 //
-//	[group str, what uint, stream str, id, all bool (, position uint)]
-//
+//	[group str, what uint, stream str, id, all bool, position uint]
 //	what = 1 replay | 2 drop
 type Unpark struct {
 	Group string

@@ -12,7 +12,7 @@ const FeatureDropBackups = "drop-backups"
 // Purge is Scavenge, and then makes sure that no file of any member holds what was
 // removed. The answer is Purged.
 //
-//	[id bin, drop backups bool, only if true]
+//	[id, drop backups bool]
 type Purge struct {
 	ID firn.ID // of the event that records the scavenge
 
@@ -37,9 +37,9 @@ func (m *Purge) fields(c *codec) {
 
 // Purged answers Purge. The purge is complete if nothing is left on any member.
 //
-//	[position uint, time, layers uint, events uint, bytes uint,
-//	 members: array of [id str, left str],
-//	 bucket: [until time, others array of id, dropped bool, not dropped str], only if there is one]
+//	[position uint, time, layers uint, events uint, bytes uint, members array of purged, backups]
+//	purged = [id str, left str]
+//	backups = [until time, others array of id, dropped bool, not dropped str]
 type Purged struct {
 	Scavenged Scavenged
 	Members   []PurgedMember

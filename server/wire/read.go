@@ -6,13 +6,11 @@ import "github.com/firndb/firn"
 // credit allows, then End.
 //
 //	[query, credit uint]
+//	query = [stream str, category str, all bool, id, types array of str, from point, bound point, backwards bool,
+//	         limit uint, raw bool, system bool, consistency, type prefixes array of str,
+//	         stream prefixes array of str, history id, correlation str, causation str, match, mark bool]
 //
-//	query = [stream str, category str, all bool, id, types array of str, from point, bound point,
-//	         backwards bool, limit uint, raw bool, system bool, consistency
-//	         (, type prefixes array of str, stream prefixes array of str, history id,
-//	         correlation str, causation str (, match, mark bool))]
-//
-// The fields in parentheses are left out if none of them is set. The last two need
+// The last seven fields of the query are left out if none of them is set. The last two need
 // FeatureTags. With mark, the answer to Read begins with Marks; see [firn.Query].Mark.
 type Read struct {
 	Query  firn.Query

@@ -8,8 +8,8 @@ const FeatureRedelivery = "redelivery"
 
 // Redeliver makes a group deliver the selected events again.
 //
-//	[group str, ids array of id, streams array of str, types array of str, from point, to point,
-//	 where str, through uint, dry run bool]
+//	[group str, ids array of id, streams array of str, types array of str, from point, to point, where str,
+//	 through uint, dry run bool]
 type Redeliver struct {
 	Group string
 	Which firn.Redelivery

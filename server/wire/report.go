@@ -4,8 +4,9 @@ import "github.com/firndb/firn"
 
 // Report answers Verify with the result of checking the node's store.
 //
-//	[events uint, streams uint, layers uint, chain index uint, chain hash uint,
-//	 faults: array of [invariant uint, key bin, stream str, position uint, text str]]
+//	[events uint, streams uint, layers uint, chain index uint, chain hash uint, faults array of fault,
+//	 needed snapshots uint]
+//	fault = [invariant uint, key bin, stream str, position uint, text str]
 type Report struct {
 	Events, Streams, Layers uint64
 	ChainIndex, ChainHash   uint64 // the last element of the hash chain

@@ -4,8 +4,7 @@ import "github.com/firndb/firn"
 
 // SaveSnapshot saves a snapshot. The answer is Done.
 //
-//	[stream str, fold str, version bin of 16 bytes, revision uint, partial bool, state bin,
-//	 read at uint, rounded bool; each only if it or a later one is not zero]
+//	[stream str, fold str, version bin, revision uint, partial bool, state bin, read at uint, rounded bool]
 type SaveSnapshot struct{ Snapshot firn.Snapshot }
 
 func (*SaveSnapshot) Kind() Kind { return KindSaveSnapshot }

@@ -9,7 +9,7 @@ import (
 // Scavenge removes hidden events for good, also from reads of the past. A dry
 // run only reports what the node would remove. The answer is Scavenged.
 //
-//	[id bin, dry bool]
+//	[id, dry bool]
 type Scavenge struct {
 	ID  firn.ID // of the event that records it; ignored for a dry run
 	Dry bool

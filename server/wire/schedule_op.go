@@ -15,8 +15,8 @@ const FeatureRecurrence = "recurrence"
 
 // ScheduleOp is the part of an Append that sets, moves or cancels a schedule.
 //
-//	[action uint, key str, id, due time, in int or nil, writes: array as in Append,
-//	 require pending bool, correlation str, causation str, optional: recurrence]
+//	change = [action uint, key str, id, due time, in int or nil, writes array of write, require pending bool,
+//	          correlation str, causation str, recurrence]
 type ScheduleOp struct {
 	firn.ScheduleOp // its Writes are nil
 	Writes          []Write
@@ -40,7 +40,9 @@ func (c *codec) scheduleOp(op *ScheduleOp, room *appendRoom) {
 	c.end(later)
 }
 
-// recurrence is [every int, cron str, time zone str, catch up uint, until time].
+// recurrence has this layout:
+//
+//	recurrence = [every int, cron str, time zone str, catch up uint, until time]
 func (c *codec) recurrence(r *firn.Recurrence) {
 	later := c.begin(5)
 	c.delay(&r.Every)
@@ -73,8 +75,9 @@ func (c *codec) delay(d *time.Duration) {
 	*d = time.Duration(micros) * time.Microsecond
 }
 
-// scheduleResult is [id, state uint, due time, position uint, overdue bool, repeated bool,
-// optional: doomed str]. The key is that of the request.
+// scheduleResult lacks the key, which is that of the request.
+//
+//	result = [id, state uint, due time, position uint, overdue bool, repeated bool, doomed str]
 func (c *codec) scheduleResult(r *firn.ScheduleResult) {
 	later := c.beginWith(6, oneIf(r.Doomed != ""))
 	c.id(&r.ID)

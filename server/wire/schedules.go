@@ -19,7 +19,7 @@ func (m *Schedule) fields(c *codec) {
 
 // ScheduleIs answers Schedule.
 //
-//	[schedule, writes: array as in Append, optional: withheld bool]
+//	[schedule, writes array of write, withheld bool]
 type ScheduleIs struct {
 	Info   firn.ScheduleInfo // its Writes are not sent
 	Writes []Write
@@ -40,10 +40,10 @@ func (m *ScheduleIs) fields(c *codec) {
 	c.end(later)
 }
 
-// scheduleInfo is
+// scheduleInfo has this layout:
 //
-//	[key str, id, state uint, due time, position uint, actor str, streams array of str, events uint,
-//	 reason: [kind uint, message str] or nil, optional: recurrence, fired uint, last due time]
+//	schedule = [key str, id, state uint, due time, position uint, actor str, streams array of str, events uint,
+//	            [error kind uint, message str] or nil, recurrence, fired uint, last due time]
 func (c *codec) scheduleInfo(s *firn.ScheduleInfo) {
 	recurs := !s.Recurrence.IsZero() || s.Fired > 0 || !s.LastDue.IsZero()
 	later := c.beginWith(9, 3*oneIf(recurs))
@@ -73,8 +73,8 @@ func (c *codec) scheduleInfo(s *firn.ScheduleInfo) {
 // Schedules asks for a list of schedules. The node answers with ScheduleList frames as far
 // as the credit allows, then End.
 //
-//	[state uint, prefix str, due by time, by key bool, after key str, after due time,
-//	 after position uint, limit uint, consistency, credit uint]
+//	[state uint, prefix str, due by time, by key bool, after key str, after due time, after position uint,
+//	 limit uint, consistency, credit uint]
 type Schedules struct {
 	Query  firn.ScheduleQuery
 	Credit uint64
@@ -101,7 +101,7 @@ func (m *Schedules) fields(c *codec) {
 
 // ScheduleList is a part of the answer to Schedules.
 //
-//	[schedules: array of schedule]
+//	[schedules array of schedule]
 type ScheduleList struct{ Schedules []firn.ScheduleInfo }
 
 func (*ScheduleList) Kind() Kind { return KindScheduleList }

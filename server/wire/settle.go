@@ -6,9 +6,10 @@ import "github.com/firndb/firn"
 // answer is Counted, once a majority has synced the outcomes, with the number
 // of void tokens. Outcomes for void tokens change nothing.
 //
-//	[consume call uint, answers: array of [epoch uint, number uint, outcome uint, delay duration, reason str],
-//	 asks due bool if true or followed, extend: array of [epoch uint, number uint] if not empty or followed,
-//	 prefetch: [count uint, release: array of [epoch uint, number uint]] if set]
+//	[consume call uint, answers array of answer, asks due bool, extend array of [epoch uint, number uint],
+//	 prefetch]
+//	answer = [epoch uint, number uint, outcome uint, delay duration, reason str]
+//	prefetch = [count uint, release array of [epoch uint, number uint]]
 type Settle struct {
 	Consume uint64 // id of the Consume call
 	Answers []firn.Settlement

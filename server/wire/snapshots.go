@@ -25,7 +25,7 @@ func (m *Snapshots) fields(c *codec) {
 // SnapshotList is a part of the answer to Snapshots, which is sorted by stream, version
 // and revision.
 //
-//	[snapshots: array of [stream str, fold str, version bin, revision uint, bytes uint, needed bool, partial bool]]
+//	[array of [stream str, fold str, version bin, revision uint, bytes uint, needed bool, partial bool]]
 //
 // partial is left out if it is unknown.
 type SnapshotList struct{ Snapshots []SnapshotInfo }

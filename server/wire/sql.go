@@ -16,9 +16,8 @@ const FeatureSQLWarnings = "sql-warnings"
 // SQL asks for the answer to a query: SQLRows frames if it is long, then SQLAnswer.
 //
 //	[sql query]
-//
-//	sql query = [sql str, args array of value, named array of [name str, value], at point,
-//	             strict bool, consistency, fail on warning bool, only if true]
+//	sql query = [sql str, args array of value, named array of [name str, value], at point, strict bool,
+//	             consistency, fail on warning bool]
 type SQL struct{ Query firn.SQLQuery }
 
 func (*SQL) Kind() Kind { return KindSQL }
@@ -108,12 +107,10 @@ func (c *codec) sqlRows(rows *[][]any) {
 
 // SQLAnswer completes an answer. Its rows follow those of the SQLRows frames before it.
 //
-//	[columns array of column, rows array of array of value, position uint,
-//	 views array of [name str, version uint, failed uint, gaps, only if there are any],
-//	 warnings array of [kind str, message str], only if there are any or more follows,
-//	 elapsed duration, only if it is known]
-//
-//	column = [name str, type str, static type str, scale uint], the last two only if it has them
+//	[columns array of column, rows array of array of value, position uint, views array of [name str,
+//	 version uint, failed uint, gaps], warnings, elapsed duration]
+//	column = [name str, type str, static type str, scale uint]
+//	warnings = array of [kind str, message str]
 type SQLAnswer struct{ Result firn.SQLResult }
 
 func (*SQLAnswer) Kind() Kind { return KindSQLAnswer }

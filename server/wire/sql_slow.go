@@ -7,8 +7,8 @@ const FeatureSlowQueries = "slow-queries"
 
 // SlowQueriesAre answers the request SlowQueries.
 //
-//	[node str, threshold duration, total uint,
-//	 latest: array of [time, elapsed duration, statement str, result str, rows uint, user str, client str, watch bool]]
+//	[node str, threshold duration, total uint, latest array of slow query]
+//	slow query = [time, elapsed duration, statement str, result str, rows uint, user str, client str, watch bool]
 type SlowQueriesAre struct{ Queries firn.SlowQueries }
 
 // Kind implements [Message].

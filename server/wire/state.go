@@ -5,8 +5,7 @@ import "github.com/firndb/firn"
 // State asks for the state of a stream. The answer is StateIs.
 //
 //	[asked]
-//
-//	asked = [stream str, fold str, at point, consistency, occurred bool if true]
+//	asked = [stream str, fold str, at point, consistency, occurred bool]
 type State struct{ Query firn.StateQuery }
 
 // FeatureOccurred says that a node computes a state by the time at which events occurred.
@@ -37,10 +36,9 @@ func (c *codec) stateQuery(q *firn.StateQuery) {
 
 // StateIs answers State.
 //
-//	[state, warnings: array of str if there are any]
-//
-//	state = [stream str, fold str, revision uint, position uint, time, begun uint,
-//	         past uint, open bool, partial bool, empty bool, state bin, rounded bool if it is true]
+//	[state, warnings array of str]
+//	state = [stream str, fold str, revision uint, position uint, time, begun uint, past uint, open bool,
+//	         partial bool, empty bool, state bin, rounded bool]
 type StateIs struct{ State firn.StreamState }
 
 const stateWarningsMax = 16

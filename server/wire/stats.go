@@ -11,7 +11,7 @@ import (
 // sent with a name.
 //
 //	[events uint, streams uint, bytes uint, layers uint, disk bytes uint, head uint, head time,
-//	 figures: array of [name str, value uint]]
+//	 figures array of [name str, value uint]]
 type Stats struct {
 	Events, Streams uint64
 	Bytes           uint64 // size of the events, as stored

@@ -9,15 +9,10 @@ import (
 // ClusterStatus answers Status with the members of the cluster and the state of
 // each, as the answering node sees them.
 //
-//	[leader str, term uint, cluster id, history id, cluster version uint,
-//	 nodes: array of [id str, role str, up bool, address str, peer str, http str,
-//	                  applied uint, lag uint, version str, disk free uint,
-//	                  damage str, only where there is any,
-//	                  copied uint, copy bytes uint, copy given up str, only
-//	                  where there is a copy; damage is then there too],
-//	 access str, warnings array of str, only if there are any or more follows,
-//	 bucket or nil, last backup time, only if either is there or tasks follow,
-//	 tasks array of task, only if there are any]
+//	[leader str, term uint, cluster id, history id, cluster version uint, nodes array of node, access str,
+//	 warnings array of str, bucket, last backup time, tasks array of task]
+//	node = [id str, role str, up bool, address str, peer str, http str, applied uint, lag uint, version str,
+//	        disk free uint, damage str, copied uint, copy bytes uint, copy given up str, moved from str]
 type ClusterStatus struct {
 	Leader  string // id of the leader; "": there is none
 	Term    uint64

@@ -4,7 +4,7 @@ import "time"
 
 // TaskStatus describes one background task of a node.
 //
-//	[node str, name str, scope str, failures uint, last error str, failed at time]
+//	task = [node str, name str, scope str, failures uint, last error str, failed at time]
 type TaskStatus struct {
 	Node      string
 	Name      string

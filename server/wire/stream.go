@@ -23,8 +23,10 @@ func (m *Stream) fields(c *codec) {
 
 // StreamInfo answers Stream.
 //
-//	[stream str, state uint, position uint, revision uint, first revision uint, events uint, bytes uint,
-//	 first time, last time, max age uint (µs), max count uint, metadata bin or nil, open bool]
+//	the fields of `info`
+//	info = [stream str, state uint, position uint, revision uint, first revision uint, events uint, bytes uint,
+//	        first time, last time, max age duration, max count uint, metadata bin or nil, open bool,
+//	        expires bool]
 type StreamInfo struct{ Info firn.StreamInfo }
 
 func (*StreamInfo) Kind() Kind { return KindStreamInfo }

@@ -5,7 +5,8 @@ import "github.com/firndb/firn"
 // Streams asks for a list of streams. The node answers with StreamList frames
 // as far as the credit allows, then End.
 //
-//	[prefix str, category str, after str, limit uint, bound point, system bool, consistency, credit uint, bytes bool, match]; the last two may be left out
+//	[prefix str, category str, after str, limit uint, bound point, system bool, consistency, credit uint,
+//	 bytes bool, match]
 type Streams struct {
 	Query  firn.StreamQuery
 	Credit uint64 // bytes; see Credit
@@ -39,7 +40,7 @@ func (m *Streams) fields(c *codec) {
 
 // StreamList is a part of the answer to Streams.
 //
-//	[streams: array of what StreamInfo draws]
+//	[streams array of info]
 type StreamList struct{ Infos []firn.StreamInfo }
 
 func (*StreamList) Kind() Kind { return KindStreamList }

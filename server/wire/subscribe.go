@@ -6,7 +6,7 @@ import "github.com/firndb/firn"
 // node answers with Events and Marks frames, in order, as far as the credit
 // allows, until the call is cancelled or ends with an Error.
 //
-//	[query, credit uint, erasures bool, only if true]
+//	[query, credit uint, erasures bool]
 type Subscribe struct {
 	Query  firn.Query // see Read
 	Credit uint64     // bytes; see Credit

@@ -24,9 +24,9 @@ func (m *Unsettled) fields(c *codec) {
 
 // UnsettledAre answers Unsettled.
 //
-//	[events: array of [stream str, revision uint, position uint, id, type str, age duration,
-//	                   in flight bool, held duration, due time, failures uint, last error str],
-//	 more bool]
+//	[events array of unsettled, more bool]
+//	unsettled = [stream str, revision uint, position uint, id, type str, age duration, in flight bool,
+//	             held duration, due time, failures uint, last error str]
 type UnsettledAre struct{ Unsettled firn.Unsettled }
 
 // Kind implements [Message].

@@ -19,10 +19,9 @@ func (m *CheckView) fields(c *codec) {
 
 // ViewChecked answers CheckView.
 //
-//	[name str, events uint, complete bool, rows uint, failed uint, failures array of failure,
-//	 largest key str, largest bytes uint, events per second uint, warnings array of str,
-//	 gaps, only if there are any or more follows, estimated bytes uint, only if known or more follows,
-//	 notes array of str, only if there are any]
+//	[name str, events uint, complete bool, rows uint, failed uint, failures array of failure, largest key str,
+//	 largest bytes uint, events per second uint, warnings array of str, gaps, estimated bytes uint,
+//	 notes array of str]
 type ViewChecked struct{ Check firn.ViewCheck }
 
 func (*ViewChecked) Kind() Kind { return KindViewChecked }

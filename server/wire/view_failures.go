@@ -28,7 +28,6 @@ func (m *ViewFailures) fields(c *codec) {
 // FailureList is a part of the answer to ViewFailures.
 //
 //	[failures array of failure]
-//
 //	failure = [key str, stream str, revision uint, position uint, type str, reason str]
 type FailureList struct{ Failures []firn.ViewFailure }
 

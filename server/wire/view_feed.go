@@ -43,9 +43,9 @@ func (m *ViewFeed) fields(c *codec) {
 
 // FeedPage answers ViewFeed. A key occurs at most once in it.
 //
-//	[start str, columns array of column, rows array of array of value, removed array of str,
-//	 checkpoint str, caught up bool, pending uint, position uint, version uint, total uint, failed uint,
-//	 gaps, first truncated str; each only if it or a later one is not zero]
+//	[start str, columns array of column, rows array of array of value, removed array of str, checkpoint str,
+//	 caught up bool, pending uint, position uint, version uint, total uint, failed uint, gaps,
+//	 first truncated str]
 type FeedPage struct {
 	// Start says why the feed starts with this page. The reader must then forget the rows that it
 	// has. "": the page continues from the checkpoint.

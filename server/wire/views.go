@@ -25,11 +25,9 @@ func (m *Views) fields(c *codec) {
 // ViewList is a part of the answer to Views.
 //
 //	[views array of view]
-//
-//	view = [name str, follows array of str, columns array of column, history bool, version uint,
-//	        position uint, lag uint, rows uint, failed uint, build or nil, trouble str,
-//	        gaps, bytes uint, retention uint in µs, first truncated str, refolding bool;
-//	        each only if it or a later one is not zero]
+//	view = [name str, follows array of str, columns array of column, history bool, version uint, position uint,
+//	        lag uint, rows uint, failed uint, build or nil, trouble str, gaps, bytes uint, retention uint,
+//	        first truncated str, refolding bool]
 //	build = [version uint, position uint, head uint]
 type ViewList struct{ Views []firn.View }
 
@@ -87,7 +85,7 @@ func (c *codec) view(v *firn.View) {
 
 // viewGaps is what a view lacks beside failed rows. Messages with warnings have only the counts.
 //
-//	gaps = [partial uint, keyless uint, first keyless str, outdated bool, rounded bool if it is true]
+//	gaps = [partial uint, keyless uint, first keyless str, outdated bool, rounded bool]
 func (c *codec) viewGaps(partial, keyless *uint64, firstKeyless *string, outdated, rounded *bool) {
 	later := c.beginWith(4, oneIf(*rounded))
 	c.uint(partial)

@@ -9,18 +9,20 @@ import (
 
 // AppendResult answers POST /v1/append.
 type AppendResult struct {
-	Writes   []Written     `json:"writes"`
-	Position firn.Position `json:"position"`
-	Time     time.Time     `json:"time,omitzero"`
-	Repeated bool          `json:"repeated"`
-	Hidden   bool          `json:"hidden,omitempty"`
-
-	Schedules []ScheduleResult `json:"schedules,omitempty"`
-
+	Writes    []Written        `json:"writes"`   // One for each stream that was written
+	Position  firn.Position    `json:"position"` // The position of the last event, or the position at which the conditions held
+	Time      time.Time        `json:"time,omitzero"`
+	Repeated  bool             `json:"repeated"`            // An earlier attempt stored the events, and this is its result
+	Hidden    bool             `json:"hidden,omitempty"`    // Some events of that attempt can no longer be read
+	Schedules []ScheduleResult `json:"schedules,omitempty"` // One result for each schedule change in the request
+	// A stream or a pattern of streams whose removed or renamed events could not be compared with the command's `last`
 	LastUnchecked string `json:"last_unchecked,omitempty"`
 }
 
 // Written is [firn.Written].
+//
+// The events of one stream. Events of the append's other streams can be between its first and its last
+// position.
 type Written struct {
 	Stream        string        `json:"stream"`
 	FirstRevision firn.Revision `json:"first_revision"`

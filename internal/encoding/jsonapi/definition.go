@@ -9,31 +9,38 @@ import (
 // Definition is one version of a fold, an upcaster or a schema.
 type Definition struct {
 	Name     string        `json:"name"`
-	Version  uint64        `json:"version"`
+	Version  uint64        `json:"version"` // From 1
 	Position firn.Position `json:"position"`
 	Time     time.Time     `json:"time"`
 	Actor    string        `json:"actor,omitzero"`
-	Source   string        `json:"source"`
-	Numbers  firn.Numbers  `json:"numbers,omitzero"`
-	Applied  bool          `json:"applied,omitzero"`
-
-	Affected *Affected `json:"affected,omitzero"` // in the answer to a change of an upcaster
+	Source   string        `json:"source"` // Empty if this version deleted the definition
+	// The arithmetic that the rules of a fold, view or upcaster use
+	Numbers  firn.Numbers `json:"numbers,omitzero" openapi:"type: string, enum: [decimal, binary]"`
+	Applied  bool         `json:"applied,omitzero"` // `firn apply` created this version
+	Affected *Affected    `json:"affected,omitzero"`
 }
 
 // Affected is what depends on a change of an upcaster.
+//
+// What an upcaster change or check affects, limited to what the caller is allowed to see. Omitted if nothing
+// is affected.
 type Affected struct {
-	TagKeys            []string       `json:"tag_keys"`
-	Types              []string       `json:"types"`
-	Untagged           []UntaggedForm `json:"untagged"`
-	Schedules          []string       `json:"schedules"`
-	ScheduleCount      uint64         `json:"schedule_count"`
-	SchedulesUnchecked uint64         `json:"schedules_unchecked"`
-	Groups             []string       `json:"groups"`
-	NodesDown          []string       `json:"nodes_down"`
-	Notes              []string       `json:"notes"`
+	TagKeys  []string       `json:"tag_keys"` // The tag keys whose rules change
+	Types    []string       `json:"types"`    // The types whose matching events change because the renames change
+	Untagged []UntaggedForm `json:"untagged"`
+	// The keys of the first 100 pending schedules with a condition on these tag keys or types
+	Schedules          []string `json:"schedules"`
+	ScheduleCount      uint64   `json:"schedule_count"`
+	SchedulesUnchecked uint64   `json:"schedules_unchecked"` // The number of pending schedules after the first 10,000, which were not checked
+	Groups             []string `json:"groups"`
+	NodesDown          []string `json:"nodes_down"` // Nodes that are down, and so prevent the rules from becoming active
+	Notes              []string `json:"notes"`      // The same information as readable sentences
 }
 
 // UntaggedForm is a stored type and version that lacks a rule for the tags with a key.
+//
+// A stored type and version that gets no tag with this key, although upcaster steps connect it to the type in
+// `like`, which does get the tag.
 type UntaggedForm struct {
 	Key    string `json:"key"`
 	Type   string `json:"type"`
@@ -44,16 +51,22 @@ type UntaggedForm struct {
 // DefinitionList is the definitions of a kind, or the versions of one.
 type DefinitionList struct {
 	Definitions []Definition `json:"definitions"`
-	Managed     bool         `json:"managed,omitzero"` // in a list of versions; see [firn.LastApplied]
+	// In a list of versions: `firn apply` has set or deleted this definition, so an application should not declare it
+	Managed bool `json:"managed,omitzero"`
 }
 
 // DefineRequest is the body of PUT /v1/definitions/{kind}/{name}.
 type DefineRequest struct {
-	Source  string       `json:"source"`
-	Expect  Expectation  `json:"expect,omitzero"`
-	Numbers firn.Numbers `json:"numbers,omitzero"`
-	Force   bool         `json:"force,omitzero"`
-	Weaken  bool         `json:"weaken,omitzero"`
+	// The text of a fold or upcaster. For a schema, JSON with `type`, `version`, `schema` and optionally `category`
+	Source string      `json:"source"`
+	Expect Expectation `json:"expect,omitzero"`
+	// The arithmetic for a fold or upcaster whose source does not specify it. By default, an existing definition keeps its
+	// setting, and a new definition gets `decimal`
+	Numbers firn.Numbers `json:"numbers,omitzero" openapi:"type: string, enum: [decimal, binary]"`
+	Force   bool         `json:"force,omitzero"` // Change `numbers` even if snapshots that cannot be recomputed depend on it
+	// Allow a category to lose `permanent` or a constraint, and allow a change of a constraint, or of a rule or an upcaster on
+	// which one depends
+	Weaken bool `json:"weaken,omitzero"`
 }
 
 // CheckRequest asks for the dry run of a fold or an upcaster.
@@ -63,8 +76,8 @@ type CheckRequest struct {
 
 // PlanRequest is the body of POST /v1/checks/plan.
 type PlanRequest struct {
-	Source string `json:"source"`
-	All    bool   `json:"all,omitzero"`
+	Source string `json:"source"`       // One or more documents, as in a file for firn apply
+	All    bool   `json:"all,omitzero"` // Compute the effects on every stored event, not on a sample
 }
 
 // CheckFailure is an event at which a dry run failed.
@@ -80,23 +93,25 @@ type CheckFailure struct {
 type FoldCheck struct {
 	Streams  uint64         `json:"streams"`
 	Events   uint64         `json:"events"`
-	Failed   uint64         `json:"failed"`
-	Failures []CheckFailure `json:"failures"`
-	Notes    []string       `json:"notes,omitempty"`
+	Failed   uint64         `json:"failed"`   // The number of streams on which the fold fails
+	Failures []CheckFailure `json:"failures"` // The first 100
+	// Likely mistakes, such as missing fields, misspelt types, inexact results, or no events at all
+	Notes []string `json:"notes,omitempty"`
 }
 
 // UpcasterCheck answers POST /v1/checks/upcaster.
 type UpcasterCheck struct {
 	Events   uint64         `json:"events"`
 	Changed  uint64         `json:"changed"`
-	Failed   uint64         `json:"failed"`
-	Erasable uint64         `json:"erasable,omitempty"`
+	Failed   uint64         `json:"failed"`             // Includes events that would fail only after being erased
+	Erasable uint64         `json:"erasable,omitempty"` // The number of events that the personal field rules would change
 	Types    []TypeCount    `json:"types"`
-	Failures []CheckFailure `json:"failures"`
-	Samples  []Sample       `json:"samples"`
-	Groups   []string       `json:"groups,omitempty"`
-	Notes    []string       `json:"notes,omitempty"`
-	Affected *Affected      `json:"affected,omitzero"`
+	Failures []CheckFailure `json:"failures"`         // The first 100
+	Samples  []Sample       `json:"samples"`          // One event for each type and version that changes, up to 1 MiB in total
+	Groups   []string       `json:"groups,omitempty"` // The consumer groups that receive events that the upcaster applies to
+	// Likely mistakes, such as missing fields, misspelt types, no changed event, or an active upcaster that could not be read
+	Notes    []string  `json:"notes,omitempty"`
+	Affected *Affected `json:"affected,omitzero"`
 }
 
 // TypeCount says what an upcaster does to the events of one type and version.

@@ -3,17 +3,17 @@ package jsonapi
 // Deliveries answers POST /v1/groups/{name}/take.
 type Deliveries struct {
 	Deliveries   []Delivery `json:"deliveries"`
-	LeaseSeconds float64    `json:"lease_seconds"`
+	LeaseSeconds float64    `json:"lease_seconds"` // How long the worker has to handle all of the deliveries
 }
 
 // Delivery is an event that a worker holds until it answers or the lease ends.
 type Delivery struct {
 	Token   Token  `json:"token"`
-	Attempt uint32 `json:"attempt"`
-	Replay  bool   `json:"replay"`
+	Attempt uint32 `json:"attempt"` // From 1
+	Replay  bool   `json:"replay"`  // The event was parked before or is redelivered, or the group was rewound
 	Event   Event  `json:"event"`
-
-	LastAttempt bool `json:"last_attempt"`
+	// The event is parked if this attempt fails
+	LastAttempt bool `json:"last_attempt" openapi:"required: false"`
 }
 
 // AnswerRequest is the body of POST /v1/groups/{name}/answer.
@@ -24,9 +24,9 @@ type AnswerRequest struct {
 // Answer is a worker's answer to one delivery.
 type Answer struct {
 	Token   Token    `json:"token"`
-	Outcome string   `json:"outcome"`
+	Outcome string   `json:"outcome" openapi:"$ref: Outcome"`
 	Delay   Duration `json:"delay,omitzero"`
-	Reason  string   `json:"reason,omitzero"`
+	Reason  string   `json:"reason,omitzero"` // With `retry` and `park`; shown with parked events
 }
 
 // ExtendRequest is the body of POST /v1/groups/{name}/extend.
@@ -36,7 +36,7 @@ type ExtendRequest struct {
 
 // Extended answers an [ExtendRequest].
 type Extended struct {
-	LeaseSeconds float64 `json:"lease_seconds"`
+	LeaseSeconds float64 `json:"lease_seconds"` // How long the leases last from now
 }
 
 // DueRequest is the body of POST /v1/groups/{name}/due.
@@ -46,5 +46,5 @@ type DueRequest struct {
 
 // StillDue answers a [DueRequest].
 type StillDue struct {
-	Due []Token `json:"due"`
+	Due []Token `json:"due"` // The tokens of the deliveries that may be started
 }

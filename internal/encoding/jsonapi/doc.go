@@ -2,7 +2,8 @@
 // repository, the command line, functions and webhooks. Scripts rely on the names of members
 // and on their order.
 //
-// A struct is the schema of the same name in server/internal/web/openapi.yaml, which says what
-// the fields mean. A command prints the same struct with output.Fields. Events, marks, errors
-// and the older form of an append's result are written by hand.
+// The schemas in server/internal/web/openapi.yaml are generated from these structs. The comment of
+// a field is its description there, and so is that of a struct after its first paragraph. A command
+// prints the same struct with output.Fields. Events, marks, errors and the older form of an
+// append's result are written by hand, and openapi.part.yaml has the schemas of such objects.
 package jsonapi

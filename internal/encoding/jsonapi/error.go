@@ -62,22 +62,26 @@ func Error(err error, more ...jsonline.Member) []byte {
 }
 
 // FailedCondition is [firn.ConditionError].
+//
+// The first event that matches a `failIfEventsMatch`.
 type FailedCondition struct {
-	Index    int           `json:"index"`
-	Head     firn.Position `json:"head"`
+	Index    int           `json:"index"` // The index of the failed `failIfEventsMatch` in the append, from 0
+	Head     firn.Position `json:"head"`  // The head position at the time of the check
 	Position firn.Position `json:"position"`
 	Stream   string        `json:"stream"`
 	Revision firn.Revision `json:"revision"`
-	Type     string        `json:"type"`
+	Type     string        `json:"type"` // As stored
 	ID       firn.ID       `json:"id"`
 }
 
 // FailedConstraint is [firn.ConstraintError].
+//
+// The constraint of a fold that has refused an append. The error's kind is `invalid`.
 type FailedConstraint struct {
-	Name   string `json:"name"`
+	Name   string `json:"name"` // Empty if the fold's rule has failed on the event, as for a missing field
 	Fold   string `json:"fold"`
 	Stream string `json:"stream"`
-	Index  int    `json:"index"`
+	Index  int    `json:"index"` // The index of the refused event among all events of the append, from 0
 }
 
 // ExpectationJSON returns a number for an exact revision, else a string.
@@ -93,18 +97,18 @@ type Problem struct {
 	Type   string `json:"type"`
 	Title  string `json:"title"`
 	Status int    `json:"status"`
-	Detail string `json:"detail"`
-
-	Kind      string          `json:"kind"`
-	Retry     string          `json:"retry"`
-	Final     bool            `json:"final,omitempty"`
-	Stream    string          `json:"stream,omitempty"`
-	Expected  *Expectation    `json:"expected,omitempty"`
-	Actual    *Expectation    `json:"actual,omitempty"`
-	Deleted   bool            `json:"deleted,omitempty"`
-	Positions []firn.Position `json:"positions,omitempty"`
-	IDs       []firn.ID       `json:"ids,omitempty"`
-
+	Detail string `json:"detail"` // What went wrong, the values involved, and what to do
+	Kind   string `json:"kind" openapi:"$ref: Kind"`
+	// Whether it is safe to retry the request
+	Retry string `json:"retry" openapi:"enum: [safe, 'no', same-ids]"`
+	// The same request would fail again, even though its kind and status normally allow a retry. `retry` is then `no`
+	Final      bool              `json:"final,omitempty"`
+	Stream     string            `json:"stream,omitempty"`
+	Expected   *Expectation      `json:"expected,omitempty"`
+	Actual     *Expectation      `json:"actual,omitempty"`
+	Deleted    bool              `json:"deleted,omitempty"`
+	Positions  []firn.Position   `json:"positions,omitempty"`
+	IDs        []firn.ID         `json:"ids,omitempty"`
 	Condition  *FailedCondition  `json:"condition,omitempty"`
 	Constraint *FailedConstraint `json:"constraint,omitempty"`
 }

@@ -149,38 +149,52 @@ func either(value json.RawMessage, binary []byte) []byte {
 // EventPage answers GET /v1/events.
 type EventPage struct {
 	Events  []Event `json:"events"`
-	Next    string  `json:"next"`
-	More    bool    `json:"more"`
-	History firn.ID `json:"history"`
+	Next    string  `json:"next"`    // Send it as `from` for the next page
+	More    bool    `json:"more"`    // More events are available
+	History firn.ID `json:"history"` // The history id. Store it with a checkpoint, and send it with `from`
+	// With `tag`, `query` or `types`: the position for an append condition. Use the last page's value. When reading backwards,
+	// use the lowest value of all pages, and only if the read started at the end: the value also covers events that `from`
+	// skipped
+	After   *firn.Position `json:"after,omitzero"`
+	Partial bool           `json:"partial,omitzero"` // With `stream`: the stream's first events are truncated or have expired
+	// Present with `more`. Send it with `next` if all pages must show the store in the same state
+	Pin     string         `json:"pin,omitzero"`
+	Head    firn.Position  `json:"head,omitzero"`    // Present with `pin`. The last position of the store when the first page was read
+	Command *StoredCommand `json:"command,omitzero"` // With `target`: present if that command is stored and visible
+}
 
-	After   *firn.Position `json:"after,omitzero"`   // of a read by types or tags
-	Partial bool           `json:"partial,omitzero"` // of a read of one stream
+// StoredCommand is the command that a read by id has found.
+type StoredCommand struct {
+	Position      firn.Position `json:"position"`                 // Of its first event, or of its append if it only changed schedules
+	HasInput      bool          `json:"has_input"`                // It was stored with an input
+	Plain         bool          `json:"plain"`                    // A plain append has the id. It is this command only if it has the same events
+	LastUnchecked string        `json:"last_unchecked,omitempty"` // As in the result of its append
 }
 
 // FollowPage answers GET /v1/follow.
 type FollowPage struct {
 	Events   []Event        `json:"events"`
-	Changes  []StreamChange `json:"changes"`
-	Next     string         `json:"next"`
-	CaughtUp bool           `json:"caught_up"`
-	History  firn.ID        `json:"history"`
-
-	After *firn.Position `json:"after,omitzero"` // as in EventPage
+	Changes  []StreamChange `json:"changes"`   // Changes to followed streams, such as deletions, that happened after these events
+	Next     string         `json:"next"`      // Send it as `from` to continue. It never falls in the middle of an append
+	CaughtUp bool           `json:"caught_up"` // No more events were available
+	History  firn.ID        `json:"history"`   // The history id. Store it with a checkpoint, and send it with `from`
+	// With `tag`, `query` or `types`: the position for an append condition. Use the last page's value
+	After *firn.Position `json:"after,omitzero"`
 }
 
 // StreamChange says that a followed stream was changed as a whole, or that events of it were erased.
 type StreamChange struct {
-	Stream   string        `json:"stream"`
-	Change   string        `json:"change"`
-	Position firn.Position `json:"position"`
-	Time     time.Time     `json:"time"`
-
-	*firn.Erased // only for an erasure
+	Stream string `json:"stream"`
+	// `erasure` appears only with `erasures=true`. The fields after `time` apply only to erasures
+	Change       string        `json:"change" openapi:"enum: [delete, tombstone, truncate, limits, metadata, erasure]"`
+	Position     firn.Position `json:"position"`
+	Time         time.Time     `json:"time"`
+	*firn.Erased               // only for an erasure
 }
 
 // Head answers GET /v1/head.
 type Head struct {
 	Position firn.Position `json:"position"`
-	Open     bool          `json:"open"`
+	Open     bool          `json:"open"` // Events with a timestamp up to the requested time could still be appended
 	History  firn.ID       `json:"history"`
 }

@@ -9,7 +9,8 @@ import (
 
 // Group defines a consumer group.
 type Group struct {
-	Name           string   `json:"name"`
+	Name string `json:"name"`
+	// A group follows exactly one of `stream`, `category` and `all`; `query` alone implies `all`
 	Stream         string   `json:"stream,omitzero"`
 	Category       string   `json:"category,omitzero"`
 	All            bool     `json:"all,omitzero"`
@@ -17,13 +18,14 @@ type Group struct {
 	TypePrefixes   []string `json:"type_prefixes,omitzero"`
 	StreamPrefixes []string `json:"stream_prefixes,omitzero"`
 	Query          Query    `json:"query,omitzero"`
-	From           string   `json:"from,omitzero"`
+	From           string   `json:"from,omitzero"` // The point in time of the first event to deliver. The default is `start`
 	DeliverySettings
 }
 
 // GroupSettings is the body of PATCH /v1/groups/{name}. What it leaves out stays, and an empty list ends
 // that part of the filter.
 type GroupSettings struct {
+	// This field, `type_prefixes` and `stream_prefixes` each replace one part of the filter. An empty array removes that part
 	Types          *[]string `json:"types,omitzero"`
 	TypePrefixes   *[]string `json:"type_prefixes,omitzero"`
 	StreamPrefixes *[]string `json:"stream_prefixes,omitzero"`
@@ -33,16 +35,17 @@ type GroupSettings struct {
 
 // DeliverySettings say how a group delivers its events.
 type DeliverySettings struct {
+	// Deliver a stream's next event only after the previous event is settled. The default is true
 	Ordered     *bool    `json:"ordered,omitzero"`
-	OnPark      string   `json:"on_park,omitzero"`
-	MaxAttempts uint32   `json:"max_attempts,omitzero"`
+	OnPark      string   `json:"on_park,omitzero" openapi:"$ref: OnPark"`
+	MaxAttempts uint32   `json:"max_attempts,omitzero"` // How many times an event is delivered before it is parked. The default is 10
 	Lease       Duration `json:"lease,omitzero"`
-	InFlightMax uint32   `json:"in_flight_max,omitzero"`
+	InFlightMax uint32   `json:"in_flight_max,omitzero"` // The maximum number of deliveries that one request can take. The default is 256
 	RetryMin    Duration `json:"retry_min,omitzero"`
 	RetryMax    Duration `json:"retry_max,omitzero"`
-	Erasures    *bool    `json:"erasures,omitzero"`
-
-	BypassTypes *[]string `json:"bypass_types,omitzero"`
+	// Also deliver the `$erased` events of the streams that the group follows. The default is false
+	Erasures    *bool     `json:"erasures,omitzero"`
+	BypassTypes *[]string `json:"bypass_types,omitzero"` // Types that are delivered even while their stream waits for a parked event
 }
 
 // GroupList answers GET /v1/groups.
@@ -53,25 +56,29 @@ type GroupList struct {
 // GroupInfo is a group with its progress.
 type GroupInfo struct {
 	Group              Group         `json:"group"`
-	Passed             firn.Position `json:"passed"`
+	Passed             firn.Position `json:"passed"` // Every event up to this position is done, parked, or waiting for a parked event
 	Head               firn.Position `json:"head"`
-	Lag                uint64        `json:"lag"`
-	LagExact           bool          `json:"lag_exact"`
-	LagSeconds         float64       `json:"lag_seconds"`
+	Lag                uint64        `json:"lag"`         // The number of events that are not done yet
+	LagExact           bool          `json:"lag_exact"`   // If false, `lag` is an estimate
+	LagSeconds         float64       `json:"lag_seconds"` // The age of the oldest event that is not done yet
 	InFlight           uint64        `json:"in_flight"`
 	Retrying           uint64        `json:"retrying"`
 	Parked             uint64        `json:"parked"`
-	WaitingStreams     uint64        `json:"waiting_streams"`
-	Consumers          uint32        `json:"consumers"`
+	WaitingStreams     uint64        `json:"waiting_streams"` // The number of streams that are waiting for a parked event
+	Consumers          uint32        `json:"consumers"`       // An HTTP worker is counted while it is waiting for deliveries or holds any
 	DeliveredPerSecond float64       `json:"delivered_per_second"`
 	SettledPerSecond   float64       `json:"settled_per_second"`
-	MayConsume         bool          `json:"may_consume"`
-	Hidden             uint64        `json:"hidden"`
-	Paused             bool          `json:"paused,omitempty"`
-	Checkpoint         firn.Position `json:"checkpoint,omitempty"`
-	WaitingEvents      uint64        `json:"waiting_events"`
-	WaitingEstimated   bool          `json:"waiting_estimated,omitempty"`
-	ProgressHidden     bool          `json:"progress_hidden,omitempty"`
+	MayConsume         bool          `json:"may_consume"`      // The caller may take deliveries, replay, drop and rewind
+	Hidden             uint64        `json:"hidden"`           // Events that were deleted, truncated or expired before the group handled them
+	Paused             bool          `json:"paused,omitempty"` // The group delivers nothing until it is resumed
+	// The position after which a new filter applies. It is left out if it equals `passed`
+	Checkpoint firn.Position `json:"checkpoint,omitempty"`
+	// The number of events that are waiting for a parked event. They are not part of `lag`
+	WaitingEvents    uint64 `json:"waiting_events" openapi:"required: false"`
+	WaitingEstimated bool   `json:"waiting_estimated,omitempty"` // `waiting_events` is from an earlier or incomplete count
+	// The caller has `define`, but may neither read nor consume the group's streams. All positions, counts and rates are then
+	// 0, and mean nothing
+	ProgressHidden bool `json:"progress_hidden,omitempty"`
 }
 
 // UnmarshalJSON marks the waiting events as estimated if a leader of an earlier release has not counted them.
@@ -98,19 +105,21 @@ type ConsumerList struct {
 }
 
 // Consumer is a consumer of a group. The HTTP requests of one user from one host count as one.
+//
+// The HTTP requests of one user from one host count as one consumer, and so does a connection.
 type Consumer struct {
-	Protocol string    `json:"protocol"`         // tcp, http, kurrentdb or embedded
-	User     string    `json:"user,omitzero"`    // only for operators, and for that user
-	Address  string    `json:"address,omitzero"` // likewise
+	Protocol string    `json:"protocol"`         // `tcp`, `http`, `kurrentdb` or `embedded`
+	User     string    `json:"user,omitzero"`    // Shown to operators, and to that user
+	Address  string    `json:"address,omitzero"` // Shown to operators, and to that user
 	Since    time.Time `json:"since"`
 	InFlight uint64    `json:"in_flight"`
-	Silent   bool      `json:"silent"` // it has let a lease expire, and has not answered since
+	Silent   bool      `json:"silent"` // It has let a lease expire, and has not answered since
 }
 
 // ParkedPage answers GET /v1/groups/{name}/parked.
 type ParkedPage struct {
 	Parked []ParkedEvent `json:"parked"`
-	Next   firn.Position `json:"next"`
+	Next   firn.Position `json:"next"` // Send it as `after` for the next page
 	More   bool          `json:"more"`
 }
 
@@ -123,17 +132,16 @@ type ParkedEvent struct {
 	Type     string        `json:"type"`
 	Attempts uint32        `json:"attempts"`
 	Reason   string        `json:"reason"`
-	Time     time.Time     `json:"time"`
-	Behind   uint64        `json:"behind"`
+	Time     time.Time     `json:"time"`   // When it was parked
+	Behind   uint64        `json:"behind"` // The number of events in its stream that are waiting for it
 }
 
 // ParkedSelection says which parked events to replay or drop.
 type ParkedSelection struct {
-	Stream string  `json:"stream,omitzero"`
-	ID     firn.ID `json:"id,omitzero"`
-	All    bool    `json:"all,omitzero"`
-	DryRun bool    `json:"dry_run,omitzero"`
-
+	Stream   string        `json:"stream,omitzero"` // Give exactly one of `stream`, `id`, `position` and `all`
+	ID       firn.ID       `json:"id,omitzero"`
+	All      bool          `json:"all,omitzero"`
+	DryRun   bool          `json:"dry_run,omitzero"` // Only count the events
 	Position firn.Position `json:"position,omitzero"`
 }
 
@@ -144,8 +152,8 @@ type Count struct {
 
 // RewindRequest is the body of POST /v1/groups/{name}/rewind.
 type RewindRequest struct {
-	To     string `json:"to"`
-	DryRun bool   `json:"dry_run,omitzero"`
+	To     string `json:"to"`               // The group continues after this position or timestamp, or at `start` or `end`
+	DryRun bool   `json:"dry_run,omitzero"` // Only report what would be redelivered
 }
 
 // Rewound is [firn.Rewound].
@@ -158,12 +166,12 @@ type Rewound struct {
 // Waited answers GET /v1/groups/{name}/wait.
 type Waited struct {
 	Position firn.Position `json:"position"`
-	Parked   uint64        `json:"parked"`
+	Parked   uint64        `json:"parked"` // The number of parked events up to the position
 }
 
 // Idle counts what idle groups have not handled.
 type Idle struct {
-	Parked    uint64    `json:"parked"`
-	Retrying  uint64    `json:"retrying"`
+	Parked    uint64    `json:"parked"`   // The number of parked events in all of the groups
+	Retrying  uint64    `json:"retrying"` // The number of events that wait for a later retry
 	NextRetry time.Time `json:"next_retry,omitzero"`
 }

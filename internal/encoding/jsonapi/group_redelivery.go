@@ -3,27 +3,31 @@ package jsonapi
 import "github.com/firndb/firn"
 
 // Redelivery is the body of POST /v1/groups/{name}/redeliver; see [firn.Redelivery].
+//
+// An event must match the group's filter and every field that is given.
 type Redelivery struct {
 	IDs     []firn.ID     `json:"ids,omitzero"`
 	Streams []string      `json:"streams,omitzero"`
 	Types   []string      `json:"types,omitzero"`
-	From    string        `json:"from,omitzero"`
-	To      string        `json:"to,omitzero"`
-	Where   string        `json:"where,omitzero"`
-	Through firn.Position `json:"through,omitzero"`
-	DryRun  bool          `json:"dry_run,omitzero"`
+	From    string        `json:"from,omitzero"`    // The first position or time
+	To      string        `json:"to,omitzero"`      // The last position or time
+	Where   string        `json:"where,omitzero"`   // A jq condition on the event's data. `$event` is the whole event
+	Through firn.Position `json:"through,omitzero"` // That of a dry run, to leave out the events that were appended since
+	DryRun  bool          `json:"dry_run,omitzero"` // Only count the events
 }
 
 // Redelivered is [firn.Redelivered].
+//
+// The selected events, by the state that they had.
 type Redelivered struct {
 	Count    uint64        `json:"count"`
-	Handled  uint64        `json:"handled"`
-	Parked   uint64        `json:"parked"`
-	Retrying uint64        `json:"retrying"`
-	Waiting  uint64        `json:"waiting"`
-	Pending  uint64        `json:"pending"`
-	Through  firn.Position `json:"through"`
-
+	Handled  uint64        `json:"handled"`  // Handled, dropped or passed. They are delivered again
+	Parked   uint64        `json:"parked"`   // They are replayed
+	Retrying uint64        `json:"retrying"` // They are delivered at once
+	Waiting  uint64        `json:"waiting"`  // They are delivered ahead of the parked event that they wait for
+	Pending  uint64        `json:"pending"`  // In flight or yet to come. They are delivered only once
+	Through  firn.Position `json:"through"`  // The position up to which events were selected
+	// Fewer may arrive, because a KurrentDB subscription skips the events outside its own filter
 	Estimated bool `json:"estimated,omitempty"`
 }
 

@@ -8,17 +8,17 @@ import (
 
 // Outstanding answers GET /v1/outstanding; see [firn.Outstanding].
 type Outstanding struct {
-	Schedules       []StreamSchedule `json:"schedules"`
+	Schedules       []StreamSchedule `json:"schedules"` // The first 100 that are pending or have failed, by due time
 	MoreSchedules   bool             `json:"more_schedules"`
 	SchedulesPaused bool             `json:"schedules_paused"`
 	Groups          []StreamGroup    `json:"groups"`
-	Restricted      bool             `json:"restricted"`
+	Restricted      bool             `json:"restricted"` // The caller's permissions may hide schedules or groups
 }
 
 // StreamSchedule is [firn.StreamSchedule].
 type StreamSchedule struct {
 	Schedule
-	Types         []string `json:"types"`
+	Types         []string `json:"types"` // The types of its events for this stream
 	CorrelationID string   `json:"correlation_id,omitzero"`
 }
 
@@ -27,22 +27,23 @@ type StreamGroup struct {
 	Group      string        `json:"group"`
 	Paused     bool          `json:"paused"`
 	Consumers  uint32        `json:"consumers"`
-	MayConsume bool          `json:"may_consume"`
+	MayConsume bool          `json:"may_consume"` // The caller may replay, drop and redeliver
 	Events     []EventStatus `json:"events"`
-	More       bool          `json:"more"`
+	More       bool          `json:"more"` // There may be further unhandled events
 }
 
 // EventStatus is [firn.EventStatus].
 type EventStatus struct {
-	Revision  firn.Revision      `json:"revision"`
-	Position  firn.Position      `json:"position"`
-	ID        firn.ID            `json:"id,omitzero"`
-	Type      string             `json:"type,omitzero"`
+	Revision firn.Revision `json:"revision"`
+	Position firn.Position `json:"position"`
+	ID       firn.ID       `json:"id,omitzero"`   // Left out if the event is hidden
+	Type     string        `json:"type,omitzero"` // Left out if the event is hidden
+	// `pending`, `in_flight`, `retrying`, `parked`, `waiting`, `handled`, `dropped` or `passed`
 	State     firn.DeliveryState `json:"state"`
 	Failures  uint32             `json:"failures"`
 	LastError string             `json:"last_error"`
-	Time      time.Time          `json:"time,omitzero"`
-	WaitsFor  *firn.Revision     `json:"waits_for,omitzero"`
+	Time      time.Time          `json:"time,omitzero"`      // The end of its lease, its next attempt, or when it was parked or dropped
+	WaitsFor  *firn.Revision     `json:"waits_for,omitzero"` // The revision of the parked or retrying event that comes first
 }
 
 // OutstandingOf converts what is outstanding for a stream.

@@ -11,45 +11,45 @@ import (
 type State struct {
 	Stream   string          `json:"stream"`
 	Fold     string          `json:"fold"`
-	State    json.RawMessage `json:"state,omitzero"`
-	Revision *firn.Revision  `json:"revision,omitzero"`
+	State    json.RawMessage `json:"state,omitzero"`    // Omitted in responses that only identify a state
+	Revision *firn.Revision  `json:"revision,omitzero"` // The revision of the last event in the state. Omitted before the first event
 	Position firn.Position   `json:"position,omitzero"`
 	Time     time.Time       `json:"time,omitzero"`
-	AsOf     firn.Position   `json:"as_of"`
-	Open     bool            `json:"open"`
-	Partial  bool            `json:"partial"`
-	Rounded  bool            `json:"rounded,omitzero"`
-	Warnings []string        `json:"warnings,omitempty"`
+	AsOf     firn.Position   `json:"as_of"`              // The position that `at` resolved to
+	Open     bool            `json:"open"`               // Events with a timestamp up to the requested time could still be appended
+	Partial  bool            `json:"partial"`            // The stream's first events are hidden, and are not in the state
+	Rounded  bool            `json:"rounded,omitzero"`   // A rule or an upcaster has lost digits on the way to this state. Omitted if false
+	Warnings []string        `json:"warnings,omitempty"` // With `occurred`: why the state may differ from what was true at that time
 }
 
 // PatchOperation is an operation of a JSON Patch (RFC 6902), with the value before it.
 type PatchOperation struct {
-	Op    string          `json:"op"`
-	Path  string          `json:"path"`
+	Op    string          `json:"op" openapi:"enum: [add, remove, replace]"`
+	Path  string          `json:"path"` // A JSON Pointer
 	Value json.RawMessage `json:"value,omitzero"`
-	Was   json.RawMessage `json:"was,omitzero"`
+	Was   json.RawMessage `json:"was,omitzero"` // The previous value
 }
 
 // Diff answers GET /v1/diff.
 type Diff struct {
 	From  State            `json:"from"`
 	To    State            `json:"to"`
-	Patch []PatchOperation `json:"patch"`
+	Patch []PatchOperation `json:"patch"` // A JSON Patch (RFC 6902)
 }
 
 // LogPage answers GET /v1/log.
 type LogPage struct {
 	Entries []LogEntry `json:"entries"`
-	Next    string     `json:"next"`
+	Next    string     `json:"next"` // Send it as `from` for the next page
 	More    bool       `json:"more"`
 }
 
 // LogEntry is an event and what it changed in the state.
 type LogEntry struct {
 	Event        Event            `json:"event"`
-	ClaimedActor string           `json:"claimed_actor,omitzero"`
+	ClaimedActor string           `json:"claimed_actor,omitzero"` // The name in the event's metadata, which is not verified
 	Change       []PatchOperation `json:"change"`
-	Partial      bool             `json:"partial,omitzero"`
+	Partial      bool             `json:"partial,omitzero"` // The change is computed without the stream's hidden first events
 }
 
 // EventInfo identifies an event in a report.
@@ -59,8 +59,8 @@ type EventInfo struct {
 	Time         time.Time     `json:"time"`
 	ID           firn.ID       `json:"id"`
 	Type         string        `json:"type"`
-	Actor        string        `json:"actor,omitzero"`
-	ClaimedActor string        `json:"claimed_actor,omitzero"`
+	Actor        string        `json:"actor,omitzero"`         // The authenticated user
+	ClaimedActor string        `json:"claimed_actor,omitzero"` // The name in the event's metadata, which is not verified
 }
 
 // Blame answers GET /v1/blame.
@@ -71,21 +71,23 @@ type Blame struct {
 
 // BlamedField is a field of a state, and the event that gave it its value.
 type BlamedField struct {
-	Path  string          `json:"path"`
+	Path  string          `json:"path"` // A JSON Pointer
 	Value json.RawMessage `json:"value"`
 	Event *EventInfo      `json:"event,omitzero"`
 }
 
 // Bisection answers GET /v1/bisect.
 type Bisection struct {
-	At       State           `json:"at"`
-	Found    bool            `json:"found"`
-	Event    *EventInfo      `json:"event,omitzero"`
-	State    json.RawMessage `json:"state,omitzero"`
-	Had      json.RawMessage `json:"had,omitzero"`
-	AtStart  bool            `json:"at_start"`
-	AtEnd    bool            `json:"at_end"`
-	Doubtful bool            `json:"doubtful"`
-	Exact    bool            `json:"exact"`
-	Skipped  uint64          `json:"skipped,omitzero"`
+	At      State           `json:"at"`
+	Found   bool            `json:"found"`
+	Event   *EventInfo      `json:"event,omitzero"`
+	State   json.RawMessage `json:"state,omitzero"` // The state after the event
+	Had     json.RawMessage `json:"had,omitzero"`   // The state before the event
+	AtStart bool            `json:"at_start"`       // The condition already holds after the first event
+	AtEnd   bool            `json:"at_end"`         // The condition holds after the last event
+	// The condition changes more than once, so an earlier event may be the first match. Repeat the request with `scan`
+	Doubtful bool `json:"doubtful"`
+	Exact    bool `json:"exact"` // Every event was checked
+	// The number of events skipped at the start, because their states would lack hidden events that a later snapshot covers
+	Skipped uint64 `json:"skipped,omitzero"`
 }

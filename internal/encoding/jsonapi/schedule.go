@@ -8,26 +8,29 @@ import (
 )
 
 // Schedule is [firn.ScheduleInfo] without its writes.
+//
+// Lists omit `events` and `conditions`. Both are empty after a scavenge has removed them.
 type Schedule struct {
-	Key        string        `json:"key"`
-	State      string        `json:"state"`
-	Due        time.Time     `json:"due"`
-	Streams    []string      `json:"streams"`
-	EventCount int           `json:"event_count"`
-	Position   firn.Position `json:"position"`
-	ID         firn.ID       `json:"id"`
-	Actor      string        `json:"actor,omitzero"`
-	ReasonKind string        `json:"reason_kind,omitzero"`
-	Reason     string        `json:"reason,omitzero"`
-	Withheld   bool          `json:"withheld,omitzero"`
-
-	Every    string    `json:"every,omitzero"`
-	Cron     string    `json:"cron,omitzero"`
-	TimeZone string    `json:"time_zone,omitzero"`
-	CatchUp  string    `json:"catch_up,omitzero"`
-	Until    time.Time `json:"until,omitzero"`
-	Fired    uint64    `json:"fired,omitzero"`
-	LastDue  time.Time `json:"last_due,omitzero"`
+	Key        string    `json:"key"`
+	State      string    `json:"state" openapi:"$ref: ScheduleState"`
+	Due        time.Time `json:"due"`
+	Streams    []string  `json:"streams"`
+	EventCount int       `json:"event_count"`
+	// The position of the schedule's last change, or of the last event that it appended
+	Position firn.Position `json:"position"`
+	// The id of the change that set the schedule. It is the causation id of the scheduled events
+	ID         firn.ID   `json:"id"`
+	Actor      string    `json:"actor,omitzero"` // The user who set it
+	ReasonKind string    `json:"reason_kind,omitzero" openapi:"$ref: Kind"`
+	Reason     string    `json:"reason,omitzero"`   // Why the schedule was skipped or failed
+	Withheld   bool      `json:"withheld,omitzero"` // Events or conditions that the caller is not allowed to read are omitted
+	Every      string    `json:"every,omitzero" openapi:"$ref: Every"`
+	Cron       string    `json:"cron,omitzero" openapi:"$ref: Cron"`
+	TimeZone   string    `json:"time_zone,omitzero"` // Required with `cron`, such as Europe/Zurich or UTC
+	CatchUp    string    `json:"catch_up,omitzero" openapi:"$ref: CatchUp"`
+	Until      time.Time `json:"until,omitzero"`
+	Fired      uint64    `json:"fired,omitzero"`    // How often a recurring schedule has fired
+	LastDue    time.Time `json:"last_due,omitzero"` // The latest occurrence for which it has fired
 }
 
 // Repeats describes the recurrence for people; "" if there is none.
@@ -44,36 +47,47 @@ func (s Schedule) Repeats() string {
 // SchedulePage answers GET /v1/schedules.
 type SchedulePage struct {
 	Schedules []Schedule `json:"schedules"`
-	Next      string     `json:"next"`
-	More      bool       `json:"more"`
+	// Send it as `after` for the next page, or later to get the schedules that have ended since
+	Next string `json:"next"`
+	More bool   `json:"more"`
 }
 
 // ScheduleStatus is [firn.ScheduleStatus].
+//
+// The counts are 0 unless the caller is allowed to see metrics or to append to every stream.
 type ScheduleStatus struct {
 	Paused  bool      `json:"paused"`
-	Now     time.Time `json:"time"`
+	Now     time.Time `json:"time"` // The current time on the node
 	Next    time.Time `json:"next_due,omitzero"`
 	Pending uint64    `json:"pending"`
 	Skipped uint64    `json:"skipped"`
 	Failed  uint64    `json:"failed"`
 }
 
+// Paused answers a request to pause or resume the schedules.
+type Paused struct {
+	Paused bool `json:"paused"`
+}
+
 // ScheduleResult is [firn.ScheduleResult].
 type ScheduleResult struct {
-	Key      string        `json:"key"`
-	State    string        `json:"state"`
-	Due      time.Time     `json:"due,omitzero"`
+	Key   string    `json:"key"`
+	State string    `json:"state" openapi:"$ref: ScheduleState"`
+	Due   time.Time `json:"due,omitzero"`
+	// The position of the schedule's last change, or of the last event that it appended
 	Position firn.Position `json:"position,omitzero"`
-	ID       firn.ID       `json:"id,omitzero"`
-	Overdue  bool          `json:"overdue"`
-	Repeated bool          `json:"repeated"`
-	Doomed   string        `json:"doomed,omitzero"`
+	// The id of the change that set the schedule. It is the causation id of the scheduled events
+	ID firn.ID `json:"id,omitzero"`
+	// The due time has passed, so the schedule fires immediately unless schedules are paused
+	Overdue  bool   `json:"overdue"`
+	Repeated bool   `json:"repeated"`        // An earlier attempt made the change
+	Doomed   string `json:"doomed,omitzero"` // Why the schedule that was set will be skipped, if that is already certain
 }
 
 // RetryScheduleRequest is the body of POST /v1/schedule/retry.
 type RetryScheduleRequest struct {
 	Key string `json:"key"`
-	Due string `json:"due,omitzero"`
+	Due string `json:"due,omitzero" openapi:"$ref: Due"`
 }
 
 // RetrySchedulesRequest is the body of POST /v1/schedules/retry.
@@ -82,16 +96,18 @@ type RetrySchedulesRequest struct {
 }
 
 // TakeOverSchedulesRequest is the body of POST /v1/schedules/take-over.
+//
+// Pass `prefix`, `user` or both.
 type TakeOverSchedulesRequest struct {
 	Prefix string `json:"prefix,omitzero"`
-	User   string `json:"user,omitzero"`
+	User   string `json:"user,omitzero"` // Only schedules that this user has set
 }
 
 // SetAgain says how many schedules were retried or taken over, and why others were not.
 type SetAgain struct {
 	Set     uint64         `json:"set"`
-	Left    uint64         `json:"left"`
-	Reasons []LeftSchedule `json:"reasons"`
+	Left    uint64         `json:"left"`    // The number of schedules that are unchanged
+	Reasons []LeftSchedule `json:"reasons"` // The reasons for the first 100 unchanged schedules
 }
 
 // LeftSchedule is a schedule that was not set again.

@@ -16,45 +16,57 @@ import (
 
 // SQLRequest is the body of POST /v1/sql.
 type SQLRequest struct {
-	SQL     string          `json:"sql"`
-	Args    json.RawMessage `json:"args,omitzero"`
-	At      json.RawMessage `json:"at,omitzero"`
-	WaitFor firn.Position   `json:"wait_for,omitzero"`
-	Local   bool            `json:"local,omitzero"`
-	Strict  bool            `json:"strict,omitzero"`
-
-	FailOnWarning bool `json:"fail_on_warning,omitzero"`
-
-	// LongDecimals changes nothing. It makes an older node refuse a query whose arguments, such as
-	// 9007199254740993e0, it would round without a warning.
+	SQL string `json:"sql"` // One SELECT, of at most 64 KiB
+	// An array of values for `?` placeholders, or an object for `:name` placeholders. A value that is itself an array or an
+	// object is passed as JSON text
+	Args json.RawMessage `json:"args,omitzero"`
+	// A position, or a timestamp such as `2026-03-01`. The default is now
+	At      json.RawMessage `json:"at,omitzero" openapi:"type: [integer, string]"`
+	WaitFor firn.Position   `json:"wait_for,omitzero"` // Run the query on this node once its views have reached this position
+	// Run the query on this node without contacting the leader. The result may be stale
+	Local         bool `json:"local,omitzero"`
+	Strict        bool `json:"strict,omitzero"`          // Fail the query if a view has failed rows
+	FailOnWarning bool `json:"fail_on_warning,omitzero"` // Fail the query if the result would have a warning
+	// Has no effect. A node that would round an argument such as `9007199254740993e0` refuses the field
 	LongDecimals bool `json:"long_decimals,omitzero"`
 }
 
 // SQLResult is for reading what [AppendSQLResult] has written.
 type SQLResult struct {
-	Columns  []string            `json:"columns"`
-	Types    []firn.ColumnType   `json:"types"`
+	Columns []string `json:"columns"`
+	// Each column's type: `text`, `integer`, `real`, `decimal`, `boolean`, `time`, `json` or `blob`, or null if its values have
+	// no common type
+	Types []firn.ColumnType `json:"types" openapi:"type: array, items: {type: [string, 'null']}"`
+	// Integers and decimals are numbers with all their digits. Times are RFC 3339 strings, blobs are base64, and an infinite
+	// real is `"Infinity"` or `"-Infinity"`
 	Rows     [][]json.RawMessage `json:"rows"`
-	Position firn.Position       `json:"position"`
-	Views    map[string]ViewUsed `json:"views"`
-
-	StaticTypes []firn.ColumnType `json:"static_types,omitzero"`
-	Warnings    []SQLWarning      `json:"warnings,omitzero"`
-	ElapsedMS   float64           `json:"elapsed_ms,omitzero"`
+	Position firn.Position       `json:"position"` // The position at which all tables were read
+	Views    map[string]ViewUsed `json:"views"`    // The views that were read, by name
+	// Each column's type if it can be inferred from the statement alone, or null. Omitted if all are null
+	StaticTypes []firn.ColumnType `json:"static_types,omitzero" openapi:"type: array, items: {type: [string, 'null']}"`
+	Warnings    []SQLWarning      `json:"warnings,omitzero"` // Omitted if there are none
+	// How long the query took on the node, including waiting. Omitted in the results of a watch
+	ElapsedMS float64 `json:"elapsed_ms,omitzero"`
 }
 
 // SQLWarning says why an answer may be incomplete or wrong.
+//
+// Why a result may be incomplete, or may not be what the query's author intended. Show it to the user.
 type SQLWarning struct {
+	// `failed_rows`, `partial_rows`, `keyless_events`, `rounded_rows`, `outdated_view`, `failed_upcast`, `type`, `precision`,
+	// `statement` or `measurement`. The last never fails a query. Later releases may add kinds
 	Kind    firn.SQLWarningKind `json:"kind"`
 	Message string              `json:"message"`
 }
 
 // ViewUsed is a view from which a query was answered.
+//
+// `partial` and `keyless` are omitted if they are 0.
 type ViewUsed struct {
 	Version uint64 `json:"version"`
-	Failed  uint64 `json:"failed"`
-	Partial uint64 `json:"partial,omitzero"`
-	Keyless uint64 `json:"keyless,omitzero"`
+	Failed  uint64 `json:"failed"`           // Rows that are missing because they have failed
+	Partial uint64 `json:"partial,omitzero"` // Rows that lack the beginning of a stream
+	Keyless uint64 `json:"keyless,omitzero"` // Events that have a rule but no key, and so are in no row
 }
 
 // AppendSQLResult appends the answer to a query as an object, on one line.

@@ -9,21 +9,21 @@ import (
 // SlowQueries answers GET /v1/sql/slow.
 type SlowQueries struct {
 	Node        string      `json:"node"`
-	ThresholdMS float64     `json:"threshold_ms"`
-	Total       uint64      `json:"total"`
-	Queries     []SlowQuery `json:"queries"`
+	ThresholdMS float64     `json:"threshold_ms"` // The duration at which a query counts as slow
+	Total       uint64      `json:"total"`        // The number of slow queries since the node started. It keeps the latest 200
+	Queries     []SlowQuery `json:"queries"`      // Newest first
 }
 
 // SlowQuery is [firn.SlowQuery].
 type SlowQuery struct {
-	Time      time.Time `json:"time"`
+	Time      time.Time `json:"time"` // When it ended
 	ElapsedMS float64   `json:"elapsed_ms"`
-	Result    string    `json:"result"`
+	Result    string    `json:"result"` // `ok`, `cancelled`, or the kind of its error
 	Rows      uint64    `json:"rows"`
-	User      string    `json:"user"`
-	Client    string    `json:"client"`
-	Watch     bool      `json:"watch"`
-	Statement string    `json:"statement"`
+	User      string    `json:"user"`      // Empty in a store without users
+	Client    string    `json:"client"`    // The address of the caller's connection
+	Watch     bool      `json:"watch"`     // The query was one run of a watch
+	Statement string    `json:"statement"` // With `?` for each literal, and without comments
 }
 
 // SlowQueriesOf converts a node's list.

@@ -211,6 +211,7 @@ const watchEvery = 2 * time.Second
 // Task loads files that have changed, closes connections whose certificates have ended,
 // and logs when its own will expire.
 func (c *Certificates) Task() task.Task {
+	// Node task: Loads changed [certificates](../guides/tls.md). If it fails: The previous certificates stay in use.
 	return task.Task{Name: "certificates", Step: c.step, Delay: watchEvery, Warning: unusableWarning, Level: slog.LevelError}
 }
 

@@ -1,6 +1,6 @@
 // Package metrics has what a node tells Prometheus: what it counts as it happens
 // (metrics.go), and what it computes at each scrape (figures.go).
-// docs/reference/metrics.md lists the names.
+// table.go declares them all, and docs/reference/metrics.md is generated from it.
 package metrics
 
 import (
@@ -12,6 +12,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/firndb/firn"
@@ -44,53 +45,26 @@ var latencies = prometheus.ExponentialBucketsRange(50e-6, 10, 24)
 // New returns metrics that call figures whenever they are read. figures
 // may return false while the node has no replica.
 func New(figures func() (Figures, bool)) *Metrics {
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(gauges{figures}, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	with := promauto.With(registry)
 	m := &Metrics{
-		registry: prometheus.NewRegistry(),
-		append: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "firn_append_seconds", Buckets: latencies,
-			Help: "Time from an append's arrival to its answer, by result (ok, or the kind of error).",
-		}, []string{"result"}),
-		events: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "firn_appended_events_total", Help: "Events that callers of this node appended.",
-		}),
-		sync: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name: "firn_sync_seconds", Buckets: latencies,
-			Help: "Time that a synced write of the Raft log took on this node's disk.",
-		}),
-		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "firn_http_requests_total", Help: "HTTP requests that were answered, by route, method and status.",
-		}, []string{"route", "method", "status"}),
-		answer: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "firn_http_answer_seconds", Buckets: latencies,
-			Help: "Time from an HTTP request's arrival to the first byte of its answer, by route.",
-		}, []string{"route"}),
-		refused: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "firn_refused_total", Help: "Calls that their callers may not make, by kind: unauthenticated (nobody that is known) or forbidden.",
-		}, []string{"kind"}),
-		damaged: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "firn_damaged", Help: "1 where damage was found in this node's store, else 0.",
-		}),
-		scrubbed: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "firn_scrubbed_bytes_total", Help: "Bytes of this node's data that were read for damage in the background.",
-		}),
-		followers: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "firn_http_subscriptions", Help: "Subscriptions over HTTP that are being followed.",
-		}),
-		constraintRefusals: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "firn_constraint_refusals_total",
-			Help: "Appends and schedules that a fold with constraints has refused, by fold and constraint. The constraint is empty if the fold itself failed.",
-		}, []string{"fold", "constraint"}),
-		constraintLoads: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "firn_constraint_loads_total", Help: "States that were loaded to check constraints, because they were not in memory.",
-		}),
+		registry:  registry,
+		append:    with.NewHistogramVec(appendSeconds.histogramOpts(), appendSeconds.labels),
+		events:    with.NewCounter(appendedEvents.counterOpts()),
+		sync:      with.NewHistogram(syncSeconds.histogramOpts()),
+		requests:  with.NewCounterVec(httpRequests.counterOpts(), httpRequests.labels),
+		answer:    with.NewHistogramVec(httpSeconds.histogramOpts(), httpSeconds.labels),
+		refused:   with.NewCounterVec(refused.counterOpts(), refused.labels),
+		damaged:   with.NewGauge(damaged.gaugeOpts()),
+		scrubbed:  with.NewCounter(scrubbed.counterOpts()),
+		followers: with.NewGauge(httpSubscriptions.gaugeOpts()),
+		sql:       newSQLMetrics(with),
+
+		constraintRefusals: with.NewCounterVec(constraintRefusals.counterOpts(), constraintRefusals.labels),
+		constraintLoads:    with.NewCounter(constraintLoads.counterOpts()),
 	}
-	m.registry.MustRegister(m.constraintRefusals, m.constraintLoads)
-	m.sql = newSQLMetrics(m.registry)
-	m.registry.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
-		Name: "firn_log_dropped_lines_total", Help: "Log lines that were dropped, because the log was not read fast enough.",
-	}, m.dropped))
-	m.registry.MustRegister(m.append, m.events, m.sync, m.requests, m.answer, m.refused, m.damaged, m.scrubbed, m.followers, gauges{figures},
-		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	with.NewCounterFunc(logDropped.counterOpts(), m.dropped)
 	return m
 }
 

@@ -2,6 +2,7 @@ package metrics
 
 import (
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/firndb/firn"
 )
@@ -11,21 +12,13 @@ type sqlMetrics struct {
 	rows, slow prometheus.Counter
 }
 
-func newSQLMetrics(registry *prometheus.Registry) sqlMetrics {
+func newSQLMetrics(with promauto.Factory) sqlMetrics {
 	m := sqlMetrics{
-		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "firn_sql_seconds", Buckets: latencies,
-			Help: "Time that an SQL query took, waiting included, by kind (query, or one run of a watch) and result (ok, cancelled, or the kind of error).",
-		}, []string{"kind", "result"}),
-		rows: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "firn_sql_rows_total", Help: "Rows in the answers to SQL queries.",
-		}),
-		slow: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "firn_sql_slow_total", Help: "SQL queries that took at least --slow-query.",
-		}),
+		seconds: with.NewHistogramVec(sqlSeconds.histogramOpts(), sqlSeconds.labels),
+		rows:    with.NewCounter(sqlRows.counterOpts()),
+		slow:    with.NewCounter(sqlSlow.counterOpts()),
 	}
 	m.seconds.WithLabelValues("query", "ok") // so that a rate counts the first queries
-	registry.MustRegister(m.seconds, m.rows, m.slow)
 	return m
 }
 

@@ -53,6 +53,9 @@ func (s *Service) currentTable() (*security.Table, error) {
 // caught up; see [Joining].
 func (b *background) usersTask() task.Task {
 	f := &usersFollower{service: b.service, engine: b.replica.Engine}
+	// Replica task: Terminates requests that have lost their permissions, and flushes user changes to the store, at most
+	// once a second.
+	// If it fails: After a crash, the node may refuse callers until it has caught up.
 	return task.Task{Name: "users", Step: f.step, Warning: "user changes were not flushed to disk"}
 }
 

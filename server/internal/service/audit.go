@@ -72,6 +72,7 @@ func target(q *firn.Query) (what, name string) {
 
 // auditTask writes this node's batches until the replica is closed, and a last one then.
 func (b *background) auditTask() task.Task {
+	// Replica task: Writes the audit log. If it fails: Entries are buffered in memory.
 	return task.Task{
 		Name: "audit", Step: task.Every(auditEvery, b.flushAudit), Delay: auditEvery, Close: b.drainAudit,
 		Warning: "cannot write to the audit stream",

@@ -51,6 +51,7 @@ func newCoordinators(s *Service, r *Replica) *coordinators {
 // When the task ends, consumers are told why leading has ended.
 func (c *coordinators) beginTerm(leading context.Context, term uint64) task.Task {
 	c.setTerm(term)
+	// Term task: Starts and updates [consumer groups](groups.md).
 	return task.Task{Name: "groups", Step: c.step, Close: func() { c.endTerm(context.Cause(leading)) }}
 }
 
@@ -63,6 +64,9 @@ func (c *coordinators) step(context.Context) (task.Next, error) {
 // readsTask reports a group that cannot read its events. Coordinators are no tasks themselves:
 // there may be thousands, and every user sees the names of tasks.
 func (c *coordinators) readsTask() task.Task {
+	// Term task: Checks that all consumer groups can read their events.
+	// If it fails: The group named in the error is stalled, and others may be too. For example, it may be waiting for the
+	// [archive](../guides/archive.md).
 	return task.Task{Name: "group-reads", Step: task.Every(time.Second, c.anyFailure), Warning: "a consumer group cannot read its events"}
 }
 

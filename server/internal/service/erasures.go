@@ -210,6 +210,8 @@ func (s *Service) SendingImage(to string) {
 // erasuresTask is the leader's task that finishes interrupted erasures, and has files cleaned in time.
 func (b *background) erasuresTask() task.Task {
 	f := &erasureFinisher{background: b}
+	// Term task: Completes [erasures](../guides/erasing-data.md), and has the nodes purge their files.
+	// If it fails: Erased values remain in files.
 	return task.Task{Name: "erasures", Step: f.step, Delay: erasurePoll, Warning: "an erasure is delayed"}
 }
 

@@ -73,6 +73,7 @@ func (s *Service) checkJoined(ctx context.Context, caller security.Caller) error
 // catchUpTask waits until a joining replica has caught up, and records that for the next start.
 func (b *background) catchUpTask() task.Task {
 	const warning = "could not record that this node has caught up; after a restart it must catch up again before it serves requests"
+	// Replica task: Records that a new node has caught up. If it fails: The node must catch up again after a restart.
 	return task.Task{
 		Name: "catch-up", Step: b.catchUp, Retry: sleep.Constant(time.Minute), Warning: warning,
 		Close: func() { // a call may have caught up since the last step

@@ -102,6 +102,7 @@ func (k *keeper) take() (s madeSnapshot, ok bool) {
 // beginTerm starts to count events at the head, and returns the leader's task.
 func (k *keeper) beginTerm() task.Task {
 	k.due.begin(k.engine)
+	// Term task: Saves [fold](folds.md) snapshots. If it fails: States take longer to compute.
 	return task.Task{Name: "snapshots", Step: k.step, Retry: sleep.Constant(keeperFailed), Close: k.endTerm, Warning: "cannot save snapshots"}
 }
 

@@ -65,6 +65,8 @@ func newSweeper(s *Service, r *Replica, leads func() bool) *sweeper {
 }
 
 func (w *sweeper) task() task.Task {
+	// Replica task: [Reclaims disk space](../guides/retention.md#reclaiming-disk-space).
+	// If it fails: Deleted events take up space.
 	return task.Task{Name: "scavenge", Step: w.step, Delay: sweepPoll, Warning: "scavenge failed; retrying", Level: slog.LevelError}
 }
 

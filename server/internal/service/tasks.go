@@ -31,6 +31,7 @@ type background struct {
 // replicaTasks run on every node, from when the replica is put to use until before it is closed.
 func (b *background) replicaTasks() []task.Task {
 	all := []task.Task{
+		// Replica task: Starts and stops the `term` tasks. If it fails: The `term` tasks do not run.
 		task.WhileLeading("leadership", b.replica.Log, b.lead),
 		b.usersTask(),
 		b.sweeper.task(),

@@ -17,6 +17,7 @@ const (
 
 // IndexIDs keeps this node's index of ids up to date.
 func (r *Replica) IndexIDs() task.Task {
+	// Replica task: Indexes event ids. If it fails: Lookups by id are slower.
 	return task.Task{
 		Name: "index-ids", Step: task.Every(indexEvery, r.indexIDs), Delay: indexEvery, Retry: sleep.Constant(indexRetry),
 		Warning: "the index of ids was not updated; searches are slower until it is",
@@ -37,6 +38,7 @@ func (r *Replica) indexIDs(ctx context.Context) error {
 // IndexTags keeps this node's index of types and tags up to date.
 // It is not paced: Apply has to do what it leaves undone.
 func (r *Replica) IndexTags() task.Task {
+	// Replica task: Indexes types and tags. If it fails: Queries by type and tag are slower.
 	return task.Task{
 		Name: "index-tags", Step: r.indexTags, Retry: sleep.Constant(indexRetry),
 		Warning: "the index of types and tags was not updated; queries are slower until it is",
@@ -54,6 +56,8 @@ func (r *Replica) indexTags(ctx context.Context) (task.Next, error) {
 
 // ShortenTags converts what this node's index of tags has from before cluster version 4.
 func (r *Replica) ShortenTags() task.Task {
+	// Replica task: Converts a tag index written by [release 0.2](older-releases.md#from-02-to-03).
+	// If it fails: The index takes up more space.
 	return task.Task{
 		Name: "convert-tags", Step: task.Every(indexEvery, r.shortenTags), Delay: indexEvery, Retry: sleep.Constant(indexRetry),
 		Warning: "the index of types and tags was not converted; it takes more space until it is",

@@ -28,6 +28,7 @@ const (
 // that is lost, repeated or outdated does no harm. Only one is under way at a time, so that
 // other appends get their turn when many schedules are due.
 func (r *Replica) FireSchedules() task.Task {
+	// Term task: Fires [schedules](schedules.md). If it fails: Schedules fire late.
 	return task.Task{Name: "schedules", Step: r.fireSchedules, Warning: "due schedules are delayed", Level: slog.LevelInfo}
 }
 
@@ -130,6 +131,8 @@ func (r *Replica) IndexSchedules() task.Task {
 		_, err := r.Engine.IndexSchedules(ctx)
 		return err
 	})
+	// Term task: Keeps the [index of schedules](erasure.md#many-schedules) up to date.
+	// If it fails: The next erasure takes longer.
 	return task.Task{
 		Name: "index-schedules", Step: step, Retry: sleep.Constant(indexRetry),
 		Warning: "the index of schedules was not updated; the next erasure will update it",

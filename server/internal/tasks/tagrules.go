@@ -21,6 +21,8 @@ const tagRulesQuietPolls = 9
 // has indexed the history for them.
 func (r *Replica) EnforceTagRules() task.Task {
 	enforcer := &tagRulesEnforcer{Replica: r}
+	// Term task: Puts [tag rules](../guides/tags.md) into effect.
+	// If it fails: Queries and append conditions that use those rules' keys are refused.
 	return task.Task{Name: "tag-rules", Step: enforcer.step, Retry: tagRulesBackoff, Warning: "tag rules are not active yet"}
 }
 

@@ -34,6 +34,7 @@ func NewRecorder(now func() time.Time, read func(context.Context) Reading) *Reco
 
 // Task takes the samples.
 func (r *Recorder) Task() task.Task {
+	// Node task: Samples throughput, latency and lag for the [console](../guides/console.md#the-last-hour).
 	return task.Task{Name: "trends", Step: func(ctx context.Context) (task.Next, error) {
 		return task.After(r.record(ctx)), nil
 	}}

@@ -87,6 +87,8 @@ func (v *Views) Engine() *engine.Engine { return v.engine }
 // Run keeps the rows up to date until ctx ends. It then ends the queries, and closes the files.
 func (v *Views) Run(ctx context.Context) {
 	context.AfterFunc(ctx, v.stop) // the writer may be waiting for queries
+	// Replica task: Keeps the rows of [views](../guides/views.md) up to date.
+	// If it fails: At least one view is missing or out of date on this node.
 	v.tasks.Run(ctx, task.Replica, task.Task{Name: "views", Step: v.writer.Step, Warning: "views are not making progress", Level: slog.LevelError})
 	v.stop()
 	v.writer.Close()

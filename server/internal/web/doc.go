@@ -1,6 +1,6 @@
 // Package web is the HTTP server: for people and programs without a client, for
 // load balancers and for Prometheus. docs/guides/http.md is its manual, and
-// openapi.yaml describes it to programs; a test compares both with the routes.
+// openapi.yaml describes it to programs. internal/testing/reference generates that file.
 //
 //	     /v1/…                    the whole store with JSON objects; see package rest
 //	POST /streams/{name}          append CloudEvents, or JSON

@@ -8,16 +8,13 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"reflect"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/cockroachdb/datadriven"
 	"github.com/getkin/kin-openapi/openapi3"
 
-	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/server/internal/web"
 	"github.com/firndb/firn/server/internal/web/rest"
 )
@@ -121,34 +118,4 @@ func withoutNulls(t *testing.T, value any, schema *openapi3.Schema) any {
 		}
 	}
 	return value
-}
-
-func TestRoutesTakeWhatIsDescribed(t *testing.T) {
-	for _, to := range rest.Routes {
-		var described []string
-		for _, p := range operation(to.Pattern).Parameters {
-			if p.Value.In == openapi3.ParameterInQuery {
-				described = append(described, p.Value.Name)
-			}
-		}
-		slices.Sort(described)
-		if taken := slices.Sorted(strings.FieldsSeq(to.Params + " timeout")); !slices.Equal(taken, described) {
-			t.Errorf("%s takes %q; described are %q", to.Pattern, taken, described)
-		}
-	}
-	for _, body := range []any{
-		jsonapi.DeleteRequest{}, jsonapi.TruncateRequest{}, jsonapi.MetadataRequest{}, jsonapi.Limits{}, jsonapi.Group{}, jsonapi.GroupSettings{},
-		jsonapi.ParkedSelection{}, jsonapi.RewindRequest{}, jsonapi.Redelivery{}, jsonapi.AnswerRequest{}, jsonapi.Answer{}, jsonapi.ExtendRequest{},
-		jsonapi.DueRequest{}, jsonapi.DefineRequest{}, jsonapi.CheckRequest{}, jsonapi.RetryScheduleRequest{}, jsonapi.CancelSchedulesRequest{},
-		jsonapi.RetrySchedulesRequest{}, jsonapi.TakeOverSchedulesRequest{}, jsonapi.SetAgain{}, jsonapi.SQLRequest{}, jsonapi.EraseRequest{},
-	} {
-		schema := description().Components.Schemas[reflect.TypeOf(body).Name()].Value
-		fields := slices.DeleteFunc(reflect.VisibleFields(reflect.TypeOf(body)), func(f reflect.StructField) bool { return f.Anonymous })
-		for _, f := range fields {
-			name, optional := strings.CutSuffix(f.Tag.Get("json"), ",omitzero")
-			if schema.Properties[name] == nil || slices.Contains(schema.Required, name) == optional || len(fields) != len(schema.Properties) {
-				t.Errorf("%T differs from its schema, at %s or in the number of members", body, name)
-			}
-		}
-	}
 }

@@ -17,7 +17,21 @@ import (
 
 const appendPattern = "POST /v1/append"
 
-func appendEvents(ctx context.Context, c *Call) (any, error) {
+// Append events atomically to one or more streams.
+//
+// The events are stored in the order given, also across streams.
+//
+// An event's `expect` is the expected revision of its stream before the append (optimistic concurrency). If
+// it does not match, the response is a `conflict` problem with `stream`, `expected` and `actual`. If an
+// append condition fails, the problem has `condition`.
+//
+// With the application/x-ndjson content type, the body has the same format as the input of
+// `firn append --stdin`.
+//
+//   - Idempotency-Key
+//
+// OpenAPI: {body: AppendRequest}
+func appendEvents(ctx context.Context, c *Call) (*jsonapi.AppendResult, error) {
 	all, err := c.parseAppend()
 	if err != nil {
 		return nil, err
@@ -29,7 +43,7 @@ func appendEvents(ctx context.Context, c *Call) (any, error) {
 			c.Request.Header.Get("Idempotency-Key"), e.Stream)
 		return nil, &reused
 	}
-	return jsonapi.AppendResultOf(&done), err
+	return new(jsonapi.AppendResultOf(&done)), err
 }
 
 // store makes an append, with keyed if the request has an Idempotency-Key.

@@ -2,12 +2,29 @@ package rest
 
 import (
 	"bytes"
+	"context"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
 // sharedAppendsMax is how many appends may share a request.
 const sharedAppendsMax = 1024
+
+// Make several independent appends in one request.
+//
+// Each line is an `AppendRequest`, and succeeds or fails by itself, as if it were sent to `/v1/append`. A
+// request has up to 1,024 lines that are not blank. They run concurrently, in no particular order. The
+// content type may also be application/x-ndjson.
+//
+// The response has one `AppendOutcome` for each, in the order in which they finish. If an outcome is missing,
+// that append may or may not have been made: retry it with the same event ids.
+//
+// OpenAPI: {requestBody: {required: true, content: {application/octet-stream: {schema: {type: string, format: binary}}}},
+// response: {description: "Lines of the type application/x-ndjson, each an `AppendOutcome`"}}
+func appendIndependently(ctx context.Context, line *Call) (*jsonapi.AppendResult, error) {
+	return appendEvents(ctx, line)
+}
 
 // Split returns a call of POST /v1/append for each line of a [Shared] request that is not blank.
 func (c *Call) Split() ([]*Call, error) {

@@ -46,14 +46,25 @@ func (c *Call) members() ([]jsonline.Member, error) {
 	return members, nil
 }
 
-// withBody decodes the body for a route.
-func withBody[T any](handle func(context.Context, *Call, *T) (any, error)) func(context.Context, *Call) (any, error) {
-	return func(ctx context.Context, c *Call) (any, error) {
+// withBody decodes the body for a handler.
+func withBody[T, R any](handle func(context.Context, *Call, *T) (*R, error)) Handler {
+	return withoutBody(func(ctx context.Context, c *Call) (*R, error) {
 		body, err := decodeBody[T](c)
 		if err != nil {
 			return nil, err
 		}
 		return handle(ctx, c, body)
+	})
+}
+
+// withoutBody is for a handler that takes no body, or parses it itself.
+func withoutBody[R any](handle func(context.Context, *Call) (*R, error)) Handler {
+	return func(ctx context.Context, c *Call) (any, error) {
+		result, err := handle(ctx, c)
+		if result == nil { // in an interface, a nil pointer would not be nil
+			return nil, err
+		}
+		return result, err
 	}
 }
 

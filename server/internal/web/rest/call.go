@@ -94,7 +94,9 @@ func (c *Call) name() string { return c.Request.PathValue("name") }
 // changeID returns the id of the event that records a change.
 func (c *Call) changeID() firn.ID { return cmp.Or(c.Key, c.Seed) }
 
-func changed(at firn.Position, err error) (any, error) { return jsonapi.Changed{Position: at}, err }
+func changed(at firn.Position, err error) (*jsonapi.Changed, error) {
+	return &jsonapi.Changed{Position: at}, err
+}
 
 // Unknown returns the error for a call that may have been done.
 func (c *Call) Unknown() error {

@@ -40,7 +40,8 @@ func failureAt(e *firn.Event, reason string) jsonapi.CheckFailure {
 	return jsonapi.CheckFailure{Stream: e.Stream, Revision: e.Revision, Position: e.Position, Type: e.Type, Reason: reason}
 }
 
-func checkUpcaster(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (any, error) {
+// Dry-run an upcaster on all stored events.
+func checkUpcaster(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (*jsonapi.UpcasterCheck, error) {
 	options, end, err := c.beginCheck(ctx)
 	if err != nil {
 		return nil, err
@@ -67,7 +68,7 @@ func checkUpcaster(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (any, 
 		mapped(report.Failures, func(f *upcaster.Failure) jsonapi.CheckFailure { return failureAt(&f.Event, f.Err.Error()) }),
 		mapped(report.Erasure.Failures, func(f *dryrun.ErasureFailure) jsonapi.CheckFailure { return failureAt(&f.Event, f.Reason()) })...,
 	)
-	return jsonapi.UpcasterCheck{
+	return &jsonapi.UpcasterCheck{
 		Events: report.Events, Changed: report.Changed, Failed: report.Failed + report.Erasure.Failed, Affected: c.affectedBy(ctx, change),
 		Erasable: report.Erasure.Erasable, Groups: report.Groups, Notes: report.Notes,
 		Types:    mapped(report.Counts, func(n *upcaster.Count) jsonapi.TypeCount { return jsonapi.TypeCount(*n) }),
@@ -78,7 +79,8 @@ func checkUpcaster(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (any, 
 	}, nil
 }
 
-func checkFold(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (any, error) {
+// Dry-run a fold on every stream in its category.
+func checkFold(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (*jsonapi.FoldCheck, error) {
 	options, end, err := c.beginCheck(ctx)
 	if err != nil {
 		return nil, err
@@ -88,7 +90,7 @@ func checkFold(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (any, erro
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), err)
 	}
-	return jsonapi.FoldCheck{
+	return &jsonapi.FoldCheck{
 		Streams: report.Streams, Events: report.Events, Failed: report.Failed, Notes: report.Notes,
 		Failures: mapped(report.Failures, func(f *dryrun.Failure) jsonapi.CheckFailure { return jsonapi.CheckFailure(*f) }),
 	}, nil

@@ -8,12 +8,22 @@ import (
 	"github.com/firndb/firn/internal/encoding/times"
 )
 
-func getClock(ctx context.Context, c *Call) (any, error) {
+// Read the test clock.
+//
+// Only `firn up --temp --test-clock` has one. Any other server responds with an `unsupported` problem.
+func getClock(ctx context.Context, c *Call) (*jsonapi.Clock, error) {
 	status, err := c.Guard.Clock(ctx)
-	return jsonapi.ClockOf(status), err
+	return new(jsonapi.ClockOf(status)), err
 }
 
-func advanceClock(ctx context.Context, c *Call, r *jsonapi.AdvanceRequest) (any, error) {
+// Move the test clock forward.
+//
+// The clock stops at each due time on the way. The response comes when every schedule that is due has fired.
+// A request that is repeated with the same `Idempotency-Key` completes the first one, and moves the clock no
+// further.
+//
+//   - Idempotency-Key
+func advanceClock(ctx context.Context, c *Call, r *jsonapi.AdvanceRequest) (*jsonapi.Clock, error) {
 	by, err := times.ParseAdvance(r.By)
 	if err != nil {
 		return nil, err
@@ -22,5 +32,5 @@ func advanceClock(ctx context.Context, c *Call, r *jsonapi.AdvanceRequest) (any,
 	if err != nil && ctx.Err() != nil { // the clock may have moved a part of the way
 		return nil, c.Unknown()
 	}
-	return jsonapi.ClockOf(status), err
+	return new(jsonapi.ClockOf(status)), err
 }

@@ -9,9 +9,10 @@ import (
 	"github.com/firndb/firn/server/wire"
 )
 
-func getCluster(ctx context.Context, c *Call) (any, error) {
+// Get the cluster status as this node sees it. This works without a leader.
+func getCluster(ctx context.Context, c *Call) (*jsonapi.Cluster, error) {
 	s, err := c.Guard.Status(ctx)
-	return jsonapi.Cluster{
+	return &jsonapi.Cluster{
 		ID: s.Cluster, History: s.History, Node: c.Guard.Identity().Node, Leader: s.Leader, Term: s.Term, Version: s.Version,
 		Access: s.Access, Warnings: append([]string{}, s.Warnings...), Bucket: bucketOf(s.Bucket), LastBackup: s.LastBackup.UTC(),
 		Tasks: mapped(s.Tasks, func(t *wire.TaskStatus) jsonapi.Task { return jsonapi.Task(*t) }),
@@ -36,17 +37,21 @@ func bucketOf(b *wire.BucketStatus) *jsonapi.Bucket {
 	}
 }
 
-func getStats(ctx context.Context, c *Call) (any, error) {
+// Get this node's statistics. This works without a leader.
+func getStats(ctx context.Context, c *Call) (*jsonapi.Stats, error) {
 	a, err := c.Guard.Activity(ctx)
-	return jsonapi.Stats{
+	return &jsonapi.Stats{
 		Node: c.Guard.Identity().Node, Time: time.Now().UTC(), Head: a.Head, Events: a.Events, Streams: a.Streams,
 		Layers: a.Layers, DiskBytes: a.DiskBytes, Reads: a.Reads, Subscriptions: a.Subscriptions,
 	}, err
 }
 
-func whoAmI(ctx context.Context, c *Call) (any, error) {
+// Get the caller's identity and permissions.
+//
+// OpenAPI: {operationId: whoami}
+func whoAmI(ctx context.Context, c *Call) (*jsonapi.Caller, error) {
 	who, err := c.Guard.WhoAmI(ctx)
-	return jsonapi.Caller{
+	return &jsonapi.Caller{
 		Name: who.Name, Proof: who.Proof, Admin: who.Admin, Until: who.Until,
 		Roles: append([]string{}, who.Roles...), Rights: append([]string{}, who.Rights.Names()...),
 		Allow: append([]firn.Rule{}, who.Rules.Allow...), Deny: append([]firn.Rule{}, who.Rules.Deny...),

@@ -7,6 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/appendline"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/tagjson"
 )
 
@@ -38,28 +39,19 @@ func parseCommand(text []byte) (*firn.Command, error) {
 	return c, nil
 }
 
-// storedCommand is the field "command" of a page of events.
-type storedCommand struct {
-	Position firn.Position `json:"position"`
-	HasInput bool          `json:"has_input"`
-	Plain    bool          `json:"plain"`
-
-	LastUnchecked string `json:"last_unchecked,omitempty"`
-}
-
 // findCommand looks up the command that a read by id names. It returns nil if the read names none,
 // or the command is not known to be stored.
-func (c *Call) findCommand(ctx context.Context, id firn.ID) (*storedCommand, error) {
+func (c *Call) findCommand(ctx context.Context, id firn.ID) (*jsonapi.StoredCommand, error) {
 	command := firn.Command{ID: id, Target: c.ID("target"), Input: c.ID("input")}
 	if c.Err != nil || command.Target.IsZero() && command.Input.IsZero() {
 		return nil, c.Err
 	}
 	found, err := c.Guard.FindCommand(ctx, &command)
 	if found != nil && found.Target.IsZero() && !found.Hidden { // only the client can compare its events
-		return &storedCommand{Position: found.Position, Plain: true}, nil
+		return &jsonapi.StoredCommand{Position: found.Position, Plain: true}, nil
 	}
 	if found == nil || err != nil {
 		return nil, err
 	}
-	return &storedCommand{Position: found.Position, HasInput: !found.Input.IsZero(), LastUnchecked: found.LastUnchecked}, nil
+	return &jsonapi.StoredCommand{Position: found.Position, HasInput: !found.Input.IsZero(), LastUnchecked: found.LastUnchecked}, nil
 }

@@ -26,13 +26,14 @@ func definitionOf(d *firn.Definition) jsonapi.Definition {
 	return jsonapi.Definition{Name: d.Name, Version: d.Version, Position: d.Position, Time: d.Time, Actor: d.Actor, Source: string(d.Source), Numbers: d.Numbers, Applied: d.Applied}
 }
 
-func listDefinitions(ctx context.Context, c *Call) (any, error) {
+// List the active folds, views, upcasters or schemas.
+func listDefinitions(ctx context.Context, c *Call) (*jsonapi.DefinitionList, error) {
 	class, at, consistency := c.class(), c.Point("at", false), c.Consistency()
 	if c.Err != nil {
 		return nil, c.Err
 	}
 	all, err := c.Guard.Definitions(ctx, class, at, consistency)
-	return jsonapi.DefinitionList{Definitions: mapped(all, definitionOf)}, err
+	return &jsonapi.DefinitionList{Definitions: mapped(all, definitionOf)}, err
 }
 
 func (c *Call) versions(ctx context.Context) ([]firn.Definition, error) {
@@ -43,9 +44,10 @@ func (c *Call) versions(ctx context.Context) ([]firn.Definition, error) {
 	return c.Guard.DefinitionVersions(ctx, class, c.name(), consistency)
 }
 
-func listVersions(ctx context.Context, c *Call) (any, error) {
+// List all versions of a definition, oldest first.
+func listVersions(ctx context.Context, c *Call) (*jsonapi.DefinitionList, error) {
 	all, err := c.versions(ctx)
-	return versionList(all), err
+	return new(versionList(all)), err
 }
 
 func versionList(versions []firn.Definition) jsonapi.DefinitionList {
@@ -53,7 +55,10 @@ func versionList(versions []firn.Definition) jsonapi.DefinitionList {
 	return jsonapi.DefinitionList{Definitions: mapped(versions, definitionOf), Managed: managed}
 }
 
-func getDefinition(ctx context.Context, c *Call) (any, error) {
+// Show a definition.
+//
+//   - version {type: integer}: The default is the active version
+func getDefinition(ctx context.Context, c *Call) (*jsonapi.Definition, error) {
 	version := c.Number("version")
 	all, err := c.versions(ctx)
 	if err != nil {
@@ -61,20 +66,29 @@ func getDefinition(ctx context.Context, c *Call) (any, error) {
 	}
 	for i := range all {
 		if d := &all[i]; d.Version == version || version == 0 && i == len(all)-1 && len(d.Source) > 0 {
-			return definitionOf(d), nil
+			return new(definitionOf(d)), nil
 		}
 	}
 	return nil, firn.Errorf(firn.ErrNotFound, "the %s %s has no version %s; add /versions to the path to list its versions", c.class(), c.name(), cmp.Or(c.Text("version"), "in force"))
 }
 
-func putDefinition(ctx context.Context, c *Call, r *jsonapi.DefineRequest) (any, error) {
+// Create a new version of a definition. To roll back, send an older source.
+//
+//   - Idempotency-Key
+func putDefinition(ctx context.Context, c *Call, r *jsonapi.DefineRequest) (*jsonapi.Definition, error) {
 	if r.Source == "" {
 		return nil, invalid("source is empty; send the definition's text, or use DELETE to delete it")
 	}
 	return c.define(ctx, []byte(r.Source), r.Expect.Expectation, firn.DefineOptions{Numbers: r.Numbers, Force: r.Force, Weaken: r.Weaken})
 }
 
-func deleteDefinition(ctx context.Context, c *Call) (any, error) {
+// Delete a definition. Its version history is kept.
+//
+//   - expect {type: integer}: Delete it only if this version is active
+//   - weaken {type: boolean}: Delete a fold even if it is permanent or has constraints, or an upcaster even if
+//     constraints depend on it
+//   - Idempotency-Key
+func deleteDefinition(ctx context.Context, c *Call) (*jsonapi.Definition, error) {
 	expect := firn.Exists
 	if c.Values.Has("expect") {
 		expect = firn.At(firn.Revision(c.Number("expect")))
@@ -82,7 +96,7 @@ func deleteDefinition(ctx context.Context, c *Call) (any, error) {
 	return c.define(ctx, nil, expect, firn.DefineOptions{Weaken: c.Flag("weaken")})
 }
 
-func (c *Call) define(ctx context.Context, source []byte, expect firn.Expectation, o firn.DefineOptions) (any, error) {
+func (c *Call) define(ctx context.Context, source []byte, expect firn.Expectation, o firn.DefineOptions) (*jsonapi.Definition, error) {
 	class := c.class()
 	if c.Err != nil {
 		return nil, c.Err
@@ -102,5 +116,5 @@ func (c *Call) define(ctx context.Context, source []byte, expect firn.Expectatio
 	if err == nil && change != nil {
 		done.Affected = c.affectedBy(ctx, change)
 	}
-	return done, err
+	return &done, err
 }

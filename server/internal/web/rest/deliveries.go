@@ -12,7 +12,15 @@ import (
 	"github.com/firndb/firn/server/internal/service"
 )
 
-func takeDeliveries(ctx context.Context, c *Call) (any, error) {
+// Take deliveries (long poll).
+//
+// Returns as soon as there are deliveries, or returns none after `wait`. The worker holds each delivery until
+// it reports an outcome or the lease expires, even if its connection is lost.
+//
+//   - limit {type: integer}: The maximum number of deliveries, up to 4096. The default is 1
+//   - prefetch {type: integer}: How many further deliveries the worker wants for its buffer, up to 4096 together with
+//     `limit`. They are never retries or last attempts, and are left out if one of the first `limit` deliveries is.
+func takeDeliveries(ctx context.Context, c *Call) (*jsonapi.Deliveries, error) {
 	p := service.Poll{Group: c.name(), Most: c.limit(1), Bytes: pageBytes, Wait: c.Wait()}
 	if n := c.Number("prefetch"); n > uint64(pageItemsMax-min(p.Most, pageItemsMax)) {
 		c.Fail("prefetch=%d is out of range; together with limit=%d it must be at most %d", n, p.Most, pageItemsMax)
@@ -57,7 +65,11 @@ func (l *list) delivery(e *firn.Event, d *service.Delivery) {
 
 var outcomes = map[string]firn.Outcome{"ack": firn.Ack, "retry": firn.RetryLater, "park": firn.Park, "skip": firn.Skip, "release": firn.GiveBack}
 
-func answerDeliveries(ctx context.Context, c *Call, r *jsonapi.AnswerRequest) (any, error) {
+// Report the outcomes of deliveries, on any node.
+//
+// If a token is no longer valid, because its lease has expired or the leader has changed, the response is a
+// `stale` problem. The other outcomes are still recorded. Continue to take deliveries.
+func answerDeliveries(ctx context.Context, c *Call, r *jsonapi.AnswerRequest) (*jsonapi.Count, error) {
 	answers := make([]firn.Settlement, len(r.Answers))
 	for i, a := range r.Answers {
 		outcome, ok := outcomes[a.Outcome]
@@ -67,17 +79,25 @@ func answerDeliveries(ctx context.Context, c *Call, r *jsonapi.AnswerRequest) (a
 		answers[i] = firn.Settlement{Token: firn.Token(a.Token), Outcome: outcome, Delay: time.Duration(a.Delay), Reason: a.Reason}
 	}
 	void, err := c.Guard.Answer(ctx, c.name(), answers)
-	return jsonapi.Count{Count: uint64(len(answers))}, cmp.Or(err, stale(void, len(answers)))
+	return &jsonapi.Count{Count: uint64(len(answers))}, cmp.Or(err, stale(void, len(answers)))
 }
 
-func extendLeases(ctx context.Context, c *Call, r *jsonapi.ExtendRequest) (any, error) {
+// Renew the leases of deliveries.
+//
+// If a token is no longer valid, the response is a `stale` problem. The other leases are still renewed.
+func extendLeases(ctx context.Context, c *Call, r *jsonapi.ExtendRequest) (*jsonapi.Extended, error) {
 	void, lease, err := c.Guard.Extend(ctx, c.name(), deliveryTokens(r.Tokens))
-	return jsonapi.Extended{LeaseSeconds: lease.Seconds()}, cmp.Or(err, stale(void, len(r.Tokens)))
+	return &jsonapi.Extended{LeaseSeconds: lease.Seconds()}, cmp.Or(err, stale(void, len(r.Tokens)))
 }
 
-func confirmDeliveries(ctx context.Context, c *Call, r *jsonapi.DueRequest) (any, error) {
+// Ask which buffered deliveries may still be started.
+//
+// Send only deliveries that have not been started. One that is not returned has ended, and needs no outcome:
+// its event was hidden or erased, its lease has expired, or the leader has changed. If its event is still
+// due, it is delivered again.
+func confirmDeliveries(ctx context.Context, c *Call, r *jsonapi.DueRequest) (*jsonapi.StillDue, error) {
 	due, err := c.Guard.StillDue(ctx, c.name(), deliveryTokens(r.Tokens))
-	return jsonapi.StillDue{Due: mapped(due, func(t *firn.Token) jsonapi.Token { return jsonapi.Token(*t) })}, err
+	return &jsonapi.StillDue{Due: mapped(due, func(t *firn.Token) jsonapi.Token { return jsonapi.Token(*t) })}, err
 }
 
 func deliveryTokens(tokens []jsonapi.Token) []firn.Token {

@@ -8,7 +8,14 @@ import (
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
-func erase(ctx context.Context, c *Call, body *jsonapi.EraseRequest) (any, error) {
+// Erase a stream, all streams of a tenant, or the personal fields of a subject.
+//
+// After the response, only local reads can still show the values. An interrupted erasure finishes
+// automatically, and repeating one is harmless. With `purge`, the request also waits until the nodes have
+// cleaned their files. `purged` is false if any node has not.
+//
+//   - Idempotency-Key
+func erase(ctx context.Context, c *Call, body *jsonapi.EraseRequest) (*jsonapi.Erasure, error) {
 	// The work has no time limit, but the wait for a majority has.
 	waiting, stop := context.WithTimeout(ctx, c.Timeout())
 	defer stop()
@@ -21,10 +28,13 @@ func erase(ctx context.Context, c *Call, body *jsonapi.EraseRequest) (any, error
 	if err != nil && ctx.Err() != nil && !r.DryRun {
 		return nil, c.Unknown()
 	}
-	return jsonapi.ErasureOf(&e), err
+	return new(jsonapi.ErasureOf(&e)), err
 }
 
-func listErasures(ctx context.Context, c *Call) (any, error) {
+// List erasures, oldest first.
+//
+//   - after {format: uuid}: Only erasures after the one with this id
+func listErasures(ctx context.Context, c *Call) (*jsonapi.ErasurePage, error) {
 	start, limit, consistency := c.ID("after"), c.limit(pageItemsDefault), c.Consistency()
 	if c.Err != nil {
 		return nil, c.Err
@@ -46,5 +56,5 @@ func listErasures(ctx context.Context, c *Call) (any, error) {
 	if !begun {
 		return nil, firn.Errorf(firn.ErrNotFound, "after=%s is not an erasure in this store; list erasures from the beginning", start)
 	}
-	return page, nil
+	return &page, nil
 }

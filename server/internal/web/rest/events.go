@@ -40,7 +40,24 @@ func (c *Call) retryPage(write func(last bool) error) error {
 	}
 }
 
-func readEvents(ctx context.Context, c *Call) (any, error) {
+// Read a page of events.
+//
+// Pass at most one of `stream`, `category`, `id`, `correlation` and `causation`. If you pass none, all
+// streams are read.
+//
+//   - stream: Only this stream
+//   - category: Only the streams of this category
+//   - id {format: uuid}: The events with this id
+//   - target {format: uuid}: With `id`: the fingerprint of a command's stream or query. The request fails with
+//     `id-reused` if another command has the id
+//   - input {format: uuid}: With `target`: the fingerprint of the command's input
+//   - correlation: The events with this correlation id
+//   - causation: The events with this causation id
+//   - pin: The `pin` of the previous page. This page then shows the store in the same state, or the request fails with
+//     `conflict`
+//
+// OpenAPI: {headers: [Firn-After, Firn-History]}
+func readEvents(ctx context.Context, c *Call) (*jsonapi.EventPage, error) {
 	q, limit, pin := c.selected(), c.limit(pageItemsDefault), c.pin()
 	if c.Err != nil {
 		return nil, c.Err
@@ -114,11 +131,12 @@ func (c *Call) writeEvents(ctx context.Context, q firn.Query, limit int, pinned 
 	return page.end(c.withMark(&q, q.Mark, fields))
 }
 
-func getHead(ctx context.Context, c *Call) (any, error) {
+// Get the head position, now or at a point in time.
+func getHead(ctx context.Context, c *Call) (*jsonapi.Head, error) {
 	at, consistency := cmp.Or(c.Point("at", false), firn.EndPoint()), c.Consistency()
 	if c.Err != nil {
 		return nil, c.Err
 	}
 	position, open, err := c.Guard.Resolve(ctx, at, consistency)
-	return jsonapi.Head{Position: position, Open: open, History: c.Guard.History()}, err
+	return &jsonapi.Head{Position: position, Open: open, History: c.Guard.History()}, err
 }

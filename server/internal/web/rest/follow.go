@@ -20,7 +20,16 @@ type poll struct {
 	next       firn.Point
 }
 
-func followEvents(ctx context.Context, c *Call) (any, error) {
+// Wait for events (long poll).
+//
+// Returns as soon as there are events, or returns an empty page after `wait`. A page holds whole appends, so
+// it can exceed `limit`. With `from=end`, it returns immediately, with the `next` value to continue from.
+//
+//   - stream: Only this stream
+//   - category: Only the streams of this category
+//
+// OpenAPI: {headers: [Firn-After, Firn-History]}
+func followEvents(ctx context.Context, c *Call) (*jsonapi.FollowPage, error) {
 	q, limit, wait, erasures := c.selected(), c.limit(pageItemsDefault), c.Wait(), c.Flag("erasures")
 	if c.Err != nil {
 		return nil, c.Err

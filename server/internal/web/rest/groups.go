@@ -64,7 +64,8 @@ func applySettings(g *firn.Group, s *jsonapi.DeliverySettings) error {
 	return nil
 }
 
-func listGroups(ctx context.Context, c *Call) (any, error) {
+// List the consumer groups with their progress.
+func listGroups(ctx context.Context, c *Call) (*jsonapi.GroupList, error) {
 	groups, err := c.Guard.Groups(ctx)
 	all := jsonapi.GroupList{Groups: []jsonapi.GroupInfo{}}
 	for i := range groups {
@@ -78,38 +79,48 @@ func listGroups(ctx context.Context, c *Call) (any, error) {
 		listed.ProgressHidden = progressHidden
 		all.Groups = append(all.Groups, listed)
 	}
-	return all, err
+	return &all, err
 }
 
-func listUnsettled(ctx context.Context, c *Call) (any, error) {
+// List the events that are in flight or waiting for a retry, up to 50 of each.
+func listUnsettled(ctx context.Context, c *Call) (*jsonapi.Unsettled, error) {
 	all, err := c.Guard.Unsettled(ctx, c.name())
-	return jsonapi.UnsettledOf(&all), err
+	return new(jsonapi.UnsettledOf(&all)), err
 }
 
-func listConsumers(ctx context.Context, c *Call) (any, error) {
+// List a group's consumers.
+func listConsumers(ctx context.Context, c *Call) (*jsonapi.ConsumerList, error) {
 	all, err := c.Guard.Consumers(ctx, c.name())
 	list := jsonapi.ConsumerList{Consumers: make([]jsonapi.Consumer, len(all))}
 	for i, u := range all {
 		list.Consumers[i] = jsonapi.Consumer{Protocol: u.Protocol, User: u.User, Address: u.Address, Since: u.Since, InFlight: u.InFlight, Silent: u.Silent}
 	}
-	return list, err
+	return &list, err
 }
 
-func getOutstanding(ctx context.Context, c *Call) (any, error) {
+// List a stream's open schedules, and its unhandled events in each consumer group.
+//
+//   - from {type: integer}: With `count`, the first revision
+//   - count {type: integer}: List the events of this many revisions instead, handled or not. At most 1000
+func getOutstanding(ctx context.Context, c *Call) (*jsonapi.Outstanding, error) {
 	q := firn.OutstandingQuery{Stream: c.required("stream"), From: firn.Revision(c.Number("from")), Count: c.Number("count")}
 	if c.Err != nil {
 		return nil, c.Err
 	}
 	all, err := c.Guard.Outstanding(ctx, q)
-	return jsonapi.OutstandingOf(&all), err
+	return new(jsonapi.OutstandingOf(&all)), err
 }
 
-func getGroup(ctx context.Context, c *Call) (any, error) {
+// Show a group and its progress.
+func getGroup(ctx context.Context, c *Call) (*jsonapi.GroupInfo, error) {
 	info, err := c.Guard.GroupInfo(ctx, c.name())
-	return c.groupInfoOf(ctx, &info), err
+	return new(c.groupInfoOf(ctx, &info)), err
 }
 
-func createGroup(ctx context.Context, c *Call, r *jsonapi.Group) (any, error) {
+// Create a consumer group.
+//
+//   - Idempotency-Key
+func createGroup(ctx context.Context, c *Call, r *jsonapi.Group) (*jsonapi.Changed, error) {
 	from, err := times.ParsePoint("from", r.From, r.Stream != "", c.Guard.Now())
 	g := firn.Group{
 		Name: r.Name, Stream: r.Stream, Category: r.Category, All: r.All,
@@ -124,7 +135,8 @@ func createGroup(ctx context.Context, c *Call, r *jsonapi.Group) (any, error) {
 	return changed(c.Guard.CreateGroup(ctx, c.changeID(), g))
 }
 
-func updateGroup(ctx context.Context, c *Call, change *jsonapi.GroupSettings) (any, error) {
+// Change a group's settings or filter. The group keeps its progress, and omitted settings are unchanged.
+func updateGroup(ctx context.Context, c *Call, change *jsonapi.GroupSettings) (*jsonapi.Changed, error) {
 	return changed(c.Guard.ChangeGroup(ctx, c.changeID(), c.name(), func(g firn.Group) (firn.Group, error) {
 		g.Types = *cmp.Or(change.Types, &g.Types)
 		g.TypePrefixes = *cmp.Or(change.TypePrefixes, &g.TypePrefixes)
@@ -137,33 +149,43 @@ func updateGroup(ctx context.Context, c *Call, change *jsonapi.GroupSettings) (a
 	}))
 }
 
-func listGroupVersions(ctx context.Context, c *Call) (any, error) {
+// List all versions of a group's settings, oldest first. Each source is JSON in the stored format.
+func listGroupVersions(ctx context.Context, c *Call) (*jsonapi.DefinitionList, error) {
 	all, err := c.Guard.DefinitionVersions(ctx, firn.GroupDefinition, c.name(), firn.Consistency{})
-	return versionList(all), err
+	return new(versionList(all)), err
 }
 
-func deleteGroup(ctx context.Context, c *Call) (any, error) {
+// Delete a group.
+//
+//   - Idempotency-Key
+func deleteGroup(ctx context.Context, c *Call) (*jsonapi.Changed, error) {
 	return changed(c.Guard.DeleteGroup(ctx, c.changeID(), c.name()))
 }
 
-func pauseGroup(ctx context.Context, c *Call) (any, error) {
+// Pause a group's deliveries.
+func pauseGroup(ctx context.Context, c *Call) (*jsonapi.Changed, error) {
 	return changed(c.Guard.PauseGroup(ctx, c.name(), true))
 }
 
-func resumeGroup(ctx context.Context, c *Call) (any, error) {
+// Resume a paused group.
+func resumeGroup(ctx context.Context, c *Call) (*jsonapi.Changed, error) {
 	return changed(c.Guard.PauseGroup(ctx, c.name(), false))
 }
 
-func rewindGroup(ctx context.Context, c *Call, r *jsonapi.RewindRequest) (any, error) {
+// Rewind a group, so that it continues after a point in time.
+func rewindGroup(ctx context.Context, c *Call, r *jsonapi.RewindRequest) (*jsonapi.Rewound, error) {
 	to, err := times.ParsePoint("to", r.To, false, c.Guard.Now())
 	if err != nil {
 		return nil, err
 	}
 	done, err := c.Guard.Rewind(ctx, c.name(), to, r.DryRun)
-	return jsonapi.Rewound(done), err
+	return new(jsonapi.Rewound(done)), err
 }
 
-func waitForGroup(ctx context.Context, c *Call) (any, error) {
+// Wait until a group has passed a position, for at most `timeout`.
+//
+//   - position {type: integer}: The default is the head position
+func waitForGroup(ctx context.Context, c *Call) (*jsonapi.Waited, error) {
 	w := jsonapi.Waited{Position: firn.Position(c.Number("position"))}
 	err := c.Err
 	if !c.Values.Has("position") {
@@ -172,14 +194,21 @@ func waitForGroup(ctx context.Context, c *Call) (any, error) {
 	if err == nil {
 		w.Parked, err = c.Guard.WaitGroup(ctx, c.name(), w.Position)
 	}
-	return w, err
+	return &w, err
 }
 
-func waitUntilIdle(ctx context.Context, c *Call) (any, error) {
+// Wait until groups have nothing to deliver and nothing in flight.
+//
+// Returns when all of the groups are idle at the same time, so it covers the events that their handlers
+// append meanwhile. It does not wait for parked events, or for retries that are more than a second away.
+// After `wait`, a final `timeout` problem says what is outstanding.
+//
+//   - group {type: array, items: {type: string}, required: true}: Up to 256 groups
+func waitUntilIdle(ctx context.Context, c *Call) (*jsonapi.Idle, error) {
 	groups := c.List("group")
 	if c.Err != nil {
 		return nil, c.Err
 	}
 	left, err := c.Guard.WaitUntilIdle(ctx, groups, c.Wait())
-	return jsonapi.Idle(left), err
+	return new(jsonapi.Idle(left)), err
 }

@@ -8,7 +8,11 @@ import (
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
-func listParked(ctx context.Context, c *Call) (any, error) {
+// List parked events (the group's dead letter queue), by position.
+//
+//   - after {type: integer}: Only events after this position
+//   - stream: Only this stream
+func listParked(ctx context.Context, c *Call) (*jsonapi.ParkedPage, error) {
 	stream, start, limit := c.Text("stream"), firn.Position(c.Number("after")), c.limit(pageItemsDefault)
 	if c.Err != nil {
 		return nil, c.Err
@@ -26,23 +30,25 @@ func listParked(ctx context.Context, c *Call) (any, error) {
 		}
 		page.Parked, page.Next = append(page.Parked, jsonapi.ParkedEvent(e)), e.Position
 	}
-	return page, nil
+	return &page, nil
 }
 
-func replayParked(ctx context.Context, c *Call, s *jsonapi.ParkedSelection) (any, error) {
+// Deliver parked events again.
+func replayParked(ctx context.Context, c *Call, s *jsonapi.ParkedSelection) (*jsonapi.Count, error) {
 	return c.unpark(ctx, s, c.Guard.Replay)
 }
 
-func dropParked(ctx context.Context, c *Call, s *jsonapi.ParkedSelection) (any, error) {
+// Discard parked events.
+func dropParked(ctx context.Context, c *Call, s *jsonapi.ParkedSelection) (*jsonapi.Count, error) {
 	return c.unpark(ctx, s, c.Guard.Drop)
 }
 
-func (c *Call) unpark(ctx context.Context, s *jsonapi.ParkedSelection, do func(context.Context, string, firn.ParkedSelection) (uint64, error)) (any, error) {
+func (c *Call) unpark(ctx context.Context, s *jsonapi.ParkedSelection, do func(context.Context, string, firn.ParkedSelection) (uint64, error)) (*jsonapi.Count, error) {
 	if s.DryRun {
 		do = c.countParked
 	}
 	n, err := do(ctx, c.name(), firn.ParkedSelection{Stream: s.Stream, ID: s.ID, All: s.All, Position: s.Position})
-	return jsonapi.Count{Count: n}, err
+	return &jsonapi.Count{Count: n}, err
 }
 
 func (c *Call) countParked(ctx context.Context, group string, s firn.ParkedSelection) (n uint64, err error) {

@@ -39,17 +39,21 @@ func eventInfoOf(e *firn.EventInfo) *jsonapi.EventInfo {
 	return info
 }
 
-func getState(ctx context.Context, c *Call) (any, error) {
+// Get a stream's state, now or at a point in time.
+//
+//   - occurred {type: boolean}: Fold the events that had occurred by `at`, whenever they were recorded
+func getState(ctx context.Context, c *Call) (*jsonapi.State, error) {
 	q := c.stateQuery()
 	q.Occurred = c.Flag("occurred")
 	if c.Err != nil {
 		return nil, c.Err
 	}
 	state, err := c.Guard.State(ctx, q)
-	return stateOf(&state), err
+	return new(stateOf(&state)), err
 }
 
-func getLog(ctx context.Context, c *Call) (any, error) {
+// List a stream's events, each with the change that it made to the state.
+func getLog(ctx context.Context, c *Call) (*jsonapi.LogPage, error) {
 	q, next, limit := c.stateQuery(), cmp.Or(c.Point("from", true), firn.StartPoint()), c.limit(pageItemsDefault)
 	if c.Err != nil {
 		return nil, c.Err
@@ -80,7 +84,11 @@ func (c *Call) writeLog(ctx context.Context, q firn.StateQuery, next firn.Point,
 	return page.end(map[string]any{"next": next.String(), "more": more})
 }
 
-func getDiff(ctx context.Context, c *Call) (any, error) {
+// Compare a stream's state at two points in time.
+//
+//   - from {$ref: Point, required: true}: The first point in time
+//   - to {$ref: Point}: The second point in time. The default is now
+func getDiff(ctx context.Context, c *Call) (*jsonapi.Diff, error) {
 	of := c.stateQuery()
 	c.required("from")
 	q := firn.DiffQuery{Stream: of.Stream, Fold: of.Fold, From: c.Point("from", true), To: c.Point("to", true), Consistency: of.Consistency}
@@ -88,27 +96,34 @@ func getDiff(ctx context.Context, c *Call) (any, error) {
 		return nil, c.Err
 	}
 	d, err := c.Guard.Diff(ctx, q)
-	return jsonapi.Diff{From: stateOf(&d.From), To: stateOf(&d.To), Patch: mapped(d.Patch, operationOf)}, err
+	return &jsonapi.Diff{From: stateOf(&d.From), To: stateOf(&d.To), Patch: mapped(d.Patch, operationOf)}, err
 }
 
-func getBlame(ctx context.Context, c *Call) (any, error) {
+// Show which event set each field of the state.
+//
+//   - path: Only this field and the fields nested in it, as a JSON Pointer
+func getBlame(ctx context.Context, c *Call) (*jsonapi.Blame, error) {
 	q := firn.BlameQuery{StateQuery: c.stateQuery(), Path: c.Text("path")}
 	if c.Err != nil {
 		return nil, c.Err
 	}
 	b, err := c.Guard.Blame(ctx, q)
-	return jsonapi.Blame{At: stateOf(&b.State), Fields: mapped(b.Fields, func(f *firn.BlamedField) jsonapi.BlamedField {
+	return &jsonapi.Blame{At: stateOf(&b.State), Fields: mapped(b.Fields, func(f *firn.BlamedField) jsonapi.BlamedField {
 		return jsonapi.BlamedField{Path: f.Path, Value: f.Value, Event: eventInfoOf(f.Event)}
 	})}, err
 }
 
-func bisect(ctx context.Context, c *Call) (any, error) {
+// Find the first event after which a condition on the state holds.
+//
+//   - where {required: true}: A jq expression
+//   - scan {type: boolean}: Evaluate the condition after every event instead of using binary search
+func bisect(ctx context.Context, c *Call) (*jsonapi.Bisection, error) {
 	q := firn.BisectQuery{StateQuery: c.stateQuery(), Where: c.required("where"), Scan: c.Flag("scan")}
 	if c.Err != nil {
 		return nil, c.Err
 	}
 	b, err := c.Guard.Bisect(ctx, q)
-	return jsonapi.Bisection{
+	return &jsonapi.Bisection{
 		At: stateOf(&b.State), Found: b.Found, Event: eventInfoOf(b.Event), State: b.HasState, Had: b.Had,
 		AtStart: b.AtStart, AtEnd: b.AtEnd, Doubtful: b.Doubtful(), Exact: b.Exact, Skipped: b.Skipped,
 	}, err

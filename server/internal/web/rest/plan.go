@@ -10,7 +10,10 @@ import (
 
 const planExamples = 5
 
-func checkPlan(ctx context.Context, c *Call, r *jsonapi.PlanRequest) (any, error) {
+// Get the `firn apply` plan for one file, without changing anything.
+//
+// Requires the `define` permission, or `read` on all streams.
+func checkPlan(ctx context.Context, c *Call, r *jsonapi.PlanRequest) (*deploy.Report, error) {
 	options, end, err := c.beginCheck(ctx)
 	if err != nil {
 		return nil, err
@@ -21,5 +24,5 @@ func checkPlan(ctx context.Context, c *Call, r *jsonapi.PlanRequest) (any, error
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), err)
 	}
-	return plan.Report(), nil
+	return new(plan.Report()), nil
 }

@@ -10,7 +10,11 @@ import (
 	"github.com/firndb/firn/internal/encoding/times"
 )
 
-func redeliverEvents(ctx context.Context, c *Call, r *jsonapi.Redelivery) (_ any, err error) {
+// Deliver up to 10,000 selected events again, handled or not.
+//
+//   - timeout {default: 10s, example: 30s}: How long to wait for the response, at most 5 minutes. A request that omits it has no time
+//     limit.
+func redeliverEvents(ctx context.Context, c *Call, r *jsonapi.Redelivery) (_ *jsonapi.Redelivered, err error) {
 	if err := refuseEmptySelectors(c.Body); err != nil {
 		return nil, err
 	}
@@ -23,7 +27,7 @@ func redeliverEvents(ctx context.Context, c *Call, r *jsonapi.Redelivery) (_ any
 		return nil, err
 	}
 	done, err := c.Guard.Redeliver(ctx, c.name(), which)
-	return jsonapi.RedeliveredOf(&done), err
+	return new(jsonapi.RedeliveredOf(&done)), err
 }
 
 // refuseEmptySelectors keeps a variable without a value from widening a selection.

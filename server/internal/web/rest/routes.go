@@ -6,21 +6,18 @@
 // would change names like ".." and "a/b".
 package rest
 
-import (
-	"context"
-
-	"github.com/firndb/firn"
-)
+import "context"
 
 // Route is one operation of openapi.yaml.
 type Route struct {
 	Pattern string // method and path
 	Params  string // in the query, besides timeout
 	Traits  Trait
-
-	// Handle returns what is sent as JSON, or nil if it has written to c.Out itself.
-	Handle func(ctx context.Context, c *Call) (any, error)
+	Handle  Handler
 }
+
+// Handler returns what is sent as JSON, or nil if it has written to c.Out itself.
+type Handler func(ctx context.Context, c *Call) (any, error)
 
 // Trait is something that package web has to know about a route.
 type Trait uint8
@@ -56,95 +53,107 @@ const (
 	past      = "stream fold at" + fresh
 )
 
-// Routes are all routes under /v1.
+// Routes are all routes under /v1. Their OpenAPI description is generated from this table, in which
+// a comment names the tag of the rows below it, and from the signatures and comments of the handlers.
+// docs/internals/recipes.md has the form of these comments.
 var Routes = []Route{
-	{appendPattern, "", Leader | Large, appendEvents},
-	{"POST /v1/appends", "", Leader | Large | Once | Shared, appendEvents},
-	{"GET /v1/events", selection + " id target input correlation causation at backwards pin", 0, readEvents},
-	{"GET /v1/follow", selection + " wait erasures", Waits, followEvents},
-	{"GET /v1/head", "at" + fresh, 0, getHead},
+	// events
+	{appendPattern, "", Leader | Large, withoutBody(appendEvents)},
+	{"POST /v1/appends", "", Leader | Large | Once | Shared, withoutBody(appendIndependently)},
+	{"GET /v1/events", selection + " id target input correlation causation at backwards pin", 0, withoutBody(readEvents)},
+	{"GET /v1/follow", selection + " wait erasures", Waits, withoutBody(followEvents)},
+	{"GET /v1/head", "at" + fresh, 0, withoutBody(getHead)},
 
-	{"GET /v1/streams", "prefix category tag query after bytes at limit system" + fresh, 0, listStreams},
-	{"GET /v1/names", "contains category after limit budget" + fresh, 0, searchNames},
-	{"GET /v1/categories", "category after limit budget" + fresh, 0, countCategories},
-	{"GET /v1/types", "category from limit budget" + fresh, 0, countTypes},
-	{"GET /v1/stream", "stream at" + fresh, 0, getStream},
-	{"GET /v1/outstanding", "stream from count", Leader, getOutstanding},
+	// streams
+	{"GET /v1/streams", "prefix category tag query after bytes at limit system" + fresh, 0, withoutBody(listStreams)},
+	{"GET /v1/names", "contains category after limit budget" + fresh, 0, withoutBody(searchNames)},
+	{"GET /v1/categories", "category after limit budget" + fresh, 0, withoutBody(countCategories)},
+	{"GET /v1/types", "category from limit budget" + fresh, 0, withoutBody(countTypes)},
+	{"GET /v1/stream", "stream at" + fresh, 0, withoutBody(getStream)},
+	{"GET /v1/outstanding", "stream from count", Leader, withoutBody(getOutstanding)},
 	{"POST /v1/stream/delete", "", Leader, withBody(deleteStream)},
 	{"POST /v1/stream/tombstone", "", Leader, withBody(tombstoneStream)},
 	{"POST /v1/stream/truncate", "", Leader, withBody(truncateStream)},
 	{"PUT /v1/stream/metadata", "", Leader | Large, withBody(setMetadata)},
-	{"GET /v1/limits", "stream category" + fresh, 0, getLimits},
+	{"GET /v1/limits", "stream category" + fresh, 0, withoutBody(getLimits)},
 	{"PUT /v1/limits", "", Leader, withBody(setLimits)},
 
+	// erasures
 	{"POST /v1/erase", "", Leader | Long, withBody(erase)},
-	{"GET /v1/erasures", "after limit" + fresh, 0, listErasures},
+	{"GET /v1/erasures", "after limit" + fresh, 0, withoutBody(listErasures)},
 
-	{"GET /v1/schedule", "key", 0, getSchedule},
-	{"PUT /v1/schedule", "", Leader | Large, changeSchedule(firn.ScheduleSet)},
-	{"POST /v1/schedule/move", "", Leader, changeSchedule(firn.ScheduleMove)},
-	{"POST /v1/schedule/cancel", "", Leader, changeSchedule(firn.ScheduleCancel)},
+	// schedules
+	{"GET /v1/schedule", "key", 0, withoutBody(getSchedule)},
+	{"PUT /v1/schedule", "", Leader | Large, withoutBody(setSchedule)},
+	{"POST /v1/schedule/move", "", Leader, withoutBody(moveSchedule)},
+	{"POST /v1/schedule/cancel", "", Leader, withoutBody(cancelSchedule)},
 	{"POST /v1/schedule/retry", "", Leader | Once, withBody(retrySchedule)},
-	{"GET /v1/schedules", "state prefix due-by by-key after limit" + fresh, 0, listSchedules},
-	{"GET /v1/schedules/status", "", 0, getScheduleStatus},
+	{"GET /v1/schedules", "state prefix due-by by-key after limit" + fresh, 0, withoutBody(listSchedules)},
+	{"GET /v1/schedules/status", "", 0, withoutBody(getScheduleStatus)},
 	{"POST /v1/schedules/cancel", "", Leader | Once, withBody(cancelSchedules)},
 	{"POST /v1/schedules/retry", "", Leader | Once, withBody(retrySchedules)},
 	{"POST /v1/schedules/take-over", "", Leader | Once, withBody(takeOverSchedules)},
-	{"POST /v1/schedules/pause", "", Leader, pauseSchedules},
-	{"POST /v1/schedules/resume", "", Leader, resumeSchedules},
+	{"POST /v1/schedules/pause", "", Leader, withoutBody(pauseSchedules)},
+	{"POST /v1/schedules/resume", "", Leader, withoutBody(resumeSchedules)},
 
-	{"GET /v1/state", past + " occurred", 0, getState},
-	{"GET /v1/log", past + " from limit base64", 0, getLog},
-	{"GET /v1/diff", "stream fold from to" + fresh, 0, getDiff},
-	{"GET /v1/blame", past + " path", 0, getBlame},
-	{"GET /v1/bisect", past + " where scan", 0, bisect},
-	{"GET /v1/snapshots", "stream", 0, listSnapshots},
+	// states
+	{"GET /v1/state", past + " occurred", 0, withoutBody(getState)},
+	{"GET /v1/log", past + " from limit base64", 0, withoutBody(getLog)},
+	{"GET /v1/diff", "stream fold from to" + fresh, 0, withoutBody(getDiff)},
+	{"GET /v1/blame", past + " path", 0, withoutBody(getBlame)},
+	{"GET /v1/bisect", past + " where scan", 0, withoutBody(bisect)},
+	{"GET /v1/snapshots", "stream", 0, withoutBody(listSnapshots)},
 
-	{"GET /v1/groups", "", Leader, listGroups},
+	// groups
+	{"GET /v1/groups", "", Leader, withoutBody(listGroups)},
 	{"POST /v1/groups", "", Leader, withBody(createGroup)},
-	{"GET /v1/groups/{name}", "", Leader, getGroup},
+	{"GET /v1/groups/{name}", "", Leader, withoutBody(getGroup)},
 	{"PATCH /v1/groups/{name}", "", Leader, withBody(updateGroup)},
-	{"DELETE /v1/groups/{name}", "", Leader, deleteGroup},
-	{"GET /v1/groups/{name}/versions", "", 0, listGroupVersions},
-	{"POST /v1/groups/{name}/take", "limit prefetch wait base64", Leader | Waits, takeDeliveries},
+	{"DELETE /v1/groups/{name}", "", Leader, withoutBody(deleteGroup)},
+	{"GET /v1/groups/{name}/versions", "", 0, withoutBody(listGroupVersions)},
+	{"POST /v1/groups/{name}/take", "limit prefetch wait base64", Leader | Waits, withoutBody(takeDeliveries)},
 	{"POST /v1/groups/{name}/answer", "", Leader, withBody(answerDeliveries)},
 	{"POST /v1/groups/{name}/extend", "", Leader, withBody(extendLeases)},
 	{"POST /v1/groups/{name}/due", "", Leader, withBody(confirmDeliveries)},
-	{"GET /v1/groups/{name}/parked", "stream after limit", 0, listParked},
-	{"GET /v1/groups/{name}/unsettled", "", Leader, listUnsettled},
-	{"GET /v1/groups/{name}/consumers", "", Leader, listConsumers},
+	{"GET /v1/groups/{name}/parked", "stream after limit", 0, withoutBody(listParked)},
+	{"GET /v1/groups/{name}/unsettled", "", Leader, withoutBody(listUnsettled)},
+	{"GET /v1/groups/{name}/consumers", "", Leader, withoutBody(listConsumers)},
 	{"POST /v1/groups/{name}/redeliver", "", Leader | Once | Large | Long, withBody(redeliverEvents)},
 	{"POST /v1/groups/{name}/replay", "", Leader | Once, withBody(replayParked)},
 	{"POST /v1/groups/{name}/drop", "", Leader | Once, withBody(dropParked)},
 	{"POST /v1/groups/{name}/rewind", "", Leader | Once, withBody(rewindGroup)},
-	{"POST /v1/groups/{name}/pause", "", Leader, pauseGroup},
-	{"POST /v1/groups/{name}/resume", "", Leader, resumeGroup},
-	{"GET /v1/groups/{name}/wait", "position", Leader | Waits, waitForGroup},
-	{"GET /v1/idle", "group wait", Leader | Waits, waitUntilIdle},
+	{"POST /v1/groups/{name}/pause", "", Leader, withoutBody(pauseGroup)},
+	{"POST /v1/groups/{name}/resume", "", Leader, withoutBody(resumeGroup)},
+	{"GET /v1/groups/{name}/wait", "position", Leader | Waits, withoutBody(waitForGroup)},
+	{"GET /v1/idle", "group wait", Leader | Waits, withoutBody(waitUntilIdle)},
 
-	{"GET /v1/clock", "", 0, getClock},
+	// node
+	{"GET /v1/clock", "", 0, withoutBody(getClock)},
 	{"POST /v1/clock/advance", "", Leader | Long, withBody(advanceClock)},
 
-	{"GET /v1/definitions/{kind}", "at" + fresh, 0, listDefinitions},
-	{"GET /v1/definitions/{kind}/{name}", "version" + fresh, 0, getDefinition},
+	// definitions
+	{"GET /v1/definitions/{kind}", "at" + fresh, 0, withoutBody(listDefinitions)},
+	{"GET /v1/definitions/{kind}/{name}", "version" + fresh, 0, withoutBody(getDefinition)},
 	{"PUT /v1/definitions/{kind}/{name}", "", Leader | Large, withBody(putDefinition)},
-	{"DELETE /v1/definitions/{kind}/{name}", "expect weaken", Leader, deleteDefinition},
-	{"GET /v1/definitions/{kind}/{name}/versions", fresh, 0, listVersions},
+	{"DELETE /v1/definitions/{kind}/{name}", "expect weaken", Leader, withoutBody(deleteDefinition)},
+	{"GET /v1/definitions/{kind}/{name}/versions", fresh, 0, withoutBody(listVersions)},
 	{"POST /v1/checks/fold", "", 0, withBody(checkFold)},
 	{"POST /v1/checks/upcaster", "", 0, withBody(checkUpcaster)},
 	{"POST /v1/checks/view", "", Query, withBody(checkView)},
 	{"POST /v1/checks/plan", "", Leader, withBody(checkPlan)},
 
-	{"POST /v1/sql", "", Query, querySQL},
-	{"GET /v1/sql/slow", "node", Member, listSlowQueries},
-	{"GET /v1/views", fresh, 0, listViews},
-	{"GET /v1/views/suggestion", "category", 0, suggestView},
-	{"GET /v1/views/{name}/failures", "after limit" + fresh, 0, listViewFailures},
-	{"GET /v1/views/{name}/feed", "checkpoint limit wait" + fresh, Waits, readViewFeed},
-	{"POST /v1/views/{name}/rebuild", "", Leader, rebuildView},
+	// views
+	{"POST /v1/sql", "", Query, withoutBody(querySQL)},
+	{"GET /v1/sql/slow", "node", Member, withoutBody(listSlowQueries)},
+	{"GET /v1/views", fresh, 0, withoutBody(listViews)},
+	{"GET /v1/views/suggestion", "category", 0, withoutBody(suggestView)},
+	{"GET /v1/views/{name}/failures", "after limit" + fresh, 0, withoutBody(listViewFailures)},
+	{"GET /v1/views/{name}/feed", "checkpoint limit wait" + fresh, Waits, withoutBody(readViewFeed)},
+	{"POST /v1/views/{name}/rebuild", "", Leader, withoutBody(rebuildView)},
 
-	{"GET /v1/cluster", "", 0, getCluster},
-	{"GET /v1/stats", "", 0, getStats},
-	{"GET /v1/trends", "node", Member, getTrends},
-	{"GET /v1/whoami", "", 0, whoAmI},
+	// node
+	{"GET /v1/cluster", "", 0, withoutBody(getCluster)},
+	{"GET /v1/stats", "", 0, withoutBody(getStats)},
+	{"GET /v1/trends", "node", Member, withoutBody(getTrends)},
+	{"GET /v1/whoami", "", 0, withoutBody(whoAmI)},
 }

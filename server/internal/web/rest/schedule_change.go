@@ -13,26 +13,50 @@ import (
 	"github.com/firndb/firn/internal/setagain"
 )
 
-// changeSchedule returns the handler that sets, moves or cancels one schedule.
-func changeSchedule(action firn.ScheduleAction) func(context.Context, *Call) (any, error) {
-	return func(ctx context.Context, c *Call) (any, error) {
-		members, err := c.members()
-		if err != nil {
-			return nil, err
-		}
-		l, err := appendline.ParseSchedule(members, action, "key", appendline.Line{})
-		if err != nil {
-			return nil, tagjson.Refusal("the body", err)
-		}
-		if err := c.identify(l.Write.Schedule); err != nil {
-			return nil, err
-		}
-		var all appendline.Append
-		if err := all.Add(&l); err != nil {
-			return nil, err
-		}
-		return firstScheduleResult(c.store(ctx, &all, c.Guard.AppendDrafts))
+// Set a schedule, or replace the pending one with this key.
+//
+//   - Idempotency-Key
+//
+// OpenAPI: {body: SetScheduleRequest}
+func setSchedule(ctx context.Context, c *Call) (*jsonapi.ScheduleResult, error) {
+	return c.changeSchedule(ctx, firn.ScheduleSet)
+}
+
+// Change a pending schedule's due time. If it was not moved, `state` shows why.
+//
+//   - Idempotency-Key
+//
+// OpenAPI: {body: MoveScheduleRequest}
+func moveSchedule(ctx context.Context, c *Call) (*jsonapi.ScheduleResult, error) {
+	return c.changeSchedule(ctx, firn.ScheduleMove)
+}
+
+// Cancel a schedule. `state` shows whether it had already fired.
+//
+//   - Idempotency-Key
+//
+// OpenAPI: {body: CancelScheduleRequest}
+func cancelSchedule(ctx context.Context, c *Call) (*jsonapi.ScheduleResult, error) {
+	return c.changeSchedule(ctx, firn.ScheduleCancel)
+}
+
+func (c *Call) changeSchedule(ctx context.Context, action firn.ScheduleAction) (*jsonapi.ScheduleResult, error) {
+	members, err := c.members()
+	if err != nil {
+		return nil, err
 	}
+	l, err := appendline.ParseSchedule(members, action, "key", appendline.Line{})
+	if err != nil {
+		return nil, tagjson.Refusal("the body", err)
+	}
+	if err := c.identify(l.Write.Schedule); err != nil {
+		return nil, err
+	}
+	var all appendline.Append
+	if err := all.Add(&l); err != nil {
+		return nil, err
+	}
+	return firstScheduleResult(c.store(ctx, &all, c.Guard.AppendDrafts))
 }
 
 // identify gives an operation the same id in every attempt.
@@ -46,18 +70,19 @@ func (c *Call) identify(op *firn.ScheduleOp) error {
 	return nil
 }
 
-func (c *Call) appendScheduleOp(ctx context.Context, op *firn.ScheduleOp) (any, error) {
+func (c *Call) appendScheduleOp(ctx context.Context, op *firn.ScheduleOp) (*jsonapi.ScheduleResult, error) {
 	return firstScheduleResult(c.Guard.AppendDrafts(ctx, firn.Write{Schedule: op}))
 }
 
-func firstScheduleResult(done firn.Appended, err error) (any, error) {
+func firstScheduleResult(done firn.Appended, err error) (*jsonapi.ScheduleResult, error) {
 	if err != nil {
 		return nil, err
 	}
-	return jsonapi.ScheduleResultOf(&done.Schedules[0]), nil
+	return new(jsonapi.ScheduleResultOf(&done.Schedules[0])), nil
 }
 
-func retrySchedule(ctx context.Context, c *Call, r *jsonapi.RetryScheduleRequest) (any, error) {
+// Retry a failed or skipped schedule. By default it is due immediately.
+func retrySchedule(ctx context.Context, c *Call, r *jsonapi.RetryScheduleRequest) (*jsonapi.ScheduleResult, error) {
 	op := &firn.ScheduleOp{Key: r.Key}
 	if err := times.ParseDue("due", cmp.Or(r.Due, "now"), op); err != nil {
 		return nil, err
@@ -68,30 +93,41 @@ func retrySchedule(ctx context.Context, c *Call, r *jsonapi.RetryScheduleRequest
 	return c.appendScheduleOp(ctx, op)
 }
 
-func retrySchedules(ctx context.Context, c *Call, r *jsonapi.RetrySchedulesRequest) (any, error) {
+// Retry the failed schedules whose keys begin with a prefix.
+//
+// The schedules keep their events, conditions and due times. This is not atomic. After an error, send the
+// request again to continue.
+func retrySchedules(ctx context.Context, c *Call, r *jsonapi.RetrySchedulesRequest) (*jsonapi.SetAgain, error) {
 	return setAgainOf(setagain.Store{Scheduler: c.Guard, Append: c.Guard.AppendDrafts}.RetryAll(ctx, r.Prefix))
 }
 
-func takeOverSchedules(ctx context.Context, c *Call, r *jsonapi.TakeOverSchedulesRequest) (any, error) {
+// Transfer pending and failed schedules to the caller.
+//
+// The schedules keep their events, conditions and due times. This is not atomic. After an error, send the
+// request again to continue.
+func takeOverSchedules(ctx context.Context, c *Call, r *jsonapi.TakeOverSchedulesRequest) (*jsonapi.SetAgain, error) {
 	return setAgainOf(setagain.Store{Scheduler: c.Guard, Append: c.Guard.AppendDrafts}.TakeOver(ctx, r.Prefix, r.User))
 }
 
-func setAgainOf(done setagain.Outcome, err error) (any, error) {
+func setAgainOf(done setagain.Outcome, err error) (*jsonapi.SetAgain, error) {
 	reasons := mapped(done.Reasons, func(r *setagain.Reason) jsonapi.LeftSchedule {
 		return jsonapi.LeftSchedule{Key: r.Key, ReasonKind: r.Err.Kind.String(), Reason: r.Err.Message}
 	})
-	return jsonapi.SetAgain{Set: done.Set, Left: done.Left, Reasons: reasons}, err
+	return &jsonapi.SetAgain{Set: done.Set, Left: done.Left, Reasons: reasons}, err
 }
 
-func cancelSchedules(ctx context.Context, c *Call, r *jsonapi.CancelSchedulesRequest) (any, error) {
+// Cancel the pending and failed schedules whose keys begin with a prefix. This is not atomic.
+func cancelSchedules(ctx context.Context, c *Call, r *jsonapi.CancelSchedulesRequest) (*jsonapi.Count, error) {
 	n, err := c.Guard.CancelSchedules(ctx, r.Prefix)
-	return jsonapi.Count{Count: n}, err
+	return &jsonapi.Count{Count: n}, err
 }
 
-func pauseSchedules(ctx context.Context, c *Call) (any, error) {
-	return map[string]bool{"paused": true}, c.Guard.PauseSchedules(ctx)
+// Pause all schedules.
+func pauseSchedules(ctx context.Context, c *Call) (*jsonapi.Paused, error) {
+	return &jsonapi.Paused{Paused: true}, c.Guard.PauseSchedules(ctx)
 }
 
-func resumeSchedules(ctx context.Context, c *Call) (any, error) {
-	return map[string]bool{"paused": false}, c.Guard.ResumeSchedules(ctx)
+// Resume all schedules.
+func resumeSchedules(ctx context.Context, c *Call) (*jsonapi.Paused, error) {
+	return &jsonapi.Paused{Paused: false}, c.Guard.ResumeSchedules(ctx)
 }

@@ -13,7 +13,14 @@ import (
 	"github.com/firndb/firn/internal/encoding/times"
 )
 
-func listSchedules(ctx context.Context, c *Call) (any, error) {
+// List pending schedules by due time, or finished schedules in the order in which they ended.
+//
+//   - state {$ref: ScheduleState}: The default is `pending`
+//   - prefix: Only keys that begin with this
+//   - due-by {$ref: Due}: Only schedules that are due by this time
+//   - by-key {type: boolean}: Sort by key
+//   - after: The `next` of the previous page
+func listSchedules(ctx context.Context, c *Call) (*jsonapi.SchedulePage, error) {
 	limit := c.limit(pageItemsDefault)
 	q, err := c.scheduleQuery()
 	if err != nil {
@@ -37,7 +44,7 @@ func listSchedules(ctx context.Context, c *Call) (any, error) {
 	}
 	cursor, err := json.Marshal(last)
 	page.Next = base64.RawURLEncoding.EncodeToString(cursor)
-	return page, err
+	return &page, err
 }
 
 func (c *Call) scheduleQuery() (q firn.ScheduleQuery, err error) {
@@ -54,8 +61,10 @@ func (c *Call) scheduleQuery() (q firn.ScheduleQuery, err error) {
 	return q, cmp.Or(c.Err, err)
 }
 
-// getSchedule writes the events itself, for the reason that list does.
-func getSchedule(ctx context.Context, c *Call) (any, error) {
+// Get the latest schedule with a key, including its events and conditions.
+//
+//   - key {required: true}
+func getSchedule(ctx context.Context, c *Call) (*jsonapi.Schedule, error) {
 	key := c.required("key")
 	if c.Err != nil {
 		return nil, c.Err
@@ -64,12 +73,14 @@ func getSchedule(ctx context.Context, c *Call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	// The events are written here, for the reason that list gives.
 	events, conditions := appendline.FormatScheduled(info.Writes)
 	fmt.Fprintf(c.Out, `{"events":%s,"conditions":%s`, events, conditions)
 	return nil, (&list{out: c.Out}).closeObject(jsonapi.ScheduleOf(&info))
 }
 
-func getScheduleStatus(ctx context.Context, c *Call) (any, error) {
+// Get the number of schedules, and whether they are paused.
+func getScheduleStatus(ctx context.Context, c *Call) (*jsonapi.ScheduleStatus, error) {
 	status, err := c.Guard.ScheduleStatus(ctx)
-	return jsonapi.ScheduleStatus(status), err
+	return new(jsonapi.ScheduleStatus(status)), err
 }

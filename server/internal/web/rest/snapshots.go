@@ -6,12 +6,13 @@ import (
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
-// listSnapshots needs no pages, because a stream keeps a limited number.
-func listSnapshots(ctx context.Context, c *Call) (any, error) {
+// List the snapshots of a stream, by fold version and revision.
+func listSnapshots(ctx context.Context, c *Call) (*jsonapi.SnapshotList, error) {
 	stream := c.required("stream")
 	if c.Err != nil {
 		return nil, c.Err
 	}
+	// There are no pages, because a stream keeps a limited number.
 	list := jsonapi.SnapshotList{Snapshots: []jsonapi.Snapshot{}}
 	for s, err := range c.Guard.Snapshots(ctx, stream) {
 		if err != nil {
@@ -21,5 +22,5 @@ func listSnapshots(ctx context.Context, c *Call) (any, error) {
 			Fold: s.Fold, Version: s.Version.String(), Revision: s.Revision, Bytes: s.Bytes, Needed: s.Needed, Partial: s.Partial, Whole: s.Whole,
 		})
 	}
-	return list, nil
+	return &list, nil
 }

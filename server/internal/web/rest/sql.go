@@ -14,7 +14,14 @@ import (
 	"github.com/firndb/firn/internal/encoding/times"
 )
 
-func querySQL(ctx context.Context, c *Call) (any, error) {
+// Run one SELECT statement, now or as of a point in time.
+//
+// The SQL dialect is SQLite's. The tables are the views, NAME_history for each view, and events. Queries are
+// read-only and run on any node.
+//
+// OpenAPI: {operationId: querySql,
+// body: SQLRequest}
+func querySQL(ctx context.Context, c *Call) (*jsonapi.SQLResult, error) {
 	q, err := c.SQLInBody()
 	if err != nil {
 		return nil, err
@@ -27,9 +34,14 @@ func querySQL(ctx context.Context, c *Call) (any, error) {
 	return nil, nil
 }
 
-func listSlowQueries(ctx context.Context, c *Call) (any, error) {
+// List a node's latest slow queries, without their literals and arguments.
+//
+// Requires the `operate` permission.
+//
+//   - node: The id of the node whose queries to list. The default is the node that receives the request
+func listSlowQueries(ctx context.Context, c *Call) (*jsonapi.SlowQueries, error) {
 	all, err := c.Guard.SlowQueries(ctx)
-	return jsonapi.SlowQueriesOf(&all), err
+	return new(jsonapi.SlowQueriesOf(&all)), err
 }
 
 // SQLInBody returns the query of a POST.

@@ -10,7 +10,13 @@ import (
 	"github.com/firndb/firn/internal/encoding/jsonline"
 )
 
-func listStreams(ctx context.Context, c *Call) (any, error) {
+// List streams, sorted by name.
+//
+//   - prefix: Only names that begin with this
+//   - category: Only the streams of this category
+//   - after: Only names after this one
+//   - bytes {type: boolean}: Include each stream's size. This reads all of its events
+func listStreams(ctx context.Context, c *Call) (*jsonapi.StreamPage, error) {
 	limit := c.limit(pageItemsDefault)
 	q := firn.StreamQuery{
 		Prefix: c.Values.Get("prefix"), After: c.Values.Get("after"), // these two may be empty
@@ -26,14 +32,15 @@ func listStreams(ctx context.Context, c *Call) (any, error) {
 	page := jsonapi.StreamPage{Streams: []jsonapi.Stream{}, Next: q.After}
 	for info, err := range c.Guard.Streams(ctx, q) {
 		if page.More = len(page.Streams) == limit; page.More || err != nil {
-			return page, err
+			return &page, err
 		}
 		page.Streams, page.Next = append(page.Streams, jsonapi.StreamOf(&info)), info.Name
 	}
-	return page, nil
+	return &page, nil
 }
 
-func getStream(ctx context.Context, c *Call) (any, error) {
+// Describe a stream, including its retention policy and metadata.
+func getStream(ctx context.Context, c *Call) (*jsonapi.Stream, error) {
 	name, at, consistency := c.required("stream"), c.Point("at", true), c.Consistency()
 	if c.Err != nil {
 		return nil, c.Err
@@ -46,26 +53,38 @@ func getStream(ctx context.Context, c *Call) (any, error) {
 	} else if len(info.Metadata) > 0 {
 		stream.Metadata = jsonline.AppendString(nil, string(info.Metadata))
 	}
-	return stream, err
+	return &stream, err
 }
 
-func (c *Call) change(ctx context.Context, stream string, expect jsonapi.Expectation, life firn.Life) (any, error) {
+func (c *Call) change(ctx context.Context, stream string, expect jsonapi.Expectation, life firn.Life) (*jsonapi.Changed, error) {
 	return changed(c.Guard.Change(ctx, c.changeID(), stream, expect.Expectation, life))
 }
 
-func deleteStream(ctx context.Context, c *Call, r *jsonapi.DeleteRequest) (any, error) {
+// Delete a stream. It can still be read as of earlier points in time, and appended to again.
+//
+//   - Idempotency-Key
+func deleteStream(ctx context.Context, c *Call, r *jsonapi.DeleteRequest) (*jsonapi.Changed, error) {
 	return c.change(ctx, r.Stream, r.Expect, firn.Delete{})
 }
 
-func tombstoneStream(ctx context.Context, c *Call, r *jsonapi.DeleteRequest) (any, error) {
+// Delete a stream and permanently retire its name.
+//
+//   - Idempotency-Key
+func tombstoneStream(ctx context.Context, c *Call, r *jsonapi.DeleteRequest) (*jsonapi.Changed, error) {
 	return c.change(ctx, r.Stream, r.Expect, firn.Tombstone{})
 }
 
-func truncateStream(ctx context.Context, c *Call, r *jsonapi.TruncateRequest) (any, error) {
+// Hide the events before a revision, even from reads of the past.
+//
+//   - Idempotency-Key
+func truncateStream(ctx context.Context, c *Call, r *jsonapi.TruncateRequest) (*jsonapi.Changed, error) {
 	return c.change(ctx, r.Stream, r.Expect, firn.Truncate{Before: r.Before})
 }
 
-func setMetadata(ctx context.Context, c *Call, r *jsonapi.MetadataRequest) (any, error) {
+// Replace the metadata of a stream.
+//
+//   - Idempotency-Key
+func setMetadata(ctx context.Context, c *Call, r *jsonapi.MetadataRequest) (*jsonapi.Changed, error) {
 	var m firn.Metadata
 	if string(r.Metadata) != "null" {
 		m.Data = jsonline.Compact(nil, r.Metadata)
@@ -80,7 +99,11 @@ func checkLimited(l *jsonapi.Limits) error {
 	return nil
 }
 
-func getLimits(ctx context.Context, c *Call) (any, error) {
+// Get the retention policy of a stream or a category.
+//
+//   - stream: The stream
+//   - category: The category, instead of a stream
+func getLimits(ctx context.Context, c *Call) (*jsonapi.Limits, error) {
 	l, consistency := jsonapi.Limits{Stream: c.Text("stream"), Category: c.Text("category")}, c.Consistency()
 	if err := cmp.Or(c.Err, checkLimited(&l)); err != nil {
 		return nil, err
@@ -88,14 +111,17 @@ func getLimits(ctx context.Context, c *Call) (any, error) {
 	if l.Stream != "" {
 		info, err := c.Guard.Stream(ctx, l.Stream, firn.Point{}, consistency)
 		l.MaxAge, l.MaxCount = jsonapi.Duration(info.MaxAge), info.MaxCount
-		return l, err
+		return &l, err
 	}
 	limits, err := c.Guard.CategoryLimits(ctx, l.Category, consistency)
 	l.MaxAge, l.MaxCount = jsonapi.Duration(limits.MaxAge), limits.MaxCount
-	return l, err
+	return &l, err
 }
 
-func setLimits(ctx context.Context, c *Call, l *jsonapi.Limits) (any, error) {
+// Replace the retention policy of a stream or a category. An omitted setting is removed.
+//
+//   - Idempotency-Key
+func setLimits(ctx context.Context, c *Call, l *jsonapi.Limits) (*jsonapi.Changed, error) {
 	if err := checkLimited(l); err != nil {
 		return nil, err
 	}

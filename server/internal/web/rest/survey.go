@@ -36,7 +36,14 @@ func (c *Call) namesQuery() firn.StreamQuery {
 	return firn.StreamQuery{Category: c.Text("category"), After: c.Values.Get("after"), Consistency: c.Consistency()}
 }
 
-func searchNames(ctx context.Context, c *Call) (any, error) {
+// Search stream names by substring.
+//
+// Deleted streams are included. A page can be empty even if `more` is true.
+//
+//   - contains: Only names that contain this, ignoring case
+//   - after: The `next` of the previous page
+//   - category: Only the streams of this category
+func searchNames(ctx context.Context, c *Call) (*jsonapi.NamePage, error) {
 	q, limit, spent := c.namesQuery(), c.limit(pageItemsDefault), c.budget()
 	if c.Err != nil {
 		return nil, c.Err
@@ -58,7 +65,7 @@ func searchNames(ctx context.Context, c *Call) (any, error) {
 			page.Names = append(page.Names, name)
 		}
 	}
-	return page, nil
+	return &page, nil
 }
 
 // tally counts up to limit different names.
@@ -93,7 +100,13 @@ func (t *tally) page(next string) jsonapi.CountPage {
 	return page
 }
 
-func countCategories(ctx context.Context, c *Call) (any, error) {
+// Count the streams of each category.
+//
+// Deleted streams are included. Streams without a category are counted under the empty name.
+//
+//   - after: The `next` of the previous page
+//   - category: Only the streams of this category
+func countCategories(ctx context.Context, c *Call) (*jsonapi.CountPage, error) {
 	q, categories := c.namesQuery(), c.newTally()
 	if c.Err != nil {
 		return nil, c.Err
@@ -108,10 +121,16 @@ func countCategories(ctx context.Context, c *Call) (any, error) {
 		}
 		next = name
 	}
-	return categories.page(next), nil
+	return new(categories.page(next)), nil
 }
 
-func countTypes(ctx context.Context, c *Call) (any, error) {
+// Count the events of each type.
+//
+// Reads the visible events, newest first, and counts their types after upcasting.
+//
+//   - from: The `next` of the previous page
+//   - category: Only the streams of this category
+func countTypes(ctx context.Context, c *Call) (*jsonapi.CountPage, error) {
 	q := firn.Query{Category: c.Text("category"), From: c.Point("from", false), Backwards: true, Consistency: c.Consistency()}
 	q.All = q.Category == ""
 	types := c.newTally()
@@ -123,8 +142,8 @@ func countTypes(ctx context.Context, c *Call) (any, error) {
 			return nil, err
 		}
 		if !types.add(e.Type) {
-			return types.page(firn.PositionPoint(e.Position).String()), nil
+			return new(types.page(firn.PositionPoint(e.Position).String())), nil
 		}
 	}
-	return types.page(firn.StartPoint().String()), nil
+	return new(types.page(firn.StartPoint().String())), nil
 }

@@ -7,9 +7,16 @@ import (
 	"github.com/firndb/firn/server/internal/trends"
 )
 
-func getTrends(ctx context.Context, c *Call) (any, error) {
+// Get a node's throughput, latency and lag for the last hour. This works without a leader.
+//
+// A node takes a sample every 5 seconds, and keeps it in memory for an hour. It has no samples from before it
+// started. All nodes sample at the same times, according to their own clocks. Requires the `metrics`
+// permission.
+//
+//   - node: The id of the node whose samples to return. The default is the node that receives the request
+func getTrends(ctx context.Context, c *Call) (*jsonapi.Trends, error) {
 	samples, err := c.Guard.Trends(ctx)
-	return jsonapi.Trends{
+	return &jsonapi.Trends{
 		Node: c.Guard.Identity().Node, IntervalSeconds: trends.Interval.Seconds(), Samples: mapped(samples, sampleOf),
 	}, err
 }
