@@ -46,8 +46,8 @@ func Equal(a, b any) bool {
 // rational would need memory for 1e999999.
 func canonical(n json.Number) string {
 	mantissa, power, _ := strings.Cut(strings.ToLower(string(n)), "e")
-	exponent, err := strconv.ParseInt(cmp.Or(power, "0"), 10, 41) // up to 2^40
-	if err != nil { // such a number equals only its own text
+	exponent, err := strconv.ParseInt(cmp.Or(power, "0"), 10, 41)
+	if err != nil { // beyond 2^40, a number equals only its own text
 		return string(n)
 	}
 	unsigned := strings.TrimPrefix(mantissa, "-")
