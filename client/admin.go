@@ -29,19 +29,19 @@ func (c *Client) AddNode(ctx context.Context, node, peer string) error {
 // RemoveNode removes a node from the cluster. It returns an ErrConflict, which names the nodes that
 // are down, if the voters that are up would be no majority afterwards.
 func (c *Client) RemoveNode(ctx context.Context, node string) error {
-	return c.changeVoters(ctx, &wire.Named{Is: wire.KindRemoveNode, Node: node})
+	return c.do(ctx, &request{}, &wire.Named{Is: wire.KindRemoveNode, Node: node})
 }
 
 // ForceRemoveNode is RemoveNode without that check. The cluster may then have no leader until the
-// nodes that are down return.
+// nodes that are down return. It also works on a cluster that is too old for this client.
 func (c *Client) ForceRemoveNode(ctx context.Context, node string) error {
-	return c.do(ctx, &request{}, &wire.Named{Is: wire.KindRemoveNode, Node: node, Force: true})
+	return c.do(ctx, &request{forced: true}, &wire.Named{Is: wire.KindRemoveNode, Node: node, Force: true})
 }
 
 // PromoteNode makes a learner or a read replica a voter at once. It is refused like
 // [Client.RemoveNode].
 func (c *Client) PromoteNode(ctx context.Context, node string) error {
-	return c.changeVoters(ctx, &wire.Named{Is: wire.KindPromoteNode, Node: node})
+	return c.do(ctx, &request{}, &wire.Named{Is: wire.KindPromoteNode, Node: node})
 }
 
 // ForcePromoteNode is PromoteNode without the check; see [Client.ForceRemoveNode].
@@ -73,14 +73,14 @@ func (c *Client) DismissRecovery(ctx context.Context, address string) error {
 func (c *Client) Verify(ctx context.Context, address string, progress func(done, total uint64)) (wire.Report, error) {
 	t := c.newTries(true, address)
 	t.given = !c.givenAreDown() // if the node dies meanwhile, the report of a standby would mislead
-	return long[wire.Report](ctx, t, &wire.Plain{Is: wire.KindVerify}, progress)
+	return long[wire.Report](ctx, t, &wire.Plain{Is: wire.KindVerify}, false, progress)
 }
 
 // VerifyArchive has the node at address, or for "" the first one that answers, read every
 // archived layer from the bucket and check it. Damaged and missing objects are faults in the
 // report. A bucket that cannot be reached is an error.
 func (c *Client) VerifyArchive(ctx context.Context, address string, progress func(done, total uint64)) (wire.Report, error) {
-	return long[wire.Report](ctx, c.newTries(true, address), &wire.Plain{Is: wire.KindVerifyArchive}, progress)
+	return long[wire.Report](ctx, c.newTries(true, address), &wire.Plain{Is: wire.KindVerifyArchive}, false, progress)
 }
 
 // Scavenge removes everything that is hidden (deleted, truncated, expired) for
@@ -92,18 +92,18 @@ func (c *Client) Scavenge(ctx context.Context, id firn.ID, progress func(done, t
 	if id.IsZero() {
 		id = firn.NewID()
 	}
-	return long[wire.Scavenged](ctx, c.newTries(false, ""), &wire.Scavenge{ID: id}, progress)
+	return long[wire.Scavenged](ctx, c.newTries(false, ""), &wire.Scavenge{ID: id}, false, progress)
 }
 
 // Purge is Scavenge, and then removes what is gone from every file of every member,
 // the Raft log included. It returns once that is done, except on the members that
-// the answer names: they are down, or run an older release. Call it again when they
-// are back. While it runs it calls progress, which may be nil.
+// the answer names: they are down. Call it again when they are back.
+// While it runs it calls progress, which may be nil.
 func (c *Client) Purge(ctx context.Context, id firn.ID, progress func(done, total uint64)) (wire.Purged, error) {
 	if id.IsZero() {
 		id = firn.NewID()
 	}
-	return long[wire.Purged](ctx, c.newTries(false, ""), &wire.Purge{ID: id}, progress)
+	return long[wire.Purged](ctx, c.newTries(false, ""), &wire.Purge{ID: id}, false, progress)
 }
 
 // PurgeAndDropBackups is Purge, and then replaces the cluster's backups in its bucket by a
@@ -112,47 +112,37 @@ func (c *Client) PurgeAndDropBackups(ctx context.Context, id firn.ID, progress f
 	if id.IsZero() {
 		id = firn.NewID()
 	}
-	return long[wire.Purged](ctx, c.newTries(false, ""), &wire.Purge{ID: id, DropBackups: true}, progress, wire.FeatureDropBackups)
+	return long[wire.Purged](ctx, c.newTries(false, ""), &wire.Purge{ID: id, DropBackups: true}, false, progress)
 }
 
 // Scavengeable counts what a scavenge would remove from the node at address, or
 // for "" from the first one that answers.
 func (c *Client) Scavengeable(ctx context.Context, address string, progress func(done, total uint64)) (wire.Scavenged, error) {
-	return long[wire.Scavenged](ctx, c.newTries(true, address), &wire.Scavenge{Dry: true}, progress)
+	return long[wire.Scavenged](ctx, c.newTries(true, address), &wire.Scavenge{Dry: true}, true, progress)
 }
 
 // long makes a call that takes long, with as many attempts as necessary.
-func long[A any, P pointerTo[A]](ctx context.Context, t tries, m wire.Message, progress func(done, total uint64), needs ...string) (A, error) {
+func long[A any, P pointerTo[A]](ctx context.Context, t tries, m wire.Message, dryRun bool, progress func(done, total uint64)) (A, error) {
+	r := &request{kind: m.Kind(), dryRun: dryRun}
 	for {
-		got, sent, err := withProgress(ctx, &t, m, progress, needs...)
+		got, sent, err := withProgress(ctx, &t, m, progress)
 		if err == nil {
 			return answerOf[A, P](m.Kind(), got)
 		}
-		if removes(m) && ctx.Err() == nil {
+		if r.changes() && ctx.Err() == nil {
 			t.note(err, sent)
 		}
 		if !t.again(ctx, err) {
 			var none A
-			return none, t.failure(ctx, err, &request{})
+			return none, t.failure(ctx, err, r)
 		}
 	}
 }
 
-// removes reports whether a long call changes the store.
-func removes(m wire.Message) bool {
-	if scavenge, ok := m.(*wire.Scavenge); ok {
-		return !scavenge.Dry
-	}
-	if decision, ok := m.(*wire.BucketDecision); ok {
-		return !decision.DryRun
-	}
-	return m.Kind() == wire.KindPurge
-}
-
 // withProgress makes one attempt at a long call. It returns the first message
 // that is not a Progress, and whether the request was sent.
-func withProgress(ctx context.Context, t *tries, m wire.Message, progress func(done, total uint64), needs ...string) (_ wire.Message, sent bool, err error) {
-	f, err := t.begin(ctx, m.Kind(), m.AppendBody(nil), needs...)
+func withProgress(ctx context.Context, t *tries, m wire.Message, progress func(done, total uint64)) (_ wire.Message, sent bool, err error) {
+	f, err := t.begin(ctx, m.Kind(), m.AppendBody(nil))
 	if err != nil {
 		return nil, false, err
 	}

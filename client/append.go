@@ -40,7 +40,7 @@ func (c *Client) append(ctx context.Context, kind wire.Kind, body *wire.Buffer, 
 	if err != nil {
 		return firn.Appended{}, err
 	}
-	r := &request{kind: kind, body: body.B, ids: ids, needs: withNarrowed(needsTags(usesTags(writes)), writes)}
+	r := &request{kind: kind, body: body.B, ids: ids}
 	for i := range writes {
 		if r.stream == "" || len(writes[i].Drafts) > 0 {
 			r.stream = writes[i].Stream

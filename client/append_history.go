@@ -11,8 +11,6 @@ import (
 // AppendHistory is like AppendAt, but records each write under its own time: writes[i] under
 // times[i]. The times must not go back. All writes are stored or none, but readers see those with
 // the same time as an append of their own. The result has the first event's time.
-//
-// It fails with an ErrUnsupported until all nodes run a release that has it.
 func (c *Client) AppendHistory(ctx context.Context, times []time.Time, writes ...firn.Write) (firn.Appended, error) {
 	body := wire.NewBuffer(estimate(writes))
 	defer body.Free()

@@ -26,16 +26,7 @@ func (c *Client) appendEncoded(ctx context.Context, cmd *firn.Command, writes []
 	if err := cmp.Or(command.CheckScheduleOps(ops), wire.CheckWrites(message.Writes)); err != nil {
 		return firn.Appended{}, err
 	}
-	r := &request{needs: withNarrowed(needsTags(usesTags(writes)), writes), stream: firn.SchedulesStream, dryRun: len(writes) == 0}
-	if len(ops) > 0 {
-		r.needs = append(r.needs, wire.FeatureSchedules)
-	}
-	if slices.ContainsFunc(ops, func(op *command.ScheduleOp) bool { return !op.Recurrence.IsZero() }) {
-		r.needs = append(r.needs, wire.FeatureRecurrence)
-	}
-	if cmd.Required() || len(writes) == 0 {
-		r.needs = append(r.needs, wire.FeatureCommands)
-	}
+	r := &request{stream: firn.SchedulesStream, dryRun: len(writes) == 0}
 	for _, w := range others {
 		for _, b := range w.Records {
 			d, err := record.ParseDraft(b)

@@ -1,7 +1,6 @@
 package client
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -19,7 +18,7 @@ type request struct {
 	dryRun  bool      // it changes nothing, although its kind does
 	stream  string    // for an error about an unknown outcome
 	ids     []firn.ID // likewise
-	needs   []string  // features of the node that its fields need
+	forced  bool      // it removes a node without the check of the quorum, which older nodes lack
 }
 
 // changes reports whether the outcome is unknown from when the request is sent until a node
@@ -123,7 +122,10 @@ func (c *Client) once(ctx context.Context, t *tries, r *request) (m wire.Message
 	if err != nil {
 		return nil, false, err
 	}
-	if err := cmp.Or(conn.supports(r.kind, r.needs), conn.fits(len(r.body))); err != nil {
+	if err := t.checkVersion(ctx, r); err != nil {
+		return nil, false, err
+	}
+	if err := conn.fits(len(r.body)); err != nil {
 		return nil, false, err
 	}
 	w := &waiter{answer: make(chan answer, 1), deadline: t.deadline, leader: !t.local && t.pinned == ""}

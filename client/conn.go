@@ -60,6 +60,8 @@ type conn struct {
 	alone atomic.Int64          // how many calls in a row began while no other was open
 	store atomic.Pointer[store] // as the node last said
 
+	hasVersionMin atomic.Bool // see checkVersion
+
 	mu      sync.Mutex
 	calls   map[uint64]receiver
 	last    uint64    // the last call id that was used

@@ -53,8 +53,6 @@ type consumer struct {
 	arrived time.Time       // when due did
 	events  record.Decoder
 
-	maxAttempts uint32 // of the group, if the leader is too old to mark last attempts; else 0
-
 	confirmed confirmation
 	granted   grant
 
@@ -84,16 +82,6 @@ func (c *consumer) joinOnce(ctx context.Context) error {
 	if err := c.nextFrame(ctx, f, c.tries.deadline); err != nil {
 		f.end()
 		return err
-	}
-	c.maxAttempts = 0
-	if f.conn.supports(wire.KindConsume, []string{wire.FeatureRedelivery}) != nil {
-		info, err := c.client.GroupInfo(ctx, c.group)
-		if err != nil {
-			c.due = nil
-			f.end()
-			return err
-		}
-		c.maxAttempts = info.Group.MaxAttempts
 	}
 	c.mu.Lock()
 	closed := c.ctx.Err() != nil
@@ -199,9 +187,6 @@ func (c *consumer) next(ctx context.Context) (d firn.Delivery, err error) {
 				d.Event.Fault = &firn.Error{Kind: f.Kind, Message: f.Message, Stream: next.Stream}
 			}
 			d.Token, d.Attempt, d.Replay, d.LastAttempt = next.Token, next.Attempt, next.Replay, next.LastAttempt
-			if c.maxAttempts > 0 {
-				d.LastAttempt = d.Attempt >= c.maxAttempts
-			}
 			return d, err
 		}
 		err := c.nextFrame(ctx, f, time.Time{})

@@ -29,16 +29,12 @@ func (c *Client) DefineWithOptions(ctx context.Context, id firn.ID, class firn.D
 		return firn.Definition{}, firn.Errorf(firn.ErrInvalid, "a definition requires an id; create one with firn.NewID")
 	}
 	r := &request{stream: firn.DefinitionsStream, ids: []firn.ID{id}}
-	if o != (firn.DefineOptions{}) {
-		r.needs = []string{wire.FeatureNumbers}
-	}
 	m, err := ask[wire.Defined](ctx, c, r, &wire.Define{Class: class, Name: name, ID: id, Expect: expect, Source: source, Options: o})
 	return m.Definition, err
 }
 
 // Deploy makes all changes of a deployment or none, and returns the position from which they are in
-// force. All attempts use the same id, so a retry by the client changes nothing twice. It needs cluster
-// version 5.
+// force. All attempts use the same id, so a retry by the client changes nothing twice.
 func (c *Client) Deploy(ctx context.Context, d firn.Deployment) (firn.Position, error) {
 	if n := len(d.Definitions) + len(d.Groups); n > firn.DeploymentChangesMax {
 		return 0, firn.Errorf(firn.ErrTooLarge, "the deployment has %d changes, and the limit is %d; split it", n, firn.DeploymentChangesMax)

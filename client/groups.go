@@ -3,7 +3,6 @@ package client
 import (
 	"cmp"
 	"context"
-	"errors"
 	"iter"
 	"time"
 
@@ -28,7 +27,7 @@ func (c *Client) UpdateGroup(ctx context.Context, g firn.Group) (firn.Position, 
 
 // UpdateGroupFilter is like UpdateGroup, and also changes which events the group selects. The group
 // keeps its progress: the new filter applies after the Checkpoint of its [firn.GroupInfo], or else
-// after Passed. It needs cluster version 5.
+// after Passed.
 func (c *Client) UpdateGroupFilter(ctx context.Context, g firn.Group) (firn.Position, error) {
 	return c.defineGroup(ctx, wire.KindUpdateGroupFilter, g)
 }
@@ -61,14 +60,7 @@ func (c *Client) defineGroup(ctx context.Context, k wire.Kind, g firn.Group) (fi
 	if err := checkGroup(&g); err != nil {
 		return 0, err
 	}
-	needs := needsTags(g.Match != nil)
-	if g.Erasures {
-		needs = append(needs, wire.FeatureGroupErasures)
-	}
-	if len(g.BypassTypes) > 0 {
-		needs = append(needs, wire.FeatureRedelivery)
-	}
-	m, err := ask[wire.Changed](ctx, c, &request{needs: needs}, &wire.DefineGroup{Is: k, ID: firn.NewID(), Group: g})
+	m, err := ask[wire.Changed](ctx, c, &request{}, &wire.DefineGroup{Is: k, ID: firn.NewID(), Group: g})
 	return m.Position, err
 }
 
@@ -79,7 +71,7 @@ func (c *Client) DeleteGroup(ctx context.Context, name string) (firn.Position, e
 }
 
 // PauseGroup keeps a group from delivering until [Client.ResumeGroup]. Its consumers stay connected,
-// and can settle what they hold. It needs cluster version 5.
+// and can settle what they hold.
 func (c *Client) PauseGroup(ctx context.Context, name string) (firn.Position, error) {
 	m, err := ask[wire.Changed](ctx, c, &request{}, &wire.PauseGroup{Name: name, Paused: true})
 	return m.Position, err
@@ -101,11 +93,7 @@ func (c *Client) Groups(ctx context.Context) ([]firn.Group, error) {
 
 // GroupInfo describes the progress of a group; see [firn.Groups].
 func (c *Client) GroupInfo(ctx context.Context, name string) (firn.GroupInfo, error) {
-	m, err := ask[wire.GroupInfo](ctx, c, &request{needs: []string{wire.FeatureRedelivery}}, &wire.Group{Name: name})
-	if errors.Is(err, firn.ErrUnsupported) { // an earlier release does not count the waiting events
-		m, err = ask[wire.GroupInfo](ctx, c, &request{}, &wire.Group{Name: name})
-		m.Info.WaitingEstimated = m.Info.Waiting > 0
-	}
+	m, err := ask[wire.GroupInfo](ctx, c, &request{}, &wire.Group{Name: name})
 	return m.Info, err
 }
 
@@ -137,7 +125,6 @@ func (c *Client) Drop(ctx context.Context, name string, which firn.ParkedSelecti
 
 // Redeliver makes a group deliver the selected events again, handled or not, as replays. It stores all
 // of them or none. After ErrUnknown, a repetition delivers those twice that were handled in between.
-// It needs cluster version 6.
 func (c *Client) Redeliver(ctx context.Context, group string, which firn.Redelivery) (firn.Redelivered, error) {
 	if err := which.Check(); err != nil {
 		return firn.Redelivered{}, err

@@ -65,9 +65,6 @@ func (c *consumer) extend(ctx context.Context, tokens []firn.Token) (void int, e
 	if f == nil || f.in.isOver() {
 		return len(tokens), nil // the deliveries ended with their connection
 	}
-	if err := f.conn.supports(wire.KindSettle, []string{wire.FeatureExtend}); err != nil {
-		return 0, err
-	}
 	answer, err := c.exchange(ctx, f, &wire.Settle{Consume: f.id, Extend: tokens})
 	if counted, ok := answer.(*wire.Counted); ok {
 		return int(counted.Count), nil

@@ -120,6 +120,7 @@ func (c *conn) handshake(ctx context.Context) error {
 		}
 		c.welcome, c.reach = *m, o.reach(time.Since(asked))
 		c.store.Store(&store{m.Cluster, m.History})
+		c.hasVersionMin.Store(checksOwnVersion(m))
 		return c.client.checkCluster(m.Cluster)
 	}
 	return firn.Errorf(firn.ErrUnsupported, "the node responded to the handshake with %v", h.Kind)

@@ -41,9 +41,5 @@ func look[A any, P pointerTo[A]](ctx context.Context, c *Client, q *firn.StateQu
 	if err := q.Check(); err != nil {
 		return a, err
 	}
-	r := &request{local: local(q.Consistency)}
-	if q.Occurred {
-		r.needs = []string{wire.FeatureOccurred}
-	}
-	return ask[A, P](ctx, c, r, m)
+	return ask[A, P](ctx, c, &request{local: local(q.Consistency)}, m)
 }

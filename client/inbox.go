@@ -1,7 +1,6 @@
 package client
 
 import (
-	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -204,14 +203,16 @@ func (o *Options) reach(answer time.Duration) int {
 	return min(o.WindowBytes, max(nearBytes, int(far)))
 }
 
-// begin starts a call whose message grants the credit for its kind, on a node that has
-// the features that it needs.
-func (t *tries) begin(ctx context.Context, k wire.Kind, body []byte, needs ...string) (*flow, error) {
+// begin starts a call whose message grants the credit for its kind.
+func (t *tries) begin(ctx context.Context, k wire.Kind, body []byte) (*flow, error) {
 	conn, err := t.connect(ctx)
-	if err == nil {
-		err = cmp.Or(conn.supports(k, needs), conn.fits(len(body)))
-	}
 	if err != nil {
+		return nil, err
+	}
+	if err := t.checkVersion(ctx, &request{kind: k}); err != nil {
+		return nil, err
+	}
+	if err := conn.fits(len(body)); err != nil {
 		return nil, err
 	}
 	f := &flow{conn: conn, in: newInbox(t.client.o.window(k), k.Operation().Answer), room: int(t.client.o.credit(k))}

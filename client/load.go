@@ -128,8 +128,8 @@ func (c *Client) checkResumable(ctx context.Context, q firn.LoadQuery, found *wi
 	return nil
 }
 
-// loadRange is the revisions that a load has yet to yield. A resumed load, and a node of an
-// earlier release, leave out events that are removed meanwhile.
+// loadRange is the revisions that a load has yet to yield. A resumed load leaves out events that
+// are removed meanwhile.
 type loadRange struct {
 	stream     string
 	next, last firn.Revision // next is 0 until a snapshot or an event says where the load begins

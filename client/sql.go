@@ -12,15 +12,14 @@ import (
 
 // SQL answers one SELECT; see [firn.Views]. A query that has met its time limit is not run
 // again. While a view is first built, other nodes are asked, and the error with the progress is
-// returned within a few seconds. With q.FailOnWarning, a node that knows no warnings is
-// ErrUnsupported.
+// returned within a few seconds.
 func (c *Client) SQL(ctx context.Context, q firn.SQLQuery) (firn.SQLResult, error) {
 	if err := q.Check(); err != nil {
 		return firn.SQLResult{}, err
 	}
 	body := (&wire.SQL{Query: q}).AppendBody(nil)
 	return askViews(ctx, c.newViewTries(q.Consistency, ""), func(t *tries) (firn.SQLResult, error) {
-		f, err := t.begin(ctx, wire.KindSQL, body, needsWarnings(&q)...)
+		f, err := t.begin(ctx, wire.KindSQL, body)
 		if err != nil {
 			return firn.SQLResult{}, err
 		}
@@ -54,21 +53,11 @@ func (f *flow) nextAnswer(ctx context.Context, deadline time.Time) (none firn.SQ
 			if err := wire.ParseInto(&last, got.body); err != nil {
 				return none, err
 			}
-			return withFailedRowWarnings(last.Result), nil
+			return last.Result, nil
 		default:
 			return none, unexpected(wire.KindSQL, &wire.Plain{Is: got.kind})
 		}
 	}
-}
-
-// withFailedRowWarnings completes the answer of an older node, which only counts failed rows.
-func withFailedRowWarnings(r firn.SQLResult) firn.SQLResult {
-	if len(r.Warnings) == 0 {
-		for _, v := range r.Views {
-			r.Warnings = append(r.Warnings, firn.ViewGaps{Failed: v.Failed}.Warnings(v.Name)...)
-		}
-	}
-	return r
 }
 
 // WatchSQL yields the answer to a query, and yields it again whenever it has changed; see
@@ -112,7 +101,7 @@ func (w *watching) attempt(ctx context.Context) error {
 	}
 	m := wire.WatchSQL{Query: w.query, Credit: t.client.o.credit(wire.KindWatchSQL)}
 	m.Query.Consistency = t.consistency
-	f, err := t.begin(ctx, wire.KindWatchSQL, m.AppendBody(nil), needsWarnings(&m.Query)...)
+	f, err := t.begin(ctx, wire.KindWatchSQL, m.AppendBody(nil))
 	if err != nil {
 		return err
 	}

@@ -22,7 +22,7 @@ func (c *Client) Streams(ctx context.Context, q firn.StreamQuery) iter.Seq2[firn
 	}
 	m := wire.Streams{Query: q, Credit: c.o.credit(wire.KindStreams)}
 	return list[*wire.StreamList, firn.StreamInfo]{
-		request:  request{local: local(q.Consistency), needs: needsTags(q.Match != nil)},
+		request:  request{local: local(q.Consistency)},
 		question: &m,
 		items:    func(l *wire.StreamList) []firn.StreamInfo { return l.Infos },
 		rest: func(last firn.StreamInfo, n uint64) wire.Message {

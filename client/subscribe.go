@@ -74,7 +74,7 @@ type subscribing struct {
 // subscription is finished.
 func (s *subscribing) attempt(ctx context.Context, t *tries) (over bool, err error) {
 	m := wire.Subscribe{Query: s.query, Credit: t.client.o.credit(wire.KindSubscribe), Erasures: true}
-	f, err := t.begin(ctx, wire.KindSubscribe, m.AppendBody(nil), needsTags(s.query.Match != nil)...)
+	f, err := t.begin(ctx, wire.KindSubscribe, m.AppendBody(nil))
 	if err != nil {
 		return false, err
 	}

@@ -25,6 +25,7 @@ type tries struct {
 
 	cluster firn.ID  // the only one in which the call may continue; zero: the client's
 	stalled []string // addresses that were passed over since the last progress; see awaitStart
+	tooOld  []string // addresses that checkVersion has refused since it last accepted one
 
 	address  string // of the current or the last attempt
 	conn     *conn  // of that attempt; nil: it has got none

@@ -116,8 +116,7 @@ func (c storedCommand) firstEvents(ctx context.Context) (firsts []firn.Event, _ 
 // result returns what the command has appended. Repeated is false if that is nothing, or is hidden.
 func (c storedCommand) result(ctx context.Context, firsts []firn.Event) (firn.Appended, error) {
 	found, err := c.store.Append(ctx, firn.Write{Command: &c.mark})
-	knowsNoCommands := errors.Is(err, firn.ErrUnsupported) || errors.Is(err, firn.ErrInvalid)
-	if err != nil && (!knowsNoCommands || c.mark.Required()) {
+	if err != nil {
 		return firn.Appended{}, err
 	}
 	if found.Repeated {

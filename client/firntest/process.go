@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"os"
 	"os/exec"
 	"regexp"
@@ -15,20 +14,12 @@ import (
 )
 
 const (
-	startTries   = 10
 	startTimeout = time.Minute
 	stopTimeout  = 30 * time.Second
 	startPoll    = 10 * time.Millisecond
-
-	portMin, portMax = 10_100, 30_000 // below the ports of outgoing connections
 )
 
-var (
-	readyLine = regexp.MustCompile(`(?m)^ready[;,]`)
-	portTaken = regexp.MustCompile(`(?i)in use|only one usage`)
-
-	portZeroRefused = regexp.MustCompile(`--port 0\b`)
-)
+var readyLine = regexp.MustCompile(`(?m)^ready[;,]`)
 
 // process is a running firn up.
 type process struct {
@@ -52,22 +43,8 @@ func (o *Options) command(args ...string) *exec.Cmd {
 	return cmd
 }
 
-// startProcess lets firn up choose its ports. Releases before 0.5 cannot, so it tries random ones for them.
-func startProcess(o *Options) (*process, error) {
-	for tries, port := 1, 0; ; tries++ {
-		p, output, err := startOn(o, port)
-		if err == nil {
-			return p, nil
-		}
-		if retry := portZeroRefused.MatchString(output) || portTaken.MatchString(output); !retry || tries == startTries {
-			return nil, fmt.Errorf("%w\n%s", err, output)
-		}
-		port = portMin + rand.IntN(portMax-portMin)
-	}
-}
-
-func startOn(o *Options, port int) (_ *process, output string, err error) {
-	args := []string{"up", "--temp", fmt.Sprint("--nodes=", cmp.Or(o.Nodes, 1)), fmt.Sprint("--port=", port), "--kurrentdb-port=0"}
+func startProcess(o *Options) (_ *process, err error) {
+	args := []string{"up", "--temp", fmt.Sprint("--nodes=", cmp.Or(o.Nodes, 1)), "--port=0", "--kurrentdb-port=0"}
 	if o.TestClock {
 		args = append(args, "--test-clock")
 	}
@@ -78,20 +55,20 @@ func startOn(o *Options, port int) (_ *process, output string, err error) {
 	// cmd holds the pipe until Wait returns. If the test is killed, the pipe closes and the server stops.
 	p.cmd.Env = append(p.cmd.Env, "FIRN_UP_STOP_ON_EOF=1")
 	if p.stdin, err = p.cmd.StdinPipe(); err != nil {
-		return nil, "", err
+		return nil, err
 	}
 	if err := p.cmd.Start(); err != nil {
-		return nil, "", fmt.Errorf("cannot run firn; put it in the PATH, or set FIRN_BIN: %w", err)
+		return nil, fmt.Errorf("cannot run firn; put it in the PATH, or set FIRN_BIN: %w", err)
 	}
 	go func() {
 		_ = p.cmd.Wait() // its output says why it has ended
 		close(p.ended)
 	}()
-	if output, err = p.awaitReady(log); err != nil {
+	if output, err := p.awaitReady(log); err != nil {
 		p.stop()
-		return nil, output, err
+		return nil, fmt.Errorf("%w\n%s", err, output)
 	}
-	return p, output, nil
+	return p, nil
 }
 
 func (p *process) awaitReady(log *transcript) (output string, _ error) {
@@ -132,9 +109,7 @@ func (p *process) endsWithin(d time.Duration) bool {
 }
 
 func (p *process) stop() {
-	// Windows has no such signal, and releases before 0.5 ignore their input.
-	_ = p.stdin.Close()
-	_ = p.cmd.Process.Signal(os.Interrupt)
+	_ = p.stdin.Close() // if that fails, the process is killed
 	if !p.endsWithin(stopTimeout) {
 		_ = p.cmd.Process.Kill() // it fails only if the process has ended
 	}

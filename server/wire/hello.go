@@ -1,9 +1,11 @@
 package wire
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
 )
 
 // Hello is the first frame of a connection, directly after Magic. It has call
@@ -50,10 +52,14 @@ func (m *Hello) fields(c *codec) {
 // FeatureTags says that a node knows tags, matches, the mark of a read, and conditions.
 const FeatureTags = "tags"
 
+// FeatureVersionMin, followed by a number, says that a node serves no data while the cluster version
+// is below that number.
+const FeatureVersionMin = "version-min-"
+
 // Features returns the features of this release, for Welcome. A node skips the fields of a
 // feature that it lacks, so a client must not send them to it.
 func Features() []string {
-	return []string{FeatureTags, FeatureSchedules, FeatureNarrowed, FeatureViews, FeatureDropBackups, FeatureErasure, FeatureGroupErasures, FeatureViewFeed, FeatureArchive, FeatureBucketDecisions, FeatureErasurePrefix, FeaturePauseGroup, FeatureNumbers, FeatureSQLWarnings, FeatureDeploy, FeatureSlowQueries, FeatureUnsettled, FeatureDismiss, FeatureQuorumCheck, FeatureCommands, FeatureExtend, FeatureOccurred, FeatureEraseStreams, FeatureOutstanding, FeatureRedelivery, FeatureClock, FeatureIdle, FeatureRecurrence, FeaturePrefetch}
+	return []string{FeatureTags, FeatureSchedules, FeatureNarrowed, FeatureViews, FeatureDropBackups, FeatureErasure, FeatureGroupErasures, FeatureViewFeed, FeatureArchive, FeatureBucketDecisions, FeatureErasurePrefix, FeaturePauseGroup, FeatureNumbers, FeatureSQLWarnings, FeatureDeploy, FeatureSlowQueries, FeatureUnsettled, FeatureDismiss, FeatureQuorumCheck, FeatureCommands, FeatureExtend, FeatureOccurred, FeatureEraseStreams, FeatureOutstanding, FeatureRedelivery, FeatureClock, FeatureIdle, FeatureRecurrence, FeaturePrefetch, fmt.Sprint(FeatureVersionMin, command.VersionMin)}
 }
 
 // Welcome answers Hello.

@@ -205,8 +205,8 @@ var operations = [256]struct {
 	KindPromoteNode: {message{"PromoteNode", named}, Operation{Answer: KindDone, Changes: true}},
 	KindTransfer:    {message{"Transfer", named}, Operation{Answer: KindDone, Changes: true}},
 	KindVerify:      {message{"Verify", plain}, Operation{Answer: KindVerified}},
-	KindScavenge:    {message{"Scavenge", empty[Scavenge]}, Operation{Answer: KindScavenged}},
-	KindPurge:       {message{"Purge", empty[Purge]}, Operation{Answer: KindPurged}},
+	KindScavenge:    {message{"Scavenge", empty[Scavenge]}, Operation{Answer: KindScavenged, Changes: true}},
+	KindPurge:       {message{"Purge", empty[Purge]}, Operation{Answer: KindPurged, Changes: true}},
 
 	KindVerifyArchive: {message{"VerifyArchive", plain}, Operation{Answer: KindVerified, Feature: FeatureArchive}},
 	KindDismiss:       {message{"Dismiss", empty[Dismiss]}, Operation{Answer: KindDone, Changes: true, Feature: FeatureDismiss}},
@@ -244,8 +244,8 @@ var operations = [256]struct {
 
 	KindBackup: {message{"Backup", empty[Backup]}, Operation{Answer: KindEnd, Lasts: true}},
 
-	KindClaimBucket:   {message{"ClaimBucket", bucketDecision}, Operation{Answer: KindBucketEffects, Feature: FeatureBucketDecisions}},
-	KindConfirmBucket: {message{"ConfirmBucket", bucketDecision}, Operation{Answer: KindBucketEffects, Feature: FeatureBucketDecisions}},
+	KindClaimBucket:   {message{"ClaimBucket", bucketDecision}, Operation{Answer: KindBucketEffects, Changes: true, Feature: FeatureBucketDecisions}},
+	KindConfirmBucket: {message{"ConfirmBucket", bucketDecision}, Operation{Answer: KindBucketEffects, Changes: true, Feature: FeatureBucketDecisions}},
 
 	KindSQL:          {message{"SQL", empty[SQL]}, Operation{Answer: KindSQLAnswer, Feature: FeatureViews}},
 	KindWatchSQL:     {message{"WatchSQL", empty[WatchSQL]}, Operation{Answer: KindError, Lasts: true, Feature: FeatureViews}},

@@ -3,11 +3,9 @@
 package tcp_test
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"iter"
-	"net"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -16,7 +14,6 @@ import (
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/server/internal/tcp"
 	"github.com/firndb/firn/server/internal/tcp/tcptest"
-	"github.com/firndb/firn/server/wire"
 )
 
 var (
@@ -80,41 +77,4 @@ func firstError[T any](items iter.Seq2[T, error]) error {
 		}
 	}
 	return nil
-}
-
-// withoutTags is a connection to a node whose Welcome lacks the feature.
-type withoutTags struct{ net.Conn }
-
-func (c withoutTags) Read(b []byte) (int, error) {
-	n, err := c.Conn.Read(b)
-	copy(b, bytes.ReplaceAll(b[:n], []byte(wire.FeatureTags), []byte("none")))
-	return n, err
-}
-
-func TestOlderNodesGetNoTags(t *testing.T) {
-	o := clientOptions()
-	o.Dial = func(ctx context.Context, address string) (net.Conn, error) {
-		nc, err := new(net.Dialer).DialContext(ctx, "tcp", address)
-		return withoutTags{nc}, err
-	}
-	db := dial(t, tcptest.Serve(t, tcptest.New(firn.Memory()), tcp.Options{}).Addr().String(), o)
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	defer cancel()
-	second := func(_ any, err error) error { return err }
-	for name, err := range map[string]error{
-		"tags":      second(db.Append(ctx, booked)),
-		"condition": second(db.Append(ctx, firn.Unless(room))),
-		"group":     second(db.CreateGroup(ctx, firn.Group{Name: "g", All: true, Match: room})),
-		"read":      firstError(db.Read(ctx, firn.Query{All: true, Match: room})),
-		"mark":      firstError(db.Read(ctx, firn.Query{All: true, Mark: new(firn.Mark)})),
-		"streams":   firstError(db.Streams(ctx, firn.StreamQuery{Match: &room})),
-		"subscribe": firstError(db.Subscribe(ctx, firn.Query{All: true, Match: room})),
-	} {
-		if !errors.Is(err, firn.ErrUnsupported) {
-			t.Errorf("%s: got %v", name, err)
-		}
-	}
-	if _, err := db.Append(ctx, firn.To("a-1", firn.Any, firn.Draft{Type: "T"})); err != nil {
-		t.Error(err)
-	}
 }

@@ -52,6 +52,10 @@ func (b interrupted) RemoveSnapshots(context.Context, wire.RemoveSnapshots) (uin
 	return 0, b.OnAdmin("remove snapshots", "", "")
 }
 
+func (b interrupted) Scavenge(context.Context, firn.ID, bool, func(done, total uint64)) (wire.Scavenged, error) {
+	return wire.Scavenged{}, b.OnAdmin("scavenge", "", "")
+}
+
 func (b interrupted) Stats(context.Context) (wire.Stats, error) {
 	return wire.Stats{}, b.OnAdmin("count", "", "")
 }
@@ -73,6 +77,7 @@ func TestInterruptedChanges(t *testing.T) {
 				"Define":          second(db.Define(ctx, firn.FoldDefinition, "order", []byte("{}"), firn.Any)),
 				"SaveSnapshot":    db.SaveSnapshot(ctx, firn.Snapshot{Stream: "s", Fold: "order", Version: firn.FoldVersion{1}, State: []byte("{}")}),
 				"RemoveSnapshots": second(db.RemoveSnapshots(ctx, wire.RemoveSnapshots{Stream: "s"})),
+				"Scavenge":        second(db.Scavenge(ctx, firn.NewID(), nil)),
 				"AddNode":         db.AddNode(ctx, "n2", "127.0.0.1:7411"),
 				"RemoveNode":      db.RemoveNode(ctx, "n2"),
 				"PromoteNode":     db.PromoteNode(ctx, "n2"),
