@@ -146,31 +146,12 @@ func (s *session) sendLines(lines []appendLine) (firn.Appended, error) {
 			w.Schedule.ID = firn.NewID()
 		}
 	}
-	done, err := s.sendInOrder(all)
+	done, err := s.db.Append(s.ctx, all.InOrder()...)
 	if err != nil {
 		return done, unknownOutcome(err, appendline.IDs(all.Writes), func() string { return keepLines(lines) })
 	}
 	s.noteSchedules(done.Schedules)
 	return all.Result(done), nil
-}
-
-// sendInOrder gives up the order only where a cluster that is being upgraded refuses it. What is
-// wrong with the lines themselves is refused in every order.
-func (s *session) sendInOrder(all *appendline.Append) (firn.Appended, error) {
-	done, err := s.db.Append(s.ctx, all.InOrder()...)
-	inOrder := true
-	if all.SchedulesInterleaved() && appendline.MayRefuseOrder(err) {
-		done, err = s.db.Append(s.ctx, all.WithSchedulesByStream(all.InOrder())...)
-		inOrder = false
-	}
-	if all.Interleaved() && appendline.MayRefuseOrder(err) {
-		done, err = s.db.Append(s.ctx, all.WithSchedulesByStream(all.Writes)...)
-		inOrder = false
-	}
-	if err == nil && !inOrder && !done.Repeated {
-		fmt.Fprintln(s.err, "firn: the events are stored or scheduled stream by stream; to keep the order of these lines, upgrade and start every node")
-	}
-	return done, err
 }
 
 func parseAppendLine(text []byte, l appendLine) (_ appendLine, err error) {

@@ -145,13 +145,11 @@ func (b heldBackups) Backup(ctx context.Context, _ string, o client.BackupOption
 	}))
 }
 
-// beforeErasures is a node of a release that cannot erase.
-type beforeErasures struct{ eraseCalls }
+// noErasures is a store in which nothing was erased.
+type noErasures struct{ eraseCalls }
 
-func (beforeErasures) Erasures(context.Context, firn.Consistency) iter.Seq2[firn.Erasure, error] {
-	return func(yield func(firn.Erasure, error) bool) {
-		yield(firn.Erasure{}, firn.Errorf(firn.ErrUnsupported, "the node does not know this call"))
-	}
+func (noErasures) Erasures(context.Context, firn.Consistency) iter.Seq2[firn.Erasure, error] {
+	return func(func(firn.Erasure, error) bool) {}
 }
 
 type readerFunc func([]byte) (int, error)
@@ -165,7 +163,7 @@ func TestBackupIsPatient(t *testing.T) {
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {
 		c := newCLI(t)
-		c.db.noBackups, c.db.eraseCalls = heldBackups{}, beforeErasures{}
+		c.db.noBackups, c.db.eraseCalls = heldBackups{}, noErasures{}
 		c.fails(exitNotFound, "nothing new", "backup", dir)
 		c.db.noBackups = heldBackups{silent: true}
 		c.fails(exitUnavailable, "no response within 11s", "backup", dir)

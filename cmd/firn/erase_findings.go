@@ -55,7 +55,7 @@ func (o *eraseOptions) checkStrict(e *firn.Erasure) error {
 	case !o.strict:
 		return nil
 	case isUnchecked(e):
-		return errors.New("--strict: the result was not checked, because a node runs an earlier release; upgrade the nodes, and run the command again")
+		return errors.New("--strict: the result was not checked, because an earlier release made this erasure; erase the subject again")
 	case len(e.Findings) == 0:
 		return nil
 	case o.dryRun:

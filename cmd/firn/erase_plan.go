@@ -144,9 +144,6 @@ func (o *eraseOptions) ask(s *session, plans []firn.Erasure) error {
 
 // noteScope warns about the folds, the groups and the other tenants that a plan concerns.
 func (s *session) noteScope(e *firn.Erasure, forced bool) {
-	if !e.GroupsChecked {
-		fmt.Fprintln(s.err, "warning: the node runs an earlier release, which does not count unhandled events; check the consumer groups with firn group show")
-	}
 	if forced {
 		s.noteUncheckedErasure(e)
 	}

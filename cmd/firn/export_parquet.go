@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"iter"
 	"time"
@@ -88,7 +87,6 @@ func (s *session) warnOfErasures(r *parquetout.Result, c firn.Consistency) {
 	var last time.Time
 	for e, err := range s.db.Erasures(s.ctx, c) {
 		switch {
-		case errors.Is(err, firn.ErrUnsupported): // nothing can be erased while a node has an older release
 		case err != nil:
 			fmt.Fprintf(s.err, "firn: cannot tell whether the files hold values that were erased since: %v\n", err)
 		case r.MayHold(&e):

@@ -43,7 +43,7 @@ func runGroupShow(s *session, name string) error {
 		return s.print.Object(fields...)
 	}
 	unsettled, err := s.db.Unsettled(s.ctx, name)
-	if err != nil { // as from a node of an earlier release
+	if err != nil { // the rest is still worth showing
 		_, _ = fmt.Fprintln(s.err, "firn: warning: the events in flight and the retries cannot be listed:", escape.Line(err.Error()))
 		return s.print.Object(fields...)
 	}

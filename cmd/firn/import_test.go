@@ -60,33 +60,6 @@ func TestImportKeepsTheOrderOfTheFile(t *testing.T) {
 	}
 }
 
-// TestImportDuringAnUpgrade imports to a cluster that takes a stream in one write of
-// an append only, as one does while a node still runs the release before.
-func TestImportDuringAnUpgrade(t *testing.T) {
-	c, newest := newCLI(t), newCLI(t)
-	path := file(t, cloudEvents(200))
-	newest.ok("import", path)
-	refused := 0
-	c.db.refuse = func(writes []firn.Write) error {
-		seen := map[string]bool{}
-		for _, w := range writes {
-			if seen[w.Stream] {
-				refused++
-				return firn.Errorf(firn.ErrInvalid, "a stream stands in two writes")
-			}
-			seen[w.Stream] = true
-		}
-		return nil
-	}
-	c.ok("import", path)
-	if got, want := firntime.ReplaceAllString(c.ok("export"), ""), firntime.ReplaceAllString(newest.ok("export"), ""); stripPositions(got) != stripPositions(want) {
-		t.Errorf("imported is\n%s\nwant\n%s", got, want)
-	}
-	if refused == 0 {
-		t.Error("no append was refused")
-	}
-}
-
 func TestExportImportExportIsTheSame(t *testing.T) {
 	a, b := newCLI(t), newCLI(t)
 	a.ok("append", "a-1", "--type", "T", "--data", `{"x": 1.50}`, "--metadata", `{ "who": "me" }`)

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"cmp"
-
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/internal/deploy/dryrun"
@@ -25,11 +23,7 @@ func withNumbers(fields []output.Field, class firn.DefinitionClass, d *firn.Defi
 }
 
 func numbersField(d *firn.Definition) output.Field {
-	numbers := d.Numbers
-	if d.Class != firn.SchemaDefinition && len(d.Source) > 0 {
-		numbers = cmp.Or(numbers, firn.BinaryNumbers) // a node of an earlier release names none
-	}
-	return output.TextOrNull("numbers", string(numbers))
+	return output.TextOrNull("numbers", string(d.Numbers))
 }
 
 // noteBinary says so if a definition computes with binary numbers, and its text does not show that.
@@ -46,7 +40,7 @@ func (s *session) noteBinary(d *firn.Definition) {
 		u, err := upcaster.ParseWith(d.Source, d.Numbers)
 		computes = err == nil && len(u.Programs()) > 0
 	case firn.ViewDefinition:
-		s.printNotes([]string{"the view " + d.Name + " has binary numbers, until every node is upgraded and any fold that it names is switched to decimal ones"})
+		s.printNotes([]string{"the view " + d.Name + " has binary numbers, until the fold that it names is switched to decimal ones"})
 	}
 	if computes {
 		s.printNotes([]string{dryrun.BinaryNote(d.Class, d.Name)})

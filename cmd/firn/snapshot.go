@@ -35,7 +35,7 @@ cannot be recomputed. All other snapshots only speed up reads.
 
 A snapshot is marked "partial" if it lacks events that were hidden when it was saved.
 Truncating up to a partial snapshot permanently loses the effect of those events. The
-mark is unknown if the snapshot is corrupt, or the node runs an earlier release.`
+mark is unknown if the snapshot is corrupt.`
 	cmd.RunE = func(cmd *cobra.Command, words []string) error {
 		stream := ""
 		if len(words) > 0 {

@@ -59,7 +59,7 @@ type tracer struct {
 }
 
 func runTrace(s *session, id string, limit int) error {
-	who, _ := s.db.WhoAmI(s.ctx) // older nodes cannot say; any other error comes again with the read
+	who, _ := s.db.WhoAmI(s.ctx) // an error comes again with the read
 	t := &tracer{session: s, left: limit, seen: map[firn.Position]bool{}, schedules: who.Admin, streams: map[string]bool{}}
 	if eventID, err := firn.ParseID(id); err == nil && !eventID.IsZero() {
 		found, err := t.find(firn.Query{ID: eventID})

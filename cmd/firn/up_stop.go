@@ -9,7 +9,7 @@ import (
 	"syscall"
 )
 
-// stopOnEOFVariable is for the clients' fixtures, which also start releases that lack the flag.
+// stopOnEOFVariable is what the clients' fixtures set.
 const stopOnEOFVariable = "FIRN_UP_STOP_ON_EOF"
 
 var errStdinClosed = errors.New("standard input is closed")

@@ -82,7 +82,7 @@ func (c *Change) readHistory(ctx context.Context, store Store) (managed bool, _ 
 		return true, nil
 	}
 	versions, err := store.DefinitionVersions(ctx, classes[c.Kind], c.Name)
-	if hasNoVersions(err) {
+	if errors.Is(err, firn.ErrNotFound) {
 		return false, nil
 	}
 	if err != nil {
@@ -97,10 +97,6 @@ func (c *Change) readHistory(ctx context.Context, store Store) (managed bool, _ 
 		c.Drift = drift(&applied, &latest)
 	}
 	return managed, nil
-}
-
-func hasNoVersions(err error) bool {
-	return errors.Is(err, firn.ErrNotFound) || errors.Is(err, firn.ErrInvalid) // a node of an earlier release lists none of a group
 }
 
 func sameSource(kind Kind, a, b []byte) bool {

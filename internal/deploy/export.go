@@ -2,7 +2,6 @@ package deploy
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -61,7 +60,7 @@ func (x *Exported) textOf(ctx context.Context, store Store, item *Item) ([]byte,
 
 func (x *Exported) groupText(ctx context.Context, store Store, item *Item) ([]byte, error) {
 	versions, err := store.DefinitionVersions(ctx, firn.GroupDefinition, item.Name)
-	if err != nil && !errors.Is(err, firn.ErrInvalid) { // a node of an earlier release lists none
+	if err != nil {
 		return nil, err
 	}
 	if n := len(versions); n > 0 && storedSettings(versions[n-1].Source)["extra"] != nil {

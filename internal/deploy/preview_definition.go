@@ -73,10 +73,6 @@ func (v *Previewer) Validate(ctx context.Context, p *Preview, next firn.Definiti
 	if err == nil {
 		_, err = v.Store.Deploy(ctx, firn.Deployment{Planned: head, Definitions: []firn.Definition{next}, DryRun: true})
 	}
-	if errors.Is(err, firn.ErrUnsupported) {
-		p.note("could not check whether the store accepts this change: %v", err)
-		return
-	}
 	p.Refusal = err
 }
 

@@ -108,7 +108,7 @@ func (v *Previewer) DeleteGroup(ctx context.Context, info *firn.GroupInfo) *Prev
 
 func (v *Previewer) noteManagedGroup(ctx context.Context, p *Preview, name string) {
 	versions, err := v.Store.DefinitionVersions(ctx, firn.GroupDefinition, name)
-	if err != nil && !hasNoVersions(err) {
+	if err != nil && !errors.Is(err, firn.ErrNotFound) {
 		p.note("could not find out whether firn apply manages the group %s: %v", name, err)
 	}
 	p.noteManaged(versions)

@@ -100,11 +100,8 @@ type historyAppender interface {
 }
 
 func (im *importer) appendHistory(ctx context.Context, times []time.Time, writes []firn.Write) (firn.Appended, error) {
-	if db, ok := im.db.(historyAppender); ok && !im.singleTimes {
-		done, err := db.AppendHistory(ctx, times, writes...)
-		if im.singleTimes = errors.Is(err, firn.ErrUnsupported); !im.singleTimes {
-			return done, err
-		}
+	if db, ok := im.db.(historyAppender); ok {
+		return db.AppendHistory(ctx, times, writes...)
 	}
 	return firn.Appended{}, errSplitByTime
 }

@@ -76,7 +76,7 @@ func (im *importer) batchEvents() int {
 // flush appends the batch with a progress that covers all records up to the mark.
 func (im *importer) flush(upTo mark, done bool) error {
 	entries := im.batch.entries
-	im.batch, im.singleTimes = batch{entries: entries[:0]}, false
+	im.batch = batch{entries: entries[:0]}
 	if im.Rate > 0 && len(entries) > 0 {
 		seconds := float64(im.result.Appended+im.result.AlreadyStored) / float64(im.Rate)
 		due := im.began.Add(time.Duration(seconds * float64(time.Second)))

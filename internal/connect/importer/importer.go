@@ -55,18 +55,17 @@ type importer struct {
 	blocked  map[string]bool // streams whose further events are left out
 	unsaved  []string        // those of them that the stored progress does not name yet
 
-	batch       batch
-	clock       clock
-	order       order
-	singleTimes bool // the cluster has refused several times in one append of this batch
-	old         oldEvents
-	versions    map[string]lastVersion
-	renamed     map[string]string // the earlier names of streams
-	queues      queues
-	lost        int  // events that an earlier run held back, and this one has not found yet
-	heldBack    int  // events that were taken later than they were read
-	read        mark // after the last record that was read
-	unread      int  // records since one whose stream is not known
+	batch    batch
+	clock    clock
+	order    order
+	old      oldEvents
+	versions map[string]lastVersion
+	renamed  map[string]string // the earlier names of streams
+	queues   queues
+	lost     int  // events that an earlier run held back, and this one has not found yet
+	heldBack int  // events that were taken later than they were read
+	read     mark // after the last record that was read
+	unread   int  // records since one whose stream is not known
 
 	result    Result
 	wrong     int // records in this run

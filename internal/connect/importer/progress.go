@@ -66,7 +66,7 @@ func (im *importer) begin(file string, check func(own *progress) error) error {
 		return err
 	}
 	who, unknown := db.WhoAmI(im.ctx)
-	if unknown != nil { // an older node has no such streams
+	if unknown != nil {
 		return err
 	}
 	im.stream = who.ImportStream(im.result.Name)

@@ -26,8 +26,7 @@ func (s *step) events() (n int) {
 }
 
 // store appends entries. If the store refuses them because of one event, it finds that event by
-// halving. Halves are also what a cluster takes that is being upgraded, and does not accept a
-// stream in several writes, or several times in one append.
+// halving. It also halves entries whose times cannot be kept in one append.
 func (im *importer) store(entries []entry, upTo mark, done bool) error {
 	s := im.sift(entries)
 	err := im.commit(s, upTo, done)

@@ -51,9 +51,6 @@ func (s *Schedules) open(ctx context.Context, store Store, listed *firn.Schedule
 		return nil, nil
 	}
 	info, err := store.Schedule(ctx, listed.ID.String()) // several teams may use its key
-	if errors.Is(err, firn.ErrNotFound) {                // nodes of an earlier release know only keys
-		info, err = store.Schedule(ctx, listed.Key)
-	}
 	if errors.Is(err, firn.ErrNotFound) {
 		return nil, nil // it was replaced meanwhile
 	}

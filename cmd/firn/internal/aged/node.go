@@ -27,8 +27,6 @@ type node struct {
 	db      *client.Client
 	process *local.Processes
 
-	mayEstimateLag bool // it is another program, and earlier releases do not count a long backlog
-
 	// Each of these belongs to a few workloads.
 	backlog    int            // events that wait for backlogGroup
 	orders     []listedStream // sorted by name
@@ -48,7 +46,7 @@ func (o *Options) startNode(ctx context.Context, dir, token string, m model) (*n
 	if err != nil {
 		return nil, err
 	}
-	return &node{model: m, dir: dir, db: process.Client, process: process, mayEstimateLag: o.Program != ""}, nil
+	return &node{model: m, dir: dir, db: process.Client, process: process}, nil
 }
 
 // usage is what a node has used since its start.

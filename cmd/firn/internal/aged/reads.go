@@ -146,7 +146,7 @@ func consume(ctx context.Context, n *node, random *rand.Rand) (count int, err er
 // waitForExactLag gives the node time to count the backlog.
 func waitForExactLag(ctx context.Context, n *node) error {
 	n.backlog = len(n.ofCategory("cart"))
-	for began := time.Now(); !n.mayEstimateLag && time.Since(began) < idleWaitMax; time.Sleep(idlePoll) {
+	for began := time.Now(); time.Since(began) < idleWaitMax; time.Sleep(idlePoll) {
 		if info, err := n.db.GroupInfo(ctx, backlogGroup); err != nil || info.LagExact {
 			return err
 		}
@@ -156,8 +156,7 @@ func waitForExactLag(ctx context.Context, n *node) error {
 
 func groupLag(ctx context.Context, n *node, _ *rand.Rand) (int, error) {
 	info, err := n.db.GroupInfo(ctx, backlogGroup)
-	isComparable := info.LagExact || !n.mayEstimateLag
-	if err == nil && isComparable && info.Lag != uint64(n.backlog) {
+	if err == nil && info.Lag != uint64(n.backlog) {
 		return 0, wrongAnswer("a lag of %d; want %d", info.Lag, n.backlog)
 	}
 	return 1, err
