@@ -26,6 +26,9 @@ class Node:
     knows_caller: bool = True
     failure: Exception | None = None
     history: str = "h"
+    version: int = 6
+    release: str = "v0.5.0"
+    hides_cluster: bool = False
 
 
 @dataclass
@@ -56,7 +59,10 @@ class Network:
             return httpx.Response(401, json={"kind": "unauthenticated"})
         if request.url.path == "/v1/append":
             self.appended.append(node.cluster)
-        about = {"id": node.cluster, "history": node.history, "nodes": [{"http": "a"}, {"http": "b"}]}
+        if request.url.path == "/v1/cluster" and node.hides_cluster:
+            return httpx.Response(404, text="hidden")
+        members = [{"id": name, "http": name, "version": node.release} for name in "ab"]
+        about = {"id": node.cluster, "history": node.history, "version": node.version, "nodes": members}
         page = {"events": [], "changes": [], "next": "@1", "caught_up": False}
         result = {"position": 1, "repeated": False, "writes": []}
         return httpx.Response(200, headers=headers, json=about | page | result)
@@ -66,15 +72,52 @@ STRANGERS = [Node(OTHER), Node(OTHER, older=True), Node(OTHER, knows_caller=Fals
 
 
 @pytest.mark.parametrize("hosts", ["ab", "a"])
-@pytest.mark.parametrize("older", [False, True])
 @pytest.mark.parametrize("stranger", STRANGERS, ids=["current", "older", "users", "new"])
-def test_a_stranger_gets_no_append(hosts: str, older: bool, stranger: Node) -> None:
-    network = Network({"a": Node(OURS, older), "b": Node(OURS, older)})
+def test_a_stranger_gets_no_append(hosts: str, stranger: Node) -> None:
+    network = Network({"a": Node(OURS), "b": Node(OURS)})
     db = network.client(*hosts)
     db.append(EVENT)
     network.nodes["a"] = stranger
     db.append(EVENT)
     assert network.appended == [OURS, OURS]
+
+
+@pytest.mark.parametrize("old", [Node(OURS, older=True, version=5, release="devel"), Node(OURS, version=5)])
+def test_old_nodes_are_refused_until_they_are_upgraded(old: Node) -> None:
+    network = Network({"a": old, "b": old})
+    db = network.client("a")
+    with pytest.raises(firn.UnsupportedError, match=f"needs Firn 0.5.*http://a.*a runs {old.release}"):
+        db.append(EVENT)
+    assert network.appended == []
+    network.nodes["b"] = Node(OURS)
+    db.append(EVENT)
+    network.client("a").append(EVENT)
+    assert network.appended == [OURS, OURS]
+
+
+@pytest.mark.parametrize(
+    "node", [Node(ZERO, version=0), Node(OURS, version=0), Node(OURS, version=5, release="v0.10.0-dev")]
+)
+def test_a_cluster_whose_version_may_rise_is_unavailable(node: Node) -> None:
+    network = Network({"a": node, "b": node})
+    with pytest.raises(firn.UnavailableError, match="cluster version"):
+        network.client("a", timeout=0.2).append(EVENT)
+    assert network.appended == []
+
+
+def test_a_refused_caller_does_not_skip_the_version_check() -> None:
+    network = Network({"a": Node(OURS, knows_caller=False)})
+    db = network.client("a")
+    with pytest.raises(firn.UnauthenticatedError):
+        db.append(EVENT)
+    network.nodes["a"] = Node(OURS, version=5)
+    with pytest.raises(firn.UnsupportedError):
+        db.append(EVENT)
+
+
+def test_a_hidden_version_is_logged(caplog: pytest.LogCaptureFixture) -> None:
+    Network({"a": Node(OURS, hides_cluster=True)}).client("a").append(EVENT)
+    assert "cannot read the cluster version" in caplog.text
 
 
 def test_an_address_that_is_down_shows_no_cluster() -> None:

@@ -1,4 +1,4 @@
-"""What client/scenarios/commands.json cannot say: fingerprints, users, erasures and earlier releases."""
+"""What client/scenarios/commands.json cannot say: fingerprints, users and erasures."""
 
 import json
 import subprocess
@@ -11,7 +11,7 @@ from functools import reduce
 from operator import or_
 from pathlib import Path
 from typing import Any
-from uuid import UUID, uuid4
+from uuid import UUID
 
 import httpx
 import pydantic
@@ -129,26 +129,6 @@ def test_last_refuses_after_expiry_unless_the_decider_chooses(db: Firn, name: st
         draw()
     done = draw(lambda _: 10)
     assert done.partial and list(done.streams) == [f"{name}-11"]
-
-
-def test_a_node_of_an_earlier_release(db: Firn, name: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    send = httpx.Client.send
-
-    def as_earlier(client: httpx.Client, request: httpx.Request, **options: Any) -> httpx.Response:
-        if "target" in request.url.params or b'"command"' in request.content:
-            return httpx.Response(400, json={"kind": "invalid", "detail": "not known here"}, request=request)
-        return send(client, request, **options)
-
-    monkeypatch.setattr(httpx.Client, "send", as_earlier)
-    assert not withdraw(db, f"{name}-1", name).repeated
-    assert withdraw(db, f"{name}-1", name).repeated
-    with pytest.raises(firn.IdReusedError):
-        withdraw(db, f"{name}-2", name)
-    with pytest.raises(firn.UnsupportedError, match="Upgrade"):
-        withdraw(db, f"{name}-3", str(uuid4()), command_input=1)
-    with pytest.raises(firn.UnsupportedError, match="Upgrade"):
-        db.decide(Query(tags=name), COUNT, lambda _: [NewEvent(f"{name}-4", "A")], last=True)
-    assert len(list(db.read(category=name))) == 1
 
 
 def test_a_command_may_move_from_append_to_decide(db: Firn, name: str) -> None:

@@ -1,7 +1,5 @@
-"""What the scenarios cannot show of groups: older nodes, lost answers and Python's own values."""
+"""What the scenarios cannot show of groups: lost answers and Python's own values."""
 
-import json
-import threading
 from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any
@@ -31,31 +29,6 @@ def test_bypass_types_change_only_if_they_differ(db: firn.Firn, name: str) -> No
     assert not changes(None)
     assert changes([])
     assert not changes([])
-
-
-def test_an_older_node_does_not_mark_the_last_attempt() -> None:
-    event = {"stream": "a-1", "type": "A", "revision": 0, "position": 1}
-    event |= {"id": str(uuid4()), "time": "2026-03-01T12:00:00Z"}
-    attempts, stop = [1, 1, 2], threading.Event()
-    outcomes: list[str] = []
-    seen: list[bool] = []
-
-    def node(request: httpx.Request) -> httpx.Response:
-        if request.url.path.endswith("/take"):
-            delivery = {"token": "t", "attempt": attempts.pop(0), "replay": False, "event": event}
-            return httpx.Response(200, json={"deliveries": [delivery], "lease_seconds": 30})
-        if request.url.path.endswith("/answer"):
-            outcomes.append(json.loads(request.content)["answers"][0]["outcome"])
-            if not attempts:
-                stop.set()
-        if request.url.path.endswith("/groups/g") and not outcomes:
-            return httpx.Response(503)
-        return httpx.Response(200, json={"group": {"max_attempts": 2}})
-
-    with mocked(node) as db:
-        db.work("g", lambda delivery: seen.append(delivery.last_attempt), stop=stop)
-    assert outcomes == ["release", "ack", "ack"]
-    assert seen == [False, True]
 
 
 def test_delays_are_ones_that_a_node_accepts() -> None:

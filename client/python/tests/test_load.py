@@ -21,11 +21,8 @@ def network() -> Iterator[httpx.Client]:
 
 @pytest.mark.parametrize("change", ["truncate", "upcast"])
 @pytest.mark.parametrize("by", ["stream", "query"])
-@pytest.mark.parametrize("nodes", ["current", "earlier", "mixed"])
-def test_a_change_between_pages(
-    db: Firn, url: str, network: httpx.Client, nodes: str, by: str, change: str
-) -> None:
-    name = nodes + by + change
+def test_a_change_between_pages(db: Firn, url: str, network: httpx.Client, by: str, change: str) -> None:
+    name = by + change
     stream, changed = f"{name}-1", threading.Event()
     db.append(*[NewEvent(stream, "A", {"n": 1}, tags=[name])] * 5)
 
@@ -39,13 +36,8 @@ def test_a_change_between_pages(
             else:
                 step = {"type": "A", "from": 1, "to": 2, "jq": "{n: 10}"}
                 db.declare_upcaster(name, {"upcaster": name, "category": name, "steps": [step]})
-        earlier = nodes == "earlier" or (nodes == "mixed" and changed.is_set())
-        if earlier and "pin" in request.url.params:
-            return httpx.Response(400, json={"kind": "invalid"})
         request.url = request.url.copy_set_param("limit", 2)
-        response = network.send(request)
-        page = {k: v for k, v in response.json().items() if not (earlier and k in ("pin", "partial"))}
-        return httpx.Response(response.status_code, json=page)
+        return network.send(request)
 
     total = firn.Decider(0, lambda n, event: n + event.data["n"])
     target = stream if by == "stream" else Query(tags=name)

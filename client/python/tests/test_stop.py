@@ -19,7 +19,7 @@ from firn._http import Request
 def only_stop_ends_a_wait(monkeypatch: pytest.MonkeyPatch) -> None:
     """A wait that is not interrupted hangs, so that no test has to measure time."""
     monkeypatch.setattr("firn._follow._WAIT_SECONDS", 280)
-    monkeypatch.setattr("firn._session._SILENCE_SECONDS", None)
+    monkeypatch.setattr("firn._sql._SILENCE_SECONDS", 3600)
     monkeypatch.setattr(
         "firn._session.Request", lambda *fields: replace(Request(*fields), silence_seconds=None)
     )

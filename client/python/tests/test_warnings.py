@@ -50,36 +50,14 @@ def test_a_decimal_argument_is_one_whatever_its_digits(db: Firn) -> None:
         db.sql("SELECT ? + 1", [Decimal("89014103211118510720")], fail_on_warning=True)
 
 
-def test_an_older_node_refuses_a_decimal_that_it_would_round() -> None:
-    def older_node(request: httpx.Request) -> httpx.Response:
-        if b"long_decimals" in request.content:
-            return httpx.Response(400, json={"kind": "invalid", "detail": "not known here", "retry": "no"})
-        return httpx.Response(200, json={"columns": [], "types": [], "rows": [], "position": 1, "views": {}})
-
-    db = mocked(older_node, timeout=30)
-    assert db.sql("SELECT ?, ?, ?", [Decimal("9" * 15), 2**53 + 1, "9" * 20]) == []
-    with pytest.raises(firn.InvalidError):
-        db.sql("SELECT ?", [Decimal(2**53 + 1)])
-    with pytest.raises(firn.InvalidError):
-        next(db.watch("SELECT :n", {"n": Decimal(-(2**53) - 1)}))
-
-
-def test_failed_rows_of_an_older_node_warn() -> None:
-    views = {"v": {"version": 1, "failed": 2}}
-    answer = {"columns": [], "types": [], "rows": [], "position": 1, "views": views}
-    db = mocked(lambda _: httpx.Response(200, json=answer), timeout=30)
-    with pytest.warns(FirnWarning, match="the view v leaves out 2 failed rows"):
-        db.sql("SELECT 1 FROM v")
-
-
 def test_growing_counts_do_not_fill_the_memory() -> None:
-    view = {"version": 1, "failed": 0}
-    answer = {"columns": [], "types": [], "rows": [], "position": 1, "views": {"v": view}}
+    warning = {"kind": "failed_rows", "message": ""}
+    answer = {"columns": [], "types": [], "rows": [], "position": 1, "views": {}, "warnings": [warning]}
     db = mocked(lambda _: httpx.Response(200, json=answer), timeout=30)
     with warnings.catch_warnings(record=True):
         warnings.simplefilter("default")
-        for _ in range(1100):
-            view["failed"] += 1
+        for count in range(1100):
+            warning["message"] = f"the view v leaves out {count} failed rows"
             db.sql("SELECT 1 FROM v")
     assert len(globals()["__warningregistry__"]) < 1000
 

@@ -16,8 +16,7 @@ export interface Slot {
   lanes: Lanes;
   isStopping(): boolean;
   /** Gives undefined if that cannot be found out. */
-  isLastAttempt(attempt: number): Promise<boolean | undefined>;
-  handle(delivery: TakenDelivery, lastAttempt: boolean, lease: Lease): Promise<Answer>;
+  handle(delivery: TakenDelivery, lease: Lease): Promise<Answer>;
   /** Is told how many handlers have finished, and how long they have run. */
   measured(handled: number, ms: number): void;
   failed(error: unknown): void;
@@ -106,7 +105,7 @@ export class Batch {
   #nextBuffered(): Held | undefined {
     while (this.#mayContinue()) {
       const next = this.#unstarted.pop() as Held;
-      if (next.place.isFirst && next.delivery.last_attempt !== undefined) return next;
+      if (next.place.isFirst) return next;
       this.#release(next);
     }
     return undefined;
@@ -119,12 +118,11 @@ export class Batch {
     this.#running = running;
     try {
       if (!place.isFirst) await slot.lanes.turnOf(place);
-      const lastAttempt = delivery.last_attempt ?? (await slot.isLastAttempt(delivery.attempt));
-      if (lastAttempt === undefined || slot.isStopping() || running.lease.isLost) {
+      if (slot.isStopping() || running.lease.isLost) {
         this.#answers.push({ token, outcome: "release" });
         return;
       }
-      const answer = await slot.handle(delivery, lastAttempt, running.lease);
+      const answer = await slot.handle(delivery, running.lease);
       this.#answers.push(answer);
       this.#handled++;
       this.#handlingMs += performance.now() - running.since;

@@ -1,8 +1,7 @@
 // Keeps a client with its cluster, although another one may take over an address.
 //
 // A connection can be opened again at any time, to another process on the same port. So a request
-// names its cluster in a parameter, which the node checks before it does anything. An older node
-// refuses that parameter. It is asked for its id before each request instead.
+// names its cluster in a parameter, which the node checks before it does anything.
 
 import { type FirnError, InvalidError, UnavailableError } from "./errors.js";
 import type { FirnWarning } from "./warnings.js";
@@ -14,16 +13,17 @@ export interface Members {
   id: string;
   history: string;
   access?: string;
-  nodes: { http: string }[];
+  version?: number;
+  nodes: { id: string; http: string; version: string }[];
 }
 
 /** What an address says about itself. The status is 0 if it does not answer. */
 export interface Shown {
   status: number;
   id?: string;
-  /** The node checks the parameter. */
-  checks?: boolean;
   members?: Members;
+  /** Why the request has failed. */
+  error?: FirnError;
 }
 
 /** Asks one node for `/v1/cluster`, and may name a cluster to it. */
@@ -43,11 +43,6 @@ export function knownId(text: unknown): string | undefined {
   return typeof text === "string" && text !== "" && text !== zero ? text : undefined;
 }
 
-/** Only its text tells an older node's refusal of the parameter from that of the request. */
-export function isParameterRefusal({ kind, message }: FirnError): boolean {
-  return kind === "invalid" && message.includes(`parameter "${clusterParam}"`);
-}
-
 /** Returns the id that the program or else FIRN_CLUSTER_ID gives. */
 export function expectedId(given: string | null | undefined): string | undefined {
   if (given === null) return undefined;
@@ -63,8 +58,6 @@ export function expectedId(given: string | null | undefined): string | undefined
 
 export class Cluster {
   id: string | undefined;
-  /** The addresses whose nodes check the parameter. */
-  readonly checking = new Set<string>();
   readonly #given: string[];
   readonly #expected: boolean;
   readonly #warn: (warning: FirnWarning) => void;
@@ -86,37 +79,18 @@ export class Cluster {
   }
 
   /** Returns an error if an address shows another cluster. A client without one takes this. */
-  admit(address: string, id: string, checks = false): OtherCluster | undefined {
+  admit(address: string, id: string): OtherCluster | undefined {
     if (id !== hidden) this.id ??= id;
     if (id === this.id) {
       this.#others.delete(address);
-      if (checks) this.checking.add(address);
       return undefined;
     }
-    this.checking.delete(address);
     const reason = `it belongs to ${other(id)}, not to cluster ${this.id}`;
     const isNews = this.#others.get(address) !== id && this.#given.includes(address);
     this.#others.set(address, id);
     const message = `${address} is not used: ${reason}; check the address`;
     if (isNews) this.#warn({ kind: "other_cluster", message });
     return new OtherCluster(reason);
-  }
-
-  /** Reports whether a request to an address can name `id` without asking first. */
-  isKnownAt(address: string): boolean {
-    return this.id === undefined || this.checking.has(address);
-  }
-
-  /** Returns the id to name in a request, or none if the node would refuse the parameter. */
-  async askFor(probe: Probe, address: string): Promise<string | undefined> {
-    const { id, checks, members } = await probe(address, true);
-    if (id === undefined) {
-      if (members?.id === zero) throw new UnavailableError("the node has not joined a cluster yet");
-      return this.id; // the request itself will tell
-    }
-    const error = this.admit(address, id, checks);
-    if (error) throw error;
-    return checks ? id : undefined;
   }
 
   /**
@@ -159,7 +133,7 @@ export class Cluster {
     this.#chosen = shown.some((a) => a && a.status > 0 && a.status < 500 && a.status !== 401);
     for (const [i, address] of this.#given.entries()) {
       const answer = shown[i];
-      if (answer?.id) this.admit(address, answer.id, answer.checks);
+      if (answer?.id) this.admit(address, answer.id);
     }
     return shown.some((answer) => answer?.status === 401);
   }
@@ -184,7 +158,6 @@ export class Cluster {
     if (doubts.includes(true) || this.id !== own) return false;
     this.id = successor;
     this.#others.clear();
-    this.checking.clear();
     const message = `all addresses lead to ${other(successor)}, and none to cluster ${own}, so the client has switched clusters; set clusterId to prevent this`;
     this.#warn({ kind: "other_cluster", message });
     return true;

@@ -6,7 +6,7 @@ import { IdReusedError, InvalidError, isKind } from "./errors.js";
 import { inputFingerprint, targetFingerprint } from "./fingerprint.js";
 import { commandUuid, deriveId, newId } from "./ids.js";
 import { stringifyJson } from "./json.js";
-import { type CommandMark, lastUnchecked, oldNodeError } from "./mark.js";
+import { type CommandMark, lastUnchecked } from "./mark.js";
 import type { EventPage } from "./read.js";
 import type { Transport } from "./transport.js";
 import type {
@@ -166,12 +166,7 @@ async function returnsExactly(replay: Replay, target: Target, events: Recorded[]
 
 async function lookUp(read: Read, mark: CommandMark) {
   try {
-    return await read({ ...mark, raw: true }).catch((error) => {
-      // Nodes refuse parameters that they do not know.
-      if (!isKind(error, "invalid")) throw error;
-      if (mark.input) throw oldNodeError();
-      return read({ id: mark.id, raw: true });
-    });
+    return await read({ ...mark, raw: true });
   } catch (error) {
     // For a user who may not search, the append still recognises the ids.
     if (!isKind(error, "forbidden", "not-found")) throw error;

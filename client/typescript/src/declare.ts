@@ -60,7 +60,7 @@ type History = { definitions: Definition[]; managed?: boolean };
 
 const triesMax = 10;
 
-/** A name that was never defined has no versions, and an older node lists none of a group. */
+/** A name that was never defined has no versions. */
 function historyOf(transport: Transport, path: string, options: CallOptions): Promise<History> {
   return transport.send<History>({ path: `${path}/versions` }, options).catch((error) => {
     if (!(error instanceof NotFoundError)) throw error;

@@ -7,7 +7,7 @@ import { asOfParams, decode, type Wire } from "./wire.js";
 
 /**
  * A whole stream, or the personal fields in all events with a tag such as `customer:78`. A `prefix`
- * limits a subject to the streams whose names begin with it. Older nodes refuse it.
+ * limits a subject to the streams whose names begin with it.
  * `streamPrefixes` removes a tenant: it erases all streams that begin with one of them.
  */
 export type EraseTarget =

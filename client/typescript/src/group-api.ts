@@ -6,8 +6,7 @@ import { segment, type Wire } from "./wire.js";
 export interface TakenDelivery {
   token: string;
   attempt: number;
-  /** An older node does not say it. */
-  last_attempt?: boolean;
+  last_attempt: boolean;
   replay: boolean;
   event: Wire;
 }
@@ -26,7 +25,6 @@ export interface Answer {
 
 export interface GroupSettings {
   ordered: boolean;
-  max_attempts: number;
 }
 
 // Aborting a take could lose deliveries until their lease ends, so a stop waits for it.
@@ -61,6 +59,7 @@ export class GroupApi {
         return await take({ limit, prefetch });
       } catch (error) {
         if (!isKind(error, "invalid")) throw error;
+        // For Firn 0.5: it refuses the parameter prefetch.
         this.#prefetchFrom = performance.now() + prefetchPauseMs;
       }
     }

@@ -1,10 +1,9 @@
 import { faultOf, InvalidError, isKind } from "./errors.js";
 import { type Events, typed } from "./events.js";
 import { type DeclaredFold, loadFold } from "./load-fold.js";
-import { comparedPages, type GetPage, Overtaken, PinRefused, pinnedPages } from "./pages.js";
+import { type GetPage, Overtaken, pinnedPages } from "./pages.js";
 import { type EventPage, streamInfo } from "./read.js";
 import type { Session } from "./session.js";
-import type { Transport } from "./transport.js";
 import type {
   CallOptions,
   Condition,
@@ -83,22 +82,11 @@ export async function load<S, E extends EventShape>(
     const empty = { state: decider.initial(), position: 0, partial: false };
     return query ? { ...empty, condition } : { ...empty, expect: "none" };
   }
-  if (onlyLast) {
-    const partial = await lacksLast(transport, first, stream, call);
-    first = { ...first, more: false, partial };
-  }
-  const pages = first.pin === undefined ? comparedPages : pinnedPages;
-  let folded: Folded<S>;
-  try {
-    folded = await fold(decider, events, pages(get, first), !query, ownId);
-  } catch (error) {
-    if (!(error instanceof PinRefused)) throw error;
-    folded = await fold(decider, events, comparedPages(get, first), !query, ownId);
-  }
-
-  const { state, last, own, after } = folded;
-  // Without the node's word, only revision 0 proves that the beginning is there.
-  const partial = first.partial ?? (stream !== undefined && first.events[0]?.revision !== 0);
+  // The last event is all that such a state needs.
+  if (onlyLast) first = { ...first, more: false, partial: first.partial && !first.events[0] };
+  const pages = pinnedPages(get, first);
+  const { state, last, own, after } = await fold(decider, events, pages, !query, ownId);
+  const partial = first.partial ?? false; // only a stream's page says it
   const loaded = { state, position: last?.position ?? 0, partial };
   if (own) return { ...loaded, own };
   if (query || stream === undefined) {
@@ -111,19 +99,6 @@ export async function load<S, E extends EventShape>(
   const info = await streamInfo(transport, stream, call);
   const empty = info.life === "live" && info.events === 0;
   return { ...loaded, expect: empty ? info.revision : "none" };
-}
-
-/** Reports whether a backward read has found nothing in a stream that has hidden events. */
-async function lacksLast(
-  transport: Transport,
-  page: EventPage,
-  stream: string | undefined,
-  call: CallOptions,
-): Promise<boolean> {
-  if (page.events.length > 0 || stream === undefined) return false;
-  if (page.partial !== undefined) return page.partial;
-  const info = await streamInfo(transport, stream, call); // an older node does not say
-  return info.events <= info.revision;
 }
 
 function isDeclaredFold<S, E extends EventShape>(

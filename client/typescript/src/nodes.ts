@@ -1,5 +1,6 @@
-import { Cluster, type Members, OtherCluster, type Probe } from "./cluster.js";
-import { type FirnError, InvalidError } from "./errors.js";
+import { Cluster, type Members, OtherCluster, type Probe, type Shown } from "./cluster.js";
+import { type FirnError, InvalidError, isKind, UnavailableError } from "./errors.js";
+import { versionError, versionUnchecked } from "./version.js";
 import type { FirnWarning } from "./warnings.js";
 
 const local = [7420, 7421, 7422].map((port) => `http://127.0.0.1:${port}`);
@@ -12,6 +13,11 @@ const refreshMs = 5000;
 export class Nodes {
   readonly cluster: Cluster;
   readonly #given: string[];
+  readonly #warn: (warning: FirnWarning) => void;
+  /** The addresses that have passed `check`. */
+  readonly #checked = new Set<string>();
+  #checking: { probe: Probe; address: string; done: Promise<void> } | undefined;
+  #hasWarned = false;
   #learned: string[] = [];
   #members: Members | undefined;
   #learning: Promise<void> | undefined;
@@ -29,6 +35,7 @@ export class Nodes {
     const [first] = this.#given;
     if (first === undefined) throw new InvalidError("there are no addresses; pass at least one");
     this.#current = first;
+    this.#warn = warn;
     this.cluster = new Cluster(this.#given, clusterId, warn);
   }
 
@@ -40,9 +47,43 @@ export class Nodes {
     return [...new Set([...this.#given, ...this.#learned])];
   }
 
+  get given(): readonly string[] {
+    return this.#given;
+  }
+
   /** False while that is unknown. */
   get hasNoUsers(): boolean {
     return this.#members?.access === "open";
+  }
+
+  /** Before an address gets its first request, makes sure of its cluster and its version. */
+  check(probe: Probe, address: string): Promise<void> | undefined {
+    if (this.#checked.has(address)) return undefined;
+    const checking = this.#checking;
+    if (checking?.probe === probe && checking.address === address) return checking.done;
+    const done = this.#check(probe, address).finally(() => {
+      if (this.#checking?.done === done) this.#checking = undefined;
+    });
+    this.#checking = { probe, address, done };
+    return done;
+  }
+
+  async #check(probe: Probe, address: string): Promise<void> {
+    const shown = await probe(address, true);
+    const { status, error } = shown;
+    const refusal = this.#admit(address, shown);
+    if (refusal) throw refusal;
+    if (error?.retry === "same-ids" && status === 0) {
+      throw new UnavailableError(error.message, { cause: error.cause }); // the call was not sent
+    }
+    if (error && (status === 0 || error.retry === "safe")) throw error;
+    // The request itself will tell, and the next one asks again.
+    if (error && (error.retry !== "no" || isKind(error, "unauthenticated"))) return;
+    this.#checked.add(address);
+    if (error && !this.#hasWarned) {
+      this.#hasWarned = true;
+      this.#warn(versionUnchecked(address));
+    }
   }
 
   /** Notes that a node has answered, and now and then asks it for the members. */
@@ -75,6 +116,7 @@ export class Nodes {
     await this.#learning;
     if (isOtherCluster && (await this.cluster.followIfReplaced(probe, this.#learned))) {
       this.#learned = [];
+      this.#checked.clear();
       this.#members = undefined;
       this.#learnedAt = Number.NEGATIVE_INFINITY;
       this.#current = this.#given[0] ?? address;
@@ -102,14 +144,25 @@ export class Nodes {
   }
 
   async #learn(probe: Probe, address: string): Promise<void> {
-    const { id, checks, members } = await probe(address, true);
-    if (id === undefined || members === undefined || this.cluster.admit(address, id, checks)) {
-      this.#learnedAt = Number.NEGATIVE_INFINITY;
-      return;
+    const shown = await probe(address, true);
+    const refusal = this.#admit(address, shown);
+    if (refusal) this.#checked.delete(address);
+    if (refusal || !shown.members) this.#learnedAt = Number.NEGATIVE_INFINITY;
+  }
+
+  /** Learns the members that a node shows. Returns an error if the node must not be used. */
+  #admit(address: string, { id, members }: Shown): FirnError | undefined {
+    const other = id === undefined ? undefined : this.cluster.admit(address, id);
+    if (other || !members) return other;
+    if (id !== undefined) {
+      this.#members = members;
+      this.#learnedAt = performance.now();
+      const scheme = this.#given.some((given) => given.startsWith("https:")) ? "https" : "http";
+      this.#learned = members.nodes.filter((n) => n.http).map((n) => `${scheme}://${n.http}`);
+    } else if (members.id !== undefined && this.cluster.id !== undefined) {
+      return new UnavailableError("the node has not joined a cluster yet");
     }
-    this.#members = members;
-    const scheme = this.#given.some((given) => given.startsWith("https:")) ? "https" : "http";
-    this.#learned = members.nodes.filter((n) => n.http).map((n) => `${scheme}://${n.http}`);
+    return versionError(members);
   }
 }
 

@@ -108,9 +108,10 @@ export interface EventPage extends Page {
   events: Wire[];
   history: string;
   after?: Position;
-  /** Nodes of earlier releases lack these. */
+  /** Only if more follows. A scan that keeps meeting removals has neither. */
   head?: Position;
   pin?: string;
+  /** Only for a stream. */
   partial?: boolean;
 }
 
@@ -161,7 +162,7 @@ async function* eventPages(transport: Transport, options: ReadOptions) {
     if (!pinned && page.more && page.events.length < left) {
       Object.assign(params, await pin(transport, options, page.head));
       pinned = true;
-      if (page.head === undefined) continue; // an older node's page may be of an earlier position
+      if (page.head === undefined) continue; // a page without a pin may be of an earlier position
     }
     yield page;
     if (!page.more) return;

@@ -10,7 +10,7 @@ import type { CauseIds } from "./cause.js";
 import { type FirnError, IdReusedError, isKind } from "./errors.js";
 import { canonical } from "./fingerprint.js";
 import { parseJson, stringifyJson } from "./json.js";
-import { type CommandMark, sendMarked } from "./mark.js";
+import { type CommandMark, lastUnchecked } from "./mark.js";
 import { type ReadOptions, read } from "./read.js";
 import type { Schedule } from "./schedules.js";
 import type { Session } from "./session.js";
@@ -46,13 +46,12 @@ export async function sendWithCause(
   mark: CommandMark | undefined,
 ): Promise<Wire> {
   const ids = [...streamByStream(given.events), ...given.schedules].map((part) => String(part.id));
-  const send = (body: Body) =>
-    sendMarked(transport, mark, call, (fields) =>
-      transport.send<Wire>(
-        { method: "POST", path: "append", body: merged(body, fields), ids },
-        call,
-      ),
-    );
+  const send = async (form: Body) => {
+    const body = mark ? merged(form, { command: mark }) : form;
+    const answer = await transport.send<Wire>({ method: "POST", path: "append", body, ids }, call);
+    if (answer.last_unchecked) transport.warn(lastUnchecked(String(answer.last_unchecked)));
+    return answer;
+  };
 
   const sent = withCause(given, cause);
   let refusal: FirnError;
@@ -66,7 +65,7 @@ export async function sendWithCause(
   const stored = await storedCause(transport, given, refusal, call);
   const first = declared ? await beforeUpcasting(transport, given, call) : given;
   const asStored = withCause(first, stored ?? cause);
-  // From cluster version 5, events without ids equal any stored ones, but scheduled events do not.
+  // Events without ids equal any stored ones, but scheduled events do not.
   const forms = [asStored, { ...asStored, events: first.events }, first];
   if (declared) forms.push(...forms.map(withVersionOne));
   const distinct = new Map(forms.map((form) => [stringifyJson(form), form]));

@@ -1,4 +1,3 @@
-import { clusterHeader } from "./cluster.js";
 import { DecodeError, errorOf, InvalidError } from "./errors.js";
 import { comparable, Decimal, isObject, parseJson, setField } from "./json.js";
 import { refuseRevision } from "./read.js";
@@ -31,7 +30,7 @@ interface About {
   views: Record<string, { version: number; failed: number; partial?: number; keyless?: number }>;
   /** The client's `onWarning` is told of these too. */
   warnings: FirnWarning[];
-  /** How long the node took, waiting included. A watch and an older node do not say. */
+  /** How long the node took, waiting included. A watch does not say. */
   elapsedMs?: number;
 }
 
@@ -46,7 +45,6 @@ type Answer = Omit<About, "warnings" | "elapsedMs"> & {
 
 const queryPatienceMs = 11_000; // a query may run for 10 s
 const silenceMaxMs = 10_000; // a node sends a comment every 3 s
-const olderSilenceMaxMs = 35_000; // one that does not check cluster ids, every 15 s
 
 /** Writes a whole Decimal as `100e0`, because the node takes `100` for an integer. */
 function encodeArg(arg: unknown): unknown {
@@ -59,24 +57,17 @@ function encodeArgs(args: SqlArgs): SqlArgs {
   return Object.fromEntries(Object.entries(args).map(([name, arg]) => [name, encodeArg(arg)]));
 }
 
-/** An older node would round a whole Decimal of more than 15 digits. It refuses `long_decimals`. */
-function hasLongDecimal(args: SqlArgs): boolean {
-  const isLong = (arg: unknown) => arg instanceof Decimal && /^-?\d{16,}$/.test(arg.digits);
-  return (isObject(args) || Array.isArray(args)) && Object.values(args).some(isLong);
-}
-
 function request(path: string, sql: string, args: SqlArgs, options: SqlOptions<unknown>): Call {
   const { at, local, strict, waitFor } = options;
   refuseRevision(at, undefined);
   const body = {
     sql,
     args: encodeArgs(args),
-    long_decimals: hasLongDecimal(args) || undefined,
     local,
     strict,
     at: formatPoint(at, "upper"),
     wait_for: positionOf(waitFor),
-    fail_on_warning: options.failOnWarning || undefined, // an older node refuses the field
+    fail_on_warning: options.failOnWarning,
   };
   return { method: "POST", path, body, patienceMs: queryPatienceMs };
 }
@@ -142,12 +133,11 @@ export async function* watch<R>(
 async function* messages(response: Response, signal: AbortSignal | undefined) {
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
   if (!reader) return;
-  const silenceMs = response.headers.has(clusterHeader) ? silenceMaxMs : olderSilenceMaxMs;
   const close = () => void reader.cancel().catch(() => {});
   signal?.addEventListener("abort", close);
   try {
     for (let rest = ""; !signal?.aborted; ) {
-      const timer = setTimeout(close, silenceMs);
+      const timer = setTimeout(close, silenceMaxMs);
       const chunk = await reader.read().catch(() => undefined);
       clearTimeout(timer);
       if (chunk?.value === undefined) return;
@@ -166,21 +156,8 @@ async function* messages(response: Response, signal: AbortSignal | undefined) {
   }
 }
 
-/** An older node only counts failed rows. */
-function failedRowWarnings(views: About["views"]): FirnWarning[] {
-  const warnings: FirnWarning[] = [];
-  for (const view of Object.keys(views)) {
-    const failed = views[view]?.failed;
-    if (!failed) continue;
-    const rows = failed === 1 ? "1 failed row" : `${failed} failed rows`;
-    const message = `the view ${view} leaves out ${rows}; firn view failures ${view} says why`;
-    warnings.push({ kind: "failed_rows", message });
-  }
-  return warnings;
-}
-
 function rowsOf<R>(answer: Answer, shape: Shape<R> | undefined): Rows<R> {
-  const { rows, columns, types, position, views, warnings = failedRowWarnings(views) } = answer;
+  const { rows, columns, types, position, views, warnings = [] } = answer;
   const twice = columns.find((name, i) => columns.indexOf(name) !== i);
   if (twice !== undefined) {
     throw new InvalidError(`two columns are named ${JSON.stringify(twice)}; rename one with AS`);

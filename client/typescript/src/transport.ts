@@ -1,7 +1,6 @@
 import {
   clusterParam,
   expectedId,
-  isParameterRefusal,
   knownId,
   type Members,
   type Probe,
@@ -28,6 +27,7 @@ import { backOff, waitAtMost } from "./time.js";
 import { isTokenText, type Token, type TokenFunction, TokenSource } from "./tokens.js";
 import { type Turn, Turns } from "./turns.js";
 import type { CallOptions } from "./types.js";
+import { checkRefusal, OldNode, tooOld } from "./version.js";
 import { type FirnWarning, warnOnConsole } from "./warnings.js";
 import type { Wire } from "./wire.js";
 
@@ -79,7 +79,6 @@ const timeoutMaxMs = 300_000; // of the API
 const graceMs = 500; // for the node's own answer that its time is over
 const queryRoutes = new Set(["events", "follow", "streams"]); // they take parameters in a body too
 const urlLong = 4000; // proxies often refuse 8 KiB, with the headers
-const urlMax = 64_000; // of a node
 const accepting = new Set([200, 201, 409]); // a node has looked at the token before it gives these
 // A node gives these only after it has looked for an earlier attempt. Others say nothing about one.
 const conclusive = new Set([
@@ -215,6 +214,7 @@ export class Transport {
     const body = call.body === undefined ? undefined : stringifyJson(call.body);
     let deadline = performance.now() + timeout + (call.waitMs ?? 0);
     const failures = new Map<string, string>();
+    let old: Set<string> | undefined; // the addresses that are too old
     let patience = call.long ? timeoutMaxMs : (call.patienceMs ?? patienceDefaultMs);
     let mayBeDone = false;
     const unknown = (cause: unknown) =>
@@ -250,7 +250,7 @@ export class Transport {
         throw mayBeDone ? unknown(reason) : reason;
       }
       const address = this.nodes.current;
-      const cluster = this.nodes.cluster.id;
+      let cluster = this.nodes.cluster.id;
       const began = performance.now();
       const limit = endless
         ? Number.POSITIVE_INFINITY
@@ -260,6 +260,11 @@ export class Transport {
       let error: FirnError;
       try {
         if (sameToken) throw sameToken.error;
+        const checking = this.nodes.check(this.probe, address);
+        if (checking) {
+          await finishCheck(checking, deadline - began, signal);
+          cluster = this.nodes.cluster.id;
+        }
         if (token?.onTrial && (call.waitMs || call.long)) {
           await this.#tryOut(address, limit, signal, token);
         }
@@ -313,6 +318,13 @@ export class Transport {
         await backOff(tries, signal);
       }
       if (signal?.aborted) throw mayBeDone ? unknown(signal.reason) : signal.reason;
+      if (error instanceof OldNode) old = new Set(old).add(address);
+      const areAllOld = this.nodes.given.every((given) => old?.has(given));
+      // The next address has failed before, so the other members were tried too.
+      if (areAllOld && failures.has(this.nodes.current)) {
+        error = tooOld(failures.values());
+        throw mayBeDone ? unknown(error) : error;
+      }
       if (performance.now() >= deadline) {
         if (error.status === undefined || error.retry !== "safe") {
           const message = `no node answered in ${timeout} ms; check the addresses and that Firn is running: ${[...failures.values()].join("; ")}`;
@@ -363,10 +375,7 @@ export class Transport {
     signal?: AbortSignal,
     { body, token = this.token, turn }: Extras = {},
   ): Promise<T> {
-    const { cluster } = this.nodes;
-    const clusterId = cluster.isKnownAt(address)
-      ? cluster.id
-      : await cluster.askFor(this.probe, address);
+    const clusterId = this.nodes.cluster.id;
     this.#checkBeginning(clusterId);
     if (signal?.aborted) throw new UnavailableError("the call was aborted");
 
@@ -392,9 +401,6 @@ export class Transport {
       if (reply === notShared) return reply as T;
     } else if (queryRoutes.has(path) && query.length > urlLong) {
       reply = await http.send(withQueryInBody(request, call, general), ms, signal);
-      // A node of an earlier release takes the query only in the URL.
-      const needsUrl = reply.status === 405 && query.length <= urlMax;
-      if (needsUrl) reply = await http.send(request, ms, signal);
     } else {
       reply = await http.send(request, ms, signal);
     }
@@ -416,16 +422,12 @@ export class Transport {
 
   /** Throws if the answer comes from another cluster, or from a node that cannot check that. */
   #checkCluster(address: string, { status, cluster: shown, text, stream }: Reply) {
-    const { cluster } = this.nodes;
-    const other = shown && cluster.admit(address, shown, true);
+    const other = shown && this.nodes.cluster.admit(address, shown);
     if (other) {
       void stream?.body?.cancel().catch(() => {});
       throw other;
     }
-    if (!shown && status === 400 && isParameterRefusal(errorOf(text, 400))) {
-      cluster.checking.delete(address);
-      throw new UnavailableError("the node is too old to confirm its cluster id; upgrade it");
-    }
+    if (!shown && status === 400) checkRefusal(errorOf(text, 400));
   }
 
   async #probe(address: string, withToken: boolean, clusterId?: string): Promise<Shown> {
@@ -440,9 +442,10 @@ export class Transport {
       // The token may have ended. It stays in use meanwhile, since this may be another cluster.
       if (withToken && status === 401 && address !== this.nodes.current) this.#source?.renew(token);
       const members = membersIn(reply);
-      return { status, id: knownId(cluster ?? members?.id), checks: cluster !== null, members };
-    } catch {
-      return { status: 0 };
+      const error = isSuccess(reply) ? undefined : errorOf(reply.text, status);
+      return { status, id: knownId(cluster ?? members?.id), members, error };
+    } catch (error) {
+      return { status: 0, error: error as FirnError }; // Http throws nothing else
     }
   }
 
@@ -454,6 +457,16 @@ export class Transport {
   #headers(token: string | undefined): Record<string, string> {
     return token ? { Authorization: `Bearer ${token}` } : {};
   }
+}
+
+/** Other calls share the check, so it continues if this one ends first. */
+async function finishCheck(checking: Promise<void>, ms: number, signal: AbortSignal | undefined) {
+  let passed = false;
+  const passing = checking.then(() => {
+    passed = true;
+  });
+  await waitAtMost(passing, Math.max(ms, 50) + graceMs, signal);
+  if (!passed) throw new UnavailableError("no answer in time");
 }
 
 function withQueryInBody(request: Request, { path, params }: Call, general: Wire): Request {

@@ -2,13 +2,7 @@ import { Batch, freshMs, type Held, type Lease, type Slot } from "./batch.js";
 import { causedByIfSupported } from "./cause.js";
 import { FirnError, faultOf, InvalidError, StaleError } from "./errors.js";
 import { type Events, typed } from "./events.js";
-import {
-  type Answer,
-  GroupApi,
-  type GroupSettings,
-  type TakenDelivery,
-  takeTimeoutMs,
-} from "./group-api.js";
+import { type Answer, GroupApi, type TakenDelivery, takeTimeoutMs } from "./group-api.js";
 import { Lanes } from "./lanes.js";
 import type { Session } from "./session.js";
 import { isDurationText, millis } from "./time.js";
@@ -78,7 +72,6 @@ export interface WorkOptions {
 const limitMax = 256; // free handlers that one take serves
 const takeMax = 4096; // of a node, with the prefetched deliveries
 const growthMax = 4; // from one batch to the next
-const settingsMs = 1000; // for which a worker reuses the max_attempts that it has read
 
 /** Takes deliveries for all free handlers with one request, and gives each handler a batch. */
 export class Worker<E extends EventShape> {
@@ -95,7 +88,6 @@ export class Worker<E extends EventShape> {
   #size = 1;
   #wake = () => {};
   #ordered: boolean | undefined;
-  #settings: { read: Promise<GroupSettings>; askedAt: number } | undefined;
   #failure: { error: unknown } | undefined;
 
   constructor(session: Session<E>, group: string, handler: Handler<E>, options: WorkOptions) {
@@ -168,8 +160,7 @@ export class Worker<E extends EventShape> {
       api: this.#api,
       lanes: this.#lanes,
       isStopping: () => this.#stopping,
-      isLastAttempt: (attempt) => this.#isLastAttempt(attempt),
-      handle: (taken, lastAttempt, lease) => this.#handle(taken, lastAttempt, lease),
+      handle: (taken, lease) => this.#handle(taken, lease),
       measured: (handled, ms) => {
         const fitting = ms > 0 ? Math.floor((handled * freshMs) / ms) : takeMax;
         this.#size = Math.max(Math.min(fitting, growthMax * size), 1);
@@ -178,22 +169,7 @@ export class Worker<E extends EventShape> {
     };
   }
 
-  /** An older node does not say it. The result is undefined if the group cannot be read. */
-  async #isLastAttempt(attempt: number): Promise<boolean | undefined> {
-    const now = performance.now();
-    if (!this.#settings || now - this.#settings.askedAt > settingsMs) {
-      this.#settings = { read: this.#api.settings({}), askedAt: now };
-    }
-    try {
-      return attempt >= (await this.#settings.read).max_attempts;
-    } catch (error) {
-      this.#settings = undefined;
-      this.#failed(error);
-      return undefined;
-    }
-  }
-
-  async #handle(taken: TakenDelivery, lastAttempt: boolean, lease: Lease): Promise<Answer> {
+  async #handle(taken: TakenDelivery, lease: Lease): Promise<Answer> {
     const { token } = taken;
     const event = decodeEvent(taken.event);
     if (event.fault) {
@@ -206,7 +182,7 @@ export class Worker<E extends EventShape> {
       const run = async () => {
         // An event that does not fit is retried: during a rollout, a newer worker may get it.
         const checked = typed(this.#events, event);
-        const delivery = deliveryOf(taken, lastAttempt, lease);
+        const delivery = deliveryOf(taken, lease);
         await causedByIfSupported(event, () => this.#handler(checked, delivery));
       };
       await this.#tracing.handle(event, run, { group: this.#group });
@@ -234,11 +210,11 @@ export class Worker<E extends EventShape> {
   }
 }
 
-function deliveryOf({ attempt, replay }: TakenDelivery, lastAttempt: boolean, lease: Lease) {
+function deliveryOf({ attempt, last_attempt, replay }: TakenDelivery, lease: Lease) {
   let replaced: AbortSignal | undefined;
   return {
     attempt,
-    lastAttempt,
+    lastAttempt: last_attempt,
     replay,
     get signal(): AbortSignal {
       return replaced ?? lease.signal;

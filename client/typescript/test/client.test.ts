@@ -177,18 +177,9 @@ test("a Decimal argument is a decimal whatever its digits", async () => {
   await assert.rejects(firn.sql("SELECT ? + 1", long, strict), /has more digits/);
 });
 
-test("only a Decimal that an older node would round makes it refuse", async () => {
-  const marked: boolean[] = [];
-  const client = new Firn(addresses, {
-    fetch(url, init) {
-      if (String(url).includes("/sql")) marked.push(String(init?.body).includes("long_decimals"));
-      return fetch(url, init);
-    },
-  });
-  await client.sql("SELECT ? AS a, ? AS b", [new Decimal("999999999999999"), 2n ** 60n]);
-  const rows = await client.sql("SELECT :n % 10 AS n", { n: new Decimal("-9007199254740993") });
+test("a long whole Decimal keeps its digits", async () => {
+  const rows = await firn.sql("SELECT :n % 10 AS n", { n: new Decimal("-9007199254740993") });
   assert.deepEqual(rows, [{ n: -3 }]);
-  assert.deepEqual(marked, [false, true]);
 });
 
 test("an incomplete answer warns", async () => {
@@ -229,16 +220,21 @@ test("a rounded state warns unless the fold expects it", async () => {
   assert.deepEqual(kinds, ["rounded_state"]);
 });
 
-test("failed rows of an older node reach the console once", async (t) => {
-  const views = { v: { version: 1, failed: 2 } };
+test("failed rows reach the console once", async (t) => {
+  let failed = 2;
   const address = await serve(t, (_, response) => {
     response.setHeader("Content-Type", "application/json");
-    response.end(JSON.stringify({ columns: [], types: [], rows: [], position: 1, views }));
+    const warnings = [
+      { kind: "failed_rows", message: `the view v leaves out ${failed} failed rows` },
+    ];
+    response.end(
+      JSON.stringify({ columns: [], types: [], rows: [], position: 1, views: {}, warnings }),
+    );
   });
   const warn = t.mock.method(console, "warn", () => {});
   const client = new Firn(address);
   await client.sql("SELECT 1 FROM v");
-  views.v.failed++;
+  failed++;
   await client.sql("SELECT 1 FROM v");
   assert.equal(warn.mock.callCount(), 1);
   assert.match(String(warn.mock.calls[0]?.arguments), /the view v leaves out 2 failed rows/);

@@ -11,6 +11,9 @@ interface Node {
   older?: boolean;
   refuses?: boolean;
   history?: string;
+  version?: number;
+  release?: string;
+  hidesCluster?: boolean;
 }
 
 const failure = (code: string) =>
@@ -41,7 +44,7 @@ class Network {
     const node = this.nodes[url.hostname.charAt(0)];
     const named = url.searchParams.get("cluster-id");
     if (!node) throw failure("ECONNREFUSED");
-    const { cluster, older, refuses, history = "h" } = node;
+    const { cluster, older, refuses, history = "h", version = 6, release = "v0.5.0" } = node;
     if (named && older) {
       const detail = 'the parameter "cluster-id" is not known here';
       return Response.json({ kind: "invalid", detail }, { status: 400 });
@@ -55,30 +58,74 @@ class Network {
     }
     if (refuses) return Response.json({ kind: "unauthenticated" }, { status: 401 });
     if (url.pathname === "/v1/append") this.appended.push(cluster);
-    const about = { id: cluster, history, nodes: [{ http: "a.test" }, { http: "b.test" }] };
+    if (url.pathname === "/v1/cluster" && node.hidesCluster)
+      return new Response("hidden", { status: 404 });
+    const nodes = ["a", "b"].map((id) => ({ id, http: `${id}.test`, version: release }));
+    const about = { id: cluster, history, version, nodes };
     const page = { events: [], changes: [], next: "@1", caught_up: false };
     return Response.json({ ...about, ...page, position: 1, writes: [] }, { headers });
   }
 }
 
-/** Lets a client learn the members, which it does after its first answer. */
-const learning = () => new Promise((resolve) => setImmediate(resolve));
-
 test("a stranger at a given address gets no append", async () => {
   const strangers = [{}, { older: true }, { refuses: true }, { cluster: zero }];
   for (const hosts of ["ab", "a"]) {
-    for (const older of [false, true]) {
-      for (const stranger of strangers) {
-        const network = new Network({ a: { cluster: ours, older }, b: { cluster: ours, older } });
-        const firn = network.client(hosts);
-        await firn.append("a", events);
-        await learning();
-        network.nodes.a = { cluster: other, ...stranger };
-        await firn.append("a", events);
-        assert.deepEqual(network.appended, [ours, ours], JSON.stringify([hosts, older, stranger]));
-      }
+    for (const stranger of strangers) {
+      const network = new Network({ a: { cluster: ours }, b: { cluster: ours } });
+      const firn = network.client(hosts);
+      await firn.append("a", events);
+      network.nodes.a = { cluster: other, ...stranger };
+      await firn.append("a", events);
+      assert.deepEqual(network.appended, [ours, ours], JSON.stringify([hosts, stranger]));
     }
   }
+});
+
+test("old nodes are refused until they are upgraded", async () => {
+  for (const release of ["devel", "v0.5.0"]) {
+    const old = { cluster: ours, older: release === "devel", version: 5, release };
+    const network = new Network({ a: old, b: old });
+    const firn = network.client("a");
+    const message = new RegExp(`needs Firn 0.5.*http://a.test.*a runs ${release}`);
+    await assert.rejects(firn.append("a", events), { kind: "unsupported", message });
+    assert.deepEqual(network.appended, []);
+    network.nodes.b = { cluster: ours };
+    await firn.append("a", events);
+    await network.client("a").append("a", events);
+    assert.deepEqual(network.appended, [ours, ours]);
+  }
+});
+
+test("a cluster whose version may rise is unavailable", async () => {
+  const upgraded = { cluster: ours, version: 5, release: "v0.10.0-dev" };
+  for (const node of [{ cluster: zero, version: 0 }, { cluster: ours, version: 0 }, upgraded]) {
+    const network = new Network({ a: node, b: node });
+    const append = network.client("a").append("a", events, { timeout: 200 });
+    await assert.rejects(append, { kind: "unavailable", message: /cluster version/ });
+    assert.deepEqual(network.appended, []);
+  }
+});
+
+test("a refused caller does not skip the version check", async () => {
+  const network = new Network({ a: { cluster: ours, refuses: true } });
+  const firn = network.client("a");
+  await assert.rejects(firn.append("a", events), { kind: "unauthenticated" });
+  network.nodes.a = { cluster: ours, version: 5 };
+  await assert.rejects(firn.append("a", events), { kind: "unsupported" });
+});
+
+test("the first calls share one version check, and a hidden version warns", async () => {
+  const network = new Network({ a: { cluster: ours } });
+  let checks = 0;
+  network.intercept = ({ pathname }) => {
+    if (pathname === "/v1/cluster") checks++;
+  };
+  const firn = network.client("a");
+  await Promise.all([firn.head(), firn.head(), firn.head()]);
+  assert.deepEqual([checks, network.warnings], [1, []]);
+  network.nodes.a = { cluster: ours, hidesCluster: true };
+  await network.client("a").append("a", events);
+  assert.match(network.warnings.join(), /cannot read the cluster version/);
 });
 
 test("an address that is down shows no cluster", async () => {

@@ -1,4 +1,4 @@
-// What client/scenarios/commands.json cannot say: fingerprints, and nodes of earlier releases.
+// What client/scenarios/commands.json cannot say: fingerprints, and events without a mark.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -14,7 +14,6 @@ import {
   type NewEvent,
   newId,
   parseJson,
-  UnsupportedError,
 } from "@firndb/client";
 import { startFirn } from "@firndb/client/testing";
 import { inCheckout } from "./helpers.js";
@@ -107,25 +106,6 @@ test("a command may move from append to decide", async () => {
     firn.decide(counter, { stream, commandId: "moved" }, () => events);
   assert.equal((await decide("moved-1")).repeated, true);
   await assert.rejects(decide("moved-2"), IdReusedError);
-});
-
-test("a node of an earlier release decides, and refuses what it cannot check", async () => {
-  const asEarlier = async (url: string, init: RequestInit) =>
-    url.includes("target=") || String(init.body).includes('"command"')
-      ? Response.json({ kind: "invalid", detail: "not known here" }, { status: 400 })
-      : fetch(url, init);
-  const earlier = new Firn(addresses, { fetch: asEarlier });
-  const withdraw = (stream: string, commandInput?: number) =>
-    earlier.decide(counter, { stream, commandId: "old", commandInput }, () => [{ type: "A" }]);
-  assert.equal((await withdraw("old-1")).repeated, false);
-  assert.equal((await withdraw("old-1")).repeated, true);
-  await assert.rejects(withdraw("old-2"), IdReusedError);
-  await assert.rejects(withdraw("old-1", 1), UnsupportedError);
-  const query = [{ tags: ["old"] }];
-  await assert.rejects(
-    earlier.decide({ ...counter, last: true }, { query }, () => [{ stream: "old-3", type: "A" }]),
-    UnsupportedError,
-  );
 });
 
 test("the input of a schedule change without a mark is unchecked", async () => {

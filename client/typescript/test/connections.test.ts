@@ -25,7 +25,8 @@ async function serveBytes(t: TestContext, answer: (socket: Socket) => void): Pro
     t.after(() => socket.destroy());
     socket.on("error", () => {});
     socket.on("data", (data) => {
-      if (data.includes("/v1/cluster")) socket.end("HTTP/1.1 404 \r\nConnection: close\r\n\r\n");
+      if (data.includes("/v1/cluster"))
+        socket.end("HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n{}");
       else answer(socket);
     });
   });

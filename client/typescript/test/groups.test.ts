@@ -1,4 +1,4 @@
-// What the scenarios cannot show of groups: older nodes, lost answers and JavaScript's own values.
+// What the scenarios cannot show of groups: lost answers and JavaScript's own values.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -31,30 +31,6 @@ test("bypass types change only if they differ", async (t) => {
   assert.equal(await changes([]), false);
   // @ts-expect-error: the type is not declared
   await firn.declareGroup("g", { bypassTypes: ["C"] });
-});
-
-test("an older node does not mark the last attempt", async () => {
-  const attempts = [1, 1, 2];
-  const outcomes: string[] = [];
-  const stop = new AbortController();
-  const fetch = async (url: string, { body }: RequestInit) => {
-    if (url.includes("/take?")) {
-      const delivery = { token: "t", attempt: attempts.shift(), event: { stream: "a-1" } };
-      return Response.json({ deliveries: [delivery], lease_seconds: 30 });
-    }
-    if (url.includes("/answer?")) {
-      outcomes.push(JSON.parse(String(body)).answers[0].outcome);
-      if (attempts.length === 0) stop.abort();
-    }
-    if (url.includes("/g?") && attempts.length === 2) return new Response("", { status: 503 });
-    return Response.json({ group: { ordered: true, max_attempts: 2 } });
-  };
-  const seen: unknown[] = [];
-  const options = { signal: stop.signal, onError: () => {} };
-  const firn = new Firn(mock, { fetch, timeout: 300 });
-  await firn.work("g", (_, { lastAttempt }) => seen.push(lastAttempt), options);
-  assert.deepEqual(outcomes, ["release", "ack", "ack"]);
-  assert.deepEqual(seen, [false, true]);
 });
 
 test("delays are ones that a node accepts", () => {

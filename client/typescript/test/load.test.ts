@@ -14,7 +14,7 @@ const upcast = (category: string, jq: string) =>
   firn.declareUpcaster(category, { category, steps: [{ type: "A", from: 1, to: 2, jq }] });
 
 /** Gets pages of two events, and makes the change before the second one. */
-function interrupted(nodes: string, change: () => Promise<unknown>): Firn {
+function interrupted(change: () => Promise<unknown>): Firn {
   let changed: Promise<unknown> | undefined;
   return new Firn(addresses, {
     async fetch(address, init) {
@@ -23,41 +23,35 @@ function interrupted(nodes: string, change: () => Promise<unknown>): Firn {
       if (url.searchParams.has("from")) changed ??= change();
       await changed;
       url.searchParams.set("limit", "2");
-      if (nodes === "current" || (nodes === "mixed" && !changed)) return fetch(url, init);
-      if (url.searchParams.has("pin")) return Response.json({ kind: "invalid" }, { status: 400 });
-      const response = await fetch(url, init);
-      const page = { ...(await response.json()), pin: undefined, partial: undefined };
-      return Response.json(page, { status: response.status });
+      return fetch(url, init);
     },
   });
 }
 
-for (const nodes of ["current", "earlier", "mixed"]) {
-  for (const by of ["stream", "query"]) {
-    for (const change of ["truncate", "upcast"]) {
-      test(`${change} between the pages of a ${by}, on ${nodes} nodes`, async () => {
-        const name = nodes + by + change;
-        const stream = `${name}-1`;
-        await firn.append(stream, Array(5).fill({ type: "A", data: { n: 1 }, tags: [name] }));
-        const client = interrupted(nodes, () =>
-          change === "truncate" ? firn.truncate(stream, { before: 3 }) : upcast(name, "{n: 2}"),
-        );
-        const evolve = (sum: number, { data }: Recorded) => sum + (data as { n: number }).n;
-        const target = by === "stream" ? { stream } : { query: [{ tags: [name] }] };
-        const done = await client.decide({ initial: () => 0, evolve }, target, (sum) => {
-          assert.equal(sum, change === "truncate" ? 2 : 10);
-          return [{ stream, type: "B" }];
-        });
-        assert.equal(done.partial, by === "stream" && change === "truncate");
+for (const by of ["stream", "query"]) {
+  for (const change of ["truncate", "upcast"]) {
+    test(`${change} between the pages of a ${by}`, async () => {
+      const name = by + change;
+      const stream = `${name}-1`;
+      await firn.append(stream, Array(5).fill({ type: "A", data: { n: 1 }, tags: [name] }));
+      const client = interrupted(() =>
+        change === "truncate" ? firn.truncate(stream, { before: 3 }) : upcast(name, "{n: 2}"),
+      );
+      const evolve = (sum: number, { data }: Recorded) => sum + (data as { n: number }).n;
+      const target = by === "stream" ? { stream } : { query: [{ tags: [name] }] };
+      const done = await client.decide({ initial: () => 0, evolve }, target, (sum) => {
+        assert.equal(sum, change === "truncate" ? 2 : 10);
+        return [{ stream, type: "B" }];
       });
-    }
+      assert.equal(done.partial, by === "stream" && change === "truncate");
+    });
   }
 }
 
 test("loads are bounded by tries, and the decision gets what onPartial returns", async () => {
   const stream = "cut-1";
   await firn.append(stream, Array(5).fill({ type: "A" }));
-  const client = interrupted("current", () => firn.truncate(stream, { before: 3 }));
+  const client = interrupted(() => firn.truncate(stream, { before: 3 }));
   await assert.rejects(
     client.decide(counter, { stream, tries: 1 }, () => []),
     ConflictError,

@@ -2,11 +2,10 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { Firn } from "@firndb/client";
 import { startFirn } from "@firndb/client/testing";
 import { all } from "./helpers.js";
 
-const { firn, addresses, stop } = await startFirn();
+const { firn, stop } = await startFirn();
 after(stop);
 
 function longQuery(length: number) {
@@ -28,12 +27,4 @@ test("reads take the longest query", async () => {
     assert.equal(item.kind === "event" && item.event.stream, "a-1");
     break;
   }
-});
-
-test("an earlier release gets the query in the URL", async () => {
-  const earlier = new Firn(addresses, {
-    fetch: async (url, init) =>
-      init.method === "POST" ? new Response(null, { status: 405 }) : fetch(url, init),
-  });
-  assert.equal((await all(earlier.read({ query: longQuery(20) }))).length, 2);
 });

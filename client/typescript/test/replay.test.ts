@@ -167,21 +167,6 @@ test("last: earlier events may be hidden, but the last one must not be", async (
   assert.deepEqual(warnings, []);
 });
 
-test("last: a node that does not say what is partial is asked for the stream", async () => {
-  const older = new Firn(addresses, {
-    async fetch(url, init) {
-      const response = await fetch(url, init);
-      return Response.json({ ...(await response.json()), partial: undefined }, response);
-    },
-  });
-  const stream = "no-older";
-  const decide = () => older.decide(byLast, { stream, query: [{ tags: ["older"] }] }, () => []);
-  await fill(stream, 2);
-  assert.equal((await decide()).partial, false);
-  await firn.truncate(stream, { before: 1 });
-  await assert.rejects(decide, /truncated or expired/);
-});
-
 test("last: a query has its last match in any stream, and notices a newer one", async () => {
   await fill("no-q1", 2, ["q"]);
   await firn.append("no-q2", [issued(3, ["q"]), issued(99)]);

@@ -41,9 +41,11 @@ test("new kinds and the pages of proxies become errors", async () => {
 test("an append is unknown only if an attempt may have arrived", async () => {
   const id = client.newId();
   let mayArrive = 0;
-  const firn = answering(() => {
+  const fetch = async (url: string) => {
+    if (url.includes("/v1/cluster")) return Response.json({});
     throw mayArrive-- > 0 ? new TypeError("fetch failed") : refused();
-  });
+  };
+  const firn = new Firn(first, { timeout: 50, fetch });
   await assert.rejects(firn.append("a", [{ type: "A", id }]), UnavailableError);
   mayArrive = 1;
   await assert.rejects(firn.append("a", [{ type: "A", id }]), { kind: "unknown", ids: [id] });

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import datetime
-from uuid import UUID, uuid4
+from uuid import UUID
 
 from ._effects import Operation
 from ._ids import command_uuid, derive_id, parse_node_uuid
@@ -15,7 +15,7 @@ from ._points import Position, Revision
 from ._repeat import earlier_forms
 from ._session import Call, Session
 from ._warnings import FirnWarning, warn
-from .errors import ConstraintError, IdReusedError, InvalidError, UnknownError, UnsupportedError
+from .errors import IdReusedError, InvalidError, UnknownError
 
 
 @dataclass(frozen=True)
@@ -54,42 +54,12 @@ def append_marked(session: Session, parts: Sequence[Part], command: UUID, mark: 
     """`mark` is what a node compares to tell a retry from another command. It may be empty."""
     body = encode(parts, command, current_origin())
     try:
-        return (yield from _send_marked(session, body, command, mark))
+        return (yield from _send(session, body, command, mark))
     except IdReusedError:
         for earlier in (yield from earlier_forms(session, parts, command, body)):
             with suppress(IdReusedError, InvalidError):  # a schema may refuse a form that was not stored
-                return (yield from _send_marked(session, earlier, command, mark))
+                return (yield from _send(session, earlier, command, mark))
         raise
-
-
-def old_node_error() -> UnsupportedError:
-    return UnsupportedError(
-        "the node is too old to check a command's input, or the last event of a query;"
-        " nothing was done. Upgrade all nodes first"
-    )
-
-
-def _send_marked(session: Session, body: Json, command: UUID, mark: Json) -> Operation[Appended]:
-    """A node of an earlier release refuses the mark. It gets the append without, unless it is needed."""
-    if mark:
-        try:
-            return (yield from _send(session, body | {"command": mark}, command))
-        except ConstraintError:  # so the node knows marks
-            raise
-        except InvalidError as error:
-            if "input" in mark or "last" in mark:
-                if (yield from _knows_commands(session)):
-                    raise
-                raise old_node_error() from error
-    return (yield from _send(session, body, command))
-
-
-def _knows_commands(session: Session) -> Operation[bool]:
-    try:
-        yield from session.get("events", id=str(uuid4()), target=str(uuid4()))
-    except InvalidError:
-        return False
-    return True
 
 
 def warn_if_last_unchecked(answer: Json) -> None:
@@ -102,7 +72,9 @@ def warn_if_last_unchecked(answer: Json) -> None:
         warn(FirnWarning(message, "last_unchecked"))
 
 
-def _send(session: Session, body: Json, command: UUID) -> Operation[Appended]:
+def _send(session: Session, body: Json, command: UUID, mark: Json) -> Operation[Appended]:
+    if mark:
+        body = body | {"command": mark}
     try:
         answer = yield from session.call(Call("POST", "append", body=body, changes=True))
     except UnknownError as error:

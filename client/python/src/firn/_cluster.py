@@ -1,8 +1,7 @@
 """Keeps a client with its cluster, although another one may take over an address.
 
 A connection can be opened again at any time, to another process on the same port. So a request
-names its cluster in a parameter, which the node checks before it does anything. An older node
-refuses that parameter. It is asked for its id before each request instead.
+names its cluster in a parameter, which the node checks before it does anything.
 """
 
 import logging
@@ -16,7 +15,6 @@ from uuid import UUID
 
 from . import errors
 from ._effects import Operation
-from ._json import Json
 from ._warnings import FirnWarning, warn
 
 log = logging.getLogger("firn")
@@ -46,11 +44,6 @@ def known_id(text: object) -> str | None:
     return text if isinstance(text, str) and text not in ("", _ZERO) else None
 
 
-def is_parameter_refusal(problem: Json) -> bool:
-    """Only its text tells an older node's refusal of the parameter from that of the request."""
-    return problem.get("kind") == "invalid" and 'parameter "cluster-id"' in str(problem.get("detail"))
-
-
 def expected_id(given: str | UUID | None) -> str | None:
     """Returns the id that the program or else FIRN_CLUSTER_ID gives."""
     name = "cluster_id"
@@ -69,7 +62,6 @@ class Cluster:
 
     def __init__(self, given: Sequence[str], expected: str | None) -> None:
         self.id = expected
-        self.checking: set[str] = set()  # the addresses whose nodes check the parameter
         self._given = list(dict.fromkeys(given))
         self._expected = expected is not None
         self._chosen = len(self._given) == 1
@@ -82,7 +74,6 @@ class Cluster:
         if shown == self.id:
             self._others.pop(url, None)
             return
-        self.checking.discard(url)
         message = f"it belongs to {_other(shown)}, not to cluster {self.id}"
         if self._others.get(url) != shown and url in self._given:
             log.warning("%s is not used: %s; check the address", url, message)
@@ -134,7 +125,7 @@ class Cluster:
                 return False
         if self.id != own:  # another call has followed meanwhile
             return False
-        self.id, self._others, self.checking = successor, {}, set()
+        self.id, self._others = successor, {}
         return True
 
     def warn_of_move(self, before: str | None) -> None:

@@ -1,12 +1,11 @@
 """Finds the result of a command that was carried out before. docs/reference/commands.md has the rules."""
 
 from collections.abc import Callable
-from contextlib import suppress
 from dataclasses import dataclass
 from uuid import UUID, uuid4
 
 from . import errors
-from ._append import Appended, Written, old_node_error, warn_if_last_unchecked
+from ._append import Appended, Written, warn_if_last_unchecked
 from ._decided_twice import pair_up
 from ._effects import Operation
 from ._events import Event, parse_event
@@ -47,13 +46,7 @@ class Replay:
 
 def first_result(session: Session, command: Command, replay: Replay) -> Operation[Appended | None]:
     """Returns None unless the command is stored and visible. Raises IdReusedError for another one's id."""
-    mark = command.mark()
-    try:
-        page = yield from session.get("events", **mark, raw=True)
-    except errors.InvalidError as error:  # nodes refuse parameters that they do not know
-        if command.input:
-            raise old_node_error() from error
-        page = yield from session.get("events", id=mark["id"], raw=True)
+    page = yield from session.get("events", **command.mark(), raw=True)
     if stored := page.get("command"):
         position = Position(stored["position"])
         events = yield from _events_from(session, command.id, position)
@@ -89,8 +82,7 @@ def warn_if_unchecked(session: Session, command: Command, repeated: Appended) ->
 def _is_stored(session: Session, command: Command, field: str) -> Operation[bool]:
     """A node refuses a made-up target or input only if it knows the first attempt's."""
     try:
-        with suppress(errors.InvalidError):  # of an earlier release
-            yield from session.get("events", **command.mark() | {field: str(uuid4())}, raw=True)
+        yield from session.get("events", **command.mark() | {field: str(uuid4())}, raw=True)
     except errors.IdReusedError:
         return True
     return False

@@ -95,7 +95,7 @@ def _declare(session: Session, kind: str, name: str, source: Source) -> Operatio
 def _history(session: Session, path: str) -> Operation[Json]:
     try:
         history: Json = yield from session.get(f"{path}/versions")
-    except errors.NotFoundError:  # it was never defined, or an older node lists no versions of groups
+    except errors.NotFoundError:  # it was never defined
         return {}
     return history
 

@@ -73,7 +73,7 @@ class Erasure:
     stream_count: int = 0
     shared_events: int = 0  # that would change, and have another subject with the same key
     unhandled: tuple[ErasureGroup, ...] = ()
-    groups_checked: bool = False  # the node has counted these; earlier releases did not
+    groups_checked: bool = False  # the node has counted these
     # Only for a removed tenant:
     stream_prefixes: tuple[str, ...] = ()
 
@@ -92,7 +92,7 @@ def erase(
 ) -> Operation[Erasure]:
     """Erases a stream, or the personal fields in all events with a tag such as "customer:78".
 
-    `prefix` limits a subject to the streams whose names begin with it. Older nodes refuse it.
+    `prefix` limits a subject to the streams whose names begin with it.
     `stream_prefixes` removes a tenant: it erases all streams that begin with one of them.
 
     With `purge` it also waits while the nodes clean their files. The client's timeout does not end

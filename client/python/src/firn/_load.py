@@ -3,7 +3,6 @@
 from collections.abc import Callable
 from copy import deepcopy
 from dataclasses import KW_ONLY, dataclass, field
-from hashlib import sha256
 from typing import Any, Generic
 
 from typing_extensions import TypeForm, TypeVar
@@ -79,10 +78,6 @@ class Overtaken(Exception):
     """Events were removed or changed during a load, which has to start again."""
 
 
-class _PinRefused(Exception):
-    """The load has moved to a node of an earlier release."""
-
-
 class _Replay(Generic[S]):
     def __init__(self, decider: Decider[S], whole_stream: bool) -> None:
         self._evolve, self._whole_stream = decider.evolve, whole_stream
@@ -112,8 +107,7 @@ def load_stream(
     fold = _fold_page(first, decider) if last else (yield from _fold(session, params, first, decider))
     if last and fold.last:  # the state needs no earlier event, so it is not partial
         return Loaded(fold.state, Check(stream, fold.last.revision), fold.last.position)
-    # Without the node's word, only revision 0 proves that the beginning is there.
-    partial = first.get("partial", not first["events"] or first["events"][0]["revision"] > 0)
+    partial = first["partial"]
     if fold.last:
         return Loaded(fold.state, Check(stream, fold.last.revision), fold.last.position, partial)
     # All events are truncated or expired, so only the stream knows its revision.
@@ -164,48 +158,20 @@ def _fold_page(page: Json, decider: Decider[S]) -> _Replay[S]:
     return fold
 
 
-def _fold(session: Session, params: Json, first: Json, decider: Decider[S]) -> Operation[_Replay[S]]:
-    params = params | {"history": first["history"]}
-    if "pin" in first:
-        try:
-            return (yield from _fold_pinned(session, params, first, _Replay(decider, "stream" in params)))
-        except _PinRefused:
-            pass
-    return (yield from _fold_compared(session, params, first, _Replay(decider, "stream" in params)))
-
-
-def _fold_pinned(session: Session, params: Json, page: Json, fold: _Replay[S]) -> Operation[_Replay[S]]:
+def _fold(session: Session, params: Json, page: Json, decider: Decider[S]) -> Operation[_Replay[S]]:
     """With a pin, a node answers as of the first page, or with a conflict."""
+    fold = _Replay(decider, "stream" in params)
     fold.add(page)
     while page["more"]:
-        try:
-            page = yield from _page(session, params | {"pin": page["pin"]}, page["next"])
-        except errors.InvalidError as error:  # nodes refuse parameters that they do not know
-            raise _PinRefused from error
+        pinned = {"history": page["history"], "pin": page["pin"], "from": page["next"]}
+        page = yield from _page(session, params | pinned)
         fold.add(page)
     return fold
 
 
-def _fold_compared(session: Session, params: Json, page: Json, fold: _Replay[S]) -> Operation[_Replay[S]]:
-    """Without a pin, each page is read before and after the last one. If equal, it held in between."""
-    earlier: list[tuple[str | None, bytes]] = []
-    start = None
-    while page["more"]:
-        earlier.append((start, _digest(page)))
-        start = page["next"]
-        page = yield from _page(session, params, start)
-    for start, digest in earlier:
-        again = yield from _page(session, params, start)
-        if _digest(again) != digest:
-            raise Overtaken(f"the page from {start or 'the start'} has changed")
-        fold.add(again)
-    fold.add(page)
-    return fold
-
-
-def _page(session: Session, params: Json, start: str | None) -> Operation[Json]:
+def _page(session: Session, params: Json) -> Operation[Json]:
     try:
-        page: Json = yield from session.get("events", **params | {"from": start})
+        page: Json = yield from session.get("events", **params)
     except (
         errors.ConflictError,
         errors.OtherHistoryError,
@@ -214,7 +180,3 @@ def _page(session: Session, params: Json, start: str | None) -> Operation[Json]:
     ) as error:
         raise Overtaken(str(error)) from error
     return page
-
-
-def _digest(page: Json) -> bytes:
-    return sha256(repr((page["events"], page["next"])).encode()).digest()

@@ -79,7 +79,7 @@ def _continued(session: Session, params: Json, page: Json) -> Operation[Json]:
     Events are only added at the end, so the first page also holds as of a later position. It is read again
     only if the position is earlier, as it can be on a node that lags.
     """
-    if "head" in page and params["at"] is None:  # an older node omits it
+    if "head" in page and params["at"] is None:  # a page without a pin has none
         params["at"] = format_point(Position(page["head"]))
         return page
     position = yield from fix_position(session, params)

@@ -16,13 +16,14 @@ from urllib.parse import quote
 import httpx
 
 from . import errors
-from ._cluster import Cluster, OtherCluster, Shown, is_parameter_refusal, known_id
+from ._cluster import Cluster, OtherCluster, Shown, known_id
 from ._effects import EndTurn, Operation, Send, Sleep, TakeTurn
 from ._failures import final_error, from_proxy, from_transport, out_of_time
 from ._http import Request, Response, encode_query
 from ._json import Json, dumps, present
 from ._shared_appends import SharingRefused, send_append
 from ._tokens import Start, Token, TokenFunction, TokenSource, fixed_token
+from ._version import CLUSTER_VERSION_MIN, OldNode, check_refusal, check_version, too_old
 
 log = logging.getLogger("firn")
 
@@ -30,10 +31,8 @@ _FIRN_UP = "http://127.0.0.1:7420,http://127.0.0.1:7421,http://127.0.0.1:7422"
 _MEMBERS_AGE_MAX = 5.0
 _LONG_WORK = 30.0  # a node that has held a long call for so many seconds was working on it
 _CHOICE_SECONDS = 0.5  # for each address, when a new client asks them for their cluster
-_SILENCE_SECONDS = 10  # a node that checks cluster ids also sends a comment in a watch every 3
 _QUERY_ROUTES = ("events", "follow", "streams")  # they take their parameters in a body too
 _URL_LONG = 4000  # proxies often refuse 8 KiB, with the headers
-_URL_MAX = 64000  # of a node, and of httpx
 _ACCEPTED = (200, 201, 409)  # a node has looked at the token before it gives these
 
 # A node gives these only after it has looked for an earlier attempt. Other refusals say nothing about one.
@@ -63,7 +62,7 @@ class Call:
     timeout: float | None = None  # for all attempts, instead of the client's
     long: bool = False  # a node may work on it for any time
     blocks: bool = False  # a node may hold it until its time limit
-    stream: bool = False  # Receive reads the answer; the call returns its token, and Receive's time limit
+    stream: bool = False  # Receive reads the answer; the call returns its token
 
     @property
     def queue(self) -> str | None:
@@ -93,6 +92,7 @@ class _Nodes:
     cluster: tuple[str, str] | None = None  # its id and history
     checked: tuple[str, float] = ("", 0.0)  # the node that last gave the members, and when
     reached: bool = False  # one has answered, so the client's TLS settings are right
+    warned: bool = False  # that the cluster version cannot be read
 
 
 class Session:
@@ -178,12 +178,12 @@ class Session:
             limit = max(min(patience, end - began - call.wait, 300), 0.05)
             cluster = None
             try:
-                cluster, named = yield from self._check(url, token, min(limit, 2))
+                cluster = yield from self._check(url, token, min(limit, 2))
                 self._refuse_other_than_first(cluster)
                 if token and token.on_trial and (call.wait or call.long or call.blocks):
                     yield from self._try_out(url, token, min(limit, 2))
                 sent = True
-                answer = yield from self._send(url, call, token, body, limit, cluster if named else None)
+                answer = yield from self._send(url, call, token, body, limit, cluster)
                 self._began_in = cluster or self._cluster.id
                 yield EndTurn()
                 return answer
@@ -212,6 +212,9 @@ class Session:
                 raise final_error(error, uncertain and not (sent and isinstance(error, _CONCLUSIVE)))
             failures[url] = error
             self._leave(url)
+            all_are_old = all(isinstance(failures.get(given), OldNode) for given in self._given)
+            if all_are_old and self._nodes.current in failures:  # so the other members were tried too
+                raise final_error(too_old(failures), uncertain)
             if uncertain and not call.idempotent:
                 message = f"the change may have been made, and a retry could make it twice: {error}"
                 raise errors.UnknownError(message) from error
@@ -306,53 +309,55 @@ class Session:
         if call.path == "append":
             response = yield from send_append(request)
         elif len(request.query) > _URL_LONG and call.path in _QUERY_ROUTES:
-            response = yield from _send_long_query(request, call.params or {})
+            in_body = dumps(present(**(call.params or {}))).encode()
+            response = yield Send(replace(request, method="POST", query="", body=in_body))
         else:
             response = yield Send(request)
         self._nodes.reached = True
         if shown := response.cluster:
             self._cluster.admit(url, shown)
-            self._cluster.checking.add(url)
         if token and response.status in _ACCEPTED and call.path != "cluster":
             token.accepted = True
         if call.stream and response.is_success:
             self._streams_from = url
-            return token, _SILENCE_SECONDS if shown else request.silence_seconds
+            return token
         if (answer := response.object()) is not None:
             if response.is_success:
                 return answer
-            if not shown and is_parameter_refusal(answer):
-                self._cluster.checking.discard(url)
-                raise errors.UnavailableError("the node is too old to confirm its cluster id; upgrade it")
+            if not shown:
+                check_refusal(answer)
             if isinstance(answer.get("kind"), str):
                 raise errors.from_problem(answer)
         raise from_proxy(url, response)
 
-    def _check(self, url: str, token: Token | None, limit: float) -> Operation[tuple[str | None, bool]]:
-        """Learns the members, and makes sure that the address still belongs to the cluster.
+    def _check(self, url: str, token: Token | None, limit: float) -> Operation[str | None]:
+        """Learns the members, and makes sure that the address has the client's cluster and is not too old.
 
-        Returns the cluster's id, and whether the request has to name it.
+        Returns the cluster's id.
         """
-        own, (checked, when) = self._cluster.id, self._nodes.checked
-        is_recent = checked == url and monotonic() - when < _MEMBERS_AGE_MAX
-        if is_recent and (own is None or url in self._cluster.checking):
-            return own, True
+        checked, when = self._nodes.checked
+        if checked == url and monotonic() - when < _MEMBERS_AGE_MAX:
+            return self._cluster.id
         given = url in self._given
         try:
             cluster = yield from self._ask_cluster(url, token, limit, trusted=given)
         except (errors.FirnError, httpx.RequestError) as error:
             if not given:  # whatever answers there now, the other nodes may still do
                 raise errors.UnavailableError(str(error) or type(error).__name__) from error
-            if isinstance(error, httpx.RequestError | OtherCluster):
+            if isinstance(error, httpx.RequestError) or error.retry == "safe":
                 raise
-            cluster = {}  # a proxy may hide this route; the request itself will tell
+            if error.retry != "no" or isinstance(error, errors.UnauthenticatedError):
+                return self._cluster.id  # the request itself will tell, and the next one asks again
+            self._warn_of_hidden_version(url)
+            cluster = {}
         shown = known_id(cluster.get("id"))
         if shown is not None:
             self._cluster.admit(url, shown)
         elif "id" in cluster:
             if self._cluster.id is not None:
                 raise errors.UnavailableError("the node has not joined a cluster yet")
-            return None, False
+            check_version(cluster)
+            return None
         identity = (cluster.get("id"), cluster.get("history"))
         if not given and identity != self._nodes.cluster:
             raise errors.UnavailableError(
@@ -362,8 +367,19 @@ class Session:
             scheme = "https" if any(own.startswith("https:") for own in self._given) else "http"
             self._nodes.learned = [f"{scheme}://{node['http']}" for node in cluster["nodes"] if node["http"]]
             self._nodes.cluster = identity
+            check_version(cluster)
         self._nodes.checked = (url, monotonic())
-        return shown or self._cluster.id, shown is None or url in self._cluster.checking
+        return shown or self._cluster.id
+
+    def _warn_of_hidden_version(self, url: str) -> None:
+        if not self._nodes.warned:
+            self._nodes.warned = True
+            log.warning(
+                "cannot read the cluster version at %s/v1/cluster, and before version %d an append can lose"
+                " the order of its events; let your proxy pass that route on",
+                url,
+                CLUSTER_VERSION_MIN,
+            )
 
     def _ask_cluster(self, url: str, token: Token | None, limit: float, trusted: bool) -> Operation[Any]:
         """A learned address gets the token only if it does not say who it is without."""
@@ -422,15 +438,6 @@ def _request(
         silence,
         call.stream,
     )
-
-
-def _send_long_query(request: Request, params: Json) -> Operation[Response]:
-    """Sends it in the body, unless the node is of a release that takes it only in the URL."""
-    post = replace(request, method="POST", query="", body=dumps(present(**params)).encode())
-    response: Response = yield Send(post)
-    if response.status == 405 and len(request.query) <= _URL_MAX:
-        response = yield Send(request)
-    return response
 
 
 def choose_token(token: str | TokenFunction | None, cert: str | None) -> str | TokenFunction | None:

@@ -18,7 +18,7 @@ from .errors import from_problem
 Args = list[Any] | tuple[Any, ...] | Mapping[str, Any]
 
 _QUERY_SECONDS = 12  # a query may run for 10
-_SILENCE_SECONDS = 20  # an older node sends a comment in a watch every 15
+_SILENCE_SECONDS = 10  # a node sends a comment in a watch every 3
 _PARSERS: dict[str, Callable[[Any], Any]] = {
     "real": float,
     "decimal": Decimal,
@@ -32,7 +32,7 @@ class Rows(list[dict[str, Any]]):
 
     Its views lack `failed` rows, the beginning of `partial` rows, and `keyless` events.
     `warnings` says that in words, and whatever else is doubtful.
-    `elapsed` is the time that the node took. A watch and an older node give None.
+    `elapsed` is the time that the node took. A watch gives None.
     """
 
     def __init__(self, answer: Json) -> None:
@@ -44,7 +44,7 @@ class Rows(list[dict[str, Any]]):
             self.partial += view.get("partial", 0)
             self.keyless += view.get("keyless", 0)
         self.elapsed = timedelta(milliseconds=float(answer["elapsed_ms"])) if "elapsed_ms" in answer else None
-        self.warnings = _warnings_of(answer) if self.failed or "warnings" in answer else []
+        self.warnings = [FirnWarning(each["message"], each["kind"]) for each in answer.get("warnings", ())]
         if len(set(self.columns)) < len(self.columns):
             raise ValueError(f"the columns {self.columns} repeat a name; rename one with AS")
         parsers = [
@@ -60,32 +60,13 @@ class Rows(list[dict[str, Any]]):
             self.append(cells)
 
 
-def _warnings_of(answer: Json) -> list[FirnWarning]:
-    if "warnings" in answer:
-        return [FirnWarning(warning["message"], warning["kind"]) for warning in answer["warnings"]]
-    # An older node only counts failed rows.
-    return [_failed_rows(name, view["failed"]) for name, view in answer["views"].items() if view["failed"]]
-
-
-def _failed_rows(view: str, count: int) -> FirnWarning:
-    rows = "1 failed row" if count == 1 else f"{count} failed rows"
-    message = f"the view {view} leaves out {rows}; firn view failures {view} says why"
-    return FirnWarning(message, "failed_rows")
-
-
 def _query(statement: str, args: Args) -> Json:
     """Returns the fields for a statement and its arguments."""
-    values = []
     if isinstance(args, list | tuple):
-        args = values = list(map(_encode_arg, args))
+        args = list(map(_encode_arg, args))
     elif isinstance(args, Mapping):
         args = {name: _encode_arg(arg) for name, arg in args.items()}
-        values = list(args.values())
-    # An older node would round a whole Decimal of more than 15 digits. It refuses the field instead.
-    long = Encoded in map(type, values) and any(
-        isinstance(v, Encoded) and abs(float(v)) >= 1e15 for v in values
-    )
-    return present(sql=statement, args=args, long_decimals=long or None)
+    return present(sql=statement, args=args)
 
 
 def _encode_arg(arg: object) -> object:
@@ -142,10 +123,10 @@ def watch(
     last = None
     warned: list[str] = []
     while True:
-        token, silence = yield from session.persist(call)
+        token = yield from session.persist(call)
         buffer = b""
         with session.renewing(token), session.streaming():
-            while chunk := (yield Receive(silence)):
+            while chunk := (yield Receive(_SILENCE_SECONDS)):
                 *messages, buffer = (buffer + chunk).split(b"\n\n")
                 for answer in filter(None, map(_parse_message, messages)):
                     rows = Rows(answer)

@@ -2,7 +2,6 @@
 
 import json
 import os
-import random
 import re
 import shutil
 import subprocess
@@ -79,22 +78,14 @@ def firn_up(
     if isinstance(args, str):
         raise TypeError(f"args is the string {args!r}; give a list of flags")
     flags = ["--temp", f"--nodes={nodes}", "--kurrentdb-port=0", *(["--test-clock"] if test_clock else [])]
-    port = 0
-    for _ in range(10):
-        command = [binary(), "up", *flags, f"--port={port}", *args, "--output=json"]
-        with _temporary_log() as log, _running(command, log.writer) as process:
-            if _becomes_ready(process, log):
-                started = _started(log.text())
-                if definitions is not None:
-                    _apply(definitions, started)
-                yield started
-                return
-            output = log.text()
-        # Releases before 0.5 refuse port 0, and a random port may be taken.
-        if not re.search(r"--port 0\b|in use|only one usage", output, re.IGNORECASE):
-            break
-        port = random.SystemRandom().randrange(10000, 30000)  # below those of outgoing connections
-    raise RuntimeError(f"firn up did not start:\n{output}")
+    command = [binary(), "up", *flags, "--port=0", *args, "--output=json"]
+    with _temporary_log() as log, _running(command, log.writer) as process:
+        if not _becomes_ready(process, log):
+            raise RuntimeError(f"firn up did not start:\n{log.text()}")
+        started = _started(log.text())
+        if definitions is not None:
+            _apply(definitions, started)
+        yield started
 
 
 @contextmanager
@@ -127,9 +118,6 @@ def _running(command: list[str], out: BinaryIO) -> "Iterator[subprocess.Popen[by
         finally:
             _server_inputs.discard(child.stdin)
             child.stdin.close()
-            # Releases before 0.5 need the signal. On Windows it would prevent the cleanup.
-            if os.name != "nt":
-                child.terminate()
             try:
                 child.wait(30)
             except subprocess.TimeoutExpired:

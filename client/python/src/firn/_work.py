@@ -6,7 +6,7 @@ from time import monotonic
 from typing import Any
 
 from . import errors
-from ._batch import ACK, FRESH_SECONDS, RELEASE, Batch, Claims, Held
+from ._batch import ACK, FRESH_SECONDS, Batch, Claims, Held
 from ._effects import Operation, Sleep, Wait
 from ._events import head
 from ._json import Encoded, Json, dumps
@@ -19,8 +19,7 @@ _BATCH_MAX = 4096
 _BATCH_SECONDS = 0.025  # a slot takes as many events as its handler finishes in this time
 _GROWTH_MAX = 4  # of a batch's size, from one to the next
 _POLL_SECONDS = 1  # an idle worker notices within this time that it is to stop
-_SETTINGS_SECONDS = 1  # for which a worker reuses the max_attempts that it has read
-_NO_PREFETCH_SECONDS = 60  # after an older node has refused the parameter
+_NO_PREFETCH_SECONDS = 60  # after a node has refused the parameter
 _DUE_SECONDS = 1
 _ANSWERS_BYTES_MAX = 500_000
 
@@ -48,7 +47,6 @@ class Worker:
         self._session, self._path = session, f"groups/{segment(group)}"
         self._size_max, self._start, self._stopping = batch, start, stopping
         self._claims = Claims(stopping, strict)
-        self._max_attempts = 0, float("-inf")  # and when it was read
         self._prefetch_from = float("-inf")
 
     def slot(self) -> Operation[None]:
@@ -84,29 +82,14 @@ class Worker:
         call = Call("POST", f"{self._path}/take", params, wait=_POLL_SECONDS, timeout=3)
         try:
             taken = yield from self._session.call(call)
-        except errors.InvalidError:
+        except errors.InvalidError:  # For Firn 0.5: it refuses the parameter prefetch.
             if not prefetch:
                 raise
             self._prefetch_from = monotonic() + _NO_PREFETCH_SECONDS
             return None
-        for delivery in taken["deliveries"]:
-            if "last_attempt" not in delivery:
-                delivery["last_attempt"] = yield from self._is_last_attempt(delivery)
         if not taken["deliveries"]:
             return None
         return Batch(self._claims, taken["deliveries"], float(taken["lease_seconds"]), asked_at)
-
-    def _is_last_attempt(self, delivery: Json) -> Operation[bool]:
-        """An older node does not say it. If the group cannot be read, the delivery is released."""
-        max_attempts, read_at = self._max_attempts
-        if monotonic() - read_at > _SETTINGS_SECONDS:
-            try:
-                max_attempts = (yield from self._session.get(self._path))["group"]["max_attempts"]
-            except errors.FirnError:
-                yield from self._answer([dumps(RELEASE | {"token": delivery["token"]})])
-                raise
-            self._max_attempts = max_attempts, monotonic()
-        return bool(delivery["attempt"] >= max_attempts)
 
     def _run(self, batch: Batch) -> Operation[list[str]]:
         """Returns when no handler runs, and none may start. Its result is answers that could not be sent."""

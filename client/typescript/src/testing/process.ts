@@ -1,5 +1,5 @@
 import { execFile, spawn } from "node:child_process";
-import { randomInt, randomUUID } from "node:crypto";
+import { randomUUID } from "node:crypto";
 import { type FileHandle, open, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -22,22 +22,10 @@ interface Running {
 const startTimeoutMs = 60_000;
 const stopTimeoutMs = 30_000;
 const startPollMs = 10;
-const portMin = 10_100; // fetch refuses some ports, of which 10080 is the highest
-const portMax = 30_000;
 
-/** Runs `firn up --temp` on free ports. Releases before 0.5 refuse port 0, and get random ones. */
+/** Runs `firn up --temp` on free ports. */
 export async function firnUp(binary: string, flags: readonly string[]): Promise<Running> {
-  for (let tries = 1; ; tries++) {
-    const ports = [`--port=${tries === 1 ? 0 : randomInt(portMin, portMax)}`, "--kurrentdb-port=0"];
-    try {
-      return await start(binary, ["up", "--temp", ...ports, ...flags, "--output=json"]);
-    } catch (error) {
-      if (tries === 10 || !/--port 0\b|in use|only one usage/i.test(String(error))) throw error;
-    }
-  }
-}
-
-async function start(binary: string, args: string[]): Promise<Running> {
+  const args = ["up", "--temp", "--port=0", "--kurrentdb-port=0", ...flags, "--output=json"];
   // One file keeps the order of both outputs, so the addresses are complete when it is ready.
   const path = join(tmpdir(), `firn-log-${randomUUID()}`);
   const log = await open(path, "ax+", 0o600);
@@ -49,16 +37,9 @@ async function start(binary: string, args: string[]): Promise<Running> {
   child.once("error", (error) => {
     cause = error;
   });
-  const askToStop = () => {
-    child.stdin?.destroy();
-    // Releases before 0.5 need the signal. On Windows it would prevent the cleanup.
-    if (process.platform !== "win32") child.kill();
-  };
-  process.once("exit", askToStop);
   const closed = new Promise<void>((resolve) => child.once("close", () => resolve()));
   const stop = async () => {
-    process.off("exit", askToStop);
-    askToStop();
+    child.stdin?.destroy();
     const overdue = setTimeout(() => child.kill("SIGKILL"), stopTimeoutMs);
     await closed;
     clearTimeout(overdue);

@@ -45,6 +45,7 @@ final class Leases {
       try {
         return take(take.param("limit", 1).param("prefetch", count - 1));
       } catch (InvalidException olderNode) {
+        // For Firn 0.5: it refuses the parameter prefetch.
         prefetchesFrom = System.nanoTime() + PREFETCH_PAUSE.toNanos();
       }
     }

@@ -30,7 +30,7 @@ public record FirstPage(Call call, Json page) {
     if (FIXED_POINT.matcher(at).matches() || !page.get("more").asBoolean()) {
       return this;
     }
-    Optional<Long> head = page.find("head").map(Json::asLong); // an older node omits it
+    Optional<Long> head = page.find("head").map(Json::asLong); // absent without a pin
     if (head.isPresent() && at.equals("end")) {
       return new FirstPage(callAt(head.get()), page);
     }

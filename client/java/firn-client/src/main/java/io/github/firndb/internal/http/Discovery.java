@@ -10,14 +10,17 @@ import io.github.firndb.error.UnavailableException;
 import io.github.firndb.json.Json;
 import java.io.IOException;
 import java.util.List;
+import java.util.StringJoiner;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Asks addresses for their cluster and its members, on behalf of one attempt of a call. */
 final class Discovery implements ClusterIdentity.Probe {
   private static final Call CLUSTER = Call.get("cluster");
+  static final String OLDEST_RELEASE = "0.5";
   private static final int CLUSTER_VERSION_MIN = 6;
-  private static final Pattern OLD_RELEASE = Pattern.compile("v?0\\.[1-4]\\.\\d+(-dev)?");
+  private static final Pattern RELEASE = Pattern.compile("v?(\\d{1,3})\\.(\\d{1,3})");
 
   private final Session session;
   private final Nodes nodes;
@@ -40,6 +43,9 @@ final class Discovery implements ClusterIdentity.Probe {
     }
     boolean isGiven = nodes.isGiven(url);
     Json cluster = isGiven ? askGiven(url) : askDiscovered(url);
+    if (cluster == null) {
+      return identity.id(); // the request itself will tell, and the next one asks again
+    }
     String shown = ClusterIdentity.known(text(cluster, "id"));
     if (shown != null) {
       identity.admit(url, shown);
@@ -47,6 +53,7 @@ final class Discovery implements ClusterIdentity.Probe {
       if (identity.id() != null) {
         throw new UnavailableException("the node has not joined a cluster yet");
       }
+      checkVersion(cluster);
       return null;
     }
     String history = text(cluster, "history");
@@ -60,15 +67,14 @@ final class Discovery implements ClusterIdentity.Probe {
         .filter(Json::isArray)
         .map(Json::asList)
         .ifPresent(
-            members -> {
-              nodes.discover(
-                  members.stream()
-                      .map(member -> text(member, "http"))
-                      .filter(address -> !address.isEmpty())
-                      .toList(),
-                  history);
-              cluster.find("version").ifPresent(version -> checkVersion(members, version.asLong()));
-            });
+            members ->
+                nodes.discover(
+                    members.stream()
+                        .map(member -> text(member, "http"))
+                        .filter(address -> !address.isEmpty())
+                        .toList(),
+                    history));
+    checkVersion(cluster);
     nodes.markChecked(url);
     return shown != null ? shown : identity.id();
   }
@@ -110,39 +116,48 @@ final class Discovery implements ClusterIdentity.Probe {
 
   /**
    * An old member could become the leader at any time, and store an append's events in another
-   * order. Only the cluster version rules that out. A new cluster has version 0, and regroups
-   * events too, until all its members have been up.
+   * order. Only the cluster version rules that out.
    */
-  private static void checkVersion(List<Json> members, long clusterVersion) {
-    if (clusterVersion >= CLUSTER_VERSION_MIN) {
+  private static void checkVersion(Json cluster) {
+    long version = cluster.find("version").map(Json::asLong).orElse((long) CLUSTER_VERSION_MIN);
+    if (version >= CLUSTER_VERSION_MIN) {
       return;
     }
-    for (Json member : members) {
+    // A new cluster has version 0 for a while, and one that is being upgraded has its old version.
+    boolean mayRise = version == 0;
+    var members = new StringJoiner(", ", " (", ")");
+    for (Json member : cluster.get("nodes").asList()) {
       String release = text(member, "version");
-      if (OLD_RELEASE.matcher(release).matches()) {
-        throw new Failures.OldNodeException(
-            "the member " + text(member, "id") + " runs " + release);
+      if (!release.isEmpty()) {
+        members.add(text(member, "id") + " runs " + release);
+        mayRise |= rank(release) > rank(OLDEST_RELEASE);
       }
     }
-    if (clusterVersion > 0) {
-      throw new Failures.OldNodeException(
-          "the cluster version is " + clusterVersion + " until every member is upgraded and up");
-    }
-    throw new UnavailableException(
-        "the new cluster has no cluster version yet; start all of its nodes");
+    String message =
+        "the cluster version is " + version + " until every member is upgraded and up" + members;
+    throw mayRise ? new UnavailableException(message) : new Failures.OldNodeException(message);
   }
 
-  private Json askGiven(String url) {
+  /** A build without a number, as all before 0.5 are, counts as the oldest. */
+  private static int rank(String release) {
+    Matcher number = RELEASE.matcher(release);
+    return number.lookingAt()
+        ? 1000 * Integer.parseInt(number.group(1)) + Integer.parseInt(number.group(2))
+        : 0;
+  }
+
+  private @Nullable Json askGiven(String url) {
     try {
       return read(url, token);
     } catch (FirnException e) {
-      if (e instanceof Failures.OtherClusterException || e.getCause() instanceof IOException) {
+      if (e.retry() == Retry.SAFE || e.getCause() instanceof IOException) {
         throw e;
       }
-      if (e.retry() == Retry.NO && !(e instanceof UnauthenticatedException)) {
-        warnOfUncheckedVersion(url);
+      if (e.retry() != Retry.NO || e instanceof UnauthenticatedException) {
+        return null;
       }
-      return Json.object().build(); // a proxy may hide this route; the request itself will tell
+      warnOfUncheckedVersion(url);
+      return Json.object().build(); // a proxy hides this route
     }
   }
 

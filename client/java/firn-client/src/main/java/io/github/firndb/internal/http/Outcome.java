@@ -90,7 +90,10 @@ final class Outcome {
   FirnException tooOld() {
     return rejected(
         new UnsupportedException(
-            "this client needs Firn 0.5 or later; upgrade the nodes: " + summary()),
+            "this client needs Firn "
+                + Discovery.OLDEST_RELEASE
+                + " or later; upgrade the nodes: "
+                + summary()),
         false);
   }
 

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterIdentityTest {
@@ -188,10 +189,10 @@ class ClusterIdentityTest {
 
   @Test
   void clusterIsRefusedWhileAnOldNodeCouldLead() {
-    showFollower("v0.4.0", 0);
+    showFollower("devel", 5);
     assertThatThrownBy(() -> client(null, first).call(APPEND))
         .isInstanceOf(UnsupportedException.class)
-        .hasMessageContaining("n2 runs v0.4.0");
+        .hasMessageContaining("n2 runs devel");
     showFollower("", 5);
     assertThatThrownBy(() -> client(null, first).call(APPEND))
         .isInstanceOf(UnsupportedException.class)
@@ -202,9 +203,10 @@ class ClusterIdentityTest {
     client(null, first).call(APPEND);
   }
 
-  @Test
-  void waitsUntilNewClusterHasItsVersion() {
-    showFollower("v0.5.0", 0);
+  @ParameterizedTest
+  @CsvSource({"v0.5.0,0", "v0.10.0-dev,5"})
+  void waitsUntilNewOrUpgradedClusterHasItsVersion(String release, int version) {
+    showFollower(release, version);
     Session session = client(null, first);
     final var append = CompletableFuture.runAsync(() -> session.persist(APPEND));
     await().forever().until(() -> first.received("cluster").size() > 2 || append.isDone());
