@@ -131,6 +131,7 @@ func (n *Node) runExchange() {
 		n.judgeChain()
 		n.judgeClock()
 		n.leadOn()
+		n.logVersionTrouble()
 		select {
 		case <-tick.C:
 		case <-n.exchange.poke:

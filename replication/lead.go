@@ -80,37 +80,8 @@ func (n *Node) found(term uint64, identity *command.SetIdentity) {
 	if cluster, _ := n.o.Machine.Identity(); err != nil || cluster != ([16]byte{}) {
 		return
 	}
+	n.isFounder.Store(true)
 	n.proposeOwn(ctx, "initialize the cluster", identity)
-}
-
-// raiseVersion raises the cluster version when every member, with or without a
-// vote, supports a higher one. A member that does not answer may return with an
-// older release, so the version stays the same while any member is down.
-func (n *Node) raiseVersion() {
-	lowest := n.o.Machine.Knows()
-	for _, m := range n.others() {
-		p := n.exchange.peer(m.ID)
-		if !p.up {
-			return
-		}
-		lowest = min(lowest, p.report.Knows)
-	}
-	if cluster, _ := n.o.Machine.Identity(); cluster == ([16]byte{}) || lowest <= n.o.Machine.ClusterVersion() {
-		return
-	}
-	ctx, cancel := context.WithTimeout(n.ctx, 4*n.o.Timing.Heartbeat)
-	defer cancel()
-	n.proposeOwn(ctx, "raise the cluster version", &command.Version{To: lowest})
-}
-
-// HasMemberBelow reports whether a member is known to run a release that lacks a cluster version.
-func (n *Node) HasMemberBelow(version uint64) bool {
-	for _, m := range n.others() {
-		if p := n.exchange.peer(m.ID); p.up && p.report.Knows < version {
-			return true
-		}
-	}
-	return n.o.Machine.Knows() < version
 }
 
 // proposeOwn proposes an item of the leader itself. If it fails, the leader

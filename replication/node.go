@@ -64,6 +64,7 @@ type Node struct {
 	twinRefusals twinRefusals
 
 	confirmed atomic.Bool // this node was a member at the last check, and the members have not changed
+	isFounder atomic.Bool // it has proposed the cluster's identity
 	stopping  atomic.Bool // Close was called
 	failed    atomic.Pointer[firn.Error]
 	diverged  atomic.Pointer[firn.Error]
@@ -76,6 +77,7 @@ type Node struct {
 	removalLogged bool
 	clockWarned   bool
 	reachWarned   string
+	versionWarned string
 	catchUp       catchUp // used only by runExchange
 	copiesLogged  map[copyID]copyLine
 

@@ -207,6 +207,9 @@ func TestReadsShareRounds(t *testing.T) {
 		}
 		time.Sleep(time.Second)
 		node, _ := leader.now()
+		mu.Lock()
+		rounds, served = 0, 0 // the leader has read before it raised the version
+		mu.Unlock()
 		start := time.Now()
 		var readers sync.WaitGroup
 		for range 200 {

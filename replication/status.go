@@ -80,6 +80,9 @@ func (n *Node) Status() Status {
 	if w := n.unappliedWarning(); w != "" {
 		s.Warnings = append(s.Warnings, w)
 	}
+	if w := n.versionTrouble(); w != "" {
+		s.Warnings = append(s.Warnings, w)
+	}
 	furthest := uint64(0)
 	copies := n.copies()
 	for _, m := range n.memberList() {

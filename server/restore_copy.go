@@ -15,7 +15,7 @@ import (
 // becomeCopy makes a restored store another cluster, and pauses what would act on the outside.
 // The new history has begun in the old cluster, because only there it records where it has forked.
 func becomeCopy(ctx context.Context, e *engine.Engine, parentURL string, done *Restored) error {
-	if err := raiseVersion(ctx, e, command.Version5); err != nil { // an older release would deliver to paused groups
+	if err := raiseVersion(ctx, e); err != nil {
 		return err
 	}
 	rand.Read(done.Cluster[:]) // never fails, see crypto/rand

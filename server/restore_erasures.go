@@ -117,11 +117,7 @@ func eraseAgain(ctx context.Context, e *engine.Engine, uncut recordedErasures, o
 	if o.BeforeErasing != nil {
 		o.BeforeErasing(toMake)
 	}
-	version, err := versionFor(e, toMake)
-	if err != nil {
-		return err
-	}
-	if err := raiseVersion(ctx, e, version); err != nil {
+	if err := raiseVersion(ctx, e); err != nil {
 		return err
 	}
 	if _, err := e.IndexTags(ctx); err != nil { // or each erasure would read the layers of the replayed log
@@ -147,22 +143,6 @@ func eraseAgain(ctx context.Context, e *engine.Engine, uncut recordedErasures, o
 		return err
 	}
 	return purgeRestored(ctx, e)
-}
-
-// versionFor returns the cluster version that a store needs to make some erasures.
-func versionFor(store *engine.Engine, erasures []firn.Erasure) (uint64, error) {
-	if slices.ContainsFunc(erasures, func(e firn.Erasure) bool { return e.Request().StreamPrefixes != nil }) {
-		return command.VersionTenantErasure, nil
-	}
-	if slices.ContainsFunc(erasures, func(e firn.Erasure) bool { return ErasurePrefix(&e) != "" }) {
-		return command.Version5, nil
-	}
-	head, _ := store.Head()
-	scheduleEvents, err := store.NextRevisionAt(firn.SchedulesStream, head)
-	if scheduleEvents > 0 && slices.ContainsFunc(erasures, func(e firn.Erasure) bool { return e.Stream != "" }) {
-		return command.VersionScheduleTraces, err
-	}
-	return command.VersionErasure, err
 }
 
 func recordSkipped(ctx context.Context, x *erasure.Eraser, skipped []firn.Erasure, recorded map[backup.ErasureKey]bool) error {
@@ -193,12 +173,12 @@ func eraseUnlessRecorded(ctx context.Context, x *erasure.Eraser, e firn.Erasure)
 	}
 }
 
-// raiseVersion gives a restored store at least a cluster version.
-func raiseVersion(ctx context.Context, e *engine.Engine, to uint64) error {
-	if e.ClusterVersion() >= to {
+// raiseVersion precedes what a restore adds to a store, so that this has one form.
+func raiseVersion(ctx context.Context, e *engine.Engine) error {
+	if e.ClusterVersion() >= command.VersionMin {
 		return nil
 	}
-	return applyWithoutLog(ctx, e, &command.Version{To: to})
+	return applyWithoutLog(ctx, e, &command.Version{To: command.VersionMin})
 }
 
 // purgeRestored cleans the files. Events that a scavenge has made gone are not erased, so these

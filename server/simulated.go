@@ -33,7 +33,7 @@ type Surroundings struct {
 	Store engine.Settings // settings for a store that is created here; the same on all nodes
 
 	// Knows is the highest cluster version that the node claims to support, to
-	// test the upgrade to a later release. Default: that of this release.
+	// test upgrades. Below command.VersionMin it does not serve. Default: that of this release.
 	Knows uint64
 
 	// LogFile is the size in bytes of the files of the Raft log. A disk in memory

@@ -117,9 +117,6 @@ func (a *archiver) nextLayer(ctx context.Context) (uint32, bool, error) {
 		return 0, false, nil
 	}
 	probe := a.lead.announceProbe()
-	if a.Engine.ClusterVersion() < command.VersionArchive {
-		return 0, false, a.waitFor(firn.Errorf(firn.ErrUnsupported, "archiving begins once every member is up and runs this release; see firn status"))
-	}
 	next, ok := a.Engine.NextToArchive()
 	isOld := a.ArchiveAfter > 0 && a.Now().Sub(next.LastTime) >= a.ArchiveAfter
 	var excess uint64

@@ -17,7 +17,6 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/backup/bucket/buckettest"
-	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/wire"
@@ -221,7 +220,6 @@ func TestArchiveWaitsForEveryMember(t *testing.T) {
 		n1Leads := func() bool { return c.leader() == "n1" || c.db.Transfer(t.Context(), "n1") == nil }
 		archived := func() []string { n1Leads(); return c.objects() }
 		testenv.Await(t, "n1 to lead", n1Leads)
-		testenv.Await(t, "the cluster version", func() bool { return must(c.db.Status(t.Context(), "")).Version >= command.VersionArchive })
 		c.stop(2)
 		for _, node := range c.configs[:2] { // until then its last report counts
 			testenv.Await(t, "n3 to be missed", func() bool {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup/bucket"
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/internal/task"
 )
@@ -199,10 +200,10 @@ func (e *env) openHistory(ctx context.Context) (*Store, error) {
 		if err := e.replica.ReadIndex(ctx); err != nil {
 			return nil, err
 		}
-		if _, history := e.Engine.Identity(); !firn.ID(history).IsZero() {
+		if e.Engine.ClusterVersion() >= command.VersionMin {
 			break
 		}
-		if err := sleep.For(ctx, 10*time.Millisecond); err != nil { // the cluster is being founded
+		if err := sleep.For(ctx, 10*time.Millisecond); err != nil { // the cluster is being founded or upgraded
 			return nil, err
 		}
 	}
@@ -247,10 +248,6 @@ func (l *lead) begin(ctx context.Context) (err error) {
 func (l *lead) watchOwnership() task.Step {
 	compared, wasObjected := time.Now(), false
 	return func(ctx context.Context) (_ task.Next, err error) {
-		next := task.After(l.claimsEvery())
-		if !l.hasRecord() {
-			next = task.When(l.awaitRecord).OrAfter(l.claimsEvery())
-		}
 		if time.Since(compared) < l.tailEvery() {
 			err = l.owner.check(ctx, nil)
 		} else if err = l.checkAlone(ctx); err == nil {
@@ -267,16 +264,6 @@ func (l *lead) watchOwnership() task.Step {
 			}
 		}
 		wasObjected = objection != nil
-		return next, l.rememberSettings(ctx)
+		return task.After(l.claimsEvery()), l.rememberSettings(ctx)
 	}
-}
-
-// awaitRecord returns when the cluster has reached the version with claims and settings.
-func (l *lead) awaitRecord(ctx context.Context) error {
-	for !l.hasRecord() {
-		if sleep.For(ctx, hurriedPause) != nil {
-			break
-		}
-	}
-	return nil
 }

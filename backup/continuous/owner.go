@@ -53,10 +53,9 @@ func (o *owner) permit(ctx context.Context) error {
 		return errNotLeading
 	}
 	o.mu.Lock()
-	refusal, claim, isLeased := o.refusal, o.claim, time.Now().Before(o.leaseEnds)
+	refusal, isLeased := o.refusal, time.Now().Before(o.leaseEnds)
 	o.mu.Unlock()
-	needsClaim := claim.IsZero() && o.hasRecord() // the cluster version has risen during the lease
-	if refusal != nil || isLeased && !needsClaim {
+	if refusal != nil || isLeased {
 		return refusal
 	}
 	return o.check(ctx, nil)
@@ -99,7 +98,7 @@ func (o *owner) check(ctx context.Context, t *tail) error {
 			return err
 		}
 		id, _ := r.claimOf(o.term)
-		if !o.hasRecord() || w.has(claimMarker, id) {
+		if w.has(claimMarker, id) {
 			o.renew(begun, id, w)
 			return nil
 		}

@@ -15,10 +15,12 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup/bucket"
+	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/replication/peer/peertest"
 	"github.com/firndb/firn/server"
+	"github.com/firndb/firn/server/servertest"
 )
 
 // copyDisk returns a stopped cluster with the same flags, on a snapshot of the disk of a single node.
@@ -65,22 +67,21 @@ func (w *watched) Delete(ctx context.Context, names ...string) error {
 	return w.Bucket.Delete(ctx, names...)
 }
 
-// inBothVersions also runs a test at the cluster version that has no claims.
-func inBothVersions(t *testing.T, test func(*testing.T, *world)) {
-	t.Parallel()
-	for name, version := range map[string]uint64{"without claims": command.Version4, "with claims": command.VersionNow} {
-		t.Run(name, func(t *testing.T) {
-			inVirtualTime(t, func(t *testing.T) {
-				w := newArchivingWorld(t)
-				w.version = version
-				test(t, w)
-			})
-		})
-	}
+// forgetClaims stops a single node, and leaves it as a release would that has neither claims nor a
+// record of its bucket.
+func (c *cluster) forgetClaims() {
+	c.stop(0)
+	e := must(engine.Open(c.configs[0].Dir+"/engine", engine.Options{FS: c.disks[0], ReadOnly: true, CacheBytes: 1 << 20}))
+	_, term := e.Applied()
+	forget := &command.SetBucketRecord{Term: term, Replaces: e.BucketRecord().Index, Data: []byte("{}")}
+	check(e.Close())
+	servertest.AppendToLog(c.t, c.disks[0], c.configs[0].Dir, forget)
+	check(c.bucket.Delete(c.t.Context(), c.names("/claim.")...))
 }
 
 func TestCopyStaysRefusedWithoutItsRaftLog(t *testing.T) {
-	inBothVersions(t, func(t *testing.T, w *world) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newArchivingWorld(t)
 		production, _ := w.withArchive(1)
 		copied, seen := production.copyDisk(), &watched{Bucket: w.bucket}
 		production.appendLayers(1)
@@ -124,46 +125,14 @@ func TestCopyIsRefusedAfterEntriesWithoutEvents(t *testing.T) {
 	})
 }
 
-func TestLeaseWithoutClaimEndsAtTheUpgrade(t *testing.T) {
+func TestHonestClusterGoesOnAfterLongOutage(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T) {
 		w := newWorld(t)
-		w.version = command.Version4
-		c := w.start(3)
-		withLongLease := func(b *server.Bucket) { b.Every = time.Second }
-		c.stop(2)
-		w.version = command.VersionNow
-		c.restartWith(0, withLongLease)
-		c.restartWith(1, withLongLease)
-		c.rounds(1)
-		w.bucket.SetFault(func(call, name string) error {
-			if call == "put" && strings.Contains(name, "/claim.") {
-				return errAway
-			}
-			return nil
-		})
-		c.restartWith(2, withLongLease)
-		c.awaitBucketTrouble("away")
-
-		before := w.names("/log/")
-		c.append(1, "after the upgrade")
-		time.Sleep(2 * time.Second)
-		if after := w.names("/log/"); !slices.Equal(before, after) {
-			t.Errorf("the log has grown without a claim: %v", after[len(before):])
-		}
-		w.setAway(false)
-		c.wantWhole()
-	})
-}
-
-func TestHonestClusterGoesOnAfterLongOutage(t *testing.T) {
-	inBothVersions(t, func(t *testing.T, w *world) {
-		w.archives = false
 		c := w.start(3)
 		c.rounds(1)
 		w.setAway(true)
 		must(c.db.Change(t.Context(), "s-4", firn.Any, firn.Delete{})) // with the last event that the bucket has
 		must(c.db.Purge(t.Context(), firn.ID{}, nil))
-		w.version = command.VersionNow
 		for i := range c.nodes {
 			c.stop(i)
 			c.append(3, "x")
@@ -172,6 +141,26 @@ func TestHonestClusterGoesOnAfterLongOutage(t *testing.T) {
 		w.setAway(false)
 		c.wantWhole()
 		testenv.Await(t, "one claim", func() bool { return len(w.names("/claim.")) == 1 })
+	})
+}
+
+func TestWithoutClaimsTheLogDecides(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		production := newWorld(t).start(1)
+		production.rounds(1)
+		production.forgetClaims()
+		copied := production.copyDisk()
+		production.run(0)
+		production.rounds(1)
+		production.forgetClaims()
+
+		copied.runCopy()
+		copied.awaitBucketTrouble("has entries")
+		copied.stop(0)
+		check(production.bucket.Delete(t.Context(), production.names("/objection.")...))
+		production.run(0)
+		production.wantWhole()
+		testenv.Await(t, "one claim", func() bool { return len(production.names("/claim.")) == 1 })
 	})
 }
 
@@ -335,11 +324,10 @@ func TestCopiedDirectoryDropsNothingUntilItIsClaimed(t *testing.T) {
 func TestUpgradedCopyLeavesProductionRunning(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T) {
 		w := newWorld(t)
-		w.version = command.Version4
 		production := w.start(1)
 		production.rounds(1)
 		copied := production.copyDisk()
-		w.version, copied.network = command.VersionNow, production.network
+		w.version, copied.network = command.VersionNow+1, production.network
 		copied.restartWith(0, func(b *server.Bucket) {
 			*b, copied.configs[0].Listen = server.Bucket{}, server.Addresses{Client: "n1:7500", Peer: "n1:7510"}
 			copied.configs[0].Bootstrap = []server.Member{{ID: "n1", Peer: "n1:7510"}}

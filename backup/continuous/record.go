@@ -131,8 +131,6 @@ func (r *bucketRecord) addClaim(term uint64, inBucket writers) firn.ID {
 	return added.ID
 }
 
-func (e *env) hasRecord() bool { return e.Engine.ClusterVersion() >= command.VersionBucketRecord }
-
 // soleDir returns [bucketRecord].Dir as it is at present.
 func (e *env) soleDir() string {
 	if len(e.replica.Members()) > 0 {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/engine/command"
 )
 
 // Settings are those flags of a node that its cluster remembers. They are zero without a bucket.
@@ -28,7 +27,7 @@ type pendingSettings struct {
 // settingsDelay is how long leaders must have other flags before these become the cluster's settings.
 const settingsDelay = 24 * time.Hour
 
-// Remembered returns a cluster's settings; zero if it has no bucket, or is below cluster version 5.
+// Remembered returns a cluster's settings; zero if it has recorded none.
 func Remembered(e *engine.Engine) (Settings, error) {
 	r, err := readRecord(e)
 	return r.Settings, err
@@ -135,7 +134,7 @@ func (r *bucketRecord) follow(flags Settings, now time.Time) bool {
 // rememberSettings is called by a leader that has proved the history its own.
 func (l *lead) rememberSettings(ctx context.Context) error {
 	r, err := readRecord(l.Engine)
-	if err != nil || !l.hasRecord() {
+	if err != nil {
 		return err
 	}
 	before := r.Settings
@@ -217,9 +216,6 @@ func Confirm(ctx context.Context, e *engine.Engine, leader Replica, flags Settin
 	}
 	if err := leader.ReadIndex(ctx); err != nil {
 		return nil, err
-	}
-	if e.ClusterVersion() < command.VersionBucketRecord {
-		return nil, errNeedsRecord("firn bucket confirm")
 	}
 	r, err := readRecord(e)
 	expiryWaits := now.Before(r.ExpiryFrom) && flags.URL != ""

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 )
@@ -95,14 +94,13 @@ func TestEmptiedPrefixStaysEncrypted(t *testing.T) {
 }
 
 func TestShorterRetentionWaitsAtTheUpgrade(t *testing.T) {
-	inBothVersions(t, func(t *testing.T, w *world) { // the cluster may also stay at the old version
-		upgraded := w.version
-		w.version, w.archives = command.Version4, false
-		c := w.start(1)
+	inVirtualTime(t, func(t *testing.T) {
+		c := newWorld(t).start(1)
 		c.nextBase()
 		bases := c.names("/bases/")
-		w.version = upgraded
-		c.restartWith(0, func(b *server.Bucket) { b.Keep = time.Minute })
+		c.forgetClaims()
+		c.configs[0].Bucket.Keep = time.Minute
+		c.run(0)
 		c.awaitWarning("--bucket-keep of 1 minute applies from")
 		if until := must(c.db.Purge(t.Context(), firn.ID{}, nil)).Bucket.Until; until.Before(c.now().Add(23 * time.Hour)) {
 			t.Errorf("a purge says that the backups expire at %v", until)
@@ -111,11 +109,7 @@ func TestShorterRetentionWaitsAtTheUpgrade(t *testing.T) {
 		c.backedUp()
 		time.Sleep(time.Second)
 		c.wantObjects(bases, "the day has not passed")
-		if upgraded == command.Version4 {
-			c.pass(2 * time.Hour)
-		} else {
-			must(c.db.ConfirmBucket(t.Context(), false, nil))
-		}
+		must(c.db.ConfirmBucket(t.Context(), false, nil))
 		c.awaitDeleted(bases[0])
 		c.wantWhole()
 	})

@@ -11,7 +11,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/backup/bucket"
-	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/sleep"
 )
@@ -28,9 +27,6 @@ func (b *Backer) Claim(ctx context.Context, dry bool) (effects []string, _ error
 	if t.store, err = b.openHistory(ctx); err != nil {
 		return nil, err
 	}
-	if !b.hasRecord() {
-		return nil, errNeedsRecord("firn bucket claim")
-	}
 	if err := t.survey(ctx); err != nil {
 		return nil, err
 	}
@@ -42,10 +38,6 @@ func (b *Backer) Claim(ctx context.Context, dry bool) (effects []string, _ error
 	}
 	b.Logger.Warn("this cluster was declared the owner of its history in the bucket", "effects", t.effects())
 	return t.effects(), b.awaitRestorable(ctx, term)
-}
-
-func errNeedsRecord(what string) error {
-	return firn.Errorf(firn.ErrUnsupported, "%s needs cluster version %d; upgrade and start every node first", what, command.VersionBucketRecord)
 }
 
 // takeover is one run of [Backer.Claim]. survey sets its fields.

@@ -11,9 +11,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/internal/shell"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
+	"github.com/firndb/firn/server/servertest"
 )
 
 // serveRestored restores, and starts the result.
@@ -98,16 +104,25 @@ func TestUpFromCopiesOnce(t *testing.T) {
 func TestACopyOfAnOlderClusterVersion(t *testing.T) {
 	t.Parallel()
 	listen, dir := testPlaces(t, 1)[0], t.TempDir()
-	node, err := server.StartIn(server.Config{
+	config := server.Config{
 		ID: "n1", Dir: t.TempDir(), Listen: listen, Bootstrap: []server.Member{{ID: "n1", Peer: listen.Peer}},
 		CacheBytes: 16 << 20, DiskReserve: 1 << 20, Logger: slog.New(slog.DiscardHandler),
-	}, server.Surroundings{Knows: 2})
-	if err != nil {
+	}
+	o := &overTCP{t: t, addr: listen.Client}
+	start := func() *server.Node {
+		node, err := server.StartIn(config, server.Surroundings{Knows: 2, LogFile: 256 << 10})
+		if err != nil {
+			t.Fatal(err)
+		}
+		o.await(`"cluster_version":2`, "status")
+		return node
+	}
+	if err := start().Close(); err != nil {
 		t.Fatal(err)
 	}
-	defer node.Close()
-	o := &overTCP{t: t, addr: listen.Client}
-	o.want(0, "", "group", "create", "mail", "--all")
+	body := group.Encode(&firn.Group{Name: "mail", All: true}, 0)
+	servertest.AppendToLog(t, vfs.Default, config.Dir, &command.Define{ID: firn.NewID(), Class: command.ClassGroup, Name: []byte("mail"), Expect: firn.Any, Body: body})
+	defer start().Close()
 	o.want(0, "", "backup", "create", dir)
 	staging := o.serveRestored(server.Bucket{}, "", dir, "--copy")
 	staging.want(0, `"paused":true`, "group", "show", "mail")

@@ -155,7 +155,7 @@ func (r *rewriter) operator(q *gojq.Query, name string) error {
 		r.splits = r.splits || !isBare(q.Right, gojq.TermTypeNumber)
 	}
 	if q.Op == gojq.OpAdd && cutsOffset(q.Left, q.Right) {
-		r.note("`[:19] + \"Z\"` drops the offset of a time such as 2026-03-01T14:32:07+01:00; with decimal numbers, from cluster version 6 on, fromdate and comparisons take the whole time")
+		r.note("`[:19] + \"Z\"` drops the offset of a time such as 2026-03-01T14:32:07+01:00; with decimal numbers, fromdate and comparisons take the whole time")
 	}
 	spells := r.exact && q.Op == gojq.OpAdd && spellsOut(q.Left, q.Right)
 	restore := r.path(r.inPath || takesPath[name])

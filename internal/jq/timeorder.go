@@ -117,7 +117,7 @@ func timeKey(text string) (string, bool) {
 type misorderedTimes [2]string
 
 func (t misorderedTimes) String() string {
-	return fmt.Sprintf("%q and %q are compared as text, which is not their order in time; decimal numbers compare them as instants from cluster version 6 on", t[0], t[1])
+	return fmt.Sprintf("%q and %q are compared as text, which is not their order in time; decimal numbers compare them as instants", t[0], t[1])
 }
 
 // reportTimes looks at a comparison in a program that is not exact.

@@ -5,6 +5,7 @@ package servertest_test
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -23,37 +24,31 @@ import (
 	"github.com/firndb/firn/snapshot"
 )
 
-// TestAccessAcrossAnUpgrade runs in virtual time. Nothing that an older node would
-// misread is accepted while one is a member, and a state that was made up then is found.
-func TestAccessAcrossAnUpgrade(t *testing.T) {
+// Below cluster version 3, a client could save a state under the version of a fold of the cluster.
+func TestAMadeUpStateOfTheFirstReleaseIsFound(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		ctx := t.Context()
-		u := &upgraded{t: t, net: peertest.NewSim(), disks: map[string]*vfs.MemFS{}, nodes: map[string]*server.Node{}}
-		for id, knows := range map[string]uint64{"n1": command.Version3, "n2": command.Version3, "n3": command.Version3 - 1} {
-			succeeds(u.start(id, "", knows))(t)
-			defer u.stop(id)
+		ctx, network := t.Context(), peertest.NewSim()
+		host, disk := network.Host("n1"), vfs.NewMem()
+		start := func() (*server.Node, *client.Client) {
+			n := succeeds(server.StartIn(server.Config{
+				ID: "n1", Dir: "/data", Insecure: true, Listen: server.Addresses{Client: "n1:7400", Peer: "n1:7410"}, Bootstrap: []server.Member{{ID: "n1", Peer: "n1:7410"}},
+				CacheBytes: 8 << 20, DiskFree: func() (uint64, error) { return 100 << 30, nil }, Logger: slog.New(slog.DiscardHandler),
+			}, server.Surroundings{FS: disk, Peers: host, Clients: host, LogFile: 256 << 10}))(t)
+			return n, servertest.Dial(t, "n1:7400", client.Options{Dial: network.Host("client").Dial})
 		}
-		u.awaitReady()
-		dial := func(addresses, token string) *client.Client {
-			return servertest.Dial(t, addresses, client.Options{Token: token, Dial: u.net.Host("client").Dial})
+		n, db := start()
+		put(t, db, "order-1")
+		if err := n.Close(); err != nil {
+			t.Fatal(err)
 		}
-		token := defineUser(t, dial("n1:7400", ""), "boss", firn.RoleAdmin)
-		boss := dial("n1:7400,n2:7400", token)
-		for _, source := range []string{`{"role":"read","deny":["read:pay-"]}`, `{"role":"read","suspended":true}`, `{"role":"read","until":"2099-01-01T00:00:00Z"}`} {
-			_, err := boss.Define(ctx, firn.UserDefinition, "ann", []byte(source), firn.Any)
-			wantKind(t, source, err, firn.ErrUnsupported)
+		saved := func(fold string, version firn.FoldVersion) command.Item {
+			return &command.Snapshot{Stream: []byte("order-1"), Fold: []byte(fold), Version: version, State: []byte(madeUp)}
 		}
-		_, err := boss.Define(ctx, firn.RoleDefinition, "team", []byte("{}"), firn.Any)
-		wantKind(t, "a role", err, firn.ErrUnsupported)
-		put(t, boss, "order-1")
-		saveMadeUp(t, boss, "order-1", "own", firn.FoldVersion{1}, 0)
-		saveMadeUp(t, boss, "order-1", "count", succeeds(snapshot.Parse([]byte(countFold)))(t).Version(nil), 0)
-		define(t, boss, firn.FoldDefinition, "count", countFold)
-
-		u.stop("n3")
-		succeeds(u.start("n3", "", command.Version3))(t)
-		testenv.Await(t, "the upgrade", func() bool { return succeeds(boss.Status(ctx, ""))(t).Version == command.Version3 })
+		servertest.AppendToLog(t, disk, "/data", saved("own", firn.FoldVersion{1}), saved("count", succeeds(snapshot.Parse([]byte(countFold)))(t).Version(nil)))
+		n, boss := start()
+		defer n.Close()
+		succeeds(boss.DefineWithOptions(ctx, firn.NewID(), firn.FoldDefinition, "count", []byte(countFold), firn.Any, firn.DefineOptions{Numbers: firn.BinaryNumbers}))(t)
 		if faults := succeeds(boss.Verify(ctx, "", nil))(t).Faults; len(faults) != 1 || faults[0].Stream != "order-1" {
 			t.Errorf("the faults are %v, want the made-up snapshot", faults)
 		}
@@ -64,7 +59,17 @@ func TestAccessAcrossAnUpgrade(t *testing.T) {
 		if succeeds(boss.Load(ctx, firn.LoadQuery{Stream: "order-1", Fold: "own", Version: firn.FoldVersion{1}}))(t).Snapshot == nil {
 			t.Error("the client's own snapshot is lost")
 		}
+	})
+}
 
+func TestAccessEndsInVirtualTime(t *testing.T) {
+	withReleases(t, []uint64{0, 0, 0}, func(t *testing.T, u *upgraded) {
+		ctx := t.Context()
+		dial := func(addresses, token string) *client.Client {
+			return servertest.Dial(t, addresses, client.Options{Token: token, Dial: u.net.Host("client").Dial})
+		}
+		token := defineUser(t, dial("n1:7400", ""), "boss", firn.RoleAdmin)
+		boss := dial("n1:7400,n2:7400", token)
 		intern := userWith(t, boss, "intern", fmt.Sprintf(`{"role":"read","until":%q}`, time.Now().Add(3*time.Second).Format(time.RFC3339)))
 		follow(t, dial("n2:7400", intern), firn.Query{All: true}).wantEnd(t, firn.ErrUnauthenticated)
 
@@ -74,7 +79,7 @@ func TestAccessAcrossAnUpgrade(t *testing.T) {
 			t.Fatal(err)
 		}
 		time.Sleep(15 * time.Second) // the leader has stopped sending it entries
-		succeeds(u.start("n3", "", command.Version3))(t)
+		succeeds(u.start("n3", "", 0))(t)
 		awaitRemoved(t, "n3:7400", client.Options{Token: token, Dial: u.net.Host("client").Dial})
 	})
 }

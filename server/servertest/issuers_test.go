@@ -15,7 +15,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
-	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/internal/issuers/issuerstest"
@@ -242,15 +241,4 @@ func TestStartWithoutTheProvider(t *testing.T) {
 	}
 	s.provider.Down.Store(false)
 	put(t, as(t, s.Addresses, s.provider.Token(time.Hour, nil)), "a-1")
-}
-
-func TestProvidersNeedClusterVersion5(t *testing.T) {
-	t.Parallel()
-	p := issuerstest.Start(t)
-	file := issuerstest.File(t, p.Entry("[{user: worker}]"))
-	c := servertest.StartIn(t, 1, server.Surroundings{Knows: command.Version5 - 1}, func(_ int, c *server.Config) { c.Issuers, c.AdminToken = file, operatorToken })
-	operator := as(t, c.Addresses, operatorToken)
-	defineUser(t, operator, "boss", firn.RoleAdmin)
-	defineUser(t, operator, "worker", firn.RoleWrite)
-	wantRefusal(t, knock(t, c.Addresses, client.Options{Token: p.Token(time.Hour, nil)}), firn.ErrUnsupported, "needs cluster version 5")
 }

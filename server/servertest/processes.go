@@ -51,7 +51,8 @@ func SpawnSecure(t testing.TB, n int, a *Authority, flags ...string) *Processes 
 	return spawn(t, n, nil, a, flags...)
 }
 
-// SpawnRelease is Spawn with the firn command at the path, that of a release.
+// SpawnRelease is Spawn with the firn command at the path, that of a release. It does not wait for a
+// leader, because today's client may refuse that release.
 func SpawnRelease(t testing.TB, program string, n int, flags ...string) *Processes {
 	t.Helper()
 	p := newProcesses(t, n)
@@ -77,6 +78,7 @@ func spawn(t testing.TB, n int, set func(*server.Config), secure *Authority, fla
 	p := newProcesses(t, n)
 	p.set, p.secure = set, secure
 	p.begin(flags...)
+	p.Dial()
 	return p
 }
 
@@ -87,7 +89,7 @@ func newProcesses(t testing.TB, n int) *Processes {
 	return p
 }
 
-// begin starts all nodes, and returns once the cluster answers.
+// begin starts all nodes, and returns once they listen.
 func (p *Processes) begin(flags ...string) {
 	p.t.Helper()
 	p.t.Cleanup(func() {
@@ -104,7 +106,6 @@ func (p *Processes) begin(flags ...string) {
 	for i := range p.nodes {
 		p.AwaitServing(i)
 	}
-	p.Dial()
 }
 
 // AwaitServing returns once node i serves all its ports, of which that for

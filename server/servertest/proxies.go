@@ -58,6 +58,7 @@ func SpawnProxied(t testing.TB, n int, prepare func(p *Processes), flags ...stri
 	}
 	prepare(p)
 	p.begin()
+	p.Dial()
 	return p, x
 }
 

@@ -150,13 +150,7 @@ func TestRollingUpgrade(t *testing.T) {
 	const now, next, clients = command.VersionNow, command.VersionNow + 1, 4
 	synctest.Test(t, func(t *testing.T) {
 		u := &upgraded{t: t, net: peertest.NewSim(), disks: map[string]*vfs.MemFS{}, nodes: map[string]*server.Node{}}
-		defer func() {
-			for id, n := range u.nodes {
-				if n != nil {
-					u.stop(id)
-				}
-			}
-		}()
+		defer u.stopAll()
 		for _, id := range upgradedNames {
 			if _, err := u.start(id, "", now); err != nil {
 				t.Fatal(err)

@@ -70,8 +70,7 @@ func (b *batch) review(ctx context.Context, keys []string) error {
 	r.searches++
 	r.singles += len(keys)
 	costsMore := r.searches > reviewSearchesMax || uint64(r.searches+r.singles)*singleReviewCost > status.Pending+status.Failed
-	unsupported := len(keys) > 0 && b.Engine.ClusterVersion() < command.VersionSingleReviews
-	if costsMore || unsupported || b.allSchedules {
+	if costsMore || b.allSchedules {
 		return b.reviewAll(ctx, &status)
 	}
 	for _, key := range keys {

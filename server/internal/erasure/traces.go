@@ -63,9 +63,6 @@ type traces struct {
 
 // collect proposes all steps for the wanted schedules, except for the last.
 func (t *traces) collect(ctx context.Context, wanted func(*engine.ScheduleSpan) bool) error {
-	if t.Engine.ClusterVersion() < command.VersionScheduleTraces {
-		return nil
-	}
 	ids := map[firn.ID]bool{}
 	var first, last firn.Position
 	for span, err := range t.Engine.ScheduleSpans(ctx) {

@@ -37,7 +37,7 @@ func (s *Service) Asked() (security.Access, error) {
 // currentTable returns the users as this node knows them. While it has no
 // replica, these are the last known ones.
 func (s *Service) currentTable() (*security.Table, error) {
-	r, err := s.current()
+	r, err := s.opened()
 	if err == nil {
 		return s.table(r.Engine), nil
 	}

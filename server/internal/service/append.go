@@ -133,9 +133,6 @@ func (s *Service) appendItem(ctx context.Context, actor string, at time.Time, wr
 	}
 	events, err = s.checkAppend(ctx, writes)
 	if err == nil {
-		writes, err = s.forClusterVersion(ctx, writes)
-	}
-	if err == nil {
 		writes, err = s.withoutErased(ctx, writes)
 	}
 	if err != nil {
@@ -155,16 +152,10 @@ func (s *Service) checkAppend(ctx context.Context, writes []command.Write) (even
 	}
 	events, err = s.checkWrites(writes)
 	if err == nil {
-		err = s.checkConditions(ctx, writes)
-	}
-	if err == nil && !s.Upgraded() && hasTags(writes) {
-		err = s.requireUpgraded(ctx, "an event with tags")
+		err = s.checkConditions(writes)
 	}
 	if err == nil {
 		err = s.checkSchemas(ctx, writes)
-	}
-	if err == nil && slices.ContainsFunc(writes, func(w command.Write) bool { return w.Lenient }) && !s.Upgraded() {
-		err = s.requireUpgraded(ctx, "an append by KurrentDB's rules")
 	}
 	return events, err
 }
@@ -205,6 +196,10 @@ func (s *Service) proposeSearched(ctx context.Context, item command.Item) (comma
 	if err != nil {
 		return command.Result{}, err
 	}
+	return s.proposeTo(ctx, r, item)
+}
+
+func (s *Service) proposeTo(ctx context.Context, r *Replica, item command.Item) (command.Result, error) {
 	result, err := r.proposer().Propose(ctx, item, nil)
 	if s.mayHaveResent(&result, err) {
 		s.recordResent(ctx, item)

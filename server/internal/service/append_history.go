@@ -25,11 +25,6 @@ func (g Guard) AppendHistory(ctx context.Context, times []time.Time, writes []co
 }
 
 func (s *Service) historyItem(ctx context.Context, actor string, times []time.Time, writes []command.Write) (item command.Item, events int, err error) {
-	if !s.Upgraded() {
-		if err := s.requireUpgraded(ctx, "an append with several times"); err != nil {
-			return nil, 0, err
-		}
-	}
 	if len(times) != len(writes) {
 		return nil, 0, firn.Errorf(firn.ErrInvalid, "the append has %d timestamps for %d writes; one for each write is required", len(times), len(writes))
 	}
@@ -43,7 +38,7 @@ func (s *Service) historyItem(ctx context.Context, actor string, times []time.Ti
 	if events, err = s.checkWrites(writes); err != nil {
 		return nil, events, err
 	}
-	if err := s.checkConditions(ctx, writes); err != nil {
+	if err := s.checkConditions(writes); err != nil {
 		return nil, events, err
 	}
 	if err := s.checkSchemas(ctx, writes); err != nil {

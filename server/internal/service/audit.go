@@ -94,9 +94,6 @@ func (b *background) drainAudit() {
 }
 
 func (b *background) appendAudit(ctx context.Context, drafts []firn.Draft) error {
-	if b.replica.Engine.ClusterVersion() < command.Version3 {
-		return errNotUpgraded("the audit stream")
-	}
 	writes, err := command.EncodeWrites(ctx, []firn.Write{firn.To(firn.AuditStream, firn.Any, drafts...)})
 	if err != nil {
 		return err

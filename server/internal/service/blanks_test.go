@@ -17,6 +17,7 @@ func TestBlanksThatCannotBeSeen(t *testing.T) {
 	if _, err := db.Append(t.Context(), old); err != nil {
 		t.Fatal(err)
 	}
+	db.Apply(&command.Version{To: command.VersionMin})
 	s := New(Options{})
 	s.replica.Store(&Replica{Engine: db.Engine()})
 	for _, test := range []struct {

@@ -17,9 +17,6 @@ func (g Guard) ChangeAll(ctx context.Context, stream string, unchanged firn.Expe
 	if err == nil {
 		err = g.s.checkSteps(stream, steps)
 	}
-	if err == nil {
-		err = g.s.requireUpgraded(ctx, "a change in several steps")
-	}
 	for i := 0; i < len(steps) && err == nil; i++ {
 		err = g.s.renewSnapshots(ctx, who.Name, stream, steps[i].Life)
 	}

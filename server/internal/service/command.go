@@ -93,13 +93,6 @@ func (s *Service) findCommand(ctx context.Context, who commandCaller, c *firn.Co
 }
 
 func (s *Service) appendCommand(ctx context.Context, who commandCaller, c *firn.Command, writes []command.Write) (done firn.Appended, err error) {
-	if c.Required() {
-		if err := s.requireVersion(ctx, command.VersionNoDigests, "a decision with input, or on the last event of a query"); err != nil {
-			return done, err
-		}
-	} else if !s.hasVersion(command.VersionNoDigests) { // the mark would count as content of a scavenged event
-		return s.Append(ctx, who.name, writes)
-	}
 	writes, first, err := markFirstEvent(c, writes)
 	if err != nil {
 		return done, err

@@ -17,9 +17,6 @@ func (g Guard) Copy(ctx context.Context, parts []wire.CopyPart) (firn.Position, 
 	if err == nil {
 		err = g.refused(who, who.RequireAdmin("copy another store"))
 	}
-	if err == nil {
-		err = g.s.requireUpgraded(ctx, "a copy of another store")
-	}
 	if err != nil {
 		return 0, err
 	}

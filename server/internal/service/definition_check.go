@@ -18,51 +18,43 @@ import (
 // log stores for it.
 func (s *Service) nextBody(ctx context.Context, r *Replica, change *definitionChange, text []byte) ([]byte, error) {
 	switch {
-	case change.class == firn.ViewDefinition && len(text) == 0:
-		return nil, s.requireVersion(ctx, command.VersionViews, "a view")
 	case len(text) == 0:
 		return nil, nil
 	case change.class == firn.ViewDefinition:
-		return s.changeView(ctx, r.Engine, change.id, change.name, text, change.rebuild)
+		return changeView(r.Engine, change.id, change.name, text, change.rebuild)
 	case hasNumbers(change.class):
 		return s.changeRules(ctx, r, change, text)
 	}
-	if err := s.checkSchema(ctx, text); err != nil {
+	if err := checkSchema(text); err != nil {
 		return nil, err
 	}
 	return json.Marshal(source{Source: string(text)})
 }
 
-func (s *Service) checkSchema(ctx context.Context, text []byte) error {
+func checkSchema(text []byte) error {
 	of, schema, err := parseSchema(text)
 	if err != nil || of.typ != upcaster.Undeclared {
 		return err
 	}
-	if err := schema.CheckUndeclared(of.typ, uint64(of.version)); err != nil {
-		return err
-	}
-	return s.requireVersion(ctx, command.Version5, "a schema that refuses undeclared types") // an earlier leader would accept them
+	return schema.CheckUndeclared(of.typ, uint64(of.version))
 }
 
 // checkRules returns an error if the text of a fold or an upcaster is invalid, or has another name.
 // Otherwise it returns what a fold protects.
-func (s *Service) checkRules(ctx context.Context, change *definitionChange, text []byte, numbers firn.Numbers) (p command.Protection, _ error) {
+func checkRules(change *definitionChange, text []byte, numbers firn.Numbers) (p command.Protection, _ error) {
 	var name string
 	if change.class == firn.FoldDefinition {
 		fold, err := snapshot.ParseWith(text, numbers)
 		if err != nil {
 			return p, err
 		}
-		if p, err = s.protectionOf(ctx, fold); err != nil {
-			return p, err
+		if fold.Permanent() || fold.Constrained() {
+			p = command.Protection{Category: fold.Category(), Permanent: fold.Permanent(), Constrained: fold.Constrained()}
 		}
 		name = fold.Name()
 	} else {
 		u, err := upcaster.ParseWith(text, numbers)
 		if err != nil {
-			return p, err
-		}
-		if err := s.checkUpcasterVersion(ctx, u); err != nil {
 			return p, err
 		}
 		name = u.Name
@@ -71,15 +63,6 @@ func (s *Service) checkRules(ctx context.Context, change *definitionChange, text
 		return p, firn.Errorf(firn.ErrInvalid, "the definition names the %s %q, but the request names %q; the names must match", change.class, name, change.name)
 	}
 	return p, nil
-}
-
-// protectionOf returns what apply must know of a fold, once every node can enforce it.
-func (s *Service) protectionOf(ctx context.Context, fold *snapshot.Declared) (command.Protection, error) {
-	p := command.Protection{Category: fold.Category(), Permanent: fold.Permanent(), Constrained: fold.Constrained()}
-	if !p.Permanent && !p.Constrained {
-		return command.Protection{}, nil
-	}
-	return p, s.requireVersion(ctx, command.VersionConstraints, "a fold that is permanent or has constraints")
 }
 
 // definitionsAfter is the definitions in force once some changes are made.

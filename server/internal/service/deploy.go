@@ -38,9 +38,6 @@ func (s *Service) deploy(ctx context.Context, id firn.ID, d *firn.Deployment, au
 	if n := len(d.Definitions) + len(d.Groups); n == 0 || n > firn.DeploymentChangesMax {
 		return 0, firn.Errorf(firn.ErrInvalid, "the deployment has %d changes; it must have 1 to %d", n, firn.DeploymentChangesMax)
 	}
-	if err := s.requireVersion(ctx, command.VersionDeployments, "firn apply"); err != nil {
-		return 0, err
-	}
 	if err := s.defining.lock(ctx); err != nil {
 		return 0, err
 	}
@@ -163,7 +160,7 @@ func (s *Service) deployedDefinition(ctx context.Context, r *Replica, d *firn.De
 func (s *Service) deployedGroup(ctx context.Context, r *Replica, g firn.Group, groups []engine.Definition, planned firn.Position) (command.Define, error) {
 	before, expect := plannedGroup(groups, g.Name)
 	item := command.Define{Class: command.ClassGroup, Name: []byte(g.Name), Expect: expect}
-	if err := s.checkGroup(ctx, &g); err != nil {
+	if err := checkGroup(&g); err != nil {
 		return item, err
 	}
 	if before == nil {
@@ -174,7 +171,7 @@ func (s *Service) deployedGroup(ctx context.Context, r *Replica, g firn.Group, g
 	}
 	now, after, err := group.Decode(before.Name, before.Body)
 	if err == nil {
-		item.Body, err = s.changedGroup(ctx, &now, g, after)
+		item.Body, err = changedGroup(&now, g, after)
 	}
 	return item, err
 }

@@ -28,7 +28,7 @@ const (
 
 func (s *Service) newEraser(r *Replica) *erasure.Eraser {
 	x := erasure.New(r.Engine, func(ctx context.Context, item command.Item) error {
-		_, err := s.proposeSearched(ctx, item)
+		_, err := s.proposeTo(ctx, r, item)
 		if step, ok := item.(*command.Erase); ok {
 			r.checker.ForgetErased(step)
 		}
@@ -50,9 +50,9 @@ func (b *background) members() (all, up []string) {
 	return all, up
 }
 
-// eraserAt returns the replica's tasks once a consistency is reached.
+// eraserAt returns the replica's tasks once a consistency is reached, at any cluster version.
 func (s *Service) eraserAt(ctx context.Context, c firn.Consistency) (*background, error) {
-	r, err := s.consistent(ctx, c)
+	r, err := s.caughtUp(ctx, c)
 	if err != nil {
 		return nil, err
 	}
@@ -68,21 +68,11 @@ func (s *Service) Erase(ctx context.Context, actor string, r firn.EraseRequest, 
 	if err := r.Check(); err != nil {
 		return firn.Erasure{}, err
 	}
-	if err := s.requireVersion(ctx, command.VersionErasure, "an erasure"); err != nil {
-		return firn.Erasure{}, err
-	}
-	if r.Prefix != "" { // any node may have to finish it
-		if err := s.requireVersion(ctx, command.Version5, "an erasure with a prefix"); err != nil {
-			return firn.Erasure{}, err
-		}
-	}
-	if r.StreamPrefixes != nil {
-		if err := s.requireVersion(ctx, command.VersionTenantErasure, "an erasure by stream prefixes"); err != nil {
-			return firn.Erasure{}, err
-		}
-	}
 	b, err := s.eraserAt(ctx, firn.Consistency{})
 	if err != nil {
+		return firn.Erasure{}, err
+	}
+	if err := b.replica.checkVersion(); err != nil {
 		return firn.Erasure{}, err
 	}
 	if r.DryRun {

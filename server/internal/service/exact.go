@@ -5,24 +5,11 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/snapshot"
 )
 
-// Decimal rules change their results with the cluster version, not with the release, so that all
-// nodes give the same answers during an upgrade. See docs/internals/decisions/jq.md.
-
-func hasExactRules(e *engine.Engine) bool { return e.ClusterVersion() >= command.VersionExactRules }
-
-// useVersion5 makes new shapes compute as they do below command.VersionExactRules.
-func (sh *shapes) useVersion5() {
-	sh.exact, sh.exactFolds, sh.upcasters = false, nil, sh.upcasters.Version5()
-	for name, f := range sh.folds {
-		if f != nil {
-			sh.folds[name] = f.Version5()
-		}
-	}
-}
+// Decimal rules have changed their results with command.VersionExactRules, so older snapshots may
+// have other states. See docs/internals/decisions/jq.md.
 
 // upcastsExactly reports whether the events of a stream may differ from those in cluster version 5.
 func (sh *shapes) upcastsExactly(stream string) bool {
@@ -36,8 +23,8 @@ func (sh *shapes) foldsExactly(own firn.FoldVersion, stream string) bool {
 
 // isExactForClient reports whether a client has computed a snapshot from events that were upcast exactly.
 // It may have held the state since before the cluster version was raised.
-func (sh *shapes) isExactForClient(s *firn.Snapshot) bool {
-	return sh.upcastsExactly(s.Stream) && (s.ReadAt == 0 || s.ReadAt > sh.exactAfter)
+func (sh *shapes) isExactForClient(r *Replica, s *firn.Snapshot) bool {
+	return sh.upcastsExactly(s.Stream) && (s.ReadAt == 0 || uint64(s.ReadAt) > r.olderHead.Load())
 }
 
 // madeSnapshot is a snapshot on its way into the log.

@@ -17,11 +17,6 @@ func (g Guard) PauseGroup(ctx context.Context, name string, paused bool) (firn.P
 	if err != nil {
 		return 0, err
 	}
-	if paused { // a leader of an older release would deliver all the same
-		if err := g.s.requireVersion(ctx, command.Version5, "pausing a group"); err != nil {
-			return 0, err
-		}
-	}
 	for {
 		p, err := g.s.definePaused(ctx, who.Name, name, paused)
 		if errors.Is(err, firn.ErrConflict) {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/internal/noevents"
@@ -69,9 +68,6 @@ var namesDataField = regexp.MustCompile(`(^|[\s(])\.data\b`)
 
 func (s *Service) newRedelivery(ctx context.Context, name string, which firn.Redelivery) (*redelivery, error) {
 	if err := which.Check(); err != nil {
-		return nil, err
-	}
-	if err := s.requireVersion(ctx, command.VersionRedelivery, "redelivering events"); err != nil {
 		return nil, err
 	}
 	replica, err := s.consistent(ctx, firn.Consistency{})

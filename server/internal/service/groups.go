@@ -20,7 +20,7 @@ import (
 func (s *Service) CreateGroup(ctx context.Context, actor string, id firn.ID, g firn.Group) (firn.Position, error) {
 	g = group.WithDefaults(g)
 	g.Paused = false
-	if err := s.checkGroup(ctx, &g); err != nil {
+	if err := checkGroup(&g); err != nil {
 		return 0, err
 	}
 	r, err := s.consistent(ctx, firn.Consistency{})
@@ -43,27 +43,7 @@ func (s *Service) CreateGroup(ctx context.Context, actor string, id firn.ID, g f
 	return s.define(ctx, actor, id, &command.Define{Name: []byte(g.Name), Expect: firn.None, Body: body})
 }
 
-func (s *Service) checkGroup(ctx context.Context, g *firn.Group) error {
-	if g.Match != nil {
-		if err := s.requireUpgraded(ctx, "a group with a query by types and tags"); err != nil {
-			return err
-		}
-	}
-	if g.Erasures {
-		if err := s.requireVersion(ctx, command.VersionErasure, "a group that delivers erasures"); err != nil {
-			return err
-		}
-	}
-	if len(g.BypassTypes) > 0 {
-		if err := s.requireVersion(ctx, command.VersionRedelivery, "a group with bypass types"); err != nil {
-			return err
-		}
-	}
-	if g.Extra != "" || g.Strategy != firn.Balanced {
-		if err := s.requireUpgraded(ctx, "a group with KurrentDB's settings"); err != nil {
-			return err
-		}
-	}
+func checkGroup(g *firn.Group) error {
 	if err := engine.CheckDefinition(command.ClassGroup, g.Name, nil); err != nil {
 		return err
 	}
@@ -184,24 +164,19 @@ func (s *Service) groupAfter(ctx context.Context, d *engine.Definition, change f
 		return nil, err
 	}
 	next = group.WithDefaults(next)
-	if err := s.checkGroup(ctx, &next); err != nil {
+	if err := checkGroup(&next); err != nil {
 		return nil, err
 	}
 	if !next.From.IsZero() && next.From != now.From {
 		return nil, firn.Errorf(firn.ErrInvalid, "the group %s has a different starting point, which cannot be changed; rewind it, or create another group", now.Name)
 	}
-	return s.changedGroup(ctx, &now, next, after)
+	return changedGroup(&now, next, after)
 }
 
 // changedGroup returns the body of a group's next version. It keeps what callers cannot give.
-func (s *Service) changedGroup(ctx context.Context, now *firn.Group, next firn.Group, after firn.Position) ([]byte, error) {
-	if !group.SameTarget(now, &next) {
-		if now.Extra != "" {
-			return nil, firn.Errorf(firn.ErrInvalid, "the group %s is a KurrentDB persistent subscription, whose filter cannot change; create another group", now.Name)
-		}
-		if err := s.requireVersion(ctx, command.VersionDeployments, "changing the filter of a group"); err != nil {
-			return nil, err
-		}
+func changedGroup(now *firn.Group, next firn.Group, after firn.Position) ([]byte, error) {
+	if now.Extra != "" && !group.SameTarget(now, &next) {
+		return nil, firn.Errorf(firn.ErrInvalid, "the group %s is a KurrentDB persistent subscription, whose filter cannot change; create another group", now.Name)
 	}
 	if next.Extra == "" && next.Unordered {
 		next.Strategy = cmp.Or(next.Strategy, now.Strategy)
@@ -252,8 +227,7 @@ func (s *Service) GroupInfo(ctx context.Context, name string) (firn.GroupInfo, e
 
 func (s *Service) coordinator(ctx context.Context, name string) (*group.Coordinator, error) {
 	b := s.background.Load()
-	if b == nil {
-		_, err := s.current()
+	if _, err := s.current(); err != nil || b == nil {
 		return nil, cmp.Or(err, error(firn.Errorf(firn.ErrUnavailable, "this node is starting; try again")))
 	}
 	return b.groups.coordinator(ctx, name, b.stopped)

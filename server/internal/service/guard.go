@@ -17,10 +17,13 @@ import (
 // For a linearizable call, the rights are checked after this node has applied
 // everything that was acknowledged before. So a user who was just removed is
 // refused at once, on every node.
-type Guard struct{ s *Service }
+type Guard struct {
+	s          *Service
+	anyVersion bool // see [Guard.atAnyVersion]
+}
 
 // Guard returns the service for the doors.
-func (s *Service) Guard() Guard { return Guard{s} }
+func (s *Service) Guard() Guard { return Guard{s: s} }
 
 // principal is the caller of a call, its account, and the table of users that the
 // account is from. The account is nil if the caller is unknown.
@@ -48,6 +51,9 @@ func (g Guard) resolve(ctx context.Context) (who principal, err error) {
 	if err := g.s.checkJoined(ctx, caller); err != nil {
 		return who, err
 	}
+	if err := g.checkVersion(ctx); err != nil {
+		return who, err
+	}
 	who.caller = caller
 	if who.table, err = g.s.currentTable(); err != nil {
 		return who, err
@@ -59,7 +65,7 @@ func (g Guard) resolve(ctx context.Context) (who principal, err error) {
 // identifyAt is like identify, once the requested consistency is reached. It changes
 // c so that later steps do not wait again.
 func (g Guard) identifyAt(ctx context.Context, c *firn.Consistency) (principal, error) {
-	if _, err := g.s.consistent(ctx, *c); err != nil {
+	if _, err := g.s.caughtUp(ctx, *c); err != nil {
 		return principal{}, cmp.Or(g.s.checkMembership(), err)
 	}
 	*c = firn.Consistency{Local: true}
@@ -100,7 +106,7 @@ func (g Guard) learnsOfOtherRights(ctx context.Context, who principal) bool {
 	}
 	limited, cancel := context.WithTimeout(ctx, authenticateTime)
 	defer cancel()
-	if _, err := g.s.consistent(limited, firn.Consistency{}); err != nil {
+	if _, err := g.s.caughtUp(limited, firn.Consistency{}); err != nil {
 		return false
 	}
 	table, err := g.s.currentTable()

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/server/internal/audit"
 	"github.com/firndb/firn/server/internal/security"
 	"github.com/firndb/firn/server/wire"
@@ -40,16 +39,13 @@ func (g Guard) Authenticate(ctx context.Context) error {
 		if err != nil && caller.Presents() && !t.RefusesToken(caller, now) {
 			limited, cancel := context.WithTimeout(ctx, authenticateTime)
 			defer cancel()
-			if _, err := g.s.consistent(limited, firn.Consistency{}); err != nil {
+			if _, err := g.s.caughtUp(limited, firn.Consistency{}); err != nil {
 				return firn.Errorf(firn.ErrUnavailable, "this node does not recognise the caller, and cannot check whether its users are up to date (%v); try again", cmp.Or(g.s.checkMembership(), err))
 			}
 		}
 	}
-	who, err := g.identify(ctx)
+	who, err := g.atAnyVersion().identify(ctx)
 	if err != nil || who.Name == "" {
-		return err
-	}
-	if err := g.requireActors(ctx, who); err != nil {
 		return err
 	}
 	local, remote := caller.Addresses()
@@ -57,17 +53,6 @@ func (g Guard) Authenticate(ctx context.Context) error {
 		g.audit(who, audit.SignedIn, proof)
 	}
 	return nil
-}
-
-// requireActors refuses a provider's token while a member may run a release that takes its actor
-// for a missing user. As the leader, it would fail the caller's schedules.
-func (g Guard) requireActors(ctx context.Context, who principal) error {
-	if !who.FromProvider() || g.s.hasVersion(command.Version5) {
-		return nil
-	}
-	limited, cancel := context.WithTimeout(ctx, authenticateTime)
-	defer cancel()
-	return g.s.requireVersion(limited, command.Version5, "the token of an identity provider")
 }
 
 // Connections yields who is connected to this node.
@@ -86,7 +71,7 @@ func (g Guard) Connections(ctx context.Context) iter.Seq2[wire.Connection, error
 
 // WhoAmI describes the caller as this node knows it. It needs no leader.
 func (g Guard) WhoAmI(ctx context.Context) (firn.Caller, error) {
-	who, err := g.identify(ctx)
+	who, err := g.atAnyVersion().identify(ctx)
 	if err != nil {
 		return firn.Caller{}, err
 	}
@@ -96,7 +81,7 @@ func (g Guard) WhoAmI(ctx context.Context) (firn.Caller, error) {
 // Allowed reports whether the caller has a right on a stream; "": on any stream, or on
 // the store. It is for pages that hide what would be refused, and logs no missing right.
 func (g Guard) Allowed(ctx context.Context, right firn.Rights, stream string) bool {
-	who, err := g.identify(ctx)
+	who, err := g.atAnyVersion().identify(ctx)
 	return err == nil && who.Require(right, "", stream) == nil
 }
 
@@ -112,6 +97,6 @@ func (g Guard) Administer(ctx context.Context, doing string) (actor string, err 
 // SeeFigures returns an error if the caller may not see statistics of the whole
 // store.
 func (g Guard) SeeFigures(ctx context.Context) error {
-	_, err := g.require(ctx, firn.RightMetrics, "see the statistics of the whole store", "")
+	_, err := g.atAnyVersion().require(ctx, firn.RightMetrics, "see the statistics of the whole store", "")
 	return err
 }

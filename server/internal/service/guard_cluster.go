@@ -12,6 +12,7 @@ import (
 
 // Status returns the cluster's status, as this node sees it.
 func (g Guard) Status(ctx context.Context) (wire.ClusterStatus, error) {
+	g = g.atAnyVersion()
 	if err := g.Authenticate(ctx); err != nil {
 		return wire.ClusterStatus{}, err
 	}

@@ -67,7 +67,7 @@ func (g Guard) requireAddNode(ctx context.Context, id string) (actor string, err
 
 // RemoveNode removes a member. With force it does so even if that costs the quorum.
 func (g Guard) RemoveNode(ctx context.Context, id string, force bool) error {
-	who, err := g.require(ctx, firn.RightOperate, "remove a node", "")
+	who, err := g.atAnyVersion().require(ctx, firn.RightOperate, "remove a node", "")
 	if err != nil {
 		return err
 	}
@@ -94,7 +94,11 @@ func (s *Service) recordRemoval(ctx context.Context, actor, id string, removed b
 	if !s.options.Access.Certificates {
 		return nil
 	}
-	if !s.Upgraded() {
+	r, err := s.opened()
+	if err != nil {
+		return err
+	}
+	if !r.hasRemovals() {
 		if removed {
 			s.options.Logger.Warn("before cluster version 3 a removed node can add itself again; revoke its certificate", "member", id)
 		}
@@ -104,7 +108,7 @@ func (s *Service) recordRemoval(ctx context.Context, actor, id string, removed b
 	if removed {
 		item.Body = []byte("{}")
 	}
-	if _, err := s.proposeSearched(ctx, item); !errors.Is(err, firn.ErrNotFound) {
+	if _, err := s.proposeTo(ctx, r, item); !errors.Is(err, firn.ErrNotFound) {
 		return err
 	}
 	return nil // it was never removed

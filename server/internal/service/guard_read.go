@@ -152,9 +152,6 @@ func (g Guard) Head(ctx context.Context, c firn.Consistency) (firn.Position, tim
 // Shape is [Service.Shape].
 func (g Guard) Shape(stream string) string { return g.s.Shape(stream) }
 
-// Upgraded is [Service.Upgraded].
-func (g Guard) Upgraded() bool { return g.s.Upgraded() }
-
 // Resolve is [Service.Resolve]. Every known caller may call it.
 func (g Guard) Resolve(ctx context.Context, p firn.Point, c firn.Consistency) (position firn.Position, open bool, err error) {
 	if _, err := g.identifyAt(ctx, &c); err != nil {

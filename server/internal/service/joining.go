@@ -59,7 +59,7 @@ func (s *Service) checkJoined(ctx context.Context, caller security.Caller) error
 	}
 	limited, cancel := context.WithTimeout(ctx, joiningWait)
 	defer cancel()
-	_, err := s.consistent(limited, firn.Consistency{})
+	_, err := s.caughtUp(limited, firn.Consistency{})
 	if err == nil {
 		return nil
 	}

@@ -119,7 +119,7 @@ func (l *look) loadAs(ctx context.Context, q firn.LoadQuery) (engine.Loading, sn
 		c, err := snapshot.Compute(ctx, l.fold, found.Snapshot, records)
 		return found, c, err
 	}
-	key := computation{l.engine, l.stream, l.fold.Name(), found.Version, found.First, found.Revision, found.Partial, l.shapes.exact, found.Erased}
+	key := computation{l.engine, l.stream, l.fold.Name(), found.Version, found.First, found.Revision, found.Partial, found.Erased}
 	c, err := l.once(ctx, key, func() (snapshot.Computed, error) {
 		if l.keeper == nil {
 			return snapshot.Compute(ctx, l.fold, found.Snapshot, records)

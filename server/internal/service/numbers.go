@@ -1,7 +1,6 @@
 package service
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -41,7 +40,7 @@ func shownNumbers(e *engine.Engine, d *engine.Definition) firn.Numbers {
 	case class != firn.ViewDefinition:
 		return ""
 	}
-	view, err := definition.ParseWith([]byte(bodyOf(d).Source), definition.DefaultNumbers(e.ClusterVersion()), false)
+	view, err := definition.Parse([]byte(bodyOf(d).Source))
 	if err != nil { // the view reports it
 		return ""
 	}
@@ -53,39 +52,24 @@ func shownNumbers(e *engine.Engine, d *engine.Definition) firn.Numbers {
 
 // parseView parses the next version of a view.
 func parseView(e *engine.Engine, text []byte) (*definition.Definition, error) {
-	numbers := definition.DefaultNumbers(e.ClusterVersion())
-	d, err := definition.ParseWith(text, numbers, numbers == firn.BinaryNumbers)
+	d, err := definition.Parse(text)
 	if err != nil {
 		return nil, err
 	}
 	if current, exists := e.Definition(command.ClassView, d.Name); exists && bodyOf(&current).Numbers == "" {
-		return definition.ParseWith(text, numbers, true)
+		return definition.ParseWith(text, true)
 	}
 	return d, nil
 }
 
-// checkReadable refuses a fold, an upcaster or a view while a node may be unable to parse it.
-func (s *Service) checkReadable(ctx context.Context, text []byte) error {
-	switch {
-	case strictyaml.Numbers(text) != "":
-		return s.requireVersion(ctx, command.VersionDecimals, "a definition that states its numbers")
-	case !bytes.Equal(strictyaml.Normalize(text), text):
-		return s.requireVersion(ctx, command.Version5, `a definition in JSON with the escape \/ or a surrogate pair`)
-	}
-	return nil
-}
-
 // changeRules checks the definition of a fold or an upcaster, and returns its body.
 func (s *Service) changeRules(ctx context.Context, r *Replica, change *definitionChange, text []byte) ([]byte, error) {
-	if err := s.checkReadable(ctx, text); err != nil {
-		return nil, err
-	}
 	numbers, err := s.chooseNumbers(ctx, r, change, text)
 	if err != nil {
 		return nil, err
 	}
 	body := source{Source: string(text)}
-	if body.Protection, err = s.checkRules(ctx, change, text, numbers); err != nil {
+	if body.Protection, err = checkRules(change, text, numbers); err != nil {
 		return nil, err
 	}
 	if numbers != firn.BinaryNumbers { // else the body is that of earlier releases, which may get a retry
@@ -99,9 +83,7 @@ func (s *Service) chooseNumbers(ctx context.Context, r *Replica, change *definit
 	if stated != "" && change.Numbers != "" && stated != change.Numbers {
 		return "", firn.Errorf(firn.ErrInvalid, "the definition specifies %s numbers, but the request specifies %.40q; omit one of them", stated, change.Numbers)
 	}
-	if asked := cmp.Or(stated, change.Numbers); asked == firn.DecimalNumbers {
-		return asked, s.requireVersion(ctx, command.VersionDecimals, "a definition with decimal numbers")
-	} else if asked != "" {
+	if asked := cmp.Or(stated, change.Numbers); asked != "" {
 		return asked, asked.Check()
 	}
 	if current, exists := r.Engine.Definition(command.Class(change.class), change.name); exists {
@@ -117,19 +99,7 @@ func (s *Service) chooseNumbers(ctx context.Context, r *Replica, change *definit
 			return firn.BinaryNumbers, err
 		}
 	}
-	return s.numbersOfNewName(ctx, r)
-}
-
-// numbersOfNewName waits for a cluster that has just started to reach its version.
-func (s *Service) numbersOfNewName(ctx context.Context, r *Replica) (firn.Numbers, error) {
-	if r.Engine.ClusterVersion() < command.VersionDecimals && r.Log.HasMemberBelow(command.VersionDecimals) {
-		return firn.BinaryNumbers, nil
-	}
-	err := s.requireVersion(ctx, command.VersionDecimals, "decimal numbers")
-	if errors.Is(err, firn.ErrUnsupported) {
-		return firn.BinaryNumbers, ctx.Err()
-	}
-	return firn.DecimalNumbers, err
+	return firn.DecimalNumbers, nil
 }
 
 // checkSwitch refuses other numbers for a definition if a state would lose removed events by that.

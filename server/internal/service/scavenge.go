@@ -190,37 +190,19 @@ func (r *Replica) agesAsOf(now time.Time) (time.Time, error) {
 	return r.Engine.AgesAsOf(now, r.Log.SteadySince())
 }
 
-// agesSlack is how far the store's time may be from the time by which ages may be
-// judged, where a scavenge can go by the store's time only.
-const agesSlack = time.Minute
-
-// scavengeItem returns the command that scavenges. Before Version3 it goes by the
-// store's time, so there must be no doubt about that.
+// scavengeItem returns the command that scavenges.
 func (s *Service) scavengeItem(scavenge command.Scavenge) (command.Item, error) {
 	r, err := s.current()
 	if err != nil {
 		return nil, err
 	}
-	now := s.options.Now()
-	ages, err := r.agesAsOf(now)
+	ages, err := r.agesAsOf(s.options.Now())
 	if err != nil {
 		return nil, err
 	}
-	if r.Engine.ClusterVersion() >= command.Version3 {
-		item := &command.ScavengeAt{Micros: record.Micros(ages), Scavenge: scavenge}
-		if r.Engine.ClusterVersion() >= command.VersionNoDigests {
-			rand.Read(item.Salt[:])
-		}
-		return item, nil
-	}
-	_, last := r.Engine.Head()
-	if last.Before(now) {
-		last = now
-	}
-	if wrong := last.Sub(ages); wrong > agesSlack {
-		return nil, firn.Errorf(firn.ErrUnavailable, "the store's time may be off by %v after a clock jump, so a scavenge could remove events that have not expired; nothing was removed. Scavenge a day after the jump, or once all nodes run this release", wrong.Round(time.Second))
-	}
-	return &scavenge, nil
+	item := &command.ScavengeAt{Micros: record.Micros(ages), Scavenge: scavenge}
+	rand.Read(item.Salt[:])
+	return item, nil
 }
 
 // scavenge proposes a scavenge.

@@ -53,26 +53,20 @@ func (s *Service) checkScheduling(ctx context.Context, writes []command.Write) (
 				return 0, err
 			}
 		}
-		if err := s.planRecurrence(ctx, r, op); err != nil {
+		if err := planRecurrence(r, op); err != nil {
 			return 0, err
 		}
 	}
-	if !s.Upgraded() {
-		err = s.requireUpgraded(ctx, "a schedule")
-	}
-	if err != nil || len(others) == 0 {
-		return 0, err
+	if len(others) == 0 {
+		return 0, nil
 	}
 	return s.checkAppend(ctx, others)
 }
 
 // planRecurrence completes a setting with what Apply cannot compute.
-func (s *Service) planRecurrence(ctx context.Context, r *Replica, op *command.ScheduleOp) error {
+func planRecurrence(r *Replica, op *command.ScheduleOp) error {
 	if op.Recurrence.IsZero() {
 		return nil
-	}
-	if err := s.requireVersion(ctx, command.VersionRecurrence, "a recurring schedule"); err != nil {
-		return err
 	}
 	now, _ := r.Log.AgreedTime() // the log refuses the entry if the clock is off
 	return r.Engine.PlanRecurrence(op, now)
@@ -139,9 +133,6 @@ func (s Store) ResumeSchedules(ctx context.Context) error {
 }
 
 func (s *Service) pauseSchedules(ctx context.Context, actor string, paused bool) error {
-	if err := s.requireUpgraded(ctx, "a schedule"); err != nil {
-		return err
-	}
 	_, err := s.propose(ctx, command.AppendItem(nil, &command.PauseSchedules{Paused: paused}))
 	if err == nil {
 		s.options.Logger.Info("schedules were paused or resumed", "paused", paused, "user", actor)

@@ -71,7 +71,8 @@ type Replica struct {
 
 	Joining *Joining // nil: the engine knows the users
 
-	checker *constraints.Checker // set by [Service.Use]
+	checker   *constraints.Checker // set by [Service.Use]
+	olderHead atomic.Uint64        // the last head that was seen below command.VersionMin
 }
 
 func (r *Replica) proposer() tasks.Proposer {
@@ -174,7 +175,20 @@ func (s *Service) Use(r *Replica) {
 	}
 }
 
+// current returns the replica, if it may serve.
 func (s *Service) current() (*Replica, error) {
+	r, err := s.opened()
+	if err != nil {
+		return nil, err
+	}
+	if err := r.checkVersion(); err != nil {
+		return nil, err
+	}
+	return r, nil
+}
+
+// opened returns the replica at any cluster version.
+func (s *Service) opened() (*Replica, error) {
 	if r := s.replica.Load(); r != nil {
 		return r, nil
 	}
@@ -217,7 +231,16 @@ func (s *Service) reachable(q *firn.Query) error {
 
 // consistent returns the replica once the requested consistency is reached.
 func (s *Service) consistent(ctx context.Context, c firn.Consistency) (*Replica, error) {
-	r, err := s.current()
+	r, err := s.caughtUp(ctx, c)
+	if err != nil {
+		return r, err
+	}
+	return r, r.checkVersion()
+}
+
+// caughtUp is consistent at any cluster version.
+func (s *Service) caughtUp(ctx context.Context, c firn.Consistency) (*Replica, error) {
+	r, err := s.opened()
 	if err != nil {
 		return nil, err
 	}

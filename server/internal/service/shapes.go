@@ -18,7 +18,7 @@ import (
 )
 
 // shapes has the definitions in force in usable form: upcasters, schemas and
-// folds. It does not change; when a definition or the cluster version changes, a new one is made.
+// folds. It does not change; when a definition changes, a new one is made.
 type shapes struct {
 	at        firn.Position // of the latest change of a definition
 	upcasters *upcaster.Registry
@@ -32,9 +32,7 @@ type shapes struct {
 	protections engine.Protections
 	statesAt    firn.Position // see [engine.Engine.Protections]
 
-	exact      bool                      // the cluster has command.VersionExactRules
-	exactAfter firn.Position             // the head when this node saw that happen; 0: it had it at the start
-	exactFolds map[firn.FoldVersion]bool // the folds whose results have changed with it
+	exactFolds map[firn.FoldVersion]bool // the folds whose results have changed with command.VersionExactRules
 }
 
 // schemaFor says which events a schema applies to.
@@ -47,11 +45,11 @@ type schemaFor struct {
 // shapes returns the shapes for the engine's definitions.
 func (s *Service) shapes(e *engine.Engine) *shapes {
 	_, at := e.Definitions(command.ClassUpcaster)
-	held, exact := s.shaped.Load(), hasExactRules(e)
-	if held != nil && held.at == at && held.exact == exact {
+	held := s.shaped.Load()
+	if held != nil && held.at == at {
 		return held
 	}
-	isOlder := held != nil && held.at < at && held.exact == exact
+	isOlder := held != nil && held.at < at
 	if isOlder && e.ModelAt() <= held.at { // only users and roles have changed
 		same := *held
 		same.at = at
@@ -68,21 +66,13 @@ func (s *Service) shapes(e *engine.Engine) *shapes {
 	}
 	made := newShapes(at, upcasters, schemas, folds)
 	made.tags, made.protections, made.statesAt = tags, protections, statesAt
-	switch {
-	case !exact:
-		made.useVersion5()
-	case held != nil && held.exact:
-		made.exactAfter = held.exactAfter
-	case held != nil && held.any:
-		made.exactAfter, _ = e.Head()
-	}
 	s.shaped.Store(made)
 	return made
 }
 
 func newShapes(at firn.Position, upcasters, schemas, folds []engine.Definition) *shapes {
 	made := &shapes{at: at, tags: new(engine.TagRules), schemas: map[schemaFor]*upcaster.Schema{}, folds: map[string]*snapshot.Declared{}}
-	made.exact, made.exactFolds = true, map[firn.FoldVersion]bool{}
+	made.exactFolds = map[firn.FoldVersion]bool{}
 	var err error
 	if made.upcasters, made.unread, err = readUpcasters(upcasters); err != nil { // each upcaster was checked together with the others
 		made.upcasters, _ = upcaster.NewRegistry()
@@ -243,13 +233,6 @@ func (s *Service) Shape(stream string) string {
 	}
 	hash := rules.Hash()
 	return hex.EncodeToString(hash[:8]) + sh.tags.Version()
-}
-
-// Upgraded reports whether every node of the cluster has a release that supports
-// command.Version3.
-func (s *Service) Upgraded() bool {
-	r, err := s.current()
-	return err == nil && r.Engine.ClusterVersion() >= command.Version3
 }
 
 // event upcasts an event. If that fails, the event stays as it is, and Fault

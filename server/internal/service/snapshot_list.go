@@ -39,9 +39,6 @@ func (g Guard) RemoveSnapshots(ctx context.Context, which wire.RemoveSnapshots) 
 		return 0, err
 	}
 	who, err := g.require(ctx, firn.RightDelete, "remove snapshots of the stream", which.Stream)
-	if err == nil {
-		err = g.s.requireUpgraded(ctx, "removing snapshots")
-	}
 	if err != nil {
 		return 0, err
 	}

@@ -52,7 +52,7 @@ func (s *Service) SaveSnapshot(ctx context.Context, actor string, given firn.Sna
 	}
 	sh := s.shapes(r.Engine)
 	if planted.Is(planted.SnapshotBelieved) {
-		return s.storeSnapshot(ctx, actor, madeSnapshot{given, sh.exact})
+		return s.storeSnapshot(ctx, actor, madeSnapshot{given, true})
 	}
 	if f := sh.foldWithVersion(given.Stream, given.Version); f != nil {
 		if _, _, err := r.Log.Leadership(); err != nil {
@@ -64,13 +64,11 @@ func (s *Service) SaveSnapshot(ctx context.Context, actor string, given firn.Sna
 		}
 		return s.storeSnapshot(ctx, actor, *computed)
 	}
-	if s.Upgraded() { // older nodes would not find it
-		given.Version = clientVersion(given.Version)
-	}
+	given.Version = clientVersion(given.Version)
 	if sh.hasFold(given.Fold) {
 		given.Fold = fmt.Sprintf("%.*s", firn.FoldNameBytesMax, clientFoldPrefix+given.Fold)
 	}
-	return s.storeSnapshot(ctx, actor, madeSnapshot{given, sh.isExactForClient(&given)})
+	return s.storeSnapshot(ctx, actor, madeSnapshot{given, sh.isExactForClient(r, &given)})
 }
 
 // computeSnapshot returns a fold's state at a revision; nil if that event is hidden.
@@ -114,12 +112,6 @@ func (s *Service) storeSnapshot(ctx context.Context, actor string, kept madeSnap
 	}
 	if erased, err := r.Engine.ErasedIn(kept.Stream); err != nil || erased > kept.ReadAt {
 		return err // without an error it is left out, as any snapshot may be
-	}
-	if r.Engine.ClusterVersion() < command.VersionErasure {
-		kept.ReadAt = 0 // earlier releases cannot read it
-	}
-	if kept.Rounded && !hasExactRules(r.Engine) {
-		return nil // nor that mark, which a client's state must not lose
 	}
 	_, err = s.propose(ctx, command.AppendItem(nil, &command.Snapshot{
 		Actor: []byte(actor), Stream: []byte(kept.Stream), Fold: []byte(kept.Fold), Version: kept.Version,

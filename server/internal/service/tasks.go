@@ -31,8 +31,6 @@ type background struct {
 // replicaTasks run on every node, from when the replica is put to use until before it is closed.
 func (b *background) replicaTasks() []task.Task {
 	all := []task.Task{
-		// Replica task: Starts and stops the `term` tasks. If it fails: The `term` tasks do not run.
-		task.WhileLeading("leadership", b.replica.Log, b.lead),
 		b.usersTask(),
 		b.sweeper.task(),
 		b.store.IndexIDs(),
@@ -42,10 +40,23 @@ func (b *background) replicaTasks() []task.Task {
 	if b.replica.Joining != nil {
 		all = append(all, b.catchUpTask())
 	}
+	return all
+}
+
+// serve does the rest of the work on a replica, once it may serve.
+func (b *background) serve(ctx context.Context) {
+	if b.replica.awaitVersion(ctx) != nil {
+		return // it is being closed
+	}
+	b.running.Go(func() { b.keepViews(ctx) })
+	all := []task.Task{
+		// Replica task: Starts and stops the `term` tasks. If it fails: The `term` tasks do not run.
+		task.WhileLeading("leadership", b.replica.Log, b.lead),
+	}
 	if b.service.options.Audit != nil {
 		all = append(all, b.auditTask())
 	}
-	return all
+	b.service.options.Tasks.Run(ctx, task.Replica, all...)
 }
 
 // lead runs the leader's tasks until ctx ends with the term.
@@ -81,7 +92,7 @@ func (b *background) start() {
 	ctx, cancel := context.WithCancel(context.Background())
 	b.stopped, b.cancel = ctx.Done(), cancel
 	b.running.Go(func() { b.service.options.Tasks.Run(ctx, task.Replica, b.replicaTasks()...) })
-	b.running.Go(func() { b.keepViews(ctx) })
+	b.running.Go(func() { b.serve(ctx) })
 }
 
 // close ends the tasks, and waits for them.

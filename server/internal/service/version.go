@@ -3,35 +3,51 @@ package service
 import (
 	"context"
 
-	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/engine/command"
 )
 
-// requireVersion returns an error unless the cluster has a version, or reaches it soon.
-// what names the feature that needs it.
-func (s *Service) requireVersion(ctx context.Context, version uint64, what string) error {
-	if s.hasVersion(version) {
+// A node serves only at command.VersionMin or above, so the service never asks for a version up to
+// that, except in this file. Below it, [Service.current] has no replica, a [Guard] refuses its callers,
+// and the leader's tasks and the views wait.
+
+// checkVersion returns an error if the replica must not serve.
+func (r *Replica) checkVersion() error {
+	if r.Engine.ClusterVersion() >= command.VersionMin {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, upgradeWait)
-	defer cancel()
-	// The refusal is final, so it must not come from a node that only lags.
-	if _, _, err := s.Head(ctx, firn.Consistency{}); err != nil {
-		return firn.Errorf(firn.ErrUnavailable, "this node has not caught up, and cannot tell whether the cluster supports %s: %v", what, err)
+	return r.Log.CheckVersion()
+}
+
+// atAnyVersion returns a guard that does not refuse its callers below command.VersionMin. It is for
+// what an operator needs there: the status, backups, and the removal of a member.
+func (g Guard) atAnyVersion() Guard { return Guard{s: g.s, anyVersion: true} }
+
+// checkVersion gives a node that only lags a moment to catch up.
+func (g Guard) checkVersion(ctx context.Context) error {
+	r := g.s.replica.Load()
+	if g.anyVersion || r == nil || r.checkVersion() == nil {
+		return nil
 	}
-	for !s.hasVersion(version) {
-		if sleep.For(ctx, upgradeWait/100) != nil {
-			return errNeedsVersion(what, version)
+	limited, cancel := context.WithTimeout(ctx, joiningWait)
+	defer cancel()
+	_ = r.Log.ReadIndex(limited) // if it fails, the check says why
+	return r.checkVersion()
+}
+
+// awaitVersion returns once the replica may serve.
+func (r *Replica) awaitVersion(ctx context.Context) error {
+	for {
+		applied, _ := r.Engine.Applied()
+		head, _ := r.Engine.Head()
+		if r.Engine.ClusterVersion() >= command.VersionMin {
+			return nil
+		}
+		r.olderHead.Store(uint64(head))
+		if err := r.Engine.WaitApplied(ctx, applied+1); err != nil {
+			return err
 		}
 	}
-	return nil
 }
 
-func (s *Service) hasVersion(version uint64) bool {
-	r, err := s.current()
-	return err == nil && r.Engine.ClusterVersion() >= version
-}
-
-func errNeedsVersion(what string, version uint64) error {
-	return firn.Errorf(firn.ErrUnsupported, "%s needs cluster version %d; upgrade and start every node first (firn status)", what, version)
-}
+// hasRemovals reports whether the log can record that a node was removed.
+func (r *Replica) hasRemovals() bool { return r.Engine.ClusterVersion() >= command.Version3 }

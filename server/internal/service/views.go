@@ -64,7 +64,7 @@ func (s *Service) currentViews() (*views.Views, error) {
 		return nil, firn.Errorf(firn.ErrUnavailable, "this node runs with --views=false, and does not serve SQL queries; use another node")
 	}
 	if b := s.background.Load(); b != nil {
-		return b.views, nil
+		return b.views, b.replica.checkVersion()
 	}
 	return nil, errNoReplica()
 }
@@ -168,9 +168,6 @@ func (s *Service) shapesAt(e *engine.Engine, at firn.Position) (*shapes, error) 
 		return nil, err
 	}
 	sh := newShapes(at, upcasters, nil, folds)
-	if !hasExactRules(e) {
-		sh.useVersion5()
-	}
 	sh.tags, err = e.TagRulesAt(at)
 	return sh, err
 }
@@ -197,8 +194,6 @@ func (sh viewShapes) Upcasters(category string) (string, error) {
 	return hex.EncodeToString(hash[:]), nil
 }
 
-func (sh viewShapes) Exact() bool { return sh.exact }
-
 func (sh viewShapes) UpcastsExactly(category string) bool { return sh.upcasters.For(category).Exact() }
 
 func (sh viewShapes) LeadsTo(e *firn.Event) bool { return sh.upcasters.LeadsTo(e) }
@@ -215,41 +210,10 @@ func (sh viewShapes) Upcast(ctx context.Context, e *firn.Event) error {
 }
 
 // changeView checks a view's definition, and returns its body. rebuild asks for a new build.
-func (s *Service) changeView(ctx context.Context, e *engine.Engine, id firn.ID, name string, text []byte, rebuild bool) ([]byte, error) {
-	if err := s.requireVersion(ctx, command.VersionViews, "a view"); err != nil {
-		return nil, err
-	}
-	if err := s.checkReadable(ctx, text); err != nil {
-		return nil, err
-	}
+func changeView(e *engine.Engine, id firn.ID, name string, text []byte, rebuild bool) ([]byte, error) {
 	d, err := parseView(e, text)
 	if err != nil {
 		return nil, err
-	}
-	if d.NamesZones() {
-		if err := s.requireVersion(ctx, command.VersionZonedColumns, "a column of the type time(ZONE)"); err != nil {
-			return nil, err
-		}
-	}
-	if d.Retention > 0 {
-		if err := s.requireVersion(ctx, command.Version5, "a view with a limited history"); err != nil {
-			return nil, err
-		}
-	}
-	if d.AcceptsPartial {
-		if err := s.requireVersion(ctx, command.Version5, "a view that accepts partial rows"); err != nil {
-			return nil, err
-		}
-	}
-	if d.Version5Field != "" {
-		if err := s.requireVersion(ctx, command.Version5, "a view with "+d.Version5Field); err != nil {
-			return nil, err
-		}
-	}
-	if d.Version6Field != "" {
-		if err := s.requireVersion(ctx, command.VersionLists, "a view with "+d.Version6Field); err != nil {
-			return nil, err
-		}
 	}
 	if d.Name != name {
 		return nil, firn.Errorf(firn.ErrInvalid, "the definition names the view %q, but the request names %q; the names must match", d.Name, name)

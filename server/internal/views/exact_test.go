@@ -3,15 +3,17 @@
 package views_test
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"math/big"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
@@ -33,13 +35,15 @@ func (n *node) saveSnapshot(source, stream string, at firn.Revision) {
 	check(n.store.SaveSnapshot(n.t.Context(), firn.Snapshot{Stream: stream, Fold: "balance", Version: version, Revision: at, State: []byte("{}")}))
 }
 
-func (n *node) upgrade() {
-	n.close()
-	n.knows = 0
-	n.open()
-	db := n.dial()
-	defer db.Close()
-	testenv.Await(n.t, "the cluster version", func() bool { return must(db.Status(n.t.Context(), "")).Version == command.VersionNow })
+// oldSnapshot is one of the fold balance from before exact rules. The fold must be in force.
+func (n *node) oldSnapshot(source, stream string, at firn.Revision, balance string) command.Item {
+	version := must(snapshot.ParseWith([]byte(source), firn.DecimalNumbers)).Version(nil)
+	version = must(n.store.Load(n.t.Context(), firn.LoadQuery{Stream: stream, Fold: "balance", Version: version})).Version
+	return &command.Snapshot{Stream: []byte(stream), Fold: []byte("balance"), Version: version, Revision: at, State: []byte(`{"balance":` + balance + "}")}
+}
+
+func oldTruncation(stream string, before firn.Revision) command.Item {
+	return &command.Change{ID: firn.NewID(), Stream: []byte(stream), Expect: firn.Any, Life: firn.Truncate{Before: before}}
 }
 
 // wantAmount compares a balance with a number that is written without an exponent.
@@ -62,23 +66,19 @@ func (n *node) wantNoFaults() {
 func TestSnapshotsAfterTheUpgradeToExactRules(t *testing.T) {
 	t.Parallel()
 	const otherFold, lost = balanceFold + "initial: {balance: 100}", "-0.000000000000000001"
-	n := startAt(t, command.Version5)
+	n := start(t)
 	n.defineRules(firn.FoldDefinition, "balance", otherFold)
 	n.append("acct-cut", overdraft...)
-	n.saveSnapshot(otherFold, "acct-cut", 1)
+	old := []command.Item{n.oldSnapshot(otherFold, "acct-cut", 1, "100")}
 	n.defineRules(firn.FoldDefinition, "balance", balanceFold)
 	n.append("acct-whole", overdraft...)
 	n.append("acct-later", overdraft...)
 	n.append("acct-limit", overdraft...)
 	for _, stream := range []string{"acct-cut", "acct-whole", "acct-later", "acct-limit"} {
 		n.append(stream, overdraft...)
-		n.saveSnapshot(balanceFold, stream, 1)
-		n.saveSnapshot(balanceFold, stream, 3)
-		n.wantAmount(stream, "0") // as on the nodes that are not upgraded
+		old = append(old, n.oldSnapshot(balanceFold, stream, 1, "0"), n.oldSnapshot(balanceFold, stream, 3, "0"))
 	}
-	n.change("acct-cut", firn.Truncate{Before: 2})
-
-	n.upgrade()
+	n.applyOld(append(old, oldTruncation("acct-cut", 2))...)
 	n.wantNoFaults()
 	n.wantAmount("acct-whole", "-0.000000000000000002")
 	n.change("acct-later", firn.Truncate{Before: 4})
@@ -101,7 +101,7 @@ func TestSnapshotsAfterTheUpgradeToExactRules(t *testing.T) {
 
 func TestAClientsSnapshotsDependOnExactUpcasters(t *testing.T) {
 	t.Parallel()
-	n, ctx := startAt(t, command.Version5), t.Context()
+	n, ctx := start(t), t.Context()
 	n.defineRules(firn.UpcasterDefinition, "triple", tripling)
 	load := func(stream string) firn.Loaded {
 		return must(n.store.Load(ctx, firn.LoadQuery{Stream: stream, Fold: "own", Version: firn.FoldVersion{1}}))
@@ -109,13 +109,12 @@ func TestAClientsSnapshotsDependOnExactUpcasters(t *testing.T) {
 	save := func(stream string, from firn.Loaded) {
 		check(n.store.SaveSnapshot(ctx, firn.Snapshot{Stream: stream, Fold: "own", Version: from.Version, State: []byte("1"), ReadAt: from.Position}))
 	}
+	var old []command.Item
 	for _, stream := range []string{"acct-whole", "acct-cut", "other-1"} {
 		n.append(stream, "Third 1", "Third 1")
-		save(stream, load(stream))
+		old = append(old, &command.Snapshot{Stream: []byte(stream), Fold: []byte("own"), Version: load(stream).Version, State: []byte("1")})
 	}
-	n.change("acct-cut", firn.Truncate{Before: 1})
-
-	n.upgrade()
+	n.applyOld(append(old, oldTruncation("acct-cut", 1))...)
 	for stream, want := range map[string]bool{"acct-whole": false, "acct-cut": true, "other-1": true} {
 		if got := load(stream); (got.Snapshot != nil) != want || got.Partial {
 			t.Errorf("the load of %s has the snapshot %v, partial: %t; want one: %t", stream, got.Snapshot, got.Partial, want)
@@ -130,41 +129,41 @@ func TestAClientsSnapshotsDependOnExactUpcasters(t *testing.T) {
 func TestViewsAfterTheUpgradeToExactRules(t *testing.T) {
 	t.Parallel()
 	const sum = "category: acct\non: {Paid: .balance += $event.data | .short = .balance < 0}\ncolumns: {short: boolean}\n"
-	n := startAt(t, command.Version5)
+	n := start(t)
 	n.append("acct-1", overdraft...)
 	n.define("view: own\n" + sum)
-	n.define("view: floats\nnumbers: binary\n" + sum)
-	n.define("{view: copies, category: acct, on: {Paid: .last = $event.data}, columns: {last: real}}")
-	n.want("SELECT short FROM own", "[[false]]")
-	n.close()
-	engine, flushed := filepath.Join(n.config.Dir, "engine"), t.TempDir()
-	check(os.CopyFS(flushed, os.DirFS(engine)))
+	n.closeWithOldBuild("DROP TABLE _firn_old_rounded; UPDATE _firn_old_rows SET c0 = 0")
 
 	n.free.Store(roomToServe)
 	n.open()
-	n.upgrade()
 	testenv.Await(t, "the next build", func() bool { return n.view("own").Building != nil })
 	n.wantWarnings("SELECT * FROM own", firn.WarnOutdatedView)
 	n.want("SELECT short, _rounded FROM own", "[[false,false]]")
-	for _, kept := range []string{"floats", "copies"} {
-		if v := n.view(kept); v.Building != nil || v.Outdated {
-			t.Errorf("the view %s is built again", kept)
-		}
-	}
 	n.free.Store(1 << 40)
 	n.awaitBuilds()
-	n.want("SELECT own.short, floats.short FROM own, floats", "[[true,false]]")
-	n.wantNoFaults()
-	n.close()
-
-	// After a crash the engine has the old cluster version, until it has applied the log again.
-	check(os.RemoveAll(engine))
-	check(os.CopyFS(engine, os.DirFS(flushed)))
-	n.free.Store(roomToServe)
-	n.config.Heartbeat *= 10
-	n.open()
 	n.want("SELECT short FROM own", "[[true]]")
-	n.wantWarnings("SELECT * FROM own")
+	n.wantNoFaults()
+}
+
+// Only a build whose rows may have changed is begun again.
+func TestViewsThatCannotRoundKeepTheirBuilds(t *testing.T) {
+	t.Parallel()
+	for source, mayRound := range map[string]bool{
+		"{view: v, category: a, on: {T: .n += $event.data}, columns: {n: real}}":                  true,
+		"{view: v, category: a, on: {T: .n += $event.data}, columns: {n: real}, numbers: binary}": false,
+		"{view: v, category: a, on: {T: .n = $event.data}, columns: {n: real}}":                   false,
+	} {
+		n := start(t)
+		n.define(source)
+		n.close()
+		db := must(sqlite3.Open(filepath.Join(n.viewsDir(), "views.db")))
+		query, _, err := db.Prepare("SELECT 1 FROM sqlite_schema WHERE name GLOB '*_rounded'")
+		check(err)
+		if isNew := query.Step(); isNew != mayRound {
+			t.Errorf("%s has the tables of exact rules: %t", source, isNew)
+		}
+		check(errors.Join(query.Close(), db.Close()))
+	}
 }
 
 func (n *node) wantWarnings(sql string, want ...firn.SQLWarningKind) {

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/command"
 )
 
 const booksOut = `
@@ -70,9 +69,6 @@ func TestGapsOfALongPast(t *testing.T) {
 func TestAViewCanAcceptPartialRows(t *testing.T) {
 	t.Parallel()
 	const view = "view: latest\ncategory: meter\ncolumns: {value: integer}\npartial: accept"
-	_, err := startAt(t, command.Version4).store.Define(t.Context(), firn.ViewDefinition, "latest", []byte(view), firn.Any)
-	wantError(t, err, firn.ErrUnsupported, "partial")
-
 	n := start(t)
 	last := n.append("meter-1", `Read {"value": 1}`, `Read {"value": 2}`)
 	n.change("meter-1", firn.Truncate{Before: 1})

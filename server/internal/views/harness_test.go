@@ -3,7 +3,6 @@
 package views_test
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -16,6 +15,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
@@ -33,19 +34,16 @@ type node struct {
 	in     server.Surroundings // open adds the rest
 	passed atomic.Int64        // ns
 	free   atomic.Uint64       // bytes on its disk
-	knows  uint64              // the cluster version of its release; 0: the newest
 
 	*server.Node
 	store server.Store
 	views firn.Views
 }
 
-func start(t *testing.T) *node { return startAt(t, 0) }
-
-func startAt(t *testing.T, clusterVersion uint64) *node {
+func start(t *testing.T) *node {
 	t.Helper()
 	peer := servertest.FreeAddress(t)
-	n := &node{t: t, knows: clusterVersion}
+	n := &node{t: t}
 	n.config = server.Config{
 		ID: "n1", Dir: t.TempDir(), Bootstrap: []server.Member{{ID: "n1", Peer: peer}}, CacheBytes: 16 << 20, Heartbeat: 20 * time.Millisecond,
 		Listen: server.Addresses{Client: servertest.FreeAddress(t), HTTP: servertest.FreeAddress(t), Peer: peer}, Logger: slog.New(slog.DiscardHandler),
@@ -54,13 +52,6 @@ func startAt(t *testing.T, clusterVersion uint64) *node {
 	n.free.Store(1 << 40)
 	n.open()
 	t.Cleanup(n.close)
-	db := n.dial()
-	defer db.Close()
-	testenv.Await(t, "the cluster is founded", func() bool { // an append waits only four heartbeats for that
-		status := must(db.Status(t.Context(), ""))
-		// Until the version is raised, a check of a view computes with binary numbers.
-		return status.Cluster != [16]byte{} && status.Version >= cmp.Or(clusterVersion, command.VersionNow)
-	})
 	return n
 }
 
@@ -72,7 +63,7 @@ func (n *node) pass(d time.Duration) { n.passed.Add(int64(d)) }
 func (n *node) open() {
 	n.t.Helper()
 	elapsed := func() time.Duration { return time.Duration(n.passed.Load()) }
-	n.in.Now, n.in.Elapsed, n.in.Store.LayerEvents, n.in.LogFile, n.in.Knows = n.now, elapsed, 50, 256<<10, n.knows
+	n.in.Now, n.in.Elapsed, n.in.Store.LayerEvents, n.in.LogFile = n.now, elapsed, 50, 256<<10
 	n.Node = must(server.StartIn(n.config, n.in))
 	n.store, n.views = n.Store(), n.Views()
 	testenv.Await(n.t, "a leader", func() bool {
@@ -82,6 +73,19 @@ func (n *node) open() {
 }
 
 func (n *node) close() { check(n.Close()) }
+
+// applyOld restarts the node with commands that only an earlier release proposes.
+func (n *node) applyOld(items ...command.Item) {
+	n.close()
+	servertest.AppendToLog(n.t, vfs.Default, n.config.Dir, items...)
+	n.open()
+}
+
+// oldDefinition is one from before decimal numbers.
+func oldDefinition(class firn.DefinitionClass, name, source string) command.Item {
+	body := must(json.Marshal(map[string]string{"source": source}))
+	return &command.Define{ID: firn.NewID(), Class: command.Class(class), Name: []byte(name), Expect: firn.Any, Body: body}
+}
 
 func (n *node) dial() *client.Client {
 	return servertest.Dial(n.t, n.config.Listen.Client, client.Options{})

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/command"
 )
 
 func TestAnUpgradeKeepsRowsThatWereRight(t *testing.T) {
@@ -20,7 +19,7 @@ on:
 columns: {n: real}
 `
 	const kept, switched = "[[2],[2],[2]]", "[[2.5]]"
-	n := startAt(t, command.Version4)
+	n := start(t)
 	want := func(name, more, rows string) {
 		t.Helper()
 		n.define("view: " + name + rules + more)
@@ -29,12 +28,7 @@ columns: {n: real}
 	n.append("call-1", "Ended 3750")
 	n.append("call-2", `Dialled "1"`, `Dialled "2"`)
 	n.append("call-3", `Updated "1.1"`, `Updated "1.10"`)
-	want("calls", "", kept)
-
-	n.close()
-	n.knows = 0
-	n.open()
-	n.defineWantingNumbers(firn.FoldDefinition, "balance", balanceFold, firn.DecimalNumbers) // waits for the cluster version
+	n.applyOld(oldDefinition(firn.ViewDefinition, "calls", "view: calls"+rules))
 	want("later", "", switched)
 	n.want("SELECT n FROM calls", kept)
 	want("calls", "# again", kept)

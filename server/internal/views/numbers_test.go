@@ -36,12 +36,14 @@ func (n *node) wantBalance(stream, want string) {
 	}
 }
 
-// accounts defines a fold, an upcaster and two views, and appends to three accounts.
-func (n *node) accounts(want firn.Numbers) {
-	n.defineWantingNumbers(firn.FoldDefinition, "balance", balanceFold, want)
-	n.defineWantingNumbers(firn.UpcasterDefinition, "triple", tripling, want)
-	n.defineWantingNumbers(firn.ViewDefinition, "own", "view: own\ncolumns: {balance: decimal}\n"+balanceRules, want)
-	n.defineWantingNumbers(firn.ViewDefinition, "named", "view: named\ncolumns: {balance: decimal}\ncategory: acct\nfold: balance", want)
+var accountDefinitions = []firn.Definition{
+	{Class: firn.FoldDefinition, Name: "balance", Source: []byte(balanceFold)},
+	{Class: firn.UpcasterDefinition, Name: "triple", Source: []byte(tripling)},
+	{Class: firn.ViewDefinition, Name: "own", Source: []byte("view: own\ncolumns: {balance: decimal}\n" + balanceRules)},
+	{Class: firn.ViewDefinition, Name: "named", Source: []byte("view: named\ncolumns: {balance: decimal}\ncategory: acct\nfold: balance")},
+}
+
+func (n *node) appendToAccounts() {
 	n.append("acct-1", "Paid 0.10", "Paid 0.20")
 	n.append("acct-2", `Paid "10"`, `Paid "25"`)
 	n.append("acct-3", "Third 0.1")
@@ -58,7 +60,10 @@ func (n *node) awaitKeys(view, want string) {
 func TestNewDefinitionsAreDecimal(t *testing.T) {
 	t.Parallel()
 	n := start(t)
-	n.accounts(firn.DecimalNumbers)
+	for _, d := range accountDefinitions {
+		n.defineWantingNumbers(d.Class, d.Name, string(d.Source), firn.DecimalNumbers)
+	}
+	n.appendToAccounts()
 	n.wantBalance("acct-1", "0.3")
 	n.wantBalance("acct-3", "0.3")
 	_, err := n.store.State(t.Context(), firn.StateQuery{Stream: "acct-2"})
@@ -68,9 +73,13 @@ func TestNewDefinitionsAreDecimal(t *testing.T) {
 
 func TestNumbersAfterAnUpgrade(t *testing.T) {
 	t.Parallel()
-	n, ctx := startAt(t, command.Version4), t.Context()
-	n.accounts(firn.BinaryNumbers)
-	n.awaitKeys("own", "[[acct-2]]") // as on the nodes that are not upgraded
+	n, ctx := start(t), t.Context()
+	var old []command.Item
+	for _, d := range accountDefinitions {
+		old = append(old, oldDefinition(d.Class, d.Name, string(d.Source)))
+	}
+	n.applyOld(old...)
+	n.appendToAccounts()
 	n.append("acct-4", "Paid 1", "Paid 2")
 	saveSnapshot := func(numbers firn.Numbers) {
 		version := must(snapshot.ParseWith([]byte(balanceFold), numbers)).Version(nil)
@@ -80,19 +89,13 @@ func TestNumbersAfterAnUpgrade(t *testing.T) {
 	saveSnapshot(firn.BinaryNumbers)
 	n.change("acct-4", firn.Truncate{Before: 1})
 
-	n.close()
-	n.knows = 0
-	n.open()
 	n.awaitKeys("own", "[[acct-1] [acct-4]]")
 	n.awaitKeys("named", "[[acct-4]]")
 	found := must(n.views.CheckView(ctx, []byte("{view: v, category: acct, fold: balance, columns: {balance: real}}")))
 	if !strings.Contains(fmt.Sprint(found.Warnings), "numbers: decimal") {
 		t.Errorf("the check of a view of a binary fold warns of %q", found.Warnings)
 	}
-	definitions := []firn.Definition{
-		{Class: firn.FoldDefinition, Name: "balance", Source: []byte(balanceFold)},
-		{Class: firn.UpcasterDefinition, Name: "triple", Source: []byte(tripling)},
-	}
+	definitions := accountDefinitions[:2]
 	n.defineWantingNumbers(firn.ViewDefinition, "named", "", "")
 	for _, d := range definitions {
 		n.defineWantingNumbers(d.Class, d.Name, string(d.Source)+"# again", firn.BinaryNumbers)

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/command"
 )
 
 const linesView = `
@@ -116,16 +115,9 @@ func TestPurgeLeavesNoKeyOfAList(t *testing.T) {
 	}
 }
 
-func TestListsNeedVersion6(t *testing.T) {
+func TestAViewMayBindIndexItself(t *testing.T) {
 	t.Parallel()
-	n := startAt(t, command.Version5)
-	for source, words := range map[string]string{
-		linesView: "a view with replace",
-		"{view: lines, category: a, each: '$event.data[]', key: $item, on: {A: .n = $index}, columns: {n: integer}}": "a view with $index",
-	} {
-		_, err := n.store.Define(t.Context(), firn.ViewDefinition, "lines", []byte(source), firn.Any)
-		wantError(t, err, firn.ErrUnsupported, words)
-	}
+	n := start(t)
 	n.define("{view: own, category: a, each: '$event.data | to_entries[]', key: '$item.key as $index | $index', columns: {value: text}}")
 	n.append("a-1", `Set ["x", "y"]`)
 	n.want("SELECT _key, value FROM own ORDER BY 1", `[["0","x"],["1","y"]]`)

@@ -13,7 +13,6 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server/internal/views"
 )
@@ -129,11 +128,4 @@ func TestOutdatedIndexIsNotUsed(t *testing.T) {
 	if v := n.view("people"); !v.Outdated {
 		t.Errorf("the view is %+v", v)
 	}
-}
-
-func TestNewFieldsNeedVersion5(t *testing.T) {
-	t.Parallel()
-	n := startAt(t, command.Version4)
-	_, err := n.store.Define(t.Context(), firn.ViewDefinition, "v", []byte("{view: v, category: a, columns: {n: text}, search: n}"), firn.Any)
-	wantError(t, err, firn.ErrUnsupported, "a view with search")
 }

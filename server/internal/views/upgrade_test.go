@@ -15,6 +15,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/testing/testenv"
+	"github.com/firndb/firn/server"
 )
 
 // closeInPreviousFormat stops a node with one view, and leaves the file as the previous release would.
@@ -26,13 +27,7 @@ func (n *node) closeInPreviousFormat(view string) {
 		values += fmt.Sprintf(", value->>%d", 4+i)
 	}
 	versions := n.ask(firn.SQLQuery{SQL: "SELECT _key, _until, _from, _partial" + names + " FROM " + view + "_history WHERE _until"})
-	n.close()
-	path := filepath.Join(n.viewsDir(), "views.db")
-	for _, sql := range []string{`
-		PRAGMA writable_schema = ON;
-		UPDATE sqlite_schema SET (name, tbl_name, sql) = (
-			SELECT replace(sqlite_schema.name, id, 'old'), replace(tbl_name, id, 'old'), replace(sql, id, 'old') FROM _firn_builds);
-		UPDATE _firn_builds SET id = 'old'`, `
+	n.closeWithOldBuild(`
 		CREATE TABLE _firn_old_past (key TEXT, until INTEGER, since INTEGER, partial BOOLEAN` + stored + `, PRIMARY KEY (key, since)) WITHOUT ROWID;
 		INSERT INTO _firn_old_past SELECT value->>0, value->>1, value->>2, value->>3` + values + ` FROM json_each('` + rowsText(versions.Rows) + `');
 		INSERT INTO _firn_old_sources SELECT key, position, stream, revision FROM _firn_old_source_log;
@@ -43,9 +38,19 @@ func (n *node) closeInPreviousFormat(view string) {
 		DROP TABLE _firn_old_keyless; DROP TABLE _firn_old_partials; DROP TABLE _firn_old_gap_blocks;
 		ALTER TABLE _firn_builds DROP partial; ALTER TABLE _firn_builds DROP keyless;
 		ALTER TABLE _firn_builds DROP first_keyless; ALTER TABLE _firn_builds DROP outdated;
-		UPDATE _firn_file SET format = 2`,
+		UPDATE _firn_file SET format = 2`)
+}
+
+// closeWithOldBuild stops a node with one view, gives its build the id "old", and runs statements on the file.
+func (n *node) closeWithOldBuild(statements string) {
+	n.close()
+	for _, sql := range []string{`
+		PRAGMA writable_schema = ON;
+		UPDATE sqlite_schema SET (name, tbl_name, sql) = (
+			SELECT replace(sqlite_schema.name, id, 'old'), replace(tbl_name, id, 'old'), replace(sql, id, 'old') FROM _firn_builds);
+		UPDATE _firn_builds SET id = 'old'`, statements,
 	} {
-		db := must(sqlite3.Open(path))
+		db := must(sqlite3.Open(filepath.Join(n.viewsDir(), "views.db")))
 		check(db.Exec(sql))
 		check(db.Close())
 	}
@@ -86,11 +91,10 @@ func TestViewsAnswerDuringAnUpgrade(t *testing.T) {
 
 func TestTheFeedAndTheListSayThatAViewIsOutdated(t *testing.T) {
 	t.Parallel()
-	n := startAt(t, command.Version4)
+	n := start(t)
 	n.append("loan-1", "Lent {}")
 	n.define("view: loans" + booksOut)
-	n.close()
-	n.knows = 0
+	n.closeWithOldBuild("")
 	n.free.Store(roomToServe)
 	n.open()
 	testenv.Await(t, "the next build", func() bool { return n.view("loans").Building != nil })
@@ -113,17 +117,19 @@ func TestTheFeedAndTheListSayThatAViewIsOutdated(t *testing.T) {
 // After a crash the engine has the old cluster version, until it has applied the log again.
 func TestViewsSurviveACrashAfterAnUpgrade(t *testing.T) {
 	t.Parallel()
-	n := startAt(t, command.Version4)
-	n.append("loan-1", "Lent {}")
-	n.define("view: loans" + booksOut)
+	n := start(t)
+	n.close()
+	n.config.Dir, n.in.Knows = t.TempDir(), command.Version4
+	n.Node = must(server.StartIn(n.config, n.in))
+	db := n.dial()
+	testenv.Await(t, "the old version", func() bool { return must(db.Status(t.Context(), "")).Version == command.Version4 })
 	n.close()
 	engine, flushed := filepath.Join(n.config.Dir, "engine"), t.TempDir()
 	check(os.CopyFS(flushed, os.DirFS(engine)))
-	n.knows = 0
-	n.free.Store(roomToServe)
+	n.in.Knows = 0
 	n.open()
-	testenv.Await(t, "the next build", func() bool { return n.view("loans").Building != nil })
-	n.free.Store(1 << 40)
+	n.append("loan-1", "Lent {}")
+	n.define("view: loans" + booksOut)
 	n.awaitBuilds()
 	n.close()
 

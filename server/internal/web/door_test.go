@@ -48,7 +48,7 @@ func startMember(t testing.TB, network *peertest.Sim, id string, ids []string, s
 	}
 	t.Cleanup(func() { n.Close() })
 	if len(ids) == 1 {
-		testenv.Await(t, "a node that is ready", func() bool { return n.Ready(t.Context()) == nil && (s.Knows != 0 || guardOf(n).Upgraded()) })
+		testenv.Await(t, "a node that is ready", func() bool { return n.Ready(t.Context()) == nil })
 	}
 	return n
 }

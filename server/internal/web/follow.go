@@ -42,7 +42,7 @@ func (d *Door) follow(a *answer, r *http.Request, q firn.Query, erasures bool, p
 	}
 	out := newMessages(a, d.o.StallTimeout, d.o.Heartbeat)
 	defer out.stop()
-	out.resumed, out.bare, out.payloads = id != "", !d.guard.Upgraded(), payloads
+	out.resumed, out.payloads = id != "", payloads
 	s, err := d.guard.Follow(ctx, q)
 	if err != nil {
 		return out.failed(inTime(cause(ctx, err), timeout))
@@ -74,9 +74,7 @@ func (d *Door) follow(a *answer, r *http.Request, q firn.Query, erasures bool, p
 func (m *messages) step(s *service.Step, history firn.ID) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if !m.bare {
-		m.history = history
-	}
+	m.history = history
 	for i := range s.Events {
 		e, err := m.decoder.Stored(&s.Events[i])
 		if err != nil {

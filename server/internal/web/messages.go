@@ -25,7 +25,6 @@ type messages struct {
 	stall    time.Duration
 	beat     time.Duration
 	resumed  bool // the client has reconnected
-	bare     bool // ids are positions alone, as every node takes them
 	payloads jsonapi.Payloads
 
 	// Guarded by mu, which is also held while a message is written to the client.

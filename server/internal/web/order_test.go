@@ -3,27 +3,15 @@
 package web_test
 
 import (
-	"errors"
 	"fmt"
 	"reflect"
 	"strings"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
-	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/internal/web"
 )
-
-// doorAt starts a node on a disk, and waits until the cluster has a version.
-func doorAt(t *testing.T, disk vfs.FS, version uint64) *door {
-	d := doorTo(t, startNode(t, func(_ *server.Config, s *server.Surroundings) { s.FS, s.Knows = disk, version }), web.Options{})
-	d.awaitAnswer("/v1/cluster", fmt.Sprintf(`"version":%d,`, version))
-	return d
-}
 
 // eventOf returns an event whose type is like "a1": for the stream CATEGORY-a.
 func eventOf(category, typ, more string) string {
@@ -59,83 +47,56 @@ func (d *door) repeats(t *testing.T, first jsonapi.AppendResult, body string, he
 	}
 }
 
-func TestOrderAtEachClusterVersion(t *testing.T) {
+func TestAnAppendKeepsItsOrder(t *testing.T) {
 	t.Parallel()
-	for version, want := range map[uint64]string{2: "a1 a2 b1", 3: "a1 b1 a2", 5: "a1 b1 a2", command.VersionNow: "a1 b1 a2"} {
-		t.Run(fmt.Sprint(version), func(t *testing.T) {
-			d := doorAt(t, vfs.NewMem(), version)
-			d.appended(t, eventsOf(eventOf("any", "a1", ""), eventOf("any", "b1", ""), eventOf("any", "a2", "")))
-			if got := d.types(t, "any"); got != "a1 b1 a2" {
-				t.Errorf("without expectations it is stored as %s", got)
-			}
-			body := eventsOf(eventOf("x", "a1", idOf("a1")), eventOf("x", "b1", idOf("b1")), eventOf("x", "a2", idOf("a2")+expectNone))
-			done := d.appended(t, body)
-			if got := d.types(t, "x"); got != want {
-				t.Errorf("it is stored as %s, want %s", got, want)
-			}
-			a := done.Writes[0]
-			if len(done.Writes) != 2 || a.LastRevision != 1 || a.FirstPosition != 4 || a.IDs[1] != firn.NameID(firn.ID{}, "a2") {
-				t.Errorf("it is answered with %+v", done)
-			}
-			d.repeats(t, done, body)
-			d.send("POST /v1/append", strings.Replace(body, `"a2"`, `"other"`, 1)).wants(t, 409, "id-reused")
-			d.send("POST /v1/append", eventsOf(eventOf("x", "a3", `,"expect":0`), eventOf("x", "b2", ""), eventOf("x", "a4", ""))).wants(t, 409, `"actual":1`)
-
-			// So does a leader of the previous release send it.
-			d.repeats(t, done, eventsOf(eventOf("x", "a1", idOf("a1")+expectNone), eventOf("x", "a2", idOf("a2")), eventOf("x", "b1", idOf("b1"))))
-		})
+	d := newDoor(t, web.Options{})
+	d.appended(t, eventsOf(eventOf("any", "a1", ""), eventOf("any", "b1", ""), eventOf("any", "a2", "")))
+	if got := d.types(t, "any"); got != "a1 b1 a2" {
+		t.Errorf("without expectations it is stored as %s", got)
 	}
+	body := eventsOf(eventOf("x", "a1", idOf("a1")), eventOf("x", "b1", idOf("b1")), eventOf("x", "a2", idOf("a2")+expectNone))
+	done := d.appended(t, body)
+	if got := d.types(t, "x"); got != "a1 b1 a2" {
+		t.Errorf("it is stored as %s", got)
+	}
+	a := done.Writes[0]
+	if len(done.Writes) != 2 || a.LastRevision != 1 || a.FirstPosition != 4 || a.IDs[1] != firn.NameID(firn.ID{}, "a2") {
+		t.Errorf("it is answered with %+v", done)
+	}
+	d.repeats(t, done, body)
+	d.send("POST /v1/append", strings.Replace(body, `"a2"`, `"other"`, 1)).wants(t, 409, "id-reused")
+	d.send("POST /v1/append", eventsOf(eventOf("x", "a3", `,"expect":0`), eventOf("x", "b2", ""), eventOf("x", "a4", ""))).wants(t, 409, `"actual":1`)
+
+	// So did older clients send it.
+	d.repeats(t, done, eventsOf(eventOf("x", "a1", idOf("a1")+expectNone), eventOf("x", "a2", idOf("a2")), eventOf("x", "b1", idOf("b1"))))
 }
 
-func TestExpectationsInSeveralWritesBelowVersion6(t *testing.T) {
+// What an older release stored stream by stream is repeated in the caller's order, also from beyond
+// the window of recent ids.
+func TestRepetitionOfWhatWasStoredByStream(t *testing.T) {
 	t.Parallel()
-	d := doorAt(t, vfs.NewMem(), command.Version5)
-	send := func(check firn.Expectation) error {
-		to := func(stream, typ string) firn.Write { return firn.To(stream, firn.Any, firn.Draft{Type: typ}) }
-		_, err := d.store.Append(t.Context(), firn.Check("x-a", check), to("x-a", "a1"), to("x-b", "b1"), to("x-a", "a2"),
-			firn.Check("x-c", firn.None), to("x-b", "b2"), firn.Check("x-c", firn.Any), to("x-a", "a3"), firn.Check("x-b", firn.None))
-		return err
-	}
-	if err := send(firn.Exists); !errors.Is(err, firn.ErrConflict) {
-		t.Errorf("a check that fails gives %v", err)
-	}
-	if err := send(firn.None); err != nil || d.types(t, "x") != "a1 b1 a2 b2 a3" {
-		t.Errorf("stored as %s: %v", d.types(t, "x"), err)
-	}
-}
-
-// What the previous release stored stream by stream is repeated in the caller's order: before and
-// after the cluster version is raised, and also from beyond the window of recent ids.
-func TestRepetitionAcrossTheUpgrade(t *testing.T) {
-	t.Parallel()
-	disk := vfs.NewMem()
-	d := doorAt(t, disk, command.Version5)
+	d := newDoor(t, web.Options{})
 	a1, b1, a2 := eventOf("x", "a1", idOf("a1")+expectNone), eventOf("x", "b1", idOf("b1")+expectNone), eventOf("x", "a2", idOf("a2"))
 	k1, k2, k3 := eventOf("k", "a1", ""), eventOf("k", "b1", ""), eventOf("k", "a2", "")
-	schedule := func(key string) string {
-		events := []string{eventOf(key, "a1", expectNone), eventOf(key, "b1", ""), eventOf(key, "a2", "")}
+	schedule := func(key, second, third string) string {
+		events := []string{eventOf(key, "a1", expectNone), eventOf(key, second, ""), eventOf(key, third, "")}
 		return fmt.Sprintf(`{"schedules":[{"schedule":%q,"due":"1h","events":[%s]}]}`, key, strings.Join(events, ","))
 	}
 	withIDs, keyed := d.appended(t, eventsOf(a1, a2, b1)), d.appended(t, eventsOf(k1, k3, k2), "Idempotency-Key: k")
-	scheduled := d.appended(t, schedule("old"), "Idempotency-Key: s")
+	scheduled := d.appended(t, schedule("old", "a2", "b1"), "Idempotency-Key: s")
 	scheduled.Schedules[0].Repeated = true
 	repeat := func() {
 		t.Helper()
 		d.repeats(t, withIDs, eventsOf(a1, b1, a2))
 		d.repeats(t, keyed, eventsOf(k1, k2, k3), "Idempotency-Key: k")
-		d.repeats(t, scheduled, schedule("old"), "Idempotency-Key: s")
+		d.repeats(t, scheduled, schedule("old", "b1", "a2"), "Idempotency-Key: s")
 	}
 	repeat()
 	d.fill("x-a", 2*window)
 	repeat()
-	if err := d.node.Close(); err != nil {
-		t.Fatal(err)
-	}
-	d = doorAt(t, disk, command.VersionOrderedAppends)
-	repeat()
-	d.send("POST /v1/append", strings.Replace(schedule("old"), "a2", "a3", 1), "Idempotency-Key: s").wants(t, 409, "id-reused")
+	d.send("POST /v1/append", strings.Replace(schedule("old", "b1", "a2"), "a2", "a3", 1), "Idempotency-Key: s").wants(t, 409, "id-reused")
 
-	d.appended(t, schedule("new"))
+	d.appended(t, schedule("new", "b1", "a2"))
 	for key, want := range map[string]string{"old": "a1 a2 b1", "new": "a1 b1 a2"} {
 		d.send("POST /v1/schedule/move", fmt.Sprintf(`{"key":%q,"due":"now"}`, key)).wants(t, 200)
 		d.awaitAnswer("/v1/schedule?key="+key, `"fired"`)
@@ -162,17 +123,15 @@ func TestDerivedIDsDoNotDependOnTheOrder(t *testing.T) {
 
 func TestTheLargestAlternatingAppend(t *testing.T) {
 	t.Parallel()
-	for _, version := range []uint64{command.Version5, command.VersionNow} {
-		d := doorAt(t, vfs.NewMem(), version)
-		var events, types []string
-		for i := range firn.AppendEventsMax {
-			types = append(types, fmt.Sprintf("%c%d", 'a'+i%2, i))
-			events = append(events, eventOf("x", types[i], expectNone+`,"unless_has":["Closed"]`))
-		}
-		done := d.appended(t, eventsOf(events...), "Idempotency-Key: k")
-		if len(done.Writes) != 2 || len(done.Writes[1].IDs) != len(events)/2 || d.types(t, "x") != strings.Join(types, " ") {
-			t.Errorf("version %d: %d writes, stored as %.100s", version, len(done.Writes), d.types(t, "x"))
-		}
-		d.repeats(t, done, eventsOf(events...), "Idempotency-Key: k")
+	d := newDoor(t, web.Options{})
+	var events, types []string
+	for i := range firn.AppendEventsMax {
+		types = append(types, fmt.Sprintf("%c%d", 'a'+i%2, i))
+		events = append(events, eventOf("x", types[i], expectNone+`,"unless_has":["Closed"]`))
 	}
+	done := d.appended(t, eventsOf(events...), "Idempotency-Key: k")
+	if len(done.Writes) != 2 || len(done.Writes[1].IDs) != len(events)/2 || d.types(t, "x") != strings.Join(types, " ") {
+		t.Errorf("%d writes, stored as %.100s", len(done.Writes), d.types(t, "x"))
+	}
+	d.repeats(t, done, eventsOf(events...), "Idempotency-Key: k")
 }

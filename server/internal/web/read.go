@@ -145,11 +145,6 @@ func (d *Door) describe(ctx context.Context, a *answer, r *http.Request, q *firn
 			if err != nil {
 				return false, err
 			}
-			if plain := etag(info.Revision); tag != plain && !d.guard.Upgraded() {
-				h.Set("ETag", plain) // which any node takes as If-Match, and which says too little for a 304
-				a.uncached()
-				break
-			}
 			h.Set("ETag", tag)
 			h.Set("Cache-Control", "no-cache") // may be cached, but must be revalidated
 			if matches(r.Header.Values("If-None-Match"), tag) {

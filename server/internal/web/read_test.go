@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/internal/web"
 )
 
@@ -275,22 +274,6 @@ func TestTagChangesWithTheBody(t *testing.T) {
 		d.do("POST", "/streams/a-1?type=T", "Content-Type: application/json\nIf-Match: "+strings.Replace(tag, `"3`, `"2`, 1), "1").wants(t, 409, `"expected":2`)
 	}
 	d.do("POST", "/streams/a-1?type=T", "Content-Type: application/json\nIf-Match: \"3\"", "1").wants(t, 201)
-}
-
-// TestMixedReleases: while nodes of an earlier release take only a revision as a
-// tag and only a position as an id, nothing else is given out.
-func TestMixedReleases(t *testing.T) {
-	t.Parallel()
-	d := doorTo(t, startNode(t, func(_ *server.Config, s *server.Surroundings) { s.Knows = 2 }), web.Options{})
-	d.fill("a-1", 4)
-	const array = "Accept: application/json\n"
-	if a := d.do("GET", "/streams/a-1", array+`If-None-Match: "3"`, "").wants(t, 200); a.header.Get("ETag") != `"3"` || a.header.Get("Cache-Control") != "no-store" {
-		t.Errorf("an array has %v", a.header)
-	}
-	d.do("GET", "/streams/a-1", `If-None-Match: "3"`, "").wants(t, 304)
-	if m := follow(t, "http://"+d.serve()+"/all", "").next(); m.id != "1" {
-		t.Errorf("the first message is %+v", m)
-	}
 }
 
 func TestMarkInHeaders(t *testing.T) {

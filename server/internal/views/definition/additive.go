@@ -66,8 +66,6 @@ func newAdditive(p *Plan) (*Additive, error) {
 		return nil, errors.New("the view has replace")
 	case p.comparesZoned:
 		return nil, errors.New("a column has a time zone")
-	case !p.Exact:
-		return nil, errors.New("the cluster version is below 6")
 	case p.fold.Numbers() != firn.DecimalNumbers:
 		return nil, errors.New("its numbers are binary")
 	}

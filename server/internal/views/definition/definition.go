@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
 	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/internal/jq"
@@ -40,9 +39,6 @@ type Definition struct {
 
 	AcceptsPartial bool // its rules need no removed events, so partial rows are not counted
 
-	Version5Field string // one of its fields that nodes before cluster version 5 do not know; "": none
-	Version6Field string // the same for version 6; it may be a variable
-
 	Categories  []string
 	Tenants     *TenantPattern // nil: it has no column _tenant, which else is the last
 	RowSecurity bool
@@ -50,7 +46,6 @@ type Definition struct {
 	Indexes     [][]string // of columns in the build's tables
 	Search      []int      // the numbers of the columns with an index of words
 	History     bool
-	ChecksJoins bool // see jq.Columns
 
 	rules   *snapshot.Declared // nil if it names a fold
 	key     *jq.Program        // nil: the stream is the key
@@ -62,34 +57,23 @@ type Definition struct {
 	hasIndex bool // its key and rules see $index
 }
 
-var version5Fields = []string{"each", "remember", "search", "row_security", "tenant"}
-
 var viewName = regexp.MustCompile(`^[a-z][a-z0-9_]{0,63}$`)
 
 // Parse parses a definition, in YAML or JSON. The error is an ErrInvalid that names all
 // faults with their lines.
-func Parse(text []byte) (*Definition, error) { return ParseWith(text, firn.DecimalNumbers, false) }
+func Parse(text []byte) (*Definition, error) { return ParseWith(text, false) }
 
-// DefaultNumbers returns the numbers of the views that state none. They change with the cluster
-// version, so that all nodes have the same rows during an upgrade.
-func DefaultNumbers(clusterVersion uint64) firn.Numbers {
-	if clusterVersion < command.VersionDecimals {
-		return firn.BinaryNumbers
-	}
-	return firn.DecimalNumbers
-}
-
-// ParseWith is like Parse, with the cluster's [DefaultNumbers]. See [Definition.Inherited].
-func ParseWith(text []byte, numbers firn.Numbers, inherited bool) (*Definition, error) {
-	// A definition that binds $index itself needs no cluster version 6, and stores no indexes of items.
-	d, err := parse(text, numbers, inherited, false)
+// ParseWith is like Parse; see [Definition.Inherited].
+func ParseWith(text []byte, inherited bool) (*Definition, error) {
+	// A definition that binds $index itself stores no indexes of items.
+	d, err := parse(text, inherited, false)
 	if err != nil && d != nil && d.hasEach && bytes.Contains(text, []byte("$index")) {
-		return parse(text, numbers, inherited, true)
+		return parse(text, inherited, true)
 	}
 	return d, err
 }
 
-func parse(text []byte, numbers firn.Numbers, inherited, hasIndex bool) (*Definition, error) {
+func parse(text []byte, inherited, hasIndex bool) (*Definition, error) {
 	root, err := strictyaml.Document(text, "view")
 	if err != nil {
 		return nil, err
@@ -97,8 +81,7 @@ func parse(text []byte, numbers firn.Numbers, inherited, hasIndex bool) (*Defini
 	var r strictyaml.Reader
 	given := map[string]*strictyaml.Node{}
 	known := []string{"view", "category", "prefix", "key", "fold", "initial", "on", "columns", "indexes", "history", "numbers", "partial"}
-	known = append(known, version5Fields...)
-	known = append(known, "replace")
+	known = append(known, "each", "remember", "search", "row_security", "tenant", "replace")
 	entries := r.Entries(root, "the definition")
 	for _, e := range entries {
 		if given[e.Key] = e.Value; !slices.Contains(known, e.Key) {
@@ -112,16 +95,8 @@ func parse(text []byte, numbers firn.Numbers, inherited, hasIndex bool) (*Defini
 	}
 	stated := r.Numbers(entries)
 	d := &Definition{
-		Numbers: cmp.Or(stated, numbers), Inherited: inherited && stated != firn.DecimalNumbers,
-		History: true, ChecksJoins: numbers == firn.DecimalNumbers, hasIndex: hasIndex,
-	}
-	if given["replace"] != nil {
-		d.Version6Field = "replace"
-	} else if hasIndex {
-		d.Version6Field = "$index"
-	}
-	if i := slices.IndexFunc(version5Fields, func(field string) bool { return given[field] != nil }); i >= 0 {
-		d.Version5Field = version5Fields[i]
+		Numbers: cmp.Or(stated, firn.DecimalNumbers), Inherited: inherited && stated != firn.DecimalNumbers,
+		History: true, hasIndex: hasIndex,
 	}
 	for _, part := range []struct {
 		key   string
@@ -337,9 +312,6 @@ func (d *Definition) FollowsStream(stream string) bool {
 
 // forColumns returns a fold as the view runs it.
 func (d *Definition) forColumns(fold *snapshot.Declared) *snapshot.Declared {
-	if !d.ChecksJoins {
-		return fold
-	}
 	types := jq.Columns{}
 	for _, c := range d.Columns {
 		types[c.Name] = c.Type

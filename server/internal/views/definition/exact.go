@@ -13,16 +13,10 @@ import (
 	"github.com/firndb/firn/internal/jq"
 )
 
-// chooseSemantics makes the programs of a new plan compute as the cluster's version asks.
-func (p *Plan) chooseSemantics() {
+// makeExact makes the programs of a new plan exact, and notes what may be rounded.
+func (p *Plan) makeExact() {
 	d := *p.Definition
 	p.Definition = &d
-	if p.Exact = p.Shapes.Exact(); !p.Exact {
-		if p.fold = p.fold.Version5(); d.memory != nil {
-			d.memory = d.memory.Version5()
-		}
-		return
-	}
 	for _, program := range []**jq.Program{&d.key, &d.each, &d.replace} {
 		if former := *program; former != nil {
 			*program = former.Exact()

@@ -60,7 +60,6 @@ func (s onlyFolds) Fold(name string) (*snapshot.Declared, error) {
 
 func (onlyFolds) Upcasters(string) (string, error) { return "", nil }
 func (onlyFolds) Tags() string                     { return "" }
-func (onlyFolds) Exact() bool                      { return true }
 func (onlyFolds) UpcastsExactly(string) bool       { return false }
 
 // trialStream is what a dry run keeps of a stream's earlier events.

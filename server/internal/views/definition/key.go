@@ -41,10 +41,7 @@ func (d *Definition) compile(r *strictyaml.Reader, n *strictyaml.Node, field str
 		r.Fault(n, "%s: %v", field, err)
 		return nil
 	}
-	if d.ChecksJoins {
-		return program.ForColumns(jq.Columns{}, d.Inherited)
-	}
-	return program
+	return program.ForColumns(jq.Columns{}, d.Inherited)
 }
 
 // routingPrograms returns the programs that decide into which rows an event goes.
@@ -96,7 +93,7 @@ func (p *Plan) Upcast(ctx context.Context, e *Entry) error {
 }
 
 func (p *Plan) runUpcasters(ctx context.Context, e *Entry) error {
-	if p.Upcasters == "" || !p.ChecksJoins {
+	if p.Upcasters == "" {
 		return p.Shapes.Upcast(ctx, &e.Event)
 	}
 	joined := jq.NewJoined(e.Data)

@@ -24,8 +24,7 @@ type Plan struct {
 	Upcasters string // identifies those of its categories; "": there are none
 	UsesTags  bool
 
-	Exact          bool // the cluster has command.VersionExactRules
-	MayRound       bool // its rows may differ from those before that version, and can be marked as rounded
+	MayRound       bool // its rows may differ from those before command.VersionExactRules, and can be marked as rounded
 	RoutesMayRound bool // the same for its key, each and remember
 
 	Additive    *Additive // nil: its rows have no ledgers
@@ -51,7 +50,7 @@ func NewPlan(d *Definition, shapes Shapes, rebuild string) (p *Plan, err error) 
 	}
 	p.fold = d.forColumns(p.fold)
 	key := d.routing()
-	p.chooseSemantics()
+	p.makeExact()
 	h := sha256.New()
 	fmt.Fprintf(h, "%d %q %q %x %q %q %t %d %q", FileFormat, d.Name, d.Follows, p.fold.Version(nil), key, d.Indexes, d.History, d.Retention, rebuild)
 	for _, c := range d.Columns {
@@ -76,7 +75,7 @@ func NewPlan(d *Definition, shapes Shapes, rebuild string) (p *Plan, err error) 
 		p.Upcasters += upcasters
 	}
 	if p.Upcasters != "" {
-		fmt.Fprintf(h, " %t", d.ChecksJoins)
+		fmt.Fprint(h, " true") // ids of stored builds have it; those from before decimal numbers have false
 	}
 	if p.UsesTags = wholeEvent.MatchString(key) || wholeEvent.Match(p.fold.JSON()); p.UsesTags {
 		fmt.Fprintf(h, " %q", shapes.Tags())

@@ -25,9 +25,7 @@ type Shapes interface {
 	Upcasters(category string) (string, error)
 	Tags() string
 
-	// Exact reports whether the cluster has command.VersionExactRules, and UpcastsExactly whether
-	// that may have changed the events of a category.
-	Exact() bool
+	// UpcastsExactly reports whether command.VersionExactRules may have changed the events of a category.
 	UpcastsExactly(category string) bool
 
 	// TagsPending reports whether rules for tags wait to come into force.

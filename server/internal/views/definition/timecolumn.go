@@ -37,7 +37,7 @@ func newTimeReader(zone, format string) (_ *timeReader, err error) {
 	return r, nil
 }
 
-// NamesZones reports whether a column is a time(ZONE), which nodes of earlier releases cannot read.
+// NamesZones reports whether a column is a time(ZONE).
 func (d *Definition) NamesZones() bool {
 	return slices.ContainsFunc(d.Columns, func(c Column) bool { return c.times != nil })
 }

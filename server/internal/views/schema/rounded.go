@@ -60,9 +60,3 @@ func (l *Layout) HasRoundedRows(db *DB, at firn.Position) (found bool, err error
 	}
 	return found, err
 }
-
-// HasExactBuilds reports whether the file has a build that was begun with command.VersionExactRules.
-func (c *DB) HasExactBuilds() (found bool, err error) {
-	err = c.Each(Statement{SQL: "SELECT 1 FROM sqlite_schema WHERE name GLOB '*_rounded' LIMIT 1"}, func(*sqlite3.Stmt) { found = true })
-	return found, err
-}

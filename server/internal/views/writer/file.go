@@ -61,9 +61,6 @@ func (w *Writer) openFile(ctx context.Context, s engine.Sight) (err error) {
 			err = w.loadBuilds()
 		}
 	}
-	if err == nil {
-		err = w.checkVersion(ctx)
-	}
 	for i := 0; i < len(w.builds) && err == nil; i++ {
 		err = w.builds[i].checkLedgers()
 	}
@@ -156,7 +153,7 @@ func (w *Writer) loadBuilds() error {
 	for i := 0; i < len(all) && err == nil; i++ {
 		s := &all[i]
 		if _, done := read[s.DefinedAt]; !done {
-			if read[s.DefinedAt], err = w.readDefinitions(s.DefinedAt, w.version); err != nil {
+			if read[s.DefinedAt], err = w.readDefinitions(s.DefinedAt); err != nil {
 				break
 			}
 		}

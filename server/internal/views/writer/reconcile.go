@@ -11,11 +11,11 @@ import (
 )
 
 // readDefinitions returns the views as they are defined at a position.
-func (w *Writer) readDefinitions(at firn.Position, clusterVersion uint64) (all []schema.View, err error) {
+func (w *Writer) readDefinitions(at firn.Position) (all []schema.View, err error) {
 	sources, shapes, err := w.definitions(at)
 	for _, source := range sources {
 		l := schema.View{Name: source.Name}
-		d, err := definition.ParseWith(source.Text, definition.DefaultNumbers(clusterVersion), source.Inherited)
+		d, err := definition.ParseWith(source.Text, source.Inherited)
 		var p *definition.Plan
 		if err == nil {
 			p, err = definition.NewPlan(d, shapes, source.Rebuild)
@@ -46,8 +46,6 @@ func (w *Writer) reconcile(s engine.Sight) error {
 			if err := w.drop(b); err != nil {
 				return err
 			}
-		case w.hasOutdated(b, l.Wanted):
-			b.Outdated = true
 		}
 	}
 	for _, l := range w.wanted {

@@ -83,7 +83,6 @@ type Writer struct {
 
 	known      bool
 	definedAt  firn.Position
-	version    uint64        // of the cluster, on which rows depend
 	wanted     []schema.View // what the definitions ask for, without builds
 	reconciled bool          // the builds are those
 
@@ -218,11 +217,11 @@ func (w *Writer) doJob() {
 
 // round does some work, and returns how long there is no more.
 func (w *Writer) round(ctx context.Context, s engine.Sight) (pause time.Duration, err error) {
-	if version := w.engine.ClusterVersion(); version != w.version || !w.known || w.definedAt != s.DefinedAt() {
-		if w.wanted, err = w.readDefinitions(s.DefinedAt(), version); err != nil {
+	if !w.known || w.definedAt != s.DefinedAt() {
+		if w.wanted, err = w.readDefinitions(s.DefinedAt()); err != nil {
 			return 0, err
 		}
-		w.known, w.definedAt, w.version, w.reconciled = true, s.DefinedAt(), version, false
+		w.known, w.definedAt, w.reconciled = true, s.DefinedAt(), false
 	}
 	if w.db == nil {
 		switch err := w.disk.Borrow(func() error { return w.openFile(ctx, s) }); {

@@ -48,29 +48,16 @@ func appendEvents(ctx context.Context, c *Call) (*jsonapi.AppendResult, error) {
 
 // store makes an append, with keyed if the request has an Idempotency-Key.
 func (c *Call) store(ctx context.Context, all *appendline.Append, keyed service.AppendFunc) (firn.Appended, error) {
-	send := func(writes []firn.Write) (firn.Appended, error) {
-		if all.Command != nil && len(writes) > 0 {
-			writes = append(slices.Clip(writes), firn.Write{Command: all.Command})
-		}
-		if c.Key.IsZero() {
-			return c.Guard.AppendDrafts(ctx, writes...)
-		}
-		return c.Guard.AppendWithKey(ctx, keyed, writes...)
-	}
-	if !all.Interleaved() && !all.SchedulesInterleaved() {
-		return send(all.Writes)
-	}
-	ordered, err := c.Guard.OrdersAllAppends(ctx)
-	if err != nil {
-		return firn.Appended{}, err
-	}
 	writes := all.InOrder()
-	if !ordered { // a retry may reach a leader of the previous release, which would see another schedule
-		writes = all.WithSchedulesByStream(writes)
+	if all.Command != nil && len(writes) > 0 {
+		writes = append(slices.Clip(writes), firn.Write{Command: all.Command})
 	}
-	done, err := send(writes)
-	if !ordered && all.Interleaved() && appendline.MayRefuseOrder(err) {
-		done, err = send(all.WithSchedulesByStream(all.Writes))
+	var done firn.Appended
+	var err error
+	if c.Key.IsZero() {
+		done, err = c.Guard.AppendDrafts(ctx, writes...)
+	} else {
+		done, err = c.Guard.AppendWithKey(ctx, keyed, writes...)
 	}
 	return all.Result(done), err
 }

@@ -1,0 +1,155 @@
+//go:build integration
+
+package servertest_test
+
+import (
+	"errors"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/testing/testenv"
+	"github.com/firndb/firn/replication/peer/peertest"
+	"github.com/firndb/firn/server"
+	"github.com/firndb/firn/server/servertest"
+	"github.com/firndb/firn/server/wire"
+)
+
+const (
+	tooOld      = command.VersionMin - 1
+	nextRelease = command.VersionNow + 1
+)
+
+// withReleases runs a test in virtual time, with founders that support these cluster versions.
+func withReleases(t *testing.T, knows []uint64, test func(*testing.T, *upgraded)) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		u := &upgraded{t: t, net: peertest.NewSim(), disks: map[string]*vfs.MemFS{}, nodes: map[string]*server.Node{}}
+		defer u.stopAll()
+		for i, version := range knows {
+			succeeds(u.start(upgradedNames[i], "", version))(t)
+		}
+		time.Sleep(5 * time.Second)
+		test(t, u)
+	})
+}
+
+func (u *upgraded) stopAll() {
+	for id, n := range u.nodes {
+		if n != nil {
+			u.stop(id)
+		}
+	}
+}
+
+func (u *upgraded) dial(id string) *client.Client {
+	return servertest.Dial(u.t, id+":7400", client.Options{Dial: u.net.Host("operator").Dial, Timeout: 3 * time.Second})
+}
+
+func (u *upgraded) status(id string) wire.ClusterStatus {
+	return succeeds(u.dial(id).Status(u.t.Context(), id+":7400"))(u.t)
+}
+
+func (u *upgraded) wantVersion(id string, want uint64) {
+	u.t.Helper()
+	time.Sleep(5 * time.Second)
+	if got := u.version(id); got != want {
+		u.t.Errorf("%s is at cluster version %d, want %d", id, got, want)
+	}
+}
+
+func TestTwoOfThreeFoundersServeLikeThree(t *testing.T) {
+	withReleases(t, []uint64{0, 0}, func(t *testing.T, u *upgraded) {
+		ctx, db := t.Context(), u.dial("n1")
+		succeeds(db.Define(ctx, firn.FoldDefinition, "sum", []byte("{fold: sum, category: a, on: {T: .n += $event.data}}"), firn.Any))(t)
+		to := func(stream string, expect firn.Expectation, amount string) firn.Write {
+			return firn.To(stream, expect, firn.Draft{Type: "T", Data: []byte(amount), Tags: []string{"t:1"}})
+		}
+		succeeds(db.Append(ctx, to("a-1", firn.None, "0.10"), to("b-1", firn.Any, "1"), to("a-1", firn.Any, "0.20")))(t)
+		if s := succeeds(db.State(ctx, firn.StateQuery{Stream: "a-1"}))(t); string(s.State) != `{"n":0.3}` {
+			t.Errorf("the state is %s", s.State)
+		}
+		if s := u.status("n1"); s.Version != command.VersionNow || len(s.Warnings) > 0 {
+			t.Errorf("the status has version %d, and warns of %q", s.Version, s.Warnings)
+		}
+	})
+}
+
+func TestANewClusterStartsAtItsFoundersVersion(t *testing.T) {
+	withReleases(t, []uint64{nextRelease + 1, nextRelease}, func(t *testing.T, u *upgraded) {
+		u.wantVersion("n1", nextRelease)
+	})
+}
+
+func TestALostMemberHoldsTheVersionOnlyAtTheMinimum(t *testing.T) {
+	withReleases(t, []uint64{tooOld, tooOld, tooOld}, func(t *testing.T, u *upgraded) {
+		u.stopAll()
+		succeeds(u.start("n1", "", nextRelease))(t)
+		u.wantVersion("n1", tooOld)
+		if warnings := u.status("n1").Warnings; !mentions(warnings, "once a majority is up. Start n2, n3") {
+			t.Errorf("a lone node warns of %q", warnings)
+		}
+		succeeds(u.start("n2", "", nextRelease))(t)
+		u.wantVersion("n1", command.VersionMin)
+		put(t, u.dial("n1"), "order-1")
+
+		returned := succeeds(u.start("n3", "", tooOld))(t)
+		<-returned.Failed()
+		if err := returned.Err(); !errors.Is(err, firn.ErrUnsupported) || !strings.Contains(err.Error(), "start this node with the release that the others run") {
+			t.Errorf("the older node ends with %v", err)
+		}
+		u.stop("n3")
+		succeeds(u.start("n3", "", nextRelease))(t)
+		u.wantVersion("n3", nextRelease)
+	})
+}
+
+func TestBelowTheMinimumANodeServesOnlyItsOperator(t *testing.T) {
+	withReleases(t, []uint64{0, 0, tooOld}, func(t *testing.T, u *upgraded) {
+		ctx, db := t.Context(), u.dial("n1")
+		const cause = "too old: n3"
+		if s := u.status("n1"); s.Version != tooOld || s.Leader != "n3" || !mentions(s.Warnings, cause) {
+			t.Errorf("the status has version %d and the leader %s, and warns of %q", s.Version, s.Leader, s.Warnings)
+		}
+		local := firn.Consistency{Local: true}
+		refusals := map[string]error{"ready": u.node("n1").Ready(ctx)}
+		_, refusals["an append in the process"] = u.node("n1").Store().Append(ctx, firn.To("a-1", firn.Any, firn.Draft{Type: "T"}))
+		_, _, refusals["a local read"] = u.node("n1").Store().Head(ctx, local)
+		_, refusals["an erasure"] = u.node("n1").Eraser().Erase(ctx, firn.EraseRequest{Stream: "a-1", DryRun: true})
+		_, refusals["a query"] = u.node("n1").Views().SQL(ctx, firn.SQLQuery{SQL: "SELECT 1", Consistency: local})
+		_, refusals["verify"] = db.Verify(ctx, "n1:7400", nil)
+		for call, err := range refusals {
+			if err == nil || !strings.Contains(err.Error(), "serves only firn status") {
+				t.Errorf("%s: %v", call, err)
+			}
+		}
+		err := db.Backup(ctx, "n1:7400", client.BackupOptions{}, func(_ client.Node, _ uint64, image io.Reader) error {
+			_, err := io.Copy(io.Discard, image)
+			return err
+		})
+		if err != nil {
+			t.Errorf("a backup: %v", err)
+		}
+		for _, err := range db.Erasures(ctx, firn.Consistency{}) {
+			t.Errorf("the erasures beside a backup: %v", err)
+		}
+
+		if err := db.RemoveNode(ctx, "n3"); err != nil {
+			t.Fatal(err)
+		}
+		testenv.AwaitSuccess(t, "n1 serves", func() error { return u.node("n1").Ready(ctx) })
+		put(t, db, "order-1")
+	})
+}
+
+func mentions(warnings []string, text string) bool {
+	return slices.ContainsFunc(warnings, func(w string) bool { return strings.Contains(w, text) })
+}
