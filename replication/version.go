@@ -23,6 +23,7 @@ import (
 
 // versions is what the last exchange has shown of the members' releases.
 type versions struct {
+	reached     uint64   // the cluster has this version, though this node may not have applied it yet
 	lowest      uint64   // the highest version that this node and all who answer support
 	silent      []string // the members that do not answer
 	hasMajority bool     // of the voters, with this node, answers
@@ -30,10 +31,11 @@ type versions struct {
 }
 
 func (n *Node) versions() versions {
-	v := versions{lowest: n.o.Machine.Knows()}
+	v := versions{reached: max(n.o.Machine.ClusterVersion(), n.identity.known.Load().Version), lowest: n.o.Machine.Knows()}
 	_, needed := n.quorum()
 	for _, m := range n.others() {
 		p := n.exchange.peer(m.ID)
+		v.reached = max(v.reached, p.report.Cluster)
 		if !p.up {
 			v.silent = append(v.silent, m.ID)
 			continue
@@ -78,20 +80,10 @@ func (n *Node) raiseVersion() {
 	}
 	// Unlike this node, a voter with an older release can serve as the leader.
 	i := slices.IndexFunc(v.older, func(m member) bool { return m.Voter })
-	if i >= 0 && n.o.Machine.Knows() >= command.VersionMin && n.reachedVersion() < command.VersionMin {
+	if i >= 0 && n.o.Machine.Knows() >= command.VersionMin && v.reached < command.VersionMin {
 		err := n.Transfer(ctx, v.older[i].ID)
 		n.log.Warn("transferring leadership to a member with an older release, which can serve", "member", v.older[i].ID, "error", err)
 	}
-}
-
-// reachedVersion returns a version that the cluster is known to have, though this node may not have
-// applied it yet.
-func (n *Node) reachedVersion() uint64 {
-	version := max(n.o.Machine.ClusterVersion(), n.identity.known.Load().Version)
-	for _, m := range n.others() {
-		version = max(version, n.exchange.peer(m.ID).report.Cluster)
-	}
-	return version
 }
 
 // HasMemberBelow reports whether a member is known to run a release that lacks a cluster version.
@@ -114,11 +106,10 @@ func (n *Node) CheckVersion() error {
 // versionTrouble says what keeps the cluster below command.VersionMin. It returns "" if nothing
 // does, or if the cluster will get there by itself.
 func (n *Node) versionTrouble() string {
-	reached := n.reachedVersion()
-	if reached >= command.VersionMin {
+	v := n.versions()
+	if v.reached >= command.VersionMin {
 		return ""
 	}
-	v := n.versions()
 	_, leader := n.raft.LeaderWithID()
 	led := n.exchange.peer(string(leader))
 	silent := strings.Join(v.silent, ", ")
@@ -132,13 +123,13 @@ func (n *Node) versionTrouble() string {
 		remedy = "Upgrade or stop the members whose release is too old: " + strings.Join(older, ", ")
 	case len(v.silent) > 0 && led.up && led.report.Version != n.o.Self.Version:
 		remedy = fmt.Sprintf("The leader %s (%s) raises it only when all members respond, and %s does not. Upgrade the leader", leader, led.report.Version, silent)
-	case reached > 0 && n.unreached() != "": // without a version, the cluster may be new, or this node may have crashed
+	case v.reached > 0 && n.unreached() != "": // without a version, the cluster may be new, or this node may have crashed
 		remedy = fmt.Sprintf("It is raised once a majority is up. Start %s with this release, or see firn cluster recover", silent)
 	default:
 		return ""
 	}
 	return fmt.Sprintf("node %s needs cluster version %d, and the cluster is at %d, so the node serves only firn status, backup, cluster remove and cluster recover. %s",
-		n.o.ID, command.VersionMin, reached, remedy)
+		n.o.ID, command.VersionMin, v.reached, remedy)
 }
 
 // logVersionTrouble logs each new reason once.

@@ -128,9 +128,6 @@ func (s Store) setBatch(ctx context.Context, batch []listed, done *Outcome) erro
 // replacement returns the operation that sets a listed schedule again.
 func (s Store) replacement(ctx context.Context, one listed) (*firn.ScheduleOp, error) {
 	old, err := s.Schedule(ctx, one.id.String()) // several teams may use its key
-	if errors.Is(err, firn.ErrNotFound) {        // nodes of an earlier release know only keys
-		old, err = s.Schedule(ctx, one.key)
-	}
 	if err != nil {
 		return nil, err
 	}

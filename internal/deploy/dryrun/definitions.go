@@ -85,7 +85,7 @@ func (o *Options) readReaders(classes ...firn.DefinitionClass) (*readers, error)
 	r := &readers{folds: map[string]*snapshot.Declared{}}
 	for _, class := range classes {
 		defined, err := o.definitions(class)
-		if err != nil && !errors.Is(err, firn.ErrUnsupported) { // a store of an earlier release has no views
+		if err != nil {
 			return nil, err
 		}
 		for i := range defined {

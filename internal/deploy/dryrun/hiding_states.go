@@ -92,7 +92,7 @@ func (c *hidingComparison) addClientState(o *foldOutcome, h HiddenEvents, saved 
 		o.addDeleted(h.Stream, saved, newest.Version)
 	case slices.ContainsFunc(covering, isWhole):
 		o.covered++
-	case slices.ContainsFunc(covering, func(s wire.SnapshotInfo) bool { return !s.Partial }): // an earlier release does not say
+	case slices.ContainsFunc(covering, func(s wire.SnapshotInfo) bool { return !s.Partial }): // a corrupt one does not say
 		o.unknown++
 	default:
 		o.lost = append(o.lost, h.Stream)
@@ -118,7 +118,7 @@ func (c *hidingComparison) addState(ctx context.Context, o *foldOutcome, h Hidde
 	}
 	covering := h.covering(saved, loaded.Version)
 	keepsSnapshot := loaded.Snapshot != nil && h.isCoveredBy(loaded.Snapshot.Revision)
-	// A node of an earlier release does not mark partial snapshots, and prefers a newer one once events are hidden.
+	// Of a corrupt snapshot it is not known whether it is whole.
 	mayTakeOver := func(s wire.SnapshotInfo) bool { return !s.Whole && !s.Partial && s.Revision > loaded.Snapshot.Revision }
 	switch {
 	case c.hiding.deletes():

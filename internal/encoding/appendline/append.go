@@ -18,23 +18,16 @@ type Append struct {
 	// are the same in every release.
 	Writes []firn.Write
 
-	order     []int                             // for each event, the place of its stream in Writes
-	scheduled map[*firn.ScheduleOp][]firn.Write // Writes of the schedules whose events are interleaved
-	place     map[string]int                    // of a stream in Writes
-	expected  []bool                            // for each write: a line has given its expectation
-	unlessHas map[string]bool                   // the streams and types that have a condition already
+	order     []int           // for each event, the place of its stream in Writes
+	place     map[string]int  // of a stream in Writes
+	expected  []bool          // for each write: a line has given its expectation
+	unlessHas map[string]bool // the streams and types that have a condition already
 }
 
 // Add adds a line, unless an earlier one expects something else of its stream.
 func (a *Append) Add(l *Line) error {
 	if l.Scheduled && (!l.Draft.ID.IsZero() || l.Draft.CausationID != "") {
 		return errors.New(`a scheduled event has an "id" or a "causation_id"; both come from the id of the schedule, so leave them out`)
-	}
-	if l.byStream != nil {
-		if a.scheduled == nil {
-			a.scheduled = map[*firn.ScheduleOp][]firn.Write{}
-		}
-		a.scheduled[l.Write.Schedule] = l.byStream
 	}
 	if l.Write.Condition != nil || l.Write.Schedule != nil {
 		a.Writes, a.expected = append(a.Writes, l.Write), append(a.expected, false)

@@ -25,8 +25,6 @@ type Line struct {
 	Draft       firn.Draft // its id is zero unless the line has one
 	UnlessHas   []string   // types that the event's stream must not have
 	Scheduled   bool       // it is a part of a schedule
-
-	byStream []firn.Write // Append.Writes of Write.Schedule, if its events are interleaved
 }
 
 // Errors of a line that lacks what the defaults do not have either.

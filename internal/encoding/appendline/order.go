@@ -1,7 +1,6 @@
 package appendline
 
 import (
-	"errors"
 	"slices"
 
 	"github.com/firndb/firn"
@@ -54,35 +53,4 @@ func (a *Append) Result(done firn.Appended) firn.Appended {
 	}
 	done.Writes = slices.DeleteFunc(joined, func(w firn.Written) bool { return w.IDs == nil })
 	return done
-}
-
-// The rest of this file is for clusters below version 6. Their nodes may be of a release that
-// stores the events of an append stream by stream.
-
-// Interleaved reports whether Writes has the events in another order than the lines.
-func (a *Append) Interleaved() bool { return !slices.IsSorted(a.order) }
-
-// SchedulesInterleaved is Interleaved for the events that the append schedules.
-func (a *Append) SchedulesInterleaved() bool { return len(a.scheduled) > 0 }
-
-// WithSchedulesByStream returns a copy of the append's writes in which the schedules have their
-// events stream by stream.
-func (a *Append) WithSchedulesByStream(writes []firn.Write) []firn.Write {
-	writes = slices.Clone(writes)
-	for i, w := range writes {
-		if byStream, ok := a.scheduled[w.Schedule]; ok {
-			writes[i].Schedule = new(*w.Schedule)
-			writes[i].Schedule.Writes = byStream
-		}
-	}
-	return writes
-}
-
-// MayRefuseOrder reports whether such a cluster may have refused an append only for its order: it
-// cannot store that order, or does not recognise in it an append that it has stored by stream.
-func MayRefuseOrder(err error) bool {
-	if _, isConstraint := errors.AsType[*firn.ConstraintError](err); isConstraint {
-		return false
-	}
-	return errors.Is(err, firn.ErrInvalid) || errors.Is(err, firn.ErrPartialRepeat) || errors.Is(err, firn.ErrIDReused)
 }

@@ -72,11 +72,7 @@ func ParseSchedule(members []jsonline.Member, action firn.ScheduleAction, key st
 // ScheduledBy makes the append the writes of op, and returns op as a line.
 func (a *Append) ScheduledBy(op *firn.ScheduleOp) Line {
 	op.Writes = a.InOrder()
-	l := Line{Write: firn.Write{Schedule: op}, Check: true}
-	if a.Interleaved() {
-		l.byStream = a.Writes
-	}
-	return l
+	return Line{Write: firn.Write{Schedule: op}, Check: true}
 }
 
 func parseScheduleMember(m *jsonline.Member, op *firn.ScheduleOp) error {

@@ -1,7 +1,6 @@
 package jsonapi
 
 import (
-	"encoding/json"
 	"time"
 
 	"github.com/firndb/firn"
@@ -79,24 +78,6 @@ type GroupInfo struct {
 	// The caller has `define`, but may neither read nor consume the group's streams. All positions, counts and rates are then
 	// 0, and mean nothing
 	ProgressHidden bool `json:"progress_hidden,omitempty"`
-}
-
-// UnmarshalJSON marks the waiting events as estimated if a leader of an earlier release has not counted them.
-func (i *GroupInfo) UnmarshalJSON(text []byte) error {
-	type fields GroupInfo
-	decoded := struct {
-		*fields
-		Counted *uint64 `json:"waiting_events"`
-	}{fields: (*fields)(i)}
-	if err := json.Unmarshal(text, &decoded); err != nil {
-		return err
-	}
-	if decoded.Counted == nil {
-		i.WaitingEstimated = i.WaitingStreams > 0
-		return nil
-	}
-	i.WaitingEvents = *decoded.Counted
-	return nil
 }
 
 // ConsumerList answers GET /v1/groups/{name}/consumers.

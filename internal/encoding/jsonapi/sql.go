@@ -27,7 +27,7 @@ type SQLRequest struct {
 	Local         bool `json:"local,omitzero"`
 	Strict        bool `json:"strict,omitzero"`          // Fail the query if a view has failed rows
 	FailOnWarning bool `json:"fail_on_warning,omitzero"` // Fail the query if the result would have a warning
-	// Has no effect. A node that would round an argument such as `9007199254740993e0` refuses the field
+	// Has no effect. Older clients send it
 	LongDecimals bool `json:"long_decimals,omitzero"`
 }
 

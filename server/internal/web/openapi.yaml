@@ -1937,11 +1937,11 @@ components:
         id: {type: string, format: uuid, description: A request with a known id returns that erasure}
         stream: {type: string, description: 'The stream to erase. It is tombstoned, its events lose their content, and its schedules are cancelled'}
         subject: {type: string, description: 'A tag, like `customer:78`. Its events lose the fields that upcasters declare as personal'}
-        prefix: {type: string, minLength: 1, description: 'Erase the subject only in streams whose names begin with this. Requires cluster version 5, and is rejected by earlier releases'}
+        prefix: {type: string, minLength: 1, description: Erase the subject only in streams whose names begin with this}
         dry_run: {type: boolean, description: Only report what would change}
         purge: {type: boolean, description: 'Remove the data from the nodes'' files immediately, and wait until that is done'}
         force: {type: boolean, description: 'Also delete snapshots that cannot be recomputed because they cover hidden events. With `stream_prefixes`, accept a prefix that matches nothing, is a whole category, or ends in a letter or digit'}
-        stream_prefixes: {type: array, items: {type: string}, minItems: 1, maxItems: 256, description: 'Erase every stream that begins with one of these, with its metadata and schedules. Requires cluster version 6'}
+        stream_prefixes: {type: array, items: {type: string}, minItems: 1, maxItems: 256, description: 'Erase every stream that begins with one of these, with its metadata and schedules'}
     Erasure:
       type: object
       required: [id, events, schedules, purged]
@@ -2465,7 +2465,7 @@ components:
         local: {type: boolean, description: Run the query on this node without contacting the leader. The result may be stale}
         strict: {type: boolean, description: Fail the query if a view has failed rows}
         fail_on_warning: {type: boolean, description: Fail the query if the result would have a warning}
-        long_decimals: {type: boolean, description: Has no effect. A node that would round an argument such as `9007199254740993e0` refuses the field}
+        long_decimals: {type: boolean, description: Has no effect. Older clients send it}
     SQLResult:
       type: object
       required: [columns, types, rows, position, views]

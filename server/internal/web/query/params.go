@@ -32,7 +32,7 @@ const ClusterID = "cluster-id"
 // select something else.
 func Of(r *http.Request, now time.Time, known ...string) *Params {
 	values, err := url.ParseQuery(r.URL.RawQuery)
-	values.Del(ClusterID) // also for a leader of an older release, to which the request may be passed
+	values.Del(ClusterID)
 	p := &Params{Values: values, now: now}
 	if err != nil {
 		p.Fail("cannot parse the query string %.200q: %v", r.URL.RawQuery, err)
