@@ -14,7 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/command"
+	logged "github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/internal/shell"
 	"github.com/firndb/firn/internal/testing/testenv"
@@ -121,7 +121,7 @@ func TestACopyOfAnOlderClusterVersion(t *testing.T) {
 		t.Fatal(err)
 	}
 	body := group.Encode(&firn.Group{Name: "mail", All: true}, 0)
-	servertest.AppendToLog(t, vfs.Default, config.Dir, &command.Define{ID: firn.NewID(), Class: command.ClassGroup, Name: []byte("mail"), Expect: firn.Any, Body: body})
+	servertest.AppendToLog(t, vfs.Default, config.Dir, &logged.Define{ID: firn.NewID(), Class: logged.ClassGroup, Name: []byte("mail"), Expect: firn.Any, Body: body})
 	defer start().Close()
 	o.want(0, "", "backup", "create", dir)
 	staging := o.serveRestored(server.Bucket{}, "", dir, "--copy")

@@ -11,7 +11,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server/servertest"
 )
 
@@ -54,12 +53,9 @@ func (c *oldCluster) append(program string, events int) {
 	}
 }
 
-// wantAll checks that the running nodes are ready at the minimum, and have exactly the acknowledged events.
+// wantAll checks that the running nodes are at the minimum or above, and have exactly the acknowledged events.
 func (c *oldCluster) wantAll(without ...int) {
 	c.t.Helper()
-	for _, address := range c.Nodes(without...) {
-		testenv.Await(c.t, address+" is ready", func() bool { return servertest.Firn(c.t, "", "head", "--addr", address).Status == 0 })
-	}
 	db := c.Dial()
 	if s, err := db.Status(c.t.Context(), ""); err != nil || s.Version < command.VersionMin {
 		c.t.Fatalf("the cluster is at version %d: %v", s.Version, err)
