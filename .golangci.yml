@@ -1,5 +1,5 @@
-# ".ci/run lint" runs the enabled linters, for the lines that were written since this file was added.
-# ".ci/run analyze" runs govet, staticcheck and unused instead, for all code.
+# ".ci/run analyze" reports what govet, staticcheck and unused find in all code, and what the other linters find in the
+# lines that were written since this file was added.
 version: "2"
 
 run:
@@ -7,7 +7,7 @@ run:
 
 linters:
   default: none
-  enable: [copyloopvar, durationcheck, errcheck, ineffassign, misspell, reassign, rowserrcheck, unconvert]
+  enable: [copyloopvar, durationcheck, errcheck, govet, ineffassign, misspell, reassign, rowserrcheck, staticcheck, unconvert, unused]
   settings:
     govet:
       disable: [inline] # is not one of "go vet"
@@ -25,3 +25,4 @@ linters:
 issues:
   max-issues-per-linter: 0
   max-same-issues: 0
+  uniq-by-line: false # a finding that counts only on new lines must not hide one that always counts

@@ -16,7 +16,7 @@ demo:
 	go run ./cmd/firn demo
 
 lint:
-	.ci/run format analyze lint shell
+	.ci/run lint
 
 gate:
 	.ci/run

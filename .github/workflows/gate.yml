@@ -10,9 +10,13 @@ permissions:
   contents: read
 
 jobs:
-  gate:
+  lane:
     runs-on: ubuntu-24.04
     timeout-minutes: 120 # so that a step's own limit comes first, and names it
+    strategy:
+      fail-fast: false
+      matrix:
+        lane: [lint, go, race, clients, outside]
     # The gate installs PostgreSQL and Chromium with Debian's apt, as root.
     container:
       image: golang:1.26.8-bookworm
@@ -36,4 +40,4 @@ jobs:
           init-shell: none
           generate-run-shell: false
           post-cleanup: none
-      - run: .ci/run
+      - run: .ci/lanes/${{ matrix.lane }}

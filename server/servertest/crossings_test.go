@@ -20,8 +20,14 @@ import (
 // three nodes, each as some user, through some door of some node. It compares what readers,
 // subscribers, consumers, conditions and schedules get with a model (crossings_model_test.go).
 //
-// A step begins when the previous one was acknowledged, so no check depends on how long
-// something takes. FIRN_CROSSINGS is the number of clusters, which get consecutive seeds.
+// The users are an admin and users with limited rights; one has the token of an identity provider.
+// Steps change the store: appends, deletes, tombstones, erasures of streams, truncations, limits,
+// renames, rules for tags, and changes of rights. Others change the cluster: scavenges, purges, a new
+// leader, a restart, and a backup with its restore.
+//
+// A step begins when the previous one was acknowledged, and a schedule fires when a step moves it to
+// now, so no check depends on how long something takes. A failure prints the steps so far.
+// FIRN_CROSSINGS is the number of clusters, which get consecutive seeds.
 func TestCrossings(t *testing.T) {
 	t.Parallel()
 	first := testenv.Seed(t)

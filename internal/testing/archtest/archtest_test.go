@@ -179,7 +179,8 @@ func planted() fs.FS {
 		"engine/testdata/x.go":       file(`"github.com/firndb/firn/client"`),
 		"_old/x.go":                  file(`"github.com/firndb/firn/client"`),
 		"engine/engine_test.go":      {Data: []byte("package p\nfunc TestThere(t *testing.T) {}\nfunc TestThereToo(t *testing.T) {}\n")},
-		".ci/steps":                  {Data: []byte("go test -run '^(TestThere|TestRenamed)$' ./engine\n")},
+		".ci/lanes/race":             {Data: []byte("detect ./engine -skip \"$(named TestThere TestMoved)\"\n")},
+		".ci/long":                   {Data: []byte("go test -run '^(TestThere|TestRenamed)$' ./engine\n")},
 		"docs/page.md":               {Data: []byte("`TestThere` and `TestGone` show it.\n")},
 	}
 }
@@ -217,7 +218,7 @@ func TestPlantedFaultsAreFound(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	expect(t, "lostTests", lost, []string{"docs/page.md names TestGone", ".ci/steps names TestRenamed"})
+	expect(t, "lostTests", lost, []string{"docs/page.md names TestGone", ".ci/lanes/race names TestMoved", ".ci/long names TestRenamed"})
 
 	found, err := chance(planted(), "engine")
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 var (
 	testNamed    = regexp.MustCompile("`(Test[A-Z][A-Za-z0-9]*)`")
 	testsChosen  = regexp.MustCompile(`run '\^?\(?(Test[\w|]+)\)?\$'`) // in a script: -run '^(TestA|TestB)$'
+	testInLane   = regexp.MustCompile(`\bTest[A-Z][A-Za-z0-9]*`)
 	testDeclared = regexp.MustCompile(`(?m)^func (Test[A-Z][A-Za-z0-9]*)\(`)
 )
 
@@ -20,7 +21,8 @@ func lostTests(root fs.FS) (lost []string, err error) {
 	named, declared := map[string]string{}, map[string]bool{} // named: by which page
 	err = fs.WalkDir(root, ".", func(name string, entry fs.DirEntry, err error) error {
 		isPage, isScript := strings.HasSuffix(name, ".md"), path.Dir(name) == ".ci"
-		isRead := isPage || isScript || strings.HasSuffix(name, "_test.go")
+		isLane := path.Dir(name) == ".ci/lanes"
+		isRead := isPage || isScript || isLane || strings.HasSuffix(name, "_test.go")
 		if err != nil || !isRead || entry.IsDir() {
 			return err
 		}
@@ -29,6 +31,10 @@ func lostTests(root fs.FS) (lost []string, err error) {
 		case isPage:
 			for _, m := range testNamed.FindAllSubmatch(text, -1) {
 				named[string(m[1])] = name
+			}
+		case isLane:
+			for _, test := range testInLane.FindAll(text, -1) {
+				named[string(test)] = name
 			}
 		case isScript:
 			for _, m := range testsChosen.FindAllSubmatch(text, -1) {

@@ -29,7 +29,8 @@ const (
 
 // TestPlanted plants one bug after the other, a sixth of them by default, and runs the test that is to catch it with
 // one new seed after the other until it does. Without a bug, the same runs find
-// nothing. The tests are processes of their own, so that a bug may end them.
+// nothing. The tests are processes of their own, so that a bug may end them. It fails if the expected
+// check has not caught a bug within plantedBudget. With FIRN_LONG=1 it plants all bugs.
 func TestPlanted(t *testing.T) {
 	seed := testenv.Seed(t)
 	first, stride := testenv.Sample(t, 6)

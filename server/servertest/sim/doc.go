@@ -11,10 +11,6 @@
 // change streams (workload.go), subscribers, and a goroutine that causes faults
 // (fault.go). When nothing else happens, time jumps, so an hour takes seconds.
 //
-// Those faults leave each node its own disk and address. TestOperator has clusters
-// whose operator mixes them up (operator_test.go, and docs/internals/testing.md). TestLedger has
-// accounts under a constraint (ledger_test.go).
-//
 // # Differences from a real cluster
 //
 //   - The network has streams, as TCP does. So a connection may stop, or be
@@ -29,4 +25,84 @@
 //     as these depend on the seed. The scheduling of goroutines depends on the
 //     machine. So a run that has found something keeps its trace
 //     ([Options.Trace]).
+//
+// # Settings of the tests
+//
+//	FIRN_SIM_FOR=10m             how long one simulation is
+//	FIRN_SIM_THINK=30ms          a client's pause between two calls
+//	FIRN_SIM_SPARSE=1            few calls, for 20 minutes
+//	FIRN_SIM_TCP=1               clients speak TCP
+//	FIRN_SIM_FAULTS=crash,clock  only these faults
+//	FIRN_SIM_ARCHIVE=1           layers move to a faulty bucket, and leadership changes while they do;
+//	                             also in the simulations of deadlines and erasures
+//	FIRN_SIM_TRACE=1             prints what happens
+//
+// # An operator's mistakes
+//
+// The faults above leave each node its own disk and address. In TestOperator, each cluster suffers two
+// mistakes, mixed with crashes and cut links. Every node has a client that appends, including the nodes that
+// must refuse. The operator does this:
+//
+//   - foreign node: starts nodes of a trial cluster, with the same names and a higher term, at members'
+//     addresses
+//   - wiped disk, wiped majority: starts one node, or a majority with --bootstrap, on empty disks
+//   - older disk: rolls a node back to a copy or a snapshot, while the nodes with the newest events are
+//     down
+//   - unseen older disk: the same, but no running node has seen the newer disk
+//   - older majority: rolls a majority back while the other nodes run
+//   - replaced disk: replaces a node, and starts it with its previous disk
+//   - all rolled back: rolls every node back, to snapshots of one moment or of several
+//   - moved nodes, original returns: moves nodes to new addresses; starts the old directory again
+//   - twin, stale twin: starts a copy of a disk beside its original; starts an old copy while the original
+//     is down
+//   - copied majority: starts copies of a majority with their own --bootstrap, and then production
+//   - recover, recovered copy: runs firn cluster recover, and starts the lost nodes again; runs it on a
+//     copy
+//   - wrong member, missed members: removes or promotes the wrong node, or replaces members, while a node
+//     is down
+//   - one-way link, large packets: drops what one node sends another; gives the leader links that lose
+//     large packets
+//   - any disk anywhere: starts copies and empty disks at random. Only kept is checked, and the run ends
+//
+// The test checks:
+//
+//   - kept: a disk keeps every event that its node has applied, in its store or its Raft log. Every
+//     acknowledged event is on some disk, unless its disks were destroyed.
+//   - agree: the ready nodes of one history have the same events. This is not checked while copies form a
+//     majority of their own.
+//   - acknowledged: a ready node has every acknowledged event, unless no running node could know of it.
+//   - fenced: a foreign, wiped, removed or outdated node is not ready, and acknowledges nothing.
+//   - warned: the status warns of a node that has other events, or that is heard at an address it has left.
+//   - node: no node stops unless the mistake concerns it.
+//   - alive: appends continue while a majority is healthy. Once the mistake is undone, every node becomes
+//     ready.
+//
+// A node that crashes may not have recorded its last commits, so "kept" exempts what it applied in its last
+// three seconds. To undo a mistake, the operator only starts nodes, replaces those that have stopped, and
+// recovers the survivor of a lost majority. A new mistake needs a method of site, and a row in the table
+// mistakes in operator_test.go.
+//
+// # A ledger under faults
+//
+// In TestLedger, eight clients move money between four accounts with a constraint against overdrafts. Their
+// appends have exact revisions, failing conditions, several transfers, holds that expire, and scheduled
+// transfers. They retry with the same ids, at times twice at once. Meanwhile deployments change the fold,
+// its constraint and an upcaster, and leaders crash, hang or are cut off.
+//
+// Then plain Go, which shares no code with folds, replays the log and checks:
+//
+//   - overdrawn: no event breaks the constraint that is in force at its position.
+//   - money: the sum of the balances never changes, and each hold is released once.
+//   - acknowledged, once, repeat, torn: an acknowledged append is stored once and whole, and each retry
+//     gets the same position.
+//   - refused: an append is not stored if all its attempts have failed for certain.
+//   - deadline: a schedule ends once. It fails only if it would overdraw, and is skipped only if its
+//     condition fails.
+//   - linearizable: Porcupine finds a moment during each refused call at which the balances call for
+//     exactly that refusal, and the append is not stored yet.
+//   - replicas: all nodes have the same log.
+//
+// The test counts its cases, such as a retry that the constraint would refuse, and runs further seeds until
+// each has occurred. Computing takes no virtual time, so no evaluation counts as slow. The test also evicts
+// no states, and deletes and erases nothing.
 package sim
