@@ -1,3 +1,5 @@
+//go:build integration
+
 package engine_test
 
 import (
@@ -17,7 +19,6 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/enginetest"
 	"github.com/firndb/firn/engine/record"
-	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // renamer renames the type Old, and fails on some of its events.
@@ -182,7 +183,7 @@ func TestCountsAgreeWithARead(t *testing.T) {
 		{Category: "a"}, {Category: "c"}, {Category: "c", ByType: true},
 		{Types: []string{"A"}, ByType: true}, {StreamPrefixes: []string{"a-", "p"}, ExceptPrefixes: []string{"a-x"}, ByCategory: true},
 	}
-	for seed := range uint64(testenv.Scale(4)) {
+	for seed := range uint64(4) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			s, archives := newCountedStore(t, seed, 20+int(seed%3)*25, &enginetest.Bucket{}), seed%4 < 2
 			var sights []engine.Sight

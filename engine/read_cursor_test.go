@@ -1,3 +1,5 @@
+//go:build integration
+
 package engine_test
 
 import (
@@ -14,7 +16,6 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/enginetest"
 	"github.com/firndb/firn/engine/record"
-	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // lossStore has 700 events in a-1, which is more than two batches, among those of a-2 and b-1. Those of
@@ -327,7 +328,7 @@ func TestRemovalDuringRead(t *testing.T) {
 		before = append(before, untouched.begin(way.read).finish())
 	}
 	for _, archived := range []bool{false, true} {
-		for _, removal := range testenv.Cases(t, waysToRemove()) {
+		for _, removal := range waysToRemove() {
 			t.Run(fmt.Sprintf("%s, archived %t", removal.name, archived), func(t *testing.T) {
 				t.Parallel()
 				s := newLossStore(t, archived)

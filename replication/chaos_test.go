@@ -1,3 +1,5 @@
+//go:build integration
+
 package replication_test
 
 import (
@@ -31,7 +33,7 @@ func TestChaos(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { chaos(t, seed) })
 		})
 		if !ok {
-			t.Fatalf("again with: FIRN_SEED=%d go test ./replication -run 'TestChaos$'", seed)
+			t.Fatalf("again with: FIRN_SEED=%d go test -tags integration ./replication -run 'TestChaos$'", seed)
 		}
 	}
 }

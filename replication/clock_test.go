@@ -1,3 +1,5 @@
+//go:build integration
+
 package replication_test
 
 import (
@@ -8,7 +10,6 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // The clock of a node that is alone jumps ahead, and back later or never. No event
@@ -91,7 +92,7 @@ func TestMachineSleeps(t *testing.T) {
 }
 
 func TestShortJumpCostsAShortWait(t *testing.T) {
-	for _, jump := range testenv.Cases(t, []time.Duration{6 * time.Second, 17 * time.Second, 5 * time.Minute}) {
+	for _, jump := range []time.Duration{6 * time.Second, 17 * time.Second, 5 * time.Minute} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, "n1").start()
 			s := c.write("first")

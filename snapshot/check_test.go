@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -165,7 +164,7 @@ func TestCheckGivesTheBytesOfCompute(t *testing.T) {
 	}
 	data := []string{`{"n":1.50,"k":"a"}`, `{"k":"b", "n":-2}`, `{"n":1e2,"k":"\u00fc"}`, `{"n":null}`, `{"n":"7","k":"a"}`, `{"m":{"a":0.10}}`, `{}`, ``, `[1]`}
 	accepted, refused := 0, 0
-	for seed := range uint64(testenv.Scale(400)) {
+	for seed := range uint64(400) {
 		random := rand.New(rand.NewPCG(seed, 1))
 		pick := func(from []string) string { return from[random.IntN(len(from))] }
 		some := rules[:[]int{2, len(rules), len(rules)}[seed%3]]

@@ -1,3 +1,5 @@
+//go:build integration
+
 package bucket_test
 
 import (

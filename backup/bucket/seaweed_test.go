@@ -1,4 +1,4 @@
-//go:build buckets
+//go:build integration && buckets
 
 package bucket_test
 

@@ -1,3 +1,5 @@
+//go:build integration
+
 package jq
 
 import (
@@ -9,7 +11,6 @@ import (
 	"testing"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // bothWays is an exact program, once as it is and once without its shortcut.
@@ -99,7 +100,7 @@ func TestExactProgramsAgreeWithMathBig(t *testing.T) {
 	} {
 		for _, expression := range c.expressions {
 			ways := compileBothWays(t, expression)
-			for range testenv.Scale(200) {
+			for range 200 {
 				a, aText := randomNumber(random)
 				b, bText := randomNumber(random)
 				want, got := c.want(new(big.Rat), a, b), ways.outcome(t, `{"a":`+aText+`,"b":`+bText+`}`)
@@ -115,7 +116,7 @@ func TestAResultIsExactOrRounded(t *testing.T) {
 	random := rand.New(rand.NewPCG(13, 14))
 	for operator, model := range map[string]func(z, a, b *big.Rat) *big.Rat{"+": (*big.Rat).Add, "-": (*big.Rat).Sub, "/": (*big.Rat).Quo} {
 		ways, marked := compileBothWays(t, ".[0] * .[1] "+operator+" .[2]"), 0
-		for range testenv.Scale(1000) {
+		for range 1000 {
 			a, aText := randomNumber(random)
 			c, cText := randomNumber(random)
 			bText := fmt.Sprint("1e", random.IntN(300)-150)
@@ -180,7 +181,7 @@ func compileOrderings(t *testing.T) (ways []bothWays) {
 
 func TestComparisonsAgreeWithMathBig(t *testing.T) {
 	random, ways := rand.New(rand.NewPCG(15, 16)), compileOrderings(t)
-	for range testenv.Scale(300) {
+	for range 300 {
 		a, aText := randomNumber(random)
 		b, _ := new(big.Rat).SetString(fmt.Sprint(random.IntN(3)-1, "e-", random.IntN(30)))
 		b.Add(a, b)

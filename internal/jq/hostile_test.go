@@ -1,3 +1,5 @@
+//go:build integration
+
 package jq_test
 
 import (
@@ -12,7 +14,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jq"
-	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // bounded stands for the message of any limit: which of them comes first is
@@ -171,7 +172,7 @@ func variables(n int) string {
 // the steps are what is counted.
 func TestHostile(t *testing.T) {
 	const most = 256 << 20 * raceFactor
-	for _, expression := range testenv.Cases(t, slices.Sorted(maps.Keys(hostile))) {
+	for _, expression := range slices.Sorted(maps.Keys(hostile)) {
 		want := hostile[expression]
 		p, err := jq.Compile(expression, "$event")
 		if err != nil {

@@ -1,3 +1,5 @@
+//go:build integration
+
 package jq
 
 import (
@@ -9,7 +11,6 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // generator makes random expressions and values that often fit each other.
@@ -105,7 +106,7 @@ func (n *tally) compareWith(t *testing.T, p *Program, input, variable string) {
 }
 
 func TestShortcutsAndReachChangeNothing(t *testing.T) {
-	runs := testenv.Scale(4000)
+	runs := 4000
 	g := generator{rand.New(rand.NewPCG(1, 2))}
 	var n tally
 	for i := range runs {

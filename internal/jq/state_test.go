@@ -1,3 +1,5 @@
+//go:build integration
+
 package jq
 
 import (
@@ -10,10 +12,9 @@ import (
 	"testing"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/testing/testenv"
 )
 
-var stateSeeds = flag.Uint64("seeds", uint64(testenv.Scale(150)), "how many random lives TestStateIsLikeTheInterpreter runs")
+var stateSeeds = flag.Uint64("seeds", 150, "how many random lives TestStateIsLikeTheInterpreter runs")
 
 // ruleGrammar makes rules (R), expressions (X), numbers (N), places (P), keys (K) and events (D).
 // The first form of each ends the recursion. Mostly .l is an array, .m an object, and .n a number.
@@ -217,7 +218,7 @@ func TestInterpolationCallsTheProgramsOwnToString(t *testing.T) {
 func TestStateMeetsTheSameLimits(t *testing.T) {
 	zeros := func(n int) string { return `{"z":[` + strings.Repeat("0,", n) + `0]}` }
 	deep := strings.Repeat("[", DepthMax-3) + strings.Repeat("]", DepthMax-3)
-	for _, c := range testenv.Cases(t, []struct{ state, rule string }{
+	for _, c := range []struct{ state, rule string }{
 		{zeros(ValueParts - 6), ".l += [1]"},
 		{zeros(99_000), ".z += [1] | .z += [2] | .z += [3] | .z += [range(150)]"},
 		{`{"z":"` + strings.Repeat("x", ValueBytes-4) + `"}`, `.a += "y"`},
@@ -227,7 +228,7 @@ func TestStateMeetsTheSameLimits(t *testing.T) {
 		{`{"n":1` + strings.Repeat("0", NumberBytes-2) + `}`, ".n *= 10"},
 		{"{}", `reduce range(127) as $i (.; .["\(length)"] = 1)`},
 		{"{}", strings.Repeat(`.["\(length)"] = 1 | `, 86) + "."},
-	}) {
+	} {
 		w, p := newTwinStates(t, c.state), compileRule(t, c.rule)
 		for range 4 {
 			w.run(p, "null", false)

@@ -1,3 +1,5 @@
+//go:build integration
+
 package jq
 
 import (
@@ -5,8 +7,6 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
-
-	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 func strictAndLax(t *testing.T, expression string) (strict, lax *Program) {
@@ -87,7 +87,7 @@ func TestGuardsDoNotCountAsNesting(t *testing.T) {
 func TestStrictnessOnlyRefuses(t *testing.T) {
 	const full = `{"a":{"b":1,"c":"a"},"b":true,"c":"a","n":1.5,"l":[1,2],"m":{"a":2,"b":3,"m":{"a":1}}}`
 	var accepted, refused int
-	for seed := range uint64(testenv.Scale(3000)) {
+	for seed := range uint64(3000) {
 		g := generator{rand.New(rand.NewPCG(seed, 11))}
 		expression, input, event := g.rule(), []string{full, initialState}[g.IntN(2)], []string{full, g.derive("D", 1)}[g.IntN(2)]
 		if seed%3 == 0 {
@@ -119,7 +119,7 @@ func TestStrictnessOnlyRefuses(t *testing.T) {
 			accepted++
 		}
 	}
-	if least := testenv.Scale(300); accepted < least || refused < least {
+	if accepted < 300 || refused < 300 {
 		t.Errorf("%d runs were accepted, and %d refused only by strictness", accepted, refused)
 	}
 }

@@ -1,3 +1,5 @@
+//go:build integration
+
 package jq
 
 import (
@@ -10,7 +12,6 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 // randomTime is near a base, and often at the same instant as another.
@@ -31,7 +32,7 @@ func TestTimestampsAgreeWithPackageTime(t *testing.T) {
 	random, ways := rand.New(rand.NewPCG(19, 20)), compileOrderings(t)
 	sorts, seconds := compileBothWays(t, "sort"), compileBothWays(t, "fromdate")
 	roundTrip := compileBothWays(t, `fromdate | [todate, (gmtime | mktime) == ., strftime("%s %f")]`)
-	for range testenv.Scale(300) {
+	for range 300 {
 		base := time.Unix(random.Int64N(4e9)-1e9, 0).Truncate([]time.Duration{time.Second, 24 * time.Hour}[random.IntN(2)])
 		a, aText := randomTime(random, base)
 		b, bText := randomTime(random, base)

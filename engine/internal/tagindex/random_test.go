@@ -1,3 +1,5 @@
+//go:build integration
+
 package tagindex_test
 
 import (
@@ -25,7 +27,7 @@ var upcasters = []string{
 // conditions get the same verdicts again.
 func TestAgreesWithAScan(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(testenv.Rounds(testenv.Scale(4), 200)) {
+	for seed := range uint64(testenv.Rounds(4, 200)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			layer := []int{8, 40, 40, 1500}[seed%4]
 			r := run{Rand: rand.New(rand.NewPCG(seed, 0)), store: openAt(t, command.Version3, enginetest.Options{Seed: seed, Settings: engine.Settings{LayerEvents: layer}})}

@@ -50,6 +50,21 @@ func TestIntegrationTierIncludesTheQuickTier(t *testing.T) {
 	}
 }
 
+// The gate tests a package once in each tier in which it has test files of its own.
+func TestFewPackagesAreInBothTiers(t *testing.T) {
+	const testFiles = `{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}} {{.TestGoFiles}} {{.XTestGoFiles}}{{end}}`
+	quick, all := goList(t, "-tags=", "-f", testFiles, "./..."), goList(t, "-tags=integration", "-f", testFiles, "./...")
+	var found []string
+	for _, line := range only(quick, all) {
+		importPath, _, _ := strings.Cut(line, " ")
+		name, _ := short(importPath)
+		found = append(found, name)
+	}
+	if want := []string{"engine", "internal/testing/archtest"}; !slices.Equal(found, want) {
+		t.Errorf(`%v have tests in both tiers, want only %v; begin all of a package's test files with "//go:build integration", or none`, found, want)
+	}
+}
+
 // A field or an inlined function can leak Pebble's types without an import, so this test reads what
 // the compiler has written.
 func TestOnlyOwnersCompilePebblesGenerics(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 var (
 	testNamed    = regexp.MustCompile("`(Test[A-Z][A-Za-z0-9]*)`")
 	testsChosen  = regexp.MustCompile(`run '\^?\(?(Test[\w|]+)\)?\$'`) // in a script: -run '^(TestA|TestB)$'
-	testInLane   = regexp.MustCompile(`\bTest[A-Z][A-Za-z0-9]*`)
+	testInLane   = regexp.MustCompile(`[^.\w](Test[A-Z][A-Za-z0-9]*)`) // but no field, such as .TestGoFiles
 	testDeclared = regexp.MustCompile(`(?m)^func (Test[A-Z][A-Za-z0-9]*)\(`)
 )
 
@@ -33,8 +33,8 @@ func lostTests(root fs.FS) (lost []string, err error) {
 				named[string(m[1])] = name
 			}
 		case isLane:
-			for _, test := range testInLane.FindAll(text, -1) {
-				named[string(test)] = name
+			for _, m := range testInLane.FindAllSubmatch(text, -1) {
+				named[string(m[1])] = name
 			}
 		case isScript:
 			for _, m := range testsChosen.FindAllSubmatch(text, -1) {

@@ -1,5 +1,7 @@
 package testenv
 
+import "runtime/debug"
+
 // Tests have small heaps and allocate much, so the collector would run every few
 // megabytes and take a fifth of their time. It counts this block as live, and runs
 // that much less often. Nothing touches the block, so it takes no real memory.
@@ -8,3 +10,12 @@ package testenv
 var heapFloor []byte
 
 func init() { heapFloor = make([]byte, 32<<20) }
+
+// RelaxGC trades more memory for time, except in long runs. It is for the TestMain of a package whose
+// tests open and drop many stores.
+func RelaxGC() {
+	if !Long() {
+		debug.SetGCPercent(400)
+		debug.SetMemoryLimit(1 << 30)
+	}
+}

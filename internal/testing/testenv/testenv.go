@@ -23,11 +23,7 @@ func Seed(t testing.TB) uint64 {
 			t.Fatalf("FIRN_SEED=%s: %v", text, err)
 		}
 	}
-	command := "go test"
-	if integration {
-		command += " -tags integration"
-	}
-	t.Logf("seed %d; to repeat, in this package's directory: FIRN_SEED=%d %s -count=1 -run '^%s$' .", seed, seed, command, t.Name())
+	t.Logf("seed %d; to repeat, in this package's directory: FIRN_SEED=%d go test -tags integration -count=1 -run '^%s$' .", seed, seed, t.Name())
 	return seed
 }
 

@@ -1,3 +1,5 @@
+//go:build integration
+
 package erasure
 
 // ReadAllSchedules has erasures read and review all schedules, without the index.

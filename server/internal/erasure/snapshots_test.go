@@ -1,3 +1,5 @@
+//go:build integration
+
 package erasure_test
 
 import (
