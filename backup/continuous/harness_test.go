@@ -36,6 +36,7 @@ import (
 
 func TestMain(m *testing.M) {
 	testenv.Parallel(6) // restores wait for the real disk
+	testenv.RelaxGC()
 	m.Run()
 }
 

@@ -1,3 +1,5 @@
+//go:build integration
+
 package keys
 
 // RawIDEntry returns an entry with its place and kind as they are stored.

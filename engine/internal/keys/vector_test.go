@@ -1,3 +1,5 @@
+//go:build integration
+
 package keys_test
 
 import (

@@ -16,6 +16,6 @@ func init() { heapFloor = make([]byte, 32<<20) }
 func RelaxGC() {
 	if !Long() {
 		debug.SetGCPercent(400)
-		debug.SetMemoryLimit(1 << 30)
+		debug.SetMemoryLimit(2 << 30)
 	}
 }

@@ -1,3 +1,5 @@
+//go:build integration
+
 // Package erasuremodel_test compares firn.Memory with an engine under a real leader's eraser.
 // There is no node around them, so that the test can crash and purge at any time, with tiny layers.
 package erasuremodel_test

@@ -10,5 +10,6 @@ import (
 
 func TestMain(m *testing.M) {
 	testenv.Parallel(8)
+	testenv.RelaxGC()
 	m.Run()
 }
