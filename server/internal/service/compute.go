@@ -85,7 +85,7 @@ type computation struct {
 	stream, fold    string
 	version         firn.FoldVersion
 	first, revision firn.Revision
-	partial bool
+	partial         bool
 	erased          firn.Position
 }
 
