@@ -61,8 +61,8 @@ type Definition struct {
 	Actor    string
 	Source   []byte // the text as it was given; empty: this version ended the definition
 
-	// Numbers is set for folds, views and upcasters. A node of an earlier release leaves it empty,
-	// and computes with binary numbers.
+	// Numbers is set for folds, views and upcasters, unless the version deletes them. It says
+	// how their rules compute.
 	Numbers Numbers
 
 	Applied bool // a [Deployment] has made this version
@@ -139,7 +139,7 @@ type Numbers string
 
 // The ways to compute.
 const (
-	DecimalNumbers Numbers = "decimal" // exact within 100 digits, or 15 below cluster version 6: 0.1 + 0.2 is 0.3
+	DecimalNumbers Numbers = "decimal" // exact within 100 digits: 0.1 + 0.2 is 0.3
 	BinaryNumbers  Numbers = "binary"  // float64: 0.1 + 0.2 is 0.30000000000000004
 )
 

@@ -47,7 +47,7 @@ type EraseRequest struct {
 	Subject string
 
 	// Prefix limits the erasure of a Subject to the streams whose names begin with it, such as
-	// those of one tenant. It needs cluster version 5.
+	// those of one tenant.
 	Prefix string
 
 	DryRun bool // only say what would change
@@ -60,7 +60,7 @@ type EraseRequest struct {
 	Force bool
 
 	// StreamPrefixes removes a tenant: each stream whose name begins with one of them is erased
-	// like Stream, and loses its metadata. It needs cluster version 6, and [Memory] refuses it.
+	// like Stream, and loses its metadata. [Memory] refuses it.
 	// It is a pointer so that requests can be compared.
 	StreamPrefixes *[]string
 }

@@ -145,7 +145,7 @@ type StreamInfo struct {
 
 	Open bool // the point was a moment, and events with a time up to it may still be appended
 
-	Expires bool // it has limits: its own, or those of its category. A node of an earlier release leaves it false
+	Expires bool // it has limits: its own, or those of its category
 }
 
 // CheckBlanks returns an error if a name begins or ends with a blank, as copies from

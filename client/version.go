@@ -22,19 +22,21 @@ func checksOwnVersion(w *wire.Welcome) bool {
 
 // suitsAnyVersion reports whether all releases treat a request alike. These are the calls with which
 // an operator prepares an upgrade. A backup keeps the list of erasures beside it.
-func (r *request) suitsAnyVersion() bool {
+func (r *request) suitsAnyVersion(node *wire.Welcome) bool {
 	switch r.kind {
 	case wire.KindStatus, wire.KindWhoAmI, wire.KindBackup, wire.KindErasures:
 		return true
+	case wire.KindRemoveNode: // the check of the quorum came with the same release as Dismiss
+		return r.forced || slices.Contains(node.Features, wire.FeatureDismiss)
 	}
-	return r.forced
+	return false
 }
 
 // checkVersion returns an error unless the node of this attempt may get the request. The error is
 // final once all nodes are too old. The next call asks again, because they may be upgraded by then.
 func (t *tries) checkVersion(ctx context.Context, r *request) error {
 	c := t.conn
-	if c.hasVersionMin.Load() || r.suitsAnyVersion() {
+	if c.hasVersionMin.Load() || r.suitsAnyVersion(&c.welcome) {
 		t.tooOld = nil
 		return nil
 	}
@@ -58,8 +60,12 @@ func (t *tries) checkVersion(ctx context.Context, r *request) error {
 	if t.areAllTooOld() {
 		kind = firn.ErrUnsupported
 	}
-	return firn.Errorf(kind, "node %s at %s runs release %s at cluster version %d, and this client needs version %d; nothing was done. Run all members with Firn %s or later, or use a client of their release",
-		c.welcome.Node, c.address, c.welcome.Release, status.Version, command.VersionMin, oldestRelease)
+	remedy := "Run all members with Firn " + oldestRelease + " or later, and start or remove those that are down; or use a client of their release"
+	if r.kind == wire.KindRemoveNode {
+		remedy = "That release does not check whether a removal costs the quorum. Check it with firn status, and add --force"
+	}
+	return firn.Errorf(kind, "node %s at %s runs release %s at cluster version %d, and this client needs version %d; nothing was done. %s",
+		c.welcome.Node, c.address, c.welcome.Release, status.Version, command.VersionMin, remedy)
 }
 
 func (t *tries) areAllTooOld() bool {

@@ -81,8 +81,10 @@ func (n *Node) raiseVersion() {
 	// Unlike this node, a voter with an older release can serve as the leader.
 	i := slices.IndexFunc(v.older, func(m member) bool { return m.Voter })
 	if i >= 0 && n.o.Machine.Knows() >= command.VersionMin && v.reached < command.VersionMin {
-		err := n.Transfer(ctx, v.older[i].ID)
-		n.log.Warn("transferring leadership to a member with an older release, which can serve", "member", v.older[i].ID, "error", err)
+		n.log.Warn("transferring leadership to a member with an older release, which can serve", "member", v.older[i].ID)
+		if err := n.Transfer(ctx, v.older[i].ID); err != nil {
+			n.log.Warn("cannot transfer leadership", "error", err)
+		}
 	}
 }
 
@@ -120,7 +122,7 @@ func (n *Node) versionTrouble() string {
 		for _, m := range v.older {
 			older = append(older, fmt.Sprintf("%s (%s)", m.ID, n.exchange.peer(m.ID).report.Version))
 		}
-		remedy = "Upgrade or stop the members whose release is too old: " + strings.Join(older, ", ")
+		remedy = "Upgrade the members whose release is too old: " + strings.Join(older, ", ")
 	case len(v.silent) > 0 && led.up && led.report.Version != n.o.Self.Version:
 		remedy = fmt.Sprintf("The leader %s (%s) raises it only when all members respond, and %s does not. Upgrade the leader", leader, led.report.Version, silent)
 	case v.reached > 0 && n.unreached() != "": // without a version, the cluster may be new, or this node may have crashed

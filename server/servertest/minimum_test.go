@@ -19,6 +19,7 @@ import (
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/replication/peer/peertest"
 	"github.com/firndb/firn/server"
+	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/servertest"
 	"github.com/firndb/firn/server/wire"
 )
@@ -140,6 +141,14 @@ func TestBelowTheMinimumANodeServesOnlyItsOperator(t *testing.T) {
 		}
 		for _, err := range db.Erasures(ctx, firn.Consistency{}) {
 			t.Errorf("the erasures beside a backup: %v", err)
+		}
+
+		inner := u.node("n1").Store().(service.Store)
+		if leader := inner.Guard().OtherLeader(); leader != "" {
+			t.Errorf("the doors would pass calls on to %s", leader)
+		}
+		if err := inner.PurgeViews(ctx, 0); err != nil {
+			t.Errorf("a purge that the older leader asks for: %v", err)
 		}
 
 		if err := db.RemoveNode(ctx, "n3"); err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/replication"
 )
 
 // A node serves only at command.VersionMin or above, so the service never asks for a version up to
@@ -32,6 +33,17 @@ func (g Guard) checkVersion(ctx context.Context) error {
 	defer cancel()
 	_ = r.Log.ReadIndex(limited) // if it fails, the check says why
 	return r.checkVersion()
+}
+
+// raftForForwarding returns the Raft node, unless calls must not be passed on to its leader. That may
+// run an older release, which would ignore a part of them.
+func (s *Service) raftForForwarding() (*replication.Node, error) {
+	if r := s.replica.Load(); r != nil {
+		if err := r.checkVersion(); err != nil {
+			return nil, err
+		}
+	}
+	return s.options.Node.Raft()
 }
 
 // awaitVersion returns once the replica may serve.

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -78,9 +79,18 @@ func (s *Service) ViewStatus() []firn.View {
 	return v.Status()
 }
 
-// PurgeViews is [views.Views.Purge]. A node without views removes those that it once had.
+// PurgeViews is [views.Views.Purge]. A node whose views do not run removes those that it once had.
 func (s *Service) PurgeViews(ctx context.Context, through firn.Position) error {
 	if s.options.Views.Off {
+		return s.removeViewFiles()
+	}
+	if r := s.replica.Load(); r != nil && r.checkVersion() != nil { // a leader with an older release is asking
+		limited, cancel := context.WithTimeout(ctx, time.Second) // the views keep the lock if they have just started
+		defer cancel()
+		if err := s.keepingViews.lock(limited); err != nil {
+			return err
+		}
+		defer s.keepingViews.unlock()
 		return s.removeViewFiles()
 	}
 	v, err := s.currentViews()
@@ -101,7 +111,7 @@ func (s *Service) removeViewFiles() error {
 		return nil
 	}
 	if s.hasViewFiles() {
-		s.options.Logger.Warn("a purge is removing the rows of views, because views are disabled; they are rebuilt when views are enabled again", "directory", dir)
+		s.options.Logger.Warn("a purge is removing the rows of views, because this node does not keep them up to date; they are rebuilt when it does", "directory", dir)
 	}
 	if err := os.RemoveAll(dir); err != nil {
 		return err

@@ -181,6 +181,7 @@ func (d *Door) ready(a *answer, r *http.Request) error {
 	a.uncached()
 	err, warnings := d.guard.Ready(ctx), d.guard.Warnings()
 	if err != nil {
+		warnings = slices.DeleteFunc(warnings, func(w string) bool { return w == err.Error() })
 		http.Error(a, strings.Join(append([]string{"not ready: " + err.Error()}, warnings...), "\n"), http.StatusServiceUnavailable)
 		return nil
 	}
