@@ -303,3 +303,33 @@ func TestStatesAreDroppedAndLoadedAgain(t *testing.T) {
 	}
 	l.want(l.start(tooMany...), firn.ErrBusy)
 }
+
+// The verdict of the second firing builds on the first, whose schedule is cancelled before it is applied.
+func TestACancelledFiringDoesNotHoldItsStreams(t *testing.T) {
+	l := newLeader(t, 0)
+	l.store.Apply(l.item(firn.ScheduleIn("a", 0, book(1, 1))), l.item(firn.ScheduleIn("b", 0, book(1, 2))))
+	l.beforeLoad = func(context.Context, string) error {
+		l.store.Apply(l.item(firn.CancelSchedule("a")))
+		return nil
+	}
+	fire := func() []firn.ScheduleResult {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		_, now := l.store.Engine().Head()
+		due, err := l.store.Engine().Due(now, func(*engine.DueSchedule) *firn.Error { return nil })
+		if err != nil || due == nil {
+			t.Fatalf("nothing is due: %v", err)
+		}
+		result, err := l.Checker.Propose(ctx, due)
+		if err != nil {
+			t.Fatalf("after %d rounds: %v", l.entries.Load(), err)
+		}
+		return result.Appended.Schedules
+	}
+	if ended := fire(); len(ended) > 0 {
+		t.Fatalf("the outdated firings have ended %v", ended)
+	}
+	if ended := fire(); len(ended) != 1 || ended[0].Key != "b" || ended[0].State != firn.ScheduleFired {
+		t.Errorf("the next firing has ended %v", ended)
+	}
+}

@@ -21,7 +21,8 @@ func evaluate(ctx context.Context, definitions Definitions, appends []candidate,
 	verdicts := make([]command.Verdict, len(appends))
 	for i := range appends {
 		a, v := &appends[i], &verdicts[i]
-		v.Ticket, v.Bases = tickets.Add(1), make([]command.Base, len(a.steps))
+		a.ticket = tickets.Add(1)
+		v.Ticket, v.Bases = a.ticket, make([]command.Base, len(a.steps))
 		for j := range a.steps {
 			s := &a.steps[j]
 			s.before, v.Bases[j] = s.stream.head, s.stream.head.base

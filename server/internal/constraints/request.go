@@ -38,6 +38,7 @@ type candidate struct {
 
 	steps   []step   // one for each base of the verdict
 	refusal *refusal // of the last evaluation
+	ticket  uint64   // likewise; later evaluations have higher ones
 }
 
 // step is a write with events for a category with constraints.

@@ -210,7 +210,9 @@ func (c *Checker) learn(r *request) {
 			if outcome.Stored && isIntact {
 				c.setCommitted(steps[j].stream, steps[j].after)
 			}
-			builtOnOthers = builtOnOthers || steps[j].before.base.After != 0
+			// A firing that builds on an earlier one of its own Fire stays outdated if that was cancelled.
+			after := steps[j].before.base.After
+			builtOnOthers = builtOnOthers || after != 0 && after < r.appends[0].ticket
 		}
 		for _, j := range outcome.Moved {
 			c.forget(steps[j].stream)
