@@ -79,7 +79,11 @@ func TestJoiningNodeServesOnlyHealth(t *testing.T) {
 			defer resume()
 			testenv.Await(t, "the first entries", applying.Load)
 			wantOnlyHealth(t, at)
-			wantLocalRead(t, at.HTTP, "Authorization: Bearer "+config.AdminToken, http.StatusOK)
+			operator := "Authorization: Bearer " + config.AdminToken
+			if answer, text := ask(t, "GET", "http://"+at.HTTP+"/metrics", operator, ""); answer.StatusCode != http.StatusOK {
+				t.Errorf("the operator gets %s %.300s", answer.Status, text)
+			}
+			wantLocalRead(t, at.HTTP, operator, http.StatusServiceUnavailable) // not an empty answer
 
 			resume()
 			testenv.Await(t, "n2 is ready", func() bool { return n.Ready(t.Context()) == nil })

@@ -23,7 +23,7 @@ func (r *Replica) currentFor(c firn.Consistency) context.Context {
 
 // checkCurrent refuses a new subscription during an outage, before it waits for its consistency.
 func (s *Service) checkCurrent(c firn.Consistency) error {
-	r, err := s.current()
+	r, err := s.opened()
 	if err != nil {
 		return err
 	}
