@@ -49,7 +49,9 @@ func TestAPausedLeader(t *testing.T) {
 					defer nc.Close()
 					io.Copy(io.Discard, nc)
 				}()
-				go func() { _, _ = nc.Write(wire.AppendFrame(nil, 0, &wire.Welcome{Version: 1, Limits: wire.DefaultLimits(), Features: wire.Features(), Node: "a", Leader: paused})) }()
+				go func() {
+					_, _ = nc.Write(wire.AppendFrame(nil, 0, &wire.Welcome{Version: 1, Limits: wire.DefaultLimits(), Features: wire.Features(), Node: "a", Leader: paused}))
+				}()
 			}
 		}()
 		b := &elected{Backend: tcptest.New(firn.Memory())}
