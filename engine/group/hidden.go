@@ -6,7 +6,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/engine/command"
 )
 
 // A hidden event is never delivered. The group passes and counts it when it finds it
@@ -117,14 +116,6 @@ func (c *Coordinator) isMarked(it *item) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return it.hidden
-}
-
-// countToStore returns the count for a step. Earlier releases cannot read it.
-func (c *Coordinator) countToStore() uint64 {
-	if c.o.Engine.ClusterVersion() < command.VersionHiddenCount {
-		return 0
-	}
-	return c.missed
 }
 
 // The pause between two reviews. It grows with the number of items, so that many

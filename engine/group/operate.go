@@ -103,11 +103,9 @@ func (c *Coordinator) Drop(ctx context.Context, which firn.ParkedSelection) (uin
 			c.add(f, next)
 			f.released[string(a.Stream)] = true
 		}
-		if c.o.Engine.ClusterVersion() >= command.VersionRedelivery {
-			dropped := asideAt(command.AsideDropped, placeOf(a))
-			dropped.Attempts, dropped.Parked = a.Attempts, uint64(max(0, c.o.Now().UnixMicro()))
-			c.add(f, dropped)
-		}
+		dropped := asideAt(command.AsideDropped, placeOf(a))
+		dropped.Attempts, dropped.Parked = a.Attempts, uint64(max(0, c.o.Now().UnixMicro()))
+		c.add(f, dropped)
 		return nil
 	})
 }

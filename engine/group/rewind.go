@@ -91,9 +91,6 @@ func (c *Coordinator) rewindTo(ctx context.Context, to firn.Position) error {
 
 // sinceAfterRewind returns [command.Settle.Since].
 func (c *Coordinator) sinceAfterRewind(to firn.Position) (firn.Position, error) {
-	if c.o.Engine.ClusterVersion() < command.VersionRedelivery {
-		return 0, nil
-	}
 	c.publish()
 	c.mu.Lock()
 	v := c.view

@@ -121,7 +121,7 @@ func (c *Coordinator) begin() {
 		f.step.Removed = append(f.step.Removed, c.stale...)
 		c.stale = nil
 	}
-	changes := len(f.settled)+len(f.step.Removed)+len(f.step.Added) > 0 || c.countToStore() > c.progress.Hidden
+	changes := len(f.settled)+len(f.step.Removed)+len(f.step.Added) > 0 || c.missed > c.progress.Hidden
 	if changes || c.checkpointDue(f) || !c.probeAt.IsZero() {
 		c.next = c.newFlight()
 		if planted.Is(planted.SettledBeforeKept) { // callers are told that their answers are stored before that is true
@@ -169,8 +169,8 @@ func (c *Coordinator) newFlight() *flight {
 func (c *Coordinator) propose(f *flight) {
 	if !f.step.Rewind {
 		f.step.Through, f.step.Open = c.extent()
-		f.step.Hidden = c.countToStore()
-		if c.progress.Since == 0 && c.o.Engine.ClusterVersion() >= command.VersionRedelivery {
+		f.step.Hidden = c.missed
+		if c.progress.Since == 0 {
 			f.step.Since = deliversSince(&c.progress)
 		}
 		if planted.Is(planted.CheckpointAtHead) || planted.Is(planted.ReplayMovesCheckpoint) && f.op != nil {

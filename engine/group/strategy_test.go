@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/group"
 )
 
@@ -74,7 +73,6 @@ func TestPinnedByCorrelation(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, firn.Group{Name: "g", All: true, Unordered: true, Strategy: firn.PinnedByStream})
 		first, second := w.join(9), w.join(9)
-		w.s.Apply(&command.Version{To: command.Version3})
 		w.append("a", 1)
 		_, err := w.s.Append(t.Context(),
 			firn.To("b", firn.Any, firn.Draft{Type: "T", CorrelationID: "x"}, firn.Draft{Type: firn.TypeLink, Data: []byte("0@a")}),

@@ -27,6 +27,7 @@ func TestNoNodeAsksForAVersionThatItAlwaysHas(t *testing.T) {
 	versions := clusterVersions(t)
 	err := fs.WalkDir(sources, ".", func(name string, d fs.DirEntry, err error) error {
 		isExempt := slices.ContainsFunc(atAnyVersion, func(exempt string) bool { return within(name, exempt) })
+		isExempt = isExempt && !within(name, "engine/group") // only a leader that serves runs groups
 		if err != nil || isExempt || path.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go") {
 			return err
 		}

@@ -41,6 +41,7 @@ func newWorld(t *testing.T, seed uint64, g firn.Group) *world {
 		group: group.WithDefaults(g),
 		store: enginetest.Open(t, enginetest.Options{Settings: engine.Settings{LayerEvents: 32}, Seed: seed}),
 	}
+	w.store.Apply(&command.Version{To: command.VersionNow})
 	defined := w.store.Apply(&command.Define{ID: firn.NewID(), Class: command.ClassGroup, Name: []byte(g.Name), Expect: firn.None, Body: group.Encode(&w.group, 0)})[0]
 	if defined.Err != nil {
 		t.Fatal(defined.Err)
