@@ -5,6 +5,7 @@ import (
 	"context"
 	"log/slog"
 	"math"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -71,8 +72,10 @@ type Replica struct {
 
 	Joining *Joining // nil: the engine knows the users
 
-	checker   *constraints.Checker // set by [Service.Use]
-	olderHead atomic.Uint64        // the last head that was seen below command.VersionMin
+	checker *constraints.Checker // set by [Service.Use]
+
+	firstCall sync.Once
+	firstHead firn.Position // at the first call that was served; no later head had a version below command.VersionMin
 }
 
 func (r *Replica) proposer() tasks.Proposer {
@@ -184,6 +187,7 @@ func (s *Service) current() (*Replica, error) {
 	if err := r.checkVersion(); err != nil {
 		return nil, err
 	}
+	r.firstCall.Do(func() { r.firstHead, _ = r.Engine.Head() })
 	return r, nil
 }
 

@@ -50,11 +50,9 @@ func (s *Service) raftForForwarding() (*replication.Node, error) {
 func (r *Replica) awaitVersion(ctx context.Context) error {
 	for {
 		applied, _ := r.Engine.Applied()
-		head, _ := r.Engine.Head()
 		if r.Engine.ClusterVersion() >= command.VersionMin {
 			return nil
 		}
-		r.olderHead.Store(uint64(head))
 		if err := r.Engine.WaitApplied(ctx, applied+1); err != nil {
 			return err
 		}

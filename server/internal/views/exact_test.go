@@ -124,6 +124,19 @@ func TestAClientsSnapshotsDependOnExactUpcasters(t *testing.T) {
 	if save("acct-whole", load("acct-whole")); load("acct-whole").Snapshot == nil {
 		t.Error("a snapshot from after the upgrade is not used")
 	}
+
+	// A restarted node cannot tell whether a client has held its state since before the upgrade.
+	n.append("acct-held", "Third 1")
+	held := load("acct-held")
+	n.close()
+	n.open()
+	if save("acct-held", held); load("acct-held").Snapshot != nil {
+		t.Error("a snapshot of a state from before the restart is used")
+	}
+	n.append("other-1", "Third 1")
+	if save("acct-held", load("acct-held")); load("acct-held").Snapshot == nil {
+		t.Error("a snapshot of a state from after the restart is not used")
+	}
 }
 
 func TestViewsAfterTheUpgradeToExactRules(t *testing.T) {
