@@ -148,10 +148,10 @@ func (n *Node) notLeader() *firn.Error {
 	return err
 }
 
-// LeaderAddress returns the address of one of the leader's doors. It returns "" if
-// this node leads, or if there is no known leader or address.
+// LeaderAddress returns the address of one of the doors of [Node.OtherLeader]. It returns ""
+// if there is no such leader, or the address is unknown.
 func (n *Node) LeaderAddress(door string) string {
-	if id := n.otherLeader(); id != "" {
+	if id := n.OtherLeader(); id != "" {
 		return n.exchange.peer(id).report.doors()[door]
 	}
 	return ""

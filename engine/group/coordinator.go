@@ -170,7 +170,7 @@ type Coordinator struct {
 
 // Start starts to coordinate a group, based on what the engine has applied. The
 // caller must make sure that this includes everything that earlier leaders have
-// acknowledged.
+// acknowledged, and [command.VersionMin].
 func Start(o Options) *Coordinator {
 	c := &Coordinator{
 		o: o, name: o.Group.Name, group: o.Group, clock: clock{o.Now, o.TestClock},

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -157,6 +158,25 @@ func TestBelowTheMinimumANodeServesOnlyItsOperator(t *testing.T) {
 		testenv.AwaitSuccess(t, "n1 serves", func() error { return u.node("n1").Ready(ctx) })
 		put(t, db, "order-1")
 	})
+}
+
+// A node whose store is damaged has no replica until a full copy arrives.
+func TestANodeWithoutAStorePassesCallsOnOnlyFromTheMinimum(t *testing.T) {
+	for _, version := range []uint64{tooOld, command.VersionMin} {
+		t.Run(strconv.FormatUint(version, 10), func(t *testing.T) {
+			withReleases(t, []uint64{0, 0, version}, func(t *testing.T, u *upgraded) {
+				follower := "n1"
+				if u.status("n1").Leader == follower {
+					follower = "n2"
+				}
+				inner := u.node(follower).Store().(service.Store)
+				inner.Use(nil)
+				if leader := inner.Guard().OtherLeader(); (leader == "") != (version == tooOld) {
+					t.Errorf("the doors would pass calls on to %q", leader)
+				}
+			})
+		})
+	}
 }
 
 func mentions(warnings []string, text string) bool {

@@ -55,7 +55,7 @@ func (g Guard) seesBucket(ctx context.Context) bool {
 // LeaderAddress returns the address of one of the leader's doors. It returns "" if
 // this node leads, or if the address is unknown. It needs no caller.
 func (g Guard) LeaderAddress(door string) string {
-	r, err := g.s.raftForForwarding()
+	r, err := g.s.options.Node.Raft()
 	if err != nil {
 		return ""
 	}

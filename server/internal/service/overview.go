@@ -35,7 +35,7 @@ func (g Guard) History() (history firn.ID) {
 // OtherLeader returns the id of the leader, or "" if this node leads or knows none. It
 // needs no caller.
 func (g Guard) OtherLeader() string {
-	r, err := g.s.raftForForwarding()
+	r, err := g.s.options.Node.Raft()
 	if err != nil {
 		return ""
 	}

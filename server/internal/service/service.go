@@ -74,8 +74,8 @@ type Replica struct {
 
 	checker *constraints.Checker // set by [Service.Use]
 
-	firstCall sync.Once
-	firstHead firn.Position // at the first call that was served; no later head had a version below command.VersionMin
+	begun     sync.Once
+	firstHead firn.Position // when it began to serve; all later events were stored at command.VersionMin or above
 }
 
 func (r *Replica) proposer() tasks.Proposer {
@@ -187,7 +187,7 @@ func (s *Service) current() (*Replica, error) {
 	if err := r.checkVersion(); err != nil {
 		return nil, err
 	}
-	r.firstCall.Do(func() { r.firstHead, _ = r.Engine.Head() })
+	r.beginServing()
 	return r, nil
 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/replication"
 )
 
 // A node serves only at command.VersionMin or above, so the service never asks for a version up to
@@ -35,28 +34,23 @@ func (g Guard) checkVersion(ctx context.Context) error {
 	return r.checkVersion()
 }
 
-// raftForForwarding returns the Raft node, unless calls must not be passed on to its leader. That may
-// run an older release, which would ignore a part of them.
-func (s *Service) raftForForwarding() (*replication.Node, error) {
-	if r := s.replica.Load(); r != nil {
-		if err := r.checkVersion(); err != nil {
-			return nil, err
-		}
-	}
-	return s.options.Node.Raft()
-}
-
 // awaitVersion returns once the replica may serve.
 func (r *Replica) awaitVersion(ctx context.Context) error {
 	for {
 		applied, _ := r.Engine.Applied()
 		if r.Engine.ClusterVersion() >= command.VersionMin {
+			r.beginServing()
 			return nil
 		}
 		if err := r.Engine.WaitApplied(ctx, applied+1); err != nil {
 			return err
 		}
 	}
+}
+
+// beginServing records firstHead, the first time. The replica must have command.VersionMin.
+func (r *Replica) beginServing() {
+	r.begun.Do(func() { r.firstHead, _ = r.Engine.Head() })
 }
 
 // hasRemovals reports whether the log can record that a node was removed.
