@@ -35,7 +35,8 @@ type seat struct {
 	store gate         // Raft, when it stores entries
 	apply gate
 
-	excused atomic.Int64 // until when (in ns of the run) the node may give up: it was hurt so
+	excused  atomic.Int64 // until when (in ns of the run) the node may give up: it was hurt so
+	failures atomic.Int64 // that were not excused
 }
 
 // life is a node from its start to its end.
@@ -197,17 +198,22 @@ func (s *seat) failed(l *life, err error) {
 	excused := time.Since(s.c.trace.began) < time.Duration(s.excused.Load()) || strings.Contains(err.Error(), cutShort)
 	if !excused || strings.Contains(err.Error(), storeDamaged) {
 		s.c.fault(Node, "%s has failed, and nothing was done to it: %v", s.id, err)
+		s.failures.Add(1)
 	}
 	if s.now.Load() != l || s.c.over.Err() != nil {
 		return
 	}
 	s.c.closing.Go(func() {
-		if s.crash(100, rand.New(rand.NewPCG(1, 1))) {
+		if s.crash(100, rand.New(rand.NewPCG(1, 1))) && s.failures.Load() <= restartsMax {
 			s.c.wait(time.Second)
 			s.again()
 		}
 	})
 }
+
+// restartsMax ends the loop of a node that fails at each start. The history has failed by then, and
+// each life keeps a copy of the disk in memory.
+const restartsMax = 3
 
 // cutShort is what a leader says that ends because a transfer of its leadership,
 // which it may have begun by itself, was cut short by something else: the library
