@@ -23,9 +23,10 @@ func (sh *shapes) foldsExactly(own firn.FoldVersion, stream string) bool {
 
 // isExactForClient reports whether a client has computed a snapshot from events that were upcast exactly.
 // It may have held the state since before the cluster version was raised. The store does not record when
-// that was, so a state from before this replica served counts as older. That costs only a slower load.
+// that was, so a state from before this replica served, or without ReadAt, counts as older. That costs only
+// a slower load.
 func (sh *shapes) isExactForClient(r *Replica, s *firn.Snapshot) bool {
-	return sh.upcastsExactly(s.Stream) && (s.ReadAt == 0 || s.ReadAt > r.firstHead)
+	return sh.upcastsExactly(s.Stream) && s.ReadAt > r.firstHead
 }
 
 // madeSnapshot is a snapshot on its way into the log.

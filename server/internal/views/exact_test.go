@@ -137,6 +137,11 @@ func TestAClientsSnapshotsDependOnExactUpcasters(t *testing.T) {
 	if save("acct-held", load("acct-held")); load("acct-held").Snapshot == nil {
 		t.Error("a snapshot of a state from after the restart is not used")
 	}
+
+	n.append("acct-unknown", "Third 1")
+	if save("acct-unknown", firn.Loaded{Version: load("acct-unknown").Version}); load("acct-unknown").Snapshot != nil {
+		t.Error("a snapshot that does not say when its state was read is used")
+	}
 }
 
 func TestViewsAfterTheUpgradeToExactRules(t *testing.T) {
