@@ -154,11 +154,16 @@ const (
 	// VersionRecurrence: a schedule may recur, and a setting answers whether its schedule is doomed.
 	VersionRecurrence = Version6
 
+	// Version7 is the version after Version6. Each change that it brings has a name below.
+	Version7 = 7
+
+	VersionConstraintTypes = Version7 // a constraint may be limited to types
+
 	// VersionMin is the lowest version at which a node serves: that of the previous release. Only
 	// code that replays old logs or opens old stores may ask for a version up to it.
 	VersionMin = Version6
 
-	VersionNow = Version6 // the highest that this release supports
+	VersionNow = Version7 // the highest that this release supports
 )
 
 const entryVersion = 1

@@ -20,6 +20,9 @@ type Filter struct {
 	Types        []string
 	TypePrefixes []string
 
+	// Written has types that the caller is about to append. They count as if they were stored.
+	Written []string
+
 	met map[string]bool // types that are known to exist
 }
 
@@ -177,7 +180,7 @@ func (n *Names) checkTypes(ctx context.Context, f *Filter, u *unmatched) error {
 		return nil
 	}
 	for _, typ := range slices.Compact(slices.Sorted(slices.Values(f.Types))) {
-		if f.met[typ] {
+		if f.met[typ] || slices.Contains(f.Written, typ) {
 			continue
 		}
 		if exists, err := n.hasTypeIn(ctx, categories, typ); err != nil {
@@ -190,7 +193,7 @@ func (n *Names) checkTypes(ctx context.Context, f *Filter, u *unmatched) error {
 		if err != nil {
 			return err
 		}
-		types = slices.AppendSeq(types, maps.Keys(f.met))
+		types = slices.AppendSeq(append(types, f.Written...), maps.Keys(f.met))
 		u.note("no event has the type", typ, hintAt(typ, slices.DeleteFunc(types, func(other string) bool { return slices.Contains(f.Types, other) })))
 	}
 	for _, prefix := range f.TypePrefixes {
