@@ -49,18 +49,6 @@ func (d *Declared) Constraints() (all []Constraint) {
 	return all
 }
 
-// FieldsRead returns the names of the fields of a state, at any depth, that a rule or a constraint
-// reads by name.
-func (d *Declared) FieldsRead() (names []string) {
-	for _, p := range d.Programs() {
-		names = append(names, p.FieldsRead("$event")...)
-	}
-	for _, c := range d.constraints {
-		names = append(names, c.program.FieldsRead("$event")...)
-	}
-	return names
-}
-
 func (d *Declared) parsePermanent(r *strictyaml.Reader, n *strictyaml.Node) {
 	value, ok := r.JSON(n, 1)
 	if d.permanent = string(value) == "true"; ok && !d.permanent && string(value) != "false" {
