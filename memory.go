@@ -173,7 +173,7 @@ const draftOverhead = 32
 // checkWrites returns an error if an append is invalid in itself.
 func checkWrites(writes []Write) error {
 	if len(writes) == 0 {
-		return Errorf(ErrInvalid, "an append without writes; give it at least one draft or condition")
+		return Errorf(ErrInvalid, "the append has no writes; give it at least one event or condition")
 	}
 	expects, idsOf := map[string]Expectation{}, map[string]map[ID]bool{}
 	for _, w := range writes {
@@ -201,7 +201,7 @@ func checkWrites(writes []Write) error {
 		ids := idsOf[w.Stream]
 		for _, d := range w.Drafts {
 			if ids[d.ID] {
-				return Errorf(ErrInvalid, "two drafts for stream %.64q have the id %s; an id names one event", w.Stream, d.ID)
+				return Errorf(ErrInvalid, "two events for stream %.64q have the id %s; give each event its own id", w.Stream, d.ID)
 			}
 			ids[d.ID] = true
 			if err := checkDraft(d); err != nil {

@@ -99,7 +99,7 @@ func (p *Producer) Append(ctx context.Context, stream string, drafts ...firn.Dra
 		return nil, err
 	}
 	if len(drafts) == 0 || len(drafts) > firn.AppendEventsMax {
-		return nil, firn.Errorf(firn.ErrInvalid, "the call has %d drafts; pass 1 to %d", len(drafts), firn.AppendEventsMax)
+		return nil, firn.Errorf(firn.ErrInvalid, "the call has %d events; pass 1 to %d", len(drafts), firn.AppendEventsMax)
 	}
 	item := &Pending{done: make(chan struct{})}
 	item.write = firn.Write{Stream: stream, Drafts: append([]firn.Draft(nil), drafts...)}

@@ -159,6 +159,8 @@ const (
 
 	VersionConstraintTypes = Version7 // a constraint may be limited to types
 
+	VersionEventWording = Version7 // the refusal of an id that an append has twice says "events"
+
 	// VersionMin is the lowest version at which a node serves: that of the previous release. Only
 	// code that replays old logs or opens old stores may ask for a version up to it.
 	VersionMin = Version6

@@ -103,9 +103,16 @@ func (a *Applier) checkDrafts(w *command.Write) error {
 		a.hashes = append(a.hashes, d.Hashes.InStream)
 	}
 	if id, twice := a.idTwice(a.drafts[first:]); twice {
-		return firn.Errorf(firn.ErrInvalid, "two drafts for stream %.64q have the id %s; an id names one event", w.Stream, id)
+		return a.errIDTwice(string(w.Stream), id)
 	}
 	return nil
+}
+
+func (a *Applier) errIDTwice(stream string, id firn.ID) error {
+	if a.version < command.VersionEventWording {
+		return firn.Errorf(firn.ErrInvalid, "two drafts for stream %.64q have the id %s; an id names one event", stream, id)
+	}
+	return firn.Errorf(firn.ErrInvalid, "two events for stream %.64q have the id %s; give each event its own id", stream, id)
 }
 
 // pairwiseMax is up to how many items are compared pairwise, without a map.

@@ -33,7 +33,7 @@ func (a *Applier) checkInterleaved(writes []command.Write) error {
 		for range w.Records {
 			e := event{stream, a.drafts[n].ID}
 			if events[e] {
-				return firn.Errorf(firn.ErrInvalid, "two drafts for stream %.64q have the id %s; an id names one event", stream, e.id)
+				return a.errIDTwice(stream, e.id)
 			}
 			events[e] = true
 			n++

@@ -260,6 +260,9 @@ func (s *Service) checkRecord(b []byte, anyType bool) error {
 	if d.Erased {
 		return firn.Errorf(firn.ErrInvalid, "an event of type %.64q is marked as erased, which only an erasure may do", d.Type)
 	}
+	if d.ID.IsZero() { // the record's own message is frozen, and says "draft"
+		return firn.Errorf(firn.ErrInvalid, "an event of type %.64q has no id, or one of all zeros; give it a random UUID", d.Type)
+	}
 	if anyType {
 		err = d.CheckAnyType()
 	} else {

@@ -145,7 +145,7 @@ func TestBadAppends(t *testing.T) {
 		{"", batched + "If-Match: *", `[]`, 400, "the batch has no events"},
 		{"", batched, `[` + placed + `,{}]`, 400, "event 2 of the batch: specversion"},
 		{"", batched, `[1,2,3,4]`, 413, "the batch has more than 3 events"},
-		{"", batched, `[` + placed + `,` + placed + `]`, 400, `two drafts`},
+		{"", batched, `[` + placed + `,` + placed + `]`, 400, `two events`},
 		{"", "Content-Type: text/plain\nce-id: 1", "x", 400, "specversion"},
 		{"", "Content-Type: application/json\n" + binary + "1", "{", 400, "invalid body: not JSON: it ends too early"},
 		{"", "Content-Type: text/plain\n" + binary + "1%f", "x", 400, "percent-encoded"},
