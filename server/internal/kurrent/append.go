@@ -90,6 +90,9 @@ func (a *streamAppend) run(ctx context.Context) (*pb.Success, error) {
 	if _, ok := describedBy(a.stream); ok {
 		return a.door.setMetadata(ctx, &a.writes[0])
 	}
+	if err := a.admitEmptyStreams(ctx); err != nil {
+		return nil, err
+	}
 	done, err := a.door.guard.Append(ctx, a.writes)
 	return a.result(ctx, &done, err)
 }

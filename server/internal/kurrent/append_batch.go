@@ -143,6 +143,11 @@ func (c *batchCall) commit(b *batch) error {
 		b.release()
 		return c.answer(b, success, err)
 	}
+	if err := b.admitEmptyStreams(ctx); err != nil {
+		cancel()
+		b.release()
+		return c.answer(b, nil, err)
+	}
 	c.committing++
 	c.door.guard.AppendThen(ctx, b.writes, func(done firn.Appended, err error) {
 		cancel()

@@ -22,7 +22,7 @@ func (s streamsV2) AppendRecords(ctx context.Context, m *pb.AppendRecordsRequest
 	}
 	done, err := t.commit(ctx)
 	if e, ok := errors.AsType[*firn.Error](err); ok && (e.Conflict != nil || e.Kind == firn.ErrTombstoned) {
-		return nil, s.violations(ctx, checks, e)
+		return nil, s.violations(ctx, t.withImplicitChecks(checks), e)
 	} else if err != nil {
 		return nil, err
 	}
@@ -39,10 +39,26 @@ func (s streamsV2) AppendRecords(ctx context.Context, m *pb.AppendRecordsRequest
 	return r, err
 }
 
+// withImplicitChecks returns the checks as the append has made them, followed by one for each other
+// stream that it writes, which must not be tombstoned.
+func (t *transaction) withImplicitChecks(checks []check) []check {
+	checked := map[string]bool{}
+	for i, c := range checks {
+		checked[c.stream], checks[i].empty = true, t.emptyStreams[c.stream]
+	}
+	for _, w := range t.writes {
+		if stream := string(w.Stream); len(w.Records) > 0 && !checked[stream] {
+			checked[stream], checks = true, append(checks, check{stream: stream, expect: firn.Any, written: true})
+		}
+	}
+	return checks
+}
+
 type check struct {
 	stream  string
 	expect  firn.Expectation
 	written bool // the append has records for the stream
+	empty   bool // only its metadata makes the stream exist
 }
 
 // addRecords keeps the order of the records. The check of a stream goes with its
@@ -136,7 +152,9 @@ func (s streamsV2) violations(ctx context.Context, checks []check, refusal *firn
 			if state = (streamState{firn.Live, conflict.Actual}); conflict.Deleted {
 				state.life = firn.Deleted
 			}
-		} else if !s.mayRead(ctx, c.stream) {
+		} else if refusal.Kind == firn.ErrTombstoned && refusal.Stream == c.stream {
+			state.life = firn.Tombstoned
+		} else if c.empty || !s.mayRead(ctx, c.stream) {
 			continue
 		} else if state, err = s.stateOf(ctx, c.stream, firn.Point{}); err != nil {
 			return err
@@ -153,7 +171,7 @@ func (s streamsV2) violations(ctx context.Context, checks []check, refusal *firn
 		})
 	}
 	if len(details.Violations) == 0 {
-		return refusal // about a stream without a check
+		return refusal // about no stream of the request
 	}
 	return detailed(codes.FailedPrecondition, "streams", "APPEND_CONSISTENCY_VIOLATION", refusal, &details)
 }

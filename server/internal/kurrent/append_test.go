@@ -4,6 +4,7 @@ package kurrent_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -54,12 +55,16 @@ func TestBadAppendsStoreNothing(t *testing.T) {
 	for text, bad := range map[string]*pb.ProposedMessage{
 		"not a UUID":         {},
 		"content-type":       {Id: kurrentdb.UUID(firn.NewID())},
+		"has no id":          {Id: kurrentdb.UUID(firn.ID{}), Metadata: event("A", "").Metadata},
 		"needs a type":       event("", ""),
 		"the limit is 65536": event("Large", strings.Repeat("x", eventBytesMax+1)),
 	} {
 		_, err := s.tryAppend(s.name, anyState, event("A", ""), bad)
 		s.fails(err, codes.InvalidArgument, text)
 	}
+	twice := event("A", "")
+	_, err := s.tryAppend(s.name, anyState, twice, twice)
+	s.fails(err, codes.InvalidArgument, "two events for stream")
 	s.equal(s.append("$ce-"+s.name, anyState, event("A", "")), codes.InvalidArgument)
 	s.equal(s.append(s.name, -3, event("A", "")), codes.InvalidArgument)
 	s.equal(s.read(whole(s.name)), "missing")
@@ -182,4 +187,67 @@ func TestTagsAreInTheMetadata(t *testing.T) {
 	bad.CustomMetadata = []byte(`{"$tags":[1]}`)
 	_, err := s.tryAppend(s.name, anyState, bad)
 	s.fails(err, codes.InvalidArgument, "$tags[0] is 1")
+}
+
+func (s *session) appendInBatch(stream string, state int64, events ...*pb.ProposedMessage) *pb.BatchAppendResp {
+	call := must(s.streams.BatchAppend(s.ctx))
+	s.equal(call.Send(&pb.BatchAppendReq{CorrelationId: kurrentdb.UUID(firn.NewID()), Options: expecting(stream, state), ProposedMessages: events, IsFinal: true}), nil)
+	return must(call.Recv())
+}
+
+// appendRecords appends a record to each of some streams.
+func (s *session) appendRecords(checks map[string]int64, streams ...string) (*pb.AppendRecordsResponse, error) {
+	var request pb.AppendRecordsRequest
+	for stream, state := range checks {
+		request.Checks = append(request.Checks, &pb.ConsistencyCheck{StreamState: &pb.ConsistencyCheck_StreamStateCheck{Stream: stream, ExpectedState: state}})
+	}
+	for _, stream := range streams {
+		request.Records = append(request.Records, &pb.AppendRecord{Stream: stream, Schema: &pb.SchemaInfo{Name: "R", Format: pb.SchemaFormat_SCHEMA_FORMAT_JSON}})
+	}
+	return pb.NewStreamsServiceClient(s.conn).AppendRecords(s.ctx, &request)
+}
+
+// violations returns the expected and the actual state of each stream that an error lists.
+func (s *session) violations(err error) map[string]string {
+	var details pb.AppendConsistencyViolationErrorDetails
+	s.equal(status.Convert(err).Proto().Details[1].UnmarshalTo(&details), nil)
+	states := map[string]string{}
+	for _, v := range details.Violations {
+		states[v.StreamState.Stream] = fmt.Sprint(v.StreamState.ExpectedState, v.StreamState.ActualState)
+	}
+	return states
+}
+
+func TestATombstoneIsAViolationWithoutACheck(t *testing.T) {
+	s := newSession(t)
+	a, b := s.name+"a", s.name+"b"
+	s.tombstone(a)
+	s.tombstone(b)
+	_, err := s.appendRecords(nil, s.name, a, b, a)
+	s.equal(s.violations(err), map[string]string{a: "-2 -6", b: "-2 -6"})
+	s.equal(s.read(whole(s.name)), "missing")
+}
+
+// Clients word the errors for sizes themselves, and would call the number of events one of bytes.
+func TestTooManyEventsAreNoSize(t *testing.T) {
+	s := newSession(t)
+	const want = "the append has more than 4096 events; split it"
+	events := slices.Repeat([]*pb.ProposedMessage{event("A", "")}, 4097)
+
+	call := must(s.streams.Append(s.ctx))
+	_ = call.Send(&pb.AppendReq{Options: expecting(s.name, anyState)}) // the answer has the error
+	for _, e := range events {
+		_ = call.Send(&pb.AppendReq{ProposedMessage: e}) // likewise
+	}
+	_, err := call.CloseAndRecv()
+	s.fails(err, codes.InvalidArgument, want)
+	s.equal(call.Trailer()["exception"], "[]")
+
+	var bad pb.BadRequest
+	s.equal(s.appendInBatch(s.name, anyState, events...).Error.GetDetails().UnmarshalTo(&bad), nil)
+	s.equal(bad.Message, want)
+
+	_, err = s.appendRecords(nil, slices.Repeat([]string{s.name}, len(events))...)
+	s.fails(err, codes.InvalidArgument, want)
+	s.equal(status.Convert(err).Details(), "[]")
 }

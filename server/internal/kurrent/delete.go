@@ -24,10 +24,20 @@ func (s streams) remove(ctx context.Context, o *pb.WriteOptions, life firn.Life)
 	if _, soft := life.(firn.Delete); soft && isParked(stream) {
 		return s.dropParked(ctx, stream, expect)
 	}
+	if expect == firn.Exists {
+		if empty, err := s.emptyStream(ctx, stream); err != nil {
+			return nil, err
+		} else if empty != nil {
+			expect = firn.Any
+		}
+	}
 	p, err := s.guard.Change(ctx, firn.NewID(), stream, expect, life)
 	switch e, ok := errors.AsType[*firn.Error](err); {
 	case ok && e.Kind == firn.ErrDeleted: // KurrentDB lets a stream be deleted twice
-		p = e.Positions[0]
+		if p, err = s.deleteEmptyStream(ctx, stream); err != nil {
+			return nil, err
+		}
+		p = max(p, e.Positions[0])
 	case ok && e.Kind == firn.ErrNotFound:
 		// A stream with metadata counts as existing, though there is nothing to hide.
 		var record *firn.Event

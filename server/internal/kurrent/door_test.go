@@ -182,6 +182,11 @@ func resolved(o *readOptions) *readOptions {
 	return o
 }
 
+func withRevisions(o *readOptions) *readOptions {
+	o.ControlOption = &pb.ReadReq_ControlOption{Compatibility: 1}
+	return o
+}
+
 func (s *session) open(o *readOptions) pb.Streams_ReadClient {
 	o.Count = new(uint64(1000))
 	return must(s.streams.Read(s.ctx, &pb.ReadReq{Options: o}))
@@ -216,6 +221,10 @@ func next(call pb.Streams_ReadClient, n int) string {
 			words = append(words, "checkpoint")
 		case m.StreamNotFound != nil:
 			words = append(words, "missing")
+		case m.FirstStreamPosition != nil:
+			words = append(words, fmt.Sprint("first:", *m.FirstStreamPosition))
+		case m.LastStreamPosition != nil:
+			words = append(words, fmt.Sprint("last:", *m.LastStreamPosition))
 		default:
 			words = append(words, m.String())
 		}

@@ -96,6 +96,8 @@ func (m *metadataWriter) try(ctx context.Context, expect firn.Expectation, draft
 		return 0, gone(firn.ErrTombstoned, m.stream)
 	case m.last != nil && m.last.ID == draft.ID:
 		return m.last.Position, nil
+	case m.last != nil && m.last.ID == revivalID(draft.ID):
+		return m.last.Position - 1, nil
 	case !shown.meets(expect):
 		return 0, shown.conflict(firn.LifeStream(m.stream), expect)
 	case m.missesRevival() && exact(expect) != nil && deletes(draft.Data):
@@ -105,6 +107,9 @@ func (m *metadataWriter) try(ctx context.Context, expect firn.Expectation, draft
 	steps, err := m.metastream.Steps(draft.ID, draft.Data, m.described.exists())
 	if err != nil {
 		return 0, err
+	}
+	if m.described.life == firn.Deleted && !m.isEmptyStream() && !deletes(draft.Data) {
+		return m.commitRevival(ctx, steps, draft.Data)
 	}
 	return m.commit(ctx, steps)
 }

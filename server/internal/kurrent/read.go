@@ -38,6 +38,13 @@ func (s streams) Read(m *pb.ReadReq, call pb.Streams_ReadServer) error {
 	if errors.Is(err, firn.ErrOtherHistory) && o.Filter != nil {
 		return &exception{code: codes.Unknown, message: "Unexpected FilteredReadAllResult: InvalidPosition: " + err.Error()} // for Python
 	}
+	if r.kind == plainStream && errors.Is(err, firn.ErrDeleted) {
+		if empty, err := r.door.emptyStream(ctx, r.name); err != nil {
+			return err
+		} else if empty != nil {
+			return r.sendEnd(ctx, 0)
+		}
+	}
 	if isMissing(err) {
 		return call.Send(&pb.ReadResp{StreamNotFound: &pb.ReadResp_StreamNotFound{StreamIdentifier: o.Stream.GetStreamIdentifier()}})
 	}
@@ -130,6 +137,11 @@ func (r *reader) read(ctx context.Context) (err error) {
 		} else if !ok || r.kind == metadataStream && !r.reached() {
 			continue
 		}
+		if sent == 0 {
+			if err := r.sendFirstRevision(r.stored.Revision); err != nil {
+				return err
+			}
+		}
 		if err := r.send(ctx); err != nil {
 			return err
 		}
@@ -182,6 +194,20 @@ func (r *reader) send(ctx context.Context) error {
 	return r.call.SendMsg(m)
 }
 
+// wantsRevisions reports whether the client asks for the first and the last revision of a stream.
+// The Go client does not, and panics if one comes.
+func (r *reader) wantsRevisions() bool {
+	return r.kind == plainStream && r.options.ControlOption.GetCompatibility() > 0
+}
+
+// sendFirstRevision says where a stream begins, if the client has asked for earlier events.
+func (r *reader) sendFirstRevision(first firn.Revision) error {
+	if !r.wantsRevisions() || r.backwards() || uint64(first) <= r.from {
+		return nil
+	}
+	return r.call.Send(&pb.ReadResp{FirstStreamPosition: new(uint64(first))})
+}
+
 // sendEnd ends a read that has found fewer events than it asked for.
 func (r *reader) sendEnd(ctx context.Context, sent uint64) error {
 	if sent == 0 && r.kind == metadataStream { // its only records may be of erasures
@@ -200,8 +226,7 @@ func (r *reader) sendEnd(ctx context.Context, sent uint64) error {
 		}
 		return err
 	}
-	// The Go client does not ask for the last revision, and panics if it comes.
-	if r.kind != plainStream || r.options.ControlOption.GetCompatibility() == 0 {
+	if !r.wantsRevisions() {
 		return nil
 	}
 	last := r.stored.Revision
@@ -210,7 +235,11 @@ func (r *reader) sendEnd(ctx context.Context, sent uint64) error {
 		if err != nil {
 			return err
 		}
-		last = info.Revision
+		if last = info.Revision; sent == 0 && info.Events == 0 {
+			if err := r.sendFirstRevision(last + 1); err != nil {
+				return err
+			}
+		}
 	}
 	return r.call.Send(&pb.ReadResp{LastStreamPosition: new(uint64(last))})
 }

@@ -134,3 +134,17 @@ func TestCheckpoints(t *testing.T) {
 	o.Filter.CheckpointIntervalMultiplier = math.MaxUint32
 	s.equal(next(s.subscribe(o), 3), "B checkpoint live")
 }
+
+func TestTheFirstRevisionPrecedesATruncatedStream(t *testing.T) {
+	s := newSession(t)
+	s.write(s.name, "A", "B", "C")
+	s.equal(s.read(withRevisions(whole(s.name))), "A B C last:2")
+	s.setMetadata(s.name, anyState, `{"$tb":2}`)
+	s.equal(s.read(withRevisions(whole(s.name))), "first:2 C last:2")
+	s.equal(s.read(withRevisions(from(s.name, 2))), "C last:2")
+	s.equal(s.read(withRevisions(from(s.name, 9))), "last:2")
+	s.equal(s.read(withRevisions(backwards(from(s.name, 9)))), "C last:2")
+	s.equal(s.read(whole(s.name)), "C")
+	s.setMetadata(s.name, anyState, `{"$tb":3}`)
+	s.equal(s.read(withRevisions(whole(s.name))), "first:3 last:2")
+}

@@ -19,27 +19,29 @@ type transaction struct {
 	writes []command.Write
 	events int
 	bytes  int // counted in door.appending
+
+	emptyStreams map[string]bool // see admitEmptyStreams
 }
 
-// sizeError says that an event or an append is over a limit.
+// sizeError says that an event or an append has too many bytes. It is not for other limits, because
+// clients replace its message by their own, which is about bytes.
 type sizeError struct {
 	size, max int
-	unit      string
 	stream    string
 	event     firn.ID // zero: the append as a whole
 }
 
 func (e *sizeError) Error() string {
 	if e.event.IsZero() {
-		return fmt.Sprintf("the append has more than %d %s; split it", e.max, e.unit)
+		return fmt.Sprintf("the append has more than %d bytes; split it", e.max)
 	}
-	return fmt.Sprintf("the event %s for stream %.64q has %d %s; the limit is %d", e.event, e.stream, e.size, e.unit, e.max)
+	return fmt.Sprintf("the event %s for stream %.64q has %d bytes of data and metadata; the limit is %d", e.event, e.stream, e.size, e.max)
 }
 
 // begin starts a write. Without events it is only a condition.
 func (t *transaction) begin(stream string, expect firn.Expectation) error {
 	if most := 2 * int(t.door.o.Limits.AppendEvents); len(t.writes) >= most { // a write and a check for each event
-		return &sizeError{size: most + 1, max: most, unit: "writes and checks"}
+		return firn.Errorf(firn.ErrTooLarge, "the append has more than %d writes and checks; split it", most)
 	}
 	t.writes = append(t.writes, command.Write{Stream: []byte(stream), Expect: expect, Lenient: true})
 	return firn.CheckStreamName(stream)
@@ -50,7 +52,7 @@ func (t *transaction) add(d *firn.Draft) (err error) {
 	w, limits := &t.writes[len(t.writes)-1], &t.door.o.Limits
 	size := len(d.Data) + len(d.Metadata)
 	if size > int(limits.EventBytes) {
-		return &sizeError{size, int(limits.EventBytes), "bytes of data and metadata", string(w.Stream), d.ID}
+		return &sizeError{size, int(limits.EventBytes), string(w.Stream), d.ID}
 	}
 	if d.Tags, err = kurrentdb.Tags(d.Metadata); err != nil {
 		return err
@@ -62,9 +64,9 @@ func (t *transaction) add(d *firn.Draft) (err error) {
 	t.bytes += len(r)
 	switch all := t.door.appending.Add(int64(len(r))); {
 	case t.bytes > int(limits.AppendBytes):
-		return &sizeError{size: t.bytes, max: int(limits.AppendBytes), unit: "bytes"}
+		return &sizeError{size: t.bytes, max: int(limits.AppendBytes)}
 	case t.events > int(limits.AppendEvents):
-		return &sizeError{size: t.events, max: int(limits.AppendEvents), unit: "events"}
+		return firn.Errorf(firn.ErrTooLarge, "the append has more than %d events; split it", limits.AppendEvents)
 	case all > appendingMax:
 		return firn.Errorf(firn.ErrBusy, "this node is busy with %d bytes of appends; nothing was stored, try again", all)
 	}
@@ -77,6 +79,9 @@ func (t *transaction) release() {
 }
 
 func (t *transaction) commit(ctx context.Context) (firn.Appended, error) {
+	if err := t.admitEmptyStreams(ctx); err != nil {
+		return firn.Appended{}, err
+	}
 	done, err := t.door.guard.Append(ctx, t.writes)
 	return done, t.judge(ctx, &done, err)
 }
@@ -92,7 +97,7 @@ func (t *transaction) judge(ctx context.Context, done *firn.Appended, err error)
 		return state.conflict(e.Stream, t.expected(e.Stream))
 	}
 	if err != nil {
-		return err
+		return t.blameEmptyStream(err)
 	}
 	if !done.Repeated {
 		t.door.recordRevivals(ctx, done)
