@@ -103,9 +103,8 @@ func compile(c compiled) (*Program, error) {
 	}
 	query, err := gojq.Parse(text)
 	if err != nil {
-		var at *gojq.ParseError
-		if errors.As(err, &at) {
-			err = fmt.Errorf("%v, at byte %d", err, at.Offset)
+		if at, ok := errors.AsType[*gojq.ParseError](err); ok {
+			return nil, newSyntaxError(text, at)
 		}
 		return nil, p.invalid(err)
 	}
@@ -285,11 +284,11 @@ func (p *Program) failed(why string) error {
 // quoted returns the expression for a message: on one line, and not all of it.
 func (p *Program) quoted() string {
 	const most = 80
-	text := strings.Join(strings.Fields(strings.ToValidUTF8(p.text, "�")), " ")
-	if runes := []rune(text); len(runes) > most {
-		text = string(runes[:most]) + "…"
-	}
-	return "`" + text + "`"
+	return "`" + keepStart([]rune(onOneLine(p.text)), most) + "`"
+}
+
+func onOneLine(text string) string {
+	return strings.Join(strings.Fields(strings.ToValidUTF8(text, "�")), " ")
 }
 
 // describe returns an error's text without ever writing a large value.

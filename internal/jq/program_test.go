@@ -99,7 +99,7 @@ func TestRefused(t *testing.T) {
 		`nosuch(1)`:                       "there is no function nosuch with 1 arguments",
 		`a::b`:                            "there is no function a::b with 0 arguments",
 		`@nosuch`:                         "the format @nosuch is not supported",
-		`.a.`:                             "unexpected EOF, at byte 3",
+		`.a.`:                             "unexpected EOF at line 1, column 4",
 		`$other`:                          "variable not defined: $other",
 		`break $x`:                        "label not defined: $x",
 		``:                                "missing query",

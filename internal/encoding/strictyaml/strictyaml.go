@@ -40,13 +40,26 @@ type Reader struct {
 	more   int // faults beyond those
 }
 
-// Fault notes what is wrong with a part of the document.
+// Fault notes what is wrong with a part of the document. If an argument has a method Line, as a
+// syntax error in the part's text does, the fault is in that line of a block.
 func (r *Reader) Fault(n *Node, format string, args ...any) {
 	if len(r.faults) == FaultsMax {
 		r.more++
 		return
 	}
-	r.faults = append(r.faults, fmt.Sprintf("line %d: ", n.Line)+fmt.Sprintf(format, args...))
+	r.faults = append(r.faults, fmt.Sprintf("line %d: ", faultyLine(n, args))+fmt.Sprintf(format, args...))
+}
+
+// faultyLine looks only into literal blocks, because the other styles do not keep their line breaks.
+// Lines are counted from the first that is not blank.
+func faultyLine(n *Node, args []any) int {
+	for _, arg := range args {
+		if inText, ok := arg.(interface{ Line() int }); ok && n.Style&yaml.LiteralStyle != 0 {
+			blank := n.Value[:len(n.Value)-len(strings.TrimLeft(n.Value, " \t\n"))]
+			return n.Line + strings.Count(blank, "\n") + inText.Line()
+		}
+	}
+	return n.Line
 }
 
 // Count returns how many faults there are.
