@@ -1,13 +1,16 @@
 package snapshot
 
-// FieldsRead returns the names of the fields of a state, at any depth, that a rule or a constraint
-// reads by name.
-func (d *Declared) FieldsRead() (names []string) {
-	for _, p := range d.Programs() {
-		names = append(names, p.FieldsRead("$event")...)
-	}
+import "github.com/firndb/firn/internal/jq"
+
+// Reads returns the parts of a state that a constraint can see, or that a rule computes with.
+func (d *Declared) Reads() jq.Reads {
+	var conditions []*jq.Program
 	for _, c := range d.constraints {
-		names = append(names, c.program.FieldsRead("$event")...)
+		conditions = append(conditions, c.program)
 	}
-	return names
+	return jq.FieldsRead(d.Programs(), conditions)
 }
+
+// FieldsRead returns the names of the fields in [Declared.Reads], at any depth. It leaves out those
+// that are read without their names, as by .[].
+func (d *Declared) FieldsRead() []string { return d.Reads().Names() }

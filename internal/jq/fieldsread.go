@@ -1,81 +1,145 @@
 package jq
 
 import (
-	"reflect"
+	"fmt"
+	"maps"
 	"slices"
-	"strings"
+	"strconv"
 
 	"github.com/itchyny/gojq"
 )
 
-// FieldsRead returns the names of the fields whose values an expression may read, at any depth: limit
-// for .owner.limit, and holds for .holds[]. It leaves out the fields of one variable, and those that
-// are only assigned, added to or deleted. Any constant string counts, as in has("limit"). A field that
-// is reached without its name, as by .[], is missed.
-func (p *Program) FieldsRead(exceptOf string) []string {
-	q, _ := gojq.Parse(p.text) // it was compiled; p.query is rewritten
-	f := fieldFinder{except: exceptOf, written: map[*gojq.Term]bool{}}
-	f.walk(reflect.ValueOf(q))
-	slices.Sort(f.names)
-	return slices.DeleteFunc(slices.Compact(f.names), func(name string) bool { return name == "" })
+// Reads are the parts of a state on which a fold's decisions may depend. A part is read if a
+// condition can see it, if a rule computes with it, or if a rule copies it to a part that is read.
+// A part that rules only assign, add to, keep or delete is not. Where the analysis cannot tell, it
+// counts a part as read. It does not look at numbers and booleans, which its caller must protect anyway.
+type Reads map[spot]detail
+
+// detail is how much of a value is read. Each includes those before it.
+type detail uint8
+
+const (
+	itsType detail = iota + 1 // and whether it exists
+	itsKeys                   // of an object or an array
+	itsSize                   // which for a string depends on its text
+	itsAll
+)
+
+// spotDepthMax bounds the analysis. Whatever is deeper counts as read with all of its parent.
+const spotDepthMax = 8
+
+// anyKey is a step to any field or item. No name has this byte, which is not UTF-8.
+const anyKey = "\xff"
+
+// spot is a path into a value.
+type spot struct {
+	steps [spotDepthMax]string
+	depth int
 }
 
-type fieldFinder struct {
-	except  string
-	written map[*gojq.Term]bool
-	names   []string
+func (p spot) path() []string { return p.steps[:p.depth] }
+
+// spotOf returns false, and the deepest parent, if a path is too long.
+func spotOf(paths ...[]string) (p spot, fits bool) {
+	path := slices.Concat(paths...)
+	p.depth = copy(p.steps[:], path)
+	return p, p.depth == len(path)
 }
 
-// walk uses reflection, because gojq has no visitor, and a forgotten kind of node would hide a read.
-func (f *fieldFinder) walk(v reflect.Value) {
-	switch v.Kind() {
-	case reflect.Pointer:
-		if !v.IsNil() {
-			f.visit(v.Interface())
-			f.walk(v.Elem())
+// FieldsRead returns what the rules of a fold, and the conditions on its state, read of that state. It
+// is their input, and the variable $before.
+func FieldsRead(rules, conditions []*Program) Reads {
+	f := &flow{reads: Reads{}, lost: map[int]bool{}}
+	state := parts{{}: true}
+	run := func(p *Program) parts {
+		q, _ := gojq.Parse(p.text) // it was compiled; p.query is rewritten
+		return f.query(q, state, &scope{outer: models(), name: "$before", value: state})
+	}
+	for _, c := range conditions {
+		f.read(run(c), itsType)
+	}
+	next := parts{}
+	for _, rule := range rules {
+		maps.Copy(next, run(rule))
+	}
+	// What is read of the next state is also read where a rule has taken it from.
+	for done := (Reads{}); !maps.Equal(done, f.reads) && !f.exhausted(); {
+		done = maps.Clone(f.reads)
+		for p, d := range done {
+			f.read(f.at(next, p.path()...), d)
 		}
-	case reflect.Slice:
-		for i := range v.Len() {
-			f.walk(v.Index(i))
+	}
+	if f.exhausted() {
+		return Reads{{}: itsAll}
+	}
+	return f.reads
+}
+
+// Names returns the last name in the path of each part, in order.
+func (r Reads) Names() (names []string) {
+	for p := range r {
+		if path := slices.DeleteFunc(p.path(), func(step string) bool { return step == anyKey }); len(path) > 0 {
+			names = append(names, path[len(path)-1])
 		}
-	case reflect.Struct:
-		for i := range v.NumField() {
-			f.walk(v.Field(i))
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// Of describes what is read of a decoded state. Two states that have the same numbers and booleans,
+// and the same description, lead to the same decisions.
+func (r Reads) Of(state any) map[string]string {
+	seen := map[string]string{}
+	for p, d := range r {
+		eachAt(state, p.path(), "", func(path string, value any) {
+			seen[fmt.Sprint(d, path)] = d.describe(value)
+		})
+	}
+	return seen
+}
+
+func eachAt(value any, steps []string, path string, visit func(path string, value any)) {
+	if len(steps) == 0 {
+		visit(path, value)
+		return
+	}
+	switch value := value.(type) {
+	case string:
+		if len(steps) == 1 && steps[0] == anyKey { // .[0] selects a character
+			visit(path+"/", value)
+		}
+	case []any:
+		for i := 0; i < len(value) && steps[0] == anyKey; i++ {
+			eachAt(value[i], steps[1:], path+"/"+strconv.Itoa(i), visit)
+		}
+	case map[string]any:
+		for name, field := range value {
+			if steps[0] == anyKey || steps[0] == name {
+				eachAt(field, steps[1:], path+"/"+strconv.Quote(name), visit)
+			}
 		}
 	}
 }
 
-func (f *fieldFinder) visit(node any) {
-	switch n := node.(type) {
-	case *gojq.Query:
-		if n.Op == gojq.OpAssign || n.Op == gojq.OpUpdateAdd {
-			f.written[n.Left.Term] = true
-		}
-	case *gojq.Func:
-		if n.Name == "del" && len(n.Args) == 1 {
-			f.written[n.Args[0].Term] = true
-		}
-	case *gojq.Term:
-		if isExcepted := n.Func != nil && n.Func.Name == f.except; !isExcepted && !f.written[n] {
-			f.names = append(f.names, lastFieldName(n))
-		}
-	case *gojq.String:
-		f.names = append(f.names, n.Str)
-	case *gojq.ObjectKeyVal:
-		if n.Val == nil { // {name}
-			f.names = append(f.names, n.Key)
-		}
-	case *gojq.PatternObject: // . as {name: $x, $other}
-		f.names = append(f.names, strings.TrimPrefix(n.Key, "$"))
+func (d detail) describe(value any) string {
+	if d == itsAll {
+		return string(Encode(value))
 	}
-}
-
-func lastFieldName(t *gojq.Term) string {
-	for _, s := range slices.Backward(t.SuffixList) {
-		if name, ok := memberName(s.Index); ok {
-			return name
+	switch value := value.(type) {
+	case string:
+		if d < itsSize {
+			return "string"
 		}
+	case []any:
+		if d < itsKeys {
+			return "array"
+		}
+		return fmt.Sprint("array of ", len(value))
+	case map[string]any:
+		if d < itsKeys {
+			return "object"
+		}
+		return fmt.Sprintf("object with %q", slices.Sorted(maps.Keys(value)))
 	}
-	name, _ := memberName(t.Index)
-	return name
+	return string(Encode(value))
 }

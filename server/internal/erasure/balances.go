@@ -13,6 +13,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
@@ -21,13 +22,14 @@ import (
 // constraint checks an erasure, so it would make or destroy money for good. Names may change.
 type balances struct {
 	folds     map[string]*snapshot.Declared // by category
+	reads     map[string]jq.Reads           // likewise
 	upcasters *upcaster.Registry            // nil: they cannot be run
 	toReplay  map[string]*replay            // by stream
 }
 
 // newBalances leaves out folds that cannot be read. Their streams take no appends.
 func (t *target) newBalances() *balances {
-	b := &balances{folds: map[string]*snapshot.Declared{}, toReplay: map[string]*replay{}}
+	b := &balances{folds: map[string]*snapshot.Declared{}, reads: map[string]jq.Reads{}, toReplay: map[string]*replay{}}
 	protections, _ := t.engine.Protections()
 	for category, p := range protections {
 		var body struct{ Source string }
@@ -35,7 +37,7 @@ func (t *target) newBalances() *balances {
 			continue
 		}
 		if fold, err := snapshot.ParseWith([]byte(body.Source), firn.DecimalNumbers); err == nil {
-			b.folds[category] = fold
+			b.folds[category], b.reads[category] = fold, fold.Reads()
 		}
 	}
 	if len(b.folds) > 0 {
@@ -56,7 +58,7 @@ func (b *balances) note(ctx context.Context, c *change, scheduled bool) {
 	}
 	r := b.toReplay[c.Stream]
 	if r == nil {
-		r = &replay{stream: c.Stream, fold: fold, changed: map[firn.Revision]bool{}, cause: pair.cause}
+		r = &replay{stream: c.Stream, fold: fold, reads: b.reads[firn.Category(c.Stream)], changed: map[firn.Revision]bool{}, cause: pair.cause}
 		b.toReplay[c.Stream] = r
 	}
 	if scheduled {

@@ -18,12 +18,12 @@ import (
 type replay struct {
 	stream    string
 	fold      *snapshot.Declared
+	reads     jq.Reads // of fold
 	changed   map[firn.Revision]bool
 	scheduled []eventPair
 	cause     string // the change that a refusal names
 
 	// Set by run.
-	read           []string // see [snapshot.Declared.FieldsRead]
 	stored, erased snapshot.State
 }
 
@@ -47,7 +47,6 @@ func (r *replay) run(ctx context.Context, t *target, s engine.Sight) error {
 	if r.erased, err = r.fold.Start(nil); err != nil {
 		return err
 	}
-	r.read = r.fold.FieldsRead()
 	for kept, err := range s.Kept(ctx, r.stream, visible[0].First, ^firn.Revision(0), s.Head()) {
 		if err != nil {
 			return err
@@ -149,30 +148,29 @@ func (r *replay) compare() error {
 // protected returns the values of a state that must not change, by their paths. Only text that nothing
 // reads may.
 func (r *replay) protected(state []byte) (map[string]string, error) {
-	values := map[string]string{}
-	var add func(path string, value any, isRead bool)
-	add = func(path string, value any, isRead bool) {
+	root, err := jq.Decode(state)
+	if err != nil {
+		return nil, err
+	}
+	values := r.reads.Of(root)
+	var add func(path string, value any)
+	add = func(path string, value any) {
 		switch value := value.(type) {
 		case []any:
 			for i, item := range value {
-				add(fmt.Sprintf("%s[%d]", path, i), item, isRead)
+				add(fmt.Sprintf("%s[%d]", path, i), item)
 			}
 		case map[string]any:
 			for name, field := range value {
-				add(fmt.Sprintf("%s[%q]", path, name), field, isRead || slices.Contains(r.read, name))
+				add(fmt.Sprintf("%s[%q]", path, name), field)
 			}
 		case nil, string:
-			if isRead {
-				values[path] = string(jq.Encode(value))
-			}
 		default:
 			values[path] = string(jq.Encode(value))
 		}
 	}
-	root, err := jq.Decode(state)
-	_, hasFields := root.(map[string]any)
-	add("", root, !hasFields)
-	return values, err
+	add(".", root)
+	return values, nil
 }
 
 // refuseFailure replaces an error of the fold, whose text may quote personal values. It returns others.
