@@ -90,6 +90,18 @@ func TestContextFiles(t *testing.T) {
 	if text, err := os.ReadFile(path); string(text) != "addr: s2:1 # tunnel\nconfirm: yes\n" {
 		t.Errorf("%q, %v", text, err)
 	}
+	for _, list := range []string{"addr: [s1:1, s2:1]\n", "addr:\n  - s1:1\n  - s2:1\n"} {
+		write(list)
+		if shown := c.ok("context", "list"); !strings.Contains(shown, `"s1:1,s2:1"`) {
+			t.Errorf("%q is shown as %s", list, shown)
+		}
+		c.ok("context", "update", "staging", "--addr", "s3:1,s4:1")
+		if shown := c.ok("context", "list"); !strings.Contains(shown, `"s3:1,s4:1"`) {
+			t.Errorf("after an update, %q is shown as %s", list, shown)
+		}
+	}
+	write("addr: []\n")
+	c.fails(exitUsage, "addr is required", "streams", "--context", "staging")
 	write("addr: s1:1\nconfrim: true\n")
 	c.fails(exitUsage, `did you mean "confirm"?`, "streams", "--context", "staging")
 	c.fails(exitUsage, "cannot check", "delete", "a-1", "--addr", "s1:1")

@@ -39,6 +39,7 @@ func newServeSettings(cmd *cobra.Command) serveSettings {
 		}
 	})
 	set.AddFlag(cmd.Flags().Lookup("token-file"))
+	settings.MarkCommaSeparated(set, "join")
 	return serveSettings{settings.New(set, servePrefix), set}
 }
 

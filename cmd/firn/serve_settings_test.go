@@ -64,6 +64,14 @@ bootstrap:
 	}
 }
 
+func TestJoinAsAList(t *testing.T) {
+	t.Parallel()
+	got, _ := newCLI(t).served("--config", settingsFile(t, someSettings+"join: [127.0.0.1:8, 127.0.0.1:9]\n"))
+	if got.Join != "127.0.0.1:8,127.0.0.1:9" {
+		t.Errorf("it joins %q", got.Join)
+	}
+}
+
 func TestJoinTokenFromSettings(t *testing.T) {
 	t.Parallel()
 	c := newCLI(t)

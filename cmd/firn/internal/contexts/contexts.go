@@ -177,6 +177,7 @@ func (d Dir) Load(name string) (*Context, error) {
 			_ = cobra.MarkFlagFilename(keys, s.Flag) // it fails only for an unknown flag
 		}
 	}
+	settings.MarkCommaSeparated(keys, "addr")
 	err := settings.New(keys, "FIRN_").ReadFile(d.Path(name), settings.FileRules{Refused: map[string]string{"token": TokenAdvice}})
 	if err != nil {
 		return nil, err

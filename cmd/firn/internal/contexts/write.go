@@ -10,6 +10,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/lists"
 	"github.com/firndb/firn/internal/encoding/textfile"
 )
 
@@ -68,7 +69,15 @@ func setKey(mapping *yaml.Node, key, value string) {
 	if i == len(mapping.Content) {
 		mapping.Content = append(mapping.Content, &yaml.Node{Kind: yaml.ScalarNode, Value: key}, &yaml.Node{Kind: yaml.ScalarNode})
 	}
-	mapping.Content[i+1].Value, mapping.Content[i+1].Tag = value, ""
+	n := mapping.Content[i+1]
+	if n.Kind == yaml.SequenceNode { // of addresses
+		n.Content = nil
+		for _, item := range lists.Split(value) {
+			n.Content = append(n.Content, &yaml.Node{Kind: yaml.ScalarNode, Value: item})
+		}
+	} else {
+		n.Value, n.Tag = value, ""
+	}
 	if value == "" {
 		mapping.Content = slices.Delete(mapping.Content, i, i+2)
 	}

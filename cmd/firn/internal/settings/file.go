@@ -98,9 +98,10 @@ func (s *Settings) hint(key string) string {
 // set gives a flag the value of an entry, or notes why it cannot.
 func (s *Settings) set(r *strictyaml.Reader, f *pflag.Flag, e strictyaml.Entry, dir string) {
 	values := []*strictyaml.Node{e.Value}
-	if flags.IsList(f) && e.Value.Kind == yaml.SequenceNode {
+	if (flags.IsList(f) || isCommaSeparated(f)) && e.Value.Kind == yaml.SequenceNode {
 		values = r.Items(e.Value, e.Key)
 	}
+	earlier := "" // the items of a comma-separated value so far
 	for _, n := range values {
 		switch {
 		case !r.Plain(n):
@@ -111,8 +112,11 @@ func (s *Settings) set(r *strictyaml.Reader, f *pflag.Flag, e strictyaml.Entry, 
 		case strings.Contains(n.Value, "${"):
 			r.Fault(n, "%s has ${…}, but variables are not expanded here; set %s instead", e.Key, s.Variable(e.Key))
 		default:
-			if err := setText(f, n.Value, dir); err != nil {
+			if err := setText(f, earlier+n.Value, dir); err != nil {
 				r.Fault(n, "%s: %v", e.Key, err)
+			}
+			if isCommaSeparated(f) {
+				earlier += n.Value + ","
 			}
 		}
 	}
@@ -146,10 +150,22 @@ func wanted(f *pflag.Flag) string {
 	switch example := examples[f.Value.Type()]; {
 	case example != "":
 		return example
-	case flags.IsList(f):
+	case flags.IsList(f) || isCommaSeparated(f):
 		return "a list of strings"
 	}
 	return "one value"
+}
+
+const commaSeparated = "firn-comma-separated"
+
+// MarkCommaSeparated lets a file give a string flag as a list, whose items are joined with commas.
+func MarkCommaSeparated(f *pflag.FlagSet, name string) {
+	_ = f.SetAnnotation(name, commaSeparated, nil) // it fails only for an unknown flag
+}
+
+func isCommaSeparated(f *pflag.Flag) bool {
+	_, is := f.Annotations[commaSeparated]
+	return is
 }
 
 func isPath(f *pflag.Flag) bool {
