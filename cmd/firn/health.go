@@ -16,6 +16,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/contexts"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/settings"
 )
@@ -43,23 +44,54 @@ instead of curl.
 
 H:P is the node's --http address, with or without TLS. The node's certificate is not
 verified. If you omit H:P, the command uses FIRN_SERVE_HTTP, then the address in the
-file that FIRN_SERVE_CONFIG names, then 127.0.0.1:7420.
+file that FIRN_SERVE_CONFIG names, then 127.0.0.1:7420. --addr, FIRN_ADDR and contexts
+name a node's client port, so they do not choose the node here; use firn status for those.
 
 See docs/reference/metrics.md.`,
 		Args: cmdline.Args("[H:P]"),
 		RunE: func(cmd *cobra.Command, words []string) (err error) {
-			o.addr = cmp.Or(strings.Join(words, ""), c.env(servePrefix+"HTTP"))
-			if file := c.env(servePrefix + "CONFIG"); o.addr == "" && file != "" {
-				if o.addr, err = settings.Value(file, "http"); err != nil {
-					return err
-				}
+			if o.addr, err = c.healthAddr(cmd, strings.Join(words, "")); err != nil {
+				return err
 			}
-			o.addr = cmp.Or(o.addr, healthAddrDefault)
 			return c.local(cmd, func(s *session) error { return runHealth(s, o) })
 		},
 	}
 	cmd.Flags().BoolVar(&o.ready, "ready", false, "check that the node can serve all requests, not only that it is running")
 	return cmd
+}
+
+// healthAddr returns the HTTP address to check. It cannot be derived from a client address.
+func (c *console) healthAddr(cmd *cobra.Command, given string) (addr string, err error) {
+	if given != "" {
+		return given, nil
+	}
+	if cmd.Flags().Changed("addr") {
+		return "", usage("--addr %.200q names a client port, but firn health checks a node's --http address; pass that instead, as in firn health %s, or use firn status", c.addr, healthAddrDefault)
+	}
+	addr = c.env(servePrefix + "HTTP")
+	if file := c.env(servePrefix + "CONFIG"); addr == "" && file != "" {
+		if addr, err = settings.Value(file, "http"); err != nil {
+			return "", err
+		}
+	}
+	// This is no error, because a container's own health check must work beside such settings.
+	if other := c.otherTarget(); addr == "" && other != "" {
+		c.warn(fmt.Sprintf("this checks %s, not %s; pass a node's --http address, or use firn status", healthAddrDefault, other))
+	}
+	return cmp.Or(addr, healthAddrDefault), nil
+}
+
+// otherTarget describes what other commands connect to, unless that includes this machine's default node.
+func (c *console) otherTarget() string {
+	addr, source := c.env("FIRN_ADDR"), "FIRN_ADDR"
+	if standing, _ := c.standingContext(); addr == "" && standing != nil { // a faulty one reaches no cluster
+		addr, source = standing.Values["addr"], "the context "+standing.Name
+	}
+	target := contexts.Context{Values: map[string]string{"addr": addr}}
+	if addr == "" || target.Has(contexts.Addresses(addrDefault)[0]) {
+		return ""
+	}
+	return fmt.Sprintf("%.200s, which %s names", addr, source)
 }
 
 func runHealth(s *session, o healthOptions) error {

@@ -3,7 +3,9 @@
 package main
 
 import (
+	"bytes"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -33,6 +35,7 @@ func TestHealth(t *testing.T) {
 		c.fails(exitUnavailable, "not ready: there is no leader", "health", addr, "--ready")
 		c.env["FIRN_SERVE_HTTP"] = addr
 		c.ok("health")
+		c.fails(exitUsage, "names a client port", "health", "--addr", addr)
 	}
 	for _, addr := range []string{"here", "127.0.0.1:", "127.0.0.1:http:", "http://127.0.0.1:7420", "127.0.0.1:7420/metrics"} {
 		c.fails(exitUsage, fmt.Sprintf("%q is not a valid address", addr), "health", addr)
@@ -45,5 +48,28 @@ func TestHealth(t *testing.T) {
 	r := c.fails(exitUnavailable, "does not respond", "health", strings.TrimPrefix(other.URL, "http://"))
 	if strings.Contains(r.err, "https://") {
 		t.Errorf("the node has no TLS: %s", r.err)
+	}
+}
+
+// TestHealthAnswersForNoOtherNode does not run the check, which would reach the default port.
+func TestHealthAnswersForNoOtherNode(t *testing.T) {
+	t.Parallel()
+	c := withContexts(t)
+	base := c.env
+	for _, test := range []struct{ variable, value, addr, warning string }{
+		{"FIRN_ADDR", "db1:7400", healthAddrDefault, "not db1:7400, which FIRN_ADDR names"},
+		{"FIRN_CONTEXT", "", healthAddrDefault, "not p1:1,p2:1, which the context production names"},
+		{"FIRN_ADDR", "localhost:7400", healthAddrDefault, ""},
+		{"FIRN_CONFIG_DIR", t.TempDir(), healthAddrDefault, ""},
+		{"FIRN_SERVE_HTTP", "own:1", "own:1", ""},
+	} {
+		c.env = maps.Clone(base)
+		c.env[test.variable] = test.value
+		var out bytes.Buffer
+		console := c.console("", &out, &out)
+		addr, err := console.healthAddr(newHealthCommand(console), "")
+		if addr != test.addr || err != nil || !strings.Contains(out.String(), test.warning) || test.warning == "" && out.Len() > 0 {
+			t.Errorf("%+v: got %s, %v and %q", test, addr, err, &out)
+		}
 	}
 }
