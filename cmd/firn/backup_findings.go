@@ -17,7 +17,7 @@ func backupNamesField(key string, names []string) output.Field {
 	for i, name := range names {
 		texts[i] = jsonline.AppendString(nil, name)
 	}
-	return output.Value(key, strings.Join(names, " "), jsonline.List(texts))
+	return output.Value(key, strings.Join(names, " "), jsonline.List(texts)).SeparatedBy(" ")
 }
 
 // reportRepairs warns of corrupt files, and returns a field for each kind of finding.
@@ -26,11 +26,11 @@ func (s *session) reportRepairs(place backupLocation, r backup.Repairs) (fields 
 		fmt.Fprintf(s.err, "warning: %s was corrupt or missing, and was repaired\n", file)
 	}
 	if len(r.Healed) > 0 {
-		fmt.Fprintf(s.err, "the repair also applies to the earlier backups %s\n", strings.Join(r.Healed, ", "))
+		_, _ = fmt.Fprintf(s.err, "the repair also applies to the earlier backups %s\n", output.FirstFew(r.Healed))
 		fields = append(fields, backupNamesField("repaired", r.Healed))
 	}
 	if len(r.Broken) > 0 {
-		fmt.Fprintf(s.err, "warning: the earlier backups %s cannot be restored: a file is corrupt or missing, and the node does not have it\n", strings.Join(r.Broken, ", "))
+		_, _ = fmt.Fprintf(s.err, "warning: the earlier backups %s cannot be restored: a file is corrupt or missing, and the node does not have it\n", output.FirstFew(r.Broken))
 		fields = append(fields, backupNamesField("broken", r.Broken))
 	}
 	if len(r.Files)+len(r.Broken) > 0 {

@@ -23,7 +23,7 @@ func findingsField(e *firn.Erasure) output.Field {
 	}
 	switch {
 	case len(names) > 0:
-		return output.Text("findings", strings.Join(names, ", "))
+		return output.Text("findings", strings.Join(names, ", ")).SeparatedBy(", ")
 	case isUnchecked(e):
 		return output.Text("findings", "not checked")
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
+	"github.com/firndb/firn/cmd/firn/internal/output"
 )
 
 // requests returns one request for each stream, for each subject in each prefix, or for a tenant.
@@ -103,7 +104,7 @@ func (o *eraseOptions) checkPlan(e *firn.Erasure) error {
 	changesNothing := e.Events+e.Schedules == 0 && len(e.NeedsForce) == 0 && !e.Repeated
 	switch {
 	case len(e.NeedsForce) > 0 && !o.force:
-		return firn.Errorf(firn.ErrConflict, "snapshots of %q also cover hidden events, which their states would lose; add --force to accept that", e.NeedsForce)
+		return firn.Errorf(firn.ErrConflict, "snapshots of %s also cover hidden events, which their states would lose; add --force to accept that", streamsNeedingForce(e))
 	case changesNothing && len(e.Unruled) > 0:
 		return firn.Errorf(firn.ErrInvalid, "no rule matches its events of the type %q; declare their personal fields", e.Unruled[0].Type)
 	}
@@ -126,7 +127,7 @@ func (o *eraseOptions) ask(s *session, plans []firn.Erasure) error {
 			fmt.Fprintln(s.err, escape.Line(line))
 		}
 		if streams := streamsLine(plan); streams != "" {
-			fmt.Fprintln(s.err, "in", escape.Line(streams))
+			_, _ = fmt.Fprintln(s.err, "in", output.WrapList(escape.Line(streams), ", ", len("in ")))
 		}
 		s.noteUnerasable(plan, o.force)
 		s.noteScope(plan, o.force)
@@ -139,7 +140,7 @@ func (o *eraseOptions) ask(s *session, plans []firn.Erasure) error {
 	if len(names) == 0 {
 		return nil
 	}
-	return s.confirm(false, fmt.Sprintf("Permanently erase %s and %s of %s?", plural(events, "event"), plural(schedules, "schedule"), strings.Join(names, ", ")))
+	return s.confirm(false, fmt.Sprintf("Permanently erase %s and %s of %s?", plural(events, "event"), plural(schedules, "schedule"), output.FirstFew(names)))
 }
 
 // noteScope warns about the folds, the groups and the other tenants that a plan concerns.

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/firndb/firn"
@@ -31,7 +32,7 @@ func printErasure(p *output.Printer, e *firn.Erasure, dryRun bool) error {
 		fields[0] = output.Text("stream", e.Stream)
 	}
 	if len(e.StreamPrefixes) > 0 {
-		fields = []output.Field{output.Text("stream_prefixes", strings.Join(e.StreamPrefixes, ", ")), output.Number("stream_count", e.StreamCount)}
+		fields = []output.Field{output.Text("stream_prefixes", strings.Join(e.StreamPrefixes, ", ")).SeparatedBy(", "), output.Number("stream_count", e.StreamCount)}
 	}
 	for _, line := range matchLines(e.Matches) {
 		fields = append(fields, output.Text("match", line))
@@ -47,7 +48,7 @@ func printErasure(p *output.Printer, e *firn.Erasure, dryRun bool) error {
 		fields = append(fields, output.Text("erasure", e.ID.String()), output.Number("through", e.Through), output.Bool("purged", e.Purged()))
 	}
 	if streams := streamsLine(e); streams != "" {
-		fields = append(fields, output.Text("streams", streams), output.Number("shared_events", e.SharedEvents))
+		fields = append(fields, output.Text("streams", streams).SeparatedBy(", "), output.Number("shared_events", e.SharedEvents))
 	}
 	if e.Stream == "" || len(e.Findings) > 0 {
 		fields = append(fields, findingsField(e))
@@ -89,8 +90,16 @@ func (s *session) noteUnerasable(e *firn.Erasure, forced bool) {
 		fmt.Fprintf(s.err, "warning: snapshots of streams such as %q cover scavenged events, and nothing ties them to the subject, so they stay; if one is this person's, use firn snapshot delete STREAM --force, or erase the stream; -o json names up to 100\n", e.Unattributed[:min(n, 10)])
 	}
 	if len(e.NeedsForce) > 0 && !forced {
-		fmt.Fprintf(s.err, "warning: this needs --force, because snapshots of %q also cover hidden events, which their states then lose\n", e.NeedsForce)
+		_, _ = fmt.Fprintf(s.err, "warning: this needs --force, because snapshots of %s also cover hidden events, which their states then lose\n", streamsNeedingForce(e))
 	}
+}
+
+func streamsNeedingForce(e *firn.Erasure) string {
+	quoted := make([]string, len(e.NeedsForce))
+	for i, stream := range e.NeedsForce {
+		quoted[i] = strconv.Quote(stream)
+	}
+	return output.FirstFew(quoted)
 }
 
 // noteRemains says where the values may still be.

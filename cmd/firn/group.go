@@ -235,7 +235,7 @@ func groupFields(g *firn.Group) []output.Field {
 }
 
 func list(name string, all []string) output.Field {
-	return output.Value(name, strings.Join(all, ","), tagjson.List(all))
+	return output.Value(name, strings.Join(all, ","), tagjson.List(all)).SeparatedBy(",")
 }
 
 // groupInfoFields are a group's settings and where it stands.

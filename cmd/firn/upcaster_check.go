@@ -160,5 +160,5 @@ func groupsField(names []string) output.Field {
 	for i, name := range names {
 		quoted[i] = jsonline.AppendString(nil, name)
 	}
-	return output.Value("groups", strings.Join(names, ", "), jsonline.List(quoted))
+	return output.Value("groups", strings.Join(names, ", "), jsonline.List(quoted)).SeparatedBy(", ")
 }

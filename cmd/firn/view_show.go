@@ -116,7 +116,7 @@ func (s *session) printView(d *firn.Definition, v *firn.View) error {
 		columns[i] = c.Name + " " + string(c.Type)
 	}
 	fields := viewFields(v, "name", "follows", "history", "version", "position", "lag", "rows", "failed")
-	if err := s.print.Object(append(fields, output.Text("columns", strings.Join(columns, ", ")), numbersField(d), s.sizeField("size", v.Bytes))...); err != nil {
+	if err := s.print.Object(append(fields, output.Text("columns", strings.Join(columns, ", ")).SeparatedBy(", "), numbersField(d), s.sizeField("size", v.Bytes))...); err != nil {
 		return err
 	}
 	fmt.Fprintf(s.print.W, "\n# version %d\n", d.Version)

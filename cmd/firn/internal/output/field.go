@@ -18,6 +18,8 @@ type Field struct {
 
 	title string    // replaces the name on a terminal
 	time  time.Time // the value, if it is a time
+
+	separator string // between the items, if it is a list
 }
 
 // Value is a field with one form for people and another in JSON.
@@ -84,7 +86,7 @@ func List[T any](name string, items []T) Field {
 		texts[i] = fmt.Sprint(item)
 		quoted[i] = jsonline.AppendString(nil, texts[i])
 	}
-	return Value(name, escape.Cell(strings.Join(texts, " ")), jsonline.List(quoted))
+	return Value(name, escape.Cell(strings.Join(texts, " ")), jsonline.List(quoted)).SeparatedBy(" ")
 }
 
 // Lines is a field that people see as a line for each text, all but the first indented.

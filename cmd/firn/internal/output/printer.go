@@ -67,6 +67,8 @@ func (p *Printer) Object(fields ...Field) error {
 			_, _ = fmt.Fprintln(p.W, p.fitField(f, width))
 		case p.Format == "text":
 			fmt.Fprintf(p.W, "%s\t%s\n", f.name, p.Shown(f.name, f.Text))
+		case f.separator != "":
+			_, _ = fmt.Fprintf(p.W, "%-*s %s\n", width, f.name, WrapList(p.Shown(f.name, f.Text), f.separator, width+1))
 		default:
 			fmt.Fprintf(p.W, "%-*s %s\n", width, f.name, p.Shown(f.name, f.Text))
 		}
