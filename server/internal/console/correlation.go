@@ -59,7 +59,7 @@ func (c *correlationView) checkStreams(v *visit) {
 	for _, o := range answers {
 		c.add(o)
 	}
-	slices.SortStableFunc(c.Pending.Schedules, func(a, b jsonapi.StreamSchedule) int { return a.Due.Compare(b.Due) })
+	slices.SortStableFunc(c.Pending.Schedules, func(a, b scheduleRow) int { return a.Due.Compare(b.Due) })
 }
 
 func (c *correlationView) add(o *outstanding) {
@@ -73,7 +73,7 @@ func (c *correlationView) add(o *outstanding) {
 		if s.CorrelationID != c.ID {
 			continue
 		}
-		if i := slices.IndexFunc(p.Schedules, func(known jsonapi.StreamSchedule) bool { return known.ID == s.ID }); i >= 0 {
+		if i := slices.IndexFunc(p.Schedules, func(known scheduleRow) bool { return known.ID == s.ID }); i >= 0 {
 			p.Schedules[i].Types = slices.Concat(p.Schedules[i].Types, s.Types)
 		} else {
 			p.Schedules = append(p.Schedules, s)

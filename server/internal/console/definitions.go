@@ -78,6 +78,11 @@ func (v *visit) definitions(kind string) (all []definition, err error) {
 	return all, err
 }
 
+type definitionList struct {
+	Kinds   []definitionKind
+	MayRead bool // a dry run needs that
+}
+
 func showDefinitions(v *visit) (_ answer, err error) {
 	kinds := slices.Clone(definitionKinds)
 	for i := range kinds {
@@ -86,7 +91,8 @@ func showDefinitions(v *visit) (_ answer, err error) {
 			return nil, err
 		}
 	}
-	return page{template: "definitions", Title: "Definitions", Section: "definitions", data: kinds}, nil
+	list := definitionList{Kinds: kinds, MayRead: !v.viewer.NoEvents}
+	return page{template: "definitions", Title: "Definitions", Section: "definitions", data: list}, nil
 }
 
 // definitionView is one version of a definition.
@@ -95,6 +101,7 @@ type definitionView struct {
 	Kind      string
 	Versions  []jsonapi.Definition // the newest first
 	MayDefine bool
+	MayRead   bool // dry runs and queries need that
 }
 
 func (d definitionView) InForce() bool { return d.Version == d.Versions[0].Version && d.Source != "" }
@@ -131,7 +138,7 @@ func (v *visit) definition(kind string) (d definitionView, err error) {
 	}
 	for _, found := range versions {
 		if version == "" || version == fmt.Sprint(found.Version) {
-			return definitionView{found, kind, versions, v.viewer.Admin}, nil
+			return definitionView{found, kind, versions, v.viewer.Admin, !v.viewer.NoEvents}, nil
 		}
 	}
 	return d, firn.Errorf(firn.ErrNotFound, "%.128q has no version %.20q", name, version)

@@ -25,4 +25,10 @@ func TestAFoldShowsItsProtections(t *testing.T) {
 	u.get("definition?kind=folds&name=notes").lacks("Constraints").lacks("Permanent")
 	u.get("definition?kind=folds&name=wallet").has("Permanent.", "An append is refused", `no-markup $event.type != "<b>x</b>"`)
 	u.get("stream?name=wallet-1").has("Use notes instead")
+
+	for _, view := range []string{"", "&view=events"} {
+		u.get("stream?name=wallet-1" + view).has("permanent").lacks("Erase…").follow("Erase a person's fields…").is(http.StatusOK)
+	}
+	u.write("cart-1", "{}")
+	u.get("stream?name=cart-1").lacks("permanent").follow("Erase…").has("Erase for good")
 }

@@ -36,6 +36,9 @@ func (e *editor) Noun() string { return strings.TrimSuffix(e.Kind, "s") }
 
 func (e *editor) IsNew() bool { return e.Expect == "none" }
 
+// Rows gives the text room to grow. With scripts, the editor also grows as it is typed.
+func (e *editor) Rows() int { return min(max(strings.Count(e.Source, "\n")+4, 18), 32) }
+
 func (e *editor) page() page {
 	e.Marks = definitionMarks(e.Problem, e.Source, e.Kind)
 	title := "Edit " + e.Name

@@ -28,7 +28,7 @@ func TestConsole(t *testing.T) {
 	admin = admin.addUser("boss", firn.UserChange{Role: firn.RoleAdmin})
 	admin.db = servertest.Dial(t, cluster.Addresses, client.Options{Token: admin.token})
 	for name, test := range map[string]func(user){
-		"state": testState, "long stream": testLongStream, "large state": testLargeState, "lives": testLives, "folds": testFolds,
+		"state": testState, "timeline": testTimeline, "notes": testNotesAreShownOnce, "long stream": testLongStream, "large state": testLargeState, "lives": testLives, "folds": testFolds,
 		"event": testEvent, "odd names": testOddNames, "search": testSearch, "streams": testStreams, "live": testLive,
 		"search names": testSearchNames, "counts": testCounts, "live data": testLiveData, "retries": testRetries,
 		"parked": testParked, "schedules": testSchedules, "definitions": testDefinitions, "bad addresses": testBadAddresses,

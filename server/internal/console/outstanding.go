@@ -13,6 +13,13 @@ type outstanding struct {
 	Stream    string
 	Unchecked error  // why nothing is known
 	back      string // the page to which a repair returns
+
+	Schedules []scheduleRow // in place of those of the answer
+}
+
+type scheduleRow struct {
+	jsonapi.StreamSchedule
+	MayChange bool
 }
 
 // outstanding lists the unhandled events of a stream, or all events in a range of revisions.
@@ -23,6 +30,9 @@ func (v *visit) outstanding(stream string, revisions params) *outstanding {
 		return o
 	}
 	o.Outstanding, o.Unchecked = getOptional[jsonapi.Outstanding](v, "/v1/outstanding", revisions, params{"stream": stream})
+	for _, s := range o.Outstanding.Schedules {
+		o.Schedules = append(o.Schedules, scheduleRow{s, v.viewer.mayChange(&s.Schedule)})
+	}
 	return o
 }
 

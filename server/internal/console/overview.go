@@ -3,6 +3,7 @@ package console
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/firndb/firn"
@@ -14,6 +15,7 @@ type overview struct {
 	Stats    *jsonapi.Stats // nil: the viewer may not see them
 	Groups   []jsonapi.GroupInfo
 	Concerns []concern
+	Remarks  []remark
 	Partial  bool // the viewer's rights may hide concerns
 	AddrFlag string
 	Activity *activity      // nil: the browser has it already, or the viewer may not read
@@ -30,6 +32,11 @@ func (o overview) NodesUp() (up int) {
 	return up
 }
 
+// IsWell reports whether the page may say that nothing needs attention.
+func (o overview) IsWell() bool {
+	return len(o.Concerns) == 0 && !o.Partial && !slices.ContainsFunc(o.Remarks, func(r remark) bool { return r.Pending })
+}
+
 // showOverview also works without a leader, when it is needed most.
 func showOverview(v *visit) (answer, error) {
 	cluster, err := get[jsonapi.Cluster](v, "/v1/cluster")
@@ -37,10 +44,12 @@ func showOverview(v *visit) (answer, error) {
 		return nil, err
 	}
 	o := overview{Cluster: cluster, Concerns: clusterConcerns(&cluster), Partial: !v.viewer.seesAllConcerns(), AddrFlag: addrFlag(&cluster)}
+	o.noteAccess(v.r)
 	if cluster.Leader != "" && !v.viewer.NoGroups {
 		if list, err := get[jsonapi.GroupList](v, "/v1/groups", params{"timeout": "2s"}); o.loaded("Consumer groups", err) {
 			o.Groups = list.Groups
 			o.Concerns = append(o.Concerns, groupConcerns(list.Groups)...)
+			o.Remarks = append(o.Remarks, groupRemarks(list.Groups)...)
 		}
 	}
 	if cluster.Leader != "" {

@@ -3,11 +3,18 @@
 package console_test
 
 import (
+	"encoding/json"
 	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"sync"
 	"testing"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/server/internal/console"
 	"github.com/firndb/firn/server/servertest"
 )
 
@@ -30,4 +37,41 @@ func TestOverviewSaysWhatItCannotCheck(t *testing.T) {
 	} {
 		u.addUser(name, change).get("").has(unchecked).lacks("Nothing needs attention")
 	}
+}
+
+func TestOverviewStatesFactsWithoutAlarm(t *testing.T) {
+	t.Parallel()
+	const well, alarm = "Nothing needs attention", "Needs attention"
+	now := jsonapi.Cluster{Leader: "n1", Access: "open", Nodes: []jsonapi.Node{{Up: true, DiskFree: 1 << 40, Address: "127.0.0.1:1", HTTP: "localhost:2"}}}
+	var groups jsonapi.GroupList
+	cluster := servertest.Start(t, 1)
+	api := http.NewServeMux()
+	api.Handle("/", httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: cluster.HTTP(0)}))
+	var answers sync.Map
+	for _, route := range []string{"/v1/cluster", "/v1/groups"} {
+		api.HandleFunc(route, func(w http.ResponseWriter, _ *http.Request) {
+			answer, _ := answers.Load(route)
+			if err := json.NewEncoder(w).Encode(answer); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	pages := httptest.NewServer(console.New(api, nil, nil))
+	defer pages.Close()
+	overview := func() reply {
+		answers.Store("/v1/cluster", now)
+		answers.Store("/v1/groups", groups)
+		return user{T: t, transport: http.DefaultTransport, base: pages.URL + "/console/"}.get("")
+	}
+	overview().has(well, "everyone on this machine has full access").lacks(alarm).lacks("no consumer")
+
+	groups.Groups = []jsonapi.GroupInfo{{Group: jsonapi.Group{Name: "a"}}, {Group: jsonapi.Group{Name: "b"}}, {Group: jsonapi.Group{Name: "c"}, Consumers: 1}}
+	overview().has(well, "Groups a and b have no consumer, and no events to handle").lacks(alarm)
+	groups.Groups[0].Lag = 3
+	overview().has("Group a has events to handle, but no consumer", "Group b has no consumer").lacks(well).lacks(alarm)
+
+	groups.Groups, now.Nodes[0].Address = nil, "db1.example:1"
+	overview().has(alarm, "everyone who can reach the cluster's ports has full access").lacks(well)
+	now.Access = "users"
+	overview().has(well).lacks("full access")
 }

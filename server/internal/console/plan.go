@@ -2,6 +2,7 @@ package console
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 
 	"github.com/firndb/firn/internal/deploy"
@@ -26,6 +27,27 @@ func (e *editor) plan(v *visit, checkAll string) (*plan, error) {
 		return nil, err
 	}
 	return &plan{report, checkAll}, nil
+}
+
+// withoutRepeats returns the notes of a check that the page shows above the plan, and removes them
+// from the plan's own, which also name the definition. A finding stays in the plan.
+func (p *plan) withoutRepeats(notes []string) (kept []string) {
+	for _, note := range notes {
+		if !p.hasFinding(note) && !slices.Contains(kept, note) {
+			kept = append(kept, note)
+		}
+		p.Notes = slices.DeleteFunc(p.Notes, func(own string) bool { return strings.Contains(own, note) })
+	}
+	return kept
+}
+
+func (p *plan) hasFinding(text string) bool {
+	for i := range p.Findings {
+		if strings.Contains(p.Findings[i].Text, text) {
+			return true
+		}
+	}
+	return false
 }
 
 // Harms counts the harmful findings.

@@ -3,6 +3,7 @@
 package console_test
 
 import (
+	"regexp"
 	"strings"
 
 	"github.com/firndb/firn"
@@ -38,4 +39,20 @@ func testPlan(u user) {
 	const closing = `{"type": "*", "version": 1, "category": "plan", "schema": false}`
 	u.get("editor?kind=schemas").submit("source", closing, "do", "try").has("plan.undeclared", "it would refuse 2 of 2 stored events").
 		save().has("plan.undeclared", "Version 1")
+}
+
+func testNotesAreShownOnce(u user) {
+	u.write("once-1", `{"amount":1}`)
+	for kind, source := range map[string]string{
+		"folds":     `{fold: once, category: once, on: {Notd: .n += 1}}`,
+		"views":     `{view: once, category: once, on: {Notd: .n += 1}, columns: {n: integer}}`,
+		"upcasters": `{upcaster: once, category: once, steps: [{type: Notd, from: 1, to: 2}]}`,
+	} {
+		tried := u.get("editor?kind="+kind).submit("source", source, "do", "try")
+		notes := regexp.MustCompile(`Note: ([^<]*)`).FindAllStringSubmatch(tried.html, -1)
+		tried.check(len(notes) > 0, "a note about the type in the "+kind)
+		for _, note := range notes {
+			tried.check(strings.Count(tried.html, note[1]) == 1, "only once: "+note[1])
+		}
+	}
 }

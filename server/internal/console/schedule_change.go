@@ -7,14 +7,16 @@ import (
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 )
 
-// Everybody who sees a schedule may move and cancel it. A retry needs all of its events.
+func (s *scheduleView) MayMove() bool { return s.mayChange && s.State == "pending" }
 
-func (s *scheduleView) MayMove() bool { return s.State == "pending" }
+func (s *scheduleView) MayCancel() bool {
+	return s.mayChange && (s.State == "pending" || s.State == "failed")
+}
 
-func (s *scheduleView) MayCancel() bool { return s.State == "pending" || s.State == "failed" }
-
+// MayRetry needs all of the schedule's events.
 func (s *scheduleView) MayRetry() bool {
-	return (s.State == "failed" || s.State == "skipped") && !s.Withheld && string(s.Events) != "[]"
+	hasEvents := !s.Withheld && string(s.Events) != "[]"
+	return s.mayChange && hasEvents && (s.State == "failed" || s.State == "skipped")
 }
 
 // Seen is what a form sends to name the schedule as the viewer saw it.

@@ -27,6 +27,13 @@ func TestChangeSchedules(t *testing.T) {
 	moved := first.submit("do", "move", "due", "2099-03-01 09:00:00 UTC").is(http.StatusOK).has("Due2099-03-01 09:00:00")
 	first.submit("do", "cancel").is(http.StatusConflict).has("has changed", "pending")
 
+	planner := u.addUser("planner", firn.UserChange{Allow: &[]firn.Rule{{Rights: firn.RightDefine | firn.RightRead}}})
+	planner.get("schedule?key=wake").has("pending").lacks("Move").lacks("Cancel")
+	planner.get("stream?name=clock-1").lacks("or cancel")
+	u.get("stream?name=clock-1").has("Move or cancel")
+	planner.get("definitions").has("Dry-run")
+	u.addUser("sender", firn.UserChange{Allow: &[]firn.Rule{{Rights: firn.RightAppend}}}).get("definitions").has("Folds").lacks("Dry-run")
+
 	stranger := moved
 	stranger.user = u.addUser("stranger", firn.UserChange{Role: firn.RoleWrite, Streams: &[]string{"cart-"}})
 	stranger.submit("shown-to", "stranger", "do", "cancel").is(http.StatusNotFound)

@@ -52,6 +52,7 @@ type scheduleView struct {
 	jsonapi.Schedule
 	Events, Conditions json.RawMessage
 	Commands           commands
+	mayChange          bool
 
 	NewDue  string // as the viewer has typed it
 	Problem error  // with the viewer's change
@@ -85,10 +86,11 @@ func readSchedule(v *visit) (*scheduleView, error) {
 	if err != nil {
 		return nil, err
 	}
+	s.mayChange = v.viewer.mayChange(&s.Schedule)
 	lines := []string{streamCommand(key, "schedule", "show")}
-	if s.State == "pending" {
+	if s.MayMove() {
 		lines = append(lines, streamCommand(key, "schedule", "move", "--due", "1d"), streamCommand(key, "schedule", "delete"))
-	} else if s.State == "failed" {
+	} else if s.MayCancel() {
 		lines = append(lines, streamCommand(key, "schedule", "retry"), streamCommand(key, "schedule", "delete"))
 	}
 	s.Commands = v.commands(route, lines...)

@@ -36,6 +36,7 @@ type streamView struct {
 	Problems []error // with what the viewer has typed
 	Commands commands
 
+	Permanent                      bool // only a person's fields can be erased
 	MayAppend, MayDefine, MayErase bool
 }
 
@@ -67,6 +68,9 @@ func showStream(v *visit) (answer, error) {
 	}
 	s.MayAppend, s.MayDefine = v.viewer.mayAppend(s.Name), v.viewer.Admin
 	s.MayErase = v.viewer.may(firn.RightErase, s.Name) && !firn.IsSystem(s.Name)
+	if err := s.findFolds(v); err != nil {
+		return nil, err
+	}
 	if v.param("view") == "events" {
 		p.template = "stream-events"
 		return p, s.readTable(v)
@@ -75,7 +79,7 @@ func showStream(v *visit) (answer, error) {
 }
 
 func (s *streamView) readHistory(v *visit) error {
-	for _, step := range []func(*visit) error{s.findFolds, s.bisect, s.locate, s.readTimeline, s.readState} {
+	for _, step := range []func(*visit) error{s.bisect, s.locate, s.readTimeline, s.readState} {
 		if err := step(v); err != nil {
 			return err
 		}
@@ -110,11 +114,13 @@ func (s *streamView) latestPoint() firn.Point {
 func (s *streamView) findFolds(v *visit) error {
 	folds, err := v.definitions("folds")
 	for _, f := range folds {
-		switch {
-		case !slices.Contains(f.Categories, s.Now.Category):
-		case len(f.Constraints) > 0: // it is the category's default
+		if !slices.Contains(f.Categories, s.Now.Category) {
+			continue
+		}
+		s.Permanent = s.Permanent || f.Permanent
+		if len(f.Constraints) > 0 { // it is the category's default
 			s.Folds = slices.Insert(s.Folds, 0, f.Name)
-		default:
+		} else {
 			s.Folds = append(s.Folds, f.Name)
 		}
 	}

@@ -138,7 +138,7 @@ func testStreams(u user) {
 
 func testEventTable(u user) {
 	u.write("table-1", numbered(54, `{"n":%d}`)...)
-	newest := u.get("stream?name=table-1").has(`{"n":4}`, `{"n":53}`).follow("Event table").has(`{"n":4}`, `{"n":53}`).lacks(`{"n":3}`)
+	newest := u.get("stream?name=table-1").has("n 3 → 4", "n 52 → 53").follow("Event table").has(`{"n":4}`, `{"n":53}`).lacks(`{"n":3}`)
 	newest.follow("Earlier events").has(`{"n":3}`, `{"n":0}`).lacks(`{"n":4}`).lacks("Earlier events")
 	newest.follow("Show the oldest first").has(`{"n":0}`).follow("Later events").has(`{"n":50}`).lacks(`{"n":49}`)
 	u.must(u.db.Change(u.Context(), "table-1", firn.Any, firn.Delete{}))
@@ -149,4 +149,15 @@ func testInitialValue(u user) {
 	u.define(firn.FoldDefinition, "purse", `{fold: purse, category: purse, initial: {held: 0}, on: {Noted: .n = 1}}`)
 	u.write("purse-1", "{}")
 	u.get("stream?name=purse-1").has("0 Initial value")
+}
+
+func testTimeline(u user) {
+	u.define(firn.FoldDefinition, "till", `{fold: till, category: till, initial: {about: "", balance: 100, held: 1}, on: {Seen: ignore,
+		Noted: ".about = $event.data.about | .balance += $event.data.cents | .last = $event.data | del(.held)"}}`)
+	u.write("till-1", `{"about":"the rent for the month of January","cents":-45.50}`, `{"about":"","cents":20}`)
+	u.append("till-1", firn.Draft{Type: "Seen", Data: []byte(`{"by":"ada","at":[1,2]}`)})
+	u.get("stream?name=till-1").has(
+		`Noted balance 100 → 54.5 about "" → "the rent for the month of…"`, "held removed", "last {2 fields}",
+		`Noted balance 54.5 → 74.5`, `Seen by "ada" at [2 items]`,
+	)
 }

@@ -1,8 +1,6 @@
 package console
 
 import (
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/firndb/firn"
@@ -19,14 +17,11 @@ type timeline struct {
 type timelineEntry struct {
 	jsonapi.Event
 	Gap             time.Duration // since the event before
-	Changed         string        // the fields that it changed
+	Summary         summary
 	Current, Future bool
 }
 
-const (
-	timelineEvents   = 50
-	changedFieldsMax = 4
-)
+const timelineEvents = 50
 
 // readTimeline reads fixed blocks of events, so that the list stands still while
 // the viewer steps through it. The last block overlaps the one before it, so that it is full.
@@ -44,7 +39,7 @@ func (s *streamView) readTimeline(v *visit) error {
 	}
 	t := &s.Timeline
 	for i, l := range log {
-		entry := timelineEntry{Event: l.Event, Changed: changedFields(l.Change), Future: s.Absent != "" || l.Event.Revision > s.Revision}
+		entry := timelineEntry{Event: l.Event, Summary: summarize(&l), Future: s.Absent != "" || l.Event.Revision > s.Revision}
 		if i > 0 {
 			entry.Gap = l.Event.Time.Sub(log[i-1].Event.Time)
 		}
@@ -77,20 +72,4 @@ func (s *streamView) readLog(v *visit, from firn.Revision) ([]jsonapi.LogEntry, 
 		log.Entries = append(log.Entries, jsonapi.LogEntry{Event: e})
 	}
 	return log.Entries, err
-}
-
-// changedFields names the first top-level fields that a patch touches.
-func changedFields(patch []jsonapi.PatchOperation) string {
-	var names []string
-	for _, op := range patch {
-		name, _, _ := strings.Cut(fieldName(op.Path), "/")
-		if slices.Contains(names, name) {
-			continue
-		}
-		if len(names) == changedFieldsMax {
-			return strings.Join(names, ", ") + ", …"
-		}
-		names = append(names, name)
-	}
-	return strings.Join(names, ", ")
 }

@@ -33,8 +33,15 @@ func (e *editor) try(v *visit) (err error) {
 	if e.Taken, err = e.takenName(v); err != nil {
 		return err
 	}
-	e.Trial.Plan, err = e.plan(v, "try-all")
-	return err
+	if e.Trial.Plan, err = e.plan(v, "try-all"); err != nil {
+		return err
+	}
+	if e.Upcaster != nil {
+		e.Upcaster.Notes = e.Trial.Plan.withoutRepeats(e.Upcaster.Notes)
+	} else {
+		e.Trial.Notes = e.Trial.Plan.withoutRepeats(e.Trial.Notes)
+	}
+	return nil
 }
 
 func (e *editor) check(v *visit) error {

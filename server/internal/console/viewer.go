@@ -47,6 +47,11 @@ func (w *viewer) mayAppend(stream string) bool {
 	return !firn.IsSystem(stream) && w.may(firn.RightAppend, stream)
 }
 
+// mayChange reports whether the viewer may move, retry and cancel a schedule. Who may define sees others too.
+func (w *viewer) mayChange(s *jsonapi.Schedule) bool {
+	return !w.NoAppends && !slices.ContainsFunc(s.Streams, func(stream string) bool { return !w.may(firn.RightAppend, stream) })
+}
+
 func (v *visit) identify() error {
 	c, err := get[jsonapi.Caller](v, "/v1/whoami")
 	if err != nil {

@@ -1,6 +1,7 @@
 // Puts an editor in the place of each textarea that has data-language. The textarea stays the
 // field of its form. A script that sets its value tells the editor by a change event.
 
+import { jq } from "./code-jq.js";
 import { sql } from "./code-sql.js";
 import { theme } from "./code-theme.js";
 import * as cm from "./codemirror.js";
@@ -9,7 +10,7 @@ import { all, onUpdate } from "./dom.js";
 /** @param {HTMLTextAreaElement} field */
 function language({ dataset }) {
   if (dataset.language === "sql") return sql(dataset.functions?.split(" ") ?? []);
-  return dataset.language === "json" ? cm.json() : cm.yaml();
+  return dataset.language === "json" ? cm.json() : [cm.yaml(), jq];
 }
 
 /**

@@ -112,7 +112,9 @@ func testDefinitionEditor(b tab) {
 	b.wantUnderlined("typo: 1")
 	b.until(`%s.ariaLabel == "The fold, in YAML"`, inEditor(".cm-content"))
 	b.audit("editor-error")
-	b.rewrite("fold: tried\ncategory: order\non: {A: merge}")
+	b.rewrite("fold: tried\ncategory: order\non: {A: .n = $event.revision}")
+	b.until(`(spans => new Set(spans.map(e => getComputedStyle(e).color)).size == 3)(
+		[...%s.querySelectorAll("span")].filter(e => [".n", "=", "$event"].includes(e.textContent)))`, inEditor(".cm-content"))
 	b.shortcut(kb.ModifierMeta, "Enter")
 	b.until(`document.querySelector("#verdict")`)
 	if folds := shell(b.T, "firn fold list"); strings.Contains(folds, "tried") {

@@ -15,9 +15,17 @@ export { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
 export { json } from "@codemirror/lang-json";
 export { SQLDialect, schemaCompletionSource } from "@codemirror/lang-sql";
 export { yaml } from "@codemirror/lang-yaml";
-export { bracketMatching, HighlightStyle, syntaxHighlighting } from "@codemirror/language";
-export { setDiagnostics } from "@codemirror/lint";
 export {
+  bracketMatching,
+  HighlightStyle,
+  highlightingFor,
+  syntaxHighlighting,
+  syntaxTree,
+} from "@codemirror/language";
+export { setDiagnostics } from "@codemirror/lint";
+export { Prec } from "@codemirror/state";
+export {
+  Decoration,
   drawSelection,
   EditorView,
   highlightActiveLineGutter,
