@@ -81,7 +81,7 @@ func (d *Document) Faults() error {
 }
 
 var (
-	lineNumber  = regexp.MustCompile(`\bline (\d+)`)
+	lineNumber  = regexp.MustCompile(`\bline (\d+)(, column \d+ of the expression)?`)
 	leadingLine = regexp.MustCompile(`^line \d+: `)
 )
 
@@ -92,7 +92,10 @@ func (d *Document) located(err error) error {
 	for fault := range strings.Lines(err.Error()) {
 		first := 0
 		fault = lineNumber.ReplaceAllStringFunc(strings.TrimSuffix(fault, "\n"), func(words string) string {
-			n, _ := strconv.Atoi(strings.TrimPrefix(words, "line ")) // it is digits
+			n, notANumber := strconv.Atoi(strings.TrimPrefix(words, "line "))
+			if notANumber != nil { // a place in a jq expression, which is not counted in the file
+				return words
+			}
 			if first == 0 {
 				first = n
 			}
