@@ -89,6 +89,10 @@ func TestFractionsStayInTheirSecond(t *testing.T) {
 		`'1970-01-01' '1969-12-31 23:59:59.999' '59.999 2440587.499999988' -1 '1969-12-31'`)
 }
 
+func TestUnixepochKeepsMicroseconds(t *testing.T) {
+	replaced(t).want(`unixepoch(t, 'subsec') <= 1779444290.227587, unixepoch(t, 'subsec') > 1779444290.227586 FROM (SELECT '2026-05-22T10:04:50.227587Z' AS t)`, `1 1`)
+}
+
 func TestMistakesInDates(t *testing.T) {
 	db := replaced(t)
 	db.refuses(`date(NULL, '-1 week')`, `"-1 week" is not supported; use weeks as days`)
