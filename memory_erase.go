@@ -374,7 +374,7 @@ func (m *memory) replaceSchedule(s scheduleErasing) {
 	}
 	open := s.info.State == SchedulePending || s.info.State == ScheduleFailed
 	if s.cancel || open && s.blind && m.schedules.watches[s.info.ID].matched == nil {
-		m.applyScheduleOp(&ScheduleOp{Action: ScheduleCancel, Key: s.info.Key, ID: NewID()})
+		m.applyScheduleOp(&ScheduleOp{Action: ScheduleCancel, Key: s.info.Key, ID: NewID()}, time.Time{})
 	}
 }
 

@@ -5,17 +5,6 @@ import (
 	"time"
 )
 
-// calendar returns nil for an interval.
-func (m *memory) calendar(r Recurrence) (Calendar, error) {
-	switch {
-	case r.Cron == "":
-		return nil, nil
-	case m.parseCron == nil:
-		return nil, Errorf(ErrUnsupported, "the in-memory store cannot parse the cron expression %.128q; set MemoryOptions.Cron to cron.Parse", r.Cron)
-	}
-	return m.parseCron(r.Cron, r.TimeZone)
-}
-
 func (m *memory) seriesOf(op *ScheduleOp) *Series {
 	s := m.scheduleOf(op)
 	if s == nil || s.Recurrence.IsZero() {
@@ -39,21 +28,24 @@ func scheduledStreams(writes []Write) (streams []string) {
 	return slices.Compact(streams)
 }
 
-// dueOf returns the due time that an operation gives its schedule, or why it is refused.
-func (m *memory) dueOf(op *ScheduleOp) (time.Time, error) {
-	series := m.seriesOf(op)
-	if op.Recurrence.IsZero() {
-		return series.DueAfter(op, time.Time{}, m.clock())
-	}
-	cron, err := m.calendar(op.Recurrence)
+// plannedOp is an operation with its dates read, and what it gives its schedule.
+type plannedOp struct {
+	ScheduleOp
+	due     time.Time
+	warning string
+}
+
+// plan returns what an operation would do now, or why it is refused.
+func (m *memory) plan(op *ScheduleOp) (p plannedOp, err error) {
+	series, now := m.seriesOf(op), m.clock()
+	p.ScheduleOp = *op
+	plan, err := series.Plan(&p.ScheduleOp, m.parseCron, now)
 	if err != nil {
-		return time.Time{}, err
+		return p, err
 	}
-	first := series.First(op, cron, m.clock())
-	if err := series.CheckBacklog(op, cron, first, m.clock()); err != nil {
-		return first, err
-	}
-	return series.DueAfter(op, first, m.clock())
+	p.warning = plan.Warning
+	p.due, err = series.DueAfter(&p.ScheduleOp, plan.First, now)
+	return p, err
 }
 
 // fireRound fires each of the schedules that are due once, unless another has yet to append to one of its
@@ -76,7 +68,7 @@ func (m *memory) fireRound(due []*ScheduleInfo) {
 
 // appendOccurrence is appendScheduled for a recurring schedule. next is zero if it has ended.
 func (m *memory) appendOccurrence(s *ScheduleInfo) (next time.Time, err error) {
-	cron, err := m.calendar(s.Recurrence)
+	cron, err := s.Recurrence.parse(m.parseCron)
 	if err != nil {
 		return next, err
 	}
@@ -93,7 +85,7 @@ func (m *memory) appendOccurrence(s *ScheduleInfo) (next time.Time, err error) {
 			n++
 		}
 	}
-	if err := m.appendScheduled(&firing); err != nil {
+	if err := m.appendScheduled(&firing, o.Due); err != nil {
 		return next, err
 	}
 	s.Fired, s.LastDue, s.Due = s.Fired+1, o.Due, o.Due

@@ -100,11 +100,17 @@ func (m *memory) appendWithSchedules(writes []Write, ops []*ScheduleOp) (Appende
 	var results []ScheduleResult
 	for _, op := range ops {
 		r, found := m.schedules.receipts[op.ID]
+		var planned plannedOp
 		if !found {
-			r = receipt{op: op, schedule: m.applyScheduleOp(op)}
+			planned, _ = m.plan(op) // judgeScheduleOps has returned the error
+			r = receipt{op: op, schedule: m.applyScheduleOp(&planned.ScheduleOp, planned.due)}
 			made[op.ID] = r
 		}
-		results = append(results, m.scheduleResult(op.Key, r.schedule, found))
+		result := m.scheduleResult(op.Key, r.schedule, found)
+		if result.State == SchedulePending {
+			result.Warning = planned.warning
+		}
+		results = append(results, result)
 	}
 	if !done.Repeated {
 		done, err = m.write(time.Time{}, writes)
@@ -142,7 +148,7 @@ func (m *memory) judgeScheduleOps(ops []*ScheduleOp) error {
 		if r := m.scheduleResult(op.Key, m.scheduleOf(op), false); op.RequirePending && r.State != SchedulePending {
 			return r.NotPending()
 		}
-		if _, err := m.dueOf(op); err != nil {
+		if _, err := m.plan(op); err != nil {
 			return err
 		}
 		for _, w := range op.Writes {
@@ -194,11 +200,10 @@ func (m *memory) sameWrite(a, b Write) bool {
 }
 
 // applyScheduleOp returns the schedule that the operation has set or found, or nil.
-func (m *memory) applyScheduleOp(op *ScheduleOp) *ScheduleInfo {
+func (m *memory) applyScheduleOp(op *ScheduleOp, due time.Time) *ScheduleInfo {
 	s := m.scheduleOf(op)
 	pending := s != nil && s.State == SchedulePending
 	own := Draft{ID: op.ID, CorrelationID: op.CorrelationID, CausationID: op.CausationID}
-	due, _ := m.dueOf(op) // judgeScheduleOps has returned the error
 	switch {
 	case op.Action == ScheduleSet:
 		series := m.seriesOf(op)
@@ -279,7 +284,7 @@ func (m *memory) fireDue() {
 func (m *memory) fire(s *ScheduleInfo) (next time.Time) {
 	var err error
 	if s.Recurrence.IsZero() {
-		err = m.appendScheduled(s)
+		err = m.appendScheduled(s, s.Due)
 	} else {
 		next, err = m.appendOccurrence(s)
 	}
@@ -300,21 +305,36 @@ func (m *memory) fire(s *ScheduleInfo) (next time.Time) {
 	return next
 }
 
-func (m *memory) appendScheduled(s *ScheduleInfo) error {
+// occurredAt returns a copy of scheduled writes in which each draft has occurred, by default when it is due.
+func (m *memory) occurredAt(due time.Time, writes []Write) []Write {
+	writes = slices.Clone(writes)
+	for i, w := range writes {
+		writes[i].Drafts = slices.Clone(w.Drafts)
+		for j, d := range w.Drafts {
+			if d.Occurred.IsZero() && !m.erasedDrafts[draftName{w.Stream, d.ID}] {
+				writes[i].Drafts[j].Occurred = due
+			}
+		}
+	}
+	return writes
+}
+
+func (m *memory) appendScheduled(s *ScheduleInfo, due time.Time) error {
+	writes := m.occurredAt(due, s.Writes)
 	for _, stream := range s.Streams {
 		if err := m.judge(Check(stream, Any)); err != nil {
 			return err
 		}
 	}
-	done, repeated, err := m.repetition(s.Writes)
+	done, repeated, err := m.repetition(writes)
 	if repeated {
 		return Errorf(ErrIDReused, "another append has stored the schedule's events, up to position %d", done.Position)
 	}
-	if err := cmp.Or(err, m.judgeAll(s.Writes), m.whyStopped(s)); err != nil {
+	if err := cmp.Or(err, m.judgeAll(writes), m.whyStopped(s)); err != nil {
 		return err
 	}
 	before := m.head()
-	_, err = m.write(time.Time{}, s.Writes)
+	_, err = m.write(time.Time{}, writes)
 	for _, e := range m.log[before:] {
 		e.Erased = m.erasedDrafts[draftName{e.Stream, e.ID}]
 		m.log[e.Position-1], m.streams[e.Stream][e.Revision] = e, e
@@ -402,7 +422,7 @@ func (m *memory) CancelSchedules(ctx context.Context, prefix string) (uint64, er
 	open := m.selectSchedules(ScheduleQuery{Prefix: prefix, ByKey: true})
 	open = append(open, m.selectSchedules(ScheduleQuery{Prefix: prefix, ByKey: true, State: ScheduleFailed})...)
 	for _, s := range open {
-		m.applyScheduleOp(&ScheduleOp{Action: ScheduleCancel, Key: s.Key, ID: NewID()})
+		m.applyScheduleOp(&ScheduleOp{Action: ScheduleCancel, Key: s.Key, ID: NewID()}, time.Time{})
 	}
 	return uint64(len(open)), nil
 }

@@ -164,7 +164,8 @@ const (
 //			firn.To("order-42", firn.Any, overdue), firn.Unless(paid)))
 //
 // Event n of a schedule has the id DeriveID(id, n) and the causation id id, where id is
-// that of the setting, whatever its draft says.
+// that of the setting, whatever its draft says. It has occurred at the due time, unless its
+// draft has a time of its own.
 func ScheduleIn(key string, d time.Duration, writes ...Write) Write {
 	return Write{Schedule: &ScheduleOp{Action: ScheduleSet, Key: key, In: &d, Writes: writes}}
 }
@@ -234,6 +235,10 @@ type ScheduleOp struct {
 	CorrelationID, CausationID string
 
 	Recurrence Recurrence // to set; zero: it fires once
+
+	// These say that Due or Recurrence.Until is a date, given as its midnight in UTC. It is read in the
+	// time zone of the schedule, if that has one. Due is then the start of the day, and Until its end.
+	DueIsDate, UntilIsDate bool
 }
 
 // Check returns an error if the operation is invalid. It does not look at Writes.
@@ -253,6 +258,8 @@ func (op *ScheduleOp) Check() error {
 		return Errorf(ErrInvalid, "the cancellation of the schedule %.128q has a due time; leave it out", op.Key)
 	case at && in, needsDue && !op.hasDue():
 		return Errorf(ErrInvalid, "the schedule %.128q requires exactly one due time; use either a timestamp or a duration", op.Key)
+	case op.DueIsDate && !at, op.UntilIsDate && op.Recurrence.Until.IsZero():
+		return Errorf(ErrInvalid, "the schedule %.128q marks its due time or its end as a date, but has none; give the date, or leave out the mark", op.Key)
 	case year < 1 || year > 9999:
 		return Errorf(ErrInvalid, "the schedule %.128q is due in the year %d; use a year from 1 to 9999", op.Key, year)
 	}
@@ -316,6 +323,10 @@ type ScheduleResult struct {
 
 	// Doomed says why the schedule that was set will be skipped, if that is already certain.
 	Doomed string
+
+	// Warning says what else the caller may not expect of the schedule that was set: that new times add
+	// or drop a firing, that it leaves out short months, or that a fold is certain to refuse its events.
+	Warning string
 }
 
 // ScheduleIDReused returns the error for an operation with the id of a different one.

@@ -51,7 +51,8 @@ func ScheduleEvery(key string, interval time.Duration, writes ...Write) Write {
 	return Write{Schedule: &ScheduleOp{Action: ScheduleSet, Key: key, Recurrence: Recurrence{Every: interval}, Writes: writes}}
 }
 
-// ScheduleCron is like [ScheduleEvery], for a cron expression in a time zone.
+// ScheduleCron is like [ScheduleEvery], for a cron expression in a time zone. The day 30L is the
+// 30th, or else the last day of the month.
 //
 //	firn.ScheduleCron("account-7/statement", "0 6 1 * *", "Europe/Zurich",
 //		firn.To("account-7", firn.Any, statementDue), firn.UnlessHas("account-7", "Closed"))

@@ -45,7 +45,7 @@ func (s *Series) StartAfter(op *ScheduleOp) time.Time {
 // cron is nil for an interval.
 func (s *Series) First(op *ScheduleOp, cron Calendar, now time.Time) time.Time {
 	now = now.UTC().Truncate(time.Microsecond)
-	r, start, done := op.Recurrence, op.DueFrom(now), s.LastDue
+	r, start, done := op.Recurrence, op.startIn(cron, now), s.LastDue
 	if !op.hasDue() {
 		start = now.Add(max(r.Every, time.Microsecond))
 	}
@@ -62,6 +62,15 @@ func (s *Series) First(op *ScheduleOp, cron Calendar, now time.Time) time.Time {
 	}
 	_, last := interval(r.Every).Count(start, done)
 	return last.Add(r.Every)
+}
+
+// startIn reads a date in the zone of a calendar. Due itself keeps the date, so that the same date
+// is the same start in every zone, and for a schedule that Firn 0.5 has stored.
+func (op *ScheduleOp) startIn(c Calendar, now time.Time) time.Time {
+	if op.DueIsDate {
+		return startOfDay(op.Due, zoneOf(c))
+	}
+	return op.DueFrom(now)
 }
 
 // CheckBacklog refuses a new start so far in the past that it is probably a mistake.
@@ -86,7 +95,7 @@ func (s *Series) FinishedFor(op *ScheduleOp) bool {
 }
 
 // DueAfter returns the due time that any operation gives its schedule, or why it is refused. first is
-// the result of [Series.First] for a recurring setting.
+// from [Series.Plan].
 func (s *Series) DueAfter(op *ScheduleOp, first, now time.Time) (time.Time, error) {
 	switch {
 	case !op.Recurrence.IsZero():

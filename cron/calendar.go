@@ -9,26 +9,31 @@ import (
 )
 
 const (
-	day        = 24 * time.Hour
-	allHours   = 1<<24 - 1
-	allMinutes = 1<<60 - 1
+	day         = 24 * time.Hour
+	allHours    = 1<<24 - 1
+	allMinutes  = 1<<60 - 1
+	allDays     = 1<<32 - 2
+	allMonths   = 1<<13 - 2
+	allWeekdays = 1<<7 - 1
 )
 
 // calendar is an expression in a zone. A "wall" time is what the zone's clocks show, written as UTC.
 type calendar struct {
-	spec      *gocron.SpecSchedule
-	zone      *time.Location
-	everyHour bool
+	expression string
+	spec       *gocron.SpecSchedule
+	february   *gocron.SpecSchedule // further times, for a day such as 30L; nil: none
+	zone       *time.Location
+	everyHour  bool
 
 	// All days that have occurrences have the same ones.
 	perDay      uint64
 	first, last time.Duration // since midnight
 }
 
-func newCalendar(spec *gocron.SpecSchedule, zone *time.Location) *calendar {
+func newCalendar(expression string, spec *gocron.SpecSchedule, zone *time.Location) *calendar {
 	hours, minutes := spec.Hour&allHours, spec.Minute&allMinutes
 	return &calendar{
-		spec: spec, zone: zone, everyHour: hours == allHours,
+		expression: expression, spec: spec, zone: zone, everyHour: hours == allHours,
 		perDay: uint64(bits.OnesCount64(hours) * bits.OnesCount64(minutes)),
 		first:  time.Duration(60*bits.TrailingZeros64(hours)+bits.TrailingZeros64(minutes)) * time.Minute,
 		last:   time.Duration(60*(bits.Len64(hours)-1)+bits.Len64(minutes)-1) * time.Minute,
@@ -37,14 +42,43 @@ func newCalendar(spec *gocron.SpecSchedule, zone *time.Location) *calendar {
 
 func (c *calendar) Next(after time.Time) time.Time {
 	if c.everyHour {
-		return c.spec.Next(after.In(c.zone)).UTC()
+		return c.search(after.In(c.zone)).UTC()
 	}
-	for wall := c.spec.Next(c.wall(after)); !wall.IsZero(); wall = c.spec.Next(wall) {
+	for wall := c.search(c.wall(after)); !wall.IsZero(); wall = c.search(wall) {
 		if t := c.firstReached(wall); t.After(after) {
 			return t
 		}
 	}
 	return time.Time{}
+}
+
+// search returns the next time by the clocks of the zone that after has.
+func (c *calendar) search(after time.Time) time.Time {
+	next := c.spec.Next(after)
+	if c.february == nil {
+		return next
+	}
+	if other := c.february.Next(after); next.IsZero() || !other.IsZero() && other.Before(next) {
+		return other
+	}
+	return next
+}
+
+func (c *calendar) Zone() *time.Location { return c.zone }
+
+// Period returns the unit of time after which the times repeat.
+func (c *calendar) Period() string {
+	switch s := c.spec; {
+	case s.Month&allMonths != allMonths:
+		return "year"
+	case s.Dom&allDays != allDays || len(s.DowConstraints) > 0:
+		return "month"
+	case s.Dow&allWeekdays != allWeekdays:
+		return "week"
+	case !c.everyHour:
+		return "day"
+	}
+	return "hour"
 }
 
 // Count takes whole days in one step, so a long outage does not cost a search for each occurrence.

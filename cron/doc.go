@@ -6,4 +6,6 @@
 //
 //   - An expression for every hour of the day follows elapsed time, so it has no gap.
 //   - Any other names times of day. Each occurs once, when the clock first reaches or passes it.
+//
+// It also adds the days 29L, 30L and 31L: that day, or the last one of a month that lacks it.
 package cron

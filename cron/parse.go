@@ -37,10 +37,28 @@ func Parse(expression, timeZone string) (firn.Calendar, error) {
 	if strings.Contains(expression, "TZ=") {
 		return nil, firn.Errorf(firn.ErrInvalid, "the cron expression %.128q contains a time zone; set the zone separately", expression)
 	}
-	if typo := mistyped.FindString(expression); typo != "" {
-		return nil, firn.Errorf(firn.ErrInvalid, "the cron expression %.128q has %q; write a list as 1,15, a step as */5, and the last Friday as FRI#L", expression, typo)
+	usual, february := withoutDayOrLast(expression)
+	spec, err := parseSpec(usual, expression)
+	if err != nil {
+		return nil, err
 	}
-	parsed, err := parser.Parse(strings.TrimSpace(expression))
+	c := newCalendar(expression, spec, zone)
+	if february == "" || spec.Month&(1<<time.February) == 0 {
+		return c, nil
+	}
+	if c.february, err = parseSpec(february, expression); err != nil {
+		return nil, err
+	}
+	c.february.Month = 1 << time.February
+	return c, nil
+}
+
+// parseSpec reads a text that the library knows. Its errors quote the expression as it was written.
+func parseSpec(text, expression string) (*gocron.SpecSchedule, error) {
+	if typo := mistyped.FindString(text); typo != "" {
+		return nil, firn.Errorf(firn.ErrInvalid, "the cron expression %.128q has %q; write a list as 1,15, a step as */5, the 30th or else the last day as 30L, and the last Friday as FRI#L", expression, typo)
+	}
+	parsed, err := parser.Parse(strings.TrimSpace(text))
 	if err != nil {
 		return nil, firn.Errorf(firn.ErrInvalid, `%.128q is not a valid cron expression: %v; use minute, hour, day of month, month and weekday, such as "0 9 1 * *"`, expression, err)
 	}
@@ -49,5 +67,5 @@ func Parse(expression, timeZone string) (firn.Calendar, error) {
 		return nil, firn.Errorf(firn.ErrInvalid, "the cron expression %.128q names no times of day; for an interval, use every instead of cron", expression)
 	}
 	spec.Location = time.Local // for the library: the zone of the time that it is given
-	return newCalendar(spec, zone), nil
+	return spec, nil
 }

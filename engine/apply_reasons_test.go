@@ -14,9 +14,9 @@ import (
 // The reasons are in the hash chain. They are those that the release 30f3e266 stores, and never change.
 func TestStoredReasons(t *testing.T) {
 	t.Parallel()
-	scheduleID := firn.ID{1}
+	scheduleID, now := firn.ID{1}, openScheduling(t).now
 	scheduled := func(n int) firn.Draft { // as the schedule will append it
-		return firn.Draft{ID: firn.DeriveID(scheduleID, n), Type: "A", CausationID: scheduleID.String(), CorrelationID: "c"}
+		return firn.Draft{ID: firn.DeriveID(scheduleID, n), Type: "A", CausationID: scheduleID.String(), CorrelationID: "c", Occurred: now}
 	}
 	first, second := scheduled(0), scheduled(1)
 	id := first.ID.String()

@@ -129,6 +129,41 @@ func TestSettingARecurringScheduleAgain(t *testing.T) {
 	s.wantRefusal(firn.ErrInvalid, fee("@monthly"))
 }
 
+func TestAnEditThatAFiringOvertakes(t *testing.T) {
+	s := openScheduling(t)
+	fee := func(expression string) *command.Append {
+		return s.item(firn.ScheduleCron("fee", expression, "UTC", dueEvent("a", "")))
+	}
+	s.do(fee("0 6 1 * *"))
+	s.now = s.show("fee").Due.Add(-time.Millisecond)
+	overtaken := fee("0 9 1 * *")
+	s.now = s.now.Add(time.Millisecond)
+	s.fireAll()
+	s.wantRefusal(firn.ErrBusy, overtaken)
+	s.do(fee("0 9 1 * *"))
+	if due := s.show("fee").Due.Format(time.DateTime); due != "2030-02-01 09:00:00" {
+		t.Errorf("it is due at %s, want in February", due)
+	}
+}
+
+// Firn 0.5 sent the midnight of a date in UTC, without a mark.
+func TestRetryOfADateFromFirn05(t *testing.T) {
+	s := openScheduling(t)
+	set := firn.ScheduleCron("k", "@monthly", "Asia/Tokyo", dueEvent("a", ""))
+	set.Schedule.ID, set.Schedule.Due, set.Schedule.Recurrence.Until = firn.NewID(), s.now.AddDate(0, 1, 0), s.now.AddDate(1, 0, 0)
+	move := firn.RescheduleAt("k", s.now.AddDate(0, 3, 0))
+	move.Schedule.ID = firn.NewID()
+	s.do(s.item(set))
+	s.do(s.item(move))
+	s.do(s.item(firn.ScheduleCron("k", "@monthly", "Asia/Tokyo", dueEvent("a", ""))))
+	set.Schedule.DueIsDate, set.Schedule.UntilIsDate, move.Schedule.DueIsDate = true, true, true
+	for _, w := range []firn.Write{set, move} {
+		if result := s.Apply(s.item(w))[0]; result.Err != nil || !result.Appended.Repeated {
+			t.Errorf("action %d gives %+v", w.Schedule.Action, result)
+		}
+	}
+}
+
 // Apply accepts a zone that only the leader knows. A later leader that does not know it says so.
 func TestZoneOfAnotherLeader(t *testing.T) {
 	s := openScheduling(t)

@@ -55,7 +55,7 @@ func (e *Engine) Firings(fire *command.Fire) (due []DueSchedule, erasures uint64
 	due = make([]DueSchedule, len(fire.Firings))
 	return due, end.Base.Next, e.store.ReadSchedules(func(r *schedules.Reader) (err error) {
 		for i := 0; i < len(due) && err == nil; i++ {
-			due[i], err = r.DueOf(fire.Firings[i])
+			due[i], err = r.DueOf(fire.Firings[i], fire.Dated)
 		}
 		return err
 	})

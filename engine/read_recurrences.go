@@ -13,20 +13,28 @@ import (
 // Nodes may have different zone data. So only the leader evaluates cron expressions, here, and its
 // results go into the log.
 
-// PlanRecurrence checks a setting that recurs, and notes in it when its cron expression is first due.
+// PlanRecurrence checks a setting that recurs, and notes its plan in it. It also reads the date of a move.
 func (e *Engine) PlanRecurrence(op *command.ScheduleOp, now time.Time) error {
-	calendar, err := calendarOf(op.Recurrence)
-	if err != nil || op.Recurrence.IsZero() {
-		return err
+	if op.Recurrence.IsZero() && !op.DueIsDate {
+		return nil
 	}
-	return e.store.ReadSchedules(func(r *schedules.Reader) error {
+	err := e.store.ReadSchedules(func(r *schedules.Reader) error {
 		series, err := r.Series(op)
-		if err != nil {
-			return err
+		if err == nil && (op.DueIsDate || op.UntilIsDate) {
+			err = r.KeepDates(op)
 		}
-		op.First = series.First(&op.ScheduleOp, calendar, now)
-		return series.CheckBacklog(&op.ScheduleOp, calendar, op.First, now)
+		if err == nil {
+			op.SchedulePlan, err = series.Plan(&op.ScheduleOp, cron.Parse, now)
+		}
+		return err
 	})
+	if e.ClusterVersion() < command.VersionPeriods {
+		op.Follows = time.Time{}
+		if op.Recurrence.Every > 0 { // Apply then counts from now, whatever the plan says
+			op.Warning = ""
+		}
+	}
+	return err
 }
 
 // calendarOf returns nil without a cron expression.

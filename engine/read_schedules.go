@@ -139,7 +139,7 @@ func (e *Engine) DueExcept(now time.Time, waits func([]command.Write) bool, refu
 	if len(due) == 0 || err != nil {
 		return nil, err
 	}
-	fire := &command.Fire{Defined: schedules.Fingerprint(definitions)}
+	fire := &command.Fire{Defined: schedules.Fingerprint(definitions), Dated: e.ClusterVersion() >= command.VersionPeriods}
 	for i := range due {
 		if due[i].Refusal == nil {
 			due[i].Refusal = refuse(&due[i])

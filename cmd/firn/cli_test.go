@@ -13,6 +13,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/local"
+	"github.com/firndb/firn/cron"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -30,7 +31,7 @@ type cli struct {
 func newCLI(t *testing.T) *cli {
 	t.Helper()
 	c := &cli{t: t, now: time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC), env: map[string]string{}}
-	c.db = &memory{Store: firn.NewMemory(firn.MemoryOptions{Now: func() time.Time { return c.now }})}
+	c.db = &memory{Store: firn.NewMemory(firn.MemoryOptions{Now: func() time.Time { return c.now }, Cron: cron.Parse})}
 	c.db.Scheduler = c.db.Store.(firn.Scheduler)
 	return c
 }

@@ -133,6 +133,9 @@ func (s *session) sendScheduleLines(lines ...appendLine) error {
 // noteSchedules says on standard error which results the caller might not expect.
 func (s *session) noteSchedules(results []firn.ScheduleResult) {
 	for _, r := range results {
+		if r.Warning != "" {
+			s.warn(fmt.Sprintf("the schedule %q is set, but %s", r.Key, r.Warning))
+		}
 		switch {
 		case r.Doomed != "":
 			fmt.Fprintf(s.err, "firn: %q will be skipped: %s\n", r.Key, r.Doomed)

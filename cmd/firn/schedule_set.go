@@ -25,7 +25,7 @@ func (o *scheduleFlags) add(f *pflag.FlagSet) {
 
 func (o *scheduleFlags) operation(action firn.ScheduleAction, key string) (op *firn.ScheduleOp, err error) {
 	op = &firn.ScheduleOp{Action: action, Key: key}
-	if op.Recurrence, err = o.recurrence.parse(); err != nil {
+	if err := o.recurrence.parse(op); err != nil {
 		return nil, err
 	}
 	if o.due == "" && op.Recurrence.IsZero() {
@@ -58,7 +58,7 @@ pending schedule with the same key. If the due time is in the past, the schedule
 immediately.
 
 With --every or --cron, the schedule recurs until it is cancelled, is skipped or fails.
---due is then optional, and says when it starts.
+--due is then optional, and says when it starts. A date is read in --time-zone.
 
 Nothing is appended, and the schedule's state becomes "skipped", if:
   - the stream does not meet --expect at the due time,

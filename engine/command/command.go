@@ -161,6 +161,10 @@ const (
 
 	VersionEventWording = Version7 // the refusal of an id that an append has twice says "events"
 
+	// VersionPeriods: a setting names the due time that it follows, a cron expression may have a day such
+	// as 30L, and scheduled events have occurred when they were due.
+	VersionPeriods = Version7
+
 	// VersionMin is the lowest version at which a node serves: that of the previous release. Only
 	// code that replays old logs or opens old stores may ask for a version up to it.
 	VersionMin = Version6

@@ -17,11 +17,16 @@ import (
 //	         position  uvarint
 //	         refusal   1 byte, a kind of error; unless 0, its message: uvarint length, bytes
 //	advances to the end, in order, each: the index of a firing, uvarint; its [Advance]
+//	dated    if so: the number of firings again, uvarint
 type Fire struct {
 	// Defined is a fingerprint of the definitions by which the leader has checked rights
 	// and schemas. If they have changed, nothing fires.
 	Defined uint64
 	Firings []Firing
+
+	// Dated says that events without a time of their own have occurred when they were due. The leader
+	// decides it, so that its verdicts are about the same events when the cluster version rises.
+	Dated bool
 }
 
 // Firing names a schedule that is due.

@@ -53,12 +53,18 @@ func (f *Fire) appendAdvances(dst []byte) []byte {
 			dst = appendTime(binary.AppendUvarint(dst, a.Missed), a.Next)
 		}
 	}
+	if f.Dated {
+		dst = binary.AppendUvarint(dst, uint64(len(f.Firings)))
+	}
 	return dst
 }
 
 func (f *Fire) readAdvances(r *codec.Reader) {
 	for from := uint64(0); len(r.Rest) > 0 && r.Failed == ""; {
 		i := r.Uvarint()
+		if f.Dated = i == uint64(len(f.Firings)); f.Dated {
+			return
+		}
 		if i < from || i >= uint64(len(f.Firings)) {
 			r.Fail("advance")
 			return

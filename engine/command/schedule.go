@@ -15,13 +15,14 @@ import (
 //
 //	action       1 byte
 //	flags        1 byte: 1 has a moment, 2 has a duration, 4 requires pending, 8 limited,
-//	             16 has a target, 32 recurs
+//	             16 has a target, 32 recurs, 64 follows
 //	id           16 bytes
 //	key          uvarint length, bytes
 //	target       if flagged: uvarint length, bytes
 //	moment       if flagged: varint, µs since 1970
 //	duration     if flagged: varint, ns
 //	recurrence   if flagged: see [AppendRecurrence]; then first: varint, µs since 1970
+//	follows      if flagged: varint, µs since 1970
 //	correlation  uvarint length, bytes
 //	causation    uvarint length, bytes
 //	allowed      uvarint count, then each: uvarint length, bytes
@@ -40,8 +41,9 @@ type ScheduleOp struct {
 	// several schedules have Key, or Key is the schedule's id. The service sets it.
 	Target string
 
-	// First is the first occurrence of a cron expression. The service sets it.
-	First time.Time
+	// The service sets the plan of a recurring setting. Its Warning is not in the log, and neither are
+	// DueIsDate and UntilIsDate. Without Follows, Apply computes the First of an interval itself.
+	firn.SchedulePlan
 }
 
 // StoredKey returns the key under which the operation's schedule is stored.
@@ -54,6 +56,7 @@ const (
 	flagLimited
 	flagTarget
 	flagRecurs
+	flagFollows
 )
 
 // HasSchedules reports whether one of the writes is an operation on a schedule.
@@ -126,7 +129,7 @@ func DecodeScheduled(writes []Write) (decoded []firn.Write, err error) {
 
 func (op *ScheduleOp) append(dst []byte) []byte {
 	flags := byte(0)
-	for i, set := range []bool{!op.Due.IsZero(), op.In != nil, op.RequirePending, op.Limited, op.Target != "", !op.Recurrence.IsZero()} {
+	for i, set := range []bool{!op.Due.IsZero(), op.In != nil, op.RequirePending, op.Limited, op.Target != "", !op.Recurrence.IsZero(), !op.Follows.IsZero()} {
 		if set {
 			flags |= 1 << i
 		}
@@ -144,6 +147,9 @@ func (op *ScheduleOp) append(dst []byte) []byte {
 	}
 	if flags&flagRecurs != 0 {
 		dst = appendTime(AppendRecurrence(dst, op.Recurrence), op.First)
+	}
+	if flags&flagFollows != 0 {
+		dst = appendTime(dst, op.Follows)
 	}
 	dst = codec.AppendBytes(codec.AppendBytes(dst, op.CorrelationID), op.CausationID)
 	dst = binary.AppendUvarint(dst, uint64(len(op.Allowed)))
@@ -174,7 +180,12 @@ func readScheduleOp(r *codec.Reader) *ScheduleOp {
 	if flags&flagRecurs != 0 {
 		op.Recurrence, op.First = ReadRecurrence(r), readTime(r)
 	}
-	if flags >= flagRecurs<<1 || flags&flagMoment != 0 && op.Due.IsZero() {
+	if flags&flagFollows != 0 {
+		if op.Follows = readTime(r); op.Follows.IsZero() {
+			r.Fail("follows")
+		}
+	}
+	if flags >= flagFollows<<1 || flags&flagMoment != 0 && op.Due.IsZero() {
 		r.Fail("schedule")
 	}
 	op.CorrelationID, op.CausationID = string(r.Bytes()), string(r.Bytes())

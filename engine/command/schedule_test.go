@@ -26,6 +26,8 @@ func TestScheduleVectors(t *testing.T) {
 	due := time.UnixMicro(micros).UTC()
 	monthly := appending(firn.ScheduleCron("k", "0 6 1 * *", "Europe/Zurich", firn.To("account-7", firn.Any, firn.Draft{Type: "Due"})))
 	monthly.(*command.Append).Writes[0].Schedule.First = due
+	edit := appending(firn.ScheduleEvery("k", time.Hour, firn.To("account-7", firn.Any, firn.Draft{Type: "Due"})))
+	edit.(*command.Append).Writes[0].Schedule.SchedulePlan = firn.SchedulePlan{First: due.Add(time.Hour), Follows: due}
 	var made []vector.Vector
 	for name, item := range map[string]command.Item{
 		"set-in-an-hour": appending(firn.ScheduleIn("k", time.Hour, overdue, firn.Unless(paid))),
@@ -36,6 +38,8 @@ func TestScheduleVectors(t *testing.T) {
 		"review-key":     &command.ReviewSchedules{Key: "k"},
 		"pause":          &command.PauseSchedules{Paused: true},
 		"set-cron":       monthly,
+		"set-follows":    edit,
+		"fire-dated":     &command.Fire{Defined: 3, Firings: []command.Firing{{Key: "l", Position: 7, Advance: &command.Advance{Due: due}}}, Dated: true},
 		"fire-recurring": &command.Fire{Defined: 3, Firings: []command.Firing{
 			{Key: "k", Position: 300}, {Key: "l", Position: 7, Advance: &command.Advance{Due: due, Missed: 2, Next: due.Add(time.Hour)}},
 		}},

@@ -28,7 +28,9 @@ func (s scheduleTester) testRecur() {
 	var got []firn.Occurrence
 	for _, e := range s.read(firn.Query{Stream: "daily-1"}) {
 		o, _ := firn.OccurrenceOf(e)
-		got = append(got, o)
+		if got = append(got, o); !e.Occurred.Equal(o.Due) {
+			s.t.Errorf("the event for %v has occurred at %v", o.Due, e.Occurred)
+		}
 	}
 	want := []firn.Occurrence{{Due: onDay(2), Missed: 2, FirstDue: start}, {Due: onDay(3), FirstDue: onDay(3)}, {Due: onDay(4), FirstDue: onDay(4)}}
 	if !slices.Equal(got, want) {

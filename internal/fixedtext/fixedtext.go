@@ -24,6 +24,9 @@ const (
 	// SchedulesPaused starts the warning in a cluster's status.
 	SchedulesPaused = "schedules are paused"
 
+	// SchedulesFailed starts the warning in a cluster's status.
+	SchedulesFailed = "schedules have failed"
+
 	// IssuersNotReloaded follows the names of the nodes in a warning in a cluster's status.
 	IssuersNotReloaded = "the last reload of the issuers failed"
 

@@ -16,6 +16,7 @@ var texts = map[string]any{
 	"NotMember":          NotMember,
 	"ArchiveChanged":     ArchiveChanged,
 	"StoreBegins":        StoreBegins,
+	"SchedulesFailed":    SchedulesFailed,
 	"SchedulesPaused":    SchedulesPaused,
 	"IssuersNotReloaded": IssuersNotReloaded,
 	"ServerIsFirn":       ServerIsFirn,

@@ -37,7 +37,7 @@ func replace(old *firn.ScheduleInfo, op *firn.ScheduleOp) error {
 	op.Action, op.ID, op.Writes, op.CausationID = firn.ScheduleSet, firn.NameID(old.ID, "retry"), old.Writes, old.ID.String()
 	op.Recurrence = old.Recurrence
 	if !old.Recurrence.IsZero() && old.State != firn.ScheduleSkipped && op.Due.Equal(old.Due) {
-		op.Due = time.Time{} // the store keeps the due time, which a firing may have changed meanwhile
+		op.Due, op.DueIsDate = time.Time{}, false // the store keeps the due time, which a firing may have changed meanwhile
 	}
 	return nil
 }

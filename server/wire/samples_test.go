@@ -95,6 +95,10 @@ func samples() []sample {
 			{Schedule: &wire.ScheduleOp{ScheduleOp: firn.ScheduleOp{Action: firn.ScheduleSet, Key: "a", ID: someID, Recurrence: firn.Recurrence{Every: time.Hour}}, Writes: scheduled}},
 		}}},
 		{"appended-doomed", 1, &wire.Appended{Position: 9, Schedules: []firn.ScheduleResult{{ID: someID, State: firn.SchedulePending, Due: someTime, Position: 9, Doomed: "why"}}}},
+		{"append-schedule-dates", 1, &wire.Append{Writes: []wire.Write{{Schedule: &wire.ScheduleOp{ScheduleOp: firn.ScheduleOp{
+			Action: firn.ScheduleSet, Key: "a", ID: someID, Due: earlyTime, Recurrence: recurring.Recurrence, DueIsDate: true, UntilIsDate: true,
+		}, Writes: scheduled}}}}},
+		{"appended-warning", 1, &wire.Appended{Position: 9, Schedules: []firn.ScheduleResult{{ID: someID, State: firn.SchedulePending, Due: someTime, Position: 9, Warning: "what"}}}},
 		{"schedule-list-recurring", 3, &wire.ScheduleList{Schedules: []firn.ScheduleInfo{recurring}}},
 		{"schedule", 2, &wire.Schedule{Key: schedule.Key}},
 		{"schedule-is", 2, &wire.ScheduleIs{Info: schedule, Writes: scheduled}},

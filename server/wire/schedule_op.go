@@ -16,14 +16,14 @@ const FeatureRecurrence = "recurrence"
 // ScheduleOp is the part of an Append that sets, moves or cancels a schedule.
 //
 //	change = [action uint, key str, id, due time, in int or nil, writes array of write, require pending bool,
-//	          correlation str, causation str, recurrence]
+//	          correlation str, causation str, recurrence, due is date bool, until is date bool]
 type ScheduleOp struct {
 	firn.ScheduleOp // its Writes are nil
 	Writes          []Write
 }
 
 func (c *codec) scheduleOp(op *ScheduleOp, room *appendRoom) {
-	later := c.beginWith(9, oneIf(!op.Recurrence.IsZero()))
+	later := c.beginWith(9, max(oneIf(!op.Recurrence.IsZero()), 3*oneIf(op.DueIsDate || op.UntilIsDate)))
 	oneOf(c, &op.Action, firn.ScheduleSet, firn.ScheduleCancel, "action on a schedule")
 	c.string(&op.Key)
 	c.id(&op.ID)
@@ -36,6 +36,11 @@ func (c *codec) scheduleOp(op *ScheduleOp, room *appendRoom) {
 	if later > 0 {
 		c.recurrence(&op.Recurrence)
 		later--
+	}
+	if later >= 2 {
+		c.bool(&op.DueIsDate)
+		c.bool(&op.UntilIsDate)
+		later -= 2
 	}
 	c.end(later)
 }
@@ -77,9 +82,9 @@ func (c *codec) delay(d *time.Duration) {
 
 // scheduleResult lacks the key, which is that of the request.
 //
-//	result = [id, state uint, due time, position uint, overdue bool, repeated bool, doomed str]
+//	result = [id, state uint, due time, position uint, overdue bool, repeated bool, doomed str, warning str]
 func (c *codec) scheduleResult(r *firn.ScheduleResult) {
-	later := c.beginWith(6, oneIf(r.Doomed != ""))
+	later := c.beginWith(6, max(oneIf(r.Doomed != ""), 2*oneIf(r.Warning != "")))
 	c.id(&r.ID)
 	anyOf(c, &r.State)
 	c.time(&r.Due)
@@ -88,6 +93,10 @@ func (c *codec) scheduleResult(r *firn.ScheduleResult) {
 	c.bool(&r.Repeated)
 	if later > 0 {
 		c.string(&r.Doomed)
+		later--
+	}
+	if later > 0 {
+		c.string(&r.Warning)
 		later--
 	}
 	c.end(later)

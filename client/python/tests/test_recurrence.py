@@ -2,7 +2,7 @@
 
 import threading
 from dataclasses import dataclass, replace
-from datetime import datetime, timedelta, timezone
+from datetime import date, datetime, timedelta, timezone
 from typing import Any
 
 import pytest
@@ -72,3 +72,13 @@ def test_a_doomed_schedule_warns(db: Firn, name: str) -> None:
     with pytest.warns(firn.FirnWarning, match=name) as caught:
         done = db.decide(stream, firn.Decider(0, lambda n, _: n), lambda _: parts)
     assert done.doomed[name] in str(caught[0].message)
+
+
+def test_dates_and_short_months(db: Firn, name: str) -> None:
+    events = [NewEvent(f"{name}-1", "Due")]
+    day = date(2999, 2, 28)
+    db.append(SetSchedule(name, Cron("0 6 30L * *", "Asia/Tokyo", start=day, until=day), events))
+    assert db.schedule(name).due.isoformat() == "2999-02-27T21:00:00+00:00"
+    db.append(firn.CancelSchedule(name))
+    with pytest.warns(firn.FirnWarning, match="is set, but its cron expression leaves out"):
+        db.append(SetSchedule(name, Cron("0 6 30 * *", "UTC"), events))

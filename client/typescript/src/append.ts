@@ -57,10 +57,13 @@ export async function append(
       commandId !== undefined && body.events[0] ? { id: String(body.events[0].id) } : undefined;
     const answer = await sendWithCause(session, body, causeIds(causedBy), call, decided ?? plain);
     const done = decodeInto<Appended>({ schedules: [] }, answer);
-    for (const { key, doomed } of done.schedules) {
-      if (!doomed) continue;
-      const message = `the schedule ${JSON.stringify(key)} is set, but will be skipped: ${doomed}`;
-      session.transport.warn({ kind: "doomed_schedule", message });
+    for (const { key, doomed, warning } of done.schedules) {
+      const warn = (kind: string, text: string) => {
+        const message = `the schedule ${JSON.stringify(key)} is set, but ${text}`;
+        session.transport.warn({ kind, message });
+      };
+      if (warning) warn("schedule", warning);
+      if (doomed) warn("doomed_schedule", `will be skipped: ${doomed}`);
     }
     return done;
   });

@@ -97,8 +97,8 @@ export type Recurrence = (
 ) & {
   /** The start. Without it, setting the same rule again keeps the next due time. */
   due?: Date | Duration;
-  /** No occurrence is later. */
-  until?: Date;
+  /** No occurrence is later. A date such as `"2027-03-01"` includes that day in `timeZone`. */
+  until?: Date | string;
   /** The default is "once". */
   catchUp?: CatchUp;
 };
@@ -144,6 +144,8 @@ export interface ScheduleResult {
   repeated: boolean;
   /** Why it will be skipped, if a condition or an expectation already rules out its firing. */
   doomed?: string;
+  /** What else may be unexpected, such as new times that add or drop a firing. */
+  warning?: string;
 }
 
 export interface Written {

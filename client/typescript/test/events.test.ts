@@ -436,3 +436,15 @@ test("a doomed schedule warns", async () => {
   ]);
   assert.deepEqual(kinds, ["doomed_schedule"]);
 });
+
+test("a schedule takes dates, and warns of short months", async () => {
+  const kinds: string[] = [];
+  const client = new Firn(addresses, { onWarning: ({ kind }) => kinds.push(kind) });
+  const fee = { timeZone: "Asia/Tokyo", events: [{ stream: "fee-1", type: "Due" }] };
+  const done = await client.append([
+    { ...fee, schedule: "last", cron: "0 6 30L * *", due: "2999-02-28", until: "2999-02-28" },
+    { ...fee, schedule: "short", cron: "0 6 30 * *" },
+  ]);
+  assert.equal(done.schedules[0]?.due?.toISOString(), "2999-02-27T21:00:00.000Z");
+  assert.deepEqual(kinds, ["schedule"]);
+});

@@ -32,7 +32,7 @@ func (a *Applier) fireAll(item *command.Fire) (ended []firn.ScheduleResult, err 
 			continue
 		}
 		a.log.BeginFiring(i)
-		if s, err = a.fire(s, f.Refusal, f.Advance); command.IsStale(err) {
+		if s, err = a.fire(s, f.Refusal, f.Advance, item.Dated); command.IsStale(err) {
 			continue // the leader searches the archive again
 		} else if command.IsUnchecked(err) {
 			break // later ones must not overtake it, because their order decides which a constraint refuses
@@ -44,14 +44,14 @@ func (a *Applier) fireAll(item *command.Fire) (ended []firn.ScheduleResult, err 
 	return ended, nil
 }
 
-// fire appends the events of a schedule, or records why not. refusal and to are the leader's.
-func (a *Applier) fire(before *Schedule, refusal *firn.Error, to *command.Advance) (_ *Schedule, err error) {
+// fire appends the events of a schedule, or records why not. refusal, to and dated are the leader's.
+func (a *Applier) fire(before *Schedule, refusal *firn.Error, to *command.Advance, dated bool) (_ *Schedule, err error) {
 	s := *before
 	s.State = firn.ScheduleFired
 	var why *reason
 	if refusal != nil {
 		why = &reason{refusal.Kind, refusal.Message} // it is in the entry, so all nodes store the same
-	} else if why, err = a.appendScheduled(before, to); err != nil {
+	} else if why, err = a.appendScheduled(before, to, dated); err != nil {
 		return nil, err
 	}
 	if why != nil {
@@ -74,7 +74,7 @@ func (a *Applier) fire(before *Schedule, refusal *firn.Error, to *command.Advanc
 }
 
 // appendScheduled appends the events of a schedule, or returns the reason why not.
-func (a *Applier) appendScheduled(s *Schedule, to *command.Advance) (*reason, error) {
+func (a *Applier) appendScheduled(s *Schedule, to *command.Advance, dated bool) (*reason, error) {
 	for _, stream := range s.Streams { // first, because this node may have erased the writes then
 		if err := a.log.CheckOpen(stream); err != nil {
 			return a.reasonFor(err, nil)
@@ -90,7 +90,7 @@ func (a *Applier) appendScheduled(s *Schedule, to *command.Advance) (*reason, er
 	if writes == nil {
 		return nil, missing(s.Key, writesKey(s.Set))
 	}
-	if err := s.stamp(writes, to); err != nil {
+	if err := s.stamp(writes, to, dated); err != nil {
 		return nil, err
 	}
 	done, err := a.log.Append(&command.Append{Actor: []byte(s.Actor), Writes: writes}, func() error { return a.whyStopped(s, writes) })

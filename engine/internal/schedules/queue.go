@@ -169,7 +169,7 @@ func (r *Reader) due(s *Schedule) (d Due, bytes int, _ error) {
 }
 
 // DueOf returns the schedule that a firing would append. It has no writes if there is none.
-func (r *Reader) DueOf(f command.Firing) (Due, error) {
+func (r *Reader) DueOf(f command.Firing, dated bool) (Due, error) {
 	s, err := r.Latest(f.Key)
 	if err != nil || f.Refusal != nil || !s.pending() || s.Moved != f.Position {
 		return Due{}, err
@@ -178,7 +178,7 @@ func (r *Reader) DueOf(f command.Firing) (Due, error) {
 	if err != nil {
 		return d, err
 	}
-	return d, s.stamp(d.Writes, f.Advance)
+	return d, s.stamp(d.Writes, f.Advance, dated)
 }
 
 // dueEnd returns the o key after those of the schedules that are due at a time.

@@ -58,10 +58,34 @@ func (r *Reader) Series(op *command.ScheduleOp) (firn.Series, error) {
 // dueOf returns the due time that an operation gives its schedule, or why it is refused.
 func (a *Applier) dueOf(op *command.ScheduleOp, before *Schedule) (time.Time, error) {
 	series, first, now := before.seriesFor(op), op.First, record.Time(a.log.Clock())
-	if op.Recurrence.Every > 0 {
+	if op.Recurrence.Every > 0 && op.Follows.IsZero() {
 		first = series.First(&op.ScheduleOp, nil, now)
 	}
-	return series.DueAfter(&op.ScheduleOp, first, now)
+	due, err := series.DueAfter(&op.ScheduleOp, first, now)
+	isOutdated := !op.Follows.IsZero() && !op.Follows.Equal(series.Due)
+	if isOutdated && err == nil && !due.Equal(series.Due) { // first may be in the period that has just fired
+		return due, firn.Errorf(firn.ErrBusy, "the schedule %.128q has just fired or changed; nothing was done, try again", op.Key)
+	}
+	return due, err
+}
+
+// KeepDates gives an operation that was made before the moments that its dates had then. Firn 0.5
+// read them in UTC, and the schedule's zone may have changed since.
+func (r *Reader) KeepDates(op *command.ScheduleOp) error {
+	const offsetMax = 15 * time.Hour
+	made, err := load(r, receiptKey(op.ID), readReceipt)
+	if made == nil {
+		return err
+	}
+	given := record.Time(made.Given.Value)
+	if op.DueIsDate && op.Action == firn.ScheduleMove && made.Given.Kind == givenMoment && given.Sub(op.Due).Abs() < offsetMax {
+		op.Due, op.DueIsDate = given, false
+	}
+	s, err := r.setAt(made.Key, made.Set)
+	if s != nil && s.Recurrence.Until.Equal(op.Recurrence.Until) {
+		op.UntilIsDate = false
+	}
+	return err
 }
 
 // succeed makes a new schedule recur, from where the one before it has come.
@@ -86,20 +110,29 @@ func (s *Schedule) accepts(f *command.Firing, now int64) bool {
 	return s.recurs() && movesForward && s.Due <= due && due <= now
 }
 
-// stamp gives the events of a firing their ids and their occurrence. It changes writes.
-func (s *Schedule) stamp(writes []command.Write, to *command.Advance) error {
-	if to == nil {
+// stamp gives the events of a firing that recurs their ids and their occurrence. If dated, events also
+// get their due time as the time when they occurred. It changes writes.
+func (s *Schedule) stamp(writes []command.Write, to *command.Advance, dated bool) error {
+	if to == nil && !dated {
 		return nil
 	}
 	var decoder record.Decoder
-	o, n := firn.Occurrence{Due: to.Due, Missed: to.Missed, FirstDue: record.Time(s.Due)}, 0
+	o, n := firn.Occurrence{Due: record.Time(s.Due), FirstDue: record.Time(s.Due)}, 0
+	if to != nil {
+		o.Due, o.Missed = to.Due, to.Missed
+	}
 	for _, w := range writes {
 		for i, draft := range w.Records {
 			e, err := decoder.Join(string(w.Stream), new(record.Node), draft)
 			if err != nil {
 				return err
 			}
-			e.ID, e.Metadata = o.EventID(s.ID, n), o.AddTo(e.Metadata)
+			if to != nil {
+				e.ID, e.Metadata = o.EventID(s.ID, n), o.AddTo(e.Metadata)
+			}
+			if dated && e.Occurred.IsZero() && !e.Erased {
+				e.Occurred = o.Due
+			}
 			w.Records[i] = record.EncodeDraft(&e)
 			n++
 		}

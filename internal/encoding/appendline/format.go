@@ -68,7 +68,7 @@ func formatSchedule(op *firn.ScheduleOp) []byte {
 	if op.In != nil || !op.Due.IsZero() {
 		o.String("due", times.FormatDue(op))
 	}
-	formatRecurrence(&o, op.Recurrence)
+	formatRecurrence(&o, op)
 	if op.Action == firn.ScheduleSet {
 		events, conditions := formatScheduled(op.Writes, nil)
 		o.JSON("events", events)
@@ -79,7 +79,8 @@ func formatSchedule(op *firn.ScheduleOp) []byte {
 	return o.Bytes()
 }
 
-func formatRecurrence(o *jsonline.Object, r firn.Recurrence) {
+func formatRecurrence(o *jsonline.Object, op *firn.ScheduleOp) {
+	r := op.Recurrence
 	switch {
 	case r.IsZero():
 		return
@@ -91,7 +92,7 @@ func formatRecurrence(o *jsonline.Object, r firn.Recurrence) {
 	}
 	o.String("catch_up", r.CatchUp.String())
 	if !r.Until.IsZero() {
-		o.String("until", r.Until.Format(time.RFC3339Nano))
+		o.String("until", times.FormatUntil(op))
 	}
 }
 

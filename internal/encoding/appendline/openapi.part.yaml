@@ -69,7 +69,7 @@ components:
         cron: {$ref: Cron}
         time_zone: {type: string, description: "Required with `cron`, such as Europe/Zurich or UTC"}
         catch_up: {$ref: CatchUp}
-        until: {type: string, description: A timestamp after which a recurring schedule has no occurrence}
+        until: {type: string, description: "A timestamp after which a recurring schedule has no occurrence, or its last day in `time_zone`"}
     SetScheduleRequest:
       type: object
       description: Give `due`, `every` or `cron`. For a recurring schedule, `due` is an optional start.
@@ -87,7 +87,7 @@ components:
         cron: {$ref: Cron}
         time_zone: {type: string, description: "Required with `cron`, such as Europe/Zurich or UTC"}
         catch_up: {$ref: CatchUp}
-        until: {type: string, description: A timestamp after which a recurring schedule has no occurrence}
+        until: {type: string, description: "A timestamp after which a recurring schedule has no occurrence, or its last day in `time_zone`"}
     MoveScheduleRequest:
       type: object
       required: [key, due]
@@ -109,13 +109,13 @@ components:
         causation_id: {type: string}
     Due:
       type: string
-      description: A duration from now (90s, 14d, P14D), a timestamp (2027-03-01T09:00:00Z, 2027-03-01 09:00 Europe/Zurich), or `now`
+      description: A duration from now (90s, 14d, P14D), a timestamp (2027-03-01T09:00:00Z, 2027-03-01 09:00 Europe/Zurich), a date in the schedule's time zone, or `now`
     Every:
       type: string
       description: The interval of a recurring schedule (90s, 1h, 14d), at least 1s
     Cron:
       type: string
-      description: "The times of a recurring schedule as minute, hour, day of month, month and weekday, such as `0 9 1 * *`"
+      description: "The times of a recurring schedule as minute, hour, day of month, month and weekday, such as `0 9 1 * *`. The day `30L` is the 30th, or else the last day"
     CatchUp:
       type: string
       enum: [once, all]

@@ -100,7 +100,7 @@ func parseScheduleMember(m *jsonline.Member, op *firn.ScheduleOp) error {
 	case "catch_up":
 		op.Recurrence.CatchUp, err = times.ParseCatchUp(m.Name, text)
 	case "until":
-		op.Recurrence.Until, err = times.Parse(m.Name, text)
+		err = times.ParseUntil(m.Name, text, op)
 	case "id":
 		op.ID, err = ParseID(text)
 	case "correlation_id":

@@ -82,6 +82,9 @@ type ScheduleResult struct {
 	Overdue  bool   `json:"overdue"`
 	Repeated bool   `json:"repeated"`        // An earlier attempt made the change
 	Doomed   string `json:"doomed,omitzero"` // Why the schedule that was set will be skipped, if that is already certain
+	// What else may be unexpected about the schedule that was set: new times that add or drop a firing,
+	// months that it leaves out, or a fold that is certain to refuse its events
+	Warning string `json:"warning,omitzero"`
 }
 
 // RetryScheduleRequest is the body of POST /v1/schedule/retry.
@@ -124,7 +127,7 @@ type CancelSchedulesRequest struct {
 
 // ScheduleResultOf describes what an operation on a schedule has answered.
 func ScheduleResultOf(r *firn.ScheduleResult) ScheduleResult {
-	return ScheduleResult{Key: r.Key, State: r.State.String(), Due: r.Due, Position: r.Position, ID: r.ID, Overdue: r.Overdue, Repeated: r.Repeated, Doomed: r.Doomed}
+	return ScheduleResult{Key: r.Key, State: r.State.String(), Due: r.Due, Position: r.Position, ID: r.ID, Overdue: r.Overdue, Repeated: r.Repeated, Doomed: r.Doomed, Warning: r.Warning}
 }
 
 // ScheduleOf describes a schedule.

@@ -9,7 +9,7 @@ import (
 	"github.com/firndb/firn"
 )
 
-// ParseDue reads a due time into an operation: a moment, or a length of time, which the
+// ParseDue reads a due time into an operation: a moment, a date, or a length of time, which the
 // leader adds to its own clock. name is what the caller has called it, for the error.
 func ParseDue(name, text string, op *firn.ScheduleOp) error {
 	if delay, ok := parseDelay(strings.TrimSpace(text)); ok {
@@ -19,8 +19,8 @@ func ParseDue(name, text string, op *firn.ScheduleOp) error {
 	if !HasDate(text) {
 		return firn.Errorf(firn.ErrInvalid, "%s %.64q is not a valid due time; use a duration (90s, 2h30m, 14d, 2w; under 292 years), a timestamp (2027-03-01T09:00:00Z, 2027-03-01 09:00 Europe/Zurich), or now", name, text)
 	}
-	var err error
-	op.Due, err = Parse(name, text)
+	ts, err := parseArgument(name, text)
+	op.Due, op.DueIsDate = ts.Time, !ts.Time.IsZero() && !ts.HasClock && !ts.HasZone
 	return err
 }
 
@@ -39,7 +39,7 @@ func FormatDue(op *firn.ScheduleOp) string {
 	if op.In != nil {
 		return op.In.String()
 	}
-	return op.Due.Format(time.RFC3339Nano)
+	return formatMoment(op.Due, op.DueIsDate)
 }
 
 var (

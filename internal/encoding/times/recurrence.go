@@ -12,7 +12,7 @@ import (
 func ParseEvery(name, text string) (time.Duration, error) {
 	every, ok := parseDelay(strings.TrimSpace(text))
 	if !ok || every < time.Second {
-		return 0, firn.Errorf(firn.ErrInvalid, "%s %.64q is not a valid interval; use at least 1s, such as 90s, 1h or 14d. For months and times of day, use a cron expression", name, text)
+		return 0, firn.Errorf(firn.ErrInvalid, "%s %.64q is not a valid interval; use at least 1s, such as 90s, 1h or 14d. For months and times of day, use a cron expression, such as '0 6 30L * *' for the 30th or else the last day", name, text)
 	}
 	return every, nil
 }

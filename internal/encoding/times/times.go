@@ -45,14 +45,19 @@ var (
 // A time of day without a zone is refused: any guess would be hours off for somebody.
 // The error is an ErrInvalid, in which name says what the caller calls the value.
 func Parse(name, text string) (time.Time, error) {
+	ts, err := parseArgument(name, text)
+	return ts.Time, err
+}
+
+func parseArgument(name, text string) (Timestamp, error) {
 	ts, err := argumentPolicy.parse(text)
 	if err == nil && ts.HasClock && !ts.HasZone {
 		err = errNoZone
 	}
 	if err != nil {
-		return time.Time{}, firn.Errorf(firn.ErrInvalid, "%s %.64q %v", name, text, err)
+		return Timestamp{}, firn.Errorf(firn.ErrInvalid, "%s %.64q %v", name, text, err)
 	}
-	return ts.Time, nil
+	return ts, nil
 }
 
 // Scan reads a timestamp with or without a zone. It is fast enough to run for each row of a query.

@@ -59,7 +59,7 @@ func clusterConcerns(c *jsonapi.Cluster) []concern {
 		}
 	}
 	for _, warning := range c.Warnings {
-		if strings.HasPrefix(warning, fixedtext.SchedulesPaused) {
+		if strings.HasPrefix(warning, fixedtext.SchedulesPaused) || strings.HasPrefix(warning, fixedtext.SchedulesFailed) {
 			continue // scheduleConcerns says it, with a link
 		}
 		if reportingNodes.MatchString(warning) {

@@ -132,6 +132,9 @@ func (s *Service) appendItem(ctx context.Context, actor string, at time.Time, wr
 		return nil, 0, err
 	}
 	events, err = s.checkAppend(ctx, writes)
+	if err == nil && command.HasSchedules(writes) {
+		s.warnOfRefusals(ctx, actor, writes)
+	}
 	if err == nil {
 		writes, err = s.withoutErased(ctx, writes)
 	}
@@ -167,6 +170,9 @@ func (s *Service) appended(start time.Time, events int, writes []command.Write, 
 	}
 	if err != nil {
 		result.Appended, err = firn.Appended{}, withIDs(err, writes)
+	}
+	if len(result.Appended.Schedules) > 0 {
+		result.Appended.Schedules = withScheduleWarnings(result.Appended.Schedules, writes)
 	}
 	s.options.Appended(events, s.machineNow().Sub(start), asError(err))
 	return result.Appended, err

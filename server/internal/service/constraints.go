@@ -6,6 +6,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/server/internal/constraints"
+	"github.com/firndb/firn/server/internal/cores"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -13,12 +14,14 @@ func (s *Service) newChecker(r *Replica) *constraints.Checker {
 	return constraints.New(constraints.Options{
 		Engine: r.Engine, Log: r.Log, Cores: s.coreScheduler(),
 		Definitions: func() constraints.Definitions { return checkedFolds{s, r.Engine, s.shapes(r.Engine)} },
-		MayRead: func(actor, stream string) bool {
-			account, err := s.table(r.Engine).ResolveActor(actor, s.options.Now(), s.machineNow())
-			return err == nil && account.Covers(firn.RightRead, stream)
-		},
-		Refused: s.options.ConstraintRefused, Loaded: s.options.ConstraintLoaded,
+		MayRead:     func(actor, stream string) bool { return s.mayRead(r, actor, stream) },
+		Refused:     s.options.ConstraintRefused, Loaded: s.options.ConstraintLoaded,
 	})
+}
+
+func (s *Service) mayRead(r *Replica, actor, stream string) bool {
+	account, err := s.table(r.Engine).ResolveActor(actor, s.options.Now(), s.machineNow())
+	return err == nil && account.Covers(firn.RightRead, stream)
 }
 
 // checkedFolds is [constraints.Definitions].
@@ -32,13 +35,17 @@ func (f checkedFolds) Protections() (engine.Protections, firn.Position) {
 	return f.shapes.protections, f.shapes.statesAt
 }
 
-func (f checkedFolds) Load(ctx context.Context, fold, stream string) (state []byte, end engine.StreamEnd, err error) {
+func (f checkedFolds) Load(ctx context.Context, fold, stream string) ([]byte, engine.StreamEnd, error) {
+	return f.loadAt(ctx, f.service.checkLoads, fold, stream, firn.Point{})
+}
+
+func (f checkedFolds) loadAt(ctx context.Context, slots cores.Slots, fold, stream string, at firn.Point) (state []byte, end engine.StreamEnd, err error) {
 	l := &look{service: f.service, engine: f.engine, shapes: f.shapes, stream: stream}
 	if l.fold, err = f.shapes.fold(stream, fold); err != nil {
 		return nil, end, err
 	}
-	err = l.run(ctx, f.service.checkLoads, func(ctx context.Context, l *look) error {
-		found, computed, err := l.load(ctx, firn.Point{})
+	err = l.run(ctx, slots, func(ctx context.Context, l *look) error {
+		found, computed, err := l.load(ctx, at)
 		if end = found.End; computed.Partial {
 			return firn.Errorf(firn.ErrProgram, "its first events were truncated or have expired, and no snapshot of this version of the fold covers them")
 		}

@@ -3,12 +3,14 @@ package service
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"iter"
 	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/fixedtext"
 	"github.com/firndb/firn/server/internal/security"
 )
 
@@ -128,8 +130,13 @@ func (g Guard) Schedule(ctx context.Context, key string) (firn.ScheduleInfo, err
 	if err != nil {
 		return firn.ScheduleInfo{}, err
 	}
+	return g.showSchedule(ctx, r, who, key)
+}
+
+func (g Guard) showSchedule(ctx context.Context, r *Replica, who principal, key string) (firn.ScheduleInfo, error) {
 	info, err := r.Engine.ScheduleFor(scheduleViewer(who.Account), key)
 	withhold(who.Account, &info)
+	g.s.addCause(ctx, r, &info, func(stream string) bool { return who.Covers(firn.RightRead, stream) })
 	return info, err
 }
 
@@ -143,7 +150,8 @@ func (g Guard) Schedules(ctx context.Context, q firn.ScheduleQuery) iter.Seq2[fi
 	if err != nil {
 		return failed[firn.ScheduleInfo](err)
 	}
-	return whileAllowed(g, who, g.s.schedules(ctx, q, func(info *firn.ScheduleInfo) bool { return seesListed(r.Engine, who.Account, info) }))
+	list := g.s.schedules(ctx, q, func(info *firn.ScheduleInfo) bool { return seesListed(r.Engine, who.Account, info) })
+	return whileAllowed(g, who, withCauses(list, func(id string) (firn.ScheduleInfo, error) { return g.showSchedule(ctx, r, who, id) }))
 }
 
 // CancelSchedules is [Store.CancelSchedules], for those that the caller may change.
@@ -183,8 +191,26 @@ func (g Guard) ScheduleStatus(ctx context.Context) (firn.ScheduleStatus, error) 
 	if err := cmp.Or(err, failure); err != nil {
 		return firn.ScheduleStatus{}, err
 	}
-	if !who.CoversSome(firn.RightMetrics, "") && !who.CoversAll(firn.RightAppend, "") {
+	if !countsSchedules(who) {
 		status = firn.ScheduleStatus{Paused: status.Paused, Now: status.Now}
 	}
 	return status, nil
+}
+
+// countsSchedules reports whether a user may know the numbers of all users' schedules.
+func countsSchedules(who principal) bool {
+	return who.CoversSome(firn.RightMetrics, "") || who.CoversAll(firn.RightAppend, "")
+}
+
+// failedSchedulesWarnings is for the status, which must not wait for a leader. The count is stored.
+func (s *Service) failedSchedulesWarnings() []string {
+	r, err := s.current()
+	if err != nil {
+		return nil
+	}
+	status, err := r.Engine.ScheduleStatus()
+	if err != nil || status.Failed == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("%s (%d): they do not fire until they are retried; see firn schedule list --state failed", fixedtext.SchedulesFailed, status.Failed)}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/cron"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 )
@@ -53,6 +54,11 @@ func (s *Service) checkScheduling(ctx context.Context, writes []command.Write) (
 				return 0, err
 			}
 		}
+		if cron.HasDayOrLast(op.Recurrence.Cron) {
+			if err := s.requireVersion(ctx, command.VersionPeriods, "a day such as 30L"); err != nil {
+				return 0, err
+			}
+		}
 		if err := planRecurrence(r, op); err != nil {
 			return 0, err
 		}
@@ -63,11 +69,8 @@ func (s *Service) checkScheduling(ctx context.Context, writes []command.Write) (
 	return s.checkAppend(ctx, others)
 }
 
-// planRecurrence completes a setting with what Apply cannot compute.
+// planRecurrence completes an operation with what Apply cannot compute.
 func planRecurrence(r *Replica, op *command.ScheduleOp) error {
-	if op.Recurrence.IsZero() {
-		return nil
-	}
 	now, _ := r.Log.AgreedTime() // the log refuses the entry if the clock is off
 	return r.Engine.PlanRecurrence(op, now)
 }
@@ -94,12 +97,14 @@ func (s *Service) Schedule(ctx context.Context, key string) (firn.ScheduleInfo, 
 	if err != nil {
 		return firn.ScheduleInfo{}, err
 	}
-	return r.Engine.Schedule(key)
+	info, err := r.Engine.Schedule(key)
+	s.addCause(ctx, r, &info, func(string) bool { return true })
+	return info, err
 }
 
 // Schedules is [firn.Scheduler].Schedules.
 func (s *Service) Schedules(ctx context.Context, q firn.ScheduleQuery) iter.Seq2[firn.ScheduleInfo, error] {
-	return s.schedules(ctx, q, nil)
+	return withCauses(s.schedules(ctx, q, nil), func(id string) (firn.ScheduleInfo, error) { return s.Schedule(ctx, id) })
 }
 
 func (s *Service) schedules(ctx context.Context, q firn.ScheduleQuery, keep func(*firn.ScheduleInfo) bool) iter.Seq2[firn.ScheduleInfo, error] {

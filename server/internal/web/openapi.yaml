@@ -2535,6 +2535,7 @@ components:
         overdue: {type: boolean, description: 'The due time has passed, so the schedule fires immediately unless schedules are paused'}
         repeated: {type: boolean, description: An earlier attempt made the change}
         doomed: {type: string, description: 'Why the schedule that was set will be skipped, if that is already certain'}
+        warning: {type: string, description: 'What else may be unexpected about the schedule that was set: new times that add or drop a firing, months that it leaves out, or a fold that is certain to refuse its events'}
     ScheduleStatus:
       type: object
       description: The counts are 0 unless the caller is allowed to see metrics or to append to every stream.
@@ -3005,7 +3006,7 @@ components:
         cron: {$ref: "#/components/schemas/Cron"}
         time_zone: {type: string, description: "Required with `cron`, such as Europe/Zurich or UTC"}
         catch_up: {$ref: "#/components/schemas/CatchUp"}
-        until: {type: string, description: A timestamp after which a recurring schedule has no occurrence}
+        until: {type: string, description: "A timestamp after which a recurring schedule has no occurrence, or its last day in `time_zone`"}
     SetScheduleRequest:
       type: object
       description: Give `due`, `every` or `cron`. For a recurring schedule, `due` is an optional start.
@@ -3023,7 +3024,7 @@ components:
         cron: {$ref: "#/components/schemas/Cron"}
         time_zone: {type: string, description: "Required with `cron`, such as Europe/Zurich or UTC"}
         catch_up: {$ref: "#/components/schemas/CatchUp"}
-        until: {type: string, description: A timestamp after which a recurring schedule has no occurrence}
+        until: {type: string, description: "A timestamp after which a recurring schedule has no occurrence, or its last day in `time_zone`"}
     MoveScheduleRequest:
       type: object
       required: [key, due]
@@ -3045,13 +3046,13 @@ components:
         causation_id: {type: string}
     Due:
       type: string
-      description: A duration from now (90s, 14d, P14D), a timestamp (2027-03-01T09:00:00Z, 2027-03-01 09:00 Europe/Zurich), or `now`
+      description: A duration from now (90s, 14d, P14D), a timestamp (2027-03-01T09:00:00Z, 2027-03-01 09:00 Europe/Zurich), a date in the schedule's time zone, or `now`
     Every:
       type: string
       description: The interval of a recurring schedule (90s, 1h, 14d), at least 1s
     Cron:
       type: string
-      description: "The times of a recurring schedule as minute, hour, day of month, month and weekday, such as `0 9 1 * *`"
+      description: "The times of a recurring schedule as minute, hour, day of month, month and weekday, such as `0 9 1 * *`. The day `30L` is the 30th, or else the last day"
     CatchUp:
       type: string
       enum: [once, all]

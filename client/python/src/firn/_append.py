@@ -86,6 +86,8 @@ def _send(session: Session, body: Json, command: UUID, mark: Json) -> Operation[
         states[result["key"]] = result["state"]
         if "doomed" in result:
             doomed[result["key"]] = result["doomed"]
+        if "warning" in result:
+            warn(FirnWarning(f"the schedule {result['key']!r} is set, but {result['warning']}", "schedule"))
     for key, reason in doomed.items():
         warn(FirnWarning(f"the schedule {key!r} is set, but will be skipped: {reason}", "doomed_schedule"))
     return Appended(

@@ -1,19 +1,19 @@
 """When a schedule is due, once or again and again."""
 
 from dataclasses import dataclass
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 from typing import Any, Literal
 
 from ._json import Json, format_duration, format_time, parse_duration, parse_time, present
 
-Due = datetime | timedelta | str
-"""A moment, or a time from now by the leader's clock. A string is as on the command line: "14d"."""
+Due = datetime | date | timedelta | str
+"""A moment, a day in the schedule's zone, or a time from now by the leader's clock, such as "14d"."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class _Series:
     start: Due | None = None  # without it, setting the same rule again keeps the next due time
-    until: datetime | None = None  # no occurrence is later
+    until: datetime | date | None = None  # no occurrence is later; a date includes its day
     catch_up: Literal["once", "all"] = "once"  # one firing for all missed occurrences, or one for each
 
 
@@ -56,7 +56,9 @@ def format_due(due: Due | None) -> str | None:
         raise TypeError(f"{due!r} is not a single due time; to change how a schedule recurs, use SetSchedule")
     if isinstance(due, timedelta):
         return format_duration(due) if due > timedelta(0) else "now"
-    return format_time(due) if isinstance(due, datetime) else due
+    if isinstance(due, datetime):
+        return format_time(due)
+    return due.isoformat() if isinstance(due, date) else due
 
 
 def encode_timing(due: Due | Every | Cron) -> Json:

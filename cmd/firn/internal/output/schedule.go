@@ -33,7 +33,9 @@ func ScheduleRow(s *firn.ScheduleInfo, format string) []Field {
 // ScheduleResult returns the fields of what setting, moving or cancelling has answered.
 func ScheduleResult(r *firn.ScheduleResult) []Field {
 	fields := Fields(jsonapi.ScheduleResultOf(r))
-	return slices.DeleteFunc(fields, func(f Field) bool { return f.name == "doomed" && r.Doomed == "" })
+	return slices.DeleteFunc(fields, func(f Field) bool {
+		return f.name == "doomed" && r.Doomed == "" || f.name == "warning" && r.Warning == ""
+	})
 }
 
 // Recurrence returns the further fields of a recurring schedule.

@@ -98,6 +98,14 @@ public final class Appender {
               .formatted(doomed.getKey(), doomed.getValue());
       session.warn(new Warning("doomed_schedule", message));
     }
+    for (Json result : answer.find("schedules").map(Json::asList).orElse(List.of())) {
+      if (result.has("warning")) {
+        String message =
+            "the schedule \"%s\" is set, but %s"
+                .formatted(result.get("key").asString(), result.get("warning").asString());
+        session.warn(new Warning("schedule", message));
+      }
+    }
     return appended;
   }
 

@@ -26,7 +26,7 @@ public record Due(String text) implements Timing {
     return new Due(delay.isNegative() || delay.isZero() ? "now" : Params.duration(delay));
   }
 
-  /** Returns the time for text such as {@code 14d} or {@code 2026-03-01}. */
+  /** Returns the time for text such as {@code 14d}, or a date in the schedule's zone. */
   public static Due parse(String text) {
     return new Due(text);
   }

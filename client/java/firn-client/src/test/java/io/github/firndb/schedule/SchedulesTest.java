@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -68,5 +69,15 @@ class SchedulesTest {
       assertThat(done.doomed()).containsOnlyKeys("doomed");
     }
     assertThat(warnings).map(Warning::kind).containsExactly("doomed_schedule");
+  }
+
+  @Test
+  void warnsOfShortMonths() {
+    List<Warning> warnings = new ArrayList<>();
+    try (Firn warned = server.server().clientBuilder().onWarning(warnings::add).build()) {
+      warned.append(SetSchedule.of("last", Recurrence.cron("0 6 30L * *", ZoneOffset.UTC), EVENT));
+      warned.append(SetSchedule.of("short", Recurrence.cron("0 6 30 * *", ZoneOffset.UTC), EVENT));
+    }
+    assertThat(warnings).map(Warning::kind).containsExactly("schedule");
   }
 }
