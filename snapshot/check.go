@@ -86,6 +86,9 @@ func (d *Declared) Check(ctx context.Context, state []byte, e *firn.Event) ([]by
 		return nil, refusal(ctx, "", err)
 	}
 	for _, c := range d.constraints {
+		if !c.appliesTo(e) {
+			continue
+		}
 		if holds, err := value.Satisfies(ctx, c.program, variables...); !holds {
 			return nil, refusal(ctx, c.Name, err)
 		}
@@ -118,6 +121,9 @@ func (d *Declared) Broken(ctx context.Context, before, after []byte, e *firn.Eve
 		return nil, err
 	}
 	for _, c := range d.constraints {
+		if !c.appliesTo(e) {
+			continue
+		}
 		holds := false
 		event, err := EventFor(c.program, e)
 		if err == nil {

@@ -56,6 +56,27 @@ func outcome(t *testing.T, fold *snapshot.Declared, state string, e *firn.Event)
 	return string(next)
 }
 
+func TestAConstraintWithTypes(t *testing.T) {
+	fold := decimalFold(t, accountFold+"  small: {types: [Debited], check: $event.data.amount < 5}\n")
+	if again := decimalFold(t, string(fold.JSON())); !again.HasConstraint(fold, fold.Constraints()[2]) {
+		t.Errorf("%s loses the constraint's types", fold.JSON())
+	}
+	renamed := newEvent("Withdrawn", `{"amount":5}`)
+	renamed.StoredType = "Debited"
+	const refused = "refused: the constraint small does not hold"
+	for e, want := range map[*firn.Event]string{
+		newEvent("Credited", `{"amount":5}`): `{"balance":15}`, newEvent("Debited", `{"amount":4}`): `{"balance":6}`,
+		newEvent("Debited", `{"amount":5}`): refused, renamed: refused,
+	} {
+		if got := outcome(t, fold, `{"balance":10}`, e); got != want {
+			t.Errorf("%s %s gives %s, want %s", e.Type, e.Data, got, want)
+		}
+		if broken, err := fold.Broken(t.Context(), nil, []byte(`{"balance":1}`), e); err != nil || (len(broken) > 0) != (want == refused) {
+			t.Errorf("%s %s breaks %v, %v", e.Type, e.Data, broken, err)
+		}
+	}
+}
+
 func TestCheckKeepsAnAccountRight(t *testing.T) {
 	fold := decimalFold(t, accountFold)
 	for _, c := range []struct{ state, typ, data, want string }{

@@ -32,7 +32,18 @@ type Constraint struct {
 
 type constraint struct {
 	Constraint
+	types   []string    // sorted; nil: all
 	program *jq.Program // strict
+}
+
+// appliesTo counts the earlier names of a renamed event, as a rule does.
+func (c *constraint) appliesTo(e *firn.Event) bool {
+	for typ := range e.Types() {
+		if slices.Contains(c.types, typ) {
+			return true
+		}
+	}
+	return c.types == nil
 }
 
 // Permanent reports whether nothing may delete, truncate or expire the events of the fold's category.
@@ -47,6 +58,21 @@ func (d *Declared) Constraints() (all []Constraint) {
 		all = append(all, c.Constraint)
 	}
 	return all
+}
+
+// ConstraintTypes returns the types to which a constraint is limited, sorted; nil if it applies to all.
+func (d *Declared) ConstraintTypes(name string) []string {
+	for _, c := range d.constraints {
+		if c.Name == name {
+			return slices.Clone(c.types)
+		}
+	}
+	return nil
+}
+
+// HasConstraint reports whether the fold has the same constraint as another, for the same types.
+func (d *Declared) HasConstraint(other *Declared, c Constraint) bool {
+	return slices.Contains(d.Constraints(), c) && slices.Equal(d.ConstraintTypes(c.Name), other.ConstraintTypes(c.Name))
 }
 
 func (d *Declared) parsePermanent(r *strictyaml.Reader, n *strictyaml.Node) {
@@ -69,11 +95,18 @@ func (d *Declared) parseConstraints(r *strictyaml.Reader, n *strictyaml.Node) {
 		if !constraintName.MatchString(e.Key) {
 			r.Fault(e.At, "%q is not a valid name for a constraint; use 1 to %d letters, digits, '.', '_' and '-'", strictyaml.Clip(e.Key), ConstraintNameBytesMax)
 		}
-		text, ok := r.Text(e.Value, "the constraint "+strictyaml.Clip(e.Key))
+		what, check := "the constraint "+strictyaml.Clip(e.Key), e.Value
+		var types []string
+		if check.Kind == yaml.MappingNode {
+			if check, types = parseLimited(r, e.Value, what); check == nil {
+				continue
+			}
+		}
+		text, ok := r.Text(check, what)
 		if !ok {
 			continue
 		}
-		c := constraint{Constraint: Constraint{e.Key, strings.TrimSpace(text)}}
+		c := constraint{Constraint: Constraint{e.Key, strings.TrimSpace(text)}, types: types}
 		program, err := jq.Compile(c.Expression, "$event", "$before")
 		if err == nil {
 			c.program, err = program.Strict()
@@ -82,11 +115,58 @@ func (d *Declared) parseConstraints(r *strictyaml.Reader, n *strictyaml.Node) {
 			err = checkKnownBeforeStoring(program)
 		}
 		if err != nil {
-			r.Fault(e.Value, "the constraint %s: %v", strictyaml.Clip(e.Key), err)
+			r.Fault(check, "%s: %v", what, err)
 			continue
 		}
 		d.constraints = append(d.constraints, c)
 	}
+}
+
+// parseLimited reads a constraint that is written as {types: […], check: …}. check is nil after a fault.
+func parseLimited(r *strictyaml.Reader, n *strictyaml.Node, what string) (check *strictyaml.Node, types []string) {
+	faults := r.Count()
+	for _, e := range r.Entries(n, what) {
+		switch e.Key {
+		case "check":
+			check = e.Value
+		case "types":
+			types = parseTypes(r, e.Value, what)
+		default:
+			r.Fault(e.At, "%s has the unknown key %q; a constraint has types and check", what, strictyaml.Clip(e.Key))
+		}
+	}
+	if r.Count() == faults && (check == nil || types == nil) {
+		r.Fault(n, "%s needs both types and check; for all types, give only its condition, as a string", what)
+	}
+	if r.Count() > faults {
+		return nil, nil
+	}
+	return check, types
+}
+
+// parseTypes reads one type, or a list.
+func parseTypes(r *strictyaml.Reader, n *strictyaml.Node, what string) (types []string) {
+	items := []*strictyaml.Node{n}
+	if n.Kind == yaml.SequenceNode {
+		items = r.Items(n, "types")
+	}
+	if len(items) == 0 || len(items) > RulesMax {
+		r.Fault(n, "%s has %d types; list 1 to %d", what, len(items), RulesMax)
+		return nil
+	}
+	for _, item := range items {
+		typ, ok := r.Text(item, "a type of "+what)
+		switch {
+		case !ok:
+		case typ == otherTypes:
+			r.Fault(item, `%s has the type "*", which is no wildcard here; for all types, give only its condition, as a string`, what)
+		case typ == "" || len(typ) > firn.TypeBytesMax:
+			r.Fault(item, "the event type is %d bytes; it must be 1 to %d", len(typ), firn.TypeBytesMax)
+		}
+		types = append(types, typ)
+	}
+	slices.Sort(types)
+	return slices.Compact(types)
 }
 
 // CheckUnderConstraints returns an error unless a rule or an upcaster's step sees an event the same
@@ -205,7 +285,14 @@ func (d *Declared) addProtections(o *jsonline.Object) {
 	if d.Constrained() {
 		var all jsonline.Object
 		for _, c := range d.constraints {
-			all.String(c.Name, c.Expression)
+			if c.types == nil {
+				all.String(c.Name, c.Expression)
+				continue
+			}
+			var limited jsonline.Object
+			limited.Strings("types", c.types)
+			limited.String("check", c.Expression)
+			all.JSON(c.Name, limited.Bytes())
 		}
 		o.JSON("constraints", all.Bytes())
 	}

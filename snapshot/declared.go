@@ -69,6 +69,17 @@ func (d *Declared) Category() string { return d.category }
 // Types returns the types of events that have a rule, sorted.
 func (d *Declared) Types() []string { return slices.Sorted(maps.Keys(d.rules)) }
 
+// Refuses reports whether the rule for a type is "fail".
+func (d *Declared) Refuses(typ string) bool { return d.rule(&firn.Event{Type: typ}).text == fail }
+
+// Initial returns the state before the first event.
+func (d *Declared) Initial() []byte { return bytes.Clone(d.initial) }
+
+// Merges reports whether some rule is "merge".
+func (d *Declared) Merges() bool {
+	return d.rest.text == merge || slices.ContainsFunc(d.Types(), func(typ string) bool { return d.rules[typ].text == merge })
+}
+
 // Numbers returns how the fold's jq expressions compute; "" for Merge.
 func (d *Declared) Numbers() firn.Numbers { return d.numbers }
 

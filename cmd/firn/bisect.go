@@ -51,6 +51,7 @@ func runBisect(s *session, q firn.BisectQuery) error {
 	if err := s.notePast(q.At, &b.State); err != nil {
 		return err
 	}
+	s.printNotes(b.State.Warnings)
 	if b.Skipped > 0 {
 		s.printNotes([]string{fmt.Sprintf("the beginning of %q is hidden, so the search starts at the first snapshot that covers it, and skips %s", q.Stream, plural(b.Skipped, "event"))})
 	}

@@ -122,7 +122,8 @@ type session struct {
 	print    *output.Printer
 	patience *patience.Timer
 
-	askedPaused bool // see notePaused
+	askedPaused       bool     // see notePaused
+	checkedConditions []string // see noteConditions
 }
 
 func (c *console) newPrinter() (*output.Printer, error) {

@@ -105,8 +105,12 @@ func TestChecksOfManyEvents(t *testing.T) {
 	}
 
 	misspelt := file(t, "upcaster: numbers\ncategory: count\nsteps: [{type: counted, from: 1, to: 2, convert: {/n: number}}]\n")
-	if r := o.run("", "upcaster", "check", misspelt); r.status != exitDone || !strings.Contains(r.err, "changes none of 1000 events") {
+	if r := o.run("", "upcaster", "check", misspelt); r.status != exitDone || !strings.Contains(r.err, `no event has the type "counted"; did you mean "Counted"?`) {
 		t.Errorf("with a type that no event has: exit %d: %s", r.status, r.err)
+	}
+	idle := file(t, "upcaster: numbers\ncategory: count\ntags: [{type: Counted, key: k, value: /none}]\n")
+	if r := o.run("", "upcaster", "check", idle); r.status != exitDone || !strings.Contains(r.err, "changes none of 1000 events") {
+		t.Errorf("with a path that no event has: exit %d: %s", r.status, r.err)
 	}
 
 	var out, errs bytes.Buffer

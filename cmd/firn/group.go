@@ -133,7 +133,7 @@ func updateGroup(s *session, name string, edit func(*firn.Group) (newFilter bool
 			return s.groupChanged(name, at, err)
 		},
 	})
-	if err == nil && newFilter {
+	if err == nil && (newFilter || !slices.Equal(next.BypassTypes, info.Group.BypassTypes)) {
 		s.noteUnmatched(dryrun.GroupFilter(&next))
 	}
 	return err

@@ -12,6 +12,8 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
+	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
 	"github.com/firndb/firn/internal/encoding/times"
 )
@@ -89,6 +91,9 @@ func runRedeliver(s *session, group string, which firn.Redelivery, o *redeliverO
 		return err
 	}
 	_, _ = fmt.Fprint(s.err, redeliveryText(&counts, &which))
+	if which.Types != nil {
+		s.noteRedeliveredTypes(group, which.Types)
+	}
 	if counts.Count() > counts.Pending && !o.dryRun {
 		if !o.yes {
 			if err := s.ask("Redeliver them to the group " + group + "?"); err != nil {
@@ -104,6 +109,13 @@ func runRedeliver(s *session, group string, which firn.Redelivery, o *redeliverO
 	}
 	fields := append([]output.Field{output.Text("group", group)}, output.Fields(jsonapi.RedeliveredOf(&counts))...)
 	return s.print.Object(append(fields, output.Bool("dry_run", o.dryRun))...)
+}
+
+// noteRedeliveredTypes prints the notes on --types. A failure does not fail the command.
+func (s *session) noteRedeliveredTypes(group string, types []string) {
+	if info, err := deploy.ExactGroupInfo(s.ctx, s.db, group); err == nil {
+		s.noteUnmatched(dryrun.Filter{Stream: info.Group.Stream, Categories: []string{info.Group.Category}, Types: types, OfCondition: true})
+	}
 }
 
 func redeliveryText(counts *firn.Redelivered, which *firn.Redelivery) string {

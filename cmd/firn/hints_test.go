@@ -175,8 +175,8 @@ func TestFoldOfTypesThatNothingHas(t *testing.T) {
 	for _, test := range []struct{ text, words string }{
 		{"fold: f\ncategory: a\non: {Größer: merge}\n", ""},
 		{"fold: f\ncategory: a\non: {\"*\": merge}\n", ""},
-		{"fold: f\ncategory: a\non: {\"Größer\u00a0\": merge}\n", `that match no event: "Größer\u00a0"; check their spelling`},
-		{"fold: f\ncategory: a\non: {Größer: merge, größer: merge, kleiner: merge}\n", `that match no event: "größer" "kleiner"`},
+		{"fold: f\ncategory: a\non: {\"Größer\u00a0\": merge}\n", `no event has the type "Größer\u00a0"; did you mean "Größer"?`},
+		{"fold: f\ncategory: a\non: {Größer: merge, größer: merge, kleiner: merge}\n", ""},
 	} {
 		r := c.run("", "fold", "check", file(t, test.text))
 		if r.status != exitDone || !strings.Contains(r.err, test.words) || test.words == "" && r.err != "" {

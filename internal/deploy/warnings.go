@@ -17,16 +17,16 @@ import (
 
 // findWarnings notes likely mistakes in the groups, roles and limits that change, and forgotten upcasters.
 func (p *Plan) findWarnings(ctx context.Context, store Store) error {
-	var upcasters []firn.Definition
+	var definitions []firn.Definition
 	for _, item := range p.after {
-		if item.Kind == Upcaster {
+		if item.Kind == Upcaster || item.Kind == Fold || item.Kind == Schema {
 			d := item.definition()
-			d.Numbers = firn.DecimalNumbers // any text can be read with them, and no step is run
-			upcasters = append(upcasters, d)
+			d.Numbers = firn.DecimalNumbers // any text can be read with them, and no rule is run
+			definitions = append(definitions, d)
 		}
 	}
 	o := Trial{p.state, p.parsers}.options(&p.options)
-	o.Definitions = dryrun.ByClass(upcasters)
+	o.Definitions = dryrun.ByClass(definitions)
 	names, err := dryrun.NewNames(store, o)
 	if err != nil {
 		return err

@@ -58,7 +58,7 @@ func lostConstraints(old, next *snapshot.Declared) (lost []string) {
 	}
 	for _, c := range old.Constraints() {
 		switch {
-		case slices.Contains(kept, c):
+		case slices.Contains(kept, c) && includesTypes(next.ConstraintTypes(c.Name), old.ConstraintTypes(c.Name)):
 		case slices.ContainsFunc(kept, func(k snapshot.Constraint) bool { return k.Name == c.Name }):
 			lost = append(lost, "it changes the constraint "+c.Name)
 		default:
@@ -66,6 +66,11 @@ func lostConstraints(old, next *snapshot.Declared) (lost []string) {
 		}
 	}
 	return lost
+}
+
+// includesTypes compares those of two constraints; nil is for all.
+func includesTypes(wider, types []string) bool {
+	return wider == nil || types != nil && !slices.ContainsFunc(types, func(typ string) bool { return !slices.Contains(wider, typ) })
 }
 
 // foldRules is the part of a fold that its states depend on.
@@ -120,7 +125,9 @@ func changedUpcasting(fold *snapshot.Declared, before, after []firn.Definition) 
 		return []string{"the upcasters of its events change, and cannot be compared"}
 	}
 	rules := rulesOf(fold)
-	checksEvents := slices.ContainsFunc(fold.Constraints(), func(c snapshot.Constraint) bool { return strings.Contains(c.Expression, "$event") })
+	checksEvents := slices.ContainsFunc(fold.Constraints(), func(c snapshot.Constraint) bool {
+		return strings.Contains(c.Expression, "$event") || fold.ConstraintTypes(c.Name) != nil
+	})
 	ignoresOthers := rules.On["*"] == "ignore" && !checksEvents
 	seesOthers := rules.On["*"] != "fail" && !ignoresOthers
 	for _, typ := range was.For(fold.Category()).ChangedTypes(is.For(fold.Category())) {

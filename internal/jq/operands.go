@@ -21,6 +21,8 @@ type operandSearch struct {
 	written   map[string]bool // the names of the fields that the expression sets, in any object
 	writesAny bool            // it also sets fields whose names are not known
 
+	mentions *mentions // nil unless they are what is searched
+
 	inTry       bool // a failure is caught, and so meant
 	inDefaulted bool // // follows, as in add // 0
 }
@@ -195,6 +197,11 @@ func (s *operandSearch) operator(q *gojq.Query, in *origin, b *binding) *origin 
 		return nil
 	}
 	left, right := s.operand(q.Left, u, in, b), s.operand(q.Right, u, in, b)
+	if u == asTested {
+		s.mentions.compare(left, right)
+	} else if s.mentions != nil { // a sum has fields and texts that neither operand has
+		left, right = nil, nil
+	}
 	switch q.Op {
 	case gojq.OpAdd, gojq.OpMul: // they also join arrays and objects
 		return withDefault(s.either(left, right))
@@ -264,6 +271,7 @@ func (s *operandSearch) bind(patterns []*gojq.Pattern, o *origin, b *binding) *b
 			var field *origin
 			if name, ok := keyName(strings.TrimPrefix(e.Key, "$"), e.KeyString); ok {
 				field = s.part(o, pathStep{kind: fieldStep, name: name})
+				s.mentions.read(field)
 			}
 			if strings.HasPrefix(e.Key, "$") {
 				b = &binding{outer: b, name: e.Key, value: field}
@@ -298,6 +306,9 @@ func (s *operandSearch) term(t *gojq.Term, in *origin, b *binding) *origin {
 			o = s.indexed(o, suffix.Index, in, b)
 		}
 	}
+	if t.Type == gojq.TermTypeIndex || len(t.SuffixList) > 0 {
+		s.mentions.read(o)
+	}
 	return o
 }
 
@@ -306,9 +317,12 @@ func (s *operandSearch) indexed(o *origin, x *gojq.Index, in *origin, b *binding
 	if x.IsSlice { // of null, it is null
 		s.query(x.Start, in, b)
 		s.query(x.End, in, b)
+		if s.mentions != nil { // a slice of a text is another text
+			return nil
+		}
 		return o
 	}
-	s.operand(x.Start, asNonNull, in, b)
+	s.mentions.lookUp(o, s.operand(x.Start, asNonNull, in, b))
 	return s.part(o, stepOf(x))
 }
 
@@ -335,6 +349,7 @@ func (s *operandSearch) bare(t *gojq.Term, in *origin, b *binding) *origin {
 		s.term(t.Unary.Term, in, b)
 	case gojq.TermTypeFormat, gojq.TermTypeString:
 		s.text(t.Str, in, b)
+		return s.mentions.literal(t.Str)
 	case gojq.TermTypeIf:
 		return s.branches(t.If, in, b)
 	case gojq.TermTypeTry:
@@ -453,8 +468,12 @@ func (s *operandSearch) builtIn(t *gojq.Term, in *origin, b *binding) *origin {
 		}
 		return nil
 	}
-	for _, arg := range args {
-		s.query(arg, in, b)
+	if s.mentions != nil {
+		s.mentionArguments(t.Func, in, b)
+	} else {
+		for _, arg := range args {
+			s.query(arg, in, b)
+		}
 	}
 	if u, computes := inputUses[t.Func.Name]; computes {
 		s.mark(place{input: t, use: u}, in)
@@ -464,8 +483,12 @@ func (s *operandSearch) builtIn(t *gojq.Term, in *origin, b *binding) *origin {
 		s.writesAny = true
 	case "values", "numbers", "strings", "arrays", "objects":
 		return withDefault(in)
-	case "select", "del", "sort", "unique", "reverse", "ltrimstr", "rtrimstr":
+	case "select", "del", "sort", "unique", "reverse":
 		return in
+	case "ltrimstr", "rtrimstr":
+		if s.mentions == nil { // the result is another text
+			return in
+		}
 	}
 	return nil
 }

@@ -12,6 +12,7 @@ type origin struct {
 	paths  []fieldPath
 	items  *origin            // of an array that the expression has built
 	fields map[string]*origin // that the expression has set; they hide those under paths
+	texts  []string           // strings in the expression that it may be; only for mentions
 }
 
 // fieldPath leads from a variable, or from the input, to a field.
@@ -102,7 +103,10 @@ func partsOf(v any) []any {
 // originWork bounds the search for operands: origins and functions can nest exponentially.
 type originWork struct{ spent int }
 
-const originWorkMax = 200_000
+const (
+	originWorkMax = 200_000
+	textsPerStep  = 8 // that are copied
+)
 
 func (w *originWork) exhausted() bool {
 	w.spent++
@@ -124,6 +128,7 @@ func (w *originWork) either(a, b *origin) *origin {
 			both.paths = append(both.paths, p)
 		}
 	}
+	both.texts, w.spent = slices.Concat(a.texts, b.texts), w.spent+(len(a.texts)+len(b.texts))/textsPerStep
 	maps.Copy(both.fields, a.fields)
 	for name, field := range b.fields {
 		both.fields[name] = w.either(a.fields[name], field)
@@ -194,7 +199,7 @@ func withDefault(o *origin) *origin {
 	if o == nil {
 		return nil
 	}
-	changed := &origin{paths: slices.Clone(o.paths), items: o.items, fields: o.fields}
+	changed := &origin{paths: slices.Clone(o.paths), items: o.items, fields: o.fields, texts: o.texts}
 	for i := range changed.paths {
 		changed.paths[i].hasDefault = true
 	}

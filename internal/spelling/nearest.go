@@ -16,6 +16,24 @@ func Nearest(name string, names []string) (best string) {
 	return best
 }
 
+// Mistyped is like [Nearest], but stricter. It is for fields and values, of which many are optional and
+// short: USD is no slip for UAH, and id none for order_id.
+func Mistyped(name string, names []string) string {
+	const codeMax, longName = 3, 8
+	letters := len(lettersOf(name))
+	return Nearest(name, slices.DeleteFunc(slices.Clone(names), func(other string) bool {
+		switch distance(name, other) {
+		case 0:
+			return false
+		case 1:
+			return max(letters, len(lettersOf(other))) <= codeMax
+		case 2:
+			return letters < longName
+		}
+		return true
+	}))
+}
+
 const (
 	lastWord = 3 // the distance of Paid and OrderPaid
 	farApart = 4
@@ -25,7 +43,7 @@ const (
 func distance(x, y string) int {
 	a, b := lettersOf(x), lettersOf(y)
 	if len(a) > len(b) {
-		a, b, y = b, a, x
+		a, b, x, y = b, a, y, x
 	}
 	const longName = 5 // from which two errors leave a name recognisable
 	most := 1
@@ -44,7 +62,7 @@ func distance(x, y string) int {
 			return lastWord
 		}
 	case len(b)-len(a) <= most:
-		if d := Edits(string(a), string(b)); d <= most {
+		if d := Edits(string(a), string(b)); d <= most && !differInAWord(x, y) {
 			return d
 		}
 	}

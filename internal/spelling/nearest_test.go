@@ -4,11 +4,25 @@ import "testing"
 
 func TestNearest(t *testing.T) {
 	names := []string{"Paid", "OrderPlaced", "Locked", "line1", "unit_price", "x", "Größe"}
+	names = append(names, "AccountDebited", "Created", "amount")
 	for name, want := range map[string]string{
+		"AccountDebitted": "AccountDebited", "AccountDeleted": "", "Credited": "", "count": "", "Payed": "Paid",
 		"Paied": "Paid", "paid": "Paid", "Piad": "Paid", "Placed": "OrderPlaced", "order.placed": "OrderPlaced", "unitPrice": "unit_price", "größe": "Größe",
 		"Paid": "", "Unlocked": "", "line2": "", "y": "", "Sent": "", "": "", "*": "",
 	} {
 		if got := Nearest(name, names); got != want {
+			t.Errorf("%q is taken for %q, want %q", name, got, want)
+		}
+	}
+}
+
+func TestMistyped(t *testing.T) {
+	names := []string{"INR", "order_id", "limit", "settled", "cancelled_at", "fee"}
+	for name, want := range map[string]string{
+		"inr": "INR", "limt": "limit", "setled": "settled", "cancled_at": "cancelled_at", "fees": "fee",
+		"IDR": "", "id": "", "lmt": "", "limit": "",
+	} {
+		if got := Mistyped(name, names); got != want {
 			t.Errorf("%q is taken for %q, want %q", name, got, want)
 		}
 	}

@@ -22,7 +22,7 @@ func (m *Bisect) fields(c *codec) {
 // Bisected answers Bisect. Its state has all fields except the state's bytes.
 //
 //	[state, found bool, event or nil, has state bin or nil, had bin or nil, at start bool, at end bool,
-//	 changes uint, exact bool, loads uint, skipped uint]
+//	 changes uint, exact bool, loads uint, skipped uint, warnings array of str]
 type Bisected struct{ Bisected firn.Bisected }
 
 func (*Bisected) Kind() Kind { return KindBisected }
@@ -31,7 +31,7 @@ func (m *Bisected) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 
 func (m *Bisected) fields(c *codec) {
 	b := &m.Bisected
-	later := c.beginWith(10, oneIf(b.Skipped > 0))
+	later := c.beginWith(10, max(oneIf(b.Skipped > 0), 2*oneIf(len(b.State.Warnings) > 0)))
 	c.state(&b.State)
 	c.bool(&b.Found)
 	orNil(c, &b.Event, c.eventInfo)
@@ -44,6 +44,10 @@ func (m *Bisected) fields(c *codec) {
 	c.int(&b.Loads)
 	if later > 0 {
 		c.uint(&b.Skipped)
+		later--
+	}
+	if later > 0 {
+		list(c, &b.State.Warnings, stateWarningsMax, c.string)
 		later--
 	}
 	c.end(later)

@@ -269,6 +269,7 @@ func samples() []sample {
 			{Stream: "order-42", Time: earlyTime, Revision: 300, Record: someDraft()},
 		}}},
 		{"remove-snapshots", 29, &wire.RemoveSnapshots{Stream: "order-42", Fold: "cart", Force: true}},
+		{"bisected-warnings", 25, &wire.Bisected{Bisected: firn.Bisected{State: firn.StreamState{Stream: "order-42", Fold: "order", State: []byte{}, Warnings: []string{"the condition reads .totl"}}, Loads: 1}}},
 		{"bisected-claimed", 30, &wire.Bisected{Bisected: firn.Bisected{State: someState, Found: true, Event: &firn.EventInfo{ID: someID, Type: "Refunded", Actor: "shop", ClaimedActor: "boss"}}}},
 		{"purge", 25, &wire.Purge{ID: someID}},
 		{"purge-dropping", 25, &wire.Purge{ID: someID, DropBackups: true}},

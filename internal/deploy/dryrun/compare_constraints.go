@@ -57,7 +57,7 @@ func (c *comparison) findBrokenStreams(caller context.Context, f *Follower) erro
 	}
 	s := &constraintSearch{comparison: c, fold: c.after.folds[f.Name], prefix: f.Prefixes[0], broken: map[string]*streamCount{}}
 	for _, constraint := range s.fold.Constraints() {
-		if c.recomputes(f) || !slices.Contains(c.before.folds[f.Name].Constraints(), constraint) {
+		if c.recomputes(f) || !c.before.folds[f.Name].HasConstraint(s.fold, constraint) {
 			s.names, s.broken[constraint.Name] = append(s.names, constraint.Name), &streamCount{}
 		}
 	}

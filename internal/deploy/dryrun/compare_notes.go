@@ -40,18 +40,19 @@ func (c *comparison) observeUpcasters(ctx context.Context) error {
 			continue
 		}
 		w := c.observe("upcaster "+u.Name, func() *observer { return upcasterObserver(u, &c.Options) })
-		affected := false
+		affected, concerned := false, false
 		err := c.eachEvent(ctx, w.subject, prefixQuery(prefix), func(stored *firn.Event) error {
 			e, err := c.after.shown(w.watchEvent(ctx, stored), *stored)
 			isSame := e.Type == stored.Type && e.Schema == stored.Schema && len(e.Tags) == len(stored.Tags) && bytes.Equal(e.Data, stored.Data)
 			affected = affected || !isSame || e.Fault != nil
+			concerned = concerned || isConcerned(u, c.after.registry, stored)
 			return err
 		})
 		if err != nil {
 			return err
 		}
-		if !affected && !c.examplesOnly && !c.sample.lacks([]string{prefix}) {
-			w.more = unchangedNotes(u, w.events)
+		if !affected && concerned && !c.examplesOnly && !c.sample.lacks([]string{prefix}) {
+			w.more = unchangedNotes(w.events)
 		}
 	}
 	return nil
@@ -74,12 +75,14 @@ func upcasterObserver(u *upcaster.Definition, o *Options) *observer {
 // gatherWarnings collects the notes on all that was observed, and on the schemas. store has all events.
 func (c *comparison) gatherWarnings(ctx context.Context, store Events) error {
 	names := c.namesWith(store, c.after.registry)
+	names.declared = new(c.after.declared())
 	for _, w := range c.observed {
 		notes, err := w.notes(ctx, names)
 		if err != nil {
 			return err
 		}
 		c.Warnings = append(c.Warnings, About(w.subject, slices.Concat(w.more, notes))...)
+		c.findIneffective(w)
 	}
 	for _, s := range c.Schemas {
 		notes, err := names.Unmatched(ctx, s.Filter())

@@ -5,10 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jq"
+	"github.com/firndb/firn/internal/namecheck"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
@@ -124,6 +126,20 @@ func (r *readers) add(d *firn.Definition, parseView ViewParser) error {
 	}
 	return err
 }
+
+// declaredWith returns what they say of types, together with some upcasters.
+func (r *readers) declaredWith(registry *upcaster.Registry) namecheck.Declared {
+	d := namecheck.Declared{Schemas: map[string][]string{}, Upcasters: registry}
+	for _, name := range slices.Sorted(maps.Keys(r.folds)) {
+		d.Folds = append(d.Folds, r.folds[name])
+	}
+	for _, s := range r.schemas {
+		d.Schemas[s.Category] = append(d.Schemas[s.Category], s.Types()...)
+	}
+	return d
+}
+
+func (s side) declared() namecheck.Declared { return s.declaredWith(s.registry) }
 
 // follower returns the one that has the class and name of another, or nil.
 func (r *readers) follower(like *Follower) *Follower {

@@ -53,7 +53,9 @@ func ExampleNotes(ctx context.Context, definitions []firn.Definition, histories 
 		return nil, nil, err
 	}
 	err = c.gatherWarnings(ctx, together)
-	return c.Warnings, c.namesWith(together, c.after.registry), err
+	names := c.namesWith(together, c.after.registry)
+	names.declared = new(c.after.declared())
+	return c.Warnings, names, err
 }
 
 // namesOf returns a store with an empty event for each stream, type and version of some samples.

@@ -1,6 +1,7 @@
 package dryrun
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,7 +10,9 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/namecheck"
 	"github.com/firndb/firn/internal/spelling"
+	"github.com/firndb/firn/snapshot"
 )
 
 // Filter is the names by which a definition selects events. Each of them should match something.
@@ -23,16 +26,54 @@ type Filter struct {
 	// Written has types that the caller is about to append. They count as if they were stored.
 	Written []string
 
-	met map[string]bool // types that are known to exist
+	// OfCondition says that an append waits for the check. Its streams need not exist, and similar types
+	// come only from the newest events.
+	OfCondition bool
+
+	met      map[string]bool    // types that are known to exist
+	fold     *snapshot.Declared // that has the types as rules
+	ofSchema bool
 }
 
 // GroupFilter returns that of a consumer group.
 func GroupFilter(g *firn.Group) Filter {
-	f := Filter{Stream: g.Stream, Categories: []string{g.Category}, Prefixes: g.StreamPrefixes, Types: slices.Clone(g.Types), TypePrefixes: g.TypePrefixes}
+	f := Filter{Stream: g.Stream, Categories: []string{g.Category}, Prefixes: g.StreamPrefixes, Types: slices.Concat(g.Types, g.BypassTypes), TypePrefixes: g.TypePrefixes}
 	for _, item := range g.Match {
 		f.Types = append(f.Types, item.Types...)
 	}
 	return f
+}
+
+// ConditionFilters returns one for each condition with types among the writes of an append, also within its schedules.
+func ConditionFilters(writes []firn.Write) (all []Filter) {
+	var conditions []*firn.Condition
+	var written []string
+	var add func([]firn.Write)
+	add = func(writes []firn.Write) {
+		for _, w := range writes {
+			for i := range w.Drafts {
+				written = append(written, w.Drafts[i].Type)
+			}
+			if w.Condition != nil {
+				conditions = append(conditions, w.Condition)
+			}
+			if w.Schedule != nil {
+				add(w.Schedule.Writes)
+			}
+		}
+	}
+	add(writes)
+	written = slices.Compact(slices.Sorted(slices.Values(written)))
+	for _, c := range conditions {
+		f := Filter{Stream: c.Stream, Categories: []string{cmp.Or(c.Category, firn.Category(c.Prefix))}, Written: written, OfCondition: true}
+		for _, item := range c.FailIfEventsMatch {
+			f.Types = append(f.Types, item.Types...)
+		}
+		if f.Types != nil {
+			all = append(all, f)
+		}
+	}
+	return all
 }
 
 // categories returns those in which the filter's types are; only "" for all.
@@ -47,11 +88,10 @@ func (f *Filter) categories() []string {
 // unmatched is what a filter names in vain.
 type unmatched struct {
 	notes []string // on the names that look like mistakes
-	types []string // that no event has
 }
 
-// Unmatched returns a note for each name of a filter that matches nothing, while a similar one does, or
-// that looks like a list or a pattern. Any other may be that of events which are yet to come.
+// Unmatched returns a note for each name of a filter that matches nothing, if a similar one exists, if a
+// fold fails on it, or if it looks like a list or a pattern. Any other may be that of events yet to come.
 func (n *Names) Unmatched(ctx context.Context, f Filter) ([]string, error) {
 	u, err := n.unmatched(ctx, &f)
 	return u.notes, err
@@ -94,7 +134,7 @@ func (n *Names) checkStreams(ctx context.Context, f *Filter, u *unmatched) error
 		if lacks {
 			var categories []string
 			categories, err = n.categoriesLike(ctx, category)
-			u.note("no stream has the category", category, hintAt(category, categories))
+			u.note("no stream has the category", category, namecheck.Hint(category, categories))
 		}
 		if err != nil {
 			return err
@@ -111,6 +151,9 @@ func (n *Names) checkStreams(ctx context.Context, f *Filter, u *unmatched) error
 			return err
 		}
 	}
+	if f.OfCondition {
+		return nil
+	}
 	return n.checkStream(ctx, f.Stream, u)
 }
 
@@ -122,7 +165,7 @@ func (n *Names) checkStream(ctx context.Context, stream string, u *unmatched) er
 	if first, err := n.list(ctx, firn.StreamQuery{Prefix: stream, Limit: 1}); err != nil || slices.Contains(first, stream) {
 		return err
 	}
-	category := strings.TrimRight(stream, "-"+wildcards)
+	category := strings.TrimRight(stream, "-"+namecheck.Wildcards)
 	if isCategory, err := n.hasStreams(ctx, category+"-"); isCategory && firn.CheckCategory(category) == nil {
 		u.note(nothing, stream, "stream takes one exact name; to select all such streams, use category: "+category)
 		return nil
@@ -134,11 +177,11 @@ func (n *Names) checkStream(ctx context.Context, stream string, u *unmatched) er
 	return err
 }
 
-// hintAtStreams is like hintAt, for how the names of streams begin. Ids are all near each other, so
+// hintAtStreams is like [namecheck.Hint], for how the names of streams begin. Ids are all near each other, so
 // after the category only case counts.
 func (n *Names) hintAtStreams(ctx context.Context, prefix string) (string, error) {
-	if strings.ContainsAny(prefix, wildcards+",") {
-		return hintAt(prefix, nil), nil
+	if strings.ContainsAny(prefix, namecheck.Wildcards+",") {
+		return namecheck.Hint(prefix, nil), nil
 	}
 	category, rest, hasDash := strings.Cut(prefix, "-")
 	categories, err := n.categoriesLike(ctx, category)
@@ -188,20 +231,37 @@ func (n *Names) checkTypes(ctx context.Context, f *Filter, u *unmatched) error {
 		} else if exists {
 			continue
 		}
-		u.types = append(u.types, typ)
-		types, err := n.typesLike(ctx, categories, typ)
-		if err != nil {
+		if err := n.checkUnstored(ctx, f, typ, u); err != nil {
 			return err
 		}
-		types = slices.AppendSeq(append(types, f.Written...), maps.Keys(f.met))
-		u.note("no event has the type", typ, hintAt(typ, slices.DeleteFunc(types, func(other string) bool { return slices.Contains(f.Types, other) })))
 	}
 	for _, prefix := range f.TypePrefixes {
-		types, err := n.typesLike(ctx, categories, "")
+		types, err := n.typesLike(ctx, f, "")
 		if err != nil {
 			return err
 		}
 		u.note("no type that was found begins with", prefix, hintAtTypePrefix(prefix, types))
+	}
+	return nil
+}
+
+// checkUnstored takes a type of a filter that no event has.
+func (n *Names) checkUnstored(ctx context.Context, f *Filter, typ string, u *unmatched) error {
+	stored, err := n.typesLike(ctx, f, typ)
+	if err != nil {
+		return err
+	}
+	declared, err := n.declarations()
+	if err != nil {
+		return err
+	}
+	if f.fold != nil && f.fold.Category() != "" { // not within a view
+		declared = new(declared.With(f.fold))
+	}
+	stored = slices.AppendSeq(append(stored, f.Written...), maps.Keys(f.met))
+	verdict := declared.Check(namecheck.Type{Name: typ, Categories: f.categories(), Stored: stored, Beside: f.Types, RuleOf: f.fold, OfSchema: f.ofSchema})
+	if note := verdict.After(fmt.Sprintf("no event has the type %q", typ)); note != "" {
+		u.notes = append(u.notes, note)
 	}
 	return nil
 }
@@ -214,7 +274,7 @@ func hintAtTypePrefix(prefix string, types []string) string {
 		}
 		starts[i] = strings.ToValidUTF8(typ[:min(len(typ), len(prefix))], "")
 	}
-	return hintAt(prefix, starts)
+	return namecheck.Hint(prefix, starts)
 }
 
 func (n *Names) hasTypeIn(ctx context.Context, categories []string, typ string) (bool, error) {
@@ -227,13 +287,19 @@ func (n *Names) hasTypeIn(ctx context.Context, categories []string, typ string) 
 }
 
 // typesLike returns the types of a sample, and those guesses at a type that exist. typ may be "".
-func (n *Names) typesLike(ctx context.Context, categories []string, typ string) (all []string, _ error) {
+func (n *Names) typesLike(ctx context.Context, f *Filter, typ string) (all []string, err error) {
+	categories := f.categories()
+	if f.Stream != "" {
+		if all, err = n.recentTypes(ctx, firn.Query{Stream: f.Stream}); err != nil {
+			return nil, err
+		}
+	}
 	for _, category := range categories {
-		names, err := n.sampled(ctx, prefixOf(category))
+		types, err := n.typesIn(ctx, category, f.OfCondition)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, names.types...)
+		all = append(all, types...)
 	}
 	if typ == "" {
 		return all, nil
@@ -246,4 +312,15 @@ func (n *Names) typesLike(ctx context.Context, categories []string, typ string) 
 		}
 	}
 	return all, nil
+}
+
+func (n *Names) typesIn(ctx context.Context, category string, onlyRecent bool) ([]string, error) {
+	if onlyRecent {
+		return n.recentTypes(ctx, prefixQuery(prefixOf(category)))
+	}
+	names, err := n.sampled(ctx, prefixOf(category))
+	if err != nil {
+		return nil, err
+	}
+	return names.types, nil
 }

@@ -27,6 +27,8 @@ const (
 	Unchecked FindingKind = "unchecked" // the effect is unknown
 
 	Protection FindingKind = "protection" // a fold loses permanent or a constraint
+
+	Ineffective FindingKind = "ineffective" // a constraint names something that cannot occur
 )
 
 // Finding is one effect of a change.

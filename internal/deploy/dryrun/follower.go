@@ -23,7 +23,8 @@ type Follower struct {
 	Answers  []string // the kinds of queries that not every view answers
 
 	// For its notes.
-	Protects        bool // it is a fold that is permanent or has constraints
+	Fold, Memory    *snapshot.Declared // of its states, and of what a view remembers; Memory may be nil
+	Protects        bool               // it is a fold that is permanent or has constraints
 	Numbers         firn.Numbers
 	Rules           []Rule   // the very programs that Route and its rows run
 	Notes           []string // that need no events
@@ -89,7 +90,7 @@ func foldFollower(fold *snapshot.Declared) *Follower {
 	return &Follower{
 		Class: firn.FoldDefinition, Name: fold.Name(), Version: fmt.Sprintf("%s %x", fold.Category(), fold.Version(nil)),
 		Prefixes: []string{fold.Category() + "-"}, Types: fold.Types(), Protects: fold.Permanent() || fold.Constrained(),
-		Numbers: fold.Numbers(), Rules: RulesOf(OnRule, fold.Programs()...), HasRule: fold.HasRule,
+		Fold: fold, Numbers: fold.Numbers(), Rules: RulesOf(OnRule, fold.Programs()...), HasRule: fold.HasRule,
 		Notes: ProgramNotes(firn.FoldDefinition, fold.Name(), fold.Numbers(), fold.Programs()),
 		Start: func() (Row, error) {
 			state, err := fold.StartRow(nil)

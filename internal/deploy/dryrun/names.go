@@ -11,6 +11,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/namecheck"
+	"github.com/firndb/firn/internal/noevents"
 	"github.com/firndb/firn/internal/spelling"
 	"github.com/firndb/firn/upcaster"
 )
@@ -26,6 +28,7 @@ type Names struct {
 	registry *upcaster.Registry
 	left     time.Duration // of the time for searches
 
+	declared   *namecheck.Declared // nil until it is needed
 	exist      map[nameQuery]bool
 	categories map[string][]string // by how they begin
 	samples    map[string]*sampledNames
@@ -52,6 +55,22 @@ func (o *Options) namesWith(store Events, registry *upcaster.Registry) *Names {
 		options: *o, store: store, mayRead: o.mayRead, registry: registry, left: namesLast,
 		exist: map[nameQuery]bool{}, categories: map[string][]string{}, samples: map[string]*sampledNames{},
 	}
+}
+
+// declarations returns what the definitions of the options say of types.
+func (n *Names) declarations() (*namecheck.Declared, error) {
+	if n.declared != nil {
+		return n.declared, nil
+	}
+	r, err := n.options.readReaders(firn.SchemaDefinition, firn.FoldDefinition)
+	if errors.Is(err, firn.ErrForbidden) {
+		r, err = &readers{}, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	n.declared = new(r.declaredWith(n.registry))
+	return n.declared, nil
 }
 
 var errNamesLate = errors.New("the name lookup timed out")
@@ -146,10 +165,32 @@ func (n *Names) categoriesWith(ctx context.Context, start string) ([]string, err
 // guessesAt returns the names to look up, because a sample may lack them.
 func guessesAt(name string) []string {
 	const most = 8
-	guesses := listedIn(name)
+	guesses := namecheck.ListedIn(name)
 	guesses = append(guesses[:min(len(guesses), most)], strings.ToLower(name))
 	first, size := utf8.DecodeRuneInString(name)
 	return append(guesses, string(unicode.ToUpper(first))+strings.ToLower(name[size:]))
+}
+
+// recentTypes returns those of the newest events of a query.
+func (n *Names) recentTypes(ctx context.Context, q firn.Query) ([]string, error) {
+	const eventsMax, bytesMax = 1000, 4 << 20
+	if n.options.Head == 0 {
+		return nil, nil
+	}
+	types, bytes := map[string]bool{}, 0
+	q.Raw, q.Backwards, q.Limit = true, true, eventsMax
+	for e, err := range n.store.Read(ctx, n.options.query(q)) {
+		if err != nil && !noevents.Is(err) {
+			return nil, err
+		}
+		if bytes += len(e.Data) + len(e.Metadata); err != nil || bytes > bytesMax {
+			break
+		}
+		for _, typ := range n.registry.Names(e.Stream, e.Type, e.Schema) {
+			types[typ] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(types)), nil
 }
 
 // sampled returns names among the streams with a prefix, which is as for prefixQuery.

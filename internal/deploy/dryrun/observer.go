@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jq"
+	"github.com/firndb/firn/internal/namecheck"
 )
 
 // Rule is a jq expression of a definition.
@@ -62,6 +62,11 @@ type observer struct {
 	roundedIn   string                  // the first stream by name that has one
 	marked      string                  // the first state or row by name that is marked as rounded
 	isMarked    bool
+	names       *namecheck.Checker
+
+	// Set by notes.
+	slips         []namecheck.Slip
+	notedOperands map[operandKey]bool
 }
 
 // newObserver must be called before the rules are run.
@@ -70,6 +75,7 @@ func newObserver(o *Options, class firn.DefinitionClass, numbers firn.Numbers, r
 	w := &observer{
 		options: o, class: class, numbers: numbers, filter: filter, fixed: slices.Clone(fixed),
 		roles: map[*jq.Program]Role{}, operands: map[operandKey]*operandCount{}, overwritten: map[string]*overwrites{},
+		names: namecheck.NewChecker(), notedOperands: map[operandKey]bool{},
 	}
 	for _, r := range rules {
 		w.roles[r.Program] = r.Role
@@ -85,7 +91,7 @@ func newObserver(o *Options, class firn.DefinitionClass, numbers firn.Numbers, r
 }
 
 func (f *Follower) observer(o *Options) *observer {
-	filter := Filter{Types: slices.Concat(f.Types, f.RememberedTypes)}
+	filter := Filter{Types: slices.Concat(f.Types, f.RememberedTypes), fold: f.Fold}
 	for _, prefix := range f.Prefixes {
 		category := firn.Category(prefix)
 		if filter.Categories = append(filter.Categories, category); prefix != prefixOf(category) {
@@ -93,8 +99,8 @@ func (f *Follower) observer(o *Options) *observer {
 		}
 	}
 	filter.Categories = slices.Compact(filter.Categories)
-	w := newObserver(o, f.Class, f.Numbers, f.Rules, f.Notes, filter)
-	w.hasRule = f.HasRule
+	w := newObserver(o, f.Class, f.Numbers, f.Rules, slices.Concat(f.Notes, namecheck.MissedFields(f.Fold)), filter)
+	w.hasRule, w.names = f.HasRule, namecheck.NewChecker(f.expressions()...)
 	return w
 }
 
@@ -131,6 +137,7 @@ func (p *probe) begin(e *firn.Event) {
 	defer p.mu.Unlock()
 	p.events++
 	p.addPaths(e)
+	p.names.Watch(e)
 	for typ := range e.Types() {
 		if !p.filter.met[typ] && (len(p.filter.met) < metTypesMax || slices.Contains(p.filter.Types, typ)) {
 			p.filter.met[typ] = true
@@ -158,36 +165,15 @@ func (w *observer) markRounded(key string) {
 // notes returns what looks like a mistake, once all events have been watched.
 func (w *observer) notes(ctx context.Context, names *Names) ([]string, error) {
 	u, err := names.unmatched(ctx, &w.filter)
+	if err == nil {
+		w.slips, err = w.findSlips(ctx, names)
+	}
+	operands := w.operandNotes()
 	doubts := w.doubts.Notes()
 	if w.options.NoValues && doubts != nil {
 		doubts = []string{"a rule treats amounts or times as text, or drops a fraction"}
 	}
-	return slices.Concat(w.untriedNotes(u.types), u.notes, w.operandNotes(), w.pathNotes(), w.overwriteNotes(), w.replaceNotes(), w.roundedNotes(), doubts, w.fixed), err
-}
-
-// untriedNotes names the rules that have met no event.
-func (w *observer) untriedNotes(unmet []string) []string {
-	switch {
-	case w.options.examplesOnly:
-	case w.events == 0:
-		return []string{noEventsNote(w.class, w.filter.Categories)}
-	case len(unmet) > 0 && w.class == firn.FoldDefinition:
-		const most = 5
-		more := ""
-		if len(unmet) > most {
-			unmet, more = unmet[:most], fmt.Sprintf(" and %d more", len(unmet)-most)
-		}
-		return []string{fmt.Sprintf("the %s has rules for types that match no event: %s%s; check their spelling", w.class, strings.Trim(fmt.Sprintf("%q", unmet), "[]"), more)}
-	}
-	return nil
-}
-
-func noEventsNote(class firn.DefinitionClass, categories []string) string {
-	where := "the store has none"
-	if categories[0] != "" {
-		where = fmt.Sprintf("the category %s has none; check its spelling", strings.Join(categories, " or "))
-	}
-	return fmt.Sprintf("the %s was not checked against any event: %s", class, where)
+	return slices.Concat(u.notes, operands, w.slipNotes(), w.pathNotes(), w.overwriteNotes(), w.replaceNotes(), w.roundedNotes(), doubts, w.fixed), err
 }
 
 func (w *observer) roundedNotes() []string {

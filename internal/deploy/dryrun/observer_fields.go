@@ -56,8 +56,8 @@ func (p *probe) addOperands(program *jq.Program, operands []jq.Operand) {
 		if isOptional := o.Tested && c.present; isOptional || c.first.precedes(p.event) {
 			continue
 		}
-		// A list is optional by its ?, so only an event with a similar field shows a mistake.
-		if hint := p.hintAtField(o, c.ofState); hint != "" || !c.isList {
+		// A field that is only tested may be optional, so only an event with a similar field shows a mistake.
+		if hint := p.hintAtField(o, c.ofState); strings.HasSuffix(hint, "?") || !o.Tested || o.IsOwn {
 			c.first.take(p.event, p.options)
 			c.typ, c.hint = p.event.Type, hint
 		}
@@ -133,7 +133,7 @@ func (w *observer) operandNotes() (notes []string) {
 	for key, c := range w.operands {
 		computed := w.operands[operandKey{key.program, key.path, false}]
 		isOptional := key.tested && c.present
-		isUnsuspected := c.isList && c.hint == ""
+		isUnsuspected := key.tested && !c.isOwn && !strings.HasSuffix(c.hint, "?") // no similar field exists
 		isNoted := key.tested && computed != nil && computed.lacking > 0
 		switch {
 		case c.lacking == 0, isOptional, isUnsuspected, isNoted:
@@ -143,6 +143,7 @@ func (w *observer) operandNotes() (notes []string) {
 				w.roles[key.program], c.typ, clip(key.path), Count(c.lacking, "event"), &c.first))
 			continue
 		}
+		w.notedOperands[operandKey{program: key.program, path: key.path}] = true
 		parent, name := splitPath(key.path)
 		written := key.path
 		if strings.Contains(parent, "[]") || strings.Contains(key.path, "…") {

@@ -69,7 +69,9 @@ func (s *Schema) Types() []string {
 }
 
 // Filter returns the names by which the schema selects events.
-func (s *Schema) Filter() Filter { return Filter{Categories: []string{s.Category}, Types: s.Types()} }
+func (s *Schema) Filter() Filter {
+	return Filter{Categories: []string{s.Category}, Types: s.Types(), ofSchema: true}
+}
 
 // Validate returns why an event that the schema is for does not fit.
 func (s *Schema) Validate(contentType string, data []byte) error {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"slices"
 	"sync/atomic"
 
 	"github.com/firndb/firn"
@@ -39,7 +40,13 @@ func Upcaster(ctx context.Context, store Store, source []byte, inForce []firn.De
 		options.Progress = func(uint64) { o.Progress(reader.done.Load(), uint64(o.Head)) }
 	}
 	observer := upcasterObserver(u, &o)
-	options.ContextFor = observer.watchEvent
+	var concerned atomic.Bool
+	options.ContextFor = func(ctx context.Context, e *firn.Event) context.Context {
+		if !concerned.Load() && isConcerned(u, registry, e) {
+			concerned.Store(true)
+		}
+		return observer.watchEvent(ctx, e)
+	}
 	report, err := upcaster.Check(ctx, registry, options, reader.ranges(ctx, rangeMin, o.Workers)...)
 	if err != nil {
 		return nil, err
@@ -56,8 +63,8 @@ func Upcaster(ctx context.Context, store Store, source []byte, inForce []firn.De
 	if err != nil {
 		return nil, err
 	}
-	if report.Changed+report.Failed == 0 {
-		notes = append(notes, unchangedNotes(u, report.Events)...)
+	if report.Changed+report.Failed == 0 && concerned.Load() {
+		notes = append(notes, unchangedNotes(report.Events)...)
 	}
 	notes = append(notes, observed...)
 	return &UpcasterReport{Report: report, Erasure: erasure, Groups: affectedGroups(groups, u), Notes: append(notes, erasure.Notes...)}, nil
@@ -82,11 +89,13 @@ func withUpcaster(inForce []firn.Definition, u *upcaster.Definition) (all []*upc
 	return all, category, notes
 }
 
-// unchangedNotes is for an upcaster that has changed no event.
-func unchangedNotes(u *upcaster.Definition, events uint64) []string {
-	if events == 0 || len(u.Types()) == 0 {
-		return nil
-	}
+// isConcerned reports whether an upcaster names the type of a stored event that is not in today's shape.
+func isConcerned(u *upcaster.Definition, all *upcaster.Registry, e *firn.Event) bool {
+	return slices.Contains(u.Types(), e.Type) && !all.LeadsTo(e)
+}
+
+// unchangedNotes is for an upcaster that has changed no event, although some concern it.
+func unchangedNotes(events uint64) []string {
 	return []string{fmt.Sprintf("the upcaster changes none of %s; check that its types and versions match the events", Count(events, "event"))}
 }
 

@@ -95,7 +95,7 @@ type FoldCheck struct {
 	Events   uint64         `json:"events"`
 	Failed   uint64         `json:"failed"`   // The number of streams on which the fold fails
 	Failures []CheckFailure `json:"failures"` // The first 100
-	// Likely mistakes, such as missing fields, misspelt types, inexact results, or no events at all
+	// Likely mistakes, such as missing fields, misspelt types or inexact results
 	Notes []string `json:"notes,omitempty"`
 }
 

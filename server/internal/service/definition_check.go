@@ -65,6 +65,12 @@ func checkRules(change *definitionChange, text []byte, numbers firn.Numbers) (p 
 	return p, nil
 }
 
+// limitsConstraints reports whether a valid fold has a constraint with types.
+func limitsConstraints(text []byte, numbers firn.Numbers) bool {
+	fold, err := snapshot.ParseWith(text, numbers)
+	return err == nil && slices.ContainsFunc(fold.Constraints(), func(c snapshot.Constraint) bool { return fold.ConstraintTypes(c.Name) != nil })
+}
+
 // definitionsAfter is the definitions in force once some changes are made.
 type definitionsAfter struct {
 	engine  *engine.Engine

@@ -13,6 +13,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/group"
 	"github.com/firndb/firn/internal/jq"
+	"github.com/firndb/firn/internal/namecheck"
 	"github.com/firndb/firn/internal/noevents"
 	"github.com/firndb/firn/snapshot"
 )
@@ -57,6 +58,8 @@ type redelivery struct {
 	where   *jq.Program // nil: none
 	last    firn.Position
 
+	spelling *namecheck.Checker // of where
+
 	found map[firn.Position]engine.Place
 
 	evaluated, hadDataField bool // see namesDataField
@@ -82,6 +85,7 @@ func (s *Service) newRedelivery(ctx context.Context, name string, which firn.Red
 		if r.where, err = jq.Compile(which.Where, "$event"); err != nil {
 			return nil, err
 		}
+		r.spelling = namecheck.NewChecker(&namecheck.Expression{Name: "the condition", Program: r.where, OnData: true})
 	}
 	head, _ := replica.Engine.Head()
 	r.Through = min(cmp.Or(which.Through, head), head)
@@ -105,6 +109,8 @@ func (r *redelivery) selectEvents(ctx context.Context) ([]engine.Place, error) {
 		exists, err := r.read(ctx, q)
 		switch {
 		case noevents.Is(err) && len(r.Streams) == 0: // the group's own stream
+		case errors.Is(err, firn.ErrTooLarge):
+			return nil, cmp.Or(r.checkSpelling(), err)
 		case err != nil:
 			return nil, err
 		case !exists && !q.ID.IsZero():
@@ -114,7 +120,23 @@ func (r *redelivery) selectEvents(ctx context.Context) ([]engine.Place, error) {
 	if r.evaluated && !r.hadDataField && namesDataField.MatchString(r.Where) {
 		return nil, firn.Errorf(firn.ErrInvalid, "the condition %q reads .data, which the events' data does not have; nothing was redelivered. Use .amount or $event.data.amount instead of .data.amount", r.Where)
 	}
+	if err := r.checkSpelling(); err != nil {
+		return nil, err
+	}
 	return slices.SortedFunc(maps.Values(r.found), func(a, b engine.Place) int { return cmp.Compare(a.Position, b.Position) }), nil
+}
+
+// checkSpelling refuses a condition with a misspelt name, which selects all events or none.
+func (r *redelivery) checkSpelling() error {
+	if r.spelling == nil {
+		return nil
+	}
+	category := cmp.Or(r.group.Category, firn.Category(r.group.Stream))
+	slips := r.spelling.Slips(namecheck.Scope{Declared: namecheck.Declared{Upcasters: r.sh.upcasters}, Categories: []string{category}})
+	if len(slips) == 0 {
+		return nil
+	}
+	return firn.Errorf(firn.ErrInvalid, "nothing was redelivered, because %s", slips[0].Text)
 }
 
 // queries returns the narrowest reads that have all selected events. They have no bound, with which they
@@ -208,6 +230,7 @@ func (r *redelivery) evaluate(ctx context.Context, e *firn.Event) (bool, error) 
 			return false, err
 		}
 	}
+	r.spelling.Watch(e)
 	fields, _ := data.(map[string]any)
 	r.evaluated, r.hadDataField = true, r.hadDataField || fields["data"] != nil
 	return r.where.Holds(ctx, data, event)

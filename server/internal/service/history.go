@@ -103,6 +103,9 @@ func (s *Service) Bisect(ctx context.Context, q firn.BisectQuery) (b firn.Bisect
 			search = p.Scan
 		}
 		b, err = search(ctx, condition)
+		if neverChanges := b.Changes == 0 && (b.AtStart || !b.Found); neverChanges && err == nil {
+			state.Warnings = l.misspeltIn(ctx, q.Where, p)
+		}
 		state.State = nil
 		b.State = state
 		return err

@@ -72,6 +72,11 @@ func (s *Service) changeRules(ctx context.Context, r *Replica, change *definitio
 	if body.Protection, err = checkRules(change, text, numbers); err != nil {
 		return nil, err
 	}
+	if body.Protection.Constrained && limitsConstraints(text, numbers) { // an earlier leader could not read the fold
+		if err := s.requireVersion(ctx, command.VersionConstraintTypes, "a constraint with types"); err != nil {
+			return nil, err
+		}
+	}
 	if numbers != firn.BinaryNumbers { // else the body is that of earlier releases, which may get a retry
 		body.Numbers = numbers
 	}

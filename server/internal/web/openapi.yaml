@@ -2124,7 +2124,7 @@ components:
         events: {type: integer}
         failed: {type: integer, description: The number of streams on which the fold fails}
         failures: {type: array, items: {$ref: "#/components/schemas/CheckFailure"}, description: The first 100}
-        notes: {type: array, items: {type: string}, description: 'Likely mistakes, such as missing fields, misspelt types, inexact results, or no events at all'}
+        notes: {type: array, items: {type: string}, description: 'Likely mistakes, such as missing fields, misspelt types or inexact results'}
     FollowPage:
       type: object
       required: [events, changes, next, caught_up, history]

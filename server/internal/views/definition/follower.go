@@ -23,7 +23,7 @@ func ParseFollower(source []byte, folds map[string]*snapshot.Declared) (*dryrun.
 	}
 	f := &dryrun.Follower{
 		Class: firn.ViewDefinition, Name: d.Name, Version: p.ID, UsesTags: p.UsesTags,
-		Prefixes: d.Follows, Types: p.fold.Types(), Start: p.startTrial,
+		Prefixes: d.Follows, Types: p.fold.Types(), Start: p.startTrial, Fold: p.fold, Memory: p.memory,
 		Numbers: p.fold.Numbers(), Rules: p.observedRules(), Notes: p.notes(), HasRule: p.fold.HasRule, AcceptsPartial: d.AcceptsPartial,
 		HasReplace: d.Replaces(), Subtracts: p.Additive != nil, NotAdditive: p.NotAdditive, RefoldNote: p.RefoldNote(),
 	}

@@ -1,4 +1,4 @@
-package dryrun
+package namecheck
 
 import (
 	"fmt"
@@ -9,22 +9,23 @@ import (
 	"github.com/firndb/firn/internal/spelling"
 )
 
-const wildcards = "*%"
+// Wildcards are what users take for such in a name.
+const Wildcards = "*%"
 
-// listedIn returns the names of which a text may be a list.
-func listedIn(text string) []string {
+// ListedIn returns the names of which a text may be a list.
+func ListedIn(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(",;|", r) })
 }
 
-// hintAt says what may have been meant by a name that is not among some; "" if nothing suggests a mistake.
-func hintAt(name string, names []string) string {
+// Hint says what may have been meant by a name that is not among some; "" if nothing suggests a mistake.
+func Hint(name string, names []string) string {
 	exists := func(other string) bool { return slices.Contains(names, other) }
-	if parts := listedIn(name); len(parts) > 1 && (strings.Contains(name, ",") || slices.ContainsFunc(parts, exists)) {
+	if parts := ListedIn(name); len(parts) > 1 && (strings.Contains(name, ",") || slices.ContainsFunc(parts, exists)) {
 		return fmt.Sprintf("it is read as one name, not as the list %q", parts)
 	}
-	if i := strings.IndexAny(name, wildcards); i >= 0 {
+	if i := strings.IndexAny(name, Wildcards); i >= 0 {
 		hint := name[i:i+1] + " is not a wildcard here"
-		start, end := name[:i], name[strings.LastIndexAny(name, wildcards)+1:]
+		start, end := name[:i], name[strings.LastIndexAny(name, Wildcards)+1:]
 		matches := slices.DeleteFunc(slices.Clone(names), func(other string) bool {
 			return !strings.HasPrefix(other, start) || !strings.HasSuffix(other, end)
 		})

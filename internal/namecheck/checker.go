@@ -1,0 +1,156 @@
+package namecheck
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jq"
+)
+
+// Expression is a jq expression, with what its input and variables are.
+type Expression struct {
+	Name    string // begins a sentence, as in "the constraint no-overdraft"
+	Program *jq.Program
+	Types   []string // to which a key limits it
+
+	State      *jq.Shape // of its input and of $before; nil: unknown
+	Remembered *jq.Shape // of $remembered; nil: unknown
+	OnData     bool      // its input is the event's data
+
+	// RunsOn reports whether it gets events of this type. nil: it gets all.
+	RunsOn func(*firn.Event) bool
+
+	// Beside has the rules that get the same events first. The fields that they read count as existing.
+	Beside []*jq.Program
+}
+
+// Slip is a name that an expression mentions in vain.
+type Slip struct {
+	Expression *Expression
+	Word       string // as it is shown: "Debit", or .limt
+	IsProven   bool
+	Text       string
+}
+
+// Checker compares the names in some expressions with those in the events that they get. Its memory
+// does not grow with the number of events. Only one goroutine may use it at a time.
+type Checker struct {
+	expressions []*expression
+	types       map[string]*typeEvents
+	occurs      map[string]bool // by a name or a text, as JSON has it
+}
+
+type expression struct {
+	*Expression
+	mentions []jq.Mention
+}
+
+// typeEvents is what is kept of the events of one type.
+type typeEvents struct {
+	example firn.Event // only its types
+	decoded int
+	shape   jq.Shape // with the fields data and metadata
+	awaited [][]byte // the keys of occurs that none of them has had
+}
+
+// Similar names come from the first events of each type. All events are searched for the name itself.
+const (
+	typesMax        = 1000
+	decodedPerType  = 100
+	decodedBytesMax = 64 << 10
+)
+
+// NewChecker returns a checker that has seen no event.
+func NewChecker(all ...*Expression) *Checker {
+	c := &Checker{types: map[string]*typeEvents{}, occurs: map[string]bool{}}
+	for _, e := range all {
+		c.expressions = append(c.expressions, &expression{e, e.Program.Mentions()})
+	}
+	return c
+}
+
+// Watch takes an event as the expressions get it.
+func (c *Checker) Watch(e *firn.Event) {
+	t := c.types[e.Type]
+	if t == nil {
+		if len(c.types) == typesMax || len(c.expressions) == 0 {
+			return
+		}
+		t = c.newType(e)
+		c.types[e.Type] = t
+	}
+	t.awaited = slices.DeleteFunc(t.awaited, func(word []byte) bool {
+		found := bytes.Contains(e.Data, word) || bytes.Contains(e.Metadata, word)
+		if found {
+			c.occurs[string(word)] = true
+		}
+		return found
+	})
+	if isSmall := len(e.Data)+len(e.Metadata) <= decodedBytesMax; t.decoded == 0 || isSmall && t.decoded < decodedPerType {
+		t.decoded++
+		data, _ := jq.Decode(e.Data) // what is not JSON has no names
+		metadata, _ := jq.Decode(e.Metadata)
+		t.shape.AddValue(map[string]any{"data": data, "metadata": metadata})
+	}
+}
+
+func (c *Checker) newType(e *firn.Event) *typeEvents {
+	t := &typeEvents{example: firn.Event{Type: e.Type, StoredType: e.StoredType, TypesBetween: e.TypesBetween}}
+	var words []string
+	for _, x := range c.expressions {
+		runs := x.runsOn(t)
+		for _, m := range x.mentions {
+			if !runs && m.Variable == "$event" { // any event may have put a name into a state
+				continue
+			}
+			for _, name := range m.Path {
+				words = append(words, asJSON(name))
+			}
+			if m.Value != "" {
+				words = append(words, valueAsJSON(&m))
+			}
+		}
+	}
+	slices.Sort(words)
+	for _, word := range slices.Compact(words) {
+		t.awaited = append(t.awaited, []byte(word))
+	}
+	return t
+}
+
+func (x *expression) runsOn(t *typeEvents) bool { return x.RunsOn == nil || x.RunsOn(&t.example) }
+
+func asJSON(text string) string { return string(jq.Encode(text)) }
+
+func valueAsJSON(m *jq.Mention) string {
+	quoted := asJSON(m.Value)
+	if m.IsPartial {
+		return quoted[1 : len(quoted)-1]
+	}
+	return quoted
+}
+
+// vocabulary has names of fields, and texts.
+type vocabulary struct{ names, texts []string }
+
+// allOfEvents returns what a rule may have copied into a state.
+func (c *Checker) allOfEvents() vocabulary {
+	var all vocabulary
+	for _, t := range c.types {
+		all.add(t.shape.Fields["data"])
+	}
+	slices.Sort(all.names)
+	slices.Sort(all.texts)
+	return vocabulary{slices.Compact(all.names), slices.Compact(all.texts)}
+}
+
+func (v *vocabulary) add(shape *jq.Shape) {
+	if !shape.AnyText {
+		v.texts = append(v.texts, shape.Texts...)
+	}
+	for name, field := range shape.Fields {
+		v.names = append(v.names, name)
+		v.add(field)
+	}
+}

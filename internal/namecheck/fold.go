@@ -1,0 +1,78 @@
+package namecheck
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jq"
+	"github.com/firndb/firn/internal/spelling"
+	"github.com/firndb/firn/snapshot"
+)
+
+// StateOf returns what the states of a fold can have; nil for a nil fold.
+func StateOf(fold *snapshot.Declared) *jq.Shape {
+	if fold == nil {
+		return nil
+	}
+	return withRules(initialOf(fold), fold)
+}
+
+func initialOf(fold *snapshot.Declared) *jq.Shape {
+	shape := &jq.Shape{}
+	initial, _ := jq.Decode(fold.Initial()) // it was parsed
+	shape.AddValue(initial)
+	return shape
+}
+
+func withRules(shape *jq.Shape, fold *snapshot.Declared) *jq.Shape {
+	shape.Open = shape.Open || fold.Merges()
+	for _, p := range fold.Programs() {
+		shape.AddResults(p)
+	}
+	return shape
+}
+
+// RulesOf returns the jq rules of a fold. what begins their names, as in "the rule".
+func RulesOf(what string, fold *snapshot.Declared) (all []*Expression) {
+	state := StateOf(fold)
+	for _, typ := range append(fold.Types(), "") { // no rule has that type, so it gets the one for all others
+		program := fold.Program(&firn.Event{Type: typ})
+		if program == nil {
+			continue
+		}
+		name := what + " for " + typ
+		if typ == "" {
+			name += `"*"`
+		}
+		all = append(all, &Expression{Name: name, Program: program, State: state, RunsOn: func(e *firn.Event) bool { return fold.Program(e) == program }})
+	}
+	return all
+}
+
+// ConstraintsOf returns the constraints of a fold.
+func ConstraintsOf(fold *snapshot.Declared) (all []*Expression) {
+	state := StateOf(fold)
+	for _, c := range fold.Constraints() {
+		program, _ := jq.Compile(c.Expression, "$event", "$before") // the fold has compiled it
+		all = append(all, &Expression{Name: "the constraint " + c.Name, Program: program, Types: fold.ConstraintTypes(c.Name), State: state, Beside: fold.Programs()})
+	}
+	return all
+}
+
+// MissedFields has a note for each field that only the rules of a fold have, while a similar one under
+// initial never changes. Whatever reads that one sees no effect of the rule.
+func MissedFields(fold *snapshot.Declared) (notes []string) {
+	initial, set := initialOf(fold), withRules(&jq.Shape{}, fold)
+	if set.Open {
+		return nil
+	}
+	constant := slices.DeleteFunc(slices.Collect(maps.Keys(initial.Fields)), func(name string) bool { return set.Fields[name] != nil })
+	for _, name := range slices.Sorted(maps.Keys(set.Fields)) {
+		if near := spelling.Mistyped(name, constant); near != "" && initial.Fields[name] == nil {
+			notes = append(notes, fmt.Sprintf("a rule sets %s, and none sets %s under initial; did you mean %[2]s?", jq.FieldSuffix(name), jq.FieldSuffix(near)))
+		}
+	}
+	return notes
+}

@@ -1,0 +1,270 @@
+package namecheck
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn/internal/jq"
+	"github.com/firndb/firn/internal/spelling"
+)
+
+// Scope is what is known besides the events that a [Checker] has watched.
+type Scope struct {
+	Declared
+	Categories []string // of the events; only "" for all
+	NoValues   bool     // a text must not quote events
+
+	// IsStored reports whether some event has a type, if the checker has watched only a sample.
+	IsStored func(typ string) bool
+}
+
+// eventFields are those of $event.
+var eventFields = strings.Fields(`stream revision position id type schema time occurred actor data data_base64 metadata metadata_base64
+	tags content_type correlation_id causation_id erased stored_type fault invalid`)
+
+// search looks for the slips of one expression.
+type search struct {
+	*Checker
+	*Scope
+	*expression
+	readBeside *jq.Shape
+	copied     vocabulary
+	slips      []Slip
+}
+
+// Slips returns them in the order of the expressions, each word once for an expression.
+func (c *Checker) Slips(scope Scope) (all []Slip) {
+	copied := c.allOfEvents()
+	for _, x := range c.expressions {
+		s := &search{Checker: c, Scope: &scope, expression: x, copied: copied, readBeside: readBy(x.Beside)}
+		for _, typ := range x.Types {
+			s.checkType(typ, x.Types)
+		}
+		for i := range x.mentions {
+			s.check(&x.mentions[i])
+		}
+		all = append(all, s.slips...)
+	}
+	return all
+}
+
+// add records a slip if the verdict is one. sentence follows the expression's name.
+func (s *search) add(word, sentence string, v Verdict) {
+	text := v.After(s.Name + " " + sentence)
+	if text != "" && !slices.ContainsFunc(s.slips, func(known Slip) bool { return known.Word == word }) {
+		s.slips = append(s.slips, Slip{Expression: s.Expression, Word: word, IsProven: v.Proof != "", Text: text})
+	}
+}
+
+func (s *search) check(m *jq.Mention) {
+	switch {
+	case m.Variable == "$event":
+		s.checkEvent(m)
+	case m.Variable == "" && s.OnData:
+		s.checkData(m, append([]string{"data"}, m.Path...))
+	case m.Variable == "" || m.Variable == "$before":
+		s.checkState(m, s.State)
+	case m.Variable == "$remembered":
+		s.checkState(m, s.Remembered)
+	}
+}
+
+func (s *search) checkEvent(m *jq.Mention) {
+	switch field := m.Path[0]; {
+	case field == "data" || field == "metadata":
+		s.checkData(m, m.Path)
+	case field == "type" && m.Value != "" && len(m.Path) == 1:
+		s.checkComparedType(m)
+	case field != jq.AnyItem && !slices.Contains(eventFields, field):
+		hint := "$event.data" + jq.FieldSuffix(field)
+		if near := spelling.Nearest(field, eventFields); near != "" && !s.occurs[asJSON(field)] {
+			hint = "$event." + near
+		}
+		word := writtenUpTo(m, 0)
+		s.add(word, "reads "+word, Verdict{Proof: "no event has such a field", Hint: "did you mean " + hint + "?"})
+	}
+}
+
+// comparedWith returns all texts with which the expression compares a field.
+func (s *search) comparedWith(m *jq.Mention) (texts []string) {
+	for _, other := range s.mentions {
+		if other.Text == m.Text && other.Value != "" {
+			texts = append(texts, other.Value)
+		}
+	}
+	return texts
+}
+
+func (s *search) typeNamed(name string, beside []string) Type {
+	return Type{Name: name, Categories: s.Categories, Stored: slices.Sorted(maps.Keys(s.types)), Beside: beside}
+}
+
+func (s *search) checkComparedType(m *jq.Mention) {
+	word, beside := fmt.Sprintf("%q", m.Value), s.comparedWith(m)
+	switch today := s.renamed(s.Categories, m.Value); {
+	case s.types[m.Value] != nil:
+	case m.IsPartial:
+		s.add(word, "looks for "+word+" in the type, which no event has there", s.checkPart(s.typeNamed(m.Value, beside)))
+	case today == "":
+		s.checkType(m.Value, beside)
+	case !slices.Contains(beside, today):
+		s.add(word, "compares $event.type with "+word, Verdict{Proof: fmt.Sprintf("an upcaster renames that to %q", today), Hint: "use the new name"})
+	}
+}
+
+func (s *search) checkType(name string, beside []string) {
+	if s.types[name] != nil {
+		return
+	}
+	if v := s.Check(s.typeNamed(name, beside)); v != (Verdict{}) && (s.IsStored == nil || !s.IsStored(name)) {
+		word := fmt.Sprintf("%q", name)
+		s.add(word, "names the type "+word+", which no event has", v)
+	}
+}
+
+// checkData takes a path that begins with data or metadata.
+func (s *search) checkData(m *jq.Mention, path []string) {
+	shapes := []*jq.Shape{s.readBeside}
+	for _, t := range s.types {
+		if s.runsOn(t) {
+			shapes = append(shapes, &t.shape)
+		}
+	}
+	for i, name := range path {
+		var within []*jq.Shape
+		var names []string
+		for _, shape := range shapes {
+			names = slices.AppendSeq(names, maps.Keys(shape.Fields))
+			if field := shape.Fields[name]; field != nil {
+				within = append(within, field)
+			}
+		}
+		if shapes = within; shapes == nil {
+			if step := i - (len(path) - len(m.Path)); step >= 0 {
+				s.suspectField(m, step, "no event has", names)
+			}
+			return
+		}
+	}
+	var texts []string
+	for _, shape := range shapes {
+		if shape.AnyText {
+			return // names or ids, of which many are similar
+		}
+		texts = append(texts, shape.Texts...)
+	}
+	s.suspectValue(m, "no event has", texts)
+}
+
+// readBy returns the fields of $event that some programs read.
+func readBy(programs []*jq.Program) *jq.Shape {
+	read := &jq.Shape{}
+	for _, p := range programs {
+		for _, m := range p.Mentions() {
+			if m.Variable == "$event" {
+				read.AddPath(m.Path)
+			}
+		}
+	}
+	return read
+}
+
+func (s *search) checkState(m *jq.Mention, shape *jq.Shape) {
+	if shape == nil {
+		return
+	}
+	isOpen := shape.Open
+	for i, name := range m.Path {
+		field, siblings := shape.Fields[name], slices.Collect(maps.Keys(shape.Fields))
+		switch {
+		case field != nil:
+			shape, isOpen = field, isOpen || field.Open
+		case isOpen || name == jq.AnyItem:
+			s.suspectField(m, i, "no state has", append(siblings, s.copied.names...))
+			shape, isOpen = &jq.Shape{}, true
+		default:
+			word := writtenUpTo(m, i)
+			s.add(word, "reads "+word, Verdict{Proof: "no rule sets it", Hint: s.hintAtUnset(m, i, siblings)})
+			return
+		}
+	}
+	switch {
+	case m.Value == "" || matchesAny(m, shape.Texts):
+	case isOpen || shape.AnyText:
+		s.suspectValue(m, "no state has", slices.Concat(shape.Texts, s.copied.texts))
+	default:
+		hint, word := "correct the value, or add a rule that sets it", fmt.Sprintf("%q", m.Value)
+		if near := spelling.Nearest(m.Value, shape.Texts); near != "" {
+			hint = fmt.Sprintf("did you mean %q?", near)
+		}
+		s.add(word, fmt.Sprintf("compares %s with %s", m.Text, word), Verdict{Proof: "no rule sets that value", Hint: hint})
+	}
+}
+
+func (s *search) hintAtUnset(m *jq.Mention, step int, siblings []string) string {
+	name := m.Path[step]
+	if near := spelling.Nearest(name, siblings); near != "" {
+		return "did you mean " + writtenUpTo(m, step-1) + jq.FieldSuffix(near) + "?"
+	}
+	if step == 0 && m.Variable == "" && s.occurs[asJSON(name)] {
+		return "did you mean $event.data" + jq.FieldSuffix(name) + "?"
+	}
+	return "correct the name, or give it a value under initial"
+}
+
+func matchesAny(m *jq.Mention, texts []string) bool {
+	return slices.ContainsFunc(texts, func(text string) bool { return text == m.Value || m.IsPartial && strings.Contains(text, m.Value) })
+}
+
+// suspectField takes the step of a path at which nothing is known to have the field.
+func (s *search) suspectField(m *jq.Mention, step int, nothingHas string, names []string) {
+	name := m.Path[step]
+	if name == jq.AnyItem || s.occurs[asJSON(name)] || slices.Contains(names, name) {
+		return
+	}
+	near := spelling.Mistyped(name, names)
+	if near == "" {
+		return
+	}
+	word, meant := writtenUpTo(m, step), writtenUpTo(m, step-1)+jq.FieldSuffix(near)
+	isAlternative := slices.ContainsFunc(s.mentions, func(other jq.Mention) bool { return other.Text == meant }) &&
+		(strings.Contains(s.Program.String(), "// "+meant) || strings.Contains(s.Program.String(), "// "+word))
+	if !isAlternative {
+		s.add(word, "reads "+word+", which "+nothingHas, Verdict{Hint: "did you mean " + meant + "?"})
+	}
+}
+
+func (s *search) suspectValue(m *jq.Mention, nothingHas string, texts []string) {
+	if m.Value == "" || s.occurs[valueAsJSON(m)] || matchesAny(m, texts) {
+		return
+	}
+	if m.IsPartial {
+		texts = withEnds(texts, len(m.Value))
+	}
+	beside := s.comparedWith(m)
+	near := spelling.Mistyped(m.Value, slices.DeleteFunc(texts, func(text string) bool { return slices.Contains(beside, text) }))
+	if near == "" {
+		return
+	}
+	word, hint := fmt.Sprintf("%q", m.Value), fmt.Sprintf("did you mean %q?", near)
+	if s.NoValues {
+		hint = "a similar value exists"
+	}
+	s.add(word, fmt.Sprintf("compares %s with %s, which %s", m.Text, word, nothingHas), Verdict{Hint: hint})
+}
+
+// writtenUpTo returns a path through one of its steps, as an expression has it.
+func writtenUpTo(m *jq.Mention, step int) string {
+	text := m.Variable
+	for _, name := range m.Path[:step+1] {
+		if name == jq.AnyItem {
+			text = cmp.Or(text, ".") + name
+		} else {
+			text += jq.FieldSuffix(name)
+		}
+	}
+	return text
+}

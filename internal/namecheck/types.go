@@ -1,0 +1,163 @@
+package namecheck
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/snapshot"
+	"github.com/firndb/firn/upcaster"
+)
+
+// Declared is what the definitions say of the types of events. The zero value declares none.
+type Declared struct {
+	Folds     []*snapshot.Declared
+	Schemas   map[string][]string // their types, by category; "" is for all
+	Upcasters *upcaster.Registry
+}
+
+// With returns the same, with a fold in place of the one that has its name.
+func (d *Declared) With(fold *snapshot.Declared) Declared {
+	with := *d
+	with.Folds = append(slices.DeleteFunc(slices.Clone(d.Folds), func(f *snapshot.Declared) bool { return f.Name() == fold.Name() }), fold)
+	return with
+}
+
+// Type is a type that something names, and that no event has.
+type Type struct {
+	Name       string
+	Categories []string // in which it is looked for; only "" for all
+	Stored     []string // types that events have, as far as they are known
+	Beside     []string // that are named together with it, and so are not meant by it
+
+	RuleOf   *snapshot.Declared // if it is the type of one of this fold's rules
+	OfSchema bool
+}
+
+// Verdict says why a name looks like a slip. It is zero if it does not.
+type Verdict struct {
+	Proof string // why the name cannot occur, as a clause
+	Hint  string // what may have been meant, or what to do
+}
+
+// After continues a sentence which says that nothing has the name. It returns "" for no slip.
+func (v Verdict) After(sentence string) string {
+	switch {
+	case v.Proof != "":
+		return fmt.Sprintf("%s, and %s; %s", sentence, v.Proof, v.Hint)
+	case v.Hint != "":
+		return sentence + "; " + v.Hint
+	}
+	return ""
+}
+
+const addRuleHint = "correct the name, or give the fold a rule for it"
+
+// Check evaluates a type.
+func (d *Declared) Check(t Type) Verdict {
+	if firn.IsSystem(t.Name) {
+		return Verdict{}
+	}
+	schemas := d.schemaTypes(t.Categories)
+	candidates := slices.Concat(t.Stored, d.ruleTypes(t.Categories))
+	if !t.OfSchema {
+		candidates = append(candidates, schemas...)
+	}
+	isRefusedOnPurpose := t.RuleOf != nil && t.RuleOf.Refuses(t.Name)
+	if fold := d.refusing(t.Categories, t.Name); fold != nil && !isRefusedOnPurpose {
+		return Verdict{Proof: "the fold " + fold.Name() + " fails on it", Hint: cmp.Or(Hint(t.Name, candidates), addRuleHint)}
+	}
+	if !t.OfSchema && slices.Contains(schemas, t.Name) {
+		return Verdict{}
+	}
+	distinct := t.Beside
+	for _, fold := range d.foldsOf(t.Categories) {
+		if types := fold.Types(); slices.Contains(types, t.Name) {
+			distinct = slices.Concat(distinct, types)
+		}
+	}
+	return Verdict{Hint: Hint(t.Name, slices.DeleteFunc(candidates, func(other string) bool { return slices.Contains(distinct, other) }))}
+}
+
+// checkPart is like Check, for a part of a type's name.
+func (d *Declared) checkPart(t Type) Verdict {
+	types := slices.Concat(t.Stored, d.ruleTypes(t.Categories), d.schemaTypes(t.Categories))
+	if slices.ContainsFunc(types, func(typ string) bool { return strings.Contains(typ, t.Name) }) {
+		return Verdict{}
+	}
+	v := Verdict{Hint: Hint(t.Name, withEnds(types, len(t.Name)))}
+	isRenamed := d.Upcasters != nil && len(d.Upcasters.StoredTypes(nil, []string{""})) > 0
+	if fold := d.refusing(t.Categories, t.Name); fold != nil && fold.Refuses("") && !isRenamed {
+		v = Verdict{Proof: "the fold " + fold.Name() + " fails on all such types", Hint: cmp.Or(v.Hint, addRuleHint)}
+	}
+	return v
+}
+
+// withEnds returns some names, and their first and last bytes.
+func withEnds(names []string, bytes int) []string {
+	all := slices.Clone(names)
+	for _, name := range names {
+		if len(name) > bytes {
+			all = append(all, strings.ToValidUTF8(name[:bytes], ""), strings.ToValidUTF8(name[len(name)-bytes:], ""))
+		}
+	}
+	return all
+}
+
+func (d *Declared) foldsOf(categories []string) []*snapshot.Declared {
+	return slices.DeleteFunc(slices.Clone(d.Folds), func(fold *snapshot.Declared) bool {
+		return !slices.Contains(categories, "") && !slices.Contains(categories, fold.Category())
+	})
+}
+
+func (d *Declared) ruleTypes(categories []string) (all []string) {
+	for _, fold := range d.foldsOf(categories) {
+		all = append(all, slices.DeleteFunc(fold.Types(), fold.Refuses)...)
+	}
+	return all
+}
+
+func (d *Declared) schemaTypes(categories []string) (all []string) {
+	for category, types := range d.Schemas {
+		if category == "" || slices.Contains(categories, "") || slices.Contains(categories, category) {
+			all = append(all, types...)
+		}
+	}
+	return all
+}
+
+// refusing returns a fold that fails on a type, if each of the categories has one.
+func (d *Declared) refusing(categories []string, typ string) (fold *snapshot.Declared) {
+	for _, category := range categories {
+		i := slices.IndexFunc(d.Folds, func(f *snapshot.Declared) bool { return f.Category() == category && d.refuses(f, typ) })
+		if i < 0 {
+			return nil
+		}
+		fold = d.Folds[i]
+	}
+	return fold
+}
+
+// refuses reports whether a fold fails on a type, whatever an upcaster renames.
+func (d *Declared) refuses(fold *snapshot.Declared, typ string) bool {
+	if !fold.Refuses(typ) || d.Upcasters == nil {
+		return fold.Refuses(typ)
+	}
+	accepted := slices.DeleteFunc(fold.Types(), fold.Refuses)
+	becomesAccepted := slices.Contains(d.Upcasters.StoredTypes(accepted, nil), typ)
+	wasAccepted := slices.ContainsFunc(d.Upcasters.StoredTypes([]string{typ}, nil), func(old string) bool { return !fold.Refuses(old) })
+	return !becomesAccepted && !wasAccepted
+}
+
+// renamed returns the name that readers get for a type, or "" if it keeps its own.
+func (d *Declared) renamed(categories []string, typ string) string {
+	if d.Upcasters == nil || len(categories) != 1 {
+		return ""
+	}
+	if today := d.Upcasters.Names(categories[0]+"-1", typ, 1)[0]; today != typ {
+		return today
+	}
+	return ""
+}
