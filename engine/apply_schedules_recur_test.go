@@ -146,6 +146,19 @@ func TestAnEditThatAFiringOvertakes(t *testing.T) {
 	}
 }
 
+func TestARepeatedSettingIsNoEdit(t *testing.T) {
+	s := openScheduling(t)
+	first := firn.ScheduleCron("fee", "0 6 30 * *", "UTC", dueEvent("a", ""))
+	first.Schedule.ID = firn.NewID()
+	s.do(s.item(first))
+	s.do(s.item(firn.ScheduleCron("fee", "0 6 2 * *", "UTC", dueEvent("a", ""))))
+	s.now = s.now.AddDate(0, 0, 2)
+	s.fireAll()
+	if got := s.item(first).Writes[0].Schedule.Warning; !strings.HasPrefix(got, "its cron expression leaves out") {
+		t.Errorf("the warning is %q, want only that of short months", got)
+	}
+}
+
 // Firn 0.5 sent the midnight of a date in UTC, without a mark.
 func TestRetryOfADateFromFirn05(t *testing.T) {
 	s := openScheduling(t)

@@ -20,11 +20,15 @@ func (e *Engine) PlanRecurrence(op *command.ScheduleOp, now time.Time) error {
 	}
 	err := e.store.ReadSchedules(func(r *schedules.Reader) error {
 		series, err := r.Series(op)
-		if err == nil && (op.DueIsDate || op.UntilIsDate) {
-			err = r.KeepDates(op)
+		if err != nil {
+			return err
 		}
-		if err == nil {
-			op.SchedulePlan, err = series.Plan(&op.ScheduleOp, cron.Parse, now)
+		repeated, err := r.KeepDates(op)
+		if err != nil {
+			return err
+		}
+		if op.SchedulePlan, err = series.Plan(&op.ScheduleOp, cron.Parse, now); repeated {
+			op.Warning = warningWithoutEdit(op.ScheduleOp, now)
 		}
 		return err
 	})
@@ -35,6 +39,16 @@ func (e *Engine) PlanRecurrence(op *command.ScheduleOp, now time.Time) error {
 		}
 	}
 	return err
+}
+
+// warningWithoutEdit is for an operation that is repeated, and so changes no times.
+func warningWithoutEdit(op firn.ScheduleOp, now time.Time) string {
+	op.Recurrence.CatchUp = firn.CatchUpOnce // so that no backlog refuses it
+	plan, err := new(firn.Series).Plan(&op, cron.Parse, now)
+	if err != nil {
+		return ""
+	}
+	return plan.Warning
 }
 
 // calendarOf returns nil without a cron expression.

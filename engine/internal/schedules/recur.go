@@ -71,11 +71,11 @@ func (a *Applier) dueOf(op *command.ScheduleOp, before *Schedule) (time.Time, er
 
 // KeepDates gives an operation that was made before the moments that its dates had then. Firn 0.5
 // read them in UTC, and the schedule's zone may have changed since.
-func (r *Reader) KeepDates(op *command.ScheduleOp) error {
+func (r *Reader) KeepDates(op *command.ScheduleOp) (repeated bool, _ error) {
 	const offsetMax = 15 * time.Hour
 	made, err := load(r, receiptKey(op.ID), readReceipt)
 	if made == nil {
-		return err
+		return false, err
 	}
 	given := record.Time(made.Given.Value)
 	if op.DueIsDate && op.Action == firn.ScheduleMove && made.Given.Kind == givenMoment && given.Sub(op.Due).Abs() < offsetMax {
@@ -85,7 +85,7 @@ func (r *Reader) KeepDates(op *command.ScheduleOp) error {
 	if s != nil && s.Recurrence.Until.Equal(op.Recurrence.Until) {
 		op.UntilIsDate = false
 	}
-	return err
+	return true, err
 }
 
 // succeed makes a new schedule recur, from where the one before it has come.
