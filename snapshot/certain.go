@@ -28,6 +28,9 @@ func (d *Declared) CertainRefusal(ctx context.Context, e *firn.Event) *Refusal {
 		}
 	}
 	for _, c := range d.constraints {
+		if !c.appliesTo(e) {
+			continue
+		}
 		if never, cause := foresight.NeverHolds(ctx, c.program); never {
 			return &Refusal{Constraint: c.Name, Cause: cause}
 		}

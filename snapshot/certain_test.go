@@ -33,7 +33,7 @@ func TestCertainRefusalIgnoresWhatAStateCanChange(t *testing.T) {
 		{`$event.data.a as $a | .balance as $a | .balance = $a - 1`, covered, `{}`, ""},
 		{`ignore`, `$event.revision > 3`, `{}`, ""},
 	} {
-		text := fmt.Sprintf("fold: f\ncategory: a\nnumbers: decimal\ninitial: {balance: 0, holds: {}}\non: {T: %q}\nconstraints: {c: %q}", c.rule, c.constraint)
+		text := fmt.Sprintf("fold: f\ncategory: a\nnumbers: decimal\ninitial: {balance: 0, holds: {}}\non: {T: %q, U: ignore}\nconstraints: {c: %q, other: {types: U, check: 'false'}}", c.rule, c.constraint)
 		fold, err := snapshot.Parse([]byte(text))
 		if err != nil {
 			t.Fatal(err)

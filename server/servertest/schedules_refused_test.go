@@ -49,7 +49,7 @@ func TestWhoLearnsOfAFailedSchedule(t *testing.T) {
 	b.Client = as(t, b.cluster.Addresses, defineUser(t, b.Client, "ann", firn.RoleAdmin))
 	blind := as(t, b.cluster.Addresses, defineBlindWriter(t, b.Client))
 	other := as(t, b.cluster.Addresses, defineUser(t, b.Client, "bob", firn.RoleWrite, "order-"))
-	succeeds(blind.Append(t.Context(), firn.ScheduleIn("k", 0, creditOf("account-1", 1), creditOf("account-1", 1200))))(t)
+	succeeds(blind.Append(t.Context(), firn.ScheduleIn("k", 0, creditOf("account-9", 1), creditOf("account-1", 1), creditOf("account-1", 1200))))(t)
 	b.awaitSchedule("k")
 	b.accepts(creditOf("account-1", 1))
 	for db, reads := range map[*client.Client]bool{b.Client: true, blind: false} {

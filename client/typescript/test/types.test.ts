@@ -28,7 +28,12 @@ test("appends and decisions", async () => {
   ];
   const first = await append();
   await firn.truncate("a-1", { before: 1 });
-  assertShape([first, await append(), await firn.append([{ cancel: "absent" }]), ...decided], {
+  const others = await firn.append([
+    { cancel: "absent" },
+    { schedule: "b", cron: "0 6 30 * *", timeZone: "UTC", events: [{ stream: "a-3", type: "A" }] },
+  ]);
+  await firn.append([{ cancel: "b" }]);
+  assertShape([first, await append(), others, ...decided], {
     writes: [
       {
         stream: "string",
@@ -52,6 +57,7 @@ test("appends and decisions", async () => {
         "id?": "string",
         overdue: "boolean",
         "doomed?": "string",
+        "warning?": "string",
         repeated: "boolean",
       },
     ],

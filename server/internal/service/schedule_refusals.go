@@ -12,6 +12,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/noevents"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -130,7 +131,7 @@ func (s *Service) addCause(ctx context.Context, r *Replica, info *firn.ScheduleI
 		state, loaded := states[e.Stream]
 		if !loaded {
 			found, end, err := folds.loadAt(ctx, s.looks, e.fold.Name(), e.Stream, firn.PositionPoint(info.Position))
-			if err != nil {
+			if err != nil && !noevents.Is(err) {
 				return
 			}
 			state, revisions[e.Stream] = found, firn.Revision(end.Base.Next)
