@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 	"time"
 
@@ -22,6 +23,8 @@ type applyOptions struct {
 	examples                    int
 	timed                       bool // --timeout is given
 	strict                      failOnWarning
+	accepted                    deploy.Acceptance
+	excerpt                     bool // the argument is a file with one definition
 }
 
 func newApplyCommand(c *console) *cobra.Command {
@@ -36,21 +39,25 @@ retention policies. Nothing is deleted unless a file marks it with "absent: true
 
 The command first prints a plan: a diff of each definition, and the effects of the new
 definitions on rows, states, schedules and erasures. For a large category it reads only
-a sample of the events, and the plan says so. A harmful change requires --yes, or
-confirmation on a terminal. All definitions and groups then switch together, and the
-command waits until the nodes have built the changed views.
+a sample of the events, and the plan says so. All definitions and groups then switch
+together, and the command waits until the nodes have built the changed views.
+
+A harmful change requires confirmation on a terminal, or a flag: --accept for one effect
+or note that the plan names, --plan for all that a dry run has shown, or --yes for any.
 
 Exit status:
   0  the files were applied, or a dry run found no harmful change
   1  the plan has a harmful change, or --fail-on-warning found a likely mistake;
      nothing was changed
   2  a file has an error
-  3  the definitions were changed concurrently, or --exit-code found a difference
+  3  the definitions were changed concurrently, --plan is for other files or
+     definitions, or --exit-code found a difference
 
 See docs/guides/deploying.md, and docs/reference/apply.md for the file format.`,
 		Example: `  firn apply --export firn
   firn apply firn --dry-run
-  firn apply firn`,
+  firn apply firn
+  firn apply firn --accept past:view/orders`,
 		Args: cmdline.Args("DIR"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if err := o.check(); err != nil {
@@ -66,12 +73,20 @@ See docs/guides/deploying.md, and docs/reference/apply.md for the file format.`,
 			if len(set.Items) == 0 {
 				return usage("%s contains no definitions; to run tests, use firn test", words[0])
 			}
+			if info, err := os.Stat(words[0]); err == nil && !info.IsDir() {
+				o.excerpt = len(set.Items) == 1
+			}
+			if cmd.Flags().Changed("plan") && !deploy.IsFingerprint(o.accepted.Fingerprint) {
+				return usage("--plan %.64q is not a fingerprint; use the one that firn apply --dry-run prints", o.accepted.Fingerprint)
+			}
 			o.timed = cmd.Flags().Changed("timeout")
 			return c.connected(cmd, func(s *session) error { return o.run(s, set) })
 		},
 	}
 	f := cmd.Flags()
 	o.addWithHelp(f, "print the plan without applying it", "accept harmful changes")
+	f.StringSliceVar(&o.accepted.Names, "accept", nil, "accept the harmful effect or the note with this name, as the plan prints it; may be repeated")
+	f.StringVar(&o.accepted.Fingerprint, "plan", "", "apply only the plan with this fingerprint, from a dry run, and accept its effects and notes")
 	f.BoolVar(&o.all, "all", false, "compute the effects from all stored events instead of a sample")
 	f.BoolVar(&o.export, "export", false, "write the store's current definitions to DIR, which must not contain any yet")
 	f.BoolVar(&o.exitCode, "exit-code", false, "with --dry-run: exit with status 3 if anything would change")
@@ -86,6 +101,8 @@ func (o *applyOptions) check() error {
 	switch {
 	case o.export && (o.dryRun || o.all || o.yes || o.exitCode || bool(o.strict)):
 		return usage("--export cannot be combined with --dry-run, --all, --yes, --exit-code or --fail-on-warning")
+	case o.export && (o.accepted.Names != nil || o.accepted.Fingerprint != ""):
+		return usage("--export cannot be combined with --accept or --plan")
 	case o.exitCode && !o.dryRun:
 		return usage("--exit-code requires --dry-run")
 	case o.examples < 0 || o.examples > examplesMax:
@@ -99,7 +116,7 @@ func (o *applyOptions) run(s *session, set *deploy.Set) error {
 	if err != nil {
 		return err
 	}
-	options := deploy.Options{All: o.all, Examples: o.examples, NodesDown: s.nodesDown(), ClockAhead: ahead}
+	options := deploy.Options{All: o.all, Examples: o.examples, NodesDown: s.nodesDown(), ClockAhead: ahead, Excerpt: o.excerpt}
 	options.Working = func(subject string) func(done, total uint64) { return s.progress("checking "+subject, func() {}) }
 	var plan *deploy.Plan
 	err = s.planning(func(db deploy.Target) (err error) {
@@ -110,12 +127,18 @@ func (o *applyOptions) run(s *session, set *deploy.Set) error {
 	if err != nil {
 		return err
 	}
-	out := planPrinter{s, plan}
-	if err := out.begin(); err != nil {
+	out, review := planPrinter{s, plan}, plan.Review(o.accepted)
+	if o.yes && o.accepted.Fingerprint == "" {
+		review.Harms = nil
+	}
+	if !o.strict {
+		review.Warnings = nil
+	}
+	if err := out.begin(&review, o.dryRun); err != nil {
 		return err
 	}
 	var switched firn.Position
-	err = o.approve(s, plan)
+	err = o.approve(s, plan, &review)
 	applies := err == nil && !o.dryRun && len(plan.Changes) > 0
 	if applies {
 		err = s.planning(func(db deploy.Target) (err error) {
@@ -133,32 +156,40 @@ func (o *applyOptions) run(s *session, set *deploy.Set) error {
 }
 
 // approve returns why the command ends with the plan.
-func (o *applyOptions) approve(s *session, plan *deploy.Plan) error {
+func (o *applyOptions) approve(s *session, plan *deploy.Plan, review *deploy.Review) error {
 	if !o.dryRun {
 		if err := plan.CheckRights(); err != nil {
 			return err
 		}
 	}
-	if err := o.strict.check(plan.Warnings); err != nil {
+	if review.IsOtherPlan {
+		return firn.Errorf(firn.ErrConflict, "--plan %s was made from other files, or under other definitions in force; nothing was changed. Review the plan of a new dry run", o.accepted.Fingerprint)
+	}
+	if err := o.strict.check(review.Warnings); err != nil {
 		return fmt.Errorf("%w; nothing was changed", err)
 	}
 	if bool(o.strict) && plan.Sampled && !o.all {
 		return errors.New("--fail-on-warning needs every event, but the plan read only a sample, so nothing was changed; add --all")
 	}
 	harms := plural(plan.Harms(), "harmful effect")
+	if open := uint64(len(review.Harms)); open > 0 && open < plan.Harms() {
+		harms += fmt.Sprintf(", %d of them not accepted", open)
+	}
 	switch {
+	case o.accepted.Fingerprint != "" && len(review.Harms) > 0:
+		return fmt.Errorf("the reviewed plan did not have %s; nothing was changed. Review the plan of a new dry run", strings.Join(review.Harms, ", "))
 	case len(plan.Changes) > 0 && o.wantsQuestion(s.console):
 		if s.print.Format == "json" { // which has the plan only in its result
 			s.printPreview(&deploy.Preview{Findings: plan.Findings, Notes: plan.Notes})
 		}
 		return s.ask("The plan has " + plural(uint64(len(plan.Changes)), "change") + " and " + harms + ". Apply it?")
-	case plan.Harms() == 0 || o.yes:
+	case len(review.Harms) == 0:
 	case s.terminalIn && !o.dryRun && s.print.Format != "json":
 		return s.confirm(false, "The plan has "+harms+", marked with !. Apply it?")
 	case plan.RollsBack():
 		return fmt.Errorf("the plan has %s; nothing was changed. After this rollback, readers could misread events, so change the files as the plan says", harms)
 	default:
-		return fmt.Errorf("the plan has %s; nothing was changed. Correct the files, or accept it with --yes", harms)
+		return fmt.Errorf("the plan has %s; nothing was changed. Correct the files, or accept it with --accept or --yes", harms)
 	}
 	if o.exitCode && len(plan.Changes) > 0 {
 		return firn.Errorf(firn.ErrConflict, "the store differs from the files in %s", plural(uint64(len(plan.Changes)), "place"))

@@ -1,8 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/firndb/firn"
@@ -23,7 +25,9 @@ func (p planPrinter) line(format string, args ...any) {
 	fmt.Fprintln(p.print.W, escape.Line(fmt.Sprintf(format, args...)))
 }
 
-func (p planPrinter) begin() error {
+// begin prints the plan, and the names of what review has left open.
+func (p planPrinter) begin(review *deploy.Review, dryRun bool) error {
+	defer p.printUnused(review)
 	if p.print.Format == "json" {
 		return nil
 	}
@@ -40,17 +44,43 @@ func (p planPrinter) begin() error {
 		if f.Harmful {
 			sign = "! "
 		}
-		fmt.Fprint(p.print.W, findingText(sign, &f))
+		for line := range strings.Lines(findingText(sign, &f)) {
+			p.printWrapped(strings.TrimSuffix(line, "\n"))
+		}
 	}
 	if p.plan.Sampled {
 		p.line("note: a sample can miss a change; --all reads every event")
 	}
 	report := p.plan.Report()
 	for _, note := range report.Notes {
-		p.line("note: %s", note)
+		p.printWrapped("note: " + escape.Line(note))
 	}
 	p.printNames("in no file, and left alone", report.Unlisted)
+	if names := slices.Concat(review.Harms, review.Warnings); len(names) > 0 {
+		p.line("to accept by name:")
+		for _, name := range slices.Compact(names) {
+			p.line("    --accept %s", name)
+		}
+	}
+	if dryRun && report.Fingerprint != "" {
+		p.line("to apply only this plan: --plan %s", report.Fingerprint)
+	}
 	return p.print.W.Flush()
+}
+
+func (p planPrinter) printUnused(review *deploy.Review) {
+	for _, unused := range review.Unused {
+		p.printNotes([]string{"warning: " + unused})
+	}
+}
+
+// planWidth is that of a plan in a log.
+const planWidth = 120
+
+func (p planPrinter) printWrapped(line string) {
+	for _, part := range wrapPlanLine(line, cmp.Or(p.print.Width, planWidth)) {
+		_, _ = fmt.Fprintln(p.print.W, part) // Flush reports the error
+	}
 }
 
 func (p planPrinter) printChange(c *deploy.Change) {
@@ -81,7 +111,7 @@ func (p planPrinter) printNames(what string, names []string) {
 		names = append(names[:most:most], fmt.Sprintf("and %d more", len(names)-most))
 	}
 	if len(names) > 0 {
-		p.line("%s: %s", what, strings.Join(names, ", "))
+		p.printWrapped(what + ": " + escape.Line(strings.Join(names, ", ")))
 	}
 }
 

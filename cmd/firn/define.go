@@ -93,7 +93,7 @@ func (s *session) define(d *definitionChange) error {
 				v.Options.NodesDown = s.nodesDown()
 			}
 			p := v.Define(s.ctx, next, d.expect)
-			if needsConsent := deploy.Weakens(p.Findings) && !d.preview.yes; needsConsent || d.preview.dryRun {
+			if needsConsent := deploy.NeedsConsent(p.Findings) && !d.preview.yes; needsConsent || d.preview.dryRun {
 				v.Validate(s.ctx, p, next, d.options)
 			}
 			return p
@@ -104,8 +104,11 @@ func (s *session) define(d *definitionChange) error {
 
 // storeDefinition makes the change and prints what is defined then.
 func (s *session) storeDefinition(d *definitionChange, p *deploy.Preview) error {
-	if deploy.Weakens(p.Findings) { // the user has accepted it
-		d.options.Weaken, d.words = true, append(d.words, "--yes")
+	switch d.options.Weaken = deploy.Weakens(p.Findings); {
+	case deploy.NeedsConsent(p.Findings): // the user has accepted it
+		d.words = append(d.words, "--yes")
+	case d.options.Weaken && p.Version > 0 && d.class == firn.FoldDefinition && (d.expect == firn.Any || d.expect == firn.Exists):
+		d.expect = firn.At(firn.Revision(p.Version)) // the preview says nothing of a later version's constraints
 	}
 	done, err := s.db.DefineWithOptions(s.ctx, d.id, d.class, d.name, d.source, d.expect, d.options)
 	if err != nil {

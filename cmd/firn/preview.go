@@ -82,7 +82,7 @@ func (s *session) change(o *previewFlags, c previewedChange) error {
 	if o.dryRun && !c.commitsDryRun {
 		return s.printDryRun(p, c.fields)
 	}
-	if deploy.Weakens(p.Findings) && !o.yes {
+	if deploy.NeedsConsent(p.Findings) && !o.yes {
 		if p.Refusal != nil { // accepting it would not help
 			return p.Refusal
 		}

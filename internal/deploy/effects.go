@@ -24,6 +24,9 @@ type Options struct {
 
 	ClockAhead time.Duration // what a test clock has skipped
 
+	// Excerpt says that the files are only some of those that the store is deployed from.
+	Excerpt bool
+
 	// Working is [dryrun.Change.Working].
 	Working func(subject string) (progress func(done, total uint64))
 
@@ -66,7 +69,7 @@ func (t Trial) Effects(ctx context.Context, store Store, next []firn.Definition,
 
 func (t Trial) options(o *Options) dryrun.Options {
 	return dryrun.Options{
-		Head: t.state.head, OneNode: o.OneNode, Workers: cmp.Or(o.Workers, readersPerCore*runtime.GOMAXPROCS(0)),
+		Now: time.Now().Add(o.ClockAhead), Head: t.state.head, OneNode: o.OneNode, Workers: cmp.Or(o.Workers, readersPerCore*runtime.GOMAXPROCS(0)),
 		Failures: failuresCompared, Samples: o.Examples, NoValues: o.Examples == 0, MayRead: t.state.mayRead, ParseView: t.parsers.View,
 	}
 }

@@ -127,8 +127,10 @@ func storedSettings(source []byte) (fields map[string]any) {
 // checkGroup says what a change means for the group's consumers.
 func (p *Plan) checkGroup(ctx context.Context, store Store, c *Change) error {
 	switch {
-	case c.Action == Create && (c.group.From.IsZero() || c.group.From.Kind() == firn.PointStart) && p.state.head > 0:
-		p.note("the new %s begins with the first stored event; with from: end it gets only new ones", c.Item)
+	case c.Action == Create && (c.group.From.IsZero() || c.group.From.Kind() == firn.PointStart):
+		if p.state.head > 0 && mayHaveBacklog(ctx, store, &c.group) {
+			p.note("the new %s begins with the first stored event; with from: end it gets only new ones", c.Item)
+		}
 		return nil
 	case c.Action == Create, c.Action != Delete && filterText(&c.group) == filterText(&c.before.group):
 		return nil
@@ -155,6 +157,14 @@ func (p *Plan) checkGroup(ctx context.Context, store Store, c *Change) error {
 		p.note("the %s follows additional streams; consumers need the consume permission on all of them", c.Item)
 	}
 	return nil
+}
+
+// mayHaveBacklog reports true also if it cannot tell quickly.
+func mayHaveBacklog(ctx context.Context, store Store, g *firn.Group) bool {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	n, err := countBacklog(ctx, store, g, firn.Point{}, 1)
+	return n > 0 || err != nil
 }
 
 func deletedGroup(info *firn.GroupInfo) dryrun.Finding {

@@ -95,11 +95,11 @@ func (p *Plan) findEffects(ctx context.Context, store Store) error {
 		}
 		p.Effects = *effects
 		for _, item := range p.Unlisted {
-			if item.Kind == Upcaster {
+			if item.Kind == Upcaster && !p.options.Excerpt {
 				p.checkRemovedFile(item)
 			}
 		}
-		p.Findings = append(p.Findings, Weakenings(p.state.definitions(Kind.isDefinition), next)...)
+		p.Findings = append(p.Findings, weakenings(p.state.definitions(Kind.isDefinition), next, effects.Evidence)...)
 	}
 	if err := p.checkUpcasters(ctx, store); err != nil {
 		return err
@@ -130,7 +130,9 @@ func (p *Plan) checkUpcasters(ctx context.Context, store Store) error {
 		return nil
 	}
 	found, err := change.Dependents(ctx, store)
-	p.Notes = append(p.Notes, found.Notes()...)
+	if p.state.head > 0 || len(change.NodesDown) > 0 { // else nothing can depend on them
+		p.Notes = append(p.Notes, found.Notes()...)
+	}
 	return err
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy/dependents"
@@ -111,13 +112,14 @@ func (v *Previewer) compareDefinition(ctx context.Context, p *Preview, before, n
 	if err != nil {
 		return err
 	}
-	p.add(Weakenings(t.state.definitions(Kind.isDefinition), []firn.Definition{*next})...)
-	o := v.Options
-	o.quick = v.Quick
-	effects, err := t.Effects(ctx, v.Store, []firn.Definition{*next}, o)
+	o, inForce, texts := v.Options, t.state.definitions(Kind.isDefinition), []firn.Definition{*next}
+	o.quick, o.ClockAhead = v.Quick, time.Until(v.Now)
+	effects, err := t.Effects(ctx, v.Store, texts, o)
 	if err != nil {
+		p.add(Weakenings(inForce, texts)...)
 		return err
 	}
+	p.add(weakenings(inForce, texts, effects.Evidence)...)
 	p.addEffects(effects)
 	if isDelete := len(next.Source) == 0 && len(before.Source) > 0; isDelete && next.Class != firn.UpcasterDefinition {
 		return v.countDeleted(ctx, p, t, before)

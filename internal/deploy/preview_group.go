@@ -34,7 +34,7 @@ func (v *Previewer) CreateGroup(ctx context.Context, g firn.Group) *Preview {
 			p.refuse(firn.ErrAlreadyExists, "the group %s already exists; use firn group update to change it", g.Name)
 			return nil
 		}
-		if f.Total, err = v.countBacklog(ctx, &g, firn.Point{}); err != nil {
+		if f.Total, err = countBacklog(ctx, v.Store, &g, firn.Point{}, backlogCounted); err != nil {
 			return err
 		}
 		f.Text = "it starts with " + dryrun.Count(f.Total, "stored event") + " to handle"
@@ -48,15 +48,15 @@ func (v *Previewer) CreateGroup(ctx context.Context, g firn.Group) *Preview {
 	return p
 }
 
-func (v *Previewer) countBacklog(ctx context.Context, g *firn.Group, bound firn.Point) (n uint64, _ error) {
-	if err := RequireSomeRead(ctx, v.Store, cmp.Or(g.Stream, g.Category)); err != nil {
+func countBacklog(ctx context.Context, store Store, g *firn.Group, bound firn.Point, most uint64) (n uint64, _ error) {
+	if err := RequireSomeRead(ctx, store, cmp.Or(g.Stream, g.Category)); err != nil {
 		return 0, err
 	}
 	q := firn.Query{
-		Stream: g.Stream, Category: g.Category, All: g.All, From: g.From, Bound: bound, Limit: backlogCounted,
+		Stream: g.Stream, Category: g.Category, All: g.All, From: g.From, Bound: bound, Limit: most,
 		Types: g.Types, TypePrefixes: g.TypePrefixes, StreamPrefixes: g.StreamPrefixes, Match: g.Match,
 	}
-	for _, err := range v.Store.Read(ctx, q) {
+	for _, err := range store.Read(ctx, q) {
 		if errors.Is(err, firn.ErrNotFound) || errors.Is(err, firn.ErrDeleted) { // a tombstoned stream never gets events
 			break
 		}

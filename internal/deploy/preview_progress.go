@@ -74,7 +74,7 @@ func (v *Previewer) Rewind(ctx context.Context, group string, to firn.Point) *Pr
 
 func (v *Previewer) countSkipped(ctx context.Context, f *dryrun.Finding, g firn.Group, r firn.Rewound) (err error) {
 	g.From = firn.PositionPoint(r.From + 1)
-	f.Changed, err = v.countBacklog(ctx, &g, firn.PositionPoint(r.To))
+	f.Changed, err = countBacklog(ctx, v.Store, &g, firn.PositionPoint(r.To), backlogCounted)
 	f.Text = "it skips " + dryrun.Count(f.Changed, "event")
 	if f.Changed == backlogCounted {
 		f.Text += ", or more"

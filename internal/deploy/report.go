@@ -13,6 +13,15 @@ type Report struct {
 	Findings  []dryrun.Finding `json:"findings"`
 	Notes     []string         `json:"notes"`
 	Unlisted  []string         `json:"unlisted"`
+
+	Warnings    []ReportedWarning `json:"warnings,omitempty"`
+	Fingerprint string            `json:"fingerprint,omitzero"`
+}
+
+// ReportedWarning is a note on a likely mistake, with its name.
+type ReportedWarning struct {
+	Name string `json:"name"`
+	Text string `json:"text"`
 }
 
 // ReportedChange is a [Change] in a [Report].
@@ -31,6 +40,15 @@ func (p *Plan) Report() Report {
 		Harmful: p.Harms() > 0, Sampled: p.Sampled, Changes: []ReportedChange{}, Unchanged: p.Unchanged,
 		Rebuilt: notNil(p.Rebuilt), Refolded: notNil(p.Refolded), Findings: notNil(p.Findings), Notes: append(notNil(p.Warnings), p.Notes...), Unlisted: []string{},
 	}
+	for i := range r.Findings {
+		if f := &r.Findings[i]; f.Harmful {
+			f.Name = f.AcceptName()
+		}
+	}
+	for _, note := range p.Warnings {
+		r.Warnings = append(r.Warnings, ReportedWarning{dryrun.NoteName(note), note})
+	}
+	r.Fingerprint = p.Fingerprint()
 	for _, c := range p.Changes {
 		r.Changes = append(r.Changes, ReportedChange{c.Action, c.Kind, c.Name, c.Place(), c.Drift, c.Diff()})
 	}

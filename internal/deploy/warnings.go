@@ -97,7 +97,7 @@ func MinutesNotes(age string) []string {
 // commit is reverted changes what everything else reads. That is a likely mistake unless the files are
 // all about other categories.
 func (p *Plan) noteForgotten(i *Item) {
-	if i.Kind != Upcaster || !i.stored.Applied {
+	if p.options.Excerpt || i.Kind != Upcaster || !i.stored.Applied {
 		return
 	}
 	u, err := upcaster.ParseOutline(i.source)

@@ -17,7 +17,12 @@ import (
 
 // Weakenings says which protections the folds in force lose by some new texts. An empty text deletes
 // its definition. A fold that cannot be read has no protections.
-func Weakenings(inForce, next []firn.Definition) (all []dryrun.Finding) {
+func Weakenings(inForce, next []firn.Definition) []dryrun.Finding {
+	return weakenings(inForce, next, nil)
+}
+
+// weakenings is like [Weakenings], but a change is not harmful if the stored events show that it keeps the protection.
+func weakenings(inForce, next []firn.Definition, evidence map[string]*dryrun.Evidence) (all []dryrun.Finding) {
 	if !slices.ContainsFunc(next, func(d firn.Definition) bool {
 		return d.Class == firn.FoldDefinition || d.Class == firn.UpcasterDefinition
 	}) {
@@ -36,7 +41,11 @@ func Weakenings(inForce, next []firn.Definition) (all []dryrun.Finding) {
 		}
 		lost = append(lost, lostConstraints(old, constrained)...)
 		if old.Constrained() && constrained != nil {
-			lost = slices.Concat(lost, changedRules(old, constrained, inForce), changedUpcasting(old, inForce, after))
+			p := newProof(old, constrained, evidence[constrained.Name()])
+			lost = slices.Concat(lost, changedRules(old, constrained, inForce, p), changedUpcasting(old, inForce, after, p))
+			if p.isUsed && lost == nil {
+				all = append(all, dryrun.Finding{Kind: dryrun.Protection, Subject: "fold " + old.Name(), Text: "its constraints check the same states as before"})
+			}
 		}
 		for _, text := range lost {
 			all = append(all, dryrun.Finding{Kind: dryrun.Protection, Subject: "fold " + old.Name(), Harmful: true, Text: text})
@@ -45,7 +54,13 @@ func Weakenings(inForce, next []firn.Definition) (all []dryrun.Finding) {
 	return all
 }
 
-// Weakens reports whether a change with these findings needs [firn.DefineOptions].Weaken.
+// NeedsConsent reports whether a change with these findings may take a protection from a fold.
+func NeedsConsent(findings []dryrun.Finding) bool {
+	return slices.ContainsFunc(findings, func(f dryrun.Finding) bool { return f.Kind == dryrun.Protection && f.Harmful })
+}
+
+// Weakens reports whether a change with these findings needs [firn.DefineOptions].Weaken. A node reads no
+// events for that, so it asks for it also where the findings show that the protection stays.
 func Weakens(findings []dryrun.Finding) bool {
 	return slices.ContainsFunc(findings, func(f dryrun.Finding) bool { return f.Kind == dryrun.Protection })
 }
@@ -86,10 +101,10 @@ func rulesOf(fold *snapshot.Declared) (r foldRules) {
 
 // changedRules lists what gives the constraints other states to check: with Debited: ignore, no
 // account is ever overdrawn.
-func changedRules(old, next *snapshot.Declared, inForce []firn.Definition) (changed []string) {
+func changedRules(old, next *snapshot.Declared, inForce []firn.Definition, p *proof) (changed []string) {
 	was, is := rulesOf(old), rulesOf(next)
 	if !bytes.Equal(was.Initial, is.Initial) {
-		changed = append(changed, "it changes the initial state, on which the constraints depend")
+		changed = p.unless(p.keepsInitial(), changed, "it changes the initial state, on which the constraints depend")
 	}
 	both := maps.Clone(was.On)
 	maps.Copy(both, is.On)
@@ -97,9 +112,9 @@ func changedRules(old, next *snapshot.Declared, inForce []firn.Definition) (chan
 		switch {
 		case was.On[typ] == is.On[typ]:
 		case was.On[typ] != "":
-			changed = append(changed, fmt.Sprintf("it changes the rule for %q, on which the constraints depend", typ))
+			changed = p.unless(p.keepsRule(typ), changed, fmt.Sprintf("it changes the rule for %q, on which the constraints depend", typ))
 		case was.On["*"] != "fail" || mayBeRenamed(typ, upcasterTexts(inForce, old.Category())):
-			changed = append(changed, fmt.Sprintf("it adds a rule for %q, which also applies to stored events that the constraints have checked without it", typ))
+			changed = p.unless(p.keepsRule(typ), changed, fmt.Sprintf("it adds a rule for %q, which also applies to stored events that the constraints have checked without it", typ))
 		}
 	}
 	return changed
@@ -114,7 +129,7 @@ func mayBeRenamed(typ string, upcasters []string) bool {
 }
 
 // changedUpcasting lists what gives a fold's rules other events: a step can multiply every stored amount.
-func changedUpcasting(fold *snapshot.Declared, before, after []firn.Definition) (changed []string) {
+func changedUpcasting(fold *snapshot.Declared, before, after []firn.Definition, p *proof) (changed []string) {
 	old, next := upcasterTexts(before, fold.Category()), upcasterTexts(after, fold.Category())
 	if slices.Equal(old, next) {
 		return nil
@@ -132,7 +147,7 @@ func changedUpcasting(fold *snapshot.Declared, before, after []firn.Definition) 
 	seesOthers := rules.On["*"] != "fail" && !ignoresOthers
 	for _, typ := range was.For(fold.Category()).ChangedTypes(is.For(fold.Category())) {
 		if rules.On[typ] != "" || seesOthers {
-			changed = append(changed, fmt.Sprintf("events of the type %q are upcast differently, and the constraints depend on them", typ))
+			changed = p.unless(p.keepsEvents(typ), changed, fmt.Sprintf("events of the type %q are upcast differently, and the constraints depend on them", typ))
 		}
 	}
 	return changed

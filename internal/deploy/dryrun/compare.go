@@ -39,6 +39,8 @@ type Effects struct {
 	Notes    []string // what else a reader of the plan should know
 	Warnings []string // the notes that a check of each definition has: what looks like a mistake
 	Sampled  bool     // some findings are about a sample
+
+	Evidence map[string]*Evidence // by name, for the folds with constraints that are computed again
 }
 
 // side is all definitions before or after a change.

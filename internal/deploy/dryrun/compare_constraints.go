@@ -27,6 +27,8 @@ type constraintSearch struct {
 	names     []string // of the constraints that are new, or whose states change
 	isSampled bool     // the sample lacks some events of the category
 	refused   refusedEvents
+	isNew     map[string]bool // by constraint
+	asBefore  bool            // the other constraints give the results that they gave before the change
 
 	mu        sync.Mutex
 	total     uint64
@@ -56,8 +58,12 @@ func (c *comparison) findBrokenStreams(caller context.Context, f *Follower) erro
 		return nil
 	}
 	s := &constraintSearch{comparison: c, fold: c.after.folds[f.Name], prefix: f.Prefixes[0], broken: map[string]*streamCount{}}
+	s.isNew, s.asBefore = map[string]bool{}, c.Evidence[f.Name].keepsVerdicts()
 	for _, constraint := range s.fold.Constraints() {
-		if c.recomputes(f) || !c.before.folds[f.Name].HasConstraint(s.fold, constraint) {
+		if before := c.before.folds[f.Name]; before == nil || !before.HasConstraint(s.fold, constraint) {
+			s.isNew[constraint.Name] = true
+		}
+		if c.recomputes(f) || s.isNew[constraint.Name] {
 			s.names, s.broken[constraint.Name] = append(s.names, constraint.Name), &streamCount{}
 		}
 	}
@@ -81,8 +87,10 @@ func (c *comparison) findBrokenStreams(caller context.Context, f *Follower) erro
 		c.Findings = append(c.Findings, finding)
 	}
 	c.Sampled = c.Sampled || sampled
-	w := c.observeFollower(f)
-	w.more = append(w.more, s.refused.notes(c.NoValues)...)
+	if refusedBefore := s.asBefore && len(s.isNew) == 0 && !c.Evidence[f.Name].differs; !refusedBefore {
+		w := c.observeFollower(f)
+		w.more = append(w.more, s.refused.notes(c.NoValues)...)
+	}
 	return nil
 }
 
@@ -251,17 +259,17 @@ func (s *constraintSearch) addVerdict(ctx context.Context, r *checkedReplay) err
 
 // findings returns them without their subject and total.
 func (s *constraintSearch) findings() (all []Finding) {
-	add := func(kind FindingKind, streams *streamCount, what string) {
+	add := func(kind FindingKind, streams *streamCount, what string, harmful bool) {
 		if streams.count > 0 {
 			text := fmt.Sprintf("%d of %s %s", streams.count, Count(s.total, "stream"), what)
-			all = append(all, Finding{Kind: kind, Harmful: true, Failed: streams.count, Text: text, Examples: streams.examples})
+			all = append(all, Finding{Kind: kind, Harmful: harmful, Failed: streams.count, Text: text, Examples: streams.examples})
 		}
 	}
 	for _, name := range s.names {
-		add(Broken, s.broken[name], fmt.Sprintf("already %s the constraint %s", agreeing(s.broken[name].count, "break"), name))
+		add(Broken, s.broken[name], fmt.Sprintf("already %s the constraint %s", agreeing(s.broken[name].count, "break"), name), !s.asBefore || s.isNew[name])
 	}
-	add(Broken, &s.blocked, "will refuse all appends")
-	add(Unchecked, &s.unchecked, "may break a constraint; only a snapshot has the last event")
+	add(Broken, &s.blocked, "will refuse all appends", !s.asBefore)
+	add(Unchecked, &s.unchecked, "may break a constraint; only a snapshot has the last event", !s.asBefore || len(s.isNew) > 0)
 	if all == nil && s.total > 0 {
 		return []Finding{{Kind: Broken, Text: fmt.Sprintf("0 of %s break %s", Count(s.total, "stream"), strings.Join(s.names, " or "))}}
 	}

@@ -13,6 +13,13 @@ import (
 
 // compareEvents upcasts the events of each category whose steps change.
 func (c *comparison) compareEvents(ctx context.Context) error {
+	known := map[string][]string{}
+	changedTypes := func(category string) []string {
+		if _, ok := known[category]; !ok {
+			known[category] = c.before.registry.For(category).ChangedTypes(c.after.registry.For(category))
+		}
+		return known[category]
+	}
 	for _, category := range c.categories {
 		if !c.stepsChangeWithin(category) {
 			continue
@@ -20,6 +27,7 @@ func (c *comparison) compareEvents(ctx context.Context) error {
 		f := Finding{Kind: Upcast, Subject: eventsOf(category), Sampled: c.sample.lacks([]string{prefixOf(category)})}
 		var changes Finding
 		var repaired uint64
+		var named, stepped bool // some event has a type whose steps change; a step applies to such an event
 		untagged := c.newLostTags(category)
 		err := c.eachEvent(ctx, f.Subject, prefixQuery(prefixOf(category)), func(stored *firn.Event) error {
 			was, err := c.before.shown(ctx, *stored)
@@ -29,6 +37,9 @@ func (c *comparison) compareEvents(ctx context.Context) error {
 			is, err := c.after.shown(ctx, *stored)
 			if was.Fault == nil && is.Fault == nil && (was.Type != is.Type || was.Schema != is.Schema) {
 				c.countLost(untagged, stored, c.before.derivedTags(&was.Event), c.after.derivedTags(&is.Event))
+			}
+			if slices.Contains(changedTypes(firn.Category(stored.Stream)), stored.Type) {
+				named, stepped = true, stepped || was.Schema != stored.Schema || is.Schema != stored.Schema || is.Type != stored.Type
 			}
 			switch f.Total++; {
 			case is.Fault != nil && was.Fault == nil:
@@ -51,7 +62,7 @@ func (c *comparison) compareEvents(ctx context.Context) error {
 		if f.Text = changing(f.Changed, f.Total, "event") + "; " + doing(f.Failed, "fail"); repaired > 0 {
 			f.Text += "; " + doing(repaired, "no longer fail")
 		}
-		if c.Findings = append(c.Findings, f); f.Total > 0 && f.Changed+f.Failed+repaired == 0 && !f.Sampled {
+		if c.Findings = append(c.Findings, f); named && !stepped && f.Changed+f.Failed+repaired == 0 && !f.Sampled {
 			c.Notes = append(c.Notes, fmt.Sprintf("%s: the changed steps affect no stored data; check that their types, versions and paths match the events", f.Subject))
 		}
 		c.reportUntagged(untagged)

@@ -1,6 +1,7 @@
 package dryrun
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"slices"
@@ -12,23 +13,26 @@ import (
 
 // compareRows computes a follower's rows before and after the change. before is nil for a new one.
 func (c *comparison) compareRows(ctx context.Context, before, after *Follower) error {
-	prefixes := c.followed(after)
-	t, err := c.replayRows(ctx, before, after, prefixes)
+	prefixes, t := c.followed(after), c.newTally(before, after)
+	if c.recomputes(after) { // else only its text changes
+		t.past, t.evidence = c.newPastTally(before, after), newEvidence(before, after)
+	}
+	err := c.replayInto(ctx, t, prefixes)
 	if err != nil {
 		return err
 	}
-	if f := t.finding(); c.recomputes(after) { // else only its text changes
-		f.Sampled = c.sample.lacks(prefixes)
-		c.Findings = append(c.Findings, f)
+	sampled := c.sample.lacks(prefixes)
+	if c.recomputes(after) {
+		c.Findings = append(c.Findings, t.findings(sampled)...)
+	}
+	if t.evidence != nil {
+		return c.finishEvidence(ctx, t, sampled)
 	}
 	if w := c.observeFollower(after); after.Class == firn.ViewDefinition {
 		if t.firstTruncated, err = c.firstTruncated(ctx, after); err != nil {
 			return err
 		}
-		w.more = t.viewNotes(w.events, c.NoValues)
-		if note := t.after.RefoldNote; note != "" && t.stats.LongestEvents < WideRowEvents {
-			c.Notes = append(c.Notes, t.after.String()+": "+note)
-		}
+		w.more = t.viewNotes(c.NoValues)
 	}
 	return nil
 }
@@ -36,17 +40,20 @@ func (c *comparison) compareRows(ctx context.Context, before, after *Follower) e
 // replayRows computes the rows of the streams with some prefixes, and shows after's observer their events.
 func (c *comparison) replayRows(ctx context.Context, before, after *Follower, prefixes []string) (*tally, error) {
 	t := c.newTally(before, after)
-	if after.Route != nil || before != nil && before.Route != nil {
-		return t, c.replayTogether(ctx, t, prefixes)
+	return t, c.replayInto(ctx, t, prefixes)
+}
+
+func (c *comparison) replayInto(ctx context.Context, t *tally, prefixes []string) error {
+	if t.after.Route != nil || t.before != nil && t.before.Route != nil {
+		return c.replayTogether(ctx, t, prefixes)
 	}
-	return t, c.replayByStream(ctx, t, prefixes)
+	return c.replayByStream(ctx, t, prefixes)
 }
 
 func (c *comparison) newTally(before, after *Follower) *tally {
-	return &tally{
-		before: before, after: after, observer: c.observeFollower(after).observer, examplesMax: c.Samples,
-		filled: map[string]bool{}, fields: map[changeKind]map[string]bool{},
-	}
+	w := c.observeFollower(after).observer
+	w.rows.watch(after, c.sample.lacks(after.Prefixes))
+	return &tally{before: before, after: after, observer: w, examples: exampleList{most: c.Samples}, fields: map[changeKind]map[string]bool{}}
 }
 
 // noteLostAnswers notes the kinds of queries that a view refuses only after the change. before may be nil.
@@ -63,16 +70,21 @@ type replay struct {
 	*comparison
 	rows    [2]rows                   // before and after
 	unkeyed [2]map[firn.Position]*row // the events whose keys have failed
+
+	tally *tally
+	pasts map[string]*rowPast // by key; a row of a view has none while its sides are the same
 }
 
 func (c *comparison) newReplay(t *tally) *replay {
-	r := &replay{c, [2]rows{newRows(t.before), newRows(t.after)}, [2]map[firn.Position]*row{{}, {}}}
+	r := &replay{c, [2]rows{newRows(t.before), newRows(t.after)}, [2]map[firn.Position]*row{{}, {}}, t, map[string]*rowPast{}}
 	r.rows[1].observer, r.rows[1].isPartial = t.observer, map[string]bool{}
 	return r
 }
 
 func (r *replay) apply(ctx context.Context, stored *firn.Event) error {
+	var shown [2]firn.Event // without a stream on a side that does not get it
 	for i, s := range []side{r.before, r.after} {
+		r.rows[i].targets = nil
 		if f := r.rows[i].Follower; f == nil || !f.follows(stored.Stream) {
 			continue
 		}
@@ -90,8 +102,46 @@ func (r *replay) apply(ctx context.Context, stored *firn.Event) error {
 		if len(failed) > 0 && failed[0].ofKeys {
 			failed[0].key, r.unkeyed[i][e.Position] = e.Stream, failed[0]
 		}
+		shown[i] = e.Event
+	}
+	if r.tally.past == nil {
+		return nil
+	}
+	return r.compareVersions(stored, &shown[0], &shown[1])
+}
+
+// compareVersions compares the rows that an event has gone into on either side.
+func (r *replay) compareVersions(stored, was, is *firn.Event) error {
+	past, before, after := r.tally.past, &r.rows[0], &r.rows[1]
+	alike := before.on[before.ruleName(was)] == after.on[after.ruleName(is)] && sameShape(was, is)
+	if r.tally.evidence != nil && was.Stream == is.Stream {
+		r.tally.evidence.add(stored, was, is, alike)
+	}
+	at := Since{stored.Position, stored.Time}
+	for i := range r.rows {
+		for _, t := range r.rows[i].targets {
+			p := r.pasts[t.Key]
+			if p == nil {
+				p = &rowPast{identical: true}
+			}
+			if p.compared == at.Position {
+				continue
+			}
+			if err := past.compareVersion(p, before.byKey[t.Key], after.byKey[t.Key], at, alike); err != nil {
+				return err
+			}
+			if r.pasts[t.Key] == nil && (!past.isView || p.newest.found() || p.spent != [2]int{}) {
+				r.pasts[t.Key] = p
+			}
+		}
 	}
 	return nil
+}
+
+// sameShape reports whether two sets of upcasters have given a rule the same event.
+func sameShape(was, is *firn.Event) bool {
+	sameNames := was.Stream == is.Stream && was.Type == is.Type && was.Schema == is.Schema && was.StoredType == is.StoredType
+	return sameNames && bytes.Equal(was.Data, is.Data) && slices.Equal(was.Tags, is.Tags) && was.Fault == nil && is.Fault == nil
 }
 
 func (r *replay) addTo(t *tally) error {
@@ -105,6 +155,9 @@ func (r *replay) addTo(t *tally) error {
 				return err
 			}
 		}
+	}
+	for key, p := range r.pasts {
+		t.past.add(key, p, r.rows[0].byKey[key], r.rows[1].byKey[key])
 	}
 	for position, w := range r.unkeyed[1] {
 		if r.unkeyed[0][position] == nil {

@@ -32,6 +32,7 @@ type Options struct {
 	Workers  int           // at least 1
 	Failures int           // how many are listed, at least 1; all are counted
 	Samples  int           // of each type and version that an upcaster changes; 0: one
+	Now      time.Time     // from which the retention of a view's history counts
 	NoValues bool          // notes must not show what is stored
 
 	// MayRead reports whether the caller may read every stream with a prefix; nil: it may.

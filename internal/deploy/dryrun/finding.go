@@ -12,6 +12,7 @@ type FindingKind string
 const (
 	Rows      FindingKind = "rows"      // of a view
 	States    FindingKind = "states"    // of a fold
+	Past      FindingKind = "past"      // of a view or a fold, whose rows or states stay the same today
 	Broken    FindingKind = "broken"    // streams that break a constraint, or will take no appends
 	Upcast    FindingKind = "events"    // as readers get them
 	Rollback  FindingKind = "rollback"  // events that keep a shape whose steps are removed
@@ -26,7 +27,7 @@ const (
 	Access    FindingKind = "access"    // what users of a role can no longer do
 	Unchecked FindingKind = "unchecked" // the effect is unknown
 
-	Protection FindingKind = "protection" // a fold loses permanent or a constraint
+	Protection FindingKind = "protection" // a fold with permanent or constraints changes
 
 	Ineffective FindingKind = "ineffective" // a constraint names something that cannot occur
 )
@@ -37,12 +38,14 @@ type Finding struct {
 	Subject string      `json:"subject"` // such as "view pay"
 	Harmful bool        `json:"harmful"`
 	Text    string      `json:"text"`
+	Name    string      `json:"name,omitzero"` // of a harmful one in a plan, for firn apply --accept
 
 	Total   uint64 `json:"total"` // rows, states, events or streams that were looked at
 	Changed uint64 `json:"changed"`
 	Failed  uint64 `json:"failed"` // only by the change
 	Sampled bool   `json:"sampled"`
 
+	Since       *Since       `json:"since,omitempty"`
 	Examples    []string     `json:"examples,omitempty"`
 	RollForward *RollForward `json:"roll_forward,omitempty"`
 }

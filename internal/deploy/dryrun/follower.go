@@ -2,10 +2,12 @@ package dryrun
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/snapshot"
@@ -22,6 +24,9 @@ type Follower struct {
 	Columns  []string // of a view
 	Answers  []string // the kinds of queries that not every view answers
 
+	HasPast   bool          // it answers queries of the past
+	Retention time.Duration // how far back; 0: there is no limit
+
 	// For its notes.
 	Fold, Memory    *snapshot.Declared // of its states, and of what a view remembers; Memory may be nil
 	Protects        bool               // it is a fold that is permanent or has constraints
@@ -34,13 +39,40 @@ type Follower struct {
 	HasReplace      bool
 	Subtracts       bool   // an event can leave a row without a fold of the others
 	NotAdditive     string // see [RowStats]
-	RefoldNote      string // says the same while no row is wide
+	Untouched       Untouched
+	NamedFold       string // of a view without rules of its own
 
 	// Route finds the rows of an event. It returns what the stream remembers also with an error. nil: each
 	// stream is a row.
 	Route func(ctx context.Context, e *Event, remembered any) (Route, error)
 
 	Start func() (Row, error)
+
+	// [Follower.UseRules] sets these.
+	initial string
+	on      map[string]string // the text of each rule, also of "*"
+
+	fold *snapshot.Declared // nil for a view
+}
+
+// UseRules tells the follower of the rules that its rows apply.
+func (f *Follower) UseRules(fold *snapshot.Declared) {
+	var rules struct {
+		Initial json.RawMessage
+		On      map[string]string
+	}
+	_ = json.Unmarshal(fold.JSON(), &rules) // the canonical form is JSON
+	f.initial, f.on = string(rules.Initial), rules.On
+}
+
+// ruleName returns the type whose rule an event gets, or "*".
+func (f *Follower) ruleName(e *firn.Event) string {
+	for typ := range e.Types() {
+		if f.on[typ] != "" {
+			return typ
+		}
+	}
+	return "*"
 }
 
 func (f *Follower) String() string { return fmt.Sprintf("%s %s", f.Class, f.Name) }
@@ -72,6 +104,9 @@ type Row interface {
 	// JSON returns the state of a fold, or the columns of a view; null if the view has no such row.
 	JSON() ([]byte, error)
 
+	// Columns returns the values of a view's row, which == can compare; nil if there is no such row, and for a fold.
+	Columns() []any
+
 	// Bytes returns the size of a view's state; 0 for a fold.
 	Bytes() int
 
@@ -83,11 +118,13 @@ type foldRow struct{ state snapshot.Row }
 
 func (r foldRow) Step(ctx context.Context, e *Event, _ any) error { return r.state.Step(ctx, &e.Event) }
 func (r foldRow) JSON() ([]byte, error)                           { return r.state.Text(), nil }
+func (foldRow) Columns() []any                                    { return nil }
 func (foldRow) Bytes() int                                        { return 0 }
 func (r foldRow) Rounded() bool                                   { return snapshot.Rounded(r.state) }
 
 func foldFollower(fold *snapshot.Declared) *Follower {
-	return &Follower{
+	f := &Follower{
+		HasPast: true, fold: fold,
 		Class: firn.FoldDefinition, Name: fold.Name(), Version: fmt.Sprintf("%s %x", fold.Category(), fold.Version(nil)),
 		Prefixes: []string{fold.Category() + "-"}, Types: fold.Types(), Protects: fold.Permanent() || fold.Constrained(),
 		Fold: fold, Numbers: fold.Numbers(), Rules: RulesOf(OnRule, fold.Programs()...), HasRule: fold.HasRule,
@@ -97,6 +134,8 @@ func foldFollower(fold *snapshot.Declared) *Follower {
 			return foldRow{state}, err
 		},
 	}
+	f.UseRules(fold)
+	return f
 }
 
 // rows are the states of a follower.
@@ -106,6 +145,7 @@ type rows struct {
 	remembered map[string]any // by stream
 	keyless    uint64         // events
 	replacedAt firn.Position  // of the last event that has replaced a list
+	targets    []Target       // of the last event
 
 	observer  *observer       // may be nil
 	isPartial map[string]bool // by stream: its first events are hidden; nil without an observer
@@ -124,6 +164,7 @@ type row struct {
 	place     int // among the rows of its last event
 	events    uint64
 	isPartial bool
+	ignored   *firn.Event // its first event, until one has a rule; only for a note
 
 	// Of its last event that an erasure would change.
 	rules    string
@@ -169,12 +210,30 @@ func (s *rows) apply(unwatched context.Context, e *Event, rules string) (broken,
 			w.failedAt, failed = e.Position, append(failed, w)
 		}
 	}
+	if s.targets = targets; s.observer != nil && s.Class == firn.ViewDefinition {
+		s.observeRows(&e.Event, len(broken) > 0)
+	}
 	for _, w := range failed {
 		if errors.Is(w.failure, firn.ErrUnavailable) {
 			return nil, nil, w.failure
 		}
 	}
 	return broken, failed, ctx.Err()
+}
+
+// observeRows shows the observer what the last event has done to the rows of a view.
+func (s *rows) observeRows(e *firn.Event, failed bool) {
+	hasRule, leftRow := s.HasRule(e), failed
+	for _, t := range s.targets {
+		w := s.byKey[t.Key]
+		leftRow = leftRow || w.state.Columns() != nil
+		if hasRule {
+			w.ignored = nil
+		} else if w.events == 1 && s.Untouched != UntouchedMeant && w.failure == nil && w.state.Columns() != nil {
+			w.ignored = &firn.Event{Stream: e.Stream, Revision: e.Revision, Position: e.Position, Type: e.Type}
+		}
+	}
+	s.observer.rows.addEvent(e, hasRule, leftRow)
 }
 
 func (s *rows) applyToRow(ctx context.Context, e *Event, t Target, rules string) (_ *row, failsNow bool) {

@@ -50,6 +50,7 @@ type observer struct {
 	hasRule func(*firn.Event) bool
 	fixed   []string // notes that need no events
 	doubts  Doubts
+	rows    rowNotes
 
 	mu          sync.Mutex
 	events      uint64
@@ -173,7 +174,7 @@ func (w *observer) notes(ctx context.Context, names *Names) ([]string, error) {
 	if w.options.NoValues && doubts != nil {
 		doubts = []string{"a rule treats amounts or times as text, or drops a fraction"}
 	}
-	return slices.Concat(u.notes, operands, w.slipNotes(), w.pathNotes(), w.overwriteNotes(), w.replaceNotes(), w.roundedNotes(), doubts, w.fixed), err
+	return slices.Concat(u.notes, operands, w.slipNotes(), w.pathNotes(), w.overwriteNotes(), w.replaceNotes(), w.rows.notes(w.options), w.roundedNotes(), doubts, w.fixed), err
 }
 
 func (w *observer) roundedNotes() []string {

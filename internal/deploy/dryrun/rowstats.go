@@ -11,23 +11,18 @@ const (
 
 // RowStats describes the rows of a view. A check takes it from a trial build, and a plan from its own rows.
 type RowStats struct {
-	Events, Rows, Failed uint64
+	Rows uint64
 
 	LargestKey    string // "": it must not be shown
 	LargestBytes  uint64
 	LongestKey    string
 	LongestEvents uint64
 	NotAdditive   string // why events cannot be subtracted from that row, if it has a key
-
-	EmptyColumns []string // NULL in every row
 }
 
 // Notes returns what looks like a mistake.
 func (s *RowStats) Notes() (notes []string) {
 	note := func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
-	if s.Rows == 0 && s.Failed == 0 && s.Events > 0 {
-		note("the events produced no rows: every key or state is null")
-	}
 	if s.LargestBytes > largeStateBytes {
 		note("%s is %d bytes, and is rewritten for each event; keep long lists as rows of a view with a key", rowNamed(s.LargestKey), s.LargestBytes)
 	}
@@ -36,9 +31,6 @@ func (s *RowStats) Notes() (notes []string) {
 			rowNamed(s.LongestKey), s.LongestEvents, s.NotAdditive)
 	} else if s.LongestEvents >= longRowEvents {
 		note("%s folds %d events, and hiding any of them recomputes the whole row; compute large totals with GROUP BY", rowNamed(s.LongestKey), s.LongestEvents)
-	}
-	for i := 0; s.Rows > 0 && i < len(s.EmptyColumns); i++ {
-		note("the column %s is NULL in every row; no state has a field of exactly that name", s.EmptyColumns[i])
 	}
 	return notes
 }

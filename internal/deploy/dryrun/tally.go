@@ -11,11 +11,15 @@ import (
 	"github.com/firndb/firn/internal/encoding/jsonvalue"
 )
 
+// fieldsMax limits the paths that are kept, because the names in a state may be data.
+const fieldsMax = 100
+
 // tally counts how the rows of one follower differ.
 type tally struct {
 	before, after *Follower
-	observer      *observer // of after
-	examplesMax   int
+	observer      *observer  // of after
+	past          *pastTally // nil: earlier versions are not compared
+	evidence      *Evidence  // may be nil
 
 	total, changed, added, removed, failed, repaired uint64
 	partial                                          uint64   // rows afterwards
@@ -25,8 +29,7 @@ type tally struct {
 	hasRounded                                       bool
 
 	fields   map[changeKind]map[string]bool // the columns or fields that differ in some row
-	filled   map[string]bool                // the columns that have a value in some row
-	examples []example
+	examples exampleList
 }
 
 // example is a row that differs. Those with the lowest rank and key are shown.
@@ -44,19 +47,24 @@ const (
 	rankHarmless
 )
 
-func (t *tally) show(rank exampleRank, key, text string) {
+type exampleList struct {
+	most  int
+	first []example
+}
+
+func (l *exampleList) add(rank exampleRank, key, text string) {
 	e := example{rank, key, text}
-	i, _ := slices.BinarySearchFunc(t.examples, e, func(a, b example) int {
+	i, _ := slices.BinarySearchFunc(l.first, e, func(a, b example) int {
 		return cmp.Or(cmp.Compare(a.rank, b.rank), strings.Compare(a.key, b.key), strings.Compare(a.text, b.text))
 	})
-	if i < t.examplesMax {
-		t.examples = slices.Insert(t.examples, i, e)[:min(len(t.examples)+1, t.examplesMax)]
+	if i < l.most {
+		l.first = slices.Insert(l.first, i, e)[:min(len(l.first)+1, l.most)]
 	}
 }
 
 func (t *tally) addFailure(w *row) {
 	t.failed++
-	t.show(rankFailed, w.key, fmt.Sprintf("fails at @%d: %s", w.failedAt, clip(w.failure.Error())))
+	t.examples.add(rankFailed, w.key, fmt.Sprintf("fails at @%d: %s", w.failedAt, clip(w.failure.Error())))
 }
 
 // add counts one key. Either row may be nil.
@@ -73,23 +81,20 @@ func (t *tally) add(key string, before, after *row) error {
 		t.total++
 	}
 	if is.exists {
-		t.addLive(after, is.value)
-	}
-	if is.failed {
-		t.stats.Failed++
+		t.addLive(after)
 	}
 	switch {
 	case is.failed && !was.failed:
 		t.addFailure(after)
 	case was.failed && !is.failed:
 		t.repaired++
-		t.show(rankHarmless, key, "no longer fails, and has "+jsonOf(is.value))
+		t.examples.add(rankHarmless, key, "no longer fails, and has "+jsonOf(is.value))
 	case was.exists && !is.exists:
 		t.removed++
-		t.show(rankRemoved, key, "disappears; it has "+jsonOf(was.value))
+		t.examples.add(rankRemoved, key, "disappears; it has "+jsonOf(was.value))
 	case is.exists && !was.exists:
 		t.added++
-		t.show(rankHarmless, key, jsonOf(is.value))
+		t.examples.add(rankHarmless, key, jsonOf(is.value))
 	case is.exists:
 		t.addDifferences(key, was.value, is.value)
 	}
@@ -114,7 +119,7 @@ func (t *tally) valueOf(w *row) (outcome, error) {
 	return outcome{exists: value != nil || t.after.Class == firn.FoldDefinition, value: value}, err
 }
 
-func (t *tally) addLive(w *row, value any) {
+func (t *tally) addLive(w *row) {
 	if w.state.Rounded() {
 		t.hasRounded = true
 		t.observer.markRounded(w.key)
@@ -122,35 +127,39 @@ func (t *tally) addLive(w *row, value any) {
 	if t.stats.add(w); w.isPartial && !t.after.AcceptsPartial {
 		t.partial++
 	}
-	columns, _ := value.(map[string]any)
-	for _, name := range t.after.Columns {
-		t.filled[name] = t.filled[name] || columns[name] != nil
-	}
+	t.observer.rows.addRow(w, t.observer.options)
 }
 
 func (t *tally) addDifferences(key string, was, is any) {
-	const fieldsMax = 100 // the names in a state may be data
-	depth, isView := depthMax, t.after.Class == firn.ViewDefinition
-	if isView {
-		depth = 1 // a column is one value
-	}
-	var changed []string
-	for _, d := range differences(was, is, "", depth) {
+	isView := t.after.Class == firn.ViewDefinition
+	all := rowDifferences(was, is, isView)
+	for _, d := range all {
 		if t.fields[d.kind] == nil {
 			t.fields[d.kind] = map[string]bool{}
 		}
 		if len(t.fields[d.kind]) < fieldsMax {
 			t.fields[d.kind][d.path] = true
 		}
-		// Queries fail on a removed column, but programs take a removed field for empty.
-		if d.kind == valueChanged || d.kind == fieldRemoved && !isView && d.was != nil {
-			changed = append(changed, d.String())
-		}
 	}
-	if changed != nil {
+	if v := t.evidence; v != nil && all != nil && !v.ReadsAlike(was, is) {
+		v.readsOther = true
+	}
+	if text := changedValues(all, isView); text != "" {
 		t.changed++
-		t.show(rankChanged, key, clip(strings.Join(changed, ", ")))
+		t.examples.add(rankChanged, key, text)
 	}
+}
+
+// findings returns that on today's rows, and any on their past.
+func (t *tally) findings(sampled bool) []Finding {
+	f := t.finding()
+	switch f.Sampled = sampled; {
+	case t.past == nil:
+		return []Finding{f}
+	case t.past.isView:
+		return t.past.report(f, "row")
+	}
+	return t.past.report(f, "state")
 }
 
 func (t *tally) finding() Finding {
@@ -160,7 +169,7 @@ func (t *tally) finding() Finding {
 	if t.after.Class == firn.FoldDefinition {
 		f.Kind, noun, field = States, "state", "field"
 	}
-	for _, e := range t.examples {
+	for _, e := range t.examples.first {
 		if !f.Harmful || e.rank != rankHarmless {
 			f.Examples = append(f.Examples, e.key+": "+e.text)
 		}
@@ -181,7 +190,7 @@ func (t *tally) finding() Finding {
 }
 
 // viewNotes returns those that a check has from its trial build.
-func (t *tally) viewNotes(events uint64, noValues bool) (notes []string) {
+func (t *tally) viewNotes(noValues bool) (notes []string) {
 	for _, w := range (firn.ViewGaps{Partial: t.partial, FirstTruncated: t.firstTruncated, Rounded: t.hasRounded}).Warnings(t.after.Name) {
 		notes = append(notes, w.Message)
 	}
@@ -190,8 +199,6 @@ func (t *tally) viewNotes(events uint64, noValues bool) (notes []string) {
 	if t.after.Subtracts {
 		s.LongestEvents = 0
 	}
-	s.Events, s.Failed = events, s.Failed+t.failed
-	s.EmptyColumns = slices.DeleteFunc(slices.Clone(t.after.Columns), func(column string) bool { return t.filled[column] })
 	if noValues {
 		s.LargestKey, s.LongestKey = "", ""
 	}
@@ -200,8 +207,8 @@ func (t *tally) viewNotes(events uint64, noValues bool) (notes []string) {
 
 // firstChange continues the number of changed rows with an example, or with where they differ.
 func (t *tally) firstChange() string {
-	if i := slices.IndexFunc(t.examples, func(e example) bool { return e.rank == rankChanged }); i >= 0 {
-		return ", " + t.examples[i].text
+	if i := slices.IndexFunc(t.examples.first, func(e example) bool { return e.rank == rankChanged }); i >= 0 {
+		return ", " + t.examples.first[i].text
 	}
 	if names := t.names(valueChanged); names != "" {
 		return ", in " + names
@@ -230,7 +237,7 @@ func (t *tally) otherChanges(field string) (parts []string) {
 
 // names lists the columns or fields that differ in one way.
 func (t *tally) names(kind changeKind) string {
-	if t.examplesMax == 0 && t.after.Class == firn.FoldDefinition {
+	if t.examples.most == 0 && t.after.Class == firn.FoldDefinition {
 		return "" // the names in a state may be data
 	}
 	const most = 8

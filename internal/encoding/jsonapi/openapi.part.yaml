@@ -168,6 +168,8 @@ components:
         rebuilt: {description: The views that would be built}
         refolded: {description: The folds whose states would be computed again}
         unlisted: {description: Definitions in the store that the source does not mention}
+        warnings: {description: "The notes on likely mistakes, with their names for `firn apply --accept`"}
+        fingerprint: {description: "For `firn apply --plan`, if there are changes"}
     PlanChange:
       properties:
         action: {description: "`create`, `update`, `delete` or `adopt`"}
@@ -176,6 +178,8 @@ components:
         diff: {description: "In the unified format, without a header"}
     PlanFinding:
       properties:
+        name: {description: "Of a harmful finding, for `firn apply --accept`"}
+        since: {description: The first event after which the answers about the past differ}
         roll_forward:
           description: "In the last finding on the rollback of an upcaster: the steps to add instead, for all its types"
           properties:

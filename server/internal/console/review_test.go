@@ -87,3 +87,17 @@ func TestWeakeningNeedsItsPlan(t *testing.T) {
 	asked.submit("weaken", "", "do", "confirm").is(http.StatusBadRequest).has("would weaken")
 	asked.submit("do", "confirm").has("Version 2")
 }
+
+func TestATrialForgetsNoUpcaster(t *testing.T) {
+	t.Parallel()
+	cluster := servertest.Start(t, 1)
+	u := user{T: t, transport: http.DefaultTransport, db: cluster.Dial(), base: "http://" + cluster.HTTP(0) + "/console/"}
+	const fold = "{fold: wallet, category: wallet, on: {Noted: .n += 1, Closed: .n = 0}}"
+	u.write("wallet-1", `{"n":1}`)
+	u.must(u.db.Deploy(u.Context(), firn.Deployment{Planned: u.write("wallet-1", `{"n":2}`), Definitions: []firn.Definition{
+		{Class: firn.FoldDefinition, Name: "wallet", Source: []byte(fold)},
+		{Class: firn.UpcasterDefinition, Name: "shape", Source: []byte("{upcaster: shape, category: wallet, steps: [{type: Noted, from: 1, to: 2, rename: {/n: /m}}]}")},
+	}}))
+	edited := strings.Replace(fold, ".n += 1", ".n = $event.data.m * 2 - 2", 1)
+	u.get("definition?kind=folds&name=wallet").follow("Edit").submit("source", edited, "do", "save").has("the past of 1 state changes").lacks("no file defines")
+}

@@ -34,7 +34,7 @@ func (g Guard) Plan(ctx context.Context, file deploy.File, o deploy.Options) (*d
 	if len(set.Items) == 0 {
 		return nil, firn.Errorf(firn.ErrInvalid, "the source defines nothing; add a fold, view, upcaster, schema, group, role or limit")
 	}
-	o.ClockAhead = g.s.options.TestClock.Ahead()
+	o.ClockAhead, o.Excerpt = g.s.options.TestClock.Ahead(), true
 	return deploy.NewPlan(ctx, planStore{g}, set, o)
 }
 

@@ -79,11 +79,11 @@ func TestCheckChangesNothing(t *testing.T) {
 	n.append("loan-1", lent("ann"), "Noted")
 	n.append("loan-2", lent("a longer name"))
 	n.append("loan-3", `Lent {"member": 3}`)
-	found := must(n.views.CheckView(t.Context(), []byte(strings.Replace(loans, "renewals: integer", "renewal: integer", 1))))
+	found := must(n.views.CheckView(t.Context(), []byte(loans)))
 	if !found.Complete || found.Events != 4 || found.Rows != 2 || found.Failed != 1 || found.LargestKey != "loan-2" || found.Failures[0].Stream != "loan-3" {
 		t.Errorf("found %+v", found)
 	}
-	if len(found.Warnings) != 1 || !strings.Contains(found.Warnings[0], "renewal is NULL in every row") {
+	if len(found.Warnings) != 0 {
 		t.Errorf("the warnings are %q", found.Warnings)
 	}
 	n.refuses("SELECT * FROM loans", firn.ErrNotFound)

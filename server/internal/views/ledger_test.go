@@ -276,24 +276,3 @@ func TestCheckWarnsOfWideRowsThatAreFoldedAgain(t *testing.T) {
 		}
 	}
 }
-
-func TestCheckNotesRulesThatAreNotAdditiveWithoutEvents(t *testing.T) {
-	t.Parallel()
-	n := start(t)
-	notes := func(key, rule string) string {
-		source := fmt.Appendf(nil, "{view: v, category: a, key: '%s', columns: {n: real}, on: {Added: '%s'}}", key, rule)
-		return strings.Join(must(n.views.CheckView(t.Context(), source)).Notes, "\n")
-	}
-	for key, mayBeWide := range map[string]bool{
-		`$event.data.region`: true, `$event.stream[:5]`: true, `$event.position % 8`: true, `$event.stream | split("-")[1]`: true,
-		`$event.position`: false, `"\($event.stream)/\($event.type)"`: false, `$event.type + ($event.position | tostring)`: false,
-		`select($event.data.n > 0) | $event.id`: false, `[$event.stream, $event.type] | join("/")`: false,
-	} {
-		if got := notes(key, ".n = ([.n, 1] | max)"); strings.Contains(got, "does more than add") != mayBeWide {
-			t.Errorf("a maximum by %s: %q", key, got)
-		}
-		if got := notes(key, ".n += 1"); got != "" {
-			t.Errorf("a count by %s: %q", key, got)
-		}
-	}
-}

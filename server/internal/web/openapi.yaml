@@ -2347,6 +2347,8 @@ components:
         findings: {type: array, items: {$ref: "#/components/schemas/PlanFinding"}}
         notes: {type: array, items: {type: string}}
         unlisted: {type: array, items: {type: string}, description: Definitions in the store that the source does not mention}
+        warnings: {type: array, items: {$ref: "#/components/schemas/ReportedWarning"}, description: "The notes on likely mistakes, with their names for `firn apply --accept`"}
+        fingerprint: {type: string, description: "For `firn apply --plan`, if there are changes"}
     PlanChange:
       type: object
       required: [action, kind, name, file, diff]
@@ -2365,10 +2367,12 @@ components:
         subject: {type: string}
         harmful: {type: boolean}
         text: {type: string}
+        name: {type: string, description: "Of a harmful finding, for `firn apply --accept`"}
         total: {type: integer}
         changed: {type: integer}
         failed: {type: integer}
         sampled: {type: boolean}
+        since: {$ref: "#/components/schemas/Since", description: The first event after which the answers about the past differ}
         examples: {type: array, items: {type: string}}
         roll_forward:
           type: object
@@ -2430,6 +2434,12 @@ components:
         where: {type: string, description: A jq condition on the event's data. `$event` is the whole event}
         through: {type: integer, description: 'That of a dry run, to leave out the events that were appended since'}
         dry_run: {type: boolean, description: Only count the events}
+    ReportedWarning:
+      type: object
+      required: [name, text]
+      properties:
+        name: {type: string}
+        text: {type: string}
     RetryScheduleRequest:
       type: object
       required: [key]
@@ -2554,6 +2564,12 @@ components:
         set: {type: integer}
         left: {type: integer, description: The number of schedules that are unchanged}
         reasons: {type: array, items: {$ref: "#/components/schemas/LeftSchedule"}, description: The reasons for the first 100 unchanged schedules}
+    Since:
+      type: object
+      required: [position, time]
+      properties:
+        position: {type: integer}
+        time: {type: string, format: date-time}
     SlowQueries:
       type: object
       required: [node, threshold_ms, total, queries]

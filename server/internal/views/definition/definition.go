@@ -291,11 +291,6 @@ func (d *Definition) parseRowSecurity(r *strictyaml.Reader, n *strictyaml.Node) 
 // HasKey reports whether a program computes the keys of the rows. Otherwise each stream is a row.
 func (d *Definition) HasKey() bool { return d.key != nil }
 
-// MayMixStreams guesses from the key whether a row can have events of many streams.
-func (d *Definition) MayMixStreams() bool {
-	return d.HasKey() && !d.Replaces() && !d.key.Embeds("$event.stream", "$event.position", "$event.id")
-}
-
 // HasEach reports whether one event can go into several rows.
 func (d *Definition) HasEach() bool { return d.each != nil }
 

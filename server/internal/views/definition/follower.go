@@ -25,7 +25,12 @@ func ParseFollower(source []byte, folds map[string]*snapshot.Declared) (*dryrun.
 		Class: firn.ViewDefinition, Name: d.Name, Version: p.ID, UsesTags: p.UsesTags,
 		Prefixes: d.Follows, Types: p.fold.Types(), Start: p.startTrial, Fold: p.fold, Memory: p.memory,
 		Numbers: p.fold.Numbers(), Rules: p.observedRules(), Notes: p.notes(), HasRule: p.fold.HasRule, AcceptsPartial: d.AcceptsPartial,
-		HasReplace: d.Replaces(), Subtracts: p.Additive != nil, NotAdditive: p.NotAdditive, RefoldNote: p.RefoldNote(),
+		HasReplace: d.Replaces(), Subtracts: p.Additive != nil, NotAdditive: p.NotAdditive,
+		HasPast: d.History, Retention: d.Retention, NamedFold: d.Fold,
+	}
+	f.UseRules(p.fold)
+	if f.Untouched, err = p.untouched(); err != nil {
+		return nil, err
 	}
 	if d.memory != nil {
 		f.RememberedTypes = d.memory.Types()
@@ -116,6 +121,8 @@ func (r *trialRow) Step(ctx context.Context, e *dryrun.Event, input any) (err er
 	return err
 }
 
+func (r *trialRow) Columns() []any { return r.stored }
+
 func (r *trialRow) Rounded() bool { return r.rounded }
 
 func (r *trialRow) Bytes() int { return len(r.state.Text()) }
@@ -126,7 +133,7 @@ func (r *trialRow) JSON() ([]byte, error) {
 	}
 	columns := make(map[string]any, len(r.stored))
 	for i, value := range r.stored {
-		c := &r.Columns[i]
+		c := &r.Plan.Columns[i]
 		switch text, _ := value.(string); {
 		case value != nil && c.Type == firn.JSONColumn:
 			value = json.RawMessage(text)

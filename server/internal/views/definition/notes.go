@@ -28,6 +28,24 @@ func (p *Plan) notes() (notes []string) {
 	return append(notes, dryrun.ProgramNotes(class, p.fold.Name(), p.fold.Numbers(), p.fold.Programs())...)
 }
 
+// untouched is [dryrun.Follower.Untouched].
+func (p *Plan) untouched() (dryrun.Untouched, error) {
+	hasEventKey := p.HasKey() && (p.key.Embeds("$event.position", "$event.id") || p.key.Embeds("$event.stream") && p.key.Embeds("$event.revision"))
+	if hasEventKey {
+		return dryrun.UntouchedOfEvent, nil
+	}
+	initial, err := p.fold.StartRow(nil)
+	if err != nil {
+		return 0, err
+	}
+	values := make([]any, len(p.members))
+	initial.Members(p.members, values)
+	if isStateOfFold := p.Fold != "" && !p.HasKey(); isStateOfFold || slices.ContainsFunc(values, func(v any) bool { return v != nil }) {
+		return dryrun.UntouchedMeant, nil
+	}
+	return dryrun.UntouchedEmpty, nil
+}
+
 // observedRules is [dryrun.Follower.Rules].
 func (p *Plan) observedRules() []dryrun.Rule {
 	rules := slices.Concat(dryrun.RulesOf(dryrun.OnRule, p.fold.Programs()...), dryrun.RulesOf(dryrun.KeyRule, p.key), dryrun.RulesOf(dryrun.ListRule, p.each, p.replace))

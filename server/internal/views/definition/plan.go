@@ -103,11 +103,3 @@ func (d *Definition) CheckBeside(shapes Shapes) error {
 	_, err := NewPlan(d, shapes, "")
 	return err
 }
-
-// RefoldNote is for rules that would be slow in a wide row. It is empty for all others.
-func (p *Plan) RefoldNote() string {
-	if p.NotAdditive == "" || !p.MayMixStreams() {
-		return ""
-	}
-	return fmt.Sprintf("queries will wait while a row is recomputed whenever one of its events is deleted, erased or expires, because %s; if a row can have thousands of events, use only counts and sums, or a finer key and GROUP BY", p.NotAdditive)
-}

@@ -82,29 +82,17 @@ func (w *Writer) tryBuild(ctx context.Context, b *build) (found firn.ViewCheck, 
 	return found, err
 }
 
-// warnings also sets the notes of found.
 func (b *build) warnings(found *firn.ViewCheck) (all []string, err error) {
 	for _, w := range b.Gaps(b.Progress).Warnings(b.Name) {
 		if w.Kind != firn.WarnFailedRows { // these are listed
 			all = append(all, w.Message)
 		}
 	}
-	stats := dryrun.RowStats{Events: found.Events, Rows: found.Rows, Failed: found.Failed, LargestKey: found.LargestKey, LargestBytes: found.LargestBytes}
+	stats := dryrun.RowStats{Rows: found.Rows, LargestKey: found.LargestKey, LargestBytes: found.LargestBytes}
 	if err := b.findLongestRow(&stats); err != nil {
 		return nil, err
 	}
-	if note := b.RefoldNote(); note != "" && stats.LongestEvents == 0 {
-		found.Notes = append(found.Notes, note)
-	}
-	counts := b.EachColumn(func(stored string, _ definition.Column) string { return "count(" + stored + ")" })
-	err = b.db.Each(b.Statement("SELECT "+counts+" FROM #rows"), func(stmt *sqlite3.Stmt) {
-		for i, c := range b.Columns {
-			if stmt.ColumnInt64(i) == 0 {
-				stats.EmptyColumns = append(stats.EmptyColumns, c.Name)
-			}
-		}
-	})
-	return append(all, stats.Notes()...), err
+	return append(all, stats.Notes()...), nil
 }
 
 // findLongestRow finds the row with the most events among the wide ones that would be folded again.

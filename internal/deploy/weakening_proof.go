@@ -1,0 +1,119 @@
+package deploy
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/internal/encoding/jsonvalue"
+	"github.com/firndb/firn/snapshot"
+)
+
+// proof decides which changes of a fold's rules and events leave its constraints as strong as they were.
+// Equal states are not enough: with Debited: ignore, no state changes until the first debit. So a change
+// counts as shown only if stored events have gone through it, or if it is about a new type.
+type proof struct {
+	*dryrun.Evidence // nil: there is none
+	was, is          foldRules
+
+	isUsed bool // it has shown something
+}
+
+func newProof(old, next *snapshot.Declared, evidence *dryrun.Evidence) *proof {
+	if evidence != nil && (!evidence.Same || old.Name() != next.Name()) {
+		evidence = nil
+	}
+	return &proof{Evidence: evidence, was: rulesOf(old), is: rulesOf(next)}
+}
+
+// unless adds a text to what is lost, unless the protection is shown to stay.
+func (p *proof) unless(stays bool, lost []string, text string) []string {
+	switch {
+	case stays:
+		p.isUsed = true
+		return lost
+	case p.Evidence != nil && !p.Whole:
+		text += "; a sample cannot show that the states stay the same, but firn apply --all may"
+	}
+	return append(lost, text)
+}
+
+// keepsInitial reports whether the initial state only gains fields that the old fold never reads.
+func (p *proof) keepsInitial() bool {
+	wasValue, _ := jsonvalue.Decode(p.was.Initial) // the canonical form is JSON
+	isValue, _ := jsonvalue.Decode(p.is.Initial)
+	was, wasAnObject := wasValue.(map[string]any)
+	is, isAnObject := isValue.(map[string]any)
+	if p.Evidence == nil || !wasAnObject || !isAnObject {
+		return false
+	}
+	for name, value := range was {
+		if !jsonvalue.Equal(value, is[name]) {
+			return false
+		}
+	}
+	return p.ReadsAlike(was, is)
+}
+
+func (p *proof) keepsRule(typ string) bool {
+	if p.Evidence == nil {
+		return false
+	}
+	was, is := cmp.Or(p.was.On[typ], p.was.On["*"]), cmp.Or(p.is.On[typ], p.is.On["*"])
+	seen := p.Types[typ]
+	switch {
+	case seen == nil && was == is:
+		return true
+	case typ == "*" && seen == nil:
+		return p.Whole && is == "fail"
+	case seen == nil:
+		isNewType := was == "ignore" || p.was.On[typ] == "" && (was == "fail" || was == "merge")
+		return p.HasNoEvents(typ) && (isNewType || is == "fail")
+	}
+	for rules := range seen.Rules {
+		if wasIgnored := rules[0] == "ignore" && typ != "*"; !wasIgnored && !decidesAlike(rules[0], rules[1]) {
+			return false
+		}
+	}
+	return p.Whole && len(seen.Rules) > 0
+}
+
+func (p *proof) keepsEvents(typ string) bool {
+	if p.Evidence == nil || p.Types[typ] == nil {
+		return false
+	}
+	return p.Whole && p.Types[typ].Upcast && !p.Types[typ].Escapes
+}
+
+var (
+	// ruleToken matches a field, a variable, the key of an object, a string, a number, a word or a comparison.
+	ruleToken = regexp.MustCompile(`[.$][A-Za-z_]\w*|\w+:|"(?:\\.|[^"\\])*"|\d[\d.]*|\w+|[=!<>]=|[<>]`)
+
+	// plainWords do the same for every value.
+	plainWords = strings.Fields("as null true false tonumber tostring round")
+)
+
+// decidesAlike reports whether two rules have the same conditions and call the same functions. Stored
+// events cannot show that: none of them has reached a call of error, and they may miss any other branch.
+func decidesAlike(was, is string) bool {
+	return slices.Equal(decisionsOf(was), decisionsOf(is))
+}
+
+// decisionsOf returns the words, comparisons and literals of a rule; nil if it only computes and assigns.
+func decisionsOf(rule string) (tokens []string) {
+	decides := false
+	for _, token := range ruleToken.FindAllString(rule, -1) {
+		isName := token[0] == '.' || token[0] == '$' || strings.HasSuffix(token, ":")
+		if isName || slices.Contains(plainWords, token) {
+			continue
+		}
+		isLiteral := token[0] == '"' || '0' <= token[0] && token[0] <= '9'
+		tokens, decides = append(tokens, token), decides || !isLiteral
+	}
+	if !decides {
+		return nil
+	}
+	return tokens
+}
