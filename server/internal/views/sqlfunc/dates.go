@@ -116,7 +116,7 @@ func unixepoch(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	switch r, ok := s.evaluate(ctx, args); {
 	case !ok:
 	case r.subsec:
-		ctx.ResultFloat(float64(r.micros) / second) // not in milliseconds as in SQLite, since times are compared by it
+		ctx.ResultFloat(r.unixExact())
 	default:
 		ctx.ResultInt64(r.unix())
 	}

@@ -59,6 +59,9 @@ func TestDatesAgreeWithSQLite(t *testing.T) {
 		if random.IntN(8) == 0 {
 			sql = fmt.Sprintf("timediff(%s, %s)", randomTime(random), randomTime(random))
 		}
+		if showsMicros := strings.HasPrefix(sql, "unixepoch(") && strings.Contains(sql, "subsec"); showsMicros && strings.Contains(sql, "end of") {
+			continue
+		}
 		got, want := ours.eval(sql), theirs.eval(sql)
 		agrees := got == want
 		if want == "NULL" {
@@ -91,6 +94,7 @@ func TestFractionsStayInTheirSecond(t *testing.T) {
 
 func TestUnixepochKeepsMicroseconds(t *testing.T) {
 	replaced(t).want(`unixepoch(t, 'subsec') <= 1779444290.227587, unixepoch(t, 'subsec') > 1779444290.227586 FROM (SELECT '2026-05-22T10:04:50.227587Z' AS t)`, `1 1`)
+	replaced(t).want(`unixepoch('9999-12-31', 'subsec', 'end of day') < 253402300800`, `1`)
 }
 
 func TestMistakesInDates(t *testing.T) {

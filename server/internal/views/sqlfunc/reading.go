@@ -47,6 +47,12 @@ func (r reading) millis() int64 { return min((r.since(second)+millisecond/2)/mil
 func (r reading) unix() int64      { return (r.micros - r.since(second)) / second }
 func (r reading) unixMilli() int64 { return r.unix()*1000 + r.millis() }
 
+// unixExact keeps the microseconds that SQLite lacks, since times are compared by it. Where a float is too
+// short for them, it stays in its second.
+func (r reading) unixExact() float64 {
+	return min(float64(r.micros)/second, math.Nextafter(float64(r.unix()+1), math.Inf(-1)))
+}
+
 func (r reading) julianDay() float64 {
 	return float64(r.unixMilli()-julianEpoch/millisecond) / (day / millisecond)
 }
