@@ -1,6 +1,8 @@
 package firn_test
 
 import (
+	"fmt"
+	"math/rand/v2"
 	"strings"
 	"testing"
 	"time"
@@ -147,5 +149,37 @@ func TestDatesAreInTheZoneOfTheSchedule(t *testing.T) {
 		{"0 6 1 * *; UTC; ; 2026-02-01T00:00:00Z | 0 6 1 * *; UTC; ; 2026-02-01 | 03-02 00:00 | 0 6 1 * *; UTC; ; 2026-02-01", "01-01 06:00"},
 	} {
 		newBilling(t).check(c.steps, c.fired, "")
+	}
+}
+
+func TestRandomEditsKeepOneFiringInEachPeriod(t *testing.T) {
+	zones := []string{"UTC", "Europe/Zurich", "America/New_York", "Asia/Tokyo"}
+	for seed := range uint64(40) {
+		random, b := rand.New(rand.NewPCG(seed, 0)), newBilling(t)
+		isWeekly := seed%2 == 1
+		rule := func() string {
+			day, weekday := fmt.Sprint(1+random.IntN(2)*random.IntN(27)), "*"
+			if isWeekly {
+				day, weekday = "*", fmt.Sprint(1+random.IntN(6))
+			}
+			return fmt.Sprintf("0 %d %s * %s; %s", random.IntN(24), day, weekday, zones[random.IntN(len(zones))])
+		}
+		first, last, end, want := "0 6 28 * *; UTC", "0 6 15 * *; UTC", "10-20 00:00", 10
+		if isWeekly {
+			first, last, end, want = "0 6 * * 3; UTC", "0 6 * * 3; UTC", "10-04 00:00", 36
+		}
+		b.do("01-25 12:00")
+		b.do(first)
+		b.do("01-29 12:00")
+		for b.now.Month() < time.September {
+			b.do(rule())
+			b.do(b.now.Add(time.Duration(random.IntN(1+random.IntN(200))) * time.Hour).Format(billingLayout))
+		}
+		b.do(last)
+		b.do(end)
+		info, err := b.db.(firn.Scheduler).Schedule(t.Context(), "fee")
+		if b.must(err); info.Fired != uint64(want) {
+			t.Errorf("seed %d: it has fired %d times, want %d", seed, info.Fired, want)
+		}
 	}
 }
