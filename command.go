@@ -79,8 +79,26 @@ type CommandUse struct {
 
 // is reports whether a use is known to be this command.
 func (c *Command) is(u CommandUse) bool {
-	sameInput := u.Input == c.Input || u.Input.IsZero() || c.Input.IsZero()
+	sameInput := u.Input == c.Input || u.Input.IsZero() || c.Input.IsZero() || matchesHalf(u.Input, c.Input)
 	return u.Marked && u.Target == c.Target && sameInput
+}
+
+// matchesHalf compares the fingerprint of an input that has classes with one that says less. The
+// first half stands for the values, and the second for the values with the names of their classes.
+// docs/reference/commands.md has the rule.
+func matchesHalf(stored, given ID) bool {
+	const half, versionByte, withClasses = 8, 6, 8
+	if stored[versionByte]>>4 != withClasses {
+		return false
+	}
+	hasClasses := given[versionByte]>>4 == withClasses
+	given[versionByte] = given[versionByte]&0x0f | withClasses<<4
+	sameValues, sameNames := [half]byte(stored[:half]) == [half]byte(given[:half]), [half]byte(stored[half:]) == [half]byte(given[half:])
+	if hasClasses {
+		isAnyClass := [half]byte(given[half:]) == [half]byte{}
+		return sameValues && isAnyClass
+	}
+	return sameValues || sameNames
 }
 
 // Find returns the visible use that is this command, or nil. If the id belongs to another command, it

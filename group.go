@@ -85,7 +85,7 @@ type Delivery struct {
 	Event   Event
 	Token   Token
 	Attempt uint32 // from 1
-	Replay  bool   // the event was parked before or is redelivered, or the group was rewound past it
+	Replay  bool   // the event was parked or settled before, or the group was rewound past it
 
 	// LastAttempt says that the event is parked if this attempt fails.
 	LastAttempt bool
@@ -102,7 +102,7 @@ type Token struct {
 // Outcome is a consumer's answer to a delivery.
 type Outcome uint8
 
-// The values of [Outcome]. The numbers are sent over the wire.
+// The values of [Outcome]. The numbers up to GiveBack are sent over the wire.
 const (
 	Ack        Outcome = 1 // done
 	RetryLater Outcome = 2 // failed: deliver it again, after a delay
@@ -113,14 +113,17 @@ const (
 	// about to close. They go to other consumers without counting as an attempt,
 	// and this consumer gets nothing more.
 	GiveBack Outcome = 5
+
+	// NotNow is like RetryLater, but does not count as an attempt, so it never parks the event.
+	NotNow Outcome = 6
 )
 
 // Settlement is a consumer's answer to one delivery.
 type Settlement struct {
 	Token   Token
 	Outcome Outcome
-	Delay   time.Duration // RetryLater: the pause; zero: the group's backoff
-	Reason  string        // RetryLater, Park: kept with the event, and shown when parked events are listed
+	Delay   time.Duration // RetryLater, NotNow: the pause; zero: the group's backoff
+	Reason  string        // RetryLater, NotNow, Park: kept with the event, and shown when parked events are listed
 }
 
 // Consumer is one consumer of a group. Only one goroutine may use Deliveries;

@@ -206,7 +206,7 @@ func (c *Coordinator) takeLate(l *lane, r record.Stored) error {
 	if err != nil {
 		return err
 	}
-	it.replay = it.replay || l.aside.Replay
+	it.replay = it.replay || l.aside.Replay || c.openStreams.wasSettled(l.stream, it.position)
 	if it.revision == l.aside.Revision && !planted.Is(planted.AttemptsForgotten) { // the attempts are counted from 0 again
 		it.takeAttempts(l.aside)
 	}

@@ -52,10 +52,18 @@ func (c *Coordinator) conclude(f *flight, it *item, settings *firn.Group) {
 	if c.mustDropReason(it) {
 		set.Reason = nil
 	}
-	if answer.outcome == firn.RetryLater && (set.Attempts < settings.MaxAttempts || planted.Is(planted.OneAttemptMore)) { // the limit of attempts is never reached
+	hasAttemptsLeft := set.Attempts < settings.MaxAttempts || planted.Is(planted.OneAttemptMore) // the limit of attempts is never reached
+	comesAgain := answer.outcome == firn.RetryLater && hasAttemptsLeft
+	if answer.outcome == firn.NotNow {
+		comesAgain, set.Attempts = true, it.attempts
+		if len(set.Reason) == 0 { // see wasAnswered
+			set.Reason = []byte(reasonNotNow)
+		}
+	}
+	if comesAgain {
 		delay := answer.delay
 		if delay == 0 {
-			delay = sleep.Backoff{Min: settings.RetryMin, Max: settings.RetryMax}.Pause(int(set.Attempts))
+			delay = sleep.Backoff{Min: settings.RetryMin, Max: settings.RetryMax}.Pause(int(it.attempts + 1))
 		}
 		set.State, set.Due = command.AsideDue, uint64(max(0, answer.at.Add(delay).UnixMicro()))
 	} else {
@@ -79,6 +87,12 @@ func (c *Coordinator) conclude(f *flight, it *item, settings *firn.Group) {
 	c.pass(f, it) // this removes the old aside before the new one is added
 	c.add(f, set)
 }
+
+const reasonNotNow = "not now"
+
+// wasAnswered reports whether a consumer has failed an aside's event, or has answered NotNow. The latter
+// counts no attempt, so only its reason shows it.
+func wasAnswered(a *command.Aside) bool { return a.Attempts > 0 || len(a.Reason) > 0 }
 
 // pass continues after an item.
 func (c *Coordinator) pass(f *flight, it *item) {

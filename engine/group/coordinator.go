@@ -126,6 +126,8 @@ type Coordinator struct {
 	bypass    bypassSearch
 	stepTurn  int // which kind of step is tried first; see proposeNext
 
+	openStreams openStreams
+
 	// Of the reads that wait for the archive; see archive.go.
 	loadRetry, flowRetry, asidesRetry, bypassRetry, reasonRetry archivewait.Retry
 	archiveErr                                                  error // the last one, while a read is to be repeated

@@ -61,6 +61,7 @@ func (c *Coordinator) load(ctx context.Context) error {
 			return err
 		}
 	}
+	c.noteOpenStreams()
 	c.followed = settings
 	q := query(&settings)
 	q.From = firn.PositionPoint(g.Through + 1)

@@ -53,7 +53,7 @@ type item struct {
 type answer struct {
 	outcome   firn.Outcome
 	at        time.Time     // time of the answer
-	delay     time.Duration // for RetryLater
+	delay     time.Duration // for RetryLater and NotNow
 	reason    string
 	hidden    bool  // the group itself has answered, because the event is hidden
 	postponed bool  // the group itself has answered, because the queue of its stream comes first

@@ -48,7 +48,7 @@ func (c *Coordinator) Statuses(events []engine.Place) ([]firn.EventStatus, error
 
 func (s *standing) status() firn.EventStatus {
 	e := firn.EventStatus{Revision: firn.Revision(s.Revision), Position: s.Position, State: s.state}
-	if a := s.aside; a != nil && a.Attempts > 0 {
+	if a := s.aside; a != nil && wasAnswered(a) {
 		e.Failures, e.LastError, e.Time = a.Attempts, string(a.Reason), record.Time(int64(max(a.Due, a.Parked)))
 	}
 	if s.waitsFor != nil {
@@ -104,7 +104,7 @@ func (s *unhandledSearch) addStored() (from firn.Position, counts command.Counts
 		if holder != nil {
 			from = min(from, holder.Position)
 		}
-		if holder != nil && holder.Attempts > 0 {
+		if holder != nil && wasAnswered(holder) {
 			s.found = append(s.found, placeOf(holder))
 		}
 		queue, err := r.Queue(s.stream, 0, firn.OutstandingMax+1)

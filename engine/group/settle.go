@@ -69,8 +69,8 @@ func (u *Consumer) Answer(answers []firn.Settlement) (wait func(context.Context)
 }
 
 func checkAnswer(a *firn.Settlement) error {
-	if a.Outcome < firn.Ack || a.Outcome > firn.GiveBack {
-		return firn.Errorf(firn.ErrInvalid, "%d is not a valid delivery outcome; use %d to %d", a.Outcome, firn.Ack, firn.GiveBack)
+	if a.Outcome < firn.Ack || a.Outcome > firn.NotNow {
+		return firn.Errorf(firn.ErrInvalid, "%d is not a valid delivery outcome; use %d to %d", a.Outcome, firn.Ack, firn.NotNow)
 	}
 	if a.Delay < 0 || a.Delay > delayMax {
 		return firn.Errorf(firn.ErrInvalid, "a redelivery delay of %v is out of range; use 0 to %v", a.Delay, delayMax)

@@ -133,7 +133,7 @@ func (s *standing) readAsides(r *engine.GroupReader) (err error) {
 }
 
 // isOfEvent is false for a holder without a failure, which only says where its stream continues.
-func isOfEvent(a *command.Aside) bool { return !a.Holds || a.Attempts > 0 }
+func isOfEvent(a *command.Aside) bool { return !a.Holds || wasAnswered(a) }
 
 // decide is the only place that tells from the stored progress whether a group still gets an event.
 func (s *standing) decide(progress *engine.GroupProgress) {
@@ -143,7 +143,7 @@ func (s *standing) decide(progress *engine.GroupProgress) {
 		s.state = firn.DeliveryParked
 	case own.State == command.AsideDropped:
 		s.state = firn.DeliveryDropped
-	case own.Attempts > 0:
+	case wasAnswered(own):
 		s.state = firn.DeliveryRetrying
 	case s.aside != nil:
 		s.comesAfter(s.stream.turn)
@@ -161,7 +161,7 @@ func (s *standing) decide(progress *engine.GroupProgress) {
 // comesAfter makes an event wait for the first of some asides that has failed. Without one it is pending.
 func (s *standing) comesAfter(others ...*command.Aside) {
 	s.state = firn.DeliveryPending
-	if i := slices.IndexFunc(others, func(a *command.Aside) bool { return a != nil && a.Attempts > 0 }); i >= 0 {
+	if i := slices.IndexFunc(others, func(a *command.Aside) bool { return a != nil && wasAnswered(a) }); i >= 0 {
 		s.state, s.waitsFor = firn.DeliveryWaiting, others[i]
 	}
 }

@@ -215,7 +215,7 @@ func (c *Coordinator) resumeChanged(ctx context.Context) error {
 		}
 		switch next := cmp.Or(s.turn, s.holder); {
 		case next == nil || next.State != command.AsideDue:
-		case len(c.active)+len(c.alone) >= most, next.Attempts > 0 && !s.turnOvertakes(command.AsideDue):
+		case len(c.active)+len(c.alone) >= most, wasAnswered(next) && !s.turnOvertakes(command.AsideDue):
 			c.dueAt = sooner(c.dueAt, time.UnixMicro(int64(next.Due)))
 		default:
 			if err := c.resume(ctx, next); err != nil {

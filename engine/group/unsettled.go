@@ -30,7 +30,7 @@ func (c *Coordinator) Unsettled(ctx context.Context) (firn.Unsettled, error) {
 			return firn.Unsettled{}, err
 		}
 	}
-	if v.counts.Retrying > 0 {
+	if v.counts.Due > 0 {
 		retries, more, err := c.reader.retries(inFlight, v.counts.Retrying)
 		if err != nil {
 			return firn.Unsettled{}, err
@@ -77,8 +77,8 @@ func (rd *reader) addLastError(e *firn.UnsettledEvent) error {
 	return err
 }
 
-// retries returns the oldest events that have failed and are not in flight. It stops once it has
-// seen as many asides with a failure as the group has counted.
+// retries returns the oldest events that wait for a retry and are not in flight. failed is the number
+// of asides with a failure. Those that have only had a NotNow are not counted.
 func (rd *reader) retries(inFlight []firn.UnsettledEvent, failed uint64) (all []firn.UnsettledEvent, more bool, _ error) {
 	delivered := make(map[firn.Position]bool, len(inFlight))
 	for i := range inFlight {
@@ -91,11 +91,10 @@ func (rd *reader) retries(inFlight []firn.UnsettledEvent, failed uint64) (all []
 			return nil, false, err
 		}
 		for _, a := range page.Asides {
-			if a.Attempts == 0 {
-				continue
+			if a.Attempts > 0 {
+				failed -= min(failed, 1)
 			}
-			failed -= min(failed, 1)
-			if delivered[a.Position] {
+			if !wasAnswered(&a) || delivered[a.Position] {
 				continue
 			}
 			if len(all) == firn.UnsettledMax {
@@ -103,11 +102,11 @@ func (rd *reader) retries(inFlight []firn.UnsettledEvent, failed uint64) (all []
 			}
 			all = append(all, retryOf(&a))
 		}
-		if from = page.Next; from == nil || failed == 0 {
+		if from = page.Next; from == nil {
 			return all, false, nil
 		}
 	}
-	return all, true, nil
+	return all, failed > 0, nil
 }
 
 func retryOf(a *command.Aside) firn.UnsettledEvent {

@@ -59,7 +59,7 @@ const FeatureVersionMin = "version-min-"
 // Features returns the features of this release, for Welcome. A node skips the fields of a
 // feature that it lacks, so a client must not send them to it.
 func Features() []string {
-	return []string{FeatureTags, FeatureSchedules, FeatureNarrowed, FeatureViews, FeatureDropBackups, FeatureErasure, FeatureGroupErasures, FeatureViewFeed, FeatureArchive, FeatureBucketDecisions, FeatureErasurePrefix, FeaturePauseGroup, FeatureNumbers, FeatureSQLWarnings, FeatureDeploy, FeatureSlowQueries, FeatureUnsettled, FeatureDismiss, FeatureQuorumCheck, FeatureCommands, FeatureExtend, FeatureOccurred, FeatureEraseStreams, FeatureOutstanding, FeatureRedelivery, FeatureClock, FeatureIdle, FeatureRecurrence, FeaturePrefetch, fmt.Sprint(FeatureVersionMin, command.VersionMin)}
+	return []string{FeatureTags, FeatureSchedules, FeatureNarrowed, FeatureViews, FeatureDropBackups, FeatureErasure, FeatureGroupErasures, FeatureViewFeed, FeatureArchive, FeatureBucketDecisions, FeatureErasurePrefix, FeaturePauseGroup, FeatureNumbers, FeatureSQLWarnings, FeatureDeploy, FeatureSlowQueries, FeatureUnsettled, FeatureDismiss, FeatureQuorumCheck, FeatureCommands, FeatureExtend, FeatureOccurred, FeatureEraseStreams, FeatureOutstanding, FeatureRedelivery, FeatureClock, FeatureIdle, FeatureRecurrence, FeaturePrefetch, FeatureNotNow, FeatureCheckTypes, fmt.Sprint(FeatureVersionMin, command.VersionMin)}
 }
 
 // Welcome answers Hello.

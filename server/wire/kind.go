@@ -168,6 +168,9 @@ const (
 	KindWaitIdle     Kind = 167 // C
 	KindIdleIs       Kind = 168 // N
 
+	KindCheckTypes   Kind = 172 // C
+	KindTypesChecked Kind = 173 // N
+
 	// Reserved: 66–68 for subscriptions, 115–127 for images and backups.
 )
 
@@ -273,6 +276,8 @@ var operations = [256]struct {
 	KindClock:        {message{"Clock", plain}, Operation{Answer: KindClockIs, Feature: FeatureClock}},
 	KindAdvanceClock: {message{"AdvanceClock", empty[AdvanceClock]}, Operation{Answer: KindClockIs, Changes: true, Lasts: true, Feature: FeatureClock}},
 	KindWaitIdle:     {message{"WaitIdle", empty[WaitIdle]}, Operation{Answer: KindIdleIs, Lasts: true, Feature: FeatureIdle}},
+
+	KindCheckTypes: {message{"CheckTypes", empty[CheckTypes]}, Operation{Answer: KindTypesChecked, Feature: FeatureCheckTypes}},
 }
 
 // others has the kinds that start no call: answers, and the messages of the connection.
@@ -340,6 +345,7 @@ var others = [256]message{
 	KindErasureList:      {"ErasureList", empty[ErasureList]},
 	KindClockIs:          {"ClockIs", empty[ClockIs]},
 	KindIdleIs:           {"IdleIs", empty[IdleIs]},
+	KindTypesChecked:     {"TypesChecked", empty[TypesChecked]},
 }
 
 func empty[T any, M interface {

@@ -385,6 +385,9 @@ func samples() []sample {
 		{"clock-is", 38, &wire.ClockIs{Status: firn.ClockStatus{Now: time.Unix(1_772_000_000, 0).UTC(), Ahead: time.Hour, SchedulesPaused: true}}},
 		{"wait-idle", 39, &wire.WaitIdle{Groups: []string{"billing", "mail"}, Wait: time.Second}},
 		{"idle-is", 39, &wire.IdleIs{Idle: firn.Idle{Parked: 1, Retrying: 2, NextRetry: time.Unix(1_772_000_000, 0).UTC()}}},
+		{"check-types", 40, &wire.CheckTypes{Category: "order", Types: []string{"OrderPayed"}, Written: []string{"OrderCancelled"}}},
+		{"types-checked", 40, &wire.TypesChecked{Notes: []string{`no event has the type "OrderPayed"; did you mean "OrderPaid"?`}}},
+		{"settle-not-now", 40, &wire.Settle{Consume: 3, Answers: []firn.Settlement{{Token: firn.Token{Epoch: 2, Number: 7}, Outcome: firn.NotNow, Delay: time.Second, Reason: "busy"}}}},
 		{"unsettled", 37, &wire.Unsettled{Group: "billing"}},
 		{"unsettled-are", 37, &wire.UnsettledAre{Unsettled: firn.Unsettled{More: true, Events: []firn.UnsettledEvent{{
 			Stream: "order-7", Revision: 1, Position: 19, ID: someID, Type: "OrderPaid", Age: time.Minute,

@@ -8,7 +8,7 @@ import "github.com/firndb/firn"
 //
 //	[consume call uint, answers array of answer, asks due bool, extend array of [epoch uint, number uint],
 //	 prefetch]
-//	answer = [epoch uint, number uint, outcome uint, delay duration, reason str]
+//	answer = [epoch uint, number uint, outcome uint, delay duration, reason str, not now bool]
 //	prefetch = [count uint, release array of [epoch uint, number uint]]
 type Settle struct {
 	Consume uint64 // id of the Consume call
@@ -35,6 +35,9 @@ type Prefetch struct {
 // FeaturePrefetch says that a node understands [Settle].Prefetch.
 const FeaturePrefetch = "prefetch"
 
+// FeatureNotNow says that a node understands the outcome [firn.NotNow].
+const FeatureNotNow = "not-now"
+
 // FeatureExtend says that a node understands [Settle].Extend.
 const FeatureExtend = "extend"
 
@@ -48,14 +51,7 @@ func (m *Settle) AppendBody(dst []byte) []byte { return appendFields(dst, m) }
 func (m *Settle) fields(c *codec) {
 	later := c.beginWith(2, max(oneIf(m.AsksDue), 2*oneIf(len(m.Extend) > 0), 3*oneIf(m.Prefetch != nil)))
 	c.uint(&m.Consume)
-	list(c, &m.Answers, SettlementsMax, func(a *firn.Settlement) {
-		later := c.begin(5)
-		c.token(&a.Token)
-		oneOf(c, &a.Outcome, firn.Ack, firn.GiveBack, "outcomes")
-		c.duration(&a.Delay)
-		c.string(&a.Reason)
-		c.end(later)
-	})
+	list(c, &m.Answers, SettlementsMax, c.settlement)
 	if later > 0 {
 		c.bool(&m.AsksDue)
 		later--
@@ -72,6 +68,30 @@ func (m *Settle) fields(c *codec) {
 		later--
 	}
 	c.end(later)
+}
+
+// settlement writes NotNow as a retry with a further field.
+func (c *codec) settlement(a *firn.Settlement) {
+	outcome, notNow := a.Outcome, a.Outcome == firn.NotNow
+	if notNow {
+		outcome = firn.RetryLater
+	}
+	later := c.beginWith(5, oneIf(notNow))
+	c.token(&a.Token)
+	oneOf(c, &outcome, firn.Ack, firn.GiveBack, "outcomes")
+	c.duration(&a.Delay)
+	c.string(&a.Reason)
+	if later > 0 {
+		c.bool(&notNow)
+		later--
+	}
+	c.end(later)
+	if c.reading {
+		if notNow && outcome == firn.RetryLater {
+			outcome = firn.NotNow
+		}
+		a.Outcome = outcome
+	}
 }
 
 func (c *codec) prefetch(p *Prefetch) {

@@ -74,6 +74,18 @@ type CheckRequest struct {
 	Source string `json:"source"`
 }
 
+// TypesRequest is the body of POST /v1/checks/types.
+type TypesRequest struct {
+	Category string   `json:"category,omitzero"` // The default is all streams
+	Types    []string `json:"types"`
+	Written  []string `json:"written,omitzero"` // Types that are about to be appended. They count as stored
+}
+
+// TypesCheck answers a [TypesRequest].
+type TypesCheck struct {
+	Notes []string `json:"notes"`
+}
+
 // PlanRequest is the body of POST /v1/checks/plan.
 type PlanRequest struct {
 	Source string `json:"source"`       // One or more documents, as in a file for firn apply

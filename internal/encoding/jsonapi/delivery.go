@@ -26,7 +26,7 @@ type Answer struct {
 	Token   Token    `json:"token"`
 	Outcome string   `json:"outcome" openapi:"$ref: Outcome"`
 	Delay   Duration `json:"delay,omitzero"`
-	Reason  string   `json:"reason,omitzero"` // With `retry` and `park`; shown with parked events
+	Reason  string   `json:"reason,omitzero"` // With `retry`, `not-now` and `park`; shown with parked events
 }
 
 // ExtendRequest is the body of POST /v1/groups/{name}/extend.

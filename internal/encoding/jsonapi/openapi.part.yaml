@@ -99,8 +99,9 @@ components:
       description: |
         `ack`: the event is done. `retry`: redeliver it after `delay`, or after the group's backoff. `park`: move it to the dead letter queue.
         `skip`: the event is not wanted. `release`: work has not started, so redeliver it without counting an attempt.
+        `not-now`: like `retry`, but it does not count as an attempt.
       type: string
-      enum: [ack, retry, park, skip, release]
+      enum: [ack, retry, park, skip, release, not-now]
     ScheduleState:
       type: string
       enum: [none, pending, fired, cancelled, skipped, failed]

@@ -32,6 +32,8 @@ type Backend interface {
 	Change(ctx context.Context, id firn.ID, stream string, expect firn.Expectation, life firn.Life) (firn.Position, error)
 	Copy(ctx context.Context, parts []wire.CopyPart) (firn.Position, error)
 
+	CheckTypes(ctx context.Context, q wire.CheckTypes) (notes []string, err error)
+
 	Records(ctx context.Context, q firn.Query) iter.Seq2[record.Stored, error]
 	Follow(ctx context.Context, q firn.Query) (service.Subscription, error)
 	Stream(ctx context.Context, name string, at firn.Point, c firn.Consistency) (firn.StreamInfo, error)

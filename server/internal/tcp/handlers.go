@@ -141,6 +141,10 @@ var handlers = [256]handler{
 		info, err := b.GroupInfo(ctx, m.Name)
 		return &wire.GroupInfo{Info: info}, err
 	}),
+	wire.KindCheckTypes: fitting(single(func(ctx context.Context, b Backend, m *wire.CheckTypes) (wire.Message, error) {
+		notes, err := b.CheckTypes(ctx, *m)
+		return &wire.TypesChecked{Notes: notes}, err
+	})),
 	wire.KindUnsettled: fitting(single(func(ctx context.Context, b Backend, m *wire.Unsettled) (wire.Message, error) {
 		all, err := b.Unsettled(ctx, m.Group)
 		return &wire.UnsettledAre{Unsettled: all}, err

@@ -991,6 +991,18 @@ paths:
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/ViewCheck"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/checks/types:
+    post:
+      operationId: checkTypes
+      tags: [definitions]
+      summary: Find misspelt types among those that a condition names
+      description: A type gets a note only if it cannot occur, or if no event has it and a similar one exists.
+      parameters:
+        - {$ref: "#/components/parameters/timeout"}
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/TypesRequest"}}}}
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/TypesCheck"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/checks/plan:
     post:
       operationId: checkPlan
@@ -1685,7 +1697,7 @@ components:
         token: {type: string}
         outcome: {$ref: "#/components/schemas/Outcome"}
         delay: {$ref: "#/components/schemas/Duration"}
-        reason: {type: string, description: With `retry` and `park`; shown with parked events}
+        reason: {type: string, description: 'With `retry`, `not-now` and `park`; shown with parked events'}
     AnswerRequest:
       type: object
       required: [answers]
@@ -2761,6 +2773,18 @@ components:
         events: {type: integer}
         changed: {type: integer}
         failed: {type: integer}
+    TypesCheck:
+      type: object
+      required: [notes]
+      properties:
+        notes: {type: array, items: {type: string}}
+    TypesRequest:
+      type: object
+      required: [types]
+      properties:
+        category: {type: string, description: The default is all streams}
+        types: {type: array, items: {type: string}}
+        written: {type: array, items: {type: string}, description: Types that are about to be appended. They count as stored}
     Unsettled:
       type: object
       required: [events, more]
@@ -3168,8 +3192,9 @@ components:
       description: |
         `ack`: the event is done. `retry`: redeliver it after `delay`, or after the group's backoff. `park`: move it to the dead letter queue.
         `skip`: the event is not wanted. `release`: work has not started, so redeliver it without counting an attempt.
+        `not-now`: like `retry`, but it does not count as an attempt.
       type: string
-      enum: [ack, retry, park, skip, release]
+      enum: [ack, retry, park, skip, release, not-now]
     ScheduleState:
       type: string
       enum: [none, pending, fired, cancelled, skipped, failed]

@@ -50,6 +50,7 @@ func TestWhoMayUseEachRoute(t *testing.T) {
 		"groups/g": "{}", "answer": `{"answers":[]}`, "extend": `{"tokens":[]}`, "due": `{"tokens":[]}`, "replay": stream, "drop": stream,
 		"rewind": `{"to":"start"}`, "folds/g": fold, "fold": fold, "upcaster": source(upcasterSource),
 		"redeliver": `{"streams":["a-1"]}`, "view": view, "plan": fold, "erase": stream, "sql": `{"sql":"SELECT * FROM g"}`,
+		"checks/types": `{"category":"a","types":["T"]}`,
 	}
 	params := map[string]string{"stream": "a-1", "category": "a", "from": "start", "where": "true", "wait": "0s", "position": "0"}
 	forEverybody := map[string]string{

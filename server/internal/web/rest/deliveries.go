@@ -63,7 +63,7 @@ func (l *list) delivery(e *firn.Event, d *service.Delivery) {
 	l.out.Write(append(b, `"}`...))
 }
 
-var outcomes = map[string]firn.Outcome{"ack": firn.Ack, "retry": firn.RetryLater, "park": firn.Park, "skip": firn.Skip, "release": firn.GiveBack}
+var outcomes = map[string]firn.Outcome{"ack": firn.Ack, "retry": firn.RetryLater, "park": firn.Park, "skip": firn.Skip, "release": firn.GiveBack, "not-now": firn.NotNow}
 
 // Report the outcomes of deliveries, on any node.
 //
@@ -74,7 +74,7 @@ func answerDeliveries(ctx context.Context, c *Call, r *jsonapi.AnswerRequest) (*
 	for i, a := range r.Answers {
 		outcome, ok := outcomes[a.Outcome]
 		if !ok {
-			return nil, invalid("answers[%d].outcome is %.40q; it must be ack, retry, park, skip or release", i, a.Outcome)
+			return nil, invalid("answers[%d].outcome is %.40q; it must be ack, retry, not-now, park, skip or release", i, a.Outcome)
 		}
 		answers[i] = firn.Settlement{Token: firn.Token(a.Token), Outcome: outcome, Delay: time.Duration(a.Delay), Reason: a.Reason}
 	}

@@ -140,6 +140,7 @@ var Routes = []Route{
 	{"POST /v1/checks/fold", "", 0, withBody(checkFold)},
 	{"POST /v1/checks/upcaster", "", 0, withBody(checkUpcaster)},
 	{"POST /v1/checks/view", "", Query, withBody(checkView)},
+	{"POST /v1/checks/types", "", 0, withBody(checkTypes)},
 	{"POST /v1/checks/plan", "", Leader, withBody(checkPlan)},
 
 	// views
