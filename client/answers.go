@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"errors"
 	"strings"
 	"time"
@@ -18,6 +19,15 @@ func Park(err error) error { return &outcomeError{err, firn.Park, 0} }
 func RetryAfter(err error, delay time.Duration) error {
 	return &outcomeError{err, firn.RetryLater, delay}
 }
+
+// NotNow wraps an error of a handler to say that the event is sound, but cannot be
+// handled yet, as at a rate limit. It is like [RetryAfter], but does not count as an
+// attempt, so the event is never parked for it.
+func NotNow(err error, delay time.Duration) error {
+	return &outcomeError{cmp.Or(err, errNotNow), firn.NotNow, delay}
+}
+
+var errNotNow = errors.New("not now")
 
 // Stop wraps an error of a handler to say that it cannot work at all. [Handle]
 // then handles no further event and returns the error. The event goes to

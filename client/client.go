@@ -33,6 +33,9 @@ type Client struct {
 
 	tokens tokens
 
+	typeChecks     typeChecks
+	warnedOfNotNow sync.Once
+
 	followed atomic.Uint32 // number of subscriptions that were started; they go to the nodes in turn
 
 	mu      sync.Mutex

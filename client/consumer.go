@@ -226,8 +226,11 @@ func (c *consumer) Settle(ctx context.Context, answers ...firn.Settlement) error
 
 func (c *consumer) settle(ctx context.Context, f *flow, answers []firn.Settlement) (void int, err error) {
 	for i := range answers {
-		if a := &answers[i]; a.Outcome < firn.Ack || a.Outcome > firn.GiveBack || a.Delay < 0 {
-			return 0, firn.Errorf(firn.ErrInvalid, "invalid response with outcome %d and delay %v; use firn.Ack, RetryLater, Park, Skip or GiveBack, and a delay of 0 or more", a.Outcome, a.Delay)
+		if a := &answers[i]; a.Outcome < firn.Ack || a.Outcome > firn.NotNow || a.Delay < 0 {
+			return 0, firn.Errorf(firn.ErrInvalid, "invalid response with outcome %d and delay %v; use firn.Ack, RetryLater, NotNow, Park, Skip or GiveBack, and a delay of 0 or more", a.Outcome, a.Delay)
+		}
+		if answers[i].Outcome == firn.NotNow && lacksNotNow(f) {
+			return 0, firn.Errorf(firn.ErrUnsupported, "node %s does not know the outcome NotNow, and no response was recorded; upgrade it, or use RetryLater", f.conn.welcome.Node)
 		}
 	}
 	if f == nil || f.in.isOver() {

@@ -30,8 +30,8 @@ type HandleOptions struct {
 	// event as it is stored, and must look at its Fault.
 	Strict bool
 
-	// Logger gets failed upcasts, handlers that lose their lease, and answers that did
-	// not count. With nil, only the first two are logged, to [slog.Default].
+	// Logger gets failed upcasts, handlers that lose their lease, each [NotNow], and answers
+	// that did not count. With nil, only the first three are logged, to [slog.Default].
 	Logger *slog.Logger
 }
 
@@ -51,7 +51,7 @@ func (o HandleOptions) withDefaults() (HandleOptions, error) {
 // If handle returns nil, the event is acknowledged. After an error, the event
 // is delivered again, with the group's backoff, and parked after its last
 // attempt; the text of the error is kept as the reason. To change that, wrap
-// the error with [RetryAfter], [Park] or [Stop]. In an ordered group the events
+// the error with [RetryAfter], [NotNow], [Park] or [Stop]. In an ordered group the events
 // of one stream are handled one after the other, whatever Parallel is.
 //
 // The context of a handler ends a little before the lease of its delivery. It
@@ -278,7 +278,12 @@ func (h *handling) work(t taken) {
 		h.giveBack(t)
 		return
 	}
-	h.answers <- outcome{Settlement: answerTo(t.Token, err)}
+	answer := answerTo(t.Token, err)
+	if answer.Outcome == firn.NotNow {
+		h.notNow(ctx, t, answer)
+		return
+	}
+	h.answers <- outcome{Settlement: answer}
 }
 
 // awaitTurn reports whether a delivery has got its turn. If not, it is returned to the group.

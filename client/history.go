@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"errors"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/wire"
@@ -14,6 +15,17 @@ var _ firn.History = (*Client)(nil)
 func (c *Client) State(ctx context.Context, q firn.StateQuery) (firn.StreamState, error) {
 	m, err := look[wire.StateIs](ctx, c, &q, &wire.State{Query: q})
 	return m.State, err
+}
+
+// StateOrInitial is like State, but a stream that is new or deleted at the query's point has the
+// fold's initial state, with Empty set. A tombstoned stream and an unknown fold are still errors.
+func (c *Client) StateOrInitial(ctx context.Context, q firn.StateQuery) (firn.StreamState, error) {
+	s, err := c.State(ctx, q)
+	if !errors.Is(err, firn.ErrNotFound) && !errors.Is(err, firn.ErrDeleted) {
+		return s, err
+	}
+	q.At, q.Occurred = firn.StartPoint(), false
+	return c.State(ctx, q) // if it is the fold that does not exist, this fails too
 }
 
 // Diff returns what changed between two points; see [firn.History].

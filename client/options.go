@@ -25,8 +25,12 @@ type Options struct {
 	ClusterID firn.ID
 
 	// Warn is told when an address leads to another cluster, and when the client follows its
-	// addresses there. It may be called by several goroutines. nil: [slog.Warn].
+	// addresses there. It is also told of each type in a condition that looks misspelt. It may be
+	// called by several goroutines. nil: [slog.Warn].
 	Warn func(message string)
+
+	// SkipTypeCheck keeps the client from asking whether the types in conditions are misspelt.
+	SkipTypeCheck bool
 
 	// TokenSource gives tokens that expire, such as those of an identity provider, in
 	// place of Token. The client calls it for its first connection, and whenever a node

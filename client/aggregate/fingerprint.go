@@ -45,28 +45,50 @@ func set(texts []string) string {
 	return "[" + strings.Join(slices.Compact(texts), ",") + "]"
 }
 
-// inputFingerprint identifies a command's input by its JSON value. That of nil is zero.
-func inputFingerprint(command firn.ID, input any) (firn.ID, error) {
+// inputForms are the fingerprints of an input with the names of its types, and without.
+type inputForms struct{ named, unnamed firn.ID }
+
+// fingerprint returns the one that is stored. With names, it has a half of each form, and version 8.
+func (f inputForms) fingerprint() firn.ID {
+	if f.named == f.unnamed {
+		return f.named
+	}
+	id := f.anyType()
+	copy(id[8:], f.named[8:])
+	return id
+}
+
+// anyType matches a stored input that has the same values, and any names.
+func (f inputForms) anyType() (id firn.ID) {
+	copy(id[:8], f.unnamed[:])
+	id[6] = id[6]&0x0f | 0x80
+	return id
+}
+
+// formsOf identifies a command's input by its JSON value. The forms of nil are zero.
+func formsOf(command firn.ID, input any) (forms inputForms, _ error) {
 	if input == nil {
-		return firn.ID{}, nil
+		return forms, nil
 	}
 	if command.IsZero() {
-		return firn.ID{}, firn.Errorf(firn.ErrInvalid, "the decision has an input but no command id; set one")
+		return forms, firn.Errorf(firn.ErrInvalid, "the decision has an input but no command id; set one")
 	}
 	text, err := json.Marshal(input)
 	if err != nil {
-		return firn.ID{}, firn.Errorf(firn.ErrInvalid, "the command's input cannot be written as JSON: %v", err)
+		return forms, firn.Errorf(firn.ErrInvalid, "the command's input cannot be written as JSON: %v", err)
 	}
 	if field := jsonfield.Hidden(reflect.ValueOf(input)); field != "" {
-		return firn.ID{}, firn.Errorf(firn.ErrInvalid, "the JSON of the command's input lacks %s, so it cannot be compared; export the field, tag it `json:\"-\"`, or give its struct a MarshalJSON method with a value receiver", field)
+		return forms, firn.Errorf(firn.ErrInvalid, "the JSON of the command's input lacks %s, so it cannot be compared; export the field, tag it `json:\"-\"`, or give its struct a MarshalJSON method with a value receiver", field)
 	}
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.UseNumber()
 	var value any
 	if err := d.Decode(&value); err != nil {
-		return firn.ID{}, firn.Errorf(firn.ErrInvalid, "the command's input cannot be read as JSON: %v", err)
+		return forms, firn.Errorf(firn.ErrInvalid, "the command's input cannot be read as JSON: %v", err)
 	}
-	return firn.NameID(command, "input"+canonical(value)), nil
+	forms.unnamed = firn.NameID(command, "input"+canonical(value))
+	forms.named = firn.NameID(command, "input"+canonical(jsonfield.Named(reflect.ValueOf(input), value)))
+	return forms, nil
 }
 
 var utcTime = regexp.MustCompile(`^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)\.(\d*?)0*Z$`)

@@ -13,14 +13,16 @@ import (
 type command struct {
 	id   firn.ID // zero: there is none
 	mark firn.Command
+
+	input inputForms
 }
 
 func newCommand(id, target firn.ID, input any) (command, error) {
-	fingerprint, err := inputFingerprint(id, input)
+	forms, err := formsOf(id, input)
 	if err != nil || id.IsZero() {
 		return command{}, err
 	}
-	return command{id, firn.Command{ID: firn.DeriveID(id, 0), Target: target, Input: fingerprint}}, nil
+	return command{id, firn.Command{ID: firn.DeriveID(id, 0), Target: target, Input: forms.fingerprint()}, forms}, nil
 }
 
 // unmarked returns a command that is recognised only by the content of its events.

@@ -21,22 +21,32 @@ func (p *Plan) empty() bool { return len(p.Drafts) == 0 && len(p.Schedules) == 0
 type Planner[S any] func(a Aggregate[S]) (Plan, error)
 
 // DecidePlan is like [Repository.Decide], for a decision with deadlines. The ids of its
-// operations on schedules derive from command too, so a command that comes again does not
+// operations on schedules derive from commandID too, so a command that comes again does not
 // bring back a schedule that has fired or was cancelled.
-func (r *Repository[S]) DecidePlan(ctx context.Context, id string, command firn.ID, decide Planner[S]) (Aggregate[S], firn.Appended, error) {
+func (r *Repository[S]) DecidePlan(ctx context.Context, id string, commandID firn.ID, decide Planner[S]) (Aggregate[S], firn.Appended, error) {
 	if !r.options.Idempotent && r.input == nil {
-		return r.decide(ctx, id, unmarked(command), decide)
+		return r.decide(ctx, id, unmarked(commandID), decide)
 	}
 	var a Aggregate[S]
 	stream := r.kind.Stream(id)
-	c, err := newCommand(command, targetFingerprint(command, nil, stream, "", ""), r.input)
+	c, err := newCommand(commandID, targetFingerprint(commandID, nil, stream, "", ""), r.input)
 	if err != nil {
 		return a, firn.Appended{}, err
 	}
 	c.mark.Stream = stream
-	done, err := storedCommand{command: c, store: r.store}.orElse(ctx, func() (done firn.Appended, err error) {
-		a, done, err = r.decide(ctx, id, c, decide)
-		return done, err
+	decideAt := func(at firn.Point) []firn.Write {
+		if before, err := r.LoadAt(ctx, id, at); err == nil {
+			if plan, err := decide(before); err == nil {
+				return []firn.Write{firn.To(stream, firn.Any, plan.Drafts...)}
+			}
+		}
+		return nil
+	}
+	done, err := unnamedRetry{c, r.store, decideAt}.around(ctx, func(c command) (firn.Appended, error) {
+		return storedCommand{command: c, store: r.store}.orElse(ctx, func() (done firn.Appended, err error) {
+			a, done, err = r.decide(ctx, id, c, decide)
+			return done, err
+		})
 	})
 	if err == nil && done.Repeated {
 		a, err = r.loadAfter(ctx, id, firn.Point{}, &done)

@@ -35,7 +35,17 @@ func (q Query[S]) Decide(ctx context.Context, store firn.Store, id firn.ID, deci
 	if err != nil {
 		return firn.Appended{}, err
 	}
-	done, err := q.carryOut(ctx, store, c, decide)
+	decideAt := func(at firn.Point) []firn.Write {
+		if f, err := q.fold(ctx, store, firn.ID{}, span{bound: at}); err == nil {
+			if writes, err := decide(f.state); err == nil {
+				return writes
+			}
+		}
+		return nil
+	}
+	done, err := unnamedRetry{c, store, decideAt}.around(ctx, func(c command) (firn.Appended, error) {
+		return q.carryOut(ctx, store, c, decide)
+	})
 	if done.Hidden && !id.IsZero() {
 		done.RetryAssumed = !refuses(ctx, store, firn.Command{ID: c.mark.ID, Target: firn.NewID()})
 	}

@@ -55,6 +55,11 @@ func New[S any](store firn.Store, kind Type[S], o Options) *Repository[S] {
 // WithInput returns the repository for deciding one command with this input, such as the body of a
 // request. Its Decide works as with Options.Idempotent, and fails with ErrIDReused if the command's
 // id was used with other input. Inputs are compared as JSON values, so only exported fields count.
+//
+// The name of the input's type counts too, with its package, so a Deposit is no retry of a Withdraw. To
+// keep the name when the type moves, or to share it with another language, give the type the method
+//
+//	func (Deposit) InputName() string { return "Deposit" }
 func (r *Repository[S]) WithInput(input any) *Repository[S] {
 	with := *r
 	with.input = input

@@ -1,7 +1,6 @@
 package aggregate
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"encoding/json"
 
@@ -26,7 +25,8 @@ type Type[S any] struct {
 	Version string
 
 	// Fold names a declared fold, and replaces Initial, Apply and Version. The node then computes the
-	// state, from its snapshots. Without Decode, a field that S lacks is an error.
+	// state, from its snapshots. Without Decode, a field that S lacks is ignored, unless it seems to take
+	// the place of one that S has.
 	Fold string
 
 	// Last says that the state depends only on the last event, so that no others are loaded. It
@@ -92,11 +92,8 @@ func (t *Type[S]) decode(b []byte) (s S, err error) {
 	if t.Decode != nil {
 		return t.Decode(b)
 	}
-	if t.Fold != "" { // which may have renamed a field
-		d := json.NewDecoder(bytes.NewReader(b))
-		d.DisallowUnknownFields()
-		err = d.Decode(&s)
-		return s, err
+	if t.Fold != "" {
+		return decodeFolded[S](t.Fold, b)
 	}
 	err = json.Unmarshal(b, &s)
 	return s, err

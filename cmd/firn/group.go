@@ -133,6 +133,10 @@ func updateGroup(s *session, name string, edit func(*firn.Group) (newFilter bool
 			return s.groupChanged(name, at, err)
 		},
 	})
+	mayBeOvertaken := info.InFlight > 0 || info.Checkpoint > info.Passed
+	if becomesOrdered := info.Group.Unordered && !next.Unordered; err == nil && becomesOrdered && mayBeOvertaken {
+		_, _ = fmt.Fprintf(s.err, "firn: note: the group %s has open events; if one fails once the group is ordered, the later events of its stream that were acknowledged come again, as replays\n", name)
+	}
 	if err == nil && (newFilter || !slices.Equal(next.BypassTypes, info.Group.BypassTypes)) {
 		s.noteUnmatched(dryrun.GroupFilter(&next))
 	}

@@ -69,6 +69,10 @@ func viewOperations() []operation {
 			_, err := d.db.SuggestView(d.ctx, "order")
 			return err
 		})},
+		{name: "check types", is: kinds(wire.KindCheckTypes), role: firn.RoleRead, of: onStream, do: only(func(d *doing) error {
+			_, err := d.db.CheckTypes(d.ctx, wire.CheckTypes{Category: "order", Types: []string{"Payed"}})
+			return err
+		})},
 		{name: "check a view", is: kinds(wire.KindCheckView), role: firn.RoleAdmin, do: only(func(d *doing) error {
 			_, err := d.db.CheckView(d.ctx, []byte(ordersView))
 			return err

@@ -1,4 +1,4 @@
-// Package jsonfield finds the fields that encoding/json leaves out without an error.
+// Package jsonfield finds what encoding/json leaves out without an error: fields, and the names of types.
 package jsonfield
 
 import (

@@ -3,7 +3,7 @@
 import { isEvent } from "./append.js";
 import { fits, fitsExactly, fitsOutline, pairUp } from "./decided-twice.js";
 import { IdReusedError, InvalidError, isKind } from "./errors.js";
-import { inputFingerprint, targetFingerprint } from "./fingerprint.js";
+import { type InputForms, inputForms, targetFingerprint } from "./fingerprint.js";
 import { commandUuid, deriveId, newId } from "./ids.js";
 import { stringifyJson } from "./json.js";
 import { type CommandMark, lastUnchecked } from "./mark.js";
@@ -28,6 +28,9 @@ export interface Command {
   id: string;
   target: Target;
   mark: CommandMark;
+  forms: InputForms | undefined;
+  /** The first attempt was stored without the names of classes, so the mark has the unnamed form. */
+  firstLacksNames?: boolean;
 }
 
 /** What it takes to judge events that do not say which command they are of. */
@@ -49,6 +52,7 @@ interface StoredCommand {
 
 export async function commandOf(
   options: Target & { commandId?: string; commandInput?: unknown },
+  warn: Transport["warn"],
 ): Promise<Command | undefined> {
   const { commandId, commandInput, stream, category, prefix, query } = options;
   const hasInput = commandInput !== undefined && commandInput !== null;
@@ -58,12 +62,13 @@ export async function commandOf(
   }
   const id = await commandUuid(commandId);
   const target = { stream, category, prefix, query };
+  const forms = hasInput ? await inputForms(id, commandInput, warn) : undefined;
   const mark = {
     id: await deriveId(id, 0),
     target: await targetFingerprint(id, target),
-    input: hasInput ? await inputFingerprint(id, commandInput) : undefined,
+    input: forms?.fingerprint,
   };
-  return { id, target, mark };
+  return { id, target, mark, forms };
 }
 
 const inputUnchecked = {
@@ -81,7 +86,7 @@ export async function firstResult(
 ): Promise<Appended | undefined> {
   const { mark } = command;
   const read: Read = (params) => transport.send({ path: "events", params }, call);
-  const page = await lookUp(read, mark);
+  const page = await lookUpEither(read, command);
   const firsts = page?.events.map(decodeEvent) ?? [];
   if (page?.command) {
     const { position, has_input, plain, last_unchecked } = page.command;
@@ -92,6 +97,11 @@ export async function firstResult(
       throw new IdReusedError(message, { stream, positions: [position] });
     }
     if (mark.input && !has_input) transport.warn(inputUnchecked);
+    if (command.firstLacksNames && !(await returnsAlike(replay, command.target, events))) {
+      const why =
+        "differ from what this decision returns, and were stored without the class of their input";
+      transport.warn(retryAssumed(resultOf(events, position).position, why));
+    }
     if (last_unchecked) transport.warn(lastUnchecked(last_unchecked));
     return resultOf(events, position);
   }
@@ -162,6 +172,35 @@ async function returnsExactly(replay: Replay, target: Target, events: Recorded[]
     );
   const decided = await replay.decideBefore(events[0].position);
   return content(decided.filter(isEvent)) === content(events);
+}
+
+async function returnsAlike(replay: Replay, target: Target, events: Recorded[]) {
+  const [first] = events;
+  if (!first) return true;
+  const decide = () => replay.decideBefore(first.position);
+  const decided = pairUp(await decide(), await decide(), target.stream);
+  return events.every((event) => decided.some((pair) => fits(event, pair)));
+}
+
+/** The first attempt may have given plain values, or have come from a client of 0.5. */
+async function lookUpEither(read: Read, command: Command) {
+  const { mark, forms } = command;
+  try {
+    return await lookUp(read, mark);
+  } catch (error) {
+    if (!(error instanceof IdReusedError) || !forms || forms.named === forms.unnamed) throw error;
+    if (!(await refuses(read, { ...mark, input: forms.named }))) {
+      mark.input = forms.named;
+    } else if (await refuses(read, { ...mark, input: forms.anyClass })) {
+      mark.input = forms.unnamed;
+      command.firstLacksNames = true;
+    } else {
+      error.message +=
+        ". Only the input's class differs: if it was renamed, give it the earlier name as static inputName";
+      throw error;
+    }
+    return lookUp(read, mark);
+  }
 }
 
 async function lookUp(read: Read, mark: CommandMark) {

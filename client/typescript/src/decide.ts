@@ -19,7 +19,7 @@ export type Decision<S, E extends EventShape = EventShape> = (
 
 /** Give a `stream`, or a `query` and optionally its scope. */
 export type DecideOptions<N extends string = string> = AppendOptions & {
-  /** What the command was given, as JSON. Its id is then refused with other input. */
+  /** What the command was given, as JSON. Its id is then refused with other input, or another class of it. */
   commandInput?: unknown;
   /** New events in the stream are a conflict only if they have one of these types. */
   conflictsWith?: readonly N[];
@@ -58,7 +58,7 @@ async function decideInTurn<S, E extends EventShape>(
   const { stream, commandId, causedBy, conflictsWith, signal, timeout, tries = 20 } = options;
   const call = { signal, timeout };
   const onlyLast = usesOnlyLast(decider);
-  const command = await commandOf(options);
+  const command = await commandOf(options, transport.warn);
   const ownId = command?.mark.id;
   const fold = "fold" in decider ? (decider as DeclaredFold<S>) : undefined;
   const decideOn = ({ state, partial, rounded }: Loaded<S>) => {
@@ -163,7 +163,6 @@ function usesOnlyLast(decider: object): boolean {
   return "last" in decider && decider.last === true;
 }
 
-/** Other fields are allowed, because programs pass their whole command as the options. */
 function checkOptions(options: DecideOptions, onlyLast: boolean): void {
   if (options.stream === undefined && options.query === undefined) {
     throw new InvalidError("decide has nothing to load; pass a stream or a query");

@@ -8,10 +8,12 @@ import {
   Field,
   type Infer,
   Misfit,
+  Misspelt,
   pointer,
   type Shape,
   Undeclared,
 } from "./shape.js";
+import { areAlike } from "./spelling.js";
 import { exactDate, isTimeText } from "./time.js";
 
 export const string = scalar("a string", (value) =>
@@ -118,8 +120,11 @@ export function object<F extends Record<string, Shape>>(fields: F): Field<Object
       if (item !== undefined) setField(result, name, item);
     }
     if (extra !== "ignore" && Object.keys(value).length !== found) {
-      const undeclared = Object.keys(value).find((name) => !Object.hasOwn(fields, name));
-      if (undeclared !== undefined) throw new Undeclared(pointer(path, undeclared));
+      for (const key of Object.keys(value).filter((name) => !Object.hasOwn(fields, name))) {
+        if (extra !== "added") throw new Undeclared(pointer(path, key));
+        const meant = names.find((name) => !Object.hasOwn(value, name) && areAlike(name, key));
+        if (meant !== undefined) throw new Misspelt(pointer(path, key), meant);
+      }
     }
     return result as ObjectOf<F>;
   }, names);

@@ -3,8 +3,10 @@
 
 import { InvalidError } from "./errors.js";
 import { nameId } from "./ids.js";
+import { withNames } from "./input-names.js";
 import { isObject, type Json, parseJson, stringifyJson } from "./json.js";
 import type { Query, Scope } from "./types.js";
+import type { FirnWarning } from "./warnings.js";
 
 export function targetFingerprint(
   command: string,
@@ -16,14 +18,33 @@ export function targetFingerprint(
   return nameId(command, `target[${[stream, category, prefix].map(quoted)},${match}]`);
 }
 
-export function inputFingerprint(command: string, input: unknown): Promise<string> {
+/** The fingerprints of an input. Without classes in it, the first three are equal. */
+export interface InputForms {
+  /** The one that is stored. With names, it has a half of each of the next two, and version 8. */
+  fingerprint: string;
+  named: string;
+  unnamed: string;
+  /** Matches a stored input that has the same values, and any names. */
+  anyClass: string;
+}
+
+export async function inputForms(
+  command: string,
+  input: unknown,
+  warn: (warning: FirnWarning) => void,
+): Promise<InputForms> {
   const value = (parseJson(stringifyJson([input])) as Json[])[0] ?? null;
   if (value === null || hidesFields(input, value)) {
     throw new InvalidError(
       "commandInput or an object in it has getters, private fields or other content that its JSON lacks, so it cannot be compared; pass a plain object, or add toJSON",
     );
   }
-  return nameId(command, `input${canonical(value)}`);
+  const [withClasses, plain] = [canonical(withNames(input, value, warn)), canonical(value)];
+  const unnamed = await nameId(command, `input${plain}`);
+  const named = withClasses === plain ? unnamed : await nameId(command, `input${withClasses}`);
+  const firstHalf = `${unnamed.slice(0, 14)}8${unnamed.slice(15, 18)}`;
+  const fingerprint = named === unnamed ? named : firstHalf + named.slice(18);
+  return { fingerprint, named, unnamed, anyClass: `${firstHalf}-0000-000000000000` };
 }
 
 function hidesFields(input: unknown, value: Json): boolean {

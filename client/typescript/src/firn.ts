@@ -22,6 +22,7 @@ import { type Erased, type Followed, type FollowOptions, follow } from "./follow
 import { isObject, stringifyJson } from "./json.js";
 import type { Decider } from "./load.js";
 import type { DeclaredFold } from "./load-fold.js";
+import { checkOptions, optionsOf } from "./options.js";
 import { type Outstanding, type OutstandingOptions, outstanding } from "./outstanding.js";
 import { Queues } from "./queues.js";
 import {
@@ -100,7 +101,13 @@ export class Firn<E extends EventShape = EventShape> {
       events,
       tracing,
       decisions: new Queues(),
+      typeChecks: new Set(),
     };
+    this.#check("new Firn", options);
+  }
+
+  #check(call: keyof typeof optionsOf, options: unknown): void {
+    checkOptions(call, options, optionsOf[call], this.#shared.transport.warn);
   }
 
   /** Returns a client for another user. It shares this one's options, nodes and queues. */
@@ -116,8 +123,8 @@ export class Firn<E extends EventShape = EventShape> {
   }
 
   get #session(): Session<E> {
-    const { events, tracing, decisions } = this.#shared;
-    return { transport: this.#transport, events, tracing, decisions };
+    const { events, tracing, decisions, typeChecks } = this.#shared;
+    return { transport: this.#transport, events, tracing, decisions, typeChecks };
   }
 
   /** Stores events, checks conditions and changes schedules: all of it, or nothing. */
@@ -132,6 +139,7 @@ export class Firn<E extends EventShape = EventShape> {
     second?: readonly Write<E>[] | AppendOptions,
     options?: AppendOptions & Expecting,
   ): Promise<Appended> {
+    this.#check("append", typeof first === "string" ? options : second);
     return typeof first === "string"
       ? append(this.#session, second as Write[], merged(options, { stream: first }))
       : append(this.#session, first, { ...(second as AppendOptions) });
@@ -147,11 +155,13 @@ export class Firn<E extends EventShape = EventShape> {
     options: DecideOptions<TypeName<E>>,
     decision: Decision<S, E>,
   ): Promise<Decided> {
+    this.#check("decide", options);
     return decide(this.#session, decider, options, decision);
   }
 
   /** Yields the selected events. All pages are read as of one position. */
   read(options: ReadOptions<TypeName<E>> = {}): Reading<Recorded<E>> {
+    this.#check("read", options);
     return reading(this.#transport, options, this.#shared.events);
   }
 
@@ -161,16 +171,19 @@ export class Firn<E extends EventShape = EventShape> {
   ): AsyncGenerator<Followed<E> | Erased, void>;
   follow(options?: FollowOptions<TypeName<E>>): AsyncGenerator<Followed<E>, void>;
   follow(options: FollowOptions<TypeName<E>> = {}): AsyncGenerator<Followed<E> | Erased, void> {
+    this.#check("follow", options);
     return follow(this.#session, options);
   }
 
   /** Handles a group's events until the signal is aborted. A handler that throws is retried. */
   async work(group: string, handler: Handler<E>, options: WorkOptions = {}): Promise<void> {
+    this.#check("work", options);
     await new Worker(this.#session, group, handler, options).run();
   }
 
   /** Returns a stream's schedules, and the events that each group has not handled. */
   outstanding(stream: string, options: OutstandingOptions = {}): Promise<Outstanding> {
+    this.#check("outstanding", options);
     return outstanding(this.#transport, stream, options);
   }
 
@@ -179,29 +192,35 @@ export class Firn<E extends EventShape = EventShape> {
    * retry, which could deliver the events twice.
    */
   redeliver(group: string, options: RedeliverOptions<TypeName<E>>): Promise<Redelivered> {
+    this.#check("redeliver", options);
     return redeliver(this.#transport, group, options);
   }
 
   /** Returns the state that the node folds for a stream. */
   state<S = unknown>(stream: string, options: StateOptions<S> = {}): Promise<State<S>> {
+    this.#check("state", options);
     return state(this.#transport, stream, options);
   }
 
   /** Returns the last position, now or at a moment. */
   async head(options: AsOf = {}): Promise<Head> {
+    this.#check("head", options);
     return head(this.#transport, options);
   }
 
   stream(stream: string, options: AsOf = {}): Promise<StreamInfo> {
+    this.#check("stream", options);
     return streamInfo(this.#transport, stream, options);
   }
 
   streams(options: StreamsOptions = {}): AsyncGenerator<StreamInfo, void> {
+    this.#check("streams", options);
     return streams(this.#transport, options);
   }
 
   /** Answers one SELECT over views and events. */
   sql<R = Row>(text: string, args: SqlArgs = [], options: SqlOptions<R> = {}): Promise<Rows<R>> {
+    this.#check("sql", options);
     return sql<R>(this.#transport, text, args, options);
   }
 
@@ -211,21 +230,25 @@ export class Firn<E extends EventShape = EventShape> {
     args: SqlArgs = [],
     options: Omit<SqlOptions<R>, "at"> = {},
   ): AsyncGenerator<Rows<R>, void> {
+    this.#check("watch", options);
     return watch<R>(this.#transport, text, args, options);
   }
 
   /** Hides a stream's events. The stream can begin again. */
   delete(stream: string, { expect, ...options }: Expecting = {}): Changed {
+    this.#check("delete", options);
     return this.#transport.change({ path: "stream/delete", body: { stream, expect } }, options);
   }
 
   /** Retires a stream's name for good. */
   tombstone(stream: string, { expect, ...options }: Expecting = {}): Changed {
+    this.#check("tombstone", options);
     return this.#transport.change({ path: "stream/tombstone", body: { stream, expect } }, options);
   }
 
   /** Lists a stream's snapshots. Only a whole one keeps the state through a truncation. */
   async snapshots(stream: string, options: CallOptions = {}): Promise<SnapshotInfo[]> {
+    this.#check("snapshots", options);
     const list = await this.#transport.send({ path: "snapshots", params: { stream } }, options);
     return decode<{ snapshots: SnapshotInfo[] }>(list).snapshots;
   }
@@ -235,37 +258,45 @@ export class Firn<E extends EventShape = EventShape> {
     stream: string,
     { before, expect, ...options }: Expecting & { before: Revision },
   ): Changed {
+    this.#check("truncate", options);
     const body = { stream, before, expect };
     return this.#transport.change({ path: "stream/truncate", body }, options);
   }
 
   /** Replaces the limits of a stream or a category. */
   setLimits({ maxAge, maxCount, ...target }: Limits, options: CallOptions = {}): Changed {
+    this.#check("setLimits", options);
     const body = { ...target, max_age: formatDuration(maxAge), max_count: maxCount };
     return this.#transport.change({ method: "PUT", path: "limits", body }, options);
   }
 
   /** Erases a stream or a subject. Once it returns, no read that is not local shows the values. */
   erase(target: EraseTarget, options: EraseOptions = {}): Promise<Erasure> {
+    this.#check("erase", options);
+    this.#check("the target of erase", target);
     return erase(this.#transport, target, options);
   }
 
   /** Yields all erasures, the oldest first. */
   erasures(options: ErasuresOptions = {}): AsyncGenerator<Erasure, void> {
+    this.#check("erasures", options);
     return erasures(this.#transport, options);
   }
 
   /** Shows a schedule. To set, move or cancel one, use `append`. */
   async schedule(key: string, options: CallOptions = {}): Promise<Schedule> {
+    this.#check("schedule", options);
     return decode(await this.#transport.send({ path: "schedule", params: { key } }, options));
   }
 
   schedules(options: SchedulesOptions = {}): AsyncGenerator<Schedule, void> {
+    this.#check("schedules", options);
     return schedules(this.#transport, options);
   }
 
   /** Creates a group, or updates the settings that are given. */
   declareGroup(name: string, group: Group<TypeName<E>>, options: CallOptions = {}): Promise<void> {
+    this.#check("declareGroup", options);
     return declareGroup(this.#transport, name, group, options);
   }
 
@@ -275,12 +306,14 @@ export class Firn<E extends EventShape = EventShape> {
     source: Source,
     options: CallOptions & { wait?: boolean } = {},
   ): Promise<Declared> {
+    this.#check("declareView", options);
     const { declared, exists } = await declare(this.#transport, "view", name, source, options);
     if (options.wait && exists) await awaitView(this.#transport, declared, options);
     return declared;
   }
 
   async declareFold(name: string, source: Source, options: CallOptions = {}): Promise<Declared> {
+    this.#check("declareFold", options);
     return (await declare(this.#transport, "fold", name, source, options)).declared;
   }
 
@@ -289,11 +322,13 @@ export class Firn<E extends EventShape = EventShape> {
     source: Source,
     options: CallOptions = {},
   ): Promise<Declared> {
+    this.#check("declareUpcaster", options);
     return (await declare(this.#transport, "upcaster", name, source, options)).declared;
   }
 
   /** Declares a JSON Schema, under the name that the command line would give it. */
   async declareSchema(schema: Schema, options: CallOptions = {}): Promise<Declared> {
+    this.#check("declareSchema", options);
     const name = [schema.category, schema.type, schema.version].filter(Boolean).join(".");
     const source = stringifyJson(schema);
     return (await declare(this.#transport, "schema", name, source, options)).declared;

@@ -1,6 +1,8 @@
 import { isKind } from "./errors.js";
+import { millis, pause } from "./time.js";
 import type { Transport } from "./transport.js";
 import type { CallOptions } from "./types.js";
+import { warnOnce } from "./warnings.js";
 import { segment, type Wire } from "./wire.js";
 
 export interface TakenDelivery {
@@ -18,7 +20,7 @@ export interface Taken {
 
 export interface Answer {
   token: string;
-  outcome: "ack" | "retry" | "park" | "release";
+  outcome: "ack" | "retry" | "not-now" | "park" | "release";
   reason?: string;
   delay?: string;
 }
@@ -37,9 +39,11 @@ const answerBytesMax = 512 * 1024;
 export class GroupApi {
   readonly path: string;
   readonly #transport: Transport;
+  readonly #stop: AbortSignal | undefined;
   #prefetchFrom = 0;
 
-  constructor(transport: Transport, group: string) {
+  constructor(transport: Transport, group: string, stop: AbortSignal | undefined) {
+    this.#stop = stop;
     this.#transport = transport;
     this.path = `groups/${segment(group)}`;
   }
@@ -83,10 +87,36 @@ export class GroupApi {
     return 1000 * (await this.#transport.send<Taken>(call, options)).lease_seconds;
   }
 
-  /** Returns the requests that it has sent: one, unless there are many long reasons. */
-  answer(all: Answer[]): Promise<unknown>[] {
-    const call = { method: "POST", path: `${this.path}/answer` };
-    return inParts(all).map((answers) => this.#transport.send({ ...call, body: { answers } }, {}));
+  /** Returns the requests that it has sent: one, unless there are many long reasons or a "not-now". */
+  answer(all: Answer[], leaseMs: number): Promise<unknown>[] {
+    const later = all.filter(({ outcome }) => outcome === "not-now");
+    const others = all.filter(({ outcome }) => outcome !== "not-now");
+    return [
+      ...inParts(others).map((answers) => this.#send(answers)),
+      ...inParts(later).map((answers) => this.#notNow(answers, leaseMs)),
+    ];
+  }
+
+  #send(answers: Answer[]): Promise<unknown> {
+    return this.#transport.send(
+      { method: "POST", path: `${this.path}/answer`, body: { answers } },
+      {},
+    );
+  }
+
+  async #notNow(answers: Answer[], leaseMs: number): Promise<unknown> {
+    try {
+      return await this.#send(answers);
+    } catch (error) {
+      if (!isKind(error, "invalid")) throw error;
+    }
+    // For Firn 0.5: it refuses the outcome not-now. To wait and release spends no attempt either.
+    const message =
+      "the node does not know NotNow, so handlers wait with such events, and may get them again early; upgrade the node";
+    warnOnce(this.#transport.warn, { kind: "not_now_unsupported", message });
+    const delayMs = Math.max(...answers.map(({ delay = "0ms" }) => millis(delay)));
+    await pause(Math.min(delayMs || 1000, leaseMs / 3), this.#stop);
+    return this.#send(answers.map(({ token }) => ({ token, outcome: "release" })));
   }
 }
 

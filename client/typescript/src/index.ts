@@ -83,4 +83,4 @@ export type { TokenFunction } from "./tokens.js";
 export type { TraceContext, Tracing } from "./tracing.js";
 export type * from "./types.js";
 export type { FirnWarning } from "./warnings.js";
-export { type Delivery, type Handler, Park, RetryAfter, type WorkOptions } from "./work.js";
+export { type Delivery, type Handler, NotNow, Park, RetryAfter, type WorkOptions } from "./work.js";

@@ -1,4 +1,4 @@
-import { ConflictError, InvalidError } from "./errors.js";
+import { ConflictError, InvalidError, isKind } from "./errors.js";
 import { type Events, typed } from "./events.js";
 import { checkExtra, decodeAs, type Extra, type Shape } from "./shape.js";
 import { formatPoint } from "./time.js";
@@ -71,9 +71,11 @@ export interface StateOptions<S> extends AsOf {
   fold?: string;
   /** Folds the events that had occurred by the time `at`, whenever they were recorded. */
   occurred?: boolean;
-  /** Checks and converts the state. */
+  /** A stream that is new or deleted then has the fold's initial state, and no revision. */
+  orInitial?: boolean;
+  /** Checks and converts the state. Fields that it does not declare are left out. */
   shape?: Shape<S>;
-  /** With "ignore", fields that the shape does not declare are left out instead of refused. */
+  /** With "ignore", even those are left out that look like a misspelling of a declared one. */
   extra?: Extra;
 }
 
@@ -230,14 +232,21 @@ export async function state<S>(transport: Transport, stream: string, options: St
   const { fold, occurred, shape, extra } = options;
   checkExtra(extra, `the state of ${JSON.stringify(stream)}`);
   const params = { stream, fold, occurred, ...asOfParams(options) };
-  const answer = decode<State<S>>(await transport.send({ path: "state", params }, options));
+  const get = (more: Wire) =>
+    transport.send({ path: "state", params: { ...params, ...more } }, options);
+  const answer = decode<State<S>>(
+    await get({}).catch((error) => {
+      if (!options.orInitial || !isKind(error, "not-found", "deleted")) throw error;
+      return get({ at: "start", occurred: undefined }); // fails too if the fold is unknown
+    }),
+  );
   if (!shape) return answer;
   const { revision } = answer;
   const when = revision === undefined ? "before its first event" : `at revision ${revision}`;
   const name = `the state of ${JSON.stringify(stream)} ${when}, by the fold ${answer.fold}`;
   return {
     ...answer,
-    state: decodeAs(shape, answer.state, { name, stream, revision }, extra),
+    state: decodeAs(shape, answer.state, { name, stream, revision }, extra ?? "added"),
   };
 }
 

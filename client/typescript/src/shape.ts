@@ -3,6 +3,7 @@
 import { exactNumber, isNumeric, sameNumber } from "./digits.js";
 import { type DecodeDetails, DecodeError, InvalidError } from "./errors.js";
 import { isObject, parseJson, stringifyJson } from "./json.js";
+import { areAlike } from "./spelling.js";
 
 /** One of `field`, or a Standard Schema such as those of zod, Valibot and ArkType. */
 export type Shape<T = unknown> = Field<T> | StandardSchema<T>;
@@ -13,9 +14,12 @@ export type Infer<S> = S extends Shape<infer T> ? T : never;
 /** With "ignore", reading leaves out the fields that a shape does not declare. */
 export type Extra = "ignore" | undefined;
 
+/** "added" is for a state. It is like "ignore", unless a declared field seems to be misspelt. */
+export type Leniency = Extra | "added";
+
 export class Field<T> {
   /** Converts the value at a JSON Pointer, or throws a `Misfit`. */
-  readonly convert: (value: unknown, path: string, extra: Extra) => T;
+  readonly convert: (value: unknown, path: string, extra: Leniency) => T;
   /** The fields of an object. */
   readonly names: readonly string[];
 
@@ -57,6 +61,13 @@ export class Undeclared extends Misfit {
   }
 }
 
+/** The shape's optional field would always be read as absent. */
+export class Misspelt extends Misfit {
+  constructor(path: string, declared: string) {
+    super(path, `is not declared, but ${declared} is`);
+  }
+}
+
 /** What a `DecodeError` is about. */
 export interface Subject extends Omit<DecodeDetails, "field"> {
   /** Such as `the state of "order-1"`. */
@@ -65,7 +76,7 @@ export interface Subject extends Omit<DecodeDetails, "field"> {
 }
 
 /** Converts a whole value from the store, or throws a `DecodeError`. */
-export function decodeAs<T>(shape: Shape<T>, value: unknown, subject: Subject, extra: Extra): T {
+export function decodeAs<T>(shape: Shape<T>, value: unknown, subject: Subject, extra: Leniency): T {
   try {
     return convert(shape, value, "", extra);
   } catch (error) {
@@ -83,7 +94,7 @@ export function decodeError(misfit: Misfit, subject: Subject): DecodeError {
   return new DecodeError(message, { ...details, field: misfit.path });
 }
 
-export function convert<T>(shape: Shape<T>, value: unknown, path: string, extra: Extra): T {
+export function convert<T>(shape: Shape<T>, value: unknown, path: string, extra: Leniency): T {
   if (shape instanceof Field) return shape.convert(value, path, extra);
   const result = shape["~standard"].validate(withPlainNumbers(value));
   if (result instanceof Promise) {
@@ -91,7 +102,11 @@ export function convert<T>(shape: Shape<T>, value: unknown, path: string, extra:
     throw new InvalidError("the schema validates asynchronously; pass a synchronous one");
   }
   if (!result.issues) {
-    if (extra !== "ignore") checkNoneDropped(value, result.value, path);
+    const dropped = extra === "ignore" ? [] : [...droppedFields(value, result.value, path)];
+    if (dropped[0] !== undefined) {
+      if (extra !== "added") throw new Undeclared(dropped[0]);
+      checkNoneMisspelt(shape, value, path, new Set(dropped));
+    }
     return result.value;
   }
   const [issue] = result.issues;
@@ -100,15 +115,50 @@ export function convert<T>(shape: Shape<T>, value: unknown, path: string, extra:
 }
 
 /** A Standard Schema does not list its fields, so only its output shows which ones it lacks. */
-function checkNoneDropped(stored: unknown, read: unknown, path: string): void {
+function* droppedFields(stored: unknown, read: unknown, path: string): Generator<string> {
   if (Array.isArray(stored) && Array.isArray(read)) {
-    for (const [i, item] of stored.entries()) checkNoneDropped(item, read[i], pointer(path, i));
+    for (const [i, item] of stored.entries()) yield* droppedFields(item, read[i], pointer(path, i));
   } else if (isObject(stored) && isObject(read)) {
     for (const [key, item] of Object.entries(stored)) {
-      if (!Object.hasOwn(read, key)) throw new Undeclared(pointer(path, key));
-      checkNoneDropped(item, read[key], pointer(path, key));
+      if (Object.hasOwn(read, key)) yield* droppedFields(item, read[key], pointer(path, key));
+      else yield pointer(path, key);
     }
   }
+}
+
+/** Validates again, to see which absent fields the schema asks for. */
+function checkNoneMisspelt(
+  schema: StandardSchema<unknown>,
+  stored: unknown,
+  root: string,
+  dropped: Set<string>,
+): void {
+  let misspelt: Misspelt | undefined;
+  const watched = (value: unknown, path: string): unknown => {
+    if (Array.isArray(value)) return value.map((item, i) => watched(item, pointer(path, i)));
+    if (!isObject(value)) return value;
+    const keys = Object.keys(value);
+    const note = (asked: string | symbol) => {
+      if (typeof asked !== "string" || asked in value) return;
+      const alike = keys.find((key) => dropped.has(pointer(path, key)) && areAlike(key, asked));
+      if (alike !== undefined) misspelt ??= new Misspelt(pointer(path, alike), asked);
+    };
+    const copy = Object.fromEntries(
+      keys.map((key) => [key, watched(value[key], pointer(path, key))]),
+    );
+    return new Proxy(copy, {
+      get(target, key) {
+        note(key);
+        return Reflect.get(target, key);
+      },
+      has(target, key) {
+        note(key);
+        return key in target;
+      },
+    });
+  };
+  schema["~standard"].validate(watched(withPlainNumbers(stored), root));
+  if (misspelt) throw misspelt;
 }
 
 export function checkExtra(extra: unknown, owner: string): void {

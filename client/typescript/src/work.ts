@@ -40,6 +40,15 @@ export class RetryAfter extends Error {
   }
 }
 
+/** Like `RetryAfter`, for a sound event that has to wait, as at a rate limit. It spends no attempt. */
+export class NotNow extends RetryAfter {
+  override name = "NotNow";
+
+  constructor(delay: Duration = 0, reason = "not now", options?: { cause?: unknown }) {
+    super(delay, reason, options);
+  }
+}
+
 export interface Delivery {
   /** From 1. */
   attempt: number;
@@ -91,7 +100,7 @@ export class Worker<E extends EventShape> {
   #failure: { error: unknown } | undefined;
 
   constructor(session: Session<E>, group: string, handler: Handler<E>, options: WorkOptions) {
-    this.#api = new GroupApi(session.transport, group);
+    this.#api = new GroupApi(session.transport, group, options.signal);
     this.#events = session.events;
     this.#tracing = session.tracing;
     this.#group = group;
@@ -188,8 +197,18 @@ export class Worker<E extends EventShape> {
       await this.#tracing.handle(event, run, { group: this.#group });
       return { token, outcome: "ack" };
     } catch (error) {
-      this.#report(error, event);
       const reason = reasonOf(error);
+      if (error instanceof NotNow) {
+        const where = `position ${event.position} of ${JSON.stringify(event.stream)}`;
+        if (this.#options.onError) this.#options.onError(error, event);
+        else
+          console.warn(
+            "firn: %s",
+            `the handler said not now at ${where}: ${JSON.stringify(reason)}`,
+          );
+        return { token, outcome: "not-now", reason, delay: `${error.delay}ms` };
+      }
+      this.#report(error, event);
       if (error instanceof RetryAfter && error.delay > 0) {
         return { token, outcome: "retry", reason, delay: `${error.delay}ms` };
       }

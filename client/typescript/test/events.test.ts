@@ -122,11 +122,11 @@ test("a declaration that ignores undeclared fields does not append them", async 
   await assert.rejects(client.append("extra-1", [{ type: "A", data: { a: 1 } }]), InvalidError);
 });
 
-test("a state with an undeclared field is refused, unless the call ignores it", async () => {
+test("a state with a misspelt field is refused, unless the call ignores it", async () => {
   const stream = "rebate-1";
-  await untyped.append(stream, [{ type: "A", data: { rebate: 5 } }]);
+  await untyped.append(stream, [{ type: "A", data: { discuont: 5 } }]);
   const merged = { fold: "merge", shape: field.object({ discount: field.optional(field.number) }) };
-  const refusal = { name: "DecodeError", stream, field: "/rebate" };
+  const refusal = { name: "DecodeError", stream, field: "/discuont" };
   await assert.rejects(firn.state(stream, merged), refusal);
   await assert.rejects(
     firn.decide(merged, { stream }, () => assert.fail("it has decided")),

@@ -4,7 +4,7 @@ from ._append import Appended, Written
 from ._async_client import AsyncFirn
 from ._classes import event
 from ._client import Firn
-from ._delivery import Delivery, Park, RetryAfter
+from ._delivery import Delivery, NotNow, Park, RetryAfter
 from ._erase import Erasure, ErasureFinding, ErasureGroup, ErasureType
 from ._events import Event, Query
 from ._follow import CaughtUp, Checkpoint, Erased, StreamChange
@@ -101,6 +101,7 @@ __all__ = [
     "NoSpaceError",
     "NotFoundError",
     "NotLeaderError",
+    "NotNow",
     "Occurrence",
     "OtherHistoryError",
     "Outstanding",

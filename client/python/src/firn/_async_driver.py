@@ -14,6 +14,7 @@ from ._effects import (
     Effect,
     Emit,
     EndTurn,
+    InBackground,
     JoinAppends,
     JoinQueue,
     Operation,
@@ -135,6 +136,8 @@ class Driver:
         if isinstance(effect, WaitForSignal):
             assert isinstance(effect.signal, TaskSignal)
             return await effect.signal.wait(effect.seconds)
+        if isinstance(effect, InBackground):
+            return await self._do(WaitForSignal(self._connections.start(effect.operation), effect.seconds))
         if isinstance(effect, Receive):
             return await self._receive(effect.seconds)
         if isinstance(effect, JoinQueue):  # never nested, because a decision cannot await

@@ -150,8 +150,8 @@ class Firn:
         """Handles a group's events in threads, until `stop` is set or Ctrl-C is pressed.
 
         An event is done when the handler returns, parked if it raises Park, and retried after any
-        other exception; RetryAfter says when. Running handlers finish before this returns. An event
-        with a `fault` is logged; with `strict` it is parked instead of handled.
+        other exception; RetryAfter says when, and NotNow also spends no attempt. Running handlers finish
+        before this returns. An event with a `fault` is logged; with `strict` it is parked instead of handled.
 
         Each of `concurrency` handlers takes up to `batch` events at once, if it is fast enough.
         `events` is as in `read`. What the handler appends has the event as its cause, and its trace.

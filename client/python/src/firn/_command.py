@@ -1,7 +1,8 @@
 """Finds the result of a command that was carried out before. docs/reference/commands.md has the rules."""
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from contextlib import suppress
+from dataclasses import dataclass, replace
 from uuid import UUID, uuid4
 
 from . import errors
@@ -9,6 +10,7 @@ from ._append import Appended, Written, warn_if_last_unchecked
 from ._decided_twice import pair_up
 from ._effects import Operation
 from ._events import Event, parse_event
+from ._fingerprint import InputForms
 from ._ids import derive_id
 from ._json import Json, dumps, loads, present
 from ._parts import NewEvent, Part, encode
@@ -22,11 +24,13 @@ _INPUT_UNCHECKED = (
 )
 
 
-@dataclass(frozen=True)
+@dataclass
 class Command:
     id: UUID
     target: UUID
-    input: UUID | None
+    input: UUID | None = None
+    forms: InputForms | None = None
+    first_lacks_names: bool = False  # of its input's classes, so `input` is the unnamed form
 
     def mark(self) -> Json:
         """Returns what a node compares with earlier commands."""
@@ -46,7 +50,7 @@ class Replay:
 
 def first_result(session: Session, command: Command, replay: Replay) -> Operation[Appended | None]:
     """Returns None unless the command is stored and visible. Raises IdReusedError for another one's id."""
-    page = yield from session.get("events", **command.mark(), raw=True)
+    page = yield from _look_up(session, command)
     if stored := page.get("command"):
         position = Position(stored["position"])
         events = yield from _events_from(session, command.id, position)
@@ -54,6 +58,9 @@ def first_result(session: Session, command: Command, replay: Replay) -> Operatio
             raise _reused_by_append(position, page)
         if command.input and not stored["has_input"]:
             warn(FirnWarning(_INPUT_UNCHECKED, "input_unchecked"))
+        if command.first_lacks_names and events and not (yield from _returns_alike(replay, events)):
+            why = "differ from what this decision returns, and were stored without the class of their input"
+            warn(_retry_assumed(events[-1].position, why))
         warn_if_last_unchecked(stored)
         return _result(events) if events else Appended(position, repeated=True)
     firsts = [parse_event(event) for event in page["events"]]
@@ -68,6 +75,40 @@ def first_result(session: Session, command: Command, replay: Replay) -> Operatio
     if not firsts:
         return None
     raise _probably_reused(firsts[0])
+
+
+def _look_up(session: Session, command: Command) -> Operation[Json]:
+    """The first attempt may have given plain values, or have come from a client of 0.5."""
+
+    def find(form: UUID | None) -> Operation[Json]:
+        page: Json = yield from session.get("events", **replace(command, input=form).mark(), raw=True)
+        command.input = form
+        return page
+
+    forms = command.forms
+    try:
+        return (yield from find(command.input))
+    except errors.IdReusedError as error:
+        if forms is None or forms.named == forms.unnamed:
+            raise
+        refusal = error
+    with suppress(errors.IdReusedError):
+        return (yield from find(forms.named))
+    try:
+        yield from find(forms.any_class)
+    except errors.IdReusedError:
+        command.first_lacks_names = True
+    else:
+        advice = "if it was renamed or moved, declare its earlier name with @firn.event"
+        refusal.args = (f"{refusal}. Only the input's class differs: {advice}",)
+        raise refusal
+    return (yield from find(forms.unnamed))
+
+
+def _returns_alike(replay: Replay, events: list[Event]) -> Operation[bool]:
+    first = events[0].position
+    decided = pair_up((yield from replay.decide_before(first)), (yield from replay.decide_before(first)))
+    return all(any(pair.fits(event) for pair in decided) for event in events)
 
 
 def warn_if_unchecked(session: Session, command: Command, repeated: Appended) -> Operation[None]:

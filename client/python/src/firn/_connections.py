@@ -9,6 +9,7 @@ from urllib.request import getproxies
 from weakref import WeakSet
 
 from ._address import Address
+from ._effects import Operation
 from ._httpx import is_hooked
 from ._queues import Queues
 from ._shared_appends import SharedAppends, Spawn
@@ -133,6 +134,19 @@ class Connections(Generic[C]):
     def pool(self) -> Pool[C]:
         owner = process()
         return self._pools.get(owner) or self._pools.setdefault(owner, Pool(self._new_signal, self._spawn))
+
+    def start(self, operation: Operation[None]) -> Signal:
+        """Runs an operation beside the caller's. The signal is set when it has ended."""
+        ended = self._new_signal()
+
+        def run() -> Operation[None]:
+            try:
+                yield from operation
+            finally:
+                ended.set()
+
+        self._spawn(run())
+        return ended
 
     def borrow(self, pool: Pool[C], url: str) -> C:
         if self._closed:

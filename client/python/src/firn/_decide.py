@@ -14,7 +14,7 @@ from ._command import Command, Replay, first_result, warn_if_unchecked
 from ._conflicts import conflicting_events, load_narrowed
 from ._effects import JoinQueue, Operation, Sleep
 from ._events import Query, head, selection
-from ._fingerprint import input_fingerprint, target_fingerprint
+from ._fingerprint import input_forms, target_fingerprint
 from ._ids import command_uuid
 from ._load import Decider, Fold, Loaded, Overtaken, load_query, load_state, load_stream
 from ._parts import Check, NewEvent, Part, Unless, decided, encode
@@ -44,8 +44,8 @@ def decide(
 
     After a conflict it starts again, so `decision` must have no side effects. Its exceptions pass
     through. If the command was carried out before, its result is returned without deciding. If its id
-    was used for another target, or with another `command_input`, that is an IdReusedError.
-    `category` or `prefix` narrows a query to some streams.
+    was used for another target, or with another `command_input`, that is an IdReusedError. The
+    input's class counts too. `category` or `prefix` narrows a query to some streams.
 
     With `last`, only the last event is folded. With a `Fold`, the node computes the state of a stream.
 
@@ -60,8 +60,10 @@ def decide(
     uuid = command_uuid(command_id)
     command = None
     if command_id is not None:
-        fingerprint = None if command_input is None else input_fingerprint(uuid, command_input)
-        command = Command(uuid, target_fingerprint(uuid, target, category, prefix), fingerprint)
+        command = Command(uuid, target_fingerprint(uuid, target, category, prefix))
+        if command_input is not None:
+            command.forms = input_forms(uuid, command_input)
+            command.input = command.forms.fingerprint
 
     def load(at: str | None = None) -> Operation[Loaded[S]]:
         if isinstance(decider, Fold):

@@ -6,6 +6,7 @@ items are made on first use, because a type may contain itself.
 
 import re
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import MISSING, dataclass, fields, is_dataclass
 from decimal import Decimal
 from enum import Enum
@@ -14,9 +15,11 @@ from types import NoneType, UnionType
 from typing import Annotated, Any, Literal, Union, get_args, get_origin, get_type_hints
 
 from . import _pydantic
+from ._classes import is_record
 from ._misfit import Misfit, Unsupported, child
 from ._plain_classes import is_plain
 from ._scalars import SCALARS, decode_float, decode_scalar, refuse_rounding, require
+from ._spelling import are_alike
 
 Decoder = Callable[[Any], Any]
 
@@ -40,8 +43,13 @@ def decoder_of_class(cls: type, ignores_extra: bool) -> Decoder:
 
 
 def decode_state(annotation: Any, data: Any) -> Any:
-    """A default would hide that a fold has not set the field. So only an optional one may be absent."""
-    return _decoder(annotation, _Rules(ignores_extra=False, has_defaults=False))(data)
+    """A default would hide that a fold has not set the field. So only an optional one may be absent.
+
+    A fold may have added a field, which is ignored. But of a union, a member that has all fields wins.
+    """
+    with suppress(Misfit):
+        return _decoder(annotation, _Rules(ignores_extra=False, has_defaults=False))(data)
+    return _decoder(annotation, _Rules(ignores_extra=True, has_defaults=False))(data)
 
 
 def alternatives(annotation: Any) -> list[Any]:
@@ -70,8 +78,10 @@ def _decoder(annotation: Any, rules: _Rules) -> Decoder:
     def decode(data: Any) -> Any:
         if data is None and is_optional:
             return None
-        misfits = []
-        for _, decoder in for_fractions if isinstance(data, Decimal) else pairs:
+        misfits, candidates = [], for_fractions if isinstance(data, Decimal) else pairs
+        if rules.ignores_extra and not rules.has_defaults and isinstance(data, dict):
+            candidates = sorted(pairs, key=lambda pair: len(_unknown_fields(pair[0], data)))
+        for _, decoder in candidates:
             try:
                 return decoder(data)
             except Misfit as misfit:
@@ -79,6 +89,25 @@ def _decoder(annotation: Any, rules: _Rules) -> Decoder:
         raise max(misfits, key=lambda misfit: misfit.path.count("/"))
 
     return decode if pairs else _single(NoneType, rules)
+
+
+def _fields_of(cls: Any, data: dict[str, Any]) -> dict[str, Any]:
+    return _pydantic.annotations(cls, data) if _pydantic.is_pydantic(cls) else annotations_of(cls)
+
+
+def _unknown_fields(cls: Any, data: dict[str, Any]) -> list[str]:
+    known = _fields_of(cls, data) if is_record(cls) else data
+    return [name for name in data if name not in known]
+
+
+def _refuse_misspelt(cls: type, data: dict[str, Any], path: str) -> None:
+    """An optional field of a state would always be read as None."""
+    absent = [name for name in _fields_of(cls, data) if name not in data]
+    for unknown in _unknown_fields(cls, data) if absent else ():
+        for name in absent:
+            if are_alike(name, unknown):
+                reason = f"{cls.__name__} has no such field, but has {name}; give both the same name"
+                raise Misfit(child(path, unknown), reason)
 
 
 def _single(annotation: Any, rules: _Rules) -> Decoder:
@@ -159,13 +188,18 @@ def _key(decoder: Decoder, name: str) -> Any:
 
 
 def _model(cls: type, rules: _Rules, data: Any) -> Any:
+    ignores_new_fields = rules.ignores_extra and not rules.has_defaults
     if not rules.has_defaults and isinstance(data, dict) and not _pydantic.is_root(cls):
+        if ignores_new_fields:
+            _refuse_misspelt(cls, data, "")
         data = _completed(data, _pydantic.annotations(cls, data))
     instance = _pydantic.validate(cls, data, "", rules.ignores_extra)
     for value, source, place in _pydantic.sources(instance, data, ""):
         if source is MISSING and value is not None and not rules.has_defaults:
             raise Misfit(place, _ABSENT_FROM_STATE)
         refuse_rounding(value, source, place)
+        if ignores_new_fields and isinstance(source, dict) and is_record(type(value)):
+            _refuse_misspelt(type(value), source, place)
         if isinstance(source, dict) and not rules.ignores_extra:
             _pydantic.refuse_dropped_fields(value, source, place)
     return instance
@@ -181,6 +215,8 @@ def _dataclass(cls: type, rules: _Rules) -> Decoder:
         if type(data) is not dict:
             require(dict, data)
         if not rules.has_defaults:
+            if rules.ignores_extra:
+                _refuse_misspelt(cls, data, "")
             data = _completed(data, annotations_of(cls))
         shape = (*data, *map(type, data.values()))
         if (plan := plans.get(shape)) is None:

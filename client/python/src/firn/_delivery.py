@@ -44,6 +44,13 @@ class RetryAfter(Exception):
         return str(self.reason)
 
 
+class NotNow(RetryAfter):
+    """Like RetryAfter, for a sound event that has to wait, as at a rate limit. It spends no attempt."""
+
+    def __init__(self, delay: timedelta | float = 0, reason: str = "not now") -> None:
+        super().__init__(delay, reason)
+
+
 def park(reason: str) -> Json:
     return {"outcome": "park", "reason": _reason(reason)}
 
@@ -51,6 +58,12 @@ def park(reason: str) -> Json:
 def answer_to_failure(event: Event, failure: BaseException) -> Json:
     if isinstance(failure, Park):
         return park(str(failure))
+    if isinstance(failure, NotNow):
+        log.info(
+            "the handler said not now at position %d of %r: %r", event.position, event.stream, str(failure)
+        )
+        delay = format_duration(failure.delay or None)
+        return present(outcome="not-now", reason=_reason(str(failure)), delay=delay)
     log.warning("the handler failed at position %d of %r", event.position, event.stream, exc_info=failure)
     if isinstance(failure, RetryAfter):
         delay = format_duration(failure.delay or None)

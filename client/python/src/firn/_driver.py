@@ -15,6 +15,7 @@ from ._effects import (
     Effect,
     Emit,
     EndTurn,
+    InBackground,
     JoinAppends,
     JoinQueue,
     Operation,
@@ -134,6 +135,8 @@ class Driver:
             return self._connections.pool().appends.join(effect.request)
         if isinstance(effect, WaitForSignal):
             return effect.signal.wait(effect.seconds)
+        if isinstance(effect, InBackground):
+            return self._connections.start(effect.operation).wait(effect.seconds)
         if isinstance(effect, Receive):
             return self._receive(effect.seconds)
         if isinstance(effect, JoinQueue):

@@ -76,6 +76,14 @@ class Wait:
 
 
 @dataclass
+class InBackground:
+    """Starts another operation, and waits for its end for at most the time."""
+
+    operation: "Operation[None]"
+    seconds: float
+
+
+@dataclass
 class StopOn:
     """Ends the iteration as soon as the event is set, even in the middle of a later effect."""
 
@@ -89,6 +97,18 @@ class Emit(Generic[T]):
     items: Iterable[T]
 
 
-Effect = Send | Receive | TakeTurn | EndTurn | JoinAppends | JoinQueue | Sleep | Wait | WaitForSignal | StopOn
+Effect = (
+    Send
+    | Receive
+    | TakeTurn
+    | EndTurn
+    | JoinAppends
+    | JoinQueue
+    | Sleep
+    | Wait
+    | WaitForSignal
+    | InBackground
+    | StopOn
+)
 Operation = Generator[Effect, Any, T]
 Iteration = Generator[Effect | Emit[T], Any, None]

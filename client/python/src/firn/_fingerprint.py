@@ -5,12 +5,14 @@ They are keyed by the command id, which no node sees.
 
 import re
 from collections.abc import Iterable
+from dataclasses import dataclass
 from decimal import Decimal
 from typing import Any
 from uuid import UUID, uuid5
 
 from ._encode import encode_input
 from ._events import Query
+from ._input_names import with_names
 from ._json import dumps, loads
 
 _UTC_TIME = re.compile(r"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)\.(\d*?)0*Z", re.ASCII)
@@ -26,7 +28,34 @@ def target_fingerprint(command: UUID, target: str | Query, category: str | None,
     )
 
 
+@dataclass(frozen=True)
+class InputForms:
+    """The fingerprints of an input with the names of its classes, and without."""
+
+    named: UUID
+    unnamed: UUID
+
+    @property
+    def fingerprint(self) -> UUID:
+        """The one that is stored. With names, it has a half of each form, and version 8."""
+        if self.named == self.unnamed:
+            return self.named
+        return UUID(self.any_class.hex[:16] + self.named.hex[16:])
+
+    @property
+    def any_class(self) -> UUID:
+        """Matches a stored input that has the same values, and any names."""
+        digits = self.unnamed.hex
+        return UUID(f"{digits[:12]}8{digits[13:16]}{'0' * 16}")
+
+
+def input_forms(command: UUID, value: object) -> InputForms:
+    data = encode_input(value)
+    return InputForms(input_fingerprint(command, with_names(value, data)), input_fingerprint(command, data))
+
+
 def input_fingerprint(command: UUID, value: object) -> UUID:
+    """Returns that of the JSON alone."""
     return uuid5(command, "input" + canonical(loads(dumps(encode_input(value)))))
 
 

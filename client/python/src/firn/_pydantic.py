@@ -102,10 +102,10 @@ def field_values(instance: Any) -> dict[str, Any]:
 def annotations(cls: Any, data: dict[str, Any]) -> dict[str, Any]:
     """Returns the type of each field, by its key in the data."""
     known = cls.__pydantic_fields__.items()
-    return {_key(cls, name, data): field.annotation for name, field in known if field.init is not False}
+    return {key_of(cls, name, data): field.annotation for name, field in known if field.init is not False}
 
 
-def _key(cls: type, name: str, data: dict[str, Any], written: bool = False) -> str:
+def key_of(cls: type, name: str, data: dict[str, Any], written: bool = False) -> str:
     field = getattr(cls, "__pydantic_fields__", {}).get(name)
     alias = field and (field.serialization_alias if written else field.validation_alias)
     keys = [key for key in (*getattr(alias, "choices", [alias]), name) if isinstance(key, str)]
@@ -124,7 +124,7 @@ def sources(value: Any, data: Any, path: str, written: bool = False) -> Iterator
         yield value, data, path
         names = [f.name for f in fields(value) if f.init] if is_dataclass(cls) else cls.model_fields
         for name in names:
-            key = _key(cls, name, data, written)
+            key = key_of(cls, name, data, written)
             yield from sources(getattr(value, name), data.get(key, MISSING), child(path, key), written)
     elif isinstance(value, dict) and isinstance(data, dict):
         by_name = value.keys() == data.keys()  # else the keys were converted, in their order

@@ -16,7 +16,7 @@ from ._misfit import Misfit
 from ._points import Expect, HasPosition, Point, Position, Revision, checked_expect, format_point
 from ._session import Call, Session
 from ._typed import UNTYPED
-from .errors import DecodeError
+from .errors import DecodeError, DeletedError, NotFoundError
 
 S = TypeVar("S", default=Any, covariant=True)
 
@@ -69,6 +69,7 @@ def state(
     into: TypeForm[S] = UNTYPED,
     at: Point | Revision | None = None,
     occurred: bool = False,
+    or_initial: bool = False,
     local: bool = False,
     wait_for: Position | HasPosition | None = None,
 ) -> Operation[State[S]]:
@@ -76,9 +77,17 @@ def state(
 
     With `into`, such as a dataclass, the state is an instance of it. Its defaults do not apply.
     With `occurred`, the events count that had occurred by the time `at`, whenever they were recorded.
+    With `or_initial`, a stream that is new or deleted has the fold's initial state, and no revision.
     """
-    params = freshness(local, wait_for) | {"occurred": occurred or None}
-    answer = yield from session.get("state", stream=stream, fold=fold, at=format_point(at, stream), **params)
+    params = freshness(local, wait_for) | {"stream": stream, "fold": fold}
+    try:
+        answer = yield from session.get(
+            "state", **params, at=format_point(at, stream), occurred=occurred or None
+        )
+    except (NotFoundError, DeletedError):
+        if not or_initial:
+            raise
+        answer = yield from session.get("state", **params, at="start")  # fails too if the fold is unknown
     return parse_state(answer, into)
 
 

@@ -6,7 +6,8 @@ from time import monotonic
 from typing import Any
 
 from . import errors
-from ._batch import ACK, FRESH_SECONDS, Batch, Claims, Held
+from ._batch import ACK, FRESH_SECONDS, RELEASE, Batch, Claims, Held
+from ._delivery import NotNow
 from ._effects import Operation, Sleep, Wait
 from ._events import head
 from ._json import Encoded, Json, dumps
@@ -48,6 +49,7 @@ class Worker:
         self._size_max, self._start, self._stopping = batch, start, stopping
         self._claims = Claims(stopping, strict)
         self._prefetch_from = float("-inf")
+        self._has_warned_of_not_now = False
 
     def slot(self) -> Operation[None]:
         size = 1
@@ -69,7 +71,7 @@ class Worker:
                 raise
             finally:
                 batch.close()
-            yield from self._answer(unsent + _answers(batch.take_settled()))
+            yield from self._settle(batch, unsent)
             fitting = _BATCH_SECONDS * batch.handled / max(batch.handler_seconds, 1e-6)
             size = max(min(int(fitting), _GROWTH_MAX * size, self._size_max), 1)
 
@@ -113,7 +115,7 @@ class Worker:
         while batch.job is not None and not (yield Wait(batch.job, batch.lease)):
             pass
         with suppress(errors.FirnError):
-            yield from self._answer(_answers(batch.take_settled()))
+            yield from self._settle(batch, [])
 
     def _confirm(self, batch: Batch) -> Operation[bool]:
         """Asks which buffered deliveries are still due. Returns whether any may start."""
@@ -134,7 +136,7 @@ class Worker:
     def _outlast(self, batch: Batch, job: Any) -> Operation[list[str]]:
         """Gives up all but the running delivery, and renews its lease until the job has ended."""
         running, interval = batch.close_buffer(), batch.lease / 3
-        unsent = yield from self._answer(_answers(batch.take_settled()), interval)
+        unsent = yield from self._settle(batch, [], interval)
         is_held, renewed_at = running is not None, batch.taken_at
         while not (yield Wait(job, max(renewed_at + interval - monotonic(), 0))):
             if is_held and running is not None:
@@ -149,6 +151,34 @@ class Worker:
         except errors.StaleError:
             return False
         return True
+
+    def _settle(self, batch: Batch, unsent: list[str], timeout: float | None = None) -> Operation[list[str]]:
+        """Answers what the batch has settled, after the answers that could not be sent before."""
+        settled = batch.take_settled()
+        later = [held for held in settled if isinstance(held.outcome, NotNow)]
+        others = [held for held in settled if not isinstance(held.outcome, NotNow)]
+        unsent = yield from self._answer(unsent + _answers(others), timeout)
+        try:
+            unsent += yield from self._answer(_answers(later), timeout)
+        except errors.InvalidError:  # For Firn 0.5: it refuses the outcome not-now.
+            yield from self._wait_and_release(later, batch.lease)
+        return unsent
+
+    def _wait_and_release(self, later: list[Held], lease: float) -> Operation[None]:
+        """Spends no attempt either."""
+        if not self._has_warned_of_not_now:
+            self._has_warned_of_not_now = True
+            log.warning(
+                "the node does not know NotNow, so handlers wait with such events, and may get them again"
+                " early; upgrade the node"
+            )
+        delay = max(held.outcome.delay.total_seconds() for held in later if isinstance(held.outcome, NotNow))
+        end = monotonic() + min(delay or 1, lease / 3)
+        while (left := end - monotonic()) > 0 and not self._stopping():
+            yield Sleep(min(left, 0.1))
+        yield from self._answer(
+            [dumps(RELEASE | {"token": held.delivery["token"]}) for held in later], lease / 3
+        )
 
     def _answer(self, answers: list[str], timeout: float | None = None) -> Operation[list[str]]:
         """Returns the answers that may not have reached a node."""

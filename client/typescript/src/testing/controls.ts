@@ -1,4 +1,5 @@
 import { newId } from "../ids.js";
+import { checkOptions, type Known, transportOptions } from "../options.js";
 import { exactDate, formatDuration } from "../time.js";
 import { Transport, type TransportOptions } from "../transport.js";
 import type { Duration } from "../types.js";
@@ -39,12 +40,20 @@ export function testControls(
   options: TransportOptions = {},
 ): TestControls {
   const transport = new Transport(addresses, options);
+  checkOptions("testControls", options, transportOptions, transport.warn);
   return {
     async now() {
       const clock: { now: string } = await transport.forOperation().send({ path: "clock" }, {});
       return exactDate(clock.now);
     },
-    async advance(by, { groups = [], jump = false } = {}) {
+    async advance(by, how = {}) {
+      checkOptions(
+        "advance",
+        how,
+        { groups: 1, jump: 1 } satisfies Known<AdvanceOptions>,
+        transport.warn,
+      );
+      const { groups = [], jump = false } = how;
       const body = { by: formatDuration(by), groups: [groups].flat(), jump };
       const call = {
         method: "POST",
@@ -57,7 +66,9 @@ export function testControls(
       const clock: { now: string } = await transport.forOperation().send(call, {});
       return exactDate(clock.now);
     },
-    async waitUntilIdle(groups, { timeout = 20_000 } = {}) {
+    async waitUntilIdle(groups, how = {}) {
+      checkOptions("waitUntilIdle", how, { timeout: 1 }, transport.warn);
+      const { timeout = 20_000 } = how;
       const call = { path: "idle", params: { group: groups }, waitMs: timeout };
       const left: Idle & { next_retry?: string } = await transport.forOperation().send(call, {});
       const { parked, retrying, next_retry } = left;

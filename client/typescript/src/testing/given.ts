@@ -6,6 +6,7 @@ import { type Events, typed } from "../events.js";
 import { newId } from "../ids.js";
 import type { Decider } from "../load.js";
 import type { DeclaredFold } from "../load-fold.js";
+import { checkOptions, type Known } from "../options.js";
 import { asStored } from "../shape.js";
 import type { EventShape, NewEvent, Recorded, Write } from "../types.js";
 import { startFirn } from "./server.js";
@@ -31,6 +32,11 @@ export function given<S, E extends EventShape>(
   past: readonly NewEvent<NoInfer<E>>[] = [],
   options: GivenOptions<NoInfer<E>> = {},
 ) {
+  checkOptions("given", options, {
+    events: 1,
+    definitions: 1,
+    stream: 1,
+  } satisfies Known<GivenOptions>);
   const { events } = options;
   const stream = options.stream ?? ("evolve" in decider ? defaultStream : onlyStream(past));
   const load = async () => {

@@ -1,5 +1,6 @@
 import type { Events } from "../events.js";
 import { Firn } from "../firn.js";
+import { checkOptions, type Known } from "../options.js";
 import type { EventShape } from "../types.js";
 import { findBinary } from "./binary.js";
 import { type TestControls, testControls } from "./controls.js";
@@ -31,10 +32,20 @@ export interface TestFirn<E extends EventShape = EventShape> extends TestControl
   stop(): Promise<void>;
 }
 
+const known: Known<StartOptions> = {
+  binary: 1,
+  nodes: 1,
+  testClock: 1,
+  args: 1,
+  definitions: 1,
+  events: 1,
+};
+
 /** Starts a throw-away store without events on free loopback ports. */
 export async function startFirn<E extends EventShape = EventShape>(
   options: StartOptions<E> = {},
 ): Promise<TestFirn<E>> {
+  checkOptions("startFirn", options, known);
   const { binary = findBinary(), args = [], definitions, events } = options;
   const clock = options.testClock ? ["--test-clock"] : [];
   const { nodes, stop } = await firnUp(binary, [

@@ -18,6 +18,14 @@ public interface Codec {
   <T> T decode(byte[] json, Class<T> type);
 
   /**
+   * Like {@link #decode}, for the state of a fold, which may have gained fields. Jackson's codecs
+   * skip these, unless one looks like a misspelling of a field that the data lacks.
+   */
+  default <T> T decodeState(byte[] json, Class<T> type) {
+    return decode(json, type);
+  }
+
+  /**
    * Returns a codec for Jackson 3 if it is on the class path, or else for Jackson 2. With neither,
    * the codec fails when it is used; untyped events need no codec.
    */

@@ -18,6 +18,11 @@ final class DetectedCodec implements Codec {
     return jackson(type).decode(json, type);
   }
 
+  @Override
+  public <T> T decodeState(byte[] json, Class<T> type) {
+    return jackson(type).decodeState(json, type);
+  }
+
   private static @Nullable Codec find() {
     if (Libraries.link("tools.jackson.databind.ObjectMapper")) {
       return Jackson3Codec.create();

@@ -2,12 +2,15 @@ package io.github.firndb.codec;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.exc.StreamReadException;
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
@@ -77,7 +80,43 @@ public final class Jackson2Codec implements Codec {
 
   @Override
   public <T> T decode(byte[] json, Class<T> type) {
+    return read(readers.computeIfAbsent(type, this::readerFor), json, type);
+  }
+
+  @Override
+  public <T> T decodeState(byte[] json, Class<T> type) {
     ObjectReader reader = readers.computeIfAbsent(type, this::readerFor);
+    if (!reader.isEnabled(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)) {
+      return read(reader, json, type);
+    }
+    var skipped = new SkippedFields();
+    T state = read(reader.withHandler(new Skipping(skipped)), json, type);
+    skipped.refuseMisspelt(json);
+    return state;
+  }
+
+  private static final class Skipping extends DeserializationProblemHandler {
+    private final SkippedFields skipped;
+
+    Skipping(SkippedFields skipped) {
+      this.skipped = skipped;
+    }
+
+    @Override
+    public boolean handleUnknownProperty(
+        DeserializationContext context,
+        JsonParser parser,
+        JsonDeserializer<?> deserializer,
+        Object owner,
+        String name)
+        throws IOException {
+      skipped.add(name, deserializer.getKnownPropertyNames());
+      parser.skipChildren();
+      return true;
+    }
+  }
+
+  private static <T> T read(ObjectReader reader, byte[] json, Class<T> type) {
     try {
       T value = reader.readValue(json);
       if (value == null) {

@@ -5,16 +5,20 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.cfg.JsonNodeFeature;
+import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
@@ -80,7 +84,42 @@ public final class Jackson3Codec implements Codec {
 
   @Override
   public <T> T decode(byte[] json, Class<T> type) {
+    return read(readers.computeIfAbsent(type, this::readerFor), json, type);
+  }
+
+  @Override
+  public <T> T decodeState(byte[] json, Class<T> type) {
     ObjectReader reader = readers.computeIfAbsent(type, this::readerFor);
+    if (!reader.isEnabled(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)) {
+      return read(reader, json, type);
+    }
+    var skipped = new SkippedFields();
+    T state = read(reader.withHandler(new Skipping(skipped)), json, type);
+    skipped.refuseMisspelt(json);
+    return state;
+  }
+
+  private static final class Skipping extends DeserializationProblemHandler {
+    private final SkippedFields skipped;
+
+    Skipping(SkippedFields skipped) {
+      this.skipped = skipped;
+    }
+
+    @Override
+    public boolean handleUnknownProperty(
+        DeserializationContext context,
+        JsonParser parser,
+        ValueDeserializer<?> deserializer,
+        Object owner,
+        String name) {
+      skipped.add(name, deserializer.getKnownPropertyNames());
+      parser.skipChildren();
+      return true;
+    }
+  }
+
+  private static <T> T read(ObjectReader reader, byte[] json, Class<T> type) {
     try {
       T value = reader.readValue(json);
       if (value == null) {

@@ -39,18 +39,28 @@ final class EarlierCommand {
   private static final Call RAW_EVENTS = EVENTS.param("raw", true);
 
   private final Session session;
-  private final Mark mark;
   private final Selection target;
+  private final @Nullable InputForms forms;
+  private Mark mark;
+
+  /** The first attempt was stored without the names of its input's classes. */
+  private boolean firstLacksNames;
 
   /** Decides on the state before a position. It returns nothing for a rejection. */
   private final Function<Position, List<Part>> decideBefore;
 
   EarlierCommand(
-      Session session, Mark mark, Selection target, Function<Position, List<Part>> decideBefore) {
+      Session session, Mark mark, Command command, Function<Position, List<Part>> decideBefore) {
     this.session = session;
-    this.mark = mark;
-    this.target = target;
+    this.forms = InputForms.of(mark, command.input, session.codec());
+    this.mark = forms == null ? mark : mark.withInput(forms.fingerprint());
+    this.target = command.target;
     this.decideBefore = decideBefore;
+  }
+
+  /** Returns the mark for the append, which {@link #find} may change. */
+  Mark mark() {
+    return mark;
   }
 
   /**
@@ -60,7 +70,7 @@ final class EarlierCommand {
    * @throws IdReusedException if another command has the id
    */
   Optional<Appended> find(boolean hasState) {
-    Json page = session.call(RAW_EVENTS.params(mark.fields()));
+    Json page = lookUp();
     return page.find("command")
         .map(stored -> marked(stored, hasState))
         .or(() -> unmarked(eventsOf(page)));
@@ -78,6 +88,43 @@ final class EarlierCommand {
     }
   }
 
+  /** The first attempt may have given plain values, or have come from a client of 0.5. */
+  private Json lookUp() {
+    try {
+      return session.call(RAW_EVENTS.params(mark.fields()));
+    } catch (IdReusedException reused) {
+      if (forms == null) {
+        throw reused;
+      } else if (!nodeRefuses("input", forms.named())) {
+        mark = mark.withInput(forms.named());
+      } else if (nodeRefuses("input", forms.anyClass())) {
+        mark = mark.withInput(forms.unnamed());
+        firstLacksNames = true;
+      } else {
+        throw new IdReusedException(
+            reused.getMessage()
+                + ". Only the input's class differs: if it was renamed or moved, declare its"
+                + " earlier name with @EventType",
+            reused.problem());
+      }
+      return session.call(RAW_EVENTS.params(mark.fields()));
+    }
+  }
+
+  private boolean returnsAlike(List<Event<Payload>> events) {
+    List<DecidedTwice> decided =
+        DecidedTwice.pairUp(decidedInsteadOf(events), decidedInsteadOf(events));
+    for (Event<Payload> event : events) {
+      Content stored = Content.of(event);
+      if (decided.stream()
+          .filter(pair -> pair.fitsOutline(stored))
+          .noneMatch(pair -> event.erased() || pair.fitsDataExceptTimes(stored, event.time()))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   private Appended marked(Json stored, boolean hasState) {
     Position position = new Position(stored.get("position").asLong());
     List<Event<Payload>> events = eventsFrom(position);
@@ -89,6 +136,12 @@ final class EarlierCommand {
     }
     if (!stored.get("has_input").asBoolean()) {
       warnIfInputWasGiven();
+    }
+    if (firstLacksNames && !events.isEmpty() && !returnsAlike(events)) {
+      warnOfAssumedRetry(
+          endOf(events),
+          "differ from what this decision returns, and were stored without the class of their"
+              + " input");
     }
     Appender.warnIfLastUnchecked(session, stored);
     return events.isEmpty() ? repeated(position, null, Map.of()) : resultOf(events);
@@ -206,8 +259,12 @@ final class EarlierCommand {
 
   /** A node refuses a made-up target or input only if it knows the first attempt's. */
   private boolean nodeKnows(String field) {
+    return nodeRefuses(field, UUID.randomUUID());
+  }
+
+  private boolean nodeRefuses(String field, UUID fingerprint) {
     try {
-      session.call(RAW_EVENTS.params(mark.fields()).param(field, UUID.randomUUID()));
+      session.call(RAW_EVENTS.params(mark.fields()).param(field, fingerprint));
       return false;
     } catch (IdReusedException known) {
       return true;

@@ -43,7 +43,6 @@ final class Execution<S> {
   private final CommandId id;
 
   // Both are null unless the caller has given an id.
-  private final @Nullable Mark mark;
   private final @Nullable EarlierCommand earlier;
 
   // What earlier tries have found out.
@@ -57,9 +56,9 @@ final class Execution<S> {
     this.loader = Loader.of(session, command, source);
     this.decision = decision;
     this.id = command.id == null ? CommandId.random() : command.id;
-    this.mark = Mark.of(command, session.codec());
+    Mark mark = Mark.of(command, session.codec());
     this.earlier =
-        mark == null ? null : new EarlierCommand(session, mark, command.target, this::decideBefore);
+        mark == null ? null : new EarlierCommand(session, mark, command, this::decideBefore);
   }
 
   Appended run(Runnable awaitTurn) {
@@ -130,7 +129,7 @@ final class Execution<S> {
               /* hidden= */ false,
               Map.of()));
     }
-    if (mark != null
+    if (earlier != null
         && parts.stream().anyMatch(part -> part instanceof NewEvent event && event.id() != null)) {
       throw new IllegalArgumentException(
           "the decision set an event id, but ids derive from the command's id; omit the event's");
@@ -147,8 +146,8 @@ final class Execution<S> {
 
   private Optional<Appended> append(List<Part> parts, Loaded<S> loaded) {
     Json lastMatch = lastMatchCondition(loaded);
-    Json fields =
-        Json.of(mark == null ? Map.of() : mark.fields()).toBuilder().put("last", lastMatch).build();
+    Map<String, String> mark = earlier == null ? Map.of() : earlier.mark().fields();
+    Json fields = Json.of(mark).toBuilder().put("last", lastMatch).build();
     Appended appended;
     try {
       appended = Appender.appendMarked(session, loaded.guard().protect(parts), id, fields);

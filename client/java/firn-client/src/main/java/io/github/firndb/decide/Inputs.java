@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,33 +33,43 @@ final class Inputs {
   private Inputs() {}
 
   static Json encode(@Nullable Object value, Codec codec) {
+    return encode(value, codec, Inputs::named);
+  }
+
+  private static Json encode(
+      @Nullable Object value, Codec codec, BiFunction<Class<?>, Json, Json> naming) {
     if (value == null) {
       return Json.NULL;
     } else if (value instanceof Map<?, ?> map) {
       Map<Object, Json> fields = new HashMap<>();
-      map.forEach((key, item) -> fields.put(key, encode(item, codec)));
+      map.forEach((key, item) -> fields.put(key, encode(item, codec, naming)));
       return Json.of(fields);
     } else if (value instanceof Collection<?> collection) {
       List<Json> items = new ArrayList<>();
-      collection.forEach(item -> items.add(encode(item, codec)));
+      collection.forEach(item -> items.add(encode(item, codec, naming)));
       if (collection instanceof Set) {
         items.sort(Comparator.comparing(Json::toBytes, Arrays::compareUnsigned));
       }
       return Json.of(items);
     } else if (value instanceof Object[] items) {
-      return encode(Arrays.asList(items), codec);
+      return encode(Arrays.asList(items), codec, naming);
     } else if (value instanceof Optional<?> optional) {
-      return encode(optional.orElse(null), codec);
+      return encode(optional.orElse(null), codec, naming);
     } else if (value instanceof Enum<?> constant) {
-      return named(constant.getDeclaringClass(), Json.of(constant));
+      return naming.apply(constant.getDeclaringClass(), Json.of(constant));
     } else if (!Values.isStandard(value.getClass())) {
-      return named(value.getClass(), encodeWhole(value, codec));
+      return naming.apply(value.getClass(), encodeWhole(value, codec));
     }
     try {
       return Json.of(value);
     } catch (JsonException needsCodec) {
       return encodeWhole(value, codec);
     }
+  }
+
+  /** Leaves out the names of classes. */
+  static Json encodeUnnamed(Object value, Codec codec) {
+    return encode(value, codec, (type, json) -> json);
   }
 
   /** Classes within the value need no names: it is read back only if its JSON determines them. */

@@ -31,6 +31,10 @@ record Mark(CommandId command, UUID target, @Nullable UUID input) {
     }
   }
 
+  Mark withInput(UUID other) {
+    return new Mark(command, target, other);
+  }
+
   /** Returns the fields for an append, which are also the parameters of a look-up. */
   Map<String, String> fields() {
     Map<String, String> fields = new LinkedHashMap<>();

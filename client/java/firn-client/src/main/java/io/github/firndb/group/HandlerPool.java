@@ -141,6 +141,13 @@ final class HandlerPool<E> {
       try {
         handle(delivery);
         return Outcome.ACK;
+      } catch (NotNowException later) {
+        Thread.interrupted(); // The flag would close a log file's channel.
+        LOG.log(
+            Level.INFO,
+            "the handler of the group %s said not now at position %s of \"%s\": %s"
+                .formatted(group, event.position().value(), event.stream(), later.getMessage()));
+        return Outcome.of(later);
       } catch (Throwable failure) {
         Thread.interrupted(); // The flag would close a log file's channel.
         span.fail(failure);

@@ -140,7 +140,7 @@ final class Slot {
   private void settle(Batch batch, Duration timeout) {
     List<Answer> answers = batch.answers();
     try {
-      leases.answer(answers, timeout);
+      leases.answer(answers, timeout, worker::isStopping);
       batch.markSent(answers.size());
     } catch (FirnException e) {
       tolerate(e, "settle a delivery");

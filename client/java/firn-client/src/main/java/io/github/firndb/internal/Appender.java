@@ -46,6 +46,7 @@ public final class Appender {
         PartEncoder.encode(parts, command, session.codec()).toBuilder()
             .put("command", mark.asMap().isEmpty() ? null : mark)
             .build();
+    session.shared(TypeChecks.class, TypeChecks::new).warnOfTypes(session, given);
     Json body = Origin.current().applyTo(given);
     try {
       return send(session, body, command);

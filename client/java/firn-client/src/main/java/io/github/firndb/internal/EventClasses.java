@@ -77,7 +77,7 @@ public final class EventClasses<E> {
       return type.cast(state);
     }
     try {
-      return codec.decode(state.toBytes(), type);
+      return codec.decodeState(state.toBytes(), type);
     } catch (RuntimeException e) {
       String message =
           "the state of \"%s\" does not match %s: %s; check the fold's rules and initial state"

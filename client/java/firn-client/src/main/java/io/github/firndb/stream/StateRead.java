@@ -4,11 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import io.github.firndb.Point;
 import io.github.firndb.Position;
+import io.github.firndb.error.DeletedException;
+import io.github.firndb.error.NotFoundException;
 import io.github.firndb.internal.Names;
 import io.github.firndb.internal.Params;
 import io.github.firndb.internal.States;
 import io.github.firndb.internal.http.Call;
 import io.github.firndb.internal.http.Session;
+import io.github.firndb.json.Json;
 
 /**
  * A prepared read of a stream's state. Each option returns a copy.
@@ -20,8 +23,10 @@ public final class StateRead<S> {
   private final String stream;
   private final Class<S> type;
   private final Call call;
+  private final boolean orInitial;
 
-  StateRead(Session session, String stream, Class<S> type, Call call) {
+  StateRead(Session session, String stream, Class<S> type, Call call, boolean orInitial) {
+    this.orInitial = orInitial;
     this.session = session;
     this.stream = stream;
     this.type = type;
@@ -30,7 +35,7 @@ public final class StateRead<S> {
 
   /** Decodes the state into a class. */
   public <T> StateRead<T> as(Class<T> type) {
-    return new StateRead<>(session, stream, requireNonNull(type, "type"), call);
+    return new StateRead<>(session, stream, requireNonNull(type, "type"), call, orInitial);
   }
 
   /** Uses the fold with this name. */
@@ -48,6 +53,11 @@ public final class StateRead<S> {
     return with("occurred", true);
   }
 
+  /** Gives a stream that is new or deleted the fold's initial state, with no revision. */
+  public StateRead<S> orInitial() {
+    return new StateRead<>(session, stream, type, call, true);
+  }
+
   /** Lets a node answer from its own copy, which can lag behind the leader. */
   public StateRead<S> local() {
     return with("local", true);
@@ -61,14 +71,25 @@ public final class StateRead<S> {
   /**
    * Fetches the state.
    *
-   * @throws io.github.firndb.error.NotFoundException if the stream or the fold does not exist
+   * @throws NotFoundException if the stream or the fold does not exist
    */
   public State<S> get() {
-    return States.parse(
-        session.forOperation().call(call.param("stream", stream)), type, session.codec());
+    Session operation = session.forOperation();
+    Call read = call.param("stream", stream);
+    Json answer;
+    try {
+      answer = operation.call(read);
+    } catch (NotFoundException | DeletedException absent) {
+      if (!orInitial) {
+        throw absent;
+      }
+      // If it is the fold that does not exist, this fails too.
+      answer = operation.call(read.param("at", "start").param("occurred", false));
+    }
+    return States.parse(answer, type, session.codec());
   }
 
   private StateRead<S> with(String name, Object value) {
-    return new StateRead<>(session, stream, type, call.param(name, value));
+    return new StateRead<>(session, stream, type, call.param(name, value), orInitial);
   }
 }

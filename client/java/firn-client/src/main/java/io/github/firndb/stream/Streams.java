@@ -26,7 +26,7 @@ public final class Streams {
   /** Prepares a read of a stream's state by its declared fold, or else of its merged data. */
   public StateRead<Json> state(String stream) {
     return new StateRead<>(
-        session, Names.require(stream, "stream name"), Json.class, Call.get("state"));
+        session, Names.require(stream, "stream name"), Json.class, Call.get("state"), false);
   }
 
   /**

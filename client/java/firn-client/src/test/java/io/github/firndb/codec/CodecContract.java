@@ -15,7 +15,10 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.github.firndb.internal.EventClasses;
 import io.github.firndb.json.Json;
+import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -110,6 +113,25 @@ abstract class CodecContract {
   CodecContract(Codec codec, Codec lenientSnakeCase) {
     this.codec = codec;
     this.lenientSnakeCase = lenientSnakeCase;
+  }
+
+  record Limited(int cents, @Nullable Integer limit) {}
+
+  @Test
+  void stateSkipsNewFieldsButNoMisspeltOnes() throws IOException {
+    byte[] added = Json.of(Map.of("cents", 5, "why", List.of(Map.of("a", 1)))).toBytes();
+    assertThat(codec.decodeState(added, Limited.class)).isEqualTo(new Limited(5, null));
+    byte[] misspelt = Json.of(Map.of("cents", 5, "limt", 1)).toBytes();
+    assertThatThrownBy(() -> codec.decodeState(misspelt, Limited.class))
+        .hasMessage("/limt: the class has no such field, but has limit");
+    Json vectors = Json.parse(Files.readAllBytes(Path.of("../../scenarios/vectors/fields.json")));
+    for (Map.Entry<String, Json> kind : vectors.asMap().entrySet()) {
+      for (Json pair : kind.getValue().asList()) {
+        assertThat(SkippedFields.areAlike(pair.get(0).asString(), pair.get(1).asString()))
+            .as(pair.toString())
+            .isEqualTo(kind.getKey().equals("alike"));
+      }
+    }
   }
 
   @Test
