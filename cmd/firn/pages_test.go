@@ -56,6 +56,7 @@ var pagesRun = []string{
 //
 //   - "# → TEXT" or "# → 'TEXT'", on lines below a command, claims that the command prints TEXT.
 //   - A command may fail only if a claim says so; see saysFailure.
+//   - A command may print a note or a warning only if a claim quotes a part of that line.
 //   - Blocks of other languages, such as console, are left out.
 //   - A yaml block that begins with "# NAME.yaml" is written to that file.
 //
@@ -119,6 +120,10 @@ var (
 
 	// An error often repeats the name that was asked for, so not every claim excuses a failure.
 	saysFailure = regexp.MustCompile(`(?i)conflict|not.found|invalid|forbidden|refuse|fail|error`)
+
+	// remark matches what a command says beside its result. A receipt only says what it has done, or how to undo that.
+	remark    = regexp.MustCompile(`(?m)^(note: |warning: |firn: |! ).*`)
+	isReceipt = regexp.MustCompile(`^firn: (to undo|an undo |it cannot be undone|as of |(view|fold|group|schema|upcaster|category|stream|all events)[^:]*: (new, with|\d+ of \d+|it |no event, state|reading a state without))`)
 
 	// A claim may name the exit status instead of quoting the message.
 	statusNames = map[int]string{exitUsage: "invalid", exitConflict: "conflict", exitNotFound: "not found", exitForbidden: "forbidden"}
@@ -210,6 +215,16 @@ func (e example) judge(status int, output string) (problem string) {
 	}
 	if status != 0 && !mayFail {
 		return fmt.Sprintf("exit status %d, and no claim matches %s", status, saysFailure)
+	}
+	var unclaimed []string
+	for _, line := range remark.FindAllString(output, -1) {
+		isClaimed := slices.ContainsFunc(claim.FindAllStringSubmatch(e.text, -1), func(c []string) bool { return strings.Contains(line, c[1]) })
+		if status == 0 && !isClaimed && !isReceipt.MatchString(line) {
+			unclaimed = append(unclaimed, line)
+		}
+	}
+	if unclaimed != nil {
+		return fmt.Sprintf("no claim quotes %q", unclaimed)
 	}
 	return ""
 }

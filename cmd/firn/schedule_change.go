@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -130,6 +131,9 @@ func (s *session) sendScheduleLines(lines ...appendLine) error {
 	return nil
 }
 
+// justDue is how old a due time can be if it was given as "now".
+const justDue = 10 * time.Second
+
 // noteSchedules says on standard error which results the caller might not expect.
 func (s *session) noteSchedules(results []firn.ScheduleResult) {
 	for _, r := range results {
@@ -139,7 +143,7 @@ func (s *session) noteSchedules(results []firn.ScheduleResult) {
 		switch {
 		case r.Doomed != "":
 			fmt.Fprintf(s.err, "firn: %q will be skipped: %s\n", r.Key, r.Doomed)
-		case r.Overdue:
+		case r.Overdue && s.storeNow().Sub(r.Due) > justDue:
 			fmt.Fprintf(s.err, "firn: %q: its due time is in the past; it fires at once, unless schedules are paused\n", r.Key)
 		case r.State == firn.ScheduleNone:
 			fmt.Fprintf(s.err, "firn: %q: no such schedule\n", r.Key)

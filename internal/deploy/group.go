@@ -129,7 +129,8 @@ func (p *Plan) checkGroup(ctx context.Context, store Store, c *Change) error {
 	switch {
 	case c.Action == Create && (c.group.From.IsZero() || c.group.From.Kind() == firn.PointStart):
 		if p.state.head > 0 && mayHaveBacklog(ctx, store, &c.group) {
-			p.note("the new %s begins with the first stored event; with from: end it gets only new ones", c.Item)
+			const text = "it begins with the first stored event; with from: end it gets only new ones"
+			p.Findings = append(p.Findings, dryrun.Finding{Kind: dryrun.Progress, Subject: c.String(), Text: text})
 		}
 		return nil
 	case c.Action == Create, c.Action != Delete && filterText(&c.group) == filterText(&c.before.group):

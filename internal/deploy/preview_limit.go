@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/internal/encoding/strictyaml"
 )
 
 // comparedStreamsMax is how many of the streams that lose events have their states and rows compared.
@@ -58,7 +60,7 @@ func (v *Previewer) StreamLimits(ctx context.Context, s *firn.StreamInfo, next f
 		p.add(dryrun.Finding{Kind: dryrun.Hidden, Subject: subject, Harmful: c.hidden > 0, Total: s.Events, Changed: c.hidden, Text: text})
 		return nil
 	})
-	v.finishLimits(ctx, p, c, subject, before, next)
+	v.finishLimits(ctx, p, c, subject, firn.Category(s.Name), before, next)
 	if before != next {
 		p.Undo = untilScavenge + commandLine("limit", []string{s.Name}, limitFlags(before, next)...)
 	}
@@ -88,7 +90,7 @@ func (v *Previewer) CategoryLimits(ctx context.Context, before, next firn.Limits
 			p.add(dryrun.Finding{Kind: dryrun.Unchecked, Subject: subject, Harmful: true, Text: "could not count the streams that this user may not read"})
 		}
 	}
-	v.finishLimits(ctx, p, c, subject, before, next)
+	v.finishLimits(ctx, p, c, subject, next.Category, before, next)
 	if before != next {
 		p.Undo = undoCategoryLimits(before, next)
 	}
@@ -161,7 +163,7 @@ func (c *limitCount) firstKept(ctx context.Context, s *firn.StreamInfo, l firn.L
 	return end, nil
 }
 
-func (v *Previewer) finishLimits(ctx context.Context, p *Preview, c *limitCount, subject string, before, next firn.Limits) {
+func (v *Previewer) finishLimits(ctx context.Context, p *Preview, c *limitCount, subject, category string, before, next firn.Limits) {
 	if c.returning > 0 {
 		p.add(dryrun.Finding{
 			Kind: dryrun.Hidden, Subject: subject, Total: c.streams, Changed: c.gaining, Sampled: c.isIncomplete,
@@ -170,9 +172,24 @@ func (v *Previewer) finishLimits(ctx context.Context, p *Preview, c *limitCount,
 	}
 	c.Life, c.Sampled = next, c.isIncomplete || c.losing > comparedStreamsMax
 	v.compareHiding(ctx, p, &c.Hiding)
-	if tightens(next, before) {
+	if tightens(next, before) && v.mayDeriveFrom(ctx, category) {
 		p.note("events that expire later are also removed from views, and from any state that has no snapshot of them")
 	}
+}
+
+// mayDeriveFrom reports false only if no fold or view reads a category.
+func (v *Previewer) mayDeriveFrom(ctx context.Context, category string) bool {
+	ctx, cancel := context.WithTimeout(ctx, v.Timeout)
+	defer cancel()
+	mayRead := func(d firn.Definition) bool {
+		return slices.Contains([]string{"", category}, strictyaml.Category(d.Source))
+	}
+	for _, class := range []firn.DefinitionClass{firn.FoldDefinition, firn.ViewDefinition} {
+		if all, err := v.Store.Definitions(ctx, class, firn.Point{}); err != nil || slices.ContainsFunc(all, mayRead) {
+			return true
+		}
+	}
+	return false
 }
 
 func undoCategoryLimits(before, next firn.Limits) string {

@@ -21,7 +21,8 @@ type OfUpcaster struct {
 	Groups    []string  // that select by them
 	NodesDown []string  // that keep the new rules from coming into force
 
-	ended []string // the TagKeys that have no rule afterwards
+	ended, begun []string // the TagKeys that have no rule afterwards, and those that had none before
+	losesRenames bool
 }
 
 // UpcasterChange is a new text for some upcasters.
@@ -38,6 +39,9 @@ func (c *UpcasterChange) Dependents(ctx context.Context, store Store) (*OfUpcast
 	rulesBefore, rulesAfter := rulesByKey(before), rulesByKey(after)
 	d.TagKeys = differing(rulesBefore, rulesAfter)
 	d.ended = slices.DeleteFunc(slices.Clone(d.TagKeys), func(key string) bool { return rulesAfter[key] != nil })
+	d.begun = slices.DeleteFunc(slices.Clone(d.TagKeys), func(key string) bool { return rulesBefore[key] != nil })
+	kept := renamesOf(after)
+	d.losesRenames = slices.ContainsFunc(renamesOf(before), func(r upcaster.Rename) bool { return !slices.Contains(kept, r) })
 	if len(d.ended) < len(d.TagKeys) {
 		d.NodesDown = c.NodesDown
 	}
@@ -101,6 +105,13 @@ func rulesByKey(all []*upcaster.Definition) sets[string] {
 		}
 	}
 	return rules
+}
+
+func renamesOf(all []*upcaster.Definition) (renames []upcaster.Rename) {
+	for _, u := range all {
+		renames = append(renames, u.Renames()...)
+	}
+	return renames
 }
 
 // renamedDifferently returns the types to which other events are renamed afterwards, in one
@@ -170,12 +181,13 @@ func (d *OfUpcaster) findSchedules(ctx context.Context, store Store) error {
 	return nil
 }
 
-// Notes says it in sentences.
+// Notes says it in sentences. A new tag or a new name gets none, unless something depends on it already.
 func (d *OfUpcaster) Notes() (notes []string) {
+	hasDependents := len(d.Groups)+len(d.NodesDown) > 0 || d.Schedules.Count+d.Schedules.Unchecked > 0
 	for _, key := range d.TagKeys {
 		if slices.Contains(d.ended, key) {
 			notes = append(notes, fmt.Sprintf("no rule derives the tags %s:… after this change; conditions, queries and groups on them find only stored tags", key))
-		} else {
+		} else if hasDependents || !slices.Contains(d.begun, key) {
 			notes = append(notes, fmt.Sprintf("the rules for the tags %s:… change; conditions and queries on them are refused until every node has indexed the history", key))
 		}
 	}
@@ -186,7 +198,7 @@ func (d *OfUpcaster) Notes() (notes []string) {
 		notes = append(notes, fmt.Sprintf("events stored as %q, version %d, get no tag %s:…, unlike the events of type %q that upcaster steps link them to; conditions on the tag miss them, so add a rule for this type and version",
 			form.Type, form.Schema, form.Key, form.Like))
 	}
-	if len(d.Types) > 0 {
+	if len(d.Types) > 0 && (hasDependents || d.losesRenames) {
 		notes = append(notes, fmt.Sprintf("renames change which events match conditions and filters on the types %s", some(d.Types)))
 	}
 	notes = append(notes, d.Schedules.notes("with a condition on these tags or types")...)

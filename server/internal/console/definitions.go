@@ -41,7 +41,12 @@ type definition struct {
 // protections is what a fold enforces for its category. It is zero for other definitions.
 type protections struct {
 	Permanent   bool
-	Constraints []snapshot.Constraint
+	Constraints []constraintView
+}
+
+type constraintView struct {
+	snapshot.Constraint
+	Types string // to which it is limited, as a list
 }
 
 func protectionsOf(kind string, d *jsonapi.Definition) protections {
@@ -52,7 +57,11 @@ func protectionsOf(kind string, d *jsonapi.Definition) protections {
 	if err != nil {
 		return protections{}
 	}
-	return protections{fold.Permanent(), fold.Constraints()}
+	p := protections{Permanent: fold.Permanent()}
+	for _, c := range fold.Constraints() {
+		p.Constraints = append(p.Constraints, constraintView{c, strings.Join(fold.ConstraintTypes(c.Name), ", ")})
+	}
+	return p
 }
 
 // names is one name in YAML, or a list.

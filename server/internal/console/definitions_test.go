@@ -19,11 +19,12 @@ func TestAFoldShowsItsProtections(t *testing.T) {
 	}
 	u.define(firn.FoldDefinition, "notes", `{fold: notes, category: wallet, on: {Noted: .notes += 1}}`)
 	u.define(firn.FoldDefinition, "wallet", `{fold: wallet, category: wallet, permanent: true, on: {Noted: .balance += 1},
-		constraints: {no-markup: '$event.type != "<b>x</b>"', small: .balance < 9}}`)
+		constraints: {no-markup: '$event.type != "<b>x</b>"', small: {types: Noted, check: .balance < 9}}}`)
 
 	u.get("definitions").has("permanent", "2 constraints")
 	u.get("definition?kind=folds&name=notes").lacks("Constraints").lacks("Permanent")
-	u.get("definition?kind=folds&name=wallet").has("Permanent.", "An append is refused", `no-markup $event.type != "<b>x</b>"`)
+	u.get("definition?kind=folds&name=wallet").has("Permanent.", "An append is refused", `no-markup $event.type != "<b>x</b>"`, "only after Noted")
+	u.get("stream?name=wallet-1&since=.balanse").has("did you mean .balance?")
 	u.get("stream?name=wallet-1").has("Use notes instead")
 
 	for _, view := range []string{"", "&view=events"} {
