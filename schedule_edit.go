@@ -34,6 +34,34 @@ func (e *timesEdit) first(proposed time.Time) (time.Time, string) {
 	if !e.exists() || proposed.IsZero() || keepsDueOrIsRefused {
 		return proposed, ""
 	}
+	first, warning := e.firstOfNewTimes(proposed)
+	switch {
+	case e.LastDue.IsZero() || e.Recurrence.Cron == "" || e.op.Recurrence.Cron == "":
+	case !e.startedBy(e.op) && e.repeatsDay(first):
+		next := e.after.Next(first)
+		return next, describeSkipped(first, next, "day")
+	case warning == "" && !e.continues() && !e.op.startIn(e.after, e.now).Equal(first):
+		if cron, ok := e.before.(zonedCalendar); ok && e.firesAgain(e.periodsOf(cron, first), first) {
+			return first, describeAdded(first, cron.Period())
+		}
+	}
+	return first, warning
+}
+
+// repeatsDay reports whether a time is the only one of a day on which the schedule has fired already.
+func (e *timesEdit) repeatsDay(t time.Time) bool {
+	days := periods{unit: "day"}
+	return e.firesAgain(days, t) && len(days.occurrencesAround(e.after, t, zoneOf(e.after))) == 1
+}
+
+// firesAgain reports whether a time is in a period whose only occurrence has fired.
+func (e *timesEdit) firesAgain(p periods, t time.Time) bool {
+	zone := zoneOf(e.before)
+	begin, end := p.around(e.LastDue, zone, zoneOf(e.after))
+	return !t.Before(begin) && t.Before(end) && len(p.occurrencesAround(e.before, e.LastDue, zone)) == 1
+}
+
+func (e *timesEdit) firstOfNewTimes(proposed time.Time) (time.Time, string) {
 	before, wasCron := e.before.(zonedCalendar)
 	after, isCron := e.after.(zonedCalendar)
 	switch {
@@ -75,8 +103,7 @@ func (e *timesEdit) firstOfSamePeriod(p periods, proposed time.Time) (time.Time,
 		return first, fmt.Sprintf("its new times would drop the firing at %s from the current %s, so they apply only after it; to drop it, move the schedule to %s",
 			formatDue(first), p.unit, formatDue(e.after.Next(first)))
 	}
-	return first, fmt.Sprintf("its new times would add a firing at %s to the current %s, so they apply only from %s; for an extra firing, create another schedule",
-		formatDue(proposed), p.unit, formatDue(first))
+	return first, describeSkipped(proposed, first, p.unit)
 }
 
 // pairedFirst passes over the new times whose counterparts are done with. The pending occurrence stays
@@ -185,6 +212,11 @@ func (e *timesEdit) firstOfInterval() (time.Time, string) {
 		return first, describeDropped(e.Due, "interval")
 	}
 	return first, ""
+}
+
+func describeSkipped(skipped, first time.Time, unit string) string {
+	return fmt.Sprintf("its new times would add a firing at %s to the current %s, so they apply only from %s; for an extra firing, create another schedule",
+		formatDue(skipped), unit, formatDue(first))
 }
 
 func describeAdded(t time.Time, unit string) string {

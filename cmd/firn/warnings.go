@@ -39,12 +39,14 @@ func (s *session) noteConditions(writes []firn.Write) {
 		}
 	}
 	if filters != nil {
-		s.noteUnmatched(filters...)
+		s.printUnmatched("warning: in a condition, ", filters)
 	}
 }
 
-// noteUnmatched prints the notes that a plan has on some filters. A failure does not fail the command.
-func (s *session) noteUnmatched(filters ...dryrun.Filter) {
+// noteUnmatched prints the notes that a plan has on a filter. A failure does not fail the command.
+func (s *session) noteUnmatched(filter dryrun.Filter) { s.printUnmatched("", []dryrun.Filter{filter}) }
+
+func (s *session) printUnmatched(prefix string, filters []dryrun.Filter) {
 	_ = s.print.W.Flush() // the command's last flush reports the error
 	err := s.quietDryRun(func(db dryrun.Store, o dryrun.Options) error {
 		if err := deploy.RequireSomeRead(s.ctx, s.db, ""); err != nil {
@@ -54,7 +56,9 @@ func (s *session) noteUnmatched(filters ...dryrun.Filter) {
 		for i := 0; i < len(filters) && err == nil; i++ {
 			var notes []string
 			notes, err = names.Unmatched(s.ctx, filters[i])
-			s.printNotes(notes)
+			for _, note := range notes {
+				s.printNotes([]string{prefix + note})
+			}
 		}
 		return err
 	})

@@ -8,6 +8,7 @@ import (
 
 	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/jsonvalue"
+	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -73,7 +74,7 @@ func (p *proof) keepsRule(typ string) bool {
 		return p.HasNoEvents(typ) && (isNewType || is == "fail")
 	}
 	for rules := range seen.Rules {
-		if wasIgnored := rules[0] == "ignore" && typ != "*"; !wasIgnored && !decidesAlike(rules[0], rules[1]) {
+		if wasIgnored := rules[0] == "ignore" && typ != "*"; !wasIgnored && !p.computesAlike(rules[0], rules[1], seen.Upcast) {
 			return false
 		}
 	}
@@ -87,33 +88,49 @@ func (p *proof) keepsEvents(typ string) bool {
 	return p.Whole && p.Types[typ].Upcast && !p.Types[typ].Escapes
 }
 
-var (
-	// ruleToken matches a field, a variable, the key of an object, a string, a number, a word or a comparison.
-	ruleToken = regexp.MustCompile(`[.$][A-Za-z_]\w*|\w+:|"(?:\\.|[^"\\])*"|\d[\d.]*|\w+|[=!<>]=|[<>]`)
-
-	// plainWords do the same for every value.
-	plainWords = strings.Fields("as null true false tonumber tostring round")
-)
-
-// decidesAlike reports whether two rules have the same conditions and call the same functions. Stored
-// events cannot show that: none of them has reached a call of error, and they may miss any other branch.
-func decidesAlike(was, is string) bool {
-	return slices.Equal(decisionsOf(was), decisionsOf(is))
+// computesAlike compares two rules by their text. Equal states cannot show that they do the same: stored
+// events may miss a branch, and have never reached a call of error. Only what sets unread fields may
+// differ, and after an upcaster's step the names and units of the event's fields.
+func (p *proof) computesAlike(was, is string, isUpcast bool) bool {
+	was, is = p.withoutUnread(was), p.withoutUnread(is)
+	if was == is || !isUpcast {
+		return was == is
+	}
+	if dataOperand.ReplaceAllString(was, "_") != dataOperand.ReplaceAllString(is, "_") {
+		return false
+	}
+	old, next := dataOperand.FindAllString(was, -1), dataOperand.FindAllString(is, -1)
+	for i := range old {
+		isRenamed := !hasDataPath(next, old[i]) && !hasDataPath(old, next[i])
+		isAlwaysSo := next[slices.Index(old, old[i])] == next[i] && old[slices.Index(next, next[i])] == old[i]
+		if old[i] != next[i] && !isRenamed || !isAlwaysSo {
+			return false
+		}
+	}
+	return true
 }
 
-// decisionsOf returns the words, comparisons and literals of a rule; nil if it only computes and assigns.
-func decisionsOf(rule string) (tokens []string) {
-	decides := false
-	for _, token := range ruleToken.FindAllString(rule, -1) {
-		isName := token[0] == '.' || token[0] == '$' || strings.HasSuffix(token, ":")
-		if isName || slices.Contains(plainWords, token) {
-			continue
+// withoutUnread leaves out the assignments to fields that the old fold never reads.
+func (p *proof) withoutUnread(rule string) string {
+	var kept []string
+	for _, stage := range jq.Stages(rule) {
+		if stage.Sets == "" || p.MayRead(stage.Sets) || strings.Contains(stage.Text, "error") {
+			kept = append(kept, stage.Text)
 		}
-		isLiteral := token[0] == '"' || '0' <= token[0] && token[0] <= '9'
-		tokens, decides = append(tokens, token), decides || !isLiteral
 	}
-	if !decides {
-		return nil
-	}
-	return tokens
+	return strings.Join(kept, " | ")
+}
+
+const dataPathForm, unitForm = `\$event\.data(?:\.\w+)+`, ` [*/] 10+\b`
+
+var (
+	dataPath = regexp.MustCompile(dataPathForm)
+
+	// dataOperand matches a field of the event's data, perhaps converted to another unit or to a number.
+	dataOperand = regexp.MustCompile(`\(` + dataPathForm + `(?:` + unitForm + `| \| tonumber)\)|` + dataPathForm + `(?:` + unitForm + `)?`)
+)
+
+// hasDataPath reports whether one of some operands has the same field as another.
+func hasDataPath(operands []string, like string) bool {
+	return slices.ContainsFunc(operands, func(operand string) bool { return dataPath.FindString(operand) == dataPath.FindString(like) })
 }

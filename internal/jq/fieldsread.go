@@ -86,6 +86,16 @@ func (r Reads) Names() (names []string) {
 	return slices.Compact(names)
 }
 
+// Within reports whether anything in a field of the state may be read.
+func (r Reads) Within(field string) bool {
+	for p := range r {
+		if path := p.path(); len(path) == 0 || path[0] == field || path[0] == anyKey {
+			return true
+		}
+	}
+	return false
+}
+
 // Of describes what is read of a decoded state. Two states that have the same numbers and booleans,
 // and the same description, lead to the same decisions.
 func (r Reads) Of(state any) map[string]string {

@@ -29,7 +29,7 @@ type Expression struct {
 type Slip struct {
 	Expression *Expression
 	Word       string // as it is shown: "Debit", or .limt
-	IsProven   bool
+	Disables   bool   // it is impossible, and the expression cannot do what it is for
 	Text       string
 }
 

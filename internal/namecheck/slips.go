@@ -46,16 +46,41 @@ func (c *Checker) Slips(scope Scope) (all []Slip) {
 		for i := range x.mentions {
 			s.check(&x.mentions[i])
 		}
+		if s.slips != nil {
+			s.sparePartsOfLists()
+		}
 		all = append(all, s.slips...)
 	}
 	return all
+}
+
+// sparePartsOfLists finds the impossible names that resemble no other, and are listed with a possible one.
+// The list then still works, and the name may be meant for a later rule.
+func (s *search) sparePartsOfLists() {
+	lists := [][]string{s.Types}
+	for i := range s.mentions {
+		lists = append(lists, s.comparedWith(&s.mentions[i]))
+	}
+	slipAt := func(name string) int {
+		return slices.IndexFunc(s.slips, func(slip Slip) bool { return slip.Word == fmt.Sprintf("%q", name) })
+	}
+	for _, list := range lists {
+		if !slices.ContainsFunc(list, func(name string) bool { return slipAt(name) < 0 }) {
+			continue
+		}
+		for _, name := range list {
+			if i := slipAt(name); i >= 0 && (strings.HasSuffix(s.slips[i].Text, addRuleHint) || strings.HasSuffix(s.slips[i].Text, addValueHint)) {
+				s.slips[i].Disables = false
+			}
+		}
+	}
 }
 
 // add records a slip if the verdict is one. sentence follows the expression's name.
 func (s *search) add(word, sentence string, v Verdict) {
 	text := v.After(s.Name + " " + sentence)
 	if text != "" && !slices.ContainsFunc(s.slips, func(known Slip) bool { return known.Word == word }) {
-		s.slips = append(s.slips, Slip{Expression: s.Expression, Word: word, IsProven: v.Proof != "", Text: text})
+		s.slips = append(s.slips, Slip{Expression: s.Expression, Word: word, Disables: v.Proof != "", Text: text})
 	}
 }
 
@@ -196,7 +221,7 @@ func (s *search) checkState(m *jq.Mention, shape *jq.Shape) {
 	case isOpen || shape.AnyText:
 		s.suspectValue(m, "no state has", slices.Concat(shape.Texts, s.copied.texts))
 	default:
-		hint, word := "correct the value, or add a rule that sets it", fmt.Sprintf("%q", m.Value)
+		hint, word := addValueHint, fmt.Sprintf("%q", m.Value)
 		if near := spelling.Nearest(m.Value, shape.Texts); near != "" {
 			hint = fmt.Sprintf("did you mean %q?", near)
 		}

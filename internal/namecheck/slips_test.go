@@ -35,7 +35,7 @@ func parseFold(t *testing.T, text string) *snapshot.Declared {
 	return fold
 }
 
-// slipsOf returns the slips of a fold, each with a ! if it is proven.
+// slipsOf returns the slips of a fold, each with a ! if it disables its expression.
 func slipsOf(fold *snapshot.Declared, upcasters *upcaster.Registry, events []firn.Event) string {
 	c := NewChecker(append(RulesOf("the rule", fold), ConstraintsOf(fold)...)...)
 	for i := range events {
@@ -44,7 +44,7 @@ func slipsOf(fold *snapshot.Declared, upcasters *upcaster.Registry, events []fir
 	var lines []string
 	for _, s := range c.Slips(Scope{Declared: Declared{Folds: []*snapshot.Declared{fold}, Upcasters: upcasters}, Categories: []string{fold.Category()}}) {
 		mark := ""
-		if s.IsProven {
+		if s.Disables {
 			mark = "!"
 		}
 		lines = append(lines, mark+s.Word+" "+s.Text[strings.LastIndex(s.Text, "; ")+2:])
@@ -77,6 +77,10 @@ func TestSlipsInConstraints(t *testing.T) {
 		{"merge", `$before.status != "setled"`, `"setled" did you mean "settled"?`},
 		{"merge", `.kind != "purchse"`, `"purchse" did you mean "purchase"?`},
 		{"merge", `all(.lines[]; (.pirce // 0) >= 0)`, `.lines[].pirce did you mean .lines[].price?`},
+		{"fail", `.status | IN("open", "closed")`, `"closed" ` + addValueHint},
+		{"fail", `.status != "closed"`, `!"closed" ` + addValueHint},
+		{"fail", `$event.type | IN("Held", "Debitted")`, "!" + debitted},
+		{"fail", `$event.type | test("^Debitt")`, `!"Debitt" did you mean "Debit"?`},
 		{"fail", `($event.typ // "") != "Debited"`, `!$event.typ did you mean $event.type?`},
 		{"fail", `($event.data.amout // 0) < 100`, `$event.data.amout did you mean $event.data.amount?`},
 		{"fail", `all($event.data.lines[]; (.pirce // 0) >= 0)`, `$event.data.lines[].pirce did you mean $event.data.lines[].price?`},

@@ -53,7 +53,11 @@ func (v Verdict) After(sentence string) string {
 	return ""
 }
 
-const addRuleHint = "correct the name, or give the fold a rule for it"
+// The hints for an impossible name that resembles no other.
+const (
+	addRuleHint  = "correct the name, or give the fold a rule for it"
+	addValueHint = "correct the value, or add a rule that sets it"
+)
 
 // Check evaluates a type.
 func (d *Declared) Check(t Type) Verdict {
@@ -95,12 +99,12 @@ func (d *Declared) checkPart(t Type) Verdict {
 	return v
 }
 
-// withEnds returns some names, and their first and last bytes.
+// withEnds returns some names, and their beginnings and ends of about some length.
 func withEnds(names []string, bytes int) []string {
 	all := slices.Clone(names)
 	for _, name := range names {
-		if len(name) > bytes {
-			all = append(all, strings.ToValidUTF8(name[:bytes], ""), strings.ToValidUTF8(name[len(name)-bytes:], ""))
+		for n := max(bytes-1, 1); n <= bytes && n < len(name); n++ {
+			all = append(all, strings.ToValidUTF8(name[:n], ""), strings.ToValidUTF8(name[len(name)-n:], ""))
 		}
 	}
 	return all

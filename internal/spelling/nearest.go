@@ -1,6 +1,7 @@
 package spelling
 
 import (
+	"regexp"
 	"slices"
 	"unicode"
 )
@@ -55,7 +56,7 @@ func distance(x, y string) int {
 		return farApart
 	case slices.Equal(a, b):
 		return 0
-	case len(b) < 3 || slices.Equal(withoutDigits(a), withoutDigits(b)): // x and y, or line1 and line2
+	case len(b) < 3 || slices.ContainsFunc(b, unicode.IsDigit) && withoutNumbers(a) == withoutNumbers(b): // x and y, line1 and line2, or Paid and PaidV2
 		return farApart
 	case len(b)-len(a) > 1 && slices.Equal(a, b[len(b)-len(a):]):
 		if beginsWord(y, len(b)-len(a)) { // not in Locked and Unlocked
@@ -80,9 +81,9 @@ func lettersOf(name string) (letters []rune) {
 	return letters
 }
 
-func withoutDigits(letters []rune) []rune {
-	return slices.DeleteFunc(slices.Clone(letters), unicode.IsDigit)
-}
+var numbers = regexp.MustCompile(`v\pN+$|\pN`)
+
+func withoutNumbers(letters []rune) string { return numbers.ReplaceAllString(string(letters), "") }
 
 // beginsWord reports whether a word of a name begins after some letters.
 func beginsWord(name string, letters int) bool {

@@ -23,20 +23,26 @@ var ordinaryWords = strings.Fields(`
 	resized resolved restarted restored resumed retired retried returned reused reversed reverted reviewed revised revived revoked
 	role rolled rotated routed rule sale saved scale scaled scanned scored seated seen selected sent served settled shared shipped
 	signed skipped sold solved sorted staged started stated stocked stopped stored submitted swapped tagged taxed tested time title
-	traced tracked traded type valid validated valued verified viewed visited voided voted waived warned watched`)
+	traced tracked traded type valid validated valued verified viewed visited voided voted waived warned watched
+	at by id in off on out to up`)
 
-// differInAWord reports whether two names have two different ordinary words in the same place.
+// differInAWord reports whether two names have two different words in the same place, of which neither is a slip.
 func differInAWord(x, y string) bool {
 	a, b := wordsOf(x), wordsOf(y)
 	if len(a) != len(b) {
 		return false
 	}
 	for i := range a {
-		if a[i] != b[i] && slices.Contains(ordinaryWords, a[i]) && slices.Contains(ordinaryWords, b[i]) {
+		if areOrdinary := slices.Contains(ordinaryWords, a[i]) && slices.Contains(ordinaryWords, b[i]); areOrdinary && a[i] != b[i] || isDerived(a[i], b[i]) {
 			return true
 		}
 	}
 	return false
+}
+
+// isDerived reports whether one word is another with a prefix, as uninvited is.
+func isDerived(a, b string) bool {
+	return slices.ContainsFunc([]string{"un", "re", "de", "in"}, func(prefix string) bool { return a == prefix+b || b == prefix+a })
 }
 
 // wordsOf splits OrderPaid and order_paid into order and paid.

@@ -50,6 +50,9 @@ func (v *Evidence) HasNoEvents(typ string) bool {
 // ReadsAlike reports whether the old fold reads the same in two decoded states.
 func (v *Evidence) ReadsAlike(was, is any) bool { return maps.Equal(v.reads.Of(was), v.reads.Of(is)) }
 
+// MayRead reports whether a rule or a constraint of the old fold may depend on a field of the state.
+func (v *Evidence) MayRead(field string) bool { return v.reads.Within(field) }
+
 // keepsVerdicts reports whether the old constraints give the same results as before, for all streams.
 func (v *Evidence) keepsVerdicts() bool {
 	escapes := func(t *TypeEvidence) bool { return t.Escapes }

@@ -81,9 +81,9 @@ func (c *comparison) findIneffective(w *observed) {
 		var words []string
 		for _, slip := range w.slips {
 			isSame := func(old namecheck.Slip) bool {
-				return old.IsProven && old.Word == slip.Word && old.Expression.Name == constraint.Name
+				return old.Disables && old.Word == slip.Word && old.Expression.Name == constraint.Name
 			}
-			if slip.IsProven && slip.Expression.Name == constraint.Name && !slices.ContainsFunc(known, isSame) {
+			if slip.Disables && slip.Expression.Name == constraint.Name && !slices.ContainsFunc(known, isSame) {
 				words = append(words, slip.Word)
 			}
 		}
