@@ -26,7 +26,7 @@ func (s *archiveSearch) fire(item *command.Fire) error {
 		return err
 	}
 	var failed error
-	ready := &command.Fire{Defined: item.Defined}
+	ready := &command.Fire{Defined: item.Defined, Dated: item.Dated}
 	for i, w := range watches {
 		if err := s.watch(w); err != nil {
 			s.engine.unsearched.add(w)

@@ -108,7 +108,7 @@ func TestMistakesAreNamedAlike(t *testing.T) {
 		planned := plannedNotes(t, o, dir)
 		for _, args := range [][]string{{kind, "check", path}, {"apply", dir, "--dry-run", "-o", "text"}, {"test", dir}} {
 			r := o.run("", append(args, "--fail-on-warning")...)
-			if got := example.ReplaceAllString(r.out+r.err, "first in …"); !strings.Contains(got, test.want) || (r.status == exitDone) != (test.want == "") {
+			if got := example.ReplaceAllString(strings.ReplaceAll(r.out, "\n        ", " ")+r.err, "first in …"); !strings.Contains(got, test.want) || (r.status == exitDone) != (test.want == "") {
 				t.Errorf("%s\nfirn %s: exit %d: %s\nwant %q", test.text, args[0], r.status, got, test.want)
 			}
 		}

@@ -316,6 +316,9 @@ func (b *Backend) VerifyArchive(context.Context, func(done, total uint64)) (wire
 	return wire.Report{}, nil
 }
 
+// CheckTypes finds no slip, because a store in memory has no definitions.
+func (b *Backend) CheckTypes(context.Context, wire.CheckTypes) ([]string, error) { return nil, nil }
+
 // Backup gives the bytes of b.Image, whatever is asked for.
 func (b *Backend) Backup(_ context.Context, _ *wire.Backup, read func(uint64)) (uint64, io.ReadCloser, error) {
 	if b.Image == nil {
