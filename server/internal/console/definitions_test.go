@@ -24,7 +24,7 @@ func TestAFoldShowsItsProtections(t *testing.T) {
 	u.get("definitions").has("permanent", "2 constraints")
 	u.get("definition?kind=folds&name=notes").lacks("Constraints").lacks("Permanent")
 	u.get("definition?kind=folds&name=wallet").has("Permanent.", "An append is refused", `no-markup $event.type != "<b>x</b>"`, "only after Noted")
-	u.get("stream?name=wallet-1&since=.balanse").has("did you mean .balance?")
+	u.get("stream?name=wallet-1&since=.balanc").has("did you mean .balance?")
 	u.get("stream?name=wallet-1").has("Use notes instead")
 
 	for _, view := range []string{"", "&view=events"} {
