@@ -151,6 +151,7 @@ test("a decider and a command may have other fields of the same names", async ()
   const decider: unknown = { initial: byLast.initial, evolve: count, fold() {}, last() {} };
   const command = { stream: "no-own", first: "Ann", last: "Lee" };
   assert.deepEqual((await next(decider as Source, command)).seen, [2]);
+  assert.deepEqual(warnings.splice(0), ["unknown_option", "unknown_option"]);
 });
 
 test("last: earlier events may be hidden, but the last one must not be", async () => {
