@@ -27,7 +27,9 @@ func (e *Engine) PlanRecurrence(op *command.ScheduleOp, now time.Time) error {
 		if err != nil {
 			return err
 		}
-		if op.SchedulePlan, err = series.Plan(&op.ScheduleOp, cron.Parse, now); repeated {
+		plan, err := series.Plan(&op.ScheduleOp, cron.Parse, now)
+		op.First, op.Follows, op.Warning = plan.First, plan.Follows, plan.Warning
+		if repeated {
 			op.Warning = warningWithoutEdit(op.ScheduleOp, now)
 		}
 		return err

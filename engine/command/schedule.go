@@ -41,9 +41,10 @@ type ScheduleOp struct {
 	// several schedules have Key, or Key is the schedule's id. The service sets it.
 	Target string
 
-	// The service sets the plan of a recurring setting. Its Warning is not in the log, and neither are
-	// DueIsDate and UntilIsDate. Without Follows, Apply computes the First of an interval itself.
-	firn.SchedulePlan
+	// The service sets these from the [firn.SchedulePlan] of a recurring setting. Warning is not in the log,
+	// and neither are DueIsDate and UntilIsDate. Without Follows, Apply computes the First of an interval itself.
+	First, Follows time.Time
+	Warning        string
 }
 
 // StoredKey returns the key under which the operation's schedule is stored.

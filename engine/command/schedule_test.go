@@ -27,7 +27,8 @@ func TestScheduleVectors(t *testing.T) {
 	monthly := appending(firn.ScheduleCron("k", "0 6 1 * *", "Europe/Zurich", firn.To("account-7", firn.Any, firn.Draft{Type: "Due"})))
 	monthly.(*command.Append).Writes[0].Schedule.First = due
 	edit := appending(firn.ScheduleEvery("k", time.Hour, firn.To("account-7", firn.Any, firn.Draft{Type: "Due"})))
-	edit.(*command.Append).Writes[0].Schedule.SchedulePlan = firn.SchedulePlan{First: due.Add(time.Hour), Follows: due}
+	edited := edit.(*command.Append).Writes[0].Schedule
+	edited.First, edited.Follows = due.Add(time.Hour), due
 	var made []vector.Vector
 	for name, item := range map[string]command.Item{
 		"set-in-an-hour": appending(firn.ScheduleIn("k", time.Hour, overdue, firn.Unless(paid))),
