@@ -197,10 +197,10 @@ func TestNotesFollowUpcasters(t *testing.T) {
 
 	dir := definitions(t, fold, upcaster, "{group: g, from: end, category: order, types: [Ordered]}")
 	notes := plannedNotes(t, o, dir)
-	if len(notes) != 2 || !strings.Contains(notes[0], "first in order-1/0 @1; did you mean $event.data.amounts?") {
+	if len(notes) != 1 || !strings.Contains(notes[0], "first in order-1/0 @1; did you mean $event.data.amounts?") {
 		t.Errorf("after a rename: %q", notes)
 	}
-	if notes := plannedNotes(t, o, dir, "--examples", "0"); len(notes) != 2 || strings.Contains(notes[0], "order-1") {
+	if notes := plannedNotes(t, o, dir, "--examples", "0"); len(notes) != 1 || strings.Contains(notes[0], "order-1") {
 		t.Errorf("without examples: %q", notes)
 	}
 	o.want(exitOther, "nothing was changed", "apply", dir, "--yes", "--fail-on-warning")
