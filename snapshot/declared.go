@@ -69,6 +69,15 @@ func (d *Declared) Category() string { return d.category }
 // Types returns the types of events that have a rule, sorted.
 func (d *Declared) Types() []string { return slices.Sorted(maps.Keys(d.rules)) }
 
+// RuleTexts returns the rule for each type as it is written, and under "*" that for all others.
+func (d *Declared) RuleTexts() map[string]string {
+	texts := map[string]string{otherTypes: d.rest.text}
+	for typ, r := range d.rules {
+		texts[typ] = r.text
+	}
+	return texts
+}
+
 // Refuses reports whether the rule for a type is "fail".
 func (d *Declared) Refuses(typ string) bool { return d.rule(&firn.Event{Type: typ}).text == fail }
 

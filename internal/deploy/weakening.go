@@ -2,7 +2,6 @@ package deploy
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -90,14 +89,11 @@ func includesTypes(wider, types []string) bool {
 
 // foldRules is the part of a fold that its states depend on.
 type foldRules struct {
-	Initial json.RawMessage
+	Initial []byte
 	On      map[string]string
 }
 
-func rulesOf(fold *snapshot.Declared) (r foldRules) {
-	_ = json.Unmarshal(fold.JSON(), &r) // the canonical form is JSON
-	return r
-}
+func rulesOf(fold *snapshot.Declared) foldRules { return foldRules{fold.Initial(), fold.RuleTexts()} }
 
 // changedRules lists what gives the constraints other states to check: with Debited: ignore, no
 // account is ever overdrawn.

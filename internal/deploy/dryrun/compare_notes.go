@@ -40,12 +40,12 @@ func (c *comparison) observeUpcasters(ctx context.Context) error {
 			continue
 		}
 		w := c.observe("upcaster "+u.Name, func() *observer { return upcasterObserver(u, &c.Options) })
-		affected, concerned := false, false
+		affected, concerned, concerns := false, false, concernOf(u, c.after.registry)
 		err := c.eachEvent(ctx, w.subject, prefixQuery(prefix), func(stored *firn.Event) error {
 			e, err := c.after.shown(w.watchEvent(ctx, stored), *stored)
 			isSame := e.Type == stored.Type && e.Schema == stored.Schema && len(e.Tags) == len(stored.Tags) && bytes.Equal(e.Data, stored.Data)
 			affected = affected || !isSame || e.Fault != nil
-			concerned = concerned || isConcerned(u, c.after.registry, stored)
+			concerned = concerned || concerns(stored)
 			return err
 		})
 		if err != nil {
@@ -72,10 +72,16 @@ func upcasterObserver(u *upcaster.Definition, o *Options) *observer {
 	return w
 }
 
-// gatherWarnings collects the notes on all that was observed, and on the schemas. store has all events.
-func (c *comparison) gatherWarnings(ctx context.Context, store Events) error {
+// namesAfter returns the names that a store has under the definitions after the change.
+func (c *comparison) namesAfter(store Events) *Names {
 	names := c.namesWith(store, c.after.registry)
 	names.declared = new(c.after.declared())
+	return names
+}
+
+// gatherWarnings collects the notes on all that was observed, and on the schemas. store has all events.
+func (c *comparison) gatherWarnings(ctx context.Context, store Events) error {
+	names := c.namesAfter(store)
 	for _, w := range c.observed {
 		notes, err := w.notes(ctx, names)
 		if err != nil {

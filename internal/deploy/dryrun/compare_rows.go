@@ -113,7 +113,7 @@ func (r *replay) apply(ctx context.Context, stored *firn.Event) error {
 // compareVersions compares the rows that an event has gone into on either side.
 func (r *replay) compareVersions(stored, was, is *firn.Event) error {
 	past, before, after := r.tally.past, &r.rows[0], &r.rows[1]
-	alike := before.on[before.ruleName(was)] == after.on[after.ruleName(is)] && sameShape(was, is)
+	alike := before.On[before.ruleName(was)] == after.On[after.ruleName(is)] && sameShape(was, is)
 	if r.tally.evidence != nil && was.Stream == is.Stream {
 		r.tally.evidence.add(stored, was, is, alike)
 	}

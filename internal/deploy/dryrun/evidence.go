@@ -61,12 +61,12 @@ func (v *Evidence) keepsVerdicts() bool {
 
 // newEvidence returns nil unless before is a fold with constraints.
 func newEvidence(before, after *Follower) *Evidence {
-	if before == nil || before.fold == nil || !before.fold.Constrained() {
+	if before == nil || before.Class != firn.FoldDefinition || !before.Fold.Constrained() {
 		return nil
 	}
-	v := &Evidence{Types: map[string]*TypeEvidence{}, before: before, after: after, reads: before.fold.Reads(), absent: map[string]bool{}}
-	for _, c := range before.fold.Constraints() {
-		v.checks = append(v.checks, eventCheckOf(c.Expression, before.fold.ConstraintTypes(c.Name)))
+	v := &Evidence{Types: map[string]*TypeEvidence{}, before: before, after: after, reads: before.Fold.Reads(), absent: map[string]bool{}}
+	for _, c := range before.Fold.Constraints() {
+		v.checks = append(v.checks, eventCheckOf(c.Expression, before.Fold.ConstraintTypes(c.Name)))
 	}
 	return v
 }
@@ -114,7 +114,7 @@ func (v *Evidence) add(stored, was, is *firn.Event, alike bool) {
 		}
 		t.Upcast, t.Escapes = t.Upcast || upcast, t.Escapes || escapes
 		if name == nameBefore || name == nameAfter {
-			t.Rules[[2]string{v.before.on[nameBefore], v.after.on[nameAfter]}] = true
+			t.Rules[[2]string{v.before.On[nameBefore], v.after.On[nameAfter]}] = true
 		}
 	}
 }
@@ -159,7 +159,7 @@ func (c *comparison) finishEvidence(ctx context.Context, t *tally, sampled bool)
 		c.Evidence = map[string]*Evidence{}
 	}
 	c.Evidence[t.after.Name] = v
-	if category := t.after.fold.Category(); sampled && v.Same && !c.stepsChange(category) {
+	if category := t.after.Fold.Category(); sampled && v.Same && !c.stepsChange(category) {
 		return c.findAbsentTypes(ctx, v, category)
 	}
 	return nil
@@ -168,7 +168,7 @@ func (c *comparison) finishEvidence(ctx context.Context, t *tally, sampled bool)
 // findAbsentTypes looks up the types whose rules change, because a sample may miss them.
 func (c *comparison) findAbsentTypes(ctx context.Context, v *Evidence, category string) error {
 	for _, typ := range slices.Concat(v.before.Types, v.after.Types) {
-		if v.before.on[typ] == v.after.on[typ] || v.Types[typ] != nil {
+		if v.before.On[typ] == v.after.On[typ] || v.Types[typ] != nil {
 			continue
 		}
 		v.absent[typ] = true

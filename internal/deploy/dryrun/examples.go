@@ -53,9 +53,7 @@ func ExampleNotes(ctx context.Context, definitions []firn.Definition, histories 
 		return nil, nil, err
 	}
 	err = c.gatherWarnings(ctx, together)
-	names := c.namesWith(together, c.after.registry)
-	names.declared = new(c.after.declared())
-	return c.Warnings, names, err
+	return c.Warnings, c.namesAfter(together), err
 }
 
 // namesOf returns a store with an empty event for each stream, type and version of some samples.

@@ -2,7 +2,6 @@ package dryrun
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -29,6 +28,7 @@ type Follower struct {
 
 	// For its notes.
 	Fold, Memory    *snapshot.Declared // of its states, and of what a view remembers; Memory may be nil
+	On              map[string]string  // see [snapshot.Declared.RuleTexts]
 	Protects        bool               // it is a fold that is permanent or has constraints
 	Numbers         firn.Numbers
 	Rules           []Rule   // the very programs that Route and its rows run
@@ -47,28 +47,12 @@ type Follower struct {
 	Route func(ctx context.Context, e *Event, remembered any) (Route, error)
 
 	Start func() (Row, error)
-
-	// [Follower.UseRules] sets these.
-	initial string
-	on      map[string]string // the text of each rule, also of "*"
-
-	fold *snapshot.Declared // nil for a view
-}
-
-// UseRules tells the follower of the rules that its rows apply.
-func (f *Follower) UseRules(fold *snapshot.Declared) {
-	var rules struct {
-		Initial json.RawMessage
-		On      map[string]string
-	}
-	_ = json.Unmarshal(fold.JSON(), &rules) // the canonical form is JSON
-	f.initial, f.on = string(rules.Initial), rules.On
 }
 
 // ruleName returns the type whose rule an event gets, or "*".
 func (f *Follower) ruleName(e *firn.Event) string {
 	for typ := range e.Types() {
-		if f.on[typ] != "" {
+		if f.On[typ] != "" {
 			return typ
 		}
 	}
@@ -123,8 +107,8 @@ func (foldRow) Bytes() int                                        { return 0 }
 func (r foldRow) Rounded() bool                                   { return snapshot.Rounded(r.state) }
 
 func foldFollower(fold *snapshot.Declared) *Follower {
-	f := &Follower{
-		HasPast: true, fold: fold,
+	return &Follower{
+		HasPast: true, On: fold.RuleTexts(),
 		Class: firn.FoldDefinition, Name: fold.Name(), Version: fmt.Sprintf("%s %x", fold.Category(), fold.Version(nil)),
 		Prefixes: []string{fold.Category() + "-"}, Types: fold.Types(), Protects: fold.Permanent() || fold.Constrained(),
 		Fold: fold, Numbers: fold.Numbers(), Rules: RulesOf(OnRule, fold.Programs()...), HasRule: fold.HasRule,
@@ -134,8 +118,6 @@ func foldFollower(fold *snapshot.Declared) *Follower {
 			return foldRow{state}, err
 		},
 	}
-	f.UseRules(fold)
-	return f
 }
 
 // rows are the states of a follower.

@@ -1,6 +1,7 @@
 package dryrun
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -70,7 +71,7 @@ func (c *comparison) newPastTally(before, after *Follower) *pastTally {
 		return nil
 	}
 	t := &pastTally{isView: after.Class == firn.ViewDefinition, examples: exampleList{most: c.Samples}, added: map[string]bool{}}
-	t.startsAlike = !t.isView && before.Numbers == after.Numbers && before.initial == after.initial
+	t.startsAlike = !t.isView && before.Numbers == after.Numbers && bytes.Equal(before.Fold.Initial(), after.Fold.Initial())
 	for i, name := range before.Columns {
 		if j := slices.Index(after.Columns, name); j >= 0 {
 			t.columns = append(t.columns, [2]int{i, j})

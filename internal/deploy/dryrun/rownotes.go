@@ -151,7 +151,7 @@ func (n *rowNotes) whyEmpty(column string, o *Options) string {
 	const unset = "no state has a field of exactly that name"
 	mentions := regexp.MustCompile(`(^|\W)` + regexp.QuoteMeta(column) + `(\W|$)`)
 	names, isOpen := slices.Collect(maps.Keys(n.fields)), false
-	for _, rule := range n.view.on {
+	for _, rule := range n.view.On {
 		if mentions.MatchString(rule) {
 			return ""
 		}

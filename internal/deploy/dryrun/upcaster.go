@@ -41,8 +41,9 @@ func Upcaster(ctx context.Context, store Store, source []byte, inForce []firn.De
 	}
 	observer := upcasterObserver(u, &o)
 	var concerned atomic.Bool
+	concerns := concernOf(u, registry)
 	options.ContextFor = func(ctx context.Context, e *firn.Event) context.Context {
-		if !concerned.Load() && isConcerned(u, registry, e) {
+		if !concerned.Load() && concerns(e) {
 			concerned.Store(true)
 		}
 		return observer.watchEvent(ctx, e)
@@ -89,9 +90,10 @@ func withUpcaster(inForce []firn.Definition, u *upcaster.Definition) (all []*upc
 	return all, category, notes
 }
 
-// isConcerned reports whether an upcaster names the type of a stored event that is not in today's shape.
-func isConcerned(u *upcaster.Definition, all *upcaster.Registry, e *firn.Event) bool {
-	return slices.Contains(u.Types(), e.Type) && !all.LeadsTo(e)
+// concernOf returns the test whether an upcaster names the type of a stored event that is not in today's shape.
+func concernOf(u *upcaster.Definition, all *upcaster.Registry) func(*firn.Event) bool {
+	types := u.Types()
+	return func(e *firn.Event) bool { return slices.Contains(types, e.Type) && !all.LeadsTo(e) }
 }
 
 // unchangedNotes is for an upcaster that has changed no event, although some concern it.

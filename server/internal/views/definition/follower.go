@@ -23,12 +23,11 @@ func ParseFollower(source []byte, folds map[string]*snapshot.Declared) (*dryrun.
 	}
 	f := &dryrun.Follower{
 		Class: firn.ViewDefinition, Name: d.Name, Version: p.ID, UsesTags: p.UsesTags,
-		Prefixes: d.Follows, Types: p.fold.Types(), Start: p.startTrial, Fold: p.fold, Memory: p.memory,
+		Prefixes: d.Follows, Types: p.fold.Types(), Start: p.startTrial, Fold: p.fold, On: p.fold.RuleTexts(), Memory: p.memory,
 		Numbers: p.fold.Numbers(), Rules: p.observedRules(), Notes: p.notes(), HasRule: p.fold.HasRule, AcceptsPartial: d.AcceptsPartial,
 		HasReplace: d.Replaces(), Subtracts: p.Additive != nil, NotAdditive: p.NotAdditive,
 		HasPast: d.History, Retention: d.Retention, NamedFold: d.Fold,
 	}
-	f.UseRules(p.fold)
 	if f.Untouched, err = p.untouched(); err != nil {
 		return nil, err
 	}
