@@ -7,7 +7,7 @@ import (
 )
 
 // timesEdit is a setting that succeeds a recurring schedule. If only the time of day, the day or the
-// zone changes, each new time stands for an old one, and exactly one of the two fires. If the
+// zone changes, each new time replaces an old one, and exactly one of the two fires. If the
 // frequency changes there is no such pairing, and the setting says what it adds or drops.
 type timesEdit struct {
 	*Series
@@ -24,7 +24,7 @@ const (
 	skippedMax = 32
 )
 
-// continues reports whether the setting goes on from the schedule's due time.
+// continues reports whether the setting starts from the schedule's due time.
 func (e *timesEdit) continues() bool { return e.isOpen() && !e.startedBy(e.op) }
 
 // first returns the first occurrence of the setting, and a warning. proposed is what the new times
@@ -163,7 +163,7 @@ func (e *timesEdit) describeStart(p periods, first, paired time.Time) string {
 	return ""
 }
 
-// describeChange compares what is left of the current period under the old and the new times.
+// describeChange compares the rest of the current period under the old and the new times.
 func (e *timesEdit) describeChange(p periods, first time.Time) string {
 	if e.before.Next(e.Due).Sub(e.Due) <= frequent {
 		return ""

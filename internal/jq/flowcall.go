@@ -41,7 +41,7 @@ func (s *scope) find(call *gojq.Func) *scope {
 }
 
 // modelsText says how built-in functions move and read their input. The results need not be the
-// real ones: tojson stands for reading all of a value, and "f | empty" for only running f.
+// real ones: tojson means reading all of a value, and "f | empty" only running f.
 const modelsText = `
 def select(f): if f then . else empty end;
 def not: if . then false else true end;

@@ -12,7 +12,7 @@ import (
 // Mention is a field that an expression reads, and perhaps a text with which it compares that field.
 type Mention struct {
 	Variable string   // at which the path begins; "": the input
-	Path     []string // [AnyItem] stands for an index, for [] and for a computed key
+	Path     []string // an index, [] and a computed key are [AnyItem]
 	Text     string   // as in $event.data.lines[].price
 
 	Value     string // "": the field is only read

@@ -20,7 +20,7 @@ type Untouched uint8
 const (
 	UntouchedMeant   Untouched = iota // they have the initial values, or are the states of a fold
 	UntouchedEmpty                    // all their columns are NULL
-	UntouchedOfEvent                  // each stands for one event that the view ignores
+	UntouchedOfEvent                  // each is the row of one event that the view ignores
 )
 
 // The events whose fields are kept as near names.
