@@ -45,7 +45,21 @@ func (e *timesEdit) first(proposed time.Time) (time.Time, string) {
 			return first, describeAdded(first, cron.Period())
 		}
 	}
+	if cron, ok := e.before.(zonedCalendar); ok && warning == "" && e.dropsCancelled(e.periodsOf(cron, first), first) {
+		return first, describeDropped(e.Due, cron.Period())
+	}
 	return first, warning
+}
+
+// dropsCancelled reports whether a schedule was cancelled before its firing of the current period, and is
+// created again with times that leave that period out.
+func (e *timesEdit) dropsCancelled(p periods, first time.Time) bool {
+	if e.State != ScheduleCancelled || e.startedBy(e.op) || !e.Due.After(e.now) {
+		return false
+	}
+	_, oldEnd := p.around(e.now, zoneOf(e.before), zoneOf(e.before))
+	_, newEnd := p.around(e.now, zoneOf(e.before), zoneOf(e.after))
+	return e.Due.Before(oldEnd) && !first.Before(newEnd)
 }
 
 // repeatsDay reports whether a time is the only one of a day on which the schedule has fired already.

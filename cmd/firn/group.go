@@ -135,7 +135,7 @@ func updateGroup(s *session, name string, edit func(*firn.Group) (newFilter bool
 	})
 	mayBeOvertaken := info.InFlight > 0 || info.Checkpoint > info.Passed
 	if becomesOrdered := info.Group.Unordered && !next.Unordered; err == nil && becomesOrdered && mayBeOvertaken {
-		_, _ = fmt.Fprintf(s.err, "firn: note: the group %s has open events; if one fails once the group is ordered, the later events of its stream that were acknowledged come again, as replays\n", name)
+		_, _ = fmt.Fprintf(s.err, "firn: note: the group %s has open events; if one fails once the group is ordered, the later events of its stream that were acknowledged come again, as replays. If the leader changes meanwhile, they are not marked as such\n", name)
 	}
 	if err == nil && (newFilter || !slices.Equal(next.BypassTypes, info.Group.BypassTypes)) {
 		s.noteUnmatched(dryrun.GroupFilter(&next))
