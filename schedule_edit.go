@@ -35,20 +35,39 @@ func (e *timesEdit) first(proposed time.Time) (time.Time, string) {
 		return proposed, ""
 	}
 	first, warning := e.firstOfNewTimes(proposed)
-	switch {
-	case e.LastDue.IsZero() || e.Recurrence.Cron == "" || e.op.Recurrence.Cron == "":
-	case !e.startedBy(e.op) && e.repeatsDay(first):
+	if !e.startedBy(e.op) && e.repeatsDay(first) {
 		next := e.after.Next(first)
 		return next, describeSkipped(first, next, "day")
-	case warning == "" && !e.continues() && !e.op.startIn(e.after, e.now).Equal(first):
-		if cron, ok := e.before.(zonedCalendar); ok && e.firesAgain(e.periodsOf(cron, first), first) {
-			return first, describeAdded(first, cron.Period())
-		}
 	}
-	if cron, ok := e.before.(zonedCalendar); ok && warning == "" && e.dropsCancelled(e.periodsOf(cron, first), first) {
-		return first, describeDropped(e.Due, cron.Period())
+	if warning == "" && !e.continues() {
+		warning = e.describeRestart(first)
 	}
 	return first, warning
+}
+
+// describeRestart is for a setting with a new start, or after the schedule has ended.
+func (e *timesEdit) describeRestart(first time.Time) string {
+	if e.op.startIn(e.after, e.now).Equal(first) { // that very time was asked for
+		return ""
+	}
+	before, wasCron := e.before.(zonedCalendar)
+	if !wasCron {
+		if e.Fired > 0 && e.Recurrence.Every > frequent && first.Before(e.LastDue.Add(e.Recurrence.Every)) {
+			return describeAdded(first, "interval")
+		}
+		return ""
+	}
+	all := []periods{e.periodsOf(before, first), {unit: "day"}}
+	if after, isCron := e.after.(zonedCalendar); isCron {
+		all = append(all, e.periodsOf(after, first))
+	}
+	if i := slices.IndexFunc(all, func(p periods) bool { return e.firesAgain(p, first) }); i >= 0 {
+		return describeAdded(first, all[i].unit)
+	}
+	if e.dropsCancelled(all[0], first) {
+		return describeDropped(e.Due, all[0].unit)
+	}
+	return ""
 }
 
 // dropsCancelled reports whether a schedule was cancelled before its firing of the current period, and is
@@ -65,14 +84,15 @@ func (e *timesEdit) dropsCancelled(p periods, first time.Time) bool {
 // repeatsDay reports whether a time is the only one of a day on which the schedule has fired already.
 func (e *timesEdit) repeatsDay(t time.Time) bool {
 	days := periods{unit: "day"}
-	return e.firesAgain(days, t) && len(days.occurrencesAround(e.after, t, zoneOf(e.after))) == 1
+	areCron := e.Recurrence.Cron != "" && e.op.Recurrence.Cron != ""
+	return areCron && e.firesAgain(days, t) && len(days.occurrencesAround(e.after, t, zoneOf(e.after))) == 1
 }
 
 // firesAgain reports whether a time is in a period whose only occurrence has fired.
 func (e *timesEdit) firesAgain(p periods, t time.Time) bool {
 	zone := zoneOf(e.before)
 	begin, end := p.around(e.LastDue, zone, zoneOf(e.after))
-	return !t.Before(begin) && t.Before(end) && len(p.occurrencesAround(e.before, e.LastDue, zone)) == 1
+	return !e.LastDue.IsZero() && !t.Before(begin) && t.Before(end) && len(p.occurrencesAround(e.before, e.LastDue, zone)) == 1
 }
 
 func (e *timesEdit) firstOfNewTimes(proposed time.Time) (time.Time, string) {

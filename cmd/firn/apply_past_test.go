@@ -197,28 +197,30 @@ func TestAProtectionThatStaysNeedsNoConsent(t *testing.T) {
 		next []string
 		want string // "": nothing is harmful
 	}{
-		"a corrected upcaster":    {inCents, ""},
-		"a new type":              {[]string{purse("Fined:", "Refunded: .balance += $event.data.amount, Fined:")}, ""},
-		"a rule for a stored one": {[]string{purse("Fined:", "Noted: .noted = true, Fined:")}, ""},
-		"a new field":             {[]string{purse("{balance: 0}", "{balance: 0, n: 0}", "Credited: ", "Credited: .n += 1 | ")}, ""},
-		"a field like an event's": {[]string{purse("Credited: ", "Credited: .amount = $event.data.amount | ")}, ""},
-		"a wrong upcaster":        {[]string{step("Debited", "jq: .amount *= 2")}, lost + "event-type-Debited-upcast-differently"},
-		"a rule without events":   {[]string{purse(".balance -= 5", "ignore")}, lost + "changes-rule-Fined"},
-		"a removed error":         {[]string{purse(`if .frozen then error("frozen") end | `, "")}, lost + "changes-rule-Debited"},
-		"a branch without events": {[]string{purse(`error("frozen")`, `error("frozen") else . `, "if .frozen", "if .frozen and .balance < 0")}, lost + "changes-rule-Debited"},
-		"rounding that is idle":   {[]string{purse("-= $event.data.amount", "-= ($event.data.amount | round(0))")}, lost + "changes-rule-Debited"},
-		"an operand that is zero": {[]string{purse("-= $event.data.amount", "-= $event.data.amount - ($event.data.fee // 0)")}, lost + "changes-rule-Debited"},
-		"another unit":            {[]string{purse("-= $event.data.amount", "-= $event.data.cents / 100"), step("Debited", `jq: '{cents: (.amount * 100)}'`)}, ""},
-		"a field that is read":    {[]string{purse("{balance: 0}", "{balance: 0, limit: 0}")}, lost + "changes-initial-state"},
-		"data of a constraint":    {[]string{purse("+= $event.data.amount", "+= $event.data.cents"), step("Credited", cents)}, lost + "event-type-Credited-upcast-differently"},
-		"a name without a rule":   {[]string{step("Debited", "renameType: Taken")}, lost + "event-type-Debited-upcast-differently"},
-		"a changed constraint":    {[]string{purse("< 100", "< 200")}, lost + "changes-constraint-small"},
+		"a corrected upcaster":           {inCents, lost + "event-type-Debited-upcast-differently"},
+		"a new type":                     {[]string{purse("Fined:", "Refunded: .balance += $event.data.amount, Fined:")}, ""},
+		"a rule for a stored one":        {[]string{purse("Fined:", "Noted: .noted = true, Fined:")}, ""},
+		"a new field":                    {[]string{purse("{balance: 0}", "{balance: 0, n: 0}", "Credited: ", "Credited: .n += 1 | ")}, ""},
+		"a field like an event's":        {[]string{purse("Credited: ", "Credited: .amount = $event.data.amount | ")}, ""},
+		"a wrong upcaster":               {[]string{step("Debited", "jq: .amount *= 2")}, lost + "event-type-Debited-upcast-differently"},
+		"a rule without events":          {[]string{purse(".balance -= 5", "ignore")}, lost + "changes-rule-Fined"},
+		"a removed error":                {[]string{purse(`if .frozen then error("frozen") end | `, "")}, lost + "changes-rule-Debited"},
+		"a branch without events":        {[]string{purse(`error("frozen")`, `error("frozen") else . `, "if .frozen", "if .frozen and .balance < 0")}, lost + "changes-rule-Debited"},
+		"rounding that is idle":          {[]string{purse("-= $event.data.amount", "-= ($event.data.amount | round(0))")}, lost + "changes-rule-Debited"},
+		"an operand that is zero":        {[]string{purse("-= $event.data.amount", "-= $event.data.amount - ($event.data.fee // 0)")}, lost + "changes-rule-Debited"},
+		"another unit":                   {[]string{purse("-= $event.data.amount", "-= $event.data.cents / 100"), step("Debited", `jq: '{cents: (.amount * 100)}'`)}, lost + "changes-rule-Debited"},
+		"a step that is idle":            {[]string{step("Debited", `jq: '.amount |= ([., 5] | min)'`)}, lost + "event-type-Debited-upcast-differently"},
+		"an idle rule for a stored type": {[]string{purse("Fined:", "Noted: 'if $event.data.big then .balance += 1000 end', Fined:")}, lost + "adds-rule-Noted"},
+		"a field that is read":           {[]string{purse("{balance: 0}", "{balance: 0, limit: 0}")}, lost + "changes-initial-state"},
+		"data of a constraint":           {[]string{purse("+= $event.data.amount", "+= $event.data.cents"), step("Credited", cents)}, lost + "event-type-Credited-upcast-differently"},
+		"a name without a rule":          {[]string{step("Debited", "renameType: Taken")}, lost + "event-type-Debited-upcast-differently"},
+		"a changed constraint":           {[]string{purse("< 100", "< 200")}, lost + "changes-constraint-small"},
 	} {
 		if plan, names := o.planOf(c.next...); plan.Harmful != (c.want != "") || !strings.Contains(names, c.want) {
 			t.Errorf("%s: got %q, want %q: %+v", name, names, c.want, plan.Findings)
 		}
 	}
-	o.want(exitDone, `"applied":true`, "apply", definitions(t, inCents...))
+	o.want(exitDone, `"applied":true`, "apply", definitions(t, inCents...), "--accept", lost+"changes-rule-Debited,"+lost+"event-type-Debited-upcast-differently")
 	o.want(exitDone, `"version":3`, "fold", "create", file(t, strings.Replace(inCents[0], "Fined:", "Refunded: .balance += 1, Fined:", 1)))
 }
 

@@ -41,7 +41,7 @@ func weakenings(inForce, next []firn.Definition, evidence map[string]*dryrun.Evi
 		lost = append(lost, lostConstraints(old, constrained)...)
 		if old.Constrained() && constrained != nil {
 			p := newProof(old, constrained, evidence[constrained.Name()])
-			lost = slices.Concat(lost, changedRules(old, constrained, inForce, p), changedUpcasting(old, inForce, after, p))
+			lost = slices.Concat(lost, changedRules(old, constrained, inForce, p), changedUpcasting(old, inForce, after))
 			if p.isUsed && lost == nil {
 				all = append(all, dryrun.Finding{Kind: dryrun.Protection, Subject: "fold " + old.Name(), Text: "its constraints check the same states as before"})
 			}
@@ -125,7 +125,7 @@ func mayBeRenamed(typ string, upcasters []string) bool {
 }
 
 // changedUpcasting lists what gives a fold's rules other events: a step can multiply every stored amount.
-func changedUpcasting(fold *snapshot.Declared, before, after []firn.Definition, p *proof) (changed []string) {
+func changedUpcasting(fold *snapshot.Declared, before, after []firn.Definition) (changed []string) {
 	old, next := upcasterTexts(before, fold.Category()), upcasterTexts(after, fold.Category())
 	if slices.Equal(old, next) {
 		return nil
@@ -143,7 +143,7 @@ func changedUpcasting(fold *snapshot.Declared, before, after []firn.Definition, 
 	seesOthers := rules.On["*"] != "fail" && !ignoresOthers
 	for _, typ := range was.For(fold.Category()).ChangedTypes(is.For(fold.Category())) {
 		if rules.On[typ] != "" || seesOthers {
-			changed = p.unless(p.keepsEvents(typ), changed, fmt.Sprintf("events of the type %q are upcast differently, and the constraints depend on them", typ))
+			changed = append(changed, fmt.Sprintf("events of the type %q are upcast differently, and the constraints depend on them", typ))
 		}
 	}
 	return changed

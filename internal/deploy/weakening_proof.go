@@ -2,8 +2,6 @@ package deploy
 
 import (
 	"cmp"
-	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/firndb/firn/internal/deploy/dryrun"
@@ -12,7 +10,7 @@ import (
 	"github.com/firndb/firn/snapshot"
 )
 
-// proof decides which changes of a fold's rules and events leave its constraints as strong as they were.
+// proof decides which changes of a fold's rules leave its constraints as strong as they were.
 // Equal states are not enough: with Debited: ignore, no state changes until the first debit. So a change
 // counts as shown only if stored events have gone through it, or if it is about a new type.
 type proof struct {
@@ -74,44 +72,20 @@ func (p *proof) keepsRule(typ string) bool {
 		return p.HasNoEvents(typ) && (isNewType || is == "fail")
 	}
 	for rules := range seen.Rules {
-		if wasIgnored := rules[0] == "ignore" && typ != "*"; !wasIgnored && !p.computesAlike(rules[0], rules[1], seen.Upcast) {
+		if p.withoutUnread(rules[0]) != p.withoutUnread(rules[1]) {
 			return false
 		}
 	}
 	return p.Whole && len(seen.Rules) > 0
 }
 
-func (p *proof) keepsEvents(typ string) bool {
-	if p.Evidence == nil || p.Types[typ] == nil {
-		return false
-	}
-	return p.Whole && p.Types[typ].Upcast && !p.Types[typ].Escapes
-}
-
-// computesAlike compares two rules by their text. Equal states cannot show that they do the same: stored
-// events may miss a branch, and have never reached a call of error. Only what sets unread fields may
-// differ, and after an upcaster's step the names and units of the event's fields.
-func (p *proof) computesAlike(was, is string, isUpcast bool) bool {
-	was, is = p.withoutUnread(was), p.withoutUnread(is)
-	if was == is || !isUpcast {
-		return was == is
-	}
-	if dataOperand.ReplaceAllString(was, "_") != dataOperand.ReplaceAllString(is, "_") {
-		return false
-	}
-	old, next := dataOperand.FindAllString(was, -1), dataOperand.FindAllString(is, -1)
-	for i := range old {
-		isRenamed := !hasDataPath(next, old[i]) && !hasDataPath(old, next[i])
-		isAlwaysSo := next[slices.Index(old, old[i])] == next[i] && old[slices.Index(next, next[i])] == old[i]
-		if old[i] != next[i] && !isRenamed || !isAlwaysSo {
-			return false
-		}
-	}
-	return true
-}
-
-// withoutUnread leaves out the assignments to fields that the old fold never reads.
+// withoutUnread returns the text of a rule without the assignments to fields that the old fold never reads.
+// Rules are compared by it. Equal states cannot show that they do the same: stored events may miss a
+// branch, and have never reached a call of error.
 func (p *proof) withoutUnread(rule string) string {
+	if rule == "ignore" {
+		return ""
+	}
 	var kept []string
 	for _, stage := range jq.Stages(rule) {
 		if stage.Sets == "" || p.MayRead(stage.Sets) || strings.Contains(stage.Text, "error") {
@@ -119,18 +93,4 @@ func (p *proof) withoutUnread(rule string) string {
 		}
 	}
 	return strings.Join(kept, " | ")
-}
-
-const dataPathForm, unitForm = `\$event\.data(?:\.\w+)+`, ` [*/] 10+\b`
-
-var (
-	dataPath = regexp.MustCompile(dataPathForm)
-
-	// dataOperand matches a field of the event's data, perhaps converted to another unit or to a number.
-	dataOperand = regexp.MustCompile(`\(` + dataPathForm + `(?:` + unitForm + `| \| tonumber)\)|` + dataPathForm + `(?:` + unitForm + `)?`)
-)
-
-// hasDataPath reports whether one of some operands has the same field as another.
-func hasDataPath(operands []string, like string) bool {
-	return slices.ContainsFunc(operands, func(operand string) bool { return dataPath.FindString(operand) == dataPath.FindString(like) })
 }

@@ -34,8 +34,7 @@ type Evidence struct {
 
 // TypeEvidence is the part of [Evidence] for one type, or for the rule "*".
 type TypeEvidence struct {
-	Rules  map[[2]string]bool // that its events get before and after, where either is under this name
-	Upcast bool               // a step applies to some event
+	Rules map[[2]string]bool // that its events get before and after, where either is under this name
 
 	// Escapes says that the constraints see some event differently, or that one which is appended under
 	// its new name would miss its rule or a constraint.
@@ -112,7 +111,7 @@ func (v *Evidence) add(stored, was, is *firn.Event, alike bool) {
 			t = &TypeEvidence{Rules: map[[2]string]bool{}}
 			v.Types[name] = t
 		}
-		t.Upcast, t.Escapes = t.Upcast || upcast, t.Escapes || escapes
+		t.Escapes = t.Escapes || escapes
 		if name == nameBefore || name == nameAfter {
 			t.Rules[[2]string{v.before.On[nameBefore], v.after.On[nameAfter]}] = true
 		}
