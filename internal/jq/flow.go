@@ -130,16 +130,12 @@ func (f *flow) query(q *gojq.Query, in parts, s *scope) parts {
 	if q.Op == gojq.OpAssign {
 		return f.update(q.Left, in, s, func(parts) parts { return right })
 	}
-	return f.operate(q.Op, f.query(q.Left, in, s), right, isNullLiteral(q.Left) || isNullLiteral(q.Right))
+	return f.operate(q.Op, f.query(q.Left, in, s), right, isBare(q.Left, gojq.TermTypeNull) || isBare(q.Right, gojq.TermTypeNull))
 }
 
 var updateOperators = map[gojq.Operator]gojq.Operator{
 	gojq.OpUpdateAdd: gojq.OpAdd, gojq.OpUpdateSub: gojq.OpSub, gojq.OpUpdateMul: gojq.OpMul,
 	gojq.OpUpdateDiv: gojq.OpDiv, gojq.OpUpdateMod: gojq.OpMod, gojq.OpUpdateAlt: gojq.OpAlt,
-}
-
-func isNullLiteral(q *gojq.Query) bool {
-	return q != nil && q.Term != nil && q.Term.Type == gojq.TermTypeNull && len(q.Term.SuffixList) == 0
 }
 
 func (f *flow) operate(op gojq.Operator, left, right parts, withNull bool) parts {
