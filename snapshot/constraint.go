@@ -33,7 +33,9 @@ type Constraint struct {
 type constraint struct {
 	Constraint
 	types   []string    // sorted; nil: all
-	program *jq.Program // strict
+	program *jq.Program // strict, except under unique
+
+	collected *jq.Program // only under unique: it gives an array of program's results
 }
 
 // appliesTo counts the earlier names of a renamed event, as a rule does.
@@ -49,16 +51,11 @@ func (c *constraint) appliesTo(e *firn.Event) bool {
 // Permanent reports whether nothing may delete, truncate or expire the events of the fold's category.
 func (d *Declared) Permanent() bool { return d.permanent }
 
-// Constrained reports whether the fold has constraints.
-func (d *Declared) Constrained() bool { return len(d.constraints) > 0 }
+// Constrained reports whether the fold has constraints, conserved quantities or unique values.
+func (d *Declared) Constrained() bool { return len(d.constraints)+len(d.conserved)+len(d.unique) > 0 }
 
-// Constraints returns the fold's constraints, in the order in which they are checked.
-func (d *Declared) Constraints() (all []Constraint) {
-	for _, c := range d.constraints {
-		all = append(all, c.Constraint)
-	}
-	return all
-}
+// Constraints returns those under the key constraints, in the order in which they are checked.
+func (d *Declared) Constraints() []Constraint { return textsOf(d.constraints) }
 
 // ConstraintTypes returns the types to which a constraint is limited, sorted; nil if it applies to all.
 func (d *Declared) ConstraintTypes(name string) []string {
@@ -92,9 +89,7 @@ func (d *Declared) parseConstraints(r *strictyaml.Reader, n *strictyaml.Node) {
 		r.Fault(n, `constraints is empty; add one, as in "no-overdraft: .balance >= 0", or leave the key out`)
 	}
 	for _, e := range entries {
-		if !constraintName.MatchString(e.Key) {
-			r.Fault(e.At, "%q is not a valid name for a constraint; use 1 to %d letters, digits, '.', '_' and '-'", strictyaml.Clip(e.Key), ConstraintNameBytesMax)
-		}
+		checkConstraintName(r, e)
 		what, check := "the constraint "+strictyaml.Clip(e.Key), e.Value
 		var types []string
 		if check.Kind == yaml.MappingNode {
@@ -119,6 +114,12 @@ func (d *Declared) parseConstraints(r *strictyaml.Reader, n *strictyaml.Node) {
 			continue
 		}
 		d.constraints = append(d.constraints, c)
+	}
+}
+
+func checkConstraintName(r *strictyaml.Reader, e strictyaml.Entry) {
+	if !constraintName.MatchString(e.Key) {
+		r.Fault(e.At, "%q is not a valid name for a constraint; use 1 to %d letters, digits, '.', '_' and '-'", strictyaml.Clip(e.Key), ConstraintNameBytesMax)
 	}
 }
 
@@ -258,7 +259,7 @@ func (d *Declared) CheckNumbers() error {
 // CheckBeside returns an ErrInvalid if another fold has constraints for the same category too.
 func (d *Declared) CheckBeside(other *Declared) error {
 	if d.name != other.name && d.category == other.category && d.Constrained() && other.Constrained() {
-		return firn.Errorf(firn.ErrInvalid, "the folds %s and %s both have constraints for the category %s, and only one may; move all constraints into one of them", d.name, other.name, d.category)
+		return firn.Errorf(firn.ErrInvalid, "the folds %s and %s both have constraints for the category %s, and only one may; move all constraints, and conserved and unique, into one of them", d.name, other.name, d.category)
 	}
 	return nil
 }
@@ -282,7 +283,7 @@ func (d *Declared) addProtections(o *jsonline.Object) {
 	if d.permanent {
 		o.Bool("permanent", true)
 	}
-	if d.Constrained() {
+	if len(d.constraints) > 0 {
 		var all jsonline.Object
 		for _, c := range d.constraints {
 			if c.types == nil {
@@ -296,4 +297,6 @@ func (d *Declared) addProtections(o *jsonline.Object) {
 		}
 		o.JSON("constraints", all.Bytes())
 	}
+	addInvariants(o, firn.ConservedConstraint, d.conserved)
+	addInvariants(o, firn.UniqueConstraint, d.unique)
 }

@@ -26,6 +26,8 @@ type Declared struct {
 
 	permanent   bool
 	constraints []constraint // in the order of the definition
+	conserved   []constraint // by name
+	unique      []constraint // likewise
 }
 
 // rule says how events of one type change the state.

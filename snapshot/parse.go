@@ -59,8 +59,12 @@ func ParseWith(text []byte, numbers firn.Numbers) (*Declared, error) {
 			d.parsePermanent(&r, e.Value)
 		case "constraints":
 			d.parseConstraints(&r, e.Value)
+		case "conserved":
+			d.conserved = parseInvariants(&r, e.Value, firn.ConservedConstraint)
+		case "unique":
+			d.unique = parseInvariants(&r, e.Value, firn.UniqueConstraint)
 		default:
-			r.Fault(e.At, "unknown key %q; a fold has fold, category, permanent, numbers, initial, on and constraints", strictyaml.Clip(e.Key))
+			r.Fault(e.At, "unknown key %q; a fold has fold, category, permanent, numbers, initial, on, constraints, conserved and unique", strictyaml.Clip(e.Key))
 		}
 	}
 	for _, key := range []string{"fold", "category", "on"} {
@@ -73,6 +77,10 @@ func ParseWith(text []byte, numbers firn.Numbers) (*Declared, error) {
 	}
 	if d.Constrained() && r.Err() == nil {
 		d.prepareCheck(&r, found["on"])
+		d.checkNamesDiffer(&r, root)
+		if len(d.conserved) > 0 {
+			d.checkConserved(&r, found["conserved"])
+		}
 		if r.Numbers(entries) != "" {
 			fault(&r, found["numbers"], d.CheckNumbers())
 		}

@@ -58,15 +58,35 @@ type readOnlyState struct{ *State }
 // Satisfies runs a program on the state, which it does not change. It fails as [Program.Run] does,
 // and also if the result is neither true nor false, or if the run has lost digits.
 func (s *State) Satisfies(ctx context.Context, p *Program, values ...any) (bool, error) {
+	result, err := s.read(ctx, p, values, (*machine).verdict)
+	return result == true, err
+}
+
+// Evaluate is like [State.Satisfies], for a program with any result.
+func (s *State) Evaluate(ctx context.Context, p *Program) (any, error) {
+	return s.read(ctx, p, nil, (*machine).exactResult)
+}
+
+func (s *State) read(ctx context.Context, p *Program, values []any, finish finisher) (any, error) {
 	input := s.value
 	if s.isSplit {
 		input = readOnlyState{s}
 	}
-	result, _, err := p.onMachine(ctx, func(m *machine) (any, error) { return m.run(ctx, input, values, (*machine).verdict) })
+	result, _, err := p.onMachine(ctx, func(m *machine) (any, error) { return m.run(ctx, input, values, finish) })
 	if s.isSplit {
 		s.value = nil
 	}
-	return result == true, err
+	return result, err
+}
+
+var errLostDigits = errors.New("its result depends on digits that were lost; round on purpose, as in (… | round(2))")
+
+func (m *machine) exactResult(result any) (any, error) {
+	result, err := m.settled(result)
+	if err == nil && m.rounded {
+		return nil, errLostDigits
+	}
+	return result, err
 }
 
 func (m *machine) verdict(result any) (any, error) {
@@ -74,7 +94,7 @@ func (m *machine) verdict(result any) (any, error) {
 		return nil, fmt.Errorf("it gives %s instead of true or false", kindOf(result))
 	}
 	if m.rounded {
-		return nil, errors.New("its result depends on digits that were lost; round on purpose, as in (… | round(2))")
+		return nil, errLostDigits
 	}
 	return result, nil
 }

@@ -15,7 +15,7 @@ import (
 //	 failed condition or nil, final bool, archive bool, failed constraint or nil, history id]
 //	conflict = [stream str, expected expectation, actual expectation, deleted bool]
 //	failed condition = [index uint, head uint, position uint, stream str, revision uint, type str, id]
-//	failed constraint = [name str, fold str, stream str, index uint]
+//	failed constraint = [name str, fold str, stream str, index uint, type str, holder str, difference str, currency str]
 type Error struct {
 	Err *firn.Error
 
@@ -71,11 +71,17 @@ func (m *Error) fields(c *codec) {
 }
 
 func (c *codec) failedConstraint(f *firn.ConstraintError) {
-	later := c.begin(4)
+	later := c.beginWith(4, 4*oneIf(f.Type != ""))
 	c.string(&f.Name)
 	c.string(&f.Fold)
 	c.string(&f.Stream)
 	c.int(&f.Index)
+	for _, field := range []*string{(*string)(&f.Type), &f.Holder, &f.Difference, &f.Currency} {
+		if later > 0 {
+			c.string(field)
+			later--
+		}
+	}
 	c.end(later)
 }
 

@@ -82,6 +82,12 @@ type FailedConstraint struct {
 	Fold   string `json:"fold"`
 	Stream string `json:"stream"`
 	Index  int    `json:"index"` // The index of the refused event among all events of the append, from 0
+	// Set if a unique value is taken, or the changes to a conserved quantity do not sum to zero
+	Type   firn.ConstraintType `json:"type,omitempty" openapi:"type: string, enum: [conserved, unique]"`
+	Holder string              `json:"holder,omitempty"` // The stream that has the unique value, if the caller may read it
+	// The sum of the append's changes to a conserved quantity, as a decimal, if the caller may read their streams
+	Difference string `json:"difference,omitempty"`
+	Currency   string `json:"currency,omitempty"` // The currency of `difference`, if the quantity has several
 }
 
 // ExpectationJSON returns a number for an exact revision, else a string.
