@@ -43,6 +43,7 @@ const (
 	raftDir      = "raft"
 	outboxDir    = "outbox"
 	viewsDir     = "views"
+	uniqueDir    = "unique"
 
 	lastBackupFile = "last-backup"
 	locationFile   = "location"

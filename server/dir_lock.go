@@ -15,7 +15,7 @@ import (
 // ownEntries are the entries of a data directory that Firn creates and later opens.
 var ownEntries = []string{
 	identityFile, identityCopy, restoredFile, lockFile, ballastFile, damageFile, joiningFile, recoveringFile, lastBackupFile, locationFile,
-	engineDir, raftDir, draftLogDir, newLogDir, outboxDir, viewsDir,
+	engineDir, raftDir, draftLogDir, newLogDir, outboxDir, viewsDir, uniqueDir,
 }
 
 // dirLock is the lock of a data directory. Whoever changes the directory holds it, so that is where

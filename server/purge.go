@@ -196,6 +196,10 @@ func (n *Node) purgeFiles(ctx context.Context, r *replica, through firn.Position
 	if err := n.service.PurgeViews(ctx, through); err != nil {
 		return err
 	}
+	say(replication.Purging{Left: "it is rewriting its index of unique values"})
+	if err := n.service.PurgeUnique(ctx); err != nil {
+		return err
+	}
 	say(replication.Purging{Left: "a backup or a new node is still reading a copy of its store"})
 	if err := n.awaitCopies(ctx, r); err != nil {
 		return err

@@ -22,6 +22,7 @@ import (
 	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/internal/tcp"
 	"github.com/firndb/firn/server/internal/trends"
+	"github.com/firndb/firn/server/internal/unique"
 	"github.com/firndb/firn/server/internal/web"
 	"github.com/firndb/firn/server/wire"
 )
@@ -95,7 +96,8 @@ func newNode(c Config, s Surroundings) *Node {
 		Appended: n.metrics.Appended, Refused: n.metrics.Refused, Logger: n.log,
 		ConstraintRefused: n.metrics.ConstraintRefused, ConstraintLoaded: n.metrics.ConstraintLoaded,
 		SlowQuery: cmp.Or(c.SlowQuery, SlowQueryDefault), Queried: n.metrics.Queried,
-		Views: n.viewOptions(), Tasks: n.tasks, OwnCores: n.env.OwnCores,
+		Unique: unique.Disk{FS: writtenFS{n.env.FS, &n.written}, Dir: n.env.FS.PathJoin(c.Dir, uniqueDir), CacheBytes: c.CacheBytes / 16},
+		Views:  n.viewOptions(), Tasks: n.tasks, OwnCores: n.env.OwnCores,
 	})
 	return n
 }

@@ -17,6 +17,9 @@ import (
 
 var invariantExamples = map[firn.ConstraintType]string{firn.ConservedConstraint: "money: .balance", firn.UniqueConstraint: "email: .email"}
 
+// SpansStreams reports whether the fold has conserved or unique.
+func (d *Declared) SpansStreams() bool { return len(d.conserved)+len(d.unique) > 0 }
+
 func parseInvariants(r *strictyaml.Reader, n *strictyaml.Node, key firn.ConstraintType) (all []constraint) {
 	entries := r.Entries(n, string(key))
 	switch {

@@ -19,11 +19,16 @@ import (
 //	          ticket   uvarint
 //	          bases    uvarint count, then each: next · life · after, uvarint each
 //	          refusal  1 byte, a kind of error; unless 0, its message: uvarint length, bytes
+//	term      only if it is set: uvarint
 type Checked struct {
 	Item     Item
 	Defined  firn.Position // of the newest change of a fold, an upcaster or a tag rule
 	Erasures uint64        // for a Fire: the next revision of firn.ErasuresStream before its writes were read
 	Verdicts []Verdict     // one for an append, and one for each firing of a Fire
+
+	// Term is the only one in which the verdicts hold, if they are about unique values; else it is 0.
+	// Since VersionInvariants.
+	Term uint64
 }
 
 // Verdict says whether the events of one append keep the constraints.
@@ -70,6 +75,9 @@ func (c *Checked) appendBody(dst []byte) []byte {
 		}
 		dst = appendRefusal(dst, v.Refusal)
 	}
+	if c.Term > 0 {
+		dst = binary.AppendUvarint(dst, c.Term)
+	}
 	return dst
 }
 
@@ -85,6 +93,11 @@ func (c *Checked) parseBody(r *codec.Reader) {
 		}
 		v.Refusal = readRefusal(r)
 		c.Verdicts = append(c.Verdicts, v)
+	}
+	if r.Failed == "" && len(r.Rest) > 0 {
+		if c.Term = r.Uvarint(); c.Term == 0 {
+			r.Fail("term")
+		}
 	}
 }
 

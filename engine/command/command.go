@@ -165,6 +165,8 @@ const (
 	// as 30L, and scheduled events have occurred when they were due.
 	VersionPeriods = Version7
 
+	VersionInvariants = Version7 // a fold may have conserved and unique, and a Checked may name a term
+
 	// VersionMin is the lowest version at which a node serves: that of the previous release. Only
 	// code that replays old logs or opens old stores may ask for a version up to it.
 	VersionMin = Version6

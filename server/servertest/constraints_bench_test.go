@@ -42,18 +42,42 @@ func BenchmarkConstraints(b *testing.B) {
 	}
 }
 
+// BenchmarkSignUps compares new members with and without a unique address, like [BenchmarkConstraints].
+func BenchmarkSignUps(b *testing.B) {
+	db := servertest.Start(b, 1).Dial()
+	if _, err := db.Define(b.Context(), firn.FoldDefinition, "member", []byte(memberFold), firn.Any); err != nil {
+		b.Fatal(err)
+	}
+	for _, category := range []string{"plain", "member"} {
+		b.Run(category, func(b *testing.B) {
+			reportCPU(b, func() {
+				appendFromClients(b, db, func() []firn.Write {
+					id := firn.NewID().String()
+					return []firn.Write{addressOf(category+"-"+id, id+"@example.com")}
+				})
+			})
+		})
+	}
+}
+
 // debitAtRandom makes b.N transfers, or debits if there is only one account.
 func debitAtRandom(b *testing.B, db firn.Store, category string, accounts int) {
+	appendFromClients(b, db, func() []firn.Write {
+		writes := []firn.Write{debitOf(fmt.Sprint(category, "-", rand.IntN(accounts)), 1)}
+		if accounts > 1 {
+			writes = append(writes, creditOf(fmt.Sprint(category, "-", rand.IntN(accounts)), 1))
+		}
+		return writes
+	})
+}
+
+func appendFromClients(b *testing.B, db firn.Store, next func() []firn.Write) {
 	var made atomic.Int64
 	var clients sync.WaitGroup
 	for range 64 {
 		clients.Go(func() {
 			for made.Add(1) <= int64(b.N) {
-				writes := []firn.Write{debitOf(fmt.Sprint(category, "-", rand.IntN(accounts)), 1)}
-				if accounts > 1 {
-					writes = append(writes, creditOf(fmt.Sprint(category, "-", rand.IntN(accounts)), 1))
-				}
-				if _, err := db.Append(b.Context(), writes...); err != nil {
+				if _, err := db.Append(b.Context(), next()...); err != nil {
 					b.Error(err)
 					return
 				}

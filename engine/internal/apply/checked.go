@@ -20,7 +20,8 @@ func (a *Applier) checked(micros int64, item *command.Checked) (command.Result, 
 	if isFire {
 		verdicts = len(fire.Firings)
 	}
-	if a.version < command.VersionConstraints || len(item.Verdicts) != verdicts {
+	isTooEarly := a.version < command.VersionConstraints || item.Term > 0 && a.version < command.VersionInvariants
+	if isTooEarly || len(item.Verdicts) != verdicts {
 		return command.Result{}, errVerdictsMisfit()
 	}
 	if isFire { // an erasure replaces the writes of schedules
@@ -49,6 +50,9 @@ func (a *Applier) isConstrained(s *streamState) bool {
 func (a *Applier) lacksVerdict(item *command.Append) (bool, error) {
 	c := &a.checking
 	if c.item != nil && c.item.Defined != a.definitions.StatesAt && !planted.Is(planted.VerdictOutlivesFold) {
+		return true, nil
+	}
+	if c.item != nil && c.item.Term > 0 && c.item.Term != a.term { // another leader may have given the values away
 		return true, nil
 	}
 	outdated, n := false, 0

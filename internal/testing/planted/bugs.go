@@ -149,6 +149,9 @@ const (
 	BaseIgnored           Bug = "base-ignored"
 	OutdatedRefusalCounts Bug = "outdated-refusal-counts"
 	StateOutlivesFold     Bug = "state-outlives-fold"
+	ReservationIgnored    Bug = "reservation-ignored"
+	IndexLagsNewLeader    Bug = "index-lags-new-leader"
+	FreedValueRefused     Bug = "freed-value-refused"
 )
 
 // Bugs of the guard.

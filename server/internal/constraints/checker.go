@@ -12,6 +12,8 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/replication"
 	"github.com/firndb/firn/server/internal/cores"
+	"github.com/firndb/firn/server/internal/unique"
+	"github.com/firndb/firn/snapshot"
 )
 
 // Definitions are the folds and upcasters in force at one position.
@@ -25,6 +27,9 @@ type Definitions interface {
 
 	// Check upcasts a new event, and is then [snapshot.Declared.Check].
 	Check(ctx context.Context, fold string, state []byte, e *firn.Event) ([]byte, error)
+
+	// Invariants returns a fold if it has conserved or unique, and else nil. The id is zero without unique.
+	Invariants(fold string) (*snapshot.Declared, unique.BuildID)
 }
 
 // Log is the part of [replication.Node] that a checker needs.
@@ -41,6 +46,7 @@ type Options struct {
 	Log         Log
 	Cores       *cores.Scheduler // for slow evaluations
 	Definitions func() Definitions
+	Claims      *unique.Claims
 
 	MayRead func(actor, stream string) bool // only a reader is told values of a state
 	Refused func(fold, constraint string)   // called for each refusal; constraint is "" if the fold has failed
@@ -179,6 +185,7 @@ func (c *Checker) submit(r *request) {
 		r.answer()
 		return
 	}
+	r.erasedAt = c.o.Engine.ErasedAt()
 	c.mu.Lock()
 	queued := c.admit(r)
 	c.mu.Unlock()

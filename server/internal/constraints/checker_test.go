@@ -20,6 +20,7 @@ import (
 	"github.com/firndb/firn/replication"
 	"github.com/firndb/firn/server/internal/constraints"
 	"github.com/firndb/firn/server/internal/cores"
+	"github.com/firndb/firn/server/internal/unique"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -121,6 +122,8 @@ func (sums) Check(_ context.Context, _ string, state []byte, e *firn.Event) ([]b
 	}
 	return state, nil
 }
+
+func (sums) Invariants(string) (*snapshot.Declared, unique.BuildID) { return nil, unique.BuildID{} }
 
 func plus(state, amount []byte) []byte {
 	a, _ := strconv.Atoi(string(state)) // nil is 0

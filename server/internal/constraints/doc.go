@@ -13,4 +13,8 @@
 //
 // So nothing here can let a wrong append through by being out of date. Memory holds only states whose
 // events are committed, and a new leader or a deployment costs a load or another round.
+//
+// The keys conserved (conserved.go) and unique (unique.go) are checked on the states at the end of an
+// append. A verdict that gives a stream a unique value also rests on package unique, whose knowledge
+// holds for one term. So apply verifies the term too.
 package constraints

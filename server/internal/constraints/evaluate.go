@@ -17,24 +17,27 @@ var tickets atomic.Uint64
 // evaluate makes the verdicts for a request, and moves the heads of its streams past the appends that
 // it expects to be stored. A wrong guess costs later requests another round. An error is not the
 // events' fault.
-func evaluate(ctx context.Context, definitions Definitions, appends []candidate, beforeEvent func() error) ([]command.Verdict, error) {
-	verdicts := make([]command.Verdict, len(appends))
-	for i := range appends {
-		a, v := &appends[i], &verdicts[i]
-		a.ticket = tickets.Add(1)
-		v.Ticket, v.Bases = a.ticket, make([]command.Base, len(a.steps))
-		for j := range a.steps {
-			s := &a.steps[j]
-			s.before, v.Bases[j] = s.stream.head, s.stream.head.base
-		}
-		err := a.fold(ctx, definitions, v.Ticket, beforeEvent)
+func (c *Checker) evaluate(ctx context.Context, in *round, r *request, beforeEvent func() error) ([]command.Verdict, error) {
+	verdicts := make([]command.Verdict, len(r.appends))
+	r.term = 0
+	for i := range r.appends {
+		a, v := &r.appends[i], &verdicts[i]
+		a.begin(v)
+		err := a.fold(ctx, in.definitions, v.Ticket, beforeEvent)
 		for j := range a.steps {
 			a.steps[j].after = a.steps[j].stream.head
+		}
+		if err == nil && a.refusal == nil {
+			err = c.checkInvariants(ctx, in, r, a)
 		}
 		if err != nil || a.refusal != nil || a.conflicts() {
 			for _, s := range a.steps {
 				s.stream.head = s.before
 			}
+		}
+		if errors.Is(err, errMustWait) && i > 0 {
+			postpone(r.appends[i:], verdicts[i:])
+			break
 		}
 		if err != nil {
 			return nil, err
@@ -44,6 +47,52 @@ func evaluate(ctx context.Context, definitions Definitions, appends []candidate,
 		}
 	}
 	return verdicts, nil
+}
+
+// begin gives an append its ticket, and the heads of its streams as its bases.
+func (a *candidate) begin(v *command.Verdict) {
+	a.ticket = tickets.Add(1)
+	v.Ticket, v.Bases = a.ticket, make([]command.Base, len(a.steps))
+	for j := range a.steps {
+		s := &a.steps[j]
+		s.before, v.Bases[j] = s.stream.head, s.stream.head.base
+	}
+}
+
+// postpone makes verdicts that apply finds outdated, because they follow their own tickets. It is for
+// the firings from one on that must wait, perhaps for those before it. They come again in the next Fire.
+func postpone(firings []candidate, verdicts []command.Verdict) {
+	for i := range firings {
+		v := &verdicts[i]
+		firings[i].begin(v)
+		for j := range v.Bases {
+			v.Bases[j].After = v.Ticket
+		}
+	}
+}
+
+// checkInvariants looks at the states that an append leaves in the folds with conserved or unique.
+func (c *Checker) checkInvariants(ctx context.Context, in *round, r *request, a *candidate) error {
+	var streams []*step // the last step of each
+	for i := range a.steps {
+		s := &a.steps[i]
+		s.declared, s.build = in.definitions.Invariants(s.fold)
+		s.stream.lastStep = s
+	}
+	for i := range a.steps {
+		if s := &a.steps[i]; s.stream.lastStep == s {
+			if s.stream.lastStep = nil; s.declared != nil {
+				streams = append(streams, s)
+			}
+		}
+	}
+	if len(streams) == 0 {
+		return nil
+	}
+	if err := a.checkConserved(ctx, streams); err != nil || a.refusal != nil {
+		return err
+	}
+	return c.checkUnique(ctx, r, a, streams, in.defined)
 }
 
 // fold applies the events of an append to the heads of its streams, up to the first that is refused.

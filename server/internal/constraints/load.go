@@ -147,8 +147,12 @@ func (c *Checker) giveUp(r *request, s *stream) {
 	}
 }
 
-// Stalls reports whether writes need a state whose load takes long, or has just failed.
+// Stalls reports whether writes need a state whose load takes long, or has just failed, or an index
+// of unique values that is being built.
 func (c *Checker) Stalls(writes []command.Write) bool {
+	if slices.ContainsFunc(writes, func(w command.Write) bool { return c.awaitsBuild(&w) }) {
+		return true
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return slices.ContainsFunc(writes, func(w command.Write) bool {

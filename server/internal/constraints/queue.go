@@ -31,8 +31,9 @@ type stream struct {
 	loadBegan time.Time
 	failedAt  time.Time // of its last load
 
-	round *round // that holds it, and owns the next field
-	head  state  // after the appends that the round expects to be stored
+	round    *round // that holds it, and owns the next fields
+	head     state  // after the appends that the round expects to be stored
+	lastStep *step  // only within checkInvariants
 }
 
 // place is a request's place in the queue of one stream.
@@ -161,6 +162,9 @@ func (c *Checker) nextReady(own *round) *request {
 }
 
 func (r *request) mayJoin(own *round) bool {
+	if r.isHeld {
+		return false
+	}
 	if r.isSlow() {
 		own = nil
 	}

@@ -2,6 +2,7 @@ package constraints
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/snapshot"
@@ -12,6 +13,17 @@ type refusal struct {
 	fold   string
 	public firn.Error // has only names, because the log and schedules keep its message
 	cause  error      // may quote values of the state; nil: public says it all
+
+	detailed *firn.Error // replaces public for a caller who may read all of revealed; may be nil
+	revealed []string
+}
+
+// refusesAppend is for a conserved or unique constraint. details lacks what the step says.
+func refusesAppend(s *step, details *firn.ConstraintError, revealed ...string) *refusal {
+	details.Fold, details.Stream, details.Index = s.fold, s.stream.name, s.lastEvent()
+	public := *details
+	public.Holder, public.Difference, public.Currency = "", "", ""
+	return &refusal{fold: s.fold, public: *public.Err(), detailed: details.Err(), revealed: revealed}
 }
 
 func refusesEvent(fold, stream string, index int, why *snapshot.Refusal) *refusal {
@@ -46,6 +58,10 @@ func (c *Checker) explain(r *request) {
 		}
 		if a.refusal.cause != nil && c.o.MayRead(string(a.actor), whole.Stream) {
 			whole.Message += ". Cause: " + a.refusal.cause.Error()
+		}
+		isHidden := func(stream string) bool { return !c.o.MayRead(string(a.actor), stream) }
+		if a.refusal.detailed != nil && !slices.ContainsFunc(a.refusal.revealed, isHidden) {
+			whole = *a.refusal.detailed
 		}
 		r.result.Err = &whole
 	}

@@ -3,8 +3,11 @@ package constraints
 import (
 	"context"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/server/internal/unique"
+	"github.com/firndb/firn/snapshot"
 )
 
 // request is an item that waits for its verdicts, or for its result.
@@ -14,7 +17,8 @@ type request struct {
 	item     command.Item
 	appends  []candidate // one for each verdict
 	isFire   bool
-	erasures uint64 // see [command.Checked]
+	erasures uint64        // see [command.Checked]
+	erasedAt firn.Position // of the last erasure before it came
 	bytes    int
 	done     func(command.Result, error)
 
@@ -24,11 +28,16 @@ type request struct {
 	slow         bool               // it is evaluated in a round of its own
 	maybeApplied bool               // it is in a round, or its answer is under way
 	outdated     int                // how often, although it built on no other request
+	isHeld       bool               // it waits for the index of unique values
+	ending       *ending            // it has waited in vain
 
 	// Belong to its round, then to whoever answers.
-	settled bool // it needs no further round
-	result  command.Result
-	err     error
+	settled  bool      // it needs no further round
+	mustWait bool      // it is to be held when its round ends
+	term     uint64    // of the first answer about unique values in its last evaluation; 0: none
+	claiming *claiming // of its last wait
+	result   command.Result
+	err      error
 }
 
 // candidate is one append or one firing.
@@ -36,9 +45,10 @@ type candidate struct {
 	actor  []byte
 	writes []command.Write
 
-	steps   []step   // one for each base of the verdict
-	refusal *refusal // of the last evaluation
-	ticket  uint64   // likewise; later evaluations have higher ones
+	steps       []step              // one for each base of the verdict
+	refusal     *refusal            // of the last evaluation
+	ticket      uint64              // likewise; later evaluations have higher ones
+	reservation *unique.Reservation // likewise, until its round ends
 }
 
 // step is a write with events for a category with constraints.
@@ -48,8 +58,13 @@ type step struct {
 	stream     *stream
 	firstEvent int // its index among all events of the append
 
-	before, after state // of the last evaluation; each write of a stream has those of the whole append
+	// Of the last evaluation.
+	before, after state              // each write of a stream has those of the whole append
+	declared      *snapshot.Declared // see [Definitions.Invariants]
+	build         unique.BuildID
 }
+
+func (s *step) lastEvent() int { return s.firstEvent + len(s.write.Records) - 1 }
 
 // requestOverhead is about the memory of a request, and of each of its writes, without their records.
 const requestOverhead = 512

@@ -2,6 +2,7 @@ package constraints
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"sync/atomic"
@@ -58,7 +59,7 @@ func (c *Checker) fill(r *round) {
 			return
 		}
 		if !c.addVerdicts(ctx, r, next, ctx.Err) {
-			next.slow = true
+			next.slow = !next.mustWait
 			return // later requests for its streams must not overtake it
 		}
 		bytes += next.bytes
@@ -81,6 +82,8 @@ func (c *Checker) take(r *round) (next *request, failed []*request) {
 		c.pop(next)
 		unloaded := slices.IndexFunc(next.places, func(p place) bool { return !p.stream.isLoaded(defined) })
 		switch {
+		case next.ending != nil:
+			next.settled, next.result, next.err = true, next.ending.result, next.ending.err
 		case next.ctx.Err() != nil:
 			next.fail(unsent(next.ctx))
 		case !maps.Equal(next.protections, protections):
@@ -135,17 +138,21 @@ func (c *Checker) runSlow(r *round) {
 	c.propose(r)
 }
 
-// addVerdicts evaluates a request, and adds its proposal to the round. It returns false if ctx has ended.
+// addVerdicts evaluates a request, and adds its proposal to the round. It returns false if ctx has
+// ended, or the request must wait.
 func (c *Checker) addVerdicts(ctx context.Context, r *round, next *request, beforeEvent func() error) bool {
-	verdicts, err := evaluate(ctx, r.definitions, next.appends, beforeEvent)
+	verdicts, err := c.evaluate(ctx, r, next, beforeEvent)
 	switch {
+	case errors.Is(err, errMustWait):
+		next.mustWait = true
+		return false
 	case err != nil && ctx.Err() != nil:
 		return false
 	case err != nil:
 		next.fail(err)
 		return true
 	}
-	item := &command.Checked{Item: next.item, Defined: r.defined, Erasures: next.erasures, Verdicts: verdicts}
+	item := &command.Checked{Item: next.item, Defined: r.defined, Erasures: next.erasures, Verdicts: verdicts, Term: next.term}
 	r.proposals = append(r.proposals, replication.Proposal{
 		Context: next.ctx,
 		Item:    command.AppendItem(nil, item),
@@ -174,6 +181,7 @@ func (c *Checker) finish(r *round) {
 	settled := r.requests[:0]
 	c.mu.Lock()
 	for _, next := range r.requests {
+		c.endReservations(next)
 		if c.learn(next); !next.settled && c.ctx.Err() != nil {
 			next.fail(errClosed)
 		}
@@ -186,6 +194,9 @@ func (c *Checker) finish(r *round) {
 			settled = append(settled, next)
 		} else {
 			next.maybeApplied, again = false, append(again, next)
+			if next.mustWait {
+				c.hold(next)
+			}
 		}
 	}
 	c.pushFront(again)

@@ -27,7 +27,8 @@ type balances struct {
 	toReplay  map[string]*replay            // by stream
 }
 
-// newBalances leaves out folds that cannot be read. Their streams take no appends.
+// newBalances leaves out folds that cannot be read. Their streams take no appends. It also leaves
+// out those that have only unique values, which an erasure may change.
 func (t *target) newBalances() *balances {
 	b := &balances{folds: map[string]*snapshot.Declared{}, reads: map[string]jq.Reads{}, toReplay: map[string]*replay{}}
 	protections, _ := t.engine.Protections()
@@ -36,8 +37,8 @@ func (t *target) newBalances() *balances {
 		if d, found := t.engine.Definition(command.ClassFold, p.Constrained); !found || json.Unmarshal(d.Body, &body) != nil {
 			continue
 		}
-		if fold, err := snapshot.ParseWith([]byte(body.Source), firn.DecimalNumbers); err == nil {
-			b.folds[category], b.reads[category] = fold, fold.Reads()
+		if fold, err := snapshot.ParseWith([]byte(body.Source), firn.DecimalNumbers); err == nil && len(fold.Constraints())+len(fold.Conserved()) > 0 {
+			b.folds[category], b.reads[category] = fold, fold.ReadsWithoutUnique()
 		}
 	}
 	if len(b.folds) > 0 {

@@ -65,10 +65,18 @@ func checkRules(change *definitionChange, text []byte, numbers firn.Numbers) (p 
 	return p, nil
 }
 
-// limitsConstraints reports whether a valid fold has a constraint with types.
-func limitsConstraints(text []byte, numbers firn.Numbers) bool {
+// requireVersionFor refuses a fold with constraints that a leader of the previous release could not read.
+func (s *Service) requireVersionFor(ctx context.Context, text []byte, numbers firn.Numbers) error {
 	fold, err := snapshot.ParseWith(text, numbers)
-	return err == nil && slices.ContainsFunc(fold.Constraints(), func(c snapshot.Constraint) bool { return fold.ConstraintTypes(c.Name) != nil })
+	switch {
+	case err != nil:
+		return err
+	case fold.SpansStreams():
+		return s.requireVersion(ctx, command.VersionInvariants, "a fold with conserved or unique")
+	case slices.ContainsFunc(fold.Constraints(), func(c snapshot.Constraint) bool { return fold.ConstraintTypes(c.Name) != nil }):
+		return s.requireVersion(ctx, command.VersionConstraintTypes, "a constraint with types")
+	}
+	return nil
 }
 
 // definitionsAfter is the definitions in force once some changes are made.

@@ -72,8 +72,8 @@ func (s *Service) changeRules(ctx context.Context, r *Replica, change *definitio
 	if body.Protection, err = checkRules(change, text, numbers); err != nil {
 		return nil, err
 	}
-	if body.Protection.Constrained && limitsConstraints(text, numbers) { // an earlier leader could not read the fold
-		if err := s.requireVersion(ctx, command.VersionConstraintTypes, "a constraint with types"); err != nil {
+	if body.Protection.Constrained {
+		if err := s.requireVersionFor(ctx, text, numbers); err != nil {
 			return nil, err
 		}
 	}

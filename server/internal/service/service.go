@@ -24,6 +24,7 @@ import (
 	"github.com/firndb/firn/server/internal/security"
 	"github.com/firndb/firn/server/internal/slowlog"
 	"github.com/firndb/firn/server/internal/tasks"
+	"github.com/firndb/firn/server/internal/unique"
 )
 
 // Options configure a service. Zero means the default.
@@ -54,8 +55,9 @@ type Options struct {
 	ConstraintRefused func(fold, constraint string) // see [constraints.Options]; default nothing
 	ConstraintLoaded  func()                        // likewise
 
-	Views ViewOptions
-	Tasks *task.Runner // of the node; default: a new one
+	Views  ViewOptions
+	Unique unique.Disk  // default: in memory
+	Tasks  *task.Runner // of the node; default: a new one
 
 	OwnCores bool // compute on one core of its own instead of those of [cores.Process]; for tests
 
@@ -73,6 +75,7 @@ type Replica struct {
 	Joining *Joining // nil: the engine knows the users
 
 	checker *constraints.Checker // set by [Service.Use]
+	unique  *unique.Index        // likewise
 
 	begun     sync.Once
 	firstHead firn.Position // when it began to serve; all later events were stored at command.VersionMin or above
@@ -103,6 +106,7 @@ type Service struct {
 
 	defining        callLock   // held while a definition is checked and proposed
 	keepingViews    callLock   // held while the files of views are open
+	keepingUnique   callLock   // likewise for the index of unique values
 	changingMembers callLock   // held while a node is added or removed
 	commands        namedLocks // held while a command is checked and appended
 }
@@ -140,7 +144,7 @@ func New(o Options) *Service {
 		o.Queried = func(*firn.SlowQuery, bool) {}
 	}
 	slow := slowlog.New(cmp.Or(o.SlowQuery, math.MaxInt64), o.Logger)
-	s := &Service{options: o, slow: slow, looks: cores.NewSlots(looksMax), checkLoads: cores.NewSlots(looksMax), defining: newCallLock(), changingMembers: newCallLock(), keepingViews: newCallLock()}
+	s := &Service{options: o, slow: slow, looks: cores.NewSlots(looksMax), checkLoads: cores.NewSlots(looksMax), defining: newCallLock(), changingMembers: newCallLock(), keepingViews: newCallLock(), keepingUnique: newCallLock()}
 	if o.OwnCores {
 		s.ownCores = cores.NewScheduler(1)
 	}
@@ -165,6 +169,7 @@ func limitOrMax(configured, most int) int {
 func (s *Service) Use(r *Replica) {
 	if r != nil {
 		s.access.joining.Store(r.Joining)
+		r.unique = s.newUniqueIndex(r)
 		r.checker = s.newChecker(r)
 	}
 	s.replica.Store(r)

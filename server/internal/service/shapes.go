@@ -13,6 +13,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/server/internal/unique"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
@@ -29,8 +30,9 @@ type shapes struct {
 	unread    []*unread // upcasters that cannot be read
 	unmade    []*unread // folds that cannot be read
 
-	protections engine.Protections
-	statesAt    firn.Position // see [engine.Engine.Protections]
+	protections  engine.Protections
+	statesAt     firn.Position             // see [engine.Engine.Protections]
+	uniqueBuilds map[string]unique.BuildID // by fold
 
 	exactFolds map[firn.FoldVersion]bool // the folds whose results have changed with command.VersionExactRules
 }
@@ -66,6 +68,7 @@ func (s *Service) shapes(e *engine.Engine) *shapes {
 	}
 	made := newShapes(at, upcasters, schemas, folds)
 	made.tags, made.protections, made.statesAt = tags, protections, statesAt
+	made.findUniqueBuilds()
 	s.shaped.Store(made)
 	return made
 }

@@ -92,6 +92,7 @@ func (b *background) start() {
 	ctx, cancel := context.WithCancel(context.Background())
 	b.stopped, b.cancel = ctx.Done(), cancel
 	b.running.Go(func() { b.service.options.Tasks.Run(ctx, task.Replica, b.replicaTasks()...) })
+	b.running.Go(func() { b.keepUniqueIndex(ctx) })
 	b.running.Go(func() { b.serve(ctx) })
 }
 

@@ -1,0 +1,113 @@
+package service
+
+import (
+	"context"
+	"errors"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/noevents"
+	"github.com/firndb/firn/internal/task"
+	"github.com/firndb/firn/server/internal/cores"
+	"github.com/firndb/firn/server/internal/unique"
+	"github.com/firndb/firn/snapshot"
+)
+
+func (s *Service) newUniqueIndex(r *Replica) *unique.Index {
+	disk := s.options.Unique
+	if disk.FS == nil {
+		disk = unique.Disk{FS: vfs.NewMem(), Dir: "/unique"}
+	}
+	return unique.New(unique.Options{
+		Engine: r.Engine, Log: r.Log, Disk: disk, Now: s.options.Now, Logger: s.options.Logger,
+		Sources: func() (all []unique.Source, _ firn.Position) {
+			if protections, defined := r.Engine.Protections(); len(protections) == 0 {
+				return nil, defined
+			}
+			sh := s.shapes(r.Engine)
+			for name, id := range sh.uniqueBuilds {
+				f := uniqueFold{checkedFolds{s, r.Engine, sh}, sh.folds[name], cores.NewSlots(1)}
+				all = append(all, unique.Source{ID: id, Fold: name, Category: f.fold.Category(), Load: f.load, Compute: f.compute})
+			}
+			return all, sh.statesAt
+		},
+	})
+}
+
+// keepUniqueIndex runs the index, once that of the previous replica has closed its files.
+func (b *background) keepUniqueIndex(ctx context.Context) {
+	s := b.service
+	_ = s.keepingUnique.lock(context.Background()) // it fails only when its context ends
+	defer s.keepingUnique.unlock()
+	s.options.Tasks.Run(ctx, task.Replica, b.replica.unique.Task())
+}
+
+// PurgeUnique is [unique.Index.Purge].
+func (s *Service) PurgeUnique(ctx context.Context) error {
+	r, err := s.opened()
+	if err != nil {
+		return err
+	}
+	return r.unique.Purge(ctx)
+}
+
+func (sh *shapes) findUniqueBuilds() {
+	sh.uniqueBuilds = map[string]unique.BuildID{}
+	for name, fold := range sh.folds {
+		if fold != nil && len(fold.Unique()) > 0 {
+			sh.uniqueBuilds[name] = unique.IDOf(fold, sh.version(fold.Version(nil), fold.Category()+"-"))
+		}
+	}
+}
+
+// uniqueFold has the functions of a [unique.Source].
+type uniqueFold struct {
+	checkedFolds
+	fold  *snapshot.Declared
+	slots cores.Slots
+}
+
+func (f uniqueFold) load(ctx context.Context, stream string) (snapshot.Claims, error) {
+	var state []byte
+	err := engine.RetryAfterLoss(func() (err error) {
+		state, _, err = f.loadAt(ctx, f.slots, f.fold.Name(), stream, firn.Point{})
+		return err
+	})
+	switch {
+	case noevents.Is(err):
+		return nil, nil
+	case errors.Is(err, errPartialState): // readers see the values of its remaining events
+		err = nil
+	}
+	return f.claims(ctx, state, err)
+}
+
+func (f uniqueFold) compute(ctx context.Context, stored []record.Stored) (snapshot.Claims, error) {
+	computed, err := snapshot.Compute(ctx, f.fold, nil, func(yield func(firn.Event, error) bool) {
+		var decoder record.Decoder
+		for i := range stored {
+			e, err := decoder.Stored(&stored[i])
+			if err == nil && f.shapes.any {
+				err = f.shapes.event(ctx, &e)
+			}
+			if !yield(e, err) {
+				return
+			}
+		}
+	})
+	return f.claims(ctx, computed.State, err)
+}
+
+// claims takes the result of computing a state.
+func (f uniqueFold) claims(ctx context.Context, state []byte, err error) (claims snapshot.Claims, _ error) {
+	if err == nil {
+		claims, err = f.fold.Claims(ctx, state)
+	}
+	if _, failed := errors.AsType[*snapshot.Refusal](err); failed || errors.Is(err, firn.ErrTooLarge) {
+		err = firn.ErrProgram
+	}
+	return claims, err
+}
