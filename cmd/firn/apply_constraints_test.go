@@ -59,4 +59,12 @@ func TestThePlanChecksTruncatedStreamsFromTheirSnapshots(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("the findings are %q", got)
 	}
+
+	next.Source = []byte(rules + "permanent: true\nconserved: {money: .balance // 0}\nunique: {covered: .balance >= 0}")
+	effects, err = trial.Effects(ctx, db, []firn.Definition{next}, deploy.Options{Examples: 3, All: true})
+	succeed(effects, err)
+	f := effects.Findings
+	if len(f) != 2 || !slices.Equal(f[0].Examples, []string{"true: account-covered, account-snapshot"}) || !strings.Contains(f[1].Text, "is not 0: 9.99.") {
+		t.Errorf("with conserved and unique, the findings are %+v", f)
+	}
 }

@@ -71,10 +71,10 @@ func newListCommand(c *console, short string, classes ...firn.DefinitionClass) *
 					if s.print.Format != "json" {
 						class = classes[0] // all rows of a table have the same columns
 					}
-					protects := len(deploy.ProtectingFolds(all)) > 0
+					protecting := deploy.ProtectingFolds(all)
 					for i := range all {
 						fields := withNumbers(definitionFields(&all[i]), class, &all[i])
-						if err := s.print.As(output.Definitions).Row(s.withProtections(fields, &all[i], protects)...); err != nil {
+						if err := s.print.As(output.Definitions).Row(s.withProtections(fields, &all[i], protecting)...); err != nil {
 							return err
 						}
 					}
@@ -154,10 +154,10 @@ func newShowCommand(c *console, class func() firn.DefinitionClass) *cobra.Comman
 }
 
 func (s *session) listVersions(all []firn.Definition) error {
-	protects := len(deploy.ProtectingFolds(all)) > 0
+	protecting := deploy.ProtectingFolds(all)
 	for i := range all {
 		fields := append(definitionFields(&all[i]), output.Deleted(len(all[i].Source) == 0))
-		if err := s.print.As(output.Definitions).Row(s.withProtections(withNumbers(fields, all[i].Class, &all[i]), &all[i], protects)...); err != nil {
+		if err := s.print.As(output.Definitions).Row(s.withProtections(withNumbers(fields, all[i].Class, &all[i]), &all[i], protecting)...); err != nil {
 			return err
 		}
 	}
@@ -168,7 +168,7 @@ func (s *session) listVersions(all []firn.Definition) error {
 func (s *session) showDefinition(d *firn.Definition) error {
 	if s.print.Format == "json" {
 		fields := append(definitionFields(d), output.Text("source", string(d.Source)))
-		return s.print.Object(s.withProtections(withNumbers(fields, d.Class, d), d, false)...)
+		return s.print.Object(s.withProtections(withNumbers(fields, d.Class, d), d, nil)...)
 	}
 	defer s.noteBinary(d)
 	return s.printSource(d.Source)

@@ -37,25 +37,33 @@ func (s *session) noteUncheckedErasure(e *firn.Erasure) {
 	}
 	for _, fold := range s.protectingFolds() {
 		isCovered := func(stream string) bool { return firn.Category(stream) == fold.Category() }
-		if fold.Constrained() && slices.ContainsFunc(e.Streams, isCovered) {
+		if limitsErasure := len(fold.Constraints())+len(fold.Conserved()) > 0; limitsErasure && slices.ContainsFunc(e.Streams, isCovered) {
 			fmt.Fprintf(s.err, "warning: a forced erasure is not checked against the fold %s, which has constraints; if it uses a replaced field, states change permanently, and their streams may refuse appends. To check, do a dry run without --force\n", fold.Name())
 		}
 	}
 }
 
-// withProtections adds fields only for a fold that protects its category. But all rows of a table have
-// the same columns, so besideProtecting adds them there too.
-func (s *session) withProtections(fields []output.Field, d *firn.Definition, besideProtecting bool) []output.Field {
-	fold, names := deploy.ProtectingFold(*d), []string{}
-	if needsColumns := besideProtecting && s.print.Format != "json" && s.print.Format != "text"; fold == nil && !needsColumns {
+// withProtections adds fields only for a fold that protects its category, and conserved and unique only for
+// one that has either. But all rows of a table have the same columns, so the folds beside it count too.
+func (s *session) withProtections(fields []output.Field, d *firn.Definition, beside []*snapshot.Declared) []output.Field {
+	fold, names := deploy.ProtectingFold(*d), map[firn.ConstraintType][]string{}
+	if isTable := s.print.Format != "json" && s.print.Format != "text"; !isTable {
+		beside = nil
+	}
+	if fold == nil && beside == nil {
 		return fields
 	}
-	if fold != nil {
-		for _, c := range fold.Constraints() {
-			names = append(names, c.Name)
-		}
+	for _, c := range fold.AllConstraints() {
+		names[c.Type] = append(names[c.Type], c.Name)
 	}
-	return append(fields, output.Bool("permanent", fold != nil && fold.Permanent()), output.List("constraints", names))
+	list := func(name string, key firn.ConstraintType) output.Field {
+		return output.List(name, append([]string{}, names[key]...))
+	}
+	fields = append(fields, output.Bool("permanent", fold != nil && fold.Permanent()), list("constraints", ""))
+	if spansStreams := fold != nil && fold.SpansStreams(); spansStreams || slices.ContainsFunc(beside, (*snapshot.Declared).SpansStreams) {
+		fields = append(fields, list("conserved", firn.ConservedConstraint), list("unique", firn.UniqueConstraint))
+	}
+	return fields
 }
 
 // errWeakens ends a change that removes protections, if nobody can be asked.

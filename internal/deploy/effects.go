@@ -53,10 +53,7 @@ func NewTrial(ctx context.Context, store Store, parsers Parsers) (Trial, error) 
 
 // Effects returns what new texts do to the answers that the store gave. It may have them already.
 func (t Trial) Effects(ctx context.Context, store Store, next []firn.Definition, o Options) (*dryrun.Effects, error) {
-	change := &dryrun.Change{
-		InForce: t.state.definitions(Kind.isDefinition), Next: next,
-		All: o.All, Needed: neededSnapshots(store), Load: store.Load, Working: o.Working,
-	}
+	change := t.change(store, next, &o)
 	effects, err := dryrun.Compare(ctx, store, change, t.options(&o))
 	for i := 0; err == nil && i < len(effects.Schemas); i++ {
 		err = addRefusedSchedules(ctx, store, effects, &effects.Schemas[i], &o)
@@ -65,6 +62,13 @@ func (t Trial) Effects(ctx context.Context, store Store, next []firn.Definition,
 		return effects, err
 	}
 	return effects, t.addRollbacks(ctx, store, effects, change, &o)
+}
+
+func (t Trial) change(store Store, next []firn.Definition, o *Options) *dryrun.Change {
+	return &dryrun.Change{
+		InForce: t.state.definitions(Kind.isDefinition), Next: next,
+		All: o.All, Needed: neededSnapshots(store), Load: store.Load, Working: o.Working,
+	}
 }
 
 func (t Trial) options(o *Options) dryrun.Options {

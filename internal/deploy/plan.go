@@ -38,6 +38,11 @@ func NewPlan(ctx context.Context, store Store, set *Set, o Options) (*Plan, erro
 		return p, err
 	}
 	if len(p.Changes) == 0 {
+		if t := (Trial{s, p.parsers}); o.All {
+			if p.Findings, err = dryrun.Totals(ctx, store, t.change(store, nil, &o), t.options(&o)); err != nil {
+				return p, err
+			}
+		}
 		return p, p.findWarnings(ctx, store)
 	}
 	if d := p.deployment(); d != nil && s.may(firn.RightDefine, "") {

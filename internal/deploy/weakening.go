@@ -66,17 +66,14 @@ func Weakens(findings []dryrun.Finding) bool {
 
 // lostConstraints accepts nil for next.
 func lostConstraints(old, next *snapshot.Declared) (lost []string) {
-	var kept []snapshot.Constraint
-	if next != nil {
-		kept = next.Constraints()
-	}
-	for _, c := range old.Constraints() {
+	kept := next.AllConstraints()
+	for _, c := range old.AllConstraints() {
 		switch {
 		case slices.Contains(kept, c) && includesTypes(next.ConstraintTypes(c.Name), old.ConstraintTypes(c.Name)):
-		case slices.ContainsFunc(kept, func(k snapshot.Constraint) bool { return k.Name == c.Name }):
-			lost = append(lost, "it changes the constraint "+c.Name)
+		case slices.ContainsFunc(kept, func(k snapshot.TypedConstraint) bool { return k.Name == c.Name && k.Type == c.Type }):
+			lost = append(lost, "it changes "+c.Describe())
 		default:
-			lost = append(lost, fmt.Sprintf("it removes the constraint %s from the category %s", c.Name, old.Category()))
+			lost = append(lost, fmt.Sprintf("it removes %s from the category %s", c.Describe(), old.Category()))
 		}
 	}
 	return lost

@@ -30,6 +30,11 @@ func TestWeakenings(t *testing.T) {
 	checksType := account
 	checksType.Source = []byte(`{fold: f, category: a, on: {Other: merge}, constraints: {never: $event.type != "Paid"}}`)
 	renames := up("r", "steps: [{type: Paid, from: 1, to: 1, renameType: Sent}]")
+	spanning := func(keys string) firn.Definition {
+		text := "{fold: f, category: a, permanent: true, initial: {n: 0}, on: {" + paid + "}, " + keys + "}"
+		return firn.Definition{Class: firn.FoldDefinition, Name: "f", Source: []byte(text)}
+	}
+	conserved, unique := spanning("conserved: {money: .n}"), spanning("unique: {money: .n}")
 	for name, c := range map[string]struct {
 		inForce, next all
 		want          string
@@ -54,6 +59,14 @@ func TestWeakenings(t *testing.T) {
 		"a rule for an ignored type": {all{account}, all{fold("f", paid+", Noted: merge")}, `adds a rule for "Noted"`},
 		"an exception to the rule *": {all{fold("f", anything)}, all{fold("f", anything+", Paid: ignore")}, `adds a rule for "Paid"`},
 		"a type in a constraint":     {all{checksType}, all{renames}, upcast},
+		"a renamed quantity":         {all{conserved}, all{spanning("conserved: {cash: .n}")}, "it removes the conserved quantity money"},
+		"a changed quantity":         {all{conserved}, all{spanning("conserved: {money: .n * 2}")}, "it changes the conserved quantity money"},
+		"a name under another key":   {all{conserved}, all{unique}, "it removes the conserved quantity money"},
+		"a changed unique value":     {all{unique}, all{spanning("unique: {money: .n + 1}")}, "it changes the unique constraint money"},
+		"a deleted unique fold":      {all{unique}, all{deleted(unique)}, "it removes the unique constraint money"},
+		"a step under conserved":     {all{conserved}, all{tenfold}, upcast},
+		"a step under unique":        {all{unique}, all{tenfold}, upcast},
+		"an added unique value":      {all{conserved}, all{spanning("conserved: {money: .n}, unique: {n: .n}")}, ""},
 	} {
 		got := ""
 		for _, f := range Weakenings(c.inForce, c.next) {

@@ -51,12 +51,12 @@ func RulesOf(what string, fold *snapshot.Declared) (all []*Expression) {
 	return all
 }
 
-// ConstraintsOf returns the constraints of a fold.
+// ConstraintsOf returns the constraints of a fold, also those under conserved and unique.
 func ConstraintsOf(fold *snapshot.Declared) (all []*Expression) {
 	state := StateOf(fold)
-	for _, c := range fold.Constraints() {
+	for _, c := range fold.AllConstraints() {
 		program, _ := jq.Compile(c.Expression, "$event", "$before") // the fold has compiled it
-		all = append(all, &Expression{Name: "the constraint " + c.Name, Program: program, Types: fold.ConstraintTypes(c.Name), State: state, Beside: fold.Programs()})
+		all = append(all, &Expression{Name: c.Describe(), Program: program, Types: fold.ConstraintTypes(c.Name), State: state, Beside: fold.Programs()})
 	}
 	return all
 }

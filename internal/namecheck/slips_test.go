@@ -215,3 +215,19 @@ func within(shape *jq.Shape, value any) bool {
 	}
 	return true
 }
+
+func TestSlipsInConservedAndUnique(t *testing.T) {
+	for keys, want := range map[string]string{
+		`unique: {u: .stauts}`:                                                                  `!.stauts did you mean .status?`,
+		`unique: {u: '[.status, .owner.nmae]'}`:                                                 `!.owner.nmae did you mean .owner.name?`,
+		`unique: {u: '.stauts // empty | ascii_downcase'}`:                                      `!.stauts did you mean .status?`,
+		`unique: {u: 'select(.status != "setled") | .owner.name'}`:                              `!"setled" did you mean "settled"?`,
+		`conserved: {money: .balanse // 0}`:                                                     `!.balanse did you mean .balance?`,
+		`unique: {u: 'if .owner.name == null then null else .owner.name | ascii_downcase end'}`: "",
+		`conserved: {money: '.balance + ([.holds[]?] | add // 0)'}`:                             "",
+	} {
+		if got := slipsOf(parseFold(t, purse+"permanent: true\n"+keys), nil, purseEvents); got != want {
+			t.Errorf("%s\n got %s\nwant %s", keys, got, want)
+		}
+	}
+}

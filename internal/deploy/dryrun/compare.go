@@ -61,6 +61,7 @@ type comparison struct {
 	events     Events
 	sample     *sample // nil: events is the store
 	observed   []*observed
+	foldSums   map[string]*foldSums // by fold, once all of its streams are read
 
 	hiddenBefore map[string]firn.Revision // by stream: the events that only the side before has
 }
@@ -94,7 +95,7 @@ func Compare(ctx context.Context, store Events, change *Change, o Options) (*Eff
 			}
 		}
 	}
-	for _, step := range []func(context.Context) error{c.compareEvents, c.compareTags, c.compareSchemas, c.comparePersonal, c.findLostSnapshots} {
+	for _, step := range []func(context.Context) error{c.compareEvents, c.compareTags, c.compareSchemas, c.comparePersonal, c.findLostSnapshots, c.findTotals, c.noteIndexBuilds} {
 		if err := step(ctx); err != nil {
 			return nil, err
 		}
@@ -106,7 +107,7 @@ func Compare(ctx context.Context, store Events, change *Change, o Options) (*Eff
 }
 
 func newComparison(change *Change, o Options) (c *comparison, err error) {
-	c = &comparison{Options: o, Change: change}
+	c = &comparison{Options: o, Change: change, foldSums: map[string]*foldSums{}}
 	if c.before, err = newSide(change.InForce, o); err != nil {
 		return nil, err
 	}

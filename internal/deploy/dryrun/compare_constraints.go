@@ -24,7 +24,7 @@ type constraintSearch struct {
 	*comparison
 	fold      *snapshot.Declared
 	prefix    string
-	names     []string // of the constraints that are new, or whose states change
+	names     []string // of those under the key constraints that are new, or whose states change
 	isSampled bool     // the sample lacks some events of the category
 	refused   refusedEvents
 	isNew     map[string]bool // by constraint
@@ -35,6 +35,15 @@ type constraintSearch struct {
 	broken    map[string]*streamCount // by constraint
 	blocked   streamCount             // they will take no appends at all
 	unchecked streamCount             // only a snapshot has their last event
+	claims    *claimSearch
+	sums      *foldSums
+}
+
+func (c *comparison) newConstraintSearch(fold *snapshot.Declared) *constraintSearch {
+	return &constraintSearch{
+		comparison: c, fold: fold, prefix: prefixOf(fold.Category()), isNew: map[string]bool{}, broken: map[string]*streamCount{},
+		claims: newClaimSearch(), sums: &foldSums{amounts: map[unit]snapshot.Amounts{}},
+	}
 }
 
 // streamCount counts streams, and keeps the first by name as examples.
@@ -57,17 +66,25 @@ func (c *comparison) findBrokenStreams(caller context.Context, f *Follower) erro
 	if f.Class != firn.FoldDefinition || c.Head == 0 {
 		return nil
 	}
-	s := &constraintSearch{comparison: c, fold: c.after.folds[f.Name], prefix: f.Prefixes[0], broken: map[string]*streamCount{}}
-	s.isNew, s.asBefore = map[string]bool{}, c.Evidence[f.Name].keepsVerdicts()
-	for _, constraint := range s.fold.Constraints() {
-		if before := c.before.folds[f.Name]; before == nil || !before.HasConstraint(s.fold, constraint) {
-			s.isNew[constraint.Name] = true
+	s, before, hasWork := c.newConstraintSearch(c.after.folds[f.Name]), c.before.folds[f.Name], false
+	defer s.claims.holders.Clear()
+	s.asBefore = c.Evidence[f.Name].keepsVerdicts()
+	for _, constraint := range s.fold.AllConstraints() {
+		name := constraint.Name
+		if !slices.Contains(before.AllConstraints(), constraint) || !slices.Equal(before.ConstraintTypes(name), s.fold.ConstraintTypes(name)) {
+			s.isNew[name] = true
+		} else if !c.recomputes(f) {
+			continue
 		}
-		if c.recomputes(f) || s.isNew[constraint.Name] {
-			s.names, s.broken[constraint.Name] = append(s.names, constraint.Name), &streamCount{}
+		hasWork = true
+		switch constraint.Type {
+		case firn.UniqueConstraint:
+			s.claims.duplicates[name] = &duplicates{}
+		case "":
+			s.names, s.broken[name] = append(s.names, name), &streamCount{}
 		}
 	}
-	if len(s.names) == 0 || s.fold.CheckNumbers() != nil { // the store refuses binary numbers
+	if !hasWork || s.fold.CheckNumbers() != nil { // the store refuses binary numbers
 		return nil
 	}
 	ctx, deadline := caller, time.Now().Add(cmp.Or(c.sampleLasts, sampleLasts))
@@ -82,11 +99,18 @@ func (c *comparison) findBrokenStreams(caller context.Context, f *Follower) erro
 		return err
 	}
 	sampled := s.isSampled || !sawAll || err != nil
-	for _, finding := range s.findings() {
+	ofUnique, err := s.uniqueFindings(sampled)
+	if err != nil {
+		return err
+	}
+	for _, finding := range append(s.findings(), ofUnique...) {
 		finding.Subject, finding.Total, finding.Sampled = f.String(), s.total, sampled
 		c.Findings = append(c.Findings, finding)
 	}
 	c.Sampled = c.Sampled || sampled
+	if c.All {
+		c.foldSums[f.Name] = s.sums
+	}
 	if refusedBefore := s.asBefore && len(s.isNew) == 0 && !c.Evidence[f.Name].differs; !refusedBefore {
 		w := c.observeFollower(f)
 		w.more = append(w.more, s.refused.notes(c.NoValues)...)
@@ -158,39 +182,73 @@ func (s *constraintSearch) eachCandidate(ctx context.Context, do func(firn.Strea
 func hasRetention(info *firn.StreamInfo) bool { return info.MaxAge > 0 || info.MaxCount > 0 }
 
 func (s *constraintSearch) checkStream(ctx context.Context, info *firn.StreamInfo) error {
-	if hasRetention(info) {
-		s.add(&s.blocked, "%s: it has its own retention policy", info.Name)
-		return nil
+	end, err := s.replayStream(ctx, info)
+	if err != nil {
+		return err
 	}
-	r := &checkedReplay{fold: s.fold, refused: &s.refused}
-	if hasBeginning := info.Events > uint64(info.Revision); hasBeginning {
-		if err := s.replay(ctx, r, s.events, firn.Query{Stream: info.Name}); err != nil {
+	if !hasRetention(info) { // it takes no appends, whatever its state is
+		if err := s.addVerdict(ctx, end); err != nil {
 			return err
 		}
-		if r.failure != nil || r.last.Stream != "" && r.last.Revision == info.Revision {
-			return s.addVerdict(ctx, r)
-		}
-		r = &checkedReplay{fold: s.fold} // the sample has only its first events, which are counted now
 	}
-	return s.checkFromSnapshot(ctx, r, info)
+	if err := s.addClaims(ctx, end); err != nil {
+		return err
+	}
+	problem, err := s.addAmounts(ctx, end)
+	if hasRetention(info) {
+		problem = info.Name + ": it has its own retention policy"
+	}
+	if problem != "" {
+		s.add(&s.blocked, "%s", problem)
+	}
+	return err
 }
 
-// checkFromSnapshot starts from the snapshot that a node will use after the change.
-func (s *constraintSearch) checkFromSnapshot(ctx context.Context, r *checkedReplay, info *firn.StreamInfo) error {
-	from, isPartial, err := s.snapshotAt(ctx, info.Name, firn.PositionPoint(s.Head))
+// streamEnd is how far the replay of a stream has come.
+type streamEnd struct {
+	*checkedReplay
+	stream       string
+	isPartial    bool // its state cannot be computed, because events are missing
+	onlySnapshot bool // it has a state, but no last event
+}
+
+// problem says why the state cannot be computed, as an example; "" if it can.
+func (e *streamEnd) problem() string {
 	switch {
-	case err != nil:
-		return err
-	case isPartial:
-		s.add(&s.blocked, "%s: its first events are truncated or expired, and no snapshot of this fold covers them", info.Name)
-		return nil
+	case e.isPartial:
+		return e.stream + ": its first events are truncated or expired, and no snapshot of this fold covers them"
+	case e.failure != nil:
+		return fmt.Sprintf("%s: the fold fails: %s", nameOf(&e.last), snapshot.Reason(e.fold, &e.last, e.failure))
 	}
-	if from != nil && from.Revision == info.Revision { // the constraints need the last event, and the state before it
+	return ""
+}
+
+func (s *constraintSearch) replayStream(ctx context.Context, info *firn.StreamInfo) (*streamEnd, error) {
+	end := &streamEnd{checkedReplay: &checkedReplay{fold: s.fold, refused: &s.refused}, stream: info.Name}
+	if hasBeginning := info.Events > uint64(info.Revision); hasBeginning {
+		if err := s.replay(ctx, end.checkedReplay, s.events, firn.Query{Stream: info.Name}); err != nil {
+			return nil, err
+		}
+		if end.failure != nil || end.last.Stream != "" && end.last.Revision == info.Revision {
+			return end, nil
+		}
+		end.checkedReplay = &checkedReplay{fold: s.fold} // the sample has only its first events, which are counted now
+	}
+	return end, s.replayFromSnapshot(ctx, end, info)
+}
+
+// replayFromSnapshot starts from the snapshot that a node will use after the change.
+func (s *constraintSearch) replayFromSnapshot(ctx context.Context, end *streamEnd, info *firn.StreamInfo) error {
+	from, isPartial, err := s.snapshotAt(ctx, info.Name, firn.PositionPoint(s.Head))
+	if end.isPartial = isPartial; isPartial || err != nil {
+		return err
+	}
+	if newest := from; from != nil && from.Revision == info.Revision { // the constraints need the last event, and the state before it
 		if isPartial = info.Events == 0 || info.Revision == 0; !isPartial {
 			from, isPartial, err = s.snapshotAt(ctx, info.Name, firn.RevisionPoint(info.Revision-1))
 		}
 		if isPartial || noevents.Is(err) {
-			s.add(&s.unchecked, "%s", info.Name)
+			end.state, end.onlySnapshot = newest.State, true
 			return nil
 		} else if err != nil {
 			return err
@@ -198,12 +256,9 @@ func (s *constraintSearch) checkFromSnapshot(ctx context.Context, r *checkedRepl
 	}
 	q := firn.Query{Stream: info.Name}
 	if from != nil {
-		r.state, q.From = from.State, firn.RevisionPoint(from.Revision+1)
+		end.state, q.From = from.State, firn.RevisionPoint(from.Revision+1)
 	}
-	if err := s.replay(ctx, r, s.store, q); err != nil {
-		return err
-	}
-	return s.addVerdict(ctx, r)
+	return s.replay(ctx, end.checkedReplay, s.store, q)
 }
 
 func (s *constraintSearch) snapshotAt(ctx context.Context, stream string, bound firn.Point) (_ *firn.Snapshot, isPartial bool, _ error) {
@@ -231,18 +286,17 @@ func (s *constraintSearch) replay(ctx context.Context, r *checkedReplay, events 
 	return nil
 }
 
-// addVerdict takes a replay that has reached the end of its stream, or has failed.
-func (s *constraintSearch) addVerdict(ctx context.Context, r *checkedReplay) error {
-	if r.last.Stream == "" {
+// addVerdict evaluates the fold's key constraints. If it cannot read the state, that becomes the stream's failure.
+func (s *constraintSearch) addVerdict(ctx context.Context, r *streamEnd) error {
+	if r.onlySnapshot && len(s.names) > 0 {
+		s.add(&s.unchecked, "%s", r.stream)
+	}
+	if r.last.Stream == "" || r.failure != nil {
 		return nil
 	}
-	var broken []*snapshot.Refusal
-	err := r.failure
-	if err == nil {
-		broken, err = s.fold.Broken(ctx, r.before, r.state, &r.last)
-	}
-	if r.failure != nil || errors.Is(err, firn.ErrDamaged) {
-		s.add(&s.blocked, "%s: the fold fails: %s", nameOf(&r.last), snapshot.Reason(s.fold, &r.last, err))
+	broken, err := s.fold.Broken(ctx, r.before, r.state, &r.last)
+	if errors.Is(err, firn.ErrDamaged) {
+		r.failure = err
 		return nil
 	}
 	for _, refusal := range broken {
@@ -270,7 +324,7 @@ func (s *constraintSearch) findings() (all []Finding) {
 	}
 	add(Broken, &s.blocked, "will refuse all appends", !s.asBefore)
 	add(Unchecked, &s.unchecked, "may break a constraint; only a snapshot has the last event", !s.asBefore || len(s.isNew) > 0)
-	if all == nil && s.total > 0 {
+	if all == nil && s.total > 0 && len(s.names) > 0 {
 		return []Finding{{Kind: Broken, Text: fmt.Sprintf("0 of %s break %s", Count(s.total, "stream"), strings.Join(s.names, " or "))}}
 	}
 	return all

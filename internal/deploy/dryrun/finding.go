@@ -14,6 +14,7 @@ const (
 	States    FindingKind = "states"    // of a fold
 	Past      FindingKind = "past"      // of a view or a fold, whose rows or states stay the same today
 	Broken    FindingKind = "broken"    // streams that break a constraint, or will take no appends
+	Total     FindingKind = "total"     // of a conserved quantity
 	Upcast    FindingKind = "events"    // as readers get them
 	Rollback  FindingKind = "rollback"  // events that keep a shape whose steps are removed
 	Tags      FindingKind = "tags"      // that are derived

@@ -29,7 +29,7 @@ type Follower struct {
 	// For its notes.
 	Fold, Memory    *snapshot.Declared // of its states, and of what a view remembers; Memory may be nil
 	On              map[string]string  // see [snapshot.Declared.RuleTexts]
-	Protects        bool               // it is a fold that is permanent or has constraints
+	Protects        bool               // it is a fold that is permanent or has constraints, other than unique ones
 	Numbers         firn.Numbers
 	Rules           []Rule   // the very programs that Route and its rows run
 	Notes           []string // that need no events
@@ -110,7 +110,7 @@ func foldFollower(fold *snapshot.Declared) *Follower {
 	return &Follower{
 		HasPast: true, On: fold.RuleTexts(),
 		Class: firn.FoldDefinition, Name: fold.Name(), Version: fmt.Sprintf("%s %x", fold.Category(), fold.Version(nil)),
-		Prefixes: []string{fold.Category() + "-"}, Types: fold.Types(), Protects: fold.Permanent() || fold.Constrained(),
+		Prefixes: []string{fold.Category() + "-"}, Types: fold.Types(), Protects: fold.Permanent() || len(fold.Constraints()) > 0,
 		Fold: fold, Numbers: fold.Numbers(), Rules: RulesOf(OnRule, fold.Programs()...), HasRule: fold.HasRule,
 		Notes: ProgramNotes(firn.FoldDefinition, fold.Name(), fold.Numbers(), fold.Programs()),
 		Start: func() (Row, error) {

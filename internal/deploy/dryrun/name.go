@@ -18,7 +18,7 @@ func (f *Finding) AcceptName() string {
 			return name + ":fail"
 		}
 		return name
-	case Past, Upcast, Tags, Misfits, Schedules, Erasure, Snapshots, Hidden:
+	case Past, Total, Upcast, Tags, Misfits, Schedules, Erasure, Snapshots, Hidden:
 		return name
 	}
 	return name + ":" + gist(f.Text)

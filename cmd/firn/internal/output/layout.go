@@ -28,7 +28,7 @@ var (
 	Parked    = Layout{keep: "stream revision id", optional: "type time attempts behind", last: "reason", storeClock: true}
 	Unsettled = Layout{keep: "state stream revision", optional: "failures age type", last: "last_error"}
 
-	Definitions  = Layout{keep: "class name version", notable: "deleted permanent", optional: "category time actor numbers position", last: "constraints", storeClock: true}
+	Definitions  = Layout{keep: "class name version", notable: "deleted permanent", optional: "category conserved unique time actor numbers position", last: "constraints", storeClock: true}
 	Views        = Layout{keep: "name rows lag", notable: "failed building", optional: "size version follows failed retention", last: "trouble"}
 	ViewFailures = Layout{keep: "key stream revision", optional: "type position", last: "reason"}
 	SlowQueries  = Layout{keep: "time elapsed result", optional: "rows node user client watch", last: "statement"}
