@@ -56,6 +56,14 @@ func (s strictStop) Error() string { return fmt.Sprintf("record %d is invalid", 
 func (im *importer) refuse(number int, place string, why error) error {
 	if c, ok := errors.AsType[*firn.ConstraintError](why); ok { // its own text speaks of a whole append
 		_, cause, _ := strings.Cut(why.Error(), c.Error())
+		switch {
+		case c.Type == firn.ConservedConstraint:
+			cause = ": an import may split a transfer into several appends; import first, and then add conserved to the fold"
+		case c.Holder != "":
+			cause = fmt.Sprintf(": the stream %q holds the same value", c.Holder)
+		case c.Type == firn.UniqueConstraint:
+			cause = ": another stream holds the same value"
+		}
 		why = fmt.Errorf("%s refuses the event, for stream %q%s", c.Refuser(), c.Stream, cause)
 	}
 	if im.wrong++; im.wrong <= im.wrongShown() {

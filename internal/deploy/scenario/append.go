@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/deploy/dryrun"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
+	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/server"
 )
 
@@ -60,7 +61,7 @@ func (s *step) tryAppend(ctx context.Context, db *server.Embedded, stored *[]dry
 	if s.refusedBy != "" {
 		expected += " by the constraint " + s.refusedBy
 	}
-	appended, err := db.Append(ctx, s.writes...)
+	appended, err := s.appendWhenReady(ctx, db)
 	switch {
 	case err != nil && !s.isRefused:
 		return fail("the append should be accepted: %v", err)
@@ -79,6 +80,20 @@ func (s *step) tryAppend(ctx context.Context, db *server.Embedded, stored *[]dry
 		return fail("the append should %s, but it was accepted", expected)
 	}
 	return nil
+}
+
+// appendWhenReady retries while the node builds the index of a fold's unique values.
+func (s *step) appendWhenReady(ctx context.Context, db *server.Embedded) (firn.Appended, error) {
+	const roundsMax = 30 // the node waits about 2 seconds in each
+	for round := 1; ; round++ {
+		appended, err := db.Append(ctx, s.writes...)
+		if !errors.Is(err, firn.ErrUnavailable) || round == roundsMax {
+			return appended, err
+		}
+		if err := sleep.For(ctx, readyBackoff.Pause(round)); err != nil {
+			return appended, err
+		}
+	}
 }
 
 func (s *step) expects(err error) bool {

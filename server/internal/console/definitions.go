@@ -42,6 +42,13 @@ type definition struct {
 type protections struct {
 	Permanent   bool
 	Constraints []constraintView
+	Conserved   []snapshot.Constraint
+	Unique      []snapshot.Constraint
+}
+
+// ConstraintCount includes the conserved quantities and the unique constraints.
+func (p protections) ConstraintCount() int {
+	return len(p.Constraints) + len(p.Conserved) + len(p.Unique)
 }
 
 type constraintView struct {
@@ -57,7 +64,7 @@ func protectionsOf(kind string, d *jsonapi.Definition) protections {
 	if err != nil {
 		return protections{}
 	}
-	p := protections{Permanent: fold.Permanent()}
+	p := protections{Permanent: fold.Permanent(), Conserved: fold.Conserved(), Unique: fold.Unique()}
 	for _, c := range fold.Constraints() {
 		p.Constraints = append(p.Constraints, constraintView{c, strings.Join(fold.ConstraintTypes(c.Name), ", ")})
 	}

@@ -30,6 +30,12 @@ func TestAFoldShowsItsProtections(t *testing.T) {
 	for _, view := range []string{"", "&view=events"} {
 		u.get("stream?name=wallet-1" + view).has("permanent").lacks("Erase…").follow("Erase a person's fields…").is(http.StatusOK)
 	}
+	u.define(firn.FoldDefinition, "card", `{fold: card, category: card, permanent: true, initial: {n: 0}, on: {Used: .n += 1},
+		conserved: {money: .n}, unique: {number: .number}, constraints: {small: .n < 9}}`)
+	u.get("definitions").has("3 constraints")
+	u.get("definition?kind=folds&name=card").has("Conserved quantities", "money .n", "Unique values", "number .number")
+	u.get("append?stream=card-1").submit("type", "Used").is(http.StatusBadRequest).has("the conserved quantity money", "sum to 1")
+
 	u.write("cart-1", "{}")
 	u.get("stream?name=cart-1").lacks("permanent").follow("Erase…").has("Erase for good")
 }

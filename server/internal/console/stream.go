@@ -118,7 +118,7 @@ func (s *streamView) findFolds(v *visit) error {
 			continue
 		}
 		s.Permanent = s.Permanent || f.Permanent
-		if len(f.Constraints) > 0 { // it is the category's default
+		if f.ConstraintCount() > 0 { // it is the category's default
 			s.Folds = slices.Insert(s.Folds, 0, f.Name)
 		} else {
 			s.Folds = append(s.Folds, f.Name)
