@@ -222,7 +222,7 @@ func TestSlipsInConservedAndUnique(t *testing.T) {
 		`unique: {u: '[.status, .owner.nmae]'}`:                                                 `!.owner.nmae did you mean .owner.name?`,
 		`unique: {u: '.stauts // empty | ascii_downcase'}`:                                      `!.stauts did you mean .status?`,
 		`unique: {u: 'select(.status != "setled") | .owner.name'}`:                              `!"setled" did you mean "settled"?`,
-		`conserved: {money: .balanse // 0}`:                                                     `!.balanse did you mean .balance?`,
+		`conserved: {money: .balnace // 0}`:                                                     `!.balnace did you mean .balance?`,
 		`unique: {u: 'if .owner.name == null then null else .owner.name | ascii_downcase end'}`: "",
 		`conserved: {money: '.balance + ([.holds[]?] | add // 0)'}`:                             "",
 	} {
