@@ -8,20 +8,19 @@ import (
 
 // Reads returns the parts of a state that a constraint of any type can see, or that a rule computes with.
 func (d *Declared) Reads() jq.Reads {
-	return d.readsOf(slices.Concat(d.constraints, d.conserved, d.unique))
+	return jq.FieldsRead(d.Programs(), programsOf(d.constraints), programsOf(slices.Concat(d.conserved, d.unique))...)
 }
 
 // ReadsWithoutUnique is [Declared.Reads] for erasures, which may change unique values.
 func (d *Declared) ReadsWithoutUnique() jq.Reads {
-	return d.readsOf(slices.Concat(d.constraints, d.conserved))
+	return jq.FieldsRead(d.Programs(), programsOf(d.constraints), programsOf(d.conserved)...)
 }
 
-func (d *Declared) readsOf(constraints []constraint) jq.Reads {
-	var conditions []*jq.Program
+func programsOf(constraints []constraint) (all []*jq.Program) {
 	for _, c := range constraints {
-		conditions = append(conditions, c.program)
+		all = append(all, c.program)
 	}
-	return jq.FieldsRead(d.Programs(), conditions)
+	return all
 }
 
 // FieldsRead returns the names of the fields in [Declared.Reads], at any depth. It leaves out those

@@ -20,14 +20,16 @@ type ledgerRow struct {
 	name, title string
 	accounts    int   // 1: the calls are debits; more: transfers; 0: the workload append, to another category
 	pools       []int // the numbers of connections with which PostgreSQL is measured
+	members     int   // if it is set, the calls are sign-ups among so many members instead
 }
 
 func (o options) ledgerRows() []ledgerRow {
 	return []ledgerRow{
-		{"ledger-busy", "debits of one account", 1, []int{1, 2, 4, 64}},
-		{"ledger-transfers", "transfers among 10,000 accounts", 10_000, []int{8, 16, 32, 64}},
-		{"ledger-many", "… among " + bench.Grouped(float64(o.accounts)), o.accounts, []int{8, 16, 32, 64}},
-		{"ledger-beside", "appends to a category without constraints", 0, nil},
+		{"ledger-busy", "debits of one account", 1, []int{1, 2, 4, 64}, 0},
+		{"ledger-transfers", "transfers among 10,000 accounts", 10_000, []int{8, 16, 32, 64}, 0},
+		{"ledger-many", "… among " + bench.Grouped(float64(o.accounts)), o.accounts, []int{8, 16, 32, 64}, 0},
+		{"ledger-sign-ups", "sign-ups among " + bench.Grouped(float64(o.accounts)) + " members", 0, []int{8, 16, 32, 64}, o.accounts},
+		{"ledger-beside", "appends to a category without constraints", 0, nil, 0},
 	}
 }
 
@@ -64,10 +66,13 @@ type ledgerStarter func(ctx context.Context, at place) (ledger, error)
 func (o options) ledgersOf(r ledgerRow) []ledgerStarter {
 	all := []ledgerStarter{
 		firnLedgerOf(figure{System: "firn", column: "Firn", About: "a fold with constraints"}, o.firn, accountFold),
-		firnLedgerOf(figure{System: "firn-plain", column: "Firn, plain", About: "no fold"}, o.firn, ""),
+		firnLedgerOf(figure{System: "firn-plain", column: "Firn, plain", About: "no fold"}, o.firn),
+	}
+	if r.accounts != 1 {
+		all = append(all, firnLedgerOf(figure{System: "firn-conserved", column: "Firn, conserved", About: "constraints, conserved and unique"}, o.firn, conservedFolds...))
 	}
 	if r.accounts == 0 && o.otherFirn != "" {
-		all = append(all, firnLedgerOf(figure{System: "firn-other", column: "other Firn", About: "--other-firn, no fold"}, o.otherFirn, ""))
+		all = append(all, firnLedgerOf(figure{System: "firn-other", column: "other Firn", About: "--other-firn, no fold"}, o.otherFirn))
 	}
 	if len(r.pools) > 0 {
 		all = append(all, postgresLedgerOf(r.pools))
@@ -90,7 +95,7 @@ func (o options) runLedgers(ctx context.Context, names []string, emit func(figur
 		if len(names) > 0 && !slices.Contains(names, r.name) {
 			continue
 		}
-		figures, err := o.measureLedgers(ctx, r)
+		figures, err := o.measureRow(ctx, r)
 		if err != nil {
 			return fmt.Errorf("%s: %w", r.name, err)
 		}
@@ -103,25 +108,40 @@ func (o options) runLedgers(ctx context.Context, names []string, emit func(figur
 	return nil
 }
 
-// measureLedgers starts and funds the ledgers of a row, lets their entrants take turns, and audits them.
-func (o options) measureLedgers(ctx context.Context, r ledgerRow) (_ []figure, err error) {
+// measureRow gives each server of a row a temporary directory.
+func (o options) measureRow(ctx context.Context, r ledgerRow) (_ []figure, err error) {
 	dir, err := os.MkdirTemp(o.dir, "firn-peers-*")
 	if err != nil {
 		return nil, err
 	}
+	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	if err := os.Chmod(dir, 0o755); err != nil { // another user may have to pass
+		return nil, err
+	}
+	servers := 0
+	places := func() (place, error) {
+		servers++
+		at := place{options: o, dir: filepath.Join(dir, fmt.Sprint(servers)), nodes: 1, clients: ledgerClients}
+		return at, os.Mkdir(at.dir, 0o755)
+	}
+	if r.members > 0 {
+		return o.measureSignUps(ctx, r, places, dir)
+	}
+	return o.measureLedgers(ctx, r, places, dir)
+}
+
+// measureLedgers starts and funds the ledgers of a row, lets their entrants take turns, and audits them.
+func (o options) measureLedgers(ctx context.Context, r ledgerRow, places func() (place, error), dir string) (_ []figure, err error) {
 	var tellers []*teller
+	var turns []turn
 	defer func() {
 		for _, t := range tellers {
 			err = errors.Join(err, t.ledger.stop())
 		}
-		err = errors.Join(err, os.RemoveAll(dir))
 	}()
-	if err := os.Chmod(dir, 0o755); err != nil { // another user may have to pass
-		return nil, err
-	}
-	for i, start := range o.ledgersOf(r) {
-		at := place{options: o, dir: filepath.Join(dir, fmt.Sprint(i)), nodes: 1, clients: ledgerClients}
-		if err := os.Mkdir(at.dir, 0o755); err != nil {
+	for _, start := range o.ledgersOf(r) {
+		at, err := places()
+		if err != nil {
 			return nil, err
 		}
 		l, err := start(ctx, at)
@@ -133,8 +153,15 @@ func (o options) measureLedgers(ctx context.Context, r ledgerRow) (_ []figure, e
 		if err := l.fund(ctx, len(t.changes)); err != nil {
 			return nil, fmt.Errorf("fund the accounts of %s: %w", t.name(), err)
 		}
+		for _, e := range l.entrants() {
+			next := turn{figure: e.figure, store: e.store}
+			if r.accounts > 0 {
+				next = turn{figure: e.figure, call: func(ctx context.Context) error { return t.bookRandom(ctx, e.book) }}
+			}
+			turns = append(turns, next)
+		}
 	}
-	figures, err := o.takeTurns(ctx, r, tellers, dir)
+	figures, err := o.takeTurns(ctx, r, turns, dir)
 	if err != nil {
 		return nil, err
 	}
@@ -146,27 +173,27 @@ func (o options) measureLedgers(ctx context.Context, r ledgerRow) (_ []figure, e
 	return figures, nil
 }
 
-func (o options) takeTurns(ctx context.Context, r ledgerRow, tellers []*teller, dir string) ([]figure, error) {
-	var entrants []entrant
-	var drivers []bench.Driver
-	for _, t := range tellers {
-		for _, e := range t.ledger.entrants() {
-			entrants, drivers = append(entrants, e), append(drivers, bookingDriver{t, e.book})
-		}
-	}
-	figures, errs := make([]figure, len(entrants)), make([]error, len(entrants))
+// turn is what gets one figure: a call that clients repeat, or else the workload append on a store.
+type turn struct {
+	figure
+	call  callDriver
+	store firn.Store
+}
+
+func (o options) takeTurns(ctx context.Context, r ledgerRow, turns []turn, dir string) ([]figure, error) {
+	figures, errs := make([]figure, len(turns)), make([]error, len(turns))
 	appends := row{name: r.name, title: r.title, workload: "append", nodes: 1, clients: ledgerClients}
 	var all sync.WaitGroup
-	for i, e := range entrants {
+	for i, t := range turns {
 		b := o.benchOptions(appends, &checked{}, dir, nil)
-		if r.accounts == 0 {
+		if t.call == nil {
 			b.Runs *= besideRuns
 		} else {
-			b.Driver, e.store = drivers[i], nil
+			b.Driver = t.call
 		}
 		all.Go(func() {
-			errs[i] = bench.Run(ctx, e.store, b, func(result bench.Result) error {
-				figures[i] = e.of(appends, result)
+			errs[i] = bench.Run(ctx, t.store, b, func(result bench.Result) error {
+				figures[i] = t.of(appends, result)
 				return result.LastError // the audit could not tell what a failed call has done
 			})
 		})

@@ -10,7 +10,6 @@ import (
 	"sync"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/client"
 )
 
 const accountFold = `fold: account
@@ -26,6 +25,18 @@ constraints:
   positive-amount: $event.data.amount > 0
 `
 
+// conservedFolds has a category without events too, whose index still follows the log.
+var conservedFolds = []string{
+	accountFold + "conserved: {money: .balance}",
+	`fold: outside
+category: outside
+permanent: true
+initial: {balance: 0}
+on: {Booked: .balance += $event.data}
+conserved: {money: .balance}`,
+	memberFold,
+}
+
 const (
 	accountPrefix = "account-"
 	fundBatch     = 100 // accounts of one append
@@ -36,24 +47,45 @@ type firnLedger struct {
 	running
 	figure      figure
 	constrained bool
+	conserved   bool
 }
 
-// firnLedgerOf starts a binary, and defines the fold unless that is "".
-func firnLedgerOf(f figure, program, fold string) ledgerStarter {
+// firnLedgerOf starts a binary, and defines the folds.
+func firnLedgerOf(f figure, program string, folds ...string) ledgerStarter {
 	return func(ctx context.Context, at place) (ledger, error) {
 		at.firn = program
 		r, _, err := startFirn(ctx, at, false)
 		if err != nil {
 			return nil, err
 		}
-		if db, ok := r.store.(*client.Client); ok && fold != "" {
-			if _, err := db.Define(ctx, firn.FoldDefinition, "account", []byte(fold), firn.Any); err != nil {
-				return nil, errors.Join(err, r.stop())
-			}
+		if err := defineFolds(ctx, r.store, folds...); err != nil {
+			return nil, errors.Join(err, r.stop())
 		}
 		f.Synced, f.Version = true, firnVersion(at.options)
-		return &firnLedger{running: r, figure: f, constrained: fold != ""}, nil
+		return &firnLedger{running: r, figure: f, constrained: len(folds) > 0, conserved: len(folds) > 1}, nil
 	}
+}
+
+func defineFolds(ctx context.Context, store firn.Store, sources ...string) error {
+	db, ok := store.(firn.Definitions)
+	if !ok {
+		return errors.New("the store has no definitions")
+	}
+	for _, source := range sources {
+		name := strings.Fields(source)[1] // after "fold:"
+		if _, err := db.Define(ctx, firn.FoldDefinition, name, []byte(source), firn.Any); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// balanced adds the other side of money that enters or leaves the accounts, if the ledger needs that.
+func (l *firnLedger) balanced(writes []firn.Write, entering int64) []firn.Write {
+	if !l.conserved {
+		return writes
+	}
+	return append(writes, firn.To("outside-1", firn.Any, firn.Draft{Type: "Booked", Data: strconv.AppendInt(nil, -entering, 10)}))
 }
 
 func (l *firnLedger) stop() error { return l.running.stop() }
@@ -78,6 +110,8 @@ func (l *firnLedger) book(ctx context.Context, from, to int, amount int64) error
 	writes := []firn.Write{entry("Debited", from, amount)}
 	if to != noAccount {
 		writes = append(writes, entry("Credited", to, amount))
+	} else {
+		writes = l.balanced(writes, -amount)
 	}
 	_, err := l.store.Append(ctx, writes...)
 	return err
@@ -93,7 +127,7 @@ func (l *firnLedger) fund(ctx context.Context, accounts int) error {
 				for account := first; account < min(first+fundBatch, accounts); account++ {
 					writes = append(writes, entry("Credited", account, openingBalance))
 				}
-				_, errs[i] = l.store.Append(ctx, writes...)
+				_, errs[i] = l.store.Append(ctx, l.balanced(writes, int64(len(writes))*openingBalance)...)
 			}
 		})
 	}

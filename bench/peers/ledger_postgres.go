@@ -51,24 +51,31 @@ type postgresLedger struct {
 }
 
 func postgresLedgerOf(poolSizes []int) ledgerStarter {
-	return func(ctx context.Context, at place) (ledger, error) {
-		if postgresBin() == "" {
-			return nil, errInstall("PostgreSQL")
-		}
-		server, err := startPostgres(at)
-		if err != nil {
-			return nil, err
-		}
-		l := &postgresLedger{server: server, version: postgresVersion()}
-		for _, size := range poolSizes {
-			pool, err := server.connect(ctx, "postgres", "public", size)
-			if err != nil {
-				return nil, errors.Join(err, l.stop())
-			}
-			l.pools = append(l.pools, pool)
-		}
-		return l, nil
+	return func(ctx context.Context, at place) (ledger, error) { return startPostgresPools(ctx, at, poolSizes) }
+}
+
+func startPostgresPools(ctx context.Context, at place, poolSizes []int) (*postgresLedger, error) {
+	if postgresBin() == "" {
+		return nil, errInstall("PostgreSQL")
 	}
+	server, err := startPostgres(at)
+	if err != nil {
+		return nil, err
+	}
+	l := &postgresLedger{server: server, version: postgresVersion()}
+	for _, size := range poolSizes {
+		pool, err := server.connect(ctx, "postgres", "public", size)
+		if err != nil {
+			return nil, errors.Join(err, l.stop())
+		}
+		l.pools = append(l.pools, pool)
+	}
+	return l, nil
+}
+
+func (l *postgresLedger) figureOf(pool *pgxpool.Pool, about string) figure {
+	size := int(pool.Config().MaxConns)
+	return figure{System: fmt.Sprint("postgres-", size), column: "PostgreSQL", About: about + ", " + plural(size, "connection"), Version: l.version, Synced: true}
 }
 
 func (l *postgresLedger) stop() error {
@@ -80,9 +87,8 @@ func (l *postgresLedger) stop() error {
 
 func (l *postgresLedger) entrants() (all []entrant) {
 	for _, pool := range l.pools {
-		size := int(pool.Config().MaxConns)
 		all = append(all, entrant{
-			figure: figure{System: fmt.Sprint("postgres-", size), column: "PostgreSQL", About: "CHECK, " + plural(size, "connection"), Version: l.version, Synced: true},
+			figure: l.figureOf(pool, "CHECK"),
 			book: func(ctx context.Context, from, to int, amount int64) (err error) {
 				if to == noAccount {
 					_, err = pool.Exec(ctx, `select debit($1, $2)`, from, amount)
@@ -101,13 +107,15 @@ func (l *postgresLedger) entrants() (all []entrant) {
 }
 
 func (l *postgresLedger) fund(ctx context.Context, accounts int) error {
-	for _, statement := range []string{
-		ledgerSchema,
+	return execAll(ctx, l.pools[0], ledgerSchema,
 		fmt.Sprintf(`insert into accounts select generate_series(0, %d), %d`, accounts-1, openingBalance),
 		`insert into entries (account, amount) select id, balance from accounts`,
-		`vacuum analyze`,
-	} {
-		if _, err := l.pools[0].Exec(ctx, statement); err != nil {
+		`vacuum analyze`)
+}
+
+func execAll(ctx context.Context, pool *pgxpool.Pool, statements ...string) error {
+	for _, statement := range statements {
+		if _, err := pool.Exec(ctx, statement); err != nil {
 			return err
 		}
 	}

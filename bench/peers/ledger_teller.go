@@ -75,22 +75,19 @@ func (t *teller) audit(ctx context.Context) error {
 	return nil
 }
 
-// bookingDriver is a [bench.Driver] that counts each booking as one event.
-type bookingDriver struct {
-	teller *teller
-	book   booker
-}
+// callDriver is a [bench.Driver] that counts each call as one event.
+type callDriver func(context.Context) error
 
-func (bookingDriver) Fill(context.Context, bench.Job) error { return nil }
+func (callDriver) Fill(context.Context, bench.Job) error { return nil }
 
-func (d bookingDriver) Drive(ctx context.Context, job bench.Job) (bench.Driven, error) {
+func (d callDriver) Drive(ctx context.Context, job bench.Job) (bench.Driven, error) {
 	latencies, errs := make([][]time.Duration, job.Clients), make([]error, job.Clients)
 	began := time.Now()
 	var clients sync.WaitGroup
 	for i := range job.Clients {
 		clients.Go(func() {
 			for called := time.Now(); called.Sub(began) < job.Duration && errs[i] == nil; {
-				errs[i] = d.teller.bookRandom(ctx, d.book)
+				errs[i] = d(ctx)
 				answered := time.Now()
 				latencies[i], called = append(latencies[i], answered.Sub(called)), answered
 			}

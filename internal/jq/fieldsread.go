@@ -48,7 +48,8 @@ func spotOf(paths ...[]string) (p spot, fits bool) {
 
 // FieldsRead returns what the rules of a fold, and the conditions on its state, read of that state. It
 // is their input, and the variable $before.
-func FieldsRead(rules, conditions []*Program) Reads {
+// All of the results of values counts as read.
+func FieldsRead(rules, conditions []*Program, values ...*Program) Reads {
 	f := &flow{reads: Reads{}, lost: map[int]bool{}}
 	state := parts{{}: true}
 	run := func(p *Program) parts {
@@ -57,6 +58,9 @@ func FieldsRead(rules, conditions []*Program) Reads {
 	}
 	for _, c := range conditions {
 		f.read(run(c), itsType)
+	}
+	for _, v := range values {
+		f.read(run(v), itsAll)
 	}
 	next := parts{}
 	for _, rule := range rules {

@@ -125,7 +125,7 @@ func (s *constraintSearch) uniqueFindings(sampled bool) (all []Finding, _ error)
 		all = append(all, f)
 	}
 	if unknown := &s.claims.unknown; unknown.count > 0 {
-		text := fmt.Sprintf("%d of %s will hold nothing under a unique constraint, because the state or the expression fails", unknown.count, Count(s.total, "stream"))
+		text := fmt.Sprintf("%d of %s may lose their unique values to other streams, because the state or the expression fails", unknown.count, Count(s.total, "stream"))
 		all = append(all, Finding{Kind: Broken, Harmful: !s.asBefore || hasNew, Failed: unknown.count, Text: text, Examples: unknown.examples})
 	}
 	return all, nil

@@ -11,7 +11,6 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonvalue"
 	"github.com/firndb/firn/internal/jq"
-	"github.com/firndb/firn/snapshot"
 )
 
 // Evidence is what the stored events show of a change to a fold with constraints.
@@ -64,24 +63,11 @@ func newEvidence(before, after *Follower) *Evidence {
 	if before == nil || before.Class != firn.FoldDefinition || !before.Fold.Constrained() {
 		return nil
 	}
-	v := &Evidence{Types: map[string]*TypeEvidence{}, before: before, after: after, reads: readsOf(before.Fold), absent: map[string]bool{}}
+	v := &Evidence{Types: map[string]*TypeEvidence{}, before: before, after: after, reads: before.Fold.Reads(), absent: map[string]bool{}}
 	for _, c := range before.Fold.Constraints() {
 		v.checks = append(v.checks, eventCheckOf(c.Expression, before.Fold.ConstraintTypes(c.Name)))
 	}
 	return v
-}
-
-// readsOf is like [snapshot.Declared.Reads], but all of an amount or a claimed value counts, and not only its type.
-func readsOf(fold *snapshot.Declared) jq.Reads {
-	var conditions []*jq.Program
-	for _, c := range fold.AllConstraints() {
-		if c.Type != "" {
-			c.Expression = "[" + c.Expression + "\n] | tojson" // it may end in a comment
-		}
-		program, _ := jq.Compile(c.Expression, "$event", "$before") // the fold has compiled it
-		conditions = append(conditions, program)
-	}
-	return jq.FieldsRead(fold.Programs(), conditions)
 }
 
 // eventCheck is how a constraint depends on an event.

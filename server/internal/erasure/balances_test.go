@@ -49,9 +49,30 @@ func TestErasureKeepsTheAmountsOfALedger(t *testing.T) {
 }
 
 func (s *shop) constrain(rules, constraint string) {
-	source := "fold: account\ncategory: account\nconstraints:\n  only: " + constraint + "\non:\n  " + rules
+	s.defineConstrained("constraints:\n  only: " + constraint + "\non:\n  " + rules)
+}
+
+func (s *shop) defineConstrained(keys string) {
+	source := "fold: account\ncategory: account\n" + keys
 	body, _ := json.Marshal(map[string]any{"source": source, "category": "account", "constrained": true})
 	s.apply(&command.Define{ID: firn.NewID(), Class: command.ClassFold, Name: []byte("account"), Body: body})
+}
+
+func TestErasureMayChangeUniqueValuesButNoConservedAmount(t *testing.T) {
+	const ledger = "permanent: true\ninitial: {n: 0, text: EUR}\n"
+	for keys, refused := range map[string]bool{
+		"unique: {a: .text, b: .n}":                              false,
+		ledger + "conserved: {money: .n}\nunique: {name: .text}": false,
+		ledger + "conserved: {money: '{(.text): .n}'}":           true,
+	} {
+		s := newShop(t)
+		s.define(`{upcaster: personal, personal: [{type: Paid, subject: customer, replace: {/text: x}}]}`)
+		s.write(firn.To("account-1", firn.Any, firn.Draft{Type: "Paid", Tags: []string{ada.Subject}, Data: []byte(`{"amount":10,"text":"USD"}`)}))
+		s.defineConstrained("on: {Paid: .text = $event.data.text | .n += $event.data.amount}\n" + keys)
+		if _, err := s.erase(ada); errors.Is(err, firn.ErrConflict) != refused || err != nil && !refused {
+			t.Errorf("%q: %v", keys, err)
+		}
+	}
 }
 
 func TestErasureKeepsTheStatesOfALedger(t *testing.T) {
