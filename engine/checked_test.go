@@ -97,6 +97,24 @@ func TestVerdictEndsWithItsDefinitionsAndLife(t *testing.T) {
 	s.want(s.Apply(withoutBase), "invalid")
 }
 
+// TestVerdictOnUniqueValuesEndsWithItsTerm: the bases do not show what another leader has given to
+// other streams. The store applies all entries in term 1.
+func TestVerdictOnUniqueValuesEndsWithItsTerm(t *testing.T) {
+	s := newConstrained(t)
+	inTerm := func(term uint64, refusal *firn.Error) *command.Checked {
+		item := s.checked(1, command.Base{})
+		item.Term, item.Verdicts[0].Refusal = term, refusal
+		return item
+	}
+	taken := firn.Errorf(firn.ErrInvalid, "taken")
+	s.want(s.ApplyEach(inTerm(2, nil), inTerm(2, taken)), "again", "again")
+	stored := inTerm(1, nil)
+	s.want(s.ApplyEach(inTerm(1, taken), stored), "invalid", "ok")
+
+	stored.Term = 2
+	s.want(s.Apply(stored), "repeated")
+}
+
 func TestRefusalComesAfterRepetitionAndConflict(t *testing.T) {
 	s := newConstrained(t)
 	refused := func(item *command.Checked, kind firn.Kind) *command.Checked {

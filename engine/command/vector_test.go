@@ -104,6 +104,10 @@ func items() map[string][]command.Item {
 			Item: &command.Append{Writes: []command.Write{{Stream: []byte("account-7"), Records: [][]byte{draft("A")}}}}, Defined: 300,
 			Verdicts: []command.Verdict{{Ticket: 2, Bases: []command.Base{{Next: 11, Life: 129, After: 1}}, Refusal: firn.Errorf(firn.ErrInvalid, "no")}},
 		}},
+		"checked-term": {&command.Checked{
+			Item: &command.Append{Writes: []command.Write{{Stream: []byte("member-7"), Records: [][]byte{draft("A")}}}}, Defined: 300,
+			Verdicts: []command.Verdict{{Ticket: 2, Bases: []command.Base{{Next: 11}}}}, Term: 130,
+		}},
 		"bucket-record": {&command.SetBucketRecord{Term: 7, Replaces: 300, Data: []byte(`{}`)}},
 		"searched": {&command.Searched{Item: &command.ReviewSchedules{}, Epoch: 300, Micros: micros, Findings: []command.Finding{
 			{Question: command.Question{1}}, {Question: command.Question{2}, Position: 9, Revision: 3, Micros: micros, Stream: "order-42", Type: "A", ID: id},
@@ -156,7 +160,10 @@ func bad() map[string][]byte {
 	erase[len(erase)-len(id)-1] = 2 // review
 	snapshot := command.AppendItem(nil, &command.Snapshot{ReadAt: 1})
 	snapshot[len(snapshot)-1] = 0
+	term := command.AppendItem(nil, &command.Checked{Item: items()["checked"][0].(*command.Checked).Item, Term: 1})
+	term[len(term)-1] = 0
 	return map[string][]byte{
+		"bad-checked-term":        command.AppendEntry(nil, micros, term),
 		"bad-checked-item":        encode([]command.Item{&command.Checked{Item: &command.Version{To: 4}}}),
 		"bad-searched-item":       encode([]command.Item{&command.Searched{Item: &command.Version{To: 4}}}),
 		"bad-erase-flag":          command.AppendEntry(nil, micros, erase),
@@ -327,6 +334,9 @@ func meaning(item command.Item) []vector.Field {
 		fields := []vector.Field{vector.F("item", fmt.Sprintf("checked %T", item.Item)), vector.F("defined", item.Defined), vector.F("erasures", item.Erasures)}
 		for _, v := range item.Verdicts {
 			fields = append(fields, vector.Field{Key: "verdict", Value: fmt.Sprintf("%+v", v)})
+		}
+		if item.Term > 0 {
+			fields = append(fields, vector.F("term", item.Term))
 		}
 		return fields
 	case *command.Searched:
