@@ -146,6 +146,12 @@ func samples() []sample {
 		{"error-constraint", 7, &wire.Error{Err: &firn.Error{Kind: firn.ErrInvalid, Message: "a constraint refuses the event", Stream: "account-7", Constraint: &firn.ConstraintError{
 			Name: "no-overdraft", Fold: "account", Stream: "account-7", Index: 1,
 		}}}},
+		{"error-conserved", 7, &wire.Error{Err: &firn.Error{Kind: firn.ErrInvalid, Message: "the changes do not sum to 0", Stream: "account-7", Constraint: &firn.ConstraintError{
+			Name: "money", Fold: "account", Stream: "account-7", Index: 1, Type: firn.ConservedConstraint, Difference: "-12.5", Currency: "EUR",
+		}}}},
+		{"error-unique", 7, &wire.Error{Err: &firn.Error{Kind: firn.ErrInvalid, Message: "another stream holds the same value", Stream: "member-2", Constraint: &firn.ConstraintError{
+			Name: "email", Fold: "member", Stream: "member-2", Type: firn.UniqueConstraint, Holder: "member-1",
+		}}}},
 		{"error-history", 0, &wire.Error{Err: &firn.Error{Kind: firn.ErrUnauthenticated, Message: "the token is not valid"}, History: someID}},
 		{"error-id-reused", 7, &wire.Error{Err: &firn.Error{Kind: firn.ErrIDReused, Message: "the id is in use", Stream: "order-42", Positions: []firn.Position{17, 70000}, IDs: []firn.ID{someID, otherID}}}},
 		{"ping", 0, &wire.Plain{Is: wire.KindPing}},

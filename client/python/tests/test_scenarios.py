@@ -9,6 +9,7 @@ from contextlib import closing
 from copy import copy
 from dataclasses import asdict, is_dataclass
 from datetime import datetime, timedelta
+from decimal import Decimal
 from functools import reduce
 from operator import or_
 from pathlib import Path
@@ -92,6 +93,8 @@ def assert_matches(got: Any, want: Any) -> None:
             assert_matches(*pair)
     elif isinstance(got, datetime) and isinstance(want, str):
         assert got == parse_time(want)
+    elif isinstance(got, Decimal) and isinstance(want, str):
+        assert got == Decimal(want)
     elif isinstance(got, timedelta):
         assert got == parse_duration(want)
     else:

@@ -22,6 +22,14 @@ export interface FailedConstraint {
   stream: string;
   /** Of the refused event among all events of the append, from 0. */
   index: number;
+  /** Set if a unique value is taken, or the changes to a conserved quantity do not sum to zero. */
+  type?: "conserved" | "unique";
+  /** The stream that has the unique value, if the caller may read it. */
+  holder?: string;
+  /** The exact sum of the append's changes, like `"-12.5"`, if the caller may read their streams. */
+  difference?: string;
+  /** Of `difference`, if the quantity has several currencies. */
+  currency?: string;
 }
 
 export interface ErrorDetails {
@@ -94,7 +102,7 @@ export class InvalidError extends FirnError {
   static override readonly kind = "invalid";
 }
 
-/** A constraint of a fold has refused an event. Nothing was stored. */
+/** A constraint of a fold has refused the append. Nothing was stored. */
 export class ConstraintError extends InvalidError {
   readonly constraint: FailedConstraint;
 

@@ -2118,6 +2118,10 @@ components:
         fold: {type: string}
         stream: {type: string}
         index: {type: integer, description: 'The index of the refused event among all events of the append, from 0'}
+        type: {type: string, enum: [conserved, unique], description: 'Set if a unique value is taken, or the changes to a conserved quantity do not sum to zero'}
+        holder: {type: string, description: 'The stream that has the unique value, if the caller may read it'}
+        difference: {type: string, description: 'The sum of the append''s changes to a conserved quantity, as a decimal, if the caller may read their streams'}
+        currency: {type: string, description: 'The currency of `difference`, if the quantity has several'}
     FeedPage:
       type: object
       required: [columns, rows, removed, checkpoint, caught_up, pending, position, version, total, failed, partial, keyless]

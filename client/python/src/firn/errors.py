@@ -1,6 +1,7 @@
 """One exception for each kind of error. docs/errors.md explains them."""
 
 from dataclasses import dataclass
+from decimal import Decimal
 from typing import Literal
 from uuid import UUID
 
@@ -22,12 +23,20 @@ class FailedCondition:
 
 @dataclass(frozen=True)
 class FailedConstraint:
-    """A constraint of a fold. `index` is that of the refused event among all events of the append."""
+    """A constraint of a fold. `index` is that of the refused event among all events of the append.
+
+    `type` is set if a unique value is taken, or the changes to a conserved quantity do not sum to zero.
+    `holder` and `difference` are set only if the caller may read the streams that they are about.
+    """
 
     name: str
     fold: str
     stream: str
     index: int
+    type: Literal["conserved", "unique"] | None = None
+    holder: str | None = None  # the stream that has the unique value
+    difference: Decimal | None = None  # the sum of the append's changes to the conserved quantity
+    currency: str | None = None  # of the difference, if the quantity has several
 
 
 class FirnError(Exception):
@@ -91,7 +100,7 @@ class InvalidError(FirnError):
 
 
 class ConstraintError(InvalidError):
-    """A `constraint` of a fold has refused an event. Nothing was stored."""
+    """A `constraint` of a fold has refused the append. Nothing was stored."""
 
     constraint: FailedConstraint
 
@@ -99,7 +108,14 @@ class ConstraintError(InvalidError):
         super().__init__(message, problem)
         if failed := (problem or {}).get("constraint"):
             self.constraint = FailedConstraint(
-                failed["name"], failed["fold"], failed["stream"], failed["index"]
+                failed["name"],
+                failed["fold"],
+                failed["stream"],
+                failed["index"],
+                type=failed.get("type"),
+                holder=failed.get("holder"),
+                difference=Decimal(failed["difference"]) if "difference" in failed else None,
+                currency=failed.get("currency"),
             )
 
 

@@ -2,7 +2,7 @@ package io.github.firndb.error;
 
 import io.github.firndb.json.Json;
 
-/** A constraint of a fold has rejected an event. Nothing was stored. */
+/** A constraint of a fold has rejected the append. Nothing was stored. */
 public final class ConstraintException extends InvalidException {
   private static final long serialVersionUID = 1;
 

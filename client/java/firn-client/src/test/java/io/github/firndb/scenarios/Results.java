@@ -8,6 +8,7 @@ import io.github.firndb.Revision;
 import io.github.firndb.append.Appended;
 import io.github.firndb.error.ConflictException;
 import io.github.firndb.error.ConstraintException;
+import io.github.firndb.error.FailedConstraint;
 import io.github.firndb.error.FirnException;
 import io.github.firndb.json.Json;
 import io.github.firndb.schedule.Recurrence;
@@ -69,6 +70,8 @@ final class Results {
           .build();
     } else if (value instanceof Recurrence rule) {
       return fields(rule).put("every", of(rule.interval())).build();
+    } else if (value instanceof FailedConstraint failed && failed.difference() != null) {
+      return fields(failed).put("difference", failed.difference().toPlainString()).build();
     }
     return value instanceof Record record ? fields(record).build() : Json.of(value);
   }
