@@ -23,6 +23,8 @@ type ProducerOptions struct {
 // expectation firn.Any. A batch is one append. If it is refused, each part is
 // appended separately, so that a faulty event does not affect the others. After a
 // [firn.ConstraintError] only the refused part is, and its Index counts that part's drafts.
+// A part has one stream, so use [Client.Append] for a transfer of a conserved quantity: parts that do
+// not balance are accepted only if the others in their batch happen to balance them.
 type Producer struct {
 	store firn.Store      // read-only
 	o     ProducerOptions // read-only

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"errors"
 	"log/slog"
+	"sync"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -21,6 +22,11 @@ type Map struct {
 	db      pebbledb.DB
 	failure *pebbledb.Failure
 	closing chan struct{}
+
+	// Making an iterator costs as much as a seek, so one is kept until the next write.
+	mu     sync.Mutex
+	idle   pebbledb.Iterator
+	writes uint64
 }
 
 // Change sets a key, or deletes it if Value is nil. With End, it deletes all keys from Key to before End.
@@ -71,18 +77,48 @@ func (m *Map) each(seek func(pebbledb.Iterator) bool, visit func(key, value []by
 	if err := m.Err(); err != nil {
 		return err
 	}
-	it, err := m.db.NewIter(&pebbledb.IterOptions{UseL6Filters: true})
+	it, writes, err := m.takeIterator()
 	if err != nil {
 		return err
 	}
 	for found := seek(it); found && visit(it.Key(), it.Value()); {
 		found = it.Next()
 	}
-	if err := it.Close(); err != nil {
+	if err = it.Error(); err != nil {
 		m.failure.Set(err)
-		return err
 	}
-	return nil
+	m.keepIterator(it, writes)
+	return err
+}
+
+// takeIterator returns one that sees at least a number of writes, which includes all that have returned.
+func (m *Map) takeIterator() (it pebbledb.Iterator, writes uint64, err error) {
+	m.mu.Lock()
+	it, writes, m.idle = m.idle, m.writes, nil
+	m.mu.Unlock()
+	if it == nil {
+		it, err = m.db.NewIter(&pebbledb.IterOptions{UseL6Filters: true})
+	}
+	return it, writes, err
+}
+
+func (m *Map) keepIterator(it pebbledb.Iterator, writes uint64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.idle == nil && writes == m.writes {
+		m.idle = it
+	} else {
+		it.Close()
+	}
+}
+
+func (m *Map) dropIterator() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.writes++; m.idle != nil {
+		m.idle.Close()
+		m.idle = nil
+	}
 }
 
 // Write makes all changes or none.
@@ -90,6 +126,7 @@ func (m *Map) Write(changes []Change) error {
 	if err := m.Err(); err != nil {
 		return err
 	}
+	defer m.dropIterator()
 	return m.failure.Guard(func() (err error) {
 		batch := m.db.NewBatch()
 		defer batch.Close()
@@ -120,6 +157,7 @@ func (m *Map) Flush() error {
 
 // Close flushes the map, and releases its directory.
 func (m *Map) Close() error {
+	m.dropIterator()
 	err := m.Flush()
 	close(m.closing)
 	return errors.Join(err, m.failure.Guard(m.db.Close))

@@ -53,7 +53,7 @@ func BenchmarkSignUps(b *testing.B) {
 			reportCPU(b, func() {
 				appendFromClients(b, db, func() []firn.Write {
 					id := firn.NewID().String()
-					return []firn.Write{addressOf(category+"-"+id, id+"@example.com")}
+					return []firn.Write{firn.To(category+"-"+id, firn.None, firn.Draft{Type: "AddressSet", Data: []byte(`{"email":"` + id + `@example.com"}`)})}
 				})
 			})
 		})

@@ -11,8 +11,8 @@
 //  3. Apply verifies that each verdict was made for the events that the streams have. If not, the
 //     request goes back to the front of its queues.
 //
-// So nothing here can let a wrong append through by being out of date. Memory holds only states whose
-// events are committed, and a new leader or a deployment costs a load or another round.
+// So nothing here can let a wrong append through by being out of date. Memory holds no state whose
+// events are not committed, and a new leader or a deployment costs a load or another round.
 //
 // The keys conserved (conserved.go) and unique (unique.go) are checked on the states at the end of an
 // append. A verdict that gives a stream a unique value also rests on package unique, whose knowledge

@@ -23,7 +23,7 @@ func (c *Checker) evaluate(ctx context.Context, in *round, r *request, beforeEve
 	for i := range r.appends {
 		a, v := &r.appends[i], &verdicts[i]
 		a.begin(v)
-		err := a.fold(ctx, in.definitions, v.Ticket, beforeEvent)
+		err := a.fold(ctx, in, v.Ticket, beforeEvent)
 		for j := range a.steps {
 			a.steps[j].after = a.steps[j].stream.head
 		}
@@ -96,8 +96,7 @@ func (c *Checker) checkInvariants(ctx context.Context, in *round, r *request, a 
 }
 
 // fold applies the events of an append to the heads of its streams, up to the first that is refused.
-func (a *candidate) fold(ctx context.Context, definitions Definitions, ticket uint64, beforeEvent func() error) error {
-	var decoder record.Decoder
+func (a *candidate) fold(ctx context.Context, in *round, ticket uint64, beforeEvent func() error) error {
 	a.refusal = nil
 	for i := range a.steps {
 		s := &a.steps[i]
@@ -109,11 +108,11 @@ func (a *candidate) fold(ctx context.Context, definitions Definitions, ticket ui
 			if err := beforeEvent(); err != nil {
 				return err
 			}
-			e, err := decoder.Join(s.stream.name, &record.Node{Revision: firn.Revision(head.base.Next), Actor: a.actor}, draft)
+			e, err := in.decoder.Join(s.stream.name, &record.Node{Revision: firn.Revision(head.base.Next), Actor: a.actor}, draft)
 			if err != nil {
 				return err
 			}
-			next, err := definitions.Check(ctx, s.fold, head.json, &e)
+			next, err := in.definitions.Check(ctx, s.fold, head.json, &e)
 			if refused, ok := errors.AsType[*snapshot.Refusal](err); ok {
 				a.refusal = refusesEvent(s.fold, s.stream.name, s.firstEvent+j, refused)
 				return nil

@@ -72,7 +72,7 @@ func (c *Checker) findStreams(r *request) {
 		for j := range a.writes {
 			w := &a.writes[j]
 			if fold := foldOf(protections, w); fold != "" {
-				s := c.streamNamed(w.Stream)
+				s := c.streamFor(w, defined)
 				a.steps = append(a.steps, step{write: w, fold: fold, stream: s, firstEvent: events})
 				if s.lastFoundFor != r {
 					s.lastFoundFor, r.places = r, append(r.places, place{request: r, stream: s})

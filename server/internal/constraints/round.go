@@ -10,6 +10,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/replication"
 	"github.com/firndb/firn/server/internal/cores"
 )
@@ -29,6 +30,7 @@ const (
 type round struct {
 	definitions Definitions
 	defined     firn.Position
+	decoder     record.Decoder
 	requests    []*request
 	proposals   []replication.Proposal
 	unanswered  atomic.Int32 // of the proposals

@@ -25,10 +25,15 @@ func (s *stream) isLoaded(defined firn.Position) bool {
 	return s.committed.defined == defined || planted.Is(planted.StateOutlivesFold) && s.committed.defined != 0
 }
 
-func (c *Checker) streamNamed(name []byte) *stream {
-	s := c.streams[string(name)]
+// streamFor believes a write that expects an unknown stream to be new, which saves a load. If that is
+// wrong, apply finds the base outdated.
+func (c *Checker) streamFor(w *command.Write, defined firn.Position) *stream {
+	s := c.streams[string(w.Stream)]
 	if s == nil {
-		s = &stream{name: string(name)}
+		s = &stream{name: string(w.Stream)}
+		if w.Expect == firn.None {
+			s.committed.defined = defined
+		}
 		c.streams[s.name] = s
 		c.stateBytes += s.size()
 	}

@@ -91,7 +91,7 @@ func (s *Service) checkPast(at firn.Point) error {
 
 // load returns the state as of a point, and what it was computed from.
 func (l *look) load(ctx context.Context, at firn.Point) (engine.Loading, snapshot.Computed, error) {
-	q := firn.LoadQuery{Stream: l.stream, Fold: l.fold.Name(), Version: l.fold.Version(nil), Bound: at}
+	q := firn.LoadQuery{Stream: l.stream, Fold: l.fold.Name(), Version: l.shapes.ownVersion(l.fold), Bound: at}
 	found, c, err := l.loadAs(ctx, q)
 	if found.Snapshot != nil && errors.Is(err, firn.ErrDamaged) && !engine.FromArchive(err) {
 		// Ignore a snapshot that cannot be read: no fold has the version zero.

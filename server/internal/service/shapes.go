@@ -27,8 +27,9 @@ type shapes struct {
 	any       bool // there are upcasters
 	schemas   map[schemaFor]*upcaster.Schema
 	folds     map[string]*snapshot.Declared
-	unread    []*unread // upcasters that cannot be read
-	unmade    []*unread // folds that cannot be read
+	versions  map[*snapshot.Declared]firn.FoldVersion // of folds, without upcasters
+	unread    []*unread                               // upcasters that cannot be read
+	unmade    []*unread                               // folds that cannot be read
 
 	protections  engine.Protections
 	statesAt     firn.Position             // see [engine.Engine.Protections]
@@ -75,7 +76,7 @@ func (s *Service) shapes(e *engine.Engine) *shapes {
 
 func newShapes(at firn.Position, upcasters, schemas, folds []engine.Definition) *shapes {
 	made := &shapes{at: at, tags: new(engine.TagRules), schemas: map[schemaFor]*upcaster.Schema{}, folds: map[string]*snapshot.Declared{}}
-	made.exactFolds = map[firn.FoldVersion]bool{}
+	made.exactFolds, made.versions = map[firn.FoldVersion]bool{}, map[*snapshot.Declared]firn.FoldVersion{}
 	var err error
 	if made.upcasters, made.unread, err = readUpcasters(upcasters); err != nil { // each upcaster was checked together with the others
 		made.upcasters, _ = upcaster.NewRegistry()
@@ -104,12 +105,20 @@ func newShapes(at firn.Position, upcasters, schemas, folds []engine.Definition) 
 		}
 		if err != nil {
 			made.unmade = append(made.unmade, newUnread(&folds[i], text, err))
-		} else if f.Exact() {
-			made.exactFolds[f.Version(nil)] = true
+		} else if made.versions[f] = f.Version(nil); f.Exact() {
+			made.exactFolds[made.versions[f]] = true
 		}
 		made.folds[folds[i].Name] = f
 	}
 	return made
+}
+
+// ownVersion is [snapshot.Declared.Version] without upcasters, which is too slow for each load.
+func (sh *shapes) ownVersion(f *snapshot.Declared) firn.FoldVersion {
+	if version, known := sh.versions[f]; known {
+		return version
+	}
+	return f.Version(nil)
 }
 
 // parseSchema parses the source of a schema's definition:

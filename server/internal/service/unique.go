@@ -29,7 +29,7 @@ func (s *Service) newUniqueIndex(r *Replica) *unique.Index {
 			}
 			sh := s.shapes(r.Engine)
 			for name, id := range sh.uniqueBuilds {
-				f := uniqueFold{checkedFolds{s, r.Engine, sh}, sh.folds[name], cores.NewSlots(1)}
+				f := uniqueFold{checkedFolds{s, r.Engine, sh}, sh.folds[name], cores.NewSlots(1), new(record.Decoder)}
 				all = append(all, unique.Source{ID: id, Fold: name, Category: f.fold.Category(), Load: f.load, Compute: f.compute})
 			}
 			return all, sh.statesAt
@@ -63,11 +63,12 @@ func (sh *shapes) findUniqueBuilds() {
 	}
 }
 
-// uniqueFold has the functions of a [unique.Source].
+// uniqueFold has the functions of a [unique.Source], which one goroutine calls.
 type uniqueFold struct {
 	checkedFolds
-	fold  *snapshot.Declared
-	slots cores.Slots
+	fold    *snapshot.Declared
+	slots   cores.Slots
+	decoder *record.Decoder
 }
 
 func (f uniqueFold) load(ctx context.Context, stream string) (snapshot.Claims, error) {
@@ -87,9 +88,8 @@ func (f uniqueFold) load(ctx context.Context, stream string) (snapshot.Claims, e
 
 func (f uniqueFold) compute(ctx context.Context, stored []record.Stored) (snapshot.Claims, error) {
 	computed, err := snapshot.Compute(ctx, f.fold, nil, func(yield func(firn.Event, error) bool) {
-		var decoder record.Decoder
 		for i := range stored {
-			e, err := decoder.Stored(&stored[i])
+			e, err := f.decoder.Stored(&stored[i])
 			if err == nil && f.shapes.any {
 				err = f.shapes.event(ctx, &e)
 			}

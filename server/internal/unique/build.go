@@ -66,6 +66,7 @@ type build struct {
 	// Belong to its goroutine.
 	progress progress
 	saved    firn.Position
+	loadedAt firn.Position // no stream that begins after it was loaded ahead of its events
 	follower *engine.Follower
 
 	status status // guarded by Index.mu
@@ -149,11 +150,7 @@ func (b *build) step(ctx context.Context) error {
 
 // begin continues from the stored progress if that is from this store's events, and else starts again.
 func (b *build) begin(ctx context.Context) error {
-	var text []byte
-	err := b.files.read(func(m *derived.Map) (err error) {
-		text, err = m.Get(b.ID.progressKey())
-		return err
-	})
+	text, err := b.files.get(b.ID.progressKey())
 	if err != nil {
 		return err
 	}
@@ -165,7 +162,7 @@ func (b *build) begin(ctx context.Context) error {
 			}
 		}
 		if stored.isFrom(e) {
-			b.progress, b.saved = *stored, stored.Position
+			b.progress, b.saved, b.loadedAt = *stored, stored.Position, stored.Head
 			return nil
 		}
 	}
@@ -219,13 +216,13 @@ func (b *build) scan(ctx context.Context) error {
 			next.Complete = false
 			break
 		}
-		claims, err := b.Load(ctx, stream)
+		claims, err := b.load(ctx, stream)
 		if errors.Is(err, firn.ErrProgram) {
 			next.Failed++
 		} else if err != nil {
 			return err
 		}
-		if changes, err = b.appendChanges(changes, stream, claims); err != nil {
+		if changes, err = b.appendChanges(changes, stream, claims, false); err != nil {
 			return err
 		}
 		next.Scanned = stream
@@ -243,23 +240,31 @@ func (b *build) follow(ctx context.Context) error {
 		return err
 	}
 	var changes []derived.Change
+	loadedAt := b.loadedAt
 	for stream, events := range changedStreams(&batch, b.Category) {
 		var claims snapshot.Claims
 		if events == nil {
-			claims, err = b.Load(ctx, stream)
+			claims, err = b.load(ctx, stream)
 		} else {
 			claims, err = b.Compute(ctx, events)
 		}
 		if err != nil && !errors.Is(err, firn.ErrProgram) {
 			return err
 		}
-		if changes, err = b.appendChanges(changes, stream, claims); err != nil {
+		isUnknown := events != nil && events[0].Position > loadedAt
+		if changes, err = b.appendChanges(changes, stream, claims, isUnknown); err != nil {
 			return err
 		}
 	}
 	next := b.progress
 	next.Position = batch.Through
 	return b.commit(next, changes)
+}
+
+func (b *build) load(ctx context.Context, stream string) (snapshot.Claims, error) {
+	claims, err := b.Load(ctx, stream)
+	b.loadedAt, _ = b.index.o.Engine.Head()
+	return claims, err
 }
 
 // changedStreams returns the streams whose states a batch may change. Those that begin in it have
@@ -284,14 +289,13 @@ func changedStreams(batch *engine.Batch, category string) map[string][]record.St
 	return streams
 }
 
-// appendChanges adds what gives a stream exactly these claims.
-func (b *build) appendChanges(changes []derived.Change, stream string, claims snapshot.Claims) ([]derived.Change, error) {
+// appendChanges adds what gives a stream exactly these claims. isUnknown says that it has no keys yet.
+func (b *build) appendChanges(changes []derived.Change, stream string, claims snapshot.Claims, isUnknown bool) (_ []derived.Change, err error) {
 	key := b.ID.key(streamKind, b.progress.Salt.digest(stream), "")
 	var before, after []byte
-	err := b.files.read(func(m *derived.Map) (err error) {
-		before, err = m.Get(key)
-		return err
-	})
+	if !isUnknown {
+		before, err = b.files.get(key)
+	}
 	for _, claim := range claims {
 		d := b.progress.Salt.ofClaim(claim)
 		after = append(after, d[:]...)

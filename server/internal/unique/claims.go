@@ -2,6 +2,7 @@ package unique
 
 import (
 	"context"
+	"hash/maphash"
 	"maps"
 	"slices"
 	"sync"
@@ -70,8 +71,8 @@ func (r *Reservation) matters(covered firn.Position) bool {
 
 // pending is the reserved values of one build. They outlive a build whose files have failed.
 type pending struct {
-	byValue map[digest][]reserved
-	order   []digest // one for each element of byValue's slices, the oldest first
+	byValue map[valueHash][]reserved
+	order   []valueHash // one for each element of byValue's slices, the oldest first
 }
 
 type reserved struct {
@@ -79,7 +80,10 @@ type reserved struct {
 	stream string
 }
 
-var noSalt salt
+// valueHash may be the same for two values. Then one waits for the other's reservation, and nothing else.
+type valueHash uint64
+
+var valueSeed = maphash.MakeSeed()
 
 func (p *pending) prune(covered firn.Position) {
 	for len(p.order) > 0 {
@@ -122,9 +126,9 @@ func (c *Claims) Reserve(a *Attempt) Answer {
 		return Answer{}
 	}
 	c.dropUnused()
-	values := make([]digest, len(a.Claims))
+	values := make([]valueHash, len(a.Claims))
 	for i, claim := range a.Claims {
-		values[i] = noSalt.ofClaim(claim.Claim)
+		values[i] = valueHash(maphash.Comparable(valueSeed, claim.Claim))
 		if answer, isFree := c.check(a, claim, values[i]); !isFree {
 			return answer
 		}
@@ -137,7 +141,7 @@ func (c *Claims) Reserve(a *Attempt) Answer {
 	return Answer{Term: term, Reservation: r}
 }
 
-func (c *Claims) check(a *Attempt, claim Claim, value digest) (_ Answer, isFree bool) {
+func (c *Claims) check(a *Attempt, claim Claim, value valueHash) (_ Answer, isFree bool) {
 	b, s := c.index.find(claim.Build)
 	lacksEarlierTerms := s.position < c.began && !planted.Is(planted.IndexLagsNewLeader)
 	if !s.complete || s.position < a.Changed || lacksEarlierTerms {
@@ -145,7 +149,7 @@ func (c *Claims) check(a *Attempt, claim Claim, value digest) (_ Answer, isFree 
 	}
 	p := c.pending[claim.Build]
 	if p == nil {
-		p = &pending{byValue: map[digest][]reserved{}}
+		p = &pending{byValue: map[valueHash][]reserved{}}
 		c.pending[claim.Build] = p
 	}
 	if p.prune(s.position); len(p.order) >= pendingMax {

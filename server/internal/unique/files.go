@@ -95,6 +95,14 @@ func (f *files) read(use func(*derived.Map) error) error {
 	return use(f.current)
 }
 
+func (f *files) get(key []byte) (value []byte, _ error) {
+	err := f.read(func(m *derived.Map) (err error) {
+		value, err = m.Get(key)
+		return err
+	})
+	return value, err
+}
+
 // failure returns why the files cannot be used any longer, or nil.
 func (f *files) failure() error { return f.read((*derived.Map).Err) }
 
