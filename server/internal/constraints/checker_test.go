@@ -32,6 +32,7 @@ type leader struct {
 	store *enginetest.Store
 
 	beforeLoad func(ctx context.Context, stream string) error
+	invariants atomic.Pointer[snapshot.Declared]
 	loads      atomic.Int64
 	entries    atomic.Int64
 	applying   sync.Mutex
@@ -45,7 +46,7 @@ func newLeader(t *testing.T, stateBytes int) *leader {
 	l.store.Apply(&command.Version{To: command.VersionNow})
 	l.define(`{"category":"account","constrained":true}`)
 	l.Checker = constraints.New(constraints.Options{
-		Engine: l.store.Engine(), Log: l, Cores: cores.NewScheduler(1), StateBytes: stateBytes,
+		Engine: l.store.Engine(), Log: l, Cores: cores.NewScheduler(1), StateBytes: stateBytes, Claims: l.unbuiltClaims(),
 		Definitions: func() constraints.Definitions {
 			protections, defined := l.store.Engine().Protections()
 			return sums{l, protections, defined}
@@ -123,7 +124,12 @@ func (sums) Check(_ context.Context, _ string, state []byte, e *firn.Event) ([]b
 	return state, nil
 }
 
-func (sums) Invariants(string) (*snapshot.Declared, unique.BuildID) { return nil, unique.BuildID{} }
+func (s sums) Invariants(name string) (*snapshot.Declared, unique.BuildID) {
+	if fold := s.leader.invariants.Load(); fold != nil && name != "" {
+		return fold, unique.BuildID{1}
+	}
+	return nil, unique.BuildID{}
+}
 
 func plus(state, amount []byte) []byte {
 	a, _ := strconv.Atoi(string(state)) // nil is 0

@@ -24,8 +24,8 @@ const (
 	followPause = 50 * time.Millisecond
 	retryPause  = time.Second
 
-	scanStreams = 1024    // in one step
-	saveAfter   = 100_000 // positions without a change in the category
+	scanStreams = 1024   // in one step
+	saveAfter   = 10_000 // positions without a change in the category
 )
 
 // Source is a fold with unique constraints.
@@ -227,10 +227,14 @@ func (b *build) scan(ctx context.Context) error {
 		}
 		next.Scanned = stream
 	}
-	if next.Complete && next.Failed > 0 {
+	if err := b.commit(next, changes); err != nil || !next.Complete {
+		return err
+	}
+	b.index.o.Logger.Info("built the index of unique values", "fold", b.Fold)
+	if next.Failed > 0 {
 		b.index.o.Logger.Warn("the unique values of some streams cannot be computed, so other streams may take them; firn fold check shows why", "fold", b.Fold, "streams", next.Failed)
 	}
-	return b.commit(next, changes)
+	return nil
 }
 
 // follow takes in the next events.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -19,6 +20,9 @@ import (
 // copyKeys is how many keys a purge copies while builds wait.
 const copyKeys = 4096
 
+// flushAfter limits how much of the log the builds read again after a crash.
+const flushAfter = time.Minute
+
 var errFilesClosed = firn.Errorf(firn.ErrUnavailable, "the index of unique values is being closed or built again")
 
 // files is the map of all builds, in a numbered directory. A purge copies it to the next number,
@@ -28,6 +32,7 @@ type files struct {
 
 	writing sync.Mutex   // held for each write, and each step of a copy
 	next    *derived.Map // the copy under way, which gets all writes too
+	written time.Time    // of the first write since the last flush; zero: there was none
 
 	using   sync.RWMutex // locked after writing
 	current *derived.Map // nil: closed. Changing it needs both locks
@@ -115,7 +120,23 @@ func (f *files) write(changes ...derived.Change) error {
 	if f.next != nil && f.next.Write(changes) != nil {
 		f.dropCopy()
 	}
+	if f.written.IsZero() {
+		f.written = time.Now()
+	}
 	return f.current.Write(changes)
+}
+
+func (f *files) flushIfDue() error {
+	f.writing.Lock()
+	isDue := !f.written.IsZero() && time.Since(f.written) >= flushAfter
+	if isDue {
+		f.written = time.Time{}
+	}
+	f.writing.Unlock()
+	if !isDue {
+		return nil
+	}
+	return f.read((*derived.Map).Flush)
 }
 
 // builds returns those that have any key.

@@ -75,9 +75,9 @@ func (x *Index) step(ctx context.Context) (task.Next, error) {
 	if err := x.reconcile(ctx, sources, defined); err != nil {
 		return next, x.discard(err)
 	}
+	failures := []error{x.files.flushIfDue()}
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	var failures []error
 	for _, s := range sources {
 		failures = append(failures, x.builds[s.ID].failure())
 	}
