@@ -111,7 +111,7 @@ func init() {
 		check.Condition, check.Culprit, check.Exclusive, check.Repeat, check.Prefix,
 		check.Lost, check.Again, check.Attempts, check.Stale, check.Parked, check.Wait,
 		check.Acknowledged, check.Behind, "node", "deadline", "alive", "kept", "agree", "fenced", "verdicts",
-		check.Linearizable, "overdrawn",
+		check.Linearizable, "overdrawn", "duplicated",
 	} {
 		says[promise] = promise + ": "
 	}
@@ -164,9 +164,12 @@ var plantedBugs = []plantedBug{
 
 	{planted.RevisionsAloneChecked, "a verdict counts after any append with the expected revision", nil, verdictsTier, []string{"verdicts"}},
 	{planted.VerdictOutlivesFold, "a verdict counts although the constraints have changed", nil, verdictsTier, []string{"verdicts"}},
-	{planted.BaseIgnored, "a verdict counts whatever events its streams have", nil, ledgerTier, []string{"overdrawn"}},
+	{planted.BaseIgnored, "a verdict counts whatever events its streams have", nil, ledgerTier, []string{"overdrawn", "duplicated"}},
 	{planted.OutdatedRefusalCounts, "an append is refused because of an earlier one that was not stored", nil, ledgerTier, []string{check.Linearizable}},
 	{planted.StateOutlivesFold, "the leader keeps a state that an earlier fold or upcaster has computed", nil, ledgerTier, []string{"overdrawn", check.Linearizable}},
+	{planted.ReservationIgnored, "a unique value is given away again before the index has its first claim", nil, ledgerTier, []string{"duplicated"}},
+	{planted.IndexLagsNewLeader, "a new leader trusts an index that lacks the claims of earlier terms", nil, ledgerTier, []string{"duplicated"}},
+	{planted.FreedValueRefused, "a claim is refused because of a stream that has freed the value", nil, ledgerTier, []string{check.Linearizable}},
 
 	{planted.ResumedTooEarly, "after a reconnection the last two events come again", at("eventstore", "YoEight/eventstore", "issues/62"), subscriptionsTier, []string{check.Once, check.Order}},
 	{planted.HandOverLosesOne, "at the hand-over from history to live, one event is lost", at("Occurrent", "johanhaleby/occurrent", "pull/1059"), subscriptionsTier, []string{check.Gap}},

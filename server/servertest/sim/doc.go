@@ -93,23 +93,33 @@
 //
 // In TestLedger, eight clients move money between four accounts with a constraint against overdrafts. Their
 // appends have exact revisions, failing conditions, several transfers, holds that expire, and scheduled
-// transfers. They retry with the same ids, at times twice at once. Meanwhile deployments change the fold,
-// its constraint and an upcaster, and leaders crash, hang or are cut off.
+// transfers. The money is conserved, together with that of a vault in another fold. Some transfers do not
+// balance, or go to a misspelt category.
+//
+// The same clients give names from a pool of six to five members and five shops, in two folds with a unique
+// constraint. They claim, change, release and swap names, schedule that for shops, and delete members. One
+// more client claims a name just before and just after a transfer of leadership.
+//
+// Clients retry with the same ids, at times twice at once. Meanwhile deployments change the folds, their
+// constraints and two upcasters, which rebuilds the indexes and leaves stored duplicates. Leaders crash,
+// hang or are cut off.
 //
 // Then plain Go, which shares no code with folds, replays the log and checks:
 //
 //   - overdrawn: no event breaks the constraint that is in force at its position.
-//   - money: the sum of the balances never changes, and each hold is released once.
+//   - money: no append changes the total of the folds that conserve it, and each hold is released once.
+//   - duplicated: no append gives a stream a unique value that another holds afterwards.
 //   - acknowledged, once, repeat, torn: an acknowledged append is stored once and whole, and each retry
 //     gets the same position.
 //   - refused: an append is not stored if all its attempts have failed for certain.
-//   - deadline: a schedule ends once. It fails only if it would overdraw, and is skipped only if its
-//     condition fails.
-//   - linearizable: Porcupine finds a moment during each refused call at which the balances call for
-//     exactly that refusal, and the append is not stored yet.
+//   - deadline: a schedule ends once. It fails only if a constraint refuses it, and is skipped only if its
+//     condition fails. For a unique value, it is enough that it was taken at some time since the schedule
+//     was set.
+//   - linearizable: Porcupine finds a moment during each refused call at which the states call for
+//     that refusal, with its holder or difference, and the append is not stored yet.
 //   - replicas: all nodes have the same log.
 //
-// The test counts its cases, such as a retry that the constraint would refuse, and runs further seeds until
-// each has occurred. Computing takes no virtual time, so no evaluation counts as slow. The test also evicts
-// no states, and deletes and erases nothing.
+// The test counts its cases, such as a swap or a retry that a constraint would refuse, and runs further seeds
+// until each has occurred. Computing takes no virtual time, so no evaluation counts as slow, and an index is
+// built at once. The test also evicts no states, erases nothing, and has one currency.
 package sim

@@ -22,16 +22,17 @@ import (
 // The checks of a ledger, beside those of package check.
 const (
 	overdrawn  = "overdrawn"  // no event breaks the constraint that is in force at its position
-	money      = "money"      // appends are whole, so the sum of the balances stays, and each hold is released once
-	deadline   = "deadline"   // a schedule ends once, and fails only if it would overdraw
-	unexpected = "unexpected" // a call gets no final error but a conflict or the constraint's refusal
+	money      = "money"      // no append changes the total of the conserved quantity, and each hold is released once
+	duplicated = "duplicated" // no append gives a stream a unique value that another holds
+	deadline   = "deadline"   // a schedule ends once, and fails only if a constraint refuses it
+	unexpected = "unexpected" // a call gets no final error but a conflict or a constraint's refusal
 )
 
 func broken(name, format string, args ...any) error {
 	return &check.Fault{Check: name, Text: fmt.Sprintf(format, args...)}
 }
 
-// auditor replays a log in steps. A step is an append, a change of the terms, or the end of a schedule.
+// auditor replays a log in steps. A step is an append, a delete, a change of the terms, or the end of a schedule.
 type auditor struct {
 	*bank
 	byID      map[firn.ID]*booking // by the id of the first draft
@@ -41,6 +42,7 @@ type auditor struct {
 	steps    []ledgerStep
 	storedAt map[*booking]int // the step
 	endedAt  map[string]int   // the step, by a schedule's key
+	freed    string           // by the last delete, unless it was claimed since
 }
 
 type ledgerStep struct {
@@ -100,6 +102,8 @@ func (a *auditor) replay(events []firn.Event) error {
 		a.replayDefinitions(events)
 	case first.Type == firn.TypeScheduleFailed || first.Type == firn.TypeScheduleSkipped:
 		return a.replayUnfired(first)
+	case first.Type == firn.TypeDeleted:
+		return a.replayDeletion(first)
 	case firn.IsSystem(first.Stream):
 	case a.byID[first.ID] != nil:
 		return a.replayBooking(a.byID[first.ID], events)
@@ -111,7 +115,7 @@ func (a *auditor) replay(events []firn.Event) error {
 	return nil
 }
 
-var changeNumber = regexp.MustCompile(`# change (\d+)`)
+var changeNumber = regexp.MustCompile(`# change (\d+) of (\w+)`)
 
 func (a *auditor) replayDefinitions(events []firn.Event) {
 	for i := range events {
@@ -121,20 +125,28 @@ func (a *auditor) replayDefinitions(events []firn.Event) {
 			continue
 		}
 		number, _ := strconv.Atoi(string(match[1]))
-		change, next := a.changes[number], a.books.terms
-		if e.Type == "$upcaster-defined" {
-			next.scale = change.scale
-		} else {
-			next.limited, next.limit, next.gift = change.limited, change.limit, change.gift
-		}
+		change, part := a.changes[number], string(match[2])
+		next := a.books.terms.with(part, change.terms)
 		if number > 0 && next != a.books.terms {
-			a.occurred(strings.TrimSuffix(e.Type[1:], "-defined") + " changed")
+			a.occurred(part + " changed")
 		}
 		if n := len(a.steps); n == 0 || a.steps[n-1].called != change.called { // a deployment is one step
 			a.addStep(e, change.called, change.answered)
 		}
 		a.books.terms = next
 	}
+}
+
+func (a *auditor) replayDeletion(e *firn.Event) error {
+	d, ok := a.deletions[e.ID]
+	if !ok {
+		return broken(check.Unasked, "nobody has asked for %+v", e)
+	}
+	a.addStep(e, d.called, d.answered)
+	stream := strings.TrimPrefix(e.Stream, firn.LifeStream(""))
+	a.freed = a.books.value(stream)
+	*a.books.names.of(stream) = ""
+	return nil
 }
 
 func (a *auditor) replayBooking(b *booking, events []firn.Event) error {
@@ -186,8 +198,14 @@ func (a *auditor) replayUnfired(e *firn.Event) error {
 	writes := set.schedule().Writes
 	if a.books.conflicts(writes) {
 		how = "schedule skipped"
-	} else if a.books.overdraft(writes) != nil {
+	} else if refusals := a.refusalsOfSchedule(set); len(refusals) > 0 {
 		how = "schedule failed"
+		switch refusals[0].Type {
+		case firn.ConservedConstraint:
+			a.occurred("schedule unbalanced")
+		case firn.UniqueConstraint:
+			a.occurred("schedule found its value taken")
+		}
 	}
 	if e.Type != "$"+strings.ReplaceAll(how, " ", "-") {
 		return broken(deadline, "position %d is %s for %s, but %+v calls for %q", e.Position, e.Type, describeWrites(writes), a.books, how)
@@ -197,6 +215,22 @@ func (a *auditor) replayUnfired(e *firn.Event) error {
 	}
 	a.addStep(e, set.attempts[0].called, never)
 	return nil
+}
+
+// refusalsOfSchedule returns why a schedule may fail now. The holder of a value is not among the
+// bases of a verdict, so it may have freed the value between the leader's check and the failure.
+func (a *auditor) refusalsOfSchedule(set *booking) []firn.ConstraintError {
+	writes := set.schedule().Writes
+	refusals := a.books.refusals(writes)
+	if firn.Category(writes[0].Stream) != shopCategory {
+		return refusals
+	}
+	for steps := len(a.steps) - 1; len(refusals) == 0 && steps > a.storedAt[set]; steps-- {
+		if refusals = a.booksAt(steps).refusals(writes); len(refusals) > 0 {
+			a.occurred("schedule failed for a value that was just freed")
+		}
+	}
+	return refusals
 }
 
 // endSchedule is called before its step is added.
@@ -221,22 +255,67 @@ func (a *auditor) post(writes []firn.Write, events []firn.Event) error {
 	if a.books.conflicts(writes) {
 		return broken(check.Condition, "%s is stored at position %d, after %+v", describeWrites(writes), events[0].Position, a.books)
 	}
+	before := a.books
 	for i := range events {
 		e := &events[i]
 		if a.books.post(e.Stream, e.Type, e.Data) {
 			return broken(overdrawn, "position %d, %s %s of %s, leaves %+v", e.Position, e.Type, e.Data, e.Stream, a.books)
 		}
-		if e.Type == "Credited" && a.books.isBelowLimit(streamNumber(e.Stream)) {
+		if e.Type == "Credited" && firn.Category(e.Stream) == accountCategory && a.books.isBelowLimit(streamNumber(e.Stream)) {
 			a.occurred("recovered from below the limit")
 		}
 	}
 	if !a.books.terms.limited {
 		a.occurred("stored without a constraint")
 	}
-	if total(a.books.balance) != ledgerAccounts*ledgerFunds || slices.Min(a.books.held[:]) < 0 {
-		return broken(money, "the append at position %d leaves %+v", events[0].Position, a.books)
+	if a.books.total() != before.total() || slices.Min(a.books.held[:]) < 0 {
+		return broken(money, "the append at position %d turns %+v into %+v", events[0].Position, before, a.books)
+	}
+	if a.books.vault != before.vault && len(a.storedAt) > 1 { // not the funding
+		a.occurred("balanced across folds")
+	}
+	for i := range events {
+		e := &events[i]
+		if rivals := a.books.rivals(e.Stream); len(rivals) > 0 && a.books.gains(&before, e.Stream) {
+			return broken(duplicated, "position %d gives %s the value of %v, and leaves %+v", e.Position, e.Stream, rivals, a.books)
+		}
+		if e.Type == "Named" {
+			a.countNaming(&before, e)
+		}
 	}
 	return nil
+}
+
+// countNaming is called when the event's whole append is posted.
+func (a *auditor) countNaming(before *books, e *firn.Event) {
+	was, is := before.value(e.Stream), a.books.value(e.Stream)
+	switch {
+	case was == is:
+		if len(a.books.rivals(e.Stream)) > 0 {
+			a.occurred("stored duplicate kept")
+		}
+	case is == "":
+		a.occurred("value released")
+	case a.schedules[e.CausationID] != nil:
+		a.occurred("value claimed by a schedule")
+	case was == "":
+		a.occurred("value claimed")
+	default:
+		a.occurred("value changed")
+	}
+	if was == is || is == "" {
+		return
+	}
+	category := firn.Category(e.Stream)
+	if category == memberCategory && is == a.freed {
+		a.freed = ""
+		a.occurred("value claimed after a delete")
+	}
+	for n := range streamNumber(e.Stream) { // each pair once
+		if other := streamName(category, n); was != "" && before.value(other) == is && a.books.value(other) == was {
+			a.occurred("values swapped")
+		}
+	}
 }
 
 // booksAt returns the books after a number of steps.
@@ -263,8 +342,11 @@ func (a *auditor) checkAnswers(b *booking) error {
 		case try.told.Repeated:
 			a.occurred("repeated")
 			known := sort.Search(len(a.steps), func(i int) bool { return a.steps[i].position > try.after })
-			if known > step && a.booksAt(known).overdraft(b.writes) != nil {
+			if refusals := a.booksAt(known).refusals(b.writes); known > step && len(refusals) > 0 {
 				a.occurred("repeated although it would be refused")
+				if refusals[0].Type == firn.UniqueConstraint {
+					a.occurred("repeated although its value is taken")
+				}
 			}
 		case first != nil:
 			return broken(check.Repeat, "two attempts of %s were each told that they have stored it", describeWrites(b.writes))
@@ -288,7 +370,7 @@ func isRefusal(err error) bool {
 	return byConstraint || errors.Is(err, firn.ErrConflict)
 }
 
-// refusedAttempt is an attempt that got a conflict, or the constraint's refusal.
+// refusedAttempt is an attempt that got a conflict, or a constraint's refusal.
 type refusedAttempt struct {
 	*booking
 	bookingAttempt
@@ -305,7 +387,7 @@ func (a *auditor) checkLinearizable() error {
 		for _, try := range b.attempts {
 			if check.Settles(try.err) && try.err != nil {
 				history = append(history, porcupine.Operation{Input: refusedAttempt{b, try}, Call: try.called, Return: try.answered})
-				a.countRefusal(try.err)
+				a.countRefusal(b, try.err)
 			}
 		}
 	}
@@ -332,8 +414,7 @@ func (a *auditor) explains(steps int, r refusedAttempt) bool {
 	}
 	books := a.booksAt(steps)
 	if told, ok := errors.AsType[*firn.ConstraintError](r.err); ok {
-		want := books.overdraft(r.writes)
-		return want != nil && *want == *told && !books.conflicts(r.writes)
+		return slices.Contains(books.refusals(r.writes), *told) && !books.conflicts(r.writes)
 	}
 	if op := r.schedule(); op != nil && op.RequirePending {
 		return a.endedAt[op.Key] < steps
@@ -364,8 +445,15 @@ func (a *auditor) firstUnexplained(history []porcupine.Operation) string {
 	return ""
 }
 
-func (a *auditor) countRefusal(err error) {
+func (a *auditor) countRefusal(b *booking, err error) {
 	switch e, _ := errors.AsType[*firn.Error](err); {
+	case e.Constraint != nil && e.Constraint.Type == firn.ConservedConstraint:
+		a.occurred("unbalanced")
+	case e.Constraint != nil && e.Constraint.Type == firn.UniqueConstraint:
+		a.occurred("value taken")
+		if slices.ContainsFunc(b.writes, func(w firn.Write) bool { return w.Stream == e.Constraint.Holder }) {
+			a.occurred("value taken in the same append")
+		}
 	case e.Constraint != nil:
 		a.occurred("refused")
 		if e.Constraint.Index > 1 {

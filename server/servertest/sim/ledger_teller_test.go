@@ -18,8 +18,10 @@ import (
 )
 
 const (
-	journalStream = "journal-1" // has no constraints
-	never         = math.MaxInt64
+	accountCategory = "account"
+	vaultStream     = "vault-1"   // has the accounts' conserved quantity in another fold, and no upcaster
+	journalStream   = "journal-1" // has no constraints
+	never           = math.MaxInt64
 )
 
 // booking is one append, and all attempts to make it.
@@ -46,7 +48,11 @@ type teller struct {
 	finished []*booking
 }
 
-func accountName(n int) string { return fmt.Sprint("account-", n) }
+func (b *bank) newTeller(number int) *teller {
+	return &teller{bank: b, random: rand.New(rand.NewPCG(b.seed, uint64(100+number))), known: map[string]firn.Expectation{}}
+}
+
+func accountName(n int) string { return streamName(accountCategory, n) }
 
 func posting(typ, stream string, amount int) firn.Write {
 	return firn.To(stream, firn.Any, firn.Draft{ID: firn.NewID(), Type: typ, Data: fmt.Appendf(nil, `{"amount":%d}`, amount)})
@@ -60,7 +66,7 @@ func scheduled(in time.Duration, writes ...firn.Write) firn.Write {
 }
 
 func (t *teller) fund() error {
-	var writes []firn.Write
+	writes := []firn.Write{posting("Debited", vaultStream, ledgerAccounts*ledgerFunds)}
 	for n := range ledgerAccounts {
 		writes = append(writes, posting("Credited", accountName(n), ledgerFunds))
 	}
@@ -73,7 +79,11 @@ func (t *teller) run() {
 		if t.random.IntN(5) > 0 {
 			t.awaitBeat()
 		}
-		t.next()
+		if t.random.IntN(3) == 0 {
+			t.nextNaming()
+		} else {
+			t.next()
+		}
 	}
 }
 
@@ -81,7 +91,9 @@ func (t *teller) run() {
 func (t *teller) next() {
 	writes := t.transfer()
 	switch n := t.random.IntN(100); {
+	case n < 20:
 	case n < 30:
+		writes = t.oddTransfer()
 	case n < 40:
 		writes = slices.Concat(writes, t.transfer(), t.transfer())
 	case n < 50:
@@ -96,6 +108,9 @@ func (t *teller) next() {
 		t.hold()
 		return
 	case n < 86:
+		if t.random.IntN(4) == 0 {
+			writes = t.oddTransfer()
+		}
 		if t.random.IntN(3) == 0 {
 			writes = append(writes, t.condition())
 		}
@@ -113,6 +128,23 @@ func (t *teller) transfer() []firn.Write {
 	writes := []firn.Write{posting("Debited", accountName(accounts[0]), amount), posting("Credited", accountName(accounts[1]), amount)}
 	if t.random.IntN(2) == 0 {
 		slices.Reverse(writes)
+	}
+	return writes
+}
+
+// oddTransfer returns one that does not balance, or one with the vault, which balances only while
+// the upcaster leaves amounts as they are.
+func (t *teller) oddTransfer() []firn.Write {
+	writes := t.transfer()
+	switch t.random.IntN(5) {
+	case 0:
+		return writes[:1]
+	case 1:
+		writes[1] = t.transfer()[0]
+	case 2:
+		writes[1].Stream = "acount-1"
+	default:
+		writes[1].Stream = vaultStream
 	}
 	return writes
 }
@@ -197,6 +229,9 @@ func (t *teller) attempt(b *booking, s *seat, patience time.Duration) bookingAtt
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	b.attempts = append(b.attempts, a)
+	if a.err == nil && !a.told.Repeated {
+		t.acknowledged.postAll(b.writes)
+	}
 	return a
 }
 

@@ -25,7 +25,7 @@ const (
 	ledgerAccounts = 4
 	ledgerFunds    = 20 // of each account; so little that many debits are refused
 	ledgerTellers  = 8
-	ledgerFor      = 20 * time.Second
+	ledgerFor      = 12 * time.Second
 	ledgerExtraMax = 40 // further runs, for cases that have not occurred
 )
 
@@ -38,11 +38,15 @@ var ledgerCases = []string{
 	"conflict of an account", "conflict of the journal", "failed condition",
 	"stored by an attempt of unknown outcome", "stored once by concurrent attempts", "repeated", "repeated although it would be refused",
 	"hold captured", "hold captured too late", "hold expired", "schedule fired", "schedule failed", "schedule skipped",
-	"fold changed", "upcaster changed", "leader changed",
+	"accounts changed", "amounts changed", "names changed", "aliases changed", "leader changed",
+	"unbalanced", "schedule unbalanced", "balanced across folds",
+	"value taken", "value taken before a new leader", "value taken in the same append", "schedule found its value taken",
+	"value claimed", "value claimed by a schedule", "value claimed after a delete", "value changed", "value released", "values swapped",
+	"stored duplicate kept", "repeated although its value is taken",
 }
 
 // TestLedger runs FIRN_LEDGER clusters with consecutive seeds, in which clients move money between a
-// few accounts with a constraint. It runs further ones until every case has occurred.
+// few accounts, and compete for a few unique names. It runs further ones until every case has occurred.
 func TestLedger(t *testing.T) {
 	t.Parallel()
 	seed, runs, cases := testenv.Seed(t), testenv.Count(t, "FIRN_LEDGER", 1), map[string]int{}
@@ -76,13 +80,15 @@ type bank struct {
 	lastLeader atomic.Pointer[seat]
 
 	// Guarded by cluster.mu.
-	bookings []*booking
-	changes  []*termsChange
-	cases    map[string]int
+	bookings     []*booking
+	changes      []*termsChange
+	deletions    map[firn.ID]deletion
+	acknowledged books // roughly what is stored, by which tellers find swaps and stored duplicates
+	cases        map[string]int
 }
 
 func runBank(t *testing.T, seed uint64) *bank {
-	b := &bank{cases: map[string]int{}}
+	b := &bank{deletions: map[firn.ID]deletion{}, cases: map[string]int{}}
 	InBubble(t, func(*testing.T) {
 		b.cluster = newCluster(seed, Options{For: ledgerFor, Groups: 1, Clients: ledgerTellers, TCP: true, Faults: ledgerFaults})
 		defer b.stop()
@@ -124,7 +130,7 @@ func (b *bank) run() error {
 	}
 	tellers := make([]*teller, ledgerTellers)
 	for i := range tellers {
-		tellers[i] = &teller{bank: b, random: rand.New(rand.NewPCG(b.seed, uint64(100+i))), known: map[string]firn.Expectation{}}
+		tellers[i] = b.newTeller(i)
 		if i%2 == 1 { // a node proposes appends from the network in another way than those of its own process
 			db, err := b.dial(fmt.Sprint("client", i))
 			if err != nil {
@@ -134,7 +140,7 @@ func (b *bank) run() error {
 			tellers[i].client = db
 		}
 	}
-	if err := b.deploy(terms{limited: true, scale: 1}, true, true); err != nil {
+	if err := b.deploy(terms{limited: true, scale: 1, nameTerms: nameTerms{unique: true}}, "vault", "accounts", "amounts", "names", "aliases"); err != nil {
 		return err
 	}
 	if err := tellers[1].fund(); err != nil {
@@ -163,9 +169,12 @@ func (b *bank) run() error {
 
 // hurtOften is like hurt with shorter pauses, because changes of leaders matter most here.
 func (b *bank) hurtOften(until time.Time) {
-	random := rand.New(rand.NewPCG(b.seed, 1))
-	for time.Now().Before(until) {
+	random, t := rand.New(rand.NewPCG(b.seed, 1)), b.newTeller(ledgerTellers)
+	for n := 0; time.Now().Before(until); n++ {
 		b.wait(time.Duration(random.IntN(2000)) * time.Millisecond)
+		if n%2 == 0 {
+			t.handOver()
+		}
 		mend := b.strike(pick(random, b.o.Faults), random)
 		b.wait(time.Duration(100+random.IntN(2500)) * time.Millisecond)
 		mend()
@@ -184,12 +193,13 @@ func (b *bank) awaitSchedules() error {
 	}
 }
 
-// terms are what the fold and the upcaster say. Each changes the states of all accounts, or their limit.
+// terms are what the folds and the upcasters say. Each changes the states of a category, or its constraints.
 type terms struct {
-	limited bool // the fold has the constraint
+	limited bool // the accounts have the constraint and the conserved quantity
 	limit   int  // below which no event may lower what is available
 	gift    int  // the initial balance
-	scale   int  // by which the upcaster multiplies every amount
+	scale   int  // by which the upcaster multiplies every amount of an account
+	nameTerms
 }
 
 // termsChange is a deployment. Its sources have its number, by which the audit finds it in the log.
@@ -199,9 +209,10 @@ type termsChange struct {
 }
 
 const (
-	ledgerFold = `# change %d
+	ledgerFold = `# change %d of accounts
 fold: account
 category: account
+permanent: true
 initial: {balance: %d, held: 0}
 on:
   Credited: .balance += $event.data.amount
@@ -212,8 +223,18 @@ on:
 `
 	ledgerConstraint = `constraints:
   no-overdraft: .balance - .held >= %d or .balance - .held > $before.balance - $before.held
+conserved: {money: .balance - %d}
 `
-	ledgerUpcaster = `# change %d
+	ledgerVault = `fold: vault
+category: vault
+permanent: true
+initial: {paid: 0}
+on:
+  Credited: .paid -= $event.data.amount
+  Debited: .paid += $event.data.amount
+conserved: {money: -.paid}
+`
+	ledgerUpcaster = `# change %d of amounts
 upcaster: amounts
 category: account
 steps:
@@ -224,34 +245,66 @@ steps:
 `
 )
 
+// definitions returns one part of the terms, for the change with a number.
+func (t terms) definitions(part string, number int) []firn.Definition {
+	switch part {
+	case "accounts":
+		source := fmt.Appendf(nil, ledgerFold, number, t.gift)
+		if t.limited {
+			source = fmt.Appendf(source, ledgerConstraint, t.limit, t.gift)
+		}
+		return []firn.Definition{{Class: firn.FoldDefinition, Name: accountCategory, Source: source}}
+	case "amounts":
+		return []firn.Definition{{Class: firn.UpcasterDefinition, Name: "amounts", Source: fmt.Appendf(nil, ledgerUpcaster, number, t.scale)}}
+	case "names":
+		return []firn.Definition{t.fold(number, memberCategory), t.fold(number, shopCategory)}
+	case "aliases":
+		return []firn.Definition{t.upcaster(number)}
+	}
+	return []firn.Definition{{Class: firn.FoldDefinition, Name: "vault", Source: []byte(ledgerVault)}}
+}
+
+// with returns the terms after one part of others was deployed.
+func (t terms) with(part string, next terms) terms {
+	switch part {
+	case "accounts":
+		t.limited, t.limit, t.gift = next.limited, next.limit, next.gift
+	case "amounts":
+		t.scale = next.scale
+	case "names":
+		t.unique, t.ignoresCase = next.unique, next.ignoresCase
+	case "aliases":
+		t.merges = next.merges
+	}
+	return t
+}
+
 func (b *bank) changeTerms() {
 	random := rand.New(rand.NewPCG(b.seed, 2))
 	for !b.enough.Load() {
 		b.wait(time.Duration(random.IntN(2000)) * time.Millisecond)
-		next := terms{limited: random.IntN(10) > 0, limit: -10 * random.IntN(3), gift: 15 * random.IntN(2), scale: 1 + random.IntN(3)}
-		which := random.IntN(4)
-		if err := b.deploy(next, which != 0, which <= 1); errors.Is(err, firn.ErrInvalid) {
+		next := terms{limited: random.IntN(6) > 0, limit: -10 * random.IntN(3), gift: 15 * random.IntN(2), scale: 1 + random.IntN(3)}
+		current := b.believed().terms
+		next.nameTerms = nameTerms{unique: random.IntN(8) > 0, ignoresCase: !current.ignoresCase, merges: !current.merges}
+		parts := slices.Concat(
+			pick(random, [][]string{{"accounts"}, {"accounts"}, {"amounts"}, {"accounts", "amounts"}}),
+			pick(random, [][]string{nil, {"names"}, {"aliases"}, {"names", "aliases"}}),
+		)
+		if err := b.deploy(next, parts...); errors.Is(err, firn.ErrInvalid) {
 			b.fault(unexpected, "a deployment: %v", err)
 		}
 	}
 }
 
-func (b *bank) deploy(next terms, fold, upcaster bool) error {
+func (b *bank) deploy(next terms, parts ...string) error {
 	change := &termsChange{terms: next, called: b.clock.Add(1), answered: never}
 	b.mu.Lock()
 	number := len(b.changes)
 	b.changes = append(b.changes, change)
 	b.mu.Unlock()
 	d := firn.Deployment{Weaken: true}
-	if fold {
-		source := fmt.Appendf(nil, ledgerFold, number, next.gift)
-		if next.limited {
-			source = fmt.Appendf(source, ledgerConstraint, next.limit)
-		}
-		d.Definitions = append(d.Definitions, firn.Definition{Class: firn.FoldDefinition, Name: "account", Source: source})
-	}
-	if upcaster {
-		d.Definitions = append(d.Definitions, firn.Definition{Class: firn.UpcasterDefinition, Name: "amounts", Source: fmt.Appendf(nil, ledgerUpcaster, number, next.scale)})
+	for _, part := range parts {
+		d.Definitions = append(d.Definitions, next.definitions(part, number)...)
 	}
 	ctx, cancel := context.WithTimeout(b.over, 5*time.Second)
 	defer cancel()
@@ -262,8 +315,13 @@ func (b *bank) deploy(next terms, fold, upcaster bool) error {
 	b.awaitBeat()
 	if _, err = b.operator.Deploy(ctx, d); err == nil {
 		change.answered = b.clock.Add(1)
+		b.mu.Lock()
+		for _, part := range parts {
+			b.acknowledged.terms = b.acknowledged.terms.with(part, next)
+		}
+		b.mu.Unlock()
 	}
-	b.trace.add("change %d to %+v (fold: %t, upcaster: %t): %v", number, next, fold, upcaster, err)
+	b.trace.add("change %d of %v to %+v: %v", number, parts, next, err)
 	return err
 }
 
