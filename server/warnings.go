@@ -44,6 +44,9 @@ func (h host) Warnings() (all []string) {
 		all = append(all, fmt.Sprintf("tag rules are waiting for nodes that are down (%s): queries and conditions with their keys are refused until these are back or removed; see firn upcaster tags",
 			strings.Join(down, ", ")))
 	}
+	if folds := h.service.UnbuiltUnique(); folds > 0 {
+		all = append(all, fmt.Sprintf("the index of unique values is being built (%d): while this node leads, appends that claim a value are unavailable, and their categories' schedules wait", folds))
+	}
 	if r.backer != nil {
 		all = append(all, r.backer.Warnings()...)
 	}

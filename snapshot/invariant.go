@@ -20,6 +20,11 @@ var invariantExamples = map[firn.ConstraintType]string{firn.ConservedConstraint:
 // SpansStreams reports whether the fold has conserved or unique.
 func (d *Declared) SpansStreams() bool { return len(d.conserved)+len(d.unique) > 0 }
 
+// HasOnlyUnique reports whether all of the fold's constraints are unique ones, which an erasure may override.
+func (d *Declared) HasOnlyUnique() bool {
+	return len(d.unique) > 0 && len(d.constraints)+len(d.conserved) == 0
+}
+
 func parseInvariants(r *strictyaml.Reader, n *strictyaml.Node, key firn.ConstraintType) (all []constraint) {
 	entries := r.Entries(n, string(key))
 	switch {

@@ -37,7 +37,7 @@ func (s *session) noteUncheckedErasure(e *firn.Erasure) {
 	}
 	for _, fold := range s.protectingFolds() {
 		isCovered := func(stream string) bool { return firn.Category(stream) == fold.Category() }
-		if limitsErasure := len(fold.Constraints())+len(fold.Conserved()) > 0; limitsErasure && slices.ContainsFunc(e.Streams, isCovered) {
+		if fold.Constrained() && !fold.HasOnlyUnique() && slices.ContainsFunc(e.Streams, isCovered) {
 			fmt.Fprintf(s.err, "warning: a forced erasure is not checked against the fold %s, which has constraints; if it uses a replaced field, states change permanently, and their streams may refuse appends. To check, do a dry run without --force\n", fold.Name())
 		}
 	}

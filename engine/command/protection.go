@@ -6,4 +6,5 @@ type Protection struct {
 	Category    string `json:"category,omitempty"`
 	Permanent   bool   `json:"permanent,omitempty"`   // nothing deletes, truncates or expires the category's events
 	Constrained bool   `json:"constrained,omitempty"` // the leader checks the category's appends
+	Unique      bool   `json:"unique,omitempty"`      // its streams hold unique values; since VersionInvariants
 }

@@ -11,6 +11,7 @@ import (
 type Protectors struct {
 	Permanent   string // the first by name that makes it permanent
 	Constrained string // the one that has constraints
+	Unique      bool   // that one has unique values
 }
 
 // CategoryChanged returns the category that a change of a stream's life concerns.

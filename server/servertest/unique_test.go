@@ -146,6 +146,31 @@ func TestUniqueFollowsDefinitions(t *testing.T) {
 	c.wantHolder("z", "member-6")
 }
 
+func TestUniqueIsRefusedWhileAStreamHasRetention(t *testing.T) {
+	c := newClub(t, 1, memberRules)
+	c.accepts(addressOf("member-1", "a"))
+	c.change("member-1", firn.Limits{MaxCount: 1})
+	const constraints = "\nconstraints: {any: 'true'}"
+	define(t, c.Client, firn.FoldDefinition, "member", memberRules+constraints)
+	_, err := c.Define(t.Context(), firn.FoldDefinition, "member", []byte(memberFold+constraints), firn.Any)
+	if !errors.Is(err, firn.ErrInvalid) || !strings.Contains(err.Error(), `"member-1" has a retention policy`) {
+		t.Errorf("got %v", err)
+	}
+	c.change("member-1", firn.Limits{})
+	define(t, c.Client, firn.FoldDefinition, "member", memberFold+constraints)
+	c.wantHolder("a", "member-1")
+}
+
+func TestAppendWithTooManyValuesIsRefused(t *testing.T) {
+	c := newClub(t, 1, memberRules+"unique: {many: 'range(1000) as $n | [.email, $n]'}")
+	var writes []firn.Write
+	for n := range 26 {
+		writes = append(writes, addressOf(fmt.Sprint("member-", n), fmt.Sprint(n)))
+	}
+	c.refuses(firn.ErrInvalid, "26000 new unique values", writes...)
+	c.accepts(writes[:2]...)
+}
+
 func TestSchedulesClaimValuesInTheirOrder(t *testing.T) {
 	c := newClub(t, 1, memberFold)
 	if err := c.PauseSchedules(t.Context()); err != nil {

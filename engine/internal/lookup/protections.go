@@ -35,7 +35,7 @@ func (d *Definitions) newProtections() Protections {
 			p.Permanent = fold.Name
 		}
 		if own.Constrained && p.Constrained == "" {
-			p.Constrained = fold.Name
+			p.Constrained, p.Unique = fold.Name, own.Unique
 		}
 		if p != (Protection{}) {
 			all[own.Category] = p

@@ -30,7 +30,8 @@ func AddsTo(inForce Protections, p command.Protection) bool {
 	if p.Permanent {
 		return inForce[p.Category].Permanent == ""
 	}
-	return p.Constrained && inForce[p.Category] == Protection{}
+	current := inForce[p.Category]
+	return p.Constrained && current == Protection{} || p.Unique && !current.Unique && current.Permanent == ""
 }
 
 // Check returns why a fold cannot protect its category, or nil.
@@ -49,13 +50,17 @@ func (r *RetentionSearch) Check(fold string, p command.Protection) (err error) {
 		return err
 	}
 	reason := fmt.Sprintf("is truncated before revision %d, which hides its next events; tombstone the stream first", life.Truncated)
-	if p.Permanent && hasLimits(life) {
+	if refusesLimits(p) && hasLimits(life) {
 		reason = fmt.Sprintf("has a retention policy; remove the policy first: firn limit %s --max-age none --max-count none", shell.Quote(stream))
 	}
 	refusal := firn.Errorf(firn.ErrInvalid, "the fold %s cannot %s while the stream %q %s", fold, p.Describe(), stream, reason)
 	refusal.Stream = stream
 	return refusal
 }
+
+// refusesLimits is false for other constraints, under which a stream with limits takes no appends instead.
+// That is not enough for unique values, which would change as events expire.
+func refusesLimits(p command.Protection) bool { return p.Permanent || p.Unique }
 
 func hasLimits(life *keys.Life) bool { return life.MaxAge > 0 || life.MaxCount > 0 }
 
@@ -100,7 +105,7 @@ func (r *RetentionSearch) willHide(p command.Protection, stream string, life *ke
 	switch {
 	case life.Tombstoned > 0:
 		return false, nil
-	case hasLimits(life) && p.Permanent: // under constraints alone, the stream takes no appends instead
+	case hasLimits(life) && refusesLimits(p):
 		return true, nil
 	case life.Truncated <= life.Next:
 		return false, nil

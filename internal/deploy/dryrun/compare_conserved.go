@@ -157,7 +157,7 @@ func (c *comparison) totalOf(ctx context.Context, quantity string, folds []*snap
 		return unchecked("%v", total.failure), false, nil
 	}
 	text, isZero := total.describe(c.NoValues)
-	text = fmt.Sprintf("its total in %s of %s is %s", Count(total.streams, "stream"), strings.Join(names, " and "), text)
+	text = fmt.Sprintf("its total in %s of %s is %s", Count(total.streams, "stream"), strings.Replace(strings.Join(names, " and "), " and ", ", ", max(len(names)-2, 0)), text)
 	return Finding{Kind: Total, Total: total.streams, Text: text}, isZero, nil
 }
 

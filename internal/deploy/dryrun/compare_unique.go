@@ -146,7 +146,7 @@ func (c *comparison) noteIndexBuilds(ctx context.Context) error {
 		}
 		if pauses {
 			c.Notes = append(c.Notes, fmt.Sprintf("%s: until the index of its unique values is built, appends that give a stream a new value "+
-				"wait about 2 seconds and then get unavailable, and schedules for the category %s wait", f, f.Fold.Category()))
+				"get unavailable, and schedules for the category %s wait", f, f.Fold.Category()))
 		}
 	}
 	return nil

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy"
@@ -84,10 +85,10 @@ func (s *step) tryAppend(ctx context.Context, db *server.Embedded, stored *[]dry
 
 // appendWhenReady retries while the node builds the index of a fold's unique values.
 func (s *step) appendWhenReady(ctx context.Context, db *server.Embedded) (firn.Appended, error) {
-	const roundsMax = 30 // the node waits about 2 seconds in each
+	giveUp := time.Now().Add(time.Minute)
 	for round := 1; ; round++ {
 		appended, err := db.Append(ctx, s.writes...)
-		if !errors.Is(err, firn.ErrUnavailable) || round == roundsMax {
+		if !errors.Is(err, firn.ErrUnavailable) || time.Now().After(giveUp) {
 			return appended, err
 		}
 		if err := sleep.For(ctx, readyBackoff.Pause(round)); err != nil {

@@ -28,7 +28,7 @@ func (c *Checker) evaluate(ctx context.Context, in *round, r *request, beforeEve
 			a.steps[j].after = a.steps[j].stream.head
 		}
 		if err == nil && a.refusal == nil {
-			err = c.checkInvariants(ctx, in, r, a)
+			err = c.checkInvariants(ctx, in, r, a, beforeEvent)
 		}
 		if err != nil || a.refusal != nil || a.conflicts() {
 			for _, s := range a.steps {
@@ -72,7 +72,7 @@ func postpone(firings []candidate, verdicts []command.Verdict) {
 }
 
 // checkInvariants looks at the states that an append leaves in the folds with conserved or unique.
-func (c *Checker) checkInvariants(ctx context.Context, in *round, r *request, a *candidate) error {
+func (c *Checker) checkInvariants(ctx context.Context, in *round, r *request, a *candidate, yield func() error) error {
 	var streams []*step // the last step of each
 	for i := range a.steps {
 		s := &a.steps[i]
@@ -92,7 +92,7 @@ func (c *Checker) checkInvariants(ctx context.Context, in *round, r *request, a 
 	if err := a.checkConserved(ctx, streams); err != nil || a.refusal != nil {
 		return err
 	}
-	return c.checkUnique(ctx, r, a, streams, in.defined)
+	return c.checkUnique(ctx, r, a, streams, in.defined, yield)
 }
 
 // fold applies the events of an append to the heads of its streams, up to the first that is refused.

@@ -13,9 +13,6 @@ import (
 	"github.com/firndb/firn/snapshot"
 )
 
-// claimPatience is how long a request waits for the index of unique values, in all.
-const claimPatience = 2 * time.Second
-
 // errMustWait ends the evaluation of a request whose [claiming] has got no result.
 var errMustWait = errors.New("the append waits for the index of unique values")
 
@@ -25,12 +22,12 @@ type claiming struct {
 	answer   unique.Answer
 	fold     string
 	bases    []command.Base // on which the attempt was made
-	deadline time.Time
-	awaited  firn.Position // the result of the last wait
+	deadline time.Time      // of all its waits
+	awaited  firn.Position  // the result of the last wait
 }
 
 // checkUnique refuses an append that gives a stream a value of another, or else reserves its new values.
-func (c *Checker) checkUnique(ctx context.Context, r *request, a *candidate, streams []*step, defined firn.Position) error {
+func (c *Checker) checkUnique(ctx context.Context, r *request, a *candidate, streams []*step, defined firn.Position, yield func() error) error {
 	claims, err := a.newClaims(ctx, streams)
 	if err != nil || len(claims) == 0 {
 		return err
@@ -39,20 +36,26 @@ func (c *Checker) checkUnique(ctx context.Context, r *request, a *candidate, str
 	for _, s := range streams {
 		byName[s.stream.name] = s
 	}
-	attempt := unique.Attempt{Claims: claims, InAppend: func(name string) bool { return byName[name] != nil }, Changed: max(defined, r.erasedAt)}
+	attempt := unique.Attempt{Claims: claims, InAppend: func(name string) bool { return byName[name] != nil }, Yield: yield, Changed: max(defined, r.erasedAt)}
+	if len(claims) > unique.ClaimsMax {
+		a.refusal = claimsTooMany(byName[claims[0].Stream], len(claims))
+		return nil
+	}
 	isFirst := a == &r.appends[0]
 	if w := r.claiming; w != nil && isFirst && a.hasCommitted(w.bases) {
 		attempt.Awaited = w.awaited
 	}
-	answer := c.o.Claims.Reserve(&attempt)
+	answer, err := c.o.Claims.Reserve(&attempt)
 	r.term = cmp.Or(r.term, answer.Term)
 	switch {
+	case err != nil:
+		return err
 	case answer.Reservation != nil:
 		a.reservation = answer.Reservation
 	case answer.Holder != "":
 		a.refusal = refusesDuplicate(byName[answer.Taken.Stream], answer.Taken.Claim, answer.Holder)
 	case isFirst:
-		deadline := time.Now().Add(claimPatience)
+		deadline := time.Now().Add(unique.Patience)
 		if r.claiming != nil {
 			deadline = r.claiming.deadline
 		}
@@ -103,6 +106,10 @@ func (a *candidate) newClaims(ctx context.Context, streams []*step) (gained []un
 		}
 	}
 	return gained, nil
+}
+
+func claimsTooMany(s *step, claims int) *refusal {
+	return &refusal{fold: s.fold, public: *firn.Errorf(firn.ErrInvalid, "the append gives its streams %d new unique values, and the limit is %d; nothing was stored, split it", claims, unique.ClaimsMax)}
 }
 
 func refusesDuplicate(s *step, claim snapshot.Claim, holder string) *refusal {
@@ -175,7 +182,7 @@ func (c *Checker) awaitIndex(r *request) *ending {
 	switch {
 	case err == nil || ctx.Err() != nil: // then take or Close answers it
 		return nil
-	case limited.Err() == nil:
+	case limited.Err() == nil && !errors.Is(err, unique.ErrBehind):
 		return &ending{err: err}
 	}
 	unavailable := firn.Errorf(firn.ErrUnavailable, "the index of the unique values of the fold %s is being built, or has fallen behind; nothing was stored, try again", w.fold)

@@ -27,8 +27,7 @@ type balances struct {
 	toReplay  map[string]*replay            // by stream
 }
 
-// newBalances leaves out folds that cannot be read. Their streams take no appends. It also leaves
-// out those that have only unique values, which an erasure may change.
+// newBalances leaves out folds that cannot be read. Their streams take no appends.
 func (t *target) newBalances() *balances {
 	b := &balances{folds: map[string]*snapshot.Declared{}, reads: map[string]jq.Reads{}, toReplay: map[string]*replay{}}
 	protections, _ := t.engine.Protections()
@@ -37,7 +36,7 @@ func (t *target) newBalances() *balances {
 		if d, found := t.engine.Definition(command.ClassFold, p.Constrained); !found || json.Unmarshal(d.Body, &body) != nil {
 			continue
 		}
-		if fold, err := snapshot.ParseWith([]byte(body.Source), firn.DecimalNumbers); err == nil && len(fold.Constraints())+len(fold.Conserved()) > 0 {
+		if fold, err := snapshot.ParseWith([]byte(body.Source), firn.DecimalNumbers); err == nil {
 			b.folds[category], b.reads[category] = fold, fold.ReadsWithoutUnique()
 		}
 	}
@@ -50,7 +49,7 @@ func (t *target) newBalances() *balances {
 // note keeps the change of a stored or scheduled event for checkBalances, unless the fold cannot see it.
 func (b *balances) note(ctx context.Context, c *change, scheduled bool) {
 	fold := b.folds[firn.Category(c.Stream)]
-	if fold == nil {
+	if fold == nil || scheduled && fold.HasOnlyUnique() {
 		return
 	}
 	pair := b.pairOf(ctx, c)

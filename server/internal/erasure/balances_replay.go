@@ -14,7 +14,9 @@ import (
 	"github.com/firndb/firn/snapshot"
 )
 
-// replay folds a stream with constraints twice: as it is, and as an erasure would leave it.
+// replay folds a stream with constraints twice: as it is, and as an erasure would leave it. If the
+// fold has only unique values, states may change, but a fold that works must not begin to fail: the
+// stream would lose its other values.
 type replay struct {
 	stream    string
 	fold      *snapshot.Declared
@@ -39,6 +41,9 @@ func (r *replay) run(ctx context.Context, t *target, s engine.Sight) error {
 		return err
 	}
 	if visible[0].First > visible[0].Deleted {
+		if r.fold.HasOnlyUnique() {
+			return nil
+		}
 		return r.refuse("cannot be checked, because the stream is truncated")
 	}
 	if r.stored, err = r.fold.Start(nil); err != nil {
@@ -61,7 +66,9 @@ func (r *replay) run(ctx context.Context, t *target, s engine.Sight) error {
 			c, _ := t.erase(&e)
 			pair = t.balances.pairOf(ctx, &c)
 		}
-		if err := r.apply(ctx, &pair); err != nil {
+		if err := r.apply(ctx, &pair); errors.Is(err, errFailsAlready) {
+			return nil
+		} else if err != nil {
 			return err
 		}
 	}
@@ -73,10 +80,15 @@ func (r *replay) run(ctx context.Context, t *target, s engine.Sight) error {
 	return r.compare()
 }
 
+var errFailsAlready = errors.New("the fold fails on a stored event")
+
 // apply compares after each changed event, because a restore can return to any earlier state.
 func (r *replay) apply(ctx context.Context, e *eventPair) error {
 	r.cause = cmp.Or(e.cause, r.cause)
 	if err := applyUpcast(ctx, r.stored, &e.stored); err != nil {
+		if r.fold.HasOnlyUnique() && errors.Is(err, firn.ErrProgram) {
+			return errFailsAlready
+		}
 		return r.refuseFailure(err, "cannot be checked, because the fold fails on a stored or scheduled event")
 	}
 	if err := applyUpcast(ctx, r.erased, &e.erased); err != nil {
@@ -130,6 +142,9 @@ func (r *replay) states() (stored, erased []byte, err error) {
 }
 
 func (r *replay) compare() error {
+	if r.fold.HasOnlyUnique() {
+		return nil
+	}
 	stored, erased, err := r.states()
 	if err != nil {
 		return err
@@ -182,8 +197,12 @@ func (r *replay) refuseFailure(err error, effect string) error {
 }
 
 func (r *replay) refuse(effect string) error {
-	err := firn.Errorf(firn.ErrConflict, "nothing was erased: the fold %s has constraints, and in stream %q, erasing %s %s. "+
-		"Limit the personal rules to fields that no balance depends on, or force the erasure", r.fold.Name(), r.stream, r.cause, effect)
+	advice := "Limit the personal rules to fields that no balance depends on"
+	if r.fold.HasOnlyUnique() {
+		advice = "Replace the field with a value that the fold accepts"
+	}
+	err := firn.Errorf(firn.ErrConflict, "nothing was erased: the fold %s has constraints, and in stream %q, erasing %s %s. %s, or force the erasure",
+		r.fold.Name(), r.stream, r.cause, effect, advice)
 	err.Stream = r.stream
 	return err
 }

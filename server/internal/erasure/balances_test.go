@@ -75,6 +75,18 @@ func TestErasureMayChangeUniqueValuesButNoConservedAmount(t *testing.T) {
 	}
 }
 
+func TestErasureMustNotBreakAFoldWithUniqueValues(t *testing.T) {
+	for rule, refused := range map[string]bool{".text = ($event.data.text | ascii_downcase)": true, ".text = $event.data.text": false, "error($event.data.text)": false} {
+		s := newShop(t)
+		s.define(`{upcaster: personal, personal: [{type: Paid, subject: customer, replace: {/text: null}}]}`)
+		s.write(firn.To("account-1", firn.Any, firn.Draft{Type: "Paid", Tags: []string{ada.Subject}, Data: []byte(`{"text":"Ada"}`)}))
+		s.defineConstrained("unique: {name: .text}\non:\n  Paid: " + rule)
+		if _, err := s.erase(ada); errors.Is(err, firn.ErrConflict) != refused || err != nil && !refused {
+			t.Errorf("%s: %v", rule, err)
+		}
+	}
+}
+
 func TestErasureKeepsTheStatesOfALedger(t *testing.T) {
 	const (
 		names   = `Paid: .name = $event.data.text | .balance += $event.data.amount`

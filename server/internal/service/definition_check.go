@@ -49,7 +49,7 @@ func checkRules(change *definitionChange, text []byte, numbers firn.Numbers) (p 
 			return p, err
 		}
 		if fold.Permanent() || fold.Constrained() {
-			p = command.Protection{Category: fold.Category(), Permanent: fold.Permanent(), Constrained: fold.Constrained()}
+			p = command.Protection{Category: fold.Category(), Permanent: fold.Permanent(), Constrained: fold.Constrained(), Unique: len(fold.Unique()) > 0}
 		}
 		name = fold.Name()
 	} else {

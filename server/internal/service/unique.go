@@ -45,6 +45,14 @@ func (b *background) keepUniqueIndex(ctx context.Context) {
 	s.options.Tasks.Run(ctx, task.Replica, b.replica.unique.Task())
 }
 
+// UnbuiltUnique is [unique.Index.Unbuilt].
+func (s *Service) UnbuiltUnique() int {
+	if r := s.replica.Load(); r != nil {
+		return r.unique.Unbuilt()
+	}
+	return 0
+}
+
 // PurgeUnique is [unique.Index.Purge].
 func (s *Service) PurgeUnique(ctx context.Context) error {
 	r, err := s.opened()

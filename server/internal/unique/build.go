@@ -28,6 +28,8 @@ const (
 	saveAfter   = 10_000 // positions without a change in the category
 )
 
+const failedStreams = "unique values of a stream cannot be computed, so other streams may take them; firn fold check shows why"
+
 // Source is a fold with unique constraints.
 type Source struct {
 	ID             BuildID
@@ -58,10 +60,11 @@ type progress struct {
 // log from there.
 type build struct {
 	Source
-	index *Index
-	files *files
-	hurry chan struct{}
-	stop  func() // waits for its goroutine
+	index   *Index
+	files   *files
+	started time.Time
+	hurry   chan struct{}
+	stop    func() // waits for its goroutine
 
 	// Belong to its goroutine.
 	progress progress
@@ -69,7 +72,10 @@ type build struct {
 	loadedAt firn.Position // no stream that begins after it was loaded ahead of its events
 	follower *engine.Follower
 
-	status status // guarded by Index.mu
+	// Guarded by Index.mu.
+	status   status
+	wanted   firn.Position // the first that a claim has waited for, and that it does not cover yet; 0: none
+	wantedAt time.Time
 }
 
 // status is what a build has published.
@@ -166,6 +172,7 @@ func (b *build) begin(ctx context.Context) error {
 			return nil
 		}
 	}
+	b.index.o.Logger.Info("building the index of unique values", "fold", b.Fold)
 	var fresh progress
 	fresh.Position, _ = e.Head()
 	if _, err := rand.Read(fresh.Salt[:]); err != nil {
@@ -232,7 +239,7 @@ func (b *build) scan(ctx context.Context) error {
 	}
 	b.index.o.Logger.Info("built the index of unique values", "fold", b.Fold)
 	if next.Failed > 0 {
-		b.index.o.Logger.Warn("the unique values of some streams cannot be computed, so other streams may take them; firn fold check shows why", "fold", b.Fold, "streams", next.Failed)
+		b.index.o.Logger.Warn(failedStreams, "fold", b.Fold, "streams", next.Failed)
 	}
 	return nil
 }
@@ -252,7 +259,9 @@ func (b *build) follow(ctx context.Context) error {
 		} else {
 			claims, err = b.Compute(ctx, events)
 		}
-		if err != nil && !errors.Is(err, firn.ErrProgram) {
+		if errors.Is(err, firn.ErrProgram) {
+			b.index.o.Logger.Warn(failedStreams, "fold", b.Fold, "stream", stream)
+		} else if err != nil {
 			return err
 		}
 		isUnknown := events != nil && events[0].Position > loadedAt

@@ -2,19 +2,33 @@ package unique
 
 import (
 	"context"
+	"errors"
 	"hash/maphash"
 	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/testing/planted"
 	"github.com/firndb/firn/snapshot"
 )
 
-// pendingMax limits the reserved values of one build, which take about 200 bytes each.
-const pendingMax = 100_000
+const (
+	// pendingMax limits the reserved values of one build, which take about 200 bytes each.
+	pendingMax = 100_000
+
+	// ClaimsMax is the most claims of one [Attempt].
+	ClaimsMax = pendingMax / 4
+
+	// Patience is how long attempts wait for a build that is behind. Later ones then do not wait at all,
+	// because each would hold up the other appends to its streams.
+	Patience = 2 * time.Second
+)
+
+// ErrBehind says that a build has not caught up within [Patience].
+var ErrBehind = errors.New("the index is being built, or has fallen behind")
 
 // Claim is a value that an append gives to a stream that did not have it.
 type Claim struct {
@@ -27,6 +41,7 @@ type Claim struct {
 type Attempt struct {
 	Claims   []Claim
 	InAppend func(stream string) bool // the caller has checked what these streams hold afterwards
+	Yield    func() error             // called before each read of the disk
 
 	// Changed is the position of the last change by which streams can get values without an append:
 	// of the definitions, or an erasure.
@@ -85,6 +100,8 @@ type valueHash uint64
 
 var valueSeed = maphash.MakeSeed()
 
+func hashOf(claim Claim) valueHash { return valueHash(maphash.Comparable(valueSeed, claim.Claim)) }
+
 func (p *pending) prune(covered firn.Position) {
 	for len(p.order) > 0 {
 		value := p.order[0]
@@ -118,54 +135,81 @@ func NewClaims(x *Index) *Claims { return &Claims{index: x} }
 func (c *Claims) IsBuilt(id BuildID) bool { return c.index.IsBuilt(id) }
 
 // Reserve reserves all values of an attempt or none. It may read the disk, but waits for nothing else.
-func (c *Claims) Reserve(a *Attempt) Answer {
+// The error is that of the attempt's Yield.
+func (c *Claims) Reserve(a *Attempt) (Answer, error) {
+	answer, covered := c.reserveInMemory(a)
+	if answer.Reservation == nil {
+		return answer, nil
+	}
+	// The builds have all that reservations had at that time, so other attempts need not wait for the disk.
+	for i, claim := range a.Claims {
+		if err := a.Yield(); err != nil {
+			answer.Reservation.End(0)
+			return Answer{}, err
+		}
+		holder, err := covered[i].build.holder(&covered[i].salt, claim.Claim, a.InAppend)
+		if holder == "" && err == nil {
+			continue
+		}
+		answer.Reservation.End(0)
+		isCurrent := a.Awaited > 0 && covered[i].position >= a.Awaited || planted.Is(planted.FreedValueRefused)
+		if holder != "" && isCurrent {
+			return Answer{Term: answer.Term, Holder: holder, Taken: claim}, nil
+		}
+		return Answer{}, nil // the task reports an error, and builds the files again
+	}
+	return answer, nil
+}
+
+// coverage is a build at one time.
+type coverage struct {
+	build *build
+	status
+}
+
+// reserveInMemory looks only at other reservations. It also returns what each claim's build covered then.
+func (c *Claims) reserveInMemory(a *Attempt) (Answer, []coverage) {
 	term, _, err := c.index.o.Log.Leadership()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if err != nil || term != c.term {
-		return Answer{}
+		return Answer{}, nil
 	}
 	c.dropUnused()
-	values := make([]valueHash, len(a.Claims))
+	covered := make([]coverage, len(a.Claims))
 	for i, claim := range a.Claims {
-		values[i] = valueHash(maphash.Comparable(valueSeed, claim.Claim))
-		if answer, isFree := c.check(a, claim, values[i]); !isFree {
-			return answer
+		covered[i].build, covered[i].status = c.index.find(claim.Build)
+		if blocker, isFree := c.check(a, claim, &covered[i].status); !isFree {
+			return Answer{blocker: blocker}, nil
 		}
 	}
 	r := &Reservation{ended: make(chan struct{})}
-	for i, claim := range a.Claims {
-		p := c.pending[claim.Build]
-		p.byValue[values[i]], p.order = append(p.byValue[values[i]], reserved{r, claim.Stream}), append(p.order, values[i])
+	for _, claim := range a.Claims {
+		p, value := c.pending[claim.Build], hashOf(claim)
+		p.byValue[value], p.order = append(p.byValue[value], reserved{r, claim.Stream}), append(p.order, value)
 	}
-	return Answer{Term: term, Reservation: r}
+	return Answer{Term: term, Reservation: r}, covered
 }
 
-func (c *Claims) check(a *Attempt, claim Claim, value valueHash) (_ Answer, isFree bool) {
-	b, s := c.index.find(claim.Build)
+func (c *Claims) check(a *Attempt, claim Claim, s *status) (blocker *Reservation, isFree bool) {
 	lacksEarlierTerms := s.position < c.began && !planted.Is(planted.IndexLagsNewLeader)
 	if !s.complete || s.position < a.Changed || lacksEarlierTerms {
-		return Answer{}, false
+		return nil, false
 	}
 	p := c.pending[claim.Build]
 	if p == nil {
 		p = &pending{byValue: map[valueHash][]reserved{}}
 		c.pending[claim.Build] = p
 	}
-	if p.prune(s.position); len(p.order) >= pendingMax {
-		return Answer{blocker: p.byValue[p.order[0]][0].Reservation}, false
+	if p.prune(s.position); len(p.order) > 0 && len(p.order)+len(a.Claims) > pendingMax {
+		return p.byValue[p.order[0]][0].Reservation, false
 	}
-	for _, other := range p.byValue[value] {
+	for _, other := range p.byValue[hashOf(claim)] {
 		if other.matters(s.position) && !a.InAppend(other.stream) && !planted.Is(planted.ReservationIgnored) {
-			return Answer{blocker: other.Reservation}, false
+			return other.Reservation, false
 		}
 	}
-	holder, err := b.holder(&s.salt, claim.Claim, a.InAppend)
-	isCurrent := a.Awaited > 0 && s.position >= a.Awaited || planted.Is(planted.FreedValueRefused)
-	if holder != "" && isCurrent {
-		return Answer{Term: c.term, Holder: holder, Taken: claim}, false
-	}
-	return Answer{}, holder == "" && err == nil // the task reports the error, and builds the files again
+	return nil, true
 }
 
 // dropUnused forgets the reservations for earlier definitions, whose verdicts apply no longer accepts.
@@ -181,7 +225,7 @@ func (c *Claims) dropUnused() {
 }
 
 // Await waits until an attempt that has got an answer without a result can get further. It returns
-// the position for [Attempt.Awaited].
+// the position for [Attempt.Awaited]. The error may be [ErrBehind].
 func (c *Claims) Await(ctx context.Context, a *Attempt, answer Answer) (firn.Position, error) {
 	changed, err := c.beginTerm(ctx)
 	if err != nil {
@@ -198,7 +242,9 @@ func (c *Claims) Await(ctx context.Context, a *Attempt, answer Answer) (firn.Pos
 	x := c.index
 	head, _ := x.o.Engine.Head()
 	_, defined := x.o.Engine.Protections()
-	return head, x.await(ctx, func() bool {
+	limited, cancel := context.WithDeadline(ctx, x.behindSince(a.Claims, head).Add(Patience))
+	defer cancel()
+	err = x.await(limited, func() bool {
 		if x.defined < defined || x.files != nil && x.files.failure() != nil {
 			return false
 		}
@@ -207,6 +253,10 @@ func (c *Claims) Await(ctx context.Context, a *Attempt, answer Answer) (firn.Pos
 			return b != nil && (!b.status.complete || !b.reaches(head))
 		})
 	})
+	if err != nil && ctx.Err() == nil {
+		return 0, ErrBehind
+	}
+	return head, err
 }
 
 // beginTerm notes where the earlier terms have ended, once for each term. It returns the channel of Leadership.

@@ -138,7 +138,7 @@ func (x *Index) reconcile(ctx context.Context, sources []Source, defined firn.Po
 }
 
 func (x *Index) start(ctx context.Context, s Source) *build {
-	b := &build{Source: s, index: x, files: x.files, hurry: make(chan struct{}, 1)}
+	b := &build{Source: s, index: x, files: x.files, started: time.Now(), hurry: make(chan struct{}, 1)}
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	var running sync.WaitGroup
 	running.Go(func() { b.run(ctx) })
@@ -170,8 +170,43 @@ func (x *Index) replace(f *files, builds map[BuildID]*build, defined firn.Positi
 func (x *Index) publish(b *build, s status) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	b.status = s
+	if b.status = s; s.complete && s.position >= b.wanted {
+		b.wanted = 0
+	}
 	x.signal()
+}
+
+// behindSince returns when the builds of some claims began to keep a claim waiting, which may be now.
+func (x *Index) behindSince(claims []Claim, wanted firn.Position) time.Time {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	now := time.Now()
+	since := now
+	for _, claim := range claims {
+		b := x.builds[claim.Build]
+		if b == nil || b.status.complete && b.status.position >= wanted {
+			continue
+		}
+		if b.wanted == 0 {
+			b.wanted, b.wantedAt = wanted, now
+		}
+		if b.wantedAt.Before(since) {
+			since = b.wantedAt
+		}
+	}
+	return since
+}
+
+// Unbuilt returns the number of builds that have been scanning streams for longer than claims wait.
+func (x *Index) Unbuilt() (n int) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	for _, b := range x.builds {
+		if !b.status.complete && time.Since(b.started) > Patience {
+			n++
+		}
+	}
+	return n
 }
 
 // signal needs mu.

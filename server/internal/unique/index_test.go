@@ -101,7 +101,7 @@ func (n *node) set(first, value, count int) firn.Position {
 }
 
 func attemptFor(value int) *Attempt {
-	return &Attempt{Claims: []Claim{{claimOf(fmt.Sprint(value)), theBuild, "member-new"}}, InAppend: func(string) bool { return false }}
+	return &Attempt{Claims: []Claim{{claimOf(fmt.Sprint(value)), theBuild, "member-new"}}, InAppend: func(string) bool { return false }, Yield: func() error { return nil }}
 }
 
 // reserve waits as often as it is told to.
@@ -110,12 +110,12 @@ func (n *node) reserve(value int) Answer {
 	ctx, cancel := context.WithTimeout(n.t.Context(), time.Minute)
 	defer cancel()
 	for attempt := attemptFor(value); ; {
-		answer := n.claims.Reserve(attempt)
+		answer, _ := n.claims.Reserve(attempt)
 		if answer.Term > 0 {
 			return answer
 		}
 		var err error
-		if attempt.Awaited, err = n.claims.Await(ctx, attempt, answer); err != nil || ctx.Err() != nil {
+		if attempt.Awaited, err = n.claims.Await(ctx, attempt, answer); err != nil && !errors.Is(err, ErrBehind) || ctx.Err() != nil {
 			n.t.Fatalf("the value %d has no answer: %v", value, err)
 		}
 	}
@@ -246,13 +246,13 @@ func TestReservationLastsUntilTheIndexHasItsValue(t *testing.T) {
 	n.set(0, 0, 1)
 	n.start()
 	first := n.reserve(1).Reservation
-	if second := n.claims.Reserve(attemptFor(1)); second.Term > 0 {
+	if second, _ := n.claims.Reserve(attemptFor(1)); second.Term > 0 {
 		t.Errorf("a value in flight gets %+v", second)
 	}
 	n.stop() // so that the index stays behind
 	n.index.replace(nil, map[BuildID]*build{theBuild: {status: status{position: 1, complete: true}}}, 1)
 	first.End(n.set(1, 1, 1))
-	if second := n.claims.Reserve(attemptFor(1)); second.blocker != first {
+	if second, _ := n.claims.Reserve(attemptFor(1)); second.blocker != first {
 		t.Errorf("a value that the index lacks gets %+v", second)
 	}
 }
@@ -276,7 +276,24 @@ func TestMemoryOfReservationsIsFreed(t *testing.T) {
 		n.reserve(value).Reservation.End(n.set(value, value, 1))
 	}
 	n.wantHolder(99, "member-99")
-	if p := n.claims.pending[theBuild]; len(p.order)+len(p.byValue) > 0 {
+	if p := n.claims.pending[theBuild]; len(p.order) > 1 || len(p.byValue) > 1 { // that of the refused claim goes with the next
 		t.Errorf("%d reservations are left", len(p.order))
+	}
+}
+
+func TestOnlyTheFirstClaimsWaitForASlowBuild(t *testing.T) {
+	n := newNode(t)
+	n.set(0, 0, 1)
+	n.start()
+	n.stop()
+	slow := &build{wanted: 1, wantedAt: time.Now().Add(-Patience)}
+	n.index.replace(nil, map[BuildID]*build{theBuild: slow}, 1)
+	ctx, cancel := context.WithTimeout(t.Context(), Patience*3/4)
+	defer cancel()
+	if _, err := n.claims.Await(ctx, attemptFor(1), Answer{}); !errors.Is(err, ErrBehind) || n.index.Unbuilt() != 1 {
+		t.Errorf("got %v, with %d builds under way", err, n.index.Unbuilt())
+	}
+	if n.index.publish(slow, status{position: 1, complete: true}); slow.wanted != 0 || n.index.Unbuilt() != 0 {
+		t.Error("a build that has caught up still counts as behind")
 	}
 }
