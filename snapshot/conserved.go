@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/firndb/firn/internal/encoding/decimal"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
@@ -112,7 +113,7 @@ func (c *constraint) appendAmounts(ctx context.Context, all Amounts, state *jq.S
 func appendAmount(all Amounts, a Amount, value any) (Amounts, error) {
 	number, ok := value.(json.Number)
 	if ok {
-		a.value, ok = decimal.ParseLong(string(number))
+		a.value, ok = decimal.ParseLong(strings.Clone(string(number))) // or it would keep the whole state in memory
 	}
 	if !ok {
 		return nil, fmt.Errorf("it gives %.64s, but must give a number, or an object with a number for each currency", jq.Encode(value))

@@ -42,6 +42,15 @@ func BenchmarkConstraints(b *testing.B) {
 	}
 }
 
+// BenchmarkConserved is for profiles of transfers, like [BenchmarkConstraints].
+func BenchmarkConserved(b *testing.B) {
+	db := servertest.Start(b, 1).Dial()
+	if _, err := db.Define(b.Context(), firn.FoldDefinition, "account", []byte(accountRules+"permanent: true\nconserved: {money: .balance}"), firn.Any); err != nil {
+		b.Fatal(err)
+	}
+	reportCPU(b, func() { debitAtRandom(b, db, "account", 10_000) })
+}
+
 // BenchmarkSignUps compares new members with and without a unique address, like [BenchmarkConstraints].
 func BenchmarkSignUps(b *testing.B) {
 	db := servertest.Start(b, 1).Dial()

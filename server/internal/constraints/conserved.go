@@ -43,16 +43,20 @@ func (a *candidate) checkConserved(ctx context.Context, streams []*step) error {
 	return nil
 }
 
+// change keeps the amounts with the stream's next state, where the next append finds them.
 func (s *step) change(ctx context.Context) (snapshot.Amounts, error) {
-	before, err := s.declared.Amounts(ctx, s.before.json)
-	if err != nil {
-		return nil, err
+	for _, state := range []*state{&s.before, &s.after} {
+		if state.amounts != nil {
+			continue
+		}
+		amounts, err := s.declared.Amounts(ctx, state.json)
+		if err != nil {
+			return nil, err
+		}
+		state.amounts = &amounts
 	}
-	after, err := s.declared.Amounts(ctx, s.after.json)
-	if err != nil {
-		return nil, err
-	}
-	return after.Minus(before)
+	s.stream.head = s.after
+	return s.after.amounts.Minus(*s.before.amounts)
 }
 
 // refuseFailure refuses the append if an expression has failed on a stream's state. It returns other errors.

@@ -120,6 +120,7 @@ func (a *candidate) fold(ctx context.Context, in *round, ticket uint64, beforeEv
 				return err
 			}
 			head.json, head.base.Next, head.base.After = next, head.base.Next+1, ticket
+			head.amounts = nil
 		}
 	}
 	return nil

@@ -4,6 +4,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/testing/planted"
+	"github.com/firndb/firn/snapshot"
 )
 
 // state is a stream's state by the fold that has constraints. It is never changed.
@@ -12,11 +13,22 @@ type state struct {
 	base    command.Base
 	json    []byte   // nil: the fold's initial state
 	closed  *refusal // why the stream takes no appends
+
+	amounts *snapshot.Amounts // of json; nil: not computed
 }
 
-const streamOverhead = 320 // about the memory of a stream without its name and state
+const amountBytes = 112 // about the memory of a [snapshot.Amount]
 
-func (s *stream) size() int { return streamOverhead + len(s.name) + cap(s.committed.json) }
+func (s *state) size() int {
+	if s.amounts == nil {
+		return cap(s.json)
+	}
+	return cap(s.json) + amountBytes*cap(*s.amounts)
+}
+
+const streamOverhead = 344 // about the memory of a stream without its name and state
+
+func (s *stream) size() int { return streamOverhead + len(s.name) + s.committed.size() }
 
 // The unexported functions of this file need Checker.mu.
 
@@ -71,7 +83,7 @@ func (c *Checker) evict(bytes int) {
 }
 
 func (c *Checker) setCommitted(s *stream, next state) {
-	c.stateBytes += cap(next.json) - cap(s.committed.json)
+	c.stateBytes += next.size() - s.committed.size()
 	s.committed = next
 	s.committed.base.After = 0
 }
