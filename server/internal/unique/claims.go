@@ -241,7 +241,7 @@ func (c *Claims) Await(ctx context.Context, a *Attempt, answer Answer) (firn.Pos
 	}
 	x := c.index
 	head, _ := x.o.Engine.Head()
-	_, defined := x.o.Engine.Protections()
+	_, defined := x.o.Sources()
 	limited, cancel := context.WithDeadline(ctx, x.behindSince(a.Claims, head).Add(Patience))
 	defer cancel()
 	err = x.await(limited, func() bool {

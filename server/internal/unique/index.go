@@ -264,7 +264,7 @@ func (b *build) reaches(position firn.Position) bool {
 func (x *Index) Purge(ctx context.Context) error {
 	x.purging.Lock()
 	defer x.purging.Unlock()
-	_, defined := x.o.Engine.Protections()
+	_, defined := x.o.Sources()
 	head, _ := x.o.Engine.Head()
 	if !x.o.Disk.exists() {
 		return nil
