@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/match"
 	"github.com/firndb/firn/engine/internal/pebbledb"
+	"github.com/firndb/firn/engine/internal/wakeup"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/testing/planted"
 )
@@ -47,6 +48,9 @@ type Follower struct {
 	out   []Followed
 
 	matching *match.Query // match, by the upcasters of the pass
+
+	waiter    wakeup.Waiter
+	hasWaited bool // Wakeup was called
 
 	// What the newest pass has evaluated visibility by.
 	evaluatedBy hiding
@@ -173,6 +177,7 @@ func (f *Follower) Next(ctx context.Context, now time.Time) (Batch, error) {
 // beginPass begins a pass, unless the follower is at the head.
 func (f *Follower) beginPass(now time.Time) bool {
 	s := f.engine.store.State()
+	f.skipQuiet() // after s was taken, so that no pass begins unless the follower was woken
 	last := s.Progress.Head
 	if f.until > 0 {
 		last = min(last, f.until)

@@ -13,7 +13,7 @@ import (
 // and before the group reads with another filter.
 
 // checkpointPositions is the number of positions after which a step without answers records how far
-// the group has read.
+// the group has read. A loop that sleeps at the head notices them after idlePause.
 const checkpointPositions = 16 << 10
 
 // checkpointPatience is how long StoredInfo waits for a checkpoint.

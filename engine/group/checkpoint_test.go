@@ -5,6 +5,7 @@ package group_test
 import (
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
@@ -174,5 +175,38 @@ func TestPausedGroupThatWasNotRewoundIsNotHeld(t *testing.T) {
 		w.group.Paused = true
 		w.lead()
 		w.wantShown(501, 0)
+	})
+}
+
+// The clock stands still, so only an event could wake the loop.
+func TestReportsCoverWhatAGroupSleepsThrough(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, mailGroup)
+		waited := make(chan error, 1)
+		go func() {
+			_, err := w.c.Wait(t.Context(), 501)
+			waited <- err
+		}()
+		synctest.Wait()
+		w.append("other", 500)
+		synctest.Wait()
+		if len(waited) == 0 || <-waited != nil {
+			t.Error("Wait has not seen the group pass its position")
+		}
+		w.append("other", 1)
+		if _, lag, known := w.c.Lag(); lag != 0 || !known {
+			t.Errorf("the lag is %d, known: %v; want 0", lag, known)
+		}
+		w.append("other", 1)
+		if idle, err := w.c.Idle(t.Context(), 503, time.Now()); err != nil || !idle.IsIdle {
+			t.Errorf("it is not idle: %+v, %v", idle, err)
+		}
+		w.appendDisputed("a")
+		synctest.Wait()
+		w.append("other", 1)
+		if info, err := w.c.Info(t.Context()); err != nil || info.Passed != 503 || info.Lag != 1 {
+			t.Errorf("it has passed %d with a lag of %d, %v; want 503 and 1", info.Passed, info.Lag, err)
+		}
 	})
 }

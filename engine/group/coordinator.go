@@ -78,8 +78,8 @@ type Options struct {
 // One goroutine, the loop, reads, decides and proposes. It shares three things with the consumers,
 // under mu: what can be delivered, what is delivered, and the answers. After each round it publishes
 // a copy of its progress, the view. Reports use the view, the deliveries and the engine, never the
-// loop's fields. Further goroutines propose the step, wait for the head to move, and make slow counts
-// for the lag. All of them end with Stop.
+// loop's fields. Further goroutines propose the step, and make slow counts for the lag. All of them end
+// with Stop. At the head, the loop sleeps through the appends that it does not select; see [view.advance].
 type Coordinator struct {
 	// Set by Start, then only read.
 	o       Options
@@ -92,7 +92,6 @@ type Coordinator struct {
 	wake    chan struct{} // wakes the loop after a change
 	ops     chan *operation
 	landed  chan error    // result of the step in flight
-	moved   chan struct{} // the head has moved
 	ended   chan struct{} // closed when over is set
 
 	// Used only by the loop.
@@ -106,7 +105,6 @@ type Coordinator struct {
 	through   firn.Position // the flow was read up to here
 	reach     firn.Position // the highest position that was settled without being in the flow
 	atHead    bool
-	watching  bool      // a goroutine waits for the head to move
 	fullSince time.Time // since when there has been no space for more of the flow; zero: there is space
 	flow      []*item   // in order of position, neither set aside nor done
 	lanes     map[string]*lane
@@ -166,8 +164,9 @@ type Coordinator struct {
 	rates     rates
 	lag       lagMeter
 
-	newBypassTypes bool  // the loop has yet to search for them
-	checkpoint     *call // requested, and not yet part of a step
+	filterEnd      firn.Position // the head when the follower's filter was replaced; 0: it was not
+	newBypassTypes bool          // the loop has yet to search for them
+	checkpoint     *call         // requested, and not yet part of a step
 }
 
 // Start starts to coordinate a group, based on what the engine has applied. The
@@ -178,7 +177,7 @@ func Start(o Options) *Coordinator {
 		o: o, name: o.Group.Name, group: o.Group, clock: clock{o.Now, o.TestClock},
 		reader: reader{engine: o.Engine, group: o.Group.Name, now: o.Now, withDeleted: o.WithDeleted},
 		wake:   make(chan struct{}, 1), ops: make(chan *operation), landed: make(chan error, 1),
-		moved: make(chan struct{}, 1), ended: make(chan struct{}),
+		ended:     make(chan struct{}),
 		consumers: make(map[*Consumer]struct{}),
 		// Numbers are never reused, even by another coordinator in the same epoch.
 		number: uint64(max(0, o.Now().UnixMicro())),
@@ -222,6 +221,9 @@ func (c *Coordinator) Stop(err error) {
 // group reads again what follows its checkpoint.
 func (c *Coordinator) Update(g firn.Group) {
 	c.mu.Lock()
+	if c.filterEnd == 0 && !SameSelection(&c.group, &g) {
+		c.filterEnd, _ = c.o.Engine.Head()
+	}
 	reordered := c.group.Unordered != g.Unordered || c.group.Strategy != g.Strategy
 	c.anew = c.anew || reordered || !SameSelection(&c.group, &g)
 	if !slices.Equal(c.group.BypassTypes, g.BypassTypes) {
@@ -254,12 +256,13 @@ const (
 
 // run is the loop. All other code gives it work and wakes it with poke.
 func (c *Coordinator) run() {
-	defer c.rest()
+	defer c.closeFollower()
 	for c.ctx.Err() == nil {
 		if !c.loaded && c.flight != nil {
 			c.await(true) // so that load reads its effect
 			continue
 		}
+		c.passQuiet() // load stores the position before it reads with a new filter
 		c.takeBypassTypes()
 		err := c.withArchive(&c.loadRetry, c.load)
 		if err == nil && !c.loaded {
@@ -378,7 +381,10 @@ func (c *Coordinator) await(trouble bool) {
 	if full := now.Sub(c.fullSince); full < slow {
 		pause = min(pause, slow-full)
 	}
-	c.watchHead()
+	var appended <-chan struct{}
+	if c.atHead && c.loaded {
+		appended = c.follower.Wakeup()
+	}
 	var ops chan *operation
 	if c.flight == nil && !trouble {
 		ops = c.ops
@@ -387,24 +393,18 @@ func (c *Coordinator) await(trouble bool) {
 	defer timer.Stop()
 	select {
 	case <-c.wake:
-	case <-c.moved:
-		c.watching, c.atHead = false, false
+	case <-appended:
+		c.atHead = false
 	case err := <-c.landed:
 		c.land(err)
 	case op := <-ops:
+		c.passQuiet()
 		c.operate(op)
 	case <-timer.C:
-		if pause == idlePause {
-			c.rest()
+		if pause == idlePause && c.follower != nil {
+			c.follower.Rest()
 		}
 	case <-c.ctx.Done():
-	}
-}
-
-// rest releases the memory that the follower holds.
-func (c *Coordinator) rest() {
-	if c.follower != nil {
-		c.follower.Rest()
 	}
 }
 
@@ -414,18 +414,4 @@ func sooner(a, b time.Time) time.Time {
 		return b
 	}
 	return a
-}
-
-// watchHead wakes the loop when there are events after what it has read.
-func (c *Coordinator) watchHead() {
-	if !c.atHead || c.watching {
-		return
-	}
-	c.watching = true
-	after := c.through
-	c.running.Go(func() {
-		if c.o.Engine.WaitHead(c.ctx, after) == nil {
-			c.moved <- struct{}{}
-		}
-	})
 }

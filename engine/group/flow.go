@@ -37,9 +37,10 @@ func (c *Coordinator) load(ctx context.Context) error {
 		return firn.Errorf(firn.ErrUnavailable, "the group %s was deleted", c.name)
 	}
 	c.void()
+	c.closeFollower()
 	c.progress, c.counts, c.through, c.reach = g, g.Counts, g.Through, 0
 	c.missed, c.erasures = g.Hidden, nil
-	c.flow, c.stale, c.atHead, c.fullSince = nil, nil, false, time.Time{}
+	c.flow, c.stale, c.fullSince = nil, nil, time.Time{}
 	c.lanes, c.active = make(map[string]*lane), make(map[*lane]struct{})
 	c.alone, c.held = make(map[asideKey]*item), make(map[string]struct{})
 	c.dueAt = c.o.Now()
@@ -68,7 +69,6 @@ func (c *Coordinator) load(ctx context.Context) error {
 	if planted.Is(planted.TakenUpAtEnd) { // events from before this leader that were not delivered are lost
 		q.From = firn.EndPoint()
 	}
-	c.rest()
 	var err error
 	if c.follower, err = c.o.Engine.FollowWithHidden(q, 0); err != nil {
 		return err
@@ -78,6 +78,31 @@ func (c *Coordinator) load(ctx context.Context) error {
 	}
 	c.loaded = true
 	return nil
+}
+
+// closeFollower ends the reading of the flow, until the next load.
+func (c *Coordinator) closeFollower() {
+	if c.follower != nil {
+		c.follower.Close()
+	}
+	c.follower, c.atHead = nil, false
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.filterEnd = 0
+}
+
+// passQuiet passes the appends that the loop has slept through, as far as its filter was in force.
+func (c *Coordinator) passQuiet() {
+	if c.follower == nil {
+		return
+	}
+	quiet := c.follower.QuietThrough(c.through)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.filterEnd > 0 {
+		quiet = min(quiet, c.filterEnd)
+	}
+	c.through = max(c.through, quiet)
 }
 
 // takeAnew returns and clears anew.
@@ -146,8 +171,7 @@ func (c *Coordinator) readFlow(ctx context.Context) (busy bool, err error) {
 		}
 		// The batch may have passed events that were appended after a change of the filter.
 		if c.filterChanged() {
-			c.rest()
-			c.follower = nil // it has passed the batch, even if the filter is changed back
+			c.closeFollower() // it has passed the batch, even if the filter is changed back
 			return false, errFilterChanged
 		}
 		if err := c.takeBatch(b.Events, &settings); err != nil {
@@ -318,7 +342,7 @@ func (c *Coordinator) hasRoom(settings *firn.Group) bool {
 		c.fullSince = time.Time{}
 	}
 	if !c.fullSince.IsZero() && c.o.Now().Sub(c.fullSince) >= slow {
-		c.rest() // so that others can read
+		c.follower.Rest() // so that others can read
 	}
 	return c.fullSince.IsZero()
 }

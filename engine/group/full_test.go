@@ -62,10 +62,11 @@ func TestFailedStepsAreRetriedAfterAPause(t *testing.T) {
 			fails := steps.Add(1) < 100 // so that a busy loop ends
 			return stepFault{lost: fails, unknown: fails}
 		}
+		synctest.Wait()
 		for range 17 {
 			w.append("other", 1000)
 		}
-		time.Sleep(time.Second)
+		time.Sleep(11 * time.Second) // an idle group sleeps through the first ten
 		if n := steps.Load(); n < 2 || n > 20 {
 			t.Errorf("%d steps were proposed in a second, want about 10", n)
 		}

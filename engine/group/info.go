@@ -2,9 +2,11 @@ package group
 
 import (
 	"context"
+	"math"
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/testing/planted"
@@ -33,6 +35,21 @@ type view struct {
 
 	waitingEdits uint64
 	flowPassed   firn.Position // passed, if nothing were set aside
+
+	follower  *engine.Follower // that has read up to through; nil: none
+	passedMax firn.Position    // how far passed can get without the loop
+}
+
+// advance passes the appends that the loop has slept through. Reports call it first, under mu.
+func (v *view) advance() {
+	if v.follower == nil {
+		return
+	}
+	through := v.follower.QuietThrough(v.through)
+	if through > v.through && v.open == 0 {
+		v.flowPassed, v.passed = through, min(through, v.passedMax)
+	}
+	v.through = through
 }
 
 // publish publishes the group's progress.
@@ -44,20 +61,22 @@ func (c *Coordinator) publish() {
 	if len(c.flow) > 0 {
 		v.passed, v.oldest = c.flow[0].position-1, c.flow[0].time
 	}
-	v.atRest, v.dueAt = c.isAtRest(), c.dueAt
+	v.atRest, v.dueAt, v.follower = c.isAtRest(), c.dueAt, c.follower
 	c.publishView(v)
 }
 
 func (c *Coordinator) publishView(v view) {
 	v.selection, v.step, v.taken, v.flow = c.selection, c.progress.Step, c.visibleRead, c.flow
-	v.flowPassed = v.passed
+	v.flowPassed, v.passedMax = v.passed, math.MaxUint64
 	if c.firstDue > 0 && !planted.Is(planted.WaitOverlooksRetries) { // events that wait for a retry count as passed
-		v.passed = min(v.passed, c.firstDue-1)
+		v.passedMax = c.firstDue - 1
 	}
-	v.passed, v.waitingEdits = c.bypass.searchedThrough(v.passed), c.waitingEdits
+	v.passedMax = c.bypass.searchedThrough(v.passedMax)
+	v.passed, v.waitingEdits = min(v.passed, v.passedMax), c.waitingEdits
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	v.known = !c.newBypassTypes
+	v.advance()
 	moved := v.passed != c.view.passed || !c.view.known
 	c.view = v
 	if moved && c.changed != nil {
@@ -75,6 +94,7 @@ func (c *Coordinator) awaitView(ctx context.Context, reached func(*view) bool) (
 		if c.over != nil {
 			return view{}, c.over
 		}
+		c.view.advance()
 		if c.view.known && reached(&c.view) {
 			return c.view, nil
 		}
@@ -100,6 +120,12 @@ func (c *Coordinator) awaitView(ctx context.Context, reached func(*view) bool) (
 // Wait waits until the group has passed a position. It returns the number of
 // parked events up to there.
 func (c *Coordinator) Wait(ctx context.Context, p firn.Position) (parked uint64, err error) {
+	if head, _ := c.o.Engine.Head(); head < p { // the loop may sleep through that append
+		running, cancel := context.WithCancel(ctx)
+		defer cancel()
+		defer context.AfterFunc(c.ctx, cancel)()
+		_ = c.o.Engine.WaitHead(running, p-1) // awaitView reports why it has ended
+	}
 	if _, err := c.awaitView(ctx, func(v *view) bool { return v.passed >= p }); err != nil {
 		return 0, err
 	}
@@ -126,6 +152,7 @@ func (c *Coordinator) info(ctx context.Context, pause int) (_ firn.GroupInfo, st
 	}
 	now := c.o.Now()
 	c.mu.Lock()
+	c.view.advance()
 	v := c.view
 	head, _ := c.o.Engine.Head()
 	info := firn.GroupInfo{

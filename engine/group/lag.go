@@ -97,6 +97,7 @@ func (c *Coordinator) Lag() (name string, lag uint64, known bool) {
 	if !c.view.known || c.over != nil {
 		return c.name, 0, false
 	}
+	c.view.advance()
 	return c.name, c.lag.quickLag(head, now), true
 }
 
@@ -199,6 +200,7 @@ func (m *lagMeter) inBackground(pace *lagPace, turns chan struct{}, measure func
 		began := m.clock.now()
 		head, _ := m.reader.engine.Head()
 		m.mu.Lock()
+		m.view.advance()
 		measure(ctx, m.view.lagState(head))
 		pace.running = false
 		m.mu.Unlock()

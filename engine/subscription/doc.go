@@ -9,7 +9,8 @@
 //	}
 //
 // A subscription is a position in the log and a reader; nothing is pushed to
-// it. At the head, all subscriptions wait on one channel for the head to move.
+// it. At the head, it is woken only by the events that it may select, and by its
+// checkpoints (see [engine.Follower.Wakeup]).
 // So a slow or idle consumer costs only its position, once [Subscription.Rest]
 // was called: no queue, no iterator, no layer in memory. When it continues, it
 // reads what it has missed from the log.

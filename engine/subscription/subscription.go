@@ -16,7 +16,7 @@ type Options struct {
 	Now func() time.Time // the clock from which ages are calculated; default time.Now
 
 	// If no event is selected, the subscriber gets a checkpoint after at least
-	// Distance positions; default 65,536. At the head it gets one Pause after the
+	// Distance positions; default 65,536. At the head it gets one within Pause of the
 	// first event that was not selected; default 1 s.
 	Distance uint64
 	Pause    time.Duration
@@ -43,7 +43,8 @@ type Subscription struct {
 	events   []record.Stored   // events of the last step
 	decoder  record.Decoder
 	sent     firn.Position // the subscriber knows that everything up to here was sent
-	due      time.Time     // when the subscriber must get a checkpoint because the head has moved; zero: not needed
+	due      time.Time     // when the subscriber gets a checkpoint if the head has moved; zero: not chosen yet
+	pace     pace
 	caughtUp bool
 	ended    error // returned after the remaining events
 }
@@ -74,7 +75,7 @@ func Open(e *engine.Engine, q firn.Query, o Options) (*Subscription, error) {
 		o.Pause = time.Second
 	}
 	_, history := e.Identity()
-	s := &Subscription{e: e, q: q, o: o, history: history}
+	s := &Subscription{e: e, q: q, o: o, history: history, pace: newPace(o.Pause)}
 	if err := CheckHistory(e, q.History); err != nil {
 		return nil, err
 	}
@@ -209,36 +210,44 @@ func (s *Subscription) mark(ctx context.Context, b *engine.Batch) (*firn.Mark, e
 	return s.wait(ctx, at)
 }
 
-// wait waits until the head moves. If the head has already moved without an
-// event for the subscriber, it returns the checkpoint when that is due.
+// wait returns the checkpoint if it is due. Otherwise it waits until there may be an event for the
+// subscriber, or until a checkpoint may be due.
 func (s *Subscription) wait(ctx context.Context, checkpoint firn.Mark) (*firn.Mark, error) {
-	var pause <-chan time.Time
-	if checkpoint.At > s.sent {
-		now := time.Now()
-		if s.due.IsZero() {
-			s.due = now.Add(s.o.Pause)
-		}
-		if !now.Before(s.due) {
-			return &checkpoint, nil
-		}
-		timer := time.NewTimer(s.due.Sub(now))
-		defer timer.Stop()
-		pause = timer.C
+	now := time.Now()
+	if s.due.IsZero() {
+		s.due = s.pace.next(now)
+	}
+	left := s.due.Sub(now)
+	if checkpoint.At > s.sent && (left <= 0 || s.typesMayBeRenamed()) {
+		return &checkpoint, nil
+	}
+	var due <-chan time.Time
+	var moved <-chan struct{}
+	if left > 0 {
+		due = s.pace.after(left)
+	} else { // the store is idle, so no timer runs
+		moved, s.due = s.e.Moved(checkpoint.At), time.Time{}
 	}
 	select {
-	case <-s.e.Moved(checkpoint.At):
+	case <-s.f.Wakeup():
 		if planted.Is(planted.CheckpointNotSent) { // it is at events that were not sent yet
 			checkpoint.At, _ = s.e.Head()
 			return &checkpoint, nil
 		}
-		return nil, nil
-	case <-pause:
-		return &checkpoint, nil
+	case <-due:
+	case <-moved:
 	case <-s.o.Cut:
 		return nil, ErrCut
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
+	return nil, nil
+}
+
+// typesMayBeRenamed reports whether the caller needs a step at once, so that it can ask for other
+// stored types.
+func (s *Subscription) typesMayBeRenamed() bool {
+	return len(s.q.Types)+len(s.q.TypePrefixes) > 0 && s.e.ModelAt() > s.sent
 }
 
 // ErrCut is the error of a subscription that was ended by Options.Cut.
@@ -256,6 +265,6 @@ func (s *Subscription) Rest() {
 
 // Close ends the subscription. It must be called exactly once.
 func (s *Subscription) Close() {
-	s.f.Rest()
+	s.f.Close()
 	s.o.Closed()
 }

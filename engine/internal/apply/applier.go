@@ -177,10 +177,10 @@ func (a *Applier) publish() {
 	for _, t := range a.pending {
 		a.store.Cache.Add(t)
 	}
+	a.schedules.Publish()
+	a.store.Publish(a.readerState(), a.pending)
 	clear(a.pending)
 	a.pending = a.pending[:0]
-	a.schedules.Publish()
-	a.store.Publish(a.readerState())
 }
 
 // Schedules returns the queue of pending schedules. Any goroutine may use it.

@@ -79,6 +79,7 @@ func (s *Local) Close(dirLock io.Closer) error {
 }
 
 func (s *Local) announceClosing() {
+	defer s.Followers.Close()
 	s.waiting.Lock()
 	defer s.waiting.Unlock()
 	close(s.closed)

@@ -18,6 +18,7 @@ import (
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/internal/tagindex"
+	"github.com/firndb/firn/engine/internal/wakeup"
 )
 
 // Local is an open store without access to the bucket. It is safe for concurrent use. DB, Direct,
@@ -57,8 +58,11 @@ type Local struct {
 	isClosed bool // guarded by inUse
 	closing  sync.Once
 
+	Followers wakeup.Index // those that wait at the head
+
 	waiting sync.Mutex    // no other lock is taken while it is held
 	moved   chan struct{} // guarded by waiting: closed when published is replaced; nil if nobody waits
+	waits   []*wait       // guarded by waiting
 }
 
 // Store is an open store that reads dropped layers from the bucket.

@@ -37,3 +37,13 @@ func (b *basis) outdated(x *Executor) bool {
 		return t.used && (readInPast || c.ChangedSince(b.catalog, t.Name))
 	})
 }
+
+// views returns the names of the views that the answer was read from.
+func (b *basis) views() (names []string) {
+	for _, t := range b.tables {
+		if t.used {
+			names = append(names, t.Name)
+		}
+	}
+	return names
+}

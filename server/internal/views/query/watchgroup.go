@@ -139,8 +139,11 @@ func (g *watchGroup) serve(ctx context.Context) {
 // awaitDemand returns when a run may have news for a watcher that waits.
 func (g *watchGroup) awaitDemand(ctx context.Context) error {
 	x := g.executor
+	changed := make(chan struct{}, 1)
+	if g.basis != nil {
+		defer x.catalogs.Notify(changed, g.basis.views())()
+	}
 	for {
-		c := x.catalogs.Latest()
 		waiting, behind := g.demand()
 		if behind {
 			return nil
@@ -150,7 +153,7 @@ func (g *watchGroup) awaitDemand(ctx context.Context) error {
 			if g.basis == nil || g.basis.outdated(x) {
 				return nil
 			}
-			published = c.Replaced()
+			published = changed
 			if g.basis.events {
 				appended = x.engine.Moved(g.basis.at)
 			}
@@ -161,6 +164,7 @@ func (g *watchGroup) awaitDemand(ctx context.Context) error {
 		case <-published:
 		case <-appended:
 		case <-time.After(watchRecheck):
+			continue
 		case <-ctx.Done():
 		}
 		if err := sleep.For(ctx, watchPause/8); err != nil { // both can come thousands of times a second

@@ -96,6 +96,3 @@ func (c *Catalog) ChangedSince(earlier *Catalog, view string) bool {
 	}
 	return c.Opened != earlier.Opened || now.Serving.ID != before.Serving.ID || now.Serving.Changes != before.Serving.Changes
 }
-
-// Replaced returns a channel that is closed when a newer catalog is published.
-func (c *Catalog) Replaced() <-chan struct{} { return c.replaced }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -16,11 +17,14 @@ type Publisher struct {
 	latest  atomic.Pointer[Catalog]
 	nudged  chan struct{} // somebody waits for the writer
 	stopped <-chan struct{}
+
+	mu        sync.Mutex
+	listeners map[string]map[chan<- struct{}]struct{} // by view
 }
 
 // NewPublisher begins with an empty catalog. All waits fail once stopped is closed.
 func NewPublisher(stopped <-chan struct{}) *Publisher {
-	p := &Publisher{nudged: make(chan struct{}, 1), stopped: stopped}
+	p := &Publisher{nudged: make(chan struct{}, 1), stopped: stopped, listeners: map[string]map[chan<- struct{}]struct{}{}}
 	p.latest.Store(&Catalog{replaced: make(chan struct{})})
 	return p
 }
@@ -31,7 +35,45 @@ func (p *Publisher) Latest() *Catalog { return p.latest.Load() }
 // Publish makes c the newest catalog. The caller must not change it afterwards.
 func (p *Publisher) Publish(c *Catalog) {
 	c.replaced = make(chan struct{})
-	close(p.latest.Swap(c).replaced)
+	old := p.latest.Swap(c)
+	close(old.replaced)
+	redefined := c.Opened != old.Opened || c.DefinedAt != old.DefinedAt
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for view, listeners := range p.listeners {
+		if !redefined && old.Find(view) != nil && !c.ChangedSince(old, view) {
+			continue
+		}
+		for changed := range listeners {
+			select {
+			case changed <- struct{}{}:
+			default:
+			}
+		}
+	}
+}
+
+// Notify signals a channel, without waiting, whenever a catalog has other definitions or may have other
+// rows in one of the views. It does so until stop is called.
+func (p *Publisher) Notify(changed chan<- struct{}, views []string) (stop func()) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, view := range views {
+		if p.listeners[view] == nil {
+			p.listeners[view] = map[chan<- struct{}]struct{}{}
+		}
+		p.listeners[view][changed] = struct{}{}
+	}
+	return func() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		for _, view := range views {
+			delete(p.listeners[view], changed)
+			if len(p.listeners[view]) == 0 {
+				delete(p.listeners, view)
+			}
+		}
+	}
 }
 
 // Nudged returns the channel on which the writer receives a [Publisher.Nudge].

@@ -1,0 +1,99 @@
+//go:build integration
+
+package servertest_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/testing/testenv"
+	"github.com/firndb/firn/server/servertest"
+)
+
+// keepSubscribed sends the positions of a query's events, and resumes when new permissions or tag
+// rules end the subscription.
+func keepSubscribed(ctx context.Context, t *testing.T, db *client.Client, q firn.Query, positions chan<- firn.Position) {
+	defer close(positions)
+	for ctx.Err() == nil {
+		for m, err := range db.Subscribe(ctx, q) {
+			switch {
+			case ctx.Err() != nil, errors.Is(err, firn.ErrForbidden), errors.Is(err, firn.ErrUnauthenticated), errors.Is(err, firn.ErrUnavailable):
+			case err != nil:
+				t.Errorf("%+v: %v", q, err)
+				return
+			case m.Mark != nil:
+				q.From = firn.PositionPoint(m.Mark.At + 1)
+			default:
+				q.From = firn.PositionPoint(m.Event.Position + 1)
+				positions <- m.Event.Position
+			}
+		}
+	}
+}
+
+// Each round makes a change, and appends an event that the subscribers select only because of it.
+// Other appends move the head meanwhile.
+func TestSubscribersRaceWithDefinitions(t *testing.T) {
+	t.Parallel()
+	const rounds = 9
+	random := rand.New(rand.NewPCG(testenv.Seed(t), 0))
+	c := servertest.Start(t, 3)
+	admin := as(t, c.Addresses, defineUser(t, c.Dial(), "root", firn.RoleAdmin))
+	team := as(t, c.Addresses, userWith(t, admin, "team", `{"allow":["all:order-0-"]}`))
+	var running sync.WaitGroup
+	defer running.Wait()
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	defer cancel()
+	running.Go(func() {
+		for ctx.Err() == nil {
+			_, _ = admin.Append(ctx, firn.To("other-1", firn.Any, draft()))
+			time.Sleep(time.Millisecond)
+		}
+	})
+	inRoom := firn.Query{Match: firn.Match{{Tags: []string{"room:1"}}}}
+	queries := []firn.Query{
+		inRoom, {Category: "order"}, {All: true, Types: []string{"Paid"}}, {All: true, TypePrefixes: []string{"Pa"}},
+		{Match: firn.Match{{Types: []string{"Paid"}}}},
+	}
+	var received []chan firn.Position
+	for _, q := range queries {
+		for _, db := range []*client.Client{admin, team} {
+			positions := make(chan firn.Position, rounds)
+			received = append(received, positions)
+			running.Go(func() { keepSubscribed(ctx, t, db, q, positions) })
+		}
+	}
+
+	stream, event := "order-0-a", firn.Draft{Type: "Paid", Tags: []string{"room:1"}}
+	for _, n := range random.Perm(rounds) {
+		define := func(body string) {
+			source := fmt.Appendf(nil, "{upcaster: orders, category: order, %s}", body)
+			succeeds(admin.Define(ctx, firn.UpcasterDefinition, "orders", source, firn.Any))(t)
+		}
+		switch n % 3 {
+		case 0:
+			event = firn.Draft{Type: fmt.Sprint("Old", n), Tags: []string{"room:1"}}
+			define(fmt.Sprintf("steps: [{type: %s, from: 1, to: 1, renameType: Paid}]", event.Type))
+		case 1:
+			event = firn.Draft{Type: "Paid", Data: fmt.Appendf(nil, `{"room%d":1}`, n)}
+			define(fmt.Sprintf("tags: [{type: Paid, key: room, value: /room%d}]", n))
+		default:
+			stream = fmt.Sprintf("order-%d-a", n)
+			changeUser(t, admin, "team", firn.UserChange{Allow: &[]firn.Rule{{Rights: firn.StreamRights, Prefix: stream}}})
+		}
+		time.Sleep(time.Duration(random.IntN(3)) * time.Millisecond)
+		want := succeeds(admin.Append(ctx, firn.To(stream, firn.Any, event)))(t).Writes[0].LastPosition
+		for i, positions := range received {
+			if got := <-positions; got != want {
+				t.Fatalf("after change %d, subscriber %d (%+v) got position %d, want %d", n, i, queries[i/2], got, want)
+			}
+		}
+	}
+}
