@@ -5,6 +5,7 @@
 //	./run --systems firn,jetstream --rows append-1      some of it
 //	./run --syncs                                       show that answers come after syncs
 //	./run --ledgers                                     constraints beside PostgreSQL's CHECK (ledger.go)
+//	./run --costs                                       the server's processor time for a lone call (costs.go)
 //
 // Every system is made into a firn.Store as its own documentation advises it to be
 // used for events (system.go; each file names the pages), and package bench

@@ -28,6 +28,19 @@ func firnSystem() *system {
 	}
 }
 
+// otherFirnSystem is like firnSystem, with another binary.
+func otherFirnSystem(program string) *system {
+	s := firnSystem()
+	start := s.start
+	s.name, s.column, s.missing = "firn-other", "other Firn", needs(program)
+	s.version = func(options) string { return firnVersion(options{firn: program}) }
+	s.start = func(ctx context.Context, at place) (running, error) {
+		at.firn = program
+		return start(ctx, at)
+	}
+	return s
+}
+
 func firnVersion(o options) string {
 	var v struct{ Version, Commit string }
 	if err := json.Unmarshal([]byte(firstLine(o.firn, "version", "-o", "json")), &v); err != nil {
@@ -59,22 +72,25 @@ func startFirn(ctx context.Context, at place, kurrentDB bool) (_ running, door s
 	if err != nil {
 		return running{}, "", err
 	}
-	var c *client.Client
-	err = eventually(ctx, func(ctx context.Context) (err error) {
-		if c, err = client.Dial(ctx, strings.Join(clients, ","), client.Options{Name: "peers"}); err != nil {
-			return err
-		}
-		leader, err := firnLeader(ctx, c, names)
-		if err != nil {
-			return errors.Join(err, c.Close())
-		}
-		door = doors[leader]
-		return nil
-	})
+	c, leader, err := dialFirn(ctx, clients, names)
 	if err != nil {
 		return running{}, "", errors.Join(err, stop())
 	}
-	return running{store: c, stop: func() error { return errors.Join(c.Close(), stop()) }}, door, nil
+	return running{store: c, stop: func() error { return errors.Join(c.Close(), stop()) }}, doors[leader], nil
+}
+
+// dialFirn waits until the nodes have a leader, and also returns the index of its name.
+func dialFirn(ctx context.Context, addresses, names []string) (c *client.Client, leader int, err error) {
+	err = eventually(ctx, func(ctx context.Context) (err error) {
+		if c, err = client.Dial(ctx, strings.Join(addresses, ","), client.Options{Name: "peers"}); err != nil {
+			return err
+		}
+		if leader, err = firnLeader(ctx, c, names); err != nil {
+			return errors.Join(err, c.Close())
+		}
+		return nil
+	})
+	return c, leader, err
 }
 
 // firnLeader returns the index of the leader's name, once it answers.

@@ -6,9 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/firndb/firn"
@@ -74,6 +72,9 @@ func (o options) ledgersOf(r ledgerRow) []ledgerStarter {
 	if r.accounts == 0 && o.otherFirn != "" {
 		all = append(all, firnLedgerOf(figure{System: "firn-other", column: "other Firn", About: "--other-firn, no fold"}, o.otherFirn))
 	}
+	if r.accounts > 0 && o.otherFirn != "" {
+		all = append(all, firnLedgerOf(figure{System: "firn-other", column: "other Firn", About: "--other-firn, a fold with constraints"}, o.otherFirn, accountFold))
+	}
 	if len(r.pools) > 0 {
 		all = append(all, postgresLedgerOf(r.pools))
 	}
@@ -82,19 +83,11 @@ func (o options) ledgersOf(r ledgerRow) []ledgerStarter {
 
 // runLedgers measures the rows that are named, or all.
 func (o options) runLedgers(ctx context.Context, names []string, emit func(figure) error) error {
-	var known []string
-	for _, r := range o.ledgerRows() {
-		known = append(known, r.name)
+	chosen, err := chooseRows(o.ledgerRows(), func(r ledgerRow) string { return r.name }, names)
+	if err != nil {
+		return err
 	}
-	for _, name := range names {
-		if !slices.Contains(known, name) {
-			return fmt.Errorf("there is no row %q; --ledgers has %s", name, strings.Join(known, ", "))
-		}
-	}
-	for _, r := range o.ledgerRows() {
-		if len(names) > 0 && !slices.Contains(names, r.name) {
-			continue
-		}
+	for _, r := range chosen {
 		figures, err := o.measureRow(ctx, r)
 		if err != nil {
 			return fmt.Errorf("%s: %w", r.name, err)
@@ -110,20 +103,11 @@ func (o options) runLedgers(ctx context.Context, names []string, emit func(figur
 
 // measureRow gives each server of a row a temporary directory.
 func (o options) measureRow(ctx context.Context, r ledgerRow) (_ []figure, err error) {
-	dir, err := os.MkdirTemp(o.dir, "firn-peers-*")
+	places, dir, err := o.temporaryPlaces()
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	if err := os.Chmod(dir, 0o755); err != nil { // another user may have to pass
-		return nil, err
-	}
-	servers := 0
-	places := func() (place, error) {
-		servers++
-		at := place{options: o, dir: filepath.Join(dir, fmt.Sprint(servers)), nodes: 1, clients: ledgerClients}
-		return at, os.Mkdir(at.dir, 0o755)
-	}
 	if r.members > 0 {
 		return o.measureSignUps(ctx, r, places, dir)
 	}

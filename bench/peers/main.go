@@ -26,7 +26,8 @@ type options struct {
 	arrivals  int           // calls a second of decide-rate
 	tagEvents int           // among which tag-load reads
 	firn      string        // the binary that runs Firn's nodes
-	otherFirn string        // a binary that the row ledger-beside compares with it
+	otherFirn string        // a binary that is compared with it
+	idle      int           // subscriptions in the rows of --costs
 	accounts  int           // of the row ledger-many
 	rate      int           // appends a second that deliver delivers
 	dir       string        // where the stores lie
@@ -50,7 +51,7 @@ func main() {
 func run(ctx context.Context, args []string) (err error) {
 	var o options
 	var systemNames, rowNames, probe string
-	var syncs, fill, ledgers bool
+	var syncs, fill, ledgers, costs bool
 	f := flag.NewFlagSet("peers", flag.ContinueOnError)
 	f.StringVar(&systemNames, "systems", "", "which, with commas between them (default: all but firn-kurrentdb, firn-kurrentdb-calls, pebble and raft)")
 	f.StringVar(&rowNames, "rows", "", "which, with commas between them (default: all but tag-load)")
@@ -68,7 +69,9 @@ func run(ctx context.Context, args []string) (err error) {
 	f.StringVar(&o.format, "o", "table", "table, or json: one line a figure, as soon as it is there")
 	f.BoolVar(&ledgers, "ledgers", false, "measure the rows of ledgers instead, which have their own systems")
 	f.IntVar(&o.accounts, "accounts", 1_000_000, "of the row ledger-many")
-	f.StringVar(&o.otherFirn, "other-firn", "", "a binary that the row ledger-beside compares with --firn; it gets no fold")
+	f.StringVar(&o.otherFirn, "other-firn", "", "a binary to compare with --firn; the same one shows the noise")
+	f.BoolVar(&costs, "costs", false, "measure the server's processor time for a lone call instead")
+	f.IntVar(&o.idle, "idle", 2000, "subscriptions in the rows idle-… of --costs")
 	f.BoolVar(&fill, "fill", false, "measure nothing; fill the large stores")
 	f.BoolVar(&syncs, "syncs", false, "measure nothing; show with strace that each acknowledged append was synced")
 	f.StringVar(&probe, "probe", "", "used by --syncs: append to this system, SYSTEM/NODES, and end")
@@ -85,6 +88,9 @@ func run(ctx context.Context, args []string) (err error) {
 	if err != nil {
 		return err
 	}
+	if o.otherFirn != "" {
+		chosen = append(chosen, otherFirnSystem(o.otherFirn))
+	}
 	switch {
 	case f.NArg() > 0:
 		return fmt.Errorf("%q is not a flag", f.Arg(0))
@@ -98,12 +104,16 @@ func run(ctx context.Context, args []string) (err error) {
 		return fmt.Errorf("--accounts %d; give at least 2", o.accounts)
 	case ledgers && systemNames != "":
 		return errors.New("--ledgers has its own systems; leave out --systems")
-	case o.otherFirn != "" && !ledgers:
-		return errors.New("--other-firn needs --ledgers")
+	case costs && (ledgers || systemNames != "" || o.format != "table"):
+		return errors.New("--costs has its own systems and table; leave out --ledgers, --systems and -o")
+	case costs && (o.runs < 1 || o.idle < 1 || o.duration < time.Millisecond):
+		return fmt.Errorf("--runs %d, --idle %d, --duration %v; give at least 1, 1 and 1ms", o.runs, o.idle, o.duration)
 	case probe != "":
 		return o.probe(ctx, probe)
 	case bench.InMemory(o.dir):
 		return fmt.Errorf("%s is in memory: its syncs cost nothing (--dir takes another directory)", o.dir)
+	case costs:
+		return o.runCosts(ctx, os.Stdout, words(rowNames))
 	case fill:
 		return o.fillLarge(ctx, chosen)
 	case syncs:

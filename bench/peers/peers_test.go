@@ -198,3 +198,16 @@ func deliver(ctx context.Context, store firn.Store) error {
 	}
 	return fmt.Errorf("the subscription ended: %w", ctx.Err())
 }
+
+func TestCosts(t *testing.T) {
+	o := testOptions(t)
+	o.runs, o.idle, o.duration = 1, 6, 20*time.Millisecond
+	names := []string{"append-tcp", "idle-tcp", "idle-http", "idle-kurrentdb", "append-http", "query-http"}
+	var table strings.Builder
+	if err := o.runCosts(t.Context(), &table, names); err != nil {
+		t.Fatal(err)
+	}
+	if text := table.String(); strings.Count(text, "\n") != len(names)+2 || strings.Contains(text, " 0 |") {
+		t.Errorf("the table lacks a row or a result:\n%s", text)
+	}
+}

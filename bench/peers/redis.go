@@ -85,7 +85,7 @@ func startRedis(ctx context.Context, at place, synced bool) (_ running, err erro
 	case synced:
 		args = append(args, "--appendonly", "yes", "--appendfsync", "always", "--save", "", "--auto-aof-rewrite-percentage", "0")
 	}
-	stopServer, err := startProcess(syscall.SIGTERM, "redis-server", args...)
+	_, stopServer, err := startProcess(syscall.SIGTERM, "redis-server", args...)
 	if err != nil {
 		return running{}, err
 	}

@@ -104,21 +104,22 @@ func selectedRows(names []string) ([]row, error) {
 	if len(names) == 0 {
 		return slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return r.store == taggedStore }), nil
 	}
-	wanted := map[string]bool{}
-	for _, name := range names {
-		wanted[name] = true
-	}
-	var chosen []row
-	var words []string
-	for _, r := range rows {
-		words = append(words, r.name)
-		if wanted[r.name] {
+	return chooseRows(rows, func(r row) string { return r.name }, names)
+}
+
+// chooseRows returns the rows that are named, or all, in their own order.
+func chooseRows[R any](all []R, nameOf func(R) string, names []string) (chosen []R, _ error) {
+	var known []string
+	for _, r := range all {
+		known = append(known, nameOf(r))
+		if len(names) == 0 || slices.Contains(names, nameOf(r)) {
 			chosen = append(chosen, r)
-			delete(wanted, r.name)
 		}
 	}
-	for name := range wanted {
-		return nil, fmt.Errorf("there is no row %q; there are %s", name, strings.Join(words, ", "))
+	for _, name := range names {
+		if !slices.Contains(known, name) {
+			return nil, fmt.Errorf("there is no row %q; there are %s", name, strings.Join(known, ", "))
+		}
 	}
 	return chosen, nil
 }

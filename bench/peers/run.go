@@ -184,3 +184,20 @@ func (o options) in(ctx context.Context, s *system, at place, do func(store *che
 	defer func() { err = errors.Join(err, o.turn.Do(context.WithoutCancel(ctx), r.stop)) }()
 	return do(&checked{Store: r.store, program: r.program, bulk: r.bulk})
 }
+
+// temporaryPlaces makes a directory, which the caller must remove. Each call of next makes a place
+// for one server in it.
+func (o options) temporaryPlaces() (next func() (place, error), dir string, err error) {
+	if dir, err = os.MkdirTemp(o.dir, "firn-peers-*"); err != nil {
+		return nil, "", err
+	}
+	if err := os.Chmod(dir, 0o755); err != nil { // another user may have to pass
+		return nil, "", errors.Join(err, os.Remove(dir))
+	}
+	servers := 0
+	return func() (place, error) {
+		servers++
+		at := place{options: o, dir: filepath.Join(dir, fmt.Sprint(servers)), nodes: 1, clients: ledgerClients}
+		return at, os.Mkdir(at.dir, 0o755)
+	}, dir, nil
+}

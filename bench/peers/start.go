@@ -101,14 +101,14 @@ func needs(programs ...string) func(options) error {
 
 // startProcess starts a server, which stop ends with the signal. If it has failed, the error of
 // stop has its output.
-func startProcess(end syscall.Signal, program string, args ...string) (stop func() error, err error) {
+func startProcess(end syscall.Signal, program string, args ...string) (pid int, stop func() error, err error) {
 	var printed strings.Builder
 	server := exec.Command(program, args...)
 	server.Stdout, server.Stderr = &printed, &printed
 	if err := server.Start(); err != nil {
-		return nil, err
+		return 0, nil, err
 	}
-	return func() error {
+	return server.Process.Pid, func() error {
 		err := errors.Join(server.Process.Signal(end), server.Wait())
 		if status, _ := server.ProcessState.Sys().(syscall.WaitStatus); err != nil && status.Signal() != end {
 			return fmt.Errorf("%s: %w: %s", program, err, &printed)
@@ -130,7 +130,7 @@ func startProcesses(end syscall.Signal, program string, nodes [][]string) (stop 
 		return errors.Join(errs...)
 	}
 	for _, args := range nodes {
-		one, err := startProcess(end, program, args...)
+		_, one, err := startProcess(end, program, args...)
 		if err != nil {
 			return nil, errors.Join(err, stop())
 		}

@@ -11,7 +11,7 @@ import (
 // printSummary prints one table of all rows and systems, as docs/reference/benchmarks.md has it.
 func printSummary(w io.Writer, o options, figures []figure) {
 	var columns []string
-	for _, s := range systems() {
+	for _, s := range append(systems(), otherFirnSystem(o.otherFirn)) {
 		if !slices.Contains(columns, s.column) && slices.ContainsFunc(figures, func(f figure) bool { return f.column == s.column }) {
 			columns = append(columns, s.column)
 		}

@@ -41,7 +41,7 @@ func startUmaDB(ctx context.Context, at place) (running, error) {
 	if err := os.WriteFile(p.samples, bench.NewSamples(at.size).Bytes(), 0o644); err != nil {
 		return running{}, err
 	}
-	stop, err := startProcess(syscall.SIGTERM, "umadb", "--listen", addresses[0], "--db-path", filepath.Join(at.dir, "uma.db"), "--page-cache-max-mb", umaDBCacheMB)
+	_, stop, err := startProcess(syscall.SIGTERM, "umadb", "--listen", addresses[0], "--db-path", filepath.Join(at.dir, "uma.db"), "--page-cache-max-mb", umaDBCacheMB)
 	if err != nil {
 		return running{}, err
 	}
