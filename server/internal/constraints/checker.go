@@ -70,10 +70,11 @@ type Checker struct {
 
 	mu           sync.Mutex
 	streams      map[string]*stream
-	idle         list.List // of the streams without requests, the least recently used first
-	ready        []*stream // whose first request may have become ready
-	building     bool      // a goroutine builds rounds
-	stateBytes   int
+	idle         list.List    // of the streams without requests, the least recently used first
+	packed       packedStates // has no name that streams has
+	ready        []*stream    // whose first request may have become ready
+	building     bool         // a goroutine builds rounds
+	stateBytes   int          // of streams
 	requestBytes int
 	loads        int
 }
@@ -83,7 +84,7 @@ func New(o Options) *Checker {
 	if o.StateBytes == 0 {
 		o.StateBytes = stateBytesDefault
 	}
-	c := &Checker{o: o, streams: map[string]*stream{}, toLoad: make(chan func())}
+	c := &Checker{o: o, streams: map[string]*stream{}, packed: newPackedStates(o.StateBytes / 4 * 3), toLoad: make(chan func())}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	return c
 }

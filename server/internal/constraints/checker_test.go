@@ -292,7 +292,7 @@ func TestWaitingAppendFollowsTheDefinitions(t *testing.T) {
 }
 
 func TestStatesAreDroppedAndLoadedAgain(t *testing.T) {
-	l := newLeader(t, 4<<10)
+	l := newLeader(t, 2<<10) // too little to pack states
 	for account := range 50 {
 		l.want(l.start(book(account, 1)), nil)
 	}
@@ -311,6 +311,31 @@ func TestStatesAreDroppedAndLoadedAgain(t *testing.T) {
 		tooMany = append(tooMany, book(account, 1))
 	}
 	l.want(l.start(tooMany...), firn.ErrBusy)
+}
+
+func TestPackedStatesNeedNoLoadUntilTheyAreOutdated(t *testing.T) {
+	const accounts = 200 // five times as many as fit unpacked
+	l := newLeader(t, 16<<10)
+	bookAll := func(amount int, want error, wantLoads int) {
+		t.Helper()
+		l.loads.Store(0)
+		for account := range accounts {
+			l.want(l.start(book(account, amount)), want)
+		}
+		if n := int(l.loads.Load()); n != wantLoads {
+			t.Errorf("%d loads, want %d", n, wantLoads)
+		}
+	}
+	bookAll(5, nil, accounts)
+	bookAll(-6, firn.ErrInvalid, 0)
+	bookAll(-1, nil, 0)
+	l.ForgetErased(&command.Erase{Events: []command.Replacement{{Stream: []byte("account-7")}}})
+	bookAll(-1, nil, 1)
+	l.ForgetAll()
+	bookAll(-1, nil, accounts)
+	l.define(`{"category":"account","constrained":true,"permanent":true}`)
+	bookAll(-2, nil, accounts)
+	bookAll(-1, firn.ErrInvalid, 0)
 }
 
 // The verdict of the second firing builds on the first, whose schedule is cancelled before it is applied.

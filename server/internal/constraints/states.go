@@ -43,7 +43,8 @@ func (c *Checker) streamFor(w *command.Write, defined firn.Position) *stream {
 	s := c.streams[string(w.Stream)]
 	if s == nil {
 		s = &stream{name: string(w.Stream)}
-		if w.Expect == firn.None {
+		s.committed = c.packed.take(s.name)
+		if s.committed.defined == 0 && w.Expect == firn.None {
 			s.committed.defined = defined
 		}
 		c.streams[s.name] = s
@@ -73,13 +74,18 @@ func (c *Checker) unpinAll(r *request) {
 	}
 }
 
-// evict drops the least recently used streams without requests, until the rest fit into some bytes.
+// evict packs or drops the least recently used streams without requests, until all states fit into some
+// bytes. A state that is dropped takes packed ones with it, so that those cannot crowd out large ones.
 func (c *Checker) evict(bytes int) {
-	for c.stateBytes > bytes && c.idle.Len() > 0 {
+	for c.stateBytes+c.packed.bytes > bytes && c.idle.Len() > 0 {
 		s, _ := c.idle.Remove(c.idle.Front()).(*stream)
 		c.stateBytes -= s.size()
 		delete(c.streams, s.name)
+		if s.committed.defined != 0 && !c.packed.put(s.name, &s.committed) {
+			c.packed.shed(c.packed.bytes - s.size())
+		}
 	}
+	c.packed.shed(bytes - c.stateBytes)
 }
 
 func (c *Checker) setCommitted(s *stream, next state) {
@@ -105,6 +111,7 @@ func (c *Checker) ForgetErased(step *command.Erase) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, name := range names {
+		c.packed.take(string(name))
 		if s := c.streams[string(name)]; s != nil {
 			c.forget(s)
 		}
@@ -115,8 +122,8 @@ func (c *Checker) ForgetErased(step *command.Erase) {
 func (c *Checker) ForgetAll() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.evict(0)
 	for _, s := range c.streams {
 		c.forget(s)
 	}
+	c.evict(0)
 }
