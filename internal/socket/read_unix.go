@@ -9,9 +9,6 @@ import (
 	"syscall"
 )
 
-// shortBytes limits a read that the runtime is not told of, because it cannot be preempted.
-const shortBytes = 64 << 10
-
 type reader struct {
 	conn net.Conn
 	raw  syscall.RawConn

@@ -3,6 +3,7 @@
 package socket_test
 
 import (
+	"bytes"
 	"errors"
 	"io"
 	"net"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn/internal/socket"
+	"github.com/firndb/firn/internal/testing/testenv"
 )
 
 func TestReaderEndsLikeItsConnection(t *testing.T) {
@@ -53,5 +55,38 @@ func TestReaderEndsLikeItsConnection(t *testing.T) {
 				t.Error(err)
 			}
 		})
+	}
+}
+
+// The peer reads nothing until the socket is full, so the last write is partial or takes nothing.
+func TestAcceptedConnectionCountsWhatItWrites(t *testing.T) {
+	listener := socket.NewListener(testenv.Listen(t))
+	far, err := net.Dial("tcp", listener.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer far.Close()
+	near, err := listener.Accept()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer near.Close()
+	var written []byte
+	for i := byte(0); err == nil; i++ {
+		if err := near.SetWriteDeadline(time.Now().Add(50 * time.Millisecond)); err != nil {
+			t.Fatal(err)
+		}
+		part, n := bytes.Repeat([]byte{i, 1, 2}, 20_001), 0
+		n, err = near.Write(part)
+		written = append(written, part[:n]...)
+	}
+	if !errors.Is(err, os.ErrDeadlineExceeded) {
+		t.Fatalf("a full socket fails with %v", err)
+	}
+	if err := near.(interface{ CloseWrite() error }).CloseWrite(); err != nil {
+		t.Fatal(err)
+	}
+	if read, err := io.ReadAll(far); err != nil || !bytes.Equal(read, written) {
+		t.Errorf("read %d bytes that differ from the %d written, %v", len(read), len(written), err)
 	}
 }

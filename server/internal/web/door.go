@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/socket"
 	"github.com/firndb/firn/server/internal/metrics"
 	"github.com/firndb/firn/server/internal/service"
 )
@@ -66,6 +67,7 @@ func (d *Door) Serve(l net.Listener) error {
 	if !d.checksHosts() {
 		d.o.Logger.Warn("the HTTP port accepts any host name; use --http-host to restrict it")
 	}
+	l = socket.NewListener(l)
 	if d.o.TLS != nil {
 		l = tls.NewListener(l, d.o.TLS) // net/http allows the handshake the time for reading headers
 	}
