@@ -54,6 +54,7 @@
 //	store      what the three parts share
 //	verify     the checks of the invariants, and of the files
 //	presearch  searches for conditions before their items are proposed
+//	wakeup     finds the waiting followers that a new event concerns
 //	lastmatch  whether the last match of a condition is still visible
 //	count      how many visible events have each category and type
 //
