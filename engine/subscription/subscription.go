@@ -38,22 +38,23 @@ type Subscription struct {
 	o       Options
 	history firn.ID
 
-	f        *engine.Follower
-	left     []engine.Followed // events of the last batch that were not returned yet
-	events   []record.Stored   // events of the last step
-	decoder  record.Decoder
-	sent     firn.Position // the subscriber knows that everything up to here was sent
-	due      time.Time     // when the subscriber gets a checkpoint if the head has moved; zero: not chosen yet
-	pace     pace
-	caughtUp bool
-	ended    error // returned after the remaining events
+	f         *engine.Follower
+	left      []engine.Followed // events of the last batch that were not returned yet
+	events    []record.Stored   // events of the last step
+	decoder   record.Decoder
+	sent      firn.Position // the subscriber knows that everything up to here was sent
+	due       time.Time     // when the subscriber gets a checkpoint if the head has moved; zero: not chosen yet
+	pace      pace
+	caughtUp  bool
+	announced bool  // the last step had More
+	ended     error // returned after the remaining events
 }
 
 // Step is the next part of a subscription: events, then possibly a mark.
 type Step struct {
 	Events []record.Stored // valid until the next step
 	Mark   *firn.Mark      // nil: none
-	More   bool            // another step follows without waiting for an event
+	More   bool            // another step follows without waiting for an event; it may be empty
 }
 
 // Open starts to follow a query. It returns everything that the engine has
@@ -107,6 +108,12 @@ func CheckHistory(e *engine.Engine, noted firn.ID) error {
 // Next returns the next step. At the head it waits until there is something to
 // return, ctx ends, or the engine is closed.
 func (s *Subscription) Next(ctx context.Context) (Step, error) {
+	step, err := s.next(ctx)
+	s.announced = step.More
+	return step, err
+}
+
+func (s *Subscription) next(ctx context.Context) (Step, error) {
 	for {
 		if len(s.left) > 0 {
 			var err error
@@ -129,6 +136,9 @@ func (s *Subscription) Next(ctx context.Context) (Step, error) {
 		s.left = b.Events
 		if len(b.Events) > 0 {
 			continue
+		}
+		if b.Head && s.caughtUp && s.announced { // the caller holds back the last step until it gets this one
+			return Step{}, nil
 		}
 		mark, err := s.mark(ctx, &b)
 		if err != nil {
