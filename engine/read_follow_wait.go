@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"slices"
+
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/wakeup"
 )
@@ -34,16 +36,30 @@ func (f *Follower) Close() {
 	}
 }
 
-// combinationsMax limits how many filters a follower gets by combining several prefixes with several
-// types or tags. Beyond it, every event of its streams wakes it.
-const combinationsMax = 256
+// interestSizeMax limits the memory of a follower's filters; see [wakeup.Filter.Size].
+const interestSizeMax = 512
 
-// interest describes at least the events that the follower returns.
+// interest describes at least the events that the follower returns. If that is too large, it leaves out
+// the types, then the tags, and at last the streams.
 func (f *Follower) interest() wakeup.Interest {
 	streams, contents := f.streamPatterns(), f.contentInterest()
-	if len(streams)*len(contents.Filters) > max(combinationsMax, len(streams), len(contents.Filters)) {
+	isTooLarge := func() bool {
+		size := 0
+		for i := range contents.Filters {
+			size += contents.Filters[i].Size()
+		}
+		return len(streams)*size > interestSizeMax
+	}
+	if isTooLarge() {
+		contents.Filters = withoutTypes(contents.Filters)
+	}
+	if isTooLarge() {
 		contents = wakeup.Interest{Filters: []wakeup.Filter{{}}}
 	}
+	if isTooLarge() {
+		streams = []wakeup.Pattern{{}}
+	}
+	// A category's limits can hide the events that a group holds, also if it follows a single stream.
 	filters := []wakeup.Filter{{Stream: wakeup.Pattern{Text: firn.CategoriesStream, Exact: true}}}
 	for _, stream := range streams {
 		filters = append(filters, wakeup.Filter{Stream: wakeup.Pattern{Text: firn.LifeStream(stream.Text), Exact: stream.Exact}})
@@ -53,6 +69,13 @@ func (f *Follower) interest() wakeup.Interest {
 		}
 	}
 	return wakeup.Interest{Filters: filters, Derivations: contents.Derivations}
+}
+
+func withoutTypes(filters []wakeup.Filter) []wakeup.Filter {
+	for i := range filters {
+		filters[i].Type = wakeup.Pattern{}
+	}
+	return slices.CompactFunc(filters, func(a, b wakeup.Filter) bool { return slices.Equal(a.Tags, b.Tags) })
 }
 
 func (f *Follower) streamPatterns() []wakeup.Pattern {

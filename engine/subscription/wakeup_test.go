@@ -196,3 +196,61 @@ func TestIdleSubscriberGetsACheckpointWithinASecond(t *testing.T) {
 		}
 	})
 }
+
+// The protocols hold back a step that announces more. The later appends may have nothing for it.
+func TestAnnouncedStepComesWithoutWaiting(t *testing.T) {
+	s := enginetest.Open(t, enginetest.Options{})
+	clockCalls, busy := 0, false
+	now := func() time.Time {
+		if clockCalls++; busy && clockCalls <= 2 { // before and after the events are read
+			add(t, s, "other", "T", 1)
+		}
+		return time.Now()
+	}
+	cut := make(chan struct{})
+	close(cut) // so that a wait is an error
+	sub, err := subscription.Open(s.Engine(), firn.Query{Stream: "mine"}, subscription.Options{Now: now, Cut: cut, Pause: time.Hour})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer sub.Close()
+	if _, err := sub.Next(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	add(t, s, "mine", "T", 1)
+	clockCalls, busy = 0, true
+	if step, err := sub.Next(t.Context()); err != nil || len(step.Events) != 1 || !step.More {
+		t.Fatalf("got %+v, %v; want one event, and more", step, err)
+	}
+	if step, err := sub.Next(t.Context()); err != nil || step.More {
+		t.Errorf("got %+v, %v; want a last step", step, err)
+	}
+}
+
+func TestWideFiltersAreCoarsened(t *testing.T) {
+	names := func(prefix string, n int) (all []string) {
+		for i := range n {
+			all = append(all, fmt.Sprint(prefix, i, "."))
+		}
+		return all
+	}
+	s := enginetest.Open(t, enginetest.Options{})
+	for i, q := range []firn.Query{
+		{Match: firn.Match{{Types: names("T", 250), Tags: tags}}},
+		{Types: names("T", 600)},
+		{Types: names("T", 30), StreamPrefixes: names("s", 30)},
+		{Types: names("T", 30), StreamPrefixes: names("s", 600)},
+	} {
+		q.All, q.From = true, firn.EndPoint()
+		f := follow(t, s, q)
+		for typ, want := range map[string]int{"T7.": 1, "Other": 0} {
+			woken := f.Wakeup()
+			if _, err := s.Append(t.Context(), firn.To("s7.", firn.Any, firn.Draft{Type: typ, Tags: tags})); err != nil {
+				t.Fatal(err)
+			}
+			if got := len(readToHead(t, f)); len(woken) == 0 || got != want {
+				t.Errorf("query %d got %d wake-ups and %d events for %s, want 1 and %d", i, len(woken), got, typ, want)
+			}
+		}
+	}
+}

@@ -1,6 +1,9 @@
 package wakeup
 
 import (
+	"bytes"
+	"slices"
+
 	"github.com/firndb/firn/engine/internal/match"
 	"github.com/firndb/firn/engine/record"
 )
@@ -11,10 +14,10 @@ type event struct {
 	stored      []byte
 	derivations map[*match.Derivation]int
 
-	isParsed, hasTags bool
-	draft             record.Draft
-	tags              [][]byte
-	err               error
+	isParsed, tagsKnown bool
+	draft               record.Draft
+	tags                [][]byte
+	err                 error
 }
 
 func (e *event) reset(stream string, stored []byte, derivations map[*match.Derivation]int) {
@@ -30,12 +33,12 @@ func (e *event) parsed() *record.Draft {
 	return &e.draft
 }
 
-// allTags returns the stored tags and the derived ones.
+// allTags returns the stored tags and the derived ones, sorted, each once.
 func (e *event) allTags() [][]byte {
-	if e.hasTags {
+	if e.tagsKnown {
 		return e.tags
 	}
-	e.hasTags = true
+	e.tagsKnown = true
 	for tag := range e.parsed().Tags.All() {
 		e.tags = append(e.tags, tag)
 	}
@@ -44,5 +47,12 @@ func (e *event) allTags() [][]byte {
 			e.tags = append(e.tags, []byte(tag))
 		}
 	}
+	slices.SortFunc(e.tags, bytes.Compare)
+	e.tags = slices.CompactFunc(e.tags, bytes.Equal)
 	return e.tags
+}
+
+func (e *event) hasTag(tag string) bool {
+	_, found := slices.BinarySearchFunc(e.allTags(), []byte(tag), bytes.Compare)
+	return found
 }

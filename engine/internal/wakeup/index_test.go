@@ -7,7 +7,7 @@ import (
 )
 
 func TestRemovedWaitersLeaveNothing(t *testing.T) {
-	tagged := Filter{Stream: Pattern{Text: "order-"}, Tags: []string{"a", "b", "c", "d"}}
+	tagged := Filter{Stream: Pattern{Text: "order-"}, Tags: []string{"a", "b", "c", "d", "e"}}
 	interest := Interest{
 		Filters:     []Filter{{}, tagged, tagged, {Stream: Pattern{"order-1", true}, Type: Pattern{Text: "P"}}},
 		Derivations: []*match.Derivation{{}},

@@ -15,7 +15,10 @@ type Pattern struct {
 }
 
 // tagsMax is how many tags of a filter the tree considers. It bounds the tree's depth.
-const tagsMax = 3
+const tagsMax = 4
+
+// Size returns at most how many nodes the filter adds below that of its stream.
+func (f *Filter) Size() int { return 1 + min(len(f.Tags), tagsMax) }
 
 // path returns the patterns that lead from the root to the filter's node.
 func (f *Filter) path() []Pattern {
@@ -105,6 +108,12 @@ func (n *node) visit(e *event, found func(*node)) {
 		visitChildren(n, e.stream, e, found)
 	case n.depth == 1:
 		visitChildren(n, e.parsed().Type, e, found)
+	case len(n.exact) < len(e.allTags()): // rules can derive thousands of tags from an array
+		for tag, child := range n.exact {
+			if e.hasTag(tag) {
+				child.visit(e, found)
+			}
+		}
 	default:
 		for _, tag := range e.allTags() {
 			visitChildren(n, tag, e, found)
