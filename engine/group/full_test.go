@@ -68,7 +68,7 @@ func TestFailedStepsAreRetriedAfterAPause(t *testing.T) {
 		}
 		time.Sleep(11 * time.Second) // an idle group sleeps through the first ten
 		if n := steps.Load(); n < 2 || n > 20 {
-			t.Errorf("%d steps were proposed in a second, want about 10", n)
+			t.Errorf("%d steps were proposed in the last second, want about 10", n)
 		}
 	})
 }

@@ -43,7 +43,6 @@ type Subscription struct {
 	events    []record.Stored   // events of the last step
 	decoder   record.Decoder
 	sent      firn.Position // the subscriber knows that everything up to here was sent
-	due       time.Time     // when the subscriber gets a checkpoint if the head has moved; zero: not chosen yet
 	pace      pace
 	caughtUp  bool
 	announced bool  // the last step had More
@@ -76,7 +75,7 @@ func Open(e *engine.Engine, q firn.Query, o Options) (*Subscription, error) {
 		o.Pause = time.Second
 	}
 	_, history := e.Identity()
-	s := &Subscription{e: e, q: q, o: o, history: history, pace: newPace(o.Pause)}
+	s := &Subscription{e: e, q: q, o: o, history: history, pace: newPace(e, o.Pause)}
 	if err := CheckHistory(e, q.History); err != nil {
 		return nil, err
 	}
@@ -158,7 +157,14 @@ func (s *Subscription) next(ctx context.Context) (Step, error) {
 }
 
 // tell records up to where the subscriber knows its position.
-func (s *Subscription) tell(p firn.Position) { s.sent, s.due = p, time.Time{} }
+func (s *Subscription) tell(p firn.Position) {
+	s.sent = p
+	s.pace.restart()
+}
+
+// Sent returns the position up to which the subscriber has everything. Before the first step, the
+// subscription starts after it.
+func (s *Subscription) Sent() firn.Position { return s.sent }
 
 // step returns the batch's events up to the next change of life, which it
 // returns as a mark.
@@ -223,20 +229,8 @@ func (s *Subscription) mark(ctx context.Context, b *engine.Batch) (*firn.Mark, e
 // wait returns the checkpoint if it is due. Otherwise it waits until there may be an event for the
 // subscriber, or until a checkpoint may be due.
 func (s *Subscription) wait(ctx context.Context, checkpoint firn.Mark) (*firn.Mark, error) {
-	now := time.Now()
-	if s.due.IsZero() {
-		s.due = s.pace.next(now)
-	}
-	left := s.due.Sub(now)
-	if checkpoint.At > s.sent && (left <= 0 || s.typesMayBeRenamed()) {
+	if checkpoint.At > s.sent && (s.pace.isDue || s.typesMayBeRenamed()) {
 		return &checkpoint, nil
-	}
-	var due <-chan time.Time
-	var moved <-chan struct{}
-	if left > 0 {
-		due = s.pace.after(left)
-	} else { // the store is idle, so no timer runs
-		moved, s.due = s.e.Moved(checkpoint.At), time.Time{}
 	}
 	select {
 	case <-s.f.Wakeup():
@@ -244,8 +238,8 @@ func (s *Subscription) wait(ctx context.Context, checkpoint firn.Mark) (*firn.Ma
 			checkpoint.At, _ = s.e.Head()
 			return &checkpoint, nil
 		}
-	case <-due:
-	case <-moved:
+	case <-s.pace.nextTurn(s.sent):
+		s.pace.tookTurn()
 	case <-s.o.Cut:
 		return nil, ErrCut
 	case <-ctx.Done():

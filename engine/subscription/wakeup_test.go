@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -192,6 +193,38 @@ func TestIdleSubscriberGetsACheckpointWithinASecond(t *testing.T) {
 			synctest.Wait()
 			if n, want := len(marks), fmt.Sprint(firn.Checkpoint, firn.Position(10*(i+1))); n != 1 || <-marks != want {
 				t.Fatalf("after a rest of %v it got %d marks, want only %s", rest, n, want)
+			}
+		}
+	})
+}
+
+// Each wake-up reads the clock once.
+func TestIdleSubscriberWakesOnlyForItsCheckpoint(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := enginetest.Open(t, enginetest.Options{})
+		var wakeups, marks atomic.Int64
+		now := func() time.Time { wakeups.Add(1); return time.Now() }
+		sub, err := subscription.Open(s.Engine(), firn.Query{Stream: "idle"}, subscription.Options{Now: now})
+		if err != nil {
+			t.Fatal(err)
+		}
+		go func() {
+			defer sub.Close()
+			for _, err := sub.Next(t.Context()); err == nil; _, err = sub.Next(t.Context()) {
+				marks.Add(1)
+			}
+		}()
+		for range 3 {
+			time.Sleep(time.Minute)
+			wakeups.Store(0)
+			marks.Store(0)
+			add(t, s, "other", "T", 1)
+			if synctest.Wait(); wakeups.Load() > 0 {
+				t.Fatal("an append to another stream woke it")
+			}
+			time.Sleep(time.Minute)
+			if marks.Load() != 1 || wakeups.Load() != 2 { // the next call reads it too
+				t.Fatalf("it got %d marks and read the clock %d times, want 1 and 2", marks.Load(), wakeups.Load())
 			}
 		}
 	})

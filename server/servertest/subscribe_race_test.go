@@ -97,3 +97,27 @@ func TestSubscribersRaceWithDefinitions(t *testing.T) {
 		}
 	}
 }
+
+// On an empty store, no mark gives the subscription a position to start again from.
+func TestSubscriberFromTheEndOfAnEmptyStoreGetsRenamedEvents(t *testing.T) {
+	t.Parallel()
+	c := servertest.Start(t, 1)
+	db := c.Dial()
+	appended := false
+	var want firn.Position
+	for m, err := range c.Node(0).Store().Subscribe(t.Context(), firn.Query{All: true, Types: []string{"Paid"}, From: firn.EndPoint()}) {
+		switch {
+		case err != nil:
+			t.Fatal(err)
+		case !appended: // the subscription does not read meanwhile
+			source := "{upcaster: orders, category: order, steps: [{type: Old, from: 1, to: 1, renameType: Paid}]}"
+			succeeds(db.Define(t.Context(), firn.UpcasterDefinition, "orders", []byte(source), firn.Any))(t)
+			want = succeeds(db.Append(t.Context(), firn.To("order-1", firn.Any, firn.Draft{Type: "Old"})))(t).Position
+			appended = true
+		case m.Mark == nil && m.Event.Position == want:
+			return
+		case m.Mark == nil || m.Mark.At >= want:
+			t.Fatalf("got the mark %+v or the event %+v, want the event at %d", m.Mark, m.Event, want)
+		}
+	}
+}

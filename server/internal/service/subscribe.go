@@ -113,11 +113,15 @@ func (f *Following) open() error {
 		o.Cut = f.watch.gone
 	}
 	s, err := subscription.Open(f.engine, asked, o)
-	if err == nil {
-		f.Subscription = s
-		open.Add(1)
+	if err != nil {
+		return err
 	}
-	return err
+	f.Subscription = s
+	open.Add(1)
+	if f.q.From.Kind() == firn.PointEnd { // the end will have moved when it is opened again
+		f.q.From = firn.PositionPoint(s.Sent() + 1)
+	}
+	return nil
 }
 
 // Close ends the subscription.
@@ -198,16 +202,14 @@ func (f *Following) next(ctx context.Context) (subscription.Step, error) {
 			return step, err
 		}
 		if sh := f.service.shapes(f.engine); sh != f.p.sh {
-			switch filtered := len(f.q.Types) > 0 || len(f.q.TypePrefixes) > 0; {
-			case !filtered:
-				f.p.sh = sh
-			case f.passed > 0 || f.q.From.Kind() != firn.PointEnd:
+			if len(f.q.Types) > 0 || len(f.q.TypePrefixes) > 0 {
 				// The stored types to select may have changed, so read these events again.
 				if err := f.open(); err != nil {
 					return step, err
 				}
 				continue
 			}
+			f.p.sh = sh
 		}
 		for len(step.Events) > 0 && step.Events[0].Position <= f.last {
 			step.Events = step.Events[1:] // already sent, before the subscription was opened again
