@@ -89,7 +89,8 @@ var clocksAllowed = map[string]string{
 	"engine/internal/archive/write.go":    "draws the id of an object, on the node that proposes it",
 	"engine/group/clock.go":               "the leases of a node with a test clock",
 	"engine/subscription/messages.go":     "measures how long a consumer took",
-	"engine/subscription/subscription.go": "when it is time for a checkpoint at the head",
+	"engine/subscription/pace.go":         "when it is time for a checkpoint at the head",
+	"engine/subscription/subscription.go": "the default clock for the ages of events",
 
 	"replication/addresses.go": "how long a member has been found at a new address, before that is recorded",
 	"replication/flight.go":    "reports how long an entry took to commit",
