@@ -121,3 +121,27 @@ func TestSubscriberFromTheEndOfAnEmptyStoreGetsRenamedEvents(t *testing.T) {
 		}
 	}
 }
+
+func TestSubscriberFromAFutureTimeKeepsItWhenUpcastersChange(t *testing.T) {
+	t.Parallel()
+	c := servertest.Start(t, 1)
+	db := c.Dial()
+	paid := firn.Draft{Type: "Paid"}
+	succeeds(db.Append(t.Context(), firn.To("order-1", firn.Any, paid)))(t)
+	var last firn.Position
+	q := firn.Query{All: true, Types: []string{"Paid"}, From: firn.MomentPoint(time.Now().Add(time.Hour))}
+	for m, err := range c.Node(0).Store().Subscribe(t.Context(), q) {
+		switch {
+		case err != nil:
+			t.Fatal(err)
+		case m.Mark == nil:
+			t.Fatalf("got the event at %d, which is before the subscription's start", m.Event.Position)
+		case last == 0:
+			source := "{upcaster: orders, category: order, steps: [{type: Old, from: 1, to: 1, renameType: Paid}]}"
+			succeeds(db.Define(t.Context(), firn.UpcasterDefinition, "orders", []byte(source), firn.Any))(t)
+			last = succeeds(db.Append(t.Context(), firn.To("order-1", firn.Any, paid)))(t).Position
+		case m.Mark.At >= last:
+			return
+		}
+	}
+}

@@ -98,11 +98,12 @@ func (f *Following) History() firn.ID {
 }
 
 // open opens the subscription with the definitions in force. If it was open
-// before, it continues after the last position that was passed.
+// before, it continues after the last position that was passed, unless it starts at a later time.
 func (f *Following) open() error {
 	f.p.sh = f.service.shapes(f.engine)
 	asked, again := f.p.sh.asked(f.q)
-	if f.passed > 0 {
+	isBeforeStart := f.q.From.Kind() == firn.PointMoment && f.passedTime.Before(f.q.From.Moment())
+	if f.passed > 0 && !isBeforeStart {
 		asked.From, asked.CheckpointTime = firn.PositionPoint(f.passed+1), f.passedTime
 	}
 	f.again = again
