@@ -95,13 +95,14 @@ func newBenchCommand(c *console, start startCluster) *cobra.Command {
 	flags.AddDirectory(f, &o.dir, "dir", ".", "directory in which the baseline is measured and a --nodes cluster stores its data; choose one on the nodes' disk")
 	f.StringVar(&o.report, "report", "", "write a self-contained HTML report with charts to this file")
 	f.StringVar(&o.profile, "cpu-profile", "", "write a CPU profile of this process to this file; with --nodes it includes the nodes")
-	cmd.AddCommand(newBenchViewsCommand(c), newBenchAgedCommand(c))
+	cmd.AddCommand(newBenchViewsCommand(c), newBenchAgedCommand(c), newBenchIsolationCommand(c))
 	return cmd
 }
 
 const benchHelp = `Benchmark a store, and compare each result with a baseline: what this machine achieves
 without a store. To run several workloads, separate their names with commas. To
 benchmark views and SQL, use firn bench views. For worn stores, use firn bench aged.
+To see how one user's load affects another, use firn bench isolation.
 
 Workloads:
   append        Append one event per call, with an exact expected revision.

@@ -85,6 +85,9 @@ func (p *Processes) start(alive context.Context, node int, cmd *exec.Cmd) error 
 	return nil
 }
 
+// PID returns the process id of a node.
+func (p *Processes) PID(node int) int { return p.commands[node].Process.Pid }
+
 // Stop shuts the nodes down cleanly.
 func (p *Processes) Stop() error {
 	p.stopping.Store(true)

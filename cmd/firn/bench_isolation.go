@@ -1,0 +1,91 @@
+package main
+
+import (
+	"encoding/json"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/flags"
+	"github.com/firndb/firn/cmd/firn/internal/isolation"
+	"github.com/firndb/firn/cmd/firn/internal/patience"
+)
+
+func newBenchIsolationCommand(c *console) *cobra.Command {
+	var o isolation.Options
+	cmd := &cobra.Command{
+		Use:   "isolation [--floods NAMES]",
+		Short: "Benchmark how long one user waits while another floods a node",
+		Long: `Measure how well a node isolates its users. For each flood, the command starts a node
+with --memory 1GiB in its own process. The user acme floods it, while the user bolt
+makes small calls, one after the other and 5 ms apart.
+
+The results are bolt's median wait before the flood (the floor), its waits and errors
+during the flood, the flood's own rate and errors, and the node's peak resident memory
+divided by --memory. Memory is measured only on Linux.
+
+While bolt appends:
+  appends        1,000 appends of 200 events are in flight.
+  large-appends  200 appends of 1 MB are in flight.
+While bolt runs SELECT 1:
+  queries-8      8 endless queries run.
+  queries-24     24 endless queries run.
+  slow-queries   24 queries of 500,000 rows run.
+While bolt appends to another category with constraints:
+  large-states   300 accounts with 1,000 holds each have a credit in flight.
+  many-checks    1,000 small accounts each have 200 credits in flight.
+  loads          16 accounts of 100,000 events are loaded after their fold has changed.
+                 Each of bolt's appends needs a short load.
+While bolt waits for its due schedules:
+  expiry         600 holds expire together, in an account with 10,000.
+  expiry-3mb     600 holds expire together, in an account whose state has 3 MB.
+  schedules      20,000 schedules are due together.
+Without acme:
+  restart        After a restart, bolt appends once to an account of a million events.
+
+With the defaults it takes about 5 minutes and 3 GB of disk space. See
+docs/reference/benchmarks.md for published results.`,
+		Args: cmdline.Args(),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if cmd.Flags().Changed("addr") {
+				return usage("bench isolation starts its own node; leave out --addr")
+			}
+			if !cmd.Flags().Changed("floods") {
+				o.Floods = isolation.Floods()
+			}
+			if err := o.Check(); err != nil {
+				return err
+			}
+			return c.local(cmd, func(s *session) error { return benchIsolation(s, o) })
+		},
+	}
+	f := cmd.Flags()
+	f.StringSliceVar(&o.Floods, "floods", nil, "floods to run (default: all)")
+	f.DurationVar(&o.Duration, "duration", 12*time.Second, "duration of each flood of appends or queries; the others run to completion")
+	f.Float64Var(&o.Scale, "scale", 1, "fraction of the floods' sizes to use")
+	f.BoolVar(&o.Alone, "alone", false, "leave out bolt's calls, to measure the floods' rates without them")
+	f.StringVar(&o.Program, "program", "", "another firn executable to run the node with, such as an earlier release")
+	flags.AddDirectory(f, &o.Dir, "dir", ".", "directory for the stores")
+	return cmd
+}
+
+func benchIsolation(s *session, o isolation.Options) error {
+	s.plain()
+	isTable := s.print.Format != "json"
+	if isTable {
+		isolation.WriteHeadings(s.print.W)
+	}
+	err := isolation.Run(s.ctx, o, func(r isolation.Result) error {
+		if isTable {
+			isolation.WriteRow(s.print.W, r)
+		} else if err := json.NewEncoder(s.print.W).Encode(r); err != nil {
+			return err
+		}
+		return s.print.W.Flush()
+	})
+	if err != nil && s.ctx.Err() != nil {
+		return patience.ErrInterrupted
+	}
+	return err
+}
