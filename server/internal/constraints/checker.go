@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -21,9 +22,16 @@ type Definitions interface {
 	// Protections is [engine.Engine.Protections] at that position.
 	Protections() (engine.Protections, firn.Position)
 
+	// Rules identifies what the states of a category with constraints are computed with.
+	Rules(category string) Rules
+
 	// Load computes the state of a stream, with the errors of [engine.Engine.Load]. An ErrProgram says
-	// that it has none. The end is that of the events that were read, or zero if none were.
-	Load(ctx context.Context, fold, stream string) ([]byte, engine.StreamEnd, error)
+	// that it has none. The initial state is nil. The end is that of the events that were read, or zero
+	// if none were.
+	Load(ctx context.Context, fold, stream string) (snapshot.Computed, engine.StreamEnd, error)
+
+	// Offer passes on a committed state that is due as a snapshot. It lacks its version.
+	Offer(firn.Snapshot)
 
 	// Check upcasts a new event, and is then [snapshot.Declared.Check].
 	Check(ctx context.Context, fold string, state []byte, e *firn.Event) ([]byte, error)
@@ -77,6 +85,8 @@ type Checker struct {
 	stateBytes   int          // of streams
 	requestBytes int
 	loads        int
+
+	bucketFailedAt time.Time // when it last failed a load or an append; zero: a load has read it since
 }
 
 // New returns a checker, which must be closed.

@@ -16,6 +16,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/enginetest"
+	"github.com/firndb/firn/internal/archivewait"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/replication"
 	"github.com/firndb/firn/server/internal/constraints"
@@ -37,6 +38,10 @@ type leader struct {
 	entries    atomic.Int64
 	applying   sync.Mutex
 	running    sync.WaitGroup
+
+	ruleChanges atomic.Uint64
+	offering    sync.Mutex
+	offered     []string
 }
 
 func newLeader(t *testing.T, stateBytes int) *leader {
@@ -49,7 +54,7 @@ func newLeader(t *testing.T, stateBytes int) *leader {
 		Engine: l.store.Engine(), Log: l, Cores: cores.NewScheduler(1), StateBytes: stateBytes, Claims: l.unbuiltClaims(),
 		Definitions: func() constraints.Definitions {
 			protections, defined := l.store.Engine().Protections()
-			return sums{l, protections, defined}
+			return sums{l, protections, defined, constraints.Rules(1 + l.ruleChanges.Load())}
 		},
 		MayRead: func(string, string) bool { return true }, Refused: func(string, string) {}, Loaded: func() { l.loads.Add(1) },
 	})
@@ -98,23 +103,32 @@ type sums struct {
 	leader      *leader
 	protections engine.Protections
 	defined     firn.Position
+	rules       constraints.Rules
 }
 
 func (s sums) Protections() (engine.Protections, firn.Position) { return s.protections, s.defined }
 
-func (s sums) Load(ctx context.Context, _, stream string) (state []byte, end engine.StreamEnd, _ error) {
+func (s sums) Rules(string) constraints.Rules { return s.rules }
+
+func (s sums) Offer(due firn.Snapshot) {
+	s.leader.offering.Lock()
+	defer s.leader.offering.Unlock()
+	s.leader.offered = append(s.leader.offered, fmt.Sprintf("%s@%d=%s", due.Stream, due.Revision, due.State))
+}
+
+func (s sums) Load(ctx context.Context, _, stream string) (c snapshot.Computed, end engine.StreamEnd, _ error) {
 	if err := s.leader.beforeLoad(ctx, stream); err != nil {
-		return nil, end, err
+		return c, end, err
 	}
 	sight := s.leader.store.Engine().Sight(time.Now())
 	for e, err := range sight.Read(ctx, firn.Query{Stream: stream}) {
 		if err != nil {
-			return nil, end, err
+			return c, end, err
 		}
-		state = plus(state, e.Data)
+		c.State, c.Events = plus(c.State, e.Data), c.Events+1
 	}
 	end, err := sight.End(stream)
-	return state, end, err
+	return c, end, err
 }
 
 func (sums) Check(_ context.Context, _ string, state []byte, e *firn.Event) ([]byte, error) {
@@ -334,7 +348,10 @@ func TestPackedStatesNeedNoLoadUntilTheyAreOutdated(t *testing.T) {
 	l.ForgetAll()
 	bookAll(-1, nil, accounts)
 	l.define(`{"category":"account","constrained":true,"permanent":true}`)
-	bookAll(-2, nil, accounts)
+	bookAll(-1, nil, 0)
+	l.ruleChanges.Add(1)
+	l.define(`{"category":"account","constrained":true}`)
+	bookAll(-1, nil, accounts)
 	bookAll(-1, firn.ErrInvalid, 0)
 }
 
@@ -365,5 +382,52 @@ func TestACancelledFiringDoesNotHoldItsStreams(t *testing.T) {
 	}
 	if ended := fire(); len(ended) != 1 || ended[0].Key != "b" || ended[0].State != firn.ScheduleFired {
 		t.Errorf("the next firing has ended %v", ended)
+	}
+}
+
+func TestOnlyStoredStatesAreOffered(t *testing.T) {
+	l := newLeader(t, 0)
+	credits := func(n int) (all []firn.Write) {
+		for range n {
+			all = append(all, book(1, 2))
+		}
+		return all
+	}
+	first := credits(150)
+	l.want(l.start(first...), nil)
+	l.want(l.start(first...), nil) // a retry
+	l.want(l.start(append(credits(100), book(1, -999))...), firn.ErrInvalid)
+	l.want(l.start(append(credits(100), firn.Check("other-1", firn.Exists))...), firn.ErrConflict)
+	l.want(l.start(credits(160)...), nil)
+	if got, want := fmt.Sprint(l.offered), "[account-1@99=200 account-1@199=400 account-1@299=600]"; got != want {
+		t.Errorf("offered %s, want %s", got, want)
+	}
+}
+
+func TestAppendsDoNotWaitForASlowBucket(t *testing.T) {
+	l := newLeader(t, 0)
+	ending := l.stallLoads()
+	stalled := l.beforeLoad
+	l.beforeLoad = func(ctx context.Context, stream string) error {
+		end, err := archivewait.Begin(ctx)
+		if err != nil {
+			return err
+		}
+		defer end()
+		return stalled(ctx, stream)
+	}
+	for range 2 {
+		if err := <-l.start(book(1, -1)); !errors.Is(err, firn.ErrUnavailable) || !engine.FromArchive(err) {
+			t.Errorf("got %v, want the archive to be unavailable", err)
+		}
+	}
+	if !l.LacksBucket() || !l.Stalls(l.item(book(1, 1)).Writes) {
+		t.Error("the status must warn, and schedules must be passed over")
+	}
+	ending <- nil
+	testenv.Await(t, "the load has ended", func() bool { return !l.LacksBucket() })
+	l.want(l.start(book(1, -5)), nil)
+	if n := l.loads.Load(); n != 2 {
+		t.Errorf("%d loads, want one before the bucket was slow, and one that outlasts the appends", n)
 	}
 }

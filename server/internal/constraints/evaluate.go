@@ -104,6 +104,7 @@ func (a *candidate) fold(ctx context.Context, in *round, ticket uint64, beforeEv
 		if a.refusal = head.closed; a.refusal != nil {
 			return nil
 		}
+		head.rules, s.due = in.definitions.Rules(firn.Category(s.stream.name)), nil
 		for j, draft := range s.write.Records {
 			if err := beforeEvent(); err != nil {
 				return err
@@ -121,6 +122,7 @@ func (a *candidate) fold(ctx context.Context, in *round, ticket uint64, beforeEv
 			}
 			head.json, head.base.Next, head.base.After = next, head.base.Next+1, ticket
 			head.amounts = nil
+			s.countUnsaved(head, len(draft))
 		}
 	}
 	return nil

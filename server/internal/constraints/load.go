@@ -1,6 +1,7 @@
 package constraints
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/noevents"
+	"github.com/firndb/firn/snapshot"
 )
 
 const (
@@ -21,14 +23,25 @@ const (
 	failureMemory  = 5 * time.Second // for so long after a load has failed
 )
 
-// park lets a request wait for a stream's load, without holding up its other streams. It needs Checker.mu.
-func (c *Checker) park(r *request, s *stream) {
+// park lets a request wait for a stream's load, without holding up its other streams. It also starts
+// to load those whose rules have changed. It needs Checker.mu.
+func (c *Checker) park(r *request, s *stream, by Definitions) {
+	if s.slowReads > 0 {
+		c.bucketFailedAt = time.Now()
+		r.fail(errSlowBucket(s.name))
+		return
+	}
 	if c.loads >= loadsMax && s.loadBegan.IsZero() {
 		r.fail(firn.Errorf(firn.ErrBusy, "the states of %d streams are already being loaded to check constraints, which is the limit; nothing was stored, try again", c.loads))
 		return
 	}
 	s.parked = append(s.parked, r)
 	c.startLoad(s)
+	for _, p := range r.places {
+		if c.loads < loadsMax && !p.stream.isLoaded(by) {
+			c.startLoad(p.stream)
+		}
+	}
 	if r.isFire {
 		time.AfterFunc(firingPatience, func() { c.giveUp(r, s) })
 	}
@@ -44,7 +57,7 @@ func (c *Checker) startLoad(s *stream) {
 	s.loadBegan = time.Now()
 	forgotten := s.forgotten
 	load := func() {
-		loaded, err := c.load(s.name)
+		loaded, err := c.load(c.watchBucket(s), s.name)
 		answerAll(c.endLoad(s, forgotten, loaded, err))
 	}
 	select {
@@ -66,31 +79,32 @@ func (c *Checker) keepLoading(load func()) {
 	}
 }
 
-func (c *Checker) load(name string) (loaded state, err error) {
+func (c *Checker) load(ctx context.Context, name string) (loaded state, err error) {
 	c.o.Loaded()
 	for range loadTries {
-		if loaded, err = c.tryLoad(name); !noevents.Is(err) && !errors.Is(err, firn.ErrConflict) {
+		if loaded, err = c.tryLoad(ctx, name); !noevents.Is(err) && !errors.Is(err, firn.ErrConflict) {
 			return loaded, err
 		}
 	}
 	return loaded, firn.Errorf(firn.ErrBusy, "events of the stream %q kept being removed while its state was loaded to check constraints; nothing was stored, try again", name)
 }
 
-func (c *Checker) tryLoad(name string) (state, error) {
+func (c *Checker) tryLoad(ctx context.Context, name string) (state, error) {
 	definitions := c.o.Definitions()
-	protections, defined := definitions.Protections()
+	protections, _ := definitions.Protections()
 	fold := protections[firn.Category(name)].Constrained
 	if fold == "" { // its requests will not need it
 		return state{}, nil
 	}
-	json, end, err := definitions.Load(c.ctx, fold, name)
+	computed, end, err := definitions.Load(ctx, fold, name)
 	if end == (engine.StreamEnd{}) {
 		var failed error
 		if end, failed = c.o.Engine.Sight(time.Now()).End(name); failed != nil {
 			return state{}, failed
 		}
 	}
-	loaded := state{defined: defined, base: end.Base, json: json}
+	loaded := state{rules: definitions.Rules(firn.Category(name)), base: end.Base, rounded: computed.Rounded}
+	loaded.json, loaded.unsaved.events = computed.State, uint32(min(computed.Events, snapshot.EveryDefault))
 	switch {
 	case end.Limited:
 		loaded.closed = hasRetention(fold, name)
@@ -111,6 +125,7 @@ func (c *Checker) endLoad(s *stream, forgotten int, loaded state, err error) (fa
 	parked := s.parked
 	s.parked, s.loadBegan, s.failedAt = nil, time.Time{}, time.Time{}
 	c.loads--
+	c.noteBucket(s, err)
 	c.evict(c.o.StateBytes - cap(loaded.json))
 	if c.ctx.Err() != nil {
 		err = errClosed
@@ -119,17 +134,22 @@ func (c *Checker) endLoad(s *stream, forgotten int, loaded state, err error) (fa
 	}
 	if err != nil {
 		s.failedAt = time.Now()
-		for _, r := range parked {
-			r.fail(err)
-			c.release(r)
-		}
-		return parked
+		return c.failAll(parked, err)
 	}
 	if s.forgotten == forgotten {
 		c.setCommitted(s, loaded)
 	}
 	c.pushFront(parked)
 	return nil
+}
+
+// failAll is for requests that are in no queue. It needs Checker.mu.
+func (c *Checker) failAll(all []*request, err error) []*request {
+	for _, r := range all {
+		r.fail(err)
+		c.release(r)
+	}
+	return all
 }
 
 // giveUp answers a Fire that still waits for a load.
@@ -161,6 +181,6 @@ func (c *Checker) Stalls(writes []command.Write) bool {
 			return false
 		}
 		takesLong := !s.loadBegan.IsZero() && time.Since(s.loadBegan) >= firingPatience
-		return takesLong || time.Since(s.failedAt) < failureMemory
+		return takesLong || s.slowReads > 0 || time.Since(s.failedAt) < failureMemory
 	})
 }

@@ -13,13 +13,14 @@ import (
 // The hash of a name chooses a page, which is searched from its start and drops its oldest entries when
 // it is full. So there is no index, and no pointer for each state.
 //
-//	entry: size u8 | name's length u8 | name | defined, next, life uvarint | JSON
+//	entry: size u8 | name's length u8 | name | 2 × index of the rules + rounded, next, life, unsaved events uvarint | JSON
 type packedStates struct {
 	seed     maphash.Seed
 	count    int      // of pages
 	pages    [][]byte // nil until the first entry
 	bytes    int      // the capacity of all pages
 	nextShed int      // the page that shed drops next
+	rules    []Rules  // of all entries so far, because an index is shorter
 }
 
 const (
@@ -36,13 +37,27 @@ func (p *packedStates) pageOf(name string) *[]byte {
 	return &p.pages[maphash.String(p.seed, name)%uint64(p.count)]
 }
 
+func (p *packedStates) indexOf(rules Rules) uint64 {
+	for i, known := range slices.Backward(p.rules) {
+		if known == rules {
+			return uint64(i)
+		}
+	}
+	p.rules = append(p.rules, rules)
+	return uint64(len(p.rules) - 1)
+}
+
 // put adds the state of a stream that has no entry. It returns false if the state cannot be packed.
 func (p *packedStates) put(name string, s *state) bool {
 	if p.count == 0 || s.closed != nil || len(s.json) > entryBytesMax {
 		return false
 	}
 	entry := append(make([]byte, 2, entryBytesMax), name...)
-	for _, n := range [...]uint64{uint64(s.defined), s.base.Next, uint64(s.base.Life)} {
+	head := 2 * p.indexOf(s.rules)
+	if s.rounded {
+		head++
+	}
+	for _, n := range [...]uint64{head, s.base.Next, uint64(s.base.Life), uint64(s.unsaved.events)} {
 		entry = binary.AppendUvarint(entry, n)
 	}
 	if entry = append(entry, s.json...); len(entry) > entryBytesMax {
@@ -77,8 +92,12 @@ func (p *packedStates) take(name string) (s state) {
 			continue
 		}
 		r := codec.Reader{Rest: entry[2+len(name):]}
-		s.defined, s.base.Next, s.base.Life = firn.Position(r.Uvarint()), r.Uvarint(), firn.Position(r.Uvarint())
-		s.json = append(s.json, r.Rest...) // stays nil for the initial state
+		head := r.Uvarint()
+		s.rules, s.rounded = p.rules[head/2], head%2 == 1
+		s.base.Next, s.base.Life = r.Uvarint(), firn.Position(r.Uvarint())
+		s.unsaved.events = uint32(r.Uvarint())
+		s.unsaved.bytes = uint32(len(r.Rest)) // for so small a state, only the number of events matters
+		s.json = append(s.json, r.Rest...)    // stays nil for the initial state
 		*page = slices.Delete(*page, at, end)
 		break
 	}

@@ -20,14 +20,15 @@ func TestPackedStatesAreTheLastOnesOrGone(t *testing.T) {
 	p, model, hits := newPackedStates(bytesMax), map[string]state{}, 0
 	for range rounds {
 		name := fmt.Sprint("account-", random.IntN(200))
-		if got := p.take(name); got.defined != 0 {
+		if got := p.take(name); got.rules != 0 {
 			hits++
 			if !reflect.DeepEqual(got, model[name]) {
 				t.Fatalf("%s has %+v, want %+v", name, got, model[name])
 			}
 		}
-		s := state{defined: 1 + firn.Position(random.Uint32()), base: command.Base{Next: random.Uint64(), Life: firn.Position(random.IntN(300))}}
+		s := state{rules: 1 + Rules(random.IntN(100)), rounded: random.IntN(2) == 0, base: command.Base{Next: random.Uint64(), Life: firn.Position(random.IntN(300))}}
 		s.json = append(s.json, bytes.Repeat([]byte{byte(random.Uint32())}, random.IntN(270))...)
+		s.unsaved = unsaved{events: random.Uint32N(200), bytes: uint32(len(s.json))}
 		model[name] = s
 		p.put(name, &s)
 		if random.IntN(500) == 0 {

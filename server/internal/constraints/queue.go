@@ -26,10 +26,11 @@ type stream struct {
 
 	lastFoundFor *request // only within findStreams
 
-	committed state // defined is 0 if it is not in memory
+	committed state // rules is 0 if it is not in memory
 	forgotten int   // how often; a load or a round from before that must not bring the state back
 	loadBegan time.Time
 	failedAt  time.Time // of its last load
+	bucketReads
 
 	round    *round // that holds it, and owns the next fields
 	head     state  // after the appends that the round expects to be stored
@@ -64,7 +65,7 @@ func (c *Checker) admit(r *request) (queued bool) {
 // findStreams gives a request its steps and places, and starts to load their states. It settles
 // a request that has none.
 func (c *Checker) findStreams(r *request) {
-	protections, defined := c.o.Engine.Protections()
+	protections, _ := c.o.Engine.Protections()
 	r.protections, r.places = protections, r.places[:0]
 	for i := range r.appends {
 		a, events := &r.appends[i], 0
@@ -72,7 +73,7 @@ func (c *Checker) findStreams(r *request) {
 		for j := range a.writes {
 			w := &a.writes[j]
 			if fold := foldOf(protections, w); fold != "" {
-				s := c.streamFor(w, defined)
+				s := c.streamFor(w)
 				a.steps = append(a.steps, step{write: w, fold: fold, stream: s, firstEvent: events})
 				if s.lastFoundFor != r {
 					s.lastFoundFor, r.places = r, append(r.places, place{request: r, stream: s})
@@ -87,7 +88,7 @@ func (c *Checker) findStreams(r *request) {
 	for _, p := range r.places {
 		p.stream.lastFoundFor = nil
 		c.pin(p.stream)
-		if p.stream.committed.defined < defined && c.loads < loadsMax {
+		if p.stream.committed.rules == 0 && c.loads < loadsMax {
 			c.startLoad(p.stream)
 		}
 	}

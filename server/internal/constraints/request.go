@@ -32,10 +32,11 @@ type request struct {
 	ending       *ending            // it has waited in vain
 
 	// Belong to its round, then to whoever answers.
-	settled  bool      // it needs no further round
-	mustWait bool      // it is to be held when its round ends
-	term     uint64    // of the first answer about unique values in its last evaluation; 0: none
-	claiming *claiming // of its last wait
+	settled  bool            // it needs no further round
+	mustWait bool            // it is to be held when its round ends
+	term     uint64          // of the first answer about unique values in its last evaluation; 0: none
+	claiming *claiming       // of its last wait
+	due      []firn.Snapshot // of its stored events
 	result   command.Result
 	err      error
 }
@@ -62,6 +63,7 @@ type step struct {
 	before, after state              // each write of a stream has those of the whole append
 	declared      *snapshot.Declared // see [Definitions.Invariants]
 	build         unique.BuildID
+	due           []firn.Snapshot // if its events are stored
 }
 
 func (s *step) lastEvent() int { return s.firstEvent + len(s.write.Records) - 1 }

@@ -82,7 +82,7 @@ func (c *Checker) take(r *round) (next *request, failed []*request) {
 			return nil, failed
 		}
 		c.pop(next)
-		unloaded := slices.IndexFunc(next.places, func(p place) bool { return !p.stream.isLoaded(defined) })
+		unloaded := slices.IndexFunc(next.places, func(p place) bool { return !p.stream.isLoaded(r.definitions) })
 		switch {
 		case next.ending != nil:
 			next.settled, next.result, next.err = true, next.ending.result, next.ending.err
@@ -93,7 +93,7 @@ func (c *Checker) take(r *round) (next *request, failed []*request) {
 			c.findStreams(next)
 			c.pushFront([]*request{next})
 		case unloaded >= 0:
-			c.park(next, next.places[unloaded].stream)
+			c.park(next, next.places[unloaded].stream, r.definitions)
 		case next.isSlow():
 			own := &round{definitions: r.definitions, defined: r.defined}
 			own.add(next)
@@ -204,6 +204,7 @@ func (c *Checker) finish(r *round) {
 	c.pushFront(again)
 	c.mu.Unlock()
 	for _, next := range settled {
+		next.offerSnapshots(r.definitions)
 		c.explain(next)
 		next.answer()
 	}
@@ -222,6 +223,7 @@ func (c *Checker) learn(r *request) {
 		for j := range steps {
 			if outcome.Stored && isIntact {
 				c.setCommitted(steps[j].stream, steps[j].after)
+				r.due = append(r.due, steps[j].due...)
 			}
 			// A firing that builds on an earlier one of its own Fire stays outdated if that was cancelled.
 			after := steps[j].before.base.After

@@ -105,6 +105,9 @@ type computings struct {
 
 // once computes a state, or waits for whoever is computing it.
 func (l *look) once(ctx context.Context, key computation, compute func() (snapshot.Computed, error)) (snapshot.Computed, error) {
+	if l.watchesBucket && l.hasArchive { // hooks see only the reads of their own look
+		return compute()
+	}
 	all := &l.service.computings
 	for {
 		all.mu.Lock()

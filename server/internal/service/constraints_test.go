@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -53,6 +54,40 @@ func TestAFoldThatIsStillInTheLogIsNotWeakened(t *testing.T) {
 			})
 			if !errors.Is(err, firn.ErrUnavailable) && !errors.Is(err, firn.ErrInvalid) {
 				t.Fatalf("replacing the permanent fold %s: %v", name, err)
+			}
+		}
+	})
+}
+
+func TestDeploymentDropsOnlyTheStatesThatItChanges(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var loads atomic.Int64
+		s := newStepped(t, Options{ConstraintLoaded: func() { loads.Add(1) }})
+		t.Cleanup(s.replica.checker.Close)
+		const account = `{fold: account, category: account, permanent: true, initial: {n: 0, zero: 0}, on: {Added: .n += %d}, constraints: {%s: .n > 0}%s}`
+		const upcaster = `{upcaster: %s, category: %[1]s, steps: [{type: Added, from: 1, to: 2, jq: ".x = 1"}]}`
+		for _, c := range []struct {
+			class        firn.DefinitionClass
+			name, source string
+			loads        int64
+		}{
+			{firn.FoldDefinition, "account", fmt.Sprintf(account, 1, "a", ""), 1},
+			{firn.FoldDefinition, "order", `{fold: order, category: order, on: {"*": merge}, constraints: {a: "true"}}`, 0},
+			{firn.FoldDefinition, "second", `{fold: second, category: account, on: {"*": merge}}`, 0},
+			{firn.UpcasterDefinition, "order", fmt.Sprintf(upcaster, "order"), 0},
+			{firn.FoldDefinition, "account", fmt.Sprintf(account, 1, "b", ""), 0},
+			{firn.FoldDefinition, "account", fmt.Sprintf(account, 2, "b", ""), 1},
+			{firn.UpcasterDefinition, "account", fmt.Sprintf(upcaster, "account"), 1},
+			{firn.FoldDefinition, "account", fmt.Sprintf(account, 2, "b", ", conserved: {money: .zero}"), 1},
+			{firn.FoldDefinition, "account", fmt.Sprintf(account, 2, "b", ", conserved: {money: .n * 0}"), 1},
+		} {
+			change := firn.Definition{Class: c.class, Name: c.name, Source: []byte(c.source)}
+			head, _ := s.replica.Engine.Head()
+			_, err := s.service.Store("").Deploy(t.Context(), firn.Deployment{Planned: head, Definitions: []firn.Definition{change}, Weaken: true})
+			s.check(err)
+			s.append(firn.To("account-1", firn.Any, firn.Draft{Type: "Added", Data: []byte(`{}`)}))
+			if n := loads.Swap(0); n != c.loads {
+				t.Errorf("%d loads after %s, want %d", n, c.source, c.loads)
 			}
 		}
 	})

@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/firndb/firn"
@@ -9,13 +10,13 @@ import (
 	"github.com/firndb/firn/snapshot"
 )
 
-// counts follows the streams for which folds are declared, and counts the
+// counts follows the streams of the folds without constraints, and counts the
 // events of each since its last snapshot, or since it started to follow them.
 // Only one goroutine may use it at a time.
 type counts struct {
 	engine   *engine.Engine
 	shapes   *shapes          // the definitions that it uses
-	follower *engine.Follower // nil: no fold is declared
+	follower *engine.Follower // nil: there is no such fold
 	at       firn.Position    // everything up to here is counted
 	streams  map[string]*count
 	due      []string
@@ -84,7 +85,7 @@ func (c *counts) next(ctx context.Context, sh *shapes, now time.Time) (string, [
 	}
 	stream := c.due[0]
 	c.due = c.due[1:]
-	return stream, sh.foldsFor(firn.Category(stream)), nil
+	return stream, slices.DeleteFunc(sh.foldsFor(firn.Category(stream)), (*snapshot.Declared).Constrained), nil
 }
 
 // follow starts to follow the streams of new definitions. It forgets what was
@@ -101,7 +102,7 @@ func (c *counts) follow(sh *shapes) error {
 	c.shapes, c.follower, c.streams, c.due = sh, nil, map[string]*count{}, nil
 	q := firn.Query{All: true, From: firn.PositionPoint(c.at + 1)}
 	for _, f := range sh.folds {
-		if f != nil {
+		if f != nil && !f.Constrained() {
 			q.StreamPrefixes = append(q.StreamPrefixes, f.Category()+"-")
 		}
 	}

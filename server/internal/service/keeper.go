@@ -3,7 +3,6 @@ package service
 import (
 	"context"
 	"errors"
-	"sync"
 	"time"
 
 	"github.com/firndb/firn"
@@ -13,27 +12,16 @@ import (
 	"github.com/firndb/firn/snapshot"
 )
 
-// keeper makes the snapshots that the store saves by itself, while this node
-// leads. They come from two sources:
+// keeper makes the snapshots of declared folds, while this node leads. It follows the streams of
+// their categories and counts their events. When a snapshot is due, it loads the stream. Folds with
+// constraints do not need it, because their checks have the states already; see [offers].
 //
-//   - A call that looks into a stream's past offers the snapshots that became
-//     due while it computed, for any fold.
-//   - For declared folds, the keeper follows the streams of their categories
-//     and counts their events. When a snapshot is due, it loads the stream.
-//
-// All of this is one task, which rests four times as long as it
-// works. So it uses at most a fifth of one core and of the log. Appends do not
-// wait for it. A missing snapshot only costs time, so if there is too much to
-// do, some are left out.
+// It rests four times as long as it works, so it uses at most a fifth of one core and of the log.
+// Appends do not wait for it. A missing snapshot only costs time, so if there is too much to do, some
+// are left out.
 type keeper struct {
 	service *Service
 	engine  *engine.Engine
-	signal  chan struct{} // a snapshot was offered
-
-	mu      sync.Mutex
-	offered []madeSnapshot
-	known   map[snapshotKey]struct{} // snapshots that were offered
-	bytes   int                      // size of their states
 
 	// Only used by the task.
 	due        counts
@@ -42,105 +30,43 @@ type keeper struct {
 	failed     error // the error of saving, while a stream was computed
 }
 
-// snapshotKey identifies a snapshot.
-type snapshotKey struct {
-	stream   string
-	version  firn.FoldVersion
-	revision firn.Revision
-}
-
 const (
-	offeredMax      = 4096
-	offeredBytesMax = 16 << 20
-	keeperPauseMin  = 50 * time.Millisecond
-	keeperRest      = 4               // how many times longer than the work before
-	roundMax        = time.Second     // no further stream is started after this time
-	keeperTimeMax   = 2 * time.Second // limit for one stream
-	keeperFailed    = 5 * time.Second // the pause after an error
-	batchMax        = 32
-	batchBytesMax   = 1 << 20
+	keeperPauseMin = 50 * time.Millisecond
+	keeperRest     = 4               // how many times longer than the work before
+	roundMax       = time.Second     // no further stream is started after this time
+	keeperTimeMax  = 2 * time.Second // limit for one stream
+	keeperFailed   = 5 * time.Second // the pause after an error
+	batchMax       = 32
+	batchBytesMax  = 1 << 20
 )
 
 func newKeeper(s *Service, r *Replica) *keeper {
-	return &keeper{service: s, engine: r.Engine, signal: make(chan struct{}, 1), known: make(map[snapshotKey]struct{})}
-}
-
-// offer passes a due snapshot to the keeper. It does not wait, and may drop the
-// snapshot.
-func (k *keeper) offer(s madeSnapshot) {
-	key := snapshotKey{s.Stream, s.Version, s.Revision}
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if _, again := k.known[key]; again || len(k.offered) >= offeredMax || k.bytes+len(s.State) > offeredBytesMax {
-		return
-	}
-	k.offered = append(k.offered, s)
-	k.known[key] = struct{}{}
-	k.bytes += len(s.State)
-	select {
-	case k.signal <- struct{}{}:
-	default:
-	}
-}
-
-// take returns the next snapshot that was offered.
-func (k *keeper) take() (s madeSnapshot, ok bool) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if len(k.offered) == 0 {
-		k.offered = nil
-		return s, false
-	}
-	s = k.offered[0]
-	k.offered[0] = madeSnapshot{}
-	k.offered = k.offered[1:]
-	k.bytes -= len(s.State)
-	delete(k.known, snapshotKey{s.Stream, s.Version, s.Revision})
-	return s, true
+	return &keeper{service: s, engine: r.Engine}
 }
 
 // beginTerm starts to count events at the head, and returns the leader's task.
 func (k *keeper) beginTerm() task.Task {
 	k.due.begin(k.engine)
 	// Term task: Saves [fold](folds.md) snapshots. If it fails: States take longer to compute.
-	return task.Task{Name: "snapshots", Step: k.step, Retry: sleep.Constant(keeperFailed), Close: k.endTerm, Warning: "cannot save snapshots"}
+	return task.Task{Name: "snapshots", Step: k.step, Retry: sleep.Constant(keeperFailed), Close: k.due.end, Warning: "cannot save snapshots"}
 }
 
-// endTerm drops the offered snapshots, which only a leader can save.
-func (k *keeper) endTerm() {
-	k.due.end()
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	k.offered, k.bytes = nil, 0
-	clear(k.known)
+// restAfter returns the pause after work on snapshots.
+func restAfter(begun time.Time) time.Duration {
+	return max(keeperRest*time.Since(begun), keeperPauseMin)
 }
 
 func (k *keeper) step(ctx context.Context) (task.Next, error) {
 	begun := time.Now()
-	err := k.round(ctx)
-	rest := max(keeperRest*time.Since(begun), keeperPauseMin)
-	if err != nil {
-		return task.Next{}.NotBefore(rest), err
+	if err := k.round(ctx); err != nil {
+		return task.Next{}.NotBefore(restAfter(begun)), err
 	}
-	return task.On(k.signal, k.due.moved()).NotBefore(rest), nil
+	return task.On(k.due.moved()).NotBefore(restAfter(begun)), nil
 }
 
-// round saves some of the offered snapshots, and makes some of the due ones.
+// round makes some of the due snapshots.
 func (k *keeper) round(ctx context.Context) error {
 	until := time.Now().Add(roundMax)
-	for time.Now().Before(until) {
-		s, ok := k.take()
-		if !ok {
-			break
-		}
-		if err := k.collect(ctx, s); err != nil {
-			return err
-		}
-	}
-	if err := k.save(ctx); err != nil {
-		return err
-	}
-	k.again()
 	defer k.due.rest()
 	sh := k.service.shapes(k.engine)
 	for {
@@ -155,18 +81,6 @@ func (k *keeper) round(ctx context.Context) error {
 		}
 		if !time.Now().Before(until) {
 			return nil
-		}
-	}
-}
-
-// again makes sure that the next round handles the rest.
-func (k *keeper) again() {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if len(k.offered) > 0 {
-		select {
-		case k.signal <- struct{}{}:
-		default:
 		}
 	}
 }
@@ -238,27 +152,10 @@ func (k *keeper) collect(ctx context.Context, s madeSnapshot) error {
 	return k.failed
 }
 
-// save saves the collected snapshots at the same time, so that they share a
-// sync. It ignores snapshots that the store refuses.
+// save saves the collected snapshots.
 func (k *keeper) save(ctx context.Context) error {
-	errs := make([]error, len(k.batch))
-	var saving sync.WaitGroup
-	for i, s := range k.batch {
-		saving.Go(func() {
-			err := k.service.storeSnapshot(ctx, "", s)
-			var e *firn.Error
-			if !errors.As(err, &e) || e.Retry() != firn.RetryNo {
-				errs[i] = err
-			}
-		})
-	}
-	saving.Wait()
+	err := k.service.storeSnapshots(ctx, k.batch)
 	clear(k.batch)
 	k.batch, k.batchBytes = k.batch[:0], 0
-	for _, err := range errs {
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+	return err
 }

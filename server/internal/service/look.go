@@ -25,7 +25,7 @@ const (
 type look struct {
 	service *Service
 	engine  *engine.Engine
-	keeper  *keeper // nil: this node does not lead
+	offers  *offers // nil: this node does not lead
 	shapes  *shapes
 	fold    *snapshot.Declared
 	stream  string
@@ -33,8 +33,9 @@ type look struct {
 	job     *cores.Job
 	first   *engine.Loading // its first load, with which the others must agree
 
-	byOccurrence bool
-	hasArchive   bool // a layer had been archived when it got its slot
+	byOccurrence  bool
+	watchesBucket bool // its context may have hooks for waits for the bucket
+	hasArchive    bool // a layer had been archived when it got its slot
 }
 
 // look waits for a free slot, then calls see. The context of see ends with ctx,
@@ -60,9 +61,7 @@ func (s *Service) look(ctx context.Context, q *firn.StateQuery, see func(ctx con
 
 // run is [Service.look] once the fold is known.
 func (l *look) run(ctx context.Context, slots cores.Slots, see func(ctx context.Context, l *look) error) error {
-	if b := l.service.background.Load(); b != nil && b.leads() {
-		l.keeper = b.keeper
-	}
+	l.offers = l.service.offersFor(l.engine)
 	limited, end := l.startJob(ctx, slots, lookTimeMax)
 	defer end()
 	if err := l.job.Admit(); err != nil {
@@ -121,14 +120,14 @@ func (l *look) loadAs(ctx context.Context, q firn.LoadQuery) (engine.Loading, sn
 	}
 	key := computation{l.engine, l.stream, l.fold.Name(), found.Version, found.First, found.Revision, found.Partial, found.Erased}
 	c, err := l.once(ctx, key, func() (snapshot.Computed, error) {
-		if l.keeper == nil {
+		if l.offers == nil {
 			return snapshot.Compute(ctx, l.fold, found.Snapshot, records)
 		}
 		loaded := firn.Loaded{Snapshot: found.Snapshot, Events: records, Partial: found.Partial}
 		exact := l.shapes.foldsExactly(q.Version, l.stream)
 		return snapshot.Policy{}.Keep(ctx, l.fold, found.Version, loaded, func(made firn.Snapshot) error {
 			made.ReadAt = found.Head
-			l.keeper.offer(madeSnapshot{made, exact})
+			l.offers.add(madeSnapshot{made, exact})
 			return nil
 		})
 	})

@@ -130,11 +130,11 @@ func (s *Service) addCause(ctx context.Context, r *Replica, info *firn.ScheduleI
 	for e := range folds.shapes.constrainedEvents(ctx, firing{info.Actor, info.Writes, info.Due, !info.Recurrence.IsZero()}) {
 		state, loaded := states[e.Stream]
 		if !loaded {
-			found, end, err := folds.loadAt(ctx, s.looks, e.fold.Name(), e.Stream, firn.PositionPoint(info.Position))
+			found, computed, err := folds.loadAt(ctx, s.looks, e.fold.Name(), e.Stream, firn.PositionPoint(info.Position))
 			if err != nil && !noevents.Is(err) {
 				return
 			}
-			state, revisions[e.Stream] = found, firn.Revision(end.Base.Next)
+			state, revisions[e.Stream] = computed.State, firn.Revision(found.End.Base.Next)
 		}
 		e.Revision = revisions[e.Stream]
 		next, err := e.fold.Check(ctx, state, &e.Event)

@@ -13,6 +13,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/server/internal/constraints"
 	"github.com/firndb/firn/server/internal/unique"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
@@ -32,8 +33,9 @@ type shapes struct {
 	unmade    []*unread                               // folds that cannot be read
 
 	protections  engine.Protections
-	statesAt     firn.Position             // see [engine.Engine.Protections]
-	uniqueBuilds map[string]unique.BuildID // by fold
+	statesAt     firn.Position                // see [engine.Engine.Protections]
+	uniqueBuilds map[string]unique.BuildID    // by fold
+	stateRules   map[string]constraints.Rules // by category
 
 	exactFolds map[firn.FoldVersion]bool // the folds whose results have changed with command.VersionExactRules
 }
@@ -70,6 +72,7 @@ func (s *Service) shapes(e *engine.Engine) *shapes {
 	made := newShapes(at, upcasters, schemas, folds)
 	made.tags, made.protections, made.statesAt = tags, protections, statesAt
 	made.findUniqueBuilds()
+	made.findStateRules()
 	s.shaped.Store(made)
 	return made
 }

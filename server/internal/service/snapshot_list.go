@@ -49,6 +49,8 @@ func (g Guard) RemoveSnapshots(ctx context.Context, which wire.RemoveSnapshots) 
 	defer func() {
 		err = g.auditAction(who, fmt.Sprintf("remove %d snapshots of the stream %s", removed, which.Stream), err)
 	}()
+	g.s.forgetStates(r, which.Stream)
+	defer g.s.forgetStates(r, which.Stream) // also those that were loaded meanwhile
 	var last *command.RemoveSnapshots
 	for s, err := range r.Engine.Snapshots(ctx, which.Stream, g.s.options.Now()) {
 		if err != nil {
@@ -66,4 +68,12 @@ func (g Guard) RemoveSnapshots(ctx context.Context, which wire.RemoveSnapshots) 
 		removed++
 	}
 	return removed, nil
+}
+
+// forgetStates keeps a state that comes from a removed snapshot from being saved again.
+func (s *Service) forgetStates(r *Replica, stream string) {
+	r.checker.Forget(stream)
+	if offers := s.offersFor(r.Engine); offers != nil {
+		offers.drop(func(offered string) bool { return offered == stream })
+	}
 }

@@ -3,7 +3,10 @@ package service
 import (
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
@@ -94,6 +97,22 @@ func (s *Service) computeSnapshot(ctx context.Context, stream, fold string, at f
 		return nil
 	})
 	return made, err
+}
+
+// storeSnapshots saves the node's own snapshots at the same time, so that they share a sync. It
+// ignores those that the store refuses.
+func (s *Service) storeSnapshots(ctx context.Context, batch []madeSnapshot) error {
+	var saving errgroup.Group
+	for _, made := range batch {
+		saving.Go(func() error {
+			err := s.storeSnapshot(ctx, "", made)
+			if e, ok := errors.AsType[*firn.Error](err); ok && e.Retry() == firn.RetryNo {
+				return nil
+			}
+			return err
+		})
+	}
+	return saving.Wait()
 }
 
 // storeSnapshot replicates a snapshot as it is.

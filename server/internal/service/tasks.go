@@ -19,6 +19,7 @@ type background struct {
 	store   *tasks.Replica
 	groups  *coordinators
 	keeper  *keeper
+	offers  *offers
 	sweeper *sweeper
 	eraser  *erasure.Eraser
 	views   *views.Views // nil: they are off
@@ -64,6 +65,7 @@ func (b *background) lead(ctx context.Context, term uint64) {
 	defer b.replica.checker.ForgetAll()
 	b.service.options.Tasks.Run(ctx, task.Term,
 		b.keeper.beginTerm(),
+		b.offers.task(),
 		b.groups.beginTerm(ctx, term),
 		b.groups.readsTask(),
 		b.erasuresTask(),
@@ -82,7 +84,7 @@ func (b *background) leads() bool {
 
 // newBackground returns the work on a replica, of which nothing runs yet.
 func (s *Service) newBackground(r *Replica) *background {
-	b := &background{service: s, replica: r, views: s.newViews(r), eraser: s.newEraser(r)}
+	b := &background{service: s, replica: r, views: s.newViews(r), eraser: s.newEraser(r), offers: newOffers(s)}
 	b.store = &tasks.Replica{Proposer: r.proposer(), Logger: s.options.Logger, Refuse: b.refuseSchedule}
 	b.groups, b.keeper, b.sweeper = newCoordinators(s, r), newKeeper(s, r), newSweeper(s, r, b.leads)
 	return b

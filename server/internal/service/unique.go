@@ -81,8 +81,9 @@ type uniqueFold struct {
 
 func (f uniqueFold) load(ctx context.Context, stream string) (snapshot.Claims, error) {
 	var state []byte
-	err := engine.RetryAfterLoss(func() (err error) {
-		state, _, err = f.loadAt(ctx, f.slots, f.fold.Name(), stream, firn.Point{})
+	err := engine.RetryAfterLoss(func() error {
+		_, computed, err := f.loadAt(ctx, f.slots, f.fold.Name(), stream, firn.Point{})
+		state = computed.State
 		return err
 	})
 	switch {
