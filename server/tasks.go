@@ -20,7 +20,7 @@ func (n *Node) startTasks() error {
 		all = append(all, n.strangersTask())
 	}
 	if len(n.doors) > 0 { // nobody can ask an embedded node for them
-		all = append(all, n.trends.Task())
+		all = append(all, n.trends.Task(), n.service.UsageTask())
 	}
 	if n.config.MemoryBytes > 0 {
 		all = append(all, n.memoryTask())

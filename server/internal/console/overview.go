@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/firndb/firn"
@@ -20,6 +21,7 @@ type overview struct {
 	AddrFlag string
 	Activity *activity      // nil: the browser has it already, or the viewer may not read
 	Trends   *clusterTrends // nil: the browser has them already, or the viewer may not see them
+	Usage    *clusterUsage  // likewise
 }
 
 // NodesUp counts the members that answer.
@@ -77,7 +79,10 @@ func showOverview(v *visit) (answer, error) {
 			o.Stats = &stats
 		}
 		if v.param("sampled") != fmt.Sprint(sampled.Unix()) {
+			var asking sync.WaitGroup // so that a sick node is waited for only once
+			asking.Go(func() { o.Usage = v.usage(&cluster) })
 			o.Trends = v.trends(&cluster, sampled)
+			asking.Wait()
 		}
 	}
 	poll := link("./", params{"seen": head.Position, "sampled": sampled.Unix()})

@@ -10,21 +10,28 @@ import (
 	"google.golang.org/grpc/tap"
 
 	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
+	"github.com/firndb/firn/server/internal/usage"
 )
 
 func (d *Door) unaryCall(ctx context.Context, request any, info *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (response any, err error) {
 	method := info.FullMethod
+	var meter *usage.Meter
 	// Clients make these two calls without credentials.
 	if method != pb.Gossip_Read_FullMethodName && method != pb.ServerFeatures_GetSupportedMethods_FullMethodName {
 		if ctx, err = d.authenticate(ctx, header(ctx, "authorization"), connOf(ctx)); err != nil {
 			return nil, d.status(ctx, method, err)
 		}
+		meter = d.guard.Meter(ctx)
+		defer meter.Release()
 	}
+	meter.AddRequests(1)
+	meter.AddReceived(messageBytes(request))
 	if leader := d.forwardTo(ctx, method); leader != "" {
 		response, err = d.forwardUnary(ctx, leader, method, request)
 	} else {
 		response, err = handle(ctx, request)
 	}
+	meter.AddSent(messageBytes(response))
 	return response, d.status(ctx, method, err)
 }
 
@@ -34,16 +41,21 @@ func (d *Door) streamCall(server any, stream grpc.ServerStream, info *grpc.Strea
 	if err != nil {
 		return d.status(ctx, method, err)
 	}
+	meter := d.guard.Meter(ctx)
+	defer meter.Release()
+	meter.AddRequests(1)
+	stream = callerStream{stream, ctx, meter}
 	if leader := d.forwardTo(ctx, method); leader != "" {
 		return d.status(ctx, method, d.forwardStream(leader, method, stream))
 	}
-	return d.status(ctx, method, handle(server, callerStream{stream, ctx}))
+	return d.status(ctx, method, handle(server, stream))
 }
 
-// callerStream is a stream whose context has the caller.
+// callerStream is a stream whose context has the caller, and whose messages count as its load.
 type callerStream struct {
 	grpc.ServerStream
-	ctx context.Context
+	ctx   context.Context
+	meter *usage.Meter
 }
 
 func (s callerStream) Context() context.Context { return s.ctx }

@@ -25,6 +25,7 @@ import (
 	"github.com/firndb/firn/server/internal/slowlog"
 	"github.com/firndb/firn/server/internal/tasks"
 	"github.com/firndb/firn/server/internal/unique"
+	"github.com/firndb/firn/server/internal/usage"
 )
 
 // Options configure a service. Zero means the default.
@@ -98,6 +99,7 @@ type Service struct {
 	refusals      refusals
 	turns         appendTurns
 	slow          *slowlog.Log
+	usage         *usage.Table
 
 	ownCores   *cores.Scheduler // nil without Options.OwnCores
 	looks      cores.Slots
@@ -145,6 +147,7 @@ func New(o Options) *Service {
 	}
 	slow := slowlog.New(cmp.Or(o.SlowQuery, math.MaxInt64), o.Logger)
 	s := &Service{options: o, slow: slow, looks: cores.NewSlots(looksMax), checkLoads: cores.NewSlots(looksMax), defining: newCallLock(), changingMembers: newCallLock(), keepingViews: newCallLock(), keepingUnique: newCallLock()}
+	s.usage = usage.NewTable()
 	if o.OwnCores {
 		s.ownCores = cores.NewScheduler(1)
 	}

@@ -14,6 +14,11 @@ func (s *Service) observeQuery(ended query.Ended) {
 	q := firn.SlowQuery{Elapsed: caller.waited + ended.Took, Result: resultName(ended.Err), Rows: uint64(ended.Rows), Watch: ended.Watch}
 	slow := s.slow.IsSlow(q.Elapsed)
 	s.options.Queried(&q, slow)
+	if who := caller.who; who != nil && who.Account != nil {
+		meter := s.meterOf(who.Account)
+		meter.AddQuery(ended.Took)
+		meter.Release()
+	}
 	if !slow {
 		return
 	}

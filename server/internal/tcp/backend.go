@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/server/internal/security"
 	"github.com/firndb/firn/server/internal/service"
+	"github.com/firndb/firn/server/internal/usage"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -19,6 +20,7 @@ import (
 type Backend interface {
 	WithCaller(ctx context.Context, p security.Presented) context.Context
 	Authenticate(ctx context.Context) error
+	Meter(ctx context.Context) *usage.Meter
 	WhoAmI(ctx context.Context) (firn.Caller, error)
 	Connections(ctx context.Context) iter.Seq2[wire.Connection, error]
 	Identity() service.Identity

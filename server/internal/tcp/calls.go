@@ -78,6 +78,7 @@ func (c *conn) dispatch(h wire.Header, body *wire.Buffer) {
 		c.free(body)
 		return
 	}
+	c.meter.AddRequests(1)
 	if handlers[h.Kind] == nil && h.Kind != wire.KindAppend {
 		c.answerError(h.Call, firn.Errorf(firn.ErrUnsupported, "this node does not support frames of kind %v; it uses protocol version %d", h.Kind, wire.ProtocolVersion))
 		c.free(body)
@@ -176,6 +177,7 @@ func (c *call) long() bool { return c.sent.Load() > promptBytes }
 // put sends one of several frames of an answer.
 func (j job) put(frame *wire.Buffer) error {
 	j.call.sent.Add(int64(len(frame.B)))
+	j.conn.meter.AddSent(len(frame.B))
 	frame.Long = j.call.long()
 	if j.header.Kind == wire.KindSubscribe && j.conn.running.Load() <= fewCalls {
 		return j.conn.out.SendNow(j.call.ctx, frame)
@@ -237,6 +239,7 @@ func (j job) end(last wire.Message, err error, began time.Time) {
 	lone := c.running.Add(-1) == 0 && j.call != nil // appends are answered in bursts
 	c.unsent.Add(1)
 	frame := j.lastFrames(last)
+	c.meter.AddSent(len(frame.B))
 	if lone && c.out.Claim() { // no other answer will share the write, so no thread is woken for it
 		defer c.out.Release()
 	}

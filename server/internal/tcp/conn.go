@@ -14,6 +14,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/burst"
+	"github.com/firndb/firn/server/internal/usage"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -26,6 +27,7 @@ type conn struct {
 	cancel context.CancelFunc
 	out    *wire.Sender
 	limits wire.Limits
+	meter  *usage.Meter
 
 	// Only for the reading goroutine.
 	in           *bufio.Reader
@@ -70,6 +72,7 @@ func (c *conn) serve() {
 		c.end("handshake", err)
 		return
 	}
+	defer c.meter.Release()
 	c.end("connection", c.read())
 }
 
@@ -161,6 +164,7 @@ func (c *conn) read() error {
 		if err := c.limits.CheckFrame(h); err != nil {
 			return err
 		}
+		c.meter.AddReceived(wire.HeaderBytes + h.BodyBytes)
 		c.allowed.Store(int64(h.BodyBytes) * int64(time.Second) / slowestBytes)
 		body, err := c.body(h)
 		c.holds.Store(0)
@@ -241,6 +245,7 @@ func (c *conn) body(h wire.Header) (*wire.Buffer, error) {
 // its body.
 func (c *conn) passOver(h wire.Header, left int) error {
 	c.holds.Store(0)
+	c.meter.AddRequests(1)
 	c.answerError(h.Call, firn.Errorf(firn.ErrBusy, "this node is at its limit of %d bytes of requests in flight; retry shortly", c.server.bytes.max))
 	_, err := io.CopyN(io.Discard, c.in, int64(left))
 	return err
@@ -248,7 +253,9 @@ func (c *conn) passOver(h wire.Header, left int) error {
 
 // answer sends a frame that ends a call.
 func (c *conn) answer(id uint64, m wire.Message) {
-	c.out.Send(c.ctx, wire.FrameOf(id, m)) // an error means that the connection is lost
+	frame := wire.FrameOf(id, m)
+	c.meter.AddSent(len(frame.B))
+	c.out.Send(c.ctx, frame) // an error means that the connection is lost
 }
 
 func (c *conn) answerError(id uint64, err error) {

@@ -42,6 +42,7 @@ func (c *conn) handshake(state *tls.ConnectionState) error {
 	if c.limits.FrameBytes < 1024 {
 		return firn.Errorf(firn.ErrInvalid, "the client requested a frame limit of %d bytes; it must be at least 1,024", c.limits.FrameBytes)
 	}
+	c.meter = c.server.backend.Meter(c.ctx)
 	who := c.server.backend.Identity()
 	c.answer(0, &wire.Welcome{
 		Version: wire.ProtocolVersion, Limits: c.limits,

@@ -8,6 +8,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonapi"
+	"github.com/firndb/firn/server/internal/usage"
 )
 
 // answer is the answer to one request. It remembers its status and when it
@@ -17,6 +18,7 @@ type answer struct {
 	start  time.Time
 	began  time.Time // zero: nothing has been written yet
 	status int
+	meter  *usage.Meter // nil until the caller is known
 
 	problems bool // errors are problem documents
 }
@@ -32,6 +34,7 @@ func (a *answer) Write(b []byte) (int, error) {
 	if a.began.IsZero() {
 		a.WriteHeader(http.StatusOK)
 	}
+	a.meter.AddSent(len(b))
 	return a.ResponseWriter.Write(b)
 }
 

@@ -33,6 +33,7 @@ func (d *Door) answerShared(ctx context.Context, a *answer, c *rest.Call) error 
 		return err
 	}
 	further := int64(len(calls) - 1) // each costs as much as a request
+	a.meter.AddRequests(int(further))
 	defer d.requests.Add(-further)
 	if d.requests.Add(further) > d.o.MaxRequests {
 		return d.tooManyRequests()

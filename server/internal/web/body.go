@@ -53,6 +53,7 @@ func (d *Door) body(a *answer, r *http.Request, most int) (body []byte, free fun
 		control.SetReadDeadline(start.Add(late)) // only fails without a connection
 		n, err := r.Body.Read(body[len(body):cap(body)])
 		body = body[:len(body)+n]
+		a.meter.AddReceived(n)
 		switch {
 		case len(body) > most:
 			return nil, free, tooLarge()

@@ -1140,6 +1140,18 @@ paths:
       responses:
         "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Trends"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/usage:
+    get:
+      operationId: getUsage
+      tags: [node]
+      summary: Get the users who have caused the most load on a node in the last 5 minutes. This works without a leader
+      description: Requires the `metrics` permission. The users' names also require `operate`.
+      parameters:
+        - {name: node, in: query, schema: {type: string}, description: The id of the node whose load to return. The default is the node that receives the request}
+        - {$ref: "#/components/parameters/timeout"}
+      responses:
+        "200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Usage"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/whoami:
     get:
       operationId: whoami
@@ -2266,6 +2278,14 @@ components:
         category: {type: string, description: Instead of a stream. The category's settings apply to streams that do not have their own}
         max_age: {$ref: "#/components/schemas/Duration"}
         max_count: {type: integer}
+    Load:
+      type: object
+      required: [requests, received_bytes, sent_bytes, query_seconds]
+      properties:
+        requests: {type: integer}
+        received_bytes: {type: integer}
+        sent_bytes: {type: integer}
+        query_seconds: {type: number}
     LogEntry:
       type: object
       required: [event, change]
@@ -2846,6 +2866,22 @@ components:
         groups: {type: array, items: {type: string}, description: The consumer groups that receive events that the upcaster applies to}
         notes: {type: array, items: {type: string}, description: 'Likely mistakes, such as missing fields, misspelt types, no changed event, or an active upcaster that could not be read'}
         affected: {$ref: "#/components/schemas/Affected"}
+    Usage:
+      type: object
+      required: [node, span_seconds, users, others]
+      properties:
+        node: {type: string, description: The node that had the load}
+        span_seconds: {type: number, description: About how far the counts reach back}
+        users: {type: array, items: {$ref: "#/components/schemas/UserLoad"}, description: 'The users who hold a slot, the heaviest first'}
+        others: {$ref: "#/components/schemas/Load"}
+    UserLoad:
+      type: object
+      required: [slot, since, load]
+      properties:
+        slot: {type: integer, description: The `slot` label of this node's metrics}
+        user: {type: string, description: Missing without the `operate` permission}
+        since: {type: string, format: date-time, description: When the user got the slot}
+        load: {$ref: "#/components/schemas/Load"}
     View:
       type: object
       required: [name, follows, columns, history, version, position, lag, rows, failed, partial, keyless]

@@ -116,6 +116,11 @@ func (d *Door) answering(to route, admit admission) http.Handler {
 		if err == nil {
 			r, err = d.identified(a, r, &to)
 		}
+		if err == nil && !to.open {
+			a.meter = d.guard.Meter(r.Context())
+			defer a.meter.Release()
+			a.meter.AddRequests(1)
+		}
 		if err == nil {
 			err = to.handle(d, a, r)
 		}
@@ -197,9 +202,10 @@ func (d *Door) ready(a *answer, r *http.Request) error {
 }
 
 func (d *Door) scrape(a *answer, r *http.Request) error {
-	if err := d.guard.SeeFigures(r.Context()); err != nil {
+	byUser, err := d.guard.Usage(r.Context()) // which requires the permission for all metrics
+	if err != nil {
 		return err
 	}
-	d.metrics.Handler().ServeHTTP(a, r)
+	d.metrics.HandlerWith(byUser).ServeHTTP(a, r)
 	return nil
 }

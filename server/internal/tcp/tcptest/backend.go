@@ -18,6 +18,7 @@ import (
 	"github.com/firndb/firn/server/internal/security"
 	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/internal/tcp"
+	"github.com/firndb/firn/server/internal/usage"
 	"github.com/firndb/firn/server/wire"
 )
 
@@ -98,6 +99,9 @@ func (b *Backend) Authenticate(ctx context.Context) error {
 	}
 	return nil
 }
+
+// Meter counts nothing.
+func (b *Backend) Meter(context.Context) *usage.Meter { return nil }
 
 func (b *Backend) ViewFeed(context.Context, wire.ViewFeed) (wire.FeedPage, error) {
 	return b.OnViewFeed(), nil

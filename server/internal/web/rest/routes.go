@@ -156,5 +156,6 @@ var Routes = []Route{
 	{"GET /v1/cluster", "", 0, withoutBody(getCluster)},
 	{"GET /v1/stats", "", 0, withoutBody(getStats)},
 	{"GET /v1/trends", "node", Member, withoutBody(getTrends)},
+	{"GET /v1/usage", "node", Member, withoutBody(getUsage)},
 	{"GET /v1/whoami", "", 0, withoutBody(whoAmI)},
 }
