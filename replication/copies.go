@@ -58,6 +58,15 @@ func (n *Node) logCopies() {
 	})
 }
 
+// logReplay says that the Raft log has commands after the applied one, as after a crash.
+// logCatchUp then reports the progress.
+func (n *Node) logReplay(applied uint64) {
+	if last, err := n.lastCommand(n.raft.LastIndex()); err == nil && last > applied {
+		n.log.Info("replaying the Raft log, once there is a leader", "applied", applied, "of", last)
+		n.catchUp = catchUp{time.Now(), applied, last}
+	}
+}
+
 // logCatchUp logs how far this node has come, if it has not yet applied what others had
 // applied at the last look.
 func (n *Node) logCatchUp() {
@@ -65,7 +74,7 @@ func (n *Node) logCatchUp() {
 		return
 	}
 	applied, _ := n.o.Machine.Applied()
-	behind, goal := applied < n.catchUp.goal, applied
+	behind, goal := applied < n.catchUp.goal, max(applied, n.catchUp.goal)
 	for _, m := range n.others() {
 		goal = max(goal, n.exchange.peer(m.ID).report.Applied)
 	}

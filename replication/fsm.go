@@ -151,7 +151,7 @@ func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 func (f *fsm) Restore(image io.ReadCloser) error {
 	if f.over == nil || f.over == errLost {
 		f.over = errRestarting
-		f.restart("received a full copy from another node, because this node's data is corrupt or the entries that it lacks are no longer in the other nodes' logs")
+		f.restart("received a full copy from another node")
 	}
 	return image.Close()
 }

@@ -2,14 +2,18 @@ package replication
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log"
 	"log/slog"
-	"sync"
-	"time"
+	"net"
+	"slices"
 
 	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft"
+
+	"github.com/firndb/firn/internal/logrepeat"
 )
 
 // logger sends Raft's log messages to log/slog. Raft uses hclog, whose levels
@@ -17,46 +21,19 @@ import (
 type logger struct {
 	hclog.Logger // for the methods that Raft does not call
 	to           *slog.Logger
-	seen         *seen
 }
 
 func newLogger(to *slog.Logger) hclog.Logger {
-	return &logger{Logger: hclog.NewNullLogger(), to: to, seen: &seen{last: make(map[string]time.Time)}}
+	return &logger{Logger: hclog.NewNullLogger(), to: to}
 }
 
-// seen suppresses repeated messages. While a peer is down, Raft logs the same
+// subject returns the first value of a message. While a peer is down, Raft logs the same
 // message about it several times a second.
-type seen struct {
-	mu   sync.Mutex
-	last map[string]time.Time
-}
-
-const (
-	sayAgainAfter = 10 * time.Second
-	seenMax       = 256
-)
-
-// lately reports whether a message was logged recently. If not, it counts as
-// logged now.
-func (s *seen) lately(what string) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if last, ok := s.last[what]; ok && time.Since(last) < sayAgainAfter {
-		return true
-	}
-	if len(s.last) >= seenMax {
-		clear(s.last)
-	}
-	s.last[what] = time.Now()
-	return false
-}
-
-// about returns the text of a message with the first value in it.
-func about(msg string, args []any) string {
+func subject(args []any) string {
 	if len(args) < 2 {
-		return msg
+		return ""
 	}
-	return fmt.Sprint(msg, args[1])
+	return fmt.Sprint(args[1])
 }
 
 var levels = map[hclog.Level]slog.Level{
@@ -67,9 +44,22 @@ var levels = map[hclog.Level]slog.Level{
 	hclog.Error: slog.LevelWarn, // for example a peer that is down
 }
 
+// routineErrors are no news: this node is starting or stopping, or a member needs a full copy.
+var routineErrors = []error{errGate, net.ErrClosed, context.Canceled, raft.ErrTransportShutdown, raft.ErrLogNotFound}
+
+func isRoutine(args []any) bool {
+	return slices.ContainsFunc(args, func(arg any) bool {
+		err, ok := arg.(error)
+		return ok && slices.ContainsFunc(routineErrors, func(routine error) bool { return errors.Is(err, routine) })
+	})
+}
+
 // Log logs one message.
 func (l *logger) Log(level hclog.Level, msg string, args ...any) {
 	to, known := levels[level]
+	if isRoutine(args) {
+		to = min(to, slog.LevelDebug)
+	}
 	if !known || !l.to.Enabled(context.Background(), to) {
 		return
 	}
@@ -81,10 +71,7 @@ func (l *logger) Log(level hclog.Level, msg string, args ...any) {
 			args[i] = "after"
 		}
 	}
-	if to >= slog.LevelInfo && l.seen.lately(about(msg, args)) {
-		return
-	}
-	l.to.Log(context.Background(), to, msg, args...)
+	l.to.Log(logrepeat.About(context.Background(), subject(args)), to, msg, args...)
 }
 
 func (l *logger) Trace(msg string, args ...any) { l.Log(hclog.Trace, msg, args...) }
@@ -93,7 +80,7 @@ func (l *logger) Info(msg string, args ...any)  { l.Log(hclog.Info, msg, args...
 func (l *logger) Warn(msg string, args ...any)  { l.Log(hclog.Warn, msg, args...) }
 func (l *logger) Error(msg string, args ...any) { l.Log(hclog.Error, msg, args...) }
 
-func (l *logger) With(args ...any) hclog.Logger  { return &logger{l.Logger, l.to.With(args...), l.seen} }
+func (l *logger) With(args ...any) hclog.Logger  { return &logger{l.Logger, l.to.With(args...)} }
 func (l *logger) Named(string) hclog.Logger      { return l }
 func (l *logger) ResetNamed(string) hclog.Logger { return l }
 

@@ -124,6 +124,7 @@ func Open(o Options) (*Node, error) {
 		n.cancel()
 		return nil, err
 	}
+	n.logReplay(n.fsm.start)
 	n.addresses.noteRecorded(n.others())
 	o.Port.Handle(callTerms, n.vet.answerTerms) // first, or a sender would take this node for an older release
 	o.Port.Handle(callStatus, n.answerStatus)

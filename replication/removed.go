@@ -34,12 +34,19 @@ func (n *Node) knowsLeader() bool {
 	return id != ""
 }
 
+func (n *Node) isAddedByLeader() bool {
+	return slices.ContainsFunc(n.others(), func(m member) bool {
+		p := n.exchange.peer(m.ID)
+		return p.up && p.added
+	})
+}
+
 // judgeMembership reports once that this node was removed. A node that hears from a
-// leader is joining.
+// leader is joining. So is one that the leader has added: its full copy may be older than that.
 func (n *Node) judgeMembership() {
 	n.confirmed.Store(!n.isRemoved())
 	err := n.CheckMembership()
-	removed := err != nil && !n.knowsLeader()
+	removed := err != nil && !n.knowsLeader() && !n.isAddedByLeader()
 	if removed && !n.removalLogged {
 		n.log.Error("this node was removed from the cluster, and serves no requests; if firn status agrees, stop it")
 		if n.o.OnRemoved != nil {

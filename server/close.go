@@ -5,8 +5,6 @@ import (
 	"errors"
 	"sync"
 	"time"
-
-	"github.com/firndb/firn/internal/sleep"
 )
 
 // closeTimeout limits how long a stopping node tries to hand on leadership, and
@@ -33,6 +31,7 @@ func (n *Node) Close() error {
 		return nil
 	}
 	defer n.logQueue.Flush()
+	defer n.logRepeats.Close()
 	n.cancel()
 	n.stopStep("another node to lead", n.handOn)
 	n.stopStep("calls in flight", n.closeDoors)
@@ -60,13 +59,10 @@ const stopLogEvery = 3 * time.Second
 
 // stopStep runs a step of Close, and logs what it waits for while it takes long.
 func (n *Node) stopStep(waitsFor string, step func()) {
-	ctx, cancel := context.WithCancel(context.Background())
-	defer cancel()
-	go func() {
-		for began := time.Now(); sleep.For(ctx, stopLogEvery) == nil; {
-			n.log.Info("still stopping; killing the node loses nothing that was acknowledged", "waits_for", waitsFor, "since", time.Since(began).Round(time.Second))
-		}
-	}()
+	done := remindEvery(stopLogEvery, func(since time.Duration) {
+		n.log.Info("still stopping; killing the node loses nothing that was acknowledged", "waits_for", waitsFor, "since", since)
+	})
+	defer done()
 	step()
 }
 

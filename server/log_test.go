@@ -92,6 +92,28 @@ func TestDamageIsLoggedInAWord(t *testing.T) {
 	}
 }
 
+func TestLogOfAHealthyNode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, log := scrubbing(t, vfs.NewMem())
+		if err := n.scrubOnce(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		for range 3 {
+			n.log.Warn("noise")
+		}
+		shut(t, n)
+		text := log.String()
+		for _, want := range []string{"opening the Raft log", "opening the store", "repeated=2"} {
+			if !strings.Contains(text, want) {
+				t.Errorf("the log lacks %q:\n%s", want, text)
+			}
+		}
+		if strings.Contains(text, "corrupt") || strings.Count(text, "noise") != 2 {
+			t.Errorf("the log:\n%s", text)
+		}
+	})
+}
+
 // blockedLog takes nothing until it is closed.
 type blockedLog chan struct{}
 
@@ -108,8 +130,8 @@ func TestBlockedLogBlocksNoNode(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for range 10_000 {
-			db.node.log.Warn("noise")
+		for i := range 10_000 {
+			db.node.log.Warn("noise", "i", i)
 		}
 		if _, err := db.Append(t.Context(), firn.To("order-1", firn.Any, firn.Draft{Type: "T"})); err != nil {
 			t.Error(err)

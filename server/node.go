@@ -8,6 +8,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/logqueue"
+	"github.com/firndb/firn/internal/logrepeat"
 	"github.com/firndb/firn/internal/openfiles"
 	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/replication/peer"
@@ -24,29 +25,30 @@ import (
 // Node is a running node.
 type Node struct {
 	// Set by start, then only read.
-	config    Config
-	env       Surroundings // the disk, the network and the clock
-	realDisk  bool         // the disk is not simulated
-	dir       *dataDir
-	files     openfiles.Shares
-	log       *slog.Logger
-	logQueue  *logqueue.Queue
-	metrics   *metrics.Metrics
-	trends    *trends.Recorder
-	service   *service.Service
-	tasks     *task.Runner        // of all background work, also that of the service and the backup
-	secure    *certs.Certificates // nil: no TLS
-	issuers   *issuers.Issuers    // nil: none
-	peer      *peer.Port          // for other nodes
-	doors     []door              // for callers; none: embedded
-	tcp       *tcp.Server         // one of the doors
-	wasMember bool                // this node belonged to a cluster before it was started
-	ctx       context.Context     // ends when Close begins
-	cancel    context.CancelFunc
-	running   sync.WaitGroup // goroutines that join, reopen, scrub or serve HTTP
-	failed    chan struct{}  // closed when the node cannot continue
-	written   atomic.Uint64  // bytes written to the disk, in whole pages
-	opening   chan struct{}  // holds one element while a replica is being opened
+	config     Config
+	env        Surroundings // the disk, the network and the clock
+	realDisk   bool         // the disk is not simulated
+	dir        *dataDir
+	files      openfiles.Shares
+	log        *slog.Logger
+	logQueue   *logqueue.Queue
+	logRepeats *logrepeat.Counter
+	metrics    *metrics.Metrics
+	trends     *trends.Recorder
+	service    *service.Service
+	tasks      *task.Runner        // of all background work, also that of the service and the backup
+	secure     *certs.Certificates // nil: no TLS
+	issuers    *issuers.Issuers    // nil: none
+	peer       *peer.Port          // for other nodes
+	doors      []door              // for callers; none: embedded
+	tcp        *tcp.Server         // one of the doors
+	wasMember  bool                // this node belonged to a cluster before it was started
+	ctx        context.Context     // ends when Close begins
+	cancel     context.CancelFunc
+	running    sync.WaitGroup // goroutines that join, reopen, scrub or serve HTTP
+	failed     chan struct{}  // closed when the node cannot continue
+	written    atomic.Uint64  // bytes written to the disk, in whole pages
+	opening    chan struct{}  // holds one element while a replica is being opened
 
 	connections      connections.Registry
 	knownIdentity    atomic.Pointer[peer.Identity] // nil: none yet
@@ -127,6 +129,7 @@ func (n *Node) fail(err error) {
 	if !first {
 		return
 	}
+	n.logRepeats.Flush() // first, so that the last line is the cause
 	n.log.Error("this node cannot continue", "error", err)
 	if n.config.OnFatal != nil {
 		n.logQueue.Flush() // the owner may end the process

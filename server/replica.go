@@ -86,10 +86,12 @@ func (n *Node) open(lost error) (_ *replica, broken part, err error) {
 	if err := n.dir.placeLog(); err != nil {
 		return nil, partNone, fmt.Errorf("putting the new Raft log in place: %w", err)
 	}
+	opened := n.announce("opening the Raft log")
 	r.log, err = raftlog.Open(n.dir.sub(raftDir), raftlog.Options{
 		FS: n.dir.fs, Logger: n.log, OnFatal: func(err error) { n.partFailed(r, partLog, err) }, ObserveSync: n.metrics.Synced,
 		CacheBytes: n.config.CacheBytes / 16, SegmentBytes: n.env.LogFile,
 	})
+	opened()
 	if errors.Is(err, firn.ErrDamaged) {
 		broken = partLog
 	}
@@ -190,11 +192,13 @@ func (r *replica) openEngine(n *Node) (err error) {
 		r.engine, err = engine.Open(dir, engine.Options{FS: vfs.NewMem(), Logger: n.log, CacheBytes: emptyStoreCacheBytes, Settings: n.env.Store, Knows: n.env.Knows})
 		return err
 	}
-	if _, _, received := r.log.Received(); !received {
-		if err := engine.DropImage(n.dir.fs, dir); err != nil {
-			return err
-		}
+	step := "opening the store"
+	if _, _, received := r.log.Received(); received {
+		step = "installing the full copy of the store"
+	} else if err := engine.DropImage(n.dir.fs, dir); err != nil {
+		return err
 	}
+	defer n.announce(step)()
 	r.engine, err = engine.Open(dir, engine.Options{
 		FS: n.dir.fs, Logger: n.log, OnFatal: func(err error) { n.partFailed(r, partStore, err) }, OnDamage: func(err error) { n.damaged(r, err) }, CacheBytes: n.config.engineCacheBytes(),
 		FollowerLayers: n.config.followerLayers(), Settings: n.env.Store, Knows: n.env.Knows,

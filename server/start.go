@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/diskfs"
 	"github.com/firndb/firn/internal/logqueue"
+	"github.com/firndb/firn/internal/logrepeat"
 	"github.com/firndb/firn/internal/openfiles"
 	"github.com/firndb/firn/internal/plainlog"
 	"github.com/firndb/firn/internal/socket"
@@ -74,9 +75,10 @@ func start(c Config, s Surroundings) (*Node, error) {
 // until there is a replica.
 func newNode(c Config, s Surroundings) *Node {
 	queued, logQueue := logqueue.Logger(c.Logger)
-	c.Logger = plainlog.Logger(queued)
+	counted, logRepeats := logrepeat.Logger(queued)
+	c.Logger = plainlog.Logger(counted)
 	n := &Node{
-		config: c, env: s.withDefaults(&c), log: c.Logger.With("node", c.ID), logQueue: logQueue,
+		config: c, env: s.withDefaults(&c), log: c.Logger.With("node", c.ID), logQueue: logQueue, logRepeats: logRepeats,
 		realDisk: s.FS == nil, failed: make(chan struct{}), opening: make(chan struct{}, 1),
 	}
 	n.files = openfiles.Divide(c.openFiles())

@@ -186,7 +186,7 @@ func (c *collector) confirmNotInBackups(ctx context.Context, retired []engine.Re
 	}
 	for _, b := range c.listedBy {
 		if len(bases) > 0 && b == bases[len(bases)-1] { // which never expires
-			c.lead.change(func() { c.lead.baseWanted = true })
+			c.lead.wantBase("the last one needs objects that the archive has replaced")
 			break
 		}
 	}

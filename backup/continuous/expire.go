@@ -129,7 +129,7 @@ func (m *maintainer) readBase(ctx context.Context, b Base) error {
 		err := backup.CheckFile(ctx, m.lead.store, manifest.Files[r.intact])
 		if errors.Is(err, firn.ErrDamaged) && !r.wasCorrupt {
 			r.wasCorrupt = true
-			m.lead.change(func() { m.lead.baseWanted = true })
+			m.lead.wantBase("a file of a base is corrupt")
 		}
 		if err != nil {
 			return err

@@ -48,7 +48,7 @@ type lead struct {
 	listed     bool             // known has what earlier leaders have uploaded
 	points     map[string]Point // of the bases that are intact
 	failures   [parts]error
-	baseWanted bool
+	baseWanted string             // why; "": none is
 	abandon    context.CancelFunc // ends the base that is being taken
 
 	// What the checker is told.
@@ -241,7 +241,7 @@ func (l *lead) begin(ctx context.Context) (err error) {
 		return err
 	}
 	if l.owner.corrupt != nil {
-		l.change(func() { l.baseWanted = true })
+		l.wantBase("the record of the history's owner is corrupt")
 		l.Logger.Warn("the bucket needs a new base backup", "reason", l.owner.corrupt)
 	}
 	if end == 0 { // the first base will have all before

@@ -1,6 +1,7 @@
 package continuous
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -101,6 +102,11 @@ func (l *lead) isRestorable(uploaded uint64) bool {
 	return isIntact && l.isConnected(l.known.newest(), uploaded)
 }
 
+// wantBase asks for a new base, unless the reason is "".
+func (l *lead) wantBase(because string) {
+	l.change(func() { l.baseWanted = cmp.Or(l.baseWanted, because) })
+}
+
 // baseDue returns why a base is to be taken now; "": it is not.
 func (m *maintainer) baseDue() string {
 	m.lead.mu.Lock()
@@ -116,8 +122,8 @@ func (m *maintainer) baseDue() string {
 	switch {
 	case !m.lead.isConnected(newest, uploaded):
 		return "the log has a gap"
-	case m.lead.baseWanted:
-		return "of a purge or corruption"
+	case m.lead.baseWanted != "":
+		return m.lead.baseWanted
 	case m.lead.unfitBase != "" && m.Now().Sub(m.replacedAt) >= checkPause/2: // in case the bucket corrupts each one
 		return m.lead.unfitBase
 	case in.bytes >= baseLogBytes:
@@ -131,14 +137,14 @@ func (m *maintainer) baseDue() string {
 func (m *maintainer) takeBase(parent context.Context, reason string) (b Base, err error) {
 	ctx, abandon := context.WithCancel(parent)
 	defer abandon()
-	var wanted bool
+	var wanted string
 	var logBytes int64
 	m.lead.change(func() {
-		m.lead.abandon, wanted, m.lead.baseWanted, logBytes = abandon, m.lead.baseWanted, false, m.lead.known.bytes
+		m.lead.abandon, wanted, m.lead.baseWanted, logBytes = abandon, m.lead.baseWanted, "", m.lead.known.bytes
 	})
 	manifest, copied, err := m.uploadBase(ctx)
 	if err != nil {
-		m.lead.change(func() { m.lead.baseWanted = m.lead.baseWanted || wanted })
+		m.lead.wantBase(wanted)
 		if ctx.Err() != nil && parent.Err() == nil {
 			return b, errAbandoned
 		}

@@ -31,14 +31,16 @@ func (b *Backer) Purged(ctx context.Context, drop bool, alive func()) Purged {
 	l := b.leading()
 	var err error = errNotLeading
 	if l != nil {
-		l.change(func() { l.baseWanted = l.baseWanted || !drop })
+		if !drop {
+			l.wantBase("of a purge")
+		}
 		done.Others = l.otherHistories(ctx)
 	}
 	if l != nil && drop {
 		if err = l.awaitDrop(ctx, alive); err == nil {
 			done.Until = time.Time{}
 		} else { // they must expire instead
-			l.change(func() { l.baseWanted = true })
+			l.wantBase("of a purge")
 		}
 	}
 	if drop && err != nil {

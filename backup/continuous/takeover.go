@@ -287,7 +287,7 @@ func (b *Backer) awaitRestorable(ctx context.Context, term uint64) error {
 			}
 			if l != asked {
 				asked = l
-				l.change(func() { l.baseWanted = true })
+				l.wantBase("this cluster has claimed the history")
 			}
 		}
 		if err := sleep.For(ctx, hurriedPause); err != nil {

@@ -3,6 +3,7 @@ package peer
 import (
 	"context"
 	"errors"
+	"io"
 	"log/slog"
 	"net"
 	"sync"
@@ -155,7 +156,7 @@ func (p *Port) serve(raw net.Conn) {
 	p.greeted(raw)
 	if err != nil {
 		level := slog.LevelWarn
-		if p.ctx.Err() != nil || errors.Is(err, net.ErrClosed) {
+		if p.ctx.Err() != nil || isRoutine(err) {
 			level = slog.LevelDebug
 		}
 		p.opts.Logger.Log(p.ctx, level, "the peer port refused a connection", "from", raw.RemoteAddr(), "member", h.from, "error", err)
@@ -177,6 +178,12 @@ func (p *Port) serve(raw net.Conn) {
 	default:
 		p.answer(conn, h)
 	}
+}
+
+// isRoutine reports whether a handshake has failed only because the replica is not running yet,
+// or one side has closed the connection, as a port check does.
+func isRoutine(err error) bool {
+	return errors.Is(err, firn.ErrUnavailable) || errors.Is(err, net.ErrClosed) || errors.Is(err, io.EOF)
 }
 
 // current returns the stream layer that gets Raft's connections, or nil.

@@ -93,6 +93,9 @@ func TestAnImageIsReceived(t *testing.T) {
 	load.Await(200)
 	load.Stop()
 	load.Check(servertest.Agree(t, db, p.Nodes()...))
+	if log := p.Log(away); strings.Contains(log, "corrupt") {
+		t.Errorf("a healthy node has logged corruption:\n%s", log)
+	}
 }
 
 // TestKilledWhileReceiving kills a node again and again while an image comes

@@ -102,7 +102,6 @@ var clocksAllowed = map[string]string{
 	"replication/exchange.go":  "when a member has last advanced, for the status",
 	"replication/images.go":    "keeps the log for a while after an image has left",
 	"replication/lead.go":      "makes the ids of a new cluster, once, on the node that proposes them",
-	"replication/logger.go":    "says the same thing once in a while",
 	"replication/options.go":   "the default of Options.Now, which stamps proposals",
 	"replication/propose.go":   "how long the leader has been silent, which is no part of a proposal",
 	"replication/progress.go":  "how long a member has not advanced, for the status",

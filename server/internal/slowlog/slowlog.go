@@ -4,12 +4,14 @@
 package slowlog
 
 import (
+	"context"
 	"log/slog"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/logrepeat"
 )
 
 // Log is safe for concurrent use.
@@ -34,7 +36,7 @@ func (l *Log) IsSlow(elapsed time.Duration) bool { return elapsed >= l.threshold
 // accepted the statement.
 func (l *Log) Add(q firn.SlowQuery, compiled bool) {
 	q.Statement = redact(q.Statement, compiled)
-	l.logger.Warn("slow query", "elapsed_ms", q.Elapsed.Milliseconds(), "result", q.Result, "rows", q.Rows,
+	l.logger.WarnContext(logrepeat.Uncounted(context.Background()), "slow query", "elapsed_ms", q.Elapsed.Milliseconds(), "result", q.Result, "rows", q.Rows,
 		"user", q.User, "client", q.Client, "watch", q.Watch, "statement", q.Statement)
 	l.mu.Lock()
 	defer l.mu.Unlock()
