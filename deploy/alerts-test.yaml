@@ -30,6 +30,7 @@ tests:
       - {series: 'firn_disk_free_bytes{job="firn", instance="n1"}', values: 100000000000-1000000x480}
       - {series: 'firn_disk_reserve_bytes{job="firn", instance="n1"}', values: 20000000000x480}
       - {series: 'firn_damaged{job="firn", instance="n1"}', values: 0x480}
+      - {series: 'firn_scrub_age_seconds{job="firn", instance="n1"}', values: 700000+15x480}
       - {series: 'firn_group_lag_seconds{job="firn", instance="n1", group="billing"}', values: 200x480}
       - {series: 'firn_group_parked_events{job="firn", instance="n1", group="billing"}', values: 0x480}
       - {series: 'firn_bucket_lag_seconds{job="firn", instance="n1"}', values: 1x100 0+15x6 0x372}
@@ -160,6 +161,7 @@ tests:
       - {series: 'firn_sync_seconds_bucket{job="firn", instance="n1", le="0.5"}', values: 0+100x80}
       - {series: 'firn_sync_seconds_bucket{job="firn", instance="n1", le="+Inf"}', values: 0+100x80}
       - {series: 'firn_damaged{job="firn", instance="n1"}', values: 1x80}
+      - {series: 'firn_scrub_age_seconds{job="firn", instance="n1"}', values: 1300000+15x80}
       - {series: 'firn_schedules_late_seconds{job="firn", instance="n1"}', values: 0+15x80}
       - {series: 'firn_schedules_failed{job="firn", instance="n1"}', values: 3x40 4x40}
       - {series: 'firn_view_lag_positions{job="firn", instance="n1", view="loans"}', values: 0+10000x80}
@@ -176,6 +178,7 @@ tests:
           - {labels: '{alertname="FirnAppendsFail"}', value: 1}
           - {labels: '{alertname="FirnSlowSync"}', value: 1}
           - {labels: '{alertname="FirnDamaged"}', value: 1}
+          - {labels: '{alertname="FirnScrubOld"}', value: 1}
           - {labels: '{alertname="FirnSchedulesLate"}', value: 1}
           - {labels: '{alertname="FirnSchedulesFail"}', value: 1}
           - {labels: '{alertname="FirnViewLags"}', value: 2}

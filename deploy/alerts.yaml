@@ -46,6 +46,13 @@ groups:
         labels: {severity: critical}
         annotations: {summary: "corruption was found in the data of {{ $labels.instance }}; its log says in which file"}
 
+      # A scrub begins every week. A node with --scrub off has no such metric.
+      - alert: FirnScrubOld
+        expr: firn_scrub_age_seconds > 14 * 24 * 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} has completed no scrub for {{ $value | humanizeDuration }}, so corruption may go unnoticed; firn status --tasks, or raise --scrub"}
+
       - alert: FirnDiskFull
         expr: firn_disk_free_bytes < 3 * firn_disk_reserve_bytes
         for: 1m

@@ -3,13 +3,9 @@ package engine
 import (
 	"cmp"
 	"context"
-	"errors"
-	"strings"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/internal/verify"
-	"github.com/firndb/firn/internal/scrub"
 )
 
 // Report is the result of Verify.
@@ -75,37 +71,4 @@ func (e *Engine) pin() (pebbledb.Reader, error) {
 	}
 	defer resume()
 	return pebbledb.Pin(e.store.DB)
-}
-
-// Scrub reads everything that the store has on disk, at the given pace and not
-// from a cache, and checks it: first each block of each table, then every
-// invariant, like [Engine.Verify]. It works on a copy made of hard links, in a
-// directory that must not exist yet, and removes the copy at the end. Until
-// then, files that the store has rewritten still take space. Damage is in the
-// report. The error only says why Scrub could not finish.
-func (e *Engine) Scrub(ctx context.Context, dir string, pace scrub.Pace) (report Report, err error) {
-	defer func() { err = errors.Join(err, e.store.FS.RemoveAll(dir)) }()
-	if err := e.store.FS.RemoveAll(dir); err != nil {
-		return Report{}, err
-	}
-	var tables []Fault
-	var names []string
-	if err = e.store.Checkpoint(dir); err == nil {
-		names, err = e.store.FS.List(dir)
-	}
-	files := verify.Files{Store: e.store.Local, Dir: dir, Pace: pace}
-	if err == nil {
-		tables, err = files.Tables(ctx, names)
-	}
-	if err == nil {
-		report, err = files.Keys(ctx)
-	}
-	if errors.Is(err, firn.ErrDamaged) {
-		tables, err = append(tables, Fault{Invariant: 10, Text: err.Error()}), nil
-	}
-	report.Faults = append(tables, report.Faults...)
-	for i := range report.Faults { // the copy's files are the store's
-		report.Faults[i].Text = strings.ReplaceAll(report.Faults[i].Text, dir, e.store.DataDir)
-	}
-	return report, err
 }

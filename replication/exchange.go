@@ -397,6 +397,7 @@ func (n *Node) report() report {
 		Copies: n.images.copies(), Backup: n.backupReport(), LastBackup: n.lastBackup.Load(),
 		Down: n.exchange.down(), Stalled: n.stepDown.describe(), SteppedDown: n.stepDown.isRecent(),
 		FailingTasks: n.o.Tasks.Failing(), Warnings: n.o.Self.warnings(), Issuers: n.o.Self.issuers(), Access: n.o.Self.access(),
+		LastScrub: n.o.Self.lastScrub(),
 	}
 }
 
@@ -412,6 +413,13 @@ func (s *Self) warnings() []string {
 		return s.Warnings
 	}
 	return slices.Concat(s.Warnings, s.MoreWarnings())
+}
+
+func (s *Self) lastScrub() time.Time {
+	if s.LastScrub == nil {
+		return time.Time{}
+	}
+	return s.LastScrub()
 }
 
 func (s *Self) issuers() string {

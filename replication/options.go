@@ -119,6 +119,9 @@ type Self struct {
 	// with theirs. nil: none.
 	Issuers func() string
 
+	// LastScrub returns when the node last completed a check of all its data. nil or zero: never.
+	LastScrub func() time.Time
+
 	// Access is called for each report and status, and must not block. nil: none.
 	Access func() Access
 

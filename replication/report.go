@@ -59,6 +59,7 @@ type report struct {
 	Warnings     []string      `json:"warnings,omitempty"` // see Self.Warnings
 	Issuers      string        `json:"issuers,omitempty"`  // see Self.Issuers
 	Access       Access        `json:"access,omitzero"`
+	LastScrub    time.Time     `json:"last_scrub,omitzero"` // see Self.LastScrub
 
 	Moved  map[string]string `json:"moved,omitempty"`  // where members answer that are not where they are recorded, by id
 	Copies []copying         `json:"copies,omitempty"` // being sent by this node

@@ -42,6 +42,7 @@ type NodeStatus struct {
 	Warnings     []string      // see Self.Warnings; must not be changed
 	Issuers      string        // see Self.Issuers
 	Access       Access
+	LastScrub    time.Time // see Self.LastScrub
 
 	Copy Copy // the copy of the store that it is being sent
 
@@ -104,7 +105,7 @@ func (n *Node) Status() Status {
 			}
 		}
 		ns.Client, ns.Doors, ns.Applied, ns.Version, ns.DiskFree, ns.Damage = r.Client, r.doors(), r.Applied, r.Version, r.DiskFree, r.Damage
-		ns.FailingTasks, ns.Warnings, ns.Issuers, ns.Access = r.FailingTasks, r.Warnings, r.Issuers, r.Access
+		ns.FailingTasks, ns.Warnings, ns.Issuers, ns.Access, ns.LastScrub = r.FailingTasks, r.Warnings, r.Issuers, r.Access, r.LastScrub
 		for id, c := range copies {
 			if id.to == ns.ID {
 				ns.Copy = Copy{c.Sent, c.Bytes, c.GivenUp}

@@ -49,7 +49,7 @@ const (
 	locationFile   = "location"
 	recoveringFile = "recovering"
 
-	draftSuffix = ".new" // suffix of a file that is being written
+	draftSuffix = diskfs.DraftSuffix
 
 	dirFormat    = 1
 	ballastBytes = 64 << 20
@@ -134,29 +134,10 @@ func (d *dataDir) refuseForeign() error {
 	return nil
 }
 
-// replace writes a file under another name and renames it, so that a crash
-// leaves the old content or the new one. It is durable on return.
-func (d *dataDir) replace(name string, b []byte) error {
-	draft := name + draftSuffix
-	if err := d.write(draft, b); err != nil {
-		return err
-	}
-	if err := d.fs.Rename(d.sub(draft), d.sub(name)); err != nil {
-		return err
-	}
-	return d.sync()
-}
+// replace writes a file durably. A crash leaves the old content or the new one.
+func (d *dataDir) replace(name string, b []byte) error { return diskfs.Replace(d.fs, d.path, name, b) }
 
-func (d *dataDir) write(name string, b []byte) error {
-	f, err := d.fs.Create(d.sub(name), vfs.WriteCategoryUnspecified)
-	if err != nil {
-		return err
-	}
-	if _, err := f.Write(b); err != nil {
-		return errors.Join(err, f.Close())
-	}
-	return errors.Join(f.Sync(), f.Close())
-}
+func (d *dataDir) write(name string, b []byte) error { return diskfs.Write(d.fs, d.sub(name), b) }
 
 func (d *dataDir) sync() error { return diskfs.SyncDir(d.fs, d.path) }
 

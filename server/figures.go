@@ -35,6 +35,7 @@ func (n *Node) figures() (metrics.Figures, bool) {
 	f.ScavengeLayersLeft = stats.LayersToSweep
 	f.Caches = caches(&stats)
 	n.backupFigures(&f)
+	f.ScrubAge = n.scrubAge(r)
 	f.Archive = n.archiveFigures(r, stats.Layers)
 	f.Groups = n.groups()
 	f.Views = n.service.ViewStatus()

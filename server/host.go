@@ -45,6 +45,7 @@ func (h host) Status() (wire.ClusterStatus, error) {
 	}
 	out.Access, out.Warnings = string(access), h.Warnings()
 	out.Warnings = append(out.Warnings, h.issuersWarnings(s.Nodes)...)
+	out.Warnings = append(out.Warnings, startWarnings(h.config.ID, h.scrubWarnings(r))...)
 	out.Tasks = h.taskStatus(s.Nodes)
 	continuous, single := h.backupStatus()
 	if out.Bucket, out.LastBackup = wireBucket(continuous), single; out.Bucket != nil {
@@ -61,7 +62,7 @@ func (h host) Status() (wire.ClusterStatus, error) {
 			ID: n.ID, Role: string(n.Role), Up: n.Up,
 			Address: n.Client, Peer: n.Peer, HTTP: n.Doors[web.DoorName],
 			Applied: n.Applied, Lag: n.Lag, Version: n.Version, DiskFree: n.DiskFree, Damage: n.Damage,
-			Copied: n.Copy.Sent, CopyBytes: n.Copy.Bytes, CopyGivenUp: n.Copy.GivenUp, MovedFrom: n.MovedFrom,
+			Copied: n.Copy.Sent, CopyBytes: n.Copy.Bytes, CopyGivenUp: n.Copy.GivenUp, MovedFrom: n.MovedFrom, LastScrub: n.LastScrub,
 		})
 	}
 	return out, nil

@@ -59,7 +59,7 @@ type Node struct {
 	reloadingIssuers sync.Mutex             // held until the outcome of a reload is in issuersFailure
 	issuersFailure   atomic.Pointer[string] // why the last reload failed; nil: it succeeded
 
-	stopScrub atomic.Pointer[context.CancelFunc] // gives up the check for damage that runs, or has run last
+	yieldScrub atomic.Pointer[context.CancelFunc] // asks the current or last scrubRun to end soon
 
 	// Guarded by mu, which is not held while a replica is opened or closed.
 	mu      sync.Mutex

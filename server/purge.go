@@ -208,16 +208,16 @@ func (n *Node) purgeFiles(ctx context.Context, r *replica, through firn.Position
 	return r.raft.PurgeLog(ctx)
 }
 
-// awaitCopies waits until the copies of the store that exist now are removed. The one
-// that is read in search of damage is given up, since that takes long; so is one for the bucket.
+// awaitCopies waits until the copies of the store that exist now are removed. The scrub
+// is asked to give up its copy, since reading it takes long; so is the backup to the bucket.
 func (n *Node) awaitCopies(ctx context.Context, r *replica) error {
 	list := func() []string {
 		names, _ := n.dir.fs.List(n.dir.sub(outboxDir)) // there may be none
 		return names
 	}
 	old := list()
-	if stop := n.stopScrub.Load(); stop != nil {
-		(*stop)()
+	if yield := n.yieldScrub.Load(); yield != nil {
+		(*yield)()
 	}
 	if r.backer != nil {
 		r.backer.Hurry()

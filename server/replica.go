@@ -3,7 +3,9 @@ package server
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -39,6 +41,7 @@ type replica struct {
 	damage    error       // known damage to its data; guarded by the node's mu
 
 	purging purging
+	scrubs  scrubRecord
 }
 
 // part names the part of a replica's data that is too damaged to be opened.
@@ -113,6 +116,7 @@ func (n *Node) open(lost error) (_ *replica, broken part, err error) {
 	if err := r.openEngine(n); err != nil {
 		return nil, damagedPart(err), fmt.Errorf("the store: %w", err)
 	}
+	n.loadScrubs(r)
 	if r.joining, err = n.joiningOf(r); err != nil {
 		return nil, partNone, fmt.Errorf("recording that the node must catch up: %w", err)
 	}
@@ -126,9 +130,11 @@ func (n *Node) open(lost error) (_ *replica, broken part, err error) {
 		Bootstrap: n.firstMembers(), Lost: lost,
 		Self: replication.Self{
 			Client: n.config.Advertise.Client, Doors: n.advertisedDoors(), Version: Version(), Replica: n.dir.replica,
-			Warnings: firstWarnings(n.config.Warnings), MoreWarnings: n.flagWarnings, Issuers: n.issuersDigest,
-			Access:   func() replication.Access { return n.accessReport(r, reportedWarningsMax) },
-			DiskFree: n.diskFree, DiskReserve: n.config.DiskReserve, ViewBytes: n.viewBytes, KeepBallast: n.keepBallast,
+			Warnings: firstWarnings(n.config.Warnings), Issuers: n.issuersDigest,
+			MoreWarnings: func() []string { return slices.Concat(n.flagWarnings(), n.scrubWarnings(r)) },
+			LastScrub:    func() time.Time { return r.scrubs.get().Completed },
+			Access:       func() replication.Access { return n.accessReport(r, reportedWarningsMax) },
+			DiskFree:     n.diskFree, DiskReserve: n.config.DiskReserve, ViewBytes: n.viewBytes, KeepBallast: n.keepBallast,
 		},
 		OnFatal:     func(err error) { n.replicaFailed(r, err) },
 		OnIdentity:  func(id peer.Identity) { n.knownIdentity.Store(&id) },

@@ -54,7 +54,7 @@ func testScrub(t *testing.T) {
 	table := spoilEvent(t, fs, rotNode, 7)
 	n, _ = scrubbing(t, fs)
 	defer shut(t, n)
-	if _, err := n.scrubTask().Step(t.Context()); err != nil {
+	if err := n.scrubOnce(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if err := n.Damage(); !errors.Is(err, firn.ErrDamaged) || !strings.Contains(err.Error(), table) || !strings.Contains(err.Error(), "positions ") {
@@ -76,12 +76,17 @@ func testScrub(t *testing.T) {
 // scrubbing is a node that is its whole cluster. The test calls the step of its scrub.
 func scrubbing(t testing.TB, fs vfs.FS) (*Node, *lines) {
 	t.Helper()
+	return scrubbingAt(t, fs, 1<<30)
+}
+
+func scrubbingAt(t testing.TB, fs vfs.FS, rate uint64) (*Node, *lines) {
+	t.Helper()
 	log := new(lines)
 	c := Config{
 		ID: embeddedID, Dir: rotNode, Bootstrap: []Member{{embeddedID, embeddedID}},
 		Listen: Addresses{Peer: embeddedID}, Advertise: Addresses{Peer: embeddedID},
 		CacheBytes: 16 << 20, Logger: slog.New(slog.NewTextHandler(log, nil)), Heartbeat: time.Second,
-		Scrub: Scrub{Rate: 1 << 30, First: time.Hour},
+		Scrub: Scrub{Rate: rate, First: time.Hour},
 	}
 	n, err := start(c, Surroundings{FS: fs, Peers: noNetwork{}, Store: engine.Settings{LayerEvents: 60}, LogFile: 1 << 20})
 	if err == nil {

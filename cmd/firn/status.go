@@ -49,7 +49,7 @@ func runClusterStatus(s *session) error {
 	}
 	nodes := make([][]byte, len(status.Nodes))
 	for i := range status.Nodes {
-		nodes[i] = output.ObjectLine(nodeFields(&status.Nodes[i]))
+		nodes[i] = output.ObjectLine(append(nodeFields(&status.Nodes[i]), scrubFields(&status.Nodes[i], s.now())...))
 	}
 	var o jsonline.Object
 	if status.Leader == "" {
@@ -109,6 +109,9 @@ func (s *session) clusterTable(status *wire.ClusterStatus) error {
 	}
 	if !status.LastBackup.IsZero() {
 		fmt.Fprintln(s.print.W, "last single backup:", status.LastBackup.UTC().Format(time.RFC3339))
+	}
+	if ages := scrubAges(status.Nodes, s.now()); ages != "" {
+		fmt.Fprintln(s.print.W, s.print.Wrap("last complete scrub: "+ages))
 	}
 	for _, warning := range status.Warnings {
 		fmt.Fprintln(s.print.W, s.print.Wrap("warning: "+warning))

@@ -71,6 +71,11 @@ func TestStatusShowsTasks(t *testing.T) {
 		return own.Failures == 0 && own.LastError != "" && find(boss, 0, "n2", "scrub").Name == ""
 	})
 
+	testenv.Await(t, "n1 knows of the scrubs of both nodes", func() bool {
+		nodes := succeeds(boss.Status(t.Context(), c.Address(0)))(t).Nodes
+		return !nodes[0].LastScrub.IsZero() && !nodes[1].LastScrub.IsZero()
+	})
+
 	ids := []string{"n1", "n2"}
 	for leader, id := range ids {
 		testenv.Await(t, "only "+id+" has the leader's tasks", func() bool {

@@ -12,7 +12,8 @@ import (
 //	[leader str, term uint, cluster id, history id, cluster version uint, nodes array of node, access str,
 //	 warnings array of str, bucket, last backup time, tasks array of task]
 //	node = [id str, role str, up bool, address str, peer str, http str, applied uint, lag uint, version str,
-//	        disk free uint, damage str, copied uint, copy bytes uint, copy given up str, moved from str]
+//	        disk free uint, damage str, copied uint, copy bytes uint, copy given up str, moved from str,
+//	        last scrub time]
 type ClusterStatus struct {
 	Leader  string // id of the leader; "": there is none
 	Term    uint64
@@ -54,6 +55,8 @@ type NodeStatus struct {
 	CopyGivenUp string // why it was given up; "": it was not
 
 	MovedFrom string // the peer address that it has left; "": none, or that was dismissed
+
+	LastScrub time.Time // when it last completed a check of all its data; zero: none is known
 }
 
 func (*ClusterStatus) Kind() Kind { return KindStatusIs }
@@ -121,6 +124,10 @@ func (c *codec) nodeStatus(n *NodeStatus) {
 			c.string(&n.MovedFrom)
 			later--
 		}
+		if later > 0 {
+			c.time(&n.LastScrub)
+			later--
+		}
 	}
 	c.end(later)
 }
@@ -128,6 +135,8 @@ func (c *codec) nodeStatus(n *NodeStatus) {
 // optional returns how many of the optional fields are written.
 func (n *NodeStatus) optional() int {
 	switch {
+	case !n.LastScrub.IsZero():
+		return 6
 	case n.MovedFrom != "":
 		return 5
 	case n.CopyBytes > 0 || n.CopyGivenUp != "":

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -67,6 +68,17 @@ func FileNames(tables []Table) []string {
 
 // IsTable reports whether a file is one of a store's tables, by its name.
 func IsTable(name string) bool { return strings.HasSuffix(name, ".sst") }
+
+// TablesByNumber returns the tables among some files. A newer file has a higher number.
+func TablesByNumber(names []string) map[uint64]string {
+	tables := map[uint64]string{}
+	for _, name := range names {
+		if number, err := strconv.ParseUint(strings.TrimSuffix(name, ".sst"), 10, 64); err == nil && IsTable(name) {
+			tables[number] = name
+		}
+	}
+	return tables
+}
 
 // ReaderOptions returns the options for reading a single table.
 func ReaderOptions() sstable.ReaderOptions {

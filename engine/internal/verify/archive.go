@@ -23,6 +23,9 @@ func (v *verifier) objects(ctx context.Context) (err error) {
 	if err == nil {
 		v.store, err = archive.Local(v.db)
 	}
+	if stopped := v.stopped(); stopped != nil {
+		return stopped
+	}
 	if err = pebbledb.WrapDamage(err); errors.Is(err, firn.ErrDamaged) {
 		v.report.Add(Fault{Invariant: 20, Key: []byte{keys.PrefixObject}, Text: err.Error()})
 		return errEnoughFaults // which layers are local is not known

@@ -1,9 +1,12 @@
 package verify
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"os"
+	"slices"
 
 	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/internal/store"
@@ -51,8 +54,57 @@ func (f Files) EachDamaged(ctx context.Context, names []string, visit func(i int
 	return nil
 }
 
-// Keys checks every invariant of a copy.
-func (f Files) Keys(ctx context.Context) (report Report, err error) {
+// All checks the tables of a copy, and then every invariant.
+func (f Files) All(ctx context.Context, course Course) (Report, error) {
+	faults, err := f.tablesLeft(ctx, course)
+	if err != nil {
+		return Report{Faults: faults}, err
+	}
+	if len(faults) > 0 {
+		course.Reached = nil
+	}
+	report, err := f.keys(ctx, course)
+	report.Faults = append(faults, report.Faults...)
+	return report, err
+}
+
+// tablesLeft checks tables in the order of their numbers, which a store never uses again. It leaves
+// out those that were written after the check began, so that it ends. Their sources were checked
+// when they were read, and their keys are checked next.
+func (f Files) tablesLeft(ctx context.Context, course Course) (faults []Fault, err error) {
+	at := course.From
+	if at.stepIndex() >= 0 {
+		return nil, nil
+	}
+	names, err := f.Store.FS.List(f.Dir)
+	if err != nil {
+		return nil, err
+	}
+	tables := pebbledb.TablesByNumber(names)
+	numbers := slices.Sorted(maps.Keys(tables))
+	if at.Step != stepTables && len(numbers) > 0 {
+		at = Position{Step: stepTables, LastTable: slices.Max(numbers)}
+	}
+	for _, number := range numbers {
+		if number < at.Done || number > at.LastTable {
+			continue
+		}
+		if at.Done = number; len(faults) == 0 {
+			if err := course.reach(at); err != nil {
+				return nil, err
+			}
+		}
+		found, err := f.Tables(ctx, []string{tables[number]})
+		if err := cmp.Or(ctx.Err(), err); err != nil {
+			return faults, err
+		}
+		faults = append(faults, found...)
+	}
+	return faults, nil
+}
+
+// keys checks every invariant of a copy.
+func (f Files) keys(ctx context.Context, course Course) (report Report, err error) {
 	db, err := pebbledb.OpenCopy(scrub.FS(f.Store.FS, f.Pace), f.Dir)
 	if err != nil {
 		return Report{}, err
@@ -60,5 +112,6 @@ func (f Files) Keys(ctx context.Context) (report Report, err error) {
 	defer func() { err = errors.Join(err, db.Close()) }()
 	snapshot := db.NewSnapshot()
 	defer snapshot.Close()
-	return Store(ctx, snapshot, f.Store.ReadOnly, f.Store.Interrupted, nil)
+	v := &verifier{interrupted: f.Store.Interrupted, db: snapshot, crashed: f.Store.ReadOnly, course: course}
+	return v.run(ctx)
 }

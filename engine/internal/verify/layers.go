@@ -12,11 +12,8 @@ import (
 	"github.com/firndb/firn/engine/record"
 )
 
-// layers checks each layer: that no position is missing (1), the records (10),
-// the revisions (2), the index (3) and the times (8). It also checks that the
-// values written at sealing match the records: o (4), c (5) and l (6).
-func (v *verifier) layers(ctx context.Context) error {
-	var stated [][]byte // the l values, for comparison with their layers
+// listLayers reads the list of layers, and checks that no position is missing between them (1).
+func (v *verifier) listLayers(ctx context.Context) error {
 	next := firn.Position(1)
 	err := v.each(ctx, []byte{keys.PrefixLayer}, []byte{keys.PrefixLayer + 1}, func(key, value []byte) error {
 		s, _, _, err := keys.ParseLayer(key, value)
@@ -30,7 +27,7 @@ func (v *verifier) layers(ctx context.Context) error {
 		}
 		next = s.Last + 1
 		v.state.Sealed = append(v.state.Sealed, s)
-		stated = append(stated, bytes.Clone(value))
+		v.stated = append(v.stated, bytes.Clone(value))
 		return nil
 	})
 	if err != nil {
@@ -62,11 +59,27 @@ func (v *verifier) layers(ctx context.Context) error {
 			return err
 		}
 	}
+	return nil
+}
+
+// layers checks each layer: that no position is missing (1), the records (10),
+// the revisions (2), the index (3) and the times (8). It also checks that the
+// values written at sealing match the records: o (4), c (5) and l (6).
+func (v *verifier) layers(ctx context.Context) error {
 	for i := range v.state.Sealed {
-		if err := v.layer(ctx, &v.state.Sealed[i], stated[i]); err != nil {
+		s := &v.state.Sealed[i]
+		if uint64(i) < v.skip {
+			v.lastTime = s.LastTime
+			continue
+		}
+		if err := v.layer(ctx, s, v.stated[i]); err != nil {
+			return err
+		}
+		if err := v.reach(uint64(i) + 1); err != nil {
 			return err
 		}
 	}
+	p := &v.state.Progress
 	return v.layer(ctx, &keys.Layer{Number: p.Layer, First: p.First, Last: p.Head}, nil)
 }
 

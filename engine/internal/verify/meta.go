@@ -91,8 +91,8 @@ func (v *verifier) prefixes(ctx context.Context) error {
 func (v *verifier) totals() error {
 	stated := v.state.Progress.Totals
 	stated.Bytes += v.resized
-	if len(v.report.Faults) > 0 {
-		return nil // unreadable parts were not counted
+	if len(v.report.Faults) > 0 || v.skippedSome {
+		return nil // unreadable and skipped parts were not counted
 	}
 	if v.report.Events != uint64(v.state.Progress.Head) {
 		return v.fault(9, keys.Meta(keys.MetaApplied), "", 0, "the head is %d, and there are %d events", v.state.Progress.Head, v.report.Events)

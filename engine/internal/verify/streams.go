@@ -34,12 +34,12 @@ func (v *verifier) streams(ctx context.Context) error {
 		}
 		if string(raw) != stream {
 			stream, next, layer = string(raw), 0, -1
-			v.report.Streams++
-			if firn.IsSystem(stream) {
-				v.counted.SystemStreams++
-			} else {
-				v.counted.Streams++
+			if err := v.beginStream(stream); err != nil {
+				return err
 			}
+		}
+		if v.report.Streams <= v.skip {
+			return nil
 		}
 		if first < next || first > next && !isTruncated(it, stream, first) {
 			if err := v.fault(2, key, stream, 0, "after revision %d the index continues with revision %d", int64(next)-1, first); err != nil {
@@ -77,6 +77,21 @@ func (v *verifier) streams(ctx context.Context) error {
 	})
 }
 
+// beginStream counts a stream of the index. All before it are checked.
+func (v *verifier) beginStream(stream string) error {
+	done := v.report.Streams
+	v.report.Streams++
+	if firn.IsSystem(stream) {
+		v.counted.SystemStreams++
+	} else {
+		v.counted.Streams++
+	}
+	if done <= v.skip {
+		return nil
+	}
+	return v.reach(done)
+}
+
 // isTruncated reports whether a truncation hides a revision.
 func isTruncated(it pebbledb.Iterator, stream string, revision uint64) bool {
 	life, err := lookup.LifeAt(it, nil, stream, keys.MaxPosition)
@@ -91,11 +106,9 @@ func (v *verifier) lives(ctx context.Context) error {
 	}
 	l := v.reader()
 	defer l.Close()
-	if err := v.loadTail(); err != nil {
-		return err
-	}
 	var stream string
 	var before *keys.Life
+	var states uint64
 	err := v.each(ctx, []byte{keys.PrefixLife}, []byte{keys.PrefixLife + 1}, func(key, value []byte) error {
 		raw, _, ok := keys.ParseNamed(key[1:])
 		state, err := keys.ParseLife(key, value)
@@ -105,11 +118,17 @@ func (v *verifier) lives(ctx context.Context) error {
 		if string(raw) != stream {
 			stream, before = string(raw), nil
 		}
-		err = v.life(l, key, stream, before, state)
+		previous := before
 		before = state
-		return err
+		if states++; states <= v.skip {
+			return nil
+		}
+		if err := v.life(l, key, stream, previous, state); err != nil {
+			return err
+		}
+		return v.reach(states)
 	})
-	if err != nil {
+	if err != nil || v.skip > 0 { // skipped states were not counted
 		return err
 	}
 	events, err := v.lifeEvents(l)
@@ -123,7 +142,10 @@ func (v *verifier) lives(ctx context.Context) error {
 }
 
 // loadTail reads the open layer, so that its events can be found by position.
-func (v *verifier) loadTail() error {
+func (v *verifier) loadTail(context.Context) error {
+	if len(v.report.Faults) > 0 {
+		return nil
+	}
 	p := &v.state.Progress
 	tail, _, err := layers.ReadOpen(v.db, p.Layer, p.First, int(p.Head-p.First+1))
 	v.state.Tail = tail

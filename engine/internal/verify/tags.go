@@ -35,7 +35,8 @@ func (v *verifier) tags(ctx context.Context) error {
 		}
 		return nil
 	})
-	if wrong := v.tagIndex.Result(); err == nil && wrong != nil && len(v.report.Faults) == 0 {
+	compared := len(v.report.Faults) == 0 && !v.skippedSome // with every layer
+	if wrong := v.tagIndex.Result(); err == nil && wrong != nil && compared {
 		return v.fault(18, []byte{keys.PrefixTerm}, "", 0, "%v", wrong)
 	}
 	return err

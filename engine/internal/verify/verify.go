@@ -66,6 +66,13 @@ type verifier struct {
 	tagIndex    *tagindex.Checker
 	lastTime    int64
 	progress    func(done, total uint64)
+	stated      [][]byte // the l values, for comparison with their layers
+
+	course      Course
+	stopped     func() error // once it returns an error, reads may fail although the store is intact
+	step        string
+	skip        uint64 // the items of the step that an earlier check has done
+	skippedSome bool   // so sums over the whole store cannot be compared
 }
 
 var errEnoughFaults = errors.New("enough faults")
@@ -75,13 +82,14 @@ var errEnoughFaults = errors.New("enough faults")
 // left it, with events after the head.
 func Store(ctx context.Context, db pebbledb.Reader, crashed bool, interrupted func(context.Context) error, progress func(done, total uint64)) (Report, error) {
 	v := &verifier{interrupted: interrupted, db: db, crashed: crashed, progress: progress}
+	return v.run(ctx)
+}
+
+func (v *verifier) run(ctx context.Context) (Report, error) {
+	v.stopped = ctx.Err
 	err := v.meta()
 	if err == nil {
-		for _, pass := range []func(context.Context) error{v.prefixes, v.objects, v.beginTags, v.pendingErased, v.layers, v.streams, v.lives, v.replacements, v.definitions, v.groups, v.snapshots, v.schedules, v.tags} {
-			if err = pass(ctx); err != nil {
-				break
-			}
-		}
+		err = v.runSteps(ctx)
 	}
 	if err == nil {
 		err = v.totals()
@@ -94,6 +102,9 @@ func Store(ctx context.Context, db pebbledb.Reader, crashed bool, interrupted fu
 
 // fault adds a violated invariant to the report.
 func (v *verifier) fault(invariant int, key []byte, stream string, p firn.Position, text string, args ...any) error {
+	if err := v.stopped(); err != nil {
+		return err
+	}
 	if v.report.Add(Fault{invariant, bytes.Clone(key), stream, p, fmt.Sprintf(text, args...)}); v.report.More {
 		return errEnoughFaults
 	}

@@ -47,6 +47,8 @@ type Node struct {
 	DiskFree  uint64 `json:"disk_free"`
 	Damage    string `json:"damage,omitzero"`
 	MovedFrom string `json:"moved_from,omitzero"` // The peer address that the node has left, until an operator dismisses the move
+
+	LastScrub time.Time `json:"last_scrub,omitzero"` // When the node last completed a scrub
 }
 
 // Stats answers GET /v1/stats.

@@ -32,6 +32,7 @@ type Figures struct {
 	Bucket    *Bucket        // nil: there is none
 	Archive   *Archive       // nil: there is none
 	BackupAge *time.Duration // nil: no backup is known
+	ScrubAge  *time.Duration // nil: the node does not scrub
 
 	Certificates        []Certificate // none without TLS
 	CertificatesRefused bool
@@ -176,6 +177,9 @@ func (g gauges) Collect(values chan<- prometheus.Metric) {
 	}
 	if f.BackupAge != nil {
 		out.add(backupAge, f.BackupAge.Seconds())
+	}
+	if f.ScrubAge != nil {
+		out.add(scrubAge, f.ScrubAge.Seconds())
 	}
 	for _, c := range f.Certificates {
 		out.add(certDays, float64(c.Days), c.Name)

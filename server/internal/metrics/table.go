@@ -104,6 +104,7 @@ var (
 	issuersRefused = gauge("firn_issuers_refused", "1 if the last reload of the issuers file failed. Missing without `--issuers`.") // [reload](../guides/configuration.md#reloading)
 	damaged        = gauge("firn_damaged", "1 if this node's store is corrupt.")                                                    // [corrupt](../guides/troubleshooting.md#data-corruption)
 	scrubbed       = counter("firn_scrubbed_bytes_total", "Bytes read while checking for corruption.")
+	scrubAge       = gauge("firn_scrub_age_seconds", "Time since the last complete scrub or, before the first one, for how long the store has waited for it. Absent with `--scrub off`.") // [scrub](../guides/troubleshooting.md#the-scrub)
 )
 
 // The log

@@ -2332,6 +2332,7 @@ components:
         disk_free: {type: integer}
         damage: {type: string}
         moved_from: {type: string, description: 'The peer address that the node has left, until an operator dismisses the move'}
+        last_scrub: {type: string, format: date-time, description: When the node last completed a scrub}
     Outstanding:
       type: object
       required: [schedules, more_schedules, schedules_paused, groups, restricted]

@@ -37,6 +37,7 @@ func (c *cluster) rot(s *seat, random *rand.Rand) (mend func()) {
 	}
 	c.rotted = time.Now()
 	c.rotten.Store(s)
+	_ = s.disk.mem.Remove(dataDir + "/engine/data/SCRUB") // so that a scrub is due; there may be none
 	where, err := s.disk.flip(random)
 	if err != nil {
 		c.fault(Alive, "flip a bit: %v", err)
