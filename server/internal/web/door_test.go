@@ -84,7 +84,7 @@ func doorTo(t testing.TB, n *server.Node, o web.Options) *door {
 		return metrics.Figures{
 			Role: "voter", Caches: []metrics.Cache{{Name: "blocks"}}, Groups: []metrics.Group{{Name: "mail"}},
 			Views: []firn.View{{Name: "orders", Building: &firn.ViewBuild{}}}, Certificates: []metrics.Certificate{{Name: "node", Days: 3}}, HasIssuers: true,
-			Bucket: &metrics.Bucket{CheckAge: new(time.Minute), LossAge: new(time.Hour)}, Archive: &metrics.Archive{}, BackupAge: new(time.Hour),
+			Bucket: &metrics.Bucket{CheckAge: new(time.Minute), LossAge: new(time.Hour)}, Archive: &metrics.Archive{}, BackupAge: new(time.Hour), ScrubAge: new(time.Hour),
 		}, true
 	})
 	d.Door = web.New(guardOf(d.node), d.metrics, o)
