@@ -87,3 +87,12 @@ func (a Actor) String() string { return a.text }
 
 // FromProvider reports whether an identity provider has named the actor.
 func (a Actor) FromProvider() bool { return a.text != a.User }
+
+// Tenancy returns an actor without its subject: USER, or USER:TENANT.
+func Tenancy(actor string) string {
+	a := ParseActor(actor)
+	if a.Tenant == "" {
+		return a.User
+	}
+	return actor[:len(a.User)+1+len(a.Tenant)]
+}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn/internal/archivewait"
+	"github.com/firndb/firn/internal/fair"
 )
 
 // stallMax is how long others wait for the core of a job with [Options.ReleaseIfStalled].
@@ -34,17 +35,17 @@ type Job struct {
 	scheduler *Scheduler
 	options   Options
 	ctx       context.Context
+	party     fair.Party
 
-	mu        sync.Mutex // is held while the job is queued, which stops all its goroutines
-	hasSlot   bool
-	coreSince time.Time   // zero: it has no core
-	suspended int         // waits in progress; if > 0, it has neither slot nor core
-	stall     *time.Timer // runs only while it has a core
+	mu         sync.Mutex // is held while the job is queued, which stops all its goroutines
+	slot, core fair.Place
+	suspended  int         // waits in progress; if > 0, it has neither slot nor core
+	stall      *time.Timer // runs only while it has a core
 }
 
 // NewJob returns a job that holds nothing yet. The caller must call End.
 func (s *Scheduler) NewJob(ctx context.Context, o Options) *Job {
-	j := &Job{scheduler: s, options: o}
+	j := &Job{scheduler: s, options: o, party: fair.Of(ctx)}
 	j.ctx = archivewait.WithHook(ctx, func() (func(), error) { return j.Suspend(), nil })
 	return j
 }
@@ -78,7 +79,7 @@ func (j *Job) Admit() error {
 func (j *Job) Yield() error {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	inSlice := !j.coreSince.IsZero() && time.Since(j.coreSince) < j.timeSlice()
+	inSlice := j.core.IsHeld() && time.Since(j.core.Since()) < j.timeSlice()
 	if j.suspended == 0 && !inSlice {
 		j.releaseCore()
 		j.acquireSlot()
@@ -89,7 +90,7 @@ func (j *Job) Yield() error {
 
 func (j *Job) timeSlice() time.Duration {
 	switch {
-	case !j.coreSince.Before(j.options.GiveWayUntil):
+	case !j.core.Since().Before(j.options.GiveWayUntil):
 		return TimeSlice
 	case j.scheduler.urgent.Load() > 0:
 		return TimeSlice / 50
@@ -110,10 +111,7 @@ func (j *Job) Suspend() (resume func()) {
 	defer j.mu.Unlock()
 	j.suspended++
 	j.releaseCore()
-	if j.hasSlot {
-		<-j.options.Slots.busy
-		j.hasSlot = false
-	}
+	j.slot.Release()
 	return func() {
 		j.mu.Lock()
 		defer j.mu.Unlock()
@@ -125,8 +123,8 @@ func (j *Job) Suspend() (resume func()) {
 func (j *Job) End() { j.Suspend() }
 
 func (j *Job) acquireSlot() {
-	if slots := j.options.Slots.busy; slots != nil && !j.hasSlot {
-		j.hasSlot = j.acquire(slots)
+	if slots := j.options.Slots.places; slots != nil && !j.slot.IsHeld() {
+		j.slot = j.acquire(slots)
 	}
 }
 
@@ -136,44 +134,31 @@ func (j *Job) acquireCore() {
 		j.scheduler.urgent.Add(1)
 		defer j.scheduler.urgent.Add(-1)
 	}
-	if !j.acquire(j.scheduler.busy) {
-		return
-	}
-	j.coreSince = time.Now()
-	if j.options.ReleaseIfStalled {
+	j.core = j.acquire(j.scheduler.cores)
+	if j.core.IsHeld() && j.options.ReleaseIfStalled {
 		j.stall = time.AfterFunc(stallMax, j.ReleaseCore)
 	}
 }
 
-// acquire returns false if the context has ended.
-func (j *Job) acquire(busy chan<- struct{}) bool {
+// acquire returns no place if the context has ended.
+func (j *Job) acquire(from *fair.Semaphore) fair.Place {
 	if j.ctx.Err() != nil {
-		return false
+		return fair.Place{}
 	}
-	select {
-	case busy <- struct{}{}:
-		return true
-	default:
+	if place, ok := from.TryAcquire(j.party); ok {
+		return place
 	}
 	if j.options.Queued != nil {
 		dequeued := j.options.Queued()
 		defer dequeued()
 	}
-	select {
-	case busy <- struct{}{}:
-		return true
-	case <-j.ctx.Done():
-		return false
-	}
+	place, _ := from.Acquire(j.ctx, j.party) // the callers return the context's error
+	return place
 }
 
 func (j *Job) releaseCore() {
-	if j.coreSince.IsZero() {
-		return
-	}
 	if j.stall != nil {
 		j.stall.Stop()
 	}
-	<-j.scheduler.busy
-	j.coreSince = time.Time{}
+	j.core.Release()
 }

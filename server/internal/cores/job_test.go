@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn/internal/archivewait"
+	"github.com/firndb/firn/internal/fair"
 )
 
 // In virtual time, a job that waits forever fails its test as a deadlock.
@@ -47,7 +48,7 @@ func TestWaitingJobHoldsNothing(t *testing.T) {
 		endSecond() // while the core is taken
 		local.End()
 		yield(t, cold)
-		if len(s.busy) != 1 || len(o.Slots.busy) != 1 {
+		if s.cores.Taken() != 1 || o.Slots.places.Taken() != 1 {
 			t.Error("the job continues without its core or its slot")
 		}
 		cold.End()
@@ -70,6 +71,32 @@ func TestShortJobOvertakesLongOne(t *testing.T) {
 			if dequeued.Load() != want {
 				t.Errorf("the short job has run: %t, want %t", !want, want)
 			}
+		}
+	})
+}
+
+func TestPartiesShareTheCores(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, o := NewScheduler(1), Options{Slots: NewSlots(8)}
+		ctx, cancel := context.WithTimeout(t.Context(), 100*TimeSlice)
+		defer cancel()
+		var all sync.WaitGroup
+		compute := func(p fair.Party, slices *atomic.Int32) {
+			j := s.NewJob(fair.With(ctx, p), o)
+			defer j.End()
+			for ; j.Yield() == nil; slices.Add(1) {
+				time.Sleep(TimeSlice)
+			}
+		}
+		var acme, bolt atomic.Int32
+		for range 20 {
+			all.Go(func() { compute("acme", &acme) })
+		}
+		synctest.Wait()
+		all.Go(func() { compute("bolt", &bolt) })
+		all.Wait()
+		if bolt.Load() < 48 {
+			t.Errorf("20 jobs of one user get %d time slices, and one of another %d", acme.Load(), bolt.Load())
 		}
 	})
 }
@@ -126,8 +153,8 @@ func TestRandomJobs(t *testing.T) {
 			})
 		}
 		all.Wait()
-		if len(s.busy) > 0 || len(slots.busy) > 0 {
-			t.Errorf("%d cores and %d slots are still taken", len(s.busy), len(slots.busy))
+		if s.cores.Taken() > 0 || slots.places.Taken() > 0 {
+			t.Errorf("%d cores and %d slots are still taken", s.cores.Taken(), slots.places.Taken())
 		}
 	})
 }
@@ -148,8 +175,8 @@ func TestParallelUsesIdleCores(t *testing.T) {
 			t.Errorf("the sum is %d after %v of virtual time: %v", sum.Load(), time.Since(start), err)
 		}
 		failure := errors.New("failure")
-		if err := s.Parallel(90, func(int) error { return failure }); !errors.Is(err, failure) || len(s.busy) != 2 {
-			t.Errorf("%v, with %d cores taken", err, len(s.busy))
+		if err := s.Parallel(90, func(int) error { return failure }); !errors.Is(err, failure) || s.cores.Taken() != 2 {
+			t.Errorf("%v, with %d cores taken", err, s.cores.Taken())
 		}
 	})
 }

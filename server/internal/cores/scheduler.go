@@ -1,8 +1,9 @@
 // Package cores shares a process's cores among states, SQL queries and the writer of views.
 //
-// Each computation is a [Job]. Jobs get cores in the order in which they ask, and pass them on
-// after a time slice, so a short job does not wait for the end of a long one. Three rules prevent
-// starvation and deadlock:
+// Each computation is a [Job] of the [fair.Party] in its context. Parties get cores and slots in turns,
+// and the jobs of one party in the order in which they ask. A job passes its core on after a time
+// slice, so a short one does not wait for the end of a long one. Three rules prevent starvation and
+// deadlock:
 //
 //  1. A job that waits for the bucket holds neither a core nor a slot.
 //  2. It takes them back at its next call of Yield, not inside the read. Others may wait for that read.
@@ -14,6 +15,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/firndb/firn/internal/fair"
 )
 
 // TimeSlice is how long a job keeps a core that others wait for.
@@ -25,21 +28,21 @@ var Process = NewScheduler(max(1, runtime.GOMAXPROCS(0)-1))
 
 // Scheduler limits how many jobs compute at once.
 type Scheduler struct {
-	busy   chan struct{} // has an element for each core in use
-	spare  atomic.Bool   // Raft's core is lent; see [Scheduler.ParallelWithSpare]
-	urgent atomic.Int32  // jobs that wait; see [Options.Urgent]
+	cores  *fair.Semaphore
+	spare  atomic.Bool  // Raft's core is lent; see [Scheduler.ParallelWithSpare]
+	urgent atomic.Int32 // jobs that wait; see [Options.Urgent]
 }
 
 // NewScheduler returns a scheduler of n cores.
-func NewScheduler(n int) *Scheduler { return &Scheduler{busy: make(chan struct{}, n)} }
+func NewScheduler(n int) *Scheduler { return &Scheduler{cores: fair.NewSemaphore(n, 0)} }
 
 // Slots limits how many jobs of one kind are in progress, and so their memory.
 type Slots struct {
-	busy chan struct{} // nil: there is no limit
+	places *fair.Semaphore // nil: there is no limit
 }
 
-// NewSlots returns n slots.
-func NewSlots(n int) Slots { return Slots{busy: make(chan struct{}, n)} }
+// NewSlots returns n slots, and a quarter more that are reserved for parties which hold none.
+func NewSlots(n int) Slots { return Slots{places: fair.NewSemaphore(n, n/4)} }
 
 // Parallel calls work for 0 to n-1, on the caller's core and on idle ones. It stops at the first
 // error. work must not wait for the bucket.
@@ -52,7 +55,7 @@ func (s *Scheduler) ParallelWithSpare(n int, work func(i int) error) error {
 		return s.parallel(n, false, work)
 	}
 	defer s.spare.Store(false)
-	return s.parallel(n, runtime.GOMAXPROCS(0) > cap(s.busy), work)
+	return s.parallel(n, runtime.GOMAXPROCS(0) > s.cores.Size(), work)
 }
 
 func (s *Scheduler) parallel(n int, withSpare bool, work func(i int) error) error {
@@ -73,14 +76,12 @@ func (s *Scheduler) parallel(n int, withSpare bool, work func(i int) error) erro
 			}
 		}
 	}
-	for range min(cap(s.busy)-1, n/perCore) {
-		select {
-		case s.busy <- struct{}{}:
+	for range min(s.cores.Size()-1, n/perCore) {
+		if core, ok := s.cores.TryAcquire(""); ok {
 			helpers.Go(func() {
 				drain()
-				<-s.busy
+				core.Release()
 			})
-		default:
 		}
 	}
 	if withSpare && n >= perCore {

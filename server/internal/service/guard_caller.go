@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/access"
+	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/server/internal/audit"
 	"github.com/firndb/firn/server/internal/security"
 	"github.com/firndb/firn/server/wire"
@@ -19,7 +21,20 @@ const authenticateTime = 2 * time.Second
 // WithCaller returns a context for the caller that presents p. It may wait for the keys of an
 // identity provider. A door calls [Guard.Authenticate] next.
 func (g Guard) WithCaller(ctx context.Context, p security.Presented) context.Context {
-	return security.WithCaller(ctx, g.s.options.Access.Identify(ctx, p))
+	caller := g.s.options.Access.Identify(ctx, p)
+	return security.WithCaller(fair.With(ctx, g.partyOf(caller)), caller)
+}
+
+// partyOf returns as whom a caller takes turns: as its user if this node knows that, or else as its
+// connection.
+func (g Guard) partyOf(caller security.Caller) fair.Party {
+	if t, err := g.s.currentTable(); err == nil {
+		if account, err := t.Resolve(caller, g.s.machineNow()); err == nil && account.Name != "" {
+			return fair.Party(access.Tenancy(account.Name))
+		}
+	}
+	_, remote := caller.Addresses()
+	return fair.Party(remote)
 }
 
 // Authenticate returns an error if the caller is unknown. Before it refuses

@@ -1,0 +1,127 @@
+package fair
+
+import (
+	"context"
+	"sync"
+	"time"
+)
+
+// Semaphore has places, which waiting parties get in turns, by how long they have held one. Some
+// are reserved for parties that hold none, so that a newcomer need not wait for the end of others' work.
+type Semaphore struct {
+	size, reserve int
+
+	mu      sync.Mutex
+	taken   int
+	holders map[Party]int // only if there is a reserve
+	waiting Queue[chan struct{}]
+}
+
+// Place is one place of a [Semaphore]. The zero value is none.
+type Place struct {
+	semaphore *Semaphore
+	party     Party
+	since     time.Time
+}
+
+// NewSemaphore returns a semaphore of which one party can hold size places. The reserve comes on top.
+func NewSemaphore(size, reserve int) *Semaphore {
+	return &Semaphore{size: size, reserve: reserve, holders: map[Party]int{}}
+}
+
+// Size returns the number of places without the reserve.
+func (s *Semaphore) Size() int { return s.size }
+
+// Taken returns the number of places in use.
+func (s *Semaphore) Taken() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.taken
+}
+
+// TryAcquire takes a place if it need not wait.
+func (s *Semaphore) TryAcquire(p Party) (_ Place, ok bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.mustWait(p) {
+		return Place{}, false
+	}
+	s.take(p)
+	return Place{s, p, time.Now()}, true
+}
+
+// Acquire waits for a place. The error is the context's.
+func (s *Semaphore) Acquire(ctx context.Context, p Party) (Place, error) {
+	granted := make(chan struct{})
+	s.mu.Lock()
+	s.waiting.Push(p, granted)
+	s.grant()
+	s.mu.Unlock()
+	select {
+	case <-granted:
+	case <-ctx.Done():
+		if s.withdraw(p, granted) {
+			return Place{}, ctx.Err()
+		}
+	}
+	return Place{s, p, time.Now()}, nil
+}
+
+// withdraw returns false if the place was granted meanwhile.
+func (s *Semaphore) withdraw(p Party, granted chan struct{}) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.waiting.Remove(p, granted)
+}
+
+// IsHeld reports whether there is a place.
+func (p *Place) IsHeld() bool { return p.semaphore != nil }
+
+// Since returns when the place was taken.
+func (p *Place) Since() time.Time { return p.since }
+
+// Release gives the place back, if there is one.
+func (p *Place) Release() {
+	s := p.semaphore
+	if s == nil {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.taken--
+	if s.holders[p.party] > 1 {
+		s.holders[p.party]--
+	} else {
+		delete(s.holders, p.party)
+	}
+	s.waiting.Charge(p.party, int64(time.Since(p.since)))
+	s.grant()
+	*p = Place{}
+}
+
+// The next functions need mu. Whenever it is released, mustWait is true of all parties that wait.
+
+func (s *Semaphore) mustWait(p Party) bool {
+	if s.holders[p] > 0 {
+		return s.taken >= s.size
+	}
+	return s.taken >= s.size+s.reserve
+}
+
+func (s *Semaphore) take(p Party) {
+	s.taken++
+	if s.reserve > 0 {
+		s.holders[p]++
+	}
+}
+
+func (s *Semaphore) grant() {
+	for s.taken < s.size+s.reserve {
+		p, granted, ok := s.waiting.PopExcept(s.mustWait)
+		if !ok {
+			return
+		}
+		s.take(p)
+		close(granted)
+	}
+}
