@@ -21,7 +21,10 @@ import (
 // statement. limited is the caller's context with the time limit.
 func (x *Executor) explain(caller, limited context.Context, sql string, restarts int, err error) error {
 	var known *firn.Error
+	queued, wasQueued := queueTimeOf(limited).queued()
 	switch {
+	case wasQueued && errors.Is(context.Cause(caller), context.DeadlineExceeded):
+		return errQueued("the caller's timeout", queued)
 	case caller.Err() != nil:
 		return caller.Err()
 	case x.running.Err() != nil:
@@ -32,6 +35,8 @@ func (x *Executor) explain(caller, limited context.Context, sql string, restarts
 		return firn.Errorf(firn.ErrBusy, "the query is still queued after %v: this node runs %d at once, and none while it replaces its views file; try again, or use another node", x.timeMax, RunningMax)
 	case errors.Is(err, schema.ErrCatalogLags):
 		return firn.Errorf(firn.ErrTimeout, "after %v this node has not loaded its view definitions; try again later, or use another node", x.timeMax)
+	case limited.Err() != nil && wasQueued && restarts == 0:
+		return errQueued(fmt.Sprintf("its time limit of %v", x.timeMax), queued)
 	case limited.Err() != nil:
 		tooSlow := firn.Errorf(firn.ErrTimeout, "the query exceeded its time limit of %v; narrow it, or add an index to the view", x.timeMax)
 		if restarts > 0 {
@@ -187,4 +192,10 @@ func errPaused(l *schema.View, needs firn.Position) error {
 	}
 	return firn.Errorf(firn.ErrUnavailable, "the view %s is paused on this node at position %d, but the query needs %d: %s. Until then, use another node, or the local option to accept stale rows",
 		l.Name, l.Serving.Position, needs, l.Trouble)
+}
+
+func errQueued(limit string, queued time.Duration) error {
+	err := firn.Errorf(firn.ErrTimeout, "the query exceeded %s, and was queued behind other work for %v of that; try again when the node is less busy, or use another node", limit, queued)
+	err.Final = true
+	return err
 }

@@ -170,7 +170,7 @@ func isLocal(c firn.Consistency) bool { return c.Local || c.AtLeast > 0 }
 
 // limited returns a context that ends at the time limit, or when the node stops.
 func (x *Executor) limited(caller context.Context) (context.Context, context.CancelFunc) {
-	ctx, cancel := context.WithTimeout(caller, x.timeMax)
+	ctx, cancel := context.WithTimeout(withQueueTime(caller), x.timeMax)
 	stop := context.AfterFunc(x.running, cancel)
 	return ctx, func() { stop(); cancel() }
 }

@@ -120,7 +120,7 @@ func (x *Executor) readAdmitted(ctx context.Context, o cores.Options, use readFu
 	if x.running.Err() != nil {
 		return schema.StoppedError()
 	}
-	o.ReleaseIfStalled = true
+	o.ReleaseIfStalled, o.Queued = true, queueTimeOf(ctx).begin
 	job := x.cores.NewJob(ctx, o)
 	defer job.End()
 	if err := job.Yield(); err != nil {

@@ -9,11 +9,13 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/archivewait"
+	"github.com/firndb/firn/internal/fair"
 )
 
 // How many queries run at once.
 const (
 	RunningMax     = 8            // run at once on a node; others wait
+	reservedSlots  = 2            // run beside them, each for a user who has no other
 	watchRunsMax   = 2 * turnsMax // of watches run beside them; see [Executor.turnsFor]
 	coldQueriesMax = 4            // that read the archive run beside them; others are refused
 
@@ -22,6 +24,7 @@ const (
 
 // Readers is the pool of connections for queries. Its exported methods are for the writer.
 type Readers struct {
+	turns                        *fair.Semaphore     // a plain query takes one before its slot
 	slots, watchSlots, coldSlots *semaphore.Weighted // a query has one slot; the writer takes all to replace the file
 	coldWatches                  *semaphore.Weighted // a watch takes one with its cold slot
 
@@ -34,7 +37,8 @@ type Readers struct {
 // NewReaders returns an empty pool.
 func NewReaders() *Readers {
 	return &Readers{
-		slots: semaphore.NewWeighted(RunningMax), watchSlots: semaphore.NewWeighted(watchRunsMax),
+		turns: fair.NewSemaphore(RunningMax, reservedSlots),
+		slots: semaphore.NewWeighted(RunningMax + reservedSlots), watchSlots: semaphore.NewWeighted(watchRunsMax),
 		coldSlots: semaphore.NewWeighted(coldQueriesMax), coldWatches: semaphore.NewWeighted(coldWatchRunsMax),
 	}
 }
@@ -42,7 +46,8 @@ func NewReaders() *Readers {
 // admit waits for a slot. A query that runs with the returned context exchanges it for a cold one
 // when it first needs the bucket, so that it holds up no query of recent events.
 func (p *Readers) admit(ctx context.Context, slots *semaphore.Weighted) (_ context.Context, release func(), _ error) {
-	if slots.Acquire(ctx, 1) != nil {
+	turn, err := p.awaitSlot(ctx, slots)
+	if err != nil {
 		return nil, nil, errBusy
 	}
 	held, isColdWatch := slots, false
@@ -56,11 +61,13 @@ func (p *Readers) admit(ctx context.Context, slots *semaphore.Weighted) (_ conte
 			return firn.Errorf(firn.ErrBusy, "this node is at its limit of %d concurrent queries that read the archive; try again, or use another node", coldQueriesMax)
 		}
 		held.Release(1)
+		turn.Release()
 		held = p.coldSlots
 		return nil
 	})
 	release = func() {
 		held.Release(1)
+		turn.Release()
 		if isColdWatch {
 			p.coldWatches.Release(1)
 		}
@@ -68,12 +75,25 @@ func (p *Readers) admit(ctx context.Context, slots *semaphore.Weighted) (_ conte
 	return archivewait.Before(ctx, exchange), release, nil
 }
 
+func (p *Readers) awaitSlot(ctx context.Context, slots *semaphore.Weighted) (turn fair.Place, err error) {
+	defer queueTimeOf(ctx).begin()()
+	if slots == p.slots {
+		if turn, err = p.turns.Acquire(ctx, fair.Of(ctx)); err != nil {
+			return turn, err
+		}
+	}
+	if err = slots.Acquire(ctx, 1); err != nil {
+		turn.Release()
+	}
+	return turn, err
+}
+
 // Exclusively waits for the running queries, closes all connections, and calls use.
 func (p *Readers) Exclusively(use func()) {
 	_ = p.watchSlots.Acquire(context.Background(), watchRunsMax)
 	defer p.watchSlots.Release(watchRunsMax)
-	_ = p.slots.Acquire(context.Background(), RunningMax) // queries have a time limit
-	defer p.slots.Release(RunningMax)
+	_ = p.slots.Acquire(context.Background(), RunningMax+reservedSlots) // queries have a time limit
+	defer p.slots.Release(RunningMax + reservedSlots)
 	_ = p.coldSlots.Acquire(context.Background(), coldQueriesMax)
 	defer p.coldSlots.Release(coldQueriesMax)
 	for r, _ := p.pop(); r != nil; r, _ = p.pop() {
