@@ -11,6 +11,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/fair"
 )
 
 // Limits for combining items into entries.
@@ -40,7 +41,7 @@ type coalescer struct {
 	sending sync.Mutex // held while entries are built and passed to Raft; locked before mu
 
 	mu      sync.Mutex
-	queue   []*item
+	queue   itemQueue
 	held    int64     // size of all items that are queued or in flight
 	flights []*flight // the entries in flight
 	flying  int64     // size of their items
@@ -51,10 +52,12 @@ type coalescer struct {
 
 // item is the request of one caller.
 type item struct {
-	data []byte
-	ctx  context.Context // for a caller that does not wait: if ctx ends, the item leaves the queue; otherwise nil
-	done func(command.Result, error)
+	data  []byte
+	party fair.Party
+	ctx   context.Context // for a caller that does not wait: if ctx ends, the item leaves the queue; otherwise nil
+	done  func(command.Result, error)
 
+	queuedAt time.Time
 	answered atomic.Bool // done was called or is being called
 	sent     bool        // guarded by coalescer.mu; the item has left the queue
 }
@@ -74,10 +77,10 @@ type applied struct {
 // ends.
 func (c *coalescer) propose(ctx context.Context, data []byte) (command.Result, error) {
 	if ctx.Err() != nil {
-		return command.Result{}, unsent(ctx)
+		return command.Result{}, unsent(ctx, 0)
 	}
 	answer := make(chan outcome, 1)
-	it := &item{data: data, done: func(r command.Result, err error) { answer <- outcome{r, err} }}
+	it := &item{data: data, party: fair.Of(ctx), done: func(r command.Result, err error) { answer <- outcome{r, err} }}
 	if err := c.submit(it); err != nil {
 		return command.Result{}, err
 	}
@@ -87,7 +90,7 @@ func (c *coalescer) propose(ctx context.Context, data []byte) (command.Result, e
 	case <-ctx.Done():
 	}
 	if c.withdraw(it) {
-		return command.Result{}, unsent(ctx)
+		return command.Result{}, unsent(ctx, time.Since(it.queuedAt))
 	}
 	return command.Result{}, firn.Errorf(firn.ErrUnknown, "the request ended while the append was in flight (%v); it may have been stored, so retry it with the same ids", ctx.Err())
 }
@@ -95,7 +98,7 @@ func (c *coalescer) propose(ctx context.Context, data []byte) (command.Result, e
 // proposeThen is propose for a caller that does not wait. It calls done exactly
 // once, even if ctx has ended. done must not block.
 func (c *coalescer) proposeThen(ctx context.Context, data []byte, done func(command.Result, error)) {
-	it := &item{data: data, ctx: ctx, done: done}
+	it := &item{data: data, party: fair.Of(ctx), ctx: ctx, done: done}
 	if err := c.submit(it); err != nil {
 		it.answer(command.Result{}, err)
 	}
@@ -119,9 +122,9 @@ func (c *coalescer) submit(items ...*item) error {
 
 // unsent returns the error for a caller whose context ended before anything was
 // done.
-func unsent(ctx context.Context) error {
+func unsent(ctx context.Context, queued time.Duration) error {
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return firn.Errorf(firn.ErrTimeout, "the request timed out or was cancelled before the append was sent; nothing was done")
+		return firn.Errorf(firn.ErrTimeout, "the request timed out before the append was sent, after %v in the queue of the log; nothing was done", queued.Round(time.Millisecond))
 	}
 	return ctx.Err()
 }
@@ -130,8 +133,9 @@ func unsent(ctx context.Context) error {
 // reports that no other item is likely to follow: nothing is in flight, and the last
 // entry had only one.
 func (c *coalescer) enqueue(items ...*item) (room, lone bool, err error) {
-	n := int64(0)
+	n, now := int64(0), time.Now()
 	for _, it := range items {
+		it.queuedAt = now
 		if len(it.data) == 0 || len(it.data) > itemBytesMax {
 			return false, false, firn.Errorf(firn.ErrTooLarge, "the item is %d bytes; it must be 1 to %d", len(it.data), itemBytesMax)
 		}
@@ -142,12 +146,18 @@ func (c *coalescer) enqueue(items ...*item) (room, lone bool, err error) {
 	switch {
 	case c.stopped != nil:
 		return false, false, c.stopped
-	case c.held+n > c.limit:
+	case c.held+n > c.limit && !c.mayUseReserve(items[0].party, n):
 		return false, false, firn.Errorf(firn.ErrBusy, "%d bytes of appends are waiting on this node, the limit is %d; try again", c.held, c.limit)
 	}
-	c.queue = append(c.queue, items...)
+	c.queue.push(items)
 	c.held += n
 	return c.hasRoom(), len(c.flights) == 0 && !c.crowded, nil
+}
+
+// mayUseReserve lets a party that has nothing queued exceed the limit a little, so that another
+// party's flood refuses none of its items. The caller holds mu.
+func (c *coalescer) mayUseReserve(p fair.Party, bytes int64) bool {
+	return c.held+bytes <= c.limit+c.limit/16 && c.queue.hasOnlyOthersThan(p)
 }
 
 // hasRoom reports whether another entry may be in flight. The caller holds mu.
@@ -161,17 +171,11 @@ func (c *coalescer) hasRoom() bool {
 func (c *coalescer) withdraw(it *item) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if it.sent {
+	if it.sent || !c.queue.remove(it) {
 		return false
 	}
-	for i, q := range c.queue {
-		if q == it {
-			c.queue = append(c.queue[:i], c.queue[i+1:]...)
-			c.held -= int64(len(it.data))
-			return true
-		}
-	}
-	return false
+	c.held -= int64(len(it.data))
+	return true
 }
 
 // poke wakes run.
@@ -202,7 +206,7 @@ func (c *coalescer) sendAll() {
 	for {
 		f, given := c.next()
 		for _, it := range given {
-			it.answer(command.Result{}, unsent(it.ctx))
+			it.answer(command.Result{}, unsent(it.ctx, time.Since(it.queuedAt)))
 		}
 		if f == nil {
 			return
@@ -231,36 +235,23 @@ func (c *coalescer) sendAll() {
 func (c *coalescer) next() (f *flight, given []*item) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(c.queue) == 0 || !c.hasRoom() {
+	if c.queue.len() == 0 || !c.hasRoom() {
 		return nil, nil
 	}
-	f = &flight{items: make([]*item, 0, min(len(c.queue), 256))}
-	taken, givenBytes := 0, int64(0)
-	for _, it := range c.queue {
-		n := int64(len(it.data))
-		if it.ctx != nil && it.ctx.Err() != nil {
-			given, givenBytes = append(given, it), givenBytes+n
-		} else if len(f.items) > 0 && f.bytes+n > entryBytesMax {
-			break
-		} else {
-			f.items, f.bytes = append(f.items, it), f.bytes+n
-		}
-		taken++
+	room := int64(itemBytesMax) // a single entry may be larger than the limit for entries in flight; it is then sent alone
+	if len(c.flights) > 0 {
+		room = flightBytesMax - c.flying
 	}
-	// A single entry may be larger than the limit for entries in flight; it is
-	// then sent alone.
-	if len(f.items) > 0 && len(c.flights) > 0 && c.flying+f.bytes > flightBytesMax {
-		return nil, nil
+	f = new(flight)
+	f.items, given = c.queue.take(room)
+	for _, it := range given {
+		c.held -= int64(len(it.data))
 	}
-	for _, it := range f.items {
-		it.sent = true
-	}
-	rest := copy(c.queue, c.queue[taken:])
-	clear(c.queue[rest:])
-	c.queue = c.queue[:rest]
-	c.held -= givenBytes
 	if len(f.items) == 0 {
 		return nil, given
+	}
+	for _, it := range f.items {
+		it.sent, f.bytes = true, f.bytes+int64(len(it.data))
 	}
 	c.flights = append(c.flights, f)
 	c.flying += f.bytes
@@ -279,8 +270,7 @@ func (it *item) answer(r command.Result, err error) {
 func (c *coalescer) stop(err error) {
 	c.mu.Lock()
 	c.stopped = err
-	refused := c.queue
-	c.queue = nil
+	refused := c.queue.takeAll()
 	for _, it := range refused {
 		it.sent = true
 		c.held -= int64(len(it.data))

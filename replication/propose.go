@@ -9,6 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/internal/testing/planted"
 )
 
@@ -60,12 +61,15 @@ type Proposal struct {
 	Done    func(command.Result, error)
 }
 
+// together is the party of all items of ProposeTogether, which must keep their order whoever has sent them.
+const together fair.Party = "$together"
+
 // ProposeTogether is ProposeThen for several items, which share an entry unless it gets too large.
 // If the first is refused before it is queued, all are. The cluster must have its identity.
 func (n *Node) ProposeTogether(all []Proposal) {
 	items := make([]*item, len(all))
 	for i, p := range all {
-		items[i] = &item{data: p.Item, ctx: p.Context, done: p.Done}
+		items[i] = &item{data: p.Item, party: together, ctx: p.Context, done: p.Done}
 	}
 	err := n.mayPropose(all[0].Item)
 	if err == nil {
