@@ -51,6 +51,9 @@ func (a *Account) UserName() string {
 	return a.Name
 }
 
+// Tenancy returns the name of the user, and the tenant if an identity provider has named one.
+func (a *Account) Tenancy() string { return access.Tenancy(a.Name) }
+
 // actorAccounts caches the accounts of providers' callers for one table.
 type actorAccounts struct {
 	mu      sync.RWMutex

@@ -34,30 +34,18 @@ func (s *Service) AppendAt(ctx context.Context, actor string, at time.Time, writ
 // are proposed in order, unless one searches the archive or has to search again. For streams with
 // constraints see [constraints.Checker.ProposeThen].
 func (s *Service) AppendThen(ctx context.Context, actor string, writes []command.Write, done func(firn.Appended, error)) {
-	start := s.machineNow()
-	item, events, err := s.appendItem(ctx, actor, time.Time{}, writes)
-	var r *Replica
-	if err == nil {
-		r, err = s.current()
-	}
-	if err != nil {
-		done(s.appended(start, events, writes, command.Result{}, err))
+	a := pendingAppend{service: s, ctx: ctx, start: s.machineNow(), writes: writes, done: done}
+	if isLarge(writes) || s.arrivals.mustWait(ctx) {
+		go a.checkAside(actor, s.arrivals.enter(ctx))
 		return
 	}
-	a := pendingAppend{s, ctx, r, item, start, events, writes, done}
-	switch {
-	case s.turns.mustWait(ctx, writes):
-		s.turns.inTurn(ctx, writes, a.propose)
-	case a.proposeCheaply():
-	case tasks.ReachesArchive(r.Engine, writes): // no other append is to wait for the bucket
-		go a.searchFirst()
-	default:
-		s.turns.inTurn(ctx, writes, a.searchFirst)
+	if a.check(actor) {
+		a.route()
 	}
 }
 
-// pendingAppend is a call of AppendThen. Only one that waits for a search, or may have resent erased
-// values, gets a goroutine.
+// pendingAppend is a call of AppendThen. Only one that is large, waits for another or for a search, or may
+// have resent erased values, gets a goroutine.
 // It is passed by value, so that an append allocates only the bound method end.
 type pendingAppend struct {
 	service *Service
@@ -68,6 +56,41 @@ type pendingAppend struct {
 	events  int
 	writes  []command.Write
 	done    func(firn.Appended, error)
+}
+
+// check completes the append, or answers it and returns false.
+func (a *pendingAppend) check(actor string) bool {
+	var err error
+	a.item, a.events, err = a.service.appendItem(a.ctx, actor, time.Time{}, a.writes)
+	if err == nil {
+		a.replica, err = a.service.current()
+	}
+	if err != nil {
+		a.done(a.service.appended(a.start, a.events, a.writes, command.Result{}, err))
+	}
+	return err == nil
+}
+
+func (a pendingAppend) checkAside(actor string, arrived arrival) {
+	defer a.service.arrivals.leave(arrived)
+	ok := a.check(actor)
+	arrived.awaitEarlier()
+	if ok {
+		a.route()
+	}
+}
+
+// route proposes a checked append, at once or after a search.
+func (a pendingAppend) route() {
+	switch turns := &a.service.turns; {
+	case turns.mustWait(a.ctx, a.writes):
+		turns.inTurn(a.ctx, a.writes, a.propose)
+	case a.proposeCheaply():
+	case tasks.ReachesArchive(a.replica.Engine, a.writes): // no other append is to wait for the bucket
+		go a.searchFirst()
+	default:
+		turns.inTurn(a.ctx, a.writes, a.searchFirst)
+	}
 }
 
 // proposeCheaply proposes the append, unless it would have to wait for a search.

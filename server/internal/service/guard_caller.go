@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/access"
 	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/server/internal/audit"
 	"github.com/firndb/firn/server/internal/security"
@@ -30,7 +29,7 @@ func (g Guard) WithCaller(ctx context.Context, p security.Presented) context.Con
 func (g Guard) partyOf(caller security.Caller) fair.Party {
 	if t, err := g.s.currentTable(); err == nil {
 		if account, err := t.Resolve(caller, g.s.machineNow()); err == nil && account.Name != "" {
-			return fair.Party(access.Tenancy(account.Name))
+			return fair.Party(account.Tenancy())
 		}
 	}
 	_, remote := caller.Addresses()

@@ -98,6 +98,7 @@ type Service struct {
 	access        access
 	refusals      refusals
 	turns         appendTurns
+	arrivals      arrivals
 	slow          *slowlog.Log
 	usage         *usage.Table
 
