@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"errors"
 	"time"
 
 	"github.com/firndb/firn"
@@ -51,50 +50,4 @@ func warningWithoutEdit(op firn.ScheduleOp, now time.Time) string {
 		return ""
 	}
 	return plan.Warning
-}
-
-// calendarOf returns nil without a cron expression.
-func calendarOf(r firn.Recurrence) (firn.Calendar, error) {
-	if r.Cron == "" {
-		return nil, nil
-	}
-	return cron.Parse(r.Cron, r.TimeZone)
-}
-
-// firingRound chooses the schedules of one Fire, in which each fires once. A schedule that is catching up
-// holds back later ones for its own streams, so that each stream gets its events in the order of their due times.
-type firingRound struct {
-	now  time.Time
-	left map[string]time.Time // by stream: the earliest due time that is left to a later Fire
-}
-
-// admit is called in the order of due times. It completes the firing of a recurring schedule.
-func (r *firingRound) admit(d *DueSchedule) bool {
-	for _, stream := range d.Streams {
-		if earliest, ok := r.left[stream]; ok && earliest.Before(d.At) {
-			r.leave(d.Streams, d.At)
-			return false
-		}
-	}
-	if d.Recurrence.IsZero() {
-		return true
-	}
-	calendar, err := calendarOf(d.Recurrence)
-	if errors.As(err, &d.Refusal) { // this leader does not know the zone
-		return true
-	}
-	o, next := d.Recurrence.Advance(calendar, d.At, r.now)
-	d.Advance = &command.Advance{Due: o.Due, Missed: o.Missed, Next: next}
-	if !next.IsZero() {
-		r.leave(d.Streams, next)
-	}
-	return true
-}
-
-func (r *firingRound) leave(streams []string, due time.Time) {
-	for _, stream := range streams {
-		if earliest, ok := r.left[stream]; !ok || due.Before(earliest) {
-			r.left[stream] = due
-		}
-	}
 }

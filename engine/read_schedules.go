@@ -110,45 +110,6 @@ func (e *Engine) ScheduleStatus() (firn.ScheduleStatus, error) {
 // may fire earlier than ScheduleStatus has said.
 func (e *Engine) ScheduledEarlier() <-chan struct{} { return e.applier.Schedules().Earlier() }
 
-// DueSchedule is a pending schedule whose time has come.
-type DueSchedule = schedules.Due
-
-// Due returns the command that fires the first schedules that are due at a time, or nil
-// if there are none. refuse returns why one must not be appended under the definitions
-// in force, or nil. One that decides by derived tags waits until their rules are in force,
-// and one that needs the archive until that can be read.
-func (e *Engine) Due(now time.Time, refuse func(*DueSchedule) *firn.Error) (*command.Fire, error) {
-	return e.DueExcept(now, func([]command.Write) bool { return false }, refuse)
-}
-
-// DueExcept is like Due, and also passes over the schedules whose writes have to wait.
-func (e *Engine) DueExcept(now time.Time, waits func([]command.Write) bool, refuse func(*DueSchedule) *firn.Error) (*command.Fire, error) {
-	if err := e.store.Enter(); err != nil {
-		return nil, err
-	}
-	definitions := e.store.State().Definitions
-	mustWait := func(writes []command.Write) bool {
-		return waits(writes) || slices.ContainsFunc(command.Conditions(writes), func(c *firn.Condition) bool {
-			_, err := definitions.Rules().Compile(c.FailIfEventsMatch)
-			return err != nil || e.unsearched.has(c, now)
-		})
-	}
-	round := firingRound{now: now, left: map[string]time.Time{}}
-	due, err := e.applier.Schedules().Due(now, func(d *DueSchedule) bool { return !mustWait(d.Writes) && round.admit(d) })
-	e.store.Leave()
-	if len(due) == 0 || err != nil {
-		return nil, err
-	}
-	fire := &command.Fire{Defined: schedules.Fingerprint(definitions), Dated: e.ClusterVersion() >= command.VersionPeriods}
-	for i := range due {
-		if due[i].Refusal == nil {
-			due[i].Refusal = refuse(&due[i])
-		}
-		fire.Firings = append(fire.Firings, due[i].Firing)
-	}
-	return fire, nil
-}
-
 // ReviewingSchedules reports whether the leader is to propose a [command.ReviewSchedules].
 // ScheduledEarlier signals when that becomes true.
 func (e *Engine) ReviewingSchedules() bool { return e.applier.Schedules().Reviewing() }

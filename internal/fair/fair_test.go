@@ -145,3 +145,23 @@ func TestSemaphoreLosesNoPlace(t *testing.T) {
 		}
 	})
 }
+
+func TestFloodLeavesABudgetForOthers(t *testing.T) {
+	b := NewBudget(6400)
+	fill := func(p Party) (taken int) {
+		for ; b.Allows(p, 10); taken += 10 {
+			b.Take(p, 10)
+		}
+		return taken
+	}
+	if acme, bolt := fill("acme"), fill("bolt"); acme != 6400 || bolt != 100 {
+		t.Errorf("the flood takes %d, and another user %d", acme, bolt)
+	}
+	b.Return("bolt", 100)
+	for i := range 100 {
+		fill(Party(fmt.Sprint(i)))
+	}
+	if b.Used() != 6800 || len(b.byParty) != 5 {
+		t.Errorf("%d are used by %d parties", b.Used(), len(b.byParty))
+	}
+}

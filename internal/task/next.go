@@ -44,6 +44,13 @@ func When(wait func(context.Context) error) Next { return Next{wake: wait} }
 // has not recovered by that.
 func Skip(pause time.Duration) Next { return Next{skipped: true}.OrAfter(pause) }
 
+// Undecided is for a step that has left its work to others, whose result a later step returns. As with
+// [Skip], a task that was failing has not recovered by that.
+func (n Next) Undecided() Next {
+	n.skipped = true
+	return n
+}
+
 // Done ends the task, unless the step has failed.
 func Done() Next { return Next{done: true} }
 

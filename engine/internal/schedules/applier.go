@@ -148,8 +148,8 @@ func (a *Applier) Release() {
 // Publish tells the queue what was committed.
 func (a *Applier) Publish() {
 	if a.changed {
-		a.Queue.update(a.w.totals, a.w.lowest, a.review != nil)
-		a.changed, a.w.lowest = false, nil
+		a.Queue.update(&a.w, a.review != nil)
+		a.changed, a.w.lowest, a.w.changes, a.w.rewritten = false, nil, nil, false
 	}
 }
 

@@ -20,11 +20,12 @@ type Queue struct {
 
 	seeking sync.Mutex // held while floor is raised
 
-	mu     sync.Mutex
-	totals Totals
-	review bool   // one is under way
-	floor  []byte // no pending schedule that was published has a lower o key
-	added  []byte // the lowest one that was published since the last seek began
+	mu      sync.Mutex
+	totals  Totals
+	review  bool   // one is under way
+	floor   []byte // no pending schedule that was published has a lower o key
+	added   []byte // the lowest one that was published since the last seek began
+	watches []*watch
 }
 
 func newQueue(db pebbledb.DB, totals Totals, review bool) *Queue {
@@ -35,9 +36,11 @@ func newQueue(db pebbledb.DB, totals Totals, review bool) *Queue {
 // earlier than Status has said, or a review needs its next step.
 func (q *Queue) Earlier() <-chan struct{} { return q.earlier }
 
-func (q *Queue) update(totals Totals, lowest []byte, review bool) {
+func (q *Queue) update(w *writer, review bool) {
+	totals, lowest := w.totals, w.lowest
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	q.tell(w.changes, w.rewritten)
 	earlier := lowest != nil && bytes.Compare(lowest, q.floor) <= 0
 	resumed := q.totals.Paused && !totals.Paused
 	if earlier || resumed || review {
@@ -124,38 +127,6 @@ type Due struct {
 	At         time.Time // its due time
 	Streams    []string
 	Recurrence firn.Recurrence
-}
-
-// One Fire ends with the schedule that reaches one of these, so that other appends do not
-// wait long for it.
-const (
-	dueEventsMax = 512
-	dueBytesMax  = 1 << 20
-)
-
-// Due returns the first schedules that are due at a time, as many as one Fire should have.
-// It passes over those that admit refuses. admit may complete a firing.
-func (q *Queue) Due(now time.Time, admit func(*Due) bool) (due []Due, err error) {
-	from, events, size := q.begin(), 0, 0
-	var d Due // one allocation for all
-	err = Read(q.db, func(r *Reader) error {
-		_, err := r.scan(from, dueEnd(now), func(key, _ []byte) error {
-			if events >= dueEventsMax || size >= dueBytesMax {
-				return errEnough
-			}
-			s, err := r.ordered(key)
-			if err != nil {
-				return err
-			}
-			var bytes int
-			if d, bytes, err = r.due(s); admit(&d) {
-				due, events, size = append(due, d), events+s.Events, size+bytes
-			}
-			return err
-		})
-		return err
-	})
-	return due, err
 }
 
 // due also returns the size of the schedule's writes.

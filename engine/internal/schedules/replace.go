@@ -77,6 +77,7 @@ func (a *Applier) Replace(log Log, batch pebbledb.Batch, item *command.Erase, ne
 		}
 	}
 	for _, r := range item.Schedules {
+		a.w.rewritten = true
 		a.w.put(writesKey(r.Set), encodeWrites(r.Writes))
 		a.w.put(reasonKey(r.Set), nil) // it may quote the events
 		s, err := a.w.Latest(r.Key)

@@ -8,11 +8,13 @@ import (
 // writer changes schedules in a batch, and reads what it has written.
 type writer struct {
 	*Reader
-	batch  pebbledb.Batch
-	totals Totals
-	lowest []byte   // of the o keys of pending schedules that it has written
-	added  []string // the stored keys that it has used for the first time
-	err    error    // the first of the batch
+	batch     pebbledb.Batch
+	totals    Totals
+	lowest    []byte // of the o keys of pending schedules that it has written
+	changes   []change
+	rewritten bool     // an erasure has changed the writes of schedules
+	added     []string // the stored keys that it has used for the first time
+	err       error    // the first of the batch
 }
 
 // put writes a value, or removes the key if value is nil.
@@ -33,7 +35,11 @@ func (w *writer) put(key, value []byte) {
 // replace changes the latest schedule of a key. One of the two may be nil.
 func (w *writer) replace(before, after *Schedule) {
 	if before != nil {
-		w.put(before.orderKey(), nil)
+		order := before.orderKey()
+		w.put(order, nil)
+		if before.pending() {
+			w.changes = append(w.changes, change{key: order})
+		}
 		w.totals.Keys[before.State]--
 	} else {
 		w.added = append(w.added, after.Key)
@@ -48,6 +54,7 @@ func (w *writer) replace(before, after *Schedule) {
 	w.totals.Keys[after.State]++
 	if after.pending() {
 		w.lowest = lower(w.lowest, order)
+		w.changes = append(w.changes, change{key: order, added: true})
 	}
 }
 

@@ -3,7 +3,6 @@ package constraints
 import (
 	"container/list"
 	"context"
-	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -11,6 +10,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/replication"
 	"github.com/firndb/firn/server/internal/cores"
 	"github.com/firndb/firn/server/internal/unique"
@@ -70,21 +70,23 @@ const (
 
 // Checker proposes items, and first checks those with events for a category with constraints.
 type Checker struct {
-	o       Options
-	ctx     context.Context // ends with Close
-	cancel  context.CancelFunc
-	running sync.WaitGroup
-	toLoad  chan func() // received by the goroutines that have ended a load
+	o         Options
+	ctx       context.Context // ends with Close
+	cancel    context.CancelFunc
+	running   sync.WaitGroup
+	slowSlots cores.Slots // limit the copies of states that slow evaluations make
+	toLoad    chan func() // received by the goroutines that have ended a load
 
 	mu           sync.Mutex
 	streams      map[string]*stream
-	idle         list.List    // of the streams without requests, the least recently used first
-	packed       packedStates // has no name that streams has
-	ready        []*stream    // whose first request may have become ready
-	building     bool         // a goroutine builds rounds
-	stateBytes   int          // of streams
-	requestBytes int
-	loads        int
+	idle         list.List           // of the streams without requests, the least recently used first
+	packed       packedStates        // has no name that streams has
+	ready        fair.Queue[*stream] // whose first request may have become ready, for the party of that
+	building     bool                // a goroutine builds rounds
+	stateBytes   int                 // of streams, and the copies of proposed
+	proposed     roundCost           // of the rounds that wait for their results
+	requestBytes fair.Budget
+	loads        fair.Budget
 
 	bucketFailedAt time.Time // when it last failed a load or an append; zero: a load has read it since
 }
@@ -95,6 +97,7 @@ func New(o Options) *Checker {
 		o.StateBytes = stateBytesDefault
 	}
 	c := &Checker{o: o, streams: map[string]*stream{}, packed: newPackedStates(o.StateBytes / 4 * 3), toLoad: make(chan func())}
+	c.requestBytes, c.loads, c.slowSlots = fair.NewBudget(requestBytesMax), fair.NewBudget(loadsMax), cores.NewSlots(slowRoundsMax)
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	return c
 }
@@ -146,7 +149,7 @@ func (c *Checker) Propose(ctx context.Context, item command.Item) (command.Resul
 	if r.maybeApplied {
 		return command.Result{}, firn.Errorf(firn.ErrUnknown, "the request timed out while the append was in progress (%v); it may have been stored, so retry it with the same ids", ctx.Err())
 	}
-	return command.Result{}, unsent(ctx)
+	return command.Result{}, r.unsent()
 }
 
 // requestFor returns nil if an item needs no verdict. The request does not share memory with the
@@ -203,12 +206,4 @@ func (c *Checker) submit(r *request) {
 	if !queued {
 		r.answer()
 	}
-}
-
-// unsent returns the error for a caller whose context has ended before anything was done.
-func unsent(ctx context.Context) error {
-	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return firn.Errorf(firn.ErrTimeout, "the request timed out before the append's constraints were checked; nothing was stored")
-	}
-	return ctx.Err()
 }

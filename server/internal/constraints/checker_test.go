@@ -264,13 +264,19 @@ func TestFiringDoesNotWaitForASlowLoad(t *testing.T) {
 		}
 		return l.Checker.Propose(t.Context(), item)
 	}
-	if _, err := fire(); !errors.Is(err, firn.ErrBusy) {
+	if _, err := fire(); !errors.Is(err, constraints.ErrTurnedSlow) || l.Pace(l.item(book(1, 1)).Writes) == engine.FiringQuick {
 		t.Errorf("the first attempt has ended with %v", err)
 	}
-	if result, err := fire(); err != nil || len(result.Appended.Schedules) != 1 || result.Appended.Schedules[0].Key != "gift" {
-		t.Errorf("the second attempt has the result %+v, %v", result, err)
+	result, err := fire()
+	for errors.Is(err, constraints.ErrTurnedSlow) || errors.Is(err, firn.ErrBusy) {
+		result, err = fire()
+	}
+	if err != nil || len(result.Appended.Schedules) != 1 || result.Appended.Schedules[0].Key != "gift" {
+		t.Errorf("the last attempt has the result %+v, %v", result, err)
 	}
 }
+
+func (l *leader) Stalls(writes []command.Write) bool { return l.Pace(writes) == engine.FiringStalled }
 
 func TestCallerWhoGivesUpLeavesNothing(t *testing.T) {
 	l := newLeader(t, 0)
@@ -372,6 +378,9 @@ func TestACancelledFiringDoesNotHoldItsStreams(t *testing.T) {
 			t.Fatalf("nothing is due: %v", err)
 		}
 		result, err := l.Checker.Propose(ctx, due)
+		for errors.Is(err, constraints.ErrTurnedSlow) {
+			result, err = l.Checker.Propose(ctx, due)
+		}
 		if err != nil {
 			t.Fatalf("after %d rounds: %v", l.entries.Load(), err)
 		}

@@ -7,7 +7,8 @@
 //     that are not in memory are loaded meanwhile (load.go).
 //  2. A round takes the requests that are first in all their queues, one after the other (round.go).
 //     It evaluates each on the states that those before it would leave (evaluate.go), and proposes
-//     them together, each as a [command.Checked]. A stream is in one round at a time.
+//     them together, each as a [command.Checked]. A stream is in one round at a time. Users take turns
+//     by the time of their evaluations, and a slow one gets a round of its own (slow.go).
 //  3. Apply verifies that each verdict was made for the events that the streams have. If not, the
 //     request goes back to the front of its queues.
 //

@@ -21,7 +21,11 @@ func (c *Checker) evaluate(ctx context.Context, in *round, r *request, beforeEve
 	verdicts := make([]command.Verdict, len(r.appends))
 	r.term = 0
 	for i := range r.appends {
-		a, v := &r.appends[i], &verdicts[i]
+		if i > 0 && in.endsFire() {
+			postpone(r.appends[i:], verdicts[i:])
+			break
+		}
+		a, v, began := &r.appends[i], &verdicts[i], in.fireTime(r)
 		a.begin(v)
 		err := a.fold(ctx, in, v.Ticket, beforeEvent)
 		for j := range a.steps {
@@ -30,6 +34,8 @@ func (c *Checker) evaluate(ctx context.Context, in *round, r *request, beforeEve
 		if err == nil && a.refusal == nil {
 			err = c.checkInvariants(ctx, in, r, a, beforeEvent)
 		}
+		a.took = in.fireTime(r) - began
+		in.cost.copies += a.copiedBytes()
 		if err != nil || a.refusal != nil || a.conflicts() {
 			for _, s := range a.steps {
 				s.stream.head = s.before
@@ -49,6 +55,25 @@ func (c *Checker) evaluate(ctx context.Context, in *round, r *request, beforeEve
 	return verdicts, nil
 }
 
+// copiedBytes returns the memory of the states that the last evaluation has made. The writes of one
+// stream share theirs.
+func (a *candidate) copiedBytes() (n int) {
+	for i := range a.steps {
+		s := &a.steps[i]
+		for _, due := range s.due {
+			n += cap(due.State)
+		}
+		if s.stream.lastStep == nil {
+			s.stream.lastStep = s
+			n += s.after.size()
+		}
+	}
+	for i := range a.steps {
+		a.steps[i].stream.lastStep = nil
+	}
+	return n
+}
+
 // begin gives an append its ticket, and the heads of its streams as its bases.
 func (a *candidate) begin(v *command.Verdict) {
 	a.ticket = tickets.Add(1)
@@ -60,11 +85,13 @@ func (a *candidate) begin(v *command.Verdict) {
 }
 
 // postpone makes verdicts that apply finds outdated, because they follow their own tickets. It is for
-// the firings from one on that must wait, perhaps for those before it. They come again in the next Fire.
+// the firings from one on that must wait, perhaps for those before it, or that would make the Fire too
+// costly. They come again in the next Fire.
 func postpone(firings []candidate, verdicts []command.Verdict) {
 	for i := range firings {
 		v := &verdicts[i]
 		firings[i].begin(v)
+		firings[i].took = 0
 		for j := range v.Bases {
 			v.Bases[j].After = v.Ticket
 		}

@@ -3,12 +3,11 @@ package constraints
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/internal/noevents"
 	"github.com/firndb/firn/snapshot"
 )
@@ -17,10 +16,6 @@ const (
 	loadsMax     = 8192
 	loadTries    = 4
 	loaderLinger = 20 * time.Millisecond
-
-	// A firing waits so long for a load. Then it is passed over, so that other schedules fire.
-	firingPatience = time.Second
-	failureMemory  = 5 * time.Second // for so long after a load has failed
 )
 
 // park lets a request wait for a stream's load, without holding up its other streams. It also starts
@@ -31,34 +26,36 @@ func (c *Checker) park(r *request, s *stream, by Definitions) {
 		r.fail(errSlowBucket(s.name))
 		return
 	}
-	if c.loads >= loadsMax && s.loadBegan.IsZero() {
-		r.fail(firn.Errorf(firn.ErrBusy, "the states of %d streams are already being loaded to check constraints, which is the limit; nothing was stored, try again", c.loads))
+	if !c.loads.Allows(r.party, 1) && s.loadBegan.IsZero() {
+		r.fail(firn.Errorf(firn.ErrBusy, "the states of %d streams are already being loaded to check constraints, which is the limit; nothing was stored, try again", c.loads.Used()))
 		return
 	}
 	s.parked = append(s.parked, r)
-	c.startLoad(s)
+	c.startLoad(s, r.party)
 	for _, p := range r.places {
-		if c.loads < loadsMax && !p.stream.isLoaded(by) {
-			c.startLoad(p.stream)
+		if c.loads.Allows(r.party, 1) && !p.stream.isLoaded(by) {
+			c.startLoad(p.stream, r.party)
 		}
 	}
 	if r.isFire {
-		time.AfterFunc(firingPatience, func() { c.giveUp(r, s) })
+		c.limitWait(r, s)
 	}
 }
 
-// startLoad needs Checker.mu.
-func (c *Checker) startLoad(s *stream) {
+// startLoad needs Checker.mu. A party's categories take turns too, so that after new rules for one, its
+// long streams do not keep all slots from the others.
+func (c *Checker) startLoad(s *stream, party fair.Party) {
 	if !s.loadBegan.IsZero() || c.ctx.Err() != nil {
 		return
 	}
 	c.pin(s)
-	c.loads++
+	c.loads.Take(party, 1)
 	s.loadBegan = time.Now()
 	forgotten := s.forgotten
 	load := func() {
-		loaded, err := c.load(c.watchBucket(s), s.name)
-		answerAll(c.endLoad(s, forgotten, loaded, err))
+		ctx := fair.With(c.watchBucket(s), party+" "+fair.Party(firn.Category(s.name)))
+		loaded, err := c.load(ctx, s.name)
+		answerAll(c.endLoad(s, party, forgotten, loaded, err))
 	}
 	select {
 	case c.toLoad <- load:
@@ -118,18 +115,18 @@ func (c *Checker) tryLoad(ctx context.Context, name string) (state, error) {
 }
 
 // endLoad returns the requests that fail with the load.
-func (c *Checker) endLoad(s *stream, forgotten int, loaded state, err error) (failed []*request) {
+func (c *Checker) endLoad(s *stream, party fair.Party, forgotten int, loaded state, err error) (failed []*request) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	defer c.unpin(s)
 	parked := s.parked
 	s.parked, s.loadBegan, s.failedAt = nil, time.Time{}, time.Time{}
-	c.loads--
+	c.loads.Return(party, 1)
 	c.noteBucket(s, err)
 	c.evict(c.o.StateBytes - cap(loaded.json))
 	if c.ctx.Err() != nil {
 		err = errClosed
-	} else if most := 2 * c.o.StateBytes; err == nil && c.stateBytes+cap(loaded.json) > most {
+	} else if most := 2 * c.o.StateBytes; err == nil && !c.hasRoomFor(cap(loaded.json), most) {
 		err = firn.Errorf(firn.ErrBusy, "the stream states needed by waiting appends exceed %d bytes; nothing was stored. Try again, or append to fewer streams with constraints at once", most)
 	}
 	if err != nil {
@@ -143,6 +140,14 @@ func (c *Checker) endLoad(s *stream, forgotten int, loaded state, err error) (fa
 	return nil
 }
 
+// hasRoomFor lets small states exceed the limit a little, so that large ones refuse none of them.
+func (c *Checker) hasRoomFor(bytes, limit int) bool {
+	if bytes <= limit/1024 {
+		limit += limit / 16
+	}
+	return c.stateBytes-c.proposed.copies+bytes <= limit
+}
+
 // failAll is for requests that are in no queue. It needs Checker.mu.
 func (c *Checker) failAll(all []*request, err error) []*request {
 	for _, r := range all {
@@ -150,37 +155,4 @@ func (c *Checker) failAll(all []*request, err error) []*request {
 		c.release(r)
 	}
 	return all
-}
-
-// giveUp answers a Fire that still waits for a load.
-func (c *Checker) giveUp(r *request, s *stream) {
-	c.mu.Lock()
-	i := slices.Index(s.parked, r)
-	if i >= 0 {
-		s.parked = slices.Delete(s.parked, i, i+1)
-		r.fail(firn.Errorf(firn.ErrBusy, "the state of the stream %q is still being loaded to check constraints", s.name))
-		c.release(r)
-	}
-	c.mu.Unlock()
-	if i >= 0 {
-		r.answer()
-	}
-}
-
-// Stalls reports whether writes need a state whose load takes long, or has just failed, or an index
-// of unique values that is being built.
-func (c *Checker) Stalls(writes []command.Write) bool {
-	if slices.ContainsFunc(writes, func(w command.Write) bool { return c.awaitsBuild(&w) }) {
-		return true
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return slices.ContainsFunc(writes, func(w command.Write) bool {
-		s := c.streams[string(w.Stream)]
-		if s == nil || len(w.Records) == 0 {
-			return false
-		}
-		takesLong := !s.loadBegan.IsZero() && time.Since(s.loadBegan) >= firingPatience
-		return takesLong || s.slowReads > 0 || time.Since(s.failedAt) < failureMemory
-	})
 }

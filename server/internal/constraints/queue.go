@@ -34,7 +34,7 @@ type stream struct {
 
 	round    *round // that holds it, and owns the next fields
 	head     state  // after the appends that the round expects to be stored
-	lastStep *step  // only within checkInvariants
+	lastStep *step  // only within checkInvariants and copiedBytes
 }
 
 // place is a request's place in the queue of one stream.
@@ -50,13 +50,13 @@ func (c *Checker) admit(r *request) (queued bool) {
 	switch {
 	case c.ctx.Err() != nil:
 		r.fail(errClosed)
-	case c.requestBytes > 0 && c.requestBytes+r.bytes > requestBytesMax:
-		r.fail(firn.Errorf(firn.ErrBusy, "%d bytes of appends are waiting for constraint checks, and the limit is %d; nothing was stored, try again", c.requestBytes, requestBytesMax))
+	case !c.requestBytes.Allows(r.party, r.bytes):
+		r.fail(firn.Errorf(firn.ErrBusy, "%d bytes of appends are waiting for constraint checks, and the limit is %d; nothing was stored, try again", c.requestBytes.Used(), requestBytesMax))
 	default:
 		c.findStreams(r)
 	}
 	if !r.settled {
-		c.requestBytes += r.bytes
+		c.requestBytes.Take(r.party, r.bytes)
 		c.pushBack(r)
 	}
 	return !r.settled
@@ -88,15 +88,15 @@ func (c *Checker) findStreams(r *request) {
 	for _, p := range r.places {
 		p.stream.lastFoundFor = nil
 		c.pin(p.stream)
-		if p.stream.committed.rules == 0 && c.loads < loadsMax {
-			c.startLoad(p.stream)
+		if p.stream.committed.rules == 0 && c.loads.Allows(r.party, 1) {
+			c.startLoad(p.stream, r.party)
 		}
 	}
 }
 
 // release ends a request's hold on memory. It is in no queue.
 func (c *Checker) release(r *request) {
-	c.requestBytes -= r.bytes
+	c.requestBytes.Return(r.party, r.bytes)
 	c.unpinAll(r)
 }
 
@@ -142,19 +142,31 @@ func (c *Checker) markReady(s *stream) {
 	if s.isReady || s.first == nil {
 		return
 	}
-	s.isReady, c.ready = true, append(c.ready, s)
-	if !c.building && c.ctx.Err() == nil {
+	s.isReady = true
+	c.ready.Push(s.first.request.party, s)
+	c.startBuilding()
+}
+
+func (c *Checker) startBuilding() {
+	if !c.building && c.mayBuild() {
 		c.building = true
 		c.running.Go(c.buildRounds)
 	}
 }
 
+// mayBuild keeps the backlog here, where parties take turns, rather than in the queue of the log. It
+// also limits the copies of states.
+func (c *Checker) mayBuild() bool {
+	hasRoom := c.proposed.items < proposedBytesMax && c.proposed.copies <= c.o.StateBytes/4
+	return hasRoom && c.ready.Len() > 0 && c.ctx.Err() == nil
+}
+
 // nextReady returns a request that is first in all its queues, and whose streams are in no round but
 // the given one. It returns nil if there is none.
 func (c *Checker) nextReady(own *round) *request {
-	for len(c.ready) > 0 {
-		s := c.ready[0]
-		c.ready[0], c.ready, s.isReady = nil, c.ready[1:], false
+	for c.ready.Len() > 0 {
+		_, s, _ := c.ready.Pop()
+		s.isReady = false
 		if s.first != nil && s.first.request.mayJoin(own) {
 			return s.first.request
 		}

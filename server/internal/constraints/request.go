@@ -2,10 +2,13 @@ package constraints
 
 import (
 	"context"
+	"errors"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/server/internal/unique"
 	"github.com/firndb/firn/snapshot"
 )
@@ -14,6 +17,8 @@ import (
 type request struct {
 	// Set at creation.
 	ctx      context.Context
+	party    fair.Party
+	came     time.Time
 	item     command.Item
 	appends  []candidate // one for each verdict
 	isFire   bool
@@ -25,7 +30,7 @@ type request struct {
 	// Guarded by Checker.mu.
 	protections  engine.Protections // by which its streams were chosen
 	places       []place            // one for each of these streams
-	slow         bool               // it is evaluated in a round of its own
+	slow         bool               // it is evaluated in a round of its own, as each Fire is
 	maybeApplied bool               // it is in a round, or its answer is under way
 	outdated     int                // how often, although it built on no other request
 	isHeld       bool               // it waits for the index of unique values
@@ -48,6 +53,7 @@ type candidate struct {
 
 	steps       []step              // one for each base of the verdict
 	refusal     *refusal            // of the last evaluation
+	took        time.Duration       // likewise, for a firing
 	ticket      uint64              // likewise; later evaluations have higher ones
 	reservation *unique.Reservation // likewise, until its round ends
 }
@@ -73,13 +79,13 @@ const requestOverhead = 512
 
 func newAppendRequest(ctx context.Context, item command.Item, done func(command.Result, error)) *request {
 	whole := command.AppendOf(item)
-	r := &request{ctx: ctx, item: item, done: done, appends: []candidate{{actor: whole.Actor, writes: whole.Writes}}}
+	r := &request{ctx: ctx, party: fair.Of(ctx), came: time.Now(), item: item, done: done, appends: []candidate{{actor: whole.Actor, writes: whole.Writes}}}
 	r.bytes = requestOverhead + sizeOf(whole.Writes)
 	return r
 }
 
 func newFireRequest(ctx context.Context, item command.Item, due []engine.DueSchedule, erasures uint64) *request {
-	r := &request{ctx: ctx, item: item, isFire: true, erasures: erasures, bytes: requestOverhead}
+	r := &request{ctx: ctx, party: fair.Of(ctx), came: time.Now(), item: item, isFire: true, slow: true, erasures: erasures, bytes: requestOverhead}
 	for _, d := range due {
 		r.appends = append(r.appends, candidate{actor: []byte(d.Actor), writes: d.Writes})
 		r.bytes += sizeOf(d.Writes)
@@ -98,6 +104,14 @@ func sizeOf(writes []command.Write) (n int) {
 		}
 	}
 	return n
+}
+
+// unsent returns the error for a caller whose context has ended before anything was done.
+func (r *request) unsent() error {
+	if errors.Is(r.ctx.Err(), context.DeadlineExceeded) {
+		return firn.Errorf(firn.ErrTimeout, "the request timed out before the append's constraints were checked, after %v in the queue for that; nothing was stored", time.Since(r.came).Round(time.Millisecond))
+	}
+	return r.ctx.Err()
 }
 
 // fail keeps the refusal of an earlier round in the result, which shows that the item is in the log.

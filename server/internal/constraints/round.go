@@ -11,8 +11,8 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/replication"
-	"github.com/firndb/firn/server/internal/cores"
 )
 
 const (
@@ -21,7 +21,10 @@ const (
 	roundBytes = 256 << 10
 
 	// An evaluation that takes longer starts again as a job, and holds up only its own streams.
-	slowAfter = 10 * time.Millisecond
+	slowAfter     = 10 * time.Millisecond
+	slowRoundsMax = 8 // at a time
+
+	proposedBytesMax = 3 << 19 // the entries in flight, and the next one
 
 	outdatedMax = 16
 )
@@ -34,6 +37,18 @@ type round struct {
 	requests    []*request
 	proposals   []replication.Proposal
 	unanswered  atomic.Int32 // of the proposals
+	cost        roundCost
+	watch       stopwatch // of a slow round
+
+	// The last evaluation, until its party is charged for it.
+	party fair.Party
+	took  time.Duration
+}
+
+// roundCost is the memory that a round holds until its results come, in bytes.
+type roundCost struct {
+	items  int
+	copies int // of states
 }
 
 // buildRounds runs while requests are ready.
@@ -44,7 +59,7 @@ func (c *Checker) buildRounds() {
 		c.fill(r)
 		c.propose(r)
 		c.mu.Lock()
-		c.building = len(c.ready) > 0 && c.ctx.Err() == nil
+		c.building = c.mayBuild()
 		more = c.building
 		c.mu.Unlock()
 	}
@@ -54,17 +69,28 @@ func (c *Checker) buildRounds() {
 func (c *Checker) fill(r *round) {
 	ctx, cancel := context.WithTimeout(c.ctx, roundTime+slowAfter)
 	defer cancel()
-	for began, bytes := time.Now(), 0; bytes < roundBytes && time.Since(began) < roundTime; {
+	began := time.Now()
+	for bytes, elapsed := 0, time.Duration(0); bytes < roundBytes && elapsed < roundTime; {
 		next, failed := c.take(r)
 		answerAll(failed)
 		if next == nil {
 			return
 		}
-		if !c.addVerdicts(ctx, r, next, ctx.Err) {
+		evaluated := c.addVerdicts(ctx, r, next, ctx.Err)
+		r.party, r.took = next.party, time.Since(began)-elapsed
+		if !evaluated {
 			next.slow = !next.mustWait
 			return // later requests for its streams must not overtake it
 		}
-		bytes += next.bytes
+		bytes, elapsed = bytes+next.bytes, elapsed+r.took
+	}
+}
+
+// charge needs Checker.mu.
+func (c *Checker) charge(r *round) {
+	if r.took > 0 {
+		c.ready.Charge(r.party, int64(r.took))
+		r.took = 0
 	}
 }
 
@@ -73,6 +99,7 @@ func (c *Checker) fill(r *round) {
 func (c *Checker) take(r *round) (next *request, failed []*request) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.charge(r)
 	protections, defined := c.o.Engine.Protections()
 	if defined != r.defined || c.ctx.Err() != nil {
 		return nil, nil
@@ -87,7 +114,7 @@ func (c *Checker) take(r *round) (next *request, failed []*request) {
 		case next.ending != nil:
 			next.settled, next.result, next.err = true, next.ending.result, next.ending.err
 		case next.ctx.Err() != nil:
-			next.fail(unsent(next.ctx))
+			next.fail(next.unsent())
 		case !maps.Equal(next.protections, protections):
 			c.unpinAll(next)
 			c.findStreams(next)
@@ -120,26 +147,6 @@ func (r *round) add(next *request) {
 	}
 }
 
-// runSlow evaluates and proposes a round of one request, in turns with other computations.
-func (c *Checker) runSlow(r *round) {
-	only := r.requests[0]
-	ctx, cancel := context.WithCancel(only.ctx)
-	defer cancel()
-	defer context.AfterFunc(c.ctx, cancel)()
-	job := c.o.Cores.NewJob(ctx, cores.Options{})
-	_ = job.Yield() // addVerdicts meets the error too
-	began := time.Now()
-	c.addVerdicts(ctx, r, only, job.Yield) // if ctx has ended, the request fails when it is queued again
-	job.End()
-	slow := time.Since(began) > slowAfter*time.Duration(len(only.places)) // not just many fast streams
-	c.mu.Lock()
-	for _, p := range only.places {
-		p.stream.slow = slow
-	}
-	c.mu.Unlock()
-	c.propose(r)
-}
-
 // addVerdicts evaluates a request, and adds its proposal to the round. It returns false if ctx has
 // ended, or the request must wait.
 func (c *Checker) addVerdicts(ctx context.Context, r *round, next *request, beforeEvent func() error) bool {
@@ -154,10 +161,11 @@ func (c *Checker) addVerdicts(ctx context.Context, r *round, next *request, befo
 		next.fail(err)
 		return true
 	}
-	item := &command.Checked{Item: next.item, Defined: r.defined, Erasures: next.erasures, Verdicts: verdicts, Term: next.term}
+	item := command.AppendItem(nil, &command.Checked{Item: next.item, Defined: r.defined, Erasures: next.erasures, Verdicts: verdicts, Term: next.term})
+	r.cost.items += len(item)
 	r.proposals = append(r.proposals, replication.Proposal{
 		Context: next.ctx,
-		Item:    command.AppendItem(nil, item),
+		Item:    item,
 		Done: func(result command.Result, err error) {
 			next.settled, next.result, next.err = true, result, err
 			if r.unanswered.Add(-1) == 0 {
@@ -169,12 +177,27 @@ func (c *Checker) addVerdicts(ctx context.Context, r *round, next *request, befo
 }
 
 func (c *Checker) propose(r *round) {
+	if len(r.requests) == 0 {
+		return
+	}
+	c.mu.Lock()
+	c.charge(r)
+	c.countProposed(r.cost, 1)
+	c.mu.Unlock()
 	if len(r.proposals) > 0 {
 		r.unanswered.Store(int32(len(r.proposals)))
 		c.o.Log.ProposeTogether(r.proposals)
-	} else if len(r.requests) > 0 {
+	} else {
 		c.finish(r)
 	}
+}
+
+// countProposed adds a round's cost, or with the sign -1 removes it. It needs Checker.mu.
+func (c *Checker) countProposed(cost roundCost, sign int) {
+	c.proposed.items += sign * cost.items
+	c.proposed.copies += sign * cost.copies
+	c.stateBytes += sign * cost.copies
+	c.evict(c.o.StateBytes)
 }
 
 // finish releases a round's streams, and answers the requests that need no further round.
@@ -182,6 +205,7 @@ func (c *Checker) finish(r *round) {
 	var again []*request
 	settled := r.requests[:0]
 	c.mu.Lock()
+	c.countProposed(r.cost, -1)
 	for _, next := range r.requests {
 		c.endReservations(next)
 		if c.learn(next); !next.settled && c.ctx.Err() != nil {
@@ -202,6 +226,7 @@ func (c *Checker) finish(r *round) {
 		}
 	}
 	c.pushFront(again)
+	c.startBuilding()
 	c.mu.Unlock()
 	for _, next := range settled {
 		next.offerSnapshots(r.definitions)

@@ -85,7 +85,7 @@ func (b *background) leads() bool {
 // newBackground returns the work on a replica, of which nothing runs yet.
 func (s *Service) newBackground(r *Replica) *background {
 	b := &background{service: s, replica: r, views: s.newViews(r), eraser: s.newEraser(r), offers: newOffers(s)}
-	b.store = &tasks.Replica{Proposer: r.proposer(), Logger: s.options.Logger, Refuse: b.refuseSchedule}
+	b.store = &tasks.Replica{Proposer: r.proposer(), Logger: s.options.Logger, Refuse: b.refuseSchedule, HasTestClock: s.options.TestClock != nil}
 	b.groups, b.keeper, b.sweeper = newCoordinators(s, r), newKeeper(s, r), newSweeper(s, r, b.leads)
 	return b
 }

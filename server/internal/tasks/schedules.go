@@ -3,6 +3,7 @@ package tasks
 import (
 	"cmp"
 	"context"
+	"errors"
 	"log/slog"
 	"time"
 
@@ -10,8 +11,10 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/archivewait"
+	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/internal/task"
+	"github.com/firndb/firn/server/internal/constraints"
 )
 
 const (
@@ -23,88 +26,109 @@ const (
 	forever    = time.Duration(1<<63 - 1)
 )
 
-// FireSchedules is the leader's task that proposes to fire the schedules that are due. It keeps
-// no state: what is pending is in the store, and the log decides about each proposal, so one
-// that is lost, repeated or outdated does no harm. Only one is under way at a time, so that
-// other appends get their turn when many schedules are due.
+// FireSchedules is the leader's task that proposes to fire the schedules that are due. What is pending
+// is in the store, and the log decides about each proposal, so one that is lost, repeated or outdated
+// does no harm.
 func (r *Replica) FireSchedules() task.Task {
+	d := newDispatcher(r)
 	// Term task: Fires [schedules](schedules.md). If it fails: Schedules fire late.
-	return task.Task{Name: "schedules", Step: r.fireSchedules, Warning: "due schedules are delayed", Level: slog.LevelInfo}
+	return task.Task{Name: "schedules", Step: d.step, Close: d.close, Warning: "due schedules are delayed", Level: slog.LevelInfo}
 }
 
-func (r *Replica) fireSchedules(ctx context.Context) (task.Next, error) {
-	searching, stop := archivewait.WhenSlow(ctx, archivewait.Patience, r.fireWithoutArchive)
-	defer stop()
-	wait, err := r.reviewAndFire(searching)
-	next := task.On(r.Engine.ScheduledEarlier())
-	if wait != forever {
-		next = next.OrAfter(wait)
-	}
-	return next, err
-}
-
-// FireNow does one step of that task beside it, and reports whether any schedule has fired.
+// FireNow fires one batch beside that task, and reports whether it should be called again at once.
 func (r *Replica) FireNow(ctx context.Context) (bool, error) {
-	wait, err := r.reviewAndFire(ctx)
+	wait, err := r.reviewAndFire(ctx, r.fireOneBatch)
 	return wait == 0, err
 }
 
-// fireWithoutArchive fires the schedules that do not need the bucket, until ctx ends. It runs beside
-// a search that waits for a slow bucket, so these schedules overtake the one that waits.
-func (r *Replica) fireWithoutArchive(ctx context.Context) {
-	offline := archivewait.Before(ctx, func() error { return firn.ErrUnavailable })
-	for ctx.Err() == nil {
-		wait, _ := r.fireDue(offline)          // the task's next step meets the error too
-		_ = sleep.For(ctx, min(wait, waitMax)) // the loop's condition sees the error
-	}
-}
-
-// reviewAndFire continues a review, fires the first schedules that are due, and returns when to
-// look again.
-func (r *Replica) reviewAndFire(ctx context.Context) (wait time.Duration, err error) {
+// reviewAndFire continues a review, calls fire, and returns when to look again.
+func (r *Replica) reviewAndFire(ctx context.Context, fire func(context.Context) (time.Duration, error)) (wait time.Duration, err error) {
 	if r.Engine.ReviewingSchedules() { // applying this step signals if another is needed
-		_, err = r.Propose(ctx, &command.ReviewSchedules{}, nil)
+		searching, stop := r.besideSlowBucket(ctx)
+		_, err = r.Propose(searching, &command.ReviewSchedules{}, nil)
+		stop()
 	}
 	switch {
 	case err == nil:
-		return r.fireDue(ctx)
+		return fire(ctx)
 	case engine.FromArchive(err): // schedules that do not need the bucket still fire
-		wait, firing := r.fireDue(ctx)
+		wait, firing := fire(ctx)
 		return min(wait, waitMax), cmp.Or(firing, err)
 	}
 	return retryPause, err
 }
 
-func (r *Replica) fireDue(ctx context.Context) (wait time.Duration, err error) {
+// besideSlowBucket returns a context whose searches let other schedules pass while they wait for the bucket.
+func (r *Replica) besideSlowBucket(ctx context.Context) (_ context.Context, stop func()) {
+	return archivewait.WhenSlow(ctx, archivewait.Patience, func(ctx context.Context) {
+		offline := archivewait.Before(ctx, func() error { return firn.ErrUnavailable })
+		for ctx.Err() == nil {
+			wait, _ := r.fireOneBatch(offline)     // the task meets the error too
+			_ = sleep.For(ctx, min(wait, waitMax)) // the loop's condition sees the error
+		}
+	})
+}
+
+// untilDue returns how long no schedule can fire, and the time if that is 0.
+func (r *Replica) untilDue() (now time.Time, wait time.Duration, _ error) {
 	status, err := r.Engine.ScheduleStatus()
 	if err != nil {
-		return waitMax, err
+		return now, waitMax, err
 	}
 	if status.Paused || status.Pending == 0 {
-		return forever, nil
+		return now, forever, nil
 	}
 	now, trusted := r.Log.AgreedTime()
 	if status.Next.After(now) {
-		return min(status.Next.Sub(now), waitMax), nil
+		return now, min(status.Next.Sub(now), waitMax), nil
 	}
 	if !trusted { // replication reports that
-		return retryPause, nil
+		return now, retryPause, nil
+	}
+	return now, 0, nil
+}
+
+// fireOneBatch fires the first schedules that are due, and returns when to look again.
+func (r *Replica) fireOneBatch(ctx context.Context) (time.Duration, error) {
+	now, wait, err := r.untilDue()
+	if wait > 0 {
+		return wait, err
 	}
 	began := time.Now()
+	picked, err := r.newPicker(engine.FireSingly).Pick(now, r.Checker.Pace)
+	if len(picked.Batches) == 0 {
+		return stalledPause(began), err
+	}
+	return r.fire(ctx, picked.Batches[0], now)
+}
+
+// stalledPause returns when to look again at schedules that have to wait. They may be many.
+func stalledPause(picking time.Time) time.Duration { return max(retryPause, 4*time.Since(picking)) }
+
+func (r *Replica) newPicker(order engine.FiringOrder) engine.FiringPicker {
+	if r.HasTestClock {
+		order = engine.FireInTotalOrder
+	}
+	return r.Engine.NewFiringPicker(order)
+}
+
+// fire proposes a batch, and returns how long its lane should rest.
+func (r *Replica) fire(ctx context.Context, b *engine.FiringBatch, now time.Time) (wait time.Duration, err error) {
 	_, defined := r.Engine.Definitions(command.ClassUser)
 	hasConditions := false
-	fire, err := r.Engine.DueExcept(now, r.Checker.Stalls, func(s *engine.DueSchedule) *firn.Error {
+	fire := b.Fire(func(s *engine.DueSchedule) *firn.Error {
 		hasConditions = hasConditions || command.Conditions(s.Writes) != nil
 		return r.Refuse(s, now)
 	})
-	if fire == nil { // all that are due have to wait, and they may be many
-		return max(retryPause, 4*time.Since(began)), err
-	}
+	ctx = fair.With(ctx, fair.Party(cmp.Or(b.Party(), "$schedules")))
 	var result command.Result
 	if hasConditions {
 		result, err = r.Propose(ctx, fire, nil)
 	} else { // a search would only read the schedules again
 		result, err = r.Checker.Propose(ctx, fire)
+	}
+	if errors.Is(err, constraints.ErrTurnedSlow) {
+		return 0, nil
 	}
 	if _, since := r.Engine.Definitions(command.ClassUser); err != nil || len(result.Appended.Schedules) == 0 && since == defined {
 		return retryPause, err

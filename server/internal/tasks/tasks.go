@@ -18,6 +18,8 @@ type Replica struct {
 	Proposer
 	Logger *slog.Logger
 
+	HasTestClock bool // then no schedule passes another
+
 	// Refuse returns why the events of a schedule must not be appended at a time, or nil.
 	Refuse func(*engine.DueSchedule, time.Time) *firn.Error
 }
