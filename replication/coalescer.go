@@ -59,7 +59,11 @@ type item struct {
 
 	queuedAt time.Time
 	answered atomic.Bool // done was called or is being called
-	sent     bool        // guarded by coalescer.mu; the item has left the queue
+
+	// Guarded by coalescer.mu.
+	sent       bool  // the item has left the queue
+	companions int   // so many items after it share its entry
+	turn       *turn // set when it enters the backlog
 }
 
 type outcome struct {
@@ -149,7 +153,7 @@ func (c *coalescer) enqueue(items ...*item) (room, lone bool, err error) {
 	case c.held+n > c.limit && !c.mayUseReserve(items[0].party, n):
 		return false, false, firn.Errorf(firn.ErrBusy, "%d bytes of appends are waiting on this node, the limit is %d; try again", c.held, c.limit)
 	}
-	c.queue.push(items)
+	c.queue.push(items, n)
 	c.held += n
 	return c.hasRoom(), len(c.flights) == 0 && !c.crowded, nil
 }
@@ -208,8 +212,11 @@ func (c *coalescer) sendAll() {
 		for _, it := range given {
 			it.answer(command.Result{}, unsent(it.ctx, time.Since(it.queuedAt)))
 		}
-		if f == nil {
+		if f == nil && len(given) == 0 {
 			return
+		}
+		if f == nil {
+			continue
 		}
 		data := make([][]byte, len(f.items))
 		for i, it := range f.items {
@@ -235,7 +242,7 @@ func (c *coalescer) sendAll() {
 func (c *coalescer) next() (f *flight, given []*item) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.queue.len() == 0 || !c.hasRoom() {
+	if c.queue.length == 0 || !c.hasRoom() {
 		return nil, nil
 	}
 	room := int64(itemBytesMax) // a single entry may be larger than the limit for entries in flight; it is then sent alone

@@ -192,8 +192,8 @@ func TestGivingUp(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		if len(s.entries) != 2 || c.held != 0 || len(c.queue) != 0 {
-			t.Errorf("%d entries were sent, %d bytes and %d items are held", len(s.entries), c.held, len(c.queue))
+		if len(s.entries) != 2 || c.held != 0 || c.queue.length != 0 {
+			t.Errorf("%d entries were sent, %d bytes and %d items are held", len(s.entries), c.held, c.queue.length)
 		}
 	})
 }

@@ -58,7 +58,7 @@ func (n *Node) RoundIndex(ctx context.Context) (uint64, error) { return n.reads.
 func (n *Node) Waiting() int {
 	n.queue.mu.Lock()
 	defer n.queue.mu.Unlock()
-	count := n.queue.queue.len()
+	count := n.queue.queue.length
 	for _, f := range n.queue.flights {
 		count += len(f.items)
 	}

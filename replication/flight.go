@@ -32,7 +32,7 @@ func (c *coalescer) stored() {
 	for _, f := range c.flights {
 		f.stored = true
 	}
-	if c.queue.len() > 0 {
+	if c.queue.length > 0 {
 		c.poke()
 	}
 }
@@ -60,7 +60,7 @@ func (c *coalescer) await(f *flight, future raft.ApplyFuture) {
 func (c *coalescer) answerLone(entry []byte, results []command.Result) {
 	var lone *flight
 	c.mu.Lock()
-	if len(c.flights) == 1 && c.queue.len() == 0 && sameSlice(c.flights[0].entry, entry) {
+	if len(c.flights) == 1 && c.queue.length == 0 && sameSlice(c.flights[0].entry, entry) {
 		lone = c.flights[0]
 	}
 	c.mu.Unlock()
@@ -114,7 +114,7 @@ func (c *coalescer) remove(f *flight) bool {
 		close(c.idle)
 		c.idle = nil
 	}
-	if c.queue.len() > 0 {
+	if c.queue.length > 0 {
 		c.poke()
 	}
 	return true

@@ -3,33 +3,57 @@ package replication
 import (
 	"slices"
 
+	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/fair"
 )
 
-// itemCost is what an item costs beside its bytes, in bytes.
-const itemCost = 256
+// Costs are in bytes. Applying an event takes about as long as writing so many to the log.
+const eventCost = 128
+
+// Once an item of at most lightBytes has waited beside a backlog of larger ones, the next entries are
+// short, so that the next such item waits little for those in flight. That costs the backlog more syncs.
+const (
+	lightBytes     = 4 << 10
+	shortEntries   = 256
+	shortEntryCost = 256 << 10
+)
 
 // itemQueue has the items that wait for an entry. As long as all fit into the next one, they keep the
-// order of their arrival, which is cheapest. Otherwise parties take turns, by the size of their items.
+// order of their arrival, which is cheapest. Otherwise parties take turns, by the cost of their items.
 // The items of one party always keep their order.
 type itemQueue struct {
+	length       int
 	arrived      []*item // after all in backlog
 	arrivedBytes int64
-	backlog      fair.Queue[*item]
+	backlog      fair.Queue[*turn]
+	shortLeft    int // entries
 }
 
-func (q *itemQueue) len() int { return len(q.arrived) + q.backlog.Len() }
+// turn is some items of the backlog that share an entry.
+type turn struct {
+	items       []*item
+	bytes, cost int64 // cost is 0 until it is needed
+}
 
-func (q *itemQueue) push(items []*item) {
-	q.arrived = append(q.arrived, items...)
-	for _, it := range items {
-		q.arrivedBytes += int64(len(it.data))
+// push lets the items share an entry, if they fit into one.
+func (q *itemQueue) push(items []*item, bytes int64) {
+	if bytes <= entryBytesMax {
+		items[0].companions = len(items) - 1
 	}
+	q.arrived = append(q.arrived, items...)
+	q.arrivedBytes += bytes
+	q.length += len(items)
 }
 
 func (q *itemQueue) moveToBacklog() {
-	for _, it := range q.arrived {
-		q.backlog.Push(it.party, it)
+	for rest := q.arrived; len(rest) > 0; {
+		first := rest[0]
+		first.turn = &turn{items: slices.Clone(rest[:1+first.companions])}
+		for _, it := range first.turn.items {
+			first.turn.bytes += int64(len(it.data))
+		}
+		q.backlog.Push(first.party, first.turn)
+		rest = rest[1+first.companions:]
 	}
 	q.clearArrived()
 }
@@ -42,48 +66,93 @@ func (q *itemQueue) clearArrived() {
 // hasOnlyOthersThan reports whether there are items, and none of a party.
 func (q *itemQueue) hasOnlyOthersThan(p fair.Party) bool {
 	q.moveToBacklog()
-	return q.backlog.Len() > 0 && !q.backlog.Has(p)
+	return q.length > 0 && !q.backlog.Has(p)
 }
 
+// remove is for an item that was pushed alone. It reports whether the item was there.
 func (q *itemQueue) remove(it *item) bool {
 	q.moveToBacklog()
-	return q.backlog.Remove(it.party, it)
+	if !q.backlog.Remove(it.party, it.turn) {
+		return false
+	}
+	q.length--
+	return true
 }
 
-// take removes the items of an entry of at most room bytes, and on the way those whose callers have
-// given up.
+// take removes the items of an entry of at most room bytes, and among them those whose callers have
+// given up. Both are empty only if the next item needs more room.
 func (q *itemQueue) take(room int64) (entry, givenUp []*item) {
-	if q.backlog.Len() == 0 && q.arrivedBytes <= min(entryBytesMax, room) && !slices.ContainsFunc(q.arrived, (*item).isGivenUp) {
+	if q.backlog.Len() == 0 && q.arrivedBytes <= min(entryBytesMax, room) {
 		entry = slices.Clone(q.arrived)
 		q.clearArrived()
-		return entry, nil
+	} else {
+		entry = q.takeInTurns(room)
 	}
-	q.moveToBacklog()
-	for bytes := int64(0); q.backlog.Len() > 0; {
-		_, it, _ := q.backlog.Peek()
-		size := int64(len(it.data))
-		if it.isGivenUp() {
-			q.backlog.Pop()
-			givenUp = append(givenUp, it)
-			continue
+	q.length -= len(entry)
+	entry = slices.DeleteFunc(entry, func(it *item) bool {
+		if it.ctx == nil || it.ctx.Err() == nil {
+			return false
 		}
-		isFull := len(entry) > 0 && bytes+size > entryBytesMax
-		if isFull || bytes+size > room {
-			break
-		}
-		q.backlog.Pop()
-		q.backlog.Charge(it.party, itemCost+size)
-		entry, bytes = append(entry, it), bytes+size
-	}
+		givenUp = append(givenUp, it)
+		return true
+	})
 	return entry, givenUp
 }
 
-func (it *item) isGivenUp() bool { return it.ctx != nil && it.ctx.Err() != nil }
+func (q *itemQueue) takeInTurns(room int64) (entry []*item) {
+	q.moveToBacklog()
+	var bytes, cost int64
+	hasLight := false
+	for p, t, ok := q.backlog.Peek(); ok; p, t, ok = q.backlog.Peek() {
+		isFull := bytes+t.bytes > entryBytesMax || q.shortLeft > 0 && cost+t.costs() > shortEntryCost
+		if isFull && len(entry) > 0 || bytes+t.bytes > room {
+			if q.shortLeft = max(0, q.shortLeft-1); hasLight && t.bytes > lightBytes {
+				q.shortLeft = shortEntries
+			}
+			break
+		}
+		q.backlog.Pop()
+		q.backlog.Charge(p, t.costs())
+		entry, bytes, cost = append(entry, t.items...), bytes+t.bytes, cost+t.costs()
+		hasLight = hasLight || t.bytes <= lightBytes && p != "" && !q.backlog.Has(p)
+	}
+	return entry
+}
+
+func (t *turn) costs() int64 {
+	if t.cost == 0 {
+		t.cost = t.bytes
+		for _, it := range t.items {
+			t.cost += eventCost * int64(1+eventsIn(it.data))
+		}
+	}
+	return t.cost
+}
+
+// eventsIn guesses for a short item, which is not worth parsing.
+func eventsIn(encoded []byte) (events int) {
+	if len(encoded) <= 4*eventCost {
+		return 1
+	}
+	parsed, err := command.ParseItem(encoded)
+	if err != nil {
+		return 1
+	}
+	if fire, ok := command.Unwrap(parsed).(*command.Fire); ok {
+		return len(fire.Firings)
+	}
+	writes := command.WritesOf(command.Unwrap(parsed))
+	for i := range writes {
+		events += max(1, len(writes[i].Records))
+	}
+	return events
+}
 
 func (q *itemQueue) takeAll() (all []*item) {
 	q.moveToBacklog()
-	for _, it, ok := q.backlog.Pop(); ok; _, it, ok = q.backlog.Pop() {
-		all = append(all, it)
+	for _, t, ok := q.backlog.Pop(); ok; _, t, ok = q.backlog.Pop() {
+		all = append(all, t.items...)
 	}
+	q.length = 0
 	return all
 }

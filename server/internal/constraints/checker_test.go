@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -32,12 +33,15 @@ type leader struct {
 	t     *testing.T
 	store *enginetest.Store
 
-	beforeLoad func(ctx context.Context, stream string) error
-	invariants atomic.Pointer[snapshot.Declared]
-	loads      atomic.Int64
-	entries    atomic.Int64
-	applying   sync.Mutex
-	running    sync.WaitGroup
+	beforeLoad  func(ctx context.Context, stream string) error
+	beforeApply func()
+	beforeCheck func(stream string)
+	stateBytes  int // the least capacity of a state
+	invariants  atomic.Pointer[snapshot.Declared]
+	loads       atomic.Int64
+	entries     atomic.Int64
+	applying    sync.Mutex
+	running     sync.WaitGroup
 
 	ruleChanges atomic.Uint64
 	offering    sync.Mutex
@@ -48,6 +52,7 @@ func newLeader(t *testing.T, stateBytes int) *leader {
 	t.Parallel()
 	l := &leader{t: t, store: enginetest.Open(t, enginetest.Options{})}
 	l.beforeLoad = func(context.Context, string) error { return nil }
+	l.beforeApply, l.beforeCheck = func() {}, func(string) {}
 	l.store.Apply(&command.Version{To: command.VersionNow})
 	l.define(`{"category":"account","constrained":true}`)
 	l.Checker = constraints.New(constraints.Options{
@@ -91,6 +96,7 @@ func (l *leader) ProposeTogether(all []replication.Proposal) {
 			items[i], _ = command.ParseItem(p.Item) // Apply fails on nil
 		}
 		l.applying.Lock()
+		l.beforeApply()
 		results := l.store.Apply(items...)
 		l.applying.Unlock()
 		for i, p := range all {
@@ -131,11 +137,12 @@ func (s sums) Load(ctx context.Context, _, stream string) (c snapshot.Computed, 
 	return c, end, err
 }
 
-func (sums) Check(_ context.Context, _ string, state []byte, e *firn.Event) ([]byte, error) {
+func (s sums) Check(_ context.Context, _ string, state []byte, e *firn.Event) ([]byte, error) {
+	s.leader.beforeCheck(e.Stream)
 	if state = plus(state, e.Data); state[0] == '-' {
 		return nil, &snapshot.Refusal{Constraint: "no-overdraft"}
 	}
-	return state, nil
+	return slices.Grow(state, s.leader.stateBytes), nil
 }
 
 func (s sums) Invariants(name string) (*snapshot.Declared, unique.BuildID) {
@@ -365,10 +372,8 @@ func TestPackedStatesNeedNoLoadUntilTheyAreOutdated(t *testing.T) {
 func TestACancelledFiringDoesNotHoldItsStreams(t *testing.T) {
 	l := newLeader(t, 0)
 	l.store.Apply(l.item(firn.ScheduleIn("a", 0, book(1, 1))), l.item(firn.ScheduleIn("b", 0, book(1, 2))))
-	l.beforeLoad = func(context.Context, string) error {
-		l.store.Apply(l.item(firn.CancelSchedule("a")))
-		return nil
-	}
+	l.want(l.start(book(1, 0)), nil) // so that no Fire waits for a load
+	l.beforeApply = sync.OnceFunc(func() { l.store.Apply(l.item(firn.CancelSchedule("a"))) })
 	fire := func() []firn.ScheduleResult {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
@@ -378,9 +383,6 @@ func TestACancelledFiringDoesNotHoldItsStreams(t *testing.T) {
 			t.Fatalf("nothing is due: %v", err)
 		}
 		result, err := l.Checker.Propose(ctx, due)
-		for errors.Is(err, constraints.ErrTurnedSlow) {
-			result, err = l.Checker.Propose(ctx, due)
-		}
 		if err != nil {
 			t.Fatalf("after %d rounds: %v", l.entries.Load(), err)
 		}

@@ -1,0 +1,83 @@
+//go:build integration
+
+package constraints_test
+
+import (
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
+	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/fair"
+)
+
+func TestAnotherUserPassesAFlood(t *testing.T) {
+	const flood = 500
+	l := newLeader(t, 0)
+	var opening []firn.Write
+	for i := range flood + 1 {
+		opening = append(opening, book(i, 1))
+	}
+	l.want(l.start(opening...), nil)
+
+	var checked, checkedBeforeBolt atomic.Int32
+	queued := make(chan struct{})
+	l.beforeCheck = func(stream string) {
+		<-queued
+		if stream == "account-0" {
+			checkedBeforeBolt.Store(checked.Load())
+		}
+		checked.Add(1)
+	}
+	var answered sync.WaitGroup
+	send := func(user fair.Party, account int) {
+		answered.Add(1)
+		l.Checker.ProposeThen(fair.With(t.Context(), user), l.item(book(account, 1)), func(result command.Result, err error) {
+			if err != nil || result.Err != nil {
+				t.Errorf("%s gets %v, %v", user, err, result.Err)
+			}
+			answered.Done()
+		})
+	}
+	for i := range flood {
+		send("acme", 1+i)
+	}
+	send("bolt", 0)
+	close(queued)
+	answered.Wait()
+	if n := checkedBeforeBolt.Load(); n > flood/2 {
+		t.Errorf("bolt's append was checked after %d of acme's", n)
+	}
+}
+
+// Each firing keeps a copy of the state, so 512 of them took 1.5 GiB.
+func TestAFireEndsAtItsCopies(t *testing.T) {
+	const holds = 40
+	l := newLeader(t, 0)
+	l.stateBytes = 3 << 20
+	l.want(l.start(book(1, holds-1)), nil)
+	for i := range holds {
+		l.store.Apply(l.item(firn.ScheduleAt(fmt.Sprint("hold-", i), time.Unix(int64(1+i), 0), book(1, -1))))
+	}
+	var ended []firn.ScheduleResult
+	for len(ended) < holds {
+		fire, err := l.store.Engine().Due(time.Now(), func(*engine.DueSchedule) *firn.Error { return nil })
+		if err != nil {
+			t.Fatal(err)
+		}
+		result, err := l.Checker.Propose(t.Context(), fire)
+		if n := len(result.Appended.Schedules); err != nil || n < 1 || n > 6 {
+			t.Fatalf("a Fire has ended %d schedules: %v", n, err)
+		}
+		ended = append(ended, result.Appended.Schedules...)
+	}
+	for i, s := range ended {
+		if isLast := i == holds-1; s.Key != fmt.Sprint("hold-", i) || (s.State == firn.ScheduleFailed) != isLast {
+			t.Errorf("schedule %d is %s, %v", i, s.Key, s.State)
+		}
+	}
+}
