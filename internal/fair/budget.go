@@ -1,9 +1,15 @@
 package fair
 
-// Budget limits how much of something is in use. A party that uses little may exceed the limit a
-// little, so that another party's flood refuses none of its requests.
-//
-// It is not safe for concurrent use.
+// Limit returns a shared limit as it applies to a party that would use own of it. One that uses little
+// may exceed it a little, so that another party's flood refuses none of its requests.
+func Limit(shared, own int64) int64 {
+	if own > shared/512 {
+		return shared
+	}
+	return shared + shared/16
+}
+
+// Budget counts what each party uses of a [Limit]. It is not safe for concurrent use.
 type Budget struct {
 	limit, used int
 	byParty     map[Party]int
@@ -20,7 +26,7 @@ func (b *Budget) Allows(p Party, n int) bool {
 	if b.used == 0 || b.used+n <= b.limit {
 		return true
 	}
-	return b.byParty[p]+n <= b.limit/64 && b.used+n <= b.limit+b.limit/16
+	return int64(b.used+n) <= Limit(int64(b.limit), int64(b.byParty[p]+n))
 }
 
 // Take counts n for a party.

@@ -147,21 +147,21 @@ func TestSemaphoreLosesNoPlace(t *testing.T) {
 }
 
 func TestFloodLeavesABudgetForOthers(t *testing.T) {
-	b := NewBudget(6400)
+	b := NewBudget(51_200)
 	fill := func(p Party) (taken int) {
 		for ; b.Allows(p, 10); taken += 10 {
 			b.Take(p, 10)
 		}
 		return taken
 	}
-	if acme, bolt := fill("acme"), fill("bolt"); acme != 6400 || bolt != 100 {
+	if acme, bolt := fill("acme"), fill("bolt"); acme != 51_200 || bolt != 100 {
 		t.Errorf("the flood takes %d, and another user %d", acme, bolt)
 	}
 	b.Return("bolt", 100)
 	for i := range 100 {
 		fill(Party(fmt.Sprint(i)))
 	}
-	if b.Used() != 6800 || len(b.byParty) != 5 {
+	if b.Used() != 54_400 || len(b.byParty) != 33 {
 		t.Errorf("%d are used by %d parties", b.Used(), len(b.byParty))
 	}
 }

@@ -126,7 +126,7 @@ func (c *Checker) endLoad(s *stream, party fair.Party, forgotten int, loaded sta
 	c.evict(c.o.StateBytes - cap(loaded.json))
 	if c.ctx.Err() != nil {
 		err = errClosed
-	} else if most := 2 * c.o.StateBytes; err == nil && !c.hasRoomFor(cap(loaded.json), most) {
+	} else if most := 2 * c.o.StateBytes; err == nil && !c.hasRoomFor(int64(cap(loaded.json)), int64(most)) {
 		err = firn.Errorf(firn.ErrBusy, "the stream states needed by waiting appends exceed %d bytes; nothing was stored. Try again, or append to fewer streams with constraints at once", most)
 	}
 	if err != nil {
@@ -140,12 +140,9 @@ func (c *Checker) endLoad(s *stream, party fair.Party, forgotten int, loaded sta
 	return nil
 }
 
-// hasRoomFor lets small states exceed the limit a little, so that large ones refuse none of them.
-func (c *Checker) hasRoomFor(bytes, limit int) bool {
-	if bytes <= limit/1024 {
-		limit += limit / 16
-	}
-	return c.stateBytes-c.proposed.copies+bytes <= limit
+// hasRoomFor needs Checker.mu. Copies do not count, because they are gone in a moment.
+func (c *Checker) hasRoomFor(state, limit int64) bool {
+	return int64(c.stateBytes-c.proposed.copies)+state <= fair.Limit(limit, state)
 }
 
 // failAll is for requests that are in no queue. It needs Checker.mu.

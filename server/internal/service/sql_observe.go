@@ -16,7 +16,7 @@ func (s *Service) observeQuery(ended query.Ended) {
 	s.options.Queried(&q, slow)
 	if who := caller.who; who != nil && who.Account != nil {
 		meter := s.meterOf(who.Account)
-		meter.AddQuery(ended.Took)
+		meter.AddQuery(max(0, ended.Took-ended.Queued))
 		meter.Release()
 	}
 	if !slow {

@@ -7,6 +7,9 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/firndb/firn/internal/fair"
+	"github.com/firndb/firn/server/wire"
 )
 
 // budget limits a number of bytes in use.
@@ -15,8 +18,9 @@ type budget struct {
 	used atomic.Int64
 }
 
-func (b *budget) reserve(n int) bool {
-	if b.used.Add(int64(n)) > b.max {
+// reserve is for a caller that will then use total bytes.
+func (b *budget) reserve(n int, total int64) bool {
+	if b.used.Add(int64(n)) > fair.Limit(b.max, total) {
 		b.give(n)
 		return false
 	}
@@ -85,9 +89,11 @@ func (s *Server) relieve(r *relief, l lack) {
 
 // takeIncoming takes bytes for a request from the budget. If necessary it
 // disconnects clients that have started a request and do not continue.
-func (s *Server) takeIncoming(n int) bool {
+func (c *conn) takeIncoming(h wire.Header, n int) bool {
+	s := c.server
 	for end := time.Now().Add(reliefMax); ; time.Sleep(reliefPause) {
-		if s.bytes.reserve(n) {
+		if s.bytes.reserve(n, c.requestBytes.Load()+int64(h.BodyBytes)) {
+			c.requestBytes.Add(int64(n))
 			return true
 		}
 		if time.Now().After(end) {

@@ -64,11 +64,6 @@ func (c *call) wait(stopping context.Context) error {
 	return nil
 }
 
-// appendBytes is the size up to which an append's frame is checked and passed
-// on by the reading goroutine: waking another goroutine would cost more. After
-// a longer frame, the next ones would have to wait too long.
-const appendBytes = 4 << 10
-
 // dispatch passes on a frame. It runs on the reading goroutine and does not
 // wait for the backend. Whoever handles the request frees its body.
 func (c *conn) dispatch(h wire.Header, body *wire.Buffer) {
@@ -97,7 +92,7 @@ func (c *conn) dispatch(h wire.Header, body *wire.Buffer) {
 		return
 	}
 	j := job{conn: c, header: h, body: body}
-	if h.Kind == wire.KindAppend && len(body.B) <= appendBytes {
+	if h.Kind == wire.KindAppend { // on this goroutine, so that the backend gets them in their order
 		j.append()
 		return
 	}
@@ -205,16 +200,13 @@ func (c *conn) unregister(id uint64, k *call) {
 }
 
 func (c *conn) free(body *wire.Buffer) {
+	c.requestBytes.Add(int64(-cap(body.B)))
 	c.server.bytes.give(cap(body.B))
 	body.Free()
 }
 
 // do handles the request and answers it.
 func (j job) do() {
-	if j.header.Kind == wire.KindAppend {
-		j.append()
-		return
-	}
 	began := j.conn.server.observed()
 	last, err := j.handle()
 	j.end(last, err, began)

@@ -35,14 +35,15 @@ type conn struct {
 
 	batches chan struct{} // has an element for each batch of events in memory that is not queued yet
 
-	ready    atomic.Bool  // the handshake has finished
-	heard    atomic.Int64 // when the last frame arrived, in Unix nanoseconds
-	began    atomic.Int64 // when the arriving frame began; 0: there is none
-	allowed  atomic.Int64 // how much longer than FrameTimeout that frame may take, in nanoseconds
-	timedOut atomic.Bool  // a frame took too long, and the connection is being closed
-	holds    atomic.Int64 // bytes allocated for the arriving frame
-	running  atomic.Int32 // calls in flight
-	unsent   atomic.Int32 // calls that have ended and whose answers are not queued yet
+	ready        atomic.Bool  // the handshake has finished
+	heard        atomic.Int64 // when the last frame arrived, in Unix nanoseconds
+	began        atomic.Int64 // when the arriving frame began; 0: there is none
+	allowed      atomic.Int64 // how much longer than FrameTimeout that frame may take, in nanoseconds
+	timedOut     atomic.Bool  // a frame took too long, and the connection is being closed
+	holds        atomic.Int64 // bytes allocated for the arriving frame
+	requestBytes atomic.Int64 // its part of Server.bytes
+	running      atomic.Int32 // calls in flight
+	unsent       atomic.Int32 // calls that have ended and whose answers are not queued yet
 
 	mu    sync.Mutex
 	calls map[uint64]*call // calls that can be cancelled or get credit
@@ -213,7 +214,7 @@ const growth = 4
 // it; the call was then refused and the body skipped.
 func (c *conn) body(h wire.Header) (*wire.Buffer, error) {
 	body := wire.NewBuffer(min(h.BodyBytes, wire.SmallBytes))
-	if !c.server.takeIncoming(cap(body.B)) {
+	if !c.takeIncoming(h, cap(body.B)) {
 		body.Free()
 		return nil, c.passOver(h, h.BodyBytes)
 	}
@@ -229,7 +230,7 @@ func (c *conn) body(h wire.Header) (*wire.Buffer, error) {
 			return body, nil
 		}
 		grown := wire.NewBuffer(min(h.BodyBytes, growth*cap(body.B)))
-		if !c.server.takeIncoming(cap(grown.B)) {
+		if !c.takeIncoming(h, cap(grown.B)) {
 			grown.Free()
 			left := h.BodyBytes - len(body.B)
 			c.free(body)

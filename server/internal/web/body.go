@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/fair"
 )
 
 // bodyBytesFirst is allocated for a body before any of it has arrived.
@@ -29,7 +30,7 @@ func (d *Door) body(a *answer, r *http.Request, most int) (body []byte, free fun
 	}
 	take := func(n int) error {
 		taken += n
-		if d.bytes.Add(int64(n)) > d.o.MaxBytesInFlight {
+		if d.bytes.Add(int64(n)) > fair.Limit(d.o.MaxBytesInFlight, max(int64(taken), r.ContentLength)) {
 			return firn.Errorf(firn.ErrBusy, "this node is at its limit of %d bytes of request bodies in flight; retry shortly", d.o.MaxBytesInFlight)
 		}
 		return nil

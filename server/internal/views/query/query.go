@@ -102,7 +102,7 @@ func (x *Executor) Query(caller context.Context, q firn.SQLQuery, who Caller) (r
 	began := time.Now()
 	var first run
 	defer func() {
-		ended := Ended{SQL: q.SQL, Caller: who, Compiled: first.compiled, Took: time.Since(began), Rows: len(result.Rows), Err: err}
+		ended := Ended{SQL: q.SQL, Caller: who, Compiled: first.compiled, Took: time.Since(began), Queued: queueTimeOf(ctx).sum(), Rows: len(result.Rows), Err: err}
 		if err != nil && caller.Err() != nil {
 			ended.Err = context.Cause(caller) // a door cancels at the caller's time limit
 		}
@@ -130,6 +130,7 @@ type Ended struct {
 	Compiled bool // SQLite has accepted the statement
 	Watch    bool
 	Took     time.Duration
+	Queued   time.Duration // the part of Took in which it has waited for a slot or a core
 	Rows     int
 	Err      error
 }

@@ -31,12 +31,14 @@ func (q *queueTime) begin() (end func()) {
 	return func() { q.total.Add(int64(time.Since(began))) }
 }
 
+func (q *queueTime) sum() time.Duration { return time.Duration(q.total.Load()) }
+
 // queued returns the total, and whether it is a tenth or more of the query's time. The query may then
 // not be to blame for a timeout.
 func (q *queueTime) queued() (_ time.Duration, isLong bool) {
 	if q == nil {
 		return 0, false
 	}
-	total := time.Duration(q.total.Load())
+	total := q.sum()
 	return total.Round(time.Millisecond), total > 0 && total >= time.Since(q.began)/10
 }

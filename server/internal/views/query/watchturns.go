@@ -82,7 +82,7 @@ func (x *Executor) takeTurn(ctx context.Context, q *firn.SQLQuery, who Caller, q
 	if errors.Is(err, errNotReady) {
 		return r, err
 	}
-	ended := Ended{SQL: q.SQL, Caller: who, Compiled: first.compiled, Watch: true, Took: time.Since(begun)}
+	ended := Ended{SQL: q.SQL, Caller: who, Compiled: first.compiled, Watch: true, Took: time.Since(begun), Queued: queueTimeOf(limited).sum()}
 	if err != nil {
 		ended.Err = x.explain(ctx, limited, q.SQL, first.restarts, err)
 		x.report(ended)
