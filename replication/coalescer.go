@@ -61,9 +61,10 @@ type item struct {
 	answered atomic.Bool // done was called or is being called
 
 	// Guarded by coalescer.mu.
-	sent       bool  // the item has left the queue
-	companions int   // so many items after it share its entry
-	turn       *turn // set when it enters the backlog
+	sent       bool          // the item has left the queue
+	left       chan struct{} // closed then; nil unless somebody waits for that
+	companions int           // so many items after it share its entry
+	turn       *turn         // set when it enters the backlog
 }
 
 type outcome struct {
@@ -252,18 +253,41 @@ func (c *coalescer) next() (f *flight, given []*item) {
 	f = new(flight)
 	f.items, given = c.queue.take(room)
 	for _, it := range given {
+		it.leave()
 		c.held -= int64(len(it.data))
 	}
 	if len(f.items) == 0 {
 		return nil, given
 	}
 	for _, it := range f.items {
-		it.sent, f.bytes = true, f.bytes+int64(len(it.data))
+		it.leave()
+		f.bytes += int64(len(it.data))
 	}
 	c.flights = append(c.flights, f)
 	c.flying += f.bytes
 	c.crowded = len(f.items) > 1
 	return f, given
+}
+
+// leave notes that the item has left the queue. The caller holds mu.
+func (it *item) leave() {
+	if it.sent = true; it.left != nil {
+		close(it.left)
+	}
+}
+
+// queued is [Node.Queued].
+func (c *coalescer) queued(p fair.Party) <-chan struct{} {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	last := c.queue.lastOf(p)
+	if last == nil {
+		return nil
+	}
+	if last.left == nil {
+		last.left = make(chan struct{})
+	}
+	return last.left
 }
 
 // answer calls the caller's done, unless abandon has already done so.
@@ -279,7 +303,7 @@ func (c *coalescer) stop(err error) {
 	c.stopped = err
 	refused := c.queue.takeAll()
 	for _, it := range refused {
-		it.sent = true
+		it.leave()
 		c.held -= int64(len(it.data))
 	}
 	c.mu.Unlock()

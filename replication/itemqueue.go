@@ -66,7 +66,22 @@ func (q *itemQueue) clearArrived() {
 // hasOnlyOthersThan reports whether there are items, and none of a party.
 func (q *itemQueue) hasOnlyOthersThan(p fair.Party) bool {
 	q.moveToBacklog()
-	return q.length > 0 && !q.backlog.Has(p)
+	return q.length > 0 && len(q.backlog.Of(p)) == 0
+}
+
+// lastOf returns the newest item of a party whose caller does not wait, or nil. It cannot be withdrawn.
+func (q *itemQueue) lastOf(p fair.Party) *item {
+	for _, it := range slices.Backward(q.arrived) {
+		if it.party == p && it.ctx != nil {
+			return it
+		}
+	}
+	for _, t := range slices.Backward(q.backlog.Of(p)) {
+		if it := t.items[0]; it.ctx != nil {
+			return it
+		}
+	}
+	return nil
 }
 
 // remove is for an item that was pushed alone. It reports whether the item was there.
@@ -114,7 +129,7 @@ func (q *itemQueue) takeInTurns(room int64) (entry []*item) {
 		q.backlog.Pop()
 		q.backlog.Charge(p, t.costs())
 		entry, bytes, cost = append(entry, t.items...), bytes+t.bytes, cost+t.costs()
-		hasLight = hasLight || t.bytes <= lightBytes && p != "" && !q.backlog.Has(p)
+		hasLight = hasLight || t.bytes <= lightBytes && p != "" && len(q.backlog.Of(p)) == 0
 	}
 	return entry
 }

@@ -29,10 +29,12 @@ type lane[T comparable] struct {
 // Len returns the number of values.
 func (q *Queue[T]) Len() int { return q.length }
 
-// Has reports whether a party has a value in the queue.
-func (q *Queue[T]) Has(p Party) bool {
-	l := q.lanes[p]
-	return l != nil && len(l.values) > 0
+// Of returns the values of a party. They are valid until the queue changes.
+func (q *Queue[T]) Of(p Party) []T {
+	if l := q.lanes[p]; l != nil {
+		return l.values
+	}
+	return nil
 }
 
 // Push adds a value after the others of its party.

@@ -15,7 +15,13 @@ type Semaphore struct {
 	taken   int
 	holders map[Party]int // only if there is a reserve
 	waiting Queue[chan struct{}]
+	spare   []chan struct{}
 }
+
+// spareChannels are made with a semaphore, and are enough for all jobs that can wait for a core. The
+// process's cores are shared by nodes in different bubbles of testing/synctest, and a channel that
+// a waiter has made in one bubble cannot be used from another.
+const spareChannels = 256
 
 // Place is one place of a [Semaphore]. The zero value is none.
 type Place struct {
@@ -26,7 +32,11 @@ type Place struct {
 
 // NewSemaphore returns a semaphore of which one party can hold size places. The reserve comes on top.
 func NewSemaphore(size, reserve int) *Semaphore {
-	return &Semaphore{size: size, reserve: reserve, holders: map[Party]int{}}
+	s := &Semaphore{size: size, reserve: reserve, holders: map[Party]int{}, spare: make([]chan struct{}, spareChannels)}
+	for i := range s.spare {
+		s.spare[i] = make(chan struct{}, 1)
+	}
+	return s
 }
 
 // Size returns the number of places without the reserve.
@@ -52,26 +62,36 @@ func (s *Semaphore) TryAcquire(p Party) (_ Place, ok bool) {
 
 // Acquire waits for a place. The error is the context's.
 func (s *Semaphore) Acquire(ctx context.Context, p Party) (Place, error) {
-	granted := make(chan struct{})
-	s.mu.Lock()
-	s.waiting.Push(p, granted)
-	s.grant()
-	s.mu.Unlock()
+	granted, isSpare := s.enter(p)
 	select {
 	case <-granted:
 	case <-ctx.Done():
-		if s.withdraw(p, granted) {
-			return Place{}, ctx.Err()
-		}
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(granted) > 0 {
+		<-granted
+	}
+	if isSpare {
+		s.spare = append(s.spare, granted)
+	}
+	if ctx.Err() != nil && s.waiting.Remove(p, granted) {
+		return Place{}, ctx.Err()
 	}
 	return Place{s, p, time.Now()}, nil
 }
 
-// withdraw returns false if the place was granted meanwhile.
-func (s *Semaphore) withdraw(p Party, granted chan struct{}) bool {
+func (s *Semaphore) enter(p Party) (granted chan struct{}, isSpare bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.waiting.Remove(p, granted)
+	if last := len(s.spare) - 1; last >= 0 {
+		granted, isSpare, s.spare = s.spare[last], true, s.spare[:last]
+	} else {
+		granted = make(chan struct{}, 1)
+	}
+	s.waiting.Push(p, granted)
+	s.grant()
+	return granted, isSpare
 }
 
 // IsHeld reports whether there is a place.
@@ -122,6 +142,6 @@ func (s *Semaphore) grant() {
 			return
 		}
 		s.take(p)
-		close(granted)
+		granted <- struct{}{}
 	}
 }

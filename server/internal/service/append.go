@@ -83,7 +83,7 @@ func (a pendingAppend) checkAside(actor string, arrived arrival) {
 // route proposes a checked append, at once or after a search.
 func (a pendingAppend) route() {
 	switch turns := &a.service.turns; {
-	case turns.mustWait(a.ctx, a.writes):
+	case turns.mustWait(a.ctx, a.writes), len(a.earlierOnOtherPath()) > 0:
 		turns.inTurn(a.ctx, a.writes, a.propose)
 	case a.proposeCheaply():
 	case tasks.ReachesArchive(a.replica.Engine, a.writes): // no other append is to wait for the bucket
@@ -97,13 +97,16 @@ func (a pendingAppend) route() {
 func (a pendingAppend) proposeCheaply() bool {
 	item, ok := tasks.SearchCheaply(a.ctx, a.replica.Engine, a.replica.Log, a.item)
 	if ok {
-		a.replica.checker.ProposeThen(a.ctx, item, a.end)
+		a.submit(item)
 	}
 	return ok
 }
 
 // propose does not wait for the result, so that appends to one stream share log entries.
 func (a pendingAppend) propose() {
+	for _, gone := range a.earlierOnOtherPath() {
+		<-gone
+	}
 	if !a.proposeCheaply() {
 		a.searchFirst()
 	}
@@ -115,7 +118,7 @@ func (a pendingAppend) searchFirst() {
 		a.end(command.Result{}, err)
 		return
 	}
-	a.replica.checker.ProposeThen(a.ctx, item, a.end)
+	a.submit(item)
 }
 
 func (a pendingAppend) searchAgain(stale error) {

@@ -6,12 +6,15 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/internal/fair"
 )
 
 func TestPipelinedAppendsWaitForSearch(t *testing.T) {
@@ -61,6 +64,51 @@ func TestOtherAppendsPassSearch(t *testing.T) {
 		synctest.Wait()
 		if len(turns.last) > 0 || turns.waiting.Load() > 0 {
 			t.Error("the turn has not ended")
+		}
+	})
+}
+
+// Each append expects the revision that the one before it leaves, in a stream without constraints.
+func TestPipelinedAppendsKeepTheirOrderOnAllPaths(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newStepped(t, Options{})
+		t.Cleanup(s.replica.checker.Close)
+		const fold = `{fold: account, category: account, on: {"*": merge}, constraints: {no-overdraft: .balance >= 0}}`
+		_, err := s.service.Define(t.Context(), "", firn.NewID(), firn.FoldDefinition, "account", []byte(fold), firn.Any)
+		s.check(err)
+		ctx := fair.With(t.Context(), "acme")
+		var answered sync.WaitGroup
+		send := func(i int, writes ...firn.Write) {
+			encoded, err := command.EncodeWrites(ctx, writes)
+			s.check(err)
+			answered.Add(1)
+			s.service.AppendThen(ctx, "", encoded, func(_ firn.Appended, err error) {
+				defer answered.Done()
+				if err != nil {
+					t.Errorf("append %d: %v", i, err)
+				}
+			})
+		}
+		booked := firn.Draft{Type: "Booked", Data: []byte(`{"balance":1}`)}
+		large := firn.Draft{Type: "Scanned", Data: []byte(`"` + strings.Repeat("x", 300_000) + `"`)}
+		expect := firn.None
+		for i := range 60 {
+			account := firn.To(fmt.Sprint("account-", i), firn.Any, booked)
+			switch i % 4 {
+			case 0, 1:
+				send(i, firn.To("journal-1", expect, large))
+			case 2:
+				send(i, firn.To("journal-1", expect, booked), account)
+			case 3:
+				send(i, firn.To("journal-1", expect, booked))
+				send(i, account, firn.ScheduleIn(fmt.Sprint("hold-", i), time.Hour, account))
+				send(i, firn.CancelSchedule(fmt.Sprint("hold-", i)))
+			}
+			expect = firn.At(firn.Revision(i))
+		}
+		answered.Wait()
+		if status, err := s.replica.Engine.ScheduleStatus(); err != nil || status.Pending > 0 {
+			t.Errorf("%d cancellations have overtaken their schedules: %v", status.Pending, err)
 		}
 	})
 }

@@ -98,6 +98,7 @@ type Service struct {
 	access        access
 	refusals      refusals
 	turns         appendTurns
+	mixed         mixedAppends
 	arrivals      arrivals
 	slow          *slowlog.Log
 	usage         *usage.Table

@@ -139,7 +139,9 @@ func TestScheduleStepFiresWhatIsDue(t *testing.T) {
 			if err != nil || status.Pending != want {
 				t.Errorf("after %d steps, %d schedules are pending (%v), want %d", steps, status.Pending, err, want)
 			}
-			s.step(s.store.FireSchedules())
+			fire := s.store.FireSchedules()
+			s.step(fire)
+			fire.Close() // waits for its batches
 		}
 	})
 }

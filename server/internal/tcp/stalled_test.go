@@ -9,6 +9,7 @@ import (
 	"os"
 	"runtime"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -37,7 +38,8 @@ func TestFramesThatStall(t *testing.T) {
 	}
 	testenv.Await(t, "the stalled frames take memory", func() bool { return door.BytesInFlight() >= 64<<10 })
 	db := dial(t, door.Addr().String(), client.Options{Timeout: time.Minute})
-	if _, err := db.Append(t.Context(), firn.To("s", firn.Any, firn.Draft{Type: "T"})); err != nil {
+	beyondReserve := firn.Draft{Type: "T", Data: []byte(strings.Repeat("1", 1000))}
+	if _, err := db.Append(t.Context(), firn.To("s", firn.Any, beyondReserve)); err != nil {
 		t.Errorf("a client beside: %v", err)
 	}
 	cutOff := make(chan bool, len(stalled))

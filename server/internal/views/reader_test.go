@@ -20,6 +20,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server/internal/views"
 	"github.com/firndb/firn/server/internal/views/query"
@@ -112,6 +113,33 @@ func TestSlowQueriesLetOthersRun(t *testing.T) {
 		if _, err := n.views.SQL(patience, firn.SQLQuery{SQL: `SELECT count(*) FROM sales`}); err != nil {
 			t.Fatal(err)
 		}
+	}
+}
+
+func TestAnotherUserDoesNotWaitForSlowQueries(t *testing.T) {
+	views.LowerLimits(t, time.Hour, 1<<30)
+	n := startSales(t)
+	acme, cancel := context.WithCancel(fair.With(t.Context(), "acme"))
+	var slow sync.WaitGroup
+	defer slow.Wait()
+	defer cancel()
+	for range 3 * query.RunningMax {
+		slow.Go(func() { _, _ = n.views.SQL(acme, firn.SQLQuery{SQL: endless}) })
+	}
+	var err error
+	testenv.Await(t, "the flood has all its slots", func() bool {
+		impatient, stop := context.WithTimeout(acme, 200*time.Millisecond)
+		defer stop()
+		_, err = n.views.SQL(impatient, firn.SQLQuery{SQL: `SELECT 1`})
+		return errors.Is(err, firn.ErrTimeout)
+	})
+	if !strings.Contains(err.Error(), "was queued") || strings.Contains(err.Error(), "narrow") {
+		t.Errorf("the flood's own next query gets %q", err)
+	}
+	bolt, stop := context.WithTimeout(fair.With(t.Context(), "bolt"), time.Minute)
+	defer stop()
+	if _, err := n.views.SQL(bolt, firn.SQLQuery{SQL: `SELECT count(*) FROM sales`}); err != nil {
+		t.Error(err)
 	}
 }
 
