@@ -128,8 +128,9 @@ func TestAnotherUserDoesNotWaitForSlowQueries(t *testing.T) {
 	}
 	var err error
 	testenv.Await(t, "the flood has all its slots", func() bool {
-		impatient, stop := context.WithTimeout(acme, 200*time.Millisecond)
-		defer stop()
+		impatient, stop := context.WithCancelCause(acme)
+		defer stop(nil)
+		time.AfterFunc(200*time.Millisecond, func() { stop(context.DeadlineExceeded) })
 		_, err = n.views.SQL(impatient, firn.SQLQuery{SQL: `SELECT 1`})
 		return errors.Is(err, firn.ErrTimeout)
 	})

@@ -23,7 +23,7 @@ func (x *Executor) explain(caller, limited context.Context, sql string, restarts
 	var known *firn.Error
 	queued, wasQueued := queueTimeOf(limited).queued()
 	switch {
-	case wasQueued && errors.Is(context.Cause(caller), context.DeadlineExceeded):
+	case wasQueued && isEndedByDoor(caller):
 		return errQueued("the caller's timeout", queued)
 	case caller.Err() != nil:
 		return caller.Err()
@@ -36,7 +36,9 @@ func (x *Executor) explain(caller, limited context.Context, sql string, restarts
 	case errors.Is(err, schema.ErrCatalogLags):
 		return firn.Errorf(firn.ErrTimeout, "after %v this node has not loaded its view definitions; try again later, or use another node", x.timeMax)
 	case limited.Err() != nil && wasQueued && restarts == 0:
-		return errQueued(fmt.Sprintf("its time limit of %v", x.timeMax), queued)
+		tooSlow := errQueued(fmt.Sprintf("its time limit of %v", x.timeMax), queued)
+		tooSlow.Final = true
+		return tooSlow
 	case limited.Err() != nil:
 		tooSlow := firn.Errorf(firn.ErrTimeout, "the query exceeded its time limit of %v; narrow it, or add an index to the view", x.timeMax)
 		if restarts > 0 {
@@ -194,8 +196,11 @@ func errPaused(l *schema.View, needs firn.Position) error {
 		l.Name, l.Serving.Position, needs, l.Trouble)
 }
 
-func errQueued(limit string, queued time.Duration) error {
-	err := firn.Errorf(firn.ErrTimeout, "the query exceeded %s, and was queued behind other work for %v of that; try again when the node is less busy, or use another node", limit, queued)
-	err.Final = true
-	return err
+func errQueued(limit string, queued time.Duration) *firn.Error {
+	return firn.Errorf(firn.ErrTimeout, "the query exceeded %s, and was queued behind other work for %v of that; try again when the node is less busy, or use another node", limit, queued)
+}
+
+// isEndedByDoor reports whether a door has cancelled a call at its caller's timeout.
+func isEndedByDoor(ctx context.Context) bool {
+	return errors.Is(ctx.Err(), context.Canceled) && errors.Is(context.Cause(ctx), context.DeadlineExceeded)
 }
