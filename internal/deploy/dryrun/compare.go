@@ -95,7 +95,7 @@ func Compare(ctx context.Context, store Events, change *Change, o Options) (*Eff
 			}
 		}
 	}
-	for _, step := range []func(context.Context) error{c.compareEvents, c.compareTags, c.compareSchemas, c.comparePersonal, c.findLostSnapshots, c.findTotals, c.noteIndexBuilds} {
+	for _, step := range []func(context.Context) error{c.compareEvents, c.compareTags, c.compareSchemas, c.comparePersonal, c.findLostSnapshots, c.findTotals, c.noteIndexBuilds, c.notePauses} {
 		if err := step(ctx); err != nil {
 			return nil, err
 		}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -122,7 +121,10 @@ func (c *comparison) findBrokenStreams(caller context.Context, f *Follower) erro
 func (s *constraintSearch) run(ctx context.Context) (sawAll bool, _ error) {
 	workers, ctx := errgroup.WithContext(ctx)
 	workers.SetLimit(s.Workers)
-	sawAll, err := s.eachCandidate(ctx, func(info firn.StreamInfo) {
+	sawAll, err := s.eachListed(ctx, s.prefix, func(info firn.StreamInfo, isSampled bool) {
+		if isSpecial := hasRetention(&info) || info.Events <= uint64(info.Revision); !isSampled && !isSpecial {
+			return
+		}
 		workers.Go(func() error {
 			err := s.checkStream(ctx, &info)
 			if noevents.Is(err) {
@@ -140,43 +142,6 @@ func (s *constraintSearch) run(ctx context.Context) (sawAll bool, _ error) {
 		return false, failed
 	}
 	return sawAll, err
-}
-
-func (s *constraintSearch) eachCandidate(ctx context.Context, do func(firn.StreamInfo)) (sawAll bool, _ error) {
-	q := firn.StreamQuery{Prefix: s.prefix, Bound: firn.PositionPoint(s.Head)}
-	sampled := map[string]bool{}
-	if !s.All {
-		q.Limit = prefixEventsMax + 1
-		for name := range s.sample.streams {
-			sampled[name] = strings.HasPrefix(name, s.prefix)
-		}
-	}
-	var listed uint64
-	for info, err := range s.store.Streams(ctx, q) {
-		if err != nil {
-			return false, err
-		}
-		listed++
-		isSpecial := hasRetention(&info) || info.Events <= uint64(info.Revision)
-		if info.State == firn.Live && (s.All || sampled[info.Name] || isSpecial) {
-			do(info)
-		}
-		delete(sampled, info.Name)
-	}
-	for _, name := range slices.Sorted(maps.Keys(sampled)) { // they are beyond the limit of the list
-		if !sampled[name] {
-			continue
-		}
-		for info, err := range s.store.Streams(ctx, firn.StreamQuery{Prefix: name, Bound: q.Bound, Limit: 1}) {
-			if err != nil {
-				return false, err
-			}
-			if info.Name == name && info.State == firn.Live {
-				do(info)
-			}
-		}
-	}
-	return s.All || listed < q.Limit, nil
 }
 
 func hasRetention(info *firn.StreamInfo) bool { return info.MaxAge > 0 || info.MaxCount > 0 }

@@ -3,6 +3,9 @@ package dryrun
 import (
 	"cmp"
 	"context"
+	"maps"
+	"slices"
+	"strings"
 
 	"golang.org/x/sync/errgroup"
 
@@ -35,4 +38,42 @@ func (o *Options) eachStreamInParallel(ctx context.Context, store Events, prefix
 	})
 	failed := workers.Wait()
 	return cmp.Or(failed, listed)
+}
+
+// eachListed calls do for the live streams with a prefix. Without All, these are the first by name, and
+// those of the sample.
+func (c *comparison) eachListed(ctx context.Context, prefix string, do func(info firn.StreamInfo, isSampled bool)) (sawAll bool, _ error) {
+	q := firn.StreamQuery{Prefix: prefix, Bound: firn.PositionPoint(c.Head)}
+	sampled := map[string]bool{}
+	if !c.All {
+		q.Limit = prefixEventsMax + 1
+		for name := range c.sample.streams {
+			sampled[name] = strings.HasPrefix(name, prefix)
+		}
+	}
+	var listed uint64
+	for info, err := range c.store.Streams(ctx, q) {
+		if err != nil {
+			return false, err
+		}
+		listed++
+		if info.State == firn.Live {
+			do(info, c.All || sampled[info.Name])
+		}
+		delete(sampled, info.Name)
+	}
+	for _, name := range slices.Sorted(maps.Keys(sampled)) { // they are beyond the limit of the list
+		if !sampled[name] {
+			continue
+		}
+		for info, err := range c.store.Streams(ctx, firn.StreamQuery{Prefix: name, Bound: q.Bound, Limit: 1}) {
+			if err != nil {
+				return false, err
+			}
+			if info.Name == name && info.State == firn.Live {
+				do(info, true)
+			}
+		}
+	}
+	return c.All || listed < q.Limit, nil
 }
