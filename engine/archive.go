@@ -77,10 +77,11 @@ func (e *Engine) RetiredObjects() (all []RetiredObject, err error) {
 
 // LayerInfo describes a layer that could be archived.
 type LayerInfo struct {
-	Number     uint32
-	LastTime   time.Time
-	Bytes      uint64 // of its records
-	LocalBytes uint64 // of its records and those of all later layers
+	Number      uint32
+	First, Last firn.Position
+	LastTime    time.Time
+	Bytes       uint64 // of its records
+	LocalBytes  uint64 // of its records and those of all later layers
 }
 
 // NextToArchive returns the oldest layer that is not archived, if it is sealed and outside the
@@ -91,7 +92,7 @@ func (e *Engine) NextToArchive() (l LayerInfo, ok bool) {
 	if s.Version < command.VersionArchive || len(rest) == 0 || s.Settings.InWindow(&rest[0], s.Progress.Head) {
 		return l, false
 	}
-	l = LayerInfo{Number: rest[0].Number, LastTime: record.Time(rest[0].LastTime), Bytes: rest[0].Bytes, LocalBytes: uint64(s.Tail.Bytes)}
+	l = LayerInfo{Number: rest[0].Number, First: rest[0].First, Last: rest[0].Last, LastTime: record.Time(rest[0].LastTime), Bytes: rest[0].Bytes, LocalBytes: uint64(s.Tail.Bytes)}
 	for i := range rest {
 		l.LocalBytes += rest[i].Bytes
 	}

@@ -85,9 +85,6 @@ func (n *Node) archiveWarnings(r *replica) (all []string) {
 	if n.env.Bucket == nil && max(a.Layers, a.Dropped) > 0 {
 		all = append(all, "old events are archived, and this node cannot read them; start it with the cluster's --bucket")
 	}
-	if n.service.ConstraintsLackBucket() {
-		all = append(all, "appends to streams with constraints were unavailable in the last minute, because their states need archived events and the bucket cannot be read; see firn bucket status")
-	}
 	if a.Losses > 0 {
 		all = append(all, "this node found a corrupt or missing archived layer since it started; check the current state with firn verify --archive")
 	}

@@ -83,6 +83,7 @@ func (n *Node) newBacker(r *replica) *continuous.Backer {
 		Bucket: n.env.Bucket, Endpoint: c.Bucket.Endpoint, Encrypted: c.Bucket.KeyFile != "", Every: c.Bucket.Every, Keep: c.Bucket.Keep, Provider: c.Bucket.provider(),
 		Node: c.ID, Release: Version(), Engine: r.engine, Now: n.env.Now, Logger: n.log, Tasks: n.tasks, CopiedAt: n.dir.copiedAt,
 		ArchiveAfter: c.Archive.After, ArchiveAbove: c.Archive.AboveBytes, ArchiveOff: c.Archive.Off,
+		BeforeArchive: n.service.SnapshotBeforeArchive, BlocksAppends: n.service.ConstraintsLackBucket,
 		Erasures: (&erasure.Ledger{Engine: r.engine}).After,
 	}
 	o.Dir, _ = filepath.Abs(c.Dir) // without it a moved directory is not noticed

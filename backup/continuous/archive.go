@@ -158,6 +158,9 @@ var errLater = errors.New("the layer is changing")
 
 func (a *archiver) writeAndRest(ctx context.Context, layer uint32) error {
 	began, events := time.Now(), a.Engine.Events()
+	if next, ok := a.Engine.NextToArchive(); ok && next.Number == layer && a.BeforeArchive != nil {
+		a.BeforeArchive(ctx, next)
+	}
 	err := a.writeLayer(ctx, layer)
 	if a.Engine.Events() != events {
 		a.pace.rest(began, time.Now())

@@ -35,6 +35,12 @@ type Options struct {
 	ArchiveAbove int64
 	ArchiveOff   bool // the leader has all archived layers brought back
 
+	// BeforeArchive is called before each attempt to archive a local layer.
+	BeforeArchive func(context.Context, engine.LayerInfo)
+
+	// BlocksAppends reports whether appends have lately failed, because this node cannot read the archive.
+	BlocksAppends func() bool
+
 	Node, Release string
 	Engine        *engine.Engine
 	Dir           string    // of the node, absolute
@@ -146,7 +152,19 @@ func (b *Backer) trackProgress(context.Context) (task.Next, error) {
 	b.learn()
 	b.sample()
 	b.logUnconfirmed()
+	b.reportBlockedAppends()
 	return task.After(b.tick()), nil
+}
+
+// reportBlockedAppends lets every node warn of what only the leader sees.
+func (b *Backer) reportBlockedAppends() {
+	l := b.leading()
+	if l == nil || b.BlocksAppends == nil {
+		return
+	}
+	if blocks := b.BlocksAppends(); blocks != b.newestReport().Archive.BlocksAppends {
+		l.publish(func(r *report) { r.Archive.BlocksAppends = blocks })
+	}
 }
 
 // closeLasts is how long a leader that stops tries to upload what is left.

@@ -59,6 +59,8 @@ type ArchiveStatus struct {
 	Retired int       `json:"retired,omitempty"` // replaced objects that a backup or a member still needs
 	Holds   []firn.ID `json:"holds,omitempty"`   // restored histories for whose sake no object is deleted
 	Copying int       `json:"copying,omitempty"` // layers whose objects are still those of an earlier history
+
+	BlocksAppends bool `json:"blocks_appends,omitempty"` // see [Options.BlocksAppends]
 }
 
 const spansShown = 10
@@ -208,6 +210,9 @@ func (b *Backer) Warnings() []string {
 	}
 	if s.Archive.Trouble != "" {
 		all = append(all, "the archive has an error; see firn bucket status")
+	}
+	if s.Archive.BlocksAppends {
+		all = append(all, "appends to streams with constraints were unavailable in the last minute, because their states need archived events and the leader cannot read the bucket; see firn bucket status")
 	}
 	if s.Objection != "" {
 		all = append(all, s.Objection)

@@ -4,10 +4,14 @@ package servertest_test
 
 import (
 	"errors"
+	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
 )
@@ -17,13 +21,13 @@ func TestConstraintsOfArchivedAccount(t *testing.T) {
 	t.Parallel()
 	servertest.Virtual(t, func(t *testing.T) {
 		a, ctx := startArchived(t, 1), t.Context()
-		define(t, a.db, firn.FoldDefinition, "account", accountFold)
 		a.append(creditOf("account-old", 10))
 		a.archive(a.pushOut())
 		recent := debitOf("account-old", 1)
 		a.append(recent)
 		a.away()
 		a.restart()
+		define(t, a.db, firn.FoldDefinition, "account", accountFold)
 
 		a.wantCold("a debit", func(db server.Store) error { _, err := db.Append(ctx, debitOf("account-old", 1)); return err })
 		a.wantCold("a retry", func(db server.Store) error { _, err := db.Append(ctx, recent); return err })
@@ -37,5 +41,73 @@ func TestConstraintsOfArchivedAccount(t *testing.T) {
 			t.Errorf("an overdraft after the schedule has fired: %v", err)
 		}
 		a.append(debitOf("account-old", 5))
+	})
+}
+
+func TestArchivedAccountsTakeAppendsWithoutTheBucket(t *testing.T) {
+	t.Parallel()
+	servertest.Virtual(t, func(t *testing.T) {
+		a := startArchived(t, 1)
+		b := bank{a.db, a.Cluster, t}
+		const accounts = 40 // in more than one layer
+		debitWithoutBucket := func(amount int) {
+			t.Helper()
+			a.away()
+			a.restart()
+			for i := range accounts {
+				b.accepts(debitOf(fmt.Sprint("account-", i), amount))
+			}
+		}
+		define(t, a.db, firn.FoldDefinition, "account", accountFold)
+		for i := range accounts {
+			write := creditOf(fmt.Sprint("account-", i), 10)
+			write.Drafts[0].Tags = []string{fmt.Sprint("customer:", i)}
+			b.accepts(write)
+		}
+		b.accepts(creditOf("account-deleted", 1))
+		b.change("account-deleted", firn.Delete{})
+		time.Sleep(10 * time.Second) // the task has nothing to do, so the archiver must save the snapshots
+		a.archive(a.pushOut())
+		debitWithoutBucket(1)
+
+		a.back()
+		b.redefine(firn.FoldDefinition, "account", strings.Replace(accountFold, "balance: 0", "balance: 5", 1))
+		time.Sleep(10 * time.Second)
+		debitWithoutBucket(10)
+		b.wantBalance("account-7", 4)
+
+		a.back()
+		b.redefine(firn.UpcasterDefinition, "personal", `{upcaster: personal, personal: [{type: Credited, subject: customer, replace: {/amount: 20}}]}`)
+		succeeds(b.Erase(t.Context(), firn.EraseRequest{Subject: "customer:7", Force: true}))(t)
+		time.Sleep(30 * time.Second)
+		debitWithoutBucket(4)
+		b.wantBalance("account-7", 10)
+	})
+}
+
+func TestAppendDoesNotWaitForAFrozenBucket(t *testing.T) {
+	t.Parallel()
+	servertest.Virtual(t, func(t *testing.T) {
+		a := startArchived(t, 2)
+		followerWarns := func() bool {
+			follower := a.Address(1 - a.AwaitLeader())
+			return slices.ContainsFunc(succeeds(a.db.Status(t.Context(), follower))(t).Warnings, func(w string) bool { return strings.Contains(w, "streams with constraints") })
+		}
+		a.append(creditOf("account-old", 10))
+		a.archive(a.pushOut())
+		_, resume := a.hang()
+		defer resume()
+		a.restart()
+		define(t, a.db, firn.FoldDefinition, "account", accountFold)
+		go func() { _, _ = a.db.State(t.Context(), firn.StateQuery{Stream: "account-old"}) }() // it must not hide the wait
+		time.Sleep(time.Second)
+
+		_, err := a.db.Append(t.Context(), debitOf("account-old", 1))
+		if !errors.Is(err, firn.ErrUnavailable) || !strings.Contains(err.Error(), "the bucket does not answer") || !followerWarns() {
+			t.Errorf("got %v, and the status warns: %v", err, followerWarns())
+		}
+		resume()
+		a.append(debitOf("account-old", 10))
+		testenv.Await(t, "the warning to end", func() bool { return !followerWarns() })
 	})
 }

@@ -20,6 +20,7 @@ type background struct {
 	groups  *coordinators
 	keeper  *keeper
 	offers  *offers
+	cover   *archiveCover
 	sweeper *sweeper
 	eraser  *erasure.Eraser
 	views   *views.Views // nil: they are off
@@ -66,6 +67,7 @@ func (b *background) lead(ctx context.Context, term uint64) {
 	b.service.options.Tasks.Run(ctx, task.Term,
 		b.keeper.beginTerm(),
 		b.offers.task(),
+		b.cover.beginTerm(),
 		b.groups.beginTerm(ctx, term),
 		b.groups.readsTask(),
 		b.erasuresTask(),
@@ -86,6 +88,7 @@ func (b *background) leads() bool {
 func (s *Service) newBackground(r *Replica) *background {
 	b := &background{service: s, replica: r, views: s.newViews(r), eraser: s.newEraser(r), offers: newOffers(s)}
 	b.store = &tasks.Replica{Proposer: r.proposer(), Logger: s.options.Logger, Refuse: b.refuseSchedule, HasTestClock: s.options.TestClock != nil}
+	b.cover = &archiveCover{service: s, engine: r.Engine}
 	b.groups, b.keeper, b.sweeper = newCoordinators(s, r), newKeeper(s, r), newSweeper(s, r, b.leads)
 	return b
 }
