@@ -95,9 +95,9 @@ func TestAppendDoesNotWaitForAFrozenBucket(t *testing.T) {
 		}
 		a.append(creditOf("account-old", 10))
 		a.archive(a.pushOut())
+		a.restart() // first, because a node that stops waits for its calls to this bucket
 		_, resume := a.hang()
 		defer resume()
-		a.restart()
 		define(t, a.db, firn.FoldDefinition, "account", accountFold)
 		go func() { _, _ = a.db.State(t.Context(), firn.StateQuery{Stream: "account-old"}) }() // it must not hide the wait
 		time.Sleep(time.Second)
