@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
 	"github.com/firndb/firn/internal/access"
 )
@@ -124,6 +125,13 @@ func (b *Backlog) cutAt(i int, key []byte) {
 }
 
 func (b *Backlog) readMore(r *Reader, end []byte, count int) (more bool, _ error) {
+	// With an iterator for each kind of key, most seeks are a short step forward.
+	it, err := pebbledb.CloneRange(r.db, r.it, prefix(kindPayload), prefix(kindPayload+1))
+	if err != nil {
+		return false, err
+	}
+	defer it.Close() // its errors were reported where they happened
+	payloads := &Reader{db: r.db, it: it}
 	next, err := r.scan(b.unread(), pendingEnd, func(key, _ []byte) error {
 		if bytes.Compare(key, end) >= 0 || b.bytes >= b.bytesMax {
 			return errEnough
@@ -131,7 +139,7 @@ func (b *Backlog) readMore(r *Reader, end []byte, count int) (more bool, _ error
 		if count--; count < 0 {
 			return errEnough
 		}
-		e, err := r.entryAt(key)
+		e, err := r.entryAt(key, payloads)
 		if err == nil {
 			b.count(e)
 			b.entries = append(b.entries, e)
@@ -195,7 +203,7 @@ func (b *Backlog) Entries() iter.Seq[*Entry] {
 func (b *Backlog) Beyond(now time.Time, visit func(*Entry) bool) error {
 	return Read(b.queue.db, func(r *Reader) error {
 		_, err := r.scan(b.unread(), dueEnd(now), func(key, _ []byte) error {
-			e, err := r.entryAt(key)
+			e, err := r.entryAt(key, r)
 			if err == nil && !visit(e) {
 				return errEnough
 			}
@@ -213,12 +221,12 @@ func (b *Backlog) NextDue() time.Time {
 	return record.Time(int64(binary.BigEndian.Uint64(b.next[orderBytes-8:]) ^ 1<<63))
 }
 
-func (r *Reader) entryAt(key []byte) (*Entry, error) {
+func (r *Reader) entryAt(key []byte, payloads *Reader) (*Entry, error) {
 	s, err := r.ordered(key)
 	if err != nil {
 		return nil, err
 	}
-	return r.entry(s, bytes.Clone(key))
+	return payloads.entry(s, bytes.Clone(key))
 }
 
 func (r *Reader) entry(s *Schedule, key []byte) (e *Entry, err error) {
