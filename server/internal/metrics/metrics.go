@@ -4,7 +4,6 @@
 package metrics
 
 import (
-	"net/http"
 	"slices"
 	"strconv"
 	"sync/atomic"
@@ -13,7 +12,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promauto"
-	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/firndb/firn"
 )
@@ -130,8 +128,3 @@ func (m *Metrics) Answered(route, method string, code int, took time.Duration) {
 
 // Following records that subscriptions over HTTP have begun (1) or ended (-1).
 func (m *Metrics) Following(change int) { m.followers.Add(float64(change)) }
-
-// Handler answers a scrape.
-func (m *Metrics) Handler() http.Handler {
-	return promhttp.HandlerFor(m.registry, promhttp.HandlerOpts{})
-}

@@ -1,7 +1,7 @@
 package metrics
 
-// These are all metrics. docs/reference/metrics.md is generated from them: each block is a section,
-// and the links after a metric replace the same words in its help.
+// These and those of usage.go are all metrics. docs/reference/metrics.md is generated from them: each
+// block is a section, and the links after a metric replace the same words in its help.
 
 // Appends and the store
 var (

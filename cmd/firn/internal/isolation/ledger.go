@@ -16,7 +16,7 @@ const (
 	fillBatch   = 500
 )
 
-// ledgerFold is that of docs/guides/ledger.md, without the keys that span streams. Its merge rule
+// ledgerFold is a ledger whose check sums all holds, and so is slow for a large state. Its merge rule
 // sets up a large state with one event.
 const ledgerFold = `fold: %[1]s
 category: %[1]s
