@@ -256,7 +256,7 @@ func (c *conn) passOver(h wire.Header, left int) error {
 func (c *conn) answer(id uint64, m wire.Message) {
 	frame := wire.FrameOf(id, m)
 	c.meter.AddSent(len(frame.B))
-	c.out.Send(c.ctx, frame) // an error means that the connection is lost
+	_ = c.out.Send(c.ctx, frame) // an error means that the connection is lost
 }
 
 func (c *conn) answerError(id uint64, err error) {
