@@ -276,20 +276,6 @@ func (it *item) leave() {
 	}
 }
 
-// queued is [Node.Queued].
-func (c *coalescer) queued(p fair.Party) <-chan struct{} {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	last := c.queue.lastOf(p)
-	if last == nil {
-		return nil
-	}
-	if last.left == nil {
-		last.left = make(chan struct{})
-	}
-	return last.left
-}
-
 // answer calls the caller's done, unless abandon has already done so.
 func (it *item) answer(r command.Result, err error) {
 	if it.answered.CompareAndSwap(false, true) {

@@ -19,6 +19,8 @@ import (
 // Node is this process's member of the Raft group. All methods are safe for
 // concurrent use.
 type Node struct {
+	Queue Queue
+
 	// Set by Open, then only read.
 	o         Options
 	log       *slog.Logger
@@ -120,6 +122,7 @@ func Open(o Options) (*Node, error) {
 		limit: o.Limits.QueueBytes, build: n.buildEntry, send: n.send, entry: o.Metrics.Entry, wake: make(chan struct{}, 1),
 		note: n.refusal.note, fail: n.explain,
 	}
+	n.Queue = Queue{n.queue}
 	if err := n.openRaft(); err != nil {
 		n.cancel()
 		return nil, err

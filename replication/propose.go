@@ -82,11 +82,6 @@ func (n *Node) ProposeTogether(all []Proposal) {
 	}
 }
 
-// Queued returns nil if no item that the context's party has passed to ProposeThen waits for an entry.
-// Otherwise the channel is closed when those have left the queue. Until then, items of ProposeTogether
-// may overtake them.
-func (n *Node) Queued(ctx context.Context) <-chan struct{} { return n.queue.queued(fair.Of(ctx)) }
-
 // mayPropose returns why this node cannot propose an item now, or nil.
 func (n *Node) mayPropose(item []byte) error {
 	if err := n.mustLead(); err != nil && !planted.Is(planted.HeartbeatsPassBy) { // Raft would say so, if it knew

@@ -52,7 +52,7 @@ func (a pendingAppend) earlierOnOtherPath() []<-chan struct{} {
 	case isMixed:
 		keys := slices.DeleteFunc(slices.Clone(a.writes), func(w command.Write) bool { return w.Schedule == nil })
 		earlier := mixed.endsOf(pipelinesOf(a.ctx, keys))
-		if queued := a.replica.Log.Queued(a.ctx); queued != nil {
+		if queued := a.replica.Log.Queue.Left(a.ctx); queued != nil {
 			return append(earlier, queued)
 		}
 		return earlier
