@@ -18,8 +18,9 @@ func (s *archiveSearch) watch(w schedules.Watch) error {
 	return s.find(presearch.WatchConditions(s.state, w)...)
 }
 
-// fire searches for the schedules in their order. Once the bucket has failed, it leaves out all that
-// need it, so that the others wait for it only once.
+// fire searches for the schedules in their order. It ends the Fire before the first for which the bucket
+// fails, because later ones may conflict with that. It notes all that need the bucket, so that the others
+// wait for it only once.
 func (s *archiveSearch) fire(item *command.Fire) error {
 	watches, err := s.engine.clearer.FiringWatches(s.state, item)
 	if err != nil {
@@ -31,7 +32,7 @@ func (s *archiveSearch) fire(item *command.Fire) error {
 		if err := s.watch(w); err != nil {
 			s.engine.unsearched.add(w)
 			s.offline, failed = true, cmp.Or(failed, err)
-		} else {
+		} else if failed == nil {
 			ready.Firings = append(ready.Firings, item.Firings[i])
 		}
 	}

@@ -20,6 +20,8 @@ func quickly([]command.Write) engine.FiringPace { return engine.FiringQuick }
 
 func eventTo(stream, typ string) firn.Write { return firn.To(stream, firn.Any, firn.Draft{Type: typ}) }
 
+func unlessTag(tag string) firn.Write { return firn.Unless(firn.Match{{Tags: []string{tag}}}) }
+
 func (s *scheduling) setAs(user string, writes ...firn.Write) {
 	item := s.item(writes...)
 	item.Actor = []byte(user)
@@ -45,6 +47,7 @@ func (s *scheduling) pickAll(p engine.FiringPicker, pace func([]command.Write) e
 
 func TestSchedulePassesAFloodOnlyWithoutAConflict(t *testing.T) {
 	own, unlessX := eventTo("own-1", "A"), firn.Unless(firn.Match{{Types: []string{"X"}}})
+	tagged := firn.To("s-1", firn.Any, firn.Draft{Type: "T", Tags: []string{"room:1"}})
 	for name, c := range map[string]struct {
 		earlier, later []firn.Write
 		passes         bool
@@ -59,14 +62,16 @@ func TestSchedulePassesAFloodOnlyWithoutAConflict(t *testing.T) {
 		"the earlier one matches":     {[]firn.Write{own, unlessX.InCategory("s")}, []firn.Write{eventTo("s-1", "X")}, false},
 		"another type":                {[]firn.Write{own, unlessX}, []firn.Write{eventTo("s-1", "Y")}, true},
 		"another prefix":              {[]firn.Write{own, unlessX.InPrefix("s-acme")}, []firn.Write{eventTo("s-bolt", "X")}, true},
-		"unique values":               {[]firn.Write{eventTo("user-1", "X")}, []firn.Write{eventTo("user-2", "X")}, false},
+		"the earlier one has the tag": {[]firn.Write{tagged}, []firn.Write{own, unlessTag("room:1")}, false},
+		"the later one has the tag":   {[]firn.Write{own, unlessTag("room:1")}, []firn.Write{tagged}, false},
+		"another tag":                 {[]firn.Write{tagged, unlessTag("room:1")}, []firn.Write{own, unlessTag("room:2")}, true},
+		"any event":                   {[]firn.Write{eventTo("s-1", "X")}, []firn.Write{own, firn.Unless(firn.Match{{All: true}}).InCategory("s")}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := openScheduling(t)
-			s.Apply(&command.Define{ID: firn.NewID(), Class: command.ClassFold, Name: []byte("user"), Body: []byte(`{"category":"user","constrained":true,"unique":true}`)})
 			var flood []firn.Write
 			for i := range 1500 {
-				flood = append(flood, firn.ScheduleIn(fmt.Sprint("flood-", i), time.Second, eventTo(fmt.Sprint("flood-", i), "A")))
+				flood = append(flood, firn.ScheduleIn(fmt.Sprint("flood-", i), time.Second, eventTo(fmt.Sprint("flood-", i), "A"), unlessTag(fmt.Sprint("flood:", i))))
 			}
 			s.setAs("acme", append(flood, firn.ScheduleIn("earlier", 2*time.Second, c.earlier...))...)
 			s.setAs("bolt", firn.ScheduleIn("later", 3*time.Second, c.later...))
@@ -79,6 +84,56 @@ func TestSchedulePassesAFloodOnlyWithoutAConflict(t *testing.T) {
 				p.Clear()
 			}
 		})
+	}
+}
+
+func TestFloodsWithConditionsLetEachOtherPass(t *testing.T) {
+	s := openScheduling(t)
+	for _, user := range []string{"acme", "cora"} {
+		for part := range 6 {
+			var flood []firn.Write
+			for i := range 500 {
+				name := fmt.Sprint(user, "-", part, "-", i)
+				flood = append(flood, firn.ScheduleIn(name, time.Second, eventTo("s-"+name, "A"), unlessTag("paid:"+name).InPrefix("s-"+user)))
+			}
+			s.setAs(user, flood...)
+		}
+	}
+	s.setAs("bolt", firn.ScheduleIn("later", 2*time.Second, eventTo("s-bolt", "A"), unlessTag("paid:bolt")))
+	s.now = s.now.Add(time.Minute)
+	p := s.Engine().NewFiringPicker(engine.FireFairly)
+	defer p.Clear()
+	if batches, keys := s.pickAll(p, quickly); len(batches) < 3 || !slices.Contains(keys, "later") {
+		t.Errorf("%d batches have %d schedules, and the third user's: %t", len(batches), len(keys), slices.Contains(keys, "later"))
+	}
+}
+
+func TestScheduleWithUniqueValuesPassesOnTrial(t *testing.T) {
+	s := openScheduling(t)
+	s.Apply(&command.Define{ID: firn.NewID(), Class: command.ClassFold, Name: []byte("user"), Body: []byte(`{"category":"user","constrained":true,"unique":true}`)})
+	s.setAs("acme", firn.ScheduleIn("stalled", time.Second, eventTo("user-1", "X")))
+	s.setAs("bolt", firn.ScheduleIn("claims", 2*time.Second, eventTo("user-2", "Named")), firn.ScheduleIn("claims too", 3*time.Second, eventTo("user-3", "Named")),
+		firn.ScheduleIn("harmless", 4*time.Second, eventTo("user-4", "Reminded")), firn.ScheduleIn("plain", 5*time.Second, eventTo("s-1", "Named")))
+	s.now = s.now.Add(time.Minute)
+	pace := func(writes []command.Write) engine.FiringPace {
+		if string(writes[0].Stream) == "user-1" {
+			return engine.FiringStalled
+		}
+		return engine.FiringQuick
+	}
+	p := s.Engine().NewFiringPicker(engine.FireFairly)
+	defer p.Clear()
+	batches, keys := s.pickAll(p, pace)
+	if len(keys) != 4 || len(batches[0].OnTrial()) != 3 || batches[0].OnTrial()["plain"] {
+		t.Fatalf("of %v, these are on trial: %v", keys, batches[0].OnTrial())
+	}
+	batches[0].FailTrial("claims")
+	p.End(batches[0])
+	if _, keys := s.pickAll(p, pace); !slices.Equal(keys, []string{"harmless", "plain"}) {
+		t.Errorf("after a failed trial, %v pass", keys)
+	}
+	if _, keys := s.pickAll(s.Engine().NewFiringPicker(engine.FireSingly), pace); !slices.Equal(keys, []string{"plain"}) {
+		t.Errorf("without trials, %v pass", keys)
 	}
 }
 

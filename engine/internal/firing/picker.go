@@ -71,11 +71,12 @@ type Picker struct {
 	order    Order
 	backlog  *schedules.Backlog
 	underWay map[lane]*Batch
+	claimers claimers
 }
 
 // NewPicker returns a picker, which must be cleared after its use.
 func NewPicker(q *schedules.Queue, order Order) *Picker {
-	return &Picker{order: order, backlog: q.NewBacklog(backlogBytesMax), underWay: map[lane]*Batch{}}
+	return &Picker{order: order, backlog: q.NewBacklog(backlogBytesMax), underWay: map[lane]*Batch{}, claimers: claimers{all: order != Fair}}
 }
 
 // Picked is the result of [Picker.Pick].
@@ -113,7 +114,14 @@ func (p *Picker) Pick(t Terms) (picked Picked, err error) {
 }
 
 // End frees the lane of a batch, whatever has become of it.
-func (p *Picker) End(b *Batch) { delete(p.underWay, b.lane) }
+func (p *Picker) End(b *Batch) {
+	delete(p.underWay, b.lane)
+	for _, e := range b.footprint.entries {
+		if e.Key == b.failedTrial {
+			p.claimers.add(e)
+		}
+	}
+}
 
 // Clear frees the memory of the schedules that were read. The picker can be used again.
 func (p *Picker) Clear() { p.backlog.Clear() }
@@ -128,6 +136,9 @@ type Batch struct {
 	due     []schedules.Due
 	defined uint64
 	dated   bool
+
+	onTrial     map[string]bool
+	failedTrial string
 }
 
 // Party returns whose turns the batch takes, or "" if it is the common lane's.

@@ -15,14 +15,14 @@ import (
 // selection is one pass over the due schedules, in their order.
 type selection struct {
 	Terms
-	picker *Picker
-	judge  judge
+	picker   *Picker
+	comparer comparer
 
 	batches  []*Batch // that it forms
 	forming  map[lane]*Batch
 	ownLanes int // with a batch, formed or under way
 
-	left     footprint    // of the schedules that it leaves to a later pick
+	deferred footprint    // of the schedules that it leaves to a later pick
 	recurs   []recurrence // by due time
 	stalled  bool
 	calendar calendar
@@ -38,7 +38,7 @@ type recurrence struct {
 }
 
 func newSelection(p *Picker, t Terms) *selection {
-	s := &selection{Terms: t, picker: p, judge: judge{definitions: t.Definitions}, forming: map[lane]*Batch{}, unvisited: map[lane]int{}}
+	s := &selection{Terms: t, picker: p, comparer: comparer{definitions: t.Definitions, claimers: &p.claimers}, forming: map[lane]*Batch{}, unvisited: map[lane]int{}}
 	for l := range p.underWay {
 		if l != (lane{}) {
 			s.ownLanes++
@@ -64,7 +64,7 @@ func (s *selection) laneOf(party string) lane {
 func (s *selection) visit(e *schedules.Entry) {
 	l := s.laneOf(e.Party)
 	if s.unvisited[l] == 0 {
-		s.left.add(e)
+		s.deferred.add(e)
 		return
 	}
 	s.unvisited[l]--
@@ -79,7 +79,7 @@ func (s *selection) visit(e *schedules.Entry) {
 // visitBeyond reports whether the pass goes on.
 func (s *selection) visitBeyond(e *schedules.Entry) bool {
 	s.place(e, lane{})
-	if s.picker.order == Total && len(s.left.entries) > 0 {
+	if s.picker.order == Total && len(s.deferred.entries) > 0 {
 		return false
 	}
 	return !slices.ContainsFunc(s.batches, (*Batch).isFull)
@@ -88,13 +88,13 @@ func (s *selection) visitBeyond(e *schedules.Entry) bool {
 // place adds a schedule to a batch, or leaves it.
 func (s *selection) place(e *schedules.Entry, l lane) {
 	for len(s.recurs) > 0 && s.recurs[0].due.Before(e.At) {
-		s.left.add(s.recurs[0].entry)
+		s.deferred.add(s.recurs[0].entry)
 		s.recurs = s.recurs[1:]
 	}
 	if b := s.batchFor(e, l); b != nil && !b.isFull() {
 		s.add(b, e)
 	} else {
-		s.left.add(e)
+		s.deferred.add(e)
 	}
 }
 
@@ -114,7 +114,7 @@ func (s *selection) batchFor(e *schedules.Entry, l lane) *Batch {
 	own := s.forming[l]
 	var other *Batch
 	for _, b := range s.batches {
-		if b == own || !s.judge.conflicts(&b.footprint, e) {
+		if b == own || !s.comparer.conflicts(&b.footprint, e) {
 			continue
 		}
 		if other != nil {
@@ -127,7 +127,7 @@ func (s *selection) batchFor(e *schedules.Entry, l lane) *Batch {
 		return s.begin(l)
 	case other == nil:
 		return own
-	case !other.mayHost(l), own != nil && s.judge.conflicts(&own.footprint, e):
+	case !other.mayHost(l), own != nil && s.comparer.conflicts(&own.footprint, e):
 		return nil
 	}
 	return other
@@ -140,14 +140,14 @@ func (b *Batch) mayHost(guest lane) bool { return b.lane.slow || b.lane != lane{
 // under way conflicts with itself.
 func (s *selection) mustFollow(e *schedules.Entry) bool {
 	if s.picker.order == Total {
-		return len(s.left.entries) > 0
+		return len(s.deferred.entries) > 0
 	}
 	for _, b := range s.picker.underWay {
-		if s.judge.conflicts(&b.footprint, e) {
+		if s.comparer.conflicts(&b.footprint, e) {
 			return true
 		}
 	}
-	return s.judge.conflicts(&s.left, e)
+	return s.comparer.conflicts(&s.deferred, e)
 }
 
 func (s *selection) mayBegin(l lane) bool {
@@ -162,13 +162,31 @@ func (s *selection) begin(l lane) *Batch {
 	if l != (lane{}) {
 		s.ownLanes++
 	}
-	b := &Batch{lane: l, defined: schedules.Fingerprint(s.Definitions), dated: s.Dated}
+	b := &Batch{lane: l, onTrial: map[string]bool{}, defined: schedules.Fingerprint(s.Definitions), dated: s.Dated}
 	s.batches, s.forming[l] = append(s.batches, b), b
 	return b
 }
 
+// passesClaims reports whether a schedule of a batch passes one that may share its unique values.
+func (s *selection) passesClaims(own *Batch, e *schedules.Entry) bool {
+	protections := s.Definitions.Protections()
+	if !slices.ContainsFunc(e.Streams, func(stream string) bool { return protections[firn.Category(stream)].Unique }) {
+		return false
+	}
+	passes := func(b *Batch) bool { return b != own && s.comparer.passesClaims(&b.footprint, e) }
+	for _, b := range s.picker.underWay {
+		if passes(b) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(s.batches, passes) || s.comparer.passesClaims(&s.deferred, e)
+}
+
 // add completes the firing of a recurring schedule.
 func (s *selection) add(b *Batch, e *schedules.Entry) {
+	if s.passesClaims(b, e) {
+		b.onTrial[e.Key] = true
+	}
 	b.footprint.add(e)
 	b.due, b.events, b.bytes = append(b.due, e.Due), b.events+e.Events, b.bytes+e.Bytes
 	d := &b.due[len(b.due)-1]

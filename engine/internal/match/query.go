@@ -46,30 +46,15 @@ type Tag struct {
 }
 
 // Compile translates a valid match. It refuses tags whose rules are not in force yet.
-func (r *Rules) Compile(m firn.Match) (*Query, error) { return r.compile(m, refusePending) }
+func (r *Rules) Compile(m firn.Match) (*Query, error) { return r.compile(m, true) }
 
 // CompileInForce is like Compile, but such tags match only where they are stored.
 func (r *Rules) CompileInForce(m firn.Match) *Query {
-	q, _ := r.compile(m, ignorePending)
+	q, _ := r.compile(m, false)
 	return q
 }
 
-// CompileAhead is like Compile, but such tags match as they will once their rules are in force.
-func (r *Rules) CompileAhead(m firn.Match) *Query {
-	q, _ := r.compile(m, applyPending)
-	return q
-}
-
-// pendingRules says what becomes of rules that are not in force yet.
-type pendingRules int
-
-const (
-	refusePending pendingRules = iota
-	ignorePending
-	applyPending
-)
-
-func (r *Rules) compile(m firn.Match, pending pendingRules) (*Query, error) {
+func (r *Rules) compile(m firn.Match, refuse bool) (*Query, error) {
 	if m == nil || slices.ContainsFunc(m, func(item firn.MatchItem) bool { return item.All }) {
 		return nil, nil
 	}
@@ -87,9 +72,9 @@ func (r *Rules) compile(m firn.Match, pending pendingRules) (*Query, error) {
 			if key, _, ok := strings.Cut(text, ":"); ok {
 				tag.Derived = r.Derivation(key)
 			}
-			if d := tag.Derived; d != nil && d.Since == 0 && pending == ignorePending {
+			if d := tag.Derived; d != nil && d.Since == 0 && !refuse {
 				tag.Derived = nil
-			} else if d != nil && d.Since == 0 && pending == refusePending {
+			} else if d != nil && d.Since == 0 {
 				return nil, firn.Errorf(firn.ErrUnavailable, "the rules that derive the tags %q are not in force until every node has indexed the history; try again later, and check that all nodes are up (firn cluster status)", d.Key+":…")
 			}
 			item.Tags[j] = tag

@@ -35,15 +35,19 @@ type Entry struct {
 	Due
 	Party         string // who has set it; without users, the category of its first stream
 	Events, Bytes int    // of its writes
+	Traits        any    // for the backlog's user
 
 	key     []byte
 	removed bool
 }
 
-// entryOverhead is about the memory of an entry without its key and its events.
+// entryOverhead is about the memory of an entry without its key and its events, which its traits repeat in part.
 const entryOverhead = 512
 
-func (e *Entry) size() int { return entryOverhead + 2*len(e.key) + e.Bytes + 128*len(e.Writes) }
+func (e *Entry) size() int { return entryOverhead + 2*len(e.key) + 2*e.Bytes + 128*len(e.Writes) }
+
+// Before reports whether a schedule comes before another in the order of firing.
+func (e *Entry) Before(other *Entry) bool { return bytes.Compare(e.key, other.key) < 0 }
 
 var pendingEnd = orderPrefix(firn.SchedulePending + 1)
 

@@ -21,8 +21,8 @@ type watch struct {
 	lost    bool
 }
 
-// tell needs mu. rewritten says that the writes of any schedules have changed.
-func (q *Queue) tell(changes []change, rewritten bool) {
+// notifyWatches needs mu. rewritten says that the writes of any schedules have changed.
+func (q *Queue) notifyWatches(changes []change, rewritten bool) {
 	for _, w := range q.watches {
 		for _, c := range changes {
 			if bytes.Compare(c.key, w.below) < 0 {

@@ -32,10 +32,10 @@ func (a *Applier) fireAll(item *command.Fire) (ended []firn.ScheduleResult, err 
 			continue
 		}
 		a.log.BeginFiring(i)
-		if s, err = a.fire(s, f.Refusal, f.Advance, item.Dated); command.IsStale(err) {
-			continue // the leader searches the archive again
-		} else if command.IsUnchecked(err) {
-			break // later ones must not overtake it, because their order decides which a constraint refuses
+		if s, err = a.fire(s, f.Refusal, f.Advance, item.Dated); command.IsStale(err) && !item.Dated {
+			continue // as before command.VersionPeriods
+		} else if command.IsStale(err) || command.IsUnchecked(err) {
+			break // the leader searches or checks again; later ones may conflict with it, and must not overtake it
 		} else if err != nil {
 			return nil, err
 		}

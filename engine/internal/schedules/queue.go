@@ -40,7 +40,7 @@ func (q *Queue) update(w *writer, review bool) {
 	totals, lowest := w.totals, w.lowest
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.tell(w.changes, w.rewritten)
+	q.notifyWatches(w.changes, w.rewritten)
 	earlier := lowest != nil && bytes.Compare(lowest, q.floor) <= 0
 	resumed := q.totals.Paused && !totals.Paused
 	if earlier || resumed || review {

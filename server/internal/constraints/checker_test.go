@@ -271,11 +271,11 @@ func TestFiringDoesNotWaitForASlowLoad(t *testing.T) {
 		}
 		return l.Checker.Propose(t.Context(), item)
 	}
-	if _, err := fire(); !errors.Is(err, constraints.ErrTurnedSlow) || l.Pace(l.item(book(1, 1)).Writes) == engine.FiringQuick {
+	if _, err := fire(); !errors.Is(err, constraints.ErrPickAgain) || l.Pace(l.item(book(1, 1)).Writes) == engine.FiringQuick {
 		t.Errorf("the first attempt has ended with %v", err)
 	}
 	result, err := fire()
-	for errors.Is(err, constraints.ErrTurnedSlow) || errors.Is(err, firn.ErrBusy) {
+	for errors.Is(err, constraints.ErrPickAgain) || errors.Is(err, firn.ErrBusy) {
 		result, err = fire()
 	}
 	if err != nil || len(result.Appended.Schedules) != 1 || result.Appended.Schedules[0].Key != "gift" {

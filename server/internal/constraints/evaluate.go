@@ -41,7 +41,7 @@ func (c *Checker) evaluate(ctx context.Context, in *round, r *request, beforeEve
 				s.stream.head = s.before
 			}
 		}
-		if errors.Is(err, errMustWait) && i > 0 {
+		if i > 0 && (errors.Is(err, errMustWait) || errors.Is(err, ErrPickAgain)) {
 			postpone(r.appends[i:], verdicts[i:])
 			break
 		}
@@ -118,6 +118,9 @@ func (c *Checker) checkInvariants(ctx context.Context, in *round, r *request, a 
 	}
 	if err := a.checkConserved(ctx, streams); err != nil || a.refusal != nil {
 		return err
+	}
+	if r.failsTrial(ctx, a, streams) {
+		return ErrPickAgain
 	}
 	return c.checkUnique(ctx, r, a, streams, in.defined, yield)
 }

@@ -3,6 +3,7 @@
 package constraints_test
 
 import (
+	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -13,6 +14,8 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/fair"
+	"github.com/firndb/firn/server/internal/constraints"
+	"github.com/firndb/firn/snapshot"
 )
 
 func TestAnotherUserPassesAFlood(t *testing.T) {
@@ -79,5 +82,34 @@ func TestAFireEndsAtItsCopies(t *testing.T) {
 		if isLast := i == holds-1; s.Key != fmt.Sprint("hold-", i) || (s.State == firn.ScheduleFailed) != isLast {
 			t.Errorf("schedule %d is %s, %v", i, s.Key, s.State)
 		}
+	}
+}
+
+func TestFiringOnTrialMustKeepItsUniqueValues(t *testing.T) {
+	l := newLeader(t, 0)
+	l.want(l.start(book(1, 100), book(2, 100)), nil)
+	fold, err := snapshot.Parse([]byte(`{fold: account, category: account, on: {}, unique: {large: select(. >= 100)}}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	l.invariants.Store(fold)
+	l.store.Apply(l.item(firn.ScheduleAt("keeps", time.Unix(1, 0), book(1, 0)), firn.ScheduleAt("frees", time.Unix(2, 0), book(2, -1))))
+	fire := func(trial *constraints.Trial) (int, error) {
+		due, err := l.store.Engine().Due(time.Now(), func(*engine.DueSchedule) *firn.Error { return nil })
+		if err != nil {
+			t.Fatal(err)
+		}
+		result, err := l.Checker.Propose(constraints.WithTrial(t.Context(), trial), due)
+		return len(result.Appended.Schedules), err
+	}
+	trial := &constraints.Trial{Keys: map[string]bool{"keeps": true, "frees": true}}
+	if fired, err := fire(trial); fired != 1 || err != nil {
+		t.Errorf("%d have fired on trial: %v", fired, err)
+	}
+	if _, err := fire(trial); !errors.Is(err, constraints.ErrPickAgain) || trial.Failed() != "frees" {
+		t.Errorf("%q has failed its trial: %v", trial.Failed(), err)
+	}
+	if fired, err := fire(new(constraints.Trial)); fired != 1 || err != nil {
+		t.Errorf("%d have fired in their turn: %v", fired, err)
 	}
 }

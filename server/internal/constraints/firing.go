@@ -22,8 +22,9 @@ const (
 	failureMemory = 5 * time.Second // for so long after a load has failed
 )
 
-// ErrTurnedSlow ends a Fire of which nothing was done, because [Checker.Pace] has changed for a firing.
-var ErrTurnedSlow = errors.New("a schedule waits for the state of a stream")
+// ErrPickAgain ends a Fire of which nothing was done, because [Checker.Pace] has changed for a firing, or
+// the first has failed its [Trial].
+var ErrPickAgain = errors.New("the due schedules must be picked again")
 
 func (r *round) endsFire() bool {
 	return r.watch.elapsed() >= fireTimeMax || r.cost.copies >= fireCopiesMax
@@ -39,7 +40,7 @@ func (r *round) fireTime(of *request) time.Duration {
 
 // limitWait is called for a Fire that is parked. It needs Checker.mu.
 func (c *Checker) limitWait(r *request, s *stream) {
-	patience, err := slowLoad, ErrTurnedSlow
+	patience, err := slowLoad, ErrPickAgain
 	if r.came.Sub(s.loadBegan) >= slowLoad {
 		patience, err = stalledLoad, firn.Errorf(firn.ErrBusy, "the state of the stream %q is still being loaded to check constraints", s.name)
 	}

@@ -48,6 +48,7 @@ type request struct {
 
 // candidate is one append or one firing.
 type candidate struct {
+	key    string // of the schedule
 	actor  []byte
 	writes []command.Write
 
@@ -87,7 +88,7 @@ func newAppendRequest(ctx context.Context, item command.Item, done func(command.
 func newFireRequest(ctx context.Context, item command.Item, due []engine.DueSchedule, erasures uint64) *request {
 	r := &request{ctx: ctx, party: fair.Of(ctx), came: time.Now(), item: item, isFire: true, slow: true, erasures: erasures, bytes: requestOverhead}
 	for _, d := range due {
-		r.appends = append(r.appends, candidate{actor: []byte(d.Actor), writes: d.Writes})
+		r.appends = append(r.appends, candidate{key: d.Key, actor: []byte(d.Actor), writes: d.Writes})
 		r.bytes += sizeOf(d.Writes)
 	}
 	return r

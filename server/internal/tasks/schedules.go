@@ -120,14 +120,16 @@ func (r *Replica) fire(ctx context.Context, b *engine.FiringBatch, now time.Time
 		hasConditions = hasConditions || command.Conditions(s.Writes) != nil
 		return r.Refuse(s, now)
 	})
-	ctx = fair.With(ctx, fair.Party(cmp.Or(b.Party(), "$schedules")))
+	trial := &constraints.Trial{Keys: b.OnTrial()}
+	ctx = constraints.WithTrial(fair.With(ctx, fair.Party(cmp.Or(b.Party(), "$schedules"))), trial)
 	var result command.Result
 	if hasConditions {
 		result, err = r.Propose(ctx, fire, nil)
 	} else { // a search would only read the schedules again
 		result, err = r.Checker.Propose(ctx, fire)
 	}
-	if errors.Is(err, constraints.ErrTurnedSlow) {
+	b.FailTrial(trial.Failed())
+	if errors.Is(err, constraints.ErrPickAgain) {
 		return 0, nil
 	}
 	if _, since := r.Engine.Definitions(command.ClassUser); err != nil || len(result.Appended.Schedules) == 0 && since == defined {

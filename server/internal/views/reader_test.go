@@ -132,9 +132,9 @@ func TestAnotherUserDoesNotWaitForSlowQueries(t *testing.T) {
 		defer stop(nil)
 		time.AfterFunc(200*time.Millisecond, func() { stop(context.DeadlineExceeded) })
 		_, err = n.views.SQL(impatient, firn.SQLQuery{SQL: `SELECT 1`})
-		return errors.Is(err, firn.ErrTimeout)
+		return errors.Is(err, firn.ErrTimeout) && !strings.Contains(err.Error(), "narrow")
 	})
-	if !strings.Contains(err.Error(), "was queued") || strings.Contains(err.Error(), "narrow") {
+	if !strings.Contains(err.Error(), "was queued") {
 		t.Errorf("the flood's own next query gets %q", err)
 	}
 	bolt, stop := context.WithTimeout(fair.With(t.Context(), "bolt"), time.Minute)

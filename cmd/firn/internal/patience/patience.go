@@ -61,7 +61,7 @@ func (p *Timer) Explain(err error) error {
 		if stated := (*firn.Error)(nil); errors.As(err, &stated) && stated.Kind != firn.ErrTimeout {
 			before = "; before that: " + stated.Message
 		}
-		return firn.Errorf(firn.ErrTimeout, "no response within %s; check that the cluster is up and has a leader (firn status), or raise --timeout%s", p.timeout, before)
+		return firn.Errorf(firn.ErrTimeout, "no response within %s; the call is slow or queued, or the cluster is down or has no leader (see firn status); raise --timeout to wait longer%s", p.timeout, before)
 	}
 	if p.ctx.Err() != nil {
 		return ErrInterrupted

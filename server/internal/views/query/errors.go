@@ -21,10 +21,11 @@ import (
 // statement. limited is the caller's context with the time limit.
 func (x *Executor) explain(caller, limited context.Context, sql string, restarts int, err error) error {
 	var known *firn.Error
-	queued, wasQueued := queueTimeOf(limited).queued()
+	queue := queueTimeOf(limited)
+	wasQueued := queue.isLong()
 	switch {
 	case wasQueued && isEndedByDoor(caller):
-		return errQueued("the caller's timeout", queued)
+		return queue.errExceeded("the caller's timeout")
 	case caller.Err() != nil:
 		return caller.Err()
 	case x.running.Err() != nil:
@@ -36,7 +37,7 @@ func (x *Executor) explain(caller, limited context.Context, sql string, restarts
 	case errors.Is(err, schema.ErrCatalogLags):
 		return firn.Errorf(firn.ErrTimeout, "after %v this node has not loaded its view definitions; try again later, or use another node", x.timeMax)
 	case limited.Err() != nil && wasQueued && restarts == 0:
-		tooSlow := errQueued(fmt.Sprintf("its time limit of %v", x.timeMax), queued)
+		tooSlow := queue.errExceeded(fmt.Sprintf("its time limit of %v", x.timeMax))
 		tooSlow.Final = true
 		return tooSlow
 	case limited.Err() != nil:
@@ -194,10 +195,6 @@ func errPaused(l *schema.View, needs firn.Position) error {
 	}
 	return firn.Errorf(firn.ErrUnavailable, "the view %s is paused on this node at position %d, but the query needs %d: %s. Until then, use another node, or the local option to accept stale rows",
 		l.Name, l.Serving.Position, needs, l.Trouble)
-}
-
-func errQueued(limit string, queued time.Duration) *firn.Error {
-	return firn.Errorf(firn.ErrTimeout, "the query exceeded %s, and was queued behind other work for %v of that; try again when the node is less busy, or use another node", limit, queued)
 }
 
 // isEndedByDoor reports whether a door has cancelled a call at its caller's timeout.

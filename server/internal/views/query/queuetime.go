@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync/atomic"
 	"time"
+
+	"github.com/firndb/firn"
 )
 
 // queueTime adds up how long a query has waited for a slot and for cores. A nil one counts nothing.
@@ -33,12 +35,16 @@ func (q *queueTime) begin() (end func()) {
 
 func (q *queueTime) sum() time.Duration { return time.Duration(q.total.Load()) }
 
-// queued returns the total, and whether it is a tenth or more of the query's time. The query may then
-// not be to blame for a timeout.
-func (q *queueTime) queued() (_ time.Duration, isLong bool) {
-	if q == nil {
-		return 0, false
+// isLong reports whether the query was queued for a tenth or more of its time.
+func (q *queueTime) isLong() bool { return q != nil && q.sum() > time.Since(q.began)/10 }
+
+// errExceeded advises to narrow the query only if it has had a real chance to run.
+func (q *queueTime) errExceeded(limit string) *firn.Error {
+	queued, all := q.sum(), time.Since(q.began)
+	advice := "try again when the node is less busy, or use another node"
+	if all-queued > all/10 {
+		advice = "narrow it if it is slow on an idle node too, or else " + advice
 	}
-	total := q.sum()
-	return total.Round(time.Millisecond), total > 0 && total >= time.Since(q.began)/10
+	return firn.Errorf(firn.ErrTimeout, "the query exceeded %s: it was queued behind other work for %v, and ran for %v; %s",
+		limit, queued.Round(time.Millisecond), (all - queued).Round(time.Millisecond), advice)
 }
