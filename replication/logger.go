@@ -44,12 +44,19 @@ var levels = map[hclog.Level]slog.Level{
 	hclog.Error: slog.LevelWarn, // for example a peer that is down
 }
 
-// routineErrors are no news: this node is starting or stopping, or a member needs a full copy.
-var routineErrors = []error{errGate, net.ErrClosed, context.Canceled, raft.ErrTransportShutdown, raft.ErrLogNotFound}
+// routineErrors are no news: this node is starting or stopping.
+var routineErrors = []error{errGate, net.ErrClosed, context.Canceled, raft.ErrTransportShutdown}
 
-func isRoutine(args []any) bool {
+// needsFullCopy is a leader's message, with [raft.ErrLogNotFound], when it has dropped the entries
+// that a member needs. Raft also uses it for a gap in the entries to apply, but then it panics.
+const needsFullCopy = "failed to get log"
+
+func isRoutine(msg string, args []any) bool {
 	return slices.ContainsFunc(args, func(arg any) bool {
 		err, ok := arg.(error)
+		if msg == needsFullCopy && errors.Is(err, raft.ErrLogNotFound) {
+			return true
+		}
 		return ok && slices.ContainsFunc(routineErrors, func(routine error) bool { return errors.Is(err, routine) })
 	})
 }
@@ -57,7 +64,7 @@ func isRoutine(args []any) bool {
 // Log logs one message.
 func (l *logger) Log(level hclog.Level, msg string, args ...any) {
 	to, known := levels[level]
-	if isRoutine(args) {
+	if isRoutine(msg, args) {
 		to = min(to, slog.LevelDebug)
 	}
 	if !known || !l.to.Enabled(context.Background(), to) {

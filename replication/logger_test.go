@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft"
 
 	"github.com/firndb/firn/internal/logrepeat"
 )
@@ -33,11 +34,14 @@ func TestLogger(t *testing.T) {
 		}
 		l.Error("failed to heartbeat to", "peer", "n3:7410", "error", "refused")
 		l.With("part", "raft").Warn("servers", "list", hclog.Fmt("%d of %d", 2, 3))
+		l.Error("failed to get log", "index", 7, "error", raft.ErrLogNotFound)
+		l.Warn("failed to get log entry", "index", 8, "error", raft.ErrLogNotFound)
 		time.Sleep(time.Hour)
 		synctest.Wait()
 		want := `level=WARN msg="failed to heartbeat to" peer=n2:7410 error=refused attempt=0
 level=WARN msg="failed to heartbeat to" peer=n3:7410 error=refused
 level=INFO msg=servers part=raft list="2 of 3"
+level=INFO msg="failed to get log entry" index=8 error="log not found"
 level=WARN msg="failed to heartbeat to" peer=n2:7410 error=refused attempt=99 repeated=99
 `
 		if got := out.String(); got != want {
