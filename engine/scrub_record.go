@@ -24,6 +24,7 @@ type ScrubRecord struct {
 	Began    time.Time     `json:"began,omitzero"` // the latest scrub
 	UnderWay bool          `json:"under_way,omitempty"`
 	Position ScrubPosition `json:"position,omitzero"`
+	CutOff   bool          `json:"cut_off,omitempty"` // a purge did not wait for the next position
 }
 
 const (

@@ -17,7 +17,7 @@ import (
 // continues where it stopped.
 type Scrub struct {
 	Rate  uint64        // most bytes to read per second; 0: do not scrub
-	First time.Duration // time after the start of the node in which no scrub begins; default 10 minutes
+	First time.Duration // time after the start of the node in which no scrub begins; default 10 minutes, or 1 if a scrub is overdue
 	Every time.Duration // time between the starts of two scrubs; default a week
 }
 
@@ -25,8 +25,8 @@ const (
 	scrubFirst       = 10 * time.Minute
 	scrubEvery       = 7 * 24 * time.Hour
 	scrubAfterFaults = 24 * time.Hour  // between the starts, if the earlier scrub has found damage
-	scrubAfterStart  = time.Minute     // before an interrupted scrub continues
-	scrubAfterPurge  = 5 * time.Second // likewise, at least
+	scrubAfterStart  = time.Minute     // before an interrupted or overdue scrub
+	scrubAfterPurge  = 5 * time.Second // before an interrupted scrub continues, at least
 )
 
 func (s Scrub) first() time.Duration { return cmp.Or(s.First, scrubFirst) }
@@ -44,12 +44,25 @@ func (s Scrub) dueIn(record engine.ScrubRecord, now time.Time) time.Duration {
 	return record.Began.Add(every).Sub(now)
 }
 
+// delay returns the time after a node's start in which it does not scrub. The default is shorter
+// for an overdue scrub, because the node may never run for that long.
+func (s Scrub) delay(record engine.ScrubRecord, now time.Time) time.Duration {
+	isOverdue := now.Sub(waitsSince(record)) > s.every()
+	if record.UnderWay {
+		return min(s.first(), scrubAfterStart)
+	}
+	if isOverdue && s.First == 0 {
+		return scrubAfterStart
+	}
+	return s.first()
+}
+
 // scrubTask checks the node's data for damage again and again.
 func (n *Node) scrubTask() task.Task {
 	first := n.config.Scrub.first()
 	delay := first
-	if r, err := n.current(); err == nil && r.scrubs.get().UnderWay {
-		delay = min(first, scrubAfterStart)
+	if r, err := n.current(); err == nil {
+		delay = n.config.Scrub.delay(r.scrubs.get(), time.Now())
 	}
 	// Node task: Checks the data for [corruption](../guides/troubleshooting.md#data-corruption).
 	// If it fails: Corruption is found only when the data is read.
@@ -84,8 +97,10 @@ func (n *Node) scrubIfDue(ctx context.Context) (task.Next, error) {
 // scrubRun is the part of a scrub between two interruptions.
 //
 // A purge must wait for the copy of the store that a run reads, so it asks the run to yield. The run
-// then reads at full speed up to the next position that it saves. So a scrub advances however
-// often it is interrupted, even if a layer takes longer than the time between two purges.
+// then reads at full speed up to the next position that it saves. That may take longer than
+// scrubYieldMax, because some steps have no positions inside: their keys hold users' names, and
+// can be deleted, so neither a key nor a count will do. Such a run is cut off, and the next one has
+// no limit. So of two runs at least one advances, however often purges come.
 type scrubRun struct {
 	node        *Node
 	replica     *replica
@@ -93,14 +108,15 @@ type scrubRun struct {
 
 	pace         sleep.Pace // its context ends when the run is to yield
 	record       engine.ScrubRecord
-	bytes        int // read so far
-	hurriedBytes int // of those, after it was asked to yield
-	saveAt       int // the value of bytes from which a position is saved; 0: none was reached yet
+	from         engine.ScrubPosition // where the run began
+	bytes        int                  // read so far
+	hurriedBytes int                  // of those, after it was asked to yield
+	saveAt       int                  // the value of bytes from which a position is saved; 0: none was reached yet
 }
 
 const (
 	scrubStrideBytes = 8 << 20          // are read between two saved positions, at least
-	scrubYieldMax    = 10 * time.Second // afterwards a run ends wherever it is
+	scrubYieldMax    = 10 * time.Second // afterwards a run is cut off, unless the previous one was
 )
 
 var errScrubYields = errors.New("the scrub yields to a purge")
@@ -109,16 +125,18 @@ var errScrubYields = errors.New("the scrub yields to a purge")
 // the next check comes soon.
 func (s *scrubRun) check(ctx context.Context) error {
 	n, r := s.node, s.replica
-	ctx, stop := s.yieldToPurges(ctx)
-	defer stop()
 	if s.record = r.scrubs.get(); !s.record.UnderWay {
 		s.record.Began, s.record.UnderWay, s.record.Position = time.Now().UTC(), true, engine.ScrubPosition{}
 		n.saveScrubs(r, s.record)
 	}
-	fromStart := s.record.Position == engine.ScrubPosition{}
+	ctx, stop := s.yieldToPurges(ctx)
+	defer stop()
+	s.from = s.record.Position
+	fromStart := s.from == engine.ScrubPosition{}
 	read := func(bytes int) error { return s.read(ctx, bytes) }
 	if fromStart {
 		if err := n.checkLog(r, read); err != nil {
+			s.saveUnfinished(ctx)
 			return cmp.Or(context.Cause(ctx), err)
 		}
 	} else {
@@ -131,7 +149,7 @@ func (s *scrubRun) check(ctx context.Context) error {
 	n.judge(r, report)
 	intact := len(report.Faults) == 0
 	if err != nil && (intact || n.ctx.Err() != nil) { // a node that stops repairs nothing, and must find the damage again
-		n.saveScrubs(r, s.record)
+		s.saveUnfinished(ctx)
 		return err
 	}
 	s.finish(report)
@@ -141,16 +159,26 @@ func (s *scrubRun) check(ctx context.Context) error {
 	return nil
 }
 
+// saveUnfinished takes the context of yieldToPurges.
+func (s *scrubRun) saveUnfinished(ctx context.Context) {
+	if errors.Is(context.Cause(ctx), errScrubYields) {
+		s.record.CutOff = true
+	}
+	s.node.saveScrubs(s.replica, s.record)
+}
+
 // yieldToPurges returns a context that ends if the run has not yielded in time.
 func (s *scrubRun) yieldToPurges(parent context.Context) (ctx context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(parent)
 	paced, yield := context.WithCancel(ctx)
 	s.pace = sleep.Pace{Context: paced, Rate: s.node.config.Scrub.Rate}
 	s.node.yieldScrub.Store(&yield)
-	context.AfterFunc(paced, func() {
-		_ = sleep.For(ctx, scrubYieldMax) // if ctx has ended, it keeps its cause
-		cancel(errScrubYields)
-	})
+	if !s.record.CutOff {
+		context.AfterFunc(paced, func() {
+			_ = sleep.For(ctx, scrubYieldMax) // if ctx has ended, it keeps its cause
+			cancel(errScrubYields)
+		})
+	}
 	return ctx, func() { cancel(nil) }
 }
 
@@ -160,7 +188,7 @@ func (s *scrubRun) checkStore(ctx context.Context, read func(int) error) (engine
 		return engine.Report{}, err
 	}
 	name := fmt.Sprintf("scrub-%d", time.Now().UnixNano()) // a purge waits until the names that it has seen are gone
-	course := engine.ScrubCourse{From: s.record.Position, Reached: s.reached}
+	course := engine.ScrubCourse{From: s.from, Reached: s.reached}
 	return s.node.scrubber(s.replica).Continue(ctx, dir.fs.PathJoin(dir.sub(outboxDir), name), read, course)
 }
 
@@ -175,12 +203,13 @@ func (s *scrubRun) read(ctx context.Context, bytes int) error {
 
 func (s *scrubRun) reached(p engine.ScrubPosition) error {
 	s.record.Position = p
-	if s.saveAt == 0 { // what was read to get here is no progress
+	if s.saveAt == 0 || p == s.from { // what was read to get here is no progress
 		s.saveAt = s.bytes + s.strideBytes
 	}
 	if s.bytes < s.saveAt {
 		return nil
 	}
+	s.record.CutOff = false
 	if s.pace.Context.Err() != nil {
 		return errScrubYields
 	}
@@ -197,10 +226,21 @@ func (s *scrubRun) timeSaved() time.Duration {
 // finish ends the scrub. One with faults is not complete, because a fault ends some checks early.
 func (s *scrubRun) finish(report engine.Report) {
 	now := time.Now().UTC()
-	s.record.UnderWay, s.record.Position = false, engine.ScrubPosition{}
+	s.record.UnderWay, s.record.CutOff, s.record.Position = false, false, engine.ScrubPosition{}
 	if len(report.Faults) == 0 {
 		s.record.Completed = now
 	}
 	s.node.saveScrubs(s.replica, s.record)
-	s.node.log.Info("the scrub finished", "events", report.Events, "layers", report.Layers, "bytes", s.bytes, "faults", len(report.Faults), "took", now.Sub(s.record.Began).Round(time.Millisecond))
+
+	var fields []any // a run knows only its own counts
+	if s.from.SkipsEvents() {
+		fields = append(fields, "not_checked", "the store's totals and the tag index's sum, because the scrub was interrupted")
+	} else {
+		fields = append(fields, "events", report.Events, "layers", report.Layers)
+	}
+	if s.from == (engine.ScrubPosition{}) {
+		fields = append(fields, "bytes", s.bytes)
+	}
+	fields = append(fields, "faults", len(report.Faults), "took", now.Sub(s.record.Began).Round(time.Millisecond))
+	s.node.log.Info("the scrub finished", fields...)
 }

@@ -5,7 +5,9 @@ package server
 import (
 	"context"
 	"errors"
+	"os"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -121,6 +123,143 @@ func TestOldScrubIsAWarning(t *testing.T) {
 		r.scrubs.newest.Store(&c.record)
 		if got := strings.Join(n.scrubWarnings(r), ""); strings.Contains(got, "no scrub has completed") != c.warns {
 			t.Errorf("%s: %q", name, got)
+		}
+	}
+}
+
+// Each run takes longer than a purge waits.
+func TestScrubThatWasCutOffReachesItsNextPosition(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		var slow atomic.Bool
+		n, _ := scrubbingAt(t, slowCopies{vfs.NewMem(), &slow}, 1)
+		defer shut(t, n)
+		for i := range 200 {
+			testenv.AwaitSuccess(t, "an append", func() error {
+				_, err := n.Store().Append(t.Context(), firn.To("s-1", firn.Any, bulky(i)))
+				return err
+			})
+		}
+		slow.Store(true)
+		record, err := scrubUntilPurged(t, n)
+		if !record.CutOff {
+			t.Fatalf("the first run was not cut off: %+v, %v", record, err)
+		}
+		for runs := 1; errors.Is(err, errScrubYields) && runs < 50; runs++ {
+			wasCutOff := record.CutOff
+			if record, err = scrubUntilPurged(t, n); wasCutOff && record.CutOff {
+				t.Fatalf("two runs in a row were cut off at %+v", record.Position)
+			}
+		}
+		if err != nil || record.Completed.IsZero() {
+			t.Fatalf("%+v, %v", record, err)
+		}
+	})
+}
+
+// slowCopies delays the beginning of each run's check of the store.
+type slowCopies struct {
+	vfs.FS
+	slow *atomic.Bool
+}
+
+func (fs slowCopies) MkdirAll(dir string, perm os.FileMode) error {
+	if fs.slow.Load() && fs.PathBase(dir) == outboxDir {
+		time.Sleep(2 * scrubYieldMax)
+	}
+	return fs.FS.MkdirAll(dir, perm)
+}
+
+func TestScrubLogsOnlyWhatItKnows(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		n, log := scrubbing(t, vfs.NewMem())
+		defer shut(t, n)
+		r, err := n.current()
+		if err != nil {
+			t.Fatal(err)
+		}
+		for from, want := range map[engine.ScrubPosition]string{
+			{}:                        "events bytes",
+			{Step: "layers"}:          "events",
+			{Step: "layers", Done: 1}: "not_checked",
+			{Step: "tags"}:            "not_checked",
+		} {
+			n.saveScrubs(r, engine.ScrubRecord{Began: time.Now(), UnderWay: true, Position: from})
+			if err := n.scrubOnce(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			synctest.Wait()
+			text := log.String()
+			line, _, _ := strings.Cut(text[strings.LastIndex(text, "the scrub finished"):], "\n")
+			for _, field := range []string{"events", "bytes", "not_checked"} {
+				if strings.Contains(line, field+"=") != strings.Contains(want, field) {
+					t.Errorf("from %+v: %s; want %s", from, line, want)
+				}
+			}
+		}
+	})
+}
+
+func TestScrubAgeSurvivesRestartsBeforeTheFirstScrub(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		fs := vfs.NewMem()
+		var since [3]time.Time
+		for i := range since {
+			n, _ := scrubbing(t, fs)
+			testenv.AwaitSuccess(t, "an append", func() error {
+				_, err := n.Store().Append(t.Context(), firn.To("s-1", firn.Any, bulky(i)))
+				return err
+			})
+			r, err := n.current()
+			if err != nil {
+				t.Fatal(err)
+			}
+			since[i] = r.scrubs.get().Since
+			shut(t, n)
+			time.Sleep(time.Minute)
+		}
+		if !since[2].Equal(since[1]) {
+			t.Errorf("the store has waited since %v", since)
+		}
+	})
+}
+
+func TestOverdueScrubBeginsSoonAfterAStart(t *testing.T) {
+	t.Parallel()
+	now := time.Unix(1790000000, 0)
+	old := now.AddDate(0, 0, -8)
+	for name, c := range map[string]struct {
+		config Scrub
+		record engine.ScrubRecord
+		want   time.Duration
+	}{
+		"new":         {Scrub{}, engine.ScrubRecord{Since: now}, scrubFirst},
+		"recent":      {Scrub{}, engine.ScrubRecord{Since: old, Completed: now}, scrubFirst},
+		"interrupted": {Scrub{}, engine.ScrubRecord{Since: now, UnderWay: true}, scrubAfterStart},
+		"overdue":     {Scrub{}, engine.ScrubRecord{Since: old}, scrubAfterStart},
+		"configured":  {Scrub{First: time.Hour}, engine.ScrubRecord{Since: old}, time.Hour},
+	} {
+		if got := c.config.delay(c.record, now); got != c.want {
+			t.Errorf("%s: after %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestSkippedKeysAreNoProgress(t *testing.T) {
+	t.Parallel()
+	from := engine.ScrubPosition{Step: "streams", Done: 1000}
+	run := &scrubRun{from: from, strideBytes: 100}
+	yielding, yield := context.WithCancel(t.Context())
+	yield()
+	run.pace.Context = yielding
+	for _, done := range []uint64{1000, 1000, 1001} {
+		if done == from.Done {
+			run.bytes += 500
+		}
+		if err := run.reached(engine.ScrubPosition{Step: from.Step, Done: done}); err != nil {
+			t.Fatalf("after %d streams: %v", done, err)
 		}
 	}
 }

@@ -31,6 +31,11 @@ func (n *Node) loadScrubs(r *replica) {
 		record = engine.ScrubRecord{Since: record.Since, Completed: record.Completed}
 	}
 	r.scrubs.newest.Store(&record)
+	if !ok && n.config.Scrub.Rate > 0 {
+		// Otherwise each restart would reset the age. A new store's record is valid only until the
+		// store gets its identity, so its age may count from the second start.
+		n.saveScrubs(r, record)
+	}
 }
 
 // saveScrubs does not fail, because a node with a full disk must still be scrubbed.
@@ -47,12 +52,15 @@ func (n *Node) scrubAge(r *replica) *time.Duration {
 	if n.config.Scrub.Rate == 0 {
 		return nil
 	}
-	record := r.scrubs.get()
-	since := record.Completed
-	if since.IsZero() {
-		since = record.Since
+	return new(max(0, time.Since(waitsSince(r.scrubs.get()))))
+}
+
+// waitsSince returns since when a store has waited for a complete scrub.
+func waitsSince(record engine.ScrubRecord) time.Time {
+	if record.Completed.IsZero() {
+		return record.Since
 	}
-	return new(max(0, time.Since(since)))
+	return record.Completed
 }
 
 // scrubWarnings has the threshold of FirnScrubOld in deploy/alerts.yaml.

@@ -25,6 +25,7 @@ type Course struct {
 
 	// Reached is called between two pieces of work, as long as no fault was found. Everything
 	// before the position is intact. An error ends the check. It may be nil.
+	// If the check must read keys again to find From, it reports From once more afterwards.
 	Reached func(Position) error
 }
 
@@ -70,18 +71,26 @@ func (p Position) stepIndex() int {
 	return slices.IndexFunc(steps, func(s step) bool { return s.name != "" && s.name == p.Step })
 }
 
+// SkipsEvents reports whether a check that begins here leaves out events. It then cannot
+// compare the sums over all of them: the store's totals, and the postings of the tag index.
+func (p Position) SkipsEvents() bool {
+	if p.Step == stepLayers {
+		return p.Done > 0
+	}
+	return p.stepIndex() >= 0
+}
+
 // runSteps runs the steps that are left.
 func (v *verifier) runSteps(ctx context.Context) error {
 	first := v.course.From.stepIndex()
+	v.skippedSome = v.course.From.SkipsEvents()
 	for i, s := range steps {
 		if s.name != "" && i < first {
-			v.skippedSome = true
 			continue
 		}
 		v.step, v.skip = s.name, 0
 		if i == first {
 			v.skip = v.course.From.Done
-			v.skippedSome = v.skippedSome || v.skip > 0
 		}
 		if s.name != "" {
 			if err := v.reach(v.skip); err != nil {

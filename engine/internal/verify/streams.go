@@ -86,7 +86,7 @@ func (v *verifier) beginStream(stream string) error {
 	} else {
 		v.counted.Streams++
 	}
-	if done <= v.skip {
+	if done < v.skip {
 		return nil
 	}
 	return v.reach(done)
@@ -120,11 +120,13 @@ func (v *verifier) lives(ctx context.Context) error {
 		}
 		previous := before
 		before = state
-		if states++; states <= v.skip {
+		if states++; states < v.skip {
 			return nil
 		}
-		if err := v.life(l, key, stream, previous, state); err != nil {
-			return err
+		if states > v.skip {
+			if err := v.life(l, key, stream, previous, state); err != nil {
+				return err
+			}
 		}
 		return v.reach(states)
 	})
