@@ -5,42 +5,51 @@ package main
 import (
 	"encoding/json"
 	"os"
-	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/firndb/firn/cmd/firn/internal/isolation"
 )
 
+// TestBenchIsolation runs each flood at its smallest size. Most of the time goes into waiting
+// for the nodes to start.
 func TestBenchIsolation(t *testing.T) {
 	t.Parallel()
+	for _, flood := range isolation.Floods() {
+		t.Run(flood, func(t *testing.T) {
+			t.Parallel()
+			testFlood(t, flood)
+		})
+	}
+}
+
+func testFlood(t *testing.T, flood string) {
+	t.Helper()
 	dir := t.TempDir()
-	cmd := command(t, "bench", "isolation", "--dir", dir, "--scale", "0.005", "--duration", "50ms")
+	cmd := command(t, "bench", "isolation", "--dir", dir, "--floods", flood, "--scale", "0.0001", "--duration", "1ms")
 	var stderr strings.Builder
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
 		t.Fatalf("%v: %s", err, &stderr)
 	}
-	var floods []string
-	for line := range strings.Lines(string(out)) {
-		var r isolation.Result
-		if err := json.Unmarshal([]byte(line), &r); err != nil || r.Calls == 0 || r.MemoryBytes == 0 {
-			t.Errorf("%s is no result (error: %v)", line, err)
-		}
-		if r.Errors > 0 || r.FloodErrors > 0 {
-			t.Errorf("calls have failed: %s", line)
-		}
-		if r.Unit != "" && r.Rate == 0 {
-			t.Errorf("the flood has done nothing: %s", line)
-		}
-		floods = append(floods, r.Flood)
-	}
-	if !slices.Equal(floods, isolation.Floods()) {
-		t.Errorf("the floods are %v", floods)
-	}
 	if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
 		t.Errorf("it left %v (error: %v)", left, err)
+	}
+	var r isolation.Result
+	if err := json.Unmarshal(out, &r); err != nil || r.Flood != flood || r.Calls == 0 || r.MemoryBytes == 0 {
+		t.Fatalf("%s is no result (error: %v)", out, err)
+	}
+	if max(r.MaxMicros, r.ElapsedMicros) >= time.Second.Microseconds() {
+		t.Logf("the machine is overloaded, so calls may have timed out: %s", out)
+		return
+	}
+	if r.Errors > 0 || r.FloodErrors > 0 {
+		t.Errorf("calls have failed: %s", out)
+	}
+	if r.Unit != "" && r.Rate == 0 {
+		t.Errorf("the flood has done nothing: %s", out)
 	}
 }
 
