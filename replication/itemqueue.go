@@ -119,7 +119,11 @@ func (q *itemQueue) takeInTurns(room int64) (entry []*item) {
 	var bytes, cost int64
 	hasLight := false
 	for p, t, ok := q.backlog.Peek(); ok; p, t, ok = q.backlog.Peek() {
-		isFull := bytes+t.bytes > entryBytesMax || q.shortLeft > 0 && cost+t.costs() > shortEntryCost
+		own := t.bytes // suffices while a party is alone, and saves parsing its items
+		if q.shortLeft > 0 || len(q.backlog.Of(p)) < q.backlog.Len() {
+			own = t.costs()
+		}
+		isFull := bytes+t.bytes > entryBytesMax || q.shortLeft > 0 && cost+own > shortEntryCost
 		if isFull && len(entry) > 0 || bytes+t.bytes > room {
 			if q.shortLeft = max(0, q.shortLeft-1); hasLight && t.bytes > lightBytes {
 				q.shortLeft = shortEntries
@@ -127,8 +131,8 @@ func (q *itemQueue) takeInTurns(room int64) (entry []*item) {
 			break
 		}
 		q.backlog.Pop()
-		q.backlog.Charge(p, t.costs())
-		entry, bytes, cost = append(entry, t.items...), bytes+t.bytes, cost+t.costs()
+		q.backlog.Charge(p, own)
+		entry, bytes, cost = append(entry, t.items...), bytes+t.bytes, cost+own
 		hasLight = hasLight || t.bytes <= lightBytes && p != "" && len(q.backlog.Of(p)) == 0
 	}
 	return entry

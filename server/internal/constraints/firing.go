@@ -12,8 +12,9 @@ import (
 
 const (
 	// A Fire ends with the firing that reaches one of these. Each firing keeps a copy of its states.
-	fireTimeMax   = 50 * time.Millisecond
-	fireCopiesMax = 16 << 20
+	fireTimeMax     = 50 * time.Millisecond
+	slowFireTimeMax = 250 * time.Millisecond // if a stream is known to be slow; no quick schedule waits then
+	fireCopiesMax   = 16 << 20
 
 	// A Fire waits for a load until that is slow, and its firing is then proposed beside the others. It
 	// waits again until the load has stalled, and is then passed over.
@@ -27,7 +28,11 @@ const (
 var ErrPickAgain = errors.New("the due schedules must be picked again")
 
 func (r *round) endsFire() bool {
-	return r.watch.elapsed() >= fireTimeMax || r.cost.copies >= fireCopiesMax
+	limit := fireTimeMax
+	if r.hasSlowStream {
+		limit = slowFireTimeMax
+	}
+	return r.watch.elapsed() >= limit || r.cost.copies >= fireCopiesMax
 }
 
 // fireTime saves other requests the look at the clock.

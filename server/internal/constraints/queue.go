@@ -190,8 +190,10 @@ func (r *request) mayJoin(own *round) bool {
 	return true
 }
 
-func (r *request) isSlow() bool {
-	return r.slow || slices.ContainsFunc(r.places, func(p place) bool { return p.stream.slow })
+func (r *request) isSlow() bool { return r.slow || r.hasSlowStream() }
+
+func (r *request) hasSlowStream() bool {
+	return slices.ContainsFunc(r.places, func(p place) bool { return p.stream.slow })
 }
 
 // takeAllWaiting fails the requests that are in no round.

@@ -31,14 +31,15 @@ const (
 
 // round is some requests that are proposed together, and may build on each other.
 type round struct {
-	definitions Definitions
-	defined     firn.Position
-	decoder     record.Decoder
-	requests    []*request
-	proposals   []replication.Proposal
-	unanswered  atomic.Int32 // of the proposals
-	cost        roundCost
-	watch       stopwatch // of a slow round
+	definitions   Definitions
+	defined       firn.Position
+	decoder       record.Decoder
+	requests      []*request
+	proposals     []replication.Proposal
+	unanswered    atomic.Int32 // of the proposals
+	cost          roundCost
+	watch         stopwatch // of a slow round
+	hasSlowStream bool      // likewise
 
 	// The last evaluation, until its party is charged for it.
 	party fair.Party
@@ -122,7 +123,7 @@ func (c *Checker) take(r *round) (next *request, failed []*request) {
 		case unloaded >= 0:
 			c.park(next, next.places[unloaded].stream, r.definitions)
 		case next.isSlow():
-			own := &round{definitions: r.definitions, defined: r.defined}
+			own := &round{definitions: r.definitions, defined: r.defined, hasSlowStream: next.hasSlowStream()}
 			own.add(next)
 			c.running.Go(func() { c.runSlow(own) })
 		default:
