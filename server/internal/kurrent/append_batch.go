@@ -136,7 +136,7 @@ func (c *batchCall) commit(b *batch) error {
 	if b.err != nil {
 		return c.answer(b, nil, b.err)
 	}
-	ctx, cancel := b.withDeadline(c.stream.Context())
+	ctx, cancel := b.withDeadline(service.AsOneSender(c.stream.Context()))
 	if _, ok := describedBy(b.stream); ok {
 		success, err := b.run(ctx)
 		cancel()

@@ -7,12 +7,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/types/known/durationpb"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/connect/kurrentdb"
@@ -128,6 +130,27 @@ func TestBatchAppendKeepsTheOrder(t *testing.T) {
 	}
 	s.equal(details, [5]string{3: "event_store.client.WrongExpectedVersion", 4: "event_store.client.BadRequest"})
 	s.equal(s.read(whole(s.name)), "A B C D")
+}
+
+// Each append gets a context of its own for its deadline, and a large one is checked aside.
+func TestBatchAppendKeepsTheOrderOfLargeAppendsWithDeadlines(t *testing.T) {
+	const appends = 100
+	s := newSession(t)
+	call := must(s.streams.BatchAppend(s.ctx))
+	for i := range appends {
+		o := expecting(s.name, noStream)
+		if i > 0 {
+			o = expecting(s.name, int64(i-1))
+		}
+		o.Deadline = durationpb.New(time.Hour)
+		data := strings.Repeat("1", 1+i%2*5000)
+		s.equal(call.Send(&pb.BatchAppendReq{CorrelationId: kurrentdb.UUID(firn.NewID()), Options: o, ProposedMessages: []*pb.ProposedMessage{event("A", data)}, IsFinal: true}), nil)
+	}
+	for range appends {
+		if r := must(call.Recv()); r.Error != nil {
+			t.Fatal(r.Error.GetDetails().MessageName())
+		}
+	}
 }
 
 func TestAppendRecords(t *testing.T) {

@@ -50,11 +50,11 @@ func (o *arrivals) mustWait(ctx context.Context) bool {
 	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.last[ctx.Done()] != nil
+	return o.last[senderOf(ctx)] != nil
 }
 
 func (o *arrivals) enter(ctx context.Context) arrival {
-	a := arrival{caller: ctx.Done(), left: make(chan struct{})}
+	a := arrival{caller: senderOf(ctx), left: make(chan struct{})}
 	o.entered.Add(1)
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -24,13 +24,27 @@ type pipeline struct {
 	stream string
 }
 
+type senderKey struct{}
+
+// AsOneSender returns a context whose appends keep their order even if each derives another context from it.
+func AsOneSender(ctx context.Context) context.Context {
+	return context.WithValue(ctx, senderKey{}, ctx.Done())
+}
+
+func senderOf(ctx context.Context) <-chan struct{} {
+	if sender, ok := ctx.Value(senderKey{}).(<-chan struct{}); ok {
+		return sender
+	}
+	return ctx.Done()
+}
+
 // pipelinesOf counts the key of a schedule as a stream, so that a cancellation follows its setting.
 func pipelinesOf(ctx context.Context, writes []command.Write) (all []pipeline) {
 	for _, w := range writes {
 		if w.Schedule != nil {
-			all = append(all, pipeline{ctx.Done(), w.Schedule.Key})
+			all = append(all, pipeline{senderOf(ctx), w.Schedule.Key})
 		} else if w.Condition == nil {
-			all = append(all, pipeline{ctx.Done(), string(w.Stream)})
+			all = append(all, pipeline{senderOf(ctx), string(w.Stream)})
 		}
 	}
 	return all
