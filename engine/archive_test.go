@@ -153,32 +153,37 @@ func TestLastMatchIsCheckedWithoutTheBucket(t *testing.T) {
 	}
 }
 
-// A deadline that needs the bucket waits for it, and holds up no other.
+// A deadline that needs the bucket waits for it, and holds up only those that conflict with it.
 func TestDeadlineWaitsForTheBucket(t *testing.T) {
 	t.Parallel()
 	s := openArchiving(t)
 	s.accept(s.item(firn.ScheduleIn("needs", time.Minute, dueEvent("due-1", "1"), firn.Unless(tagged("mail:ann")))))
-	s.accept(s.item(firn.ScheduleIn("free", time.Hour, dueEvent("due-1", "2"), firn.Unless(tagged("mail:bob")))))
+	s.accept(s.item(firn.ScheduleIn("follows", 2*time.Minute, dueEvent("due-1", "2"))))
+	s.accept(s.item(firn.ScheduleIn("free", time.Hour, dueEvent("due-2", "3"), firn.Unless(tagged("mail:bob")))))
 	s.people(1)
 	s.pad()
 	s.Archive()
 	s.bucket.SetAway(true)
 	s.emptyCache()
 	s.now = s.now.Add(2 * time.Hour)
-	fire := func(needs firn.ScheduleState) {
+	if _, err := s.Propose(t.Context(), s.due()); err == nil {
+		t.Fatal("a Fire that begins with a search in the bucket succeeds without the bucket")
+	}
+	fire := func(want ...firn.ScheduleState) {
 		t.Helper()
 		_, err := s.Propose(t.Context(), s.due())
-		if err != nil || s.show("needs").State != needs || s.show("free").State != firn.ScheduleFired {
-			t.Fatalf("a Fire gets %v, and the schedules are %v and %v", err, s.show("needs").State, s.show("free").State)
+		got := []firn.ScheduleState{s.show("needs").State, s.show("follows").State, s.show("free").State}
+		if err != nil || !slices.Equal(got, want) {
+			t.Fatalf("a Fire gets %v, and the schedules are %v, want %v", err, got, want)
 		}
 	}
-	fire(firn.SchedulePending)
+	fire(firn.SchedulePending, firn.SchedulePending, firn.ScheduleFired)
 	if s.due() != nil {
-		t.Error("the schedule keeps its place before later ones")
+		t.Error("a schedule that waits for the bucket is proposed again at once")
 	}
 	s.bucket.SetAway(false)
 	s.now = s.now.Add(time.Minute)
-	fire(firn.ScheduleSkipped)
+	fire(firn.ScheduleSkipped, firn.ScheduleFired, firn.ScheduleFired)
 }
 
 func TestFindingsGetStale(t *testing.T) {
