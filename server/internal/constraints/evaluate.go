@@ -119,8 +119,8 @@ func (c *Checker) checkInvariants(ctx context.Context, in *round, r *request, a 
 	if err := a.checkConserved(ctx, streams); err != nil || a.refusal != nil {
 		return err
 	}
-	if r.failsTrial(ctx, a, streams) {
-		return ErrPickAgain
+	if trial := r.trialOf(a); trial != nil {
+		return trial.check(ctx, a, streams)
 	}
 	return c.checkUnique(ctx, r, a, streams, in.defined, yield)
 }

@@ -28,22 +28,28 @@ func (t *Trial) Failed() string {
 	return ""
 }
 
-// failsTrial is given the last step of each stream with conserved or unique.
-func (r *request) failsTrial(ctx context.Context, a *candidate, streams []*step) bool {
+// trialOf returns nil unless the candidate is a firing on trial.
+func (r *request) trialOf(a *candidate) *Trial {
 	if !r.isFire {
-		return false
+		return nil
 	}
 	trial, _ := r.ctx.Value(trialKey{}).(*Trial)
 	if trial == nil || !trial.Keys[a.key] {
-		return false
+		return nil
 	}
-	fails := slices.ContainsFunc(streams, func(s *step) bool {
+	return trial
+}
+
+// check is given the last step of each stream with conserved or unique. A firing that passes it gains
+// no unique value, so it needs no look at the index.
+func (t *Trial) check(ctx context.Context, a *candidate, streams []*step) error {
+	for _, s := range streams {
 		before, errBefore := s.declared.Claims(ctx, s.before.json)
 		after, errAfter := s.declared.Claims(ctx, s.after.json)
-		return errBefore != nil || errAfter != nil || !slices.Equal(before, after)
-	})
-	if fails {
-		trial.failed.Store(&a.key)
+		if errBefore != nil || errAfter != nil || !slices.Equal(before, after) {
+			t.failed.Store(&a.key)
+			return ErrPickAgain
+		}
 	}
-	return fails
+	return nil
 }
