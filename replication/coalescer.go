@@ -162,7 +162,7 @@ func (c *coalescer) enqueue(items ...*item) (room, lone bool, err error) {
 // mayUseReserve lets a party that has nothing queued exceed the limit a little, so that another
 // party's flood refuses none of its items. The caller holds mu.
 func (c *coalescer) mayUseReserve(p fair.Party, bytes int64) bool {
-	return c.held+bytes <= c.limit+c.limit/16 && c.queue.hasOnlyOthersThan(p)
+	return c.held+bytes <= fair.Limit(c.limit, 0) && c.queue.hasOnlyOthersThan(p)
 }
 
 // hasRoom reports whether another entry may be in flight. The caller holds mu.
