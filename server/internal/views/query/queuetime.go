@@ -45,6 +45,6 @@ func (q *queueTime) errExceeded(limit string) *firn.Error {
 	if all-queued > all/10 {
 		advice = "narrow it if it is slow on an idle node too, or else " + advice
 	}
-	return firn.Errorf(firn.ErrTimeout, "the query exceeded %s: it was queued behind other work for %v, and ran for %v; %s",
+	return firn.Errorf(firn.ErrTimeout, "the query exceeded %s: it was queued for %v, and ran for %v; %s",
 		limit, queued.Round(time.Millisecond), (all - queued).Round(time.Millisecond), advice)
 }
