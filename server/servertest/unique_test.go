@@ -227,6 +227,9 @@ func TestUniqueOutlastsLeaders(t *testing.T) {
 		member, leader := fmt.Sprint("member-", n), c.cluster.AwaitLeader()
 		c.accepts(addressOf(member, member))
 		c.cluster.Stop(leader)
+		if _, _, err := c.Head(t.Context(), firn.Consistency{}); err != nil { // an append on the lost connection would have an unknown outcome
+			t.Fatal(err)
+		}
 		c.wantHolder(member, member)
 		c.wantHolder("member-0", "member-0")
 		c.cluster.Run(leader)
