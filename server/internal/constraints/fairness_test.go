@@ -106,8 +106,10 @@ func TestFiringOnTrialMustKeepItsUniqueValues(t *testing.T) {
 	if fired, err := fire(trial); fired != 1 || err != nil {
 		t.Errorf("%d have fired on trial: %v", fired, err)
 	}
-	if _, err := fire(trial); !errors.Is(err, constraints.ErrPickAgain) || trial.Failed() != "frees" {
-		t.Errorf("%q has failed its trial: %v", trial.Failed(), err)
+	for range 2000 { // it fails as soon as its own round begins, and must be answered only once
+		if _, err := fire(trial); !errors.Is(err, constraints.ErrPickAgain) || trial.Failed() != "frees" {
+			t.Fatalf("%q has failed its trial: %v", trial.Failed(), err)
+		}
 	}
 	if fired, err := fire(new(constraints.Trial)); fired != 1 || err != nil {
 		t.Errorf("%d have fired in their turn: %v", fired, err)

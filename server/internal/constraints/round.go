@@ -126,6 +126,7 @@ func (c *Checker) take(r *round) (next *request, failed []*request) {
 			own := &round{definitions: r.definitions, defined: r.defined, hasSlowStream: next.hasSlowStream()}
 			own.add(next)
 			c.running.Go(func() { c.runSlow(own) })
+			continue // that round owns the request, and answers it
 		default:
 			r.add(next)
 			return next, failed
