@@ -50,6 +50,10 @@ type leader struct {
 
 func newLeader(t *testing.T, stateBytes int) *leader {
 	t.Parallel()
+	return startLeader(t, stateBytes)
+}
+
+func startLeader(t *testing.T, stateBytes int) *leader {
 	l := &leader{t: t, store: enginetest.Open(t, enginetest.Options{})}
 	l.beforeLoad = func(context.Context, string) error { return nil }
 	l.beforeApply, l.beforeCheck = func() {}, func(string) {}

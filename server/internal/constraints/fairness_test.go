@@ -8,6 +8,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/firndb/firn"
@@ -18,9 +19,15 @@ import (
 	"github.com/firndb/firn/snapshot"
 )
 
+// Turns go by the time of checks. On a real clock, a busy machine would decide them.
 func TestAnotherUserPassesAFlood(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, passFlood)
+}
+
+func passFlood(t *testing.T) {
 	const flood = 500
-	l := newLeader(t, 0)
+	l := startLeader(t, 0)
 	var opening []firn.Write
 	for i := range flood + 1 {
 		opening = append(opening, book(i, 1))
@@ -31,6 +38,7 @@ func TestAnotherUserPassesAFlood(t *testing.T) {
 	queued := make(chan struct{})
 	l.beforeCheck = func(stream string) {
 		<-queued
+		time.Sleep(100 * time.Microsecond)
 		if stream == "account-0" {
 			checkedBeforeBolt.Store(checked.Load())
 		}

@@ -165,7 +165,11 @@ func (c *Checker) mayBuild() bool {
 // the given one. It returns nil if there is none.
 func (c *Checker) nextReady(own *round) *request {
 	for c.ready.Len() > 0 {
-		_, s, _ := c.ready.Pop()
+		party, s, _ := c.ready.Pop()
+		if s.first != nil && s.first.request.party != party { // it was marked for an earlier request
+			c.ready.Push(s.first.request.party, s)
+			continue
+		}
 		s.isReady = false
 		if s.first != nil && s.first.request.mayJoin(own) {
 			return s.first.request
