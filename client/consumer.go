@@ -52,6 +52,7 @@ type consumer struct {
 	due     []wire.Delivery // received over flow, not yet yielded
 	arrived time.Time       // when due did
 	events  record.Decoder
+	yielded firn.Token // the newest over flow; later deliveries have higher numbers
 
 	confirmed confirmation
 	granted   grant
@@ -129,7 +130,7 @@ func (c *consumer) lose(f *flow) {
 	c.flow = nil
 	began := c.began
 	c.mu.Unlock()
-	c.due = nil
+	c.due, c.yielded = nil, firn.Token{}
 	f.end()
 	c.tries.stood(began)
 }
@@ -181,6 +182,7 @@ func (c *consumer) next(ctx context.Context) (d firn.Delivery, err error) {
 			if !due {
 				continue
 			}
+			c.yielded = next.Token
 			d.Event, err = c.events.Event(next.Stream, next.Record)
 			d.Event.StoredType, d.Event.TypesBetween = next.StoredType, next.TypesBetween
 			if f := next.Fault; f != nil {
@@ -285,10 +287,11 @@ func mayHaveCounted(ctx context.Context, err error) error {
 	return firn.Errorf(firn.ErrUnknown, "the responses may or may not have been recorded: %s; events without a recorded response are redelivered", reason(err))
 }
 
-// giveBack returns the deliveries that have arrived but were never yielded.
-func (c *consumer) giveBack(f *flow) {
+// giveBack returns the deliveries that were never yielded, also those that are still on their way.
+// If it fails, they are given back when the call ends, and the oldest counts as an attempt.
+func (c *consumer) giveBack(ctx context.Context, f *flow) {
 	c.taking.Lock() // next has returned or is about to, because its context has ended
-	unseen := c.due
+	unseen, yielded := c.due, c.yielded
 	c.due = nil
 	c.taking.Unlock()
 	for _, got := range f.in.rest() {
@@ -297,16 +300,27 @@ func (c *consumer) giveBack(f *flow) {
 			unseen = append(unseen, m.Items...)
 		}
 	}
-	if len(unseen) == 0 {
+	var answers []firn.Settlement
+	for i := range unseen {
+		answers = append(answers, firn.Settlement{Token: unseen[i].Token, Outcome: firn.GiveBack})
+	}
+	if len(answers) > 0 {
+		_, _ = c.settle(ctx, f, answers) // the node then hands out no more
+	}
+	answer, _ := c.exchange(ctx, f, &wire.Settle{Consume: f.id, AsksDue: true})
+	held, ok := answer.(*wire.StillDue)
+	if !ok {
 		return
 	}
-	answers := make([]firn.Settlement, len(unseen))
-	for i := range unseen {
-		answers[i] = firn.Settlement{Token: unseen[i].Token, Outcome: firn.GiveBack}
+	answers = nil
+	for _, token := range held.Tokens {
+		if token.Number > yielded.Number {
+			answers = append(answers, firn.Settlement{Token: token, Outcome: firn.GiveBack})
+		}
 	}
-	ctx, cancel := context.WithTimeout(c.client.ctx, c.client.o.KeepAlive)
-	defer cancel()
-	c.settle(ctx, f, answers) // if this fails, they are given back when the call ends
+	if len(answers) > 0 {
+		_, _ = c.settle(ctx, f, answers)
+	}
 }
 
 // Close returns what is not settled. It waits until the node has done so, but
@@ -324,13 +338,13 @@ func (c *consumer) Close() error {
 	if f.in.isOver() {
 		return nil
 	}
-	c.giveBack(f)
+	ctx, cancel := context.WithTimeout(c.client.ctx, c.client.o.KeepAlive)
+	defer cancel()
+	c.giveBack(ctx, f)
 	f.conn.notify(f.id, &wire.Plain{Is: wire.KindCancel})
-	timer := time.NewTimer(c.client.o.KeepAlive)
-	defer timer.Stop()
 	select {
 	case <-f.in.ended:
-	case <-timer.C:
+	case <-ctx.Done():
 	}
 	return nil
 }
