@@ -6,6 +6,9 @@ import "slices"
 // other data than in [Registry.Version5].
 func (r *Rules) Exact() bool { return r.hash != r.hash5 }
 
+// ComputesInBinary reports whether a step has arithmetic with binary numbers, where 0.1 * 3 is not 0.3.
+func (r *Rules) ComputesInBinary() bool { return r.binary }
+
 // Version5 returns the upcasters as a cluster runs them below cluster version 6: with 15 digits, and
 // with timestamps compared as text.
 func (r *Registry) Version5() *Registry {

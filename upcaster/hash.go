@@ -31,6 +31,7 @@ func newRules(chains map[string]*chain) *Rules {
 	for _, c := range chains {
 		for _, l := range c.steps {
 			r.leadTo[l.result()] = true
+			r.binary = r.binary || slices.ContainsFunc(l.operations, func(o operation) bool { return o.kind == jqOp && o.program.ComputesInBinary() })
 		}
 	}
 	r.hash, r.hash5 = r.hashWith(func(o operation) operation { return o }), r.hashWith(operation.inVersion5)

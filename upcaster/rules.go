@@ -32,7 +32,8 @@ type Rules struct {
 	leadTo map[typeVersion]bool // the results of the steps
 	taken  map[string]bool      // see storedName
 
-	hash5 [32]byte // of the same steps as cluster version 5 runs them
+	hash5  [32]byte // of the same steps as cluster version 5 runs them
+	binary bool     // see ComputesInBinary
 }
 
 // Empty reports whether there are no steps.

@@ -53,7 +53,7 @@ func (j *journal) rollBack(input any) {
 // commit does for an edited state what settled does for other results, but looks only at the edits.
 // It reports false to leave that to settled.
 func (m *machine) commit(s *State) bool {
-	if m.journal.unsettled && m.ctx.Value(roundedKey{}) != nil {
+	if m.journal.unsettled && !m.exact && m.ctx.Value(roundedKey{}) != nil {
 		return false
 	}
 	size := s.size.plus(extent{parts: 1})
@@ -63,7 +63,12 @@ func (m *machine) commit(s *State) bool {
 	if !m.journal.unsettled {
 		return true
 	}
-	m.rounded = m.rounded || m.anyInexact() && m.editsAreInexact(s)
+	if m.anyInexact() && m.editsAreInexact(s) {
+		m.rounded = true
+		if report, ok := m.ctx.Value(roundedKey{}).(func(string)); ok {
+			m.findStoredInexact(s.newMap(), report)
+		}
+	}
 	// settle cannot fail, because admit has checked the depth.
 	for _, r := range m.journal.replaced {
 		if v, exists := r.object[r.name]; exists {

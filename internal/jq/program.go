@@ -185,6 +185,9 @@ func (p *Program) Named(variable string) *Reach { return p.named[variable] }
 // Computes reports whether a result may depend on the kind of numbers.
 func (p *Program) Computes() bool { return p.computes || len(p.notes) > 0 }
 
+// ComputesInBinary reports whether the program has arithmetic, and its numbers are binary.
+func (p *Program) ComputesInBinary() bool { return !p.decimal && p.Computes() }
+
 // Run runs the program on an input, with a value for each variable, and returns
 // its one result; none and several are errors. The error is an ErrProgram that
 // names the expression, an ErrUnavailable where the machine was too slow, or the

@@ -7,7 +7,8 @@
 //
 // If only the result is longer, it is the nearest float64. If an operand is, arithmetic is binary.
 //
-// A [Long] keeps any digit, but SQLite and gojq cannot compare it. Rules use it for what is longer.
+// A [Long] keeps any digit, but gojq cannot compare it. Rules use it for what is longer. SQL uses a
+// [Fraction], which is either of the two or a quotient, and has a key that SQLite can compare.
 //
 // Snapshots of folds depend on these results. They are the same on every processor, and must
 // never change.
@@ -73,14 +74,17 @@ func withPlaces(f float64, places int) (Number, bool) {
 }
 
 // leadingDigits rounds a finite number to Digits digits.
-func leadingDigits(f float64) Number {
+func leadingDigits(f float64) Number { return digitsOf(f, Digits-1) }
+
+// digitsOf returns the first digit of a finite number and so many more; for -1, as many as identify it.
+func digitsOf(f float64, more int) Number {
 	var buffer [32]byte
-	mantissa, power, _ := bytes.Cut(strconv.AppendFloat(buffer[:0], math.Abs(f), 'e', Digits-1, 64), []byte("e"))
+	mantissa, power, _ := bytes.Cut(strconv.AppendFloat(buffer[:0], math.Abs(f), 'e', more, 64), []byte("e"))
 	exponent, _ := strconv.Atoi(string(power)) // AppendFloat wrote it
-	n := Number{Exponent: exponent - (Digits - 1)}
+	n := Number{Exponent: exponent + 1}
 	for _, c := range mantissa {
 		if c != '.' {
-			n.Units = n.Units*10 + int64(c-'0')
+			n.Units, n.Exponent = n.Units*10+int64(c-'0'), n.Exponent-1
 		}
 	}
 	if f < 0 {

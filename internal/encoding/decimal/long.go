@@ -86,13 +86,20 @@ const floatDigits = 17
 
 // String returns the number as JSON. One that could be a float64 is written as JavaScript writes it.
 func (x Long) String() string {
+	if len(x.digits) > floatDigits {
+		return x.text(-LongDigits, int64(max(LongDigits, len(x.digits))))
+	}
+	return x.text(-5, 21)
+}
+
+// Plain returns the number without an exponent, however long that makes it.
+func (x Long) Plain() string { return x.text(x.Magnitude(), x.Magnitude()) }
+
+// text writes an exponent unless the magnitude is from lowest to highest.
+func (x Long) text(lowest, highest int64) string {
 	sign, point, length := "", x.Magnitude(), int64(len(x.digits))
 	if x.negative {
 		sign = "-"
-	}
-	lowest, highest := int64(-5), int64(21)
-	if length > floatDigits {
-		lowest, highest = -LongDigits, max(LongDigits, length)
 	}
 	switch {
 	case length == 0:

@@ -59,6 +59,9 @@ func (x Long) digit(power int64) int {
 func (x Long) Mul(y Long) (_ Long, exact bool) { return x.times(y).limited() }
 
 func (x Long) times(y Long) Long {
+	if y == longOne {
+		return x
+	}
 	product := x.units()
 	return newLong(x.negative != y.negative, product.Mul(product, y.units()).String(), x.exponent+y.exponent)
 }
@@ -104,12 +107,20 @@ func divideByWord(x, y Long, placesMin int) (quotient []byte, places int, hasRes
 	places = max(bits.Len64(divisor), placesMin)
 	quotient = make([]byte, len(x.digits)+places, len(x.digits)+places+1)
 	var rest uint64
-	for i := range quotient {
-		rest *= 10
-		if i < len(x.digits) {
-			rest += uint64(x.digits[i] - '0')
+	for start := 0; start < len(quotient); start += wordDigits {
+		chunk := quotient[start:min(start+wordDigits, len(quotient))]
+		var next uint64
+		for i := range chunk {
+			if next *= 10; start+i < len(x.digits) {
+				next += uint64(x.digits[start+i] - '0')
+			}
 		}
-		quotient[i], rest = '0'+byte(rest/divisor), rest%divisor
+		high, low := bits.Mul64(rest, uint64(powersOfTen[len(chunk)]))
+		low, carry := bits.Add64(low, next, 0)
+		next, rest = bits.Div64(high+carry, low, divisor)
+		for i := len(chunk) - 1; i >= 0; i-- {
+			chunk[i], next = '0'+byte(next%10), next/10
+		}
 	}
 	return quotient, places, rest != 0
 }
@@ -129,6 +140,9 @@ func (x Long) Mod(y Long) (_ Long, exact bool) {
 }
 
 func (x Long) units() *big.Int {
+	if units, ok := x.word(); ok {
+		return new(big.Int).SetUint64(size(units))
+	}
 	units, _ := new(big.Int).SetString("0"+x.digits, 10) // they are digits
 	return units
 }

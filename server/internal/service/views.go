@@ -206,6 +206,10 @@ func (sh viewShapes) Upcasters(category string) (string, error) {
 
 func (sh viewShapes) UpcastsExactly(category string) bool { return sh.upcasters.For(category).Exact() }
 
+func (sh viewShapes) UpcastsInBinary(category string) bool {
+	return sh.upcasters.For(category).ComputesInBinary()
+}
+
 func (sh viewShapes) LeadsTo(e *firn.Event) bool { return sh.upcasters.LeadsTo(e) }
 
 func (sh viewShapes) Tags() string { return sh.tags.Version() }

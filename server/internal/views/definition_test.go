@@ -59,7 +59,7 @@ columns: {t: text, i: integer, r: real, d: decimal, e: decimal(4), b: boolean, w
 	n.define("view: computed\non: {'*': . + $event.data}" + columns)
 	n.append("c-1", `A {"t": "\u00e9", "i": 9007199254740993, "r": 1.5, "d": 100.10, "e": "-0.5", "b": true, "w": "2026-03-01 12:00:00.5", "j": {"a":[1.0]}, "x\"#); --": "y"}`)
 	n.append("c-2", `A {"i": 3.0, "j": "text"}`)
-	wrong := []string{`{"t": 1}`, `{"i": 1.5}`, `{"i": 1e19}`, `{"r": "1"}`, `{"d": 1234567890123456.7}`, `{"d": "NaN"}`, `{"b": 1}`, `{"w": "03/01/2026"}`, `[1]`,
+	wrong := []string{`{"t": 1}`, `{"i": 1.5}`, `{"i": 1e19}`, `{"r": "1"}`, `{"d": 1e101}`, `{"d": "NaN"}`, `{"b": 1}`, `{"w": "03/01/2026"}`, `[1]`,
 		`{"t": "` + strings.Repeat("x", 300_000) + `"}`}
 	for i, data := range wrong {
 		n.append(fmt.Sprint("c-wrong", i), "A "+data)

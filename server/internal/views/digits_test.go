@@ -15,12 +15,12 @@ func TestLongNumbersInEventsAndViews(t *testing.T) {
 	n.append("w-2", `D {"a":-5.000000000000000001,"id":89014103211118510722,"n":4}`)
 	n.append("w-3", `D {"id":"89014103211118510720","n":7}`)
 	n.define(`{view: kept, category: w, on: {D: '{data: $event.data}'}, columns: {data: json}}`)
-	rounded := map[string]string{"warning": "has more digits than SQL can hold"}
 	for _, table := range []string{"events", "kept"} {
 		for sql, want := range map[string]map[string]string{
-			"SELECT sum(data->>'a') FROM ":                                      rounded,
-			"SELECT data->>'id' FROM ":                                          rounded,
-			"SELECT count(DISTINCT data->>'id') FROM ":                          rounded,
+			"SELECT sum(data->>'a') FROM ":                                      {"rows": "[[-1e-18]]"},
+			"SELECT data->>'id' FROM ":                                          {"rows": `[[89014103211118510720],[89014103211118510722],["89014103211118510720"]]`},
+			"SELECT data->>'a' FROM ":                                           {"warning": "-5.000000000000000001 is rounded"},
+			"SELECT count(DISTINCT data->>'id') FROM ":                          {"rows": "[[3]]"},
 			"SELECT count(DISTINCT CAST(data->>'id' AS text)) FROM ":            {"rows": "[[2]]"},
 			"SELECT sum(data->>'id' = '89014103211118510720') FROM ":            {"rows": "[[2]]"},
 			"SELECT sum(CAST(data->>'a' AS real)) FROM ":                        {"rows": "[[0]]"},
@@ -30,7 +30,7 @@ func TestLongNumbersInEventsAndViews(t *testing.T) {
 			n.wantAnswer(firn.SQLQuery{SQL: sql + table}, want)
 		}
 	}
-	_, err := n.views.SQL(t.Context(), firn.SQLQuery{SQL: "SELECT sum(data->>'a') FROM events", FailOnWarning: true})
+	_, err := n.views.SQL(t.Context(), firn.SQLQuery{SQL: "SELECT min(data->>'a') FROM events", FailOnWarning: true})
 	wantError(t, err, firn.ErrProgram, "-5.000000000000000001")
 }
 

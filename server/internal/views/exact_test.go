@@ -293,11 +293,16 @@ func TestNumbersThatAreTooLongForTheirColumns(t *testing.T) {
 	n := start(t)
 	for i, c := range []struct{ column, rule, want string }{
 		{"decimal", "$event.data + 0.2", `[[1.20,false]]`},
-		{"decimal", "$event.data * 1000000 - 3 * 0.0000000375", `[[999999.999999888,true]]`},
-		{"decimal", "$event.data + 1e-18", `[[1.00,true]]`},
-		{"decimal", "$event.data * 0.3333333333333333 * 3", `[[1.00,true]]`},
+		{"decimal", "$event.data * 1000000 - 3 * 0.0000000375", `[[999999.9999998875,false]]`},
+		{"decimal", "$event.data + 1e-18", `[[1.000000000000000001,false]]`},
+		{"decimal", "$event.data * 0.3333333333333333 * 3", `[[0.9999999999999999,false]]`},
 		{"decimal", "$event.data / 3", `[]`},
-		{"decimal", "$event.data + 12345678901234.56", `[]`},
+		{"decimal", "$event.data + 12345678901234.56", `[[12345678901235.56,false]]`},
+		{"decimal", "$event.data + 12345678901234.56 | .third = 1 / 3", `[[12345678901235.56,true]]`},
+		{"decimal", "($event.data / 3 | tostring)", `[]`},
+		{"decimal", "$event.data + 1 / 3 + 1e-18", `[]`},
+		{"decimal", "($event.data + 1 | sqrt)", `[]`},
+		{"decimal", "($event.data / 3 | round(17))", `[[0.33333333333333333,false]]`},
 		{"integer", "$event.data + 1e-18", `[[1,true]]`},
 		{"integer", "$event.data * 0.3333333333333333 * 60", `[[20,true]]`},
 		{"integer", "$event.data * 0.10000000000000001 * 100", `[[10,true]]`},
@@ -316,7 +321,7 @@ func TestNumbersThatAreTooLongForTheirColumns(t *testing.T) {
 }
 
 // After a restart a row is not in memory, and all its columns are computed again at its next event.
-func TestAShortenedColumnDoesNotFailLater(t *testing.T) {
+func TestALongDecimalDoesNotFailLater(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	n.define("{view: v, category: acct, on: {Paid: .n += $event.data, Split: .third = $event.data / 3}, columns: {n: decimal}}")
@@ -325,7 +330,7 @@ func TestAShortenedColumnDoesNotFailLater(t *testing.T) {
 	n.close()
 	n.open()
 	n.append("acct-1", "Split 10")
-	n.want("SELECT n, _rounded FROM v", "[[999999.999999888,true]]")
+	n.want("SELECT n, _rounded FROM v", "[[999999.9999998875,true]]")
 }
 
 func TestAQuotientKeepsItsValueInARealColumn(t *testing.T) {
@@ -378,7 +383,10 @@ func TestLongFractionsInJSONAreExactOrWarn(t *testing.T) {
 				statement := fmt.Sprintf("SELECT %s FROM (SELECT %s FROM json_each('[%s,%s]'))", expression, columns, texts[0], texts[1])
 				result := n.ask(firn.SQLQuery{SQL: statement})
 				got, _ := new(big.Rat).SetString(fmt.Sprint(result.Rows[0][0]))
-				if want := exact(new(big.Rat), &operands[0], &operands[1]); got.Cmp(want) != 0 && len(result.Warnings) == 0 {
+				want := exact(new(big.Rat), &operands[0], &operands[1])
+				nearest, _ := want.Float64()
+				isQuotient := expression == "x / 2" || expression == "avg(v)"
+				if isRounded := result.Rows[0][0] == nearest && (isQuotient || len(result.Warnings) > 0); got.Cmp(want) != 0 && !isRounded {
 					t.Errorf("%s gives %v without a warning, want %s", statement, result.Rows[0], want.FloatString(30))
 				}
 			}
@@ -386,12 +394,12 @@ func TestLongFractionsInJSONAreExactOrWarn(t *testing.T) {
 	}
 }
 
-func TestGuessedMeasurementsFailNoQuery(t *testing.T) {
+func TestARoundedSumOfRealsFailsNoQuery(t *testing.T) {
 	t.Parallel()
 	n := start(t)
 	const from = " FROM json_each('[1.1234567890123457, 1000]')"
 	n.wantWarnings("SELECT sum(CAST(value AS real))" + from)
-	n.wantWarnings("SELECT sum(CAST(value AS decimal))"+from, firn.WarnPrecision)
+	n.wantWarnings("SELECT sum(CAST(value AS decimal))" + from)
 	result := n.ask(firn.SQLQuery{SQL: "SELECT sum(value)" + from, FailOnWarning: true})
 	if len(result.Warnings) != 1 || result.Warnings[0].Kind != firn.WarnMeasurement {
 		t.Errorf("got %+v", result)

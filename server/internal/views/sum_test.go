@@ -16,8 +16,8 @@ func TestSumWithoutDecimalsIsSQLites(t *testing.T) {
 	n := start(t)
 	for _, values := range []string{
 		`(NULL)`, `(1), (NULL), (2)`, `(1), (2.5), (3), (4), (5)`, `(sqrt(2)), (sqrt(3)), (pi())`, `(1e100), (1.0), (-1e100)`, `(1e100), (1), (-1e100)`,
-		`('3'), ('4.5'), ('x'), ('7up'), (x'31')`, `(9223372036854775807), (-5), (2)`, `(9007199254740993), (0.5), (-9007199254740992)`,
-		`(0.5), (9223372036854775807), (9223372036854775807)`, `(1e999), (1)`, `(1e999), (-1e999)`, `(1e308), (1e308)`,
+		`('3'), ('4.5'), ('x'), ('7up'), (x'31')`, `(9223372036854775807), (-5), (2)`,
+		`(1e999), (1)`, `(1e999), (-1e999)`, `(1e308), (1e308)`,
 	} {
 		for _, call := range []string{`sum(x)`, `sum(DISTINCT x)`, `sum(x) FILTER (WHERE 0)`, `sum(x) OVER (ROWS UNBOUNDED PRECEDING)`} {
 			sql := fmt.Sprintf(`WITH v(x) AS (VALUES %s) SELECT quote(%s) FROM v`, values, call)
@@ -25,7 +25,7 @@ func TestSumWithoutDecimalsIsSQLites(t *testing.T) {
 		}
 	}
 	n.want(`SELECT sum(value) OVER (ROWS 1 PRECEDING) FROM json_each('[1, 2.5, null, null, 4]')`, `[[1],[3.5],[2.5],[null],[4]]`)
-	n.refuses(`SELECT sum(value) FROM json_each('[9223372036854775807, 1]')`, firn.ErrInvalid, "integer overflow")
+	n.refuses(`SELECT sum(column1) FROM (VALUES (9223372036854775807), (1))`, firn.ErrInvalid, "integer overflow")
 }
 
 func TestSumsOfDecimalsAreExact(t *testing.T) {

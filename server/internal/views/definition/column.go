@@ -31,9 +31,9 @@ var BuiltInColumns = map[string]string{"_key": "key", "_position": "since", "_pa
 func StoredName(i int) string { return "c" + strconv.Itoa(i) }
 
 // sqlTypes has the declared type for each type of column. SQLite takes a column's affinity from
-// the words in it, and reports it with each answer.
+// the words in it, and reports it with each answer. BLOB gives none.
 var sqlTypes = map[firn.ColumnType]string{
-	firn.TextColumn: "TEXT", firn.IntegerColumn: "INTEGER", firn.RealColumn: "REAL", firn.DecimalColumn: "DECIMAL_REAL",
+	firn.TextColumn: "TEXT", firn.IntegerColumn: "INTEGER", firn.RealColumn: "REAL", firn.DecimalColumn: "DECIMAL_BLOB",
 	firn.BooleanColumn: "BOOLEAN", firn.TimeColumn: "TIME_TEXT", firn.JSONColumn: "JSON_TEXT", firn.BlobColumn: "BLOB",
 }
 
@@ -115,13 +115,10 @@ func (c *Column) Value(member any) (any, error) {
 			return f, nil
 		}
 	case firn.DecimalColumn:
-		if f, ok := decimal.Parse(text + string(number)); ok {
-			return f, nil
+		if x, ok := ParseDecimal(text + string(number)); ok {
+			return sqlfunc.StoredDecimal(decimal.FractionOfLong(x)), nil
 		}
-		advice = fmt.Sprintf("a decimal is a number of at most %d digits; round a quotient or a long product in the rule, as in (.total / 3 | round(%d)), or give the column another type", decimal.Digits, c.Places)
-		if !isNumber {
-			advice = fmt.Sprintf("a decimal is a number of at most %d digits, like 9.50; correct the rule, or give the column another type", decimal.Digits)
-		}
+		advice = fmt.Sprintf("a decimal is a number like 9.50, with at most %d digits; correct the rule, or give the column another type", decimal.LongDigits)
 	case firn.BooleanColumn:
 		if truth, ok := member.(bool); ok {
 			return firn.SQLValue(truth)
@@ -143,7 +140,28 @@ func (c *Column) Value(member any) (any, error) {
 	case firn.JSONColumn:
 		return memberJSON(member), nil
 	}
-	return nil, fmt.Errorf("the column %s is of type %s, and the state has %.60s; %s", c.Name, c.Type, memberJSON(member), advice)
+	return nil, c.misfit(member, advice)
+}
+
+func (c *Column) misfit(member any, advice string) error {
+	return fmt.Errorf("the column %s is of type %s, and the state has %.60s; %s", c.Name, c.Type, memberJSON(member), advice)
+}
+
+// ParseDecimal reads a number that a decimal column takes, such as -12.50 or 1e3.
+func ParseDecimal(text string) (_ decimal.Long, ok bool) {
+	if !sqlfunc.IsNumber(text) || strings.TrimSpace(text) != text {
+		return decimal.Long{}, false
+	}
+	x, _ := decimal.ParseLong(text) // an exponent that it cuts is out of range anyway
+	return x, x.Len() <= decimal.LongDigits && max(x.Magnitude(), -x.Magnitude()) <= decimal.LongDigits
+}
+
+// Stored returns a value from the file as [Column.Value] gives it. Earlier releases stored decimals as reals.
+func (c *Column) Stored(value any) any {
+	if f, isReal := value.(float64); isReal && c.Type == firn.DecimalColumn {
+		return sqlfunc.StoredDecimal(decimal.FractionOf(f))
+	}
+	return value
 }
 
 // wholeNumber also accepts numbers such as 3.0 and 1e3.

@@ -6,7 +6,6 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"maps"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"github.com/firndb/firn/internal/encoding/decimal"
 	"github.com/firndb/firn/internal/encoding/jsonline"
 	"github.com/firndb/firn/server/internal/views/past"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -151,10 +151,7 @@ func (a *Additive) IsExact(totals ...*past.Total) bool {
 				sum = sum.Plus(t.Cells[i])
 			}
 		}
-		switch {
-		case sum.NeedsNumber, sum.Size >= past.SizeMax,
-			f.typ == firn.IntegerColumn && sum.Places > 0,
-			f.typ == firn.DecimalColumn && sum.Size >= int64(math.Pow10(decimal.Digits)):
+		if isFraction := f.typ == firn.IntegerColumn && sum.Places > 0; sum.NeedsNumber || sum.Size >= past.SizeMax || isFraction {
 			return false
 		}
 	}
@@ -175,6 +172,8 @@ func (a *Additive) Columns(key string, t *past.Total) []any {
 			values[f.column], _ = a.plan.Columns[f.column].Value(assignedMember(c.Text)) // cellOf has tried it
 		case f.typ == firn.IntegerColumn:
 			values[f.column] = c.Units
+		case f.typ == firn.DecimalColumn:
+			values[f.column] = sqlfunc.StoredDecimal(decimal.FractionOfNumber(decimal.Number{Units: c.Units, Exponent: -int(c.Places)}))
 		default:
 			values[f.column] = decimal.Number{Units: c.Units, Exponent: -int(c.Places)}.Float()
 		}

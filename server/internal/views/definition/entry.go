@@ -38,8 +38,8 @@ type Target struct {
 	Ordinal int    // among the targets of the event
 	Items   []byte // those of each that have the key, in a form that each.go describes; nil without each
 
-	RowRounded  bool // set by [Plan.ValuesAfter] if the row has lost digits
-	ruleRounded bool // by this event's rule or upcasters
+	RowRounded bool     // set by [Plan.ValuesAfter] if the row has lost digits
+	inexact    []string // the quotients and roots that its rule has left in the state
 
 	forRule *ruleEvent // may be nil until a rule needs it
 }

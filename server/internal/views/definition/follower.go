@@ -65,6 +65,7 @@ func (s onlyFolds) Fold(name string) (*snapshot.Declared, error) {
 func (onlyFolds) Upcasters(string) (string, error) { return "", nil }
 func (onlyFolds) Tags() string                     { return "" }
 func (onlyFolds) UpcastsExactly(string) bool       { return false }
+func (onlyFolds) UpcastsInBinary(string) bool      { return false }
 
 // trialStream is what a dry run keeps of a stream's earlier events.
 type trialStream struct {

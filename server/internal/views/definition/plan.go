@@ -11,9 +11,11 @@ import (
 	"github.com/firndb/firn/snapshot"
 )
 
-// FileFormat is the format of the views' file, and a part of every plan's id. Raise it when the tables
-// change, or the rows that events give. All views are then built again; see schema/upgrade.go.
-const FileFormat = 4
+// FileFormat is the format of the views' file. Raise it when the tables change; see schema/upgrade.go.
+const FileFormat = 5
+
+// rowsVersion is a part of every plan's id. Raise it when all views must be built again.
+const rowsVersion = 4
 
 // Plan is a definition with everything else that its rows depend on. It is immutable.
 type Plan struct {
@@ -33,8 +35,9 @@ type Plan struct {
 	fold    *snapshot.Declared
 	members []snapshot.MemberName // of the columns
 
-	upcastsExactly bool
-	comparesZoned  bool // its rules are exact, and it has a time(ZONE) column
+	upcastsInBinary bool
+	storesQuotients bool // its rules are exact, and it has a decimal column
+	comparesZoned   bool // its rules are exact, and it has a time(ZONE) column
 }
 
 // wholeEvent matches programs that may see an event's tags.
@@ -52,7 +55,7 @@ func NewPlan(d *Definition, shapes Shapes, rebuild string) (p *Plan, err error) 
 	key := d.routing()
 	p.makeExact()
 	h := sha256.New()
-	fmt.Fprintf(h, "%d %q %q %x %q %q %t %d %q", FileFormat, d.Name, d.Follows, p.fold.Version(nil), key, d.Indexes, d.History, d.Retention, rebuild)
+	fmt.Fprintf(h, "%d %q %q %x %q %q %t %d %q", rowsVersion, d.Name, d.Follows, p.fold.Version(nil), key, d.Indexes, d.History, d.Retention, rebuild)
 	for _, c := range d.Columns {
 		fmt.Fprintf(h, " %q %s", c.Name, c.Declared())
 		if c.times != nil {

@@ -28,6 +28,9 @@ type Shapes interface {
 	// UpcastsExactly reports whether command.VersionExactRules may have changed the events of a category.
 	UpcastsExactly(category string) bool
 
+	// UpcastsInBinary reports whether an upcaster of a category computes with binary numbers.
+	UpcastsInBinary(category string) bool
+
 	// TagsPending reports whether rules for tags wait to come into force.
 	TagsPending() bool
 

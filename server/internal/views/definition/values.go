@@ -33,11 +33,13 @@ func (p *Plan) ValuesAfter(ctx context.Context, state snapshot.Row, t *Target, p
 		misread = &misreadTimes{columns: p.Columns}
 		ctx = jq.WithCompared(ctx, misread.note)
 	}
+	if t.inexact = nil; p.storesQuotients {
+		ctx = jq.WithRounded(ctx, func(number string) { t.inexact = append(t.inexact, number) })
+	}
 	if err := p.step(t.joined.In(ctx), state, t); err != nil {
 		return nil, err
 	}
-	t.ruleRounded = snapshot.TakeRounded(state)
-	t.RowRounded = t.RouteRounded || t.ruleRounded
+	t.RowRounded = snapshot.TakeRounded(state) || t.RouteRounded
 	if object, null := state.Members(nil, nil); null {
 		return nil, misread.check(previous, nil)
 	} else if !object {

@@ -1,7 +1,9 @@
 package query
 
 import (
+	"cmp"
 	"encoding/json"
+	"fmt"
 	"math"
 	"slices"
 	"strconv"
@@ -12,8 +14,10 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/decimal"
 	"github.com/firndb/firn/internal/encoding/jsonline"
 	"github.com/firndb/firn/server/internal/views/definition"
+	"github.com/firndb/firn/server/internal/views/query/sqlrewrite"
 	"github.com/firndb/firn/server/internal/views/schema"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
@@ -22,9 +26,16 @@ import (
 func (r *run) collect(stmt *sqlite3.Stmt) (result firn.SQLResult, err error) {
 	columns := make([]definition.Column, stmt.ColumnCount())
 	isJSON := make([]bool, len(columns))
+	numbers := r.rewritten.Numbers
+	if len(numbers) != len(columns) {
+		numbers = slices.Repeat([]sqlrewrite.Numbers{{Real: true}}, len(columns))
+	}
 	bytes := 0
 	for i := 0; i < len(columns) && bytes <= firn.SQLAnswerBytesMax; i++ {
 		columns[i] = definition.ColumnDeclared(stmt.ColumnDeclType(i))
+		if types := r.rewritten.DeclaredTypes; len(types) == len(columns) {
+			columns[i] = definition.ColumnDeclared(types[i])
+		}
 		if columns[i].Name = stmt.ColumnName(i); columns[i].Name == "_until" && columns[i].Type == "" {
 			columns[i].Type = firn.IntegerColumn // it is computed, and often all NULL
 		}
@@ -34,7 +45,7 @@ func (r *run) collect(stmt *sqlite3.Stmt) (result firn.SQLResult, err error) {
 		row := make([]any, len(columns))
 		bytes += len("[],")
 		for i := 0; i < len(row) && bytes <= firn.SQLAnswerBytesMax; i++ { // one row can have gigabytes
-			row[i] = schema.PlainValue(stmt, i)
+			row[i] = valueIn(stmt, i, numbers[i])
 			if text, ok := row[i].(string); ok {
 				if !utf8.ValidString(text) {
 					row[i] = strings.ToValidUTF8(text, "\uFFFD")
@@ -51,7 +62,6 @@ func (r *run) collect(stmt *sqlite3.Stmt) (result firn.SQLResult, err error) {
 	if err := stmt.Err(); err != nil {
 		return result, err
 	}
-	r.functions.End()
 	result.Columns = make([]firn.Column, 0, len(columns))
 	scratch := make([]any, len(result.Rows))
 	for i, c := range columns {
@@ -64,14 +74,30 @@ func (r *run) collect(stmt *sqlite3.Stmt) (result firn.SQLResult, err error) {
 		if c.Type == "" && isJSON[i] {
 			c.Type = firn.JSONColumn
 		}
-		column, from := firn.Column{Name: c.Name}, sqlfunc.Measured
+		column := firn.Column{Name: c.Name}
 		if types := r.rewritten.Types; len(types) == len(columns) {
-			column.StaticType, column.Scale, from = types[i], r.rewritten.Scales[i], r.rewritten.Sources[i]
+			column.StaticType, column.Scale = types[i], r.rewritten.Scales[i]
 		}
-		r.functions.Within(from, func() { column.Type = r.convert(result.Rows, i, c, scratch) })
+		column.Type = r.convert(result.Rows, i, c, numbers[i], scratch)
 		result.Columns = append(result.Columns, column)
 	}
 	return result, nil
+}
+
+// valueIn returns a value of a row as SQLite has it, and a long number as a [decimal.Fraction].
+func valueIn(stmt *sqlite3.Stmt, i int, numbers sqlrewrite.Numbers) (value any) {
+	if !numbers.Encoded {
+		return schema.PlainValue(stmt, i)
+	}
+	if stmt.ColumnType(i) == sqlite3.TEXT {
+		value = sqlfunc.Decode(stmt.ColumnRawText(i))
+	} else {
+		value = schema.PlainValue(stmt, i)
+	}
+	if n, ok := value.(int64); ok && numbers.NeverInteger && math.Abs(float64(n)) >= 1<<53 {
+		return decimal.FractionOfNumber(decimal.Number{Units: n})
+	}
+	return value
 }
 
 // cutToSeconds removes the fractions that datetime has kept for a comparison.
@@ -103,43 +129,82 @@ func jsonBytes(value any) int {
 		return max(least, len(strconv.AppendInt(make([]byte, 0, 20), value, 10)))
 	case float64:
 		return 3 * least
+	case decimal.Fraction:
+		return len(sqlfunc.Digits(value))
 	}
 	return least
 }
 
 // convert gives the values of a column their Go type, and returns the column's. That is the
 // declared one or, for a computed column or a UNION, the first that fits all values.
-func (r *run) convert(rows [][]any, i int, declared definition.Column, scratch []any) firn.ColumnType {
-	candidates := []definition.Column{declared, {Type: firn.IntegerColumn}, {Type: firn.RealColumn}, {Type: firn.TimeColumn}, {Type: firn.TextColumn}, {Type: firn.BlobColumn}}
-	if r.functions.ReadsDecimals() {
-		candidates[2] = definition.Column{Type: firn.DecimalColumn, Places: r.places}
+func (r *run) convert(rows [][]any, i int, declared definition.Column, numbers sqlrewrite.Numbers, scratch []any) firn.ColumnType {
+	fractions := definition.Column{Type: firn.RealColumn}
+	switch {
+	case numbers.Decimal && numbers.Sized:
+		fractions = definition.Column{Type: firn.DecimalColumn, Places: numbers.Places}
+	case numbers.Cast && !numbers.Real:
+		fractions = definition.Column{Type: firn.DecimalColumn, Places: max(numbers.Places, r.places)}
+	case r.decimals:
+		fractions = definition.Column{Type: firn.DecimalColumn, Places: r.places}
+	}
+	if numbers.Decimal && declared.Type != firn.DecimalColumn {
+		declared.Type, declared.Places = fractions.Type, fractions.Places
 	}
 	if !slices.ContainsFunc(rows, func(row []any) bool { return row[i] != nil }) {
 		return declared.Type
 	}
-	for _, c := range candidates {
-		if r.convertTo(rows, i, c, scratch) {
-			return c.Type
+	for _, c := range []definition.Column{declared, {Type: firn.IntegerColumn}, fractions, {Type: firn.TimeColumn}, {Type: firn.TextColumn}, {Type: firn.BlobColumn}} {
+		if !convertTo(rows, i, c, numbers, scratch) {
+			continue
+		}
+		for n, row := range rows {
+			if long, isLong := row[i].(decimal.Fraction); isLong && c.Type == firn.RealColumn {
+				r.checkReal(declared.Name, long, numbers)
+			}
+			row[i] = scratch[n]
+		}
+		return c.Type
+	}
+	for _, row := range rows {
+		_, isReal := row[i].(float64)
+		if long, isLong := row[i].(decimal.Fraction); isLong && long.Ends() || (isLong || isReal) && numbers.Cast {
+			row[i] = cmp.Or(valueAs(definition.Column{Type: firn.DecimalColumn, Places: fractions.Places}, row[i]), row[i])
+		} else if isLong {
+			row[i] = long.Float()
 		}
 	}
 	return ""
 }
 
-// convertTo changes nothing unless all values fit.
-func (r *run) convertTo(rows [][]any, i int, c definition.Column, scratch []any) bool {
+// checkReal warns, once, of a number that loses digits because its column is real. The warning fails a
+// query only if a long number was read: a sum of short measurements is seldom short itself.
+func (r *run) checkReal(column string, x decimal.Fraction, numbers sqlrewrite.Numbers) {
+	readsLong := r.functions.ReadsLong()
+	if r.roundsReals || numbers.Real || !readsLong && (numbers.Quotients || !x.Ends()) {
+		return
+	}
+	w := firn.SQLWarning{Kind: firn.WarnMeasurement, Message: fmt.Sprintf("the column %.64q is real, so %.110s is rounded to about 15 digits; "+
+		"write CAST(x AS decimal) or CAST(x AS text) to keep all digits, or CAST(x AS real) if rounding does no harm", column, sqlfunc.Digits(x))}
+	if r.roundsReals = true; readsLong {
+		w.Kind = firn.WarnPrecision
+	}
+	r.warn(w)
+}
+
+// convertTo puts the values of a column into converted, and reports whether all fit.
+func convertTo(rows [][]any, i int, c definition.Column, numbers sqlrewrite.Numbers, converted []any) bool {
 	for n, row := range rows {
-		if scratch[n] = r.as(c, row[i]); scratch[n] == nil && row[i] != nil {
+		f, _ := row[i].(float64)
+		needsExponent := numbers.Real && f != 0 && (math.Abs(f) <= 1e-30 || math.Abs(f) >= 1e45)
+		if converted[n] = valueAs(c, row[i]); converted[n] == nil && row[i] != nil || needsExponent && c.Type == firn.DecimalColumn {
 			return false
 		}
-	}
-	for n, row := range rows {
-		row[i] = scratch[n]
 	}
 	return true
 }
 
-// as returns a value in a column's Go type; nil if it does not fit.
-func (r *run) as(c definition.Column, value any) any {
+// valueAs returns a value in a column's Go type; nil if it does not fit.
+func valueAs(c definition.Column, value any) any {
 	switch v := value.(type) {
 	case int64:
 		switch {
@@ -155,8 +220,14 @@ func (r *run) as(c definition.Column, value any) any {
 	case float64:
 		if c.Type == firn.RealColumn {
 			return value
-		} else if c.Type == firn.DecimalColumn && (v == 0 || math.Abs(v) > 1e-30 && math.Abs(v) < 1e45) {
-			return json.Number(sqlfunc.WithPlaces(r.functions.Decimal(v), c.Places))
+		} else if c.Type == firn.DecimalColumn && !math.IsInf(v, 0) {
+			return json.Number(sqlfunc.WithPlaces(strconv.FormatFloat(cmp.Or(v, 0), 'f', -1, 64), c.Places)) // 0 has no sign
+		}
+	case decimal.Fraction:
+		if c.Type == firn.RealColumn {
+			return v.Float()
+		} else if c.Type == firn.DecimalColumn {
+			return json.Number(sqlfunc.WithPlaces(sqlfunc.Digits(v), c.Places))
 		}
 	case string:
 		if c.Type == firn.TextColumn {

@@ -33,7 +33,7 @@ func (r *run) bind(stmt *sqlite3.Stmt) error {
 		default:
 			arg = r.Args[i-1]
 		}
-		if r.rewritten.TextArgs[i] {
+		if r.rewritten.TextArgs[i] || !r.unchecked && sqlrewrite.IsLongArgument(arg) {
 			arg = sqlrewrite.ArgumentText(arg)
 		}
 		if err := schema.Bind(stmt, i, arg); err != nil {

@@ -47,9 +47,8 @@ func (r *run) authorizeRead(table, column, within string) error {
 			if i < 0 {
 				return nil
 			}
-			r.functions.NoteColumn(t.Columns[i].Type)
 			if t.Columns[i].Type == firn.DecimalColumn {
-				r.places = max(r.places, t.Columns[i].Places)
+				r.decimals, r.places = true, max(r.places, t.Columns[i].Places)
 			}
 			return nil
 		}
@@ -81,7 +80,6 @@ func (r *run) authorizeFunction(name, within string) error {
 		}
 	}
 	r.clock = r.clock || sqlfunc.ReadsClock(name)
-	r.functions.NoteFunction(name)
 	if name == "match" {
 		return firn.Errorf(firn.ErrInvalid, "the function match is not allowed in queries; to search, write matches(text, words)")
 	}

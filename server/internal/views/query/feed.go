@@ -12,6 +12,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/server/internal/views/definition"
+	"github.com/firndb/firn/server/internal/views/query/sqlrewrite"
 	"github.com/firndb/firn/server/internal/views/schema"
 	"github.com/firndb/firn/server/wire"
 )
@@ -217,18 +218,17 @@ func (p *pager) listChanges() error {
 }
 
 func (p *pager) addRow(stmt *sqlite3.Stmt) {
-	var answer run // converts values as for a query
 	row := make([]any, len(p.page.Columns))
 	for i := range row {
-		value := schema.PlainValue(stmt, i)
-		if text, ok := value.(string); ok {
-			value = strings.ToValidUTF8(text, "\uFFFD")
-		}
 		c := definition.Column{Type: p.page.Columns[i].Type}
 		if c.Type == firn.DecimalColumn {
 			c = p.table.Columns[i-1]
 		}
-		if row[i] = answer.as(c, value); row[i] == nil {
+		value := valueIn(stmt, i, sqlrewrite.Numbers{Encoded: c.Type == firn.DecimalColumn})
+		if text, ok := value.(string); ok {
+			value = strings.ToValidUTF8(text, "\uFFFD")
+		}
+		if row[i] = valueAs(c, value); row[i] == nil {
 			row[i] = value
 		}
 		p.bytes += jsonBytes(value)

@@ -215,7 +215,7 @@ func (c *permittedCursor) checkJoinCost(wanted keyRange) error {
 // column to compare it with a value of another kind, so that 7 equals '007'.
 func (c *permittedCursor) fitIndex(values []sqlite3.Value) bool {
 	for i, column := range c.plan.index {
-		isText := column.Type == firn.TextColumn || column.Type == firn.TimeColumn || column.Type == firn.JSONColumn
+		isText := column.Type == firn.TextColumn || column.Type == firn.TimeColumn || column.Type == firn.JSONColumn || column.Type == firn.DecimalColumn
 		if typ := values[i].Type(); typ == sqlite3.BLOB || isText != (typ == sqlite3.TEXT) {
 			return false
 		}

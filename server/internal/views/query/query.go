@@ -59,18 +59,21 @@ type run struct {
 	compiled  bool
 	events    bool
 	clock     bool
-	places    int // the most that its decimal columns have
+	unchecked bool // it runs as the user wrote it
+	decimals  bool // it reads a decimal column
+	places    int  // the most that those have
 
 	eventFaults
 	planHints
-	pastBlobs  schema.BlobAccess
-	warnings   []firn.SQLWarning
-	functions  sqlfunc.Statement
-	reads      int // of events, in progress
-	lateReads  int // reads of several streams that began after a scavenge or an erasure
-	restarts   int // before this run
-	matchCalls int
-	failure    error // of this package, which SQLite reports only as a code
+	pastBlobs   schema.BlobAccess
+	warnings    []firn.SQLWarning
+	functions   sqlfunc.Statement
+	reads       int // of events, in progress
+	lateReads   int // reads of several streams that began after a scavenge or an erasure
+	restarts    int // before this run
+	matchCalls  int
+	roundsReals bool  // and has said so
+	failure     error // of this package, which SQLite reports only as a code
 }
 
 // table is a view that a statement may use.
@@ -256,9 +259,6 @@ func (r *run) answer(reader *reader, e *engine.Engine, now time.Time) (result fi
 	if err == nil {
 		for _, w := range r.rewritten.Warnings {
 			r.warn(w)
-		}
-		for _, typ := range r.rewritten.Casts {
-			r.functions.NoteCast(typ)
 		}
 		r.store = e.Sight(now)
 		result, err = r.collect(stmt)

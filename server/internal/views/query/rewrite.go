@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/firndb/firn/server/internal/views/definition"
 	"github.com/firndb/firn/server/internal/views/query/sqlrewrite"
 	"github.com/firndb/firn/server/internal/views/schema"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
 // compileRewritten compiles the statement as package sqlrewrite has changed it. Only if that fails
@@ -18,6 +20,7 @@ import (
 func (r *run) compileRewritten(reader *reader) (*sqlite3.Stmt, error) {
 	var failure error
 	if r.rewritten, failure = reader.rewrites.of(r); failure == nil {
+		r.findDeclaredTypes(reader)
 		stmt, err := r.compile(reader, r.rewritten.SQL)
 		if err == nil || r.rewritten.SQL == r.SQL {
 			return stmt, err
@@ -41,10 +44,43 @@ func (r *run) compileRewritten(reader *reader) (*sqlite3.Stmt, error) {
 		stmt.Close()
 		r.failure = nil
 	}
-	r.rewritten = &sqlrewrite.Result{SQL: r.SQL}
+	original.Close()
+	r.rewritten, r.unchecked, reader.run = &sqlrewrite.Result{SQL: r.SQL}, true, nil
 	r.warn(firn.SQLWarning{Kind: firn.WarnStatement, Message: fmt.Sprintf(
 		"the statement could not be checked (%.100s), so its arithmetic is binary, computed times compare as text, and LIKE supports only ASCII; simplify it", messageOf(failure))})
-	return original, nil
+	if err := r.defineTables(reader); err != nil {
+		return nil, err
+	}
+	reader.run = r
+	return r.compile(reader, r.SQL)
+}
+
+// findDeclaredTypes asks SQLite about the user's text, if rewriting has hidden the types of columns.
+func (r *run) findDeclaredTypes(reader *reader) {
+	if !r.rewritten.HidesTypes || r.rewritten.DeclaredTypes != nil {
+		return
+	}
+	stmt, err := r.compile(reader, r.SQL)
+	defer stmt.Close()
+	if err != nil { // which the rewritten statement has too
+		return
+	}
+	for i := range stmt.ColumnCount() {
+		r.rewritten.DeclaredTypes = append(r.rewritten.DeclaredTypes, stmt.ColumnDeclType(i))
+	}
+}
+
+// withReals converts the decimals in the SELECT of a table, for a statement that is not rewritten.
+func (r *run) withReals(name, selects string) string {
+	var list []string
+	for _, c := range r.describeTable(name).Columns {
+		if column := schema.Quoted(c.Name); c.Type == firn.DecimalColumn {
+			list = append(list, sqlfunc.Plain+"("+column+") AS "+column)
+		} else {
+			list = append(list, column)
+		}
+	}
+	return "SELECT " + strings.Join(list, ", ") + " FROM (" + selects + ")"
 }
 
 // compileDeeper allows for the levels that rewriting has added. The limits are for the user's text.
@@ -155,7 +191,7 @@ func (r *run) describeTable(name string) *sqlrewrite.Table {
 	d.Columns[0].Indexed = true
 	for i, c := range t.Columns {
 		indexed := slices.ContainsFunc(t.Indexes, func(index []string) bool { return slices.Contains(index, definition.StoredName(i)) })
-		d.Columns = append(d.Columns, sqlrewrite.Column{Name: c.Name, Type: c.Type, Places: c.Places, Indexed: indexed})
+		d.Columns = append(d.Columns, sqlrewrite.Column{Name: c.Name, Type: c.Type, Places: c.Places, Indexed: indexed, HasReals: t.HasReals})
 	}
 	addRounded := func() {
 		if r.namesRounded() {

@@ -15,6 +15,7 @@ type Layout struct {
 	DefinedAt firn.Position // as of which the definitions were read
 
 	MarksRounded bool // it has the tables of rounded.go
+	HasReals     bool // its decimal columns may have reals beside keys, as before format 5
 
 	// These follow from the plan's id. They are computed once, because every query needs them.
 	TablesPrefix                    string

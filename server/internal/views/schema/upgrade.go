@@ -10,9 +10,9 @@ import (
 )
 
 // Building all views again can take hours, and a rolling upgrade would leave no node that answers.
-// So the builds in a file of an earlier format are kept, and marked as outdated. They go on
-// serving with a warning, and are replaced like any old version of a view: the format is a part of a
-// build's id. The same happens to a build whose id has changed with the cluster version.
+// So the builds in a file of an earlier format are kept. Those whose id has changed, with the release or
+// with the cluster version, are marked as outdated. They go on serving with a warning, and are replaced
+// like any old version of a view.
 const oldestFormat = 2
 
 // SupportsFormat reports whether this release can use or convert a file of a format.
@@ -28,6 +28,7 @@ var upgrades = map[int64]struct{ file, build string }{
 		`ALTER TABLE #rows ADD trail BLOB; ALTER TABLE #rows ADD last_source INTEGER;
 		ALTER TABLE #absent ADD trail BLOB; ALTER TABLE #absent ADD last_source INTEGER;` + createPastTables + createSourceLog,
 	},
+	4: {}, // new rows have decimals as keys, which an earlier release would misread
 }
 
 const addGapCounts = `
@@ -72,5 +73,6 @@ func (l *Layout) OnTablesOf(id string) *Layout {
 	continued.ID = id
 	layout := NewLayout(&continued, l.Version, l.DefinedAt)
 	layout.MarksRounded = false // it may be from before they existed
+	layout.HasReals = l.HasReals || id != l.ID
 	return layout
 }

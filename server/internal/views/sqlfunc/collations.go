@@ -26,12 +26,12 @@ func createUnicode(c *sqlite3.Conn, name string) {
 		return
 	}
 	collator := collate.New(tag)
-	_ = c.CreateCollation(name, func(a, b []byte) int { // if it fails, SQLite reports the collation as missing
+	_ = c.CreateCollation(name, numbersFirst(func(a, b []byte) int { // if it fails, SQLite reports the collation as missing
 		if order := collator.Compare(a[:min(len(a), collatedBytesMax)], b[:min(len(b), collatedBytesMax)]); order != 0 {
 			return order
 		}
 		return bytes.Compare(a, b) // only the same text is equal, so paging skips no row
-	})
+	}))
 }
 
 func languageOf(collation string) (language.Tag, bool) {

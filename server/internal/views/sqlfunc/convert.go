@@ -2,7 +2,6 @@ package sqlfunc
 
 import (
 	"math"
-	"math/big"
 	"strconv"
 	"strings"
 	"time"
@@ -10,6 +9,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/decimal"
 	"github.com/firndb/firn/internal/encoding/times"
 )
 
@@ -23,6 +23,9 @@ const (
 	ToTime     = "_firn_time" // to the stored form
 	TryTime    = "_firn_try_time"
 )
+
+// ToTruth is [ToBoolean] for a condition, which gets no long number.
+const ToTruth = "_firn_truth"
 
 // CastTime is [ToTime] for timestamps of every form. A comparison reads only those that begin like
 // 2026-03-01, because [TextBefore] and [TextAfter] must bound them.
@@ -49,6 +52,7 @@ const SubDays = "_firn_sub_days"
 
 // The functions that are [ToNumber] inside a CAST.
 const (
+	ToDecimal = "_firn_decimal" // takes the number with which other text begins
 	ToReal    = "_firn_real"    // rounds without a warning
 	ToInteger = "_firn_integer" // warns of a number that is too large
 )
@@ -119,52 +123,54 @@ func (s *Statement) keep(ctx sqlite3.Context, v sqlite3.Value, c *cause) {
 
 func convertToNumber(otherwise *cause) scalar {
 	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-		v := args[0]
-		typ := v.Type()
-		switch {
-		case typ != sqlite3.TEXT:
-		case otherwise != nil:
-			typ = s.numericType(v)
-		case !LosesDigits(v.RawText()): // else it equals no number, and so stays text
-			typ = v.NumericType()
+		if n, ok := s.read(args[0]); ok {
+			s.resultNumber(ctx, n)
+		} else {
+			s.keep(ctx, args[0], otherwise)
 		}
-		s.resultNumber(ctx, v, typ, otherwise)
 	}
 }
 
-func (s *Statement) resultNumber(ctx sqlite3.Context, v sqlite3.Value, typ sqlite3.Datatype, otherwise *cause) {
-	switch typ {
-	case sqlite3.NULL:
-	case sqlite3.INTEGER:
-		ctx.ResultInt64(v.Int64())
-	case sqlite3.FLOAT:
-		ctx.ResultFloat(v.Float())
-	default:
-		s.keep(ctx, v, otherwise)
+// castNumber returns the number that a CAST gets.
+func (s *Statement) castNumber(v sqlite3.Value) number {
+	n, ok := s.read(v)
+	if !ok {
+		s.warnOf(usedAsNumber, v)
+		return leadingNumber(v)
 	}
+	return n
+}
+
+func convertToDecimal(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	s.resultNumber(ctx, s.castNumber(args[0]))
 }
 
 func convertToReal(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	s.resultNumber(ctx, args[0], args[0].NumericType(), usedAsNumber)
+	if n, isNumber := numberIn(args[0]); isNumber {
+		ctx.ResultFloat(n.real())
+	} else if typ := args[0].NumericType(); typ == sqlite3.TEXT || typ == sqlite3.BLOB {
+		s.keep(ctx, args[0], usedAsNumber)
+	} else {
+		ctx.ResultValue(args[0])
+	}
 }
 
 func convertToInteger(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	v := args[0]
-	typ := s.numericType(v)
-	if typ != sqlite3.FLOAT {
-		s.resultNumber(ctx, v, typ, usedAsNumber)
+	n, ok := s.read(args[0])
+	switch {
+	case !ok:
+		s.keep(ctx, args[0], usedAsNumber)
 		return
-	}
-	n := numberAs(typ, v)
-	switch size := math.Abs(n.float); {
-	case size >= 1<<63:
-		s.warn(noInteger, n)
-	case size >= 1<<53 || s.isLongSum(n.float): // SQLite would take the digits of the binary number
-		exact := s.fraction(n)
-		ctx.ResultInt64(new(big.Int).Quo(exact.Num(), exact.Denom()).Int64())
+	case n.typ == sqlite3.NULL:
 		return
+	case n.isFinite():
+		if whole, fits := n.exact().Round(0, decimal.Truncate).AsInt(); fits {
+			ctx.ResultInt64(whole)
+			return
+		}
 	}
-	ctx.ResultFloat(n.float)
+	s.warn(noInteger, n)
+	ctx.ResultFloat(n.real())
 }
 
 func convertToBoolean(otherwise *cause) scalar {
@@ -177,6 +183,14 @@ func convertToBoolean(otherwise *cause) scalar {
 			}
 		}
 		toNumber(s, ctx, args)
+	}
+}
+
+func convertToTruth(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	if n, ok := s.read(args[0]); !ok {
+		convertToBoolean(usedAsBoolean)(s, ctx, args)
+	} else if n.typ != sqlite3.NULL {
+		ctx.ResultBool(n.sign() != 0)
 	}
 }
 
@@ -234,7 +248,8 @@ func likeTime(_ *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 func subtractDays(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	const millisPerDay = day / millisecond
 	if a, b, ok := s.operands(args); ok {
-		ctx.ResultFloat(math.Round((a.float-b.float)*millisPerDay) / millisPerDay)
+		millis := realNumber(math.Round((a.real() - b.real()) * millisPerDay))
+		decimalDivision.compute(calculator{s, Quotients}, ctx, millis, integerNumber(millisPerDay))
 	}
 }
 

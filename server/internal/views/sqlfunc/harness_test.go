@@ -20,7 +20,6 @@ const seed = 1
 type database struct {
 	*sqlite3.Conn
 	t         testing.TB
-	columns   []firn.ColumnType // which its statements are said to read
 	statement Statement
 	warnings  string // of the last statement
 }
@@ -37,26 +36,16 @@ func builtin(t testing.TB) *database {
 	return &database{Conn: c, t: t}
 }
 
-func replaced(t testing.TB, columns ...firn.ColumnType) *database {
+func replaced(t testing.TB) *database {
 	db := builtin(t)
-	db.columns = columns
 	if err := Register(db.Conn, func() *Statement { return &db.statement }); err != nil {
 		t.Fatal(err)
 	}
 	// In a node, package sqlrewrite puts these in.
 	err := errors.Join(
 		db.CreateFunction("like", -1, 0, func(ctx sqlite3.Context, args ...sqlite3.Value) { likeCall(&db.statement, ctx, args) }),
-		db.CreateWindowFunction("avg", 1, 0, func() sqlite3.AggregateFunction { return &average{sum{statement: &db.statement}} }),
+		db.CreateWindowFunction("avg", 1, 0, func() sqlite3.AggregateFunction { return &average{sum{calculator: calculator{&db.statement, Real}}} }),
 	)
-	if err != nil {
-		t.Fatal(err)
-	}
-	err = db.SetAuthorizer(func(action sqlite3.AuthorizerActionCode, _, name, _, _ string) sqlite3.AuthorizerReturnCode {
-		if action == sqlite3.AUTH_FUNCTION {
-			db.statement.NoteFunction(name)
-		}
-		return sqlite3.AUTH_OK
-	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -67,9 +56,6 @@ func replaced(t testing.TB, columns ...firn.ColumnType) *database {
 func (db *database) eval(sql string) string {
 	db.warnings = ""
 	db.statement = Statement{Warn: func(w firn.SQLWarning) { db.warnings += w.Message + "\n" }}
-	for _, typ := range db.columns {
-		db.statement.NoteColumn(typ)
-	}
 	stmt, _, err := db.Prepare("SELECT " + sql)
 	if err != nil {
 		return err.Error()
@@ -84,11 +70,13 @@ func (db *database) eval(sql string) string {
 	if err := stmt.Err(); err != nil {
 		return err.Error()
 	}
-	db.statement.End()
 	return strings.Join(values, " ")
 }
 
 func literal(v sqlite3.Value) string {
+	if n, _ := numberIn(v); n.typ == longType {
+		return n.String()
+	}
 	switch v.Type() {
 	case sqlite3.NULL:
 		return "NULL"

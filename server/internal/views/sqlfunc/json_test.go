@@ -17,7 +17,6 @@ func TestJSONValuesAreSQLites(t *testing.T) {
 			args := fmt.Sprintf(`('{"a": %s}', '%s')`, value, path)
 			const both = "%[1]s, json_array(%[1]s)"
 			ours.want(fmt.Sprintf(both, JSONValue+`("->"`+args+")"), theirs.eval(fmt.Sprintf(both, `"->>"`+args)))
-			ours.want(fmt.Sprintf(both, JSONDigits+`("->"`+args+")"), theirs.eval(fmt.Sprintf(both, `"->>"`+args)))
 			ours.want(fmt.Sprintf(both, JSONExtract+`("->"`+args+")"), theirs.eval(fmt.Sprintf(both, "json_extract"+args)))
 		}
 	}

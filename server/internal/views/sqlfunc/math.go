@@ -2,7 +2,6 @@ package sqlfunc
 
 import (
 	"math"
-	"math/big"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -10,132 +9,110 @@ import (
 	"github.com/firndb/firn/internal/encoding/decimal"
 )
 
-var undefined = &cause{firn.WarnStatement, "%s is not defined for %v, and returns NULL; filter out such rows"}
+// The functions that replace SQLite's for long numbers.
+const (
+	Abs     = "_firn_abs"
+	Floor   = "_firn_floor"
+	Ceiling = "_firn_ceiling"
+)
 
-// placesMax is beyond the range of float64.
-const placesMax = 400
+var undefined = &cause{firn.WarnStatement, "%s is not defined for %v, and returns NULL; filter out such rows"}
 
 // argument converts a value as SQLite's mathematical functions do. Text that is no number counts
 // as NULL, with a warning.
 func (s *Statement) argument(v sqlite3.Value) number {
-	typ := s.numericType(v)
-	if typ == sqlite3.TEXT || typ == sqlite3.BLOB {
+	n, isNumber := s.read(v)
+	if !isNumber {
 		s.warnNoNumber(v, "NULL")
 	}
-	return numberAs(typ, v)
+	return n
 }
 
-// places returns the optional second argument of round and trunc, unless it is NULL.
-func (s *Statement) places(args []sqlite3.Value) (int, bool) {
-	if len(args) < 2 {
-		return 0, true
+// resultRounded rounds to the places in the optional second argument.
+func (c calculator) resultRounded(ctx sqlite3.Context, n number, how decimal.Rounding, args []sqlite3.Value) {
+	places := integerNumber(0)
+	if len(args) > 1 {
+		places = c.operand(args[1])
 	}
-	n := s.operand(args[1])
-	return int(max(-placesMax, min(n.float, placesMax))), n.typ != sqlite3.NULL
-}
-
-func round(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	n := s.operand(args[0])
-	switch places, ok := s.places(args); {
-	case !ok || n.typ == sqlite3.NULL:
-	case n.typ == sqlite3.INTEGER && places >= 0 && math.Abs(n.float) >= 1<<53: // a real would lose digits
+	switch {
+	case n.typ == sqlite3.NULL || places.typ == sqlite3.NULL:
+	case !n.isFinite():
+		ctx.ResultFloat(n.float)
+	case n.typ == sqlite3.INTEGER && places.sign() >= 0 && math.Abs(n.real()) >= 1<<53: // a real would lose digits
 		ctx.ResultInt64(n.integer)
-	case places >= 0 && s.isLongSum(n.float):
-		rounded, _ := new(big.Rat).SetString(s.longSum(n.float).FloatString(places)) // FloatString wrote it
-		s.resultLong(ctx, rounded)
 	default:
-		s.checkAsReal(n)
-		ctx.ResultFloat(decimal.Round(n.float, places))
+		c.result(ctx, n.exact().Round(int(max(-placesMax, min(places.real(), placesMax))), how), true)
 	}
 }
 
-// truncToPlaces is trunc(x, places), which SQLite lacks.
-func truncToPlaces(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	n := s.argument(args[0])
-	places, ok := s.places(args)
-	if !ok || n.typ == sqlite3.NULL {
-		return
-	}
-	s.checkAsReal(n)
-	result := decimal.Round(n.float, places)
-	if math.Abs(result) > math.Abs(n.float) {
-		result, _ = decimal.Sub(result, math.Copysign(math.Pow10(-places), result))
-	}
-	ctx.ResultFloat(result)
+func round(c calculator, ctx sqlite3.Context, args []sqlite3.Value) {
+	c.resultRounded(ctx, c.operand(args[0]), decimal.HalfAway, args)
 }
 
-func mod(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	switch a, b := s.argument(args[0]), s.argument(args[1]); {
-	case a.typ == sqlite3.NULL || b.typ == sqlite3.NULL:
-	case b.float == 0:
-		s.warn(divisionByZero, a)
-	default:
-		ctx.ResultFloat(s.realRemainder(a, b))
+// roundTowards makes floor, ceil and trunc. SQLite's trunc takes no places.
+func roundTowards(how decimal.Rounding) computation {
+	return func(c calculator, ctx sqlite3.Context, args []sqlite3.Value) {
+		if n := c.argument(args[0]); n.typ == sqlite3.INTEGER && len(args) == 1 {
+			ctx.ResultInt64(n.integer)
+		} else {
+			c.resultRounded(ctx, n, how, args)
+		}
 	}
 }
 
-func pow(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	base, exponent := s.argument(args[0]), s.argument(args[1])
+func abs(c calculator, ctx sqlite3.Context, args []sqlite3.Value) {
+	if n := c.operand(args[0]); n.sign() < 0 {
+		subtraction.compute(c, ctx, integerNumber(0), n)
+	} else {
+		c.resultNumber(ctx, n)
+	}
+}
+
+func mod(c calculator, ctx sqlite3.Context, args []sqlite3.Value) {
+	if a, b := c.argument(args[0]), c.argument(args[1]); a.typ != sqlite3.NULL && b.typ != sqlite3.NULL {
+		decimalRemainder.compute(c, ctx, a, b)
+	}
+}
+
+func pow(c calculator, ctx sqlite3.Context, args []sqlite3.Value) {
+	base, exponent := c.argument(args[0]), c.argument(args[1])
 	if base.typ == sqlite3.NULL || exponent.typ == sqlite3.NULL {
 		return
 	}
-	result, ok := exactPower(base.float, exponent.float)
-	if !ok {
-		result = math.Pow(base.float, exponent.float)
+	if result, exact := c.exactPower(base, exponent); exact {
+		c.result(ctx, result, true)
+		return
 	}
+	result := math.Pow(base.real(), exponent.real())
 	if math.IsNaN(result) {
-		s.warn(undefined, "a fractional power", base)
-	}
-	if math.Abs(result) >= centsLimit && inDecimalRange(result) && s.mayBeAmounts(base, exponent) {
-		result = s.largePower(base, exponent, result)
+		c.warn(undefined, "a fractional power", base)
 	}
 	ctx.ResultFloat(result)
 }
 
-// exponentMax is the last whole exponent with which a number other than 0 and 1 gives a decimal.
-const exponentMax = 60
-
-// largePower warns, as a quotient does, unless a power that has no room for cents is exact.
-func (s *Statement) largePower(base, exponent number, result float64) float64 {
-	isExact := false
-	if exponent.float == math.Trunc(exponent.float) && math.Abs(exponent.float) <= exponentMax {
-		b, e := s.fraction(base), big.NewInt(int64(math.Abs(exponent.float)))
-		if exponent.float < 0 {
-			b.Inv(b) // not 0, since the result is finite
-		}
-		result, isExact = nearest(new(big.Rat).SetFrac(new(big.Int).Exp(b.Num(), e, nil), new(big.Int).Exp(b.Denom(), e, nil)))
+// exactPower returns a whole power, unless it has too many digits.
+func (c calculator) exactPower(base, exponent number) (_ decimal.Fraction, exact bool) {
+	x, isExact := c.exactly(base)
+	if !isExact || x.Sign() == 0 || math.Abs(exponent.real()) > placesMax {
+		return x, false
 	}
-	if !isExact {
-		s.warn(lostDigits, base, "to the power of", exponent)
+	n, isWhole := exponent.exact().AsInt()
+	if !isWhole {
+		return x, false
 	}
-	return result
+	if x, exact = x.Pow(max(n, -n)); exact && n < 0 {
+		return integerNumber(1).exact().Quo(x)
+	}
+	return x, exact
 }
 
-// exactPower returns a whole power of a decimal, if no product on the way loses digits.
-func exactPower(base, exponent float64) (float64, bool) {
-	if exponent != math.Trunc(exponent) || math.Abs(exponent) > exponentMax {
-		return 0, false
-	}
-	result := 1.0
-	for range int(math.Abs(exponent)) {
-		var precision decimal.Precision
-		if result, precision = decimal.Mul(result, base); precision != decimal.Exact {
-			return 0, false
-		}
-	}
-	if exponent < 0 {
-		return decimal.Div(1, result), true
-	}
-	return result, true
-}
-
-// sqrt is exact for the square of a decimal.
+// sqrt is exact for the square of a short decimal.
 func sqrt(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	n := s.argument(args[0])
-	switch square, isDecimal := decimal.Of(n.float); {
+	switch square, isDecimal := decimal.Of(n.real()); {
 	case n.typ == sqlite3.NULL:
 		return
-	case n.float < 0:
+	case n.sign() < 0:
 		s.warn(undefined, "sqrt", n)
 		return
 	case isDecimal && square.Exponent%2 == 0:
@@ -144,7 +121,7 @@ func sqrt(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 			return
 		}
 	}
-	ctx.ResultFloat(math.Sqrt(n.float))
+	ctx.ResultFloat(math.Sqrt(n.real()))
 }
 
 // logarithm makes ln or log10.
@@ -152,10 +129,10 @@ func logarithm(f func(float64) float64) scalar {
 	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 		switch n := s.argument(args[0]); {
 		case n.typ == sqlite3.NULL:
-		case n.float <= 0:
+		case n.sign() <= 0:
 			s.warn(undefined, "the logarithm", n)
 		default:
-			ctx.ResultFloat(f(n.float))
+			ctx.ResultFloat(f(n.real()))
 		}
 	}
 }
@@ -167,4 +144,28 @@ func log10(f float64) float64 {
 		return whole
 	}
 	return result
+}
+
+// Scaled(x, places) is x × 10^places as an integer, so that SQLite computes the bounds of a RANGE frame
+// exactly. With NULL for places it is [Plain]. It warns of a number that this rounds.
+const Scaled = "_firn_scaled"
+
+var roundedInRange = &cause{firn.WarnPrecision, "RANGE rounds %v to a real, and may miss rows exactly at a bound; order by a number with fewer digits, as in round(x, 2)"}
+
+func scaled(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	n, isNumber := numberIn(args[0])
+	scales := args[1].Type() != sqlite3.NULL
+	if !isNumber || !n.isFinite() || !scales && n.typ != longType {
+		ctx.ResultValue(args[0])
+		return
+	}
+	x, _ := n.exact().Mul(decimal.FractionOfNumber(decimal.Number{Units: 1, Exponent: args[1].Int()}))
+	if units, fits := x.AsInt(); fits && math.Abs(float64(units)) < 1<<62 { // which leaves room for the distance
+		ctx.ResultInt64(units)
+		return
+	}
+	if scales || x.Ends() {
+		s.warn(roundedInRange, n)
+	}
+	ctx.ResultFloat(x.Float())
 }

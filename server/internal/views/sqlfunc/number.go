@@ -2,12 +2,14 @@ package sqlfunc
 
 import (
 	"bytes"
+	"cmp"
 	"math"
 	"strconv"
 
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/decimal"
 )
 
 var (
@@ -17,46 +19,157 @@ var (
 
 // number is a value as arithmetic sees it.
 type number struct {
-	typ     sqlite3.Datatype // INTEGER, FLOAT or NULL
+	typ     sqlite3.Datatype // INTEGER, FLOAT, longType or NULL
 	integer int64
-	float   float64 // also of an integer
+	float   float64
+	long    decimal.Fraction // may be short, until the number is shortened
+}
+
+// longType is the type that a long number has in SQLite.
+const longType = sqlite3.TEXT
+
+var null = number{typ: sqlite3.NULL}
+
+func integerNumber(n int64) number { return number{typ: sqlite3.INTEGER, integer: n} }
+func realNumber(f float64) number  { return number{typ: sqlite3.FLOAT, float: f} }
+
+func (n number) isFinite() bool { return !math.IsInf(n.float, 0) }
+
+// exact returns the value of a finite number.
+func (n number) exact() decimal.Fraction {
+	switch n.typ {
+	case sqlite3.INTEGER:
+		return decimal.FractionOfNumber(decimal.Number{Units: n.integer})
+	case sqlite3.FLOAT:
+		return decimal.FractionOf(n.float)
+	}
+	return n.long
+}
+
+// real returns the nearest float64.
+func (n number) real() float64 {
+	switch n.typ {
+	case sqlite3.INTEGER:
+		return float64(n.integer)
+	case longType:
+		return n.long.Float()
+	}
+	return n.float
+}
+
+func (n number) sign() int {
+	return cmp.Or(cmp.Compare(n.integer, 0), cmp.Compare(n.float, 0), n.long.Sign())
+}
+
+func (n number) compare(other number) int {
+	switch {
+	case n.typ == other.typ && n.typ != longType:
+		return cmp.Or(cmp.Compare(n.integer, other.integer), cmp.Compare(n.float, other.float))
+	case !n.isFinite():
+		return n.sign()
+	case !other.isFinite():
+		return -other.sign()
+	}
+	return n.exact().Cmp(other.exact())
+}
+
+// shortened returns a number in the one form that it has in SQLite. That compares a real with an integer
+// by its binary value, so a large whole number is a real only if that is its value too.
+func (n number) shortened() number {
+	if n.typ != longType {
+		return n
+	}
+	f, isReal := n.long.AsFloat()
+	if isReal && math.Abs(f) < 1<<53 {
+		return realNumber(f)
+	}
+	switch whole, isWhole := n.long.AsInt(); {
+	case isWhole && (!isReal || int64(f) != whole):
+		return integerNumber(whole)
+	case isReal:
+		return realNumber(f)
+	}
+	return n
 }
 
 func (n number) String() string {
 	switch size := math.Abs(n.float); {
 	case n.typ == sqlite3.INTEGER:
 		return strconv.FormatInt(n.integer, 10)
+	case n.typ == longType:
+		return Digits(n.long)
 	case size > 1e-20 && size < 1e20:
 		return strconv.FormatFloat(n.float, 'f', -1, 64)
 	}
 	return strconv.FormatFloat(n.float, 'g', -1, 64)
 }
 
+func (s *Statement) resultNumber(ctx sqlite3.Context, n number) {
+	switch n = n.shortened(); n.typ {
+	case sqlite3.INTEGER:
+		ctx.ResultInt64(n.integer)
+	case sqlite3.FLOAT:
+		ctx.ResultFloat(n.float)
+	case longType:
+		s.resultText(ctx, n.long.AppendUnorderedKey(append(s.buffer[:0], keyMark...)))
+	}
+}
+
 // numberAs reads a value of a known type. It is NULL unless that is INTEGER or FLOAT.
 func numberAs(typ sqlite3.Datatype, v sqlite3.Value) number {
 	switch typ {
 	case sqlite3.INTEGER:
-		n := v.Int64()
-		return number{typ, n, float64(n)}
+		return integerNumber(v.Int64())
 	case sqlite3.FLOAT:
-		return number{typ: typ, float: v.Float()}
+		return realNumber(v.Float())
 	}
-	return number{typ: sqlite3.NULL}
+	return null
+}
+
+// numberIn reads a number in any form, and converts no other text.
+func numberIn(v sqlite3.Value) (n number, isNumber bool) {
+	if typ := v.Type(); typ != sqlite3.TEXT {
+		n = numberAs(typ, v)
+		return n, n.typ != sqlite3.NULL
+	}
+	if n, isNumber = keyed(v.RawText()); !isNumber {
+		return null, false
+	}
+	return n, true
+}
+
+// read also converts text that spells a number. It reports false for other text and blobs, but not for NULL.
+func (s *Statement) read(v sqlite3.Value) (_ number, ok bool) {
+	typ := v.Type()
+	if typ == sqlite3.TEXT {
+		text := v.RawText()
+		if n, ok := keyed(text); ok {
+			return n, true
+		}
+		if NeedsParsing(text) {
+			return s.numeral(text), true
+		}
+		typ = v.NumericType()
+	}
+	return numberAs(typ, v), typ != sqlite3.TEXT && typ != sqlite3.BLOB
 }
 
 // operand converts a value as SQLite's operators do. Text that is no number counts as the number
 // with which it begins, or as 0, with a warning.
 func (s *Statement) operand(v sqlite3.Value) number {
-	typ := s.numericType(v)
-	if typ != sqlite3.TEXT && typ != sqlite3.BLOB {
-		return numberAs(typ, v)
+	n, ok := s.read(v)
+	if !ok {
+		n = leadingNumber(v)
+		s.warnNoNumber(v, n)
 	}
-	n := numberAs(sqlite3.FLOAT, v)
-	if math.Abs(n.float) < 1<<63 && !beginsWithReal(v.RawText()) {
-		n = numberAs(sqlite3.INTEGER, v)
-	}
-	s.warnNoNumber(v, n)
 	return n
+}
+
+func leadingNumber(v sqlite3.Value) number {
+	if f := v.Float(); math.Abs(f) >= 1<<63 || beginsWithReal(v.RawText()) {
+		return realNumber(f)
+	}
+	return integerNumber(v.Int64())
 }
 
 func (s *Statement) warnNoNumber(v sqlite3.Value, countsAs any) {

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-
-	"github.com/firndb/firn"
 )
 
 // binaryValues are those with which binary arithmetic is exact.
@@ -20,7 +18,7 @@ func TestOperatorsAgreeWithSQLite(t *testing.T) {
 			for _, a := range values {
 				for _, b := range values {
 					sql := fmt.Sprintf("%s(%s, %s)", name, a, b)
-					if got, want := ours.eval(sql), theirs.eval(a+" "+symbol+" "+b); got != want {
+					if got, want := ours.eval(Plain+"("+sql+")"), theirs.eval(a+" "+symbol+" "+b); got != want {
 						t.Errorf("%s is %s, and in SQLite %s", sql, got, want)
 					}
 				}
@@ -44,16 +42,9 @@ func TestWarningsOfOperators(t *testing.T) {
 	db.warns(`_firn_div(1.5, 0), _firn_mod(1, 0.0), mod(1, 0)`, `NULL NULL NULL`, `1.5 is divided by zero`)
 	db.want(`_firn_div(NULL, 0), _firn_div(1, nullif(0, 0))`, `NULL NULL`)
 	db.warns(`_firn_add(9223372036854775807, 1) > 0`, `1`, `too large for an integer`)
-	db.warns(`_firn_add(9999999999999.99, 0.0001)`, `9999999999999.99`, `9999999999999.99 + 0.0001 needs more than 15 digits`)
-	db.warns(`_firn_mul(52.5200066, 13.4049541) > 0`, `1`, `15 digits`)
-	replaced(t, firn.RealColumn).want(`_firn_mul(52.5200066, 13.4049541) > 0`, `1`)
-
-	db = replaced(t, firn.DecimalColumn)
-	db.warns(`_firn_mul(1234567.12345678, 1.19) > 0`, `1`, `15 digits`)
-	db.warns(`_firn_add(9999999999999.99, 0.0001) > _firn_div(1.0, 3)`, `1`, `15 digits`)
-	db.warns(`_firn_add(9007199254740993, 0.5) > 0`, `1`, `15 digits`)
+	db.want(`_firn_exact_add(9999999999999.99, 0.0001), _firn_exact_add(9223372036854775807, 1)`, `9999999999999.9901 9223372036854775808`)
+	db.warns(`_firn_exact_add(1e100, 1) = 1e100`, `1`, `100 digits`)
+	db.want(`_firn_quotients_add(1e100, 1) = 1e100`, `1`)
 	const amounts = ` FROM (SELECT value AS cents, value / 100.0 AS net FROM generate_series(1, 5000000, 997))`
 	db.want(`sum(round(_firn_mul(_firn_div(net, 12), 3), 2) <> (cents + 2) / 4 / 100.0)`+amounts, `0`)
-	db.want(`min(_firn_mul(net, sqrt(cents)) > 0)`+amounts, `1`)
-	db.want(`DISTINCT _firn_add(sum(_firn_div(net, 7)), 1) > 0`+amounts+` GROUP BY cents / 2000`, `1`)
 }

@@ -26,7 +26,16 @@ func TestPrinted(t *testing.T) {
 		}
 		db.want(sql+")", "'"+c.want+"'")
 	}
-	db.warns(Printed+`('%d', 1, '12,50')`, `'12,50'`, `is not a number`)
+	db.warns(Printed+`('%d', 1, '12,50')`, `12`, `is not a number`)
+}
+
+func TestFixedAgreesWithSQLite(t *testing.T) {
+	ours, theirs := replaced(t), builtin(t)
+	for _, options := range []string{"", ".0", ".2", "12.3", "-12.3", "012.3", "+.2", " .2", ",.2", ",15.2", "+012.2", "-+9.2", ".", "l"} {
+		for _, value := range []string{"0", "7", "-1234567.25", "123456.75", "NULL", "'3.25'"} {
+			ours.want(fmt.Sprintf("%s('%s', %s)", Fixed, options, value), theirs.eval(fmt.Sprintf("printf('%%%sf', %s)", options, value)))
+		}
+	}
 }
 
 func TestDecimalText(t *testing.T) {

@@ -10,6 +10,7 @@
 package sqlfunc
 
 import (
+	"bytes"
 	"errors"
 	"math"
 	"slices"
@@ -19,6 +20,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/decimal"
 )
 
 // ValueBytesMax is the size of the largest value.
@@ -33,39 +35,34 @@ var (
 		unlikely upper
 		count group_concat string_agg sum total
 		dense_rank first_value lag last_value lead nth_value ntile rank row_number
-		ceil ceiling floor mod trunc
+		avg ceil ceiling cume_dist floor mod percent_rank trunc
+		acos acosh asin asinh atan atan2 atanh cos cosh degrees exp ln log log10 log2 pi pow power radians sin sinh sqrt
+		tan tanh
 		-> ->> json json_array json_array_length json_extract json_group_array json_group_object json_insert json_object
 		json_quote json_remove json_replace json_set json_type json_valid`)
-
-	// approximateFunctions have results whose digits seldom end.
-	approximateFunctions = strings.Fields(`
-		avg cume_dist percent_rank
-		acos acosh asin asinh atan atan2 atanh cos cosh degrees exp ln log log10 log2 pi pow power radians sin sinh sqrt
-		tan tanh`)
 
 	// clockFunctions can read the clock, so the answer may change without an event.
 	clockFunctions = strings.Fields(`now date time datetime julianday unixepoch strftime timediff local utc current_date current_time current_timestamp`)
 
 	// internalFunctions occur only in rewritten statements. A user's text cannot have their prefix.
 	internalFunctions = []string{
-		Add, Sub, Mul, Div, Mod, Avg, Like, LikeCall, DivUntyped, Printed, DecimalText, ExactDatetime,
-		ToNumber, TryNumber, ToBoolean, TryBoolean, ToTime, TryTime, LikeDatetime, LikeDate, CheckSeries,
+		Add, Sub, Mul, Div, Mod, Avg, Abs, Floor, Ceiling, Like, LikeCall, DivUntyped, ExactDatetime,
+		Key, Sortable, Value, Plain, Bound, Scaled, Fixed, Printed, DecimalText, Text, Quote,
+		ToNumber, TryNumber, ToBoolean, TryBoolean, ToTruth, ToTime, TryTime, LikeDatetime, LikeDate, CheckSeries,
 		CastTime, LikeTime, SubDays, TextBefore, TextAfter,
 		Compare, Differ, Between, BooleanText, CheckOrder, CheckAmounts, CheckMatch,
-		DivDecimal, DivSum, DivFloored, ToReal, ToInteger, CheckSum, SameSecond, FractionDatetime,
-		JSONValue, JSONDigits, JSONText, JSONExtract, CheckItems, CheckNumeral, CheckNegated, CheckAverage, EquatedDatetime,
+		DivDecimal, DivSum, DivFloored, ToDecimal, ToReal, ToInteger, SameSecond, FractionDatetime,
+		JSONValue, JSONText, JSONExtract, ToJSON, Items, Item, ItemType, CheckNegated, EquatedDatetime,
 	}
 
-	allowedFunctions = slices.Concat(Names(), internalFunctions)
+	allowedFunctions = slices.Concat(Names(), internalFunctions, variants())
 )
 
 // Names returns the functions that a user may write.
-func Names() []string { return slices.Concat(plainFunctions, approximateFunctions, clockFunctions) }
+func Names() []string { return slices.Concat(plainFunctions, clockFunctions) }
 
 // Allowed reports whether a statement may call a function, whose name is in lower case.
-func Allowed(name string) bool {
-	return slices.Contains(allowedFunctions, name) || originals[name] != ""
-}
+func Allowed(name string) bool { return slices.Contains(allowedFunctions, name) }
 
 // ReadsClock reports whether a function's result may change without an event.
 func ReadsClock(name string) bool { return slices.Contains(clockFunctions, name) }
@@ -78,70 +75,88 @@ type scalar func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value)
 func Register(c *sqlite3.Conn, current func() *Statement) error {
 	const flags = sqlite3.DETERMINISTIC | sqlite3.INNOCUOUS
 	const anyNumber = -1
-	create := func(name string, args int, f scalar) error {
-		err := c.CreateFunction(name, args, flags, func(ctx sqlite3.Context, args ...sqlite3.Value) { f(current(), ctx, args) })
-		if !slices.Contains(sourcedFunctions, name) {
-			return err
-		}
-		for from := range Measured {
-			err = errors.Join(err, c.CreateFunction(from.Variant(name), args, flags, func(ctx sqlite3.Context, args ...sqlite3.Value) {
-				s := current()
-				s.Within(from, func() { f(s, ctx, args) })
+	createWith := func(flags sqlite3.FunctionFlag, name string, args int, f scalar) error {
+		return c.CreateFunction(name, args, flags, func(ctx sqlite3.Context, args ...sqlite3.Value) { f(current(), ctx, args) })
+	}
+	create := func(name string, args int, f scalar) error { return createWith(flags, name, args, f) }
+	createVariants := func(name string, args int, f computation) (err error) {
+		for arithmetic := range Quotients + 1 {
+			err = errors.Join(err, c.CreateFunction(arithmetic.Variant(name), args, flags, func(ctx sqlite3.Context, args ...sqlite3.Value) {
+				f(calculator{current(), arithmetic}, ctx, args)
 			}))
 		}
 		return err
 	}
-	createAggregate := func(name string, start func(*Statement) sqlite3.WindowFunction) (err error) {
-		for from := range Measured + 1 {
-			err = errors.Join(err, c.CreateWindowFunction(from.Variant(name), 1, flags, func() sqlite3.AggregateFunction {
-				return sourcedAggregate{start(current()), current(), from}
+	createAggregate := func(name string, start func(sum) sqlite3.WindowFunction) (err error) {
+		for arithmetic := range Quotients + 1 {
+			err = errors.Join(err, c.CreateWindowFunction(arithmetic.Variant(name), 1, flags, func() sqlite3.AggregateFunction {
+				return start(sum{calculator: calculator{current(), arithmetic}})
 			}))
 		}
 		return err
 	}
+	const keepsJSON = flags | sqlite3.SUBTYPE | sqlite3.RESULT_SUBTYPE
 	return errors.Join(
-		create(Add, 2, addition.call),
-		create(Sub, 2, subtraction.call),
-		create(Mul, 2, multiplication.call),
-		create(Div, 2, divide(nil)),
-		create(DivUntyped, 2, divide(lostRemainder)),
-		create(DivSum, 2, divide(sumRemainder)),
-		create(DivFloored, 2, divideFloored),
-		create(DivDecimal, 2, divideDecimals),
-		create(Mod, 2, remainder),
+		createVariants(Add, 2, addition.call),
+		createVariants(Sub, 2, subtraction.call),
+		createVariants(Mul, 2, multiplication.call),
+		createVariants(Div, 2, division.call),
+		createVariants(DivUntyped, 2, divideOrWarn(lostRemainder, always)),
+		createVariants(DivSum, 2, divideOrWarn(sumRemainder, always)),
+		createVariants(DivFloored, 2, divideOrWarn(sumRemainder, differInSign)),
+		createVariants(DivDecimal, 2, decimalDivision.call),
+		createVariants(Mod, 2, remainder.call),
 
-		createAggregate("sum", func(s *Statement) sqlite3.WindowFunction { return &sum{statement: s} }),
-		createAggregate("total", func(s *Statement) sqlite3.WindowFunction { return &total{sum{statement: s}} }),
-		createAggregate(Avg, func(s *Statement) sqlite3.WindowFunction { return &average{sum{statement: s}} }),
-		create(CheckAverage, 1, checkAverage),
+		createAggregate("sum", func(s sum) sqlite3.WindowFunction { return &s }),
+		createAggregate("total", func(s sum) sqlite3.WindowFunction { return &total{s} }),
+		createAggregate(Avg, func(s sum) sqlite3.WindowFunction { return &average{s} }),
 		create(CheckNegated, 1, checkNegated),
-		create(CheckNumeral, 1, checkNumeral),
 
-		create("round", 1, round),
-		create("round", 2, round),
-		create("trunc", 2, truncToPlaces),
-		create("mod", 2, mod),
-		create("pow", 2, pow),
-		create("power", 2, pow),
+		createVariants("round", 1, round),
+		createVariants("round", 2, round),
+		createVariants("trunc", 1, roundTowards(decimal.Truncate)),
+		createVariants("trunc", 2, roundTowards(decimal.Truncate)),
+		createVariants(Floor, 1, roundTowards(decimal.Floor)),
+		createVariants(Ceiling, 1, roundTowards(decimal.Ceiling)),
+		createVariants(Abs, 1, abs),
+		createVariants("mod", 2, mod),
+		createVariants("pow", 2, pow),
+		createVariants("power", 2, pow),
 		create("sqrt", 1, sqrt),
 		create("ln", 1, logarithm(math.Log)),
 		create("log", 1, logarithm(log10)),
 		create("log10", 1, logarithm(log10)),
+		create(Fixed, 2, fixed),
 		create(Printed, 3, printed),
 		create(DecimalText, 2, decimalText),
+		create(Text, 1, toText),
+		create(Quote, 1, quote),
+
+		create(Key, 1, toKey(false)),
+		createWith(keepsJSON, Sortable, 1, toKey(true)),
+		createWith(keepsJSON, Value, 1, toValue),
+		create(Plain, 1, ofLong(nearestReal)),
+		create(Bound, 2, ofLong(integerBound)),
+		create(Scaled, 2, scaled),
+		c.CreateCollation(ByNumber, numbersFirst(bytes.Compare)),
+		c.CreateCollation(Instant, numbersFirst(CompareInstants)),
 
 		create(JSONValue, 1, jsonValue),
-		c.CreateFunction(JSONDigits, 1, flags|sqlite3.RESULT_SUBTYPE, func(ctx sqlite3.Context, args ...sqlite3.Value) { jsonDigits(current(), ctx, args) }),
 		create(JSONText, 1, jsonText),
-		c.CreateFunction(JSONExtract, 1, flags|sqlite3.RESULT_SUBTYPE, func(ctx sqlite3.Context, args ...sqlite3.Value) { jsonExtract(current(), ctx, args) }),
-		create(CheckItems, 3, checkItems),
+		createWith(flags|sqlite3.RESULT_SUBTYPE, JSONExtract, 1, jsonExtract),
+		createWith(keepsJSON, ToJSON, 1, toJSON),
+		create(Items, 2, items),
+		createWith(keepsJSON, Item, 1, item),
+		create(ItemType, 2, itemType),
 		c.CreateCollation(JSONOrder, compareJSON),
 
+		create(ToDecimal, 1, convertToDecimal),
 		create(ToReal, 1, convertToReal),
 		create(ToInteger, 1, convertToInteger),
 		create(ToNumber, 1, convertToNumber(usedAsNumber)),
 		create(TryNumber, 1, convertToNumber(nil)),
 		create(ToBoolean, 1, convertToBoolean(usedAsBoolean)),
+		create(ToTruth, 1, convertToTruth),
 		create(TryBoolean, 1, convertToBoolean(nil)),
 		create(CastTime, 1, convertToTime(StoredTime, usedAsTime)),
 		create(ToTime, 1, convertToTime(storedIfISO, usedAsTime)),
@@ -159,7 +174,6 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create(CheckAmounts, 2, checkValues(orderedByType, IsNumber)),
 		create(CheckMatch, 2, checkValues(matchedByType, IsNumber)),
 		create(CheckSeries, 1, checkSeries),
-		create(CheckSum, 1, checkSum),
 		create(CheckOrder, 2, checkValues(orderedByType, func(string) bool { return true })),
 
 		create("now", 0, now),
@@ -184,7 +198,7 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create("lower", 1, toCase(unicode.LowerCase)),
 		create("upper", 1, toCase(unicode.UpperCase)),
 		create("matches", anyNumber, matchesWords),
-		c.CreateCollation("NOCASE", compareFolded),
+		c.CreateCollation("NOCASE", numbersFirst(compareFolded)),
 		c.CollationNeeded(createUnicode),
 
 		// SQLite's own take quadratic time.

@@ -1,7 +1,6 @@
 package sqlfunc
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -20,51 +19,23 @@ type Statement struct {
 
 	BeforeMatch func() error // is called by matches, unless it is nil; an error ends the statement
 
-	decimals bool // it reads a decimal column
-	numbers       // of the whole statement, except during [Statement.Within]
+	readsLong bool // see [Statement.ReadsLong]
 
-	metLongText bool    // a long fraction in quotes, which keep an amount's digits, was used as a number
-	measurement float64 // an operand that looks like one; 0: none so far
-	doubt       func()  // warns at the end of amounts, if there was no measurement
-	quotients   quotients
-
-	warned    []*cause
-	longSums  map[float64]string
-	sorted    map[int64]*sortedValues // by their place in the statement
-	seconds   map[int64]int64         // the times that [EquatedDatetime] has seen, by their second
-	modifiers memo[modifier]
-	zones     memo[*time.Location]
+	warned       []*cause
+	sorted       map[int64]*sortedValues // by their place in the statement
+	seconds      map[int64]int64         // the times that [EquatedDatetime] has seen, by their second
+	modifiers    memo[modifier]
+	zones        memo[*time.Location]
+	fixedOptions memo[[]string]
 
 	// Memory that each call uses again.
 	buffer []byte
 	steps  []modifier
 }
 
-// NoteColumn records that the statement reads a column of a type.
-func (s *Statement) NoteColumn(typ firn.ColumnType) {
-	s.decimals = s.decimals || typ == firn.DecimalColumn
-	s.NoteCast(typ)
-}
-
-// NoteCast records that the statement casts a value to a type.
-func (s *Statement) NoteCast(typ firn.ColumnType) {
-	s.amounts = s.amounts || typ == firn.DecimalColumn
-	s.measures = s.measures || typ == firn.RealColumn
-	s.approximate = s.approximate || s.measures
-}
-
-// ReadsDecimals reports whether the statement reads a decimal column.
-func (s *Statement) ReadsDecimals() bool { return s.decimals }
-
-// NoteFunction records that the statement calls a function, whose name is in lower case.
-func (s *Statement) NoteFunction(name string) {
-	name = cmp.Or(originals[name], name)
-	s.hasDivision = s.hasDivision || slices.Contains([]string{Div, DivDecimal, DivUntyped, DivSum, DivFloored}, name)
-	s.divides = s.divides || s.hasDivision || name == Avg || name == SubDays
-	measures := name == "julianday" || name == "random" || slices.Contains(approximateFunctions, name)
-	s.measures = s.measures || measures && name != "avg"
-	s.approximate = s.approximate || s.divides || measures
-}
+// ReadsLong reports whether the statement has read a long number from its text, an argument or JSON,
+// or has made one of integers.
+func (s *Statement) ReadsLong() bool { return s.readsLong }
 
 // cause is a reason for a warning. Every row may have it, so only the first is reported.
 type cause struct {
@@ -91,7 +62,9 @@ func (s *Statement) warnOf(c *cause, v sqlite3.Value) {
 
 // shown returns a value for a message.
 func shown(v sqlite3.Value) string {
-	if typ := v.Type(); typ == sqlite3.INTEGER || typ == sqlite3.FLOAT {
+	if n, isNumber := numberIn(v); n.typ == longType {
+		return n.String()
+	} else if isNumber {
 		return v.Text()
 	}
 	return fmt.Sprintf("%.40q", v.RawText())

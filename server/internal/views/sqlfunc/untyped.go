@@ -1,7 +1,6 @@
 package sqlfunc
 
 import (
-	"bytes"
 	"cmp"
 	"math"
 	"strconv"
@@ -77,13 +76,10 @@ func (s *Statement) compareValues(x, y sqlite3.Value, warns bool) (order int, kn
 	switch a, b := x.Type(), y.Type(); {
 	case a == sqlite3.NULL || b == sqlite3.NULL:
 		return 0, false
-	case a == b && (a == sqlite3.TEXT || a == sqlite3.BLOB):
-		left, right := x.Text(), y.Text()
-		wasNumber := x.Subtype() == digitsSubtype || y.Subtype() == digitsSubtype
-		if wasNumber && IsNumber(left) && IsNumber(right) {
-			return compareNumerals([]byte(strings.Trim(left, spaces)), []byte(strings.Trim(right, spaces))), true
-		}
-		return s.compareTexts(left, right, warns), true
+	case a == sqlite3.FLOAT && (b == a || b == sqlite3.INTEGER && math.Abs(y.Float()) < 1<<53):
+		return cmp.Compare(x.Float(), y.Float()), true
+	case a == b && (a == sqlite3.BLOB || a == sqlite3.TEXT && !isKey(x.RawText()) && !isKey(y.RawText())):
+		return s.compareTexts(x.Text(), y.Text(), warns), true
 	}
 	return s.compareAsNumbers(x, y, warns), true
 }
@@ -114,44 +110,33 @@ func (s *Statement) compareAsNumbers(a, b sqlite3.Value, warns bool) int {
 		return 1
 	case y.typ == sqlite3.NULL:
 		return -1
-	case bothIntegers(x, y):
-		return cmp.Compare(x.integer, y.integer)
-	case x.float != y.float || math.IsInf(x.float, 0):
-		return cmp.Compare(x.float, y.float)
-	case x.typ == y.typ && a.Type() == b.Type():
-		return 0
-	default: // the digits that a real lacks decide
-		return compareNumerals(numeralOf(a, x), numeralOf(b, y))
+	default:
+		return x.compare(y)
 	}
-}
-
-func numeralOf(v sqlite3.Value, n number) []byte {
-	if v.Type() == sqlite3.TEXT && n.typ == sqlite3.FLOAT {
-		return bytes.Trim(v.Blob(nil), spaces)
-	}
-	return []byte(n.String())
 }
 
 // comparand is NULL for text that is neither a number nor a boolean. It does not ask SQLite for
 // the numeric type, which would turn a constant into a number for the later rows too.
 func (s *Statement) comparand(v sqlite3.Value, warns bool) number {
-	if typ := v.Type(); typ != sqlite3.TEXT {
-		return numberAs(typ, v)
+	if n, isNumber := numberIn(v); isNumber || v.Type() != sqlite3.TEXT {
+		return n
 	}
 	switch text := v.Text(); {
 	case text == "true":
-		return number{sqlite3.INTEGER, 1, 1}
+		return integerNumber(1)
 	case text == "false":
-		return number{typ: sqlite3.INTEGER}
+		return integerNumber(0)
+	case NeedsParsing([]byte(text)):
+		return s.numeral([]byte(text))
 	case IsNumber(text):
-		if n, err := strconv.ParseInt(text, 10, 64); err == nil {
-			return number{sqlite3.INTEGER, n, float64(n)}
+		if n, err := strconv.ParseInt(strings.Trim(text, spaces), 10, 64); err == nil {
+			return integerNumber(n)
 		}
-		return numberAs(sqlite3.FLOAT, v)
+		return realNumber(v.Float())
 	case warns:
 		s.warnOf(usedAsNumber, v)
 	}
-	return number{typ: sqlite3.NULL}
+	return null
 }
 
 // Misordered reports whether two texts are numbers, or times, whose values have the opposite order.
@@ -242,6 +227,10 @@ func checkValues(mixed *cause, matters func(text string) bool) scalar {
 			seen.hasNumbers = true
 		case sqlite3.TEXT:
 			raw := v.RawText()
+			if isKey(raw) && !strings.HasPrefix(string(raw), textMark) {
+				seen.hasNumbers = true
+				break
+			}
 			if !beginsWithDigit(withoutSign(raw)) || len(raw) > timeBytesMax {
 				return
 			}

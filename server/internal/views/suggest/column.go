@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn/internal/encoding/decimal"
+	"github.com/firndb/firn/server/internal/views/definition"
 )
 
 // column is the column for a field. Its filters pass on what they do not understand, so
@@ -163,9 +164,11 @@ func (f *sampledField) numberColumn() column {
 	}
 	isWhole := f.every(func(text string) bool { return !strings.ContainsAny(text, ".eE") })
 	fitsInteger := func(text string) bool { _, err := strconv.ParseInt(text, 10, 64); return err == nil }
-	fitsDecimal := func(text string) bool { _, ok := decimal.Parse(text); return ok }
+	fitsDecimal := func(text string) bool { _, ok := definition.ParseDecimal(text); return ok }
+	isShort := func(text string) bool { _, ok := decimal.Parse(text); return ok }
 	fitsReal := func(text string) bool { _, err := strconv.ParseFloat(text, 64); return err == nil }
-	isExact, isAmount, inStrings := f.every(fitsDecimal), f.isNamed(amountWords...), f.has(sampledString)
+	isAmount, inStrings := f.isNamed(amountWords...), f.has(sampledString)
+	isExact := f.every(isShort) || isAmount && f.every(fitsDecimal) // other long fractions are seldom amounts
 	isCodeName := isWhole && f.isNamed(codeWords...) || !isWhole && f.isNamed("version")
 	isMeasured := places >= measuredPlaces && !isAmount && !inStrings
 
@@ -176,7 +179,7 @@ func (f *sampledField) numberColumn() column {
 		return f.codeColumn("has numbers that begin with 0 or +, so it is taken for a code. It is text, and compares as text.")
 	case inStrings && isCodeName:
 		return f.codeColumn("has numbers in strings, and the name of a code. It is text, and compares as text.")
-	case isWhole && !f.every(fitsInteger), !f.every(fitsReal):
+	case isWhole && !f.every(fitsInteger) && !(isAmount && isExact), !f.every(fitsReal):
 		return f.codeColumn("has numbers that are too long for SQL. It is text, and compares as text.")
 	case isWhole && isExact && isAmount:
 		return f.typedColumn("decimal")
@@ -187,7 +190,7 @@ func (f *sampledField) numberColumn() column {
 	case !isExact || isMeasured:
 		c := f.typedColumn("real", "number")
 		if !isExact && (isAmount || inStrings) {
-			c.doubt = fmt.Sprintf("has numbers of more than %d digits%s. It is real, so its sums are not exact.", decimal.Digits, f.exception(fitsDecimal))
+			c.doubt = fmt.Sprintf("has numbers of more than %d digits%s. It is real, so its sums are not exact; make it decimal if it has amounts.", decimal.Digits, f.exception(isShort))
 		}
 		return c
 	case places <= 2:

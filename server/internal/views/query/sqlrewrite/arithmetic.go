@@ -1,6 +1,8 @@
 package sqlrewrite
 
 import (
+	"strings"
+
 	"github.com/sqlc-dev/meyer/ast"
 
 	"github.com/firndb/firn"
@@ -17,10 +19,12 @@ const timeArithmeticAdvice = "write datetime(t, '+1 hour') to move a time, or un
 func (r *rewriter) arithmetic(e *ast.BinaryExpr, x, y value) value {
 	if x.kind == timeKind || y.kind == timeKind {
 		r.timeInArithmetic(e, x, y)
+		r.plain(e.X, x)
+		r.plain(e.Y, y)
 		return value{kind: numberKind}
 	}
 	result := either(x.asNumber(), y.asNumber())
-	result.float = x.float || y.float
+	result.float, result.real = x.float || y.float, x.real || y.real
 	if multipliesFractions := e.Op == ast.OpMul && !x.isInteger() && !y.isInteger(); multipliesFractions || e.Op == ast.OpDiv {
 		result.short = false
 	}
@@ -34,18 +38,46 @@ func (r *rewriter) arithmetic(e *ast.BinaryExpr, x, y value) value {
 	case x.isInteger() && y.isInteger() && needsNoWarning(e.Op, y):
 		return result
 	case e.Op == ast.OpSub && x.is(isJulianDay) && y.is(isJulianDay):
-		function = sqlfunc.SubDays
+		function, result.real, result.quotient = sqlfunc.SubDays, false, true
 	case e.Op != ast.OpDiv || result.float:
 	case result.kind == numberKind && !r.truncated[e]:
 		function = sqlfunc.DivUntyped
 	case result.kind > numberKind: // coalesce(total, 1) is a decimal, also where it is 1
 		function, result.float = sqlfunc.DivDecimal, true
 	}
-	r.operatorToCall(e, call(result.from.Variant(function)))
-	if e.Op == ast.OpDiv && !result.isInteger() && !y.is(isPowerOfTen) {
-		result.from = max(result.from, sqlfunc.Quotient)
+	result.quotient = result.quotient || e.Op == ast.OpDiv && !result.isInteger()
+	r.operatorToCall(e, call(result.arithmetic().Variant(function)))
+	mayBeQuotient := e.Op == ast.OpDiv || r.rawForm(operand{value: x, node: e.X}) != nativeForm || r.rawForm(operand{value: y, node: e.Y}) != nativeForm
+	r.keep(e.X)
+	r.keep(e.Y)
+	if result = result.calculated(); result.isReal() && mayBeQuotient { // which only the next operation reads
+		r.converted(e, longForm, call(sqlfunc.Plain))
 	}
 	return result
+}
+
+// calculated returns the value as a function of its [sqlfunc.Arithmetic] returns it.
+func (v value) calculated() value {
+	v.form = longForm.when(v.arithmetic() != sqlfunc.Real)
+	return v
+}
+
+// leastIntegerDigits are an integer only after a minus sign.
+const leastIntegerDigits = "9223372036854775808"
+
+// negated handles a minus sign. That turns the least integer into a real.
+func (r *rewriter) negated(e *ast.UnaryExpr, x value) value {
+	n := r.wantNumber(operand{value: x, node: e.X})
+	mayBeLeast := !isValueLiteral(e.X) || strings.Contains(r.query.SQL[e.Pos():e.End()], leastIntegerDigits)
+	switch {
+	case n.form != nativeForm:
+		r.replace(ast.Span{Start: e.Pos(), Stop: e.Pos() + len("-")}, "0, ")
+		r.wrap(e, call(n.arithmetic().Variant(sqlfunc.Sub)))
+		return n.calculated()
+	case !n.float && n.kind <= numberKind && mayBeLeast:
+		r.wrap(e.X, call(sqlfunc.CheckNegated))
+	}
+	return n
 }
 
 // needsNoWarning reports whether an operation on integers can neither overflow nor divide by zero.
@@ -75,9 +107,12 @@ func (r *rewriter) warnYear(time ast.Node) {
 
 // asNumber returns the value as arithmetic sees it.
 func (v value) asNumber() value {
-	n := value{kind: numberKind, from: v.numberSource(), places: v.places, float: v.float, short: v.isShort(), summed: v.summed, fromArgument: v.fromArgument || v.parameter != nil}
+	n := value{
+		kind: numberKind, form: longForm.when(v.mayBeLong()), real: v.real, quotient: v.quotient, cast: v.cast, sized: v.sized,
+		places: v.places, float: v.float, short: v.isShort(), summed: v.summed, fromArgument: v.fromArgument || v.parameter != nil,
+	}
 	switch {
-	case v.isInteger() || v.kind == nullKind || v.is(isDigits):
+	case v.isInteger() || v.kind == nullKind || v.is(isDigits) && !v.is(isLong):
 		n.kind = integerKind
 	case v.isNumber():
 		n.kind = v.kind
@@ -85,13 +120,22 @@ func (v value) asNumber() value {
 	return n
 }
 
+// mayBeLong reports whether the value may be a long number, or text that spells one.
+func (v value) mayBeLong() bool {
+	if v.kind == textKind && (v.constant || v.is(isDigits)) {
+		return v.is(isLong)
+	}
+	return v.form != nativeForm || v.mayBeText()
+}
+
 // checkSeries watches the arguments of generate_series, which SQLite cuts to integers.
 func (r *rewriter) checkSeries(args []operand) {
 	const stop = 1 // which need not be whole
 	for i, arg := range args {
 		if i == stop {
-			r.wantNumber(arg)
+			r.wantReal(arg)
 		} else if !arg.isInteger() {
+			r.plain(arg.node, arg.value)
 			r.wrap(arg.node, call(sqlfunc.CheckSeries))
 		}
 	}
@@ -100,12 +144,23 @@ func (r *rewriter) checkSeries(args []operand) {
 // wantNumber converts the operand of something that would silently read '12,50' as 12.
 func (r *rewriter) wantNumber(o operand) value { return r.wantNumberBy(sqlfunc.ToNumber, o) }
 
+// wantReal is wantNumber for a function of SQLite.
+func (r *rewriter) wantReal(o operand) {
+	if r.wantDigits(o.node, someDigits); !r.wantNumberBy(sqlfunc.ToReal, o).isInteger() && !o.mayBeText() {
+		r.plain(o.node, o.value)
+	}
+}
+
+func (v value) mayBeText() bool {
+	return v.kind == textKind || v.kind == dynamicKind || v.kind == jsonKind
+}
+
 func (r *rewriter) wantNumberBy(function string, o operand) value {
 	switch {
 	case o.kind == timeKind:
 		r.warnYear(o.node)
-	case o.is(isDigits) && !o.is(isRounded):
-	case o.kind == textKind || o.kind == dynamicKind || o.kind == jsonKind:
+	case o.is(isDigits) && !o.is(isLong):
+	case o.mayBeText():
 		r.wrap(o.node, call(function))
 	}
 	return o.asNumber()

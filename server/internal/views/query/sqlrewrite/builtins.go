@@ -7,14 +7,14 @@ import (
 )
 
 // A scan with a function of sqlfunc has about three quarters of the rate that it has with one of
-// SQLite. So LIKE and avg are replaced only where SQLite's may be wrong.
+// SQLite. So such functions are replaced only where SQLite's may be wrong.
 
 // like turns "x NOT LIKE y ESCAPE z" into "(NOT function(x , y , z))".
 func (r *rewriter) like(e *ast.LikeExpr, s *scope) {
 	text, pattern := r.expr(e.X, s), r.expr(e.Y, s)
 	r.asText(e.X, text)
 	r.asText(e.Y, pattern)
-	r.expr(e.Escape, s)
+	r.plain(e.Escape, r.expr(e.Escape, s))
 	mayBeBlob := text.kind == blobKind || text.kind == unknownKind
 	builtinIsRight := pattern.constant && pattern.is(isPlainPattern) && !mayBeBlob
 	if fold(e.Op.Name) != "like" || builtinIsRight {
@@ -31,17 +31,28 @@ func (r *rewriter) like(e *ast.LikeExpr, s *scope) {
 	}
 }
 
-func (r *rewriter) replaceBuiltin(f *ast.FuncCall, args []operand) {
-	name, from := fold(f.Name.Name), anyOf(args).numberSource()
-	switch isAverage := name == "avg" && len(args) == 1; {
-	case name == "like":
-		r.replace(spanOf(f.Name), sqlfunc.LikeCall)
-	case isAverage && args[0].isInteger():
-		r.wrap(f, call(from.Variant(sqlfunc.CheckAverage)))
-	case isAverage && args[0].kind != realKind:
-		r.replace(spanOf(f.Name), from.Variant(sqlfunc.Avg))
-	case name == "trunc" && len(args) == 1: // SQLite's own
-	case from.Variant(name) != name:
-		r.replace(spanOf(f.Name), from.Variant(name))
+// exactFunctions has what replaces a function of SQLite for long numbers.
+var exactFunctions = map[string]string{"abs": sqlfunc.Abs, "avg": sqlfunc.Avg, "ceil": sqlfunc.Ceiling, "ceiling": sqlfunc.Ceiling, "floor": sqlfunc.Floor}
+
+// calculate calls the variant of a function that gives a result, and returns that.
+func (r *rewriter) calculate(f *ast.FuncCall, args []operand, result value) value {
+	name := fold(f.Name.Name)
+	for _, arg := range args {
+		result.real, result.quotient = result.real || arg.isReal(), result.quotient || arg.quotient
 	}
+	result.cast, result.sized = args[0].cast, args[0].sized
+	arithmetic := result.arithmetic()
+	if exact := exactFunctions[name]; exact != "" && arithmetic == sqlfunc.Real {
+		for _, arg := range args {
+			r.plain(arg.node, arg.asNumber())
+		}
+		return result.calculated()
+	} else if exact != "" {
+		name = exact
+	}
+	for _, arg := range args {
+		r.keep(arg.node)
+	}
+	r.replace(spanOf(f.Name), arithmetic.Variant(name))
+	return result.calculated()
 }

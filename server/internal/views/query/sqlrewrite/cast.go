@@ -20,6 +20,7 @@ func (r *rewriter) cast(e *ast.CastExpr, s *scope) value {
 	}
 	x := operand{value: r.expr(e.X, s), node: e.X}
 	if e.Type == nil {
+		r.plain(e.X, x.value)
 		return value{}
 	}
 	name := fold(strings.Trim(e.Type.Name, "\"'`[]"))
@@ -31,28 +32,21 @@ func (r *rewriter) cast(e *ast.CastExpr, s *scope) value {
 		r.castToCall(e, call(sqlfunc.CastTime))
 		return value{kind: timeKind, layout: storedLayout, clock: x.clock}
 	case "json", "jsonb":
+		r.asJSONText(e.X, x.value)
 		r.castToCall(e, call("json"))
 		return value{kind: jsonKind}
 	case "boolean", "bool":
-		r.castToCall(e, wrapper{"(NOT NOT " + sqlfunc.ToBoolean + "(", "))"})
+		r.castToCall(e, wrapper{"(NOT NOT " + sqlfunc.ToTruth + "(", "))"})
 		return truthValue
 	case "decimal", "numeric", "dec", "number":
-		r.wantNumber(x)
-		short := x.isShort()
-		if places, given := placesOf(first, e.Type.Args); given {
-			r.wrap(e.X, wrapper{x.numberSource().Variant("round") + "(", ", " + places + ")"})
-			x.places, short = shownPlaces(places), roundsShort(places)
-		} else if x.kind != realKind {
-			r.casts = append(r.casts, firn.DecimalColumn)
-		}
-		return value{kind: decimalKind, from: x.numberSource(), places: x.places, short: short, summed: x.summed, affinity: true}
+		return r.castToDecimal(e, first, x)
 	}
 	has := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(name, word) })
 	}
 	switch { // SQLite's rules, in its order
 	case has("int"):
-		if x.isNumber() && !x.isInteger() && x.kind != realKind {
+		if x.isNumber() && !x.isInteger() && x.kind != realKind || x.form != nativeForm && !x.mayBeText() {
 			r.wrap(e.X, call(sqlfunc.ToInteger))
 		}
 		r.wantNumberBy(sqlfunc.ToInteger, x)
@@ -61,14 +55,31 @@ func (r *rewriter) cast(e *ast.CastExpr, s *scope) value {
 		r.asText(e.X, x.value)
 		return value{kind: textKind, affinity: true, collated: x.collated}
 	case has("blob"):
+		r.asJSONText(e.X, x.value)
 		return value{kind: blobKind}
 	case has("real", "floa", "doub"): //nolint:misspell // as SQLite abbreviates it
-		r.allowRounding(e.X)
-		r.wantNumberBy(sqlfunc.ToReal, x)
+		r.wantReal(x)
 		return value{kind: realKind, affinity: true, float: true}
 	}
+	r.plain(e.X, x.value)
 	r.warn(firn.WarnType, "%s returns a number, because the type %.40s is not supported; cast to text, integer, real, decimal, boolean, date, timestamp or json", r.show(e), e.Type.Name)
 	return value{kind: numberKind, affinity: true}
+}
+
+func (r *rewriter) castToDecimal(e *ast.CastExpr, typ string, x operand) value {
+	if x.kind == timeKind {
+		r.warnYear(x.node)
+		r.wrap(e.X, wrapper{"CAST(", " AS INTEGER)"})
+	}
+	v := value{kind: decimalKind, form: longForm, quotient: x.quotient, cast: true, sized: x.sized, places: x.places, short: x.isShort(), summed: x.summed, affinity: true}
+	w := call(sqlfunc.ToDecimal)
+	if places, given := placesOf(typ, e.Type.Args); given {
+		w = wrapper{sqlfunc.Exact.Variant("round") + "(", ", " + places + ")"}.around(w)
+		v.places, v.short, v.sized = shownPlaces(places), roundsShort(places), true
+	}
+	r.keep(e.X)
+	r.castToCall(e, w)
+	return v
 }
 
 // placesOf reads numeric(DIGITS, PLACES), and decimal(PLACES) as a view's definition has it.
@@ -85,7 +96,7 @@ func placesOf(name string, args []string) (places string, given bool) {
 // shownPlaces reads the places to which a decimal is rounded. Anything but a plain number is 0.
 func shownPlaces(text string) int {
 	places, _ := strconv.Atoi(text)
-	return min(max(places, 0), decimal.Digits)
+	return min(max(places, 0), decimal.LongDigits)
 }
 
 func (r *rewriter) castToCall(e *ast.CastExpr, w wrapper) {

@@ -34,8 +34,6 @@ func (r *rewriter) comparison(e *ast.BinaryExpr, p purpose, s *scope) {
 	if a, b := r.resolved[x.node], r.resolved[y.node]; a != nil && b != nil && a.source == b.source && x.kind == y.kind {
 		x.column, y.column = false, false // no join, so no index is at stake
 	}
-	r.wantDigitsFor(p, x, y)
-	r.wantDigitsFor(p, y, x)
 	if p == forEquality && r.moves.isCall(x) && r.moves.isCall(y) {
 		r.sameSecond(e, x, y)
 		return
@@ -50,7 +48,14 @@ func (r *rewriter) comparison(e *ast.BinaryExpr, p purpose, s *scope) {
 		r.operatorToCall(e, wrapper{"(" + function + "(", ") " + e.Op.String() + " 0)"})
 		return
 	}
+	left.operands[0].rounds, right.operands[0].rounds = roundsUp, roundsDown // x <= y
+	if e.Op == ast.OpLt || e.Op == ast.OpGe {
+		left.operands[0].rounds, right.operands[0].rounds = roundsDown, roundsUp
+	}
 	r.compareRows(p, left, right)
+	if left.operands[0].needsCall { // the conversions have warned already
+		r.operatorToCall(e, wrapper{"(" + sqlfunc.Differ + "(", ") " + e.Op.String() + " 0)"})
+	}
 	if anyDiffersInLayout([]*operand{&x, &y}) {
 		r.addDayRange(e, x, e.Op, y)
 	}
@@ -65,12 +70,10 @@ func (r *rewriter) between(e *ast.BetweenExpr, s *scope) {
 	x, low, high := rows[0].operands[0], rows[1].operands[0], rows[2].operands[0]
 	hasNumber := low.isNumber() || high.isNumber()
 	if !hasNumber && (needValues(forOrder, x, low) || needValues(forOrder, x, high)) {
-		if low.is(isNumeral) && high.is(isNumeral) {
-			r.wantDigitsFor(forOrder, x, low)
-		}
 		r.betweenToCall(e)
 		return
 	}
+	rows[1].operands[0].rounds, rows[2].operands[0].rounds = roundsUp, roundsDown
 	r.compareRows(forOrder, rows...)
 	if !e.Not && anyDiffersInLayout([]*operand{&x, &low, &high}) {
 		r.addDayRange(e, x, ast.OpGe, low)
@@ -113,7 +116,6 @@ func (r *rewriter) compare(p purpose, operands []*operand) {
 		r.checkTime(p, first, o)
 		r.checkTime(p, o, first)
 	}
-	r.checkSums(p, operands)
 	withFraction := r.moves.compare(p, operands)
 	if anyDiffersInLayout(operands) {
 		r.compareTimes(operands, withFraction)
@@ -168,9 +170,9 @@ func (r *rewriter) withNumber(p purpose, o, number *operand) {
 	case !isText && o.kind != dynamicKind:
 	case o.constant:
 		r.constantWithNumber(o, number)
-	case number.affinity && p == forEquality && !isBoolean: // SQLite converts it
+	case number.affinity && p == forEquality && !isBoolean: // SQLite converts it, but only to a real
 		if number.kind != realKind { // no index of o could serve a comparison of numbers
-			o.convert(call(sqlfunc.CheckNumeral), o.kind)
+			o.convert(call(sqlfunc.TryNumber), numberKind)
 		}
 	case isText && number.parameter != nil && p == forEquality && !o.is(isDigits):
 		r.wantText(number.value)
@@ -188,9 +190,7 @@ func (r *rewriter) withNumber(p purpose, o, number *operand) {
 func (r *rewriter) constantWithNumber(text, number *operand) {
 	switch {
 	case number.parameter != nil: // as in :n = 'all'
-		if text.is(isRounded) {
-			text.convert(call(sqlfunc.ToNumber), numberKind)
-		} else if text.is(isNumeral | isTruth) {
+		if text.is(isNumeral | isTruth) {
 			text.convert(call(sqlfunc.TryBoolean), numberKind)
 		}
 	case text.is(isNumeral):
@@ -242,13 +242,12 @@ func (r *rewriter) withText(p purpose, o, text *operand) {
 	case o.kind != dynamicKind:
 	case text.constant:
 		if text.is(isNumeral) {
-			r.wantDigitsFor(p, *o, *text)
-			o.convert(toText, textKind)
+			o.convertToText()
 		} else if text.spellsScalar() {
 			o.convert(call(sqlfunc.BooleanText), textKind)
 		}
 	case o.item || !text.affinity && !o.column:
-		o.convert(toText, textKind)
+		o.convertToText()
 	}
 }
 

@@ -36,9 +36,8 @@ const (
 	hasSpace                           // a time with a space for its T
 	hasOffset                          // a time that is not in UTC
 	isWhole                            // a decimal that is bound as an integer
-	isRounded                          // as a number, it loses digits
+	isLong                             // as a number, neither an integer nor a real holds it
 	isDifference                       // '+0000-00-02 00:00:00.000', as timediff writes it
-	isPowerOfTen                       // 100, by which a division is exact
 
 	// Results of date functions.
 	isJulianDay
@@ -69,7 +68,7 @@ func textConstant(text string) value {
 	}
 	_, truth := sqlfunc.ParseTruth(text)
 	v.content = isNumeral.when(sqlfunc.IsNumber(text)) |
-		isRounded.when(sqlfunc.LosesDigits([]byte(text))) |
+		isLong.when(sqlfunc.IsLong([]byte(text))) |
 		isDifference.when(len(text) == len("+0000-00-02 00:00:00.000") && (text[0] == '+' || text[0] == '-')) |
 		isDigits.when(strings.Trim(text, digits) == "") |
 		isTruth.when(truth) |
@@ -112,12 +111,7 @@ func layoutOf(text string) (layout, clock) {
 }
 
 func integerConstant(n int64) value {
-	return value{kind: integerKind, constant: true, content: isEmpty.when(n == 0) | isTimePrefix.when(1000 <= n && n <= 9999) | powerOfTen(strconv.FormatInt(n, 10))}
-}
-
-func powerOfTen(numeral string) content {
-	digits, _, _ := strings.Cut(strings.ToLower(numeral), "e")
-	return isPowerOfTen.when(strings.Trim(digits, "0._") == "1")
+	return value{kind: integerKind, constant: true, content: isEmpty.when(n == 0) | isTimePrefix.when(1000 <= n && n <= 9999)}
 }
 
 var fractionConstant = value{kind: fractionKind, constant: true, float: true}
@@ -133,10 +127,7 @@ func literal(e *ast.Literal) value {
 		}
 		return fractionConstant
 	case ast.LitFloat:
-		v := fractionLiteral(e.Value)
-		v.from = sqlfunc.SourceOfNumeral(strings.ReplaceAll(e.Value, "_", ""))
-		v.content |= powerOfTen(e.Value)
-		return v
+		return fractionLiteral(e.Value)
 	case ast.LitString:
 		return textConstant(e.Value)
 	case ast.LitBlob:
@@ -166,8 +157,8 @@ func (r *rewriter) parameter(p *ast.BindParam) value {
 		r.arguments[p.Number] = v
 	}
 	r.parameters = append(r.parameters, p)
-	if v.isNumber() && v.is(isRounded) {
-		r.numberReads = append(r.numberReads, p)
+	if v.form == longForm { // which is bound as text
+		r.converted(p, longForm, call(sqlfunc.ToNumber))
 	}
 	v.parameter, v.fromArgument = p, v.isNumber() || v.kind == nullKind
 	return v
@@ -181,11 +172,10 @@ func argumentValue(arg any) value {
 		return value{kind: timeKind, layout: storedLayout, clock: utcClock, constant: true}
 	case json.Number: // a decimal, also if it is whole and so is bound as an integer
 		v := fractionConstant
-		v.from = sqlfunc.SourceOfNumeral(string(arg))
 		if n, err := arg.Int64(); err == nil {
 			v.float, v.content = false, integerConstant(n).content|isWhole
 		}
-		v.content |= isRounded.when(sqlfunc.LosesDigits([]byte(arg))) | powerOfTen(string(arg))
+		v.form = longForm.when(IsLongArgument(arg))
 		return v
 	case json.RawMessage:
 		if v := textConstant(string(arg)); v.is(isList) {
@@ -198,9 +188,7 @@ func argumentValue(arg any) value {
 	case int64:
 		return integerConstant(plain)
 	case float64:
-		v := fractionConstant
-		v.from = sqlfunc.Untyped
-		return v
+		return fractionConstant
 	case string:
 		return textConstant(plain)
 	case []byte:
@@ -209,12 +197,18 @@ func argumentValue(arg any) value {
 	return value{kind: nullKind}
 }
 
+// IsLongArgument reports whether an argument of a rewritten statement must be bound as its text.
+func IsLongArgument(arg any) bool {
+	numeral, isNumber := arg.(json.Number)
+	return isNumber && sqlfunc.IsLong([]byte(numeral))
+}
+
 // Shape returns all that [Rewrite] needs to know about a query's arguments, as a key for a cache.
 func Shape(q *firn.SQLQuery) string {
 	shape := make([]byte, 0, 64)
 	add := func(arg any) {
 		v := argumentValue(arg)
-		shape = append(shape, byte(v.kind), byte(v.layout), byte(v.clock), byte(v.from))
+		shape = append(shape, byte(v.kind), byte(v.layout), byte(v.clock), byte(v.form))
 		shape = binary.LittleEndian.AppendUint32(shape, uint32(v.content))
 	}
 	for _, arg := range q.Args {
@@ -244,7 +238,7 @@ func ArgumentText(arg any) string {
 // wantText has a parameter bound as text. At the shell, a version 1.10 looks like a number.
 func (r *rewriter) wantText(v value) {
 	if v.parameter != nil && v.isNumber() {
-		r.wanted[v.parameter] = allDigits
+		r.keep(v.parameter)
 		r.textParameters = append(r.textParameters, v.parameter)
 	}
 }

@@ -17,8 +17,7 @@ func (r *rewriter) expr(e ast.Expr, s *scope) value {
 		return value{kind: nullKind}
 	case *ast.Literal:
 		r.spend(len(e.Value))
-		r.noteLiteral(e)
-		return literal(e)
+		return r.readLiteral(e)
 	case *ast.BindParam:
 		return r.parameter(e)
 	case *ast.Ident:
@@ -52,13 +51,11 @@ func (r *rewriter) expr(e ast.Expr, s *scope) value {
 	case *ast.NullCheckExpr:
 		r.expr(e.X, s)
 		r.wantDigits(e.X, someDigits)
+		r.keep(e.X)
 	case *ast.LikeExpr:
 		r.like(e, s)
 	case *ast.IsExpr:
-		if l, ok := unparenthesized(e.Y).(*ast.Literal); ok && l.Kind == ast.LitNull {
-			r.wantDigits(e.X, someDigits)
-		}
-		r.compareRows(forEquality, r.row(e.X, s), r.row(e.Y, s))
+		r.is(e, s)
 	case *ast.BetweenExpr:
 		r.between(e, s)
 	case *ast.InExpr:
@@ -67,6 +64,21 @@ func (r *rewriter) expr(e ast.Expr, s *scope) value {
 		return value{}
 	}
 	return truthValue
+}
+
+// is also handles IS NULL and IS TRUE.
+func (r *rewriter) is(e *ast.IsExpr, s *scope) {
+	left, right := r.row(e.X, s), r.row(e.Y, s)
+	if l, ok := unparenthesized(e.Y).(*ast.Literal); ok && l.Kind == ast.LitNull {
+		r.wantDigits(e.X, someDigits)
+		r.keep(e.X)
+		return
+	}
+	if _, isName := bare(e.Y).(*ast.Ident); isName && len(left.operands) == 1 && right.operands[0].constant {
+		r.plain(e.X, left.operands[0].value)
+		left.operands[0].form, left.operands[0].isTested = nativeForm, true
+	}
+	r.compareRows(forEquality, left, right)
 }
 
 func namesIn(e *ast.QualifiedRef) (table, column string) {
@@ -85,12 +97,17 @@ func (r *rewriter) condition(e ast.Expr, s *scope) { r.wantTruth(e, r.expr(e, s)
 
 // wantTruth converts a condition. To SQLite, the text 'true' is false.
 func (r *rewriter) wantTruth(e ast.Node, v value) {
-	if v.kind == textKind || v.kind == dynamicKind || v.kind == jsonKind {
-		r.wrap(e, call(sqlfunc.ToBoolean))
+	if v.mayBeText() {
+		r.wrap(e, call(sqlfunc.ToTruth))
+	} else {
+		r.plain(e, v)
 	}
 }
 
 func (r *rewriter) unary(e *ast.UnaryExpr, s *scope) value {
+	if l, ok := unparenthesized(e.X).(*ast.Literal); ok && e.Op == ast.OpMinus && l.Kind == ast.LitInteger && l.Value == leastIntegerDigits {
+		return value{kind: integerKind}
+	}
 	v := r.expr(e.X, s)
 	switch e.Op {
 	case ast.OpNot:
@@ -100,14 +117,9 @@ func (r *rewriter) unary(e *ast.UnaryExpr, s *scope) value {
 		v.affinity, v.column = false, false
 		return v
 	case ast.OpMinus:
-		if l, ok := unparenthesized(e.X).(*ast.Literal); ok && l.Kind == ast.LitInteger && l.Value == leastIntegerDigits {
-			r.wantDigits(l, someDigits)
-			return value{kind: integerKind}
-		}
-		n := r.wantNumber(operand{value: v, node: e.X})
-		r.checkNegated(e.X, n)
-		return n
+		return r.negated(e, v)
 	}
+	r.plain(e.X, v)
 	return value{kind: integerKind}
 }
 
@@ -137,11 +149,17 @@ func (r *rewriter) binary(e *ast.BinaryExpr, s *scope) value {
 		}
 		return value{kind: textKind, collated: collated}
 	case ast.OpPtr:
+		r.asJSONText(e.X, x)
+		r.plain(e.Y, y)
 		return value{kind: jsonKind, collated: collated}
 	case ast.OpPtr2:
-		r.numberReads = append(r.numberReads, e)
-		return value{kind: dynamicKind, collated: collated, extracted: e}
+		r.asJSONText(e.X, x)
+		r.plain(e.Y, y)
+		r.readsJSON(e)
+		return value{kind: dynamicKind, form: longForm, collated: collated, extracted: e}
 	}
+	r.plain(e.X, x)
+	r.plain(e.Y, y)
 	return value{kind: integerKind}
 }
 
@@ -194,7 +212,7 @@ func (r *rewriter) or(e *ast.BinaryExpr, s *scope) value {
 		}
 	}
 	if result.is(isAlwaysTrue) && len(r.warnings) > before {
-		r.warnings, r.droppedWarnings = r.warnings[:before], true
+		r.warnings, r.readsArgument = r.warnings[:before], true
 	}
 	return result
 }

@@ -18,7 +18,8 @@ type findings struct {
 	refusal       *Refusal // the first
 	orderedAsText []TextOrder
 	unnamed       []unnamedColumn
-	numberReads   []ast.Node // where SQLite may round a number that it reads; see digits.go
+	jsonReads     []ast.Node // see digits.go
+	stars         []*star
 
 	parameters     []*ast.BindParam
 	textParameters []*ast.BindParam // those whose number or boolean is meant as text
@@ -29,7 +30,8 @@ func (f *findings) add(other *findings) {
 	f.warnings = append(f.warnings, other.warnings...)
 	f.refusal = cmp.Or(f.refusal, other.refusal)
 	f.unnamed = append(f.unnamed, other.unnamed...)
-	f.numberReads = append(f.numberReads, other.numberReads...)
+	f.jsonReads = append(f.jsonReads, other.jsonReads...)
+	f.stars = append(f.stars, other.stars...)
 	f.orderedAsText = append(f.orderedAsText, other.orderedAsText...)
 	f.parameters = append(f.parameters, other.parameters...)
 	f.textParameters = append(f.textParameters, other.textParameters...)

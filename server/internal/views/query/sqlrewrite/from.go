@@ -20,14 +20,17 @@ func (r *rewriter) from(refs []*ast.TableRef, s *scope) {
 		before := len(s.sources)
 		switch {
 		case ref.Select != nil:
-			r.addSource(s, ref, "", r.selectStmt(ref.Select, s.outer, asTable, nil))
+			r.addSource(s, ref, "", r.withValues(ref.Select, r.selectStmt(ref.Select, s.outer, asTable, nil)))
 		case ref.Name != nil:
 			args := r.exprs(ref.Args, s)
 			if fold(ref.Name.Name.Name) == "generate_series" {
 				r.checkSeries(args)
 			}
-			r.noteItems(ref)
 			rows := r.table(ref.Name, s)
+			if len(args) > 0 && slices.ContainsFunc(rows.columns, func(c field) bool { return c.form == itemForm }) {
+				r.asJSONText(args[0].node, args[0].value)
+				r.readsJSON(ref)
+			}
 			if rows.counting != nil && len(args) > 0 {
 				r.refuse(ref.Name, "select its rows with WHERE", "the table %s takes no arguments", r.show(ref.Name))
 			}
@@ -56,7 +59,7 @@ func (r *rewriter) from(refs []*ast.TableRef, s *scope) {
 
 func (r *rewriter) addSource(s *scope, ref *ast.TableRef, name string, rows relation) {
 	r.spend(stepsPerValue * len(rows.columns))
-	src := &source{relation: relation{make([]field, len(rows.columns)), rows.keys, rows.counting, rows.search}, name: fold(name), ref: ref, scope: s}
+	src := &source{relation: relation{columns: make([]field, len(rows.columns)), keys: rows.keys, counting: rows.counting, search: rows.search}, name: fold(name), ref: ref, scope: s}
 	for i, c := range rows.columns {
 		src.columns[i] = field{value: c.selected(), name: c.name, folded: c.folded, hidden: c.hidden, source: src}
 		src.columns[i].column = true
@@ -88,6 +91,7 @@ func (r *rewriter) table(qualified *ast.QualifiedName, s *scope) (rows relation)
 		case decimalKind, realKind:
 			v.float, v.places = true, c.Places
 			v.short = v.kind == decimalKind && c.Places < firn.ShortScale // a view cannot declare more
+			v.form = max(keyForm, mixedForm.when(c.HasReals)).when(v.kind == decimalKind)
 		case textKind, jsonKind:
 			v.origin = &TableColumn{name, c.Name}
 		}
@@ -111,14 +115,15 @@ var tableFunctions = func() map[string]relation {
 	}
 	integer, text := value{kind: integerKind}, value{kind: textKind}
 	items := relation{columns: slices.Concat(
-		columns("key value", jsonItem, false), columns("type", text, false), columns("atom", jsonItem, false),
-		columns("id parent", integer, false), columns("fullkey path", text, false), columns("json root", value{}, true),
+		columns("key", value{kind: dynamicKind, item: true}, false), columns("value", jsonItem, false),
+		columns("type", value{kind: textKind, form: itemForm}, false), columns("atom", jsonItem, false), columns("id parent", integer, false),
+		columns("fullkey path", text, false), columns("json", value{form: itemForm}, true), columns("root", value{}, true),
 	)}
 	series := relation{columns: slices.Concat(columns("value", integer, false), columns("start stop step", integer, true))}
 	return map[string]relation{"json_each": items, "json_tree": items, "jsonb_each": items, "jsonb_tree": items, "generate_series": series}
 }()
 
-var jsonItem = value{kind: dynamicKind, item: true}
+var jsonItem = value{kind: dynamicKind, form: itemForm, item: true}
 
 // joinColumns returns the names that USING or NATURAL compares, if both sides have them.
 func joinColumns(ref *ast.TableRef, right []*source) (names []string) {
@@ -145,14 +150,40 @@ func (r *rewriter) joinUsing(left, right *field, join ast.JoinType) {
 	needsInstant := !left.instant && differInLayout(left.value, right.value)
 	switch {
 	case needsInstant && !left.source.ref.HasArgs:
-		r.collateColumn(left)
+		r.convertSource(left, byInstant)
+		left.instant = true
 	case needsInstant || neverEqual(left.value, right.value) || neverEqual(right.value, left.value):
 		r.warn(firn.WarnType, "the column %.64s has a different type on each side of the join, so equal values may not match; join with ON", left.name)
 	case mayRound(left.value, right.value) || mayRound(right.value, left.value):
 		r.warn(firn.WarnType, "the column %.64s is text on one side of the join, so its long numbers may be rounded; join with ON", left.name)
 	}
+	areKeys := left.form == keyForm && right.form == keyForm
+	if !areKeys {
+		r.joinByValue(left, right)
+		r.joinByValue(right, left)
+	}
 	if join&ast.JoinRight != 0 {
-		left.value = either(left.value, right.value)
+		left.value, left.eitherSide = either(left.value, right.value), true
+		left.form = max(left.form, keyForm.when(areKeys))
+	}
+}
+
+// joinByValue converts a column of USING to the form in which SQLite knows its equality.
+func (r *rewriter) joinByValue(c, other *field) {
+	w := call(sqlfunc.Value)
+	if c.kind == decimalKind && c.affinity && other.mayBeText() { // with the affinity of the last SELECT, SQLite converts the text
+		w = wrapper{"(SELECT ", " UNION ALL SELECT CAST(0 AS NUMERIC) WHERE 0)"}.around(w)
+	} else if c.form <= longForm {
+		return
+	}
+	switch {
+	case c.form == itemForm:
+		r.wanted[c.source.ref], c.form = someDigits, nativeForm
+	case c.kept || c.eitherSide:
+		panic(errTooComplex)
+	default:
+		r.convertSource(c, w)
+		c.form = longForm
 	}
 }
 
@@ -163,14 +194,16 @@ func neverEqual(number, text value) bool {
 // mayRound reports whether SQLite would convert text for a comparison with an amount, unchecked.
 func mayRound(number, text value) bool { return number.kind == decimalKind && text.kind == textKind }
 
-// collateColumn puts a table into a subquery in which one column has the collation of times.
-func (r *rewriter) collateColumn(column *field) {
+// convertSource puts a table into a subquery in which one column is converted.
+func (r *rewriter) convertSource(column *field, w wrapper) {
 	src := column.source
+	r.hidesTypes = true
 	list := make([]string, len(src.columns))
-	for i, c := range src.columns {
-		r.spend(stepsPerValue * (1 + len(c.name)))
-		if list[i] = quoted(c.name); c.name == column.name {
-			list[i] += " COLLATE " + sqlfunc.Instant + " AS " + list[i]
+	for i := range src.columns {
+		c := &src.columns[i]
+		r.spend(stepsPerValue*(1+len(c.name)) + i)
+		if list[i] = quoted(uniqueName(c)); c == column {
+			list[i] = w.before + list[i] + w.after + " AS " + list[i]
 		}
 	}
 	selects := "SELECT " + strings.Join(list, ", ") + " FROM "
@@ -182,5 +215,4 @@ func (r *rewriter) collateColumn(column *field) {
 	default:
 		r.wrap(ref.Name, wrapper{"(" + selects, ") AS " + ref.Name.Name.Raw})
 	}
-	column.instant = true
 }

@@ -53,52 +53,41 @@ func (r *rewriter) function(f *ast.FuncCall, s *scope) value {
 	}
 	args := r.exprs(f.Args, s)
 	r.noteExtraction(f)
-	r.replaceBuiltin(f, args)
 	r.condition(f.Filter, s)
 	for _, term := range f.OrderBy {
-		r.ordered(term.Expr, term.Expr, r.expr(term.Expr, s))
+		v := r.expr(term.Expr, s)
+		r.ordered(term.Expr, term.Expr, v)
+		r.sortKey(term.Expr, v)
 	}
 	if f.Over != nil {
-		r.window(f.Over, s)
+		s.windows = append(s.windows, f.Over)
+		r.window(f.Over, nil, s)
 	}
 	if isAggregate(f) {
 		s.aggregates = append(s.aggregates, f)
 	}
 	if f.Distinct && len(args) > 0 {
-		r.grouped(f.Args[0], args[0].value)
+		r.distinct(f.Args[0], args[0].value)
 	}
-	v := r.result(fold(f.Name.Name), args).computed()
+	v := r.read(f, r.result(f, args).computed())
 	if fold(f.Name.Name) == "json_extract" {
 		v.extracted = f
 	}
-	v.from = max(v.from, resultSource(fold(f.Name.Name), args))
 	v.moved = r.moves.of(f, args, v)
 	v.collated = slices.ContainsFunc(args, func(o operand) bool { return o.collated })
 	return v
 }
 
-// resultSource returns the source of a function's result, unless that is one of its arguments.
-func resultSource(name string, args []operand) sqlfunc.Source {
-	switch name {
-	case "avg", "pow", "power":
-		return max(anyOf(args).numberSource(), sqlfunc.Quotient)
-	case "ceil", "ceiling", "floor", "mod", "round", "total", "trunc":
-		return anyOf(args).numberSource()
-	}
-	if resultKinds[name] == fractionKind || name == "random" {
-		return sqlfunc.Measured
-	}
-	return sqlfunc.Written
-}
-
 // result prepares the arguments of a function, and returns its value.
-func (r *rewriter) result(name string, args []operand) value {
+func (r *rewriter) result(f *ast.FuncCall, args []operand) value {
+	name := fold(f.Name.Name)
 	if v, ok := timeResult(name, args); ok {
 		r.checkModifiers(name, args)
+		r.plainArguments(args)
 		return v
 	}
 	k := resultKinds[name]
-	fixed := value{kind: k, float: k == fractionKind, content: isDifference.when(name == "timediff")}
+	fixed := value{kind: k, form: longForm.when(k == dynamicKind), float: k == fractionKind, real: k == fractionKind, content: isDifference.when(name == "timediff")}
 	if len(args) == 0 {
 		return fixed
 	}
@@ -117,8 +106,10 @@ func (r *rewriter) result(name string, args []operand) value {
 		}
 		return anyOf(append(results, args...))
 	case "lag", "lead":
+		r.plainArguments(args[1:min(2, len(args))])
 		return either(first.value, anyOf(args[min(2, len(args)):]))
 	case "first_value", "last_value", "nth_value", "likelihood", "likely", "unlikely":
+		r.plainArguments(args[1:])
 		return first.value
 	case "nullif":
 		r.compareArguments(forEquality, args)
@@ -130,9 +121,11 @@ func (r *rewriter) result(name string, args []operand) value {
 		} else {
 			r.compareArguments(forOrder, args)
 		}
-		return anyOf(args)
+		v := anyOf(args)
+		v.form = r.extreme(args)
+		return v
 	case "ceil", "ceiling", "floor", "round", "trunc":
-		v := value{kind: max(fractionKind, first.asNumber().kind), float: true}
+		v := value{kind: max(fractionKind, first.asNumber().kind), float: first.float || first.kind > numberKind}
 		if len(args) > 1 {
 			v.places = shownPlaces(literalText(args[1]))
 		} else if name != "round" {
@@ -140,37 +133,71 @@ func (r *rewriter) result(name string, args []operand) value {
 			v.places = 0
 		}
 		v.short = len(args) == 1 || roundsShort(literalText(args[1]))
-		return v
-	case "acos", "acosh", "asin", "asinh", "atan", "atan2", "atanh", "cos", "cosh", "degrees", "exp", "log", "log2", "radians",
-		"sign", "sin", "sinh", "tan", "tanh":
-		for _, arg := range args {
-			r.wantNumber(arg)
-		}
+		return r.calculate(f, args, v)
 	case "abs":
-		return r.wantNumber(first)
+		return r.calculate(f, args, r.wantNumber(first))
 	case "sum":
 		v := first.asNumber()
 		v.summed = true
-		return v
+		return r.calculate(f, args, v)
 	case "avg", "total", "mod":
-		return value{kind: max(fractionKind, first.asNumber().kind), places: first.places, float: true, short: name == "total" && first.isShort(), summed: name == "total"}
+		return r.calculate(f, args, value{
+			kind: max(fractionKind, first.asNumber().kind), places: first.places, float: true,
+			short: name == "total" && first.isShort(), summed: name == "total", quotient: name == "avg",
+		})
+	case "pow", "power":
+		return r.calculate(f, args, value{kind: fractionKind, float: true, quotient: true})
+	case "count":
+		if !f.Distinct || r.rawForm(first) == keyForm {
+			r.keep(first.node)
+		}
+	case "ln", "log10", "sqrt": // which read long numbers
+	case "acos", "acosh", "asin", "asinh", "atan", "atan2", "atanh", "cos", "cosh", "degrees", "exp", "log", "log2", "radians",
+		"sign", "sin", "sinh", "tan", "tanh":
+		for _, arg := range args {
+			r.wantReal(arg)
+		}
 	case "concat", "concat_ws", "glob", "group_concat", "instr", "length", "like", "lower", "ltrim", "matches", "replace", "rtrim", "string_agg", "trim", "upper":
 		for _, arg := range args {
 			r.asText(arg.node, arg.value)
 		}
+		if name == "like" {
+			r.replace(spanOf(f.Name), sqlfunc.LikeCall)
+		}
 	case "format", "printf":
 		r.printf(first, args[1:])
-	case "json_array", "json_group_array", "json_group_object", "json_insert", "json_object", "json_replace", "json_set":
+	case "json_array", "json_group_array", "json_group_object", "json_object", "json_quote":
 		for _, arg := range args {
 			r.asJSON(arg)
 		}
+	case "json_insert", "json_replace", "json_set":
+		r.asJSONText(first.node, first.value)
+		for _, arg := range args[1:] {
+			r.asJSON(arg)
+		}
+	case "->", "->>", "hex", "json", "json_array_length", "json_extract", "json_remove", "json_type", "json_valid", "octet_length", "unicode":
+		r.asJSONText(first.node, first.value)
+		r.plainArguments(args[1:])
+	case "quote":
+		if first.form != nativeForm {
+			r.replace(spanOf(f.Name), sqlfunc.Quote)
+		}
 	case "substr", "substring":
 		r.asText(first.node, first.value)
+		r.plainArguments(args[1:])
 		if first.kind == blobKind || first.kind == unknownKind {
-			return first.value
+			return value{kind: first.kind}
 		}
+	default:
+		r.plainArguments(args)
 	}
 	return fixed
+}
+
+func (r *rewriter) plainArguments(args []operand) {
+	for _, arg := range args {
+		r.plain(arg.node, arg.value)
+	}
 }
 
 func anyOf(operands []operand) value {

@@ -14,11 +14,11 @@ type unnamedColumn struct {
 }
 
 // columnName returns the name that SQLite gives a result column.
-func (r *rewriter) columnName(c *ast.ResultColumn) string {
+func (r *rewriter) columnName(c *ast.ResultColumn, u use) string {
 	if c.Alias != nil {
 		return c.Alias.Name
 	}
-	if f := r.resolved[bare(c.Expr)]; f != nil {
+	if f := r.resolved[bare(c.Expr)]; f != nil && (u != asAnswer || bare(c.Expr) == unparenthesized(c.Expr)) {
 		return f.name
 	}
 	next := r.tokensFrom(c.End())[0] // a comment before it is part of the name

@@ -7,7 +7,6 @@ import (
 
 	"github.com/sqlc-dev/meyer/ast"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
@@ -23,6 +22,12 @@ func (v value) needsInstant() bool { return v.layout == anyLayout && !v.collated
 
 // grouped prepares an expression whose values are told apart.
 func (r *rewriter) grouped(e ast.Expr, v value) {
+	r.keepKeys(operand{value: v, node: e})
+	r.distinct(e, v)
+}
+
+// distinct is grouped for the argument of an aggregate, which also reads it.
+func (r *rewriter) distinct(e ast.Expr, v value) {
 	r.moves.inSeconds |= v.moved
 	if v.needsInstant() && !hasCollation(e) {
 		r.wrap(e, byInstant)
@@ -87,6 +92,7 @@ func (r *rewriter) groupTerm(term ast.Expr, p *part) field {
 	f.copies = r.resolved[bare(term)]
 	if i := ordinal(term, p.columns); i >= 0 {
 		f = p.columns[i]
+		r.valueColumn(&p.columns[i], f.isUnsortedMix())
 	} else if f.copies != nil && f.copies.source == nil { // an alias
 		f = *f.copies
 	}
@@ -94,16 +100,34 @@ func (r *rewriter) groupTerm(term ast.Expr, p *part) field {
 	return f
 }
 
-// orderTerm walks a term of ORDER BY, where an alias comes before a column of the same name.
-func (r *rewriter) orderTerm(term ast.Expr, p *part, isLast bool) {
-	var f *field
+// columnIn returns the result column that a term of ORDER BY names, or nil. An alias comes before a
+// column of the same name.
+func (r *rewriter) columnIn(term ast.Expr, p *part) *field {
 	if name, ok := bare(term).(*ast.Ident); ok {
-		f = r.findAlias(p.scope, fold(name.Name))
-	} else if i := ordinal(term, p.columns); i >= 0 {
-		f = &p.columns[i]
+		return r.findAlias(p.scope, fold(name.Name))
 	}
+	if i := ordinal(term, p.columns); i >= 0 {
+		return &p.columns[i]
+	}
+	return nil
+}
+
+// sortColumns converts the result columns that ORDER BY names, before other clauses name them too.
+func (r *rewriter) sortColumns(p *part) {
+	for _, term := range p.query.OrderBy {
+		if c := r.columnIn(term.Expr, p); c != nil && (c.form == longForm || c.isUnsortedMix()) {
+			r.sortColumn(c, c.value)
+			p.isSortable = true
+		}
+	}
+}
+
+// orderTerm walks a term of ORDER BY.
+func (r *rewriter) orderTerm(term ast.Expr, p *part, isLast bool) {
+	f := r.columnIn(term, p)
 	if f == nil {
 		f = &field{value: r.expr(term, p.scope), expr: term}
+		defer r.sortKey(term, f.value)
 	}
 	if isLast { // before another term, a fraction would break pages that continue after a shown time
 		r.moves.compared |= f.moved & r.moves.plain
@@ -123,6 +147,10 @@ func (r *rewriter) compoundOrderTerm(term ast.Expr, parts []part, columns []fiel
 		return
 	}
 	r.replace(spanOf(bare(term)), strconv.Itoa(i+1))
+	if columns[i].form == longForm {
+		r.sortCompoundColumn(parts, i, columns[i].value)
+		columns[i].form = mixedForm
+	}
 	if columns[i].needsInstant() { // with COLLATE in the term, SQLite would rename repeated columns
 		r.distinctColumn(&parts[0].columns[i], columns[i].value)
 		return
@@ -138,6 +166,15 @@ func (r *rewriter) compoundOrderTerm(term ast.Expr, parts []part, columns []fiel
 	for _, p := range parts {
 		if i < len(p.columns) {
 			r.ordered(term, p.columns[i].expr, p.columns[i].value)
+		}
+	}
+}
+
+func (r *rewriter) sortCompoundColumn(parts []part, i int, v value) {
+	for _, p := range parts {
+		r.sortColumn(&p.columns[i], v)
+		for _, row := range p.rows[min(1, len(p.rows)):] {
+			r.sortColumn(&field{expr: row[i]}, v)
 		}
 	}
 }
@@ -178,53 +215,8 @@ func (r *rewriter) onlyColumnSpelled(e ast.Expr, columns []field) int {
 // distinctColumn prepares a result column by whose collation the values v are compared.
 func (r *rewriter) distinctColumn(c *field, v value) {
 	r.moves.inSeconds |= v.moved
-	switch {
-	case c.instant || !v.needsInstant():
-	case c.expr != nil:
-		r.wrap(c.expr, byInstant)
+	if !c.instant && v.needsInstant() {
+		r.convertColumn(c, byInstant)
 		c.instant = true
-	case c.copies.source.ref.HasArgs:
-		r.warn(firn.WarnType, "the times in the column %.64s are compared as text; list the columns instead of *", c.name)
-	default:
-		r.collateColumn(c.copies)
-		c.instant = true
-	}
-}
-
-// window leaves the bounds of the frame alone: SQLite accepts no function there.
-func (r *rewriter) window(w *ast.WindowDef, s *scope) {
-	for _, e := range w.Partition {
-		r.grouped(e, r.expr(e, s))
-	}
-	hasOffset := func(b *ast.FrameBound) bool { return b != nil && b.Expr != nil }
-	byDistance := w.Frame == ast.FrameRange && (hasOffset(w.StartBound) || hasOffset(w.EndBound))
-	for _, term := range w.OrderBy {
-		v := r.expr(term.Expr, s)
-		r.sorted(term.Expr, term.Expr, v)
-		if byDistance {
-			r.checkRange(term.Expr, v)
-		}
-	}
-	if !byDistance || w.Base == nil {
-		return
-	}
-	r.spend(len(s.windows))
-	for _, base := range s.windows {
-		if fold(base.Name.Name) == fold(w.Base.Name) && len(base.OrderBy) > 0 {
-			e, before := base.OrderBy[0].Expr, r.findings
-			v := r.expr(e, s)
-			r.findings = before // the base has its own walk
-			r.checkRange(e, v)
-		}
-	}
-}
-
-// checkRange checks the term from which RANGE n PRECEDING subtracts n.
-func (r *rewriter) checkRange(term ast.Expr, v value) {
-	switch v.kind {
-	case timeKind, textKind:
-		r.warn(firn.WarnType, "RANGE ignores its distance, because %s is not a number; for times, order by unixepoch(t) and give the distance in seconds", r.show(term))
-	case decimalKind:
-		r.warn(firn.WarnPrecision, "RANGE computes its bounds from %s in binary, and may miss rows exactly at a bound; order by whole cents, as in CAST(x * 100 AS integer)", r.show(term))
 	}
 }

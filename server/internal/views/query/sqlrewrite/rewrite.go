@@ -4,9 +4,9 @@
 // parses a SELECT, resolves its names, infers the type of each expression, and inserts calls of
 // package sqlfunc where SQLite alone would answer wrongly:
 //
-//	net + tax > paid          _firn_add(net, tax) > paid
+//	net + tax > paid          _firn_key(_firn_exact_add(net, tax)) > paid
 //	max(due) < datetime(?)    max(due) < _firn_time(datetime(?))
-//	data->>'total' > 100      _firn_number(data->>'total') > 100
+//	substr(_key, 6) > 100     _firn_differ(_firn_number(substr(_key, 6)), 100) > 0
 //
 // What cannot be converted gets a warning if the statement may be right as it is, and else an error.
 //
@@ -18,12 +18,12 @@ package sqlrewrite
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/sqlc-dev/meyer/ast"
 	"github.com/sqlc-dev/meyer/token"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
 // Table is a table that a statement may name.
@@ -37,10 +37,11 @@ type Table struct {
 
 // Column is a column of a [Table].
 type Column struct {
-	Name    string
-	Type    firn.ColumnType
-	Places  int // that a decimal always shows
-	Indexed bool
+	Name     string
+	Type     firn.ColumnType
+	Places   int // that a decimal always shows
+	Indexed  bool
+	HasReals bool // among the keys of its decimals, as an earlier release stored them
 }
 
 // TableColumn names a column of a [Table].
@@ -51,13 +52,27 @@ type Result struct {
 	SQL           string
 	Types         []firn.ColumnType // of the answer's columns; "": not evident. nil for EXPLAIN
 	Scales        []int             // of the same columns; see [firn.Column]
-	Sources       []sqlfunc.Source  // of the same columns
+	Numbers       []Numbers         // of the same columns
+	HidesTypes    bool              // SQLite may report no declared type for a column that has one in the user's text
 	InSeconds     []int             // the answer's columns in which results of datetime must be cut to seconds
 	TextArgs      map[int]bool      // by number, the parameters whose argument must be bound as its text
-	Casts         []firn.ColumnType // decimal or real, which tell amounts from measurements
 	Warnings      []firn.SQLWarning
 	OrderedAsText []TextOrder
-	Reusable      bool // for all arguments of the same [Shape]. Warnings depend on their values
+	DeclaredTypes []string // for the caller to fill in, if HidesTypes
+	Reusable      bool     // for all arguments of the same [Shape]. Warnings depend on their values
+}
+
+// Numbers says how the numbers in a column of an answer are read and reported.
+type Numbers struct {
+	Encoded      bool // its texts need [sqlfunc.Decode]
+	NeverInteger bool // a large whole number in it is a decimal or a real
+	Real         bool // they are computed as reals
+	Quotients    bool // or from quotients, so nobody expects all their digits
+
+	Cast    bool // they come from a cast to decimal
+	Decimal bool // the column is decimal whatever its values are
+	Places  int  // that such a one shows; at least as many as the statement's other decimals, unless Sized
+	Sized   bool
 }
 
 // Refusal says why a statement cannot be right.
@@ -86,14 +101,15 @@ func Rewrite(q *firn.SQLQuery, tables func(name string) *Table) (result *Result,
 		query: q, tables: tables, steps: stepsBase + stepsPerByte*len(q.SQL),
 		resolved: map[ast.Node]*field{}, arguments: map[int]value{}, sortPlaces: map[ast.Node]int{},
 		truncated: map[ast.Expr]bool{}, floored: map[ast.Expr]bool{},
-		wanted: map[ast.Node]digitsWanted{},
+		wanted: map[ast.Node]digitsWanted{}, readings: map[ast.Node]*reading{},
 	}
-	answer := r.selectStmt(stmt, &scope{}, asTable, nil)
+	answer := r.selectStmt(stmt, &scope{}, asAnswer, nil)
 	if r.refusal != nil {
 		return nil, r.refusal
 	}
-	r.checkDigits()
-	result = &Result{TextArgs: r.textArguments(), Casts: r.casts, Warnings: r.warnings, Reusable: len(r.warnings) == 0 && !r.droppedWarnings}
+	r.listStars()
+	r.readJSON()
+	result = &Result{TextArgs: r.textArguments(), HidesTypes: r.hidesTypes, Warnings: r.warnings, Reusable: len(r.warnings) == 0 && !r.readsArgument}
 	seen := map[TextOrder]bool{}
 	for _, c := range r.orderedAsText {
 		if !seen[c] {
@@ -101,6 +117,7 @@ func Rewrite(q *firn.SQLQuery, tables func(name string) *Table) (result *Result,
 		}
 	}
 	withFraction := r.keepFractions()
+	r.edits = slices.DeleteFunc(r.edits, func(e edit) bool { return e.dropped != nil && *e.dropped })
 	r.keepNames()
 	result.SQL = splice(q.SQL, r.edits)
 	if !explains {
@@ -110,7 +127,7 @@ func Rewrite(q *firn.SQLQuery, tables func(name string) *Table) (result *Result,
 			}
 			result.Types = append(result.Types, c.staticType())
 			result.Scales = append(result.Scales, c.scale())
-			result.Sources = append(result.Sources, c.numberSource())
+			result.Numbers = append(result.Numbers, c.numbers())
 		}
 	}
 	return result, nil
@@ -130,12 +147,13 @@ type rewriter struct {
 	steps      int           // that are left
 	depth      int
 
-	alternatives    int // how many ORs are around the expression that is walked
-	droppedWarnings bool
-	truncated       map[ast.Expr]bool // the expressions whose fraction is not wanted
-	floored         map[ast.Expr]bool // the arguments of floor
-	casts           []firn.ColumnType
-	wanted          map[ast.Node]digitsWanted
+	alternatives  int // how many ORs are around the expression that is walked
+	hidesTypes    bool
+	readsArgument bool                      // more of it than its [Shape] has decided something
+	truncated     map[ast.Expr]bool         // the expressions whose fraction is not wanted
+	floored       map[ast.Expr]bool         // the arguments of floor
+	wanted        map[ast.Node]digitsWanted // of what reads JSON
+	readings      map[ast.Node]*reading
 }
 
 // A query cannot be halted while it is rewritten, so the work is bounded by the statement's length.

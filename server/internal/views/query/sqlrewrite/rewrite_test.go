@@ -21,14 +21,14 @@ import (
 	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
-const schema = `CREATE TABLE a (n INTEGER, d REAL, t TEXT COLLATE instant, s TEXT, j TEXT);
+const schema = `CREATE TABLE a (n INTEGER, d BLOB, t TEXT COLLATE instant, s TEXT, j TEXT);
 	CREATE TABLE b (u TEXT COLLATE instant, m INTEGER); CREATE TABLE one (o TEXT)`
 
 func testTable(name string) *Table {
 	return map[string]*Table{
-		"a":   {Columns: []Column{{"n", "integer", 0, true}, {"d", "decimal", 2, true}, {"t", "time", 0, true}, {"s", "text", 0, true}, {"j", "json", 0, true}}},
-		"b":   {Columns: []Column{{"u", "time", 0, true}, {"m", "integer", 0, true}}},
-		"one": {Columns: []Column{{"o", "text", 0, true}}},
+		"a":   {Columns: []Column{{"n", "integer", 0, true, false}, {"d", "decimal", 2, true, false}, {"t", "time", 0, true, false}, {"s", "text", 0, true, false}, {"j", "json", 0, true, false}}},
+		"b":   {Columns: []Column{{"u", "time", 0, true, false}, {"m", "integer", 0, true, false}}},
+		"one": {Columns: []Column{{"o", "text", 0, true, false}}},
 	}[name]
 }
 

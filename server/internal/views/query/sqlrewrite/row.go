@@ -1,6 +1,7 @@
 package sqlrewrite
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -15,12 +16,38 @@ type operand struct {
 	value
 	node       ast.Node
 	conversion wrapper
+
+	rounds    rounding // in a comparison by order that has no row values
+	needsCall bool     // that comparison must become a call
+	isTested  bool     // by IS TRUE
+}
+
+// rounding is how a number can be made whole without changing its comparison with an integer.
+type rounding uint8
+
+const (
+	unrounded rounding = iota
+	roundsDown
+	roundsUp
+)
+
+func (o *operand) add(w wrapper) { o.conversion = w.around(o.conversion) }
+
+func (o *operand) convertToText() {
+	if o.form != nativeForm {
+		o.add(call(sqlfunc.Text))
+	}
+	o.convert(toText, textKind)
 }
 
 // convert adds a conversion. It is loose, since a value that cannot be converted stays as it is.
 func (o *operand) convert(w wrapper, to kind) {
-	o.conversion = wrapper{w.before + o.conversion.before, o.conversion.after + w.after}
-	o.value = value{kind: to, from: o.numberSource(), loose: true, fromArgument: o.parameter != nil}
+	if o.form > longForm { // a column of a subquery
+		o.add(call(sqlfunc.Value))
+	}
+	o.add(w)
+	isLong := to != textKind && to != integerKind && (o.form != nativeForm || to != timeKind && o.mayBeLong())
+	o.value = value{kind: to, form: longForm.when(isLong), loose: true, fromArgument: o.parameter != nil}
 }
 
 // row is one side of a comparison: an expression, a row value, or the columns of a subquery.
@@ -42,7 +69,7 @@ func (r *rewriter) row(e ast.Expr, s *scope) row {
 		}
 		v := columns[0].computed()
 		v.affinity, v.collated = columns[0].affinity, false
-		return row{operands: []operand{{value: v, node: e}}}
+		return row{operands: []operand{{value: r.read(e, v), node: e}}}
 	}
 	return row{operands: []operand{{value: r.expr(e, s), node: e}}}
 }
@@ -70,6 +97,7 @@ func (r *rewriter) compareRows(p purpose, rows ...row) {
 			column[n] = &rows[n].operands[i]
 		}
 		r.compare(p, column)
+		r.compareForms(p, column)
 	}
 	for _, side := range rows {
 		if side.subquery != nil {
@@ -91,20 +119,27 @@ func (r *rewriter) convertOperands(operands []operand) {
 // convertSubquery converts columns from outside. Inside, they may come from a star, and the
 // subquery's own clauses may depend on them.
 func (r *rewriter) convertSubquery(side row) {
+	conversions := make([]wrapper, len(side.operands))
+	for i, o := range side.operands {
+		conversions[i] = o.conversion
+	}
+	if slices.ContainsFunc(conversions, func(w wrapper) bool { return w != wrapper{} }) {
+		r.selectFrom(side.subquery, conversions)
+	}
+}
+
+// selectFrom puts a SELECT into another one, which has a wrapper for each column.
+func (r *rewriter) selectFrom(subquery ast.Node, conversions []wrapper) {
 	const table = `"rows to convert"`
 	var names, results []string
-	converts := false
-	for i, o := range side.operands {
+	for i, w := range conversions {
 		names = append(names, "c"+strconv.Itoa(i))
-		results = append(results, o.conversion.before+names[i]+o.conversion.after)
-		converts = converts || o.conversion != wrapper{}
+		results = append(results, w.before+names[i]+w.after)
 	}
-	if converts {
-		r.wrap(side.subquery, wrapper{
-			"WITH " + table + "(" + strings.Join(names, ", ") + ") AS (",
-			") SELECT " + strings.Join(results, ", ") + " FROM " + table,
-		})
-	}
+	r.wrap(subquery, wrapper{
+		"WITH " + table + "(" + strings.Join(names, ", ") + ") AS (",
+		") SELECT " + strings.Join(results, ", ") + " FROM " + table,
+	})
 }
 
 func (r *rewriter) in(e *ast.InExpr, s *scope) {
@@ -113,7 +148,7 @@ func (r *rewriter) in(e *ast.InExpr, s *scope) {
 	case subquery != nil:
 		r.compareRows(forEquality, left, subqueryRow(subquery, r.selectStmt(subquery, s, asValues, nil).columns))
 	case e.Table != nil:
-		r.exprs(e.Args, s)
+		r.plainArguments(r.exprs(e.Args, s))
 		table := &ast.TableRef{Span: ast.Span{Start: e.Table.Pos(), Stop: e.End()}}
 		r.wrap(table, wrapper{before: "SELECT * FROM "})
 		r.compareRows(forEquality, left, subqueryRow(table, r.table(e.Table, s).columns))
@@ -146,9 +181,8 @@ func (r *rewriter) inList(left row, list []ast.Expr, s *scope) {
 		switch x, only := left.operands[0], rows[1].operands[0]; {
 		case only.parameter == nil || !only.is(isList) || x.kind == jsonKind:
 		case only.kind == jsonKind:
-			r.wrap(list[0], checkItems(1, rootPath))
-			r.wrap(list[0], wrapper{"SELECT value FROM json_each(", ")"})
-			rows[1] = subqueryRow(list[0], []field{{value: jsonItem}})
+			r.wrap(list[0], wrapper{"SELECT " + sqlfunc.Item + "(value) FROM json_each(", ")"}.around(markItems(true)))
+			rows[1] = subqueryRow(list[0], []field{{value: itemValue(jsonItem)}})
 		default:
 			r.warn(firn.WarnType, "the argument of IN, %s, is a single string, not a list; %s", r.show(only.node), listAdvice)
 		}
@@ -156,7 +190,7 @@ func (r *rewriter) inList(left row, list []ast.Expr, s *scope) {
 	if len(left.operands) == 1 && left.operands[0].kind == dynamicKind {
 		for i, side := range rows[1:] {
 			if len(side.operands) == 1 {
-				r.addScalar(left.operands[0], list[i], &side.operands[0])
+				r.addScalar(list[i], &side.operands[0])
 			}
 		}
 	}
@@ -165,12 +199,9 @@ func (r *rewriter) inList(left row, list []ast.Expr, s *scope) {
 
 // addScalar turns the item '1.10' of a list into '1.10', 1.10. Converting the value of JSON instead
 // would make the versions "1.10" and "1.1" equal.
-func (r *rewriter) addScalar(left operand, item ast.Expr, o *operand) {
+func (r *rewriter) addScalar(item ast.Expr, o *operand) {
 	if !o.spellsScalar() {
 		return
-	}
-	if o.is(isNumeral) {
-		r.wantDigitsFor(forEquality, left, *o)
 	}
 	if text, ok := r.repeated(item); ok {
 		r.wrap(item, wrapper{after: ", " + sqlfunc.TryBoolean + "(" + text + ")"})

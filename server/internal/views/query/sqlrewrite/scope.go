@@ -7,19 +7,24 @@ import (
 // field is a column of a table or of a subquery.
 type field struct {
 	value
-	name   string
-	folded string   // the name in lower case
-	expr   ast.Expr // of a result column; nil if it comes from a star
-	source *source  // of a column in FROM
-	copies *field   // the column in FROM that a result column merely repeats
-	hidden bool     // from any star
-	merged bool     // by USING into a column on its left, so only its table's name reaches it
+	name       string
+	folded     string      // the name in lower case
+	expr       ast.Expr    // of a result column; nil if it comes from a star
+	source     *source     // of a column in FROM
+	copies     *field      // the column in FROM that a result column merely repeats
+	inStar     *starColumn // of a result column that comes from a star
+	hidden     bool        // from any star
+	merged     bool        // by USING into a column on its left, so only its table's name reaches it
+	eitherSide bool        // it has the merged column's value where a RIGHT JOIN finds no row
+	kept       bool        // an expression may rely on its form
 }
 
 // relation is a table, or the result of a SELECT.
 type relation struct {
 	columns []field
 	keys    [][]int // each is a set of columns that identifies a row; an empty set: there is one row
+
+	isSortable bool // a column was converted for its ORDER BY
 
 	counting *Counting // only of a table
 	search   *Search   // the same
@@ -38,8 +43,8 @@ type scope struct {
 	outer   *scope
 	with    map[string]*commonTable
 	sources []*source
-	aliases []*field // the result columns with AS, once all are known
-	windows []*ast.WindowDef
+	aliases []*field         // the result columns with AS, once all are known
+	windows []*ast.WindowDef // of calls
 
 	conditions []ast.Expr  // of WHERE and ON
 	using      [][2]*field // the columns that USING makes equal
@@ -82,8 +87,12 @@ func (r *rewriter) reference(e ast.Expr, s *scope, table, name string) value {
 			f = r.findAlias(s, name)
 		}
 		if f != nil {
-			r.resolved[e] = f
-			return f.selected()
+			r.resolved[e], f.kept = f, true
+			if f.form == itemForm {
+				r.wrap(e, itemReader(f))
+				return itemValue(f.selected())
+			}
+			return r.read(e, f.selected())
 		}
 	}
 	if name == "true" || name == "false" {

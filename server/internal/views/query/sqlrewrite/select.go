@@ -5,13 +5,16 @@ import (
 	"strconv"
 
 	"github.com/sqlc-dev/meyer/ast"
+
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
 )
 
 // use says what matters about the columns of a SELECT.
 type use uint8
 
 const (
-	asTable     use = iota // their names and values
+	asAnswer    use = iota // their names and values
+	asTable                // the same, but a COLLATE is no part of a name
 	asValues               // only their values
 	asExistence            // nothing
 )
@@ -20,6 +23,7 @@ const (
 type part struct {
 	relation
 	query *ast.SelectQuery // nil for VALUES
+	rows  [][]ast.Expr     // of VALUES
 	scope *scope
 }
 
@@ -36,15 +40,19 @@ func (r *rewriter) selectStmt(stmt *ast.SelectStmt, outer *scope, u use, defines
 		case *ast.SelectQuery:
 			parts[i] = r.selectCore(core, outer, u, len(parts) == 1)
 		case *ast.ValuesClause:
-			parts[i].relation = r.values(core, outer)
+			parts[i] = part{relation: r.values(core, outer), rows: core.Rows}
 		}
 		if defines != nil && i == 0 && len(parts) > 1 {
-			defines.widen(parts[0].relation)
+			first := relation{columns: slices.Clone(parts[0].columns), keys: parts[0].keys}
+			for n, c := range first.columns {
+				first.columns[n].form = longForm.when(c.form != nativeForm) // as the compound has it
+			}
+			defines.widen(first)
 		}
 	}
 	rows := parts[0].relation
 	if len(parts) > 1 {
-		rows = r.compound(stmt, parts)
+		rows = r.compound(stmt, parts, defines != nil && defines.uses > 1)
 	}
 	if stmt.With != nil {
 		r.endWith(stmt.With, outer)
@@ -72,9 +80,12 @@ func (r *rewriter) values(clause *ast.ValuesClause, s *scope) (rows relation) {
 
 // selectCore walks one SELECT. Unless that is alone, its ORDER BY belongs to the compound.
 func (r *rewriter) selectCore(q *ast.SelectQuery, outer *scope, u use, alone bool) part {
-	s := &scope{outer: outer, windows: q.Windows}
+	s := &scope{outer: outer}
 	r.from(q.From, s)
 	p := part{query: q, scope: s, relation: relation{columns: r.resultColumns(q, s, u)}}
+	if alone {
+		r.sortColumns(&p)
+	}
 	if q.Where != nil {
 		s.conditions = append(s.conditions, q.Where)
 	}
@@ -87,9 +98,6 @@ func (r *rewriter) selectCore(q *ast.SelectQuery, outer *scope, u use, alone boo
 		groups[i] = r.groupTerm(e, &p)
 	}
 	r.condition(q.Having, s)
-	for _, w := range q.Windows {
-		r.window(w, s)
-	}
 	perGroup := []ast.Expr{q.Having}
 	if alone {
 		for i, term := range q.OrderBy {
@@ -97,12 +105,14 @@ func (r *rewriter) selectCore(q *ast.SelectQuery, outer *scope, u use, alone boo
 			perGroup = append(perGroup, term.Expr)
 		}
 	}
+	r.namedWindows(q.Windows, s)
 	if q.Limit != nil {
-		r.exprs([]ast.Expr{q.Limit.Count, q.Limit.Offset}, outer)
+		r.plainArguments(r.exprs([]ast.Expr{q.Limit.Count, q.Limit.Offset}, outer))
 	}
 	if q.Distinct == ast.DistinctDistinct {
 		for i := range p.columns {
 			r.distinctColumn(&p.columns[i], p.columns[i].value)
+			r.valueColumn(&p.columns[i], p.columns[i].isUnsortedMix())
 		}
 	}
 	if p.isGrouped() && u != asExistence {
@@ -124,12 +134,17 @@ func (r *rewriter) resultColumns(q *ast.SelectQuery, s *scope, u use) []field {
 			continue
 		}
 		f := field{value: r.expr(c.Expr, s), expr: c.Expr}
-		f.name, f.copies = r.columnName(c), r.resolved[bare(c.Expr)]
+		f.name, f.copies = r.columnName(c, u), r.resolved[bare(c.Expr)]
+		if r.keepKeys(operand{value: f.value, node: c.Expr}) {
+			f.form = keyForm
+		} else if r.rawForm(operand{node: c.Expr}) == mixedForm {
+			r.hidesTypes = r.hidesTypes || f.isColumn()
+		}
 		r.spend(len(f.name))
 		f.folded = fold(f.name)
 		if c.Alias != nil {
 			aliased = append(aliased, len(columns))
-		} else if u == asTable {
+		} else if u <= asTable {
 			r.unnamed = append(r.unnamed, unnamedColumn{c.Expr, f.name})
 		}
 		columns = append(columns, f)
@@ -140,30 +155,35 @@ func (r *rewriter) resultColumns(q *ast.SelectQuery, s *scope, u use) []field {
 	return columns
 }
 
-func (r *rewriter) appendStar(columns []field, star *ast.Star, s *scope) []field {
-	r.spend(len(s.sources))
-	for _, src := range s.sources {
-		if star.Table != nil && fold(star.Table.Name) != src.name {
-			continue
-		}
-		r.spend(stepsPerValue * len(src.columns))
-		columns = slices.Grow(columns, len(src.columns))
-		for i, c := range src.columns {
-			if repeated := c.merged && star.Table == nil; !c.hidden && !repeated {
-				columns = append(columns, field{value: c.value, name: c.name, folded: c.folded, copies: &src.columns[i]})
-			}
-		}
+// isUnsortedMix reports whether a result column has numbers in several forms, and no collation for them.
+func (c *field) isUnsortedMix() bool {
+	return c.form == mixedForm && c.inStar != nil && c.inStar.conversion == wrapper{}
+}
+
+// valueColumn converts a result column to the form in which SQLite knows its equality, if that is needed.
+func (r *rewriter) valueColumn(c *field, needed bool) {
+	if needed {
+		r.convertColumn(c, call(sqlfunc.Value))
+		c.form = longForm
 	}
-	return columns
 }
 
 // compound returns the columns of a UNION, INTERSECT or EXCEPT.
-func (r *rewriter) compound(stmt *ast.SelectStmt, parts []part) relation {
+func (r *rewriter) compound(stmt *ast.SelectStmt, parts []part, recursive bool) relation {
 	columns := slices.Clone(parts[0].columns)
-	for _, p := range parts[1:] {
-		for i := range min(len(columns), len(p.columns)) {
-			columns[i].value = either(columns[i].value, p.columns[i].value)
+	for i := range columns {
+		r.spend(len(parts))
+		areKeys := !recursive && !slices.ContainsFunc(parts, func(p part) bool { return i >= len(p.columns) || p.columns[i].form != keyForm })
+		for n, p := range parts {
+			if i >= len(p.columns) {
+				return relation{columns: columns} // SQLite reports it
+			}
+			r.valueColumn(&p.columns[i], !areKeys && p.columns[i].form > longForm)
+			if columns[i].form = min(columns[i].form, longForm); n > 0 {
+				columns[i].value = either(columns[i].value, p.columns[i].value)
+			}
 		}
+		columns[i].form = max(columns[i].form, keyForm.when(areKeys))
 	}
 	if slices.ContainsFunc(stmt.Ops, func(op ast.CompoundOp) bool { return !op.All }) {
 		for i := range columns {
@@ -175,5 +195,5 @@ func (r *rewriter) compound(stmt *ast.SelectStmt, parts []part) relation {
 			r.compoundOrderTerm(term.Expr, parts, columns)
 		}
 	}
-	return relation{columns: columns}
+	return relation{columns: columns, isSortable: slices.ContainsFunc(columns, func(c field) bool { return c.form == mixedForm })}
 }

@@ -14,13 +14,18 @@ import (
 type edit struct {
 	ast.Span
 	wrapper
-	removes bool // the span's own text, which has no other edit
+	removes bool  // the span's own text, which has no other edit
+	dropped *bool // may be nil; see [reading]
 }
 
 // wrapper is text around an expression. It must bind at least as tightly as any expression.
 type wrapper struct{ before, after string }
 
 func call(function string) wrapper { return wrapper{function + "(", ")"} }
+
+func (w wrapper) around(inner wrapper) wrapper {
+	return wrapper{w.before + inner.before, inner.after + w.after}
+}
 
 func spanOf(n ast.Node) ast.Span { return ast.Span{Start: n.Pos(), Stop: n.End()} }
 

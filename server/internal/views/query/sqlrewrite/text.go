@@ -13,50 +13,75 @@ import (
 // asText prepares an expression that becomes text. A decimal keeps its places.
 func (r *rewriter) asText(e ast.Node, v value) {
 	r.wantText(v)
-	if v.kind == dynamicKind {
-		r.wantDigits(e, allDigits)
-	}
 	r.moves.inSeconds |= v.moved
-	if v.kind == decimalKind {
-		r.wrap(e, decimalText(v, v.places))
+	switch {
+	case v.kind == decimalKind:
+		r.keep(e)
+		r.wrap(e, decimalText(v.places))
+	case v.parameter == nil && !r.wantDigits(e, allDigits) && v.form != nativeForm:
+		r.wrap(e, call(sqlfunc.Text))
 	}
 }
 
-func decimalText(v value, places int) wrapper {
-	return wrapper{v.numberSource().Variant(sqlfunc.DecimalText) + "(", fmt.Sprintf(", %d)", places)}
+func decimalText(places int) wrapper {
+	return wrapper{sqlfunc.DecimalText + "(", fmt.Sprintf(", %d)", places)}
 }
 
-// asJSON keeps a long decimal from getting binary noise in JSON.
+// asJSONText prepares what is read as JSON, or as other text without a decimal's places.
+func (r *rewriter) asJSONText(e ast.Node, v value) {
+	if v.form != nativeForm && !r.wantDigits(e, allDigits) {
+		r.wrap(e, call(sqlfunc.Text))
+	}
+}
+
+// asJSON prepares a value that is put into JSON, where a decimal must keep its digits.
 func (r *rewriter) asJSON(o operand) {
-	if o.kind != decimalKind {
-		return
+	switch {
+	case o.kind == decimalKind && o.float: // SQLite writes 20.0
+		r.wrap(o.node, call("json").around(decimalText(1)))
+	case o.kind == decimalKind:
+		r.wrap(o.node, call("json").around(decimalText(0)))
+	case o.form != nativeForm:
+		r.wrap(o.node, call(sqlfunc.ToJSON))
 	}
-	places := 0
-	if o.float { // SQLite writes 20.0
-		places = 1
-	}
-	r.wrap(o.node, decimalText(o.value, places))
-	r.wrap(o.node, call("json"))
 }
 
 // printf has the numbers rounded as decimals. That repeats the format, which is only safe for a
 // literal, a parameter or a column.
 func (r *rewriter) printf(format operand, values []operand) {
+	l, isLiteral := format.node.(*ast.Literal)
 	text, ok := r.repeated(format.node.(ast.Expr))
-	if !ok {
+	if !ok || format.kind != textKind {
+		r.asJSONText(format.node, format.value)
+		for _, v := range values {
+			if v.form != nativeForm {
+				r.wrap(v.node, wrapper{sqlfunc.Printed + "(NULL, 0, ", ")"})
+			}
+		}
 		return
 	}
-	l, isLiteral := format.node.(*ast.Literal)
+	var changed string
+	if isLiteral {
+		changed = l.Value
+	}
 	for i, v := range values {
-		r.spend(len(text))
-		if isLiteral && !sqlfunc.PrintsNumber(l.Value, i+1) {
-			if v.kind == decimalKind {
-				r.asText(v.node, v.value)
-			}
-		} else if !v.isInteger() || isLiteral && strings.Contains(l.Value, "f") {
-			r.spend(stepsPerValue * len(text))
-			r.wrap(v.node, wrapper{fmt.Sprintf("%s(%s, %d, ", v.numberSource().Variant(sqlfunc.Printed), text, i+1), ")"})
+		r.spend(stepsPerValue * len(text))
+		withText, options, isFixed := sqlfunc.WithFixedAsText(changed, i+1)
+		switch {
+		case isFixed:
+			changed = withText
+			r.keep(v.node)
+			r.wrap(v.node, wrapper{sqlfunc.Fixed + "('" + options + "', ", ")"})
+		case isLiteral && !sqlfunc.PrintsNumber(l.Value, i+1) && v.kind == decimalKind:
+			r.asText(v.node, v.value)
+		case isLiteral && !sqlfunc.PrintsNumber(l.Value, i+1):
+			r.asJSONText(v.node, v.value)
+		case !v.isInteger() || isLiteral && strings.Contains(l.Value, "f"):
+			r.wrap(v.node, wrapper{fmt.Sprintf("%s(%s, %d, ", sqlfunc.Printed, text, i+1), ")"})
 		}
+	}
+	if isLiteral && changed != l.Value {
+		r.replace(spanOf(l), "'"+strings.ReplaceAll(changed, "'", "''")+"'")
 	}
 }
 

@@ -33,7 +33,7 @@ func timeResult(name string, args []operand) (_ value, ok bool) {
 		}
 		return value{kind: integerKind}, true
 	case "julianday":
-		return value{kind: fractionKind, from: sqlfunc.Measured, float: true, content: isJulianDay}, true
+		return value{kind: fractionKind, real: true, float: true, content: isJulianDay}, true
 	case "time":
 		return value{kind: textKind, content: isTimeOfDay.when(!mayShowFraction(args))}, true
 	case "strftime":

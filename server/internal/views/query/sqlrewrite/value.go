@@ -61,7 +61,11 @@ type value struct {
 	moved  moveSet // the calls of datetime that it may come from
 	places int     // that a decimal shows at least
 
-	from sqlfunc.Source // of its numbers, beyond what its kind implies; see numberSource
+	form     form
+	real     bool // it is computed as a real, whatever its kind, as sqrt(net) is
+	quotient bool // some of its numbers come from quotients or reals
+	cast     bool // or from a cast to decimal
+	sized    bool // which gives its places
 
 	loose        bool // some rows may have another kind, as in coalesce(due, 'never')
 	float        bool // SQLite never holds it as an integer
@@ -87,17 +91,25 @@ type value struct {
 func (v value) isNumber() bool  { return v.kind >= booleanKind }
 func (v value) isInteger() bool { return v.kind == booleanKind || v.kind == integerKind }
 
-// numberSource returns where the value's numbers come from.
-func (v value) numberSource() sqlfunc.Source {
+func (v value) isReal() bool { return v.kind == realKind || v.real }
+
+// arithmetic returns how an operation computes that has this result.
+func (v value) arithmetic() sqlfunc.Arithmetic {
 	switch {
-	case v.kind == realKind || v.kind == unknownKind:
-		return sqlfunc.Measured
-	case v.kind == decimalKind:
-		return max(v.from, sqlfunc.Amount)
-	case v.isNumber() || v.kind == nullKind || v.constant:
-		return v.from
+	case v.isReal() || v.isInteger():
+		return sqlfunc.Real
+	case v.quotient:
+		return sqlfunc.Quotients
 	}
-	return max(v.from, sqlfunc.Untyped)
+	return sqlfunc.Exact
+}
+
+// numbers describes a column of an answer that has this value.
+func (v value) numbers() Numbers {
+	return Numbers{
+		Encoded: v.form != nativeForm, NeverInteger: v.float || v.kind == decimalKind, Real: v.isReal(), Quotients: v.quotient,
+		Cast: v.cast, Decimal: v.cast && v.kind == decimalKind, Places: v.places, Sized: v.sized,
+	}
 }
 
 // isKey reports whether it is the key of a view, which is text even if it was made from a number.
@@ -128,12 +140,13 @@ func either(a, b value) value {
 	short := isNumber && a.isShort() && b.isShort() // of other kinds it would not settle in a recursion
 	if a.kind == nullKind {
 		b.fromArgument = dependsOnArgument(a, b)
-		b.instant, b.short, b.from = false, short, b.numberSource()
+		b.instant, b.short = false, short
 		return b.selected()
 	}
 	v := value{
 		kind: b.kind, clock: max(a.clock, b.clock), places: max(a.places, b.places), content: a.content & b.content, moved: a.moved | b.moved,
-		from:  max(a.numberSource(), b.numberSource()),
+		form: longForm.when(a.form != nativeForm || b.form != nativeForm), real: a.real && b.real,
+		quotient: a.quotient || b.quotient || a.isReal() || b.isReal(), cast: a.cast || b.cast, sized: a.sized || b.sized,
 		loose: a.loose || b.loose, float: a.float && b.float, short: short, summed: a.summed || b.summed, fromArgument: dependsOnArgument(a, b),
 		affinity: a.affinity && b.affinity, collated: a.collated || b.collated, instant: a.instant && b.instant,
 	}
@@ -146,7 +159,7 @@ func either(a, b value) value {
 	switch {
 	case a.kind == b.kind || a.isNumber() || bothTimes:
 	case a.kind == unknownKind || a.kind == blobKind || b.kind == blobKind:
-		return value{}
+		return value{form: v.form}
 	case a.kind == timeKind || b.kind == timeKind:
 		v.kind, v.layout, v.loose = timeKind, anyLayout, true
 	case a.kind == textKind && b.kind == jsonKind:

@@ -46,7 +46,11 @@ func (r *rewriter) commonTable(t *commonTable) relation {
 	outer := r.findings
 	for again := true; again; {
 		r.findings = findings{}
-		widened := t.widen(r.selectStmt(t.Select, t.scope, asTable, t))
+		rows := r.selectStmt(t.Select, t.scope, asTable, t)
+		if t.uses == 1 {
+			t.columns, rows = nil, r.withValues(t.Select, rows)
+		}
+		widened := t.widen(rows)
 		again = widened && t.uses > 1
 	}
 	t.findings, r.findings = r.findings, outer
@@ -66,6 +70,7 @@ func (t *commonTable) widen(rows relation) (changed bool) {
 	for i := range min(len(t.columns), len(rows.columns)) {
 		known := &t.columns[i].value
 		wider := either(*known, rows.columns[i].value)
+		wider.form = max(longForm.when(known.form != nativeForm), mixedForm.when(known.form == mixedForm), rows.columns[i].form)
 		changed = changed || wider != *known
 		*known = wider
 	}

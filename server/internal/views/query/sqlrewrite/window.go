@@ -1,0 +1,104 @@
+package sqlrewrite
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/sqlc-dev/meyer/ast"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/decimal"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
+)
+
+// SQLite computes the bounds of RANGE 0.1 PRECEDING itself, and accepts no function there. So decimals
+// and their distances become whole units of rangePlaces, or of the places that a column declares.
+const rangePlaces = 6
+
+// distances returns the expressions in the bounds of a RANGE frame.
+func distances(w *ast.WindowDef) (all []ast.Expr) {
+	for _, b := range []*ast.FrameBound{w.StartBound, w.EndBound} {
+		if w.Frame == ast.FrameRange && b != nil && b.Expr != nil {
+			all = append(all, b.Expr)
+		}
+	}
+	return all
+}
+
+// window walks a window. heirs are those that have its ORDER BY, with frames of their own.
+func (r *rewriter) window(w *ast.WindowDef, heirs []*ast.WindowDef, s *scope) {
+	for _, e := range w.Partition {
+		r.grouped(e, r.expr(e, s))
+	}
+	var offsets []ast.Expr
+	for _, heir := range append(heirs, w) {
+		offsets = append(offsets, distances(heir)...)
+	}
+	for _, term := range w.OrderBy {
+		v := r.expr(term.Expr, s)
+		r.sorted(term.Expr, term.Expr, v)
+		if len(offsets) > 0 {
+			r.byDistance(term.Expr, v, offsets)
+		} else {
+			r.sortKey(term.Expr, v)
+		}
+	}
+}
+
+// namedWindows walks a WINDOW clause, once the windows of all calls are known.
+func (r *rewriter) namedWindows(named []*ast.WindowDef, s *scope) {
+	all := slices.Concat(named, s.windows)
+	for _, w := range named {
+		var heirs []*ast.WindowDef
+		bases := []string{fold(w.Name.Name)}
+		for _, other := range all { // each can name only an earlier one
+			if r.spend(len(bases)); other.Base == nil || !slices.Contains(bases, fold(other.Base.Name)) {
+				continue
+			}
+			if heirs = append(heirs, other); other.Name != nil {
+				bases = append(bases, fold(other.Name.Name))
+			}
+		}
+		r.window(w, heirs, s)
+	}
+}
+
+// byDistance prepares the term from which RANGE n PRECEDING subtracts n.
+func (r *rewriter) byDistance(term ast.Expr, v value, offsets []ast.Expr) {
+	switch {
+	case v.kind == timeKind || v.kind == textKind:
+		r.warn(firn.WarnType, "RANGE ignores its distance, because %s is not a number; for times, order by unixepoch(t) and give the distance in seconds", r.show(term))
+	case v.kind == decimalKind && !v.isReal() && r.scaleDistances(offsets, max(rangePlaces, v.places)):
+		r.wrap(term, wrapper{sqlfunc.Scaled + "(", fmt.Sprintf(", %d)", max(rangePlaces, v.places))})
+	case v.form != nativeForm || v.kind == decimalKind:
+		if v.kind == decimalKind {
+			r.warn(firn.WarnPrecision, "RANGE computes its bounds from %s in binary, and may miss rows exactly at a bound; give the distance as a number with at most %d places", r.show(term), max(rangePlaces, v.places))
+		}
+		r.wrap(term, wrapper{sqlfunc.Scaled + "(", ", NULL)"})
+	}
+}
+
+// scaleDistances turns all distances into whole units, or else none.
+func (r *rewriter) scaleDistances(offsets []ast.Expr, places int) bool {
+	var scaled findings
+	for _, e := range offsets {
+		text, keeps := r.query.SQL[unparenthesized(e).Pos():unparenthesized(e).End()], wrapper{}
+		if p, ok := unparenthesized(e).(*ast.BindParam); ok {
+			text, keeps, r.readsArgument = ArgumentText(r.argument(p)), wrapper{"((", ") IS NULL) + "}, true // so that it is still bound
+		}
+		x, _ := decimal.ParseLong(text + "e" + strconv.Itoa(places))
+		units, isWhole := decimal.FractionOfLong(x).AsInt()
+		if !sqlfunc.IsNumber(text) || strings.ContainsAny(text, "eE") || !isWhole || units >= 1<<62 {
+			return false
+		}
+		if keeps == (wrapper{}) {
+			scaled.replace(spanOf(e), strconv.FormatInt(units, 10))
+		} else {
+			scaled.wrap(e, wrapper{keeps.before, keeps.after + strconv.FormatInt(units, 10)})
+		}
+	}
+	r.add(&scaled)
+	return true
+}

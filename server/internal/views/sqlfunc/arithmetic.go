@@ -1,0 +1,125 @@
+package sqlfunc
+
+import (
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/decimal"
+)
+
+// Arithmetic says how a function computes. It follows from the function's arguments in the statement.
+type Arithmetic uint8
+
+// The kinds of arithmetic.
+const (
+	// Real computes short numbers as decimals and others in binary, and gives the nearest real. Only
+	// a quotient of short numbers is long. Integers that overflow become reals, with a warning.
+	Real Arithmetic = iota
+
+	// Exact warns of a result that needs more than [decimal.LongDigits].
+	Exact
+
+	// Quotients is [Exact] without that warning, since nobody expects all digits of a quotient.
+	Quotients
+)
+
+// computingFunctions have a variant for each [Arithmetic].
+var computingFunctions = []string{
+	Add, Sub, Mul, Div, DivDecimal, DivUntyped, DivSum, DivFloored, Mod, Avg, Abs, Floor, Ceiling,
+	"sum", "total", "mod", "pow", "power", "round", "trunc",
+}
+
+// Variant returns the name of a function that computes in this way. It is a name and not an argument,
+// because an aggregate with DISTINCT takes only one.
+func (a Arithmetic) Variant(function string) string {
+	if a == Real || !slices.Contains(computingFunctions, function) {
+		return function
+	}
+	return [...]string{Exact: "_firn_exact_", Quotients: "_firn_quotients_"}[a] + strings.TrimPrefix(function, "_firn_")
+}
+
+func variants() (all []string) {
+	for _, name := range computingFunctions {
+		all = append(all, Exact.Variant(name), Quotients.Variant(name))
+	}
+	return all
+}
+
+// calculator is a statement, as a function of one [Arithmetic] sees it.
+type calculator struct {
+	*Statement
+	arithmetic Arithmetic
+}
+
+type computation func(c calculator, ctx sqlite3.Context, args []sqlite3.Value)
+
+var tooManyDigits = &cause{firn.WarnPrecision, "a number of about %v needs more than 100 digits or 400 places, so it is rounded; round its operands, or CAST measurements to real"}
+
+// placesMax is beyond the range of a real. A smaller number is 0, and one above that range is infinite.
+const placesMax = 400
+
+// inRange returns a number that is not too small or too large, and whether it is still exact.
+func inRange(x decimal.Fraction) (_ number, exact bool) {
+	const realMagnitudeMax = 308
+	if !x.Within(-placesMax, realMagnitudeMax) {
+		if f := x.Float(); f == 0 || math.IsInf(f, 0) {
+			return realNumber(f), f != 0 || x.Sign() == 0
+		}
+	}
+	return number{typ: longType, long: x}, true
+}
+
+// result sets what a function has computed.
+func (c calculator) result(ctx sqlite3.Context, x decimal.Fraction, exact bool) {
+	if c.arithmetic == Real {
+		ctx.ResultFloat(x.Float())
+		return
+	}
+	if f, isReal := x.AsFloat(); isReal && exact && math.Abs(f) < 1<<53 { // as most are
+		ctx.ResultFloat(f)
+		return
+	}
+	n, stillExact := inRange(x)
+	if isRounded := !exact || !stillExact; isRounded && c.arithmetic == Exact && c.isNew(tooManyDigits) {
+		c.warn(tooManyDigits, x.Long().Shortened(decimal.Digits))
+	}
+	c.resultNumber(ctx, n)
+}
+
+// usual reads an integer, a short real or a key, and gives another type for other values. It saves
+// a third of an operation's time, because a [number] does not fit into registers.
+func (c calculator) usual(v sqlite3.Value) (x decimal.Fraction, typ sqlite3.Datatype) {
+	switch typ = v.Type(); typ {
+	case sqlite3.INTEGER:
+		return decimal.FractionOfNumber(decimal.Number{Units: v.Int64()}), typ
+	case sqlite3.FLOAT:
+		if n, isShort := decimal.Of(v.Float()); isShort {
+			return decimal.FractionOfNumber(n), typ
+		}
+	case sqlite3.TEXT:
+		if text := v.RawText(); isKey(text) && c.arithmetic != Real {
+			if x, rest, ok := decimal.CutKey(text[len(keyMark):]); ok && len(rest) == 0 {
+				return x, typ
+			}
+		}
+	}
+	return x, unusual
+}
+
+const unusual = sqlite3.BLOB
+
+// exactly returns the value with which an operand counts, unless it is computed in binary.
+func (c calculator) exactly(n number) (_ decimal.Fraction, ok bool) {
+	switch {
+	case c.arithmetic != Real && n.isFinite(), n.typ == sqlite3.INTEGER:
+		return n.exact(), true
+	case n.typ == longType && !n.long.Ends():
+		return n.long, true
+	}
+	short, ok := decimal.Of(n.real())
+	return decimal.FractionOfNumber(short), ok
+}

@@ -1,0 +1,120 @@
+package sqlfunc
+
+import (
+	"bytes"
+	"encoding/json"
+	"regexp"
+	"strings"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"github.com/firndb/firn"
+)
+
+// json_each and json_tree round a long number, and have no column with its digits. So they get such a
+// number as a string that begins with itemMark, and their columns are read through these functions.
+const (
+	// Items(json, marks) has its long numbers as such strings. If marks is false, it only warns of one.
+	Items = "_firn_items"
+
+	// Item(x) is the value that a column would have had.
+	Item = "_firn_item"
+
+	// ItemType(type, atom) is the same for the column type.
+	ItemType = "_firn_item_type"
+)
+
+const itemMark = "\xff\xfe" // begins no UTF-8
+
+var roundedItem = &cause{firn.WarnPrecision, "the number %.60s is rounded, because json_each gets it in JSON5 or is joined by USING; pass json(x), and join with ON"}
+
+func items(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	if args[0].Type() != sqlite3.TEXT {
+		ctx.ResultValue(args[0])
+		return
+	}
+	text := args[0].RawText()
+	switch marked, first := markNumbers(text); {
+	case first == "":
+		ctx.ResultValue(args[0])
+	case args[1].Bool() && json.Valid(text):
+		ctx.ResultRawText(marked)
+	default:
+		s.warn(roundedItem, first)
+		ctx.ResultValue(args[0])
+	}
+}
+
+// markNumbers returns JSON with its long numbers marked, and the first of them; "" if there is none.
+func markNumbers(text []byte) (marked []byte, first string) {
+	isDigit := func(c byte) bool { return '0' <= c && c <= '9' }
+	continuesNumber := func(c byte) bool { return isDigit(c) || strings.IndexByte("+-.eE", c) >= 0 }
+	copied := 0
+	for i := 0; i < len(text); i++ {
+		switch c := text[i]; {
+		case c == '"':
+			for i++; i < len(text) && text[i] != '"'; i++ {
+				if text[i] == '\\' {
+					i++
+				}
+			}
+		case c == '-' || isDigit(c):
+			start := i
+			for i+1 < len(text) && continuesNumber(text[i+1]) {
+				i++
+			}
+			if numeral := text[start : i+1]; IsLong(numeral) {
+				marked = append(append(marked, text[copied:start]...), `"`+itemMark+string(numeral)+`"`...)
+				if copied = i + 1; first == "" {
+					first = string(numeral)
+				}
+			}
+		}
+	}
+	if first == "" {
+		return nil, ""
+	}
+	return append(marked, text[copied:]...), first
+}
+
+// markedNumber matches in JSON. A regular expression reads each byte of itemMark as U+FFFD.
+var markedNumber = regexp.MustCompile(`"\x{FFFD}{2}[-+.0-9eE]+"`)
+
+// markedNumeral returns the number for which a value stands, if it does.
+func markedNumeral(v sqlite3.Value) (numeral []byte, ok bool) {
+	if v.Type() != sqlite3.TEXT {
+		return nil, false
+	}
+	numeral, ok = bytes.CutPrefix(v.RawText(), []byte(itemMark))
+	return numeral, ok && NeedsParsing(numeral)
+}
+
+func item(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	v := args[0]
+	if numeral, ok := markedNumeral(v); ok {
+		s.resultNumber(ctx, s.numeral(numeral))
+		return
+	}
+	if v.Type() != sqlite3.TEXT || !bytes.Contains(v.RawText(), []byte(itemMark)) {
+		ctx.ResultValue(v)
+		return
+	}
+	ctx.ResultRawText(markedNumber.ReplaceAllFunc(v.RawText(), func(quoted []byte) []byte {
+		if numeral, ok := bytes.CutPrefix(quoted[1:len(quoted)-1], []byte(itemMark)); ok {
+			return numeral
+		}
+		return quoted
+	}))
+	ctx.ResultSubtype(v.Subtype())
+}
+
+func itemType(_ *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	switch numeral, ok := markedNumeral(args[1]); {
+	case !ok:
+		ctx.ResultValue(args[0])
+	case beginsWithReal(numeral):
+		ctx.ResultText("real")
+	default:
+		ctx.ResultText("integer")
+	}
+}
