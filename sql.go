@@ -72,7 +72,7 @@ const (
 	WarnFailedUpcast  SQLWarningKind = "failed_upcast"  // events were read as stored, because an upcaster has failed
 	WarnType          SQLWarningKind = "type"           // a value is used as one of another type
 	WarnPrecision     SQLWarningKind = "precision"      // a result has lost digits
-	WarnMeasurement   SQLWarningKind = "measurement"    // the same, only because its column is real; no number was read that a real cannot hold
+	WarnMeasurement   SQLWarningKind = "measurement"    // the same, for a number that was not cast to decimal, and was computed from short ones
 	WarnStatement     SQLWarningKind = "statement"      // the statement is ambiguous, or could not be checked
 )
 

@@ -30,7 +30,7 @@ func (o *SQL) Add(f *pflag.FlagSet) {
 	f.StringArrayVar(&o.named, "arg", nil, "value for the named parameter :NAME, given as `NAME=VALUE`; may be repeated")
 	f.StringVar(&o.at, "at", "", "query the data as of this point in time (default: now)")
 	f.BoolVar(&o.strict, "strict", false, "fail if the query reads a view that has failed rows")
-	f.BoolVar(&o.failOnWarning, "fail-on-warning", false, "fail on any warning, except measurement, which says that a computed real was rounded")
+	f.BoolVar(&o.failOnWarning, "fail-on-warning", false, "fail on any warning, except one about rounded measurements")
 	o.Freshness.Add(f)
 }
 

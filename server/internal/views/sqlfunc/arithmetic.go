@@ -42,13 +42,6 @@ func (a Arithmetic) Variant(function string) string {
 	return [...]string{Exact: "_firn_exact_", Quotients: "_firn_quotients_"}[a] + strings.TrimPrefix(function, "_firn_")
 }
 
-func variants() (all []string) {
-	for _, name := range computingFunctions {
-		all = append(all, Exact.Variant(name), Quotients.Variant(name))
-	}
-	return all
-}
-
 // calculator is a statement, as a function of one [Arithmetic] sees it.
 type calculator struct {
 	*Statement

@@ -131,18 +131,13 @@ func convertToNumber(otherwise *cause) scalar {
 	}
 }
 
-// castNumber returns the number that a CAST gets.
-func (s *Statement) castNumber(v sqlite3.Value) number {
-	n, ok := s.read(v)
-	if !ok {
-		s.warnOf(usedAsNumber, v)
-		return leadingNumber(v)
-	}
-	return n
-}
-
 func convertToDecimal(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	s.resultNumber(ctx, s.castNumber(args[0]))
+	n, ok := s.read(args[0])
+	if !ok {
+		s.warnOf(usedAsNumber, args[0])
+		n = leadingNumber(args[0])
+	}
+	s.resultNumber(ctx, n)
 }
 
 func convertToReal(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {

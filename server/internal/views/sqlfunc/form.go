@@ -6,6 +6,7 @@ import (
 
 	"github.com/ncruces/go-sqlite3"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/decimal"
 )
 
@@ -150,6 +151,35 @@ func integerBound(x decimal.Fraction, args []sqlite3.Value) number {
 		return integerNumber(n)
 	}
 	return realNumber(math.Inf(x.Sign()))
+}
+
+// Scaled(x, places, isDecimal) is x × 10^places as an integer, so that SQLite computes the bounds of a
+// RANGE frame exactly. Where it is none, it is a real, with a warning.
+const Scaled = "_firn_scaled"
+
+const roundedInRange = "RANGE computes its bounds from %v in binary, and may miss rows exactly at a bound; "
+
+var (
+	decimalInRange = &cause{firn.WarnPrecision, roundedInRange + "order by a decimal with fewer digits, as in round(x, 2)"}
+	realInRange    = &cause{firn.WarnMeasurement, roundedInRange + "write CAST(x AS numeric(18, 2)), or CAST(x AS real) if that does no harm"}
+)
+
+func scaled(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	n, isNumber := numberIn(args[0])
+	if !isNumber || !n.isFinite() {
+		ctx.ResultValue(args[0])
+		return
+	}
+	x, _ := n.exact().Mul(decimal.FractionOfNumber(decimal.Number{Units: 1, Exponent: args[1].Int()}))
+	if units, fits := x.AsInt(); fits {
+		ctx.ResultInt64(units)
+		return
+	}
+	if ctx.ResultFloat(x.Float()); args[2].Bool() {
+		s.warn(decimalInRange, n)
+	} else {
+		s.warn(realInRange, n)
+	}
 }
 
 // numbersFirst makes a collation for texts among which there may be keys.

@@ -145,27 +145,3 @@ func log10(f float64) float64 {
 	}
 	return result
 }
-
-// Scaled(x, places) is x × 10^places as an integer, so that SQLite computes the bounds of a RANGE frame
-// exactly. With NULL for places it is [Plain]. It warns of a number that this rounds.
-const Scaled = "_firn_scaled"
-
-var roundedInRange = &cause{firn.WarnPrecision, "RANGE rounds %v to a real, and may miss rows exactly at a bound; order by a number with fewer digits, as in round(x, 2)"}
-
-func scaled(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	n, isNumber := numberIn(args[0])
-	scales := args[1].Type() != sqlite3.NULL
-	if !isNumber || !n.isFinite() || !scales && n.typ != longType {
-		ctx.ResultValue(args[0])
-		return
-	}
-	x, _ := n.exact().Mul(decimal.FractionOfNumber(decimal.Number{Units: 1, Exponent: args[1].Int()}))
-	if units, fits := x.AsInt(); fits && math.Abs(float64(units)) < 1<<62 { // which leaves room for the distance
-		ctx.ResultInt64(units)
-		return
-	}
-	if scales || x.Ends() {
-		s.warn(roundedInRange, n)
-	}
-	ctx.ResultFloat(x.Float())
-}

@@ -16,7 +16,7 @@ const (
 	Sub = "_firn_sub"
 	Mul = "_firn_mul"
 	Div = "_firn_div"
-	Mod = "_firn_mod"
+	Mod = "_firn_remainder"
 )
 
 // The functions that replace / where both operands may be integers in a row, and yet be amounts.
@@ -63,16 +63,6 @@ func multiplyIntegers(a, b int64) (int64, bool) {
 		return -b, b != math.MinInt64
 	}
 	return a * b, a == 0 || a*b/a == b
-}
-
-// CheckNegated(x) is x. It warns of the one integer that a minus sign turns into a real.
-const CheckNegated = "_firn_check_negated"
-
-func checkNegated(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	ctx.ResultValue(args[0])
-	if args[0].Type() == sqlite3.INTEGER && args[0].Int64() == math.MinInt64 {
-		s.warn(overflow, 0, "-", args[0].Int64())
-	}
 }
 
 // operands returns the two arguments, unless one is NULL.

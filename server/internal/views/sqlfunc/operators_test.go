@@ -31,7 +31,7 @@ func TestOperatorsAgreeWithSQLite(t *testing.T) {
 }
 
 func TestOperatorsAreExact(t *testing.T) {
-	replaced(t).want(`_firn_add(0.1, '0.20'), _firn_sub(50, 49.99), _firn_mul(1.1, 1.1), _firn_div(0.3, 0.1), _firn_mod(-9.99, 1), _firn_mod(9007199254740993, 2.0)`,
+	replaced(t).want(`_firn_add(0.1, '0.20'), _firn_sub(50, 49.99), _firn_mul(1.1, 1.1), _firn_div(0.3, 0.1), _firn_remainder(-9.99, 1), _firn_remainder(9007199254740993, 2.0)`,
 		`0.3 0.01 1.21 3.0 -0.99 1.0`)
 }
 
@@ -39,7 +39,7 @@ func TestWarningsOfOperators(t *testing.T) {
 	db := replaced(t)
 	db.warns(`_firn_add(value, 1) FROM json_each('["12,50", "abc"]')`, `13 1`, `"12,50" is not a number, and is treated as 12`)
 	db.warns(`_firn_sub('2026-03-01T10:00:00Z', 3600)`, `-1574`, `datetime(t, '+1 hour')`)
-	db.warns(`_firn_div(1.5, 0), _firn_mod(1, 0.0), mod(1, 0)`, `NULL NULL NULL`, `1.5 is divided by zero`)
+	db.warns(`_firn_div(1.5, 0), _firn_remainder(1, 0.0), mod(1, 0)`, `NULL NULL NULL`, `1.5 is divided by zero`)
 	db.want(`_firn_div(NULL, 0), _firn_div(1, nullif(0, 0))`, `NULL NULL`)
 	db.warns(`_firn_add(9223372036854775807, 1) > 0`, `1`, `too large for an integer`)
 	db.want(`_firn_exact_add(9999999999999.99, 0.0001), _firn_exact_add(9223372036854775807, 1)`, `9999999999999.9901 9223372036854775808`)

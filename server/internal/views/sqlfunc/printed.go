@@ -1,7 +1,6 @@
 package sqlfunc
 
 import (
-	"fmt"
 	"math"
 	"regexp"
 	"strconv"
@@ -13,52 +12,56 @@ import (
 	"github.com/firndb/firn/internal/encoding/decimal"
 )
 
-// The functions that prepare a number for becoming text.
+// printf writes at most 16 digits, and sees 2.675 as 2.67499…, which it rounds down. So its arguments
+// pass through these functions.
 const (
-	// Fixed(options, value) is what printf writes for %f with these options, with all digits.
-	Fixed = "_firn_fixed"
+	// Format(format) has %s for each %f that [Printed] writes itself.
+	Format = "_firn_format"
 
-	// Printed(format, i, value) replaces any other i-th value of printf, from 1. It rounds the value as
-	// the format is going to, because printf sees 2.675 as 2.67499… and rounds it down.
+	// Printed(format, i, value, places) is the i-th value, from 1, written or rounded as the format asks.
+	// A decimal has its places. The format is NULL if it is unknown.
 	Printed = "_firn_printed"
-
-	// DecimalText(value, places) writes a number with at least so many places. SQLite would write
-	// 100.1, 1.0e-05, and 94930382.484751001 for a decimal of 14 digits.
-	DecimalText = "_firn_decimal_text"
-
-	// Text(value) is for a value that need not be a number. It writes only the fractions that SQLite
-	// might write with other digits.
-	Text = "_firn_text"
-
-	// Quote is quote for a value that may be long.
-	Quote = "_firn_quote"
 )
 
-// Digits writes a number without an exponent. A quotient that never ends is rounded to [firn.LongScale]
-// places, or to [decimal.Digits] digits if these reach further.
-func Digits(x decimal.Fraction) string {
-	if !x.Ends() {
-		x = x.Round(max(firn.LongScale, decimal.Digits-int(x.Magnitude())), decimal.HalfAway)
+// fixedConversion matches a %f, with its flags, width and places. It also matches %%, to skip it.
+var fixedConversion = regexp.MustCompile(`%%|%([-+ 0,]*)(\d{0,3})(\.\d{0,2})?l*f`)
+
+func format(_ *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	if args[0].Type() != sqlite3.NULL {
+		ctx.ResultText(fixedConversion.ReplaceAllStringFunc(args[0].Text(), func(match string) string {
+			if match == "%%" {
+				return match
+			}
+			return "%s"
+		}))
 	}
-	return x.Long().Plain()
 }
 
-// WithFixedAsText replaces the conversion of the i-th value by %s, if [Fixed] can write it.
-func WithFixedAsText(format string, i int) (changed, options string, ok bool) {
-	c := conversionOf(format, i)
-	if c.verb != 'f' || !fixedOptions.MatchString(c.options) {
-		return format, "", false
+var roundedInPrintf = &cause{firn.WarnPrecision, "printf gets only 16 digits of %v; use a conversion such as %%.2f or %%s, in a format that is not computed"}
+
+func printed(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
+	c := conversionOf(args[0].Text(), args[1].Int())
+	options, _ := s.fixedOptions.get([]byte("%"+c.options+"f"), func(text string) ([]string, error) { return fixedConversion.FindStringSubmatch(text), nil })
+	switch n, _ := numberIn(args[2]); {
+	case args[0].Type() == sqlite3.NULL:
+		if n = n.shortened(); n.typ == longType && n.long.Ends() {
+			s.warn(roundedInPrintf, n)
+		}
+		ofLong(nearestReal)(s, ctx, args[2:])
+	case c.verb == 'f' && options != nil:
+		width, _ := strconv.Atoi(options[2]) // without digits it is 0
+		ctx.ResultText(fixed(s.operand(args[2]), options[1], width, c.precision()))
+	case c.isNumeric():
+		s.resultPrinted(ctx, c, s.operand(args[2]).shortened())
+	case args[3].Type() != sqlite3.NULL:
+		decimalText(s, ctx, args[2:])
+	default:
+		toText(s, ctx, args[2:])
 	}
-	end := len(format) - c.bytesAfter
-	return format[:end-len(c.options+"f")] + "s" + format[end:], c.options, true
 }
 
-// fixedOptions has the flags, the width and the places.
-var fixedOptions = regexp.MustCompile(`^([-+ 0,]*)(\d{0,3})(\.\d{0,2})?l*$`)
-
-func fixed(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	options, _ := s.fixedOptions.get(args[0].RawText(), func(text string) ([]string, error) { return fixedOptions.FindStringSubmatch(text), nil })
-	flags, places, n := options[1], conversion{options: options[3]}.precision(), s.operand(args[1])
+// fixed writes a number as %f does, with all its digits.
+func fixed(n number, flags string, width, places int) string {
 	text, sign := "Inf", n.sign()
 	if n.isFinite() {
 		x := n.exact().Round(places, decimal.HalfAway)
@@ -75,26 +78,47 @@ func fixed(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	} else if i >= 0 {
 		prefix = flags[i : i+1]
 	}
-	width, _ := strconv.Atoi(options[2]) // without digits it is 0
-	switch padding := max(0, width-len(prefix+text)); {
+	padding := max(0, width-len(prefix+text))
+	switch {
 	case strings.Contains(flags, "-"):
-		ctx.ResultText(prefix + text + strings.Repeat(" ", padding))
+		return prefix + text + strings.Repeat(" ", padding)
 	case strings.Contains(flags, "0"):
-		ctx.ResultText(prefix + strings.Repeat("0", padding) + text)
-	default:
-		ctx.ResultText(strings.Repeat(" ", padding) + prefix + text)
+		return prefix + strings.Repeat("0", padding) + text
 	}
+	return strings.Repeat(" ", padding) + prefix + text
 }
 
-// PrintsNumber reports whether a format of printf takes its i-th value, from 1, as a number.
-func PrintsNumber(format string, i int) bool { return conversionOf(format, i).isNumeric() }
+// resultPrinted rounds a number as printf is going to.
+func (s *Statement) resultPrinted(ctx sqlite3.Context, c conversion, n number) {
+	const printedDigits = 16
+	if n.sign() == 0 || !n.isFinite() {
+		s.resultNumber(ctx, n)
+		return
+	}
+	x, knowsPrecision := n.exact(), !strings.Contains(c.options, ".*")
+	if knowsPrecision {
+		x = c.round(x)
+	}
+	if whole, fits := x.AsInt(); fits && !c.isReal() {
+		ctx.ResultInt64(whole)
+		return
+	}
+	f, isHeld := x.AsFloat()
+	if isLost := !isHeld || !c.isReal() || x.Long().Len() > printedDigits; isLost && n.typ != sqlite3.FLOAT && n.exact().Ends() {
+		s.warn(roundedInPrintf, n)
+	}
+	if _, isShort := decimal.Of(f); !knowsPrecision && isHeld && isShort { // the next float64 is on the right side of any half
+		ctx.ResultFloat(math.Nextafter(f, 2*f))
+		return
+	}
+	ctx.ResultFloat(x.Float())
+}
 
 // conversion is a part of a format, such as %8.2f.
 type conversion struct {
 	options string // between % and the verb
 	verb    byte   // 0: none
 
-	bytesAfter int // in the format
 }
 
 // conversionOf returns the conversion that prints the i-th value.
@@ -105,7 +129,7 @@ func conversionOf(format string, i int) conversion {
 		if rest == "" {
 			break
 		}
-		c := conversion{format[:len(format)-len(rest)], rest[0], len(rest) - 1}
+		c := conversion{format[:len(format)-len(rest)], rest[0]}
 		format = rest[1:]
 		i -= strings.Count(c.options, "*")
 		if c.verb == '%' || c.verb == 'n' {
@@ -142,97 +166,4 @@ func (c conversion) round(x decimal.Fraction) decimal.Fraction {
 		return x.Round(c.precision()+1-int(x.Magnitude()), decimal.HalfAway)
 	}
 	return x.Round(0, decimal.Truncate)
-}
-
-var roundedInPrintf = &cause{firn.WarnPrecision, "printf writes only 16 digits of %v; write the format into the statement, with %%.2f or %%s"}
-
-func printed(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	const printedDigits = 16
-	c := conversionOf(args[0].Text(), args[1].Int())
-	if args[0].Type() == sqlite3.NULL { // the format is unknown
-		if n, _ := numberIn(args[2]); n.typ == longType && n.long.Ends() {
-			s.warn(roundedInPrintf, n)
-		}
-		ofLong(nearestReal)(s, ctx, args[2:])
-		return
-	}
-	if !c.isNumeric() {
-		toText(s, ctx, args[2:])
-		return
-	}
-	n := s.operand(args[2]).shortened()
-	if n.sign() == 0 || !n.isFinite() {
-		s.resultNumber(ctx, n)
-		return
-	}
-	x := n.exact()
-	knowsPrecision := !strings.Contains(c.options, ".*")
-	if knowsPrecision {
-		x = c.round(x)
-	}
-	if whole, fits := x.AsInt(); fits && !c.isReal() {
-		ctx.ResultInt64(whole)
-		return
-	}
-	f, isHeld := x.AsFloat()
-	if isLost := !isHeld || !c.isReal() || x.Long().Len() > printedDigits; isLost && n.typ != sqlite3.FLOAT && n.exact().Ends() {
-		s.warn(roundedInPrintf, n)
-	}
-	if _, isShort := decimal.Of(f); !knowsPrecision && isHeld && isShort { // the next float64 is on the right side of any half
-		ctx.ResultFloat(math.Nextafter(f, 2*f))
-		return
-	}
-	ctx.ResultFloat(x.Float())
-}
-
-func decimalText(_ *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	if n, isNumber := numberIn(args[0]); isNumber && n.isFinite() {
-		ctx.ResultText(WithPlaces(Digits(n.exact()), args[1].Int()))
-	} else {
-		ctx.ResultValue(args[0])
-	}
-}
-
-func toText(_ *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	if text, ok := fractionText(args[0]); ok {
-		ctx.ResultText(text)
-	} else {
-		ctx.ResultValue(args[0])
-	}
-}
-
-func quote(_ *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
-	v := args[0]
-	switch text, isFraction := fractionText(v); {
-	case isFraction:
-		ctx.ResultText(text)
-	case v.Type() == sqlite3.TEXT:
-		ctx.ResultText(sqlite3.Quote(v.Text()))
-	case v.Type() == sqlite3.BLOB:
-		ctx.ResultText(fmt.Sprintf("X'%X'", v.RawBlob()))
-	case v.Type() == sqlite3.NULL:
-		ctx.ResultText("NULL")
-	default:
-		ctx.ResultText(strings.Replace(v.Text(), "Inf", "9.0e+999", 1))
-	}
-}
-
-// fractionText writes a long number, or a real for which SQLite would write no exponent.
-func fractionText(v sqlite3.Value) (text string, ok bool) {
-	switch n, _ := numberIn(v); {
-	case n.typ == longType:
-		return n.String(), true
-	case 1e-4 <= math.Abs(n.float) && math.Abs(n.float) < 1e15:
-		return WithPlaces(n.String(), 1), true
-	}
-	return "", false
-}
-
-// WithPlaces adds zeros until a decimal has so many digits after the point.
-func WithPlaces(text string, places int) string {
-	whole, fraction, _ := strings.Cut(text, ".")
-	if len(fraction) >= places {
-		return text
-	}
-	return whole + "." + fraction + strings.Repeat("0", places-len(fraction))
 }

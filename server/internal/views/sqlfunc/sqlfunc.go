@@ -43,26 +43,16 @@ var (
 
 	// clockFunctions can read the clock, so the answer may change without an event.
 	clockFunctions = strings.Fields(`now date time datetime julianday unixepoch strftime timediff local utc current_date current_time current_timestamp`)
-
-	// internalFunctions occur only in rewritten statements. A user's text cannot have their prefix.
-	internalFunctions = []string{
-		Add, Sub, Mul, Div, Mod, Avg, Abs, Floor, Ceiling, Like, LikeCall, DivUntyped, ExactDatetime,
-		Key, Sortable, Value, Plain, Bound, Scaled, Fixed, Printed, DecimalText, Text, Quote,
-		ToNumber, TryNumber, ToBoolean, TryBoolean, ToTruth, ToTime, TryTime, LikeDatetime, LikeDate, CheckSeries,
-		CastTime, LikeTime, SubDays, TextBefore, TextAfter,
-		Compare, Differ, Between, BooleanText, CheckOrder, CheckAmounts, CheckMatch,
-		DivDecimal, DivSum, DivFloored, ToDecimal, ToReal, ToInteger, SameSecond, FractionDatetime,
-		JSONValue, JSONText, JSONExtract, ToJSON, Items, Item, ItemType, CheckNegated, EquatedDatetime,
-	}
-
-	allowedFunctions = slices.Concat(Names(), internalFunctions, variants())
 )
 
 // Names returns the functions that a user may write.
 func Names() []string { return slices.Concat(plainFunctions, clockFunctions) }
 
-// Allowed reports whether a statement may call a function, whose name is in lower case.
-func Allowed(name string) bool { return slices.Contains(allowedFunctions, name) }
+// Allowed reports whether a statement may call a function, whose name is in lower case. Only a
+// rewritten one can have the prefix of this package's own.
+func Allowed(name string) bool {
+	return slices.Contains(plainFunctions, name) || ReadsClock(name) || strings.HasPrefix(name, "_firn_")
+}
 
 // ReadsClock reports whether a function's result may change without an event.
 func ReadsClock(name string) bool { return slices.Contains(clockFunctions, name) }
@@ -110,7 +100,6 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		createAggregate("sum", func(s sum) sqlite3.WindowFunction { return &s }),
 		createAggregate("total", func(s sum) sqlite3.WindowFunction { return &total{s} }),
 		createAggregate(Avg, func(s sum) sqlite3.WindowFunction { return &average{s} }),
-		create(CheckNegated, 1, checkNegated),
 
 		createVariants("round", 1, round),
 		createVariants("round", 2, round),
@@ -126,8 +115,8 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		create("ln", 1, logarithm(math.Log)),
 		create("log", 1, logarithm(log10)),
 		create("log10", 1, logarithm(log10)),
-		create(Fixed, 2, fixed),
-		create(Printed, 3, printed),
+		create(Format, 1, format),
+		create(Printed, 4, printed),
 		create(DecimalText, 2, decimalText),
 		create(Text, 1, toText),
 		create(Quote, 1, quote),
@@ -137,7 +126,7 @@ func Register(c *sqlite3.Conn, current func() *Statement) error {
 		createWith(keepsJSON, Value, 1, toValue),
 		create(Plain, 1, ofLong(nearestReal)),
 		create(Bound, 2, ofLong(integerBound)),
-		create(Scaled, 2, scaled),
+		create(Scaled, 3, scaled),
 		c.CreateCollation(ByNumber, numbersFirst(bytes.Compare)),
 		c.CreateCollation(Instant, numbersFirst(CompareInstants)),
 

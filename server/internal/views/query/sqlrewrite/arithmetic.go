@@ -39,11 +39,11 @@ func (r *rewriter) arithmetic(e *ast.BinaryExpr, x, y value) value {
 		return result
 	case e.Op == ast.OpSub && x.is(isJulianDay) && y.is(isJulianDay):
 		function, result.real, result.quotient = sqlfunc.SubDays, false, true
-	case e.Op != ast.OpDiv || result.float:
-	case result.kind == numberKind && !r.truncated[e]:
-		function = sqlfunc.DivUntyped
+	case e.Op != ast.OpDiv:
 	case result.kind > numberKind: // coalesce(total, 1) is a decimal, also where it is 1
 		function, result.float = sqlfunc.DivDecimal, true
+	case result.kind == numberKind && !r.truncated[e]:
+		function = sqlfunc.DivUntyped
 	}
 	result.quotient = result.quotient || e.Op == ast.OpDiv && !result.isInteger()
 	r.operatorToCall(e, call(result.arithmetic().Variant(function)))
@@ -69,13 +69,10 @@ const leastIntegerDigits = "9223372036854775808"
 func (r *rewriter) negated(e *ast.UnaryExpr, x value) value {
 	n := r.wantNumber(operand{value: x, node: e.X})
 	mayBeLeast := !isValueLiteral(e.X) || strings.Contains(r.query.SQL[e.Pos():e.End()], leastIntegerDigits)
-	switch {
-	case n.form != nativeForm:
+	if n.form != nativeForm || n.isInteger() && mayBeLeast {
 		r.replace(ast.Span{Start: e.Pos(), Stop: e.Pos() + len("-")}, "0, ")
 		r.wrap(e, call(n.arithmetic().Variant(sqlfunc.Sub)))
 		return n.calculated()
-	case !n.float && n.kind <= numberKind && mayBeLeast:
-		r.wrap(e.X, call(sqlfunc.CheckNegated))
 	}
 	return n
 }

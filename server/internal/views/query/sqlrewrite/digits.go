@@ -1,6 +1,7 @@
 package sqlrewrite
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/sqlc-dev/meyer/ast"
@@ -109,8 +110,5 @@ func (r *rewriter) readJSON() {
 }
 
 func markItems(marks bool) wrapper {
-	if marks {
-		return wrapper{sqlfunc.Items + "(", ", 1)"}
-	}
-	return wrapper{sqlfunc.Items + "(", ", 0)"}
+	return wrapper{sqlfunc.Items + "(", fmt.Sprintf(", %d)", asInteger(marks))}
 }

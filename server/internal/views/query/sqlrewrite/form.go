@@ -140,9 +140,9 @@ func (r *rewriter) compareForms(p purpose, operands []*operand) {
 	first := operands[0]
 	switch {
 	case !someLong || first.isTested:
-	case textColumn && numbers < len(operands) && (first.affinity || numbers == 1): // with which SQLite compares a number as text
+	case textColumn && (first.affinity || numbers == 1): // with which SQLite compares a number as text
 		r.convertLong(operands, func(*operand) wrapper { return call(sqlfunc.Text) })
-	case keysIndexed || someKeys && !otherColumn:
+	case (keysIndexed || someKeys && !otherColumn) && (len(operands) == 2 || r.rawForm(*first) == keyForm):
 		r.convertToKeys(operands)
 	case someReal:
 		r.convertLong(operands, func(*operand) wrapper { return call(sqlfunc.Plain) })
@@ -150,7 +150,7 @@ func (r *rewriter) compareForms(p purpose, operands []*operand) {
 		r.convertLong(operands, func(*operand) wrapper { return wrapper{} })
 	case first.rounds != unrounded && isIntegerColumn(operands[len(operands)-1]), isIntegerColumn(first) && operands[1].rounds != unrounded:
 		r.convertLong(operands, func(o *operand) wrapper {
-			return wrapper{sqlfunc.Bound + "(", fmt.Sprintf(", %t)", o.rounds == roundsUp)}
+			return wrapper{sqlfunc.Bound + "(", fmt.Sprintf(", %d)", asInteger(o.rounds == roundsUp))}
 		})
 	case first.rounds != unrounded && first.isNumber() && operands[1].isNumber():
 		first.needsCall = true // which is faster than two keys

@@ -158,7 +158,9 @@ func (r *rewriter) joinUsing(left, right *field, join ast.JoinType) {
 		r.warn(firn.WarnType, "the column %.64s is text on one side of the join, so its long numbers may be rounded; join with ON", left.name)
 	}
 	areKeys := left.form == keyForm && right.form == keyForm
-	if !areKeys {
+	if areKeys {
+		left.joined = append(left.joined, right)
+	} else {
 		r.joinByValue(left, right)
 		r.joinByValue(right, left)
 	}
@@ -184,6 +186,9 @@ func (r *rewriter) joinByValue(c, other *field) {
 	default:
 		r.convertSource(c, w)
 		c.form = longForm
+		for _, earlier := range c.joined {
+			r.joinByValue(earlier, c)
+		}
 	}
 }
 

@@ -16,6 +16,7 @@ type field struct {
 	hidden     bool        // from any star
 	merged     bool        // by USING into a column on its left, so only its table's name reaches it
 	eitherSide bool        // it has the merged column's value where a RIGHT JOIN finds no row
+	joined     []*field    // the columns of keys that USING compares with its keys
 	kept       bool        // an expression may rely on its form
 }
 

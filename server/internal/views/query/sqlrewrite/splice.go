@@ -80,6 +80,14 @@ func splice(sql string, edits []edit) string {
 	return out.String()
 }
 
+// asInteger writes a boolean. The word true could be the name of a column.
+func asInteger(truth bool) int {
+	if truth {
+		return 1
+	}
+	return 0
+}
+
 func quoted(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
 
 // repeated returns the text with which a literal, a parameter or a column can be named again, later

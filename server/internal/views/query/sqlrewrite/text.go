@@ -3,7 +3,7 @@ package sqlrewrite
 import (
 	"fmt"
 	"regexp"
-	"strings"
+	"strconv"
 
 	"github.com/sqlc-dev/meyer/ast"
 
@@ -49,39 +49,20 @@ func (r *rewriter) asJSON(o operand) {
 // printf has the numbers rounded as decimals. That repeats the format, which is only safe for a
 // literal, a parameter or a column.
 func (r *rewriter) printf(format operand, values []operand) {
-	l, isLiteral := format.node.(*ast.Literal)
-	text, ok := r.repeated(format.node.(ast.Expr))
-	if !ok || format.kind != textKind {
+	text, isKnown := r.repeated(format.node.(ast.Expr))
+	if isKnown = isKnown && format.kind == textKind; isKnown {
+		r.wrap(format.node, call(sqlfunc.Format))
+	} else {
+		text = "NULL"
 		r.asJSONText(format.node, format.value)
-		for _, v := range values {
-			if v.form != nativeForm {
-				r.wrap(v.node, wrapper{sqlfunc.Printed + "(NULL, 0, ", ")"})
-			}
-		}
-		return
-	}
-	var changed string
-	if isLiteral {
-		changed = l.Value
 	}
 	for i, v := range values {
-		r.spend(stepsPerValue * len(text))
-		withText, options, isFixed := sqlfunc.WithFixedAsText(changed, i+1)
-		switch {
-		case isFixed:
-			changed = withText
-			r.keep(v.node)
-			r.wrap(v.node, wrapper{sqlfunc.Fixed + "('" + options + "', ", ")"})
-		case isLiteral && !sqlfunc.PrintsNumber(l.Value, i+1) && v.kind == decimalKind:
-			r.asText(v.node, v.value)
-		case isLiteral && !sqlfunc.PrintsNumber(l.Value, i+1):
-			r.asJSONText(v.node, v.value)
-		case !v.isInteger() || isLiteral && strings.Contains(l.Value, "f"):
-			r.wrap(v.node, wrapper{fmt.Sprintf("%s(%s, %d, ", sqlfunc.Printed, text, i+1), ")"})
+		places := "NULL"
+		if v.kind == decimalKind {
+			places = strconv.Itoa(v.places)
 		}
-	}
-	if isLiteral && changed != l.Value {
-		r.replace(spanOf(l), "'"+strings.ReplaceAll(changed, "'", "''")+"'")
+		r.spend(stepsPerValue * len(text))
+		r.wrap(v.node, wrapper{fmt.Sprintf("%s(%s, %d, ", sqlfunc.Printed, text, i+1), ", " + places + ")"})
 	}
 }
 

@@ -67,17 +67,23 @@ func (r *rewriter) namedWindows(named []*ast.WindowDef, s *scope) {
 
 // byDistance prepares the term from which RANGE n PRECEDING subtracts n.
 func (r *rewriter) byDistance(term ast.Expr, v value, offsets []ast.Expr) {
-	switch {
-	case v.kind == timeKind || v.kind == textKind:
+	if v.kind == timeKind || v.kind == textKind {
 		r.warn(firn.WarnType, "RANGE ignores its distance, because %s is not a number; for times, order by unixepoch(t) and give the distance in seconds", r.show(term))
-	case v.kind == decimalKind && !v.isReal() && r.scaleDistances(offsets, max(rangePlaces, v.places)):
-		r.wrap(term, wrapper{sqlfunc.Scaled + "(", fmt.Sprintf(", %d)", max(rangePlaces, v.places))})
-	case v.form != nativeForm || v.kind == decimalKind:
-		if v.kind == decimalKind {
-			r.warn(firn.WarnPrecision, "RANGE computes its bounds from %s in binary, and may miss rows exactly at a bound; give the distance as a number with at most %d places", r.show(term), max(rangePlaces, v.places))
-		}
-		r.wrap(term, wrapper{sqlfunc.Scaled + "(", ", NULL)"})
+		return
 	}
+	if v.form == nativeForm && (v.isReal() || v.kind != fractionKind) {
+		return
+	}
+	places := max(rangePlaces, v.places)
+	if v.kind <= numberKind && r.scaleDistances(offsets, 0) { // it may be an integer of any size
+		places = 0
+	} else if !r.scaleDistances(offsets, places) {
+		if v.kind == decimalKind {
+			r.warn(firn.WarnPrecision, "RANGE computes its bounds from %s in binary, and may miss rows exactly at a bound; give the distance as a number with at most %d places", r.show(term), places)
+		}
+		places = 0
+	}
+	r.wrap(term, wrapper{sqlfunc.Scaled + "(", fmt.Sprintf(", %d, %d)", places, asInteger(v.kind == decimalKind))})
 }
 
 // scaleDistances turns all distances into whole units, or else none.
@@ -90,7 +96,7 @@ func (r *rewriter) scaleDistances(offsets []ast.Expr, places int) bool {
 		}
 		x, _ := decimal.ParseLong(text + "e" + strconv.Itoa(places))
 		units, isWhole := decimal.FractionOfLong(x).AsInt()
-		if !sqlfunc.IsNumber(text) || strings.ContainsAny(text, "eE") || !isWhole || units >= 1<<62 {
+		if !sqlfunc.IsNumber(text) || strings.ContainsAny(text, "eE") || !isWhole {
 			return false
 		}
 		if keeps == (wrapper{}) {
