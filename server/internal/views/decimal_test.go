@@ -23,6 +23,7 @@ type amounts struct {
 	*rand.Rand
 	rows    [][3]string
 	divides bool
+	isLarge bool // a value of the expression might need more than 100 digits with its places
 }
 
 // expression is SQL with its true value in each row.
@@ -42,7 +43,7 @@ func ratOf(value any) *big.Rat {
 // amount is often equal to another one, or next to it.
 func (g *amounts) amount() string {
 	if g.IntN(3) == 0 {
-		return []string{"0", "1", "1.000000000000000001", "0.999999999999999999", "-0.005", "2.5", "9007199254740993", "19.90"}[g.IntN(8)]
+		return []string{"0", "1", "1.000000000000000001", "0.999999999999999999", "-0.005", "2.5", "9007199254740997", "19.90"}[g.IntN(8)]
 	}
 	text := fmt.Sprint([]string{"", "", "-"}[g.IntN(3)], g.Int64N(1<<(1+g.IntN(30))))
 	if places := []int{0, 2, 2, 6, 18, 1 + g.IntN(18)}[g.IntN(6)]; places > 0 {
@@ -67,6 +68,7 @@ func (g *amounts) each(sql string, value func(row int) *big.Rat) expression {
 	e := expression{sql: sql}
 	for row := range g.rows {
 		e.values = append(e.values, value(row))
+		g.isLarge = g.isLarge || new(big.Rat).Abs(e.values[row]).Cmp(ratOf("1e32")) > 0
 	}
 	return e
 }
@@ -75,7 +77,7 @@ func roundedTo(x *big.Rat, places int) *big.Rat { return ratOf(x.FloatString(pla
 
 func floorOf(x *big.Rat) *big.Rat { return new(big.Rat).SetInt(new(big.Int).Div(x.Num(), x.Denom())) }
 
-// expression has at most three factors, so it stays within 100 digits.
+// expression has at most three factors, and so at most 64 places.
 func (g *amounts) expression(depth, factors int) expression {
 	if depth == 0 {
 		i, literal := g.IntN(4), g.amount()
@@ -123,7 +125,11 @@ type question struct {
 }
 
 func (g *amounts) questions() []question {
+	g.isLarge = false
 	x, y := g.expression(g.IntN(4), 3), g.expression(g.IntN(3), 2)
+	if g.isLarge {
+		return nil
+	}
 	whole := func(n int) *big.Rat { return big.NewRat(int64(n), 1) }
 	var values, sorted, less, groups, running [][]*big.Rat
 	sum := new(big.Rat)
@@ -237,7 +243,7 @@ func TestDecimalsOfAnEarlierReleaseAnswerDuringTheRebuild(t *testing.T) {
 	n.append("acct-1", "Paid 2.5")
 	n.append("acct-2", "Paid 10")
 	n.append("acct-3", "Paid 1")
-	n.define(`{view: v, category: acct, on: {Paid: .n += $event.data}, columns: {n: decimal}, indexes: [[n]]}`)
+	n.define(`{view: v, category: acct, on: {Paid: .n += $event.data | .third = 3 / (.n + 1)}, columns: {n: decimal, note: text}, indexes: [[n]], search: [note]}`)
 	n.closeWithOldBuild(`UPDATE _firn_old_rows SET c0 = state->>'n' + 0.0; UPDATE _firn_file SET format = 4`)
 	n.free.Store(roomToServe)
 	n.open()
@@ -247,12 +253,14 @@ func TestDecimalsOfAnEarlierReleaseAnswerDuringTheRebuild(t *testing.T) {
 	n.append("acct-4", "Paid 2.500000000000000001")
 	wantAnswers := func(warnings ...firn.SQLWarningKind) {
 		t.Helper()
-		n.want("SELECT * FROM v ORDER BY 2, 1", `[["acct-1",2.50,1,false],["acct-3",2.50,6,false],["acct-4",2.500000000000000001,7,false],["acct-2",10.00,2,false]]`)
+		n.want("SELECT * FROM (SELECT _key, n, _position, _partial FROM v) ORDER BY 2, 1", `[["acct-1",2.50,1,false],["acct-3",2.50,6,false],["acct-4",2.500000000000000001,7,false],["acct-2",10.00,2,false]]`)
 		n.want("SELECT n, count(*) FROM v GROUP BY n ORDER BY n", "[[2.50,2],[2.500000000000000001,1],[10.00,1]]")
 		n.want("SELECT count(DISTINCT n), min(n), max(n), sum(n), sum(n = 2.5), sum(n > 2.5) FROM v", "[[3,2.50,10.00,17.500000000000000001,2,2]]")
+		n.want("SELECT * FROM v WHERE n > 2.6 ORDER BY 2", `[["acct-2",10.00,null,2,false]]`)
 		n.want("SELECT count(*) FROM v a JOIN v b USING (n)", "[[6]]")
 		n.want("SELECT count(*) FROM (SELECT DISTINCT * FROM (SELECT n FROM v_history))", "[[4]]")
-		n.wantWarnings("SELECT sum(n) FROM v", warnings...)
+		n.want("SELECT _rounded FROM v WHERE n = 10", "[[true]]")
+		n.wantWarnings("SELECT sum(n) FROM v", append([]firn.SQLWarningKind{firn.WarnRoundedRows}, warnings...)...)
 	}
 	wantAnswers(firn.WarnOutdatedView)
 	n.free.Store(1 << 40)
@@ -279,6 +287,8 @@ func TestTypesOfDecimals(t *testing.T) {
 		"SELECT CAST(n AS decimal), CAST(n AS decimal) * weight, n / 2.0 FROM bills WHERE n = 7":                                     "decimal real real",
 		"SELECT coalesce(sum(net), 0), 1 / 3.0, max(n), sum(9007199254740993 + coalesce(net, 0.0)) FROM bills WHERE n = 7":           "integer decimal integer decimal",
 		"SELECT weight, ok FROM bills UNION SELECT net, net > 1 FROM bills ORDER BY 1":                                               "real boolean",
+		"SELECT max(net - 50, 0), min(net, 50), max(0, net - 50) FROM bills WHERE n = 2":                                             "decimal integer integer",
+		"SELECT 9007199254740993.0 - 9007199254740992.0 - 0.0, 9007199254740995.0 - 9007199254740993.0":                              "real real",
 		"SELECT net, CAST(n AS decimal) FROM bills WHERE 0 UNION SELECT 1, 2 WHERE 0":                                                "decimal decimal",
 	} {
 		var types []string

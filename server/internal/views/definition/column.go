@@ -153,7 +153,7 @@ func ParseDecimal(text string) (_ decimal.Long, ok bool) {
 		return decimal.Long{}, false
 	}
 	x, _ := decimal.ParseLong(text) // an exponent that it cuts is out of range anyway
-	return x, x.Len() <= decimal.LongDigits && max(x.Magnitude(), -x.Magnitude()) <= decimal.LongDigits
+	return x, x.Len() <= decimal.LongDigits && max(x.Magnitude(), 1-x.Magnitude()) <= decimal.LongDigits
 }
 
 // Stored returns a value from the file as [Column.Value] gives it. Earlier releases stored decimals as reals.

@@ -94,8 +94,11 @@ func valueIn(stmt *sqlite3.Stmt, i int, numbers sqlrewrite.Numbers) (value any) 
 	} else {
 		value = schema.PlainValue(stmt, i)
 	}
-	if n, ok := value.(int64); ok && numbers.NeverInteger && math.Abs(float64(n)) >= 1<<53 {
+	switch n, isInteger := value.(int64); {
+	case isInteger && math.Abs(float64(n)) >= 1<<53 && (numbers.NeverInteger || numbers.Fractions):
 		return decimal.FractionOfNumber(decimal.Number{Units: n})
+	case isInteger && numbers.NeverInteger:
+		return float64(n)
 	}
 	return value
 }
@@ -179,8 +182,9 @@ func (r *run) convert(rows [][]any, i int, declared definition.Column, numbers s
 // checkReal warns, once, of a number that loses digits because its column is real. The warning fails a
 // query only if a long number was read: a sum of short measurements is seldom short itself.
 func (r *run) checkReal(column string, x decimal.Fraction, numbers sqlrewrite.Numbers) {
+	_, isHeld := x.AsFloat()
 	readsLong := r.functions.ReadsLong()
-	if r.roundsReals || numbers.Real || !readsLong && (numbers.Quotients || !x.Ends()) {
+	if r.roundsReals || isHeld || numbers.Real || !x.Ends() || numbers.Quotients && !readsLong {
 		return
 	}
 	w := firn.SQLWarning{Kind: firn.WarnMeasurement, Message: fmt.Sprintf("the column %.64q is real, so %.110s is rounded to about 15 digits; "+

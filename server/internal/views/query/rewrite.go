@@ -61,13 +61,10 @@ func (r *run) findDeclaredTypes(reader *reader) {
 		return
 	}
 	stmt, err := r.compile(reader, r.SQL)
-	defer stmt.Close()
-	if err != nil { // which the rewritten statement has too
-		return
-	}
-	for i := range stmt.ColumnCount() {
+	for i := 0; err == nil && i < stmt.ColumnCount(); i++ { // the rewritten statement has the error too
 		r.rewritten.DeclaredTypes = append(r.rewritten.DeclaredTypes, stmt.ColumnDeclType(i))
 	}
+	stmt.Close()
 }
 
 // withReals converts the decimals in the SELECT of a table, for a statement that is not rewritten.

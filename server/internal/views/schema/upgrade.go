@@ -67,6 +67,13 @@ func (c *DB) UpgradeFile(format int64) error {
 	return c.Exec(fmt.Sprintf("UPDATE _firn_file SET format = %d; COMMIT", definition.FileFormat))
 }
 
+// HasTable reports whether the build with an id was begun with one of the optional tables.
+func (c *DB) HasTable(id, table string) (found bool, err error) {
+	name := Statement{id, "#" + table}.String()
+	err = c.Each(Statement{SQL: "SELECT 1 FROM sqlite_schema WHERE name = ?"}, func(*sqlite3.Stmt) { found = true }, name)
+	return found, err
+}
+
 // OnTablesOf returns a layout that continues the build with an id.
 func (l *Layout) OnTablesOf(id string) *Layout {
 	continued := *l.Plan

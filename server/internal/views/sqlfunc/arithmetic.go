@@ -83,9 +83,9 @@ func (c calculator) result(ctx sqlite3.Context, x decimal.Fraction, exact bool) 
 	c.resultNumber(ctx, n)
 }
 
-// usual reads an integer, a short real or a key, and gives another type for other values. It saves
-// a third of an operation's time, because a [number] does not fit into registers.
-func (c calculator) usual(v sqlite3.Value) (x decimal.Fraction, typ sqlite3.Datatype) {
+// readFast reads an integer, a short real or a key. For other values its type is needsReading.
+// It saves a third of an operation's time, because a [number] does not fit into registers.
+func (c calculator) readFast(v sqlite3.Value) (x decimal.Fraction, typ sqlite3.Datatype) {
 	switch typ = v.Type(); typ {
 	case sqlite3.INTEGER:
 		return decimal.FractionOfNumber(decimal.Number{Units: v.Int64()}), typ
@@ -100,10 +100,10 @@ func (c calculator) usual(v sqlite3.Value) (x decimal.Fraction, typ sqlite3.Data
 			}
 		}
 	}
-	return x, unusual
+	return x, needsReading
 }
 
-const unusual = sqlite3.BLOB
+const needsReading sqlite3.Datatype = 0
 
 // exactly returns the value with which an operand counts, unless it is computed in binary.
 func (c calculator) exactly(n number) (_ decimal.Fraction, ok bool) {

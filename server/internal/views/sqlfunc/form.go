@@ -91,7 +91,7 @@ func Decode(text []byte) any {
 func toKey(marksIntegers bool) scalar {
 	return func(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 		key := append(s.buffer[:0], keyMark...)
-		if x, typ := (calculator{s, Real}).usual(args[0]); typ == sqlite3.FLOAT {
+		if x, typ := (calculator{s, Real}).readFast(args[0]); typ == sqlite3.FLOAT {
 			s.resultText(ctx, x.AppendKey(key))
 			return
 		}

@@ -26,7 +26,7 @@ const (
 
 const itemMark = "\xff\xfe" // begins no UTF-8
 
-var roundedItem = &cause{firn.WarnPrecision, "the number %.60s is rounded, because json_each gets it in JSON5 or is joined by USING; pass json(x), and join with ON"}
+var roundedItem = &cause{firn.WarnPrecision, "the number %.60s is rounded by json_each; give it strict JSON as an argument, as in json_each(json(x)), and join it with ON"}
 
 func items(s *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	if args[0].Type() != sqlite3.TEXT {

@@ -84,6 +84,9 @@ func pow(c calculator, ctx sqlite3.Context, args []sqlite3.Value) {
 		return
 	}
 	result := math.Pow(base.real(), exponent.real())
+	if rate, _ := base.long.Sub(integerNumber(1).exact()); math.Abs(rate.Float()) < 0.5 && rate.Sign() != 0 { // a real would lose its last digits
+		result = math.Exp(exponent.real() * math.Log1p(rate.Float()))
+	}
 	if math.IsNaN(result) {
 		c.warn(undefined, "a fractional power", base)
 	}

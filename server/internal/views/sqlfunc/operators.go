@@ -74,10 +74,10 @@ func (s *Statement) operands(args []sqlite3.Value) (a, b number, ok bool) {
 func bothIntegers(a, b number) bool { return a.typ == sqlite3.INTEGER && b.typ == sqlite3.INTEGER }
 
 func (o *operator) call(c calculator, ctx sqlite3.Context, args []sqlite3.Value) {
-	x, left := c.usual(args[0])
-	y, right := c.usual(args[1])
+	x, left := c.readFast(args[0])
+	y, right := c.readFast(args[1])
 	switch {
-	case left == unusual || right == unusual || o.divides && y.Sign() == 0:
+	case left == needsReading || right == needsReading || o.divides && y.Sign() == 0:
 	case left != sqlite3.INTEGER || right != sqlite3.INTEGER || o.integers == nil:
 		o.computeExactly(c, ctx, x, y)
 		return

@@ -23,8 +23,8 @@ type sum struct {
 }
 
 func (s *sum) Step(_ sqlite3.Context, arg ...sqlite3.Value) {
-	x, typ := s.usual(arg[0])
-	if typ == unusual {
+	x, typ := s.readFast(arg[0])
+	if typ == needsReading {
 		s.add(arg[0], 1)
 		return
 	}

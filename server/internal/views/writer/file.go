@@ -168,6 +168,9 @@ func (w *Writer) loadBuilds() error {
 				return err
 			}
 			p, s.Outdated = p.OnTablesOf(s.ID), s.Outdated || !same
+			if p.MarksRounded, err = w.db.HasTable(s.ID, "rounded"); err != nil {
+				return err
+			}
 		}
 		if s.Outdated {
 			if p, err = dropSearchIndex(w.db, p); err != nil {

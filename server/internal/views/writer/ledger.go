@@ -187,7 +187,7 @@ func (b *build) removeLedger(r *row) error {
 
 // keepWithoutLedgers lets a build from the file continue without ledgers, if it was begun so.
 func (b *build) keepWithoutLedgers() error {
-	has, err := b.db.HasLedgers(b.ID)
+	has, err := b.db.HasTable(b.ID, "ledgers")
 	if err == nil && !has && b.Additive != nil {
 		b.Layout = b.OnTablesOf(b.ID) // a copy
 		b.Additive = nil
@@ -198,7 +198,7 @@ func (b *build) keepWithoutLedgers() error {
 
 // checkLedgers refuses a build whose rules only another release has found additive.
 func (b *build) checkLedgers() error {
-	has, err := b.db.HasLedgers(b.ID)
+	has, err := b.db.HasTable(b.ID, "ledgers")
 	if has && b.Additive == nil {
 		return fmt.Errorf("%w: this release cannot read the ledgers of the view %s", schema.ErrStale, b.Name)
 	}

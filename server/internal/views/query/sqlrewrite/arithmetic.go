@@ -47,17 +47,19 @@ func (r *rewriter) arithmetic(e *ast.BinaryExpr, x, y value) value {
 	}
 	result.quotient = result.quotient || e.Op == ast.OpDiv && !result.isInteger()
 	r.operatorToCall(e, call(result.arithmetic().Variant(function)))
-	mayBeQuotient := e.Op == ast.OpDiv || r.rawForm(operand{value: x, node: e.X}) != nativeForm || r.rawForm(operand{value: y, node: e.Y}) != nativeForm
-	r.keep(e.X)
-	r.keep(e.Y)
-	if result = result.calculated(); result.isReal() && mayBeQuotient { // which only the next operation reads
-		r.converted(e, longForm, call(sqlfunc.Plain))
-	}
-	return result
+	return r.calculated(e, result, e.Op == ast.OpDiv, operand{value: x, node: e.X}, operand{value: y, node: e.Y})
 }
 
-// calculated returns the value as a function of its [sqlfunc.Arithmetic] returns it.
-func (v value) calculated() value {
+// calculated returns the value of an expression that calls a function of its [sqlfunc.Arithmetic]. A real
+// one may give a long quotient, which only the next such function reads.
+func (r *rewriter) calculated(e ast.Expr, v value, divides bool, operands ...operand) value {
+	for _, o := range operands {
+		divides = divides || r.rawForm(o) != nativeForm
+		r.keep(o.node)
+	}
+	if delete(r.readings, e); v.isReal() && divides {
+		r.converted(e, longForm, call(sqlfunc.Plain))
+	}
 	v.form = longForm.when(v.arithmetic() != sqlfunc.Real)
 	return v
 }
@@ -72,7 +74,7 @@ func (r *rewriter) negated(e *ast.UnaryExpr, x value) value {
 	if n.form != nativeForm || n.isInteger() && mayBeLeast {
 		r.replace(ast.Span{Start: e.Pos(), Stop: e.Pos() + len("-")}, "0, ")
 		r.wrap(e, call(n.arithmetic().Variant(sqlfunc.Sub)))
-		return n.calculated()
+		return r.calculated(e, n, n.form != nativeForm)
 	}
 	return n
 }

@@ -46,13 +46,10 @@ func (r *rewriter) calculate(f *ast.FuncCall, args []operand, result value) valu
 		for _, arg := range args {
 			r.plain(arg.node, arg.asNumber())
 		}
-		return result.calculated()
+		return r.calculated(f, result, false)
 	} else if exact != "" {
 		name = exact
 	}
-	for _, arg := range args {
-		r.keep(arg.node)
-	}
 	r.replace(spanOf(f.Name), arithmetic.Variant(name))
-	return result.calculated()
+	return r.calculated(f, result, false, args...)
 }

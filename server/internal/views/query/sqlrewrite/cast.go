@@ -29,6 +29,7 @@ func (r *rewriter) cast(e *ast.CastExpr, s *scope) value {
 		r.castToCall(e, wrapper{"date(" + sqlfunc.CastTime + "(", "))"})
 		return value{kind: timeKind, layout: dateLayout, clock: x.clock}
 	case "time", "timestamp", "timestamptz", "datetime":
+		r.plain(e.X, x.value)
 		r.castToCall(e, call(sqlfunc.CastTime))
 		return value{kind: timeKind, layout: storedLayout, clock: x.clock}
 	case "json", "jsonb":

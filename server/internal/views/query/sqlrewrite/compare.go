@@ -34,6 +34,8 @@ func (r *rewriter) comparison(e *ast.BinaryExpr, p purpose, s *scope) {
 	if a, b := r.resolved[x.node], r.resolved[y.node]; a != nil && b != nil && a.source == b.source && x.kind == y.kind {
 		x.column, y.column = false, false // no join, so no index is at stake
 	}
+	r.checkItemsIn(x, y)
+	r.checkItemsIn(y, x)
 	if p == forEquality && r.moves.isCall(x) && r.moves.isCall(y) {
 		r.sameSecond(e, x, y)
 		return
@@ -56,6 +58,7 @@ func (r *rewriter) comparison(e *ast.BinaryExpr, p purpose, s *scope) {
 	if left.operands[0].needsCall { // the conversions have warned already
 		r.operatorToCall(e, wrapper{"(" + sqlfunc.Differ + "(", ") " + e.Op.String() + " 0)"})
 	}
+	r.addKeyCondition(e, x, y)
 	if anyDiffersInLayout([]*operand{&x, &y}) {
 		r.addDayRange(e, x, e.Op, y)
 	}

@@ -76,6 +76,13 @@ func itemValue(v value) value {
 	return v
 }
 
+// checkItemsIn watches the JSON that json_each gets from a condition on its column json.
+func (r *rewriter) checkItemsIn(column, json operand) {
+	if f := r.resolved[column.node]; f != nil && f.hidden && f.folded == "json" && !f.source.ref.HasArgs {
+		r.wrap(json.node, markItems(false))
+	}
+}
+
 // readJSON makes the innermost edits, and for json_each the outermost of its argument.
 func (r *rewriter) readJSON() {
 	outer := r.edits

@@ -53,9 +53,9 @@ func (r *rewriter) rawForm(o operand) form {
 	return o.form
 }
 
-// keep is for a user of an expression that reads numbers in any form.
+// keep is for a user of an expression that reads keys and long numbers.
 func (r *rewriter) keep(n ast.Node) {
-	if read := r.readings[inner(n)]; read != nil {
+	if read := r.readings[inner(n)]; read != nil && read.form != mixedForm {
 		read.kept = true
 	}
 }
@@ -90,20 +90,30 @@ func (r *rewriter) sortKey(term ast.Expr, v value) {
 	}
 }
 
+var byNumber = wrapper{"(", ") COLLATE " + sqlfunc.ByNumber}
+
+// sortable returns a conversion for sorting that keeps the type of each number.
+func sortable(v value) wrapper {
+	if v.float {
+		return call(sqlfunc.Key)
+	}
+	return call(sqlfunc.Sortable)
+}
+
 // sortColumn prepares a result column by which rows are sorted. Its values are those of v.
 func (r *rewriter) sortColumn(c *field, v value) {
-	r.convertColumn(c, call(sqlfunc.Sortable))
+	r.convertColumn(c, sortable(v))
 	if v.needsInstant() {
 		r.convertColumn(c, byInstant)
 	} else if !v.float && !v.collated {
-		r.convertColumn(c, wrapper{"(", ") COLLATE " + sqlfunc.ByNumber})
+		r.convertColumn(c, byNumber)
 	}
 	c.form = mixedForm
 }
 
 // extreme prepares min or max, and returns the form of its result.
 func (r *rewriter) extreme(args []operand) form {
-	areNative, areKeys := true, true
+	all, areNative, areKeys := anyOf(args), true, true
 	for _, o := range args {
 		areNative, areKeys = areNative && o.form == nativeForm, areKeys && r.rawForm(o) == keyForm
 	}
@@ -111,7 +121,7 @@ func (r *rewriter) extreme(args []operand) form {
 		if areKeys {
 			r.keep(o.node)
 		} else if !areNative {
-			r.wrap(o.node, call(sqlfunc.Sortable))
+			r.wrap(o.node, sortable(all))
 		}
 	}
 	switch {
@@ -119,6 +129,8 @@ func (r *rewriter) extreme(args []operand) form {
 		return keyForm
 	case areNative:
 		return nativeForm
+	case all.isNumber() && !all.float: // of 0.0 and 0, the same one must win as in SQLite
+		r.wrap(args[0].node, byNumber)
 	}
 	return mixedForm
 }
@@ -126,12 +138,13 @@ func (r *rewriter) extreme(args []operand) form {
 // compareForms brings operands into forms that SQLite compares rightly. It leaves columns as they are
 // if it can, for their indexes.
 func (r *rewriter) compareForms(p purpose, operands []*operand) {
-	var someLong, someKeys, keysIndexed, otherColumn, someReal, textColumn bool
+	var someLong, someKeys, otherColumn, someReal, textColumn bool
 	numbers := 0
 	for _, o := range operands {
+		_, isExpression := o.node.(ast.Expr) // and no column of a subquery
 		isKeys := r.rawForm(*o) == keyForm
-		someLong, someKeys, keysIndexed = someLong || o.form != nativeForm, someKeys || isKeys, keysIndexed || isKeys && o.indexed
-		otherColumn, someReal = otherColumn || o.column && !isKeys, someReal || o.isReal()
+		someLong, someKeys, someReal = someLong || o.form != nativeForm, someKeys || isKeys, someReal || o.isReal()
+		otherColumn = otherColumn || o.column && !isKeys && isExpression
 		textColumn = textColumn || o.affinity && (o.kind == textKind || o.kind == jsonKind)
 		if o.isNumber() || o.kind == dynamicKind || o.kind == unknownKind {
 			numbers++
@@ -142,10 +155,10 @@ func (r *rewriter) compareForms(p purpose, operands []*operand) {
 	case !someLong || first.isTested:
 	case textColumn && (first.affinity || numbers == 1): // with which SQLite compares a number as text
 		r.convertLong(operands, func(*operand) wrapper { return call(sqlfunc.Text) })
-	case (keysIndexed || someKeys && !otherColumn) && (len(operands) == 2 || r.rawForm(*first) == keyForm):
-		r.convertToKeys(operands)
 	case someReal:
 		r.convertLong(operands, func(*operand) wrapper { return call(sqlfunc.Plain) })
+	case someKeys && !otherColumn && (len(operands) == 2 || r.rawForm(*first) == keyForm):
+		r.convertToKeys(operands)
 	case p == forEquality:
 		r.convertLong(operands, func(*operand) wrapper { return wrapper{} })
 	case first.rounds != unrounded && isIntegerColumn(operands[len(operands)-1]), isIntegerColumn(first) && operands[1].rounds != unrounded:
@@ -157,6 +170,29 @@ func (r *rewriter) compareForms(p purpose, operands []*operand) {
 	case numbers > 1 || slices.ContainsFunc(operands, mayBeEmptyText):
 		r.convertToKeys(operands)
 	}
+}
+
+// addKeyCondition extends a comparison of a column of keys with another column. That has converted the
+// first one, for the other's index. So it is repeated for the first one's:
+//
+//	paid = n    (_firn_value(paid) = n AND paid = _firn_key(n))
+func (r *rewriter) addKeyCondition(e *ast.BinaryExpr, x, y operand) {
+	var sides [2]string
+	for i, o := range []operand{x, y} {
+		other := [...]operand{y, x}[i]
+		name, ok := r.repeated(o.node.(ast.Expr))
+		switch isKeys := r.rawForm(o) == keyForm; {
+		case !ok || !o.column || !o.isNumber() || o.isReal():
+			return
+		case isKeys && o.indexed && r.rawForm(other) != keyForm:
+			sides[i] = name
+		case isKeys || r.rawForm(other) != keyForm:
+			return
+		default:
+			sides[i] = sqlfunc.Key + "(" + name + ")"
+		}
+	}
+	r.wrap(e, wrapper{"(", " AND " + sides[0] + " " + e.Op.String() + " " + sides[1] + ")"})
 }
 
 func isIntegerColumn(o *operand) bool { return o.column && o.isInteger() && o.form == nativeForm }

@@ -63,6 +63,9 @@ func (r *rewriter) addSource(s *scope, ref *ast.TableRef, name string, rows rela
 	for i, c := range rows.columns {
 		src.columns[i] = field{value: c.selected(), name: c.name, folded: c.folded, hidden: c.hidden, source: src}
 		src.columns[i].column = true
+		if c.form == itemForm && !ref.HasArgs { // its JSON comes from a condition, and is not marked
+			src.columns[i].form = nativeForm
+		}
 		src.columns[i].collated = false // outside its subquery, a collation wins only on the left
 	}
 	s.sources = append(s.sources, src)

@@ -69,7 +69,7 @@ func (r *rewriter) function(f *ast.FuncCall, s *scope) value {
 	if f.Distinct && len(args) > 0 {
 		r.distinct(f.Args[0], args[0].value)
 	}
-	v := r.read(f, r.result(f, args).computed())
+	v := r.result(f, args).computed()
 	if fold(f.Name.Name) == "json_extract" {
 		v.extracted = f
 	}
@@ -123,7 +123,7 @@ func (r *rewriter) result(f *ast.FuncCall, args []operand) value {
 		}
 		v := anyOf(args)
 		v.form = r.extreme(args)
-		return v
+		return r.read(f, v)
 	case "ceil", "ceiling", "floor", "round", "trunc":
 		v := value{kind: max(fractionKind, first.asNumber().kind), float: first.float || first.kind > numberKind}
 		if len(args) > 1 {

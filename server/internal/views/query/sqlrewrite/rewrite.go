@@ -65,7 +65,8 @@ type Result struct {
 // Numbers says how the numbers in a column of an answer are read and reported.
 type Numbers struct {
 	Encoded      bool // its texts need [sqlfunc.Decode]
-	NeverInteger bool // a large whole number in it is a decimal or a real
+	NeverInteger bool // its whole numbers are decimals or reals
+	Fractions    bool // at least those that are too large for a real
 	Real         bool // they are computed as reals
 	Quotients    bool // or from quotients, so nobody expects all their digits
 

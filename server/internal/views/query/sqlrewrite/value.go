@@ -64,11 +64,11 @@ type value struct {
 	form     form
 	real     bool // it is computed as a real, whatever its kind, as sqrt(net) is
 	quotient bool // some of its numbers come from quotients or reals
-	cast     bool // or from a cast to decimal
-	sized    bool // which gives its places
+	cast     bool // some of its numbers come from a cast to decimal
+	sized    bool // such a cast gives its places
 
 	loose        bool // some rows may have another kind, as in coalesce(due, 'never')
-	float        bool // SQLite never holds it as an integer
+	float        bool // it is never an integer, although SQLite may hold a whole one as such
 	short        bool // it has few places; see scale.go
 	summed       bool // it is computed from a sum
 	fromArgument bool // with other arguments, it may have another kind
@@ -107,7 +107,7 @@ func (v value) arithmetic() sqlfunc.Arithmetic {
 // numbers describes a column of an answer that has this value.
 func (v value) numbers() Numbers {
 	return Numbers{
-		Encoded: v.form != nativeForm, NeverInteger: v.float || v.kind == decimalKind, Real: v.isReal(), Quotients: v.quotient,
+		Encoded: v.form != nativeForm, NeverInteger: v.float, Fractions: v.kind == decimalKind, Real: v.isReal(), Quotients: v.quotient,
 		Cast: v.cast, Decimal: v.cast && v.kind == decimalKind, Places: v.places, Sized: v.sized,
 	}
 }
