@@ -257,6 +257,12 @@ func TestDecimalsOfAnEarlierReleaseAnswerDuringTheRebuild(t *testing.T) {
 		n.want("SELECT n, count(*) FROM v GROUP BY n ORDER BY n", "[[2.50,2],[2.500000000000000001,1],[10.00,1]]")
 		n.want("SELECT count(DISTINCT n), min(n), max(n), sum(n), sum(n = 2.5), sum(n > 2.5) FROM v", "[[3,2.50,10.00,17.500000000000000001,2,2]]")
 		n.want("SELECT * FROM v WHERE n > 2.6 ORDER BY 2", `[["acct-2",10.00,null,2,false]]`)
+		n.want("SELECT sum(n < ?1), sum(n >= ?1), sum(n BETWEEN 2.5 AND ?1), sum(n = 10) FROM v", "[[2,2,3,1]]", json.Number("2.500000000000000001"))
+		for _, condition := range []string{"n = 10", "n < 3", "n > '3'", "n BETWEEN 1 AND 2.5"} {
+			if plan := fmt.Sprint(n.ask(firn.SQLQuery{SQL: "EXPLAIN QUERY PLAN SELECT * FROM v WHERE " + condition}).Rows); !strings.Contains(plan, "INDEX [n]") {
+				t.Errorf("the plan for %s is %s", condition, plan)
+			}
+		}
 		n.want("SELECT count(*) FROM v a JOIN v b USING (n)", "[[6]]")
 		n.want("SELECT count(*) FROM (SELECT DISTINCT * FROM (SELECT n FROM v_history))", "[[4]]")
 		n.want("SELECT _rounded FROM v WHERE n = 10", "[[true]]")

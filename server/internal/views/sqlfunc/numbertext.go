@@ -66,16 +66,20 @@ func quote(_ *Statement, ctx sqlite3.Context, args []sqlite3.Value) {
 	}
 }
 
-// fractionText writes a long number, or a real for which SQLite would write no exponent.
+// fractionText writes a long number, or a real for which SQLite would write no exponent. A quotient of
+// such a size that never ends is written as its real.
 func fractionText(v sqlite3.Value) (text string, ok bool) {
-	switch n, _ := numberIn(v); {
+	n, _ := numberIn(v)
+	switch isReal := n.typ == sqlite3.FLOAT || !n.long.Ends(); {
+	case isReal && isOfPlainSize(n.real()):
+		return WithPlaces(realNumber(n.real()).String(), 1), true
 	case n.typ == longType:
 		return n.String(), true
-	case 1e-4 <= math.Abs(n.float) && math.Abs(n.float) < 1e15:
-		return WithPlaces(n.String(), 1), true
 	}
 	return "", false
 }
+
+func isOfPlainSize(f float64) bool { return 1e-4 <= math.Abs(f) && math.Abs(f) < 1e15 }
 
 // WithPlaces adds zeros until a decimal has so many digits after the point.
 func WithPlaces(text string, places int) string {
