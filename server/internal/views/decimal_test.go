@@ -285,6 +285,23 @@ func TestAnUncheckedStatementGetsDecimalsAsReals(t *testing.T) {
 	n.want("SELECT net FROM bills WHERE paid = 0.3", "[[0.10]]")
 }
 
+func TestTheZerosOfDecimalsCountTowardsTheSizeOfAnAnswer(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.refuses("SELECT CAST(1e300 AS decimal) FROM generate_series(1, 200000)", firn.ErrTooLarge, "add a LIMIT")
+	n.refuses("SELECT CAST(1 AS numeric(99, 98)) FROM generate_series(1, 400000)", firn.ErrTooLarge, "add a LIMIT")
+}
+
+func TestBinaryNoiseOfAnUpcasterFailsASum(t *testing.T) {
+	t.Parallel()
+	n := start(t)
+	n.defineRules(firn.UpcasterDefinition, "triple", tripling+"numbers: binary")
+	n.append("acct-1", "Third 0.1")
+	n.append("acct-2", "Third 0.5")
+	n.define("{view: v, category: acct, key: $event.stream, on: {Paid: .n += $event.data}, columns: {n: decimal}}")
+	n.want("SELECT _key, n FROM v", `[["acct-2",1.50]]`)
+}
+
 func TestTypesOfDecimals(t *testing.T) {
 	t.Parallel()
 	n := startBills(t)

@@ -51,6 +51,9 @@ func (a *Additive) Contribution(ctx context.Context, t *Target) (c past.Total, o
 		if c.Cells[i], ok = a.cellOf(f, member); !ok {
 			return c, false, nil
 		}
+		if f.typ == firn.DecimalColumn && c.Cells[i].IsSet && a.plan.isUnrounded(member, t) {
+			return c, false, nil
+		}
 		c.Cells[i].NeedsNumber = slices.Contains(needed, f.name)
 		c.Exists = c.Exists || c.Cells[i].IsSet
 	}

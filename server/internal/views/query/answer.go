@@ -52,7 +52,7 @@ func (r *run) collect(stmt *sqlite3.Stmt) (result firn.SQLResult, err error) {
 				}
 				isJSON[i] = isJSON[i] || stmt.ColumnValue(i).Subtype() == sqlfunc.JSONSubtype
 			}
-			bytes += jsonBytes(row[i]) + len(",")
+			bytes += jsonBytes(row[i]) + addedZeros(row[i], numbers[i]) + len(",")
 		}
 		result.Rows = append(result.Rows, row)
 	}
@@ -138,6 +138,17 @@ func jsonBytes(value any) int {
 	return least
 }
 
+// addedZeros returns about how much longer than [jsonBytes] a number can be as a decimal.
+func addedZeros(value any, numbers sqlrewrite.Numbers) int {
+	const exponentMax = 324
+	if f, _ := value.(float64); !numbers.Real && needsExponent(f) {
+		return exponentMax
+	}
+	return max(0, numbers.Places-firn.ShortScale)
+}
+
+func needsExponent(f float64) bool { return f != 0 && (math.Abs(f) <= 1e-30 || math.Abs(f) >= 1e45) }
+
 // convert gives the values of a column their Go type, and returns the column's. That is the
 // declared one or, for a computed column or a UNION, the first that fits all values.
 func (r *run) convert(rows [][]any, i int, declared definition.Column, numbers sqlrewrite.Numbers, scratch []any) firn.ColumnType {
@@ -199,8 +210,8 @@ func (r *run) checkReal(column string, x decimal.Fraction, numbers sqlrewrite.Nu
 func convertTo(rows [][]any, i int, c definition.Column, numbers sqlrewrite.Numbers, converted []any) bool {
 	for n, row := range rows {
 		f, _ := row[i].(float64)
-		needsExponent := numbers.Real && f != 0 && (math.Abs(f) <= 1e-30 || math.Abs(f) >= 1e45)
-		if converted[n] = valueAs(c, row[i]); converted[n] == nil && row[i] != nil || needsExponent && c.Type == firn.DecimalColumn {
+		staysReal := numbers.Real && needsExponent(f) && c.Type == firn.DecimalColumn
+		if converted[n] = valueAs(c, row[i]); converted[n] == nil && row[i] != nil || staysReal {
 			return false
 		}
 	}
