@@ -194,14 +194,15 @@ func (r *run) convert(rows [][]any, i int, declared definition.Column, numbers s
 // query only if a long number was read: a sum of short measurements is seldom short itself.
 func (r *run) checkReal(column string, x decimal.Fraction, numbers sqlrewrite.Numbers) {
 	_, isHeld := x.AsFloat()
-	readsLong := r.functions.ReadsLong()
-	if r.roundsReals || isHeld || numbers.Real || !x.Ends() || numbers.Quotients && !readsLong {
+	read := r.functions.FirstLong()
+	if r.roundsReals || isHeld || numbers.Real || !x.Ends() || numbers.Quotients && read == nil {
 		return
 	}
 	w := firn.SQLWarning{Kind: firn.WarnMeasurement, Message: fmt.Sprintf("the column %.64q is real, so %.110s is rounded to about 15 digits; "+
 		"write CAST(x AS decimal) or CAST(x AS text) to keep all digits, or CAST(x AS real) if rounding does no harm", column, sqlfunc.Digits(x))}
-	if r.roundsReals = true; readsLong {
+	if r.roundsReals = true; read != nil {
 		w.Kind = firn.WarnPrecision
+		w.Message = fmt.Sprintf("the number %.60s has more digits than SQL can hold in a real, and %s", sqlfunc.Digits(*read), w.Message)
 	}
 	r.warn(w)
 }

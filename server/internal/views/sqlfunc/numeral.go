@@ -49,7 +49,9 @@ func (s *Statement) numeral(text []byte) number {
 	if !exact && s.isNew(tooManyDigits) {
 		s.warn(tooManyDigits, string(text[:min(len(text), 20)]))
 	}
-	s.readsLong = s.readsLong || n.typ == longType
+	if n.typ == longType {
+		s.noteLong(n.long)
+	}
 	return n
 }
 

@@ -104,8 +104,9 @@ func (o *operator) compute(c calculator, ctx sqlite3.Context, a, b number) {
 		}
 		if c.arithmetic == Real {
 			c.warn(overflow, a, o.symbol, b)
-		} else {
-			c.readsLong = true
+		} else if c.firstLong == nil {
+			result, _ := o.fractions(a.exact(), b.exact()) // it has at most 38 digits
+			c.noteLong(result)
 		}
 	}
 	x, isExact := c.exactly(a)

@@ -9,6 +9,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/decimal"
 )
 
 // Statement is what the functions share during one run of a statement.
@@ -19,7 +20,7 @@ type Statement struct {
 
 	BeforeMatch func() error // is called by matches, unless it is nil; an error ends the statement
 
-	readsLong bool // see [Statement.ReadsLong]
+	firstLong *decimal.Fraction // see [Statement.FirstLong]
 
 	warned       []*cause
 	sorted       map[int64]*sortedValues // by their place in the statement
@@ -33,9 +34,15 @@ type Statement struct {
 	steps  []modifier
 }
 
-// ReadsLong reports whether the statement has read a long number from its text, an argument or JSON,
-// or has made one of integers.
-func (s *Statement) ReadsLong() bool { return s.readsLong }
+// FirstLong returns the first long number that the statement has read from its text, an argument or
+// JSON, or has made of integers; nil if there is none.
+func (s *Statement) FirstLong() *decimal.Fraction { return s.firstLong }
+
+func (s *Statement) noteLong(x decimal.Fraction) {
+	if s.firstLong == nil {
+		s.firstLong = new(x)
+	}
+}
 
 // cause is a reason for a warning. Every row may have it, so only the first is reported.
 type cause struct {

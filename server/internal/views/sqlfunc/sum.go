@@ -78,7 +78,7 @@ func (s *sum) Value(ctx sqlite3.Context) {
 			ctx.ResultError(errors.New("integer overflow in sum; write sum(CAST(x AS decimal))"))
 			return
 		}
-		s.readsLong = true
+		s.noteLong(total)
 	}
 	s.resultTotal(ctx, total, exact)
 }
