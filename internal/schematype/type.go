@@ -1,0 +1,123 @@
+// Package schematype reduces a JSON Schema to a type, as a programming language has it.
+//
+// A type has every value that its schema accepts, and may have more: it keeps no bounds, patterns or
+// conditions. One exception follows common use: a schema with properties and no type is an object.
+package schematype
+
+import "slices"
+
+// Kind is the JSON type of the values.
+type Kind int
+
+// The kinds.
+const (
+	Unknown Kind = iota // any value
+	Never               // no value
+	Null
+	Boolean
+	Integer
+	Number
+	String
+	Array
+	Object
+	Union
+)
+
+// Type describes some JSON values. It is not changed once it is made, and has no cycle: where a schema
+// refers to itself, the type is Unknown. Several types may share a part, which then has a Name.
+type Type struct {
+	Kind        Kind
+	Name        string // of the target of a $ref
+	Description string
+	Format      string
+
+	Values  []string // of a String, if only these are allowed
+	Items   *Type    // of an Array
+	Fields  []Field  // of an Object, in the order of the schema
+	Others  *Type    // of an Object's other fields: Never if it is closed, Unknown if it is open
+	Options []*Type  // of a Union: two or more, and none is Unknown, Never or a Union
+}
+
+// Field is a declared field of an object.
+type Field struct {
+	Name        string
+	Description string
+	Type        *Type
+	Required    bool
+}
+
+// Of returns the type of all values of a kind, which is not Union.
+func Of(kind Kind) *Type {
+	t := &Type{Kind: kind}
+	switch kind {
+	case Array:
+		t.Items = &Type{}
+	case Object:
+		t.Others = &Type{}
+	default:
+	}
+	return t
+}
+
+// Field returns a declared field, or nil.
+func (t *Type) Field(name string) *Field {
+	if i := slices.IndexFunc(t.Fields, func(f Field) bool { return f.Name == name }); i >= 0 {
+		return &t.Fields[i]
+	}
+	return nil
+}
+
+// Alternatives returns the options of a union, none for Never, and otherwise the type itself.
+func (t *Type) Alternatives() []*Type {
+	switch t.Kind {
+	case Union:
+		return t.Options
+	case Never:
+		return nil
+	default:
+		return []*Type{t}
+	}
+}
+
+// UnionOf returns the type of the values that any of some types has.
+func UnionOf(types ...*Type) *Type {
+	var options []*Type
+	for _, t := range types {
+		for _, option := range t.Alternatives() {
+			if option.Kind == Unknown {
+				return Of(Unknown)
+			}
+			options = withOption(options, option)
+		}
+	}
+	switch len(options) {
+	case 0:
+		return Of(Never)
+	case 1:
+		return options[0]
+	}
+	return &Type{Kind: Union, Options: options}
+}
+
+// withOption keeps one option for all numbers, and one for all strings.
+func withOption(options []*Type, t *Type) []*Type {
+	for i, other := range options {
+		switch {
+		case other == t:
+			return options
+		case other.isNumeric() && t.isNumeric():
+			options[i] = Of(max(other.Kind, t.Kind))
+			return options
+		case other.Kind == t.Kind && t.Kind != Array && t.Kind != Object:
+			options[i] = Of(t.Kind)
+			if other.Values != nil && t.Values != nil {
+				added := slices.DeleteFunc(slices.Clone(t.Values), func(v string) bool { return slices.Contains(other.Values, v) })
+				options[i].Values = slices.Concat(other.Values, added)
+			}
+			return options
+		}
+	}
+	return append(options, t)
+}
+
+func (t *Type) isNumeric() bool { return t.Kind == Integer || t.Kind == Number }
