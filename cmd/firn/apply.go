@@ -25,6 +25,10 @@ type applyOptions struct {
 	strict                      failOnWarning
 	accepted                    deploy.Acceptance
 	excerpt                     bool // the argument is a file with one definition
+
+	// For firn up --apply.
+	decide func(*session, *deploy.Plan) error // takes the place of the flags that accept a plan
+	brief  bool                               // a plan without changes is one line
 }
 
 func newApplyCommand(c *console) *cobra.Command {
@@ -66,15 +70,9 @@ See docs/guides/deploying.md, and docs/reference/apply.md for the file format.`,
 			if o.export {
 				return c.connected(cmd, func(s *session) error { return runExportDefinitions(s, words[0]) })
 			}
-			set, err := c.loadDefinitions(words[0])
+			set, err := o.load(c, words[0])
 			if err != nil {
 				return err
-			}
-			if len(set.Items) == 0 {
-				return usage("%s contains no definitions; to run tests, use firn test", words[0])
-			}
-			if info, err := os.Stat(words[0]); err == nil && !info.IsDir() {
-				o.excerpt = len(set.Items) == 1
 			}
 			if cmd.Flags().Changed("plan") && !deploy.IsFingerprint(o.accepted.Fingerprint) {
 				return usage("--plan %.64q is not a fingerprint; use the one that firn apply --dry-run prints", o.accepted.Fingerprint)
@@ -111,10 +109,33 @@ func (o *applyOptions) check() error {
 	return nil
 }
 
+func (o *applyOptions) load(c *console, path string) (*deploy.Set, error) {
+	set, err := c.loadDefinitions(path)
+	if err != nil {
+		return nil, err
+	}
+	if len(set.Items) == 0 {
+		return nil, usage("%s contains no definitions; to run tests, use firn test", path)
+	}
+	if info, err := os.Stat(path); err == nil && !info.IsDir() {
+		o.excerpt = len(set.Items) == 1
+	}
+	return set, nil
+}
+
 func (o *applyOptions) run(s *session, set *deploy.Set) error {
+	plan, err := o.deploy(s, set)
+	if err != nil || o.dryRun || !o.wait {
+		return err
+	}
+	return o.await(s, plan)
+}
+
+// deploy makes a plan, prints it, and applies it if it is approved.
+func (o *applyOptions) deploy(s *session, set *deploy.Set) (*deploy.Plan, error) {
 	ahead, err := clockAhead(s.ctx, s.db)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	options := deploy.Options{All: o.all, Examples: o.examples, NodesDown: s.nodesDown(), ClockAhead: ahead, Excerpt: o.excerpt}
 	options.Working = func(subject string) func(done, total uint64) { return s.progress("checking "+subject, func() {}) }
@@ -125,9 +146,12 @@ func (o *applyOptions) run(s *session, set *deploy.Set) error {
 		return err
 	})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	out, review := planPrinter{s, plan}, plan.Review(o.accepted)
+	if o.brief && len(plan.Changes) == 0 {
+		return plan, out.end(false, 0)
+	}
 	if o.yes && o.accepted.Fingerprint == "" {
 		review.Harms = nil
 	}
@@ -135,7 +159,7 @@ func (o *applyOptions) run(s *session, set *deploy.Set) error {
 		review.Warnings = nil
 	}
 	if err := out.begin(&review, o.dryRun); err != nil {
-		return err
+		return nil, err
 	}
 	var switched firn.Position
 	err = o.approve(s, plan, &review)
@@ -146,13 +170,8 @@ func (o *applyOptions) run(s *session, set *deploy.Set) error {
 			return err
 		})
 	}
-	if printed := out.end(applies && err == nil, switched); err != nil || printed != nil {
-		return cmp.Or(err, printed)
-	}
-	if o.dryRun || !o.wait {
-		return nil
-	}
-	return o.await(s, plan)
+	printed := out.end(applies && err == nil, switched)
+	return plan, cmp.Or(err, printed)
 }
 
 // approve returns why the command ends with the plan.
@@ -161,6 +180,9 @@ func (o *applyOptions) approve(s *session, plan *deploy.Plan, review *deploy.Rev
 		if err := plan.CheckRights(); err != nil {
 			return err
 		}
+	}
+	if o.decide != nil {
+		return o.decide(s, plan)
 	}
 	if review.IsOtherPlan {
 		return firn.Errorf(firn.ErrConflict, "--plan %s was made from other files, or under other definitions in force; nothing was changed. Review the plan of a new dry run", o.accepted.Fingerprint)

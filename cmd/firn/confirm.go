@@ -43,12 +43,17 @@ func (s *session) ask(question string) error {
 		return errDeclined
 	}
 	switch {
-	case answer == "y", answer == "yes":
+	case isYes(answer):
 		return nil
 	case answer == "n", answer == "no", isTerminal:
 		return errDeclined
 	}
 	return fmt.Errorf("%w, because no confirmation could be read from standard input; add --yes to skip the prompt", errDeclined)
+}
+
+func isYes(answer string) bool {
+	answer = strings.ToLower(strings.TrimSpace(answer))
+	return answer == "y" || answer == "yes"
 }
 
 // readAnswer reads one line without a buffer, which would take the input of the next command.

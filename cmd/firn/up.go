@@ -29,6 +29,8 @@ type upOptions struct {
 	dir   string
 	port  int
 	temp  bool
+	apply string // the definitions; "": none
+	watch bool
 
 	stopOnEOF   bool
 	testClock   bool
@@ -57,6 +59,12 @@ With --port 0, each start chooses free ports, and the KurrentDB protocol is disa
 unless --kurrentdb-port is given. Once the cluster is ready, -o json prints one line for
 each node, with its addresses.
 
+With --apply, the definitions in DIR are deployed as by firn apply, before the cluster is
+reported as ready. The plan goes to standard error. With --watch, each save is deployed
+too, and an error in a file does not stop the cluster. A harmful change requires
+confirmation on a terminal, except with --temp. If the store has users, pass
+--token-file; contexts and the environment do not apply.
+
 With --example, the first start fills the store with a generated shop: six months of
 orders, a fold, views, an upcaster, consumer groups, deadlines, and a stuck order.
 The data is stored in ./firn-example, unless --dir or --temp is given, and your changes
@@ -79,6 +87,7 @@ With --stop-on-stdin-close or FIRN_UP_STOP_ON_EOF=1, the cluster also stops at t
 of standard input. A test that holds a pipe to it then leaves no server running, even if
 the test is killed.`,
 		Example: `  firn up
+  firn up --apply definitions --watch
   firn up --example
   firn up --example --live
   firn up --temp --test-clock
@@ -118,6 +127,8 @@ the test is killed.`,
 	f.IntVar(&o.kurrentPort, "kurrentdb-port", 2113, "port of the first node for KurrentDB clients, or 0 to disable the KurrentDB protocol")
 	f.BoolVar(&o.showDeleted, "kurrentdb-show-deleted", false, "include soft-deleted and expired events in $all and its subscriptions until a scavenge, as KurrentDB does")
 	f.BoolVar(&o.temp, "temp", false, "store the data in a temporary directory that is removed on exit")
+	flags.AddDirectory(f, &o.apply, "apply", "", "deploy the definitions in this directory at the start, like firn apply")
+	f.BoolVar(&o.watch, "watch", false, "with --apply: deploy again whenever a file is saved")
 	f.BoolVar(&o.stopOnEOF, "stop-on-stdin-close", false, "stop when standard input is closed, such as a pipe from a parent process that has ended")
 	f.BoolVar(&o.testClock, "test-clock", false, "let firn clock advance move the time forward; requires --temp, and excludes --bucket and --from")
 	f.BoolVar(&o.example, "example", false, "start with a generated example shop, stored in ./"+exampleDir)
@@ -138,6 +149,8 @@ func (o *upOptions) check(dirGiven bool) error {
 		return usage("--kurrentdb-port %d is out of range; use 1 to %d, or 0 for none", o.kurrentPort, 65536-o.nodes)
 	case o.temp && dirGiven:
 		return usage("--temp cannot be combined with --dir; use --dir to keep the data, or --temp to discard it")
+	case o.watch && o.apply == "":
+		return usage("--watch requires --apply, the directory of definitions to watch")
 	}
 	return nil
 }
@@ -220,7 +233,7 @@ const upOpenFilesLow = 2048
 
 func runUp(s *session, o upOptions) (err error) {
 	s.warnOfContext()
-	if o.stopOnEOF || isOn(s.env(stopOnEOFVariable)) {
+	if o.stopOnEOF = o.stopOnEOF || isOn(s.env(stopOnEOFVariable)); o.stopOnEOF {
 		s.ctx = untilEOF(s.ctx, s.in)
 		defer explainEOF(s.ctx, s.err)
 	}
@@ -232,6 +245,9 @@ func runUp(s *session, o upOptions) (err error) {
 			return err
 		}
 		defer func() { err = errors.Join(err, os.RemoveAll(o.dir)) }()
+	}
+	if err := o.checkApply(); err != nil {
+		return err
 	}
 	if o.from.backup != "" {
 		if err := o.from.copyOnce(s, o.dir); err != nil {
@@ -305,8 +321,24 @@ func runUp(s *session, o upOptions) (err error) {
 			return err
 		}
 	}
+	if o.apply != "" {
+		stop, err := s.startDeploying(&o, l.Addrs())
+		if err == nil {
+			defer stop()
+		}
+		if s.ctx.Err() != nil {
+			return nil // stopped before it was ready
+		}
+		if err != nil {
+			return err
+		}
+		s.flushLog() // so that the plan comes before the addresses
+	}
 	if err := s.printNodes(l, definitions, o.live); err != nil {
 		return err
+	}
+	if o.watch {
+		fmt.Fprintf(s.err, "watching %s; each save is deployed\n", o.apply)
 	}
 	if o.example {
 		defer s.startShop(l, log, o.live)()

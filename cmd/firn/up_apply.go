@@ -1,0 +1,168 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/cmd/firn/internal/dirwatch"
+	"github.com/firndb/firn/cmd/firn/internal/escape"
+	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/internal/shell"
+)
+
+// upDeployer deploys the files of --apply to the cluster that firn up has started.
+type upDeployer struct {
+	up       *console
+	options  *upOptions
+	addr     string
+	terminal *terminalAnswers  // nil: nobody can be asked
+	watcher  *dirwatch.Watcher // nil without --watch
+	previous *deploy.Set       // the files as last loaded; nil before the first time
+}
+
+// errSuperseded ends a deployment whose files were saved again.
+var errSuperseded = errors.New("the files have changed again")
+
+// checkApply reports what is wrong before a cluster is started or a backup is restored.
+func (o *upOptions) checkApply() error {
+	if o.apply == "" {
+		return nil
+	}
+	definitions, err := os.Stat(o.apply)
+	if err != nil && (o.watch || o.example) { // it may be created later
+		return nil
+	}
+	if err != nil {
+		return usage("--apply: %v", err)
+	}
+	dir, err := filepath.Abs(o.dir)
+	for below := ""; err == nil && dir != below; below, dir = dir, filepath.Dir(dir) {
+		if info, err := os.Stat(dir); err == nil && os.SameFile(info, definitions) {
+			return usage("the data directory %s is inside --apply %s, where it would be read as definitions; move the definitions to a directory of their own, or choose another --dir", o.dir, o.apply)
+		}
+		if strings.HasPrefix(filepath.Base(dir), ".") { // which is not read
+			break
+		}
+	}
+	return err
+}
+
+// startDeploying deploys the files. With --watch it continues to do so until stop is called.
+func (s *session) startDeploying(o *upOptions, addr string) (stop func(), err error) {
+	d := &upDeployer{up: s.console, options: o, addr: addr}
+	if s.terminalIn && s.terminalErr && !o.stopOnEOF {
+		d.terminal = &terminalAnswers{in: s.in}
+	}
+	if o.watch {
+		return d.startWatching(s.ctx)
+	}
+	return func() {}, d.deploy(s.ctx)
+}
+
+// console returns one that reaches only this cluster: no context and no variable applies to it. It
+// prints plans to standard error, because standard output has the nodes' addresses.
+func (d *upDeployer) console() *console {
+	up := d.up
+	c := &console{
+		out: escape.Raw(up.err), err: up.err, now: up.now, terminalOut: up.terminalErr, terminalErr: up.terminalErr, width: up.width,
+		addr: d.addr, tokens: up.tokens, timeout: up.timeout, output: "table", clientName: "firn up", contexts: contextChoice{chosen: true},
+		env: func(name string) string {
+			if strings.HasPrefix(name, "FIRN_") {
+				return ""
+			}
+			return up.env(name)
+		},
+	}
+	c.dial = c.dialCluster
+	return c
+}
+
+// deploy does what firn apply does, once.
+func (d *upDeployer) deploy(ctx context.Context) error {
+	c := d.console()
+	o := applyOptions{examples: examplesDefault, decide: d.decide, brief: d.previous != nil}
+	o.yes = d.options.temp
+	set, err := d.load(c, &o)
+	if err != nil {
+		return err
+	}
+	cmd := &cobra.Command{Use: "up"}
+	cmd.SetContext(ctx)
+	err = c.connected(cmd, func(s *session) error {
+		plan, err := o.deploy(s, set)
+		if err != nil {
+			return err
+		}
+		defer s.eraseBar()
+		return d.untilSave(s, func(s *session) error { return o.await(s, plan) })
+	})
+	if errors.Is(err, firn.ErrUnauthenticated) {
+		return fmt.Errorf("%w; for a store with users, give firn up a --token-file, because --apply takes no token from the environment or a context", err)
+	}
+	return err
+}
+
+// load reads the files, and names the definitions that they have lost.
+func (d *upDeployer) load(c *console, o *applyOptions) (*deploy.Set, error) {
+	set, err := o.load(c, d.options.apply)
+	if err != nil && d.watcher != nil { // an editor's temporary file may have vanished while the directory was read
+		set, err = o.load(c, d.options.apply)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if d.previous != nil {
+		for _, item := range d.previous.Items {
+			isSame := func(other *deploy.Item) bool { return other.Kind == item.Kind && other.Name == item.Name }
+			if wasAbsent := item.Text == nil; !wasAbsent && !slices.ContainsFunc(set.Items, isSame) {
+				fmt.Fprintf(c.err, "the %s is no longer in a file, which deletes nothing; to delete it, mark it with absent: true\n", item)
+			}
+		}
+	}
+	d.previous = set
+	return set, nil
+}
+
+// decide returns nil if a plan is to be applied.
+func (d *upDeployer) decide(s *session, plan *deploy.Plan) error {
+	if plan.Harms() > 0 && !d.options.temp {
+		if err := d.confirm(s, plural(plan.Harms(), "harmful effect")); err != nil {
+			return err
+		}
+	}
+	if d.watcher != nil && d.watcher.Changed() { // the plan may be of a half-written file
+		return errSuperseded
+	}
+	return nil
+}
+
+func (d *upDeployer) confirm(s *session, harms string) error {
+	if d.terminal != nil {
+		s.patience.Rest()
+		defer s.patience.Moved()
+		d.up.flushLog() // which has the plan
+		err := d.untilSave(s, func(s *session) error {
+			return d.terminal.ask(s.ctx, s.err, "The plan has "+harms+", marked with !. Apply it?")
+		})
+		if !errors.Is(err, errDeclined) {
+			return err
+		}
+	}
+	words := []string{"apply", d.options.apply, "--yes", "--addr", d.addr}
+	if file := d.up.tokens.file; file != "" {
+		words = append(words, "--token-file", file)
+	}
+	how := "accept it"
+	if d.watcher == nil {
+		how = "start firn up without --apply, and accept it"
+	}
+	return fmt.Errorf("the plan has %s; nothing was changed. Correct the files, or %s with: %s", harms, how, shell.Command(words))
+}
