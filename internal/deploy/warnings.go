@@ -49,13 +49,30 @@ func (p *Plan) findWarnings(ctx context.Context, store Store) error {
 
 // ExampleNotes returns the notes that a plan would have, from the events of tests.
 func (s *Set) ExampleNotes(ctx context.Context, histories [][]dryrun.Example) ([]string, error) {
-	all, names, err := dryrun.ExampleNotes(ctx, s.Definitions(), histories, s.parsers.View)
+	all, names, err := dryrun.ExampleNotes(ctx, s.Definitions(), histories, s.parsers.View, s.locate)
 	for i := 0; i < len(s.Items) && err == nil; i++ {
 		var notes []string
 		notes, err = s.Items[i].notes(ctx, names)
 		all = append(all, notes...)
 	}
 	return all, err
+}
+
+// locate is a [dryrun.Locator]. It returns the last of the keys and values that it finds, one after the other.
+func (s *Set) locate(subject string, at []string) string {
+	d := s.Items[slices.IndexFunc(s.Items, func(i *Item) bool { return i.String() == subject })].document
+	found := d.Root
+	var visit func(*strictyaml.Node)
+	visit = func(n *strictyaml.Node) {
+		if len(at) > 0 && n.Content == nil && strings.TrimSpace(n.Value) == strings.TrimSpace(at[0]) {
+			found, at = n, at[1:]
+		}
+		for _, child := range n.Content {
+			visit(child)
+		}
+	}
+	visit(d.Root)
+	return d.Place(found)
 }
 
 // notes returns those on a file's group, role or limit.

@@ -1,6 +1,7 @@
 package jq
 
 import (
+	"cmp"
 	"maps"
 	"regexp"
 	"slices"
@@ -17,6 +18,9 @@ type Mention struct {
 
 	Value     string // "": the field is only read
 	IsPartial bool   // Value need only be a part of the field, as for startswith
+
+	Type           string // $event.type is known to be this there; "": any
+	HasAlternative bool   // // joins it with another field
 }
 
 // AnyItem is a step of a path that has no name.
@@ -25,18 +29,36 @@ const AnyItem = "[]"
 // Mentions returns the names that an expression relies on, without running it. It follows fields and
 // texts through pipes, variables and functions, and leaves out those of which it is not sure.
 func (p *Program) Mentions() []Mention {
+	all, _ := p.mentions()
+	return all
+}
+
+// Result returns the field that an expression selects, or nil if its results may be anything else.
+func (p *Program) Result() *Mention {
+	_, result := p.mentions()
+	var found mentions
+	if found.read(result); found.all == nil || result.items != nil || len(result.fields) > 0 {
+		return nil
+	}
+	return &found.all[0]
+}
+
+func (p *Program) mentions() (_ []Mention, result *origin) {
 	query, _ := gojq.Parse(p.text) // it was compiled; p.query is rewritten
 	s := operandSearch{found: map[place]*site{}, written: map[string]bool{}, mentions: &mentions{}}
 	var bound *binding
 	for _, name := range p.variables {
 		bound = &binding{outer: bound, name: name, value: &origin{paths: []fieldPath{{variable: name, text: name}}}}
 	}
-	s.query(query, &origin{paths: []fieldPath{{}}}, bound)
-	return s.mentions.all
+	result = s.query(query, &origin{paths: []fieldPath{{}}}, bound)
+	return s.mentions.all, result
 }
 
 // mentions collects for [Program.Mentions]. Its methods do nothing on nil.
-type mentions struct{ all []Mention }
+type mentions struct {
+	all []Mention
+	typ string // see Mention.Type
+}
 
 const mentionsMax = 1000
 
@@ -45,10 +67,10 @@ func (m *mentions) add(field *origin, value string, isPartial bool) {
 		return
 	}
 	p := field.paths[0]
-	if slices.ContainsFunc(m.all, func(known Mention) bool { return known.Text == p.text && known.Value == value }) {
+	if slices.ContainsFunc(m.all, func(known Mention) bool { return known.Text == p.text && known.Value == value && known.Type == m.typ }) {
 		return
 	}
-	mention := Mention{Variable: p.variable, Text: p.text, Value: value, IsPartial: isPartial}
+	mention := Mention{Variable: p.variable, Text: p.text, Value: value, IsPartial: isPartial, Type: m.typ}
 	for _, step := range p.steps {
 		if step.kind != fieldStep {
 			step.name = AnyItem
@@ -59,6 +81,55 @@ func (m *mentions) add(field *origin, value string, isPartial bool) {
 }
 
 func (m *mentions) read(field *origin) { m.add(field, "", false) }
+
+// alternatives takes the result of //.
+func (m *mentions) alternatives(result *origin) {
+	if m == nil || result == nil || len(result.paths) < 2 {
+		return
+	}
+	for i := range m.all {
+		if slices.ContainsFunc(result.paths, func(p fieldPath) bool { return p.text == m.all[i].Text }) {
+			m.all[i].HasAlternative = true
+		}
+	}
+}
+
+// guarded is like query, for one that runs only if a condition has some outcome.
+func (s *operandSearch) guarded(condition *gojq.Query, outcome bool, q *gojq.Query, in *origin, b *binding) *origin {
+	if m := s.mentions; m != nil {
+		defer func(outer string) { m.typ = outer }(m.typ)
+		m.typ = cmp.Or(s.typeImplied(condition, outcome), m.typ)
+	}
+	return s.query(q, in, b)
+}
+
+// typeImplied returns what $event.type must be if a condition has some outcome.
+func (w *originWork) typeImplied(q *gojq.Query, outcome bool) string {
+	if q == nil || w.exhausted() {
+		return ""
+	}
+	test, join := gojq.OpEq, gojq.OpAnd
+	if !outcome {
+		test, join = gojq.OpNe, gojq.OpOr
+	}
+	switch {
+	case isBare(q, gojq.TermTypeQuery):
+		return w.typeImplied(q.Term.Query, outcome)
+	case q.Op == join:
+		return cmp.Or(w.typeImplied(q.Left, outcome), w.typeImplied(q.Right, outcome))
+	case q.Op == test && isBare(q.Right, gojq.TermTypeString) && q.Left.String() == "$event.type":
+		return q.Right.Term.Str.Str
+	}
+	return ""
+}
+
+// selectCondition returns the argument of a query that is a call of select, or nil.
+func selectCondition(q *gojq.Query) *gojq.Query {
+	if isBare(q, gojq.TermTypeFunc) && signature(q.Term.Func.Name, len(q.Term.Func.Args)) == "select/1" {
+		return q.Term.Func.Args[0]
+	}
+	return nil
+}
 
 // compare takes two values that are tested for equality.
 func (m *mentions) compare(a, b *origin) {

@@ -161,7 +161,7 @@ func (s *operandSearch) query(q *gojq.Query, in *origin, b *binding) *origin {
 		if len(q.Patterns) > 0 {
 			return s.query(q.Right, in, s.bind(q.Patterns, left, b))
 		}
-		return s.query(q.Right, left, b)
+		return s.guarded(selectCondition(q.Left), true, q.Right, left, b)
 	case gojq.OpComma:
 		return s.either(s.query(q.Left, in, b), s.query(q.Right, in, b))
 	case gojq.OpAlt:
@@ -169,7 +169,9 @@ func (s *operandSearch) query(q *gojq.Query, in *origin, b *binding) *origin {
 		s.inDefaulted = true
 		left := s.query(q.Left, in, b)
 		s.inDefaulted = before
-		return s.either(withDefault(left), s.query(q.Right, in, b))
+		result := s.either(withDefault(left), s.query(q.Right, in, b))
+		s.mentions.alternatives(result)
+		return result
 	case gojq.OpAssign:
 		return s.assigned(in, q.Left, s.query(q.Right, in, b))
 	case gojq.OpModify:
@@ -193,7 +195,7 @@ func (s *operandSearch) operator(q *gojq.Query, in *origin, b *binding) *origin 
 	isGuard := u == asTested && (isNullOrBoolean(q.Left) || isNullOrBoolean(q.Right))
 	if isGuard || q.Op == gojq.OpAnd || q.Op == gojq.OpOr {
 		s.query(q.Left, in, b)
-		s.query(q.Right, in, b)
+		s.guarded(q.Left, q.Op != gojq.OpOr, q.Right, in, b)
 		return nil
 	}
 	left, right := s.operand(q.Left, u, in, b), s.operand(q.Right, u, in, b)
@@ -378,15 +380,15 @@ func (s *operandSearch) bare(t *gojq.Term, in *origin, b *binding) *origin {
 
 func (s *operandSearch) branches(e *gojq.If, in *origin, b *binding) *origin {
 	s.query(e.Cond, in, b)
-	o := s.query(e.Then, in, b)
+	o := s.guarded(e.Cond, true, e.Then, in, b)
 	for _, branch := range e.Elif {
 		s.query(branch.Cond, in, b)
-		o = s.either(o, s.query(branch.Then, in, b))
+		o = s.either(o, s.guarded(branch.Cond, true, branch.Then, in, b))
 	}
 	if e.Else == nil {
 		return s.either(o, in)
 	}
-	return s.either(o, s.query(e.Else, in, b))
+	return s.either(o, s.guarded(e.Cond, false, e.Else, in, b))
 }
 
 func (s *operandSearch) object(e *gojq.Object, in *origin, b *binding) *origin {
@@ -406,6 +408,7 @@ func (s *operandSearch) object(e *gojq.Object, in *origin, b *binding) *origin {
 			o.fields[name] = cmp.Or(b.lookUp(kv.Key), &binding{}).value
 		default:
 			o.fields[name] = s.part(in, pathStep{kind: fieldStep, name: name})
+			s.mentions.read(o.fields[name])
 		}
 	}
 	return o

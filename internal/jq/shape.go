@@ -13,9 +13,15 @@ type Shape struct {
 	Fields map[string]*Shape // [AnyItem] has the items of arrays
 	Texts  []string
 
-	Open    bool // at any depth, there may be fields and texts that are not listed
+	Open    bool // it may be anything, at any depth
 	AnyText bool // there may be other texts here
+
+	// Copies has the parts of $event and $item that the value may be, or be merged with.
+	Copies []Mention
 }
+
+// IsOpen reports whether there may be fields and texts that are not listed, at any depth.
+func (s *Shape) IsOpen() bool { return s.Open || s.Copies != nil }
 
 // Limits of what a shape lists of values. With more, the names or texts are data, such as ids.
 const (
@@ -148,6 +154,10 @@ func (s *Shape) target(path *gojq.Query, isOwn bool) *Shape {
 }
 
 func (s *Shape) addTerm(t *gojq.Term, isOwn bool) {
+	if t.Func != nil && (t.Func.Name == "$event" || t.Func.Name == "$item") {
+		s.addCopy(t)
+		return
+	}
 	if len(t.SuffixList) > 0 {
 		s.Open = true
 		return
@@ -179,6 +189,15 @@ func (s *Shape) addTerm(t *gojq.Term, isOwn bool) {
 	default:
 		s.Open = true
 	}
+}
+
+func (s *Shape) addCopy(t *gojq.Term) {
+	copied := Mention{Variable: t.Func.Name}
+	for _, suffix := range t.SuffixList {
+		name, isNamed := memberName(suffix.Index)
+		s.Open, copied.Path = s.Open || !isNamed, append(copied.Path, name)
+	}
+	s.Copies = append(s.Copies, copied)
 }
 
 func (s *Shape) addObject(o *gojq.Object) {

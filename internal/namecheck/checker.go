@@ -6,6 +6,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jq"
+	"github.com/firndb/firn/snapshot"
 )
 
 // Expression is a jq expression, with what its input and variables are.
@@ -23,6 +24,17 @@ type Expression struct {
 
 	// Beside has the rules that get the same events first. The fields that they read count as existing.
 	Beside []*jq.Program
+
+	// For the comparison with schemas; see schema_slips.go.
+	Fold, Memory *snapshot.Declared // whose rules make its input, and $remembered; nil: unknown
+	Item         *jq.Mention        // the field that $item is; nil: unknown
+	IsKey        bool
+	HasRule      func(*firn.Event) bool // if it is not nil, what it returns for other events does not matter
+
+	At []string // keys and values that lead to it in the text of its definition
+
+	forSchemas []jq.Mention // if it is not nil, these are compared with schemas, and nothing else is checked
+	stored     *form        // that it gets; nil: it gets upcast events
 }
 
 // Slip is a name that an expression mentions in vain.
@@ -30,6 +42,7 @@ type Slip struct {
 	Expression *Expression
 	Word       string // as it is shown: "Debit", or .limt
 	Disables   bool   // it is impossible, and the expression cannot do what it is for
+	OfSchema   bool   // a schema lacks it
 	Text       string
 }
 
@@ -39,6 +52,7 @@ type Checker struct {
 	expressions []*expression
 	types       map[string]*typeEvents
 	occurs      map[string]bool // by a name or a text, as JSON has it
+	results     map[*jq.Program]*jq.Shape
 }
 
 type expression struct {
@@ -48,10 +62,11 @@ type expression struct {
 
 // typeEvents is what is kept of the events of one type.
 type typeEvents struct {
-	example firn.Event // only its types
-	decoded int
-	shape   jq.Shape // with the fields data and metadata
-	awaited [][]byte // the keys of occurs that none of them has had
+	example  firn.Event // only its types
+	versions map[uint32]bool
+	decoded  int
+	shape    jq.Shape // with the fields data and metadata
+	awaited  [][]byte // the keys of occurs that none of them has had
 }
 
 // Similar names come from the first events of each type. All events are searched for the name itself.
@@ -63,9 +78,13 @@ const (
 
 // NewChecker returns a checker that has seen no event.
 func NewChecker(all ...*Expression) *Checker {
-	c := &Checker{types: map[string]*typeEvents{}, occurs: map[string]bool{}}
+	c := &Checker{types: map[string]*typeEvents{}, occurs: map[string]bool{}, results: map[*jq.Program]*jq.Shape{}}
 	for _, e := range all {
-		c.expressions = append(c.expressions, &expression{e, e.Program.Mentions()})
+		x := &expression{e, e.forSchemas}
+		if x.mentions == nil {
+			x.mentions = e.Program.Mentions()
+		}
+		c.expressions = append(c.expressions, x)
 	}
 	return c
 }
@@ -79,6 +98,9 @@ func (c *Checker) Watch(e *firn.Event) {
 		}
 		t = c.newType(e)
 		c.types[e.Type] = t
+	}
+	if len(t.versions) < typesMax {
+		t.versions[max(e.Schema, 1)] = true
 	}
 	t.awaited = slices.DeleteFunc(t.awaited, func(word []byte) bool {
 		found := bytes.Contains(e.Data, word) || bytes.Contains(e.Metadata, word)
@@ -96,7 +118,7 @@ func (c *Checker) Watch(e *firn.Event) {
 }
 
 func (c *Checker) newType(e *firn.Event) *typeEvents {
-	t := &typeEvents{example: firn.Event{Type: e.Type, StoredType: e.StoredType, TypesBetween: e.TypesBetween}}
+	t := &typeEvents{example: firn.Event{Type: e.Type, StoredType: e.StoredType, TypesBetween: e.TypesBetween}, versions: map[uint32]bool{}}
 	var words []string
 	for _, x := range c.expressions {
 		runs := x.runsOn(t)

@@ -1,6 +1,7 @@
 package namecheck
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -46,7 +47,10 @@ func RulesOf(what string, fold *snapshot.Declared) (all []*Expression) {
 		if typ == "" {
 			name += `"*"`
 		}
-		all = append(all, &Expression{Name: name, Program: program, State: state, RunsOn: func(e *firn.Event) bool { return fold.Program(e) == program }})
+		all = append(all, &Expression{
+			Name: name, Program: program, State: state, Fold: fold, At: []string{cmp.Or(typ, "*"), program.String()},
+			RunsOn: func(e *firn.Event) bool { return fold.Program(e) == program },
+		})
 	}
 	return all
 }
@@ -56,7 +60,22 @@ func ConstraintsOf(fold *snapshot.Declared) (all []*Expression) {
 	state := StateOf(fold)
 	for _, c := range fold.AllConstraints() {
 		program, _ := jq.Compile(c.Expression, "$event", "$before") // the fold has compiled it
-		all = append(all, &Expression{Name: c.Describe(), Program: program, Types: fold.ConstraintTypes(c.Name), State: state, Beside: fold.Programs()})
+		all = append(all, &Expression{
+			Name: c.Describe(), Program: program, Types: fold.ConstraintTypes(c.Name), State: state, Fold: fold, Beside: fold.Programs(),
+			At: []string{c.Name, c.Expression},
+		})
+	}
+	return all
+}
+
+// ColumnsOf returns the columns of a view, which read the states of a fold.
+func ColumnsOf(fold *snapshot.Declared, columns []string) (all []*Expression) {
+	for _, name := range columns {
+		if name == "_tenant" { // it comes from the stream's name
+			continue
+		}
+		read := jq.Mention{Path: []string{name}}
+		all = append(all, &Expression{Name: "the column " + name, Fold: fold, At: []string{"columns", name}, forSchemas: []jq.Mention{read}})
 	}
 	return all
 }
@@ -65,7 +84,7 @@ func ConstraintsOf(fold *snapshot.Declared) (all []*Expression) {
 // initial never changes. Whatever reads that one sees no effect of the rule.
 func MissedFields(fold *snapshot.Declared) (notes []string) {
 	initial, set := initialOf(fold), withRules(&jq.Shape{}, fold)
-	if set.Open {
+	if set.IsOpen() {
 		return nil
 	}
 	constant := slices.DeleteFunc(slices.Collect(maps.Keys(initial.Fields)), func(name string) bool { return set.Fields[name] != nil })

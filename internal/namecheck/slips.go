@@ -19,6 +19,11 @@ type Scope struct {
 
 	// IsStored reports whether some event has a type, if the checker has watched only a sample.
 	IsStored func(typ string) bool
+
+	// Before has the definitions before a change, or is nil. With OnlyNew, the only slips are the fields and
+	// values that the schemas lack because of the change.
+	Before  *Declared
+	OnlyNew bool
 }
 
 // eventFields are those of $event.
@@ -33,6 +38,7 @@ type search struct {
 	readBeside *jq.Shape
 	copied     vocabulary
 	slips      []Slip
+	isDeclared bool // a schema has the mention that is being checked
 }
 
 // Slips returns them in the order of the expressions, each word once for an expression.
@@ -40,11 +46,14 @@ func (c *Checker) Slips(scope Scope) (all []Slip) {
 	copied := c.allOfEvents()
 	for _, x := range c.expressions {
 		s := &search{Checker: c, Scope: &scope, expression: x, copied: copied, readBeside: readBy(x.Beside)}
-		for _, typ := range x.Types {
-			s.checkType(typ, x.Types)
+		onlySchemas := scope.OnlyNew || x.forSchemas != nil
+		for i := 0; i < len(x.Types) && !onlySchemas; i++ {
+			s.checkType(x.Types[i], x.Types)
 		}
 		for i := range x.mentions {
-			s.check(&x.mentions[i])
+			if s.isDeclared = s.checkSchemas(&x.mentions[i]); !onlySchemas {
+				s.check(&x.mentions[i])
+			}
 		}
 		if s.slips != nil {
 			s.sparePartsOfLists()
@@ -201,12 +210,12 @@ func (s *search) checkState(m *jq.Mention, shape *jq.Shape) {
 	if shape == nil {
 		return
 	}
-	isOpen := shape.Open
+	isOpen := shape.IsOpen()
 	for i, name := range m.Path {
 		field, siblings := shape.Fields[name], slices.Collect(maps.Keys(shape.Fields))
 		switch {
 		case field != nil:
-			shape, isOpen = field, isOpen || field.Open
+			shape, isOpen = field, isOpen || field.IsOpen()
 		case isOpen || name == jq.AnyItem:
 			s.suspectField(m, i, "no state has", append(siblings, s.copied.names...))
 			shape, isOpen = &jq.Shape{}, true
@@ -247,7 +256,7 @@ func matchesAny(m *jq.Mention, texts []string) bool {
 // suspectField takes the step of a path at which nothing is known to have the field.
 func (s *search) suspectField(m *jq.Mention, step int, nothingHas string, names []string) {
 	name := m.Path[step]
-	if name == jq.AnyItem || s.occurs[asJSON(name)] || slices.Contains(names, name) {
+	if s.isDeclared || name == jq.AnyItem || s.occurs[asJSON(name)] || slices.Contains(names, name) {
 		return
 	}
 	near := spelling.Mistyped(name, names)
@@ -263,7 +272,7 @@ func (s *search) suspectField(m *jq.Mention, step int, nothingHas string, names 
 }
 
 func (s *search) suspectValue(m *jq.Mention, nothingHas string, texts []string) {
-	if m.Value == "" || s.occurs[valueAsJSON(m)] || matchesAny(m, texts) {
+	if m.Value == "" || s.isDeclared || s.occurs[valueAsJSON(m)] || matchesAny(m, texts) {
 		return
 	}
 	if m.IsPartial {

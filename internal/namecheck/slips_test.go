@@ -194,7 +194,7 @@ func TestStatesStayWithinTheirShape(t *testing.T) {
 }
 
 func within(shape *jq.Shape, value any) bool {
-	if shape == nil || shape.Open {
+	if shape == nil || shape.IsOpen() {
 		return shape != nil
 	}
 	switch value := value.(type) {

@@ -14,8 +14,9 @@ import (
 // Declared is what the definitions say of the types of events. The zero value declares none.
 type Declared struct {
 	Folds     []*snapshot.Declared
-	Schemas   map[string][]string // their types, by category; "" is for all
+	Schemas   []Schema
 	Upcasters *upcaster.Registry
+	Outlines  []*Outline // of the upcasters
 }
 
 // With returns the same, with a fold in place of the one that has its name.
@@ -124,9 +125,9 @@ func (d *Declared) ruleTypes(categories []string) (all []string) {
 }
 
 func (d *Declared) schemaTypes(categories []string) (all []string) {
-	for category, types := range d.Schemas {
-		if category == "" || slices.Contains(categories, "") || slices.Contains(categories, category) {
-			all = append(all, types...)
+	for _, s := range d.Schemas {
+		if s.Type != upcaster.Undeclared && s.covers(categories...) {
+			all = append(all, s.Type)
 		}
 	}
 	return all

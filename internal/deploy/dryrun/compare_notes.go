@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/namecheck"
 	"github.com/firndb/firn/upcaster"
 )
 
@@ -24,6 +25,9 @@ func (c *comparison) observe(subject string, create func() *observer) *observed 
 		return c.observed[i]
 	}
 	w := &observed{observer: create(), subject: subject}
+	if c.locate != nil {
+		w.locate = func(at []string) string { return c.locate(subject, at) }
+	}
 	c.observed = append(c.observed, w)
 	return w
 }
@@ -39,7 +43,7 @@ func (c *comparison) observeUpcasters(ctx context.Context) error {
 		if !c.changes(firn.UpcasterDefinition, u.Name) || !c.mayRead(prefix) {
 			continue
 		}
-		w := c.observe("upcaster "+u.Name, func() *observer { return upcasterObserver(u, &c.Options) })
+		w := c.observe("upcaster "+u.Name, func() *observer { return upcasterObserver(u, c.after.outlines[u.Name], &c.Options) })
 		affected, concerned, concerns := false, false, concernOf(u, c.after.registry)
 		err := c.eachEvent(ctx, w.subject, prefixQuery(prefix), func(stored *firn.Event) error {
 			e, err := c.after.shown(w.watchEvent(ctx, stored), *stored)
@@ -58,7 +62,7 @@ func (c *comparison) observeUpcasters(ctx context.Context) error {
 	return nil
 }
 
-func upcasterObserver(u *upcaster.Definition, o *Options) *observer {
+func upcasterObserver(u *upcaster.Definition, outline *namecheck.Outline, o *Options) *observer {
 	filter := Filter{Categories: []string{u.Category}, Types: u.Types()}
 	for i := range u.Personal {
 		filter.Types = append(filter.Types, u.Personal[i].Type)
@@ -69,13 +73,14 @@ func upcasterObserver(u *upcaster.Definition, o *Options) *observer {
 		w.filter.met[typ] = true
 	}
 	w.watchPaths(u.StepPaths())
+	w.names = namecheck.NewChecker(outline.Expressions()...)
 	return w
 }
 
 // namesAfter returns the names that a store has under the definitions after the change.
 func (c *comparison) namesAfter(store Events) *Names {
 	names := c.namesWith(store, c.after.registry)
-	names.declared = new(c.after.declared())
+	names.declared, names.before = new(c.after.declared()), new(c.before.declared())
 	return names
 }
 
@@ -89,6 +94,9 @@ func (c *comparison) gatherWarnings(ctx context.Context, store Events) error {
 		}
 		c.Warnings = append(c.Warnings, About(w.subject, slices.Concat(w.more, notes))...)
 		c.findIneffective(w)
+	}
+	if err := c.noteLostFields(ctx, names); err != nil {
+		return err
 	}
 	for _, s := range c.Schemas {
 		notes, err := names.Unmatched(ctx, s.Filter())

@@ -48,9 +48,10 @@ type Options struct {
 
 	sampleLasts time.Duration // 0: the constant of that name
 
-	// Both are for the events of tests; see [ExampleNotes].
+	// These are for the events of tests; see [ExampleNotes].
 	examplesOnly bool
 	place        func(firn.Position) string
+	locate       Locator
 }
 
 func (o *Options) mayRead(prefix string) bool { return o.MayRead == nil || o.MayRead(prefix) }

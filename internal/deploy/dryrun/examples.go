@@ -2,6 +2,7 @@ package dryrun
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/firndb/firn"
@@ -13,10 +14,13 @@ type Example struct {
 	Place string // its file and line
 }
 
+// Locator returns the file and line of a place in a definition, such as "view pay". at is [namecheck.Expression.At].
+type Locator func(subject string, at []string) string
+
 // ExampleNotes returns the notes on some definitions, as a plan has them, from the events of tests. Each
 // history begins with an empty store. Tests need not have events for every rule, so that is no note. It
 // also returns the names that the events have.
-func ExampleNotes(ctx context.Context, definitions []firn.Definition, histories [][]Example, parseView ViewParser) ([]string, *Names, error) {
+func ExampleNotes(ctx context.Context, definitions []firn.Definition, histories [][]Example, parseView ViewParser, locate Locator) ([]string, *Names, error) {
 	var places []string
 	var samples []*sample
 	for _, history := range histories {
@@ -28,7 +32,7 @@ func ExampleNotes(ctx context.Context, definitions []firn.Definition, histories 
 		}
 		samples = append(samples, sampleOf(events))
 	}
-	o := Options{Head: firn.Position(len(places)), Workers: 1, ParseView: parseView, examplesOnly: true}
+	o := Options{Head: firn.Position(len(places)), Workers: 1, ParseView: parseView, examplesOnly: true, locate: locate}
 	o.place = func(p firn.Position) string { return places[p-1] }
 	c, err := newComparison(&Change{Next: definitions}, o)
 	if err != nil {
@@ -53,7 +57,13 @@ func ExampleNotes(ctx context.Context, definitions []firn.Definition, histories 
 		return nil, nil, err
 	}
 	err = c.gatherWarnings(ctx, together)
-	return c.Warnings, c.namesAfter(together), err
+	names := c.namesAfter(together)
+	for _, e := range slices.Concat(histories...) {
+		for _, misfit := range names.declared.Misfits(&e.Event) {
+			c.Warnings = append(c.Warnings, fmt.Sprintf("test event %s: %s (%s)", e.Type, misfit, e.Place))
+		}
+	}
+	return c.Warnings, names, err
 }
 
 // namesOf returns a store with an empty event for each stream, type and version of some samples.

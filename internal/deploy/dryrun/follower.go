@@ -61,6 +61,13 @@ func (f *Follower) ruleName(e *firn.Event) string {
 
 func (f *Follower) String() string { return fmt.Sprintf("%s %s", f.Class, f.Name) }
 
+func (f *Follower) categories() (all []string) {
+	for _, prefix := range f.Prefixes {
+		all = append(all, firn.Category(prefix))
+	}
+	return slices.Compact(all)
+}
+
 func (f *Follower) follows(stream string) bool {
 	return slices.ContainsFunc(f.Prefixes, func(prefix string) bool { return strings.HasPrefix(stream, prefix) })
 }

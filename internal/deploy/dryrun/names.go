@@ -29,6 +29,7 @@ type Names struct {
 	left     time.Duration // of the time for searches
 
 	declared   *namecheck.Declared // nil until it is needed
+	before     *namecheck.Declared // nil unless definitions change
 	exist      map[nameQuery]bool
 	categories map[string][]string // by how they begin
 	samples    map[string]*sampledNames
@@ -62,7 +63,7 @@ func (n *Names) declarations() (*namecheck.Declared, error) {
 	if n.declared != nil {
 		return n.declared, nil
 	}
-	r, err := n.options.readReaders(firn.SchemaDefinition, firn.FoldDefinition)
+	r, err := n.options.readReaders(firn.UpcasterDefinition, firn.SchemaDefinition, firn.FoldDefinition)
 	if errors.Is(err, firn.ErrForbidden) {
 		r, err = &readers{}, nil
 	}

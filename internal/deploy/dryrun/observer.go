@@ -51,6 +51,7 @@ type observer struct {
 	fixed   []string // notes that need no events
 	doubts  Doubts
 	rows    rowNotes
+	locate  func(at []string) string // see [Locator]; may be nil
 
 	mu          sync.Mutex
 	events      uint64
@@ -92,14 +93,12 @@ func newObserver(o *Options, class firn.DefinitionClass, numbers firn.Numbers, r
 }
 
 func (f *Follower) observer(o *Options) *observer {
-	filter := Filter{Types: slices.Concat(f.Types, f.RememberedTypes), fold: f.Fold}
+	filter := Filter{Categories: f.categories(), Types: slices.Concat(f.Types, f.RememberedTypes), fold: f.Fold}
 	for _, prefix := range f.Prefixes {
-		category := firn.Category(prefix)
-		if filter.Categories = append(filter.Categories, category); prefix != prefixOf(category) {
+		if prefix != prefixOf(firn.Category(prefix)) {
 			filter.Prefixes = append(filter.Prefixes, prefix)
 		}
 	}
-	filter.Categories = slices.Compact(filter.Categories)
 	w := newObserver(o, f.Class, f.Numbers, f.Rules, slices.Concat(f.Notes, namecheck.MissedFields(f.Fold)), filter)
 	w.hasRule, w.names = f.HasRule, namecheck.NewChecker(f.expressions()...)
 	return w

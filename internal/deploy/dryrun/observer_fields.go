@@ -136,7 +136,7 @@ func (w *observer) operandNotes() (notes []string) {
 		isUnsuspected := key.tested && !c.isOwn && !strings.HasSuffix(c.hint, "?") // no similar field exists
 		isNoted := key.tested && computed != nil && computed.lacking > 0
 		switch {
-		case c.lacking == 0, isOptional, isUnsuspected, isNoted:
+		case c.lacking == 0, isOptional, isUnsuspected, isNoted, w.schemaLacks(key.program, key.path):
 			continue
 		case c.isOwn:
 			notes = append(notes, fmt.Sprintf("%s for %s compares the state's %s, which stays null in %s%s. In jq, null is less than any value, so give the field a default, as in (%[3]s // infinite)",

@@ -1,6 +1,7 @@
 package dryrun
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/jq"
 	"github.com/firndb/firn/internal/namecheck"
 )
 
@@ -16,12 +18,17 @@ func (f *Follower) expressions() []*namecheck.Expression {
 	all := namecheck.RulesOf(string(OnRule), f.Fold)
 	for _, r := range f.Rules {
 		if r.Role == KeyRule || r.Role == ListRule {
-			all = append(all, &namecheck.Expression{Name: string(r.Role), Program: r.Program})
+			all = append(all, &namecheck.Expression{Name: string(r.Role), Program: r.Program, IsKey: r.Role == KeyRule, HasRule: f.HasRule, At: []string{r.String()}})
 		}
+	}
+	all = append(all, namecheck.ColumnsOf(f.Fold, f.Columns)...)
+	var item *jq.Mention
+	if each := slices.IndexFunc(f.Rules, func(r Rule) bool { return r.Role == ListRule }); each >= 0 { // replace comes after it
+		item = cmp.Or(f.Rules[each].Result(), &jq.Mention{Variable: "$item"})
 	}
 	remembered := namecheck.StateOf(f.Memory)
 	for _, e := range all {
-		e.Remembered = remembered
+		e.Remembered, e.Memory, e.Item = remembered, f.Memory, item
 	}
 	if f.Memory != nil {
 		all = append(all, namecheck.RulesOf(string(RememberRule), f.Memory)...)
@@ -38,7 +45,7 @@ func (w *observer) findSlips(ctx context.Context, names *Names) (_ []namecheck.S
 	if err != nil {
 		return nil, err
 	}
-	scope := namecheck.Scope{Declared: *declared, Categories: w.filter.categories(), NoValues: w.options.NoValues}
+	scope := namecheck.Scope{Declared: *declared, Before: names.before, Categories: w.filter.categories(), NoValues: w.options.NoValues}
 	if w.filter.fold != nil && w.class == firn.FoldDefinition {
 		scope.Declared = scope.With(w.filter.fold)
 	}
@@ -59,11 +66,79 @@ func (w *observer) findSlips(ctx context.Context, names *Names) (_ []namecheck.S
 // slipNotes leaves out the fields that have a note as operands.
 func (w *observer) slipNotes() (notes []string) {
 	for _, slip := range w.slips {
-		if !w.notedOperands[operandKey{program: slip.Expression.Program, path: slip.Word}] {
+		switch {
+		case slip.OfSchema && w.locate != nil:
+			notes = append(notes, fmt.Sprintf("%s (%s)", slip.Text, w.locate(slip.Expression.At)))
+		case slip.OfSchema || !w.notedOperands[operandKey{program: slip.Expression.Program, path: slip.Word}]:
 			notes = append(notes, slip.Text)
 		}
 	}
 	return capped(notes)
+}
+
+// schemaLacks reports whether a field has a note because of a schema, which says more than the events can.
+func (w *observer) schemaLacks(program *jq.Program, path string) bool {
+	return slices.ContainsFunc(w.slips, func(slip namecheck.Slip) bool {
+		p := slip.Expression.Program
+		return slip.OfSchema && slip.Word == path && (p == nil || program == nil || p.String() == program.String())
+	})
+}
+
+// noteLostFields has the notes on the definitions that stay as they are, and name what the schemas no longer have.
+func (c *comparison) noteLostFields(ctx context.Context, names *Names) error {
+	if !slices.ContainsFunc(c.Next, func(d firn.Definition) bool { return d.Class == firn.SchemaDefinition }) {
+		return nil
+	}
+	var unchanged []*observed
+	add := func(subject string, w *observer) {
+		if !slices.ContainsFunc(c.observed, func(other *observed) bool { return other.subject == subject }) {
+			unchanged = append(unchanged, &observed{observer: w, subject: subject})
+		}
+	}
+	for _, u := range c.after.upcasters {
+		add("upcaster "+u.Name, &observer{class: firn.UpcasterDefinition, filter: Filter{Categories: []string{u.Category}}, names: namecheck.NewChecker(c.after.outlines[u.Name].Expressions()...)})
+	}
+	for _, f := range c.after.followers {
+		add(f.String(), &observer{filter: Filter{Categories: f.categories()}, names: namecheck.NewChecker(f.expressions()...)})
+	}
+	if err := c.showChangedCategories(ctx, unchanged); err != nil {
+		return err
+	}
+	for _, w := range unchanged {
+		w.slips = w.names.Slips(namecheck.Scope{Declared: *names.declared, Before: names.before, OnlyNew: true, Categories: w.filter.Categories})
+		c.Warnings = append(c.Warnings, About(w.subject, w.slipNotes())...)
+	}
+	return nil
+}
+
+// showChangedCategories shows the events whose schemas change, since types without a schema may have a field too.
+func (c *comparison) showChangedCategories(ctx context.Context, all []*observed) error {
+	if all == nil {
+		return nil
+	}
+	var categories []string
+	for _, s := range c.Schemas {
+		categories = append(categories, s.Category)
+	}
+	for _, category := range widestCategories(categories) {
+		err := c.eachEvent(ctx, eventsOf(category), prefixQuery(prefixOf(category)), func(stored *firn.Event) error {
+			e, err := c.after.shown(ctx, *stored)
+			for _, w := range all {
+				switch {
+				case w.filter.Categories[0] != "" && !slices.Contains(w.filter.Categories, firn.Category(e.Stream)):
+				case w.class == firn.UpcasterDefinition:
+					w.names.Watch(stored)
+				default:
+					w.names.Watch(&e.Event)
+				}
+			}
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // findIneffective reports the constraints that name something impossible, unless they did so before the change.

@@ -77,7 +77,7 @@ func (c *pathCount) nearIn(data *rawjson.Value) string {
 func (w *observer) pathNotes() (notes []string) {
 	for typ, counts := range w.paths {
 		for _, c := range counts {
-			if !c.present && c.near != "" {
+			if !c.present && c.near != "" && !w.schemaLacks(nil, c.Path) {
 				notes = append(notes, fmt.Sprintf("%s in the step for %s names %s, which is missing in %d of %s%s; did you mean %s?",
 					c.Operation, typ, c.Path, c.events, Count(c.events, "event"), &c.first, c.near))
 			}

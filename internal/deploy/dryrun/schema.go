@@ -17,6 +17,7 @@ type Schema struct {
 	Type     string
 	Version  uint32
 
+	text   []byte
 	others []Schema // which declare the types that a closing schema lets in
 }
 
@@ -29,7 +30,7 @@ func parseSchema(d *firn.Definition) (s Schema, err error) {
 	if err := json.Unmarshal(bytes.TrimPrefix(d.Source, []byte("\uFEFF")), &source); err != nil {
 		return s, err
 	}
-	s = Schema{Name: d.Name, Category: source.Category, Type: source.Type, Version: source.Version}
+	s = Schema{Name: d.Name, Category: source.Category, Type: source.Type, Version: source.Version, text: source.Schema}
 	s.Schema, err = upcaster.NewSchema(source.Schema)
 	return s, err
 }
