@@ -24,6 +24,8 @@ type Declared struct {
 	numbers  firn.Numbers
 	embedded bool // in a view, so it has no snapshots
 
+	stateSchema []byte // nil: none is declared
+
 	permanent   bool
 	constraints []constraint // in the order of the definition
 	conserved   []constraint // by name
@@ -86,6 +88,10 @@ func (d *Declared) Refuses(typ string) bool { return d.rule(&firn.Event{Type: ty
 // Initial returns the state before the first event.
 func (d *Declared) Initial() []byte { return bytes.Clone(d.initial) }
 
+// StateSchema returns the JSON Schema under the key state, or nil. It is not compiled here, and
+// changes no state and no version.
+func (d *Declared) StateSchema() []byte { return bytes.Clone(d.stateSchema) }
+
 // Merges reports whether some rule is "merge".
 func (d *Declared) Merges() bool {
 	return d.rest.text == merge || slices.ContainsFunc(d.Types(), func(typ string) bool { return d.rules[typ].text == merge })
@@ -103,7 +109,7 @@ func (d *Declared) Programs() (all []*jq.Program) {
 }
 
 // JSON returns the declaration in its canonical form, which [Parse] accepts.
-// Declarations that differ only in formatting have the same form.
+// Declarations that differ only in formatting, or in the schema of their state, have the same form.
 func (d *Declared) JSON() []byte {
 	var o jsonline.Object
 	o.String("fold", d.name)

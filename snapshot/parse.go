@@ -52,6 +52,8 @@ func ParseWith(text []byte, numbers firn.Numbers) (*Declared, error) {
 			}
 		case "initial":
 			d.initial, _ = r.JSON(e.Value, rawjson.DepthMax)
+		case "state":
+			d.stateSchema, _ = r.JSON(e.Value, rawjson.DepthMax)
 		case "numbers":
 		case "on":
 			d.parseRules(&r, e.Value)
@@ -64,7 +66,7 @@ func ParseWith(text []byte, numbers firn.Numbers) (*Declared, error) {
 		case "unique":
 			d.unique = parseInvariants(&r, e.Value, firn.UniqueConstraint)
 		default:
-			r.Fault(e.At, "unknown key %q; a fold has fold, category, permanent, numbers, initial, on, constraints, conserved and unique", strictyaml.Clip(e.Key))
+			r.Fault(e.At, "unknown key %q; a fold has fold, category, permanent, numbers, state, initial, on, constraints, conserved and unique", strictyaml.Clip(e.Key))
 		}
 	}
 	for _, key := range []string{"fold", "category", "on"} {

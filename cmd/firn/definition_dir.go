@@ -15,11 +15,22 @@ import (
 // definitionDir is the files of a directory and of those below it, except hidden ones.
 type definitionDir struct {
 	files   []deploy.File
+	queries []string // the paths of .sql files, which only some commands read
 	ignored []string // that may be meant as definitions
 }
 
 // loadDefinitions reads a directory, or one file.
 func (c *console) loadDefinitions(path string) (*deploy.Set, error) {
+	dir, err := c.readDefinitions(path)
+	if err != nil {
+		return nil, err
+	}
+	return dir.load()
+}
+
+func (d *definitionDir) load() (*deploy.Set, error) { return deploy.Load(d.files, server.Parsers()) }
+
+func (c *console) readDefinitions(path string) (*definitionDir, error) {
 	info, err := os.Stat(path)
 	if err != nil {
 		return nil, usage("%v", err)
@@ -39,7 +50,7 @@ func (c *console) loadDefinitions(path string) (*deploy.Set, error) {
 	if len(dir.files) == 0 {
 		return nil, usage("%s contains no .yaml, .yml or .json files; use firn apply --export to create them from a store", path)
 	}
-	return deploy.Load(dir.files, server.Parsers())
+	return &dir, nil
 }
 
 var definitionExtensions = []string{".yaml", ".yml", ".json"}
@@ -64,6 +75,8 @@ func (d *definitionDir) read(dir string, parents []os.FileInfo) error {
 			err = d.read(path, append(slices.Clip(parents), info))
 		case slices.Contains(definitionExtensions, filepath.Ext(name)):
 			err = d.add(path, info)
+		case filepath.Ext(name) == ".sql":
+			d.queries = append(d.queries, path)
 		case slices.Contains(definitionExtensions, filepath.Ext(strings.TrimSuffix(name, ".txt"))): // as Notepad saves it
 			d.ignored = append(d.ignored, path)
 		}
@@ -72,6 +85,20 @@ func (d *definitionDir) read(dir string, parents []os.FileInfo) error {
 		}
 	}
 	return nil
+}
+
+func (d *definitionDir) readQueries() ([]deploy.File, error) {
+	var queries definitionDir
+	for _, path := range d.queries {
+		info, err := os.Stat(path)
+		if err != nil {
+			return nil, usage("%v", err)
+		}
+		if err := queries.add(path, info); err != nil {
+			return nil, err
+		}
+	}
+	return queries.files, nil
 }
 
 func (d *definitionDir) add(path string, info os.FileInfo) error {

@@ -88,7 +88,7 @@ func newRootCommand(c *console) *cobra.Command {
 		{"Inspect past states (time travel):", []*cobra.Command{newLogCommand(c), newStateCommand(c), newDiffCommand(c), newBlameCommand(c), newBisectCommand(c)}},
 		{"Query with SQL:", []*cobra.Command{newViewCommand(c), newSQLCommand(c)}},
 		{"Process events:", []*cobra.Command{newConsumerGroupCommand(c), newConsumeCommand(c), cmdline.Unlisted(newWaitCommand(c))}},
-		{"Define folds, upcasters and schemas:", []*cobra.Command{newApplyCommand(c), newTestCommand(c), newFoldCommand(c), newSnapshotCommand(c), newUpcasterCommand(c), newSchemaCommand(c)}},
+		{"Define folds, upcasters and schemas:", []*cobra.Command{newApplyCommand(c), newTestCommand(c), newTypesCommand(c), newFoldCommand(c), newSnapshotCommand(c), newUpcasterCommand(c), newSchemaCommand(c)}},
 		{"Manage streams:", []*cobra.Command{newDeleteCommand(c), newEraseCommand(c), newTruncateCommand(c), newLimitCommand(c), newMetadataCommand(c)}},
 		{"Import and export:", []*cobra.Command{newImportCommand(c), newExportCommand(c), newSinkCommand(c)}},
 		{"Back up and restore:", []*cobra.Command{newBackupCommand(c), newRestoreCommand(c), newBucketCommand(c)}},

@@ -10,6 +10,7 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/escape"
 	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/internal/deploy/namedquery"
 	"github.com/firndb/firn/internal/deploy/scenario"
 )
 
@@ -27,8 +28,11 @@ optionally after an erasure. It can also assert that an append is accepted or re
 Each test runs against its own in-process store, which has all of the folds, views,
 upcasters and schemas in DIR. See docs/guides/testing.md for an example.
 
-Notes on standard error point out likely mistakes that the tests' events reveal, such as
-a misspelt field or type.
+The states of a fold that declares a schema under state must match it, and the named
+queries in .sql files must be valid.
+
+Notes on standard error point out likely mistakes that the schemas or the tests' events
+reveal, such as a misspelt field or type.
 
 The exit status is 0 if all tests pass, 1 if a test fails, and 2 if a file is invalid or
 there are no tests.`,
@@ -36,7 +40,11 @@ there are no tests.`,
   firn test firn --run refund`,
 		Args: cmdline.Args("DIR"),
 		RunE: func(cmd *cobra.Command, words []string) error {
-			set, err := c.loadDefinitions(words[0])
+			dir, err := c.readDefinitions(words[0])
+			if err != nil {
+				return err
+			}
+			set, err := dir.load()
 			if err != nil {
 				return err
 			}
@@ -44,14 +52,25 @@ there are no tests.`,
 			if err != nil {
 				return err
 			}
-			if len(tests) == 0 {
-				return usage("%s contains no tests; see docs/guides/testing.md for an example", words[0])
+			files, err := dir.readQueries()
+			if err != nil {
+				return err
 			}
-			tests = slices.DeleteFunc(tests, func(t *scenario.Test) bool { return !strings.Contains(t.Name, only) })
-			if len(tests) == 0 {
+			queries, err := namedquery.Parse(slices.DeleteFunc(files, func(f deploy.File) bool { return !namedquery.HasQueries(f) }))
+			if err != nil {
+				return err
+			}
+			selected := slices.DeleteFunc(slices.Clone(tests), func(t *scenario.Test) bool { return !strings.Contains(t.Name, only) })
+			if len(selected) == 0 && len(tests) > 0 {
 				return usage("--run %q matches no test name", only)
 			}
-			return c.local(cmd, func(s *session) error { return runTests(s, set, tests, strict) })
+			return c.local(cmd, func(s *session) error {
+				err := runTests(s, set, selected, queries, strict)
+				if len(tests) == 0 { // after the notes and the queries, which need no test
+					return usage("%s contains no tests; see docs/guides/testing.md for an example", words[0])
+				}
+				return err
+			})
 		},
 	}
 	cmd.Flags().StringVar(&only, "run", "", "run only the tests whose name contains this text")
@@ -59,10 +78,18 @@ there are no tests.`,
 	return cmd
 }
 
-func runTests(s *session, set *deploy.Set, tests []*scenario.Test, strict failOnWarning) error {
+func runTests(s *session, set *deploy.Set, tests []*scenario.Test, queries []*namedquery.Query, strict failOnWarning) error {
 	const parallel = 12 // a test spends most of its time waiting for its node's election
-	var failed uint64
-	var results []scenario.Result
+	results, err := scenario.Check(s.ctx, set, queries)
+	if err != nil {
+		return err
+	}
+	for i := range results {
+		if err := s.printTest(&results[i]); err != nil {
+			return err
+		}
+	}
+	failed := uint64(len(results))
 	for result, err := range scenario.Run(s.ctx, tests, parallel) {
 		if err != nil {
 			return err
@@ -79,7 +106,7 @@ func runTests(s *session, set *deploy.Set, tests []*scenario.Test, strict failOn
 		return err
 	}
 	if s.printNotes(notes); failed > 0 {
-		return fmt.Errorf("%d of %s failed", failed, plural(uint64(len(tests)), "test"))
+		return fmt.Errorf("%d of %s failed", failed, plural(uint64(len(results)), "test"))
 	}
 	return strict.check(notes)
 }

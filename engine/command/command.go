@@ -167,6 +167,8 @@ const (
 
 	VersionInvariants = Version7 // a fold may have conserved and unique, and a Checked may name a term
 
+	VersionStateSchema = Version7 // a fold may have the key state
+
 	// VersionMin is the lowest version at which a node serves: that of the previous release. Only
 	// code that replays old logs or opens old stores may ask for a version up to it.
 	VersionMin = Version6

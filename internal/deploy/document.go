@@ -37,7 +37,7 @@ var (
 
 // documents splits a file. One that has a single document keeps its whole text.
 func (f *File) documents() (all []*Document, _ error) {
-	text := plainText(f.Text)
+	text := PlainText(f.Text)
 	if len(bytes.TrimSpace(text)) == 0 {
 		return nil, firn.Errorf(firn.ErrInvalid, "%s: the file is empty; remove it, or restore its text", f.Path)
 	}

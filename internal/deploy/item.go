@@ -86,8 +86,8 @@ func find(all []*Item, like *Item) *Item {
 
 var lineEndings = strings.NewReplacer("\r\n", "\n", "\r", "\n")
 
-// plainText removes what differs between checkouts of one file.
-func plainText(text []byte) []byte {
+// PlainText removes what differs between checkouts of one file.
+func PlainText(text []byte) []byte {
 	return []byte(lineEndings.Replace(strings.TrimPrefix(string(text), "\uFEFF")))
 }
 

@@ -2,6 +2,7 @@ package deploy
 
 import (
 	"errors"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -31,6 +32,7 @@ type Set struct {
 
 const (
 	absentKey = "absent"
+	stateKey  = "state"
 
 	// TestKey marks a document as a test.
 	TestKey = "test"
@@ -166,7 +168,13 @@ func (s *Set) parse(item *Item, d *Document) error {
 func (s *Set) checkText(item *Item) (err error) {
 	switch item.Kind {
 	case Fold:
-		_, err = snapshot.ParseWith(item.source, firn.DecimalNumbers)
+		var fold *snapshot.Declared
+		if fold, err = snapshot.ParseWith(item.source, firn.DecimalNumbers); err != nil {
+			return err
+		}
+		if err := CheckStateSchema(fold); err != nil {
+			return fmt.Errorf("line %d: %w", item.document.Get(stateKey).Line, err)
+		}
 	case Upcaster:
 		_, err = upcaster.ParseWith(item.source, firn.DecimalNumbers)
 	default: // whether the fold that it names exists depends on the store

@@ -11,6 +11,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/encoding/jsonline"
 	"github.com/firndb/firn/internal/encoding/rawjson"
+	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
 
@@ -91,19 +92,31 @@ func (i *Item) parseSchema(d *Document) {
 	i.Text = indented(i.source)
 }
 
+// CheckStateSchema returns an error if a fold declares its state with an invalid JSON Schema.
+func CheckStateSchema(fold *snapshot.Declared) error {
+	schema := fold.StateSchema()
+	if schema == nil {
+		return nil
+	}
+	if _, err := upcaster.NewSchema(schema); err != nil {
+		return firn.Errorf(firn.ErrInvalid, "state must be a JSON Schema, as in {type: object, properties: {…}}; %s", strings.ReplaceAll(err.Error(), "\n", "; "))
+	}
+	return nil
+}
+
 // storedSchema returns the text that a file with the same schema has, however a client has written it.
 func storedSchema(source []byte) ([]byte, schemaTarget) {
 	var fields struct {
 		Category, Type string
 		Version        uint64
 	}
-	_ = json.Unmarshal(plainText(source), &fields) // the store has checked it
+	_ = json.Unmarshal(PlainText(source), &fields) // the store has checked it
 	item := Item{target: schemaTarget{fields.Category, fields.Type, fields.Version}}
-	if d := (&Document{text: plainText(source)}); d.parse() == nil && d.Get(string(Schema)) != nil {
+	if d := (&Document{text: PlainText(source)}); d.parse() == nil && d.Get(string(Schema)) != nil {
 		item.parseSchema(d)
 	}
 	if item.Text == nil {
-		return indented(plainText(source)), item.target
+		return indented(PlainText(source)), item.target
 	}
 	return item.Text, item.target
 }

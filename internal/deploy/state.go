@@ -81,7 +81,7 @@ func readItems(ctx context.Context, store Store, kind Kind) (all []*Item, _ erro
 	defined, err := store.Definitions(ctx, classes[kind], firn.Point{})
 	for i := 0; i < len(defined) && err == nil; i++ {
 		d := &defined[i]
-		item := &Item{Kind: kind, Name: d.Name, Text: plainText(d.Source), source: d.Source, stored: d}
+		item := &Item{Kind: kind, Name: d.Name, Text: PlainText(d.Source), source: d.Source, stored: d}
 		switch kind {
 		case Schema:
 			item.Text, item.target = storedSchema(d.Source)

@@ -24,6 +24,7 @@ type Test struct {
 
 	place       string
 	definitions []firn.Definition
+	states      stateSchemas
 	given       []given
 	steps       []step
 }
@@ -61,8 +62,9 @@ var firstTime = time.Date(2020, time.January, 1, 0, 0, 0, 0, time.UTC)
 // Parse reads the tests of a set. The error is an ErrInvalid that names each fault with its file and line.
 func Parse(set *deploy.Set) (all []*Test, _ error) {
 	faults, definitions := []error{set.CheckAlone()}, set.Definitions()
+	states := stateSchemasOf(set)
 	for _, d := range set.Tests {
-		t := &Test{place: d.Place(d.Root), definitions: definitions}
+		t := &Test{place: d.Place(d.Root), definitions: definitions, states: states}
 		t.Name, _ = d.Text(d.Get(deploy.TestKey), "the name of a test")
 		if n := d.Get("given"); n != nil {
 			for _, event := range d.Items(n, "given") {

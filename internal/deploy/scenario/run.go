@@ -3,19 +3,15 @@ package scenario
 import (
 	"context"
 	"errors"
-	"fmt"
 	"iter"
-	"os"
-	"time"
+	"slices"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/deploy/dryrun"
-	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/server"
-	"github.com/firndb/firn/upcaster"
 )
 
 // Result is the outcome of a test. Programs read its JSON.
@@ -41,7 +37,8 @@ func Notes(ctx context.Context, set *deploy.Set, results []Result) ([]string, er
 	for i := range results {
 		histories[i] = results[i].events
 	}
-	return set.ExampleNotes(ctx, histories)
+	notes, err := set.ExampleNotes(ctx, histories)
+	return append(notes, stateSchemasOf(set).notes()...), err
 }
 
 // Run runs some tests at once, and yields their results in order. An error is no test's fault.
@@ -81,19 +78,11 @@ func (t *Test) run(ctx context.Context) (r Result, err error) {
 	if err := ctx.Err(); err != nil {
 		return r, err
 	}
-	dir, err := os.MkdirTemp("", "firn-test-")
-	if err != nil {
-		return r, err
-	}
-	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	const cacheBytes = 32 << 20
-	db, err := server.Embed(dir, server.EmbedOptions{CacheBytes: cacheBytes})
-	if err != nil {
-		return r, err
-	}
-	defer func() { err = errors.Join(err, db.Close()) }()
 	r = Result{Test: t.Name, File: t.place}
-	r.Failures, err = t.runOn(ctx, db, &r.events)
+	err = withStore(func(db *server.Embedded) (err error) {
+		r.Failures, err = t.runOn(ctx, db, &r.events)
+		return err
+	})
 	r.OK = len(r.Failures) == 0
 	return r, errors.Join(err, ctx.Err())
 }
@@ -113,13 +102,24 @@ func (t *Test) runOn(ctx context.Context, db *server.Embedded, stored *[]dryrun.
 		}
 		*stored = append(*stored, dryrun.Example{Event: e, Place: places[e.Position]})
 	}
-	if err := t.define(ctx, db); err != nil {
-		return nil, fmt.Errorf("cannot apply the definitions: %w", err)
+	if err := define(ctx, db, t.definitions); err != nil {
+		return nil, err
 	}
 	failures := []Failure{}
+	checkStates := func() error {
+		misfits, err := t.states.check(ctx, db, *stored)
+		failures = append(failures, slices.DeleteFunc(misfits, func(f Failure) bool { return slices.Contains(failures, f) })...)
+		return err
+	}
 	for i := range t.steps {
 		var f *Failure
-		if s := &t.steps[i]; s.kind == "append" {
+		s := &t.steps[i]
+		if s.kind == "erase" { // which changes the earlier states too
+			if err := checkStates(); err != nil {
+				return nil, err
+			}
+		}
+		if s.kind == "append" {
 			f = s.tryAppend(ctx, db, stored)
 		} else {
 			f = s.check(ctx, db)
@@ -128,50 +128,6 @@ func (t *Test) runOn(ctx context.Context, db *server.Embedded, stored *[]dryrun.
 			failures = append(failures, *f)
 		}
 	}
-	return failures, nil
-}
-
-// define returns once derived tags are in force and all views are built.
-func (t *Test) define(ctx context.Context, db *server.Embedded) error {
-	if len(t.definitions) == 0 {
-		return nil
-	}
-	if _, err := db.Deploy(ctx, firn.Deployment{Definitions: t.definitions}); err != nil {
-		return err
-	}
-	tagKeys := map[string]bool{}
-	for _, d := range t.definitions {
-		if u, err := upcaster.ParseOutline(d.Source); d.Class == firn.UpcasterDefinition && err == nil {
-			for _, rule := range u.Tags {
-				tagKeys[rule.Key] = true
-			}
-		}
-	}
-	for round := 1; ; round++ {
-		if ready, err := isReady(ctx, db, len(tagKeys)); ready || err != nil {
-			return err
-		}
-		if err := sleep.For(ctx, readyBackoff.Pause(round)); err != nil {
-			return err
-		}
-	}
-}
-
-var readyBackoff = sleep.Backoff{Min: time.Millisecond, Max: 20 * time.Millisecond}
-
-func isReady(ctx context.Context, db *server.Embedded, tagKeys int) (bool, error) {
-	inForce, err := db.Definitions(ctx, firn.TagsDefinition, firn.Point{})
-	if err != nil || len(inForce) < tagKeys {
-		return false, err
-	}
-	views, err := db.Views(ctx, firn.Consistency{})
-	for _, v := range views {
-		if v.Trouble != "" {
-			return false, fmt.Errorf("the view %s: %s", v.Name, v.Trouble)
-		}
-		if v.Building != nil {
-			return false, nil
-		}
-	}
-	return err == nil, err
+	err := checkStates()
+	return failures, err
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/encoding/strictyaml"
+	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/server/internal/views/definition"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
@@ -48,6 +49,9 @@ func checkRules(change *definitionChange, text []byte, numbers firn.Numbers) (p 
 		if err != nil {
 			return p, err
 		}
+		if err := deploy.CheckStateSchema(fold); err != nil {
+			return p, err
+		}
 		if fold.Permanent() || fold.Constrained() {
 			p = command.Protection{Category: fold.Category(), Permanent: fold.Permanent(), Constrained: fold.Constrained(), Unique: len(fold.Unique()) > 0}
 		}
@@ -65,12 +69,14 @@ func checkRules(change *definitionChange, text []byte, numbers firn.Numbers) (p 
 	return p, nil
 }
 
-// requireVersionFor refuses a fold with constraints that a leader of the previous release could not read.
+// requireVersionFor refuses a fold that a node of the previous release could not read.
 func (s *Service) requireVersionFor(ctx context.Context, text []byte, numbers firn.Numbers) error {
 	fold, err := snapshot.ParseWith(text, numbers)
 	switch {
 	case err != nil:
 		return err
+	case fold.StateSchema() != nil:
+		return s.requireVersion(ctx, command.VersionStateSchema, "a fold with the key state")
 	case fold.SpansStreams():
 		return s.requireVersion(ctx, command.VersionInvariants, "a fold with conserved or unique")
 	case slices.ContainsFunc(fold.Constraints(), func(c snapshot.Constraint) bool { return fold.ConstraintTypes(c.Name) != nil }):

@@ -72,7 +72,7 @@ func (s *Service) changeRules(ctx context.Context, r *Replica, change *definitio
 	if body.Protection, err = checkRules(change, text, numbers); err != nil {
 		return nil, err
 	}
-	if body.Protection.Constrained {
+	if change.class == firn.FoldDefinition {
 		if err := s.requireVersionFor(ctx, text, numbers); err != nil {
 			return nil, err
 		}
