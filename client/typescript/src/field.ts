@@ -7,6 +7,8 @@ import {
   convert,
   Field,
   type Infer,
+  ignoresExtra,
+  type Leniency,
   Misfit,
   Misspelt,
   pointer,
@@ -14,15 +16,17 @@ import {
   Undeclared,
 } from "./shape.js";
 import { areAlike } from "./spelling.js";
-import { exactDate, isTimeText } from "./time.js";
+import { exactDate, formatTime, isTimeText } from "./time.js";
 
-export const string = scalar("a string", (value) =>
-  typeof value === "string" ? value : undefined,
-);
+export const string = scalar("a string", (value, extra) => {
+  if (typeof value === "string") return value;
+  return extra === "row" && value instanceof Date ? formatTime(value) : undefined;
+});
 
-export const boolean = scalar("a boolean", (value) =>
-  typeof value === "boolean" ? value : undefined,
-);
+export const boolean = scalar("a boolean", (value, extra) => {
+  if (typeof value === "boolean") return value;
+  return extra === "row" && (value === 0 || value === 1) ? value === 1 : undefined;
+});
 
 /** 10.50 is read as 10.5. A value with more digits than a `number` holds does not fit. */
 export const number = scalar("a number that JavaScript holds without rounding", (value) =>
@@ -60,8 +64,28 @@ export const json = scalar("JSON", (value) =>
   value instanceof Uint8Array || value instanceof Date ? undefined : (value as Json | undefined),
 );
 
+/** Any value, or none. It is neither checked nor converted. */
+export const unknown = new Field<unknown>((value) => value);
+
 export function oneOf<const T extends string>(...choices: T[]): Field<T> {
   return scalar(`one of ${JSON.stringify(choices)}`, (value) => choices.find((c) => c === value));
+}
+
+/** A value with one of some shapes. The first that fits is taken. */
+export function union<S extends Shape[]>(...shapes: S): Field<Infer<S[number]>> {
+  for (const shape of shapes) checkShape(shape, "field.union");
+  return new Field((value, path, extra) => {
+    let deepest: Misfit | undefined;
+    for (const shape of shapes) {
+      try {
+        return convert(shape, value, path, extra) as Infer<S[number]>;
+      } catch (error) {
+        if (!(error instanceof Misfit)) throw error;
+        if (error.path.length > (deepest?.path ?? path).length) deepest = error;
+      }
+    }
+    throw deepest ?? misfit(value, path, "one of other types");
+  });
 }
 
 /** A field that may be left out. A stored `null` counts as left out. */
@@ -119,7 +143,7 @@ export function object<F extends Record<string, Shape>>(fields: F): Field<Object
       const item = convert(shape, isStored ? value[name] : undefined, path + step, extra);
       if (item !== undefined) setField(result, name, item);
     }
-    if (extra !== "ignore" && Object.keys(value).length !== found) {
+    if (!ignoresExtra(extra) && Object.keys(value).length !== found) {
       for (const key of Object.keys(value).filter((name) => !Object.hasOwn(fields, name))) {
         if (extra !== "added") throw new Undeclared(pointer(path, key));
         const meant = names.find((name) => !Object.hasOwn(value, name) && areAlike(name, key));
@@ -142,9 +166,12 @@ type ObjectOf<F> = Merged<
 type Merged<T> = { [K in keyof T]: T[K] } & {};
 
 /** `read` returns undefined for a value that does not fit. */
-function scalar<T>(expected: string, read: (value: unknown) => T | undefined): Field<T> {
-  return new Field((value, path) => {
-    const result = read(value);
+function scalar<T>(
+  expected: string,
+  read: (value: unknown, extra: Leniency) => T | undefined,
+): Field<T> {
+  return new Field((value, path, extra) => {
+    const result = read(value, extra);
     if (result === undefined) throw misfit(value, path, expected);
     return result;
   });

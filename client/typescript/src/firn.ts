@@ -42,7 +42,17 @@ import { type Reading, reading } from "./reading.js";
 import { type Redelivered, type RedeliverOptions, redeliver } from "./redeliver.js";
 import { type Schedule, type SchedulesOptions, schedules } from "./schedules.js";
 import type { Session } from "./session.js";
-import { type Row, type Rows, type SqlArgs, type SqlOptions, sql, watch } from "./sql.js";
+import {
+  partsOf,
+  type Row,
+  type Rows,
+  type SqlArgs,
+  type SqlCall,
+  type SqlOptions,
+  type Statement,
+  sql,
+  watch,
+} from "./sql.js";
 import { formatDuration } from "./time.js";
 import type { TokenFunction } from "./tokens.js";
 import { noTracing, type Tracing } from "./tracing.js";
@@ -54,6 +64,7 @@ import type {
   Duration,
   EventShape,
   Expectation,
+  Names,
   Position,
   Recorded,
   Revision,
@@ -87,7 +98,7 @@ type WithSession<E extends EventShape> = FirnOptions<E> & { [sessionKey]?: Sessi
  * A client of a cluster. `E` is the union of your events. It is checked at run time only if you
  * give `events`. The client has nothing to close.
  */
-export class Firn<E extends EventShape = EventShape> {
+export class Firn<E extends EventShape = EventShape, N extends Names = Names> {
   readonly #shared: Session<E>;
 
   /** Without addresses it uses FIRN_URL, or else the three nodes of `firn up`. */
@@ -111,7 +122,7 @@ export class Firn<E extends EventShape = EventShape> {
   }
 
   /** Returns a client for another user. It shares this one's options, nodes and queues. */
-  withToken(token: string | TokenFunction): Firn<E> {
+  withToken(token: string | TokenFunction): Firn<E, N> {
     const transport = this.#shared.transport.withToken(token);
     const options: WithSession<E> = { [sessionKey]: { ...this.#shared, transport } };
     return new Firn(undefined, options);
@@ -151,7 +162,7 @@ export class Firn<E extends EventShape = EventShape> {
    * This client's decisions for one stream take turns, and each waits for at most the timeout.
    */
   decide<S>(
-    decider: Decider<S, E> | DeclaredFold<S>,
+    decider: Decider<S, E> | DeclaredFold<S, N["fold"]>,
     options: DecideOptions<TypeName<E>>,
     decision: Decision<S, E>,
   ): Promise<Decided> {
@@ -176,7 +187,7 @@ export class Firn<E extends EventShape = EventShape> {
   }
 
   /** Handles a group's events until the signal is aborted. A handler that throws is retried. */
-  async work(group: string, handler: Handler<E>, options: WorkOptions = {}): Promise<void> {
+  async work(group: N["group"], handler: Handler<E>, options: WorkOptions = {}): Promise<void> {
     this.#check("work", options);
     await new Worker(this.#session, group, handler, options).run();
   }
@@ -191,13 +202,13 @@ export class Firn<E extends EventShape = EventShape> {
    * Delivers chosen events of a group again, as replays. An `UnknownError` is thrown without a
    * retry, which could deliver the events twice.
    */
-  redeliver(group: string, options: RedeliverOptions<TypeName<E>>): Promise<Redelivered> {
+  redeliver(group: N["group"], options: RedeliverOptions<TypeName<E>>): Promise<Redelivered> {
     this.#check("redeliver", options);
     return redeliver(this.#transport, group, options);
   }
 
   /** Returns the state that the node folds for a stream. */
-  state<S = unknown>(stream: string, options: StateOptions<S> = {}): Promise<State<S>> {
+  state<S = unknown>(stream: string, options: StateOptions<S, N["fold"]> = {}): Promise<State<S>> {
     this.#check("state", options);
     return state(this.#transport, stream, options);
   }
@@ -219,17 +230,26 @@ export class Firn<E extends EventShape = EventShape> {
   }
 
   /** Answers one SELECT over views and events. */
-  sql<R = Row>(text: string, args: SqlArgs = [], options: SqlOptions<R> = {}): Promise<Rows<R>> {
+  sql<R>(statement: Statement<R>, options?: Omit<SqlOptions, "shape">): Promise<Rows<R>>;
+  sql<R = Row>(text: string, args?: SqlArgs, options?: SqlOptions<R>): Promise<Rows<R>>;
+  sql<R>(...call: SqlCall<R>): Promise<Rows<R>> {
+    const [text, args, options] = partsOf(call);
     this.#check("sql", options);
     return sql<R>(this.#transport, text, args, options);
   }
 
   /** Yields the answer to a SELECT, and again whenever it changes. */
+  watch<R>(
+    statement: Statement<R>,
+    options?: Omit<SqlOptions, "at" | "shape">,
+  ): AsyncGenerator<Rows<R>, void>;
   watch<R = Row>(
     text: string,
-    args: SqlArgs = [],
-    options: Omit<SqlOptions<R>, "at"> = {},
-  ): AsyncGenerator<Rows<R>, void> {
+    args?: SqlArgs,
+    options?: Omit<SqlOptions<R>, "at">,
+  ): AsyncGenerator<Rows<R>, void>;
+  watch<R>(...call: SqlCall<R>): AsyncGenerator<Rows<R>, void> {
+    const [text, args, options] = partsOf(call);
     this.#check("watch", options);
     return watch<R>(this.#transport, text, args, options);
   }

@@ -77,7 +77,7 @@ export type { Reading } from "./reading.js";
 export type { Redelivered, RedeliverOptions } from "./redeliver.js";
 export type { Schedule, SchedulesOptions } from "./schedules.js";
 export type { Field, Infer, Shape } from "./shape.js";
-export type { Row, Rows, SqlArgs, SqlOptions } from "./sql.js";
+export type { Row, Rows, SqlArgs, SqlOptions, Statement } from "./sql.js";
 export { parseTime } from "./time.js";
 export type { TokenFunction } from "./tokens.js";
 export type { TraceContext, Tracing } from "./tracing.js";

@@ -6,9 +6,9 @@ import type { Transport } from "./transport.js";
 import type { AsOf } from "./types.js";
 
 /** Takes the place of a decider: the node computes the state, from its latest snapshot. */
-export interface DeclaredFold<S> {
+export interface DeclaredFold<S, F extends string = string> {
   /** The name of a fold for the stream's category. */
-  fold: string;
+  fold: F;
   /** Without it, the state is as `parseJson` reads it. */
   shape?: Shape<S>;
   /** As for `state`. */

@@ -68,8 +68,8 @@ export interface StreamInfo {
   expires?: boolean;
 }
 
-export interface StateOptions<S> extends AsOf {
-  fold?: string;
+export interface StateOptions<S, F extends string = string> extends AsOf {
+  fold?: F;
   /** Folds the events that had occurred by the time `at`, whenever they were recorded. */
   occurred?: boolean;
   /** A stream that is new or deleted then has the fold's initial state, and no revision. */

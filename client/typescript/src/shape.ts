@@ -14,8 +14,16 @@ export type Infer<S> = S extends Shape<infer T> ? T : never;
 /** With "ignore", reading leaves out the fields that a shape does not declare. */
 export type Extra = "ignore" | undefined;
 
-/** "added" is for a state. It is like "ignore", unless a declared field seems to be misspelt. */
-export type Leniency = Extra | "added";
+/**
+ * "added" is for a state. It is like "ignore", unless a declared field seems to be misspelt.
+ * "row" is like "ignore" too. A computed column gets its type from its values, so it also takes a
+ * time for a string, and 0 or 1 for a boolean.
+ */
+export type Leniency = Extra | "added" | "row";
+
+export function ignoresExtra(extra: Leniency): boolean {
+  return extra === "ignore" || extra === "row";
+}
 
 export class Field<T> {
   /** Converts the value at a JSON Pointer, or throws a `Misfit`. */
@@ -102,7 +110,7 @@ export function convert<T>(shape: Shape<T>, value: unknown, path: string, extra:
     throw new InvalidError("the schema validates asynchronously; pass a synchronous one");
   }
   if (!result.issues) {
-    const dropped = extra === "ignore" ? [] : [...droppedFields(value, result.value, path)];
+    const dropped = ignoresExtra(extra) ? [] : [...droppedFields(value, result.value, path)];
     if (dropped[0] !== undefined) {
       if (extra !== "added") throw new Undeclared(dropped[0]);
       checkNoneMisspelt(shape, value, path, new Set(dropped));

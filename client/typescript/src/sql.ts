@@ -21,6 +21,25 @@ export interface SqlOptions<R = never> extends AsOf {
   failOnWarning?: boolean;
 }
 
+/** A query with its arguments and the shape of its rows, as the functions of `firn types` return it. */
+export interface Statement<R> {
+  sql: string;
+  args?: SqlArgs;
+  shape: Shape<R>;
+}
+
+/** What `sql` and `watch` take. */
+export type SqlCall<R> =
+  | [text: string, args?: SqlArgs, options?: SqlOptions<R>]
+  | [statement: Statement<R>, options?: Omit<SqlOptions, "shape">];
+
+export function partsOf<R>(call: SqlCall<R>): [string, SqlArgs, SqlOptions<R>] {
+  const [first, second, third] = call;
+  if (!isObject(first)) return [first as string, (second ?? []) as SqlArgs, third ?? {}];
+  const { sql, args = [], shape } = first as unknown as Statement<R>;
+  return [sql, args, { ...(second as SqlOptions), shape }];
+}
+
 interface About {
   columns: string[];
   types: (string | null)[];
@@ -191,7 +210,7 @@ function shaped<R>(rows: Row[], columns: string[], shape: Shape<R>): R[] {
     throw new DecodeError(message, { field: pointer("", absent) });
   }
   // Unlike a renamed field, a renamed column is noticed above, so others may be left out.
-  return rows.map((row, i) => decodeAs(shape, row, { name: `row ${i} of the result` }, "ignore"));
+  return rows.map((row, i) => decodeAs(shape, row, { name: `row ${i} of the result` }, "row"));
 }
 
 function columnValue(value: unknown, type: string | null | undefined): unknown {

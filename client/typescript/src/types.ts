@@ -23,6 +23,12 @@ export interface EventShape {
  */
 export type TypeName<E extends EventShape> = E["type"] | (E & { __name: string })["__name"];
 
+/** The names of folds and groups that a client takes. `firn types` lists yours. */
+export interface Names {
+  fold: string;
+  group: string;
+}
+
 /** A stored event. */
 export type Recorded<E extends EventShape = EventShape> = E & {
   stream: string;

@@ -7,10 +7,11 @@ from ._client import Firn
 from ._delivery import Delivery, NotNow, Park, RetryAfter
 from ._erase import Erasure, ErasureFinding, ErasureGroup, ErasureType
 from ._events import Event, Query
+from ._fold import Fold
 from ._follow import CaughtUp, Checkpoint, Erased, StreamChange
 from ._ids import derive_id
 from ._json import dumps, loads
-from ._load import Decider, Fold
+from ._load import Decider
 from ._origin import caused_by, correlated
 from ._outstanding import EventStatus, Outstanding, StreamGroup, StreamSchedule
 from ._parts import CancelSchedule, Check, MoveSchedule, NewEvent, Part, SetSchedule, Unless
@@ -18,8 +19,10 @@ from ._points import Expect, Point, Position, Revision
 from ._reading import AsyncReading, Reading
 from ._recurrence import Cron, Every, Occurrence
 from ._redeliver import Redelivered
+from ._rows import Rows
 from ._schedules import Schedule
-from ._sql import Rows
+from ._sql import Statement
+from ._stored import Omittable, StoredAs
 from ._streams import Snapshot, State, Stream
 from ._typed import ErasedData, UnknownType
 from ._warnings import FirnWarning
@@ -103,6 +106,7 @@ __all__ = [
     "NotLeaderError",
     "NotNow",
     "Occurrence",
+    "Omittable",
     "OtherHistoryError",
     "Outstanding",
     "Park",
@@ -122,6 +126,8 @@ __all__ = [
     "Snapshot",
     "StaleError",
     "State",
+    "Statement",
+    "StoredAs",
     "Stream",
     "StreamChange",
     "StreamGroup",

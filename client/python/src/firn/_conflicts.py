@@ -7,7 +7,8 @@ from . import errors
 from ._classes import Types, type_names
 from ._effects import Operation
 from ._events import Query
-from ._load import Decider, Fold, Loaded
+from ._fold import Fold
+from ._load import Decider, Loaded
 from ._parts import Check, Unless
 from ._points import Position, Revision
 from ._session import Session

@@ -15,8 +15,9 @@ from ._conflicts import conflicting_events, load_narrowed
 from ._effects import JoinQueue, Operation, Sleep
 from ._events import Query, head, selection
 from ._fingerprint import input_forms, target_fingerprint
+from ._fold import Fold
 from ._ids import command_uuid
-from ._load import Decider, Fold, Loaded, Overtaken, load_query, load_state, load_stream
+from ._load import Decider, Loaded, Overtaken, load_query, load_state, load_stream
 from ._parts import Check, NewEvent, Part, Unless, decided, encode
 from ._points import Position, format_point
 from ._queues import Place

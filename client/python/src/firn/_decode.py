@@ -20,6 +20,7 @@ from ._misfit import Misfit, Unsupported, child
 from ._plain_classes import is_plain
 from ._scalars import SCALARS, decode_float, decode_scalar, refuse_rounding, require
 from ._spelling import are_alike
+from ._stored import marks_of
 
 Decoder = Callable[[Any], Any]
 
@@ -91,18 +92,18 @@ def _decoder(annotation: Any, rules: _Rules) -> Decoder:
     return decode if pairs else _single(NoneType, rules)
 
 
-def _fields_of(cls: Any, data: dict[str, Any]) -> dict[str, Any]:
+def fields_of(cls: Any, data: dict[str, Any]) -> dict[str, Any]:
     return _pydantic.annotations(cls, data) if _pydantic.is_pydantic(cls) else annotations_of(cls)
 
 
 def _unknown_fields(cls: Any, data: dict[str, Any]) -> list[str]:
-    known = _fields_of(cls, data) if is_record(cls) else data
+    known = fields_of(cls, data) if is_record(cls) else data
     return [name for name in data if name not in known]
 
 
 def _refuse_misspelt(cls: type, data: dict[str, Any], path: str) -> None:
     """An optional field of a state would always be read as None."""
-    absent = [name for name in _fields_of(cls, data) if name not in data]
+    absent = [name for name in fields_of(cls, data) if name not in data]
     for unknown in _unknown_fields(cls, data) if absent else ():
         for name in absent:
             if are_alike(name, unknown):
@@ -236,6 +237,8 @@ def _dataclass(cls: type, rules: _Rules) -> Decoder:
             return instance
         for name in plan.ignored:
             del values[name]
+        if plan.attributes:
+            values = {plan.attributes.get(name, name): value for name, value in values.items()}
         try:
             return cls(**values)
         except ValueError as error:  # of __post_init__
@@ -248,6 +251,7 @@ def _dataclass(cls: type, rules: _Rules) -> Decoder:
 class _Plan:
     steps: list[tuple[str, Decoder]]  # for the fields that cannot stay as they are
     ignored: list[str]
+    attributes: dict[str, str]  # by the names in the data, where these differ
     is_whole_instance: bool  # the values are exactly what the constructor would put into __dict__
 
 
@@ -256,7 +260,8 @@ def _plan(cls: type, rules: _Rules, data: dict[str, Any]) -> _Plan:
     for name in required:
         if name not in data:
             raise Misfit(child("", name), "the field is missing")
-    plan = _Plan([], [], plain and list(data) == list(annotations))
+    attributes = {stored: name for name, stored in marks_of(cls).names.items()}
+    plan = _Plan([], [], attributes, plain and not attributes and list(data) == list(annotations))
     for name, item in data.items():
         if name in decoders:
             unchanged, decoder = decoders[name]
@@ -277,7 +282,9 @@ def _refuse_field(cls: type, _data: Any) -> None:
 def _prepared(cls: type, rules: _Rules) -> tuple[list[str], dict[str, tuple[set[type], Decoder]], bool]:
     """Returns the fields without a default, how each field is decoded, and whether the class is plain."""
     required = [
-        f.name for f in fields(cls) if f.init and f.default is MISSING and f.default_factory is MISSING
+        marks_of(cls).names.get(f.name, f.name)
+        for f in fields(cls)
+        if f.init and f.default is MISSING and f.default_factory is MISSING
     ]
     decoders = {
         name: (exact_types(hint), _decoder(hint, rules)) for name, hint in annotations_of(cls).items()
@@ -287,9 +294,9 @@ def _prepared(cls: type, rules: _Rules) -> tuple[list[str], dict[str, tuple[set[
 
 @lru_cache(maxsize=1024)
 def annotations_of(cls: type) -> dict[str, Any]:
-    """Returns those of a dataclass's stored fields."""
-    hints = get_type_hints(cls)
-    return {field.name: hints[field.name] for field in fields(cls) if field.init}
+    """Returns those of a dataclass's stored fields, by their names in the data."""
+    hints, names = get_type_hints(cls), marks_of(cls).names
+    return {names.get(field.name, field.name): hints[field.name] for field in fields(cls) if field.init}
 
 
 def exact_types(annotation: Any) -> set[type]:

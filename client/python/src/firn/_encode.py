@@ -16,6 +16,7 @@ from ._decode import annotations_of, decoder_of_class, exact_types
 from ._json import dumps, loads
 from ._misfit import Misfit, child
 from ._plain_classes import is_plain
+from ._stored import marks_of
 from ._warnings import FirnWarning, warn
 
 _Scalar = str | int | float | Decimal | date | UUID | None
@@ -61,7 +62,9 @@ def _flat(instance: object) -> Any:
 
 @lru_cache(maxsize=1024)
 def _exact_field_types(cls: type) -> dict[str, set[type]] | None:
-    return {name: exact_types(hint) for name, hint in annotations_of(cls).items()} if is_plain(cls) else None
+    if not is_plain(cls) or marks_of(cls):
+        return None
+    return {name: exact_types(hint) for name, hint in annotations_of(cls).items()}
 
 
 def encode_without_serializers(instance: object) -> Any:
@@ -108,6 +111,9 @@ def _plain(value: Any, path: str, dump: _Dump = _pydantic.dump, in_model: bool =
         return _plain(dump(value, path), path, dump, in_model=True)
     if is_record(type(value)):
         stored = {name: getattr(value, name) for name in _field_names(value.__class__)[0]}
+        if marks := marks_of(value.__class__):
+            kept = (name for name, item in stored.items() if item is not None or name not in marks.omittable)
+            stored = {marks.names.get(name, name): stored[name] for name in kept}
         for name, item in stored.items():
             if not _is_simple(item):
                 stored[name] = _plain(item, child(path, name), dump, in_model)

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 from copy import deepcopy
-from dataclasses import KW_ONLY, dataclass, field
+from dataclasses import dataclass, field
 from typing import Any, Generic
 
 from typing_extensions import TypeForm, TypeVar
@@ -10,6 +10,7 @@ from typing_extensions import TypeForm, TypeVar
 from . import errors
 from ._effects import Operation
 from ._events import Event, Query, fault_of, parse_event, selection
+from ._fold import Fold
 from ._json import Json, present
 from ._parts import Check, Unless
 from ._points import Position, Revision, format_point
@@ -19,7 +20,6 @@ from ._typed import UNTYPED, EventClasses, check_untyped
 
 S = TypeVar("S")
 E = TypeVar("E", default=Any)
-F = TypeVar("F", default=Any)
 
 _ONLY_LAST = {"backwards": True, "limit": 1}
 
@@ -43,25 +43,6 @@ class Decider(Generic[S, E]):
         EventClasses(self.events)  # refuses a wrong union before any event is read
         if self.events is UNTYPED:
             check_untyped(self.evolve, Event)
-
-
-@dataclass(frozen=True)
-class Fold(Generic[F]):
-    """Takes the place of a decider: the node computes the state, by the fold declared under `name`.
-
-    The state is read into the class `into`, or else is parsed JSON. `on_partial` is as for a decider.
-    `on_rounded` likewise gets a state for which a rule or an upcaster has lost digits.
-    """
-
-    name: str
-    _: KW_ONLY
-    into: TypeForm[F] = UNTYPED
-    on_partial: Callable[[F], F] | None = None
-    on_rounded: Callable[[F], F] | None = None
-
-    def __post_init__(self) -> None:
-        if not self.name:  # the node would choose a fold
-            raise ValueError("the fold's name is empty; pass the name of a declared fold")
 
 
 @dataclass

@@ -74,6 +74,7 @@ SCALARS: dict[object, tuple[str, tuple[type, ...], Callable[[Any], Any]]] = {
     datetime: ("a time with a zone", (str,), _time),
     date: ("a date", (str,), date.fromisoformat),
     UUID: ("a UUID", (str,), UUID),
+    bytes: ("bytes", (bytes,), bytes),  # only a column has them
 }
 
 

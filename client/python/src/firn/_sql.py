@@ -1,72 +1,51 @@
 """SQL over views and events."""
 
-from base64 import b64decode
-from collections.abc import Callable, Mapping
-from datetime import timedelta
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 from decimal import Decimal
-from typing import Any
+from typing import Any, Generic
 
-from ._answers import parse_answer, readable
+from typing_extensions import TypeForm
+
+from ._answers import parse_answer
 from ._effects import Emit, Iteration, Operation, Sleep, StopOn
-from ._json import Encoded, Json, dumps, parse_time, present
+from ._json import Encoded, Json, dumps, present
 from ._points import HasPosition, Point, Position, format_point, position_of
+from ._rows import R, Rows, check_row_class
 from ._session import Call, Session
 from ._stop import Stop
-from ._warnings import FirnWarning, warn
+from ._typed import UNTYPED
+from ._warnings import warn
 from .errors import from_problem
 
 Args = list[Any] | tuple[Any, ...] | Mapping[str, Any]
 
 _QUERY_SECONDS = 12  # a query may run for 10
 _SILENCE_SECONDS = 10  # a node sends a comment in a watch every 3
-_PARSERS: dict[str, Callable[[Any], Any]] = {
-    "real": float,
-    "decimal": Decimal,
-    "time": parse_time,
-    "blob": b64decode,
-}
 
 
-class Rows(list[dict[str, Any]]):
-    """The answer to a query, as of `position`.
+@dataclass(frozen=True)
+class Statement(Generic[R]):
+    """A query with its arguments and the class of its rows, as the functions of `firn types` return it."""
 
-    Its views lack `failed` rows, the beginning of `partial` rows, and `keyless` events.
-    `warnings` says that in words, and whatever else is doubtful.
-    `elapsed` is the time that the node took. A watch gives None.
-    """
-
-    def __init__(self, answer: Json) -> None:
-        self.columns: list[str] = answer["columns"]
-        self.position = Position(answer["position"])
-        self.failed = self.partial = self.keyless = 0
-        for view in answer["views"].values():
-            self.failed += view["failed"]
-            self.partial += view.get("partial", 0)
-            self.keyless += view.get("keyless", 0)
-        self.elapsed = timedelta(milliseconds=float(answer["elapsed_ms"])) if "elapsed_ms" in answer else None
-        self.warnings = [FirnWarning(each["message"], each["kind"]) for each in answer.get("warnings", ())]
-        if len(set(self.columns)) < len(self.columns):
-            raise ValueError(f"the columns {self.columns} repeat a name; rename one with AS")
-        parsers = [
-            (name, _PARSERS[kind])
-            for name, kind in zip(self.columns, answer["types"], strict=True)
-            if kind in _PARSERS
-        ]
-        for row in readable(answer["rows"], "a value in the rows"):
-            cells = dict(zip(self.columns, row, strict=True))
-            for name, parse in parsers:
-                if cells[name] is not None:
-                    cells[name] = parse(cells[name])
-            self.append(cells)
+    sql: str
+    args: Args = ()
+    into: TypeForm[R] = field(default=UNTYPED, kw_only=True)
 
 
-def _query(statement: str, args: Args) -> Json:
-    """Returns the fields for a statement and its arguments."""
+def _query(statement: str | Statement[Any], args: Args, into: Any) -> tuple[Json, Any]:
+    """Returns the fields for a statement and its arguments, and the class of its rows."""
+    if isinstance(statement, Statement):
+        if args or into is not UNTYPED:
+            raise TypeError("a Statement has its own args and into; pass neither")
+        args, into = statement.args, statement.into
+        statement = statement.sql
+    check_row_class(into)
     if isinstance(args, list | tuple):
         args = list(map(_encode_arg, args))
     elif isinstance(args, Mapping):
         args = {name: _encode_arg(arg) for name, arg in args.items()}
-    return present(sql=statement, args=args)
+    return present(sql=statement, args=args), into
 
 
 def _encode_arg(arg: object) -> object:
@@ -78,27 +57,31 @@ def _encode_arg(arg: object) -> object:
 
 def sql(
     session: Session,
-    statement: str,
+    statement: str | Statement[R],
     args: Args = (),
     *,
+    into: TypeForm[R] = UNTYPED,
     at: Point | None = None,
     wait_for: Position | HasPosition | None = None,
     local: bool = False,
     strict: bool = False,
     fail_on_warning: bool = False,
-) -> Operation[Rows]:
+) -> Operation[Rows[R]]:
     """Answers one SELECT. `args` is a list for `?`, or a mapping for `:name`.
 
+    With `into`, such as a dataclass, each row is an instance of it.
     A doubtful answer issues a FirnWarning, or with `fail_on_warning` raises ProgramError.
     """
-    body = _query(statement, args) | present(
+    body, into = _query(statement, args, into)
+    body |= present(
         at=format_point(at),
         wait_for=position_of(wait_for),
         local=local or None,
         strict=strict or None,
         fail_on_warning=fail_on_warning or None,
     )
-    rows = Rows((yield from session.call(Call("POST", "sql", body=body, patience=_QUERY_SECONDS))))
+    answer = yield from session.call(Call("POST", "sql", body=body, patience=_QUERY_SECONDS))
+    rows: Rows[R] = Rows(answer, into)
     for warning in rows.warnings:
         warn(warning)
     return rows
@@ -106,19 +89,21 @@ def sql(
 
 def watch(
     session: Session,
-    statement: str,
+    statement: str | Statement[R],
     args: Args = (),
     *,
+    into: TypeForm[R] = UNTYPED,
     strict: bool = False,
     fail_on_warning: bool = False,
     stop: Stop | None = None,
-) -> Iteration[Rows]:
+) -> Iteration[Rows[R]]:
     """Yields the answer to a query, and again whenever it has changed, through any outage.
 
     `stop` is as in `follow`.
     """
     yield StopOn(stop)
-    body = _query(statement, args) | present(strict=strict, fail_on_warning=fail_on_warning or None)
+    body, into = _query(statement, args, into)
+    body |= present(strict=strict, fail_on_warning=fail_on_warning or None)
     call = Call("POST", "sql/watch", body=body, wait=_SILENCE_SECONDS, patience=_QUERY_SECONDS, stream=True)
     last = None
     warned: list[str] = []
@@ -129,7 +114,7 @@ def watch(
             while chunk := (yield from session.receive(_SILENCE_SECONDS)):
                 *messages, buffer = (buffer + chunk).split(b"\n\n")
                 for answer in filter(None, map(_parse_message, messages)):
-                    rows = Rows(answer)
+                    rows: Rows[R] = Rows(answer, into)
                     for warning in rows.warnings:
                         if str(warning) not in warned:
                             warn(warning)

@@ -11,6 +11,7 @@ from ._answers import readable
 from ._decode import decode_state
 from ._effects import Emit, Iteration, Operation
 from ._events import Query, fix_position, freshness, selection
+from ._fold import Fold
 from ._json import Json, format_duration, present
 from ._misfit import Misfit
 from ._points import Expect, HasPosition, Point, Position, Revision, checked_expect, format_point
@@ -65,7 +66,7 @@ def state(
     session: Session,
     stream: str,
     *,
-    fold: str | None = None,
+    fold: str | Fold[S] | None = None,
     into: TypeForm[S] = UNTYPED,
     at: Point | Revision | None = None,
     occurred: bool = False,
@@ -76,9 +77,13 @@ def state(
     """Returns the state of a stream by its declared fold, or else its merged data.
 
     With `into`, such as a dataclass, the state is an instance of it. Its defaults do not apply.
+    A `Fold` gives both the name and `into`.
     With `occurred`, the events count that had occurred by the time `at`, whenever they were recorded.
     With `or_initial`, a stream that is new or deleted has the fold's initial state, and no revision.
     """
+    if isinstance(fold, Fold):
+        into = fold.into if into is UNTYPED else into
+        fold = fold.name
     params = freshness(local, wait_for) | {"stream": stream, "fold": fold}
     try:
         answer = yield from session.get(

@@ -10,8 +10,9 @@ from typing import Generic, TypeVar
 from uuid import uuid4
 
 from ._events import parse_event
+from ._fold import Fold
 from ._json import dumps, loads
-from ._load import Decider, Fold
+from ._load import Decider
 from ._parts import NewEvent, Part, encode
 from ._test_process import binary, firn_up
 from ._test_server import AsyncFirnServer, FirnServer, Idle, start_async_firn, start_firn

@@ -1,0 +1,30 @@
+"""A fold that is declared in the store."""
+
+from collections.abc import Callable
+from dataclasses import KW_ONLY, dataclass
+from typing import Any, Generic
+
+from typing_extensions import TypeForm, TypeVar
+
+from ._typed import UNTYPED
+
+F = TypeVar("F", default=Any)
+
+
+@dataclass(frozen=True)
+class Fold(Generic[F]):
+    """Takes the place of a decider: the node computes the state, by the fold declared under `name`.
+
+    The state is read into the class `into`, or else is parsed JSON. `on_partial` is as for a decider.
+    `on_rounded` likewise gets a state for which a rule or an upcaster has lost digits.
+    """
+
+    name: str
+    _: KW_ONLY
+    into: TypeForm[F] = UNTYPED
+    on_partial: Callable[[F], F] | None = None
+    on_rounded: Callable[[F], F] | None = None
+
+    def __post_init__(self) -> None:
+        if not self.name:  # the node would choose a fold
+            raise ValueError("the fold's name is empty; pass the name of a declared fold")

@@ -1,0 +1,93 @@
+"""The answer to a query, as dicts or as instances of a class."""
+
+from base64 import b64decode
+from collections.abc import Callable
+from datetime import timedelta
+from decimal import Decimal
+from typing import Any
+
+from typing_extensions import TypeVar
+
+from ._answers import readable
+from ._classes import is_record
+from ._decode import alternatives, decoder_of_class, fields_of
+from ._json import Json, parse_time
+from ._misfit import Misfit
+from ._points import Position
+from ._typed import UNTYPED
+from ._warnings import FirnWarning
+from .errors import DecodeError
+
+R = TypeVar("R", default=dict[str, Any])
+
+_Parser = Callable[[Any], Any]
+_PARSERS: dict[str, _Parser] = {"real": float, "decimal": Decimal, "time": parse_time, "blob": b64decode}
+
+
+class Rows(list[R]):
+    """The answer to a query, as of `position`.
+
+    Its views lack `failed` rows, the beginning of `partial` rows, and `keyless` events.
+    `warnings` says that in words, and whatever else is doubtful.
+    `elapsed` is the time that the node took. A watch gives None.
+    """
+
+    def __init__(self, answer: Json, into: Any = UNTYPED) -> None:
+        self.columns: list[str] = answer["columns"]
+        self.position = Position(answer["position"])
+        self.failed = self.partial = self.keyless = 0
+        for view in answer["views"].values():
+            self.failed += view["failed"]
+            self.partial += view.get("partial", 0)
+            self.keyless += view.get("keyless", 0)
+        self.elapsed = timedelta(milliseconds=float(answer["elapsed_ms"])) if "elapsed_ms" in answer else None
+        self.warnings = [FirnWarning(each["message"], each["kind"]) for each in answer.get("warnings", ())]
+        if len(set(self.columns)) < len(self.columns):
+            raise ValueError(f"the columns {self.columns} repeat a name; rename one with AS")
+        kinds = dict(zip(self.columns, answer["types"], strict=True))
+        if into is UNTYPED:
+            parsers = {name: _PARSERS[kind] for name, kind in kinds.items() if kind in _PARSERS}
+        else:
+            parsers = _parsers_for(into, kinds)
+        for row in readable(answer["rows"], "a value in the rows"):
+            cells: Any = dict(zip(self.columns, row, strict=True))
+            for name, parse in parsers.items():
+                if cells[name] is not None:
+                    cells[name] = parse(cells[name])
+            self.append(cells if into is UNTYPED else _instance(into, cells, len(self)))
+
+
+def check_row_class(into: Any) -> None:
+    if into is not UNTYPED and not is_record(into):
+        raise TypeError(
+            f"into is {into!r}; pass a dataclass or a pydantic model with a field for each column"
+        )
+
+
+def _parsers_for(cls: type, kinds: dict[str, str | None]) -> dict[str, _Parser]:
+    """Most cells stay JSON, for the class's own decoder. A computed column gets its type from its values."""
+    parsers: dict[str, _Parser] = {}
+    for name, annotation in fields_of(cls, kinds).items():
+        if name not in kinds:  # it must not pass as a column that is always NULL
+            message = f"the result has no column {name!r}, only {', '.join(kinds)}"
+            raise _error(f"{message}; select it, or correct {cls.__name__}", "/" + name)
+        members, kind = alternatives(annotation), kinds[name]
+        if kind == "integer" and bool in members and int not in members:
+            parsers[name] = lambda cell: {0: False, 1: True}.get(cell, cell)
+        elif kind in _PARSERS and (kind == "blob" or object in members or Any in members):
+            parsers[name] = _PARSERS[kind]
+    return parsers
+
+
+def _instance(cls: type, cells: Json, index: int) -> Any:
+    try:
+        return decoder_of_class(cls, True)(cells)
+    except Misfit as misfit:
+        message = f"row {index} of the result does not match {cls.__name__}: {misfit}"
+        raise _error(message, misfit.path) from misfit.__cause__
+
+
+def _error(message: str, field: str) -> DecodeError:
+    error = DecodeError(message)
+    error.field = field
+    return error

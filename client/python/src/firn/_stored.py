@@ -1,0 +1,45 @@
+"""Annotations that say how a field of a dataclass is stored."""
+
+from dataclasses import dataclass, fields
+from functools import lru_cache
+from typing import Annotated, Any, TypeAlias, TypeVar, get_args, get_origin, get_type_hints
+
+T = TypeVar("T")
+
+_OMIT_NONE = object()
+
+Omittable: TypeAlias = Annotated[T | None, _OMIT_NONE]
+"""As in `tip: Omittable[int] = None`. The field is left out of the data if it is None."""
+
+
+@dataclass(frozen=True)
+class StoredAs:
+    """As in `from_: Annotated[str, StoredAs("from")]`. The data has the field under this name."""
+
+    name: str
+
+
+@dataclass(frozen=True)
+class Marks:
+    names: dict[str, str]  # in the data, by attribute, where these differ
+    omittable: frozenset[str]  # attributes
+
+    def __bool__(self) -> bool:
+        return bool(self.names or self.omittable)
+
+
+@lru_cache(maxsize=1024)
+def marks_of(cls: Any) -> Marks:
+    try:
+        hints = get_type_hints(cls, include_extras=True)
+    except (NameError, TypeError):  # a local class may be a command's input, which is only written
+        hints = {field.name: field.type for field in fields(cls)}
+    marks = {field.name: _marks_in(hints[field.name]) for field in fields(cls)}
+    names = {name: m.name for name, own in marks.items() for m in own if isinstance(m, StoredAs)}
+    if len({names.get(name, name) for name in marks}) < len(marks):
+        raise TypeError(f"two fields of {cls.__name__} are stored under one name; correct their StoredAs")
+    return Marks(names, frozenset(name for name, own in marks.items() if any(m is _OMIT_NONE for m in own)))
+
+
+def _marks_in(hint: Any) -> tuple[object, ...]:
+    return get_args(hint)[1:] if get_origin(hint) is Annotated else ()
