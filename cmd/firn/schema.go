@@ -36,6 +36,7 @@ named order.undeclared.
 Schemas do not affect stored events. Use firn schema check to list the stored events
 that do not match a schema.`
 	cmd.AddCommand(newSchemaCreateCommand(c), newSchemaCheckCommand(c), newSchemaSuggestCommand(c), newListCommand(c, "List the schemas", firn.SchemaDefinition), show, rollback, undefine)
+	cmd.AddCommand(newEditorSchemaCommand(c))
 	return cmd
 }
 

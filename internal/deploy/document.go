@@ -41,6 +41,9 @@ func (f *File) documents() (all []*Document, _ error) {
 	if len(bytes.TrimSpace(text)) == 0 {
 		return nil, firn.Errorf(firn.ErrInvalid, "%s: the file is empty; remove it, or restore its text", f.Path)
 	}
+	if err := refuseEditorSchema(f.Path, text); err != nil {
+		return nil, err
+	}
 	parts := [][]int{{0, 0}}
 	if _, err := strictyaml.Document(text, "file"); err != nil {
 		parts = append(parts, documentMarker.FindAllIndex(text, -1)...)
