@@ -31,6 +31,7 @@ type upOptions struct {
 	temp  bool
 	apply string // the definitions; "": none
 	watch bool
+	types string // the module to generate; "": none
 
 	stopOnEOF   bool
 	testClock   bool
@@ -63,7 +64,8 @@ With --apply, the definitions in DIR are deployed as by firn apply, before the c
 reported as ready. The plan goes to standard error. With --watch, each save is deployed
 too, and an error in a file does not stop the cluster. A harmful change requires
 confirmation on a terminal, except with --temp. If the store has users, pass
---token-file; contexts and the environment do not apply.
+--token-file; contexts and the environment do not apply. With --types, each deployment
+first writes a module, like firn types.
 
 With --example, the first start fills the store with a generated shop: six months of
 orders, a fold, views, an upcaster, consumer groups, deadlines, and a stuck order.
@@ -88,6 +90,7 @@ of standard input. A test that holds a pipe to it then leaves no server running,
 the test is killed.`,
 		Example: `  firn up
   firn up --apply definitions --watch
+  firn up --apply definitions --watch --types src/firn.gen.ts
   firn up --example
   firn up --example --live
   firn up --temp --test-clock
@@ -129,6 +132,7 @@ the test is killed.`,
 	f.BoolVar(&o.temp, "temp", false, "store the data in a temporary directory that is removed on exit")
 	flags.AddDirectory(f, &o.apply, "apply", "", "deploy the definitions in this directory at the start, like firn apply")
 	f.BoolVar(&o.watch, "watch", false, "with --apply: deploy again whenever a file is saved")
+	f.StringVar(&o.types, "types", "", "with --apply: also write the generated types to this .ts or .py file, like firn types")
 	f.BoolVar(&o.stopOnEOF, "stop-on-stdin-close", false, "stop when standard input is closed, such as a pipe from a parent process that has ended")
 	f.BoolVar(&o.testClock, "test-clock", false, "let firn clock advance move the time forward; requires --temp, and excludes --bucket and --from")
 	f.BoolVar(&o.example, "example", false, "start with a generated example shop, stored in ./"+exampleDir)
@@ -151,6 +155,8 @@ func (o *upOptions) check(dirGiven bool) error {
 		return usage("--temp cannot be combined with --dir; use --dir to keep the data, or --temp to discard it")
 	case o.watch && o.apply == "":
 		return usage("--watch requires --apply, the directory of definitions to watch")
+	case o.types != "" && o.apply == "":
+		return usage("--types requires --apply, the directory of definitions; without a cluster, use firn types")
 	}
 	return nil
 }

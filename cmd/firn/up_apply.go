@@ -36,6 +36,9 @@ func (o *upOptions) checkApply() error {
 	if o.apply == "" {
 		return nil
 	}
+	if _, err := generatorFor(o.types); err != nil && o.types != "" {
+		return err
+	}
 	definitions, err := os.Stat(o.apply)
 	if err != nil && (o.watch || o.example) { // it may be created later
 		return nil
@@ -94,6 +97,9 @@ func (d *upDeployer) deploy(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := d.writeTypes(ctx, c); err != nil {
+		return err
+	}
 	cmd := &cobra.Command{Use: "up"}
 	cmd.SetContext(ctx)
 	err = c.connected(cmd, func(s *session) error {
@@ -129,6 +135,19 @@ func (d *upDeployer) load(c *console, o *applyOptions) (*deploy.Set, error) {
 	}
 	d.previous = set
 	return set, nil
+}
+
+// writeTypes lets a watch continue after an error, so that a broken query keeps no definition from being deployed.
+func (d *upDeployer) writeTypes(ctx context.Context, c *console) error {
+	if d.options.types == "" {
+		return nil
+	}
+	err := c.writeTypes(ctx, d.options.apply, d.options.types)
+	if err == nil || d.watcher == nil || ctx.Err() != nil {
+		return err
+	}
+	fmt.Fprintf(c.err, "firn: %s was not updated: %s\n", d.options.types, errorText(err))
+	return nil
 }
 
 // decide returns nil if a plan is to be applied.

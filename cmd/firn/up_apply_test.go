@@ -128,6 +128,8 @@ func TestUpApplyRefusals(t *testing.T) {
 	t.Parallel()
 	c, dir := newCLI(t), t.TempDir()
 	c.fails(exitUsage, "--watch requires --apply", "up", "--watch")
+	c.fails(exitUsage, "--types requires --apply", "up", "--types", "firn.ts")
+	c.fails(exitUsage, ".py", "up", "--temp", "--apply", dir, "--types", "firn.txt")
 	c.fails(exitUsage, "--apply: ", "up", "--temp", "--apply", filepath.Join(dir, "missing"))
 	c.fails(exitUsage, "is inside --apply", "up", "--apply", dir, "--watch", "--dir", filepath.Join(dir, "a", "data"))
 	saveFile(t, dir, "pay.yaml", "view: pay")
@@ -191,6 +193,22 @@ func TestUpWatchOutlastsBrokenFiles(t *testing.T) {
 	u.stop()
 	if u.ends(exitDone); strings.Count(u.out.text, "\n") != 1 {
 		t.Errorf("standard output has more than the node: %s", u.out.text)
+	}
+}
+
+func TestUpWatchWritesTypes(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	module := filepath.Join(dir, "firn.ts")
+	saveFile(t, dir, "pay.yaml", viewWithSum("11"))
+	saveFile(t, dir, "queries.sql", "-- name: sums\nSELECT summ FROM pay;\n")
+	startUp(t, false, nil, "--apply", dir, "--temp", "--types", module).ends(exitUsage)
+	u := startUp(t, false, nil, "--apply", dir, "--watch", "--temp", "--types", module)
+	u.says("firn.ts was not updated", "summ", "applied 1 change", "watching")
+	saveFile(t, dir, "queries.sql", "-- name: sums\nSELECT sum FROM pay;\n")
+	u.says("wrote ", "no changes")
+	if text, err := os.ReadFile(module); err != nil || !strings.Contains(string(text), "SELECT sum FROM pay") {
+		t.Errorf("%v:\n%s", err, text)
 	}
 }
 
