@@ -129,7 +129,7 @@ line 8: "A" occurs twice in on, first on line 5
 line 5: the rule for A: the jq expression ` + "`now`" + `: now is disabled: the result would depend on the clock; use the event's time
 line 6: the rule for B: the jq expression ` + "`.a | nosuch`" + `: there is no function nosuch with 0 arguments
 line 7: the rule for C must be a string, not a list
-line 9: unknown key "when"; a fold has fold, category, permanent, numbers, initial, on, constraints, conserved and unique`,
+line 9: unknown key "when"; a fold has fold, category, permanent, numbers, state, initial, on, constraints, conserved and unique`,
 		`{}`:                                                        "line 1: fold is missing\nline 1: category is missing\nline 1: on is missing",
 		`{fold: "", category: "", on: {}}`:                          "fold and category must not be empty",
 		`{fold: merge, category: c, on: {}}`:                        "merge is the name of the built-in fold",
@@ -324,4 +324,12 @@ func BenchmarkDeclared(b *testing.B) {
 		compute(b, f, nil, events...)
 	}
 	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*len(events)), "ns/event")
+}
+
+func TestAStateSchemaKeepsTheVersion(t *testing.T) {
+	const text = "fold: f\ncategory: a\non: {T: .n += 1}\n"
+	plain, described := decimalFold(t, text), decimalFold(t, text+"state: {type: object}")
+	if string(described.StateSchema()) != `{"type":"object"}` || described.Version(nil) != plain.Version(nil) {
+		t.Errorf("the schema is %s, and the versions are %v and %v", described.StateSchema(), plain.Version(nil), described.Version(nil))
+	}
 }

@@ -46,6 +46,7 @@ var pagesRun = []string{
 	"docs/guides/time-travel.md",
 	"docs/guides/upcasters.md",
 	"docs/guides/tracing.md",
+	"docs/guides/types.md",
 	"docs/learn/concepts.md",
 	"docs/learn/event-design.md",
 	"docs/learn/tutorial.md",
@@ -58,7 +59,7 @@ var pagesRun = []string{
 //   - A command may fail only if a claim says so; see saysFailure.
 //   - A command may print a note or a warning only if a claim quotes a part of that line.
 //   - Blocks of other languages, such as console, are left out.
-//   - A yaml block that begins with "# NAME.yaml" is written to that file.
+//   - A yaml block that begins with "# NAME.yaml" is written to that file, and likewise an sql block.
 //
 // Without curl or jq, a page is run up to the first command that needs one. The gate has both.
 func TestPages(t *testing.T) {
@@ -112,14 +113,14 @@ echo $word \
 
 var (
 	fencedBlock = regexp.MustCompile("(?ms)^ *```(\\w*)\n(.*?)^ *```$")
-	yamlName    = regexp.MustCompile(`^# ([\w./-]+\.yaml)\n`)
+	fileName    = regexp.MustCompile(`^(?:#|--) ([\w./-]+\.(yaml|sql))\n`)
 	claim       = regexp.MustCompile(`(?m)^ *# → '?(.+?)'?$`)
 	hereWord    = regexp.MustCompile(`<<-? ?['"]?([A-Za-z]+)`)
 	extraTool   = regexp.MustCompile(`(?m)(?:^|[|(;&])\s*(curl|jq)\s`)
 	upAddress   = regexp.MustCompile(`(?:127\.0\.0\.1|localhost):74([02])\d`)
 
 	// An error often repeats the name that was asked for, so not every claim excuses a failure.
-	saysFailure = regexp.MustCompile(`(?i)conflict|not.found|invalid|forbidden|refuse|fail|error`)
+	saysFailure = regexp.MustCompile(`(?i)conflict|not.found|invalid|forbidden|refuse|fail|error|out of date`)
 
 	// remark matches what a command says beside its result. A receipt only says what it has done, or how to undo that.
 	remark    = regexp.MustCompile(`(?m)^(note: |warning: |firn: |! ).*`)
@@ -139,7 +140,7 @@ func examplesOf(page string) (all []example) {
 	for _, at := range fencedBlock.FindAllStringSubmatchIndex(page, -1) {
 		language, body := page[at[2]:at[3]], page[at[4]:at[5]]
 		number := 1 + strings.Count(page[:at[4]], "\n")
-		if name := yamlName.FindStringSubmatch(body); language == "yaml" && name != nil {
+		if name := fileName.FindStringSubmatch(body); name != nil && name[2] == language {
 			all = append(all, example{number, "mkdir -p " + path.Dir(name[1]) + " && cat >" + name[1] + " <<'FILE'\n" + body + "FILE\n"})
 		}
 		if language != "sh" {

@@ -193,5 +193,8 @@ func hintAmong(name string, names []string, written func(string) string) string 
 	if names = slices.Compact(slices.Sorted(slices.Values(names))); len(names) == 0 || len(names) > listedMax {
 		return "correct it, or add it to the schema"
 	}
+	if len(names) == 1 {
+		return "use " + written(names[0]) + ", or add it to the schema"
+	}
 	return "use one of " + strings.Join(names, ", ") + ", or add it to the schema"
 }

@@ -8,7 +8,9 @@ import (
 // intersectionsMax bounds the work for one schema, which allOf within anyOf can make exponential.
 const intersectionsMax = 100_000
 
-// intersect returns the type of the values that both types have.
+// Intersect returns the type of the values that both types have.
+func Intersect(a, b *Type) *Type { return new(reducer).intersect(a, b) }
+
 func (r *reducer) intersect(a, b *Type) *Type {
 	switch r.intersections++; {
 	case a.Kind == Unknown:

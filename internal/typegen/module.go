@@ -45,23 +45,11 @@ type fold struct {
 // NewModule takes the views and the queries with their columns.
 func NewModule(set *deploy.Set, views, queries []*namedquery.Query) (*Module, error) {
 	m := &Module{views: views, queries: queries}
-	for _, item := range set.Present(deploy.Schema) {
-		e := event{EventSchema: item.Schema()}
-		var err error
-		if e.data, err = schematype.Parse(e.Schema); err != nil {
-			return nil, fmt.Errorf("%s: %w", item.Place(), err)
-		}
-		if e.data.Kind != schematype.Never {
-			m.events = append(m.events, e)
-		}
+	if err := m.addEvents(set.Present(deploy.Schema)); err != nil {
+		return nil, err
 	}
-	slices.SortFunc(m.events, func(a, b event) int {
-		return cmp.Or(cmp.Compare(a.Type, b.Type), cmp.Compare(a.Version, b.Version), cmp.Compare(a.Category, b.Category))
-	})
-	var folds []*snapshot.Declared
 	for _, item := range set.Present(deploy.Fold) {
-		folds = append(folds, item.Fold())
-		if err := m.addFold(folds[len(folds)-1]); err != nil {
+		if err := m.addFold(item.Fold()); err != nil {
 			return nil, fmt.Errorf("%s: %w", item.Place(), err)
 		}
 	}
@@ -74,12 +62,32 @@ func NewModule(set *deploy.Set, views, queries []*namedquery.Query) (*Module, er
 	for _, item := range set.Present(deploy.Upcaster) {
 		upcasters = append(upcasters, item.Upcaster())
 	}
-	registry, err := upcaster.NewRegistry(upcasters...)
-	if err != nil {
-		return nil, err
+	return m, m.noteMissingSchemas(upcasters)
+}
+
+func (m *Module) addEvents(schemas []*deploy.Item) error {
+	for _, item := range schemas {
+		e := event{EventSchema: item.Schema()}
+		var err error
+		if e.data, err = schematype.Parse(e.Schema); err != nil {
+			return fmt.Errorf("%s: %w", item.Place(), err)
+		}
+		m.events = append(m.events, e)
 	}
-	m.noteMissingSchemas(folds, upcasters, registry)
-	return m, nil
+	slices.SortFunc(m.events, func(a, b event) int {
+		return cmp.Or(cmp.Compare(a.Type, b.Type), cmp.Compare(a.Version, b.Version), cmp.Compare(a.Category, b.Category))
+	})
+	// An event must match the schema of its category, and that for all.
+	var forAll *event
+	for i := range m.events {
+		if e := &m.events[i]; e.Category == "" {
+			forAll = e
+		} else if forAll != nil && forAll.Type == e.Type && forAll.Version == e.Version {
+			e.data = schematype.Intersect(forAll.data, e.data)
+		}
+	}
+	m.events = slices.DeleteFunc(m.events, func(e event) bool { return e.data.Kind == schematype.Never })
+	return nil
 }
 
 func (m *Module) addFold(declared *snapshot.Declared) (err error) {
@@ -94,34 +102,31 @@ func (m *Module) addFold(declared *snapshot.Declared) (err error) {
 	return err
 }
 
-// noteMissingSchemas finds events that a client with the module's declarations would refuse to read.
-func (m *Module) noteMissingSchemas(folds []*snapshot.Declared, upcasters []*upcaster.Definition, registry *upcaster.Registry) {
-	if len(m.events) == 0 {
-		return
-	}
-	check := func(category, typ string, version uint32) {
-		today := registry.Names(category+"-1", typ, version)[0]
-		isDeclared := slices.ContainsFunc(m.events, func(e event) bool {
-			return e.Type == today && (e.Category == "" || e.Category == category) && !registry.For(category).Applies(e.Type, e.Version)
-		})
-		note := fmt.Sprintf("the module lacks %.64q as readers get it; add a schema for its newest version", today)
-		if !isDeclared && !slices.Contains(m.Notes, note) {
-			m.Notes = append(m.Notes, note)
-		}
+// noteMissingSchemas finds the events that an upcaster takes to a type or version without a schema. A
+// client with the module's declarations could append them, but not read them.
+func (m *Module) noteMissingSchemas(upcasters []*upcaster.Definition) error {
+	registry, err := upcaster.NewRegistry(upcasters...)
+	if err != nil {
+		return err
 	}
 	for _, e := range m.events {
-		check(e.Category, e.Type, e.Version)
+		categories := []string{e.Category}
 		for _, u := range upcasters {
-			if e.Category == "" && u.Category != "" {
-				check(u.Category, e.Type, e.Version)
+			categories = append(categories, cmp.Or(e.Category, u.Category))
+		}
+		for _, category := range categories {
+			today := registry.Names(category+"-1", e.Type, e.Version)[0]
+			isDeclared := slices.ContainsFunc(m.events, func(newest event) bool {
+				covers := newest.Category == "" || newest.Category == category
+				return newest.Type == today && covers && !registry.For(category).Applies(newest.Type, newest.Version)
+			})
+			note := fmt.Sprintf("the module cannot read %.64q as an upcaster leaves it; add a schema for its newest version", today)
+			if !isDeclared && !slices.Contains(m.Notes, note) {
+				m.Notes = append(m.Notes, note)
 			}
 		}
 	}
-	for _, f := range folds {
-		for _, typ := range slices.DeleteFunc(f.Types(), f.Refuses) {
-			check(f.Category(), typ, 1)
-		}
-	}
+	return nil
 }
 
 // versions returns the events of each type.

@@ -54,7 +54,7 @@ func (m *Module) Python() []byte {
 	if w.imports["firn"] {
 		imports.WriteString("\nimport firn\n")
 	}
-	return fmt.Appendf(nil, "# %s\n\n%s%s", Marker, strings.TrimLeft(imports.String(), "\n"), w.String())
+	return fmt.Appendf(nil, "# %s\n# fmt: off\n\n%s%s", Marker, strings.TrimLeft(imports.String(), "\n"), w.String())
 }
 
 func (w *python) use(name string) string {
@@ -309,5 +309,9 @@ func (w *python) writeQuery(q *namedquery.Query, row string) {
 		line = strings.ReplaceAll(escaped(line, "", pythonEscape), `""`, `"\"`)
 		w.WriteString(strings.TrimRight("\n        "+line, " "))
 	}
-	fmt.Fprintf(w, "\n        \"\"\",\n        %s\n        into=%s,\n    )\n", list("{", args, "},", pythonMargin, "        ", "    "), row)
+	w.WriteString("\n        \"\"\",\n")
+	if args != nil {
+		fmt.Fprintf(w, "        %s\n", list("{", args, "},", pythonMargin, "        ", "    "))
+	}
+	fmt.Fprintf(w, "        into=%s,\n    )\n", row)
 }

@@ -2,6 +2,7 @@
 fold: account
 category: account
 permanent: true
+state: {required: [balance], properties: {balance: {type: integer}}}
 initial: {balance: 0}
 on:
   Credited: .balance += $event.data.cents

@@ -1,47 +1,14 @@
-"""The events that the worker reads. Version 2 renames amount to cents."""
+"""Both versions of a request and its timeout. Version 2 renames amount to cents."""
 
-from dataclasses import dataclass
-
-import firn
-
-
-@firn.event("PayoutRequested")
-@dataclass(frozen=True)
-class RequestedV1:
-    account: str
-    amount: int
-
-
-@firn.event("PayoutRequested", schema=2)
-@dataclass(frozen=True)
-class RequestedV2:
-    account: str
-    cents: int
-
-
-@firn.event("PayoutTimedOut")
-@dataclass(frozen=True)
-class TimedOutV1:
-    account: str
-    amount: int
-
-
-@firn.event("PayoutTimedOut", schema=2)
-@dataclass(frozen=True)
-class TimedOutV2:
-    account: str
-    cents: int
-
-
-PayoutEvent = RequestedV1 | RequestedV2 | TimedOutV1 | TimedOutV2
+from firn_types import PayoutEvent, PayoutRequestedV1, PayoutRequestedV2, PayoutTimedOutV1, PayoutTimedOutV2
 
 
 def new_events(version: int, account: str, cents: int) -> tuple[PayoutEvent, PayoutEvent]:
     """Returns a request and its timeout."""
     if version == 2:
-        return RequestedV2(account, cents), TimedOutV2(account, cents)
-    return RequestedV1(account, cents), TimedOutV1(account, cents)
+        return PayoutRequestedV2(account=account, cents=cents), PayoutTimedOutV2(account=account, cents=cents)
+    return PayoutRequestedV1(account=account, amount=cents), PayoutTimedOutV1(account=account, amount=cents)
 
 
 def cents_of(data: PayoutEvent) -> int:
-    return data.amount if isinstance(data, RequestedV1 | TimedOutV1) else data.cents
+    return data.amount if isinstance(data, PayoutRequestedV1 | PayoutTimedOutV1) else data.cents

@@ -3,7 +3,8 @@
 from datetime import timedelta
 from typing import Literal, Protocol
 
-from payout_events import PayoutEvent, cents_of, new_events
+from firn_types import Credited, Debited, PayoutEvent
+from payout_events import cents_of, new_events
 
 from firn import CancelSchedule, Event, Firn, NewEvent, SetSchedule
 from firn.errors import ConflictError
@@ -24,7 +25,7 @@ def request(db: Firn, payout: str, account: str, cents: int, version: int = 1) -
     timeout = NewEvent(payout, timed_out, unless_has=["PayoutPaid", "PayoutRefunded"])
     db.append(
         NewEvent(payout, requested, expect="none"),
-        NewEvent(account, "Debited", {"cents": cents}),
+        NewEvent(account, Debited(cents=cents)),
         SetSchedule(f"{payout}/timeout", timedelta(days=14), [timeout]),
     )
 
@@ -37,7 +38,7 @@ def handle(db: Firn, provider: Provider, event: Event[PayoutEvent]) -> None:
         return
 
     outcome = "PayoutPaid" if status == "paid" else "PayoutRefunded"
-    refund = [] if status == "paid" else [NewEvent(account, "Credited", {"cents": cents})]
+    refund = [] if status == "paid" else [NewEvent(account, Credited(cents=cents))]
     once = NewEvent(payout, outcome, unless_has=["PayoutPaid", "PayoutRefunded"])
     try:
         db.append(*refund, once, CancelSchedule(f"{payout}/timeout"))

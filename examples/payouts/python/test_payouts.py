@@ -8,7 +8,16 @@ from pathlib import Path
 
 import pytest
 from fake_provider import FakeProvider, Fault
-from payout_events import PayoutEvent, RequestedV1, TimedOutV1
+from firn_types import (
+    Credited,
+    Folds,
+    Groups,
+    PayoutEvent,
+    PayoutRequestedV1,
+    PayoutTimedOutV1,
+    payout_statuses,
+    totals_by_status,
+)
 from payouts import handle, request
 
 from firn import ConflictError, ConstraintError, Delivery, Firn, NewEvent
@@ -21,7 +30,7 @@ ANN, FUNDS = "account-ann", 1_000_000
 @pytest.fixture
 def server() -> Iterator[FirnServer]:
     with start_firn(EXAMPLE / "definitions", test_clock=True) as server:
-        server.db.append(NewEvent(ANN, "Credited", {"cents": FUNDS}))
+        server.db.append(NewEvent(ANN, Credited(cents=FUNDS)))
         yield server
 
 
@@ -48,16 +57,16 @@ def worker(db: Firn, provider: FakeProvider, old: bool = False) -> Iterator[list
 
     def work(stop: threading.Event) -> None:
         if old:
-            db.work("payouts", handler, events=RequestedV1 | TimedOutV1, stop=stop)
+            db.work(Groups.payouts, handler, events=PayoutRequestedV1 | PayoutTimedOutV1, stop=stop)
         else:
-            db.work("payouts", handler, events=PayoutEvent, concurrency=4, stop=stop)
+            db.work(Groups.payouts, handler, events=PayoutEvent, concurrency=4, stop=stop)
 
     with background(work):
         yield deliveries
 
 
 def spent(db: Firn) -> int:
-    return FUNDS - int(db.state(ANN).state["balance"])
+    return FUNDS - db.state(ANN, fold=Folds.account).state.balance
 
 
 def test_a_payout_is_refunded_after_14_days(server: FirnServer) -> None:
@@ -92,7 +101,7 @@ def test_no_payout_is_both_paid_and_refunded(server: FirnServer) -> None:
 
     def check(stage: int, parked: int) -> None:
         assert server.wait_until_idle("payouts") == Idle(parked=parked)
-        statuses = {row["_key"]: row["status"] for row in db.sql("SELECT _key, status FROM payouts")}
+        statuses = {row.payout: row.status for row in db.sql(payout_statuses())}
         assert statuses == {payout: want[stage] for payout, (_, want) in cases.items()}
 
     with worker(db, provider):
@@ -151,5 +160,5 @@ def test_a_field_is_renamed_under_load(server: FirnServer) -> None:
     assert (later[-1].event.type, later[-1].event.schema) == ("PayoutTimedOut", 2)
     assert next(db.read(f"payout-{sent}", raw=True)).schema == 2
     assert spent(db) == sum(provider.paid.values()) == sent
-    totals = db.sql("SELECT status, sum(cents) AS cents FROM payouts GROUP BY status ORDER BY status")
-    assert totals == [{"status": "paid", "cents": sent}, {"status": "refunded", "cents": 2500}]
+    totals = {row.status: row.cents for row in db.sql(totals_by_status())}
+    assert totals == {"paid": sent, "refunded": 2500}

@@ -1,0 +1,15 @@
+type: PayoutRequested
+version: 2
+category: payout
+schema:
+  required: [account, cents]
+  properties: {account: {type: string}, cents: {type: integer}}
+  additionalProperties: false
+---
+type: PayoutTimedOut
+version: 2
+category: payout
+schema:
+  required: [account, cents]
+  properties: {account: {type: string}, cents: {type: integer}}
+  additionalProperties: false

@@ -1,0 +1,89 @@
+package typegen
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/firndb/firn/internal/deploy"
+)
+
+func moduleOf(t *testing.T, documents ...string) *Module {
+	t.Helper()
+	set, err := deploy.Load([]deploy.File{{Path: "a.yaml", Text: []byte(strings.Join(documents, "\n---\n"))}}, deploy.Parsers{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	m, err := NewModule(set, nil, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return m
+}
+
+func contains(t *testing.T, module []byte, part string) {
+	t.Helper()
+	if !strings.Contains(string(module), part) {
+		t.Errorf("the module lacks %s:\n%s", part, module)
+	}
+}
+
+func TestShapes(t *testing.T) {
+	const closed = "additionalProperties: false"
+	for _, c := range []struct{ schema, typeScript, python string }{
+		{`{minimum: 1}`, "field.unknown", "object"},
+		{`{$ref: "#"}`, "field.unknown", "object"},
+		{`{type: object}`, "field.record(field.unknown)", "dict[str, object]"},
+		{`{properties: {a: true}, additionalProperties: {type: string}}`, "field.record(field.unknown)", "dict[str, object]"},
+		{`{enum: [a, 1, null]}`, `field.nullable(field.union(field.oneOf("a"), field.integer))`, `Literal["a"] | int | None`},
+
+		// A value of the second object would fit the first, and lose a field.
+		{`{anyOf: [{properties: {a: true}}, {properties: {b: true}}]}`, "field.record(field.unknown)", "dict[str, object]"},
+		{`{anyOf: [{properties: {a: true}, required: [a]}, {properties: {b: true}, required: [b]}]}`, "field.record(field.unknown)", "dict[str, object]"},
+		{`{anyOf: [{properties: {a: true}, required: [a], ` + closed + `}, {properties: {a: true, b: true}, required: [a, b], ` + closed + `}]}`,
+			"field.union(EX, EX_)", "EX | EX_"},
+	} {
+		m := moduleOf(t, `{type: E, schema: {required: [x], properties: {x: `+c.schema+`}}}`)
+		contains(t, m.TypeScript(), "  x: "+c.typeScript+",\n")
+		contains(t, m.Python(), "    x: "+c.python+"\n")
+	}
+}
+
+func TestNamesStayText(t *testing.T) {
+	m := moduleOf(t,
+		`{type: "a\"\u2028*/", schema: {description: "x\rimport os\u2028y", properties: {"1 \\\n": {const: "\"\U000E0001"}, class: true, class_: true, ﬁrn: true}}}`,
+		`{type: A, schema: {properties: {A: {properties: {b: true}}}}}`, `{type: Date, schema: true}`, `{type: AA, schema: true}`,
+	)
+	for _, part := range []string{`"a\"\u2028*/": { data: A_,`, "/** x import os y */", `"1 \\\n": field.optional(field.oneOf("\"\udb40\udc01"))`, "const Date_ =", "A: field.optional(AA_)"} {
+		contains(t, m.TypeScript(), part)
+	}
+	for _, part := range []string{`@firn.event("a\"\u2028*/"`, `n_1: Annotated[firn.Omittable[Literal["\"\U000e0001"]], firn.StoredAs("1 \\\n")]`,
+		`class_2: Annotated[firn.Omittable[object], firn.StoredAs("class")]`, " class_: firn", `firn_: Annotated`, "A_2: Annotated[firn.Omittable[AA_]"} {
+		contains(t, m.Python(), part)
+	}
+}
+
+func TestCopiesOfAPartGiveOneDeclaration(t *testing.T) {
+	const schema = `{type: %s, schema: {properties: {price: {$ref: "#/$defs/money"}}, $defs: {money: {properties: {%s: true}}}}}`
+	module := moduleOf(t, fmt.Sprintf(schema, "A", "cents"), fmt.Sprintf(schema, "B", "cents"), fmt.Sprintf(schema, "C", "units")).Python()
+	if got := strings.Count(string(module), "class Money"); got != 2 {
+		t.Errorf("%d classes:\n%s", got, module)
+	}
+}
+
+func TestAModuleGrowsNoFasterThanItsSchema(t *testing.T) {
+	defs := ""
+	for i := range 60 {
+		next := fmt.Sprintf(`{$ref: "#/$defs/d%d"}`, i+1)
+		defs += fmt.Sprintf(`d%d: {type: [array, object], items: %s, additionalProperties: %[2]s}, `, i, next)
+	}
+	if module := moduleOf(t, `{type: E, schema: {$ref: "#/$defs/d0", $defs: {`+defs+`d60: true}}}`).TypeScript(); len(module) > 10_000 {
+		t.Errorf("%d bytes", len(module))
+	}
+}
+
+func TestAnEventHasTheFieldsOfBothItsSchemas(t *testing.T) {
+	m := moduleOf(t, `{type: E, schema: {required: [a], properties: {a: true}}}`, `{type: E, category: x, schema: {required: [b], properties: {b: true}}}`)
+	contains(t, m.Python(), "class XE:\n    a: object\n    b: object\n\n\nXEvent = XE\nAnyEvent = E\n")
+	contains(t, m.TypeScript(), `E: { data: field.unknown }`)
+}
