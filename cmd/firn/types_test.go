@@ -63,7 +63,7 @@ func TestTypesKeepsTheFileInStep(t *testing.T) {
 	}
 
 	c.fails(exitOther, "is out of date", "types", definitions(t, paidSchema), "--out", out, "--check")
-	c.fails(exitUsage, "no such table", "types", withQueries(t, query, paidSchema), "--out", out)
+	c.fails(exitUsage, `there is no table "pays"`, "types", withQueries(t, query, paidSchema), "--out", out)
 	if textOfFile(t, out) != module {
 		t.Error("a failure has changed the module")
 	}
