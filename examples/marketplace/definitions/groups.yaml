@@ -1,0 +1,3 @@
+group: fees
+category: wallet
+types: [FeeDue]
