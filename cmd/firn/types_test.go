@@ -38,6 +38,7 @@ func TestCommittedModulesAreUpToDate(t *testing.T) {
 	for module, dir := range map[string]string{
 		"client/typescript/test/generated.ts":   "client/scenarios/types",
 		"client/python/tests/generated.py":      "client/scenarios/types",
+		"examples/marketplace/src/firn.gen.ts":  "examples/marketplace/definitions",
 		"examples/payouts/python/firn_types.py": "examples/payouts/definitions",
 	} {
 		newCLI(t).ok("types", "../../"+dir, "--out", "../../"+module, "--check")
@@ -130,11 +131,15 @@ expect:
 	}
 
 	renamed := definitions(t, foldOfPays+strings.ReplaceAll(stateOfPays, "sum", "total"))
-	r = c.fails(exitUsage, "the schema under state lacks .sum, which the fold sets", "test", renamed, "-o", "text")
+	r = c.fails(exitUsage, "it sets .sum, which the schema under state lacks", "test", renamed, "-o", "text")
 	if !strings.Contains(r.out, "FAIL the initial state of pay") {
 		t.Errorf("got %s", r.out)
 	}
 	c.fails(exitUsage, "the initial state of pay", "types", renamed, "--out", filepath.Join(t.TempDir(), "types.ts"))
+	const untested = `{fold: f, category: f, state: {properties: {is: {enum: [held, null]}}}, on: {A: .is = "held", B: .is = "hled"}}`
+	if r := c.fails(exitOther, `it sets .is to "hled"`, "test", definitions(t, untested, paysView, paysTest), "--fail-on-warning"); strings.Contains(r.err, "held") {
+		t.Errorf("got %s", r.err)
+	}
 	c.fails(exitUsage, "all.yaml:6: state must be a JSON Schema", "test", definitions(t, foldOfPays+"state: {type: objet}"))
 }
 

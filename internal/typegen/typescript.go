@@ -269,17 +269,19 @@ func (w *typeScript) parameterType(sh shape) string {
 func (w *typeScript) writeQuery(q *namedquery.Query, row string) {
 	w.WriteString("\n")
 	w.writeComment(q.Comment, "")
-	fmt.Fprintf(w, "export function %s(", w.names.claim(camelCase(q.Name)))
-	args := ""
-	if len(q.Params) > 0 {
-		w.WriteString("args: {\n")
-		for _, p := range q.Params {
-			fmt.Fprintf(w, "  %s: %s;\n", p.Name, w.parameterType(shapeOf(p)))
-		}
-		w.WriteString("}")
-		args = " args,"
+	var params []string
+	for _, p := range q.Params {
+		params = append(params, p.Name+": "+w.parameterType(shapeOf(p)))
 	}
-	fmt.Fprintf(w, "): %s<%s> {\n  const sql = `", w.use("type Statement"), row)
+	start, end := "export function "+w.names.claim(camelCase(q.Name))+"(", "): "+w.use("type Statement")+"<"+row+"> {"
+	signature, args := start+end, ""
+	if params != nil {
+		signature, args = start+"args: { "+strings.Join(params, "; ")+" }"+end, " args,"
+	}
+	if params != nil && len(signature) > typeScriptMargin {
+		signature = start + "args: {\n  " + strings.Join(params, ";\n  ") + ";\n}" + end
+	}
+	w.WriteString(signature + "\n  const sql = `")
 	for _, line := range q.Lines() {
 		line = strings.ReplaceAll(escaped(line, "`", typeScriptEscape), "${", `\${`)
 		w.WriteString(strings.TrimRight("\n    "+line, " "))

@@ -35,6 +35,11 @@ export class Field<T> {
     this.convert = convert;
     this.names = names;
   }
+
+  /** Checks and converts parsed JSON, such as a request's body, or throws a `DecodeError`. */
+  parse(value: unknown): T {
+    return decodeAs(this, value, { name: "the data", advice: "correct it" }, undefined);
+  }
 }
 
 /** The part of https://standardschema.dev that this package uses. */

@@ -10,6 +10,7 @@ import {
   events,
   folds,
   groups,
+  Money,
   OrdersRow,
   ordersFrom,
   type Placed,
@@ -107,6 +108,12 @@ test("a union names the field of the shape that came closest", async () => {
   await assert.rejects(firn.sql(`SELECT json('{"n":"1"}') AS value`, [], { shape }), {
     field: "/value/n",
   });
+});
+
+test("a shape parses JSON from elsewhere", () => {
+  assert.deepEqual(Money.parse({ amount: 1.5, currency: "EUR" }), euros("1.5"));
+  const message = "the data: /tip is not declared; correct it";
+  assert.throws(() => Money.parse({ ...euros("1"), tip: 1 }), { name: "DecodeError", message });
 });
 
 /** It only has to compile. */

@@ -87,7 +87,7 @@ async function readBody(request: IncomingMessage) {
 /** Checks the fields and their types. The store checks the schema's bounds and patterns. */
 function parse<T>(shape: Field<T>, body: Buffer): T {
   try {
-    return shape.convert(JSON.parse(body.toString()), "", undefined);
+    return shape.parse(JSON.parse(body.toString()));
   } catch (error) {
     throw new Refusal(400, (error as Error).message);
   }

@@ -142,9 +142,7 @@ export const SalesRow = field.object({
 export type SalesRow = Infer<typeof SalesRow>;
 
 /** What a seller has sold, by item. Refunded orders do not count. */
-export function sales(args: {
-  seller: string;
-}): Statement<SalesRow> {
+export function sales(args: { seller: string }): Statement<SalesRow> {
   const sql = `
     SELECT item, count(*) AS orders, sum(cents) AS cents
     FROM orders

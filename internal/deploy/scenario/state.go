@@ -58,7 +58,7 @@ func (all stateSchemas) initialResults() (failed []Result) {
 	return failed
 }
 
-// notes names the fields that rules set and the schema lacks, also if no test runs those rules.
+// notes names the fields and values that rules set and the schema lacks, also if no test runs those rules.
 func (all stateSchemas) notes() (notes []string) {
 	for _, s := range all {
 		declared, err := schematype.Parse(s.fold.StateSchema())
@@ -69,19 +69,35 @@ func (all stateSchemas) notes() (notes []string) {
 		for _, f := range declared.Fields {
 			names = append(names, f.Name)
 		}
-		for _, name := range slices.Sorted(maps.Keys(namecheck.StateOf(s.fold).Fields)) {
-			if declared.Field(name) != nil {
-				continue
-			}
-			note := fmt.Sprintf("%s: fold %s: the schema under state lacks %s, which the fold sets", s.place, s.fold.Name(), jq.FieldSuffix(name))
-			if near := spelling.Mistyped(name, names); near != "" {
-				notes = append(notes, note+"; did you mean "+jq.FieldSuffix(near)+"?")
-			} else if declared.Others.Kind == schematype.Never {
-				notes = append(notes, note+"; declare the field, or correct its name")
+		note := func(lacking, advice string) {
+			notes = append(notes, fmt.Sprintf("fold %s: it sets %s, which the schema under state lacks; %s (%s)", s.fold.Name(), lacking, advice, s.place))
+		}
+		set := namecheck.StateOf(s.fold).Fields
+		for _, name := range slices.Sorted(maps.Keys(set)) {
+			field := declared.Field(name)
+			switch near := spelling.Mistyped(name, names); {
+			case field == nil && near != "":
+				note(jq.FieldSuffix(name), "did you mean "+jq.FieldSuffix(near)+"?")
+			case field == nil && declared.Others.Kind == schematype.Never:
+				note(jq.FieldSuffix(name), "correct it, or add it to the schema")
+			case field != nil && !set[name].AnyText:
+				for _, text := range textsOutside(field.Type, set[name].Texts) {
+					note(fmt.Sprintf("%s to %q", jq.FieldSuffix(name), text), "correct it, or add it to the enum")
+				}
 			}
 		}
 	}
 	return notes
+}
+
+// textsOutside returns the texts that the enum of a type lacks.
+func textsOutside(t *schematype.Type, texts []string) []string {
+	for _, option := range t.Alternatives() {
+		if option.Values != nil {
+			return slices.DeleteFunc(slices.Clone(texts), func(text string) bool { return slices.Contains(option.Values, text) })
+		}
+	}
+	return nil
 }
 
 // check returns a failure for each stream, at the first event after which its state does not match.
