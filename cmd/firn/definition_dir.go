@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/internal/deploy/namedquery"
 	"github.com/firndb/firn/internal/encoding/textfile"
 	"github.com/firndb/firn/server"
 )
@@ -87,18 +88,23 @@ func (d *definitionDir) read(dir string, parents []os.FileInfo) error {
 	return nil
 }
 
-func (d *definitionDir) readQueries() ([]deploy.File, error) {
+// loadQueries also returns the .sql files that have none.
+func (d *definitionDir) loadQueries() (all []*namedquery.Query, others []string, _ error) {
 	var queries definitionDir
 	for _, path := range d.queries {
 		info, err := os.Stat(path)
 		if err != nil {
-			return nil, usage("%v", err)
+			return nil, nil, usage("%v", err)
 		}
 		if err := queries.add(path, info); err != nil {
-			return nil, err
+			return nil, nil, err
+		}
+		if last := len(queries.files) - 1; !namedquery.HasQueries(queries.files[last]) {
+			queries.files, others = queries.files[:last], append(others, path)
 		}
 	}
-	return queries.files, nil
+	all, err := namedquery.Parse(queries.files)
+	return all, others, err
 }
 
 func (d *definitionDir) add(path string, info os.FileInfo) error {

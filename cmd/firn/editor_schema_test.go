@@ -25,7 +25,7 @@ import (
 )
 
 // These tests hold internal/deploy/editor_schema.json to the parsers. A new key goes into that file,
-// and into testdata/every-key.yaml.
+// and into internal/deploy/testdata/every-key.yaml.
 
 func printedEditorSchema(t *testing.T) any {
 	t.Helper()
@@ -83,7 +83,7 @@ func documentJSON(document any) string {
 
 func everyKeyDocuments(t *testing.T) (all []any) {
 	t.Helper()
-	file, err := os.ReadFile("testdata/every-key.yaml")
+	file, err := os.ReadFile("../../internal/deploy/testdata/every-key.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -52,11 +52,7 @@ there are no tests.`,
 			if err != nil {
 				return err
 			}
-			files, err := dir.readQueries()
-			if err != nil {
-				return err
-			}
-			queries, err := namedquery.Parse(slices.DeleteFunc(files, func(f deploy.File) bool { return !namedquery.HasQueries(f) }))
+			queries, _, err := dir.loadQueries()
 			if err != nil {
 				return err
 			}
@@ -104,6 +100,9 @@ func runTests(s *session, set *deploy.Set, tests []*scenario.Test, queries []*na
 	notes, err := scenario.Notes(s.ctx, set, results)
 	if err != nil {
 		return err
+	}
+	for _, q := range queries {
+		notes = append(notes, q.Warnings...)
 	}
 	if s.printNotes(notes); failed > 0 {
 		return fmt.Errorf("%d of %s failed", failed, plural(uint64(len(results)), "test"))

@@ -139,13 +139,12 @@ func (c *console) loadModule(ctx context.Context, path string) (*typegen.Module,
 	if err := set.CheckAlone(); err != nil {
 		return nil, err
 	}
-	files, err := dir.readQueries()
+	queries, others, err := dir.loadQueries()
 	if err != nil {
 		return nil, err
 	}
-	queries, err := namedquery.Parse(files)
-	if err != nil {
-		return nil, err
+	for _, path := range others {
+		c.warn(path + " is not read; put a line such as -- name: open_orders above each query, with nothing after the name")
 	}
 	var views []*namedquery.Query
 	for _, view := range set.Present(deploy.View) {

@@ -94,16 +94,26 @@ SELECT cents FROM pays;
 -- name: writes
 DELETE FROM pays;
 `, paysView, paysTest)
-	putFile(t, filepath.Join(dir, "migration.sql"), "CREATE TABLE other (a int);")
+	putFile(t, filepath.Join(dir, "migration.sql"), "CREATE TABLE other (a int);\n-- name: GetOther :one\nSELECT $1;")
 	tested := c.fails(exitOther, "4 of 5 tests failed", "test", dir, "-o", "text").out
-	c.fails(exitUsage, "migration.sql:1: the statement has no name", "types", dir, "--out", out)
-	putFile(t, filepath.Join(dir, "migration.sql"), "-- nothing")
 	generated := c.fails(exitUsage, "queries.sql:5: the query misspelt", "types", dir, "--out", out).err
+	if !strings.Contains(generated, "migration.sql is not read") {
+		t.Errorf("got %s", generated)
+	}
 	for _, part := range []string{"no such column: cnts, at line 7, column 3", `two columns are named "cents"`, "did you mean cents?", "queries.sql:13"} {
 		if !strings.Contains(tested, part) || !strings.Contains(generated, part) {
 			t.Errorf("%q is missing:\n%s\n%s", part, tested, generated)
 		}
 	}
+}
+
+func TestDoubtfulQueriesGetANote(t *testing.T) {
+	t.Parallel()
+	c := newCLI(t)
+	const correct = "-- name: share\n-- params: zone text, n integer\nSELECT 100 / count(*) FROM pays WHERE zone = :zone AND cents > :n\n"
+	c.ok("test", withQueries(t, correct, paysView, paysTest), "--fail-on-warning")
+	doubtful := withQueries(t, "-- name: ungrouped\nSELECT count(*), zone FROM pays", paysView, paysTest)
+	c.fails(exitOther, "query ungrouped: the column zone is neither in GROUP BY", "test", doubtful, "--fail-on-warning")
 }
 
 func TestTypesNotesAVersionWithoutASchema(t *testing.T) {

@@ -30,6 +30,7 @@ type Module struct {
 	constraints []string
 	views       []*namedquery.Query
 	queries     []*namedquery.Query
+	names       declarationNames
 }
 
 type event struct {
@@ -57,6 +58,9 @@ func NewModule(set *deploy.Set, views, queries []*namedquery.Query) (*Module, er
 	m.constraints = slices.Compact(m.constraints)
 	for _, item := range set.Present(deploy.Group) {
 		m.groups = append(m.groups, item.Name)
+	}
+	if err := m.chooseNames(); err != nil {
+		return nil, err
 	}
 	var upcasters []*upcaster.Definition
 	for _, item := range set.Present(deploy.Upcaster) {
@@ -138,16 +142,4 @@ func (m *Module) versions() (all [][]event) {
 		all[len(all)-1] = append(all[len(all)-1], e)
 	}
 	return all
-}
-
-// nameAmong returns the words that tell an event from the others of its type.
-func (e *event) nameAmong(others []event) string {
-	name := pascalCase(e.Type)
-	if slices.ContainsFunc(others, func(other event) bool { return other.Version == e.Version && other.Category != e.Category }) {
-		name = pascalCase(e.Category + " " + e.Type)
-	}
-	if slices.ContainsFunc(others, func(other event) bool { return other.Version != e.Version }) {
-		name += fmt.Sprint("V", e.Version)
-	}
-	return name
 }

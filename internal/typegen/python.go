@@ -33,7 +33,7 @@ type python struct {
 // Python returns the module for the package firndb.
 func (m *Module) Python() []byte {
 	w := &python{shaper: newShaper(pythonReserved), imports: map[string]bool{}}
-	names := w.claimNames(m)
+	names := m.names.claimedIn(w.names)
 	w.writeEvents(m, names.events)
 	w.writeFolds(m.folds, names.states)
 	w.writeNames("Groups", m.groups)
@@ -154,9 +154,11 @@ func (w *python) writeClass(r *record, decorator string) {
 	}
 	for i, name := range w.localNames(stored) {
 		f, initial := r.fields[i], ""
-		f.shape.nullable = f.shape.nullable && !f.optional
 		annotation := w.annotation(f.shape)
-		if f.optional {
+		if mayBeNull := f.shape.nullable || f.shape.kind == unknownKind; f.optional && mayBeNull {
+			value := strings.TrimSuffix(annotation, " | None")
+			annotation, initial = value+" | "+w.use("firn")+".Absent"+annotation[len(value):], " = firn.ABSENT"
+		} else if f.optional {
 			annotation, initial = w.use("firn")+".Omittable["+annotation+"]", " = None"
 		}
 		if name != f.name {
@@ -205,6 +207,8 @@ func (w *python) writeEvents(m *Module, names [][]string) {
 			if class := classOf(e.data); class != nil {
 				name = names[i][j]
 				w.writeRoot(name, class, func(sh shape) string { return w.eventDecorator(&e, sh) })
+			} else {
+				fmt.Fprintf(w, "\n\n# The data of %s is not one object, so it is read as %s.\n", w.quote(e.Type), name)
 			}
 			isAmbiguous = isAmbiguous || j > 0 && versions[j-1].Version == e.Version
 			all = append(all, name)

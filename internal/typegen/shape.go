@@ -138,8 +138,8 @@ func containing(k kind, parts ...shape) shape {
 	for _, part := range parts {
 		sh.isOpen, sh.size = sh.isOpen || part.isOpen, sh.size+part.size+1
 	}
-	if sh.size > shapeSizeMax {
-		return shape{}
+	if sh.size > shapeSizeMax && k != unionKind {
+		return containing(k, shape{})
 	}
 	return sh
 }
@@ -198,11 +198,11 @@ func (s *shaper) unionOf(name string, options []*schematype.Type) shape {
 	}
 	var parts []shape
 	for _, t := range slices.Concat(of(schematype.String), of(schematype.Boolean, schematype.Integer, schematype.Number), arrays, objects) {
-		tag := ""
-		if i := slices.IndexFunc(t.Fields, func(f schematype.Field) bool { return len(f.Type.Values) == 1 }); i >= 0 && len(objects) > 1 {
-			tag = pascalCase(t.Fields[i].Type.Values[0])
+		if len(objects) > 1 {
+			parts = append(parts, s.of(name+tagOf(t), t))
+		} else {
+			parts = append(parts, s.of(name, t))
 		}
-		parts = append(parts, s.of(name+tag, t))
 	}
 	union := parts[0]
 	if len(parts) > 1 {
@@ -212,21 +212,36 @@ func (s *shaper) unionOf(name string, options []*schematype.Type) shape {
 	return union
 }
 
+// tagOf returns a word for one option of a union: its constant, or else its first required field.
+func tagOf(option *schematype.Type) string {
+	if i := slices.IndexFunc(option.Fields, func(f schematype.Field) bool { return len(f.Type.Values) == 1 }); i >= 0 {
+		return pascalCase(option.Fields[i].Type.Values[0])
+	}
+	if i := slices.IndexFunc(option.Fields, func(f schematype.Field) bool { return f.Required }); i >= 0 {
+		return pascalCase(option.Fields[i].Name)
+	}
+	return ""
+}
+
 // orderObjects sorts the options of a union, and reports whether no value then fits one before its own.
 // That one would drop some of its fields.
 func orderObjects(objects []*schematype.Type) bool {
-	required := func(t *schematype.Type) int {
-		return len(slices.DeleteFunc(slices.Clone(t.Fields), func(f schematype.Field) bool { return !f.Required }))
-	}
-	slices.SortStableFunc(objects, func(a, b *schematype.Type) int { return required(b) - required(a) })
+	slices.SortStableFunc(objects, func(a, b *schematype.Type) int { return len(neededFields(b)) - len(neededFields(a)) })
 	for i, first := range objects {
 		for _, later := range objects[i+1:] {
-			if !isRecord(first) || !slices.ContainsFunc(first.Fields, func(f schematype.Field) bool { return f.Required && excludes(f, later) }) {
+			if !isRecord(first) || !slices.ContainsFunc(neededFields(first), func(f schematype.Field) bool { return excludes(f, later) }) {
 				return false
 			}
 		}
 	}
 	return true
+}
+
+// neededFields returns those without which a client refuses an object. It takes a missing field for null.
+func neededFields(object *schematype.Type) []schematype.Field {
+	return slices.DeleteFunc(slices.Clone(object.Fields), func(f schematype.Field) bool {
+		return !f.Required || slices.ContainsFunc(f.Type.Alternatives(), func(t *schematype.Type) bool { return t.Kind == schematype.Null || t.Kind == schematype.Unknown })
+	})
 }
 
 // excludes reports whether no value of an object has a field that fits f.
@@ -260,31 +275,4 @@ func rowOf(name string, q *namedquery.Query) *record {
 		r.fields = append(r.fields, field{name: c.Name, shape: shapeOf(c)})
 	}
 	return r
-}
-
-// declarationNames has the names of a module's own declarations, in the order of its lists.
-type declarationNames struct {
-	events                 [][]string // as [Module.versions] has them
-	states, views, queries []string
-}
-
-// claimNames comes before any shape, so that a nested object never takes the name of an event.
-func (s *shaper) claimNames(m *Module) (n declarationNames) {
-	for _, versions := range m.versions() {
-		var names []string
-		for _, e := range versions {
-			names = append(names, s.names.claim(e.nameAmong(versions)))
-		}
-		n.events = append(n.events, names)
-	}
-	for _, f := range m.folds {
-		n.states = append(n.states, s.names.claim(pascalCase(f.name)+"State"))
-	}
-	for _, v := range m.views {
-		n.views = append(n.views, s.names.claim(pascalCase(v.Name)+"Row"))
-	}
-	for _, q := range m.queries {
-		n.queries = append(n.queries, s.names.claim(pascalCase(q.Name)+"Row"))
-	}
-	return n
 }

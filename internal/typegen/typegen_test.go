@@ -8,13 +8,18 @@ import (
 	"github.com/firndb/firn/internal/deploy"
 )
 
-func moduleOf(t *testing.T, documents ...string) *Module {
+func setOf(t *testing.T, documents ...string) *deploy.Set {
 	t.Helper()
 	set, err := deploy.Load([]deploy.File{{Path: "a.yaml", Text: []byte(strings.Join(documents, "\n---\n"))}}, deploy.Parsers{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	m, err := NewModule(set, nil, nil)
+	return set
+}
+
+func moduleOf(t *testing.T, documents ...string) *Module {
+	t.Helper()
+	m, err := NewModule(setOf(t, documents...), nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,8 +45,10 @@ func TestShapes(t *testing.T) {
 		// A value of the second object would fit the first, and lose a field.
 		{`{anyOf: [{properties: {a: true}}, {properties: {b: true}}]}`, "field.record(field.unknown)", "dict[str, object]"},
 		{`{anyOf: [{properties: {a: true}, required: [a]}, {properties: {b: true}, required: [b]}]}`, "field.record(field.unknown)", "dict[str, object]"},
-		{`{anyOf: [{properties: {a: true}, required: [a], ` + closed + `}, {properties: {a: true, b: true}, required: [a, b], ` + closed + `}]}`,
-			"field.union(EX, EX_)", "EX | EX_"},
+		{`{anyOf: [{properties: {a: true}, required: [a], ` + closed + `}, {properties: {b: true}, required: [b], ` + closed + `}]}`,
+			"field.record(field.unknown)", "dict[str, object]"},
+
+		{`{anyOf: [{properties: {a: true}, ` + closed + `}, {properties: {a: true, b: {const: 1}}, required: [b]}]}`, "field.union(EXB, EX)", "EXB | EX"},
 	} {
 		m := moduleOf(t, `{type: E, schema: {required: [x], properties: {x: `+c.schema+`}}}`)
 		contains(t, m.TypeScript(), "  x: "+c.typeScript+",\n")
@@ -51,15 +58,28 @@ func TestShapes(t *testing.T) {
 
 func TestNamesStayText(t *testing.T) {
 	m := moduleOf(t,
-		`{type: "a\"\u2028*/", schema: {description: "x\rimport os\u2028y", properties: {"1 \\\n": {const: "\"\U000E0001"}, class: true, class_: true, ﬁrn: true}}}`,
+		`{type: "a\"\u2028*/", schema: {title: odd, description: "x\rimport os\u2028y", properties: {"1 \\\n": {const: "\"\U000E0001"}, class: true, class_: true, ﬁrn: true}}}`,
 		`{type: A, schema: {properties: {A: {properties: {b: true}}}}}`, `{type: Date, schema: true}`, `{type: AA, schema: true}`,
 	)
-	for _, part := range []string{`"a\"\u2028*/": { data: A_,`, "/** x import os y */", `"1 \\\n": field.optional(field.oneOf("\"\udb40\udc01"))`, "const Date_ =", "A: field.optional(AA_)"} {
+	for _, part := range []string{`"a\"\u2028*/": { data: Odd,`, "/** x import os y */", `"1 \\\n": field.optional(field.oneOf("\"\udb40\udc01"))`, "const Date_ =", "A: field.optional(AA_)"} {
 		contains(t, m.TypeScript(), part)
 	}
 	for _, part := range []string{`@firn.event("a\"\u2028*/"`, `n_1: Annotated[firn.Omittable[Literal["\"\U000e0001"]], firn.StoredAs("1 \\\n")]`,
-		`class_2: Annotated[firn.Omittable[object], firn.StoredAs("class")]`, " class_: firn", `firn_: Annotated`, "A_2: Annotated[firn.Omittable[AA_]"} {
+		`class_2: Annotated[object | firn.Absent, firn.StoredAs("class")]`, " class_: object", `firn_: Annotated`, "A_: Annotated[firn.Omittable[AA_]"} {
 		contains(t, m.Python(), part)
+	}
+}
+
+func TestNoNameIsTakenOver(t *testing.T) {
+	for documents, want := range map[string]string{
+		"{type: OrderPlaced, schema: true}\n---\n{type: Order.Placed, schema: true}":                   `the type "Order.Placed" and the type "OrderPlaced" would`,
+		"{type: AState, schema: true}\n---\n{fold: a, category: a, on: {A: merge}}":                    `the state of the fold a and the type "AState" would`,
+		"{fold: a-b, category: a, on: {A: merge}}\n---\n{fold: a_b, category: a, on: {A: merge}}":      "the state of the fold a-b and the state of the fold a_b would",
+		"{fold: a, category: a, on: {A: merge}, constraints: {not-ok: 'true', not_OK: 'true'}}\n---\n": "the constraint not-ok and the constraint not_OK would",
+	} {
+		if _, err := NewModule(setOf(t, documents), nil, nil); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v", documents, err)
+		}
 	}
 }
 

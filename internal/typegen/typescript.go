@@ -26,7 +26,7 @@ type typeScript struct {
 // TypeScript returns the module for @firndb/client.
 func (m *Module) TypeScript() []byte {
 	w := &typeScript{shaper: newShaper(typeScriptReserved), imports: map[string]bool{}}
-	names := w.claimNames(m)
+	names := m.names.claimedIn(w.names)
 	w.writeEvents(m, names.events)
 	w.writeFolds(m.folds, names.states)
 	w.writeNames("groups", m.groups)
@@ -122,7 +122,11 @@ func (w *typeScript) writeRecord(r *record) {
 		}
 		w.writeComment(f.description, "  ")
 		function, args := w.call(f.shape)
-		if f.optional {
+		switch {
+		case !f.optional || f.shape.kind == unknownKind:
+		case f.shape.nullable:
+			function = "field.nullish"
+		default:
 			function, args = "field.optional", []string{w.expression(f.shape)}
 		}
 		line := w.key(f.name) + ": " + function + ","
@@ -208,7 +212,6 @@ func (w *typeScript) declareVersion(events []event, names []string) string {
 
 func (w *typeScript) writeFolds(folds []fold, states []string) {
 	var entries strings.Builder
-	keys := scope{}
 	for i, f := range folds {
 		shape := states[i]
 		if f.state == nil {
@@ -216,7 +219,7 @@ func (w *typeScript) writeFolds(folds []fold, states []string) {
 		} else {
 			w.writeRoot(shape, f.state)
 		}
-		fmt.Fprintf(&entries, "  %s: { fold: %s, shape: %s },\n", keys.claim(camelCase(f.name)), w.quote(f.name), shape)
+		fmt.Fprintf(&entries, "  %s: { fold: %s, shape: %s },\n", camelCase(f.name), w.quote(f.name), shape)
 	}
 	if len(folds) > 0 {
 		fmt.Fprintf(w, "\nexport const folds = {\n%s} as const;\n", entries.String())
@@ -228,9 +231,8 @@ func (w *typeScript) writeNames(constant string, names []string) {
 		return
 	}
 	fmt.Fprintf(w, "\nexport const %s = {\n", constant)
-	keys := scope{}
 	for _, name := range names {
-		fmt.Fprintf(w, "  %s: %s,\n", keys.claim(camelCase(name)), w.quote(name))
+		fmt.Fprintf(w, "  %s: %s,\n", camelCase(name), w.quote(name))
 	}
 	w.WriteString("} as const;\n")
 }

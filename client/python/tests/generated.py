@@ -10,6 +10,24 @@ from uuid import UUID
 import firn
 
 
+@dataclass(frozen=True, kw_only=True)
+class ChangedResultError:
+    error: str
+
+
+@dataclass(frozen=True, kw_only=True)
+class ChangedResultValue:
+    value: str | None
+
+
+@firn.event("Changed", extra="ignore")
+@dataclass(frozen=True, kw_only=True)
+class Changed:
+    phone: str | firn.Absent | None = firn.ABSENT
+    anything: object | firn.Absent = firn.ABSENT
+    result: firn.Omittable[ChangedResultError | ChangedResultValue] = None
+
+
 @firn.event("Closed")
 @dataclass(frozen=True, kw_only=True)
 class OrderClosed:
@@ -20,6 +38,9 @@ class OrderClosed:
 @dataclass(frozen=True, kw_only=True)
 class WalletClosed:
     reason: str
+
+
+# The data of "Noted" is not one object, so it is read as firn.UnknownType.
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -62,7 +83,6 @@ class Placed:
     reference: firn.Omittable[str | Decimal] = None
     labels: firn.Omittable[dict[str, bool]] = None
     proto: Annotated[firn.Omittable[int], firn.StoredAs("__proto__")] = None
-    anything: firn.Omittable[object] = None
 
 
 @firn.event("order.paid", extra="ignore")
@@ -77,8 +97,14 @@ class OrderPaidV2:
     cents: int
 
 
+ContactEvent = Changed
 OrderEvent = OrderClosed | Placed | OrderPaidV1 | OrderPaidV2
 WalletEvent = WalletClosed | firn.UnknownType
+
+
+@dataclass(frozen=True, kw_only=True)
+class ContactState:
+    phone: str | firn.Absent | None = firn.ABSENT
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -88,6 +114,7 @@ class OrderTotalState:
 
 
 class Folds:
+    contact: Final = firn.Fold("contact", into=ContactState)
     order_total: Final = firn.Fold("order-total", into=OrderTotalState)
     wallet: Final = firn.Fold("wallet", into=object)
 

@@ -16,7 +16,7 @@ from pydantic import BaseModel
 from typing_extensions import assert_type
 
 import firn
-from firn import AsyncFirn, ConstraintError, DecodeError, Firn, NewEvent
+from firn import AsyncFirn, ConstraintError, DecodeError, Firn, NewEvent, Statement
 from firn.testing import binary, start_firn
 
 DEFINITIONS = Path(__file__).parents[2] / "scenarios" / "types"
@@ -55,6 +55,20 @@ def test_events_pass_their_schemas_and_come_back(shop: Firn) -> None:
     assert (stored["from"], stored["note"], "labels" in stored) == ("ann", None, False)
 
 
+def test_null_and_no_field_stay_apart(shop: Firn) -> None:
+    changes = [
+        generated.Changed(phone="1"),
+        generated.Changed(),
+        generated.Changed(phone=None, anything=None),
+    ]
+    phones = []
+    for change in changes:
+        shop.append(NewEvent("contact-1", change))
+        phones.append(shop.state("contact-1", fold=Folds.contact).state.phone)
+    assert phones == ["1", "1", firn.ABSENT]  # a merge removes a field that is null
+    assert [event.data for event in shop.read("contact-1", events=generated.Changed)] == changes
+
+
 def test_a_fold_gives_its_state_and_a_constraint_its_name(shop: Firn) -> None:
     state = assert_type(shop.state("order-1", fold=Folds.order_total).state, generated.OrderTotalState)
     assert (state.from_, state.total) == ("ann", PLACED.total.amount)
@@ -69,19 +83,19 @@ def test_a_query_takes_its_arguments_and_gives_typed_rows(shop: Firn) -> None:
     expected = [
         OrdersFromRow(id="order-1", total=PLACED.total.amount, at=AT, weight=1.5, first=Decimal("1.5"))
     ]
-    assert assert_type(shop.sql(query, fail_on_warning=True), firn.Rows[OrdersFromRow]) == expected
-    assert assert_type(next(shop.watch(query)), firn.Rows[OrdersFromRow]) == expected
-    assert shop.sql("SELECT * FROM orders", into=generated.OrdersRow)[0].from_ == "ann"
+    assert assert_type(shop.rows(query, fail_on_warning=True), firn.Rows[OrdersFromRow]) == expected
+    assert assert_type(next(shop.watch_rows(query)), firn.Rows[OrdersFromRow]) == expected
+    assert shop.rows(Statement("SELECT * FROM orders", into=generated.OrdersRow))[0].from_ == "ann"
     assert assert_type(shop.sql("SELECT 1 AS n")[0], dict[str, Any]) == {"n": 1}
 
 
 async def only_compiles(db: AsyncFirn) -> None:
-    assert_type(await db.sql(summary()), firn.Rows[generated.SummaryRow])
+    assert_type(await db.rows(summary()), firn.Rows[generated.SummaryRow])
     assert_type((await db.sql("SELECT 1"))[0], dict[str, Any])
 
 
 def test_a_computed_column_has_the_type_of_its_statement(shop: Firn) -> None:
-    (row,) = shop.sql(summary())
+    (row,) = shop.rows(summary())
     assert (row.count, row.third, row.raw) == (1, Decimal("0.333333333333333333"), b"\1")
     assert (row.latest, row.text) == ("2026-03-01T12:00:00.000000Z", '`${a}` """ \\n\n')
 
@@ -99,20 +113,22 @@ class FlagModel(BaseModel):
 
 @pytest.mark.parametrize("cls", [Flag, FlagModel])
 def test_rows_are_read_into_any_class(either: Any, cls: type) -> None:
-    rows = either.sql("SELECT 1 AS open, CAST(? AS timestamp) AS since, 2 AS other", [AT], into=cls)
+    rows = either.rows(
+        Statement("SELECT 1 AS open, CAST(? AS timestamp) AS since, 2 AS other", [AT], into=cls)
+    )
     assert rows == [cls(open=True, since=AT)]
     with pytest.raises(DecodeError, match="the result has no column 'since', only open, snce"):
-        either.sql("SELECT 1 AS open, NULL AS snce WHERE false", into=cls)
+        either.rows(Statement("SELECT 1 AS open, NULL AS snce WHERE false", into=cls))
     with pytest.raises(DecodeError, match="row 0 of the result does not match Flag") as misfit:
-        either.sql("SELECT 2 AS open, NULL AS since", into=cls)
+        either.rows(Statement("SELECT 2 AS open, NULL AS since", into=cls))
     assert misfit.value.field == "/open"
 
 
 def test_wrong_calls_are_refused(db: Firn) -> None:
-    with pytest.raises(TypeError, match="has its own args"):
-        db.sql(summary(), [1])
+    with pytest.raises(TypeError, match="the statement is a str"):
+        db.rows("SELECT 1")  # type: ignore[arg-type]
     with pytest.raises(TypeError, match="pass a dataclass"):
-        db.sql("SELECT 1", into=int)
+        Statement("SELECT 1", into=int)
 
     @firn.event("Twice")
     @dataclass

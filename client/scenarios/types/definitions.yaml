@@ -30,7 +30,6 @@ schema:
     reference: {type: [number, string]}
     labels: {type: object, additionalProperties: {type: boolean}}
     __proto__: {type: integer}
-    anything: true
   $defs:
     money:
       type: object
@@ -69,6 +68,19 @@ on:
   Placed: .total = $event.data.total.amount | .from = $event.data.from
 constraints:
   not-negative: .total >= 0
+---
+type: Changed
+category: contact
+schema:
+  properties:
+    phone: {type: [string, "null"]}
+    anything: true
+    result:
+      oneOf:
+        - {required: [value], additionalProperties: false, properties: {value: {type: [string, "null"]}}}
+        - {required: [error], additionalProperties: false, properties: {error: {type: string}}}
+---
+{fold: contact, category: contact, state: {properties: {phone: {type: [string, "null"]}}}, on: {Changed: merge}}
 ---
 {fold: wallet, category: wallet, on: {Closed: merge}}
 ---

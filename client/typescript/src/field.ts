@@ -104,6 +104,14 @@ export function nullable<T>(shape: Shape<T>): Field<T | null> {
   );
 }
 
+/** A field that may be left out or `null`. Each is read as it is. */
+export function nullish<T>(shape: Shape<T>): Field<T | null | undefined> {
+  checkShape(shape, "field.nullish");
+  return new Field((value, path, extra) =>
+    isAbsent(value) ? value : convert(shape, value, path, extra),
+  );
+}
+
 export function array<T>(item: Shape<T>): Field<T[]> {
   checkShape(item, "field.array");
   return new Field((value, path, extra) => {

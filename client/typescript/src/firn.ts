@@ -43,11 +43,9 @@ import { type Redelivered, type RedeliverOptions, redeliver } from "./redeliver.
 import { type Schedule, type SchedulesOptions, schedules } from "./schedules.js";
 import type { Session } from "./session.js";
 import {
-  partsOf,
   type Row,
   type Rows,
   type SqlArgs,
-  type SqlCall,
   type SqlOptions,
   type Statement,
   sql,
@@ -230,28 +228,35 @@ export class Firn<E extends EventShape = EventShape, N extends Names = Names> {
   }
 
   /** Answers one SELECT over views and events. */
-  sql<R>(statement: Statement<R>, options?: Omit<SqlOptions, "shape">): Promise<Rows<R>>;
-  sql<R = Row>(text: string, args?: SqlArgs, options?: SqlOptions<R>): Promise<Rows<R>>;
-  sql<R>(...call: SqlCall<R>): Promise<Rows<R>> {
-    const [text, args, options] = partsOf(call);
+  sql<R = Row>(text: string, args: SqlArgs = [], options: SqlOptions<R> = {}): Promise<Rows<R>> {
     this.#check("sql", options);
     return sql<R>(this.#transport, text, args, options);
   }
 
   /** Yields the answer to a SELECT, and again whenever it changes. */
-  watch<R>(
-    statement: Statement<R>,
-    options?: Omit<SqlOptions, "at" | "shape">,
-  ): AsyncGenerator<Rows<R>, void>;
   watch<R = Row>(
     text: string,
-    args?: SqlArgs,
-    options?: Omit<SqlOptions<R>, "at">,
-  ): AsyncGenerator<Rows<R>, void>;
-  watch<R>(...call: SqlCall<R>): AsyncGenerator<Rows<R>, void> {
-    const [text, args, options] = partsOf(call);
+    args: SqlArgs = [],
+    options: Omit<SqlOptions<R>, "at"> = {},
+  ): AsyncGenerator<Rows<R>, void> {
     this.#check("watch", options);
     return watch<R>(this.#transport, text, args, options);
+  }
+
+  /** Like `sql`, for a statement that has its arguments and the shape of its rows. */
+  rows<R>(
+    { sql, args, shape }: Statement<R>,
+    options?: Omit<SqlOptions, "shape">,
+  ): Promise<Rows<R>> {
+    return this.sql(sql, args, { ...options, shape });
+  }
+
+  /** Like `watch`, for such a statement. */
+  watchRows<R>(
+    { sql, args, shape }: Statement<R>,
+    options?: Omit<SqlOptions, "at" | "shape">,
+  ): AsyncGenerator<Rows<R>, void> {
+    return this.watch(sql, args, { ...options, shape });
   }
 
   /** Hides a stream's events. The stream can begin again. */

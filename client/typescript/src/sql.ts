@@ -28,18 +28,6 @@ export interface Statement<R> {
   shape: Shape<R>;
 }
 
-/** What `sql` and `watch` take. */
-export type SqlCall<R> =
-  | [text: string, args?: SqlArgs, options?: SqlOptions<R>]
-  | [statement: Statement<R>, options?: Omit<SqlOptions, "shape">];
-
-export function partsOf<R>(call: SqlCall<R>): [string, SqlArgs, SqlOptions<R>] {
-  const [first, second, third] = call;
-  if (!isObject(first)) return [first as string, (second ?? []) as SqlArgs, third ?? {}];
-  const { sql, args = [], shape } = first as unknown as Statement<R>;
-  return [sql, args, { ...(second as SqlOptions), shape }];
-}
-
 interface About {
   columns: string[];
   types: (string | null)[];

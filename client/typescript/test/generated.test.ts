@@ -57,6 +57,19 @@ test("events pass their schemas, and come back as they were", async () => {
   assert.deepEqual(read, [placed, ...more.map((event) => event.data)]);
 });
 
+test("null and no field stay apart, and a union keeps its option", async () => {
+  const changes = [{}, { phone: null, anything: null }, { result: { error: "none" } }];
+  await firn.append(
+    "contact-1",
+    changes.map((data) => ({ type: "Changed", data })),
+  );
+  const read = await all(firn.read({ stream: "contact-1" }));
+  assert.deepEqual(
+    read.map((event) => event.data),
+    changes,
+  );
+});
+
 test("a fold gives its state, and a constraint its name", async () => {
   const { state } = await firn.state("order-1", folds.orderTotal);
   assert.deepEqual([state.from, state.total.digits], ["ann", "1.000000000000000001"]);
@@ -74,9 +87,9 @@ test("a query takes its arguments, and gives typed rows", async () => {
   const query = ordersFrom({ from: ["ann", "bob"], since: null, least: new Decimal(1) });
   const first = new Decimal("1.50");
   const expected = [{ id: "order-1", total: placed.total.amount, at, weight: 1.5, first }];
-  assert.deepEqual(await firn.sql(query, { failOnWarning: true }), expected);
-  assert.deepEqual(await firn.sql(query, { at: "start" }), []);
-  for await (const rows of firn.watch(query)) {
+  assert.deepEqual(await firn.rows(query, { failOnWarning: true }), expected);
+  assert.deepEqual(await firn.rows(query, { at: "start" }), []);
+  for await (const rows of firn.watchRows(query)) {
     assert.deepEqual(rows, expected);
     break;
   }
@@ -85,7 +98,7 @@ test("a query takes its arguments, and gives typed rows", async () => {
 });
 
 test("a computed column has the type of its statement, whatever its values are", async () => {
-  assert.deepEqual(await firn.sql(summary()), [
+  assert.deepEqual(await firn.rows(summary()), [
     {
       "count(*)": 1,
       third: new Decimal("0.333333333333333333"),
@@ -129,7 +142,7 @@ export async function misspellings() {
   // @ts-expect-error
   (await firn.state("order-1", folds.orderTotal)).state.totl;
   // @ts-expect-error
-  (await firn.sql(summary()))[0]?.totl;
+  (await firn.rows(summary()))[0]?.totl;
   // @ts-expect-error
   ordersFrom({ from: "ann", since: null, least: new Decimal(1) });
   await firn.work(groups.mailBuyer, () => {});

@@ -10,6 +10,23 @@ import {
   type Statement,
 } from "@firndb/client";
 
+export const ChangedResultError = field.object({
+  error: field.string,
+});
+export type ChangedResultError = Infer<typeof ChangedResultError>;
+
+export const ChangedResultValue = field.object({
+  value: field.nullable(field.string),
+});
+export type ChangedResultValue = Infer<typeof ChangedResultValue>;
+
+export const Changed = field.object({
+  phone: field.nullish(field.string),
+  anything: field.unknown,
+  result: field.optional(field.union(ChangedResultError, ChangedResultValue)),
+});
+export type Changed = Infer<typeof Changed>;
+
 export const OrderClosed = field.object({});
 export type OrderClosed = Infer<typeof OrderClosed>;
 
@@ -58,7 +75,6 @@ export const Placed = field.object({
   reference: field.optional(field.union(field.string, field.decimal)),
   labels: field.optional(field.record(field.boolean)),
   ["__proto__"]: field.optional(field.integer),
-  anything: field.optional(field.unknown),
 });
 export type Placed = Infer<typeof Placed>;
 
@@ -73,6 +89,7 @@ export const OrderPaidV2 = field.object({
 export type OrderPaidV2 = Infer<typeof OrderPaidV2>;
 
 export const events = defineEvents({
+  Changed: { data: Changed, extra: "ignore" },
   Closed: { data: field.union(WalletClosed, OrderClosed) },
   Noted: { data: Noted },
   Placed: { data: Placed },
@@ -85,6 +102,11 @@ export const events = defineEvents({
 });
 export type AnyEvent = EventOf<typeof events>;
 
+export const ContactState = field.object({
+  phone: field.nullish(field.string),
+});
+export type ContactState = Infer<typeof ContactState>;
+
 export const OrderTotalState = field.object({
   total: field.decimal,
   from: field.optional(field.string),
@@ -92,6 +114,7 @@ export const OrderTotalState = field.object({
 export type OrderTotalState = Infer<typeof OrderTotalState>;
 
 export const folds = {
+  contact: { fold: "contact", shape: ContactState },
   orderTotal: { fold: "order-total", shape: OrderTotalState },
   wallet: { fold: "wallet", shape: field.unknown },
 } as const;

@@ -20,7 +20,7 @@ export function createApi(firn: Store, webhookSecret: string) {
       case "GET /wallets/:id":
         return getWallet(firn, id);
       case "GET /wallets/:id/sales": {
-        const items = await firn.sql(sales({ seller: id }));
+        const items = await firn.rows(sales({ seller: id }));
         return { items, cents: items.reduce((sum, row) => sum + row.cents, 0) };
       }
       case "POST /deposits": {

@@ -101,7 +101,7 @@ def test_no_payout_is_both_paid_and_refunded(server: FirnServer) -> None:
 
     def check(stage: int, parked: int) -> None:
         assert server.wait_until_idle("payouts") == Idle(parked=parked)
-        statuses = {row.payout: row.status for row in db.sql(payout_statuses())}
+        statuses = {row.payout: row.status for row in db.rows(payout_statuses())}
         assert statuses == {payout: want[stage] for payout, (_, want) in cases.items()}
 
     with worker(db, provider):
@@ -160,5 +160,5 @@ def test_a_field_is_renamed_under_load(server: FirnServer) -> None:
     assert (later[-1].event.type, later[-1].event.schema) == ("PayoutTimedOut", 2)
     assert next(db.read(f"payout-{sent}", raw=True)).schema == 2
     assert spent(db) == sum(provider.paid.values()) == sent
-    totals = {row.status: row.cents for row in db.sql(totals_by_status())}
+    totals = {row.status: row.cents for row in db.rows(totals_by_status())}
     assert totals == {"paid": sent, "refunded": 2500}

@@ -19,11 +19,12 @@ var (
 	keyLine     = regexp.MustCompile(`(?i)^--\s*(name|params?|not null)\s*:(.*)$`)
 	validName   = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_-]*$`)
 	param       = regexp.MustCompile(`^:?([A-Za-z][A-Za-z0-9_]*)\s+(\w+)(\[\]|\?)?$`)
-	lineEndings = strings.NewReplacer("\r\n", "\n", "\r", "\n")
+	ownNameLine = regexp.MustCompile(nameLine.String() + `[^:\n]*$`)
 )
 
-// HasQueries reports whether a file names a query. One that does not may be meant for another database.
-func HasQueries(f deploy.File) bool { return nameLine.MatchString(lineEndings.Replace(string(f.Text))) }
+// HasQueries reports whether a file names a query. One that does not is taken to be for another database,
+// and so is one in which each name has a suffix such as :one, which other tools need.
+func HasQueries(f deploy.File) bool { return ownNameLine.Match(deploy.PlainText(f.Text)) }
 
 // Parse returns the queries of some files, sorted by name. The error is an ErrInvalid that names each
 // fault with its file and line.
@@ -46,7 +47,7 @@ func Parse(files []deploy.File) (all []*Query, _ error) {
 }
 
 func parseFile(f deploy.File) (all []*Query, _ error) {
-	text := lineEndings.Replace(string(f.Text))
+	text := string(deploy.PlainText(f.Text))
 	starts := []int{0}
 	for _, match := range nameLine.FindAllStringIndex(text, -1) {
 		starts = append(starts, match[0])
@@ -113,7 +114,7 @@ func (q *Query) parseHeader(header string) error {
 
 func (q *Query) parseKey(key, value string) error {
 	if key == "name" {
-		if q.Name = strings.TrimSpace(strings.TrimSuffix(value, ":many")); validName.MatchString(q.Name) {
+		if q.Name = value; validName.MatchString(q.Name) {
 			return nil
 		}
 		if name, suffix, found := strings.Cut(value, " :"); found {

@@ -15,7 +15,7 @@ func parse(text string) ([]*Query, error) {
 }
 
 func TestParse(t *testing.T) {
-	all, err := parse("/* about the file */\r\n--name: Second :many\r\n-- Why.\r\n-- Params: a TEXT, :b time?,\r\n-- param: c integer[]\r\n" +
+	all, err := parse("/* about the file */\r\n--name: Second\r\n-- Why.\r\n-- Params: a TEXT, :b time?,\r\n-- param: c integer[]\r\n" +
 		"SELECT :a, @b, 'x\r\ny;' -- how  \r\n  WHERE 1 IN (:c);; -- the end\r\n\r\n-- name: first\r\nSELECT 1")
 	if err != nil || len(all) != 2 {
 		t.Fatal(all, err)

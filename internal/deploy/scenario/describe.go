@@ -3,6 +3,7 @@ package scenario
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/firndb/firn"
@@ -12,7 +13,7 @@ import (
 )
 
 // Check returns the failures that need no test: of initial states, and of queries. It sets the columns
-// of the other queries.
+// and the warnings of the other queries.
 func Check(ctx context.Context, set *deploy.Set, queries []*namedquery.Query) ([]Result, error) {
 	failed := stateSchemasOf(set).initialResults()
 	if len(queries) == 0 {
@@ -62,6 +63,12 @@ func describe(ctx context.Context, db *server.Embedded, q *namedquery.Query, vie
 		if c.StaticType == firn.RealColumn && c.Type != firn.RealColumn && mayReadDecimals {
 			columns[i].Type = firn.DecimalColumn
 		}
+	}
+	explained := q.Sample(nil) // on an empty store, running it may divide by zero
+	explained.SQL = "EXPLAIN QUERY PLAN " + explained.SQL
+	plan, _ := db.SQL(ctx, explained) // it fails only if the statement is an EXPLAIN itself
+	for _, w := range plan.Warnings {
+		q.Warnings = append(q.Warnings, fmt.Sprintf("query %s: %s (%s)", q.Name, w.Message, q.Place))
 	}
 	return q.SetColumns(columns)
 }

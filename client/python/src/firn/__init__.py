@@ -22,7 +22,7 @@ from ._redeliver import Redelivered
 from ._rows import Rows
 from ._schedules import Schedule
 from ._sql import Statement
-from ._stored import Omittable, StoredAs
+from ._stored import ABSENT, Absent, Omittable, StoredAs
 from ._streams import Snapshot, State, Stream
 from ._typed import ErasedData, UnknownType
 from ._warnings import FirnWarning
@@ -60,6 +60,8 @@ from .errors import (
 )
 
 __all__ = [
+    "ABSENT",
+    "Absent",
     "AlreadyExistsError",
     "Appended",
     "AsyncFirn",

@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine, Sequence
 from copy import copy
 from functools import wraps
-from typing import Any, Concatenate, ParamSpec, cast
+from typing import Any, Concatenate, ParamSpec
 from uuid import UUID
 
 import anyio
@@ -35,7 +35,6 @@ from ._effects import (
 from ._handling import Handling
 from ._reading import AsyncReading, ReadSteps
 from ._session import Session, choose_token, tls_context
-from ._sql_methods import AsyncSql, AsyncWatch
 from ._tokens import TokenFunction, in_task
 from ._typed import UNTYPED
 
@@ -122,8 +121,10 @@ class AsyncFirn:
     erasures = _iterator(_erase.erasures)
     schedule = _method(_schedules.schedule)
     schedules = _iterator(_schedules.schedules)
-    sql = cast(AsyncSql, _method(_sql.sql))
-    watch = cast(AsyncWatch, _iterator(_sql.watch))
+    sql = _method(_sql.sql)
+    watch = _iterator(_sql.watch)
+    rows = _method(_sql.rows)
+    watch_rows = _iterator(_sql.watch_rows)
     declare_group = _method(_declare.declare_group)
     declare_view = _method(_declare.declare_view)
     declare_fold = _method(_declare.declare_fold)

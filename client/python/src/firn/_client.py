@@ -6,7 +6,7 @@ from concurrent import futures
 from copy import copy
 from functools import wraps
 from inspect import iscoroutinefunction
-from typing import Any, Concatenate, ParamSpec, cast
+from typing import Any, Concatenate, ParamSpec
 from uuid import UUID
 
 from typing_extensions import TypeForm, TypeVar
@@ -36,7 +36,6 @@ from ._effects import (
 from ._handling import Handling
 from ._reading import Reading, ReadSteps
 from ._session import Session, choose_token, tls_context
-from ._sql_methods import Sql, Watch
 from ._tokens import in_thread
 from ._typed import UNTYPED
 
@@ -126,8 +125,10 @@ class Firn:
     erasures = _iterator(_erase.erasures)
     schedule = _method(_schedules.schedule)
     schedules = _iterator(_schedules.schedules)
-    sql = cast(Sql, _method(_sql.sql))
-    watch = cast(Watch, _iterator(_sql.watch))
+    sql = _method(_sql.sql)
+    watch = _iterator(_sql.watch)
+    rows = _method(_sql.rows)
+    watch_rows = _iterator(_sql.watch_rows)
     declare_group = _method(_declare.declare_group)
     declare_view = _method(_declare.declare_view)
     declare_fold = _method(_declare.declare_fold)

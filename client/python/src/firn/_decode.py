@@ -20,7 +20,7 @@ from ._misfit import Misfit, Unsupported, child
 from ._plain_classes import is_plain
 from ._scalars import SCALARS, decode_float, decode_scalar, refuse_rounding, require
 from ._spelling import are_alike
-from ._stored import marks_of
+from ._stored import Absent, marks_of
 
 Decoder = Callable[[Any], Any]
 
@@ -68,7 +68,7 @@ def alternatives(annotation: Any) -> list[Any]:
 
 def _decoder(annotation: Any, rules: _Rules) -> Decoder:
     """Of a union, the first member that fits is taken."""
-    members = alternatives(annotation)
+    members = [member for member in alternatives(annotation) if member is not Absent]
     if len(members) == 1:
         return _single(members[0], rules)
     is_optional = NoneType in members
@@ -310,10 +310,15 @@ def exact_types(annotation: Any) -> set[type]:
 
 def _completed(data: dict[str, Any], annotations: dict[str, Any]) -> dict[str, Any]:
     """Returns a state with null for each absent field, all of which must be optional."""
-    for name, annotation in annotations.items():
-        if name not in data and NoneType not in alternatives(annotation):
+    completed = dict.fromkeys(annotations) | data
+    for name in annotations if len(completed) > len(data) else ():
+        if name in data:
+            continue
+        if Absent in (members := alternatives(annotations[name])):
+            del completed[name]
+        elif NoneType not in members:
             raise Misfit(child("", name), _ABSENT_FROM_STATE)
-    return dict.fromkeys(annotations) | data
+    return completed
 
 
 def _choice(choices: Sequence[Any]) -> Decoder:

@@ -112,7 +112,7 @@ def _plain(value: Any, path: str, dump: _Dump = _pydantic.dump, in_model: bool =
     if is_record(type(value)):
         stored = {name: getattr(value, name) for name in _field_names(value.__class__)[0]}
         if marks := marks_of(value.__class__):
-            kept = (name for name, item in stored.items() if item is not None or name not in marks.omittable)
+            kept = (name for name, item in stored.items() if item is not marks.left_out.get(name, MISSING))
             stored = {marks.names.get(name, name): stored[name] for name in kept}
         for name, item in stored.items():
             if not _is_simple(item):

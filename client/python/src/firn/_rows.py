@@ -9,7 +9,6 @@ from typing import Any
 from typing_extensions import TypeVar
 
 from ._answers import readable
-from ._classes import is_record
 from ._decode import alternatives, decoder_of_class, fields_of
 from ._json import Json, parse_time
 from ._misfit import Misfit
@@ -55,13 +54,6 @@ class Rows(list[R]):
                 if cells[name] is not None:
                     cells[name] = parse(cells[name])
             self.append(cells if into is UNTYPED else _instance(into, cells, len(self)))
-
-
-def check_row_class(into: Any) -> None:
-    if into is not UNTYPED and not is_record(into):
-        raise TypeError(
-            f"into is {into!r}; pass a dataclass or a pydantic model with a field for each column"
-        )
 
 
 def _parsers_for(cls: type, kinds: dict[str, str | None]) -> dict[str, _Parser]:

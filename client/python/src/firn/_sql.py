@@ -8,10 +8,11 @@ from typing import Any, Generic
 from typing_extensions import TypeForm
 
 from ._answers import parse_answer
+from ._classes import is_record
 from ._effects import Emit, Iteration, Operation, Sleep, StopOn
 from ._json import Encoded, Json, dumps, present
 from ._points import HasPosition, Point, Position, format_point, position_of
-from ._rows import R, Rows, check_row_class
+from ._rows import R, Rows
 from ._session import Call, Session
 from ._stop import Stop
 from ._typed import UNTYPED
@@ -32,20 +33,21 @@ class Statement(Generic[R]):
     args: Args = ()
     into: TypeForm[R] = field(default=UNTYPED, kw_only=True)
 
+    def __post_init__(self) -> None:
+        if self.into is not UNTYPED and not is_record(self.into):
+            raise TypeError(f"into is {self.into!r}; pass a dataclass or a pydantic model for the rows")
 
-def _query(statement: str | Statement[Any], args: Args, into: Any) -> tuple[Json, Any]:
-    """Returns the fields for a statement and its arguments, and the class of its rows."""
-    if isinstance(statement, Statement):
-        if args or into is not UNTYPED:
-            raise TypeError("a Statement has its own args and into; pass neither")
-        args, into = statement.args, statement.into
-        statement = statement.sql
-    check_row_class(into)
+
+def _query(statement: Statement[Any]) -> Json:
+    """Returns the fields for a statement and its arguments."""
+    if not isinstance(statement, Statement):
+        raise TypeError(f"the statement is a {type(statement).__name__}; pass a firn.Statement, or use sql")
+    args = statement.args
     if isinstance(args, list | tuple):
         args = list(map(_encode_arg, args))
     elif isinstance(args, Mapping):
         args = {name: _encode_arg(arg) for name, arg in args.items()}
-    return present(sql=statement, args=args), into
+    return present(sql=statement.sql, args=args)
 
 
 def _encode_arg(arg: object) -> object:
@@ -57,23 +59,42 @@ def _encode_arg(arg: object) -> object:
 
 def sql(
     session: Session,
-    statement: str | Statement[R],
+    statement: str,
     args: Args = (),
     *,
-    into: TypeForm[R] = UNTYPED,
+    at: Point | None = None,
+    wait_for: Position | HasPosition | None = None,
+    local: bool = False,
+    strict: bool = False,
+    fail_on_warning: bool = False,
+) -> Operation[Rows]:
+    """Answers one SELECT. `args` is a list for `?`, or a mapping for `:name`.
+
+    A doubtful answer issues a FirnWarning, or with `fail_on_warning` raises ProgramError.
+    """
+    return rows(
+        session,
+        Statement(statement, args),
+        at=at,
+        wait_for=wait_for,
+        local=local,
+        strict=strict,
+        fail_on_warning=fail_on_warning,
+    )
+
+
+def rows(
+    session: Session,
+    statement: Statement[R],
+    *,
     at: Point | None = None,
     wait_for: Position | HasPosition | None = None,
     local: bool = False,
     strict: bool = False,
     fail_on_warning: bool = False,
 ) -> Operation[Rows[R]]:
-    """Answers one SELECT. `args` is a list for `?`, or a mapping for `:name`.
-
-    With `into`, such as a dataclass, each row is an instance of it.
-    A doubtful answer issues a FirnWarning, or with `fail_on_warning` raises ProgramError.
-    """
-    body, into = _query(statement, args, into)
-    body |= present(
+    """Like `sql`, but each row is an instance of the statement's class."""
+    body = _query(statement) | present(
         at=format_point(at),
         wait_for=position_of(wait_for),
         local=local or None,
@@ -81,29 +102,41 @@ def sql(
         fail_on_warning=fail_on_warning or None,
     )
     answer = yield from session.call(Call("POST", "sql", body=body, patience=_QUERY_SECONDS))
-    rows: Rows[R] = Rows(answer, into)
-    for warning in rows.warnings:
+    result: Rows[R] = Rows(answer, statement.into)
+    for warning in result.warnings:
         warn(warning)
-    return rows
+    return result
 
 
 def watch(
     session: Session,
-    statement: str | Statement[R],
+    statement: str,
     args: Args = (),
     *,
-    into: TypeForm[R] = UNTYPED,
     strict: bool = False,
     fail_on_warning: bool = False,
     stop: Stop | None = None,
-) -> Iteration[Rows[R]]:
+) -> Iteration[Rows]:
     """Yields the answer to a query, and again whenever it has changed, through any outage.
 
     `stop` is as in `follow`.
     """
+    return watch_rows(
+        session, Statement(statement, args), strict=strict, fail_on_warning=fail_on_warning, stop=stop
+    )
+
+
+def watch_rows(
+    session: Session,
+    statement: Statement[R],
+    *,
+    strict: bool = False,
+    fail_on_warning: bool = False,
+    stop: Stop | None = None,
+) -> Iteration[Rows[R]]:
+    """Like `watch`, but each row is an instance of the statement's class."""
     yield StopOn(stop)
-    body, into = _query(statement, args, into)
-    body |= present(strict=strict, fail_on_warning=fail_on_warning or None)
+    body = _query(statement) | present(strict=strict, fail_on_warning=fail_on_warning or None)
     call = Call("POST", "sql/watch", body=body, wait=_SILENCE_SECONDS, patience=_QUERY_SECONDS, stream=True)
     last = None
     warned: list[str] = []
@@ -114,14 +147,14 @@ def watch(
             while chunk := (yield from session.receive(_SILENCE_SECONDS)):
                 *messages, buffer = (buffer + chunk).split(b"\n\n")
                 for answer in filter(None, map(_parse_message, messages)):
-                    rows: Rows[R] = Rows(answer, into)
-                    for warning in rows.warnings:
+                    result: Rows[R] = Rows(answer, statement.into)
+                    for warning in result.warnings:
                         if str(warning) not in warned:
                             warn(warning)
-                    warned = [str(warning) for warning in rows.warnings]
+                    warned = [str(warning) for warning in result.warnings]
                     if (current := (answer["columns"], answer["rows"], warned)) != last:
                         last = current
-                        yield Emit([rows])
+                        yield Emit([result])
         yield Sleep(0.2)
 
 

@@ -1,8 +1,9 @@
 """Annotations that say how a field of a dataclass is stored."""
 
 from dataclasses import dataclass, fields
+from enum import Enum
 from functools import lru_cache
-from typing import Annotated, Any, TypeAlias, TypeVar, get_args, get_origin, get_type_hints
+from typing import Annotated, Any, Final, Literal, TypeAlias, TypeVar, get_args, get_origin, get_type_hints
 
 T = TypeVar("T")
 
@@ -10,6 +11,18 @@ _OMIT_NONE = object()
 
 Omittable: TypeAlias = Annotated[T | None, _OMIT_NONE]
 """As in `tip: Omittable[int] = None`. The field is left out of the data if it is None."""
+
+
+class Absent(Enum):
+    """As in `phone: str | Absent | None = ABSENT`, where null and no field mean different things."""
+
+    ABSENT = "absent"
+
+    def __bool__(self) -> Literal[False]:
+        return False
+
+
+ABSENT: Final = Absent.ABSENT
 
 
 @dataclass(frozen=True)
@@ -22,10 +35,10 @@ class StoredAs:
 @dataclass(frozen=True)
 class Marks:
     names: dict[str, str]  # in the data, by attribute, where these differ
-    omittable: frozenset[str]  # attributes
+    left_out: dict[str, Absent | None]  # by attribute, the value that leaves its field out
 
     def __bool__(self) -> bool:
-        return bool(self.names or self.omittable)
+        return bool(self.names or self.left_out)
 
 
 @lru_cache(maxsize=1024)
@@ -38,7 +51,8 @@ def marks_of(cls: Any) -> Marks:
     names = {name: m.name for name, own in marks.items() for m in own if isinstance(m, StoredAs)}
     if len({names.get(name, name) for name in marks}) < len(marks):
         raise TypeError(f"two fields of {cls.__name__} are stored under one name; correct their StoredAs")
-    return Marks(names, frozenset(name for name, own in marks.items() if any(m is _OMIT_NONE for m in own)))
+    left_out: dict[str, Absent | None] = {name: None for name, own in marks.items() if _OMIT_NONE in own}
+    return Marks(names, left_out | {field.name: ABSENT for field in fields(cls) if field.default is ABSENT})
 
 
 def _marks_in(hint: Any) -> tuple[object, ...]:
