@@ -71,16 +71,20 @@ type StepPath struct {
 func (d *Definition) StepPaths() (all []StepPath) {
 	for _, s := range d.steps {
 		for i := range s.operations {
-			o := &s.operations[i]
-			isFilled := slices.ContainsFunc(s.operations[:i], func(earlier operation) bool {
-				return earlier.kind <= moveOp && (earlier.to.Contains(o.path) || o.path.Contains(earlier.to))
-			})
-			if o.kind <= convertOp && !isFilled {
+			if o := &s.operations[i]; s.readsInput(i) {
 				all = append(all, StepPath{s.typ, s.from, o.kind.String(), o.path.String(), o.to.String()})
 			}
 		}
 	}
 	return all
+}
+
+// readsInput reports whether an operation names a path in the data that the step is given.
+func (s *step) readsInput(i int) bool {
+	o := &s.operations[i]
+	return o.kind <= convertOp && !slices.ContainsFunc(s.operations[:i], func(earlier operation) bool {
+		return earlier.kind <= moveOp && (earlier.to.Contains(o.path) || o.path.Contains(earlier.to))
+	})
 }
 
 // step converts events of one type and version to the next version, or to

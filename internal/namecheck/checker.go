@@ -25,7 +25,7 @@ type Expression struct {
 	// Beside has the rules that get the same events first. The fields that they read count as existing.
 	Beside []*jq.Program
 
-	// For the comparison with schemas; see schema_slips.go.
+	// For the comparison with schemas; see schema_check.go.
 	Fold, Memory *snapshot.Declared // whose rules make its input, and $remembered; nil: unknown
 	Item         *jq.Mention        // the field that $item is; nil: unknown
 	IsKey        bool
@@ -34,7 +34,9 @@ type Expression struct {
 	At []string // keys and values that lead to it in the text of its definition
 
 	forSchemas []jq.Mention // if it is not nil, these are compared with schemas, and nothing else is checked
-	stored     *form        // that it gets; nil: it gets upcast events
+	stored     *typeVersion // that it gets; nil: it gets upcast events
+	ruleType   string       // of a rule for one type
+	verb       string       // what it does with a field, in a note; "": it reads it
 }
 
 // Slip is a name that an expression mentions in vain.
@@ -51,8 +53,8 @@ type Slip struct {
 type Checker struct {
 	expressions []*expression
 	types       map[string]*typeEvents
-	occurs      map[string]bool // by a name or a text, as JSON has it
-	results     map[*jq.Program]*jq.Shape
+	occurs      map[string]bool               // by a name or a text, as JSON has it
+	rules       map[*snapshot.Declared][]rule // a cache
 }
 
 type expression struct {
@@ -78,7 +80,7 @@ const (
 
 // NewChecker returns a checker that has seen no event.
 func NewChecker(all ...*Expression) *Checker {
-	c := &Checker{types: map[string]*typeEvents{}, occurs: map[string]bool{}, results: map[*jq.Program]*jq.Shape{}}
+	c := &Checker{types: map[string]*typeEvents{}, occurs: map[string]bool{}, rules: map[*snapshot.Declared][]rule{}}
 	for _, e := range all {
 		x := &expression{e, e.forSchemas}
 		if x.mentions == nil {

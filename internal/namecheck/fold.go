@@ -48,7 +48,7 @@ func RulesOf(what string, fold *snapshot.Declared) (all []*Expression) {
 			name += `"*"`
 		}
 		all = append(all, &Expression{
-			Name: name, Program: program, State: state, Fold: fold, At: []string{cmp.Or(typ, "*"), program.String()},
+			Name: name, Program: program, State: state, Fold: fold, At: []string{cmp.Or(typ, "*"), program.String()}, ruleType: typ,
 			RunsOn: func(e *firn.Event) bool { return fold.Program(e) == program },
 		})
 	}

@@ -10,12 +10,17 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/snapshot"
+	"github.com/firndb/firn/upcaster"
 )
 
 // declare takes lines such as "Paid 2 {properties: …}". A type that begins with / is for all categories.
-func declare(t *testing.T, lines, upcaster string) Declared {
+func declare(t *testing.T, lines string, upcasters ...*upcaster.Definition) Declared {
 	t.Helper()
-	d := Declared{Outlines: []*Outline{OutlineOf([]byte(upcaster))}}
+	registry, err := upcaster.NewRegistry(upcasters...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	d := Declared{Schemas: NewSchemas(registry)}
 	for line := range strings.Lines(strings.TrimSpace(lines)) {
 		words := strings.SplitN(strings.ReplaceAll(line, "closed", "additionalProperties: false"), " ", 3)
 		var schema any
@@ -28,9 +33,18 @@ func declare(t *testing.T, lines, upcaster string) Declared {
 		if words[0][0] == '/' {
 			category = ""
 		}
-		d.Schemas = append(d.Schemas, NewSchema(category, strings.TrimPrefix(words[0], "/"), uint32(version), text))
+		d.Schemas.Add(category, strings.TrimPrefix(words[0], "/"), uint32(version), text)
 	}
 	return d
+}
+
+func parseUpcaster(t *testing.T, text string) *upcaster.Definition {
+	t.Helper()
+	u, err := upcaster.Parse([]byte("upcaster: u\ncategory: order\n" + text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return u
 }
 
 func lacked(scope Scope, events []firn.Event, expressions ...*Expression) string {
@@ -72,10 +86,10 @@ Halfway 1 {closed, properties: {a: true}}
 /Global 1 {closed, properties: {g: true}}
 `
 
-const orderSteps = `{category: order, steps: [{type: Old, from: 1, to: 2, renameType: New, rename: {/cust: /customer}}, {type: Halfway, from: 1, to: 2}]}`
+const orderSteps = `steps: [{type: Old, from: 1, to: 2, renameType: New, rename: {/cust: /customer}}, {type: Halfway, from: 1, to: 2}]`
 
 func TestSchemasCheckRules(t *testing.T) {
-	scope := Scope{Declared: declare(t, orderSchemas, orderSteps)}
+	scope := Scope{Declared: declare(t, orderSchemas, parseUpcaster(t, orderSteps))}
 	for text, want := range map[string]string{
 		`on: {Placed: '.a = $event.data.amount'}`:                               "$event.data.amount",
 		`on: {Placed: '$event.data | {total, net}'}`:                            "$event.data.net",
@@ -102,7 +116,7 @@ func TestSchemasCheckRules(t *testing.T) {
 }
 
 func TestSchemasCheckConstraintsAndStates(t *testing.T) {
-	scope := Scope{Declared: declare(t, strings.Join(strings.Split(orderSchemas, "\n")[:3], "\n"), "")}
+	scope := Scope{Declared: declare(t, strings.Join(strings.Split(orderSchemas, "\n")[:3], "\n"))}
 	for text, want := range map[string]string{
 		`constraints: {c: '$event.data.amount != 0'}`:                                    "",
 		`constraints: {c: '$event.data.net != 0'}`:                                       "$event.data.net",
@@ -140,7 +154,7 @@ func TestEventsAndEarlierSchemas(t *testing.T) {
 		"an open schema lists a part":     {"", "Paid 1 {properties: {id: true}, required: [id]}", reads, 1, ""},
 		"an open schema requires another": {"", "Paid 1 {properties: {total: true}, required: [total]}", reads, 1, noted},
 	} {
-		scope := Scope{Declared: declare(t, c.now, ""), Before: new(declare(t, c.before, ""))}
+		scope := Scope{Declared: declare(t, c.now), Before: declare(t, c.before).Schemas}
 		e := firn.Event{Type: "Paid", Schema: c.version, Data: []byte(`{"id":1,"amount":5}`)}
 		if got := lackedInFold(t, scope, "on: {Paid: '.a = "+c.rule+"'}", e); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
@@ -151,34 +165,34 @@ func TestEventsAndEarlierSchemas(t *testing.T) {
 func TestSchemasCheckUpcasters(t *testing.T) {
 	const step = "steps: [{type: Twice, from: 1, to: 2, "
 	for text, want := range map[string]string{
-		step + "rename: {/a: /b}, convert: {/b: number}}]":                                   "",
-		step + "rename: {/x: /y}, drop: [/z], default: {/w: 1}}]":                            "/x /z /y /w",
-		step + "move: {/a: /t}, jq: '{b: (.t + .u)}'}]":                                      ".u",
-		"steps: [{type: Placed, from: 1, to: 2, move: {/lines/0/price: /first}}]":            "",
-		"tags: [{type: Twice, key: k, value: /b}, {type: Paid, key: k, value: stream}]":      "",
-		"tags: [{type: Twice, version: 1, key: k, value: /b}]":                               "/b",
-		"personal: [{type: Placed, item: /lines/*/id, replace: {/lines/*/price: 0, /x: 0}}]": "/x /lines/*/id",
+		step + "rename: {/a: /b}, convert: {/b: number}}]":                                                       "",
+		step + "rename: {/x: /y}, drop: [/z], default: {/w: 1}}]":                                                "/x /z /y /w",
+		step + "move: {/a: /t}, jq: '{b: (.t + .u)}'}]":                                                          ".u",
+		"steps: [{type: Placed, from: 1, to: 2, move: {/lines/0/price: /first}}]":                                "",
+		"tags: [{type: Twice, key: k, value: /b}, {type: Paid, key: k, value: stream}]":                          "",
+		"tags: [{type: Twice, version: 1, key: k, value: /b}]":                                                   "/b",
+		"personal: [{type: Placed, subject: k, item: /lines/*/id, replace: {/lines/*/price: 0, /lines/*/x: 0}}]": "/lines/*/x /lines/*/id",
 	} {
-		d := declare(t, orderSchemas, text)
-		if got := lacked(Scope{Declared: d}, nil, d.Outlines[0].Expressions()...); got != want {
+		u := parseUpcaster(t, text)
+		if got := lacked(Scope{Declared: declare(t, orderSchemas, u)}, nil, PathsOf(u)...); got != want {
 			t.Errorf("%s: got %q, want %q", text, got, want)
 		}
 	}
 }
 
 func TestMisfits(t *testing.T) {
-	d := declare(t, orderSchemas+"* 1 false", orderSteps)
+	d := declare(t, orderSchemas+"* 1 false", parseUpcaster(t, orderSteps))
 	for event, want := range map[string]string{
 		`Placed {"kind":"web","any":{"x":1}}`: "",
 		`Placed {"lines":[{"pirce":1}]}`:      "it has /lines/*/pirce, which its schema lacks; did you mean /lines/*/price?",
 		`Placed {"kind":"phone"}`:             `it has "phone" at /kind, which its schema lacks; use one of shop, web, or add it to the schema`,
-		`Placed {"lines":{"price":1}}`:        "/lines has a JSON type that its schema refuses",
+		`Placed {"lines":{"price":1}}`:        "it has /lines/price, which its schema lacks; correct it, or add it to the schema",
 		`Open {"other":1}`:                    "",
 		`Open {"ID":1}`:                       "it has /ID, which its schema lacks; did you mean /id?",
 		`Plcaed {}`:                           `version 1 has no schema, and the category requires one; did you mean "Placed"?`,
 	} {
 		typ, data, _ := strings.Cut(event, " ")
-		if got := strings.Join(d.Misfits(&firn.Event{Stream: "order-1", Type: typ, Data: []byte(data)}), "\n"); got != want {
+		if got := strings.Join(d.Schemas.Misfits(&firn.Event{Stream: "order-1", Type: typ, Data: []byte(data)}), "\n"); got != want {
 			t.Errorf("%s: got %q, want %q", event, got, want)
 		}
 	}

@@ -20,9 +20,9 @@ type Scope struct {
 	// IsStored reports whether some event has a type, if the checker has watched only a sample.
 	IsStored func(typ string) bool
 
-	// Before has the definitions before a change, or is nil. With OnlyNew, the only slips are the fields and
+	// Before has the schemas before a change, or is nil. With OnlyNew, the only slips are the fields and
 	// values that the schemas lack because of the change.
-	Before  *Declared
+	Before  *Schemas
 	OnlyNew bool
 }
 

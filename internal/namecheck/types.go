@@ -14,9 +14,8 @@ import (
 // Declared is what the definitions say of the types of events. The zero value declares none.
 type Declared struct {
 	Folds     []*snapshot.Declared
-	Schemas   []Schema
+	Schemas   *Schemas // may be nil
 	Upcasters *upcaster.Registry
-	Outlines  []*Outline // of the upcasters
 }
 
 // With returns the same, with a fold in place of the one that has its name.
@@ -65,30 +64,44 @@ func (d *Declared) Check(t Type) Verdict {
 	if firn.IsSystem(t.Name) {
 		return Verdict{}
 	}
-	schemas := d.schemaTypes(t.Categories)
-	candidates := slices.Concat(t.Stored, d.ruleTypes(t.Categories))
-	if !t.OfSchema {
-		candidates = append(candidates, schemas...)
-	}
 	isRefusedOnPurpose := t.RuleOf != nil && t.RuleOf.Refuses(t.Name)
 	if fold := d.refusing(t.Categories, t.Name); fold != nil && !isRefusedOnPurpose {
-		return Verdict{Proof: "the fold " + fold.Name() + " fails on it", Hint: cmp.Or(Hint(t.Name, candidates), addRuleHint)}
+		return Verdict{Proof: "the fold " + fold.Name() + " fails on it", Hint: cmp.Or(Hint(t.Name, d.candidatesFor(&t)), addRuleHint)}
 	}
-	if !t.OfSchema && slices.Contains(schemas, t.Name) {
+	if !t.OfSchema && d.Schemas.hasType(t.Categories, t.Name) {
 		return Verdict{}
 	}
-	distinct := t.Beside
+	distinct, hasRule := map[string]bool{}, false
+	for _, typ := range t.Beside {
+		distinct[typ] = true
+	}
 	for _, fold := range d.foldsOf(t.Categories) {
 		if types := fold.Types(); slices.Contains(types, t.Name) {
-			distinct = slices.Concat(distinct, types)
+			hasRule = true
+			for _, typ := range types {
+				distinct[typ] = true
+			}
 		}
 	}
-	return Verdict{Hint: Hint(t.Name, slices.DeleteFunc(candidates, func(other string) bool { return slices.Contains(distinct, other) }))}
+	candidates := slices.Clone(t.Stored)
+	if !t.OfSchema || !hasRule { // if a schema and a rule agree, only events can show a mistake
+		candidates = d.candidatesFor(&t)
+	}
+	return Verdict{Hint: Hint(t.Name, slices.DeleteFunc(candidates, func(other string) bool { return distinct[other] }))}
+}
+
+// candidatesFor returns the types that may be meant by one.
+func (d *Declared) candidatesFor(t *Type) []string {
+	all := slices.Concat(t.Stored, d.ruleTypes(t.Categories))
+	if !t.OfSchema {
+		all = append(all, d.Schemas.types(t.Categories)...)
+	}
+	return all
 }
 
 // checkPart is like Check, for a part of a type's name.
 func (d *Declared) checkPart(t Type) Verdict {
-	types := slices.Concat(t.Stored, d.ruleTypes(t.Categories), d.schemaTypes(t.Categories))
+	types := d.candidatesFor(&t)
 	if slices.ContainsFunc(types, func(typ string) bool { return strings.Contains(typ, t.Name) }) {
 		return Verdict{}
 	}
@@ -120,15 +133,6 @@ func (d *Declared) foldsOf(categories []string) []*snapshot.Declared {
 func (d *Declared) ruleTypes(categories []string) (all []string) {
 	for _, fold := range d.foldsOf(categories) {
 		all = append(all, slices.DeleteFunc(fold.Types(), fold.Refuses)...)
-	}
-	return all
-}
-
-func (d *Declared) schemaTypes(categories []string) (all []string) {
-	for _, s := range d.Schemas {
-		if s.Type != upcaster.Undeclared && s.covers(categories...) {
-			all = append(all, s.Type)
-		}
 	}
 	return all
 }

@@ -157,7 +157,7 @@ func newSide(all []firn.Definition, o Options) (s side, err error) {
 	if s.shapes, err = newShapes(upcasters); err != nil {
 		return s, err
 	}
-	s.readers, err = o.readReaders(append([]firn.DefinitionClass{firn.UpcasterDefinition}, readerClasses...)...)
+	s.readers, err = o.readReaders(readerClasses...)
 	return s, err
 }
 

@@ -43,7 +43,7 @@ func (c *comparison) observeUpcasters(ctx context.Context) error {
 		if !c.changes(firn.UpcasterDefinition, u.Name) || !c.mayRead(prefix) {
 			continue
 		}
-		w := c.observe("upcaster "+u.Name, func() *observer { return upcasterObserver(u, c.after.outlines[u.Name], &c.Options) })
+		w := c.observe("upcaster "+u.Name, func() *observer { return upcasterObserver(u, &c.Options) })
 		affected, concerned, concerns := false, false, concernOf(u, c.after.registry)
 		err := c.eachEvent(ctx, w.subject, prefixQuery(prefix), func(stored *firn.Event) error {
 			e, err := c.after.shown(w.watchEvent(ctx, stored), *stored)
@@ -62,7 +62,7 @@ func (c *comparison) observeUpcasters(ctx context.Context) error {
 	return nil
 }
 
-func upcasterObserver(u *upcaster.Definition, outline *namecheck.Outline, o *Options) *observer {
+func upcasterObserver(u *upcaster.Definition, o *Options) *observer {
 	filter := Filter{Categories: []string{u.Category}, Types: u.Types()}
 	for i := range u.Personal {
 		filter.Types = append(filter.Types, u.Personal[i].Type)
@@ -73,7 +73,7 @@ func upcasterObserver(u *upcaster.Definition, outline *namecheck.Outline, o *Opt
 		w.filter.met[typ] = true
 	}
 	w.watchPaths(u.StepPaths())
-	w.names = namecheck.NewChecker(outline.Expressions()...)
+	w.names = namecheck.NewChecker(namecheck.PathsOf(u)...)
 	return w
 }
 
@@ -93,7 +93,7 @@ func (c *comparison) gatherWarnings(ctx context.Context, store Events) error {
 			return err
 		}
 		c.Warnings = append(c.Warnings, About(w.subject, slices.Concat(w.more, notes))...)
-		c.findIneffective(w)
+		c.findIneffective(w, names)
 	}
 	if err := c.noteLostFields(ctx, names); err != nil {
 		return err

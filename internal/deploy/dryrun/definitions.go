@@ -78,14 +78,13 @@ func (o *Options) readUpcasters() (all []*upcaster.Definition, _ error) {
 // readers are the definitions that depend on the shape of events.
 type readers struct {
 	schemas   []Schema
-	outlines  map[string]*namecheck.Outline // of the upcasters, by name
 	folds     map[string]*snapshot.Declared
 	followers []*Follower // the folds, then the views
 	notes     []string    // about those that cannot be read, and are left out
 }
 
 func (o *Options) readReaders(classes ...firn.DefinitionClass) (*readers, error) {
-	r := &readers{folds: map[string]*snapshot.Declared{}, outlines: map[string]*namecheck.Outline{}}
+	r := &readers{folds: map[string]*snapshot.Declared{}}
 	for _, class := range classes {
 		defined, err := o.definitions(class)
 		if err != nil {
@@ -108,9 +107,6 @@ var readerClasses = []firn.DefinitionClass{firn.SchemaDefinition, firn.FoldDefin
 
 func (r *readers) add(d *firn.Definition, parseView ViewParser) error {
 	switch d.Class {
-	case firn.UpcasterDefinition:
-		r.outlines[d.Name] = namecheck.OutlineOf(d.Source)
-		return nil
 	case firn.SchemaDefinition:
 		s, err := parseSchema(d)
 		if err == nil {
@@ -133,15 +129,12 @@ func (r *readers) add(d *firn.Definition, parseView ViewParser) error {
 
 // declaredWith returns what they say of types, together with some upcasters.
 func (r *readers) declaredWith(registry *upcaster.Registry) namecheck.Declared {
-	d := namecheck.Declared{Upcasters: registry}
+	d := namecheck.Declared{Upcasters: registry, Schemas: namecheck.NewSchemas(registry)}
 	for _, name := range slices.Sorted(maps.Keys(r.folds)) {
 		d.Folds = append(d.Folds, r.folds[name])
 	}
 	for _, s := range r.schemas {
-		d.Schemas = append(d.Schemas, namecheck.NewSchema(s.Category, s.Type, s.Version, s.text))
-	}
-	for _, name := range slices.Sorted(maps.Keys(r.outlines)) {
-		d.Outlines = append(d.Outlines, r.outlines[name])
+		d.Schemas.Add(s.Category, s.Type, s.Version, s.text)
 	}
 	return d
 }

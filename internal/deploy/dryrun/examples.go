@@ -59,7 +59,7 @@ func ExampleNotes(ctx context.Context, definitions []firn.Definition, histories 
 	err = c.gatherWarnings(ctx, together)
 	names := c.namesAfter(together)
 	for _, e := range slices.Concat(histories...) {
-		for _, misfit := range names.declared.Misfits(&e.Event) {
+		for _, misfit := range names.declared.Schemas.Misfits(&e.Event) {
 			c.Warnings = append(c.Warnings, fmt.Sprintf("test event %s: %s (%s)", e.Type, misfit, e.Place))
 		}
 	}

@@ -63,7 +63,7 @@ func (n *Names) declarations() (*namecheck.Declared, error) {
 	if n.declared != nil {
 		return n.declared, nil
 	}
-	r, err := n.options.readReaders(firn.UpcasterDefinition, firn.SchemaDefinition, firn.FoldDefinition)
+	r, err := n.options.readReaders(firn.SchemaDefinition, firn.FoldDefinition)
 	if errors.Is(err, firn.ErrForbidden) {
 		r, err = &readers{}, nil
 	}

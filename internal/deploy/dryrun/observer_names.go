@@ -45,7 +45,10 @@ func (w *observer) findSlips(ctx context.Context, names *Names) (_ []namecheck.S
 	if err != nil {
 		return nil, err
 	}
-	scope := namecheck.Scope{Declared: *declared, Before: names.before, Categories: w.filter.categories(), NoValues: w.options.NoValues}
+	scope := namecheck.Scope{Declared: *declared, Categories: w.filter.categories(), NoValues: w.options.NoValues}
+	if names.before != nil {
+		scope.Before = names.before.Schemas
+	}
 	if w.filter.fold != nil && w.class == firn.FoldDefinition {
 		scope.Declared = scope.With(w.filter.fold)
 	}
@@ -96,7 +99,7 @@ func (c *comparison) noteLostFields(ctx context.Context, names *Names) error {
 		}
 	}
 	for _, u := range c.after.upcasters {
-		add("upcaster "+u.Name, &observer{class: firn.UpcasterDefinition, filter: Filter{Categories: []string{u.Category}}, names: namecheck.NewChecker(c.after.outlines[u.Name].Expressions()...)})
+		add("upcaster "+u.Name, &observer{class: firn.UpcasterDefinition, filter: Filter{Categories: []string{u.Category}}, names: namecheck.NewChecker(namecheck.PathsOf(u)...)})
 	}
 	for _, f := range c.after.followers {
 		add(f.String(), &observer{filter: Filter{Categories: f.categories()}, names: namecheck.NewChecker(f.expressions()...)})
@@ -105,7 +108,7 @@ func (c *comparison) noteLostFields(ctx context.Context, names *Names) error {
 		return err
 	}
 	for _, w := range unchanged {
-		w.slips = w.names.Slips(namecheck.Scope{Declared: *names.declared, Before: names.before, OnlyNew: true, Categories: w.filter.Categories})
+		w.slips = w.names.Slips(namecheck.Scope{Declared: *names.declared, Before: names.before.Schemas, OnlyNew: true, Categories: w.filter.Categories})
 		c.Warnings = append(c.Warnings, About(w.subject, w.slipNotes())...)
 	}
 	return nil
@@ -142,14 +145,14 @@ func (c *comparison) showChangedCategories(ctx context.Context, all []*observed)
 }
 
 // findIneffective reports the constraints that name something impossible, unless they did so before the change.
-func (c *comparison) findIneffective(w *observed) {
+func (c *comparison) findIneffective(w *observed, names *Names) {
 	fold := w.filter.fold
 	if w.class != firn.FoldDefinition || !fold.Constrained() {
 		return
 	}
 	var known []namecheck.Slip
 	if before := c.before.folds[fold.Name()]; before != nil {
-		scope := namecheck.Scope{Declared: c.before.declared(), Categories: []string{before.Category()}}
+		scope := namecheck.Scope{Declared: *names.before, Categories: []string{before.Category()}}
 		known = namecheck.NewChecker(namecheck.ConstraintsOf(before)...).Slips(scope)
 	}
 	for _, constraint := range namecheck.ConstraintsOf(fold) {

@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/namecheck"
 	"github.com/firndb/firn/upcaster"
 )
 
@@ -40,7 +39,7 @@ func Upcaster(ctx context.Context, store Store, source []byte, inForce []firn.De
 	if o.Progress != nil {
 		options.Progress = func(uint64) { o.Progress(reader.done.Load(), uint64(o.Head)) }
 	}
-	observer := upcasterObserver(u, namecheck.OutlineOf(source), &o)
+	observer := upcasterObserver(u, &o)
 	var concerned atomic.Bool
 	concerns := concernOf(u, registry)
 	options.ContextFor = func(ctx context.Context, e *firn.Event) context.Context {
