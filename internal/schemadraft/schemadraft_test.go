@@ -84,7 +84,7 @@ func TestKeysThatAreDataAreLeftOut(t *testing.T) {
 
 var (
 	oddNames = []string{
-		"a", "b", "c", "d", "e", "f", "", "null", "on", "<<", "a\n---\nb", "# c", "x: y", "%s", "$ref", "type", "é\u2028\u0085\ufeff\x00\x7f", "😀", `"\`, "7", "ann@example.org",
+		"a", "b", "c", "d", "e", "f", "", "null", "on", "<<", "a\n---\nb", "# c", "x: y", "%s", "$ref", "type", "é\u2028\u0085\ufeff\x00\x7f", "😀", `"\`, "7", "8", "9", "order-1", "iso3166", "ann@example.org",
 		strings.Repeat("long", 300),
 	}
 	oddScalars = []string{
@@ -183,5 +183,49 @@ func TestLimits(t *testing.T) {
 	}
 	if source, doubts := d.YAML(); !bytes.Contains(source, []byte("schema: true")) || len(doubts) != 1 {
 		t.Errorf("%s", source)
+	}
+}
+
+func TestFormats(t *testing.T) {
+	for values, want := range map[string]string{
+		`9007199254740991 -9007199254740991`:      "{type: integer}",
+		`1 9007199254740993`:                      "{type: integer, format: int64}",
+		`-9007199254740993 null`:                  `{type: [integer, "null"], format: int64}`,
+		`12345678901234567890123`:                 "{type: integer, format: int64}",
+		`9007199254740993 0.5`:                    "{type: number}",
+		`9007199254740993 "2027-01-04T10:00:00Z"`: "{type: [string, integer], format: int64}",
+		`"2027-01-04T10:00:00.5+01:00"`:           "{type: string, format: date-time}",
+		`"2027-01-04t10:00:00Z"`:                  "{type: string}",
+		`"2027-01-04T10:00:00z"`:                  "{type: string}",
+		`"2016-12-31T23:59:60Z"`:                  "{type: string}",
+	} {
+		var data []string
+		for value := range strings.FieldsSeq(values) {
+			data = append(data, `{"a":`+value+`}`)
+		}
+		if source, _ := draftsOf(placed(data...)).YAML(); !strings.Contains(string(source), " a: "+want+"\n") {
+			t.Errorf("%s: want %s in\n%s", values, want, source)
+		}
+		wantEventsFit(t, placed(data...))
+	}
+}
+
+func TestKeysThatOnlyLookLikeIDs(t *testing.T) {
+	for data, isMap := range map[string]bool{
+		`{"iso3166":"DE"}`:                             false,
+		`{"iso3166":"DE","a":1} {"b":1}`:               false,
+		`{"to":{"iso3166":"DE","a":1}} {"to":{"a":1}}`: false,
+		`{"iso3166":"DE","iso4217":"EUR","a":1}`:       false,
+		`{"order-7":1} {"order-8":1}`:                  true,
+		`{"a":1,"order-7":1} {"a":1,"order-8":1}`:      true,
+		`{"to":{"order-7":1}}`:                         true,
+		`{"a":1,"ann@example.org":1}`:                  true,
+	} {
+		all := placed(strings.Fields(data)...)
+		source, _ := draftsOf(all).YAML()
+		if text := string(source); strings.Contains(text, "taken for a map") != isMap || strings.Contains(text, "order-7") || strings.Contains(text, "ann@") {
+			t.Errorf("%s:\n%s", data, text)
+		}
+		wantEventsFit(t, all)
 	}
 }

@@ -62,6 +62,7 @@ func (w *writer) schema(indent int, key string, v *values, path []string) {
 	if mixed := v.kinds.names(null); len(mixed) > 1 {
 		doubt("has several types: " + strings.Join(mixed, ", "))
 	}
+	v.hideIDs(path == nil)
 	if path != nil || v.others != nil { // events of one type may each set other fields
 		v.hideKeys()
 	}
@@ -70,7 +71,9 @@ func (w *writer) schema(indent int, key string, v *values, path []string) {
 	if len(names) == 1 {
 		keywords[0] = "type: " + names[0]
 	}
-	if v.kinds&text != 0 && !v.hasPlainText {
+	if v.hasLong && v.kinds&number == 0 {
+		keywords = append(keywords, "format: int64")
+	} else if v.kinds&text != 0 && !v.hasPlainText {
 		keywords = append(keywords, "format: date-time")
 	}
 	hasFields := v.kinds&object != 0 && (len(v.fields) > 0 || v.others != nil || path == nil)
@@ -97,7 +100,7 @@ func (w *writer) schema(indent int, key string, v *values, path []string) {
 }
 
 func (w *writer) object(indent int, v *values, path []string) {
-	if required := slices.DeleteFunc(v.names(), func(name string) bool { return v.fields[name].count < v.objects }); len(required) > 0 {
+	if required := slices.DeleteFunc(v.names(), v.isOptional); len(required) > 0 {
 		w.line(indent, "required: %s", list(required))
 	}
 	if v.others == nil {
