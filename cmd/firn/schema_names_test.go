@@ -81,3 +81,53 @@ func TestAFirstSchemaSparesTheFieldsOfOtherTypes(t *testing.T) {
 	o.want(exitDone, "", "apply", definitions(t, "{view: orders, category: order, columns: {carrier: text}}"), "--yes")
 	o.want(exitDone, "", "apply", definitions(t, usesOfPrice("price", "buyer")[0]), "--yes", "--fail-on-warning")
 }
+
+const placedWithPrice = "{type: Placed, category: order, schema: {additionalProperties: false, properties: {price: {type: number}}}}"
+
+func TestAHalfFinishedRenameGetsANote(t *testing.T) {
+	t.Parallel()
+	const state = "category: order, state: {type: object, properties: {total: {type: number}}}"
+	dir := definitions(t, placedWithPrice,
+		"{view: a, category: order, on: {Placed: '{price: $event.data.price}'}, columns: {total: decimal}}",
+		"{fold: b, "+state+", on: {Placed: merge}}",
+		"{fold: c, "+state+", on: {Placed: '.price = $event.data.price'}}",
+		"{test: t, expect: [{rows: a, equals: []}]}")
+	o := startNodes(t, 1)
+	o.terminal = true
+	wantNotes := func(column string, args ...string) {
+		t.Helper()
+		r := o.run("", args...)
+		output := strings.Join(strings.Fields(r.out+r.err), " ")
+		for _, note := range []string{
+			"view a: the column total " + column,
+			"fold b: the schema under state declares .total, which the schema of Placed lacks",
+			"fold c: the schema under state declares .total, and no rule sets it",
+		} {
+			if !strings.Contains(output, note) || strings.Count(output, "the column total") != 1 {
+				t.Errorf("%s: want one note that says %s:\n%s", args[0], note, output)
+			}
+		}
+	}
+	wantNotes("reads .total, and no rule sets it", "test", dir)
+	wantNotes("reads .total, and no rule sets it", "apply", dir, "--dry-run")
+	o.want(exitDone, "", "append", "order-1", "--type", "Placed", "--data", `{"price":1}`)
+	wantNotes("is NULL in every row", "apply", dir, "--dry-run")
+}
+
+func TestOnlyTheRuleGetsTheNoteOnItsMisspeltType(t *testing.T) {
+	t.Parallel()
+	o := startNodes(t, 1)
+	o.terminal = true
+	wantOneNote := func(note string, documents ...string) {
+		t.Helper()
+		r := o.run("", "apply", definitions(t, documents...), "--dry-run")
+		if output := strings.Join(strings.Fields(r.out+r.err), " "); !strings.Contains(output, note) || strings.Count(output, "no event has the type") != 1 {
+			t.Errorf("want only the note %s:\n%s", note, output)
+		}
+	}
+	for _, others := range []string{"ignore", "fail"} {
+		wantOneNote(`fold o: no event has the type "Palced"`, placedWithPrice, "{fold: o, category: order, on: {Palced: .n += 1, '*': "+others+"}}")
+	}
+	o.want(exitDone, "", "apply", definitions(t, "{fold: o, category: order, on: {Placed: .n += 1}}"), "--yes")
+	wantOneNote(`no event has the type "Palced"; did you mean "Placed"?`, strings.Replace(placedWithPrice, "Placed", "Palced", 1))
+}

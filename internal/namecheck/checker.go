@@ -33,7 +33,8 @@ type Expression struct {
 
 	At []string // keys and values that lead to it in the text of its definition
 
-	forSchemas []jq.Mention // if it is not nil, these are compared with schemas, and nothing else is checked
+	forSchemas []jq.Mention // if it is not nil, these are compared with schemas in place of those of Program
+	declared   []string     // if it is a column or a declared field of a state: all of these
 	stored     *typeVersion // that it gets; nil: it gets upcast events
 	ruleType   string       // of a rule for one type
 	verb       string       // what it does with a field, in a note; "": it reads it
@@ -45,6 +46,7 @@ type Slip struct {
 	Word       string // as it is shown: "Debit", or .limt
 	Disables   bool   // it is impossible, and the expression cannot do what it is for
 	OfSchema   bool   // a schema lacks it
+	Unset      string // the column or declared field of a state that no rule sets
 	Text       string
 }
 

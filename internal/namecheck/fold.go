@@ -8,6 +8,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/jq"
+	"github.com/firndb/firn/internal/schematype"
 	"github.com/firndb/firn/internal/spelling"
 	"github.com/firndb/firn/snapshot"
 )
@@ -70,12 +71,39 @@ func ConstraintsOf(fold *snapshot.Declared) (all []*Expression) {
 
 // ColumnsOf returns the columns of a view, which read the states of a fold.
 func ColumnsOf(fold *snapshot.Declared, columns []string) (all []*Expression) {
+	state := StateOf(fold)
 	for _, name := range columns {
 		if name == "_tenant" { // it comes from the stream's name
 			continue
 		}
-		read := jq.Mention{Path: []string{name}}
-		all = append(all, &Expression{Name: "the column " + name, Fold: fold, At: []string{"columns", name}, forSchemas: []jq.Mention{read}})
+		all = append(all, &Expression{
+			Name: "the column " + name, State: state, Fold: fold, At: []string{"columns", name},
+			forSchemas: []jq.Mention{{Path: []string{name}}}, declared: columns,
+		})
+	}
+	return all
+}
+
+// StateFieldsOf returns the top-level fields that the schema of a fold's state declares.
+func StateFieldsOf(fold *snapshot.Declared) (all []*Expression) {
+	schema, err := schematype.Parse(fold.StateSchema())
+	if err != nil { // it has none, or one that is refused elsewhere
+		return nil
+	}
+	var names []string
+	for _, option := range schema.Alternatives() {
+		for _, field := range option.Fields {
+			if field.Type.Kind != schematype.Never {
+				names = append(names, field.Name)
+			}
+		}
+	}
+	state := StateOf(fold)
+	for _, name := range union(names, nil) {
+		all = append(all, &Expression{
+			Name: "the schema under state", State: state, Fold: fold, At: []string{"state", name},
+			verb: "declares", forSchemas: []jq.Mention{{Path: []string{name}}}, declared: names,
+		})
 	}
 	return all
 }

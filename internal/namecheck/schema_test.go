@@ -197,3 +197,33 @@ func TestMisfits(t *testing.T) {
 		}
 	}
 }
+
+func TestDeclaredFieldsThatNothingSets(t *testing.T) {
+	const (
+		unset  = "the schema under state declares .total, and no rule sets it; correct the name, or add a rule that sets it"
+		lacked = "the schema under state declares .total, which the schema of Placed lacks; use .price, or add it to the schema"
+	)
+	scope := Scope{Declared: declare(t, "Placed 1 {closed, properties: {price: true}}"), Categories: []string{"order"}}
+	for text, want := range map[string]string{
+		`on: {Placed: merge}`:                           lacked,
+		`on: {Placed: '. + $event.data'}`:               lacked,
+		`on: {Placed: '.price = $event.data.price'}`:    unset,
+		`on: {Placed: '{price: $event.data.price}'}`:    unset,
+		`on: {Placed: '.totl = $event.data.price'}`:     "the schema under state declares .total, and no rule sets it; the state has .totl, so correct one of the two names",
+		`on: {Placed: '.total += $event.data.price'}`:   "",
+		`on: {Placed: '.[$event.type] = 1'}`:            "",
+		`on: {Placed: 'setpath(["total"]; 1)'}`:         "",
+		`on: {Placed: merge, Other: merge}`:             "",
+		"initial: {total: 0}\non: {Placed: merge}":      "",
+		"initial: {total: null}\non: {Placed: .n += 1}": "",
+	} {
+		fold := parseFold(t, "fold: order\ncategory: order\nstate: {type: [object, 'null'], properties: {total: true}}\n"+text)
+		var got string
+		for _, slip := range NewChecker(StateFieldsOf(fold)...).Slips(scope) {
+			got += slip.Text
+		}
+		if got != want {
+			t.Errorf("%s: got %q, want %q", text, got, want)
+		}
+	}
+}

@@ -55,6 +55,9 @@ func (c *Checker) Slips(scope Scope) (all []Slip) {
 				s.check(&x.mentions[i])
 			}
 		}
+		if x.declared != nil && !scope.OnlyNew {
+			s.checkDeclared(&x.mentions[0])
+		}
 		if s.slips != nil {
 			s.sparePartsOfLists()
 		}
@@ -236,6 +239,20 @@ func (s *search) checkState(m *jq.Mention, shape *jq.Shape) {
 		}
 		s.add(word, fmt.Sprintf("compares %s with %s", m.Text, word), Verdict{Proof: "no rule sets that value", Hint: hint})
 	}
+}
+
+// checkDeclared takes a column, or a field that the schema of a state declares.
+func (s *search) checkDeclared(m *jq.Mention) {
+	name, word := m.Path[0], writtenUpTo(m, 0)
+	if s.State.IsOpen() || s.State.Fields[name] != nil {
+		return
+	}
+	v := Verdict{Proof: "no rule sets it", Hint: "correct the name, or add a rule that sets it"}
+	undeclared := slices.DeleteFunc(keysOf(s.State.Fields), func(other string) bool { return slices.Contains(s.declared, other) })
+	if near := spelling.Nearest(name, undeclared); near != "" {
+		v.Hint = "the state has " + jq.FieldSuffix(near) + ", so correct one of the two names" // either may be the mistake
+	}
+	s.slips = append(s.slips, Slip{Expression: s.Expression, Word: word, Unset: name, Text: v.After(s.Name + " " + cmp.Or(s.verb, "reads") + " " + word)})
 }
 
 func (s *search) hintAtUnset(m *jq.Mention, step int, siblings []string) string {

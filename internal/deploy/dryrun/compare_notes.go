@@ -9,6 +9,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/namecheck"
+	"github.com/firndb/firn/internal/spelling"
 	"github.com/firndb/firn/upcaster"
 )
 
@@ -99,13 +100,29 @@ func (c *comparison) gatherWarnings(ctx context.Context, store Events) error {
 		return err
 	}
 	for _, s := range c.Schemas {
-		notes, err := names.Unmatched(ctx, s.Filter())
+		filter := s.Filter()
+		if c.isMisspeltInRule(&s) {
+			filter.Types = nil
+		}
+		notes, err := names.Unmatched(ctx, filter)
 		if err != nil {
 			return err
 		}
 		c.Warnings = append(c.Warnings, About("schema "+s.Name, notes)...)
 	}
 	return nil
+}
+
+// isMisspeltInRule reports whether a rule has a note on a type like that of a schema. A note on the schema
+// would then advise the opposite.
+func (c *comparison) isMisspeltInRule(s *Schema) bool {
+	return slices.ContainsFunc(c.observed, func(w *observed) bool {
+		if spelling.Nearest(s.Type, w.notedTypes) == "" {
+			return false
+		}
+		categories := w.filter.categories()
+		return s.Category == "" || categories[0] == "" || slices.Contains(categories, s.Category)
+	})
 }
 
 // The check of a view is one request, and its trial build takes half of the usual timeout.

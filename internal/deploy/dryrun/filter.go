@@ -88,6 +88,7 @@ func (f *Filter) categories() []string {
 // unmatched is what a filter names in vain.
 type unmatched struct {
 	notes []string // on the names that look like mistakes
+	types []string // that have one of those notes
 }
 
 // Unmatched returns a note for each name of a filter that matches nothing, if a similar one exists, if a
@@ -261,7 +262,7 @@ func (n *Names) checkUnstored(ctx context.Context, f *Filter, typ string, u *unm
 	stored = slices.AppendSeq(append(stored, f.Written...), maps.Keys(f.met))
 	verdict := declared.Check(namecheck.Type{Name: typ, Categories: f.categories(), Stored: stored, Beside: f.Types, RuleOf: f.fold, OfSchema: f.ofSchema})
 	if note := verdict.After(fmt.Sprintf("no event has the type %q", typ)); note != "" {
-		u.notes = append(u.notes, note)
+		u.notes, u.types = append(u.notes, note), append(u.types, typ)
 	}
 	return nil
 }

@@ -69,6 +69,7 @@ type observer struct {
 	// Set by notes.
 	slips         []namecheck.Slip
 	notedOperands map[operandKey]bool
+	notedTypes    []string
 }
 
 // newObserver must be called before the rules are run.
@@ -168,12 +169,13 @@ func (w *observer) notes(ctx context.Context, names *Names) ([]string, error) {
 	if err == nil {
 		w.slips, err = w.findSlips(ctx, names)
 	}
-	operands := w.operandNotes()
+	w.notedTypes = u.types
+	operands, rows := w.operandNotes(), w.rows.notes(w.options)
 	doubts := w.doubts.Notes()
 	if w.options.NoValues && doubts != nil {
 		doubts = []string{"a rule treats amounts or times as text, or drops a fraction"}
 	}
-	return slices.Concat(u.notes, operands, w.slipNotes(), w.pathNotes(), w.overwriteNotes(), w.replaceNotes(), w.rows.notes(w.options), w.roundedNotes(), doubts, w.fixed), err
+	return slices.Concat(u.notes, operands, w.slipNotes(), w.pathNotes(), w.overwriteNotes(), w.replaceNotes(), rows, w.roundedNotes(), doubts, w.fixed), err
 }
 
 func (w *observer) roundedNotes() []string {

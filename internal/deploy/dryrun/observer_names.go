@@ -34,7 +34,7 @@ func (f *Follower) expressions() []*namecheck.Expression {
 		all = append(all, namecheck.RulesOf(string(RememberRule), f.Memory)...)
 	}
 	if f.Class == firn.FoldDefinition {
-		all = append(all, namecheck.ConstraintsOf(f.Fold)...)
+		all = slices.Concat(all, namecheck.ConstraintsOf(f.Fold), namecheck.StateFieldsOf(f.Fold))
 	}
 	return all
 }
@@ -66,11 +66,12 @@ func (w *observer) findSlips(ctx context.Context, names *Names) (_ []namecheck.S
 	return slips, err
 }
 
-// slipNotes leaves out the fields that have a note as operands.
+// slipNotes leaves out the fields that have a note as operands, or as empty columns.
 func (w *observer) slipNotes() (notes []string) {
 	for _, slip := range w.slips {
 		switch {
-		case slip.OfSchema && w.locate != nil:
+		case w.rows.notedColumns[slip.Unset]:
+		case (slip.OfSchema || slip.Unset != "") && w.locate != nil:
 			notes = append(notes, fmt.Sprintf("%s (%s)", slip.Text, w.locate(slip.Expression.At)))
 		case slip.OfSchema || !w.notedOperands[operandKey{program: slip.Expression.Program, path: slip.Word}]:
 			notes = append(notes, slip.Text)

@@ -44,6 +44,8 @@ type rowNotes struct {
 	untouched uint64
 	ignored   map[string]bool // the types of the events that have begun those rows
 	first     instance
+
+	notedColumns map[string]bool // set by notes
 }
 
 func (n *rowNotes) watch(view *Follower, sampled bool) {
@@ -116,11 +118,13 @@ func (n *rowNotes) notes(o *Options) (notes []string) {
 	if len(n.ruled) > 0 && !n.hadRow {
 		notes = append(notes, "the events produced no rows: every key or state is null")
 	}
+	n.notedColumns = map[string]bool{}
 	for _, column := range n.view.Columns {
 		if n.rows == 0 || n.filled[column] {
 			continue
 		}
 		if why := n.whyEmpty(column, o); why != "" {
+			n.notedColumns[column] = true
 			notes = append(notes, fmt.Sprintf("the column %s is NULL in every row; %s", column, why))
 		}
 	}
