@@ -84,7 +84,7 @@ func (t *TagRule) Reads() (version uint32, names []string) {
 }
 
 // Reads returns the schema version that the rule is for, or 0 for all, and the names in each of its
-// paths into the data. The name * stands for any other.
+// paths into the data. The name * matches any other.
 func (p *PersonalRule) Reads() (version uint32, paths [][]string) {
 	for _, f := range p.data {
 		paths = append(paths, path(f.text).names())

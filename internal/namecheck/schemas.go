@@ -12,7 +12,7 @@ import (
 	"github.com/firndb/firn/upcaster"
 )
 
-// typeVersion is a type and a schema version. Version 0 stands for all.
+// typeVersion is a type and a schema version. Version 0 means all.
 type typeVersion struct {
 	Type    string
 	Version uint32
