@@ -3,12 +3,9 @@ package deploy
 import (
 	"encoding/json"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/snapshot"
 	"github.com/firndb/firn/upcaster"
 )
-
-// Load has checked each item, so these functions meet no error.
 
 // Present returns the items of a kind that are not absent, sorted by name.
 func (s *Set) Present(kind Kind) (all []*Item) {
@@ -21,16 +18,10 @@ func (s *Set) Present(kind Kind) (all []*Item) {
 }
 
 // Fold returns the fold that a file's item of that kind defines.
-func (i *Item) Fold() *snapshot.Declared {
-	fold, _ := snapshot.ParseWith(i.source, firn.DecimalNumbers)
-	return fold
-}
+func (i *Item) Fold() *snapshot.Declared { return i.fold }
 
 // Upcaster returns the upcaster that a file's item of that kind defines.
-func (i *Item) Upcaster() *upcaster.Definition {
-	u, _ := upcaster.ParseWith(i.source, firn.DecimalNumbers)
-	return u
-}
+func (i *Item) Upcaster() *upcaster.Definition { return i.upcaster }
 
 // EventSchema is a JSON Schema with the events that it is for.
 type EventSchema struct {
@@ -42,6 +33,6 @@ type EventSchema struct {
 
 // Schema returns the schema that a file's item of that kind defines.
 func (i *Item) Schema() (s EventSchema) {
-	_ = json.Unmarshal(i.source, &s)
+	_ = json.Unmarshal(i.source, &s) // Load has made it
 	return s
 }

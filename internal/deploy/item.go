@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/snapshot"
+	"github.com/firndb/firn/upcaster"
 )
 
 // Kind is what an item defines. It is also the key under which a file names the item.
@@ -51,6 +53,9 @@ type Item struct {
 	limits firn.Limits
 	rules  firn.Rules // of a file's role
 	target schemaTarget
+
+	fold     *snapshot.Declared   // of a file's fold
+	upcaster *upcaster.Definition // of a file's upcaster
 
 	document *Document        // nil: it is a store's
 	stored   *firn.Definition // nil: it is a file's, a group or a limit

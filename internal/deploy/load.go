@@ -164,19 +164,18 @@ func (s *Set) parse(item *Item, d *Document) error {
 	return d.Faults()
 }
 
-// checkText checks a fold, an upcaster or a view by itself.
+// checkText checks a fold, an upcaster or a view by itself. The item keeps the first two as they are parsed.
 func (s *Set) checkText(item *Item) (err error) {
 	switch item.Kind {
 	case Fold:
-		var fold *snapshot.Declared
-		if fold, err = snapshot.ParseWith(item.source, firn.DecimalNumbers); err != nil {
+		if item.fold, err = snapshot.ParseWith(item.source, firn.DecimalNumbers); err != nil {
 			return err
 		}
-		if err := CheckStateSchema(fold); err != nil {
+		if err := CheckStateSchema(item.fold); err != nil {
 			return fmt.Errorf("line %d: %w", item.document.Get(stateKey).Line, err)
 		}
 	case Upcaster:
-		_, err = upcaster.ParseWith(item.source, firn.DecimalNumbers)
+		item.upcaster, err = upcaster.ParseWith(item.source, firn.DecimalNumbers)
 	default: // whether the fold that it names exists depends on the store
 		_, err = s.parsers.View(item.source, map[string]*snapshot.Declared{foldOf(item.source): snapshot.Merge})
 	}
