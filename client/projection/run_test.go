@@ -204,3 +204,23 @@ func TestNewNamesFaults(t *testing.T) {
 		}
 	}
 }
+
+// The tables of another language's ORM have no views to switch. Go only waits for them.
+func TestInPlaceIsLeftAlone(t *testing.T) {
+	s, db := filled(t), connect(t, database(t))
+	first := run(t, runner(t, db, s, counting(everything), quick))
+	passed(t, first.Runner, 30)
+	first.stop()
+	if _, err := db.Exec(`UPDATE firn_projections SET state = 'in-place'`); err != nil {
+		t.Fatal(err)
+	}
+	newer := counting(everything)
+	newer.Version = 2
+	r := runner(t, db, s, newer, quick)
+	for _, err := range []error{r.Run(t.Context()), r.Rebuild(t.Context())} {
+		if !errors.Is(err, firn.ErrUnsupported) || !strings.Contains(err.Error(), "built in place") {
+			t.Errorf("the runner returned %v", err)
+		}
+	}
+	passed(t, r, 30)
+}

@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"slices"
 	"sync/atomic"
 
 	"github.com/firndb/firn"
@@ -15,6 +14,8 @@ import (
 // ErrSuperseded is returned by a runner after a higher version has replaced its
 // projection.
 var ErrSuperseded = errors.New("the projection was replaced by a higher version")
+
+var errInPlace = firn.Errorf(firn.ErrUnsupported, "its tables are built in place, which only the Python and TypeScript runners do; run it there, or use a new name and new tables")
 
 // Runner runs one projection. Its methods are safe for concurrent use.
 type Runner struct {
@@ -130,6 +131,8 @@ func (r *Runner) find(ctx context.Context, anew bool) (found set, err error) {
 			}
 		}
 		switch old := oneServing(all); {
+		case old != nil && old.state == inPlace:
+			return fmt.Errorf("projection %s: %w", r.p.Name, errInPlace)
 		case old != nil && old.version > r.p.Version:
 			return fmt.Errorf("projection %s has version %d, but version %d is already live: %w", r.p.Name, r.p.Version, old.version, ErrSuperseded)
 		case old != nil && old.version == r.p.Version && !anew:
@@ -143,9 +146,6 @@ func (r *Runner) find(ctx context.Context, anew bool) (found set, err error) {
 		found = set{name: r.p.Name, number: next, version: r.p.Version, state: state, tables: r.p.Tables}
 		if err := r.p.create(ctx, r.db, r.database(), next, state); err != nil {
 			found = set{}
-			if r.hasSet(ctx, next) {
-				return errMoved // another runner was faster
-			}
 			return err
 		}
 		return nil
@@ -153,18 +153,12 @@ func (r *Runner) find(ctx context.Context, anew bool) (found set, err error) {
 	return found, err
 }
 
-// hasSet reports whether the projection is known to have a set with this number.
-func (r *Runner) hasSet(ctx context.Context, number int) bool {
-	all, err := sets(ctx, r.db, r.p.Name)
-	return err == nil && slices.ContainsFunc(all, func(s set) bool { return s.number == number })
-}
-
 // patiently retries a failed operation, up to Options.Attempts attempts.
 func (r *Runner) patiently(ctx context.Context, do func() error) error {
 	for failures := 1; ; failures++ {
 		err := do()
 		switch {
-		case err == nil, errors.Is(err, errMoved), errors.Is(err, ErrSuperseded):
+		case err == nil, errors.Is(err, errMoved), errors.Is(err, ErrSuperseded), errors.Is(err, errInPlace):
 			return err
 		case ctx.Err() != nil:
 			return context.Cause(ctx)

@@ -15,6 +15,7 @@ const (
 	building = "building" // it is being filled, and nobody reads it
 	serving  = "serving"  // the views show it
 	retired  = "retired"  // it was replaced and will be dropped
+	inPlace  = "in-place" // it serves under the tables' own names; only the Python and TypeScript runners fill it
 )
 
 // errMoved means that another runner has taken over the set, or that the set
@@ -40,6 +41,7 @@ func tableName(table string, set int) string { return fmt.Sprintf("%s_%d", table
 // The statements work with PostgreSQL and SQLite. The conditions of the UPDATEs
 // decide between two runners: PostgreSQL makes the later one wait for the row
 // and then checks its condition again, and SQLite allows one writer at a time.
+// The runners of all languages are tested against one list of them, in client/scenarios.
 const (
 	createSets = `CREATE TABLE IF NOT EXISTS firn_projections (
 		name TEXT NOT NULL, set_number INTEGER NOT NULL, version BIGINT NOT NULL, state TEXT NOT NULL, tables TEXT NOT NULL,
@@ -54,7 +56,7 @@ const (
 	countOneServes = `SELECT COUNT(*) FROM pg_indexes WHERE schemaname = current_schema() AND indexname = 'firn_projections_serving'`
 
 	selectSets = `SELECT set_number, version, state, tables, history, position, run, beat FROM firn_projections WHERE name = $1 ORDER BY set_number`
-	insertSet  = `INSERT INTO firn_projections (name, set_number, version, state, tables, history, position, run, beat) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, 0)`
+	insertSet  = `INSERT INTO firn_projections (name, set_number, version, state, tables, history, position, run, beat) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, 0) ON CONFLICT DO NOTHING`
 	claimSet   = `UPDATE firn_projections SET run = $1, beat = beat + 1 WHERE name = $2 AND set_number = $3 AND state = $4 AND run = $5 AND position = $6 AND beat = $7`
 	advanceSet = `UPDATE firn_projections SET position = $1, history = $2 WHERE name = $3 AND set_number = $4 AND state = $5 AND run = $6 AND position = $7`
 	beatSet    = `UPDATE firn_projections SET beat = beat + 1 WHERE name = $1 AND set_number = $2 AND run = $3 AND state <> 'retired'`
@@ -133,15 +135,14 @@ func sets(ctx context.Context, db querier, name string) ([]set, error) {
 // oneServing returns the set that serves, or nil.
 func oneServing(all []set) *set {
 	for i := range all {
-		if all[i].state == serving {
+		if all[i].state == serving || all[i].state == inPlace {
 			return &all[i]
 		}
 	}
 	return nil
 }
 
-// update runs an UPDATE or DELETE, and reports whether its condition matched a
-// row.
+// update runs a statement, and reports whether it changed a row.
 func update(ctx context.Context, db querier, text string, args ...any) (bool, error) {
 	result, err := db.ExecContext(ctx, text, args...)
 	if err != nil {
@@ -152,11 +153,15 @@ func update(ctx context.Context, db querier, text string, args ...any) (bool, er
 }
 
 // create creates the tables of a new set, and their views if the set serves at
-// once.
+// once. It returns errMoved if another runner was faster.
 func (p *Projection) create(ctx context.Context, db *sql.DB, kind dialect, number int, state string) error {
 	return transact(ctx, db, func(tx *sql.Tx) error {
-		if _, err := tx.ExecContext(ctx, insertSet, p.Name, number, int64(p.Version), state, strings.Join(p.Tables, " "), firn.ID{}.String(), int64(0), ""); err != nil {
+		inserted, err := update(ctx, tx, insertSet, p.Name, number, int64(p.Version), state, strings.Join(p.Tables, " "), firn.ID{}.String(), int64(0), "")
+		if err != nil {
 			return err
+		}
+		if !inserted {
+			return errMoved
 		}
 		if err := p.Setup(ctx, newTx(tx, kind, true, number, p.Tables)); err != nil {
 			return fmt.Errorf("in Setup: %w", err)
