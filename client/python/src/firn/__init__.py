@@ -58,6 +58,7 @@ from .errors import (
     UnknownError,
     UnsupportedError,
 )
+from .projection import Projection, Tables
 
 __all__ = [
     "ABSENT",
@@ -117,6 +118,7 @@ __all__ = [
     "Point",
     "Position",
     "ProgramError",
+    "Projection",
     "Query",
     "Reading",
     "Redelivered",
@@ -134,6 +136,7 @@ __all__ = [
     "StreamChange",
     "StreamGroup",
     "StreamSchedule",
+    "Tables",
     "TimedOutError",
     "TombstonedError",
     "TooLargeError",

@@ -37,6 +37,9 @@ from ._reading import AsyncReading, ReadSteps
 from ._session import Session, choose_token, tls_context
 from ._tokens import TokenFunction, in_task
 from ._typed import UNTYPED
+from .projection import AsyncDatabase, Projection
+from .projection._host import Tasks
+from .projection._runner import Runner
 
 P = ParamSpec("P")
 T = TypeVar("T", default=Any)  # without the default, mypy makes Event[Never] of an untyped read
@@ -169,6 +172,16 @@ class AsyncFirn:
                 await asyncio.gather(*slots, return_exceptions=True)
         for slot in slots:
             slot.result()
+
+    async def project(
+        self, projection: Projection[T], database: AsyncDatabase[T], *, stop: asyncio.Event | None = None
+    ) -> None:
+        """Like Firn.project, until `stop` is set or the task is cancelled. Handlers and setup are async."""
+        await Runner(Tasks(self._connections), self._session, projection, database, stop).run()
+
+    async def rebuild_projection(self, projection: Projection[T], database: AsyncDatabase[T]) -> None:
+        """Like Firn.rebuild_projection."""
+        await Runner(Tasks(self._connections), self._session, projection, database, rebuilds=True).run()
 
     async def aclose(self) -> None:
         if not self._owns_connections:

@@ -24,7 +24,7 @@ def warn_of_types(session: Session, body: Json) -> Operation[None]:
             questions.append(question)
     if questions:
         written = sorted({event["type"] for part in parts for event in part.get("events", ())})
-        ended = yield Launch(_ask(session.for_operation(), questions, written[:_TYPES_MAX]))
+        ended = yield Launch(ask_about_types(session.for_operation(), questions, written[:_TYPES_MAX]))
         yield WaitForSignal(ended, _WAIT_SECONDS)
 
 
@@ -47,10 +47,12 @@ def _category(condition: Json) -> str:
     return start.partition("-")[0] if has_category else str(condition.get("category", ""))
 
 
-def _ask(session: Session, questions: list[tuple[str, ...]], written: list[str]) -> Operation[None]:
+def ask_about_types(
+    session: Session, questions: list[tuple[str, ...]], written: list[str], asker: str = "a condition"
+) -> Operation[None]:
     for category, *types in questions:
         body = {"category": category, "types": types, "written": written}
-        where = f"a condition on the category {category}" if category else "a condition"
+        where = f"{asker} on the category {category}" if category else asker
         # The node may be older, the user may be unable to read the category, or the client may be closed.
         with suppress(Exception):
             answer = yield from session.call(

@@ -38,6 +38,9 @@ from ._reading import Reading, ReadSteps
 from ._session import Session, choose_token, tls_context
 from ._tokens import in_thread
 from ._typed import UNTYPED
+from .projection import Database, Projection
+from .projection._host import Threads, block_on
+from .projection._runner import Runner
 
 P = ParamSpec("P")
 T = TypeVar("T", default=Any)  # without the default, mypy makes Event[Never] of an untyped read
@@ -182,6 +185,21 @@ class Firn:
                 futures.wait(slots)
         for slot in slots:
             slot.result()
+
+    def project(
+        self, projection: Projection[T], database: Database[T], *, stop: threading.Event | None = None
+    ) -> None:
+        """Keeps a projection's tables up to date, until `stop` is set or Ctrl-C is pressed.
+
+        Any number of processes may run it: one works, and the others stand by. A higher version is built
+        first. It raises HandlerError after an event's last attempt, SupersededError once a higher version
+        serves, and OtherHistoryError after a restore of the store.
+        """
+        block_on(Runner(Threads(self._connections), self._session, projection, database, stop).run())
+
+    def rebuild_projection(self, projection: Projection[T], database: Database[T]) -> None:
+        """Builds a projection's tables again from the first event, and returns once they serve."""
+        block_on(Runner(Threads(self._connections), self._session, projection, database, rebuilds=True).run())
 
     def close(self) -> None:
         if not self._owns_connections:

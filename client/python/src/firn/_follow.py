@@ -107,7 +107,7 @@ def follow(
         parsed = map(parse_event, page["events"])
         yield Emit(_checked(parsed, strict) if events is UNTYPED else map(classes.decode, parsed))
         for change in page["changes"]:
-            yield Emit([_parse_change(change)])
+            yield Emit([parse_change(change)])
         params |= after_page(page)
         token = f"{int(page['next'].removeprefix('@')) - 1}-{page['history']}"
         time = parse_time(page["checkpoint_time"]) if "checkpoint_time" in page else None
@@ -125,7 +125,7 @@ def _checked(events: Iterator[Event], strict: bool) -> Iterator[Event]:
         yield event
 
 
-def _parse_change(change: Json) -> StreamChange | Erased:
+def parse_change(change: Json) -> StreamChange | Erased:
     stream, position, time = change["stream"], Position(change["position"]), parse_time(change["time"])
     if change["change"] != "erasure":
         return StreamChange(stream, change["change"], position, time)

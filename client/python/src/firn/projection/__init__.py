@@ -1,0 +1,18 @@
+"""Keeps tables in your own database up to date. docs/guides/read-models.md is the guide.
+
+Each driver has a module here: `psycopg`, `sqlalchemy` and `sqlite`.
+"""
+
+from ._database import AsyncDatabase, Database
+from ._definition import Projection, Tables
+from ._errors import HandlerError, ProjectionError, SupersededError
+
+__all__ = [
+    "AsyncDatabase",
+    "Database",
+    "HandlerError",
+    "Projection",
+    "ProjectionError",
+    "SupersededError",
+    "Tables",
+]

@@ -1,0 +1,71 @@
+"""Reads what comes after a checkpoint, one page at a time."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import datetime, timedelta, timezone
+from itertools import chain
+from typing import NamedTuple
+
+from .._effects import Operation
+from .._events import parse_event
+from .._follow import parse_change
+from .._json import Json, format_time, parse_time
+from .._resume import fetch_page
+from .._session import Call, Session
+from ._definition import Item
+
+_EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+_MICROSECOND = timedelta(microseconds=1)
+_WAIT_SECONDS = 1  # only after this does the checkpoint pass events that are not selected
+
+
+class Stamp(NamedTuple):
+    """The time of an event in the checkpoint's append. It reveals a rollback of the store."""
+
+    position: int
+    micros: int
+
+
+@dataclass(frozen=True)
+class Page:
+    """Whole appends, and the checkpoint after them."""
+
+    events: list[Json]
+    changes: list[Json]
+    position: int
+    history: str
+    stamp: Stamp | None
+    caught_up: bool
+
+    def __len__(self) -> int:
+        return len(self.events) + len(self.changes)
+
+    def __iter__(self) -> Iterator[Item]:
+        """Parses one at a time, because a list of them would keep the garbage collector busy."""
+        return chain(map(parse_event, self.events), map(parse_change, self.changes))
+
+
+def micros_of(time: datetime) -> int:
+    return (time - _EPOCH) // _MICROSECOND
+
+
+def read_page(
+    session: Session, params: Json, after: int, stamp: Stamp | None, waits: bool
+) -> Operation[Page]:
+    wait = _WAIT_SECONDS if waits else 0
+    params = params | {"from": f"@{after + 1}", "erasures": True, "wait": f"{wait}s"}
+    if stamp:  # a Go runner stamps the last event that it selects, which may be before its checkpoint
+        time = format_time(_EPOCH + stamp.micros * _MICROSECOND)
+        params |= {"from": f"@{stamp.position + 1}", "checkpoint-time": time}
+    page = yield from fetch_page(lambda sent: session.persist(Call("GET", "follow", sent, wait=wait)), params)
+    events = [event for event in page["events"] if event["position"] > after]
+    position = int(page["next"].removeprefix("@")) - 1
+    stamp = (
+        Stamp(position, micros_of(parse_time(page["checkpoint_time"]))) if "checkpoint_time" in page else None
+    )
+    return Page(events, page["changes"], position, page["history"], stamp, page["caught_up"])
+
+
+def read_head(session: Session) -> Operation[int]:
+    answer = yield from session.persist(Call("GET", "head"))
+    return int(answer["position"])
