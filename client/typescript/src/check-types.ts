@@ -43,7 +43,7 @@ export function warnOfTypes(
       session.typeChecks.add(question);
       const written = typeSet(parts.flatMap((part) => part.events ?? []).map(({ type }) => type));
       // The node may be older, or the user may be unable to read the category.
-      asked.push(ask(session, category, types, written).catch(() => {}));
+      asked.push(askAboutTypes(session, category, types, written).catch(() => {}));
     }
   }
   if (asked.length === 0) return undefined;
@@ -54,11 +54,17 @@ export function warnOfTypes(
   );
 }
 
-async function ask(session: Session, category: string, types: string[], written: string[]) {
+export async function askAboutTypes(
+  session: Session,
+  category: string,
+  types: string[],
+  written: string[],
+  asker = "a condition",
+) {
   const transport = session.transport.forOperation();
   const call = { method: "POST", path: "checks/types", body: { category, types, written } };
   const { notes } = await transport.send<{ notes: string[] }>(call, { timeout: timeoutMs });
-  const where = category ? `a condition on the category ${category}` : "a condition";
+  const where = category ? `${asker} on the category ${category}` : asker;
   for (const note of notes) {
     const message = `${where} names a type that matches nothing: ${note}`;
     warnOnce(transport.warn, { kind: "unknown_type", message });

@@ -92,12 +92,19 @@ export interface FirnOptions<E extends EventShape = EventShape> extends Transpor
 const sessionKey = Symbol("session");
 type WithSession<E extends EventShape> = FirnOptions<E> & { [sessionKey]?: Session<E> };
 
+/** For the package's other entries. */
+export let sessionOf: <E extends EventShape>(firn: Firn<E>) => Session<E>;
+
 /**
  * A client of a cluster. `E` is the union of your events. It is checked at run time only if you
  * give `events`. The client has nothing to close.
  */
 export class Firn<E extends EventShape = EventShape, N extends Names = Names> {
   readonly #shared: Session<E>;
+
+  static {
+    sessionOf = (firn) => firn.#shared;
+  }
 
   /** Without addresses it uses FIRN_URL, or else the three nodes of `firn up`. */
   constructor(addresses?: Addresses, options?: FirnOptions<E>);

@@ -26,7 +26,7 @@ export interface FollowOptions<N extends string = string> extends Selection<N>, 
   strict?: boolean;
 }
 
-interface StreamChange {
+export interface StreamChange {
   stream: string;
   change: "delete" | "tombstone" | "truncate" | "limits" | "metadata";
   position: Position;
@@ -53,7 +53,7 @@ export type Followed<E extends EventShape = EventShape> =
   | ({ kind: "change" } & StreamChange)
   | { kind: "checkpoint"; checkpoint: string; position: Position; caughtUp: boolean; time?: Date };
 
-interface FollowPage extends Resumable {
+export interface FollowPage extends Resumable {
   events: Wire[];
   changes: Wire[];
   caught_up: boolean;
@@ -94,10 +94,7 @@ export async function* follow<E extends EventShape>(
         yield { kind: "event", event };
         if (signal?.aborted) return;
       }
-      for (const { change, ...rest } of page.changes) {
-        if (change === "erasure") yield decode<Erased>({ kind: "erasure", ...rest });
-        else yield { kind: "change", ...decode<StreamChange>({ change, ...rest }) };
-      }
+      for (const change of page.changes) yield decodeChange(change);
       if (page.next !== params.from || page.caught_up !== caughtUp) {
         caughtUp = page.caught_up;
         const position = Number(page.next.slice(1)) - 1;
@@ -110,6 +107,14 @@ export async function* follow<E extends EventShape>(
   } catch (error) {
     if (!signal?.aborted) throw error;
   }
+}
+
+export function decodeChange({
+  change,
+  ...rest
+}: Wire): Erased | ({ kind: "change" } & StreamChange) {
+  if (change === "erasure") return decode<Erased>({ kind: "erasure", ...rest });
+  return { kind: "change", ...decode<StreamChange>({ change, ...rest }) };
 }
 
 /** A checkpoint is written like the id of a server-sent event: POSITION-HISTORY. */

@@ -51,7 +51,7 @@ export {
 } from "./events.js";
 export * as field from "./field.js";
 export { Firn, type FirnOptions } from "./firn.js";
-export type { Erased, Followed, FollowOptions } from "./follow.js";
+export type { Erased, Followed, FollowOptions, StreamChange } from "./follow.js";
 export { deriveId, nameId, newId } from "./ids.js";
 export { Decimal, type Json, parseJson, stringifyJson } from "./json.js";
 export type { Decider } from "./load.js";

@@ -1,0 +1,51 @@
+// The entry "@firndb/client/projection". It needs the package pg.
+
+import type { Pool } from "pg";
+import { type Firn, sessionOf } from "./firn.js";
+import { checkOptions } from "./options.js";
+import { checkPool } from "./projection/database.js";
+import { type Plan, type ProjectionDefinition, planOf } from "./projection/definition.js";
+import { Runner } from "./projection/runner.js";
+import { type Written, waitFor } from "./projection/wait.js";
+import type { Session } from "./session.js";
+import type { CallOptions, EventShape } from "./types.js";
+
+export type { ProjectionDefinition, ProjectionHandler, Tables } from "./projection/definition.js";
+export { HandlerError, ProjectionError, SupersededError } from "./projection/errors.js";
+export { waitFor };
+
+/** Keeps tables in your own PostgreSQL up to date. The client's `events` type its handlers. */
+export class Projection<E extends EventShape = EventShape, const T extends string = string> {
+  readonly #session: Session;
+  readonly #pool: Pool;
+  readonly #plan: Plan;
+
+  constructor(firn: Firn<E>, pool: Pool, definition: ProjectionDefinition<E, T>) {
+    this.#session = sessionOf(firn);
+    this.#pool = checkPool(pool);
+    this.#plan = planOf(definition as ProjectionDefinition, this.#session);
+  }
+
+  /**
+   * Projects until the signal is aborted. Any number of processes may do so: one works, and the
+   * others stand by. A higher version is built first. It throws `HandlerError` after an event's
+   * last attempt, `SupersededError` once a higher version serves, and `OtherHistoryError` after a
+   * restore of the store.
+   */
+  async run(options: { signal?: AbortSignal } = {}): Promise<void> {
+    checkOptions("run", options, { signal: 1 }, this.#session.transport.warn);
+    await new Runner(this.#session, this.#plan, this.#pool, options.signal, false).run();
+  }
+
+  /** Builds the tables again from the first event, and resolves once they serve. */
+  async rebuild(options: { signal?: AbortSignal } = {}): Promise<void> {
+    checkOptions("rebuild", options, { signal: 1 }, this.#session.transport.warn);
+    await new Runner(this.#session, this.#plan, this.#pool, options.signal, true).run();
+    options.signal?.throwIfAborted();
+  }
+
+  /** Resolves once the tables include an append. See the function `waitFor`. */
+  waitFor(written: Written, options?: CallOptions): Promise<number> {
+    return waitFor(this.#pool, this.#plan.name, written, options);
+  }
+}

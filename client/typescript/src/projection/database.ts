@@ -1,0 +1,121 @@
+// Transactions on a pool of pg.
+
+import type { Pool, PoolClient } from "pg";
+import { InvalidError } from "../errors.js";
+import * as sql from "./statements.js";
+
+const [aborted, noCursor, locked] = ["25P02", "34000", "55P03"]; // SQLSTATEs
+
+const ended =
+  "the transaction was rolled back, but the handler continued; throw the error, or put a statement that may fail into a savepoint";
+const beginsOrEnds = /^\s*(begin|start|commit|end|abort|rollback(?!(\s+\w+)?\s+to\b))\b/i;
+
+export function sqlState(error: unknown): unknown {
+  return (error as { code?: unknown } | undefined)?.code;
+}
+
+export function isLocked(error: unknown): boolean {
+  return sqlState(error) === locked;
+}
+
+export function checkPool(pool: Pool): Pool {
+  if (typeof pool?.totalCount === "number") return pool;
+  throw new InvalidError(`the pool is a ${pool?.constructor?.name}; pass a Pool of the package pg`);
+}
+
+/** Without a listener, a lost connection ends the process. The next query reports it instead. */
+export function ignoreLostConnection(): void {}
+
+/** Commits after `work`, and rolls back after an error. */
+export async function transact<R>(pool: Pool, work: (tx: Transaction) => Promise<R>): Promise<R> {
+  const client = await pool.connect();
+  client.on("error", ignoreLostConnection);
+  let isBroken = false;
+  try {
+    await client.query("BEGIN");
+    const result = await work(new Transaction(client));
+    await client.query("COMMIT");
+    return result;
+  } catch (error) {
+    await client.query("ROLLBACK").catch(() => {
+      isBroken = true;
+    });
+    throw error;
+  } finally {
+    client.release(isBroken);
+    client.off("error", ignoreLostConnection);
+  }
+}
+
+export class Transaction {
+  readonly #client: PoolClient;
+  /** The handlers' queries that have not ended. */
+  #running = 0;
+
+  constructor(client: PoolClient) {
+    this.#client = client;
+  }
+
+  async rows(text: string, ...values: unknown[]): Promise<unknown[][]> {
+    return (await this.#client.query({ text, values, rowMode: "array" })).rows;
+  }
+
+  /** Returns whether the statement has changed a row. */
+  async changes(text: string, ...values: unknown[]): Promise<boolean> {
+    return (await this.#client.query(text, values)).rowCount === 1;
+  }
+
+  async exists(table: string): Promise<boolean> {
+    return (await this.rows(sql.existsInPostgres, table)).length > 0;
+  }
+
+  /** Runs the application's code, which must neither commit nor use one of the views. */
+  async lend(views: readonly string[], use: (client: PoolClient) => unknown): Promise<void> {
+    let isLent = true;
+    const query = (...args: [string | { text?: string }]) => {
+      if (!isLent) throw new Error("a query came after its handler had returned; await each query");
+      // Any further statement would be committed on its own.
+      if (this.#client.getTransactionStatus?.() === "I") throw new Error(ended);
+      if (beginsOrEnds.test(typeof args[0] === "string" ? args[0] : (args[0]?.text ?? ""))) {
+        throw new Error(
+          "only the runner may begin or end the transaction of a projection; use a savepoint",
+        );
+      }
+      const result: unknown = Reflect.apply(this.#client.query, this.#client, args);
+      if (result instanceof Promise) {
+        this.#running++;
+        result.then(this.#queryEnded, this.#queryEnded);
+      }
+      return result;
+    };
+    await this.rows(sql.forbidCommit);
+    try {
+      await use(Object.assign(Object.create(this.#client), { query, release() {} }));
+    } finally {
+      isLent = false;
+    }
+    await this.check(sql.allowCommit);
+    const [used] = views.length > 0 ? await this.rows(sql.selectUsed, views.join(" ")) : [];
+    if (used) {
+      throw new Error(`${used} is the view of the tables that serve; write \${tables.${used}}`);
+    }
+  }
+
+  readonly #queryEnded = () => {
+    this.#running--;
+  };
+
+  /** The rest of a handler that is still at work could miss its transaction. */
+  checkAwaited(): void {
+    if (this.#running > 0)
+      throw new Error("it returned before its query had ended; await each query");
+  }
+
+  /** Throws unless all that the handlers have done so far can be committed. */
+  async check(statement = sql.checkOpen): Promise<void> {
+    this.checkAwaited();
+    await this.rows(statement).catch((error) => {
+      throw sqlState(error) === aborted || sqlState(error) === noCursor ? new Error(ended) : error;
+    });
+  }
+}

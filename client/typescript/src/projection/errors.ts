@@ -1,0 +1,33 @@
+import type { Position, Revision } from "../types.js";
+
+/** The runner has stopped. The tables still match their checkpoint. */
+export class ProjectionError extends Error {
+  constructor(message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.name = new.target.name;
+  }
+}
+
+/** A higher version has replaced this one. */
+export class SupersededError extends ProjectionError {}
+
+/** A handler failed in every attempt. `cause` is its last error. */
+export class HandlerError extends ProjectionError {
+  declare readonly stream: string;
+  /** Of the event, or else "erasure", "delete" and so on. */
+  declare readonly type: string;
+  declare readonly position: Position;
+  /** Only for an event. */
+  declare readonly revision: Revision | undefined;
+  declare readonly attempts: number;
+}
+
+/** Another runner has changed the row that this one had read. */
+export class Moved extends Error {}
+
+export function describe(error: unknown): string {
+  // A connection that was refused at several addresses has no message of its own.
+  if (error instanceof AggregateError) return error.errors.map(describe).join("; ");
+  const detail = (error as { detail?: unknown } | undefined)?.detail; // of PostgreSQL
+  return typeof detail === "string" ? `${error}: ${detail}` : String(error);
+}

@@ -1,0 +1,72 @@
+// Reads what comes after a checkpoint, one page at a time.
+
+import { decodeChange, type FollowPage } from "../follow.js";
+import { fetchPage } from "../resume.js";
+import type { Transport } from "../transport.js";
+import { decodeEvent, type Wire } from "../wire.js";
+import type { Item } from "./definition.js";
+
+const waitMs = 1000; // only after this does the checkpoint pass events that are not selected
+const timeout = Number.POSITIVE_INFINITY;
+
+/** The time of an event in the checkpoint's append. It reveals a rollback of the store. */
+export interface Stamp {
+  position: number;
+  micros: number;
+}
+
+/** Whole appends, and the checkpoint after them. */
+export interface Page {
+  items: Item[];
+  position: number;
+  history: string;
+  stamp: Stamp | undefined;
+  caughtUp: boolean;
+}
+
+export function microsOf(time: string): number {
+  const belowMillisecond = /\.\d{3}(\d{1,3})/.exec(time)?.[1] ?? "";
+  return Date.parse(time) * 1000 + Number(belowMillisecond.padEnd(3, "0"));
+}
+
+function timeOf(micros: number): string {
+  const belowMillisecond = String(micros % 1000).padStart(3, "0");
+  return new Date(Math.floor(micros / 1000)).toISOString().replace("Z", `${belowMillisecond}Z`);
+}
+
+export async function readPage(
+  transport: Transport,
+  selection: Wire,
+  { after, stamp, waits }: { after: number; stamp: Stamp | undefined; waits: boolean },
+  signal: AbortSignal,
+): Promise<Page> {
+  const page = await fetchPage<FollowPage>(
+    (params) =>
+      transport.send({ path: "follow", params, waitMs: waits ? waitMs : 0 }, { signal, timeout }),
+    {
+      ...selection,
+      erasures: true,
+      // A Go runner stamps the last event that it selects, which may be before its checkpoint.
+      from: `@${(stamp?.position ?? after) + 1}`,
+      "checkpoint-time": stamp && timeOf(stamp.micros),
+    },
+  );
+  const events = page.events.map(decodeEvent).filter(({ position }) => position > after);
+  const position = Number(page.next.slice(1)) - 1;
+  const time = page.checkpoint_time;
+  return {
+    items: [
+      ...events.map((event): Item => ({ kind: "event", event })),
+      ...page.changes.map(decodeChange),
+    ],
+    position,
+    history: page.history,
+    stamp: time ? { position, micros: microsOf(time) } : undefined,
+    caughtUp: page.caught_up,
+  };
+}
+
+export async function readHead(transport: Transport, signal: AbortSignal): Promise<number> {
+  const head = await transport.send<{ position: number }>({ path: "head" }, { signal, timeout });
+  return head.position;
+}

@@ -1,0 +1,242 @@
+// Runs a projection: claims a table set or stands by, and fills the set page by page.
+//
+// A transaction first moves the checkpoint, on the condition that the set still belongs to this run
+// and the checkpoint is where this run left it. That alone makes each event take effect once. Claims
+// and beats only decide who should work. After any failure the runner reads its row again, since a
+// commit that failed may have taken effect.
+
+import type { Pool } from "pg";
+import { askAboutTypes } from "../check-types.js";
+import { FirnError, OtherHistoryError } from "../errors.js";
+import type { Session } from "../session.js";
+import { pause, waitAtMost } from "../time.js";
+import type { Transport } from "../transport.js";
+import { Applier } from "./apply.js";
+import { ignoreLostConnection, isLocked } from "./database.js";
+import type { Plan } from "./definition.js";
+import { describe, Moved, ProjectionError } from "./errors.js";
+import { type Page, readHead, readPage, type Stamp } from "./page.js";
+import { Replacement } from "./replacement.js";
+import { live, noHistory, Sets, type TableSet } from "./sets.js";
+
+export class Runner {
+  readonly #session: Session;
+  readonly #plan: Plan;
+  readonly #pool: Pool;
+  readonly #signal: AbortSignal | undefined;
+  readonly #rebuilds: boolean;
+  readonly #sets: Sets;
+  readonly #applier: Applier;
+  readonly #replacement: Replacement;
+  readonly #beatMs: number;
+
+  #hasOwnTables = false;
+  /** Another run's row, and since when it is so. */
+  #watched = { row: "", since: 0 };
+  /** To release at the end. */
+  #claimed: TableSet | undefined;
+  /** Of a rebuild: its set, and the position to reach. */
+  #goal: { number: number; head: number } | undefined;
+  #isRebuilt = false;
+
+  /** As this run left it. Without it, its row must be read. */
+  #set: TableSet | undefined;
+  #stamp: Stamp | undefined;
+  #hasCaughtUp = false;
+  #isAtHead = false;
+  #beatAt = 0;
+
+  constructor(
+    session: Session,
+    plan: Plan,
+    pool: Pool,
+    signal: AbortSignal | undefined,
+    rebuilds: boolean,
+  ) {
+    this.#session = session;
+    this.#plan = plan;
+    this.#pool = pool;
+    this.#signal = signal;
+    this.#rebuilds = rebuilds;
+    this.#sets = new Sets(plan, pool);
+    this.#applier = new Applier(plan, this.#sets, session.transport.warn);
+    this.#replacement = new Replacement(plan, this.#sets, session.transport.warn);
+    this.#beatMs = Math.min(1000, plan.takeoverMs / 4);
+  }
+
+  async run(): Promise<void> {
+    const { name } = this.#plan;
+    let [failures, locks] = [0, 0];
+    listenToErrors(this.#pool);
+    try {
+      while (!this.#signal?.aborted && !this.#isRebuilt) {
+        try {
+          await this.#step();
+          [failures, locks] = [0, 0];
+        } catch (error) {
+          this.#set = undefined;
+          if (error instanceof Moved || this.#signal?.aborted) continue;
+          if (error instanceof ProjectionError || error instanceof FirnError) throw error;
+          if (!isLocked(error)) await this.#afterError(error, ++failures);
+          else if (++locks > 1) {
+            // Its holder is at work, or hangs. Neither is this run's failure.
+            const message = `projection ${name} waits for a lock that another session holds`;
+            this.#session.transport.warn({ kind: "projection_blocked", message });
+          }
+        }
+      }
+    } finally {
+      for (const set of [this.#claimed, this.#replacement.paused]) {
+        // If this fails, the others wait for `takeover`.
+        if (set) await this.#sets.release(set).catch(() => {});
+      }
+    }
+  }
+
+  async #afterError(cause: unknown, failures: number): Promise<void> {
+    this.#hasOwnTables = false;
+    const failed = `projection ${this.#plan.name} failed`;
+    if (failures >= this.#plan.attempts) {
+      throw new ProjectionError(`${failed} ${failures} times: ${describe(cause)}`, { cause });
+    }
+    const message = `${failed}, and is tried again: ${describe(cause)}`;
+    this.#session.transport.warn({ kind: "projection_retry", message });
+    await pause(backoffMs(failures), this.#signal);
+  }
+
+  async #step(): Promise<void> {
+    await this.#beatIfDue();
+    let set = this.#set ?? (await this.#claim());
+    if (!set) return pause(this.#beatMs / 2, this.#signal);
+    const page = await this.#read(set);
+    if (page.position > set.position) {
+      const failures = await this.#applier.apply(set, page);
+      if (failures > 0) {
+        await this.#beatDuring((signal) => pause(backoffMs(failures), signal));
+        this.#set = undefined;
+        return;
+      }
+      set = this.#set = { ...set, position: page.position, history: page.history };
+    }
+    if (page.position === set.position) this.#stamp = page.stamp;
+    this.#hasCaughtUp ||= page.caughtUp;
+    this.#isAtHead = page.caughtUp;
+    if (set.state === "building" && this.#hasCaughtUp) {
+      const filled = { ...set, history: page.history };
+      if (await this.#replacement.switch(filled, page.caughtUp, () => this.#ask(readHead))) {
+        set = this.#set = { ...set, state: "serving" };
+      }
+    }
+    this.#endIfRebuilt(set, page.caughtUp);
+  }
+
+  /** Returns the set to fill, or nothing while another runner is alive. */
+  async #claim(): Promise<TableSet | undefined> {
+    let found = await this.#find();
+    if (found.run !== this.#sets.run) {
+      this.#endIfRebuilt(found, false);
+      const row = JSON.stringify(found);
+      if (row !== this.#watched.row) this.#watched = { row, since: performance.now() };
+      const isAlive = performance.now() - this.#watched.since < this.#plan.takeoverMs;
+      if (this.#isRebuilt || (found.run && isAlive)) return undefined;
+      found = await this.#sets.claim(found);
+    }
+    this.#claimed = found;
+    this.#stamp = await this.#sets.stamp(found);
+    this.#hasCaughtUp = this.#isAtHead = false;
+    this.#set = found;
+    return found;
+  }
+
+  /** Returns the set to fill, and creates it if there is none. */
+  async #find(): Promise<TableSet> {
+    if (!this.#hasOwnTables) await this.#sets.createOwnTables();
+    this.#hasOwnTables = true;
+    const sets = await this.#sets.read();
+    const servesAlready = this.#goal && this.#goal.number <= (live(sets)?.number ?? 0);
+    const anew = this.#rebuilds && !servesAlready;
+    const found = this.#sets.choose(sets, anew);
+    if (found) {
+      if (anew) this.#goal = { number: found.number, head: 0 }; // it ends with the switch
+      return found;
+    }
+    const head = await this.#ask(readHead);
+    const { name, filter, types } = this.#plan;
+    if (types.length > 0) {
+      const category = String(filter.category ?? "");
+      await askAboutTypes(this.#session, category, types, [], `projection ${name}`).catch(() => {});
+    }
+    const created = await this.#sets.create(sets, anew);
+    this.#goal = this.#applier.created = { number: created.number, head };
+    return created;
+  }
+
+  #endIfRebuilt({ state, position }: TableSet, atHead: boolean): void {
+    const isFilled = atHead || position >= (this.#goal?.head ?? 0);
+    this.#isRebuilt = this.#rebuilds && state !== "building" && isFilled;
+  }
+
+  async #read(set: TableSet): Promise<Page> {
+    const history = set.history === noHistory ? undefined : set.history;
+    const selection = { ...this.#plan.filter, limit: this.#applier.limit, history };
+    const waits = this.#isAtHead && !this.#replacement.paused;
+    const start = { after: set.position, stamp: this.#stamp, waits };
+    try {
+      return await this.#ask((transport, signal) => readPage(transport, selection, start, signal));
+    } catch (cause) {
+      if (!(cause instanceof OtherHistoryError)) throw cause;
+      if (set.state === "building") {
+        await this.#sets.drop(set); // nobody has read it, so it starts again
+        throw new Moved();
+      }
+      throw new OtherHistoryError(
+        `projection ${this.#plan.name} was built from history ${set.history} up to position ${set.position}, but the store was restored, recovered or rolled back, or is another one; rebuild the projection with rebuild() or a higher version: ${cause.message}`,
+        { cause },
+      );
+    }
+  }
+
+  /** Each request is an operation of its own. The checkpoint decides which history will do. */
+  #ask<R>(request: (transport: Transport, signal: AbortSignal) => Promise<R>): Promise<R> {
+    return this.#beatDuring((signal) => request(this.#session.transport.forOperation(), signal));
+  }
+
+  async #beatDuring<R>(start: (signal: AbortSignal) => Promise<R>): Promise<R> {
+    const abandoned = new AbortController();
+    const job = start(abandoned.signal);
+    let isRunning = true;
+    const end = () => {
+      isRunning = false;
+    };
+    const ended = job.then(end, end);
+    try {
+      for (;;) {
+        await waitAtMost(ended, this.#beatMs, this.#signal);
+        this.#signal?.throwIfAborted();
+        if (!isRunning) return await job;
+        await this.#beatIfDue();
+      }
+    } finally {
+      if (isRunning) abandoned.abort();
+    }
+  }
+
+  async #beatIfDue(): Promise<void> {
+    const set = this.#set;
+    if (!set || performance.now() < this.#beatAt) return;
+    this.#beatAt = performance.now() + this.#beatMs;
+    const sets = await this.#sets.beat(set);
+    if (set.state === "serving") await this.#replacement.dropObsolete(set, sets);
+  }
+}
+
+/** pg reports the loss of an idle connection on the pool, which has already discarded it. */
+function listenToErrors(pool: Pool): void {
+  if (!pool.listeners("error").includes(ignoreLostConnection)) {
+    pool.on("error", ignoreLostConnection);
+  }
+}
+
+function backoffMs(failures: number): number {
+  return Math.min(100 * 2 ** (failures - 1), 10_000);
+}

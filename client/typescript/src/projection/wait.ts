@@ -1,0 +1,58 @@
+import type { Pool } from "pg";
+import { InvalidError, TimeoutError } from "../errors.js";
+import { checkOptions } from "../options.js";
+import { formatTime, pause } from "../time.js";
+import type { CallOptions, Position } from "../types.js";
+import { checkPool, transact } from "./database.js";
+import { microsOf } from "./page.js";
+import { selectProgress } from "./statements.js";
+
+/** An append's result, or an event. Its time reveals a checkpoint from before a restore. */
+export interface Written {
+  position: Position;
+  time?: Date;
+}
+
+const pauseMaxMs = 50;
+
+/**
+ * Resolves once a projection's tables include an append, whichever process projects. Otherwise it
+ * throws `TimeoutError`, by default after 30 s. The result is the number of events up to there
+ * that a Go runner has set aside.
+ */
+export async function waitFor(
+  pool: Pool,
+  name: string,
+  written: Written,
+  options: CallOptions = {},
+): Promise<number> {
+  checkOptions("waitFor", options, { signal: 1, timeout: 1 });
+  if (typeof written?.position !== "number") {
+    throw new InvalidError(`cannot wait for ${written}; pass an append's result, or { position }`);
+  }
+  const { position, time } = written;
+  const { signal, timeout = 30_000 } = options;
+  const micros = time instanceof Date ? microsOf(formatTime(time)) : 0;
+  const end = performance.now() + timeout;
+  for (let ms = 1; ; ms = Math.min(2 * ms, pauseMaxMs)) {
+    signal?.throwIfAborted();
+    const [progress] = await transact(checkPool(pool), async (tx) =>
+      (await tx.exists("firn_projections_times")) ? tx.rows(selectProgress, name, position) : [],
+    );
+    let problem = "no tables serve under that name; start a runner";
+    if (progress) {
+      const [checkpoint, stamped, setAside] = progress;
+      if (Number(checkpoint) < position) {
+        problem = `it is at position ${checkpoint}; check its runner`;
+      } else if (stamped !== null && Number(stamped) < micros) {
+        problem = "its checkpoint is from before a restore of the store; rebuild it";
+      } else return Number(setAside);
+    }
+    if (performance.now() >= end) {
+      throw new TimeoutError(
+        `projection ${name} has not reached position ${position} in ${timeout} ms: ${problem}`,
+      );
+    }
+    await pause(ms, signal);
+  }
+}

@@ -1,0 +1,415 @@
+// Projections on pg. .ci/projections kills runners, and mixes the languages.
+
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { after, type TestContext, test } from "node:test";
+import { setTimeout } from "node:timers/promises";
+import {
+  defineEvents,
+  Firn,
+  type FirnWarning,
+  field,
+  OtherHistoryError,
+  type Recorded,
+} from "@firndb/client";
+import {
+  HandlerError,
+  Projection,
+  type ProjectionDefinition,
+  type ProjectionHandler,
+  SupersededError,
+  waitFor,
+} from "@firndb/client/projection";
+import { startFirn } from "@firndb/client/testing";
+import pg from "pg";
+import { all, inCheckout } from "./helpers.js";
+
+const { addresses, stop } = await startFirn();
+after(stop);
+
+type Options = Partial<ProjectionDefinition> & {
+  also?: ProjectionHandler<Recorded>;
+  step?: number;
+  columns?: string;
+};
+
+const swapped = "n INTEGER, stream TEXT PRIMARY KEY";
+
+async function until(holds: () => unknown): Promise<void> {
+  for (let tries = 0; !(await holds()); tries++) {
+    assert.ok(tries < 3000, "waited in vain");
+    await setTimeout(20);
+  }
+}
+
+/** An empty schema, a category of its own, and a projection that a repeated or missing event spoils. */
+async function prepare(t: TestContext) {
+  assert.ok(
+    process.env.PGHOST,
+    "PGHOST is not set; .ci/run typescript starts a server and sets it",
+  );
+  const category = `t${randomUUID().replaceAll("-", "")}`;
+  const options = `-c search_path=${category}`;
+  const pool = new pg.Pool({ options, application_name: category });
+  const reader = new pg.Pool({ options });
+  const warnings: FirnWarning[] = [];
+  const firn = new Firn(addresses, { onWarning: (warning) => warnings.push(warning) });
+  const runs: { end(): Promise<void> }[] = [];
+  t.after(async () => {
+    await Promise.allSettled(runs.map((run) => run.end()));
+    await Promise.all([pool.end(), reader.end()]);
+  });
+  const sql = async (text: string) => (await reader.query({ text, rowMode: "array" })).rows;
+  await sql(`CREATE SCHEMA ${category}`);
+
+  function counting({ also, step = 1, columns, ...rest }: Options = {}) {
+    const layout = columns ?? "stream TEXT PRIMARY KEY, n INTEGER";
+    return new Projection(firn, pool, {
+      name: "counting",
+      category,
+      tables: ["counts"],
+      attempts: 3,
+      setup: (tx, { counts }) => tx.query(`CREATE TABLE IF NOT EXISTS ${counts} (${layout})`),
+      on: {
+        async Counted(tx, event, tables) {
+          await tx.query(
+            `INSERT INTO ${tables.counts} AS c (stream, n) VALUES ($1, $2) ON CONFLICT (stream) DO UPDATE SET n = c.n + $2`,
+            [event.stream.at(-1), step],
+          );
+          await also?.(tx, event, tables);
+        },
+      },
+      ...rest,
+    });
+  }
+
+  function start(projection: Pick<Projection, "run">) {
+    const stopping = new AbortController();
+    const ended = projection.run({ signal: stopping.signal });
+    ended.catch(() => {});
+    const end = () => {
+      stopping.abort();
+      return ended;
+    };
+    runs.push({ end });
+    return { ended, end };
+  }
+
+  return {
+    ...{ category, pool, firn, warnings, sql, counting, start },
+    /** Makes one append, with an event for each letter. */
+    add: (streams: string) =>
+      firn.append([...streams].map((s) => ({ stream: `${category}-${s}`, type: "Counted" }))),
+    counts: async () => Object.fromEntries(await sql("SELECT stream, n FROM counts")),
+    wait: (written: { position: number }, timeout = 60_000) =>
+      waitFor(reader, "counting", written, { timeout }),
+  };
+}
+
+test("the statements are those of all languages", async () => {
+  const file = inCheckout("client/scenarios/vectors/projections.json");
+  const { existsInSqlite: _, ...shared } = JSON.parse(readFileSync(file, "utf8")).statements;
+  const module = "./node_modules/@firndb/client/dist/projection/statements.js";
+  const own = Object.entries<string>(await import(module));
+  const plain = own.map(([name, text]) => [name, text.trim().replace(/\s+/g, " ")]);
+  assert.deepEqual(Object.fromEntries(plain), shared);
+});
+
+test("three runners apply each event once, and hand over at once", async (t) => {
+  const { add, counting, counts, start, wait, sql, warnings } = await prepare(t);
+  await assert.rejects(wait(await add("ab".repeat(150)), 50), /start a runner/);
+  const runs = [1, 2, 3].map(() => start(counting({ takeover: "10m" })));
+  for (const [i, run] of runs.entries()) {
+    assert.equal(await wait(await add("ac")), 0);
+    assert.deepEqual(await counts(), { a: 151 + i, b: 150, c: 1 + i });
+    await run.end();
+  }
+  await assert.rejects(wait(await add("a"), 50), /is at position \d+; check its runner/);
+  assert.deepEqual(await sql("SELECT state, run FROM firn_projections"), [["serving", ""]]);
+  assert.deepEqual(warnings, []);
+});
+
+test("declared events type the handlers, and other types are not read", async (t) => {
+  const { category, pool, firn, start, sql } = await prepare(t);
+  const events = defineEvents({ Paid: { data: field.object({ total: field.decimal }) }, Left: {} });
+  const typed = new Firn(addresses, { events });
+  const common = { name: "paid", category, tables: ["paid"], inPlace: true } as const;
+  const paid = new Projection(typed, pool, {
+    ...common,
+    setup: (tx, { paid }) => tx.query(`CREATE TABLE ${paid} (total NUMERIC)`),
+    on: {
+      Paid: (tx, { data }, tables) => {
+        // @ts-expect-error: there is no such field
+        data.totl;
+        // @ts-expect-error: there is no such table
+        tables.payd;
+        return tx.query(`INSERT INTO ${tables.paid} VALUES ($1)`, [String(data.total)]);
+      },
+    },
+  });
+  // @ts-expect-error: there is no such type
+  assert.throws(() => new Projection(typed, pool, { ...common, on: { Payd() {} } }), /Payd/);
+  const stream = `${category}-a`;
+  const run = start(paid);
+  await firn.append(stream, [{ type: "Paid", data: { total: "0.10" } }]);
+  await paid.waitFor(await firn.append(stream, [{ type: "Undeclared" }]));
+  assert.deepEqual(await sql("SELECT total FROM paid"), [["0.10"]]);
+  await run.end();
+});
+
+test("a failure in mid-page stops before its append", async (t) => {
+  const { add, category, counting, counts, start, wait } = await prepare(t);
+  let calls = 0;
+  const also: Options["also"] = async (tx, { stream }, tables) => {
+    if (!stream.endsWith("x")) return;
+    calls++;
+    await tx.query(`INSERT INTO ${tables.counts} VALUES ('x', 0)`);
+  };
+  for (let i = 0; i < 9; i++) await add("aa");
+  const position = (await add("bxc")).position - 1;
+  const last = await add("d");
+  await assert.rejects(counting({ also }).run(), (error) => {
+    assert.ok(error instanceof HandlerError && error.cause instanceof pg.DatabaseError);
+    assert.match(error.message, /Counted failed 3 times at position .*duplicate key/);
+    const expected = {
+      stream: `${category}-x`,
+      type: "Counted",
+      position,
+      revision: 0,
+      attempts: 3,
+    };
+    assert.deepEqual({ ...error }, { name: "HandlerError", ...expected });
+    return true;
+  });
+  assert.deepEqual([await counts(), calls], [{ a: 18 }, 3]);
+  start(counting());
+  await wait(last);
+  assert.deepEqual(await counts(), { a: 18, b: 1, x: 1, c: 1, d: 1 });
+});
+
+const misuses: [RegExp, (tx: pg.PoolClient) => unknown][] = [
+  [/only the runner may/, (tx) => tx.query("BEGIN")],
+  [/only the runner may/, (tx) => tx.query({ text: " rollback" })],
+  [/only the runner may/, (tx) => tx.query("SELECT 1; COMMIT")],
+  [/the handler continued/, (tx) => tx.query("SELECT 1; ROLLBACK")],
+  [/the handler continued/, (tx) => tx.query("SELECT 1/0").catch(() => {})],
+  [/await each query/, (tx) => void tx.query("SELECT 1/0")],
+];
+
+for (const [message, misuse] of misuses) {
+  test(`a handler cannot escape its transaction: ${misuse}`, async (t) => {
+    const { add, category, counting, counts } = await prepare(t);
+    await add("a");
+    await add("bxc");
+    const also: Options["also"] = (tx, { stream }) => stream.endsWith("x") && misuse(tx);
+    const stream = `${category}-x`;
+    await assert.rejects(counting({ also, attempts: 1 }).run(), { message, stream });
+    assert.deepEqual(await counts(), { a: 1 });
+  });
+}
+
+test("a handler may use savepoints, but not keep the client", async (t) => {
+  const { add, counting, counts, start, wait } = await prepare(t);
+  let kept: pg.PoolClient | undefined;
+  const also: Options["also"] = async (tx) => {
+    kept = tx;
+    await tx.query("SAVEPOINT s");
+    await tx.query("SELECT 1/0").catch(() => tx.query("ROLLBACK TO SAVEPOINT s"));
+    tx.release();
+  };
+  start(counting({ also }));
+  await wait(await add("aa"));
+  assert.deepEqual(await counts(), { a: 2 });
+  assert.throws(() => kept?.query("SELECT 1"), /after its handler had returned/);
+});
+
+test("a commit with a lost answer is not repeated, and lost connections end no process", async (t) => {
+  const { add, category, counting, counts, pool, sql, start, wait } = await prepare(t);
+  let [handled, lost] = [0, 0];
+  pool.on("connect", (client) => {
+    const query = client.query.bind(client) as (...args: unknown[]) => Promise<unknown>;
+    const losing = async (...args: unknown[]) => {
+      const result = await query(...args);
+      if (args[0] === "COMMIT" && handled > 0 && lost++ === 0) throw new Error("no answer");
+      return result;
+    };
+    Object.assign(client, { query: losing });
+  });
+  await add("aab");
+  start(counting({ also: () => handled++, attempts: 8 }));
+  await until(() => lost);
+  await wait(await add("b"));
+  assert.deepEqual([await counts(), handled], [{ a: 2, b: 2 }, 4]);
+  const ours = `FROM pg_stat_activity WHERE application_name = '${category}'`;
+  assert.notDeepEqual(await sql(`SELECT pg_terminate_backend(pid) ${ours}`), []);
+  await wait(await add("b"));
+  assert.deepEqual(await counts(), { a: 2, b: 3 });
+});
+
+test("a runner that hangs in a transaction is replaced", async (t) => {
+  const { add, counting, counts, start, wait } = await prepare(t);
+  let [hangs, wakes] = [false, false];
+  const also = () => {
+    hangs = true;
+    return until(() => wakes);
+  };
+  const first = await add("ab");
+  start(counting({ also, takeover: 200 }));
+  await until(() => hangs);
+  const other = start(counting({ takeover: 200, attempts: 8 }));
+  await wait(first);
+  wakes = true;
+  await other.end();
+  await wait(await add("a"));
+  assert.deepEqual(await counts(), { a: 2, b: 1 });
+});
+
+test("a new version is built beside the old one, though that is always ahead", async (t) => {
+  const { add, category, counting, counts, firn, sql, start, wait } = await prepare(t);
+  const old = start(counting({ takeover: "1m" }));
+  await wait(await add("a"));
+  await sql("GRANT SELECT ON counts TO PUBLIC");
+  const also = async () => {
+    const [runs] = await sql("SELECT COUNT(DISTINCT run) FROM firn_projections");
+    if (runs?.[0] === "2") await wait(await add("a"));
+  };
+  start(counting({ also, step: 10, version: 2, columns: swapped, dropAfter: 10, takeover: "1m" }));
+  await assert.rejects(old.ended, SupersededError);
+  assert.deepEqual(await counts(), { a: 10 * (await all(firn.read({ category }))).length });
+  assert.deepEqual(await sql("SELECT has_table_privilege('public', 'counts', 'SELECT')"), [[true]]);
+  await until(async () => (await sql("SELECT to_regclass('counts_1')"))[0]?.[0] === null);
+});
+
+test("a blocked switch says so, and a new version cannot use the old tables", async (t) => {
+  const { add, counting, counts, sql, start, wait, warnings } = await prepare(t);
+  const old = start(counting());
+  await wait(await add("a"));
+  const also: Options["also"] = (tx) => tx.query("UPDATE counts SET n = n + 1");
+  const changed = { version: 2, step: 10, columns: swapped };
+  await assert.rejects(counting({ ...changed, also, attempts: 1 }).run(), /is the view of/);
+  await sql("CREATE VIEW mine AS SELECT n FROM counts");
+  start(counting(changed));
+  await until(() => warnings.some(({ message }) => /cannot switch.*mine/.test(message)));
+  await wait(await add("a"));
+  assert.deepEqual(await counts(), { a: 2 });
+  await sql("DROP VIEW mine");
+  await assert.rejects(old.ended, SupersededError);
+  assert.deepEqual(await counts(), { a: 20 });
+});
+
+const losses = {
+  restore: `UPDATE firn_projections SET history = '${randomUUID()}'`,
+  rollback: "UPDATE firn_projections_times SET micros = micros - 1000000",
+  "long rollback": "UPDATE firn_projections SET position = position + 1000",
+};
+
+for (const [loss, statement] of Object.entries(losses)) {
+  for (const inPlace of [false, true]) {
+    test(`after a ${loss} it stops until it is rebuilt, inPlace: ${inPlace}`, async (t) => {
+      const { add, counting, counts, sql, start, wait } = await prepare(t);
+      const run = start(counting({ inPlace }));
+      const written = await add("aab");
+      await wait(written);
+      await run.end();
+      await sql(statement);
+      await assert.rejects(counting({ inPlace }).run(), (error) => {
+        return error instanceof OtherHistoryError && /rebuild the projection/.test(error.message);
+      });
+      if (loss === "rollback") await assert.rejects(wait(written, 50), /from before a restore/);
+      await counting({ inPlace, step: 10 }).rebuild();
+      assert.deepEqual(await counts(), { a: 20, b: 10 });
+    });
+  }
+}
+
+test("it continues after a stamp of Go", async (t) => {
+  const { add, counting, counts, sql, start, wait } = await prepare(t);
+  const run = start(counting());
+  await wait(await add("abc"));
+  await run.end();
+  await sql("UPDATE firn_projections_times SET position = position - 2");
+  start(counting());
+  await wait(await add("a"));
+  assert.deepEqual(await counts(), { a: 2, b: 1, c: 1 });
+});
+
+test("an erasure reaches its handler, or warns unless the tables are younger", async (t) => {
+  const { add, category, counting, counts, firn, start, wait, warnings } = await prepare(t);
+  const silent = start(counting());
+  await wait(await add("abc"));
+  await firn.erase({ stream: `${category}-a` });
+  await wait(await firn.head());
+  await silent.end();
+  await counting().rebuild();
+  assert.deepEqual(
+    warnings.map(({ kind }) => kind),
+    ["unhandled_erasure"],
+  );
+  const changes: string[] = [];
+  start(
+    counting({
+      onErasure: (tx, { stream }, { counts }) =>
+        tx.query(`DELETE FROM ${counts} WHERE stream = $1`, [stream.at(-1)]),
+      onChange: (_, { change }) => changes.push(change),
+    }),
+  );
+  await firn.erase({ stream: `${category}-b` });
+  await wait(await firn.head());
+  assert.deepEqual([await counts(), changes, warnings.length], [{ c: 1 }, ["tombstone"], 1]);
+});
+
+test("in place, a version replaces another, and rows of others are not touched", async (t) => {
+  const { add, counting, counts, sql, start, wait } = await prepare(t);
+  await sql("CREATE TABLE counts (stream TEXT PRIMARY KEY, n INTEGER)");
+  await sql("INSERT INTO counts VALUES ('a', 5)");
+  const inPlace = { inPlace: true, setup: undefined };
+  await assert.rejects(counting(inPlace).run(), /did not write; call rebuild/);
+  assert.deepEqual(await counts(), { a: 5 });
+  await counting(inPlace).rebuild();
+  const old = start(counting(inPlace));
+  await wait(await add("a"));
+  await assert.rejects(counting({ ...inPlace, name: "rival" }).rebuild(), /belongs to projection/);
+  await assert.rejects(counting({ version: 2 }).run(), /was built with inPlace: true/);
+  await assert.rejects(counting({ ...inPlace, tables: ["more"] }).run(), /raise the version/);
+  start(counting({ ...inPlace, version: 2, step: 10 }));
+  await assert.rejects(old.ended, SupersededError);
+  await wait(await add("a"));
+  assert.deepEqual(await counts(), { a: 20 });
+});
+
+test("an event that no handler can take is not skipped", async (t) => {
+  for (const [step, cause] of [
+    [{ jq: 'error("no")' }, /ProgramError/],
+    [{ renameType: "Tallied" }, /add a handler for Tallied/],
+  ] as const) {
+    const { add, category, counting, firn } = await prepare(t);
+    await add("a");
+    const steps = [{ type: "Counted", from: 1, to: 2, ...step }];
+    await firn.declareUpcaster(category, { upcaster: category, category, steps });
+    await assert.rejects(counting({ attempts: 1 }).run(), cause);
+  }
+});
+
+test("mistakes in a definition", async (t) => {
+  const { counting, firn, sql, warnings } = await prepare(t);
+  const mistakes: [Options, RegExp][] = [
+    [{ name: "Orders" }, /"Orders" is not a valid name for a projection/],
+    [{ tables: ['t"; --'], inPlace: true }, /is not a valid name for a table/],
+    [{ tables: [] }, /list each table/],
+    [{ setup: undefined }, /setup is missing/],
+    [{ on: {} }, /has no handler/],
+    [{ on: { Counted: undefined } }, /the handler of Counted is undefined/],
+    [{ version: 0 }, /version is 0/],
+    [{ takeover: "3" }, /takeover is "3"/],
+    [{ category: "" }, /category is empty/],
+  ];
+  for (const [options, message] of mistakes) assert.throws(() => counting(options), message);
+  const client = new pg.Client() as unknown as pg.Pool;
+  assert.throws(() => new Projection(firn, client, { name: "p", tables: ["t"] }), /pass a Pool/);
+  counting({ onErasur() {} } as Options);
+  assert.match(warnings[0]?.message ?? "", /did you mean "onErasure"/);
+  const setup = (tx: pg.PoolClient) => tx.query("CREATE TABLE counts (n INTEGER)");
+  await assert.rejects(counting({ setup }).run(), /has not created the table counts_1/);
+  assert.deepEqual(await sql("SELECT * FROM firn_projections"), []);
+});
