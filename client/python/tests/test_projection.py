@@ -1,5 +1,6 @@
 """Projections on each driver. .ci/projections kills runners, and mixes the languages."""
 
+import asyncio
 import json
 import logging
 import threading
@@ -522,6 +523,29 @@ def test_a_handler_of_the_wrong_kind_is_refused(bench: Bench, db: Firn, name: st
     db.append(NewEvent(f"{name}-a", "Other"))
     with pytest.raises(ProjectionError, match="is not async" if bench.is_async else "use AsyncFirn"):
         bench.db.project(projection, bench.database)
+
+
+def test_a_cancellation_at_any_await_ends_the_task_and_leaves_the_pool_as_it_was(
+    url: str, db: Firn, name: str, tmp_path: Path
+) -> None:
+    async def cancel_after(turns: int, bench: Bench) -> None:
+        task = asyncio.create_task(bench.db.db.project(counting(bench, name), bench.database))
+        for _ in range(turns):
+            await asyncio.sleep(0)
+        task.cancel()
+        await asyncio.wait([task], timeout=60)
+        assert task.cancelled()
+        async with bench.database._pool.connection() as connection:
+            assert connection.autocommit
+
+    with ExitStack() as stack:
+        bench = Bench("psycopg-asyncio", url, tmp_path, stack)
+        for turns in range(1, 120, 2):
+            last = add(db, name, "a")
+            bench.db.run(cancel_after(turns, bench))
+        bench.start(counting(bench, name, takeover=0.5))
+        bench.wait_for(last)
+        assert counts(bench) == {"a": 60}
 
 
 def test_it_stops_while_the_store_is_unreachable(bench: Bench, name: str) -> None:

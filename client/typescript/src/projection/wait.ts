@@ -32,6 +32,9 @@ export async function waitFor(
   }
   const { position, time } = written;
   const { signal, timeout = 30_000 } = options;
+  if (!(typeof timeout === "number" && timeout >= 0)) {
+    throw new InvalidError(`the timeout is ${JSON.stringify(timeout)}; pass milliseconds`);
+  }
   const micros = time instanceof Date ? microsOf(formatTime(time)) : 0;
   const end = performance.now() + timeout;
   for (let ms = 1; ; ms = Math.min(2 * ms, pauseMaxMs)) {

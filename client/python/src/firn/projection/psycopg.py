@@ -5,6 +5,7 @@ from contextlib import asynccontextmanager
 from typing import Any
 
 from psycopg import AsyncConnection, AsyncRawCursor, Connection, RawCursor
+from psycopg.pq import TransactionStatus
 from psycopg.rows import tuple_row
 from psycopg_pool import AsyncConnectionPool, ConnectionPool
 
@@ -26,15 +27,17 @@ class Psycopg(Database[Connection[Any]]):
     async def _begin(self) -> AsyncIterator[Transaction[Connection[Any]]]:
         with self._pool.connection() as connection:
             autocommit = connection.autocommit  # after a handler's ROLLBACK, it would commit each statement
-            connection.set_autocommit(False)
             try:
+                connection.set_autocommit(False)
                 with connection.transaction():
                     yield _Transaction(connection)
             finally:
                 if connection.closed:  # after a restart all are, and each would use up an attempt
                     self._pool.check()
-                else:
+                elif connection.info.transaction_status == TransactionStatus.IDLE:
                     connection.set_autocommit(autocommit)
+                else:  # it was interrupted as it began or ended
+                    connection.close()
 
 
 class AsyncPsycopg(AsyncDatabase[AsyncConnection[Any]]):
@@ -49,15 +52,17 @@ class AsyncPsycopg(AsyncDatabase[AsyncConnection[Any]]):
     async def _begin(self) -> AsyncIterator[Transaction[AsyncConnection[Any]]]:
         async with self._pool.connection() as connection:
             autocommit = connection.autocommit
-            await connection.set_autocommit(False)
             try:
+                await connection.set_autocommit(False)
                 async with connection.transaction():
                     yield _AsyncTransaction(connection)
             finally:
                 if connection.closed:
                     await self._pool.check()
-                else:
+                elif connection.info.transaction_status == TransactionStatus.IDLE:
                     await connection.set_autocommit(autocommit)
+                else:
+                    await connection.close()
 
 
 class _Transaction(Transaction[Connection[Any]]):
