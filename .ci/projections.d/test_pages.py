@@ -18,7 +18,7 @@ def test_the_examples(command: list[str], request: pytest.FixtureRequest) -> Non
         env = os.environ | {"FIRN_URL": url, "PGOPTIONS": f"-c search_path={schema}"}
         ended = subprocess.run(command, env=env, capture_output=True, text=True, timeout=90)
         assert (ended.returncode, ended.stderr) == (0, "")
-        assert connection.execute(f"SELECT id, paid FROM {schema}.orders").fetchall() == [("order-42", True)]
+        assert connection.execute(f"SELECT customer, paid FROM {schema}.orders").fetchall() == [("Ada", True)]
 
 
 def test_the_benchmark() -> None:

@@ -16,11 +16,12 @@ import psycopg
 import pytest
 from cluster import free_addresses, until
 from projecting import DRIVERS, Bench
+from sqlalchemy import text
 from sqlalchemy.orm import DeclarativeBase, Mapped, Session, mapped_column
 
 import firn
 from firn import Event, Firn, NewEvent, Projection, Tables
-from firn.projection import HandlerError, ProjectionError, SupersededError, _statements
+from firn.projection import HandlerError, ProjectionError, SupersededError, _runner, _statements
 from firn.projection.psycopg import Psycopg
 from firn.projection.sqlite import SQLite
 
@@ -189,9 +190,9 @@ def test_a_commit_with_a_lost_answer_is_not_repeated(bench: Bench, db: Firn, nam
         return []
 
     @asynccontextmanager
-    async def losing() -> AsyncIterator[Any]:
+    async def losing(seconds: float | None = None) -> AsyncIterator[Any]:
         before = len(handled)
-        async with begin() as tx:
+        async with begin(seconds) as tx:
             yield tx
         if before == 0 < len(handled):
             raise ConnectionError("the answer was lost")
@@ -219,7 +220,9 @@ def test_a_pool_of_lost_connections_takes_few_attempts(bench: Bench, db: Firn, n
 
 
 @on("psycopg", "sqlalchemy-postgresql")
-def test_a_runner_that_hangs_in_a_transaction_is_replaced(bench: Bench, db: Firn, name: str) -> None:
+def test_a_runner_that_hangs_in_a_transaction_is_replaced(
+    bench: Bench, db: Firn, name: str, caplog: pytest.LogCaptureFixture
+) -> None:
     hangs, wake = threading.Event(), threading.Event()
 
     def hang(*_: object) -> list[str]:
@@ -236,6 +239,7 @@ def test_a_runner_that_hangs_in_a_transaction_is_replaced(bench: Bench, db: Firn
     other.end()
     bench.wait_for(add(db, name, "a"))
     hanging.end()
+    assert "raise `takeover`" in caplog.text
     assert counts(bench) == {"a": 2, "b": 1}
 
 
@@ -448,6 +452,100 @@ def test_an_orm_is_rebuilt_in_place(bench: Bench, db: Firn, name: str) -> None:
     assert bench.sql('SELECT * FROM "Order" ORDER BY 1') == [("a", 10), ("b", 20)]
 
 
+@on("sqlalchemy-sqlite", "sqlalchemy-postgresql")
+def test_an_orm_gives_the_same_rows_wherever_pages_end(bench: Bench, db: Firn, name: str) -> None:
+    projection, kept = orders(name, 1), list[Order]()
+
+    @projection.otherwise
+    def change(session: Session, event: Event, _: Tables) -> None:
+        if event.type == "Doubled":
+            session.execute(text('UPDATE "Order" SET total = 2 * total'))
+            return
+        order = session.get(Order, "a") or Order(stream="a", total=0)
+        kept.append(order)  # so the session does not forget it
+        if event.type == "Deleted":
+            session.delete(order)
+        elif event.type == "Undone":
+            session.rollback()
+        else:
+            order.total = Order.total + 1 if event.type == "AddedInSql" else order.total + 1
+            session.add(order)
+
+    types = ["Added", "Added", "Deleted", "Added", "AddedInSql", "AddedInSql", "Doubled", "Added"]
+    db.append(*[NewEvent(f"{name}-a", type) for type in types])
+    bench.db.rebuild_projection(projection, bench.database)
+    assert bench.sql('SELECT * FROM "Order"') == [("a", 7)]
+    db.append(NewEvent(f"{name}-a", "Undone"))
+    with pytest.raises(HandlerError, match="the transaction was rolled back"):
+        bench.db.project(projection, bench.database)
+
+
+@on("psycopg")
+def test_a_later_schema_of_the_search_path_is_left_alone(bench: Bench, db: Firn, name: str) -> None:
+    add(db, name, "a")
+    bench.db.rebuild_projection(counting(bench, name), bench.database)
+    shared = bench.options["options"].partition("=")[2]
+    bench.sql(f"CREATE SCHEMA {name}")
+    bench.options = {"options": f"-c search_path={name},{shared}"}
+    bench.database = bench._connect()
+    bench.start(counting(bench, f"other{name}"))
+    bench.wait_for(add(db, f"other{name}", "b"))
+    assert (counts(bench), bench.sql(f"SELECT * FROM {shared}.counts")) == ({"b": 1}, [("a", 1)])
+
+
+@both_databases
+def test_emptying_tables_does_not_cascade(bench: Bench, db: Firn, name: str) -> None:
+    add(db, name, "a")
+    projection = counting(bench, name, in_place=True, attempts=1)
+    bench.db.rebuild_projection(projection, bench.database)
+    bench.sql("CREATE TABLE notes (stream TEXT REFERENCES Counts ON DELETE CASCADE)")
+    with pytest.raises(ProjectionError, match="foreign key"):
+        bench.db.rebuild_projection(projection, bench.database)
+    assert counts(bench) == {"a": 1}
+
+
+def test_an_abandoned_build_is_reported_and_can_be_dropped(
+    bench: Bench, db: Firn, name: str, caplog: pytest.LogCaptureFixture
+) -> None:
+    bench.start(counting(bench, name, takeover=0.1, drop_after=0.1))
+    bench.wait_for(add(db, name, "a"))
+    with pytest.raises(HandlerError):
+        bench.db.project(counting(bench, name, lambda *_: ["NO"], version=2, attempts=1), bench.database)
+    until(lambda: "nothing fills the tables counts_2 of version 2" in caplog.text)
+    bench.sql("UPDATE firn_projections SET state = 'retired' WHERE set_number = 2")
+    until(lambda: not bench.sql("SELECT 1 FROM sqlite_master WHERE name = 'counts_2'"))
+
+
+@on("psycopg")
+@pytest.mark.parametrize("locked", ["firn_projections", "counts_1"])
+def test_a_lock_takes_no_attempt_and_does_not_keep_it_from_stopping(
+    bench: Bench,
+    db: Firn,
+    name: str,
+    locked: str,
+    caplog: pytest.LogCaptureFixture,
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(_runner, "_LOCKED_QUIET_SECONDS", 0)
+    runner = bench.start(counting(bench, name, attempts=1))
+    bench.wait_for(add(db, name, "a"))
+    with bench.connect() as other, other.transaction():
+        other.execute(f"SELECT * FROM {locked} FOR UPDATE")
+        add(db, name, "a")
+        until(lambda: "waits for a lock" in caplog.text)
+        runner.end()
+
+
+@on("psycopg")
+def test_a_wait_does_not_outlast_its_timeout_in_a_full_pool(bench: Bench) -> None:
+    with ExitStack() as stack:
+        bench.database._pool.timeout = 3600
+        for _ in range(10):
+            stack.enter_context(bench.database._pool.connection())
+        with pytest.raises(firn.TimedOutError, match="the database does not answer"):
+            bench.wait_for(firn.Position(1), 0.05)
+
+
 @both_databases
 def test_rows_of_others_are_not_touched(bench: Bench, db: Firn, name: str) -> None:
     bench.sql("CREATE TABLE counts (stream TEXT PRIMARY KEY, n INTEGER)")
@@ -577,6 +675,7 @@ def test_mistakes_in_a_definition(db: Firn) -> None:
         (lambda: define(category=""), "is empty"),
         (lambda: define().on(Placed)(short), r"parameters \(tx, event, tables\)"),
         (lambda: define().on(dict), "is not the class of an event"),
+        (lambda: define().otherwise(lambda *_: (yield)), "is a generator"),
         (twice, "Placed has two handlers"),
         (lambda: db.project(define(), SQLite("unused")), "has no handler"),
         (lambda: db.project(define(), wrong), r"pass Psycopg\(pool\)"),

@@ -109,7 +109,11 @@ async function prepare(t: TestContext) {
 
 test("the statements are those of all languages", async () => {
   const file = inCheckout("client/scenarios/vectors/projections.json");
-  const { existsInSqlite: _, ...shared } = JSON.parse(readFileSync(file, "utf8")).statements;
+  const {
+    existsInSqlite: _,
+    referrersInSqlite: __,
+    ...shared
+  } = JSON.parse(readFileSync(file, "utf8")).statements;
   const module = "./node_modules/@firndb/client/dist/projection/statements.js";
   const own = Object.entries<string>(await import(module));
   const plain = own.map(([name, text]) => [name, text.trim().replace(/\s+/g, " ")]);
@@ -194,6 +198,11 @@ const misuses: [RegExp, (tx: pg.PoolClient) => unknown][] = [
   [/only the runner may/, (tx) => tx.query("SELECT 1; COMMIT")],
   [/the handler continued/, (tx) => tx.query("SELECT 1; ROLLBACK")],
   [/the handler continued/, (tx) => tx.query("SELECT 1/0").catch(() => {})],
+  [
+    /wrapped.*division by zero/,
+    (tx) =>
+      tx.query("SELECT 1/0").catch((cause) => Promise.reject(new Error("wrapped", { cause }))),
+  ],
   [/await each query/, (tx) => void tx.query("SELECT 1/0")],
 ];
 
@@ -248,7 +257,7 @@ test("a commit with a lost answer is not repeated, and lost connections end no p
 });
 
 test("a runner that hangs in a transaction is replaced", async (t) => {
-  const { add, counting, counts, start, wait } = await prepare(t);
+  const { add, counting, counts, start, wait, warnings } = await prepare(t);
   let [hangs, wakes] = [false, false];
   const also = () => {
     hangs = true;
@@ -263,6 +272,7 @@ test("a runner that hangs in a transaction is replaced", async (t) => {
   await other.end();
   await wait(await add("a"));
   assert.deepEqual(await counts(), { a: 2, b: 1 });
+  assert.ok(warnings.some(({ message }) => /idle-in-transaction.*raise takeover/.test(message)));
 });
 
 test("a new version is built beside the old one, though that is always ahead", async (t) => {
@@ -388,6 +398,39 @@ test("an event that no handler can take is not skipped", async (t) => {
     const steps = [{ type: "Counted", from: 1, to: 2, ...step }];
     await firn.declareUpcaster(category, { upcaster: category, category, steps });
     await assert.rejects(counting({ attempts: 1 }).run(), cause);
+  }
+});
+
+test("an abandoned build is reported, and can be dropped", async (t) => {
+  const { add, counting, sql, start, wait, warnings } = await prepare(t);
+  start(counting({ takeover: 100, dropAfter: 100 }));
+  await wait(await add("a"));
+  const also = () => assert.fail();
+  await assert.rejects(counting({ also, version: 2, attempts: 1 }).run(), HandlerError);
+  await until(() =>
+    warnings.some(({ message }) => /nothing fills the tables counts_2/.test(message)),
+  );
+  await sql("UPDATE firn_projections SET state = 'retired' WHERE set_number = 2");
+  await until(async () => (await sql("SELECT to_regclass('counts_2')"))[0]?.[0] === null);
+});
+
+test("a lock does not keep it from stopping, nor a full pool a wait from ending", async (t) => {
+  const { add, category, counting, sql, start, wait } = await prepare(t);
+  const run = start(counting({ attempts: 1 }));
+  const written = await add("a");
+  await wait(written);
+  const full = new pg.Pool({ max: 1 });
+  const other = await full.connect();
+  try {
+    await other.query(`BEGIN; SELECT * FROM ${category}.firn_projections FOR UPDATE`);
+    const waiting = `application_name = '${category}' AND wait_event_type = 'Lock'`;
+    await until(async () => (await sql(`SELECT 1 FROM pg_stat_activity WHERE ${waiting}`)).length);
+    await run.end();
+    await assert.rejects(waitFor(full, "counting", written, { timeout: 50 }), /does not answer/);
+  } finally {
+    await other.query("ROLLBACK");
+    other.release();
+    await full.end();
   }
 });
 

@@ -32,7 +32,8 @@ class ErasedData:
 class EventClasses:
     """The union that one call has got as `events`."""
 
-    def __init__(self, union: Any) -> None:
+    def __init__(self, union: Any, called: str = "`events`") -> None:
+        self._called = called  # in messages
         if isinstance(union, list | tuple):
             raise TypeError("events got a list; pass a union, such as Issued | Paid")
         self._untyped = union is UNTYPED
@@ -78,7 +79,9 @@ class EventClasses:
             values["data"] = decoder({} if data is None else data)
         except Misfit as misfit:
             if not (event.erased and self._takes_erased):
-                raise _mismatch(event, self._by_type[event.type][schema], misfit) from misfit.__cause__
+                raise _mismatch(
+                    event, self._by_type[event.type][schema], misfit, self._called
+                ) from misfit.__cause__
             values["data"] = ErasedData(data)
         return event
 
@@ -87,9 +90,9 @@ class EventClasses:
         if versions is None:
             if self._takes_unknown:
                 return UnknownType(event.data)
-            raise _error(event, "has no class; add one to `events`, or add firn.UnknownType")
+            raise _error(event, f"has no class; add one to {self._called}, or add firn.UnknownType")
         known = " and ".join(f"{cls.__name__} is version {n}" for n, cls in versions.items())
-        add_class = f"add a class with schema={schema} to `events`"
+        add_class = f"add a class with schema={schema} to {self._called}"
         if schema > max(versions):
             remedy = f"update this program before an upcaster or a writer produces it: {add_class}"
         else:
@@ -97,8 +100,8 @@ class EventClasses:
         raise _error(event, f"has schema version {schema}, but {known}; {remedy}")
 
 
-def _mismatch(event: Event, cls: type, misfit: Misfit) -> DecodeError:
-    remedy = "; it was erased, so add firn.ErasedData to `events`" if event.erased else ""
+def _mismatch(event: Event, cls: type, misfit: Misfit, union: str) -> DecodeError:
+    remedy = f"; it was erased, so add firn.ErasedData to {union}" if event.erased else ""
     return _error(event, f"does not match {cls.__name__}: {misfit}{remedy}", misfit.path)
 
 

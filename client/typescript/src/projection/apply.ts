@@ -5,8 +5,9 @@
 
 import type { Erased } from "../follow.js";
 import type { FirnWarning } from "../warnings.js";
+import { describe, isLocked } from "./database.js";
 import type { Item, Plan } from "./definition.js";
-import { describe, HandlerError } from "./errors.js";
+import { HandlerError } from "./errors.js";
 import type { Page } from "./page.js";
 import { namesOf, noHistory, type Sets, type TableSet } from "./sets.js";
 
@@ -54,7 +55,7 @@ export class Applier {
         });
       });
     } catch (error) {
-      if (began === 0) throw error;
+      if (began === 0 || isLocked(error)) throw error;
       return this.#countFailure(page.items, done, error);
     }
     if ([...this.#failures.keys()].some((position) => position > page.position)) {
@@ -95,7 +96,7 @@ export class Applier {
   #warnIfKept(set: TableSet, { position, erasure }: Erased): void {
     const isYounger = this.created?.number === set.number && position <= this.created.head;
     if (this.#plan.handlesErasures || isYounger) return;
-    const message = `projection ${this.#plan.name} has no onErasure, so its tables keep what they hold of the events that were erased at position ${position} (erasure ${erasure}); add that handler, and rebuild the projection`;
+    const message = `projection ${this.#plan.name} has no onErasure, so its tables may still hold the values that were erased at position ${position} (erasure ${erasure}); add that handler, and rebuild the projection`;
     this.#warn({ kind: "unhandled_erasure", message });
   }
 }

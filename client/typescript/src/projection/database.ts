@@ -1,17 +1,36 @@
 // Transactions on a pool of pg.
 
-import type { Pool, PoolClient } from "pg";
+import type { Client, Pool, PoolClient } from "pg";
 import { InvalidError } from "../errors.js";
 import * as sql from "./statements.js";
 
-const [aborted, noCursor, locked] = ["25P02", "34000", "55P03"]; // SQLSTATEs
+const [aborted, idle, noCursor, locked] = ["25P02", "25P03", "34000", "55P03"]; // SQLSTATEs
 
 const ended =
   "the transaction was rolled back, but the handler continued; throw the error, or put a statement that may fail into a savepoint";
 const beginsOrEnds = /^\s*(begin|start|commit|end|abort|rollback(?!(\s+\w+)?\s+to\b))\b/i;
 
+/** An ORM gives the driver's error as the cause of its own. */
+function chainOf(error: unknown): unknown[] {
+  const chain = new Set([error]);
+  for (const link of chain) if (link instanceof Error && link.cause) chain.add(link.cause);
+  return [...chain];
+}
+
 export function sqlState(error: unknown): unknown {
-  return (error as { code?: unknown } | undefined)?.code;
+  return (chainOf(error).at(-1) as { code?: unknown } | undefined)?.code;
+}
+
+export function describe(error: unknown): string {
+  const parts = chainOf(error).map((link) => {
+    // A connection that was refused at several addresses has no message of its own.
+    if (link instanceof AggregateError) return link.errors.join("; ");
+    const detail = (link as { detail?: unknown } | undefined)?.detail; // of PostgreSQL
+    return typeof detail === "string" ? `${link}: ${detail}` : String(link);
+  });
+  const hint =
+    sqlState(error) === idle ? "; if a handler computes for so long, raise takeover" : "";
+  return parts.join(": ") + hint;
 }
 
 export function isLocked(error: unknown): boolean {
@@ -23,31 +42,41 @@ export function checkPool(pool: Pool): Pool {
   throw new InvalidError(`the pool is a ${pool?.constructor?.name}; pass a Pool of the package pg`);
 }
 
-/** Without a listener, a lost connection ends the process. The next query reports it instead. */
-export function ignoreLostConnection(): void {}
-
 /** Commits after `work`, and rolls back after an error. */
 export async function transact<R>(pool: Pool, work: (tx: Transaction) => Promise<R>): Promise<R> {
   const client = await pool.connect();
-  client.on("error", ignoreLostConnection);
-  let isBroken = false;
+  const tx = new Transaction(client);
+  let [lost, isBroken]: [unknown, boolean] = [undefined, false];
+  const onError = (error: Error) => {
+    lost ??= error; // without a listener, it would end the process
+  };
+  const onReady = ({ status }: { status: string }) => {
+    tx.isOpen = status !== "I";
+  };
+  const { connection } = client as Partial<Client>; // pg-native has none
+  client.on("error", onError);
+  connection?.on("readyForQuery", onReady);
   try {
     await client.query("BEGIN");
-    const result = await work(new Transaction(client));
+    const result = await work(tx);
     await client.query("COMMIT");
     return result;
   } catch (error) {
+    const cause = lost ?? error; // after the loss, pg says only that the client is not queryable
     await client.query("ROLLBACK").catch(() => {
       isBroken = true;
     });
-    throw error;
+    throw cause;
   } finally {
     client.release(isBroken);
-    client.off("error", ignoreLostConnection);
+    client.off("error", onError);
+    connection?.off("readyForQuery", onReady);
   }
 }
 
 export class Transaction {
+  /** As PostgreSQL last said. */
+  isOpen = true;
   readonly #client: PoolClient;
   /** The handlers' queries that have not ended. */
   #running = 0;
@@ -73,9 +102,12 @@ export class Transaction {
   async lend(views: readonly string[], use: (client: PoolClient) => unknown): Promise<void> {
     let isLent = true;
     const query = (...args: [string | { text?: string }]) => {
-      if (!isLent) throw new Error("a query came after its handler had returned; await each query");
+      if (!isLent)
+        throw new Error(
+          "a query came after its handler had returned; await each query, and rebuild the projection",
+        );
       // Any further statement would be committed on its own.
-      if (this.#client.getTransactionStatus?.() === "I") throw new Error(ended);
+      if (!this.isOpen) throw new Error(ended);
       if (beginsOrEnds.test(typeof args[0] === "string" ? args[0] : (args[0]?.text ?? ""))) {
         throw new Error(
           "only the runner may begin or end the transaction of a projection; use a savepoint",

@@ -24,10 +24,3 @@ export class HandlerError extends ProjectionError {
 
 /** Another runner has changed the row that this one had read. */
 export class Moved extends Error {}
-
-export function describe(error: unknown): string {
-  // A connection that was refused at several addresses has no message of its own.
-  if (error instanceof AggregateError) return error.errors.map(describe).join("; ");
-  const detail = (error as { detail?: unknown } | undefined)?.detail; // of PostgreSQL
-  return typeof detail === "string" ? `${error}: ${detail}` : String(error);
-}

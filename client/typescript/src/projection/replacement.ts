@@ -1,8 +1,9 @@
 // Replaces the table set that serves with one that has caught up, and later drops the old one.
 
 import type { FirnWarning } from "../warnings.js";
+import { describe } from "./database.js";
 import type { Plan } from "./definition.js";
-import { describe, Moved } from "./errors.js";
+import { Moved } from "./errors.js";
 import { namesOf, type Sets, type TableSet } from "./sets.js";
 
 const switchPauseMs = 2000; // new readers wait behind a switch that waits, so they then get as long
@@ -16,6 +17,8 @@ export class Replacement {
   #switchAt = 0;
   /** By the number of the set. */
   readonly #dropAt = new Map<number, number>();
+  /** By the rows of the sets that are being built. */
+  #warnAt = new Map<string, number>();
 
   constructor(plan: Plan, sets: Sets, warn: (warning: FirnWarning) => void) {
     this.#plan = plan;
@@ -63,6 +66,23 @@ export class Replacement {
         if (error instanceof Moved) return;
         this.#blocked(`cannot drop the tables ${Object.values(namesOf(set)).join(", ")}`, error);
       });
+    }
+  }
+
+  /** A build that has stopped is kept, so that it can continue. Meanwhile no erasure reaches it. */
+  warnOfAbandoned(serving: TableSet, sets: TableSet[]): void {
+    const { name, dropAfterMs, takeoverMs } = this.#plan;
+    const [now, former] = [performance.now(), this.#warnAt];
+    this.#warnAt = new Map();
+    for (const set of sets) {
+      if (set.state !== "building" || set.version < serving.version) continue;
+      const row = JSON.stringify(set);
+      const due = former.get(row) ?? now + Math.max(dropAfterMs, 3 * takeoverMs);
+      this.#warnAt.set(row, due > now ? due : Number.POSITIVE_INFINITY);
+      if (due > now) continue;
+      const tables = Object.values(namesOf(set)).join(", ");
+      const message = `projection ${name}: nothing fills the tables ${tables} of version ${set.version}, so no erasure reaches them; finish that build, or set the state of set ${set.number} in firn_projections to 'retired'`;
+      this.#warn({ kind: "projection_abandoned", message });
     }
   }
 

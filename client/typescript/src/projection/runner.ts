@@ -12,12 +12,14 @@ import type { Session } from "../session.js";
 import { pause, waitAtMost } from "../time.js";
 import type { Transport } from "../transport.js";
 import { Applier } from "./apply.js";
-import { ignoreLostConnection, isLocked } from "./database.js";
+import { describe, isLocked } from "./database.js";
 import type { Plan } from "./definition.js";
-import { describe, Moved, ProjectionError } from "./errors.js";
+import { Moved, ProjectionError } from "./errors.js";
 import { type Page, readHead, readPage, type Stamp } from "./page.js";
 import { Replacement } from "./replacement.js";
 import { live, noHistory, Sets, type TableSet } from "./sets.js";
+
+const lockedQuietMs = 10_000;
 
 export class Runner {
   readonly #session: Session;
@@ -31,6 +33,7 @@ export class Runner {
   readonly #beatMs: number;
 
   #hasOwnTables = false;
+  #lockedSince: number | undefined;
   /** Another run's row, and since when it is so. */
   #watched = { row: "", since: 0 };
   /** To release at the end. */
@@ -65,24 +68,21 @@ export class Runner {
   }
 
   async run(): Promise<void> {
-    const { name } = this.#plan;
-    let [failures, locks] = [0, 0];
-    listenToErrors(this.#pool);
+    let failures = 0;
+    if (!this.#pool.listeners("error").includes(ignoreLostConnection)) {
+      this.#pool.on("error", ignoreLostConnection);
+    }
     try {
       while (!this.#signal?.aborted && !this.#isRebuilt) {
         try {
           await this.#step();
-          [failures, locks] = [0, 0];
+          failures = 0;
+          this.#lockedSince = undefined;
         } catch (error) {
           this.#set = undefined;
           if (error instanceof Moved || this.#signal?.aborted) continue;
           if (error instanceof ProjectionError || error instanceof FirnError) throw error;
-          if (!isLocked(error)) await this.#afterError(error, ++failures);
-          else if (++locks > 1) {
-            // Its holder is at work, or hangs. Neither is this run's failure.
-            const message = `projection ${name} waits for a lock that another session holds`;
-            this.#session.transport.warn({ kind: "projection_blocked", message });
-          }
+          await (isLocked(error) ? this.#afterLock() : this.#afterError(error, ++failures));
         }
       }
     } finally {
@@ -91,6 +91,17 @@ export class Runner {
         if (set) await this.#sets.release(set).catch(() => {});
       }
     }
+  }
+
+  /** The lock's holder is at work, or hangs. Neither is this run's failure. */
+  #afterLock(): Promise<void> {
+    this.#lockedSince ??= performance.now();
+    if (performance.now() - this.#lockedSince >= lockedQuietMs) {
+      this.#lockedSince = undefined;
+      const message = `projection ${this.#plan.name} waits for a lock that another session holds`;
+      this.#session.transport.warn({ kind: "projection_blocked", message });
+    }
+    return pause(backoffMs(1), this.#signal);
   }
 
   async #afterError(cause: unknown, failures: number): Promise<void> {
@@ -226,16 +237,14 @@ export class Runner {
     if (!set || performance.now() < this.#beatAt) return;
     this.#beatAt = performance.now() + this.#beatMs;
     const sets = await this.#sets.beat(set);
-    if (set.state === "serving") await this.#replacement.dropObsolete(set, sets);
+    if (set.state !== "serving") return;
+    await this.#replacement.dropObsolete(set, sets);
+    this.#replacement.warnOfAbandoned(set, sets);
   }
 }
 
-/** pg reports the loss of an idle connection on the pool, which has already discarded it. */
-function listenToErrors(pool: Pool): void {
-  if (!pool.listeners("error").includes(ignoreLostConnection)) {
-    pool.on("error", ignoreLostConnection);
-  }
-}
+/** The pool has already discarded it. Without a listener, its error would end the process. */
+function ignoreLostConnection(): void {}
 
 function backoffMs(failures: number): number {
   return Math.min(100 * 2 ** (failures - 1), 10_000);

@@ -56,14 +56,7 @@ export class Sets {
 
   transact<R>(work: (tx: Transaction) => Promise<R>): Promise<R> {
     return transact(this.#pool, async (tx) => {
-      await tx.rows(sql.limitIdle, `${Math.ceil(Math.max(3 * this.#plan.takeoverMs, 1000))}ms`);
-      return work(tx);
-    });
-  }
-
-  #withLockTimeout<R>(work: (tx: Transaction) => Promise<R>): Promise<R> {
-    return this.transact(async (tx) => {
-      await tx.rows(sql.limitLocks);
+      await tx.rows(sql.limitWaits, `${Math.ceil(Math.max(3 * this.#plan.takeoverMs, 1000))}ms`);
       return work(tx);
     });
   }
@@ -103,7 +96,7 @@ export class Sets {
     const current = live(sets);
     if (current && current.version > version) {
       throw new SupersededError(
-        `projection ${name} has version ${version}, but version ${current.version} is live`,
+        `projection ${name} has version ${version}, but version ${current.version} is live; to go back to this code, give it a higher version`,
       );
     }
     if (sets.some(({ state }) => (state === "in-place") !== inPlace)) {
@@ -133,7 +126,7 @@ export class Sets {
     const empty = { history: noHistory, position: 0, beat: 0 };
     const created: TableSet = { number, version, state, tables, run, ...empty };
     const numbers = (list: TableSet[]) => list.map((set) => set.number).join();
-    return this.#withLockTimeout(async (tx) => {
+    return this.transact(async (tx) => {
       const row = [name, number, version, state, tables.join(" "), noHistory, 0, run];
       await change(tx, sql.insertSet, ...row);
       if (numbers(await this.#select(tx)) !== numbers([...sets, created])) throw new Moved();
@@ -152,7 +145,7 @@ export class Sets {
       for (const [table, real] of Object.entries(names)) {
         if (await tx.exists(real.replaceAll('"', ""))) continue;
         const remedy = inPlace
-          ? "create it there or in a migration"
+          ? "create it there or in a migration, in the current schema"
           : `use \${tables.${table}} as its name, or inPlace: true`;
         throw new ProjectionError(
           `the setup of projection ${name} has not created the table ${real}; ${remedy}`,
@@ -183,20 +176,20 @@ export class Sets {
   /** Succeeds only if the row is still as it was read. */
   async claim(set: TableSet): Promise<TableSet> {
     const row = [this.#name, set.number, set.state, set.run, set.position, set.beat];
-    await this.#withLockTimeout((tx) => change(tx, sql.claimSet, this.run, ...row));
+    await this.transact((tx) => change(tx, sql.claimSet, this.run, ...row));
     return { ...set, run: this.run };
   }
 
   /** Takes the set that serves from its runner, so that it stands still. */
   claimServing(): Promise<TableSet | undefined> {
-    return this.#withLockTimeout(async (tx) => {
+    return this.transact(async (tx) => {
       const claimed = await tx.changes(sql.claimServing, this.run, this.#name, this.#plan.version);
       return claimed ? live(await this.#select(tx)) : undefined;
     });
   }
 
   async release(set: TableSet): Promise<void> {
-    await this.#withLockTimeout((tx) => tx.rows(sql.releaseSet, this.#name, set.number, this.run));
+    await this.transact((tx) => tx.rows(sql.releaseSet, this.#name, set.number, this.run));
   }
 
   /** Shows that the run is alive. Returns all sets. */
@@ -222,7 +215,7 @@ export class Sets {
 
   /** Switches the views to a set, unless the checkpoint of the set that serves is after `upTo`. */
   serve(set: TableSet, upTo: number): Promise<boolean> {
-    return this.#withLockTimeout(async (tx) => {
+    return this.transact(async (tx) => {
       await tx.rows(sql.retireSet, this.#name, set.version, upTo, set.history);
       const sets = await this.#select(tx);
       const current = live(sets);
@@ -236,7 +229,7 @@ export class Sets {
   }
 
   drop(set: TableSet): Promise<void> {
-    return this.#withLockTimeout(async (tx) => {
+    return this.transact(async (tx) => {
       await this.#delete(tx, set);
       await tx.rows(`DROP TABLE IF EXISTS ${Object.values(namesOf(set)).join(", ")}`);
     });

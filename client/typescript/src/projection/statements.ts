@@ -56,11 +56,13 @@ export const selectProgress = `SELECT s.position, t.micros, (SELECT COUNT(*) FRO
       ON t.name = s.name AND t.set_number = s.set_number AND t.checkpoint = s.position
   WHERE s.name = $1 AND s.state IN ('serving', 'in-place')`;
 
-export const existsInPostgres = "SELECT 1 WHERE to_regclass(quote_ident($1)) IS NOT NULL";
-export const lockCreation = "SELECT pg_advisory_xact_lock(1718186606)";
-export const limitLocks = "SET LOCAL lock_timeout = '2s'";
+// A later schema of the search path may have another application's tables.
+export const existsInPostgres = `SELECT 1 FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+  WHERE n.nspname = current_schema() AND c.relname = $1`;
+export const lockCreation = "SELECT pg_advisory_xact_lock(1718186606)"; // "firn"
 // Otherwise a process that hangs in a transaction would keep its row locked against a takeover.
-export const limitIdle = "SELECT set_config('idle_in_transaction_session_timeout', $1, true)";
+export const limitWaits = `SELECT set_config('idle_in_transaction_session_timeout', $1, true),
+  set_config('lock_timeout', '2s', true)`;
 
 // A commit evaluates the query of such a cursor, which fails. So none succeeds while it is open.
 export const forbidCommit = `DECLARE firn_no_commit CURSOR WITH HOLD

@@ -1,7 +1,7 @@
 import type { Pool } from "pg";
 import { InvalidError, TimeoutError } from "../errors.js";
 import { checkOptions } from "../options.js";
-import { formatTime, pause } from "../time.js";
+import { formatTime, pause, waitAtMost } from "../time.js";
 import type { CallOptions, Position } from "../types.js";
 import { checkPool, transact } from "./database.js";
 import { microsOf } from "./page.js";
@@ -14,6 +14,7 @@ export interface Written {
 }
 
 const pauseMaxMs = 50;
+const lookMinMs = 250; // the last look at the checkpoint needs time too
 
 /**
  * Resolves once a projection's tables include an append, whichever process projects. Otherwise it
@@ -37,20 +38,27 @@ export async function waitFor(
   }
   const micros = time instanceof Date ? microsOf(formatTime(time)) : 0;
   const end = performance.now() + timeout;
-  for (let ms = 1; ; ms = Math.min(2 * ms, pauseMaxMs)) {
-    signal?.throwIfAborted();
+  let problem = "the database does not answer; check that the pool has a free connection";
+  let setAside: number | undefined;
+
+  async function look(): Promise<void> {
     const [progress] = await transact(checkPool(pool), async (tx) =>
       (await tx.exists("firn_projections_times")) ? tx.rows(selectProgress, name, position) : [],
     );
-    let problem = "no tables serve under that name; start a runner";
-    if (progress) {
-      const [checkpoint, stamped, setAside] = progress;
-      if (Number(checkpoint) < position) {
-        problem = `it is at position ${checkpoint}; check its runner`;
-      } else if (stamped !== null && Number(stamped) < micros) {
-        problem = "its checkpoint is from before a restore of the store; rebuild it";
-      } else return Number(setAside);
-    }
+    const [checkpoint, stamped, count] = progress ?? [];
+    if (!progress) {
+      problem = "no tables serve under that name in the current schema; start a runner";
+    } else if (Number(checkpoint) < position) {
+      problem = `it is at position ${checkpoint}; check its runner`;
+    } else if (stamped !== null && Number(stamped) < micros) {
+      problem = "its checkpoint is from before a restore of the store; rebuild it";
+    } else setAside = Number(count);
+  }
+
+  for (let ms = 1; ; ms = Math.min(2 * ms, pauseMaxMs)) {
+    signal?.throwIfAborted();
+    await waitAtMost(look(), Math.max(end - performance.now(), lookMinMs), signal);
+    if (setAside !== undefined) return setAside;
     if (performance.now() >= end) {
       throw new TimeoutError(
         `projection ${name} has not reached position ${position} in ${timeout} ms: ${problem}`,

@@ -12,10 +12,11 @@ from .._events import Event
 from .._follow import Erased
 from .._session import log
 from ._definition import Item, Projection
-from ._errors import HandlerError, ProjectionError, describe
+from ._errors import HandlerError, ProjectionError
 from ._host import Tasks, Threads
 from ._page import Page
 from ._sets import BUILDING, NO_HISTORY, Sets, TableSet
+from ._transaction import describe, is_locked
 
 _EVENTS_FIRST, _EVENTS_MAX = 100, 2000
 _HANDLERS_SECONDS = 0.5  # for one page
@@ -52,6 +53,7 @@ class Applier:
                                     await pending
                             elif isinstance(item, Erased):
                                 self._warn_of_erasure(at, item)
+                            tx.flush()  # or the result would depend on where pages end
                             if self.limit == 1:  # so that a failure names the right event
                                 await tx.check()
                             done += 1
@@ -60,7 +62,7 @@ class Applier:
                     seconds = monotonic() - began
         except Exception as error:
             cause = (error.__cause__ or error) if isinstance(error, _Raised) else error
-            if began is None or isinstance(cause, ProjectionError):
+            if began is None or isinstance(cause, ProjectionError) or is_locked(cause):
                 raise cause from cause.__cause__
             return self._count_failure(list(page), done, cause)
         if any(position > page.position for position in self._failures):
@@ -99,8 +101,8 @@ class Applier:
         number, head = self.created
         if at.number != number or erased.position > head:
             log.warning(
-                "projection %s has no on_erasure, so its tables keep what they hold of the events that were"
-                " erased at position %d (erasure %s); declare that handler, and rebuild the projection",
+                "projection %s has no on_erasure, so its tables may still hold the values that were erased"
+                " at position %d (erasure %s); declare that handler, and rebuild the projection",
                 self._projection.name,
                 erased.position,
                 erased.erasure,

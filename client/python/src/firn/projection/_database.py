@@ -15,19 +15,20 @@ from . import _statements as sql
 from ._definition import Projection
 from ._host import block_on, blocking_sleep
 from ._page import micros_of
-from ._transaction import Transaction, is_locked
+from ._transaction import Transaction, describe, is_locked
 
 T = TypeVar("T")
 
 _PAUSE_MAX_SECONDS = 0.05
+_POOL_MIN_SECONDS = 0.25  # the last look at the checkpoint needs a connection too
 
 
 class _Adapter(ABC, Generic[T]):
     _has_own_tables = False
 
     @abstractmethod
-    def _begin(self) -> AbstractAsyncContextManager[Transaction[T]]:
-        """Commits at the end of the block, and rolls back after an exception."""
+    def _begin(self, seconds: float | None = None) -> AbstractAsyncContextManager[Transaction[T]]:
+        """Commits at the end of the block, or rolls back. It waits `seconds` for a pool, if it can choose."""
 
     def _close(self) -> None:
         """Closes what this thread's transactions have kept open."""
@@ -44,17 +45,19 @@ class _Adapter(ABC, Generic[T]):
             raise TypeError("there is nothing to wait for; pass an append's result, or a firn.Position")
         micros = micros_of(point.time) if isinstance(point, Appended | Event) and point.time else 0
         end, pause = monotonic() + timeout, 0.001
+        problem: str | None
         try:
             while True:
-                problem = "no tables serve under that name; start a runner"
-                if progress := await self._progress(name, position):
-                    checkpoint, stamped, set_aside = progress
-                    if checkpoint < position:
-                        problem = f"it is at position {checkpoint}; check its runner"
-                    elif stamped is not None and stamped < micros:
-                        problem = "its checkpoint is from before a restore of the store; rebuild it"
-                    else:
-                        return int(set_aside)
+                try:
+                    progress = await self._progress(name, position, max(end - monotonic(), _POOL_MIN_SECONDS))
+                except Exception as error:
+                    # SQLite does not wait for its lock while another process opens a new file.
+                    if monotonic() < end and not is_locked(error):
+                        raise
+                    problem = f"the database does not answer: {describe(error)}"
+                else:
+                    if (problem := _why_behind(progress, position, micros)) is None:
+                        return int(progress[2])
                 if monotonic() >= end:
                     raise TimedOutError(
                         f"projection {name} has not reached position {position} in {timeout} s: {problem}"
@@ -64,16 +67,24 @@ class _Adapter(ABC, Generic[T]):
         finally:
             self._close()
 
-    async def _progress(self, name: str, position: int) -> Any:
-        try:
-            async with self._begin() as tx:
-                self._has_own_tables = self._has_own_tables or await tx.exists("firn_projections_times")
-                if self._has_own_tables:
-                    return next(iter((await tx.execute(sql.SELECT_PROGRESS, name, int(position))).rows), None)
-        except Exception as error:
-            if not is_locked(error):  # SQLite does not wait while another process opens a new file
-                raise
-        return None
+    async def _progress(self, name: str, position: int, seconds: float) -> Any:
+        """Returns the checkpoint, its time, and how many events were set aside."""
+        async with self._begin(seconds) as tx:
+            self._has_own_tables = self._has_own_tables or await tx.exists("firn_projections_times")
+            if not self._has_own_tables:
+                return None
+            return next(iter((await tx.execute(sql.SELECT_PROGRESS, name, int(position))).rows), None)
+
+
+def _why_behind(progress: Any, position: int, micros: int) -> str | None:
+    if progress is None:
+        return "no tables serve under that name in the current schema; start a runner"
+    checkpoint, stamped, _ = progress
+    if checkpoint < position:
+        return f"it is at position {checkpoint}; check its runner"
+    if stamped is not None and stamped < micros:
+        return "its checkpoint is from before a restore of the store; rebuild it"
+    return None
 
 
 class Database(_Adapter[T]):

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Callable, Mapping, Sequence
-from inspect import signature
+from inspect import isasyncgenfunction, isgeneratorfunction, signature
 from typing import Any, Generic, overload
 
 from typing_extensions import LiteralString, TypeForm, TypeVar
@@ -103,7 +103,7 @@ class Projection(Generic[T]):
         if isinstance(events, str):
             classes, keys = EventClasses(UNTYPED), [(events, _ANY_SCHEMA)]
         else:
-            classes = EventClasses(events)
+            classes = EventClasses(events, "the union in on(…)")
             declared = map(declaration_of, filter(is_declared, alternatives(events)))
             keys = [(one.type, one.schema) for one in declared]
         if not keys or not events:
@@ -166,8 +166,10 @@ class Projection(Generic[T]):
 
 
 def _check_parameters(function: Callable[..., object], *parameters: str) -> None:
+    name = getattr(function, "__name__", repr(function))
+    if isgeneratorfunction(function) or isasyncgenfunction(function):
+        raise TypeError(f"{name} is a generator, and would never run; remove its yield")
     try:
         signature(function, follow_wrapped=False).bind(*parameters)
     except TypeError:
-        name = getattr(function, "__name__", repr(function))
         raise TypeError(f"{name} must be a function with the parameters ({', '.join(parameters)})") from None

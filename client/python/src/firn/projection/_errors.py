@@ -26,7 +26,3 @@ class HandlerError(ProjectionError):
 
 class Moved(Exception):
     """Another runner has changed the row that this one had read."""
-
-
-def describe(error: BaseException) -> str:
-    return f"{type(error).__name__}: {error}"

@@ -1,13 +1,15 @@
 """Replaces the table set that serves with one that has caught up, and later drops the old one."""
 
 from collections.abc import Awaitable, Callable
+from math import inf
 from time import monotonic
 from typing import Any
 
 from .._session import log
 from ._definition import Projection
-from ._errors import Moved, describe
+from ._errors import Moved
 from ._sets import BUILDING, RETIRED, Sets, TableSet
+from ._transaction import describe
 
 _SWITCH_PAUSE_SECONDS = 2  # new readers wait behind a switch that waits, so they then get as long
 
@@ -18,6 +20,7 @@ class Replacement:
         self._projection, self._sets = projection, sets
         self._switch_at = 0.0
         self._drop_at: dict[int, float] = {}  # by the number of the set
+        self._warn_at: dict[TableSet, float] = {}  # for sets that are being built, unless their rows change
         self._warned = ""
 
     async def switch(self, to: TableSet, at_head: bool, read_head: Callable[[], Awaitable[int]]) -> bool:
@@ -64,6 +67,23 @@ class Replacement:
                     pass
                 except Exception as error:
                     self._warn(f"cannot drop the tables {', '.join(one.names.values())} yet", error)
+
+    def warn_of_abandoned(self, serving: TableSet, sets: list[TableSet]) -> None:
+        """A build that has stopped is kept, so that it can continue. Meanwhile no erasure reaches it."""
+        later = monotonic() + max(self._projection.drop_after, 3 * self._projection.takeover)
+        building = [one for one in sets if one.state == BUILDING and one.version >= serving.version]
+        self._warn_at = {one: self._warn_at.get(one, later) for one in building}
+        for one in building:
+            if self._warn_at[one] <= monotonic():
+                self._warn_at[one] = inf
+                log.warning(
+                    "projection %s: nothing fills the tables %s of version %d, so no erasure reaches them;"
+                    " finish that build, or set the state of set %d in firn_projections to 'retired'",
+                    self._projection.name,
+                    ", ".join(one.names.values()),
+                    one.version,
+                    one.number,
+                )
 
     def _warn(self, problem: str, error: Exception) -> None:
         message = f"projection {self._projection.name} {problem}: {describe(error)}"

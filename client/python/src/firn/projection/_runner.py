@@ -20,16 +20,17 @@ from ..errors import FirnError, OtherHistoryError
 from ._apply import Applier
 from ._database import AsyncDatabase, Database
 from ._definition import Projection, Tables
-from ._errors import Moved, ProjectionError, describe
+from ._errors import Moved, ProjectionError
 from ._host import Tasks, Threads
 from ._page import Page, Stamp, read_head, read_page
 from ._replacement import Replacement
 from ._sets import BUILDING, NO_HISTORY, SERVING, Sets, TableSet, live
-from ._transaction import is_locked
+from ._transaction import describe, is_locked
 
 T = TypeVar("T")
 
 _POLL_SECONDS = 0.1  # for `stop`
+_LOCKED_QUIET_SECONDS = 10
 
 
 class _Ended(BaseException):
@@ -59,6 +60,7 @@ class Runner:
         self._beat_seconds = min(1, projection.takeover / 4)
 
         self._has_own_tables = False
+        self._locked_since: float | None = None
         self._watched: tuple[TableSet, float] | None = None  # another run's set, and since when it is so
         self._claimed: TableSet | None = None  # to release at the end
         self._goal = 0, 0  # of a rebuild: the number of its set, and the position to reach
@@ -69,12 +71,12 @@ class Runner:
         self._beat_at = 0.0
 
     async def run(self) -> None:
-        failures = locks = 0
+        failures = 0
         try:
             while True:
                 try:
                     await self._step()
-                    failures = locks = 0
+                    failures, self._locked_since = 0, None
                 except Moved:
                     self._set = None
                 except (ProjectionError, FirnError):
@@ -82,8 +84,7 @@ class Runner:
                 except Exception as error:
                     self._set = None
                     if is_locked(error):  # its holder is at work, or hangs; neither is this run's failure
-                        locks += 1
-                        await self._after_lock(locks)
+                        await self._after_lock()
                     else:
                         failures += 1
                         await self._after_error(error, failures)
@@ -95,8 +96,10 @@ class Runner:
                     await self._sets.release(one)
             self._database._close()
 
-    async def _after_lock(self, locks: int) -> None:
-        if locks > 1:
+    async def _after_lock(self) -> None:
+        self._locked_since = self._locked_since or monotonic()
+        if monotonic() - self._locked_since >= _LOCKED_QUIET_SECONDS:
+            self._locked_since = None
             log.warning("projection %s waits for a lock that another session holds", self._name)
         await self._pause(_POLL_SECONDS)
 
@@ -219,6 +222,7 @@ class Runner:
             sets = await self._sets.beat(self._set)
             if self._set.state == SERVING:
                 await self._replacement.drop_obsolete(self._set, sets)
+                self._replacement.warn_of_abandoned(self._set, sets)
 
 
 def _backoff(failures: int) -> float:

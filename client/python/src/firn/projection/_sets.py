@@ -59,12 +59,10 @@ class Sets:
         self._projection, self._name, self._begin = projection, projection.name, begin
 
     @asynccontextmanager
-    async def transaction(self, limit_locks: bool = False) -> AsyncIterator[Transaction[Any]]:
+    async def transaction(self) -> AsyncIterator[Transaction[Any]]:
         async with self._begin() as tx:
             if tx.postgres:
-                await tx.execute(sql.LIMIT_IDLE, f"{max(3 * self._projection.takeover, 1):.3f}s")
-                if limit_locks:
-                    await tx.execute(sql.LIMIT_LOCKS)
+                await tx.execute(sql.LIMIT_WAITS, f"{max(3 * self._projection.takeover, 1):.3f}s")
             yield tx
 
     async def create_own_tables(self) -> None:
@@ -83,14 +81,15 @@ class Sets:
 
     async def _select(self, tx: Transaction[Any]) -> list[TableSet]:
         rows = (await tx.execute(sql.SELECT_SETS, self._name)).rows
-        return [TableSet(n, v, state, tables.split(), *rest) for n, v, state, tables, *rest in rows]
+        return [TableSet(n, v, state, tuple(tables.split()), *rest) for n, v, state, tables, *rest in rows]
 
     def choose(self, sets: Sequence[TableSet], rebuild: bool) -> TableSet | None:
         """Returns the set to fill, or None if a new one is needed."""
         version, current = self._projection.version, live(sets)
         if current and current.version > version:
             raise SupersededError(
-                f"projection {self._name} has version {version}, but version {current.version} is live"
+                f"projection {self._name} has version {version}, but version {current.version} is live;"
+                " to go back to this code, give it a higher version"
             )
         if any((one.state == IN_PLACE) != self._projection.in_place for one in sets):
             raise ProjectionError(
@@ -115,7 +114,7 @@ class Sets:
         state = IN_PLACE if projection.in_place else BUILDING if current or rebuild else SERVING
         number = sets[-1].number + 1 if sets else 1
         new = TableSet(number, projection.version, state, projection.tables, NO_HISTORY, 0, self.run, 0)
-        async with self.transaction(limit_locks=True) as tx:
+        async with self.transaction() as tx:
             row = self._name, number, new.version, state, " ".join(new.tables), NO_HISTORY, 0, self.run
             await _change(tx, sql.INSERT_SET, *row)
             if [one.number for one in await self._select(tx)] != [one.number for one in (*sets, new)]:
@@ -137,7 +136,7 @@ class Sets:
                     )
                     raise ProjectionError(
                         f"the setup of projection {self._name} has not created the table {real};"
-                        f" {remedy or 'create it there or in a migration'}"
+                        f" {remedy or 'create it there or in a migration, in the current schema'}"
                     )
             if state == SERVING:
                 await show(tx, [], new.tables, number)
@@ -155,27 +154,33 @@ class Sets:
                     f"the table {table} has rows that projection {self._name} did not write;"
                     " call rebuild_projection to delete them and start from the first event"
                 )
-        if tables and tx.postgres:  # unlike DELETE, it never cascades to the application's tables
+        if tables and tx.postgres:  # it refuses if another table refers to these
             await tx.execute("TRUNCATE " + ", ".join(f'"{table}"' for table in tables))
-        elif tables:
-            for table in tables:
-                await tx.execute(f'DELETE FROM "{table}"')
+            return
+        for table in tables:
+            for (other,) in (await tx.execute(sql.REFERRERS_IN_SQLITE, table)).rows:
+                if other.lower() not in map(str.lower, tables):  # a cascade would delete its rows
+                    raise ProjectionError(
+                        f"projection {self._name} cannot empty the table {table}, because {other} has a"
+                        " foreign key to it; remove that key"
+                    )
+            await tx.execute(f'DELETE FROM "{table}"')
 
     async def claim(self, one: TableSet) -> TableSet:
         """Succeeds only if the row is still as it was read."""
-        async with self.transaction(limit_locks=True) as tx:
+        async with self.transaction() as tx:
             row = self._name, one.number, one.state, one.run, one.position, one.beat
             await _change(tx, sql.CLAIM_SET, self.run, *row)
         return replace(one, run=self.run)
 
     async def claim_serving(self) -> TableSet | None:
         """Takes the set that serves from its runner, so that it stands still."""
-        async with self.transaction(limit_locks=True) as tx:
+        async with self.transaction() as tx:
             claimed = await tx.execute(sql.CLAIM_SERVING, self.run, self._name, self._projection.version)
             return live(await self._select(tx)) if claimed.changed else None
 
     async def release(self, one: TableSet) -> None:
-        async with self.transaction(limit_locks=True) as tx:
+        async with self.transaction() as tx:
             await tx.execute(sql.RELEASE_SET, self._name, one.number, self.run)
 
     async def beat(self, one: TableSet) -> list[TableSet]:
@@ -198,7 +203,7 @@ class Sets:
 
     async def serve(self, one: TableSet, up_to: int) -> bool:
         """Switches the views to a set, unless the checkpoint of the set that serves is after `up_to`."""
-        async with self.transaction(limit_locks=True) as tx:
+        async with self.transaction() as tx:
             await tx.execute(sql.RETIRE_SET, self._name, one.version, up_to, one.history)
             sets = await self._select(tx)
             if current := live(sets):
@@ -211,7 +216,7 @@ class Sets:
         return True
 
     async def drop(self, one: TableSet) -> None:
-        async with self.transaction(limit_locks=True) as tx:
+        async with self.transaction() as tx:
             await self._delete(tx, one)
             for table in reversed(list(one.names.values())):  # first those that refer to others
                 await tx.execute(f"DROP TABLE IF EXISTS {table}")

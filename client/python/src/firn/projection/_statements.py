@@ -54,14 +54,18 @@ SELECT_PROGRESS = """SELECT s.position, t.micros, (SELECT COUNT(*) FROM firn_pro
     WHERE s.name = $1 AND s.state IN ('serving', 'in-place')"""
 
 EXISTS_IN_SQLITE = "SELECT 1 FROM sqlite_master WHERE name = $1 COLLATE NOCASE"
+REFERRERS_IN_SQLITE = """SELECT m.name FROM sqlite_master m, pragma_foreign_key_list(m.name) f
+    WHERE m.type = 'table' AND f."table" = $1 COLLATE NOCASE"""
 
 # The rest is for PostgreSQL.
 
-EXISTS_IN_POSTGRES = "SELECT 1 WHERE to_regclass(quote_ident($1)) IS NOT NULL"
+# A later schema of the search path may have another application's tables.
+EXISTS_IN_POSTGRES = """SELECT 1 FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+    WHERE n.nspname = current_schema() AND c.relname = $1"""
 LOCK_CREATION = "SELECT pg_advisory_xact_lock(1718186606)"  # "firn"
-LIMIT_LOCKS = "SET LOCAL lock_timeout = '2s'"
 # Otherwise a process that hangs in a transaction would keep its row locked, and nobody could take over.
-LIMIT_IDLE = "SELECT set_config('idle_in_transaction_session_timeout', $1, true)"
+LIMIT_WAITS = """SELECT set_config('idle_in_transaction_session_timeout', $1, true),
+    set_config('lock_timeout', '2s', true)"""
 
 # A commit evaluates the query of such a cursor, which fails. So no commit succeeds while it is open.
 FORBID_COMMIT = """DECLARE firn_no_commit CURSOR WITH HOLD

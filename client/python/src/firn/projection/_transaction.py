@@ -9,7 +9,7 @@ from . import _statements as sql
 
 T = TypeVar("T")
 
-_ABORTED, _NO_CURSOR, _LOCKED = "25P02", "34000", "55P03"  # SQLSTATEs
+_ABORTED, _IDLE, _NO_CURSOR, _LOCKED = "25P02", "25P03", "34000", "55P03"  # SQLSTATEs
 
 ENDED = (
     "the transaction was rolled back, but the handler continued;"
@@ -35,7 +35,7 @@ class Transaction(ABC, Generic[T]):
         """Placeholders are $1, $2 and so on."""
 
     def flush(self) -> None:
-        """Sends the changes that an ORM has held back."""
+        """Sends the changes that an ORM has held back, and makes it read again what it has loaded."""
 
     async def exists(self, table: str) -> bool:
         found = await self.execute(sql.EXISTS_IN_POSTGRES if self.postgres else sql.EXISTS_IN_SQLITE, table)
@@ -46,13 +46,13 @@ class Transaction(ABC, Generic[T]):
         """Surrounds the application's code, which must neither commit nor use one of the views."""
         await self.execute(sql.FORBID_COMMIT)
         yield
+        self.flush()
         await self.check(sql.ALLOW_COMMIT)
         if views and (used := (await self.execute(sql.SELECT_USED, " ".join(views))).rows):
             raise used_view(used[0][0])
 
     async def check(self, statement: str = sql.CHECK_OPEN) -> None:
         """Raises unless all that the handlers have done so far can be committed."""
-        self.flush()
         try:
             await self.execute(statement)
         except Exception as error:
@@ -69,11 +69,16 @@ def used_view(view: str) -> Exception:
     return RuntimeError(f"{view} is the view of the tables that serve; write tables[{view!r}] instead")
 
 
-def sqlstate(error: Exception) -> str | None:
+def sqlstate(error: BaseException) -> str | None:
     cause = getattr(error, "orig", error)  # SQLAlchemy wraps the driver's error
     return getattr(cause, "sqlstate", None) or getattr(cause, "pgcode", None)
 
 
-def is_locked(error: Exception) -> bool:
+def describe(error: BaseException) -> str:
+    hint = "; if a handler computes for so long, raise `takeover`" if sqlstate(error) == _IDLE else ""
+    return f"{type(error).__name__}: {error}{hint}"
+
+
+def is_locked(error: BaseException) -> bool:
     # Before Python 3.11, the errors of SQLite have no code.
     return sqlstate(error) == _LOCKED or str(getattr(error, "orig", error)) == "database is locked"

@@ -24,8 +24,8 @@ class Psycopg(Database[Connection[Any]]):
         self._pool = pool
 
     @asynccontextmanager
-    async def _begin(self) -> AsyncIterator[Transaction[Connection[Any]]]:
-        with self._pool.connection() as connection:
+    async def _begin(self, seconds: float | None = None) -> AsyncIterator[Transaction[Connection[Any]]]:
+        with self._pool.connection(seconds) as connection:
             autocommit = connection.autocommit  # after a handler's ROLLBACK, it would commit each statement
             try:
                 connection.set_autocommit(False)
@@ -49,8 +49,8 @@ class AsyncPsycopg(AsyncDatabase[AsyncConnection[Any]]):
         self._pool = pool
 
     @asynccontextmanager
-    async def _begin(self) -> AsyncIterator[Transaction[AsyncConnection[Any]]]:
-        async with self._pool.connection() as connection:
+    async def _begin(self, seconds: float | None = None) -> AsyncIterator[Transaction[AsyncConnection[Any]]]:
+        async with self._pool.connection(seconds) as connection:
             autocommit = connection.autocommit
             try:
                 await connection.set_autocommit(False)

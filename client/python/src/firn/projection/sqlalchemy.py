@@ -9,7 +9,6 @@ from sqlalchemy import Engine, event, text
 from sqlalchemy.orm import Session
 
 from ._database import Database
-from ._errors import ProjectionError
 from ._transaction import ENDED, Result, Transaction
 from .sqlite import SQLiteTransaction
 
@@ -27,26 +26,30 @@ class SQLAlchemy(Database[Session]):
             raise TypeError(f"the engine is {engine!r}; pass one from create_engine, with a blocking driver")
         if engine.dialect.name not in _ISOLATION:
             raise ValueError(f"projections do not support {engine.dialect.name}; use PostgreSQL or SQLite")
-        self._engine = engine.execution_options(isolation_level=_ISOLATION[engine.dialect.name])
+        self._engine = engine
 
     @asynccontextmanager
-    async def _begin(self) -> AsyncIterator[Transaction[Session]]:
-        with self._engine.connect() as connection, connection.begin():
+    async def _begin(self, seconds: float | None = None) -> AsyncIterator[Transaction[Session]]:
+        dialect = self._engine.dialect.name
+        with (
+            self._engine.connect() as connection,
+            connection.execution_options(isolation_level=_ISOLATION[dialect]).begin(),
+            Session(connection, join_transaction_mode="rollback_only") as session,
+        ):
             event.listen(connection, "begin", _refuse_another)
-            with Session(connection, join_transaction_mode="rollback_only") as session:
-                if self._engine.dialect.name == "postgresql":
-                    yield _InPostgres(session)
-                    return
-                driver: Any = connection.connection.driver_connection
-                if getattr(driver, "autocommit", None) is True:
-                    raise ProjectionError("the engine's connections never commit; remove autocommit=True")
-                if not driver.in_transaction:  # sqlite3 itself begins only before INSERT, UPDATE and DELETE
-                    driver.execute("BEGIN")
-                yield _InSQLite(session, driver)
+            driver: Any = session.connection().connection.driver_connection  # the session joins here
+            yield _InPostgres(session) if dialect == "postgresql" else _InSQLite(session, driver)
 
 
 def _refuse_another(_: object) -> None:
     raise RuntimeError(ENDED)
+
+
+def _flush(session: Session) -> None:
+    if not session.get_bind().in_transaction():  # type: ignore[union-attr]  # it is bound to a connection
+        raise RuntimeError(ENDED)
+    session.flush()
+    session.expire_all()
 
 
 class _InPostgres(Transaction[Session]):
@@ -56,9 +59,9 @@ class _InPostgres(Transaction[Session]):
         return Result(result.all() if result.returns_rows else [], result.rowcount)
 
     def flush(self) -> None:
-        self.own.flush()
+        _flush(self.own)
 
 
 class _InSQLite(SQLiteTransaction[Session]):
     def flush(self) -> None:
-        self.own.flush()
+        _flush(self.own)

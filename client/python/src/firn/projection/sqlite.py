@@ -8,6 +8,7 @@ from contextlib import asynccontextmanager
 from typing import TypeVar
 
 from ._database import Database
+from ._errors import ProjectionError
 from ._transaction import ENDED, Result, Transaction, used_view
 
 __all__ = ["SQLite"]
@@ -29,10 +30,9 @@ class SQLite(Database[sqlite3.Connection]):
         self._path, self._configure, self._thread = os.path.abspath(path), configure, threading.local()
 
     @asynccontextmanager
-    async def _begin(self) -> AsyncIterator[Transaction[sqlite3.Connection]]:
+    async def _begin(self, seconds: float | None = None) -> AsyncIterator[Transaction[sqlite3.Connection]]:
         try:
             connection = getattr(self._thread, "connection", None) or self._connect()
-            connection.execute("BEGIN")  # sqlite3 itself begins only before INSERT, UPDATE and DELETE
             yield SQLiteTransaction(connection, connection)
             connection.commit()
         except BaseException:
@@ -54,7 +54,7 @@ class SQLite(Database[sqlite3.Connection]):
 
 
 class SQLiteTransaction(Transaction[T]):
-    """A transaction of sqlite3, which handlers may get through another library."""
+    """Begins a transaction of sqlite3, which handlers may get through another library."""
 
     postgres = False
 
@@ -62,6 +62,10 @@ class SQLiteTransaction(Transaction[T]):
         super().__init__(own)
         self._connection = connection
         self._refusal: Exception | None = None
+        if getattr(connection, "autocommit", None) is True:
+            raise ProjectionError("the connections of sqlite3 would never commit; remove autocommit=True")
+        if not connection.in_transaction:  # sqlite3 itself begins only before INSERT, UPDATE and DELETE
+            connection.execute("BEGIN")
 
     async def execute(self, statement: str, *args: object) -> Result:
         cursor = self._connection.cursor()
@@ -85,6 +89,7 @@ class SQLiteTransaction(Transaction[T]):
         self._connection.set_authorizer(authorize)
         try:
             yield
+            self.flush()
             await self.check()
         except Exception as error:
             if self._refusal and self._refusal is not error:  # SQLite says only "not authorized"
@@ -94,6 +99,5 @@ class SQLiteTransaction(Transaction[T]):
             self._connection.set_authorizer(lambda *_: sqlite3.SQLITE_OK)  # Python 3.10 does not take None
 
     async def check(self, statement: str = "") -> None:
-        self.flush()
         if self._refusal or not self._connection.in_transaction:
             raise self._refusal or RuntimeError(ENDED)
