@@ -210,7 +210,9 @@ func TestInPlaceIsLeftAlone(t *testing.T) {
 	s, db := filled(t), connect(t, database(t))
 	first := run(t, runner(t, db, s, counting(everything), quick))
 	passed(t, first.Runner, 30)
-	first.stop()
+	if err := first.stop(); !errors.Is(err, context.Canceled) {
+		t.Fatal(err)
+	}
 	if _, err := db.Exec(`UPDATE firn_projections SET state = 'in-place'`); err != nil {
 		t.Fatal(err)
 	}

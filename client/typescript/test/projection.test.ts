@@ -203,6 +203,13 @@ const misuses: [RegExp, (tx: pg.PoolClient) => unknown][] = [
     (tx) =>
       tx.query("SELECT 1/0").catch((cause) => Promise.reject(new Error("wrapped", { cause }))),
   ],
+  [
+    /the handler continued/,
+    async (tx) => {
+      await tx.query("SELECT 1; COMMIT").catch(() => {});
+      await tx.query("INSERT INTO counts_1 VALUES ('outside', 0)");
+    },
+  ],
   [/await each query/, (tx) => void tx.query("SELECT 1/0")],
 ];
 

@@ -114,11 +114,7 @@ export class Transaction {
         );
       }
       const result: unknown = Reflect.apply(this.#client.query, this.#client, args);
-      if (result instanceof Promise) {
-        this.#running++;
-        result.then(this.#queryEnded, this.#queryEnded);
-      }
-      return result;
+      return result instanceof Promise ? this.#track(result) : result;
     };
     await this.rows(sql.forbidCommit);
     try {
@@ -133,9 +129,16 @@ export class Transaction {
     }
   }
 
-  readonly #queryEnded = () => {
-    this.#running--;
-  };
+  #track(query: Promise<unknown>): Promise<unknown> {
+    const result = query.catch(async (error) => {
+      await this.#client.query("").catch(() => {}); // pg gives the error before the state that follows
+      throw error;
+    });
+    const end = () => this.#running--;
+    this.#running++;
+    result.then(end, end);
+    return result;
+  }
 
   /** The rest of a handler that is still at work could miss its transaction. */
   checkAwaited(): void {
