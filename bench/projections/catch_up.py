@@ -11,7 +11,7 @@ from typing import Any
 import psycopg
 from psycopg_pool import AsyncConnectionPool, ConnectionPool
 from sqlalchemy import create_engine, text
-from sqlalchemy.orm import Session
+from sqlalchemy.orm import DeclarativeBase, Mapped, Session, mapped_column
 
 import firn
 from firn.projection.psycopg import AsyncPsycopg, Psycopg
@@ -19,6 +19,7 @@ from firn.projection.sqlalchemy import SQLAlchemy
 from firn.projection.sqlite import SQLite
 
 driver, way = sys.argv[1:]
+has_session = driver in ("sqlalchemy", "orm")
 CREATE = "CREATE TABLE {} (id TEXT PRIMARY KEY, balance BIGINT NOT NULL)"
 PLACES = ":id, :delta" if driver in ("sqlalchemy", "sqlite3") else "%(id)s, %(delta)s"
 UPSERT = (
@@ -34,19 +35,33 @@ class Posted:
     delta: int
 
 
+class Base(DeclarativeBase):
+    pass
+
+
+class Row(Base):
+    __tablename__ = "balances"
+    id: Mapped[str] = mapped_column(primary_key=True)
+    balance: Mapped[int]
+
+
 def execute(tx: Any, statement: str, *values: object) -> Any:
-    return tx.execute(text(statement) if driver == "sqlalchemy" else statement, *values)
+    return tx.execute(text(statement) if has_session else statement, *values)
 
 
 def setup(tx: Any, tables: firn.Tables) -> Any:
     return execute(tx, CREATE.format(tables["balances"]))
 
 
-balances = firn.Projection("balances", category="account", tables="balances", setup=setup)
+balances = firn.Projection(
+    "balances", category="account", tables="balances", setup=setup, in_place=driver == "orm"
+)
 
 
 @balances.on(Posted)
 def posted(tx: Any, event: firn.Event[Posted], tables: firn.Tables) -> Any:
+    if driver == "orm":
+        return tx.add(Row(id=str(event.position), balance=event.data.delta))
     return execute(tx, UPSERT.format(tables["balances"]), {"id": event.stream, "delta": event.data.delta})
 
 
@@ -89,11 +104,11 @@ began = monotonic()
 if driver == "asyncio":
     asyncio.run(with_asyncio())
 elif way == "loop":
-    loop(Session(engine) if driver == "sqlalchemy" else connect())
+    loop(Session(engine) if has_session else connect())
 elif driver == "psycopg":
     with ConnectionPool(min_size=1) as pool:
         firn.Firn().rebuild_projection(balances, Psycopg(pool))
-elif driver == "sqlalchemy":
+elif has_session:
     firn.Firn().rebuild_projection(balances, SQLAlchemy(engine))
 else:
     firn.Firn().rebuild_projection(balances, SQLite("balances.db"))

@@ -17,7 +17,7 @@ import psycopg
 import firn
 from firn.testing import temporary_firn
 
-DRIVERS = ["psycopg", "asyncio", "sqlalchemy", "sqlite3", "pg"]
+DRIVERS = ["psycopg", "asyncio", "sqlalchemy", "orm", "sqlite3", "pg"]
 HERE = Path(__file__).parent
 
 

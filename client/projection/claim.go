@@ -15,7 +15,7 @@ import (
 func (r *Runner) claim(ctx context.Context, s *set, shown *state) error {
 	seen := time.Now()
 	for {
-		if s.run == "" || time.Since(seen) >= r.o.Takeover {
+		if s.run == "" || s.run == lost || time.Since(seen) >= r.o.Takeover {
 			run := firn.NewID().String()
 			mine := false
 			err := r.patiently(ctx, func() (err error) {

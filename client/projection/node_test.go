@@ -3,6 +3,7 @@
 package projection_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"testing"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/client/projection"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
 	"github.com/firndb/firn/server/servertest"
@@ -46,6 +48,11 @@ func TestCluster(t *testing.T) {
 	}
 	if err := <-run(t, runner(t, db, s, counting(q), quick)).ended; !errors.Is(err, firn.ErrOtherHistory) {
 		t.Errorf("with the checkpoint of another store the runner returned %v", err)
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
+	defer cancel()
+	if _, err := projection.WaitFor(ctx, db, "counting", 1); err == nil {
+		t.Error("a wait has trusted the checkpoint of another store")
 	}
 }
 

@@ -107,6 +107,9 @@ func (r *Runner) project(ctx context.Context, s set, shown *state, once bool) er
 	if s.state == building {
 		return errors.Join(errMoved, drop(ctx, r.db, &s))
 	}
+	if _, failed := update(ctx, r.db, markLost, s.name, s.number, int64(s.position), s.run); failed != nil {
+		err = errors.Join(err, failed)
+	}
 	return firn.Errorf(firn.ErrOtherHistory, "projection %s was built from history %s up to position %d, but the store was restored, recovered or rolled back, and has a different history; rebuild the projection (Runner.Rebuild, or a higher Version): %v",
 		r.p.Name, s.history, s.position, err)
 }

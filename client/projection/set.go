@@ -18,6 +18,10 @@ const (
 	inPlace  = "in-place" // it serves under the tables' own names; only the Python and TypeScript runners fill it
 )
 
+// lost is the run of a set whose checkpoint the store has refused. Nobody owns that set, and waits
+// do not trust its position.
+const lost = "other-history"
+
 // errMoved means that another runner has taken over the set, or that the set
 // was replaced or dropped.
 var errMoved = errors.New("the table set was taken over or replaced")
@@ -61,6 +65,7 @@ const (
 	advanceSet = `UPDATE firn_projections SET position = $1, history = $2 WHERE name = $3 AND set_number = $4 AND state = $5 AND run = $6 AND position = $7`
 	beatSet    = `UPDATE firn_projections SET beat = beat + 1 WHERE name = $1 AND set_number = $2 AND run = $3 AND state <> 'retired'`
 	releaseSet = `UPDATE firn_projections SET run = '' WHERE name = $1 AND set_number = $2 AND run = $3`
+	markLost   = `UPDATE firn_projections SET run = 'other-history' WHERE name = $1 AND set_number = $2 AND position = $3 AND run IN ('', $4)`
 	retireSet  = `UPDATE firn_projections SET state = 'retired' WHERE name = $1 AND state = 'serving' AND version <= $2 AND (position <= $3 OR history <> $4)`
 	serveSet   = `UPDATE firn_projections SET state = 'serving' WHERE name = $1 AND set_number = $2 AND state = 'building' AND run = $3 AND position = $4`
 	deleteSet  = `DELETE FROM firn_projections WHERE name = $1 AND set_number = $2 AND state = $3`

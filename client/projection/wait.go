@@ -15,8 +15,8 @@ const waitMax = 50 * time.Millisecond
 // WaitFor returns once the tables that serve include everything up to position
 // p, such as the position that an append has returned. It returns how many
 // events up to there were set aside. It works whichever process projects, since
-// it reads the checkpoint in the database. If no tables serve yet, it waits for
-// that as well, so give the context a deadline.
+// it reads the checkpoint in the database. If no tables serve yet, or a runner has
+// found that they need a rebuild, it waits for that as well, so give the context a deadline.
 func (r *Runner) WaitFor(ctx context.Context, p firn.Position) (setAside uint64, err error) {
 	if err := r.patiently(ctx, func() error { return r.createTables(ctx) }); err != nil {
 		return 0, err
@@ -40,7 +40,7 @@ func waitFor(ctx context.Context, db *sql.DB, name string, p firn.Position, show
 			if err != nil {
 				return 0, err
 			}
-			if s := oneServing(all); s != nil && (s.position >= p || here && s.number == at.Set) {
+			if s := oneServing(all); s != nil && s.run != lost && (s.position >= p || here && s.number == at.Set) {
 				return countSetAside(ctx, db, s, p)
 			}
 		}

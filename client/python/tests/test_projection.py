@@ -331,11 +331,13 @@ def test_after_a_restore_it_stops_until_it_is_rebuilt(
     bench.sql("UPDATE counts SET n = 7" if in_place else "UPDATE counts_1 SET n = 7")
     bench.sql(f"UPDATE firn_projections SET history = '{uuid4()}', position = position + 1000")
     bench.sql("UPDATE firn_projections_times SET checkpoint = checkpoint + 1000, position = position + 1000")
-    with pytest.raises(firn.OtherHistoryError, match="rebuild the projection"):
-        bench.db.project(projection, bench.database)
     later = add(db, name, "c")
     with pytest.raises(firn.TimedOutError, match="from before a restore"):
         bench.wait_for(later, 0.05)
+    with pytest.raises(firn.OtherHistoryError, match="rebuild the projection"):
+        bench.db.project(projection, bench.database)
+    with pytest.raises(firn.TimedOutError, match="from before a restore"):
+        bench.wait_for(later.position, 0.05)
     bench.db.rebuild_projection(projection, bench.database)
     assert counts(bench) == {"a": 2, "b": 1, "c": 1}
     bench.wait_for(later)

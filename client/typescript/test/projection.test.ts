@@ -330,10 +330,11 @@ for (const [loss, statement] of Object.entries(losses)) {
       await wait(written);
       await run.end();
       await sql(statement);
+      if (loss === "rollback") await assert.rejects(wait(written, 50), /from before a restore/);
       await assert.rejects(counting({ inPlace }).run(), (error) => {
         return error instanceof OtherHistoryError && /rebuild the projection/.test(error.message);
       });
-      if (loss === "rollback") await assert.rejects(wait(written, 50), /from before a restore/);
+      await assert.rejects(wait({ position: written.position }, 50), /from before a restore/);
       await counting({ inPlace, step: 10 }).rebuild();
       assert.deepEqual(await counts(), { a: 20, b: 10 });
     });

@@ -17,7 +17,7 @@ import type { Plan } from "./definition.js";
 import { Moved, ProjectionError } from "./errors.js";
 import { type Page, readHead, readPage, type Stamp } from "./page.js";
 import { Replacement } from "./replacement.js";
-import { live, noHistory, Sets, type TableSet } from "./sets.js";
+import { live, lost, noHistory, Sets, type TableSet } from "./sets.js";
 
 const lockedQuietMs = 10_000;
 
@@ -148,8 +148,9 @@ export class Runner {
       this.#endIfRebuilt(found, false);
       const row = JSON.stringify(found);
       if (row !== this.#watched.row) this.#watched = { row, since: performance.now() };
+      const isOwned = found.run !== "" && found.run !== lost;
       const isAlive = performance.now() - this.#watched.since < this.#plan.takeoverMs;
-      if (this.#isRebuilt || (found.run && isAlive)) return undefined;
+      if (this.#isRebuilt || (isOwned && isAlive)) return undefined;
       found = await this.#sets.claim(found);
     }
     this.#claimed = found;
@@ -200,6 +201,7 @@ export class Runner {
         await this.#sets.drop(set); // nobody has read it, so it starts again
         throw new Moved();
       }
+      await this.#sets.markLost(set);
       throw new OtherHistoryError(
         `projection ${this.#plan.name} was built from history ${set.history} up to position ${set.position}, but the store was restored, recovered or rolled back, or is another one; rebuild the projection with rebuild() or a higher version: ${cause.message}`,
         { cause },

@@ -10,6 +10,8 @@ import * as sql from "./statements.js";
 import { show } from "./views.js";
 
 export const noHistory = "00000000-0000-0000-0000-000000000000";
+/** As the run of a set whose checkpoint the store has refused. */
+export const lost = "other-history";
 
 const ownObjects = {
   firn_projections: sql.createSets,
@@ -190,6 +192,11 @@ export class Sets {
 
   async release(set: TableSet): Promise<void> {
     await this.transact((tx) => tx.rows(sql.releaseSet, this.#name, set.number, this.run));
+  }
+
+  /** Releases the set, and keeps waits from trusting its position. */
+  async markLost({ number, position }: TableSet): Promise<void> {
+    await this.transact((tx) => tx.rows(sql.markLost, this.#name, number, position, this.run));
   }
 
   /** Shows that the run is alive. Returns all sets. */

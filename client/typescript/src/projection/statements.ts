@@ -34,6 +34,8 @@ export const beatSet = `UPDATE firn_projections SET beat = beat + 1
   WHERE name = $1 AND set_number = $2 AND run = $3 AND state <> 'retired'`;
 export const releaseSet =
   "UPDATE firn_projections SET run = '' WHERE name = $1 AND set_number = $2 AND run = $3";
+export const markLost = `UPDATE firn_projections SET run = 'other-history'
+  WHERE name = $1 AND set_number = $2 AND position = $3 AND run IN ('', $4)`;
 export const retireSet = `UPDATE firn_projections SET state = 'retired'
   WHERE name = $1 AND state = 'serving' AND version <= $2 AND (position <= $3 OR history <> $4)`;
 export const serveSet = `UPDATE firn_projections SET state = 'serving'
@@ -50,7 +52,8 @@ export const upsertStamp = `INSERT INTO firn_projections_times (name, set_number
   DO UPDATE SET checkpoint = excluded.checkpoint, position = excluded.position, micros = excluded.micros`;
 export const deleteStamp = "DELETE FROM firn_projections_times WHERE name = $1 AND set_number = $2";
 
-export const selectProgress = `SELECT s.position, t.micros, (SELECT COUNT(*) FROM firn_projections_failed f
+export const selectProgress = `SELECT s.position, s.run, t.micros,
+    (SELECT COUNT(*) FROM firn_projections_failed f
       WHERE f.name = s.name AND f.set_number = s.set_number AND f.position <= $2)
   FROM firn_projections s LEFT JOIN firn_projections_times t
       ON t.name = s.name AND t.set_number = s.set_number AND t.checkpoint = s.position

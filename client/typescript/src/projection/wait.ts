@@ -5,6 +5,7 @@ import { formatTime, pause, waitAtMost } from "../time.js";
 import type { CallOptions, Position } from "../types.js";
 import { checkPool, transact } from "./database.js";
 import { microsOf } from "./page.js";
+import { lost } from "./sets.js";
 import { selectProgress } from "./statements.js";
 
 /** An append's result, or an event. Its time reveals a checkpoint from before a restore. */
@@ -45,12 +46,13 @@ export async function waitFor(
     const [progress] = await transact(checkPool(pool), async (tx) =>
       (await tx.exists("firn_projections_times")) ? tx.rows(selectProgress, name, position) : [],
     );
-    const [checkpoint, stamped, count] = progress ?? [];
+    const [checkpoint, run, stamped, count] = progress ?? [];
+    const isOlder = stamped !== null && Number(stamped) < micros;
     if (!progress) {
       problem = "no tables serve under that name in the current schema; start a runner";
-    } else if (Number(checkpoint) < position) {
+    } else if (Number(checkpoint) < position && run !== lost) {
       problem = `it is at position ${checkpoint}; check its runner`;
-    } else if (stamped !== null && Number(stamped) < micros) {
+    } else if (isOlder || run === lost) {
       problem = "its checkpoint is from before a restore of the store; rebuild it";
     } else setAside = Number(count);
   }

@@ -15,6 +15,7 @@ from . import _statements as sql
 from ._definition import Projection
 from ._host import block_on, blocking_sleep
 from ._page import micros_of
+from ._sets import LOST
 from ._transaction import Transaction, describe, is_locked
 
 T = TypeVar("T")
@@ -57,7 +58,7 @@ class _Adapter(ABC, Generic[T]):
                     problem = f"the database does not answer: {describe(error)}"
                 else:
                     if (problem := _why_behind(progress, position, micros)) is None:
-                        return int(progress[2])
+                        return int(progress[3])
                 if monotonic() >= end:
                     raise TimedOutError(
                         f"projection {name} has not reached position {position} in {timeout} s: {problem}"
@@ -68,7 +69,7 @@ class _Adapter(ABC, Generic[T]):
             self._close()
 
     async def _progress(self, name: str, position: int, seconds: float) -> Any:
-        """Returns the checkpoint, its time, and how many events were set aside."""
+        """Returns the checkpoint, the run, the checkpoint's time, and how many events were set aside."""
         async with self._begin(seconds) as tx:
             self._has_own_tables = self._has_own_tables or await tx.exists("firn_projections_times")
             if not self._has_own_tables:
@@ -79,11 +80,11 @@ class _Adapter(ABC, Generic[T]):
 def _why_behind(progress: Any, position: int, micros: int) -> str | None:
     if progress is None:
         return "no tables serve under that name in the current schema; start a runner"
-    checkpoint, stamped, _ = progress
+    checkpoint, run, stamped, _ = progress
+    if run == LOST or (checkpoint >= position and stamped is not None and stamped < micros):
+        return "its checkpoint is from before a restore of the store; rebuild it"
     if checkpoint < position:
         return f"it is at position {checkpoint}; check its runner"
-    if stamped is not None and stamped < micros:
-        return "its checkpoint is from before a restore of the store; rebuild it"
     return None
 
 

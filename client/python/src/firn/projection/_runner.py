@@ -24,7 +24,7 @@ from ._errors import Moved, ProjectionError
 from ._host import Tasks, Threads
 from ._page import Page, Stamp, read_head, read_page
 from ._replacement import Replacement
-from ._sets import BUILDING, NO_HISTORY, SERVING, Sets, TableSet, live
+from ._sets import BUILDING, LOST, NO_HISTORY, SERVING, Sets, TableSet, live
 from ._transaction import describe, is_locked
 
 T = TypeVar("T")
@@ -139,7 +139,7 @@ class Runner:
             self._end_if_rebuilt(found)
             if self._watched is None or self._watched[0] != found:
                 self._watched = found, monotonic()
-            if found.run and monotonic() - self._watched[1] < self._projection.takeover:
+            if found.run not in ("", LOST) and monotonic() - self._watched[1] < self._projection.takeover:
                 return None
             found = await self._sets.claim(found)
             log.info("projection %s continues after position %d", self._name, found.position)
@@ -192,6 +192,7 @@ class Runner:
             if at.state == BUILDING:  # nobody has read it, so it starts again
                 await self._sets.drop(at)
                 raise Moved from error
+            await self._sets.mark_lost(at)
             raise OtherHistoryError(
                 f"projection {self._name} was built from history {at.history} up to position {at.position},"
                 " but the store was restored, recovered or rolled back, or is another one; rebuild the"

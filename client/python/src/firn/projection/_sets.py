@@ -18,6 +18,7 @@ from ._views import show
 
 BUILDING, SERVING, RETIRED, IN_PLACE = "building", "serving", "retired", "in-place"
 NO_HISTORY = str(UUID(int=0))
+LOST = "other-history"  # as the run of a set whose checkpoint the store has refused
 
 _OWN_OBJECTS = {
     "firn_projections": sql.CREATE_SETS,
@@ -182,6 +183,11 @@ class Sets:
     async def release(self, one: TableSet) -> None:
         async with self.transaction() as tx:
             await tx.execute(sql.RELEASE_SET, self._name, one.number, self.run)
+
+    async def mark_lost(self, one: TableSet) -> None:
+        """Releases the set, and keeps waits from trusting its position."""
+        async with self.transaction() as tx:
+            await tx.execute(sql.MARK_LOST, self._name, one.number, one.position, self.run)
 
     async def beat(self, one: TableSet) -> list[TableSet]:
         """Shows that the run is alive. Returns all sets."""

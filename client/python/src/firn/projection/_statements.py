@@ -33,6 +33,8 @@ ADVANCE_SET = """UPDATE firn_projections SET position = $1, history = $2
 BEAT_SET = """UPDATE firn_projections SET beat = beat + 1
     WHERE name = $1 AND set_number = $2 AND run = $3 AND state <> 'retired'"""
 RELEASE_SET = "UPDATE firn_projections SET run = '' WHERE name = $1 AND set_number = $2 AND run = $3"
+MARK_LOST = """UPDATE firn_projections SET run = 'other-history'
+    WHERE name = $1 AND set_number = $2 AND position = $3 AND run IN ('', $4)"""
 RETIRE_SET = """UPDATE firn_projections SET state = 'retired'
     WHERE name = $1 AND state = 'serving' AND version <= $2 AND (position <= $3 OR history <> $4)"""
 SERVE_SET = """UPDATE firn_projections SET state = 'serving'
@@ -47,7 +49,7 @@ UPSERT_STAMP = """INSERT INTO firn_projections_times (name, set_number, checkpoi
     DO UPDATE SET checkpoint = excluded.checkpoint, position = excluded.position, micros = excluded.micros"""
 DELETE_STAMP = "DELETE FROM firn_projections_times WHERE name = $1 AND set_number = $2"
 
-SELECT_PROGRESS = """SELECT s.position, t.micros, (SELECT COUNT(*) FROM firn_projections_failed f
+SELECT_PROGRESS = """SELECT s.position, s.run, t.micros, (SELECT COUNT(*) FROM firn_projections_failed f
         WHERE f.name = s.name AND f.set_number = s.set_number AND f.position <= $2)
     FROM firn_projections s LEFT JOIN firn_projections_times t
         ON t.name = s.name AND t.set_number = s.set_number AND t.checkpoint = s.position
