@@ -37,7 +37,7 @@ def measure(driver: str, way: str, url: str, events: int) -> tuple[float, float]
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--events", type=int, default=100_000)
+    parser.add_argument("--events", type=int, default=50_000)
     parser.add_argument("--rounds", type=int, default=5)
     parser.add_argument("--only", choices=DRIVERS, action="append")
     args = parser.parse_args()
