@@ -54,6 +54,11 @@ func (f *feed) apply(ctx context.Context, items []item) (done int, err error) {
 			break
 		}
 	}
+	if f.set.state == building && f.database() == postgres {
+		if err := refuseUsedViews(ctx, tx, f.set.tables); err != nil {
+			return 0, err
+		}
+	}
 	if err := tx.Commit(); err != nil {
 		return 0, err // if it was committed after all, the next try finds that the checkpoint has moved, and the run starts again
 	}

@@ -118,6 +118,8 @@ func (f *feed) commit(ctx context.Context, items []item) error {
 			return context.Cause(ctx)
 		case errors.Is(err, errMoved):
 			return err
+		case errors.Is(err, errUsedView):
+			return fmt.Errorf("projection %s: %w", f.p.Name, err)
 		case !f.guarded && (errors.Is(err, errPassedOver) || sqlState(err) == aborted):
 			f.guarded = true
 		case errors.As(err, &failed) && failed.blame != databaseBlamed && f.db.PingContext(ctx) == nil:

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // otherColumns is PostgreSQL's error when a view cannot be replaced, because its
@@ -88,6 +89,26 @@ func grants(ctx context.Context, tx *sql.Tx, former, view string) (statements []
 		statements = append(statements, text)
 	}
 	return statements, errors.Join(rows.Err(), rows.Close())
+}
+
+// errUsedView says that a handler has used a view while it showed another set than the handler's own.
+var errUsedView = errors.New("a handler has used the view of the tables that serve")
+
+const selectUsed = `SELECT name FROM unnest(string_to_array($1, ' ')) name JOIN pg_locks
+	ON relation = to_regclass(quote_ident(name)) AND pid = pg_backend_pid()`
+
+// refuseUsedViews fails if a transaction of PostgreSQL has used the view of one of the tables.
+// PostgreSQL passes writes to a view on to its table.
+func refuseUsedViews(ctx context.Context, tx *sql.Tx, tables []string) error {
+	var view string
+	err := tx.QueryRowContext(ctx, selectUsed, strings.Join(tables, " ")).Scan(&view)
+	if errors.Is(err, sql.ErrNoRows) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return fmt.Errorf("%w; write {%s} instead of %s", errUsedView, view, view)
 }
 
 // execAll runs statements until one fails.
