@@ -655,6 +655,13 @@ def test_it_stops_while_the_store_is_unreachable(bench: Bench, name: str) -> Non
     runner.end()
 
 
+def test_a_query_that_excludes_a_handler_warns(bench: Bench, caplog: pytest.LogCaptureFixture) -> None:
+    counting(bench, "c", query=firn.Query(types="Other") | firn.Query(tags="a"))
+    assert warnings(caplog) == []
+    counting(bench, "c", query=firn.Query(types="Other"))
+    assert "handler for Counted, but its query leaves that type out" in caplog.text
+
+
 def test_mistakes_in_a_definition(db: Firn) -> None:
     def define(name: str = "p", **options: Any) -> Projection:
         defaults: dict[str, Any] = {"tables": ["t"], "in_place": True}

@@ -226,7 +226,7 @@ for (const [message, misuse] of misuses) {
 }
 
 test("a handler may use savepoints, but not keep the client", async (t) => {
-  const { add, counting, counts, start, wait } = await prepare(t);
+  const { add, counting, counts, start, wait, warnings } = await prepare(t);
   let kept: pg.PoolClient | undefined;
   const also: Options["also"] = async (tx) => {
     kept = tx;
@@ -238,6 +238,7 @@ test("a handler may use savepoints, but not keep the client", async (t) => {
   await wait(await add("aa"));
   assert.deepEqual(await counts(), { a: 2 });
   assert.throws(() => kept?.query("SELECT 1"), /after its handler had returned/);
+  assert.equal(warnings.at(-1)?.kind, "projection_late_query");
 });
 
 test("a commit with a lost answer is not repeated, and lost connections end no process", async (t) => {
@@ -460,6 +461,10 @@ test("mistakes in a definition", async (t) => {
   assert.throws(() => new Projection(firn, client, { name: "p", tables: ["t"] }), /pass a Pool/);
   counting({ onErasur() {} } as Options);
   assert.match(warnings[0]?.message ?? "", /did you mean "onErasure"/);
+  counting({ query: [{ types: ["Other"] }, { tags: ["a"] }] });
+  assert.equal(warnings.length, 1);
+  counting({ query: [{ types: ["Other"] }] });
+  assert.match(warnings[1]?.message ?? "", /handler for Counted, but its query leaves/);
   const setup = (tx: pg.PoolClient) => tx.query("CREATE TABLE counts (n INTEGER)");
   await assert.rejects(counting({ setup }).run(), /has not created the table counts_1/);
   assert.deepEqual(await sql("SELECT * FROM firn_projections"), []);

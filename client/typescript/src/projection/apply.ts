@@ -42,17 +42,21 @@ export class Applier {
       await this.#sets.transact(async (tx) => {
         await this.#sets.advance(tx, set, page);
         if (page.items.length === 0) return;
-        await tx.lend(set.state === "building" ? set.tables : [], async (client) => {
-          began = performance.now();
-          for (const item of page.items) {
-            if (item.kind === "erasure") this.#warnIfKept(set, item);
-            await this.#plan.handle(client, item, tables);
-            tx.checkAwaited();
-            if (this.limit === 1) await tx.check(); // so that a failure names the right event
-            done++;
-          }
-          ms = performance.now() - began;
-        });
+        await tx.lend(
+          set.state === "building" ? set.tables : [],
+          async (client) => {
+            began = performance.now();
+            for (const item of page.items) {
+              if (item.kind === "erasure") this.#warnIfKept(set, item);
+              await this.#plan.handle(client, item, tables);
+              tx.checkAwaited();
+              if (this.limit === 1) await tx.check(); // so that a failure names the right event
+              done++;
+            }
+            ms = performance.now() - began;
+          },
+          this.#warnOfLateQuery,
+        );
       });
     } catch (error) {
       if (began === 0 || isLocked(error)) throw error;
@@ -92,6 +96,12 @@ export class Applier {
     const event = { stream, type, position, revision, attempts };
     throw Object.assign(new HandlerError(message, { cause }), event);
   }
+
+  /** The application may swallow the query's own error. */
+  readonly #warnOfLateQuery = () => {
+    const message = `projection ${this.#plan.name} has refused a query that came after its handler had returned, so its tables may lack writes; await each query, and rebuild the projection`;
+    this.#warn({ kind: "projection_late_query", message });
+  };
 
   #warnIfKept(set: TableSet, { position, erasure }: Erased): void {
     const isYounger = this.created?.number === set.number && position <= this.created.head;

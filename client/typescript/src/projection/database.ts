@@ -99,13 +99,19 @@ export class Transaction {
   }
 
   /** Runs the application's code, which must neither commit nor use one of the views. */
-  async lend(views: readonly string[], use: (client: PoolClient) => unknown): Promise<void> {
+  async lend(
+    views: readonly string[],
+    use: (client: PoolClient) => unknown,
+    onLate?: () => void,
+  ): Promise<void> {
     let isLent = true;
     const query = (...args: [string | { text?: string }]) => {
-      if (!isLent)
+      if (!isLent) {
+        onLate?.();
         throw new Error(
           "a query came after its handler had returned; await each query, and rebuild the projection",
         );
+      }
       // Any further statement would be committed on its own.
       if (!this.isOpen) throw new Error(ended);
       if (beginsOrEnds.test(typeof args[0] === "string" ? args[0] : (args[0]?.text ?? ""))) {

@@ -112,6 +112,11 @@ export function planOf(definition: ProjectionDefinition, { events, transport }: 
   }
 
   const { category, prefix, query } = definition;
+  for (const type of types) {
+    if (!query || query.some((item) => !item.types?.length || item.types.includes(type))) continue;
+    const message = `projection ${name} has a handler for ${type}, but its query leaves that type out; add it there`;
+    transport.warn({ kind: "unknown_type", message });
+  }
   return {
     ...{ name, tables, inPlace, types, setup, handle },
     version: count("version", definition.version ?? 1),

@@ -12,6 +12,7 @@ from .._decode import alternatives
 from .._events import Event, Query, fault_of, names, selection
 from .._follow import Erased, StreamChange
 from .._json import Json
+from .._session import log
 from .._typed import UNTYPED, EventClasses, check_untyped
 
 T = TypeVar("T", default=Any)
@@ -63,6 +64,7 @@ class Projection(Generic[T]):
             takeover,
             drop_after,
         )
+        self._query = query
         self._selection = selection(None, category, prefix, query)
         self._by_type: dict[str, dict[int, tuple[Handler[T, Any, object], EventClasses]]] = {}
         self._others: dict[type, Handler[T, Any, object]] = {}  # by the class of the item
@@ -118,6 +120,12 @@ class Projection(Generic[T]):
                 if schema in versions or (versions and _ANY_SCHEMA in (schema, *versions)):
                     raise ValueError(f"{name} has two handlers in projection {self.name}; merge them")
                 versions[schema] = handler, classes
+                if self._query and not any(name in item.get("types", [name]) for item in self._query.items):
+                    log.warning(
+                        "projection %s has a handler for %s, but its query leaves that type out; add it",
+                        self.name,
+                        name,
+                    )
             return handler
 
         return declare
