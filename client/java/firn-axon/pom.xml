@@ -10,6 +10,7 @@
   </parent>
   <artifactId>firn-axon</artifactId>
   <name>Firn storage engine for Axon Framework</name>
+  <description>Stores the events of an Axon Framework 5 application in Firn.</description>
 
   <properties>
     <module.name>io.github.firndb.axon</module.name>

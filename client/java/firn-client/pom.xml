@@ -10,6 +10,7 @@
   </parent>
   <artifactId>firn-client</artifactId>
   <name>Firn client</name>
+  <description>The JVM client of Firn, an event-sourcing database.</description>
 
   <properties>
     <module.name>io.github.firndb</module.name>

@@ -10,6 +10,7 @@
   </parent>
   <artifactId>firn-spring-boot-starter</artifactId>
   <name>Firn starter for Spring Boot</name>
+  <description>Configures the Firn client, its workers and its health check in a Spring Boot application.</description>
 
   <properties>
     <module.name>io.github.firndb.spring</module.name>
