@@ -65,18 +65,21 @@ func (p *sqlPrompt) run(s *session) error {
 	// Ctrl-C ends the command's context, but here it must only cancel a statement.
 	ctx, stop := signal.NotifyContext(context.WithoutCancel(s.ctx), syscall.SIGTERM)
 	defer stop()
-	signal.Notify(make(chan os.Signal, 1), os.Interrupt)
 	p.session = &session{console: s.console, ctx: ctx, db: s.db}
 
-	editor := sqlprompt.NewEditor(sqlSchema{p.db}, lookupTimeout, p.prompt)
+	terminal, err := sqlprompt.Open(sqlSchema{p.db}, lookupTimeout, p.prompt)
+	if err != nil {
+		return err
+	}
+	defer terminal.Close()
 	if path := p.historyFile(); path != "" {
-		if err := editor.KeepHistory(path); err != nil {
+		if err := terminal.KeepHistory(path); err != nil {
 			p.warn(fmt.Sprintf("the history will not be saved: %v; set FIRN_SQL_HISTORY to another file, or to off", err))
 		}
 	}
 	_, _ = fmt.Fprintln(p.err, `End a statement with a semicolon. Type \? for help, and \q to quit.`)
 	for ctx.Err() == nil {
-		inputs, err := editor.Read(ctx)
+		inputs, err := terminal.Read(ctx)
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
@@ -118,7 +121,7 @@ func (p *sqlPrompt) prompt() string {
 
 // runInput runs a statement or a command in a session of its own.
 func (p *sqlPrompt) runInput(input string) (err error) {
-	ctx, stop := signal.NotifyContext(p.ctx, os.Interrupt)
+	ctx, stop := signal.NotifyContext(p.ctx, sqlprompt.CancelSignals...)
 	defer stop()
 	timer := patience.New(ctx, p.timeout)
 	defer timer.Stop()

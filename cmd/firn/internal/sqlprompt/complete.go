@@ -17,7 +17,9 @@ var keywords = strings.Fields(`AND AS ASC AVG BETWEEN BY CASE CAST COALESCE COUN
 	EXPLAIN FILTER FROM GROUP HAVING IN INTERSECT IS JOIN LEFT LIKE LIMIT MAX MIN NOT NULL OFFSET ON OR ORDER OVER
 	PARTITION ROUND SELECT SUM THEN UNION USING WHEN WHERE WITH`)
 
-func isInWord(r rune) bool { return r == '_' || unicode.IsLetter(r) || unicode.IsDigit(r) }
+func isInWord(r rune) bool {
+	return r == '_' || unicode.In(r, unicode.Letter, unicode.Mark, unicode.Digit)
+}
 
 // complete returns the unfinished word before the cursor, and the words that could replace it.
 func complete(ctx context.Context, schema Schema, before, after string) (typed string, offers []string) {
@@ -37,6 +39,25 @@ func complete(ctx context.Context, schema Schema, before, after string) (typed s
 	}
 	slices.Sort(offers)
 	return typed, slices.Compact(offers)
+}
+
+// sharedPrefix returns the start that all words have in common, whatever their case.
+func sharedPrefix(words []string) string {
+	if len(words) == 0 {
+		return ""
+	}
+	shared := []rune(words[0])
+	for _, word := range words[1:] {
+		n := 0
+		for _, r := range word {
+			if n == len(shared) || unicode.ToLower(r) != unicode.ToLower(shared[n]) {
+				break
+			}
+			n++
+		}
+		shared = shared[:n]
+	}
+	return string(shared)
 }
 
 func expectsTable(earlier string) bool {

@@ -1,134 +1,123 @@
 package sqlprompt
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"strings"
 	"time"
-	"unicode"
 
-	"github.com/reeflective/readline"
-	"github.com/reeflective/readline/inputrc"
-	"golang.org/x/term"
+	"github.com/nyaosorg/go-readline-ny"
+
+	"github.com/firndb/firn/cmd/firn/internal/textwidth"
 )
 
-// Editor reads statements from the process's terminal.
-type Editor struct{ shell *readline.Shell }
+// editColumnsMin is the room that the library needs after the prompt.
+const editColumnsMin = 16
 
-// NewEditor returns an editor whose history is only in memory. timeout limits each completion.
-func NewEditor(schema Schema, timeout time.Duration, prompt func() string) *Editor {
-	shell := readline.NewShell(inputrc.WithApp("firn"))
-	for name, value := range map[string]bool{
-		"enable-bracketed-paste":       true, // a pasted tab must not complete
-		"completion-ignore-case":       true,
-		"menu-complete-display-prefix": true,  // list several matches, instead of choosing the first
-		"cursor-position-probe":        false, // it waits for ever on a terminal that does not reply
-		// Characters outside ASCII are text, and not keys with Alt.
-		"convert-meta": false, "input-meta": true, "output-meta": true,
-	} {
-		shell.Config.Vars[name] = value
-	}
-	adjustKeys(shell)
-	shell.Prompt.Primary(prompt)
-	shell.AcceptMultiline = func(line []rune) bool {
-		_, isComplete := Split(string(line))
-		return isComplete
-	}
-	shell.Completer = func(line []rune, cursor int) readline.Completions {
-		ctx, cancel := context.WithTimeout(context.Background(), timeout)
-		defer cancel()
-		typed, offers := complete(ctx, schema, string(line[:cursor]), string(line[cursor:]))
-		// The library replaces everything after the last space, as in "sum(to".
-		word := lastWord(string(line[:cursor]))
-		return readline.CompleteValues(offers...).Prefix(word[:len(word)-len(typed)])
-	}
-	return &Editor{shell}
+// editor collects lines until they are complete statements or commands.
+type editor struct {
+	keyboard  keyboard
+	out       io.Writer
+	columns   func() int // 0 if the terminal does not know its size
+	prompt    func() string
+	schema    Schema
+	timeout   time.Duration // of a completion
+	history   history
+	clipboard readline.Clipboard
 }
 
-func adjustKeys(shell *readline.Shell) {
-	complete, abort := shell.Keymap.Commands()["complete"], shell.Keymap.Commands()["abort"]
-	shell.Keymap.Register(map[string]func(){
-		"complete": func() {
-			if shell.Keys.Empty() {
-				complete()
-			} else { // a paste, on a terminal that does not mark it
-				shell.Cursor().InsertAt('\t')
+// read returns the next statements and commands, or none if the input was discarded.
+func (e *editor) read(ctx context.Context) ([]string, error) {
+	if e.keyboard.replaced { // the replacement must not be yanked into another statement
+		e.keyboard.replaced, e.clipboard = false, nil
+	}
+	var (
+		text       strings.Builder // the finished lines
+		incomplete int             // the length of text when Split last found it incomplete
+		next       draft
+	)
+	for {
+		l := &line{editor: e, ctx: ctx, earlier: text.String(), draft: next}
+		err := l.edit()
+		next = l.draft
+		switch {
+		case errors.Is(err, readline.CtrlC):
+			e.echo(l.earlier, next.String()+"^C")
+			return nil, nil
+		case err != nil:
+			e.echo(l.earlier, next.String())
+			return nil, err
+		}
+		switch l.end {
+		case failed:
+			continue
+		case reopened:
+			next.before, incomplete = l.earlier+next.before, 0
+			text.Reset()
+			e.print("\r\x1b[K")
+			continue
+		case pasted:
+			cut := strings.LastIndexByte(next.before, '\n')
+			e.echo(l.earlier, next.before[:cut])
+			text.WriteString(next.before[:cut+1])
+			next.before = next.before[cut+1:]
+			continue
+		case entered:
+			e.echo(l.earlier, next.String())
+			text.WriteString(next.String())
+			next = draft{}
+		}
+		// Only a semicolon, the end of a comment or \q can complete a statement. Splitting after
+		// every line would make a long paste take quadratic time.
+		if incomplete == 0 || strings.ContainsAny(text.String()[incomplete:], `;/\`) {
+			if inputs, isComplete := Split(text.String()); isComplete {
+				return e.accept(text.String(), inputs), nil
 			}
-		},
-		"abort": func() {
-			abort()
-			if ended, _, _ := shell.History.LineAccepted(); !ended { // it has only closed a list
-				abort()
-			}
-		},
-	})
+			incomplete = text.Len()
+		}
+		text.WriteByte('\n')
+	}
 }
 
-func lastWord(text string) string {
-	return text[len(strings.TrimRightFunc(text, func(r rune) bool { return !unicode.IsSpace(r) })):]
+func (e *editor) accept(text string, inputs []string) []string {
+	if e.keyboard.replaced && strings.Contains(text, "\uFFFD") {
+		e.warn("the input was not run, because it has a NUL or bytes that are not UTF-8, shown as \uFFFD; " +
+			"set the terminal's encoding to UTF-8")
+		return nil
+	}
+	if err := e.history.add(text); err != nil {
+		e.warn(fmt.Sprintf("the history will not be saved: %v", err))
+		e.history.path = ""
+	}
+	return inputs
 }
 
-// KeepHistory loads the history from a file that only the user can read, and adds each input to it.
-func (e *Editor) KeepHistory(path string) error {
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return err
+func (e *editor) width() int { return max(cmp.Or(e.columns(), 80), len("> ")+editColumnsMin) }
+
+// promptAfter returns the prompt for the line that follows the earlier lines of an input.
+func (e *editor) promptAfter(earlier string) string {
+	prompt := e.prompt()
+	switch width := textwidth.Of(prompt); {
+	case width+editColumnsMin > e.width():
+		return "> "
+	case earlier != "":
+		return fmt.Sprintf("%*s", width, "-> ")
 	}
-	f, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
-	if err != nil {
-		return err
-	}
-	if err := f.Close(); err != nil {
-		return err
-	}
-	history, err := readline.NewHistoryFromFile(path)
-	if err != nil {
-		return err
-	}
-	e.shell.History.Add("history", shortEntries{history})
-	return nil
+	return prompt
 }
 
-// shortEntries leaves out long inputs. The library stops loading its file at the first line above
-// 64 KiB, and writes up to six bytes for each byte.
-type shortEntries struct{ readline.History }
-
-func (h shortEntries) Write(input string) (int, error) {
-	const bytesMax = 10 << 10
-	if len(input) > bytesMax {
-		return h.Len(), nil
+// echo replaces the edited line, which scrolls sideways, with its whole text.
+func (e *editor) echo(earlier, text string) {
+	for line := range strings.SplitSeq(text, "\n") {
+		e.print("\r\x1b[K" + e.promptAfter(earlier) + printable(line) + "\r\n")
+		earlier = "\n"
 	}
-	return h.History.Write(input)
 }
 
-// Read returns the next statements and commands, or none after Ctrl-C. It returns io.EOF after Ctrl-D or when
-// ctx ends, and must not be called again then.
-func (e *Editor) Read(ctx context.Context) ([]string, error) {
-	terminal := int(os.Stdin.Fd())
-	modes, err := term.GetState(terminal)
-	if err != nil {
-		return nil, err
-	}
-	var text string
-	done := make(chan error, 1)
-	go func() {
-		var err error
-		text, err = e.shell.Readline()
-		done <- err
-	}()
-	select {
-	case <-ctx.Done(): // the library cannot be stopped, so its changes to the terminal are undone here
-		const endBracketedPaste = "\x1b[?2004l\r\n"
-		_, _ = os.Stdout.WriteString(endBracketedPaste)
-		_ = term.Restore(terminal, modes)
-		return nil, io.EOF
-	case err = <-done:
-	}
-	if errors.Is(err, readline.ErrInterrupt) {
-		return nil, nil
-	}
-	inputs, _ := Split(text)
-	return inputs, err
-}
+func (e *editor) warn(message string) { e.print("\r\x1b[Kfirn: " + message + "\r\n") }
+
+// print ignores errors, because the next read reports a terminal that is gone.
+func (e *editor) print(text string) { _, _ = io.WriteString(e.out, text) }

@@ -11,21 +11,23 @@ import (
 
 // IsCommand reports whether an input is for the prompt itself, such as \d or quit, and not SQL.
 func IsCommand(input string) bool {
-	word := strings.ToLower(strings.TrimRight(input, "; \t"))
-	return strings.HasPrefix(word, `\`) || strings.HasPrefix(word, ".") || slices.Contains([]string{"quit", "exit", "help"}, word)
+	word := strings.TrimRight(input, "; \t")
+	isWord := func(name string) bool { return strings.EqualFold(name, word) }
+	return strings.HasPrefix(word, `\`) || strings.HasPrefix(word, ".") || slices.ContainsFunc([]string{"quit", "exit", "help"}, isWord)
 }
 
 // Split returns the statements and commands in a text, and whether the last one is complete. A
 // statement ends at a semicolon, and a command at the end of its line.
 func Split(text string) (inputs []string, complete bool) {
+	tokens, split := lexer.Lex(text), 0 // the tokens are those of text[split:]
 	for {
-		tokens := lexer.Lex(text)
 		if len(tokens) == 0 || tokens[0].Kind == token.EOF {
-			return inputs, !endsInComment(text)
+			return inputs, !endsInComment(text[split:])
 		}
 		start := tokens[0].Pos
 		if line, rest, _ := strings.Cut(text[start:], "\n"); IsCommand(line) {
 			inputs, text = append(inputs, strings.TrimRight(line, "; \t")), rest
+			tokens, split = lexer.Lex(text), 0 // a quote in a command starts no string
 			continue
 		}
 		end := slices.IndexFunc(tokens, func(t token.Token) bool { return t.Text(text) == ";" })
@@ -38,7 +40,7 @@ func Split(text string) (inputs []string, complete bool) {
 		if end > 0 {
 			inputs = append(inputs, text[start:tokens[end].Pos])
 		}
-		text = text[tokens[end].End:]
+		tokens, split = tokens[end+1:], tokens[end].End
 	}
 }
 
