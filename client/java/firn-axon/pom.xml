@@ -16,6 +16,7 @@
     <module.name>io.github.firndb.axon</module.name>
     <maven.compiler.release>21</maven.compiler.release>
     <axon.version>5.0.1</axon.version>
+    <spring.version>7.1.0</spring.version>
   </properties>
 
   <dependencies>
@@ -50,6 +51,25 @@
       <version>${spring-boot.version}</version>
       <optional>true</optional>
     </dependency>
+    <!-- The engine flushes a transaction only if the application has these. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-tx</artifactId>
+      <version>${spring.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-orm</artifactId>
+      <version>${spring.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.persistence</groupId>
+      <artifactId>jakarta.persistence-api</artifactId>
+      <version>3.2.0</version>
+      <scope>provided</scope>
+    </dependency>
 
     <dependency>
       <groupId>org.axonframework</groupId>
@@ -81,6 +101,12 @@
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
       <version>2.5.252</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-core</artifactId>
+      <version>7.4.15.Final</version>
       <scope>test</scope>
     </dependency>
     <dependency>

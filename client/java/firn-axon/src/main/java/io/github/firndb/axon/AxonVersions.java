@@ -79,7 +79,7 @@ final class AxonVersions {
     }
   }
 
-  private static IllegalStateException incompatible(String reason, @Nullable Throwable cause) {
+  static IllegalStateException incompatible(String reason, @Nullable Throwable cause) {
     return new IllegalStateException(
         "firn-axon does not work with this version of Axon Framework: "
             + reason

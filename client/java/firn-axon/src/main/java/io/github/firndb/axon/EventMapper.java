@@ -1,8 +1,10 @@
 package io.github.firndb.axon;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.github.firndb.CommandId;
+import io.github.firndb.Correlation;
 import io.github.firndb.Event;
 import io.github.firndb.Payload;
 import io.github.firndb.append.NewEvent;
@@ -27,6 +29,7 @@ import org.axonframework.messaging.core.Context;
 import org.axonframework.messaging.core.MessageStream;
 import org.axonframework.messaging.core.MessageType;
 import org.axonframework.messaging.core.SimpleEntry;
+import org.axonframework.messaging.core.correlation.MessageOriginProvider;
 import org.axonframework.messaging.eventhandling.EventMessage;
 import org.axonframework.messaging.eventhandling.GenericEventMessage;
 import org.axonframework.messaging.eventhandling.conversion.EventConverter;
@@ -46,6 +49,12 @@ final class EventMapper {
   private static final Pattern SCHEMA_VERSION = Pattern.compile("[1-9][0-9]{0,8}");
   private static final Pattern CANONICAL_UUID =
       Pattern.compile("[0-9a-f]{8}-[0-9a-f]{4}-[1-8][0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}");
+
+  /** A correlation or causation id has no control characters, and no blank at either end. */
+  private static final Pattern VALID_ID =
+      Pattern.compile("(?![\\p{Z}\\p{Cf}])[^\\p{Cc}\\p{Cs}]+(?<![\\p{Z}\\p{Cf}])");
+
+  private static final int ID_BYTES_MAX = 255;
 
   private final EventConverter converter;
   private final AxonVersions axon = new AxonVersions();
@@ -81,6 +90,23 @@ final class EventMapper {
         .schema(schemaOf(message.type()))
         .metadata(Json.of(metadata))
         .occurred(message.timestamp().truncatedTo(ChronoUnit.MICROS));
+  }
+
+  /** Copies the ids in the metadata, unless an open {@link Correlation} has its own. */
+  static NewEvent withOrigin(NewEvent event, EventMessage message) {
+    Optional<Correlation> scope = Correlation.current();
+    String correlation = message.metadata().get(MessageOriginProvider.DEFAULT_CORRELATION_KEY);
+    String causation = message.metadata().get(MessageOriginProvider.DEFAULT_CAUSATION_KEY);
+    NewEvent result = event;
+    if (scope.isEmpty() && correlation != null && isValidId(correlation)) {
+      result = result.correlationId(correlation);
+    }
+    if (scope.map(Correlation::causationId).isEmpty()
+        && causation != null
+        && isValidId(causation)) {
+      result = result.causationId(causation);
+    }
+    return result;
   }
 
   /** Returns the entry for an event that was read with these criteria. */
@@ -130,6 +156,10 @@ final class EventMapper {
               + ", which Firn's views, folds and upcasters treat as version 1; use a whole number");
     }
     return SCHEMA_VERSION.matcher(version).matches() ? Integer.parseInt(version) : 1;
+  }
+
+  private static boolean isValidId(String id) {
+    return id.getBytes(UTF_8).length <= ID_BYTES_MAX && VALID_ID.matcher(id).matches();
   }
 
   private static boolean isKnownToFirn(String version) {

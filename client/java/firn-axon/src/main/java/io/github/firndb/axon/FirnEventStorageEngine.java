@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.axonframework.common.infra.ComponentDescriptor;
 import org.axonframework.eventsourcing.eventstore.AppendCondition;
 import org.axonframework.eventsourcing.eventstore.AppendEventsTransactionRejectedException;
@@ -62,8 +64,10 @@ public final class FirnEventStorageEngine implements EventStorageEngine {
   private final StreamLayout layout;
   private final RemovalLog.Accepted accepted;
   private final RemovalLog removalLog;
-  private final Context.ResourceKey<PendingAppend> pendingKey =
-      Context.ResourceKey.withLabel("firnAppend");
+  private final Context.ResourceKey<LateReads> lateReadsKey =
+      Context.ResourceKey.withLabel("firnLateReads");
+  private final Set<LateReads> committing = ConcurrentHashMap.newKeySet();
+  private final AtomicLong lastAppended = new AtomicLong();
 
   /** Creates an engine for the streams that start with {@value #DEFAULT_PREFIX}. */
   public FirnEventStorageEngine(Firn firn, EventConverter converter) {
@@ -134,10 +138,12 @@ public final class FirnEventStorageEngine implements EventStorageEngine {
       AppendCondition condition,
       @Nullable ProcessingContext context,
       List<TaggedEventMessage<?>> events) {
-    var append = new PendingAppend(firn, layout, mapper, condition, events);
+    var append = new PendingAppend(firn, layout, mapper, lastAppended, condition, events);
     if (context != null) {
-      append.sendBeforeCommit(context);
-      context.putResource(pendingKey, append);
+      LateReads reads = append.sendBeforeCommit(context);
+      context.putResource(lateReadsKey, reads);
+      committing.add(reads);
+      context.doFinally(unused -> committing.remove(reads));
     }
     return CompletableFuture.completedFuture(append);
   }
@@ -242,9 +248,14 @@ public final class FirnEventStorageEngine implements EventStorageEngine {
 
   private void guardLateRead(
       @Nullable ProcessingContext context, EventCriteria criteria, ConsistencyMarker marker) {
-    PendingAppend append = context == null ? null : context.getResource(pendingKey);
-    if (append != null) {
-      append.addLateRead(AppendCondition.withCriteria(criteria).withMarker(marker));
+    AppendCondition read = AppendCondition.withCriteria(criteria).withMarker(marker);
+    if (context == null) {
+      committing.forEach(unit -> unit.addIfOwn(read));
+      return;
+    }
+    LateReads reads = context.getResource(lateReadsKey);
+    if (reads != null) {
+      reads.add(read);
     }
   }
 

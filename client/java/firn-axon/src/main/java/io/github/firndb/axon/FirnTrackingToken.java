@@ -36,7 +36,7 @@ public record FirnTrackingToken(long after, @Nullable UUID history) implements T
 
   /** Returns the token after which a stream must start to serve {@code token}. */
   static FirnTrackingToken of(@Nullable TrackingToken token) {
-    if (token == null) {
+    if (token == null || FIRST.equals(token)) {
       return START;
     }
     if (token instanceof FirnTrackingToken own) {
@@ -45,14 +45,13 @@ public record FirnTrackingToken(long after, @Nullable UUID history) implements T
     if (token instanceof WrappedToken wrapped) {
       return of(wrapped.lowerBound());
     }
-    if (token.position().orElse(1) <= 0) {
-      return START;
-    }
+    // Another store's start fails too: a processor asks it whether it covers our tokens.
     throw new IllegalArgumentException(
         "the token "
             + token
-            + " is not from Firn, whose positions differ from those of other stores;"
-            + " delete the processor's tokens, and rebuild its read model");
+            + " is not from Firn, and cannot be compared with Firn's tokens; take the processor's"
+            + " initial token from firstToken, latestToken or tokenAt of its source,"
+            + " delete its stored tokens, and rebuild its read model");
   }
 
   @Override

@@ -2,16 +2,20 @@ package io.github.firndb.axon;
 
 import io.github.firndb.Firn;
 import io.github.firndb.Position;
+import io.github.firndb.append.Appended;
+import io.github.firndb.append.NewEvent;
 import io.github.firndb.append.Part;
 import io.github.firndb.append.Unless;
 import io.github.firndb.error.ConflictException;
+import io.github.firndb.error.IdReusedException;
+import io.github.firndb.error.TooLargeException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.axonframework.eventsourcing.eventstore.AppendCondition;
 import org.axonframework.eventsourcing.eventstore.AppendEventsTransactionRejectedException;
 import org.axonframework.eventsourcing.eventstore.ConsistencyMarker;
@@ -37,44 +41,55 @@ final class PendingAppend implements EventStorageEngine.AppendTransaction<Consis
   private final EventMapper mapper;
   private final AppendCondition condition;
 
+  /** The position of a recent append of this engine. */
+  private final AtomicLong lastAppended;
+
   /** Axon's own list: subscribing handlers add to it after the append was prepared. */
   private final List<TaggedEventMessage<?>> events;
 
   private final int preparedCount;
-  private final List<AppendCondition> lateReads = new CopyOnWriteArrayList<>();
   private final AtomicBoolean open = new AtomicBoolean(true);
   private final CompletableFuture<ConsistencyMarker> outcome = new CompletableFuture<>();
+  private volatile List<AppendCondition> lateReads = List.of();
+  private volatile @Nullable ProcessingContext unit;
   private volatile int sentCount;
 
   PendingAppend(
       Firn firn,
       StreamLayout layout,
       EventMapper mapper,
+      AtomicLong lastAppended,
       AppendCondition condition,
       List<TaggedEventMessage<?>> events) {
     this.firn = firn;
     this.layout = layout;
     this.mapper = mapper;
+    this.lastAppended = lastAppended;
     this.condition = condition;
     this.events = events;
     this.preparedCount = events.size();
   }
 
-  /** Sends the append while a rejection can still roll the unit of work back. */
-  void sendBeforeCommit(ProcessingContext context) {
-    context.on(
+  /**
+   * Sends the append while a rejection can still roll the unit of work back. It also guards the
+   * reads that are added to the result until then.
+   */
+  LateReads sendBeforeCommit(ProcessingContext context) {
+    // Up to Axon 5.0.2, only the root context can list its resources, and runOn returns it.
+    ProcessingContext root =
+        context.runOn(LAST, unused -> checkAllSent()) instanceof ProcessingContext returned
+            ? returned
+            : context;
+    var reads = new LateReads(root);
+    lateReads = reads.conditions();
+    unit = root;
+    root.on(
         BEFORE_COMMIT,
-        root -> {
-          // In Axon 5.0.1, a handler's own context throws when it lists its resources.
+        unused -> {
           ClosedQueue.replace(events, root);
           return commit();
         });
-    context.runOn(LAST, unused -> checkAllSent());
-  }
-
-  /** Records a read that Axon's condition lacks, because it came after the preparation. */
-  void addLateRead(AppendCondition read) {
-    lateReads.add(read);
+    return reads;
   }
 
   @Override
@@ -126,24 +141,68 @@ final class PendingAppend implements EventStorageEngine.AppendTransaction<Consis
 
   private ConsistencyMarker send() {
     List<Part> parts = new ArrayList<>();
-    for (TaggedEventMessage<?> event : events) {
-      parts.add(mapper.toEvent(layout.streamOf(event.tags()), event));
+    List<Part> withoutOrigin = new ArrayList<>();
+    for (TaggedEventMessage<?> tagged : events) {
+      NewEvent event = mapper.toEvent(layout.streamOf(tagged.tags()), tagged);
+      parts.add(EventMapper.withOrigin(event, tagged.event()));
+      withoutOrigin.add(event);
     }
     sentCount = parts.size();
     if (parts.isEmpty()) {
       return ConsistencyMarker.ORIGIN;
     }
-    parts.addAll(translate(condition));
+    List<Unless> conditions = new ArrayList<>(translate(condition));
     if (sentCount > preparedCount) {
-      lateReads.forEach(read -> parts.addAll(translate(read)));
+      lateReads.forEach(read -> conditions.addAll(translate(read)));
     }
+    parts.addAll(conditions);
+    withoutOrigin.addAll(conditions);
+    PendingSql.flush(unit);
     try {
-      return new GlobalIndexConsistencyMarker(firn.append(parts).position().value());
+      long known = knownPosition();
+      Appended appended = append(parts, withoutOrigin);
+      long position = appended.position().value();
+      if (appended.repeated()) {
+        logRepeat(/* certain= */ position <= known);
+      } else {
+        lastAppended.set(position);
+      }
+      return new GlobalIndexConsistencyMarker(position);
     } catch (ConflictException e) {
       var rejection = new AppendEventsTransactionRejectedException(e.getMessage());
       rejection.addSuppressed(e);
       throw rejection;
     }
+  }
+
+  private Appended append(List<Part> parts, List<Part> withoutOrigin) {
+    try {
+      return firn.append(parts);
+    } catch (IdReusedException | TooLargeException e) {
+      if (parts.equals(withoutOrigin)) {
+        throw e;
+      }
+      // The events may be stored without correlation and causation ids, or fit only without them.
+      return firn.append(withoutOrigin);
+    }
+  }
+
+  /** Returns a position that the store has reached, so that new events come after it. */
+  private long knownPosition() {
+    ConsistencyMarker marker = condition.consistencyMarker();
+    long loaded =
+        marker instanceof HistoryMarker ? GlobalIndexConsistencyMarker.position(marker) : 0;
+    return Math.max(loaded, lastAppended.get());
+  }
+
+  /** The client's own retry after a lost answer is a repeat too. */
+  private void logRepeat(boolean certain) {
+    logger.log(
+        certain ? Level.WARNING : Level.INFO,
+        "the append that starts with the message "
+            + events.getFirst().event().identifier()
+            + (certain ? " was published before" : " was retried or published before")
+            + ", and is stored only once; to store a message twice, give it a new identifier");
   }
 
   private List<Unless> translate(AppendCondition read) {

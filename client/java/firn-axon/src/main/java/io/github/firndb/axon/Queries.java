@@ -42,6 +42,11 @@ final class Queries {
         || criteria.flatten().stream().anyMatch(item -> item.matches(name, item.tags()));
   }
 
+  /** Tells whether {@code whole} has each alternative of {@code part}. */
+  static boolean includes(EventCriteria whole, EventCriteria part) {
+    return matchesAll(whole) || (!matchesAll(part) && whole.flatten().containsAll(part.flatten()));
+  }
+
   private static List<Query> items(EventCriteria criteria) {
     if (matchesAll(criteria)) {
       return List.of(Query.all());

@@ -10,8 +10,10 @@ import static io.github.firndb.axon.Fixtures.take;
 import static io.github.firndb.axon.Fixtures.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.sun.management.ThreadMXBean;
+import io.github.firndb.Correlation;
 import io.github.firndb.Event;
 import io.github.firndb.Firn;
 import io.github.firndb.Payload;
@@ -22,10 +24,13 @@ import io.github.firndb.testing.FirnExtension;
 import java.lang.management.ManagementFactory;
 import java.math.BigDecimal;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.axonframework.eventsourcing.eventstore.AppendCondition;
@@ -37,6 +42,7 @@ import org.axonframework.messaging.eventhandling.EventMessage;
 import org.axonframework.messaging.eventhandling.GenericEventMessage;
 import org.axonframework.messaging.eventstreaming.EventCriteria;
 import org.axonframework.messaging.eventstreaming.Tag;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -115,6 +121,83 @@ class EventMapperTest {
         .returns(type, EventMessage::type)
         .returns(metadata, EventMessage::metadata)
         .returns(Instant.EPOCH, EventMessage::timestamp);
+  }
+
+  @Test
+  void correlationAndCausationReachFirnsFields() {
+    TaggedEventMessage<?> event = traced("a", "request-9");
+    append(engine, event);
+
+    assertThat(firn.read(prefix + "events").toList())
+        .extracting(Event::correlationId, Event::causationId)
+        .containsExactly(tuple("request-9", "command-1"));
+    assertThat(take(engine, null, 1).getFirst().metadata()).isEqualTo(event.event().metadata());
+  }
+
+  @Test
+  void idsThatFirnWouldRefuseStayInTheMetadata() {
+    List<@Nullable String> ids =
+        Arrays.asList(null, "", " a", "a\u00a0", "a\u200b", "a\u0085", "a\nb", "é".repeat(128));
+    ids.forEach(id -> append(engine, traced("a", id)));
+
+    assertThat(firn.read(prefix + "events").toList())
+        .extracting(Event::correlationId, Event::causationId)
+        .containsOnly(tuple(null, "command-1"));
+    assertThat(take(engine, null, ids.size()))
+        .extracting(event -> event.metadata().get("correlationId"))
+        .isEqualTo(ids);
+  }
+
+  @Test
+  void idsDoNotPushAnAppendOverItsLimit() {
+    // 8 MiB leave 2,048 bytes for each event.
+    append(
+        engine,
+        Stream.generate(() -> traced("a".repeat(1500), "c".repeat(255)))
+            .limit(4096)
+            .toArray(TaggedEventMessage<?>[]::new));
+
+    assertThat(firn.read(prefix + "events").limit(1).toList().getFirst().correlationId()).isNull();
+  }
+
+  @Test
+  void keepsTheIdsOfAnOpenScope() {
+    Correlation scope = Correlation.with("from-worker");
+    try (scope) {
+      append(engine, traced("a", "request-9"));
+    }
+
+    assertThat(firn.read(prefix + "events").toList())
+        .extracting(Event::correlationId, Event::causationId)
+        .containsExactly(tuple("from-worker", "command-1"));
+  }
+
+  @Test
+  void recognisesMessagesThatWereStoredWithoutTheIds() {
+    TaggedEventMessage<?> event = traced("a", "request-9");
+    Json metadata =
+        Json.parse(
+            """
+            {"_axon": {"version": "0.0.1", "keys": []},
+             "causationId": "command-1", "correlationId": "request-9"}
+            """);
+    firn.append(
+        NewEvent.of(prefix + "events", "Noted", new byte[] {'a'})
+            .contentType("application/octet-stream")
+            .id(UUID.fromString(event.event().identifier()))
+            .schema(1)
+            .metadata(metadata)
+            .occurred(event.event().timestamp().truncatedTo(ChronoUnit.MICROS)));
+    append(engine, event);
+
+    assertThat(source(engine, EventCriteria.havingAnyTag()).events())
+        .extracting(EventMessage::metadata)
+        .containsExactly(event.event().metadata());
+  }
+
+  private static TaggedEventMessage<?> traced(String payload, @Nullable String correlationId) {
+    Metadata ids = Metadata.with("causationId", "command-1").and("correlationId", correlationId);
+    return new GenericTaggedEventMessage<>(newEvent(payload).event().andMetadata(ids), Set.of());
   }
 
   @Test

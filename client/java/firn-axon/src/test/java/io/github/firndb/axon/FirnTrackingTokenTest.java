@@ -54,6 +54,21 @@ class FirnTrackingTokenTest {
   }
 
   @Test
+  void refusesStartTokensThatCannotCompareWithFirns() {
+    try (FirnServer server = FirnServer.start()) {
+      var engine = new FirnEventStorageEngine(server.client(), CONVERTER);
+      append(engine, newEvent("a"));
+      for (long index : List.of(0L, -1L)) {
+        var start = new GlobalSequenceTrackingToken(index);
+        for (TrackingToken token : List.of(start, new MergedTrackingToken(start, start))) {
+          assertThatThrownBy(() -> take(engine, token, 1)).hasMessageContaining("firstToken");
+        }
+      }
+      assertThat(texts(take(engine, TrackingToken.FIRST, 1))).containsExactly("a");
+    }
+  }
+
+  @Test
   void theStoredFormNeverChanges() {
     assertThat(CONVERTER.convert(low, String.class))
         .isEqualTo("{\"after\":3,\"history\":\"" + history + "\"}");

@@ -7,8 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Logger;
 import org.axonframework.conversion.json.JacksonConverter;
 import org.axonframework.eventsourcing.eventstore.AppendCondition;
 import org.axonframework.eventsourcing.eventstore.ConsistencyMarker;
@@ -100,6 +102,19 @@ final class Fixtures {
     } finally {
       stream.close();
     }
+  }
+
+  /** Returns what Firn's logger receives during the action, as "LEVEL message". */
+  static List<String> logOf(Runnable action) {
+    List<String> lines = new CopyOnWriteArrayList<>();
+    Logger logger = Logger.getLogger("io.github.firndb");
+    logger.setFilter(record -> !lines.add(record.getLevel() + " " + record.getMessage()));
+    try {
+      action.run();
+    } finally {
+      logger.setFilter(null);
+    }
+    return lines;
   }
 
   static List<String> texts(List<EventMessage> events) {

@@ -3,14 +3,18 @@ package io.github.firndb.axon;
 import static io.github.firndb.axon.Fixtures.CONVERTER;
 import static io.github.firndb.axon.Fixtures.account;
 import static io.github.firndb.axon.Fixtures.append;
+import static io.github.firndb.axon.Fixtures.logOf;
 import static io.github.firndb.axon.Fixtures.newEvent;
 import static io.github.firndb.axon.Fixtures.newPrefix;
 import static io.github.firndb.axon.Fixtures.source;
 import static io.github.firndb.axon.Fixtures.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.github.firndb.error.FirnException;
+import io.github.firndb.error.IdReusedException;
+import io.github.firndb.error.PartialRepeatException;
 import io.github.firndb.testing.FirnExtension;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -18,6 +22,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -27,6 +32,7 @@ import org.axonframework.eventsourcing.eventstore.AppendCondition;
 import org.axonframework.eventsourcing.eventstore.AppendEventsTransactionRejectedException;
 import org.axonframework.eventsourcing.eventstore.ConsistencyMarker;
 import org.axonframework.eventsourcing.eventstore.EventStore;
+import org.axonframework.eventsourcing.eventstore.GenericTaggedEventMessage;
 import org.axonframework.eventsourcing.eventstore.SourcingCondition;
 import org.axonframework.eventsourcing.eventstore.StorageEngineBackedEventStore;
 import org.axonframework.eventsourcing.eventstore.TaggedEventMessage;
@@ -214,6 +220,45 @@ class PendingAppendTest {
 
     assertThatThrownBy(() -> store.publish(null, tooMany).join()).hasMessageFindingMatch("4,?096");
     assertThat(stored()).isEmpty();
+  }
+
+  @Test
+  void reportsMessagesThatArePublishedAgain() {
+    TaggedEventMessage<?> event = newEvent("a", account(1));
+    String id = event.event().identifier();
+    assertThat(logOf(() -> append(engine, event))).isEmpty();
+
+    assertThat(logOf(() -> append(engine, event)))
+        .singleElement(STRING)
+        .contains("WARNING", id, "new identifier");
+    // Another instance can tell this from its own retry only if it has loaded an entity.
+    AppendCondition loaded = source(engine, account(1)).unchanged();
+    assertThat(logOf(() -> append(engine.withErasableTags(), loaded, event)))
+        .singleElement(STRING)
+        .contains("WARNING", id);
+    assertThat(logOf(() -> append(engine.withErasableTags(), event)))
+        .singleElement(STRING)
+        .contains("INFO", id);
+    assertThat(stored()).containsExactly("a");
+  }
+
+  @Test
+  void refusesOtherUsesOfAnIdentifier() {
+    TaggedEventMessage<?> event = newEvent("a", account(1));
+    EventMessage changed = event.event().andMetadata(Map.of("correlationId", "other"));
+    TaggedEventMessage<?> next = newEvent("b", account(1));
+    append(engine, event);
+
+    assertThatThrownBy(() -> append(engine, new GenericTaggedEventMessage<>(changed, event.tags())))
+        .hasCauseInstanceOf(IdReusedException.class);
+    assertThatThrownBy(() -> append(engine, event, next))
+        .hasCauseInstanceOf(PartialRepeatException.class);
+    assertThatThrownBy(() -> append(engine, next, next))
+        .hasMessageContaining(next.event().identifier());
+    assertThat(stored()).containsExactly("a");
+
+    append(engine, new GenericTaggedEventMessage<>(event.event(), Set.of(account(2))));
+    assertThat(source(engine, account(2)).events()).hasSize(1);
   }
 
   @Test

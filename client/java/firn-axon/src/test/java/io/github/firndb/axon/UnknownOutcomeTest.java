@@ -3,12 +3,14 @@ package io.github.firndb.axon;
 import static io.github.firndb.axon.Fixtures.CONVERTER;
 import static io.github.firndb.axon.Fixtures.account;
 import static io.github.firndb.axon.Fixtures.append;
+import static io.github.firndb.axon.Fixtures.logOf;
 import static io.github.firndb.axon.Fixtures.newEvent;
 import static io.github.firndb.axon.Fixtures.newPrefix;
 import static io.github.firndb.axon.Fixtures.source;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -22,6 +24,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -36,10 +39,11 @@ class UnknownOutcomeTest {
   private final AtomicBoolean lost = new AtomicBoolean();
 
   @Test
-  void retryDoesNotConflictWithItsOwnEvents() throws IOException {
-    appendAndLoseTheAnswer(() -> {});
+  void retryDoesNotConflictWithItsOwnEvents() {
+    List<String> log = logOf(() -> assertDoesNotThrow(() -> appendAndLoseTheAnswer(() -> {})));
 
     assertThat(lost).isTrue();
+    assertThat(log).noneMatch(line -> line.startsWith("WARNING"));
     assertThat(source(direct, account(1)).events()).hasSize(1);
   }
 
