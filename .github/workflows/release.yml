@@ -5,18 +5,18 @@ on:
     tags: ["v[0-9]*"]
 
 permissions:
-  contents: write
+  contents: read
 
 jobs:
   gate:
-    permissions:
-      contents: read
     uses: ./.github/workflows/gate.yml
 
   release:
     needs: gate
     runs-on: ubuntu-24.04
     timeout-minutes: 60
+    permissions:
+      contents: write
     steps:
       - uses: actions/checkout@v5
         with:
@@ -39,7 +39,9 @@ jobs:
           sudo dpkg -i dist/firn_*_linux_amd64.deb
           firn version | jq -e '.version == env.GITHUB_REF_NAME'
       - name: Check the packages for pip, npm and Maven
-        run: .ci/projects dist
+        run: |
+          .ci/registries dist
+          .ci/projects dist
       - name: Publish
         env:
           GH_TOKEN: ${{ github.token }}
@@ -50,3 +52,41 @@ jobs:
               --notes "Built with $(go env GOVERSION) and $(gcc --version | head -n 1)."
           gh release upload "$GITHUB_REF_NAME" --clobber dist/*
           gh release edit "$GITHUB_REF_NAME" --draft=false
+
+  # One job for each registry, so that one can be run again alone. docs/internals/releasing.md names the secrets.
+  publish:
+    needs: release
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    environment: registries
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { registry: pypi, token: PYPI_TOKEN }
+          - { registry: npm, token: NPM_TOKEN }
+          - { registry: maven, token: MAVEN_CENTRAL_TOKEN }
+    env:
+      REGISTRY: ${{ matrix.registry }}
+      HAS_TOKEN: ${{ secrets[matrix.token] != '' }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - name: Download the files of the release
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          gh release download "$GITHUB_REF_NAME" --dir dist
+          cd dist && sha256sum --check --quiet SHA256SUMS
+      - if: matrix.registry == 'pypi'
+        run: pipx install twine==7.0.0
+      - name: Publish
+        if: env.HAS_TOKEN == 'true'
+        env:
+          REGISTRY_TOKEN: ${{ secrets[matrix.token] }}
+          SIGNING_KEY: ${{ matrix.registry == 'maven' && secrets.MAVEN_SIGNING_KEY || '' }}
+          SIGNING_PASSPHRASE: ${{ matrix.registry == 'maven' && secrets.MAVEN_SIGNING_PASSPHRASE || '' }}
+        run: deploy/publish "$REGISTRY" dist
+      - if: env.HAS_TOKEN != 'true'
+        run: echo "::warning::Nothing was published to $REGISTRY, because the secret ${{ matrix.token }} is not set."

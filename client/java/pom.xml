@@ -1,6 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-    xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+    xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd"
+    child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.github.firndb</groupId>
@@ -8,12 +9,27 @@
   <version>0.6.0</version>
   <packaging>pom</packaging>
   <name>Firn for the JVM</name>
+  <description>The parent of the JVM modules of Firn, an event-sourcing database.</description>
   <url>https://github.com/firndb/firn</url>
   <licenses>
     <license>
       <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
+  <developers>
+    <developer>
+      <id>firndb</id>
+      <name>The Firn project</name>
+      <url>https://github.com/firndb/firn</url>
+    </developer>
+  </developers>
+  <scm child.scm.connection.inherit.append.path="false" child.scm.developerConnection.inherit.append.path="false"
+      child.scm.url.inherit.append.path="false">
+    <connection>scm:git:https://github.com/firndb/firn.git</connection>
+    <developerConnection>scm:git:https://github.com/firndb/firn.git</developerConnection>
+    <url>https://github.com/firndb/firn</url>
+  </scm>
 
   <modules>
     <module>firn-client</module>
@@ -136,6 +152,34 @@
       <modules>
         <module>../../bench/clients/java</module>
       </modules>
+    </profile>
+
+    <!-- What Maven Central requires in addition. deploy/release uses it. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <doclint>none</doclint> <!-- the profile "lint" runs it -->
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <excludePackageNames>*.internal,*.internal.*</excludePackageNames>
+              <locale>en_US</locale>
+              <notimestamp>true</notimestamp>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
 
     <!-- What the gate checks. It needs JDK 25. -->

@@ -1,13 +1,31 @@
 package main
 
-import "github.com/firndb/firn/deploy/pack/internal/language"
+import (
+	"errors"
+	"fmt"
+	"slices"
 
-func packServerWheel(b *binary) (file, error) { return b.server().Wheel() }
-func packServerNPM(b *binary) (file, error)   { return b.server().NPM() }
-func packClientWheel(b *binary) (file, error) { return b.server().PythonClient() }
-func packClientNPM(b *binary) (file, error)   { return b.server().TypeScriptClient() }
-func packServerMaven(b *binary) (file, error) { return b.server().Maven() }
-func packClientMaven(b *binary) (file, error) { return b.server().JavaClient() }
+	"github.com/firndb/firn/deploy/pack/internal/language"
+)
+
+// chooseClients returns all clients but the named ones. It fails if one of them cannot be built here.
+func chooseClients(without []string) ([]language.Client, error) {
+	clients := slices.Clone(language.Clients)
+	for _, name := range without {
+		hasName := func(c language.Client) bool { return c.Name == name }
+		if !slices.ContainsFunc(language.Clients, hasName) {
+			return nil, fmt.Errorf("%q is not a client; use --without with python, typescript or java", name)
+		}
+		clients = slices.DeleteFunc(clients, hasName)
+	}
+	var missing []error
+	for _, client := range clients {
+		if err := client.CheckTools(); err != nil {
+			missing = append(missing, fmt.Errorf("cannot build the %s client; %w, or add --without %[1]s", client.Name, err))
+		}
+	}
+	return clients, errors.Join(missing...)
+}
 
 func (b *binary) server() language.Server {
 	return language.Server{

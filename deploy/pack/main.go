@@ -1,7 +1,9 @@
 // Command pack turns built binaries into the files of a release. deploy/release
 // runs it in the root of the repository:
 //
-//	pack DIRECTORY BINARY...
+//	pack [-without CLIENT]... [DIRECTORY BINARY...]
+//
+// Without a directory, it only checks that the tools for the clients are installed.
 //
 // The version and every date come from the sources and from what Go recorded in the
 // binaries, never from this machine, so that the files are reproducible.
@@ -9,10 +11,9 @@ package main
 
 import (
 	"crypto/sha256"
-	"errors"
+	"flag"
 	"fmt"
 	"log"
-	"os"
 	"slices"
 	"strings"
 
@@ -23,34 +24,34 @@ import (
 func main() {
 	log.SetFlags(0)
 	log.SetPrefix("pack: ")
-	if len(os.Args) < 3 {
-		log.Fatal("usage: pack DIRECTORY BINARY...")
+	var without []string
+	flag.Func("without", "leave out this client", func(name string) error { without = append(without, name); return nil })
+	flag.Parse()
+	clients, err := chooseClients(without)
+	if err == nil && flag.NArg() > 0 {
+		err = run(flag.Arg(0), flag.Args()[1:], clients)
 	}
-	if err := run(os.Args[1], os.Args[2:]); err != nil {
+	if err != nil {
 		log.Fatal(err)
 	}
 }
 
-func run(dir string, binaries []string) error {
+func run(dir string, binaries []string, clients []language.Client) error {
 	var release []file
 	for i, path := range binaries {
 		b, err := readBinary(path)
 		if err != nil {
 			return err
 		}
-		formats := []func(*binary) (file, error){packArchive, packSBOM, packServerWheel, packServerNPM, packServerMaven}
+		formats := append(b.server().Formats(), b.formats(packArchive, packSBOM)...)
 		if b.os == "linux" {
-			formats = append(formats, packDeb, packRPM, packImage)
+			formats = append(formats, b.formats(packDeb, packRPM, packImage)...)
 		}
 		if i == 0 { // the same for all targets
-			formats = append(formats, packChart, packClientWheel, packClientNPM, packClientMaven)
+			formats = slices.Concat(formats, b.formats(packChart), b.server().SharedFormats(clients))
 		}
 		for _, pack := range formats {
-			f, err := pack(b)
-			if errors.Is(err, language.ErrNoTool) {
-				log.Print("left out: ", err)
-				continue
-			}
+			f, err := pack()
 			if err != nil {
 				return fmt.Errorf("%s/%s: %w", b.os, b.arch, err)
 			}
@@ -58,6 +59,13 @@ func run(dir string, binaries []string) error {
 		}
 	}
 	return archive.Write(dir, append(release, checksums(release)))
+}
+
+func (b *binary) formats(packers ...func(*binary) (file, error)) (formats []language.Format) {
+	for _, pack := range packers {
+		formats = append(formats, func() (file, error) { return pack(b) })
+	}
+	return formats
 }
 
 // checksums returns the list that sha256sum --check reads.

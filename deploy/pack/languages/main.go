@@ -1,5 +1,5 @@
 // Command languages makes only the packages for pip, npm and Maven, from binaries that need not be a release's.
-// .ci/projects runs it in the root of the repository:
+// The gate runs it in the root of the repository:
 //
 //	languages DIRECTORY OS/ARCH=BINARY...
 //
@@ -29,17 +29,21 @@ func main() {
 }
 
 func run(dir string, binaries []string) error {
-	release := language.Release{Version: "0.0.0-dev.1.gtest", Date: time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)}
-	formats := []func() (archive.File, error){release.PythonClient, release.TypeScriptClient, release.JavaClient}
+	release := language.Release{Version: "0.0.0-rc.1", Date: time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)}
+	formats := release.SharedFormats(language.Clients)
+	license, err := os.ReadFile("LICENSE")
+	if err != nil {
+		return err
+	}
 	for _, binary := range binaries {
 		target, path, _ := strings.Cut(binary, "=")
 		program, err := os.ReadFile(path)
 		if err != nil {
 			return err
 		}
-		server := language.Server{Release: release, Program: program}
+		server := language.Server{Release: release, Program: program, Licenses: []archive.File{{Name: "LICENSE", Data: license}}}
 		server.OS, server.Arch, _ = strings.Cut(target, "/")
-		formats = append(formats, server.Wheel, server.NPM, server.Maven)
+		formats = append(formats, server.Formats()...)
 	}
 	files, errs := make([]archive.File, len(formats)), make([]error, len(formats))
 	var packing sync.WaitGroup

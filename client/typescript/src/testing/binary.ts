@@ -1,8 +1,11 @@
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 
+const target = `${process.platform}-${process.arch}`;
+const program = process.platform === "win32" ? "firn.exe" : "firn";
+
 /** The npm package that has the server for this machine. */
-export const serverPackage = `@firndb/server-${process.platform}-${process.arch}`;
+export const serverPackage = `@firndb/server-${target}`;
 
 /** FIRN_BIN, or else the server package's binary, or else `firn` in the PATH. */
 export function findBinary(): string {
@@ -12,9 +15,17 @@ export function findBinary(): string {
 }
 
 function packaged(from: string): string | undefined {
-  const program = process.platform === "win32" ? "firn.exe" : "firn";
+  // With pnpm and Yarn, only @firndb/cli sees its own dependencies.
+  const command = resolveFrom(from, "@firndb/cli/package.json");
+  return (
+    resolveFrom(from, `${serverPackage}/bin/${program}`) ??
+    resolveFrom(command ?? from, `@firndb/cli-${target}/bin/${program}`)
+  );
+}
+
+function resolveFrom(from: string, file: string): string | undefined {
   try {
-    return createRequire(from).resolve(`${serverPackage}/bin/${program}`);
+    return createRequire(from).resolve(file);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "MODULE_NOT_FOUND") return undefined;
     throw error;

@@ -40,7 +40,7 @@ func Tar(files []File, modified time.Time) ([]byte, error) {
 	return out.Bytes(), err
 }
 
-// Zip returns a zip archive of the files.
+// Zip returns a zip archive of the files. It has no data descriptors, which PyPI refuses.
 func Zip(files []File, modified time.Time) ([]byte, error) {
 	var out bytes.Buffer
 	w := zip.NewWriter(&out)
@@ -55,7 +55,29 @@ func Zip(files []File, modified time.Time) ([]byte, error) {
 			return nil, err
 		}
 	}
-	err := w.Close()
+	if err := w.Close(); err != nil {
+		return nil, err
+	}
+	return withoutDescriptors(out.Bytes())
+}
+
+// withoutDescriptors moves each entry's size and checksum into its header. Package zip writes them
+// there only for data that is already compressed.
+func withoutDescriptors(archive []byte) ([]byte, error) {
+	const hasDescriptor = 1 << 3
+	r, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive)))
+	if err != nil {
+		return nil, err
+	}
+	var out bytes.Buffer
+	w := zip.NewWriter(&out)
+	for _, entry := range r.File {
+		entry.Flags &^= hasDescriptor
+		if err := w.Copy(entry); err != nil {
+			return nil, err
+		}
+	}
+	err = w.Close()
 	return out.Bytes(), err
 }
 

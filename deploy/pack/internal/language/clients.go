@@ -1,6 +1,7 @@
 package language
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,22 +13,45 @@ import (
 	"github.com/firndb/firn/deploy/pack/internal/archive"
 )
 
-// ErrNoTool is returned if the tool that builds a client is not installed.
-var ErrNoTool = errors.New("a build tool is missing")
+// Client is the package of one language.
+type Client struct {
+	Name string
+	// CheckTools returns an error if what builds the client is not installed.
+	CheckTools func() error
+	pack       func(Release) (archive.File, error)
+}
+
+// Clients are those that a release has, unless it is told to leave one out.
+var Clients = []Client{
+	{"python", checkPip, Release.pythonClient},
+	{"typescript", checkNPM, Release.typeScriptClient},
+	{"java", checkMaven, Release.javaClient},
+}
+
+func checkPip() error {
+	if exec.Command("python3", "-c", "import pip").Run() != nil {
+		return errors.New("install python3 and pip")
+	}
+	return nil
+}
+
+func checkNPM() error {
+	if _, err := exec.LookPath("npm"); err != nil {
+		return errors.New("install npm")
+	}
+	return nil
+}
 
 var manifestVersion = regexp.MustCompile(`(?m)^(version = |  "version": )"[^"]*"`)
 
-// PythonClient builds the wheel of client/python, with the build backend that the tests pin.
-func (r Release) PythonClient() (archive.File, error) {
-	if r.run(".", "python3", "-c", "import pip") != nil {
-		return archive.File{}, fmt.Errorf("%w; install python3 and pip for the Python client", ErrNoTool)
-	}
+// pythonClient builds the wheel of client/python, with the build backend that the tests pin.
+func (r Release) pythonClient() (archive.File, error) {
 	dir, err := os.MkdirTemp("", "firn-python")
 	if err != nil {
 		return archive.File{}, err
 	}
 	defer os.RemoveAll(dir)
-	if err := stage(dir, "client/python", r.pythonVersion(), "pyproject.toml", "requirements-dev.txt"); err != nil {
+	if err := r.stage(dir, "client/python", r.pythonVersion(), "pyproject.toml", "requirements-dev.txt"); err != nil {
 		return archive.File{}, err
 	}
 	if err := r.run(dir, "python3", "-m", "pip", "install", "--no-compile", "--target=.", "--constraint=requirements-dev.txt", "flit_core"); err != nil {
@@ -41,17 +65,14 @@ func (r Release) PythonClient() (archive.File, error) {
 	return archive.File{Name: name, Data: data}, err
 }
 
-// TypeScriptClient compiles and packs client/typescript.
-func (r Release) TypeScriptClient() (archive.File, error) {
-	if _, err := exec.LookPath("npm"); err != nil {
-		return archive.File{}, fmt.Errorf("%w; install npm for the TypeScript client", ErrNoTool)
-	}
+// typeScriptClient compiles and packs client/typescript.
+func (r Release) typeScriptClient() (archive.File, error) {
 	dir, err := os.MkdirTemp("", "firn-typescript")
 	if err != nil {
 		return archive.File{}, err
 	}
 	defer os.RemoveAll(dir)
-	if err := stage(dir, "client/typescript", r.Version, "package.json", "package-lock.json", "tsconfig.json"); err != nil {
+	if err := r.stage(dir, "client/typescript", r.Version, "package.json", "package-lock.json", "tsconfig.json"); err != nil {
 		return archive.File{}, err
 	}
 	if err := r.run(dir, "npm", "ci", "--include=dev", "--prefer-offline", "--ignore-scripts", "--no-audit"); err != nil {
@@ -68,12 +89,14 @@ func (r Release) TypeScriptClient() (archive.File, error) {
 }
 
 // stage copies a client's sources and the license to dir, and writes the version into its manifest.
-func stage(dir, client, version, manifest string, others ...string) error {
+// Registries show the README, so its links become absolute.
+func (r Release) stage(dir, client, version, manifest string, others ...string) error {
 	files, err := readFiles(client, append([]string{manifest, "README.md", "src"}, others...)...)
 	if err != nil {
 		return err
 	}
 	files[0].Data = manifestVersion.ReplaceAll(files[0].Data, []byte(`$1"`+version+`"`))
+	files[1].Data = bytes.ReplaceAll(files[1].Data, []byte("](../../"), []byte("]("+r.tree()))
 	license, err := readFiles(".", "LICENSE")
 	if err != nil {
 		return err

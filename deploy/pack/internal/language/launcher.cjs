@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// The firn command of every server package. It runs the binary for this machine, which may be another
-// package's: pnpm installs the tarballs of all platforms, and links the command of any one of them.
+// The firn command of @firndb/cli and of each @firndb/server-OS-CPU. It runs the binary for this machine, which
+// may be another package's: pnpm installs the tarballs of all platforms, and links the command of any one of them.
 const { spawn } = require("node:child_process");
 const { constants } = require("node:os");
 
@@ -9,12 +9,13 @@ function fail(message) {
   process.exit(1);
 }
 
-const name = `@firndb/server-${process.platform}-${process.arch}`;
+const [family] = require("./package.json").name.split("-");
+const name = `${family}-${process.platform}-${process.arch}`;
 let binary;
 try {
   binary = require.resolve(`${name}/bin/${process.platform === "win32" ? "firn.exe" : "firn"}`);
 } catch {
-  fail(`the package ${name} is not installed; install it from a Firn release`);
+  fail(`the package ${name} is not installed; install it, and do not omit optional dependencies`);
 }
 
 const child = spawn(binary, process.argv.slice(2), { stdio: "inherit" });

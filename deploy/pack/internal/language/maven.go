@@ -1,14 +1,17 @@
 package language
 
 import (
+	"crypto/md5"
 	"crypto/sha1"
 	"crypto/sha256"
 	_ "embed"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"text/template"
 
@@ -27,8 +30,19 @@ var (
 	serverPOM string
 )
 
-// Maven makes the jar of firn-server for one target. FirnBinary in client/java looks for these resources.
-func (s Server) Maven() (archive.File, error) {
+// mavenVersion makes a build between releases sort before its release. Maven puts a word that it
+// does not know, such as "dev", after the release.
+func (r Release) mavenVersion() string { return strings.Replace(r.Version, "-dev.", "-alpha.", 1) }
+
+func checkMaven() error {
+	if about, err := exec.Command("mvn", "--version").Output(); err != nil || !java21OrLater.Match(about) {
+		return errors.New("install Maven and set JAVA_HOME to JDK 21 or later")
+	}
+	return nil
+}
+
+// maven makes the jar of firn-server for one target. FirnBinary in client/java looks for these resources.
+func (s Server) maven() (archive.File, error) {
 	p, err := s.platform()
 	if err != nil {
 		return archive.File{}, err
@@ -49,11 +63,8 @@ func (s Server) Maven() (archive.File, error) {
 	return s.repository("server-"+p.java.Classifier, s.artifact("firn-server", "-"+p.java.Classifier+".jar", jar))
 }
 
-// JavaClient builds the modules of client/java, and adds the part of firn-server that all targets share.
-func (r Release) JavaClient() (archive.File, error) {
-	if about, err := exec.Command("mvn", "--version").Output(); err != nil || !java21OrLater.Match(about) {
-		return archive.File{}, fmt.Errorf("%w; install Maven and set JAVA_HOME to JDK 21 or later for the Java client", ErrNoTool)
-	}
+// javaClient builds the modules of client/java, and adds the part of firn-server that all targets share.
+func (r Release) javaClient() (archive.File, error) {
 	dir, err := os.MkdirTemp("", "firn-java")
 	if err != nil {
 		return archive.File{}, err
@@ -62,7 +73,7 @@ func (r Release) JavaClient() (archive.File, error) {
 	if err := r.stageJava(dir); err != nil {
 		return archive.File{}, err
 	}
-	if err := r.run(dir, "mvn", "--batch-mode", "--quiet", "-Dmaven.test.skip", "package"); err != nil {
+	if err := r.run(dir, "mvn", "--batch-mode", "--quiet", "-Dmaven.test.skip", "-Prelease", "package"); err != nil {
 		return archive.File{}, err
 	}
 	files, err := r.sharedServerArtifacts()
@@ -73,8 +84,8 @@ func (r Release) JavaClient() (archive.File, error) {
 	outputs := []output{{"firn-parent", ".pom", "pom.xml"}}
 	for _, module := range javaModules {
 		outputs = append(outputs, output{module, ".pom", module + "/pom.xml"})
-		for _, suffix := range []string{".jar", "-sources.jar"} {
-			outputs = append(outputs, output{module, suffix, module + "/target/" + module + "-" + r.Version + suffix})
+		for _, suffix := range []string{".jar", "-sources.jar", "-javadoc.jar"} {
+			outputs = append(outputs, output{module, suffix, module + "/target/" + module + "-" + r.mavenVersion() + suffix})
 		}
 	}
 	for _, o := range outputs {
@@ -104,25 +115,36 @@ func (r Release) stageJava(dir string) error {
 		return err
 	}
 	for _, source := range sources {
-		source.Data = parentVersion.ReplaceAll(source.Data, []byte("${1}"+r.Version))
+		source.Data = parentVersion.ReplaceAll(source.Data, []byte("${1}"+r.mavenVersion()))
 		files = append(files, source)
 	}
 	return archive.Write(dir, files)
 }
 
 // sharedServerArtifacts returns an empty jar, and a POM that adds the jar for the machine that reads it.
+// Maven Central requires jars of sources and Javadoc, and accepts ones that say where these are.
 func (r Release) sharedServerArtifacts() ([]archive.File, error) {
 	targets := map[string]javaPlatform{} // a template visits them in order
 	for name, p := range platforms {
 		targets[name] = p.java
 	}
 	var pom strings.Builder
-	values := map[string]any{"Version": r.Version, "Summary": summary, "Targets": targets}
+	values := map[string]any{"Version": r.mavenVersion(), "Home": home, "Summary": summary, "Targets": targets}
 	if err := template.Must(template.New("pom").Parse(serverPOM)).Execute(&pom, values); err != nil {
 		return nil, err
 	}
 	jar, err := archive.Zip([]archive.File{jarManifest("server")}, r.Date)
-	return append(r.artifact("firn-server", ".pom", []byte(pom.String())), r.artifact("firn-server", ".jar", jar)...), err
+	if err != nil {
+		return nil, err
+	}
+	note := summary + ".\n\nIt has no Java code. See " + r.tree() + "README.md for its sources and its manual.\n"
+	pointer, err := archive.Zip([]archive.File{{Name: "README.md", Data: []byte(note)}}, r.Date)
+	return slices.Concat(
+		r.artifact("firn-server", ".pom", []byte(pom.String())),
+		r.artifact("firn-server", ".jar", jar),
+		r.artifact("firn-server", "-sources.jar", pointer),
+		r.artifact("firn-server", "-javadoc.jar", pointer),
+	), err
 }
 
 // jarManifest names the module, because Java would derive the same name for all jars of firn-server.
@@ -131,10 +153,14 @@ func jarManifest(module string) archive.File {
 	return archive.File{Name: "META-INF/MANIFEST.MF", Data: []byte(text)}
 }
 
-// artifact returns a file at its place in the repository, and its checksum.
+// artifact returns a file at its place in the repository, and the checksums that Maven Central requires.
 func (r Release) artifact(module, suffix string, data []byte) []archive.File {
-	name := mavenGroupDir + module + "/" + r.Version + "/" + module + "-" + r.Version + suffix
-	return []archive.File{{Name: name, Data: data}, {Name: name + ".sha1", Data: fmt.Appendf(nil, "%x", sha1.Sum(data))}}
+	name := mavenGroupDir + module + "/" + r.mavenVersion() + "/" + module + "-" + r.mavenVersion() + suffix
+	return []archive.File{
+		{Name: name, Data: data},
+		{Name: name + ".md5", Data: fmt.Appendf(nil, "%x", md5.Sum(data))},
+		{Name: name + ".sha1", Data: fmt.Appendf(nil, "%x", sha1.Sum(data))},
+	}
 }
 
 func (r Release) repository(part string, files []archive.File) (archive.File, error) {

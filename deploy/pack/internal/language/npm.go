@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"encoding/json"
 	"fmt"
+	"maps"
 
 	"github.com/firndb/firn/deploy/pack/internal/archive"
 )
@@ -11,34 +12,79 @@ import (
 //go:embed launcher.cjs
 var launcher []byte
 
-// NPM makes @firndb/server-OS-CPU. Each target has its own name, so that one lockfile can list them all.
-// No package depends on these names: npm would ask the public registry for them, where they are not ours.
-func (s Server) NPM() (archive.File, error) {
+// Each target has its own npm packages, so that one lockfile can list them all. No package depends on
+// another: npm would ask the public registry for it. deploy/publish adds the dependencies of @firndb/cli.
+//
+// Only one installed package may declare the command. npm 10 removes it together with any other
+// that it skips as another platform's (https://github.com/npm/cli/issues/4362).
+
+// npmCommand makes @firndb/cli, which has the command and runs the binary of @firndb/cli-OS-CPU.
+func (r Release) npmCommand() (archive.File, error) {
+	license, err := readFiles(".", "LICENSE")
+	if err != nil {
+		return archive.File{}, err
+	}
+	return r.npmPackage("cli", withCommand(npmContents{fields: map[string]any{}, files: license}))
+}
+
+// npmBinary makes @firndb/cli-OS-CPU.
+func (s Server) npmBinary() (archive.File, error) {
+	target, contents, err := s.npmContents()
+	if err != nil {
+		return archive.File{}, err
+	}
+	note := "The binary of Firn for " + target + ". Install `@firndb/cli`, which has the `firn` command.\n"
+	contents.files = append(contents.files, archive.File{Name: "README.md", Data: []byte(note)})
+	return s.npmPackage("cli-"+target, contents)
+}
+
+// npmStandalone makes @firndb/server-OS-CPU, which has both the binary and the command.
+func (s Server) npmStandalone() (archive.File, error) {
+	target, contents, err := s.npmContents()
+	if err != nil {
+		return archive.File{}, err
+	}
+	return s.npmPackage("server-"+target, withCommand(contents))
+}
+
+type npmContents struct {
+	fields map[string]any // of package.json
+	files  []archive.File
+}
+
+func (s Server) npmContents() (target string, _ npmContents, _ error) {
 	p, err := s.platform()
+	return p.npmOS + "-" + p.npmCPU, npmContents{
+		fields: map[string]any{
+			"os":              []string{p.npmOS},
+			"cpu":             []string{p.npmCPU},
+			"preferUnplugged": true, // Yarn would keep the binary in a zip file
+		},
+		files: append([]archive.File{{Name: "bin/" + p.program, Data: s.Program, Mode: 0o755}}, s.Licenses...),
+	}, err
+}
+
+func withCommand(c npmContents) npmContents {
+	c.fields["bin"] = map[string]string{"firn": "launcher.cjs"}
+	c.files = append(c.files, archive.File{Name: "launcher.cjs", Data: launcher, Mode: 0o755}, archive.File{Name: "README.md", Data: []byte(readme)})
+	return c
+}
+
+func (r Release) npmPackage(name string, c npmContents) (archive.File, error) {
+	fields := map[string]any{
+		"name":          "@firndb/" + name,
+		"version":       r.Version,
+		"description":   summary,
+		"license":       "Apache-2.0",
+		"repository":    map[string]string{"type": "git", "url": "git+" + home + ".git"},
+		"publishConfig": map[string]string{"access": "public"},
+	}
+	maps.Copy(fields, c.fields)
+	manifest, err := json.MarshalIndent(fields, "", "  ")
 	if err != nil {
 		return archive.File{}, err
 	}
-	name, program := fmt.Sprintf("server-%s-%s", p.npmOS, p.npmCPU), "bin/"+p.program
-	manifest, err := json.MarshalIndent(map[string]any{
-		"name":            "@firndb/" + name,
-		"version":         s.Version,
-		"description":     summary,
-		"license":         "Apache-2.0",
-		"os":              []string{p.npmOS},
-		"cpu":             []string{p.npmCPU},
-		"bin":             map[string]string{"firn": "launcher.cjs"},
-		"preferUnplugged": true, // Yarn would keep the binary in a zip file
-	}, "", "  ")
-	if err != nil {
-		return archive.File{}, err
-	}
-	files := append([]archive.File{
-		{Name: "package.json", Data: append(manifest, '\n')},
-		{Name: "README.md", Data: []byte(readme)},
-		{Name: "launcher.cjs", Data: launcher, Mode: 0o755},
-		{Name: program, Data: s.Program, Mode: 0o755},
-	}, s.Licenses...)
-	return s.tarball(name, files)
+	return r.tarball(name, append([]archive.File{{Name: "package.json", Data: append(manifest, '\n')}}, c.files...))
 }
 
 // tarball makes what npm pack would, independently of npm's version and the umask.

@@ -4,13 +4,28 @@
   <groupId>io.github.firndb</groupId>
   <artifactId>firn-server</artifactId>
   <version>{{.Version}}</version>
+  <name>Firn server</name>
   <description>{{.Summary}}</description>
+  <url>{{.Home}}</url>
   <licenses>
     <license>
       <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
       <comments>Third-party code is under the licenses in META-INF/THIRD-PARTY-LICENSES.</comments>
     </license>
   </licenses>
+  <developers>
+    <developer>
+      <id>firndb</id>
+      <name>The Firn project</name>
+      <url>{{.Home}}</url>
+    </developer>
+  </developers>
+  <scm>
+    <connection>scm:git:{{.Home}}.git</connection>
+    <developerConnection>scm:git:{{.Home}}.git</developerConnection>
+    <url>{{.Home}}</url>
+  </scm>
   <profiles>
   {{- range .Targets}}
     <profile>

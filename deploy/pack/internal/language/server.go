@@ -4,6 +4,7 @@ package language
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/firndb/firn/deploy/pack/internal/archive"
@@ -15,6 +16,14 @@ type Release struct {
 	Date    time.Time
 }
 
+// tree is the address of the sources, for links.
+func (r Release) tree() string {
+	if _, commit, isDev := strings.Cut(r.Version, ".g"); isDev {
+		return home + "/blob/" + commit + "/"
+	}
+	return home + "/blob/v" + r.Version + "/"
+}
+
 // Server is the binary for one target.
 type Server struct {
 	Release
@@ -24,9 +33,25 @@ type Server struct {
 }
 
 const (
+	home    = "https://github.com/firndb/firn"
 	summary = "The server and command-line tool of Firn, an event-sourcing database"
 	readme  = summary + ".\n\nThis package installs the `firn` command. The test fixtures of Firn's client find it here.\n"
 )
+
+// Format makes one file of a release.
+type Format func() (archive.File, error)
+
+// Formats returns the packages of this target.
+func (s Server) Formats() []Format { return []Format{s.wheel, s.npmStandalone, s.npmBinary, s.maven} }
+
+// SharedFormats returns the packages that are the same for all targets.
+func (r Release) SharedFormats(clients []Client) []Format {
+	formats := []Format{r.npmCommand}
+	for _, client := range clients {
+		formats = append(formats, func() (archive.File, error) { return client.pack(r) })
+	}
+	return formats
+}
 
 // platform is a target in the terms of pip, npm and Maven.
 type platform struct {

@@ -14,8 +14,8 @@ func (r Release) pythonVersion() string {
 	return strings.NewReplacer("-rc.", "rc", "-dev.", ".dev", ".g", "+g").Replace(r.Version)
 }
 
-// Wheel makes firndb-server. The binary is a script of the wheel, so installers put it beside python.
-func (s Server) Wheel() (archive.File, error) {
+// wheel makes firndb-server. The binary is a script of the wheel, so installers put it beside python.
+func (s Server) wheel() (archive.File, error) {
 	p, err := s.platform()
 	if err != nil {
 		return archive.File{}, err
@@ -37,6 +37,7 @@ func (s Server) Wheel() (archive.File, error) {
 
 func (s Server) wheelMetadata() []byte {
 	text := fmt.Appendf(nil, "Metadata-Version: 2.4\nName: firndb-server\nVersion: %s\nSummary: %s\n", s.pythonVersion(), summary)
+	text = append(text, "Project-URL: Source, "+home+"\n"...)
 	text = append(text, "License: Apache-2.0, with third-party code under the licenses in THIRD-PARTY-LICENSES\n"...)
 	for _, license := range s.Licenses {
 		text = fmt.Appendf(text, "License-File: %s\n", license.Name)
