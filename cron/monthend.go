@@ -11,8 +11,8 @@ import (
 	gocron "github.com/netresearch/go-cron"
 )
 
-// The indexes of two fields.
-const dayField, monthField = 2, 3
+// The indexes of three fields.
+const dayField, monthField, weekdayField = 2, 3, 4
 
 var (
 	onlyFebruary = regexp.MustCompile(`(?i)^(0?2|feb)$`)
@@ -59,9 +59,9 @@ func withoutDayOrLast(expression string) (usual, february string) {
 	return rewrite(false), rewrite(true)
 }
 
-// Warning names the months that the expression selects, but that lack a day which it names. It is ""
-// if there are none, if their last day fires anyway, or if only 29 February is meant.
-func (c *calendar) Warning() string {
+// shortMonthsWarning names the months that the expression selects, but that lack a day which it names.
+// It is "" if there are none, if their last day fires anyway, or if only 29 February is meant.
+func (c *calendar) shortMonthsWarning() string {
 	days := daysOf(c.expression)
 	if slices.ContainsFunc(days, func(item string) bool { return strings.ContainsAny(item, "Ll") }) {
 		return ""

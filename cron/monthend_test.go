@@ -3,8 +3,6 @@ package cron_test
 import (
 	"strings"
 	"testing"
-
-	"github.com/firndb/firn/cron"
 )
 
 func TestWarningOfShortMonths(t *testing.T) {
@@ -23,7 +21,7 @@ func TestWarningOfShortMonths(t *testing.T) {
 		"30 6 */2 * *":        "",
 		"@monthly":            "",
 	} {
-		got := must(cron.Parse(expression, "UTC")).(interface{ Warning() string }).Warning()
+		got := warningOf(expression)
 		if !strings.Contains(got, want) || want == "" && got != "" {
 			t.Errorf("%q warns %q, want %q", expression, got, want)
 		}
