@@ -94,8 +94,7 @@ final class PendingAppend implements EventStorageEngine.AppendTransaction<Consis
 
   @Override
   public CompletableFuture<ConsistencyMarker> commit(@Nullable ProcessingContext context) {
-    // This throws, because outside a unit of work Axon 5.0.1 ignores a future that has failed.
-    return CompletableFuture.completedFuture(commit().join());
+    return commit();
   }
 
   /** The signature in later releases of Axon, as are the other overloads without a context. */
@@ -107,7 +106,8 @@ final class PendingAppend implements EventStorageEngine.AppendTransaction<Consis
         outcome.completeExceptionally(e);
       }
     }
-    return outcome;
+    // Outside a unit of work this throws, because Axon up to 5.0.3 ignores a failed future.
+    return unit == null ? CompletableFuture.completedFuture(outcome.join()) : outcome;
   }
 
   @Override

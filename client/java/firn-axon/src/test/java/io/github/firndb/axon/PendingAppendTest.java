@@ -223,6 +223,16 @@ class PendingAppendTest {
   }
 
   @Test
+  void theCommitThatAxon502CallsThrowsOutsideUnitsOfWork() {
+    append(engine, newEvent("theirs", account(1)));
+    var empty = AppendCondition.withCriteria(accounts(2));
+    var transaction = (PendingAppend) engine.appendEvents(empty, null, newEvent("ours")).join();
+
+    assertThatThrownBy(transaction::commit)
+        .hasCauseInstanceOf(AppendEventsTransactionRejectedException.class);
+  }
+
+  @Test
   void reportsMessagesThatArePublishedAgain() {
     TaggedEventMessage<?> event = newEvent("a", account(1));
     String id = event.event().identifier();
