@@ -27,7 +27,7 @@ func main() {
 	var without []string
 	flag.Func("without", "leave out this client", func(name string) error { without = append(without, name); return nil })
 	flag.Parse()
-	clients, err := chooseClients(without)
+	clients, err := language.ChooseClients(without...)
 	if err == nil && flag.NArg() > 0 {
 		err = run(flag.Arg(0), flag.Args()[1:], clients)
 	}

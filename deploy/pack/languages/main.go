@@ -30,7 +30,11 @@ func main() {
 
 func run(dir string, binaries []string) error {
 	release := language.Release{Version: "0.0.0-rc.1", Date: time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)}
-	formats := release.SharedFormats(language.Clients)
+	clients, err := language.ChooseClients()
+	if err != nil {
+		return err
+	}
+	formats := release.SharedFormats(clients)
 	license, err := os.ReadFile("LICENSE")
 	if err != nil {
 		return err

@@ -9,23 +9,41 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 
 	"github.com/firndb/firn/deploy/pack/internal/archive"
 )
 
 // Client is the package of one language.
 type Client struct {
-	Name string
-	// CheckTools returns an error if what builds the client is not installed.
-	CheckTools func() error
+	name       string
+	checkTools func() error // says what to install
 	pack       func(Release) (archive.File, error)
 }
 
-// Clients are those that a release has, unless it is told to leave one out.
-var Clients = []Client{
+var clients = []Client{
 	{"python", checkPip, Release.pythonClient},
 	{"typescript", checkNPM, Release.typeScriptClient},
 	{"java", checkMaven, Release.javaClient},
+}
+
+// ChooseClients returns all clients but the named ones. It fails if one of them cannot be built here.
+func ChooseClients(without ...string) ([]Client, error) {
+	chosen := slices.Clone(clients)
+	for _, name := range without {
+		hasName := func(c Client) bool { return c.name == name }
+		if !slices.ContainsFunc(clients, hasName) {
+			return nil, fmt.Errorf("%q is not a client; use --without with python, typescript or java", name)
+		}
+		chosen = slices.DeleteFunc(chosen, hasName)
+	}
+	var missing []error
+	for _, client := range chosen {
+		if err := client.checkTools(); err != nil {
+			missing = append(missing, fmt.Errorf("cannot build the %s client; %w, or add --without %[1]s", client.name, err))
+		}
+	}
+	return chosen, errors.Join(missing...)
 }
 
 func checkPip() error {
