@@ -15,20 +15,23 @@
   <properties>
     <module.name>io.github.firndb</module.name>
     <jackson2.version>2.23.0</jackson2.version>
+    <jackson3.version>3.3.0</jackson3.version>
+    <!-- That of Spring Boot 3.5.0. Gradle would take a higher one in place of the platform's. -->
+    <httpcore.required>5.3.4</httpcore.required>
     <opentelemetry.version>1.68.0</opentelemetry.version>
   </properties>
 
   <dependencies>
-    <!-- Only its HTTP/1.1 parser is used. Spring Boot 3.5 replaces it with 5.3, which works too. -->
+    <!-- Only its HTTP/1.1 parser is used. -->
     <dependency>
       <groupId>org.apache.httpcomponents.core5</groupId>
       <artifactId>httpcore5</artifactId>
-      <version>5.4.4</version>
+      <version>${httpcore.required}</version>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>3.3.0</version>
+      <version>${jackson3.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -46,6 +49,19 @@
     <dependency>
       <groupId>com.fasterxml.jackson.datatype</groupId>
       <artifactId>jackson-datatype-jdk8</artifactId>
+      <version>${jackson2.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <!-- These two bring kotlin-reflect. .ci/gradle runs the tests in src/test/kotlin. -->
+    <dependency>
+      <groupId>tools.jackson.module</groupId>
+      <artifactId>jackson-module-kotlin</artifactId>
+      <version>${jackson3.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.module</groupId>
+      <artifactId>jackson-module-kotlin</artifactId>
       <version>${jackson2.version}</version>
       <optional>true</optional>
     </dependency>
@@ -68,4 +84,19 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <!-- Is active where the sources are, and so not for those who depend on this module. -->
+    <profile>
+      <id>own-build</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/main/java/io/github/firndb</exists>
+        </file>
+      </activation>
+      <properties>
+        <httpcore.required>5.4.4</httpcore.required>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -9,6 +9,7 @@ import io.github.firndb.codec.Codec;
 import io.github.firndb.codec.EventType;
 import io.github.firndb.internal.EventClasses;
 import io.github.firndb.internal.Events;
+import io.github.firndb.internal.KotlinClasses;
 import io.github.firndb.internal.Names;
 import io.github.firndb.internal.Params;
 import io.github.firndb.json.Json;
@@ -36,18 +37,19 @@ public final class NewEvent implements Part {
   /**
    * Returns an event whose type and schema version come from the class of its data.
    *
-   * @param data a record, or an instance of a class with {@link io.github.firndb.codec.EventType}
+   * @param data a record, a Kotlin data class or object, or a class with {@link EventType}
    */
   public static NewEvent of(String stream, Object data) {
     Class<?> dataClass = requireNonNull(data, "data").getClass();
-    boolean isDeclared = dataClass.isRecord() || dataClass.isAnnotationPresent(EventType.class);
+    boolean isRecord = dataClass.isRecord() || KotlinClasses.isData(dataClass);
+    boolean isDeclared = isRecord || dataClass.isAnnotationPresent(EventType.class);
     boolean isWrapper = data instanceof Event || data instanceof Part;
     if (!isDeclared || isWrapper) {
       throw new IllegalArgumentException(
           "a "
               + dataClass.getTypeName()
-              + " is not the data of an event type; pass an instance of your own record, or use"
-              + " NewEvent.of(stream, type, Json.of(value))");
+              + " is not the data of an event type; pass an instance of your own record or data"
+              + " class, or use NewEvent.of(stream, type, Json.of(value))");
     }
     NewEvent event = create(stream, EventClasses.typeOf(dataClass), data);
     int schema = EventClasses.schemaOf(dataClass);

@@ -18,7 +18,7 @@ record FieldPath(List<String> steps) {
   }
 
   /** Explains a mismatch without Jackson's message, which quotes values that may be personal. */
-  CodecException mismatch(byte[] data, @Nullable Class<?> expected) {
+  CodecException mismatch(byte[] data, @Nullable Class<?> expected, String notNullable) {
     Json value;
     try {
       value = Json.parse(data);
@@ -29,13 +29,13 @@ record FieldPath(List<String> steps) {
       if (value.has(step)) {
         value = value.get(step);
       } else if (value.isObject()) {
-        return failure("the field is missing, and is not @Nullable", null);
+        return failure("the field is missing, and is " + notNullable, null);
       } else if (value.isArray() && isIndex(step, value.asList())) {
         value = value.get(Integer.parseInt(step));
       }
     }
     if (value.isNull()) {
-      return failure("the value is null, but is not @Nullable", null);
+      return failure("the value is null, but is " + notNullable, null);
     } else if (expected == null) {
       return failure("the value does not fit", null);
     } else if (expected.isEnum()) {

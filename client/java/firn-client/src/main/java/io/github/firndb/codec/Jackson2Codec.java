@@ -15,6 +15,8 @@ import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
+import com.fasterxml.jackson.module.kotlin.KotlinFeature;
+import com.fasterxml.jackson.module.kotlin.KotlinModule;
 import io.github.firndb.internal.Libraries;
 import io.github.firndb.json.JsonException;
 import java.io.IOException;
@@ -28,31 +30,45 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class Jackson2Codec implements Codec {
   private static final String MALFORMED = "the data is not JSON, or repeats a field";
+  private static final String KOTLIN = "com.fasterxml.jackson.module.kotlin.KotlinModule";
 
   private final ObjectMapper mapper;
+  private final ClassRules rules;
   private final Map<Class<?>, ObjectReader> readers = new ConcurrentHashMap<>();
 
-  private Jackson2Codec(ObjectMapper mapper) {
+  private Jackson2Codec(ObjectMapper mapper, ClassRules rules) {
     this.mapper = mapper;
+    this.rules = rules;
   }
 
   /**
    * Returns a codec with its own mapper. Times need jackson-datatype-jsr310 on the class path, and
-   * Optional needs jackson-datatype-jdk8.
+   * Optional needs jackson-datatype-jdk8. It loads jackson-module-kotlin if that is present.
    */
   public static Jackson2Codec create() {
     ObjectMapper mapper = new ObjectMapper();
     registerIfPresent(mapper, "com.fasterxml.jackson.datatype.jsr310.JavaTimeModule");
     registerIfPresent(mapper, "com.fasterxml.jackson.datatype.jdk8.Jdk8Module");
+    if (Libraries.link(KOTLIN)) {
+      try {
+        Kotlin.register(mapper);
+      } catch (LinkageError tooOld) {
+        // Java's classes do not need it, and the error for a Kotlin class names it.
+      }
+    }
     return create(mapper);
   }
 
   /** Returns a codec with a strict copy of the mapper, which keeps its modules and its naming. */
   public static Jackson2Codec create(ObjectMapper mapper) {
+    var rules =
+        new ClassRules(
+            "com.fasterxml.jackson.module:jackson-module-kotlin",
+            mapper.getRegisteredModuleIds().contains(KOTLIN));
     return new Jackson2Codec(
         mapper
             .copy()
-            .registerModule(new Jackson2Module())
+            .registerModule(new Jackson2Module(rules))
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
@@ -64,7 +80,8 @@ public final class Jackson2Codec implements Codec {
             .enable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
             .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
             .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
-            .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS));
+            .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS),
+        rules);
   }
 
   @Override
@@ -95,6 +112,17 @@ public final class Jackson2Codec implements Codec {
     return state;
   }
 
+  /** Is loaded only if the module is present. It stores the same bytes as Jackson 3. */
+  private static final class Kotlin {
+    static void register(ObjectMapper mapper) {
+      mapper.registerModule(
+          new KotlinModule.Builder()
+              .enable(KotlinFeature.SingletonSupport)
+              .enable(KotlinFeature.KotlinPropertyNameAsImplicitName)
+              .build());
+    }
+  }
+
   private static final class Skipping extends DeserializationProblemHandler {
     private final SkippedFields skipped;
 
@@ -116,7 +144,7 @@ public final class Jackson2Codec implements Codec {
     }
   }
 
-  private static <T> T read(ObjectReader reader, byte[] json, Class<T> type) {
+  private <T> T read(ObjectReader reader, byte[] json, Class<T> type) {
     try {
       T value = reader.readValue(json);
       if (value == null) {
@@ -129,7 +157,7 @@ public final class Jackson2Codec implements Codec {
       throw new IllegalArgumentException(
           "Jackson cannot read " + type.getName() + ": " + e.getOriginalMessage(), e);
     } catch (JsonMappingException e) {
-      throw explain(e, json);
+      throw explain(e, json, type);
     } catch (IOException | JsonException e) {
       throw new CodecException("", String.valueOf(e.getMessage()), e);
     }
@@ -143,13 +171,13 @@ public final class Jackson2Codec implements Codec {
         : reader;
   }
 
-  private static CodecException explain(JsonMappingException e, byte[] json) {
+  private CodecException explain(JsonMappingException e, byte[] json, Class<?> type) {
     Throwable cause = e.getCause();
     if (e instanceof UnrecognizedPropertyException unknown) {
       return path(e)
           .failure(unknown.getReferringClass().getSimpleName() + " has no such field", null);
     } else if (e instanceof MismatchedInputException mismatch) {
-      return path(e).mismatch(json, mismatch.getTargetType());
+      return path(e).mismatch(json, mismatch.getTargetType(), rules.notNullable(type));
     } else if (e instanceof ValueInstantiationException rejected && cause != null) {
       String name = rejected.getType().getRawClass().getSimpleName();
       return path(e).failure(name + " rejects the value: " + cause.getMessage(), cause);

@@ -21,7 +21,9 @@ import com.fasterxml.jackson.databind.deser.BeanDeserializerBuilder;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.ContextualDeserializer;
 import com.fasterxml.jackson.databind.deser.CreatorProperty;
+import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.deser.ValueInstantiator;
+import com.fasterxml.jackson.databind.deser.impl.PropertyValueBuffer;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
@@ -36,21 +38,26 @@ import com.fasterxml.jackson.databind.type.ArrayType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.databind.util.StdConverter;
 import com.fasterxml.jackson.databind.util.TokenBuffer;
+import io.github.firndb.internal.KotlinClasses;
 import io.github.firndb.json.Json;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies {@link Component} and {@link Scalars} to Jackson 2. Keep it in step with Jackson3Module.
+ * Applies {@link ClassRules} and {@link Scalars} to Jackson 2. Keep it in step with Jackson3Module.
  */
 final class Jackson2Module extends SimpleModule {
   private static final long serialVersionUID = 1;
 
-  Jackson2Module() {
+  private final ClassRules rules;
+
+  Jackson2Module(ClassRules rules) {
     super("firn");
+    this.rules = rules;
     addSerializer(Json.class, new ExactWriter(null));
     addDeserializer(Json.class, new JsonReader(null));
     setDeserializerModifier(new Reading());
@@ -69,6 +76,12 @@ final class Jackson2Module extends SimpleModule {
     return handler.getClass().getName().startsWith("com.fasterxml.jackson.");
   }
 
+  private static void checkStorable(Class<?> type, Object handler) {
+    if (isBuiltIn(handler)) {
+      KotlinClasses.checkStorable(type);
+    }
+  }
+
   private static boolean hasFormat(
       MapperConfig<?> config, @Nullable BeanProperty property, Class<?> type) {
     JsonFormat.Value format = format(config, property, type);
@@ -82,24 +95,23 @@ final class Jackson2Module extends SimpleModule {
         : property.findPropertyFormat(config, type);
   }
 
-  private static @Nullable Component component(Annotated member) {
+  private @Nullable Component component(Annotated member) {
     return member instanceof AnnotatedParameter parameter
-        ? Component.of(parameter.getMember(), parameter.getIndex())
+        ? rules.component(parameter.getMember(), parameter.getIndex())
         : null;
   }
 
-  private static final class Required extends NopAnnotationIntrospector {
+  private final class Required extends NopAnnotationIntrospector {
     private static final long serialVersionUID = 1;
 
     @Override
     public @Nullable Boolean hasRequiredMarker(AnnotatedMember member) {
       Component component = component(member);
-      boolean required = component != null && !component.nullable();
-      return required ? Boolean.TRUE : null;
+      return component == null ? null : component.required();
     }
   }
 
-  private static final class NotNull extends NopAnnotationIntrospector {
+  private final class NotNull extends NopAnnotationIntrospector {
     private static final long serialVersionUID = 1;
 
     @Override
@@ -138,7 +150,7 @@ final class Jackson2Module extends SimpleModule {
     }
   }
 
-  private static final class JsonReader extends JsonDeserializer<Json>
+  private final class JsonReader extends JsonDeserializer<Json>
       implements ContextualDeserializer {
     private final @Nullable Json nullValue;
 
@@ -169,24 +181,31 @@ final class Jackson2Module extends SimpleModule {
     }
   }
 
-  private static final class Reading extends BeanDeserializerModifier {
+  private final class Reading extends BeanDeserializerModifier {
     private static final long serialVersionUID = 1;
 
-    /** Jackson notices a missing field only if it is a parameter of a creator. */
     @Override
     public BeanDeserializerBuilder updateBuilder(
         DeserializationConfig config, BeanDescription bean, BeanDeserializerBuilder builder) {
       if (bean.getType().isAbstract() || builder.getValueInstantiator().canCreateUsingDelegate()) {
         return builder;
       }
+      ValueInstantiator creator = builder.getValueInstantiator();
+      rules.checkReadable(bean.getBeanClass(), creator.canInstantiate());
+      if (rules.appliesKotlin(bean.getBeanClass()) && creator.canCreateFromObjectWith()) {
+        builder.setValueInstantiator(new RequiredCheck(creator));
+        Stream<String> written =
+            bean.findProperties().stream()
+                .filter(BeanPropertyDefinition::couldSerialize)
+                .map(BeanPropertyDefinition::getInternalName);
+        rules.refuseHidden(bean.getBeanClass(), written.toList(), bean.getIgnoredPropertyNames());
+      }
       builder
           .getProperties()
           .forEachRemaining(
               property -> {
                 if (!(property instanceof CreatorProperty) && !bean.getBeanClass().isRecord()) {
-                  throw new IllegalArgumentException(
-                      "%s could lack \"%s\" unnoticed; make it a record, or use a @JsonCreator"
-                          .formatted(bean.getBeanClass().getName(), property.getName()));
+                  throw rules.outsideCreator(bean.getBeanClass(), property.getName());
                 }
               });
       return builder;
@@ -195,6 +214,7 @@ final class Jackson2Module extends SimpleModule {
     @Override
     public JsonDeserializer<?> modifyDeserializer(
         DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> original) {
+      checkStorable(bean.getBeanClass(), original);
       if (original instanceof ValueInstantiator.Gettable source) {
         ValueInstantiator creator = source.getValueInstantiator();
         if (creator != null && WrapperReader.appliesTo(creator)) {
@@ -233,6 +253,28 @@ final class Jackson2Module extends SimpleModule {
       return reader != null && isBuiltIn(original)
           ? new ExactReader(type, reader, original)
           : original;
+    }
+  }
+
+  /** Kotlin's module would treat a missing field as null, even if it is required. */
+  private static final class RequiredCheck extends ValueInstantiator.Delegating {
+    private static final long serialVersionUID = 1;
+
+    RequiredCheck(ValueInstantiator creator) {
+      super(creator);
+    }
+
+    @Override
+    public Object createFromObjectWith(
+        DeserializationContext context, SettableBeanProperty[] fields, PropertyValueBuffer values)
+        throws IOException {
+      for (SettableBeanProperty field : fields) {
+        boolean isOptional = field.getType().isReferenceType();
+        if (field.isRequired() && !isOptional && !values.hasParameter(field)) {
+          return context.reportInputMismatch(field, "the field is missing");
+        }
+      }
+      return delegate().createFromObjectWith(context, fields, values);
     }
   }
 
@@ -335,15 +377,16 @@ final class Jackson2Module extends SimpleModule {
     }
   }
 
-  private static final class Writing extends BeanSerializerModifier {
+  private final class Writing extends BeanSerializerModifier {
     private static final long serialVersionUID = 1;
 
     @Override
     public List<BeanPropertyWriter> changeProperties(
         SerializationConfig config, BeanDescription bean, List<BeanPropertyWriter> writers) {
       for (BeanPropertyDefinition property : bean.findProperties()) {
+        boolean isParameter = property.hasConstructorParameter();
         if (!property.isExplicitlyIncluded()
-            && Component.isDerived(bean.getBeanClass(), property.getInternalName())) {
+            && rules.isDerived(bean.getBeanClass(), property.getInternalName(), isParameter)) {
           writers.removeIf(writer -> writer.getName().equals(property.getName()));
         }
       }
@@ -353,6 +396,7 @@ final class Jackson2Module extends SimpleModule {
     @Override
     public JsonSerializer<?> modifySerializer(
         SerializationConfig config, BeanDescription bean, JsonSerializer<?> original) {
+      checkStorable(bean.getBeanClass(), original);
       return bean.getBeanClass() == Instant.class && isBuiltIn(original)
           ? new ExactWriter(original)
           : original;

@@ -1,5 +1,6 @@
 package io.github.firndb.codec;
 
+import io.github.firndb.internal.Libraries;
 import io.github.firndb.json.JsonException;
 import java.util.Map;
 import java.util.Objects;
@@ -24,6 +25,8 @@ import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 import tools.jackson.databind.exc.ValueInstantiationException;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.module.kotlin.KotlinFeature;
+import tools.jackson.module.kotlin.KotlinModule;
 
 /**
  * A strict codec on Jackson 3. A field that is unknown, missing, null or of another kind is an
@@ -31,31 +34,42 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class Jackson3Codec implements Codec {
   private static final String MALFORMED = "the data is not JSON, or repeats a field";
+  private static final String KOTLIN = "tools.jackson.module.kotlin.KotlinModule";
 
   private final ObjectMapper mapper;
+  private final ClassRules rules;
   private final Map<Class<?>, ObjectReader> readers = new ConcurrentHashMap<>();
 
-  private Jackson3Codec(ObjectMapper mapper) {
+  private Jackson3Codec(ObjectMapper mapper, ClassRules rules) {
     this.mapper = mapper;
+    this.rules = rules;
   }
 
-  /** Returns a codec with its own mapper. */
+  /** Returns a codec with its own mapper, and with jackson-module-kotlin if that is present. */
   public static Jackson3Codec create() {
     // Stores the same bytes as Jackson 2.
-    return create(
+    JsonMapper.Builder mapper =
         JsonMapper.builder()
             .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
             .disable(
-                EnumFeature.READ_ENUMS_USING_TO_STRING, EnumFeature.WRITE_ENUMS_USING_TO_STRING)
-            .build());
+                EnumFeature.READ_ENUMS_USING_TO_STRING, EnumFeature.WRITE_ENUMS_USING_TO_STRING);
+    if (Libraries.link(KOTLIN)) {
+      Kotlin.register(mapper);
+    }
+    return create(mapper.build());
   }
 
   /** Returns a codec with a strict copy of the mapper, which keeps its modules and its naming. */
   public static Jackson3Codec create(ObjectMapper mapper) {
+    var rules =
+        new ClassRules(
+            "tools.jackson.module:jackson-module-kotlin",
+            mapper.registeredModules().stream()
+                .anyMatch(module -> module.getClass().getName().equals(KOTLIN)));
     return new Jackson3Codec(
         mapper
             .rebuild()
-            .addModule(new Jackson3Module())
+            .addModule(new Jackson3Module(rules))
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
@@ -68,7 +82,8 @@ public final class Jackson3Codec implements Codec {
             .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
             .disable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
             .disable(DateTimeFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
-            .build());
+            .build(),
+        rules);
   }
 
   @Override
@@ -99,6 +114,14 @@ public final class Jackson3Codec implements Codec {
     return state;
   }
 
+  /** Is loaded only if the module is present. */
+  private static final class Kotlin {
+    static void register(JsonMapper.Builder mapper) {
+      // Its own check would refuse a null in List<List<String?>>.
+      mapper.addModule(new KotlinModule.Builder().disable(KotlinFeature.StrictNullChecks).build());
+    }
+  }
+
   private static final class Skipping extends DeserializationProblemHandler {
     private final SkippedFields skipped;
 
@@ -119,7 +142,7 @@ public final class Jackson3Codec implements Codec {
     }
   }
 
-  private static <T> T read(ObjectReader reader, byte[] json, Class<T> type) {
+  private <T> T read(ObjectReader reader, byte[] json, Class<T> type) {
     try {
       T value = reader.readValue(json);
       if (value == null) {
@@ -132,7 +155,7 @@ public final class Jackson3Codec implements Codec {
       throw new IllegalArgumentException(
           "Jackson cannot read " + type.getName() + ": " + e.getOriginalMessage(), e);
     } catch (JacksonException e) {
-      throw explain(e, json);
+      throw explain(e, json, type);
     } catch (JsonException e) {
       throw new CodecException("", String.valueOf(e.getMessage()), e);
     }
@@ -146,13 +169,13 @@ public final class Jackson3Codec implements Codec {
         : reader;
   }
 
-  private static CodecException explain(JacksonException e, byte[] json) {
+  private CodecException explain(JacksonException e, byte[] json, Class<?> type) {
     Throwable cause = e.getCause();
     if (e instanceof UnrecognizedPropertyException unknown) {
       return path(e)
           .failure(unknown.getReferringClass().getSimpleName() + " has no such field", null);
     } else if (e instanceof MismatchedInputException mismatch) {
-      return path(e).mismatch(json, mismatch.getTargetType());
+      return path(e).mismatch(json, mismatch.getTargetType(), rules.notNullable(type));
     } else if (e instanceof ValueInstantiationException rejected && cause != null) {
       String name = rejected.getType().getRawClass().getSimpleName();
       return path(e).failure(name + " rejects the value: " + cause.getMessage(), cause);

@@ -2,10 +2,12 @@ package io.github.firndb.codec;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonSetter;
+import io.github.firndb.internal.KotlinClasses;
 import io.github.firndb.json.Json;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
@@ -23,8 +25,10 @@ import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.deser.BeanDeserializerBuilder;
 import tools.jackson.databind.deser.CreatorProperty;
+import tools.jackson.databind.deser.SettableBeanProperty;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.ValueInstantiator;
+import tools.jackson.databind.deser.bean.PropertyValueBuffer;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedMember;
@@ -40,13 +44,16 @@ import tools.jackson.databind.util.StdConverter;
 import tools.jackson.databind.util.TokenBuffer;
 
 /**
- * Applies {@link Component} and {@link Scalars} to Jackson 3. Keep it in step with Jackson2Module.
+ * Applies {@link ClassRules} and {@link Scalars} to Jackson 3. Keep it in step with Jackson2Module.
  */
 final class Jackson3Module extends SimpleModule {
   private static final long serialVersionUID = 1;
 
-  Jackson3Module() {
+  private final ClassRules rules;
+
+  Jackson3Module(ClassRules rules) {
     super("firn");
+    this.rules = rules;
     addSerializer(Json.class, new ExactWriter(null));
     addDeserializer(Json.class, new JsonReader(null));
     setDeserializerModifier(new Reading());
@@ -65,6 +72,12 @@ final class Jackson3Module extends SimpleModule {
     return handler.getClass().getName().startsWith("tools.jackson.");
   }
 
+  private static void checkStorable(Class<?> type, Object handler) {
+    if (isBuiltIn(handler)) {
+      KotlinClasses.checkStorable(type);
+    }
+  }
+
   private static boolean hasFormat(
       MapperConfig<?> config, @Nullable BeanProperty property, Class<?> type) {
     JsonFormat.Value format = format(config, property, type);
@@ -78,24 +91,23 @@ final class Jackson3Module extends SimpleModule {
         : property.findPropertyFormat(config, type);
   }
 
-  private static @Nullable Component component(Annotated member) {
+  private @Nullable Component component(Annotated member) {
     return member instanceof AnnotatedParameter parameter
-        ? Component.of(parameter.getMember(), parameter.getIndex())
+        ? rules.component(parameter.getMember(), parameter.getIndex())
         : null;
   }
 
-  private static final class Required extends NopAnnotationIntrospector {
+  private final class Required extends NopAnnotationIntrospector {
     private static final long serialVersionUID = 1;
 
     @Override
     public @Nullable Boolean hasRequiredMarker(MapperConfig<?> config, AnnotatedMember member) {
       Component component = component(member);
-      boolean required = component != null && !component.nullable();
-      return required ? Boolean.TRUE : null;
+      return component == null ? null : component.required();
     }
   }
 
-  private static final class NotNull extends NopAnnotationIntrospector {
+  private final class NotNull extends NopAnnotationIntrospector {
     private static final long serialVersionUID = 1;
 
     @Override
@@ -134,7 +146,7 @@ final class Jackson3Module extends SimpleModule {
     }
   }
 
-  private static final class JsonReader extends ValueDeserializer<Json> {
+  private final class JsonReader extends ValueDeserializer<Json> {
     private final @Nullable Json nullValue;
 
     JsonReader(@Nullable Json nullValue) {
@@ -164,10 +176,9 @@ final class Jackson3Module extends SimpleModule {
     }
   }
 
-  private static final class Reading extends ValueDeserializerModifier {
+  private final class Reading extends ValueDeserializerModifier {
     private static final long serialVersionUID = 1;
 
-    /** Jackson notices a missing field only if it is a parameter of a creator. */
     @Override
     public BeanDeserializerBuilder updateBuilder(
         DeserializationConfig config,
@@ -176,14 +187,23 @@ final class Jackson3Module extends SimpleModule {
       if (bean.getType().isAbstract() || builder.getValueInstantiator().canCreateUsingDelegate()) {
         return builder;
       }
+      ValueInstantiator creator = builder.getValueInstantiator();
+      rules.checkReadable(bean.getBeanClass(), creator.canInstantiate());
+      if (rules.appliesKotlin(bean.getBeanClass()) && creator.canCreateFromObjectWith()) {
+        builder.setValueInstantiator(new RequiredCheck(creator));
+        Stream<String> written =
+            bean.get().findProperties().stream()
+                .filter(BeanPropertyDefinition::couldSerialize)
+                .map(BeanPropertyDefinition::getInternalName);
+        rules.refuseHidden(
+            bean.getBeanClass(), written.toList(), bean.get().getIgnoredPropertyNames());
+      }
       builder
           .getProperties()
           .forEachRemaining(
               property -> {
                 if (!(property instanceof CreatorProperty) && !bean.getBeanClass().isRecord()) {
-                  throw new IllegalArgumentException(
-                      "%s could lack \"%s\" unnoticed; make it a record, or use a @JsonCreator"
-                          .formatted(bean.getBeanClass().getName(), property.getName()));
+                  throw rules.outsideCreator(bean.getBeanClass(), property.getName());
                 }
               });
       return builder;
@@ -194,6 +214,7 @@ final class Jackson3Module extends SimpleModule {
         DeserializationConfig config,
         BeanDescription.Supplier bean,
         ValueDeserializer<?> original) {
+      checkStorable(bean.getBeanClass(), original);
       if (original instanceof ValueInstantiator.Gettable source) {
         ValueInstantiator creator = source.getValueInstantiator();
         if (creator != null && WrapperReader.appliesTo(creator)) {
@@ -231,6 +252,27 @@ final class Jackson3Module extends SimpleModule {
       return reader != null && isBuiltIn(original)
           ? new ExactReader(type, reader, original)
           : original;
+    }
+  }
+
+  /** Kotlin's module would treat a missing field as null, even if it is required. */
+  private static final class RequiredCheck extends ValueInstantiator.Delegating {
+    private static final long serialVersionUID = 1;
+
+    RequiredCheck(ValueInstantiator creator) {
+      super(creator);
+    }
+
+    @Override
+    public Object createFromObjectWith(
+        DeserializationContext context, SettableBeanProperty[] fields, PropertyValueBuffer values) {
+      for (SettableBeanProperty field : fields) {
+        boolean isOptional = field.getType().isReferenceType();
+        if (field.isRequired() && !isOptional && !values.hasParameter(field)) {
+          return context.reportInputMismatch(field, "the field is missing");
+        }
+      }
+      return delegate().createFromObjectWith(context, fields, values);
     }
   }
 
@@ -326,7 +368,7 @@ final class Jackson3Module extends SimpleModule {
     }
   }
 
-  private static final class Writing extends ValueSerializerModifier {
+  private final class Writing extends ValueSerializerModifier {
     private static final long serialVersionUID = 1;
 
     @Override
@@ -335,8 +377,9 @@ final class Jackson3Module extends SimpleModule {
         BeanDescription.Supplier bean,
         List<BeanPropertyWriter> writers) {
       for (BeanPropertyDefinition property : bean.get().findProperties()) {
+        boolean isParameter = property.hasConstructorParameter();
         if (!property.isExplicitlyIncluded()
-            && Component.isDerived(bean.getBeanClass(), property.getInternalName())) {
+            && rules.isDerived(bean.getBeanClass(), property.getInternalName(), isParameter)) {
           writers.removeIf(writer -> writer.getName().equals(property.getName()));
         }
       }
@@ -346,6 +389,7 @@ final class Jackson3Module extends SimpleModule {
     @Override
     public ValueSerializer<?> modifySerializer(
         SerializationConfig config, BeanDescription.Supplier bean, ValueSerializer<?> original) {
+      checkStorable(bean.getBeanClass(), original);
       return bean.getBeanClass() == Instant.class && isBuiltIn(original)
           ? new ExactWriter(original)
           : original;

@@ -169,7 +169,9 @@ public final class EventClasses<E> {
   }
 
   private static boolean hasFields(Class<?> type) {
-    return !type.isRecord() || type.getRecordComponents().length > 0;
+    return type.isRecord()
+        ? type.getRecordComponents().length > 0
+        : KotlinClasses.singleton(type).isEmpty();
   }
 
   private static String describe(Event<?> event) {

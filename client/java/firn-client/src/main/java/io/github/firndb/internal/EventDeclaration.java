@@ -7,6 +7,9 @@ import java.lang.reflect.Modifier;
 
 /** The event type and schema version that a class represents. */
 record EventDeclaration(String type, int schema) {
+  private static final String IN_KOTLIN =
+      "; in Kotlin use a data class, and a jvmTarget from 17, below which no class is sealed";
+
   private static final ClassValue<EventDeclaration> CACHE =
       new ClassValue<>() {
         @Override
@@ -27,14 +30,15 @@ record EventDeclaration(String type, int schema) {
           name + " only represents events that cannot be read; pass an event's own class");
     }
     EventType declared = eventClass.getAnnotation(EventType.class);
-    if (declared == null && eventClass.isRecord()) {
+    if (declared == null && (eventClass.isRecord() || KotlinClasses.isData(eventClass))) {
       return new EventDeclaration(eventClass.getSimpleName(), 1);
     }
     if (declared == null || Modifier.isAbstract(eventClass.getModifiers())) {
       throw new IllegalArgumentException(
           name
               + " is not the class of an event; use a record or a class with @EventType, and a"
-              + " sealed interface to read several");
+              + " sealed interface to read several"
+              + (KotlinClasses.isKotlin(eventClass) ? IN_KOTLIN : ""));
     }
     if (declared.schema() < 1) {
       throw new IllegalArgumentException(

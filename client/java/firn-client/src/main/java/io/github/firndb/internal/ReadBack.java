@@ -2,6 +2,7 @@ package io.github.firndb.internal;
 
 import io.github.firndb.codec.Codec;
 import io.github.firndb.codec.CodecException;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
@@ -65,7 +66,13 @@ final class ReadBack {
   private boolean fieldsMatch(Object given, Object read, String path) {
     Class<?> type = given.getClass();
     try {
-      if (!type.isRecord()) {
+      if (!type.isRecord() && KotlinClasses.isData(type)) {
+        for (Field field : KotlinClasses.fields(type)) {
+          field.setAccessible(true);
+          compare(field.get(given), field.get(read), path + "/" + field.getName());
+        }
+        return true;
+      } else if (!type.isRecord()) {
         boolean lacksEquals =
             type.getMethod("equals", Object.class).getDeclaringClass().equals(Object.class);
         return lacksEquals && Arrays.equals(codec.encode(given), codec.encode(read));

@@ -89,7 +89,8 @@ public final class Values {
     parts.add(value.getClass());
     for (Class<?> type = value.getClass(); type != null; type = type.getSuperclass()) {
       for (Field field : type.getDeclaredFields()) {
-        if (!Modifier.isStatic(field.getModifiers())) {
+        boolean isCache = field.getType().getName().equals("kotlin.Lazy");
+        if (!Modifier.isStatic(field.getModifiers()) && !isCache) {
           parts.add(read(field, value));
         }
       }
