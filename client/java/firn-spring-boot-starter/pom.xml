@@ -14,6 +14,8 @@
 
   <properties>
     <module.name>io.github.firndb.spring</module.name>
+    <!-- The oldest that is supported. Gradle would take a higher one in place of the platform's. -->
+    <spring-boot.required>3.5.0</spring-boot.required>
   </properties>
 
   <dependencies>
@@ -25,13 +27,13 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
-      <version>${spring-boot.version}</version>
+      <version>${spring-boot.required}</version>
     </dependency>
     <!-- Brings the Jackson that suits the application's version of Spring Boot. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-json</artifactId>
-      <version>${spring-boot.version}</version>
+      <version>${spring-boot.required}</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -83,4 +85,19 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Is active where the sources are, and so not for those who depend on this module. -->
+    <profile>
+      <id>own-build</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/main/java/io/github/firndb</exists>
+        </file>
+      </activation>
+      <properties>
+        <spring-boot.required>${spring-boot.version}</spring-boot.required>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -8,6 +8,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import org.springframework.aot.hint.annotation.Reflective;
 
 /**
  * Calls a method of a singleton bean for each event of a consumer group.
@@ -18,9 +19,10 @@ import java.lang.annotation.Target;
  * method must be idempotent.
  *
  * <p>The call goes through the bean's proxy, so a {@code @Transactional} method commits before the
- * event is acknowledged.
+ * event is acknowledged. Any exception rolls it back, unless {@code noRollbackFor} names it.
  */
 @Documented
+@Reflective(WorkerHints.class)
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 public @interface FirnWorker {

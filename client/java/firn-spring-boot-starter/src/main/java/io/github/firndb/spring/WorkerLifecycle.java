@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.core.NativeDetector;
 
 /** Declares the {@link Group} beans, and runs the workers for as long as the application runs. */
 final class WorkerLifecycle implements SmartLifecycle, DisposableBean {
@@ -38,6 +40,13 @@ final class WorkerLifecycle implements SmartLifecycle, DisposableBean {
     }
     List<WorkerMethod> methods = WorkerMethod.findAll(beans);
     beans.getBean(HiddenWorkers.class).refuseAllBut(methods);
+    if (NativeDetector.inNativeImage()) {
+      LogFactory.getLog(WorkerLifecycle.class)
+          .warn(
+              "Firn is not tested in a native image, where a bean's declared type must have its"
+                  + " @FirnWorker method; only these groups get a worker: "
+                  + methods.stream().map(WorkerMethod::group).sorted().toList());
+    }
     destroyBeforeBeansOf(methods);
     beans.getBeansOfType(Group.class).values().forEach(group -> groups().declare(group));
     try {

@@ -17,6 +17,7 @@ import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -32,7 +33,18 @@ record WorkerMethod(
     Method method,
     String group,
     Class<?> events,
-    WorkOptions options) {
+    WorkOptions options,
+    Caller caller) {
+
+  /** One call of the method. */
+  interface Attempt {
+    void run() throws Exception;
+  }
+
+  /** Runs an attempt. */
+  interface Caller {
+    void call(Attempt attempt) throws Exception;
+  }
 
   private static final boolean HAS_TRANSACTIONS =
       ClassUtils.isPresent(
@@ -99,14 +111,6 @@ record WorkerMethod(
       throw invalid(method, "is in the bean " + name + ", which is not a singleton; make it one");
     }
     checkSynchronous(method, type);
-    Class<?> committing = HAS_TRANSACTIONS ? Rollbacks.findCommitting(beans, method, type) : null;
-    if (committing != null) {
-      throw invalid(
-          method,
-          "would commit after "
-              + committing.getSimpleName()
-              + ", and then be retried; use @Transactional(rollbackFor = Exception.class)");
-    }
     String group = beans.resolveEmbeddedValue(annotation.group());
     if (group == null || group.isBlank() || group.contains("${")) {
       throw invalid(method, "has the group \"" + group + "\"; name one, or set the property");
@@ -124,17 +128,22 @@ record WorkerMethod(
       throw invalid(method, "has the batch \"" + batch + "\"; use a number from 1 to 4096");
     }
     Object bean = beans.getBean(name);
+    Caller transactional = HAS_TRANSACTIONS ? Rollbacks.of(beans, bean, method, type) : null;
     return new WorkerMethod(
         name,
         bean,
         invocable(method, bean),
         group,
         eventClass(method, type),
-        annotation.strict() ? options.strict() : options);
+        annotation.strict() ? options.strict() : options,
+        transactional == null ? Attempt::run : transactional);
   }
 
   /** A method that returns early would have its event acknowledged before it is handled. */
   private static void checkSynchronous(Method method, Class<?> type) {
+    if (KotlinDetector.isSuspendingFunction(method)) {
+      throw invalid(method, "is a suspend function; remove suspend, and use runBlocking in it");
+    }
     if (method.getReturnType() != void.class) {
       throw invalid(method, "returns a value, which would be ignored; make it void");
     }
@@ -166,13 +175,17 @@ record WorkerMethod(
     return invocable;
   }
 
-  private static IllegalStateException invalid(Method method, String problem) {
+  static IllegalStateException invalid(Method method, String problem) {
     return new IllegalStateException(
         "the @FirnWorker method " + ClassUtils.getQualifiedMethodName(method) + " " + problem);
   }
 
   Worker start(Groups groups) {
-    return groups.work(group, events, options, this::invoke);
+    return groups.work(group, events, options, this::handle);
+  }
+
+  void handle(Delivery<?> delivery) throws Exception {
+    caller.call(() -> invoke(delivery));
   }
 
   private void invoke(Delivery<?> delivery) throws Exception {

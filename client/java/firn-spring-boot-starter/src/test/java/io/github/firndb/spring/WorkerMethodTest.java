@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.github.firndb.group.Delivery;
-import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -21,9 +20,6 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.scheduling.annotation.Async;
-import org.springframework.transaction.annotation.EnableTransactionManagement;
-import org.springframework.transaction.annotation.RollbackOn;
-import org.springframework.transaction.annotation.Transactional;
 
 class WorkerMethodTest {
   record Paid() {}
@@ -121,33 +117,6 @@ class WorkerMethodTest {
   @Scope("prototype")
   static class Prototype extends Inheriting {}
 
-  @EnableTransactionManagement
-  static class CommitsOnFailure {
-    @Transactional
-    @FirnWorker(group = "g")
-    void on(Delivery<Paid> delivery) throws IOException {}
-  }
-
-  @EnableTransactionManagement
-  @Transactional(rollbackFor = IOException.class)
-  static class RollsBack {
-    @FirnWorker(group = "g")
-    void on(Delivery<Paid> delivery) throws IOException {}
-  }
-
-  @EnableTransactionManagement(rollbackOn = RollbackOn.ALL_EXCEPTIONS)
-  static class AlwaysRollsBack {
-    @Transactional
-    @FirnWorker(group = "g")
-    void on(Delivery<Paid> delivery) throws IOException {}
-  }
-
-  @ParameterizedTest
-  @ValueSource(classes = {RollsBack.class, AlwaysRollsBack.class})
-  void acceptsCheckedExceptionsThatRollBack(Class<?> bean) {
-    assertThat(find(bean)).hasSize(1);
-  }
-
   static Stream<Arguments> mistakes() {
     return Stream.of(
         arguments(BareEvent.class, "BareEvent.on has the wrong parameters"),
@@ -160,7 +129,6 @@ class WorkerMethodTest {
         arguments(HugeBatch.class, "batch \"4097\""),
         arguments(SharedGroup.class, "shares the group g"),
         arguments(Asynchronous.class, "is @Async"),
-        arguments(CommitsOnFailure.class, "would commit after IOException"),
         arguments(Prototype.class, "not a singleton"));
   }
 
