@@ -37,6 +37,7 @@ func TestCopiesOfTheVersion(t *testing.T) {
 		{"client/java/firn-axon/pom.xml", "<version>NUMBER<"},
 		{"client/java/firn-client/pom.xml", "<version>NUMBER<"},
 		{"client/java/firn-spring-boot-starter/pom.xml", "<version>NUMBER<"},
+		{"examples/kotlin/gradle.properties", "firnVersion=NUMBER\n"},
 		{"examples/spring-boot/pom.xml", "<firn.version>NUMBER<"},
 		{"README.md", "\nFirn is at NUMBER:"},
 		{"package.json", "\n  \"version\": \"NUMBER\","},
