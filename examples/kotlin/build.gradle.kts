@@ -1,9 +1,9 @@
 import org.jetbrains.kotlin.gradle.dsl.JvmTarget
 
 plugins {
-  kotlin("jvm") version "2.4.21"
-  kotlin("plugin.spring") version "2.4.21"
-  application
+    kotlin("jvm") version "2.4.21"
+    kotlin("plugin.spring") version "2.4.21"
+    application
 }
 
 val firnVersion = providers.gradleProperty("firnVersion").get()
@@ -12,31 +12,31 @@ val bootVersion = providers.gradleProperty("bootVersion").get()
 val jackson = if (bootVersion.startsWith("3.")) "com.fasterxml.jackson" else "tools.jackson"
 
 repositories {
-  exclusiveContent {
-    forRepository { maven(uri("firn-maven")) }
-    filter { includeGroup("io.github.firndb") }
-  }
-  mavenCentral()
+    exclusiveContent {
+        forRepository { maven(uri("firn-maven")) }
+        filter { includeGroup("io.github.firndb") }
+    }
+    mavenCentral()
 }
 
 dependencies {
-  implementation(platform("org.springframework.boot:spring-boot-dependencies:$bootVersion"))
-  implementation("io.github.firndb:firn-spring-boot-starter:$firnVersion")
-  implementation("$jackson.module:jackson-module-kotlin")
-  testImplementation("io.github.firndb:firn-server:$firnVersion:$firnPlatform")
+    implementation(platform("org.springframework.boot:spring-boot-dependencies:$bootVersion"))
+    implementation("io.github.firndb:firn-spring-boot-starter:$firnVersion")
+    implementation("$jackson.module:jackson-module-kotlin")
+    testImplementation("io.github.firndb:firn-server:$firnVersion:$firnPlatform")
 
-  implementation("org.springframework.boot:spring-boot-starter-actuator")
-  implementation("org.springframework.boot:spring-boot-starter-jdbc")
-  implementation("org.springframework.boot:spring-boot-starter-web")
-  runtimeOnly("com.h2database:h2")
-  testImplementation("org.springframework.boot:spring-boot-starter-test")
-  testRuntimeOnly("org.junit.platform:junit-platform-launcher")
+    implementation("org.springframework.boot:spring-boot-starter-actuator")
+    implementation("org.springframework.boot:spring-boot-starter-jdbc")
+    implementation("org.springframework.boot:spring-boot-starter-web")
+    runtimeOnly("com.h2database:h2")
+    testImplementation("org.springframework.boot:spring-boot-starter-test")
+    testRuntimeOnly("org.junit.platform:junit-platform-launcher")
 }
 
 kotlin.compilerOptions {
-  jvmTarget = JvmTarget.JVM_17 // Below 17, the JVM does not know that an interface is sealed.
-  javaParameters = true
-  allWarningsAsErrors = true
+    jvmTarget = JvmTarget.JVM_17 // Below 17, the JVM does not know that an interface is sealed.
+    javaParameters = true
+    allWarningsAsErrors = true
 }
 
 java.targetCompatibility = JavaVersion.VERSION_17
@@ -45,6 +45,6 @@ java.sourceCompatibility = JavaVersion.VERSION_17
 application.mainClass = "com.example.shop.ShopKt"
 
 tasks.test {
-  useJUnitPlatform()
-  testLogging.setExceptionFormat("full")
+    useJUnitPlatform()
+    testLogging.setExceptionFormat("full")
 }

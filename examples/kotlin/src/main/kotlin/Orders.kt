@@ -22,18 +22,18 @@ data class PlaceOrder(val cents: Long, val coupon: String?)
 
 @RestController
 class Orders(private val firn: Firn) {
-  private val isPlaced =
-    Decider.of(OrderEvent::class.java, { false }) { _, event -> event.data() is Placed }
+    private val isPlaced =
+        Decider.of(OrderEvent::class.java, { false }) { _, event -> event.data() is Placed }
 
-  @PostMapping("/orders/{id:\\w{1,34}}")
-  fun place(
-    @PathVariable id: String,
-    @RequestHeader("Idempotency-Key") key: String,
-    @RequestBody order: PlaceOrder,
-  ) {
-    firn.decide(Command.on("order-$id").id("$id $key").input(order), isPlaced) { placed ->
-      if (placed) throw ResponseStatusException(HttpStatus.CONFLICT, "The order exists.")
-      listOf(NewEvent.of("order-$id", Placed(order.cents, order.coupon)))
+    @PostMapping("/orders/{id:\\w{1,34}}")
+    fun place(
+        @PathVariable id: String,
+        @RequestHeader("Idempotency-Key") key: String,
+        @RequestBody order: PlaceOrder,
+    ) {
+        firn.decide(Command.on("order-$id").id("$id $key").input(order), isPlaced) { placed ->
+            if (placed) throw ResponseStatusException(HttpStatus.CONFLICT, "The order exists.")
+            listOf(NewEvent.of("order-$id", Placed(order.cents, order.coupon)))
+        }
     }
-  }
 }

@@ -6,5 +6,5 @@ import org.springframework.boot.runApplication
 @SpringBootApplication class Shop
 
 fun main(args: Array<String>) {
-  runApplication<Shop>(*args)
+    runApplication<Shop>(*args)
 }

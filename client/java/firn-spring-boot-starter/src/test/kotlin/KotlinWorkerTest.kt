@@ -13,18 +13,20 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner
 
 /** .ci/gradle runs this in examples/kotlin. */
 class KotlinWorkerTest {
-  @JvmField @RegisterExtension val store = FirnExtension()
+    @JvmField @RegisterExtension
+    val store = FirnExtension()
 
-  class Suspending {
-    @FirnWorker(group = "g") suspend fun on(delivery: Delivery<Payload>) {}
-  }
+    class Suspending {
+        @FirnWorker(group = "g")
+        suspend fun on(delivery: Delivery<Payload>) {}
+    }
 
-  @Test
-  fun refusesSuspendFunction() {
-    ApplicationContextRunner()
-      .withConfiguration(AutoConfigurations.of(FirnAutoConfiguration::class.java))
-      .withPropertyValues("firn.url=${store.url()}")
-      .withBean(Suspending::class.java)
-      .run { assertThat(it.startupFailure).hasStackTraceContaining("use runBlocking") }
-  }
+    @Test
+    fun refusesSuspendFunction() {
+        ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(FirnAutoConfiguration::class.java))
+            .withPropertyValues("firn.url=${store.url()}")
+            .withBean(Suspending::class.java)
+            .run { assertThat(it.startupFailure).hasStackTraceContaining("use runBlocking") }
+    }
 }

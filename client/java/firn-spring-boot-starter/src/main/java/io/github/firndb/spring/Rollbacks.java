@@ -4,6 +4,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -20,11 +21,11 @@ import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
-import org.springframework.util.ClassUtils;
 
 /**
  * Rolls back a worker's failed attempts. Spring commits after a checked exception, which Kotlin and
- * Lombok throw without declaring it. This is all that touches spring-tx, which is optional.
+ * Lombok throw without declaring it. It reports the commits that it cannot prevent. Only this class
+ * and {@link FailureCommits} touch spring-tx, which is optional.
  */
 final class Rollbacks implements WorkerMethod.Caller {
   private static final Log log = LogFactory.getLog(Rollbacks.class);
@@ -35,17 +36,14 @@ final class Rollbacks implements WorkerMethod.Caller {
   private static final MethodInterceptor ADVICE = Rollbacks::markOnFailure;
 
   private final Method method;
-  private final TransactionAttribute rules;
-  private final boolean advised;
+  private final @Nullable TransactionAttribute rules; // null: the method has no transaction
 
-  private Rollbacks(Method method, TransactionAttribute rules, boolean advised) {
+  private Rollbacks(Method method, @Nullable TransactionAttribute rules) {
     this.method = method;
     this.rules = rules;
-    this.advised = advised;
   }
 
-  /** Returns null if the method has no transaction. */
-  static WorkerMethod.@Nullable Caller of(
+  static WorkerMethod.Caller of(
       ListableBeanFactory beans, Object bean, Method method, Class<?> type) {
     TransactionAttribute rules =
         beans.getBeansOfType(TransactionAttributeSource.class).values().stream()
@@ -53,12 +51,11 @@ final class Rollbacks implements WorkerMethod.Caller {
             .filter(Objects::nonNull)
             .findFirst()
             .orElse(null);
-    if (rules == null) {
-      return null;
-    }
-    var rollbacks = new Rollbacks(method, rules, advise(bean));
+    FailureCommits.listenTo(beans);
+    var rollbacks = new Rollbacks(method, rules);
+    boolean advised = rules != null && advise(bean);
     for (Class<?> declared : method.getExceptionTypes()) {
-      if (!rollbacks.advised && rollbacks.commitsByDefault(instanceOf(declared))) {
+      if (!advised && rollbacks.commitsByDefault(instanceOf(declared))) {
         throw WorkerMethod.invalid(method, "would commit after " + remedy(declared));
       }
     }
@@ -101,13 +98,13 @@ final class Rollbacks implements WorkerMethod.Caller {
   @Override
   public void call(WorkerMethod.Attempt attempt) throws Exception {
     ATTEMPT.set(this);
+    var committed = new AtomicReference<@Nullable String>();
     try {
-      attempt.run();
+      FailureCommits.watch(attempt, committed);
     } catch (Exception e) {
       Throwable failure = e instanceof UndeclaredThrowableException ? e.getCause() : e;
-      if (!advised && failure != null && commitsByDefault(failure)) {
-        String name = ClassUtils.getQualifiedMethodName(method);
-        log.error(name + " has committed after " + remedy(failure.getClass()));
+      if (committed.get() != null && failure != null && !choosesToCommit(failure)) {
+        log.error(committed.get() + " has committed after " + remedy(failure.getClass()));
       }
       throw e;
     } finally {
@@ -115,12 +112,15 @@ final class Rollbacks implements WorkerMethod.Caller {
     }
   }
 
-  /** Is false if a rule names the exception, because noRollbackFor is the application's choice. */
   private boolean commitsByDefault(Throwable failure) {
-    boolean hasRule =
-        rules instanceof RuleBasedTransactionAttribute named
-            && named.getRollbackRules().stream().anyMatch(rule -> rule.getDepth(failure) >= 0);
-    return !hasRule && !rules.rollbackOn(failure);
+    return rules != null && !choosesToCommit(failure) && !rules.rollbackOn(failure);
+  }
+
+  /** Reports whether the method names the exception in noRollbackFor, as the application may. */
+  private boolean choosesToCommit(Throwable failure) {
+    return rules instanceof RuleBasedTransactionAttribute named
+        && !named.rollbackOn(failure)
+        && named.getRollbackRules().stream().anyMatch(rule -> rule.getDepth(failure) >= 0);
   }
 
   private static String remedy(Class<?> exception) {

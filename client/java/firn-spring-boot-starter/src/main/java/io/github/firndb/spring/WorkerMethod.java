@@ -128,7 +128,6 @@ record WorkerMethod(
       throw invalid(method, "has the batch \"" + batch + "\"; use a number from 1 to 4096");
     }
     Object bean = beans.getBean(name);
-    Caller transactional = HAS_TRANSACTIONS ? Rollbacks.of(beans, bean, method, type) : null;
     return new WorkerMethod(
         name,
         bean,
@@ -136,7 +135,7 @@ record WorkerMethod(
         group,
         eventClass(method, type),
         annotation.strict() ? options.strict() : options,
-        transactional == null ? Attempt::run : transactional);
+        HAS_TRANSACTIONS ? Rollbacks.of(beans, bean, method, type) : Attempt::run);
   }
 
   /** A method that returns early would have its event acknowledged before it is handled. */

@@ -88,6 +88,34 @@ class RollbacksTest {
     }
   }
 
+  static class Service extends Failing {
+    @Transactional
+    public void fail() {
+      insertAndFail();
+    }
+
+    @Transactional
+    public void succeed() {
+      assertThat(jdbc).isNotNull();
+      jdbc.update("INSERT INTO attempts VALUES (1)");
+    }
+  }
+
+  record CallsFailingService(Service service) {
+    @FirnWorker(group = "g")
+    public void on(Delivery<Payload> delivery) {
+      service.fail();
+    }
+  }
+
+  record FailsAfterService(Service service) {
+    @FirnWorker(group = "g")
+    public void on(Delivery<Payload> delivery) throws IOException {
+      service.succeed();
+      throw new IOException("the printer is off");
+    }
+  }
+
   @AfterEach
   void close() {
     context.close();
@@ -124,6 +152,22 @@ class RollbacksTest {
     start(Undeclared.class);
     assertThat(rowsAfterAttempt()).isOne();
     assertThat(output).contains("Undeclared.on has committed after IOException", "rollbackFor");
+  }
+
+  @Test
+  void reportsCommitOfAnotherBean(CapturedOutput output) {
+    context.register(Service.class);
+    start(CallsFailingService.class);
+    assertThat(rowsAfterAttempt()).isOne();
+    assertThat(output).contains("Service.fail has committed after IOException", "rollbackFor");
+  }
+
+  @Test
+  void isQuietAboutStepThatHasSucceeded(CapturedOutput output) {
+    context.register(Service.class);
+    start(FailsAfterService.class);
+    assertThat(rowsAfterAttempt()).isOne();
+    assertThat(output).doesNotContain("has committed");
   }
 
   @Test
