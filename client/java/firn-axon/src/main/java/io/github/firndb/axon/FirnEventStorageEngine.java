@@ -160,13 +160,14 @@ public final class FirnEventStorageEngine implements EventStorageEngine {
         read = read.from(new Position(after + 1));
       }
       var removals = new RemovalCheck(firn, layout, removalLog, criteria);
+      List<LateReads> readers = readersOf(context, criteria);
       var stream =
           new SourcingStream(
               Blocking.call(read::open),
               criteria,
               mapper,
               removals,
-              marker -> guardLateRead(context, criteria, marker));
+              marker -> readers.forEach(reader -> reader.add(criteria, marker)));
       stream.peek(); // An entity without events is checked here, so polling it never blocks.
       return stream;
     } catch (RuntimeException e) {
@@ -246,17 +247,13 @@ public final class FirnEventStorageEngine implements EventStorageEngine {
     descriptor.describeProperty("prefix", layout.prefix());
   }
 
-  private void guardLateRead(
-      @Nullable ProcessingContext context, EventCriteria criteria, ConsistencyMarker marker) {
-    AppendCondition read = AppendCondition.withCriteria(criteria).withMarker(marker);
+  /** Returns the units of work with a prepared append for which a read starts. */
+  private List<LateReads> readersOf(@Nullable ProcessingContext context, EventCriteria criteria) {
     if (context == null) {
-      committing.forEach(unit -> unit.addIfOwn(read));
-      return;
+      return committing.stream().filter(unit -> unit.hasAskedFor(criteria)).toList();
     }
     LateReads reads = context.getResource(lateReadsKey);
-    if (reads != null) {
-      reads.add(read);
-    }
+    return reads == null ? List.of() : List.of(reads);
   }
 
   private static Position startOf(@Nullable TrackingToken token, Head head) {

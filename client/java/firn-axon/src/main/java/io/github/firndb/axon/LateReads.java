@@ -5,8 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.axonframework.eventsourcing.eventstore.AppendCondition;
+import org.axonframework.eventsourcing.eventstore.ConsistencyMarker;
 import org.axonframework.messaging.core.Context;
 import org.axonframework.messaging.core.unitofwork.ProcessingContext;
+import org.axonframework.messaging.eventstreaming.EventCriteria;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,21 +39,19 @@ final class LateReads {
             });
   }
 
-  void add(AppendCondition read) {
-    reads.add(read);
+  void add(EventCriteria criteria, ConsistencyMarker marker) {
+    reads.add(AppendCondition.withCriteria(criteria).withMarker(marker));
   }
 
-  /** Adds a read that came without a context, if this unit of work has asked for it. */
+  /** Tells whether a read that starts without a context may be this unit of work's. */
   @SuppressWarnings("ReferenceEquality")
-  void addIfOwn(AppendCondition read) {
-    prepared.forEach(
-        (key, before) -> {
-          if (context.getResource(key) instanceof AppendCondition current
-              && current != before
-              && Queries.includes(current.criteria(), read.criteria())) {
-            add(read);
-          }
-        });
+  boolean hasAskedFor(EventCriteria criteria) {
+    return prepared.entrySet().stream()
+        .anyMatch(
+            before ->
+                context.getResource(before.getKey()) instanceof AppendCondition current
+                    && current != before.getValue()
+                    && Queries.includes(current.criteria(), criteria));
   }
 
   List<AppendCondition> conditions() {

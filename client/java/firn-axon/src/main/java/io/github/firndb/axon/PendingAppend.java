@@ -49,6 +49,7 @@ final class PendingAppend implements EventStorageEngine.AppendTransaction<Consis
 
   private final int preparedCount;
   private final AtomicBoolean open = new AtomicBoolean(true);
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
   private final CompletableFuture<ConsistencyMarker> outcome = new CompletableFuture<>();
   private volatile List<AppendCondition> lateReads = List.of();
   private volatile @Nullable ProcessingContext unit;
@@ -120,10 +121,16 @@ final class PendingAppend implements EventStorageEngine.AppendTransaction<Consis
       outcome.completeExceptionally(
           new IllegalStateException("the append was rolled back; prepare a new one"));
     } else if (outcome.state() == Future.State.SUCCESS && sentCount > 0) {
+      warnThatEventsStay();
+    }
+  }
+
+  private void warnThatEventsStay() {
+    if (!hasWarned.getAndSet(true)) {
       logger.log(
           Level.WARNING,
-          "a unit of work failed after Firn had stored its {0} events, starting with {1};"
-              + " check whether its SQL transaction was committed",
+          "a unit of work or a SQL transaction failed after Firn had stored its {0} events,"
+              + " starting with {1}; the events stay, so check whether the SQL was committed",
           sentCount,
           events.getFirst().event().identifier());
     }
@@ -161,6 +168,7 @@ final class PendingAppend implements EventStorageEngine.AppendTransaction<Consis
     try {
       long known = knownPosition();
       Appended appended = append(parts, withoutOrigin);
+      PendingSql.unlessCommitted(this::warnThatEventsStay);
       long position = appended.position().value();
       if (appended.repeated()) {
         logRepeat(/* certain= */ position <= known);

@@ -8,6 +8,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.axonframework.messaging.core.unitofwork.ProcessingContext;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.support.DataAccessUtils;
@@ -29,15 +30,36 @@ final class PendingSql {
   private static final boolean HAS_SPRING_JPA =
       HAS_JPA && hasClass("org.springframework.orm.jpa.EntityManagerHolder");
 
+  /** The classes through which Hibernate and EclipseLink call an entity's callbacks. */
+  private static final Pattern CALLBACK_CALLERS =
+      Pattern.compile(
+          "org\\.hibernate\\.(action|(jpa\\.)?event)\\..*"
+              + "|org\\.eclipse\\.persistence\\.descriptors\\.DescriptorEventManager");
+
   private PendingSql() {}
 
   /** Flushes the transaction of this thread, or else that of the context. */
   static void flush(@Nullable ProcessingContext context) {
+    if (HAS_JPA && isInEntityCallback()) {
+      return; // The provider may be flushing, and would run its statements and callbacks again.
+    }
     if (HAS_SPRING && Spring.isInTransaction()) {
       Spring.flush();
     } else if (HAS_JPA && context != null) {
       Jpa.flush(context);
     }
+  }
+
+  /** Runs the action if this thread is in a transaction of Spring that then does not commit. */
+  static void unlessCommitted(Runnable action) {
+    if (HAS_SPRING && Spring.isInTransaction()) {
+      Spring.unlessCommitted(action);
+    }
+  }
+
+  private static boolean isInEntityCallback() {
+    return StackWalker.getInstance()
+        .walk(frames -> frames.anyMatch(f -> CALLBACK_CALLERS.matcher(f.getClassName()).matches()));
   }
 
   private static boolean hasClass(String name) {
@@ -59,6 +81,18 @@ final class PendingSql {
     static boolean isInTransaction() {
       return TransactionSynchronizationManager.isActualTransactionActive()
           && TransactionSynchronizationManager.isSynchronizationActive();
+    }
+
+    static void unlessCommitted(Runnable action) {
+      TransactionSynchronizationManager.registerSynchronization(
+          new TransactionSynchronization() {
+            @Override
+            public void afterCompletion(int status) {
+              if (status != STATUS_COMMITTED) {
+                action.run();
+              }
+            }
+          });
     }
 
     static void flush() {

@@ -28,6 +28,7 @@ import org.axonframework.messaging.core.unitofwork.SimpleUnitOfWorkFactory;
 import org.axonframework.messaging.core.unitofwork.UnitOfWork;
 import org.axonframework.messaging.eventhandling.SimpleEventBus;
 import org.axonframework.messaging.eventstreaming.EventCriteria;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -90,6 +91,24 @@ class LateReadsTest {
         });
 
     assertThat(source(engine, account(ORDER)).events()).hasSize(1);
+  }
+
+  @Test
+  void olderReadOfAnotherCommandCausesNoConflict() {
+    take(SEAT);
+    take(SEAT);
+    var other =
+        engine.source(SourcingCondition.conditionFor(EventCriteria.havingTags(account(SEAT))));
+    take(SEAT);
+    order(
+        /* loadsOrder= */ true,
+        context -> {
+          load(context, SEAT);
+          other.reduce(0, (count, entry) -> count + 1).join();
+          publish(context, "ours");
+        });
+
+    assertThat(seat()).endsWith("ours");
   }
 
   private void order(boolean loadsOrder, Consumer<ProcessingContext> handler) {

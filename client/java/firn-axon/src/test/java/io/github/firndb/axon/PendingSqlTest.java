@@ -17,6 +17,10 @@ import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.PersistenceException;
+import jakarta.persistence.PostPersist;
+import jakarta.persistence.PostUpdate;
+import jakarta.persistence.PreUpdate;
+import jakarta.persistence.Transient;
 import java.io.File;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -83,6 +87,56 @@ class PendingSqlTest {
 
     @Column(unique = true)
     String address = "";
+
+    @Transient Runnable callback = () -> {};
+
+    @PostPersist
+    @PreUpdate
+    @PostUpdate
+    void changed() {
+      callback.run();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void entityCallbacksMayPublish(boolean inUnitOfWork) {
+    var registration = new Registration();
+    registration.address = address;
+    registration.callback =
+        inUnitOfWork
+            ? () -> run(jpa, context -> publish(context, "a"))
+            : () -> store.publish(null, List.of(newEvent("a").event())).join();
+    new TransactionTemplate(jpa)
+        .executeWithoutResult(
+            status -> {
+              entities.persist(registration);
+              entities.flush();
+              registration.address += ".org";
+            });
+
+    assertThat(stored()).containsExactly("a", "a", "a");
+    assertThat(entities.find(Registration.class, registration.id).address).endsWith(".org");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void warnsOfRollbackThatItCannotForesee(boolean inUnitOfWork) {
+    Consumer<TransactionStatus> service =
+        status -> {
+          status.setRollbackOnly();
+          if (inUnitOfWork) {
+            run(jpa, context -> publish(context, "a"));
+          } else {
+            store.publish(null, List.of(newEvent("a").event())).join();
+          }
+        };
+
+    assertThat(Fixtures.logOf(() -> new TransactionTemplate(jpa).executeWithoutResult(service)))
+        .singleElement()
+        .asString()
+        .contains("WARNING", "the events stay");
+    assertThat(stored()).containsExactly("a");
   }
 
   @ParameterizedTest
