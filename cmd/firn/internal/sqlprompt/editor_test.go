@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/nyaosorg/go-readline-ny/keys"
@@ -127,6 +128,10 @@ func TestKeys(t *testing.T) {
 		"Alt-Backspace":            {"a b|\x1b\x7f|c;\r", "a c"},
 		"unmarked tabs":            {"sel\t'\t';\r\tb;\r", "sel\t'\t'|b"},
 		"a read that ends at tab":  {strings.Repeat(" ", 99) + "sel\t|1;\r", "sel\t1"},
+		"a tab in a string":        {"'a\t|b''|\t|' 'c' rev|\t|;\r", "'a\tb''\t' 'c' revision"},
+		"editing a match":          {"123;\r|\x12|12|\x1b[D|\x1b[D|9|\r", "123|1293"},
+		"Escape takes a match":     {"123;\r|\x12|12|\x1b|\r", "123|123"},
+		"a search without a match": {"a;\r|bd\x02|\x12|z|\r|c|\x05;\r", "a|bcd"},
 		"Ctrl-V":                   {"'|\x16|\t|';\r", "'\t'"},
 		"marked paste":             {marked("a;\r\nsel\t\rb;\r") + "|\r", "a|sel\t\nb"},
 		"marked paste waits":       {marked("a;\nb;\n") + "|\x03", ""},
@@ -142,6 +147,24 @@ func TestKeys(t *testing.T) {
 			newTestEditor(t, 80).want(strings.Split(test.keys, "|"), want...)
 		})
 	}
+}
+
+func TestBracketAfterEscapeAndAPauseIsText(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for pause, want := range map[time.Duration]string{time.Second: "'a[Db'", time.Millisecond: "'b'a"} {
+			in, typist := io.Pipe()
+			go func() {
+				_, _ = io.WriteString(typist, "'a\x1b")
+				time.Sleep(pause)
+				_, _ = io.WriteString(typist, "[Db'\x05;\r")
+			}()
+			e := newTestEditor(t, 80)
+			e.keyboard = keyboard{in: in, gapMax: sequenceGapMax}
+			if got, err := e.read(t.Context()); err != nil || !slices.Equal(got, []string{want}) {
+				t.Errorf("after %v, %q ran (%v), want %q", pause, got, err, want)
+			}
+		}
+	})
 }
 
 func TestScreen(t *testing.T) {

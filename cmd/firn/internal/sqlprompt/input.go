@@ -44,6 +44,13 @@ func Split(text string) (inputs []string, complete bool) {
 	}
 }
 
+// endsInString reports whether a text ends inside single quotes.
+func endsInString(text string) bool {
+	return slices.ContainsFunc(lexer.Lex(text+"'"), func(t token.Token) bool {
+		return t.Kind == token.STRING && t.End == len(text)+1
+	})
+}
+
 // endsInComment is for a text without tokens. SQLite accepts a comment that is never closed.
 func endsInComment(text string) bool {
 	tokens := lexer.Lex(text + "\n;")

@@ -5,6 +5,7 @@ import (
 	"context"
 	"io"
 	"strings"
+	"time"
 	"unicode/utf8"
 )
 
@@ -14,18 +15,22 @@ const (
 
 	// typedBytesMax is the most that a person types between two reads. A longer read is a paste.
 	typedBytesMax = 64
+
+	// sequenceGapMax is the longest pause within an escape sequence, as in GNU Readline.
+	sequenceGapMax = 500 * time.Millisecond
 )
 
 // keyPress is either a key's control character or escape sequence, or text to insert.
 type keyPress struct{ code, text string }
 
-// keyboard divides the terminal's bytes into keys and text. It needs no timer: an unfinished
-// character or escape sequence waits for its next byte.
+// keyboard divides the terminal's bytes into keys and text. An unfinished character or escape
+// sequence waits for its next byte.
 type keyboard struct {
 	in      io.Reader
-	pending []byte // read, but not yet returned
-	isPaste bool   // the last read was too long to have been typed
-	afterCR bool   // the last key was a carriage return, which a line feed may follow
+	gapMax  time.Duration // after a longer pause, a [ that follows Escape is text; 0: never
+	pending []byte        // read, but not yet returned
+	isPaste bool          // the last read was too long to have been typed
+	afterCR bool          // the last key was a carriage return, which a line feed may follow
 	// replaced is set when U+FFFD was returned for a NUL or for bytes that are not UTF-8.
 	replaced bool
 }
@@ -74,12 +79,13 @@ func (k *keyboard) text(text string) keyPress {
 
 // escape reads the Escape key, a key with Alt, an escape sequence, or a marked paste.
 func (k *keyboard) escape(ctx context.Context) (keyPress, error) {
-	cameAlone := len(k.pending) == 1
+	cameAlone, start := len(k.pending) == 1, time.Now()
 	if err := k.need(ctx, 2); err != nil {
 		return keyPress{}, err
 	}
+	hasPaused := cameAlone && k.gapMax > 0 && time.Since(start) > k.gapMax
 	switch second := k.pending[1]; {
-	case second == '[':
+	case second == '[' && !hasPaused:
 		return k.sequence(ctx)
 	case cameAlone:
 	case second == 'O':

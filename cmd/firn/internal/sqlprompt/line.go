@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -21,6 +22,9 @@ var synonyms = map[string]string{
 	"\x1bOF": keys.End, "\x1b[4~": keys.End, "\x1b[8~": keys.End,
 	"\x1b[1;3C": keys.CtrlRight, "\x1b[1;3D": keys.CtrlLeft,
 }
+
+// searchKeys are those that the library's search knows.
+var searchKeys = []string{keys.Enter, keys.Backspace, keys.CtrlH, keys.CtrlR, keys.CtrlS, keys.CtrlC, keys.CtrlG}
 
 // Text reaches the library under these codes, which no terminal sends.
 const (
@@ -57,7 +61,9 @@ type line struct {
 	drawnWidth int
 	hasDraft   bool
 	hasReadKey bool
-	inCommand  bool   // a command of the library reads keys itself
+	inCommand  bool // a command of the library reads keys itself
+	inSearch   bool
+	nextKey    string // has ended a search, and is still to be obeyed
 	text       string // read, but not yet inserted
 }
 
@@ -86,22 +92,20 @@ func (l *line) edit() (err error) {
 
 func (l *line) bindKeys() {
 	bind := func(code keys.Code, command readline.AnonymousCommand) { l.library.BindKey(code, command) }
-	bind(draftKey, func(_ context.Context, b *readline.Buffer) readline.Result {
-		if l.draft.String() != "" {
-			b.InsertString(0, l.draft.String())
-			b.Cursor = utf8.RuneCountInString(l.draft.before)
-		}
-		return readline.CONTINUE
-	})
+	bind(draftKey, l.insertDraft)
 	bind(insertKey, l.insert)
 	bind(keys.CtrlI, l.complete)
 	bind(keys.CtrlC, func(context.Context, *readline.Buffer) readline.Result { return readline.INTR })
 	for _, code := range []keys.Code{keys.CtrlR, keys.CtrlQ, keys.CtrlV} {
 		command := l.library.LookupCommand(string(code))
 		bind(code, func(ctx context.Context, b *readline.Buffer) readline.Result {
-			l.inCommand = true
-			defer func() { l.inCommand = false }()
-			return command.Call(ctx, b)
+			l.inCommand, l.inSearch = true, code == keys.CtrlR
+			defer func() { l.inCommand, l.inSearch = false, false }()
+			result := command.Call(ctx, b)
+			if len(b.Buffer) == 0 { // the search has found nothing, and has replaced the line with that
+				l.insertDraft(ctx, b)
+			}
+			return result
 		})
 	}
 	if l.earlier == "" {
@@ -116,6 +120,14 @@ func (l *line) bindKeys() {
 	}
 }
 
+func (l *line) insertDraft(_ context.Context, b *readline.Buffer) readline.Result {
+	if l.draft.String() != "" {
+		b.InsertString(0, l.draft.String())
+		b.Cursor = utf8.RuneCountInString(l.draft.before)
+	}
+	return readline.CONTINUE
+}
+
 func (l *line) insert(_ context.Context, b *readline.Buffer) readline.Result {
 	text := l.text
 	l.text = ""
@@ -128,7 +140,12 @@ func (l *line) insert(_ context.Context, b *readline.Buffer) readline.Result {
 }
 
 // complete inserts as much as all offers share. If that is nothing new, it lists them.
+// In a string, a tab is text.
 func (l *line) complete(ctx context.Context, b *readline.Buffer) readline.Result {
+	if endsInString(l.earlier + l.draft.before) {
+		l.text = "\t"
+		return l.insert(ctx, b)
+	}
 	ctx, cancel := context.WithTimeout(ctx, l.timeout)
 	defer cancel()
 	typed, offers := complete(ctx, l.schema, l.earlier+l.draft.before, l.draft.after)
@@ -163,6 +180,10 @@ func (l *line) GetKey() (string, error) {
 		l.hasDraft = true
 		return draftKey, nil
 	}
+	if key := l.nextKey; key != "" {
+		l.nextKey = ""
+		return key, nil
+	}
 	for l.text == "" {
 		press, err := l.keyboard.next(l.ctx)
 		if err != nil && l.inCommand { // the search would print the error, and the next read repeats it
@@ -178,6 +199,12 @@ func (l *line) GetKey() (string, error) {
 		}
 		if code, ok := synonyms[press.code]; ok {
 			press.code = code
+		}
+		if l.inSearch && press.code != "" && !slices.Contains(searchKeys, press.code) {
+			if l.isBound(press.code) {
+				l.nextKey = press.code
+			}
+			return keys.Enter, nil // takes the match, as any other key does in Emacs
 		}
 		if l.wants(press.code) {
 			return press.code, nil
@@ -196,6 +223,10 @@ func (l *line) wants(code string) bool {
 	if l.inCommand { // Ctrl-V inserts any control character, but SQL cannot contain a NUL
 		return len(code) == 1 && code != "\x00"
 	}
+	return l.isBound(code)
+}
+
+func (l *line) isBound(code string) bool {
 	_, isUnbound := l.library.LookupCommand(code).(readline.SelfInserter)
 	return !isUnbound
 }

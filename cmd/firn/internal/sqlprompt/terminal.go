@@ -35,7 +35,7 @@ func Open(schema Schema, timeout time.Duration, prompt func() string) (*Terminal
 	}
 	signal.Notify(t.cancelled, CancelSignals...)
 	t.editor = &editor{
-		keyboard: keyboard{in: stdin{}}, out: os.Stdout, schema: schema, timeout: timeout, prompt: prompt,
+		keyboard: keyboard{in: stdin{}, gapMax: sequenceGapMax}, out: os.Stdout, schema: schema, timeout: timeout, prompt: prompt,
 		columns: func() int {
 			columns, _, _ := term.GetSize(int(os.Stdout.Fd()))
 			return columns
