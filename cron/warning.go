@@ -7,6 +7,9 @@ import (
 	"strings"
 )
 
+// wildcard is the bit with which the library marks a field that has a *.
+const wildcard = 1 << 63
+
 // weekOfMonth numbers the days of the month that hold the nth occurrence of each weekday.
 var weekOfMonth = map[string]int{"1-7": 1, "8-14": 2, "15-21": 3, "22-28": 4}
 
@@ -25,9 +28,7 @@ func (c *calendar) bothDayFieldsWarning() string {
 	}
 	days, weekdays := fields[dayField], fields[weekdayField]
 	everyDay, everyWeekday := c.spec.Dom&allDays == allDays, c.spec.Dow&allWeekdays == allWeekdays
-	isWildcard := func(field string) bool { return field[0] == '*' || field[0] == '?' }
-	bothMustMatch := isWildcard(days) || isWildcard(weekdays)
-	if bothMustMatch {
+	if bothMustMatch := (c.spec.Dom|c.spec.Dow)&wildcard != 0; bothMustMatch {
 		if everyDay || everyWeekday {
 			return ""
 		}
@@ -37,7 +38,7 @@ func (c *calendar) bothDayFieldsWarning() string {
 	if everyDay && everyWeekday {
 		return ""
 	}
-	remedy := "if you mean only one of them, write * for the other, and for the first Monday of a month write * and MON#1"
+	remedy := "if you mean that, two schedules say it without this warning; otherwise write * in one field, where a weekday such as FRI#2 is the second Friday"
 	isOneWeekday := bits.OnesCount64(c.spec.Dow&allWeekdays) == 1 && !strings.ContainsAny(weekdays, ",-/#")
 	if week := weekOfMonth[days]; week != 0 && isOneWeekday {
 		fields[dayField], fields[weekdayField] = "*", fmt.Sprintf("%s#%d", weekdays, week)

@@ -16,13 +16,13 @@ func TestWarningOfBothDayFields(t *testing.T) {
 	for expression, want := range map[string]string{
 		"0 9 1-7 * MON":     `either the day of the month 1-7 or the weekday MON matches, as in a crontab; for only the day that matches both, write "0 9 * * MON#1"`,
 		" 0 9  15-21 * 7 ":  `write "0 9 * * 7#3"`,
-		"0 9 1-7 * MON-FRI": "write * and MON#1",
-		"0 9 1-7 * MON#2":   "write * and MON#1",
+		"0 9 1-7 * MON-FRI": "two schedules",
+		"0 9 1-7 * MON#2":   "two schedules",
 		"0 6 13 * FRI":      "either the day of the month 13 or the weekday FRI",
 		"0 6 L * FRI#L":     "either the day of the month L or the weekday FRI#L",
 		"0 6 1-31 * MON":    "either",
 		"0 6 1 * 0-6":       "either",
-		"0 6 31 * MON":      "MON#1. Also, its cron expression leaves out the months",
+		"0 6 31 * MON":      "second Friday. Also, its cron expression leaves out the months",
 		"0 6 */2 * MON":     "only where both the day of the month */2 and the weekday MON match",
 		"0 6 1 * */2":       "only where both",
 		"0 6 1-31 * 0-6":    "",
@@ -30,6 +30,8 @@ func TestWarningOfBothDayFields(t *testing.T) {
 		"0 6 ? * MON":       "",
 		"0 6 */1 * MON":     "",
 		"0 6 30L * ?":       "",
+		"0 9 1,* * MON":     "",
+		"0 9 1 * MON,*":     "",
 		"@weekly":           "",
 	} {
 		if got := warningOf(expression); !strings.Contains(got, want) || want == "" && got != "" {
