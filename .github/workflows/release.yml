@@ -53,22 +53,24 @@ jobs:
           gh release upload "$GITHUB_REF_NAME" --clobber dist/*
           gh release edit "$GITHUB_REF_NAME" --draft=false
 
-  # One job for each registry, so that one can be run again alone. docs/internals/releasing.md names the secrets.
+  # One job for each registry, so that one can be run again alone. docs/internals/releasing.md names the settings.
   publish:
     needs: release
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     environment: registries
+    permissions:
+      contents: read
+      id-token: write # npm's trusted publishing
     strategy:
       fail-fast: false
       matrix:
         include:
-          - { registry: pypi, token: PYPI_TOKEN }
-          - { registry: npm, token: NPM_TOKEN }
-          - { registry: maven, token: MAVEN_CENTRAL_TOKEN }
+          - { registry: pypi, setting: PYPI_TOKEN }
+          - { registry: npm, setting: NPM_TRUSTED }
+          - { registry: maven, setting: MAVEN_CENTRAL_TOKEN }
     env:
       REGISTRY: ${{ matrix.registry }}
-      HAS_TOKEN: ${{ secrets[matrix.token] != '' }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -81,12 +83,20 @@ jobs:
           cd dist && sha256sum --check --quiet SHA256SUMS
       - if: matrix.registry == 'pypi'
         run: pipx install twine==7.0.0
+      - if: matrix.registry == 'npm'
+        uses: actions/setup-node@v5
+        with:
+          node-version: 24 # its npm can use trusted publishing
+          package-manager-cache: false
       - name: Publish
-        if: env.HAS_TOKEN == 'true'
         env:
-          REGISTRY_TOKEN: ${{ secrets[matrix.token] }}
+          SETTING: ${{ matrix.setting }}
+          REGISTRY_TOKEN: ${{ secrets[matrix.setting] || vars[matrix.setting] }}
           SIGNING_KEY: ${{ matrix.registry == 'maven' && secrets.MAVEN_SIGNING_KEY || '' }}
           SIGNING_PASSPHRASE: ${{ matrix.registry == 'maven' && secrets.MAVEN_SIGNING_PASSPHRASE || '' }}
-        run: deploy/publish "$REGISTRY" dist
-      - if: env.HAS_TOKEN != 'true'
-        run: echo "::warning::Nothing was published to $REGISTRY, because the secret ${{ matrix.token }} is not set."
+        run: |
+          if [ -n "$REGISTRY_TOKEN" ]; then
+            deploy/publish "$REGISTRY" dist
+          else
+            echo "::warning::Nothing was published to $REGISTRY, because $SETTING is not set."
+          fi

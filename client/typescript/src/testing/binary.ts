@@ -4,9 +4,6 @@ import { resolve } from "node:path";
 const target = `${process.platform}-${process.arch}`;
 const program = process.platform === "win32" ? "firn.exe" : "firn";
 
-/** The npm package that has the server for this machine. */
-export const serverPackage = `@firndb/server-${target}`;
-
 /** FIRN_BIN, or else the server package's binary, or else `firn` in the PATH. */
 export function findBinary(): string {
   // A linked client, or one that a workspace shares, does not see the project's own packages.
@@ -18,7 +15,7 @@ function packaged(from: string): string | undefined {
   // With pnpm and Yarn, only @firndb/cli sees its own dependencies.
   const command = resolveFrom(from, "@firndb/cli/package.json");
   return (
-    resolveFrom(from, `${serverPackage}/bin/${program}`) ??
+    resolveFrom(from, `@firndb/server-${target}/bin/${program}`) ??
     resolveFrom(command ?? from, `@firndb/cli-${target}/bin/${program}`)
   );
 }
