@@ -62,17 +62,24 @@ final class Rollbacks implements WorkerMethod.Caller {
     return rollbacks;
   }
 
-  /** Adds the advice inside the transaction. That needs a proxy that is not frozen. */
+  /**
+   * Adds the advice directly inside the transaction, where it sees the same exception, whatever
+   * other advice catches or wraps. That needs a proxy that is not frozen.
+   */
   private static boolean advise(@Nullable Object bean) {
     if (!(bean instanceof Advised proxy)) {
       return false;
     }
-    if (Stream.of(proxy.getAdvisors())
-        .noneMatch(advisor -> advisor.getAdvice() instanceof TransactionInterceptor)) {
+    int transaction =
+        Stream.of(proxy.getAdvisors())
+            .map(advisor -> advisor.getAdvice() instanceof TransactionInterceptor)
+            .toList()
+            .indexOf(true);
+    if (transaction < 0) {
       return advise(AopProxyUtils.getSingletonTarget(bean));
     }
     if (!proxy.isFrozen() && proxy.indexOf(ADVICE) < 0) {
-      proxy.addAdvice(ADVICE);
+      proxy.addAdvice(transaction + 1, ADVICE);
     }
     return proxy.indexOf(ADVICE) >= 0;
   }

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.github.firndb.Payload;
 import io.github.firndb.group.Delivery;
 import java.io.IOException;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.autoproxy.AbstractAutoProxyCreator;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -155,6 +157,22 @@ class RollbacksTest {
   }
 
   @Test
+  void commitsWhenOtherAdviceHasCaughtTheException() throws Exception {
+    start(Declared.class);
+    MethodInterceptor fallback =
+        call -> {
+          try {
+            return call.proceed();
+          } catch (IOException e) {
+            return null;
+          }
+        };
+    ((Advised) context.getBean(Declared.class)).addAdvice(fallback);
+    attempt();
+    assertThat(rows()).isOne();
+  }
+
+  @Test
   void reportsCommitOfAnotherBean(CapturedOutput output) {
     context.register(Service.class);
     start(CallsFailingService.class);
@@ -174,8 +192,7 @@ class RollbacksTest {
   void refusesDeclaredCommitThatItCannotPrevent() {
     freezeProxies();
     start(Declared.class);
-    assertThatThrownBy(this::rowsAfterAttempt)
-        .hasMessageContaining("would commit after IOException");
+    assertThatThrownBy(this::attempt).hasMessageContaining("would commit after IOException");
   }
 
   private void freezeProxies() {
@@ -193,9 +210,12 @@ class RollbacksTest {
   }
 
   @SuppressWarnings("NullAway") // the methods ignore their delivery
+  private void attempt() throws Exception {
+    WorkerMethod.findAll(context.getBeanFactory()).get(0).handle(null);
+  }
+
   private int rowsAfterAttempt() {
-    WorkerMethod worker = WorkerMethod.findAll(context.getBeanFactory()).get(0);
-    assertThatThrownBy(() -> worker.handle(null)).hasStackTraceContaining("the printer is off");
+    assertThatThrownBy(this::attempt).hasStackTraceContaining("the printer is off");
     return rows();
   }
 
