@@ -120,6 +120,30 @@ class KotlinClassesTest {
 
     class PlainWithId(val id: Id)
 
+    class Money(private val cents: Long = 0, val currency: String)
+
+    class Noted(private val note: String?, val currency: String)
+
+    open class Counting {
+        private var count = 0
+    }
+
+    data class Counted(val a: Int) : Counting()
+
+    enum class Plan(val size: UInt) { SMALL(1u) }
+
+    data class Planned(val plan: Plan, @JvmField val seats: Int) {
+        @JsonIgnore private val twice = 2 * seats
+    }
+
+    data class Cached @JsonCreator constructor(@param:JsonProperty("a") val a: Int) {
+        private val cache = mutableListOf(a)
+    }
+
+    private data object Gone
+
+    data class Door(val isOpen: Boolean)
+
     companion object {
         @JvmField @RegisterExtension
         val store = FirnExtension()
@@ -145,6 +169,9 @@ class KotlinClassesTest {
         Renamed(1) to """{"b":1}""",
         Priced(Cents(1), null) to """{"price":1,"inner":null}""",
         Created(1) to """{"cents":1}""",
+        Planned(Plan.SMALL, 2) to """{"plan":"SMALL","seats":2}""",
+        Cached(1) to """{"a":1}""",
+        Gone to "{}",
         Holder("a") to """{"items":"a"}""",
     )
         .map { (value, json) ->
@@ -158,6 +185,9 @@ class KotlinClassesTest {
         Inheriting(1) to "primary constructor",
         PrivateBody(1) to "without \"id\"",
         Hidden() to "make the property public",
+        Money(500, "EUR") to "without \"cents\"",
+        Noted("a", "EUR") to "without \"note\"",
+        Counted(1) to "without \"count\"",
         Id("a") to "value class",
         WithId(Id("a")) to "value class",
         WithIds(listOf(Id("a"))) to "value class",
@@ -236,6 +266,7 @@ class KotlinClassesTest {
             .containsExactly("Opened", "Closed", "Frozen", "Limited", "Renamed")
         assertThat(events.map { it.data() }).startsWith(Opened("ann", null), Closed, Frozen, Limit(50))
         assertThat(events[1].data()).isSameAs(Closed)
+        assertThat(decode("{}", Gone::class.java)).isSameAs(Gone)
         assertThat(events[4].data()).isInstanceOf(Other::class.java)
         assertThat(firn.read("account-1").`as`(Skipped::class.java).first().data()).isSameAs(Skipped)
     }
@@ -265,7 +296,7 @@ class KotlinClassesTest {
     /** Runs in a class loader that lacks the module. */
     class WithoutModule : Function<Int, String?> {
         private val values =
-            listOf(Recorded(true, "a"), Recorded(true, null), Opened("ann", null), Defaults(1, null))
+            listOf(Recorded(true, "a"), Recorded(true, null), Opened("ann", null), Defaults(1, null), Door(true))
 
         override fun apply(index: Int) = runCatching { String(EventClasses.encode(values[index], Codec.detect())) }
             .getOrElse { it.message }
@@ -284,7 +315,7 @@ class KotlinClassesTest {
                 loader.loadClass(WithoutModule::class.java.name).getConstructor().newInstance()
                     as Function<Int, String>
             assertThat(encode.apply(0)).isEqualTo("""{"isOpen":true,"note":"a","count":3}""")
-            for (index in 1..3) {
+            for (index in 1..4) {
                 assertThat(encode.apply(index)).contains("add the dependency", "jackson-module-kotlin")
             }
         }

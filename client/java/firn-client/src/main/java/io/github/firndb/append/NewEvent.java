@@ -41,7 +41,7 @@ public final class NewEvent implements Part {
    */
   public static NewEvent of(String stream, Object data) {
     Class<?> dataClass = requireNonNull(data, "data").getClass();
-    boolean isRecord = dataClass.isRecord() || KotlinClasses.isData(dataClass);
+    boolean isRecord = KotlinClasses.isRecordOrData(dataClass);
     boolean isDeclared = isRecord || dataClass.isAnnotationPresent(EventType.class);
     boolean isWrapper = data instanceof Event || data instanceof Part;
     if (!isDeclared || isWrapper) {

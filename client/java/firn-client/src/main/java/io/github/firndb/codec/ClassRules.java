@@ -1,9 +1,13 @@
 package io.github.firndb.codec;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.github.firndb.internal.KotlinClasses;
 import java.io.Serializable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -15,6 +19,9 @@ import java.util.stream.Stream;
  * @param hasKotlinModule whether the mapper has it; if not, Kotlin's classes follow Java's rules
  */
 record ClassRules(String kotlinModule, boolean hasKotlinModule) implements Serializable {
+  private static final String IF_PUBLIC =
+      "If it is public, rename it, or enable KotlinPropertyNameAsImplicitName in your own mapper";
+
   Component component(Member creator, int index) {
     Component component = Component.of(creator, index);
     return appliesKotlin(creator.getDeclaringClass())
@@ -32,25 +39,35 @@ record ClassRules(String kotlinModule, boolean hasKotlinModule) implements Seria
     } else if (isParameter || !hasKotlinModule || !KotlinClasses.isData(owner)) {
       return false;
     }
-    boolean hasField =
-        Stream.<Class<?>>iterate(owner, type -> type != null, Class::getSuperclass)
-            .flatMap(type -> KotlinClasses.fields(type).stream())
-            .anyMatch(field -> field.getName().equals(property));
-    if (hasField) {
+    if (allFields(owner).anyMatch(field -> field.getName().equals(property))) {
       throw outsideCreator(owner, property);
     }
     return true;
   }
 
-  /** Refuses a data class with a property that Jackson does not see. */
-  void refuseHidden(Class<?> owner, List<String> written, Set<String> ignored) {
-    for (Field field : KotlinClasses.fields(owner)) {
-      boolean isHidden = !written.contains(field.getName()) && !ignored.contains(field.getName());
-      if (isHidden && KotlinClasses.isData(owner)) {
-        throw new IllegalArgumentException(
-            "%s would be stored without \"%s\"; make the property public, or use @JsonIgnore"
-                .formatted(owner.getName(), field.getName()));
+  /**
+   * Refuses a class with a property that Jackson does not write, and that would be read as null or
+   * as a default value. A data class is all of its properties, unless a creator says otherwise.
+   *
+   * @param written the names of the properties that Jackson writes
+   * @param optional the names of the creator's parameters that the data may lack
+   */
+  void refuseHidden(
+      Class<?> owner, List<String> written, List<String> optional, Set<String> ignored) {
+    List<String> hidden = new ArrayList<>(optional);
+    boolean isAllStored = KotlinClasses.isData(owner) && !hasJsonCreator(owner);
+    for (Field field : allFields(owner).toList()) {
+      if (Modifier.isPublic(field.getModifiers()) || field.isAnnotationPresent(JsonIgnore.class)) {
+        hidden.remove(field.getName());
+      } else if (isAllStored) {
+        hidden.add(field.getName());
       }
+    }
+    hidden.removeIf(name -> written.contains(name) || ignored.contains(name));
+    if (!hidden.isEmpty()) {
+      throw new IllegalArgumentException(
+          "%s would be stored without \"%s\"; make the property public, or use @JsonIgnore. %s"
+              .formatted(owner.getName(), hidden.get(0), IF_PUBLIC));
     }
   }
 
@@ -80,10 +97,22 @@ record ClassRules(String kotlinModule, boolean hasKotlinModule) implements Seria
 
   /** Returns the end of the message for a null that a class refuses. */
   String notNullable(Class<?> type) {
-    if (lacksModule(type)) {
-      return "not @Nullable; for ? and default values, " + addModule();
-    }
-    return KotlinClasses.isKotlin(type) ? "not nullable" : "not @Nullable";
+    return appliesKotlin(type) ? "not nullable" : "not @Nullable";
+  }
+
+  /** Returns an addition to the message for data that does not fit a class. */
+  String hint(Class<?> type) {
+    return lacksModule(type) ? "; for Kotlin's ?, default values and names, " + addModule() : "";
+  }
+
+  private static Stream<Field> allFields(Class<?> owner) {
+    return Stream.<Class<?>>iterate(owner, type -> type != null, Class::getSuperclass)
+        .flatMap(type -> KotlinClasses.fields(type).stream());
+  }
+
+  private static boolean hasJsonCreator(Class<?> owner) {
+    return Stream.of(owner.getDeclaredConstructors())
+        .anyMatch(constructor -> constructor.isAnnotationPresent(JsonCreator.class));
   }
 
   private boolean lacksModule(Class<?> type) {

@@ -18,7 +18,9 @@ record FieldPath(List<String> steps) {
   }
 
   /** Explains a mismatch without Jackson's message, which quotes values that may be personal. */
-  CodecException mismatch(byte[] data, @Nullable Class<?> expected, String notNullable) {
+  CodecException mismatch(
+      byte[] data, @Nullable Class<?> expected, ClassRules rules, Class<?> type) {
+    String notNullable = rules.notNullable(type) + rules.hint(type);
     Json value;
     try {
       value = Json.parse(data);
@@ -41,7 +43,7 @@ record FieldPath(List<String> steps) {
     } else if (expected.isEnum()) {
       return failure("expected one of " + Arrays.toString(expected.getEnumConstants()), null);
     }
-    return failure("the value does not fit " + expected.getSimpleName(), null);
+    return failure("the value does not fit " + expected.getSimpleName() + rules.hint(type), null);
   }
 
   private static boolean isIndex(String step, List<Json> items) {

@@ -117,7 +117,7 @@ public final class Jackson2Codec implements Codec {
     static void register(ObjectMapper mapper) {
       mapper.registerModule(
           new KotlinModule.Builder()
-              .enable(KotlinFeature.SingletonSupport)
+              .disable(KotlinFeature.SingletonSupport)
               .enable(KotlinFeature.KotlinPropertyNameAsImplicitName)
               .build());
     }
@@ -174,10 +174,10 @@ public final class Jackson2Codec implements Codec {
   private CodecException explain(JsonMappingException e, byte[] json, Class<?> type) {
     Throwable cause = e.getCause();
     if (e instanceof UnrecognizedPropertyException unknown) {
-      return path(e)
-          .failure(unknown.getReferringClass().getSimpleName() + " has no such field", null);
+      String name = unknown.getReferringClass().getSimpleName();
+      return path(e).failure(name + " has no such field" + rules.hint(type), null);
     } else if (e instanceof MismatchedInputException mismatch) {
-      return path(e).mismatch(json, mismatch.getTargetType(), rules.notNullable(type));
+      return path(e).mismatch(json, mismatch.getTargetType(), rules, type);
     } else if (e instanceof ValueInstantiationException rejected && cause != null) {
       String name = rejected.getType().getRawClass().getSimpleName();
       return path(e).failure(name + " rejects the value: " + cause.getMessage(), cause);

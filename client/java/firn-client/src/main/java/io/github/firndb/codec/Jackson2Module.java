@@ -42,9 +42,9 @@ import io.github.firndb.internal.KotlinClasses;
 import io.github.firndb.json.Json;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -192,13 +192,12 @@ final class Jackson2Module extends SimpleModule {
       }
       ValueInstantiator creator = builder.getValueInstantiator();
       rules.checkReadable(bean.getBeanClass(), creator.canInstantiate());
-      if (rules.appliesKotlin(bean.getBeanClass()) && creator.canCreateFromObjectWith()) {
+      Object singleton = KotlinClasses.instance(bean.getBeanClass());
+      if (singleton != null) {
+        builder.setValueInstantiator(new SingletonCreator(creator, singleton));
+      } else if (rules.appliesKotlin(bean.getBeanClass()) && creator.canCreateFromObjectWith()) {
         builder.setValueInstantiator(new RequiredCheck(creator));
-        Stream<String> written =
-            bean.findProperties().stream()
-                .filter(BeanPropertyDefinition::couldSerialize)
-                .map(BeanPropertyDefinition::getInternalName);
-        rules.refuseHidden(bean.getBeanClass(), written.toList(), bean.getIgnoredPropertyNames());
+        refuseHidden(bean);
       }
       builder
           .getProperties()
@@ -248,11 +247,41 @@ final class Jackson2Module extends SimpleModule {
       };
     }
 
+    private void refuseHidden(BeanDescription bean) {
+      List<String> written = new ArrayList<>();
+      List<String> optional = new ArrayList<>();
+      for (BeanPropertyDefinition property : bean.findProperties()) {
+        if (property.couldSerialize()) {
+          written.add(property.getInternalName());
+        } else if (property.hasConstructorParameter() && !property.isRequired()) {
+          optional.add(property.getInternalName());
+        }
+      }
+      rules.refuseHidden(bean.getBeanClass(), written, optional, bean.getIgnoredPropertyNames());
+    }
+
     private static JsonDeserializer<?> exact(Class<?> type, JsonDeserializer<?> original) {
       Function<Json, ?> reader = Scalars.reader(type);
       return reader != null && isBuiltIn(original)
           ? new ExactReader(type, reader, original)
           : original;
+    }
+  }
+
+  /** Kotlin's module cannot read a private object, and by default copies one in Jackson 2. */
+  private static final class SingletonCreator extends ValueInstantiator.Delegating {
+    private static final long serialVersionUID = 1;
+
+    private final transient Object instance;
+
+    SingletonCreator(ValueInstantiator creator, Object instance) {
+      super(creator);
+      this.instance = instance;
+    }
+
+    @Override
+    public Object createUsingDefault(DeserializationContext context) {
+      return instance;
     }
   }
 

@@ -54,7 +54,11 @@ public final class Jackson3Codec implements Codec {
             .disable(
                 EnumFeature.READ_ENUMS_USING_TO_STRING, EnumFeature.WRITE_ENUMS_USING_TO_STRING);
     if (Libraries.link(KOTLIN)) {
-      Kotlin.register(mapper);
+      try {
+        Kotlin.register(mapper);
+      } catch (LinkageError unusable) {
+        // Java's classes do not need it, and the error for a Kotlin class names it.
+      }
     }
     return create(mapper.build());
   }
@@ -117,8 +121,11 @@ public final class Jackson3Codec implements Codec {
   /** Is loaded only if the module is present. */
   private static final class Kotlin {
     static void register(JsonMapper.Builder mapper) {
-      // Its own check would refuse a null in List<List<String?>>.
-      mapper.addModule(new KotlinModule.Builder().disable(KotlinFeature.StrictNullChecks).build());
+      mapper.addModule(
+          new KotlinModule.Builder()
+              .disable(KotlinFeature.StrictNullChecks) // it refuses a null in List<List<String?>>
+              .disable(KotlinFeature.SingletonSupport)
+              .build());
     }
   }
 
@@ -172,10 +179,10 @@ public final class Jackson3Codec implements Codec {
   private CodecException explain(JacksonException e, byte[] json, Class<?> type) {
     Throwable cause = e.getCause();
     if (e instanceof UnrecognizedPropertyException unknown) {
-      return path(e)
-          .failure(unknown.getReferringClass().getSimpleName() + " has no such field", null);
+      String name = unknown.getReferringClass().getSimpleName();
+      return path(e).failure(name + " has no such field" + rules.hint(type), null);
     } else if (e instanceof MismatchedInputException mismatch) {
-      return path(e).mismatch(json, mismatch.getTargetType(), rules.notNullable(type));
+      return path(e).mismatch(json, mismatch.getTargetType(), rules, type);
     } else if (e instanceof ValueInstantiationException rejected && cause != null) {
       String name = rejected.getType().getRawClass().getSimpleName();
       return path(e).failure(name + " rejects the value: " + cause.getMessage(), cause);

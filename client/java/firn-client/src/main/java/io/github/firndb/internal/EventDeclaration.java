@@ -30,7 +30,7 @@ record EventDeclaration(String type, int schema) {
           name + " only represents events that cannot be read; pass an event's own class");
     }
     EventType declared = eventClass.getAnnotation(EventType.class);
-    if (declared == null && (eventClass.isRecord() || KotlinClasses.isData(eventClass))) {
+    if (declared == null && KotlinClasses.isRecordOrData(eventClass)) {
       return new EventDeclaration(eventClass.getSimpleName(), 1);
     }
     if (declared == null || Modifier.isAbstract(eventClass.getModifiers())) {

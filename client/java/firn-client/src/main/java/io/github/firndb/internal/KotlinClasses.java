@@ -5,6 +5,7 @@ import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Recognises Kotlin's classes by what its compiler generates, without its libraries. */
 public final class KotlinClasses {
@@ -32,6 +33,11 @@ public final class KotlinClasses {
     return IS_DATA.get(type);
   }
 
+  /** Reports whether the class is a record, or what Kotlin has in its place. */
+  public static boolean isRecordOrData(Class<?> type) {
+    return type.isRecord() || isData(type);
+  }
+
   /** Returns the fields of a class's own properties, without those of delegates such as lazy. */
   public static List<Field> fields(Class<?> type) {
     return Stream.of(type.getDeclaredFields())
@@ -42,7 +48,7 @@ public final class KotlinClasses {
 
   /** Refuses a class that Jackson would store in its internal form, or read without checks. */
   public static void checkStorable(Class<?> type) {
-    if (!isKotlin(type)) {
+    if (!isKotlin(type) || Enum.class.isAssignableFrom(type)) {
       return;
     }
     // A method that returns a value class has a hyphen in its name.
@@ -53,6 +59,20 @@ public final class KotlinClasses {
           type.getName()
               + " is or has a value class, an unsigned number, or a time or Uuid of Kotlin; use a"
               + " data class, the underlying type, or a class of java.time or java.util");
+    }
+  }
+
+  /** Returns the one instance of an object, or null for any other class. */
+  public static @Nullable Object instance(Class<?> type) {
+    Field field = singleton(type).orElse(null);
+    try {
+      if (field == null) {
+        return null;
+      }
+      field.trySetAccessible();
+      return field.get(null);
+    } catch (IllegalAccessException e) {
+      throw new IllegalArgumentException("cannot access " + field + "; open its package", e);
     }
   }
 

@@ -89,7 +89,9 @@ public final class Values {
     parts.add(value.getClass());
     for (Class<?> type = value.getClass(); type != null; type = type.getSuperclass()) {
       for (Field field : type.getDeclaredFields()) {
-        boolean isCache = field.getType().getName().equals("kotlin.Lazy");
+        boolean isCache =
+            field.getType().getName().equals("kotlin.Lazy")
+                && field.getName().contains("$delegate");
         if (!Modifier.isStatic(field.getModifiers()) && !isCache) {
           parts.add(read(field, value));
         }
