@@ -50,7 +50,8 @@ export async function firnUp(binary: string, flags: readonly string[]): Promise<
       const hasEnded = child.exitCode !== null || child.signalCode !== null;
       const output = await textOf(log);
       if (cause) {
-        const advice = "install @firndb/cli from a Firn release, put firn in the PATH, or set FIRN_BIN";
+        const advice =
+          "install @firndb/cli from a Firn release, put firn in the PATH, or set FIRN_BIN";
         throw new Error(`cannot run ${JSON.stringify(binary)}; ${advice}`, { cause });
       }
       if (hasEnded) throw new Error(`firn up ended before it was ready:\n${output}`);
