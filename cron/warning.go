@@ -33,12 +33,12 @@ func (c *calendar) bothDayFieldsWarning() string {
 			return ""
 		}
 		return fmt.Sprintf("its cron expression fires only where both the day of the month %s and the weekday %s match, as in a crontab; "+
-			"for the days that match either, use two schedules", days, weekdays)
+			"for the days that match either, write a range in place of the *, such as 1-31/2", days, weekdays)
 	}
 	if everyDay && everyWeekday {
 		return ""
 	}
-	remedy := "if you mean that, two schedules say it without this warning; otherwise write * in one field, where a weekday such as FRI#2 is the second Friday"
+	remedy := "if you do not mean that, write * in one of them; a weekday such as FRI#2 is the second Friday"
 	isOneWeekday := bits.OnesCount64(c.spec.Dow&allWeekdays) == 1 && !strings.ContainsAny(weekdays, ",-/#")
 	if week := weekOfMonth[days]; week != 0 && isOneWeekday {
 		fields[dayField], fields[weekdayField] = "*", fmt.Sprintf("%s#%d", weekdays, week)
