@@ -40,9 +40,6 @@ final class PendingSql {
 
   /** Flushes the transaction of this thread, or else that of the context. */
   static void flush(@Nullable ProcessingContext context) {
-    if (HAS_JPA && isInEntityCallback()) {
-      return; // The provider may be flushing, and would run its statements and callbacks again.
-    }
     if (HAS_SPRING && Spring.isInTransaction()) {
       Spring.flush();
     } else if (HAS_JPA && context != null) {
@@ -57,9 +54,11 @@ final class PendingSql {
     }
   }
 
+  /** The provider may then be flushing, and would run its statements and callbacks again. */
   private static boolean isInEntityCallback() {
-    return StackWalker.getInstance()
-        .walk(frames -> frames.anyMatch(f -> CALLBACK_CALLERS.matcher(f.getClassName()).matches()));
+    return HAS_JPA
+        && StackWalker.getInstance()
+            .walk(all -> all.anyMatch(f -> CALLBACK_CALLERS.matcher(f.getClassName()).matches()));
   }
 
   private static boolean hasClass(String name) {
@@ -96,7 +95,8 @@ final class PendingSql {
     }
 
     static void flush() {
-      if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+      if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()
+          || isInEntityCallback()) {
         return;
       }
       TransactionSynchronizationManager.getResourceMap().forEach(Spring::flush);
@@ -149,7 +149,8 @@ final class PendingSql {
           .forEach(
               (key, resource) -> {
                 if (resource instanceof Supplier<?> executor
-                    && key.toString().endsWith("[EntityManagerExecutor]")) {
+                    && key.toString().endsWith("[EntityManagerExecutor]")
+                    && !isInEntityCallback()) {
                   flush(entityManagerOf(executor.get()));
                 }
               });
