@@ -124,6 +124,10 @@ class KotlinClassesTest {
 
     class Noted(private val note: String?, val currency: String)
 
+    class Tally(val name: String) {
+        private var count = 0
+    }
+
     open class Counting {
         private var count = 0
     }
@@ -187,6 +191,7 @@ class KotlinClassesTest {
         Hidden() to "make the property public",
         Money(500, "EUR") to "without \"cents\"",
         Noted("a", "EUR") to "without \"note\"",
+        Tally("a") to "without \"count\"",
         Counted(1) to "without \"count\"",
         Id("a") to "value class",
         WithId(Id("a")) to "value class",

@@ -47,7 +47,7 @@ record ClassRules(String kotlinModule, boolean hasKotlinModule) implements Seria
 
   /**
    * Refuses a class with a property that Jackson does not write, and that would be read as null or
-   * as a default value. A data class is all of its properties, unless a creator says otherwise.
+   * as a default value. A class is all of its properties, unless a creator says otherwise.
    *
    * @param written the names of the properties that Jackson writes
    * @param optional the names of the creator's parameters that the data may lack
@@ -55,7 +55,7 @@ record ClassRules(String kotlinModule, boolean hasKotlinModule) implements Seria
   void refuseHidden(
       Class<?> owner, List<String> written, List<String> optional, Set<String> ignored) {
     List<String> hidden = new ArrayList<>(optional);
-    boolean isAllStored = KotlinClasses.isData(owner) && !hasJsonCreator(owner);
+    boolean isAllStored = !hasJsonCreator(owner);
     for (Field field : allFields(owner).toList()) {
       if (Modifier.isPublic(field.getModifiers()) || field.isAnnotationPresent(JsonIgnore.class)) {
         hidden.remove(field.getName());
