@@ -139,7 +139,7 @@ func (k *keyboard) take(n int) string {
 	return taken
 }
 
-// need reads until n bytes are pending. It returns io.EOF when ctx ends, and leaves its read behind.
+// need reads until n bytes are pending. It returns io.EOF when ctx ends, without stopping the read.
 func (k *keyboard) need(ctx context.Context, n int) error {
 	for len(k.pending) < n {
 		if ctx.Err() != nil {
