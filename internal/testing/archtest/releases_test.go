@@ -10,15 +10,15 @@ import (
 	"testing"
 )
 
-const olderReleasesPage = "docs/reference/older-releases.md"
+const releasesPage = "docs/releases/README.md"
 
 // releaseRow captures a release's number, and the shortest form of its commit hash.
 var releaseRow = regexp.MustCompile("(?m)^\\| ([\\d.]+) \\| `([0-9a-f]{7})[0-9a-f]*` \\|")
 
 func TestPagesNameReleasesByNumber(t *testing.T) {
-	releases := releaseRow.FindAllStringSubmatch(prose(t, olderReleasesPage), -1)
+	releases := releaseRow.FindAllStringSubmatch(prose(t, releasesPage), -1)
 	if len(releases) == 0 {
-		t.Fatalf("%s has no table of releases and their commits", olderReleasesPage)
+		t.Fatalf("%s has no table of releases and their commits", releasesPage)
 	}
 	files := os.DirFS(root)
 	err := fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, err error) error {
@@ -27,7 +27,7 @@ func TestPagesNameReleasesByNumber(t *testing.T) {
 			return err
 		case entry.IsDir() && slices.Contains(notOurs, entry.Name()):
 			return fs.SkipDir
-		case path.Ext(name) != ".md" || name == olderReleasesPage:
+		case path.Ext(name) != ".md" || name == releasesPage:
 			return nil
 		}
 		text, err := fs.ReadFile(files, name)
@@ -43,5 +43,26 @@ func TestPagesNameReleasesByNumber(t *testing.T) {
 	})
 	if err != nil {
 		t.Fatal(err)
+	}
+}
+
+// notesLine captures the release of a line in the list of notes, from which the navigation is made.
+var notesLine = regexp.MustCompile(`(?m)^- \[[^]]+\]\(([\d.]+)\.md\): `)
+
+func TestEachReleaseHasNotes(t *testing.T) {
+	page := prose(t, releasesPage)
+	var listed []string
+	for _, line := range notesLine.FindAllStringSubmatch(page, -1) {
+		listed = append(listed, line[1])
+	}
+	major, rest, _ := strings.Cut(prose(t, "internal/version/VERSION"), ".")
+	minor, _, _ := strings.Cut(rest, ".")
+	want := []string{major + "." + minor}
+	for _, row := range releaseRow.FindAllStringSubmatch(page, -1) {
+		want = append(want, row[1])
+	}
+	// The version in the sources has a commit in the table once it is released.
+	if want = slices.Compact(want); !slices.Equal(listed, want) {
+		t.Errorf("%s lists the notes of %v, want %v", releasesPage, listed, want)
 	}
 }
