@@ -127,12 +127,12 @@ class GuideTest {
   }
 
   private static void work(Firn firn) {
+    firn.groups().declare(Group.named("billing").category("order").query(Query.types(Paid.class)));
     Handler<Paid> bill =
         delivery -> {
           CommandId once = CommandId.of("bill " + delivery.event().id());
           firn.append(once, NewEvent.of("invoice-1", "Billed"));
         };
-    firn.groups().declare(Group.named("billing").category("order").query(Query.types(Paid.class)));
     try (Worker worker = firn.groups().work("billing", Paid.class, bill)) {
       firn.groups().waitFor(worker.group());
     }
