@@ -215,7 +215,7 @@ func TestTheRightToDefineShowsNoData(t *testing.T) {
 
 func TestTheExamplesPassTheirTests(t *testing.T) {
 	t.Parallel()
-	for _, dir := range []string{"internal/shop/definitions", "../../examples/loans/definitions"} {
+	for _, dir := range []string{"internal/shop/definitions", "../../examples/marketplace/definitions"} {
 		if out := newCLI(t).ok("test", dir); !strings.Contains(out, `"ok":true`) {
 			t.Errorf("%s: %s", dir, out)
 		}

@@ -1,4 +1,0 @@
-# definitions/reminders.yaml
-group: reminders
-category: loan
-types: [Overdue]
