@@ -1,6 +1,6 @@
-"""Pastes the README's blocks into `zsh -f -i` on a terminal: as keystrokes, and as a bracketed paste.
+"""Pastes pages' blocks into `zsh -f -i` on a terminal: as keystrokes, and as a bracketed paste.
 
-    python3 .ci/zsh-check.py FIRN_BINARY README.md
+    python3 .ci/zsh-check.py FIRN_BINARY PAGE…
 
 The sh blocks run against `firn up`, and must print their claims. So must a shell block, which starts the
 nodes itself: `firn up` is stopped for it. The console blocks would build, test and serve for ever: there,
@@ -18,7 +18,7 @@ import tempfile
 import time
 from collections.abc import Iterator
 from contextlib import ExitStack, closing, contextmanager, nullcontext
-from itertools import groupby
+from itertools import groupby, product
 from pathlib import Path
 
 import pexpect
@@ -119,10 +119,10 @@ def check(page: str, directory: Path, bracketed: bool) -> None:
             check_arguments(block, zsh.paste(block))
 
 
-def main(firn: str, page: str) -> None:
+def main(firn: str, *pages: str) -> None:
     path = f"{Path(firn).absolute().parent}:{os.environ['PATH']}"
     os.environ.update(PATH=path, TERM="xterm", LC_ALL="C.UTF-8", no_proxy="127.0.0.1")
-    for bracketed in (False, True):
+    for page, bracketed in product(pages, (False, True)):
         with tempfile.TemporaryDirectory() as directory:
             check(Path(page).read_text(encoding="utf-8"), Path(directory), bracketed)
     print("ok")

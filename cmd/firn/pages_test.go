@@ -17,7 +17,7 @@ import (
 	"time"
 )
 
-// pagesRun lists the pages whose examples TestPages runs.
+// pagesRun lists the pages whose examples TestPages runs. The tutorial installs packages, so .ci/tutorial.py runs it.
 var pagesRun = []string{
 	"README.md",
 	"docs/guides/audit-trail.md",
@@ -42,14 +42,13 @@ var pagesRun = []string{
 	"docs/guides/multi-tenancy.md",
 	"docs/guides/folds.md",
 	"docs/guides/ledger.md",
-	"docs/guides/bitemporal.md",
 	"docs/guides/time-travel.md",
 	"docs/guides/upcasters.md",
 	"docs/guides/tracing.md",
 	"docs/guides/types.md",
 	"docs/learn/concepts.md",
 	"docs/learn/event-design.md",
-	"docs/learn/tutorial.md",
+	"docs/learn/tour.md",
 	"docs/reference/sql.md",
 }
 
@@ -75,6 +74,25 @@ func TestPages(t *testing.T) {
 				t.Errorf("%s:%s", name, problem)
 			}
 		})
+	}
+}
+
+// The README's application code is no complete program. It is tested as a part of the tutorial.
+func TestReadmeQuotesTheTutorial(t *testing.T) {
+	t.Parallel()
+	read := func(name string) string {
+		page, err := os.ReadFile(filepath.Join("../..", name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(page)
+	}
+	tutorial := read("docs/learn/tutorial.md")
+	for _, block := range fencedBlock.FindAllStringSubmatch(read("README.md"), -1) {
+		language, code := block[1], block[2]
+		if language != "sh" && language != "console" && !strings.Contains(tutorial, "\n"+code) {
+			t.Errorf("README.md has code that the tutorial lacks:\n%s", code)
+		}
 	}
 }
 
