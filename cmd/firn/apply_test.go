@@ -108,6 +108,19 @@ func TestARenameOnThreeNodesUnderLoad(t *testing.T) {
 	awaitMore()
 }
 
+// A view stores decimals as bytes that are not text, which a plan must decode.
+func TestAPlanComparesAndShowsDecimals(t *testing.T) {
+	t.Parallel()
+	o := startNodes(t, 1)
+	view := func(rule string) string {
+		return file(t, "view: invoices\ncategory: invoice\non: {Issued: "+rule+"}\ncolumns: {total: decimal}\n")
+	}
+	o.want(exitDone, "invoice-1", "append", "invoice-1", "--type", "Issued", "--data", `{"total": 10.10}`)
+	o.want(exitDone, `invoice-1: {"total":10.1}`, "apply", view("$event.data"), "-o", "text")
+	o.want(exitOther, "1 of 1 row changes", "apply", view("$event.data | .total += 0.01"), "--dry-run", "-o", "text")
+	o.want(exitOther, "1 of 1 row changes", "apply", view("$event.data | .total += 1e-30"), "--dry-run", "-o", "text")
+}
+
 func TestLineEndingsMakeNoChange(t *testing.T) {
 	t.Parallel()
 	o := startNodes(t, 1)

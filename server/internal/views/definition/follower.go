@@ -7,6 +7,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/server/internal/views/sqlfunc"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -139,6 +140,8 @@ func (r *trialRow) JSON() ([]byte, error) {
 			value = json.RawMessage(text)
 		case value != nil && c.Type == firn.BooleanColumn:
 			value = value == int64(1)
+		case value != nil && c.Type == firn.DecimalColumn:
+			value = json.Number(sqlfunc.StoredDigits(text))
 		}
 		columns[c.Name] = value
 	}

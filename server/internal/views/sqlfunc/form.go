@@ -50,6 +50,12 @@ func StoredDecimal(x decimal.Fraction) string {
 	return string(x.AppendKey(append(make([]byte, 0, 64), keyMark...)))
 }
 
+// StoredDigits returns the digits of a result of [StoredDecimal].
+func StoredDigits(stored string) string {
+	n, _ := keyed([]byte(stored))
+	return Digits(n.long)
+}
+
 func isKey[T string | []byte](text T) bool {
 	return len(text) > len(keyMark) && string(text[:len(keyMark)]) == keyMark
 }
