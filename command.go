@@ -85,7 +85,7 @@ func (c *Command) is(u CommandUse) bool {
 
 // matchesHalf compares the fingerprint of an input that has classes with one that says less. The
 // first half identifies the values, and the second the values with the names of their classes.
-// docs/reference/commands.md has the rule.
+// docs/internals/decisions/command-ids.md has the rule.
 func matchesHalf(stored, given ID) bool {
 	const half, versionByte, withClasses = 8, 6, 8
 	if stored[versionByte]>>4 != withClasses {

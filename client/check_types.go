@@ -12,8 +12,8 @@ import (
 	"github.com/firndb/firn/server/wire"
 )
 
-// A condition on a misspelt type matches nothing, and so always holds. docs/reference/commands.md says
-// when the client asks about that.
+// A condition on a misspelt type matches nothing, and so always holds.
+// docs/internals/decisions/clients.md says when the client asks about that.
 
 const (
 	typeChecksMax = 1000

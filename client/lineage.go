@@ -11,7 +11,7 @@ import (
 )
 
 // lineage chooses among the histories of one cluster. A restore begins a new history under the same
-// cluster id, and the old nodes may still run. docs/guides/cluster-id.md has the rules, and
+// cluster id, and the old nodes may still run. docs/internals/formats/history.md has the rules, and
 // scenarios/vectors/histories.json has the cases that all clients must pass.
 //
 // A value is never changed once it is shared. It knows neither connections nor a clock.

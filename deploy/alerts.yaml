@@ -1,5 +1,5 @@
-# What to be woken for. docs/reference/metrics.md says what each metric means, and
-# docs/guides/troubleshooting.md what to do. alerts-test.yaml has a test for each
+# What to be woken for. firn docs generated/metrics says what each metric means, and
+# firn docs guides/troubleshooting what to do. alerts-test.yaml has a test for each
 # rule. A node that is down has no metrics, and a rule that compares one with a limit is silent then: so ask for what is there
 # when all is well, and give the alert unless it is.
 groups:
@@ -129,7 +129,7 @@ groups:
       - alert: FirnArchiveLoss
         expr: sum by (job) (increase(firn_archive_losses_total[1h])) > 0
         labels: {severity: critical}
-        annotations: {summary: "an archived layer is corrupt or missing, and no node has a copy; firn verify --archive, and docs/guides/archive.md"}
+        annotations: {summary: "an archived layer is corrupt or missing, and no node has a copy; firn verify --archive, and firn docs guides/archive"}
 
       - alert: FirnArchiveTrouble
         expr: max by (job) (firn_archive_trouble) == 1 or sum by (job) (increase(firn_archive_failures_total[5m])) > 0
@@ -141,13 +141,13 @@ groups:
         expr: min by (job) (firn_backup_age_seconds) > 26 * 3600
         for: 5m
         labels: {severity: critical}
-        annotations: {summary: "the last backup is {{ $value | humanizeDuration }} old; docs/guides/backups.md"}
+        annotations: {summary: "the last backup is {{ $value | humanizeDuration }} old; firn docs guides/backups"}
 
       - alert: FirnNoBackup
         expr: count by (job) (up{job="firn"}) unless on (job) firn_backup_age_seconds
         for: 26h
         labels: {severity: critical}
-        annotations: {summary: "for more than a day, no node has known of any backup; docs/guides/backups.md"}
+        annotations: {summary: "for more than a day, no node has known of any backup; firn docs guides/backups"}
 
       - alert: FirnCertificateExpires
         expr: min by (job, instance, certificate) (firn_certificate_days_left) < 14

@@ -69,7 +69,7 @@ func (n *Node) memoryTask() task.Task {
 		}
 		return nil
 	}
-	// Node task: With `--memory`, limits the Go heap to the part of [the budget](limits.md#memory) that SQLite and the
+	// Node task: With `--memory`, limits the Go heap to the part of [the budget](../reference/limits.md#memory) that SQLite and the
 	// executable do not use.
 	return task.Task{Name: "memory", Step: task.Every(pause, adjust), Close: func() { debug.SetMemoryLimit(ceiling) }}
 }

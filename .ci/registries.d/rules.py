@@ -85,8 +85,9 @@ def npm_faults(path: Path) -> Iterator[str]:
 def readme_faults(text: str) -> Iterator[str]:
     if not text.strip():
         yield "it has no README"
+    prose = re.sub(r"(?s)```.*?```|`.*?`", "", text)
     yield from (
-        f"its README has the relative link {to}" for to in re.findall(r"]\((?!https:|#)(.*?)\)", text)
+        f"its README has the relative link {to}" for to in re.findall(r"]\((?!https?:|#)(.*?)\)", prose)
     )
 
 

@@ -1,6 +1,6 @@
 """Compares how fast a projection catches up with a plain loop that makes the same writes.
 
-docs/reference/projections.md has the method.
+docs/internals/decisions/projection-runners.md has the method.
 """
 
 import argparse

@@ -15,8 +15,8 @@ import (
 	"github.com/firndb/firn/client/internal/jsonfield"
 )
 
-// Fingerprints are the same in every client; docs/reference/commands.md defines them. They are keyed
-// by the command id, which the store never sees.
+// Fingerprints are the same in every client; docs/internals/decisions/command-ids.md defines them.
+// They are keyed by the command id, which the store never sees.
 
 // targetFingerprint identifies what a decision loads. A stream has no match.
 func targetFingerprint(command firn.ID, match firn.Match, stream, category, prefix string) firn.ID {

@@ -18,7 +18,7 @@ const (
 )
 
 // evaluateUnmarked compares events that do not say which command they are of with what the decision
-// returns for the state before them; see docs/reference/commands.md.
+// returns for the state before them; see docs/internals/decisions/command-ids.md.
 func (q Query[S]) evaluateUnmarked(ctx context.Context, store firn.Store, events []firn.Event, decide QueryDecision[S]) (verdict, error) {
 	isWholeStream := q.Stream != "" && slices.ContainsFunc(q.Match, func(item firn.MatchItem) bool { return item.All })
 	areInTarget := isWholeStream && !slices.ContainsFunc(events, func(e firn.Event) bool { return e.Stream != q.Stream })

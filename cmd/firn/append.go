@@ -77,7 +77,7 @@ To copy events, pipe in the output of firn read -o json. The copies go to STREAM
 name one. If an event has no "occurred" field, its "time" is used for it. Copies in
 another stream get new, deterministic ids, so repeating the copy appends nothing.
 
-See docs/reference/conditions.md for append conditions, and docs/reference/schedules.md
+See firn docs reference/conditions for append conditions, and firn docs reference/schedules
 for schedules.`,
 		Example: `  firn append order-42 --type OrderPlaced --data '{"total":100.10}' --expect none
   firn append order-42 --type OrderCancelled --unless-has OrderShipped

@@ -57,7 +57,7 @@ Exit status:
   3  the definitions were changed concurrently, --plan is for other files or
      definitions, or --exit-code found a difference
 
-See docs/guides/deploying.md, and docs/reference/apply.md for the file format.`,
+See firn docs guides/deploying, and firn docs reference/apply for the file format.`,
 		Example: `  firn apply --export firn
   firn apply firn --dry-run
   firn apply firn

@@ -37,7 +37,7 @@ func newBackupCommand(c *console) *cobra.Command {
 		Long: `Create, list and verify single backups. They are stored in DIR, a directory on this
 machine, or in the bucket at URL, which is s3://BUCKET/PREFIX or file:///DIRECTORY.
 
-For continuous backup, see firn serve --bucket and docs/guides/backups.md.`,
+For continuous backup, see firn serve --bucket and firn docs guides/backups.`,
 		Annotations: map[string]string{cmdline.TakesWords: "firn backup DIR is the older spelling"},
 		Args:        flags.DirectoryOrURLArg,
 	}
@@ -72,7 +72,7 @@ deletes only backups that this cluster can prove to be its own, and names the ot
 a copy of a node's disk does not delete the backups of the original. A backup that is
 further on than the new one always stays.
 
-See docs/guides/backups.md.`,
+See firn docs guides/backups.`,
 			Example: `  firn backup create /backups/shop
   firn backup create /backups/shop --addr 10.0.0.2:7400 --keep 30
   firn backup create s3://firn/nightly --bucket-key bucket.key --keep 30`,

@@ -65,7 +65,7 @@ func (s *session) reportUnproved(place backupLocation, m *backup.Manifest, unpro
 		names = append(names, b.Name)
 	}
 	if slices.ContainsFunc(unproved, func(b backup.Unproved) bool { return !b.IsContained }) {
-		text.WriteString("they may have events that this cluster lacks; to see those, restore one with --copy --backup NAME, and see Rotation in docs/reference/backups.md\n")
+		text.WriteString("they may have events that this cluster lacks; to see those, restore one with --copy --backup NAME, and see firn docs reference/backups#rotation\n")
 	}
 	text.WriteString("if a cluster started from a disk copy is backed up here, use a separate location for it: firn restore takes the furthest backup unless you pass --backup, and reapplies the erasures of both clusters\n")
 	_, _ = fmt.Fprint(s.err, text.String())

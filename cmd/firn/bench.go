@@ -167,7 +167,7 @@ the percentiles. The median latency is then compared with the baseline at the sa
 arrival rate.
 
 The benchmark's streams remain in the store, in the bench, benchrare and benchtags
-categories, and a later load reuses them. See docs/reference/benchmarks.md for published
+categories, and a later load reuses them. See firn docs reference/benchmarks for published
 results.`
 
 // check refuses what is wrong before anything is started.

@@ -37,7 +37,7 @@ store divided by the young one. The command stops if an answer is wrong.
   build       Build a view with a row for each stream.
 
 With the defaults it takes about 15 minutes, 10 GB of disk space and 8 GB of memory. It
-runs only on Linux. See docs/reference/benchmarks.md for published results.`,
+runs only on Linux. See firn docs reference/benchmarks for published results.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if cmd.Flags().Changed("addr") {

@@ -45,7 +45,7 @@ Without acme:
   restart        After a restart, bolt appends once to an account of a million events.
 
 With the defaults it takes about 5 minutes and 3 GB of disk space. See
-docs/reference/benchmarks.md for published results.`,
+firn docs reference/benchmarks for published results.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if cmd.Flags().Changed("addr") {

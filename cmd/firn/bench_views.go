@@ -61,7 +61,7 @@ With --postgres, the client/projection package maintains the same tables in Post
 without history, and the two systems are measured in turn. The tables are created in a
 new schema, which is dropped at the end.
 
-See docs/reference/benchmarks.md for published results.`,
+See firn docs reference/benchmarks for published results.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {

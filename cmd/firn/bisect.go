@@ -23,7 +23,7 @@ then runs a binary search on the range in which the condition became true. If th
 condition changes more than once among the tested states, the search may miss an earlier
 event, and the output says so. Use --scan to test every event.
 
-See docs/guides/time-travel.md.`
+See firn docs guides/time-travel.`
 	cmd.Example = `  firn bisect account-7 --where '.balance < 0'
   firn bisect order-42 --where '.items | length > 3' --scan`
 	cmd.RunE = func(cmd *cobra.Command, words []string) error {

@@ -19,7 +19,7 @@ change.
 PATH is a JSON Pointer (RFC 6901) that restricts the output to one field, or to the
 fields nested in it.
 
-See docs/guides/time-travel.md.`
+See firn docs guides/time-travel.`
 	cmd.Example = `  firn blame order-42
   firn blame order-42 /customer --at 2026-03-01`
 	cmd.RunE = func(cmd *cobra.Command, words []string) error {

@@ -34,7 +34,7 @@ firn restore --copy first.
 The command returns when the bucket has a new base backup. If it is interrupted, run it
 again.
 
-See docs/guides/copied-disks.md.`,
+See firn docs guides/copied-disks.`,
 	})
 }
 
@@ -56,7 +56,7 @@ The command also ends two other warnings, and deletes nothing for them:
   - The bucket has a history that was restored from this cluster, as in a drill, or new
     events of another history of it.
 
-See docs/guides/backups.md.`,
+See firn docs guides/backups.`,
 	})
 }
 

@@ -41,7 +41,7 @@ stop the nodes. Afterwards, start them with the new setting.
 The exit status is 7 if an object cannot be read, and 3 if objects were written with
 another key while the command ran.
 
-See docs/guides/backups.md.`,
+See firn docs reference/backups#rotating-the-key.`,
 		Example: `  firn bucket rekey s3://firn/shop --bucket-key new-and-old.key --yes
   firn bucket rekey s3://firn/shop --bucket-key new.key --dry-run`,
 		Args: cmdline.Args("URL"),

@@ -50,7 +50,7 @@ A history cannot be deleted, even with --force, while a restored history still n
 archived layers. Deleting the restored history releases this hold, even if its cluster
 has never run.
 
-If the command is interrupted, run it again. See docs/guides/restoring.md.`,
+If the command is interrupted, run it again. See firn docs guides/restoring.`,
 		Args: cmdline.Args("URL", "HISTORY"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			o.history.URL, o.history.id = words[0], words[1]

@@ -33,7 +33,7 @@ With URL, the command lists the bucket directly and shows every history in it. T
 needs no cluster, and detects gaps in the log and missing files. To detect corrupt
 objects and to check the archive, use firn bucket verify.
 
-See docs/guides/backups.md.`,
+See firn docs guides/backups.`,
 		Example: `  firn bucket status
   firn bucket status s3://firn/shop --bucket-key bucket.key`,
 		Args: cmdline.Args("[URL]"),

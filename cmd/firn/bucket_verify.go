@@ -45,7 +45,7 @@ disk space. In the output, "depth" reports how thoroughly each part was checked.
 Without URL, the command gets the bucket's URL and the history id from the cluster. It
 always uses its own credentials and --bucket-key, never the cluster's.
 
-See docs/guides/backups.md.`,
+See firn docs guides/backups.`,
 		Example: `  firn bucket verify
   firn bucket verify s3://firn/shop --bucket-key bucket.key --temp-dir /var/tmp`,
 		Args: cmdline.Args("[URL]"),

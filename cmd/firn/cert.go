@@ -30,7 +30,7 @@ Give each node ca.crt and its own two files (firn serve --tls DIR). Give each us
 ca.crt and that user's two files (--tls-ca, --tls-cert, --tls-key). Existing files are
 not overwritten unless you pass --renew.
 
-See docs/guides/tls.md.`
+See firn docs guides/tls.`
 	create := cmdline.Parent("create", "Create a CA, node or user certificate")
 	for _, kind := range []func(*console) *cobra.Command{newCertCACommand, newCertNodeCommand, newCertUserCommand} {
 		create.AddCommand(kind(c))
@@ -94,7 +94,7 @@ connections.
 Then copy ca.crl to the --tls directory of every node. Within seconds, the nodes reject
 the certificate and close the connections that use it.
 
-See docs/guides/tls.md.`,
+See firn docs guides/tls.`,
 		Example: "  firn cert revoke firn-certs/user-ann.crt",
 		RunE: func(cmd *cobra.Command, words []string) error {
 			return c.local(cmd, func(s *session) error { return runCertRevoke(s, o.dir, words[0]) })

@@ -14,7 +14,7 @@ func newClusterCommand(c *console) *cobra.Command {
 	cmd.Long = `Add and remove nodes, and transfer leadership. To see the nodes and the current leader,
 use firn status.
 
-See docs/guides/operations.md.`
+See firn docs guides/operations.`
 	cmd.AddCommand(
 		cmdline.Unlisted(newStatusCommand(c)),
 		&cobra.Command{

@@ -18,7 +18,7 @@ The nodes that firn cluster recover has given up refuse appends once they hear o
 --recovery, they take appends again, as a separate cluster. Use it only if the recovery was
 a mistake, and stop the recovered node first. Give --addr the address of one of these nodes.
 
-See docs/guides/copied-disks.md.`,
+See firn docs guides/copied-disks.`,
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if recovery == (len(words) > 0) {
 				return usage("specify either a node id or --recovery")

@@ -37,7 +37,7 @@ Never start the other nodes with their old data directories. If they do start, t
 appends once they reach the recovered node at its old peer address. Keep those directories,
 which may have the lost appends, and join the recovered node with new ones.
 
-See docs/guides/troubleshooting.md, and docs/guides/restoring.md for snapshots.`,
+See firn docs guides/troubleshooting, and firn docs guides/restoring for snapshots.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if dir == "" || id == "" {

@@ -70,7 +70,7 @@ On SIGTERM or Ctrl-C, the consumer finishes the events that it has started and r
 the rest to the group. Delivery is at least once: unacknowledged events are redelivered,
 even if this process dies.
 
-See docs/reference/groups.md, and docs/guides/integrations.md for Kafka.`,
+See firn docs reference/groups, and firn docs guides/integrations for Kafka.`,
 		Example: `  firn consume billing --exec './bill.sh' --parallel 4
   firn consume mirror --post https://example.com/hook
   firn consume outbox --kafka localhost:9092 --topic orders

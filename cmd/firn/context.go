@@ -19,7 +19,7 @@ func newContextCommand(c *console) *cobra.Command {
 	cmd := cmdline.Parent("context", "Save and switch between connections to clusters")
 	cmd.Long = `A context saves --addr, --cluster-id, --token-file and the TLS flags under a name. Choose
 one with --context, with FIRN_CONTEXT, or with firn context use. A context with --confirm
-makes destructive commands ask first. See docs/guides/command-line.md.`
+makes destructive commands ask first. See firn docs guides/command-line.`
 	cmd.Example = `  firn context create production --addr db1:7400 --tls-ca ca.crt --confirm
   firn status --context production
   firn context use production`

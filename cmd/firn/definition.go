@@ -41,7 +41,7 @@ func (c *console) readDefinition(path string) (text, stdin []byte, err error) {
 		return nil, nil, usage("%s cannot be read: %v", path, err)
 	}
 	if len(text) == 0 {
-		return nil, nil, usage("%s is empty; for the format, see docs/guides/folds.md, docs/guides/upcasters.md or docs/guides/views.md", textfile.ShownPath(path))
+		return nil, nil, usage("%s is empty; for the format, see firn docs guides/folds, firn docs guides/upcasters or firn docs guides/views", textfile.ShownPath(path))
 	}
 	if bytes.IndexByte(text, 0) >= 0 {
 		return nil, nil, usage("%s contains NUL bytes, so it may be UTF-16 or UTF-32; save it as UTF-8", textfile.ShownPath(path))

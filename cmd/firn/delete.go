@@ -30,7 +30,7 @@ With --tombstone, the deletion is permanent: nobody can read the stream's events
 its name again. The events can remain in the data files until you run
 firn scavenge --purge.
 
-See docs/guides/retention.md.`,
+See firn docs guides/retention.`,
 		Args: cmdline.Args("STREAM"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			o.stream = words[0]

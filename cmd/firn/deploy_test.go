@@ -29,10 +29,10 @@ func deployed(t *testing.T, name string) string {
 }
 
 // TestDeployedMetrics holds the metrics that alerts and dashboard name against
-// those that docs/reference/metrics.md lists, which are those that a node serves.
+// those that docs/generated/metrics.md lists, which are those that a node serves.
 func TestDeployedMetrics(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../docs/reference/metrics.md")
+	page, err := os.ReadFile("../../docs/generated/metrics.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -22,7 +22,7 @@ are marked with +, removed values with -, and changed values with ~.
 With -o json, or when piped, the output is a JSON Patch (RFC 6902) that turns the state
 at A into the state at B.
 
-See docs/guides/time-travel.md.`
+See firn docs guides/time-travel.`
 	cmd.Example = `  firn diff order-42 3 5
   firn diff order-42 2026-03-01 end
   firn diff order-42 start end -o json`

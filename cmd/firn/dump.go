@@ -44,7 +44,7 @@ next item. The exit status is then 7.
 The hashes of users' tokens are omitted, but all other payloads are printed. Protect a
 dump as carefully as the node itself.
 
-See the pages in docs/internals/formats for the meaning of each item.`,
+See the formats that firn docs internals lists for the meaning of each item.`,
 		Example: `  firn dump /var/lib/firn/n1 --engine --keys l,m
   firn dump /var/lib/firn/n1 --raft --from 1234 --limit 20
   firn dump /var/lib/firn/n1 --engine --from 6500000000 --whole -o json`,
@@ -56,7 +56,7 @@ See the pages in docs/internals/formats for the meaning of each item.`,
 	f := cmd.Flags()
 	f.BoolVar(&o.engine, "engine", false, "print only the store")
 	f.BoolVar(&o.raft, "raft", false, "print only the Raft log")
-	flags.AddList(f, &o.keys, "keys", "print only the store keys that begin with these letters; see docs/internals/formats/keys.md")
+	flags.AddList(f, &o.keys, "keys", "print only the store keys that begin with these letters; see firn docs internals/formats/keys")
 	f.StringVar(&o.from, "from", "", "where to start: with --engine, a key in hexadecimal, such as one that firn verify reports; with --raft, a log index")
 	f.Uint64Var(&o.limit, "limit", 0, "maximum number of lines to print (default: all)")
 	f.BoolVar(&o.whole, "whole", false, "print payloads in full")

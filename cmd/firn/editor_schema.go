@@ -21,7 +21,7 @@ Save it under a hidden name, or outside the directory of definitions, because ev
 
   # yaml-language-server: $schema=.firn.schema.json
 
-See docs/guides/deploying.md for settings that cover a whole directory.`,
+See firn docs guides/deploying for settings that cover a whole directory.`,
 		Example: `  firn schema editor > definitions/.firn.schema.json`,
 		Args:    cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -57,7 +57,7 @@ With --purge, they do so immediately and the command waits for them. The exit st
 
 On a terminal, the command asks for confirmation. Otherwise it requires --yes.
 
-See docs/guides/erasing-data.md.`,
+See firn docs guides/erasing-data.`,
 		Example: `  firn erase --subject customer:78 --dry-run
   firn erase --subject customer:78 --yes
   firn erase --subject customer:78 --prefix order-acme- --yes --strict

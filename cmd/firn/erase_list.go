@@ -30,7 +30,7 @@ A user with the erase:PREFIX permission sees only the erasures within that prefi
 
 With -o json, the output is the file that firn restore --erasures reads.
 
-See docs/guides/erasing-data.md.`,
+See firn docs guides/erasing-data.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return c.connected(cmd, func(s *session) error { return listErasures(s, fresh.Consistency()) })

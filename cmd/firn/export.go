@@ -38,7 +38,7 @@ or deleting events does not change files that were already exported.
 With --upcast, an event that cannot be upcast is exported as stored and reported on
 standard error. The export continues, and ends with exit status 1.
 
-See docs/guides/integrations.md for Parquet.`,
+See firn docs guides/integrations for Parquet.`,
 		Example: `  firn export | gzip > store.ndjson.gz
   firn export --category order --at 2026-03-01
   firn export -o parquet > events.parquet

@@ -23,7 +23,7 @@ func newFoldCommand(c *console) *cobra.Command {
 Each change creates a new version, which takes effect immediately on all nodes. States
 and snapshots of the previous version are no longer used.
 
-See docs/guides/folds.md, and docs/reference/folds.md for the file format.`
+See firn docs guides/folds, and firn docs reference/folds for the file format.`
 	cmd.AddCommand(newFoldCreateCommand(c), newFoldCheckCommand(c), newListCommand(c, "List folds", firn.FoldDefinition), show, rollback, undefine)
 	return cmd
 }

@@ -27,7 +27,7 @@ also tested on the events as they would be after an erasure. Nothing is changed.
 Notes on standard error point out likely mistakes, such as a field that a rule computes
 with and events lack, a misspelt type, or an inexact result.
 
-The exit status is 0 if nothing fails, and 1 otherwise. See docs/guides/folds.md.`,
+The exit status is 0 if nothing fails, and 1 otherwise. See firn docs guides/folds.`,
 		Example: `  firn fold check cart.yaml`,
 		Args:    cmdline.Args("FILE"),
 		RunE: func(cmd *cobra.Command, words []string) error {

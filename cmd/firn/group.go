@@ -30,7 +30,7 @@ Groups are ordered by default: a stream's next event is delivered only after the
 previous one has been acknowledged. An event that fails too many times is parked in the
 group's dead letter queue. By default it blocks its own stream, but no others.
 
-See docs/guides/groups.md.`
+See firn docs guides/groups.`
 	cmd.AddCommand(
 		newGroupCreateCommand(c), newGroupUpdateCommand(c), newGroupDeleteCommand(c),
 		newGroupListCommand(c), newGroupShowCommand(c), newGroupPauseCommand(c), newGroupResumeCommand(c),

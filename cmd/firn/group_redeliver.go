@@ -35,7 +35,7 @@ as replays. An event must match the group's filter and all the flags that you gi
 The command counts the events first, and asks unless you pass --yes. It takes at most %d
 events at a time; for more, use firn group rewind.
 
-See docs/guides/stuck-processes.md.`, firn.RedeliveryMax),
+See firn docs guides/stuck-processes.`, firn.RedeliveryMax),
 		Example: `  firn group redeliver billing --stream order-42
   firn group redeliver billing --types OrderPaid --from 2h --where '.currency == "CHF"'`,
 		Args: cmdline.Args("NAME"),

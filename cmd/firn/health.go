@@ -47,7 +47,7 @@ verified. If you omit H:P, the command uses FIRN_SERVE_HTTP, then the address in
 file that FIRN_SERVE_CONFIG names, then 127.0.0.1:7420. --addr, FIRN_ADDR and contexts
 name a node's client port, so they do not choose the node here; use firn status for those.
 
-See docs/reference/metrics.md.`,
+See firn docs generated/metrics.`,
 		Args: cmdline.Args("[H:P]"),
 		RunE: func(cmd *cobra.Command, words []string) (err error) {
 			if o.addr, err = c.healthAddr(cmd, strings.Join(words, "")); err != nil {

@@ -46,3 +46,19 @@ func TestHelpFitsTerminal(t *testing.T) {
 		}
 	})
 }
+
+// TestHelp holds that every command explains itself, and that help is no error.
+func TestHelp(t *testing.T) {
+	t.Parallel()
+	c := newCLI(t)
+	for _, words := range [][]string{{}, {"help"}, {"--help"}, {"help", "append"}, {"cluster"}, {"completion", "bash"}} {
+		if r := c.run("", words...); r.status != exitDone || r.out == "" || r.err != "" {
+			t.Errorf("firn %v: exit %d, %d bytes on stdout, %q on stderr", words, r.status, len(r.out), r.err)
+		}
+	}
+	eachCommand(newRootCommand(c.console("", new(bytes.Buffer), new(bytes.Buffer))), func(cmd *cobra.Command) {
+		if cmd.Short == "" {
+			t.Errorf("%s does not say what it does", cmd.CommandPath())
+		}
+	})
+}

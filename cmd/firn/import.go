@@ -64,7 +64,7 @@ Rows that an earlier import stored are recognised, even if a spreadsheet has rew
 100.10 as 100.1. If rows without an id are similar but not identical to stored events,
 the import stops before it stores anything. Use --similar to skip or append those rows.
 
-See docs/guides/importing.md for the steps, and docs/reference/imports.md for the exact
+See firn docs guides/importing for the steps, and firn docs reference/imports for the exact
 rules.`
 
 type importOptions struct {

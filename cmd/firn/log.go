@@ -37,7 +37,7 @@ With -p, each event is followed by the changes that it made to the state.
 JSON output has the same format as firn read. With -p, each event also has a "change"
 field, which is a JSON Patch (RFC 6902).
 
-See docs/guides/time-travel.md.`
+See firn docs guides/time-travel.`
 	cmd.Example = `  firn log order-42
   firn log order-42 -p --from 3`
 	cmd.RunE = func(cmd *cobra.Command, words []string) error {

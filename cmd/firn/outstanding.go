@@ -33,7 +33,7 @@ func newOutstandingCommand(c *console) *cobra.Command {
 consumer group the events that are pending, in flight, retrying, parked or waiting, with
 the last error.
 
-See docs/guides/stuck-processes.md.`,
+See firn docs guides/stuck-processes.`,
 		Example: `  firn outstanding payout-17
   firn outstanding payout-17 --all`,
 		Args: cmdline.Args("STREAM"),

@@ -29,7 +29,7 @@ Sealing and checking require the read and backup permissions, but no write acces
 
   firn user create auditor --allow read,backup
 
-See docs/guides/audit-trail.md.`
+See firn docs guides/audit-trail.`
 	cmd.AddCommand(newProofCreateCommand(c), newProofSealCommand(c), newProofCheckCommand(c), newProofEventCommand(c), newProofVerifyCommand(c))
 	return cmd
 }

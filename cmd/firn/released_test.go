@@ -5,6 +5,7 @@ package main
 import (
 	"bytes"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -31,12 +32,28 @@ func releasedPage(t *testing.T, name, pattern string) [][]string {
 	return found
 }
 
+// releasedCommands returns the headings of the commands' pages. Up to 0.6, they were all on one page.
+func releasedCommands(t *testing.T) (headings [][]string) {
+	t.Helper()
+	const heading = `(?m)^##? (firn [a-z -]+)$`
+	pages, _ := fs.Glob(os.DirFS(filepath.Join(testenv.Released(t), "docs")), "generated/cli/*.md")
+	if len(pages) == 0 {
+		return releasedPage(t, "reference/cli.md", heading)
+	}
+	for _, page := range pages {
+		if page != "generated/cli/flags.md" {
+			headings = append(headings, releasedPage(t, page, heading)...)
+		}
+	}
+	return headings
+}
+
 // TestReleasedCommands asks the newest release for the help of each command, and
 // tries whether all that it says can still be typed, and means the same.
 func TestReleasedCommands(t *testing.T) {
 	t.Parallel()
 	root := newRootCommand(newCLI(t).console("", new(bytes.Buffer), new(bytes.Buffer)))
-	for _, heading := range append([][]string{{"", "firn"}}, releasedPage(t, "reference/cli.md", `(?m)^## (firn [a-z -]+)$`)...) {
+	for _, heading := range append([][]string{{"", "firn"}}, releasedCommands(t)...) {
 		words := strings.Fields(heading[1])
 		help, err := exec.Command(filepath.Join(testenv.Released(t), "firn"), append(words[1:], "--help")...).Output()
 		if err != nil {

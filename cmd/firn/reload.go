@@ -28,7 +28,7 @@ the variable is not set, or if no node listens within 5 seconds. It then reads t
 settings from FIRN_SERVE_CONFIG and the other FIRN_SERVE_ variables, sends the signal only
 if they name tls or issuers, and checks the files itself.
 
-See docs/guides/configuration.md.`,
+See firn docs guides/configuration.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if cmd.Flags().Changed("addr") {
 				return usage("--addr %s: firn reload reaches only the node at %s; run it on the node's machine", c.addr, reload.Variable)

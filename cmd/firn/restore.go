@@ -97,7 +97,7 @@ After the restore:
   If any schedules are pending, they are paused, because they may have fired or been
   cancelled since the backup. Check firn schedule list, then run firn schedule resume.
 
-See docs/guides/restoring.md.`,
+See firn docs guides/restoring.`,
 		Example: `  firn restore /backups/shop --to /var/lib/firn/n1 --dry-run
   firn restore /backups/shop --to /var/lib/firn/n1 --backup 20260301T120000Z
   firn restore /backups/shop --to /var/lib/firn/n1 --at 2026-03-01T14:32:07Z

@@ -19,10 +19,10 @@ PERMISSIONS, or PERMISSIONS:PREFIX to cover only the streams whose names start w
 PREFIX.
 
   Stream permissions:  read, append, delete, consume, erase
-  Store permissions:   operate, metrics, backup
+  Store permissions:   operate, metrics, backup, define
 
 all:PREFIX is short for read, append, delete and consume; it does not include erase. See
-docs/reference/permissions.md.`
+firn docs reference/permissions.`
 	remove := newUndefineCommand(c, "role", func() firn.DefinitionClass { return firn.RoleDefinition }, func() []string { return nil })
 	remove.Short = "Delete a role that is not assigned to any user"
 	cmd.AddCommand(newRoleCreateCommand(c), remove, newRoleListCommand(c), newRoleShowCommand(c))
@@ -113,7 +113,7 @@ func newRoleShowCommand(c *console) *cobra.Command {
 
 func showRole(s *session, name string, versions bool) error {
 	if _, err := firn.ParseRole(name); err == nil {
-		return usage("the role %s is built in, and has no rules of its own; docs/guides/users.md says what it may do", name)
+		return usage("the role %s is built in, and has no rules of its own; firn docs guides/users says what it may do", name)
 	}
 	all, err := s.definitionVersions(firn.RoleDefinition, name)
 	if err != nil {

@@ -41,7 +41,7 @@ A backup bucket (firn serve --bucket) keeps removed events until its backups exp
 --purge reports when that will be. --drop-backups takes a new backup and permanently
 deletes all earlier backups. The exit status is 5 if that was not possible.
 
-See docs/guides/retention.md.`,
+See firn docs guides/retention.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.dryRun && o.purge {

@@ -21,7 +21,7 @@ func newScheduleCommand(c *console) *cobra.Command {
 append. It fires once or recurs, never early, and only if its conditions still hold.
 
 To create, move or cancel a schedule atomically with an append of other events, see
-firn append --help. For an introduction, see docs/guides/deadlines.md.`
+firn append --help. For an introduction, see firn docs guides/deadlines.`
 	cmd.AddCommand(
 		newScheduleSetCommand(c), newScheduleMoveCommand(c), newScheduleCancelCommand(c), newScheduleRetryCommand(c), newScheduleTakeOverCommand(c),
 		newScheduleListCommand(c), newScheduleShowCommand(c), newScheduleStatusCommand(c),

@@ -66,7 +66,7 @@ Nothing is appended, and the schedule's state becomes "skipped", if:
     --after to ignore older events), or
   - the stream has been deleted since the schedule was created.
 
-See docs/reference/schedules.md for the exact rules.`,
+See firn docs reference/schedules for the exact rules.`,
 		Example: `  firn schedule create order-42/payment --due 14d --stream order-42 --type PaymentOverdue \
       --unless-has OrderPaid
   firn schedule create account-7/statement --cron '0 6 1 * *' --time-zone Europe/Zurich \

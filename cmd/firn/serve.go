@@ -98,7 +98,7 @@ Configuration:
   firn status. --check prints the effective settings, and fails on an unknown key or
   variable.
 
-See docs/guides/operations.md and docs/guides/configuration.md.`,
+See firn docs guides/operations and firn docs guides/configuration.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.run(c, cmd) },
 	}

@@ -32,7 +32,7 @@ that flag is given.
 
 The password can come from PGPASSWORD, ~/.pgpass or PGPASSFILE. Connection settings that
 the URL omits are read from the other PG environment variables. See
-docs/guides/integrations.md.`,
+firn docs guides/integrations.`,
 		Example: `  firn sink postgres permits --to postgres://firn@db.example.com/reports
   firn sink postgres permits --to postgres:// --table city.permits --until-caught-up`,
 		Args: cmdline.Args("VIEW"),

@@ -26,7 +26,7 @@ that you pass to firn apply.
 A test supplies events, and asserts the resulting states, view rows or upcast events,
 optionally after an erasure. It can also assert that an append is accepted or refused.
 Each test runs against its own in-process store, which has all of the folds, views,
-upcasters and schemas in DIR. See docs/guides/testing.md for an example.
+upcasters and schemas in DIR. See firn docs guides/testing for an example.
 
 The states of a fold that declares a schema under state must match it, and the named
 queries in .sql files must be valid.
@@ -63,7 +63,7 @@ there are no tests.`,
 			return c.local(cmd, func(s *session) error {
 				err := runTests(s, set, selected, queries, strict)
 				if len(tests) == 0 { // after the notes and the queries, which need no test
-					return usage("%s contains no tests; see docs/guides/testing.md for an example", words[0])
+					return usage("%s contains no tests; see firn docs guides/testing for an example", words[0])
 				}
 				return err
 			})

@@ -36,7 +36,7 @@ the same bytes, so commit the file, and run the command with --check in CI. A fi
 the command has not written is never replaced.
 
 The exit status is 1 if --check finds the file out of date, and 2 if a definition or a
-query is invalid. See docs/guides/types.md.`,
+query is invalid. See firn docs guides/types.`,
 		Example: `  firn types definitions --out src/firn.gen.ts
   firn types definitions --out firn_types.py --check`,
 		Args: cmdline.Args("DIR"),

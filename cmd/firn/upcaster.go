@@ -13,8 +13,8 @@ import (
 func newUpcasterCommand(c *console) *cobra.Command {
 	cmd := cmdline.Parent("upcaster", "Manage upcasters, which convert old events to the current schema")
 	cmd.Long = `Manage upcasters. An upcaster converts old events to the current schema as they are
-read, and never changes the stored events. See docs/guides/upcasters.md, and
-docs/reference/upcasters.md for the file format. For JSON Schema validation, see
+read, and never changes the stored events. See firn docs guides/upcasters, and
+firn docs reference/upcasters for the file format. For JSON Schema validation, see
 firn schema.
 
 Each change creates a new version, which takes effect immediately on all nodes. Tag

@@ -23,7 +23,7 @@ type accessCalls interface {
 
 func newUserCommand(c *console) *cobra.Command {
 	cmd := cmdline.Parent("user", "Manage users and their permissions")
-	cmd.Long = `Manage users and their permissions. See docs/guides/users.md for what each role allows.
+	cmd.Long = `Manage users and their permissions. See firn docs guides/users for what each role allows.
 
 Until the first user is created, anyone who can reach the nodes has full access. The
 first user must be an admin. From then on, only authenticated users have access.`

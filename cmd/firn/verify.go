@@ -46,7 +46,7 @@ Archived layers are not checked by default. With --archive, a running node check
 archive instead of its local data: it reads every archived layer from the bucket and
 checks every event. Nodes cannot repair archived layers.
 
-See docs/guides/troubleshooting.md.`,
+See firn docs guides/troubleshooting.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {

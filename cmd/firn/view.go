@@ -37,7 +37,7 @@ printed, in a form that firn view create accepts.`
 	undefine.Short = "Delete a view and its rows, but keep its versions for show and rollback"
 	cmd := cmdline.Parent("view", "Manage materialized views, the tables that firn sql queries")
 	cmd.Long = `Manage materialized views, the tables that firn sql queries. A view is a fold with
-columns, which Firn keeps up to date as events are appended. See docs/reference/views.md
+columns, which Firn keeps up to date as events are appended. See firn docs reference/views
 for the file format, or generate a definition with firn view suggest.
 
 Each change creates a new version. Every node builds the new version alongside the old

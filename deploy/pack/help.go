@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -58,26 +60,44 @@ firn - an event-sourcing database
 
 /var/lib/firn
 : Its data.
+
+## SEE ALSO
+
+**firn docs** lists, prints and searches the whole manual.
 `
 
 var (
-	statusesAndCommands = regexp.MustCompile(`(?s)\n## Exit status\n\n(.*?)\n\n.*(\n## Flags of every command\n.*)`)
-	tableHead           = regexp.MustCompile(`(?m)^\|.*\n\|---\|---\|\n`)
-	tableRow            = regexp.MustCompile(`(?m)^\| (.+) \| (.+) \|$`)
+	exitStatuses = regexp.MustCompile(`(?s)\n## Exit status\n\n(.*?)\n\n`)
+	pageStart    = regexp.MustCompile(`(?m)^(?:<!--.*\n#|##) `)
+	tableHead    = regexp.MustCompile(`(?m)^\|.*\n\|---\|---\|\n`)
+	tableRow     = regexp.MustCompile(`(?m)^\| (.+) \| (.+) \|$`)
 )
 
-// manual converts docs/reference/cli.md. Its tables are too wide for a terminal, and become lists.
+// manual converts the commands' pages. Their tables are too wide for a terminal, and become lists.
 func manual(b *binary) ([]byte, error) {
-	reference, err := os.ReadFile("docs/reference/cli.md")
+	rules, err := os.ReadFile("docs/reference/cli.md")
 	if err != nil {
 		return nil, err
 	}
-	parts := statusesAndCommands.FindStringSubmatch(string(reference))
-	if parts == nil {
-		return nil, fmt.Errorf("docs/reference/cli.md lacks the sections for the manual page: %s", statusesAndCommands)
+	statuses := exitStatuses.FindSubmatch(rules)
+	if statuses == nil {
+		return nil, fmt.Errorf("docs/reference/cli.md lacks the section for the manual page: %s", exitStatuses)
 	}
-	statuses, commands := parts[1], strings.ReplaceAll(parts[2], "\n## ", "\n### ")
-	text := fmt.Sprintf(manualFrame, b.committed.Format(time.DateOnly), b.version, commands, statuses)
+	const flags = "docs/generated/cli/flags.md"
+	pages, err := filepath.Glob("docs/generated/cli/*.md")
+	if err != nil {
+		return nil, err
+	}
+	pages = slices.DeleteFunc(pages, func(page string) bool { return filepath.ToSlash(page) == flags })
+	var commands []byte
+	for _, name := range append([]string{flags}, pages...) {
+		page, err := os.ReadFile(name)
+		if err != nil {
+			return nil, err
+		}
+		commands = append(commands, pageStart.ReplaceAll(page, []byte("\n### "))...)
+	}
+	text := fmt.Sprintf(manualFrame, b.committed.Format(time.DateOnly), b.version, commands, statuses[1])
 	text = tableRow.ReplaceAllString(tableHead.ReplaceAllString(text, ""), "$1\n: $2\n")
 	return md2man.Render([]byte(strings.ReplaceAll(text, `\|`, "|"))), nil
 }

@@ -23,7 +23,7 @@ import (
 )
 
 // Task is one kind of background work. Name and Step are required. Its row in
-// docs/reference/tasks.md is generated from a comment above the literal: "Term task: Fires
+// docs/generated/tasks.md is generated from a comment above the literal: "Term task: Fires
 // schedules. If it fails: Schedules fire late."
 type Task struct {
 	Name  string // as operators see it, such as "index-ids"

@@ -1,7 +1,7 @@
 package wire
 
 // Credit allows a call that is answered by several frames to send this many
-// more bytes. The frames' lengths count. See docs/reference/protocol.md, Flow control.
+// more bytes. The frames' lengths count. See docs/internals/formats/protocol.md, Flow control.
 //
 //	[bytes uint]
 type Credit struct{ Bytes uint64 }

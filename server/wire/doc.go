@@ -1,6 +1,6 @@
 // Package wire implements the TCP protocol between Firn's clients and nodes:
 // frames, messages and their numbers. Clients and nodes both use it. The
-// specification for other languages is docs/reference/protocol.md; the vectors in
+// specification for other languages is docs/internals/formats/protocol.md; the vectors in
 // testdata test both.
 //
 // # Frames

@@ -47,13 +47,13 @@ func rows(text string) [][]string {
 }
 
 // TestMessagesPage compares the number of fields in each layout with what the codec writes for a
-// sample. The layouts in docs/reference/protocol.md are generated from this package's comments.
+// sample. The layouts in docs/internals/formats/protocol.md are generated from this package's comments.
 func TestMessagesPage(t *testing.T) {
 	fields := fieldsOf(samples())
-	text := page(t, "reference/protocol.md")
+	text := page(t, "internals/formats/protocol.md")
 	messages := rows(section(t, text, "Messages"))
 	if len(messages) != len(fields) {
-		t.Errorf("docs/reference/protocol.md has %d messages, and the samples have %d", len(messages), len(fields))
+		t.Errorf("docs/internals/formats/protocol.md has %d messages, and the samples have %d", len(messages), len(fields))
 	}
 	for _, cells := range messages {
 		body := strings.Trim(cells[3], "`")
@@ -64,7 +64,7 @@ func TestMessagesPage(t *testing.T) {
 		var k wire.Kind
 		fmt.Sscan(cells[0], &k)
 		if n := count(body); n != fields[k] {
-			t.Errorf("docs/reference/protocol.md gives %v %d fields (%s), the code %d", k, n, body, fields[k])
+			t.Errorf("docs/internals/formats/protocol.md gives %v %d fields (%s), the code %d", k, n, body, fields[k])
 		}
 	}
 }
@@ -91,20 +91,20 @@ func count(body string) int {
 	return n
 }
 
-// TestLimitsPage holds the limits that docs/reference/protocol.md gives against the code.
+// TestLimitsPage holds the limits that docs/internals/formats/protocol.md gives against the code.
 func TestLimitsPage(t *testing.T) {
-	limits := section(t, page(t, "reference/protocol.md"), "Handshake")
+	limits := section(t, page(t, "internals/formats/protocol.md"), "Handshake")
 	l := wire.DefaultLimits()
 	for name, value := range map[string]uint64{
 		"frame bytes": l.FrameBytes, "event bytes": l.EventBytes, "append bytes": l.AppendBytes,
 		"append events": l.AppendEvents, "name bytes": l.NameBytes,
 	} {
 		if row := regexp.MustCompile(fmt.Sprintf(`\| %s[^|]*\| %d \|`, name, value)); !row.MatchString(limits) {
-			t.Errorf("docs/reference/protocol.md does not give the limit of %s as %d", name, value)
+			t.Errorf("docs/internals/formats/protocol.md does not give the limit of %s as %d", name, value)
 		}
 	}
 	if want := fmt.Sprintf("at most %d bytes", wire.HelloBytesMax); !strings.Contains(strings.Join(strings.Fields(limits), " "), want) {
-		t.Errorf("docs/reference/protocol.md does not say that Hello has %s", want)
+		t.Errorf("docs/internals/formats/protocol.md does not say that Hello has %s", want)
 	}
 }
 
@@ -113,7 +113,7 @@ func TestLimitsPage(t *testing.T) {
 func TestErrorPages(t *testing.T) {
 	errorsPage := page(t, "errors.md")
 	lists := map[string][][]string{
-		"docs/reference/protocol.md": rows(section(t, page(t, "reference/protocol.md"), "Errors")),
+		"docs/internals/formats/protocol.md": rows(section(t, page(t, "internals/formats/protocol.md"), "Errors")),
 		"docs/errors.md":             rows(errorsPage),
 	}
 	var want []string
@@ -138,10 +138,10 @@ func TestErrorPages(t *testing.T) {
 	}
 }
 
-// TestConversationPage holds the bytes of the connection that docs/reference/protocol.md
+// TestConversationPage holds the bytes of the connection that docs/internals/formats/protocol.md
 // shows against the code.
 func TestConversationPage(t *testing.T) {
-	text := section(t, page(t, "reference/protocol.md"), "A connection, byte by byte")
+	text := section(t, page(t, "internals/formats/protocol.md"), "A connection, byte by byte")
 	for _, m := range []struct {
 		call    uint64
 		message wire.Message
@@ -150,7 +150,7 @@ func TestConversationPage(t *testing.T) {
 	} {
 		b := wire.AppendFrame(nil, m.call, m.message)
 		if want := fmt.Sprintf("%x %x %x %x %x", b[:4], b[4:5], b[5:6], b[6:14], b[14:]); !strings.Contains(text, want) {
-			t.Errorf("docs/reference/protocol.md does not show %v as %s", m.message.Kind(), want)
+			t.Errorf("docs/internals/formats/protocol.md does not show %v as %s", m.message.Kind(), want)
 		}
 	}
 }

@@ -13,8 +13,8 @@ var plainPackages = []string{"", "time", "encoding/json", "encoding/json/jsontex
 
 type namer interface{ InputName() string }
 
-// Named puts each value of a program's own type under that type's name, as docs/reference/commands.md
-// defines it. decoded is the JSON of v, and is changed.
+// Named puts each value of a program's own type under that type's name, as
+// docs/internals/decisions/command-ids.md defines it. decoded is the JSON of v, and is changed.
 func Named(v reflect.Value, decoded any) any { return named(v, decoded, false) }
 
 // isDeclared says that an enclosing named type determines the type of v.

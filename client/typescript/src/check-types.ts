@@ -1,4 +1,5 @@
-// Warns of misspelt types in conditions, which always hold. docs/reference/commands.md has the rules.
+// Warns of misspelt types in conditions, which always hold. docs/internals/decisions/clients.md has
+// the rules.
 
 import type { Session } from "./session.js";
 import { waitAtMost } from "./time.js";

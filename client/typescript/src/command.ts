@@ -1,4 +1,5 @@
-// Finds the result of a command that was carried out before. docs/reference/commands.md has the rules.
+// Finds the result of a command that was carried out before.
+// docs/internals/decisions/command-ids.md has the rules.
 
 import { isEvent } from "./append.js";
 import { fits, fitsExactly, fitsOutline, pairUp } from "./decided-twice.js";

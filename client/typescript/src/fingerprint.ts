@@ -1,5 +1,5 @@
-// Fingerprints of what a command loads and was given. docs/reference/commands.md defines them.
-// They are keyed by the command id, which no node sees.
+// Fingerprints of what a command loads and was given. docs/internals/decisions/command-ids.md
+// defines them. They are keyed by the command id, which no node sees.
 
 import { InvalidError } from "./errors.js";
 import { nameId } from "./ids.js";

@@ -1,4 +1,5 @@
-// Adds the names of classes to the JSON of a command's input. docs/reference/commands.md has the rule.
+// Adds the names of classes to the JSON of a command's input.
+// docs/internals/decisions/command-ids.md has the rule.
 
 import { Decimal, isObject, type Json } from "./json.js";
 import { type FirnWarning, warnOnce } from "./warnings.js";

@@ -1,7 +1,8 @@
 // Chooses among the histories of one cluster.
 //
 // A restore begins a new history under the same cluster id, and the old nodes may still run.
-// docs/guides/cluster-id.md has the rules, and scenarios/vectors/histories.json the cases for all clients.
+// docs/internals/formats/history.md has the rules, and scenarios/vectors/histories.json the cases
+// for all clients.
 
 /** The history of each address. One that is down shows nothing. */
 export type Sightings = ReadonlyMap<string, string>;

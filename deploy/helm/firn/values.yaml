@@ -17,7 +17,7 @@ bootstrap: 3
 updateStrategy: RollingUpdate
 
 storage:
-  size: 20Gi # to raise it later, see "Grow the volumes" in docs/guides/kubernetes.md
+  size: 20Gi # to raise it later, see firn docs guides/kubernetes#grow-the-volumes
   className: "" # default: that of the Kubernetes cluster
 
 cache: 512MiB # give a node 1.5 GiB of memory more than this
@@ -33,7 +33,7 @@ tls:
 operatorSecret: ""
 
 # OpenID Connect providers whose tokens act as users: the list of firn serve --issuers. A change
-# restarts the pods. Put ids in quotes. See docs/guides/identity-providers.md.
+# restarts the pods. Put ids in quotes. See firn docs guides/identity-providers.
 issuers: []
 issuersSecret: "" # has the files that issuers names, such as a provider's CA; mounted at /issuers
 
@@ -51,7 +51,7 @@ config:
 extraArgs: [] # for firn serve; they win over config
 extraEnv: []
 
-bucket: # continuous backup to object storage; see docs/guides/backups.md
+bucket: # continuous backup to object storage; see firn docs guides/backups
   url: "" # s3://BUCKET/PREFIX
   endpoint: "" # the URL of a provider other than AWS
   every: "" # default: 1s

@@ -22,7 +22,7 @@ func numbersOf(inForce []firn.Definition, name string) firn.Numbers {
 // BinaryNote says that a definition has binary numbers, and how to switch it.
 func BinaryNote(class firn.DefinitionClass, name string) string {
 	return fmt.Sprintf(`the %s %s computes with binary numbers, in which 0.1 + 0.2 is 0.30000000000000004, and keeps its results until it is switched. `+
-		`For exact decimals add the line "numbers: decimal" and create it again; docs/reference/folds.md says what else changes`, class, name)
+		`For exact decimals add the line "numbers: decimal" and create it again; firn docs reference/folds says what else changes`, class, name)
 }
 
 // ProgramNotes returns what can be said of a definition's programs without running them.

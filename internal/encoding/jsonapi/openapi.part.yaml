@@ -55,7 +55,7 @@ components:
           type: object
           required: [kind, message, retry]
           properties:
-            kind: {type: string, description: One of the error kinds in docs/errors.md}
+            kind: {type: string, description: One of the error kinds that `firn docs errors` lists}
             message: {type: string}
             retry: {enum: [safe, "no", same-ids], description: Whether it is safe to retry the request}
             final: {type: boolean, description: "The same request would fail again, even though its kind and status normally allow a retry. `retry` is then `no`"}
@@ -89,7 +89,7 @@ components:
 
     # Strings that several fields refer to in their openapi tags.
     Kind:
-      description: The error kind, such as `conflict` or `stale`. docs/errors.md lists the kinds, and later releases may add more.
+      description: The error kind, such as `conflict` or `stale`. `firn docs errors` lists the kinds, and later releases may add more.
       type: string
     OnPark:
       description: Whether a stream's later events wait while one of its events is parked. The default is `stop`.

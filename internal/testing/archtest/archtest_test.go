@@ -63,7 +63,7 @@ func TestSeparations(t *testing.T) {
 }
 
 // A program that embeds a node may have a SQLite driver of its own, so none is registered.
-func TestOnlyViewsKnowSQLite(t *testing.T) {
+func TestOnlyViewsAndTheManualKnowSQLite(t *testing.T) {
 	s, err := readSources(os.DirFS(root))
 	if err != nil {
 		t.Fatal(err)
@@ -72,6 +72,9 @@ func TestOnlyViewsKnowSQLite(t *testing.T) {
 	for name := range s.reach("cmd/firn") {
 		for _, imported := range s[name].foreign {
 			allowed := strings.HasPrefix(name+"/", "server/internal/views/") && (imported == library || imported == library+"/vfs")
+			if name == "internal/manual" { // for its search; a node does not link it
+				allowed = imported == library || imported == library+"/ext/fts5"
+			}
 			if strings.Contains(imported, "sqlite") && !allowed {
 				t.Errorf("%s imports %s", name, imported)
 			}

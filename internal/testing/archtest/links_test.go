@@ -2,6 +2,7 @@ package archtest
 
 import (
 	"fmt"
+	"go/ast"
 	"io/fs"
 	"net/url"
 	"os"
@@ -20,8 +21,10 @@ var (
 	linkTarget = regexp.MustCompile(`\]\(([^)\s]+)(?: "[^"]*")?\)`)
 	notInSlug  = regexp.MustCompile(`[^\pL\pN _-]`)
 
-	// Code that joins a page's name to the manual's address leaves out "docs/".
-	pageNamed = regexp.MustCompile(`(?:\bdocs/|"(learn/|guides/|reference/|internals/))([\w/-]+\.md)(#[\w-]+)?`)
+	// Tests that join a page's name to the manual's directory leave out "docs/".
+	pageNamed = regexp.MustCompile(`(?:\bdocs/|"(learn/|guides/|reference/|generated/|internals/))([\w/.-]+\.md)(#[\w-]+)?`)
+	// A message names a page by the command that shows it.
+	pageShown = regexp.MustCompile(`firn docs '?(errors|\w+/[\w/.-]*\w)(#[\w-]+)?`)
 
 	sourceExtensions = []string{"", ".go", ".py", ".ts", ".js", ".html", ".sh", ".yaml", ".yml", ".tpl", ".txt", ".env", ".service", ".toml", ".gitattributes"}
 	notOurs          = []string{".git", ".venv", "node_modules", "dist"}
@@ -44,7 +47,7 @@ func TestBrokenLinksAreFound(t *testing.T) {
 			"[bad](b.md) [`bad`](#comment)\n")},
 		"a.go": {Data: []byte("// docs/guides/a.md#twice, docs/a.md\nvar _ = docs + \"guides/a.md#thrice\"\n" +
 			"var _ = filepath.Join(testenv.Released(t), \"docs/old.md\")\n")},
-		"script": {Data: []byte("cat docs/guides/b.md\n")},
+		"script": {Data: []byte("cat docs/guides/b.md\nfirn docs guides/a#twice; firn docs guides/c.\n")},
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -54,8 +57,32 @@ func TestBrokenLinksAreFound(t *testing.T) {
 		"a.go: docs/guides/a.md has no heading #thrice",
 		"docs/guides/a.md: there is no docs/guides/b.md",
 		"docs/guides/a.md: docs/guides/a.md has no heading #comment",
+		"script: there is no docs/guides/c.md",
 		"script: there is no docs/guides/b.md",
 	})
+}
+
+// Only a clone has the files of the manual, and every installation has firn docs.
+func TestMessagesNameNoFileOfTheManual(t *testing.T) {
+	files, fileNamed := os.DirFS(root), regexp.MustCompile(`(?:^|[^/\w])docs/\w[\w/.-]*`)
+	err := eachSource(files, func(dir, file string) error {
+		if strings.HasPrefix(dir, "deploy/") || strings.HasPrefix(dir, "bench/") { // these run in a clone
+			return nil
+		}
+		parsed, err := parse(files, file, 0)
+		if err != nil {
+			return err
+		}
+		for node := range ast.Preorder(parsed) {
+			if text, ok := node.(*ast.BasicLit); ok && fileNamed.MatchString(text.Value) {
+				t.Errorf("%s names%s; write firn docs PAGE", file, fileNamed.FindString(text.Value))
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
 }
 
 // brokenLinks checks the relative links in Markdown files, and the pages of the manual that
@@ -101,6 +128,9 @@ func brokenLinks(root fs.FS) (broken []string, err error) {
 func targetsIn(root fs.FS, name string) (targets []string, err error) {
 	isPage := path.Ext(name) == ".md"
 	plantsFaults := path.Dir(name) == "internal/testing/archtest" && strings.HasSuffix(name, "_test.go")
+	if name == "internal/manual/manual_test.go" { // which has a manual of its own
+		return nil, nil
+	}
 	if !isPage && (plantsFaults || !slices.Contains(sourceExtensions, path.Ext(name))) {
 		return nil, nil
 	}
@@ -108,11 +138,14 @@ func targetsIn(root fs.FS, name string) (targets []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if isPage {
-		return linksIn(name, string(data)), nil
-	}
 	if slices.Contains(data, 0) { // a binary that somebody has built here
 		return nil, nil
+	}
+	for _, m := range pageShown.FindAllStringSubmatch(string(data), -1) {
+		targets = append(targets, "docs/"+m[1]+".md"+m[2])
+	}
+	if isPage {
+		return append(targets, linksIn(name, string(data))...), nil
 	}
 	for line := range strings.Lines(string(data)) {
 		// A released commit has its pages where they were at the time.

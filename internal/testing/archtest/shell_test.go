@@ -14,7 +14,7 @@ import (
 )
 
 // TestShellBlocks checks that every shell block can be pasted into interactive zsh, the default shell
-// of macOS. The examples in the commands' help are blocks of docs/reference/cli.md.
+// of macOS. The examples in the commands' help are blocks in docs/generated/cli.
 func TestShellBlocks(t *testing.T) {
 	files := os.DirFS(root)
 	err := fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, err error) error {

@@ -50,7 +50,7 @@ func TestTermsAreInTheHeadingsOfTheirPages(t *testing.T) {
 }
 
 func TestManualUsesTheUsualWords(t *testing.T) {
-	for _, pattern := range []string{"README.md", "docs/*.md", "docs/learn/*.md", "docs/guides/*.md", "docs/reference/*.md"} {
+	for _, pattern := range []string{"README.md", "docs/*.md", "docs/learn/*.md", "docs/guides/*.md", "docs/reference/*.md", "docs/generated/*.md", "docs/generated/cli/*.md", "docs/releases/*.md"} {
 		names, err := fs.Glob(os.DirFS(root), pattern)
 		if err != nil || len(names) == 0 {
 			t.Fatalf("no page matches %s: %v", pattern, err)

@@ -1,5 +1,5 @@
 // Package reference generates the OpenAPI description, and the tables of messages, metrics and
-// tasks in docs/reference. It reads the sources, so it links no node. Its tests fail if one of
+// tasks in the manual. It reads the sources, so it links no node. Its tests fail if one of
 // these files is stale, and this command writes them:
 //
 //	go test ./internal/testing/reference -update

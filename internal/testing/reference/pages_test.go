@@ -26,7 +26,7 @@ var (
 
 // TestProtocolPage writes the table of messages, and each layout that the text shows as `name` = `[…]`.
 func TestProtocolPage(t *testing.T) {
-	const name = "docs/reference/protocol.md"
+	const name = "docs/internals/formats/protocol.md"
 	files := parsePackage(t, "server/wire")
 	layouts := map[string]string{}
 	for _, comment := range nodes[*ast.CommentGroup](files...) {
@@ -104,7 +104,7 @@ func row(cells ...string) string {
 
 // TestMetricsPage writes a section for each block of variables in table.go.
 func TestMetricsPage(t *testing.T) {
-	const name = "docs/reference/metrics.md"
+	const name = "docs/generated/metrics.md"
 	var sections []string
 	for _, block := range nodes[*ast.GenDecl](parsePackage(t, "server/internal/metrics")...) {
 		rows := ""
@@ -148,7 +148,7 @@ var (
 
 // TestTasksPage writes one table for the tasks in backup, and one for all others.
 func TestTasksPage(t *testing.T) {
-	const name = "docs/reference/tasks.md"
+	const name = "docs/generated/tasks.md"
 	page := fill(t, read(t, name), "tasks", taskTable(t, "server", "replication"))
 	keepCurrent(t, name, fill(t, page, "backup tasks", taskTable(t, "backup")))
 }

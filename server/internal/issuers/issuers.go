@@ -104,7 +104,7 @@ const retryEvery = 10 * time.Second
 // Task keeps the providers' keys up to date.
 func (s *Issuers) Task() task.Task {
 	// Node task: Fetches the signing keys of identity providers.
-	// If it fails: Known keys stay valid [for a limited time](issuers.md#signing-keys).
+	// If it fails: Known keys stay valid [for a limited time](../reference/issuers.md#signing-keys).
 	return task.Task{Name: "issuers", Step: s.refresh, Warning: "cannot fetch the keys of an identity provider; its tokens work only with keys that this node fetched in the last 24 hours"}
 }
 

@@ -20,8 +20,6 @@ import (
 // by it which calls they may make.
 const protocolVersion = "26.1.0"
 
-const docs = "https://github.com/firndb/firn/blob/main/docs/"
-
 // features is the service ServerFeatures.
 type features struct{ *Door }
 
@@ -51,14 +49,14 @@ func (s features) GetSupportedMethods(context.Context, *pb.Empty) (*pb.Supported
 
 // alternatives says what to use in place of the missing methods of a service.
 var alternatives = map[string]string{
-	projectionspb.Projections_ServiceDesc.ServiceName: "the system projections always run, and Firn's folds and subscriptions do the work of custom ones: " + docs + "guides/kurrentdb.md#projections",
+	projectionspb.Projections_ServiceDesc.ServiceName: "the system projections always run, and Firn's folds and subscriptions do the work of custom ones: firn docs guides/kurrentdb#projections",
 	userspb.Users_ServiceDesc.ServiceName:             "users have tokens instead of passwords; manage them with firn user, and use the token as the password",
 	pb.Operations_ServiceDesc.ServiceName:             "stop a node with SIGTERM, and choose the leader with firn cluster transfer",
 
 	persistentpb.PersistentSubscriptions_ServiceDesc.ServiceName: "discard parked events with firn group drop",
-	"kurrentdb.protocol.registry.v2.SchemaRegistryService":       "define JSON Schemas with firn schema create: " + docs + "guides/upcasters.md",
-	"kurrentdb.protocol.v2.indexes.IndexesService":               "read the views $ce-…, $et-… and $bc-…, or build a read model: " + docs + "guides/read-models.md",
-	"kurrent.client.redaction.Redaction":                         "see how data is erased: " + docs + "guides/erasing-data.md",
+	"kurrentdb.protocol.registry.v2.SchemaRegistryService":       "define JSON Schemas with firn schema create: firn docs guides/upcasters",
+	"kurrentdb.protocol.v2.indexes.IndexesService":               "read the views $ce-…, $et-… and $bc-…, or build a read model: firn docs guides/read-models",
+	"kurrent.client.redaction.Redaction":                         "see how data is erased: firn docs guides/erasing-data",
 }
 
 func unimplemented(_ any, call grpc.ServerStream) error {
@@ -66,7 +64,7 @@ func unimplemented(_ any, call grpc.ServerStream) error {
 	service, _, _ := strings.Cut(strings.TrimPrefix(method, "/"), "/")
 	instead, ok := alternatives[service]
 	if !ok {
-		instead = "see what to use instead: " + docs + "reference/kurrentdb.md#calls"
+		instead = "see what to use instead: firn docs reference/kurrentdb#calls"
 	}
 	return firn.Errorf(firn.ErrUnsupported, fixedtext.ServerIsFirn+", which does not support %.200s; %s", method, instead)
 }

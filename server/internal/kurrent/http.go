@@ -34,7 +34,7 @@ func (d *Door) newHTTP() *http.Server {
 		mux.Handle(pattern, answer)
 	}
 	mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
-		http.Error(w, "This is Firn's port for KurrentDB's gRPC clients. Firn's HTTP API is on the port of --http. See "+docs+"guides/kurrentdb.md", http.StatusNotFound)
+		http.Error(w, "This is Firn's port for KurrentDB's gRPC clients. Firn's HTTP API is on the port of --http. See firn docs guides/kurrentdb", http.StatusNotFound)
 	})
 	return &http.Server{
 		Handler:     http.NewCrossOriginProtection().Handler(mux),

@@ -54,7 +54,7 @@ func checkStored(name string) error {
 	case "$persistentsubscription":
 		instead = "only the …-parked stream of a persistent subscription can be read; the checkpoint is in the subscription's info"
 	default:
-		instead = "see the supported $… streams: " + docs + "reference/kurrentdb.md#reserved-names"
+		instead = "see the supported $… streams: firn docs reference/kurrentdb#reserved-names"
 	}
 	return unsupported(fixedtext.ServerIsFirn+", which has no stream %.80q; %s", name, instead)
 }

@@ -21,7 +21,7 @@ func TestMissingCallsSayWhatToUse(t *testing.T) {
 	s := newSession(t)
 	for method, instead := range map[string]string{
 		"users.Users/Create": "firn user", "projections.Projections/Create": "folds and subscriptions",
-		"operations.Operations/Shutdown": "SIGTERM", "other.Other/Call": "kurrentdb.md",
+		"operations.Operations/Shutdown": "SIGTERM", "other.Other/Call": "firn docs reference/kurrentdb#calls",
 	} {
 		s.fails(s.conn.Invoke(s.ctx, "/event_store.client."+method, yes, &pb.Empty{}), codes.Unimplemented, instead)
 	}

@@ -1,6 +1,6 @@
 // Package metrics has what a node tells Prometheus: what it counts as it happens
 // (metrics.go), and what it computes at each scrape (figures.go).
-// table.go declares them all, and docs/reference/metrics.md is generated from it.
+// table.go declares them all, and docs/generated/metrics.md is generated from it.
 package metrics
 
 import (

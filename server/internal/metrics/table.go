@@ -1,6 +1,6 @@
 package metrics
 
-// These and those of usage.go are all metrics. docs/reference/metrics.md is generated from them: each
+// These and those of usage.go are all metrics. docs/generated/metrics.md is generated from them: each
 // block is a section, and the links after a metric replace the same words in its help.
 
 // Appends and the store
@@ -50,11 +50,11 @@ var (
 	viewRows    = gauge("firn_view_rows", "Rows in the view.", "view")
 	viewFailed  = gauge("firn_view_failed_rows", "Rows that are missing because a rule failed on an event.", "view")
 	viewPartial = gauge("firn_view_partial_rows", "Rows that were computed without the beginning of a stream.", "view")
-	viewRemoved = gauge("firn_view_lacks_events", "1 if a view with a `key` lacks truncated or expired events in rows that cannot be counted, else 0.", "view") // [lacks truncated or expired events](views.md#warning-counts)
+	viewRemoved = gauge("firn_view_lacks_events", "1 if a view with a `key` lacks truncated or expired events in rows that cannot be counted, else 0.", "view") // [lacks truncated or expired events](../reference/views.md#warning-counts)
 	viewKeyless = gauge("firn_view_keyless_events", "Events that match a rule but have no key, and so belong to no row.", "view")
 	viewBuild   = gauge("firn_view_build_positions_left", "Positions that the view's next version has yet to process.", "view")
-	viewBytes   = gauge("firn_view_bytes", "The view's size on this node's disk, or 0 if it is not known.", "view")    // [not known](views.md#disk-space)
-	viewRefold  = gauge("firn_view_refolding", "1 while the view folds rows again, so that its queries wait.", "view") // [folds rows again](views.md#deleted-and-expired-events)
+	viewBytes   = gauge("firn_view_bytes", "The view's size on this node's disk, or 0 if it is not known.", "view")    // [not known](../reference/views.md#disk-space)
+	viewRefold  = gauge("firn_view_refolding", "1 while the view folds rows again, so that its queries wait.", "view") // [folds rows again](../reference/views.md#deleted-and-expired-events)
 	viewStuck   = gauge("firn_view_stuck", "1 while the view is stopped by an error, a full disk or an unreachable archive.", "view")
 )
 
@@ -63,7 +63,7 @@ var (
 // Only the leader reports these metrics. Each has a `group` label.
 var (
 	groupLag    = gauge("firn_group_lag_events", "Consumer lag: events that the group has not settled yet.", "group")
-	groupExact  = gauge("firn_group_lag_exact", "1 if the group's lag is a count, 0 if it is an estimate.", "group") // [an estimate](groups.md#lag)
+	groupExact  = gauge("firn_group_lag_exact", "1 if the group's lag is a count, 0 if it is an estimate.", "group") // [an estimate](../reference/groups.md#lag)
 	groupTime   = gauge("firn_group_lag_seconds", "Age of the oldest unsettled event.", "group")
 	groupParked = gauge("firn_group_parked_events", "Parked events, which are the group's dead letter queue.", "group")
 	groupWait   = gauge("firn_group_waiting_events", "Events that wait for a parked event of their stream. They are not part of the lag.", "group")
@@ -119,9 +119,9 @@ var (
 	subscriptions      = gauge("firn_subscriptions", "Open subscriptions, over TCP and HTTP.")
 	sqlSeconds         = histogram("firn_sql_seconds", "SQL query latency, including time spent waiting, by `kind` (`query`, or `watch` for one run of a watched query) and `result` (`ok`, `cancelled` or the error kind).", "kind", "result")
 	sqlRows            = counter("firn_sql_rows_total", "Rows returned by queries.")
-	sqlSlow            = counter("firn_sql_slow_total", "Slow queries.") // [Slow queries](../guides/slow.md#the-slow-query-log)
+	sqlSlow            = counter("firn_sql_slow_total", "Slow queries.") // [Slow queries](../guides/stuck-processes.md#the-slow-query-log)
 	refused            = counter("firn_refused_total", "Refused requests, by `kind` (`unauthenticated` or `forbidden`).", "kind")
-	constraintRefusals = counter("firn_constraint_refusals_total", "Appends and schedules that constraints have refused, by `fold` and `constraint`. The constraint is empty if the fold itself failed.", "fold", "constraint") // [constraints](constraints.md)
+	constraintRefusals = counter("firn_constraint_refusals_total", "Appends and schedules that constraints have refused, by `fold` and `constraint`. The constraint is empty if the fold itself failed.", "fold", "constraint") // [constraints](../reference/constraints.md)
 	constraintLoads    = counter("firn_constraint_loads_total", "States that the leader loaded to check constraints, because they were not in memory.")
 	httpRequests       = counter("firn_http_requests_total", "HTTP requests, by `route`, `method` and `status`. The status is `none` if the client disconnected first.", "route", "method", "status")
 	httpSeconds        = histogram("firn_http_answer_seconds", "Time to the first byte of the response, by `route`.", "route")

@@ -12,7 +12,7 @@ import (
 
 // Load by user
 //
-// The `slot` label is `1` to `20` for the users who [cause the most load](../guides/slow.md#who-causes-the-load),
+// The `slot` label is `1` to `20` for the users who [cause the most load](../guides/stuck-processes.md#who-causes-the-load),
 // and `other` for all others together.
 var (
 	userRequests     = counter("firn_user_requests_total", "Requests from the slot's users.", "slot")

@@ -52,7 +52,7 @@ func (b *background) resentTask() task.Task {
 	step := func(ctx context.Context) (task.Next, error) {
 		return task.Done(), b.eraser.CheckLog(ctx, b.replica.Entries)
 	}
-	// Term task: Checks the Raft log once for [erased values that were sent again](erasure.md#values-that-are-sent-again).
+	// Term task: Checks the Raft log once for [erased values that were sent again](../reference/erasure.md#values-that-are-sent-again).
 	// If it fails: An erasure may wrongly show `purged`.
 	return task.Task{Name: "erasures-log", Step: step, Warning: "the log cannot be checked for erased values that were sent again"}
 }

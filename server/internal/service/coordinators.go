@@ -51,7 +51,7 @@ func newCoordinators(s *Service, r *Replica) *coordinators {
 // When the task ends, consumers are told why leading has ended.
 func (c *coordinators) beginTerm(leading context.Context, term uint64) task.Task {
 	c.setTerm(term)
-	// Term task: Starts and updates [consumer groups](groups.md).
+	// Term task: Starts and updates [consumer groups](../reference/groups.md).
 	return task.Task{Name: "groups", Step: c.step, Close: func() { c.endTerm(context.Cause(leading)) }}
 }
 

@@ -47,7 +47,7 @@ func newKeeper(s *Service, r *Replica) *keeper {
 // beginTerm starts to count events at the head, and returns the leader's task.
 func (k *keeper) beginTerm() task.Task {
 	k.due.begin(k.engine)
-	// Term task: Saves [fold](folds.md) snapshots. If it fails: States take longer to compute.
+	// Term task: Saves [fold](../reference/folds.md) snapshots. If it fails: States take longer to compute.
 	return task.Task{Name: "snapshots", Step: k.step, Retry: sleep.Constant(keeperFailed), Close: k.due.end, Warning: "cannot save snapshots"}
 }
 

@@ -99,7 +99,7 @@ func (c *archiveCover) coverLayer(ctx context.Context, layer engine.LayerInfo) e
 
 func (c *archiveCover) beginTerm() task.Task {
 	c.beginPasses()
-	// Term task: Saves snapshots that cover the [archived](archive.md) events of streams with constraints. If it fails: Appends to such streams may need the bucket.
+	// Term task: Saves snapshots that cover the [archived](../reference/archive.md) events of streams with constraints. If it fails: Appends to such streams may need the bucket.
 	return task.Task{Name: "archive-snapshots", Step: c.step, Retry: sleep.Constant(keeperFailed), Warning: "cannot save a snapshot of archived events; appends to its stream may need the bucket"}
 }
 

@@ -157,7 +157,7 @@ func (o *offers) drop(of func(stream string) bool) {
 
 func (o *offers) task() task.Task {
 	dropAll := func() { o.drop(func(string) bool { return true }) } // only a leader can save them
-	// Term task: Saves the states that reads and [constraints](constraints.md) have computed as snapshots. If it fails: States take longer to compute.
+	// Term task: Saves the states that reads and [constraints](../reference/constraints.md) have computed as snapshots. If it fails: States take longer to compute.
 	return task.Task{Name: "offered-snapshots", Step: o.step, Retry: sleep.Constant(keeperFailed), Close: dropAll, Warning: "cannot save snapshots"}
 }
 

@@ -56,7 +56,7 @@ func (r *Replica) indexTags(ctx context.Context) (task.Next, error) {
 
 // ShortenTags converts what this node's index of tags has from before cluster version 4.
 func (r *Replica) ShortenTags() task.Task {
-	// Replica task: Converts a tag index written by [release 0.2](older-releases.md#from-02-to-03).
+	// Replica task: Converts a tag index written by [release 0.2](../releases/0.3.md).
 	// If it fails: The index takes up more space.
 	return task.Task{
 		Name: "convert-tags", Step: task.Every(indexEvery, r.shortenTags), Delay: indexEvery, Retry: sleep.Constant(indexRetry),

@@ -31,7 +31,7 @@ const (
 // does no harm.
 func (r *Replica) FireSchedules() task.Task {
 	d := newDispatcher(r)
-	// Term task: Fires [schedules](schedules.md). If it fails: Schedules fire late.
+	// Term task: Fires [schedules](../reference/schedules.md). If it fails: Schedules fire late.
 	return task.Task{Name: "schedules", Step: d.step, Close: d.close, Warning: "due schedules are delayed", Level: slog.LevelInfo}
 }
 
@@ -157,7 +157,7 @@ func (r *Replica) IndexSchedules() task.Task {
 		_, err := r.Engine.IndexSchedules(ctx)
 		return err
 	})
-	// Term task: Keeps the [index of schedules](erasure.md#many-schedules) up to date.
+	// Term task: Keeps the [index of schedules](../internals/decisions/erasure.md#many-schedules) up to date.
 	// If it fails: The next erasure takes longer.
 	return task.Task{
 		Name: "index-schedules", Step: step, Retry: sleep.Constant(indexRetry),

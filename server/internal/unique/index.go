@@ -52,7 +52,7 @@ func New(o Options) *Index { return &Index{o: o, changed: make(chan struct{})} }
 
 // Task must not run while that of another index on the same directory does.
 func (x *Index) Task() task.Task {
-	// Replica task: Keeps the index of [unique values](constraints.md#unique-values) up to date.
+	// Replica task: Keeps the index of [unique values](../reference/constraints.md#unique-values) up to date.
 	// If it fails: Appends that claim a value may get `unavailable` while this node leads.
 	return task.Task{
 		Name: "index-unique", Step: x.step, Close: x.close, Retry: sleep.Constant(retryPause),

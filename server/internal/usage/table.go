@@ -59,7 +59,7 @@ func (t *Table) Meter(name string) *Meter {
 
 // Task collects the meters.
 func (t *Table) Task() task.Task {
-	// Node task: Finds the users who [cause the most load](../guides/slow.md#who-causes-the-load).
+	// Node task: Finds the users who [cause the most load](../guides/stuck-processes.md#who-causes-the-load).
 	return task.Task{Name: "usage", Step: func(context.Context) (task.Next, error) {
 		t.mu.Lock()
 		defer t.mu.Unlock()

@@ -9,7 +9,7 @@
 //	GET  /categories/{category}   read a category, or follow it
 //	GET  /health/live             200 as long as the process can answer
 //	GET  /health/ready            200 when linearizable calls can be answered here, else 503 with the reason
-//	GET  /metrics                 Prometheus text format; docs/reference/metrics.md lists the names
+//	GET  /metrics                 Prometheus text format; docs/generated/metrics.md lists the names
 //	GET  /openapi.json, .yaml     description of this API for programs
 //
 // Each request has a goroutine of net/http. Its memory is limited: a body by

@@ -51,7 +51,7 @@ func page(t *testing.T, name string) string {
 }
 
 // TestMetricNamesAreDocumented holds the names that a node serves against the
-// list in docs/reference/metrics.md, both ways.
+// list in docs/generated/metrics.md, both ways.
 func TestMetricNamesAreDocumented(t *testing.T) {
 	t.Parallel()
 	d := newDoor(t, web.Options{})
@@ -69,7 +69,7 @@ func TestMetricNamesAreDocumented(t *testing.T) {
 	for _, match := range regexp.MustCompile(`(?m)^# TYPE (firn_\w+)`).FindAllStringSubmatch(body, -1) {
 		served = append(served, match[1])
 	}
-	for _, match := range regexp.MustCompile("(?m)^\\| `(firn_\\w+)").FindAllStringSubmatch(page(t, "reference/metrics.md"), -1) {
+	for _, match := range regexp.MustCompile("(?m)^\\| `(firn_\\w+)").FindAllStringSubmatch(page(t, "generated/metrics.md"), -1) {
 		documented = append(documented, match[1])
 	}
 	slices.Sort(served)

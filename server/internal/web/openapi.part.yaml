@@ -6,7 +6,7 @@ info:
   version: "1"
   summary: The REST API of the Firn event store, for events, states, views and consumer groups.
   description: |
-    Firn is an event-sourcing database. docs/guides/http.md is the guide to this API.
+    Firn is an event-sourcing database. `firn docs guides/http` prints the guide to this API.
 
     The endpoints under /v1 accept and return plain JSON objects, on any node. Use these endpoints from generated clients. Their
     errors are problem documents (RFC 9457). Status 503 or 507 means that the request had no effect, and 504 that it may have taken effect.
@@ -406,7 +406,7 @@ components:
     token:
       type: http
       scheme: bearer
-      description: Used if the store has users; docs/guides/users.md explains their permissions. The token can be a JWT from an identity provider. A missing or unknown token gets 401, and a user without the required permission gets 403.
+      description: Used if the store has users; `firn docs guides/users` explains their permissions. The token can be a JWT from an identity provider. A missing or unknown token gets 401, and a user without the required permission gets 403.
     certificate:
       type: mutualTLS
       description: A client certificate that names a user.

@@ -5,7 +5,7 @@ info:
   version: "1"
   summary: The REST API of the Firn event store, for events, states, views and consumer groups.
   description: |
-    Firn is an event-sourcing database. docs/guides/http.md is the guide to this API.
+    Firn is an event-sourcing database. `firn docs guides/http` prints the guide to this API.
 
     The endpoints under /v1 accept and return plain JSON objects, on any node. Use these endpoints from generated clients. Their
     errors are problem documents (RFC 9457). Status 503 or 507 means that the request had no effect, and 504 that it may have taken effect.
@@ -1492,7 +1492,7 @@ components:
     token:
       type: http
       scheme: bearer
-      description: Used if the store has users; docs/guides/users.md explains their permissions. The token can be a JWT from an identity provider. A missing or unknown token gets 401, and a user without the required permission gets 403.
+      description: Used if the store has users; `firn docs guides/users` explains their permissions. The token can be a JWT from an identity provider. A missing or unknown token gets 401, and a user without the required permission gets 403.
     certificate:
       type: mutualTLS
       description: A client certificate that names a user.
@@ -3204,7 +3204,7 @@ components:
           type: object
           required: [kind, message, retry]
           properties:
-            kind: {type: string, description: One of the error kinds in docs/errors.md}
+            kind: {type: string, description: One of the error kinds that `firn docs errors` lists}
             message: {type: string}
             retry: {enum: [safe, "no", same-ids], description: Whether it is safe to retry the request}
             final: {type: boolean, description: "The same request would fail again, even though its kind and status normally allow a retry. `retry` is then `no`"}
@@ -3236,7 +3236,7 @@ components:
         tags: {type: array, items: {type: string}, description: The event has all of these}
         all: {type: boolean, description: "Instead of `types` and `tags`: every event matches"}
     Kind:
-      description: The error kind, such as `conflict` or `stale`. docs/errors.md lists the kinds, and later releases may add more.
+      description: The error kind, such as `conflict` or `stale`. `firn docs errors` lists the kinds, and later releases may add more.
       type: string
     OnPark:
       description: Whether a stream's later events wait while one of its events is parked. The default is `stop`.

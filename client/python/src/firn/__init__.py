@@ -1,4 +1,4 @@
-"""Client for Firn, an event-sourcing database. docs/guides/python.md is the guide."""
+"""Client for Firn, an event-sourcing database. `firn docs guides/python` prints the guide."""
 
 from ._append import Appended, Written
 from ._async_client import AsyncFirn

@@ -1,4 +1,7 @@
-"""Warns of misspelt types in conditions, which always hold. docs/reference/commands.md has the rules."""
+"""Warns of misspelt types in conditions, which always hold.
+
+docs/internals/decisions/clients.md has the rules.
+"""
 
 import re
 from collections.abc import Iterator

@@ -1,4 +1,7 @@
-"""Finds the result of a command that was carried out before. docs/reference/commands.md has the rules."""
+"""Finds the result of a command that was carried out before.
+
+docs/internals/decisions/command-ids.md has the rules.
+"""
 
 from collections.abc import Callable
 from contextlib import suppress

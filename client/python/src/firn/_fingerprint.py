@@ -1,4 +1,4 @@
-"""Fingerprints of what a command loads and was given. docs/reference/commands.md defines them.
+"""Fingerprints of what a command loads and was given. docs/internals/decisions/command-ids.md defines them.
 
 They are keyed by the command id, which no node sees.
 """

@@ -1,4 +1,7 @@
-"""Adds the names of classes to the data of a command's input. docs/reference/commands.md has the rule."""
+"""Adds the names of classes to the data of a command's input.
+
+docs/internals/decisions/command-ids.md has the rule.
+"""
 
 from collections.abc import Mapping
 from enum import Enum

@@ -1,4 +1,4 @@
-"""One exception for each kind of error. docs/errors.md explains them."""
+"""One exception for each kind of error. `firn docs errors` explains them."""
 
 from dataclasses import dataclass
 from decimal import Decimal

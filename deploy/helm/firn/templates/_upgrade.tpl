@@ -10,7 +10,7 @@ If no node is ready, there is no majority to lose. Takes the root context and th
 {{- $ready := dig "status" "readyReplicas" 0 $installed | int -}}
 {{- $wanted := int $installed.spec.replicas -}}
 {{- if and $changes (gt $ready 0) (lt $ready $wanted) -}}
-{{- fail (printf "only %d of %d nodes are ready, and this upgrade would restart another; wait for them, or set updateStrategy=OnDelete and restart the pods yourself (docs/guides/kubernetes.md)" $ready $wanted) -}}
+{{- fail (printf "only %d of %d nodes are ready, and this upgrade would restart another; wait for them, or set updateStrategy=OnDelete and restart the pods yourself (firn docs guides/kubernetes)" $ready $wanted) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

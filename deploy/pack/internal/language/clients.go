@@ -1,12 +1,12 @@
 package language
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -69,7 +69,7 @@ func (r Release) pythonClient() (archive.File, error) {
 		return archive.File{}, err
 	}
 	defer os.RemoveAll(dir)
-	if err := r.stage(dir, "client/python", r.pythonVersion(), "pyproject.toml", "requirements-dev.txt"); err != nil {
+	if err := r.stage(dir, "python", r.pythonVersion(), "pyproject.toml", "requirements-dev.txt"); err != nil {
 		return archive.File{}, err
 	}
 	if err := r.run(dir, "python3", "-m", "pip", "install", "--no-compile", "--target=.", "--constraint=requirements-dev.txt", "flit_core"); err != nil {
@@ -90,7 +90,7 @@ func (r Release) typeScriptClient() (archive.File, error) {
 		return archive.File{}, err
 	}
 	defer os.RemoveAll(dir)
-	if err := r.stage(dir, "client/typescript", r.Version, "package.json", "package-lock.json", "tsconfig.json"); err != nil {
+	if err := r.stage(dir, "typescript", r.Version, "package.json", "package-lock.json", "tsconfig.json"); err != nil {
 		return archive.File{}, err
 	}
 	if err := r.run(dir, "npm", "ci", "--include=dev", "--prefer-offline", "--ignore-scripts", "--no-audit"); err != nil {
@@ -106,20 +106,38 @@ func (r Release) typeScriptClient() (archive.File, error) {
 	return r.tarball("client", files)
 }
 
-// stage copies a client's sources and the license to dir, and writes the version into its manifest.
-// Registries show the README, so its links become absolute.
+// stage copies a client's sources, its guide and the license to dir, and writes the version into its manifest.
 func (r Release) stage(dir, client, version, manifest string, others ...string) error {
-	files, err := readFiles(client, append([]string{manifest, "README.md", "src"}, others...)...)
+	files, err := readFiles("client/"+client, append([]string{manifest, "src"}, others...)...)
 	if err != nil {
 		return err
 	}
 	files[0].Data = manifestVersion.ReplaceAll(files[0].Data, []byte(`$1"`+version+`"`))
-	files[1].Data = bytes.ReplaceAll(files[1].Data, []byte("](../../"), []byte("]("+r.tree()))
+	readme, err := r.readme(client)
+	if err != nil {
+		return err
+	}
 	license, err := readFiles(".", "LICENSE")
 	if err != nil {
 		return err
 	}
+	files = append(files, readme)
+	if client == "python" { // pip installs the README only as a part of the metadata
+		files = append(files, archive.File{Name: "src/firn/README.md", Data: readme.Data})
+	}
 	return archive.Write(dir, append(files, license...))
+}
+
+var relativeLink = regexp.MustCompile(`\]\(((?:\.\./|[\w-]+\.md)[^)\s]*)\)`)
+
+// readme returns a client's guide as the README of its package. Registries show it, so its links become absolute.
+func (r Release) readme(client string) (archive.File, error) {
+	guide, err := os.ReadFile("docs/guides/" + client + ".md")
+	guide = relativeLink.ReplaceAllFunc(guide, func(link []byte) []byte {
+		target := relativeLink.FindSubmatch(link)[1]
+		return []byte("](" + r.tree() + path.Join("docs/guides", string(target)) + ")")
+	})
+	return archive.File{Name: "README.md", Data: guide}, err
 }
 
 // readFiles reads the named files and directories of dir, in that order.

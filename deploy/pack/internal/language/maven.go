@@ -98,14 +98,18 @@ func (r Release) javaClient() (archive.File, error) {
 	return r.repository("client", files)
 }
 
-// stageJava copies the modules to dir, with the license and the release's version.
+// stageJava copies the modules to dir, with the license, the guide and the release's version.
 func (r Release) stageJava(dir string) error {
 	license, err := os.ReadFile("LICENSE")
 	if err != nil {
 		return err
 	}
+	readme, err := r.readme("java")
+	if err != nil {
+		return err
+	}
 	names := []string{"pom.xml"}
-	var files []archive.File
+	files := []archive.File{{Name: "firn-client/src/main/resources/META-INF/firn/README.md", Data: readme.Data}}
 	for _, module := range javaModules {
 		names = append(names, module+"/pom.xml", module+"/src/main")
 		files = append(files, archive.File{Name: module + "/src/main/resources/META-INF/LICENSE", Data: license})

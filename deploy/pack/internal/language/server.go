@@ -35,7 +35,8 @@ type Server struct {
 const (
 	home    = "https://github.com/firndb/firn"
 	summary = "The server and command-line tool of Firn, an event-sourcing database"
-	readme  = summary + ".\n\nThis package installs the `firn` command. The test fixtures of Firn's client find it here.\n"
+	readme  = summary + ".\n\nThis package installs the `firn` command. The test fixtures of Firn's client find it here.\n\n" +
+		"Run `firn docs` for the manual, or `firn docs tutorial` to get started.\n"
 )
 
 // Format makes one file of a release.

@@ -1,4 +1,4 @@
-"""Keeps tables in your own database up to date. docs/guides/read-models.md is the guide.
+"""Keeps tables in your own database up to date. `firn docs guides/read-models` prints the guide.
 
 Each driver has a module here: `psycopg`, `sqlalchemy` and `sqlite`.
 """

@@ -32,7 +32,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the result of a command that was stored before. docs/reference/commands.md has the rules.
+ * Finds the result of a command that was stored before. docs/internals/decisions/command-ids.md has
+ * the rules.
  */
 final class EarlierCommand {
   private static final Call EVENTS = Call.get("events").param("base64", true);

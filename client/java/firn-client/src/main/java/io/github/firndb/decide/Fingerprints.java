@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fingerprints of what a command loads and was given, as docs/reference/commands.md defines them.
- * They are keyed by the command id, which no node sees.
+ * Fingerprints of what a command loads and was given, as docs/internals/decisions/command-ids.md
+ * defines them. They are keyed by the command id, which no node sees.
  */
 final class Fingerprints {
   private static final Pattern UTC_TIME =

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Warns of misspelt types in conditions, which always hold. docs/reference/commands.md has the
- * rules.
+ * Warns of misspelt types in conditions, which always hold. docs/internals/decisions/clients.md has
+ * the rules.
  */
 final class TypeChecks {
   private static final System.Logger LOG = System.getLogger("io.github.firndb");

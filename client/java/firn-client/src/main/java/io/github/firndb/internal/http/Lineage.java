@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * Chooses among the histories of one cluster. A restore begins a new history under the same cluster
  * id, and the old nodes may still run.
  *
- * <p>docs/guides/cluster-id.md has the rules, and scenarios/vectors/histories.json the cases for
- * all clients. {@code shown} always maps addresses to their histories, in the order of the
- * addresses. One that is down shows nothing.
+ * <p>docs/internals/formats/history.md has the rules, and scenarios/vectors/histories.json the
+ * cases for all clients. {@code shown} always maps addresses to their histories, in the order of
+ * the addresses. One that is down shows nothing.
  */
 final class Lineage {
   // Written under this object's lock.
