@@ -42,6 +42,14 @@ jobs:
         run: |
           .ci/registries dist
           .ci/projects dist
+      - name: Build the site
+        run: |
+          python3 -m venv "$RUNNER_TEMP/venv"
+          "$RUNNER_TEMP/venv/bin/pip" install --requirement deploy/site/requirements.txt
+          "$RUNNER_TEMP/venv/bin/python" deploy/site/build.py firn "$RUNNER_TEMP/site"
+          archive=firn-site-${GITHUB_REF_NAME#v}.tar.gz
+          tar -czf "dist/$archive" -C "$RUNNER_TEMP/site" .
+          cd dist && sha256sum "$archive" >>SHA256SUMS
       - name: Publish
         env:
           GH_TOKEN: ${{ github.token }}
@@ -52,6 +60,40 @@ jobs:
               --notes "Built with $(go env GOVERSION) and $(gcc --version | head -n 1)."
           gh release upload "$GITHUB_REF_NAME" --clobber dist/*
           gh release edit "$GITHUB_REF_NAME" --draft=false
+
+  # The newest release's manual at the root, and each release's in a directory of its own.
+  site:
+    needs: release
+    if: vars.PUBLISH_SITE == 'true'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    environment: github-pages
+    concurrency: site
+    permissions:
+      contents: read
+      id-token: write
+      pages: write
+    steps:
+      - name: Unpack the sites of the last ten releases
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+        shell: bash # with pipefail
+        run: |
+          mkdir site
+          for tag in $(gh release list --exclude-drafts --limit 10 --json tagName --jq '.[].tagName'); do
+            archive=$(gh release view "$tag" --json assets --jq '.assets[].name | select(startswith("firn-site-"))')
+            [ -n "$archive" ] || continue
+            mkdir "site/$tag"
+            gh release download "$tag" --pattern "$archive" --output - | tar -xz -C "site/$tag"
+          done
+          newest=$(gh release view --json tagName --jq .tagName) || newest=
+          [ -n "$newest" ] && [ -d "site/$newest" ] || newest=$GITHUB_REF_NAME
+          cp -R "site/$newest/." site
+      - uses: actions/upload-pages-artifact@v4
+        with:
+          path: site
+      - uses: actions/deploy-pages@v4
 
   # One job for each registry, so that one can be run again alone. docs/internals/releasing.md names the settings.
   publish:
