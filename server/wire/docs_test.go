@@ -114,7 +114,7 @@ func TestErrorPages(t *testing.T) {
 	errorsPage := page(t, "errors.md")
 	lists := map[string][][]string{
 		"docs/internals/formats/protocol.md": rows(section(t, page(t, "internals/formats/protocol.md"), "Errors")),
-		"docs/errors.md":             rows(errorsPage),
+		"docs/errors.md":                     rows(errorsPage),
 	}
 	var want []string
 	for _, k := range firn.Kinds() {
