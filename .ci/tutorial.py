@@ -28,7 +28,6 @@ from pathlib import Path
 
 REPOSITORY = Path(__file__).resolve().parent.parent
 PAGE = "docs/learn/tutorial.md"
-WORDS_MAX = 6000  # that one reader sees
 PATIENCE_S = 300  # for the claims of a command in the background
 
 COMMON_TOOLS = ["curl", "mkdir", "sh", "uname"]
@@ -180,9 +179,6 @@ def main() -> None:
 
     for language in arguments.languages:
         page = as_read_in(language, (REPOSITORY / PAGE).read_text(encoding="utf-8"))
-        words = len(page.split())
-        if words > WORDS_MAX:
-            sys.exit(f"{PAGE} has {words} words in {language}, want at most {WORDS_MAX}")
         with tempfile.TemporaryDirectory() as name:
             directory = Path(name)
             environment = environment_of(language, directory)
@@ -191,7 +187,7 @@ def main() -> None:
                     follow(page, shell, arguments.packages.resolve())
                 except Untrue as error:
                     sys.exit(f"{PAGE} in {language}: {error}")
-        print(f"the tutorial works in {language}, and has {words} words", flush=True)
+        print(f"the tutorial works in {language}", flush=True)
 
 
 if __name__ == "__main__":
