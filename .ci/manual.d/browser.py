@@ -12,7 +12,7 @@ from pathlib import Path
 
 from playwright.sync_api import Page, Route, expect, sync_playwright
 
-PAGES = ["", "learn/tutorial/", "errors/", "reference/benchmarks/", "generated/cli/serve/", "internals/"]
+PAGES = ["", "404.html", "learn/tutorial/", "errors/", "reference/benchmarks/", "generated/cli/serve/"]
 
 
 class Files(SimpleHTTPRequestHandler):
@@ -28,10 +28,19 @@ def visit(page: Page, base: str) -> None:
         route.abort()
 
     page.route(lambda url: not url.startswith(base), refuse)
+    page.on("response", lambda answer: None if answer.status < 400 else faults.append(answer.url))
     page.on("pageerror", lambda error: faults.append(str(error)))
     for path in PAGES:
         page.goto(base + path)
         assert page.evaluate("document.documentElement.scrollWidth <= innerWidth"), f"/{path} is too wide"
+
+    # A link to a tab, and a search result in a hidden one, choose the language of the whole page.
+    for link, language in (("#__tabbed_1_3", "ts"), ("?h=ThreadPoolExecutor", "python")):
+        page.evaluate("localStorage.clear()")
+        page.goto(f"{base}learn/tutorial/{link}")
+        expect(page.locator(f".language-{language}:visible").first).to_be_visible()
+        expect(page.locator(".language-go:visible")).to_have_count(0)
+    page.evaluate("localStorage.clear()")
 
     # The language that the reader chooses once holds for all examples, on other pages too.
     page.goto(base + "learn/tutorial/")
@@ -56,7 +65,7 @@ def main() -> None:
     assert len(links) > 50, "llms.txt lists too few pages"
     assert not [link for link in links if not (site / link.split("#")[0]).is_file()], "llms.txt is broken"
 
-    server = ThreadingHTTPServer(("127.0.0.1", 0), partial(Files, directory=str(site)))
+    server = ThreadingHTTPServer(("127.0.0.1", 0), partial(Files, directory=str(site.parent)))
     threading.Thread(target=server.serve_forever, daemon=True).start()
     expect.set_options(timeout=60_000)
     with sync_playwright() as playwright:
@@ -64,7 +73,7 @@ def main() -> None:
         for width, height in ((1440, 900), (390, 844)):
             page = browser.new_page(viewport={"width": width, "height": height})
             page.set_default_timeout(60_000)
-            visit(page, f"http://127.0.0.1:{server.server_port}/")
+            visit(page, f"http://127.0.0.1:{server.server_port}/{site.name}/")
             print(f"the site works at {width} pixels")
 
 

@@ -43,10 +43,12 @@ jobs:
           .ci/registries dist
           .ci/projects dist
       - name: Build the site
+        env:
+          SITE_URL: ${{ vars.SITE_URL }}
         run: |
           python3 -m venv "$RUNNER_TEMP/venv"
           "$RUNNER_TEMP/venv/bin/pip" install --requirement deploy/site/requirements.txt
-          "$RUNNER_TEMP/venv/bin/python" deploy/site/build.py firn "$RUNNER_TEMP/site"
+          "$RUNNER_TEMP/venv/bin/python" deploy/site/build.py --url "$SITE_URL" firn "$RUNNER_TEMP/site"
           archive=firn-site-${GITHUB_REF_NAME#v}.tar.gz
           tar -czf "dist/$archive" -C "$RUNNER_TEMP/site" .
           cd dist && sha256sum "$archive" >>SHA256SUMS
@@ -64,7 +66,7 @@ jobs:
   # The newest release's manual at the root, and each release's in a directory of its own.
   site:
     needs: release
-    if: vars.PUBLISH_SITE == 'true'
+    if: vars.SITE_URL != ''
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     environment: github-pages
@@ -87,9 +89,9 @@ jobs:
             mkdir "site/$tag"
             gh release download "$tag" --pattern "$archive" --output - | tar -xz -C "site/$tag"
           done
-          newest=$(gh release view --json tagName --jq .tagName) || newest=
-          [ -n "$newest" ] && [ -d "site/$newest" ] || newest=$GITHUB_REF_NAME
-          cp -R "site/$newest/." site
+          # The highest version that is no release candidate, whichever was published last.
+          newest=$(find site -maxdepth 1 -name 'v*' ! -name '*-*' -printf '%f\n' | sort -V | tail -n 1)
+          cp -R "site/${newest:-$GITHUB_REF_NAME}/." site
       - uses: actions/upload-pages-artifact@v4
         with:
           path: site

@@ -1,7 +1,7 @@
 """Builds the manual that a firn binary contains as a static site. Any broken link fails the build.
 
 pip install -r deploy/site/requirements.txt
-python deploy/site/build.py FIRN DIRECTORY
+python deploy/site/build.py [--url ADDRESS] FIRN DIRECTORY
 """
 
 import argparse
@@ -17,6 +17,8 @@ from dialect import convert
 
 HERE = Path(__file__).parent
 ICON = HERE / "../../server/internal/console/assets/logo.svg"
+# The site's search cannot weigh pages, and the internals would crowd out the manual.
+NOT_SEARCHED = "---\nsearch: {exclude: true}\n---\n"
 
 Navigation = list["str | dict[str, str | Navigation]"]
 
@@ -38,20 +40,22 @@ def navigation(firn: str) -> Navigation:
     return tabs
 
 
-def build(firn: str, work: Path, site: Path) -> None:
+def build(firn: str, url: str, work: Path, site: Path) -> None:
     exported, pages = work / "exported", work / "pages"
     output_of(firn, "docs", "--export", exported, "-o", "json")
     shutil.copytree(exported, pages)
     for page in pages.rglob("*.md"):
-        page.write_text(convert(page.read_text("utf-8")), "utf-8")
-    shutil.copy(HERE / "site.css", pages)
-    shutil.copy(ICON, pages)
+        header = NOT_SEARCHED if page.is_relative_to(pages / "internals") else ""
+        page.write_text(header + convert(page.read_text("utf-8")), "utf-8")
+    for file in (HERE / "site.css", HERE / "site.js", ICON):
+        shutil.copy(file, pages)
 
     version = json.loads(output_of(firn, "version", "-o", "json"))["version"]
     settings = work / "mkdocs.yml"
     settings.write_text(
         (HERE / "site.yml").read_text("utf-8")
         + f"site_name: Firn {version.split('-dev')[0]}\n"
+        + (f"site_url: {json.dumps(url.rstrip('/') + '/')}\n" if url else "")
         + f"copyright: The manual of Firn {version}. Apache-2.0.\n"
         + f"nav: {json.dumps(navigation(firn))}\n",
         "utf-8",
@@ -63,6 +67,7 @@ def build(firn: str, work: Path, site: Path) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser.add_argument("--url", default="", help="where it will be served, for its 404 page and sitemap")
     parser.add_argument("firn", help="the binary")
     parser.add_argument("directory", type=Path, help="for the site; must be empty or missing")
     arguments = parser.parse_args()
@@ -72,7 +77,7 @@ def main() -> None:
     if not shutil.which(arguments.firn):
         parser.error(f"{arguments.firn} is not a program; build it with go build ./cmd/firn, and name ./firn")
     with tempfile.TemporaryDirectory() as work:
-        build(arguments.firn, Path(work), site)
+        build(arguments.firn, arguments.url, Path(work), site)
 
 
 if __name__ == "__main__":

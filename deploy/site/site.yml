@@ -1,7 +1,8 @@
-# The settings of Zensical. build.py adds the name and the navigation.
+# The settings of Zensical. build.py adds the name, the address and the navigation.
 docs_dir: pages
 site_dir: site
 extra_css: [site.css]
+extra_javascript: [site.js]
 validation: {invalid_links: true, invalid_link_anchors: true}
 
 theme:
