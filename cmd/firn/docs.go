@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"path"
 	"path/filepath"
 	"strings"
 
@@ -52,12 +53,18 @@ is no such page, or if a search finds nothing.`,
 
 func openManual() (*manual.Manual, error) { return manual.Open(docs.Files, server.Version()) }
 
-func completePages(_ *cobra.Command, words []string, _ string) ([]string, cobra.ShellCompDirective) {
+func completePages(_ *cobra.Command, words []string, typed string) ([]string, cobra.ShellCompDirective) {
 	m, err := openManual()
 	if err != nil || len(words) > 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
-	return m.Names(), cobra.ShellCompDirectiveNoFileComp
+	names := m.Names()
+	if typed != "" && !strings.Contains(typed, "/") {
+		for _, name := range m.Names() {
+			names = append(names, path.Base(name))
+		}
+	}
+	return names, cobra.ShellCompDirectiveNoFileComp
 }
 
 func (o docsOptions) run(s *session, words []string) error {
@@ -88,6 +95,9 @@ func showPage(s *session, m *manual.Manual, name string, language manual.Languag
 	excerpt, err := m.Show(name, language)
 	if err != nil {
 		return err
+	}
+	if excerpt.LacksLanguage {
+		s.warn(fmt.Sprintf("some examples in %s are not available in %s, and are shown in other languages", excerpt.Name, language))
 	}
 	if s.output == "json" {
 		return s.print.Object(output.Text("name", excerpt.Name), output.Text("title", excerpt.Title), output.Text("text", excerpt.Text))

@@ -26,6 +26,8 @@ func TestDocs(t *testing.T) {
 		{[]string{"docs", "--search", ""}, exitUsage, "--search"},
 		{[]string{"docs", "row", "security"}, exitUsage, `firn docs --search "row security"`},
 		{[]string{"docs", "tutorial", "--lang", "rust"}, exitUsage, `no examples in "rust"`},
+		{[]string{"docs", "tutorial", "--lang", "java"}, exitDone, "not available in Java"},
+		{[]string{"__complete", "docs", "tut"}, exitDone, "\ntutorial\n"},
 		{[]string{"docs", "tutorial", "--export", dir}, exitUsage, "the whole manual"},
 		{[]string{"docs", "--export", dir}, exitDone, filepath.Join(dir, "llms.txt")},
 		{[]string{"docs", "--export", dir}, exitUsage, "is not empty"},
@@ -36,6 +38,23 @@ func TestDocs(t *testing.T) {
 	} {
 		if r := c.run("", step.words...); r.status != step.status || !strings.Contains(r.out+r.err, step.want) {
 			t.Errorf("firn %q: exit status %d, want %d and %q:\n%.500s%s", step.words, r.status, step.status, step.want, r.out, r.err)
+		}
+	}
+}
+
+func TestPager(t *testing.T) {
+	t.Parallel()
+	const plain, paged = "# Errors", "# ERRORS"
+	for _, test := range []struct{ pager, term, want string }{
+		{"cat | tr 'a-z' 'A-Z'", "xterm", paged},
+		{"tr a-z A-Z", "dumb", plain},
+		{"false", "xterm", plain},
+		{"no-such-pager", "xterm", plain},
+	} {
+		c := newCLI(t)
+		c.terminal, c.env["PAGER"], c.env["TERM"] = true, test.pager, test.term
+		if r := c.run("", "docs", "errors"); r.status != exitDone || !strings.HasPrefix(r.out, test.want) {
+			t.Errorf("%+v: exit status %d: %.50s %s", test, r.status, r.out, r.err)
 		}
 	}
 }

@@ -1,24 +1,43 @@
 package main
 
 import (
-	"cmp"
 	"io"
+	"os"
 	"os/exec"
+	"os/signal"
+	"runtime"
 	"strings"
 )
 
-// page prints a long text. On a terminal it uses the user's pager, if that is installed.
+// page prints a long text. On a terminal it uses the user's pager, unless that fails.
 func (c *console) page(text string) error {
-	// With -F and -X, less ends at once if the text fits, and leaves it on the screen.
-	words := strings.Fields(cmp.Or(c.env("PAGER"), "less -FX"))
-	if c.terminalOut && c.terminalIn && len(words) > 0 {
-		pager := exec.Command(words[0], words[1:]...)
-		pager.Stdin, pager.Stdout, pager.Stderr = strings.NewReader(text), c.out, c.err
-		if pager.Start() == nil {
-			_ = pager.Wait() // however the reader leaves it, nothing has failed
-			return nil
-		}
+	isInteractive := c.terminalOut && c.terminalIn && c.env("TERM") != "dumb"
+	if isInteractive && c.runPager(text) == nil {
+		return nil
 	}
 	_, err := io.WriteString(c.out, text)
+	return err
+}
+
+func (c *console) runPager(text string) error {
+	command := strings.TrimSpace(c.env("PAGER"))
+	pager := exec.Command("less", "-FX") // which ends at once if the text fits, and leaves it on the screen
+	switch {
+	case command != "" && runtime.GOOS == "windows":
+		pager = exec.Command("cmd", "/C", command)
+	case command != "":
+		// Like firn, the shell must outlive a Ctrl-C that is meant for the pager.
+		pager = exec.Command("/bin/sh", "-c", "trap : INT; "+command)
+	}
+	pager.Stdin, pager.Stdout, pager.Stderr = strings.NewReader(text), c.out, c.err
+
+	// If Ctrl-C ended firn, the pager would stay behind and compete with the shell for keys.
+	interrupts := make(chan os.Signal, 1)
+	signal.Notify(interrupts, os.Interrupt)
+	defer signal.Stop(interrupts)
+	err := pager.Run()
+	if len(interrupts) > 0 {
+		return nil
+	}
 	return err
 }

@@ -124,21 +124,31 @@ func (m *Manual) Names() []string {
 	return names
 }
 
-// find returns the page with a name. It also takes a file's path or address, and the end of a name
-// alone. Where a guide and a reference page end alike, that means the guide.
-func (m *Manual) find(given string) (*Page, error) {
+// find returns the pages that a name can mean, in reading order, so that a guide precedes its reference.
+// It takes a page's name, the end of that alone, and its file's path or address.
+func (m *Manual) find(given string) ([]*Page, error) {
 	name := strings.ReplaceAll(given, `\`, "/")
 	if i := strings.LastIndex("/"+name, "/docs/"); i >= 0 {
 		name = name[i+len("docs/"):]
 	}
 	name = strings.ToLower(nameOf(strings.Trim(path.Clean("/"+name), "/")))
-	for _, matches := range []func(*Page) bool{
-		func(p *Page) bool { return strings.EqualFold(p.Name, name) },
-		func(p *Page) bool { return strings.HasSuffix(p.Name, "/"+name) },
-	} {
-		if i := slices.IndexFunc(m.pages, matches); i >= 0 {
-			return m.pages[i], nil
+	var found []*Page
+	var inDirectory []string
+	for _, page := range m.pages {
+		switch {
+		case strings.EqualFold(page.Name, name):
+			return []*Page{page}, nil
+		case strings.HasSuffix(page.Name, "/"+name):
+			found = append(found, page)
+		case path.Dir(page.Name) == name:
+			inDirectory = append(inDirectory, path.Base(page.Name))
 		}
+	}
+	if len(found) > 0 {
+		return found, nil
+	}
+	if len(inDirectory) > 0 {
+		return nil, firn.Errorf(firn.ErrNotFound, "%s is not a page; name one of its pages, as in %[1]s/%s: %s", name, inDirectory[0], strings.Join(inDirectory, ", "))
 	}
 	hint := "list the pages with firn docs, or search them with firn docs --search WORDS"
 	if similar := m.similarTo(name); similar != "" {

@@ -58,6 +58,7 @@ func TestNamesAsPeopleTypeThem(t *testing.T) {
 			"guides/views.", "guides/views,", "../guides/views.md", "https://github.com/firndb/firn/blob/main/docs/guides/views.md",
 		},
 		"guides/views#line-items": {"views#line-items", "views#Line items", "guides/views.md#line-items)."},
+		"reference/views#keys":    {"views#keys"},
 		"reference/views":         {"reference/views"},
 		"internals":               {"internals", "internals/", "docs/internals/README.md"},
 	} {
@@ -71,6 +72,7 @@ func TestNamesAsPeopleTypeThem(t *testing.T) {
 		"guides/veiws":     "did you mean guides/views?",
 		"view":             "did you mean guides/views?",
 		"guides/keys":      "did you mean internals/keys?",
+		"guides/":          "as in guides/views: views",
 		"kafka":            `no page "kafka"; list the pages`,
 		"guides/chart":     "no page",
 		"views#line-item":  "did you mean guides/views#line-items?",

@@ -79,12 +79,15 @@ func TestSearchFindsWhatPeopleLookFor(t *testing.T) {
 	t.Parallel()
 	m := firnManual(t)
 	for query, want := range map[string]string{
-		"row security":            "reference/views",
-		"dead letter queue":       "guides/groups",
-		"GDPR":                    "guides/erasing-data",
-		"disk full":               "guides/troubleshooting",
-		"point-in-time recovery":  "guides/restoring",
-		"firn_view_lag_positions": "generated/metrics",
+		"row security":              "reference/views",
+		"dead letter queue":         "guides/groups",
+		"time travel":               "guides/time-travel",
+		"backup":                    "guides/backups",
+		"how do I restore a backup": "guides/restoring",
+		"GDPR":                      "guides/erasing-data",
+		"disk full":                 "guides/troubleshooting",
+		"point-in-time recovery":    "guides/restoring",
+		"firn_view_lag_positions":   "generated/metrics",
 	} {
 		matches, err := m.Search(query, "")
 		isWanted := func(match Match) bool { return strings.HasPrefix(match.Name+"#", want+"#") }

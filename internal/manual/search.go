@@ -1,6 +1,7 @@
 package manual
 
 import (
+	"cmp"
 	"errors"
 	"regexp"
 	"slices"
@@ -107,24 +108,45 @@ func (m *Manual) index(db *sqlite3.Conn, language Language) (err error) {
 	defer func() { err = errors.Join(err, insert.Close()) }()
 	for _, part := range m.Parts {
 		for _, page := range part.Pages {
-			for i, s := range sectionsOf(language.only(page.text)) {
-				name, title, subject := page.Name+"#"+s.anchor, page.Title+" > "+s.title, page.Title
-				if i == 0 {
-					name, title, subject = page.Name, page.Title, page.Title+" "+page.Summary
-				}
-				_, body, _ := strings.Cut(s.text, "\n")
-				body = plain(layout.ReplaceAllString(body, " "))
-				if err := errors.Join(insert.BindText(1, subject), insert.BindText(2, s.title), insert.BindText(3, body),
-					insert.BindText(4, name), insert.BindText(5, title), insert.BindFloat(6, part.weight)); err != nil {
-					return err
-				}
-				if err := insert.Exec(); err != nil {
-					return err
-				}
+			if err := page.index(insert, language, part.weight); err != nil {
+				return err
 			}
 		}
 	}
 	return db.Exec(`COMMIT`)
+}
+
+func (p *Page) index(insert *sqlite3.Stmt, language Language, weight float64) error {
+	const guideWeight = 1.15 // a guide has the common case, and links to the rest
+	if strings.HasPrefix(p.Name, "guides/") {
+		weight *= guideWeight
+	}
+	for i, s := range sectionsOf(language.only(p.text)) {
+		name, title, subject := p.Name+"#"+s.anchor, p.Title+" > "+s.title, p.Title
+		if i == 0 {
+			name, title, subject = p.Name, p.Title, p.Title+" "+p.Summary
+		}
+		_, body, _ := strings.Cut(s.text, "\n")
+		// A heading without text of its own shows what its page is about.
+		body = cmp.Or(plain(layout.ReplaceAllString(body, " ")), p.Summary)
+		if err := errors.Join(insert.BindText(1, subject), insert.BindText(2, s.title), insert.BindText(3, body),
+			insert.BindText(4, name), insert.BindText(5, title), insert.BindFloat(6, weight*sizeWeight(body))); err != nil {
+			return err
+		}
+		if err := insert.Exec(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// sizeWeight offsets bm25's preference for the shortest sections, which say the least.
+func sizeWeight(body string) float64 {
+	const shortBytes = 200
+	if len(body) < shortBytes {
+		return 0.85
+	}
+	return 1
 }
 
 func best(db *sqlite3.Conn, expression string, partial bool) (matches []Match, err error) {

@@ -15,6 +15,8 @@ type Excerpt struct {
 	Name  string // guides/views, or guides/views#line-items
 	Title string
 	Text  string // Markdown, in which the target of a link is a name that Show takes, or an address
+
+	LacksLanguage bool // some example is not available in the language, and is shown in all others
 }
 
 var comment = regexp.MustCompile(`(?m)^<!--.*-->\n`)
@@ -23,26 +25,39 @@ var comment = regexp.MustCompile(`(?m)^<!--.*-->\n`)
 func (m *Manual) Show(name string, language Language) (Excerpt, error) {
 	// A name that was copied from a sentence may end with its punctuation.
 	name, anchor, _ := strings.Cut(strings.Trim(name, " .,;:()"), "#")
-	page, err := m.find(name)
+	pages, err := m.find(name)
 	if err != nil {
 		return Excerpt{}, err
 	}
-	excerpt := Excerpt{Name: page.Name, Title: page.Title, Text: page.text}
-	if anchor != "" {
-		if excerpt, err = page.section(anchorOf(anchor)); err != nil {
-			return Excerpt{}, err
-		}
+	page, excerpt, err := firstWith(pages, anchorOf(anchor))
+	if err != nil {
+		return Excerpt{}, err
 	}
-	text := comment.ReplaceAllString(labelled(language.only(excerpt.Text)), "")
+	excerpt.Text = language.only(excerpt.Text)
+	excerpt.LacksLanguage = language != "" && variant.MatchString(excerpt.Text)
+	text := comment.ReplaceAllString(labelled(excerpt.Text), "")
 	excerpt.Text = retarget(strings.TrimSpace(text)+"\n", func(target string) string { return m.nameOfTarget(page, target) })
 	return excerpt, nil
 }
 
-func (p *Page) section(anchor string) (Excerpt, error) {
+// firstWith returns the first page that has a section, and that section. The anchor "" stands for all of it.
+func firstWith(pages []*Page, anchor string) (*Page, Excerpt, error) {
+	if anchor == "" {
+		return pages[0], Excerpt{Name: pages[0].Name, Title: pages[0].Title, Text: pages[0].text}, nil
+	}
+	for _, page := range pages {
+		if excerpt, ok := page.section(anchor); ok {
+			return page, excerpt, nil
+		}
+	}
+	return nil, Excerpt{}, pages[0].noSection(anchor)
+}
+
+func (p *Page) section(anchor string) (_ Excerpt, ok bool) {
 	sections := sectionsOf(p.text)
 	first := slices.IndexFunc(sections, func(s section) bool { return s.anchor == anchor })
 	if first < 0 {
-		return Excerpt{}, p.noSection(anchor, sections)
+		return Excerpt{}, false
 	}
 	found := sections[first]
 	var text strings.Builder
@@ -52,10 +67,11 @@ func (p *Page) section(anchor string) (Excerpt, error) {
 		}
 		text.WriteString(s.text)
 	}
-	return Excerpt{Name: p.Name + "#" + anchor, Title: found.title, Text: text.String()}, nil
+	return Excerpt{Name: p.Name + "#" + anchor, Title: found.title, Text: text.String()}, true
 }
 
-func (p *Page) noSection(anchor string, sections []section) error {
+func (p *Page) noSection(anchor string) error {
+	sections := sectionsOf(p.text)
 	anchors := make([]string, len(sections))
 	for i, s := range sections {
 		anchors[i] = s.anchor
