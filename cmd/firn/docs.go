@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/cmd/firn/internal/output"
 	"github.com/firndb/firn/cmd/firn/internal/textwidth"
 	"github.com/firndb/firn/docs"
@@ -45,7 +46,7 @@ is no such page, or if a search finds nothing.`,
 	}
 	f := cmd.Flags()
 	f.StringVar(&o.search, "search", "", fmt.Sprintf("list the %d sections that match these `words` best", manual.MatchesMax))
-	f.StringVar(&o.export, "export", "", "write all pages, and an index for coding assistants, to this new `directory`")
+	flags.AddDirectory(f, &o.export, "export", "", "write all pages, and an index for coding assistants, to this new `directory`")
 	f.StringVar(&o.language, "lang", "", "where a page has examples in several languages, keep only this `language`: go, python, typescript or java")
 	_ = cmd.RegisterFlagCompletionFunc("lang", cobra.FixedCompletions([]string{"go", "python", "typescript", "java"}, cobra.ShellCompDirectiveNoFileComp))
 	return cmd

@@ -31,6 +31,8 @@ func TestDocs(t *testing.T) {
 		{[]string{"docs", "tutorial", "--export", dir}, exitUsage, "the whole manual"},
 		{[]string{"docs", "--export", dir}, exitDone, filepath.Join(dir, "llms.txt")},
 		{[]string{"docs", "--export", dir}, exitUsage, "is not empty"},
+		{[]string{"docs", "--export", "s3://bucket/manual"}, exitUsage, "a local directory is required"},
+		{[]string{"docs", "--export", "-"}, exitUsage, "not standard input or output"},
 		{[]string{"help", "backups"}, exitDone, "# Backups"},
 		{[]string{"help", "backup", "create"}, exitDone, "Usage:\n  firn backup create"},
 		{[]string{"help", "apend"}, exitNotFound, "did you mean the command append?"},
