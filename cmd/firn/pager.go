@@ -31,7 +31,7 @@ func (c *console) runPager(text string) error {
 	}
 	pager.Stdin, pager.Stdout, pager.Stderr = strings.NewReader(text), c.out, c.err
 
-	// If Ctrl-C ended firn, the pager would stay behind and compete with the shell for keys.
+	// If Ctrl-C ended firn, the pager would keep running and compete with the shell for input.
 	interrupts := make(chan os.Signal, 1)
 	signal.Notify(interrupts, os.Interrupt)
 	defer signal.Stop(interrupts)

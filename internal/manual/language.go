@@ -8,7 +8,7 @@ import (
 	"github.com/firndb/firn"
 )
 
-// Language is a programming language of the examples, as the pages spell it. "" stands for all.
+// Language is a programming language of the examples, as the pages spell it. Empty means all languages.
 type Language string
 
 var languages = map[string]Language{

@@ -40,7 +40,7 @@ func (m *Manual) Show(name string, language Language) (Excerpt, error) {
 	return excerpt, nil
 }
 
-// firstWith returns the first page that has a section, and that section. The anchor "" stands for all of it.
+// firstWith returns the first page that has the anchor, and that section. An empty anchor means the whole page.
 func firstWith(pages []*Page, anchor string) (*Page, Excerpt, error) {
 	if anchor == "" {
 		return pages[0], Excerpt{Name: pages[0].Name, Title: pages[0].Title, Text: pages[0].text}, nil
