@@ -118,6 +118,9 @@ func answered(err error) bool {
 
 // once makes one attempt. sent says that the request may have reached the node.
 func (c *Client) once(ctx context.Context, t *tries, r *request) (m wire.Message, sent bool, err error) {
+	if err := c.o.permit(r); err != nil {
+		return nil, false, err
+	}
 	conn, err := t.connect(ctx)
 	if err != nil {
 		return nil, false, err

@@ -44,7 +44,7 @@ func (c *Client) Deploy(ctx context.Context, d firn.Deployment) (firn.Position, 
 			return 0, err
 		}
 	}
-	m, err := ask[wire.Changed](ctx, c, &request{}, &wire.Deploy{ID: firn.NewID(), Deployment: d})
+	m, err := ask[wire.Changed](ctx, c, &request{dryRun: d.DryRun}, &wire.Deploy{ID: firn.NewID(), Deployment: d})
 	return m.Position, err
 }
 

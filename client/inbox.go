@@ -205,6 +205,9 @@ func (o *Options) reach(answer time.Duration) int {
 
 // begin starts a call whose message grants the credit for its kind.
 func (t *tries) begin(ctx context.Context, k wire.Kind, body []byte) (*flow, error) {
+	if err := t.client.o.permit(&request{kind: k}); err != nil {
+		return nil, err
+	}
 	conn, err := t.connect(ctx)
 	if err != nil {
 		return nil, err

@@ -32,6 +32,11 @@ type Options struct {
 	// SkipTypeCheck keeps the client from asking whether the types in conditions are misspelt.
 	SkipTypeCheck bool
 
+	// ReadOnly makes the client refuse every call that can change the store, whatever the token
+	// allows. Such a call fails with [firn.ErrForbidden], and is not sent. That includes consuming
+	// a group's events. The dry runs of Deploy, Rewind and Redeliver are allowed.
+	ReadOnly bool
+
 	// TokenSource gives tokens that expire, such as those of an identity provider, in
 	// place of Token. The client calls it for its first connection, and whenever a node
 	// refuses the token that it has. Calls, subscriptions and consumers then continue with
@@ -118,6 +123,14 @@ func (o Options) withDefaults() (Options, error) {
 		return o, firn.Errorf(firn.ErrInvalid, "client options: %v", errors.Join(faults...))
 	}
 	return o, nil
+}
+
+// permit enforces ReadOnly.
+func (o *Options) permit(r *request) error {
+	if o.ReadOnly && (r.changes() || r.kind == wire.KindConsume) {
+		return firn.Errorf(firn.ErrForbidden, "this client is read-only, and the call %v can change the store; nothing was done", r.kind)
+	}
+	return nil
 }
 
 func checkHelloSize(token, name string) error {
