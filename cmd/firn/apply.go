@@ -13,6 +13,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/internal/deploy"
+	"github.com/firndb/firn/internal/encoding/textfile"
 	"github.com/firndb/firn/internal/sleep"
 	"github.com/firndb/firn/upcaster"
 )
@@ -34,12 +35,13 @@ type applyOptions struct {
 func newApplyCommand(c *console) *cobra.Command {
 	var o applyOptions
 	cmd := &cobra.Command{
-		Use:        "apply DIR [--dry-run | --export]",
+		Use:        "apply DIR|- [--dry-run | --export]",
 		SuggestFor: []string{"deploy", "plan", "migrate"},
 		Short:      "Deploy definitions, groups, roles and retention policies from files",
 		Long: `Update the store to match the YAML and JSON files in DIR and its subdirectories. The
 files declare folds, views, upcasters, schemas, consumer groups, roles and category
 retention policies. Nothing is deleted unless a file marks it with "absent: true".
+In the place of DIR, name one file, or - for standard input.
 
 The command first prints a plan: a diff of each definition, and the effects of the new
 definitions on rows, states, schedules and erasures. For a large category it reads only
@@ -66,6 +68,9 @@ See firn docs guides/deploying, and firn docs reference/apply for the file forma
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if err := o.check(); err != nil {
 				return err
+			}
+			if o.export && words[0] == "-" {
+				return usage("--export writes several files, so it needs a directory, not -")
 			}
 			if o.export {
 				return c.connected(cmd, func(s *session) error { return runExportDefinitions(s, words[0]) })
@@ -115,9 +120,9 @@ func (o *applyOptions) load(c *console, path string) (*deploy.Set, error) {
 		return nil, err
 	}
 	if len(set.Items) == 0 {
-		return nil, usage("%s contains no definitions; to run tests, use firn test", path)
+		return nil, usage("%s contains no definitions; to run tests, use firn test", textfile.ShownPath(path))
 	}
-	if info, err := os.Stat(path); err == nil && !info.IsDir() {
+	if info, err := os.Stat(path); path == "-" || err == nil && !info.IsDir() {
 		o.excerpt = len(set.Items) == 1
 	}
 	return set, nil

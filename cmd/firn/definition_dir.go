@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -20,13 +21,30 @@ type definitionDir struct {
 	ignored []string // that may be meant as definitions
 }
 
-// loadDefinitions reads a directory, or one file.
+// loadDefinitions reads a directory, one file, or standard input for "-".
 func (c *console) loadDefinitions(path string) (*deploy.Set, error) {
-	dir, err := c.readDefinitions(path)
+	read := c.readDefinitions
+	if path == "-" {
+		read = c.readPipedDefinitions
+	}
+	dir, err := read(path)
 	if err != nil {
 		return nil, err
 	}
 	return dir.load()
+}
+
+func (c *console) readPipedDefinitions(path string) (*definitionDir, error) {
+	path = textfile.ShownPath(path)
+	text, err := io.ReadAll(io.LimitReader(textfile.NewReader(c.in), definitionFileBytesMax+1))
+	switch {
+	case err != nil:
+		return nil, usage("%s cannot be read: %v", path, err)
+	case len(text) > definitionFileBytesMax:
+		return nil, usage("%s exceeds the limit of %d bytes for a definition file; use a directory of smaller files", path, definitionFileBytesMax)
+	}
+	var dir definitionDir
+	return &dir, dir.addText(path, text)
 }
 
 func (d *definitionDir) load() (*deploy.Set, error) { return deploy.Load(d.files, server.Parsers()) }
@@ -107,15 +125,20 @@ func (d *definitionDir) loadQueries() (all []*namedquery.Query, others []string,
 	return all, others, err
 }
 
+const definitionFileBytesMax = 16 << 20
+
 func (d *definitionDir) add(path string, info os.FileInfo) error {
-	const fileBytesMax = 16 << 20
-	if info.Size() > fileBytesMax {
-		return usage("%s is %d bytes, and the limit for a definition file is %d; keep other files outside the directory", path, info.Size(), fileBytesMax)
+	if info.Size() > definitionFileBytesMax {
+		return usage("%s is %d bytes, and the limit for a definition file is %d; keep other files outside the directory", path, info.Size(), definitionFileBytesMax)
 	}
-	text, err := textfile.ReadAtMost(path, 2*fileBytesMax) // a pipe has no size, and UTF-16 may grow
+	text, err := textfile.ReadAtMost(path, 2*definitionFileBytesMax) // a pipe has no size, and UTF-16 may grow
 	if err != nil {
 		return usage("%v", err)
 	}
+	return d.addText(path, text)
+}
+
+func (d *definitionDir) addText(path string, text []byte) error {
 	if slices.Contains(text, 0) {
 		return usage("%s contains NUL bytes, so it may be UTF-16 or UTF-32; save it as UTF-8", path)
 	}
