@@ -11,7 +11,8 @@ import (
 	"github.com/firndb/firn/cmd/firn/internal/flags"
 )
 
-// addCompletions lets a shell complete the stored names that a command takes.
+// addCompletions lets a shell complete the stored names that a command takes. Register completions
+// only here: cobra keeps them, and with them the command, as long as the process runs.
 func (c *console) addCompletions(cmd *cobra.Command) {
 	if list := argumentNames(cmd); list != nil {
 		cmd.ValidArgsFunction = firstArgument(c.completion(list, false))
@@ -24,6 +25,10 @@ func (c *console) addCompletions(cmd *cobra.Command) {
 	}
 	if !cmd.HasParent() {
 		_ = cmd.RegisterFlagCompletionFunc("context", c.completeContexts)
+		_ = cmd.RegisterFlagCompletionFunc("output", cobra.FixedCompletions([]string{"table", "wide", "json", "text"}, cobra.ShellCompDirectiveNoFileComp))
+	}
+	if cmd.Name() == "docs" {
+		_ = cmd.RegisterFlagCompletionFunc("lang", cobra.FixedCompletions([]string{"go", "python", "typescript", "java"}, cobra.ShellCompDirectiveNoFileComp))
 	}
 }
 

@@ -57,11 +57,18 @@ type console struct {
 
 	outage func(error) bool // of the client's options; nil: commands give up after --timeout
 
+	readOnly bool // of the client's options
+
 	// Set by the flags that every command has.
+	connection
+	output string
+}
+
+// connection says which cluster a command reaches, and as whom.
+type connection struct {
 	addr    string
 	tls     client.Certificates
 	timeout time.Duration
-	output  string
 	tokens  tokenFlags
 
 	contexts    contextChoice
@@ -103,7 +110,6 @@ func (c *console) globalFlags(root *cobra.Command) {
 	c.timeoutFlag = f.Lookup("timeout")
 	f.StringVarP(&c.output, "output", "o", "", "output format: table, wide (all columns, uncut), json or text; also csv for firn sql, and parquet for firn sql and firn export (default: table on a terminal, otherwise json)")
 	c.tokens.add(root)
-	_ = root.RegisterFlagCompletionFunc("output", cobra.FixedCompletions([]string{"table", "wide", "json", "text"}, cobra.ShellCompDirectiveNoFileComp))
 }
 
 // actorFlag adds the flag that says who causes what is appended.

@@ -48,7 +48,6 @@ is no such page, or if a search finds nothing.`,
 	f.StringVar(&o.search, "search", "", fmt.Sprintf("list the %d sections that match these `words` best", manual.MatchesMax))
 	flags.AddDirectory(f, &o.export, "export", "", "write all pages, and an index for coding assistants, to this new `directory`")
 	f.StringVar(&o.language, "lang", "", "where a page has examples in several languages, keep only this `language`: go, python, typescript or java")
-	_ = cmd.RegisterFlagCompletionFunc("lang", cobra.FixedCompletions([]string{"go", "python", "typescript", "java"}, cobra.ShellCompDirectiveNoFileComp))
 	return cmd
 }
 

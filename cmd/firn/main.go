@@ -94,7 +94,7 @@ func newRootCommand(c *console) *cobra.Command {
 		{"Back up and restore:", []*cobra.Command{newBackupCommand(c), newRestoreCommand(c), newBucketCommand(c)}},
 		{"Control access and audit:", []*cobra.Command{newWhoAmICommand(c), newUserCommand(c), newRoleCommand(c), newCertCommand(c), newProofCommand(c)}},
 		{"Operate a cluster:", []*cobra.Command{newStatusCommand(c), newHealthCommand(c), newReloadCommand(c), newStatsCommand(c), newClusterCommand(c), newVerifyCommand(c), newDumpCommand(c), newScavengeCommand(c), newBenchCommand(c, c.startForBench)}},
-		{otherCommands, []*cobra.Command{newDocsCommand(c), newContextCommand(c), newVersionCommand(c)}},
+		{otherCommands, []*cobra.Command{newDocsCommand(c), newMCPCommand(c), newContextCommand(c), newVersionCommand(c)}},
 	} {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
 		for _, cmd := range group.commands {

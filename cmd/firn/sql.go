@@ -104,7 +104,7 @@ permission.`,
 				c.output = "text"
 			}
 			return c.connected(cmd, func(s *session) error {
-				if !cmd.Flags().Changed("timeout") {
+				if !c.timeoutFlag.Changed {
 					s.patience.Rest() // the node has a limit, which its answer names
 				}
 				return runSQL(s, q, format, raw)

@@ -1,0 +1,181 @@
+package mcp
+
+import "fmt"
+
+// A tool is a command of firn that only reads.
+type tool struct {
+	name, about string
+
+	words  []string                   // that begin the command line
+	choose func(a arguments) []string // in the place of words, where an argument chooses the command
+	params []param
+
+	prose bool // the output is text, whose lines are no rows
+	long  bool // the command prints its warnings as it goes, and is stopped once the answer is full
+
+	// For a command that can begin after any of its rows. Other commands run again from their start.
+	resumeFlag  string
+	resumeAfter func(a arguments, last row) string
+
+	narrow string // how to ask for less
+}
+
+// row has the fields of a row that say where to resume.
+type row struct {
+	Stream   string
+	Position uint64
+}
+
+const (
+	moments = "a time such as 2026-03-01T14:32:07Z or 2026-03-01 (its start in UTC), an age such as 2h or 3d, or a position such as @120"
+	points  = "a revision such as 5, " + moments
+)
+
+var (
+	streamParam = param{name: "stream", place: asWord, required: true, about: "Name of the stream, such as order-42."}
+	foldParam   = param{name: "fold", about: "Fold that computes the state. Default: the one for the stream's category."}
+	pastParam   = param{name: "at", about: "As of this point in time: " + points + ". Default: now."}
+	momentParam = param{name: "at", about: "As of this point in time: " + moments + ". Default: now."}
+	tagParam    = param{name: "tag", kind: texts, about: "Only where an event has all of these tags."}
+	limitParam  = param{name: "limit", kind: count, place: asOption, about: fmt.Sprintf("Rows in this answer. Default and maximum: %d.", RowsMax)}
+	cursorParam = param{name: "cursor", place: asOption, about: "Continues an answer that was cut. Keep the other arguments."}
+)
+
+var tools = []*tool{
+	{
+		name: "docs", words: []string{"docs"}, prose: true, narrow: "read one section, as PAGE#SECTION",
+		about: "Read or search the manual of this version of Firn. Without arguments it lists the pages. It needs no cluster. " +
+			"Where a message says firn docs PAGE, pass that page.",
+		params: []param{
+			{name: "page", place: asWord, about: "Page or section, such as guides/views or guides/views#line-items."},
+			{name: "search", about: "A few keywords, in the place of page."},
+			{name: "lang", values: []string{"go", "python", "typescript", "java"}, about: "Show the examples of only this language."},
+		},
+	},
+	{
+		name: "describe",
+		about: "List the views (SQL tables, with their columns), folds, schemas, upcasters or consumer groups. " +
+			"With a name, show that definition's source, or that group's lag, retries and number of parked events.",
+		choose: func(a arguments) []string {
+			if a.has("name") {
+				return []string{a.one("kind"), "show"}
+			}
+			return []string{a.one("kind"), "list"}
+		},
+		params: []param{
+			{name: "kind", place: asOption, required: true, values: []string{"view", "fold", "schema", "upcaster", "group"}, about: "What to describe."},
+			{name: "name", place: asWord, about: "Name from the list."},
+		},
+	},
+	{
+		name: "streams", words: []string{"streams"}, long: true,
+		about:      "List streams by name, with their number of events. A stream's category is its name up to the first dash.",
+		resumeFlag: "after", resumeAfter: func(_ arguments, last row) string { return last.Stream },
+		params: []param{
+			{name: "category", about: "Only this category."},
+			{name: "prefix", about: "Only names that begin like this."},
+			tagParam, momentParam, limitParam,
+		},
+	},
+	{
+		name: "read", words: []string{"read", "--no-mark"}, long: true, narrow: "select fields with the tool sql",
+		about:      "Read events, oldest first. Give one of stream, category, id and all, or else tag or types.",
+		resumeFlag: "from",
+		resumeAfter: func(a arguments, last row) string {
+			if a.one("backwards") == "true" {
+				return fmt.Sprint("@", last.Position-1)
+			}
+			return fmt.Sprint("@", last.Position+1)
+		},
+		params: []param{
+			{name: "stream", place: asWord, about: streamParam.about},
+			{name: "category", about: "All streams of this category, such as order."},
+			{name: "id", about: "The event with this UUID."},
+			{name: "all", kind: boolean, about: "All streams."},
+			{name: "stream_prefix", about: "Only streams whose name begins like this."},
+			{name: "types", kind: commaList, about: "Only these event types."},
+			tagParam,
+			{name: "from", about: "Begin at this point in time, given like at."},
+			{name: "at", about: "Only events up to and including this point in time: " + moments + ". With stream, 5 is a revision."},
+			{name: "backwards", kind: boolean, about: "Newest first."},
+			{name: "raw", kind: boolean, about: "As stored, without upcasting."},
+			limitParam,
+		},
+	},
+	{
+		name: "state", words: []string{"state"}, narrow: "use the tool blame with a path",
+		about: "Show a stream's state, which a fold computes from its events, now or at any point in time.",
+		params: []param{
+			streamParam, pastParam, foldParam,
+			{name: "occurred", kind: boolean, about: "Compare at with when events occurred, not when they were recorded."},
+		},
+	},
+	{
+		name: "diff", words: []string{"diff"},
+		about: "Show how a stream's state changed between two points in time, as a JSON Patch.",
+		params: []param{
+			streamParam,
+			{name: "from", place: asWord, required: true, about: "Point A: start, " + points + "."},
+			{name: "to", place: asWord, required: true, about: "Point B: end, or a point like from."},
+			foldParam,
+		},
+	},
+	{
+		name: "blame", words: []string{"blame"}, narrow: "give a path",
+		about: "For each field of a stream's state, show the event that last changed it, with its time and actor.",
+		params: []param{
+			streamParam,
+			{name: "path", place: asWord, about: "Only this part of the state: a JSON Pointer, such as /customer."},
+			pastParam, foldParam,
+		},
+	},
+	{
+		name: "sql", words: []string{"sql"}, narrow: "aggregate, or select fewer rows and columns",
+		about: "Run one SELECT, in SQLite's dialect with exact decimals. Each view is a table, whose column _key names the row, and " +
+			"NAME_history has its earlier rows. The table events has position, stream, category, revision, type, time, data and more: " +
+			"group it by category and type to see what the store has. See the page reference/sql.",
+		params: []param{{name: "query", place: asWord, required: true, about: "The statement, with its values as literals."}, momentParam},
+	},
+	{
+		name: "outstanding", words: []string{"outstanding"},
+		about: "Explain why a stream, such as an order, is stuck: its pending and failed schedules, and for each consumer group the events " +
+			"that are pending, in flight, retrying, parked or waiting, with the last error. To find stuck streams, use the tool failures.",
+		params: []param{streamParam, {name: "all", kind: boolean, about: "Also show the events that were handled."}},
+	},
+	{
+		name: "failures", long: true,
+		about: "List the events that a consumer group has parked, or that made rows of a view fail, with their streams and the reasons.",
+		choose: func(a arguments) []string {
+			if a.one("kind") == "group" {
+				return []string{"group", "parked"}
+			}
+			return []string{"view", "failures"}
+		},
+		params: []param{
+			{name: "kind", place: asOption, required: true, values: []string{"group", "view"}, about: "What name refers to."},
+			{name: "name", place: asWord, required: true, about: "Name from the tool describe."},
+		},
+	},
+	{
+		name: "trace", words: []string{"trace"}, long: true,
+		about: "Show an event's causes and effects across streams, from the root cause on, with their state in consumer groups.",
+		params: []param{
+			{name: "id", place: asWord, required: true, about: "An event's id, or a correlation id."},
+			{name: "limit", kind: count, about: "Events in the whole trace. Default: 1000."},
+		},
+	},
+	{
+		name: "check", words: []string{"apply", "-", "--dry-run"}, narrow: "check fewer definitions at once",
+		about: "Try new or changed definitions on the stored events, and save nothing. The plan has example rows, failures, likely " +
+			"mistakes and the effects on what exists. See the pages guides/views, guides/folds and reference/apply.",
+		params: []param{
+			{name: "definition", place: asInput, required: true, about: "YAML of a view, fold, upcaster, schema or group, as in a file " +
+				"for firn apply. Put a line --- between several."},
+			{name: "all", kind: boolean, about: "Read every event of a large category, not a sample."},
+		},
+	},
+	{
+		name: "status", words: []string{"status"},
+		about: "Show the cluster's nodes, its leader, its warnings and its background tasks.",
+	},
+}
