@@ -32,7 +32,6 @@ const calls = [
   ["describe", { kind: "fold", name: "order" }, ["fold", "show", "order"]],
   ["describe", { kind: "schema" }, ["schema", "list"]],
   ["describe", { kind: "upcaster" }, ["upcaster", "list"]],
-  ["describe", { kind: "group" }, ["group", "list"]],
   ["streams", { category: "order" }, ["streams", "--category", "order"]],
   ["read", { stream: "order-600", at: "1" }, ["read", "order-600", "--at", "1"]],
   ["read", { types: ["OrderPaid"], backwards: true }, ["read", "--types", "OrderPaid", "--backwards", "--no-mark"]],
@@ -44,6 +43,7 @@ const calls = [
   ["outstanding", { stream: "order-600" }, ["outstanding", "order-600"]],
   ["failures", { kind: "group", name: "shipping" }, ["group", "parked", "shipping"]],
   ["trace", { id: "order-600" }, ["trace", "order-600"]],
+  ["whoami", {}, ["whoami"]],
   ["check", { definition: view }, ["apply", "-", "--dry-run"]],
 ];
 
@@ -132,11 +132,8 @@ for (const [generation, Client, Transport, options] of [
 
     test("the tools alone find the stuck order", async () => {
       const stuck = [];
-      for (const { group } of await rows("describe", { kind: "group" })) {
-        const [progress] = await rows("describe", { kind: "group", name: group });
-        if (progress.waiting_streams > 0 && progress.waiting_events > 0) {
-          stuck.push(...(await rows("failures", { kind: "group", name: group })));
-        }
+      for (const group of await rows("describe", { kind: "group" })) {
+        if (group.waiting_events > 0) stuck.push(...(await rows("failures", { kind: "group", name: group.group })));
       }
       assert.deepEqual(stuck.map((event) => event.stream), ["order-600"]);
       const { stream } = stuck[0];

@@ -41,7 +41,7 @@ func newApplyCommand(c *console) *cobra.Command {
 		Long: `Update the store to match the YAML and JSON files in DIR and its subdirectories. The
 files declare folds, views, upcasters, schemas, consumer groups, roles and category
 retention policies. Nothing is deleted unless a file marks it with "absent: true".
-In the place of DIR, name one file, or - for standard input.
+Instead of DIR, name one file, or - for standard input.
 
 The command first prints a plan: a diff of each definition, and the effects of the new
 definitions on rows, states, schedules and erasures. For a large category it reads only
@@ -121,6 +121,9 @@ func (o *applyOptions) load(c *console, path string) (*deploy.Set, error) {
 	}
 	if len(set.Items) == 0 {
 		return nil, usage("%s contains no definitions; to run tests, use firn test", textfile.ShownPath(path))
+	}
+	if path == "-" && o.dryRun && len(set.Tests) > 0 { // a directory has its tests beside the definitions
+		c.warn("a dry run does not run the tests in its input; use firn test")
 	}
 	if info, err := os.Stat(path); path == "-" || err == nil && !info.IsDir() {
 		o.excerpt = len(set.Items) == 1

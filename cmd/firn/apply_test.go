@@ -234,3 +234,13 @@ func TestTheExamplesPassTheirTests(t *testing.T) {
 		}
 	}
 }
+
+func TestApplyFromStandardInput(t *testing.T) {
+	t.Parallel()
+	c := newCLI(t)
+	c.fails(exitUsage, "standard input: the file is empty", "apply", "-")
+	c.fails(exitUsage, "needs a directory", "apply", "-", "--export")
+	if r := c.run(strings.Repeat("#\n", definitionFileBytesMax), "apply", "-"); r.status != exitUsage || !strings.Contains(r.err, "exceeds the limit") {
+		t.Errorf("exit %d: %s", r.status, r.err)
+	}
+}

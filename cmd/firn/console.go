@@ -57,7 +57,8 @@ type console struct {
 
 	outage func(error) bool // of the client's options; nil: commands give up after --timeout
 
-	readOnly bool // of the client's options
+	// The command runs for firn mcp. Its client is read-only, and its JSON comes with the notes that people get.
+	forAssistant bool
 
 	// Set by the flags that every command has.
 	connection
@@ -229,6 +230,9 @@ func (s *session) storeAhead() time.Duration {
 	ahead, _ := clockAhead(ctx, s.db)
 	return ahead
 }
+
+// wantsNotes reports whether to print notes that a script does not need.
+func (s *session) wantsNotes() bool { return s.print.Format != "json" || s.forAssistant }
 
 // progress returns a function that shows progress on standard error, and calls moved.
 func (s *session) progress(what string, moved func()) func(done, total uint64) {

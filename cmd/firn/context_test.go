@@ -163,7 +163,7 @@ func TestContextDemandsConfirmation(t *testing.T) {
 func TestEveryCommandIsConfirmedOrHarmless(t *testing.T) {
 	t.Parallel()
 	harmless := strings.Fields(`aged backup bisect blame cert check completion connections context demo diff docs dump editor export
-		failures follow health isolation list log outstanding parked proof read recover reload restore serve show sink sql state stats status
+		failures follow health isolation list log mcp outstanding parked proof read recover reload restore serve show sink sql state stats status
 		streams subscribe suggest tags test token trace types up verify version views wait whoami`)
 	unseen := maps.Clone(disruptive)
 	eachCommand(newRootCommand(newCLI(t).console("", nil, nil)), func(cmd *cobra.Command) {

@@ -14,16 +14,21 @@ import (
 )
 
 func newGroupListCommand(c *console) *cobra.Command {
-	return &cobra.Command{
+	var progress bool
+	cmd := &cobra.Command{
 		Use: "list", Short: "List consumer groups", Args: cmdline.Args(),
 		Long: `List consumer groups and their settings. A table on a terminal, and -o wide,
 also show each group's lag and parked events. ~ marks an estimate, and ? a number
-that is not known. Scripts get these numbers from firn group show.`,
-		RunE: func(cmd *cobra.Command, _ []string) error { return c.connected(cmd, runGroupList) },
+that is not known. Scripts get these numbers with --progress.`,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return c.connected(cmd, func(s *session) error { return runGroupList(s, progress) })
+		},
 	}
+	cmd.Flags().BoolVar(&progress, "progress", false, "show each group's progress in every format; JSON then has the counts of firn group show")
+	return cmd
 }
 
-func runGroupList(s *session) error {
+func runGroupList(s *session, withProgress bool) error {
 	const callsMax = 16
 	all, err := s.db.Groups(s.ctx)
 	if err != nil {
@@ -34,10 +39,9 @@ func runGroupList(s *session) error {
 	calls.SetLimit(callsMax)
 	for i := range all {
 		rows[i] = append(groupFields(&all[i]), output.Bool("paused", all[i].Paused), list("bypass_types", all[i].BypassTypes))
-		if s.print.Extended() {
-			calls.Go(func() error {
-				progress, err := s.groupProgress(all[i].Name)
-				rows[i] = slices.Insert(rows[i], 1, progress...)
+		if withProgress || s.print.Extended() {
+			calls.Go(func() (err error) {
+				rows[i], err = s.withGroupProgress(rows[i], all[i].Name)
 				return err
 			})
 		}
@@ -48,15 +52,18 @@ func runGroupList(s *session) error {
 	return s.print.As(output.Groups).Rows(rows)
 }
 
-// groupProgress returns its fields even with an error.
-func (s *session) groupProgress(name string) ([]output.Field, error) {
+// withGroupProgress returns a row even with an error.
+func (s *session) withGroupProgress(row []output.Field, name string) ([]output.Field, error) {
 	info, err := deploy.ExactGroupInfo(s.ctx, s.db, name)
 	if err != nil {
-		unknown := []output.Field{output.Unknown("lag"), output.Unknown("parked"), output.Unknown("waiting_events"), output.Unknown("consumers")}
-		return unknown, fmt.Errorf("the progress of the group %s is not known: %w", name, err)
+		row = slices.Insert(row, 1, output.Unknown("lag"), output.Unknown("parked"), output.Unknown("waiting_events"), output.Unknown("consumers"))
+		return row, fmt.Errorf("the progress of the group %s is not known: %w", name, err)
 	}
-	return []output.Field{
+	if s.print.Format == "json" { // whose numbers have no ~
+		return groupInfoFields(&info, false), nil
+	}
+	return slices.Insert(row, 1,
 		output.Estimate("lag", info.Lag, info.LagExact), output.Number("parked", info.Parked),
 		output.Estimate("waiting_events", info.WaitingEvents, !info.WaitingEstimated), output.Number("consumers", info.Consumers),
-	}, nil
+	), nil
 }

@@ -60,7 +60,7 @@ func runMCP(ctx context.Context, c *console) error {
 // runReadOnly runs another command line with this one's connection settings, and a client that
 // refuses changes.
 func (c *console) runReadOnly(ctx context.Context, line []string, in io.Reader, out, messages io.Writer) int {
-	nested := &console{in: in, out: out, err: escape.Controls(messages), env: c.env, now: c.now, clientName: "firn mcp", readOnly: true}
+	nested := &console{in: in, out: out, err: escape.Controls(messages), env: c.env, now: c.now, clientName: "firn mcp", forAssistant: true}
 	nested.dial = nested.dialCluster
 	root := newRootCommand(nested)
 	nested.connection = c.connection // after the flags have set their defaults

@@ -132,8 +132,8 @@ func TestMCPToolsChangeNothing(t *testing.T) {
 	}
 	calls := map[string][]call{
 		"docs":        {{`{}`, "guides/assistants", false}, {`{"page":"--export=x"}`, "has no page", true}},
-		"describe":    {{`{"kind":"view"}`, `"total"`, false}, {`{"kind":"group","name":"mail"}`, `"parked":0`, false}},
-		"streams":     {{`{"at":"0s"}`, "order-1", false}, {`{"prefix":"x"}`, "no rows", false}},
+		"describe":    {{`{"kind":"view"}`, `"total"`, false}, {`{"kind":"group"}`, `"lag":1,"lag_exact":true`, false}, {`{"kind":"group","name":"mail"}`, `"parked":0`, false}},
+		"streams":     {{`{"at":"0s"}`, "firn: as of", false}, {`{"prefix":"x"}`, "no rows", false}},
 		"read":        {{`{"stream":"order-1"}`, `{"total":100.10,"id":9007199254740993}`, false}, {`{}`, "no events are selected", true}},
 		"state":       {{`{"stream":"order-1"}`, `9007199254740993`, false}, {`{"stream":"ordr-1"}`, `did you mean \"order-1\"`, true}},
 		"diff":        {{`{"stream":"order-1","from":"start","to":"end"}`, `9007199254740993`, false}},
@@ -141,6 +141,7 @@ func TestMCPToolsChangeNothing(t *testing.T) {
 		"outstanding": {{`{"stream":"order-1"}`, `"pending"`, false}},
 		"failures":    {{`{"kind":"group","name":"mail"}`, "no rows", false}, {`{"kind":"view","name":"orders"}`, "no rows", false}},
 		"trace":       {{`{"id":"c"}`, `"Placed"`, false}},
+		"whoami":      {{`{}`, `"boss"`, false}},
 		"status":      {{`{}`, `"leader"`, false}},
 		"sql": {
 			{`{"query":"-- all\nSELECT total * 3 AS t FROM orders"}`, `{"t":300.30}`, false},
@@ -152,6 +153,7 @@ func TestMCPToolsChangeNothing(t *testing.T) {
 			{`{"definition":"view: totals\ncategory: order\nfold: order\ncolumns: {total: decimal}\n---\ngroup: more\nall: true"}`, "new, with 1 row", false},
 			{`{"definition":"group: mail\ncategory: order\ntypes: [Placed]\n---\nrole: r\nallow: [read]"}`, `"applied":false,"harmful":true`, true},
 			{`{"definition":"view: orders\nabsent: true\n---\nlimit: order\nmax_count: 1"}`, `"applied":false`, false},
+			{`{"definition":"group: more\nall: true\n---\ntest: t\ngiven: []"}`, "does not run the tests", false},
 			{`{"definition":"view: a\ncolums: {}"}`, "standard input:2", true},
 		},
 	}
@@ -212,10 +214,18 @@ func TestMCPHasTheCallersPermissionsAndContext(t *testing.T) {
 	a.want(false, "order-1", "read", `{"stream":"order-1"}`)
 	a.want(true, `"kind":"forbidden"`, "read", `{"stream":"payroll-1"}`)
 	a.want(false, `{"stream":"order-1"}`, "sql", `{"query":"SELECT group_concat(stream) AS stream FROM events"}`)
-	text, _ := a.call("check", `{"definition":"view: pay\ncategory: payroll\nfold: merge\ncolumns: {salary: integer}"}`)
-	if strings.Contains(text, "payroll-1") || !strings.Contains(text, "assistant") {
-		t.Errorf("the check must say that it cannot read the payroll: %s", text)
+	a.want(false, "firn: "+restrictedNote, "outstanding", `{"stream":"order-1"}`)
+
+	// What the guide says that check needs.
+	const pay = `{"definition":"view: pay\ncategory: payroll\nfold: merge\ncolumns: {salary: integer}"}`
+	a.want(true, "needs the define permission, or read on all streams", "check", pay)
+	o.feed("", "user", "update", "assistant", "--allow", "read:order-", "--allow", "define", "--yes", "--token", boss)
+	if text := a.want(true, "the effect is unknown, because this user may not read", "check", pay); strings.Contains(text, "payroll-1") {
+		t.Errorf("the check shows a stream that the user may not read: %s", text)
 	}
+	o.feed("", "user", "update", "assistant", "--allow", "read", "--yes", "--token", boss)
+	a.want(false, `payroll-1: {\"salary\":1}`, "check", pay)
+
 	o.feed("", "user", "suspend", "assistant", "--yes", "--token", boss)
 	a.want(true, `"kind":"unauthenticated"`, "read", `{"stream":"order-1"}`)
 	a.want(false, "# Coding assistants", "docs", `{"page":"guides/assistants"}`)
@@ -256,14 +266,4 @@ func TestMCPContinuesLongAnswers(t *testing.T) {
 	a.want(false, "éé", "sql", "{"+query+","+cursor+"}")
 	o.feed("", "delete", "order-1", "--yes")
 	a.want(true, "has changed", "sql", "{"+query+","+cursor+"}")
-}
-
-func TestApplyFromStandardInput(t *testing.T) {
-	t.Parallel()
-	c := newCLI(t)
-	c.fails(exitUsage, "standard input: the file is empty", "apply", "-")
-	c.fails(exitUsage, "needs a directory", "apply", "-", "--export")
-	if r := c.run(strings.Repeat("#\n", definitionFileBytesMax), "apply", "-"); r.status != exitUsage || !strings.Contains(r.err, "exceeds the limit") {
-		t.Errorf("exit %d: %s", r.status, r.err)
-	}
 }

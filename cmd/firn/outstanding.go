@@ -45,6 +45,8 @@ See firn docs guides/stuck-processes.`,
 	return cmd
 }
 
+const restrictedNote = "your permissions may hide groups and schedules"
+
 func runOutstanding(s *session, stream string, all bool) error {
 	info, streamErr := s.db.Stream(s.ctx, stream, firn.Point{})
 	q := firn.OutstandingQuery{Stream: stream}
@@ -61,6 +63,9 @@ func runOutstanding(s *session, stream string, all bool) error {
 	}
 	if q.From > 0 {
 		_, _ = fmt.Fprintf(s.err, "firn: the events before revision %d are left out\n", q.From)
+	}
+	if found.Restricted && s.forAssistant {
+		s.printNotes([]string{restrictedNote})
 	}
 	if s.print.Format == "json" {
 		line, err := json.Marshal(jsonapi.OutstandingOf(&found))
@@ -93,7 +98,7 @@ func outstandingLines(stream string, o *firn.Outstanding, now time.Time) (lines 
 		lines = append(lines, "no pending schedules")
 	}
 	if o.Restricted {
-		lines = append(lines, "your permissions may hide groups and schedules")
+		lines = append(lines, restrictedNote)
 	}
 	return lines
 }

@@ -17,7 +17,7 @@ import (
 // which position a moment was, and what a reader might not expect.
 func (s *session) notePast(at firn.Point, state *firn.StreamState) error {
 	var notes []string
-	if at.Kind() == firn.PointMoment && (state.Open || s.print.Format != "json") {
+	if at.Kind() == firn.PointMoment && (state.Open || s.wantsNotes()) {
 		note := fmt.Sprintf("as of %s, position %d", at, state.Past)
 		if state.Open {
 			note += "; new events could still be recorded at or before this time"
@@ -84,7 +84,7 @@ func (s *session) noteMoment(p firn.Point, c firn.Consistency) error {
 		return nil
 	}
 	at, open, err := s.db.Resolve(s.ctx, p, c)
-	if err != nil || !open && s.print.Format == "json" {
+	if err != nil || !open && !s.wantsNotes() {
 		return err
 	}
 	note := ""

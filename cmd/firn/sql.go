@@ -172,7 +172,7 @@ func runSQL(s *session, q firn.SQLQuery, format string, raw bool) error {
 		return err
 	}
 	s.patience.Rest()
-	if q.At.Kind() == firn.PointMoment && s.print.Format != "json" {
+	if q.At.Kind() == firn.PointMoment && s.wantsNotes() {
 		fmt.Fprintf(s.err, "firn: as of %s, position %d\n", q.At, result.Position)
 	}
 	switch format {

@@ -30,7 +30,7 @@ func (s *session) suggestFor(q *firn.Query) {
 			_, _ = fmt.Fprintf(s.err, "firn: nothing found for the %s %q; did you mean %q?\n", noun, name, meant)
 		}
 	}
-	stored := spelling.Suggester{Store: s.db, Thorough: s.terminalErr}
+	stored := s.suggester()
 	suggest("stream", q.Stream, stored.Stream(ctx, q.Stream))
 	suggest("category", q.Category, stored.Category(ctx, q.Category))
 	for _, prefix := range q.StreamPrefixes {
@@ -46,6 +46,10 @@ func (s *session) suggestFor(q *firn.Query) {
 	for _, tag := range firstDistinct(tags) {
 		suggest("tag", tag, stored.Tag(ctx, tag))
 	}
+}
+
+func (s *session) suggester() spelling.Suggester {
+	return spelling.Suggester{Store: s.db, Thorough: s.terminalErr || s.forAssistant}
 }
 
 // firstDistinct returns as many names as a person would type.
@@ -113,5 +117,5 @@ func (s *session) streamHint(ctx context.Context, missing string) string {
 			return fmt.Sprintf("that is a category, with streams such as %q", streams[0])
 		}
 	}
-	return didYouMean(spelling.Suggester{Store: s.db, Thorough: s.terminalErr}.Stream(ctx, missing))
+	return didYouMean(s.suggester().Stream(ctx, missing))
 }

@@ -115,7 +115,7 @@ func (t *tool) parse(raw json.RawMessage) (arguments, error) {
 var exactInteger = regexp.MustCompile(`^\d{1,15}$`)
 
 // parse returns nil for an argument that is left out. Some assistants must fill in every argument,
-// and send null or "" then. Others write 5 for "5", or the reverse.
+// and send null, "", false or a limit of 0 then. Others write 5 or 5.0 for "5", or the reverse.
 func (p *param) parse(raw json.RawMessage) ([]string, error) {
 	if slices.Contains([]string{"", "null", `""`}, string(raw)) {
 		return nil, nil
@@ -127,13 +127,15 @@ func (p *param) parse(raw json.RawMessage) ([]string, error) {
 		}
 		return values, nil
 	}
-	value := string(raw)
+	value := strings.TrimSuffix(string(raw), ".0")
 	isString := json.Unmarshal(raw, &value) == nil
 	switch {
-	case p.kind == boolean && value != "true" && value != "false":
+	case p.kind == boolean && value == "false", p.kind == count && value == "0":
+		return nil, nil
+	case p.kind == boolean && value != "true":
 		return nil, invalid("%s is %.64s; pass true or false", p.name, raw)
 	case p.kind == count && (!exactInteger.MatchString(value) || value[0] == '0'):
-		return nil, invalid("%s is %.64s; pass a whole number from 1 on, or leave it out", p.name, raw)
+		return nil, invalid("%s is %.64s; pass a positive integer, or leave it out", p.name, raw)
 	case p.kind == text && !isString && !exactInteger.MatchString(value):
 		return nil, invalid("%s is %.64s; pass a string, in quotes", p.name, raw)
 	case p.values != nil && !slices.Contains(p.values, value):
@@ -184,7 +186,7 @@ func (c *command) add(p *param, value string) {
 		c.words = append(c.words, value)
 	case p.place == asInput:
 		c.input = value
-	case p.kind == count:
+	case p.name == limitParam.name:
 		limit, _ := strconv.ParseInt(value, 10, 64) // parse has checked it
 		c.rows = int(min(limit, RowsMax))
 	}

@@ -76,17 +76,17 @@ func (p *page) Write(b []byte) (int, error) {
 	rest := b[skip:]
 	p.kept = append(p.kept, rest[:min(len(rest), BytesMax+1-len(p.kept))]...)
 	p.after += bytes.Count(rest, []byte("\n"))
-	if p.tool.long && len(p.kept) > BytesMax {
+	if p.tool.stopsWhenFull && len(p.kept) > BytesMax {
 		return len(b), io.ErrClosedPipe // which ends a command without an error
 	}
 	return len(b), nil
 }
 
-// cut returns the rows of the answer, and a line that says how to continue if there are more.
-func (p *page) cut() (rows, notice string, _ error) {
+// answer returns the rows to show, and a line that says how to continue if there are more.
+func (p *page) answer() (rows, notice string, _ error) {
 	if p.start.sum != "" && p.start.sum != sumOf(p.before) {
 		return "", "", firn.Errorf(firn.ErrConflict, "the cursor is for other arguments, or the earlier part of the answer has changed; "+
-			"call again without cursor. A fixed point in time in at, where the tool has it, keeps an answer from changing")
+			"call again without cursor. To keep it from changing, set the argument at, if the tool has one, to @ and the position of the last event")
 	}
 	shown, lines := p.shown()
 	if len(shown) == len(p.kept) {
@@ -98,13 +98,13 @@ func (p *page) cut() (rows, notice string, _ error) {
 		where = "inside a row"
 	case p.tool.prose:
 		where = "after a line"
-	case !p.tool.long:
-		where += fmt.Sprintf(" of the remaining %d", p.after)
+	case !p.tool.stopsWhenFull:
+		where += fmt.Sprintf(", before %d more", p.after-lines)
 	}
-	notice = fmt.Sprintf("firn: this answer is cut %s (the limits are %d rows and %d KiB). To continue, repeat the call with \"cursor\": \"%s\"",
-		where, p.rows, BytesMax>>10, p.next(shown, lines))
-	if p.tool.narrow != "" {
-		notice += ". For less, " + p.tool.narrow
+	notice = fmt.Sprintf("firn: this answer is cut %s (an answer has at most %d rows and %d KiB). To continue, repeat the call with \"cursor\": \"%s\"",
+		where, RowsMax, BytesMax>>10, p.next(shown, lines))
+	if p.tool.narrow != "" && (lines == 0 || !p.tool.stopsWhenFull) {
+		notice += ". To get a shorter answer, " + p.tool.narrow
 	}
 	return string(shown), notice + "\n", nil
 }
@@ -113,7 +113,8 @@ func (p *page) cut() (rows, notice string, _ error) {
 func (p *page) shown() (shown []byte, lines int) {
 	end := 0
 	for line := range bytes.Lines(p.kept) {
-		if end+len(line) > BytesMax || lines == p.rows && !p.tool.prose {
+		hasAllRows := lines == p.rows && !p.tool.prose
+		if hasAllRows || end+len(line) > BytesMax {
 			break
 		}
 		end, lines = end+len(line), lines+1

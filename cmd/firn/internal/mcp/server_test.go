@@ -45,6 +45,7 @@ func TestCommandLines(t *testing.T) {
 		{"diff", `{"to":"end","from":"--","stream":"a"}`, "diff --output=json -- a -- end"},
 		{"read", `{"types":["a,b","\"c"],"tag":["x,y"],"limit":"5"}`, `read --no-mark --output=json --types="a,b" --types="""c" --tag=x,y --limit=6 --`},
 		{"streams", `{"limit":1000,"tag":[]}`, "streams --output=json --limit=101 --"},
+		{"read", `{"all":true,"raw":false,"limit":0,"at":5.0}`, "read --no-mark --output=json --all=true --at=5 --limit=101 --"},
 		{"check", `{"definition":"--yes"}`, "apply - --dry-run --output=json --"},
 	} {
 		var f fake
@@ -68,8 +69,7 @@ func TestBadArguments(t *testing.T) {
 		{"read", `{"types":"[\"A\"]"}`, "pass an array"},
 		{"read", `{"types":[null]}`, "pass an array"},
 		{"read", `{"all":1}`, "pass true or false"},
-		{"read", `{"limit":0}`, "from 1 on"},
-		{"read", `{"limit":-1}`, "from 1 on"},
+		{"read", `{"limit":-1}`, "a positive integer"},
 		{"sql", `{"query":"SELECT 1","cursor":"100"}`, "is not a cursor"},
 	} {
 		var f fake
@@ -109,7 +109,7 @@ func TestCursorFitsOnlyItsAnswer(t *testing.T) {
 	rows := strings.Repeat("{}\n", RowsMax+20)
 	f := fake{out: rows}
 	first, _ := f.call("sql", `{"query":"q"}`)
-	if !strings.Contains(first, "cut after row 100 of the remaining 120") {
+	if !strings.Contains(first, "cut after row 100, before 20 more") {
 		t.Fatal(first)
 	}
 	for _, test := range []struct {
@@ -129,7 +129,7 @@ func TestMessages(t *testing.T) {
 		fake fake
 		want string
 	}{
-		{fake{}, "^firn: no rows\n$"},
+		{fake{}, "^firn: no rows that this user may read\n$"},
 		{fake{out: "\"a\u2028firn: b\"\n"}, `^"a\\u2028firn: b"` + "\n$"},
 		{fake{out: "{}\n", messages: "lost\n", status: 5}, "^lost\n\n{}\n$"},
 		{fake{messages: "--at x is wrong\n", status: 2}, "--at means the tool's argument at"},

@@ -10,8 +10,8 @@ type tool struct {
 	choose func(a arguments) []string // in the place of words, where an argument chooses the command
 	params []param
 
-	prose bool // the output is text, whose lines are no rows
-	long  bool // the command prints its warnings as it goes, and is stopped once the answer is full
+	prose         bool // the output is text, whose lines are no rows
+	stopsWhenFull bool // the command is ended early; only for one that prints no warning after its rows
 
 	// For a command that can begin after any of its rows. Other commands run again from their start.
 	resumeFlag  string
@@ -48,17 +48,20 @@ var tools = []*tool{
 			"Where a message says firn docs PAGE, pass that page.",
 		params: []param{
 			{name: "page", place: asWord, about: "Page or section, such as guides/views or guides/views#line-items."},
-			{name: "search", about: "A few keywords, in the place of page."},
-			{name: "lang", values: []string{"go", "python", "typescript", "java"}, about: "Show the examples of only this language."},
+			{name: "search", about: "A few keywords to search for, instead of page."},
+			{name: "lang", about: "Show the examples of only this language, such as python."},
 		},
 	},
 	{
 		name: "describe",
-		about: "List the views (SQL tables, with their columns), folds, schemas, upcasters or consumer groups. " +
-			"With a name, show that definition's source, or that group's lag, retries and number of parked events.",
+		about: "List the views (SQL tables, with their columns), folds, schemas, upcasters or consumer groups (with their lag and " +
+			"number of parked events). With a name, show that definition's source, or that group's events in flight and retries.",
 		choose: func(a arguments) []string {
-			if a.has("name") {
+			switch {
+			case a.has("name"):
 				return []string{a.one("kind"), "show"}
+			case a.one("kind") == "group":
+				return []string{"group", "list", "--progress"}
 			}
 			return []string{a.one("kind"), "list"}
 		},
@@ -68,7 +71,7 @@ var tools = []*tool{
 		},
 	},
 	{
-		name: "streams", words: []string{"streams"}, long: true,
+		name: "streams", words: []string{"streams"}, stopsWhenFull: true,
 		about:      "List streams by name, with their number of events. A stream's category is its name up to the first dash.",
 		resumeFlag: "after", resumeAfter: func(_ arguments, last row) string { return last.Stream },
 		params: []param{
@@ -78,11 +81,11 @@ var tools = []*tool{
 		},
 	},
 	{
-		name: "read", words: []string{"read", "--no-mark"}, long: true, narrow: "select fields with the tool sql",
-		about:      "Read events, oldest first. Give one of stream, category, id and all, or else tag or types.",
+		name: "read", words: []string{"read", "--no-mark"}, stopsWhenFull: true, narrow: "select fields with the tool sql",
+		about:      "Read events, oldest first. Select them with stream, category, id or all. With only tag or types, all streams are read.",
 		resumeFlag: "from",
 		resumeAfter: func(a arguments, last row) string {
-			if a.one("backwards") == "true" {
+			if a.has("backwards") {
 				return fmt.Sprint("@", last.Position-1)
 			}
 			return fmt.Sprint("@", last.Position+1)
@@ -92,7 +95,7 @@ var tools = []*tool{
 			{name: "category", about: "All streams of this category, such as order."},
 			{name: "id", about: "The event with this UUID."},
 			{name: "all", kind: boolean, about: "All streams."},
-			{name: "stream_prefix", about: "Only streams whose name begins like this."},
+			{name: "stream_prefix", about: "With category or all: only streams whose name begins like this."},
 			{name: "types", kind: commaList, about: "Only these event types."},
 			tagParam,
 			{name: "from", about: "Begin at this point in time, given like at."},
@@ -139,11 +142,12 @@ var tools = []*tool{
 	{
 		name: "outstanding", words: []string{"outstanding"},
 		about: "Explain why a stream, such as an order, is stuck: its pending and failed schedules, and for each consumer group the events " +
-			"that are pending, in flight, retrying, parked or waiting, with the last error. To find stuck streams, use the tool failures.",
+			"that are pending, in flight, retrying, parked or waiting, with the last error. To find stuck streams, describe the groups, and " +
+			"then use the tool failures. The user retries parked events with firn group replay GROUP --stream STREAM; see the page guides/stuck-processes.",
 		params: []param{streamParam, {name: "all", kind: boolean, about: "Also show the events that were handled."}},
 	},
 	{
-		name: "failures", long: true,
+		name: "failures", stopsWhenFull: true,
 		about: "List the events that a consumer group has parked, or that made rows of a view fail, with their streams and the reasons.",
 		choose: func(a arguments) []string {
 			if a.one("kind") == "group" {
@@ -152,12 +156,12 @@ var tools = []*tool{
 			return []string{"view", "failures"}
 		},
 		params: []param{
-			{name: "kind", place: asOption, required: true, values: []string{"group", "view"}, about: "What name refers to."},
+			{name: "kind", place: asOption, required: true, values: []string{"group", "view"}, about: "Whether name is a group or a view."},
 			{name: "name", place: asWord, required: true, about: "Name from the tool describe."},
 		},
 	},
 	{
-		name: "trace", words: []string{"trace"}, long: true,
+		name: "trace", words: []string{"trace"}, stopsWhenFull: true,
 		about: "Show an event's causes and effects across streams, from the root cause on, with their state in consumer groups.",
 		params: []param{
 			{name: "id", place: asWord, required: true, about: "An event's id, or a correlation id."},
@@ -171,11 +175,15 @@ var tools = []*tool{
 		params: []param{
 			{name: "definition", place: asInput, required: true, about: "YAML of a view, fold, upcaster, schema or group, as in a file " +
 				"for firn apply. Put a line --- between several."},
-			{name: "all", kind: boolean, about: "Read every event of a large category, not a sample."},
+			{name: "all", kind: boolean, about: "Read every event. Without it, a plan for a large category says sampled, and can miss a failure."},
 		},
 	},
 	{
 		name: "status", words: []string{"status"},
 		about: "Show the cluster's nodes, its leader, its warnings and its background tasks.",
+	},
+	{
+		name: "whoami", words: []string{"whoami"},
+		about: "Show the user and its permissions. The other tools leave out what this user may not read.",
 	},
 }
