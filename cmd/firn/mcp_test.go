@@ -18,6 +18,7 @@ import (
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/firndb/firn/client"
+	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server/servertest"
 )
 
@@ -132,7 +133,7 @@ func TestMCPToolsChangeNothing(t *testing.T) {
 	}
 	calls := map[string][]call{
 		"docs":        {{`{}`, "guides/assistants", false}, {`{"page":"--export=x"}`, "has no page", true}},
-		"describe":    {{`{"kind":"view"}`, `"total"`, false}, {`{"kind":"group"}`, `"lag":1,"lag_exact":true`, false}, {`{"kind":"group","name":"mail"}`, `"parked":0`, false}},
+		"describe":    {{`{"kind":"view"}`, `"total"`, false}, {`{"kind":"group"}`, `"parked":0`, false}, {`{"kind":"group","name":"mail"}`, `"parked":0`, false}},
 		"streams":     {{`{"at":"0s"}`, "firn: as of", false}, {`{"prefix":"x"}`, "no rows", false}},
 		"read":        {{`{"stream":"order-1"}`, `{"total":100.10,"id":9007199254740993}`, false}, {`{}`, "no events are selected", true}},
 		"state":       {{`{"stream":"order-1"}`, `9007199254740993`, false}, {`{"stream":"ordr-1"}`, `did you mean \"order-1\"`, true}},
@@ -157,7 +158,10 @@ func TestMCPToolsChangeNothing(t *testing.T) {
 			{`{"definition":"view: a\ncolums: {}"}`, "standard input:2", true},
 		},
 	}
-	o.feed("", "group", "show", "mail", "--token", boss) // the leader then records how far the group has read
+	testenv.Await(t, "the group has recorded how far it has read, which any look at it causes", func() bool {
+		shown := o.run("", "group", "show", "mail", "--token", boss).out
+		return strings.Contains(shown, `"passed":3,`) && !strings.Contains(shown, `"checkpoint"`)
+	})
 	before := log()
 	var listed []string
 	var running sync.WaitGroup
@@ -250,6 +254,7 @@ func TestMCPContinuesLongAnswers(t *testing.T) {
 	for _, test := range []struct{ tool, arguments, command string }{
 		{"read", `{"category":"order","from":"@2"}`, "read --category order --from @2"},
 		{"read", `{"types":["Placed"],"backwards":true,"limit":30}`, "read --types Placed --backwards --no-mark"},
+		{"read", `{"all":true,"at":"@9","limit":1}`, "read --all --at @9"},
 		{"streams", `{"category":"order"}`, "streams --category order"},
 	} {
 		want := o.run("", strings.Fields(test.command)...).out

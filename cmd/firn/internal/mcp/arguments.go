@@ -148,7 +148,6 @@ func (p *param) parse(raw json.RawMessage) ([]string, error) {
 // the input, so none can become a flag or a subcommand.
 type command struct {
 	tool         *tool
-	arguments    arguments
 	flags, words []string // flags begin with the command's name
 	input        string
 	rows         int // that the answer may have
@@ -160,7 +159,7 @@ func (t *tool) command(raw json.RawMessage) (*command, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &command{tool: t, arguments: a, flags: slices.Clone(t.words), rows: RowsMax}
+	c := &command{tool: t, flags: slices.Clone(t.words), rows: RowsMax}
 	if t.choose != nil {
 		c.flags = t.choose(a)
 	}
@@ -194,11 +193,13 @@ func (c *command) add(p *param, value string) {
 
 func (c *command) line() []string {
 	flags := slices.Clone(c.flags)
-	if resume := "--" + c.tool.resumeFlag + "="; c.start.key != "" && c.tool.resumeFlag != "" {
-		flags = append(slices.DeleteFunc(flags, func(flag string) bool { return strings.HasPrefix(flag, resume) }), resume+c.start.key)
+	resume := c.tool.resume
+	if resume != nil && c.start.key != "" {
+		flags = slices.DeleteFunc(flags, func(flag string) bool { return strings.HasPrefix(flag, resume.flag) })
+		flags = append(flags, resume.flag+c.start.key)
 	}
-	if c.tool.resumeFlag != "" && c.start.offset == 0 {
-		flags = append(flags, fmt.Sprint("--limit=", c.rows+1)) // the last row only shows that there are more
+	if resume != nil && c.start.offset <= BytesMax { // such an offset skips at most one row
+		flags = append(flags, fmt.Sprint("--limit=", c.rows+2)) // and one more shows that the answer is cut
 	}
 	return slices.Concat(flags, []string{"--"}, c.words)
 }

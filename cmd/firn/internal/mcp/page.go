@@ -22,8 +22,8 @@ const (
 )
 
 // A cursor says where an answer continues. The command runs again, from the key if it has one, and
-// the first bytes of its output are skipped. The sum covers the arguments, the key and those bytes,
-// so the parts of an answer never have a gap or an overlap, even if the store changes between them.
+// the first bytes of its output are skipped. The sum covers the arguments, the key and those bytes.
+// If it differs, the rest would not fit the part already shown, and the cursor is refused.
 //
 //	OFFSET.SUM.KEY    decimal, hexadecimal, base64url
 type cursor struct {
@@ -55,6 +55,7 @@ type page struct {
 	*command
 	before  hash.Hash // for the cursor's sum
 	skipped int
+	inRow   bool   // the skipped bytes end inside a row
 	kept    []byte // at most BytesMax+1, which shows that there is more
 	after   int    // lines that were not skipped
 }
@@ -72,7 +73,9 @@ func sumOf(h hash.Hash) string { return fmt.Sprintf("%.6x", h.Sum(nil)) }
 func (p *page) Write(b []byte) (int, error) {
 	skip := min(len(b), p.start.offset-p.skipped)
 	p.before.Write(b[:skip])
-	p.skipped += skip
+	if skip > 0 {
+		p.skipped, p.inRow = p.skipped+skip, b[skip-1] != '\n'
+	}
 	rest := b[skip:]
 	p.kept = append(p.kept, rest[:min(len(rest), BytesMax+1-len(p.kept))]...)
 	p.after += bytes.Count(rest, []byte("\n"))
@@ -129,12 +132,17 @@ func (p *page) shown() (shown []byte, lines int) {
 
 // next returns the cursor after what is shown.
 func (p *page) next(shown []byte, lines int) cursor {
-	endsWithWholeRow := lines > 1 || lines == 1 && p.skipped == 0
-	if p.tool.resumeAfter != nil && endsWithWholeRow {
-		var last row
-		if json.Unmarshal(shown[bytes.LastIndexByte(shown[:len(shown)-1], '\n')+1:], &last) == nil {
-			key := p.tool.resumeAfter(p.arguments, last)
-			return cursor{sum: sumOf(p.newSum(key)), key: key}
+	hasWholeRow := lines > 1 || lines == 1 && !p.inRow
+	if resume := p.tool.resume; resume != nil && hasWholeRow {
+		line := shown[bytes.LastIndexByte(shown[:len(shown)-1], '\n')+1:]
+		if last := (row{}); json.Unmarshal(line, &last) == nil {
+			if !resume.inclusive {
+				line = nil
+			}
+			key := resume.key(last)
+			sum := p.newSum(key)
+			sum.Write(line)
+			return cursor{len(line), sumOf(sum), key}
 		}
 	}
 	p.before.Write(shown)

@@ -26,7 +26,7 @@ const callsMax = 8
 // Server answers the calls of one assistant.
 type Server struct {
 	Version string // of Firn
-	Cluster string // how the assistant is to name it: "the context staging"
+	Cluster string // its addresses and its context, for the instructions
 
 	// Run runs a command line, and returns its exit status. It must refuse to change the store.
 	Run func(ctx context.Context, line []string, in io.Reader, out, messages io.Writer) int

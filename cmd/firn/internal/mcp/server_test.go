@@ -43,9 +43,9 @@ func TestCommandLines(t *testing.T) {
 		{"describe", `{"kind":"group","name":"delete"}`, "group show --output=json -- delete"},
 		{"state", `{"stream":"--addr=x","at":0,"fold":"","occurred":"true"}`, "state --output=json --at=0 --occurred=true -- --addr=x"},
 		{"diff", `{"to":"end","from":"--","stream":"a"}`, "diff --output=json -- a -- end"},
-		{"read", `{"types":["a,b","\"c"],"tag":["x,y"],"limit":"5"}`, `read --no-mark --output=json --types="a,b" --types="""c" --tag=x,y --limit=6 --`},
-		{"streams", `{"limit":1000,"tag":[]}`, "streams --output=json --limit=101 --"},
-		{"read", `{"all":true,"raw":false,"limit":0,"at":5.0}`, "read --no-mark --output=json --all=true --at=5 --limit=101 --"},
+		{"read", `{"types":["a,b","\"c"],"tag":["x,y"],"limit":"5"}`, `read --no-mark --output=json --types="a,b" --types="""c" --tag=x,y --limit=7 --`},
+		{"streams", `{"limit":1000,"tag":[]}`, "streams --output=json --limit=102 --"},
+		{"read", `{"all":true,"raw":false,"limit":0,"at":5.0}`, "read --no-mark --output=json --all=true --at=5 --limit=102 --"},
 		{"check", `{"definition":"--yes"}`, "apply - --dry-run --output=json --"},
 	} {
 		var f fake
@@ -120,6 +120,20 @@ func TestCursorFitsOnlyItsAnswer(t *testing.T) {
 		text, failed := f.call("sql", fmt.Sprintf(`{"query":%q,"cursor":%q}`, test.query, cursorInNotice.FindStringSubmatch(first)[1]))
 		if failed == test.fits || failed != strings.Contains(text, "call again without cursor") {
 			t.Errorf("%s with %d bytes: %s", test.query, len(test.out), text)
+		}
+	}
+}
+
+// After a restore, a position can have another event, or none.
+func TestReadContinuesOnlyAfterTheSameEvent(t *testing.T) {
+	const one, two, three = `{"position":1}` + "\n", `{"position":2,"id":"a"}` + "\n", `{"position":3}` + "\n"
+	f := fake{out: one + two + three}
+	first, _ := f.call("read", `{"all":true,"from":"start","limit":2}`)
+	for out, want := range map[string]string{two + three: three, `{"position":2,"id":"b"}` + "\n" + three: "has changed", "": "has changed"} {
+		f.out = out
+		text, _ := f.call("read", `{"all":true,"from":"start","cursor":"`+cursorInNotice.FindStringSubmatch(first)[1]+`"}`)
+		if !strings.Contains(text, want) || strings.Contains(text, two) || !slices.Contains(f.line, "--from=@2") {
+			t.Errorf("%q printed %q, and the answer is %s", f.line, out, text)
 		}
 	}
 }

@@ -13,11 +13,16 @@ type tool struct {
 	prose         bool // the output is text, whose lines are no rows
 	stopsWhenFull bool // the command is ended early; only for one that prints no warning after its rows
 
-	// For a command that can begin after any of its rows. Other commands run again from their start.
-	resumeFlag  string
-	resumeAfter func(a arguments, last row) string
+	resume *resume // nil: to continue, the command runs again from its start
 
 	narrow string // how to ask for less
+}
+
+// resume says how a command begins at one of its rows.
+type resume struct {
+	flag      string
+	key       func(row) string // the flag's value
+	inclusive bool             // the command prints that row again
 }
 
 // row has the fields of a row that say where to resume.
@@ -72,8 +77,8 @@ var tools = []*tool{
 	},
 	{
 		name: "streams", words: []string{"streams"}, stopsWhenFull: true,
-		about:      "List streams by name, with their number of events. A stream's category is its name up to the first dash.",
-		resumeFlag: "after", resumeAfter: func(_ arguments, last row) string { return last.Stream },
+		about:  "List streams by name, with their number of events. A stream's category is its name up to the first dash.",
+		resume: &resume{flag: "--after=", key: func(r row) string { return r.Stream }},
 		params: []param{
 			{name: "category", about: "Only this category."},
 			{name: "prefix", about: "Only names that begin like this."},
@@ -82,14 +87,9 @@ var tools = []*tool{
 	},
 	{
 		name: "read", words: []string{"read", "--no-mark"}, stopsWhenFull: true, narrow: "select fields with the tool sql",
-		about:      "Read events, oldest first. Select them with stream, category, id or all. With only tag or types, all streams are read.",
-		resumeFlag: "from",
-		resumeAfter: func(a arguments, last row) string {
-			if a.has("backwards") {
-				return fmt.Sprint("@", last.Position-1)
-			}
-			return fmt.Sprint("@", last.Position+1)
-		},
+		about: "Read events, oldest first. Select them with stream, category, id or all. With only tag or types, all streams are read.",
+		// After a restore, a position can belong to another event. So the last one shown is compared.
+		resume: &resume{flag: "--from=", key: func(r row) string { return fmt.Sprint("@", r.Position) }, inclusive: true},
 		params: []param{
 			{name: "stream", place: asWord, about: streamParam.about},
 			{name: "category", about: "All streams of this category, such as order."},
