@@ -11,6 +11,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/internal/deploy/dryrun"
+	"github.com/firndb/firn/internal/encoding/lists"
 	"github.com/firndb/firn/internal/encoding/tagjson"
 	"github.com/firndb/firn/internal/shell"
 )
@@ -159,7 +160,7 @@ func groupFlags(g *firn.Group) [][]string {
 func typeFlags(flag string, types []string) (words []string) {
 	for _, typ := range types {
 		if strings.ContainsAny(typ, `,"`) {
-			typ = `"` + strings.ReplaceAll(typ, `"`, `""`) + `"`
+			typ = lists.Quote(typ)
 		}
 		words = append(words, flag, typ)
 	}

@@ -27,3 +27,6 @@ func Split(text string) []string {
 	}
 	return slices.Concat(lines...)
 }
+
+// Quote returns a text that [Split] takes as one value.
+func Quote(value string) string { return `"` + strings.ReplaceAll(value, `"`, `""`) + `"` }

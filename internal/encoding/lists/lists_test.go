@@ -25,3 +25,11 @@ func TestSplit(t *testing.T) {
 		}
 	}
 }
+
+func TestQuote(t *testing.T) {
+	for _, value := range []string{"a", "a, b", " a", `"a"`, `a",b`, "a\nb"} {
+		if got := Split(Quote(value)); !slices.Equal(got, []string{value}) {
+			t.Errorf("%q has become %q", value, got)
+		}
+	}
+}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/lists"
 	"github.com/firndb/firn/internal/spelling"
 )
 
@@ -178,7 +179,7 @@ func (t *tool) command(raw json.RawMessage) (*command, error) {
 func (c *command) add(p *param, value string) {
 	switch {
 	case p.kind == commaList:
-		c.flags = append(c.flags, p.flag()+`="`+strings.ReplaceAll(value, `"`, `""`)+`"`)
+		c.flags = append(c.flags, p.flag()+"="+lists.Quote(value))
 	case p.place == asFlag:
 		c.flags = append(c.flags, p.flag()+"="+value)
 	case p.place == asWord:

@@ -2,9 +2,9 @@ package rest
 
 import (
 	"net/url"
-	"strings"
 
 	"github.com/firndb/firn/internal/encoding/jsonline"
+	"github.com/firndb/firn/internal/encoding/lists"
 	"github.com/firndb/firn/server/internal/web/query"
 )
 
@@ -37,7 +37,7 @@ func (c *Call) ParamsInBody() (url.Values, error) {
 				return nil, err
 			}
 			if m.Name == "types" && m.Value[0] == '[' { // without the quotes, a comma would split the type
-				text = `"` + strings.ReplaceAll(text, `"`, `""`) + `"`
+				text = lists.Quote(text)
 			}
 			params.Add(m.Name, text)
 		}
