@@ -25,6 +25,9 @@ type request struct {
 // answers.
 func (r *request) changes() bool { return r.kind.Operation().Changes && !r.dryRun }
 
+// acts reports whether the call can affect the store. Consuming does, although it has no unknown outcome.
+func (r *request) acts() bool { return r.changes() || r.kind == wire.KindConsume }
+
 // lasts reports whether the node may take any time to answer.
 func (r *request) lasts() bool { return r.kind.Operation().Lasts }
 

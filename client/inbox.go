@@ -205,17 +205,18 @@ func (o *Options) reach(answer time.Duration) int {
 
 // begin starts a call whose message grants the credit for its kind.
 func (t *tries) begin(ctx context.Context, k wire.Kind, body []byte) (*flow, error) {
-	if err := t.client.o.permit(&request{kind: k}); err != nil {
+	r := &request{kind: k}
+	if err := t.client.o.permit(r); err != nil {
 		return nil, err
 	}
 	conn, err := t.connect(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if err := t.checkConflict(); err != nil && (k.Operation().Changes || k == wire.KindConsume) {
+	if err := t.checkConflict(); err != nil && r.acts() {
 		return nil, err
 	}
-	if err := t.checkVersion(ctx, &request{kind: k}); err != nil {
+	if err := t.checkVersion(ctx, r); err != nil {
 		return nil, err
 	}
 	if err := conn.fits(len(body)); err != nil {

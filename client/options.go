@@ -127,7 +127,7 @@ func (o Options) withDefaults() (Options, error) {
 
 // permit enforces ReadOnly.
 func (o *Options) permit(r *request) error {
-	if o.ReadOnly && (r.changes() || r.kind == wire.KindConsume) {
+	if o.ReadOnly && r.acts() {
 		return firn.Errorf(firn.ErrForbidden, "this client is read-only, and the call %v can change the store; nothing was done", r.kind)
 	}
 	return nil
