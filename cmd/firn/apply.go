@@ -12,6 +12,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
+	"github.com/firndb/firn/cmd/firn/internal/flags"
 	"github.com/firndb/firn/internal/deploy"
 	"github.com/firndb/firn/internal/encoding/textfile"
 	"github.com/firndb/firn/internal/sleep"
@@ -69,10 +70,10 @@ See firn docs guides/deploying, and firn docs reference/apply for the file forma
 			if err := o.check(); err != nil {
 				return err
 			}
-			if o.export && words[0] == "-" {
-				return usage("--export writes several files, so it needs a directory, not -")
-			}
 			if o.export {
+				if err := flags.DirectoryArg(cmd, words); err != nil {
+					return usage("--export needs a directory; %v", err)
+				}
 				return c.connected(cmd, func(s *session) error { return runExportDefinitions(s, words[0]) })
 			}
 			set, err := o.load(c, words[0])

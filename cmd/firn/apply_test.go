@@ -240,6 +240,7 @@ func TestApplyFromStandardInput(t *testing.T) {
 	c := newCLI(t)
 	c.fails(exitUsage, "standard input: the file is empty", "apply", "-")
 	c.fails(exitUsage, "needs a directory", "apply", "-", "--export")
+	c.fails(exitUsage, "a local directory is required", "apply", "s3://bucket/definitions", "--export")
 	if r := c.run(strings.Repeat("#\n", definitionFileBytesMax), "apply", "-"); r.status != exitUsage || !strings.Contains(r.err, "exceeds the limit") {
 		t.Errorf("exit %d: %s", r.status, r.err)
 	}
