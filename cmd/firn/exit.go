@@ -74,10 +74,14 @@ func statusOf(err error) int {
 	return exitOther
 }
 
+func isReaderGone(err error) bool {
+	return errors.Is(err, syscall.EPIPE) || errors.Is(err, io.ErrClosedPipe)
+}
+
 // finish reports the error of a command and returns the exit status. A reader
 // that went away is no error: it has seen what it wanted.
 func (c *console) finish(err error, args []string) int {
-	if err == nil || errors.Is(err, syscall.EPIPE) || errors.Is(err, io.ErrClosedPipe) {
+	if err == nil || isReaderGone(err) {
 		return exitDone
 	}
 	var f *failure

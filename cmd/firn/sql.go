@@ -190,10 +190,13 @@ func runSQL(s *session, q firn.SQLQuery, format string, raw bool) error {
 	default:
 		err = s.print.Answer(&result)
 	}
-	if err != nil {
-		return err
+	if err == nil {
+		err = s.print.Flush()
 	}
-	if err := s.print.Flush(); err != nil {
+	if isReaderGone(err) { // the rows that it has read need their warnings too
+		s.warnAll(result.Warnings)
+	}
+	if err != nil {
 		return err
 	}
 	if s.print.Format == "table" && s.terminalErr && result.Elapsed > 0 {
