@@ -70,7 +70,9 @@ func TestReleaseIsKept(t *testing.T) {
 		fillVersion4(t, db, round)
 		fillVersion5(t, db, program, round)
 		fillVersion6(t, db, round)
-		write(t, filepath.Join(kept, file), []byte(listing(t, db, db)+listingVersion4(t, db)+listingVersion5(t, db)+listingVersion6(t, db)))
+		fillVersion7(t, db, round)
+		listed := listing(t, db, db) + listingVersion4(t, db) + listingVersion5(t, db) + listingVersion6(t, db) + listingVersion7(t, db)
+		write(t, filepath.Join(kept, file), []byte(listed))
 		awaitUploaded(t, db)
 	}
 	asAdmin := client.Options{Token: adminToken}

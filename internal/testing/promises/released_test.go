@@ -177,6 +177,10 @@ func opens(t *testing.T, kept keptStore) {
 	if version6 {
 		listed += listingVersion6(t, db)
 	}
+	version7 := strings.Contains(string(want), "\n"+version7Heading+"\n")
+	if version7 {
+		listed += listingVersion7(t, db)
+	}
 	got, lines := strings.Split(listed, "\n"), strings.Split(string(want), "\n")
 	for i := range max(len(got), len(lines)) {
 		if i >= min(len(got), len(lines)) || got[i] != lines[i] {
@@ -200,6 +204,9 @@ func opens(t *testing.T, kept keptStore) {
 	}
 	if version6 {
 		usesVersion6(t, db)
+	}
+	if version7 {
+		usesVersion7(t, db)
 	}
 }
 
