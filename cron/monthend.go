@@ -20,11 +20,6 @@ var (
 	lateDay      = regexp.MustCompile(`^(29|30|31)([Ww]?)$`)
 )
 
-// HasDayOrLast reports whether an expression has a day such as 30L, which Firn 0.5 cannot read.
-func HasDayOrLast(expression string) bool {
-	return slices.ContainsFunc(daysOf(expression), dayOrLast.MatchString)
-}
-
 // daysOf returns the items of the day of the month.
 func daysOf(expression string) []string {
 	if fields := strings.Fields(expression); len(fields) > dayField {
@@ -36,7 +31,7 @@ func daysOf(expression string) []string {
 // withoutDayOrLast writes an expression as two that the library knows. The second adds to the first
 // in February, the only month that can lack a 29th or a 30th. It is "" if it is not needed.
 func withoutDayOrLast(expression string) (usual, february string) {
-	if !HasDayOrLast(expression) {
+	if !slices.ContainsFunc(daysOf(expression), dayOrLast.MatchString) {
 		return expression, ""
 	}
 	rewrite := func(inFebruary bool) string {

@@ -84,7 +84,7 @@ func (p FiringPicker) Pick(now time.Time, pace func([]command.Write) FiringPace)
 		return err != nil || e.unsearched.has(c, now)
 	}
 	return p.picker.Pick(firing.Terms{
-		Now: now, Definitions: definitions, Dated: e.ClusterVersion() >= command.VersionPeriods,
+		Now: now, Definitions: definitions,
 		Pace: func(writes []command.Write) FiringPace {
 			if slices.ContainsFunc(command.Conditions(writes), cannotDecide) {
 				return FiringStalled

@@ -17,7 +17,7 @@ func (e *Engine) PlanRecurrence(op *command.ScheduleOp, now time.Time) error {
 	if op.Recurrence.IsZero() && !op.DueIsDate {
 		return nil
 	}
-	err := e.store.ReadSchedules(func(r *schedules.Reader) error {
+	return e.store.ReadSchedules(func(r *schedules.Reader) error {
 		series, err := r.Series(op)
 		if err != nil {
 			return err
@@ -33,13 +33,6 @@ func (e *Engine) PlanRecurrence(op *command.ScheduleOp, now time.Time) error {
 		}
 		return err
 	})
-	if e.ClusterVersion() < command.VersionPeriods {
-		op.Follows = time.Time{}
-		if op.Recurrence.Every > 0 { // Apply then counts from now, whatever the plan says
-			op.Warning = ""
-		}
-	}
-	return err
 }
 
 // warningWithoutEdit is for an operation that is repeated, and so changes no times.

@@ -6,7 +6,7 @@
 
   <groupId>io.github.firndb</groupId>
   <artifactId>firn-parent</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <packaging>pom</packaging>
   <name>Firn for the JVM</name>
   <description>The parent of the JVM modules of Firn, an event-sourcing database.</description>

@@ -169,11 +169,14 @@ const (
 
 	VersionStateSchema = Version7 // a fold may have the key state
 
+	// Version8 is the version after Version7. Each change that it brings has a name below.
+	Version8 = 8
+
 	// VersionMin is the lowest version at which a node serves: that of the previous release. Only
 	// code that replays old logs or opens old stores may ask for a version up to it.
-	VersionMin = Version6
+	VersionMin = Version7
 
-	VersionNow = Version7 // the highest that this release supports
+	VersionNow = Version8 // the highest that this release supports
 )
 
 const entryVersion = 1

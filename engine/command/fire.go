@@ -24,8 +24,8 @@ type Fire struct {
 	Defined uint64
 	Firings []Firing
 
-	// Dated says that events without a time of their own have occurred when they were due. The leader
-	// decides it, so that its verdicts are about the same events when the cluster version rises.
+	// Dated says that events without a time of their own have occurred when they were due. It is
+	// false only in entries from before VersionPeriods.
 	Dated bool
 }
 

@@ -15,7 +15,7 @@
 
   <properties>
     <java.version>17</java.version>
-    <firn.version>0.6.0</firn.version>
+    <firn.version>0.7.0</firn.version>
   </properties>
 
   <repositories>

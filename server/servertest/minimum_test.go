@@ -85,27 +85,6 @@ func TestTwoOfThreeFoundersServeLikeThree(t *testing.T) {
 	})
 }
 
-func TestNewKeysOfAFoldWaitForTheirVersion(t *testing.T) {
-	withReleases(t, []uint64{0, 0, command.VersionConstraintTypes - 1}, func(t *testing.T, u *upgraded) {
-		db := servertest.Dial(t, "n1:7400", client.Options{Dial: u.net.Host("operator").Dial})
-		define := func(key string) (firn.Definition, error) {
-			return db.Define(t.Context(), firn.FoldDefinition, "f", []byte("{fold: f, category: a, on: {T: ignore}, "+key+"}"), firn.Any)
-		}
-		keys := []string{"state: true", "constraints: {never: {types: T, check: 'false'}}"}
-		for _, key := range keys {
-			if _, err := define(key); !errors.Is(err, firn.ErrUnsupported) {
-				t.Errorf("%s beside an older node: %v", key, err)
-			}
-		}
-		u.stop("n3")
-		succeeds(u.start("n3", "", 0))(t)
-		u.wantVersion("n1", command.VersionNow)
-		for _, key := range keys {
-			succeeds(define(key))(t)
-		}
-	})
-}
-
 func TestANewClusterStartsAtItsFoundersVersion(t *testing.T) {
 	withReleases(t, []uint64{nextRelease + 1, nextRelease}, func(t *testing.T, u *upgraded) {
 		u.wantVersion("n1", nextRelease)

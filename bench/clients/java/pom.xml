@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.github.firndb</groupId>
     <artifactId>firn-parent</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0</version>
     <relativePath>../../../client/java</relativePath>
   </parent>
   <artifactId>firn-bench</artifactId>

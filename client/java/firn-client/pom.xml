@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.github.firndb</groupId>
     <artifactId>firn-parent</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0</version>
   </parent>
   <artifactId>firn-client</artifactId>
   <name>Firn client</name>

@@ -47,7 +47,6 @@ const (
 type Terms struct {
 	Now         time.Time
 	Definitions *lookup.Definitions
-	Dated       bool // see [command.Fire]
 	Pace        func([]command.Write) Pace
 }
 
@@ -135,7 +134,6 @@ type Batch struct {
 
 	due     []schedules.Due
 	defined uint64
-	dated   bool
 
 	onTrial     map[string]bool
 	failedTrial string
@@ -146,7 +144,7 @@ func (b *Batch) Party() string { return b.lane.party }
 
 // Fire returns the command. refuse returns why a schedule must not be appended, or nil.
 func (b *Batch) Fire(refuse func(*schedules.Due) *firn.Error) *command.Fire {
-	fire := &command.Fire{Defined: b.defined, Dated: b.dated, Firings: make([]command.Firing, len(b.due))}
+	fire := &command.Fire{Defined: b.defined, Dated: true, Firings: make([]command.Firing, len(b.due))}
 	for i := range b.due {
 		d := &b.due[i]
 		if d.Refusal == nil {

@@ -162,7 +162,7 @@ func (s *selection) begin(l lane) *Batch {
 	if l != (lane{}) {
 		s.ownLanes++
 	}
-	b := &Batch{lane: l, onTrial: map[string]bool{}, defined: schedules.Fingerprint(s.Definitions), dated: s.Dated}
+	b := &Batch{lane: l, onTrial: map[string]bool{}, defined: schedules.Fingerprint(s.Definitions)}
 	s.batches, s.forming[l] = append(s.batches, b), b
 	return b
 }

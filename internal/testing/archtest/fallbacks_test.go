@@ -17,7 +17,7 @@ import (
 
 // firstRelease is the oldest release that has a cluster version. Clients admit a node by that
 // version, so they must work with every release from this one on.
-var firstRelease = map[uint64]string{command.Version6: "0.5"}
+var firstRelease = map[uint64]string{command.Version7: "0.6"}
 
 // fallback begins the comment on code that a client or the command has only for nodes up to a release.
 var fallback = regexp.MustCompile(`For Firn (\d+\.\d+):`)

@@ -69,22 +69,6 @@ func checkRules(change *definitionChange, text []byte, numbers firn.Numbers) (p 
 	return p, nil
 }
 
-// requireVersionFor refuses a fold that a node of the previous release could not read.
-func (s *Service) requireVersionFor(ctx context.Context, text []byte, numbers firn.Numbers) error {
-	fold, err := snapshot.ParseWith(text, numbers)
-	switch {
-	case err != nil:
-		return err
-	case fold.StateSchema() != nil:
-		return s.requireVersion(ctx, command.VersionStateSchema, "a fold with the key state")
-	case fold.SpansStreams():
-		return s.requireVersion(ctx, command.VersionInvariants, "a fold with conserved or unique")
-	case slices.ContainsFunc(fold.Constraints(), func(c snapshot.Constraint) bool { return fold.ConstraintTypes(c.Name) != nil }):
-		return s.requireVersion(ctx, command.VersionConstraintTypes, "a constraint with types")
-	}
-	return nil
-}
-
 // definitionsAfter is the definitions in force once some changes are made.
 type definitionsAfter struct {
 	engine  *engine.Engine

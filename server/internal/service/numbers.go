@@ -72,11 +72,6 @@ func (s *Service) changeRules(ctx context.Context, r *Replica, change *definitio
 	if body.Protection, err = checkRules(change, text, numbers); err != nil {
 		return nil, err
 	}
-	if change.class == firn.FoldDefinition {
-		if err := s.requireVersionFor(ctx, text, numbers); err != nil {
-			return nil, err
-		}
-	}
 	if numbers != firn.BinaryNumbers { // else the body is that of earlier releases, which may get a retry
 		body.Numbers = numbers
 	}

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/cron"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 )
@@ -51,11 +50,6 @@ func (s *Service) checkScheduling(ctx context.Context, writes []command.Write) (
 		}
 		if op.Action == firn.ScheduleSet {
 			if _, err := s.checkAppend(ctx, op.Writes); err != nil {
-				return 0, err
-			}
-		}
-		if cron.HasDayOrLast(op.Recurrence.Cron) {
-			if err := s.requireVersion(ctx, command.VersionPeriods, "a day such as 30L"); err != nil {
 				return 0, err
 			}
 		}

@@ -2,11 +2,8 @@ package service
 
 import (
 	"context"
-	"time"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/internal/sleep"
 )
 
 // A node serves only at command.VersionMin or above, so the service never asks for a version up to
@@ -54,34 +51,6 @@ func (r *Replica) awaitVersion(ctx context.Context) error {
 // beginServing records firstHead, the first time. The replica must have command.VersionMin.
 func (r *Replica) beginServing() {
 	r.begun.Do(func() { r.firstHead, _ = r.Engine.Head() })
-}
-
-// upgradeWait is how long a call waits for a cluster version that the leader is about to propose.
-const upgradeWait = 3 * time.Second
-
-// requireVersion returns an error unless the cluster has a version, or reaches it soon.
-// feature names what needs it.
-func (s *Service) requireVersion(ctx context.Context, version uint64, feature string) error {
-	if s.hasVersion(version) {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, upgradeWait)
-	defer cancel()
-	// The refusal is final, so it must not come from a node that only lags.
-	if _, _, err := s.Head(ctx, firn.Consistency{}); err != nil {
-		return firn.Errorf(firn.ErrUnavailable, "this node has not caught up, and cannot tell whether the cluster supports %s: %v", feature, err)
-	}
-	for !s.hasVersion(version) {
-		if sleep.For(ctx, upgradeWait/100) != nil {
-			return firn.Errorf(firn.ErrUnsupported, "%s needs cluster version %d; upgrade and start every node first (firn status)", feature, version)
-		}
-	}
-	return nil
-}
-
-func (s *Service) hasVersion(version uint64) bool {
-	r, err := s.current()
-	return err == nil && r.Engine.ClusterVersion() >= version
 }
 
 // hasRemovals reports whether the log can record that a node was removed.
