@@ -44,7 +44,7 @@ columns: {tips: decimal, tip: decimal}
 category: book
 initial: {balance: 0}
 on: {Moved: .balance += $event.data.amount}
-columns: {balance: decimal(18)}
+columns: {balance: decimal}
 `)},
 }
 
