@@ -70,7 +70,7 @@ type View struct {
 	Rounded          bool
 
 	// Bytes is what the view takes on this node's disk, with its past, its indexes and a version that
-	// is being built. It is 0 if that is not known: the node or the rows are of an earlier release.
+	// is being built. It is 0 if the node has not begun to build it.
 	Bytes uint64
 
 	Retention time.Duration // how long it keeps earlier versions; 0: for ever, if it has a History

@@ -237,43 +237,6 @@ func TestLongDecimalsInFeedsLedgersAndTenantsRows(t *testing.T) {
 	n.wantNoFaults()
 }
 
-func TestDecimalsOfAnEarlierReleaseAnswerDuringTheRebuild(t *testing.T) {
-	t.Parallel()
-	n := start(t)
-	n.append("acct-1", "Paid 2.5")
-	n.append("acct-2", "Paid 10")
-	n.append("acct-3", "Paid 1")
-	n.define(`{view: v, category: acct, on: {Paid: .n += $event.data | .third = 3 / (.n + 1)}, columns: {n: decimal, note: text}, indexes: [[n]], search: [note]}`)
-	n.closeWithOldBuild(`UPDATE _firn_old_rows SET c0 = state->>'n' + 0.0; UPDATE _firn_file SET format = 4`)
-	n.free.Store(roomToServe)
-	n.open()
-	testenv.Await(t, "the next build", func() bool { return n.view("v").Building != nil })
-	n.append("acct-1", "Paid 0")
-	n.append("acct-3", "Paid 1.5")
-	n.append("acct-4", "Paid 2.500000000000000001")
-	wantAnswers := func(warnings ...firn.SQLWarningKind) {
-		t.Helper()
-		n.want("SELECT * FROM (SELECT _key, n, _position, _partial FROM v) ORDER BY 2, 1", `[["acct-1",2.50,1,false],["acct-3",2.50,6,false],["acct-4",2.500000000000000001,7,false],["acct-2",10.00,2,false]]`)
-		n.want("SELECT n, count(*) FROM v GROUP BY n ORDER BY n", "[[2.50,2],[2.500000000000000001,1],[10.00,1]]")
-		n.want("SELECT count(DISTINCT n), min(n), max(n), sum(n), sum(n = 2.5), sum(n > 2.5) FROM v", "[[3,2.50,10.00,17.500000000000000001,2,2]]")
-		n.want("SELECT * FROM v WHERE n > 2.6 ORDER BY 2", `[["acct-2",10.00,null,2,false]]`)
-		n.want("SELECT sum(n < ?1), sum(n >= ?1), sum(n BETWEEN 2.5 AND ?1), sum(n = 10) FROM v", "[[2,2,3,1]]", json.Number("2.500000000000000001"))
-		for _, condition := range []string{"n = 10", "n < 3", "n > '3'", "n BETWEEN 1 AND 2.5"} {
-			if plan := fmt.Sprint(n.ask(firn.SQLQuery{SQL: "EXPLAIN QUERY PLAN SELECT * FROM v WHERE " + condition}).Rows); !strings.Contains(plan, "INDEX [n]") {
-				t.Errorf("the plan for %s is %s", condition, plan)
-			}
-		}
-		n.want("SELECT count(*) FROM v a JOIN v b USING (n)", "[[6]]")
-		n.want("SELECT count(*) FROM (SELECT DISTINCT * FROM (SELECT n FROM v_history))", "[[4]]")
-		n.want("SELECT _rounded FROM v WHERE n = 10", "[[true]]")
-		n.wantWarnings("SELECT sum(n) FROM v", append([]firn.SQLWarningKind{firn.WarnRoundedRows}, warnings...)...)
-	}
-	wantAnswers(firn.WarnOutdatedView)
-	n.free.Store(1 << 40)
-	n.awaitBuilds()
-	wantAnswers()
-}
-
 func TestAnUncheckedStatementGetsDecimalsAsReals(t *testing.T) {
 	t.Parallel()
 	n, sql := startBills(t), "SELECT 1"

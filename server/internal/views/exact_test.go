@@ -17,7 +17,6 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/snapshot"
 )
 
@@ -144,7 +143,7 @@ func TestAClientsSnapshotsDependOnExactUpcasters(t *testing.T) {
 	}
 }
 
-func TestViewsAfterTheUpgradeToExactRules(t *testing.T) {
+func TestAnOutdatedBuildWithOtherTablesIsDropped(t *testing.T) {
 	t.Parallel()
 	const sum = "category: acct\non: {Paid: .balance += $event.data | .short = .balance < 0}\ncolumns: {short: boolean}\n"
 	n := start(t)
@@ -154,9 +153,7 @@ func TestViewsAfterTheUpgradeToExactRules(t *testing.T) {
 
 	n.free.Store(roomToServe)
 	n.open()
-	testenv.Await(t, "the next build", func() bool { return n.view("own").Building != nil })
-	n.wantWarnings("SELECT * FROM own", firn.WarnOutdatedView)
-	n.want("SELECT short, _rounded FROM own", "[[false,false]]")
+	n.wantUnbuilt("own")
 	n.free.Store(1 << 40)
 	n.awaitBuilds()
 	n.want("SELECT short FROM own", "[[true]]")

@@ -5,7 +5,6 @@ package views_test
 import (
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -51,7 +50,7 @@ func queryOfThePast(random *rand.Rand, head firn.Position) firn.SQLQuery {
 	return q
 }
 
-// In a file of the previous format the past is a plain table, which SQLite searches by itself.
+// SQLite searches a copy of the past by itself.
 func TestThePastAgreesWithAPlainTable(t *testing.T) {
 	t.Parallel()
 	n, random := start(t), rand.New(rand.NewPCG(testenv.Seed(t), 0))
@@ -66,20 +65,12 @@ func TestThePastAgreesWithAPlainTable(t *testing.T) {
 	}
 	head := n.append("thing-1", events...)
 	n.define(things)
-	answers := map[*firn.SQLQuery]string{}
+	const copies = `WITH plain AS MATERIALIZED (SELECT * FROM things), plain_history AS MATERIALIZED (SELECT * FROM things_history) `
 	for range testenv.Count(t, "FIRN_VIEWS", 2) * 150 {
 		q := queryOfThePast(random, head)
-		answers[&q] = rowsText(n.ask(q).Rows)
-	}
-	n.closeInPreviousFormat("things")
-	n.free.Store(roomToServe)
-	n.open()
-	for q, got := range answers {
-		plain := n.ask(*q)
-		if !slices.ContainsFunc(plain.Warnings, func(w firn.SQLWarning) bool { return w.Kind == firn.WarnOutdatedView }) {
-			t.Fatal("the plain table was replaced")
-		}
-		if want := rowsText(plain.Rows); got != want {
+		plain := q
+		plain.SQL = copies + strings.ReplaceAll(q.SQL, " things", " plain")
+		if got, want := rowsText(n.ask(q).Rows), rowsText(n.ask(plain).Rows); got != want {
 			t.Errorf("%s, at %v\n got %.300s\nwant %.300s", q.SQL, q.At, got, want)
 		}
 	}

@@ -3,14 +3,10 @@
 package views_test
 
 import (
-	"errors"
 	"iter"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/ncruces/go-sqlite3"
 
 	"github.com/firndb/firn"
 )
@@ -75,31 +71,6 @@ func TestAKeyedRowThatLosesAWholeStream(t *testing.T) {
 		t.Errorf("the watch has %+v, %v", got, err)
 	}
 	n.wantTruncated("after a delete", "[[1,false]]", "")
-}
-
-func TestTruncationsUnderAnEarlierRelease(t *testing.T) {
-	t.Parallel()
-	n := start(t)
-	n.define(membersView)
-	for _, stream := range []string{"loan-1", "loan-2", "loan-3"} {
-		n.append(stream, lentToAnn)
-	}
-	n.change("loan-1", firn.Tombstone{})
-	n.change("loan-2", firn.Truncate{Before: 1})
-	n.wantTruncated("at first", "[[1,false]]", "loan-2")
-	for _, undo := range []string{"DROP TABLE ", "DELETE FROM "} { // as before an upgrade, and after a rollback
-		n.close()
-		db := must(sqlite3.Open(filepath.Join(n.viewsDir(), "views.db")))
-		check(db.EnableChecksums("main"))
-		stmt, _, err := db.Prepare("SELECT name FROM sqlite_schema WHERE name LIKE '%truncated'")
-		check(err)
-		stmt.Step()
-		table := stmt.ColumnText(0)
-		check(errors.Join(stmt.Close(), db.Exec(undo+table), db.Close()))
-		n.free.Store(roomToServe) // but not to build
-		n.open()
-		n.wantTruncated(undo, "[[1,false]]", "loan-2")
-	}
 }
 
 func TestATenantIsWarnedOnlyOfItsOwnTruncations(t *testing.T) {

@@ -3,12 +3,14 @@
 package views_test
 
 import (
-	"fmt"
+	"archive/zip"
+	"bytes"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
+	"time"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -16,43 +18,144 @@ import (
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/server"
+	"github.com/firndb/firn/server/wire"
 )
 
-// closeInPreviousFormat stops a node with one view, and leaves the file as the previous release would.
-func (n *node) closeInPreviousFormat(view string) {
-	var names, stored, values string
-	for i, c := range slices.DeleteFunc(n.view(view).Columns, func(c firn.Column) bool { return c.Name[0] == '_' }) {
-		names += ", " + c.Name
-		stored += fmt.Sprintf(", c%d %s", i, strings.ToUpper(string(c.Type)))
-		values += fmt.Sprintf(", value->>%d", 4+i)
-	}
-	versions := n.ask(firn.SQLQuery{SQL: "SELECT _key, _until, _from, _partial" + names + " FROM " + view + "_history WHERE _until"})
-	n.closeWithOldBuild(`
-		CREATE TABLE _firn_old_past (key TEXT, until INTEGER, since INTEGER, partial BOOLEAN` + stored + `, PRIMARY KEY (key, since)) WITHOUT ROWID;
-		INSERT INTO _firn_old_past SELECT value->>0, value->>1, value->>2, value->>3` + values + ` FROM json_each('` + rowsText(versions.Rows) + `');
-		INSERT INTO _firn_old_sources SELECT key, position, stream, revision FROM _firn_old_source_log;
-		ALTER TABLE _firn_old_rows DROP last_source; ALTER TABLE _firn_old_absent DROP last_source;
-		DROP TABLE _firn_old_source_log; DROP TABLE _firn_old_versions; DROP TABLE _firn_old_texts; DROP TABLE IF EXISTS _firn_old_ledgers;
-		ALTER TABLE _firn_old_rows DROP trail; ALTER TABLE _firn_old_absent DROP trail;
-		ALTER TABLE _firn_builds DROP flat_past; ALTER TABLE _firn_builds DROP horizon;
-		DROP TABLE _firn_old_keyless; DROP TABLE _firn_old_partials; DROP TABLE _firn_old_gap_blocks;
-		ALTER TABLE _firn_builds DROP partial; ALTER TABLE _firn_builds DROP keyless;
-		ALTER TABLE _firn_builds DROP first_keyless; ALTER TABLE _firn_builds DROP outdated;
-		UPDATE _firn_file SET format = 2`)
-}
-
-// closeWithOldBuild stops a node with one view, gives its build the id "old", and runs statements on the file.
+// closeWithOldBuild stops a node with one view, gives its build the id "old", and runs statements on the
+// file. So the next start is like that of a release which has changed the ids.
 func (n *node) closeWithOldBuild(statements string) {
 	n.close()
 	for _, sql := range []string{`
 		PRAGMA writable_schema = ON;
 		UPDATE sqlite_schema SET (name, tbl_name, sql) = (
 			SELECT replace(sqlite_schema.name, id, 'old'), replace(tbl_name, id, 'old'), replace(sql, id, 'old') FROM _firn_builds);
-		UPDATE _firn_builds SET id = 'old'`, statements,
+		UPDATE _firn_builds SET id = 'old'; UPDATE _firn_sizes SET id = 'old'`, statements,
 	} {
 		db := must(sqlite3.Open(filepath.Join(n.viewsDir(), "views.db")))
 		check(db.Exec(sql))
 		check(db.Close())
+	}
+}
+
+func (n *node) changeViewsFile(statements string) {
+	db := must(sqlite3.Open(filepath.Join(n.viewsDir(), "views.db")))
+	check(db.EnableChecksums("main"))
+	check(db.Exec(statements))
+	check(db.Close())
+}
+
+// startWithOldBuilds starts a node on a directory that release 0.4 has filled, and that release 0.6 has
+// then served on a full disk. It first runs a change on the file. The feeds have the checkpoints of 0.6.
+//
+//	fees   has reals in its decimal column, and is outdated; its successor is begun
+//	dues   has a time column, and has continued under its former id
+//	books  has the id and the tables that this release gives it
+func startWithOldBuilds(t *testing.T, free uint64, change string) (_ *node, feeds map[string]*mirror) {
+	kept := must(zip.OpenReader("testdata/old_builds.zip"))
+	defer kept.Close()
+	n := start(t)
+	n.close()
+	n.config.Dir = t.TempDir()
+	check(os.CopyFS(n.config.Dir, must(fs.Sub(kept, "n1"))))
+	if change != "" {
+		n.changeViewsFile(change)
+	}
+	n.pass(time.Date(2027, 1, 6, 0, 0, 0, 0, time.UTC).Sub(n.now())) // after its events
+	n.free.Store(free)
+	n.open()
+	t.Cleanup(n.close)
+	feeds = map[string]*mirror{}
+	for _, name := range []string{"fees", "dues", "books"} {
+		feeds[name] = &mirror{node: n, name: name, checkpoint: string(must(fs.ReadFile(kept, name+".checkpoint")))}
+	}
+	return n, feeds
+}
+
+// wantUnbuilt waits until a view lacks only the room to be built.
+func (n *node) wantUnbuilt(view string) {
+	n.t.Helper()
+	testenv.Await(n.t, "the pause of "+view, func() bool { return n.view(view).Trouble != "" })
+	n.refuses("SELECT * FROM "+view, firn.ErrUnavailable, "the view "+view+" has no rows on this node", "too full to build it")
+}
+
+func TestOldBuildsAreDroppedAndBuiltAgain(t *testing.T) {
+	t.Parallel()
+	n, feeds := startWithOldBuilds(t, roomToServe, "")
+	n.want("SELECT _key, shelf FROM books", `[["b","s2"]]`)
+	if v := n.view("books"); v.Outdated || v.FirstTruncated != "book-1" {
+		t.Errorf("the build that was kept is %+v", v)
+	}
+	n.wantUnbuilt("fees")
+	n.wantUnbuilt("dues")
+
+	n.free.Store(1 << 40)
+	n.awaitBuilds()
+	n.want("SELECT _key, fee FROM fees WHERE fee > 2 ORDER BY fee", `[["loan-1",2.50],["loan-2",10.00]]`)
+	n.want("SELECT count(due) FROM dues", `[[2]]`)
+	feeds["fees"].wantStarts("fees", "["+string(wire.FeedOtherVersion)+"]")
+	feeds["dues"].wantStarts("dues", "["+string(wire.FeedOtherVersion)+"]")
+	if feeds["books"].read(-1); len(feeds["books"].starts) > 0 {
+		t.Errorf("the feed of the build that was kept has started for %v", feeds["books"].starts)
+	}
+	n.wantNoFaults()
+}
+
+func TestOldBuildsStayDroppedAfterACrash(t *testing.T) {
+	t.Parallel()
+	n, _ := startWithOldBuilds(t, 1<<40, "")
+	n.want("SELECT sum(fee) FROM fees", "[[12.50]]")
+	files := n.viewFiles()
+	wal := files["views.db-wal"]
+	if len(wal) == 0 {
+		t.Fatal("there is no log for a crash to cut")
+	}
+	for kept := 8 << 10; kept < len(wal); kept *= 2 {
+		files["views.db-wal"] = wal[:kept]
+		n.restartWith(files)
+		n.want("SELECT sum(fee), count(due) FROM fees JOIN dues USING (_key) WHERE fee > 2", "[[12.50,2]]")
+		n.wantWarnings("SELECT * FROM fees, dues")
+		n.wantNoFaults()
+	}
+}
+
+// The new builds never see the erased name, so only the drop tells the purge that the file has it.
+func TestAPurgeRemovesTheRowsOfOldBuilds(t *testing.T) {
+	t.Parallel()
+	const moreThanIsReused = `WITH RECURSIVE i(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM i WHERE n < 2000)
+		INSERT INTO _firn_cddae0532f2ad1d3f042504e_failures (reason) SELECT printf('secret-ann%500d', n) FROM i;`
+	n, _ := startWithOldBuilds(t, roomToServe, moreThanIsReused+"PRAGMA user_version = 1") // as after a purge
+	n.wantUnbuilt("dues")
+	check(n.erase(firn.EraseRequest{Subject: "member:1"}))
+	n.free.Store(1 << 40)
+	n.awaitBuilds()
+	hasName := func() bool {
+		files := n.viewFiles()
+		return bytes.Contains(files["views.db"], []byte("secret-ann")) || bytes.Contains(files["views.db-wal"], []byte("secret-ann"))
+	}
+	if !hasName() {
+		t.Fatal("the name has left the files before the purge")
+	}
+	check(n.erase(firn.EraseRequest{Subject: "member:1", Purge: true}))
+	if hasName() {
+		t.Error("the erased name is in a file")
+	}
+}
+
+func TestBuildsThatNoUpgradeHasCompletedAreBuiltAgain(t *testing.T) {
+	t.Parallel()
+	const truncated = "_firn_5c4806c9d7c86f2eb40c594b_truncated"
+	for _, change := range []string{"UPDATE _firn_file SET format = 4", "DROP TABLE " + truncated, "DELETE FROM " + truncated} {
+		t.Run(change, func(t *testing.T) {
+			t.Parallel()
+			n, feeds := startWithOldBuilds(t, roomToServe, change)
+			n.wantUnbuilt("books")
+			n.free.Store(1 << 40)
+			n.awaitBuilds()
+			if stream := n.view("books").FirstTruncated; stream != "book-1" {
+				t.Errorf("the first truncated stream is %q", stream)
+			}
+			feeds["books"].wantStarts("with the same id", "["+string(wire.FeedExpired)+"]")
+		})
 	}
 }
 
@@ -71,18 +174,18 @@ func TestViewsAnswerDuringAnUpgrade(t *testing.T) {
 	n.append("loan-1", lent, lent, "Returned {}")
 	n.change("loan-1", firn.Truncate{Before: 1})
 	n.define("view: members\nkey: $event.data.member" + booksOut)
-	n.closeInPreviousFormat("members")
+	n.closeWithOldBuild("")
 
 	n.free.Store(roomToServe)
 	n.open()
-	want("[[1]]", firn.WarnPartialRows, firn.WarnOutdatedView)
+	want("[[1]]", firn.WarnPartialRows, firn.WarnKeylessEvents, firn.WarnOutdatedView)
 	n.restartWith(n.viewFiles())
 	n.append("loan-2", lent)
 	n.append("loan-3", lent)
 	n.want("SELECT out FROM members_history ORDER BY _from", "[[1],[2],[3]]")
 	n.change("loan-3", firn.Delete{})
 	n.want("SELECT out FROM members_history ORDER BY _from", "[[1],[2]]")
-	want("[[2]]", firn.WarnPartialRows, firn.WarnOutdatedView)
+	want("[[2]]", firn.WarnPartialRows, firn.WarnKeylessEvents, firn.WarnOutdatedView)
 
 	n.free.Store(1 << 40)
 	n.awaitBuilds()

@@ -156,14 +156,6 @@ func ParseDecimal(text string) (_ decimal.Long, ok bool) {
 	return x, x.Len() <= decimal.LongDigits && max(x.Magnitude(), 1-x.Magnitude()) <= decimal.LongDigits
 }
 
-// Stored returns a value from the file as [Column.Value] gives it. Earlier releases stored decimals as reals.
-func (c *Column) Stored(value any) any {
-	if f, isReal := value.(float64); isReal && c.Type == firn.DecimalColumn {
-		return sqlfunc.StoredDecimal(decimal.FractionOf(f))
-	}
-	return value
-}
-
 // wholeNumber also accepts numbers such as 3.0 and 1e3.
 func wholeNumber(number json.Number) (int64, bool) {
 	if n, err := number.Int64(); err == nil {

@@ -11,7 +11,8 @@ import (
 	"github.com/firndb/firn/snapshot"
 )
 
-// FileFormat is the format of the views' file. Raise it when the tables change; see schema/upgrade.go.
+// FileFormat is the format of the views' file. A file of another one is removed, and all views
+// are built again. To keep their rows meanwhile, change the ids instead; see schema/upgrade.go.
 const FileFormat = 5
 
 // rowsVersion is a part of every plan's id. Raise it when all views must be built again.
@@ -21,7 +22,6 @@ const rowsVersion = 4
 type Plan struct {
 	*Definition
 	ID        string // a hash of all that
-	FormerID  string // its id before timesVersion, which only a time column changes
 	Shapes    Shapes
 	Upcasters string // identifies those of its categories; "": there are none
 	UsesTags  bool
@@ -93,7 +93,6 @@ func NewPlan(d *Definition, shapes Shapes, rebuild string) (p *Plan, err error) 
 			fmt.Fprint(h, " ledgers")
 		}
 	}
-	p.FormerID = hex.EncodeToString(h.Sum(nil)[:12])
 	if slices.ContainsFunc(d.Columns, func(c Column) bool { return c.Type == firn.TimeColumn }) {
 		fmt.Fprintf(h, " times %d", timesVersion)
 	}

@@ -188,7 +188,7 @@ func (r *run) describeTable(name string) *sqlrewrite.Table {
 	d.Columns[0].Indexed = true
 	for i, c := range t.Columns {
 		indexed := slices.ContainsFunc(t.Indexes, func(index []string) bool { return slices.Contains(index, definition.StoredName(i)) })
-		d.Columns = append(d.Columns, sqlrewrite.Column{Name: c.Name, Type: c.Type, Places: c.Places, Indexed: indexed, HasReals: t.HasReals})
+		d.Columns = append(d.Columns, sqlrewrite.Column{Name: c.Name, Type: c.Type, Places: c.Places, Indexed: indexed})
 	}
 	addRounded := func() {
 		if r.namesRounded() {

@@ -10,11 +10,9 @@ import (
 
 // registerVirtual makes the virtual tables of a build that a statement may need known to the
 // connection. No user's statement may be in progress.
-func (r *reader) registerVirtual(t *table) (err error) {
+func (r *reader) registerVirtual(t *table) error {
 	of := buildTable{r, t.ID}
-	if !t.FlatPast {
-		err = register(r, t.PastTable, pastVTab{of}, "CREATE TABLE x(key TEXT, until INTEGER, since INTEGER, partial BOOLEAN, "+t.DeclaredColumns()+")")
-	}
+	err := register(r, t.PastTable, pastVTab{of}, "CREATE TABLE x(key TEXT, until INTEGER, since INTEGER, partial BOOLEAN, "+t.DeclaredColumns()+")")
 	if err == nil && t.permitted != nil {
 		err = register(r, t.TablesPrefix+"permitted", permittedVTab{of}, "CREATE TABLE x(key TEXT PRIMARY KEY, since INTEGER, partial BOOLEAN, "+t.DeclaredColumns()+") WITHOUT ROWID")
 	}

@@ -13,5 +13,5 @@
 //	catalog.go, publisher.go   what is committed, and how to wait for more
 //	files.go, conn.go          the directory, and connections
 //	disk.go, tempfiles.go      the limits on what SQLite may write
-//	upgrade.go                 files of earlier formats
+//	upgrade.go                 the builds of earlier releases
 package schema

@@ -14,9 +14,6 @@ type Layout struct {
 	Version   uint64        // of the definition
 	DefinedAt firn.Position // as of which the definitions were read
 
-	MarksRounded bool // it has the tables of rounded.go
-	HasReals     bool // its decimal columns may have reals beside keys, as before format 5
-
 	// These follow from the plan's id. They are computed once, because every query needs them.
 	TablesPrefix                    string
 	RowsTable, PastTable            string
@@ -25,7 +22,7 @@ type Layout struct {
 
 // NewLayout returns the layout for one version of a view.
 func NewLayout(p *definition.Plan, version uint64, definedAt firn.Position) *Layout {
-	l := &Layout{Plan: p, Version: version, DefinedAt: definedAt, MarksRounded: p.MayRound}
+	l := &Layout{Plan: p, Version: version, DefinedAt: definedAt}
 	l.TablesPrefix = l.Statement("#").String()
 	l.RowsTable, l.PastTable = l.Statement("#rows").String(), l.Statement("#past").String()
 	l.SelectsNow, l.SelectsPermittedNow = l.Selects(Present, InPlace, false, false), l.Selects(Present, InPlace, true, false)

@@ -15,7 +15,6 @@ type Progress struct {
 	Refolds  bool          // rows are being folded again, so it cannot answer
 	Due      int64         // when a limit may next hide events, in µs; 0: never
 	Outdated bool          // it was begun when its definition gave other rows; see upgrade.go
-	FlatPast bool          // its #past is a plain table; see writer/upgrade.go
 	Horizon  firn.Position // see definition/retention.go
 	Deferred firn.Position // how far its rows in the file are before position; see writer/deferred.go
 	Rows     int64
@@ -61,7 +60,7 @@ func progressIn(stmt *sqlite3.Stmt) Progress {
 		Due: stmt.ColumnInt64(6), Rows: stmt.ColumnInt64(7), Failed: stmt.ColumnInt64(8),
 		Began: firn.Position(stmt.ColumnInt64(9)), Review: Review{stmt.ColumnInt64(10), stmt.ColumnText(11)},
 		Partial: stmt.ColumnInt64(12), Keyless: stmt.ColumnInt64(13), FirstKeyless: stmt.ColumnText(14), Outdated: stmt.ColumnBool(15),
-		FlatPast: stmt.ColumnBool(16), Horizon: firn.Position(stmt.ColumnInt64(17)),
+		Horizon: firn.Position(stmt.ColumnInt64(17)),
 	}
 }
 
@@ -75,7 +74,7 @@ func (c *DB) LoadProgress(id string) (p Progress, err error) {
 func (c *DB) SaveProgress(l *Layout, p *Progress) error {
 	return c.Run(Statement{SQL: "REPLACE INTO _firn_builds VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)"},
 		l.ID, l.Name, l.DefinedAt, p.Serving, p.Position-p.Deferred, p.Refolds, p.Due, p.Rows, p.Failed, p.Began, p.Review.Due, p.Review.After,
-		p.Partial, p.Keyless, p.FirstKeyless, p.Outdated || p.Incomplete, p.FlatPast, p.Horizon)
+		p.Partial, p.Keyless, p.FirstKeyless, p.Outdated || p.Incomplete, false, p.Horizon)
 }
 
 // StoredBuild is a row of _firn_builds.

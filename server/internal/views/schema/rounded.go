@@ -33,7 +33,7 @@ func (l *Layout) roundedColumn(at firn.Position, access TableAccess, ended bool)
 	asBoolean := func(value string) string {
 		return ", (SELECT " + value + " UNION ALL SELECT failed FROM main." + l.TablesPrefix + "absent WHERE 0) AS " + RoundedColumn
 	}
-	if !l.MarksRounded {
+	if !l.MayRound {
 		return asBoolean("0")
 	}
 	condition := "row_key = key"
@@ -49,7 +49,7 @@ func (l *Layout) roundedColumn(at firn.Position, access TableAccess, ended bool)
 // HasRoundedRows reports whether a build has rounded rows at a position, or Present. For the past, rows
 // that had ended by then count too.
 func (l *Layout) HasRoundedRows(db *DB, at firn.Position) (found bool, err error) {
-	if !l.MarksRounded {
+	if !l.MayRound {
 		return false, nil
 	}
 	note := func(*sqlite3.Stmt) { found = true }

@@ -10,6 +10,7 @@ import (
 )
 
 // The tables of the whole file: which store it was derived from, and the [Progress] of each build.
+// flat_past is always false; release 0.6 reads it.
 const createFile = `CREATE TABLE _firn_file (format INTEGER, history TEXT, head INTEGER, time INTEGER);
 CREATE TABLE _firn_builds (id TEXT PRIMARY KEY, name TEXT, defined_at INTEGER, serving BOOLEAN, position INTEGER, refolds BOOLEAN,
 	due INTEGER, rows INTEGER, failed INTEGER, began INTEGER, review_due INTEGER, review_after TEXT,
@@ -17,7 +18,8 @@ CREATE TABLE _firn_builds (id TEXT PRIMARY KEY, name TEXT, defined_at INTEGER, s
 
 // InitFile creates those tables in an empty file.
 func (c *DB) InitFile() error {
-	return c.Exec(fmt.Sprintf("BEGIN; %s; INSERT INTO _firn_file VALUES (%d, '', 0, 0); %s; COMMIT", createFile, definition.FileFormat, markNoResidue))
+	return c.Exec(fmt.Sprintf("BEGIN; %s; INSERT INTO _firn_file VALUES (%d, '', 0, 0); %s; %s; COMMIT",
+		createFile, definition.FileFormat, markNoResidue, markNoOldBuilds))
 }
 
 // The tables of a build. Users' columns are c0, c1 and so on.
@@ -110,7 +112,7 @@ func (l *Layout) CreateTables(db *DB) error {
 	if l.Search != nil {
 		sql += createWords
 	}
-	if l.MarksRounded {
+	if l.MayRound {
 		sql += createRoundedTables
 	}
 	for i, index := range l.Indexes {

@@ -12,16 +12,9 @@ import (
 // #truncated has each stream whose cut is after revision 0. position is that of the first event that
 // was truncated or has expired. It is NULL if a delete explains the cut, because a deleted stream is
 // meant to leave every row.
-//
-// Earlier releases have the same file format without this table; see writer/truncated.go.
 const createTruncated = `
-CREATE TABLE IF NOT EXISTS #truncated (stream TEXT PRIMARY KEY, first INTEGER, position INTEGER) WITHOUT ROWID;
-CREATE INDEX IF NOT EXISTS #truncated_position ON #truncated (position) WHERE position NOT NULL;`
-
-// AddTruncatedTable creates #truncated, unless the build has it.
-func (l *Layout) AddTruncatedTable(db *DB) error {
-	return db.Exec(l.Statement(createTruncated).String())
-}
+CREATE TABLE #truncated (stream TEXT PRIMARY KEY, first INTEGER, position INTEGER) WITHOUT ROWID;
+CREATE INDEX #truncated_position ON #truncated (position) WHERE position NOT NULL;`
 
 // FirstTruncatedAt returns the stream with the earliest event up to a position that was truncated or has
 // expired; "" if there is none. The view must have a key.

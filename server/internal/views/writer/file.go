@@ -57,18 +57,13 @@ func (w *Writer) openFile(ctx context.Context, s engine.Sight) (err error) {
 		return err
 	}
 	if !fresh {
-		if err = w.checkFile(ctx, s); err == nil {
-			err = w.loadBuilds()
-		}
-	}
-	for i := 0; i < len(w.builds) && err == nil; i++ {
-		err = w.builds[i].checkLedgers()
+		err = w.checkFile(ctx, s)
 	}
 	if err == nil {
 		err = w.loadSizes()
 	}
-	for i := 0; i < len(w.builds) && err == nil; i++ {
-		err = w.builds[i].loadTruncated(s)
+	if err == nil {
+		err = w.loadBuilds()
 	}
 	if errors.Is(err, errAhead) {
 		w.closeFile()
@@ -100,8 +95,7 @@ func (w *Writer) connectFile(path string, fresh bool) (err error) {
 	return err
 }
 
-// checkFile returns an error unless the file was derived from this store. It converts one of an
-// earlier format.
+// checkFile returns an error unless the file was derived from this store.
 func (w *Writer) checkFile(ctx context.Context, s engine.Sight) error {
 	var format, micros int64
 	var history string
@@ -109,9 +103,8 @@ func (w *Writer) checkFile(ctx context.Context, s engine.Sight) error {
 	err := w.db.Each(schema.Statement{SQL: "SELECT * FROM _firn_file"}, func(stmt *sqlite3.Stmt) {
 		format, history, head, micros = stmt.ColumnInt64(0), stmt.ColumnText(1), firn.Position(stmt.ColumnInt64(2)), stmt.ColumnInt64(3)
 	})
-	known := schema.SupportsFormat(format)
 	switch {
-	case errors.Is(err, sqlite3.ERROR) || err == nil && (!known || head == 0):
+	case errors.Is(err, sqlite3.ERROR) || err == nil && (format != definition.FileFormat || head == 0):
 		return fmt.Errorf("%w: it is incomplete, or has a different format", schema.ErrStale)
 	case err != nil:
 		return err
@@ -126,13 +119,7 @@ func (w *Writer) checkFile(ctx context.Context, s engine.Sight) error {
 	if err == nil && (history != w.history() || at.UnixMicro() != micros) {
 		err = fmt.Errorf("%w: it belongs to another history", schema.ErrStale)
 	}
-	if err != nil || format == definition.FileFormat {
-		return err
-	}
-	if err := w.db.UpgradeFile(format); err != nil {
-		return fmt.Errorf("%w: its conversion failed: %w", schema.ErrStale, err)
-	}
-	return nil
+	return err
 }
 
 func (w *Writer) catchUpBriefly(ctx context.Context) (caughtUp bool) {
@@ -146,42 +133,66 @@ func (w *Writer) history() string {
 	return firn.ID(history).String()
 }
 
-// loadBuilds continues the builds in the file, each with the definitions that it began with.
+// loadBuilds continues the builds in the file, each with the definitions that it began with, and drops
+// those that it cannot read. It is one transaction, which closing the file rolls back.
 func (w *Writer) loadBuilds() error {
+	if err := w.db.Exec("BEGIN IMMEDIATE"); err != nil {
+		return err
+	}
+	mayBeOld, err := w.db.MayHaveOldBuilds()
+	if err != nil {
+		return err
+	}
 	all, err := w.db.Builds()
+	if err != nil {
+		return err
+	}
 	read := map[firn.Position][]schema.View{w.definedAt: w.wanted}
-	for i := 0; i < len(all) && err == nil; i++ {
-		s := &all[i]
+	for _, s := range all {
 		if _, done := read[s.DefinedAt]; !done {
 			if read[s.DefinedAt], err = w.readDefinitions(s.DefinedAt); err != nil {
-				break
+				return err
 			}
 		}
 		l := (&schema.Catalog{Views: read[s.DefinedAt]}).Find(s.Name)
 		if l == nil || l.Wanted == nil {
 			return fmt.Errorf("%w: this release cannot use the definition of the view %s", schema.ErrStale, s.Name)
 		}
-		p := l.Wanted
-		if p.ID != s.ID {
-			same, err := w.hasSameRows(s.ID, p)
-			if err != nil {
-				return err
-			}
-			p, s.Outdated = p.OnTablesOf(s.ID), s.Outdated || !same
-			if p.MarksRounded, err = w.db.HasTable(s.ID, "rounded"); err != nil {
-				return err
-			}
+		if err := w.loadBuild(s, l.Wanted, mayBeOld); err != nil {
+			return err
 		}
-		if s.Outdated {
-			if p, err = dropSearchIndex(w.db, p); err != nil {
-				return err
-			}
-		}
-		b := w.newBuild(p)
-		b.Progress, w.builds = s.Progress, append(w.builds, b)
-		err = b.keepWithoutLedgers()
 	}
-	return err
+	if mayBeOld {
+		if err := w.db.NoteNoOldBuilds(); err != nil {
+			return err
+		}
+	}
+	return w.db.Exec("COMMIT")
+}
+
+func (w *Writer) loadBuild(s schema.StoredBuild, p *schema.Layout, mayBeOld bool) error {
+	usable, err := p.CanContinue(w.db, s.ID, mayBeOld)
+	if err != nil {
+		return err
+	}
+	if !usable {
+		w.logger.Warn("rebuilding the view", "view", s.Name, "reason", "an earlier release has stored its rows in another format")
+		return w.dropStored(s.ID)
+	}
+	if p.ID != s.ID {
+		p, s.Outdated = p.OnTablesOf(s.ID), true
+	}
+	if s.Outdated {
+		if p, err = dropSearchIndex(w.db, p); err != nil {
+			return err
+		}
+	}
+	b := w.newBuild(p)
+	b.Progress, w.builds = s.Progress, append(w.builds, b)
+	if !b.HasKey() {
+		return nil
+	}
+	return b.findFirstTruncated()
 }
 
 func (w *Writer) saveProgress(s engine.Sight) error {

@@ -3,7 +3,6 @@ package writer
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -183,24 +182,4 @@ func (b *build) removeLedger(r *row) error {
 		_, err := b.indexSource(r.key, b.SourceAt(s.Position())+schema.SourceID(s.Ordinal()))
 		return err
 	})
-}
-
-// keepWithoutLedgers lets a build from the file continue without ledgers, if it was begun so.
-func (b *build) keepWithoutLedgers() error {
-	has, err := b.db.HasTable(b.ID, "ledgers")
-	if err == nil && !has && b.Additive != nil {
-		b.Layout = b.OnTablesOf(b.ID) // a copy
-		b.Additive = nil
-		b.forgetDeferred()
-	}
-	return err
-}
-
-// checkLedgers refuses a build whose rules only another release has found additive.
-func (b *build) checkLedgers() error {
-	has, err := b.db.HasTable(b.ID, "ledgers")
-	if has && b.Additive == nil {
-		return fmt.Errorf("%w: this release cannot read the ledgers of the view %s", schema.ErrStale, b.Name)
-	}
-	return err
 }

@@ -33,7 +33,7 @@ func (w *Writer) margin(b *build) int64 {
 	if b.Serving {
 		margin = schema.ServeMarginBytes
 	}
-	return margin + min(w.sizeOf(b)+b.sortedBytes(), int64(w.disk.Reserve))
+	return margin + min(w.sizes.bytes[b.ID]+b.sortedBytes(), int64(w.disk.Reserve))
 }
 
 // roomNeeded returns the room that a build needs for its next slice.

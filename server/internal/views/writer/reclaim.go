@@ -25,8 +25,6 @@ const (
 	rowsAtOnce       = 256
 	pagesAtOnce      = 64
 
-	quickCopyBytes = 256 << 20
-
 	// It takes effect in an empty file, and in the copy that VACUUM makes.
 	enableVacuum = "PRAGMA auto_vacuum = INCREMENTAL"
 )
@@ -35,10 +33,7 @@ const (
 func (w *Writer) retireTables(id string) error {
 	bytes, known := w.sizes.bytes[id]
 	delete(w.sizes.bytes, id)
-	if !known {
-		bytes = w.sizes.unknownBytes
-	}
-	if bytes < reclaimStepBytes {
+	if known && bytes < reclaimStepBytes {
 		return w.dropTables(id)
 	}
 	w.sizes.dropped = append(w.sizes.dropped, id)
@@ -85,10 +80,13 @@ func (w *Writer) reclaim(ctx context.Context, s engine.Sight) (pause time.Durati
 		return 0, err
 	}
 	vacuums := mode != 0
-	if len(w.sizes.dropped) == 0 && !vacuums {
-		return idlePause, w.replaceOldFile(ctx, u)
-	}
 	room := w.disk.Room()
+	if len(w.sizes.dropped) == 0 && !vacuums { // release 0.3 has created the file, and only its copy can shrink
+		if room < u.used+schema.BuildMarginBytes {
+			return idlePause, w.finishReclaiming()
+		}
+		return idlePause, w.rewriteOrRemove(ctx)
+	}
 	if len(w.sizes.dropped) == 0 && room+int64(w.disk.Reserve) < 2*reclaimStepBytes {
 		return idlePause, w.truncateWAL() // a step that fails costs all rows, which some free pages are not worth
 	}
@@ -178,30 +176,6 @@ func vacuum(c *schema.DB, pages int64) error {
 		if err := c.Exec(fmt.Sprintf("PRAGMA incremental_vacuum(%d)", pagesAtOnce)); err != nil || time.Since(begun) > reclaimStepLasts {
 			return err
 		}
-	}
-	return nil
-}
-
-// replaceOldFile shrinks a file of an earlier release, which SQLite can do only by copying it. That
-// holds up all views, so a large file keeps its free pages for new rows until the disk gets tight.
-func (w *Writer) replaceOldFile(ctx context.Context, u usage) error {
-	if u.free < u.used/4 {
-		return nil
-	}
-	if err := w.finishReclaiming(); err != nil {
-		return err
-	}
-	room := w.disk.Room()
-	fits := room >= u.used+schema.ServeMarginBytes
-	tight := room < 2*u.used+schema.BuildMarginBytes+int64(w.disk.Reserve)
-	blocksViews := room < schema.ServeMarginBytes && u.free > min(u.used, schema.BuildMarginBytes)
-	switch {
-	case fits && (tight || u.used <= quickCopyBytes):
-		return w.rewriteOrRemove(ctx)
-	case blocksViews && u.used < (room+int64(w.disk.Reserve))/4:
-		return w.disk.Borrow(func() error { return w.rewriteOrRemove(ctx) })
-	case blocksViews:
-		return w.startOver(errNoRoomToCopy)
 	}
 	return nil
 }

@@ -34,7 +34,6 @@ func (w *Writer) readDefinitions(at firn.Position) (all []schema.View, err error
 func (w *Writer) reconcile(s engine.Sight) error {
 	for _, b := range slices.Clone(w.builds) {
 		l := (&schema.Catalog{Views: w.wanted}).Find(b.Name)
-		keepFormerID(l, b)
 		wanted := l != nil && l.Wanted != nil && l.Wanted.ID == b.ID
 		switch {
 		case wanted && !b.Outdated:
@@ -81,12 +80,17 @@ func (w *Writer) newBuild(p *schema.Layout) *build {
 func (w *Writer) drop(b *build) error {
 	b.close()
 	w.builds = slices.DeleteFunc(w.builds, func(other *build) bool { return other == b })
+	return w.dropStored(b.ID)
+}
+
+// dropStored removes a build from the file, in a transaction.
+func (w *Writer) dropStored(id string) error {
 	w.db.CloseStatements()
 	if err := w.db.NoteResidue(); err != nil {
 		return err
 	}
-	if err := w.retireTables(b.ID); err != nil {
+	if err := w.retireTables(id); err != nil {
 		return err
 	}
-	return w.db.Run(schema.Statement{SQL: "DELETE FROM _firn_builds WHERE id = ?"}, b.ID)
+	return w.db.Run(schema.Statement{SQL: "DELETE FROM _firn_builds WHERE id = ?"}, id)
 }

@@ -27,7 +27,7 @@ func (b *build) resetRow(r *row, next int64) error {
 	key := r.key
 	delete(b.cache.rows, key)
 	r.dirty, b.Refolds = false, true
-	if err := b.removeVersions(r); err != nil {
+	if err := b.past.Remove(&r.trail, b.Horizon); err != nil {
 		return err
 	}
 	if err := b.indexSources(r); err != nil {
@@ -56,13 +56,6 @@ func (b *build) cachedOrStored(key string) (*row, error) {
 		return r, nil
 	}
 	return b.loadRow(key, false)
-}
-
-func (b *build) removeVersions(r *row) error {
-	if b.FlatPast {
-		return b.removeFlatVersions(r.key)
-	}
-	return b.past.Remove(&r.trail, b.Horizon)
 }
 
 // refold folds the next events of the rows that were reset.

@@ -19,7 +19,7 @@ type roundingMark struct {
 
 // storeMark must precede the rest of storeRow.
 func (b *build) storeMark(r *row, to place) error {
-	if !b.MarksRounded {
+	if !b.MayRound {
 		return nil
 	}
 	if r.stored != nowhere && r.stored != to {
@@ -39,7 +39,7 @@ func (b *build) storeMark(r *row, to place) error {
 }
 
 func (b *build) removeMark(key string) error {
-	if !b.MarksRounded {
+	if !b.MayRound {
 		return nil
 	}
 	return b.db.Run(b.Statement("DELETE FROM #rounded WHERE row_key = ?"), key)
@@ -51,11 +51,9 @@ func (b *build) noteRoundedRows() (err error) {
 	return err
 }
 
-func (b *build) marksRoutes() bool { return b.MarksRounded && b.RoutesMayRound }
-
 // storeRouteMarks takes events in the order of the log, after their routes were computed.
 func (b *build) storeRouteMarks(entries []*definition.Entry) (err error) {
-	if !b.marksRoutes() {
+	if !b.RoutesMayRound {
 		return nil
 	}
 	inherited := false // an earlier event may have left a rounded memory
@@ -75,7 +73,7 @@ func (b *build) storeRouteMarks(entries []*definition.Entry) (err error) {
 
 // loadRouteMark finds out whether an event's route was rounded, or the memory that it has used.
 func (b *build) loadRouteMark(e *definition.Entry) error {
-	if !b.marksRoutes() {
+	if !b.RoutesMayRound {
 		return nil
 	}
 	first := e.Revision
@@ -87,7 +85,7 @@ func (b *build) loadRouteMark(e *definition.Entry) error {
 }
 
 func (b *build) dropRouteMarks(stream string, from, end firn.Revision) error {
-	if !b.marksRoutes() {
+	if !b.RoutesMayRound {
 		return nil
 	}
 	return b.db.Run(b.Statement("DELETE FROM #rounded_routes WHERE stream = ? AND revision >= ? AND revision < ?"), stream, from, end)

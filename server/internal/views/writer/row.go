@@ -146,7 +146,7 @@ func (b *build) loadRow(key string, isNew bool) (r *row, err error) {
 		err = b.db.Each(b.sql.Load, func(stmt *sqlite3.Stmt) {
 			r.version = version{since: firn.Position(stmt.ColumnInt64(1)), partial: stmt.ColumnBool(2), values: make([]any, len(b.Columns))}
 			for i := range b.Columns {
-				r.version.values[i] = b.Columns[i].Stored(schema.PlainValue(stmt, 3+i))
+				r.version.values[i] = schema.PlainValue(stmt, 3+i)
 			}
 			state, trail = stmt.ColumnBlob(3+len(b.Columns), nil), stmt.ColumnBlob(4+len(b.Columns), nil)
 			r.lastSource = schema.SourceID(stmt.ColumnInt64(5 + len(b.Columns)))
@@ -215,9 +215,6 @@ func (b *build) foldEvent(ctx context.Context, r *row, t *definition.Target) (er
 }
 
 func (b *build) addVersion(r *row, ended *past.Ended) error {
-	if b.FlatPast {
-		return b.addFlatVersion(ended)
-	}
 	b.past.Add(&r.trail, ended, b.Horizon)
 	if b.past.Buffered() < versionsBytesMax {
 		return nil

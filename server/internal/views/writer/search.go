@@ -24,7 +24,6 @@ func dropSearchIndex(db *schema.DB, p *schema.Layout) (*schema.Layout, error) {
 		return nil, err
 	}
 	scanning := schema.NewLayout(p.WithoutSearch(), p.Version, p.DefinedAt)
-	scanning.MarksRounded, scanning.HasReals = p.MarksRounded, p.HasReals
 	return scanning, db.Exec(p.Statement("DROP TABLE IF EXISTS #words").String())
 }
 

@@ -13,9 +13,8 @@ const createSizes = `CREATE TABLE IF NOT EXISTS _firn_sizes (id TEXT PRIMARY KEY
 
 // sizes is the writer's copy of _firn_sizes.
 type sizes struct {
-	bytes        map[string]int64 // by the build's id
-	unknownBytes int64            // of all builds that an earlier release made, which are not in bytes
-	dropped      []string
+	bytes   map[string]int64 // by the build's id
+	dropped []string
 }
 
 func queryInt(c *schema.DB, sql string) (n int64, err error) {
@@ -40,36 +39,18 @@ func usageOf(c *schema.DB) (usage, error) {
 	return usage{used: (all - free) * page, free: free * page, page: page}, err
 }
 
-// loadSizes follows loadBuilds.
 func (w *Writer) loadSizes() error {
 	if err := w.db.Exec(createSizes); err != nil {
 		return err
 	}
-	u, err := usageOf(w.db)
-	if err != nil {
-		return err
-	}
-	w.sizes = sizes{bytes: map[string]int64{}, unknownBytes: u.used}
-	err = w.db.Each(schema.Statement{SQL: "SELECT id, bytes, dropped FROM _firn_sizes"}, func(stmt *sqlite3.Stmt) {
-		if id, bytes := stmt.ColumnText(0), stmt.ColumnInt64(1); stmt.ColumnBool(2) {
+	w.sizes = sizes{bytes: map[string]int64{}}
+	return w.db.Each(schema.Statement{SQL: "SELECT id, bytes, dropped FROM _firn_sizes"}, func(stmt *sqlite3.Stmt) {
+		if id := stmt.ColumnText(0); stmt.ColumnBool(2) {
 			w.sizes.dropped = append(w.sizes.dropped, id)
 		} else {
-			w.sizes.bytes[id], w.sizes.unknownBytes = bytes, max(0, w.sizes.unknownBytes-bytes)
+			w.sizes.bytes[id] = stmt.ColumnInt64(1)
 		}
 	})
-	if err != nil {
-		return err
-	}
-	var unknown []string
-	for _, b := range w.builds {
-		if _, known := w.sizes.bytes[b.ID]; !known {
-			unknown = append(unknown, b.ID)
-		}
-	}
-	if len(unknown) == 1 && len(w.sizes.dropped) == 0 {
-		w.sizes.bytes[unknown[0]] = w.sizes.unknownBytes
-	}
-	return nil
 }
 
 // charge adds to a build's size what some work in a transaction takes or frees.
@@ -85,22 +66,10 @@ func (w *Writer) charge(id string, work func() error) (grown int64, _ error) {
 	if err != nil {
 		return 0, err
 	}
-	grown = after.used - before.used
-	size, known := w.sizes.bytes[id]
-	if !known {
-		w.sizes.unknownBytes = max(0, w.sizes.unknownBytes+grown)
-	} else if grown != 0 {
-		err = w.setSize(id, max(after.page, size+grown))
+	if grown = after.used - before.used; grown != 0 {
+		err = w.setSize(id, max(after.page, w.sizes.bytes[id]+grown))
 	}
 	return grown, err
-}
-
-// sizeOf returns the size of a build's tables, or an upper bound.
-func (w *Writer) sizeOf(b *build) int64 {
-	if size, known := w.sizes.bytes[b.ID]; known {
-		return size
-	}
-	return w.sizes.unknownBytes
 }
 
 func (w *Writer) setSize(id string, bytes int64) error {
@@ -120,17 +89,12 @@ func (w *Writer) scaleSizes(before usage) error {
 	return w.loadSizes()
 }
 
-// viewBytes returns the size of a view's builds; 0 if that of one is not known.
+// viewBytes returns the size of a view's builds.
 func (w *Writer) viewBytes(l *schema.View) (sum int64) {
 	for _, s := range []*schema.Build{l.Serving, l.Next} {
-		if s == nil {
-			continue
+		if s != nil {
+			sum += w.sizes.bytes[s.ID]
 		}
-		bytes, known := w.sizes.bytes[s.ID]
-		if !known {
-			return 0
-		}
-		sum += bytes
 	}
 	return sum
 }

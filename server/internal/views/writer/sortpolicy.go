@@ -79,7 +79,7 @@ func (w *Writer) waitsForPass(b *build) bool {
 
 // preparePass precedes each slice of a build, and begins a pass if it is time.
 func (w *Writer) preparePass(b *build) error {
-	b.slicedAt, b.sizeBytes, b.spareBytes = time.Now(), w.sizeOf(b), w.room-w.margin(b)
+	b.slicedAt, b.sizeBytes, b.spareBytes = time.Now(), w.sizes.bytes[b.ID], w.room-w.margin(b)
 	if !w.wantsPass(b) {
 		return nil
 	}

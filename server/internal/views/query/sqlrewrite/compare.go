@@ -59,7 +59,6 @@ func (r *rewriter) comparison(e *ast.BinaryExpr, p purpose, s *scope) {
 		r.operatorToCall(e, wrapper{"(" + sqlfunc.Differ + "(", ") " + e.Op.String() + " 0)"})
 	}
 	r.addKeyCondition(e, x, y)
-	r.addRealRange(e, x, e.Op, y)
 	if anyDiffersInLayout([]*operand{&x, &y}) {
 		r.addDayRange(e, x, e.Op, y)
 	}
@@ -79,9 +78,6 @@ func (r *rewriter) between(e *ast.BetweenExpr, s *scope) {
 	}
 	rows[1].operands[0].rounds, rows[2].operands[0].rounds = roundsUp, roundsDown
 	r.compareRows(forOrder, rows...)
-	if !e.Not {
-		r.addRealRange(e, x, ast.OpEq, low, high)
-	}
 	if !e.Not && anyDiffersInLayout([]*operand{&x, &low, &high}) {
 		r.addDayRange(e, x, ast.OpGe, low)
 		r.addDayRange(e, x, ast.OpLe, high)

@@ -195,30 +195,6 @@ func (r *rewriter) addKeyCondition(e *ast.BinaryExpr, x, y operand) {
 	r.wrap(e, wrapper{"(", " AND " + sides[0] + " " + e.Op.String() + " " + sides[1] + ")"})
 }
 
-// addRealRange extends a condition on an indexed column that has reals beside keys, which is converted
-// and so hides its index. The reals that can match are in a range, and the keys sort after them all:
-//
-//	paid < ?    (… AND (paid <= _firn_real(?1) OR paid >= ''))
-func (r *rewriter) addRealRange(e ast.Expr, column operand, op ast.Operator, bounds ...operand) {
-	format, isRange := map[ast.Operator]string{ast.OpEq: "%s = %s", ast.OpLt: "%s <= %s", ast.OpLe: "%s <= %s", ast.OpGt: "%s >= %s", ast.OpGe: "%s >= %s"}[op]
-	name, hasName := r.repeated(column.node.(ast.Expr))
-	if !isRange || !hasName || !column.indexed || r.rawForm(column) != mixedForm {
-		return
-	}
-	if len(bounds) == 2 {
-		format = "%s BETWEEN %s AND %s"
-	}
-	texts := []any{name}
-	for _, bound := range bounds {
-		text, ok := r.repeated(bound.node.(ast.Expr))
-		if !ok || !bound.constant || !bound.isNumber() && !bound.is(isNumeral) {
-			return
-		}
-		texts = append(texts, sqlfunc.ToReal+"("+text+")")
-	}
-	r.wrap(e, wrapper{"(", " AND (" + fmt.Sprintf(format, texts...) + " OR " + name + " >= ''))"})
-}
-
 func isIntegerColumn(o *operand) bool { return o.column && o.isInteger() && o.form == nativeForm }
 
 // mayBeEmptyText recognises the only usual text that SQLite sorts before a long number.

@@ -94,7 +94,7 @@ func (r *rewriter) table(qualified *ast.QualifiedName, s *scope) (rows relation)
 		case decimalKind, realKind:
 			v.float, v.places = true, c.Places
 			v.short = v.kind == decimalKind && c.Places < firn.ShortScale // a view cannot declare more
-			v.form = max(keyForm, mixedForm.when(c.HasReals)).when(v.kind == decimalKind)
+			v.form = keyForm.when(v.kind == decimalKind)
 		case textKind, jsonKind:
 			v.origin = &TableColumn{name, c.Name}
 		}

@@ -37,11 +37,10 @@ type Table struct {
 
 // Column is a column of a [Table].
 type Column struct {
-	Name     string
-	Type     firn.ColumnType
-	Places   int // that a decimal always shows
-	Indexed  bool
-	HasReals bool // among the keys of its decimals, as an earlier release stored them
+	Name    string
+	Type    firn.ColumnType
+	Places  int // that a decimal always shows
+	Indexed bool
 }
 
 // TableColumn names a column of a [Table].
