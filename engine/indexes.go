@@ -8,14 +8,13 @@ import (
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
 	"github.com/firndb/firn/engine/internal/pebbledb"
-	"github.com/firndb/firn/engine/internal/tagindex"
 )
 
 // IndexTags adds the sealed layers to the index of types and tags. It should be called
 // after each signal of TagsDue: queries find the same without it, but read more. It
 // returns the position of the newest definition that the index takes into account.
 func (e *Engine) IndexTags(ctx context.Context) (firn.Position, error) {
-	if e.ClusterVersion() < command.Version3 { // an earlier release may get an image of this store
+	if e.ClusterVersion() < command.VersionShortPostings { // the release that has written the store may open it again
 		return 0, nil
 	}
 	for ctx.Err() == nil {
@@ -37,32 +36,6 @@ func (e *Engine) indexOneLayer() (defined firn.Position, worked bool, err error)
 		return err
 	})
 	return defined, worked, err
-}
-
-// ShortenTags rewrites the blocks that the index of tags has from before cluster version 4,
-// and frees their space. It calls pause between its steps, and ends with its error. The next
-// call continues an interrupted one. Queries find the same before, meanwhile and afterwards.
-func (e *Engine) ShortenTags(ctx context.Context, pause func() error) error {
-	if e.ClusterVersion() < command.VersionShortPostings { // an earlier release may get an image of this store
-		return nil
-	}
-	c := tagindex.Conversion{Index: e.store.TagIndex, Compact: func(lower, upper []byte) error {
-		return e.store.Failure.Guard(func() error { return e.store.DB.Compact(ctx, lower, upper) })
-	}}
-	for ctx.Err() == nil {
-		worked := false
-		err := e.store.WithNewest(func(l *lookup.Reader) (err error) {
-			worked, err = c.Step(l)
-			return err
-		})
-		if !worked || err != nil {
-			return err
-		}
-		if err := pause(); err != nil {
-			return err
-		}
-	}
-	return ctx.Err()
 }
 
 // TagsDue signals to one receiver that IndexTags may have work.

@@ -106,5 +106,8 @@ func (e *Engine) start(s *store.Store, o Options) error {
 	if err := diskfs.SyncDir(o.FS, s.Dir); err != nil {
 		return err
 	}
+	if err := s.TagIndex.DropOldSets(); err != nil {
+		return err
+	}
 	return s.Writer.Start(s.DB, s.State().Tail, ahead) // last, so that nothing is removed from a store that is refused
 }

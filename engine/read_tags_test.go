@@ -4,11 +4,13 @@ package engine_test
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -19,6 +21,7 @@ import (
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/pebbledb"
 	"github.com/firndb/firn/engine/record"
+	"github.com/firndb/firn/internal/encoding/codec"
 )
 
 // tagStore is an engine whose failures end the test.
@@ -50,20 +53,6 @@ func (s tagStore) ok(_ any, err error) {
 	s.t.Helper()
 	if err != nil {
 		s.t.Fatal(err)
-	}
-}
-
-// shorten converts the index for some steps; -1: to the end.
-func (s tagStore) shorten(steps int) {
-	enough := errors.New("enough")
-	err := s.Engine().ShortenTags(s.t.Context(), func() error {
-		if steps--; steps == 0 {
-			return enough
-		}
-		return nil
-	})
-	if !errors.Is(err, enough) {
-		s.ok(nil, err)
 	}
 }
 
@@ -127,10 +116,10 @@ func (s tagStore) verify(e *engine.Engine) []engine.Fault {
 	return report.Faults
 }
 
-// taggedOrders returns a store of cluster version 3 with three sealed layers. Each event has a
+// taggedOrders returns a store with three sealed and indexed layers. Each event has a
 // frequent tag, a rare one, and its stream's name as a tag. The second stream is due for a sweep.
 func taggedOrders(t *testing.T) (s tagStore, streams []string) {
-	s = openTagStore(t, command.Version3, enginetest.Options{Settings: engine.Settings{LayerEvents: 1000}})
+	s = openTagStore(t, command.VersionNow, enginetest.Options{Settings: engine.Settings{LayerEvents: 1000}})
 	r := rand.New(rand.NewPCG(1, 2))
 	for i := range 300 {
 		streams = append(streams, []string{"order-", "invoice-", ""}[i%3]+randomUUID(r))
@@ -161,47 +150,120 @@ func (s tagStore) answers(streams []string) (all [][]firn.Position) {
 	return all
 }
 
-func TestShortenTags(t *testing.T) {
+// makeOld gives a set the mark of release 0.2's index, and long blocks up to a position. A conversion of
+// a later release may have shortened the others.
+func makeOld(t testing.TB, e *engine.Engine, set uint64, longThrough firn.Position) {
+	t.Helper()
+	streams := map[firn.Position]string{}
+	for event, err := range e.Read(t.Context(), firn.Query{All: true}, time.Now()) {
+		if err != nil {
+			t.Fatal(err)
+		}
+		streams[event.Position] = event.Stream
+	}
+	err := pebbledb.Each(e.DB(), keys.AppendSetKey(nil, keys.PrefixTerm, set), keys.AppendSetKey(nil, keys.PrefixTerm, set+1), func(key, value []byte) error {
+		block, err := keys.ParsePostings(nil, key, value)
+		if term, last, _ := keys.ParseTermKey(key); err != nil || !term.IsTag() || last > longThrough {
+			return err
+		}
+		long, before := binary.AppendUvarint([]byte{1}, uint64(len(block))), firn.Position(0)
+		for _, p := range block {
+			long, before = binary.AppendUvarint(long, uint64(p.Position-before)), p.Position
+			long = codec.AppendBytes(binary.AppendUvarint(binary.BigEndian.AppendUint32(long, p.Type), p.Revision), streams[p.Position])
+		}
+		return e.DB().Set(key, long)
+	})
+	old := keys.Indexed{Through: e.TagsIndexed(), NewestID: time.Now().UnixMicro()}
+	if err := errors.Join(err, e.DB().Set(keys.AppendSetKey(nil, keys.PrefixIndexed, set), old.Append(nil)), e.DB().Flush()); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestAnOldIndexIsBuiltAgain(t *testing.T) {
 	t.Parallel()
-	s, streams := taggedOrders(t)
-	want := s.answers(streams)
-	check := func(when string, wantLong, wantShort bool) (long int) {
-		t.Helper()
-		long, short := s.blocks()
-		if long > 0 != wantLong || short > 0 != wantShort {
-			t.Fatalf("%s: %d long and %d short blocks", when, long, short)
-		}
-		if got := s.answers(streams); !slices.EqualFunc(got, want, slices.Equal) {
-			t.Fatalf("%s: found %v, want %v", when, got, want)
-		}
-		if faults := s.verify(s.Engine()); len(faults) > 0 {
-			t.Fatalf("%s: %v", when, faults)
-		}
-		s.checkCut()
-		return long
-	}
-	s.shorten(-1)
-	check("at version 3", true, false)
+	for name, longThrough := range map[string]firn.Position{"not converted": 4000, "half converted": 1500, "converted, but not marked": 0} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s, streams := taggedOrders(t)
+			want, indexed := s.answers(streams), s.Engine().TagsIndexed()
+			s.Restart()
+			makeOld(t, s.Engine(), 0, longThrough)
+			if long, _ := s.blocks(); long > 0 != (longThrough > 0) {
+				t.Fatalf("there are %d long blocks", long)
+			}
+			s.checkCut()
 
-	s.Apply(&command.Version{To: command.Version4})
-	s.shorten(4)
-	left := check("meanwhile", true, true)
-	s.shorten(1)
-	s.Crash(50)
-	if check("after a crash", true, true) > left { // checkCut has flushed
-		t.Errorf("more than %d long blocks are left", left)
-	}
-	long, short := s.blocks()
-	s.sweep()
-	if longAfter, shortAfter := s.blocks(); longAfter+shortAfter >= long+short {
-		t.Error("the sweep has removed no block")
-	}
-	check("after a sweep", true, true)
+			// Unlike a restart of the store, this does not index before it answers.
+			disk := s.FS().CrashClone(vfs.CrashCloneCfg{})
+			for _, readOnly := range []bool{true, false, false} {
+				e, err := engine.Open(enginetest.Dir, engine.Options{FS: disk, ReadOnly: readOnly})
+				s.ok(nil, err)
+				if through := e.TagsIndexed(); through != 0 {
+					t.Errorf("the old index is used up to %d", through)
+				}
+				var found []firn.Position
+				for _, event := range readAll(t, e, firn.Query{Match: firn.Match{{Tags: []string{"few:3"}}}}) {
+					found = append(found, event.Position)
+				}
+				if faults := s.verify(e); len(faults) > 0 || !slices.Equal(found, want[0]) {
+					t.Errorf("read-only %t: faults %v; found %v, want %v", readOnly, faults, found, want[0])
+				}
+				disk = disk.CrashClone(vfs.CrashCloneCfg{})
+				s.ok(nil, e.Close())
+			}
 
-	s.shorten(-1)
-	check("at the end", false, true)
+			s.Crash(50) // which replays the conditions, and compares their verdicts
+			if long, short := s.blocks(); long > 0 || short == 0 || s.Engine().TagsIndexed() != indexed {
+				t.Errorf("%d long and %d short blocks up to %d", long, short, s.Engine().TagsIndexed())
+			}
+			if got := s.answers(streams); !slices.EqualFunc(got, want, slices.Equal) {
+				t.Errorf("found %v, want %v", got, want)
+			}
+		})
+	}
+}
+
+// A node with an old index has not dropped its archived layers.
+func TestAnOldIndexIsBuiltAgainWithoutTheBucket(t *testing.T) {
+	t.Parallel()
+	bucket := new(enginetest.Bucket)
+	s := openTagStore(t, command.VersionNow, enginetest.Options{Settings: engine.Settings{LayerEvents: 8, Window: 8}, Bucket: bucket})
+	for n := range 80 {
+		s.Apply(appendOfDrafts(fmt.Sprint("order-", n), firn.Draft{Type: "T", Tags: []string{fmt.Sprint("few:", n%7)}}))
+	}
 	s.Restart()
-	s.ok(nil, s.Engine().ShortenTags(t.Context(), func() error { return errors.New("it has begun again") }))
+	tagged := firn.Query{Match: firn.Match{{Tags: []string{"few:3"}}}}
+	want, indexed := s.positions(tagged), s.Engine().TagsIndexed()
+	for layer := range uint32(3) {
+		item, err := bucket.Upload(t.Context(), s.Engine(), layer)
+		s.ok(nil, err)
+		if refusal := s.Apply(item)[0].Err; refusal != nil {
+			t.Fatal(refusal)
+		}
+	}
+	makeOld(t, s.Engine(), 0, indexed)
+
+	bucket.SetAway(true)
+	s.Restart()
+	if got := s.positions(tagged); !slices.Equal(got, want) || s.Engine().TagsIndexed() != indexed {
+		t.Errorf("found %v, want %v; indexed up to %d of %d", got, want, s.Engine().TagsIndexed(), indexed)
+	}
+	bucket.SetAway(false)
+}
+
+// No erasure names the keys of an index that was dropped before it.
+func TestPurgeRemovesAnOldIndex(t *testing.T) {
+	s, first := settled(t)
+	makeOld(t, s.Engine(), 0, s.Engine().TagsIndexed())
+	s.accept(s.eraseStep(withoutData(first)))
+	s.Restart()
+	if !s.hasTagInFiles("mail:bob") {
+		t.Fatal("the tag has left the files before the purge")
+	}
+	s.must(s.Engine().Purge(t.Context()))
+	if s.hasTagInFiles("mail:bob") {
+		t.Error("the erased tag is in a file")
+	}
 }
 
 // checkCut cuts and verifies a copy of the store.
@@ -222,7 +284,6 @@ func (s tagStore) checkCut() {
 func TestPostingsNamesChangeNoAnswer(t *testing.T) {
 	t.Parallel()
 	s, streams := taggedOrders(t)
-	s.Apply(&command.Version{To: command.Version4})
 	s.Apply(&command.Change{ID: firn.NewID(), Stream: []byte(streams[0]), Life: firn.Limits{MaxCount: 3}})
 	answers := func() [][]firn.Position {
 		all := s.answers(streams)
@@ -233,7 +294,6 @@ func TestPostingsNamesChangeNoAnswer(t *testing.T) {
 		return all
 	}
 	want := answers()
-	s.shorten(-1)
 	for _, keep := range []int{100, 7, 1, 0} {
 		s.rewrite(func(p *keys.Posting) { p.StreamStart = p.StreamStart[:min(keep, len(p.StreamStart))] })
 		s.Restart() // forgets misses
@@ -287,8 +347,6 @@ func TestPostingsSpareTheListsOfEvents(t *testing.T) {
 func TestVerifyComparesShortPostings(t *testing.T) {
 	t.Parallel()
 	s, _ := taggedOrders(t)
-	s.Apply(&command.Version{To: command.Version4})
-	s.shorten(-1)
 	for field, flip := range map[string]func(*keys.Posting){
 		"type":     func(p *keys.Posting) { p.Type ^= 1 << 16 },
 		"revision": func(p *keys.Posting) { p.Revision ^= 1 },

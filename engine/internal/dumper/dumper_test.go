@@ -50,7 +50,7 @@ var dumpedUnder = map[string]struct {
 	"group-aside":             {groups.AppendAsideKey(nil, "mail", command.AsideParked, 90, "order-1"), `group-aside group="mail" state="parked" position=90 stream="order-1" revision=300 holds=true attempts=10 `},
 	"group-held":              {groups.AppendHolderKey(nil, "mail", "order-1"), `group-held group="mail" stream="order-1" state=2 position=90 `},
 	"definition":              {keys.AppendDefinedKey(nil, command.ClassGroup, "mail", 90), `definition class="group" name="mail" position=90 version=3 `},
-	"postings":                {keys.AppendTermKey(nil, keys.Term{Hash: 1}, 300), `tag_hash="0000000000000001" last_position=300 events=2 `},
+	"postings-type":           {keys.AppendTermKey(nil, keys.Term{Hash: 2}, 300), `type_hash="0000000000000002" last_position=300 events=2 `},
 	"postings-short":          {keys.AppendTermKey(nil, keys.Term{Hash: 1}, 400), `last_position=400 events=6 `},
 	"indexed-short":           {keys.AppendSetKey(nil, keys.PrefixIndexed, 0), `through=300 newest_id_us=7 short=true `},
 	"indexed":                 {keys.AppendSetKey(nil, keys.PrefixIndexed, 0), `indexed set="0" through=300 `},
@@ -102,6 +102,9 @@ func TestDumpValues(t *testing.T) {
 		check(under.key, v.Bytes, under.words)
 	}
 	check(keys.AppendIndexKey(nil, "order-1", 7), keys.AppendNumber(nil, 2), `index stream="order-1" first_revision=7 layer=2`)
+	if l := d.line(keys.AppendTermKey(nil, keys.Term{Hash: 1}, 7), []byte("\x01\x01\x07\x00\x00\x01\x02\x00\x07order-1")); l.Damage != "" || !strings.Contains(string(l.AppendText(nil)), "long=true") {
+		t.Errorf("a long block is shown as %s", l.AppendText(nil))
+	}
 	check([]byte("wm"), []byte{keys.ValueVersion, 0, 1, 0, 0, 0, 0}, `schedule-totals pending=1 `)
 	check(keys.Chain(512), append([]byte{keys.ValueVersion}, "01234567"...), `index=512 chain="3031323334353637"`)
 	check(groups.AppendDueKey(nil, "mail", 1_772_000_000_000_000, 65537, "order-1"), nil, `group-due group="mail" due="2026-02-25T06:13:20.000000Z" position=65537 stream="order-1"`)

@@ -10,7 +10,6 @@ import (
 )
 
 func (d *printer) postings(l *dump.Line, key, value []byte) error {
-	postings, err := keys.ParsePostings(nil, key, value)
 	term, last, _ := keys.ParseTermKey(key)
 	kind := "type_hash"
 	if term.IsTag() {
@@ -19,6 +18,11 @@ func (d *printer) postings(l *dump.Line, key, value []byte) error {
 	l.Text("set", fmt.Sprintf("%x", term.Set))
 	l.Text(kind, fmt.Sprintf("%016x", term.Hash))
 	l.Uint("last_position", uint64(last))
+	if keys.IsLongBlock(term, value) {
+		l.Flag("long", true)
+		return nil
+	}
+	postings, err := keys.ParsePostings(nil, key, value)
 	l.Uint("events", uint64(len(postings)))
 	return err
 }

@@ -19,7 +19,7 @@ type Posting struct {
 	StreamStart string // if Stream is not known, its name begins with this
 }
 
-// ShortType returns the bits of a posting's Type that blocks of all versions keep.
+// ShortType returns the bits of a posting's Type that a block keeps.
 func ShortType(typ uint32) uint16 { return uint16(typ >> 16) }
 
 // MayBeOf reports whether a stream has the posting's name, as far as that is known.
@@ -42,26 +42,22 @@ func readEitherVersion(value []byte) (r codec.Reader, short bool) {
 	return ReadValue(value), false
 }
 
-// IsLongBlock reports whether a t value is a tag's, and of version 1.
+// IsLongBlock reports whether a t value is a tag's, and of version 1. Only release 0.2's index
+// has such blocks, and ParsePostings refuses them.
 func IsLongBlock(t Term, value []byte) bool {
 	return t.IsTag() && len(value) > 0 && value[0] == ValueVersion
 }
 
-// AppendLongPostings appends a t value of version 1. Each posting of a tag needs its Stream.
+// appendPositions appends the t value of a type.
 //
 //	version   1
 //	postings  uvarint count, then each: uvarint position less the one before it (the
-//	          first: less 0); for a tag also: type u32, uvarint revision, uvarint length
-//	          and bytes of the stream
-func AppendLongPostings(dst []byte, t Term, postings []Posting) []byte {
+//	          first: less 0)
+func appendPositions(dst []byte, postings []Posting) []byte {
 	dst = binary.AppendUvarint(append(dst, ValueVersion), uint64(len(postings)))
 	before := firn.Position(0)
 	for _, p := range postings {
 		dst, before = binary.AppendUvarint(dst, uint64(p.Position-before)), p.Position
-		if t.IsTag() {
-			dst = binary.AppendUvarint(binary.BigEndian.AppendUint32(dst, p.Type), p.Revision)
-			dst = codec.AppendBytes(dst, p.Stream)
-		}
 	}
 	return dst
 }
@@ -81,8 +77,8 @@ const (
 // tailSlack is what nameStart and nameWhole cost more than nameTail.
 const tailSlack = 2
 
-// AppendPostings appends a t value, which needs cluster version 4. It takes any of the postings
-// that ParsePostings has returned. That of a type has version 1, and that of a tag is:
+// AppendPostings appends a t value. It takes any of the postings that ParsePostings has returned.
+// The value of a type has version 1, and that of a tag is:
 //
 //	version   2
 //	postings  uvarint count, then each:
@@ -99,7 +95,7 @@ const tailSlack = 2
 // Before the first posting, position and revision are 0 and the name is an empty start.
 func AppendPostings(dst []byte, t Term, postings []Posting) []byte {
 	if !t.IsTag() {
-		return AppendLongPostings(dst, t, postings)
+		return appendPositions(dst, postings)
 	}
 	dst = binary.AppendUvarint(append(dst, shortVersion), uint64(len(postings)))
 	types, before, tail := make([]uint16, 0, 64), Posting{}, 0
@@ -164,7 +160,7 @@ func SharedBytes(a, b string) (n int) {
 	return n
 }
 
-// ParsePostings appends the postings of a block of either version.
+// ParsePostings appends the postings of a block.
 func ParsePostings(dst []Posting, key, value []byte) ([]Posting, error) {
 	return ParsePostingsFrom(dst, key, value, 0, math.MaxInt)
 }
@@ -174,12 +170,13 @@ func ParsePostings(dst []Posting, key, value []byte) ([]Posting, error) {
 func ParsePostingsFrom(dst []Posting, key, value []byte, from firn.Position, most int) ([]Posting, error) {
 	t, last, ok := ParseTermKey(key)
 	r, short := readEitherVersion(value)
-	if short && t.IsTag() {
-		dst = parseShort(dst, &r, from, last, most)
-	} else if !short {
-		dst = parseLong(dst, &r, t, from, last, most)
-	} else {
+	switch {
+	case short != t.IsTag():
 		r.Fail("version")
+	case short:
+		dst = parseShort(dst, &r, from, last, most)
+	default:
+		dst = parsePositions(dst, &r, from, last, most)
 	}
 	hasEnough := len(dst) >= most && r.Failed == ""
 	if !ok || !hasEnough && !r.Done() {
@@ -196,17 +193,11 @@ func nextPosition(r *codec.Reader, before, last firn.Position) firn.Position {
 	return before + step
 }
 
-func parseLong(dst []Posting, r *codec.Reader, t Term, from, last firn.Position, most int) []Posting {
+func parsePositions(dst []Posting, r *codec.Reader, from, last firn.Position, most int) []Posting {
 	var p Posting
 	n := r.Count()
 	for dst = slices.Grow(dst, min(n, most)); n > 0 && len(dst) < most && r.Failed == ""; n-- {
 		p.Position = nextPosition(r, p.Position, last)
-		if t.IsTag() {
-			p.Type, p.Revision = uint32(r.Uint16())<<16|uint32(r.Uint16()), r.Uvarint()
-			if stream := r.Bytes(); p.Position >= from && string(stream) != p.Stream {
-				p.Stream = string(stream)
-			}
-		}
 		if p.Position >= from {
 			dst = append(dst, p)
 		}

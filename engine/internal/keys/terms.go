@@ -52,7 +52,7 @@ func ParseTermKey(key []byte) (t Term, last firn.Position, ok bool) {
 type Indexed struct {
 	Through  firn.Position // the end of a sealed layer, or 0
 	NewestID int64         // µs; the latest time in the events' ids that are UUIDv7
-	Short    bool          // the set has no long blocks: see IsLongBlock
+	Short    bool          // false: the set is old, and may have long blocks; see IsLongBlock
 }
 
 func (x Indexed) Append(dst []byte) []byte {

@@ -213,8 +213,8 @@ func values() []struct {
 			state, marks, err := snapshots.ParseValue(snapshotKey, b)
 			return fmt.Sprintf("state %s, partial %t", state, marks == command.MarkPartial), err
 		}},
-		{"postings", keys.AppendLongPostings(nil, keys.Term{Hash: 1}, []keys.Posting{{7, 258, 0, "order-1", ""}, {300, 258, 9, "order-2", ""}}), func(b []byte) (any, error) {
-			return keys.ParsePostings(nil, keys.AppendTermKey(nil, keys.Term{Hash: 1}, 300), b)
+		{"postings-type", keys.AppendPostings(nil, keys.Term{Hash: 2}, []keys.Posting{{Position: 7}, {Position: 300}}), func(b []byte) (any, error) {
+			return keys.ParsePostings(nil, keys.AppendTermKey(nil, keys.Term{Hash: 2}, 300), b)
 		}},
 		{"postings-short", keys.AppendPostings(nil, keys.Term{Hash: 1}, []keys.Posting{
 			{7, 1 << 16, 0, "order-1", ""}, {8, 2 << 16, 1, "order-1", ""}, {9, 1 << 16, 5, "order-1", ""},

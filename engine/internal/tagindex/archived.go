@@ -23,12 +23,12 @@ func (x *Index) Lacks(s *lookup.State) (oldest *keys.Layer) {
 	return oldest
 }
 
-// Covers reports whether all sets have a layer, and no long block. Only then may the layer be
-// dropped, since indexing and converting read it.
+// Covers reports whether all sets have a layer. Only then may the layer be dropped, since indexing
+// reads it.
 func (x *Index) Covers(s *lookup.State, layer *keys.Layer) bool {
 	return !slices.ContainsFunc(setsOf(s.Definitions.Rules()), func(set *match.Derivation) bool {
 		indexed, _ := x.progress(set)
-		return indexed.Through < layer.Last || !indexed.Short
+		return indexed.Through < layer.Last
 	})
 }
 
@@ -60,11 +60,10 @@ func tableOf(set *match.Derivation, layer *keys.Layer, v *layers.View) (*table, 
 func (x *Index) writeIfNext(t *table, layer *keys.Layer, names *shortener) error {
 	x.writing.Lock()
 	defer x.writing.Unlock()
-	before, begun := x.progress(t.set)
+	before, _ := x.progress(t.set)
 	if before.Through+1 != layer.First {
 		return nil
 	}
-	before.Short = before.Short || !begun
 	return x.write(t, layer, before, names)
 }
 

@@ -83,8 +83,11 @@ func (c *Checker) Layer(v *layers.View) error {
 
 // Block takes a t key and its value.
 func (c *Checker) Block(key, value []byte) error {
-	block, err := keys.ParsePostings(nil, key, value)
 	term, last, _ := keys.ParseTermKey(key)
+	if keys.IsLongBlock(term, value) { // in a set that is not old, the balance shows that its postings are missing
+		return nil
+	}
+	block, err := keys.ParsePostings(nil, key, value)
 	for _, s := range c.sets {
 		if setID(s.set) == term.Set && last <= s.stated.Through {
 			s.balance -= c.sum(term, block)
@@ -107,7 +110,7 @@ func (c *Checker) misnames(p keys.Posting) bool {
 	return stream != nil && *stream != "" && !p.MayBeOf(*stream)
 }
 
-// sum covers what blocks of both versions have.
+// sum leaves out the names, of which a block may have any part.
 func (c *Checker) sum(term keys.Term, block []keys.Posting) (sum uint64) {
 	for i := range block {
 		if c.Pending != nil && c.Pending(block[i].Position) {

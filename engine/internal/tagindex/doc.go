@@ -11,8 +11,7 @@
 // earlier release, and the history for a new rule.
 //
 // A posting of a tag says where its event is in the layer, by the revision and by as much of
-// the stream's name as it takes to find it there. A [Conversion] shortens the blocks that have
-// whole names from before cluster version 4.
+// the stream's name as it takes to find it there.
 //
 // A search reads the layers that are not indexed. So how far a node has come changes the
 // time that a search takes but never its result, and Apply may use the index.

@@ -25,7 +25,6 @@ type Index struct {
 	spans   spans
 
 	writing sync.Mutex // held while t and u keys change
-	short   bool       // new blocks are short. It is never cleared, so a slow reader's state brings no long ones back
 
 	mu      sync.Mutex
 	indexed map[uint64]keys.Indexed // by set; never ahead of the keys. Changed under both locks
@@ -47,10 +46,14 @@ func Open(db pebbledb.DB, cache *layers.Cache, commit func(pebbledb.Batch) error
 	return &Index{db: db, cache: cache, submit: commit, current: current, indexed: indexed, tables: map[tableKey]*table{}}, err
 }
 
+// readIndexed returns the progress of the sets. An old set counts as empty, since its blocks cannot be read.
 func readIndexed(db pebbledb.Reader) (map[uint64]keys.Indexed, error) {
 	all := map[uint64]keys.Indexed{}
 	return all, pebbledb.Each(db, []byte{keys.PrefixIndexed}, []byte{keys.PrefixIndexed + 1}, func(key, value []byte) error {
 		set, indexed, err := keys.ParseIndexed(key, value)
+		if !indexed.Short {
+			indexed = keys.Indexed{}
+		}
 		all[set] = indexed
 		return err
 	})

@@ -24,7 +24,7 @@ const (
 // shortener cuts the names of one layer's streams.
 type shortener struct {
 	// keep has the bytes to keep, by the length of the name. Names of one length tend to be of
-	// one kind, and a conversion can hold this much for all layers.
+	// one kind.
 	keep map[int]int
 }
 

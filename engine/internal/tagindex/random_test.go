@@ -23,7 +23,7 @@ var upcasters = []string{
 }
 
 // Reads and conditions find what a scan of the upcast events finds, however far the node
-// has come with indexing, converting and sweeping. After a crash, enginetest also checks that the
+// has come with indexing and sweeping. After a crash, enginetest also checks that the
 // conditions get the same verdicts again.
 func TestAgreesWithAScan(t *testing.T) {
 	t.Parallel()
@@ -97,8 +97,6 @@ func (r *run) disturb() {
 		r.registry, _ = upcaster.NewRegistry(d)
 		r.defineUpcaster(text)
 		r.enforce()
-	case 8:
-		r.shorten(1 + r.IntN(20))
 	}
 }
 

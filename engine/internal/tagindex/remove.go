@@ -94,8 +94,6 @@ func (x *Index) removePostings(b pebbledb.Batch, lost, kept *table) error {
 			_, done, _ = keys.ParseTermKey(it.Key())
 			if block = slices.DeleteFunc(block, removed); len(block) == 0 {
 				err = b.Delete(it.Key())
-			} else if keys.IsLongBlock(term, value) { // only a Conversion makes it short
-				err = b.Set(it.Key(), keys.AppendLongPostings(nil, term, block))
 			} else {
 				err = b.Set(it.Key(), keys.AppendPostings(nil, term, block))
 			}

@@ -28,20 +28,6 @@ func openAt(t testing.TB, version uint64, o enginetest.Options) store {
 	return s
 }
 
-// shorten converts the index for some steps; -1: to the end.
-func (s store) shorten(steps int) {
-	enough := errors.New("enough")
-	err := s.Engine().ShortenTags(s.t.Context(), func() error {
-		if steps--; steps == 0 {
-			return enough
-		}
-		return nil
-	})
-	if !errors.Is(err, enough) {
-		s.ok(nil, err)
-	}
-}
-
 func (s store) ok(_ any, err error) {
 	s.t.Helper()
 	if err != nil {

@@ -6,7 +6,6 @@ import (
 	"sync"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/engine/internal/keys"
 	"github.com/firndb/firn/engine/internal/layers"
 	"github.com/firndb/firn/engine/internal/lookup"
@@ -76,7 +75,6 @@ func (x *Index) addLayer(l *lookup.Reader, sets []*match.Derivation, layer *keys
 	if swept {
 		load = sync.OnceValues(func() (*layers.View, error) { return layers.ReadSealed(l.DB, layer) })
 	}
-	x.short = x.short || l.State.Version >= command.VersionShortPostings
 	streams := sync.OnceValues(func() (*shortener, error) {
 		v, err := load()
 		if err != nil {
@@ -85,10 +83,7 @@ func (x *Index) addLayer(l *lookup.Reader, sets []*match.Derivation, layer *keys
 		return newShortener(v.Streams), nil
 	})
 	for _, set := range sets {
-		before, begun := x.progress(set)
-		if !begun {
-			before.Short = x.short
-		}
+		before, _ := x.progress(set)
 		if err != nil || before.Through+1 != layer.First {
 			continue
 		}
@@ -99,7 +94,7 @@ func (x *Index) addLayer(l *lookup.Reader, sets []*match.Derivation, layer *keys
 			t = newTable(set, layer.First)
 		}
 		var names *shortener
-		if err = t.extend(l.DB, layer.Last, load, x.current); err == nil && x.short && t.hasTags() {
+		if err = t.extend(l.DB, layer.Last, load, x.current); err == nil && t.hasTags() {
 			names, err = streams()
 		}
 		if err == nil {
@@ -110,11 +105,12 @@ func (x *Index) addLayer(l *lookup.Reader, sets []*match.Derivation, layer *keys
 }
 
 // write stores a table. If a crash leaves only some of its blocks, searches ignore them,
-// and the next attempt writes the same keys again. Without names, the blocks are long.
+// and the next attempt writes the same keys again. Only a table with tags needs names.
 func (x *Index) write(t *table, layer *keys.Layer, before keys.Indexed, names *shortener) error {
 	b := x.db.NewBatch()
 	defer b.Close()
 	set := setID(t.set)
+	before.Short = true
 	if err := setIndexed(b, set, before); err != nil { // no block without its set
 		return err
 	}
@@ -124,11 +120,10 @@ func (x *Index) write(t *table, layer *keys.Layer, before keys.Indexed, names *s
 			continue
 		}
 		key = keys.AppendTermKey(key[:0], term, block[len(block)-1].Position)
-		if names != nil && term.IsTag() {
-			value = keys.AppendPostings(value[:0], term, names.shorten(block))
-		} else {
-			value = keys.AppendLongPostings(value[:0], term, block)
+		if term.IsTag() {
+			block = names.shorten(block)
 		}
+		value = keys.AppendPostings(value[:0], term, block)
 		if err := b.Set(key, value); err != nil {
 			return err
 		}
@@ -136,7 +131,7 @@ func (x *Index) write(t *table, layer *keys.Layer, before keys.Indexed, names *s
 			return err
 		}
 	}
-	after := keys.Indexed{Through: layer.Last, NewestID: max(before.NewestID, t.newestID), Short: before.Short}
+	after := keys.Indexed{Through: layer.Last, NewestID: max(before.NewestID, t.newestID), Short: true}
 	if err := setIndexed(b, set, after); err != nil {
 		return err
 	}
@@ -180,6 +175,22 @@ func (x *Index) DropUnused(rules *match.Rules) error {
 	x.writing.Lock()
 	defer x.writing.Unlock()
 	return x.dropExcept(sets)
+}
+
+// DropOldSets removes the sets that may have long blocks, so that they are indexed again. It must precede
+// all other changes. Each set goes in one batch, and the next start drops what a crash has brought back.
+func (x *Index) DropOldSets() error {
+	x.writing.Lock()
+	defer x.writing.Unlock()
+	for _, set := range slices.Sorted(maps.Keys(x.indexed)) {
+		if x.indexed[set].Short {
+			continue
+		}
+		if err := x.drop(set); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // dropExcept removes all other sets. writing is held.

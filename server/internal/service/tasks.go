@@ -37,7 +37,6 @@ func (b *background) replicaTasks() []task.Task {
 		b.sweeper.task(),
 		b.store.IndexIDs(),
 		b.store.IndexTags(),
-		b.store.ShortenTags(),
 	}
 	if b.replica.Joining != nil {
 		all = append(all, b.catchUpTask())

@@ -53,18 +53,3 @@ func (r *Replica) indexTags(ctx context.Context) (task.Next, error) {
 	r.Log.SetIndexed(defined)
 	return task.On(r.Engine.TagsDue()), nil
 }
-
-// ShortenTags converts what this node's index of tags has from before cluster version 4.
-func (r *Replica) ShortenTags() task.Task {
-	// Replica task: Converts a tag index written by [release 0.2](../releases/0.3.md).
-	// If it fails: The index takes up more space.
-	return task.Task{
-		Name: "convert-tags", Step: task.Every(indexEvery, r.shortenTags), Delay: indexEvery, Retry: sleep.Constant(indexRetry),
-		Warning: "the index of types and tags was not converted; it takes more space until it is",
-	}
-}
-
-func (r *Replica) shortenTags(ctx context.Context) error {
-	share := sleep.Share{Context: ctx, Rest: indexRest, Activity: r.Engine.Activity}
-	return r.Engine.ShortenTags(ctx, share.Step)
-}
