@@ -231,8 +231,8 @@ func importFile(s *session, db importer.Store, o *importOptions) (*importer.Resu
 	}
 	defer f.Close()
 	if prepare := f.Prepare; o.DryRun {
-		f.Prepare = func(legacy bool) ([]string, error) {
-			notes, err := prepare(legacy) // which finds the system that wrote the file
+		f.Prepare = func() ([]string, error) {
+			notes, err := prepare() // which finds the system that wrote the file
 			return slices.Insert(notes, 0, fmt.Sprintf("firn: %s is %s", textfile.ShownPath(o.path), f.Format())), err
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -187,9 +188,9 @@ func TestImportOfAnEndlessPipeWithAWrongPath(t *testing.T) {
 	}
 }
 
-// TestImportContinuesThatOf8ca1c4a replays what that release had stored when a wrong line stopped
-// it, and compares the outcome with what it made of the corrected file.
-func TestImportContinuesThatOf8ca1c4a(t *testing.T) {
+// TestImportRefusesToContinueThatOf8ca1c4a replays what that release had stored when a wrong line
+// stopped it.
+func TestImportRefusesToContinueThatOf8ca1c4a(t *testing.T) {
 	recorded := func(name string) string {
 		b, err := os.ReadFile("../../internal/connect/importer/testdata/8ca1c4a/" + name)
 		if err != nil {
@@ -197,40 +198,36 @@ func TestImportContinuesThatOf8ca1c4a(t *testing.T) {
 		}
 		return string(b)
 	}
-	ofTheRun := regexp.MustCompile(`"position":\d+,|"schema":0,"time":"[^"]*"`)
-	flags := []string{"--stream", "order", "--category", "order", "--data", ".", "--tags", "labels"}
-	corrected := recorded("corrected.csv")
-	// The same file continues the same import; the corrected one begins another.
-	for _, files := range [][]string{{corrected}, {strings.Replace(corrected, "03-02", "03-32", 1), corrected}} {
-		c := newCLI(t)
-		for line := range strings.Lines(recorded("begun.ndjson")) {
-			var e struct {
-				Stream, Type string
-				ID           firn.ID
-				Data         json.RawMessage
-				Tags         []string
-				Occurred     time.Time
-			}
-			if err := json.Unmarshal([]byte(line), &e); err != nil {
-				t.Fatal(err)
-			}
-			draft := firn.Draft{ID: e.ID, Type: e.Type, Data: e.Data, Tags: e.Tags, Occurred: e.Occurred}
-			if _, err := c.db.Append(t.Context(), firn.To(e.Stream, firn.Any, draft)); err != nil {
-				t.Fatal(err)
-			}
+	c := newCLI(t)
+	for line := range strings.Lines(recorded("begun.ndjson")) {
+		var e struct {
+			Stream, Type string
+			ID           firn.ID
+			Data         json.RawMessage
+			Tags         []string
+			Occurred     time.Time
 		}
-		for _, text := range files {
-			if r := c.run("", append([]string{"import", file(t, text)}, flags...)...); !strings.Contains(r.err, "an earlier release began this import") {
-				t.Errorf("exit %d: %s", r.status, r.err)
-			}
+		if err := json.Unmarshal([]byte(line), &e); err != nil {
+			t.Fatal(err)
 		}
-		got := ofTheRun.ReplaceAllString(c.ok("read", "--all", "--raw"), "")
-		for line := range strings.Lines(ofTheRun.ReplaceAllString(recorded("ended.ndjson"), "")) {
-			if !strings.Contains(got, line) || strings.Count(got, "\n") != 5 {
-				t.Errorf("want five events, with\n%sgot\n%s", line, got)
-			}
+		draft := firn.Draft{ID: e.ID, Type: e.Type, Data: e.Data, Tags: e.Tags, Occurred: e.Occurred}
+		if _, err := c.db.Append(t.Context(), firn.To(e.Stream, firn.Any, draft)); err != nil {
+			t.Fatal(err)
 		}
 	}
+	stored := c.ok("read", "--all", "--raw")
+	flags := []string{"--stream", "order", "--category", "order", "--data", ".", "--tags", "labels"}
+	corrected := recorded("corrected.csv")
+	// The same file would continue the same import; the corrected one would begin another.
+	for _, text := range []string{strings.Replace(corrected, "03-02", "03-32", 1), corrected} {
+		for _, more := range [][]string{nil, {"--again"}, {"--name", "other"}, {"--similar", "append"}, {"--dry-run"}} {
+			c.fails(exitConflict, "the import of legacy.csv began under the rules of Firn 0.3 or earlier", slices.Concat([]string{"import", file(t, text)}, flags, more)...)
+		}
+	}
+	if got := c.ok("read", "--all", "--raw"); got != stored {
+		t.Errorf("the store had\n%sand has\n%s", stored, got)
+	}
+	c.ok(append([]string{"import", file(t, "order,type,labels\n43,Placed,a:4\n")}, flags...)...)
 }
 
 func TestImportOfAMendedFileByUsersWhoAreNoAdmins(t *testing.T) {

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"os"
@@ -146,25 +147,34 @@ func TestImportOfAnotherForm(t *testing.T) {
 	}
 }
 
-// TestImportGoesOnFromTheFirstRelease reads progress as the first release wrote it.
-func TestImportGoesOnFromTheFirstRelease(t *testing.T) {
+// TestImportWithoutRulesInItsProgress reads progress as the releases before 0.4 wrote it.
+func TestImportWithoutRulesInItsProgress(t *testing.T) {
+	const refusal = "began under the rules of Firn 0.3 or earlier"
+	text := ce("1", "a-1") + ce("2", "a-1")
+	unnamed := fmt.Sprintf("%x", sha256.Sum256([]byte(text)))
 	for _, test := range []struct {
-		progress string
-		status   int
-		want     string
+		name, progress string
+		status         int
+		words, want    string
 	}{
-		{`{"file":"x","line":1,"events":1,"refused":0,"done":true}`, exitDone, "2 3"},
-		{`{"file":"x","line":2,"events":1,"refused":1,"done":false}`, exitOther, "3"},
+		{"feed", `"line":1,"events":1,"done":true`, exitConflict, refusal, ""}, // a file with a name may have grown
+		{"feed", `"line":0,"anew":true`, exitConflict, refusal, ""},
+		{"feed", `"line":0`, exitDone, "", "1 2"},
+		{unnamed, `"line":1,"events":1`, exitConflict, refusal, ""},
+		{unnamed, `"line":2,"events":1,"refused":1,"done":true`, exitConflict, refusal, ""},
+		{unnamed, `"line":2,"events":2,"done":true`, exitDone, "already imported", ""},
 	} {
 		c := newCLI(t)
-		w := firn.To(firn.ImportStreamPrefix+"feed", firn.None, firn.Draft{ID: firn.NewID(), Type: importer.ProgressType, Data: []byte(test.progress)})
-		if _, err := c.db.Append(t.Context(), w); err != nil {
+		progress := firn.Draft{ID: firn.NewID(), Type: importer.ProgressType, Data: []byte(`{"file":"x",` + test.progress + "}")}
+		if _, err := c.db.Append(t.Context(), firn.To(firn.ImportStreamPrefix+test.name, firn.None, progress)); err != nil {
 			t.Fatal(err)
 		}
-		path := file(t, ce("1", "a-1")+ce("2", "a-1")+ce("3", "a-1"))
-		if r := c.run("", "import", path, "--name", "feed"); r.status != test.status || c.order("a-1") != test.want ||
-			strings.Contains(r.err, "import the corrected file with --again") != (test.status == exitOther) {
-			t.Errorf("exit %d, a-1 is %q\n%s", r.status, c.order("a-1"), r.err)
+		args := []string{"import", file(t, text)}
+		if test.name != unnamed {
+			args = append(args, "--name", test.name)
+		}
+		if r := c.run("", args...); r.status != test.status || c.order("a-1") != test.want || !strings.Contains(r.err, test.words) {
+			t.Errorf("%s: exit %d, a-1 is %q\n%s", test.progress, r.status, c.order("a-1"), r.err)
 		}
 	}
 }

@@ -60,7 +60,7 @@ func (o *overlap) weighEchoes(file string) {
 
 // readOtherwise reports whether an import has made other events of some of the file's records.
 func (o *overlap) readOtherwise(p earlierImport) bool {
-	return p.shared > 0 && (p.Mapping != o.im.Mapping || p.isLegacy() != o.im.progress.isLegacy())
+	return p.shared > 0 && (p.Mapping != o.im.Mapping || p.hasOldRules())
 }
 
 // accountedFor returns at most how many events of an import the file's records stand for.

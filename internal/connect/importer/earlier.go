@@ -129,7 +129,7 @@ func (p *earlierImport) mayBeMendedAs(file string, lines int) bool {
 // describe names its file and its flags.
 func (p *earlierImport) describe() string {
 	text := textfile.ShownPath(p.File) + ", with " + cmp.Or(p.Mapping, "no column flags")
-	if p.isLegacy() {
+	if p.hasOldRules() {
 		text += ", by an earlier release that read some rows differently"
 	}
 	return text

@@ -30,8 +30,6 @@ type Event struct {
 	// StandsFor says that the event is empty, and only keeps the revision of one that is left out:
 	// "events that Marten has marked".
 	StandsFor string
-	// LegacyFault says what the legacy rules do wrong with the record: "stores skipped events".
-	LegacyFault string
 
 	Place  string // for messages: "events.csv:17"
 	Number int    // rises from record to record
@@ -53,11 +51,11 @@ type Version struct {
 
 // Identity says how an event can be recognised among those that are stored.
 type Identity struct {
-	Derived      bool   // its id comes from its content, or did under the legacy rules
+	Derived      bool   // its id comes from its content, or did before release 0.4
 	HashedID     bool   // its id is a hash of a text, which is also in its metadata
 	InTable      bool   // it is a row that a spreadsheet may have rewritten
 	Redelivered  bool   // its source can deliver it again, with other metadata
-	FormerStream string // its stream without --category, or under the legacy rules; "": the same
+	FormerStream string // its stream without --category, or before release 0.4; "": the same
 	Unique       bool   // its source gives its id to no event of another stream
 	Stored       bool   // an earlier import has stored it
 }

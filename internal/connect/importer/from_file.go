@@ -22,9 +22,9 @@ type File struct {
 
 	Versioned bool // its events can have versions
 
-	// Prepare is called before Events, and says under which rules; see currentRules. It
-	// returns notes for the user, or why the file is refused as a whole.
-	Prepare func(legacy bool) (notes []string, _ error)
+	// Prepare is called before Events. It returns notes for the user, or why the file is refused
+	// as a whole.
+	Prepare func() (notes []string, _ error)
 	// Events yields the records from the first on. An error ends it.
 	Events iter.Seq2[*Event, error]
 	// Progress returns how many bytes were read, and how many there are; -1: not known.
@@ -68,9 +68,6 @@ func FromFile(ctx context.Context, db Store, f *File, o Options) (*Result, error
 	if im.hasNothingNew() {
 		im.notef("firn: %s is already imported: %s of %d %ss; use --again to reread it", f.Path, count(im.progress.Events, "event"), im.progress.Line, f.Unit)
 	}
-	if im.first.Refused > 0 && im.first.Sound == nil { // the first release did not store where
-		return im.report("import the corrected file with --again; nothing is stored twice")
-	}
 	return im.report("import the corrected file with the same flags; rows that are stored and unchanged are not stored again")
 }
 
@@ -83,7 +80,7 @@ func (im *importer) prepare(f *File, own *progress) (stored bitset, _ error) {
 	if im.progress.Done && im.Name == "" {
 		return nil, nil
 	}
-	notes, err := f.Prepare(im.progress.isLegacy())
+	notes, err := f.Prepare()
 	if err != nil {
 		return nil, err
 	}
@@ -91,15 +88,8 @@ func (im *importer) prepare(f *File, own *progress) (stored bitset, _ error) {
 	if !f.Once && !im.progress.Done { // what a named file has gained is new
 		stored, err = im.findStored(f, own)
 	}
-	if err == errLegacyFile {
-		im.progress.Rules, im.first.Rules = 0, 0
-		return im.prepare(f, own)
-	}
 	if err != nil {
 		return nil, err
-	}
-	if im.progress.isLegacy() && !f.Once {
-		notes = append(notes, "firn: an earlier release began this import, so the rest is read as that release read it")
 	}
 	for _, note := range notes {
 		im.Note(note)

@@ -100,9 +100,6 @@ func (im *importer) take(before mark, e *Event) error {
 	}
 	last, seen := im.versions[e.Stream]
 	isFirstOfStream := !seen || last.isStored
-	if err := im.checkRules(e); err != nil {
-		return err
-	}
 	if err := im.checkVersion(e); err != nil {
 		return err
 	}

@@ -12,7 +12,7 @@ import (
 type mark struct {
 	Line   int    `json:"line"`
 	Events int    `json:"events,omitempty"` // imported up to here
-	Sum    []byte `json:"sum,omitempty"`    // nil: before the first line, or not known
+	Sum    []byte `json:"sum,omitempty"`    // nil: before the first line
 	Cursor string `json:"-"`                // in a Source, instead of the sum
 	Held   int    `json:"-"`                // records up to here that wait for an earlier event of their stream
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/firndb/firn"
@@ -79,8 +78,8 @@ func (im *importer) findStored(f *File, own *progress) (bitset, error) {
 	if err := o.compare(f); err != nil {
 		return nil, fmt.Errorf("comparing %s with what was imported before: %w", f.Path, err)
 	}
-	if o.continuesLegacy(f) {
-		return nil, errLegacyFile
+	if err := o.checkOldRules(f); err != nil {
+		return nil, err
 	}
 	if err := o.decide(f); err != nil {
 		return nil, err
@@ -91,19 +90,16 @@ func (im *importer) findStored(f *File, own *progress) (bitset, error) {
 	return o.stored, nil
 }
 
-// errLegacyFile says that a file must be read again, under the legacy rules.
-var errLegacyFile = errors.New("the file continues an import under the legacy rules")
-
-// continuesLegacy reports whether the file is a corrected or longer one of an import under the
-// legacy rules. Its other rows must get names and data like those that are stored.
-func (o *overlap) continuesLegacy(f *File) bool {
-	if o.im.progress.isLegacy() || o.im.progress.Line > 0 {
-		return false
-	}
-	return slices.ContainsFunc(o.earlier, func(p earlierImport) bool {
+// checkOldRules refuses a corrected or longer file of an import that has the old rules. With other
+// flags it is no continuation, and decide compares it like any other file.
+func (o *overlap) checkOldRules(f *File) error {
+	for _, p := range o.earlier {
 		isRelated := p.shared > 0 || o.found+o.similar.count > 0 && p.mayBeMendedAs(filepath.Base(f.Path), o.read.Line)
-		return isRelated && p.isLegacy() && p.Mapping == o.im.Mapping
-	})
+		if isRelated && p.hasOldRules() && p.Mapping == o.im.Mapping && o.im.progress.Line == 0 {
+			return p.errOldRules()
+		}
+	}
+	return nil
 }
 
 // compare judges the file's rows.

@@ -8,12 +8,13 @@ import (
 	"fmt"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/encoding/textfile"
 )
 
 // ProgressType is the type of the events in which an import stores its progress.
 const ProgressType = "ImportProgress"
 
-// progress is the data of such an event. The first release wrote only the first five fields.
+// progress is the data of such an event.
 type progress struct {
 	File    string `json:"file"`
 	Line    int    `json:"line"`    // all records up to this number are dealt with
@@ -34,12 +35,21 @@ type progress struct {
 	Overlaps bool `json:"overlaps,omitempty"` // the store had events when the import began; see findOverlap
 }
 
-// currentRules numbers the rules by which rows become events. Progress without a number was
-// written under the legacy rules, which derive other names, data and ids from some rows. An import
-// keeps the rules that it began with, also with --again.
+// currentRules numbers the rules by which rows become events. Progress without a number was written
+// under the rules before release 0.4, which derive other names, data and ids from some rows.
 const currentRules = 2
 
-func (p *progress) isLegacy() bool { return p.Rules < currentRules }
+// hasOldRules reports whether the import may have stored events under those rules. Continuing it would
+// store some of them again, as other events.
+func (p *progress) hasOldRules() bool {
+	return p.Rules < currentRules && (p.Line > 0 || p.Events > 0 || p.Anew)
+}
+
+// errOldRules refuses to continue or repeat such an import.
+func (p *progress) errOldRules() error {
+	return firn.Errorf(firn.ErrConflict, "nothing was stored: the import of %s began under the rules of Firn 0.3 or earlier, which give some rows other streams, data or ids, "+
+		"so its events could be stored twice; finish it with the firn command of release 0.6, or import into a new store", textfile.ShownPath(p.File))
+}
 
 // write returns the progress as part of an append. The exact expectation lets only one of two
 // simultaneous imports continue, and has a retry recognised however late it comes.
@@ -83,9 +93,11 @@ func (im *importer) openProgress(file string, check func(own *progress) error) e
 		return fmt.Errorf("reading the import's progress: %w", err)
 	}
 	own := im.progress
-	if im.progress.Line == 0 || im.progress.Mapping != im.Mapping {
-		im.progress.Rules = currentRules
+	isFinished := own.Done && own.Refused == 0 && own.Cursor == "" && im.Name == "" && !im.Again // so no row is read
+	if own.hasOldRules() && !isFinished {
+		return own.errOldRules()
 	}
+	im.progress.Rules, im.progress.Anew = currentRules, false
 	if im.expect != firn.None && !im.Again {
 		if im.first = im.progress; im.progress.Mapping != im.Mapping && im.progress.Line > 0 {
 			return firn.Errorf(firn.ErrConflict, "the import %s began with %s, but this run has %s; use the same flags, or --again to start from the beginning",
@@ -110,7 +122,7 @@ func (im *importer) openProgress(file string, check func(own *progress) error) e
 
 // restart forgets what earlier runs did after p.
 func (im *importer) restart(p progress) {
-	p.Mapping, p.Rules = im.Mapping, im.progress.Rules
+	p.Mapping, p.Rules = im.Mapping, currentRules
 	im.first, im.progress, im.read = p, p, mark{}
 	im.clock = clock{keeping: im.KeepTime, head: im.clock.head}
 	im.skipped, im.warnings = nil, nil
@@ -147,7 +159,7 @@ func (im *importer) readProgress(ctx context.Context) error {
 		}
 		if im.expect == firn.None {
 			im.expect, im.progress = firn.At(e.Revision), p
-			im.progress.LeftOut, im.progress.Anew = nil, false
+			im.progress.LeftOut = nil
 			if p.Dated {
 				im.clock.stored, im.clock.latest = e.Time, e.Time
 			}

@@ -133,9 +133,6 @@ func (im *importer) surveyFile(f *File) error {
 		if err != nil { // the import gets as far, and reports it
 			break
 		}
-		if err := im.checkRules(e); err != nil {
-			return err
-		}
 		im.clock.see(e)
 		if im.isSettled(e) || !im.isOrdered(e) {
 			continue

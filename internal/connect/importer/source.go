@@ -9,9 +9,6 @@ type Source interface {
 	// Name tells the source from others. It is stored and shown, so it has no password.
 	Name() string
 
-	// UseLegacyRules is called before StartAfter if the import began under them; see currentRules.
-	UseLegacyRules()
-
 	// HasSparseVersions reports whether a gap in a stream's versions says nothing.
 	HasSparseVersions() bool
 
@@ -38,11 +35,10 @@ type Source interface {
 // Part selects events of a source.
 type Part uint8
 
-// Events of the first two parts may lack their data, metadata and tags.
+// The events of a part may lack their data, metadata and tags.
 const (
 	Passed Part = iota // up to where Next has come
 	Ahead              // after that
-	Whole
 )
 
 // Page is a part of a source's events.

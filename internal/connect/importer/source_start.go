@@ -29,18 +29,11 @@ func (c *copier) start(ctx context.Context, own *progress) error {
 			return err
 		}
 	}
-	if p.isLegacy() {
-		c.source.UseLegacyRules()
-	}
-	if err := c.source.StartAfter(ctx, p.Cursor); err != nil || !p.isLegacy() {
-		return err
-	}
-	return c.source.Scan(ctx, Whole, c.checkRules)
+	return c.source.StartAfter(ctx, p.Cursor)
 }
 
 // checkEarlierImports refuses to read a source again if its events would get other ids than
-// before, since nothing would show that they are stored. If an earlier import from the source had
-// the legacy rules, this one has them too.
+// before, since nothing would show that they are stored.
 func (c *copier) checkEarlierImports(own *progress) error {
 	all, isComplete, err := c.earlierImports()
 	if err != nil {
@@ -50,10 +43,12 @@ func (c *copier) checkEarlierImports(own *progress) error {
 		all = append(all, earlierImport{progress: *own})
 	}
 	for _, p := range slices.DeleteFunc(all, func(p earlierImport) bool { return p.File != c.input }) {
+		if p.hasOldRules() {
+			return p.errOldRules()
+		}
 		if p.Mapping != c.Mapping && flagOf(p.Mapping, "id")+flagOf(c.Mapping, "id") != "" {
 			return firn.Errorf(firn.ErrConflict, "nothing was stored: this source was imported before (%s), and different ids could store its events twice; use the same flags, or import into a new store", p.describe())
 		}
-		c.progress.Rules = min(c.progress.Rules, p.Rules)
 	}
 	if isComplete || c.DryRun {
 		return nil
@@ -68,12 +63,4 @@ func (c *copier) resumeClock() error {
 		c.clock.stored, c.clock.latest = c.clock.head, c.clock.head
 	}
 	return err
-}
-
-// checkRules stops an import that began under the legacy rules, if these store an event wrongly.
-func (im *importer) checkRules(e *Event) error {
-	if e.LegacyFault == "" || !im.progress.isLegacy() {
-		return nil
-	}
-	return DeadEnd{firn.Errorf(firn.ErrConflict, "%s: this import was begun by an earlier release of Firn, which %s; it cannot be continued, so import into a new store", e.Place, e.LegacyFault)}
 }

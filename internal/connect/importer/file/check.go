@@ -47,16 +47,12 @@ func (f *File) isFatal(err error) bool {
 }
 
 // prepare reads the file ahead, to find faults in its structure, columns and order.
-func (f *File) prepare(legacy bool) (notes []string, _ error) {
-	if legacy {
-		f.mapper.UseLegacyRules()
-	}
+func (f *File) prepare() (notes []string, _ error) {
 	if f.Once {
 		return nil, nil
 	}
 	var err error
 	if f.table != nil {
-		f.table.legacy = legacy
 		notes, err = f.surveyTable()
 	}
 	if !f.isFatal(err) && f.options.Reverse && f.reversal == nil {

@@ -23,7 +23,6 @@ type table struct {
 	headerLine    int // 0: the columns were given by a flag
 	titleLines    int // above the header, and not blank
 
-	legacy    bool                 // quotes mean nothing, and each cell has its own type
 	types     []mapping.ColumnType // see findTypes
 	quotesAll bool                 // so quotes do not tell texts from numbers, nor "" from null
 }
@@ -93,9 +92,6 @@ func (t *table) findTypes(text io.Reader) (skipped, firstSkipped int, err error)
 			t.types[i] = mapping.Texts
 		}
 	}
-	if t.legacy {
-		t.types = nil
-	}
 	return skipped, firstSkipped, err
 }
 
@@ -115,9 +111,6 @@ func (t *table) split(text io.Reader, do func(*record) error) error {
 				plain = strings.ReplaceAll(plain, "\r\n", "\n") // a file is the same with other line ends
 			}
 			joined = append(append(joined, plain...), 0)
-			if t.legacy {
-				c = cell{text: plain}
-			}
 			if i < width {
 				r.row.Values[i] = t.value(c)
 			}

@@ -31,7 +31,7 @@ func (m *Mapper) withCategory(name string) string {
 	switch {
 	case m.options.Category == "":
 		return name
-	case m.options.Stream != "" && !m.legacy:
+	case m.options.Stream != "":
 		return prefixed(m.options.Category, name)
 	}
 	return prefixedIfBare(m.options.Category, name)
@@ -57,10 +57,6 @@ func (m *Mapper) noteCategory(name, stream string, e *importer.Event) {
 		e.Identity.FormerStream = name
 	}
 	if category := m.options.Category; category != "" && stream != "" && firn.Category(stream) != category {
-		advice := "; with --stream COLUMN every name gets it"
-		if m.legacy {
-			advice = ""
-		}
-		e.Warnings = append(e.Warnings, fmt.Sprintf("the stream's name has a '-', so it does not get the category %s%s", category, advice))
+		e.Warnings = append(e.Warnings, fmt.Sprintf("the stream's name has a '-', so it does not get the category %s; with --stream COLUMN every name gets it", category))
 	}
 }

@@ -57,7 +57,7 @@ func unquote(text string) string {
 
 // outboxAggregate returns the aggregate's type that an outbox's topic names; "": none.
 func (c *conversion) outboxAggregate() string {
-	if !c.is(kafka) || c.legacy {
+	if !c.is(kafka) {
 		return ""
 	}
 	if aggregate, ok := strings.CutPrefix(c.row.value("topic").Text, outboxTopic); ok {

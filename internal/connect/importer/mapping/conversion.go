@@ -40,7 +40,7 @@ func (c *conversion) scalar(f field) Value {
 	if c.row.Delimited {
 		v.Text = strings.TrimSpace(v.Text)
 	}
-	if c.is(kafka) && !c.legacy {
+	if c.is(kafka) {
 		v.Text = unquote(v.Text)
 	}
 	return v
@@ -92,7 +92,7 @@ func (c *conversion) convert() error {
 	}
 	identity := &c.event.Identity
 	identity.InTable, identity.Redelivered = c.row.Delimited, c.is(kafka)
-	if d.ID.IsZero() && c.is(kafka) && !c.legacy {
+	if d.ID.IsZero() && c.is(kafka) {
 		identity.Derived, d.ID = true, c.outboxID()
 	}
 	if d.ID.IsZero() {

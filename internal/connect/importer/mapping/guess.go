@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/firndb/firn/internal/encoding/times"
 )
 
 // GuessColumns proposes names for the columns of a row without a header. It returns "" if the
@@ -37,7 +39,7 @@ func GuessColumns(cells []string) string {
 // kindOfCell returns j for JSON, t for a time, n for a number, u for a UUID, s for any other
 // text, and - for null.
 func kindOfCell(cell string) byte {
-	_, _, notTime := timeReader{legacy: true}.parse(cell)
+	_, _, isTime := times.ParseData(cell, nil)
 	switch {
 	case cell == "" || cell == `\N`:
 		return '-'
@@ -45,7 +47,7 @@ func kindOfCell(cell string) byte {
 		return 'u'
 	case isStructured(cell) || strings.HasPrefix(cell, `\x`):
 		return 'j'
-	case notTime == nil:
+	case isTime:
 		return 't'
 	case isDigits(cell):
 		return 'n'

@@ -13,9 +13,7 @@ func (c *conversion) kafkaMessage() (isCloudEvent bool) {
 		c.row.Values[i] = headersObject(c.row.Values[i])
 	}
 	c.sentKey = c.get(fieldStream).Text
-	if !c.legacy {
-		c.unwrapConnect()
-	}
+	c.unwrapConnect()
 	payload := c.row.value("payload")
 	if c.options.Data != "" || !strings.Contains(payload.Text, `"specversion"`) || payload.member("specversion").Kind == Null {
 		return false

@@ -65,7 +65,7 @@ type layout struct {
 // processLogTime is the column of the time in the logs of process mining (XES).
 const processLogTime = "time:timestamp"
 
-func newLayout(s *system, o *Options, row *Row, legacy bool) *layout {
+func newLayout(s *system, o *Options, row *Row) *layout {
 	l := &layout{system: s, columns: row.Columns, names: row.Columns, tags: indexOf(row.Columns, tagsColumn)}
 	for f := range fieldCount {
 		if given := o.selector(f); given != "" {
@@ -79,10 +79,10 @@ func newLayout(s *system, o *Options, row *Row, legacy bool) *layout {
 			}
 		}
 	}
-	if !legacy && s == generic && o.Time == "" && l.column(fieldTime) < 0 {
+	if s == generic && o.Time == "" && l.column(fieldTime) < 0 {
 		l.add(fieldTime, processLogTime, row)
 	}
-	if !legacy && s != rails { // Rails' two tables share names
+	if s != rails { // Rails' two tables share names
 		l.names = uniqueNames(row.Columns)
 	}
 	ignored := strings.Fields(s.ignored)

@@ -22,7 +22,6 @@ const (
 type Mapper struct {
 	options Options
 	reader  timeReader
-	legacy  bool // see UseLegacyRules
 	paths   []path
 
 	system      *system // of the first row that had all columns
@@ -55,10 +54,6 @@ func New(o Options) (*Mapper, error) {
 	}
 	return m, nil
 }
-
-// UseLegacyRules makes rows give the same events as in releases whose progress names no rules,
-// so that an import which one of them began can continue.
-func (m *Mapper) UseLegacyRules() { m.legacy, m.reader.legacy = true, true }
 
 // Rewind prepares for the same input once more. What was learned about its versions stays.
 func (m *Mapper) Rewind() {
@@ -102,10 +97,7 @@ func (m *Mapper) newLayout(row *Row) (*layout, error) {
 	if s == nil {
 		s = recognise(row.Columns)
 	}
-	if m.legacy && s == axon5 {
-		s = generic
-	}
-	l := newLayout(s, &m.options, row, m.legacy)
+	l := newLayout(s, &m.options, row)
 	return l, l.check(&m.options, m.system == nil)
 }
 

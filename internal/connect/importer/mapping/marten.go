@@ -95,7 +95,7 @@ func (c *conversion) martenState() {
 	if !c.isSet(m.skipped) {
 		return
 	}
-	e.StandsFor, e.LegacyFault = "events that Marten has marked with is_skipped", "stores Marten's skipped events"
+	e.StandsFor = "events that Marten has marked with is_skipped"
 	e.Draft = firn.Draft{
 		ID: firn.NameID(idNamespace, skippedType+" "+e.Draft.ID.String()), Type: skippedType, Data: []byte("{}"),
 		Metadata: withKept(nil, c.kept), Occurred: e.Draft.Occurred,
@@ -111,6 +111,5 @@ func (c *conversion) tenantTags() error {
 	for i := range tags {
 		tags[i] += tenant
 	}
-	c.event.LegacyFault = "gives the same tags to all of Marten's tenants"
 	return firn.CheckTags(tags)
 }

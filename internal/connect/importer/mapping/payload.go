@@ -43,7 +43,7 @@ func (c *conversion) decode(f field) error {
 	case v.Text == "":
 		*v = Value{}
 	case c.is(rails) && strings.HasPrefix(v.Text, "---"), c.options.ContentType == "" && strings.HasPrefix(v.Text, "---\n:"):
-		b, err := rubyYAML{c.legacy}.toJSON(v.Text)
+		b, err := rubyToJSON(v.Text)
 		if err != nil {
 			return c.wrong(f, err)
 		}

@@ -16,8 +16,6 @@ func (c *conversion) orderByLink() {
 	text := c.cell(slices.Index(c.row.Columns, linkIDColumn))
 	if c.row.Related != nil {
 		text = c.row.Related.LinkID
-	} else if text != "" {
-		c.event.LegacyFault = "keeps the column " + linkIDColumn + " in the metadata"
 	}
 	if id, err := strconv.ParseUint(text, 10, 62); err == nil && c.options.Version == "" && c.options.Stream == "" {
 		c.event.Version = importer.Version{Column: "the link's id", Number: int64(id), Sparse: true}

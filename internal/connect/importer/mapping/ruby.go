@@ -24,32 +24,30 @@ var (
 	rubyTime         = regexp.MustCompile(`^\d{4}-\d\d-\d\d \d\d:`)
 )
 
-// rubyYAML converts YAML as Ruby writes it. Symbols, times and decimals become strings, and
+// rubyToJSON converts YAML as Ruby writes it. Symbols, times and decimals become strings, and
 // objects lose their class.
-type rubyYAML struct{ legacy bool }
-
-func (y rubyYAML) toJSON(text string) ([]byte, error) {
+func rubyToJSON(text string) ([]byte, error) {
 	var document yaml.Node
 	if err := yaml.Unmarshal([]byte(text), &document); err != nil {
 		return nil, fmt.Errorf("neither JSON nor YAML: %w", err)
 	}
-	return y.append(nil, &document, 0)
+	return appendRuby(nil, &document, 0)
 }
 
-func (y rubyYAML) append(dst []byte, n *yaml.Node, depth int) (_ []byte, err error) {
+func appendRuby(dst []byte, n *yaml.Node, depth int) (_ []byte, err error) {
 	if depth > yamlDepthMax || len(dst) > firn.EventBytesMax { // aliases can repeat without end
 		return nil, fmt.Errorf("converted to JSON, the YAML is nested more than %d levels deep or exceeds %d bytes", yamlDepthMax, firn.EventBytesMax)
 	}
 	switch n.Kind {
 	case yaml.DocumentNode:
-		return y.append(dst, n.Content[0], depth)
+		return appendRuby(dst, n.Content[0], depth)
 	case yaml.AliasNode:
-		return y.append(dst, n.Alias, depth+1)
+		return appendRuby(dst, n.Alias, depth+1)
 	case yaml.ScalarNode:
-		return append(dst, y.scalar(n).json()...), nil
+		return append(dst, rubyScalar(n).json()...), nil
 	}
-	if utc := utcOf(n); utc != nil && !y.legacy {
-		return y.append(dst, utc, depth+1)
+	if utc := utcOf(n); utc != nil {
+		return appendRuby(dst, utc, depth+1)
 	}
 	brackets, stride := "[]", 1
 	if n.Kind == yaml.MappingNode {
@@ -64,9 +62,9 @@ func (y rubyYAML) append(dst []byte, n *yaml.Node, depth int) (_ []byte, err err
 			if key.Kind != yaml.ScalarNode {
 				return nil, errors.New("the YAML has a non-string key, which JSON does not support")
 			}
-			dst = append(jsonline.AppendString(dst, y.scalar(key).Text), ':')
+			dst = append(jsonline.AppendString(dst, rubyScalar(key).Text), ':')
 		}
-		if dst, err = y.append(dst, n.Content[i+stride-1], depth+1); err != nil {
+		if dst, err = appendRuby(dst, n.Content[i+stride-1], depth+1); err != nil {
 			return nil, err
 		}
 	}
@@ -94,16 +92,16 @@ func plainDecimal(text string) string {
 	return r.FloatString(max(1, decimals))
 }
 
-func (y rubyYAML) scalar(n *yaml.Node) Value {
+func rubyScalar(n *yaml.Node) Value {
 	text := n.Value
 	switch {
 	case n.Tag == "!ruby/object:BigDecimal":
 		text = plainDecimal(text[strings.IndexByte(text, ':')+1:]) // after the precision
-	case !y.legacy && (n.Tag == "!binary" || n.Tag == "!!binary"):
+	case n.Tag == "!binary" || n.Tag == "!!binary":
 		if b, err := base64.StdEncoding.DecodeString(text); err == nil && utf8.Valid(b) {
 			text = string(b) // other bytes stay in base64
 		}
-	case !y.legacy && unsignedExponent.MatchString(text): // a string to Ruby
+	case unsignedExponent.MatchString(text): // a string to Ruby
 	case n.Style != 0: // quoted or tagged
 	case n.Tag == "!!null":
 		return Value{}

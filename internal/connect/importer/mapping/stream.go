@@ -43,7 +43,6 @@ func (c *conversion) stream() error {
 	}
 	if c.is(marten) && c.isArchivedAndReused() {
 		name += archivedSuffix
-		c.event.LegacyFault = "gives one name to an archived and a live stream with the same id"
 		c.warn("an archived stream has the id of a live one, so its name ends with " + archivedSuffix)
 	}
 	c.event.Stream = name

@@ -10,7 +10,6 @@ import (
 type timeReader struct {
 	zone   *time.Location // of times that name none; nil: they are refused
 	format *times.Format  // nil: not given
-	legacy bool
 }
 
 // read returns a time in UTC. The warning is set if its zone makes it ambiguous.
@@ -30,10 +29,8 @@ func (r timeReader) read(text string) (t time.Time, warning string, err error) {
 
 // parse returns a time that names no zone as if it were in UTC.
 func (r timeReader) parse(text string) (t time.Time, isLocal bool, err error) {
-	if t, ok := times.ParseEpoch(text); ok && r.format == nil {
-		if !r.legacy && beginsLikeDate(text) && t.After(time.Now()) {
-			return t, false, needs(formatFlag(text), "%s is ambiguous: it can be a date, or a Unix timestamp that means %s", text, t.Format(time.DateOnly))
-		}
+	if t, ok := times.ParseEpoch(text); ok && r.format == nil && beginsLikeDate(text) && t.After(time.Now()) {
+		return t, false, needs(formatFlag(text), "%s is ambiguous: it can be a date, or a Unix timestamp that means %s", text, t.Format(time.DateOnly))
 	}
 	if t, isLocal, ok := times.ParseData(text, r.format); ok {
 		return t, isLocal, nil

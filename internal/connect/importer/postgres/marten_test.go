@@ -160,31 +160,21 @@ func TestTagsOfManyRows(t *testing.T) {
 	}
 }
 
-func TestImportThatAnEarlierReleaseBegan(t *testing.T) {
+func TestImportUnderTheOldRulesIsRefused(t *testing.T) {
 	t.Parallel()
-	for change, refusal := range map[string]string{
-		"SELECT": "",
-		"UPDATE mt_events SET is_skipped = true WHERE seq_id = 3":       "stores Marten's skipped events",
-		"CREATE TABLE mt_event_tag_seat AS SELECT 1 AS value, 3 seq_id": "gives the same tags",
-	} {
-		db, store := newDatabase(t, "marten_keys"), importtest.NewStore()
-		db.put(1, "a-1:1")
-		stream := firn.ImportStreamPrefix + db.mustImport(store).Name
-		for e, err := range store.Read(t.Context(), firn.Query{Stream: stream, Backwards: true, Limit: 1}) {
-			must(t, err)
-			legacy := firn.Draft{Type: e.Type, Data: bytes.Replace(e.Data, []byte(`"rules"`), []byte(`"other"`), 1)}
-			_, err = store.AppendAt(t.Context(), e.Time, firn.To(stream, firn.Any, legacy))
-			must(t, err)
-		}
-		db.exec("CALL put(2, 'a-1', 2); CALL put(3, 'b-1', 1, 'acme');" + change)
-		if refusal == "" {
-			db.mustImport(store)
-			wantTypes(t, store, "v1 v2 v1")
-		} else {
-			db.importFails(store, refusal)
-			db.importFails(store, refusal, again)
-			db.importFails(store, refusal, func(o *importer.Options) { o.Name = "other" })
-			wantTypes(t, store, "v1")
-		}
+	db, store := newDatabase(t, "marten_keys"), importtest.NewStore()
+	db.put(1, "a-1:1")
+	stream := firn.ImportStreamPrefix + db.mustImport(store).Name
+	for e, err := range store.Read(t.Context(), firn.Query{Stream: stream, Backwards: true, Limit: 1}) {
+		must(t, err)
+		old := firn.Draft{Type: e.Type, Data: bytes.Replace(e.Data, []byte(`"rules"`), []byte(`"other"`), 1)}
+		_, err = store.AppendAt(t.Context(), e.Time, firn.To(stream, firn.Any, old))
+		must(t, err)
 	}
+	db.put(2, "a-1:2")
+	const refusal = "began under the rules of Firn 0.3 or earlier"
+	db.importFails(store, refusal)
+	db.importFails(store, refusal, again)
+	db.importFails(store, refusal, func(o *importer.Options) { o.Name = "other" })
+	wantTypes(t, store, "v1")
 }

@@ -18,27 +18,20 @@ func (s *source) Scan(ctx context.Context, part importer.Part, do func(*importer
 		after, s.unscanned = s.passed, 0
 	}
 	options, own := s.options, "e.*"
-	if part != importer.Whole {
-		options.Tags = nil
-		if options.Stream+options.Type+options.Data+options.Time+options.ID+options.Metadata+options.Version == "" {
-			own = s.table.withoutPayloads()
-		}
+	options.Tags = nil
+	if options.Stream+options.Type+options.Data+options.Time+options.ID+options.Metadata+options.Version == "" {
+		own = s.table.withoutPayloads()
 	}
 	mapper, err := mapping.New(options)
 	if err != nil {
 		return err
 	}
-	if s.legacy {
-		mapper.UseLegacyRules()
-	}
 	for limit, isFull := pageRowsMin, true; isFull; {
 		var rows []row
 		asked := limit
 		err := s.read(ctx, func() (err error) {
-			if rows, limit, err = s.selectRows(ctx, own, inRange, asked, after, upTo); err != nil || part != importer.Whole {
-				return err
-			}
-			return s.addTags(ctx, rows, upTo)
+			rows, limit, err = s.selectRows(ctx, own, inRange, asked, after, upTo)
+			return err
 		})
 		if err != nil {
 			return err

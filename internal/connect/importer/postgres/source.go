@@ -26,7 +26,6 @@ type source struct {
 	table   *table
 	options mapping.Options
 	mapper  *mapping.Mapper
-	legacy  bool
 
 	identity  identity
 	passed    int64 // all rows up to this number were returned, and no more are expected
@@ -84,11 +83,6 @@ func (s *source) Close() error {
 }
 
 func (s *source) HasSparseVersions() bool { return s.table.hasLinks != "" } // links take versions too
-
-func (s *source) UseLegacyRules() {
-	s.legacy = true
-	s.mapper.UseLegacyRules()
-}
 
 // read runs queries in a transaction, if the table still is the one that was read so far.
 func (s *source) read(ctx context.Context, do func() error) error {
