@@ -109,6 +109,11 @@ func (s *Server) accept() {
 func (s *Server) admit(nc net.Conn) {
 	c := newConn(s, nc)
 	s.mu.Lock()
+	if s.closing.Load() { // Close may have listed the connections already, and would wait for this one for ever
+		s.mu.Unlock()
+		c.close()
+		return
+	}
 	over := len(s.conns) >= s.o.MaxConnections
 	if !over {
 		s.conns[c] = struct{}{}
