@@ -29,4 +29,7 @@
 // a retry is safe because nothing was done ([RetrySafe]), safe only with the
 // same ids because the outcome is unknown ([RetrySameIDs]), or useless
 // ([RetryNo]).
+//
+// What the manual and this comment show is promised, with the types that it mentions. Other names,
+// such as the checks that stores share, may change in any release.
 package firn

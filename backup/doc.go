@@ -19,6 +19,8 @@
 //	manifest, err := taking.Receive(ctx, image, …) // the node leaves out what taking.Held() lists
 //	err = place.Copy(ctx, manifest, to, …)         // a directory that engine.Open accepts as its data
 //
+// This package may change in any release.
+//
 // # Directories and buckets
 //
 // A bucket has another layout (package continuous). Both are behind [Storage] and [Target], so

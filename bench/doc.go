@@ -5,6 +5,8 @@
 //		return json.NewEncoder(os.Stdout).Encode(r)
 //	})
 //
+// This package may change in any release.
+//
 // # Workloads
 //
 //   - append: one event per call, with an exact expected revision. After

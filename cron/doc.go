@@ -1,6 +1,8 @@
 // Package cron computes the times of a cron expression in a time zone, as Firn's recurring
 // schedules do. Use it to preview an expression, or for [firn.MemoryOptions].
 //
+// This package may change in any release.
+//
 // A library parses the expression and searches the calendar. This package decides what happens when
 // a zone changes its clocks:
 //

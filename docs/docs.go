@@ -1,4 +1,6 @@
 // Package docs holds the pages of Firn's manual, for the command firn docs.
+//
+// This package may change in any release.
 package docs
 
 import "embed"

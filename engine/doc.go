@@ -2,6 +2,8 @@
 // to a store of events on Pebble, and reads the events as of any point in time. The comment
 // of [Engine] has the protocol.
 //
+// This package may change in any release.
+//
 // # What the caller must do
 //
 //	e, err := engine.Open(dir, engine.Options{OnFatal: stop})

@@ -1,6 +1,8 @@
 // Package replication gives all nodes of a cluster the same order of commands.
 // It uses hashicorp/raft v1.8.0, and works around that library's defects.
 //
+// This package may change in any release.
+//
 // # Opening
 //
 // Open the parts that a node needs before it, in this order, and close them

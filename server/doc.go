@@ -3,6 +3,9 @@
 // that work on the data directory of a stopped node, such as [VerifyDir],
 // [Restore] and [Recover].
 //
+// Only what the manual shows, and the types that it mentions, is promised. The rest of this
+// package may change in any release.
+//
 // # What a node is made of
 //
 // Read start.go from top to bottom: it opens these parts in this order, and

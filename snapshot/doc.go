@@ -1,5 +1,8 @@
 // Package snapshot computes state from events.
 //
+// Only what the manual shows, and the types that it mentions, is promised. The rest of this
+// package may change in any release.
+//
 // A [Fold] is a named function from a state and an event to the next state.
 // There are three kinds, which can be used in the same way:
 //

@@ -17,4 +17,7 @@
 // one event into several, or into none. [Check] tries an upcaster on a whole
 // history before it is put to use. [Schema] is a JSON Schema that validates
 // events when they are appended.
+//
+// Only what the manual shows, and the types that it mentions, is promised. The rest of this
+// package may change in any release.
 package upcaster

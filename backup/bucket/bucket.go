@@ -1,6 +1,8 @@
 // Package bucket is object storage: S3 and its relatives, or a directory, with or without
 // encryption. No call needs a lock or a conditional write, which not every provider has.
 //
+// This package may change in any release.
+//
 // The package serves Firn's own commands and nodes. Its API is not promised, and may change in any release.
 package bucket
 

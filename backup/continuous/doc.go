@@ -2,6 +2,8 @@
 // entries of the Raft log after them. docs/internals/formats/bucket.md has the layout and the bytes.
 // It also writes and deletes the objects of archived layers, because backups decide how long those stay.
 //
+// This package may change in any release.
+//
 // The package serves Firn's own commands and nodes. Its API is not promised, and may change in any release.
 //
 // A restore takes a base, applies the entries after it, and compares the hash chain after each

@@ -32,13 +32,13 @@ func releasedPage(t *testing.T, name, pattern string) [][]string {
 	return found
 }
 
-// releasedCommands returns the headings of the commands' pages. Up to 0.6, they were all on one page.
+// releasedCommands returns the headings of the commands' pages.
 func releasedCommands(t *testing.T) (headings [][]string) {
 	t.Helper()
 	const heading = `(?m)^##? (firn [a-z -]+)$`
-	pages, _ := fs.Glob(os.DirFS(filepath.Join(testenv.Released(t), "docs")), "generated/cli/*.md")
+	pages, err := fs.Glob(os.DirFS(filepath.Join(testenv.Released(t), "docs")), "generated/cli/*.md")
 	if len(pages) == 0 {
-		return releasedPage(t, "reference/cli.md", heading)
+		t.Fatalf("the release has no pages of commands: %v", err)
 	}
 	for _, page := range pages {
 		if page != "generated/cli/flags.md" {
@@ -59,14 +59,34 @@ func TestReleasedCommands(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s --help: %v", heading[1], err)
 		}
-		cmd, rest, err := root.Find(words[1:]) // also by an alias
-		if err != nil || len(rest) > 0 {
-			t.Errorf("%s is gone", heading[1])
+		for _, alias := range aliasesIn(string(help)) {
+			findCommand(t, root, append(slices.Clone(words[:len(words)-1]), alias))
+		}
+		cmd := findCommand(t, root, words)
+		if cmd == nil {
 			continue
 		}
 		checkFlags(t, cmd, string(help))
 		checkArguments(t, cmd, heading[1], string(help))
 	}
+}
+
+// findCommand returns nil if the command is gone.
+func findCommand(t *testing.T, root *cobra.Command, words []string) *cobra.Command {
+	t.Helper()
+	cmd, rest, err := root.Find(words[1:])
+	if err != nil || len(rest) > 0 {
+		name := strings.Join(words, " ")
+		testenv.Broken(t, name+" is gone", name)
+		return nil
+	}
+	return cmd
+}
+
+func aliasesIn(help string) []string {
+	_, names, _ := strings.Cut(help, "\nAliases:\n")
+	names, _, _ = strings.Cut(names, "\n")
+	return strings.Split(names, ", ")[1:] // the first is the command's own
 }
 
 // flagLine is a flag as help shows it: shorthand, name, kind of value, default.
@@ -81,11 +101,11 @@ func checkFlags(t *testing.T, cmd *cobra.Command, help string) {
 	flags = regexp.MustCompile(`\n {8,}`).ReplaceAllString(flags, "  ")
 	flags = strings.ReplaceAll(flags, "(default  ", "(default ")
 	for _, was := range flagLine.FindAllStringSubmatch(flags, -1) {
-		f := cmd.Flag(was[2])
+		f, name := cmd.Flag(was[2]), cmd.CommandPath()+" --"+was[2]
 		if was[2] == "help" { // which cobra adds when a command runs
 			continue
 		} else if f == nil {
-			t.Errorf("%s --%s is gone", cmd.CommandPath(), was[2])
+			testenv.Broken(t, name+" is gone", name)
 			continue
 		}
 		shown, one := *f, pflag.NewFlagSet("", pflag.ContinueOnError)
@@ -96,7 +116,7 @@ func checkFlags(t *testing.T, cmd *cobra.Command, help string) {
 			now[4] = ""
 		}
 		if !slices.Equal(now[1:], was[1:]) {
-			t.Errorf("%s --%s was %q (shorthand, name, kind, default), and is %q", cmd.CommandPath(), was[2], was[1:], now[1:])
+			testenv.Broken(t, fmt.Sprintf("%s was %q (shorthand, name, kind, default), and is %q", name, was[1:], now[1:]), name)
 		}
 	}
 }
@@ -117,7 +137,7 @@ func checkArguments(t *testing.T, cmd *cobra.Command, path, help string) {
 	usage, _, _ = strings.Cut(usage, " | ")
 	for n := len(strings.Fields(usage)); optional >= 0; n, optional = n+1, optional-1 {
 		if err := cmd.Args(cmd, slices.Repeat([]string{"x"}, n)); err != nil {
-			t.Errorf("%s took %d arguments: %v", cmd.CommandPath(), n, err)
+			testenv.Broken(t, fmt.Sprintf("%s took %d arguments: %v", path, n, err), path)
 		}
 	}
 }
@@ -135,7 +155,7 @@ func TestReleasedErrors(t *testing.T) {
 			row[5] = row[4]
 		}
 		if now := []string{row[0], row[1], kind.String(), fmt.Sprint(err.Retry()), appending, status}; !slices.Equal(now, row) {
-			t.Errorf("an error was %q (number, name, retry, exit status, on reads), and is %q", row[1:], now[1:])
+			testenv.Broken(t, fmt.Sprintf("an error was %q (number, name, retry, exit status, on reads), and is %q", row[1:], now[1:]), row[2])
 		}
 	}
 }

@@ -1,6 +1,8 @@
 // Package command defines the commands that change a store: the items of the
 // Raft log, and the results of applying them.
 //
+// This package may change in any release.
+//
 // One Raft entry ([AppendEntry], [ParseEntry]) has the time that the leader
 // proposed, and one or more items. Each item is an independent request with its
 // own result: a conflict fails one item and does not affect the others.

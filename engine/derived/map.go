@@ -1,5 +1,7 @@
 // Package derived keeps on disk what a node computes from its events, outside the store. So it is in
 // no image, backup or hash chain, and may be removed at any time.
+//
+// This package may change in any release.
 package derived
 
 import (

@@ -11,4 +11,6 @@
 //
 // [Store] is a firn.Store, so package storetest can run on it. It numbers and
 // keeps commands, as Raft would.
+//
+// This package may change in any release.
 package enginetest

@@ -13,4 +13,6 @@
 //
 // The formats are described above the code in draft.go and node.go. testdata
 // has vectors that other languages can read.
+//
+// This package may change in any release.
 package record

@@ -2,6 +2,8 @@
 // in memory, the engine, an embedded node, and a node and a cluster over TCP.
 // It is for tests only.
 //
+// This package may change in any release.
+//
 // [Run] tests one topic after the other, each with an empty store:
 //
 //	func TestStore(t *testing.T) {

@@ -15,6 +15,8 @@
 // was called: no queue, no iterator, no layer in memory. When it continues, it
 // reads what it has missed from the log.
 //
+// This package may change in any release.
+//
 // # Guarantees
 //
 // Events come in order of position, each once, and without leaving out any that

@@ -8,9 +8,11 @@
 //	})
 //	port.Handle(kindStatus, func(ctx context.Context, from string, body []byte) ([]byte, error) { … })
 //	transport := raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-//		Stream: port.Raft(), MaxRPCsInFlight: 1, …})
+//		Stream: port.Raft(takeEntries), MaxRPCsInFlight: 1, …})
 //	answer, err := port.Call(ctx, "n2", "10.0.0.2:7410", kindStatus, nil)
 //	port.Close()
+//
+// Except for [Network], which the configuration of a node mentions, this package may change in any release.
 //
 // # The handshake
 //
@@ -46,7 +48,7 @@
 // again. So a slow link delays a request, but does not fail it (outgoing.go).
 //
 // Entries have connections and frames of their own (entries.go), under the same
-// rules. An older node refuses them in the handshake: see [ErrNoFrames].
+// rules.
 //
 // # Calls
 //

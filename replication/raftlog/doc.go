@@ -1,6 +1,8 @@
 // Package raftlog is Raft's disk: it stores the entries of the log, the vote
 // and the term, and the record of the newest snapshot.
 //
+// This package may change in any release.
+//
 // Everything is a record in one log (keys.go), so there is one order. What is
 // stored in one step is one frame (frame.go): one synced write (write.go,
 // direct.go) into a file whose blocks were written before (segment.go,

@@ -1,6 +1,8 @@
 // Package replicationtest has a state machine for tests of replication. It does
 // what replication needs from the engine, in memory, and is simple enough to be
 // checked by reading.
+//
+// This package may change in any release.
 package replicationtest
 
 import (

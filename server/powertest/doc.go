@@ -38,4 +38,6 @@
 // in any file except the log's witness, which is not synced by design.
 //
 // Faults makes single operations fail instead, on every file and at any time.
+//
+// This package may change in any release.
 package powertest

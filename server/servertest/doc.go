@@ -1,5 +1,7 @@
 // Package servertest runs clusters for tests, on loopback, in two ways.
 //
+// This package may change in any release.
+//
 // [Start] runs the nodes in the test's process: they start quickly, and the
 // race detector sees them. [Spawn] runs each node as a process of its own, so
 // that it can be killed like a user's node. Its binary is built once per test

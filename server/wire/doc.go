@@ -3,6 +3,9 @@
 // specification for other languages is docs/internals/formats/protocol.md; the vectors in
 // testdata test both.
 //
+// Only what the manual shows, and the types that it mentions, is promised. The rest of this
+// package may change in any release.
+//
 // # Frames
 //
 // A connection starts with [Magic]. After that both sides send frames:

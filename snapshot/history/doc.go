@@ -3,6 +3,8 @@
 // ([Past.Blame]), after which event a condition began to hold ([Past.Bisect],
 // [Past.Scan]), and what each event changed ([Past.Log]).
 //
+// This package may change in any release.
+//
 // It works on a [Past]: a fold, and a [Source] that loads states and events.
 // The past must not change during a search, so resolve a moment to a position
 // before you create a Past.

@@ -1,5 +1,7 @@
 // Package buckettest has buckets for tests: one in memory, with faults, and S3 servers on loopback.
 // Its API is not promised, and may change in any release.
+//
+// This package may change in any release.
 package buckettest
 
 import (

@@ -11,6 +11,8 @@
 // parsing the bytes: ok, or the kind of the error. A vector never changes once
 // it exists. A test that runs with -write-vectors only writes those that are
 // missing.
+//
+// This package may change in any release.
 package vector
 
 import (

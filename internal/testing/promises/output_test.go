@@ -4,6 +4,7 @@ package promises
 
 import (
 	"encoding/json"
+	"fmt"
 	"path/filepath"
 	"reflect"
 	"strings"
@@ -24,18 +25,20 @@ func TestReleasedOutput(t *testing.T) {
 	fillVersion4(t, p.DialWith(client.Options{Token: adminToken}), "1")
 	fillMore(t, p.DialWith(client.Options{Token: adminToken}))
 	for _, line := range []string{
-		"read --all --system", "read order-1 --raw", "read gone-1", "streams --bytes", "export", "log order-0",
-		"state order-0", "diff order-0 0 2", "blame order-0", "bisect order-0 --where .events>1",
-		"append order-0 --type T --expect none", "delete order-4", "metadata order-2", "metadata --category log",
-		"fold list", "fold show cart", "upcaster list", "user list", "user show admin",
-		"group list", "group parked mail", "group show mail", "wait mail 1", "cluster status", "stats", "verify",
-		"read --tag member:1", "snapshot list stock-1", "sql SELECT*FROM(loans)", "view show loans", "erase list", "erase --subject member:2 --dry-run",
+		"read: --all --system", "read: order-1 --raw", "read: gone-1", "streams: --bytes", "export", "log: order-0",
+		"state: order-0", "diff: order-0 0 2", "blame: order-0", "bisect: order-0 --where .events>1",
+		"append: order-0 --type T --expect none", "delete: order-4", "metadata: order-2", "limit: --category log",
+		"fold list", "fold show: cart", "upcaster list", "user list", "user show: admin",
+		"group list", "group parked: mail", "group show: mail", "group wait: mail 1", "status", "stats", "verify",
+		"read: --tag member:1", "snapshot list: stock-1", "sql: SELECT*FROM(loans)", "view show: loans", "erase list", "erase: --subject member:2 --dry-run",
 	} {
-		args := append(strings.Fields(line), "-o", "json", "--addr", p.Addresses, "--token", adminToken)
+		command, rest, _ := strings.Cut(line, ": ")
+		args := append(strings.Fields(command+" "+rest), "-o", "json", "--addr", p.Addresses, "--token", adminToken)
 		was := servertest.Run(t, filepath.Join(testenv.Released(t), "firn"), "", args...)
 		is := servertest.Firn(t, "", args...)
 		if is.Status != was.Status || !extends(parse(t, is), parse(t, was)) {
-			t.Errorf("firn %s ended with status %d and printed\n%s%s\nand ends with %d and prints\n%s%s", line, was.Status, was.Out, was.Err, is.Status, is.Out, is.Err)
+			testenv.Broken(t, fmt.Sprintf("firn %s ended with status %d and printed\n%s%s\nand ends with %d and prints\n%s%s", line, was.Status, was.Out, was.Err, is.Status, is.Out, is.Err),
+				"firn "+command+" -o json")
 		}
 	}
 }

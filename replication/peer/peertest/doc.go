@@ -14,4 +14,6 @@
 // The name of a host is the part of its addresses before the colon. The network
 // has no goroutines of its own, so a bubble ends when the program under test
 // does.
+//
+// This package may change in any release.
 package peertest

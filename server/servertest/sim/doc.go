@@ -11,6 +11,8 @@
 // change streams (workload.go), subscribers, and a goroutine that causes faults
 // (fault.go). When nothing else happens, time jumps, so an hour takes seconds.
 //
+// This package may change in any release.
+//
 // # Differences from a real cluster
 //
 //   - The network has streams, as TCP does. So a connection may stop, or be
