@@ -1,7 +1,7 @@
 package replication
 
 // Access is what a node tells the other members about who can use it. It is only passed on, in each
-// report, so it must be small. Releases before cluster version 6 send none.
+// report, so it must be small.
 type Access struct {
 	Open bool `json:"open,omitempty"` // it admits callers who are not users
 

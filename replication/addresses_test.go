@@ -164,7 +164,7 @@ func TestStaleListChangesNothing(t *testing.T) {
 		}
 		c.await("n1 leads", 10*time.Second, func() bool { return c.leader().id == "n1" })
 		leader, _ = c.seats["n1"].now()
-		if err := leader.Remove(t.Context(), "n4"); err != nil {
+		if err := leader.Remove(t.Context(), "n4", replication.VoterChange{}); err != nil {
 			t.Fatal(err)
 		}
 		c.seats["n2"].stop(false)

@@ -7,12 +7,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/hashicorp/raft"
-
-	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/replication"
-	"github.com/firndb/firn/replication/replicationtest"
 )
 
 // After a crash a node applies old changes of the members again, in which later
@@ -79,45 +73,6 @@ func TestFirstMemberStartsLate(t *testing.T) {
 		c.seats["n2"].start(c.first())
 		c.write("first")
 		c.seats["n3"].start(c.first())
-		c.agree([]string{"first"})
-	})
-}
-
-// The node that starts last is elected before n2 has asked it anything. n2 is of an older release,
-// and votes, but misses the cluster's id. It must not be taken for a node of another cluster.
-func TestDiskIsKnownFromAnAnswer(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c := newCluster(t, "n1", "n2", "n3")
-		for _, name := range []string{"n1", "n2"} {
-			c.seats[name].adjust = func(o *replication.Options) {
-				o.Machine.(*replicationtest.Machine).SetKnows(command.Version5)
-				o.Timing.Heartbeat = time.Minute // it starts no election
-			}
-			c.seats[name].start(c.first())
-		}
-		time.Sleep(100 * time.Millisecond)
-		c.seats["n3"].start(c.first())
-		synctest.Wait()
-		c.sim.Part("n2", "n3")
-		c.write("first", "n3")
-
-		candidate, stop := c.stranger("n3")
-		defer stop()
-		request := raft.RequestVoteRequest{
-			RPCHeader: raft.RPCHeader{ProtocolVersion: 3, ID: []byte("n3"), Addr: []byte("n3:7410")},
-			Term:      2, LastLogIndex: 1, LastLogTerm: 1,
-		}
-		var vote raft.RequestVoteResponse
-		if err := candidate.RequestVote("n2", "n2:7410", &request, &vote); err != nil || !vote.Granted {
-			t.Fatalf("n2 does not vote: %v", err)
-		}
-		voter, _ := c.seats["n2"].now()
-		leader, _ := c.seats["n3"].now()
-		if err := leader.Answer("n2", voter.Question()); err != nil {
-			t.Fatal(err)
-		}
-		time.Sleep(5 * time.Second) // the entries that were on their way are given up
-		c.sim.Heal()
 		c.agree([]string{"first"})
 	})
 }

@@ -131,7 +131,7 @@ func (c *cluster) stranger(node string) (t *raft.NetworkTransport, stop func()) 
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	t = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{Stream: port.Raft(), MaxPool: 1, MaxRPCsInFlight: 1, Timeout: time.Second, Logger: hclog.NewNullLogger()})
+	t = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{Stream: port.Raft(nil), MaxPool: 1, MaxRPCsInFlight: 1, Timeout: time.Second, Logger: hclog.NewNullLogger()})
 	return t, func() {
 		_ = t.Close()
 		_ = port.Close()

@@ -154,7 +154,6 @@ func (n *Node) runExchange() {
 		n.judgeChain()
 		n.judgeClock()
 		n.leadOn()
-		n.logVersionTrouble()
 		select {
 		case <-tick.C:
 		case <-n.exchange.poke:
@@ -288,7 +287,7 @@ func (n *Node) ask(ctx context.Context, m member, q question) {
 	if p.up != (err == nil) {
 		n.log.Info("a member's state has changed", "member", m.ID, "up", err == nil, "error", err)
 	}
-	if isOtherHistory && refusal != p.refusal {
+	if isWarned := isOtherHistory || errors.Is(err, errTooOld); isWarned && refusal != p.refusal {
 		n.log.Warn(refusal)
 	}
 	if isSilent := err != nil && refusal == ""; !isSilent || !p.showsOtherHistory { // that one may only be slow, or restarting
@@ -390,8 +389,7 @@ func (n *Node) report() report {
 	chain, _ := n.newestKept()
 	clock, ahead := n.clock.report()
 	return report{
-		Report: n.vet.report(), Moved: n.addresses.moved(), Client: n.o.Self.Client, Version: n.o.Self.Version,
-		Doors: n.o.Self.Doors, FirstDoor: n.o.Self.Doors[firstDoor],
+		Report: n.vet.report(), Moved: n.addresses.moved(), Client: n.o.Self.Client, Version: n.o.Self.Version, Doors: n.o.Self.Doors,
 		Cluster: n.o.Machine.ClusterVersion(), Replica: n.o.Self.Replica, Chain: chain, Indexed: n.indexed.Load(),
 		Clock: clock, Ahead: ahead, DiskFree: n.space.free.Load(), Full: n.space.full.Load(), Damage: n.damaged(),
 		Copies: n.images.copies(), Backup: n.backupReport(), LastBackup: n.lastBackup.Load(),

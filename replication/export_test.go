@@ -21,7 +21,7 @@ func NewRules(change func(*TestRules)) Rules {
 		fastHeartbeats: t.FastHeartbeats, pipelining: t.Pipelining, largeRequests: t.LargeRequests,
 		noWatchdogs: t.NoWatchdogs, verifyLeader: t.VerifyLeader, anyDisk: t.AnyDisk, anyPeer: t.AnyPeer, unchecked: t.Unchecked,
 		uncovered: t.Uncovered, toldEarly: t.ToldEarly, addressVotes: t.AddressVotes, unfilled: t.Unfilled, beatsWait: t.BeatsWait,
-		wrapLog: t.WrapLog, hold: t.Hold, noFrames: t.NoFrames,
+		wrapLog: t.WrapLog, hold: t.Hold,
 	}
 }
 
@@ -29,7 +29,7 @@ func NewRules(change func(*TestRules)) Rules {
 type TestRules struct {
 	FastHeartbeats, Pipelining, LargeRequests, NoWatchdogs bool
 	VerifyLeader, AnyDisk, Unchecked, Uncovered, ToldEarly bool
-	AddressVotes, BeatsWait, Unfilled, NoFrames, AnyPeer   bool
+	AddressVotes, BeatsWait, Unfilled, AnyPeer             bool
 
 	WrapLog func(raft.LogStore) raft.LogStore
 	Hold    func(raft.ServerID)
@@ -85,21 +85,6 @@ func (n *Node) Forget() {
 func (n *Node) AskVote(id, address string) error {
 	header := raft.RPCHeader{ProtocolVersion: 3, ID: []byte(n.o.ID), Addr: []byte(n.o.Port.Addr())}
 	return n.transport.RequestVote(raft.ServerID(id), raft.ServerAddress(address), &raft.RequestVoteRequest{RPCHeader: header}, new(raft.RequestVoteResponse))
-}
-
-// SendsFrames reports whether this leader sends entries to a node in frames.
-func (n *Node) SendsFrames(id string) bool {
-	return n.transport.refusedFramesIn(raft.ServerID(id)) != n.raft.CurrentTerm()
-}
-
-// Promote is PromoteWith without options.
-func (n *Node) Promote(ctx context.Context, id string) error {
-	return n.PromoteWith(ctx, id, VoterChange{})
-}
-
-// Remove is RemoveWith without options.
-func (n *Node) Remove(ctx context.Context, id string) error {
-	return n.RemoveWith(ctx, id, VoterChange{})
 }
 
 // Question returns what the node would ask another one now.

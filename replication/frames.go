@@ -2,41 +2,16 @@ package replication
 
 import (
 	"context"
-	"errors"
 
 	"github.com/hashicorp/raft"
-
-	"github.com/firndb/firn/replication/peer"
 )
 
-// send sends an AppendEntries in a frame of package peer. Heartbeats use the
-// library's transport, and so does everything for a node that has refused frames.
-// That node is asked again in the next term, or after an error, because it may
-// have been restarted with a later release.
+// send sends an AppendEntries in a frame of package peer. Heartbeats use the library's transport.
 func (t *transport) send(id raft.ServerID, to raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
-	if !isBeat(args) && !t.rules.noFrames && t.refusedFramesIn(id) != args.Term {
-		if err := t.streams.SendEntries(to, t.timeout, args, resp); !errors.Is(err, peer.ErrNoFrames) {
-			return err
-		}
-		t.noteRefusedFrames(id, args.Term)
+	if isBeat(args) {
+		return t.NetworkTransport.AppendEntries(id, to, args, resp)
 	}
-	err := t.NetworkTransport.AppendEntries(id, to, args, resp)
-	if err != nil {
-		t.noteRefusedFrames(id, 0)
-	}
-	return err
-}
-
-func (t *transport) refusedFramesIn(id raft.ServerID) (term uint64) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.refused[id]
-}
-
-func (t *transport) noteRefusedFrames(id raft.ServerID, term uint64) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.refused[id] = term
+	return t.streams.SendEntries(to, t.timeout, args, resp)
 }
 
 // takeEntries passes a request from a frame to Raft. It does what deliver does, but

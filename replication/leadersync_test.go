@@ -113,7 +113,7 @@ func TestLeaderLosesUnsyncedMembers(t *testing.T) {
 		leader.syncs.shut()
 		for _, name := range added {
 			ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
-			err := leader.node.Promote(ctx, name)
+			err := leader.node.Promote(ctx, name, replication.VoterChange{})
 			cancel()
 			if err == nil || near.node.Raft().LastIndex() != last {
 				t.Errorf("the promotion of %s has left the leader before it was synced", name)

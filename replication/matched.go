@@ -10,7 +10,7 @@ import "github.com/hashicorp/raft"
 // commit index after it. The follower would then apply what nobody else has.
 
 // limitToMatched lowers a request's commit index to its last entry. Both sender and
-// receiver call it, because the other one may run an older release.
+// receiver call it, so that a follower does not rely on its leader for this.
 func limitToMatched(r *raft.AppendEntriesRequest) {
 	r.LeaderCommitIndex = min(r.LeaderCommitIndex, r.PrevLogEntry+uint64(len(r.Entries)))
 }

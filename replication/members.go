@@ -33,7 +33,7 @@ func (n *Node) AddNonvoter(ctx context.Context, id, peer string) error {
 	return n.change(ctx, n.raft.AddNonvoter(raft.ServerID(id), raft.ServerAddress(peer), 0, configurationWait))
 }
 
-// VoterChange has the options of [Node.PromoteWith] and [Node.RemoveWith].
+// VoterChange has the options of [Node.Promote] and [Node.Remove].
 type VoterChange struct {
 	Force bool // make the change even if the voters that are up are no majority afterwards
 
@@ -41,9 +41,9 @@ type VoterChange struct {
 	Checked func() error
 }
 
-// PromoteWith gives a member its vote at once, even if it has not caught up. It returns an
+// Promote gives a member its vote at once, even if it has not caught up. It returns an
 // ErrConflict if that would cost the quorum. Leader only.
-func (n *Node) PromoteWith(ctx context.Context, id string, o VoterChange) error {
+func (n *Node) Promote(ctx context.Context, id string, o VoterChange) error {
 	return n.changeVoter(ctx, id, o, func(s raft.Server) error {
 		if s.Suffrage == voter || o.Force {
 			return nil
@@ -52,9 +52,9 @@ func (n *Node) PromoteWith(ctx context.Context, id string, o VoterChange) error 
 	}, func(s raft.Server) raft.IndexFuture { return n.raft.AddVoter(s.ID, s.Address, 0, configurationWait) })
 }
 
-// RemoveWith removes a member, which may be the leader itself. It returns an ErrConflict if that
+// Remove removes a member, which may be the leader itself. It returns an ErrConflict if that
 // would cost the quorum. Leader only.
-func (n *Node) RemoveWith(ctx context.Context, id string, o VoterChange) error {
+func (n *Node) Remove(ctx context.Context, id string, o VoterChange) error {
 	return n.changeVoter(ctx, id, o, func(s raft.Server) error {
 		if s.Suffrage != voter {
 			return nil

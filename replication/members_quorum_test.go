@@ -51,13 +51,13 @@ func TestRemovalKeepsQuorum(t *testing.T) {
 				fail(c, down) // the last exchange still shows it as up
 				recorded := false
 				record := replication.VoterChange{Checked: func() error { recorded = true; return nil }}
-				wantRefusedFor(t, leader.RemoveWith(t.Context(), healthy, record), down)
-				wantRefusedFor(t, leader.RemoveWith(t.Context(), id, record), down)
+				wantRefusedFor(t, leader.Remove(t.Context(), healthy, record), down)
+				wantRefusedFor(t, leader.Remove(t.Context(), id, record), down)
 				if recorded {
 					t.Error("a removal that was refused is recorded")
 				}
 				c.write("refused", id, healthy)
-				if err := leader.Remove(t.Context(), down); err != nil {
+				if err := leader.Remove(t.Context(), down, replication.VoterChange{}); err != nil {
 					t.Errorf("removing the node that is down: %v", err)
 				}
 				c.write("removed", id, healthy)
@@ -74,13 +74,13 @@ func TestPromotionKeepsQuorum(t *testing.T) {
 			t.Fatal(err)
 		}
 		c.seats[others[0]].stop(true)
-		err := leader.Promote(t.Context(), "n4")
+		err := leader.Promote(t.Context(), "n4", replication.VoterChange{})
 		wantRefusedFor(t, err, others[0])
 		if err == nil || !strings.Contains(err.Error(), "node n4 is down") {
 			t.Errorf("the learner is not named: %v", err)
 		}
 		c.write("refused", id, others[1])
-		if err := leader.Remove(t.Context(), "n4"); err != nil {
+		if err := leader.Remove(t.Context(), "n4", replication.VoterChange{}); err != nil {
 			t.Errorf("removing a learner: %v", err)
 		}
 	})
@@ -94,7 +94,7 @@ func TestForcedRemovalEndsWhenNodeReturns(t *testing.T) {
 		down.stop(true)
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 		defer cancel()
-		if err := leader.RemoveWith(ctx, others[0], replication.VoterChange{Force: true}); !errors.Is(err, firn.ErrUnknown) {
+		if err := leader.Remove(ctx, others[0], replication.VoterChange{Force: true}); !errors.Is(err, firn.ErrUnknown) {
 			t.Errorf("got %v, want an unknown outcome", err)
 		}
 		down.start(nil)
@@ -111,7 +111,7 @@ func TestRemovalsAreCheckedInTurn(t *testing.T) {
 		results := make([]error, 3)
 		var removing sync.WaitGroup
 		for i := range results {
-			removing.Go(func() { results[i] = leader.Remove(t.Context(), others[i]) })
+			removing.Go(func() { results[i] = leader.Remove(t.Context(), others[i], replication.VoterChange{}) })
 		}
 		removing.Wait()
 		refused := 0

@@ -69,21 +69,21 @@ func TestMembers(t *testing.T) {
 		alone := newCluster(t, "m1").start()
 		alone.write("text")
 		node, _ := alone.leader().now()
-		for what, err := range map[string]error{"transfer": node.Transfer(t.Context(), ""), "remove": node.Remove(t.Context(), "m1")} {
+		for what, err := range map[string]error{"transfer": node.Transfer(t.Context(), ""), "remove": node.Remove(t.Context(), "m1", replication.VoterChange{})} {
 			if !errors.Is(err, firn.ErrInvalid) || !strings.Contains(err.Error(), "only voter") {
 				t.Errorf("%s where there is one voter: %v", what, err)
 			}
 		}
 
 		node, _ = c.leader().now()
-		if err := node.Remove(context.Background(), "n4"); err != nil {
+		if err := node.Remove(context.Background(), "n4", replication.VoterChange{}); err != nil {
 			t.Errorf("remove n4: %v", err)
 		}
 		c.await("n4 knows that it is removed", time.Second, func() bool {
 			node, _ := reader.now()
 			return len(node.Raft().GetConfiguration().Configuration().Servers) == 3
 		})
-		if err := node.Remove(context.Background(), "n5"); !errors.Is(err, firn.ErrNotFound) {
+		if err := node.Remove(context.Background(), "n5", replication.VoterChange{}); !errors.Is(err, firn.ErrNotFound) {
 			t.Errorf("remove n5: %v, want not found", err)
 		}
 		if err := node.AddNonvoter(context.Background(), "n5", "n2:7410"); !errors.Is(err, firn.ErrInvalid) || !strings.Contains(err.Error(), "already used by node n2") {
@@ -92,7 +92,7 @@ func TestMembers(t *testing.T) {
 		// The leader itself can be removed; the others elect another one.
 		gone := c.leader()
 		node, _ = gone.now()
-		if err := node.Remove(context.Background(), gone.id); err != nil {
+		if err := node.Remove(context.Background(), gone.id, replication.VoterChange{}); err != nil {
 			t.Errorf("remove the leader %s: %v", gone.id, err)
 		}
 		rest := without(without(c.names, gone.id), "n4")
@@ -277,7 +277,7 @@ func TestJoinsAgainWhereOneLags(t *testing.T) {
 func (c *cluster) replace(s *seat, between func()) {
 	c.t.Helper()
 	node, _ := c.leader(without(c.names, s.id)...).now()
-	if err := node.Remove(context.Background(), s.id); err != nil {
+	if err := node.Remove(context.Background(), s.id, replication.VoterChange{}); err != nil {
 		c.t.Fatal(err)
 	}
 	between()

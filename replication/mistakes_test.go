@@ -587,7 +587,7 @@ func TestSnapshotsOfRemovedMembersElectNobody(t *testing.T) {
 		}
 		node, _ := c.seats["n1"].now()
 		for name, snapshot := range snapshots {
-			if err := node.Remove(t.Context(), name); err != nil {
+			if err := node.Remove(t.Context(), name, replication.VoterChange{}); err != nil {
 				t.Fatal(err)
 			}
 			c.seats[name].stop(false)
@@ -630,7 +630,7 @@ func TestOlderDiskDoesNotWaitForARemovedVoter(t *testing.T) {
 		c.lead("n2")
 		older := c.seats["n3"].copyDirectory()
 		node, _ := c.seats["n2"].now()
-		if err := node.Remove(t.Context(), "n1"); err != nil {
+		if err := node.Remove(t.Context(), "n1", replication.VoterChange{}); err != nil {
 			t.Fatal(err)
 		}
 		c.seats["n1"].stop(false)

@@ -70,7 +70,6 @@ type Node struct {
 	removalLogged bool
 	clockWarned   bool
 	reachWarned   string
-	versionWarned string
 	catchUp       catchUp // used only by runExchange
 	copiesLogged  map[copyID]copyLine
 
@@ -129,7 +128,6 @@ func Open(o Options) (*Node, error) {
 	}
 	n.logReplay(n.fsm.start)
 	n.addresses.noteRecorded(n.others())
-	o.Port.Handle(callTerms, n.vet.answerTerms) // first, or a sender would take this node for an older release
 	o.Port.Handle(callStatus, n.answerStatus)
 	o.Port.Handle(callReadIndex, n.answerReadIndex)
 	o.Port.Handle(callImage, n.answerImage)
@@ -138,6 +136,7 @@ func Open(o Options) (*Node, error) {
 	o.Port.Handle(callPurge, n.answerPurge)
 	o.Port.Handle(callOffer, n.answerOffer)
 	o.Port.Handle(callAudit, n.answerAudit)
+	o.Port.Handle(callTerms, n.vet.answerTerms)
 	n.running.Go(func() { n.queue.run(n.closing) })
 	n.running.Go(n.reads.run)
 	n.running.Go(n.watchLeadership)

@@ -2,25 +2,17 @@ package replication
 
 import (
 	"context"
-	"errors"
 	"time"
-
-	"github.com/firndb/firn"
 )
 
 // offerTimePerByte gives a receiver about a millisecond for each file of an offer.
 const offerTimePerByte = 125 * time.Microsecond
 
-// askOffer asks the receiver of an image which parts of it it has. A release that does
-// not know the call has none.
+// askOffer asks the receiver of an image which parts of it it has.
 func (n *Node) askOffer(id string, offer []byte) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(n.ctx, max(2*time.Second, 4*n.o.Timing.Heartbeat)+time.Duration(len(offer))*offerTimePerByte)
 	defer cancel()
-	answer, err := n.askMember(ctx, id, callOffer, offer)
-	if errors.Is(err, firn.ErrUnsupported) {
-		return nil, nil
-	}
-	return answer, err
+	return n.askMember(ctx, id, callOffer, offer)
 }
 
 // answerOffer handles callOffer on the peer port.

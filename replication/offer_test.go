@@ -32,34 +32,28 @@ func (m offeringImages) Image(ctx context.Context) (*replication.Image, error) {
 }
 
 func TestImageIsOfferedFirst(t *testing.T) {
-	for knowsOffers, answer := range map[bool]string{true: "a", false: ""} {
-		synctest.Test(t, func(t *testing.T) {
-			var got atomic.Value
-			c := newCluster(t, "n1")
-			c.seats["n1"].adjust = func(o *replication.Options) {
-				small(o)
-				o.Machine = offeringImages{o.Machine, &got}
-			}
-			c.start()
-			var want []string
-			c.fill(&want, 10, "n1")
-			joins := c.add("n2")
-			joins.adjust = func(o *replication.Options) {
-				o.AnswerOffer = func(offer []byte, _ bool) ([]byte, error) { return offer[:1], nil }
-			}
-			joins.start(nil)
-			if !knowsOffers {
-				const callOffer = 8
-				joins.port.Handle(callOffer, nil)
-			}
-			leader, _ := c.seats["n1"].now()
-			if err := leader.AddNonvoter(t.Context(), joins.id, joins.peer); err != nil {
-				t.Fatal(err)
-			}
-			c.agree(want)
-			if got.Load() != answer {
-				t.Errorf("the machine got the answer %q, want %q", got.Load(), answer)
-			}
-		})
-	}
+	synctest.Test(t, func(t *testing.T) {
+		var got atomic.Value
+		c := newCluster(t, "n1")
+		c.seats["n1"].adjust = func(o *replication.Options) {
+			small(o)
+			o.Machine = offeringImages{o.Machine, &got}
+		}
+		c.start()
+		var want []string
+		c.fill(&want, 10, "n1")
+		joins := c.add("n2")
+		joins.adjust = func(o *replication.Options) {
+			o.AnswerOffer = func(offer []byte, _ bool) ([]byte, error) { return offer[:1], nil }
+		}
+		joins.start(nil)
+		leader, _ := c.seats["n1"].now()
+		if err := leader.AddNonvoter(t.Context(), joins.id, joins.peer); err != nil {
+			t.Fatal(err)
+		}
+		c.agree(want)
+		if got.Load() != "a" {
+			t.Errorf("the machine got the answer %q, want a", got.Load())
+		}
+	})
 }

@@ -126,7 +126,7 @@ type Self struct {
 	Access func() Access
 
 	// Replica says that this node only serves reads. It becomes a voter only
-	// through PromoteWith.
+	// through Promote.
 	Replica bool
 
 	// DiskFree is called every second and returns the number of free bytes where

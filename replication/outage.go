@@ -115,7 +115,7 @@ func (n *Node) lookForOutage(looks int) context.Context {
 	}
 	requests := n.transport.requests.Load()
 	_, leads := n.leading()
-	leader := n.otherLeader()
+	leader := n.OtherLeader()
 	behind, failure := n.othersApplied() > applied, n.failure()
 	unknown := leader != "" && !n.exchange.peer(leader).up
 

@@ -140,7 +140,7 @@ func (n *Node) founded(ctx context.Context) error {
 
 // notLeader returns the error for calls that only a leader can answer.
 func (n *Node) notLeader() *firn.Error {
-	id := n.otherLeader()
+	id := n.OtherLeader()
 	if id == "" {
 		if n.space.full.Load() {
 			return n.space.err() // if all disks are full, there is no leader, and this is the reason
@@ -156,15 +156,15 @@ func (n *Node) notLeader() *firn.Error {
 // if there is no such leader, or the address is unknown.
 func (n *Node) LeaderAddress(door string) string {
 	if id := n.OtherLeader(); id != "" {
-		return n.exchange.peer(id).report.doors()[door]
+		return n.exchange.peer(id).report.Doors[door]
 	}
 	return ""
 }
 
-// otherLeader returns the id of the leader if it is another member, otherwise
+// OtherLeader returns the id of the leader if it is another member, otherwise
 // "". A leader that was silent for longer than the election timeout does not
 // count, because an election is about to begin.
-func (n *Node) otherLeader() string {
+func (n *Node) OtherLeader() string {
 	_, id := n.raft.LeaderWithID()
 	if string(id) == n.o.ID || time.Since(n.raft.LastContact()) > n.o.Timing.Heartbeat {
 		return ""

@@ -19,8 +19,7 @@ type Purging struct {
 
 // AskPurge asks a member, which may be this node, to remove from its files what was
 // removed from the store at or before a position, and returns how far it has come. It
-// is to be repeated until that is done. [firn.ErrUnsupported]: the member runs a
-// release that cannot do it.
+// is to be repeated until that is done.
 func (n *Node) AskPurge(ctx context.Context, id string, through firn.Position) (p Purging, err error) {
 	if id == n.o.ID {
 		return n.o.Purge(through), nil

@@ -3,17 +3,14 @@
 package replication_test
 
 import (
-	"errors"
 	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/firndb/firn"
 )
 
 // After a purge no log holds an entry from before it, though nobody appends, and the
-// cluster goes on. A member of an older release says that it cannot purge.
+// cluster goes on.
 func TestPurgeLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "n1", "n2", "n3").start()
@@ -48,12 +45,5 @@ func TestPurgeLog(t *testing.T) {
 		}
 		c.write("second")
 		c.agree([]string{"first", "second"})
-
-		other := c.seats[without(c.names, leader.id)[0]]
-		const callPurge = 6
-		other.port.Handle(callPurge, nil)
-		if p, err := node.AskPurge(t.Context(), other.id, 1); !errors.Is(err, firn.ErrUnsupported) {
-			t.Errorf("an older release says %+v, %v", p, err)
-		}
 	})
 }

@@ -43,7 +43,7 @@ func removeAndLose(t *testing.T, upstream bool) (elected bool) {
 	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer cancel()
 	node, _ := lost.now()
-	if err := node.RemoveWith(ctx, removed, replication.VoterChange{Force: true}); err == nil {
+	if err := node.Remove(ctx, removed, replication.VoterChange{Force: true}); err == nil {
 		t.Fatalf("%s is removed, though no majority was reached", removed)
 	}
 	lost.stop(true)

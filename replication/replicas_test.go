@@ -51,7 +51,7 @@ func TestReplicaStaysOne(t *testing.T) {
 			t.Errorf("started again it is a %q", role)
 		}
 		node, _ = c.leader(voters...).now()
-		if err := node.Promote(t.Context(), "n4"); err != nil {
+		if err := node.Promote(t.Context(), "n4", replication.VoterChange{}); err != nil {
 			t.Fatal(err)
 		}
 		c.await("n4 is a voter", 10*time.Second, func() bool { return c.role("n4") == replication.RoleVoter })
@@ -75,7 +75,7 @@ func TestReplicaUnderAnOldName(t *testing.T) {
 		c.sim.Part("n4", voters...)
 		c.sim.Part(silent, without(c.names, silent)...)
 		node, _ := leader.now()
-		if err := node.Remove(t.Context(), "n4"); err != nil {
+		if err := node.Remove(t.Context(), "n4", replication.VoterChange{}); err != nil {
 			t.Fatal(err)
 		}
 		s.stop(true)

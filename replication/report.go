@@ -34,8 +34,7 @@ type report struct {
 	Cluster uint64 `json:"cluster,omitempty"` // the current cluster version
 	Replica bool   `json:"replica,omitempty"`
 
-	Doors     map[string]string `json:"doors,omitempty"`
-	FirstDoor string            `json:"http,omitempty"` // Doors[firstDoor]
+	Doors map[string]string `json:"doors,omitempty"`
 
 	Chain uint64 `json:"chain"` // newest index at which it has its hash
 
@@ -63,17 +62,6 @@ type report struct {
 
 	Moved  map[string]string `json:"moved,omitempty"`  // where members answer that are not where they are recorded, by id
 	Copies []copying         `json:"copies,omitempty"` // being sent by this node
-}
-
-// firstDoor is the one door that nodes of the first release know. They send and
-// expect its address in a field of its own.
-const firstDoor = "http"
-
-func (r report) doors() map[string]string {
-	if r.Doors == nil && r.FirstDoor != "" {
-		return map[string]string{firstDoor: r.FirstDoor}
-	}
-	return r.Doors
 }
 
 // copying is a copy of the store that is on its way to a member: an image.

@@ -24,7 +24,6 @@ type rules struct {
 	unfilled       bool // small entries are sent a few at a time
 	beatsWait      bool // heartbeats wait until entries are written
 	toldEarly      bool // a node learns that it is removed before that is committed
-	noFrames       bool // entries use the library's transport, as in the first release
 
 	wrapLog func(raft.LogStore) raft.LogStore // adds faults between Raft and its disk
 	hold    func(id raft.ServerID)            // called when an answer to AppendEntries has arrived

@@ -104,7 +104,7 @@ func (n *Node) Status() Status {
 				ns.Role = RoleReplica
 			}
 		}
-		ns.Client, ns.Doors, ns.Applied, ns.Version, ns.DiskFree, ns.Damage = r.Client, r.doors(), r.Applied, r.Version, r.DiskFree, r.Damage
+		ns.Client, ns.Doors, ns.Applied, ns.Version, ns.DiskFree, ns.Damage = r.Client, r.Doors, r.Applied, r.Version, r.DiskFree, r.Damage
 		ns.FailingTasks, ns.Warnings, ns.Issuers, ns.Access, ns.LastScrub = r.FailingTasks, r.Warnings, r.Issuers, r.Access, r.LastScrub
 		for id, c := range copies {
 			if id.to == ns.ID {

@@ -57,7 +57,7 @@ func (s *stepDown) isRecent() bool {
 
 // stalledLeader says why the leader commits nothing, or returns "".
 func (n *Node) stalledLeader() string {
-	if p := n.exchange.peer(n.otherLeader()); p.up {
+	if p := n.exchange.peer(n.OtherLeader()); p.up {
 		return p.report.Stalled
 	}
 	return n.stepDown.describe()
@@ -180,7 +180,7 @@ func (n *Node) yield(limit time.Duration) (replaced bool) {
 	defer n.transport.admit(gateStepDown)
 	tick := time.NewTicker(n.o.Timing.Heartbeat / 10)
 	defer tick.Stop()
-	for n.otherLeader() == "" {
+	for n.OtherLeader() == "" {
 		if time.Since(now) > limit {
 			n.log.Warn("no other node has become the leader; this one stands for election again", "waited", limit)
 			return false

@@ -66,7 +66,6 @@ type transport struct {
 	mu       sync.Mutex
 	sent     uint64 // number of the last AppendEntries
 	answered map[raft.ServerID]answer
-	refused  map[raft.ServerID]uint64 // the term in which a peer has refused frames
 	pulses   map[raft.ServerID]pulse
 	busy     map[raft.ServerID]chan struct{} // receives an image; closed when that ends
 	news     chan struct{}                   // if somebody waits: closed and replaced at each answer
@@ -100,7 +99,6 @@ func newTransport(o *Options, node *Node) *transport {
 	}
 	t := &transport{
 		timeout:  max(2*time.Second, 4*o.Timing.Heartbeat),
-		refused:  make(map[raft.ServerID]uint64),
 		node:     node,
 		rules:    o.rules,
 		timing:   o.Timing,
@@ -115,11 +113,7 @@ func newTransport(o *Options, node *Node) *transport {
 	t.deliveries.timeout, t.deliveries.to = t.timeout, make(map[raft.ServerID]*delivery)
 	t.bar(gateAdmission) // before the first request can arrive
 	t.inbox.recheck = make(chan struct{}, 1)
-	if o.rules.noFrames {
-		t.streams = o.Port.Raft()
-	} else {
-		t.streams = o.Port.RaftWithEntries(t.takeEntries)
-	}
+	t.streams = o.Port.Raft(t.takeEntries)
 	t.NetworkTransport = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		Stream:          t.streams,
 		MaxPool:         keptConnections,

@@ -102,7 +102,10 @@ var errConflict = firn.Errorf(firn.ErrForbidden, "their committed entries differ
 func (v *vetter) meet(whole *report, seen trust.Sightings, answer *answerReport) error {
 	r, view := &whole.Report, v.view()
 	s := trust.StandingOf(r, view.Now)
-	level, err := view.Level(r)
+	level, err := trust.None, checkRelease(whole, v.n.o.Machine.Knows())
+	if err == nil {
+		level, err = view.Level(r)
+	}
 	isTold := r.Conflicts || answer != nil && answer.Conflicts
 	if err == nil && (isTold || v.conflicts(r)) {
 		s.Conflicts, err = true, fmt.Errorf("node %s conflicts with node %s: %w", r.ID, view.ID, errConflict)
@@ -119,9 +122,6 @@ func (v *vetter) meet(whole *report, seen trust.Sightings, answer *answerReport)
 	}
 	v.n.mustKnow(whole)
 	v.checkOwnAge(r, seen)
-	if answer != nil && answer.Knows && view.RecordsFromAnswer(r) { // for a question, answerStatus records the disk
-		v.admission.recordFirst(r.ID, r.Disk)
-	}
 	if view.IsMember(r.ID) && r.Checked {
 		v.noteSighting(r)
 	}

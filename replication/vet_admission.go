@@ -70,15 +70,6 @@ func (a *admission) record(id string, disk firn.ID, admitted, votes bool) (recor
 	return stored && refused == "", refused
 }
 
-// recordFirst records a member's disk, unless it has one.
-func (a *admission) recordFirst(id string, disk firn.ID) {
-	a.disks.update(func(disks map[string]firn.ID) {
-		if disks[id].IsZero() {
-			disks[id] = disk
-		}
-	})
-}
-
 // retire notes that a member's recorded disk is about to be forgotten.
 func (a *admission) retire(id string) {
 	if disk := a.disks.get(id); !disk.IsZero() {

@@ -2,7 +2,6 @@ package replication
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -31,9 +30,6 @@ func (v *vetter) sendTerms(to string, index uint64) error {
 	ctx, cancel := context.WithTimeout(n.ctx, max(2*time.Second, 4*n.o.Timing.Heartbeat))
 	defer cancel()
 	_, err := n.askMember(ctx, to, callTerms, encode(imageTerms{v.process, index, terms}))
-	if errors.Is(err, firn.ErrUnsupported) { // For Firn 0.5: it does not know the call.
-		return nil
-	}
 	return err
 }
 
@@ -53,18 +49,12 @@ func (v *vetter) answerTerms(_ context.Context, from string, body []byte) ([]byt
 // checkImage is called before an image is received, which replaces all data.
 func (v *vetter) checkImage(request *raft.InstallSnapshotRequest) error {
 	view := v.view()
-	image := trust.Image{From: string(request.ID), Last: trust.EntryID{Index: request.LastLogIndex, Term: request.LastLogTerm}}
-	sender, sent := view.Met[image.From], v.imageTerms.Load()
-	switch {
-	case !view.MayTakeImage(image.From):
+	from, sent := string(request.ID), v.imageTerms.Load()
+	hasTerms := sent != nil && sent.Process == view.Met[from].Process && sent.Index == request.LastLogIndex // a restart loses them
+	if !view.MayTakeImage(from) || !hasTerms {
 		return errNotMet
-	case sent != nil && sent.Process == sender.Process && sent.Index == image.Last.Index:
-		image.Terms = sent.Terms
-	case sender.SendsTerms: // they were lost in a restart
-		return errNotMet
-	case sender.Term.Term != 0: // For Firn 0.5: its report has the last start.
-		image.Terms = trust.Terms{sender.Term}
 	}
+	image := trust.Image{From: from, Last: trust.EntryID{Index: request.LastLogIndex, Term: request.LastLogTerm}, Terms: sent.Terms}
 	ours := v.committed.entries()
 	if err := v.stopFor(ours.CheckImage(view.ID, image)); err != nil {
 		return err

@@ -51,7 +51,7 @@ func (v *vetter) addEvidence(r *trust.Report) {
 	identity := v.identity.claimed()
 	last, _ := lastEntry(v.n.o.Log) // if this fails, the log stops the node
 	v.noteCommitted()
-	r.ClusterID, r.History, r.Start, r.Last, r.Tip = identity.Cluster, identity.History, v.lineage.run.Start, &last, v.committed.newest()
+	r.ClusterID, r.History, r.Start, r.Last, r.Tip = identity.Cluster, identity.History, v.lineage.run.Start, last, v.committed.newest()
 	term, leads := v.n.leading()
 	r.Leads = leads && term == r.Term
 	r.Incidents, r.TermStart, r.SendsTerms = v.allIncidents().List(), v.committed.terms.Load().Last(), true

@@ -99,11 +99,8 @@ func askPurge(ctx context.Context, log *replication.Node, through firn.Position)
 
 // unasked says in words why a member could not be asked, "" if it could.
 func unasked(err error) string {
-	switch {
-	case err == nil:
+	if err == nil {
 		return ""
-	case errors.Is(err, firn.ErrUnsupported):
-		return "it runs a release that cannot purge; upgrade it"
 	}
 	return "it does not respond: " + err.Error()
 }

@@ -179,7 +179,7 @@ func (b *Backer) troubleWithChecks(now time.Time) string {
 	case r.CheckFailure != "":
 		return "the check of the bucket has failed: " + r.CheckFailure
 	case r.Checked.IsZero() && now.Sub(b.started) > unheardMax:
-		return "the bucket has not been checked yet, so its backups may be incomplete: it responds slowly, has a long log, or the leader runs an earlier release. firn bucket verify checks it"
+		return "the bucket has not been checked yet, so its backups may be incomplete: it responds slowly, or has a long log. firn bucket verify checks it"
 	case !r.Checked.IsZero() && now.Sub(r.Checked) > checkOverdue:
 		return fmt.Sprintf("the bucket was last checked at %s, and the next check is overdue: it responds slowly, or a new leader lists a long log. firn bucket verify checks it", timeText(r.Checked))
 	}

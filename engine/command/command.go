@@ -114,10 +114,6 @@ const (
 	// Version6 is the version after Version5. Each change that it brings has a name below.
 	Version6 = 6
 
-	// VersionKnownIdentity: every node has its cluster's id on disk, so one that has a log and shows
-	// no id is refused.
-	VersionKnownIdentity = Version6
-
 	// VersionFixedReasons: a schedule that fails for a reason without a text of its own stores a
 	// general one, and not the error's message.
 	VersionFixedReasons = Version6

@@ -135,7 +135,7 @@ func (p *Port) handle(from string, kind byte, timeLeft uint32, body []byte) ([]b
 	h := p.handlers[kind]
 	p.mu.Unlock()
 	if h == nil {
-		return nil, firn.Errorf(firn.ErrUnsupported, "node %s does not support calls of kind %d; it may run an older release", p.opts.Node, kind)
+		return nil, firn.Errorf(firn.ErrUnsupported, "node %s does not support calls of kind %d; it is starting, or runs an older release", p.opts.Node, kind)
 	}
 	ctx := p.ctx
 	if timeLeft > 0 {

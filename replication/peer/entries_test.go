@@ -19,7 +19,7 @@ func entriesVectors() []vector {
 	}
 	two := request(&raft.Log{Term: 4, Data: []byte("data"), Extensions: []byte("x"), AppendedAt: time.Unix(1, 2)}, &raft.Log{Term: 5, Type: raft.LogNoop})
 	return []vector{
-		{"entries", "hello", frame(hello{purposeEntries, Identity{}, "n1", "n2"}.append(nil))},
+		{"entries", "hello", frame(hello{4, Identity{}, "n1", "n2"}.append(nil))},
 		{"two entries", "entries", two},
 		{"only a commit index", "entries", request()},
 		{"stored", "stored", appendStoredFrame(nil, &raft.AppendEntriesResponse{Term: 5, LastLog: 300, Success: true})},

@@ -16,10 +16,6 @@ import (
 // ends when the stream layer is closed.
 type EntriesHandler func(context.Context, *raft.AppendEntriesRequest) (*raft.AppendEntriesResponse, error)
 
-// ErrNoFrames says that a node takes entries only from Raft's own transport.
-// Nothing was sent.
-var ErrNoFrames = errors.New("the node does not take entries in frames")
-
 // entriesConn is a dialled connection for entries.
 type entriesConn struct {
 	*outgoing
@@ -36,9 +32,7 @@ func (s *Streams) SendEntries(to raft.ServerAddress, timeout time.Duration, requ
 	c := s.swapIdle(to, nil)
 	if c == nil {
 		out, err := s.dial(to, timeout, purposeEntries)
-		if errors.Is(err, firn.ErrUnsupported) {
-			return ErrNoFrames
-		} else if err != nil {
+		if err != nil {
 			return err
 		}
 		c = &entriesConn{outgoing: out, in: bufio.NewReader(out)}

@@ -18,7 +18,7 @@ func TestSendEntriesWithTLS(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim, ours := peertest.NewSim(), newAuthority(t)
 		secure := func(o *peer.Options) { o.Security = ours.node(o.Node) }
-		from, to := listen(t, sim, "a", secure).Raft(), listen(t, sim, "b", secure)
+		from, to := listen(t, sim, "a", secure).Raft(nil), listen(t, sim, "b", secure)
 		data := bytes.Repeat([]byte("entry"), 300_000)
 		const takes, refuses, hangs = 1, 2, 3
 		send := func(term uint64) (answer raft.AppendEntriesResponse, err error) {
@@ -26,14 +26,10 @@ func TestSendEntriesWithTLS(t *testing.T) {
 			err = from.SendEntries("b@b:7410", time.Second, request, &answer)
 			return answer, err
 		}
-		if _, err := send(takes); err == nil || errors.Is(err, peer.ErrNoFrames) {
+		if _, err := send(takes); err == nil {
 			t.Errorf("without a replica: %v", err)
 		}
-		to.Raft()
-		if _, err := send(takes); !errors.Is(err, peer.ErrNoFrames) {
-			t.Errorf("without a handler: %v", err)
-		}
-		to.RaftWithEntries(func(ctx context.Context, r *raft.AppendEntriesRequest) (*raft.AppendEntriesResponse, error) {
+		to.Raft(func(ctx context.Context, r *raft.AppendEntriesRequest) (*raft.AppendEntriesResponse, error) {
 			switch r.Term {
 			case refuses:
 				return nil, errors.New("not now")

@@ -98,7 +98,7 @@ func (p *Port) judge(conn net.Conn, sender string) (hello, error) {
 	if h.purpose == purposeNotice {
 		return h, nil
 	}
-	// A new node has no history. Nor has one of an older release for a while after a crash.
+	// A new node has no history.
 	if !ours.History.IsZero() && h.identity.History.IsZero() && !p.opts.Member(h.from) {
 		return h, firn.Errorf(firn.ErrForbidden, "node %s"+notMember+", according to node %s, and does not report which history it follows", h.from, p.opts.Node)
 	}
@@ -108,15 +108,11 @@ func (p *Port) judge(conn net.Conn, sender string) (hello, error) {
 	switch {
 	case h.purpose == purposeCall, h.purpose == purposeTunnel:
 	case h.purpose.carriesRaft():
-		streams := p.current()
-		if streams == nil {
+		if p.current() == nil {
 			return h, firn.Errorf(firn.ErrUnavailable, "the replica of node %s is not running at the moment", p.opts.Node)
 		}
-		if h.purpose.carriesEntries() && streams.entries == nil {
-			return h, firn.Errorf(firn.ErrUnsupported, "node %s does not take entries in frames", p.opts.Node)
-		}
 	default:
-		return h, firn.Errorf(firn.ErrUnsupported, "node %s does not support the connection purpose %d; it may run an older release", p.opts.Node, h.purpose)
+		return h, firn.Errorf(firn.ErrUnsupported, "node %s does not support the connection purpose %d; check that the releases of the two nodes work together", p.opts.Node, h.purpose)
 	}
 	return h, nil
 }

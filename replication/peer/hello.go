@@ -39,22 +39,17 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 // purpose is the purpose of a connection.
 type purpose uint8
 
-// The purposes. New ones are only added at the end.
+// The purposes. A number is never used again: 1 and 4 were Raft and entries without progress notes.
 const (
-	purposeRaft    purpose = 1
 	purposeCall    purpose = 2
 	purposeTunnel  purpose = 3
-	purposeEntries purpose = 4
 	purposeNotice  purpose = 5
-
-	// withNotes is added to purposeRaft or purposeEntries to ask for progress notes.
-	withNotes purpose = 128
+	purposeRaft    purpose = 129
+	purposeEntries purpose = 132
 )
 
 // carriesRaft reports whether a connection belongs to the stream layer.
-func (p purpose) carriesRaft() bool { return p&^withNotes == purposeRaft || p.carriesEntries() }
-
-func (p purpose) carriesEntries() bool { return p&^withNotes == purposeEntries }
+func (p purpose) carriesRaft() bool { return p == purposeRaft || p == purposeEntries }
 
 type hello struct {
 	purpose  purpose

@@ -37,7 +37,7 @@ func (id Identity) IsOtherHistoryThan(other Identity) bool {
 }
 
 // IsUnknownCall reports whether a node has accepted the connection, but has no handler for the
-// call. It is of an older release, or has not opened its data yet.
+// call. It has not opened its data yet.
 func IsUnknownCall(err error) bool {
 	return errors.Is(err, firn.ErrUnsupported) && !errors.As(err, new(*RefusedError))
 }

@@ -17,7 +17,7 @@ func TestStartingNodeDoesNotWarnOfItsPeers(t *testing.T) {
 		sim := peertest.NewSim()
 		a := listen(t, sim, "a")
 		starting := listen(t, sim, "b", func(o *peer.Options) { o.Logger = slog.New(slog.NewTextHandler(&log, nil)) })
-		if _, err := a.Raft().Dial("b:7410", time.Second); err == nil || !strings.Contains(err.Error(), "is not running") {
+		if _, err := a.Raft(nil).Dial("b:7410", time.Second); err == nil || !strings.Contains(err.Error(), "is not running") {
 			t.Fatalf("dialling a port without a replica: %v", err)
 		}
 		time.Sleep(time.Minute)

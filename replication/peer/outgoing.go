@@ -16,7 +16,6 @@ import (
 type outgoing struct {
 	net.Conn
 	stallMax time.Duration
-	noted    bool // the receiver sends progress notes
 	closed   func()
 	once     sync.Once
 
@@ -45,11 +44,8 @@ func (c *outgoing) SetDeadline(t time.Time) error {
 // Write writes p in pieces. The deadline of an image may be hours away, so each piece
 // must also leave within stallMax, unless a note arrives.
 func (c *outgoing) Write(p []byte) (int, error) {
-	before := c.sent
 	c.sent += len(p)
-	if !c.noted {
-		c.allowFor(c.sent/stallBytes - before/stallBytes)
-	} else if c.sent > stallBytes && c.early == nil { // the write may block
+	if c.sent > stallBytes && c.early == nil { // the write may block
 		early := make(chan received, 1)
 		c.early = early
 		go func() { early <- c.skipNotes() }()
@@ -67,20 +63,9 @@ func (c *outgoing) limitWrite() error {
 	return c.Conn.SetWriteDeadline(limit)
 }
 
-// allowFor gives a receiver that sends no notes, because it runs an older release, a
-// second for each piece.
-func (c *outgoing) allowFor(pieces int) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if pieces > 0 && !c.deadline.IsZero() {
-		c.deadline = c.deadline.Add(time.Duration(pieces) * time.Second)
-		_ = c.Conn.SetReadDeadline(c.deadline)
-	}
-}
-
 // Read reads the answer, without the notes before it.
 func (c *outgoing) Read(p []byte) (int, error) {
-	if c.noted && c.sent > 0 {
+	if c.sent > 0 {
 		var first received
 		if c.early != nil {
 			first = <-c.early

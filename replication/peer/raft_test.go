@@ -20,7 +20,7 @@ import (
 // transport is Raft's transport over a port, as the replica above builds it.
 func transport(t *testing.T, p *peer.Port, timeout time.Duration) *raft.NetworkTransport {
 	tr := raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-		Stream: p.Raft(), MaxPool: 3, MaxRPCsInFlight: 1, Timeout: timeout, Logger: hclog.NewNullLogger(),
+		Stream: p.Raft(nil), MaxPool: 3, MaxRPCsInFlight: 1, Timeout: timeout, Logger: hclog.NewNullLogger(),
 	})
 	t.Cleanup(func() {
 		tr.CloseStreams()
@@ -241,9 +241,9 @@ func TestReplicaReopens(t *testing.T) {
 func TestStreamLayerOfAClosedPort(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := listen(t, peertest.NewSim(), "a")
-		before := p.Raft()
+		before := p.Raft(nil)
 		_ = p.Close()
-		for _, s := range []*peer.Streams{before, p.Raft()} {
+		for _, s := range []*peer.Streams{before, p.Raft(nil)} {
 			if _, err := s.Accept(); !errors.Is(err, net.ErrClosed) {
 				t.Errorf("Accept: %v", err)
 			}

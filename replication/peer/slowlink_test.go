@@ -20,17 +20,17 @@ func TestSlowLink(t *testing.T) {
 	const timeout, stallMax, rate = 2 * time.Second, 10 * time.Second, 10_000
 	data := make([]byte, 600_000)
 	transport := func(t *testing.T, p *peer.Port) *raft.NetworkTransport {
-		trans := raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{Stream: p.Raft(), MaxRPCsInFlight: 1, Timeout: timeout, Logger: hclog.NewNullLogger()})
+		trans := raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{Stream: p.Raft(nil), MaxRPCsInFlight: 1, Timeout: timeout, Logger: hclog.NewNullLogger()})
 		t.Cleanup(func() { trans.Close() })
 		return trans
 	}
 	for name, send := range map[string]func(t *testing.T, a, b *peer.Port) error{
 		"entries": func(t *testing.T, a, b *peer.Port) error {
-			b.RaftWithEntries(func(context.Context, *raft.AppendEntriesRequest) (*raft.AppendEntriesResponse, error) {
+			b.Raft(func(context.Context, *raft.AppendEntriesRequest) (*raft.AppendEntriesResponse, error) {
 				return &raft.AppendEntriesResponse{}, nil
 			})
 			request := &raft.AppendEntriesRequest{Entries: []*raft.Log{{Index: 1, Data: data}}}
-			return a.Raft().SendEntries("b@b:7410", timeout, request, new(raft.AppendEntriesResponse))
+			return a.Raft(nil).SendEntries("b@b:7410", timeout, request, new(raft.AppendEntriesResponse))
 		},
 		"image": func(t *testing.T, a, b *peer.Port) error {
 			requests := transport(t, b).Consumer()

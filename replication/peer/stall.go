@@ -33,7 +33,6 @@ const (
 type incoming struct {
 	net.Conn
 	stallMax time.Duration
-	noted    bool // the sender wants progress notes
 	closed   func()
 	once     sync.Once
 
@@ -63,7 +62,7 @@ func (c *incoming) Read(p []byte) (int, error) {
 		return n, err
 	}
 	start := time.Now()
-	if c.noted && !start.Before(c.noteDue) { // the previous Read has brought bytes
+	if !start.Before(c.noteDue) { // the previous Read has brought bytes
 		c.noteDue = start.Add(noteEvery)
 		if _, err := writeSteadily(c.Conn, []byte{progressNote}, c.stallMax); err != nil {
 			return 0, err

@@ -2,7 +2,6 @@ package peer
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"net"
 	"slices"
@@ -18,7 +17,7 @@ import (
 // Streams is the raft.StreamLayer of one replica on a port.
 type Streams struct {
 	port     *Port
-	entries  EntriesHandler // nil: connections for entries are refused
+	entries  EntriesHandler
 	incoming chan net.Conn
 	ctx      context.Context // ends when the stream layer is closed
 	cancel   context.CancelFunc
@@ -31,12 +30,9 @@ type Streams struct {
 
 var _ raft.StreamLayer = (*Streams)(nil)
 
-// Raft returns a new stream layer, which gets Raft's connections from now on.
-// It closes the previous one.
-func (p *Port) Raft() *Streams { return p.RaftWithEntries(nil) }
-
-// RaftWithEntries is like Raft, and also accepts what [Streams.SendEntries] sends.
-func (p *Port) RaftWithEntries(entries EntriesHandler) *Streams {
+// Raft returns a new stream layer, which gets Raft's connections from now on. entries gets what
+// [Streams.SendEntries] sends. It closes the previous stream layer.
+func (p *Port) Raft(entries EntriesHandler) *Streams {
 	s := &Streams{port: p, entries: entries, incoming: make(chan net.Conn), open: map[net.Conn]struct{}{}, idle: map[raft.ServerAddress]*entriesConn{}}
 	s.ctx, s.cancel = context.WithCancel(p.ctx)
 	p.mu.Lock()
@@ -90,15 +86,11 @@ func (s *Streams) dial(to raft.ServerAddress, timeout time.Duration, what purpos
 	if !known {
 		node, addr = "", string(to)
 	}
-	conn, _, err := s.port.dial(ctx, node, addr, what|withNotes)
-	noted := err == nil
-	if errors.Is(err, firn.ErrUnsupported) { // an older release
-		conn, _, err = s.port.dial(ctx, node, addr, what)
-	}
+	conn, _, err := s.port.dial(ctx, node, addr, what)
 	if err != nil {
 		return nil, err
 	}
-	out := &outgoing{Conn: conn, stallMax: s.port.opts.StallMax, noted: noted}
+	out := &outgoing{Conn: conn, stallMax: s.port.opts.StallMax}
 	out.closed = func() { s.untrack(out) }
 	if !s.track(out) {
 		_ = conn.Close()
@@ -110,15 +102,15 @@ func (s *Streams) dial(to raft.ServerAddress, timeout time.Duration, what purpos
 // hand passes an accepted connection to Raft, or serves one for entries. It returns
 // false if the stream layer does not take it.
 func (s *Streams) hand(raw, conn net.Conn, what purpose) bool {
-	in := &incoming{Conn: conn, stallMax: s.port.opts.StallMax, noted: what&withNotes != 0, resting: true}
+	in := &incoming{Conn: conn, stallMax: s.port.opts.StallMax, resting: true}
 	in.closed = func() {
 		s.untrack(in)
 		s.port.dismiss(raw)
 	}
-	if what.carriesEntries() && s.entries == nil || !s.track(in) {
+	if !s.track(in) {
 		return false
 	}
-	if what.carriesEntries() {
+	if what == purposeEntries {
 		s.answerEntries(in)
 		return true
 	}

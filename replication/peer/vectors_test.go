@@ -75,7 +75,7 @@ func (v vector) read() (says string, err error) {
 
 func vectors() []vector {
 	id := Identity{Cluster: firn.ID{1, 2, 3}, History: firn.ID{4, 5, 6}}
-	raft := frame(hello{purposeRaft, id, "n1", "n2"}.append(nil))
+	raft := frame(hello{1, id, "n1", "n2"}.append(nil))
 	call := callFrame(3, 1500, []byte("hello"))
 	change := func(b []byte, at int, to byte) []byte {
 		b = bytes.Clone(b)
@@ -98,8 +98,8 @@ func vectors() []vector {
 		{"a hello that is too long", "hello", []byte{1, 0xff, 0xff}},
 		{"a hello that is too short", "hello", []byte{1, 0, 3}},
 		{"a hello that is cut off", "hello", raft[:len(raft)-1]},
-		{"nobody says hello", "hello", frame(hello{purposeRaft, id, "", "n2"}.append(nil))},
-		{"a name that is too long", "hello", frame(hello{purposeRaft, id, strings.Repeat("n", 65), "n2"}.append(nil)[:100])},
+		{"nobody says hello", "hello", frame(hello{1, id, "", "n2"}.append(nil))},
+		{"a name that is too long", "hello", frame(hello{1, id, strings.Repeat("n", 65), "n2"}.append(nil)[:100])},
 		{"a welcome with bytes left over", "welcome", frame(append(welcome{nil, id, "n2"}.append(nil), 0))},
 		{"a call of 4 GiB", "request", []byte{1, 1, 0, 0, 0, 0, 0xff, 0xff, 0xff, 0xff}},
 		{"a call with a flipped bit", "request", change(call, 12, call[12]^1)},

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -17,10 +16,8 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/engine/command"
-	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/replication/peer/peertest"
 	"github.com/firndb/firn/server"
-	"github.com/firndb/firn/server/internal/service"
 	"github.com/firndb/firn/server/servertest"
 	"github.com/firndb/firn/server/wire"
 )
@@ -96,7 +93,7 @@ func TestALostMemberHoldsTheVersionOnlyAtTheMinimum(t *testing.T) {
 		u.stopAll()
 		succeeds(u.start("n1", "", nextRelease))(t)
 		u.wantVersion("n1", tooOld)
-		if warnings := u.status("n1").Warnings; !mentions(warnings, "once a majority is up. Start n2, n3") {
+		if warnings := u.status("n1").Warnings; !mentions(warnings, "Run this release on a majority") {
 			t.Errorf("a lone node warns of %q", warnings)
 		}
 		succeeds(u.start("n2", "", nextRelease))(t)
@@ -110,73 +107,72 @@ func TestALostMemberHoldsTheVersionOnlyAtTheMinimum(t *testing.T) {
 		}
 		u.stop("n3")
 		succeeds(u.start("n3", "", nextRelease))(t)
+		time.Sleep(10 * time.Second) // the leader's longest pause between attempts to reach a member
 		u.wantVersion("n3", nextRelease)
 	})
 }
 
-func TestBelowTheMinimumANodeServesOnlyItsOperator(t *testing.T) {
-	withReleases(t, []uint64{0, 0, tooOld}, func(t *testing.T, u *upgraded) {
-		ctx, db := t.Context(), u.dial("n1")
-		const cause = "too old: n3"
-		if s := u.status("n1"); s.Version != tooOld || s.Leader != "n3" || !mentions(s.Warnings, cause) {
-			t.Errorf("the status has version %d and the leader %s, and warns of %q", s.Version, s.Leader, s.Warnings)
+// An upgraded node takes no part until it has a majority of its own release.
+func TestAReleaseThatIsTooOldIsRefused(t *testing.T) {
+	withReleases(t, []uint64{tooOld, tooOld, tooOld}, func(t *testing.T, u *upgraded) {
+		leader := u.status("n1").Leader
+		followers := slices.DeleteFunc(slices.Clone(upgradedNames), func(id string) bool { return id == leader })
+		upgrade := func(id string, version uint64) {
+			u.stop(id)
+			succeeds(u.start(id, "", 0))(t)
+			u.wantVersion(id, version)
 		}
-		local := firn.Consistency{Local: true}
-		refusals := map[string]error{"ready": u.node("n1").Ready(ctx)}
-		_, refusals["an append in the process"] = u.node("n1").Store().Append(ctx, firn.To("a-1", firn.Any, firn.Draft{Type: "T"}))
-		_, _, refusals["a local read"] = u.node("n1").Store().Head(ctx, local)
-		_, refusals["an erasure"] = u.node("n1").Eraser().Erase(ctx, firn.EraseRequest{Stream: "a-1", DryRun: true})
-		_, refusals["a query"] = u.node("n1").Views().SQL(ctx, firn.SQLQuery{SQL: "SELECT 1", Consistency: local})
-		_, refusals["verify"] = db.Verify(ctx, "n1:7400", nil)
+		upgrade(followers[0], tooOld)
+		s := u.status(followers[0])
+		if s.Leader != "" || !mentions(s.Warnings, "node "+leader+" runs release") || !mentions(s.Warnings, "too old for a rolling upgrade") {
+			t.Errorf("the upgraded node has the leader %q, and warns of %q", s.Leader, s.Warnings)
+		}
+
+		upgrade(followers[1], command.VersionMin)
+		put(t, u.dial(followers[0]), "order-1")
+		<-u.node(leader).Failed()
+		if err := u.node(leader).Err(); !errors.Is(err, firn.ErrUnsupported) {
+			t.Errorf("the last old node ends with %v", err)
+		}
+	})
+}
+
+func TestBelowTheMinimumANodeServesOnlyItsOperator(t *testing.T) {
+	withReleases(t, []uint64{tooOld, tooOld, tooOld}, func(t *testing.T, u *upgraded) {
+		u.stopAll()
+		node := succeeds(u.start("n1", "", 0))(t)
+		u.wantVersion("n1", tooOld)
+		ctx, db, local := t.Context(), u.dial("n1"), firn.Consistency{Local: true}
+		refusals := map[string]error{}
+		_, refusals["an append in the process"] = node.Store().Append(ctx, firn.To("a-1", firn.Any, firn.Draft{Type: "T"}))
+		_, refusals["an append"] = db.Append(ctx, firn.To("a-1", firn.Any, firn.Draft{Type: "T"}))
+		_, _, refusals["the head"] = db.Head(ctx, local)
+		refusals["a read"] = nil
+		for _, err := range db.Read(ctx, firn.Query{All: true, Consistency: local}) {
+			refusals["a read"] = err
+		}
+		_, refusals["a state"] = db.State(ctx, firn.StateQuery{Stream: "a-1", Consistency: local})
+		_, refusals["a query"] = db.SQL(ctx, firn.SQLQuery{SQL: "SELECT 1", Consistency: local})
 		for call, err := range refusals {
-			if err == nil || !strings.Contains(err.Error(), "serves only firn status") {
+			if err == nil || !strings.Contains(err.Error(), "serves no data until the cluster version rises") {
 				t.Errorf("%s: %v", call, err)
 			}
 		}
-		err := db.Backup(ctx, "n1:7400", client.BackupOptions{}, func(_ client.Node, _ uint64, image io.Reader) error {
+		if node.Ready(ctx) == nil {
+			t.Error("the node is ready")
+		}
+
+		err := db.Backup(ctx, "n1:7400", client.BackupOptions{Local: true}, func(_ client.Node, _ uint64, image io.Reader) error {
 			_, err := io.Copy(io.Discard, image)
 			return err
 		})
 		if err != nil {
 			t.Errorf("a backup: %v", err)
 		}
-		for _, err := range db.Erasures(ctx, firn.Consistency{}) {
+		for _, err := range db.Erasures(ctx, local) {
 			t.Errorf("the erasures beside a backup: %v", err)
 		}
-
-		inner := u.node("n1").Store().(service.Store)
-		if leader := inner.Guard().OtherLeader(); leader != "" {
-			t.Errorf("the doors would pass calls on to %s", leader)
-		}
-		if err := inner.PurgeViews(ctx, 0); err != nil {
-			t.Errorf("a purge that the older leader asks for: %v", err)
-		}
-
-		if err := db.RemoveNode(ctx, "n3"); err != nil {
-			t.Fatal(err)
-		}
-		testenv.AwaitSuccess(t, "n1 serves", func() error { return u.node("n1").Ready(ctx) })
-		put(t, db, "order-1")
 	})
-}
-
-// A node whose store is damaged has no replica until a full copy arrives.
-func TestANodeWithoutAStorePassesCallsOnOnlyFromTheMinimum(t *testing.T) {
-	for _, version := range []uint64{tooOld, command.VersionMin} {
-		t.Run(strconv.FormatUint(version, 10), func(t *testing.T) {
-			withReleases(t, []uint64{0, 0, version}, func(t *testing.T, u *upgraded) {
-				follower := "n1"
-				if u.status("n1").Leader == follower {
-					follower = "n2"
-				}
-				inner := u.node(follower).Store().(service.Store)
-				inner.Use(nil)
-				if leader := inner.Guard().OtherLeader(); (leader == "") != (version == tooOld) {
-					t.Errorf("the doors would pass calls on to %q", leader)
-				}
-			})
-		})
-	}
 }
 
 func mentions(warnings []string, text string) bool {

@@ -12,8 +12,7 @@ import "github.com/firndb/firn"
 //	         checkpoint time or nil]
 //
 // The last eight fields of the query are left out if none of them is set. Match and mark need
-// FeatureTags. With mark, the answer to Read begins with Marks; see [firn.Query].Mark. A node of
-// Firn 0.5 skips the checkpoint's time.
+// FeatureTags. With mark, the answer to Read begins with Marks; see [firn.Query].Mark.
 type Read struct {
 	Query  firn.Query
 	Credit uint64 // bytes; see Credit

@@ -8,26 +8,20 @@ import (
 	"io/fs"
 	"os"
 	"path"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
 )
 
 // atAnyVersion has the code that runs below command.VersionMin.
-var atAnyVersion = []string{
-	"engine",                             // old logs replay under their own rules
-	"replication/internal/trust",         // a node replicates and votes beside older ones
-	"server/internal/service/version.go", // a member can be removed
-}
+const atAnyVersion = "engine" // old logs replay under their own rules
 
 // When a release raises command.VersionMin, this names the checks to delete.
 func TestNoNodeAsksForAVersionThatItAlwaysHas(t *testing.T) {
 	sources, files := os.DirFS(root), token.NewFileSet()
 	versions := clusterVersions(t)
 	err := fs.WalkDir(sources, ".", func(name string, d fs.DirEntry, err error) error {
-		isExempt := slices.ContainsFunc(atAnyVersion, func(exempt string) bool { return within(name, exempt) })
-		isExempt = isExempt && !within(name, "engine/group") // only a leader that serves runs groups
+		isExempt := within(name, atAnyVersion) && !within(name, "engine/group") // only a leader that serves runs groups
 		if err != nil || isExempt || path.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go") {
 			return err
 		}

@@ -4,7 +4,6 @@ package check_test
 
 import (
 	"fmt"
-	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -27,7 +26,6 @@ func TestUpgradeWithAllNodesStopped(t *testing.T) {
 		release := filepath.Join(os.Getenv("FIRN_OLDER_RELEASES"), dir.Name())
 		t.Run(dir.Name()+"/whole", func(t *testing.T) { upgradeWhole(t, release) })
 		t.Run(dir.Name()+"/one_lost", func(t *testing.T) { upgradeWithoutOne(t, release) })
-		t.Run(dir.Name()+"/too_early", func(t *testing.T) { upgradeOneTooEarly(t, release) })
 	}
 }
 
@@ -96,7 +94,6 @@ func (c *oldCluster) stopAndVerify(nodes ...int) {
 
 func upgradeWhole(t *testing.T, release string) {
 	c := startOld(t, release)
-	servertest.Firn(t, "", "backup", "create", t.TempDir(), "--addr", c.Addresses).Want(t, 0)
 	for i := range 3 {
 		if status, log := c.Stop(i); status != 0 {
 			t.Fatalf("node n%d has ended with status %d:\n%s", i+1, status, log)
@@ -104,7 +101,6 @@ func upgradeWhole(t *testing.T, release string) {
 	}
 	c.upgrade(0, 1, 2)
 	c.append(servertest.Binary(t), 3)
-	c.append(release, 3) // its client keeps working
 	c.wantAll()
 	c.stopAndVerify(0, 1, 2)
 }
@@ -128,29 +124,7 @@ func upgradeWithoutOne(t *testing.T, release string) {
 		}
 	}
 	servertest.Firn(t, "", "cluster", "remove", "n3", "--addr", c.Addresses).Want(t, 0)
-	c.append(release, 3)
+	c.append(servertest.Binary(t), 3)
 	c.wantAll(2)
 	c.stopAndVerify(0, 1)
-}
-
-// One node is upgraded while the others run. Below the minimum it must not pass an append on to their leader.
-func upgradeOneTooEarly(t *testing.T, release string) {
-	c := startOld(t, release)
-	want := http.StatusOK
-	if c.isTooOld() {
-		want = http.StatusServiceUnavailable
-	}
-	c.Stop(0)
-	c.upgrade(0)
-	c.append(release, 3) // the older ones keep serving
-	for _, route := range []string{"/v1/append?timeout=5s", "/streams/order-0?type=T"} {
-		answer, err := http.Post("http://"+c.HTTP(0)+route, "application/json", strings.NewReader(`{"events":[{"stream":"order-0","type":"T"}]}`))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer answer.Body.Close()
-		if answer.StatusCode/100 != want/100 {
-			t.Errorf("%s is answered with %s, want %d", route, answer.Status, want)
-		}
-	}
 }

@@ -57,15 +57,6 @@ func (d Disks) isRetired(id string, disk firn.ID) bool {
 	return !disk.IsZero() && slices.Contains(retired[:], disk)
 }
 
-// RecordsFromAnswer reports whether to record a member's first disk from its answer, and not only
-// from a question. That is for an older release, while the cluster looks new to both. It may vote
-// and then miss the cluster's id before it asks this node. Only the record then tells it from a node
-// of another cluster. Later answers prove too little: the others may refuse that disk.
-func (v *View) RecordsFromAnswer(r *Report) bool {
-	looksNew := !v.Identity.isKnown() && r.Term <= 1
-	return looksNew && !r.keepsIdentity() && v.IsMember(r.ID)
-}
-
 // HasWitnesses reports whether a majority of the voters has recorded this disk, and none refuses it.
 //
 // Two majorities may have only this node in common, and it does not remember an earlier disk. So

@@ -47,19 +47,14 @@ func (f Floor) Replaces(old Floor) bool {
 
 // LeadersFloor returns the floor from a leader that a majority has confirmed at an index.
 func LeadersFloor(r *Report, confirmed uint64) Floor {
-	f := Floor{IsKnown: true, Term: r.Term, Last: EntryID{confirmed, r.Term}}
-	if r.Last != nil {
-		f.Last.Index = max(f.Last.Index, r.Last.Index)
-	}
-	return f
+	return Floor{IsKnown: true, Term: r.Term, Last: EntryID{max(confirmed, r.Last.Index), r.Term}}
 }
 
 // MayLead returns the members that can be asked to prove that they lead.
 func (v *View) MayLead() (members []Member) {
 	return slices.DeleteFunc(v.others(), func(m Member) bool {
 		p := v.Peers[m.ID]
-		mayLead := p.Leads || p.Last == nil // an older release does not say
-		return !p.Up || !mayLead
+		return !p.Up || !p.Leads
 	})
 }
 
@@ -70,26 +65,24 @@ func (v *View) VotersFloor() Floor {
 	}
 	f := Floor{IsKnown: true}
 	for _, m := range v.others() {
-		if p := v.Peers[m.ID]; p.showsLog() && slices.Contains(p.Voters, m.ID) {
+		if p := v.Peers[m.ID]; p.Up && slices.Contains(p.Voters, m.ID) {
 			f.Term = max(f.Term, p.Term)
-			if f.Last.isBefore(*p.Last) {
-				f.Last = *p.Last
+			if f.Last.isBefore(p.Last) {
+				f.Last = p.Last
 			}
 		}
 	}
 	return f
 }
 
-func (p Peer) showsLog() bool { return p.Up && p.Last != nil }
-
-// unheardVoters returns the other voters that do not say where their logs end. They include those
+// unheardVoters returns the other voters that do not answer. They include those
 // that were added after this directory was copied, but not those that were removed. A voter that
 // conflicts keeps its entries to itself, so there is nothing to wait for.
 func (v *View) unheardVoters() (ids []string) {
 	var heard []Peer
 	var settled uint64 // lists from before this index are superseded
 	for _, m := range v.others() {
-		if p := v.Peers[m.ID]; p.showsLog() {
+		if p := v.Peers[m.ID]; p.Up {
 			heard = append(heard, p)
 			if p.Settled {
 				settled = max(settled, p.Tip.Index)
@@ -107,7 +100,7 @@ func (v *View) unheardVoters() (ids []string) {
 	}
 	slices.Sort(voters)
 	for _, id := range slices.Compact(voters) {
-		if id != v.ID && !v.Peers[id].showsLog() && !v.Met[id].Conflicts {
+		if id != v.ID && !v.Peers[id].Up && !v.Met[id].Conflicts {
 			ids = append(ids, id)
 		}
 	}

@@ -12,7 +12,7 @@ func TestVotersFloor(t *testing.T) {
 		{"all answer", func(*View) {}, ofAll},
 		{"the highest term and the newest log", func(v *View) {
 			v.changePeer("n2", func(p *Peer) { p.Term = 7 })
-			v.changePeer("n3", func(p *Peer) { p.Last = &EntryID{50, 5} })
+			v.changePeer("n3", func(p *Peer) { p.Last = EntryID{50, 5} })
 		}, Floor{true, 7, EntryID{50, 5}}},
 		{"one is down", func(v *View) { v.down("n3") }, Floor{}},
 		{"one conflicts", func(v *View) { v.down("n3"); v.changeMet("n3", func(s *Standing) { s.Conflicts = true }) }, ofAll},

@@ -15,7 +15,7 @@ import (
 type Image struct {
 	From  string
 	Last  EntryID
-	Terms Terms // of the sender; from Firn 0.5, only the last
+	Terms Terms // of the sender
 }
 
 // MayTakeImage reports whether the members have had their say about an image. One of them may

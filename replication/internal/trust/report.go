@@ -18,19 +18,20 @@ type Report struct {
 	Admitted bool    `json:"admitted,omitempty"` // and it is not outdated
 	Outdated string  `json:"outdated,omitempty"` // why it does not vote; see floor.go
 
-	// Only in an exchange, and not from a release before cluster version 6.
+	// Only in an exchange.
 	ClusterID firn.ID    `json:"cluster_id,omitzero"` // it may not be committed yet
 	History   firn.ID    `json:"history,omitzero"`
 	Start     Start      `json:"start,omitzero"`
 	Leads     bool       `json:"leads,omitempty"`
-	Last      *EntryID   `json:"last,omitempty"` // the end of its log
+	Last      EntryID    `json:"last"` // the end of its log
 	Tip       Tip        `json:"tip,omitzero"`
 	TermStart TermStart  `json:"term_start,omitzero"` // of its newest committed term
 	Incidents []Incident `json:"incidents,omitempty"`
 	Conflicts bool       `json:"conflicts,omitempty"` // with the node that is asked, which cannot see that itself
 	Checked   bool       `json:"checked,omitempty"`   // it has compared its directory with the receiver's sightings
 
-	SendsTerms bool `json:"sends_terms,omitempty"` // with each image; not from Firn 0.5
+	// For Firn 0.6: without this field, it takes an image whose terms it has lost.
+	SendsTerms bool `json:"sends_terms,omitempty"`
 }
 
 // Member is a node that belongs to the cluster.

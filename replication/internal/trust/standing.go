@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/testing/planted"
 )
 
@@ -21,22 +20,20 @@ const (
 // Standing is what the last report of a node has shown.
 type Standing struct {
 	Level   Level
-	Address string // its own peer address; "" for the first release
+	Address string // its own peer address
 	Process firn.ID
 	Disk    firn.ID
 	Start   Start
-	Term    TermStart
 	Heard   time.Time
 	Arrived time.Time // when it was first heard at Address, after another one
 
-	Conflicts  bool // see conflict.go
-	Leads      bool
-	SendsTerms bool
+	Conflicts bool // see conflict.go
+	Leads     bool
 }
 
 // StandingOf returns the standing of a node whose report has not been accepted yet.
 func StandingOf(r *Report, heard time.Time) Standing {
-	return Standing{Address: r.Peer, Process: r.Process, Disk: r.Disk, Start: r.Start, Term: r.TermStart, Heard: heard, Leads: r.Leads, SendsTerms: r.SendsTerms}
+	return Standing{Address: r.Peer, Process: r.Process, Disk: r.Disk, Start: r.Start, Heard: heard, Leads: r.Leads}
 }
 
 // After returns the standing that replaces an earlier one of the same node.
@@ -52,7 +49,7 @@ func (s Standing) After(before Standing) Standing {
 // MayRequest reports whether a request of Raft is accepted from the node, at the address that the
 // request names. Another address is that of a twin.
 func (s Standing) MayRequest(from string) bool {
-	return s.Level == Full && (s.Address == "" || s.Address == from)
+	return s.Level == Full && s.Address == from
 }
 
 // Level evaluates a node's cluster and disk. The handshake has compared the ids that both nodes
@@ -65,21 +62,13 @@ func (v *View) Level(r *Report) (Level, error) {
 	if why := v.Disks.Refusal(r.ID, r.Disk, v.IsAdmitted(r), m.Voter); isMember && why != "" {
 		return None, firn.Errorf(firn.ErrForbidden, "node %s is refused: %s", r.ID, why)
 	}
-	switch version := v.Identity.Version; {
+	switch {
 	case !isMember && v.Disks.isRetired(r.ID, r.Disk) && r.Tip.Index <= v.Committed:
 		return Follower, nil // it was removed, and may not know
 	case !v.Identity.isKnown() || v.ShowsCluster(r):
 		return Full, nil
-	case r.keepsIdentity():
-		return Follower, nil
-	case r.Admitted && r.Term > 1 && v.Disks.Recorded[r.ID] != r.Disk:
-		return None, firn.Errorf(firn.ErrForbidden, "node %s shows no cluster id, and has followed a leader on a disk that this cluster has never seen. "+
-			"Keep its directory, which may have another cluster's events; upgrade it to see which", r.ID)
-	case version < command.VersionKnownIdentity: // after a crash, an older release needs a leader to learn its id again
-		return Full, nil
-	default:
-		return None, firn.Errorf(firn.ErrForbidden, "node %s runs a release from before cluster version %d, and shows no cluster id", r.ID, version)
 	}
+	return Follower, nil
 }
 
 // IsLate reports whether a report is from before the node learnt the cluster's id, and must not
@@ -96,17 +85,8 @@ func (v *View) IsStray(r *Report) bool {
 	return known.Up && known.Peer != r.Peer
 }
 
-// keepsIdentity reports whether a node's release shows its cluster's id after a crash too.
-func (r *Report) keepsIdentity() bool {
-	return r.Knows >= command.VersionKnownIdentity && r.Last != nil
-}
-
-// ShowsCluster reports whether a node is of this node's cluster and history. An older release shows
-// its ids only in the handshake, and only once it has applied them.
+// ShowsCluster reports whether a node is of this node's cluster and history.
 func (v *View) ShowsCluster(r *Report) bool {
-	if r.Last == nil {
-		return r.Applied > 0
-	}
 	return r.ClusterID == v.Identity.Cluster && r.History == v.Identity.History
 }
 

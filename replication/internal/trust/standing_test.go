@@ -9,7 +9,6 @@ import (
 func TestLevel(t *testing.T) {
 	other := firn.ID{'x'}
 	noCluster := func(r *Report) { r.ClusterID, r.History = firn.ID{}, firn.ID{} }
-	oldAfterCrash := func(r *Report) { noCluster(r); r.Last, r.Applied, r.Knows = nil, 0, 5 }
 	for _, c := range []struct {
 		name   string
 		change func(*View, *Report)
@@ -26,9 +25,6 @@ func TestLevel(t *testing.T) {
 		{"a replaced disk", func(v *View, r *Report) { r.Disk, v.Disks.Retired["n2"] = other, Retired{}.With(other) }, None, "was replaced"},
 		{"a removed member", func(v *View, r *Report) { r.ID, v.Disks.Retired["n4"] = "n4", Retired{}.With(r.Disk) }, Follower, ""},
 		{"a leader that has joined meanwhile", func(_ *View, r *Report) { r.ID = "n4" }, Full, ""},
-		{"an older release, in time", func(v *View, r *Report) { oldAfterCrash(r); v.Identity.Version = 5 }, Full, ""},
-		{"an older release, too late", func(_ *View, r *Report) { oldAfterCrash(r) }, None, "shows no cluster id"},
-		{"an older release on an unknown disk", func(_ *View, r *Report) { oldAfterCrash(r); r.ID = "n4" }, None, "has never seen"},
 	} {
 		v, r := healthyView(), healthy("n2")
 		c.change(v, r)
@@ -45,7 +41,6 @@ func TestRequestsComeFromTheAddressThatWasMet(t *testing.T) {
 		want     bool
 	}{
 		{Standing{Level: Full, Address: "a:1"}, true},
-		{Standing{Level: Full}, true},
 		{Standing{Level: Full, Address: "twin:1"}, false},
 		{Standing{Level: Follower, Address: "a:1"}, false},
 	} {

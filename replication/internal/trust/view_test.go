@@ -22,7 +22,7 @@ func healthy(id string) *Report {
 	last := EntryID{50, 4}
 	return &Report{
 		ID: id, Peer: id + ":1", Knows: command.VersionNow, Term: 4, Applied: 50, Disk: diskOf(id), Process: firn.ID{9}, Admitted: true,
-		ClusterID: ours.Cluster, History: ours.History, Start: Start{3, 33}, Last: &last, Tip: Tip{EntryID: last},
+		ClusterID: ours.Cluster, History: ours.History, Start: Start{3, 33}, Last: last, Tip: Tip{EntryID: last},
 	}
 }
 

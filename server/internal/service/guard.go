@@ -17,10 +17,7 @@ import (
 // For a linearizable call, the rights are checked after this node has applied
 // everything that was acknowledged before. So a user who was just removed is
 // refused at once, on every node.
-type Guard struct {
-	s          *Service
-	anyVersion bool // see [Guard.atAnyVersion]
-}
+type Guard struct{ s *Service }
 
 // Guard returns the service for the doors.
 func (s *Service) Guard() Guard { return Guard{s: s} }
@@ -49,9 +46,6 @@ func (g Guard) resolve(ctx context.Context) (who principal, err error) {
 		return who, err
 	}
 	if err := g.s.checkJoined(ctx, caller); err != nil {
-		return who, err
-	}
-	if err := g.checkVersion(ctx); err != nil {
 		return who, err
 	}
 	who.caller = caller

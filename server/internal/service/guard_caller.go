@@ -58,7 +58,7 @@ func (g Guard) Authenticate(ctx context.Context) error {
 			}
 		}
 	}
-	who, err := g.atAnyVersion().identify(ctx)
+	who, err := g.identify(ctx)
 	if err != nil || who.Name == "" {
 		return err
 	}
@@ -85,7 +85,7 @@ func (g Guard) Connections(ctx context.Context) iter.Seq2[wire.Connection, error
 
 // WhoAmI describes the caller as this node knows it. It needs no leader.
 func (g Guard) WhoAmI(ctx context.Context) (firn.Caller, error) {
-	who, err := g.atAnyVersion().identify(ctx)
+	who, err := g.identify(ctx)
 	if err != nil {
 		return firn.Caller{}, err
 	}
@@ -95,7 +95,7 @@ func (g Guard) WhoAmI(ctx context.Context) (firn.Caller, error) {
 // Allowed reports whether the caller has a right on a stream; "": on any stream, or on
 // the store. It is for pages that hide what would be refused, and logs no missing right.
 func (g Guard) Allowed(ctx context.Context, right firn.Rights, stream string) bool {
-	who, err := g.atAnyVersion().identify(ctx)
+	who, err := g.identify(ctx)
 	return err == nil && who.Require(right, "", stream) == nil
 }
 
@@ -111,6 +111,6 @@ func (g Guard) Administer(ctx context.Context, doing string) (actor string, err 
 // SeeFigures returns an error if the caller may not see statistics of the whole
 // store.
 func (g Guard) SeeFigures(ctx context.Context) error {
-	_, err := g.atAnyVersion().require(ctx, firn.RightMetrics, "see the statistics of the whole store", "")
+	_, err := g.require(ctx, firn.RightMetrics, "see the statistics of the whole store", "")
 	return err
 }

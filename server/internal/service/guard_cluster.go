@@ -12,7 +12,6 @@ import (
 
 // Status returns the cluster's status, as this node sees it.
 func (g Guard) Status(ctx context.Context) (wire.ClusterStatus, error) {
-	g = g.atAnyVersion()
 	if err := g.Authenticate(ctx); err != nil {
 		return wire.ClusterStatus{}, err
 	}
@@ -82,7 +81,7 @@ func (g Guard) Addresses(door string) map[string]string {
 // PromoteNode gives a member a vote. With force it does so even if that costs the quorum.
 func (g Guard) PromoteNode(ctx context.Context, id string, force bool) error {
 	return g.changeMembers(ctx, forced("promote", force), id, func(r *replication.Node) error {
-		return r.PromoteWith(ctx, id, replication.VoterChange{Force: force})
+		return r.Promote(ctx, id, replication.VoterChange{Force: force})
 	})
 }
 

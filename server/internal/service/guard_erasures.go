@@ -83,7 +83,6 @@ func (who principal) seesAllErasures() bool {
 // Erasures is [firn.Eraser.Erasures]. A caller who may erase only some streams gets the erasures
 // that it could have made.
 func (g Guard) Erasures(ctx context.Context, c firn.Consistency) iter.Seq2[firn.Erasure, error] {
-	g = g.atAnyVersion() // a backup keeps the list beside it
 	who, err := g.identifyAt(ctx, &c)
 	if err != nil {
 		return failed[firn.Erasure](err)

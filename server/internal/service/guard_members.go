@@ -67,7 +67,7 @@ func (g Guard) requireAddNode(ctx context.Context, id string) (actor string, err
 
 // RemoveNode removes a member. With force it does so even if that costs the quorum.
 func (g Guard) RemoveNode(ctx context.Context, id string, force bool) error {
-	who, err := g.atAnyVersion().require(ctx, firn.RightOperate, "remove a node", "")
+	who, err := g.require(ctx, firn.RightOperate, "remove a node", "")
 	if err != nil {
 		return err
 	}
@@ -78,7 +78,7 @@ func (g Guard) RemoveNode(ctx context.Context, id string, force bool) error {
 	return g.applyToMembers(who, forced("remove", force), id, func(r *replication.Node) error {
 		// First, because a leader that has removed itself can record nothing.
 		record := func() error { return g.s.recordRemoval(ctx, who.Name, id, true) }
-		return r.RemoveWith(ctx, id, replication.VoterChange{Force: force, Checked: record})
+		return r.Remove(ctx, id, replication.VoterChange{Force: force, Checked: record})
 	})
 }
 
@@ -94,15 +94,9 @@ func (s *Service) recordRemoval(ctx context.Context, actor, id string, removed b
 	if !s.options.Access.Certificates {
 		return nil
 	}
-	r, err := s.opened()
+	r, err := s.current()
 	if err != nil {
 		return err
-	}
-	if !r.hasRemovals() {
-		if removed {
-			s.options.Logger.Warn("before cluster version 3 a removed node can add itself again; revoke its certificate", "member", id)
-		}
-		return nil
 	}
 	item := &command.Define{Actor: []byte(actor), ID: firn.NewID(), Class: command.ClassRemoval, Name: []byte(id), Expect: firn.Any}
 	if removed {

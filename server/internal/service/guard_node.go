@@ -60,7 +60,7 @@ func (g Guard) VerifyArchive(ctx context.Context, progress func(done, total uint
 // this node has applied. Close the image to free its disk space. read is called from
 // another goroutine with the number of bytes read so far, also of omitted files.
 func (g Guard) Backup(ctx context.Context, m *wire.Backup, read func(bytes uint64)) (size uint64, image io.ReadCloser, err error) {
-	who, err := g.atAnyVersion().identifyAt(ctx, &firn.Consistency{Local: m.Local})
+	who, err := g.identifyAt(ctx, &firn.Consistency{Local: m.Local})
 	if err == nil {
 		err = g.refused(who, who.Require(firn.RightBackup, "take a backup", ""))
 	}

@@ -6,9 +6,9 @@ import (
 	"github.com/firndb/firn/engine/command"
 )
 
-// A node serves only at command.VersionMin or above, so the service never asks for a version up to
-// that, except in this file. Below it, [Service.current] has no replica, a [Guard] refuses its callers,
-// and the leader's tasks and the views wait.
+// A node serves data only at command.VersionMin or above, so the service never asks for a version up to
+// that. Below it, [Service.current] has no replica, and the leader's tasks and the views wait. The status
+// and backups need no version.
 
 // checkVersion returns an error if the replica must not serve.
 func (r *Replica) checkVersion() error {
@@ -16,22 +16,6 @@ func (r *Replica) checkVersion() error {
 		return nil
 	}
 	return r.Log.CheckVersion()
-}
-
-// atAnyVersion returns a guard that does not refuse its callers below command.VersionMin. It is for
-// what an operator needs there: the status, backups, and the removal of a member.
-func (g Guard) atAnyVersion() Guard { return Guard{s: g.s, anyVersion: true} }
-
-// checkVersion gives a node that only lags a moment to catch up.
-func (g Guard) checkVersion(ctx context.Context) error {
-	r := g.s.replica.Load()
-	if g.anyVersion || r == nil || r.checkVersion() == nil {
-		return nil
-	}
-	limited, cancel := context.WithTimeout(ctx, joiningWait)
-	defer cancel()
-	_ = r.Log.ReadIndex(limited) // if it fails, the check says why
-	return r.checkVersion()
 }
 
 // awaitVersion returns once the replica may serve.
@@ -52,6 +36,3 @@ func (r *Replica) awaitVersion(ctx context.Context) error {
 func (r *Replica) beginServing() {
 	r.begun.Do(func() { r.firstHead, _ = r.Engine.Head() })
 }
-
-// hasRemovals reports whether the log can record that a node was removed.
-func (r *Replica) hasRemovals() bool { return r.Engine.ClusterVersion() >= command.Version3 }

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -82,15 +81,6 @@ func (s *Service) ViewStatus() []firn.View {
 // PurgeViews is [views.Views.Purge]. A node whose views do not run removes those that it once had.
 func (s *Service) PurgeViews(ctx context.Context, through firn.Position) error {
 	if s.options.Views.Off {
-		return s.removeViewFiles()
-	}
-	if r := s.replica.Load(); r != nil && r.checkVersion() != nil { // a leader with an older release is asking
-		limited, cancel := context.WithTimeout(ctx, time.Second) // the views keep the lock if they have just started
-		defer cancel()
-		if err := s.keepingViews.lock(limited); err != nil {
-			return err
-		}
-		defer s.keepingViews.unlock()
 		return s.removeViewFiles()
 	}
 	v, err := s.currentViews()
