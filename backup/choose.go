@@ -16,16 +16,12 @@ type Chosen struct {
 // Choose returns the backups from which a store can be restored as of a
 // position or a moment. It uses the backups that share their history with the
 // backup called name, or for "" with the newest one. If a name is given, that
-// backup is the one to cut.
+// backup is the one to cut. If history is given, only the history whose id
+// begins with it is considered.
 //
 // Errors: ErrNotFound if the point is after all backups, ErrInvalid for a point
 // of another kind.
-func (p *Place) Choose(at firn.Point, name string) (Chosen, error) {
-	return p.ChooseIn("", at, name)
-}
-
-// ChooseIn is like Choose, in the history whose id begins with some text.
-func (p *Place) ChooseIn(history string, at firn.Point, name string) (Chosen, error) {
+func (p *Place) Choose(history string, at firn.Point, name string) (Chosen, error) {
 	if at.Kind() != firn.PointPosition && at.Kind() != firn.PointMoment {
 		return Chosen{}, firn.Errorf(firn.ErrInvalid, "cannot restore as of %v; use a position or a time", at)
 	}

@@ -61,7 +61,7 @@ func TestChoose(t *testing.T) {
 		{firn.MomentPoint(at(2)), "late", "", ""},
 		{firn.MomentPoint(at(1)), "local", "local", "late"},
 	} {
-		chosen, err := place.Choose(c.at, c.name)
+		chosen, err := place.Choose("", c.at, c.name)
 		cut, before := "", ""
 		if chosen.Cut != nil {
 			cut = chosen.Cut.Name
@@ -73,7 +73,7 @@ func TestChoose(t *testing.T) {
 			t.Errorf("as of %v, named %q: %q is cut, %q is from before (%v); want %q and %q", c.at, c.name, cut, before, err, c.cut, c.before)
 		}
 	}
-	if _, err := place.Choose(firn.EndPoint(), ""); err == nil {
+	if _, err := place.Choose("", firn.EndPoint(), ""); err == nil {
 		t.Error("a store is restored as of the end")
 	}
 }

@@ -190,7 +190,7 @@ func TestHangingReadShowsNoProgress(t *testing.T) {
 	e.DiskProgress() // ends the period in which the read began
 	steps, disk := e.Progress(), e.DiskProgress()
 	for range 3 {
-		if _, err := e.Schedule("none"); err == nil {
+		if _, err := e.Schedule(engine.ScheduleCaller{}, "none"); err == nil {
 			t.Error("a schedule was found")
 		}
 		if e.Progress() != steps || e.DiskProgress() != disk {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/cron"
+	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
 	"github.com/firndb/firn/internal/testing/testenv"
 )
@@ -80,7 +81,7 @@ func TestRandomSchedules(t *testing.T) {
 		status.Now = s.now
 		same("status", outcome(status, err), outcome(model.ScheduleStatus(ctx)))
 		key := g.key()
-		same(key, outcome(s.Engine().Schedule(key)), outcome(model.Schedule(ctx, key)))
+		same(key, outcome(s.Engine().Schedule(engine.ScheduleCaller{}, key)), outcome(model.Schedule(ctx, key)))
 		info, _ := model.Schedule(ctx, key)
 		q := g.query(s.now, info.Cursor())
 		same(q, outcomes(s.Engine().Schedules(ctx, q, nil)), outcomes(model.Schedules(ctx, q)))

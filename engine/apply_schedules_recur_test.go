@@ -12,6 +12,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/enginetest"
 	"github.com/firndb/firn/engine/enginetest/vector"
 )
 
@@ -80,7 +81,7 @@ func TestNoOccurrenceFiresTwiceOrIsLost(t *testing.T) {
 	s.wantRefusal(firn.ErrInvalid, s.item(byOldClient))
 
 	s.now = s.now.AddDate(0, 0, 1)
-	refused, err := s.Engine().Due(s.now, func(*engine.DueSchedule) *firn.Error { return firn.Errorf(firn.ErrForbidden, "no") })
+	refused, err := enginetest.Due(s.Engine(), s.now, func(*engine.DueSchedule) *firn.Error { return firn.Errorf(firn.ErrForbidden, "no") })
 	s.must(err)
 	s.Apply(refused)
 	s.now = s.now.AddDate(0, 0, 1)

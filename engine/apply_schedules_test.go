@@ -52,13 +52,13 @@ func (s *scheduling) item(writes ...firn.Write) *command.Append {
 }
 
 func (s *scheduling) due() *command.Fire {
-	fire, err := s.Engine().Due(s.now, func(*engine.DueSchedule) *firn.Error { return nil })
+	fire, err := enginetest.Due(s.Engine(), s.now, func(*engine.DueSchedule) *firn.Error { return nil })
 	s.must(err)
 	return fire
 }
 
 func (s *scheduling) show(key string) firn.ScheduleInfo {
-	info, err := s.Engine().Schedule(key)
+	info, err := s.Engine().Schedule(engine.ScheduleCaller{}, key)
 	s.must(err)
 	return info
 }
@@ -204,7 +204,7 @@ func TestPurgeErasesSchedules(t *testing.T) {
 	s.must(err)
 	index, _ := restored.Applied()
 	(&stepper{t, restored, index}).apply(s.now.UnixMicro(), command.AppendItem(nil, fire))
-	if a, err := restored.Schedule("a"); err != nil || a.Reason.Kind != firn.ErrDeleted {
+	if a, err := restored.Schedule(engine.ScheduleCaller{}, "a"); err != nil || a.Reason.Kind != firn.ErrDeleted {
 		t.Errorf("a restored schedule without its events is %+v (%v)", a, err)
 	}
 }

@@ -228,7 +228,7 @@ func TestCutKeepsEarlierMatches(t *testing.T) {
 		s.must(err)
 		index, _ := restored.Applied()
 		(&stepper{t, restored, index}).apply(s.now.UnixMicro(), command.AppendItem(nil, fire))
-		if info, err := restored.Schedule("k"); err != nil || info.State != want {
+		if info, err := restored.Schedule(engine.ScheduleCaller{}, "k"); err != nil || info.State != want {
 			t.Errorf("restored to %d, the schedule is %v (%v), want %v", to, info.State, err, want)
 		}
 	}

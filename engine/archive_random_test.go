@@ -210,7 +210,7 @@ func (r *archiveRun) step() {
 		r.both(r.waiting, r.found)
 		r.waiting = nil
 	}
-	fire, err := r.plain.Due(r.now, func(*engine.DueSchedule) *firn.Error { return nil })
+	fire, err := enginetest.Due(r.plain.Engine, r.now, func(*engine.DueSchedule) *firn.Error { return nil })
 	if r.plain.must(err); fire != nil {
 		r.both(fire, nil)
 	}

@@ -142,7 +142,7 @@ func TestFiringNeedsAVerdictOnItsWrites(t *testing.T) {
 		}
 		s.want(s.Apply(&command.Append{Writes: writes}), "ok")
 	}
-	fire, err := s.Engine().Due(time.Now(), func(*engine.DueSchedule) *firn.Error { return nil })
+	fire, err := enginetest.Due(s.Engine(), time.Now(), func(*engine.DueSchedule) *firn.Error { return nil })
 	if err != nil || len(fire.Firings) != 2 {
 		t.Fatal(fire, err)
 	}
@@ -162,7 +162,7 @@ func TestFiringNeedsAVerdictOnItsWrites(t *testing.T) {
 	if len(ended) != 2 || ended[0].State != firn.ScheduleFailed || ended[1].State != firn.ScheduleFired {
 		t.Fatalf("these have ended: %+v", ended)
 	}
-	if info, err := s.Engine().Schedule("first"); err != nil || !strings.Contains(info.Reason.Message, "the leader's text") {
+	if info, err := s.Engine().Schedule(engine.ScheduleCaller{}, "first"); err != nil || !strings.Contains(info.Reason.Message, "the leader's text") {
 		t.Errorf("the failed schedule is %+v, %v", info, err)
 	}
 }

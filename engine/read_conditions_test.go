@@ -409,7 +409,7 @@ func (r *clearingRun) step() {
 	for range 10 {
 		items = append(items, r.conditional())
 	}
-	fire, err := r.plain.Due(r.now, func(*engine.DueSchedule) *firn.Error { return nil })
+	fire, err := enginetest.Due(r.plain.Engine, r.now, func(*engine.DueSchedule) *firn.Error { return nil })
 	if r.plain.must(err); fire != nil {
 		items = append(items, fire)
 	}

@@ -21,7 +21,7 @@ func IsStale(err error) bool { return command.IsStale(err) }
 // the item itself if that is nothing. now is the clock that dates entries. refusal is what the last
 // attempt has got, or nil. The index of tags is local, so only candidates are fetched.
 //
-// It may leave schedules out of a Fire. Those for which the bucket fails, [Engine.Due] passes over
+// It may leave schedules out of a Fire. Those for which the bucket fails, [FiringPicker.Pick] passes over
 // for some seconds.
 func (e *Engine) SearchArchive(ctx context.Context, item command.Item, now time.Time, refusal error) (command.Item, error) {
 	state := e.store.State()
@@ -85,7 +85,7 @@ func (s *archiveSearch) compare(item *command.Append, positions []firn.Position)
 		}
 	}
 	for _, p := range positions {
-		stored, err := s.engine.RecordAtContext(s.ctx, p)
+		stored, err := s.engine.RecordAt(s.ctx, p)
 		if errors.Is(err, firn.ErrNotFound) { // it is gone since, and Apply will not ask
 			continue
 		} else if err != nil {

@@ -13,28 +13,6 @@ import (
 // DueSchedule is a pending schedule whose time has come.
 type DueSchedule = schedules.Due
 
-// Due returns the command that fires the first schedules that are due at a time, or nil
-// if there are none. refuse returns why one must not be appended under the definitions
-// in force, or nil. One that decides by derived tags waits until their rules are in force,
-// and one that needs the archive until that can be read. So do later ones that conflict with it.
-func (e *Engine) Due(now time.Time, refuse func(*DueSchedule) *firn.Error) (*command.Fire, error) {
-	return e.DueExcept(now, func([]command.Write) bool { return false }, refuse)
-}
-
-// DueExcept is like Due, and also passes over the schedules whose writes have to wait.
-func (e *Engine) DueExcept(now time.Time, waits func([]command.Write) bool, refuse func(*DueSchedule) *firn.Error) (*command.Fire, error) {
-	picked, err := e.NewFiringPicker(FireSingly).Pick(now, func(writes []command.Write) FiringPace {
-		if waits(writes) {
-			return FiringStalled
-		}
-		return FiringQuick
-	})
-	if len(picked.Batches) == 0 || err != nil {
-		return nil, err
-	}
-	return picked.Batches[0].Fire(refuse), nil
-}
-
 type (
 	// FiringOrder says which due schedules may pass others.
 	FiringOrder = firing.Order

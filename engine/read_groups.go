@@ -14,7 +14,6 @@ import (
 const (
 	GroupsMax      = groups.Max       // groups that exist at the same time
 	GroupOpenMax   = groups.OpenMax   // events that one group has neither settled nor set aside
-	GroupAsidesMax = groups.AsidesMax // removed by one step, and added by one step
 	GroupReasonMax = groups.ReasonMax // bytes
 )
 

@@ -9,8 +9,9 @@ import (
 	"github.com/firndb/firn/engine/record"
 )
 
-// RecordAtContext is [Engine.RecordAt], which waits for the archive only as long as ctx lasts.
-func (e *Engine) RecordAtContext(ctx context.Context, p firn.Position) (record.Stored, error) {
+// RecordAt returns the record at a position, even if readers can no longer see it. It waits for the
+// archive only as long as ctx lasts. The caller may keep the bytes. ErrNotFound: the event was removed.
+func (e *Engine) RecordAt(ctx context.Context, p firn.Position) (record.Stored, error) {
 	var stored record.Stored
 	err := e.store.WithReader(ctx, e.store.State(), func(l *lookup.Reader) (err error) {
 		l.LastChunk = &e.lastChunk
@@ -33,12 +34,6 @@ func (e *Engine) recordAt(ctx context.Context, l *lookup.Reader, p firn.Position
 	}
 	stored, err := e.store.CurrentRecord(ctx, found.Stream, p, found.Stored)
 	return record.Stored{Stream: found.Stream, Position: p, Bytes: stored}, err
-}
-
-// RecordAt returns the record at a position, even if readers can no longer see
-// it. The caller may keep the bytes. ErrNotFound: the event was removed.
-func (e *Engine) RecordAt(p firn.Position) (record.Stored, error) {
-	return e.RecordAtContext(context.Background(), p)
 }
 
 // TimeAt returns the time of the event at a position, even if the event was

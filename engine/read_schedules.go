@@ -15,13 +15,8 @@ import (
 // ScheduleCaller is the user who names a schedule. The zero value sees all schedules.
 type ScheduleCaller = schedules.Caller
 
-// Schedule is [firn.Scheduler].Schedule.
-func (e *Engine) Schedule(key string) (firn.ScheduleInfo, error) {
-	return e.ScheduleFor(ScheduleCaller{}, key)
-}
-
-// ScheduleFor is like Schedule, among the schedules that a caller sees.
-func (e *Engine) ScheduleFor(c ScheduleCaller, key string) (info firn.ScheduleInfo, err error) {
+// Schedule is [firn.Scheduler].Schedule, among the schedules that a caller sees. The zero caller sees all.
+func (e *Engine) Schedule(c ScheduleCaller, key string) (info firn.ScheduleInfo, err error) {
 	if err := firn.CheckScheduleKey(key); err != nil {
 		return info, err
 	}

@@ -84,7 +84,7 @@ func hashesOfFirstEvent(t *testing.T, e *engine.Engine) map[string][]byte {
 			t.Fatal(err)
 		}
 	}
-	r, err := e.RecordAt(1)
+	r, err := e.RecordAt(t.Context(), 1)
 	must(err)
 	node, _, err := record.ParseNode(r.Stream, r.Bytes)
 	must(err)

@@ -97,10 +97,10 @@ func ReadGroups(fs vfs.FS, dir string) (*Groups, error) {
 
 // ForgetErasedReasons takes from the groups of an older copy what consumers said about events that
 // this store has erased or removed since. [Cut] would bring that back, and no purge would find it.
-func (e *Engine) ForgetErasedReasons(g *Groups) error {
+func (e *Engine) ForgetErasedReasons(ctx context.Context, g *Groups) error {
 	var decoder record.Decoder
 	return g.ForgetReasons(func(p firn.Position) (bool, error) {
-		stored, err := e.RecordAt(p)
+		stored, err := e.RecordAt(ctx, p)
 		if errors.Is(err, firn.ErrNotFound) {
 			return true, nil
 		} else if err != nil {

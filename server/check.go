@@ -16,14 +16,9 @@ import (
 
 // Check returns a configuration with its defaults, or what is wrong with it. It reads the
 // certificates, the issuers and the bucket's key. It opens neither the data directory nor a port, so
-// it works beside a running node, and [Start] can still fail on those.
-func Check(c Config) (Config, error) {
-	c, _, err := CheckWithWarnings(c)
-	return c, err
-}
-
-// CheckWithWarnings is like [Check], and also returns what is allowed but risky in the issuers file.
-func CheckWithWarnings(c Config) (_ Config, warnings []string, err error) {
+// it works beside a running node, and [Start] can still fail on those. The warnings say what is
+// allowed but risky in the issuers file.
+func Check(c Config) (_ Config, warnings []string, err error) {
 	if err := c.check(); err != nil {
 		return c, nil, err
 	}

@@ -250,7 +250,7 @@ func cutBack(ctx context.Context, fs vfs.FS, d *dataDir, o *RestoreOptions) (rec
 		then, err = groupsBefore(fs, d.sub(target.Before), o.Before)
 	}
 	if err == nil && then != nil && len(recorded.made) > 0 {
-		err = e.ForgetErasedReasons(then)
+		err = e.ForgetErasedReasons(ctx, then)
 	}
 	hasArchive := len(e.ArchivedObjects()) > 0
 	if err = errors.Join(err, e.Close()); err == nil && hasArchive { // only local layers can be cut

@@ -39,7 +39,7 @@ func BenchmarkApply(b *testing.B) {
 		{"merge", `{"*": merge}`},
 	} {
 		b.Run(c.name, func(b *testing.B) {
-			fold, err := snapshot.Parse([]byte("{fold: permits, category: permit, numbers: decimal, initial: {steps: 0, sent: null}, on: " + c.on + "}"))
+			fold, err := snapshot.Parse([]byte("{fold: permits, category: permit, numbers: decimal, initial: {steps: 0, sent: null}, on: "+c.on+"}"), firn.BinaryNumbers)
 			if err != nil {
 				b.Fatal(err)
 			}

@@ -34,7 +34,7 @@ func TestCertainRefusalIgnoresWhatAStateCanChange(t *testing.T) {
 		{`ignore`, `$event.revision > 3`, `{}`, ""},
 	} {
 		text := fmt.Sprintf("fold: f\ncategory: a\nnumbers: decimal\ninitial: {balance: 0, holds: {}}\non: {T: %q, U: ignore}\nconstraints: {c: %q, other: {types: U, check: 'false'}}", c.rule, c.constraint)
-		fold, err := snapshot.Parse([]byte(text))
+		fold, err := snapshot.Parse([]byte(text), firn.BinaryNumbers)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -29,7 +30,7 @@ constraints:
 
 func decimalFold(t testing.TB, text string) *snapshot.Declared {
 	t.Helper()
-	fold, err := snapshot.ParseWith([]byte(text), firn.DecimalNumbers)
+	fold, err := snapshot.Parse([]byte(text), firn.DecimalNumbers)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -58,7 +59,7 @@ func outcome(t *testing.T, fold *snapshot.Declared, state string, e *firn.Event)
 
 func TestAConstraintWithTypes(t *testing.T) {
 	fold := decimalFold(t, accountFold+"  small: {types: [Debited], check: $event.data.amount < 5}\n")
-	if again := decimalFold(t, string(fold.JSON())); !again.HasConstraint(fold, fold.Constraints()[2]) {
+	if again := decimalFold(t, string(fold.JSON())); !slices.Equal(again.ConstraintTypes("small"), []string{"Debited"}) {
 		t.Errorf("%s loses the constraint's types", fold.JSON())
 	}
 	renamed := newEvent("Withdrawn", `{"amount":5}`)
@@ -156,7 +157,7 @@ func TestCheckDoesNotBlameTheEventForOtherErrors(t *testing.T) {
 			t.Errorf("for a corrupt state: %v", err)
 		}
 	}
-	binary, err := snapshot.Parse([]byte(accountFold))
+	binary, err := snapshot.Parse([]byte(accountFold), firn.BinaryNumbers)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -249,7 +250,7 @@ func TestFaultsInConstraints(t *testing.T) {
 		`on: {A: ".a = [$event.revision, $event.actor, $event.id, $event.occurred]"}, constraints: {c: $event.tags != null}`: "",
 		`on: {A: .a = $event.tags}, constraints: {c: .a}`:                                                                    "the rule for A: it reads $event.tags",
 	} {
-		_, err := snapshot.Parse([]byte("{fold: f, category: a, " + rest + "}"))
+		_, err := snapshot.Parse([]byte("{fold: f, category: a, "+rest+"}"), firn.BinaryNumbers)
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%.80s: %v, want %q", rest, err, want)
 		}

@@ -67,11 +67,6 @@ func (d *Declared) ConstraintTypes(name string) []string {
 	return nil
 }
 
-// HasConstraint reports whether the fold has the same constraint as another, for the same types.
-func (d *Declared) HasConstraint(other *Declared, c Constraint) bool {
-	return slices.Contains(d.Constraints(), c) && slices.Equal(d.ConstraintTypes(c.Name), other.ConstraintTypes(c.Name))
-}
-
 func (d *Declared) parsePermanent(r *strictyaml.Reader, n *strictyaml.Node) {
 	value, ok := r.JSON(n, 1)
 	if d.permanent = string(value) == "true"; ok && !d.permanent && string(value) != "false" {

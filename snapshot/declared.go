@@ -37,8 +37,6 @@ type rule struct {
 	text    string      // "merge", "ignore", "fail", or a jq expression
 	program *jq.Program // nil if text is "merge", "ignore" or "fail"
 
-	version5 *jq.Program // program as cluster version 5 runs it
-
 	// Only in a fold with constraints.
 	strict *jq.Program // program as it runs for a new event
 	event  *jq.Reach   // what it and the constraints see of $event; nil: nothing
@@ -134,14 +132,14 @@ func (d *Declared) program(o *jsonline.Object) {
 }
 
 // Version returns a hash of what the fold does. It does not depend on the
-// fold's name, and is the same for [Declared.Version5]: a node marks each snapshot
-// with which of the two has computed it.
+// fold's name, nor on [Declared.Exact]: a node marks each snapshot with how it was
+// computed. Stored snapshots have this value, so it must not change.
 func (d *Declared) Version(upcasters []byte) firn.FoldVersion {
 	var o jsonline.Object
 	d.program(&o)
 	runs := ""
 	if d.jq {
-		runs = jq.Version + d.Version5().Programs()[0].Variant()
+		runs = jq.Version + d.Programs()[0].InexactVariant()
 	}
 	return versionOf(fmt.Append(nil, "declared ", rulesVersion), o.Bytes(), []byte(runs), upcasters)
 }

@@ -4,13 +4,12 @@
 // package may change in any release.
 //
 // A [Fold] is a named function from a state and an event to the next state.
-// There are three kinds, which can be used in the same way:
+// There are two kinds, which can be used in the same way:
 //
 //   - [Merge] is built in: it merges each event's data into the state (RFC
 //     7396).
 //   - Declared folds ([Parse]) have a rule for each type of event: a jq
 //     expression, merge, ignore or fail.
-//   - Folds can be written in Go ([New]).
 //
 // [Compute] applies events to the initial state or to a snapshot. It returns
 // the state, or an error that says at which event the fold failed, and why. It

@@ -1,23 +1,9 @@
 package snapshot
 
 // Exact reports whether the fold keeps all digits and compares timestamps as instants, and so may
-// give other states than [Declared.Version5]. It is false for binary numbers, and for rules that
+// give other states than in cluster version 5. It is false for binary numbers, and for rules that
 // only copy values.
 func (d *Declared) Exact() bool { return d.exact }
-
-// Version5 returns the fold as a cluster runs it below cluster version 6: with 15 digits, and with
-// timestamps compared as text.
-func (d *Declared) Version5() *Declared {
-	if !d.exact {
-		return d
-	}
-	former := d.withRules(func(r rule) rule {
-		r.program = r.version5
-		return r
-	})
-	former.exact = false
-	return former
-}
 
 // withRules returns a copy in which each jq rule is replaced.
 func (d *Declared) withRules(replace func(rule) rule) *Declared {

@@ -22,7 +22,3 @@ func programsOf(constraints []constraint) (all []*jq.Program) {
 	}
 	return all
 }
-
-// FieldsRead returns the names of the fields in [Declared.Reads], at any depth. It leaves out those
-// that are read without their names, as by .[].
-func (d *Declared) FieldsRead() []string { return d.Reads().Names() }

@@ -1,10 +1,8 @@
 package snapshot
 
 import (
-	"bytes"
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 
@@ -70,73 +68,4 @@ func where(fold string, e *firn.Event) string {
 
 func tooLarge(fold string, n int) error {
 	return firn.Errorf(firn.ErrTooLarge, "the state of the fold %s is %d bytes; the limit is %d", fold, n, firn.SnapshotBytesMax)
-}
-
-// New returns a fold written in Go. Snapshots of the same version are used
-// without a check. So change version whenever the result of apply, or the JSON
-// form of S, changes. States are saved and loaded with encoding/json, which
-// must preserve them. If apply panics, that is an error at this event.
-func New[S any](name, version string, initial func() S, apply func(*S, *firn.Event) error) (Fold, error) {
-	if err := firn.CheckFoldName(name); err != nil {
-		return nil, err
-	}
-	if version == "" {
-		return nil, firn.Errorf(firn.ErrInvalid, "the fold %s has no version; set one, and change it whenever the fold changes", name)
-	}
-	return &goFold[S]{name, version, initial, apply}, nil
-}
-
-type goFold[S any] struct {
-	name, version string
-	initial       func() S
-	apply         func(*S, *firn.Event) error
-}
-
-func (f *goFold[S]) Name() string { return f.name }
-
-func (f *goFold[S]) Version(upcasters []byte) firn.FoldVersion {
-	return versionOf([]byte("go"), []byte(f.name), []byte(f.version), upcasters)
-}
-
-func (f *goFold[S]) Start(state []byte) (State, error) {
-	s := &goState[S]{fold: f, value: f.initial()}
-	if state != nil {
-		if err := json.Unmarshal(state, &s.value); err != nil {
-			return nil, firn.Errorf(firn.ErrDamaged, "a state of the fold %s cannot be read: %v", f.name, err)
-		}
-	}
-	return s, nil
-}
-
-type goState[S any] struct {
-	roundingMark
-	fold  *goFold[S]
-	value S
-}
-
-func (s *goState[S]) Apply(ctx context.Context, e *firn.Event) (err error) {
-	defer func() {
-		if r := recover(); r != nil {
-			err = failed(ctx, s.fold.name, e, fmt.Errorf("panic: %v", r))
-		}
-	}()
-	if err := s.fold.apply(&s.value, e); err != nil {
-		return failed(ctx, s.fold.name, e, err)
-	}
-	s.rounded = s.rounded || e.Rounded
-	return nil
-}
-
-func (s *goState[S]) JSON() ([]byte, error) {
-	var b bytes.Buffer
-	enc := json.NewEncoder(&b)
-	enc.SetEscapeHTML(false)
-	if err := enc.Encode(s.value); err != nil {
-		return nil, firn.Errorf(firn.ErrProgram, "a state of the fold %s cannot be written: %v", s.fold.name, err)
-	}
-	text := bytes.TrimSuffix(b.Bytes(), []byte("\n"))
-	if len(text) > firn.SnapshotBytesMax {
-		return nil, tooLarge(s.fold.name, len(text))
-	}
-	return text, nil
 }

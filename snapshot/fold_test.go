@@ -32,7 +32,7 @@ on:
 
 func parse(t testing.TB, text string) *snapshot.Declared {
 	t.Helper()
-	f, err := snapshot.Parse([]byte(text))
+	f, err := snapshot.Parse([]byte(text), firn.BinaryNumbers)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -143,7 +143,7 @@ line 9: unknown key "when"; a fold has fold, category, permanent, numbers, state
 		"fold: f\ncategory: c\non: {}\ninitial: " + strings.Repeat("[", 200) + strings.Repeat("]", 200): "the value is nested too deep",
 		"fold: f\ncategory: c\non: {" + strings.Repeat("A: [], ", 30) + "}":                             "and 10 more",
 	} {
-		_, err := snapshot.Parse([]byte(text))
+		_, err := snapshot.Parse([]byte(text), firn.BinaryNumbers)
 		if !errors.Is(err, firn.ErrInvalid) && !errors.Is(err, firn.ErrTooLarge) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.60q: %v\nwant %s", text, err, want)
 		}
@@ -157,11 +157,11 @@ func FuzzParse(f *testing.F) {
 	f.Add([]byte(`{"fold":"f","category":"c","initial":{"a":[1.50,null,"x"]},"on":{"A":".","*":"fail"}}`))
 	f.Add([]byte("a: &a [*a,*a]\nb: &b [*a,*a]"))
 	f.Fuzz(func(t *testing.T, text []byte) {
-		d, err := snapshot.Parse(text)
+		d, err := snapshot.Parse(text, firn.BinaryNumbers)
 		if err != nil {
 			return
 		}
-		again, err := snapshot.Parse(d.JSON())
+		again, err := snapshot.Parse(d.JSON(), firn.BinaryNumbers)
 		if err != nil || string(again.JSON()) != string(d.JSON()) || again.Version(nil) != d.Version(nil) {
 			t.Fatalf("%q became %s, and that %v (%v)", text, d.JSON(), again, err)
 		}
@@ -226,7 +226,7 @@ func TestEventInPrograms(t *testing.T) {
 // TestSnapshotsChangeNothing: for any fold, any events and any places of
 // snapshots, the state is the same to the byte.
 func TestSnapshotsChangeNothing(t *testing.T) {
-	folds := []snapshot.Fold{snapshot.Merge, counter(t)}
+	folds := []snapshot.Fold{snapshot.Merge}
 	for _, rule := range []string{
 		`.n = (.n // 0) + 1e17`, `.n = ((.n // 1) * 1.1)`, `.n = (.n // 1) * 7`, `.all += [$event.data]`, `. * {x: $event.data}`, `.s = (.s // "") + "é\(.n)"`,
 		`.b = ("/w==" | @base64d)`, `.all |= (. // [] | sort | unique)`, `del(.all[0]?)`, `with_entries(.value |= tostring)`, `.n |= (. // 0 | tostring | tonumber)`,
@@ -262,52 +262,6 @@ func TestSnapshotsChangeNothing(t *testing.T) {
 			t.Fatalf("with snapshots %s; without %s, %v", from.State, whole.State, err)
 		}
 	})
-}
-
-type counted struct {
-	Events int            `json:"events"`
-	Types  map[string]int `json:"types"`
-}
-
-func counter(t testing.TB) snapshot.Fold {
-	f, err := snapshot.New("counter", "1", func() counted { return counted{Types: map[string]int{}} }, func(c *counted, e *firn.Event) error {
-		switch e.Type {
-		case "Bad":
-			return errors.New("a bad event")
-		case "Worse":
-			panic("worse")
-		}
-		c.Events++
-		c.Types[e.Type]++
-		return nil
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return f
-}
-
-func TestGoFold(t *testing.T) {
-	f := counter(t)
-	got := compute(t, f, &firn.Snapshot{State: []byte(`{"events":7,"types":{"B":7}}`), Revision: 6}, event(7, "A", ``), event(8, "A", ``))
-	if string(got.State) != `{"events":9,"types":{"A":2,"B":7}}` || got.Revision != 8 {
-		t.Errorf("it is %+v", got)
-	}
-	for typ, want := range map[string]string{"Bad": "a bad event", "Worse": "panic: worse"} {
-		_, err := snapshot.Compute(context.Background(), f, nil, history(event(0, typ, ``)))
-		if at, ok := snapshot.IsFoldFailure(err); !ok || at != 1 || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s gives %v", typ, err)
-		}
-	}
-	if _, err := snapshot.New("counter", "", func() int { return 0 }, nil); !errors.Is(err, firn.ErrInvalid) {
-		t.Errorf("a fold without a version: %v", err)
-	}
-	if _, err := snapshot.New("a b", "1", func() int { return 0 }, nil); !errors.Is(err, firn.ErrInvalid) {
-		t.Errorf("a fold with a bad name: %v", err)
-	}
-	if other, _ := snapshot.New("counter", "2", func() int { return 0 }, func(*int, *firn.Event) error { return nil }); other.Version(nil) == f.Version(nil) {
-		t.Error("two versions have the same hash")
-	}
 }
 
 func BenchmarkDeclared(b *testing.B) {

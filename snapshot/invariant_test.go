@@ -11,7 +11,7 @@ import (
 )
 
 func foldWith(keys string) (*snapshot.Declared, error) {
-	return snapshot.ParseWith([]byte("fold: f\ncategory: c\non: {'*': merge}\n"+keys), firn.DecimalNumbers)
+	return snapshot.Parse([]byte("fold: f\ncategory: c\non: {'*': merge}\n"+keys), firn.DecimalNumbers)
 }
 
 func TestInvalidInvariants(t *testing.T) {
@@ -39,7 +39,7 @@ func TestInvariantsAreInTheCanonicalForm(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	again, err := snapshot.Parse(fold.JSON())
+	again, err := snapshot.Parse(fold.JSON(), firn.BinaryNumbers)
 	if err != nil || fmt.Sprint(again.Unique(), again.Conserved(), again.Constrained()) != "[{a .a} {b .b}] [{money .n}] true" {
 		t.Errorf("%s: %v", fold.JSON(), err)
 	}

@@ -54,7 +54,7 @@ func compute(t testing.TB, f snapshot.Fold, from *firn.Snapshot, events ...firn.
 
 // folds are Merge, and one that does the same with values instead of a tree.
 func mergeFolds(t testing.TB) []*snapshot.Declared {
-	values, err := snapshot.Parse([]byte(`{fold: f, category: order, on: {Never: ".", "*": merge}}`))
+	values, err := snapshot.Parse([]byte(`{fold: f, category: order, on: {Never: ".", "*": merge}}`), firn.BinaryNumbers)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -23,13 +23,10 @@ const RulesMax = 1000
 //	  ItemAdded: .items += [$event.data.item]
 //	  "*": merge
 //
-// Its numbers are binary unless it has "numbers: decimal", because a program's snapshots may depend
-// on them. The error is an ErrInvalid that names all faults with their lines.
-func Parse(text []byte) (*Declared, error) { return ParseWith(text, firn.BinaryNumbers) }
-
-// ParseWith is like Parse, with the numbers for a text that states none; "" means binary. For a
-// fold that a store has, pass the Source and the Numbers of its [firn.Definition].
-func ParseWith(text []byte, numbers firn.Numbers) (*Declared, error) {
+// numbers apply to a text that states none; "" means binary. For a fold that a store has, pass the
+// Source and the Numbers of its [firn.Definition]. The error is an ErrInvalid that names all faults
+// with their lines.
+func Parse(text []byte, numbers firn.Numbers) (*Declared, error) {
 	root, err := strictyaml.Document(text, "fold")
 	if err != nil {
 		return nil, err
@@ -120,13 +117,14 @@ func (d *Declared) parseRules(r *strictyaml.Reader, n *strictyaml.Node, variable
 		switch rule.text {
 		case merge, ignore, fail:
 		default:
-			var err error
-			if rule.version5, err = jq.CompileWith(d.numbers, rule.text, variables...); err != nil {
+			d.jq = true
+			inexact, err := jq.CompileWith(d.numbers, rule.text, variables...)
+			if err != nil {
 				r.Fault(e.Value, "the rule for %s: %v", strictyaml.Clip(e.Key), err)
-			} else {
-				rule.program = rule.version5.Exact()
+				break
 			}
-			d.jq, d.exact = true, d.exact || rule.program != rule.version5
+			rule.program = inexact.Exact()
+			d.exact = d.exact || rule.program != inexact
 		}
 		switch {
 		case e.Key == otherTypes:

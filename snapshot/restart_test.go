@@ -10,7 +10,7 @@ import (
 func TestOnlyNewFoldsBeginAgainFromInitial(t *testing.T) {
 	const source = `{fold: loan, category: loan, initial: {left: 3}, on: {Lent: .out = true}}`
 	for numbers, want := range map[firn.Numbers]string{firn.DecimalNumbers: `{"left":3,"out":true}`, firn.BinaryNumbers: `{"out":true}`} {
-		fold, err := snapshot.ParseWith([]byte(source), numbers)
+		fold, err := snapshot.Parse([]byte(source), numbers)
 		if err != nil {
 			t.Fatal(err)
 		}

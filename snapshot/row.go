@@ -12,14 +12,8 @@ import (
 
 // ParseRules returns the fold that a definition of another kind has within it, as the
 // members initial and on. Either may be nil; without rules every event is merged. Faults
-// go to r.
-func ParseRules(r *strictyaml.Reader, name string, initial, on *strictyaml.Node) *Declared {
-	return ParseRulesWith(r, name, initial, on, firn.DecimalNumbers)
-}
-
-// ParseRulesWith is like ParseRules, with the given numbers. If the rules have variables beside
-// $event, only [StepWith] can apply them.
-func ParseRulesWith(r *strictyaml.Reader, name string, initial, on *strictyaml.Node, numbers firn.Numbers, variables ...string) *Declared {
+// go to r. If the rules have variables beside $event, only [StepWith] can apply them.
+func ParseRules(r *strictyaml.Reader, name string, initial, on *strictyaml.Node, numbers firn.Numbers, variables ...string) *Declared {
 	d := &Declared{name: name, numbers: numbers, embedded: true, initial: []byte("{}"), rules: map[string]rule{}, rest: rule{text: merge}}
 	if initial != nil {
 		d.initial, _ = r.JSON(initial, rawjson.DepthMax)
@@ -35,7 +29,7 @@ func ParseRulesWith(r *strictyaml.Reader, name string, initial, on *strictyaml.N
 // digits are joined on purpose. lenient is for rules that were written for binary numbers.
 func (d *Declared) ForColumns(columns map[string]firn.ColumnType, lenient bool) *Declared {
 	return d.withRules(func(r rule) rule {
-		r.program, r.version5 = r.program.ForColumns(columns, lenient), r.version5.ForColumns(columns, lenient)
+		r.program = r.program.ForColumns(columns, lenient)
 		return r
 	})
 }

@@ -19,7 +19,7 @@ func TestRowBytesCoversWhatARowKeepsAlive(t *testing.T) {
 	number := strings.Repeat("7", 900)
 	e := firn.Event{Data: []byte(`{"text":"a,` + strings.Repeat("x", 50_000) + `","numbers":[` + strings.Repeat(number+",", 9) + number + `]}`)}
 	for _, rule := range []string{"merge", ".l += [$event.data.text[:1]]", `.l += [($event.data.text / ",")[0]]`, ".l += $event.data.numbers"} {
-		fold, err := snapshot.Parse([]byte("{fold: f, category: c, on: {'*': '" + rule + "'}}"))
+		fold, err := snapshot.Parse([]byte("{fold: f, category: c, on: {'*': '"+rule+"'}}"), firn.BinaryNumbers)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -17,7 +17,7 @@ func TestASyntaxErrorNamesItsLineOfABlock(t *testing.T) {
 		"on:\n  A: >\n    .a = 1\n    | .b = )\n":                       {"line 4: the rule for A", "at line 1, column 15"},
 		"on: {A: merge}\nconstraints:\n  c: |\n    .a\n    and or .b\n": {"line 7: the constraint c", "at line 2, column 5"},
 	} {
-		_, err := snapshot.ParseWith([]byte(head+source), firn.DecimalNumbers)
+		_, err := snapshot.Parse([]byte(head+source), firn.DecimalNumbers)
 		if err == nil || !strings.HasPrefix(err.Error(), want[0]) || !strings.Contains(err.Error(), want[1]) {
 			t.Errorf("%q: got %v, want %q", source, err, want)
 		}

@@ -3,6 +3,8 @@ package upcaster
 import (
 	"fmt"
 	"testing"
+
+	"github.com/firndb/firn"
 )
 
 func TestDescriptions(t *testing.T) {
@@ -11,7 +13,8 @@ steps:
   - {type: A, from: 1, to: 2, rename: {/a~1b: /c, /t: /u}, drop: [/u], convert: {/c: number}, default: {/d/e: 1}}
   - {type: A, from: 2, to: 2, renameType: B, jq: .}
 tags: [{type: A, version: 2, key: k, value: /x/y}, {type: A, key: s, value: stream}]
-personal: [{type: A, subject: k, item: /l/*/id, replace: {/l/*/name: ""}}]`))
+personal: [{type: A, subject: k, item: /l/*/id, replace: {/l/*/name: ""}}]`), firn.BinaryNumbers)
+
 	if err != nil {
 		t.Fatal(err)
 	}

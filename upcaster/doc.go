@@ -3,9 +3,9 @@
 // schema version to the next version, or to another type. Stored events never
 // change: when an upcaster is removed, readers see the stored shape again.
 //
-//	d, err := upcaster.Parse(yaml)        // declared steps; docs/guides/upcasters.md
-//	r, err := upcaster.NewRegistry(d, …)  // all definitions that are in force
-//	changed, err := r.Upcast(ctx, &event) // at each read
+//	d, err := upcaster.Parse(yaml, firn.DecimalNumbers) // declared steps; docs/guides/upcasters.md
+//	r, err := upcaster.NewRegistry(d, …)                // all definitions that are in force
+//	changed, err := r.Upcast(ctx, &event)               // at each read
 //
 // A [Registry] is safe for concurrent use. When a definition changes, a new one
 // is made. [Registry.For] returns the [Rules] of one category.

@@ -2,7 +2,6 @@ package upcaster
 
 import (
 	"errors"
-	"slices"
 	"strings"
 
 	"github.com/firndb/firn"
@@ -13,13 +12,6 @@ import (
 // eventVariable is the event as it is stored. It has no tags: whether derived ones are among them
 // depends on the reader, and all readers must get the same data.
 const eventVariable = "$event"
-
-// UsesEvent reports whether a step uses $event. Releases before cluster version 5 refuse such a step.
-func (d *Definition) UsesEvent() bool {
-	return slices.ContainsFunc(d.steps, func(s *step) bool {
-		return slices.ContainsFunc(s.operations, func(o operation) bool { return o.usesEvent })
-	})
-}
 
 // compileStep gives a program $event only if it needs it, because it may bind that name itself.
 func compileStep(numbers firn.Numbers, text string) (o operation, err error) {

@@ -30,7 +30,7 @@ func follow(t *testing.T, rules, steps string) (f following) {
 	for _, text := range []string{"{upcaster: people, " + rules + "}", "{upcaster: shape, category: s, steps: [" + steps + "]}"} {
 		outline, err := upcaster.ParseOutline([]byte(text))
 		check(err)
-		d, err := upcaster.Parse([]byte(text))
+		d, err := upcaster.Parse([]byte(text), firn.BinaryNumbers)
 		check(err)
 		outlines, whole = append(outlines, outline), append(whole, d)
 	}

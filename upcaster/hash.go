@@ -15,8 +15,8 @@ import (
 const rulesVersion = 1
 
 // FoldVersion returns the version under which a fold's snapshots of the category's streams are stored.
-// It includes the rules, because other ones lead to other states. It is the same for [Registry.Version5],
-// as a fold's own version is.
+// It includes the rules, because other ones lead to other states. Like a fold's own version, it
+// does not depend on [Rules.Exact].
 func (r *Rules) FoldVersion(own firn.FoldVersion) (v firn.FoldVersion) {
 	if r.Empty() {
 		return own

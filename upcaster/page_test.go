@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/firndb/firn"
 	"github.com/firndb/firn/upcaster"
 )
 
@@ -33,7 +34,7 @@ func TestPage(t *testing.T) {
 			t.Errorf("%s on %s: got %s, %v; the page has %s", row[1], row[2], got, err, row[3])
 		}
 	}
-	_, err := upcaster.Parse([]byte("upcaster: u\nsteps: [{type: T, from: 1, to: 2, convert: {/a: none}}]"))
+	_, err := upcaster.Parse([]byte("upcaster: u\nsteps: [{type: T, from: 1, to: 2, convert: {/a: none}}]"), firn.BinaryNumbers)
 	_, list, found := strings.Cut(errorText(err), "; use ")
 	if !found {
 		t.Fatalf("the error lists no conversions: %v", err)

@@ -15,13 +15,11 @@ import (
 // Parse parses a definition in YAML; see docs/guides/upcasters.md. It is strict, and
 // reports every fault with its line: unknown or repeated keys, steps that do
 // not lead forward, chains with gaps or circles, overlapping paths, invalid jq
-// programs. The error is an ErrInvalid or ErrTooLarge. Its numbers are binary unless it has
-// "numbers: decimal", because a program's snapshots may depend on them.
-func Parse(text []byte) (*Definition, error) { return ParseWith(text, firn.BinaryNumbers) }
-
-// ParseWith is like Parse, with the numbers for a text that states none; "" means binary. For an
-// upcaster that a store has, pass the Source and the Numbers of its [firn.Definition].
-func ParseWith(text []byte, numbers firn.Numbers) (*Definition, error) {
+// programs. The error is an ErrInvalid or ErrTooLarge.
+//
+// numbers apply to a text that states none; "" means binary. For an upcaster that a store has, pass
+// the Source and the Numbers of its [firn.Definition].
+func Parse(text []byte, numbers firn.Numbers) (*Definition, error) {
 	return (&reader{numbers: numbers}).definition(text)
 }
 

@@ -21,7 +21,7 @@ steps:
 
 func mustParse(t testing.TB, text string) *upcaster.Definition {
 	t.Helper()
-	d, err := upcaster.Parse([]byte(text))
+	d, err := upcaster.Parse([]byte(text), firn.BinaryNumbers)
 	if err != nil {
 		t.Fatalf("%s\n%v", text, err)
 	}
@@ -101,7 +101,7 @@ func TestRefused(t *testing.T) {
 		step("{type: T, from: 1, to: 2, convert: {/a: {map: {}}}}"):     "line 3: map is empty; list each value and its replacement",
 		step("{type: T, from: 1, to: 2, jq: [1]}"):                      "line 3: jq must be a string, not a list",
 	} {
-		_, err := upcaster.Parse([]byte(text))
+		_, err := upcaster.Parse([]byte(text), firn.BinaryNumbers)
 		if err == nil || err.Error() != want || !errors.Is(err, firn.ErrInvalid) {
 			t.Errorf("%s\ngot  %v\nwant %s", text, err, want)
 		}
@@ -111,7 +111,7 @@ func TestRefused(t *testing.T) {
 		step("{type: T, from: 1, to: 2, jq: 'now'}"):    "line 3: the jq expression `now`",
 		step("{type: T, from: 1, to: 2, jq: '$state'}"): "line 3: the jq expression `$state`",
 	} {
-		if _, err := upcaster.Parse([]byte(text)); err == nil || !strings.HasPrefix(err.Error(), want) {
+		if _, err := upcaster.Parse([]byte(text), firn.BinaryNumbers); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%s\ngot  %v\nwant %s …", text, err, want)
 		}
 	}
@@ -123,7 +123,7 @@ func TestManyFaults(t *testing.T) {
 	for range 30 {
 		text += "  - {type: T, from: 0, to: 1}\n"
 	}
-	_, err := upcaster.Parse([]byte(text))
+	_, err := upcaster.Parse([]byte(text), firn.BinaryNumbers)
 	if err == nil || strings.Count(err.Error(), "from is 0") != 20 || !strings.HasSuffix(err.Error(), "\nand 10 more") {
 		t.Errorf("got %v", err)
 	}
@@ -139,7 +139,7 @@ func TestHostileYAML(t *testing.T) {
 		"merge":  "x: &x {a: 1}\nsteps: [{<<: *x, type: T}]\nupcaster: u",
 		"steps":  "upcaster: u\nsteps: [" + strings.Repeat("{type: T}, ", upcaster.StepsMax+1) + "]",
 	} {
-		_, err := upcaster.Parse([]byte(text))
+		_, err := upcaster.Parse([]byte(text), firn.BinaryNumbers)
 		if !errors.Is(err, firn.ErrInvalid) && !errors.Is(err, firn.ErrTooLarge) || len(fmt.Sprint(err)) > 10_000 {
 			t.Errorf("%s: %.200v", name, err)
 		}
@@ -150,7 +150,7 @@ func FuzzParse(f *testing.F) {
 	f.Add([]byte(orders))
 	f.Add([]byte("upcaster: u\nsteps: [{type: T, from: 1, to: 1, renameType: U, drop: [/a/0], convert: {/b: [number, {shift: 2}, {map: {x: [1, ~]}}]}}]"))
 	f.Fuzz(func(t *testing.T, text []byte) {
-		d, err := upcaster.Parse(text)
+		d, err := upcaster.Parse(text, firn.BinaryNumbers)
 		if err != nil {
 			if !errors.Is(err, firn.ErrInvalid) && !errors.Is(err, firn.ErrTooLarge) {
 				t.Fatalf("%q: %v", text, err)
@@ -161,7 +161,7 @@ func FuzzParse(f *testing.F) {
 		if err != nil {
 			t.Fatalf("%q was taken by Parse, and refused then: %v", text, err)
 		}
-		again, err := upcaster.Parse(text)
+		again, err := upcaster.Parse(text, firn.BinaryNumbers)
 		if err != nil || registry(t, again).For(d.Category).Hash() != r.For(d.Category).Hash() {
 			t.Fatalf("%q has two hashes: %v", text, err)
 		}

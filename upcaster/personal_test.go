@@ -13,7 +13,7 @@ import (
 // personalRules returns the rules for customers, after they were stored and read again.
 func personalRules(t *testing.T, rules string) *upcaster.Personal {
 	t.Helper()
-	d, err := upcaster.Parse([]byte("upcaster: u\ntags: [{type: T, key: customer, value: /customer}]\npersonal: [" + rules + "]"))
+	d, err := upcaster.Parse([]byte("upcaster: u\ntags: [{type: T, key: customer, value: /customer}]\npersonal: ["+rules+"]"), firn.BinaryNumbers)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -92,7 +92,7 @@ func TestFaultyPersonalRules(t *testing.T) {
 		`{type: T, subject: c, fields: [/a]}`:                   "unknown key",
 		`{type: T, subject: c, replace: {/customer: "erased"}}`: "is the source of the tag customer",
 	} {
-		_, err := upcaster.Parse([]byte("upcaster: u\ntags: [{type: T, key: customer, value: /customer}]\npersonal: [" + rule + "]"))
+		_, err := upcaster.Parse([]byte("upcaster: u\ntags: [{type: T, key: customer, value: /customer}]\npersonal: ["+rule+"]"), firn.BinaryNumbers)
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v; want %q in it", rule, err, want)
 		}

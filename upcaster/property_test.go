@@ -98,12 +98,12 @@ func TestChainsCompose(t *testing.T) {
 				continue
 			}
 			var err error
-			single := must(upcaster.NewRegistry(must(upcaster.Parse([]byte("upcaster: u\nsteps: [" + line + "]")))))
+			single := must(upcaster.NewRegistry(must(upcaster.Parse([]byte("upcaster: u\nsteps: ["+line+"]"), firn.BinaryNumbers))))
 			if at, err = single.For("").Apply(t.Context(), at); err != nil && !errors.As(err, &failed) {
 				t.Fatal(err)
 			}
 		}
-		whole := must(upcaster.NewRegistry(must(upcaster.Parse([]byte("upcaster: u\nsteps:\n- " + strings.Join(lines, "\n- "))))))
+		whole := must(upcaster.NewRegistry(must(upcaster.Parse([]byte("upcaster: u\nsteps:\n- "+strings.Join(lines, "\n- ")), firn.BinaryNumbers))))
 		got, err := whole.For("").Apply(t.Context(), start)
 		if failed != nil {
 			var typed *upcaster.Error
@@ -139,7 +139,7 @@ func TestAgainstMaps(t *testing.T) {
 		var want any
 		decode(t, []byte(doc), &want)
 		fits := twin(want.(map[string]any), c)
-		r := must(upcaster.NewRegistry(must(upcaster.Parse([]byte("upcaster: u\nsteps: [" + step(0, c) + "]")))))
+		r := must(upcaster.NewRegistry(must(upcaster.Parse([]byte("upcaster: u\nsteps: ["+step(0, c)+"]"), firn.BinaryNumbers))))
 		out, err := r.For("").Apply(t.Context(), upcaster.Shape{Type: "T", ContentType: firn.JSON, Data: []byte(doc)})
 		if (err == nil) != fits {
 			t.Fatalf("%s on %s: %v; the twin: %v", c.yaml(), doc, err, fits)
@@ -233,7 +233,7 @@ steps:
   - {type: T, from: 1, to: 2, rename: {/a: /b, /o/x: /o/y}, move: {/c: /d/-, /e: /f/g}, drop: [/h, /l/0], default: {/i: 1.50, /o/z: []}}
   - {type: T, from: 2, to: 3, convert: {/n: [number, {shift: 2}], /t: seconds-to-time, /u: time-to-micros, /v: integer, /w: json, /s: {map: {x: 1}}, "": array}}
   - {type: T, from: 3, to: 3, renameType: U, jq: '.[0].x?'}
-`)))))
+`), firn.BinaryNumbers))))
 	f.Add([]byte(`{"a":1,"o":{"x":2},"c":3,"d":[],"e":4,"h":5,"l":[6,7]}`))
 	f.Add([]byte(`{"n":"1e2","t":1.5,"u":"2026-03-01T14:32:07Z","v":1e3,"w":"{\"a\":[]}","s":"x"}`))
 	f.Add([]byte(`{"a":1,"b":2}`))

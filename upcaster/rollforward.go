@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/firndb/firn"
 )
 
 // RollForward is the alternative to a [Rollback]: all steps stay, and further ones restore the old shape
@@ -42,7 +44,7 @@ func (b *Rollback) Forward() (*RollForward, error) {
 		f.Steps = append(f.Steps, "{"+strings.Join(append(keys, operations...), ", ")+"}")
 		f.Version++
 	}
-	added, err := Parse(fmt.Appendf(nil, "{upcaster: %s, steps: [%s]}", yamlText(b.Upcaster), strings.Join(f.Steps, ", ")))
+	added, err := Parse(fmt.Appendf(nil, "{upcaster: %s, steps: [%s]}", yamlText(b.Upcaster), strings.Join(f.Steps, ", ")), firn.BinaryNumbers)
 	if err != nil {
 		return nil, err
 	}

@@ -47,7 +47,7 @@ func TestTagRulesRefused(t *testing.T) {
 		"{type: T, key: k, value: room}":      "room",
 		"{type: T, key: k, value: /a, jq: .}": `unknown key "jq"`,
 	} {
-		if _, err := upcaster.Parse([]byte("{upcaster: u, tags: [" + rule + "]}")); !strings.Contains(errorText(err), want) {
+		if _, err := upcaster.Parse([]byte("{upcaster: u, tags: ["+rule+"]}"), firn.BinaryNumbers); !strings.Contains(errorText(err), want) {
 			t.Errorf("%s: got %v, want %q", rule, err, want)
 		}
 	}

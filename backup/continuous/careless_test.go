@@ -340,7 +340,7 @@ func (o *operator) dismissStrays() {
 		}
 		s, err := continuous.Open(o.t.Context(), o.bucketOf(o.flags), history.String())
 		if !errors.Is(err, firn.ErrNotFound) {
-			check(must(s, err).Remove(o.t.Context()))
+			check(removeHistory(o.t.Context(), must(s, err)))
 		}
 	}
 	o.strays = nil

@@ -218,7 +218,7 @@ func TestErasuresOutliveTheirHistory(t *testing.T) {
 			if dir, done, err := restoreAt(t, w.bucket, old, end, ""); err != nil || done.ErasedAgain != 4 || holds(t, dir, secret) {
 				t.Fatalf("the old history is restored without the new one's erasures: %+v, %v", done, err)
 			}
-			check(store.Remove(ctx))
+			check(removeHistory(ctx, store))
 		}
 
 		name := old + "/erasures/" + last.ID.String()

@@ -107,7 +107,7 @@ func TestAnEarlierHistorysErasureIsCompared(t *testing.T) {
 			_, _, err := restoreAt(t, old.bucket, history.String(), firn.PositionPoint(2), "")
 			old.wantError(err, firn.ErrDamaged, name, "person-2", "person-3")
 		}
-		old.wantError(must(continuous.Open(t.Context(), old.bucket, parent.ID.String())).Remove(t.Context()), firn.ErrDamaged, name)
+		old.wantError(removeHistory(t.Context(), must(continuous.Open(t.Context(), old.bucket, parent.ID.String()))), firn.ErrDamaged, name)
 
 		check(old.bucket.Delete(t.Context(), name))
 		if s := restored.nextCheck(); s.Trouble != "" {
@@ -124,7 +124,7 @@ func TestAHandoverAddsNoChecksum(t *testing.T) {
 		c.stop(0)
 		c.overwrite(name, withoutChecksum(c.content(name)))
 		heir := must(continuous.Create(t.Context(), c.bucket, removed.Cluster, firn.NewID()))
-		check(must(continuous.Open(t.Context(), c.bucket, removed.ID.String())).Remove(t.Context()))
+		check(removeHistory(t.Context(), must(continuous.Open(t.Context(), c.bucket, removed.ID.String()))))
 		if got := c.content(heir.ID.String() + "/erasures/" + e.ID.String()); bytes.Contains(got, []byte("sha256")) {
 			t.Errorf("the heir has %s", got)
 		}

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/backup/continuous"
-	"github.com/firndb/firn/internal/bucket"
 )
 
 // No listing shows this corruption, and an idle store takes no daily base.
@@ -71,7 +71,7 @@ func TestIgnoredDeletionsOfLayersAreReported(t *testing.T) {
 			t.Errorf("the purge says %+v", got)
 		}
 		c.stop(0)
-		err := must(continuous.Open(ctx, c.buckets[0], "")).Remove(ctx)
+		err := removeHistory(ctx, must(continuous.Open(ctx, c.buckets[0], "")))
 		if err == nil || !strings.Contains(err.Error(), "/layers/") {
 			t.Errorf("removing the history: %v", err)
 		}

@@ -278,3 +278,11 @@ func (c *cluster) wantRestored(at firn.Point, base string, position firn.Positio
 		c.t.Errorf("as of %v the restored store has %s, and the cluster %s", at, got, want)
 	}
 }
+
+func removeHistory(ctx context.Context, s *continuous.Store) error {
+	handover, err := s.PlanHandover(ctx)
+	if err != nil {
+		return err
+	}
+	return s.Remove(ctx, handover)
+}

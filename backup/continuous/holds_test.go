@@ -54,7 +54,7 @@ func TestARestoredClusterBesideItsParent(t *testing.T) {
 		if !strings.Contains(purged.NotDropped, done.History.String()) || !slices.Equal(purged.Others, []firn.ID{done.History}) {
 			t.Errorf("the purge says %+v", purged)
 		}
-		w.wantError(parent.store().Remove(ctx), firn.ErrConflict, done.History.String())
+		w.wantError(removeHistory(ctx, parent.store()), firn.ErrConflict, done.History.String())
 		parent.wantState(parent.backedUp(), "")
 
 		w.refuseLayersOf(done.History) // until it has a base that lists its parent's objects
@@ -75,7 +75,7 @@ func TestARestoredClusterBesideItsParent(t *testing.T) {
 			w.pass(time.Hour)
 			return w.names("/holds/"+done.History.String()) == nil
 		})
-		w.wantError(parent.store().Remove(ctx), firn.ErrConflict, grandchild.History.String())
+		w.wantError(removeHistory(ctx, parent.store()), firn.ErrConflict, grandchild.History.String())
 		w.wantObjects(inherited, "a store that was restored from the child needs it")
 		check(continuous.LiftHolds(ctx, w.bucket, grandchild.History, must(continuous.HeldBy(ctx, w.bucket, grandchild.History))))
 		w.pass(time.Minute)
@@ -83,7 +83,7 @@ func TestARestoredClusterBesideItsParent(t *testing.T) {
 
 		removed := parent.store()
 		parent.stopAll()
-		check(removed.Remove(ctx))
+		check(removeHistory(ctx, removed))
 		child.wantState(first, "")
 	})
 }
@@ -132,7 +132,7 @@ func TestARecoveredClusterWritesItsHold(t *testing.T) {
 
 		removed := c.store()
 		c.stopAll()
-		if check(removed.Remove(t.Context())); c.names("/holds/") != nil {
+		if check(removeHistory(t.Context(), removed)); c.names("/holds/") != nil {
 			t.Errorf("the removed history has left %v", c.names("/holds/"))
 		}
 	})

@@ -61,7 +61,7 @@ func TestAMixedPrefixIsRepairedInItsOrder(t *testing.T) {
 	if done.Rewritten != 1 || done.Left != 0 || !slices.EqualFunc(before, after, func(a, b continuous.History) bool { return a.Begun.Equal(b.Begun) }) {
 		t.Errorf("after %+v the histories are %v, and were %v", done, after, before)
 	}
-	check(must(continuous.Create(ctx, b, cluster, forgetful)).Remove(ctx))
+	check(removeHistory(ctx, must(continuous.Create(ctx, b, cluster, forgetful))))
 	if left := w.names(forgetful.String()); left != nil {
 		t.Errorf("of the removed history, %v are left", left)
 	}

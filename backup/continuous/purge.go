@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/engine"
-	"github.com/firndb/firn/internal/bucket"
 )
 
 // Purged says what a bucket still holds of the events that a purge has removed from the nodes.

@@ -170,7 +170,7 @@ func TestRestoredClusterHasItsOwnHistory(t *testing.T) {
 		}
 		removed := parent.store()
 		parent.stopAll()
-		check(removed.Remove(t.Context()))
+		check(removeHistory(t.Context(), removed))
 		if left := w.names(removed.ID.String()); left != nil {
 			t.Errorf("of the removed history, %v are left", left)
 		}

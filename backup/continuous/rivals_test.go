@@ -36,7 +36,7 @@ func TestOldNodesWarnOfTheirSuccessor(t *testing.T) {
 		old.awaitEverywhere(next.history().String())
 		removed := next.store()
 		next.stopAll()
-		check(removed.Remove(t.Context()))
+		check(removeHistory(t.Context(), removed))
 		if warnings := old.settled(); warnings != "" {
 			t.Errorf("after the history is deleted: %s", warnings)
 		}

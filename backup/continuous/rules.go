@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/internal/bucket"
+	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/internal/task"
 	"github.com/firndb/firn/internal/testing/planted"
 )

@@ -149,19 +149,10 @@ func (s *Store) checkMarker(ctx context.Context) error {
 	return nil
 }
 
-// Remove removes the history with its backups, its archive and its holds on others. Its erasures stay
-// as long as another history does. An interrupted removal can be repeated. The error is an
+// Remove removes the history with its backups, its archive and its holds on others. It first hands on
+// the erasures in h; see [Store.PlanHandover]. An interrupted removal can be repeated. The error is an
 // ErrConflict if the history is held.
-func (s *Store) Remove(ctx context.Context) error {
-	h, err := s.PlanHandover(ctx)
-	if err != nil {
-		return err
-	}
-	return s.RemoveWith(ctx, h)
-}
-
-// RemoveWith is like Remove, and hands on only the erasures in h.
-func (s *Store) RemoveWith(ctx context.Context, h *Handover) error {
+func (s *Store) Remove(ctx context.Context, h *Handover) error {
 	if err := s.checkNotHeld(ctx); err != nil {
 		return err
 	}

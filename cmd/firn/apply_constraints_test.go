@@ -28,7 +28,7 @@ func TestThePlanChecksTruncatedStreamsFromTheirSnapshots(t *testing.T) {
 	const cents = "{upcaster: cents, category: account, steps: [{type: Moved, from: 1, to: 2, jq: .amount = .cents / 100}]}"
 	succeed(db.Define(ctx, firn.UpcasterDefinition, "cents", []byte(cents), firn.Any))
 	succeed(db.Define(ctx, firn.FoldDefinition, "account", []byte(rules), firn.Any))
-	fold, err := snapshot.ParseWith([]byte(rules), firn.DecimalNumbers)
+	fold, err := snapshot.Parse([]byte(rules), firn.DecimalNumbers)
 	succeed(fold, err)
 
 	// Each stream has a snapshot after 5 + 5, and loses the events up to it.

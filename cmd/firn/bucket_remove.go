@@ -106,7 +106,7 @@ func (o *bucketRemoveOptions) run(s *session) error {
 	if err := s.confirm(o.yes, fmt.Sprintf("Permanently remove all backups of the history %v?", store.ID)); err != nil {
 		return err
 	}
-	if err := store.RemoveWith(s.ctx, handover); err != nil {
+	if err := store.Remove(s.ctx, handover); err != nil {
 		return err
 	}
 	return s.print.Object(append([]output.Field{output.Text("history", store.ID.String()), output.Bool("removed", true)}, erasures...)...)

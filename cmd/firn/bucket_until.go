@@ -3,8 +3,8 @@ package main
 import (
 	"time"
 
+	"github.com/firndb/firn/backup/bucket"
 	"github.com/firndb/firn/cmd/firn/internal/output"
-	"github.com/firndb/firn/internal/bucket"
 )
 
 // heldUntil says for how long a bucket holds purged data.

@@ -99,11 +99,11 @@ func definitionFields(d *firn.Definition) []output.Field {
 func categoryOf(d *firn.Definition) string {
 	switch d.Class {
 	case firn.FoldDefinition:
-		if fold, err := snapshot.ParseWith(d.Source, d.Numbers); err == nil {
+		if fold, err := snapshot.Parse(d.Source, d.Numbers); err == nil {
 			return fold.Category()
 		}
 	case firn.UpcasterDefinition:
-		if u, err := upcaster.ParseWith(d.Source, d.Numbers); err == nil {
+		if u, err := upcaster.Parse(d.Source, d.Numbers); err == nil {
 			return u.Category
 		}
 	case firn.ViewDefinition:

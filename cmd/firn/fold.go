@@ -57,7 +57,7 @@ func newFoldCreateCommand(c *console) *cobra.Command {
 // readFold reads a file and what it declares.
 func (c *console) readFold(path string) (fold *snapshot.Declared, text, stdin []byte, err error) {
 	if text, stdin, err = c.readDefinition(path); err == nil {
-		fold, err = snapshot.ParseWith(text, firn.DecimalNumbers)
+		fold, err = snapshot.Parse(text, firn.DecimalNumbers)
 	}
 	return fold, text, stdin, err
 }

@@ -36,7 +36,7 @@ func startCounting(t *testing.T) (*overTCP, *client.Client) {
 func TestPreviewKnowsSnapshots(t *testing.T) {
 	t.Parallel()
 	o, db := startCounting(t)
-	fold, err := snapshot.ParseWith([]byte(countingFold), firn.DecimalNumbers)
+	fold, err := snapshot.Parse([]byte(countingFold), firn.DecimalNumbers)
 	if err != nil {
 		t.Fatal(err)
 	}

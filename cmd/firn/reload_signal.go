@@ -64,7 +64,7 @@ func (o *serveOptions) checkFiles(s *session, serve *cobra.Command) (err error) 
 	if err != nil {
 		return err
 	}
-	_, warnings, err := server.CheckWithWarnings(config)
+	_, warnings, err := server.Check(config)
 	for _, warning := range warnings {
 		s.warn(warning)
 	}

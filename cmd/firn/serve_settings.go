@@ -65,7 +65,7 @@ func (s serveSettings) read(c *console, o *serveOptions) error {
 // check is firn serve --check. No setting is a secret: tokens and keys are in files, and a URL
 // with a password is refused before anything is printed.
 func (s serveSettings) check(session *session, config server.Config) error {
-	config, warnings, err := server.CheckWithWarnings(config)
+	config, warnings, err := server.Check(config)
 	if err != nil {
 		return err
 	}

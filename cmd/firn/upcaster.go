@@ -101,7 +101,7 @@ func (o *upcasterCreateOptions) definition(c *console, words []string) (d defini
 	if err != nil {
 		return d, err
 	}
-	u, err := upcaster.ParseWith(text, firn.DecimalNumbers)
+	u, err := upcaster.Parse(text, firn.DecimalNumbers)
 	if err != nil {
 		return d, err
 	}

@@ -55,7 +55,7 @@ The exit status is 0 if nothing fails, and 1 otherwise.`,
 			if err != nil {
 				return err
 			}
-			u, err := upcaster.ParseWith(text, firn.DecimalNumbers)
+			u, err := upcaster.Parse(text, firn.DecimalNumbers)
 			if err != nil {
 				return err
 			}

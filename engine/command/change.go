@@ -44,7 +44,7 @@ func (c *Change) appendBody(dst []byte) []byte {
 	dst = append(dst, c.ID[:]...)
 	dst = codec.AppendBytes(dst, c.Stream)
 	dst = appendExpectation(dst, c.Expect)
-	return AppendLife(dst, c.Life)
+	return appendLife(dst, c.Life)
 }
 
 func (c *Change) parseBody(r *codec.Reader) {
@@ -55,8 +55,8 @@ func (c *Change) parseBody(r *codec.Reader) {
 	c.Life = readLife(r)
 }
 
-// AppendLife appends a change of life in the format described at [Change].
-func AppendLife(dst []byte, life firn.Life) []byte {
+// appendLife appends a change of life in the format described at [Change].
+func appendLife(dst []byte, life firn.Life) []byte {
 	switch l := life.(type) {
 	case firn.Delete:
 		return append(dst, lifeDelete)
@@ -72,16 +72,6 @@ func AppendLife(dst []byte, life firn.Life) []byte {
 		return codec.AppendBytes(append(dst, lifeMetadata), l.Data)
 	}
 	panic("command: a change of life outside firn.Life's list")
-}
-
-// ParseLife parses the output of AppendLife.
-func ParseLife(b []byte) (firn.Life, error) {
-	r := codec.Reader{Rest: b}
-	life := readLife(&r)
-	if !r.Done() {
-		return nil, firn.Errorf(firn.ErrInvalid, "a lifecycle change of %d bytes is malformed", len(b))
-	}
-	return life, nil
 }
 
 func readLife(r *codec.Reader) firn.Life {

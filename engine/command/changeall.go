@@ -55,7 +55,7 @@ func appendSteps(dst []byte, steps []Step) []byte {
 	dst = binary.AppendUvarint(dst, uint64(len(steps)))
 	for _, s := range steps {
 		dst = append(dst, s.ID[:]...)
-		dst = AppendLife(dst, s.Life)
+		dst = appendLife(dst, s.Life)
 		dst = codec.AppendBytes(dst, s.Metadata)
 	}
 	return dst

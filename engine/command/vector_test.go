@@ -383,18 +383,3 @@ func FuzzParseEntry(f *testing.F) {
 		}
 	})
 }
-
-func FuzzParseLife(f *testing.F) {
-	for _, l := range []firn.Life{firn.Delete{}, firn.Tombstone{}, firn.Truncate{Before: 9}, firn.Limits{Category: "a", MaxAge: 1000, MaxCount: 1}, firn.Metadata{Data: []byte("{}")}} {
-		f.Add(command.AppendLife(nil, l))
-	}
-	f.Fuzz(func(t *testing.T, b []byte) {
-		l, err := command.ParseLife(b)
-		if err != nil {
-			return
-		}
-		if again, err := command.ParseLife(command.AppendLife(nil, l)); err != nil || !reflect.DeepEqual(again, l) {
-			t.Errorf("%x was taken as %v; encoded and parsed again it is %v (%v)", b, l, again, err)
-		}
-	})
-}

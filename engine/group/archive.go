@@ -102,7 +102,7 @@ func (c *Coordinator) fetch(ctx context.Context, deliveries []Delivery, items []
 		if d.Bytes != nil {
 			continue
 		}
-		r, err := c.o.Engine.RecordAtContext(c.ctx, d.Position)
+		r, err := c.o.Engine.RecordAt(c.ctx, d.Position)
 		if err == nil {
 			d.Stored = r
 		}

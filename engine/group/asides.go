@@ -122,7 +122,7 @@ func (c *Coordinator) resume(ctx context.Context, a *command.Aside) error {
 
 // loadAlone loads the event of an aside that holds no stream.
 func (c *Coordinator) loadAlone(ctx context.Context, a *command.Aside) (*item, error) {
-	r, err := c.o.Engine.RecordAtContext(ctx, a.Position)
+	r, err := c.o.Engine.RecordAt(ctx, a.Position)
 	if errors.Is(err, firn.ErrNotFound) { // the event was scavenged
 		it := &item{stream: string(a.Stream), position: a.Position, aside: a, hidden: true, weight: c.weight(a.Position)}
 		c.alone[keyOf(a)] = it

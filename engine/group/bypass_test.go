@@ -23,7 +23,7 @@ func (w *world) appendTypes(stream string, types ...string) (events []engine.Pla
 		if err != nil {
 			w.t.Fatal(err)
 		}
-		r, err := w.s.Engine().RecordAt(done.Position)
+		r, err := w.s.Engine().RecordAt(w.t.Context(), done.Position)
 		if err != nil {
 			w.t.Fatal(err)
 		}

@@ -15,7 +15,7 @@ import (
 // loadCurrent gives a delivery the record that its event has now.
 func (rd *reader) loadCurrent(ctx context.Context, d *Delivery) (err error) {
 	if d.Bytes == nil {
-		d.Stored, err = rd.engine.RecordAtContext(ctx, d.Position)
+		d.Stored, err = rd.engine.RecordAt(ctx, d.Position)
 		return err
 	}
 	return rd.engine.UpdateErased(&d.Stored)
@@ -61,7 +61,7 @@ func (c *Coordinator) isOutdated(ctx context.Context, it *item) bool {
 	if at, err := c.o.Engine.ErasedIn(it.stream); err == nil && at <= handedAt {
 		return false
 	}
-	r, err := c.o.Engine.RecordAtContext(ctx, it.position)
+	r, err := c.o.Engine.RecordAt(ctx, it.position)
 	if err != nil {
 		return true
 	}

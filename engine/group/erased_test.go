@@ -32,7 +32,7 @@ func (w *world) erase(whole string, positions ...firn.Position) {
 	_, defined := w.s.Engine().Definitions(command.ClassUpcaster)
 	item := &command.Erase{ID: firn.NewID(), Unchanged: firn.Any, Defined: defined, Type: []byte("$step"), Data: []byte("{}"), Subject: []byte("mail:a"), Tombstone: []byte(whole)}
 	for _, p := range positions {
-		r, err := w.s.Engine().RecordAt(p)
+		r, err := w.s.Engine().RecordAt(w.t.Context(), p)
 		if err != nil {
 			w.t.Fatal(err)
 		}

@@ -50,7 +50,7 @@ func (c *Coordinator) load(ctx context.Context) error {
 	c.bypass = newBypassSearch(settings.BypassTypes, &g.Counts, &c.o)
 	c.publishStored()
 	for _, p := range g.Open {
-		r, err := c.o.Engine.RecordAtContext(ctx, p)
+		r, err := c.o.Engine.RecordAt(ctx, p)
 		if errors.Is(err, firn.ErrNotFound) {
 			c.missed += c.weight(p) // it was scavenged
 			continue

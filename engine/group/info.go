@@ -129,13 +129,14 @@ func (c *Coordinator) Wait(ctx context.Context, p firn.Position) (parked uint64,
 	if _, err := c.awaitView(ctx, func(v *view) bool { return v.passed >= p }); err != nil {
 		return 0, err
 	}
-	err = EachParked(c.o.Engine, c.name, func(a *command.Aside) bool {
+	err = EachParked(c.o.Engine, c.name, 0, func(a *command.Aside) bool {
 		if a.Position > p {
 			return false
 		}
 		parked++
 		return true
 	})
+
 	return parked, err
 }
 

@@ -161,14 +161,15 @@ func (c *Coordinator) parkedFilter(ctx context.Context, which firn.ParkedSelecti
 
 	found := map[firn.Position]bool{}
 	var readErr error
-	err := EachParked(c.o.Engine, c.name, func(a *command.Aside) bool {
+	err := EachParked(c.o.Engine, c.name, 0, func(a *command.Aside) bool {
 		var event firn.Event
 		event, readErr = parkedEvent(ctx, c.o.Engine, a)
-		if event.ID == which.ID && event.ID != (firn.ID{}) { // a scavenged event has no id
+		if event.ID == which.ID && event.ID != (firn.ID{}) {
 			found[a.Position] = true
 		}
 		return readErr == nil && ctx.Err() == nil
 	})
+
 	switch {
 	case c.ctx.Err() != nil:
 		return nil, c.ending()

@@ -11,14 +11,8 @@ import (
 	"github.com/firndb/firn/engine/record"
 )
 
-// EachParked visits a group's parked events in order of position, until visit
-// returns false.
-func EachParked(e *engine.Engine, group string, visit func(*command.Aside) bool) error {
-	return EachParkedAfter(e, group, 0, visit)
-}
-
-// EachParkedAfter is like EachParked, for the events after a position.
-func EachParkedAfter(e *engine.Engine, group string, after firn.Position, visit func(*command.Aside) bool) error {
+// EachParked visits a group's parked events after a position, in order, until visit returns false.
+func EachParked(e *engine.Engine, group string, after firn.Position, visit func(*command.Aside) bool) error {
 	for a, err := range scanAsides(e, group, max(after, after+1), command.AsideParked) {
 		if err != nil || !visit(a) {
 			return err
@@ -58,7 +52,7 @@ func Parked(ctx context.Context, e *engine.Engine, g *firn.Group, a *command.Asi
 // parkedEvent returns the event of an aside. If it was scavenged, it returns
 // what is still known of it.
 func parkedEvent(ctx context.Context, e *engine.Engine, a *command.Aside) (firn.Event, error) {
-	r, err := e.RecordAtContext(ctx, a.Position)
+	r, err := e.RecordAt(ctx, a.Position)
 	if errors.Is(err, firn.ErrNotFound) {
 		return firn.Event{Stream: string(a.Stream), Revision: firn.Revision(a.Revision), Position: a.Position, Time: record.Time(int64(a.Parked))}, nil
 	}

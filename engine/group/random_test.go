@@ -275,10 +275,11 @@ func (d *drive) answerLate() {
 }
 
 func (d *drive) parked() (at []firn.Position) {
-	err := group.EachParked(d.s.Engine(), d.name(), func(a *command.Aside) bool {
+	err := group.EachParked(d.s.Engine(), d.name(), 0, func(a *command.Aside) bool {
 		at = append(at, a.Position)
 		return true
 	})
+
 	if err != nil {
 		d.t.Fatal(err)
 	}
@@ -297,7 +298,7 @@ func (d *drive) unpark() {
 	which := firn.ParkedSelection{All: true}
 	if d.rng.IntN(2) == 0 {
 		at = at[:1]
-		r, err := d.s.Engine().RecordAt(at[0])
+		r, err := d.s.Engine().RecordAt(d.t.Context(), at[0])
 		if err != nil {
 			d.t.Fatal(err)
 		}

@@ -74,7 +74,7 @@ func (c *Coordinator) rewindTo(ctx context.Context, to firn.Position) error {
 		}
 		f.step.Rewind, f.step.Through, f.step.Since = true, to, since
 		kept := command.Counts{}
-		err = EachParked(c.o.Engine, c.name, func(a *command.Aside) bool {
+		err = EachParked(c.o.Engine, c.name, 0, func(a *command.Aside) bool {
 			if a.Position > to {
 				return false
 			}
@@ -84,6 +84,7 @@ func (c *Coordinator) rewindTo(ctx context.Context, to firn.Position) error {
 			}
 			return true
 		})
+
 		c.counts = kept
 		return err
 	})

@@ -48,11 +48,12 @@ func TestScavenged(t *testing.T) {
 			t.Errorf("waiting until the group has passed the head: %d are parked, %v; want 1", parked, err)
 		}
 		var listed []firn.ParkedEvent
-		err = group.EachParked(w.s.Engine(), "g", func(a *command.Aside) bool {
+		err = group.EachParked(w.s.Engine(), "g", 0, func(a *command.Aside) bool {
 			p, err := group.Parked(t.Context(), w.s.Engine(), &w.group, a, time.Now())
 			listed = append(listed, p)
 			return err == nil
 		})
+
 		if err != nil || len(listed) != 1 || listed[0].Stream != "a-1" || listed[0].Revision != 1 || listed[0].Reason != "" {
 			t.Errorf("parked are %+v, %v", listed, err)
 		}

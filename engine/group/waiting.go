@@ -81,7 +81,7 @@ func (rd *reader) countWaiting(ctx context.Context, v *view) (events uint64, par
 		return errNeedsArchive
 	})
 	var countErr error
-	err := EachParked(rd.engine, rd.group, func(a *command.Aside) bool {
+	err := EachParked(rd.engine, rd.group, 0, func(a *command.Aside) bool {
 		if a.Holds {
 			var behind uint64
 			behind, countErr = rd.countBehind(ctx, v.selection, string(a.Stream), a.Position, v.through)
@@ -92,5 +92,6 @@ func (rd *reader) countWaiting(ctx context.Context, v *view) (events uint64, par
 		}
 		return countErr == nil && ctx.Err() == nil
 	})
+
 	return events, partial, errors.Join(err, countErr, ctx.Err())
 }

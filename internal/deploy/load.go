@@ -168,14 +168,14 @@ func (s *Set) parse(item *Item, d *Document) error {
 func (s *Set) checkText(item *Item) (err error) {
 	switch item.Kind {
 	case Fold:
-		if item.fold, err = snapshot.ParseWith(item.source, firn.DecimalNumbers); err != nil {
+		if item.fold, err = snapshot.Parse(item.source, firn.DecimalNumbers); err != nil {
 			return err
 		}
 		if err := CheckStateSchema(item.fold); err != nil {
 			return fmt.Errorf("line %d: %w", item.document.Get(stateKey).Line, err)
 		}
 	case Upcaster:
-		item.upcaster, err = upcaster.ParseWith(item.source, firn.DecimalNumbers)
+		item.upcaster, err = upcaster.Parse(item.source, firn.DecimalNumbers)
 	default: // whether the fold that it names exists depends on the store
 		_, err = s.parsers.View(item.source, map[string]*snapshot.Declared{foldOf(item.source): snapshot.Merge})
 	}

@@ -15,7 +15,7 @@ func ProtectingFold(d firn.Definition) *snapshot.Declared {
 	if d.Class != firn.FoldDefinition {
 		return nil
 	}
-	fold, err := snapshot.ParseWith(d.Source, firn.DecimalNumbers)
+	fold, err := snapshot.Parse(d.Source, firn.DecimalNumbers)
 	if err != nil || !fold.Permanent() && !fold.Constrained() {
 		return nil
 	}

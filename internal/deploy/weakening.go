@@ -164,7 +164,7 @@ func upcasterTexts(all []firn.Definition, category string) (texts []string) {
 func parseUpcasters(texts []string) (_ *upcaster.Registry, err error) {
 	all := make([]*upcaster.Definition, len(texts))
 	for i, text := range texts {
-		if all[i], err = upcaster.ParseWith([]byte(text), firn.DecimalNumbers); err != nil {
+		if all[i], err = upcaster.Parse([]byte(text), firn.DecimalNumbers); err != nil {
 			return nil, err
 		}
 	}

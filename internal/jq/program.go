@@ -151,6 +151,12 @@ func (p *Program) Variant() (variant string) {
 	return variant
 }
 
+// InexactVariant returns the Variant that the program had before [Program.Exact].
+func (p *Program) InexactVariant() string {
+	inexact := Program{compiled: compiled{decimal: p.decimal}, columns: p.columns, lenient: p.lenient}
+	return inexact.Variant()
+}
+
 // ForColumns returns the same program for a view. See [Columns]. A lenient program keeps what may
 // have been right with binary numbers: % drops fractions, and strings of digits fail only if they
 // are joined into a number.

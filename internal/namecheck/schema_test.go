@@ -40,7 +40,7 @@ func declare(t *testing.T, lines string, upcasters ...*upcaster.Definition) Decl
 
 func parseUpcaster(t *testing.T, text string) *upcaster.Definition {
 	t.Helper()
-	u, err := upcaster.Parse([]byte("upcaster: u\ncategory: order\n" + text))
+	u, err := upcaster.Parse([]byte("upcaster: u\ncategory: order\n"+text), firn.BinaryNumbers)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -28,7 +28,7 @@ var purseEvents = []firn.Event{
 
 func parseFold(t *testing.T, text string) *snapshot.Declared {
 	t.Helper()
-	fold, err := snapshot.ParseWith([]byte(text), firn.DecimalNumbers)
+	fold, err := snapshot.Parse([]byte(text), firn.DecimalNumbers)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -140,7 +140,7 @@ func TestALateEventClearsAName(t *testing.T) {
 }
 
 func TestARenamedTypeIsNeverTheTypeOfAnEvent(t *testing.T) {
-	u, err := upcaster.ParseWith([]byte("upcaster: u\ncategory: purse\nsteps: [{type: Debited, from: 1, to: 1, renameType: Withdrawn}]"), firn.DecimalNumbers)
+	u, err := upcaster.Parse([]byte("upcaster: u\ncategory: purse\nsteps: [{type: Debited, from: 1, to: 1, renameType: Withdrawn}]"), firn.DecimalNumbers)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -30,7 +30,7 @@ func (p *Plan) chooseInDirectory(ctx context.Context, from Source) (err error) {
 	if o.At.IsZero() {
 		chosen.Cut, err = p.place.FindIn(from.History, o.Backup)
 	} else {
-		chosen, err = p.place.ChooseIn(from.History, o.At, o.Backup)
+		chosen, err = p.place.Choose(from.History, o.At, o.Backup)
 	}
 	if err != nil {
 		return err

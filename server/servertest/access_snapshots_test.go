@@ -29,7 +29,7 @@ func (c company) madeUpSnapshots(t *testing.T) {
 	put(t, shop, "order-7")
 	saveMadeUp(t, shop, "order-7", "merge", merge, 0)
 	saveMadeUp(t, shop, "order-7", "another-name", merge, 0)
-	saveMadeUp(t, shop, "order-7", "count", succeeds(snapshot.ParseWith([]byte(countFold), firn.DecimalNumbers))(t).Version(nil), 0) // before it is declared
+	saveMadeUp(t, shop, "order-7", "count", succeeds(snapshot.Parse([]byte(countFold), firn.DecimalNumbers))(t).Version(nil), 0) // before it is declared
 	define(t, c.boss, firn.FoldDefinition, "count", countFold)
 	for own := range byte(3) { // a fold of the client with the same name
 		saveMadeUp(t, shop, "order-7", "merge", firn.FoldVersion{own + 1}, 0)

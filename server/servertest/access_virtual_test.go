@@ -45,7 +45,7 @@ func TestAMadeUpStateOfTheFirstReleaseIsFound(t *testing.T) {
 		saved := func(fold string, version firn.FoldVersion) command.Item {
 			return &command.Snapshot{Stream: []byte("order-1"), Fold: []byte(fold), Version: version, State: []byte(madeUp)}
 		}
-		servertest.AppendToLog(t, disk, "/data", saved("own", firn.FoldVersion{1}), saved("count", succeeds(snapshot.Parse([]byte(countFold)))(t).Version(nil)))
+		servertest.AppendToLog(t, disk, "/data", saved("own", firn.FoldVersion{1}), saved("count", succeeds(snapshot.Parse([]byte(countFold), firn.BinaryNumbers))(t).Version(nil)))
 		n, boss := start()
 		defer n.Close()
 		succeeds(boss.DefineWithOptions(ctx, firn.NewID(), firn.FoldDefinition, "count", []byte(countFold), firn.Any, firn.DefineOptions{Numbers: firn.BinaryNumbers}))(t)

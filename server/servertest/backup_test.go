@@ -180,7 +180,7 @@ func toAPoint(t *testing.T, db *client.Client, dir string, random *rand.Rand, be
 	if err != nil {
 		t.Fatal(err)
 	}
-	of, err := place.Choose(at, "")
+	of, err := place.Choose("", at, "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -255,7 +255,7 @@ func TestRestoreToThePast(t *testing.T) {
 	place, err := backup.Open(vfs.Default, dir)
 	must(err)
 	at := firn.PositionPoint(then)
-	of, err := place.Choose(at, "")
+	of, err := place.Choose("", at, "")
 	must(err)
 	if of.Before == nil || of.Before.Position >= then || of.Cut.Position <= then {
 		t.Fatalf("as of %d was chosen %+v", then, of)
@@ -279,10 +279,10 @@ func TestRestoreToThePast(t *testing.T) {
 	if err != nil || group.Passed > 3 || group.Passed < 2 {
 		t.Errorf("the group had passed position 2 or 3 in the backup from before; it stands at %+v (%v)", group, err)
 	}
-	if _, err := place.Choose(firn.PositionPoint(1<<40), ""); !errors.Is(err, firn.ErrNotFound) {
+	if _, err := place.Choose("", firn.PositionPoint(1<<40), ""); !errors.Is(err, firn.ErrNotFound) {
 		t.Errorf("a position that no backup has: %v", err)
 	}
-	if _, err := place.Choose(firn.MomentPoint(time.Now().Add(time.Hour)), ""); !errors.Is(err, firn.ErrNotFound) {
+	if _, err := place.Choose("", firn.MomentPoint(time.Now().Add(time.Hour)), ""); !errors.Is(err, firn.ErrNotFound) {
 		t.Errorf("a moment after all backups: %v", err)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"reflect"
 	"testing"
 
 	"github.com/firndb/firn"
@@ -14,7 +13,6 @@ import (
 	"github.com/firndb/firn/engine/enginetest"
 	"github.com/firndb/firn/internal/testing/testenv"
 	"github.com/firndb/firn/snapshot"
-	"github.com/firndb/firn/snapshot/history"
 )
 
 // TestSnapshotsAndLayers: whatever snapshots lie in the past, thinned out or not,
@@ -56,7 +54,6 @@ func TestSnapshotsAndLayers(t *testing.T) {
 				}
 				states = append(states, text)
 			}
-			bare, _ := past(fold, events...)
 			kept := 0
 			for i := range events {
 				if r.IntN(8) == 0 && most < 100 {
@@ -87,28 +84,6 @@ func TestSnapshotsAndLayers(t *testing.T) {
 			if loaded == 0 {
 				t.Fatalf("%d snapshots were saved, and none was loaded", kept)
 			}
-			p, _, err := history.Of(ctx, s, fold, fold.Version(nil), "order-1", firn.Point{})
-			if err != nil {
-				t.Fatal(err)
-			}
-			got, err := p.Blame(ctx, "")
-			want, wantErr := bare.Blame(ctx, "")
-			if err != nil || wantErr != nil || len(got) != len(want) {
-				t.Fatalf("%d fields are blamed, %v; want %d, %v", len(got), err, len(want), wantErr)
-			}
-			for i := range got {
-				if got[i].Path != want[i].Path || !reflect.DeepEqual(got[i].Value, want[i].Value) || revisionOf(got[i].Event) != revisionOf(want[i].Event) {
-					t.Fatalf("%s: %+v is blamed; want %+v", fold.Name(), got[i], want[i])
-				}
-			}
 		}
 	}
-}
-
-// revisionOf counts from 1; 0: there is no event.
-func revisionOf(e *firn.EventInfo) int {
-	if e == nil {
-		return 0
-	}
-	return int(e.Revision) + 1
 }

@@ -73,7 +73,7 @@ func (m *memory) Events(_ context.Context, from, end uint64) iter.Seq2[firn.Even
 
 func parse(t testing.TB, text string) snapshot.Fold {
 	t.Helper()
-	f, err := snapshot.Parse([]byte(text))
+	f, err := snapshot.Parse([]byte(text), firn.BinaryNumbers)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -23,7 +23,7 @@ func TestScanSeesEachState(t *testing.T) {
 		events = append(events, event(2*i, "T", data), event(2*i+1, "Ignored", `{"no":1}`))
 	}
 	for _, rules := range []string{`{T: merge, Ignored: ignore}`, `{T: merge, Ignored: .}`} {
-		fold, err := snapshot.Parse([]byte("fold: f\ncategory: order\non: " + rules))
+		fold, err := snapshot.Parse([]byte("fold: f\ncategory: order\non: "+rules), firn.BinaryNumbers)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -92,7 +92,7 @@ func (r *run) disturb() {
 		r.Apply(&command.Change{ID: firn.NewID(), Stream: []byte(r.stream()), Life: []firn.Life{firn.Delete{}, firn.Limits{MaxCount: r.Uint64N(200)}}[r.IntN(2)]})
 	case 7:
 		text := upcasters[r.IntN(len(upcasters))]
-		d, err := upcaster.Parse([]byte(text))
+		d, err := upcaster.Parse([]byte(text), firn.BinaryNumbers)
 		r.ok(nil, err)
 		r.registry, _ = upcaster.NewRegistry(d)
 		r.defineUpcaster(text)

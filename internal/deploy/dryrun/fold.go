@@ -86,7 +86,7 @@ func Fold(ctx context.Context, store Store, source []byte, o Options) (*FoldRepo
 
 // parseFold returns the fold with the numbers that defining it would give it.
 func parseFold(source []byte, o *Options) (*snapshot.Declared, error) {
-	fold, err := snapshot.ParseWith(source, firn.DecimalNumbers)
+	fold, err := snapshot.Parse(source, firn.DecimalNumbers)
 	if err != nil {
 		return nil, err
 	}
@@ -94,12 +94,12 @@ func parseFold(source []byte, o *Options) (*snapshot.Declared, error) {
 	if err != nil {
 		return nil, err
 	}
-	if fold, err = snapshot.ParseWith(source, numbersOf(inForce, fold.Name())); err != nil || !fold.Constrained() {
+	if fold, err = snapshot.Parse(source, numbersOf(inForce, fold.Name())); err != nil || !fold.Constrained() {
 		return fold, err
 	}
 	var others []*snapshot.Declared
 	for _, d := range inForce {
-		if other, err := snapshot.ParseWith(d.Source, d.Numbers); err == nil {
+		if other, err := snapshot.Parse(d.Source, d.Numbers); err == nil {
 			others = append(others, other)
 		}
 	}

@@ -22,11 +22,11 @@ type UpcasterReport struct {
 // Upcaster tries an upcaster together with those that are in force, in place of the one
 // that has its name.
 func Upcaster(ctx context.Context, store Store, source []byte, inForce []firn.Definition, o Options) (*UpcasterReport, error) {
-	u, err := upcaster.ParseWith(source, firn.DecimalNumbers)
+	u, err := upcaster.Parse(source, firn.DecimalNumbers)
 	if err != nil {
 		return nil, err
 	}
-	if u, err = upcaster.ParseWith(source, numbersOf(inForce, u.Name)); err != nil {
+	if u, err = upcaster.Parse(source, numbersOf(inForce, u.Name)); err != nil {
 		return nil, err
 	}
 	all, category, notes := withUpcaster(inForce, u)
@@ -77,7 +77,7 @@ func Upcaster(ctx context.Context, store Store, source []byte, inForce []firn.De
 func withUpcaster(inForce []firn.Definition, u *upcaster.Definition) (all []*upcaster.Definition, category string, notes []string) {
 	all, category = []*upcaster.Definition{u}, u.Category
 	for _, d := range inForce {
-		other, err := upcaster.ParseWith(d.Source, d.Numbers)
+		other, err := upcaster.Parse(d.Source, d.Numbers)
 		switch replaced := d.Name == u.Name; {
 		case !replaced && err != nil:
 			notes = append(notes, fmt.Sprintf("the active upcaster %s cannot be read, and is skipped in this check: %v", d.Name, err))

@@ -27,8 +27,6 @@ type SQLRequest struct {
 	Local         bool `json:"local,omitzero"`
 	Strict        bool `json:"strict,omitzero"`          // Fail the query if a view has failed rows
 	FailOnWarning bool `json:"fail_on_warning,omitzero"` // Fail the query if the result would have a warning
-	// Has no effect. Older clients send it
-	LongDecimals bool `json:"long_decimals,omitzero"`
 }
 
 // SQLResult is for reading what [AppendSQLResult] has written.

@@ -114,10 +114,11 @@ func (w *world) WaitGroup(ctx context.Context, _ string, p firn.Position) (uint6
 func (w *world) Parked(ctx context.Context, _ string) iter.Seq2[firn.ParkedEvent, error] {
 	return func(yield func(firn.ParkedEvent, error) bool) {
 		e := w.store.Engine()
-		err := group.EachParked(e, w.group.Name, func(a *command.Aside) bool {
+		err := group.EachParked(e, w.group.Name, 0, func(a *command.Aside) bool {
 			p, err := group.Parked(ctx, e, &w.group, a, time.Now())
 			return yield(p, err)
 		})
+
 		if err != nil {
 			yield(firn.ParkedEvent{}, err)
 		}

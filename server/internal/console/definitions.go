@@ -60,7 +60,7 @@ func protectionsOf(kind string, d *jsonapi.Definition) protections {
 	if kind != "folds" {
 		return protections{}
 	}
-	fold, err := snapshot.ParseWith([]byte(d.Source), firn.DecimalNumbers) // any text can be read with them
+	fold, err := snapshot.Parse([]byte(d.Source), firn.DecimalNumbers) // any text can be read with them
 	if err != nil {
 		return protections{}
 	}

@@ -269,7 +269,7 @@ func TestFiringDoesNotWaitForASlowLoad(t *testing.T) {
 	l.stallLoads()
 	l.want(l.start(firn.ScheduleAt("fee", time.Unix(1, 0), book(1, -1)), firn.ScheduleAt("gift", time.Unix(2, 0), book(2, 1))), nil)
 	fire := func() (command.Result, error) {
-		item, err := l.store.Engine().DueExcept(time.Now(), l.Stalls, func(*engine.DueSchedule) *firn.Error { return nil })
+		item, err := enginetest.DueExcept(l.store.Engine(), time.Now(), l.Stalls, func(*engine.DueSchedule) *firn.Error { return nil })
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -382,7 +382,7 @@ func TestACancelledFiringDoesNotHoldItsStreams(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		_, now := l.store.Engine().Head()
-		due, err := l.store.Engine().Due(now, func(*engine.DueSchedule) *firn.Error { return nil })
+		due, err := enginetest.Due(l.store.Engine(), now, func(*engine.DueSchedule) *firn.Error { return nil })
 		if err != nil || due == nil {
 			t.Fatalf("nothing is due: %v", err)
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/engine/command"
+	"github.com/firndb/firn/engine/enginetest"
 	"github.com/firndb/firn/internal/fair"
 	"github.com/firndb/firn/server/internal/constraints"
 	"github.com/firndb/firn/snapshot"
@@ -76,7 +77,7 @@ func TestAFireEndsAtItsCopies(t *testing.T) {
 	}
 	var ended []firn.ScheduleResult
 	for len(ended) < holds {
-		fire, err := l.store.Engine().Due(time.Now(), func(*engine.DueSchedule) *firn.Error { return nil })
+		fire, err := enginetest.Due(l.store.Engine(), time.Now(), func(*engine.DueSchedule) *firn.Error { return nil })
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -96,14 +97,14 @@ func TestAFireEndsAtItsCopies(t *testing.T) {
 func TestFiringOnTrialMustKeepItsUniqueValues(t *testing.T) {
 	l := newLeader(t, 0)
 	l.want(l.start(book(1, 100), book(2, 100)), nil)
-	fold, err := snapshot.Parse([]byte(`{fold: account, category: account, on: {}, unique: {large: select(. >= 100)}}`))
+	fold, err := snapshot.Parse([]byte(`{fold: account, category: account, on: {}, unique: {large: select(. >= 100)}}`), firn.BinaryNumbers)
 	if err != nil {
 		t.Fatal(err)
 	}
 	l.invariants.Store(fold)
 	l.store.Apply(l.item(firn.ScheduleAt("keeps", time.Unix(1, 0), book(1, 0)), firn.ScheduleAt("frees", time.Unix(2, 0), book(2, -1))))
 	fire := func(trial *constraints.Trial) (int, error) {
-		due, err := l.store.Engine().Due(time.Now(), func(*engine.DueSchedule) *firn.Error { return nil })
+		due, err := enginetest.Due(l.store.Engine(), time.Now(), func(*engine.DueSchedule) *firn.Error { return nil })
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -32,7 +32,7 @@ func TestClaimsAreUnavailableUntilTheIndexIsBuilt(t *testing.T) {
 	l := newLeader(t, 0)
 	stored := book(3, 100)
 	l.want(l.start(stored), nil)
-	fold, err := snapshot.Parse([]byte(`{fold: account, category: account, on: {}, unique: {large: select(. >= 100)}}`))
+	fold, err := snapshot.Parse([]byte(`{fold: account, category: account, on: {}, unique: {large: select(. >= 100)}}`), firn.BinaryNumbers)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -36,7 +36,7 @@ func (t *target) newBalances() *balances {
 		if d, found := t.engine.Definition(command.ClassFold, p.Constrained); !found || json.Unmarshal(d.Body, &body) != nil {
 			continue
 		}
-		if fold, err := snapshot.ParseWith([]byte(body.Source), firn.DecimalNumbers); err == nil {
+		if fold, err := snapshot.Parse([]byte(body.Source), firn.DecimalNumbers); err == nil {
 			b.folds[category], b.reads[category] = fold, fold.ReadsWithoutUnique()
 		}
 	}

@@ -41,7 +41,7 @@ func (t *target) newCheck(resumed bool, attempt *check) *check {
 
 // registry returns nil if the upcasters cannot be run. That is a finding, and no reason to keep values.
 func (t *target) registry() *upcaster.Registry {
-	all, err := parseUpcasters(t.upcasters, upcaster.ParseWith)
+	all, err := parseUpcasters(t.upcasters, upcaster.Parse)
 	if err != nil {
 		return nil
 	}
@@ -192,7 +192,7 @@ func (c *check) eachStored(ctx context.Context, through firn.Position, visit fun
 		}
 	}
 	for _, p := range positions {
-		stored, err := t.engine.RecordAtContext(ctx, p)
+		stored, err := t.engine.RecordAt(ctx, p)
 		if errors.Is(err, firn.ErrNotFound) { // it is scavenged
 			continue
 		} else if err != nil {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/engine"
 	"github.com/firndb/firn/internal/encoding/times"
 	"github.com/firndb/firn/internal/testclock"
 )
@@ -98,7 +99,7 @@ func (a advancing) Stops(ctx context.Context, end time.Time) (most int64, _ erro
 		if rule.Every == 0 || s.State != firn.SchedulePending {
 			continue
 		}
-		whole, err := a.replica.Engine.Schedule(s.ID.String()) // a list has no writes, and teams may share a key
+		whole, err := a.replica.Engine.Schedule(engine.ScheduleCaller{}, s.ID.String()) // a list has no writes, and teams may share a key
 		if errors.Is(err, firn.ErrNotFound) {
 			continue
 		}

@@ -45,7 +45,7 @@ func checkSchema(text []byte) error {
 func checkRules(change *definitionChange, text []byte, numbers firn.Numbers) (p command.Protection, _ error) {
 	var name string
 	if change.class == firn.FoldDefinition {
-		fold, err := snapshot.ParseWith(text, numbers)
+		fold, err := snapshot.Parse(text, numbers)
 		if err != nil {
 			return p, err
 		}
@@ -57,7 +57,7 @@ func checkRules(change *definitionChange, text []byte, numbers firn.Numbers) (p 
 		}
 		name = fold.Name()
 	} else {
-		u, err := upcaster.ParseWith(text, numbers)
+		u, err := upcaster.Parse(text, numbers)
 		if err != nil {
 			return p, err
 		}
@@ -186,7 +186,7 @@ func (a *definitionsAfter) checkDeletedFolds() error {
 			continue
 		}
 		for _, view := range a.of(command.ClassView) {
-			if d, err := definition.Parse([]byte(bodyOf(&view).Source)); err == nil && d.Fold == fold.Name {
+			if d, err := definition.Parse([]byte(bodyOf(&view).Source), false); err == nil && d.Fold == fold.Name {
 				return firn.Errorf(firn.ErrConflict, "the view %s uses the fold %s; change or delete the view first", d.Name, fold.Name)
 			}
 		}

@@ -21,13 +21,13 @@ func (a *definitionsAfter) checkConstraints() error {
 	}
 	var folds []*snapshot.Declared
 	for _, d := range constrained {
-		if fold, err := snapshot.ParseWith([]byte(bodyOf(&d).Source), storedNumbers(&d)); err == nil {
+		if fold, err := snapshot.Parse([]byte(bodyOf(&d).Source), storedNumbers(&d)); err == nil {
 			folds = append(folds, fold)
 		}
 	}
 	var upcasters []*upcaster.Definition
 	for _, d := range a.of(command.ClassUpcaster) {
-		if u, err := upcaster.ParseWith([]byte(bodyOf(&d).Source), storedNumbers(&d)); err == nil {
+		if u, err := upcaster.Parse([]byte(bodyOf(&d).Source), storedNumbers(&d)); err == nil {
 			upcasters = append(upcasters, u)
 		}
 	}

@@ -253,7 +253,7 @@ func (s *Service) ParkedAfter(ctx context.Context, name string, after firn.Posit
 		}
 		g, err := s.shapes(r.Engine).storedSelection(&d)
 		if err == nil {
-			err = group.EachParkedAfter(r.Engine, name, after, func(a *command.Aside) bool {
+			err = group.EachParked(r.Engine, name, after, func(a *command.Aside) bool {
 				parked, err := group.Parked(ctx, r.Engine, &g, a, s.options.Now())
 				return yield(parked, err) && err == nil
 			})

@@ -64,20 +64,6 @@ func (g Guard) LeaderAddress(door string) string {
 	return r.LeaderAddress(door)
 }
 
-// Addresses returns the address of a door for each member that is known to have it,
-// by id. It needs no caller.
-func (g Guard) Addresses(door string) map[string]string {
-	addresses := map[string]string{}
-	if r, err := g.s.options.Node.Raft(); err == nil {
-		for _, member := range r.Status().Nodes {
-			if address := member.Doors[door]; address != "" {
-				addresses[member.ID] = address
-			}
-		}
-	}
-	return addresses
-}
-
 // PromoteNode gives a member a vote. With force it does so even if that costs the quorum.
 func (g Guard) PromoteNode(ctx context.Context, id string, force bool) error {
 	return g.changeMembers(ctx, forced("promote", force), id, func(r *replication.Node) error {

@@ -59,7 +59,7 @@ func (g Guard) requireScheduleOps(a *security.Account, writes []command.Write) e
 		if _, err := firn.ParseID(op.CausationID); err != nil || op.Action != firn.ScheduleSet {
 			continue
 		}
-		if old, err := r.Engine.ScheduleFor(scheduleCaller(a), op.CausationID); err == nil && old.Key == op.Key {
+		if old, err := r.Engine.Schedule(scheduleCaller(a), op.CausationID); err == nil && old.Key == op.Key {
 			if withhold(a, &old); old.Withheld {
 				return firn.ScheduleWithheld(op.Key)
 			}
@@ -102,7 +102,7 @@ func seesListed(e *engine.Engine, a *security.Account, info *firn.ScheduleInfo) 
 	if info.Reason == nil || a.CoversAll(firn.RightRead, "") {
 		return true
 	}
-	whole, err := e.ScheduleFor(scheduleViewer(a), info.ID.String())
+	whole, err := e.Schedule(scheduleViewer(a), info.ID.String())
 	if err != nil || whole.ID != info.ID { // it was replaced meanwhile
 		info.Reason.Message = info.Reason.Kind.String()
 		return true
@@ -134,7 +134,7 @@ func (g Guard) Schedule(ctx context.Context, key string) (firn.ScheduleInfo, err
 }
 
 func (g Guard) showSchedule(ctx context.Context, r *Replica, who principal, key string) (firn.ScheduleInfo, error) {
-	info, err := r.Engine.ScheduleFor(scheduleViewer(who.Account), key)
+	info, err := r.Engine.Schedule(scheduleViewer(who.Account), key)
 	withhold(who.Account, &info)
 	g.s.addCause(ctx, r, &info, func(stream string) bool { return who.Covers(firn.RightRead, stream) })
 	return info, err

@@ -40,7 +40,7 @@ func shownNumbers(e *engine.Engine, d *engine.Definition) firn.Numbers {
 	case class != firn.ViewDefinition:
 		return ""
 	}
-	view, err := definition.Parse([]byte(bodyOf(d).Source))
+	view, err := definition.Parse([]byte(bodyOf(d).Source), false)
 	if err != nil { // the view reports it
 		return ""
 	}
@@ -52,12 +52,12 @@ func shownNumbers(e *engine.Engine, d *engine.Definition) firn.Numbers {
 
 // parseView parses the next version of a view.
 func parseView(e *engine.Engine, text []byte) (*definition.Definition, error) {
-	d, err := definition.Parse(text)
+	d, err := definition.Parse(text, false)
 	if err != nil {
 		return nil, err
 	}
 	if current, exists := e.Definition(command.ClassView, d.Name); exists && bodyOf(&current).Numbers == "" {
-		return definition.ParseWith(text, true)
+		return definition.Parse(text, true)
 	}
 	return d, nil
 }
@@ -154,7 +154,7 @@ func (s *Service) neededSnapshots(ctx context.Context, e *engine.Engine, d *engi
 func dependsOnNumbers(sh *shapes, e *engine.Engine, d *engine.Definition) func(*engine.SnapshotInfo) bool {
 	text := []byte(bodyOf(d).Source)
 	if d.Class == command.ClassFold {
-		fold, err := snapshot.ParseWith(text, storedNumbers(d))
+		fold, err := snapshot.Parse(text, storedNumbers(d))
 		if err != nil || len(fold.Programs()) == 0 {
 			return nil
 		}
@@ -163,7 +163,7 @@ func dependsOnNumbers(sh *shapes, e *engine.Engine, d *engine.Definition) func(*
 			return firn.Category(info.Stream) == fold.Category() && info.Version == sh.version(version, info.Stream)
 		}
 	}
-	u, err := upcaster.ParseWith(text, storedNumbers(d))
+	u, err := upcaster.Parse(text, storedNumbers(d))
 	if err != nil || len(u.Programs()) == 0 {
 		return nil
 	}

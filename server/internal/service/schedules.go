@@ -91,7 +91,7 @@ func (s *Service) Schedule(ctx context.Context, key string) (firn.ScheduleInfo, 
 	if err != nil {
 		return firn.ScheduleInfo{}, err
 	}
-	info, err := r.Engine.Schedule(key)
+	info, err := r.Engine.Schedule(engine.ScheduleCaller{}, key)
 	s.addCause(ctx, r, &info, func(string) bool { return true })
 	return info, err
 }

@@ -104,7 +104,7 @@ func newShapes(at firn.Position, upcasters, schemas, folds []engine.Definition) 
 		text, err := sourceOf(&folds[i])
 		var f *snapshot.Declared
 		if err == nil {
-			f, err = snapshot.ParseWith(text, storedNumbers(&folds[i]))
+			f, err = snapshot.Parse(text, storedNumbers(&folds[i]))
 		}
 		if err != nil {
 			made.unmade = append(made.unmade, newUnread(&folds[i], text, err))

@@ -50,7 +50,7 @@ func readUpcasters(defined []engine.Definition) (*upcaster.Registry, []*unread, 
 		text, err := sourceOf(&defined[i])
 		var d *upcaster.Definition
 		if err == nil {
-			d, err = upcaster.ParseWith(text, storedNumbers(&defined[i]))
+			d, err = upcaster.Parse(text, storedNumbers(&defined[i]))
 		}
 		if err != nil {
 			broken = append(broken, newUnread(&defined[i], text, err))

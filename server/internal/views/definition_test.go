@@ -35,14 +35,14 @@ func TestFaultyDefinitions(t *testing.T) {
 		"view: v\ncategory: []\ncolumns: {a: text}":        "has 0 items",
 		"view: v\ncategory: $audit\ncolumns: {a: text}":    "is reserved for system",
 	} {
-		_, err := definition.Parse([]byte(source))
+		_, err := definition.Parse([]byte(source), false)
 		wantError(t, err, firn.ErrInvalid, want)
 	}
 }
 
 func TestPrefixesNarrowTheirCategories(t *testing.T) {
 	t.Parallel()
-	d := must(definition.Parse([]byte("view: v\ncategory: [b, a]\nprefix: [a-x-1, a-x, a-y]\ncolumns: {a: text}")))
+	d := must(definition.Parse([]byte("view: v\ncategory: [b, a]\nprefix: [a-x-1, a-x, a-y]\ncolumns: {a: text}"), false))
 	if got := strings.Join(d.Follows, " "); got != "a-x a-y b-" {
 		t.Errorf("it follows %s", got)
 	}
@@ -110,7 +110,7 @@ func TestTimesInAZone(t *testing.T) {
 		n.want("SELECT time(due) FROM tasks ORDER BY _key", `[["`+want+`"],["12:00:00"]]`)
 	}
 	for typ, want := range map[string]string{"time(Local)": "unknown time zone", "time(Berlin)": "unknown time zone", "time(UTC, %d)": "is not a valid time format"} {
-		_, err := definition.Parse([]byte(source(typ)))
+		_, err := definition.Parse([]byte(source(typ)), false)
 		wantError(t, err, firn.ErrInvalid, want)
 	}
 }

@@ -121,7 +121,7 @@ func TestFaultsOfRouting(t *testing.T) {
 		`search: n`:    "only text columns are searchable",
 		`search: name`: "not a column of the view",
 	} {
-		_, err := definition.Parse([]byte("{view: v, category: [a, b], columns: {n: integer}, " + fields + "}"))
+		_, err := definition.Parse([]byte("{view: v, category: [a, b], columns: {n: integer}, "+fields+"}"), false)
 		wantError(t, err, firn.ErrInvalid, words)
 	}
 }

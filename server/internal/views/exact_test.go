@@ -29,14 +29,14 @@ func (n *node) defineRules(class firn.DefinitionClass, name, source string) {
 
 // saveSnapshot has the node save the state of the fold balance.
 func (n *node) saveSnapshot(source, stream string, at firn.Revision) {
-	version := must(snapshot.ParseWith([]byte(source), firn.DecimalNumbers)).Version(nil)
+	version := must(snapshot.Parse([]byte(source), firn.DecimalNumbers)).Version(nil)
 	version = must(n.store.Load(n.t.Context(), firn.LoadQuery{Stream: stream, Fold: "balance", Version: version})).Version
 	check(n.store.SaveSnapshot(n.t.Context(), firn.Snapshot{Stream: stream, Fold: "balance", Version: version, Revision: at, State: []byte("{}")}))
 }
 
 // oldSnapshot is one of the fold balance from before exact rules. The fold must be in force.
 func (n *node) oldSnapshot(source, stream string, at firn.Revision, balance string) command.Item {
-	version := must(snapshot.ParseWith([]byte(source), firn.DecimalNumbers)).Version(nil)
+	version := must(snapshot.Parse([]byte(source), firn.DecimalNumbers)).Version(nil)
 	version = must(n.store.Load(n.t.Context(), firn.LoadQuery{Stream: stream, Fold: "balance", Version: version})).Version
 	return &command.Snapshot{Stream: []byte(stream), Fold: []byte("balance"), Version: version, Revision: at, State: []byte(`{"balance":` + balance + "}")}
 }
@@ -203,7 +203,7 @@ func TestAStateSaysThatItIsRounded(t *testing.T) {
 	n.defineRules(firn.UpcasterDefinition, "third", `{upcaster: third, category: acct, steps: [
   {type: Third, from: 1, to: 1, renameType: Paid, jq: . / 3}, {type: Noted, from: 1, to: 2, jq: . / 3}]}`)
 	db := n.dial()
-	fold := must(snapshot.ParseWith([]byte(source), firn.DecimalNumbers))
+	fold := must(snapshot.Parse([]byte(source), firn.DecimalNumbers))
 	for i, c := range []struct {
 		event   string
 		rounded bool

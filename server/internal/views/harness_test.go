@@ -121,7 +121,7 @@ func (n *node) change(stream string, change firn.Life) firn.Position {
 // define defines a view, and waits until it answers.
 func (n *node) define(source string) {
 	n.t.Helper()
-	must(n.store.Define(n.t.Context(), firn.ViewDefinition, must(definition.Parse([]byte(source))).Name, []byte(source), firn.Any))
+	must(n.store.Define(n.t.Context(), firn.ViewDefinition, must(definition.Parse([]byte(source), false)).Name, []byte(source), firn.Any))
 	n.awaitBuilds()
 }
 

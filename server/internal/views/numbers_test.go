@@ -82,7 +82,7 @@ func TestNumbersAfterAnUpgrade(t *testing.T) {
 	n.appendToAccounts()
 	n.append("acct-4", "Paid 1", "Paid 2")
 	saveSnapshot := func(numbers firn.Numbers) {
-		version := must(snapshot.ParseWith([]byte(balanceFold), numbers)).Version(nil)
+		version := must(snapshot.Parse([]byte(balanceFold), numbers)).Version(nil)
 		version = must(n.store.Load(ctx, firn.LoadQuery{Stream: "acct-4", Fold: "balance", Version: version})).Version
 		check(n.store.SaveSnapshot(ctx, firn.Snapshot{Stream: "acct-4", Fold: "balance", Version: version, Revision: 1, State: []byte("{}")}))
 	}

@@ -82,7 +82,7 @@ func TestRemovalsStarveNothing(t *testing.T) {
 	n.append("other-1", slices.Repeat([]string{"Paid {}"}, 1000)...)
 	const fold = `{fold: count, category: acct, initial: {n: 0}, on: {Paid: '.n += 1'}}`
 	must(n.store.Define(t.Context(), firn.FoldDefinition, "count", []byte(fold), firn.Any))
-	saved := firn.Snapshot{Stream: "acct-1", Fold: "count", Version: must(snapshot.ParseWith([]byte(fold), firn.DecimalNumbers)).Version(nil), Revision: 899, State: []byte(`{"n":900}`)}
+	saved := firn.Snapshot{Stream: "acct-1", Fold: "count", Version: must(snapshot.Parse([]byte(fold), firn.DecimalNumbers)).Version(nil), Revision: 899, State: []byte(`{"n":900}`)}
 	check(n.store.SaveSnapshot(t.Context(), saved))
 
 	done := make(chan struct{})

@@ -66,7 +66,7 @@ func (s *store) Append(ctx context.Context, writes ...firn.Write) (firn.Appended
 	if r.Err != nil {
 		return firn.Appended{}, r.Err
 	}
-	fire, err := s.Engine().Due(s.now(), func(*engine.DueSchedule) *firn.Error { return nil })
+	fire, err := enginetest.Due(s.Engine(), s.now(), func(*engine.DueSchedule) *firn.Error { return nil })
 	if fire != nil {
 		err = s.propose(ctx, fire)
 	}
@@ -74,7 +74,7 @@ func (s *store) Append(ctx context.Context, writes ...firn.Write) (firn.Appended
 }
 
 func (s *store) Schedule(_ context.Context, key string) (firn.ScheduleInfo, error) {
-	return s.Engine().Schedule(key)
+	return s.Engine().Schedule(engine.ScheduleCaller{}, key)
 }
 
 func (s *store) Erase(ctx context.Context, r firn.EraseRequest) (firn.Erasure, error) {

@@ -103,7 +103,7 @@ func (s *seat) replica() (r check.Replica, err error) {
 	head, _ := e.Head()
 	var decoder record.Decoder
 	for p := firn.Position(1); p <= head; p++ {
-		stored, err := e.RecordAt(p)
+		stored, err := e.RecordAt(context.Background(), p)
 		if err != nil {
 			return r, err
 		}

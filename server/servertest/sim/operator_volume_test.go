@@ -3,6 +3,7 @@
 package sim
 
 import (
+	"context"
 	"errors"
 	"log/slog"
 	"math/rand/v2"
@@ -139,7 +140,7 @@ func (v *volume) read() (stored map[int]bool, err error) {
 	defer store.Close()
 	head, _ := store.Head()
 	for p := firn.Position(1); p <= head; p++ {
-		record, err := store.RecordAt(p)
+		record, err := store.RecordAt(context.Background(), p)
 		if err != nil {
 			return nil, err
 		}

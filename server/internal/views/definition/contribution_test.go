@@ -48,7 +48,7 @@ func compareWithFold(t *testing.T, source string, random *rand.Rand) (compared i
 			t.Fatalf("%s: %v", source, err)
 		}
 	}
-	d, err := Parse([]byte(source))
+	d, err := Parse([]byte(source), false)
 	check(err)
 	p, err := NewPlan(d, onlyFolds{}, "")
 	check(err)

@@ -60,11 +60,8 @@ type Definition struct {
 var viewName = regexp.MustCompile(`^[a-z][a-z0-9_]{0,63}$`)
 
 // Parse parses a definition, in YAML or JSON. The error is an ErrInvalid that names all
-// faults with their lines.
-func Parse(text []byte) (*Definition, error) { return ParseWith(text, false) }
-
-// ParseWith is like Parse; see [Definition.Inherited].
-func ParseWith(text []byte, inherited bool) (*Definition, error) {
+// faults with their lines. For inherited, see [Definition.Inherited].
+func Parse(text []byte, inherited bool) (*Definition, error) {
 	// A definition that binds $index itself stores no indexes of items.
 	d, err := parse(text, inherited, false)
 	if err != nil && d != nil && d.hasEach && bytes.Contains(text, []byte("$index")) {
@@ -114,7 +111,7 @@ func parse(text []byte, inherited, hasIndex bool) (*Definition, error) {
 	d.checkKeyed(&r, given)
 	switch {
 	case given["fold"] == nil:
-		d.rules = snapshot.ParseRulesWith(&r, d.Name, given["initial"], given["on"], d.Numbers, d.variables()[1:]...)
+		d.rules = snapshot.ParseRules(&r, d.Name, given["initial"], given["on"], d.Numbers, d.variables()[1:]...)
 	case given["each"] != nil && d.Fold != "":
 		r.Fault(given["fold"], "the view names a fold, whose rules cannot see $item; write the rules under on")
 	case given["initial"] != nil || given["on"] != nil:

@@ -14,7 +14,7 @@ import (
 // ParseFollower returns a view for a dry run. It computes keys and columns as a build does, but
 // stores no rows.
 func ParseFollower(source []byte, folds map[string]*snapshot.Declared) (*dryrun.Follower, error) {
-	d, err := Parse(source)
+	d, err := Parse(source, false)
 	if err != nil {
 		return nil, err
 	}

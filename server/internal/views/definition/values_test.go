@@ -16,7 +16,7 @@ import (
 )
 
 func planOfRules(t testing.TB, source string) *Plan {
-	d, err := Parse([]byte("view: orders\ncategory: order\n" + source))
+	d, err := Parse([]byte("view: orders\ncategory: order\n"+source), false)
 	if err != nil {
 		t.Fatal(err)
 	}

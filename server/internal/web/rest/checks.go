@@ -47,7 +47,7 @@ func checkUpcaster(ctx context.Context, c *Call, r *jsonapi.CheckRequest) (*json
 		return nil, err
 	}
 	defer end()
-	u, err := upcaster.ParseWith([]byte(r.Source), firn.DecimalNumbers)
+	u, err := upcaster.Parse([]byte(r.Source), firn.DecimalNumbers)
 	if err != nil {
 		return nil, err
 	}
