@@ -267,6 +267,7 @@ spec:
                 capabilities: {drop: [ALL]}
               args:
                 - backup
+                - create
                 - /backups/firn
                 - --keep=48
                 - --timeout=1m

@@ -269,7 +269,7 @@ func testOtherRollbacks(run walletRunner) {
 		w.release("Paid", "cents", toCents)
 		w.want(exitDone, "", "schedule", "create", "later", "--stream", w.name+"-1", "--due", "14d", "--type", "Paid", "--schema", "2")
 		w.want(exitOther, "but 1 schedule would keep", "apply", w.reverted())
-		w.want(exitDone, "", "schedule", "cancel", "later")
+		w.want(exitDone, "", "schedule", "delete", "later")
 		w.want(exitDone, `"applied":true`, "apply", w.reverted())
 	})
 	run("single commands", func(_ *testing.T, w wallet) {
@@ -320,6 +320,6 @@ func testRollbackPermissions(t *testing.T, w wallet) {
 	w.want(exitDone, "also write to streams that this user may not read", "apply", w.reverted(), "--dry-run", "-o", "text", team)
 	w.want(exitDone, "", "schedule", "create", "own", "--stream", "private-1", "--due", "14d", "--type", "Paid", "--schema", "2", admin)
 	w.want(exitOther, "1 schedule would keep", "apply", w.reverted(), team)
-	w.want(exitDone, "", "schedule", "cancel", "own", admin)
+	w.want(exitDone, "", "schedule", "delete", "own", admin)
 	w.want(exitDone, `"applied":true`, "apply", w.reverted(), create("ci", "--allow", "define", "--allow", "read", admin))
 }

@@ -184,10 +184,10 @@ func TestTheRightToDefineShowsNoData(t *testing.T) {
 	o := startNodes(t, 1)
 	const secret = "hunter2"
 	o.want(exitDone, "pay-1", "append", "pay-1", "--type", "Paid", "--data", `{"amount":"`+secret+`"}`)
-	o.want(exitDone, "late", "schedule", "set", "late", "--due", "100h", "--stream", "pay-1", "--type", "Paid", "--data", `{"amount":"`+secret+`"}`)
+	o.want(exitDone, "late", "schedule", "create", "late", "--due", "100h", "--stream", "pay-1", "--type", "Paid", "--data", `{"amount":"`+secret+`"}`)
 	add := func(args ...string) (token string) {
 		var user struct{ Token string }
-		if r := o.run("", append([]string{"user", "add"}, args...)...); json.Unmarshal([]byte(r.out), &user) != nil || user.Token == "" {
+		if r := o.run("", append([]string{"user", "create"}, args...)...); json.Unmarshal([]byte(r.out), &user) != nil || user.Token == "" {
 			t.Fatalf("%s%s", r.out, r.err)
 		}
 		return "--token=" + user.Token
@@ -217,7 +217,7 @@ func TestTheRightToDefineShowsNoData(t *testing.T) {
 		{exitNotFound, "", "schedule show late"},
 		{exitForbidden, "only admins", "apply " + definitions(t, "{role: more, allow: read}")},
 		{exitForbidden, "delete:pay-", "apply --yes " + definitions(t, "{limit: pay, max_count: 1}")},
-		{exitForbidden, "", "user add eve --role admin"},
+		{exitForbidden, "", "user create eve --role admin"},
 	} {
 		r := o.run("", append(strings.Fields(call.line), blind)...)
 		if said := r.out + r.err; r.status != call.status || !strings.Contains(said, call.part) || strings.Contains(said, secret) {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"time"
 
@@ -24,31 +23,34 @@ import (
 )
 
 type backupOptions struct {
-	list, verify, local bool
-	rate                flags.ByteRate
-	keep                int
-	bucket              bucket.Options
+	local  bool
+	rate   flags.ByteRate
+	keep   int
+	bucket bucket.Options
 }
 
 func newBackupCommand(c *console) *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "backup create|list|verify DIR|URL",
-		Short: "Create, list and verify backups in a directory or a bucket",
-		Long: `Create, list and verify single backups. They are stored in DIR, a directory on this
+	cmd := cmdline.Parent("backup create|list|verify DIR|URL", "Create, list and verify backups in a directory or a bucket")
+	cmd.Long = `Create, list and verify single backups. They are stored in DIR, a directory on this
 machine, or in the bucket at URL, which is s3://BUCKET/PREFIX or file:///DIRECTORY.
 
-For continuous backup, see firn serve --bucket and firn docs guides/backups.`,
-		Annotations: map[string]string{cmdline.TakesWords: "firn backup DIR is the older spelling"},
-		Args:        flags.DirectoryOrURLArg,
+For continuous backup, see firn serve --bucket and firn docs guides/backups.`
+	// It fails even without arguments: a scheduled job must not take the help for a backup.
+	cmd.RunE = func(*cobra.Command, []string) error {
+		return usage("firn backup needs the command create, list or verify; to take a backup, run firn backup create DIR|URL")
 	}
-	o := addBackupFlags(cmd)
-	cmdline.UnlistFlags(cmd, "local", "rate", "keep", "bucket-endpoint", "bucket-key")
-	cmd.RunE = func(cmd *cobra.Command, words []string) error { return o.run(c, cmd, words[0]) }
-	cmd.AddCommand(
-		completeBackupVerb(c, &cobra.Command{
-			Use:   "create DIR|URL",
-			Short: "Take a backup of a running store",
-			Long: `Take a backup of a running store. The backup is consistent at one position, and includes
+	verify := newBackupReadCommand(c, "verify", "Check backups for corruption", runBackupVerify)
+	verify.Long = "Read the files of all backups and check them. The exit status is 7 if one is corrupt."
+	cmd.AddCommand(newBackupCreateCommand(c), newBackupReadCommand(c, "list", "List backups, with the furthest of a history last", runBackupList), verify)
+	return cmd
+}
+
+func newBackupCreateCommand(c *console) *cobra.Command {
+	o := &backupOptions{rate: flags.ByteRate{ByteSize: 64 << 20}}
+	cmd := &cobra.Command{
+		Use:   "create DIR|URL",
+		Short: "Take a backup of a running store",
+		Long: `Take a backup of a running store. The backup is consistent at one position, and includes
 every append that was acknowledged before it started.
 
 The data is read from one node, over its client port. Use --addr to choose the node. The
@@ -73,84 +75,47 @@ a copy of a node's disk does not delete the backups of the original. A backup th
 further on than the new one always stays.
 
 See firn docs guides/backups.`,
-			Example: `  firn backup create /backups/shop
+		Example: `  firn backup create /backups/shop
   firn backup create /backups/shop --addr 10.0.0.2:7400 --keep 30
   firn backup create s3://firn/nightly --bucket-key bucket.key --keep 30`,
-		}),
-		completeBackupVerb(c, &cobra.Command{Use: "list DIR|URL", Short: "List backups, with the furthest of a history last"}),
-		completeBackupVerb(c, &cobra.Command{
-			Use:   "verify DIR|URL",
-			Short: "Check backups for corruption",
-			Long:  "Read the files of all backups and check them. The exit status is 7 if one is corrupt.",
-		}),
-	)
-	return cmd
-}
-
-// completeBackupVerb completes a subcommand of firn backup. Without DIR, the command line is
-// the older spelling firn backup DIR, for a directory that has the subcommand's name.
-func completeBackupVerb(c *console, cmd *cobra.Command) *cobra.Command {
-	o, verb := addBackupFlags(cmd), cmd.Name()
-	if verb != "create" {
-		cmdline.UnlistFlags(cmd, "local", "rate", "keep")
-	}
-	cmd.RunE = func(cmd *cobra.Command, words []string) error {
-		if len(words) == 0 {
-			if _, err := os.Stat(verb); err != nil {
-				fmt.Fprintf(c.err, "firn: treating %[1]s as a directory name, because no DIR follows; for the subcommand, run firn backup %[1]s DIR\n", verb)
+		Args: flags.DirectoryOrURLArg,
+		RunE: func(cmd *cobra.Command, words []string) error {
+			if cmd.Flags().Changed("keep") && o.keep < 1 {
+				return usage("--keep must be at least 1, not %d", o.keep)
 			}
-			return o.run(c, cmd, verb)
-		}
-		if err := flags.DirectoryOrURLArg(cmd, words); err != nil {
-			return err
-		}
-		if o.list || o.verify {
-			return usage("firn backup %s does not accept --list or --verify; use firn backup list DIR or firn backup verify DIR", verb)
-		}
-		if verb != "create" && takesBackup(cmd) {
-			return usage("firn backup %s reads %s directly, without a node; omit --addr, --keep, --local and --rate", verb, words[0])
-		}
-		o.list, o.verify = verb == "list", verb == "verify"
-		return o.run(c, cmd, words[0])
+			place, err := newBackupLocation(c, words[0], bucketHistory{Options: o.bucket})
+			if err != nil {
+				return err
+			}
+			return c.connected(cmd, func(s *session) error { return runBackup(s, place, o) })
+		},
 	}
-	return cmd
-}
-
-func addBackupFlags(cmd *cobra.Command) *backupOptions {
-	o := &backupOptions{rate: flags.ByteRate{ByteSize: 64 << 20}}
 	f := cmd.Flags()
-	f.BoolVar(&o.list, "list", false, "list the backups in DIR")
-	f.BoolVar(&o.verify, "verify", false, "verify the backups in DIR")
 	f.BoolVar(&o.local, "local", false, "back up what the node has applied, without contacting the leader; use this if there is no leader")
 	f.Var(&o.rate, "rate", "maximum bytes per second that the node reads from its disk; 0 means no limit")
 	f.IntVar(&o.keep, "keep", 0, "number of this history's newest backups to keep; older ones are deleted after the backup (default: keep all)")
 	flags.AddBucketAccess(f, &o.bucket.Endpoint, &o.bucket.KeyFile)
-	cmdline.UnlistFlags(cmd, "list", "verify")
-	return o
+	return cmd
 }
 
-// takesBackup reports whether a flag is given that only makes sense for taking a backup.
-func takesBackup(cmd *cobra.Command) bool {
-	return slices.ContainsFunc([]string{"rate", "keep", "local", "addr"}, cmd.Flags().Changed)
-}
-
-func (o *backupOptions) run(c *console, cmd *cobra.Command, name string) error {
-	switch looks := o.list || o.verify; {
-	case o.list && o.verify || looks && takesBackup(cmd):
-		return usage("--list and --verify read %s directly, without a node, and cannot be combined with other flags", name)
-	case cmd.Flags().Changed("keep") && o.keep < 1:
-		return usage("--keep must be at least 1, not %d", o.keep)
+// newBackupReadCommand makes a subcommand that reads the backups without a node.
+func newBackupReadCommand(c *console, verb, short string, run func(*session, backupLocation) error) *cobra.Command {
+	var access bucket.Options
+	cmd := &cobra.Command{
+		Use: verb + " DIR|URL", Short: short, Args: flags.DirectoryOrURLArg,
+		RunE: func(cmd *cobra.Command, words []string) error {
+			if cmd.Flags().Changed("addr") {
+				return usage("firn backup %s reads %s directly, without a node; omit --addr", verb, words[0])
+			}
+			place, err := newBackupLocation(c, words[0], bucketHistory{Options: access})
+			if err != nil {
+				return err
+			}
+			return c.local(cmd, func(s *session) error { return run(s, place) })
+		},
 	}
-	place, err := newBackupLocation(c, name, bucketHistory{Options: o.bucket})
-	switch {
-	case err != nil:
-		return err
-	case o.list:
-		return c.local(cmd, func(s *session) error { return runBackupList(s, place) })
-	case o.verify:
-		return c.local(cmd, func(s *session) error { return runBackupVerify(s, place) })
-	}
-	return c.connected(cmd, func(s *session) error { return runBackup(s, place, o) })
+	flags.AddBucketAccess(cmd.Flags(), &access.Endpoint, &access.KeyFile)
+	return cmd
 }
 
 func runBackup(s *session, place backupLocation, o *backupOptions) (err error) {

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"time"
 
@@ -16,7 +15,6 @@ func (o *backupOptions) clusterErasures(s *session) (all []firn.Erasure, asked t
 		switch {
 		case err == nil:
 			all = append(all, e)
-		case errors.Is(err, firn.ErrUnsupported): // the release is from before erasures, and a backup precedes its upgrade
 		case o.local: // it may be the last chance for a backup
 			fmt.Fprintf(s.err, "warning: the list of erasures stored with the backups was not updated: %v\n", err)
 		default:

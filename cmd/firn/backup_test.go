@@ -27,30 +27,29 @@ func TestBackup(t *testing.T) {
 	t.Parallel()
 	o := startNodes(t, 1)
 	dir, to := filepath.Join(t.TempDir(), "backups"), filepath.Join(t.TempDir(), "n1")
-	o.want(exitNotFound, "holds no backups", "backup", dir, "--list")
+	o.want(exitNotFound, "holds no backups", "backup", "list", dir)
 	o.want(exitNotFound, "holds no backups", "restore", dir, "--to", to)
 	o.want(0, "", "append", "order-1", "--type", "T", "--data", "1")
-	o.want(0, `"position":1,`, "backup", dir, "--rate", "64MiB/s")
+	o.want(0, `"position":1,`, "backup", "create", dir, "--rate", "64MiB/s")
 	o.want(0, "", "append", "order-1", "--type", "T", "--data", "2")
-	o.want(0, `"position":2,`, "backup", dir, "--rate", "0", "--local")
+	o.want(0, `"position":2,`, "backup", "create", dir, "--rate", "0", "--local")
 	o.want(0, "", "append", "order-1", "--type", "T", "--data", "3")
-	lines := strings.Split(strings.TrimSpace(o.run("", "backup", dir, "--list").out), "\n")
+	lines := strings.Split(strings.TrimSpace(o.run("", "backup", "list", dir).out), "\n")
 	if len(lines) != 2 || !strings.Contains(lines[0], `"position":1,`) || !strings.Contains(lines[1], `"position":2,`) || !strings.Contains(lines[1], `"node":"n1"`) {
 		t.Fatalf("the backups are\n%s", strings.Join(lines, "\n"))
 	}
 	first, _, _ := strings.Cut(strings.TrimPrefix(lines[0], `{"backup":"`), `"`)
-	o.want(0, `{"ok":true,"backups":2,"faults":[],"depth":{"base":"read",`, "backup", dir, "--verify")
+	o.want(0, `{"ok":true,"backups":2,"faults":[],"depth":{"base":"read",`, "backup", "verify", dir)
 
-	o.want(exitUsage, "without a node", "backup", dir, "--list", "--verify")
-	o.want(exitUsage, "without a node", "backup", dir, "--list", "--keep", "3")
-	o.want(exitUsage, "must be at least 1", "backup", dir, "--keep", "0")
-	o.want(exitUsage, "is not a valid size", "backup", dir, "--rate", "fast")
+	o.want(exitUsage, "without a node", "backup", "list", dir, "--addr", "127.0.0.1:1")
+	o.want(exitUsage, "must be at least 1", "backup", "create", dir, "--keep", "0")
+	o.want(exitUsage, "is not a valid size", "backup", "create", dir, "--rate", "fast")
 	o.want(exitUsage, "DIR", "backup")
-	o.want(exitUsage, "without file://", "backup", "file://"+dir)
+	o.want(exitUsage, "without file://", "backup", "create", "file://"+dir)
 	o.want(exitUsage, "--to is required", "restore", dir)
 	o.want(exitNotFound, "has no backup", "restore", dir, "--to", to, "--backup", "yesterday")
 	o.want(exitUsage, "never overwrites files", "restore", dir, "--to", o.Configs[0].Dir)
-	o.want(exitUsage, "a separate directory", "backup", o.Configs[0].Dir)
+	o.want(exitUsage, "a separate directory", "backup", "create", o.Configs[0].Dir)
 
 	o.want(0, `"dry_run":true`, "restore", dir, "--to", to, "--dry-run")
 	if _, err := os.Stat(to); err == nil {
@@ -110,7 +109,7 @@ func TestBackup(t *testing.T) {
 			}
 		}
 	}
-	o.want(exitDamaged, "is corrupt", "backup", dir, "--verify")
+	o.want(exitDamaged, "is corrupt", "backup", "verify", dir)
 	o.want(exitDamaged, "is corrupt", "restore", dir, "--to", to+"x")
 	if left, _ := filepath.Glob(to + "x*/*"); len(left) != 1 || filepath.Base(left[0]) != "LOCK" {
 		t.Errorf("a restore of damaged files has left %q", left)
@@ -121,8 +120,8 @@ func TestBackup(t *testing.T) {
 		}
 	}
 	o.want(exitDamaged, "is missing", "restore", dir, "--to", to+"x", "--dry-run")
-	o.want(0, `"removed":["`+first, "backup", dir, "--keep", "1")
-	o.want(0, `{"ok":true,"backups":1,"faults":[],"depth":{"base":"read",`, "backup", dir, "--verify")
+	o.want(0, `"removed":["`+first, "backup", "create", dir, "--keep", "1")
+	o.want(0, `{"ok":true,"backups":1,"faults":[],"depth":{"base":"read",`, "backup", "verify", dir)
 }
 
 // heldBackups is a node that first reads for a minute what the client has already.
@@ -164,8 +163,8 @@ func TestBackupIsPatient(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCLI(t)
 		c.db.noBackups, c.db.eraseCalls = heldBackups{}, noErasures{}
-		c.fails(exitNotFound, "nothing new", "backup", dir)
+		c.fails(exitNotFound, "nothing new", "backup", "create", dir)
 		c.db.noBackups = heldBackups{silent: true}
-		c.fails(exitUnavailable, "no response within 11s", "backup", dir)
+		c.fails(exitUnavailable, "no response within 11s", "backup", "create", dir)
 	})
 }

@@ -27,9 +27,9 @@ type bucketRemoveOptions struct {
 func newBucketRemoveCommand(c *console) *cobra.Command {
 	var o bucketRemoveOptions
 	cmd := &cobra.Command{
-		Use:     "delete URL HISTORY --yes",
-		Aliases: []string{"remove"},
-		Short:   "Delete all backups of one history from a bucket",
+		Use:        "delete URL HISTORY --yes",
+		SuggestFor: []string{"remove"},
+		Short:      "Delete all backups of one history from a bucket",
 		Long: `Permanently delete all backups of one history from a bucket. Use this command to remove
 the history from before a restore, whose backups never expire. To list the histories,
 run firn bucket status URL.

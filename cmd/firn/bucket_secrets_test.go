@@ -43,7 +43,7 @@ func TestBucketKeepsSecrets(t *testing.T) {
 	o.want(0, "", "append", "order-1", "--type", "T")
 
 	shown := o.await(`"trouble":"`, "bucket", "status")
-	for _, args := range [][]string{{"cluster", "status"}, {"bucket", "verify", "--bucket-key", keyFile}, {"bucket", "verify", "--bucket-key", key}} {
+	for _, args := range [][]string{{"status"}, {"bucket", "verify", "--bucket-key", keyFile}, {"bucket", "verify", "--bucket-key", key}} {
 		r := o.run("", args...)
 		shown += r.out + r.err
 	}
@@ -67,7 +67,7 @@ func TestBucketKeepsSecrets(t *testing.T) {
 	// Where the backups are is only for those who look after them.
 	admin := o.addUser("root", "--role", "admin")
 	for right, sees := range map[string]bool{"metrics": false, "backup": true, "operate": true} {
-		r := o.run("", "cluster", "status", "--token-file", o.addUser(right+"-user", "--allow", right, "--token-file", admin))
+		r := o.run("", "status", "--token-file", o.addUser(right+"-user", "--allow", right, "--token-file", admin))
 		if !strings.Contains(r.out, `"trouble":"`) || strings.Contains(r.out, "hidden-name") != sees || strings.Contains(r.out, provider.URL) != sees {
 			t.Errorf("with the right %s: %s%s", right, r.out, r.err)
 		}
@@ -77,7 +77,7 @@ func TestBucketKeepsSecrets(t *testing.T) {
 // addUser returns the file with the new user's token.
 func (o *overTCP) addUser(args ...string) string {
 	o.t.Helper()
-	r := o.run("", append([]string{"user", "add"}, args...)...)
+	r := o.run("", append([]string{"user", "create"}, args...)...)
 	var user struct{ Token string }
 	if err := json.Unmarshal([]byte(r.out), &user); err != nil {
 		o.t.Fatalf("%v: %s", err, r.err)

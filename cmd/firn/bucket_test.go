@@ -80,7 +80,7 @@ func TestBucket(t *testing.T) {
 		o.want(0, "", "append", "order-1", "--type", "T")
 	}
 	first := historyIn(t, o.await(`"to":3,`, "bucket", "status"))
-	o.want(0, `"bucket":{"url":"`+url+`"`, "cluster", "status")
+	o.want(0, `"bucket":{"url":"`+url+`"`, "status")
 	o.want(0, `"to":3,`, "bucket", "status", url, "--addr", "127.0.0.1:1")
 	o.want(0, `"position":3,"events":3,`, "bucket", "verify", "--temp-dir", temp)
 	o.want(0, `"position":2,"events":2,`, "bucket", "verify", url, "--temp-dir", temp, "--at", "2")
@@ -104,15 +104,15 @@ func TestBucket(t *testing.T) {
 	restored.want(0, "the bucket holds what was removed until about", "scavenge", "--purge")
 	restored.want(0, `"bucket_holds_until":null,"backups_dropped":true,"other_histories":["`+first, "scavenge", "--purge", "--drop-backups")
 
-	o.want(exitUsage, "--yes is required", "bucket", "remove", url, first)
-	o.want(exitConflict, "may still be running", "bucket", "remove", url, first, "--yes")
+	o.want(exitUsage, "--yes is required", "bucket", "delete", url, first)
+	o.want(exitConflict, "may still be running", "bucket", "delete", url, first, "--yes")
 	o.terminal = true
-	if r := o.run("n\n", "bucket", "remove", url, first, "--force"); !strings.Contains(r.err, "nothing was done") {
+	if r := o.run("n\n", "bucket", "delete", url, first, "--force"); !strings.Contains(r.err, "nothing was done") {
 		t.Errorf("a removal that was declined: %+v", r)
 	}
 	o.terminal = false
-	o.want(0, `"removed":true`, "bucket", "remove", url, first, "--yes", "--force")
-	o.want(exitNotFound, "holds no history", "bucket", "remove", url, first, "--yes", "--force")
+	o.want(0, `"removed":true`, "bucket", "delete", url, first, "--yes", "--force")
+	o.want(exitNotFound, "holds no history", "bucket", "delete", url, first, "--yes", "--force")
 	o.want(0, `{"ok":true,`, "bucket", "verify", url)
 }
 
@@ -127,17 +127,17 @@ func TestSingleBackupsInBucket(t *testing.T) {
 	}
 	o.want(exitNotFound, "no continuous backup", "bucket", "status")
 	o.want(exitUsage, "no backups to drop", "scavenge", "--purge", "--drop-backups")
-	want(exitNotFound, "holds no backups", "backup", "--list")
+	want(exitNotFound, "holds no backups", "backup", "list")
 	o.want(0, "", "append", "order-1", "--type", "T")
-	want(0, `"position":1,`, "backup", "--rate", "0")
-	o.await(`"last_backup":"`, "cluster", "status")
+	want(0, `"position":1,`, "backup", "create", "--rate", "0")
+	o.await(`"last_backup":"`, "status")
 	o.want(0, "", "append", "order-1", "--type", "T")
-	want(0, `-single"]}`, "backup", "--local", "--keep", "1")
-	want(0, `"position":2,`, "backup", "--list")
-	want(0, `{"ok":true,"backups":1,"faults":[],"depth":{"base":"read",`, "backup", "--verify")
+	want(0, `-single"]}`, "backup", "create", "--local", "--keep", "1")
+	want(0, `"position":2,`, "backup", "list")
+	want(0, `{"ok":true,"backups":1,"faults":[],"depth":{"base":"read",`, "backup", "verify")
 	want(0, `"position":1,"events":1,`, "restore", "--to", filepath.Join(t.TempDir(), "n1"), "--at", "1")
 	o.want(exitUsage, "--bucket-key", "bucket", "verify", "file://"+dir)
-	o.want(exitUsage, "use file://"+dir, "backup", dir, "--list")
+	o.want(exitUsage, "use file://"+dir, "backup", "list", dir)
 
 	files, err := filepath.Glob(filepath.Join(dir, "*", "files", "*"))
 	if err != nil || len(files) == 0 {
@@ -146,7 +146,7 @@ func TestSingleBackupsInBucket(t *testing.T) {
 	if err := os.Remove(files[0]); err != nil {
 		t.Fatal(err)
 	}
-	want(exitDamaged, filepath.Base(files[0]), "backup", "--verify")
+	want(exitDamaged, filepath.Base(files[0]), "backup", "verify")
 	want(exitDamaged, filepath.Base(files[0]), "bucket", "verify")
 }
 

@@ -32,10 +32,8 @@ not overwritten unless you pass --renew.
 
 See firn docs guides/tls.`
 	create := cmdline.Parent("create", "Create a CA, node or user certificate")
-	for _, kind := range []func(*console) *cobra.Command{newCertCACommand, newCertNodeCommand, newCertUserCommand} {
-		create.AddCommand(kind(c))
-		cmd.AddCommand(cmdline.Unlisted(kind(c)))
-	}
+	create.SuggestFor = []string{"ca", "node", "user"}
+	create.AddCommand(newCertCACommand(c), newCertNodeCommand(c), newCertUserCommand(c))
 	cmd.AddCommand(create, newCertRevokeCommand(c), newCertListCommand(c))
 	return cmd
 }
@@ -122,7 +120,7 @@ func runCertRevoke(s *session, dir, which string) error {
 func newCertListCommand(c *console) *cobra.Command {
 	var o certOptions
 	cmd := &cobra.Command{
-		Use: "list [--dir D]", Aliases: []string{"show"}, Short: "List certificates with their owners and expiry dates", Args: cmdline.Args(),
+		Use: "list [--dir D]", SuggestFor: []string{"show"}, Short: "List certificates with their owners and expiry dates", Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return c.local(cmd, func(s *session) error { return runCertShow(s, o.dir) })
 		},

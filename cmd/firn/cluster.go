@@ -16,7 +16,6 @@ use firn status.
 
 See firn docs guides/operations.`
 	cmd.AddCommand(
-		cmdline.Unlisted(newStatusCommand(c)),
 		&cobra.Command{
 			Use: "add ID PEER-ADDRESS", Short: "Add a node to the cluster", Args: cmdline.Args("ID", "PEER-ADDRESS"),
 			Long: `Add a node to the cluster. The node joins as a learner, and becomes a voter once it has

@@ -11,7 +11,7 @@ const forceVotersUsage = "make the change even if the voters that are up would n
 func newClusterRemoveCommand(c *console) *cobra.Command {
 	var force bool
 	cmd := &cobra.Command{
-		Use: "remove ID", Aliases: []string{"delete"}, Short: "Remove a node from the cluster", Args: cmdline.Args("ID"),
+		Use: "remove ID", SuggestFor: []string{"delete"}, Short: "Remove a node from the cluster", Args: cmdline.Args("ID"),
 		Long: `Remove a node from the cluster. The command is refused, with exit status 3, if the voters
 that are up would not be a majority afterwards. You can remove a node that is down.`,
 		RunE: func(cmd *cobra.Command, words []string) error {

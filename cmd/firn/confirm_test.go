@@ -50,7 +50,7 @@ func TestDestructiveCommandsAsk(t *testing.T) {
 		{"group drop g --all", "discards 1 of 1 parked event, and releases 9 waiting events"},
 		{"group rewind idle --to end", "skips 10 events"},
 		{"group rewind idle --to start", "delivers 10 events again"},
-		{"schedule cancel k/1 other", "cancels 1 schedule,"},
+		{"schedule delete k/1 other", "cancels 1 schedule,"},
 		{"schedule delete --prefix k/", "cancels 1 schedule,"},
 		{"apply " + file(t, "{limit: a, max_count: 3}"), "n 10 → 3"},
 		{"scavenge", "Remove 7 hidden events"},

@@ -65,7 +65,7 @@ func TestConsumersAreKilled(t *testing.T) {
 		}
 	}
 	o.want(0, "", "consume", "g", "--until-caught-up", "--exec", run, "--timeout", "30s")
-	o.want(0, `"parked":0}`, "wait", "g", "end")
+	o.want(0, `"parked":0}`, "group", "wait", "g", "end")
 	next := map[string]int{}
 	for _, place := range handled() {
 		stream, _, _ := strings.Cut(place, "/")

@@ -44,7 +44,7 @@ func (s *session) protect(cmd *cobra.Command) (err error) {
 	if flag := f.Lookup(trigger); flag != nil {
 		turnedOff := flag.Value.Type() == "bool" && flag.Value.String() == "false"
 		asksHere = flag.Changed && !turnedOff
-		if hasOwnQuestion := f.Lookup("confirm") != nil; !asksHere && !hasOwnQuestion {
+		if !asksHere {
 			return nil
 		}
 	}

@@ -132,7 +132,7 @@ func TestContextDemandsConfirmation(t *testing.T) {
 	before := events()
 	for _, line := range []string{
 		"delete a-1", "delete a-1 --confirm=false", "delete a-1 --context staging --addr " + o.addr, "truncate a-1 --before 2",
-		"limit --category a --max-count 1", "metadata a-1 --set {}", "metadata a-1 --max-count 1", "scavenge",
+		"limit --category a --max-count 1", "metadata a-1 --set {}", "limit a-1 --max-count 1", "scavenge",
 		"append --stdin", "delete a-1 --addr " + strings.Replace(o.addr, "127.0.0.1", "localhost", 1),
 		"group delete g", "group rewind g --to end", "group pause g", "consume g --until-caught-up", "cluster remove n1", "user create u --role admin",
 	} {

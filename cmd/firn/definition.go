@@ -118,7 +118,7 @@ func categoryOf(d *firn.Definition) string {
 }
 
 // newShowCommand prints one definition, or what versions of it there are.
-func newShowCommand(c *console, class func() firn.DefinitionClass) *cobra.Command {
+func newShowCommand(c *console, class firn.DefinitionClass) *cobra.Command {
 	var version uint64
 	var versions bool
 	cmd := &cobra.Command{
@@ -130,7 +130,7 @@ func newShowCommand(c *console, class func() firn.DefinitionClass) *cobra.Comman
 				return usage("--versions cannot be combined with --version")
 			}
 			return c.connected(cmd, func(s *session) error {
-				all, err := s.definitionVersions(class(), words[0])
+				all, err := s.definitionVersions(class, words[0])
 				if err != nil {
 					return err
 				}
@@ -208,7 +208,7 @@ func pickVersion(all []firn.Definition, version uint64) (*firn.Definition, error
 }
 
 // newRollbackCommand defines an older version's text again.
-func newRollbackCommand(c *console, group string, class func() firn.DefinitionClass, flags func() []string) *cobra.Command {
+func newRollbackCommand(c *console, class firn.DefinitionClass) *cobra.Command {
 	var o changeFlags
 	cmd := &cobra.Command{
 		Use: "rollback NAME VERSION", Args: cmdline.Args("NAME", "VERSION"),
@@ -217,7 +217,7 @@ func newRollbackCommand(c *console, group string, class func() firn.DefinitionCl
 			if err != nil {
 				return err
 			}
-			d, err := o.change(class(), append([]string{group, "rollback", words[0], words[1]}, flags()...)...)
+			d, err := o.change(class, class.String(), "rollback", words[0], words[1])
 			if err != nil {
 				return err
 			}
@@ -226,7 +226,7 @@ func newRollbackCommand(c *console, group string, class func() firn.DefinitionCl
 		},
 	}
 	o.add(cmd.Flags(), "the current version when the command starts")
-	if switchable(class()) {
+	if switchable(class) {
 		o.addForce(cmd.Flags())
 	}
 	return cmd
@@ -276,12 +276,12 @@ func parseVersion(word string) (uint64, error) {
 }
 
 // newUndefineCommand ends a definition.
-func newUndefineCommand(c *console, group string, class func() firn.DefinitionClass, flags func() []string) *cobra.Command {
+func newUndefineCommand(c *console, class firn.DefinitionClass) *cobra.Command {
 	var o changeFlags
 	cmd := &cobra.Command{
-		Use: "delete NAME", Aliases: []string{"remove"}, Args: cmdline.Args("NAME"),
+		Use: "delete NAME", SuggestFor: []string{"remove"}, Args: cmdline.Args("NAME"),
 		RunE: func(cmd *cobra.Command, words []string) error {
-			d, err := o.change(class(), append([]string{group, "delete", words[0]}, flags()...)...)
+			d, err := o.change(class, class.String(), "delete", words[0])
 			if err != nil {
 				return err
 			}

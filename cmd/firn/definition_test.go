@@ -56,8 +56,8 @@ func TestAnUnknownDefinitionCanBeRepeated(t *testing.T) {
 		{"fold: cart\ncategory: order\non: {B: merge}\n", "fold create -", "2"},
 		{"", "fold rollback cart 1", "3"},
 		{"", "fold delete cart", "4"},
-		{`{"type":"object"}`, "upcaster create --schema - --type T --version 1 --category order", "1"},
-		{"", "upcaster delete order.T.1 --schema", "2"},
+		{`{"type":"object"}`, "schema create - --type T --version 1 --category order", "1"},
+		{"", "schema delete order.T.1", "2"},
 	} {
 		repeat := o.lose(step.stdin, strings.Fields(step.line)...)
 		for range 2 {

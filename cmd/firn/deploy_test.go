@@ -151,6 +151,20 @@ func TestDeployedNodes(t *testing.T) {
 	}
 }
 
+// TestDeployedBackup runs the command of the manifest's CronJob.
+func TestDeployedBackup(t *testing.T) {
+	t.Parallel()
+	_, job, _ := strings.Cut(deployed(t, "kubernetes.yaml"), "kind: CronJob")
+	var args []string
+	if err := yaml.Unmarshal([]byte(regexp.MustCompile(`( +- backup\n)( +- .*\n)+`).FindString(job)), &args); err != nil {
+		t.Fatal(err)
+	}
+	args[slices.Index(args, "/backups/firn")] = t.TempDir()
+	o := startNodes(t, 1)
+	o.want(exitDone, "", "append", "order-1", "--type", "Placed")
+	o.want(exitDone, `"position":1,`, args...)
+}
+
 // TestDeployedSettings gives firn serve the packages' file: as it is, and with its examples switched on.
 func TestDeployedSettings(t *testing.T) {
 	t.Parallel()

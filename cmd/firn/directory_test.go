@@ -14,7 +14,7 @@ func TestURLIsNoDirectory(t *testing.T) {
 	for _, line := range []string{
 		"bucket verify file:///nowhere --temp-dir %", "restore old --to %", "dump %",
 		"serve --dir %", "serve --tls %", "up --dir %", "verify --dir %", "bench --dir %", "cluster recover --dir %",
-		"cert ca --dir %", "cert node n1 --dir %", "cert user ann --dir %", "cert revoke 1 --dir %", "cert show --dir %",
+		"cert create ca --dir %", "cert create node n1 --dir %", "cert create user ann --dir %", "cert revoke 1 --dir %", "cert list --dir %",
 	} {
 		for name, want := range map[string]string{"s3://library/nightly": "s3:// starts a URL", "-": "not standard input or output"} {
 			c.fails(exitUsage, want, strings.Fields(strings.Replace(line, "%", name, 1))...)

@@ -10,7 +10,7 @@ import (
 func TestEraseForOneTenant(t *testing.T) {
 	t.Parallel()
 	o := startNodes(t, 1)
-	tokens := map[string]string{"boss": tokenOf(t, o.run("", "user", "add", "boss", "--role", "admin"))}
+	tokens := map[string]string{"boss": tokenOf(t, o.run("", "user", "create", "boss", "--role", "admin"))}
 	// says runs a command as a user. A part that begins with ! must not be printed.
 	says := func(user string, status int, stdin, line string, parts ...string) result {
 		t.Helper()
@@ -29,7 +29,7 @@ func TestEraseForOneTenant(t *testing.T) {
 		"north": "--allow erase:north-", "app": "--allow all:north-", "most": "--allow erase --deny erase:south-",
 		"some": "--allow erase:s --deny all:south-", "clerk": "--allow erase --deny all:south-",
 	} {
-		tokens[user] = tokenOf(t, says("boss", exitDone, "", "user add "+user+" "+rules))
+		tokens[user] = tokenOf(t, says("boss", exitDone, "", "user create "+user+" "+rules))
 	}
 	for _, tenant := range []string{"north", "south"} {
 		says("boss", exitDone, "{upcaster: "+tenant+", category: "+tenant+`, personal: [{type: T, subject: c, replace: {/name: "", /mail: ""}}]}`, "upcaster create -")

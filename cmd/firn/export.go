@@ -141,7 +141,7 @@ func runExport(s *session, q firn.Query, parquet bool) error {
 	}
 	if err == nil && q.All && len(q.StreamPrefixes)+len(q.Types)+len(q.TypePrefixes)+len(q.Match) == 0 {
 		hide()
-		_, err = fmt.Fprintln(s.err, "firn: the export contains only events, not retention policies, tombstones, folds, upcasters, schemas, groups, schedules or users; use firn backup to copy everything")
+		_, err = fmt.Fprintln(s.err, "firn: the export contains only events, not retention policies, tombstones, folds, upcasters, schemas, groups, schedules or users; use firn backup create to copy everything")
 	}
 	if err != nil {
 		return err

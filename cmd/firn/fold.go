@@ -9,13 +9,11 @@ import (
 )
 
 func newFoldCommand(c *console) *cobra.Command {
-	class := func() firn.DefinitionClass { return firn.FoldDefinition }
-	none := func() []string { return nil }
-	show := newShowCommand(c, class)
+	show := newShowCommand(c, firn.FoldDefinition)
 	show.Short = "Print a fold's definition"
-	rollback := newRollbackCommand(c, "fold", class, none)
+	rollback := newRollbackCommand(c, firn.FoldDefinition)
 	rollback.Short = "Roll a fold back to an earlier version"
-	undefine := newUndefineCommand(c, "fold", class, none)
+	undefine := newUndefineCommand(c, firn.FoldDefinition)
 	undefine.Short = "Delete a fold, but keep its versions for show and rollback"
 	cmd := cmdline.Parent("fold", "Manage folds, which compute state from events")
 	cmd.Long = `Manage folds. A fold is a set of rules that compute a stream's state from its events.

@@ -69,7 +69,7 @@ func commandPages(root *cobra.Command) map[string]string {
 	for _, group := range root.Groups() {
 		fmt.Fprintf(&index, "\n## %s\n\n", strings.TrimSuffix(group.Title, ":"))
 		for _, cmd := range root.Commands() {
-			if cmd.GroupID == group.ID && !cmd.Hidden {
+			if cmd.GroupID == group.ID {
 				name := "cli/" + cmd.Name() + ".md"
 				pages[name] = generatedNote + commandPage(cmd)
 				fmt.Fprintf(&index, "- [%s](%s): %s.\n", cmd.CommandPath(), name, cmd.Short)
@@ -83,16 +83,10 @@ func commandPages(root *cobra.Command) map[string]string {
 func commandPage(top *cobra.Command) string {
 	var b strings.Builder
 	eachCommand(top, func(cmd *cobra.Command) {
-		if cmd.Hidden {
-			return
-		}
 		if cmd != top {
 			b.WriteString("\n#")
 		}
 		fmt.Fprintf(&b, "# %s\n\n%s.\n\n```\n%s\n```\n", cmd.CommandPath(), strings.TrimSuffix(cmd.Short, "."), cmd.UseLine())
-		if len(cmd.Aliases) > 0 {
-			fmt.Fprintf(&b, "\nAliases: `%s`.\n", strings.Join(cmd.Aliases, "`, `"))
-		}
 		if cmd.Long != "" {
 			fmt.Fprintf(&b, "\n```\n%s\n```\n", cmd.Long)
 		}
@@ -110,7 +104,7 @@ func commandPage(top *cobra.Command) string {
 func flagTable(b *strings.Builder, f *pflag.FlagSet) {
 	b.WriteString("| Flag | Description |\n|---|---|\n")
 	f.VisitAll(func(f *pflag.Flag) {
-		if f.Hidden || f.Name == "help" {
+		if f.Name == "help" {
 			return
 		}
 		name := "--" + f.Name

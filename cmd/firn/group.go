@@ -19,10 +19,9 @@ import (
 	"github.com/firndb/firn/internal/encoding/tagjson"
 )
 
-// newConsumerGroupCommand is firn group; newGroupCommand is for commands that
-// only have subcommands, which it is one of.
 func newConsumerGroupCommand(c *console) *cobra.Command {
 	cmd := cmdline.Parent("group", "Manage consumer groups")
+	cmd.SuggestFor = []string{"wait"}
 	cmd.Long = `Manage consumer groups. A group is a subscription that several consumers share (see firn
 consume). The cluster stores the group's progress.
 
@@ -163,10 +162,10 @@ func (s *session) warnOfOverwrittenGroup(name string, readAt, updatedAt firn.Pos
 func newGroupDeleteCommand(c *console) *cobra.Command {
 	var preview previewFlags
 	cmd := &cobra.Command{
-		Use:     "delete NAME",
-		Aliases: []string{"remove"},
-		Short:   "Delete a consumer group, including its progress and parked events",
-		Args:    cmdline.Args("NAME"),
+		Use:        "delete NAME",
+		SuggestFor: []string{"remove"},
+		Short:      "Delete a consumer group, including its progress and parked events",
+		Args:       cmdline.Args("NAME"),
 		RunE: func(cmd *cobra.Command, words []string) error {
 			return c.connected(cmd, func(s *session) error { return deleteGroup(s, words[0], &preview) })
 		},

@@ -118,7 +118,7 @@ func runHealth(s *session, o healthOptions) error {
 	}
 	switch {
 	case errors.Is(err, errClusterUnchecked):
-		return firn.Errorf(firn.ErrUnsupported, "the node at %s %v; upgrade it, or use firn status", o.addr, err)
+		return firn.Errorf(firn.ErrUnsupported, "%s %v; check that it is the --http address of a node", o.addr, err)
 	case err != nil:
 		return firn.Errorf(firn.ErrUnavailable, "the node at %s does not respond: %v", o.addr, err)
 	case status == http.StatusMisdirectedRequest:

@@ -59,7 +59,7 @@ func TestHints(t *testing.T) {
 		{"read cafe\u0301-1", exitNotFound, 0, `$'caf\u00e9-1'`},
 		{"truncate b\u00fcro-1 --before 1 --yes", exitNotFound, 0, `$'bu\u0308ro-1'`},
 		{"read caf\u00e9-2", exitNotFound, 0, "check the name\n"},
-		{"export", exitDone, 11, "firn backup to copy everything"},
+		{"export", exitDone, 11, "firn backup create to copy everything"},
 		{"export order-1", exitDone, 2, ""},
 	} {
 		r := c.run("", words(test.line)...)

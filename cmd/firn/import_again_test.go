@@ -233,9 +233,9 @@ func TestImportRefusesToContinueThatOf8ca1c4a(t *testing.T) {
 func TestImportOfAMendedFileByUsersWhoAreNoAdmins(t *testing.T) {
 	t.Parallel()
 	o := startNodes(t, 1)
-	boss := tokenOf(t, o.run("", "user", "add", "boss", "--role", "admin"))
-	writer := tokenOf(t, o.run("", "user", "add", "writer", "--role", "write", "--token", boss))
-	shop := tokenOf(t, o.run("", "user", "add", "shop", "--allow", "append:order-", "--token", boss))
+	boss := tokenOf(t, o.run("", "user", "create", "boss", "--role", "admin"))
+	writer := tokenOf(t, o.run("", "user", "create", "writer", "--role", "write", "--token", boss))
+	shop := tokenOf(t, o.run("", "user", "create", "shop", "--allow", "append:order-", "--token", boss))
 	wrong, mended := file(t, "stream,type,n\n1,T,1.0\n2,,2.0\n"), file(t, "stream,type,n\n1,T,1\n2,T,2\n")
 	importAs := func(token, path, category string, status int, words string) {
 		t.Helper()

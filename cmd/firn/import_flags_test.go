@@ -38,8 +38,8 @@ func TestImportFlags(t *testing.T) {
 func TestImportByAUserWithRules(t *testing.T) {
 	t.Parallel()
 	o := startNodes(t, 1)
-	boss := tokenOf(t, o.run("", "user", "add", "boss", "--role", "admin"))
-	shop := tokenOf(t, o.run("", "user", "add", "shop", "--role", "write", "--streams", "order-", "--token", boss))
+	boss := tokenOf(t, o.run("", "user", "create", "boss", "--role", "admin"))
+	shop := tokenOf(t, o.run("", "user", "create", "shop", "--role", "write", "--streams", "order-", "--token", boss))
 	path := file(t, cloudEvents(3))
 	o.want(exitDone, `"appended":3`, "import", path, "--name", "x", "--token", shop, "--dry-run")
 	o.want(exitDone, `"appended":3`, "import", path, "--name", "x", "--token", shop)

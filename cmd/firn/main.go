@@ -87,7 +87,7 @@ func newRootCommand(c *console) *cobra.Command {
 		{"Write and read events:", []*cobra.Command{newAppendCommand(c), newReadCommand(c), newTraceCommand(c), newOutstandingCommand(c), newSubscribeCommand(c), newScheduleCommand(c), newStreamsCommand(c)}},
 		{"Inspect past states (time travel):", []*cobra.Command{newLogCommand(c), newStateCommand(c), newDiffCommand(c), newBlameCommand(c), newBisectCommand(c)}},
 		{"Query with SQL:", []*cobra.Command{newViewCommand(c), newSQLCommand(c)}},
-		{"Process events:", []*cobra.Command{newConsumerGroupCommand(c), newConsumeCommand(c), cmdline.Unlisted(newWaitCommand(c))}},
+		{"Process events:", []*cobra.Command{newConsumerGroupCommand(c), newConsumeCommand(c)}},
 		{"Define folds, upcasters and schemas:", []*cobra.Command{newApplyCommand(c), newTestCommand(c), newTypesCommand(c), newFoldCommand(c), newSnapshotCommand(c), newUpcasterCommand(c), newSchemaCommand(c)}},
 		{"Manage streams:", []*cobra.Command{newDeleteCommand(c), newEraseCommand(c), newTruncateCommand(c), newLimitCommand(c), newMetadataCommand(c)}},
 		{"Import and export:", []*cobra.Command{newImportCommand(c), newExportCommand(c), newSinkCommand(c)}},

@@ -23,7 +23,7 @@ type nameSearch struct {
 // depends on the top-level command, that comes first.
 var namesByPlaceholder = map[string]nameList{
 	"STREAM": listStreams, "CATEGORY": listCategories, "VIEW": listViews,
-	"group NAME": listGroups, "consume NAME": listGroups, "wait NAME": listGroups, "view NAME": listViews,
+	"group NAME": listGroups, "consume NAME": listGroups, "view NAME": listViews,
 	"fold NAME": listDefinitions(firn.FoldDefinition), "upcaster NAME": listDefinitions(firn.UpcasterDefinition),
 	"schema NAME": listDefinitions(firn.SchemaDefinition), "user NAME": listDefinitions(firn.UserDefinition),
 	"role NAME": listDefinitions(firn.RoleDefinition), "schedule KEY": listSchedules, "cluster ID": listNodes,

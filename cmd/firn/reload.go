@@ -13,8 +13,7 @@ import (
 )
 
 func newReloadCommand(c *console) *cobra.Command {
-	var pid int32
-	cmd := &cobra.Command{
+	return &cobra.Command{
 		Use: "reload", Short: "Reload the certificates and issuers of a node on this machine", Args: cmdline.Args(),
 		Long: `Reload the certificates and the issuers file of a node on this machine, as SIGHUP does, and
 wait for the result. The exit status is 2 if the node cannot use the new files. Changes to
@@ -23,32 +22,17 @@ other settings need a restart.
 Set FIRN_RELOAD_SOCKET to the same path for firn serve and for this command. The systemd
 unit does that, and runs this command for systemctl reload firn.
 
-A node of an earlier release has no socket. With --pid, the command falls back to SIGHUP if
-the variable is not set, or if no node listens within 5 seconds. It then reads the node's
-settings from FIRN_SERVE_CONFIG and the other FIRN_SERVE_ variables, sends the signal only
-if they name tls or issuers, and checks the files itself.
-
 See firn docs guides/configuration.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if cmd.Flags().Changed("addr") {
 				return usage("--addr %s: firn reload reaches only the node at %s; run it on the node's machine", c.addr, reload.Variable)
 			}
-			if cmd.Flags().Changed("pid") && pid <= 0 {
-				return usage("--pid %d is not valid; use the node's process id", pid)
-			}
 			if c.timeout <= 0 {
 				return usage("--timeout %s is not valid; use a positive duration, such as 10s", c.timeout)
 			}
-			return c.local(cmd, func(s *session) error {
-				if pid > 0 && s.lacksReloadSocket() {
-					return reloadBySignal(s, cmd, int(pid))
-				}
-				return runReload(s)
-			})
+			return c.local(cmd, runReload)
 		},
 	}
-	cmd.Flags().Int32Var(&pid, "pid", 0, "process id of the node, which gets SIGHUP if it has no socket")
-	return cmd
 }
 
 func runReload(s *session) error {

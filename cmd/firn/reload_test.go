@@ -71,11 +71,11 @@ func (n unitNode) awaitLog(text string) {
 }
 
 // reload runs the unit's ExecReload.
-func (n unitNode) reload(status int, text string, flags ...string) {
+func (n unitNode) reload(status int, text string) {
 	n.t.Helper()
 	line := `"$PROGRAM" ` + unitSetting(n.t, "ExecReload=/usr/local/bin/firn ")
-	sh := exec.CommandContext(n.t.Context(), "/bin/sh", "-c", line+" "+strings.Join(flags, " "))
-	sh.Env = append(slices.Clone(n.Env), "PROGRAM="+n.Path, fmt.Sprint("MAINPID=", n.Process.Pid))
+	sh := exec.CommandContext(n.t.Context(), "/bin/sh", "-c", line)
+	sh.Env = append(slices.Clone(n.Env), "PROGRAM="+n.Path)
 	if out, err := sh.CombinedOutput(); sh.ProcessState.ExitCode() != status || !strings.Contains(string(out), text) {
 		n.t.Errorf("%v: %s\nwant status %d and %q", err, out, status, text)
 	}
@@ -126,35 +126,12 @@ func TestUnitReloadsNothing(t *testing.T) {
 	}
 }
 
-// After a package upgrade, the running node has no socket until it is restarted.
-func TestUnitReloadsBySignal(t *testing.T) {
-	t.Parallel()
-	issuers := settingsFile(t, "[]")
-	n := startUnit(t, "FIRN_SERVE_ISSUERS="+issuers)
-	n.reload(exitDone, "SIGHUP")
-	n.awaitLog("the issuers were reloaded")
-	if err := os.Remove(issuers); err != nil {
-		t.Fatal(err)
-	}
-	n.Env = append(n.Env, unitSocket(t))
-	n.reload(exitUsage, "the issuers file cannot be read", "--timeout", "1ms")
-	n.awaitLog("the issuers were not reloaded")
-}
-
-func TestUnitDoesNotSignalWithoutFiles(t *testing.T) {
-	t.Parallel()
-	n := startUnit(t, reload.Variable+"=")
-	n.reload(exitDone, "nothing was reloaded")
-	n.Env = append(n.Env, "FIRN_SERVE_CONFIG="+settingsFile(t, "misspelt: since the start"))
-	n.reload(exitUsage, "nothing was reloaded")
-}
-
-// A signal would end a node that has only just been started.
+// systemd lets a reload begin as soon as the process exists.
 func TestUnitWaitsForTheSocket(t *testing.T) {
 	t.Parallel()
 	early, late := filepath.Join(socketDir(t), "s"), filepath.Join(socketDir(t), "s")
 	n := startUnit(t, reload.Variable+"="+early)
-	n.Env = append(n.Env, reload.Variable+"="+late, "FIRN_SERVE_ISSUERS="+settingsFile(t, "[]"))
+	n.Env = append(n.Env, reload.Variable+"="+late)
 	time.AfterFunc(300*time.Millisecond, func() { _ = os.Rename(early, late) })
 	n.reload(exitDone, "nothing to reload")
 }
@@ -188,10 +165,9 @@ func TestReloadWithoutAnAnswer(t *testing.T) {
 	t.Parallel()
 	c, path := newCLI(t), filepath.Join(socketDir(t), "s")
 	c.fails(exitUsage, "FIRN_RELOAD_SOCKET is not set", "reload")
-	c.fails(exitUsage, "use the node's process id", "reload", "--pid", "0")
 	c.env[reload.Variable] = path
 	c.fails(exitUsage, "run it on the node's machine", "reload", "--addr", "127.0.0.1:1")
-	c.fails(exitUnavailable, "earlier release", "reload", "--timeout", "1ms")
+	c.fails(exitUnavailable, "no node listens", "reload", "--timeout", "1ms")
 	l, err := reload.Listen(path)
 	if err != nil {
 		t.Fatal(err)

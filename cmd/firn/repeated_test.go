@@ -101,7 +101,7 @@ func TestRepeatedFlags(t *testing.T) {
 		{"append a-1 --type T --correlation --type", exitDone, ""},
 		{"read a-1 --token hush1 --token hush2", exitDone, "only the last is used"},
 		{"version --addr u:hush1@a --addr u:hush2@a", exitDone, "only the last is used"},
-		{"schedule cancel --prefix a --prefix b --yes", exitUsage, `as "a" and "b"; nothing was done`},
+		{"schedule delete --prefix a --prefix b --yes", exitUsage, `as "a" and "b"; nothing was done`},
 		{"limit --category a --category a", exitDone, ""},
 		{"sql 'SELECT :a' --arg a=1 --arg a=2", exitUsage, "is given twice"},
 		{"serve --check --log-format json --id a --id b", exitUsage, "--id is given more than once"},

@@ -23,7 +23,7 @@ PREFIX.
 
 all:PREFIX is short for read, append, delete and consume; it does not include erase. See
 firn docs reference/permissions.`
-	remove := newUndefineCommand(c, "role", func() firn.DefinitionClass { return firn.RoleDefinition }, func() []string { return nil })
+	remove := newUndefineCommand(c, firn.RoleDefinition)
 	remove.Short = "Delete a role that is not assigned to any user"
 	cmd.AddCommand(newRoleCreateCommand(c), remove, newRoleListCommand(c), newRoleShowCommand(c))
 	return cmd
@@ -33,7 +33,7 @@ func newRoleCreateCommand(c *console) *cobra.Command {
 	var rules flags.Rules
 	var o changeFlags
 	cmd := &cobra.Command{
-		Use: "create NAME [--allow RULE …] [--deny RULE …]", Aliases: []string{"set"},
+		Use: "create NAME [--allow RULE …] [--deny RULE …]", SuggestFor: []string{"set"},
 		Short: "Create a role, or replace all its rules", Args: cmdline.Args("NAME"),
 		Example: `  firn role create shop --allow read,append,consume:order- --allow read:invoice-
   firn role create analyst --allow read --deny all:payroll-`,

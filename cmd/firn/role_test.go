@@ -17,11 +17,11 @@ import (
 func TestTeams(t *testing.T) {
 	t.Parallel()
 	o := startNodes(t, 1)
-	o.want(exitUsage, "no admin with a token", words("user add boss --role admin --no-token")...)
-	boss := tokenOf(t, o.run("", words("user add boss --role admin")...))
+	o.want(exitUsage, "no admin with a token", words("user create boss --role admin --no-token")...)
+	boss := tokenOf(t, o.run("", words("user create boss --role admin")...))
 	as := func(token, line string) []string { return append(words(line), "--token", token) }
-	o.want(exitDone, `"version":1`, as(boss, "role set shop --allow all:order- --allow read:invoice-")...)
-	first := tokenOf(t, o.run("", as(boss, "user add ann --role shop --token-until 2099-01-01")...))
+	o.want(exitDone, `"version":1`, as(boss, "role create shop --allow all:order- --allow read:invoice-")...)
+	first := tokenOf(t, o.run("", as(boss, "user create ann --role shop --token-until 2099-01-01")...))
 	ann := tokenOf(t, o.run("", as(first, "user rotate --overlap 7d")...))
 	backups := filepath.Join(t.TempDir(), "backups")
 	upcaster := file(t, "upcaster: all\nsteps: [{type: Old, from: 1, to: 1, renameType: New}]\n")
@@ -47,27 +47,27 @@ func TestTeams(t *testing.T) {
 		{boss, "user update ann --role shpo", 2, `the role "shpo"`},
 		{boss, "user update ann --streams cart-", 2, "has neither"},
 		{boss, "user show ann", 0, `"version":2,`},
-		{boss, fmt.Sprintf("user add dup --role admin --token-sha256 %x", firn.TokenHash(ann)), 2, "already belongs to another user"},
+		{boss, fmt.Sprintf("user create dup --role admin --token-sha256 %x", firn.TokenHash(ann)), 2, "already belongs to another user"},
 		{boss, "user suspend boss", 2, "keep one active admin"},
 		{boss, "user update boss --until 30d", 2, "keep one active admin"},
-		{boss, "role set admin --allow read", 2, "is built in"},
-		{boss, "role remove shop", 3, "first remove it from ann"},
+		{boss, "role create admin --allow read", 2, "is built in"},
+		{boss, "role delete shop", 3, "first remove it from ann"},
 		{boss, "role list", 0, `{"role":"shop","allow":["all:order-","read:invoice-"],"deny":[]`},
 
 		{ann, `append order-77 --type Refunded --data '{"a":1}' --actor boss`, 0, ""},
 		{boss, "log order-77 -o table", 0, `Refunded  ann (claimed: "boss")`},
 		{boss, "blame order-77", 0, `"actor":"ann"`},
 		{boss, "bisect order-77 --where .a", 0, `"claimed_actor":"boss"`},
-		{ann, "metadata --category order --max-age 1h", 0, ""},
-		{ann, "metadata --category order --max-count 100", 0, `"max_age":"1h0m0s","max_count":100`},
-		{ann, "metadata --category invoice --max-count 1", 8, "the delete permission only"},
+		{ann, "limit --category order --max-age 1h", 0, ""},
+		{ann, "limit --category order --max-count 100", 0, `"max_age":"1h0m0s","max_count":100`},
+		{ann, "limit --category invoice --max-count 1", 8, "the delete permission only"},
 		{boss, "upcaster create " + upcaster, 0, ""},
 		{ann, "upcaster list", 0, `"all"`},
 		{boss, "group create g --category job --max-attempts 1", 0, ""},
 		{ann, "group create g --category order", 3, "taken by a group that the user ann may not see"},
-		{ann, "backup " + backups, 8, "needs the backup permission"},
+		{ann, "backup create " + backups, 8, "needs the backup permission"},
 		{boss, "cluster connections", 0, `"user":"boss","proof":"token"`},
-		{ann, "snapshot remove order-77", 0, `"removed":0`},
+		{ann, "snapshot delete order-77", 0, `"removed":0`},
 
 		{boss, "append job-1\u200b2 --type T\u009b31m", 0, ""},
 		{boss, `consume g --exec 'printf "\033[31mRED\007\n" >&2; exit 1' --until-caught-up`, 0, `\u001b[31mRED\u0007`},
@@ -82,7 +82,7 @@ func TestTeams(t *testing.T) {
 		{boss, "user resume ann", 0, ""},
 		{boss, "user update ann --role none --allow metrics", 0, ""},
 		{ann, "whoami", 0, `"roles":[],"rights":["metrics"]`},
-		{boss, "role remove shop", 0, `"ended":true`},
+		{boss, "role delete shop", 0, `"ended":true`},
 	} {
 		r := o.run("", as(step.token, step.line)...)
 		if said := r.out + r.err; r.status != step.status || !strings.Contains(said, step.want) || strings.Contains(said, "\x1b") {

@@ -39,9 +39,9 @@ func newScheduleCancelCommand(c *console) *cobra.Command {
 	var requirePending bool
 	var preview previewFlags
 	cmd := &cobra.Command{
-		Use:     "delete KEY… | --prefix P",
-		Aliases: []string{"cancel", "remove"},
-		Short:   "Cancel schedules so that they do not fire",
+		Use:        "delete KEY… | --prefix P",
+		SuggestFor: []string{"cancel", "remove"},
+		Short:      "Cancel schedules so that they do not fire",
 		Long: `Cancel schedules so that they do not fire. You can also cancel a failed schedule, to
 abandon it. The output gives the resulting state for each key:
 

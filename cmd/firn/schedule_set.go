@@ -49,9 +49,9 @@ func newScheduleSetCommand(c *console) *cobra.Command {
 	var event appendOptions
 	var requirePending bool
 	cmd := &cobra.Command{
-		Use:     "create KEY (--due WHEN | --every D | --cron EXPR) --stream S --type T [--data JSON]",
-		Aliases: []string{"set"},
-		Short:   "Create a schedule, or replace the schedule with the same key",
+		Use:        "create KEY (--due WHEN | --every D | --cron EXPR) --stream S --type T [--data JSON]",
+		SuggestFor: []string{"set"},
+		Short:      "Create a schedule, or replace the schedule with the same key",
 		Long: `Create a schedule that appends one event at the due time. With --stdin, the schedule can
 hold several events and conditions, in the line format of firn append. It replaces any
 pending schedule with the same key. If the due time is in the past, the schedule fires

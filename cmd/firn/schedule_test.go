@@ -16,7 +16,7 @@ func TestScheduleAfterUnknownOutcome(t *testing.T) {
 	t.Parallel()
 	c := newCLI(t)
 	c.db.lose = func([]firn.Write) error { return firn.Errorf(firn.ErrUnknown, "the answer was lost") }
-	failed := c.fails(exitUnknown, "To retry safely", words(`schedule set k --due 2w --stream s --type T --data 1.10 --tag a --expect 3 --unless-tag b --correlation c`)...)
+	failed := c.fails(exitUnknown, "To retry safely", words(`schedule create k --due 2w --stream s --type T --data 1.10 --tag a --expect 3 --unless-tag b --correlation c`)...)
 	_, path, _ := strings.Cut(strings.TrimSpace(failed.err), "--stdin < ")
 	lines, err := os.ReadFile(path)
 	if err != nil {
@@ -40,9 +40,9 @@ func TestRestoreListsWhatIsDue(t *testing.T) {
 	var last result
 	for _, line := range [][]string{
 		words("schedule pause"),
-		words("schedule set overdue --due now --stream s --type T"),
-		words("schedule set later --due 1d --stream s --type T"),
-		{"backup", backups},
+		words("schedule create overdue --due now --stream s --type T"),
+		words("schedule create later --due 1d --stream s --type T"),
+		{"backup", "create", backups},
 		{"restore", backups, "--to", filepath.Join(t.TempDir(), "n1")},
 	} {
 		if last = nodes.run("", line...); last.status != exitDone {
@@ -59,7 +59,7 @@ func TestTraceLeadsThroughSchedule(t *testing.T) {
 	c, placed := newCLI(t), firn.NewID().String()
 	c.db.caller = &firn.Caller{Admin: true}
 	c.ok("append", "order-1", "--type", "Placed", "--id", placed)
-	c.ok(words("schedule set k --due now --stream order-1 --type Overdue --causation " + placed)...)
+	c.ok(words("schedule create k --due now --stream order-1 --type Overdue --causation " + placed)...)
 	if tree := c.ok("trace", placed, "-o", "table"); !strings.Contains(tree, "\n└─ $schedule-set") || !strings.Contains(tree, "\n   └─ Overdue") {
 		t.Error(tree)
 	}

@@ -14,13 +14,11 @@ import (
 )
 
 func newSchemaCommand(c *console) *cobra.Command {
-	class := func() firn.DefinitionClass { return firn.SchemaDefinition }
-	none := func() []string { return nil }
-	show := newShowCommand(c, class)
+	show := newShowCommand(c, firn.SchemaDefinition)
 	show.Short = "Print a schema, with the event type and schema version that it applies to"
-	rollback := newRollbackCommand(c, "schema", class, none)
+	rollback := newRollbackCommand(c, firn.SchemaDefinition)
 	rollback.Short = "Roll a schema back to an earlier version"
-	undefine := newUndefineCommand(c, "schema", class, none)
+	undefine := newUndefineCommand(c, firn.SchemaDefinition)
 	undefine.Short = "Delete a schema, but keep its versions for show and rollback"
 	cmd := cmdline.Parent("schema", "Validate new events against JSON Schemas")
 	cmd.Long = `Validate new events against JSON Schemas, and reject those that do not match.
@@ -53,14 +51,14 @@ func newSchemaCreateCommand(c *console) *cobra.Command {
 			if err := target.check(); err != nil {
 				return err
 			}
-			d, err := target.definition(c, &o, words[0], "schema", "create")
+			d, err := target.definition(c, &o, words[0])
 			if err != nil {
 				return err
 			}
 			return c.connected(cmd, func(s *session) error { return s.create(&d, &o) })
 		},
 	}
-	target.add(cmd.Flags(), 1)
+	target.add(cmd.Flags())
 	o.add(cmd.Flags(), "any")
 	return cmd
 }
@@ -71,9 +69,9 @@ type schemaTarget struct {
 	version       uint64
 }
 
-func (o *schemaTarget) add(f *pflag.FlagSet, version uint64) {
+func (o *schemaTarget) add(f *pflag.FlagSet) {
 	f.StringVar(&o.typ, "type", "", "event type that the schema applies to")
-	f.Uint64Var(&o.version, "version", version, "schema version of the events that the schema applies to")
+	f.Uint64Var(&o.version, "version", 1, "schema version of the events that the schema applies to")
 	f.StringVar(&o.category, "category", "", "apply the schema only to streams in this category (default: all streams)")
 }
 
@@ -95,8 +93,8 @@ func (o *schemaTarget) compile(text []byte) (*upcaster.Schema, error) {
 	return schema, schema.CheckUndeclared(o.typ, o.version)
 }
 
-// definition reads a schema from a file. command is the words before the file's name.
-func (o *schemaTarget) definition(c *console, flags *changeFlags, path string, command ...string) (d definitionChange, err error) {
+// definition reads a schema from a file.
+func (o *schemaTarget) definition(c *console, flags *changeFlags, path string) (d definitionChange, err error) {
 	text, stdin, err := c.readDefinition(path)
 	if err != nil {
 		return d, err
@@ -104,7 +102,7 @@ func (o *schemaTarget) definition(c *console, flags *changeFlags, path string, c
 	if _, err := o.compile(text); err != nil {
 		return d, err
 	}
-	command = append(command, path, "--type", o.typ, "--version", fmt.Sprint(o.version))
+	command := []string{"schema", "create", path, "--type", o.typ, "--version", fmt.Sprint(o.version)}
 	if o.category != "" {
 		command = append(command, "--category", o.category)
 	}

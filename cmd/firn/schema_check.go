@@ -51,7 +51,7 @@ The exit status is 0 if all events are valid, and 1 otherwise.`,
 			return c.connected(cmd, func(s *session) error { return runSchemaCheck(s, o, schema, &next) })
 		},
 	}
-	o.add(cmd.Flags(), 1)
+	o.add(cmd.Flags())
 	cmd.Flags().IntVar(&o.failures, "failures", 100, "maximum number of failures to list, earliest first; all failures are counted")
 	return cmd
 }

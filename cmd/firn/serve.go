@@ -43,10 +43,8 @@ type serveOptions struct {
 	stopOnEOF   bool
 }
 
-func newServeCommand(c *console) *cobra.Command { return new(serveOptions).command(c) }
-
-// command returns firn serve, with its flags bound to o.
-func (o *serveOptions) command(c *console) *cobra.Command {
+func newServeCommand(c *console) *cobra.Command {
+	var o serveOptions
 	cmd := &cobra.Command{
 		Use:   "serve --id n1 --dir D --listen H:P --peer H:P [--http H:P] [--bootstrap id=H:P,… | --join H:P]",
 		Short: "Run one node of a cluster",

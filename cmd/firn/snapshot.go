@@ -60,7 +60,7 @@ func listSnapshots(s *session, stream string) error {
 	return nil
 }
 
-// partialField is null if the snapshot is corrupt, or the node does not say.
+// partialField is null if the snapshot is corrupt.
 func partialField(i *wire.SnapshotInfo) output.Field {
 	if !i.Partial && !i.Whole {
 		return output.Value("partial", "unknown", []byte("null"))
@@ -72,7 +72,7 @@ func newSnapshotRemoveCommand(c *console) *cobra.Command {
 	var which wire.RemoveSnapshots
 	var preview previewFlags
 	cmd := newPastCommand(c, "delete STREAM [--fold F] [--force]", "Delete a stream's snapshots, except those that cannot be recomputed", "STREAM")
-	cmd.Aliases = []string{"remove"}
+	cmd.SuggestFor = []string{"remove"}
 	cmd.RunE = func(cmd *cobra.Command, words []string) error {
 		which.Stream = words[0]
 		return c.connected(cmd, func(s *session) error { return removeSnapshots(s, which, &preview) })

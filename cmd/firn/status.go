@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -151,28 +150,17 @@ func runTaskStatus(s *session) error {
 	if err != nil {
 		return err
 	}
-	if len(status.Tasks) == 0 {
-		return firn.Errorf(firn.ErrUnsupported, "the node runs a release that does not report its tasks; upgrade it, or read its log")
-	}
 	for _, t := range status.Tasks {
 		if err := s.print.As(output.Tasks).Row(taskFields(t)...); err != nil {
 			return err
 		}
 	}
-	s.noteUnreportedTasks(&status)
-	return nil
-}
-
-// noteUnreportedTasks names the members whose tasks may fail without being listed.
-func (s *session) noteUnreportedTasks(status *wire.ClusterStatus) {
-	asked := slices.IndexFunc(status.Nodes, func(n wire.NodeStatus) bool { return n.ID == status.Tasks[0].Node })
 	for _, n := range status.Nodes {
 		if !n.Up {
 			fmt.Fprintf(s.err, "firn: node %s is down, so its tasks are not known\n", escape.Cell(n.ID))
-		} else if asked >= 0 && n.Version != status.Nodes[asked].Version {
-			fmt.Fprintf(s.err, "firn: node %s runs another release, and may not report its tasks\n", escape.Cell(n.ID))
 		}
 	}
+	return nil
 }
 
 func taskFields(t wire.TaskStatus) []output.Field {

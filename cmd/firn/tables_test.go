@@ -59,7 +59,7 @@ func TestTerminalOutputOfANode(t *testing.T) {
 	t.Parallel()
 	o := startNodes(t, 1)
 	token := tokenOf(t, o.run("", words("user create boss --role admin")...))
-	for _, line := range []string{"role set shop --allow all:order-", "user create ann --role read --role shop --allow append:a-"} {
+	for _, line := range []string{"role create shop --allow all:order-", "user create ann --role read --role shop --allow append:a-"} {
 		o.want(exitDone, `"version":1`, append(words(line), "--token", token)...)
 	}
 	o.terminal, o.width = true, 80

@@ -54,7 +54,7 @@ func TestDefinitionInUTF16WithoutAMark(t *testing.T) {
 	c := newCLI(t)
 	text := strings.Join(strings.Split("fold: f\n", ""), "\x00") + "\x00"
 	c.fails(exitUsage, "save it as UTF-8", "fold", "create", file(t, text))
-	c.fails(exitUsage, "save it as UTF-8", "upcaster", "create", "--schema", file(t, text), "--type", "T", "--version", "1")
+	c.fails(exitUsage, "save it as UTF-8", "schema", "create", file(t, text), "--type", "T", "--version", "1")
 }
 
 // TestFilesPutTogether reads what cat makes of files that each begin with a byte-order mark.
@@ -89,6 +89,6 @@ func TestDataCannotImitateOutput(t *testing.T) {
 	shows(`no\u000aok true`, "fold", "check", "-")
 	o.want(exitDone, "", "fold", "create", file(t, fold))
 	shows(fold, "fold", "show", "f")
-	o.want(exitDone, "", "upcaster", "create", "--schema", file(t, `{"additionalProperties":{"type":"string"}}`), "--type", "S", "--version", "1")
+	o.want(exitDone, "", "schema", "create", file(t, `{"additionalProperties":{"type":"string"}}`), "--type", "S", "--version", "1")
 	shows(`"/a\nok true"`, "append", "s-1", "--type", "S", "--data", `{"a\nok true":1}`)
 }

@@ -27,7 +27,7 @@ func newUserCommand(c *console) *cobra.Command {
 
 Until the first user is created, anyone who can reach the nodes has full access. The
 first user must be an admin. From then on, only authenticated users have access.`
-	undefine := newUndefineCommand(c, "user", func() firn.DefinitionClass { return firn.UserDefinition }, func() []string { return nil })
+	undefine := newUndefineCommand(c, firn.UserDefinition)
 	undefine.Short = "Delete a user, and disconnect its subscriptions and consumers"
 	cmd.AddCommand(
 		newUserCreateCommand(c), newUserUpdateCommand(c), newUserRotateCommand(c), undefine,
@@ -64,7 +64,7 @@ func (o *userFlags) command(c *console, cmd *cobra.Command, expect firn.Expectat
 func newUserCreateCommand(c *console) *cobra.Command {
 	var o userFlags
 	cmd := &cobra.Command{
-		Use: "create NAME [--role ROLE …] [--allow RULE …] [--deny RULE …]", Aliases: []string{"add"},
+		Use: "create NAME [--role ROLE …] [--allow RULE …] [--deny RULE …]", SuggestFor: []string{"add"},
 		Short: "Create a user and print its token", Args: cmdline.Args("NAME"),
 		Example: `  firn user create boss --role admin
   firn user create shop --role write --streams order- --streams cart-

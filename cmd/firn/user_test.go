@@ -27,16 +27,16 @@ func tokenOf(t *testing.T, r result) string {
 func TestUsers(t *testing.T) {
 	t.Parallel()
 	o := startNodes(t, 1)
-	o.want(exitDone, `"access":"open"`, "cluster", "status")
-	o.want(exitUsage, "the first user must be an admin", "user", "add", "shop", "--role", "write")
-	boss := []string{"--token", tokenOf(t, o.run("", "user", "add", "boss", "--role", "admin"))}
+	o.want(exitDone, `"access":"open"`, "status")
+	o.want(exitUsage, "the first user must be an admin", "user", "create", "shop", "--role", "write")
+	boss := []string{"--token", tokenOf(t, o.run("", "user", "create", "boss", "--role", "admin"))}
 	as := func(words ...string) []string { return append(words, boss...) }
 	o.want(exitForbidden, "this cluster requires authentication", "append", "order-1", "--type", "T")
 	o.want(exitForbidden, "the token is unknown", "append", "order-1", "--type", "T", "--token", "guess")
 	o.want(exitForbidden, `"kind":"unauthenticated"`, "user", "list", "-o", "json")
-	o.want(exitDone, `"access":"users"`, as("cluster", "status")...)
+	o.want(exitDone, `"access":"users"`, as("status")...)
 
-	shop := tokenOf(t, o.run("", as("user", "add", "shop", "--role", "write", "--streams", "order-", "--streams", "cart-")...))
+	shop := tokenOf(t, o.run("", as("user", "create", "shop", "--role", "write", "--streams", "order-", "--streams", "cart-")...))
 	file := filepath.Join(t.TempDir(), "shop.token")
 	if err := os.WriteFile(file, []byte(shop+"\n"), 0o600); err != nil {
 		t.Fatal(err)
@@ -47,11 +47,11 @@ func TestUsers(t *testing.T) {
 	o.want(exitUsage, "cannot be combined with --token-file", "streams", "--token-file", file, "--token", "x")
 	o.want(exitUsage, "no such file", "streams", "--token-file", file+"s")
 
-	o.want(exitConflict, "already exists", as("user", "add", "shop", "--role", "read")...)
-	o.want(exitUsage, "admins have all permissions", as("user", "add", "a", "--role", "admin", "--streams", "x")...)
-	o.want(exitUsage, `the role "owner"`, as("user", "add", "a", "--role", "owner")...)
-	o.want(exitUsage, "selects system streams", as("user", "add", "a", "--role", "read", "--streams", "$$x")...)
-	o.want(exitUsage, "--role is required", "user", "add", "a")
+	o.want(exitConflict, "already exists", as("user", "create", "shop", "--role", "read")...)
+	o.want(exitUsage, "admins have all permissions", as("user", "create", "a", "--role", "admin", "--streams", "x")...)
+	o.want(exitUsage, `the role "owner"`, as("user", "create", "a", "--role", "owner")...)
+	o.want(exitUsage, "selects system streams", as("user", "create", "a", "--role", "read", "--streams", "$$x")...)
+	o.want(exitUsage, "--role is required", "user", "create", "a")
 	o.want(exitUsage, "no change was specified", "user", "update", "shop")
 	o.want(exitUsage, "64 hexadecimal digits", "user", "rotate", "shop", "--token-sha256", "abc")
 	o.want(exitUsage, "the token overlap", "user", "rotate", "shop", "--overlap", "-1s")
@@ -69,9 +69,9 @@ func TestUsers(t *testing.T) {
 	o.want(exitDone, `"role":"write","streams":["order-"]`, as("user", "update", "shop", "--streams", "order-")...)
 	o.want(exitDone, `"streams":null`, as("user", "update", "shop", "--all-streams", "--role", "read")...)
 	o.want(exitForbidden, "needs the append permission", "append", "order-1", "--type", "T", "--token", next)
-	o.want(exitDone, `"ended":true`, as("user", "remove", "shop")...)
+	o.want(exitDone, `"ended":true`, as("user", "delete", "shop")...)
 	o.want(exitForbidden, "the token is unknown", "read", "order-1", "--token", next)
-	o.want(exitUsage, "is the only admin", as("user", "remove", "boss")...)
+	o.want(exitUsage, "is the only admin", as("user", "delete", "boss")...)
 	versions := o.run("", as("user", "show", "shop", "--versions")...)
 	if strings.Count(versions.out, "\n") != 5 || strings.Count(versions.out, `"actor":"boss"`) != 5 || strings.Count(versions.out, `"removed":true`) != 1 {
 		t.Errorf("exit %d: %s%s", versions.status, versions.out, versions.err)
@@ -87,14 +87,14 @@ func TestUsers(t *testing.T) {
 func TestAnUnknownUserCanBeRepeated(t *testing.T) {
 	t.Parallel()
 	o := startNodes(t, 1)
-	boss := tokenOf(t, o.run("", "user", "add", "boss", "--role", "admin"))
+	boss := tokenOf(t, o.run("", "user", "create", "boss", "--role", "admin"))
 	var out, errs bytes.Buffer
 	c := &console{in: strings.NewReader(""), out: &out, err: &errs, env: func(name string) string { return map[string]string{"FIRN_TOKEN": boss}[name] }}
 	c.dial = func(ctx context.Context, _ string) (store, error) {
 		db, err := c.dialCluster(ctx, o.addr)
 		return losing{db}, err
 	}
-	status := run(t.Context(), []string{"user", "add", "shop", "--role", "write", "--streams", "it's-"}, c)
+	status := run(t.Context(), []string{"user", "create", "shop", "--role", "write", "--streams", "it's-"}, c)
 	_, repeat, found := strings.Cut(errs.String(), "To retry safely, run:\n  firn ")
 	if status != exitUnknown || !found {
 		t.Fatalf("exit %d: %s%s", status, &out, &errs)

@@ -26,14 +26,13 @@ type viewCalls interface {
 }
 
 func newViewCommand(c *console) *cobra.Command {
-	class := func() firn.DefinitionClass { return firn.ViewDefinition }
-	show := newShowCommand(c, class)
+	show := newShowCommand(c, firn.ViewDefinition)
 	show.Short = "Show a view's status and definition"
 	show.Long = `Show a view's status on one node, and its definition.
 
 If you use -o text and redirect the output to a file or pipe, only the definition is
 printed, in a form that firn view create accepts.`
-	undefine := newUndefineCommand(c, "view", class, func() []string { return nil })
+	undefine := newUndefineCommand(c, firn.ViewDefinition)
 	undefine.Short = "Delete a view and its rows, but keep its versions for show and rollback"
 	cmd := cmdline.Parent("view", "Manage materialized views, the tables that firn sql queries")
 	cmd.Long = `Manage materialized views, the tables that firn sql queries. A view is a fold with

@@ -385,7 +385,7 @@ func TestBackupInterrupted(t *testing.T) {
 		return len(offered) > 0 && len(drafts) > 0
 	}
 
-	cut := firnCommand("backup", dir, "--rate", "256KiB")
+	cut := firnCommand("backup", "create", dir, "--rate", "256KiB")
 	if err := cut.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -398,11 +398,11 @@ func TestBackupInterrupted(t *testing.T) {
 		left, _ := filepath.Glob(outbox)
 		return len(left) == 0
 	})
-	if out, err := exec.Command(servertest.Binary(t), "backup", dir, "--list").CombinedOutput(); err != nil || len(out) > 0 {
+	if out, err := exec.Command(servertest.Binary(t), "backup", "list", dir).CombinedOutput(); err != nil || len(out) > 0 {
 		t.Errorf("a backup that was cut off is listed: %s (%v)", out, err)
 	}
 
-	cut = firnCommand("backup", dir, "--rate", "256KiB", "--timeout", "2s")
+	cut = firnCommand("backup", "create", dir, "--rate", "256KiB", "--timeout", "2s")
 	if err := cut.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -416,8 +416,8 @@ func TestBackupInterrupted(t *testing.T) {
 	if _, err := db.Append(t.Context(), firn.To("large-1", firn.At(63), firn.Draft{Type: "Large"})); err != nil {
 		t.Fatal(err)
 	}
-	must("backup", dir, "--addr", p.Addresses)
-	must("backup", dir, "--verify")
+	must("backup", "create", dir, "--addr", p.Addresses)
+	must("backup", "verify", dir)
 
 	to := filepath.Join(t.TempDir(), "restored")
 	work := to + ".restoring"

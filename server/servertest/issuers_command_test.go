@@ -43,7 +43,7 @@ func TestIssuersOnTheCommandLine(t *testing.T) {
 	servertest.Firn(t, "", "serve", "--check", "--id", "n1", "--dir", p.Dir(0), "--listen", p.Address(0), "--peer", p.Peer(0), "--issuers", file).Want(t, 2, `line 3: unknown key "tennant"`)
 
 	// Commands that look at a user's schedules find those of its callers, with their tenants.
-	firn(acme, "schedule", "set", "pay", "--stream", "order-acme/1", "--type", "Due", "--due", "1h").Want(t, 0)
+	firn(acme, "schedule", "create", "pay", "--stream", "order-acme/1", "--type", "Due", "--due", "1h").Want(t, 0)
 	if ran := firn(operator, "user", "update", "customer", "--allow", "append:order-{tenant}/"); strings.Contains(ran.Err, "will fail") {
 		t.Errorf("a change that keeps the right to append: %s", ran.Err)
 	}

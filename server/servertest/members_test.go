@@ -65,7 +65,7 @@ func TestMembersChange(t *testing.T) {
 	db = servertest.Dial(t, p.Address(joined), client.Options{})
 	awaitRole(t, db, old, "")
 	load.Stop()
-	servertest.Firn(t, "", "cluster", "status", "--addr", p.Address(joined), "-o", "json").Want(t, 0, `{"id":"n4","role":"voter","up":true,`)
+	servertest.Firn(t, "", "status", "--addr", p.Address(joined), "-o", "json").Want(t, 0, `{"id":"n4","role":"voter","up":true,`)
 	load.Check(servertest.Agree(t, db, p.Nodes(leader)...))
 }
 

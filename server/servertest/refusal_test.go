@@ -147,7 +147,7 @@ func TestNoLeader(t *testing.T) {
 	}
 	asked.Wait()
 	servertest.Firn(t, "", "read", "order-1", "--local", "--addr", p.Address(last)).Want(t, 0, `"revision":0`)
-	servertest.Firn(t, "", "cluster", "status", "--addr", p.Address(last)).Want(t, 0, `"leader":null`)
+	servertest.Firn(t, "", "status", "--addr", p.Address(last)).Want(t, 0, `"leader":null`)
 	p.Run((last + 1) % 3)
 	log := servertest.Agree(t, p.Dial(), p.Nodes()...)
 	if len(log) != 1 {

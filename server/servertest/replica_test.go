@@ -36,7 +36,7 @@ func TestReadReplica(t *testing.T) {
 	load.Check(servertest.Agree(t, db, p.Nodes()...))
 
 	near := p.Address(replica)
-	servertest.Firn(t, "", "cluster", "status", "--addr", near, "-o", "json").Want(t, 0, `{"id":"n4","role":"replica","up":true,`)
+	servertest.Firn(t, "", "status", "--addr", near, "-o", "json").Want(t, 0, `{"id":"n4","role":"replica","up":true,`)
 	servertest.Firn(t, "", "cluster", "transfer", "n4", "--addr", p.Addresses).Want(t, 2, "is not a voter")
 	if _, text := ask(t, "GET", "http://"+p.HTTP(replica)+"/metrics", "", ""); !strings.Contains(text, `firn_role{role="replica"} 1`) {
 		t.Error("its metrics do not say that it is a replica")

@@ -114,10 +114,10 @@ func TestAllDisksAreFull(t *testing.T) {
 	}
 	run(5, "1073741823 bytes free", "append", "order-1", "--type", "Refused")
 	run(0, "", "truncate", "order-1", "--before", "0", "--yes")
-	run(0, "", "metadata", "order-1", "--max-count", "1000000")
+	run(0, "", "limit", "order-1", "--max-count", "1000000")
 	run(0, "", "delete", "order-2")
 	run(0, `"events":1`, "scavenge")
-	run(0, "refuses appends", "cluster", "status")
+	run(0, "refuses appends", "status")
 	run(0, `"revision":0`, "read", "order-1")
 	for i := range disks {
 		disks[i].Store(roomy)

@@ -132,9 +132,9 @@ def test_a_hanging_node_is_left_for_a_learned_one(cluster: Cluster) -> None:
 def test_a_tenant_decides_over_tls(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     client, peer, http = free_addresses(3)
     certs = f"--dir={tmp_path}"
-    command("cert", "ca", certs)
-    command("cert", "node", "n1", "--host=127.0.0.1", certs)
-    command("cert", "user", "boss", certs)
+    command("cert", "create", "ca", certs)
+    command("cert", "create", "node", "n1", "--host=127.0.0.1", certs)
+    command("cert", "create", "user", "boss", certs)
     ca, cert, key = (str(tmp_path / name) for name in ("ca.crt", "user-boss.crt", "user-boss.key"))
     serve = [binary(), "serve", "--id=n1", f"--dir={tmp_path}/data", f"--tls={tmp_path}"]
     serve += [f"--listen={client}", f"--peer={peer}", f"--http={http}", f"--bootstrap=n1={peer}"]

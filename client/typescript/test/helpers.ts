@@ -39,5 +39,5 @@ export function runFirn(addresses: string[], args: string[], token = ""): string
 
 /** Adds a user, and returns its token. */
 export function addUser(addresses: string[], args: string[], adminToken = ""): string {
-  return JSON.parse(runFirn(addresses, ["user", "add", ...args], adminToken)).token;
+  return JSON.parse(runFirn(addresses, ["user", "create", ...args], adminToken)).token;
 }

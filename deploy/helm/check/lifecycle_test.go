@@ -18,7 +18,7 @@ func TestLifecycle(t *testing.T) {
 		t.Helper()
 		c.reconcile()
 		c.await("all nodes vote", func() bool {
-			return strings.Count(c.exec(0, "cluster status"), `"role":"voter","up":true`) == len(c.nodes)
+			return strings.Count(c.exec(0, "status"), `"role":"voter","up":true`) == len(c.nodes)
 		})
 		c.exec(0, fmt.Sprintf("append order-1 --type=T --addr=%s.firn.svc.cluster.local:7400", c.release.nodes.Name))
 		events++
@@ -37,12 +37,12 @@ func TestLifecycle(t *testing.T) {
 	if out, _ := c.nodes[0].command("stats", "--token=wrong", "--output=json").CombinedOutput(); !strings.Contains(string(out), "unauthenticated") {
 		t.Errorf("a stranger got: %s", out)
 	}
-	c.exec(0, "user add admin --role=admin")
-	c.shell(`mkdir secrets/firn-backup; jq -j .token <<<"$1" >secrets/firn-backup/token`, c.exec(0, "user add backup --allow=backup"))
+	c.exec(0, "user create admin --role=admin")
+	c.shell(`mkdir secrets/firn-backup; jq -j .token <<<"$1" >secrets/firn-backup/token`, c.exec(0, "user create backup --allow=backup"))
 	c.runJob(c.release.backup.Spec.JobTemplate.Spec.Template.Spec)
 	c.shell(`curl --fail --silent --show-error --noproxy '*' --cacert secrets/firn-tls/ca.crt --oauth2-bearer "$(jq -j .token <<<"$1")" \
 		--resolve $2:7420:$3 https://$2:7420/metrics`,
-		c.exec(0, "user add prometheus --allow=metrics"), "firn.firn.svc.cluster.local", c.nodes[0].ip)
+		c.exec(0, "user create prometheus --allow=metrics"), "firn.firn.svc.cluster.local", c.nodes[0].ip)
 
 	c.release = render(t, "firn", "--set=bootstrap=0,kurrentdb.enabled=true")
 	for i := 2; i >= 0; i-- {
@@ -85,9 +85,9 @@ func TestLifecycle(t *testing.T) {
 func (c *cluster) makeSecrets(release string) {
 	c.shell(`mkdir -p secrets/$1-{tls,operator}
 		image/firn user token >secrets/$1-operator/token
-		image/firn cert ca --dir $1-certs
+		image/firn cert create ca --dir $1-certs
 		for node in $1-{0..3}; do
-			image/firn cert node $node --dir $1-certs --host $node.$1-nodes.firn.svc.cluster.local,$1.firn.svc.cluster.local,localhost
+			image/firn cert create node $node --dir $1-certs --host $node.$1-nodes.firn.svc.cluster.local,$1.firn.svc.cluster.local,localhost
 		done
 		cp $1-certs/{ca.crt,node-*} secrets/$1-tls`, release)
 }

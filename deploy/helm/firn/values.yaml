@@ -70,7 +70,7 @@ backup: # to a volume
   claim: "" # a PersistentVolumeClaim of yours; default: NAME-backup
   secret: "" # its key "token" is that of a user who may back up; default: NAME-backup
   deadlineSeconds: 21600
-  extraArgs: [] # for firn backup, such as --rate=16MiB/s
+  extraArgs: [] # for firn backup create, such as --rate=16MiB/s
   resources: # also for a restore
     requests: {cpu: 100m, memory: 512Mi}
 

@@ -72,7 +72,7 @@ func (c *oldCluster) wantAll(without ...int) {
 }
 
 func (c *oldCluster) isTooOld() bool {
-	status := servertest.Run(c.t, c.release, "", "cluster", "status", "-o", "json", "--addr", c.Addresses)
+	status := servertest.Run(c.t, c.release, "", "status", "-o", "json", "--addr", c.Addresses)
 	status.Want(c.t, 0, `"cluster_version":`)
 	return !strings.Contains(status.Out, fmt.Sprintf(`"cluster_version":%d`, command.VersionMin))
 }

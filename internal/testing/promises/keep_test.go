@@ -78,7 +78,7 @@ func TestReleaseIsKept(t *testing.T) {
 	asAdmin := client.Options{Token: adminToken}
 	fillAndList(p.DialWith(asAdmin), "1", "stopped.txt")
 	place := t.TempDir()
-	servertest.Run(t, program, "", "backup", place, "--addr", p.Addresses, "--token", adminToken).Want(t, 0)
+	servertest.Run(t, program, "", "backup", "create", place, "--addr", p.Addresses, "--token", adminToken).Want(t, 0)
 	pack(t, place, filepath.Join(kept, "backup.tar.gz"))
 	stop()
 	pack(t, p.Dir(0), filepath.Join(kept, "stopped.tar.gz"))

@@ -2525,7 +2525,6 @@ components:
         local: {type: boolean, description: Run the query on this node without contacting the leader. The result may be stale}
         strict: {type: boolean, description: Fail the query if a view has failed rows}
         fail_on_warning: {type: boolean, description: Fail the query if the result would have a warning}
-        long_decimals: {type: boolean, description: Has no effect. Older clients send it}
     SQLResult:
       type: object
       required: [columns, types, rows, position, views]

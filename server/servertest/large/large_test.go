@@ -180,7 +180,7 @@ func (r *run) finishJoin() string {
 func (r *run) backup(again bool, args ...string) string {
 	const compactionBytes = 256 << 20 // one compaction may rewrite all of a small store
 	var taken struct{ Copied, Shared int64 }
-	out := r.command(append([]string{"backup", r.backups}, args...)...)
+	out := r.command(append([]string{"backup", "create", r.backups}, args...)...)
 	if err := json.Unmarshal([]byte(out), &taken); err != nil || again && taken.Copied > max(taken.Shared, compactionBytes) {
 		r.t.Errorf("the backup printed %s (%v); a further one should share most of its files", out, err)
 	}

@@ -29,32 +29,9 @@ func Parent(use, short string) *cobra.Command {
 	return cmd
 }
 
-// Unlisted keeps an older spelling of a command working, and leaves it out of the help.
-func Unlisted(cmd *cobra.Command) *cobra.Command {
-	cmd.Hidden = true
-	return cmd
-}
-
-// UnlistFlags does for flags what [Unlisted] does for a command.
-func UnlistFlags(cmd *cobra.Command, names ...string) {
-	for _, name := range names {
-		cmd.Flags().Lookup(name).Hidden = true
-	}
-}
-
-// TakesWords is the annotation of a command that has subcommands, and also runs with words that
-// name none of them.
-const TakesWords = "takes-words"
-
 func unknownCommand(group *cobra.Command, word string) error {
 	hint := "; see " + group.CommandPath() + " --help"
-	similar := group.SuggestionsFor(word)
-	for _, sub := range group.Commands() { // cobra leaves out those that are unlisted
-		if len(similar) == 0 && sub.Hidden && spelling.Edits(word, sub.Name()) == 1 {
-			similar = append(similar, sub.Name())
-		}
-	}
-	if len(similar) > 0 {
+	if similar := group.SuggestionsFor(word); len(similar) > 0 {
 		hint = "; did you mean " + strings.Join(similar, " or ") + "?"
 	}
 	return firn.Errorf(firn.ErrInvalid, "there is no command %q in %s%s", word, group.CommandPath(), hint)
@@ -93,7 +70,7 @@ func ArgsWithHint(hint string, names ...string) cobra.PositionalArgs {
 // FlagError says which flag was probably meant. A group of commands is only
 // asked to parse flags of others where the word before them is no command.
 func FlagError(cmd *cobra.Command, err error, line []string) error {
-	if cmd.HasSubCommands() && len(cmd.ValidArgs) == 0 && cmd.Annotations[TakesWords] == "" {
+	if cmd.HasSubCommands() && len(cmd.ValidArgs) == 0 {
 		if word := firstWord(cmd, line); word != "" {
 			return unknownCommand(cmd, word)
 		}

@@ -26,9 +26,6 @@ func Help(cmd *cobra.Command, width int) string {
 		usage += "\n  " + cmd.CommandPath() + " [command]"
 	}
 	add("Usage:", usage)
-	if len(cmd.Aliases) > 0 {
-		add("Aliases:", "  "+cmd.NameAndAliases())
-	}
 	add("Examples:", wrapExamples(cmd.Example, width))
 	for _, group := range slices.Concat(cmd.Groups(), []*cobra.Group{{Title: "Available Commands:"}}) {
 		var list strings.Builder

@@ -14,7 +14,7 @@ import (
 	"github.com/firndb/firn/internal/sleep"
 )
 
-// Variable names the socket. It is not a FIRN_SERVE_ setting, which earlier releases would report as unknown.
+// Variable names the socket. It is not a FIRN_SERVE_ setting, because firn reload reads it too.
 const Variable = "FIRN_RELOAD_SOCKET"
 
 const retryPause = 50 * time.Millisecond
@@ -76,30 +76,14 @@ func Serve(l net.Listener, reload func() Outcome) {
 	}
 }
 
-// StaysAbsent reports whether no node starts to listen at path within the given time.
-func StaysAbsent(ctx context.Context, path string, wait time.Duration) bool {
-	ctx, cancel := context.WithTimeout(ctx, wait)
-	defer cancel()
-	conn, err := awaitNode(ctx, path)
-	if err == nil {
-		_ = conn.Close()
-	}
-	return isAbsent(err)
-}
-
-func awaitNode(ctx context.Context, path string) (net.Conn, error) {
+// Ask makes a node reload. Until ctx ends, it waits for a node that is starting.
+func Ask(ctx context.Context, path string) (o Outcome, _ error) {
 	conn, err := net.Dial("unix", path)
 	for isAbsent(err) && sleep.For(ctx, retryPause) == nil {
 		conn, err = net.Dial("unix", path)
 	}
-	return conn, err
-}
-
-// Ask makes a node reload. Until ctx ends, it waits for a node that is starting.
-func Ask(ctx context.Context, path string) (o Outcome, _ error) {
-	conn, err := awaitNode(ctx, path)
 	if isAbsent(err) {
-		return o, firn.Errorf(firn.ErrUnavailable, "nothing was reloaded, because no node listens at %s. If the node runs an earlier release, or was started without %s, restart it; one with --tls or --issuers also reloads on SIGHUP", path, Variable)
+		return o, firn.Errorf(firn.ErrUnavailable, "nothing was reloaded, because no node listens at %s. If the node was started without %s, restart it; one with --tls or --issuers also reloads on SIGHUP", path, Variable)
 	}
 	if err != nil {
 		return o, firn.Errorf(firn.ErrUnavailable, "nothing was reloaded: %v; check the path, and run this command as the node's user", err)

@@ -26,6 +26,7 @@ spec:
               {{- include "firn.container" . | nindent 14 }}
               args:
                 - backup
+                - create
                 - /backups/firn
                 - --keep={{ int .Values.backup.keep }}
                 - --timeout=1m

@@ -213,7 +213,7 @@ func testHostileName(b tab) {
 func testSignIn(b tab) {
 	b.open("group?name=billing")
 	var boss struct{ Token string }
-	must(b.T, json.Unmarshal([]byte(shell(b.T, "firn user add boss --role admin")), &boss))
+	must(b.T, json.Unmarshal([]byte(shell(b.T, "firn user create boss --role admin")), &boss))
 	b.sees("h1", "Sign in") // the open page notices
 	b.press("#token", "wrong"+kb.Enter)
 	b.sees("form [role=alert]", "token")

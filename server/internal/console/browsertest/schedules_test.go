@@ -4,7 +4,7 @@ func testSchedules(b tab) {
 	b.open("schedules")
 	b.sees("#results", "No pending schedules")
 	shell(b.T, `
-		firn schedule set trial-7/end --due 1d --stream trial-7 --type TrialEnded --data '{"plan":"team"}'
+		firn schedule create trial-7/end --due 1d --stream trial-7 --type TrialEnded --data '{"plan":"team"}'
 		firn append trial-7 --type TrialStarted --data {}
 		firn delete trial-7 --tombstone
 		firn schedule move trial-7/end --due now`)
@@ -26,9 +26,9 @@ func testSchedules(b tab) {
 	b.open("schedules")
 	shell(b.T, `
 		firn schedule pause
-		firn schedule set order-1042/review --due -3h --stream order-1042 --type ReviewRequested
-		firn schedule set order-1043/reminder --due 5h --stream order-1043 --type PaymentReminded
-		firn schedule set order-1043/payment --due 14d --stream order-1043 --type PaymentOverdue`)
+		firn schedule create order-1042/review --due -3h --stream order-1042 --type ReviewRequested
+		firn schedule create order-1043/reminder --due 5h --stream order-1043 --type PaymentReminded
+		firn schedule create order-1043/payment --due 14d --stream order-1043 --type PaymentOverdue`)
 	b.sees("#summary", "paused")
 	b.sees("tbody tr:nth-child(1)", "3 hours overdue")
 	b.sees("tbody tr:nth-child(3)", "order-1043/payment")

@@ -46,9 +46,9 @@ final class SecureNode implements AutoCloseable {
     generator.initialize(2048);
     providerKey = generator.generateKeyPair();
     startProvider();
-    run("cert ca --dir=.");
-    run("cert node n1 --host=127.0.0.1,firn.invalid --dir=.");
-    run("cert user boss --dir=.");
+    run("cert create ca --dir=.");
+    run("cert create node n1 --host=127.0.0.1,firn.invalid --dir=.");
+    run("cert create user boss --dir=.");
     final Path tokenFile =
         Files.writeString(Files.createTempFile(directory, "operator", ""), OPERATOR);
     address = reserve();
