@@ -216,6 +216,7 @@ func TestAnOldIndexIsBuiltAgain(t *testing.T) {
 			if long, short := s.blocks(); long > 0 || short == 0 || s.Engine().TagsIndexed() != indexed {
 				t.Errorf("%d long and %d short blocks up to %d", long, short, s.Engine().TagsIndexed())
 			}
+			s.sweep()
 			if got := s.answers(streams); !slices.EqualFunc(got, want, slices.Equal) {
 				t.Errorf("found %v, want %v", got, want)
 			}
