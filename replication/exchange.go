@@ -341,6 +341,9 @@ func (n *Node) answerStatus(_ context.Context, from string, body []byte) ([]byte
 	}
 	a := answerReport{Seen: n.vet.sightings.get(from), Voters: trust.Voters(n.memberList()), Settled: n.areMembersCommitted()}
 	refusal := n.vet.meet(&q.Report, q.Seen, nil)
+	if errors.Is(refusal, errTooOld) { // with a report, the asker would count this node as up
+		return nil, firn.Errorf(firn.ErrForbidden, "%v", refusal)
+	}
 	a.Report, a.Conflicts = n.exchangeReport(), errors.Is(refusal, errConflict)
 	a.Report.Checked = n.vet.hasChecked(from)
 	if m, ok := n.member(from); ok { // a removed node may still be running when it joins again with another disk

@@ -20,16 +20,16 @@ import (
 // A member whose release lacks command.VersionMin is refused, and counts as down. It stops once it hears
 // of a version that it does not support; see [Node.mustKnow].
 
-var errTooOld = firn.Errorf(firn.ErrForbidden, "that release is too old for a rolling upgrade; stop all nodes, and start them with this one (firn docs upgrading)")
+var errTooOld = firn.Errorf(firn.ErrForbidden, "that release is too old for a rolling upgrade; stop all nodes, and start them with the new one (firn docs upgrading)")
 
 // checkRelease returns an error if another node's release is too old to work with. No request of Raft
 // passes between two nodes before this check.
-func checkRelease(other *report, knows uint64) error {
-	if other.Knows >= min(command.VersionMin, knows) { // tests play old releases with a lower knows
+func checkRelease(other *report, own *Options) error {
+	if other.Knows >= min(command.VersionMin, own.Machine.Knows()) { // tests play old releases with a lower Knows
 		return nil
 	}
-	return fmt.Errorf("node %s runs release %s, which supports only cluster version %d, and this node needs %d: %w",
-		other.ID, other.Version, other.Knows, command.VersionMin, errTooOld)
+	return fmt.Errorf("node %s runs release %s, which supports only cluster version %d, and node %s needs %d: %w",
+		other.ID, other.Version, other.Knows, own.ID, command.VersionMin, errTooOld)
 }
 
 // allowedVersion returns the version to which a leader may raise its cluster, or 0.

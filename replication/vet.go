@@ -102,7 +102,7 @@ var errConflict = firn.Errorf(firn.ErrForbidden, "their committed entries differ
 func (v *vetter) meet(whole *report, seen trust.Sightings, answer *answerReport) error {
 	r, view := &whole.Report, v.view()
 	s := trust.StandingOf(r, view.Now)
-	level, err := trust.None, checkRelease(whole, v.n.o.Machine.Knows())
+	level, err := trust.None, checkRelease(whole, &v.n.o)
 	if err == nil {
 		level, err = view.Level(r)
 	}
