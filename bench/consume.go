@@ -17,8 +17,8 @@ const settleMax = 256
 // everything from its beginning. Each answers all deliveries that have come in
 // while its answers before were on their way. A delivery's latency ends when its
 // acknowledgement is durable. The run is over early where nothing is left.
-func (b *bench) consumeGroup(ctx context.Context, s stretch) measured {
-	shards := newShards(s.clients)
+func (b *bench) consumeGroup(ctx context.Context, s Load) Measured {
+	shards := newShards(s.Clients)
 	b.groups++
 	name := fmt.Sprintf("bench-%s%d", b.written.tag, b.groups)
 	elapsed, err := b.consumeAll(ctx, s, name, shards)
@@ -28,9 +28,7 @@ func (b *bench) consumeGroup(ctx context.Context, s stretch) measured {
 	return sum(shards, elapsed)
 }
 
-func (b *bench) consumeAll(ctx context.Context, s stretch, name string, shards []shard) (elapsed time.Duration, err error) {
-	ctx, cancel := context.WithTimeout(ctx, s.duration+callTimeout)
-	defer cancel()
+func (b *bench) consumeAll(ctx context.Context, s Load, name string, shards []shard) (elapsed time.Duration, err error) {
 	groups, err := groupsOf(b.store(0))
 	if err != nil {
 		return 0, err
@@ -46,13 +44,13 @@ func (b *bench) consumeAll(ctx context.Context, s stretch, name string, shards [
 		_, deleteErr := groups.DeleteGroup(ctx, name)
 		err = errors.Join(err, deleteErr)
 	}()
-	consumers := make([]firn.Consumer, 0, s.clients)
+	consumers := make([]firn.Consumer, 0, s.Clients)
 	defer func() {
 		for _, c := range consumers {
 			err = errors.Join(err, c.Close())
 		}
 	}()
-	for i := range s.clients {
+	for i := range s.Clients {
 		at, err := groupsOf(b.store(i))
 		if err != nil {
 			return 0, err
@@ -63,21 +61,21 @@ func (b *bench) consumeAll(ctx context.Context, s stretch, name string, shards [
 		}
 		consumers = append(consumers, c)
 	}
-	return reporting(shards, s.report, func() {
-		running, stop := context.WithTimeout(ctx, s.duration)
+	began := time.Now()
+	running, stop := context.WithTimeout(ctx, s.Duration)
+	defer stop()
+	var work sync.WaitGroup
+	for i, c := range consumers {
+		work.Go(func() { consume(ctx, running, c, &shards[i%len(shards)]) })
+	}
+	work.Go(func() {
 		defer stop()
-		var work sync.WaitGroup
-		for i, c := range consumers {
-			work.Go(func() { consume(ctx, running, c, &shards[i%len(shards)]) })
+		if _, err := groups.WaitGroup(running, name, head); err != nil && running.Err() == nil {
+			shards[0].fail(err)
 		}
-		work.Go(func() {
-			defer stop()
-			if _, err := groups.WaitGroup(running, name, head); err != nil && running.Err() == nil {
-				shards[0].fail(err)
-			}
-		})
-		work.Wait()
-	}), nil
+	})
+	work.Wait()
+	return time.Since(began), nil
 }
 
 // delivered is a delivery that is not answered yet.

@@ -28,9 +28,9 @@ func TestGroup(t *testing.T) {
 	if err := b.fill(t.Context(), b.written, func(string) {}); err != nil {
 		t.Fatal(err)
 	}
-	m := b.consumeGroup(t.Context(), stretch{duration: time.Minute, clients: 3})
-	if want := int64(o.Streams * StreamEvents); m.events != want || m.latencies.TotalCount() != want || m.errors > 0 || m.elapsed >= time.Minute {
-		t.Errorf("%d events acknowledged in %v, %d errors (last: %v); want %d, and to end when they are", m.events, m.elapsed, m.errors, m.lastError, want)
+	m := b.consumeGroup(t.Context(), Load{Duration: time.Minute, Clients: 3})
+	if want := int64(o.Streams * StreamEvents); m.Units != want || m.latencies.TotalCount() != want || m.Errors > 0 || m.Elapsed >= time.Minute {
+		t.Errorf("%d events acknowledged in %v, %d errors (last: %v); want %d, and to end when they are", m.Units, m.Elapsed, m.Errors, m.LastError, want)
 	}
 	left, err := store.Groups(t.Context())
 	if err != nil || len(left) > 0 {

@@ -15,8 +15,8 @@ import (
 	"github.com/firndb/firn/engine/record"
 )
 
-// eventType is the type of every event written here.
-const eventType = "OrderPlaced"
+// EventType is the type of every event written here.
+const EventType = "OrderPlaced"
 
 const (
 	samplesMax      = 1 << 16
@@ -134,7 +134,7 @@ func logged(stream string, data *Samples, events int) []byte {
 	for i := range events {
 		b = append(b, record.Encode(&firn.Event{
 			Stream: stream, Revision: firn.Revision(i), Position: firn.Position(1_000_000 + i), Time: time.Now(),
-			ID: firn.NewID(), Type: eventType, ContentType: firn.JSON, Data: one,
+			ID: firn.NewID(), Type: EventType, ContentType: firn.JSON, Data: one,
 			Index: uint32(i), Count: uint32(events),
 		})...)
 	}

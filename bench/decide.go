@@ -15,7 +15,9 @@ func (b *bench) deciding() workload {
 		streams: p,
 		prepare: b.filled(p),
 		drive:   calls(func(i int) call { return counting(b.newLoader(b.store(i), p).decide) }),
-		floor:   b.decideFloor,
+		floor: withEcho(p.length, func(ctx context.Context, f *figure, echo *echoFloor) (float64, error) {
+			return f.driveFloor(ctx, func(int) call { return b.floorDecision(echo, p.length) })
+		}),
 	})
 }
 
@@ -28,29 +30,21 @@ func (l *loader) decide(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		_, err = l.store.Append(ctx, firn.To(stream, firn.At(firn.Revision(events-1)), firn.Draft{Type: eventType, Data: l.data.Next()}))
+		_, err = l.store.Append(ctx, firn.To(stream, firn.At(firn.Revision(events-1)), firn.Draft{Type: EventType, Data: l.data.Next()}))
 		if !errors.Is(err, firn.ErrConflict) {
 			return err
 		}
 	}
 }
 
-// decideFloor is a round trip with a stream's events, and a synced write.
-func (b *bench) decideFloor(ctx context.Context, f *figure) (value float64, err error) {
-	one := logged(b.written.newName(), b.data, 1)
-	answer := logged(b.written.newName(), b.data, f.streams.length)
-	echo, err := openEchoFloor(answer)
-	if err != nil {
-		return 0, err
-	}
-	defer func() { err = errors.Join(err, echo.close()) }()
-	return f.driveFloor(ctx, func(int) call {
-		load, write := echo.client(len(answer), 1), b.file.client(one, 1)
-		return func(ctx context.Context, lap func(int) bool) error {
-			if err := load(ctx, func(int) bool { return true }); err != nil {
-				return err
-			}
-			return write(ctx, lap)
+// floorDecision is a round trip with a stream's events, and a synced write.
+func (b *bench) floorDecision(echo *echoFloor, events int) call {
+	one := b.logged(1)
+	load, write := echo.client(len(one)*events, 1), b.file.client(one, 1)
+	return func(ctx context.Context, lap func(int) bool) error {
+		if err := load(ctx, func(int) bool { return true }); err != nil {
+			return err
 		}
-	})
+		return write(ctx, lap)
+	}
 }

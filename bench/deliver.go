@@ -2,7 +2,6 @@ package bench
 
 import (
 	"context"
-	"errors"
 	"strconv"
 	"strings"
 	"sync"
@@ -31,15 +30,15 @@ type delivery struct {
 // deliver lets the clients follow everything while events are appended at the
 // rate that the options say. Each delivery is a latency, from the moment at
 // which the event was to be appended.
-func (b *bench) deliver(ctx context.Context, s stretch) measured {
-	d := &delivery{bench: b, prefix: b.written.newName() + "-", origin: time.Now(), shards: newShards(s.clients)}
-	ctx, cancel := context.WithTimeout(ctx, s.duration+callTimeout)
+func (b *bench) deliver(ctx context.Context, s Load) Measured {
+	d := &delivery{bench: b, prefix: b.written.newName() + "-", origin: time.Now(), shards: newShards(s.Clients)}
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
 	var ready, followers sync.WaitGroup
-	received := make([]int64, s.clients)
-	ready.Add(s.clients)
-	for i := range s.clients {
+	received := make([]int64, s.Clients)
+	ready.Add(s.Clients)
+	for i := range s.Clients {
 		followers.Go(func() {
 			caughtUp := sync.OnceFunc(ready.Done)
 			defer caughtUp()
@@ -51,13 +50,13 @@ func (b *bench) deliver(ctx context.Context, s stretch) measured {
 		})
 	}
 	ready.Wait()
-	elapsed := reporting(d.shards, s.report, func() {
-		if err := d.append(ctx, s.duration); err != nil {
-			d.shards[0].fail(err)
-			cancel() // nothing tells the followers that all has come
-		}
-		followers.Wait()
-	})
+	began := time.Now()
+	if err := d.append(ctx, s.Duration); err != nil {
+		d.shards[0].fail(err)
+		cancel() // nothing tells the followers that all has come
+	}
+	followers.Wait()
+	elapsed := time.Since(began)
 	for i, n := range received {
 		if missing := d.appended.Load() - n; missing > 0 && ctx.Err() == nil {
 			d.shards[i%len(d.shards)].fail(firn.Errorf(firn.ErrDamaged, "%d of %d events that were appended did not come", missing, d.appended.Load()))
@@ -117,26 +116,18 @@ func (d *delivery) append(ctx context.Context, duration time.Duration) error {
 }
 
 func (d *delivery) appendOne(ctx context.Context, stream string, due time.Time) error {
-	_, err := d.store(0).Append(ctx, firn.To(stream, firn.Any, firn.Draft{Type: eventType, Data: d.data.Next(), Occurred: due}))
+	_, err := d.store(0).Append(ctx, firn.To(stream, firn.Any, firn.Draft{Type: EventType, Data: d.data.Next(), Occurred: due}))
 	return err
 }
 
 // deliveryFloor is the least that an event takes on its way to a subscriber, in
 // µs: the sync that is under way, its own, and a round trip over TCP.
-func deliveryFloor(ctx context.Context, f *figure) (us float64, err error) {
+func deliveryFloor(ctx context.Context, f *figure, echo *echoFloor) (float64, error) {
+	f.doing("floor")
 	sync, err := f.file.syncTime()
 	if err != nil {
 		return 0, err
 	}
-	answer := logged(f.written.newName(), f.data, 1)
-	echo, err := openEchoFloor(answer)
-	if err != nil {
-		return 0, err
-	}
-	defer func() { err = errors.Join(err, echo.close()) }()
-	m := drive(ctx, stretch{duration: f.o.Floor, clients: 1, report: f.report("floor")}, func(int) call { return echo.client(len(answer), 1) })
-	if m.errors > 0 {
-		return 0, m.lastError
-	}
-	return 2*micro(sync) + quantile(m.latencies, 50), ctx.Err()
+	trip, err := Load{Duration: f.o.Floor, Clients: 1}.check(ctx, func(int) call { return echo.client(len(echo.answer), 1) })
+	return 2*micro(sync) + trip.Percentile(50), err
 }

@@ -36,9 +36,9 @@ func TestDeliveryMissesEvents(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	m := newBench(o, lossy{firn.Memory()}).deliver(t.Context(), stretch{duration: o.Duration, clients: 3})
-	if m.errors != 3 || !strings.Contains(m.lastError.Error(), "did not come") {
-		t.Errorf("%d errors, the last: %v; each of 3 clients misses events", m.errors, m.lastError)
+	m := newBench(o, lossy{firn.Memory()}).deliver(t.Context(), Load{Duration: o.Duration, Clients: 3})
+	if m.Errors != 3 || !strings.Contains(m.LastError.Error(), "did not come") {
+		t.Errorf("%d errors, the last: %v; each of 3 clients misses events", m.Errors, m.LastError)
 	}
 }
 
@@ -64,9 +64,9 @@ func TestDeliveryAboveWhatTheStoreCan(t *testing.T) {
 		t.Fatal(err)
 	}
 	b := newBench(o, late{firn.Memory(), 100 * time.Millisecond})
-	m := b.deliver(t.Context(), stretch{duration: 50 * time.Millisecond, clients: 1})
-	if m.errors > 0 || m.events == 0 || m.events > deliverInFlight+1 { // no append ends before the run does
-		t.Errorf("%d events, %d errors (last: %v); want some, and at most %d", m.events, m.errors, m.lastError, deliverInFlight+1)
+	m := b.deliver(t.Context(), Load{Duration: 50 * time.Millisecond, Clients: 1})
+	if m.Errors > 0 || m.Units == 0 || m.Units > deliverInFlight+1 { // no append ends before the run does
+		t.Errorf("%d events, %d errors (last: %v); want some, and at most %d", m.Units, m.Errors, m.LastError, deliverInFlight+1)
 	}
 }
 

@@ -1,5 +1,32 @@
-// Package bench measures any [firn.Store]. Before and after each run it
-// measures a floor: what the same machine can do without a store.
+// Package bench has the runner of all benchmarks, and the workloads of `firn bench`.
+//
+// # The runner
+//
+// A workload starts its servers in a [Runner.Scope], which stops them afterwards. It makes a
+// [Contender] of each system. A contender makes one run: with a [Load] of clients, or as a piece
+// of work that is done once ([Time]). A [Meter] adds the processor time. [Runner.Race] lets the
+// contenders take turns, and prints their medians:
+//
+//	r.Scope(ctx, "head", func(ctx context.Context, r *bench.Runner) error {
+//		node, err := r.StartFirn(ctx, bench.ClusterOptions{})
+//		if err != nil {
+//			return err
+//		}
+//		head := func(ctx context.Context, _ int) (int, error) {
+//			_, _, err := node.Head(ctx, firn.Consistency{})
+//			return 1, err
+//		}
+//		return r.Race(ctx, "head", bench.Contender{Name: "firn", Run: func(ctx context.Context, t bench.Turn) (bench.Measured, error) {
+//			return bench.Load{Clients: 16, Duration: t.Duration}.Repeat(ctx, head)
+//		}})
+//	})
+//
+// A workload with other results than a [Score] calls [Plan.Compare], and adds its own to the [Table].
+//
+// # Stores
+//
+// [Run] measures any [firn.Store]. Before and after each run it measures a floor: what the same
+// machine can do without a store.
 //
 //	err := bench.Run(ctx, store, bench.Options{Dir: dir}, func(r bench.Result) error {
 //		return json.NewEncoder(os.Stdout).Encode(r)
@@ -87,7 +114,7 @@
 // by Zipf's law. In a shape, load reads the streams that mixed and decide
 // append to.
 //
-// [RunViews] measures views and SQL. It compares them with PostgreSQL, not with
+// [ViewOptions.Run] measures views and SQL. It compares them with PostgreSQL, not with
 // a floor.
 //
 // # Floors

@@ -1,11 +1,13 @@
 package bench
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"sync"
 	"time"
 
-	"github.com/HdrHistogram/hdrhistogram-go"
+	"golang.org/x/sync/errgroup"
 )
 
 // call is one thing that a client does and waits for. It reports the events
@@ -14,39 +16,81 @@ import (
 type call func(ctx context.Context, lap func(events int) (goOn bool)) error
 
 const (
-	callTimeout   = 30 * time.Second       // past the end of a run; then what still hangs is an error
-	errorPause    = 10 * time.Millisecond  // so that a store that refuses at once is not stormed
-	progressEvery = 250 * time.Millisecond // while somebody looks
-	shardsMax     = 16
-	latencyMax    = int64(5 * time.Minute)
+	errorPause = 10 * time.Millisecond // so that a store that refuses at once is not stormed
+	shardsMax  = 16
 )
 
-// measured is what a number of clients did in a stretch of time.
-type measured struct {
-	events    int64
-	errors    int64
-	lastError error
-	unmade    int64                     // calls that were due in the stretch, and not begun in it
-	latencies *hdrhistogram.Histogram   // ns, of the calls that succeeded, and of what the unmade ones had waited
-	kinds     []*hdrhistogram.Histogram // likewise, by kind of call where there are several
-	elapsed   time.Duration
+// Load says how many clients make calls, and for how long.
+type Load struct {
+	Clients  int
+	Duration time.Duration
+	Calls    int // of all clients together, in place of Duration
+	Arrivals int // calls per second that are due; 0: each client waits for its answer
 }
 
-func (m *measured) perS() float64 {
-	if m.elapsed <= 0 {
-		return 0
+// Repeat lets each client call do again and again. A call under way at the end is waited for and
+// counted, in units and in time. Failed calls are counted too, and the error is the first one's.
+func (l Load) Repeat(ctx context.Context, do func(ctx context.Context, client int) (units int, err error)) (Measured, error) {
+	return l.check(ctx, func(client int) call {
+		return func(ctx context.Context, lap func(int) bool) error {
+			units, err := do(ctx, client)
+			if err == nil {
+				lap(units)
+			}
+			return err
+		}
+	})
+}
+
+// check is drive for a run in which no call may fail.
+func (l Load) check(ctx context.Context, newCall func(client int) call) (Measured, error) {
+	m := drive(ctx, l, newCall)
+	return m, cmp.Or(m.FirstError, ctx.Err())
+}
+
+// Probe makes one call after another with a pause between them, at least once and while another
+// returns true. A call's wait counts also if it has failed, and begins after the lead.
+func Probe(pause, lead time.Duration, another func(calls int) bool, do func(i int) error) Measured {
+	m := Measured{latencies: newLatencies()}
+	for ; m.Units == 0 || another(int(m.Units)); m.Units++ {
+		began := time.Now()
+		err := do(int(m.Units))
+		recordLatency(m.latencies, time.Since(began)-lead)
+		if err != nil {
+			m.fail(err)
+		}
+		time.Sleep(pause)
 	}
-	return float64(m.events) / m.elapsed.Seconds()
+	return m
 }
 
-// newLatencies returns a histogram of nanoseconds with three digits. It takes
-// about 230 KB, which is why clients share them.
-func newLatencies() *hdrhistogram.Histogram { return hdrhistogram.New(1, latencyMax, 3) }
+// Beside calls do while background runs. The context of background ends when do has returned.
+func Beside(ctx context.Context, background func(context.Context) error, do func() error) error {
+	running, stop := context.WithCancel(ctx)
+	ended := make(chan error, 1)
+	go func() { ended <- background(running) }()
+	err := do()
+	stop()
+	return errors.Join(err, <-ended)
+}
+
+// InParallel calls do for each number below count, so many at once, and stops at the first error.
+func InParallel(ctx context.Context, count, clients int, do func(ctx context.Context, i int) error) error {
+	group, running := errgroup.WithContext(ctx)
+	group.SetLimit(clients)
+	for i := 0; i < count && running.Err() == nil; i++ {
+		group.Go(func() error { return do(running, i) })
+	}
+	if err := group.Wait(); err != nil {
+		return err
+	}
+	return ctx.Err()
+}
 
 // shard is what some of the clients have done.
 type shard struct {
 	mu sync.Mutex
-	measured
+	Measured
 }
 
 func (s *shard) add(events int, latency time.Duration) { s.addKind(0, events, latency) }
@@ -54,11 +98,10 @@ func (s *shard) add(events int, latency time.Duration) { s.addKind(0, events, la
 func (s *shard) addKind(kind, events int, latency time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.events += int64(events)
-	ns := min(int64(latency), latencyMax)
-	s.latencies.RecordValue(ns)
+	s.Units += int64(events)
+	recordLatency(s.latencies, latency)
 	if s.kinds != nil {
-		s.kinds[kind].RecordValue(ns)
+		recordLatency(s.kinds[kind], latency)
 	}
 }
 
@@ -74,53 +117,39 @@ func (s *shard) omit(kind int, waited time.Duration) {
 func (s *shard) fail(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.errors++
-	s.lastError = err
+	s.Measured.fail(err)
 }
 
-// stretch is how long so many clients are driven, and who is told how it goes.
-type stretch struct {
-	duration time.Duration
-	clients  int
-	arrivals int                // calls per second that are due; 0: each client waits for its answer
-	report   func(perS float64) // told the events per second so far, at the start and while it goes on; nil: nobody
-}
+// caller says what one client calls next, and of which kind that is.
+type caller func() (kind int, do call)
 
-// client says what one client calls next, and of which kind that is.
-type client func() (kind int, do call)
-
-// drive lets the clients call again and again for the duration. A call under
-// way at its end is waited for and counted, in events and in time.
-func drive(ctx context.Context, s stretch, newCall func(client int) call) measured {
-	return driveKinds(ctx, s, 0, func(i int) client {
+// drive is [Load.Repeat] for calls that may report their events in pieces.
+func drive(ctx context.Context, l Load, newCall func(client int) call) Measured {
+	return driveKinds(ctx, l, 0, func(i int) caller {
 		do := newCall(i)
 		return func() (int, call) { return 0, do }
 	})
 }
 
 // driveKinds is drive for calls of several kinds.
-func driveKinds(ctx context.Context, s stretch, kinds int, newClient func(i int) client) measured {
-	shards := newShards(s.clients)
+func driveKinds(ctx context.Context, l Load, kinds int, newClient func(i int) caller) Measured {
+	shards := newShards(l.Clients)
 	for i := range shards {
 		for range kinds {
 			shards[i].kinds = append(shards[i].kinds, newLatencies())
 		}
 	}
-	clients := make([]client, s.clients)
+	clients := make([]caller, l.Clients)
 	for i := range clients {
 		clients[i] = newClient(i)
 	}
-	p := newPace(s)
-	ctx, cancel := context.WithDeadline(ctx, p.stop.Add(callTimeout))
-	defer cancel()
-	elapsed := reporting(shards, s.report, func() {
-		var wg sync.WaitGroup
-		for i, next := range clients {
-			wg.Go(func() { repeat(ctx, p, next, &shards[i%len(shards)]) })
-		}
-		wg.Wait()
-	})
-	return sum(shards, elapsed)
+	p := newPace(l)
+	var wg sync.WaitGroup
+	for i, next := range clients {
+		wg.Go(func() { repeat(ctx, p, next, &shards[i%len(shards)]) })
+	}
+	wg.Wait()
+	return sum(shards, time.Since(p.start))
 }
 
 // newShards returns what so many clients share.
@@ -132,45 +161,17 @@ func newShards(clients int) []shard {
 	return shards
 }
 
-// reporting does something and returns how long that took; meanwhile report,
-// where it is not nil, is told how the shards fill.
-func reporting(shards []shard, report func(perS float64), do func()) time.Duration {
-	start := time.Now()
-	if report != nil {
-		finished := make(chan struct{})
-		reporter := sync.WaitGroup{}
-		reporter.Go(func() { reportProgress(finished, start, shards, report) })
-		defer reporter.Wait()
-		defer close(finished)
-	}
-	do()
-	return time.Since(start)
-}
-
 // sum returns what all shards have, once nobody changes them any more.
-func sum(shards []shard, elapsed time.Duration) measured {
-	all := total(shards)
-	all.elapsed = elapsed
-	all.latencies = newLatencies()
+func sum(shards []shard, elapsed time.Duration) Measured {
+	parts := Series{{Elapsed: elapsed}}
 	for i := range shards {
-		all.latencies.Merge(shards[i].latencies)
-		all.mergeKinds(shards[i].kinds)
+		parts = append(parts, shards[i].Measured)
 	}
-	return all
-}
-
-// mergeKinds adds the latencies of calls of several kinds.
-func (m *measured) mergeKinds(kinds []*hdrhistogram.Histogram) {
-	for k, h := range kinds {
-		if k == len(m.kinds) {
-			m.kinds = append(m.kinds, newLatencies())
-		}
-		m.kinds[k].Merge(h)
-	}
+	return parts.Sum()
 }
 
 // repeat is one client.
-func repeat(ctx context.Context, p *pace, next client, s *shard) {
+func repeat(ctx context.Context, p *pace, next caller, s *shard) {
 	var begin time.Time
 	var kind int
 	lap := func(events int) bool {
@@ -198,37 +199,4 @@ func repeat(ctx context.Context, p *pace, next client, s *shard) {
 			}
 		}
 	}
-}
-
-func reportProgress(finished <-chan struct{}, start time.Time, shards []shard, report func(perS float64)) {
-	report(0) // that it has begun
-	tick := time.NewTicker(progressEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-finished:
-			return
-		case <-tick.C:
-			now := total(shards)
-			now.elapsed = time.Since(start)
-			report(now.perS())
-		}
-	}
-}
-
-// total adds the shards up, apart from the latencies.
-func total(shards []shard) measured {
-	var all measured
-	for i := range shards {
-		s := &shards[i]
-		s.mu.Lock()
-		all.events += s.events
-		all.errors += s.errors
-		all.unmade += s.unmade
-		if s.lastError != nil {
-			all.lastError = s.lastError
-		}
-		s.mu.Unlock()
-	}
-	return all
 }

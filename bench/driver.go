@@ -7,21 +7,14 @@ import (
 
 // Driver makes the calls of a workload in place of this package, for a store whose client is
 // not written in Go. Warm-up, turns, floors and medians are as for any other store.
-type Driver interface {
-	Fill(context.Context, Job) error            // writes the events of the job's layout
-	Drive(context.Context, Job) (Driven, error) // makes one run, or the warm-up
-}
-
-var driverWorkloads = []string{"append", "batch", "load", "scan", "cond-append", "cond-batch", "tag-load", Decide}
+// It is called for each run and warm-up, and finds the streams of Options.Filled.
+type Driver func(context.Context, Job) (Driven, error)
 
 // Job is what a [Driver] is asked to do.
 type Job struct {
 	Workload string
-	Data     []byte    // of one event; the others are the [Samples] of its size
-	Layout   TagLayout // of the events to read
-	Clients  int
-	Duration time.Duration
-	Arrivals int // as in [Options]
+	Streams  int // of Options.Filled
+	Load
 }
 
 // Driven is the result of a [Job].
@@ -32,32 +25,19 @@ type Driven struct {
 	Unmade    int64           // as in [Result]
 }
 
-// withDriver hands a workload's calls to Options.Driver, if there is one.
+// withDriver hands a workload's calls to the store's driver, if it has one.
 func (b *bench) withDriver(w workload) workload {
-	if b.o.Driver == nil {
+	if b.subject.Driver == nil {
 		return w
 	}
-	job := Job{Workload: w.name, Data: b.data.one(), Arrivals: w.arrivals, Layout: b.o.tagLayout()}
-	if w.prepare != nil {
-		w.prepare = func(ctx context.Context, _ func(string)) error {
-			if b.driverFilled || len(b.o.Filled) > 0 {
-				return nil
-			}
-			b.driverFilled = true
-			return b.o.Driver.Fill(ctx, job)
-		}
-	}
-	w.drive = func(ctx context.Context, s stretch) measured {
-		ctx, cancel := context.WithTimeout(ctx, s.duration+callTimeout)
-		defer cancel()
-		job.Clients, job.Duration = s.clients, s.duration
-		done, err := b.o.Driver.Drive(ctx, job)
-		m := measured{events: done.Events, elapsed: done.Elapsed, unmade: done.Unmade, latencies: newLatencies(), lastError: err}
+	w.drive = func(ctx context.Context, l Load) Measured {
+		done, err := b.subject.Driver(ctx, Job{w.name, len(b.o.Filled), l})
+		m := Measured{Units: done.Events, Elapsed: done.Elapsed, unmade: done.Unmade, latencies: newLatencies()}
 		if err != nil {
-			m.errors = 1
+			m.fail(err)
 		}
 		for _, latency := range done.Latencies {
-			m.latencies.RecordValue(min(int64(latency), latencyMax))
+			recordLatency(m.latencies, latency)
 		}
 		return m
 	}

@@ -20,9 +20,7 @@ type echoFloor struct {
 	listener net.Listener
 	answer   []byte // the longest one
 
-	mu    sync.Mutex
-	conns []net.Conn
-
+	conns   []net.Conn // of the clients, which one goroutine makes
 	serving sync.WaitGroup
 }
 
@@ -38,11 +36,9 @@ func openEchoFloor(answer []byte) (*echoFloor, error) {
 
 func (f *echoFloor) close() error {
 	err := f.listener.Close()
-	f.mu.Lock()
 	for _, c := range f.conns {
 		c.Close()
 	}
-	f.mu.Unlock()
 	f.serving.Wait()
 	return err
 }
@@ -79,9 +75,7 @@ func (f *echoFloor) client(answerBytes, events int) call {
 	if err != nil {
 		return func(context.Context, func(int) bool) error { return err }
 	}
-	f.mu.Lock()
 	f.conns = append(f.conns, conn)
-	f.mu.Unlock()
 
 	var request [echoRequestBytes]byte
 	binary.BigEndian.PutUint32(request[:], uint32(answerBytes))

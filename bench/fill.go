@@ -5,11 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 )
-
-// fillClients write the streams that are to be read and are not there.
-const fillClients = 16
 
 // readable is the pool of streams that have so many events, for those who read. Streams
 // in a shape take minutes to write, so readers share them with the workloads that append to them.
@@ -69,69 +65,19 @@ func (b *bench) fillCategory(ctx context.Context, p *pool, category string, doin
 // write writes these streams, each to its end: one after the other, or, where
 // the pool has a shape, interleaved as it says.
 func (b *bench) write(ctx context.Context, p *pool, names []string, doing func(string)) error {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	f := &filling{pool: p, names: names, events: len(names) * p.length, doing: doing}
-	var clients sync.WaitGroup
-	for i := range min(fillClients, len(names)) {
-		clients.Go(func() {
-			write := f.inOrder
-			if p.shape != "" {
-				write = f.interleaved
-			}
-			if err := write(ctx, b, i); err != nil {
-				cancel(fmt.Errorf("write the streams to read: %w", err))
-			}
-		})
+	layout := Layout{Alive: Shapes[p.shape].Alive, Length: p.length}
+	if err := layout.Fill(ctx, b.store(0), names, b.data, func(events int) {
+		if events%sayEvery == 0 {
+			doing(fmt.Sprintf("write %s of %s events to read", Grouped(float64(events)), Grouped(float64(len(names)*p.length))))
+		}
+	}); err != nil {
+		return fmt.Errorf("write the streams to read: %w", err)
 	}
-	clients.Wait()
-	return context.Cause(ctx)
-}
-
-// filling is what the clients that fill share.
-type filling struct {
-	pool   *pool
-	events int
-	doing  func(string)
-
-	mu      sync.Mutex
-	names   []string // to be begun
-	written int
-	said    int
-}
-
-// take returns a stream to be begun; "" where there is none.
-func (f *filling) take() (name string) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if len(f.names) > 0 {
-		name, f.names = f.names[0], f.names[1:]
+	for _, name := range names {
+		p.finish(name)
 	}
-	return name
+	return nil
 }
 
 // sayEvery is after how many events of a filling its progress is told.
 const sayEvery = 10_000
-
-func (f *filling) lap(events int) bool {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.written += events; f.written-f.said >= sayEvery {
-		f.said = f.written
-		f.doing(fmt.Sprintf("write %s of %s events to read", Grouped(float64(f.written)), Grouped(float64(f.events))))
-	}
-	return true
-}
-
-// inOrder writes stream after stream.
-func (f *filling) inOrder(ctx context.Context, b *bench, client int) error {
-	w := newWriter(b.store(client), f.pool, b.data, min(BatchEvents, f.pool.length))
-	for w.stream = f.take(); w.stream != ""; w.stream = f.take() {
-		for name := w.stream; w.stream == name; {
-			if err := w.append(ctx, f.lap); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}

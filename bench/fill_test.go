@@ -10,10 +10,10 @@ import (
 
 // A shape's streams are finished, and lie interleaved.
 func TestShapes(t *testing.T) {
-	for name, shape := range shapes {
+	for name, shape := range Shapes {
 		t.Run(name, func(t *testing.T) {
 			o := tiny(t)
-			o.Shape, o.Events = name, 40*shape.length
+			o.Shape, o.Events = name, 40*shape.Length
 			o, err := o.withDefaults()
 			if err != nil {
 				t.Fatal(err)
@@ -26,8 +26,8 @@ func TestShapes(t *testing.T) {
 			}
 			streams, changes, last := 0, 0, ""
 			for info, err := range store.Streams(t.Context(), firn.StreamQuery{}) {
-				if streams++; err != nil || info.Events != uint64(shape.length) {
-					t.Errorf("%s has %d events (error: %v), want %d", info.Name, info.Events, err, shape.length)
+				if streams++; err != nil || info.Events != uint64(shape.Length) {
+					t.Errorf("%s has %d events (error: %v), want %d", info.Name, info.Events, err, shape.Length)
 				}
 			}
 			for e, err := range store.Read(t.Context(), firn.Query{All: true}) {
@@ -64,6 +64,28 @@ func TestLengths(t *testing.T) {
 		}
 		if head, _, _ := store.Head(t.Context(), firn.Consistency{}); head != 900 {
 			t.Errorf("%d events are in the store, want 900", head)
+		}
+	}
+}
+
+func TestLayout(t *testing.T) {
+	for _, alive := range []int{1, 10} {
+		next, changes, last := map[int]firn.Revision{}, 0, -1
+		for stream, revision := range (Layout{Alive: alive, Length: 100}).Order(30) {
+			if revision != next[stream] {
+				t.Fatalf("stream %d got revision %d, want %d", stream, revision, next[stream])
+			}
+			if next[stream]++; stream != last {
+				changes, last = changes+1, stream
+			}
+		}
+		for stream := range 30 {
+			if next[stream] != 100 {
+				t.Errorf("stream %d got %d events, want 100", stream, next[stream])
+			}
+		}
+		if alive == 1 && changes != 30 || alive > 1 && changes < 2000 {
+			t.Errorf("with %d streams alive, the stream changed %d times", alive, changes)
 		}
 	}
 }

@@ -53,12 +53,12 @@ func TestInterferenceScanFails(t *testing.T) {
 	}
 	b := newBench(o, firn.Memory())
 	b.stores[0] = unreadable{b.stores[0]}
-	m := b.interference().drive(t.Context(), stretch{duration: time.Millisecond, clients: 2})
-	for m.errors == 0 && t.Context().Err() == nil { // the scan had no turn
-		m = b.interference().drive(t.Context(), stretch{duration: 50 * time.Millisecond, clients: 2})
+	m := b.interference().drive(t.Context(), Load{Duration: time.Millisecond, Clients: 2})
+	for m.Errors == 0 && t.Context().Err() == nil { // the scan had no turn
+		m = b.interference().drive(t.Context(), Load{Duration: 50 * time.Millisecond, Clients: 2})
 	}
-	if !errors.Is(m.lastError, firn.ErrDamaged) || m.events == 0 {
-		t.Errorf("%d errors, the last: %v, %d events", m.errors, m.lastError, m.events)
+	if !errors.Is(m.LastError, firn.ErrDamaged) || m.Units == 0 {
+		t.Errorf("%d errors, the last: %v, %d events", m.Errors, m.LastError, m.Units)
 	}
 }
 

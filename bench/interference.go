@@ -1,11 +1,6 @@
 package bench
 
-import (
-	"context"
-	"sync"
-
-	"github.com/firndb/firn"
-)
+import "context"
 
 // interference is appending as in the workload append, while one further client
 // reads everything again and again, against appending alone: what counts is how
@@ -17,16 +12,9 @@ func (b *bench) interference() workload {
 		name:    "interference",
 		streams: p,
 		prepare: b.filled(p),
-		drive: func(ctx context.Context, s stretch) measured {
-			scanning, stop := context.WithCancel(ctx)
-			defer stop()
-			var reader sync.WaitGroup
-			var failed error
-			reader.Go(func() { failed = b.scanOn(scanning) })
-			m := drive(ctx, s, appends)
-			stop()
-			if reader.Wait(); failed != nil {
-				m.errors, m.lastError = m.errors+1, failed
+		drive: func(ctx context.Context, l Load) (m Measured) {
+			if err := Beside(ctx, b.scanOn, func() error { m = drive(ctx, l, appends); return nil }); err != nil {
+				m.fail(err)
 			}
 			return m
 		},
@@ -38,13 +26,8 @@ func (b *bench) interference() workload {
 // scanOn reads everything, again and again, until the context ends.
 func (b *bench) scanOn(ctx context.Context) error {
 	for ctx.Err() == nil {
-		for _, err := range b.store(0).Read(ctx, firn.Query{All: true}) {
-			if ctx.Err() != nil {
-				return nil
-			}
-			if err != nil {
-				return err
-			}
+		if err := b.newScanner(0)(ctx, func(int) bool { return ctx.Err() == nil }); err != nil && ctx.Err() == nil {
+			return err
 		}
 	}
 	return nil

@@ -13,6 +13,7 @@ type Machine struct {
 	Cores  int
 	Go     string // version
 	Module string // version of Firn, "" where the program does not say
+	Commit string // that the program was built from, "" where it does not say
 	Dirty  bool   // it was built from a commit with changes that are not in it
 }
 
@@ -25,6 +26,9 @@ func ThisMachine() Machine {
 	if info, ok := debug.ReadBuildInfo(); ok {
 		m.Module = info.Main.Version
 		for _, s := range info.Settings {
+			if s.Key == "vcs.revision" {
+				m.Commit = s.Value
+			}
 			m.Dirty = m.Dirty || s.Key == "vcs.modified" && s.Value == "true"
 		}
 	}

@@ -2,7 +2,6 @@ package bench
 
 import (
 	"context"
-	"errors"
 	"math/rand/v2"
 	"strings"
 
@@ -51,10 +50,10 @@ func (b *bench) mixed() workload {
 			}
 			return b.fill(ctx, p, doing)
 		},
-		drive: func(ctx context.Context, s stretch) measured {
-			return driveKinds(ctx, s, len(mixedKinds), func(i int) client { return b.newMixer(i, p).next })
+		drive: func(ctx context.Context, s Load) Measured {
+			return driveKinds(ctx, s, len(mixedKinds), func(i int) caller { return b.newMixer(i, p).next })
 		},
-		floor: b.mixedFloor,
+		floor: withEcho(max(p.length, mixedCatchUp), b.mixedFloor),
 	})
 }
 
@@ -101,7 +100,7 @@ func counting(do func(context.Context) error) call {
 func (m *mixer) decide(ctx context.Context) error {
 	category, id, _ := strings.Cut(m.streams.one(), "-")
 	a, _, err := m.aggregates[category].Decide(ctx, id, firn.ID{}, func(aggregate.Aggregate[counted]) ([]firn.Draft, error) {
-		return []firn.Draft{{Type: eventType, Data: m.data.Next()}}, nil
+		return []firn.Draft{{Type: EventType, Data: m.data.Next()}}, nil
 	})
 	if err == nil && (a.State.Events != int(a.Revision)+1 || a.Revision < m.length) {
 		err = firn.Errorf(firn.ErrDamaged, "%q was folded from %d events to revision %d; %d were there before", a.Stream, a.State.Events, a.Revision, m.length)
@@ -118,20 +117,14 @@ func (m *mixer) catchUp(ctx context.Context) error {
 	}
 	from := firn.Position(1 + m.random.Uint64N(max(1, uint64(head))))
 	last, events := from-1, 0
-	for msg, err := range m.store.Subscribe(ctx, firn.Query{Category: category, From: firn.PositionPoint(from)}) {
+	for e, err := range CatchUp(ctx, m.store, firn.Query{Category: category, From: firn.PositionPoint(from)}) {
 		if err != nil {
 			return err
 		}
-		if msg.Mark != nil {
-			if msg.Mark.Kind == firn.CaughtUp {
-				return nil
-			}
-			continue
+		if e.Position <= last {
+			return firn.Errorf(firn.ErrDamaged, "position %d came after position %d", e.Position, last)
 		}
-		if msg.Event.Position <= last {
-			return firn.Errorf(firn.ErrDamaged, "position %d came after position %d", msg.Event.Position, last)
-		}
-		if last, events = msg.Event.Position, events+1; events == mixedCatchUp {
+		if last, events = e.Position, events+1; events == mixedCatchUp {
 			return nil
 		}
 	}
@@ -167,26 +160,15 @@ func (m *mixer) look(ctx context.Context) error {
 // mixedFloor is the same mixture of what its calls take at least: a round trip
 // with an aggregate's events and a synced write, a round trip with what a read
 // model catches up with, a round trip with one event.
-func (b *bench) mixedFloor(ctx context.Context, f *figure) (value float64, err error) {
-	one := logged(b.written.newName(), b.data, 1)
-	answer := logged(b.written.newName(), b.data, max(f.streams.length, mixedCatchUp))
-	echo, err := openEchoFloor(answer)
-	if err != nil {
-		return 0, err
-	}
-	defer func() { err = errors.Join(err, echo.close()) }()
+func (b *bench) mixedFloor(ctx context.Context, f *figure, echo *echoFloor) (float64, error) {
+	one := b.logged(1)
 	return f.driveFloor(ctx, func(i int) call {
-		load, catchUp := echo.client(len(one)*f.streams.length, 1), echo.client(len(one)*mixedCatchUp, 1)
-		look, write := echo.client(len(one), 1), b.file.client(one, 1)
+		decide, catchUp, look := b.floorDecision(echo, f.streams.length), echo.client(len(one)*mixedCatchUp, 1), echo.client(len(one), 1)
 		random := rand.New(rand.NewPCG(4, uint64(i)))
-		nothing := func(int) bool { return true }
 		return func(ctx context.Context, lap func(int) bool) error {
 			switch n := random.IntN(100); {
 			case n < mixedAggregates:
-				if err := load(ctx, nothing); err != nil {
-					return err
-				}
-				return write(ctx, lap)
+				return decide(ctx, lap)
 			case n < mixedAggregates+mixedSubscribes:
 				return catchUp(ctx, lap)
 			}

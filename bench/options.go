@@ -2,7 +2,6 @@ package bench
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -61,7 +60,7 @@ type Options struct {
 	Skew    float64 // of the draws: the exponent of a Zipf distribution; 0: uniform
 
 	// Filled names finished streams that the caller has written with [Samples]. Then the workloads
-	// that read draw from these, and neither they nor a Driver look for or write others.
+	// that read draw from these, and neither look for others nor write any.
 	Filled []string
 
 	// Sizes are the numbers of events at which growth measures: 1 and 20 million.
@@ -79,37 +78,25 @@ type Options struct {
 	// one that Run is given, evenly.
 	Connections []firn.Store
 
-	// HTTP makes the calls of [HTTPWorkloads], the only ones then; nil: the store does.
-	HTTP *HTTPClient
-
-	// Driver makes the calls of append, batch, load, scan, decide and the workloads with tags, the only
-	// ones then, and Run needs no store; nil: the store does.
-	Driver Driver
-
 	Dir   string // where the floor's file lies; it must be on the store's disk
 	Nodes int    // how many nodes the store has, for the result; 0: not known
 
 	// Usage says what the nodes have used; nil, or an error: that is not known.
 	// ClientIncluded says that the clients run in a node's process, so that what
 	// they use is in it.
-	Usage          func(context.Context) (Usage, error)
+	Usage          Meter
 	ClientIncluded bool
 
-	// Turn is shared with the Runs of other stores: one fills its store, warms up, or makes
-	// a run with its floors, while the others wait.
-	Turn Turn
-
-	Progress func(Progress) // called a few times a second while something runs, one call at a time; nil: nobody looks
+	Progress func(Progress) // called when a step begins, one call at a time; nil: nobody looks
 
 	floorFileBytes int64 // 64 MiB; less in tests, which need not reach the disk's own speed
 }
 
 // Progress says what is being done right now.
 type Progress struct {
-	Workload   string
-	Clients    int
-	Doing      string // "warm-up", "floor", "run 2 of 5"
-	EventsPerS float64
+	Workload string
+	Clients  int
+	Doing    string // "warm-up", "floor", "run 2 of 5"
 }
 
 // Check says all that is wrong with the options at once, or nil. Run does so
@@ -138,56 +125,44 @@ func (o Options) withDefaults() (Options, error) {
 	}
 	setDefault(&o.floorFileBytes, 64<<20)
 	if len(o.Workloads) == 0 {
-		if o.Workloads = Workloads; o.HTTP != nil {
-			o.Workloads = HTTPWorkloads
-		}
+		o.Workloads = Workloads
 	}
 	if len(o.Clients) == 0 {
 		o.Clients = []int{1, 16, 64}
 	}
 
-	var faults []string
-	fault := func(wrong bool, format string, args ...any) {
-		if wrong {
-			faults = append(faults, fmt.Sprintf(format, args...))
-		}
-	}
+	var faults Faults
 	for _, w := range o.Workloads {
-		fault(o.HTTP != nil && !slices.Contains(HTTPWorkloads, w), "the workload %.64q is not measured over HTTP; %s are", w, strings.Join(HTTPWorkloads, ", "))
-		fault(o.Driver != nil && !slices.Contains(driverWorkloads, w), "the workload %.64q is not measured by a driver; %s are", w, strings.Join(driverWorkloads, ", "))
-		fault(w != Growth && w != Decide && !slices.Contains(Workloads, w), "there is no workload %.64q; there are %s, %s and %s", w, strings.Join(Workloads, ", "), Decide, Growth)
+		faults.Add(w != Growth && w != Decide && !slices.Contains(Workloads, w), "there is no workload %.64q; there are %s, %s and %s", w, strings.Join(Workloads, ", "), Decide, Growth)
 	}
 	for _, c := range o.Clients {
-		fault(c < 1 || c > ClientsMax, "%d clients is out of range; use 1 to %d", c, ClientsMax)
+		faults.Add(c < 1 || c > ClientsMax, "%d clients is out of range; use 1 to %d", c, ClientsMax)
 	}
-	fault(o.Duration < 0 || o.WarmUp < 0 || o.Floor < 0, "a duration is negative")
-	fault(o.Runs < 0, "%d runs is out of range; use 1 or more", o.Runs)
-	fault(o.Streams < 0, "%d streams is out of range; use 1 or more", o.Streams)
-	fault(o.Events < 0 || o.Events > EventsMax, "%d events is out of range; use 1 to %d", o.Events, EventsMax)
+	faults.Add(o.Duration < 0 || o.WarmUp < 0 || o.Floor < 0, "a duration is negative")
+	faults.Add(o.Runs < 0, "%d runs is out of range; use 1 or more", o.Runs)
+	faults.Add(o.Streams < 0, "%d streams is out of range; use 1 or more", o.Streams)
+	faults.Add(o.Events < 0 || o.Events > EventsMax, "%d events is out of range; use 1 to %d", o.Events, EventsMax)
 	for i, n := range o.Sizes {
-		fault(n < 1 || n > EventsMax || i > 0 && n <= o.Sizes[i-1], "a store of %d events is out of range; use sizes of 1 to %d, each larger than the one before", n, EventsMax)
+		faults.Add(n < 1 || n > EventsMax || i > 0 && n <= o.Sizes[i-1], "a store of %d events is out of range; use sizes of 1 to %d, each larger than the one before", n, EventsMax)
 	}
-	fault(bothLengths, "both lengths and the shape %.16q are given; a shape says how long its streams are", o.Shape)
+	faults.Add(bothLengths, "both lengths and the shape %.16q are given; a shape says how long its streams are", o.Shape)
 	for _, l := range o.Lengths {
-		fault(l < 1 || l > LengthMax, "streams of %d events is out of range; use 1 to %d", l, LengthMax)
+		faults.Add(l < 1 || l > LengthMax, "streams of %d events is out of range; use 1 to %d", l, LengthMax)
 	}
-	fault(o.Shape != "" && shapes[o.Shape] == shape{}, "there is no shape %.16q; there are S, D and G", o.Shape)
-	fault(!(o.Skew >= 0 && o.Skew <= SkewMax), "a skew of %g is out of range; use 0 to %g", o.Skew, SkewMax)
-	fault(o.Arrivals < 0 || o.Arrivals > RateMax, "%d calls per second is out of range; use 1 to %d", o.Arrivals, RateMax)
-	fault(o.Rate < 0 || o.Rate > RateMax, "%d appends per second is out of range; use 1 to %d", o.Rate, RateMax)
-	fault(o.Size < 0 || o.Size > SizeMax, "events of %d bytes is out of range; use 1 to %d", o.Size, SizeMax)
+	faults.Add(o.Shape != "" && Shapes[o.Shape] == Layout{}, "there is no shape %.16q; there are S, D and G", o.Shape)
+	faults.Add(!(o.Skew >= 0 && o.Skew <= SkewMax), "a skew of %g is out of range; use 0 to %g", o.Skew, SkewMax)
+	faults.Add(o.Arrivals < 0 || o.Arrivals > RateMax, "%d calls per second is out of range; use 1 to %d", o.Arrivals, RateMax)
+	faults.Add(o.Rate < 0 || o.Rate > RateMax, "%d appends per second is out of range; use 1 to %d", o.Rate, RateMax)
+	faults.Add(o.Size < 0 || o.Size > SizeMax, "events of %d bytes is out of range; use 1 to %d", o.Size, SizeMax)
 	for workload, events := range map[string]int{"batch": BatchEvents, "cond-batch": BatchEvents, "tag-load": StreamEvents, "load": slices.Max(o.Lengths)} {
 		if len(faults) > 0 || !slices.Contains(o.Workloads, workload) {
 			continue
 		}
 		inFlight := o.maxClients() * events * o.Size
-		fault(inFlight > inFlightBytesMax, "%s with %d clients has %d MiB in flight; at most %d are measured: take fewer clients, smaller events or shorter streams",
+		faults.Add(inFlight > inFlightBytesMax, "%s with %d clients has %d MiB in flight; at most %d are measured: take fewer clients, smaller events or shorter streams",
 			workload, o.maxClients(), inFlight>>20, inFlightBytesMax>>20)
 	}
-	if len(faults) > 0 {
-		return o, firn.Errorf(firn.ErrInvalid, "%s", strings.Join(faults, "; "))
-	}
-	return o, nil
+	return o, faults.Err()
 }
 
 // streamsOf is how many finished streams of a length there are to be at least.
@@ -202,7 +177,7 @@ func (o *Options) streamsOf(length int) int {
 // length is that of the streams which all workloads but load read.
 func (o *Options) length() int {
 	if o.Shape != "" {
-		return shapes[o.Shape].length
+		return Shapes[o.Shape].Length
 	}
 	return StreamEvents
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// pace says when the clients of a stretch make their calls: each as soon as its
+// pace says when the clients of a run make their calls: each as soon as its
 // one before is answered, or, where calls arrive at a rate, whoever is free the
 // next one when it is due. A call's latency begins when it was due, so that a
 // store which stands still for a second has made all that came meanwhile wait,
@@ -14,6 +14,7 @@ import (
 type pace struct {
 	start, stop time.Time
 	interval    time.Duration // between two calls that arrive; 0: they do not
+	calls       int64         // in place of stop; 0: no limit
 	arrived     atomic.Int64
 }
 
@@ -22,29 +23,33 @@ type dueness int
 
 const (
 	callNow     dueness = iota // it is to be made
-	callTooLate                // it was due, but the stretch is over
+	callTooLate                // it was due, but the run is over
 	callNever                  // there is none
 )
 
-func newPace(s stretch) *pace {
-	p := &pace{start: time.Now()}
-	p.stop = p.start.Add(s.duration)
-	if s.arrivals > 0 {
-		p.interval = time.Second / time.Duration(s.arrivals)
+func newPace(s Load) *pace {
+	p := &pace{start: time.Now(), calls: int64(s.Calls)}
+	p.stop = p.start.Add(s.Duration)
+	if s.Arrivals > 0 {
+		p.interval = time.Second / time.Duration(s.Arrivals)
 	}
 	return p
 }
 
 // next waits until a client's next call is due and returns that moment. Where
 // calls do not arrive, a client calls once however late it comes to it, so that a
-// short stretch on a busy machine has a figure too.
+// short run on a busy machine has a figure too.
 func (p *pace) next(ctx context.Context, first bool) (time.Time, dueness) {
 	if ctx.Err() != nil {
 		return time.Time{}, callNever
 	}
 	t := time.Now()
 	if p.interval == 0 {
-		if !first && !t.Before(p.stop) {
+		over := !first && !t.Before(p.stop)
+		if p.calls > 0 {
+			over = p.arrived.Add(1) > p.calls
+		}
+		if over {
 			return t, callNever
 		}
 		return t, callNow

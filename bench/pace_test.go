@@ -16,7 +16,7 @@ import (
 func TestArrivalsWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		calls := 0
-		m := drive(t.Context(), stretch{duration: time.Second, clients: 1, arrivals: 100}, func(int) call {
+		m := drive(t.Context(), Load{Duration: time.Second, Clients: 1, Arrivals: 100}, func(int) call {
 			return func(_ context.Context, lap func(int) bool) error {
 				if calls++; calls == 10 {
 					time.Sleep(500 * time.Millisecond)
@@ -25,8 +25,8 @@ func TestArrivalsWait(t *testing.T) {
 				return nil
 			}
 		})
-		if m.events != 100 || m.unmade != 0 {
-			t.Errorf("%d calls, %d were not begun; want 100 and none", m.events, m.unmade)
+		if m.Units != 100 || m.unmade != 0 {
+			t.Errorf("%d calls, %d were not begun; want 100 and none", m.Units, m.unmade)
 		}
 		if p50, p90 := quantile(m.latencies, 50), quantile(m.latencies, 90); p50 > 100 || p90 < 390_000 {
 			t.Errorf("p50 %v µs, p90 %v µs; half of the calls waited for up to 500 ms", p50, p90)
@@ -37,15 +37,15 @@ func TestArrivalsWait(t *testing.T) {
 // What was due and not begun in its time is said, and has waited.
 func TestArrivalsAboveWhatTheStoreCan(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		m := drive(t.Context(), stretch{duration: time.Second, clients: 2, arrivals: 1000}, func(int) call {
+		m := drive(t.Context(), Load{Duration: time.Second, Clients: 2, Arrivals: 1000}, func(int) call {
 			return func(_ context.Context, lap func(int) bool) error {
 				time.Sleep(100 * time.Millisecond)
 				lap(1)
 				return nil
 			}
 		})
-		if m.events != 20 || m.unmade != 980 || m.latencies.TotalCount() != 1000 || m.elapsed > 1100*time.Millisecond {
-			t.Errorf("%d calls, %d not begun, %d latencies, %v; want 20, 980, 1000, no longer than the run", m.events, m.unmade, m.latencies.TotalCount(), m.elapsed)
+		if m.Units != 20 || m.unmade != 980 || m.latencies.TotalCount() != 1000 || m.Elapsed > 1100*time.Millisecond {
+			t.Errorf("%d calls, %d not begun, %d latencies, %v; want 20, 980, 1000, no longer than the run", m.Units, m.unmade, m.latencies.TotalCount(), m.Elapsed)
 		}
 		if p50 := quantile(m.latencies, 50); p50 < 400_000 {
 			t.Errorf("p50 %v µs; half of the calls waited for half a second and more", p50)

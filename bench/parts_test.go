@@ -30,13 +30,13 @@ func TestMedian(t *testing.T) {
 
 // Each run is held against its own floor, and all latencies count.
 func TestSummarize(t *testing.T) {
-	oneRun := func(events int64, floor float64, latency time.Duration, errs int64) run {
-		m := measured{events: events, elapsed: time.Second, latencies: newLatencies(), errors: errs}
+	oneRun := func(events int64, floor float64, latency time.Duration, errs int64) Measured {
+		m := Measured{Units: events, Elapsed: time.Second, latencies: newLatencies(), Errors: errs, floor: floor}
 		m.latencies.RecordValue(int64(latency))
-		return run{measured: m, floor: floor, steady: true}
+		return m
 	}
 	var r Result
-	r.summarize([]run{
+	r.summarize(Series{
 		oneRun(100, 200, time.Millisecond, 0), // ratio 0.5
 		oneRun(300, 300, 2*time.Millisecond, 1),
 		oneRun(200, 250, 3*time.Millisecond, 1), // ratio 0.8
@@ -52,7 +52,7 @@ func TestSummarize(t *testing.T) {
 
 func TestTable(t *testing.T) {
 	var b strings.Builder
-	table := NewTable(&b)
+	table := &Table{W: &b}
 	rows := []Result{
 		{Workload: "append", Clients: 64, EventsPerS: 1234567, Spread: 0.034, P50us: 0.9, P90us: 45.24, P99us: 999, P999us: 1810, MaxUs: 2e6, FloorPerS: 108000, Ratio: 0.719, SyncUs: 161.5, CPU: 1.234, MemoryBytes: 312e6, WrittenPerStored: 2.44,
 			Arrivals: 2000000, Unmade: 1234, Kinds: []Kind{{"history", 5, 1, 2, 3, 4, 5}}},
@@ -65,9 +65,6 @@ func TestTable(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := table.Close(); err != nil {
-		t.Fatal(err)
-	}
 	want := `
 workload      clients    events/s   spread       p50       p90       p99     p99.9       max       floor  ratio      sync   cpu   memory written  errors
 append             64   1,234,567    3.4 %   0.90 µs   45.2 µs    999 µs   1.81 ms    2.00 s   108,000/s   0.72    162 µs  1.23   312 MB     2.4       0
@@ -76,7 +73,6 @@ append             64   1,234,567    3.4 %   0.90 µs   45.2 µs    999 µs   1.
 scan                1         999    0.0 %   0.00 µs   0.00 µs   0.00 µs   0.00 µs   0.00 µs     1,000/s  1.00*   0.00 µs                              3
 subscribe         100     100,000    0.0 %    400 µs   0.00 µs   0.00 µs   0.00 µs   0.00 µs      250 µs   1.60   0.00 µs                              0
 group              10      40,000    0.0 %   0.00 µs   0.00 µs   0.00 µs   0.00 µs   0.00 µs        none          0.00 µs                              0
-* the floors around a run still differed by more than 20 % after 3 repetitions: something else uses the machine
 `
 	if got := "\n" + b.String(); got != want {
 		t.Errorf("got%s\nwant%s", got, want)
@@ -85,10 +81,10 @@ group              10      40,000    0.0 %   0.00 µs   0.00 µs   0.00 µs   0.
 
 // What counts of a delivery is its median latency.
 func TestSummarizeByLatency(t *testing.T) {
-	m := measured{events: 100, elapsed: time.Second, latencies: newLatencies()}
+	m := Measured{Units: 100, Elapsed: time.Second, floor: 1500, latencies: newLatencies()}
 	m.latencies.RecordValue(int64(3 * time.Millisecond))
 	var r Result
-	r.summarize([]run{{measured: m, floor: 1500}}, 50, nil)
+	r.summarize(Series{m}, 50, nil)
 	if r.FloorUs != 1500 || r.FloorPerS != 0 || r.Ratio < 1.99 || r.Ratio > 2.01 || r.EventsPerS != 100 {
 		t.Errorf("got %+v; want a floor of 1500 µs, ratio 2, 100 events/s", r)
 	}
@@ -103,11 +99,11 @@ func TestFileFloor(t *testing.T) {
 		t.Fatal(err)
 	}
 	records := []byte("some records")
-	m := drive(t.Context(), stretch{duration: 20 * time.Millisecond, clients: 8}, func(int) call { return f.client(records, 5) })
-	if m.errors > 0 || m.events == 0 || m.events%5 != 0 {
-		t.Errorf("%d events, %d errors (last: %v); want whole fives and no error", m.events, m.errors, m.lastError)
+	m := drive(t.Context(), Load{Duration: 20 * time.Millisecond, Clients: 8}, func(int) call { return f.client(records, 5) })
+	if m.Errors > 0 || m.Units == 0 || m.Units%5 != 0 {
+		t.Errorf("%d events, %d errors (last: %v); want whole fives and no error", m.Units, m.Errors, m.LastError)
 	}
-	if written := m.events / 5 * int64(len(records)); f.offset != written && written < f.size {
+	if written := m.Units / 5 * int64(len(records)); f.offset != written && written < f.size {
 		t.Errorf("%d bytes were answered for, %d written", written, f.offset)
 	}
 	start := make([]byte, len(records))
@@ -139,9 +135,9 @@ func TestFileFloorFailure(t *testing.T) {
 		t.Fatal(err)
 	}
 	f.file.Close()
-	m := drive(t.Context(), stretch{duration: time.Millisecond, clients: 4}, func(int) call { return f.client([]byte("x"), 1) })
-	if m.errors != 4 || !errors.Is(m.lastError, os.ErrClosed) {
-		t.Errorf("%d errors, the last %v; want one for each of 4 clients", m.errors, m.lastError)
+	m := drive(t.Context(), Load{Duration: time.Millisecond, Clients: 4}, func(int) call { return f.client([]byte("x"), 1) })
+	if m.Errors != 4 || !errors.Is(m.LastError, os.ErrClosed) {
+		t.Errorf("%d errors, the last %v; want one for each of 4 clients", m.Errors, m.LastError)
 	}
 	if err := f.close(); !errors.Is(err, os.ErrClosed) {
 		t.Errorf("close: %v", err)
@@ -156,9 +152,9 @@ func TestEchoFloor(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	m := drive(t.Context(), stretch{duration: 10 * time.Millisecond, clients: 3}, func(int) call { return f.client(9, 100) })
-	if m.errors > 0 || m.events == 0 || m.events%100 != 0 {
-		t.Errorf("%d events, %d errors (last: %v)", m.events, m.errors, m.lastError)
+	m := drive(t.Context(), Load{Duration: 10 * time.Millisecond, Clients: 3}, func(int) call { return f.client(9, 100) })
+	if m.Errors > 0 || m.Units == 0 || m.Units%100 != 0 {
+		t.Errorf("%d events, %d errors (last: %v)", m.Units, m.Errors, m.LastError)
 	}
 	orphan := f.client(9, 1)
 	if err := f.close(); err != nil {
@@ -173,7 +169,7 @@ func TestEchoFloor(t *testing.T) {
 func TestDriveEndsWithTheContext(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	var waiting atomic.Int64
-	m := drive(ctx, stretch{duration: time.Hour, clients: 4}, func(int) call {
+	m := drive(ctx, Load{Duration: time.Hour, Clients: 4}, func(int) call {
 		return func(ctx context.Context, _ func(int) bool) error {
 			if waiting.Add(1) == 4 {
 				cancel()
@@ -182,7 +178,7 @@ func TestDriveEndsWithTheContext(t *testing.T) {
 			return ctx.Err()
 		}
 	})
-	if m.errors != 4 || m.events != 0 {
-		t.Errorf("%d errors, %d events; want 4 and 0", m.errors, m.events)
+	if m.Errors != 4 || m.Units != 0 {
+		t.Errorf("%d errors, %d events; want 4 and 0", m.Errors, m.Units)
 	}
 }

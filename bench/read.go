@@ -2,19 +2,20 @@ package bench
 
 import (
 	"context"
+	"iter"
 
 	"github.com/firndb/firn"
 )
 
 // loader is one client that reads whole streams.
 type loader struct {
-	store   appendReader
+	store   firn.Store
 	pool    *pool
 	data    *Samples
 	streams draw
 }
 
-func (b *bench) newLoader(store appendReader, p *pool) *loader {
+func (b *bench) newLoader(store firn.Store, p *pool) *loader {
 	return &loader{store: store, pool: p, data: b.data, streams: b.newDraw(p)}
 }
 
@@ -35,7 +36,7 @@ func (l *loader) read(ctx context.Context, stream string) (events int, err error
 		if err != nil {
 			return 0, err
 		}
-		if e.Revision != firn.Revision(events) || e.Position <= last || e.ID.IsZero() || e.Type != eventType ||
+		if e.Revision != firn.Revision(events) || e.Position <= last || e.ID.IsZero() || e.Type != EventType ||
 			e.Time.IsZero() || !l.data.intact(e.Data) {
 			return 0, firn.Errorf(firn.ErrDamaged, "event %d of %q came as revision %d, position %d after %d, type %.64q, %d bytes: not what was written",
 				events, stream, e.Revision, e.Position, last, e.Type, len(e.Data))
@@ -49,51 +50,58 @@ func (l *loader) read(ctx context.Context, stream string) (events int, err error
 	return events, nil
 }
 
-// scanner is a client that reads everything in global order.
-type scanner struct{ store firn.Store }
-
-// scan is one call: everything from the first event, in pieces, so that a scan
-// which takes longer than the run is measured too.
-func (s scanner) scan(ctx context.Context, lap func(events int) bool) error {
-	p := pieces{lap: lap}
-	for e, err := range s.store.Read(ctx, firn.Query{All: true}) {
-		if err != nil {
-			return err
+// scanning is a call that reads events in order of position. Each [ScanEvents] of them are a lap,
+// so that a read which takes longer than the run is measured too.
+func scanning(read func(context.Context) iter.Seq2[firn.Event, error]) call {
+	return func(ctx context.Context, lap func(events int) bool) error {
+		var last firn.Position
+		events := 0
+		for e, err := range read(ctx) {
+			if err != nil {
+				return err
+			}
+			if e.Position <= last || e.ID.IsZero() || e.Type == "" || e.Time.IsZero() || e.Stream == "" {
+				return firn.Errorf(firn.ErrDamaged, "position %d came after position %d (stream %.64q, type %.64q)", e.Position, last, e.Stream, e.Type)
+			}
+			last = e.Position
+			if events++; events%ScanEvents == 0 && !lap(ScanEvents) {
+				return nil
+			}
 		}
-		if goOn, err := p.take(&e); err != nil || !goOn {
-			return err
+		if events == 0 {
+			return firn.Errorf(firn.ErrInvalid, "there is nothing to read: no event came")
+		}
+		if events%ScanEvents > 0 {
+			lap(events % ScanEvents)
+		}
+		return nil
+	}
+}
+
+// newScanner returns a client that reads everything.
+func (b *bench) newScanner(client int) call {
+	return scanning(func(ctx context.Context) iter.Seq2[firn.Event, error] {
+		return b.store(client).Read(ctx, firn.Query{All: true})
+	})
+}
+
+// followers returns clients that subscribe from the beginning, until they have caught up.
+func (b *bench) followers(q firn.Query) func(client int) call {
+	return func(client int) call {
+		return scanning(func(ctx context.Context) iter.Seq2[firn.Event, error] { return CatchUp(ctx, b.store(client), q) })
+	}
+}
+
+// CatchUp yields the events of a subscription until it has caught up.
+func CatchUp(ctx context.Context, store firn.Store, q firn.Query) iter.Seq2[firn.Event, error] {
+	return func(yield func(firn.Event, error) bool) {
+		for m, err := range store.Subscribe(ctx, q) {
+			if m.Mark != nil && m.Mark.Kind != firn.CaughtUp {
+				continue
+			}
+			if m.Mark != nil || !yield(m.Event, err) {
+				return
+			}
 		}
 	}
-	return p.end()
-}
-
-// pieces divides events in order of position into laps of ScanEvents.
-type pieces struct {
-	lap    func(events int) bool
-	events int // of the piece under way
-	last   firn.Position
-}
-
-// take looks at an event; goOn is false when the run is over.
-func (p *pieces) take(e *firn.Event) (goOn bool, err error) {
-	if e.Position <= p.last || e.ID.IsZero() || e.Type == "" || e.Time.IsZero() || e.Stream == "" {
-		return false, firn.Errorf(firn.ErrDamaged, "position %d came after position %d (stream %.64q, type %.64q)", e.Position, p.last, e.Stream, e.Type)
-	}
-	p.last = e.Position
-	if p.events++; p.events < ScanEvents {
-		return true, nil
-	}
-	p.events = 0
-	return p.lap(ScanEvents), nil
-}
-
-// end counts what is left over.
-func (p *pieces) end() error {
-	if p.last == 0 {
-		return firn.Errorf(firn.ErrInvalid, "there is nothing to read: no event came")
-	}
-	if p.events > 0 {
-		p.lap(p.events)
-	}
-	return nil
 }

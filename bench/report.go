@@ -27,7 +27,7 @@ var reportTemplate = template.Must(template.New("report").Funcs(template.FuncMap
 	"floor":   floor,
 	"share":   func(v float64) string { return known(100*v, "%.1f %%") },
 	"known":   func(format string, v float64) string { return known(v, format) },
-	"mb":      func(bytes uint64) string { return known(float64(bytes)/1e6, "%.0f MB") },
+	"mb":      megabytes,
 }).Parse(reportPage))
 
 // WriteHTML writes the page.
@@ -165,8 +165,7 @@ func (s *section) drawLines() {
 	}
 	var kinds []Kind
 	for _, r := range s.Results {
-		all := Kind{Kind: clientsLabel(r), P50us: r.P50us, P90us: r.P90us, P99us: r.P99us, P999us: r.P999us, MaxUs: r.MaxUs}
-		kinds = append(append(kinds, all), r.Kinds...)
+		kinds = append(append(kinds, r.allCalls()), r.Kinds...)
 	}
 	kinds = slices.DeleteFunc(kinds, func(k Kind) bool { return k.MaxUs == 0 }) // such as fill, which has no calls
 	for _, k := range kinds {

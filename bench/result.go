@@ -1,10 +1,8 @@
 package bench
 
 import (
+	"fmt"
 	"math"
-	"runtime/debug"
-	"slices"
-	"sync"
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
@@ -14,7 +12,8 @@ import (
 // one line of `firn bench -o json`.
 type Result struct {
 	Workload   string  `json:"workload"`
-	Nodes      int     `json:"nodes"` // 0: not known
+	System     string  `json:"system,omitempty"` // if several are compared
+	Nodes      int     `json:"nodes"`            // 0: not known
 	Clients    int     `json:"clients"`
 	Size       int     `json:"size"`         // bytes of an event's data
 	Streams    int     `json:"streams"`      // finished streams in the store at the end of the last run
@@ -60,56 +59,23 @@ type Kind struct {
 	MaxUs  float64 `json:"max_us"`
 }
 
-// run is what one run of a figure gave.
-type run struct {
-	measured
-	used   used
-	floor  float64 // mean of the floor before and the floor after
-	steady bool
-}
-
-// ratio holds the run against its floor: by a percentile of its latencies, or
-// for 0 by events/s.
-func (r *run) ratio(percentile float64) float64 {
-	switch {
-	case r.floor == 0:
-		return 0
-	case percentile > 0:
-		return quantile(r.latencies, percentile) / r.floor
-	}
-	return r.perS() / r.floor
-}
-
 // summarize fills in what follows from the runs, whose floors are a percentile of
 // latencies in µs, or for 0 events/s.
-func (r *Result) summarize(runs []run, percentile float64, kinds []string) {
-	all := measured{latencies: newLatencies()}
-	var rates, floors, ratios []float64
-	for i := range runs {
-		one := &runs[i]
-		all.latencies.Merge(one.latencies)
-		all.mergeKinds(one.kinds)
-		rates = append(rates, one.perS())
-		floors = append(floors, one.floor)
-		ratios = append(ratios, one.ratio(percentile))
-		r.Errors += one.errors
-		r.Unmade += one.unmade
-		if one.lastError != nil {
-			r.LastError = one.lastError
-		}
-		if !one.steady {
+func (r *Result) summarize(runs Series, percentile float64, kinds []string) {
+	all := runs.Sum()
+	r.Errors, r.LastError, r.Unmade = all.Errors, all.LastError, all.unmade
+	r.EventsPerS, r.Spread = math.Round(runs.Median(Measured.Rate)), runs.spread()
+	floor, value := runs.Median(func(m Measured) float64 { return m.floor }), Measured.Rate
+	if percentile > 0 {
+		r.FloorUs, value = Round(floor, 10), func(m Measured) float64 { return m.Percentile(percentile) }
+	} else {
+		r.FloorPerS = math.Round(floor)
+	}
+	r.Ratio = Round(runs.Median(func(m Measured) float64 { return ratio(value(m), m.floor) }), 1e4)
+	for _, m := range runs {
+		if m.unsteady {
 			r.Unsteady++
 		}
-	}
-	r.EventsPerS = math.Round(median(rates))
-	if percentile > 0 {
-		r.FloorUs = round(median(floors), 10)
-	} else {
-		r.FloorPerS = math.Round(median(floors))
-	}
-	r.Ratio = round(median(ratios), 1e4)
-	if r.EventsPerS > 0 {
-		r.Spread = (slices.Max(rates) - slices.Min(rates)) / median(rates)
 	}
 	r.summarizeUsage(runs)
 	total := kindOf("", all.latencies)
@@ -119,48 +85,76 @@ func (r *Result) summarize(runs []run, percentile float64, kinds []string) {
 	}
 }
 
+// storedLeast is what has to be stored in a figure's runs for what was written to
+// be held against it: files are made and preallocated by the megabyte.
+const storedLeast = 4 << 20
+
+// summarizeUsage fills in what the nodes used, where that is known of every run.
+func (r *Result) summarizeUsage(runs Series) {
+	var sum Usage
+	var elapsed time.Duration
+	for _, m := range runs {
+		// Less than before: a node was started again, or is unreachable.
+		shrank := m.CPU() < 0 || m.After.Written < m.Before.Written || m.After.Stored < m.Before.Stored
+		if m.Before == (Usage{}) || shrank {
+			return
+		}
+		sum.CPU += m.CPU()
+		sum.Memory = max(sum.Memory, m.After.Memory)
+		sum.Written += m.After.Written - m.Before.Written
+		sum.Stored += m.After.Stored - m.Before.Stored
+		elapsed += m.Elapsed
+	}
+	r.MemoryBytes, r.CPU = sum.Memory, Round(ratio(float64(sum.CPU), float64(elapsed)), 100)
+	if sum.Stored >= storedLeast {
+		r.WrittenPerStored = Round(float64(sum.Written)/float64(sum.Stored), 100)
+	}
+}
+
+// UnsteadyNote explains the * of a result.
+var UnsteadyNote = Note("* the floors around a run still differed by more than %.0f %% after %d repetitions: something else uses the machine", 100*unsteadyShare, repeatsMax)
+
+// Rows returns the result's lines of the table.
+func (r Result) Rows() []Row {
+	name := Row{}.Add("workload", -13, r.Workload)
+	if r.System != "" {
+		name = Row{}.Add("workload", -15, r.Workload).Add("system", -20, r.System)
+	}
+	ratio := known(r.Ratio, "%.2f")
+	if r.Unsteady > 0 {
+		ratio += "*"
+	}
+	row := name.Add("clients", 7, fmt.Sprint(r.Clients)).Add("events/s", 11, Grouped(r.EventsPerS)).Add("spread", 8, fmt.Sprintf("%.1f %%", 100*r.Spread))
+	rows := []Row{r.allCalls().addTo(row).
+		Add("floor", 11, floor(r)).
+		Add("ratio", 6, ratio).
+		Add("sync", 9, micros(r.SyncUs)).
+		Add("cpu", 5, known(r.CPU, "%.2f")).
+		Add("memory", 8, megabytes(r.MemoryBytes)).
+		Add("written", 7, known(r.WrittenPerStored, "%.1f")).
+		Add("errors", 7, fmt.Sprint(r.Errors))}
+	for _, k := range r.Kinds {
+		rows = append(rows, Note("  %-*s%s", len(row.text)-2, k.Kind, k.addTo(Row{}).text))
+	}
+	if r.Unmade > 0 {
+		rows = append(rows, Note("  of %s calls that were due each second, %s in all were not begun in their run; what they had waited by then is in the percentiles",
+			Grouped(float64(r.Arrivals)), Grouped(float64(r.Unmade))))
+	}
+	return rows
+}
+
+func (r Result) allCalls() Kind {
+	return Kind{Kind: clientsLabel(r), P50us: r.P50us, P90us: r.P90us, P99us: r.P99us, P999us: r.P999us, MaxUs: r.MaxUs}
+}
+
+func (k Kind) addTo(row Row) Row {
+	return row.Add("p50", 9, micros(k.P50us)).Add("p90", 9, micros(k.P90us)).Add("p99", 9, micros(k.P99us)).
+		Add("p99.9", 9, micros(k.P999us)).Add("max", 9, micros(k.MaxUs))
+}
+
 func kindOf(name string, h *hdrhistogram.Histogram) Kind {
 	return Kind{
 		Kind: name, Calls: h.TotalCount(),
 		P50us: quantile(h, 50), P90us: quantile(h, 90), P99us: quantile(h, 99), P999us: quantile(h, 99.9), MaxUs: quantile(h, 100),
 	}
 }
-
-// quantile returns a percentile in µs, to a tenth of one.
-func quantile(h *hdrhistogram.Histogram, percent float64) float64 {
-	if h.TotalCount() == 0 {
-		return 0
-	}
-	return round(float64(h.ValueAtPercentile(percent))/1e3, 10)
-}
-
-func micro(d time.Duration) float64 { return float64(d.Nanoseconds()) / 1e3 }
-
-func round(v, parts float64) float64 { return math.Round(v*parts) / parts }
-
-// median returns the middle value; of an even number, the mean of the two.
-func median(values []float64) float64 {
-	if len(values) == 0 {
-		return 0
-	}
-	sorted := slices.Sorted(slices.Values(values))
-	middle := len(sorted) / 2
-	if len(sorted)%2 == 1 {
-		return sorted[middle]
-	}
-	return (sorted[middle-1] + sorted[middle]) / 2
-}
-
-// commit is the revision that the running program was built from.
-var commit = sync.OnceValue(func() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return ""
-	}
-	for _, s := range info.Settings {
-		if s.Key == "vcs.revision" {
-			return s.Value
-		}
-	}
-	return ""
-})

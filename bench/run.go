@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"time"
 
 	"github.com/firndb/firn"
@@ -12,21 +13,29 @@ import (
 const (
 	unsteadyShare = 0.2 // two floors that differ by more have something else between them
 	repeatsMax    = 3   // of one run, for the sake of its floors
+
+	callTimeout = 30 * time.Second // past the end of a run; then what still hangs is an error
 )
 
-// bench is one call of Run.
+// Subject is one of the stores that [RunEach] compares.
+type Subject struct {
+	Name   string
+	Store  firn.Store
+	Driver Driver // in place of Store
+}
+
+// bench is what Run knows of one store.
 type bench struct {
-	o      Options
-	stores []firn.Store // the same one, by as many connections
-	data   *Samples
-	file   *fileFloor
+	subject Subject
+	o       Options
+	stores  []firn.Store // the same one, by as many connections
+	data    *Samples
+	file    *fileFloor
 
 	pools   []*pool // of the streams that are read or written
 	written *pool   // what append and batch write; one of them
 	draws   uint64  // made so far
 	groups  int     // likewise
-
-	driverFilled bool
 }
 
 func newBench(o Options, stores ...firn.Store) *bench {
@@ -39,179 +48,186 @@ func newBench(o Options, stores ...firn.Store) *bench {
 // an error of emit ends it. Failed calls are counted in the results; Run itself
 // fails where no call of a workload succeeds, where a floor cannot be measured,
 // and with the context.
-func Run(ctx context.Context, store firn.Store, o Options, emit func(Result) error) (err error) {
-	o, err = o.withDefaults()
-	if err != nil {
-		return err
-	}
-	b := newBench(o, append([]firn.Store{store}, o.Connections...)...)
-	inFlight := len(logged(b.written.newName(), b.data, BatchEvents)) * o.maxClients()
-	err = o.Turn.Do(ctx, func() (err error) { // it writes the whole file, which would slow another store's run
-		b.file, err = openFileFloor(o.Dir, max(o.floorFileBytes, 2*int64(inFlight)))
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, b.file.close()) }()
+func Run(ctx context.Context, store firn.Store, o Options, emit func(Result) error) error {
+	return RunEach(ctx, []Subject{{Store: store}}, o, emit)
+}
 
+// RunEach is [Run] for stores that take turns.
+func RunEach(ctx context.Context, subjects []Subject, o Options, emit func(Result) error) (err error) {
+	if o, err = o.withDefaults(); err != nil {
+		return err
+	}
+	var benches []*bench
+	for _, s := range subjects {
+		benches = append(benches, newBench(o, append([]firn.Store{s.Store}, o.Connections...)...))
+	}
+	inFlight := len(benches[0].logged(BatchEvents)) * o.maxClients()
+	file, err := openFileFloor(o.Dir, max(o.floorFileBytes, 2*int64(inFlight)))
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, file.close()) }()
+	for i, b := range benches {
+		b.subject, b.file = subjects[i], file
+	}
 	for _, name := range o.Workloads {
-		for _, w := range b.workloads(name) {
-			if w.clients == nil {
-				w.clients = o.Clients
-			}
-			for _, clients := range w.clients {
-				f := figure{bench: b, workload: b.withDriver(w), clients: clients}
-				result, err := f.measure(ctx)
-				if err != nil {
-					return fmt.Errorf("%s, %d clients: %w", w.name, clients, err)
-				}
-				if err := emit(result); err != nil {
-					return err
-				}
+		for _, figures := range figuresOf(benches, name) {
+			if err := measure(ctx, figures, emit); err != nil {
+				return fmt.Errorf("%s, %d clients: %w", figures[0].name, figures[0].clients, err)
 			}
 		}
 	}
 	return nil
 }
 
+// figuresOf returns what is measured under a name, each with a figure for every store.
+func figuresOf(benches []*bench, name string) (all [][]*figure) {
+	for _, b := range benches {
+		n := 0
+		for _, w := range b.workloads(name) {
+			if w.clients == nil {
+				w.clients = b.o.Clients
+			}
+			for _, clients := range w.clients {
+				if n == len(all) {
+					all = append(all, nil)
+				}
+				all[n] = append(all[n], &figure{bench: b, workload: b.withDriver(w), clients: clients, inTurns: len(benches) > 1})
+				n++
+			}
+		}
+	}
+	return all
+}
+
 // store returns the connection that a client uses.
 func (b *bench) store(client int) firn.Store { return b.stores[client%len(b.stores)] }
 
-// figure is one workload with one number of clients.
+// usage is a [Meter] that never fails, because a result does not depend on it.
+func (b *bench) usage(ctx context.Context) (Usage, error) {
+	if b.o.Usage != nil {
+		if u, err := b.o.Usage(ctx); err == nil {
+			return u, nil
+		}
+	}
+	return Usage{}, nil
+}
+
+// figure is one workload with one number of clients, on one store.
 type figure struct {
 	*bench
 	workload
-	clients int
+	clients   int
+	inTurns   bool // with other stores
+	lastFloor float64
 }
 
-func (f *figure) measure(ctx context.Context) (Result, error) {
-	var sync time.Duration
-	err := f.o.Turn.Do(ctx, func() (err error) {
+// measure lets the same figure of each store take turns.
+func measure(ctx context.Context, figures []*figure, emit func(Result) error) error {
+	var contenders []Contender
+	for _, f := range figures {
 		if f.prepare != nil {
-			err = f.prepare(ctx, f.doing)
-		}
-		if err == nil {
-			sync, err = f.file.syncTime()
-		}
-		return err
-	})
-	if err != nil {
-		return Result{}, err
-	}
-	runs, err := f.allRuns(ctx)
-	if err != nil {
-		return Result{}, err
-	}
-	var head firn.Position
-	if f.o.Driver == nil {
-		head, _, _ = f.store(0).Head(ctx, firn.Consistency{}) // a store that can only be written to is measured too
-	}
-	r := Result{
-		Workload: f.name, Nodes: f.o.Nodes, Clients: f.clients, Size: f.o.Size, Streams: len(f.streams.all()), Events: uint64(head),
-		SyncUs: round(micro(sync), 10), Commit: commit(),
-		Length: f.streams.length, Shape: f.streams.shape, Skew: f.o.Skew, Arrivals: f.arrivals, ClientIncluded: f.o.ClientIncluded,
-	}
-	r.summarize(runs, f.percentile, f.kinds)
-	return r, nil
-}
-
-// allRuns warms up and makes the runs, or what the workload has in their place.
-func (f *figure) allRuns(ctx context.Context) (runs []run, err error) {
-	if f.once != nil {
-		err = f.o.Turn.Do(ctx, func() error {
-			runs, err = f.once(ctx, f)
-			return err
-		})
-		return runs, err
-	}
-	var warm measured
-	err = f.o.Turn.Do(ctx, func() error {
-		warm = f.drive(ctx, f.stretch(f.o.WarmUp, "warm-up"))
-		return ctx.Err()
-	})
-	if err != nil {
-		return nil, err
-	}
-	if warm.events == 0 && warm.errors > 0 {
-		return nil, fmt.Errorf("not one of %d calls succeeded; the last: %w", warm.errors, warm.lastError)
-	}
-	return f.runs(ctx, func(ctx context.Context) (float64, error) {
-		if f.floor == nil {
-			return 0, nil
-		}
-		return f.floor(ctx, f)
-	})
-}
-
-// runs makes the runs of a figure, each between two floors; the floor after one is the
-// floor before the next, unless others have their turn between them. A run in turns
-// is not repeated, because the stores would get out of step.
-func (f *figure) runs(ctx context.Context, floor func(context.Context) (float64, error)) ([]run, error) {
-	var runs []run
-	var last float64
-	for repeats := 0; len(runs) < f.o.Runs; {
-		var r run
-		err := f.o.Turn.Do(ctx, func() (err error) {
-			before := last
-			if before == 0 || f.o.Turn != nil {
-				if before, err = floor(ctx); err != nil {
-					return err
-				}
-			}
-			r.used = f.metered(ctx, func() {
-				r.measured = f.drive(ctx, f.stretch(f.o.Duration, fmt.Sprintf("run %d of %d", len(runs)+1, f.o.Runs)))
-			})
-			if err := ctx.Err(); err != nil {
+			if err := f.prepare(ctx, f.doing); err != nil {
 				return err
 			}
-			last, err = floor(ctx)
-			r.floor = (before + last) / 2
-			r.steady = max(before, last)-min(before, last) <= unsteadyShare*max(before, last)
-			return err
-		})
-		if err != nil {
-			return nil, err
 		}
-		if r.steady || repeats == repeatsMax || f.o.Turn != nil {
-			runs = append(runs, r)
-			repeats = 0
-		} else {
-			repeats++
+		contenders = append(contenders, Contender{f.subject.Name, f.run})
+	}
+	first := figures[0]
+	sync, err := first.file.syncTime()
+	if err != nil {
+		return err
+	}
+	plan := Plan{WarmUps: 1, WarmUp: first.o.WarmUp, Runs: first.o.Runs, Duration: first.o.Duration}
+	if first.once != nil {
+		plan = Plan{Runs: first.runs}
+	}
+	all, err := plan.Compare(ctx, contenders...)
+	if err != nil {
+		return err
+	}
+	for i, f := range figures {
+		var head firn.Position
+		if f.subject.Driver == nil {
+			head, _, _ = f.store(0).Head(ctx, firn.Consistency{}) // a store that can only be written to is measured too
+		}
+		r := Result{
+			Workload: f.name, System: f.subject.Name, Nodes: f.o.Nodes, Clients: f.clients, Size: f.o.Size,
+			Streams: len(f.streams.all()), Events: uint64(head), SyncUs: Round(micro(sync), 10), Commit: ThisMachine().Commit,
+			Length: f.streams.length, Shape: f.streams.shape, Skew: f.o.Skew, Arrivals: f.arrivals, ClientIncluded: f.o.ClientIncluded,
+		}
+		r.summarize(all[i], f.percentile, f.kinds)
+		if err := emit(r); err != nil {
+			return err
 		}
 	}
-	return runs, nil
+	return nil
 }
 
-// stretch is one of this figure's, while which so much is said to be done.
-func (f *figure) stretch(d time.Duration, doing string) stretch {
-	return stretch{duration: d, clients: f.clients, arrivals: f.arrivals, report: f.report(doing)}
+// run makes one run between two floors. The floor after one is the floor before the next, unless
+// others have their turn between them. A run in turns is not repeated, because the stores would
+// get out of step.
+func (f *figure) run(ctx context.Context, t Turn) (m Measured, err error) {
+	if f.once != nil {
+		return f.once(ctx, f, t)
+	}
+	if t.Round < 0 {
+		if m = f.driveFor(ctx, t.Duration, "warm-up", f.drive); m.Units == 0 && m.Errors > 0 {
+			return m, fmt.Errorf("not one of %d calls succeeded; the last: %w", m.Errors, m.LastError)
+		}
+		return m, nil
+	}
+	for repeats := 0; ; repeats++ {
+		before := f.lastFloor
+		if before == 0 || f.inTurns {
+			if before, err = f.measureFloor(ctx); err != nil {
+				return m, err
+			}
+		}
+		m, err = Meter(f.usage).Measure(ctx, func() (Measured, error) {
+			return f.driveFor(ctx, t.Duration, fmt.Sprintf("run %d of %d", t.Round+1, f.o.Runs), f.drive), ctx.Err()
+		})
+		if err != nil {
+			return m, err
+		}
+		f.lastFloor, err = f.measureFloor(ctx)
+		m.floor = (before + f.lastFloor) / 2
+		m.unsteady = math.Abs(before-f.lastFloor) > unsteadyShare*max(before, f.lastFloor)
+		if err != nil || !m.unsteady || repeats == repeatsMax || f.inTurns {
+			return m, err
+		}
+	}
+}
+
+func (f *figure) measureFloor(ctx context.Context) (float64, error) {
+	if f.floor == nil {
+		return 0, nil
+	}
+	return f.floor(ctx, f)
+}
+
+// driveFor drives the figure's clients, and reports that as its progress.
+func (f *figure) driveFor(ctx context.Context, d time.Duration, doing string, drive func(context.Context, Load) Measured) Measured {
+	f.doing(doing)
+	ctx, cancel := context.WithTimeout(ctx, d+callTimeout)
+	defer cancel()
+	return drive(ctx, Load{Duration: d, Clients: f.clients, Arrivals: f.arrivals})
 }
 
 // driveFloor measures a floor once, in events/s, or in µs where a percentile of
 // the latencies is what counts.
 func (f *figure) driveFloor(ctx context.Context, client func(client int) call) (float64, error) {
-	m := drive(ctx, f.stretch(f.o.Floor, "floor"), client)
+	m := f.driveFor(ctx, f.o.Floor, "floor", calls(client))
 	if err := ctx.Err(); err != nil {
 		return 0, err
 	}
-	if m.errors > 0 {
-		return 0, fmt.Errorf("measure the floor: %w", m.lastError)
+	if m.Errors > 0 {
+		return 0, fmt.Errorf("measure the floor: %w", m.LastError)
 	}
 	if f.percentile > 0 {
-		return quantile(m.latencies, f.percentile), nil
+		return m.Percentile(f.percentile), nil
 	}
-	return m.perS(), nil
-}
-
-// report returns what drive tells the rate to; nil where nobody looks.
-func (f *figure) report(doing string) func(perS float64) {
-	if f.o.Progress == nil {
-		return nil
-	}
-	return func(perS float64) {
-		f.o.Progress(Progress{Workload: f.name, Clients: f.clients, Doing: doing, EventsPerS: perS})
-	}
+	return m.Rate(), nil
 }
 
 func (f *figure) doing(what string) {

@@ -268,7 +268,12 @@ func TestUnsteadyFloorsRepeatTheRun(t *testing.T) {
 				}
 				return rate
 			}
-			runs, err := f.runs(t.Context(), func(context.Context) (float64, error) { return float64(rates()), nil })
+			f.floor = func(context.Context, *figure) (float64, error) { return float64(rates()), nil }
+			all, err := Plan{Runs: o.Runs, Duration: o.Duration}.Compare(t.Context(), Contender{Run: f.run})
+			if err != nil {
+				t.Fatal(err)
+			}
+			runs := all[0]
 			var r Result
 			r.summarize(runs, 0, nil)
 			if err != nil || made != test.runs || len(runs) != 2 || r.Unsteady != test.unsteady {

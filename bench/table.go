@@ -1,62 +1,63 @@
 package bench
 
 import (
+	"bytes"
+	"encoding/json"
 	"fmt"
 	"io"
 	"strings"
 )
 
-// Table prints results for people, a row as soon as it is there.
+// Table prints results as soon as they are there: as aligned rows, or each as a line of JSON.
 type Table struct {
-	w        io.Writer
-	rows     int
-	unsteady bool
+	W    io.Writer // is flushed after each result, if it can be
+	JSON bool
+
+	headings string // the last ones that were printed
 }
 
-// NewTable returns a table that is printed to w.
-func NewTable(w io.Writer) *Table { return &Table{w: w} }
+// Row is a line of a table, with the headings of its cells.
+type Row struct{ headings, text string }
 
-const (
-	tableRow = "%-13s %7s %11s %8s %9s %9s %9s %9s %9s %11s %6s %9s %5s %8s %7s %7s\n"
-	kindRow  = "%-41s  %9s %9s %9s %9s %9s\n"
-)
-
-// Add prints a row, and before the first one the headings.
-func (t *Table) Add(r Result) error {
-	var b strings.Builder
-	if t.rows == 0 {
-		fmt.Fprintf(&b, tableRow, "workload", "clients", "events/s", "spread", "p50", "p90", "p99", "p99.9", "max", "floor", "ratio", "sync", "cpu", "memory", "written", "errors")
-	}
-	t.rows++
-	ratio := fmt.Sprintf("%.2f", r.Ratio)
-	if r.Ratio == 0 {
-		ratio = ""
-	}
-	if r.Unsteady > 0 {
-		t.unsteady = true
-		ratio += "*"
-	}
-	fmt.Fprintf(&b, tableRow, r.Workload, fmt.Sprint(r.Clients), Grouped(r.EventsPerS), fmt.Sprintf("%.1f %%", 100*r.Spread),
-		micros(r.P50us), micros(r.P90us), micros(r.P99us), micros(r.P999us), micros(r.MaxUs),
-		floor(r), ratio, micros(r.SyncUs), known(r.CPU, "%.2f"), known(float64(r.MemoryBytes)/1e6, "%.0f MB"), known(r.WrittenPerStored, "%.1f"), fmt.Sprint(r.Errors))
-	for _, k := range r.Kinds {
-		fmt.Fprintf(&b, kindRow, "  "+k.Kind, micros(k.P50us), micros(k.P90us), micros(k.P99us), micros(k.P999us), micros(k.MaxUs))
-	}
-	if r.Unmade > 0 {
-		fmt.Fprintf(&b, "  of %s calls that were due each second, %s in all were not begun in their run; what they had waited by then is in the percentiles\n",
-			Grouped(float64(r.Arrivals)), Grouped(float64(r.Unmade)))
-	}
-	_, err := io.WriteString(t.w, b.String())
-	return err
+// Add returns the row with another cell. A negative width aligns it to the left.
+func (r Row) Add(heading string, width int, text string) Row {
+	return Row{r.headings + fmt.Sprintf("%*s ", width, heading), r.text + fmt.Sprintf("%*s ", width, text)}
 }
 
-// Close prints what must be said about the rows, if anything.
-func (t *Table) Close() error {
-	if !t.unsteady {
-		return nil
+// Note returns a row that is only a remark.
+func Note(format string, args ...any) Row { return Row{text: fmt.Sprintf(format, args...)} }
+
+// Record is a result that has a JSON form, and rows.
+type Record interface{ Rows() []Row }
+
+// Add prints a result.
+func (t *Table) Add(r Record) error { return Print(t, r.Rows(), r) }
+
+// Print prints either the rows or the results that they show. Headings are printed when they change.
+func Print[R any](t *Table, rows []Row, results ...R) error {
+	var b bytes.Buffer
+	if t.JSON {
+		rows = nil
+		for _, r := range results {
+			if err := json.NewEncoder(&b).Encode(r); err != nil {
+				return err
+			}
+		}
 	}
-	_, err := fmt.Fprintf(t.w, "* the floors around a run still differed by more than %.0f %% after %d repetitions: something else uses the machine\n",
-		100*unsteadyShare, repeatsMax)
+	for _, row := range rows {
+		if row.headings != "" && row.headings != t.headings {
+			if t.headings != "" {
+				b.WriteByte('\n')
+			}
+			t.headings = row.headings
+			fmt.Fprintln(&b, strings.TrimRight(row.headings, " "))
+		}
+		fmt.Fprintln(&b, strings.TrimRight(row.text, " "))
+	}
+	_, err := b.WriteTo(t.W)
+	if buffered, ok := t.W.(interface{ Flush() error }); ok && err == nil {
+		return buffered.Flush()
+	}
 	return err
 }
 
@@ -73,11 +74,17 @@ func floor(r Result) string {
 
 // known prints a value that is not 0.
 func known(v float64, format string) string {
+	return ifKnown(v, func(v float64) string { return fmt.Sprintf(format, v) })
+}
+
+func ifKnown(v float64, format func(float64) string) string {
 	if v == 0 {
 		return ""
 	}
-	return fmt.Sprintf(format, v)
+	return format(v)
 }
+
+func megabytes(bytes uint64) string { return known(float64(bytes)/1e6, "%.0f MB") }
 
 // micros prints a time that is given in µs, with three digits.
 func micros(us float64) string {
@@ -107,4 +114,12 @@ func Grouped(v float64) string {
 		digits = digits[:at] + "," + digits[at:]
 	}
 	return digits
+}
+
+// Number prints a number with one decimal if it is below a limit, and otherwise as a whole one.
+func Number(v, limit float64) string {
+	if v < limit {
+		return fmt.Sprintf("%.1f", v)
+	}
+	return Grouped(v)
 }

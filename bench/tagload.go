@@ -7,7 +7,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strconv"
-	"sync"
 
 	"github.com/firndb/firn"
 )
@@ -20,7 +19,7 @@ type TagLayout struct {
 }
 
 func (o *Options) tagLayout() TagLayout {
-	return TagLayout{Tags: o.streamsOf(StreamEvents), Interleaved: max(1, shapes[o.Shape].alive)}
+	return TagLayout{Tags: o.streamsOf(StreamEvents), Interleaved: max(1, Shapes[o.Shape].Alive)}
 }
 
 // tagOf returns the number of an event's tag. Both count from 0.
@@ -52,27 +51,13 @@ func (t *taggedEvents) stream(batch int) string { return fmt.Sprintf("benchtags-
 // fill writes the events unless they are there. The last batch waits for all others, and so
 // shows that they are complete.
 func (t *taggedEvents) fill(ctx context.Context, doing func(string)) error {
-	progress := &filling{events: t.Tags * StreamEvents, doing: doing}
-	last := progress.events/BatchEvents - 1
+	last := t.Tags*StreamEvents/BatchEvents - 1
 	if _, err := t.store(0).Stream(ctx, t.stream(last), firn.Point{}); !errors.Is(err, firn.ErrNotFound) {
 		return err
 	}
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	var clients sync.WaitGroup
-	for client := range fillClients {
-		clients.Go(func() {
-			for batch := client; batch < last && ctx.Err() == nil; batch += fillClients {
-				if err := t.writeBatch(ctx, batch); err != nil {
-					cancel(err)
-				}
-				progress.lap(BatchEvents)
-			}
-		})
-	}
-	clients.Wait()
-	if ctx.Err() != nil {
-		return context.Cause(ctx)
+	doing(fmt.Sprintf("write %s events to read", Grouped(float64(t.Tags*StreamEvents))))
+	if err := InParallel(ctx, last, fillClients, t.writeBatch); err != nil {
+		return err
 	}
 	return t.writeBatch(ctx, last)
 }
@@ -80,7 +65,7 @@ func (t *taggedEvents) fill(ctx context.Context, doing func(string)) error {
 func (t *taggedEvents) writeBatch(ctx context.Context, batch int) error {
 	drafts := make([]firn.Draft, BatchEvents)
 	for i := range drafts {
-		drafts[i] = firn.Draft{Type: eventType, Data: t.data.Next(), Tags: t.tag(t.tagOf(batch*BatchEvents + i))}
+		drafts[i] = firn.Draft{Type: EventType, Data: t.data.Next(), Tags: t.tag(t.tagOf(batch*BatchEvents + i))}
 	}
 	_, err := t.store(batch).Append(ctx, firn.To(t.stream(batch), firn.None, drafts...))
 	if err != nil && !errors.Is(err, firn.ErrConflict) { // a conflict: an interrupted run has written it
@@ -102,7 +87,7 @@ func (t *taggedEvents) newLoader(client int) call {
 			if err != nil {
 				return err
 			}
-			if e.Position <= last || e.ID.IsZero() || e.Type != eventType || !slices.Equal(e.Tags, tag) || !t.data.intact(e.Data) {
+			if e.Position <= last || e.ID.IsZero() || e.Type != EventType || !slices.Equal(e.Tags, tag) || !t.data.intact(e.Data) {
 				return firn.Errorf(firn.ErrDamaged, "a read of %q returned position %d after %d, with tags %q: not what was written", tag, e.Position, last, e.Tags)
 			}
 			last = e.Position

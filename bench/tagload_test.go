@@ -39,19 +39,15 @@ func TestConditionalWriterNoticesItsTag(t *testing.T) {
 	}
 }
 
-// steadyDriver reads 500 events a second with each client.
-type steadyDriver struct{ fills int }
-
-func (d *steadyDriver) Fill(context.Context, Job) error { d.fills++; return nil }
-
-func (d *steadyDriver) Drive(_ context.Context, job Job) (Driven, error) {
-	return Driven{Events: 500 * int64(job.Clients), Elapsed: time.Second, Latencies: []time.Duration{time.Microsecond}}, nil
-}
-
-func TestTagLoadByDriver(t *testing.T) {
-	o, d := tiny(t), new(steadyDriver)
-	o.Workloads, o.Driver = []string{"tag-load"}, d
-	if r := collect(t, nil, o)[1]; r.EventsPerS != 1500 || r.P50us != 1 || r.FloorPerS == 0 || d.fills != 1 {
-		t.Errorf("after %d fills: %+v", d.fills, r)
+func TestLoadByDriver(t *testing.T) {
+	o := tiny(t)
+	o.Workloads, o.Clients, o.Filled = []string{"load"}, []int{3}, []string{"order-0"}
+	steady := func(_ context.Context, job Job) (Driven, error) {
+		return Driven{Events: 500 * int64(job.Clients), Elapsed: time.Second, Latencies: []time.Duration{time.Microsecond}}, nil
+	}
+	var r Result
+	err := RunEach(t.Context(), []Subject{{Driver: steady}}, o, func(got Result) error { r = got; return nil })
+	if err != nil || r.EventsPerS != 1500 || r.P50us != 1 || r.FloorPerS == 0 {
+		t.Errorf("got %+v (error: %v)", r, err)
 	}
 }

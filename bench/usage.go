@@ -3,6 +3,10 @@ package bench
 import (
 	"context"
 	"time"
+
+	"github.com/firndb/firn"
+	"github.com/firndb/firn/internal/sleep"
+	"github.com/firndb/firn/server/wire"
 )
 
 // Usage is what all nodes have used since they were started.
@@ -11,58 +15,84 @@ type Usage struct {
 	Memory  uint64 // bytes, right now
 	Written uint64 // bytes that went to disks, the Raft log's and all others, in whole pages
 	Stored  uint64 // bytes of the records in the store, on each node
+	Events  uint64 // likewise
+	Disk    uint64 // bytes of the nodes' files
+
+	UnindexedLayers uint64
+
+	// Of a client that has a process of its own.
+	ClientCPU    time.Duration
+	ClientMemory uint64
 }
 
-// used is what the nodes used in a run.
-type used struct {
-	Usage
-	known bool
-}
+// Meter says what a system has used so far.
+type Meter func(context.Context) (Usage, error)
 
-// metered does something and returns what the nodes used meanwhile, where they
-// say so.
-func (b *bench) metered(ctx context.Context, do func()) (u used) {
-	if b.o.Usage == nil {
-		do()
-		return u
-	}
-	before, err := b.o.Usage(ctx)
-	do()
+// Measure adds the usage before and after a run to its result.
+func (read Meter) Measure(ctx context.Context, run func() (Measured, error)) (Measured, error) {
+	before, err := read(ctx)
 	if err != nil {
-		return u
+		return Measured{}, err
 	}
-	after, err := b.o.Usage(ctx)
-	// Less than before: a node was started anew, or is away.
-	if err != nil || after.CPU < before.CPU || after.Written < before.Written || after.Stored < before.Stored {
-		return u
+	m, err := run()
+	if err != nil {
+		return m, err
 	}
-	return used{Usage{after.CPU - before.CPU, after.Memory, after.Written - before.Written, after.Stored - before.Stored}, true}
+	m.Before = before
+	m.After, err = read(ctx)
+	return m, err
 }
 
-// storedLeast is what has to be stored in a figure's runs for what was written to
-// be held against it: files are made and preallocated by the megabyte.
-const storedLeast = 4 << 20
+// Time is [Time] with the usage.
+func (read Meter) Time(ctx context.Context, do func() (units int, err error)) (Measured, error) {
+	return read.Measure(ctx, func() (Measured, error) { return Time(do) })
+}
 
-// summarizeUsage fills in what the nodes used, where that is known of every run.
-func (r *Result) summarizeUsage(runs []run) {
-	var sum Usage
-	var elapsed time.Duration
-	for i := range runs {
-		u := &runs[i].used
-		if !u.known {
-			return
+// PeakMemory samples the memory while do runs. The kernel's own peak would include the set-up.
+func (read Meter) PeakMemory(ctx context.Context, every time.Duration, do func() error) (peak uint64, _ error) {
+	err := Beside(ctx, func(running context.Context) error {
+		for {
+			u, err := read(ctx)
+			peak = max(peak, u.Memory)
+			if err != nil || sleep.For(running, every) != nil {
+				return err
+			}
 		}
-		sum.CPU += u.CPU
-		sum.Memory = max(sum.Memory, u.Memory)
-		sum.Written += u.Written
-		sum.Stored += u.Stored
-		elapsed += runs[i].elapsed
+	}, do)
+	return peak, err
+}
+
+// NodeStats says what the node at an address has used.
+type NodeStats interface {
+	Stats(ctx context.Context, address string) (wire.Stats, error)
+}
+
+// NodesUsage adds up what nodes have used, each process once: it may hold several of them.
+func NodesUsage(ctx context.Context, db NodeStats, addresses []string) (sum Usage, _ error) {
+	seen := map[uint64]bool{}
+	for _, address := range addresses {
+		stats, err := db.Stats(ctx, address)
+		if err != nil {
+			return Usage{}, err
+		}
+		figures := map[string]uint64{}
+		for _, f := range stats.Figures {
+			figures[f.Name] = f.Value
+		}
+		cpu, ok := figures["process_cpu_us"]
+		if !ok {
+			return Usage{}, firn.Errorf(firn.ErrUnsupported, "the node does not report its resource usage, as it does on Linux")
+		}
+		sum.Stored += stats.Bytes
+		sum.Events += stats.Events
+		sum.Disk += stats.DiskBytes
+		sum.Written += figures["written_bytes"]
+		sum.UnindexedLayers += figures["unindexed_layers"]
+		if process := figures["process"]; !seen[process] {
+			seen[process] = true
+			sum.CPU += time.Duration(cpu) * time.Microsecond
+			sum.Memory += figures["process_memory_bytes"]
+		}
 	}
-	r.MemoryBytes = sum.Memory
-	if elapsed > 0 {
-		r.CPU = round(float64(sum.CPU)/float64(elapsed), 100)
-	}
-	if sum.Stored >= storedLeast {
-		r.WrittenPerStored = round(float64(sum.Written)/float64(sum.Stored), 100)
-	}
+	return sum, nil
 }

@@ -12,20 +12,20 @@ import (
 )
 
 func TestSummarizeUsage(t *testing.T) {
-	one := run{measured: measured{elapsed: time.Second}, used: used{Usage{CPU: time.Second, Memory: 5, Written: 30 << 20, Stored: 10 << 20}, true}}
-	two := run{measured: measured{elapsed: time.Second}, used: used{Usage{CPU: 2 * time.Second, Memory: 7, Written: 20 << 20, Stored: 10 << 20}, true}}
+	one := Measured{Elapsed: time.Second, Before: Usage{Memory: 1}, After: Usage{CPU: time.Second, Memory: 5, Written: 30 << 20, Stored: 10 << 20}}
+	two := Measured{Elapsed: time.Second, Before: Usage{Memory: 1}, After: Usage{CPU: 2 * time.Second, Memory: 7, Written: 20 << 20, Stored: 10 << 20}}
 	var r Result
-	r.summarizeUsage([]run{one, two})
+	r.summarizeUsage(Series{one, two})
 	if r.CPU != 1.5 || r.MemoryBytes != 7 || r.WrittenPerStored != 2.5 {
 		t.Errorf("got %+v; want 1.5 cores, 7 bytes, 2.5 written for each stored", r)
 	}
-	little := run{measured: one.measured, used: used{Usage{CPU: time.Second, Memory: 5, Written: 1 << 30, Stored: 1 << 20}, true}}
+	little := Measured{Elapsed: time.Second, Before: Usage{Memory: 1}, After: Usage{CPU: time.Second, Memory: 5, Written: 1 << 30, Stored: 1 << 20}}
 	r = Result{}
-	if r.summarizeUsage([]run{little}); r.CPU != 1 || r.WrittenPerStored != 0 {
+	if r.summarizeUsage(Series{little}); r.CPU != 1 || r.WrittenPerStored != 0 {
 		t.Errorf("got %+v; a megabyte says nothing about what is written for it", r)
 	}
 	r = Result{}
-	r.summarizeUsage([]run{one, {}})
+	r.summarizeUsage(Series{one, {}})
 	if r.CPU != 0 || r.MemoryBytes != 0 || r.WrittenPerStored != 0 {
 		t.Errorf("one run is not known, and yet %+v", r)
 	}

@@ -3,7 +3,6 @@ package bench
 import (
 	"context"
 	"errors"
-	"sync"
 
 	"github.com/firndb/firn"
 )
@@ -28,61 +27,48 @@ func (b *viewBench) interference(ctx context.Context) error {
 	const size = 256
 	streams, data := newPool(sort{size: size, length: StreamEvents}), NewSamples(size)
 	var appended int64
-	appends := func(sum *measured) error {
-		run := drive(ctx, stretch{duration: b.o.Duration, clients: arrivalClients, arrivals: b.o.Arrivals},
-			func(int) call { return newWriter(b.Store, streams, data, 1).append })
-		sum.add(run)
-		appended += run.events
-		return errors.Join(run.lastError, ctx.Err())
+	appends := func(ctx context.Context, t Turn) (Measured, error) {
+		m, err := Load{Duration: t.Duration, Clients: arrivalClients, Arrivals: b.o.Arrivals}.
+			check(ctx, func(int) call { return newWriter(b.store, streams, data, 1).append })
+		appended += m.Units
+		return m, err
 	}
-	if err := appends(new(measured)); err != nil { // the warm-up
-		return err
-	}
-	before, err := b.Term(ctx)
-	if err != nil {
-		return err
-	}
-	var alone, beside measured
-	for range b.o.Runs {
-		if err := appends(&alone); err != nil {
-			return err
-		}
-		if err := b.withTable(ctx, b.systems[0], &eventCounts, func(t *table) error {
-			if err := b.besideEndlessQueries(ctx, func() error { return appends(&beside) }); err != nil {
-				return err
+	beside := func(ctx context.Context, turn Turn) (Measured, error) {
+		return b.withTable(ctx, b.systems[0], &eventCounts, func(t *table) (m Measured, err error) {
+			if err := Beside(ctx, b.askEndlessly, func() error { m, err = appends(ctx, turn); return err }); err != nil {
+				return m, err
 			}
-			return t.ask(ctx, question{sql: "SELECT sum(events) FROM {t}", want: [][]any{{appended}}})
-		}); err != nil {
-			return err
-		}
-	}
-	after, err := b.Term(ctx)
-	if err != nil {
-		return err
-	}
-	r := latencyResult("append-beside", b.systems[0], &beside)
-	r.Elections = new(after - before)
-	return errors.Join(b.emit(latencyResult("append-alone", b.systems[0], &alone)), b.emit(r))
-}
-
-// besideEndlessQueries calls do while queries run that only the time limit ends.
-func (b *viewBench) besideEndlessQueries(ctx context.Context, do func() error) error {
-	asking, stop := context.WithCancel(ctx)
-	defer stop()
-	var askers sync.WaitGroup
-	failures := make([]error, endlessQueries)
-	for i := range failures {
-		askers.Go(func() {
-			for asking.Err() == nil && failures[i] == nil {
-				_, err := b.Store.SQL(asking, firn.SQLQuery{SQL: endlessSQL})
-				if asking.Err() == nil && !errors.Is(err, firn.ErrTimeout) {
-					failures[i] = firn.Errorf(firn.ErrInternal, "an endless query ended before the time limit: %v", err)
-				}
-			}
+			return m, t.ask(ctx, question{sql: "SELECT sum(events) FROM {t}", want: [][]any{{appended}}})
 		})
 	}
-	err := do()
-	stop()
-	askers.Wait()
-	return errors.Join(append(failures, err)...)
+	if _, err := appends(ctx, Turn{Duration: b.Duration}); err != nil { // the warm-up
+		return err
+	}
+	before, err := b.status(ctx, "")
+	if err != nil {
+		return err
+	}
+	all, err := b.Compare(ctx, Contender{"append-alone", appends}, Contender{"append-beside", beside})
+	if err != nil {
+		return err
+	}
+	after, err := b.status(ctx, "")
+	if err != nil {
+		return err
+	}
+	r := latencyResult("append-beside", firnName, all[1])
+	r.Elections = new(after.Term - before.Term) // each election raises Raft's term
+	return errors.Join(b.Table.Add(latencyResult("append-alone", firnName, all[0])), b.Table.Add(r))
+}
+
+// askEndlessly runs queries that only the time limit ends, until the context ends.
+func (b *viewBench) askEndlessly(ctx context.Context) error {
+	return InParallel(context.WithoutCancel(ctx), endlessQueries, endlessQueries, func(context.Context, int) error {
+		for ctx.Err() == nil {
+			if _, err := b.store.SQL(ctx, firn.SQLQuery{SQL: endlessSQL}); ctx.Err() == nil && !errors.Is(err, firn.ErrTimeout) {
+				return firn.Errorf(firn.ErrInternal, "an endless query ended before the time limit: %v", err)
+			}
+		}
+		return nil
+	})
 }

@@ -2,7 +2,6 @@ package bench
 
 import (
 	"context"
-	"errors"
 	"regexp"
 	"time"
 
@@ -21,43 +20,42 @@ const (
 // interleavedBench measures the suggested view on one store of shape S.
 type interleavedBench struct {
 	*viewBench
-	events int
-	load   *bench
-	want   orderLog
-	view   *table
+	load *bench
+	want orderLog
+	view *table
 }
 
-func (b *viewBench) interleaved(ctx context.Context, events int) error {
-	o, err := Options{Shape: "S", Events: events}.withDefaults()
+func (b *viewBench) interleaved(ctx context.Context) error {
+	o, err := Options{Shape: "S", Events: b.o.Events}.withDefaults()
 	if err != nil {
 		return err
 	}
-	i := &interleavedBench{viewBench: b, events: events, load: newBench(o, b.Store), view: &table{b.systems[0], "suggested"}}
+	i := &interleavedBench{viewBench: b, load: newBench(o, b.store), view: &table{system: b.systems[0], name: "suggested"}}
 	if err := i.load.fill(ctx, i.load.growable(), func(string) {}); err != nil {
 		return err
 	}
 	// Deciding makes streams longer, and so gets slower. Runs in turns would each need a build, so
 	// those without the view are made before and after it.
-	var alone, beside decisions
+	var alone, beside Series
 	if err := i.decide(ctx, &alone, nil); err != nil {
 		return err
 	}
-	peak, err := b.peakMemory(ctx, func() error { return i.withView(ctx, &beside) })
+	peak, err := b.usage.PeakMemory(ctx, memoryPoll, func() error { return i.withView(ctx, &beside) })
 	if err != nil {
 		return err
 	}
 	if err := i.decide(ctx, &alone, nil); err != nil {
 		return err
 	}
-	without, with := alone.result("decide-alone"), beside.result("decide-beside")
+	without, with := decideResult("decide-alone", alone), decideResult("decide-beside", beside)
 	with.Ratio = ratioOf(with.EventsPerS, without.EventsPerS)
 	return i.report(without, with, ViewResult{Workload: "peak-memory", Bytes: peak})
 }
 
 func (i *interleavedBench) report(results ...ViewResult) error {
 	for _, r := range results {
-		r.System, r.Events = i.view.system.name(), i.events
-		if err := i.emit(r); err != nil {
+		r.System, r.Events = firnName, i.o.Events
+		if err := i.Table.Add(r); err != nil {
 			return err
 		}
 	}
@@ -65,30 +63,31 @@ func (i *interleavedBench) report(results ...ViewResult) error {
 }
 
 // withView builds the view, measures all that needs it, and drops it.
-func (i *interleavedBench) withView(ctx context.Context, beside *decisions) error {
-	head, _, err := i.Store.Head(ctx, firn.Consistency{})
+func (i *interleavedBench) withView(ctx context.Context, beside *Series) error {
+	head, _, err := i.store.Head(ctx, firn.Consistency{})
 	if err != nil {
 		return err
 	}
-	past, err := i.want.readTo(ctx, i.Store, head/2)
+	past, err := i.want.readTo(ctx, i.store, head/2)
 	if err != nil {
 		return err
 	}
 	past.sum.at, past.page.at = firn.PositionPoint(head/2), firn.PositionPoint(head/2)
-	drop, err := i.build(ctx, head)
+	if err := i.buildSuggested(ctx, head); err != nil {
+		return err
+	}
+	now, err := i.want.readAll(ctx, i.store)
 	if err != nil {
 		return err
 	}
-	now, err := i.want.readAll(ctx, i.Store)
-	if err != nil {
-		return err
-	}
-	for _, group := range [][]namedQuestion{
-		{{"sum-now", now.sum}, {"sum-past", past.sum}},
-		{{"page-now", now.page}, {"page-past", past.page}},
-		{{"count-all", now.all}}, {{"count-type", now.types}}, {{"count-category", now.categories}},
+	ask := func(name string, q question) Contender { return asking(name, i.view, q.again) }
+	short := Plan{Runs: i.Runs, Duration: i.Duration / 2} // because there are many questions
+	for _, group := range [][]Contender{
+		{ask("sum-now", now.sum), ask("sum-past", past.sum)},
+		{ask("page-now", now.page), ask("page-past", past.page)},
+		{ask("count-all", now.all)}, {ask("count-type", now.types)}, {ask("count-category", now.categories)},
 	} {
-		if err := i.timeQuestions(ctx, group); err != nil {
+		if err := i.compareWorkloads(ctx, short, i.o.Events, group...); err != nil {
 			return err
 		}
 	}
@@ -98,129 +97,60 @@ func (i *interleavedBench) withView(ctx context.Context, beside *decisions) erro
 	if err := i.decide(ctx, beside, catchUp); err != nil {
 		return err
 	}
-	if now, err = i.want.readAll(ctx, i.Store); err != nil {
+	if now, err = i.want.readAll(ctx, i.store); err != nil {
 		return err
 	}
 	if err := i.view.ask(ctx, now.sum); err != nil {
 		return err
 	}
-	return drop()
+	return DropView(ctx, i.store, i.view.name)
 }
 
 var viewNameLine = regexp.MustCompile(`(?m)^view: .*$`)
 
-func (i *interleavedBench) build(ctx context.Context, head firn.Position) (drop func() error, _ error) {
-	source, err := i.Store.SuggestView(ctx, category)
+func (i *interleavedBench) buildSuggested(ctx context.Context, head firn.Position) error {
+	source, err := i.store.SuggestView(ctx, category)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	source = viewNameLine.ReplaceAll(source, []byte("view: "+i.view.name))
-	before, err := i.Usage(ctx)
+	var built firn.View
+	m, err := i.usage.Time(ctx, func() (_ int, err error) {
+		built, err = BuildView(ctx, i.store, i.view.name, viewNameLine.ReplaceAllString(string(source), "view: "+i.view.name), buildPoll)
+		return int(head), err
+	})
 	if err != nil {
-		return nil, err
+		return err
 	}
-	began := time.Now()
-	built, drop, err := firnViews{i.Store}.define(ctx, i.view.name, source, head)
-	if err != nil {
-		return nil, err
-	}
-	took := time.Since(began)
-	after, err := i.Usage(ctx)
-	if err != nil {
-		return nil, err
-	}
-	written := after.Written - before.Written
-	return drop, i.report(
-		ViewResult{
-			Workload:      "build-suggested",
-			EventsPerS:    round(ratioOf(float64(head), took.Seconds()), 1),
-			EventsPerCPUS: round(ratioOf(float64(head), (after.CPU-before.CPU).Seconds()), 1),
-		},
-		ViewResult{Workload: "build-written", Bytes: written, Ratio: ratioOf(float64(written), float64(before.Stored))},
+	written := m.After.Written - m.Before.Written
+	return i.report(
+		buildResult("build-suggested", firnName, Series{m}),
+		ViewResult{Workload: "build-written", Bytes: written, Ratio: ratioOf(float64(written), float64(m.Before.Stored))},
 		ViewResult{Workload: "view-size", Bytes: built.Bytes},
 	)
 }
 
-// ratioOf returns 0, for not known, if b is 0.
-func ratioOf(a, b float64) float64 {
-	if b == 0 {
-		return 0
-	}
-	return round(a/b, 100)
-}
-
-type namedQuestion struct {
-	workload string
-	question
-}
-
-// timeQuestions asks in turns, and compares the others with the first. There are many questions, so
-// their runs are half as long.
-func (i *interleavedBench) timeQuestions(ctx context.Context, questions []namedQuestion) error {
-	short := *i.viewBench
-	short.o.Duration /= 2
-	workloads := make([]string, len(questions))
-	for n, q := range questions {
-		workloads[n] = q.workload
-	}
-	return short.compare(ctx, i.events, workloads, func(ctx context.Context, n int) error { return i.view.ask(ctx, questions[n].question) })
-}
-
-// decisions are runs of the workload decide.
-type decisions struct {
-	measured
-	rates []float64
-}
-
-func (d *decisions) result(workload string) ViewResult {
-	r := latencyResult(workload, firnViews{}, &d.measured)
-	r.EventsPerS = round(median(d.rates), 1)
+func decideResult(workload string, runs Series) ViewResult {
+	r := latencyResult(workload, firnName, runs)
+	r.EventsPerS = Round(runs.Median(Measured.Rate), 1)
 	return r
 }
 
-// decide warms up, and adds runs to sum. catchUp, unless nil, is a part of each run, so that a view
+// decide warms up, and adds runs. catchUp, unless nil, is a part of each run, so that a view
 // cannot look cheap by falling behind.
-func (i *interleavedBench) decide(ctx context.Context, sum *decisions, catchUp func() error) error {
-	run := func(sum *decisions, d time.Duration) error {
-		m := i.load.deciding().drive(ctx, stretch{duration: d, clients: decideClients})
-		if err := errors.Join(m.lastError, ctx.Err()); err != nil {
-			return err
+func (i *interleavedBench) decide(ctx context.Context, runs *Series, catchUp func() error) error {
+	plan := Plan{WarmUps: 1, WarmUp: i.Duration / 2, Runs: i.Runs, Duration: i.Duration}
+	all, err := plan.Compare(ctx, Contender{Decide, func(ctx context.Context, t Turn) (Measured, error) {
+		m := i.load.deciding().drive(ctx, Load{Duration: t.Duration, Clients: decideClients})
+		if m.Errors > 0 || catchUp == nil {
+			return m, m.FirstError
 		}
-		if ended := time.Now(); catchUp != nil {
-			if err := catchUp(); err != nil {
-				return err
-			}
-			m.elapsed += time.Since(ended)
-		}
-		sum.add(m)
-		sum.rates = append(sum.rates, m.perS())
-		return nil
+		ended := time.Now()
+		err := catchUp()
+		m.Elapsed += time.Since(ended)
+		return m, err
+	}})
+	if err == nil {
+		*runs = append(*runs, all[0]...)
 	}
-	if err := run(new(decisions), i.o.Duration/2); err != nil {
-		return err
-	}
-	for range i.o.Runs {
-		if err := run(sum, i.o.Duration); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// peakMemory returns the most memory that the nodes were seen to have while do ran.
-func (b *viewBench) peakMemory(ctx context.Context, do func() error) (peak uint64, _ error) {
-	done := make(chan error)
-	go func() { done <- do() }()
-	for {
-		u, err := b.Usage(ctx)
-		if err != nil {
-			return 0, errors.Join(<-done, err)
-		}
-		peak = max(peak, u.Memory)
-		select {
-		case err := <-done:
-			return peak, err
-		case <-time.After(memoryPoll):
-		}
-	}
+	return err
 }

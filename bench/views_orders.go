@@ -2,6 +2,7 @@ package bench
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"strings"
@@ -59,17 +60,9 @@ func (o orders) fill(ctx context.Context, store firn.Store) error {
 
 // fillStreams appends so many streams of one event each.
 func fillStreams(ctx context.Context, store firn.Store, streams int, name func(n int) string, data func(n int) []byte) error {
-	var writes []firn.Write
-	for n := range streams {
-		writes = append(writes, firn.To(name(n), firn.None, firn.Draft{Type: eventType, Data: data(n)}))
-		if len(writes) == ordersAtOnce || n == streams-1 {
-			if _, err := store.Append(ctx, writes...); err != nil {
-				return err
-			}
-			writes = nil
-		}
-	}
-	return nil
+	return AppendEach(ctx, store, streams, ordersAtOnce, func(n int) firn.Write {
+		return firn.To(name(n), firn.None, firn.Draft{Type: EventType, Data: data(n)})
+	})
 }
 
 // row asks for a random order.
@@ -101,32 +94,32 @@ func (o orders) sums() question {
 }
 
 // queries measures queries of a large table that does not change.
-func (b *viewBench) queries(ctx context.Context) error {
+func (b *viewBench) queries(ctx context.Context) (failure error) {
 	o := orders(b.o.Rows)
-	if err := o.fill(ctx, b.Store); err != nil {
+	if err := o.fill(ctx, b.store); err != nil {
 		return err
 	}
-	return b.queryOrders(ctx, o, nil)
-}
-
-// queryOrders builds the tables that are missing, and then asks all of them in turns.
-func (b *viewBench) queryOrders(ctx context.Context, o orders, tables []*table) error {
-	if len(tables) < len(b.systems) {
-		return b.withTable(ctx, b.systems[len(tables)], &orderRows, func(t *table) error {
-			if err := t.system.settle(ctx, t.name); err != nil {
-				return err
-			}
-			return b.queryOrders(ctx, o, append(tables, t))
-		})
+	var tables []*table
+	for _, s := range b.systems {
+		t, err := b.build(ctx, s, &orderRows)
+		if err != nil {
+			return err
+		}
+		defer func() { failure = errors.Join(failure, t.drop()) }()
+		if err := s.settle(ctx, t.name); err != nil {
+			return err
+		}
+		tables = append(tables, t)
 	}
-	sums := o.sums()
 	for _, w := range []struct {
 		name string
 		next func() question
-	}{{"row", o.row}, {"page", o.page}, {"sum", func() question { return sums }}} {
-		if err := b.inTurns(w.name, b.systems, func(i int, sum *measured) error {
-			return b.timeCalls(ctx, sum, func(ctx context.Context) error { return tables[i].ask(ctx, w.next()) })
-		}); err != nil {
+	}{{"row", o.row}, {"page", o.page}, {"sum", o.sums().again}} {
+		var systems []Contender
+		for _, t := range tables {
+			systems = append(systems, asking(t.system.name(), t, w.next))
+		}
+		if err := b.compareSystems(ctx, w.name, systems...); err != nil {
 			return err
 		}
 	}

@@ -3,8 +3,8 @@ package bench
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
-	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client/projection"
@@ -108,7 +108,7 @@ func (b *viewBench) fillPermits(ctx context.Context) (all []permitTotals, _ erro
 					totals.sent++
 				}
 			}
-			done, err := b.Store.Append(ctx, writes...)
+			done, err := b.store.Append(ctx, writes...)
 			if err != nil {
 				return nil, err
 			}
@@ -139,46 +139,42 @@ func (b *viewBench) builds(ctx context.Context) error {
 	middle := totals[len(totals)/2]
 	past := middle.question()
 	past.at = firn.PositionPoint(middle.position)
-	return b.withTable(ctx, b.systems[0], &permitsByRules, func(t *table) error {
-		return b.inTurns("past", b.systems[:1], func(_ int, sum *measured) error {
-			return b.timeCalls(ctx, sum, func(ctx context.Context) error { return t.ask(ctx, past) })
-		})
-	})
+	t, err := b.build(ctx, b.systems[0], &permitsByRules)
+	if err != nil {
+		return err
+	}
+	return b.compareSystems(ctx, "past", asking(firnName, t, past.again))
+}
+
+// eachSystem returns a contender for each system.
+func (b *viewBench) eachSystem(run func(context.Context, system, Turn) (Measured, error)) (all []Contender) {
+	for _, s := range b.systems {
+		all = append(all, Contender{s.name(), func(ctx context.Context, t Turn) (Measured, error) { return run(ctx, s, t) }})
+	}
+	return all
 }
 
 // timeBuilds lets the systems build a model in turns.
 func (b *viewBench) timeBuilds(ctx context.Context, workload string, m *model, check question) error {
-	events := float64(b.o.Permits * permitSteps)
-	rates, cpuRates := make([][]float64, len(b.systems)), make([][]float64, len(b.systems))
-	for range b.o.Runs {
-		for i, s := range b.systems {
-			before, err := b.Usage(ctx)
-			if err != nil {
-				return err
-			}
-			began := time.Now()
-			if err := b.withTable(ctx, s, m, func(t *table) error {
-				rates[i] = append(rates[i], events/time.Since(began).Seconds())
-				after, err := b.Usage(ctx)
-				if err != nil {
-					return err
-				}
-				if cpu := after.CPU - before.CPU; i == 0 && cpu > 0 { // PostgreSQL's work is not the nodes'
-					cpuRates[i] = append(cpuRates[i], events/cpu.Seconds())
-				}
-				return t.ask(ctx, check)
-			}); err != nil {
-				return err
-			}
+	all, err := b.Compare(ctx, b.eachSystem(func(ctx context.Context, s system, _ Turn) (Measured, error) {
+		var t *table
+		run, err := b.usage.Time(ctx, func() (_ int, err error) {
+			t, err = b.build(ctx, s, m)
+			return b.o.Permits * permitSteps, err
+		})
+		if err != nil {
+			return run, err
 		}
-	}
-	for i, s := range b.systems {
-		r := ViewResult{Workload: workload, System: s.name(), EventsPerS: round(median(rates[i]), 1), EventsPerCPUS: round(median(cpuRates[i]), 1)}
-		if err := b.emit(r); err != nil {
-			return err
+		if s.name() != firnName {
+			run.After = run.Before // PostgreSQL's work is not the nodes'
 		}
+		err = t.ask(ctx, check)
+		return run, errors.Join(err, t.drop())
+	})...)
+	for i := 0; err == nil && i < len(all); i++ {
+		err = b.Table.Add(buildResult(workload, b.systems[i].name(), all[i]))
 	}
-	return nil
+	return err
 }
 
 // seeing measures an append together with a query that sees it. Only one system follows the
@@ -188,13 +184,13 @@ func (b *viewBench) seeing(ctx context.Context) error {
 	appendOne := func(ctx context.Context) (question, error) {
 		step := events % permitSteps
 		stream, d := permitEvent(events/permitSteps, step)
-		done, err := b.Store.Append(ctx, firn.To(stream, firn.Any, d))
+		done, err := b.store.Append(ctx, firn.To(stream, firn.Any, d))
 		events++
 		return question{sql: "SELECT steps FROM {t} WHERE _key = $1", args: []any{stream}, after: done.Position, want: [][]any{{step + 1}}}, err
 	}
-	return b.inTurns("see", b.systems, func(i int, sum *measured) error {
-		return b.withTable(ctx, b.systems[i], &permitsByRules, func(t *table) error {
-			return b.timeCalls(ctx, sum, func(ctx context.Context) error {
+	return b.compareSystems(ctx, "see", b.eachSystem(func(ctx context.Context, s system, turn Turn) (Measured, error) {
+		return b.withTable(ctx, s, &permitsByRules, func(t *table) (Measured, error) {
+			return timeCalls(ctx, turn.Duration, func(ctx context.Context) error {
 				q, err := appendOne(ctx)
 				if err != nil {
 					return err
@@ -202,5 +198,5 @@ func (b *viewBench) seeing(ctx context.Context) error {
 				return t.ask(ctx, q)
 			})
 		})
-	})
+	})...)
 }

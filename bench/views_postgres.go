@@ -4,7 +4,11 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 	"strings"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/stdlib"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/client/projection"
@@ -13,13 +17,17 @@ import (
 // postgres keeps read models as projections, which run in this process.
 type postgres struct {
 	db      *sql.DB
-	source  projection.Source
+	source  firn.Store
 	runners map[string]*projection.Runner // by table
 }
 
 func (postgres) name() string { return "postgres" }
 
-func (p postgres) build(ctx context.Context, table string, m *model, head firn.Position) (func() error, error) {
+func (p postgres) build(ctx context.Context, table string, m *model) (func() error, error) {
+	head, _, err := p.source.Head(ctx, firn.Consistency{})
+	if err != nil {
+		return nil, err
+	}
 	runner, err := projection.New(p.db, p.source, projection.Projection{
 		Name: table, Query: firn.Query{Category: m.category}, Tables: []string{table},
 		Setup: func(ctx context.Context, tx *projection.Tx) error {
@@ -80,4 +88,24 @@ func (p postgres) query(ctx context.Context, table string, q question) (all [][]
 		all, err = append(all, row), rows.Scan(into...)
 	}
 	return all, err
+}
+
+// newPostgresSchema returns connections that work in a new schema, so that no table of the
+// database is touched.
+func newPostgresSchema(ctx context.Context, url string) (db *sql.DB, drop func() error, err error) {
+	config, err := pgx.ParseConfig(url)
+	if err != nil { // whose message may have the password
+		return nil, nil, firn.Errorf(firn.ErrInvalid, "--postgres is not a valid URL like postgres://user@127.0.0.1:5432/database")
+	}
+	schema := "firn_bench_" + strings.ReplaceAll(firn.NewID().String(), "-", "")
+	config.RuntimeParams["search_path"] = schema
+	db = stdlib.OpenDB(*config)
+	db.SetMaxIdleConns(8) // a projection and a reader use more than the default of two
+	if _, err := db.ExecContext(ctx, "CREATE SCHEMA "+schema); err != nil {
+		return nil, nil, errors.Join(fmt.Errorf("--postgres: %w", err), db.Close())
+	}
+	return db, func() error {
+		_, err := db.ExecContext(context.WithoutCancel(ctx), "DROP SCHEMA "+schema+" CASCADE")
+		return errors.Join(err, db.Close())
+	}, nil
 }

@@ -1,11 +1,8 @@
 package bench
 
-import (
-	"fmt"
-	"strings"
-)
+import "fmt"
 
-// ViewResult is one figure of [RunViews]: a rate, a size, or latencies. Its JSON is one line of
+// ViewResult is one figure of [ViewOptions.Run]: a rate, a size, or latencies. Its JSON is one line of
 // `firn bench views -o json`.
 type ViewResult struct {
 	Workload string `json:"workload"`
@@ -25,47 +22,36 @@ type ViewResult struct {
 	Ratio  float64 `json:"ratio,omitempty"` // to the result before it, or written ÷ the bytes of the events
 }
 
-func latencyResult(workload string, s system, m *measured) ViewResult {
-	return ViewResult{Workload: workload, System: s.name(), Calls: m.events, P50us: quantile(m.latencies, 50), P99us: quantile(m.latencies, 99)}
+func latencyResult(workload, system string, runs Series) ViewResult {
+	all := runs.Sum()
+	return ViewResult{Workload: workload, System: system, Calls: all.Units, P50us: all.Percentile(50), P99us: all.Percentile(99)}
 }
 
-// ViewHeadings returns the line of a table that precedes those of [ViewResult.Row].
-func ViewHeadings() string {
-	return viewRow("workload", "system", "events/s", "per CPU s", "calls", "p50", "p99", "elections")
+// buildResult is for runs whose units are events.
+func buildResult(workload, system string, runs Series) ViewResult {
+	perCPU := runs.Median(func(m Measured) float64 { return ratio(float64(m.Units), m.CPU().Seconds()) })
+	return ViewResult{Workload: workload, System: system, EventsPerS: Round(runs.Median(Measured.Rate), 1), EventsPerCPUS: Round(perCPU, 1)}
 }
 
-// Headings returns those of the result's table: [ViewHeadings], except for one with Events.
-func (r ViewResult) Headings() string {
-	if r.Events == 0 {
-		return ViewHeadings()
-	}
-	return interleavedRow(Grouped(float64(r.Events))+" events", "events/s", "per CPU s", "calls", "p50", "p99", "MB", "ratio")
-}
+func ratioOf(a, b float64) float64 { return Round(ratio(a, b), 100) }
 
-// Row returns the result as a line of a table.
-func (r ViewResult) Row() string {
-	cell := func(v float64, format func(float64) string) string {
-		if v == 0 {
-			return ""
-		}
-		return format(v)
-	}
+// Rows returns the result's line of the table. The results with Events have their own headings.
+func (r ViewResult) Rows() []Row {
+	row := Row{}.Add("workload", -13, r.Workload).Add("system", -8, r.System)
 	if r.Events > 0 {
-		return interleavedRow(r.Workload, cell(r.EventsPerS, Grouped), cell(r.EventsPerCPUS, Grouped), cell(float64(r.Calls), Grouped),
-			cell(r.P50us, micros), cell(r.P99us, micros), cell(float64(r.Bytes)/1e6, digits3), cell(r.Ratio, digits3))
+		row = Row{}.Add(Grouped(float64(r.Events))+" events", -22, r.Workload)
+	}
+	row = row.Add("events/s", 9, ifKnown(r.EventsPerS, Grouped)).
+		Add("per CPU s", 9, ifKnown(r.EventsPerCPUS, Grouped)).
+		Add("calls", 8, ifKnown(float64(r.Calls), Grouped)).
+		Add("p50", 9, ifKnown(r.P50us, micros)).
+		Add("p99", 9, ifKnown(r.P99us, micros))
+	if r.Events > 0 {
+		return []Row{row.Add("MB", 9, ifKnown(float64(r.Bytes)/1e6, digits3)).Add("ratio", 6, ifKnown(r.Ratio, digits3))}
 	}
 	elections := ""
 	if r.Elections != nil {
 		elections = fmt.Sprint(*r.Elections)
 	}
-	return viewRow(r.Workload, r.System, cell(r.EventsPerS, Grouped), cell(r.EventsPerCPUS, Grouped),
-		cell(float64(r.Calls), Grouped), cell(r.P50us, micros), cell(r.P99us, micros), elections)
-}
-
-func viewRow(cells ...any) string {
-	return strings.TrimRight(fmt.Sprintf("%-13s %-8s %9s %9s %8s %9s %9s %9s", cells...), " ")
-}
-
-func interleavedRow(cells ...any) string {
-	return strings.TrimRight(fmt.Sprintf("%-22s %9s %9s %8s %9s %9s %9s %6s", cells...), " ")
+	return []Row{row.Add("elections", 9, elections)}
 }

@@ -3,28 +3,31 @@ package bench
 import (
 	"context"
 	"math/rand/v2"
-	"time"
+
+	"github.com/firndb/firn"
 )
 
 // search compares a view that has a search index with one that has none.
 func (b *viewBench) search(ctx context.Context) error {
 	all := invoices(b.o.Rows)
-	if err := all.fill(ctx, b.Store); err != nil {
+	if err := all.fill(ctx, b.store); err != nil {
 		return err
 	}
-	tables := []*table{{b.systems[0], "indexed"}, {b.systems[0], "scanned"}}
-	for i, search := range []string{"search: customer", ""} {
-		began := time.Now()
-		built, _, err := firnViews{b.Store}.define(ctx, tables[i].name, []byte("view: "+tables[i].name+"\ncategory: invoice\n"+invoiceView+search), 0)
+	var searches []Contender
+	for _, view := range []struct{ name, search string }{{"indexed", "search: customer"}, {"scanned", ""}} {
+		var built firn.View
+		m, err := Time(func() (_ int, err error) {
+			built, err = BuildView(ctx, b.store, view.name, "view: "+view.name+"\ncategory: invoice\n"+invoiceView+view.search, buildPoll)
+			return int(all), err
+		})
 		if err != nil {
 			return err
 		}
-		rate := round(ratioOf(float64(all), time.Since(began).Seconds()), 1)
-		if err := b.emit(ViewResult{Workload: "build-" + tables[i].name, System: "firn", Events: int(all), EventsPerS: rate, Bytes: built.Bytes}); err != nil {
+		if err := b.Table.Add(ViewResult{Workload: "build-" + view.name, System: firnName, Events: int(all), EventsPerS: Round(m.Rate(), 1), Bytes: built.Bytes}); err != nil {
 			return err
 		}
+		t := &table{system: b.systems[0], name: view.name}
+		searches = append(searches, asking("search-"+view.name, t, func() question { return all.search(rand.IntN(int(all))) }))
 	}
-	return b.compare(ctx, int(all), []string{"search-indexed", "search-scanned"}, func(ctx context.Context, i int) error {
-		return tables[i].ask(ctx, all.search(rand.IntN(int(all))))
-	})
+	return b.compareWorkloads(ctx, b.Plan, int(all), searches...)
 }

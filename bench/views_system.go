@@ -22,8 +22,8 @@ type model struct {
 type system interface {
 	name() string
 
-	// build returns once the table includes head. The table follows the store until it is dropped.
-	build(ctx context.Context, table string, m *model, head firn.Position) (drop func() error, err error)
+	// build returns once the table includes all events. The table follows the store until it is dropped.
+	build(ctx context.Context, table string, m *model) (drop func() error, err error)
 
 	// settle prepares a table that no longer changes for queries.
 	settle(ctx context.Context, table string) error
@@ -41,17 +41,20 @@ type question struct {
 	want  [][]any
 }
 
+func (q question) again() question { return q }
+
 // table is a model that a system has built.
 type table struct {
 	system system
 	name   string
+	drop   func() error
 }
 
 // ask fails unless the answer is the right one.
 func (t *table) ask(ctx context.Context, q question) error {
 	rows, err := t.system.query(ctx, t.name, q)
 	if err != nil {
-		return fmt.Errorf("%s: %w", t.system.name(), err)
+		return err
 	}
 	// As text, because the systems give numbers different types.
 	if got, want := fmt.Sprint(rows), fmt.Sprint(q.want); got != want {
@@ -63,41 +66,45 @@ func (t *table) ask(ctx context.Context, q question) error {
 // firnViews keeps read models as views.
 type firnViews struct{ store ViewStore }
 
-// buildPoll is how often a build is asked whether it is done.
-const buildPoll = 10 * time.Millisecond
+const (
+	firnName  = "firn"
+	buildPoll = 10 * time.Millisecond
+)
 
-func (firnViews) name() string { return "firn" }
+func (firnViews) name() string { return firnName }
 
-func (f firnViews) build(ctx context.Context, table string, m *model, head firn.Position) (func() error, error) {
-	source := fmt.Appendf(nil, "view: %s\ncategory: %s\n%s", table, m.category, m.view)
-	_, drop, err := f.define(ctx, table, source, head)
-	return drop, err
+func (f firnViews) build(ctx context.Context, table string, m *model) (func() error, error) {
+	_, err := BuildView(ctx, f.store, table, fmt.Sprintf("view: %s\ncategory: %s\n%s", table, m.category, m.view), buildPoll)
+	return func() error { return DropView(ctx, f.store, table) }, err
 }
 
-// define is build for a whole definition.
-func (f firnViews) define(ctx context.Context, table string, source []byte, head firn.Position) (_ firn.View, drop func() error, _ error) {
-	if _, err := f.store.Define(ctx, firn.ViewDefinition, table, source, firn.None); err != nil {
-		return firn.View{}, nil, err
+// BuildView defines a view, and asks at an interval whether it has caught up.
+func BuildView(ctx context.Context, db ViewStore, name, source string, poll time.Duration) (firn.View, error) {
+	defined, err := db.Define(ctx, firn.ViewDefinition, name, []byte(source), firn.None)
+	if err != nil {
+		return firn.View{}, err
 	}
-	drop = func() error {
-		_, err := f.store.Define(ctx, firn.ViewDefinition, table, nil, firn.Exists)
-		return err
-	}
-	for ; ; time.Sleep(buildPoll) {
-		views, err := f.store.Views(ctx, firn.Consistency{})
+	for ; ; time.Sleep(poll) {
+		views, err := db.Views(ctx, firn.Consistency{})
 		if err != nil {
-			return firn.View{}, nil, err
+			return firn.View{}, err
 		}
 		for _, v := range views {
 			switch {
-			case v.Name != table:
+			case v.Name != name:
 			case v.Trouble != "":
-				return firn.View{}, nil, firn.Errorf(firn.ErrUnavailable, "the view is not built: %s", v.Trouble)
-			case v.Version > 0 && v.Position >= head:
-				return v, drop, nil
+				return v, firn.Errorf(firn.ErrUnavailable, "the view is not built: %s", v.Trouble)
+			case v.Version > 0 && v.Position >= defined.Position:
+				return v, nil
 			}
 		}
 	}
+}
+
+// DropView deletes a view.
+func DropView(ctx context.Context, db ViewStore, name string) error {
+	_, err := db.Define(ctx, firn.ViewDefinition, name, nil, firn.Exists)
+	return err
 }
 
 func (firnViews) settle(context.Context, string) error { return nil }

@@ -2,7 +2,6 @@ package bench
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 
@@ -24,69 +23,59 @@ type askingTenant struct {
 }
 
 // tenants compares the queries of a tenant among many with those among a hundredth as many.
-func (b *viewBench) tenants(ctx context.Context) (err error) {
-	second, err := b.o.Start(ctx)
+func (b *viewBench) tenants(ctx context.Context) error {
+	second, err := b.startCluster(ctx)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, second.Stop()) }()
-	stores := []tenantStore{{invoices: invoices(max(1, b.o.Rows/100))}, {invoices: invoices(b.o.Rows)}}
-	for i, cluster := range []ViewCluster{b.ViewCluster, second} {
-		if err := stores[i].setUp(ctx, cluster); err != nil {
-			return err
-		}
+	few, many := &tenantStore{invoices: invoices(max(1, b.o.Rows/100))}, &tenantStore{invoices: invoices(b.o.Rows)}
+	if err := few.setUp(ctx, b.cluster); err != nil {
+		return err
+	}
+	if err := many.setUp(ctx, second); err != nil {
+		return err
 	}
 	for _, q := range tenantQuestions {
-		err := b.compare(ctx, b.o.Rows, []string{q.workload + "-few-tenants", q.workload + "-many-tenants"}, func(ctx context.Context, i int) error {
-			tenant := &stores[i].asking[rand.IntN(len(stores[i].asking))]
-			return tenant.ask(ctx, q.make(stores[i].invoices, tenant.own))
-		})
-		if err != nil {
+		if err := b.compareWorkloads(ctx, b.Plan, b.o.Rows, few.contender(q.workload+"-few-tenants", q.make), many.contender(q.workload+"-many-tenants", q.make)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (s *tenantStore) setUp(ctx context.Context, cluster ViewCluster) error {
-	if cluster.SignIn == nil {
-		return firn.Errorf(firn.ErrUnsupported, "the part tenants needs a cluster to which users can sign in")
-	}
-	if err := s.fill(ctx, cluster.Store); err != nil {
+func (s *tenantStore) contender(name string, next func(all invoices, own []int) question) Contender {
+	return Contender{name, func(ctx context.Context, t Turn) (Measured, error) {
+		return timeCalls(ctx, t.Duration, func(ctx context.Context) error {
+			tenant := &s.asking[rand.IntN(len(s.asking))]
+			return tenant.ask(ctx, next(s.invoices, tenant.own))
+		})
+	}}
+}
+
+func (s *tenantStore) setUp(ctx context.Context, cluster *Cluster) error {
+	if err := s.fill(ctx, cluster); err != nil {
 		return err
 	}
 	source := "view: invoices\ncategory: invoice\nrow_security: true\nsearch: customer\n" + invoiceView
-	if _, _, err := (firnViews{cluster.Store}).define(ctx, "invoices", []byte(source), 0); err != nil {
+	if _, err := BuildView(ctx, cluster.Client, "invoices", source, buildPoll); err != nil {
 		return err
 	}
-	token, err := createUser(ctx, cluster.Store, "admin", firn.UserChange{Role: firn.RoleAdmin})
-	if err != nil {
-		return err
-	}
-	admin, err := cluster.SignIn(ctx, token)
-	if err != nil {
+	if err := cluster.CreateAdmin(ctx, firn.NewToken()); err != nil {
 		return err
 	}
 	for tenant := range s.tenants() {
-		token, err := createUser(ctx, admin, fmt.Sprint("t", tenant), firn.UserChange{Role: firn.RoleRead, Streams: &[]string{s.prefix(tenant)}})
-		if err != nil {
+		token := firn.NewToken()
+		if err := cluster.CreateUser(ctx, fmt.Sprint("t", tenant), token, firn.UserChange{Role: firn.RoleRead, Streams: &[]string{s.prefix(tenant)}}); err != nil {
 			return err
 		}
 		if tenant%max(1, s.tenants()/tenantsAsking) != 0 {
 			continue
 		}
-		store, err := cluster.SignIn(ctx, token)
+		store, err := cluster.Dial(ctx, token)
 		if err != nil {
 			return err
 		}
-		s.asking = append(s.asking, askingTenant{table{firnViews{store}, "invoices"}, s.ofTenant(tenant)})
+		s.asking = append(s.asking, askingTenant{table{system: firnViews{store}, name: "invoices"}, s.ofTenant(tenant)})
 	}
 	return nil
-}
-
-func createUser(ctx context.Context, store ViewStore, name string, user firn.UserChange) (token string, err error) {
-	token = firn.NewToken()
-	user.Token = new(firn.TokenHash(token))
-	_, err = store.Define(ctx, firn.UserDefinition, name, user.Source(), firn.None)
-	return token, err
 }

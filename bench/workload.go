@@ -11,20 +11,21 @@ import (
 // workload is what the clients do, and the floor that it is held against.
 type workload struct {
 	name       string
-	clients    []int                                                 // how many it runs with; nil: as the options say
-	streams    *pool                                                 // the streams that it writes, or reads
-	prepare    func(ctx context.Context, doing func(string)) error   // nil: it needs nothing
-	drive      func(context.Context, stretch) measured               // one run, or the warm-up
-	floor      func(ctx context.Context, f *figure) (float64, error) // events/s, or µs where percentile is set; nil: there is none
-	percentile float64                                               // what counts is this percentile of the latencies; 0: events/s
-	arrivals   int                                                   // calls per second; 0: each client waits for its answer
-	once       func(context.Context, *figure) ([]run, error)         // in place of warm-up, runs and floors; nil: these
-	kinds      []string                                              // of its calls, where there are several
+	clients    []int                                                  // how many it runs with; nil: as the options say
+	streams    *pool                                                  // the streams that it writes, or reads
+	prepare    func(ctx context.Context, doing func(string)) error    // nil: it needs nothing
+	drive      func(context.Context, Load) Measured                   // one run, or the warm-up
+	floor      func(ctx context.Context, f *figure) (float64, error)  // events/s, or µs where percentile is set; nil: there is none
+	percentile float64                                                // what counts is this percentile of the latencies; 0: events/s
+	arrivals   int                                                    // calls per second; 0: each client waits for its answer
+	once       func(context.Context, *figure, Turn) (Measured, error) // in place of warm-up, drive and floors; nil: these
+	runs       int                                                    // of once
+	kinds      []string                                               // of its calls, where there are several
 }
 
 // calls drives clients each of which calls again and again.
-func calls(client func(client int) call) func(context.Context, stretch) measured {
-	return func(ctx context.Context, s stretch) measured { return drive(ctx, s, client) }
+func calls(client func(client int) call) func(context.Context, Load) Measured {
+	return func(ctx context.Context, s Load) Measured { return drive(ctx, s, client) }
 }
 
 // workloads returns what is measured under a name, which is known to be one.
@@ -59,11 +60,9 @@ func (b *bench) workloads(name string) []workload {
 	case Growth:
 		return b.growth()
 	default:
-		catchUp := b.reading("catch-up", read, ScanEvents, func(client int) call {
-			return follower{b.store(client), firn.Query{All: true}}.follow
-		})
+		catchUp := b.reading("catch-up", read, ScanEvents, b.followers(firn.Query{All: true}))
 		catchUp.clients = []int{1}
-		return []workload{catchUp, {name: name, streams: b.written, drive: b.deliver, floor: deliveryFloor, percentile: 50}}
+		return []workload{catchUp, {name: name, streams: b.written, drive: b.deliver, floor: withEcho(1, deliveryFloor), percentile: 50}}
 	}
 }
 
@@ -73,16 +72,15 @@ func (b *bench) writing(name string, events int) workload {
 }
 
 func (b *bench) writingTo(name string, p *pool, events int) workload {
-	client := func(to appendReader) call { return newWriter(to, p, b.data, events).append }
-	return b.overHTTP(b.arriving(workload{
+	return b.arriving(workload{
 		name:    name,
 		streams: p,
-		drive:   calls(func(i int) call { return client(b.store(i)) }),
+		drive:   calls(func(i int) call { return newWriter(b.store(i), p, b.data, events).append }),
 		floor: func(ctx context.Context, f *figure) (float64, error) {
-			records := logged(b.written.newName(), b.data, events)
+			records := b.logged(events)
 			return f.driveFloor(ctx, func(int) call { return b.file.client(records, events) })
 		},
-	}), client)
+	})
 }
 
 // arriving is a workload whose calls may arrive at a rate. Then it is latencies
@@ -107,8 +105,7 @@ func (b *bench) loading() (all []workload) {
 }
 
 func (b *bench) loadingFrom(name string, p *pool) workload {
-	client := func(from appendReader) call { return b.newLoader(from, p).load }
-	return b.overHTTP(b.reading(name, p, p.length, func(i int) call { return client(b.store(i)) }), client)
+	return b.reading(name, p, p.length, func(i int) call { return b.newLoader(b.store(i), p).load })
 }
 
 // reading is a workload of so many events a call, against the echo.
@@ -118,15 +115,9 @@ func (b *bench) reading(name string, p *pool, events int, client func(int) call)
 		streams: p,
 		prepare: b.filled(p),
 		drive:   calls(client),
-		floor: func(ctx context.Context, f *figure) (perS float64, err error) {
-			answer := logged(b.written.newName(), b.data, events)
-			echo, err := openEchoFloor(answer)
-			if err != nil {
-				return 0, err
-			}
-			defer func() { err = errors.Join(err, echo.close()) }()
-			return f.driveFloor(ctx, func(int) call { return echo.client(len(answer), events) })
-		},
+		floor: withEcho(events, func(ctx context.Context, f *figure, echo *echoFloor) (float64, error) {
+			return f.driveFloor(ctx, func(int) call { return echo.client(len(echo.answer), events) })
+		}),
 	}
 }
 
@@ -139,7 +130,7 @@ func (b *bench) filled(p *pool) func(context.Context, func(string)) error {
 // its floor is how many of the category's events that gives in the same time.
 func (b *bench) following(name string, p *pool, category string) workload {
 	share := 0.0 // of the category in everything
-	follow := func(client int) call { return follower{b.store(client), firn.Query{Category: category}}.follow }
+	follow := b.followers(firn.Query{Category: category})
 	return workload{
 		name:    name,
 		streams: p,
@@ -175,4 +166,17 @@ func (b *bench) share(ctx context.Context, once call) (float64, error) {
 	return float64(events) / float64(head), nil
 }
 
-func (b *bench) newScanner(client int) call { return scanner{b.store(client)}.scan }
+// withEcho is a floor that has an echo, whose longest answer is so many events.
+func withEcho(events int, floor func(context.Context, *figure, *echoFloor) (float64, error)) func(context.Context, *figure) (float64, error) {
+	return func(ctx context.Context, f *figure) (float64, error) {
+		echo, err := openEchoFloor(f.logged(events))
+		if err != nil {
+			return 0, err
+		}
+		value, err := floor(ctx, f, echo)
+		return value, errors.Join(err, echo.close())
+	}
+}
+
+// logged returns the records of so many events, which the floors move.
+func (b *bench) logged(events int) []byte { return logged(b.written.newName(), b.data, events) }

@@ -9,7 +9,7 @@ import (
 // writer is one client that appends: drafts after drafts to one stream, until
 // that is finished, then to a new one.
 type writer struct {
-	store  appendReader
+	store  firn.Store
 	pool   *pool
 	data   *Samples
 	drafts []firn.Draft // of one call; without ids, so that new ones are made each time
@@ -19,7 +19,7 @@ type writer struct {
 	last   firn.Position // of the stream's last event
 }
 
-func newWriter(store appendReader, p *pool, data *Samples, events int) *writer {
+func newWriter(store firn.Store, p *pool, data *Samples, events int) *writer {
 	return &writer{store: store, pool: p, data: data, drafts: make([]firn.Draft, events), stream: p.newName()}
 }
 
@@ -28,7 +28,7 @@ func newWriter(store appendReader, p *pool, data *Samples, events int) *writer {
 func (w *writer) append(ctx context.Context, lap func(events int) bool) error {
 	drafts := w.drafts[:min(len(w.drafts), w.pool.length-int(w.next))]
 	for i := range drafts {
-		drafts[i] = firn.Draft{Type: eventType, Data: w.data.Next()}
+		drafts[i] = firn.Draft{Type: EventType, Data: w.data.Next()}
 	}
 	done, err := w.store.Append(ctx, w.writes(drafts)...)
 	if err == nil {

@@ -1,4 +1,4 @@
-"""The examples of the manual run, and so does the benchmark."""
+"""The examples of the manual run."""
 
 import os
 import subprocess
@@ -19,7 +19,3 @@ def test_the_examples(command: list[str], request: pytest.FixtureRequest) -> Non
         ended = subprocess.run(command, env=env, capture_output=True, text=True, timeout=90)
         assert (ended.returncode, ended.stderr) == (0, "")
         assert connection.execute(f"SELECT customer, paid FROM {schema}.orders").fetchall() == [("Ada", True)]
-
-
-def test_the_benchmark() -> None:
-    subprocess.run([sys.executable, "compare.py", "--events=500", "--rounds=1"], check=True, timeout=200)

@@ -3,9 +3,6 @@
 //
 //	./run                                               install what is needed, and make the table
 //	./run --systems firn,jetstream --rows append-1      some of it
-//	./run --syncs                                       show that answers come after syncs
-//	./run --ledgers                                     constraints beside PostgreSQL's CHECK (ledger.go)
-//	./run --costs                                       the server's processor time for a lone call (costs.go)
 //
 // Every system is made into a firn.Store as its own documentation advises it to be
 // used for events (system.go; each file names the pages), and package bench
@@ -15,7 +12,7 @@
 // Every server runs in a process of its own on this machine, with its data in --dir, and the
 // systems take turns. A small store is started for its rows and removed afterwards; before that,
 // all of it is read and compared with what was acknowledged (check.go). A large store is filled
-// once and kept (large.go).
+// once and kept (run.go).
 //
 // It is a module of its own, so that users of Firn download none of this.
 package main

@@ -4,18 +4,19 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"iter"
+	"os"
+	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"sync/atomic"
-	"syscall"
+	"time"
 
-	mvcc "go.etcd.io/etcd/api/v3/mvccpb"
 	etcd "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/bench"
 )
 
 // etcd: a key for each event, stream/revision, made by a transaction if it is not
@@ -31,12 +32,7 @@ const (
 )
 
 func etcdSystem() *system {
-	return &system{
-		name: "etcd", column: "etcd", about: "16 connections to the leader", synced: true, nodes: []int{1, 3}, reads: true, follows: true, expected: true,
-		version: func(options) string { return strings.TrimPrefix(firstLine("etcd", "--version"), "etcd Version: ") },
-		missing: needs("etcd"),
-		start:   startEtcd,
-	}
+	return &system{name: "etcd", version: []string{"etcd", "--version"}, replicated: true, reads: true, follows: true, start: startEtcd}
 }
 
 type etcdLog struct {
@@ -44,37 +40,29 @@ type etcdLog struct {
 	next    atomic.Uint64
 }
 
-func startEtcd(ctx context.Context, at place) (running, error) {
-	addresses, err := freeAddresses(2 * at.nodes)
+func startEtcd(ctx context.Context, at place) (*server, error) {
+	addresses, err := bench.Addresses(2 * at.nodes)
 	if err != nil {
-		return running{}, err
+		return nil, err
 	}
 	clients, peers := addresses[:at.nodes], addresses[at.nodes:]
 	var members []string
 	for i, peer := range peers {
-		members = append(members, nodeName(i)+"=http://"+peer)
+		members = append(members, bench.NodeName(i)+"=http://"+peer)
 	}
-	nodes := make([][]string, at.nodes)
-	for i := range nodes {
-		nodes[i] = []string{"--name", nodeName(i), "--data-dir", filepath.Join(at.dir, nodeName(i)), "--log-level", "error",
+	for i := range at.nodes {
+		cmd := exec.Command("etcd", "--name", bench.NodeName(i), "--data-dir", filepath.Join(at.dir, bench.NodeName(i)), "--log-level", "error",
 			"--quota-backend-bytes", strconv.Itoa(etcdQuota), "--initial-cluster", strings.Join(members, ","),
-			"--listen-client-urls", "http://" + clients[i], "--advertise-client-urls", "http://" + clients[i],
-			"--listen-peer-urls", "http://" + peers[i], "--initial-advertise-peer-urls", "http://" + peers[i]}
-	}
-	stopNodes, err := startProcesses(syscall.SIGKILL, "etcd", nodes) // its store is not kept
-	if err != nil {
-		return running{}, err
+			"--listen-client-urls", "http://"+clients[i], "--advertise-client-urls", "http://"+clients[i],
+			"--listen-peer-urls", "http://"+peers[i], "--initial-advertise-peer-urls", "http://"+peers[i])
+		if _, err := at.Start(cmd, os.Kill); err != nil { // its store is not kept
+			return nil, err
+		}
 	}
 	l := &etcdLog{}
-	stop := func() (err error) {
-		for _, c := range l.clients {
-			err = errors.Join(err, c.Close())
-		}
-		return errors.Join(err, stopNodes())
-	}
 	var leader string
 	tries := 0
-	err = eventually(ctx, func(ctx context.Context) error {
+	err = bench.Eventually(ctx, func(ctx context.Context) error {
 		leader = clients[tries%len(clients)]
 		tries++
 		return etcdLeads(ctx, leader)
@@ -83,16 +71,14 @@ func startEtcd(ctx context.Context, at place) (running, error) {
 		var c *etcd.Client
 		if c, err = dialEtcd(leader); err == nil {
 			l.clients = append(l.clients, c)
+			at.Defer(c.Close)
 		}
 	}
-	if err != nil {
-		return running{}, errors.Join(err, stop())
-	}
-	return running{store: asStore(l), stop: stop}, nil
+	return &server{Store: asStore(l)}, err
 }
 
 func dialEtcd(address string) (*etcd.Client, error) {
-	return etcd.New(etcd.Config{Endpoints: []string{address}, DialTimeout: attemptTime, Logger: zap.NewNop()})
+	return etcd.New(etcd.Config{Endpoints: []string{address}, DialTimeout: time.Second, Logger: zap.NewNop()})
 }
 
 // etcdLeads returns nil if the member at the address is the leader.
@@ -141,20 +127,19 @@ func (l *etcdLog) append(ctx context.Context, stream string, next int64, events 
 	return err
 }
 
-func (l *etcdLog) load(ctx context.Context, stream string) iter.Seq2[firn.Event, error] {
+func (l *etcdLog) load(ctx context.Context, stream string, yield receiver) error {
 	answer, err := l.client().Get(ctx, etcdPrefix+stream+"/", etcd.WithPrefix())
 	if err != nil {
-		return failed(err)
+		return err
 	}
-	return func(yield func(firn.Event, error) bool) {
-		for i, kv := range answer.Kvs {
-			e, err := parseValue(kv.Value)
-			e.Revision, e.Position = firn.Revision(i), etcdPosition(kv.ModRevision, i)
-			if !yield(e, err) || err != nil {
-				return
-			}
+	for i, kv := range answer.Kvs {
+		e, err := parseValue(kv.Value)
+		e.Revision, e.Position = firn.Revision(i), etcdPosition(kv.ModRevision, i)
+		if err != nil || !yield(e) {
+			return err
 		}
 	}
+	return nil
 }
 
 // etcdPosition tells the events of one transaction apart, which share a revision
@@ -163,63 +148,45 @@ func etcdPosition(revision int64, inside int) firn.Position {
 	return firn.Position(uint64(revision)<<10 | uint64(inside&1023))
 }
 
-func (l *etcdLog) follow(ctx context.Context, fromEnd bool, caughtUp func() bool) iter.Seq2[firn.Event, error] {
-	return func(yield func(firn.Event, error) bool) {
-		ctx, cancel := context.WithCancel(ctx)
-		defer cancel()
-		c := l.client()
-		now, err := c.Get(ctx, etcdPrefix, etcd.WithPrefix(), etcd.WithLimit(1), etcd.WithKeysOnly())
-		if err != nil {
-			yield(firn.Event{}, err)
-			return
-		}
-		var last int64 // the revision of the newest event, since nothing else is written to this store; 0: there is none
-		if len(now.Kvs) > 0 {
-			last = now.Header.Revision
-		}
-		from := int64(1)
-		if fromEnd {
-			from = now.Header.Revision + 1
-		}
-		watch := c.Watch(ctx, etcdPrefix, etcd.WithPrefix(), etcd.WithRev(from), etcd.WithCreatedNotify())
-		behind := !fromEnd && last > 0
-		var revision int64
-		var inside int
-		for answer := range watch {
-			if err := answer.Err(); err != nil {
-				yield(firn.Event{}, err)
-				return
-			}
-			if answer.Created && !behind && !caughtUp() {
-				return
-			}
-			for _, change := range answer.Events {
-				if change.Type != mvcc.PUT {
-					continue
-				}
-				if change.Kv.ModRevision != revision {
-					if behind && revision == last {
-						behind = false
-						if !caughtUp() {
-							return
-						}
-					}
-					revision, inside = change.Kv.ModRevision, 0
-				}
-				e, err := parseValue(change.Kv.Value)
-				e.Position = etcdPosition(revision, inside)
-				inside++
-				if !yield(e, err) || err != nil {
-					return
-				}
-			}
-			if behind && revision == last { // an answer has a transaction whole, unless it asks for fragments
-				behind = false
-				if !caughtUp() {
-					return
-				}
-			}
-		}
-		yield(firn.Event{}, context.Cause(ctx))
+func (l *etcdLog) follow(ctx context.Context, fromEnd bool, caughtUp func() bool, yield receiver) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	c := l.client()
+	now, err := c.Get(ctx, etcdPrefix, etcd.WithPrefix(), etcd.WithLimit(1), etcd.WithKeysOnly())
+	if err != nil {
+		return err
 	}
+	last := now.Header.Revision // that of the newest event, since nothing else is written to this store
+	from, behind := int64(1), !fromEnd && len(now.Kvs) > 0
+	if fromEnd {
+		from = last + 1
+	}
+	var revision int64
+	var inside int
+	for answer := range c.Watch(ctx, etcdPrefix, etcd.WithPrefix(), etcd.WithRev(from), etcd.WithCreatedNotify()) {
+		if err := answer.Err(); err != nil {
+			return err
+		}
+		if answer.Created && !behind && !caughtUp() {
+			return nil
+		}
+		for _, change := range answer.Events {
+			if change.Kv.ModRevision != revision {
+				revision, inside = change.Kv.ModRevision, 0
+			}
+			e, err := parseValue(change.Kv.Value)
+			e.Position = etcdPosition(revision, inside)
+			inside++
+			if err != nil || !yield(e) {
+				return err
+			}
+		}
+		if behind && revision >= last { // an answer has a transaction whole, unless it asks for fragments
+			behind = false
+			if !caughtUp() {
+				return nil
+			}
+		}
+	}
+	return context.Cause(ctx)
 }

@@ -4,14 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"iter"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -19,6 +18,7 @@ import (
 	"github.com/synadia-io/orbit.go/jetstreamext"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/bench"
 )
 
 // NATS JetStream: one JetStream stream for everything, a subject for each stream
@@ -60,16 +60,12 @@ jetstream {
 
 func jetStreamSystem(synced bool) *system {
 	s := &system{
-		name: "jetstream", column: "JetStream", about: "sync_interval: always", synced: true, nodes: []int{1, 3}, reads: true, follows: true, expected: true,
-		version: func(options) string {
-			return strings.TrimPrefix(firstLine("nats-server", "--version"), "nats-server: v")
-		},
-		missing: needs("nats-server"),
+		name: "jetstream", version: []string{"nats-server", "--version"}, replicated: true, reads: true, follows: true,
 	}
 	if !synced {
-		s.name, s.column, s.about, s.synced = "jetstream-default", "JetStream, default", "sync_interval: 2m", false
+		s.name = "jetstream-default"
 	}
-	s.start = func(ctx context.Context, at place) (running, error) { return startJetStream(ctx, at, synced) }
+	s.start = func(ctx context.Context, at place) (*server, error) { return startJetStream(ctx, at, synced) }
 	return s
 }
 
@@ -85,41 +81,32 @@ type streamEnd struct {
 	sequence uint64 // of the last message
 }
 
-func startJetStream(ctx context.Context, at place, synced bool) (running, error) {
-	addresses, err := freeAddresses(2 * at.nodes)
+func startJetStream(ctx context.Context, at place, synced bool) (*server, error) {
+	addresses, err := bench.Addresses(2 * at.nodes)
 	if err != nil {
-		return running{}, err
+		return nil, err
 	}
 	clients, peers := addresses[:at.nodes], addresses[at.nodes:]
-	nodes := make([][]string, at.nodes)
-	for i := range nodes {
+	for i := range at.nodes {
 		interval := "2m"
 		if synced {
 			interval = "always"
 		}
-		config := fmt.Sprintf(jsConfig, nodeName(i), clients[i], filepath.Join(at.dir, nodeName(i)), interval, jsBatches)
+		config := fmt.Sprintf(jsConfig, bench.NodeName(i), clients[i], filepath.Join(at.dir, bench.NodeName(i)), interval, jsBatches)
 		if at.nodes > 1 {
 			config += fmt.Sprintf(jsClusterConfig, peers[i], strings.Join(peers, `", "nats://`))
 		}
-		file := filepath.Join(at.dir, nodeName(i)+".conf")
+		file := filepath.Join(at.dir, bench.NodeName(i)+".conf")
 		if err := os.WriteFile(file, []byte(config), 0o644); err != nil {
-			return running{}, err
+			return nil, err
 		}
-		nodes[i] = []string{"--config", file}
-	}
-	stopNodes, err := startProcesses(syscall.SIGKILL, "nats-server", nodes) // its store is not kept
-	if err != nil {
-		return running{}, err
+		if _, err := at.Start(exec.Command("nats-server", "--config", file), os.Kill); err != nil { // its store is not kept
+			return nil, err
+		}
 	}
 	l := &jetStreamLog{}
-	stop := func() error {
-		for _, js := range l.connections {
-			js.Conn().Close()
-		}
-		return stopNodes()
-	}
 	var leader string
-	err = eventually(ctx, func(ctx context.Context) (err error) {
+	err = bench.Eventually(ctx, func(ctx context.Context) (err error) {
 		leader, err = createJetStream(ctx, clients)
 		return err
 	})
@@ -127,12 +114,10 @@ func startJetStream(ctx context.Context, at place, synced bool) (running, error)
 		var js jetstream.JetStream
 		if js, err = dialJetStream(leader); err == nil {
 			l.connections = append(l.connections, js)
+			at.Defer(func() error { js.Conn().Close(); return nil })
 		}
 	}
-	if err != nil {
-		return running{}, errors.Join(err, stop())
-	}
-	return running{store: asStore(l), stop: stop}, nil
+	return &server{Store: asStore(l)}, err
 }
 
 func dialJetStream(address string) (jetstream.JetStream, error) {
@@ -159,7 +144,7 @@ func createJetStream(ctx context.Context, addresses []string) (leader string, er
 	}
 	cluster := stream.CachedInfo().Cluster
 	for i, address := range addresses {
-		if len(addresses) == 1 || cluster != nil && cluster.Leader == nodeName(i) {
+		if len(addresses) == 1 || cluster != nil && cluster.Leader == bench.NodeName(i) {
 			return address, nil
 		}
 	}
@@ -211,73 +196,62 @@ func (l *jetStreamLog) append(ctx context.Context, stream string, next int64, ev
 	return nil
 }
 
-func (l *jetStreamLog) load(ctx context.Context, stream string) iter.Seq2[firn.Event, error] {
+func (l *jetStreamLog) load(ctx context.Context, stream string, yield receiver) error {
 	config := jetstream.OrderedConsumerConfig{FilterSubjects: []string{jsSubjects + stream}}
-	return func(yield func(firn.Event, error) bool) {
-		var revision firn.Revision // which JetStream does not keep: a subject's messages are numbered by the stream
-		for e, err := range l.consume(ctx, config, jsLoadPull, func() bool { return false }) {
-			e.Revision = revision
-			revision++
-			if !yield(e, err) {
-				return
-			}
-		}
-	}
+	var revision firn.Revision // which JetStream does not keep: a subject's messages are numbered by the stream
+	return l.consume(ctx, config, jsLoadPull, func() bool { return false }, func(e firn.Event) bool {
+		e.Revision = revision
+		revision++
+		return yield(e)
+	})
 }
 
-func (l *jetStreamLog) follow(ctx context.Context, fromEnd bool, caughtUp func() bool) iter.Seq2[firn.Event, error] {
+func (l *jetStreamLog) follow(ctx context.Context, fromEnd bool, caughtUp func() bool, yield receiver) error {
 	config := jetstream.OrderedConsumerConfig{}
 	if fromEnd {
 		config.DeliverPolicy = jetstream.DeliverNewPolicy
 	}
-	return l.consume(ctx, config, jsPull, caughtUp)
+	return l.consume(ctx, config, jsPull, caughtUp, yield)
 }
 
 // consume makes a consumer, yields what it is sent, and removes it. What it had
 // not sent when it was made is what there is to catch up with.
-func (l *jetStreamLog) consume(ctx context.Context, config jetstream.OrderedConsumerConfig, pull int, caughtUp func() bool) iter.Seq2[firn.Event, error] {
-	return func(yield func(firn.Event, error) bool) {
-		fail := func(err error) { yield(firn.Event{}, errors.Join(ctx.Err(), err)) }
-		js := l.connection()
-		consumer, err := js.OrderedConsumer(ctx, jsStream, config)
+func (l *jetStreamLog) consume(ctx context.Context, config jetstream.OrderedConsumerConfig, pull int, caughtUp func() bool, yield receiver) error {
+	js := l.connection()
+	consumer, err := js.OrderedConsumer(ctx, jsStream, config)
+	if err != nil {
+		return err
+	}
+	info := consumer.CachedInfo()
+	defer func() {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
+		defer cancel()
+		_ = js.DeleteConsumer(ctx, jsStream, info.Name) // the server removes it too, once nobody has asked it for a while
+	}()
+	if info.NumPending == 0 && !caughtUp() {
+		return nil
+	}
+	messages, err := consumer.Messages(jetstream.PullMaxMessages(pull))
+	if err != nil {
+		return err
+	}
+	defer messages.Stop()
+	defer context.AfterFunc(ctx, messages.Stop)()
+	for n := uint64(1); ; n++ {
+		m, err := messages.Next()
 		if err != nil {
-			fail(err)
-			return
+			return errors.Join(ctx.Err(), err)
 		}
-		info := consumer.CachedInfo()
-		defer func() {
-			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), startTimeout)
-			defer cancel()
-			_ = js.DeleteConsumer(ctx, jsStream, info.Name) // the server removes it too, once nobody has asked it for a while
-		}()
-		if info.NumPending == 0 && !caughtUp() {
-			return
-		}
-		messages, err := consumer.Messages(jetstream.PullMaxMessages(pull))
+		meta, err := m.Metadata()
 		if err != nil {
-			fail(err)
-			return
+			return err
 		}
-		defer messages.Stop()
-		defer context.AfterFunc(ctx, messages.Stop)()
-		for n := uint64(1); ; n++ {
-			m, err := messages.Next()
-			if err != nil {
-				fail(err)
-				return
-			}
-			meta, err := m.Metadata()
-			if err != nil {
-				fail(err)
-				return
-			}
-			e, err := jsEvent(m.Subject(), meta.Sequence.Stream, meta.Timestamp, m.Headers(), m.Data())
-			if !yield(e, err) || err != nil {
-				return
-			}
-			if n == info.NumPending && !caughtUp() {
-				return
-			}
+		e, err := jsEvent(m.Subject(), meta.Sequence.Stream, meta.Timestamp, m.Headers(), m.Data())
+		if err != nil || !yield(e) {
+			return err
+		}
+		if n == info.NumPending && !caughtUp() {
+			return nil
 		}
 	}
 }

@@ -3,10 +3,8 @@ package main
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"iter"
 	"strconv"
 	"time"
 
@@ -14,6 +12,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/bench"
 	"github.com/firndb/firn/internal/connect/kurrentdb"
 	"github.com/firndb/firn/internal/connect/kurrentdb/pb"
 )
@@ -21,30 +20,28 @@ import (
 // kurrentDoorSystem is Firn through its door for KurrentDB's clients. Those for .NET and
 // Node.js append over one BatchAppend call, the others make a call of Append each time.
 // The official Go client has no BatchAppend, so both use gRPC's generated client.
-func kurrentDoorSystem(batched bool) *system {
-	s := firnSystem()
-	s.name, s.about = "firn-kurrentdb", "KurrentDB's protocol, one connection, BatchAppend"
+func kurrentDoorSystem(program string, batched bool) *system {
+	s := firnSystem(program)
+	s.name, s.byName = "firn-kurrentdb", true
+	s.replicated, s.follows, s.large, s.tags = false, false, false, false
 	if !batched {
-		s.name, s.about = "firn-kurrentdb-calls", "KurrentDB's protocol, one connection, a call for each append"
+		s.name += "-calls"
 	}
-	s.column, s.byName, s.large, s.tags = s.name, true, false, false
-	s.start = func(ctx context.Context, at place) (running, error) {
-		nodes, leader, err := startFirn(ctx, at, true)
+	s.start = func(ctx context.Context, at place) (*server, error) {
+		node, err := at.StartFirn(ctx, bench.ClusterOptions{KurrentDB: true})
 		if err != nil {
-			return running{}, err
+			return nil, err
 		}
-		c, err := grpc.NewClient(leader, grpc.WithTransportCredentials(insecure.NewCredentials()))
+		c, err := grpc.NewClient(node.KurrentDB[0], grpc.WithTransportCredentials(insecure.NewCredentials()))
 		if err != nil {
-			return running{}, errors.Join(err, nodes.stop())
+			return nil, err
 		}
-		closeAll := func() error { return errors.Join(c.Close(), nodes.stop()) }
+		at.Defer(c.Close)
 		door := &kurrentDoor{streams: pb.NewStreamsClient(c)}
 		if batched {
-			if door.batches, err = startBatchAppend(ctx, door.streams); err != nil {
-				return running{}, errors.Join(err, closeAll())
-			}
+			door.batches, err = startBatchAppend(ctx, door.streams)
 		}
-		return running{store: asStore(door), stop: closeAll}, nil
+		return &server{Store: asStore(door)}, err
 	}
 	return s
 }
@@ -71,9 +68,6 @@ func (d *kurrentDoor) append(ctx context.Context, stream string, next int64, eve
 			Id: kurrentdb.UUID(e.ID), Data: e.Data,
 			Metadata: map[string]string{kurrentdb.KeyType: e.Type, kurrentdb.KeyContentType: firn.JSON},
 		}
-		if !e.Occurred.IsZero() { // by which a delivery is timed
-			messages[i].CustomMetadata, _ = e.Occurred.MarshalJSON()
-		}
 	}
 	if d.batches != nil {
 		return d.batches.append(options, messages)
@@ -93,37 +87,38 @@ func (d *kurrentDoor) append(ctx context.Context, stream string, next int64, eve
 	return cmp.Or(ended, err)
 }
 
-func (d *kurrentDoor) load(ctx context.Context, stream string) iter.Seq2[firn.Event, error] {
+func (d *kurrentDoor) load(ctx context.Context, stream string, yield receiver) error {
 	from := &pb.StreamOptions{StreamIdentifier: &pb.StreamIdentifier{StreamName: []byte(stream)}, Start: &pb.Empty{}}
-	return d.read(ctx, &pb.ReadReq_Options{Stream: from, Count: new(uint64(kurrentdb.End))}, nil)
+	return d.read(ctx, &pb.ReadReq_Options{Stream: from, Count: new(uint64(kurrentdb.End))}, nil, yield)
 }
 
-func (d *kurrentDoor) follow(ctx context.Context, fromEnd bool, caughtUp func() bool) iter.Seq2[firn.Event, error] {
-	from := &pb.ReadReq_AllOptions{Start: &pb.Empty{}}
+func (d *kurrentDoor) follow(ctx context.Context, fromEnd bool, caughtUp func() bool, yield receiver) error {
 	if fromEnd {
-		from = &pb.ReadReq_AllOptions{End: &pb.Empty{}}
+		return errNotOffered
 	}
-	return d.read(ctx, &pb.ReadReq_Options{All: from, Subscription: &pb.Empty{}}, caughtUp)
+	from := &pb.ReadReq_AllOptions{Start: &pb.Empty{}}
+	return d.read(ctx, &pb.ReadReq_Options{All: from, Subscription: &pb.Empty{}}, caughtUp, yield)
 }
 
-func (d *kurrentDoor) read(ctx context.Context, o *pb.ReadReq_Options, caughtUp func() bool) iter.Seq2[firn.Event, error] {
-	return func(yield func(firn.Event, error) bool) {
-		calling, cancel := context.WithCancel(ctx)
-		defer cancel()
-		o.NoFilter, o.UuidOption = &pb.Empty{}, &pb.UUIDOption{Structured: &pb.Empty{}}
-		call, err := d.streams.Read(calling, &pb.ReadReq{Options: o})
-		for goOn := true; goOn && err == nil; {
-			var m *pb.ReadResp
-			if m, err = call.Recv(); m.GetEvent() != nil {
-				goOn = yield(kurrentEvent(m.Event.Event))
-			} else if m.GetCaughtUp() != nil && caughtUp != nil {
-				goOn, caughtUp = caughtUp(), nil
+func (d *kurrentDoor) read(ctx context.Context, o *pb.ReadReq_Options, caughtUp func() bool, yield receiver) error {
+	calling, cancel := context.WithCancel(ctx)
+	defer cancel()
+	o.NoFilter, o.UuidOption = &pb.Empty{}, &pb.UUIDOption{Structured: &pb.Empty{}}
+	call, err := d.streams.Read(calling, &pb.ReadReq{Options: o})
+	for err == nil {
+		var m *pb.ReadResp
+		if m, err = call.Recv(); m.GetEvent() != nil {
+			if e, err := kurrentEvent(m.Event.Event); err != nil || !yield(e) {
+				return err
 			}
-		}
-		if err != nil && err != io.EOF {
-			yield(firn.Event{}, cmp.Or(ctx.Err(), err))
+		} else if m.GetCaughtUp() != nil && caughtUp != nil && !caughtUp() {
+			return nil
 		}
 	}
+	if err == io.EOF {
+		return nil
+	}
+	return cmp.Or(ctx.Err(), err)
 }
 
 func kurrentEvent(m *pb.RecordedEvent) (e firn.Event, err error) {
@@ -136,8 +131,6 @@ func kurrentEvent(m *pb.RecordedEvent) (e firn.Event, err error) {
 		Position: firn.Position(m.CommitPosition), Type: m.Metadata[kurrentdb.KeyType], Data: m.Data,
 		Time: time.Unix(0, ticks*int64(kurrentdb.Tick)),
 	}
-	if e.ID, err = kurrentdb.ParseID(m.Id); err == nil && len(m.CustomMetadata) > 0 {
-		err = e.Occurred.UnmarshalJSON(m.CustomMetadata)
-	}
+	e.ID, err = kurrentdb.ParseID(m.Id)
 	return e, err
 }

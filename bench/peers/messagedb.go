@@ -3,13 +3,12 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"hash/crc32"
-	"iter"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,6 +16,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/bench"
 )
 
 // Message DB on PostgreSQL, through its own functions (docs.eventide-project.org,
@@ -34,34 +34,13 @@ const (
 )
 
 func messageDBSystem(categories int) *system {
-	s := &system{
-		name: "messagedb", column: "Message DB", about: "one category", synced: true, nodes: []int{1}, reads: true, follows: true, expected: true,
-		version: messageDBVersion, missing: messageDBMissing,
-	}
+	s := &system{name: "messagedb", version: []string{bench.PostgresProgram("postgres"), "--version"}, reads: true, follows: true}
 	if categories > 1 {
-		s.name, s.about = "messagedb-categories", fmt.Sprintf("%d categories", categories)
+		s.name = "messagedb-categories"
 		s.reads, s.follows, s.large = false, false, true
 	}
-	s.start = func(ctx context.Context, at place) (running, error) { return startMessageDB(ctx, at, categories) }
+	s.start = func(ctx context.Context, at place) (*server, error) { return startMessageDB(ctx, at, categories) }
 	return s
-}
-
-func messageDBMissing(o options) error {
-	if postgresBin() == "" {
-		return errInstall("PostgreSQL")
-	}
-	if _, err := os.Stat(filepath.Join(o.messageDB, "database", "install.sh")); err != nil {
-		return errInstall("the npm package @eventide/message-db")
-	}
-	return nil
-}
-
-func messageDBVersion(o options) string {
-	var p struct{ Version string }
-	if b, err := os.ReadFile(filepath.Join(o.messageDB, "package.json")); err == nil {
-		_ = json.Unmarshal(b, &p) // then it is empty, and said so
-	}
-	return p.Version + " on " + postgresVersion()
 }
 
 type messageDBLog struct {
@@ -69,31 +48,28 @@ type messageDBLog struct {
 	categories int
 }
 
-func startMessageDB(ctx context.Context, at place, categories int) (running, error) {
-	server, err := startPostgres(at)
-	if err != nil {
-		return running{}, err
+func startMessageDB(ctx context.Context, at place, categories int) (*server, error) {
+	settings := bench.PostgresSettings
+	if at.filling {
+		settings = slices.Concat(settings, postgresFilling)
 	}
-	if server.fresh {
+	postgres, err := at.StartPostgres(ctx, at.dir, "C.UTF-8", settings...)
+	if err != nil {
+		return nil, err
+	}
+	if postgres.Fresh {
 		install := exec.Command("bash", filepath.Join(at.messageDB, "database", "install.sh"))
-		install.Env = append(os.Environ(), "PGHOST=127.0.0.1", "PGPORT="+port(server.address), "PGUSER="+postgresUser)
-		if _, err := output(install); err != nil {
-			return running{}, errors.Join(err, server.stop())
+		install.Env = append(os.Environ(), "PGHOST=127.0.0.1", "PGPORT="+postgres.Port, "PGUSER=postgres")
+		if _, err := bench.Output(install); err != nil {
+			return nil, err
 		}
 	}
-	pool, err := server.connect(ctx, "message_store", "message_store", min(max(at.clients, 4), mdbPool))
-	if err != nil {
-		return running{}, errors.Join(err, server.stop())
-	}
+	pool, err := postgres.Connect(ctx, "message_store", "message_store", min(max(at.clients, 4), mdbPool))
 	l := &messageDBLog{pool: pool, categories: categories}
-	stop := func() error {
-		pool.Close()
-		return server.stop()
-	}
 	if at.filling {
-		return running{bulk: l.bulk, stop: stop}, nil
+		return &server{bulk: l.bulk}, err
 	}
-	return running{store: asStore(l), stop: stop}, nil
+	return &server{Store: asStore(l)}, err
 }
 
 const (
@@ -149,67 +125,53 @@ func (l *messageDBLog) append(ctx context.Context, stream string, next int64, ev
 	})
 }
 
-func (l *messageDBLog) load(ctx context.Context, stream string) iter.Seq2[firn.Event, error] {
-	return func(yield func(firn.Event, error) bool) {
-		l.read(ctx, yield, mdbStream, l.name(stream))
+func (l *messageDBLog) load(ctx context.Context, stream string, yield receiver) error {
+	return l.read(ctx, yield, mdbStream, l.name(stream))
+}
+
+func (l *messageDBLog) follow(ctx context.Context, fromEnd bool, caughtUp func() bool, yield receiver) error {
+	var last int64
+	if fromEnd {
+		if err := l.pool.QueryRow(ctx, mdbEnd).Scan(&last); err != nil {
+			return err
+		}
+	}
+	for told := false; ; {
+		n, goOn := 0, true
+		err := l.read(ctx, func(e firn.Event) bool {
+			n, last, goOn = n+1, int64(e.Position), yield(e)
+			return goOn
+		}, mdbAll, last+1, mdbPage)
+		switch {
+		case err != nil || !goOn:
+			return err
+		case n == mdbPage:
+			continue
+		case !told && !caughtUp():
+			return nil
+		case n == 0:
+			time.Sleep(mdbPoll) // the next read notices the end of the context
+		}
+		told = true
 	}
 }
 
-func (l *messageDBLog) follow(ctx context.Context, fromEnd bool, caughtUp func() bool) iter.Seq2[firn.Event, error] {
-	return func(yield func(firn.Event, error) bool) {
-		next := int64(1)
-		if fromEnd {
-			if err := l.pool.QueryRow(ctx, mdbEnd).Scan(&next); err != nil {
-				yield(firn.Event{}, err)
-				return
-			}
-			next++
-		}
-		told := false
-		for {
-			n, last, goOn := l.read(ctx, yield, mdbAll, next, mdbPage)
-			if !goOn {
-				return
-			}
-			next = max(next, last+1)
-			if n == mdbPage {
-				continue
-			}
-			if !told && !caughtUp() {
-				return
-			}
-			told = true
-			if n > 0 {
-				continue
-			}
-			select {
-			case <-ctx.Done():
-				yield(firn.Event{}, ctx.Err())
-				return
-			case <-time.After(mdbPoll):
-			}
-		}
-	}
-}
-
-// read yields what a query selects. It returns how many messages that were, and
-// the global position of the last one.
-func (l *messageDBLog) read(ctx context.Context, yield func(firn.Event, error) bool, query string, args ...any) (n int, last int64, goOn bool) {
+// read yields what a query selects.
+func (l *messageDBLog) read(ctx context.Context, yield receiver, query string, args ...any) error {
 	rows, err := l.pool.Query(ctx, query, args...)
 	if err != nil {
-		yield(firn.Event{}, err)
-		return 0, 0, false
+		return err
 	}
 	defer rows.Close()
 	var id, kind, data, stream string
 	var metadata *string
-	var revision int64
+	var revision, position int64
 	var at time.Time
-	into := []any{&id, &kind, &revision, &last, &data, &metadata, &at, &stream}[:len(rows.FieldDescriptions())]
+	into := []any{&id, &kind, &revision, &position, &data, &metadata, &at, &stream}[:len(rows.FieldDescriptions())]
 	for rows.Next() {
 		e, err := firn.Event{}, rows.Scan(into...)
 		if err == nil {
-			e = firn.Event{Stream: strings.TrimPrefix(stream, "all-"), Revision: firn.Revision(revision), Position: firn.Position(last), Time: at, Type: kind}
+			e = firn.Event{Stream: strings.TrimPrefix(stream, "all-"), Revision: firn.Revision(revision), Position: firn.Position(position), Time: at, Type: kind}
 			e.ID, err = firn.ParseID(id)
 		}
 		if err == nil {
@@ -220,16 +182,11 @@ func (l *messageDBLog) read(ctx context.Context, yield func(firn.Event, error) b
 			err = json.Unmarshal([]byte(*metadata), &m)
 			e.Occurred = fromMicros(m.Occurred)
 		}
-		if !yield(e, err) || err != nil {
-			return n, last, false
+		if err != nil || !yield(e) {
+			return err
 		}
-		n++
 	}
-	if err := rows.Err(); err != nil {
-		yield(firn.Event{}, err)
-		return n, last, false
-	}
-	return n, last, true
+	return rows.Err()
 }
 
 func mdbData(text string) ([]byte, error) {

@@ -18,9 +18,9 @@ import (
 
 // The large store is filled as PostgreSQL's manual advises (Populating a Database): one COPY
 // without indexes and without the write-ahead log, then the indexes, then statistics.
-const (
-	postgresFilling = "-c wal_level=minimal -c max_wal_senders=0 -c maintenance_work_mem=1GB"
+var postgresFilling = []string{"wal_level=minimal", "max_wal_senders=0", "maintenance_work_mem=1GB"}
 
+const (
 	mdbIndexes = `select indexdef from pg_indexes where schemaname = 'message_store' and indexname <> 'messages_pkey'`
 	mdbPrepare = `truncate messages; drop index messages_id, messages_stream, messages_category`
 	mdbCopy    = `copy messages (id, stream_name, position, type, data) from stdin (freeze)`

@@ -4,15 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/bench"
 )
 
 const (
@@ -20,11 +21,14 @@ const (
 	testTimeout = 2 * time.Minute
 )
 
-// Every system that is installed, or needs no server, appends 100 events, gives them back as they were
-// written, refuses a wrong revision where it can, and delivers what is appended.
+// Every system that is installed appends 100 events, gives them back as they were
+// written, refuses a wrong revision, and delivers what is appended.
 func TestSystems(t *testing.T) {
-	for _, s := range onPath(t, systems()...) {
-		for _, nodes := range s.nodes {
+	for _, s := range onPath(systems(testFirn)...) {
+		for _, nodes := range []int{1, 3} {
+			if nodes > 1 && !s.replicated {
+				continue
+			}
 			t.Run(fmt.Sprint(s.name, "-", nodes), func(t *testing.T) { testSystem(t, s, nodes) })
 		}
 	}
@@ -36,31 +40,43 @@ var testFirn string
 func TestMain(m *testing.M) {
 	dir, err := os.MkdirTemp("", "firn-peers-")
 	if err != nil {
-		log.Fatal(err)
+		panic(err)
 	}
 	defer os.RemoveAll(dir)
 	testFirn = filepath.Join(dir, "firn")
 	if out, err := exec.Command("go", "build", "-C", "../..", "-o", testFirn, "./cmd/firn").CombinedOutput(); err != nil {
-		log.Panicf("%v: %s", err, out)
+		panic(fmt.Sprintf("%v: %s", err, out))
 	}
 	m.Run()
 }
 
-func testOptions(t *testing.T) options { return options{dir: t.TempDir(), firn: testFirn, size: 256} }
+// with starts a system on a store, in a directory that keeps only a large one.
+func with(ctx context.Context, dir string, s *system, kind storeKind, nodes int, do func(*server) error) error {
+	r := &bench.Runner{Dir: dir, Firn: testFirn}
+	return r.Scope(ctx, s.name, func(ctx context.Context, r *bench.Runner) error {
+		store, err := s.startOn(ctx, place{Runner: r, options: options{size: 256, events: 300, kept: dir}, nodes: nodes, clients: 2}, kind)
+		if err != nil {
+			return err
+		}
+		return do(store)
+	})
+}
 
-// onPath returns the systems whose servers are installed. Firn always is.
-func onPath(t *testing.T, all ...*system) []*system {
-	return slices.DeleteFunc(all, func(s *system) bool { return s.installed(testOptions(t)) != nil })
+// onPath returns the systems with a client in Go whose servers are on the PATH. Firn always is.
+func onPath(all ...*system) []*system {
+	return slices.DeleteFunc(all, func(s *system) bool {
+		_, err := exec.LookPath(s.version[0])
+		return err != nil || s.name == "umadb" || strings.HasPrefix(s.name, "messagedb") // which needs its npm package
+	})
 }
 
 // A large store has each stream in full, is filled once, and refuses a stale revision as a conflict.
 func TestLargeStore(t *testing.T) {
-	for _, s := range onPath(t, firnSystem(), redisSystem(true)) {
+	for _, s := range onPath(firnSystem(testFirn), redisSystem(true)) {
 		t.Run(s.name, func(t *testing.T) {
-			o := testOptions(t)
-			o.events = 300
+			dir := t.TempDir()
 			for _, want := range []error{nil, firn.ErrConflict} {
-				err := o.withLarge(t.Context(), s, 1, func(store *checked, _ string) error {
+				err := with(t.Context(), dir, s, largeStore, 1, func(store *server) error {
 					_, err := store.Append(t.Context(), firn.To(streamName(2), firn.At(99), draft(0)))
 					return err
 				})
@@ -72,33 +88,11 @@ func TestLargeStore(t *testing.T) {
 	}
 }
 
-func TestLayout(t *testing.T) {
-	for _, alive := range []int{1, 10} {
-		next, changes, last := map[int]firn.Revision{}, 0, -1
-		for stream, revision := range (layout{streams: 30, alive: alive}).order() {
-			if revision != next[stream] {
-				t.Fatalf("stream %d got revision %d, want %d", stream, revision, next[stream])
-			}
-			if next[stream]++; stream != last {
-				changes, last = changes+1, stream
-			}
-		}
-		for stream := range 30 {
-			if next[stream] != 100 {
-				t.Errorf("stream %d got %d events, want 100", stream, next[stream])
-			}
-		}
-		if alive == 1 && changes != 30 || alive > 1 && changes < 2000 {
-			t.Errorf("with %d streams alive, the stream changed %d times", alive, changes)
-		}
-	}
-}
-
 func testSystem(t *testing.T, s *system, nodes int) {
 	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
-	o := testOptions(t)
-	err := o.with(ctx, s, nodes, 2, func(store *checked, _ string) error {
+	dir := t.TempDir()
+	err := with(ctx, dir, s, emptyStore, nodes, func(store *server) error {
 		written, err := write(ctx, store)
 		if err != nil || !s.reads {
 			return err
@@ -107,15 +101,13 @@ func testSystem(t *testing.T, s *system, nodes int) {
 			return err
 		}
 		for _, stream := range []string{"test-1", "test-2"} {
-			err := eventually(ctx, func(context.Context) error { return load(ctx, store, stream, written[stream]) })
+			err := bench.Eventually(ctx, func(context.Context) error { return load(ctx, store, stream, written[stream]) })
 			if err != nil {
 				return err
 			}
 		}
-		if s.expected {
-			if _, err := store.Append(ctx, firn.To("test-1", firn.None, draft(0))); err == nil {
-				return fmt.Errorf("an append to no stream was taken by one of %d events", len(written["test-1"]))
-			}
+		if _, err := store.Append(ctx, firn.To("test-1", firn.None, draft(0))); err == nil {
+			return fmt.Errorf("an append to no stream was taken by one of %d events", len(written["test-1"]))
 		}
 		if !s.follows {
 			return nil
@@ -125,7 +117,7 @@ func testSystem(t *testing.T, s *system, nodes int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if left, err := os.ReadDir(o.dir); err != nil || len(left) > 0 {
+	if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
 		t.Errorf("left behind: %v (error: %v)", left, err)
 	}
 }
@@ -197,17 +189,4 @@ func deliver(ctx context.Context, store firn.Store) error {
 		}
 	}
 	return fmt.Errorf("the subscription ended: %w", ctx.Err())
-}
-
-func TestCosts(t *testing.T) {
-	o := testOptions(t)
-	o.runs, o.idle, o.duration = 1, 6, 20*time.Millisecond
-	names := []string{"append-tcp", "idle-tcp", "idle-http", "idle-kurrentdb", "append-http", "query-http"}
-	var table strings.Builder
-	if err := o.runCosts(t.Context(), &table, names); err != nil {
-		t.Fatal(err)
-	}
-	if text := table.String(); strings.Count(text, "\n") != len(names)+2 || strings.Contains(text, " 0 |") {
-		t.Errorf("the table lacks a row or a result:\n%s", text)
-	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"os/exec"
 	"strconv"
 	"strings"
 	"syscall"
@@ -13,6 +14,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/bench"
 )
 
 // Redis Streams: a Redis stream for each stream of events, and one for everything.
@@ -50,60 +52,42 @@ return n
 `)
 
 func redisSystem(synced bool) *system {
-	s := &system{
-		name: "redis", column: "Redis", large: synced, about: "appendfsync always", synced: true, nodes: []int{1}, reads: true, follows: true, expected: true,
-		version: func(options) string { return redisVersion() }, missing: needs("redis-server"),
-	}
+	s := &system{name: "redis", version: []string{"redis-server", "--version"}, reads: true, follows: true, large: synced}
 	if !synced {
-		s.name, s.column, s.about, s.synced = "redis-default", "Redis, default", "snapshots only", false
+		s.name = "redis-default"
 	}
-	s.start = func(ctx context.Context, at place) (running, error) { return startRedis(ctx, at, synced) }
+	s.start = func(ctx context.Context, at place) (*server, error) { return startRedis(ctx, at, synced) }
 	return s
-}
-
-// redisVersion takes the number out of "Redis server v=7.0.15 sha=…".
-func redisVersion() string {
-	for word := range strings.FieldsSeq(firstLine("redis-server", "--version")) {
-		if v, ok := strings.CutPrefix(word, "v="); ok {
-			return v
-		}
-	}
-	return "unknown"
 }
 
 type redisLog struct{ c *redis.Client }
 
-func startRedis(ctx context.Context, at place, synced bool) (_ running, err error) {
-	addresses, err := freeAddresses(1)
+func startRedis(ctx context.Context, at place, synced bool) (*server, error) {
+	addresses, err := bench.Addresses(1)
 	if err != nil {
-		return running{}, err
+		return nil, err
 	}
-	args := []string{"--bind", "127.0.0.1", "--port", port(addresses[0]), "--dir", at.dir, "--logfile", "log", "--daemonize", "no"}
+	host, port, _ := strings.Cut(addresses[0], ":")
+	args := []string{"--bind", host, "--port", port, "--dir", at.dir, "--logfile", "log", "--daemonize", "no"}
 	switch {
 	case at.filling:
 		args = append(args, "--save", "", "--rdbcompression", "no")
 	case synced:
 		args = append(args, "--appendonly", "yes", "--appendfsync", "always", "--save", "", "--auto-aof-rewrite-percentage", "0")
 	}
-	_, stopServer, err := startProcess(syscall.SIGTERM, "redis-server", args...)
-	if err != nil {
-		return running{}, err
+	if _, err := at.Start(exec.Command("redis-server", args...), syscall.SIGTERM); err != nil {
+		return nil, err
 	}
 	c := redis.NewClient(&redis.Options{Addr: addresses[0], PoolSize: max(at.clients, redisMinimum), ReadTimeout: time.Minute})
-	stop := func() error { return errors.Join(c.Close(), stopServer()) }
-	defer func() {
-		if err != nil {
-			err = errors.Join(err, stop())
-		}
-	}()
-	if err := eventually(ctx, func(ctx context.Context) error { return c.DBSize(ctx).Err() }); err != nil {
-		return running{}, err
+	at.Defer(c.Close)
+	if err := bench.Eventually(ctx, func(ctx context.Context) error { return c.DBSize(ctx).Err() }); err != nil {
+		return nil, err
 	}
 	l := &redisLog{c}
 	if at.filling {
-		return running{bulk: l.bulk, stop: stop}, nil
+		return &server{bulk: l.bulk}, nil
 	}
-	return running{store: asStore(l), stop: stop}, redisAppend.Load(ctx, c).Err()
+	return &server{Store: asStore(l)}, redisAppend.Load(ctx, c).Err()
 }
 
 func (l *redisLog) append(ctx context.Context, stream string, next int64, events []firn.Event) error {
@@ -138,7 +122,7 @@ func (l *redisLog) bulk(ctx context.Context, events iter.Seq[firn.Event]) error 
 	if _, err := pipe.Exec(ctx); err != nil {
 		return err
 	}
-	return eventually(ctx, func(ctx context.Context) error {
+	return bench.Eventually(ctx, func(ctx context.Context) error {
 		info, err := l.c.Info(ctx, "persistence").Result()
 		for _, want := range []string{"aof_rewrite_in_progress:0", "aof_rewrite_scheduled:0", "aof_last_bgrewrite_status:ok"} {
 			if err == nil && !strings.Contains(info, want) {
@@ -149,62 +133,55 @@ func (l *redisLog) bulk(ctx context.Context, events iter.Seq[firn.Event]) error 
 	})
 }
 
-func (l *redisLog) load(ctx context.Context, stream string) iter.Seq2[firn.Event, error] {
+func (l *redisLog) load(ctx context.Context, stream string, yield receiver) error {
 	entries, err := l.c.XRange(ctx, "s:"+stream, "-", "+").Result()
 	if err != nil {
-		return failed(err)
+		return err
 	}
-	return func(yield func(firn.Event, error) bool) {
-		for i := range entries {
-			e, err := redisEvent(&entries[i])
-			n, _, _ := strings.Cut(entries[i].ID, "-")
-			revision, numberErr := strconv.ParseUint(n, 10, 64)
-			err = errors.Join(err, numberErr)
-			e.Revision, e.Position = firn.Revision(revision-1), firn.Position(revision)
-			if !yield(e, err) || err != nil {
-				return
-			}
+	for i := range entries {
+		e, err := redisEvent(&entries[i])
+		n, _, _ := strings.Cut(entries[i].ID, "-")
+		revision, numberErr := strconv.ParseUint(n, 10, 64)
+		e.Revision, e.Position = firn.Revision(revision-1), firn.Position(revision)
+		if err := errors.Join(err, numberErr); err != nil || !yield(e) {
+			return err
 		}
 	}
+	return nil
 }
 
-func (l *redisLog) follow(ctx context.Context, fromEnd bool, caughtUp func() bool) iter.Seq2[firn.Event, error] {
-	return func(yield func(firn.Event, error) bool) {
-		fail := func(err error) { yield(firn.Event{}, err) }
-		last := "0-0"
-		end, err := l.c.XRevRangeN(ctx, redisAll, "+", "-", 1).Result()
+func (l *redisLog) follow(ctx context.Context, fromEnd bool, caughtUp func() bool, yield receiver) error {
+	last := "0-0"
+	end, err := l.c.XRevRangeN(ctx, redisAll, "+", "-", 1).Result()
+	if err != nil {
+		return err
+	}
+	if fromEnd && len(end) > 0 {
+		last = end[0].ID
+	}
+	if (fromEnd || len(end) == 0) && !caughtUp() {
+		return nil
+	}
+	for {
+		read, err := l.c.XRead(ctx, &redis.XReadArgs{Streams: []string{redisAll, last}, Count: redisPage, Block: redisBlock}).Result()
+		if errors.Is(err, redis.Nil) { // nothing came
+			continue
+		}
 		if err != nil {
-			fail(err)
-			return
+			return err
 		}
-		if fromEnd && len(end) > 0 {
-			last = end[0].ID
-		}
-		if (fromEnd || len(end) == 0) && !caughtUp() {
-			return
-		}
-		for {
-			read, err := l.c.XRead(ctx, &redis.XReadArgs{Streams: []string{redisAll, last}, Count: redisPage, Block: redisBlock}).Result()
-			if errors.Is(err, redis.Nil) { // nothing came
-				continue
+		for i := range read[0].Messages {
+			entry := &read[0].Messages[i]
+			e, err := redisEvent(entry)
+			if err == nil {
+				e.Position, err = redisPosition(entry.ID)
 			}
-			if err != nil {
-				fail(err)
-				return
+			if err != nil || !yield(e) {
+				return err
 			}
-			for i := range read[0].Messages {
-				entry := &read[0].Messages[i]
-				e, err := redisEvent(entry)
-				if err == nil {
-					e.Position, err = redisPosition(entry.ID)
-				}
-				if !yield(e, err) || err != nil {
-					return
-				}
-				last = entry.ID
-				if !fromEnd && last == end[0].ID && !caughtUp() {
-					return
-				}
+			last = entry.ID
+			if !fromEnd && last == end[0].ID && !caughtUp() {
+				return nil
 			}
 		}
 	}

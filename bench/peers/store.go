@@ -20,21 +20,12 @@ type adapted struct{ log }
 // asStore makes a firn.Store of a log.
 func asStore(l log) firn.Store { return adapted{l} }
 
-// Append makes an append of each write, one after the other.
+// Append takes one write, which is all that package bench sends to these systems.
 func (a adapted) Append(ctx context.Context, writes ...firn.Write) (firn.Appended, error) {
-	var appended firn.Appended
-	for i := range writes {
-		written, err := a.write(ctx, &writes[i])
-		if err != nil {
-			return firn.Appended{}, err
-		}
-		appended.Writes = append(appended.Writes, written)
+	if len(writes) != 1 {
+		return firn.Appended{}, errNotOffered
 	}
-	appended.Time = time.Now().UTC()
-	return appended, nil
-}
-
-func (a adapted) write(ctx context.Context, w *firn.Write) (firn.Written, error) {
+	w := &writes[0]
 	next := int64(-1)
 	if last, exact := w.Expect.Exact(); exact {
 		next = int64(last) + 1
@@ -55,26 +46,32 @@ func (a adapted) write(ctx context.Context, w *firn.Write) (firn.Written, error)
 			ID: id, Type: d.Type, Data: d.Data, Occurred: d.Occurred}
 	}
 	if err := a.append(ctx, w.Stream, next, events); err != nil {
-		return firn.Written{}, err
+		return firn.Appended{}, err
 	}
-	return firn.Written{Stream: w.Stream, FirstRevision: events[0].Revision, LastRevision: events[len(events)-1].Revision, IDs: ids}, nil
+	written := firn.Written{Stream: w.Stream, FirstRevision: events[0].Revision, LastRevision: events[len(events)-1].Revision, IDs: ids}
+	return firn.Appended{Time: now, Writes: []firn.Written{written}}, nil
 }
 
 func (a adapted) Read(ctx context.Context, q firn.Query) iter.Seq2[firn.Event, error] {
-	if q.Stream != "" {
-		return a.load(ctx, q.Stream)
+	return func(yield func(firn.Event, error) bool) {
+		each := func(e firn.Event) bool { return yield(e, nil) }
+		var err error
+		if q.Stream != "" {
+			err = a.load(ctx, q.Stream, each)
+		} else {
+			err = a.follow(ctx, false, func() bool { return false }, each)
+		}
+		if err != nil {
+			yield(firn.Event{}, err)
+		}
 	}
-	return a.follow(ctx, false, func() bool { return false })
 }
 
 func (a adapted) Subscribe(ctx context.Context, q firn.Query) iter.Seq2[firn.Message, error] {
 	return func(yield func(firn.Message, error) bool) {
-		fromEnd := q.From.Kind() == firn.PointEnd
 		caughtUp := func() bool { return yield(firn.Message{Mark: &firn.Mark{Kind: firn.CaughtUp}}, nil) }
-		for e, err := range a.follow(ctx, fromEnd, caughtUp) {
-			if !yield(firn.Message{Event: e}, err) || err != nil {
-				return
-			}
+		if err := a.follow(ctx, q.From.Kind() == firn.PointEnd, caughtUp, func(e firn.Event) bool { return yield(firn.Message{Event: e}, nil) }); err != nil {
+			yield(firn.Message{}, err)
 		}
 	}
 }
@@ -94,9 +91,4 @@ func (a adapted) Change(context.Context, string, firn.Expectation, firn.Life) (f
 
 func (a adapted) Head(context.Context, firn.Consistency) (firn.Position, time.Time, error) {
 	return 0, time.Time{}, errNotOffered
-}
-
-// failed yields one error.
-func failed(err error) iter.Seq2[firn.Event, error] {
-	return func(yield func(firn.Event, error) bool) { yield(firn.Event{}, err) }
 }

@@ -2,43 +2,46 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"iter"
-	"runtime/debug"
-	"slices"
 	"strings"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/bench"
 )
 
 // system is one of what is compared: a product in one configuration.
 type system struct {
-	name     string
-	column   string // in the table, which shows the best of the systems that share one
-	about    string // how it is used, in a few words
-	synced   bool   // an acknowledged append is on disk, on 3 nodes at a majority
-	nodes    []int  // of how many it can be made
-	reads    bool   // it can load a stream, and scan everything in the order of the appends
-	follows  bool   // it can tell a client what is appended
-	tags     bool   // it has tags, and appends on a condition
-	large    bool   // it is measured on a large store
-	byName   bool   // it is only measured if --systems names it
-	version  func(o options) string
-	missing  func(o options) error // why it cannot be started here; nil: it can
-	start    func(ctx context.Context, at place) (running, error)
-	expected bool // it refuses an append to a stream that has other events than the caller thinks
+	name       string
+	version    []string // a command that prints it
+	replicated bool     // it can have three nodes, of which a majority has what is acknowledged
+	reads      bool     // it can load a stream, and scan everything in the order of the appends
+	follows    bool     // it can tell a client what is appended
+	tags       bool     // it has tags, and appends on a condition
+	large      bool     // it is measured on a large store
+	byName     bool     // it is only measured if --systems names it
+	start      func(ctx context.Context, at place) (*server, error)
 }
 
-// installed says why the system cannot be started here, or nil.
-func (s *system) installed(o options) error {
-	if s.missing == nil {
-		return nil
+func (s *system) String() string { return s.name }
+
+// can reports whether the system is measured in a row.
+func (s *system) can(r row) bool {
+	switch {
+	case r.store == largeStore:
+		return s.large
+	case r.nodes > 1:
+		return s.replicated
+	case r.workload == "subscribe":
+		return s.follows
+	case r.store == smallStore:
+		return s.reads
 	}
-	return s.missing(o)
+	return s.tags || !strings.HasPrefix(r.workload, "cond-")
 }
 
-// place is where a system is started, and for what.
+// place is where a system is started, and for what. It runs until the end of the runner's scope.
 type place struct {
+	*bench.Runner
 	options
 	dir     string // its own: empty, or its large store
 	nodes   int
@@ -46,25 +49,16 @@ type place struct {
 	filling bool // it is started to fill its large store, and nothing is measured
 }
 
-// running is a system that answers, and how it is ended.
-type running struct {
-	store   firn.Store
-	program *loadProgram // in place of store, if its client is not written in Go
-	bulk    bulkWriter   // only while filling; nil: appends fill it
-	stop    func() error
-}
-
 // bulkWriter writes events to an empty store, as its appends would have stored them.
 type bulkWriter func(context.Context, iter.Seq[firn.Event]) error
 
-// systems are all that are compared, Firn first: the others' ratios are to it.
-func systems() []*system {
+// systems are all that are compared.
+func systems(firn string) []*system {
 	return []*system{
-		firnSystem(), kurrentDoorSystem(true), kurrentDoorSystem(false),
+		firnSystem(firn), kurrentDoorSystem(firn, true), kurrentDoorSystem(firn, false),
 		umaDBSystem(), messageDBSystem(1), messageDBSystem(manyCategories), redisSystem(true),
 		jetStreamSystem(true), etcdSystem(),
 		redisSystem(false), jetStreamSystem(false),
-		pebbleSystem(), raftSystem(),
 	}
 }
 
@@ -79,52 +73,14 @@ type log interface {
 	append(ctx context.Context, stream string, next int64, events []firn.Event) error
 
 	// load yields the stream's events from the first to the last.
-	load(ctx context.Context, stream string) iter.Seq2[firn.Event, error]
+	load(ctx context.Context, stream string, yield receiver) error
 
 	// follow yields everything in the order of the appends: what there is, or
 	// (fromEnd) none of it; then it calls caughtUp once, and ends where that
 	// answers false; then what is appended, until the context ends or the caller
 	// leaves.
-	follow(ctx context.Context, fromEnd bool, caughtUp func() (goOn bool)) iter.Seq2[firn.Event, error]
+	follow(ctx context.Context, fromEnd bool, caughtUp func() (goOn bool), yield receiver) error
 }
 
-// moduleVersion returns a version function that says what the program was built
-// with.
-func moduleVersion(path string) func(options) string {
-	return func(options) string {
-		info, ok := debug.ReadBuildInfo()
-		if !ok {
-			return "unknown"
-		}
-		for _, m := range info.Deps {
-			if m.Path == path {
-				return m.Version
-			}
-		}
-		return "unknown"
-	}
-}
-
-// selected returns the systems that are named, in the order given. No name is all
-// of the table.
-func selected(names []string) ([]*system, error) {
-	all := systems()
-	known := map[string]*system{}
-	var words []string
-	for _, s := range all {
-		known[s.name] = s
-		words = append(words, s.name)
-	}
-	if len(names) == 0 {
-		return slices.DeleteFunc(all, func(s *system) bool { return s.byName }), nil
-	}
-	var chosen []*system
-	for _, name := range names {
-		s := known[name]
-		if s == nil {
-			return nil, fmt.Errorf("there is no system %q; there are %s", name, strings.Join(words, ", "))
-		}
-		chosen = append(chosen, s)
-	}
-	return chosen, nil
-}
+// receiver takes an event. Once it has answered false, the read returns nil.
+type receiver func(firn.Event) (goOn bool)

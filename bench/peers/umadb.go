@@ -5,13 +5,11 @@ import (
 	"context"
 	"encoding/binary"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"syscall"
 
 	"github.com/firndb/firn/bench"
@@ -24,38 +22,29 @@ const umaDBCacheMB = "256"
 // umaDBSystem is UmaDB with its own client, which is written in Rust: the program in umadb/
 // makes the calls.
 func umaDBSystem() *system {
-	return &system{
-		name: "umadb", column: "UmaDB", large: true, about: "its Rust client, one connection, 256 MB of cache", synced: true, nodes: []int{1}, reads: true, tags: true,
-		version: func(options) string { return strings.TrimPrefix(firstLine("umadb", "--version"), "umadb ") },
-		missing: needs("umadb", "umadb-load"),
-		start:   startUmaDB,
-	}
+	return &system{name: "umadb", version: []string{"umadb", "--version"}, reads: true, tags: true, large: true, start: startUmaDB}
 }
 
-func startUmaDB(ctx context.Context, at place) (running, error) {
-	addresses, err := freeAddresses(1)
+func startUmaDB(ctx context.Context, at place) (*server, error) {
+	addresses, err := bench.Addresses(1)
 	if err != nil {
-		return running{}, err
+		return nil, err
 	}
 	p := &loadProgram{url: "http://" + addresses[0], samples: filepath.Join(at.dir, "samples"), size: at.size}
 	if err := os.WriteFile(p.samples, bench.NewSamples(at.size).Bytes(), 0o644); err != nil {
-		return running{}, err
+		return nil, err
 	}
-	_, stop, err := startProcess(syscall.SIGTERM, "umadb", "--listen", addresses[0], "--db-path", filepath.Join(at.dir, "uma.db"), "--page-cache-max-mb", umaDBCacheMB)
-	if err != nil {
-		return running{}, err
+	cmd := exec.Command("umadb", "--listen", addresses[0], "--db-path", filepath.Join(at.dir, "uma.db"), "--page-cache-max-mb", umaDBCacheMB)
+	if _, err := at.Start(cmd, syscall.SIGTERM); err != nil {
+		return nil, err
 	}
-	err = eventually(ctx, func(ctx context.Context) error {
+	return &server{program: p}, bench.Eventually(ctx, func(ctx context.Context) error {
 		_, err := p.run(ctx, nil, "ping")
 		return err
 	})
-	if err != nil {
-		return running{}, errors.Join(err, stop())
-	}
-	return running{program: p, stop: stop}, nil
 }
 
-// loadProgram is the [bench.Driver] that runs umadb-load.
+// loadProgram runs umadb-load.
 type loadProgram struct {
 	url          string
 	samples      string // the file with the events' data
@@ -72,13 +61,9 @@ type tally struct {
 	contents
 }
 
-func (p *loadProgram) Fill(ctx context.Context, job bench.Job) error {
-	return p.fill(ctx, layout{streams: job.Layout.Tags, alive: job.Layout.Interleaved})
-}
-
-func (p *loadProgram) fill(ctx context.Context, l layout) error {
+func (p *loadProgram) fill(ctx context.Context, l bench.Layout, streams int) error {
 	var tags []byte
-	for stream := range l.order() {
+	for stream := range l.Order(streams) {
 		tags = binary.LittleEndian.AppendUint32(tags, uint32(stream))
 	}
 	t, err := p.run(ctx, tags, "fill")
@@ -86,8 +71,8 @@ func (p *loadProgram) fill(ctx context.Context, l layout) error {
 	return err
 }
 
-func (p *loadProgram) Drive(ctx context.Context, job bench.Job) (bench.Driven, error) {
-	t, err := p.run(ctx, nil, "run", job.Workload, job.Clients, job.Duration.Microseconds(), job.Layout.Tags, job.Arrivals)
+func (p *loadProgram) drive(ctx context.Context, job bench.Job) (bench.Driven, error) {
+	t, err := p.run(ctx, nil, "run", job.Workload, job.Clients, job.Duration.Microseconds(), job.Streams, job.Arrivals)
 	p.acknowledge(t.contents)
 	return t.Driven, err
 }
@@ -113,7 +98,7 @@ func (p *loadProgram) run(ctx context.Context, input []byte, command ...any) (t 
 	}
 	cmd := exec.CommandContext(ctx, "umadb-load", args...)
 	cmd.Stdin = bytes.NewReader(input)
-	text, err := output(cmd)
+	text, err := bench.Output(cmd)
 	if err == nil {
 		err = json.Unmarshal([]byte(text), &t)
 	}

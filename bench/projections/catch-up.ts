@@ -1,4 +1,4 @@
-// One run of compare.py: catch-up.js pg loop|runner. Prints seconds, the sum of the table, and kB.
+// One run of bench/compare: catch-up.js pg loop|runner. Prints seconds, the sum of the table, and kB.
 
 import { defineEvents, type EventOf, Firn, field, type Recorded } from "@firndb/client";
 import { Projection, type Tables } from "@firndb/client/projection";

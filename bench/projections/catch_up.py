@@ -1,4 +1,4 @@
-"""One run of compare.py: catch_up.py DRIVER loop|runner. Prints seconds, the sum of the table, and kB."""
+"""One run of bench/compare: catch_up.py DRIVER loop|runner. Prints seconds, the sum of the table, and kB."""
 
 import asyncio
 import sqlite3

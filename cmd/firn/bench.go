@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -37,7 +36,6 @@ type benchOptions struct {
 	profile     string // a file; "": none
 	report      string // likewise
 	names       string // likewise
-	http        bool
 	bench.Options
 }
 
@@ -55,9 +53,6 @@ func newBenchCommand(c *console, start startCluster) *cobra.Command {
 			}
 			if !cmd.Flags().Changed("lengths") {
 				o.Lengths = nil // what the shape says
-			}
-			if o.http {
-				o.HTTP = new(bench.HTTPClient)
 			}
 			if err := o.check(cmd); err != nil {
 				return err
@@ -78,7 +73,6 @@ func newBenchCommand(c *console, start startCluster) *cobra.Command {
 	f.IntVar(&o.nodes, "nodes", 0, "start a temporary cluster of 1 or 3 nodes, over TCP on loopback, instead of using --addr")
 	f.IntSliceVar(&o.Clients, "clients", []int{1, 16, 64}, "numbers of concurrent clients; each number gives a separate result")
 	f.IntVar(&o.connections, "connections", 1, "number of connections that the clients share; an application typically uses one for all its concurrent calls")
-	f.BoolVar(&o.http, "http", false, "run append, batch and load over HTTP, with one connection per client; the baseline is the same calls over the native protocol")
 	f.DurationVar(&o.Duration, "duration", 5*time.Second, "duration of each run")
 	f.DurationVar(&o.WarmUp, "warm-up", 0, "warm-up time before the first run of each result (default: a fifth of --duration, at most 1s)")
 	f.IntVar(&o.Runs, "runs", 5, "number of runs per result; the median is reported")
@@ -239,12 +233,6 @@ func (o *benchOptions) run(s *session, db store, addrs string) error {
 		defer further.Close()
 		o.Connections = append(o.Connections, further)
 	}
-	if o.http {
-		if err := connectHTTP(s, db, o.HTTP); err != nil {
-			return err
-		}
-		defer o.HTTP.Close()
-	}
 	o.Dir = o.dir
 	if bench.InMemory(o.dir) {
 		fmt.Fprintf(s.err, "firn: %s is in memory, so the baseline (floor) does not measure disk syncs; choose another directory with --dir\n", o.dir)
@@ -266,25 +254,46 @@ func (o *benchOptions) run(s *session, db store, addrs string) error {
 	if err != nil {
 		return errors.Join(usage("--cpu-profile %s: %v", o.profile, err), report.Close())
 	}
-	table := bench.NewTable(s.print.W)
+	table := benchTable(s)
+	var notes []bench.Row
 	err = bench.Run(s.ctx, db, o.Options, func(r bench.Result) error {
 		progress.clear()
 		report.Add(r)
-		if err := o.print(s, table, r); err != nil {
+		if r.Unsteady > 0 {
+			notes = []bench.Row{bench.UnsteadyNote}
+		}
+		if err := table.Add(r); err != nil {
 			return err
 		}
 		if r.LastError != nil {
 			fmt.Fprintf(s.err, "firn: %s, %s: %s failed; the last: %v\n",
 				r.Workload, plural(uint64(r.Clients), "client"), plural(uint64(r.Errors), "call"), r.LastError)
 		}
-		return s.print.W.Flush()
+		return nil
 	})
 	progress.clear()
-	err = errors.Join(err, stopProfile(), report.Close())
-	if err != nil || s.print.Format == "json" {
-		return err
+	return errors.Join(err, bench.Print[any](table, notes), stopProfile(), report.Close())
+}
+
+// benchTable prints -o text as a table too.
+func benchTable(s *session) *bench.Table {
+	return &bench.Table{W: s.print.W, JSON: s.print.Format == "json"}
+}
+
+// runWorkloads is the RunE of a subcommand whose workloads start their own nodes.
+func (c *console) runWorkloads(cmd *cobra.Command, r *bench.Runner, run func(context.Context, *bench.Runner) error) error {
+	if cmd.Flags().Changed("addr") {
+		return usage("bench %s starts its own nodes; leave out --addr", cmd.Name())
 	}
-	return table.Close()
+	return c.local(cmd, func(s *session) error {
+		s.plain()
+		r.Table = benchTable(s)
+		err := run(s.ctx, r)
+		if err != nil && s.ctx.Err() != nil {
+			return patience.ErrInterrupted
+		}
+		return err
+	})
 }
 
 // startProfile begins a CPU profile; without a file it does nothing.
@@ -302,18 +311,6 @@ func startProfile(file string) (stop func() error, err error) {
 	return func() error { pprof.StopCPUProfile(); return f.Close() }, nil
 }
 
-// print prints a result; -o text is the table too.
-func (o *benchOptions) print(s *session, table *bench.Table, r bench.Result) error {
-	if s.print.Format != "json" {
-		return table.Add(r)
-	}
-	line, err := json.Marshal(r)
-	if err != nil {
-		return err
-	}
-	return s.print.Line(line)
-}
-
 // progressLine is one line on the terminal that is written over and over.
 type progressLine struct {
 	*session
@@ -324,11 +321,7 @@ const eraseLine = "\r\x1b[K"
 
 func (l *progressLine) show(p bench.Progress) {
 	l.shown = true
-	rate := ""
-	if p.EventsPerS > 0 {
-		rate = "  " + bench.Grouped(p.EventsPerS) + " events/s"
-	}
-	fmt.Fprintf(escape.Raw(l.err), "%s%s, %s: %s%s", eraseLine, p.Workload, plural(uint64(p.Clients), "client"), p.Doing, rate)
+	fmt.Fprintf(escape.Raw(l.err), "%s%s, %s: %s", eraseLine, p.Workload, plural(uint64(p.Clients), "client"), p.Doing)
 }
 
 func (l *progressLine) clear() {

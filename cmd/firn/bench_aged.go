@@ -1,20 +1,20 @@
 package main
 
 import (
-	"encoding/json"
 	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/firndb/firn/cmd/firn/internal/aged"
+	"github.com/firndb/firn/bench"
+	"github.com/firndb/firn/bench/aged"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
-	"github.com/firndb/firn/cmd/firn/internal/patience"
 )
 
 func newBenchAgedCommand(c *console) *cobra.Command {
-	var o aged.Options
+	var r bench.Runner
+	o := aged.Defaults()
 	cmd := &cobra.Command{
 		Use:   "aged [--events N]",
 		Short: "Benchmark young and worn stores of two sizes",
@@ -40,45 +40,19 @@ With the defaults it takes about 15 minutes, 10 GB of disk space and 8 GB of mem
 runs only on Linux. See firn docs reference/benchmarks for published results.`,
 		Args: cmdline.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if cmd.Flags().Changed("addr") {
-				return usage("bench aged starts its own nodes; leave out --addr")
-			}
-			if err := o.Check(); err != nil {
-				return err
-			}
 			o.Progress = func(step string) { fmt.Fprintln(cmd.ErrOrStderr(), step) }
-			return c.local(cmd, func(s *session) error { return benchAged(s, o) })
+			return c.runWorkloads(cmd, &r, o.Run)
 		},
 	}
 	f := cmd.Flags()
 	f.IntVar(&o.Events, "events", 10_000_000, "number of events in the large stores")
-	f.StringSliceVar(&o.Parts, "parts", aged.Parts(), "parts of the benchmark to run")
-	f.StringSliceVar(&o.Stores, "stores", aged.Stores, "stores to measure")
-	f.DurationVar(&o.Duration, "duration", 500*time.Millisecond, "duration of each run; a call always runs to completion")
-	f.IntVar(&o.Runs, "runs", 3, "number of runs per result, after one to warm up")
+	f.StringSliceVar(&o.Parts, "parts", o.Parts, "parts of the benchmark to run")
+	f.StringSliceVar(&o.Stores, "stores", o.Stores, "stores to measure")
+	f.DurationVar(&r.Duration, "duration", 500*time.Millisecond, "duration of each run; a call always runs to completion")
+	f.IntVar(&r.Runs, "runs", 3, "number of runs per result, after one to warm up")
 	f.BoolVar(&o.Cold, "cold", false, "evict the store's files from the operating system's page cache before each run")
 	f.BoolVar(&o.Keep, "keep", false, "leave the prepared stores in --dir, and reuse those that are there")
-	f.StringVar(&o.Program, "program", "", "another firn executable to run the nodes with, such as an earlier release")
-	flags.AddDirectory(f, &o.Dir, "dir", ".", "directory for the stores")
+	f.StringVar(&r.Firn, "program", "", "another firn executable to run the nodes with, such as an earlier release")
+	flags.AddDirectory(f, &r.Dir, "dir", ".", "directory for the stores")
 	return cmd
-}
-
-func benchAged(s *session, o aged.Options) error {
-	s.plain()
-	err := aged.Run(s.ctx, o, func(results []aged.Result) error {
-		if s.print.Format != "json" {
-			aged.WriteRows(s.print.W, results)
-			return s.print.W.Flush()
-		}
-		for _, r := range results {
-			if err := json.NewEncoder(s.print.W).Encode(r); err != nil {
-				return err
-			}
-		}
-		return s.print.W.Flush()
-	})
-	if err != nil && s.ctx.Err() != nil {
-		return patience.ErrInterrupted
-	}
-	return err
 }

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/firndb/firn/cmd/firn/internal/aged"
+	"github.com/firndb/firn/bench/aged"
 )
 
 func TestBenchAged(t *testing.T) {
@@ -76,7 +76,7 @@ func TestBenchAgedRefuses(t *testing.T) {
 	for flags, want := range map[string]string{
 		"--parts rows":       `there is no part "rows"`,
 		"--stores worn":      `there is no store "worn"`,
-		"--runs 0":           "--runs 0 is not valid",
+		"--runs 0":           "0 runs is out of range",
 		"--duration 0s":      "use a positive duration",
 		"--events 999":       "--events 999 is out of range",
 		"--addr 127.0.0.1:1": "leave out --addr",

@@ -1,19 +1,19 @@
 package main
 
 import (
-	"encoding/json"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/firndb/firn/bench"
+	"github.com/firndb/firn/bench/isolation"
 	"github.com/firndb/firn/cmd/firn/internal/cmdline"
 	"github.com/firndb/firn/cmd/firn/internal/flags"
-	"github.com/firndb/firn/cmd/firn/internal/isolation"
-	"github.com/firndb/firn/cmd/firn/internal/patience"
 )
 
 func newBenchIsolationCommand(c *console) *cobra.Command {
 	var o isolation.Options
+	r := bench.Runner{Plan: bench.Plan{Runs: 1}}
 	cmd := &cobra.Command{
 		Use:   "isolation [--floods NAMES]",
 		Short: "Benchmark how long one user waits while another floods a node",
@@ -47,45 +47,14 @@ Without acme:
 With the defaults it takes about 5 minutes and 3 GB of disk space. See
 firn docs reference/benchmarks for published results.`,
 		Args: cmdline.Args(),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			if cmd.Flags().Changed("addr") {
-				return usage("bench isolation starts its own node; leave out --addr")
-			}
-			if !cmd.Flags().Changed("floods") {
-				o.Floods = isolation.Floods()
-			}
-			if err := o.Check(); err != nil {
-				return err
-			}
-			return c.local(cmd, func(s *session) error { return benchIsolation(s, o) })
-		},
+		RunE: func(cmd *cobra.Command, _ []string) error { return c.runWorkloads(cmd, &r, o.Run) },
 	}
 	f := cmd.Flags()
 	f.StringSliceVar(&o.Floods, "floods", nil, "floods to run (default: all)")
-	f.DurationVar(&o.Duration, "duration", 12*time.Second, "duration of each flood of appends or queries; the others run to completion")
+	f.DurationVar(&r.Duration, "duration", 12*time.Second, "duration of each flood of appends or queries; the others run to completion")
 	f.Float64Var(&o.Scale, "scale", 1, "fraction of the floods' sizes to use")
 	f.BoolVar(&o.Alone, "alone", false, "leave out bolt's calls, to measure the floods' rates without them")
-	f.StringVar(&o.Program, "program", "", "another firn executable to run the node with, such as an earlier release")
-	flags.AddDirectory(f, &o.Dir, "dir", ".", "directory for the stores")
+	f.StringVar(&r.Firn, "program", "", "another firn executable to run the node with, such as an earlier release")
+	flags.AddDirectory(f, &r.Dir, "dir", ".", "directory for the stores")
 	return cmd
-}
-
-func benchIsolation(s *session, o isolation.Options) error {
-	s.plain()
-	isTable := s.print.Format != "json"
-	if isTable {
-		isolation.WriteHeadings(s.print.W)
-	}
-	err := isolation.Run(s.ctx, o, func(r isolation.Result) error {
-		if isTable {
-			isolation.WriteRow(s.print.W, r)
-		} else if err := json.NewEncoder(s.print.W).Encode(r); err != nil {
-			return err
-		}
-		return s.print.W.Flush()
-	})
-	if err != nil && s.ctx.Err() != nil {
-		return patience.ErrInterrupted
-	}
-	return err
 }

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/firndb/firn/cmd/firn/internal/isolation"
+	"github.com/firndb/firn/bench/isolation"
 )
 
 // TestBenchIsolation runs each flood at its smallest size. Most of the time goes into waiting

@@ -6,10 +6,8 @@ import (
 	"os"
 	"time"
 
-	"github.com/firndb/firn"
 	"github.com/firndb/firn/bench"
 	"github.com/firndb/firn/internal/shell"
-	"github.com/firndb/firn/server/wire"
 )
 
 // benchReport is the page of a run, which is written at its end, with what there
@@ -40,50 +38,15 @@ func (r *benchReport) Close() error {
 	return errors.Join(r.WriteHTML(r.file), r.file.Close())
 }
 
-// measuredCluster says which nodes it has, and what each has used.
-type measuredCluster interface {
-	Status(ctx context.Context, address string) (wire.ClusterStatus, error)
-	Stats(ctx context.Context, address string) (wire.Stats, error)
-}
-
-// nodesUsage adds up what the nodes of a cluster have used, each process once: it
-// may hold several of them.
-func nodesUsage(ctx context.Context, db measuredCluster) (sum bench.Usage, err error) {
+// nodesUsage adds up what the nodes of a cluster have used.
+func nodesUsage(ctx context.Context, db store) (bench.Usage, error) {
 	status, err := db.Status(ctx, "")
 	if err != nil {
-		return sum, err
+		return bench.Usage{}, err
 	}
-	seen := map[uint64]bool{}
+	var addresses []string
 	for _, n := range status.Nodes {
-		stats, err := db.Stats(ctx, n.Address)
-		if err != nil {
-			return bench.Usage{}, err
-		}
-		figures := map[string]uint64{}
-		for _, f := range stats.Figures {
-			figures[f.Name] = f.Value
-		}
-		sum.Stored += stats.Bytes
-		sum.Written += figures["written_bytes"]
-		if process := figures["process"]; !seen[process] {
-			seen[process] = true
-			u, err := processUsage(figures)
-			if err != nil {
-				return bench.Usage{}, err
-			}
-			sum.CPU += u.CPU
-			sum.Memory += u.Memory
-		}
+		addresses = append(addresses, n.Address)
 	}
-	return sum, nil
-}
-
-func processUsage(figures map[string]uint64) (u bench.Usage, err error) {
-	cpu, ok := figures["process_cpu_us"]
-	if !ok {
-		return u, firn.Errorf(firn.ErrUnsupported, "the node does not report its resource usage")
-	}
-	u.CPU = time.Duration(cpu) * time.Microsecond
-	u.Memory = figures["process_memory_bytes"]
-	return u, nil
+	return bench.NodesUsage(ctx, db, addresses)
 }

@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"context"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/firndb/firn"
-	"github.com/firndb/firn/bench"
 	"github.com/firndb/firn/client"
 	"github.com/firndb/firn/server/wire"
 )
@@ -113,22 +111,4 @@ func (c *console) address() string {
 		return ""
 	}
 	return strings.TrimSpace(c.addr)
-}
-
-// connectHTTP points a client at the leader's HTTP port, with the caller's credentials.
-func connectHTTP(s *session, db store, c *bench.HTTPClient) error {
-	status, err := db.Status(s.ctx, "")
-	if err != nil {
-		return err
-	}
-	leader := slices.IndexFunc(status.Nodes, func(n wire.NodeStatus) bool { return n.ID == status.Leader && n.HTTP != "" })
-	if leader < 0 {
-		return usage("--http: no leader with an HTTP port is known; start the nodes with firn serve --http")
-	}
-	c.Address = status.Nodes[leader].HTTP
-	if c.TLS, err = s.tlsConfig(); err != nil {
-		return err
-	}
-	c.Token, err = s.callerToken()
-	return err
 }

@@ -19,7 +19,7 @@
   <dependencies>
     <dependency>
       <groupId>io.github.firndb</groupId>
-      <artifactId>firn-axon</artifactId>
+      <artifactId>firn-client</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -43,29 +43,6 @@
       <artifactId>slf4j-nop</artifactId>
       <version>2.0.20</version>
       <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.axonframework</groupId>
-      <artifactId>axon-eventsourcing</artifactId>
-      <version>5.0.1</version>
-      <exclusions>
-        <exclusion>
-          <groupId>org.axonframework</groupId>
-          <artifactId>axon-update</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- Axon's classes use these annotations. -->
-    <dependency>
-      <groupId>jakarta.annotation</groupId>
-      <artifactId>jakarta.annotation-api</artifactId>
-      <version>3.0.0</version>
-    </dependency>
-    <!-- Axon brings an older version than Jackson 3 needs. -->
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-annotations</artifactId>
-      <version>2.23</version>
     </dependency>
   </dependencies>
 </project>

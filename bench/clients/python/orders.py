@@ -4,7 +4,6 @@ from dataclasses import dataclass
 
 import firn
 
-STREAMS = 100  # that `load` and `query` go through
 Tally = tuple[int, int]  # the number of items, and the sum of their quantities
 
 
@@ -20,3 +19,7 @@ class Placed:
 
 def placed(stream: str) -> Placed:
     return Placed(stream, "customer-1", 1, 19.9, "x" * 170)
+
+
+def tally(quantities: list[int]) -> Tally:
+    return len(quantities), sum(quantities)

@@ -1,13 +1,12 @@
 """The workloads with asyncpg, which prepares each statement once."""
 
-import asyncio
 import json
 from typing import Any
 from uuid import uuid4
 
 import asyncpg  # type: ignore[import-untyped]
 import statements
-from orders import STREAMS, Placed, Tally, placed
+from orders import Placed, Tally, placed, tally
 
 
 async def _insert(connection: Any, stream: str, version: int) -> None:
@@ -18,7 +17,7 @@ async def _keep_session(_connection: object) -> None:
     """By default, the pool spends a round trip on resetting each connection that it gets back."""
 
 
-class Workloads:
+class Store:
     def __init__(self, url: str, connections: int) -> None:
         self.url, self.size = url, connections
 
@@ -28,36 +27,19 @@ class Workloads:
             self.url, min_size=self.size, max_size=self.size, reset=_keep_session
         )
 
-    async def close(self) -> None:
-        await self.pool.close()
-        await self.connection.close()
+    async def append(self, stream: str, count: int, concurrent: bool) -> Tally:
+        for version in range(count):
+            await _insert(self.pool if concurrent else self.connection, stream, version)
+        return count, count
 
-    async def append(self, name: str, count: int, callers: int) -> Tally:
-        async def write(stream: str) -> int:
-            for version in range(count // callers):
-                await _insert(self.connection if callers == 1 else self.pool, stream, version)
-            return count // callers
+    async def load(self, stream: str) -> Tally:
+        rows = await self.connection.fetch(statements.LOAD, stream)
+        return tally([Placed(**json.loads(row[6])).quantity for row in rows])
 
-        appended = sum(await asyncio.gather(*(write(f"{name}-{c}") for c in range(callers))))
-        return appended, appended
-
-    async def load(self, name: str, count: int) -> Tally:
-        items = total = 0
-        for i in range(count):
-            for row in await self.connection.fetch(statements.LOAD, f"{name}-{i % STREAMS}"):
-                items += 1
-                total += Placed(**json.loads(row[6])).quantity
-        return items, total
-
-    async def decide(self, name: str, count: int) -> Tally:
-        total = 0
-        for i in range(count):
-            stream = f"{name}-{i}"
-            rows = await self.connection.fetch(statements.LOAD, stream)
-            for row in rows:
-                total += Placed(**json.loads(row[6])).quantity
-            await _insert(self.connection, stream, rows[-1][2] + 1)
-        return count, total
+    async def decide(self, stream: str) -> Tally:
+        events, total = await self.load(stream)
+        await _insert(self.connection, stream, events)
+        return 1, total
 
     async def catchup(self, _name: str, count: int) -> Tally:
         return await self._consume(statements.CATCH_UP, count, None)
@@ -77,10 +59,5 @@ class Workloads:
                 await self.connection.execute(statements.SAVE, checkpoint, position)
         return items, total
 
-    async def query(self, _name: str, count: int) -> Tally:
-        items = total = 0
-        for i in range(count):
-            for row in await self.connection.fetch(statements.QUERY, f"loaded-{i % STREAMS}"):
-                items += 1
-                total += row[0]
-        return items, total
+    async def query(self, key: str) -> Tally:
+        return tally([row[0] for row in await self.connection.fetch(statements.QUERY, key)])

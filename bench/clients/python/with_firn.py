@@ -1,10 +1,9 @@
 """The workloads with the blocking client."""
 
 import threading
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 
-from orders import STREAMS, Placed, Tally, placed
+from orders import Placed, Tally, placed, tally
 
 import firn
 
@@ -12,48 +11,29 @@ QUANTITY = firn.Decider(0, lambda total, event: total + event.data.quantity, eve
 QUERY = "SELECT quantity, status FROM orders WHERE _key = ?"
 
 
-class Workloads:
+class Store:
     def __init__(self, url: str, _connections: int) -> None:
         self.db = firn.Firn(url)
 
-    def open(self) -> None:
-        self.db.head()
+    def append(self, stream: str, count: int, _concurrent: bool) -> Tally:
+        expect: firn.Expect = "none"
+        for _ in range(count):
+            done = self.db.append(firn.NewEvent(stream, placed(stream), expect=expect))
+            expect = done.streams[stream].revision
+        return count, count
 
-    def close(self) -> None:
-        self.db.close()
+    def load(self, stream: str) -> Tally:
+        return tally([event.data.quantity for event in self.db.read(stream, events=Placed)])
 
-    def append(self, name: str, count: int, callers: int) -> Tally:
-        def write(stream: str) -> int:
-            expect: firn.Expect = "none"
-            for _ in range(count // callers):
-                done = self.db.append(firn.NewEvent(stream, placed(stream), expect=expect))
-                expect = done.streams[stream].revision
-            return count // callers
+    def decide(self, stream: str) -> Tally:
+        totals = []
 
-        with ThreadPoolExecutor(callers) as threads:
-            appended = sum(threads.map(write, [f"{name}-{c}" for c in range(callers)]))
-        return appended, appended
-
-    def load(self, name: str, count: int) -> Tally:
-        items = total = 0
-        for i in range(count):
-            for event in self.db.read(f"{name}-{i % STREAMS}", events=Placed):
-                items += 1
-                total += event.data.quantity
-        return items, total
-
-    def decide(self, name: str, count: int) -> Tally:
-        total = 0
-
-        def decision(quantity: int) -> list[firn.NewEvent]:
-            nonlocal total
-            total += quantity
+        def decision(total: int) -> list[firn.NewEvent]:
+            totals.append(total)
             return [firn.NewEvent(stream, placed(stream))]
 
-        for i in range(count):
-            stream = f"{name}-{i}"
-            self.db.decide(stream, QUANTITY, decision)
-        return count, total
+        self.db.decide(stream, QUANTITY, decision)
+        return tally(totals)
 
     def catchup(self, name: str, count: int) -> Tally:
         items = total = 0
@@ -79,10 +59,5 @@ class Workloads:
         self.db.work(name, handle, events=Placed, stop=stop)
         return items, total
 
-    def query(self, _name: str, count: int) -> Tally:
-        items = total = 0
-        for i in range(count):
-            for row in self.db.sql(QUERY, [f"loaded-{i % STREAMS}"]):
-                items += 1
-                total += row["quantity"]
-        return items, total
+    def query(self, key: str) -> Tally:
+        return tally([row["quantity"] for row in self.db.sql(QUERY, [key])])

@@ -3,53 +3,38 @@
 import asyncio
 from contextlib import aclosing
 
-from orders import STREAMS, Placed, Tally, placed
+from orders import Placed, Tally, placed, tally
 from with_firn import QUANTITY, QUERY
 
 import firn
 
 
-class Workloads:
+class Store:
     def __init__(self, url: str, _connections: int) -> None:
         self.db = firn.AsyncFirn(url)
 
     async def open(self) -> None:
         await self.db.head()
 
-    async def close(self) -> None:
-        await self.db.aclose()
+    async def append(self, stream: str, count: int, _concurrent: bool) -> Tally:
+        expect: firn.Expect = "none"
+        for _ in range(count):
+            done = await self.db.append(firn.NewEvent(stream, placed(stream), expect=expect))
+            expect = done.streams[stream].revision
+        return count, count
 
-    async def append(self, name: str, count: int, callers: int) -> Tally:
-        async def write(stream: str) -> int:
-            expect: firn.Expect = "none"
-            for _ in range(count // callers):
-                done = await self.db.append(firn.NewEvent(stream, placed(stream), expect=expect))
-                expect = done.streams[stream].revision
-            return count // callers
+    async def load(self, stream: str) -> Tally:
+        return tally([event.data.quantity async for event in self.db.read(stream, events=Placed)])
 
-        appended = sum(await asyncio.gather(*(write(f"{name}-{c}") for c in range(callers))))
-        return appended, appended
+    async def decide(self, stream: str) -> Tally:
+        totals = []
 
-    async def load(self, name: str, count: int) -> Tally:
-        items = total = 0
-        for i in range(count):
-            async for event in self.db.read(f"{name}-{i % STREAMS}", events=Placed):
-                items += 1
-                total += event.data.quantity
-        return items, total
-
-    async def decide(self, name: str, count: int) -> Tally:
-        total = 0
-
-        def decision(quantity: int) -> list[firn.NewEvent]:
-            nonlocal total
-            total += quantity
+        def decision(total: int) -> list[firn.NewEvent]:
+            totals.append(total)
             return [firn.NewEvent(stream, placed(stream))]
 
-        for i in range(count):
-            stream = f"{name}-{i}"
-            await self.db.decide(stream, QUANTITY, decision)
-        return count, total
+        await self.db.decide(stream, QUANTITY, decision)
+        return tally(totals)
 
     async def catchup(self, name: str, count: int) -> Tally:
         items = total = 0
@@ -75,10 +60,5 @@ class Workloads:
         await self.db.work(name, handle, events=Placed, stop=stop)
         return items, total
 
-    async def query(self, _name: str, count: int) -> Tally:
-        items = total = 0
-        for i in range(count):
-            for row in await self.db.sql(QUERY, [f"loaded-{i % STREAMS}"]):
-                items += 1
-                total += row["quantity"]
-        return items, total
+    async def query(self, key: str) -> Tally:
+        return tally([row["quantity"] for row in await self.db.sql(QUERY, [key])])

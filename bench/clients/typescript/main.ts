@@ -1,4 +1,4 @@
-// The TypeScript side of bench/clients/run: main SYSTEM URL CONNECTIONS.
+// The TypeScript side of bench/compare: main SYSTEM URL CONNECTIONS.
 // For each line "WORKLOAD NAME COUNT CALLERS" of its input, it runs that and prints "ITEMS SUM".
 
 import { createInterface } from "node:readline";

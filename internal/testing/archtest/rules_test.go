@@ -48,8 +48,8 @@ var separations = []separation{
 	{"server/internal/views/definition", []string{"server/internal/views/schema", "server/internal/views/writer", "server/internal/views/query", "server/internal/views/query/sqlrewrite"},
 		"a definition is parsed and evaluated without a file, as in a dry run"},
 	{"server", []string{"docs", "internal/manual"}, "only the command links the manual, so that an edit of a page rebuilds little"},
-	{"bench", []string{"engine", "replication", "server", "client", "github.com/cockroachdb/pebble", "github.com/hashicorp/raft"},
-		"the benchmarks drive any Store and know none"},
+	{"bench", []string{"engine", "replication", "server", "github.com/cockroachdb/pebble", "github.com/hashicorp/raft"},
+		"the benchmarks drive any Store, or nodes in processes of their own"},
 }
 
 // meetings names every way on which a package meets what it must not. A package

@@ -3,7 +3,6 @@
 //!     umadb-load URL SAMPLES SIZE run WORKLOAD CLIENTS MICROSECONDS TAGS ARRIVALS
 //!     umadb-load URL SAMPLES SIZE fill <TAGS
 //!     umadb-load URL SAMPLES SIZE count|ping
-//!     umadb-load URL SAMPLES SIZE probe APPENDS MARK
 //!
 //! The file SAMPLES has the events' data, SIZE bytes each. Each command prints a [`Tally`] as JSON.
 //! A failed call or a wrong answer ends the program with an error. ../../umadb.go is its only caller.
@@ -64,7 +63,6 @@ async fn execute(args: &[&str]) -> Result<()> {
         ["fill"] => write::fill(&store).await?,
         ["ping"] => store.client.head().await.map(|_| Tally::default())?,
         ["count"] => read::count(&store).await?,
-        ["probe", appends, mark] => write::probe(&store, appends.parse()?, mark).await?,
         _ => return Err(format!("there is no command {command:?}").into()),
     };
     println!("{}", tally.to_json(start.elapsed()));
@@ -79,7 +77,7 @@ async fn run(store: Arc<Store>, workload: String, tags: u64, pace: Arc<Pace>) ->
         "batch" => write::append(&store, BATCH_EVENTS, false, stop).await,
         "cond-append" => write::append(&store, 1, true, stop).await,
         "cond-batch" => write::append(&store, BATCH_EVENTS, true, stop).await,
-        "load" | "tag-load" => read::load(&store, tags, stop).await,
+        "load" => read::load(&store, tags, stop).await,
         "decide" => decide::decide(&store, tags, &pace).await,
         "scan" => read::scan(&store, stop).await,
         _ => Err(format!("there is no workload {workload:?}").into()),

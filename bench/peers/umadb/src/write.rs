@@ -53,17 +53,6 @@ pub async fn fill(store: &Store) -> Result<Tally> {
     Ok(tally)
 }
 
-/// Marks each answer for strace, by opening a file that does not exist.
-pub async fn probe(store: &Store, appends: u64, mark: &str) -> Result<Tally> {
-    let mut tally = Tally::default();
-    for n in 0..=appends {
-        let drafts = vec![draft(store, "probe".into(), &mut tally)];
-        store.client.append(drafts, None, None).await?;
-        let _ = std::fs::File::open(format!("{mark}{n}"));
-    }
-    Ok(tally)
-}
-
 pub fn draft(store: &Store, tag: String, tally: &mut Tally) -> DcbEvent {
     let id = Uuid::from_u64_pair(fastrand::u64(..), fastrand::u64(..));
     tally.add_id(id);

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The workloads with the Java client and its defaults. */
-class FirnStore implements Store {
+final class FirnStore implements Store {
   private static final Decider<Long, Placed> SUM =
       Decider.of(Placed.class, () -> 0L, (sum, event) -> sum + event.data().quantity());
 

@@ -22,11 +22,10 @@ final class Main {
     Store store =
         switch (arguments[0]) {
           case "firn" -> new FirnStore(Firn.create(url));
-          case "axon" -> new AxonStore(Firn.create(url));
           case "jdbc" -> new JdbcStore(url, Integer.parseInt(arguments[2]));
           default ->
               throw new IllegalArgumentException(
-                  "there is no system " + arguments[0] + "; use firn, axon or jdbc");
+                  "there is no system " + arguments[0] + "; use firn or jdbc");
         };
     var input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     for (String line = input.readLine(); line != null; line = input.readLine()) {
