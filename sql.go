@@ -48,8 +48,7 @@ type SQLResult struct {
 	Views    []ViewUsed // sorted by name
 	Warnings []SQLWarning
 
-	// Elapsed is how long the node took to answer, waiting included. It is 0 in the answers of a
-	// watch, and from a node of an earlier release.
+	// Elapsed is how long the node took to answer, waiting included. It is 0 in the answers of a watch.
 	Elapsed time.Duration
 }
 

@@ -135,7 +135,7 @@ type ViewCheck struct {
 
 	Partial, Keyless uint64 // see [ViewGaps]; Warnings has them in words
 
-	EstimatedBytes uint64 // what [View.Bytes] would be; extrapolated unless Complete, and 0 from an earlier release
+	EstimatedBytes uint64 // what [View.Bytes] would be; extrapolated unless Complete
 
 	Notes []string // advice that, unlike Warnings, does not point to a likely mistake
 }

@@ -73,8 +73,7 @@ func (p *Personal) Fits(e *firn.Event) bool {
 	return false
 }
 
-// ChoosesItems reports whether a rule chooses the subject's item of a list. Releases before
-// cluster version 5 refuse such a rule.
+// ChoosesItems reports whether a rule chooses the subject's item of a list.
 func (p *Personal) ChoosesItems() bool {
 	return slices.ContainsFunc(slices.Collect(p.rules), (*PersonalRule).ChoosesItem)
 }

@@ -14,8 +14,7 @@ type Settle struct {
 	Consume uint64 // id of the Consume call
 	Answers []firn.Settlement
 
-	// AsksDue, in a Settle without answers, asks for StillDue. Earlier releases
-	// answer with Counted.
+	// AsksDue, in a Settle without answers, asks for StillDue.
 	AsksDue bool
 
 	// Extend, in a Settle with nothing else, starts the leases of these deliveries again.

@@ -30,7 +30,7 @@ type ClusterStatus struct {
 	LastBackup time.Time     // when a member last sent a single backup; zero: none is known
 
 	// Tasks has all background tasks of the node that answers, and then the failing ones of the
-	// other members that are up. Nodes of earlier releases report none.
+	// other members that are up.
 	Tasks []TaskStatus
 }
 
