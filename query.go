@@ -126,7 +126,7 @@ type Query struct {
 	// CheckpointTime is the Time of the event or mark just before From, which must be a position or
 	// a revision; zero: not checked. If the store's event there has another time, the error is
 	// [ErrOtherHistory]. This reveals a rollback of all disks, which keeps the history id. The time
-	// may be cut to milliseconds. Nodes of Firn 0.5 ignore it. See [Query.ResumeAfter].
+	// may be cut to milliseconds. See [Query.ResumeAfter].
 	CheckpointTime time.Time
 }
 

@@ -25,7 +25,7 @@ type Mark struct {
 	Erased *Erased // only in an ErasureMark
 
 	// Time is that of the event at At, even if that event is hidden or not selected. It is zero at
-	// position 0. Nodes of Firn 0.5 set it only in a LifeMark and an ErasureMark.
+	// position 0.
 	Time  time.Time
 	Actor string
 }

@@ -33,9 +33,9 @@ func (c *Client) RemoveNode(ctx context.Context, node string) error {
 }
 
 // ForceRemoveNode is RemoveNode without that check. The cluster may then have no leader until the
-// nodes that are down return. It also works on a cluster that is too old for this client.
+// nodes that are down return.
 func (c *Client) ForceRemoveNode(ctx context.Context, node string) error {
-	return c.do(ctx, &request{forced: true}, &wire.Named{Is: wire.KindRemoveNode, Node: node, Force: true})
+	return c.do(ctx, &request{}, &wire.Named{Is: wire.KindRemoveNode, Node: node, Force: true})
 }
 
 // PromoteNode makes a learner or a read replica a voter at once. It is refused like

@@ -18,7 +18,6 @@ type request struct {
 	dryRun  bool      // it changes nothing, although its kind does
 	stream  string    // for an error about an unknown outcome
 	ids     []firn.ID // likewise
-	forced  bool      // it removes a node without the check of the quorum, which older nodes lack
 }
 
 // changes reports whether the outcome is unknown from when the request is sent until a node

@@ -88,7 +88,7 @@ func (c *Client) warnOfTypes(ctx context.Context, writes []firn.Write) {
 	}
 }
 
-// askAboutTypes ignores errors: the node may be older, or the user may be unable to read the category.
+// askAboutTypes ignores errors: the user may be unable to read the category.
 func (c *Client) askAboutTypes(q *wire.CheckTypes) {
 	notes, _ := c.CheckTypes(c.ctx, *q)
 	for _, note := range notes {

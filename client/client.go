@@ -36,8 +36,7 @@ type Client struct {
 
 	tokens tokens
 
-	typeChecks     typeChecks
-	warnedOfNotNow sync.Once
+	typeChecks typeChecks
 
 	followed atomic.Uint32 // number of subscriptions that were started; they go to the nodes in turn
 

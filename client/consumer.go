@@ -231,9 +231,6 @@ func (c *consumer) settle(ctx context.Context, f *flow, answers []firn.Settlemen
 		if a := &answers[i]; a.Outcome < firn.Ack || a.Outcome > firn.NotNow || a.Delay < 0 {
 			return 0, firn.Errorf(firn.ErrInvalid, "invalid response with outcome %d and delay %v; use firn.Ack, RetryLater, NotNow, Park, Skip or GiveBack, and a delay of 0 or more", a.Outcome, a.Delay)
 		}
-		if answers[i].Outcome == firn.NotNow && lacksNotNow(f) {
-			return 0, firn.Errorf(firn.ErrUnsupported, "node %s does not know the outcome NotNow, and no response was recorded; upgrade it, or use RetryLater", f.conn.welcome.Node)
-		}
 	}
 	if f == nil || f.in.isOver() {
 		return len(answers), nil // the deliveries ended with their connection

@@ -280,8 +280,7 @@ func (h *handling) work(t taken) {
 	}
 	answer := answerTo(t.Token, err)
 	if answer.Outcome == firn.NotNow {
-		h.notNow(ctx, t, answer)
-		return
+		h.faultLog.Info("a handler said not now", "stream", t.Event.Stream, "position", t.Event.Position, "delay", answer.Delay, "reason", answer.Reason)
 	}
 	h.answers <- outcome{Settlement: answer}
 }

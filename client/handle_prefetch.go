@@ -3,7 +3,6 @@ package client
 import (
 	"context"
 	"math/bits"
-	"slices"
 	"sync"
 	"time"
 
@@ -99,10 +98,6 @@ func (c *consumer) prefetch(ctx context.Context, count uint32, release []firn.To
 	}
 	if count == c.granted.count && len(release) == 0 {
 		return count, nil
-	}
-	// For Firn 0.5: it would skip the field. Nothing was prefetched from it, so nothing is released.
-	if !slices.Contains(f.conn.welcome.Features, wire.FeaturePrefetch) {
-		return 0, nil
 	}
 	c.granted.count = count
 	_, err := c.exchange(ctx, f, &wire.Settle{Consume: f.id, Prefetch: &wire.Prefetch{Count: count, Release: release}})

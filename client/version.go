@@ -12,7 +12,7 @@ import (
 
 // oldestRelease is the first with the cluster version [command.VersionMin]. An older node skips the
 // fields that it does not know, and so would do something else than was asked.
-const oldestRelease = "0.5"
+const oldestRelease = "0.6"
 
 // checksOwnVersion reports whether a node refuses calls by itself while its cluster is too old for
 // this client. Any other node is asked for the cluster version, once for each connection.
@@ -20,23 +20,12 @@ func checksOwnVersion(w *wire.Welcome) bool {
 	return slices.Contains(w.Features, fmt.Sprint(wire.FeatureVersionMin, command.VersionMin))
 }
 
-// suitsAnyVersion reports whether all releases treat a request alike. These are the calls with which
-// an operator prepares an upgrade. A backup keeps the list of erasures beside it.
-func (r *request) suitsAnyVersion(node *wire.Welcome) bool {
-	switch r.kind {
-	case wire.KindStatus, wire.KindWhoAmI, wire.KindBackup, wire.KindErasures:
-		return true
-	case wire.KindRemoveNode: // the check of the quorum came with the same release as Dismiss
-		return r.forced || slices.Contains(node.Features, wire.FeatureDismiss)
-	}
-	return false
-}
-
 // checkVersion returns an error unless the node of this attempt may get the request. The error is
 // final once all nodes are too old. The next call asks again, because they may be upgraded by then.
+// Any node may be asked for its status, which shows what to upgrade.
 func (t *tries) checkVersion(ctx context.Context, r *request) error {
 	c := t.conn
-	if c.hasVersionMin.Load() || r.suitsAnyVersion(&c.welcome) {
+	if c.hasVersionMin.Load() || r.kind == wire.KindStatus {
 		t.tooOld = nil
 		return nil
 	}
@@ -60,12 +49,8 @@ func (t *tries) checkVersion(ctx context.Context, r *request) error {
 	if t.areAllTooOld() {
 		kind = firn.ErrUnsupported
 	}
-	remedy := "Run all members with Firn " + oldestRelease + " or later, and start or remove those that are down; or use a client of their release"
-	if r.kind == wire.KindRemoveNode {
-		remedy = "That release does not check whether a removal costs the quorum. Check it with firn status, and add --force"
-	}
-	return firn.Errorf(kind, "node %s at %s runs release %s at cluster version %d, and this client needs version %d; nothing was done. %s",
-		c.welcome.Node, c.address, c.welcome.Release, status.Version, command.VersionMin, remedy)
+	return firn.Errorf(kind, "the cluster version is %d, but this client needs %d or higher; upgrade every node to Firn %s or later, and start those that are down",
+		status.Version, command.VersionMin, oldestRelease)
 }
 
 func (t *tries) areAllTooOld() bool {

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"strings"
 	"sync/atomic"
@@ -85,8 +86,8 @@ func TestOlderNodesAreRefusedUntilTheyAreUpgraded(t *testing.T) {
 		ctx, a, b := t.Context(), nodeAt(command.VersionMin-1), nodeAt(command.VersionMin-1)
 		db := dialVersioned(t, a, b)
 		_, queryErr := db.SQL(ctx, firn.SQLQuery{SQL: "SELECT 1"})
-		for _, err := range []error{db.RemoveNode(ctx, "c"), queryErr} {
-			if !errors.Is(err, firn.ErrUnsupported) || !strings.Contains(err.Error(), ":1 runs release devel at cluster version") {
+		for _, err := range []error{db.ForceRemoveNode(ctx, "c"), queryErr} {
+			if !errors.Is(err, firn.ErrUnsupported) || !strings.Contains(err.Error(), fmt.Sprint("the cluster version is ", command.VersionMin-1)) {
 				t.Errorf("got %v", err)
 			}
 		}
@@ -96,12 +97,19 @@ func TestOlderNodesAreRefusedUntilTheyAreUpgraded(t *testing.T) {
 		if _, err := db.Status(ctx, ""); err != nil {
 			t.Errorf("the status: %v", err)
 		}
-		if err := db.ForceRemoveNode(ctx, "c"); err != nil {
-			t.Errorf("a forced removal: %v", err)
-		}
 		a.version.Store(command.VersionMin)
 		if err := db.RemoveNode(ctx, "c"); err != nil {
 			t.Errorf("after the upgrade: %v", err)
+		}
+	})
+}
+
+// The previous release serves one version below this client's minimum.
+func TestANodeOfThePreviousReleaseIsAskedForTheVersion(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		node := nodeAt(command.VersionMin-1, fmt.Sprint(wire.FeatureVersionMin, command.VersionMin-1))
+		if err := dialVersioned(t, node).RemoveNode(t.Context(), "c"); !errors.Is(err, firn.ErrUnsupported) || node.changes.Load() > 0 {
+			t.Errorf("got %v; the node has %d changes", err, node.changes.Load())
 		}
 	})
 }

@@ -17,8 +17,8 @@ type stamp struct {
 	time     time.Time // zero: there is no stamp
 }
 
-// Stamps have a table of their own, because runners of Firn 0.5 may share the database. Those move
-// a checkpoint without its stamp, so a stamp names the checkpoint that it belongs to.
+// Stamps have a table of their own, and name the checkpoint that they belong to. A database may have
+// a checkpoint that a runner of Firn 0.5 has moved without its stamp.
 const (
 	createStamps = `CREATE TABLE IF NOT EXISTS firn_projections_times (
 		name TEXT NOT NULL, set_number INTEGER NOT NULL, checkpoint BIGINT NOT NULL, position BIGINT NOT NULL, micros BIGINT NOT NULL,

@@ -164,16 +164,6 @@ def test_a_failure_affects_only_its_event(db: Firn, url: str, name: str, mode: s
     assert outcomes(proxy) == [["ack"], ["retry", "park", "ack", "ack"]]
 
 
-def test_a_node_without_prefetch(url: str, group: str, caplog: pytest.LogCaptureFixture) -> None:
-    def older(exchange: Exchange) -> None:
-        exchange.reply(400, b'{"kind":"invalid"}') if "prefetch" in exchange.params else exchange.forward()
-
-    with Proxy(url, older) as proxy, Firn(proxy.url) as db:
-        work(db, group, lambda _: None, 5)
-    assert list(filter(None, prefetches(proxy))) == ["3"] and outcomes(proxy) == [["ack"]] * 5
-    assert not caplog.records
-
-
 def test_async_handlers_share_no_context_and_no_cancellation(url: str, group: str) -> None:
     mark = ContextVar("mark", default="unset")
     marks: list[str] = []

@@ -22,16 +22,12 @@ OURS, OTHER, ZERO = str(uuid4()), str(uuid4()), str(UUID(int=0))
 @dataclass
 class Node:
     cluster: str
-    older: bool = False
     knows_caller: bool = True
     failure: Exception | None = None
     history: str = "h"
-    version: int = 6
-    release: str = "v0.5.0"
+    version: int = 7
     hides_cluster: bool = False
-    ignores_history: bool = False
     has_users: bool = False  # it confirms the ids that a stranger names
-    shows_history: bool = False  # to such a stranger
 
 
 @dataclass
@@ -53,16 +49,14 @@ class Network:
             raise httpx.ConnectError("down")
         if node.failure:
             raise httpx.ConnectError("failed") from node.failure
-        if named and node.older:
-            return httpx.Response(400, json={"kind": "invalid", "detail": 'the parameter "cluster-id" is'})
-        shows = not node.older and node.cluster != ZERO and (node.knows_caller or named)
+        shows = node.cluster != ZERO and (node.knows_caller or named)
         headers = {"Firn-Cluster-Id": node.cluster if node.knows_caller else "other"} if shows else {}
         if named not in (None, node.cluster):
             return httpx.Response(421, headers=headers, json={"kind": "unavailable"})
-        if not node.ignores_history and request.headers.get("Firn-History-Id") not in (None, node.history):
+        if request.headers.get("Firn-History-Id") not in (None, node.history):
             return httpx.Response(421, headers=headers, json={"kind": "unavailable"})
         if node.has_users:
-            shown = {"history": node.history} if named and node.shows_history else {}
+            shown = {"history": node.history} if named else {}
             refusal = {"kind": "unauthenticated"} | shown
             return httpx.Response(401, headers=headers if named else {}, json=refusal)
         if not node.knows_caller:
@@ -72,18 +66,18 @@ class Network:
             self.histories.append(node.history)
         if request.url.path == "/v1/cluster" and node.hides_cluster:
             return httpx.Response(404, text="hidden")
-        members = [{"id": name, "http": name, "version": node.release} for name in "ab"]
+        members = [{"id": name, "http": name} for name in "ab"]
         about = {"id": node.cluster, "history": node.history, "version": node.version, "nodes": members}
         page = {"events": [], "changes": [], "next": "@1", "caught_up": False}
         result = {"position": 1, "repeated": False, "writes": []}
         return httpx.Response(200, headers=headers, json=about | page | result)
 
 
-STRANGERS = [Node(OTHER), Node(OTHER, older=True), Node(OTHER, knows_caller=False), Node(ZERO)]
+STRANGERS = [Node(OTHER), Node(OTHER, knows_caller=False), Node(ZERO)]
 
 
 @pytest.mark.parametrize("hosts", ["ab", "a"])
-@pytest.mark.parametrize("stranger", STRANGERS, ids=["current", "older", "users", "new"])
+@pytest.mark.parametrize("stranger", STRANGERS, ids=["current", "users", "new"])
 def test_a_stranger_gets_no_append(hosts: str, stranger: Node) -> None:
     network = Network({"a": Node(OURS), "b": Node(OURS)})
     db = network.client(*hosts)
@@ -93,11 +87,11 @@ def test_a_stranger_gets_no_append(hosts: str, stranger: Node) -> None:
     assert network.appended == [OURS, OURS]
 
 
-@pytest.mark.parametrize("old", [Node(OURS, older=True, version=5, release="devel"), Node(OURS, version=5)])
-def test_old_nodes_are_refused_until_they_are_upgraded(old: Node) -> None:
+def test_old_nodes_are_refused_until_they_are_upgraded() -> None:
+    old = Node(OURS, version=6)
     network = Network({"a": old, "b": old})
     db = network.client("a")
-    with pytest.raises(firn.UnsupportedError, match=f"needs Firn 0.5.*http://a.*a runs {old.release}"):
+    with pytest.raises(firn.UnsupportedError, match=r"^the cluster version is 6, .* Firn 0\.6 or later"):
         db.append(EVENT)
     assert network.appended == []
     network.nodes["b"] = Node(OURS)
@@ -106,10 +100,8 @@ def test_old_nodes_are_refused_until_they_are_upgraded(old: Node) -> None:
     assert network.appended == [OURS, OURS]
 
 
-@pytest.mark.parametrize(
-    "node", [Node(ZERO, version=0), Node(OURS, version=0), Node(OURS, version=5, release="v0.10.0-dev")]
-)
-def test_a_cluster_whose_version_may_rise_is_unavailable(node: Node) -> None:
+@pytest.mark.parametrize("node", [Node(ZERO, version=0), Node(OURS, version=0)])
+def test_a_new_cluster_is_unavailable_until_it_has_a_version(node: Node) -> None:
     network = Network({"a": node, "b": node})
     with pytest.raises(firn.UnavailableError, match="cluster version"):
         network.client("a", timeout=0.2).append(EVENT)
@@ -121,7 +113,7 @@ def test_a_refused_caller_does_not_skip_the_version_check() -> None:
     db = network.client("a")
     with pytest.raises(firn.UnauthenticatedError):
         db.append(EVENT)
-    network.nodes["a"] = Node(OURS, version=5)
+    network.nodes["a"] = Node(OURS, version=6)
     with pytest.raises(firn.UnsupportedError):
         db.append(EVENT)
 

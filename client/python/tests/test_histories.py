@@ -54,7 +54,7 @@ def test_a_node_counts_though_it_refuses_the_token(
     cluster_id: str | None, caplog: pytest.LogCaptureFixture
 ) -> None:
     network = network_of(a=OLD)
-    network.nodes["b"] = Node(OURS, history=RESTORED, has_users=True, shows_history=True)
+    network.nodes["b"] = Node(OURS, history=RESTORED, has_users=True)
     with pytest.raises(firn.UnauthenticatedError):
         network.client(*"ab", cluster_id=cluster_id).append(EVENT)
     assert "two histories" in caplog.text
@@ -140,13 +140,12 @@ def test_a_member_counts_against_an_unrelated_history(has_users: bool) -> None:
     assert network.histories == [RESTORED]
 
 
-@pytest.mark.parametrize("ignores_history", [False, True])
-def test_an_unanswered_append_stays_in_its_history(ignores_history: bool) -> None:
+def test_an_unanswered_append_stays_in_its_history() -> None:
     class Losing(Network):
         def answer(self, request: httpx.Request) -> httpx.Response:
             response = super().answer(request)
             if self.histories and self.nodes["a"].history == OLD:
-                self.nodes = {"a": Node(OURS, history=RESTORED, ignores_history=ignores_history)}
+                self.nodes = {"a": Node(OURS, history=RESTORED)}
                 raise httpx.ReadError("lost")
             return response
 

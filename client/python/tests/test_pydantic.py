@@ -121,22 +121,6 @@ def test_a_serializer_that_cannot_be_read_back_is_left_out() -> None:
         stored(holder("pydantic", Blob)(v=Blob(blob=b"\xff")))
 
 
-def test_an_append_that_was_stored_without_serializers_is_repeated(db: firn.Firn, name: str) -> None:
-    def append(*event: Any) -> firn.Appended:
-        parts = [firn.NewEvent(name, *event)]
-        return db.append(*parts, firn.SetSchedule(name, "1d", parts), command_id=name)
-
-    class Fee(BaseModel, ser_json_timedelta="float"):
-        amount: Annotated[Decimal, for_json(str)]
-        wait: timedelta = timedelta(seconds=1)
-
-    cls = holder("pydantic", Fee)
-    append("Held", {"v": {"amount": LONG, "wait": "PT1S"}})
-    assert append(cls(v=Fee(amount=LONG))).repeated
-    with pytest.raises(firn.IdReusedError):
-        append(cls(v=Fee(amount=LONG + 1)))
-
-
 class Initialised(BaseModel):
     city: str = ""
     inner: Plain | None = None

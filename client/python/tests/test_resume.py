@@ -28,15 +28,13 @@ def test_a_checkpoint_resumes_only_with_its_own_time(db: Firn) -> None:
 
 
 @pytest.mark.parametrize("route", ["follow", "events"])
-def test_later_pages_send_the_time_unless_the_node_refuses_it(route: str) -> None:
+def test_later_pages_send_the_time(route: str) -> None:
     sent: list[str | None] = []
 
     def node(request: httpx.Request) -> httpx.Response:
         if not request.url.path.endswith(route):
             return httpx.Response(404)
         sent.append(request.url.params.get("checkpoint-time"))
-        if sent[-1] is not None:
-            return httpx.Response(400, json={"kind": "invalid", "detail": "unknown parameter"})
         page = {"events": [], "changes": [], "next": f"@{len(sent) + 1}", "history": "h", "head": 9}
         return httpx.Response(
             200, json=page | {"caught_up": True, "more": len(sent) == 1, "checkpoint_time": TIME}
@@ -49,4 +47,4 @@ def test_later_pages_send_the_time_unless_the_node_refuses_it(route: str) -> Non
             next(items)
         else:
             list(db.read())
-    assert sent == [None, TIME, None]
+    assert sent == [None, TIME]

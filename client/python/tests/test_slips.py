@@ -10,10 +10,8 @@ from pathlib import Path
 from typing import Any, NamedTuple
 from uuid import UUID
 
-import httpx
 import pydantic
 import pytest
-from mocks import mocked
 
 import firn
 from firn import Firn, NewEvent
@@ -189,29 +187,6 @@ def test_not_now_spends_no_attempt(db: Firn, name: str, caplog: pytest.LogCaptur
     db.work(name, handle, stop=stop)
     assert attempts == [1, 1, 1]
     assert [(record.levelname, record.exc_info) for record in caplog.records] == [("INFO", None)] * 2
-
-
-def test_not_now_releases_the_event_at_an_older_node(db: Firn, url: str, name: str, caplog: Any) -> None:
-    db.declare_group(name, category=name, max_attempts=1)
-    db.append(NewEvent(f"{name}-1", "Fax"))
-    attempts, stop = [], threading.Event()
-
-    def handle(delivery: firn.Delivery) -> None:
-        attempts.append(delivery.attempt)
-        if len(attempts) < 3:
-            raise firn.NotNow(0.001)
-        stop.set()
-
-    def older(request: httpx.Request) -> httpx.Response:
-        body = request.content.replace(b"not-now", b"unknown")
-        headers = {"content-type": "application/json"}
-        answer = httpx.request(request.method, request.url, content=body, headers=headers, trust_env=False)
-        return httpx.Response(answer.status_code, json=answer.json())
-
-    with mocked(older, url, timeout=30) as client:
-        client.work(name, handle, stop=stop)
-    assert attempts == [1, 1, 1]
-    assert caplog.text.count("does not know NotNow") == 1
 
 
 def test_a_misspelt_type_is_logged_once(either: Any, name: str, caplog: pytest.LogCaptureFixture) -> None:

@@ -3,14 +3,11 @@
 import json
 import subprocess
 import time
-from decimal import Decimal
 from pathlib import Path
-from typing import Annotated, Any
+from typing import Any
 from uuid import uuid4
 
-import pydantic
 import pytest
-from test_codec import holder
 
 import firn
 from firn import Firn, NewEvent, Query
@@ -73,11 +70,3 @@ def test_a_scavenged_command(db: Firn, url: str, name: str, recwarn: pytest.Warn
     port = int(url.rpartition(":")[2]) - 20  # see firn up --help
     subprocess.run([binary(), "scavenge", f"--addr=127.0.0.1:{port}"], check=True)
     assert post("u-2", 99).repeated and kinds(recwarn) == ["retry_assumed"]
-
-
-def test_a_model_that_was_stored_without_its_serializer(db: Firn, name: str) -> None:
-    cls = holder("pydantic", Annotated[Decimal, pydantic.PlainSerializer(str, when_used="json")])
-    command, amount = uuid4(), Decimal("1.10")
-    db.append(NewEvent(name, "Held", {"v": amount}, id=derive_id(command, 0)))
-    with pytest.warns(firn.FirnWarning, match="may belong to another command"):
-        assert db.decide("u-1", COUNT, lambda _: [NewEvent(name, cls(v=amount))], command_id=command).repeated

@@ -175,9 +175,7 @@ export class Batch {
   #settle(): void {
     this.#releaseUnstarted();
     const { api, failed } = this.#slot;
-    const sent = api
-      .answer(this.#answers, this.#timing.leaseMs)
-      .map((request) => request.catch(failed));
+    const sent = api.answer(this.#answers).map((request) => request.catch(failed));
     this.#answers = [];
     this.#answering = Promise.all([this.#answering, ...sent]).then(() => {});
     this.#answering.catch(() => {}); // if onError throws, run passes that on

@@ -43,7 +43,7 @@ export function warnOfTypes(
       if (session.typeChecks.has(question) || session.typeChecks.size >= questionsMax) continue;
       session.typeChecks.add(question);
       const written = typeSet(parts.flatMap((part) => part.events ?? []).map(({ type }) => type));
-      // The node may be older, or the user may be unable to read the category.
+      // The user may be unable to read the category.
       asked.push(askAboutTypes(session, category, types, written).catch(() => {}));
     }
   }

@@ -22,7 +22,7 @@ export interface Members {
   history: string;
   access?: string;
   version?: number;
-  nodes: { id: string; http: string; version: string }[];
+  nodes: { id: string; http: string }[];
 }
 
 /** What an address says about itself. The status is 0 if it does not answer. */

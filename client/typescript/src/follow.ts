@@ -1,7 +1,7 @@
 import { faultOf, InvalidError } from "./errors.js";
 import { typed } from "./events.js";
 import { refuseRevision } from "./read.js";
-import { afterPage, fetchPage, type Resumable } from "./resume.js";
+import { afterPage, type Resumable } from "./resume.js";
 import type { Session } from "./session.js";
 import { exactDate, formatPoint, formatTime } from "./time.js";
 import type {
@@ -80,11 +80,11 @@ export async function* follow<E extends EventShape>(
     erasures: options.erasures,
   };
   let caughtUp = false;
-  const poll = (params: Wire): Promise<FollowPage> =>
+  const poll = (): Promise<FollowPage> =>
     transport.send({ path: "follow", params, waitMs: caughtUp ? pollMs : 0 }, { signal, timeout });
   try {
     for (;;) {
-      const page = await fetchPage(poll, params);
+      const page = await poll();
       for (const wire of page.events) {
         const event = typed(events, decodeEvent(wire));
         if (event.fault) {

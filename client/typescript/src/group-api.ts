@@ -1,8 +1,5 @@
-import { isKind } from "./errors.js";
-import { millis, pause } from "./time.js";
 import type { Transport } from "./transport.js";
 import type { CallOptions } from "./types.js";
-import { warnOnce } from "./warnings.js";
 import { segment, type Wire } from "./wire.js";
 
 export interface TakenDelivery {
@@ -32,18 +29,14 @@ export interface GroupSettings {
 // Aborting a take could lose deliveries until their lease ends, so a stop waits for it.
 const takeWaitMs = 1000;
 export const takeTimeoutMs = 3000;
-const prefetchPauseMs = 60_000; // after a node has refused the parameter
 const answerBytesMax = 512 * 1024;
 
 /** The requests of a group's worker. */
 export class GroupApi {
   readonly path: string;
   readonly #transport: Transport;
-  readonly #stop: AbortSignal | undefined;
-  #prefetchFrom = 0;
 
-  constructor(transport: Transport, group: string, stop: AbortSignal | undefined) {
-    this.#stop = stop;
+  constructor(transport: Transport, group: string) {
     this.#transport = transport;
     this.path = `groups/${segment(group)}`;
   }
@@ -53,21 +46,11 @@ export class GroupApi {
     return (await this.#transport.send<{ group: GroupSettings }>(call, options)).group;
   }
 
-  /** Takes `limit` deliveries for free handlers, and up to `prefetch` more if the node can. */
-  async take(limit: number, prefetch: number): Promise<Taken> {
-    const call = { method: "POST", path: `${this.path}/take`, waitMs: takeWaitMs };
-    const take = (params: Wire) =>
-      this.#transport.send<Taken>({ ...call, params }, { timeout: takeTimeoutMs });
-    if (prefetch > 0 && performance.now() >= this.#prefetchFrom) {
-      try {
-        return await take({ limit, prefetch });
-      } catch (error) {
-        if (!isKind(error, "invalid")) throw error;
-        // For Firn 0.5: it refuses the parameter prefetch.
-        this.#prefetchFrom = performance.now() + prefetchPauseMs;
-      }
-    }
-    return take({ limit });
+  /** Takes `limit` deliveries for free handlers, and up to `prefetch` more. */
+  take(limit: number, prefetch: number): Promise<Taken> {
+    const params = prefetch > 0 ? { limit, prefetch } : { limit };
+    const call = { method: "POST", path: `${this.path}/take`, params, waitMs: takeWaitMs };
+    return this.#transport.send<Taken>(call, { timeout: takeTimeoutMs });
   }
 
   /** Returns the tokens that may still be started, or nothing if the node has not said. */
@@ -87,36 +70,10 @@ export class GroupApi {
     return 1000 * (await this.#transport.send<Taken>(call, options)).lease_seconds;
   }
 
-  /** Returns the requests that it has sent: one, unless there are many long reasons or a "not-now". */
-  answer(all: Answer[], leaseMs: number): Promise<unknown>[] {
-    const later = all.filter(({ outcome }) => outcome === "not-now");
-    const others = all.filter(({ outcome }) => outcome !== "not-now");
-    return [
-      ...inParts(others).map((answers) => this.#send(answers)),
-      ...inParts(later).map((answers) => this.#notNow(answers, leaseMs)),
-    ];
-  }
-
-  #send(answers: Answer[]): Promise<unknown> {
-    return this.#transport.send(
-      { method: "POST", path: `${this.path}/answer`, body: { answers } },
-      {},
-    );
-  }
-
-  async #notNow(answers: Answer[], leaseMs: number): Promise<unknown> {
-    try {
-      return await this.#send(answers);
-    } catch (error) {
-      if (!isKind(error, "invalid")) throw error;
-    }
-    // For Firn 0.5: it refuses the outcome not-now. To wait and release spends no attempt either.
-    const message =
-      "the node does not know NotNow, so handlers wait with such events, and may get them again early; upgrade the node";
-    warnOnce(this.#transport.warn, { kind: "not_now_unsupported", message });
-    const delayMs = Math.max(...answers.map(({ delay = "0ms" }) => millis(delay)));
-    await pause(Math.min(delayMs || 1000, leaseMs / 3), this.#stop);
-    return this.#send(answers.map(({ token }) => ({ token, outcome: "release" })));
+  /** Returns the requests that it has sent: one, unless there are many long reasons. */
+  answer(all: Answer[]): Promise<unknown>[] {
+    const call = { method: "POST", path: `${this.path}/answer` };
+    return inParts(all).map((answers) => this.#transport.send({ ...call, body: { answers } }, {}));
   }
 }
 

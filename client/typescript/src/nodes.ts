@@ -189,7 +189,7 @@ export class Nodes {
     } else if (members.id !== undefined && this.cluster.id !== undefined) {
       return new UnavailableError("the node has not joined a cluster yet");
     }
-    return versionError(members);
+    return versionError(members.version);
   }
 }
 

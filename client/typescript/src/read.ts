@@ -1,6 +1,6 @@
 import { ConflictError, InvalidError, isKind } from "./errors.js";
 import { type Events, typed } from "./events.js";
-import { afterPage, fetchPage, type Resumable } from "./resume.js";
+import { afterPage, type Resumable } from "./resume.js";
 import { checkExtra, decodeAs, type Extra, type Shape } from "./shape.js";
 import { formatPoint } from "./time.js";
 import type { Transport } from "./transport.js";
@@ -157,10 +157,9 @@ async function* eventPages(transport: Transport, options: ReadOptions) {
   if (!(left >= 0 && pageSize >= 1)) {
     throw new InvalidError(`limit is ${left} and pageSize ${pageSize}; pass positive numbers`);
   }
-  const get = (params: Wire) => transport.send<EventPage>({ path: "events", params }, options);
   for (let pinned = false; left > 0; ) {
     params.limit = Math.min(left, pageSize);
-    const page = await fetchPage(get, params);
+    const page = await transport.send<EventPage>({ path: "events", params }, options);
     // Most reads fit one page and need one request. The others continue at a fixed position.
     if (!pinned && page.more && page.events.length < left) {
       Object.assign(params, await pin(transport, options, page.head));

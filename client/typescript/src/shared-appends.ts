@@ -160,7 +160,7 @@ class Route {
   }
 }
 
-/** Firn 0.5 lacks the route, and a proxy may refuse it. 401 and 421 would meet any request. */
+/** A proxy may refuse the route. 401 and 421 would meet any request. */
 function refusesSharing(status: number): boolean {
   return status === 501 || (status >= 400 && status < 500 && status !== 401 && status !== 421);
 }

@@ -96,10 +96,9 @@ export class Surveys {
     if (wasUnknown && cluster.id && isRefused) return this.#run(probe); // now it can name the cluster
     const shown = this.#histories(answers);
     const { own } = lineage;
-    const [other] = shown.values();
-    if (own && other && ![...shown.values()].includes(own)) {
+    if (own && shown.size > 0 && ![...shown.values()].includes(own)) {
       this.#doubt = true;
-      for (const member of await this.#findOwn(probe, own, other)) shown.set(member, own);
+      for (const member of await this.#findOwn(probe, own)) shown.set(member, own);
       this.#doubt = false;
     }
     const message = lineage.decide(this.#given, shown);
@@ -163,18 +162,15 @@ export class Surveys {
 
   /**
    * Asks the members before the client leaves its history. A learned address gets no token here. A
-   * store with users then only confirms an id.
+   * store with users then only confirms the ids that are named.
    */
-  async #findOwn(probe: Probe, own: string, other: string): Promise<string[]> {
+  async #findOwn(probe: Probe, own: string): Promise<string[]> {
     const cluster = this.#nodes.cluster.id;
     const members = this.#nodes.all.filter((address) => !this.#given.includes(address));
     const hasOwn = await Promise.all(
       members.map(async (address) => {
         const answer = await probe(address, false, { cluster, history: own });
-        if (answer.id !== cluster) return false;
-        if (answer.status !== 401) return answer.history === own;
-        // For Firn 0.5: it ignores the history, so only a refusal of the other one is proof.
-        return (await probe(address, false, { cluster, history: other })).status === 421;
+        return answer.id === cluster && answer.history === own;
       }),
     );
     return members.filter((_, i) => hasOwn[i]);

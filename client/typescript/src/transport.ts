@@ -17,6 +17,7 @@ import {
   UnauthenticatedError,
   UnavailableError,
   UnknownError,
+  UnsupportedError,
 } from "./errors.js";
 import { isSuccess, type Reply, type Request } from "./exchange.js";
 import { Http } from "./http.js";
@@ -29,7 +30,7 @@ import { backOff, waitAtMost } from "./time.js";
 import { isTokenText, type Token, type TokenFunction, TokenSource } from "./tokens.js";
 import { type Turn, Turns } from "./turns.js";
 import type { CallOptions } from "./types.js";
-import { checkRefusal, OldNode, tooOld } from "./version.js";
+import { OldNode } from "./version.js";
 import { type FirnWarning, warnOnConsole } from "./warnings.js";
 import type { Wire } from "./wire.js";
 
@@ -222,7 +223,7 @@ export class Transport {
     const body = call.body === undefined ? undefined : stringifyJson(call.body);
     let deadline = performance.now() + timeout + (call.waitMs ?? 0);
     const failures = new Map<string, string>();
-    let old: Set<string> | undefined; // the addresses that are too old
+    let old: Map<string, OldNode> | undefined; // the addresses that are too old
     let patience = call.long ? timeoutMaxMs : (call.patienceMs ?? patienceDefaultMs);
     let mayBeDone = false;
     const unknown = (cause: unknown) =>
@@ -331,11 +332,12 @@ export class Transport {
         await backOff(tries, signal);
       }
       if (signal?.aborted) throw mayBeDone ? unknown(signal.reason) : signal.reason;
-      if (error instanceof OldNode) old = new Set(old).add(address);
+      if (error instanceof OldNode) old = new Map(old).set(address, error);
+      const [refusal] = old?.values() ?? [];
       const areAllOld = this.nodes.given.every((given) => old?.has(given));
       // The next address has failed before, so the other members were tried too.
-      if (areAllOld && failures.has(this.nodes.current)) {
-        error = tooOld(failures.values());
+      if (refusal && areAllOld && failures.has(this.nodes.current)) {
+        error = new UnsupportedError(refusal.message);
         throw mayBeDone ? unknown(error) : error;
       }
       if (performance.now() >= deadline) {
@@ -446,15 +448,14 @@ export class Transport {
     }
   }
 
-  /** Throws if the answer comes from another cluster, or from a node that cannot check that. */
-  #checkCluster(address: string, { status, cluster: shown, text, stream }: Reply) {
+  /** Throws if the answer comes from another cluster. */
+  #checkCluster(address: string, { status, cluster: shown, stream }: Reply) {
     const other = shown && this.nodes.cluster.admit(address, shown);
     if (other) {
       void stream?.body?.cancel().catch(() => {});
       throw other;
     }
     if (shown && status === 421) this.nodes.surveys.noteRefusal(address);
-    if (!shown && status === 400) checkRefusal(errorOf(text, 400));
   }
 
   async #probe(address: string, withToken: boolean, store: Store = {}): Promise<Shown> {

@@ -101,7 +101,7 @@ export class Worker<E extends EventShape> {
   #failure: { error: unknown } | undefined;
 
   constructor(session: Session<E>, group: string, handler: Handler<E>, options: WorkOptions) {
-    this.#api = new GroupApi(session.transport, group, options.signal);
+    this.#api = new GroupApi(session.transport, group);
     this.#events = session.events;
     this.#tracing = session.tracing;
     this.#group = group;

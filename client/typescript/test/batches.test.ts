@@ -103,22 +103,6 @@ test("a worker that stops gives back what it has not started", options, async ()
   await waitUntilIdle("stopped", options);
 });
 
-test("a node that refuses prefetch is asked for it once", options, async () => {
-  await backlog("older");
-  let refused = 0;
-  const older = new Firn(addresses, {
-    onRetry: () => assert.fail("the refusal is no failure"),
-    async fetch(url, init) {
-      if (!url.includes("prefetch=")) return fetch(url, init);
-      refused++;
-      return Response.json({ kind: "invalid", detail: "unknown parameter" }, { status: 400 });
-    },
-  });
-  const seen: string[] = [];
-  await drain(older, "older", seen, 20);
-  assert.deepEqual([refused, new Set(seen).size], [1, 20]);
-});
-
 interface Script {
   /** The streams of each take. A delivery's token is its stream and the take's number. */
   takes: string[][];

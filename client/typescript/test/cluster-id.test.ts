@@ -8,11 +8,9 @@ const events = [{ type: "A" }];
 
 interface Node {
   cluster: string;
-  older?: boolean;
   refuses?: boolean;
   history?: string;
   version?: number;
-  release?: string;
   hidesCluster?: boolean;
 }
 
@@ -44,13 +42,9 @@ class Network {
     const node = this.nodes[url.hostname.charAt(0)];
     const named = url.searchParams.get("cluster-id");
     if (!node) throw failure("ECONNREFUSED");
-    const { cluster, older, refuses, history = "h", version = 6, release = "v0.5.0" } = node;
-    if (named && older) {
-      const detail = 'the parameter "cluster-id" is not known here';
-      return Response.json({ kind: "invalid", detail }, { status: 400 });
-    }
+    const { cluster, refuses, history = "h", version = 7 } = node;
     const headers = new Headers();
-    if (!older && cluster !== zero && (named || !refuses)) {
+    if (cluster !== zero && (named || !refuses)) {
       headers.set("Firn-Cluster-Id", refuses ? "other" : cluster);
     }
     if (named && named !== cluster) {
@@ -60,7 +54,7 @@ class Network {
     if (url.pathname === "/v1/append") this.appended.push(cluster);
     if (url.pathname === "/v1/cluster" && node.hidesCluster)
       return new Response("hidden", { status: 404 });
-    const nodes = ["a", "b"].map((id) => ({ id, http: `${id}.test`, version: release }));
+    const nodes = ["a", "b"].map((id) => ({ id, http: `${id}.test` }));
     const about = { id: cluster, history, version, nodes };
     const page = { events: [], changes: [], next: "@1", caught_up: false };
     return Response.json({ ...about, ...page, position: 1, writes: [] }, { headers });
@@ -68,7 +62,7 @@ class Network {
 }
 
 test("a stranger at a given address gets no append", async () => {
-  const strangers = [{}, { older: true }, { refuses: true }, { cluster: zero }];
+  const strangers = [{}, { refuses: true }, { cluster: zero }];
   for (const hosts of ["ab", "a"]) {
     for (const stranger of strangers) {
       const network = new Network({ a: { cluster: ours }, b: { cluster: ours } });
@@ -82,23 +76,21 @@ test("a stranger at a given address gets no append", async () => {
 });
 
 test("old nodes are refused until they are upgraded", async () => {
-  for (const release of ["devel", "v0.5.0"]) {
-    const old = { cluster: ours, older: release === "devel", version: 5, release };
-    const network = new Network({ a: old, b: old });
-    const firn = network.client("a");
-    const message = new RegExp(`needs Firn 0.5.*http://a.test.*a runs ${release}`);
-    await assert.rejects(firn.append("a", events), { kind: "unsupported", message });
-    assert.deepEqual(network.appended, []);
-    network.nodes.b = { cluster: ours };
-    await firn.append("a", events);
-    await network.client("a").append("a", events);
-    assert.deepEqual(network.appended, [ours, ours]);
-  }
+  const old = { cluster: ours, version: 6 };
+  const network = new Network({ a: old, b: old });
+  const firn = network.client("a");
+  const message = /^the cluster version is 6, .* Firn 0\.6 or later/;
+  await assert.rejects(firn.append("a", events), { kind: "unsupported", message });
+  assert.deepEqual(network.appended, []);
+  network.nodes.b = { cluster: ours };
+  await firn.append("a", events);
+  await network.client("a").append("a", events);
+  assert.deepEqual(network.appended, [ours, ours]);
 });
 
-test("a cluster whose version may rise is unavailable", async () => {
-  const upgraded = { cluster: ours, version: 5, release: "v0.10.0-dev" };
-  for (const node of [{ cluster: zero, version: 0 }, { cluster: ours, version: 0 }, upgraded]) {
+test("a new cluster is unavailable until it has a version", async () => {
+  for (const cluster of [zero, ours]) {
+    const node = { cluster, version: 0 };
     const network = new Network({ a: node, b: node });
     const append = network.client("a").append("a", events, { timeout: 200 });
     await assert.rejects(append, { kind: "unavailable", message: /cluster version/ });
@@ -110,7 +102,7 @@ test("a refused caller does not skip the version check", async () => {
   const network = new Network({ a: { cluster: ours, refuses: true } });
   const firn = network.client("a");
   await assert.rejects(firn.append("a", events), { kind: "unauthenticated" });
-  network.nodes.a = { cluster: ours, version: 5 };
+  network.nodes.a = { cluster: ours, version: 6 };
   await assert.rejects(firn.append("a", events), { kind: "unsupported" });
 });
 

@@ -24,7 +24,6 @@ class Network {
   /** The history of each append. */
   readonly appended: string[] = [];
   readonly warnings: string[] = [];
-  checksHistory = true;
   /** The history that does not know the client's token. */
   refusing = "";
   afterAppend = () => {};
@@ -54,7 +53,7 @@ class Network {
       throw new TypeError("fetch failed", { cause });
     }
     const headers = { "Firn-Cluster-Id": cluster };
-    if (this.checksHistory && (sent.get("Firn-History-Id") ?? history) !== history) {
+    if ((sent.get("Firn-History-Id") ?? history) !== history) {
       return Response.json({ kind: "unavailable" }, { status: 421, headers });
     }
     if (history === this.refusing) {
@@ -67,7 +66,7 @@ class Network {
       this.appended.push(history);
       this.afterAppend();
     }
-    const nodes = ["a", "b"].map((id) => ({ id, http: `${id}.test`, version: "v0.5.0" }));
+    const nodes = ["a", "b"].map((id) => ({ id, http: `${id}.test` }));
     const page = { events: [], changes: [], next: "@1", caught_up: false, position: 1, writes: [] };
     return Response.json({ id: cluster, history, nodes, group: {}, ...page }, { headers });
   }
@@ -201,14 +200,11 @@ test("a worker pauses while changes are refused", async () => {
 });
 
 test("an unanswered append stays in its history", async () => {
-  for (const checksHistory of [true, false]) {
-    const network = new Network({ a: old });
-    network.checksHistory = checksHistory;
-    network.afterAppend = () => {
-      network.histories = { a: restored };
-      throw new TypeError("the connection was lost");
-    };
-    await assert.rejects(network.client("a").append("a", events), { kind: "unknown" });
-    assert.deepEqual(network.appended, [old]);
-  }
+  const network = new Network({ a: old });
+  network.afterAppend = () => {
+    network.histories = { a: restored };
+    throw new TypeError("the connection was lost");
+  };
+  await assert.rejects(network.client("a").append("a", events), { kind: "unknown" });
+  assert.deepEqual(network.appended, [old]);
 });

@@ -25,14 +25,13 @@ test("a checkpoint resumes only with its own time", async () => {
 });
 
 for (const route of ["follow", "events"]) {
-  test(`later pages of ${route} send the time, unless the node refuses it`, async (t) => {
+  test(`later pages of ${route} send the time`, async (t) => {
     const time = "2026-03-01T12:00:00.000001Z";
     const sent: (string | null)[] = [];
     const address = await serve(t, (request, response) => {
       const url = new URL(String(request.url), "http://node");
       if (url.pathname !== `/v1/${route}`) return void response.writeHead(404).end();
       sent.push(url.searchParams.get("checkpoint-time"));
-      if (sent.at(-1)) return void response.writeHead(400).end('{"kind":"invalid","detail":"no"}');
       const page = { events: [], changes: [], next: `@${sent.length + 1}`, history: "h", head: 9 };
       const more = sent.length === 1;
       response.end(JSON.stringify({ ...page, more, caught_up: true, checkpoint_time: time }));
@@ -45,6 +44,6 @@ for (const route of ["follow", "events"]) {
     } else {
       await all(client.read());
     }
-    assert.deepEqual(sent, [null, time, null]);
+    assert.deepEqual(sent, [null, time]);
   });
 }

@@ -179,36 +179,25 @@ test("a new stream's state can be the initial one", async () => {
   await assert.rejects(firn.state("show-9"), NotFoundError);
 });
 
-for (const outcome of ["not-now", "unknown"]) {
-  test(`NotNow spends no attempt if the node gets ${outcome}`, async (t) => {
-    const logged = t.mock.method(console, "warn", () => {});
-    const { firn, warnings } = client({
-      fetch: (url, init) =>
-        fetch(
-          url,
-          typeof init.body === "string"
-            ? { ...init, body: init.body.replace('"not-now"', `"${outcome}"`) }
-            : init,
-        ),
-    });
-    const name = outcome.replace("-", "");
-    await firn.declareGroup(name, { category: name, maxAttempts: 1 });
-    await firn.append(`${name}-1`, [{ type: "Fax" }]);
-    const attempts: number[] = [];
-    const done = new AbortController();
-    await firn.work(
-      name,
-      (_, { attempt }) => {
-        if (attempts.push(attempt) < 3) throw new NotNow(attempts.length === 1 ? 1 : 0);
-        done.abort();
-      },
-      { signal: done.signal },
-    );
-    assert.deepEqual(attempts, [1, 1, 1]);
-    assert.equal(logged.mock.callCount(), 2);
-    assert.equal(warnings.length, outcome === "unknown" ? 1 : 0);
-  });
-}
+test("NotNow spends no attempt", async (t) => {
+  const logged = t.mock.method(console, "warn", () => {});
+  const { firn, warnings } = client();
+  await firn.declareGroup("notnow", { category: "notnow", maxAttempts: 1 });
+  await firn.append("notnow-1", [{ type: "Fax" }]);
+  const attempts: number[] = [];
+  const done = new AbortController();
+  await firn.work(
+    "notnow",
+    (_, { attempt }) => {
+      if (attempts.push(attempt) < 3) throw new NotNow(attempts.length === 1 ? 1 : 0);
+      done.abort();
+    },
+    { signal: done.signal },
+  );
+  assert.deepEqual(attempts, [1, 1, 1]);
+  assert.equal(logged.mock.callCount(), 2);
+  assert.deepEqual(warnings, []);
+});
 
 test("a misspelt type warns once", { timeout: 60_000 }, async () => {
   const { firn, warnings } = client();

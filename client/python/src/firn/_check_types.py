@@ -56,7 +56,7 @@ def ask_about_types(
     for category, *types in questions:
         body = {"category": category, "types": types, "written": written}
         where = f"{asker} on the category {category}" if category else asker
-        # The node may be older, the user may be unable to read the category, or the client may be closed.
+        # The user may be unable to read the category, or the client may be closed.
         with suppress(Exception):
             answer = yield from session.call(
                 Call("POST", "checks/types", body=body, timeout=_TIMEOUT_SECONDS)

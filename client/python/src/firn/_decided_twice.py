@@ -8,7 +8,7 @@ from decimal import Decimal
 from typing import Any
 
 from ._classes import is_declared
-from ._encode import encode_instance, encode_without_serializers
+from ._encode import encode_instance
 from ._events import Event, names
 from ._json import dumps, loads
 from ._parts import NewEvent, Part
@@ -67,8 +67,8 @@ def _forms(data: Any) -> list[Any]:
             return [data, loads(data)]
         except ValueError:
             return [data]
-    forms = [encode_instance(data), encode_without_serializers(data)] if is_declared(type(data)) else [data]
-    return [{} if form is None else loads(dumps(form)) for form in forms]
+    form = encode_instance(data) if is_declared(type(data)) else data
+    return [{} if form is None else loads(dumps(form))]
 
 
 def _fits_value(stored: Any, a: Any, b: Any, ignores: Callable[[Any], bool]) -> bool:

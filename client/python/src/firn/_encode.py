@@ -67,14 +67,6 @@ def _exact_field_types(cls: type) -> dict[str, set[type]] | None:
     return {name: exact_types(hint) for name, hint in annotations_of(cls).items()}
 
 
-def encode_without_serializers(instance: object) -> Any:
-    """Returns the data that earlier releases stored, if they could. They ignored serializers for JSON."""
-    try:
-        return _checked(instance, _pydantic.dump_without_serializers)
-    except Misfit:
-        return encode_instance(instance)
-
-
 def _checked(instance: object, dump: _Dump) -> Any:
     data = _plain(instance, "", dump)
     _compare(instance, _read_back(instance, data), "")

@@ -56,6 +56,11 @@ _USUAL_FIELDS = len(_DEFAULTS)
 _new, _set = object.__new__, object.__setattr__
 
 
+def after_page(page: Json) -> Json:
+    """Returns the parameters for the next page. They reveal a restore or a rollback of the store."""
+    return {"from": page["next"], "history": page["history"], "checkpoint-time": page.get("checkpoint_time")}
+
+
 def parse_event(event: Json) -> Event:
     """Fills in the fields directly, because the constructor of a frozen class is slow."""
     values = _DEFAULTS | event

@@ -8,11 +8,10 @@ from uuid import UUID
 
 from typing_extensions import TypeForm
 
-from ._effects import Emit, Iteration, Operation, StopOn
-from ._events import E, Event, Query, fault_of, parse_event, selection
+from ._effects import Emit, Iteration, StopOn
+from ._events import E, Event, Query, after_page, fault_of, parse_event, selection
 from ._json import Json, format_time, parse_time
 from ._points import Point, Position, Revision, format_point
-from ._resume import after_page, fetch_page
 from ._session import Call, Session, log
 from ._stop import Stop
 from ._typed import UNTYPED, EventClasses
@@ -98,12 +97,9 @@ def follow(
         params["checkpoint-time"] = format_time(checkpoint_time)
     mark: Checkpoint | None = None
 
-    def poll(params: Json) -> Operation[Json]:
-        wait = _WAIT_SECONDS if isinstance(mark, CaughtUp) else 0
-        return session.persist(Call("GET", "follow", params | {"wait": f"{wait}s"}, wait=wait))
-
     while True:
-        page = yield from fetch_page(poll, params)
+        wait = _WAIT_SECONDS if isinstance(mark, CaughtUp) else 0
+        page = yield from session.persist(Call("GET", "follow", params | {"wait": f"{wait}s"}, wait=wait))
         parsed = map(parse_event, page["events"])
         yield Emit(_checked(parsed, strict) if events is UNTYPED else map(classes.decode, parsed))
         for change in page["changes"]:

@@ -3,11 +3,10 @@
 from typing_extensions import TypeForm
 
 from ._effects import Emit, Operation
-from ._events import E, Event, Query, fix_position, freshness, parse_event, selection
+from ._events import E, Event, Query, after_page, fix_position, freshness, parse_event, selection
 from ._json import Json, present
 from ._points import HasPosition, Point, Position, Revision, format_point
 from ._reading import NoPosition, ReadEnd, ReadSteps
-from ._resume import after_page, fetch_page
 from ._session import Session
 from ._typed import UNTYPED, EventClasses
 from .errors import ConflictError
@@ -71,9 +70,7 @@ def read(
             return _end(params, page, after if backwards else wanted[-1]["position"])
         if count == limit or not page["more"]:
             return _end(params, page, after)
-        page = yield from fetch_page(
-            lambda params: session.get("events", **params), params | after_page(page)
-        )
+        page = yield from session.get("events", **(params | after_page(page)))
 
 
 def _continued(session: Session, params: Json, page: Json) -> Operation[Json]:

@@ -1,13 +1,13 @@
 """Recognises a repeated append that differs from the stored one only in what this package fills in.
 
 The first call may have had other correlation and causation ids, or none. If it was untyped, it may have
-named schema version 1, or had no data where a class without fields has {}. An earlier release ignored a
-model's serializers for JSON. So after id-reused the append is sent again as that call would have sent it.
-The node still compares all that the caller has given. Only the data of an event that was stored in an
-earlier schema version is compared here, as the upcasters present it.
+named schema version 1, or had no data where a class without fields has {}. So after id-reused the append
+is sent again as that call would have sent it. The node still compares all that the caller has given. Only
+the data of an event that was stored in an earlier schema version is compared here, as the upcasters
+present it.
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 from typing import Any
@@ -16,7 +16,7 @@ from uuid import UUID
 from . import errors
 from ._classes import is_declared
 from ._effects import Operation
-from ._encode import encode_instance, encode_without_serializers
+from ._encode import encode_instance
 from ._events import Event, parse_event
 from ._fingerprint import canonical
 from ._json import Json, dumps, loads
@@ -40,11 +40,7 @@ def earlier_forms(
     found = {field: stored.get(field) for given, stored in pairs for field in _left_open(given)}
     origin = Origin(found.get("correlation_id"), found.get("causation_id"), trace_of(found.get("metadata")))
     by_type = {given["type"]: stored for given, stored in pairs}
-    forms = [
-        [_untyped(part, by_type, guess, data_of) for part in parts]
-        for guess in _GUESSES
-        for data_of in (encode_instance, encode_without_serializers)
-    ]
+    forms = [[_untyped(part, by_type, guess) for part in parts] for guess in _GUESSES]
     bodies = [encode(form, command, ids) for form in forms for ids in (origin, NO_ORIGIN)]
     distinct = {dumps(body): body for body in bodies}
     distinct.pop(dumps(sent), None)
@@ -80,13 +76,13 @@ def _has_content(event: Event, encoded: Json) -> bool:
     return canonical([event.type, event.schema, event.data]) == canonical(given)
 
 
-def _untyped(part: Any, by_type: dict[str, Json], guess: Json, data_of: Callable[[object], Any]) -> Any:
+def _untyped(part: Any, by_type: dict[str, Json], guess: Json) -> Any:
     """Gives a typed event the form of the stored event of its type."""
     if isinstance(part, SetSchedule):
-        return replace(part, parts=[_untyped(inner, by_type, guess, data_of) for inner in part.parts])
+        return replace(part, parts=[_untyped(inner, by_type, guess) for inner in part.parts])
     if not isinstance(part, NewEvent) or not is_declared(type(part.data)):
         return part
-    stored, data = by_type.get(part.type, guess), data_of(part.data)
+    stored, data = by_type.get(part.type, guess), encode_instance(part.data)
     schema = part.schema or (1 if stored.get("schema") == 1 else None)
     return replace(part, data=None if data == {} and stored.get("data") is None else data, schema=schema)
 

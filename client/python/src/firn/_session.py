@@ -24,7 +24,7 @@ from ._json import Json, dumps, present
 from ._shared_appends import SharingRefused, send_append
 from ._survey import SURVEY_SECONDS, Surveys
 from ._tokens import Start, Token, TokenFunction, TokenSource, fixed_token
-from ._version import CLUSTER_VERSION_MIN, OldNode, check_refusal, check_version, too_old
+from ._version import OLDEST_RELEASE, OldNode, check_version
 
 log = logging.getLogger("firn")
 
@@ -223,7 +223,7 @@ class Session:
             self._leave(url)
             all_are_old = all(isinstance(failures.get(given), OldNode) for given in self._given)
             if all_are_old and self._nodes.current in failures:  # so the other members were tried too
-                raise final_error(too_old(failures), uncertain)
+                raise final_error(errors.UnsupportedError(str(failures[self._given[0]])), uncertain)
             if uncertain and not call.idempotent:
                 message = f"the change may have been made, and a retry could make it twice: {error}"
                 raise errors.UnknownError(message) from error
@@ -360,8 +360,6 @@ class Session:
         if (answer := response.object()) is not None:
             if response.is_success:
                 return answer
-            if not shown:
-                check_refusal(answer)
             if isinstance(answer.get("kind"), str):
                 raise errors.from_problem(answer)
         raise from_proxy(url, response)
@@ -410,10 +408,10 @@ class Session:
         if not self._nodes.warned:
             self._nodes.warned = True
             log.warning(
-                "cannot read the cluster version at %s/v1/cluster, and before version %d an append can lose"
-                " the order of its events; let your proxy pass that route on",
+                "cannot read the cluster version at %s/v1/cluster, so the client cannot refuse nodes before"
+                " Firn %s; let your proxy pass that route on",
                 url,
-                CLUSTER_VERSION_MIN,
+                OLDEST_RELEASE,
             )
 
     def _ask_cluster(self, url: str, token: Token | None, limit: float, trusted: bool) -> Operation[Any]:

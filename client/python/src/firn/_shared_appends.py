@@ -227,7 +227,7 @@ def _settle(line: Line, outcome: Response | Exception | _Turn) -> None:
 
 
 def _is_refusal(status: int) -> bool:
-    """Firn 0.5 lacks the route, and a proxy may block it. 401 and 421 would apply to each append too."""
+    """A proxy may block the route. 401 and 421 would apply to each append too."""
     return status == 501 or (400 <= status < 500 and status not in (401, 421))
 
 

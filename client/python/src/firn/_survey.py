@@ -99,7 +99,7 @@ class Surveys:
             return (yield from self.run(probe, members))  # now it can name the cluster
         shown, own = self._histories(answers), self.lineage.own
         if shown and own and own not in shown.values():
-            shown |= yield from self._find_own(probe, members, own, next(iter(shown.values())))
+            shown |= yield from self._find_own(probe, members, own)
         self.lineage, warning = self.lineage.decide(self._given, shown)
         self._doubt = self._mismatch = False
         if any(answer.is_accepted for answer in answers.values()):
@@ -137,21 +137,14 @@ class Surveys:
     def _histories(self, answers: dict[str, Shown]) -> dict[str, str]:
         return {url: a.history for url, a in answers.items() if a.history and a.id == self._cluster.id}
 
-    def _find_own(
-        self, probe: Probe, members: Sequence[str], own: str, other: str
-    ) -> Operation[dict[str, str]]:
-        """Asks the members before the client leaves its history."""
-        cluster = self._cluster.id
+    def _find_own(self, probe: Probe, members: Sequence[str], own: str) -> Operation[dict[str, str]]:
+        """Asks the members before the client leaves its history.
 
-        def ask(url: str) -> Operation[Shown]:
-            """A learned address gets no token here. A store with users then only confirms an id."""
-            answer = yield from probe(url, False, Store(cluster, own))
-            # For Firn 0.5: it ignores the history, so only a refusal of the other one is proof.
-            if answer.status == 401 and (yield from probe(url, False, Store(cluster, other))).status == 421:
-                return Shown(answer.status, answer.id, own)
-            return answer
-
+        A learned address gets no token here. A store with users then only confirms the ids that are named.
+        """
+        store = Store(self._cluster.id, own)
         poll = _Poll()
-        yield from poll.start([url for url in members if url not in self._given], ask)
+        learned = [url for url in members if url not in self._given]
+        yield from poll.start(learned, lambda url: probe(url, False, store))
         yield from poll.wait(2 * SURVEY_SECONDS)
         return {url: own for url, history in self._histories(poll.answers.copy()).items() if history == own}

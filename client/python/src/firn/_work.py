@@ -6,8 +6,7 @@ from time import monotonic
 from typing import Any
 
 from . import errors
-from ._batch import ACK, FRESH_SECONDS, RELEASE, Batch, Claims, Held
-from ._delivery import NotNow
+from ._batch import ACK, FRESH_SECONDS, Batch, Claims, Held
 from ._effects import Operation, Sleep, Wait
 from ._events import head
 from ._json import Encoded, Json, dumps
@@ -20,7 +19,6 @@ _BATCH_MAX = 4096
 _BATCH_SECONDS = 0.025  # a slot takes as many events as its handler finishes in this time
 _GROWTH_MAX = 4  # of a batch's size, from one to the next
 _POLL_SECONDS = 1  # an idle worker notices within this time that it is to stop
-_NO_PREFETCH_SECONDS = 60  # after a node has refused the parameter
 _DUE_SECONDS = 1
 _ANSWERS_BYTES_MAX = 500_000
 
@@ -48,8 +46,6 @@ class Worker:
         self._session, self._path = session, f"groups/{segment(group)}"
         self._size_max, self._start, self._stopping = batch, start, stopping
         self._claims = Claims(stopping, strict)
-        self._prefetch_from = float("-inf")
-        self._has_warned_of_not_now = False
 
     def slot(self) -> Operation[None]:
         size = 1
@@ -77,18 +73,9 @@ class Worker:
 
     def _take(self, size: int) -> Operation[Batch | None]:
         asked_at = monotonic()
-        prefetch = size - 1 if asked_at >= self._prefetch_from else 0
-        params = {"wait": f"{_POLL_SECONDS}s"} | (
-            {"limit": "1", "prefetch": str(prefetch)} if prefetch else {}
-        )
+        params = {"wait": f"{_POLL_SECONDS}s"} | ({"limit": 1, "prefetch": size - 1} if size > 1 else {})
         call = Call("POST", f"{self._path}/take", params, wait=_POLL_SECONDS, timeout=3)
-        try:
-            taken = yield from self._session.call(call)
-        except errors.InvalidError:  # For Firn 0.5: it refuses the parameter prefetch.
-            if not prefetch:
-                raise
-            self._prefetch_from = monotonic() + _NO_PREFETCH_SECONDS
-            return None
+        taken = yield from self._session.call(call)
         if not taken["deliveries"]:
             return None
         return Batch(self._claims, taken["deliveries"], float(taken["lease_seconds"]), asked_at)
@@ -153,35 +140,11 @@ class Worker:
         return True
 
     def _settle(self, batch: Batch, unsent: list[str], timeout: float | None = None) -> Operation[list[str]]:
-        """Answers what the batch has settled, after the answers that could not be sent before."""
-        settled = batch.take_settled()
-        later = [held for held in settled if isinstance(held.outcome, NotNow)]
-        others = [held for held in settled if not isinstance(held.outcome, NotNow)]
-        unsent = yield from self._answer(unsent + _answers(others), timeout)
-        try:
-            unsent += yield from self._answer(_answers(later), timeout)
-        except errors.InvalidError:  # For Firn 0.5: it refuses the outcome not-now.
-            yield from self._wait_and_release(later, batch.lease)
-        return unsent
+        """Answers what the batch has settled, after the answers that could not be sent before.
 
-    def _wait_and_release(self, later: list[Held], lease: float) -> Operation[None]:
-        """Spends no attempt either."""
-        if not self._has_warned_of_not_now:
-            self._has_warned_of_not_now = True
-            log.warning(
-                "the node does not know NotNow, so handlers wait with such events, and may get them again"
-                " early; upgrade the node"
-            )
-        delay = max(held.outcome.delay.total_seconds() for held in later if isinstance(held.outcome, NotNow))
-        end = monotonic() + min(delay or 1, lease / 3)
-        while (left := end - monotonic()) > 0 and not self._stopping():
-            yield Sleep(min(left, 0.1))
-        yield from self._answer(
-            [dumps(RELEASE | {"token": held.delivery["token"]}) for held in later], lease / 3
-        )
-
-    def _answer(self, answers: list[str], timeout: float | None = None) -> Operation[list[str]]:
-        """Returns the answers that may not have reached a node."""
+        Returns the answers that may not have reached a node.
+        """
+        answers = unsent + _answers(batch.take_settled())
         unsent = []
         for part in _in_parts(answers):
             with suppress(errors.StaleError):  # those are delivered again, and the others were accepted

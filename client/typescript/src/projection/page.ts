@@ -1,7 +1,6 @@
 // Reads what comes after a checkpoint, one page at a time.
 
 import { decodeChange, type FollowPage } from "../follow.js";
-import { fetchPage } from "../resume.js";
 import type { Transport } from "../transport.js";
 import { decodeEvent, type Wire } from "../wire.js";
 import type { Item } from "./definition.js";
@@ -40,17 +39,15 @@ export async function readPage(
   { after, stamp, waits }: { after: number; stamp: Stamp | undefined; waits: boolean },
   signal: AbortSignal,
 ): Promise<Page> {
-  const page = await fetchPage<FollowPage>(
-    (params) =>
-      transport.send({ path: "follow", params, waitMs: waits ? waitMs : 0 }, { signal, timeout }),
-    {
-      ...selection,
-      erasures: true,
-      // A Go runner stamps the last event that it selects, which may be before its checkpoint.
-      from: `@${(stamp?.position ?? after) + 1}`,
-      "checkpoint-time": stamp && timeOf(stamp.micros),
-    },
-  );
+  const params = {
+    ...selection,
+    erasures: true,
+    // A Go runner stamps the last event that it selects, which may be before its checkpoint.
+    from: `@${(stamp?.position ?? after) + 1}`,
+    "checkpoint-time": stamp && timeOf(stamp.micros),
+  };
+  const call = { path: "follow", params, waitMs: waits ? waitMs : 0 };
+  const page = await transport.send<FollowPage>(call, { signal, timeout });
   const events = page.events.map(decodeEvent).filter(({ position }) => position > after);
   const position = Number(page.next.slice(1)) - 1;
   const time = page.checkpoint_time;

@@ -10,7 +10,6 @@ from .._effects import Operation
 from .._events import parse_event
 from .._follow import parse_change
 from .._json import Json, format_time, parse_time
-from .._resume import fetch_page
 from .._session import Call, Session
 from ._definition import Item
 
@@ -57,7 +56,7 @@ def read_page(
     if stamp:  # a Go runner stamps the last event that it selects, which may be before its checkpoint
         time = format_time(_EPOCH + stamp.micros * _MICROSECOND)
         params |= {"from": f"@{stamp.position + 1}", "checkpoint-time": time}
-    page = yield from fetch_page(lambda sent: session.persist(Call("GET", "follow", sent, wait=wait)), params)
+    page = yield from session.persist(Call("GET", "follow", params, wait=wait))
     events = [event for event in page["events"] if event["position"] > after]
     position = int(page["next"].removeprefix("@")) - 1
     stamp = (

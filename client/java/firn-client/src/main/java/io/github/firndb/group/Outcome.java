@@ -14,8 +14,6 @@ record Outcome(String name, @Nullable String reason, Duration delay) {
 
   static final int REASON_CHARS_MAX = 256; // These fit into the 1,024 bytes that are kept.
 
-  private static final String NOT_NOW = "not-now";
-
   static Outcome park(@Nullable String reason) {
     return new Outcome("park", reason, Duration.ZERO);
   }
@@ -25,14 +23,10 @@ record Outcome(String name, @Nullable String reason, Duration delay) {
       return park(failure.getMessage());
     }
     if (failure instanceof RetryAfterException retry) {
-      String name = retry instanceof NotNowException ? NOT_NOW : "retry";
+      String name = retry instanceof NotNowException ? "not-now" : "retry";
       return new Outcome(name, retry.getMessage(), retry.delay());
     }
     return new Outcome("retry", failure.toString(), Duration.ZERO);
-  }
-
-  boolean isNotNow() {
-    return name.equals(NOT_NOW);
   }
 
   Json toJson(String token) {

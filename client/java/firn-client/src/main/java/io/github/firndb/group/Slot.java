@@ -140,7 +140,7 @@ final class Slot {
   private void settle(Batch batch, Duration timeout) {
     List<Answer> answers = batch.answers();
     try {
-      leases.answer(answers, timeout, worker::isStopping);
+      leases.answer(answers, timeout);
       batch.markSent(answers.size());
     } catch (FirnException e) {
       tolerate(e, "settle a delivery");

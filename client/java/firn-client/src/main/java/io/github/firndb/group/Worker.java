@@ -149,7 +149,7 @@ public final class Worker implements AutoCloseable {
   void settleAfterAbort(List<Answer> answers) {
     Thread.interrupted();
     try {
-      new Leases(operation, group).answer(answers, LAST_ANSWER_TIMEOUT, () -> true);
+      new Leases(operation, group).answer(answers, LAST_ANSWER_TIMEOUT);
     } catch (RuntimeException e) {
       LOG.log(Level.DEBUG, "the deliveries are left to their leases", e);
     }

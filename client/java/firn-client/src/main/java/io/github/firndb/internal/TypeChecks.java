@@ -79,7 +79,7 @@ final class TypeChecks {
           }
         }
       } catch (RuntimeException e) {
-        // The node may be older, or the user may be unable to read the category.
+        // The user may be unable to read the category.
         LOG.log(Level.DEBUG, "the types of a condition were not checked", e);
       }
     }

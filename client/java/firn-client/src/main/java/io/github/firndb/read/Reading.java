@@ -64,7 +64,8 @@ public final class Reading<E> implements Iterator<Event<E>> {
   public boolean hasNext() {
     while (unread.isEmpty() && !isFinished()) {
       Call nextCall = call.param("from", page.get("next").asString()).param("history", history());
-      Json next = CheckpointTimes.fetch(session::call, nextCall, CheckpointTimes.of(page));
+      String time = page.find("checkpoint_time").map(Json::asString).orElse(null);
+      Json next = session.call(nextCall.param("checkpoint-time", time));
       if (next.get("events").asList().isEmpty()) {
         checkNoGap(null);
       }

@@ -116,7 +116,7 @@ public final class Subscription<E> implements Iterable<Update<E>>, AutoCloseable
         return true;
       }
       try {
-        enqueue(CheckpointTimes.fetch(session::persist, nextCall(), fetchedTime));
+        enqueue(session.persist(nextCall().param("checkpoint-time", fetchedTime)));
       } catch (IllegalStateException e) { // includes CancellationException
         if (!session.isCancelled()) {
           throw e;
@@ -139,7 +139,7 @@ public final class Subscription<E> implements Iterable<Update<E>>, AutoCloseable
     Checkpoint checkpoint = new Checkpoint(new Position(next - 1), page.get("history").asUuid());
     Update.Progress<E> progress =
         new Update.Progress<>(checkpoint, page.get("caught_up").asBoolean());
-    Instant time = CheckpointTimes.of(page);
+    Instant time = page.find("checkpoint_time").map(Json::asInstant).orElse(null);
     List<Json> events = page.get("events").asList();
     List<Json> changes = page.get("changes").asList();
 

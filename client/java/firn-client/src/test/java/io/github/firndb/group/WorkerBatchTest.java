@@ -85,21 +85,6 @@ class WorkerBatchTest {
   }
 
   @Test
-  void takesOneAtOnceFromNodeWithoutPrefetch() {
-    filter =
-        (request, node) ->
-            request.query().contains("prefetch")
-                ? new HttpRelay.Reply(400, "{\"kind\":\"invalid\"}")
-                : node.get();
-    work(WorkOptions.defaults(), delivery -> {});
-    groups.waitFor(name);
-    assertThat(handled).hasSize(EVENTS);
-    assertThat(relay.requests("take"))
-        .filteredOn(take -> take.query().contains("prefetch"))
-        .hasSize(1);
-  }
-
-  @Test
   void slowHandlerHoardsNothing() throws InterruptedException {
     var blocked = new CountDownLatch(1);
     var proceed = new CountDownLatch(1);

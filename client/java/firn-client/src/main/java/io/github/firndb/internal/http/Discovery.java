@@ -10,17 +10,13 @@ import io.github.firndb.error.UnavailableException;
 import io.github.firndb.json.Json;
 import java.io.IOException;
 import java.util.Objects;
-import java.util.StringJoiner;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Asks addresses for their cluster and its members, on behalf of one attempt of a call. */
 final class Discovery implements ClusterIdentity.Probe {
   private static final Call CLUSTER = Call.get("cluster");
-  static final String OLDEST_RELEASE = "0.5";
-  private static final int CLUSTER_VERSION_MIN = 6;
-  private static final Pattern RELEASE = Pattern.compile("v?(\\d{1,3})\\.(\\d{1,3})");
+  private static final String OLDEST_RELEASE = "0.6";
+  private static final int CLUSTER_VERSION_MIN = 7;
 
   private final Session session;
   private final Nodes nodes;
@@ -122,36 +118,22 @@ final class Discovery implements ClusterIdentity.Probe {
     return new ClusterIdentity.Shown(response.status(), ClusterIdentity.known(id), history);
   }
 
-  /**
-   * An old member could become the leader at any time, and store an append's events in another
-   * order. Only the cluster version rules that out.
-   */
+  /** An old member could become the leader at any time. Only the cluster version rules that out. */
   private static void checkVersion(Json cluster) {
     long version = cluster.find("version").map(Json::asLong).orElse((long) CLUSTER_VERSION_MIN);
     if (version >= CLUSTER_VERSION_MIN) {
       return;
     }
-    // A new cluster has version 0 for a while, and one that is being upgraded has its old version.
-    boolean mayRise = version == 0;
-    var members = new StringJoiner(", ", " (", ")");
-    for (Json member : cluster.get("nodes").asList()) {
-      String release = text(member, "version");
-      if (!release.isEmpty()) {
-        members.add(text(member, "id") + " runs " + release);
-        mayRise |= rank(release) > rank(OLDEST_RELEASE);
-      }
-    }
     String message =
-        "the cluster version is " + version + " until every member is upgraded and up" + members;
-    throw mayRise ? new UnavailableException(message) : new Failures.OldNodeException(message);
-  }
-
-  /** A build without a number, as all before 0.5 are, counts as the oldest. */
-  private static int rank(String release) {
-    Matcher number = RELEASE.matcher(release);
-    return number.lookingAt()
-        ? 1000 * Integer.parseInt(number.group(1)) + Integer.parseInt(number.group(2))
-        : 0;
+        "the cluster version is "
+            + version
+            + ", but this client needs "
+            + CLUSTER_VERSION_MIN
+            + " or higher; upgrade every node to Firn "
+            + OLDEST_RELEASE
+            + " or later, and start those that are down";
+    // A new cluster has version 0 for a moment.
+    throw version > 0 ? new Failures.OldNodeException(message) : new UnavailableException(message);
   }
 
   private @Nullable Json askGiven(String url) {
@@ -174,8 +156,9 @@ final class Discovery implements ClusterIdentity.Probe {
       String message =
           "cannot read the cluster version at "
               + url
-              + "/v1/cluster, and before version 6 an append can lose the order of its events;"
-              + " let your proxy pass that route on";
+              + "/v1/cluster, so the client cannot refuse nodes before Firn "
+              + OLDEST_RELEASE
+              + "; let your proxy pass that route on";
       session.warn(new Warning("version_unchecked", message));
     }
   }

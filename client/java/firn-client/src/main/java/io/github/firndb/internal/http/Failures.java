@@ -3,7 +3,6 @@ package io.github.firndb.internal.http;
 import io.github.firndb.error.BusyException;
 import io.github.firndb.error.FirnException;
 import io.github.firndb.error.ForbiddenException;
-import io.github.firndb.error.InvalidException;
 import io.github.firndb.error.TooLargeException;
 import io.github.firndb.error.UnauthenticatedException;
 import io.github.firndb.error.UnavailableException;
@@ -29,7 +28,7 @@ final class Failures {
     }
   }
 
-  /** The node, or a member that it could forward to, runs an earlier release. */
+  /** The node shows too low a cluster version. It may only lag, so another one may still do. */
   static final class OldNodeException extends UnavailableException {
     private static final long serialVersionUID = 1;
 
@@ -80,19 +79,11 @@ final class Failures {
     if (problem == null || problem.find("kind").filter(Json::isString).isEmpty()) {
       return ofProxy(url, response);
     }
-    FirnException error;
     try {
-      error = FirnException.fromProblem(problem);
+      return FirnException.fromProblem(problem);
     } catch (RuntimeException malformed) {
       return causedBy(malformed, ofProxy(url, response));
     }
-    // Only its text tells an old node's rejection of the parameter from that of the request.
-    if (response.clusterId() == null
-        && error instanceof InvalidException
-        && error.getMessage().contains("parameter \"cluster-id\"")) {
-      return new OldNodeException("the node runs a release before 0.5");
-    }
-    return error;
   }
 
   /** After a 5xx, or a response that was cut short, a proxy may have passed the request on. */

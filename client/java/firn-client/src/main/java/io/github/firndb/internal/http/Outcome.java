@@ -6,7 +6,6 @@ import io.github.firndb.error.FirnException;
 import io.github.firndb.error.Retry;
 import io.github.firndb.error.UnavailableException;
 import io.github.firndb.error.UnknownOutcomeException;
-import io.github.firndb.error.UnsupportedException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,16 +84,6 @@ final class Outcome {
 
   boolean areAllOld(List<String> urls) {
     return urls.stream().allMatch(url -> failures.get(url) instanceof Failures.OldNodeException);
-  }
-
-  FirnException tooOld() {
-    return rejected(
-        new UnsupportedException(
-            "this client needs Firn "
-                + Discovery.OLDEST_RELEASE
-                + " or later; upgrade the nodes: "
-                + summary()),
-        false);
   }
 
   private String summary() {

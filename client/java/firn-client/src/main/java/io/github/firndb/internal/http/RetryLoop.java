@@ -7,6 +7,7 @@ import io.github.firndb.error.FirnException;
 import io.github.firndb.error.Retry;
 import io.github.firndb.error.UnauthenticatedException;
 import io.github.firndb.error.UnavailableException;
+import io.github.firndb.error.UnsupportedException;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -175,7 +176,7 @@ final class RetryLoop {
       throw outcome.notRepeatable(failure);
     }
     if (outcome.areAllOld(nodes.all())) {
-      throw outcome.tooOld();
+      throw outcome.rejected(new UnsupportedException(failure.getMessage()), false);
     }
     if (failure instanceof Failures.OtherClusterException && attempt.discovery.followIfReplaced()) {
       return;

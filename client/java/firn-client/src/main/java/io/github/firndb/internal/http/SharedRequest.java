@@ -93,7 +93,7 @@ final class SharedRequest {
         .body(NDJSON, body.array());
   }
 
-  /** Firn 0.5 lacks the route, and a proxy may refuse it. Nothing was applied then. */
+  /** A proxy may refuse the route. Nothing was applied then. */
   private static boolean isRefusal(int status) {
     boolean isAboutCaller = status == 401 || status == 421;
     return status == 501 || (status / 100 == 4 && !isAboutCaller);

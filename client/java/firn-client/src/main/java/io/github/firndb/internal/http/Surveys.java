@@ -128,8 +128,7 @@ final class Surveys {
     }
     Map<String, String> shown = histories(answers);
     if (own != null && !shown.isEmpty() && !shown.containsValue(own)) {
-      String other = shown.values().iterator().next();
-      findOwn(session, probe, own, other).forEach(member -> shown.put(member, own));
+      findOwn(session, probe, own).forEach(member -> shown.put(member, own));
     }
     final String warning = choice.decide(given, shown);
     if (!Objects.equals(own, choice.own())) {
@@ -202,21 +201,15 @@ final class Surveys {
     return shown;
   }
 
-  /** Asks the members before the client leaves its history. */
-  private List<String> findOwn(Session session, Probe probe, String own, String other) {
+  /**
+   * Asks the members before the client leaves its history. A discovered address gets no token here.
+   * A store with users then only confirms the ids that are named.
+   */
+  private List<String> findOwn(Session session, Probe probe, String own) {
     List<String> members = nodes.all().stream().filter(url -> !given.contains(url)).toList();
-    var poll = new Poll(members, url -> askMember(probe, url, own, other), session.cancellation);
+    Store store = Store.of(identity.id(), own);
+    var poll = new Poll(members, url -> probe.ask(url, false, store), session.cancellation);
     poll.awaitAll();
     return Lineage.showing(histories(poll.answers()), own);
-  }
-
-  /** A discovered address gets no token here. A store with users then only confirms an id. */
-  private Shown askMember(Probe probe, String url, String own, String other) {
-    Shown answer = probe.ask(url, false, Store.of(identity.id(), own));
-    // For Firn 0.5: it ignores the history, so only a refusal of the other one is proof.
-    boolean isConfirmed =
-        answer.status() == 401
-            && probe.ask(url, false, Store.of(identity.id(), other)).status() == 421;
-    return isConfirmed ? new Shown(answer.status(), answer.id(), own) : answer;
   }
 }

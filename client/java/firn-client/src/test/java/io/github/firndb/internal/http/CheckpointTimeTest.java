@@ -1,7 +1,6 @@
 package io.github.firndb.internal.http;
 
 import static io.github.firndb.internal.http.FakeNode.OURS;
-import static io.github.firndb.internal.http.FakeNode.problem;
 import static io.github.firndb.internal.http.FakeNode.reply;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,15 +15,15 @@ class CheckpointTimeTest {
   @AutoClose private final FakeNode node = new FakeNode();
 
   @Test
-  void laterPollsSendTheTimeUnlessTheNodeRefusesIt() {
-    node.replies(page(2), problem(400, "invalid"), page(3));
+  void laterPollsSendTheTime() {
+    node.replies(page(2), page(3));
     try (Subscription<Payload> subscription = Follow.of(node.session(), Selection.all()).open()) {
       subscription.iterator().next();
       subscription.iterator().next();
     }
     assertThat(node.received("follow"))
         .map(request -> request.target().matches(".*checkpoint-time=2026[^&]*000001Z.*"))
-        .containsExactly(false, true, false);
+        .containsExactly(false, true);
   }
 
   private static FakeNode.Reply page(int next) {

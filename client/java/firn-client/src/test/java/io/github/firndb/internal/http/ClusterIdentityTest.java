@@ -35,7 +35,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterIdentityTest {
@@ -54,14 +53,13 @@ class ClusterIdentityTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"current", "old", "users", "new"})
+  @ValueSource(strings = {"current", "users", "new"})
   void strangerGetsNoAppend(String kind) {
     var sessions = List.of(client(null, first), client(null, first, second));
     sessions.forEach(session -> session.call(APPEND));
     first.handleAll(
         switch (kind) {
           case "current" -> memberOf(OTHER);
-          case "old" -> oldMemberOf(OTHER);
           case "users" ->
               request ->
                   namesCluster(request)
@@ -178,41 +176,30 @@ class ClusterIdentityTest {
 
   @Test
   void oldNodesAreAvoidedOrElseRefused() {
-    first.handleAll(oldMemberOf(OURS));
-    client(null, first).call(APPEND);
-    second.handleAll(oldMemberOf(OURS));
-    assertThatThrownBy(() -> client(null, first).persist(APPEND))
+    showVersion(first, 6);
+    client(null, first, second).call(APPEND);
+    showVersion(second, 6);
+    Session session = client(null, first, second);
+    assertThatThrownBy(() -> session.persist(APPEND))
         .isInstanceOf(UnsupportedException.class)
-        .hasMessageContaining("needs Firn 0.5");
-    assertThat(appendedTo).hasSize(1);
+        .hasMessageStartingWith("the cluster version is 6, ")
+        .hasMessageContaining("Firn 0.6 or later");
+    assertThat(first.received("append")).isEmpty();
+    assertThat(second.received("append")).hasSize(1);
+
+    showVersion(first, 7);
+    session.call(APPEND);
   }
 
   @Test
-  void clusterIsRefusedWhileAnOldNodeCouldLead() {
-    showFollower("devel", 5);
-    assertThatThrownBy(() -> client(null, first).call(APPEND))
-        .isInstanceOf(UnsupportedException.class)
-        .hasMessageContaining("n2 runs devel");
-    showFollower("", 5);
-    assertThatThrownBy(() -> client(null, first).call(APPEND))
-        .isInstanceOf(UnsupportedException.class)
-        .hasMessageContaining("cluster version is 5");
-    assertThat(first.received("append")).isEmpty();
-
-    showFollower("v0.4.0", 6);
-    client(null, first).call(APPEND);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"v0.5.0,0", "v0.10.0-dev,5"})
-  void waitsUntilNewOrUpgradedClusterHasItsVersion(String release, int version) {
-    showFollower(release, version);
+  void waitsUntilNewClusterHasItsVersion() {
+    showVersion(first, 0);
     Session session = client(null, first);
     final var append = CompletableFuture.runAsync(() -> session.persist(APPEND));
     await().forever().until(() -> first.received("cluster").size() > 2 || append.isDone());
     assertThat(first.received("append")).isEmpty();
 
-    showFollower("v0.5.0", 6);
+    showVersion(first, 7);
     append.join();
     assertThat(first.received("append")).hasSize(1);
   }
@@ -228,15 +215,9 @@ class ClusterIdentityTest {
     assertThat(warnings).map(Warning::kind).containsExactly("version_unchecked");
   }
 
-  private void showFollower(String release, int clusterVersion) {
-    Json status =
-        Json.object()
-            .put("id", OURS)
-            .put("leader", "n1")
-            .put("version", clusterVersion)
-            .put("nodes", List.of(Map.of("id", "n2", "version", release)))
-            .build();
-    first.handleAll(request -> reply(200, status.toString()));
+  private static void showVersion(FakeNode node, int version) {
+    Json status = Json.of(Map.of("id", OURS, "history", "h", "version", version));
+    node.handleAll(request -> reply(200, status.toString()));
   }
 
   private void replaceCluster() {
@@ -263,12 +244,6 @@ class ClusterIdentityTest {
       return (misdirected ? problem(421, "unavailable") : serve(request, id))
           .header("Firn-Cluster-Id: " + id);
     };
-  }
-
-  private FakeNode.Handler oldMemberOf(String id) {
-    Json refusal =
-        Json.of(Map.of("kind", "invalid", "detail", "the parameter \"cluster-id\" is unknown"));
-    return request -> namesCluster(request) ? reply(400, refusal.toString()) : serve(request, id);
   }
 
   private FakeNode.Reply serve(FakeNode.Request request, String id) {
