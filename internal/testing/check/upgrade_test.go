@@ -66,20 +66,12 @@ func upgradeUnderLoad(t *testing.T, end func(p *servertest.Processes, node int))
 		}
 		end(p, step.node)
 		p.Use(step.program)
-		p.Run(step.node)
-		p.AwaitServing(step.node)
-		caughtUp(ctx, t, p, step.node)
+		runAgain(ctx, t, p, step.node)
 	}
-	status := p.Dial()
-	testenv.Await(t, "the newest cluster version", func() bool {
-		s, err := status.Status(ctx, "")
-		return err == nil && s.Version == command.VersionNow
-	})
+	awaitNewestVersion(ctx, t, p.Dial())
 	for node := range 3 { // the rules of the new version apply to a start, too
 		end(p, node)
-		p.Run(node)
-		p.AwaitServing(node)
-		caughtUp(ctx, t, p, node)
+		runAgain(ctx, t, p, node)
 	}
 	enough()
 	load.Wait()
@@ -118,9 +110,19 @@ func upgradeUnderLoad(t *testing.T, end func(p *servertest.Processes, node int))
 	t.Logf("%d events; %d calls, of which %d appends were done and %d were not", len(log.Events), history.Len(), history.Ledger.Count(check.Done), history.Ledger.Count(check.NotDone))
 }
 
-// caughtUp waits until a node has applied all that is committed.
-func caughtUp(ctx context.Context, t *testing.T, p *servertest.Processes, node int) {
+func awaitNewestVersion(ctx context.Context, t *testing.T, db *client.Client) {
 	t.Helper()
+	testenv.Await(t, "the newest cluster version", func() bool {
+		s, err := db.Status(ctx, "")
+		return err == nil && s.Version == command.VersionNow
+	})
+}
+
+// runAgain starts a node, and waits until it has applied all that is committed.
+func runAgain(ctx context.Context, t *testing.T, p *servertest.Processes, node int) {
+	t.Helper()
+	p.Run(node)
+	p.AwaitServing(node)
 	head, _, err := p.Dial().Head(ctx, firn.Consistency{})
 	if err == nil {
 		_, _, err = servertest.Dial(t, p.Address(node), client.Options{}).Head(ctx, firn.Consistency{AtLeast: head})
