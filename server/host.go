@@ -39,7 +39,7 @@ func (h host) Status() (wire.ClusterStatus, error) {
 	out := wire.ClusterStatus{Leader: s.Leader, Term: s.Term, Version: r.engine.ClusterVersion()}
 	known := h.identity()
 	out.Cluster, out.History = known.Cluster, known.History
-	access, err := h.service.Asked()
+	access, err := h.service.Callers.Asked()
 	if err != nil {
 		return wire.ClusterStatus{}, err
 	}

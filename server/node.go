@@ -100,8 +100,8 @@ func (n *Node) Eraser() firn.Eraser { return n.service.Store("") }
 // Open reports whether anybody who reaches the node's ports may do everything,
 // because there are no users.
 func (n *Node) Open() bool {
-	access, err := n.service.Asked()
-	return err == nil && access == security.Open && !n.service.IsJoining()
+	access, err := n.service.Callers.Asked()
+	return err == nil && access == security.Open && !n.service.Callers.IsJoining()
 }
 
 // Failed returns a channel that is closed when the node cannot continue; Err

@@ -138,7 +138,7 @@ func (n *Node) open(lost error) (_ *replica, broken part, err error) {
 		},
 		OnFatal:     func(err error) { n.replicaFailed(r, err) },
 		OnIdentity:  func(id peer.Identity) { n.knownIdentity.Store(&id) },
-		OnRemoved:   n.service.EndCalls,
+		OnRemoved:   n.service.Callers.EndCalls,
 		OnDamage:    func(err error) { n.reopen(r, partStore, err) },
 		OnRestart:   func(reason string) { n.reopen(r, partNone, errors.New(reason)) },
 		Purge:       func(through firn.Position) replication.Purging { return n.purge(r, through) },

@@ -88,7 +88,7 @@ func newNode(c Config, s Surroundings) *Node {
 	n.trends = trends.NewRecorder(n.env.Now, n.reading)
 	n.tasks = task.NewRunner(n.log)
 	if c.Issuers != "" {
-		n.issuers = issuers.New(n.ctx, c.Issuers, n.env.Now, n.log, func() { n.service.RecheckCalls() })
+		n.issuers = issuers.New(n.ctx, c.Issuers, n.env.Now, n.log, func() { n.service.Callers.RecheckCalls() })
 	}
 	n.service = service.New(service.Options{
 		EventBytesMax: c.Limits.EventBytes, AppendBytesMax: c.Limits.AppendBytes, AppendEventsMax: c.Limits.AppendEvents,
@@ -226,9 +226,9 @@ func (n *Node) openDoors() error {
 		}
 		n.doors = append(n.doors, door{d.name, s, d.closeMax})
 	}
-	if n.service.IsJoining() {
+	if n.service.Callers.IsJoining() {
 		n.log.Info("access: only health checks, until this node has caught up with its cluster")
-	} else if access, err := n.service.Asked(); err == nil && len(n.doors) > 0 {
+	} else if access, err := n.service.Callers.Asked(); err == nil && len(n.doors) > 0 {
 		n.log.Info("access: " + access.Words())
 	}
 	return nil

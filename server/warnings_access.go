@@ -19,7 +19,7 @@ const (
 // accessReport takes no lock that is held while a file is read, because replication calls it.
 func (n *Node) accessReport(r *replica, warningsMax int) (a replication.Access) {
 	users, _ := r.engine.Definitions(command.ClassUser)
-	a.Open = len(users) == 0 && !n.config.RequireUsers && !n.service.IsJoining()
+	a.Open = len(users) == 0 && !n.config.RequireUsers && !n.service.Callers.IsJoining()
 	if n.issuers == nil {
 		return a
 	}

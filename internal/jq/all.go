@@ -27,8 +27,8 @@ func (m *machine) collect(most int) (any, error) {
 	for outputs := m.outputs(nil); ; {
 		output, ok := outputs.Next()
 		switch err, failed := output.(error); {
-		case m.stopped != nil:
-			return nil, m.stopped
+		case m.budget.stopped != nil:
+			return nil, m.budget.stopped
 		case failed:
 			return nil, err
 		case !ok:

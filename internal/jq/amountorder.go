@@ -51,7 +51,7 @@ func (m *machine) checkOrder(l, r any, holds func(int) bool) error {
 // checkExtreme pays for max, or for min if sign is -1, and checks the item that it will choose.
 func (m *machine) checkExtreme(v any, sign int) error {
 	items, _ := v.([]any)
-	if err := m.ordered(v); err != nil || len(items) == 0 {
+	if err := m.budget.ordered(v); err != nil || len(items) == 0 {
 		return err
 	}
 	chosen := slices.MaxFunc(items, func(a, b any) int { return sign * gojq.Compare(a, b) })

@@ -48,16 +48,16 @@ func WithDoubts(ctx context.Context, report func(doubt string)) context.Context 
 // doubt ends the run if fatal is true. Otherwise it reports to the context.
 func (m *machine) doubt(fatal bool, what fmt.Stringer) error {
 	if fatal {
-		return m.stop("%s", what)
+		return m.budget.stop("%s", what)
 	}
 	m.report(what)
 	return nil
 }
 
 func (m *machine) report(doubt fmt.Stringer) {
-	switch report, ok := m.ctx.Value(doubtsKey{}).(func(string)); {
+	switch report, ok := m.budget.ctx.Value(doubtsKey{}).(func(string)); {
 	case ok && m.inShortcut: // gojq may yet repeat the run, so only it reports
-		_ = m.stop("%s", doubt)
+		_ = m.budget.stop("%s", doubt)
 	case ok:
 		report(doubt.String())
 	}
@@ -212,7 +212,7 @@ func (m *machine) checkConverted(v any) error {
 		return m.doubt(m.checksJoins(), j)
 	}
 	if err := m.joinedBefore().Check(v); err != nil && m.columns != nil {
-		return m.stop("%s", err)
+		return m.budget.stop("%s", err)
 	}
 	return nil
 }
@@ -242,7 +242,7 @@ func (m *machine) findJoins(before, after any, column firn.ColumnType, converted
 	case string:
 		j, joined := m.joins[idOf(after)]
 		if joined && converted {
-			return m.stop("a rule converts this field to a number, but %s", j)
+			return m.budget.stop("a rule converts this field to a number, but %s", j)
 		}
 		if !joined || column == firn.TextColumn {
 			return nil

@@ -154,7 +154,7 @@ func (m *machine) compute(op *operator, l, r any) any {
 
 func (m *machine) leaveToLibrary(op *operator, l, r any) any {
 	if op != addition && m.refusesNull(l, r) { // see sum
-		return m.stopped
+		return m.budget.stopped
 	}
 	result := op.other(l, r)
 	if err, failed := result.(error); failed && m.decimal && slices.ContainsFunc([]any{l, r}, isAmount) {
@@ -166,7 +166,7 @@ func (m *machine) leaveToLibrary(op *operator, l, r any) any {
 // sum is add where the expression has a +.
 func (m *machine) sum(l, r any, accumulates bool) any {
 	if m.refusesNull(l, r) {
-		return m.stopped
+		return m.budget.stopped
 	}
 	return m.add(l, r, accumulates)
 }
@@ -242,7 +242,7 @@ func (m *machine) total(v any) any {
 		}
 	}
 	if m.strict && slices.Contains(items, nil) {
-		return m.stop("add cannot sum up a list that has null; give each item a default, as in map(.amount // 0)")
+		return m.budget.stop("add cannot sum up a list that has null; give each item a default, as in map(.amount // 0)")
 	}
 	items = slices.DeleteFunc(slices.Clone(items), func(item any) bool { return item == nil })
 	if m.exact && len(items) == 1 && isNumber(items[0]) {
@@ -255,13 +255,13 @@ func (m *machine) total(v any) any {
 		}
 		return result
 	}
-	if err := m.pay(len(items)); err != nil {
+	if err := m.budget.pay(len(items)); err != nil {
 		return err
 	}
 	sum := items[0]
 	for _, item := range items[1:] {
 		sum = m.compute(addition, sum, item)
-		if _, failed := sum.(error); failed || m.stopped != nil {
+		if _, failed := sum.(error); failed || m.budget.stopped != nil {
 			break
 		}
 	}

@@ -49,7 +49,7 @@ func checksum(t *testing.T, numbers firn.Numbers, more ...string) string {
 		m, _ := newMachine(p) // Compile has made one before
 		m.shortcut = nil
 		result, err := m.run(t.Context(), input, []any{variable}, (*machine).settled)
-		fmt.Fprintf(sum, "%s %v %d\n", Encode(result), err, m.steps)
+		fmt.Fprintf(sum, "%s %v %d\n", Encode(result), err, m.budget.steps)
 	}
 	return fmt.Sprintf("%.8x", sum.Sum(nil))
 }

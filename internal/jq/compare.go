@@ -68,7 +68,7 @@ func (m *machine) compareNumbers(l, r any) int {
 	left, _ := l.(json.Number)
 	right, _ := r.(json.Number)
 	switch bytes := len(left) + len(right); {
-	case m.stopped != nil, bytes > freeBytes && m.pay(bytes/16) != nil:
+	case m.budget.stopped != nil, bytes > freeBytes && m.budget.pay(bytes/16) != nil:
 		return 0
 	case isFinite(l) && isFinite(r):
 	case isFinite(l): // gojq takes 1e999 for infinite
@@ -101,16 +101,16 @@ func (m *machine) equals(l, r any) bool {
 }
 
 // unlessStopped returns the result of a function that has compared values, or why the run must end.
-func (m *machine) unlessStopped(result any) any {
-	if m.stopped != nil {
-		return m.stopped
+func (b *budget) unlessStopped(result any) any {
+	if b.stopped != nil {
+		return b.stopped
 	}
 	return result
 }
 
 // without is l - r.
 func (m *machine) without(l, r []any) any {
-	return m.unlessStopped(slices.DeleteFunc(append([]any{}, l...), func(item any) bool {
+	return m.budget.unlessStopped(slices.DeleteFunc(append([]any{}, l...), func(item any) bool {
 		return slices.ContainsFunc(r, func(other any) bool { return m.equals(item, other) })
 	}))
 }
@@ -127,7 +127,7 @@ func (m *machine) positions(list []any, x any) any {
 			found = append(found, i)
 		}
 	}
-	return m.unlessStopped(found)
+	return m.budget.unlessStopped(found)
 }
 
 // bisect is bsearch(x).
@@ -136,7 +136,7 @@ func (m *machine) bisect(list []any, x any) any {
 	if !found {
 		i = -i - 1
 	}
-	return m.unlessStopped(i)
+	return m.budget.unlessStopped(i)
 }
 
 // contains is jq's, but false where that fails for the types of its operands.

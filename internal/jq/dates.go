@@ -33,7 +33,7 @@ func (m *machine) fromDate(v any) any {
 	case ok:
 		return m.withNanos(float64(w.Instant().Unix()), w.Wall.Nanosecond())
 	}
-	if err := m.shallow(v); err != nil {
+	if err := m.budget.shallow(v); err != nil {
 		return err
 	}
 	result := library("fromdate")(v, nil) // it also takes fields without their leading zeros

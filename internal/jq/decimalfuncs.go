@@ -33,10 +33,10 @@ func (m *machine) decimalFunctions() []gojq.CompilerOption {
 		gojq.WithFunction("__round", 0, 1, m.round), whole("floor", decimal.Floor), whole("ceil", decimal.Ceiling), whole("trunc", decimal.Truncate),
 		gojq.WithIterFunction("__steps", 3, 3, m.newRange), gojq.WithFunction("__fmod", 2, 2, m.fmod),
 		gojq.WithFunction("__pow", 2, 2, func(_ any, args []any) any { return m.power("pow", args[0], args[1]) }),
-		powerOf("exp2", 2), powerOf("exp10", 10), unary("exp", m.exp),
-		unary("log", func(x float64) float64 { return m.log(x, one) }),
-		unary("log2", func(x float64) float64 { return m.log(x, ln2) }),
-		unary("log10", func(x float64) float64 { return m.log(x, ln10) }),
+		powerOf("exp2", 2), powerOf("exp10", 10), unary("exp", m.budget.exp),
+		unary("log", func(x float64) float64 { return m.budget.log(x, one) }),
+		unary("log2", func(x float64) float64 { return m.budget.log(x, ln2) }),
+		unary("log10", func(x float64) float64 { return m.budget.log(x, ln10) }),
 	}
 }
 
@@ -50,7 +50,7 @@ func (m *machine) power(function string, base, exponent any) any {
 			return result
 		}
 	}
-	return m.estimated(m.pow(x[0], x[1]), base, exponent)
+	return m.estimated(m.budget.pow(x[0], x[1]), base, exponent)
 }
 
 func (m *machine) fmod(_ any, args []any) any {

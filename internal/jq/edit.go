@@ -53,11 +53,11 @@ func (j *journal) rollBack(input any) {
 // commit does for an edited state what settled does for other results, but looks only at the edits.
 // It reports false to leave that to settled.
 func (m *machine) commit(s *State) bool {
-	if m.journal.unsettled && !m.exact && m.ctx.Value(roundedKey{}) != nil {
+	if m.journal.unsettled && !m.exact && m.budget.ctx.Value(roundedKey{}) != nil {
 		return false
 	}
 	size := s.size.plus(extent{parts: 1})
-	if !size.fits() || len(s.fields) > fieldsMax || m.pay(size.steps()) != nil {
+	if !size.fits() || len(s.fields) > fieldsMax || m.budget.pay(size.steps()) != nil {
 		return false
 	}
 	if !m.journal.unsettled {
@@ -65,7 +65,7 @@ func (m *machine) commit(s *State) bool {
 	}
 	if m.anyInexact() && m.editsAreInexact(s) {
 		m.rounded = true
-		if report, ok := m.ctx.Value(roundedKey{}).(func(string)); ok {
+		if report, ok := m.budget.ctx.Value(roundedKey{}).(func(string)); ok {
 			m.findStoredInexact(s.newMap(), report)
 		}
 	}
@@ -92,7 +92,7 @@ func (m *machine) commit(s *State) bool {
 // admit measures a value that is about to be kept at some depth of the state, or in a variable. gojq
 // does not pay for this walk, but paying bounds it.
 func (m *machine) admit(s *State, v any, depth int) (size extent, ok bool) {
-	ok = size.measure(v, depth) == nil && m.pay(size.steps()) == nil && m.share(s, v)
+	ok = size.measure(v, depth) == nil && m.budget.pay(size.steps()) == nil && m.share(s, v)
 	return size, ok
 }
 
@@ -158,7 +158,7 @@ func (m *machine) setInnerField(s *State, outer, name string, v any) bool {
 	var growth extent
 	if v != (removed{}) {
 		size, ok := m.admit(s, v, 2)
-		if !ok || !utf8.ValidString(name) || m.pay(len(name)/16) != nil {
+		if !ok || !utf8.ValidString(name) || m.budget.pay(len(name)/16) != nil {
 			return false
 		}
 		growth = size.plus(extent{bytes: len(name)})
@@ -189,7 +189,7 @@ func (m *machine) addToField(s *State, name string, old, r any) bool {
 	case []any:
 		if list, ok := old.([]any); ok {
 			size, ok := m.admit(s, r, 1)
-			if !ok || m.pay(len(list)+len(more)) != nil {
+			if !ok || m.budget.pay(len(list)+len(more)) != nil {
 				return false
 			}
 			m.appendItems(s, name, more, size.minus(extent{parts: 1}))
@@ -198,7 +198,7 @@ func (m *machine) addToField(s *State, name string, old, r any) bool {
 	case map[string]any:
 		if object, ok := old.(map[string]any); ok {
 			_, ok := m.admit(s, r, 1) // before the first edit, because r may contain the object
-			ok = ok && m.pay(len(object)+len(more)) == nil
+			ok = ok && m.budget.pay(len(object)+len(more)) == nil
 			for inner, v := range more {
 				ok = ok && m.setInnerField(s, name, inner, v)
 			}
@@ -250,7 +250,7 @@ func (m *machine) addFields(s *State, r any, deep bool) bool {
 	default:
 		return false
 	}
-	return ok && m.pay(2*len(s.fields)) == nil
+	return ok && m.budget.pay(2*len(s.fields)) == nil
 }
 
 func (m *machine) addField(s *State, name string, v any, deep bool) bool {
@@ -261,7 +261,7 @@ func (m *machine) addField(s *State, name string, v any, deep bool) bool {
 	if isKept(old, v) {
 		return true
 	}
-	return m.stopped == nil && m.setField(s, name, v)
+	return m.budget.stopped == nil && m.setField(s, name, v)
 }
 
 // isKept reports whether a large value replaces itself. A small one is cheaper to store than to
@@ -279,7 +279,7 @@ func isKept(old, v any) bool {
 
 // addText needs no admit, because what it decodes is new, settled and within the limits.
 func (m *machine) addText(s *State, t *textObject, deep bool) bool {
-	if len(t.spans) > fieldsMax || m.pay(len(t.text)/2) != nil {
+	if len(t.spans) > fieldsMax || m.budget.pay(len(t.text)/2) != nil {
 		return false
 	}
 	if len(s.fields) == 0 {

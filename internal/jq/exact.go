@@ -134,7 +134,7 @@ func (m *machine) computeLong(op *operator, l, r any) (_ any, exact bool) {
 // free, so that a rule can add as many of them as of short numbers.
 func (m *machine) paidLong(v any) decimal.Long {
 	x := m.long(v)
-	_ = m.pay(x.Len() * x.Len() / 1024) // the run ends at its next instruction
+	_ = m.budget.pay(x.Len() * x.Len() / 1024) // the run ends at its next instruction
 	return x
 }
 

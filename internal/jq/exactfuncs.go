@@ -58,7 +58,7 @@ func (m *machine) exactOptions() []gojq.CompilerOption {
 		}),
 		binary("__positions", func(v, x any) any { return m.positions(v.([]any), x) }),
 		binary("__bisect", func(v, x any) any { return m.bisect(v.([]any), x) }),
-		binary("__holds", func(v, x any) any { return m.unlessStopped(m.contains(v, x)) }),
+		binary("__holds", func(v, x any) any { return m.budget.unlessStopped(m.contains(v, x)) }),
 		unary(exactPrefix+"fromdate", m.fromDate), unary(exactPrefix+"fromdateiso8601", m.fromDate),
 		unary(exactPrefix+"todate", m.toDate), unary(exactPrefix+"todateiso8601", m.toDate),
 		unary(exactPrefix+"gmtime", m.gmtime), unary(exactPrefix+"mktime", m.mktime),

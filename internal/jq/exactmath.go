@@ -74,7 +74,7 @@ func (m *machine) raise(x decimal.Long, n int) (_ decimal.Long, exact bool) {
 	if !exact {
 		return root, false
 	}
-	m.steps -= productSteps
+	m.budget.steps -= productSteps
 	square, exact := root.Mul(root)
 	if !exact || n%2 == 0 {
 		return square, exact

@@ -51,7 +51,7 @@ func (m *machine) runFragment(index int, input any, values []any) (any, bool) {
 			used[i] = forced(v)
 		}
 	}
-	outputs := m.fragments[index].RunWithContext(m, forced(input), used...)
+	outputs := m.fragments[index].RunWithContext(&m.budget, forced(input), used...)
 	result, ok := outputs.Next()
 	if !ok {
 		return noValue{}, false

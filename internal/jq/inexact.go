@@ -60,7 +60,7 @@ func (m *machine) remember(text string, x operand) any {
 	if m.inexact == nil {
 		m.inexact = map[stringID]operand{}
 	}
-	m.steps -= inexactSteps
+	m.budget.steps -= inexactSteps
 	text = strings.Clone(text) // its address tells it from an equal number
 	m.inexact[idOf(text)] = x
 	return json.Number(text)
@@ -141,7 +141,7 @@ func (m *machine) computeFractions(op *operator, x, y operand) (num, den any, ex
 			result, ok = m.computeLong(op, l, r)
 		}
 		if integer, isBig := result.(*big.Int); isBig {
-			m.steps -= integer.BitLen() / 16
+			m.budget.steps -= integer.BitLen() / 16
 			ok = integer.BitLen() <= numberBits
 		}
 		exact = exact && ok
@@ -203,7 +203,7 @@ func (m *machine) hasInexact(v any) (has bool) {
 
 // written pays for a value that becomes text.
 func (m *machine) written(v any) error {
-	if err := m.deep(v); err != nil {
+	if err := m.budget.deep(v); err != nil {
 		return err
 	}
 	m.rounded = m.rounded || m.hasInexact(v)

@@ -60,6 +60,6 @@ func (j *Joined) add(text string, how join) {
 }
 
 func (m *machine) joinedBefore() *Joined {
-	j, _ := m.ctx.Value(joinedKey{}).(*Joined)
+	j, _ := m.budget.ctx.Value(joinedKey{}).(*Joined)
 	return j
 }

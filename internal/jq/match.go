@@ -46,7 +46,7 @@ func (m *machine) compilePattern(text, flags string) (*pattern, error) {
 	if p.size > patternSize {
 		return nil, fmt.Errorf("the regular expression %.60q has %d instructions; at most %d are allowed", text, p.size, patternSize)
 	}
-	if err := m.pay(16 * p.size); err != nil {
+	if err := m.budget.pay(16 * p.size); err != nil {
 		return nil, err
 	}
 	if p.re, err = regexp.Compile(source); err != nil {
@@ -119,17 +119,17 @@ func (p *pattern) find(s string, from int, search func(*regexp.Regexp, string) [
 // run that is for nothing. From then on the characters are counted, which is slower,
 // and paid for.
 func (m *machine) findNext(p *pattern, s string, from int) ([]int, error) {
-	if most := (len(s) - from) * p.size / 32; most <= m.unpaid {
-		m.unpaid -= most
+	if most := (len(s) - from) * p.size / 32; most <= m.budget.unpaid {
+		m.budget.unpaid -= most
 		return p.find(s, from, (*regexp.Regexp).FindStringSubmatchIndex), nil
 	}
-	m.unpaid = 0
+	m.budget.unpaid = 0
 	read := runeCounter{}
 	at := p.find(s, from, func(re *regexp.Regexp, s string) []int {
 		read.Reader = strings.NewReader(s)
 		return re.FindReaderSubmatchIndex(&read)
 	})
-	return at, m.pay(read.runes * p.size / 32)
+	return at, m.budget.pay(read.runes * p.size / 32)
 }
 
 // unpaidMax is how many steps the searches of one run may take for nothing.
@@ -149,12 +149,12 @@ func (c *runeCounter) ReadRune() (r rune, size int, err error) {
 // each calls f for every match in s, or only for the first one, and pays for
 // the search. After an empty match it continues with the next character.
 func (m *machine) eachMatch(p *pattern, s string, all bool, f func(at []int) error) error {
-	if err := m.pay(len(s)/16 + len(s)*p.size/32); err != nil {
+	if err := m.budget.pay(len(s)/16 + len(s)*p.size/32); err != nil {
 		return err
 	}
 	at := p.find(s, 0, (*regexp.Regexp).FindStringSubmatchIndex)
 	for at != nil {
-		if err := m.pay(8 + (at[1]-at[0])*len(at)/16 + 4*len(at)); err != nil {
+		if err := m.budget.pay(8 + (at[1]-at[0])*len(at)/16 + 4*len(at)); err != nil {
 			return err
 		}
 		if err := f(at); err != nil {

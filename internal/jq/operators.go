@@ -11,13 +11,13 @@ import (
 func (m *machine) comparisons() []gojq.CompilerOption {
 	compare := func(name string, holds func(int) bool) gojq.CompilerOption {
 		return gojq.WithFunction(name, 2, 2, func(_ any, args []any) any {
-			if err := m.compared(args[0], args[1]); err != nil {
+			if err := m.budget.compared(args[0], args[1]); err != nil {
 				return err
 			}
 			if err := m.checkOrder(args[0], args[1], holds); err != nil {
 				return err
 			}
-			return m.unlessStopped(holds(m.compare(args[0], args[1], forOrder)))
+			return m.budget.unlessStopped(holds(m.compare(args[0], args[1], forOrder)))
 		})
 	}
 	equal := func(name string, want bool) gojq.CompilerOption {
@@ -35,14 +35,14 @@ func (m *machine) equal(l, r any, want bool) any {
 	if lengthsDiffer(l, r) {
 		return !want
 	}
-	if err := m.compared(l, r); err != nil {
+	if err := m.budget.compared(l, r); err != nil {
 		return err
 	}
-	return m.unlessStopped(m.equals(l, r) == want)
+	return m.budget.unlessStopped(m.equals(l, r) == want)
 }
 
 // compared pays for the comparison of two values.
-func (m *machine) compared(l, r any) error {
+func (b *budget) compared(l, r any) error {
 	switch l := l.(type) {
 	case []any:
 		if _, ok := r.([]any); !ok {
@@ -53,14 +53,14 @@ func (m *machine) compared(l, r any) error {
 			return nil
 		}
 	case string:
-		return m.pay(len(l) / 16)
+		return b.pay(len(l) / 16)
 	default:
 		return nil
 	}
-	if err := m.deep(l); err != nil {
+	if err := b.deep(l); err != nil {
 		return err
 	}
-	return m.deep(r)
+	return b.deep(r)
 }
 
 // lengthsDiffer finds most values that are not equal without a walk, such as
@@ -94,9 +94,9 @@ func (m *machine) plain(l, r any) any {
 	}
 	if n, ok := gojq.ToFloat64(times); ok && n > 0 {
 		if size := n * float64(len(s)); size > ValueBytes {
-			return m.stop("a string of %.0f bytes; at most %d are allowed", size, ValueBytes)
+			return m.budget.stop("a string of %.0f bytes; at most %d are allowed", size, ValueBytes)
 		}
-		if err := m.text(int(n) * len(s)); err != nil {
+		if err := m.budget.text(int(n) * len(s)); err != nil {
 			return err
 		}
 	}
@@ -108,9 +108,9 @@ func (m *machine) plain(l, r any) any {
 func (m *machine) merged(l, r any, depth int) any {
 	to, from := l.(map[string]any), r.(map[string]any)
 	if depth > walkDepth {
-		return m.stop("a value nested deeper than %d", walkDepth)
+		return m.budget.stop("a value nested deeper than %d", walkDepth)
 	}
-	if err := m.pay(len(to) + len(from)); err != nil {
+	if err := m.budget.pay(len(to) + len(from)); err != nil {
 		return err
 	}
 	result := make(map[string]any, len(to)+len(from))
@@ -118,8 +118,8 @@ func (m *machine) merged(l, r any, depth int) any {
 	for k, v := range from {
 		_, object := v.(map[string]any)
 		if _, both := result[k].(map[string]any); object && both {
-			if v = m.merged(result[k], v, depth+1); m.stopped != nil {
-				return m.stopped
+			if v = m.merged(result[k], v, depth+1); m.budget.stopped != nil {
+				return m.budget.stopped
 			}
 		}
 		result[k] = v

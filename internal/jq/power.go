@@ -44,7 +44,7 @@ func narrow(x *big.Float) float64 {
 
 func isSpecial(x float64) bool { return x == 0 || math.IsInf(x, 0) || math.IsNaN(x) }
 
-func (m *machine) pow(x, y float64) float64 {
+func (b *budget) pow(x, y float64) float64 {
 	isWhole := y == math.Trunc(y)
 	switch {
 	case isSpecial(x), isSpecial(y), x < 0 && !isWhole:
@@ -52,14 +52,14 @@ func (m *machine) pow(x, y float64) float64 {
 	case isWhole && 0 < y && y <= factorsMax:
 		product, precision := x, decimal.Exact
 		for i := 1; i < int(y) && precision == decimal.Exact; i++ {
-			m.steps--
+			b.steps--
 			product, precision = decimal.Mul(product, x)
 		}
 		if precision == decimal.Exact {
 			return product
 		}
 	}
-	m.steps -= 2 * seriesSteps
+	b.steps -= 2 * seriesSteps
 	size := wideExp(wide().Mul(wideLog(widen(math.Abs(x))), widen(y)))
 	if x < 0 && math.Mod(y, 2) != 0 {
 		return -size
@@ -67,20 +67,20 @@ func (m *machine) pow(x, y float64) float64 {
 	return size
 }
 
-func (m *machine) exp(x float64) float64 {
+func (b *budget) exp(x float64) float64 {
 	if isSpecial(x) {
 		return math.Exp(x)
 	}
-	m.steps -= seriesSteps
+	b.steps -= seriesSteps
 	return wideExp(widen(x))
 }
 
 // log returns the logarithm of x to the base whose natural logarithm is given.
-func (m *machine) log(x float64, lnBase *big.Float) float64 {
+func (b *budget) log(x float64, lnBase *big.Float) float64 {
 	if isSpecial(x) || x < 0 {
 		return math.Log(x)
 	}
-	m.steps -= seriesSteps
+	b.steps -= seriesSteps
 	return narrow(wide().Quo(wideLog(widen(x)), lnBase))
 }
 

@@ -234,7 +234,7 @@ func (p *Program) onMachine(ctx context.Context, run func(*machine) (any, error)
 			result, err = nil, p.failed(fmt.Sprintf("the jq library failed: %v", r))
 			return
 		}
-		if !m.spent() {
+		if len(m.patterns) <= patternsKept {
 			p.machines.Put(m)
 		}
 	}()

@@ -15,7 +15,7 @@ func TestCountedSearches(t *testing.T) {
 	for _, text := range []string{"a", "(a*)*b|a", `\ba|x`, `^a|ü.`, `(?:.*q)|(a)(b)?`, "", "$", `\B`} {
 		for _, s := range []string{"", "a", "aaab", "aü ab aq", "\nab\na", strings.Repeat("ab ü", 300)} {
 			search := func(unpaid int) (all [][]int, steps int) {
-				m := &machine{patterns: map[patternKey]*pattern{}, ctx: t.Context(), deadline: time.Now().Add(time.Hour), steps: 1 << 30, unpaid: unpaid}
+				m := &machine{patterns: map[patternKey]*pattern{}, budget: budget{ctx: t.Context(), deadline: time.Now().Add(time.Hour), steps: 1 << 30, unpaid: unpaid}}
 				p, err := m.compilePattern(text, "gm")
 				if err == nil {
 					err = m.eachMatch(p, s, true, func(at []int) error { all = append(all, at); return nil })
@@ -23,7 +23,7 @@ func TestCountedSearches(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				return all, 1<<30 - m.steps
+				return all, 1<<30 - m.budget.steps
 			}
 			plain, paid := search(1 << 30)
 			counted, more := search(0)

@@ -61,8 +61,8 @@ func shorten(q *gojq.Query, variables []string, decimal, exact bool) (shortcut, 
 	}
 	steps := s.parts * partSteps
 	return func(m *machine, input any, values []any) (any, bool) {
-		m.steps -= steps
-		if len(values) != len(variables) || m.steps < 0 {
+		m.budget.steps -= steps
+		if len(values) != len(variables) || m.budget.steps < 0 {
 			return nil, false
 		}
 		return run(m, input, values)

@@ -90,7 +90,7 @@ func (n *tally) compareWith(t *testing.T, p *Program, input, variable string) {
 		clear(m.patterns) // so that each run pays for compiling them
 		var rounded int
 		result, err := m.run(WithRounded(t.Context(), func(string) { rounded++ }), in, []any{v}, (*machine).settled)
-		return fmt.Sprintf("%#v, %v, %d rounded, %t", result, err, rounded, err == nil && m.rounded), StepsMax - m.steps
+		return fmt.Sprintf("%#v, %v, %d rounded, %t", result, err, rounded, err == nil && m.rounded), StepsMax - m.budget.steps
 	}
 	want, wantSteps := run(nil, all)
 	got, steps := run(p.shortcut, lazily(variable, p.Reach("$v"), all))

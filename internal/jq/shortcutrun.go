@@ -27,11 +27,11 @@ func truthy(v any) bool { return v != nil && v != false }
 
 func comparison(holds func(int) bool) operation {
 	return func(m *machine, l, r any) (any, bool) {
-		if m.compared(l, r) != nil || m.misordered(l, r, holds) {
+		if m.budget.compared(l, r) != nil || m.misordered(l, r, holds) {
 			return nil, false
 		}
 		m.reportTimes(l, r, holds)
-		return holds(m.compare(l, r, forOrder)), m.stopped == nil
+		return holds(m.compare(l, r, forOrder)), m.budget.stopped == nil
 	}
 }
 
@@ -171,7 +171,7 @@ func interpolated(parts []shortcut) shortcut {
 			if !ok || m.written(v) != nil {
 				return nil, false
 			}
-			if text = append(text, AsText(v)...); m.text(len(text)) != nil {
+			if text = append(text, AsText(v)...); m.budget.text(len(text)) != nil {
 				return nil, false
 			}
 		}
@@ -225,7 +225,7 @@ func succeeded(result any) (any, bool) {
 
 func (m *machine) paidFor(result any) (any, bool) {
 	_, ok := succeeded(result)
-	return result, ok && m.shallow(result) == nil
+	return result, ok && m.budget.shallow(result) == nil
 }
 
 // The operators do what their definitions in prelude.jq do.
@@ -257,7 +257,7 @@ func (m *machine) increase(l, r any) (any, bool) {
 }
 
 func (m *machine) minus(l, r any) (any, bool) {
-	if m.apart(l, r) != nil {
+	if m.budget.apart(l, r) != nil {
 		return nil, false
 	}
 	return m.paidFor(m.compute(subtraction, l, r))
@@ -274,7 +274,7 @@ func (m *machine) times(l, r any) (any, bool) {
 }
 
 func (m *machine) over(l, r any) (any, bool) {
-	if m.exploded(l) != nil {
+	if m.budget.exploded(l) != nil {
 		return nil, false
 	}
 	return succeeded(m.compute(division, l, r))

@@ -87,7 +87,7 @@ func (a *assignment) run(m *machine, input any, values []any) (_ any, ok bool) {
 	for _, key := range a.keys {
 		k, ok := key(m, input, values)
 		name, isString := k.(string)
-		if !ok || !isString || m.pay(len(name)/4) != nil { // del pays for sorting its paths
+		if !ok || !isString || m.budget.pay(len(name)/4) != nil { // del pays for sorting its paths
 			return nil, false
 		}
 		path = append(path, name)
@@ -107,7 +107,7 @@ func (a *assignment) copied(m *machine, v any, path []string, r any, values []an
 		return a.combine(m, v, r)
 	}
 	object, isObject := v.(map[string]any)
-	if isOther := !isObject && v != nil; isOther || m.pay(len(object)+1) != nil {
+	if isOther := !isObject && v != nil; isOther || m.budget.pay(len(object)+1) != nil {
 		return nil, false
 	}
 	child, exists := object[path[0]]
@@ -138,7 +138,7 @@ func (a *assignment) edit(m *machine, s *State, path []string, r any, values []a
 		old, exists = object[path[0]]
 	}
 	switch {
-	case m.pay(steps) != nil:
+	case m.budget.pay(steps) != nil:
 		return false
 	case !exists && r == removed{}:
 		return true

@@ -114,7 +114,7 @@ func (m *machine) compareItems(a, b sortItem) int { return m.compare(a.key, b.ke
 // checkItems looks at two items of which the first was not sorted after the second.
 func (m *machine) checkItems(first, second sortItem, hasTimes bool) {
 	if (hasTimes || m.comparisonReporter() != nil) && m.compare(first.by, second.by, forOrder) > 0 {
-		_ = m.stop("%s and %s have no order among timestamps, because only one of them is a timestamp; leave out the other, or %s",
+		_ = m.budget.stop("%s and %s have no order among timestamps, because only one of them is a timestamp; leave out the other, or %s",
 			gojq.Preview(first.by), gojq.Preview(second.by), timeAdvice)
 	}
 	if l, r := onlyItem(first.by), onlyItem(second.by); m.misordered(l, r, func(c int) bool { return c <= 0 }) {
@@ -162,7 +162,7 @@ func (m *machine) sorted(function string, values, by []any) any {
 			result = append(result, item.value)
 		}
 	}
-	return m.unlessStopped(result)
+	return m.budget.unlessStopped(result)
 }
 
 // extreme returns the last of the greatest items, or the first of the least if sign is -1.
@@ -186,5 +186,5 @@ func (m *machine) extreme(items []sortItem, hasTimes bool, sign int, checksAmoun
 			m.checkItems(item, chosen, hasTimes)
 		}
 	}
-	return m.unlessStopped(chosen.value)
+	return m.budget.unlessStopped(chosen.value)
 }

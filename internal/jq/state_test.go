@@ -106,7 +106,7 @@ func (w *twinStates) run(p *Program, event string, withReports bool) {
 		single.machines.New = func() any { return m }
 		err := run(single)
 		slices.Sort(reports)
-		return fmt.Sprint(err, reports, rounded), StepsMax - m.steps
+		return fmt.Sprint(err, reports, rounded), StepsMax - m.budget.steps
 	}
 	want, wantSteps := outcome(nil, func(p *Program) error {
 		result, err := p.Run(ctx, w.want, all)

@@ -38,7 +38,7 @@ func (m *machine) refusesNull(l, r any) bool {
 	if !m.strict || l != nil && r != nil {
 		return false
 	}
-	_ = m.stop("cannot compute with %s and %s; give the null a default, as in (… // 0)", kindOf(l), kindOf(r))
+	_ = m.budget.stop("cannot compute with %s and %s; give the null a default, as in (… // 0)", kindOf(l), kindOf(r))
 	return true
 }
 
@@ -46,9 +46,9 @@ func (m *machine) refusesNull(l, r any) bool {
 func (m *machine) requireSameType(l, r any) {
 	switch {
 	case l == nil || r == nil:
-		_ = m.stop("cannot compare %s with %s; test for null with == null, or give it a default with //", kindOf(l), kindOf(r))
+		_ = m.budget.stop("cannot compare %s with %s; test for null with == null, or give it a default with //", kindOf(l), kindOf(r))
 	case gojq.TypeOf(l) != gojq.TypeOf(r):
-		_ = m.stop("cannot compare %s with %s, because their types differ", kindOf(l), kindOf(r))
+		_ = m.budget.stop("cannot compare %s with %s, because their types differ", kindOf(l), kindOf(r))
 	}
 }
 

@@ -105,7 +105,7 @@ func TestStrictnessOnlyRefuses(t *testing.T) {
 			m, _ := newMachine(p) // Compile has made one before
 			m.shortcut = nil
 			result, err := m.run(t.Context(), in, []any{v}, (*machine).settled)
-			return fmt.Sprintf("%#v, rounded: %t", result, m.rounded), StepsMax - m.steps, err
+			return fmt.Sprintf("%#v, rounded: %t", result, m.rounded), StepsMax - m.budget.steps, err
 		}
 		got, steps, err := interpret(strict)
 		want, wantSteps, wantErr := interpret(lax)

@@ -53,7 +53,7 @@ func (m *machine) guardFunctions() (all []gojq.CompilerOption) {
 			if result, ok := g.shortcut(m, v, nil); ok {
 				return result
 			}
-			return m.stop("%s", g.fault(args[0].(string), v))
+			return m.budget.stop("%s", g.fault(args[0].(string), v))
 		}))
 	}
 	return all

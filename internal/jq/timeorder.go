@@ -32,7 +32,7 @@ func WithCompared(ctx context.Context, report func(Comparison)) context.Context 
 // comparisonReporter returns nil if nobody has asked.
 func (m *machine) comparisonReporter() (report func(Comparison)) {
 	if m.hasTimeColumn {
-		report, _ = m.ctx.Value(comparedKey{}).(func(Comparison))
+		report, _ = m.budget.ctx.Value(comparedKey{}).(func(Comparison))
 	}
 	return report
 }
@@ -65,11 +65,11 @@ func (m *machine) orderOfStrings(l, r string, p purpose) int {
 	guessDecides := differsFromText && order != a.Wall.Compare(b.Wall)
 	switch {
 	case a.MayBeSlot && b.MayBeSlot && differsFromText:
-		_ = m.stop("%q and %q can be time slots or times with an offset; apply explode to both to compare them as text, or fromdate to compare instants", l, r)
+		_ = m.budget.stop("%q and %q can be time slots or times with an offset; apply explode to both to compare them as text, or fromdate to compare instants", l, r)
 	case a.ZoneName != b.ZoneName && a.Instant().Sub(b.Instant()).Abs() <= zonesApart:
-		_ = m.stop("%q and %q cannot be compared, because rules do not know time zones by name; store times with an offset, or %s", l, r, timeAdvice)
+		_ = m.budget.stop("%q and %q cannot be compared, because rules do not know time zones by name; store times with an offset, or %s", l, r, timeAdvice)
 	case lacksZone && guessDecides:
-		_ = m.stop("the order of %q and %q depends on the time zone that one of them lacks; %s, or compare the dates as written with .at[:10]", l, r, timeAdvice)
+		_ = m.budget.stop("the order of %q and %q depends on the time zone that one of them lacks; %s, or compare the dates as written with .at[:10]", l, r, timeAdvice)
 	}
 	return order
 }
@@ -124,7 +124,7 @@ func (t misorderedTimes) String() string {
 func (m *machine) reportTimes(l, r any, holds func(int) bool) {
 	left, _ := l.(string)
 	right, _ := r.(string)
-	if m.exact || !mayDifferFromText(left, right) || m.ctx.Value(doubtsKey{}) == nil {
+	if m.exact || !mayDifferFromText(left, right) || m.budget.ctx.Value(doubtsKey{}) == nil {
 		return
 	}
 	a, ok := times.ScanWritten(left)

@@ -170,7 +170,7 @@ type siteKey struct{}
 
 // visitSite is __operand.
 func (m *machine) visitSite(v any, args []any) any {
-	if visit, ok := m.ctx.Value(siteKey{}).(func(int, any)); ok {
+	if visit, ok := m.budget.ctx.Value(siteKey{}).(func(int, any)); ok {
 		visit(args[0].(int), v)
 	}
 	return v
@@ -212,7 +212,7 @@ func (t *tracer) run(ctx context.Context, input any, values []any) (hasNull []bo
 	hasNull = make([]bool, len(t.sites))
 	_, _, _ = t.copy.onMachine(ctx, func(m *machine) (any, error) { // the program's own run has the same error
 		m.enter(context.WithValue(ctx, siteKey{}, func(site int, v any) {
-			hasNull[site] = hasNull[site] || m.hasNull(v, t.sites[site].use.depth)
+			hasNull[site] = hasNull[site] || m.budget.hasNull(v, t.sites[site].use.depth)
 		}), values)
 		defer m.leave()
 		for outputs := m.outputs(input); ; {
@@ -227,10 +227,10 @@ func (t *tracer) run(ctx context.Context, input any, values []any) (hasNull []bo
 }
 
 // hasNull reports whether a value is null, or has null within some depth.
-func (m *machine) hasNull(v any, depth int) bool {
+func (b *budget) hasNull(v any, depth int) bool {
 	if v == nil || depth == 0 {
 		return v == nil
 	}
 	parts := partsOf(v)
-	return m.pay(len(parts)) == nil && slices.ContainsFunc(parts, func(part any) bool { return m.hasNull(part, depth-1) })
+	return b.pay(len(parts)) == nil && slices.ContainsFunc(parts, func(part any) bool { return b.hasNull(part, depth-1) })
 }

@@ -65,7 +65,7 @@ func (m *machine) updates() []gojq.CompilerOption {
 			if !ok {
 				return fmt.Errorf("delpaths wants an array of paths, not %s", kindOf(args[0]))
 			}
-			if err := m.ordered(paths); err != nil {
+			if err := m.budget.ordered(paths); err != nil {
 				return err
 			}
 			o := args[1].(*owner)
@@ -74,7 +74,7 @@ func (m *machine) updates() []gojq.CompilerOption {
 				if !ok {
 					return fmt.Errorf("a path is an array, not %s", kindOf(p))
 				}
-				if err := m.place(path); err != nil {
+				if err := m.budget.place(path); err != nil {
 					return err
 				}
 				o.gone = append(o.gone, path)
@@ -142,7 +142,7 @@ func (m *machine) setMember(v map[string]any, key string, path []any, n any, o *
 		return nil, err
 	}
 	if !o.owns(v) {
-		if err := m.pay(len(v) + 1); err != nil {
+		if err := m.budget.pay(len(v) + 1); err != nil {
 			return nil, err
 		}
 		w := make(map[string]any, len(v)+1)
@@ -184,7 +184,7 @@ func (m *machine) setElement(v []any, i int, path []any, n any, o *owner) (any, 
 		if o.owns(v) {
 			room = max(size, 2*cap(v))
 		}
-		if err := m.pay(room); err != nil {
+		if err := m.budget.pay(room); err != nil {
 			return nil, err
 		}
 		w := make([]any, size, room)
@@ -224,7 +224,7 @@ func (m *machine) setSlice(v []any, bounds map[string]any, path []any, n any, o 
 		return nil, fmt.Errorf("a slice can only become an array, not %s", kindOf(part))
 	}
 	size := len(v) - (end - start) + len(list)
-	if err := m.pay(size); err != nil {
+	if err := m.budget.pay(size); err != nil {
 		return nil, err
 	}
 	w := make([]any, 0, size)
@@ -238,7 +238,7 @@ func (m *machine) own(v []any, o *owner) ([]any, error) {
 	if o.owns(v) {
 		return v, nil
 	}
-	if err := m.pay(len(v)); err != nil {
+	if err := m.budget.pay(len(v)); err != nil {
 		return nil, err
 	}
 	v = slices.Clone(v)

@@ -8,42 +8,29 @@ import (
 	"testing"
 )
 
-// largeTypes have so many methods that they must not get more. A new subject gets a type of its own.
-var largeTypes = []struct {
-	dir, name  string
-	methodsMax int
-}{
-	{"engine", "Engine", 160},
-	{"engine/group", "Coordinator", 160},
-	{"replication", "Node", 170},
-}
+// methodsMax is the limit for every type. A new subject gets a type of its own.
+const methodsMax = 170
 
-func TestLargeTypesDoNotGrow(t *testing.T) {
-	sources := os.DirFS(root)
-	for _, large := range largeTypes {
-		methods := 0
-		err := eachSource(sources, func(dir, file string) error {
-			if dir != large.dir {
-				return nil
+func TestTypesHaveAtMostSoManyMethods(t *testing.T) {
+	sources, methods := os.DirFS(root), map[string]int{}
+	err := eachSource(sources, func(dir, file string) error {
+		parsed, err := parse(sources, file, 0)
+		if err != nil {
+			return err
+		}
+		for _, decl := range parsed.Decls {
+			if name := receiverOf(decl); name != "" {
+				methods[name+" in "+dir]++
 			}
-			parsed, err := parse(sources, file, 0)
-			if err != nil {
-				return err
-			}
-			for _, decl := range parsed.Decls {
-				if receiverOf(decl) == large.name {
-					methods++
-				}
-			}
-			return nil
-		})
-		switch {
-		case err != nil:
-			t.Fatal(err)
-		case methods == 0:
-			t.Errorf("there is a limit for %s in %s, which has no methods", large.name, large.dir)
-		case methods > large.methodsMax:
-			t.Errorf("%s in %s has %d methods, and the limit is %d; move a subject to a type of its own", large.name, large.dir, methods, large.methodsMax)
+		}
+		return nil
+	})
+	if err != nil || len(methods) == 0 {
+		t.Fatalf("%d types with methods were found: %v", len(methods), err)
+	}
+	for name, n := range methods {
+		if n > methodsMax {
+			t.Errorf("%s has %d methods, and the limit is %d; move a subject to a type that does not point back to it", name, n, methodsMax)
 		}
 	}
 }
@@ -54,5 +41,6 @@ func receiverOf(decl ast.Decl) string {
 	if !ok || f.Recv == nil {
 		return ""
 	}
-	return strings.TrimPrefix(types.ExprString(f.Recv.List[0].Type), "*")
+	name, _, _ := strings.Cut(types.ExprString(f.Recv.List[0].Type), "[") // without type parameters
+	return strings.TrimPrefix(name, "*")
 }

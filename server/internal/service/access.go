@@ -3,6 +3,7 @@ package service
 import (
 	"cmp"
 	"context"
+	"log/slog"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -12,22 +13,25 @@ import (
 	"github.com/firndb/firn/server/internal/security"
 )
 
-// access has the users, and the long-running calls that must end when the
-// rights of their callers change.
-type access struct {
-	table    atomic.Pointer[security.Table] // for the latest definitions
-	joining  atomic.Pointer[Joining]        // of the latest replica
-	rechecks atomic.Uint64                  // grows when definitions change, and when a user or token expires
+// Callers has the users, and the long-running calls that must end when the rights of their callers change.
+type Callers struct {
+	rules security.Rules
+	log   *slog.Logger
+	now   func() time.Time // the clock of tokens
 
-	source tableSource
+	replica  atomic.Pointer[Replica]        // nil: there is none
+	joining  atomic.Pointer[Joining]        // of the latest replica
+	latest   atomic.Pointer[security.Table] // for the latest definitions
+	rechecks atomic.Uint64                  // grows when definitions change, and when a user or token expires
+	source   tableSource
 
 	mu      sync.Mutex
-	watches map[*watch]struct{}
+	running map[*watch]struct{}
 }
 
 // Asked returns how callers are authenticated, as far as this node knows.
-func (s *Service) Asked() (security.Access, error) {
-	t, err := s.currentTable()
+func (c *Callers) Asked() (security.Access, error) {
+	t, err := c.currentTable()
 	if err != nil {
 		return "", err
 	}
@@ -36,15 +40,14 @@ func (s *Service) Asked() (security.Access, error) {
 
 // currentTable returns the users as this node knows them. While it has no
 // replica, these are the last known ones.
-func (s *Service) currentTable() (*security.Table, error) {
-	r, err := s.opened()
-	if err == nil {
-		return s.table(r.Engine), nil
+func (c *Callers) currentTable() (*security.Table, error) {
+	if r := c.replica.Load(); r != nil {
+		return c.table(r.Engine), nil
 	}
-	if cached := s.access.table.Load(); cached != nil {
+	if cached := c.latest.Load(); cached != nil {
 		return cached, nil
 	}
-	return nil, err
+	return nil, errNoReplica()
 }
 
 // usersTask ends long-running calls when a change of definitions or an
@@ -52,7 +55,7 @@ func (s *Service) currentTable() (*security.Table, error) {
 // users: a node that starts with a revocation only in its log refuses callers until it has
 // caught up; see [Joining].
 func (b *background) usersTask() task.Task {
-	f := &usersFollower{service: b.service, engine: b.replica.Engine}
+	f := &usersFollower{callers: b.service.Callers, engine: b.replica.Engine}
 	// Replica task: Terminates requests that have lost their permissions, and flushes user changes to the store, at most
 	// once a second.
 	// If it fails: After a crash, the node may refuse callers until it has caught up.
@@ -60,7 +63,7 @@ func (b *background) usersTask() task.Task {
 }
 
 type usersFollower struct {
-	service  *Service
+	callers  *Callers
 	engine   *engine.Engine
 	previous *security.Table
 	flushed  uint64    // index of an entry
@@ -71,12 +74,12 @@ type usersFollower struct {
 const usersFlushPause = time.Second
 
 func (f *usersFollower) step(context.Context) (task.Next, error) {
-	t, now := f.service.table(f.engine), f.service.machineNow()
-	f.service.recheck(t, now)
+	t, now := f.callers.table(f.engine), f.callers.now()
+	f.callers.recheck(t, now)
 	index := f.engine.AccessIndex()
 	wait, err := f.flush(index)
 	if f.previous != nil && f.previous.Access != t.Access {
-		f.service.options.Logger.Info("access: "+t.Access.Words(), "position", t.At)
+		f.callers.log.Info("access: "+t.Access.Words(), "position", t.At)
 	}
 	f.previous = t
 	if end := t.NextEnd(now); !end.IsZero() {

@@ -17,57 +17,57 @@ type tableSource struct {
 }
 
 // table returns the users that the engine's definitions define.
-func (s *Service) table(e *engine.Engine) *security.Table {
+func (c *Callers) table(e *engine.Engine) *security.Table {
 	for {
-		t := s.access.table.Load()
+		t := c.latest.Load()
 		if _, at := e.Definitions(command.ClassUser); t != nil && t.At == at {
 			return t
 		}
-		if t := s.updateTable(e); t != nil {
+		if t := c.updateTable(e); t != nil {
 			return t
 		}
 	}
 }
 
 // updateTable returns nil if a definition has changed between its looks at the users and at the roles.
-func (s *Service) updateTable(e *engine.Engine) *security.Table {
-	source := &s.access.source
+func (c *Callers) updateTable(e *engine.Engine) *security.Table {
+	source := &c.source
 	source.mu.Lock()
 	defer source.mu.Unlock()
-	t := s.access.table.Load()
+	t := c.latest.Load()
 	users, at := e.Definitions(command.ClassUser)
 	roles, rolesAt := e.Definitions(command.ClassRole)
 	switch {
 	case rolesAt != at:
 		return nil
 	case t == nil:
-		t = security.NewTable(0, nil, nil, s.options.Access)
+		t = security.NewTable(0, nil, nil, c.rules)
 	case t.At == at:
 		return t
 	}
-	c := security.Changes{Users: map[string]*security.User{}, Roles: map[string]firn.Rules{}}
+	changes := security.Changes{Users: map[string]*security.User{}, Roles: map[string]firn.Rules{}}
 	var changed []*engine.Definition
-	changed, c.RemovedRoles = diffDefinitions(source.roles, roles)
+	changed, changes.RemovedRoles = diffDefinitions(source.roles, roles)
 	for _, d := range changed {
 		rules, err := firn.ParseRules(d.Body)
 		if err != nil {
-			s.options.Logger.Error("cannot read a role; its users have no access on this node", "role", d.Name, "error", err)
-			c.RemovedRoles = append(c.RemovedRoles, d.Name)
+			c.log.Error("cannot read a role; its users have no access on this node", "role", d.Name, "error", err)
+			changes.RemovedRoles = append(changes.RemovedRoles, d.Name)
 			continue
 		}
-		c.Roles[d.Name] = rules
+		changes.Roles[d.Name] = rules
 	}
-	changed, c.RemovedUsers = diffDefinitions(source.users, users)
+	changed, changes.RemovedUsers = diffDefinitions(source.users, users)
 	for _, d := range changed {
 		u, err := security.ParseUser(d.Name, d.Body)
 		if err != nil {
-			s.options.Logger.Error("cannot load a user; it has no access on this node", "user", d.Name, "error", err)
+			c.log.Error("cannot load a user; it has no access on this node", "user", d.Name, "error", err)
 		}
-		c.Users[d.Name] = u
+		changes.Users[d.Name] = u
 	}
-	t = t.With(at, c)
+	t = t.With(at, changes)
 	source.users, source.roles = users, roles
-	s.access.table.Store(t)
+	c.latest.Store(t)
 	return t
 }
 

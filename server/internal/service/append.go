@@ -314,7 +314,7 @@ func (s *Service) checkSchemas(ctx context.Context, writes []command.Write) erro
 	if err != nil {
 		return err
 	}
-	refusal := s.shapes(r.Engine).fitAll(writes)
+	refusal := s.shapes.of(r.Engine).fitAll(writes)
 	if refusal == nil {
 		return nil
 	}

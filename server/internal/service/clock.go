@@ -12,14 +12,6 @@ import (
 	"github.com/firndb/firn/internal/testclock"
 )
 
-// machineNow is the clock of tokens and of durations. It ignores the advances of a test clock.
-func (s *Service) machineNow() time.Time {
-	if s.options.TestClock != nil {
-		return time.Now()
-	}
-	return s.options.Now()
-}
-
 // Now returns the time from which a caller's relative times count.
 func (g Guard) Now() time.Time { return g.s.options.TestClock.Now() }
 

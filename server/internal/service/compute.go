@@ -15,7 +15,7 @@ import (
 // startJob gives a look its job and its time limit. Time in the scheduler's queues does not count.
 func (l *look) startJob(ctx context.Context, slots cores.Slots, timeMax time.Duration) (_ context.Context, end func()) {
 	ctx, cancel, limit := limitTime(ctx, timeMax)
-	job := l.service.coreScheduler().NewJob(ctx, cores.Options{Slots: slots, Queued: limit.pause})
+	job := l.service.scheduler.NewJob(ctx, cores.Options{Slots: slots, Queued: limit.pause})
 	l.job, l.limit = job, limit
 	return job.Context(), func() {
 		job.End()

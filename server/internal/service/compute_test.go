@@ -38,7 +38,7 @@ func TestComputingLeavesACore(t *testing.T) {
 	}
 	var all sync.WaitGroup
 	for range most + 7 { // the last ones get a core only if the others release theirs
-		_, l := newLook(t, new(Service))
+		_, l := newLook(t, &Service{scheduler: cores.Process})
 		all.Go(func() {
 			for _, err := range l.onCore(many) {
 				if err != nil {
@@ -60,7 +60,7 @@ func TestComputingLeavesACore(t *testing.T) {
 // that is done goes, another one takes over.
 func TestEqualStatesAreComputedOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := new(Service)
+		s := &Service{scheduler: cores.Process}
 		key := computation{stream: "s", revision: 7}
 		ctx, first := newLook(t, s)
 		ctx, leave := context.WithCancel(ctx)
@@ -100,7 +100,7 @@ func TestEqualStatesAreComputedOnce(t *testing.T) {
 // A look that waits for an equal one must leave it the slot that it needs after the bucket has answered.
 func TestEqualStatesWaitForTheBucket(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &Service{looks: cores.NewSlots(1)}
+		s := &Service{scheduler: cores.Process, looks: cores.NewSlots(1)}
 		var all sync.WaitGroup
 		for range 3 {
 			ctx, l := newLook(t, s)

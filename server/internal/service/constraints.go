@@ -16,8 +16,8 @@ import (
 
 func (s *Service) newChecker(r *Replica) *constraints.Checker {
 	return constraints.New(constraints.Options{
-		Engine: r.Engine, Log: r.Log, Cores: s.coreScheduler(), Claims: unique.NewClaims(r.unique),
-		Definitions: func() constraints.Definitions { return checkedFolds{s, r.Engine, s.shapes(r.Engine)} },
+		Engine: r.Engine, Log: r.Log, Cores: s.scheduler, Claims: unique.NewClaims(r.unique),
+		Definitions: func() constraints.Definitions { return checkedFolds{s, r.Engine, s.shapes.of(r.Engine)} },
 		MayRead:     func(actor, stream string) bool { return s.mayRead(r, actor, stream) },
 		Refused:     s.options.ConstraintRefused, Loaded: s.options.ConstraintLoaded,
 	})
@@ -30,7 +30,7 @@ func (s *Service) ConstraintsLackBucket() bool {
 }
 
 func (s *Service) mayRead(r *Replica, actor, stream string) bool {
-	account, err := s.table(r.Engine).ResolveActor(actor, s.options.Now(), s.machineNow())
+	account, err := s.Callers.table(r.Engine).ResolveActor(actor, s.options.Now(), s.machineNow())
 	return err == nil && account.Covers(firn.RightRead, stream)
 }
 

@@ -96,7 +96,7 @@ func (u *Consumer) next(ctx, waiting context.Context, most int) ([]Delivery, err
 			u.giveBack(ctx, deliveries)
 			return nil, err
 		}
-		if u.p.sh = u.service.shapes(u.engine); !u.p.sh.any && u.version == 1 {
+		if u.p.sh = u.service.shapes.of(u.engine); !u.p.sh.any && u.version == 1 {
 			return deliveries, nil
 		}
 		shown := make([]group.Delivery, 0, len(deliveries))

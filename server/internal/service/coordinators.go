@@ -135,7 +135,7 @@ func (c *coordinators) coordinate() {
 
 func (c *coordinators) coordinateAll() (ended []*coordinated) {
 	definitions, _ := c.replica.Engine.Definitions(command.ClassGroup)
-	shapes := c.service.shapes(c.replica.Engine)
+	shapes := c.service.shapes.of(c.replica.Engine)
 	defined := make(map[string]bool)
 	for i := range definitions {
 		d := &definitions[i]
@@ -190,7 +190,7 @@ func (c *coordinators) watchSelection() func(*firn.Group) bool {
 	return func(followed *firn.Group) bool {
 		e := c.replica.Engine
 		if e.ModelAt() > readAt {
-			sh := c.service.shapes(e)
+			sh := c.service.shapes.of(e)
 			d, _ := e.Definition(command.ClassGroup, followed.Name)
 			selection, err := sh.storedSelection(&d)
 			if err != nil {

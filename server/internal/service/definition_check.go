@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -15,16 +16,22 @@ import (
 	"github.com/firndb/firn/upcaster"
 )
 
+// definer checks requested changes of definitions, and turns them into what the log stores.
+type definer struct {
+	shapes *shapeCache
+	now    func() time.Time
+}
+
 // nextBody checks the text of a fold, a view, an upcaster or a schema by itself, and returns what the
 // log stores for it.
-func (s *Service) nextBody(ctx context.Context, r *Replica, change *definitionChange, text []byte) ([]byte, error) {
+func (df definer) nextBody(ctx context.Context, r *Replica, change *definitionChange, text []byte) ([]byte, error) {
 	switch {
 	case len(text) == 0:
 		return nil, nil
 	case change.class == firn.ViewDefinition:
 		return changeView(r.Engine, change.id, change.name, text, change.rebuild)
 	case hasNumbers(change.class):
-		return s.changeRules(ctx, r, change, text)
+		return df.changeRules(ctx, r, change, text)
 	}
 	if err := checkSchema(text); err != nil {
 		return nil, err
@@ -101,7 +108,7 @@ func (a *definitionsAfter) shapes() *shapes {
 
 // checkTogether returns an error unless the definitions fit each other once all the changes are made.
 // force allows a switch of numbers that loses events.
-func (s *Service) checkTogether(ctx context.Context, e *engine.Engine, by author, force bool, changes ...command.Define) error {
+func (df definer) checkTogether(ctx context.Context, e *engine.Engine, by author, force bool, changes ...command.Define) error {
 	after := &definitionsAfter{engine: e}
 	for _, c := range changes {
 		after.changes = append(after.changes, engine.Definition{Class: c.Class, Name: string(c.Name), Body: c.Body})
@@ -115,7 +122,7 @@ func (s *Service) checkTogether(ctx context.Context, e *engine.Engine, by author
 		return nil
 	}
 	for _, next := range slices.Concat(after.defined(command.ClassUpcaster), after.defined(command.ClassFold)) {
-		if err := s.checkSwitch(ctx, after, &next, by); err != nil {
+		if err := df.checkSwitch(ctx, after, &next, by); err != nil {
 			return err
 		}
 	}

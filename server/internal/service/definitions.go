@@ -104,12 +104,12 @@ func (s *Service) defineAuthorized(ctx context.Context, change definitionChange,
 	item := &command.Define{Actor: []byte(author.name), ID: id, Class: command.Class(class), Name: []byte(name), Expect: change.expectation(r.Engine)}
 	switch class {
 	case firn.UserDefinition:
-		text, err = s.changeUser(r.Engine, item, text)
+		text, err = s.Callers.changeUser(r.Engine, item, text)
 	case firn.RoleDefinition:
-		text, err = s.changeRole(r.Engine, item, text)
+		text, err = s.Callers.changeRole(r.Engine, item, text)
 	default:
-		if item.Body, err = s.nextBody(ctx, r, &change, text); err == nil {
-			err = s.checkTogether(ctx, r.Engine, author, change.Force, *item)
+		if item.Body, err = s.definer.nextBody(ctx, r, &change, text); err == nil {
+			err = s.definer.checkTogether(ctx, r.Engine, author, change.Force, *item)
 		}
 		if err == nil && !change.Weaken {
 			err = checkWeakening(r.Engine, firn.Definition{Class: class, Name: name, Source: text})

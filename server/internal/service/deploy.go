@@ -50,11 +50,11 @@ func (s *Service) deploy(ctx context.Context, id firn.ID, d *firn.Deployment, au
 	if err != nil {
 		return 0, err
 	}
-	item, err := s.deploymentItem(ctx, r, d)
+	item, err := s.definer.deploymentItem(ctx, r, d)
 	if err != nil {
 		return 0, err
 	}
-	if err := s.checkTogether(ctx, r.Engine, by, false, item.Changes...); err != nil {
+	if err := s.definer.checkTogether(ctx, r.Engine, by, false, item.Changes...); err != nil {
 		return 0, err
 	}
 	bytes := 0
@@ -105,7 +105,7 @@ func changeID(deployment firn.ID, change int) (id firn.ID) {
 }
 
 // deploymentItem checks each change by itself. The item lacks actors and ids.
-func (s *Service) deploymentItem(ctx context.Context, r *Replica, d *firn.Deployment) (*command.DefineAll, error) {
+func (df definer) deploymentItem(ctx context.Context, r *Replica, d *firn.Deployment) (*command.DefineAll, error) {
 	if head, _ := r.Engine.Head(); d.Planned > head {
 		return nil, firn.Errorf(firn.ErrConflict, "the plan was computed at position %d, but the store ends at %d; plan again", d.Planned, head)
 	}
@@ -123,14 +123,14 @@ func (s *Service) deploymentItem(ctx context.Context, r *Replica, d *firn.Deploy
 	}
 	for i := range d.Definitions {
 		given := &d.Definitions[i]
-		change, err := s.deployedDefinition(ctx, r, given, groups)
+		change, err := df.deployedDefinition(ctx, r, given, groups)
 		if err != nil {
 			return nil, fmt.Errorf("the %s %.140s: %w", given.Class, given.Name, err)
 		}
 		item.Changes = append(item.Changes, change)
 	}
 	for _, given := range d.Groups {
-		change, err := s.deployedGroup(ctx, r, group.WithDefaults(given), groups, d.Planned)
+		change, err := df.deployedGroup(ctx, r, group.WithDefaults(given), groups, d.Planned)
 		if err != nil {
 			return nil, err
 		}
@@ -139,7 +139,7 @@ func (s *Service) deploymentItem(ctx context.Context, r *Replica, d *firn.Deploy
 	return item, nil
 }
 
-func (s *Service) deployedDefinition(ctx context.Context, r *Replica, d *firn.Definition, groups []engine.Definition) (item command.Define, err error) {
+func (df definer) deployedDefinition(ctx context.Context, r *Replica, d *firn.Definition, groups []engine.Definition) (item command.Define, err error) {
 	item = command.Define{Class: command.Class(d.Class), Name: []byte(d.Name), Expect: firn.Any}
 	if d.Class == firn.GroupDefinition && len(d.Source) == 0 {
 		_, item.Expect = plannedGroup(groups, d.Name)
@@ -152,12 +152,12 @@ func (s *Service) deployedDefinition(ctx context.Context, r *Replica, d *firn.De
 	if err := change.checkText(d.Source); err != nil {
 		return item, err
 	}
-	item.Body, err = s.nextBody(ctx, r, &change, d.Source)
+	item.Body, err = df.nextBody(ctx, r, &change, d.Source)
 	return item, err
 }
 
 // deployedGroup goes by the groups as they were planned, so that a retry makes the same change.
-func (s *Service) deployedGroup(ctx context.Context, r *Replica, g firn.Group, groups []engine.Definition, planned firn.Position) (command.Define, error) {
+func (df definer) deployedGroup(ctx context.Context, r *Replica, g firn.Group, groups []engine.Definition, planned firn.Position) (command.Define, error) {
 	before, expect := plannedGroup(groups, g.Name)
 	item := command.Define{Class: command.ClassGroup, Name: []byte(g.Name), Expect: expect}
 	if err := checkGroup(&g); err != nil {
@@ -165,7 +165,7 @@ func (s *Service) deployedGroup(ctx context.Context, r *Replica, g firn.Group, g
 	}
 	if before == nil {
 		g.Paused = false
-		after, err := s.beginning(ctx, r, &g, planned)
+		after, err := df.beginning(ctx, r, &g, planned)
 		item.Body = group.Encode(&g, after)
 		return item, err
 	}

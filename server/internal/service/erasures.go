@@ -109,7 +109,7 @@ func (b *background) planErasure(ctx context.Context, r firn.EraseRequest) (firn
 	definitions, _ := store.Definitions(command.ClassGroup)
 	groups := make([]erasure.Group, len(definitions))
 	for i := range definitions {
-		g, err := b.service.shapes(store).storedSelection(&definitions[i])
+		g, err := b.service.shapes.of(store).storedSelection(&definitions[i])
 		if err != nil {
 			return firn.Erasure{}, err
 		}

@@ -47,7 +47,7 @@ func (s *Service) renewSnapshots(ctx context.Context, actor, stream string, chan
 	if _, _, err := r.Log.Leadership(); err != nil {
 		return nil // the change is refused, with the leader's address
 	}
-	sh := s.shapes(r.Engine)
+	sh := s.shapes.of(r.Engine)
 	if len(sh.exactFolds) == 0 && !sh.upcastsExactly(stream) {
 		return nil
 	}
@@ -76,7 +76,7 @@ func (s *Service) renewSnapshots(ctx context.Context, actor, stream string, chan
 }
 
 func (s *Service) renewSnapshot(ctx context.Context, e *engine.Engine, sh *shapes, f *snapshot.Declared, actor string, old *engine.SnapshotInfo) error {
-	found, err := s.load(ctx, e, sh, firn.LoadQuery{Stream: old.Stream, Version: f.Version(nil), Bound: firn.RevisionPoint(old.Revision)})
+	found, err := sh.load(ctx, e, s.options.Now(), firn.LoadQuery{Stream: old.Stream, Version: f.Version(nil), Bound: firn.RevisionPoint(old.Revision)})
 	if err != nil || found.Snapshot != nil && found.Snapshot.Revision == old.Revision {
 		return err
 	}

@@ -77,7 +77,7 @@ func (s *Service) newRedelivery(ctx context.Context, name string, which firn.Red
 	if err != nil {
 		return nil, err
 	}
-	r := &redelivery{Redelivery: which, service: s, sh: s.shapes(replica.Engine), found: map[firn.Position]engine.Place{}}
+	r := &redelivery{Redelivery: which, service: s, sh: s.shapes.of(replica.Engine), found: map[firn.Position]engine.Place{}}
 	if r.group, err = s.definedGroup(ctx, name); r.group == nil {
 		return nil, cmp.Or(err, noGroup(name))
 	}

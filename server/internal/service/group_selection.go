@@ -32,7 +32,7 @@ func maySkipEvents(g *firn.Group) bool { return g.Extra != "" }
 // bypassCheck returns [group.Options.Bypasses] for a group.
 func (s *Service) bypassCheck(e *engine.Engine, name string) func(context.Context, record.Stored) (bool, error) {
 	return func(ctx context.Context, stored record.Stored) (bool, error) {
-		p := shaper{sh: s.shapes(e)}
+		p := shaper{sh: s.shapes.of(e)}
 		d, found := e.Definition(command.ClassGroup, name)
 		if !p.sh.any || !found {
 			return found, nil

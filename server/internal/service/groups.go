@@ -28,7 +28,7 @@ func (s *Service) CreateGroup(ctx context.Context, actor string, id firn.ID, g f
 		return 0, err
 	}
 	head, _ := r.Engine.Head()
-	after, err := s.beginning(ctx, r, &g, head)
+	after, err := s.definer.beginning(ctx, r, &g, head)
 	if err != nil {
 		return 0, err
 	}
@@ -51,7 +51,7 @@ func checkGroup(g *firn.Group) error {
 }
 
 // beginning returns the position after which a group starts.
-func (s *Service) beginning(ctx context.Context, r *Replica, g *firn.Group, head firn.Position) (firn.Position, error) {
+func (df definer) beginning(ctx context.Context, r *Replica, g *firn.Group, head firn.Position) (firn.Position, error) {
 	switch g.From.Kind() {
 	case firn.PointEnd:
 		return head, nil
@@ -67,7 +67,7 @@ func (s *Service) beginning(ctx context.Context, r *Replica, g *firn.Group, head
 		}
 		defer follower.Rest()
 		for {
-			b, err := follower.Next(ctx, s.options.Now())
+			b, err := follower.Next(ctx, df.now())
 			switch {
 			case err != nil:
 				return 0, err
@@ -127,7 +127,7 @@ func (s *Service) changeGroup(ctx context.Context, actor string, id firn.ID, nam
 		if !found {
 			return 0, noGroup(name)
 		}
-		body, err := s.groupAfter(ctx, &d, change)
+		body, err := groupAfter(&d, change)
 		if err != nil {
 			return 0, err
 		}
@@ -154,7 +154,7 @@ func (s *Service) checkpointGroups(ctx context.Context, names ...string) {
 }
 
 // groupAfter checks a change of a group, and returns the body of its next version.
-func (s *Service) groupAfter(ctx context.Context, d *engine.Definition, change func(firn.Group) (firn.Group, error)) ([]byte, error) {
+func groupAfter(d *engine.Definition, change func(firn.Group) (firn.Group, error)) ([]byte, error) {
 	now, after, err := group.Decode(d.Name, d.Body)
 	if err != nil {
 		return nil, err
@@ -251,7 +251,7 @@ func (s *Service) ParkedAfter(ctx context.Context, name string, after firn.Posit
 			yield(firn.ParkedEvent{}, noGroup(name))
 			return
 		}
-		g, err := s.shapes(r.Engine).storedSelection(&d)
+		g, err := s.shapes.of(r.Engine).storedSelection(&d)
 		if err == nil {
 			err = group.EachParked(r.Engine, name, after, func(a *command.Aside) bool {
 				parked, err := group.Parked(ctx, r.Engine, &g, a, s.options.Now())

@@ -49,7 +49,7 @@ func (g Guard) resolve(ctx context.Context) (who principal, err error) {
 		return who, err
 	}
 	who.caller = caller
-	if who.table, err = g.s.currentTable(); err != nil {
+	if who.table, err = g.s.Callers.currentTable(); err != nil {
 		return who, err
 	}
 	who.Account, err = who.table.Resolve(caller, g.s.machineNow())
@@ -103,7 +103,7 @@ func (g Guard) learnsOfOtherRights(ctx context.Context, who principal) bool {
 	if _, err := g.s.caughtUp(limited, firn.Consistency{}); err != nil {
 		return false
 	}
-	table, err := g.s.currentTable()
+	table, err := g.s.Callers.currentTable()
 	return err == nil && table != who.table
 }
 

@@ -27,7 +27,7 @@ func (g Guard) WithCaller(ctx context.Context, p security.Presented) context.Con
 // partyOf returns as whom a caller takes turns: as its user if this node knows that, or else as its
 // connection.
 func (g Guard) partyOf(caller security.Caller) fair.Party {
-	if t, err := g.s.currentTable(); err == nil {
+	if t, err := g.s.Callers.currentTable(); err == nil {
 		if account, err := t.Resolve(caller, g.s.machineNow()); err == nil && account.Name != "" {
 			return fair.Party(account.Tenancy())
 		}
@@ -44,7 +44,7 @@ func (g Guard) Authenticate(ctx context.Context) error {
 	if caller.Node() != "" {
 		return nil // the rights of a node are checked with each call
 	}
-	if t, err := g.s.currentTable(); err == nil {
+	if t, err := g.s.Callers.currentTable(); err == nil {
 		now := g.s.machineNow()
 		_, err := t.Resolve(caller, now)
 		if err == nil && g.s.isFounding() {

@@ -41,10 +41,10 @@ func (g Guard) consume(ctx context.Context, name string, inFlight uint32, takesD
 	u.SetCaller(who.asConsumer(protocol))
 	guarded := &guardedConsumer{Consumer: u, guard: g}
 	if who.FromProvider() {
-		guarded.token = g.s.watch(who, u.Drain)
+		guarded.token = g.s.Callers.watch(who, u.Drain)
 		who.caller = who.BeyondToken(who.caller)
 	}
-	guarded.watch = g.s.watch(who, func() { u.Close() })
+	guarded.watch = g.s.Callers.watch(who, func() { u.Close() })
 	return guarded, nil
 }
 
@@ -99,9 +99,9 @@ func (u *guardedConsumer) Extend(tokens []firn.Token) (void int, err error) {
 
 // Close leaves the group.
 func (u *guardedConsumer) Close() error {
-	u.guard.s.unwatch(u.watch)
+	u.guard.s.Callers.unwatch(u.watch)
 	if u.token != nil {
-		u.guard.s.unwatch(u.token)
+		u.guard.s.Callers.unwatch(u.token)
 	}
 	return u.Consumer.Close()
 }

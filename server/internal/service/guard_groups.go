@@ -265,8 +265,8 @@ func (g Guard) WaitGroup(ctx context.Context, name string, p firn.Position) (par
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	w := g.s.watch(who, cancel)
-	defer g.s.unwatch(w)
+	w := g.s.Callers.watch(who, cancel)
+	defer g.s.Callers.unwatch(w)
 	parked, err = g.s.WaitGroup(ctx, name, p)
 	if cut := w.ended(); err != nil && cut != nil {
 		err = g.refused(who, cut)

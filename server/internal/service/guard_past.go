@@ -25,7 +25,7 @@ func (g Guard) requirePast(ctx context.Context, stream, fold string, c *firn.Con
 	if err != nil {
 		return err
 	}
-	sh := g.s.shapes(r.Engine)
+	sh := g.s.shapes.of(r.Engine)
 	if f := sh.folds[fold]; f == nil || !who.UsesCategory(f.Category()) {
 		return sh.noFold(fold, func(category string) bool { return category != "" && who.UsesCategory(category) })
 	}

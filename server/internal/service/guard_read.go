@@ -132,10 +132,10 @@ func (g Guard) follow(ctx context.Context, q firn.Query, withDeleted bool) (Subs
 	if err != nil {
 		return nil, err
 	}
-	w := g.s.watch(who, nil)
+	w := g.s.Callers.watch(who, nil)
 	f, err := g.s.follow(ctx, q, asked, w, withDeleted)
 	if err != nil {
-		g.s.unwatch(w)
+		g.s.Callers.unwatch(w)
 		return nil, err
 	}
 	return f, nil

@@ -200,7 +200,7 @@ func (c viewCalls) check(ctx context.Context, text []byte) (none firn.ViewCheck,
 			return none, who.refused(err)
 		}
 	}
-	shapes := viewShapes{c.s.shapes(v.Engine())}
+	shapes := viewShapes{c.s.shapes.of(v.Engine())}
 	notes, err := d.Notes(shapes)
 	if err != nil {
 		return none, err

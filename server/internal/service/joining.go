@@ -28,8 +28,8 @@ const (
 )
 
 // IsJoining reports whether the node does not know yet who may call.
-func (s *Service) IsJoining() bool {
-	j := s.access.joining.Load()
+func (c *Callers) IsJoining() bool {
+	j := c.joining.Load()
 	return j != nil && !j.caughtUp.Load()
 }
 
@@ -45,16 +45,16 @@ func (s *Service) isFounding() bool {
 }
 
 // noteCaughtUp is called when a replica may answer a linearizable read.
-func (s *Service) noteCaughtUp(r *Replica) {
+func (c *Callers) noteCaughtUp(r *Replica) {
 	if r.Joining != nil && !r.Joining.caughtUp.Load() {
-		s.table(r.Engine) // the cached one answers while there is no replica
+		c.table(r.Engine) // the cached one answers while there is no replica
 		r.Joining.caughtUp.Store(true)
 	}
 }
 
 // checkJoined returns an error if this node cannot tell yet what a caller may do.
 func (s *Service) checkJoined(ctx context.Context, caller security.Caller) error {
-	if !s.IsJoining() || s.options.Access.Decide(caller) {
+	if !s.Callers.IsJoining() || s.options.Access.Decide(caller) {
 		return nil
 	}
 	limited, cancel := context.WithTimeout(ctx, joiningWait)
@@ -90,7 +90,7 @@ func (b *background) catchUp(ctx context.Context) (task.Next, error) {
 		if err := r.Log.ReadIndex(ctx); err != nil { // expected until a leader has reached this node
 			return task.Skip(joiningPause), nil
 		}
-		b.service.noteCaughtUp(r)
+		b.service.Callers.noteCaughtUp(r)
 	}
 	return task.Done(), b.finishJoining()
 }
@@ -101,7 +101,7 @@ func (b *background) finishJoining() error {
 	if r.Joining.finished || !r.Joining.caughtUp.Load() {
 		return nil
 	}
-	b.service.options.Logger.Info("access: " + b.service.table(r.Engine).Access.Words())
+	b.service.options.Logger.Info("access: " + b.service.Callers.table(r.Engine).Access.Words())
 	if users, _ := r.Engine.Definitions(command.ClassUser); len(users) > 0 {
 		if _, _, err := r.Engine.Flush(); err != nil {
 			return err

@@ -68,7 +68,7 @@ func (k *keeper) step(ctx context.Context) (task.Next, error) {
 func (k *keeper) round(ctx context.Context) error {
 	until := time.Now().Add(roundMax)
 	defer k.due.rest()
-	sh := k.service.shapes(k.engine)
+	sh := k.service.shapes.of(k.engine)
 	for {
 		stream, folds, err := k.due.next(ctx, sh, k.service.options.Now())
 		if err != nil || stream == "" {
@@ -94,7 +94,7 @@ func (k *keeper) make(ctx context.Context, sh *shapes, stream string, f *snapsho
 	limited, cancel := context.WithTimeout(ctx, keeperTimeMax)
 	defer cancel()
 	q := firn.LoadQuery{Stream: stream, Fold: f.Name(), Version: f.Version(nil)}
-	found, err := k.service.load(limited, k.engine, sh, q)
+	found, err := sh.load(limited, k.engine, k.service.options.Now(), q)
 	if err != nil {
 		return k.passOver(ctx, stream, err)
 	}

@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"strings"
+	"time"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -19,22 +20,22 @@ func (s *Service) Load(ctx context.Context, q firn.LoadQuery) (engine.Loading, e
 	if err != nil {
 		return engine.Loading{}, err
 	}
-	sh, version := s.shapes(r.Engine), q.Version
+	sh, version := s.shapes.of(r.Engine), q.Version
 	if !q.Raw {
 		version = sh.version(version, q.Stream)
 	}
 	if sh.hasFold(q.Fold) && sh.foldWithVersion(q.Stream, version) != nil {
-		return s.load(ctx, r.Engine, sh, q)
+		return sh.load(ctx, r.Engine, s.options.Now(), q)
 	}
-	found, err := s.load(ctx, r.Engine, sh, q, clientVersion(version))
+	found, err := sh.load(ctx, r.Engine, s.options.Now(), q, clientVersion(version))
 	if found.Snapshot != nil && strings.HasPrefix(found.Snapshot.Fold, clientFoldPrefix) {
 		found.Snapshot.Fold = q.Fold
 	}
 	return found, err
 }
 
-// load loads from an engine, with the given definitions.
-func (s *Service) load(ctx context.Context, e *engine.Engine, sh *shapes, q firn.LoadQuery, aliases ...firn.FoldVersion) (engine.Loading, error) {
+// load loads from an engine, with these definitions.
+func (sh *shapes) load(ctx context.Context, e *engine.Engine, now time.Time, q firn.LoadQuery, aliases ...firn.FoldVersion) (engine.Loading, error) {
 	load := e.Load
 	if sh.exactFolds[q.Version] || !q.Raw && sh.upcastsExactly(q.Stream) {
 		load = e.LoadExact
@@ -42,7 +43,7 @@ func (s *Service) load(ctx context.Context, e *engine.Engine, sh *shapes, q firn
 	if !q.Raw {
 		q.Version = sh.version(q.Version, q.Stream)
 	}
-	found, err := load(ctx, q, s.options.Now(), aliases...)
+	found, err := load(ctx, q, now, aliases...)
 	if err != nil || q.Raw || !sh.any {
 		return found, err
 	}

@@ -52,7 +52,7 @@ func (s *Service) look(ctx context.Context, q *firn.StateQuery, see func(ctx con
 		return err
 	}
 	s.reads.Add(1)
-	l := &look{service: s, engine: r.Engine, shapes: s.shapes(r.Engine), stream: q.Stream, byOccurrence: q.Occurred}
+	l := &look{service: s, engine: r.Engine, shapes: s.shapes.of(r.Engine), stream: q.Stream, byOccurrence: q.Occurred}
 	if l.fold, err = l.shapes.fold(q.Stream, q.Fold); err != nil {
 		return err
 	}
@@ -102,7 +102,7 @@ func (l *look) load(ctx context.Context, at firn.Point) (engine.Loading, snapsho
 }
 
 func (l *look) loadAs(ctx context.Context, q firn.LoadQuery) (engine.Loading, snapshot.Computed, error) {
-	found, err := l.service.load(ctx, l.engine, l.shapes, q)
+	found, err := l.shapes.load(ctx, l.engine, l.service.options.Now(), q)
 	if err != nil {
 		return found, snapshot.Computed{}, err
 	}

@@ -63,8 +63,8 @@ func parseView(e *engine.Engine, text []byte) (*definition.Definition, error) {
 }
 
 // changeRules checks the definition of a fold or an upcaster, and returns its body.
-func (s *Service) changeRules(ctx context.Context, r *Replica, change *definitionChange, text []byte) ([]byte, error) {
-	numbers, err := s.chooseNumbers(ctx, r, change, text)
+func (df definer) changeRules(ctx context.Context, r *Replica, change *definitionChange, text []byte) ([]byte, error) {
+	numbers, err := df.chooseNumbers(ctx, r, change, text)
 	if err != nil {
 		return nil, err
 	}
@@ -78,7 +78,7 @@ func (s *Service) changeRules(ctx context.Context, r *Replica, change *definitio
 	return json.Marshal(body)
 }
 
-func (s *Service) chooseNumbers(ctx context.Context, r *Replica, change *definitionChange, text []byte) (firn.Numbers, error) {
+func (df definer) chooseNumbers(ctx context.Context, r *Replica, change *definitionChange, text []byte) (firn.Numbers, error) {
 	stated := strictyaml.Numbers(text)
 	if stated != "" && change.Numbers != "" && stated != change.Numbers {
 		return "", firn.Errorf(firn.ErrInvalid, "the definition specifies %s numbers, but the request specifies %.40q; omit one of them", stated, change.Numbers)
@@ -95,7 +95,7 @@ func (s *Service) chooseNumbers(ctx context.Context, r *Replica, change *definit
 		return "", err
 	}
 	if last := len(versions) - 2; last >= 0 && storedNumbers(&versions[last]) == firn.BinaryNumbers {
-		for _, err := range s.neededSnapshots(ctx, r.Engine, &versions[last]) {
+		for _, err := range df.neededSnapshots(ctx, r.Engine, &versions[last]) {
 			return firn.BinaryNumbers, err
 		}
 	}
@@ -103,19 +103,19 @@ func (s *Service) chooseNumbers(ctx context.Context, r *Replica, change *definit
 }
 
 // checkSwitch refuses other numbers for a definition if a state would lose removed events by that.
-func (s *Service) checkSwitch(ctx context.Context, set *definitionsAfter, next *engine.Definition, by author) error {
+func (df definer) checkSwitch(ctx context.Context, set *definitionsAfter, next *engine.Definition, by author) error {
 	e := set.engine
 	current, exists := e.Definition(next.Class, next.Name)
 	if !exists || storedNumbers(&current) == storedNumbers(next) {
 		return nil
 	}
 	after := set.shapes()
-	for info, err := range s.neededSnapshots(ctx, e, &current) {
+	for info, err := range df.neededSnapshots(ctx, e, &current) {
 		if err != nil {
 			return err
 		}
 		if fold, err := after.fold(info.Stream, info.Fold); err == nil { // otherwise it is a client's
-			found, err := s.load(ctx, e, after, firn.LoadQuery{Stream: info.Stream, Fold: info.Fold, Version: fold.Version(nil)})
+			found, err := after.load(ctx, e, df.now(), firn.LoadQuery{Stream: info.Stream, Fold: info.Fold, Version: fold.Version(nil)})
 			if err != nil {
 				return err
 			}
@@ -135,13 +135,13 @@ func (s *Service) checkSwitch(ctx context.Context, set *definitionsAfter, next *
 }
 
 // neededSnapshots yields those that depend on a definition's numbers, and cannot be computed again.
-func (s *Service) neededSnapshots(ctx context.Context, e *engine.Engine, d *engine.Definition) iter.Seq2[engine.SnapshotInfo, error] {
+func (df definer) neededSnapshots(ctx context.Context, e *engine.Engine, d *engine.Definition) iter.Seq2[engine.SnapshotInfo, error] {
 	return func(yield func(engine.SnapshotInfo, error) bool) {
-		depends := dependsOnNumbers(s.shapes(e), e, d)
+		depends := dependsOnNumbers(df.shapes.of(e), e, d)
 		if depends == nil {
 			return
 		}
-		for info, err := range e.Snapshots(ctx, "", s.options.Now()) {
+		for info, err := range e.Snapshots(ctx, "", df.now()) {
 			wanted := err != nil || info.Needed && depends(&info)
 			if wanted && !yield(info, err) {
 				return

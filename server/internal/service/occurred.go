@@ -12,7 +12,7 @@ import (
 // occurred returns the state of the events that had occurred by a moment.
 func (l *look) occurred(ctx context.Context, by firn.Point) (firn.StreamState, error) {
 	// The present state is not computed, because the fold may fail at an event that is left out.
-	found, err := l.service.load(ctx, l.engine, l.shapes, firn.LoadQuery{Stream: l.stream, Fold: l.fold.Name(), Version: l.fold.Version(nil)})
+	found, err := l.shapes.load(ctx, l.engine, l.service.options.Now(), firn.LoadQuery{Stream: l.stream, Fold: l.fold.Name(), Version: l.fold.Version(nil)})
 	if err != nil {
 		return firn.StreamState{}, err
 	}

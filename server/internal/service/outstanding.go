@@ -27,7 +27,7 @@ func (g Guard) Outstanding(ctx context.Context, q firn.OutstandingQuery) (out fi
 		return out, err
 	}
 	g.auditRead(who, "outstanding work of the stream", q.Stream)
-	report := &streamReport{service: g.s, engine: r.Engine, sh: g.s.shapes(r.Engine), who: who, query: q, events: map[uint64]*firn.Event{}}
+	report := &streamReport{service: g.s, engine: r.Engine, sh: g.s.shapes.of(r.Engine), who: who, query: q, events: map[uint64]*firn.Event{}}
 	seesSchedules := who.CoversAll(firn.RightAppend, "") || who.Defines()
 	out.Restricted = !seesSchedules || !who.CoversAll(firn.RightRead, "")
 	if out.Groups, err = report.groups(ctx); err != nil {

@@ -44,6 +44,6 @@ func (g Guard) OtherLeader() string {
 
 // HasUsers reports whether the node is known to take users only. It needs no caller.
 func (g Guard) HasUsers() bool {
-	access, err := g.s.Asked()
+	access, err := g.s.Callers.Asked()
 	return err == nil && access != security.Open && access != security.Certificates
 }

@@ -41,8 +41,8 @@ func (g Guard) Take(ctx context.Context, p Poll) (taken []Delivery, lease time.D
 	u := &Consumer{Consumer: joined, service: g.s, engine: r.Engine, name: p.Group, user: who.Account}
 	waiting, stopWaiting := context.WithTimeout(ctx, p.Wait)
 	defer stopWaiting()
-	w := g.s.watch(who, stopWaiting)
-	defer g.s.unwatch(w)
+	w := g.s.Callers.watch(who, stopWaiting)
+	defer g.s.Callers.unwatch(w)
 	for size := 0; err == nil && len(taken) < p.Most+p.Prefetch && size < p.Bytes; stopWaiting() {
 		var one []Delivery // one at a time, because each may be large
 		if one, err = u.next(ctx, waiting, 1); err == nil {

@@ -134,7 +134,7 @@ func read[T any](ctx context.Context, s *Service, q *firn.Query, from func(e *en
 			return
 		}
 		s.reads.Add(1)
-		sh := s.shapes(r.Engine)
+		sh := s.shapes.of(r.Engine)
 		if _, err := sh.tags.Compile(q.Match); err != nil && !q.Raw {
 			yield(none, err) // the engine may have the rule by now, but sh would not show its tags
 			return

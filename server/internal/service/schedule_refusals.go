@@ -76,7 +76,7 @@ func (s *Service) warnOfRefusals(ctx context.Context, actor string, writes []com
 	}
 	ctx, cancel := context.WithTimeout(ctx, foresightTimeMax)
 	defer cancel()
-	sh := s.shapes(r.Engine)
+	sh := s.shapes.of(r.Engine)
 	now, _ := r.Log.AgreedTime()
 	_, ops := command.SplitSchedules(writes)
 	for _, op := range ops {
@@ -125,7 +125,7 @@ func (s *Service) addCause(ctx context.Context, r *Replica, info *firn.ScheduleI
 	if !isRefusedByFold(info) || info.Withheld {
 		return
 	}
-	folds := checkedFolds{s, r.Engine, s.shapes(r.Engine)}
+	folds := checkedFolds{s, r.Engine, s.shapes.of(r.Engine)}
 	states, revisions := map[string][]byte{}, map[string]firn.Revision{}
 	for e := range folds.shapes.constrainedEvents(ctx, firing{info.Actor, info.Writes, info.Due, !info.Recurrence.IsZero()}) {
 		state, loaded := states[e.Stream]

@@ -72,12 +72,12 @@ func planRecurrence(r *Replica, op *command.ScheduleOp) error {
 // refuseSchedule returns why the events of a schedule must not be appended now, or nil.
 func (b *background) refuseSchedule(due *engine.DueSchedule, now time.Time) *firn.Error {
 	s, e := b.service, b.replica.Engine
-	account, err := s.table(e).ResolveActor(due.Actor, due.SetAt, now.Add(-s.options.TestClock.Ahead()))
+	account, err := s.Callers.table(e).ResolveActor(due.Actor, due.SetAt, now.Add(-s.options.TestClock.Ahead()))
 	if err == nil {
 		err = requireWrites(account, due.Writes)
 	}
 	if err == nil {
-		err = s.shapes(e).fitAll(due.Writes)
+		err = s.shapes.of(e).fitAll(due.Writes)
 	}
 	if refused := asError(err); refused != nil {
 		return firn.Errorf(refused.Kind, "%.1024s", refused.Message) // many of them must fit into one entry

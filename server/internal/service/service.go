@@ -88,14 +88,17 @@ func (r *Replica) proposer() tasks.Proposer {
 
 // Service is one node's service.
 type Service struct {
-	options Options
+	Callers *Callers
+
+	options    Options
+	machineNow func() time.Time // the clock of tokens and of durations; it ignores the advances of a test clock
 
 	replica       atomic.Pointer[Replica]    // nil: there is none
 	background    atomic.Pointer[background] // of the replica
 	subscriptions atomic.Int64               // number of open ones
 	reads         atomic.Uint64              // of events and states, since the start
-	shaped        atomic.Pointer[shapes]     // for the latest definitions
-	access        access
+	shapes        shapeCache
+	definer       definer
 	refusals      refusals
 	turns         appendTurns
 	mixed         mixedAppends
@@ -103,7 +106,7 @@ type Service struct {
 	slow          *slowlog.Log
 	usage         *usage.Table
 
-	ownCores   *cores.Scheduler // nil without Options.OwnCores
+	scheduler  *cores.Scheduler // of this node's computations
 	looks      cores.Slots
 	checkLoads cores.Slots // for constraints; apart from looks, so that no append waits for readers
 	computings computings
@@ -148,17 +151,16 @@ func New(o Options) *Service {
 		o.Queried = func(*firn.SlowQuery, bool) {}
 	}
 	slow := slowlog.New(cmp.Or(o.SlowQuery, math.MaxInt64), o.Logger)
-	s := &Service{options: o, slow: slow, looks: cores.NewSlots(looksMax), checkLoads: cores.NewSlots(looksMax), defining: newCallLock(), changingMembers: newCallLock(), keepingViews: newCallLock(), keepingUnique: newCallLock()}
-	s.usage = usage.NewTable()
+	s := &Service{options: o, slow: slow, scheduler: cores.Process, looks: cores.NewSlots(looksMax), checkLoads: cores.NewSlots(looksMax), defining: newCallLock(), changingMembers: newCallLock(), keepingViews: newCallLock(), keepingUnique: newCallLock()}
+	s.usage, s.definer, s.machineNow = usage.NewTable(), definer{&s.shapes, o.Now}, o.Now
+	if o.TestClock != nil {
+		s.machineNow = time.Now
+	}
+	s.Callers = &Callers{rules: o.Access, log: o.Logger, now: s.machineNow, running: map[*watch]struct{}{}}
 	if o.OwnCores {
-		s.ownCores = cores.NewScheduler(1)
+		s.scheduler = cores.NewScheduler(1)
 	}
 	return s
-}
-
-// coreScheduler returns the scheduler of this node's computations.
-func (s *Service) coreScheduler() *cores.Scheduler {
-	return cmp.Or(s.ownCores, cores.Process)
 }
 
 func limitOrMax(configured, most int) int {
@@ -173,10 +175,11 @@ func limitOrMax(configured, most int) int {
 // concurrently, or twice with the same replica.
 func (s *Service) Use(r *Replica) {
 	if r != nil {
-		s.access.joining.Store(r.Joining)
+		s.Callers.joining.Store(r.Joining)
 		r.unique = s.newUniqueIndex(r)
 		r.checker = s.newChecker(r)
 	}
+	s.Callers.replica.Store(r)
 	s.replica.Store(r)
 	var next *background
 	if r != nil {
@@ -267,6 +270,6 @@ func (s *Service) caughtUp(ctx context.Context, c firn.Consistency) (*Replica, e
 	if err := r.Log.ReadIndex(ctx); err != nil {
 		return r, err
 	}
-	s.noteCaughtUp(r)
+	s.Callers.noteCaughtUp(r)
 	return r, nil
 }

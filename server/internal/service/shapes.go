@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 
 	"github.com/firndb/firn"
 	"github.com/firndb/firn/engine"
@@ -47,10 +48,13 @@ type schemaFor struct {
 	version  uint32
 }
 
-// shapes returns the shapes for the engine's definitions.
-func (s *Service) shapes(e *engine.Engine) *shapes {
+// shapeCache keeps the shapes of the latest definitions.
+type shapeCache struct{ latest atomic.Pointer[shapes] }
+
+// of returns the shapes for the engine's definitions.
+func (c *shapeCache) of(e *engine.Engine) *shapes {
 	_, at := e.Definitions(command.ClassUpcaster)
-	held := s.shaped.Load()
+	held := c.latest.Load()
 	if held != nil && held.at == at {
 		return held
 	}
@@ -58,7 +62,7 @@ func (s *Service) shapes(e *engine.Engine) *shapes {
 	if isOlder && e.ModelAt() <= held.at { // only users and roles have changed
 		same := *held
 		same.at = at
-		s.shaped.CompareAndSwap(held, &same)
+		c.latest.CompareAndSwap(held, &same)
 		return &same
 	}
 	upcasters, at := e.Definitions(command.ClassUpcaster)
@@ -67,13 +71,13 @@ func (s *Service) shapes(e *engine.Engine) *shapes {
 	tags := e.TagRules()
 	protections, statesAt := e.Protections()
 	if _, latest := e.Definitions(command.ClassFold); latest != at { // a new fold must not meet an old upcaster
-		return s.shapes(e)
+		return c.of(e)
 	}
 	made := newShapes(at, upcasters, schemas, folds)
 	made.tags, made.protections, made.statesAt = tags, protections, statesAt
 	made.findUniqueBuilds()
 	made.findStateRules()
-	s.shaped.Store(made)
+	c.latest.Store(made)
 	return made
 }
 
@@ -238,7 +242,7 @@ func (s *Service) Shape(stream string) string {
 	if err != nil || firn.IsSystem(stream) {
 		return ""
 	}
-	sh, category := s.shapes(r.Engine), firn.Category(stream)
+	sh, category := s.shapes.of(r.Engine), firn.Category(stream)
 	if touching(sh.unread, category) != nil {
 		return fmt.Sprintf("unread%d", sh.at)
 	}

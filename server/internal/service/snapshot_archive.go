@@ -160,7 +160,7 @@ type coverBatch struct {
 }
 
 func (c *archiveCover) newBatch() *coverBatch {
-	return &coverBatch{checkedFolds: checkedFolds{c.service, c.engine, c.service.shapes(c.engine)}}
+	return &coverBatch{checkedFolds: checkedFolds{c.service, c.engine, c.service.shapes.of(c.engine)}}
 }
 
 // categories returns those with constraints, unless this node cannot read their folds.
@@ -190,7 +190,7 @@ func (b *coverBatch) lacksCover(ctx context.Context, fold, stream string, throug
 		return false, err
 	}
 	q := firn.LoadQuery{Stream: stream, Fold: fold, Version: b.shapes.ownVersion(b.shapes.folds[fold])}
-	found, err := b.service.load(ctx, b.engine, b.shapes, q)
+	found, err := b.shapes.load(ctx, b.engine, b.service.options.Now(), q)
 	if err != nil || found.Partial || found.End.Limited { // it takes no appends
 		return false, err
 	}

@@ -53,7 +53,7 @@ func (s *Service) SaveSnapshot(ctx context.Context, actor string, given firn.Sna
 	if err != nil {
 		return err
 	}
-	sh := s.shapes(r.Engine)
+	sh := s.shapes.of(r.Engine)
 	if planted.Is(planted.SnapshotBelieved) {
 		return s.storeSnapshot(ctx, actor, madeSnapshot{given, true})
 	}

@@ -25,7 +25,7 @@ const (
 // the same snapshots, so that is no damage that another node could repair. It calls
 // alive while it works. needed counts those that it cannot compute, because their events are hidden.
 func (s *Service) VerifySnapshots(ctx context.Context, e *engine.Engine, alive func()) (faults []wire.Fault, needed uint64, err error) {
-	sh := s.shapes(e)
+	sh := s.shapes.of(e)
 	var sample []engine.SnapshotInfo
 	candidates := 0
 	for info, err := range e.Snapshots(ctx, "", s.options.Now()) {
@@ -66,7 +66,7 @@ func (l *look) disagrees(ctx context.Context, at firn.Revision) bool {
 	ctx, end := l.startJob(ctx, cores.Slots{}, recomputeTimeMax)
 	defer end()
 	q := firn.LoadQuery{Stream: l.stream, Version: l.fold.Version(nil), Bound: firn.RevisionPoint(at)}
-	found, err := l.service.load(ctx, l.engine, l.shapes, q)
+	found, err := l.shapes.load(ctx, l.engine, l.service.options.Now(), q)
 	stored := found.Snapshot
 	if err != nil || stored == nil || stored.Revision != at || found.Outdated {
 		return false
@@ -75,7 +75,7 @@ func (l *look) disagrees(ctx context.Context, at firn.Revision) bool {
 	from := found.Begun
 	if at > from {
 		q.Bound = firn.RevisionPoint(at - 1)
-		if before, err := l.service.load(ctx, l.engine, l.shapes, q); err == nil && before.Snapshot != nil {
+		if before, err := l.shapes.load(ctx, l.engine, l.service.options.Now(), q); err == nil && before.Snapshot != nil {
 			if before.Outdated {
 				return false // the later one may have been computed from the events, before they were hidden
 			}

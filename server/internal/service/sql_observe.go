@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/server/internal/usage"
 	"github.com/firndb/firn/server/internal/views/query"
 )
 
@@ -15,7 +16,7 @@ func (s *Service) observeQuery(ended query.Ended) {
 	slow := s.slow.IsSlow(q.Elapsed)
 	s.options.Queried(&q, slow)
 	if who := caller.who; who != nil && who.Account != nil {
-		meter := s.meterOf(who.Account)
+		meter := s.usage.Meter(usage.NameOf(who.Name))
 		meter.AddQuery(max(0, ended.Took-ended.Queued))
 		meter.Release()
 	}

@@ -100,7 +100,7 @@ func (f *Following) History() firn.ID {
 // open opens the subscription with the definitions in force. If it was open
 // before, it continues after the last position that was passed, unless it starts at a later time.
 func (f *Following) open() error {
-	f.p.sh = f.service.shapes(f.engine)
+	f.p.sh = f.service.shapes.of(f.engine)
 	asked, again := f.p.sh.asked(f.q)
 	isBeforeStart := f.q.From.Kind() == firn.PointMoment && f.passedTime.Before(f.q.From.Moment())
 	if f.passed > 0 && !isBeforeStart {
@@ -130,7 +130,7 @@ func (f *Following) Close() {
 	f.close()
 	if f.watch != nil {
 		f.unhook()
-		f.service.unwatch(f.watch)
+		f.service.Callers.unwatch(f.watch)
 	}
 }
 
@@ -202,7 +202,7 @@ func (f *Following) next(ctx context.Context) (subscription.Step, error) {
 		if err != nil {
 			return step, err
 		}
-		if sh := f.service.shapes(f.engine); sh != f.p.sh {
+		if sh := f.service.shapes.of(f.engine); sh != f.p.sh {
 			if len(f.q.Types) > 0 || len(f.q.TypePrefixes) > 0 {
 				// The stored types to select may have changed, so read these events again.
 				if err := f.open(); err != nil {

@@ -27,7 +27,7 @@ func (s *Service) newUniqueIndex(r *Replica) *unique.Index {
 			if protections, defined := r.Engine.Protections(); len(protections) == 0 {
 				return nil, defined
 			}
-			sh := s.shapes(r.Engine)
+			sh := s.shapes.of(r.Engine)
 			for name, id := range sh.uniqueBuilds {
 				f := uniqueFold{checkedFolds{s, r.Engine, sh}, sh.folds[name], cores.NewSlots(1), new(record.Decoder)}
 				all = append(all, unique.Source{ID: id, Fold: name, Category: f.fold.Category(), Load: f.load, Compute: f.compute})

@@ -12,7 +12,7 @@ import (
 // Meter returns what a door adds the caller's load to, and then releases. It is nil for an unknown
 // caller.
 func (g Guard) Meter(ctx context.Context) *usage.Meter {
-	table, err := g.s.currentTable()
+	table, err := g.s.Callers.currentTable()
 	if err != nil {
 		return nil
 	}
@@ -21,11 +21,7 @@ func (g Guard) Meter(ctx context.Context) *usage.Meter {
 	if err != nil {
 		return nil
 	}
-	return g.s.meterOf(account)
-}
-
-func (s *Service) meterOf(a *security.Account) *usage.Meter {
-	return s.usage.Meter(usage.NameOf(a.Name))
+	return g.s.usage.Meter(usage.NameOf(account.Name))
 }
 
 // UsageTask collects the load by user. A node with doors must run it.

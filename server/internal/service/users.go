@@ -14,10 +14,10 @@ import (
 // changeUser completes the change of a user. The body becomes the new state of
 // the user, on the condition that the user has not changed since it was read.
 // It returns the user in the form that may be shown.
-func (s *Service) changeUser(e *engine.Engine, item *command.Define, text []byte) (shown []byte, err error) {
+func (c *Callers) changeUser(e *engine.Engine, item *command.Define, text []byte) (shown []byte, err error) {
 	name := string(item.Name)
 	if len(text) == 0 {
-		return nil, s.table(e).CheckUser(name, nil, s.machineNow())
+		return nil, c.table(e).CheckUser(name, nil, c.now())
 	}
 	change, err := firn.ParseUserChange(text)
 	if err != nil {
@@ -34,14 +34,20 @@ func (s *Service) changeUser(e *engine.Engine, item *command.Define, text []byte
 	if found {
 		before, _ = security.ParseUser(name, d.Body) // a user that cannot be read is created again
 	}
-	after, err := security.Changed(before, name, &change, s.machineNow())
+	after, err := security.Changed(before, name, &change, c.now())
 	if err != nil {
 		return nil, err
 	}
 	if after == nil {
 		after, item.Body = before, d.Body // a retry is recognised by its bytes
 	} else {
-		if err := s.checkUser(e, after, change.Token); err != nil {
+		t := c.table(e)
+		if change.Token != nil {
+			if err := t.CheckToken(after.Name, *change.Token); err != nil {
+				return nil, err
+			}
+		}
+		if err := t.CheckUser(after.Name, after, c.now()); err != nil {
 			return nil, err
 		}
 		if !found {
@@ -61,17 +67,6 @@ func (s *Service) changeUser(e *engine.Engine, item *command.Define, text []byte
 	return firn.UserSource(after.Shown()), nil
 }
 
-// checkUser returns an error if a changed user does not fit the cluster.
-func (s *Service) checkUser(e *engine.Engine, u *security.User, newToken *[32]byte) error {
-	t := s.table(e)
-	if newToken != nil {
-		if err := t.CheckToken(u.Name, *newToken); err != nil {
-			return err
-		}
-	}
-	return t.CheckUser(u.Name, u, s.machineNow())
-}
-
 // removedAt returns when a user that does not exist was removed; zero if it never
 // existed.
 func removedAt(e *engine.Engine, name string) (time.Time, error) {
@@ -86,13 +81,13 @@ func removedAt(e *engine.Engine, name string) (time.Time, error) {
 }
 
 // changeRole is like changeUser, for a role.
-func (s *Service) changeRole(e *engine.Engine, item *command.Define, text []byte) (shown []byte, err error) {
+func (c *Callers) changeRole(e *engine.Engine, item *command.Define, text []byte) (shown []byte, err error) {
 	name := string(item.Name)
 	if slices.Contains([]string{"read", "write", "admin", "none"}, name) {
 		return nil, firn.Errorf(firn.ErrInvalid, "the role %q is built in and cannot be changed; choose another name", name)
 	}
 	if len(text) == 0 {
-		return nil, s.table(e).CheckRoleUnused(name)
+		return nil, c.table(e).CheckRoleUnused(name)
 	}
 	rules, err := firn.ParseRules(text)
 	if err == nil {

@@ -38,7 +38,7 @@ func (s *Service) newViews(r *Replica) *views.Views {
 	memory := min(cmp.Or(o.MemoryBytes, 4<<30), 16<<30)
 	return views.New(views.Options{
 		Engine: r.Engine, Dir: o.Dir, CatchUp: r.Log.ReadIndex, Disk: o.Disk,
-		Cores: s.coreScheduler(), Tasks: s.options.Tasks, Now: s.options.Now, Logger: s.options.Logger, Ended: s.observeQuery,
+		Cores: s.scheduler, Tasks: s.options.Tasks, Now: s.options.Now, Logger: s.options.Logger, Ended: s.observeQuery,
 		WatchesMax: int(memory >> 20), WatchBytes: memory / 32, WatchFiles: o.WatchFiles,
 		Definitions: func(at firn.Position) ([]definition.Source, definition.Shapes, error) { return s.viewsAt(r.Engine, at) },
 	})
@@ -156,7 +156,7 @@ func (s *Service) viewsAt(e *engine.Engine, at firn.Position) (sources []definit
 }
 
 func (s *Service) shapesAt(e *engine.Engine, at firn.Position) (*shapes, error) {
-	if sh := s.shapes(e); sh.at == at {
+	if sh := s.shapes.of(e); sh.at == at {
 		return sh, nil
 	}
 	upcasters, err := e.DefinitionsAt(command.ClassUpcaster, at)

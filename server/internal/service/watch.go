@@ -16,14 +16,14 @@ import (
 // watch is a long-running call that ends when its caller loses the right to
 // make it.
 type watch struct {
-	// Set by Service.watch, then only read.
-	service *Service
+	// Set by Callers.watch, then only read.
+	callers *Callers
 	who     principal
 	onCut   func()
 	gone    chan struct{} // closed when the call must end
 	until   time.Time     // the end of a provider's token; zero: the caller has none
 
-	timer *time.Timer // for until; guarded by access.mu
+	timer *time.Timer // for until; guarded by Callers.mu
 
 	checked atomic.Pointer[security.Table] // the latest one
 
@@ -33,71 +33,68 @@ type watch struct {
 
 // watch registers a long-running call of a caller; unwatch removes it. onCut,
 // which may be nil, is called if the call must end.
-func (s *Service) watch(who principal, onCut func()) *watch {
-	w := &watch{service: s, who: who, onCut: onCut, gone: make(chan struct{}), until: who.ProviderTokenEnd(who.caller)}
-	s.access.mu.Lock()
-	if s.access.watches == nil {
-		s.access.watches = make(map[*watch]struct{})
-	}
-	s.access.watches[w] = struct{}{}
+func (c *Callers) watch(who principal, onCut func()) *watch {
+	w := &watch{callers: c, who: who, onCut: onCut, gone: make(chan struct{}), until: who.ProviderTokenEnd(who.caller)}
+	c.mu.Lock()
+	c.running[w] = struct{}{}
 	w.startTimer()
-	s.access.mu.Unlock()
-	w.check(s.access.table.Load(), s.machineNow()) // the users may have changed since the call was checked
+	c.mu.Unlock()
+	w.check(c.latest.Load(), c.now()) // the users may have changed since the call was checked
 	return w
 }
 
-func (s *Service) unwatch(w *watch) {
-	s.access.mu.Lock()
-	defer s.access.mu.Unlock()
-	delete(s.access.watches, w)
+func (c *Callers) unwatch(w *watch) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	delete(c.running, w)
 	if w.timer != nil {
 		w.timer.Stop()
 	}
 }
 
 // startTimer ends the call with its caller's token. usersTask knows only the end dates that are
-// stored. The caller holds access.mu.
+// stored. The caller holds Callers.mu.
 func (w *watch) startTimer() {
 	if w.until.IsZero() {
 		return
 	}
-	s := w.service
-	w.timer = time.AfterFunc(w.until.Sub(s.machineNow()), func() {
+	c := w.callers
+	w.timer = time.AfterFunc(w.until.Sub(c.now()), func() {
 		if w.ended() != nil {
 			return
 		}
-		s.access.mu.Lock()
-		defer s.access.mu.Unlock()
-		if _, running := s.access.watches[w]; running { // the clock was set back
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		if _, running := c.running[w]; running { // the clock was set back
 			w.startTimer()
 		}
 	})
 }
 
-func (s *Service) watches() []*watch {
-	s.access.mu.Lock()
-	defer s.access.mu.Unlock()
-	return slices.Collect(maps.Keys(s.access.watches))
+func (c *Callers) watches() []*watch {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.Collect(maps.Keys(c.running))
 }
 
 // recheck compares the rights of all long-running calls with a new table.
-func (s *Service) recheck(t *security.Table, now time.Time) {
-	s.access.rechecks.Add(1)
-	for _, w := range s.watches() {
+func (c *Callers) recheck(t *security.Table, now time.Time) {
+	c.rechecks.Add(1)
+	for _, w := range c.watches() {
 		w.check(t, now)
 	}
 }
 
 // RecheckCalls ends the long-running calls whose tokens the issuers no longer accept.
-func (s *Service) RecheckCalls() {
-	if t := s.access.table.Load(); t != nil {
-		s.recheck(t, s.machineNow())
+func (c *Callers) RecheckCalls() {
+	if t := c.latest.Load(); t != nil {
+		c.recheck(t, c.now())
 	}
 }
 
 // EndCalls ends all long-running calls that came through a door.
-func (s *Service) EndCalls(why error) {
-	for _, w := range s.watches() {
+func (c *Callers) EndCalls(why error) {
+	for _, w := range c.watches() {
 		w.end(why)
 	}
 }
@@ -123,8 +120,8 @@ func (w *watch) end(why error) {
 // have read events from after a change that usersTask has not seen yet, or from after the end
 // of its token.
 func (w *watch) ended() error {
-	if t, err := w.service.currentTable(); err == nil && (w.checked.Swap(t) != t || !w.until.IsZero()) {
-		w.check(t, w.service.machineNow())
+	if t, err := w.callers.currentTable(); err == nil && (w.checked.Swap(t) != t || !w.until.IsZero()) {
+		w.check(t, w.callers.now())
 	}
 	select {
 	case <-w.gone:
@@ -150,12 +147,12 @@ func (who principal) checkUnchanged(t *security.Table, now time.Time) error {
 func whileAllowed[T any](g Guard, who principal, all iter.Seq2[T, error]) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		if until := who.ProviderTokenEnd(who.caller); !until.IsZero() { // cheaper than a look at the clock for each item
-			timer := time.AfterFunc(until.Sub(g.s.machineNow()), func() { g.s.access.rechecks.Add(1) })
+			timer := time.AfterFunc(until.Sub(g.s.machineNow()), func() { g.s.Callers.rechecks.Add(1) })
 			defer timer.Stop()
 		}
 		checked, rechecks := who.table, uint64(0)
 		for one, err := range all {
-			if t, n := g.s.access.table.Load(), g.s.access.rechecks.Load(); err == nil && (t != checked || n != rechecks) {
+			if t, n := g.s.Callers.latest.Load(), g.s.Callers.rechecks.Load(); err == nil && (t != checked || n != rechecks) {
 				err = g.refused(who, who.checkUnchanged(t, g.s.machineNow()))
 				checked, rechecks = t, n
 			}
