@@ -20,7 +20,7 @@ func TestURLIsNoDirectory(t *testing.T) {
 			c.fails(exitUsage, want, strings.Fields(strings.Replace(line, "%", name, 1))...)
 		}
 	}
-	for _, line := range []string{"backup %", "backup % --list", "backup % --verify", "restore % --to " + t.TempDir()} {
+	for _, line := range []string{"backup create %", "backup list %", "backup verify %", "restore % --to " + t.TempDir()} {
 		for name, want := range map[string]string{"gs://library/nightly": "not a valid bucket URL", "s3:/library": "not a valid bucket URL", "-": "not standard input or output"} {
 			c.fails(exitUsage, want, strings.Fields(strings.Replace(line, "%", name, 1))...)
 		}

@@ -27,8 +27,8 @@ func TestWhoOutlastsAnOutage(t *testing.T) {
 		"consume g --timeout 5s":                         false,
 		"consume g --until-caught-up":                    false,
 		"consume g --post http://127.0.0.1 --timeout 2s": true, // of a request
-		"wait g 1":                                       true,
-		"wait g 1 --timeout 5s":                          false,
+		"group wait g 1":                                 true,
+		"group wait g 1 --timeout 5s":                    false,
 		"read --all":                                     false,
 	} {
 		var errs bytes.Buffer
@@ -69,7 +69,7 @@ func (g slowGroup) GroupInfo(context.Context, string) (firn.GroupInfo, error) {
 
 func TestWaitTakesAsLongAsItTakes(t *testing.T) {
 	t.Parallel()
-	for _, args := range [][]string{{"wait", "g", "5"}, {"wait", "g", "5", "--timeout", "10s"}} {
+	for _, args := range [][]string{{"group", "wait", "g", "5"}, {"group", "wait", "g", "5", "--timeout", "10s"}} {
 		synctest.Test(t, func(t *testing.T) {
 			cli := newCLI(t)
 			var out, errs bytes.Buffer
@@ -78,7 +78,7 @@ func TestWaitTakesAsLongAsItTakes(t *testing.T) {
 				return slowGroup{cli.db, time.Now().Add(time.Minute)}, nil
 			}
 			status := run(t.Context(), args, c)
-			patient := len(args) == 3
+			patient := len(args) == 4
 			if patient != (status == exitDone) || !strings.Contains(errs.String(), "it has passed 3") || strings.Count(errs.String(), "\n") != 1 {
 				t.Errorf("firn %s: exit %d: %s%s", strings.Join(args, " "), status, &out, &errs)
 			}
@@ -90,7 +90,7 @@ func TestWaitTakesAsLongAsItTakes(t *testing.T) {
 // until Ctrl-C.
 func TestFollowersStartBeforeTheirCluster(t *testing.T) {
 	t.Parallel()
-	for line, want := range map[string]int{"wait g end": exitDone, "wait g end --timeout 10s": exitUnavailable, "subscribe --all": exitDone, "consume g": exitDone} {
+	for line, want := range map[string]int{"group wait g end": exitDone, "group wait g end --timeout 10s": exitUnavailable, "subscribe --all": exitDone, "consume g": exitDone} {
 		synctest.Test(t, func(t *testing.T) {
 			cli := newCLI(t)
 			var errs bytes.Buffer
@@ -98,7 +98,7 @@ func TestFollowersStartBeforeTheirCluster(t *testing.T) {
 			ctx, interrupt := context.WithCancel(t.Context())
 			defer interrupt()
 			c.dial = func(ctx context.Context, _ string) (store, error) {
-				if !strings.HasPrefix(line, "wait") {
+				if !strings.HasPrefix(line, "group wait") {
 					time.AfterFunc(time.Hour, interrupt)
 					<-ctx.Done()
 				}

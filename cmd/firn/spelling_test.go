@@ -46,7 +46,7 @@ func TestRemovedSpellingsFail(t *testing.T) {
 		"upcaster rollback a.T.1 1 --schema":  "has no flag --schema",
 		"upcaster show --schema a.T.1":        "has no flag --schema",
 		"user add ann --role admin":           "did you mean create?",
-		"wait g 1":                            "group",
+		"wait g 1":                            "did you mean group?",
 	} {
 		c := newCLI(t)
 		if r := c.fails(exitUsage, says, strings.Fields(strings.ReplaceAll(line, "DIR", dir))...); r.out != "" {

@@ -17,7 +17,6 @@ var Selectors = map[string][]string{
 	"firn erase":           {"subject", "stream", "prefix"},
 	"firn truncate":        {"before"},
 	"firn limit":           {"category", "max-age", "max-count"},
-	"firn metadata":        {"category", "max-age", "max-count"},
 	"firn group drop":      {"id", "stream"},
 	"firn group replay":    {"id", "stream"},
 	"firn group redeliver": {"from", "to", "where"},
