@@ -32,7 +32,7 @@ func TestMedian(t *testing.T) {
 func TestSummarize(t *testing.T) {
 	oneRun := func(events int64, floor float64, latency time.Duration, errs int64) Measured {
 		m := Measured{Units: events, Elapsed: time.Second, latencies: newLatencies(), Errors: errs, floor: floor}
-		m.latencies.RecordValue(int64(latency))
+		recordLatency(m.latencies, latency)
 		return m
 	}
 	var r Result
@@ -82,7 +82,7 @@ group              10      40,000    0.0 %   0.00 µs   0.00 µs   0.00 µs   0.
 // What counts of a delivery is its median latency.
 func TestSummarizeByLatency(t *testing.T) {
 	m := Measured{Units: 100, Elapsed: time.Second, floor: 1500, latencies: newLatencies()}
-	m.latencies.RecordValue(int64(3 * time.Millisecond))
+	recordLatency(m.latencies, 3*time.Millisecond)
 	var r Result
 	r.summarize(Series{m}, 50, nil)
 	if r.FloorUs != 1500 || r.FloorPerS != 0 || r.Ratio < 1.99 || r.Ratio > 2.01 || r.EventsPerS != 100 {

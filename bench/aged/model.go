@@ -52,10 +52,6 @@ func (m *model) inCategory(category string) func(int) bool {
 	return func(event int) bool { return m.events[event].stream.category() == category }
 }
 
-func (m *model) ofCategory(category string) []int {
-	return m.matching(0, len(m.events), m.inCategory(category))
-}
-
 func (m *model) ofStream(s stream) (events []int) {
 	for i := int(m.last[s]); i >= 0 && m.visible(i); i = int(m.events[i].previous) {
 		events = append(events, i)

@@ -6,11 +6,10 @@ with a method for each workload, which takes one step of it.
 
 import asyncio
 import sys
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from concurrent.futures import ThreadPoolExecutor
 from importlib import import_module
 from inspect import iscoroutinefunction
-from typing import Any
 
 from orders import Tally
 
@@ -35,7 +34,7 @@ def run_blocking(step: Callable[..., Tally], steps: Steps, callers: int) -> list
         return list(threads.map(lambda arguments: step(*arguments), steps))
 
 
-async def run_async(step: Callable[..., Any], steps: Steps, callers: int) -> list[Tally]:
+async def run_async(step: Callable[..., Awaitable[Tally]], steps: Steps, callers: int) -> list[Tally]:
     if callers == 1:
         return [await step(*arguments) for arguments in steps]
     return await asyncio.gather(*(step(*arguments) for arguments in steps))
