@@ -30,7 +30,7 @@ var loopsOverEntry = map[string]string{
 		repeated repetition replace searched skipTo streamRuns takeConditions useCleared write writeSteps writeVersions`,
 	"groups":    `rewind Settle`,
 	"schedules": `Repetitions Replace append appendScheduled applyOps byStream check deletedSinceSet findDoom findStop fireAll judge keepWrites keptEverywhere repetitionText reviewOne stamp`,
-	"tagindex":  `Step chooseSources cursor dropExcept drop openSegment rankTags seekTags setsIn types`,
+	"tagindex":  `DropOldSets Step chooseSources cursor dropExcept drop openSegment rankTags seekTags setsIn types`,
 }
 
 const applyLoopsPage = "../../../docs/internals/apply-loops.md"

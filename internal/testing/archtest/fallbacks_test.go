@@ -61,7 +61,7 @@ func TestNoFallbackIsDead(t *testing.T) {
 		}
 		return err
 	}
-	for _, dir := range []string{"client", "cmd", "internal"} {
+	for _, dir := range []string{"client", "cmd", "internal", "replication", "server"} {
 		if err := fs.WalkDir(files, dir, visit); err != nil {
 			t.Fatal(err)
 		}
