@@ -64,7 +64,7 @@ func (p *PersonalRule) Fits(e *firn.Event) bool {
 		!firn.IsSystem(e.Stream) && (p.category == "" || p.category == firn.Category(e.Stream))
 }
 
-// Parts returns the names of all parts that [PersonalRule.Erase] can change.
+// Parts returns the names of all parts that the rule can change.
 func (p *PersonalRule) Parts() (names []string) {
 	if p.allData {
 		names = append(names, "data")
@@ -79,16 +79,6 @@ func (p *PersonalRule) Parts() (names []string) {
 		names = append(names, "tag "+key)
 	}
 	return names
-}
-
-// Erase replaces the personal parts of an event that the rule fits, and returns the names of those
-// that have changed. It changes no bytes that the event shares. ok is false if a path is to be
-// replaced in something that is no JSON, or if the rule chooses an item, which takes
-// [Personal.Apply]; the event then stays as it is.
-func (p *PersonalRule) Erase(e *firn.Event) (changed []string, ok bool) {
-	x := erasing{stored: *e, event: e}
-	x.apply(p)
-	return x.Changed, x.Ruled
 }
 
 func (r *reader) personalRules(n *yaml.Node, d *Definition) (rules []PersonalRule) {

@@ -237,18 +237,6 @@ func (s *Store) KeptErasures(ctx context.Context, given []firn.Erasure) (all []b
 	return slices.DeleteFunc(all, func(k backup.KeptErasure) bool { return k.Err != nil && readable[k.Erasure.ID] }), until, nil
 }
 
-// Erasures is like KeptErasures, for a restore that repeats all of them and the given ones.
-func (s *Store) Erasures(ctx context.Context, given []firn.Erasure) (all []firn.Erasure, until time.Time, _ error) {
-	kept, until, err := s.KeptErasures(ctx, given)
-	if err != nil {
-		return nil, until, err
-	}
-	for i := range kept {
-		all = append(all, kept[i].Erasure)
-	}
-	return append(all, given...), until, checkReadable(kept)
-}
-
 // newestMoment returns the latest time up to which the history is known to have all that happened.
 func (s *Store) newestMoment(ctx context.Context) (end time.Time, _ error) {
 	bases, err := s.Bases(ctx)

@@ -16,6 +16,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/firndb/firn"
+	"github.com/firndb/firn/backup"
 	"github.com/firndb/firn/backup/continuous"
 	"github.com/firndb/firn/internal/dump"
 	"github.com/firndb/firn/internal/testing/testenv"
@@ -210,7 +211,7 @@ func TestErasuresOutliveTheirHistory(t *testing.T) {
 		}
 		second.awaitBackup()
 		store := second.store()
-		if _, until, err := must(continuous.Open(ctx, w.bucket, old)).Erasures(ctx, nil); err != nil || until.IsZero() || !until.Before(last.Requested) {
+		if _, until, err := must(continuous.Open(ctx, w.bucket, old)).KeptErasures(ctx, nil); err != nil || until.IsZero() || !until.Before(last.Requested) {
 			t.Errorf("the old history's erasures are known until %v, and the new one erased at %v: %v", until, last.Finished, err)
 		}
 		second.stopAll()
@@ -225,7 +226,8 @@ func TestErasuresOutliveTheirHistory(t *testing.T) {
 		check(w.bucket.Put(ctx, name, strings.NewReader("{"), 1))
 		_, _, err = restoreAt(t, w.bucket, old, end, "")
 		w.wantError(err, firn.ErrDamaged, name, "--erasures")
-		if all, _, err := must(continuous.Open(ctx, w.bucket, old)).Erasures(ctx, []firn.Erasure{last}); err != nil || len(all) != 5 {
+		isUnreadable := func(k backup.KeptErasure) bool { return k.Err != nil }
+		if all, _, err := must(continuous.Open(ctx, w.bucket, old)).KeptErasures(ctx, []firn.Erasure{last}); err != nil || len(all) != 4 || slices.ContainsFunc(all, isUnreadable) {
 			t.Errorf("with the damaged one given: %d erasures, %v", len(all), err)
 		}
 	})

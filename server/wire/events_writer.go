@@ -40,9 +40,6 @@ func (w *EventsWriter) Add(stream string, record []byte) {
 	w.count++
 }
 
-// Empty reports whether no event was added.
-func (w *EventsWriter) Empty() bool { return w.count == 0 }
-
 // Bytes returns the size of the frame so far.
 func (w *EventsWriter) Bytes() int { return len(w.Buf) - w.frame }
 
