@@ -19,7 +19,7 @@ import (
 // version, so they must work with every release from this one on.
 var firstRelease = map[uint64]string{command.Version7: "0.6"}
 
-// fallback begins the comment on code that a client or the command has only for nodes up to a release.
+// fallback begins the comment on code that is there only for nodes up to a release.
 var fallback = regexp.MustCompile(`For Firn (\d+\.\d+):`)
 
 func TestClientsShareTheOldestRelease(t *testing.T) {
