@@ -19,7 +19,7 @@ func TestConditionWaitsForTheIndex(t *testing.T) {
 	if _, err := db.Append(t.Context(), firn.To("a", firn.Any, slices.Repeat([]firn.Draft{{Type: "Old"}}, 9)...)); err != nil {
 		t.Fatal(err)
 	}
-	db.Apply(&command.Version{To: command.Version3}, &command.Define{ID: firn.NewID(), Class: command.ClassUpcaster, Name: []byte("u"),
+	db.Apply(&command.Version{To: command.VersionMin}, &command.Define{ID: firn.NewID(), Class: command.ClassUpcaster, Name: []byte("u"),
 		Body: []byte(`{"source":"{upcaster: u, steps: [{type: Old, from: 1, to: 1, renameType: New}]}"}`)})
 	for _, indexed := range []bool{false, true} {
 		for read, waits := range map[firn.Mark]bool{
