@@ -128,15 +128,14 @@ func appendOrder(b []byte, random *rand.Rand, size int) []byte {
 
 // logged returns the records of so many events of one append, as Firn logs
 // them: what the floors move.
-func logged(stream string, data *Samples, events int) []byte {
-	var b []byte
-	one := data.one()
+func (b *bench) logged(events int) (records []byte) {
+	stream, one := b.written.newName(), b.data.one()
 	for i := range events {
-		b = append(b, record.Encode(&firn.Event{
+		records = append(records, record.Encode(&firn.Event{
 			Stream: stream, Revision: firn.Revision(i), Position: firn.Position(1_000_000 + i), Time: time.Now(),
 			ID: firn.NewID(), Type: EventType, ContentType: firn.JSON, Data: one,
 			Index: uint32(i), Count: uint32(events),
 		})...)
 	}
-	return b
+	return records
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"slices"
 	"sync"
 	"time"
 )
@@ -144,7 +143,7 @@ func (f *fileFloor) store(b []byte) error {
 // nothing else uses the file.
 func (f *fileFloor) syncTime() (time.Duration, error) {
 	block := make([]byte, syncBlockBytes)
-	times := make([]time.Duration, syncSamples)
+	times := make([]float64, syncSamples)
 	for i := range times {
 		start := time.Now()
 		if _, err := f.file.WriteAt(block, int64(i*syncBlockBytes)); err != nil {
@@ -153,8 +152,7 @@ func (f *fileFloor) syncTime() (time.Duration, error) {
 		if err := datasync(f.file); err != nil {
 			return 0, err
 		}
-		times[i] = time.Since(start)
+		times[i] = float64(time.Since(start))
 	}
-	slices.Sort(times)
-	return times[len(times)/2], nil
+	return time.Duration(median(times)), nil
 }

@@ -34,8 +34,9 @@ func (all invoices) customer(n int) string {
 }
 
 func (all invoices) fill(ctx context.Context, store firn.Store) error {
-	return fillStreams(ctx, store, int(all), all.stream, func(n int) []byte {
-		return fmt.Appendf(nil, `{"number":%d,"customer":%q,"amount":%d}`, n, all.customer(n), n%10_000)
+	return AppendEach(ctx, store, int(all), ordersAtOnce, func(n int) firn.Write {
+		data := fmt.Appendf(nil, `{"number":%d,"customer":%q,"amount":%d}`, n, all.customer(n), n%10_000)
+		return firn.To(all.stream(n), firn.None, firn.Draft{Type: EventType, Data: data})
 	})
 }
 

@@ -53,15 +53,9 @@ func (orders) amount(n int) int    { return n * 7919 % 10_000 }
 func (orders) stream(n int) string { return fmt.Sprint("order-", n) }
 
 func (o orders) fill(ctx context.Context, store firn.Store) error {
-	return fillStreams(ctx, store, int(o), o.stream, func(n int) []byte {
-		return fmt.Appendf(nil, `{"number":%d,"customer":%d,"period":%d,"amount":%d}`, n, n%o.customers(), o.period(n), o.amount(n))
-	})
-}
-
-// fillStreams appends so many streams of one event each.
-func fillStreams(ctx context.Context, store firn.Store, streams int, name func(n int) string, data func(n int) []byte) error {
-	return AppendEach(ctx, store, streams, ordersAtOnce, func(n int) firn.Write {
-		return firn.To(name(n), firn.None, firn.Draft{Type: EventType, Data: data(n)})
+	return AppendEach(ctx, store, int(o), ordersAtOnce, func(n int) firn.Write {
+		data := fmt.Appendf(nil, `{"number":%d,"customer":%d,"period":%d,"amount":%d}`, n, n%o.customers(), o.period(n), o.amount(n))
+		return firn.To(o.stream(n), firn.None, firn.Draft{Type: EventType, Data: data})
 	})
 }
 

@@ -177,6 +177,3 @@ func withEcho(events int, floor func(context.Context, *figure, *echoFloor) (floa
 		return value, errors.Join(err, echo.close())
 	}
 }
-
-// logged returns the records of so many events, which the floors move.
-func (b *bench) logged(events int) []byte { return logged(b.written.newName(), b.data, events) }

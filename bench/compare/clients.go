@@ -9,7 +9,6 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"strconv"
 	"strings"
 
 	"github.com/firndb/firn/bench"
@@ -34,10 +33,11 @@ var languages = []language{
 }
 
 const (
-	feedStreams   = 1000
-	loadedStreams = 100
-	loadedEvents  = 100
-	decidedEvents = 20
+	feedStreams    = 1000
+	loadedStreams  = 100
+	loadedEvents   = 100
+	decidedEvents  = 20
+	connectionsMax = "64" // one for each caller
 )
 
 type clientWorkload struct {
@@ -86,7 +86,7 @@ func compareClients(ctx context.Context, r *bench.Runner, o options) error {
 			if strings.HasPrefix(system, "firn") {
 				p.server = node
 			}
-			if err := p.start(ctx, r, exec.Command(start, system, p.server.url(), strconv.Itoa(o.connections))); err != nil {
+			if err := p.start(ctx, r, exec.Command(start, system, p.server.url(), connectionsMax)); err != nil {
 				return err
 			}
 			programs = append(programs, p)
@@ -170,7 +170,7 @@ func (p *program) usage(ctx context.Context) (bench.Usage, error) {
 	if err != nil {
 		return own, err
 	}
-	server, err := p.server.usage(ctx)
+	server, err := p.server.Usage(ctx)
 	return bench.Usage{CPU: server.CPU, ClientCPU: own.CPU}, err
 }
 

@@ -31,7 +31,7 @@ columns: {quantity: integer, status: text}`
 // orderServer has the events that the programs of bench/clients read.
 type orderServer interface {
 	url() string
-	usage(context.Context) (bench.Usage, error)
+	Usage(context.Context) (bench.Usage, error)
 
 	// fill gives each of the streams CATEGORY-0, CATEGORY-1, … so many events, in turns.
 	fill(ctx context.Context, category string, streams, events int) error
@@ -67,7 +67,7 @@ type firnOrders struct{ *bench.Cluster }
 
 func (f firnOrders) url() string { return "http://" + f.HTTP[0] }
 
-func (f firnOrders) usage(ctx context.Context) (bench.Usage, error) { return f.Nodes[0].Usage(ctx) }
+func (f firnOrders) Usage(ctx context.Context) (bench.Usage, error) { return f.Nodes[0].Usage(ctx) }
 
 func (f firnOrders) fill(ctx context.Context, category string, streams, events int) error {
 	return bench.AppendEach(ctx, f, streams*events, 1000, func(i int) firn.Write {
@@ -93,8 +93,6 @@ func (f firnOrders) withGroup(ctx context.Context, name string, do func() error)
 type postgresOrders struct{ *bench.Postgres }
 
 func (p postgresOrders) url() string { return p.URL("postgres") }
-
-func (p postgresOrders) usage(ctx context.Context) (bench.Usage, error) { return p.Usage(ctx) }
 
 func (p postgresOrders) fill(ctx context.Context, category string, streams, events int) error {
 	return p.Exec(ctx, fmt.Sprintf(`INSERT INTO events (stream, version, id, type, data)

@@ -25,7 +25,6 @@ type options struct {
 	workloads, languages []string // nil: all
 	events               int      // 0: the comparison's default
 	accounts             int
-	connections          int
 }
 
 var comparisons = map[string]func(context.Context, *bench.Runner, options) error{
@@ -40,7 +39,6 @@ func main() {
 	pflag.StringSliceVar(&o.languages, "languages", nil, "languages of clients (default: all)")
 	pflag.IntVar(&o.events, "events", 0, "events that are stored first (default: 300000 for clients, 50000 for projections)")
 	pflag.IntVar(&o.accounts, "accounts", 1_000_000, "accounts of ledger-many")
-	pflag.IntVar(&o.connections, "connections", 64, "the most connections of a driver of clients")
 	bench.Main(5, func(ctx context.Context, r *bench.Runner) error {
 		compare := comparisons[pflag.Arg(0)]
 		if compare == nil || pflag.NArg() > 1 {

@@ -29,7 +29,7 @@ func (o options) layoutOf(kind storeKind) (l bench.Layout, names []string) {
 // fill writes the events, in the system's own way for many events if it has one.
 func (s *server) fill(ctx context.Context, o options, kind storeKind) error {
 	l, names := o.layoutOf(kind)
-	data := bench.NewSamples(o.size)
+	data := bench.NewSamples(eventBytes)
 	switch {
 	case s.program != nil:
 		return s.program.fill(ctx, l, len(names))

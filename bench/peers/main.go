@@ -17,10 +17,8 @@ import (
 // options are what the command line says.
 type options struct {
 	systems, rows []string // nil: those of the published table
-	size          int      // bytes of an event's data
 	streams       int      // of 100 events, in the small store
 	events        int      // in the large store
-	arrivals      int      // calls a second of decide-rate
 	messageDB     string   // the npm package
 	kept          string   // the directory of the large stores
 }
@@ -29,10 +27,8 @@ func main() {
 	var o options
 	pflag.StringSliceVar(&o.systems, "systems", nil, "systems to measure (default: all but firn-kurrentdb and firn-kurrentdb-calls)")
 	pflag.StringSliceVar(&o.rows, "rows", nil, "rows to measure (default: all)")
-	pflag.IntVar(&o.size, "size", 256, "size of each event's data, in bytes")
 	pflag.IntVar(&o.streams, "streams", 1000, "streams of 100 events in the small store")
 	pflag.IntVar(&o.events, "events", 6_000_000, "events in the large store, which is filled once and kept in --dir")
-	pflag.IntVar(&o.arrivals, "arrivals", 300, "calls per second of decide-rate")
 	pflag.StringVar(&o.messageDB, "message-db", "node_modules/@eventide/message-db", "the npm package of Message DB")
 	bench.Main(3, func(ctx context.Context, r *bench.Runner) error { return o.run(ctx, r) })
 }
@@ -42,8 +38,7 @@ func (o options) run(ctx context.Context, r *bench.Runner) (failures error) {
 	faults := r.Faults()
 	faults.Add(pflag.NArg() > 0, "%q is not a flag", pflag.Arg(0))
 	faults.Add(o.events < bench.StreamEvents, "--events %d is out of range; use %d or more", o.events, bench.StreamEvents)
-	faults.Add(o.streams < 1 || o.arrivals < 1, "--streams %d or --arrivals %d is out of range; use 1 or more", o.streams, o.arrivals)
-	faults.Add(o.size < 1 || o.size > bench.SizeMax, "--size %d is out of range; use 1 to %d", o.size, bench.SizeMax)
+	faults.Add(o.streams < 1, "--streams %d is out of range; use 1 or more", o.streams)
 	chosenRows := bench.Choose(&faults, "row", rows, o.rows)
 	chosen := slices.DeleteFunc(bench.Choose(&faults, "system", systems(r.Firn), o.systems), func(s *system) bool { return s.byName && o.systems == nil })
 	if err := faults.Err(); err != nil {

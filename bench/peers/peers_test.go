@@ -54,7 +54,7 @@ func TestMain(m *testing.M) {
 func with(ctx context.Context, dir string, s *system, kind storeKind, nodes int, do func(*server) error) error {
 	r := &bench.Runner{Dir: dir, Firn: testFirn}
 	return r.Scope(ctx, s.name, func(ctx context.Context, r *bench.Runner) error {
-		store, err := s.startOn(ctx, place{Runner: r, options: options{size: 256, events: 300, kept: dir}, nodes: nodes, clients: 2}, kind)
+		store, err := s.startOn(ctx, place{Runner: r, options: options{events: 300, kept: dir}, nodes: nodes, clients: 2}, kind)
 		if err != nil {
 			return err
 		}

@@ -12,9 +12,12 @@ import (
 	"github.com/firndb/firn/bench"
 )
 
-// pacedLonger is how many times as long a run at a fixed rate is, so that it has enough calls
-// for a 99th percentile.
-const pacedLonger = 4
+const (
+	eventBytes = 256 // of an event's data
+
+	pacedCalls  = 300 // a second
+	pacedLonger = 4   // times as long is a run at a fixed rate, so that it has enough calls for a 99th percentile
+)
 
 // measure starts the systems on the store that some rows share, and lets them take turns.
 func (o options) measure(ctx context.Context, r *bench.Runner, chosen []*system, group []row) error {
@@ -77,14 +80,14 @@ func (o options) benchOptions(r *bench.Runner, row row) bench.Options {
 	b := bench.Options{
 		Workloads: []string{row.workload}, Clients: []int{row.clients}, Duration: r.Duration, Runs: r.Runs,
 		WarmUp: r.Duration / 2, Floor: r.Duration / 10,
-		Size: o.size, Dir: r.Dir, Nodes: row.nodes,
+		Size: eventBytes, Dir: r.Dir, Nodes: row.nodes,
 	}
 	_, b.Filled = o.layoutOf(row.store)
 	if row.store == largeStore {
 		b.Shape, b.WarmUp = "S", r.Duration
 	}
 	if row.paced {
-		b.Arrivals, b.Duration = o.arrivals, pacedLonger*r.Duration
+		b.Arrivals, b.Duration = pacedCalls, pacedLonger*r.Duration
 	}
 	return b
 }
@@ -112,7 +115,7 @@ func (s *system) startOn(ctx context.Context, at place, kind storeKind) (started
 // largeStore returns the directory of the system's large store. It fills the store unless an
 // earlier run has finished doing so.
 func (s *system) largeStore(ctx context.Context, at place) (dir string, _ error) {
-	dir = filepath.Join(at.kept, fmt.Sprintf("large-%s-%dx%d", s.name, at.events, at.size))
+	dir = filepath.Join(at.kept, fmt.Sprintf("large-%s-%dx%d", s.name, at.events, eventBytes))
 	if _, err := os.Stat(dir + ".filled"); !errors.Is(err, fs.ErrNotExist) {
 		return dir, err
 	}

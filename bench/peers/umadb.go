@@ -30,8 +30,8 @@ func startUmaDB(ctx context.Context, at place) (*server, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &loadProgram{url: "http://" + addresses[0], samples: filepath.Join(at.dir, "samples"), size: at.size}
-	if err := os.WriteFile(p.samples, bench.NewSamples(at.size).Bytes(), 0o644); err != nil {
+	p := &loadProgram{url: "http://" + addresses[0], samples: filepath.Join(at.dir, "samples")}
+	if err := os.WriteFile(p.samples, bench.NewSamples(eventBytes).Bytes(), 0o644); err != nil {
 		return nil, err
 	}
 	cmd := exec.Command("umadb", "--listen", addresses[0], "--db-path", filepath.Join(at.dir, "uma.db"), "--page-cache-max-mb", umaDBCacheMB)
@@ -48,7 +48,6 @@ func startUmaDB(ctx context.Context, at place) (*server, error) {
 type loadProgram struct {
 	url          string
 	samples      string // the file with the events' data
-	size         int    // of each
 	acknowledged contents
 }
 
@@ -92,7 +91,7 @@ func (p *loadProgram) verify(ctx context.Context) error {
 }
 
 func (p *loadProgram) run(ctx context.Context, input []byte, command ...any) (t tally, err error) {
-	args := []string{p.url, p.samples, strconv.Itoa(p.size)}
+	args := []string{p.url, p.samples, strconv.Itoa(eventBytes)}
 	for _, word := range command {
 		args = append(args, fmt.Sprint(word))
 	}

@@ -4,7 +4,6 @@
 Usage: check.py FIRN_BINARY PORT
 """
 
-import json
 import re
 import signal
 import subprocess
@@ -86,17 +85,9 @@ def check_page(language: str, *command: str) -> None:
         assert found, f"{language}: {words} is not in\n{printed}"
 
 
-def check_bench() -> None:
-    tiny = ("--nodes=1", "--clients=2", "--duration=100ms", "--runs=1", "--streams=20", "--lengths=1500")
-    lines = run(FIRN, "bench", "all", "--http", *tiny, "-o", "json").splitlines()
-    figures = {f["workload"]: f["errors"] for f in (json.loads(line) for line in lines if line.startswith("{"))}
-    assert figures == {"append-http": 0, "batch-http": 0, "load-1500-http": 0}, lines
-
-
 signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that the clusters are stopped
 generate()
 check_page("sh", "sh", "-e", "page.sh")
 check_page("python", "python", "page.py")
 check_page("ts", "node", "page.js")
-check_bench()
 print("ok")

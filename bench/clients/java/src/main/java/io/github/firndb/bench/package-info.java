@@ -1,4 +1,4 @@
-/** Runs the workloads of {@code bench/clients/run} with the Java client, and with JDBC. */
+/** Runs the workloads of {@code bench/compare} with the Java client, and with JDBC. */
 @NullMarked
 package io.github.firndb.bench;
 
