@@ -35,6 +35,10 @@ func TestReleasedGoNames(t *testing.T) {
 		}
 	}
 	for pkg := range packages {
+		if _, err := os.Stat(filepath.Join(sources, strings.TrimPrefix(pkg.Path(), module))); err != nil {
+			testenv.Broken(t, "the package "+pkg.Path()+" is gone", pkg.Path())
+			continue
+		}
 		api := filepath.Join(t.TempDir(), "api")
 		outputOf(t, release, "apidiff", "-w", api, pkg.Path())
 		for line := range strings.Lines(outputOf(t, sources, "apidiff", "-incompatible", api, pkg.Path())) {
@@ -44,7 +48,7 @@ func TestReleasedGoNames(t *testing.T) {
 			}
 			object, member := pkg.Scope().Lookup(found[1]), found[2]
 			if promised[object] && isPromisedMember(object, strings.TrimPrefix(member, ".")) {
-				testenv.Broken(t, "in "+pkg.Path()+" "+strings.TrimSpace(line), nameOf(object)+member)
+				testenv.Broken(t, pkg.Name()+": "+strings.TrimSpace(line[1:]), nameOf(object)+member)
 			}
 		}
 	}

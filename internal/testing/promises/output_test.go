@@ -37,7 +37,7 @@ func TestReleasedOutput(t *testing.T) {
 		was := servertest.Run(t, filepath.Join(testenv.Released(t), "firn"), "", args...)
 		is := servertest.Firn(t, "", args...)
 		if is.Status != was.Status || !extends(parse(t, is), parse(t, was)) {
-			testenv.Broken(t, fmt.Sprintf("firn %s ended with status %d and printed\n%s%s\nand ends with %d and prints\n%s%s", line, was.Status, was.Out, was.Err, is.Status, is.Out, is.Err),
+			testenv.Broken(t, fmt.Sprintf("firn %s -o json prints something else\nIt ended with status %d and printed\n%s%s\nand ends with %d and prints\n%s%s", strings.TrimSpace(command+" "+rest), was.Status, was.Out, was.Err, is.Status, is.Out, is.Err),
 				"firn "+command+" -o json")
 		}
 	}

@@ -27,3 +27,15 @@ func TestAnUpgradeStepIsARowWithARemedy(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheListedChangeIsIntended(t *testing.T) {
+	const list = "POST /v1/a: removed the field b\nfirn c prints other JSON\n"
+	for change, want := range map[string]bool{
+		"POST /v1/a: removed the field b": true, "firn c prints other JSON\nwith details": true,
+		"POST /v1/a: removed": false, "POST /v1/a: removed the field bb": false, "firn c is gone": false,
+	} {
+		if got := isIntended(list, change); got != want {
+			t.Errorf("%q is intended: %t, want %t", change, got, want)
+		}
+	}
+}
