@@ -13,7 +13,7 @@ type Backup interface {
 	// keeps these entries unless the disk is short of space, or for a purge.
 	KeepFrom() (index uint64, soon bool)
 
-	// Report returns what the other members get from [Node.BackupReports].
+	// Report returns what the other members get from [Node.BackupMembers].
 	Report() json.RawMessage
 }
 
@@ -37,16 +37,6 @@ func (n *Node) backupReport() json.RawMessage {
 		return nil
 	}
 	return n.o.Backup.Report()
-}
-
-// BackupReports returns the reports of the other members that are up and have a [Backup].
-func (n *Node) BackupReports() (all []json.RawMessage) {
-	for _, m := range n.BackupMembers() {
-		if m.Report != nil {
-			all = append(all, m.Report)
-		}
-	}
-	return all
 }
 
 // BackupMember is another member, as its part in a backup sees it.

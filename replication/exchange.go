@@ -434,6 +434,9 @@ func (s *Self) issuers() string {
 func (n *Node) askReadIndex(ctx context.Context) (uint64, error) {
 	addr, id := n.raft.LeaderWithID()
 	if id == "" || string(id) == n.o.ID {
+		if why := n.versionTrouble(); why != "" { // a local read would be refused too
+			return 0, firn.Errorf(firn.ErrUnavailable, "%s", why)
+		}
 		return 0, firn.Errorf(firn.ErrUnavailable, "node %s has no leader, so it cannot serve a linearizable read; try again, or read with local consistency", n.o.ID)
 	}
 	body, err := n.o.Port.Call(ctx, string(id), string(addr), callReadIndex, nil)

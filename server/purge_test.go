@@ -11,20 +11,19 @@ import (
 	"github.com/firndb/firn/internal/testing/testenv"
 )
 
-// A member of an older release, which does not know the request, is not taken for
-// purged.
-func TestPurgeNamesOlderRelease(t *testing.T) {
+// A member that does not handle the request, as while it starts, is not taken for purged.
+func TestPurgeNamesAStartingMember(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, testPurgeNamesOlderRelease)
+	synctest.Test(t, testPurgeNamesAStartingMember)
 }
 
-func testPurgeNamesOlderRelease(t *testing.T) {
+func testPurgeNamesAStartingMember(t *testing.T) {
 	c := newRotCluster(t, rand.New(rand.NewPCG(testenv.Seed(t), 0)))
 	leader := c.leader()
-	var older string
+	var starting string
 	for _, s := range c.seats {
 		if s.node != leader {
-			older = s.id
+			starting = s.id
 			const callPurge = 6
 			s.node.peer.Handle(callPurge, nil)
 			break
@@ -39,8 +38,8 @@ func testPurgeNamesOlderRelease(t *testing.T) {
 		t.Fatalf("%+v, %v", members, err)
 	}
 	for _, m := range members {
-		if named := strings.Contains(m.Left, "upgrade it"); named != (m.ID == older) || !named && m.Left != "" {
-			t.Errorf("%s: %q, and %s is of an older release", m.ID, m.Left, older)
+		if named := strings.Contains(m.Left, "it is starting"); named != (m.ID == starting) || !named && m.Left != "" {
+			t.Errorf("%s: %q, and %s is starting", m.ID, m.Left, starting)
 		}
 	}
 }

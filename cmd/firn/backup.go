@@ -36,9 +36,14 @@ machine, or in the bucket at URL, which is s3://BUCKET/PREFIX or file:///DIRECTO
 
 For continuous backup, see firn serve --bucket and firn docs guides/backups.`
 	// It fails even without arguments: a scheduled job must not take the help for a backup.
-	cmd.RunE = func(*cobra.Command, []string) error {
-		return usage("firn backup needs the command create, list or verify; to take a backup, run firn backup create DIR|URL")
-	}
+	needsCommand := usage("firn backup needs the command create, list or verify; to take a backup, run firn backup create DIR|URL")
+	cmd.RunE = func(*cobra.Command, []string) error { return needsCommand }
+	cmd.SetFlagErrorFunc(func(failed *cobra.Command, err error) error {
+		if failed == cmd {
+			return needsCommand
+		}
+		return cmd.Root().FlagErrorFunc()(failed, err)
+	})
 	verify := newBackupReadCommand(c, "verify", "Check backups for corruption", runBackupVerify)
 	verify.Long = "Read the files of all backups and check them. The exit status is 7 if one is corrupt."
 	cmd.AddCommand(newBackupCreateCommand(c), newBackupReadCommand(c, "list", "List backups, with the furthest of a history last", runBackupList), verify)

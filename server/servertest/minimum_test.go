@@ -149,6 +149,7 @@ func TestBelowTheMinimumANodeServesOnlyItsOperator(t *testing.T) {
 		refusals := map[string]error{}
 		_, refusals["an append in the process"] = node.Store().Append(ctx, firn.To("a-1", firn.Any, firn.Draft{Type: "T"}))
 		_, refusals["an append"] = db.Append(ctx, firn.To("a-1", firn.Any, firn.Draft{Type: "T"}))
+		_, _, refusals["a linearizable read"] = db.Head(ctx, firn.Consistency{})
 		_, _, refusals["the head"] = db.Head(ctx, local)
 		refusals["a read"] = nil
 		for _, err := range db.Read(ctx, firn.Query{All: true, Consistency: local}) {

@@ -48,7 +48,7 @@ func (p *progress) hasOldRules() bool {
 // errOldRules refuses to continue or repeat such an import.
 func (p *progress) errOldRules() error {
 	return firn.Errorf(firn.ErrConflict, "nothing was stored: the import of %s began under the rules of Firn 0.3 or earlier, which give some rows other streams, data or ids, "+
-		"so its events could be stored twice; finish it with the firn command of release 0.6, or import into a new store", textfile.ShownPath(p.File))
+		"so its events could be stored twice; this release cannot continue or repeat it. Run it with the firn command of release 0.6, or import into a new store", textfile.ShownPath(p.File))
 }
 
 // write returns the progress as part of an append. The exact expectation lets only one of two

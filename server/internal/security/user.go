@@ -42,8 +42,7 @@ func (u *User) Extended() bool {
 
 func (u *User) hasRules() bool { return len(u.Roles)+len(u.Rules.Allow)+len(u.Rules.Deny) > 0 }
 
-// extendedRole is the role in the body of an extended user. An older node ignores
-// unknown members, but gives no rights for an unknown role. It also keeps the engine
+// extendedRole is the role in the body of an extended user. It keeps the engine
 // from counting an admin who expires or is suspended as the last admin.
 const extendedRole = "extended"
 

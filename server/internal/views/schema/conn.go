@@ -187,7 +187,7 @@ func Guarded(use func() error) (err error) {
 }
 
 // ErrStale says that the file cannot be used, although SQLite can read it.
-var ErrStale = errors.New("the file does not belong to this store")
+var ErrStale = errors.New("the file cannot be used")
 
 // NeedsNewFile reports whether an error will come again as long as the file is there.
 func NeedsNewFile(err error) bool {

@@ -7,8 +7,8 @@ import "github.com/ncruces/go-sqlite3"
 // outdated, goes on serving with a warning, and is replaced like any old version of a view.
 //
 // An old build is one from before format 5, which this release cannot read. Release 0.6 has kept such
-// builds in files of format 5, under ids that their definitions no longer give. To tell them from
-// outdated ones, a file is marked once it has none. Release 0.6 ignores the mark.
+// builds in files of format 5, under another id or with fewer tables than their definitions give. To tell
+// them from outdated ones, a file is marked once it has none. Release 0.6 ignores the mark.
 const markNoOldBuilds = "PRAGMA application_id = 1"
 
 // MayHaveOldBuilds reports whether the file lacks that mark.

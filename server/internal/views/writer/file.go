@@ -105,7 +105,7 @@ func (w *Writer) checkFile(ctx context.Context, s engine.Sight) error {
 	})
 	switch {
 	case errors.Is(err, sqlite3.ERROR) || err == nil && (format != definition.FileFormat || head == 0):
-		return fmt.Errorf("%w: it is incomplete, or has a different format", schema.ErrStale)
+		return fmt.Errorf("%w: it is incomplete, or another release has written it", schema.ErrStale)
 	case err != nil:
 		return err
 	case head > s.Head():
