@@ -36,13 +36,15 @@ machine, or in the bucket at URL, which is s3://BUCKET/PREFIX or file:///DIRECTO
 
 For continuous backup, see firn serve --bucket and firn docs guides/backups.`
 	// It fails even without arguments: a scheduled job must not take the help for a backup.
-	needsCommand := usage("firn backup needs the command create, list or verify; to take a backup, run firn backup create DIR|URL")
-	cmd.RunE = func(*cobra.Command, []string) error { return needsCommand }
+	const remedy = "to take a backup, run firn backup create DIR|URL"
+	cmd.RunE = func(*cobra.Command, []string) error {
+		return usage("firn backup needs the command create, list or verify; " + remedy)
+	}
 	cmd.SetFlagErrorFunc(func(failed *cobra.Command, err error) error {
-		if failed == cmd {
-			return needsCommand
+		if err = cmd.Root().FlagErrorFunc()(failed, err); failed != cmd { // subcommands inherit this function
+			return err
 		}
-		return cmd.Root().FlagErrorFunc()(failed, err)
+		return usage("%v; %s", err, remedy)
 	})
 	verify := newBackupReadCommand(c, "verify", "Check backups for corruption", runBackupVerify)
 	verify.Long = "Read the files of all backups and check them. The exit status is 7 if one is corrupt."

@@ -29,7 +29,7 @@ func TestRemovedSpellingsFail(t *testing.T) {
 		"cert user ann --dir DIR":             "did you mean create?",
 		"cert show --dir DIR":                 "did you mean list?",
 		"cluster delete n1":                   "did you mean remove?",
-		"cluster status":                      "there is no command",
+		"cluster status":                      "did you mean firn status?",
 		"fold remove f":                       "did you mean delete?",
 		"group remove g":                      "did you mean delete?",
 		"metadata --category a":               "has no flag --category",

@@ -154,7 +154,7 @@ def test_a_tenant_decides_over_tls(tmp_path: Path, monkeypatch: pytest.MonkeyPat
 
             add = (
                 "user",
-                "add",
+                "create",
                 f"--addr={client}",
                 f"--tls-ca={ca}",
                 f"--tls-cert={cert}",
