@@ -72,7 +72,7 @@ func (c *oldCluster) wantAll(without ...int) {
 }
 
 func (c *oldCluster) isTooOld() bool {
-	status := servertest.Run(c.t, c.release, "", "status", "-o", "json", "--addr", c.Addresses)
+	status := servertest.Firn(c.t, "", "status", "-o", "json", "--addr", c.Addresses) // the one command that works with any release
 	status.Want(c.t, 0, `"cluster_version":`)
 	return !strings.Contains(status.Out, fmt.Sprintf(`"cluster_version":%d`, command.VersionMin))
 }
