@@ -315,6 +315,9 @@ func (n *Node) unreached() string {
 	if len(silent) == 0 || voters-len(silent) > voters/2 {
 		return ""
 	}
+	if slices.ContainsFunc(silent, func(s raft.Server) bool { return n.exchange.peer(string(s.ID)).isTooOld }) {
+		return "there is no leader, because too few members run a release that this node can work with. Stop all nodes, and start them with the new one"
+	}
 	return "there is no leader, and these members do not respond: " + names(silent) + ". Start them, or if their addresses have changed, start every node with --bootstrap and the list of all ids and new addresses"
 }
 

@@ -52,6 +52,7 @@ type peerState struct {
 	refusal string   // why whoever answers at its address takes no part; "": nobody answers, or it does
 
 	showsOtherHistory bool // that is the reason
+	isTooOld          bool // its release is the reason
 
 	refusesDisk  string    // why it refuses this node's disk; "": it does not
 	refusedSince time.Time // zero: it does not refuse this node's disk; see heed
@@ -287,7 +288,8 @@ func (n *Node) ask(ctx context.Context, m member, q question) {
 	if p.up != (err == nil) {
 		n.log.Info("a member's state has changed", "member", m.ID, "up", err == nil, "error", err)
 	}
-	if isWarned := isOtherHistory || errors.Is(err, errTooOld); isWarned && refusal != p.refusal {
+	p.isTooOld = errors.Is(err, errTooOld)
+	if (isOtherHistory || p.isTooOld) && refusal != p.refusal {
 		n.log.Warn(refusal)
 	}
 	if isSilent := err != nil && refusal == ""; !isSilent || !p.showsOtherHistory { // that one may only be slow, or restarting
