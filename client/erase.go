@@ -51,6 +51,7 @@ func (c *Client) Erasures(ctx context.Context, consistency firn.Consistency) ite
 		}.all(ctx, c)
 		if err != nil {
 			yield(firn.Erasure{}, err)
+			return
 		}
 		for _, e := range all {
 			if !yield(e, nil) {

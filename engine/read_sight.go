@@ -144,6 +144,7 @@ func (s Sight) Positions(stream string, from, end firn.Revision, until firn.Posi
 			})
 			if err != nil {
 				yield(0, err)
+				return
 			}
 			if len(some) == 0 {
 				return

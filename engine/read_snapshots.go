@@ -21,6 +21,7 @@ func (e *Engine) Snapshots(ctx context.Context, stream string, now time.Time) it
 			found, err := e.nextSnapshots(ctx, from, now)
 			if err != nil {
 				yield(SnapshotInfo{}, pebbledb.WrapDamage(err))
+				return
 			}
 			if len(found) == 0 || stream != "" && found[0].Stream != stream {
 				return

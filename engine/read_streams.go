@@ -140,8 +140,9 @@ func (e *Engine) Streams(ctx context.Context, q firn.StreamQuery, now time.Time)
 			}
 			if err != nil {
 				yield(firn.StreamInfo{}, err)
+				return
 			}
-			if err != nil || list.done {
+			if list.done {
 				return
 			}
 		}

@@ -115,7 +115,9 @@ func TestCheckIsBounded(t *testing.T) {
 				return
 			}
 		}
-		yield(firn.Event{Stream: "s", Position: 2, Type: "T", ContentType: firn.JSON, Data: big}, nil)
+		if !yield(firn.Event{Stream: "s", Position: 2, Type: "T", ContentType: firn.JSON, Data: big}, nil) {
+			return
+		}
 		yield(firn.Event{Stream: "s", Position: 3, Type: "T", ContentType: firn.JSON, Data: []byte(strings.Replace(string(big), `"n":"x"`, `"n":"1"`, 1))}, nil)
 	})
 	if err != nil || len(report.Counts) != upcaster.CountsMax || report.Uncounted < 3 || len(report.Samples) != 0 {

@@ -57,7 +57,9 @@ func TestCheckCountsTaggedEvents(t *testing.T) {
 	r, _ := upcaster.NewRegistry(mustParse(t, "{upcaster: u, tags: [{type: T, key: k, value: /a}]}"))
 	report, err := upcaster.Check(t.Context(), r, upcaster.CheckOptions{}, func(yield func(firn.Event, error) bool) {
 		for _, data := range []string{`{"a":1}`, `{"b":1}`} {
-			yield(firn.Event{Stream: "x", Type: "T", ContentType: firn.JSON, Data: []byte(data)}, nil)
+			if !yield(firn.Event{Stream: "x", Type: "T", ContentType: firn.JSON, Data: []byte(data)}, nil) {
+				return
+			}
 		}
 	})
 	if err != nil || report.Changed != 1 || !slices.Equal(report.Samples[0].After.Tags, []string{"k:1"}) {

@@ -19,11 +19,11 @@ import (
 
 func startJob(t *testing.T, s *Scheduler, o Options) *Job {
 	j := s.NewJob(t.Context(), o)
-	yield(t, j)
+	mustYield(t, j)
 	return j
 }
 
-func yield(t *testing.T, j *Job) {
+func mustYield(t *testing.T, j *Job) {
 	if err := j.YieldingContext().Err(); err != nil {
 		t.Error(err)
 	}
@@ -43,16 +43,16 @@ func TestWaitingJobHoldsNothing(t *testing.T) {
 		cold := startJob(t, s, o)
 		endFirst, endSecond := beginWait(t, cold), beginWait(t, cold)
 		endFirst()
-		yield(t, cold) // one of its goroutines continues, and then waits for the other
+		mustYield(t, cold) // one of its goroutines continues, and then waits for the other
 		local := startJob(t, s, o)
 		endSecond() // while the core is taken
 		local.End()
-		yield(t, cold)
+		mustYield(t, cold)
 		if s.cores.Taken() != 1 || o.Slots.places.Taken() != 1 {
 			t.Error("the job continues without its core or its slot")
 		}
 		cold.End()
-		yield(t, cold)
+		mustYield(t, cold)
 		startJob(t, s, o).End()
 	})
 }
@@ -67,7 +67,7 @@ func TestShortJobOvertakesLongOne(t *testing.T) {
 		go func() { startJob(t, s, o).End() }()
 		for _, want := range []bool{false, true} {
 			time.Sleep(TimeSlice / 2)
-			yield(t, long)
+			mustYield(t, long)
 			if dequeued.Load() != want {
 				t.Errorf("the short job has run: %t, want %t", !want, want)
 			}

@@ -33,7 +33,10 @@ func TestMarkOfAnInterruptedRead(t *testing.T) {
 		b.OnRecords = func(ctx context.Context, q firn.Query) iter.Seq2[record.Stored, error] {
 			return func(yield func(record.Stored, error) bool) {
 				for stored, err := range b.ReadRecords(ctx, q) {
-					if yield(stored, err) && !interrupted.Swap(true) {
+					if !yield(stored, err) {
+						return
+					}
+					if !interrupted.Swap(true) {
 						b.Store.Append(ctx, booked)
 						yield(record.Stored{}, firn.Errorf(firn.ErrUnavailable, "the node stops"))
 						return
@@ -58,7 +61,11 @@ func TestReadThatNeverGetsFurtherEnds(t *testing.T) {
 	}
 	b.OnRecords = func(ctx context.Context, q firn.Query) iter.Seq2[record.Stored, error] {
 		return func(yield func(record.Stored, error) bool) {
-			b.ReadRecords(ctx, q)(yield)
+			for stored, err := range b.ReadRecords(ctx, q) {
+				if !yield(stored, err) {
+					return
+				}
+			}
 			yield(record.Stored{}, firn.Errorf(firn.ErrUnavailable, "the node stops"))
 		}
 	}

@@ -101,6 +101,7 @@ func (s *store) Erasures(ctx context.Context, _ firn.Consistency) iter.Seq2[firn
 		all, err := (&erasure.Ledger{Engine: s.Engine()}).All(ctx, nil)
 		if err != nil {
 			yield(firn.Erasure{}, err)
+			return
 		}
 		for i := 0; i < len(all) && yield(all[i], nil); i++ {
 		}

@@ -65,7 +65,9 @@ func (s *source) events(ctx context.Context, o *pb.ReadReq_Options) iter.Seq2[*e
 		for m, err := range s.read(ctx, o) {
 			if err != nil {
 				yield(nil, err)
-			} else if recorded := m.Event.GetEvent(); recorded != nil && !yield(eventOf(recorded), nil) {
+				return
+			}
+			if recorded := m.Event.GetEvent(); recorded != nil && !yield(eventOf(recorded), nil) {
 				return
 			}
 		}
