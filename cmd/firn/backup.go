@@ -44,7 +44,7 @@ For continuous backup, see firn serve --bucket and firn docs guides/backups.`
 		if err = cmd.Root().FlagErrorFunc()(failed, err); failed != cmd { // subcommands inherit this function
 			return err
 		}
-		return usage("%v; %s", err, remedy)
+		return usage("%v (%s)", err, remedy)
 	})
 	verify := newBackupReadCommand(c, "verify", "Check backups for corruption", runBackupVerify)
 	verify.Long = "Read the files of all backups and check them. The exit status is 7 if one is corrupt."

@@ -58,6 +58,15 @@ func TestRemovedSpellingsFail(t *testing.T) {
 	}
 }
 
+// These commands exist at the top too, where they act on a stream or on the whole store.
+func TestNoHintAtACommandForSomethingElse(t *testing.T) {
+	t.Parallel()
+	for _, line := range []string{"cert delete ann", "proof delete d", "view truncate v", "group purge g"} {
+		words := strings.Fields(line)
+		newCLI(t).fails(exitUsage, "see firn "+words[0]+" --help", words...)
+	}
+}
+
 func TestHelpListsEachCommandOnce(t *testing.T) {
 	t.Parallel()
 	c := newCLI(t)

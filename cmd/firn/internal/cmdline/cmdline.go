@@ -33,8 +33,8 @@ func unknownCommand(group *cobra.Command, word string) error {
 	hint := "; see " + group.CommandPath() + " --help"
 	if similar := group.SuggestionsFor(word); len(similar) > 0 {
 		hint = "; did you mean " + strings.Join(similar, " or ") + "?"
-	} else if top, _, err := group.Root().Find([]string{word}); err == nil && top.HasParent() && top != group {
-		hint = "; did you mean " + top.CommandPath() + "?"
+	} else if word == "status" { // no other top-level command: firn delete, for one, would delete a stream
+		hint = "; did you mean firn status?"
 	}
 	return firn.Errorf(firn.ErrInvalid, "there is no command %q in %s%s", word, group.CommandPath(), hint)
 }
