@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -36,9 +37,28 @@ func TestReleasedOutput(t *testing.T) {
 		args := append(strings.Fields(command+" "+rest), "-o", "json", "--addr", p.Addresses, "--token", adminToken)
 		was := servertest.Run(t, filepath.Join(testenv.Released(t), "firn"), "", args...)
 		is := servertest.Firn(t, "", args...)
-		if is.Status != was.Status || !extends(parse(t, is), parse(t, was)) {
-			testenv.Broken(t, fmt.Sprintf("firn %s -o json prints something else\nIt ended with status %d and printed\n%s%s\nand ends with %d and prints\n%s%s", strings.TrimSpace(command+" "+rest), was.Status, was.Out, was.Err, is.Status, is.Out, is.Err),
+		changed := []string{"its exit status"}
+		if is.Status == was.Status {
+			changed = changedFields("", parse(t, is), parse(t, was))
+		}
+		for _, what := range changed { // one by one, so that an intended change excuses no other
+			testenv.Broken(t, fmt.Sprintf("firn %s -o json has changed %s\nIt ended with status %d and printed\n%s%s\nand ends with %d and prints\n%s%s", strings.TrimSpace(command+" "+rest), what, was.Status, was.Out, was.Err, is.Status, is.Out, is.Err),
 				"firn "+command+" -o json")
+		}
+	}
+}
+
+func TestReleasedOutputIsComparedByField(t *testing.T) {
+	const was = `{"a":"x","n":1,"message":"m","list":[{"b":true},{"b":true}]}`
+	for is, want := range map[string][]string{
+		`{"a":"x","n":2,"message":"other","list":[{"b":true},{"b":true,"c":1}],"new":1}`: nil,
+		`{"a":"y","n":"1","message":"m","list":[{"b":false},{}]}`:                        {"[].a", "[].list[].b", "[].n"},
+		`{"a":"x","n":1,"list":[]}`: {"[].list[]", "[].message"},
+		`[]`:                        {"[]"},
+	} {
+		got := changedFields("", parse(t, servertest.Ran{Out: is}), parse(t, servertest.Ran{Out: was}))
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", is, got, want)
 		}
 	}
 }
@@ -61,32 +81,34 @@ func parse(t *testing.T, r servertest.Ran) (lines []any) {
 	return lines
 }
 
-// extends reports whether a value has all that an earlier one had. Numbers may be
-// others, since some are measured, and so may the messages of errors.
-func extends(is, was any) bool {
+// changedFields returns the sorted paths at which a value lacks what an earlier one had. Numbers may
+// differ, since some are measured, and so may the messages of errors.
+func changedFields(path string, is, was any) (changed []string) {
+	if reflect.TypeOf(is) != reflect.TypeOf(was) {
+		return []string{path}
+	}
 	switch was := was.(type) {
 	case map[string]any:
-		is, _ := is.(map[string]any)
 		for name, value := range was {
-			if now, ok := is[name]; !ok || name != "message" && !extends(now, value) {
-				return false
+			if now, ok := is.(map[string]any)[name]; !ok {
+				changed = append(changed, path+"."+name)
+			} else if name != "message" {
+				changed = append(changed, changedFields(path+"."+name, now, value)...)
 			}
 		}
-		return is != nil
 	case []any:
-		is, _ := is.([]any)
+		is := is.([]any)
 		if len(is) != len(was) {
-			return false
+			return []string{path + "[]"}
 		}
 		for i := range was {
-			if !extends(is[i], was[i]) {
-				return false
-			}
+			changed = append(changed, changedFields(path+"[]", is[i], was[i])...)
 		}
-		return true
-	case float64:
-		_, ok := is.(float64)
-		return ok
+	case string, bool:
+		if is != was {
+			return []string{path}
+		}
 	}
-	return reflect.DeepEqual(is, was)
+	slices.Sort(changed)
+	return slices.Compact(changed)
 }
