@@ -127,7 +127,7 @@ func TestAReleaseThatIsTooOldIsRefused(t *testing.T) {
 		if s.Leader != "" || !mentions(s.Warnings, "node "+leader+" runs release") || !mentions(s.Warnings, "too old for a rolling upgrade") {
 			t.Errorf("the upgraded node has the leader %q, and warns of %q", s.Leader, s.Warnings)
 		}
-		if mentions(s.Warnings, "do not respond") {
+		if mentions(s.Warnings, "do not respond") || !mentions(s.Warnings, "too few members run a release") {
 			t.Errorf("the upgraded node takes the refused members for stopped ones: %q", s.Warnings)
 		}
 		if warnings := u.status(leader).Warnings; !mentions(warnings, "does not participate as member "+followers[0]) {
